@@ -30,6 +30,7 @@ static void comes_back(const strata_task_item *item, json_t *o)
                     strcmp(state, "cancelled") == 0,
         .priority = item->priority >= 0 ? item->priority : 2,
         .key = item->key,
+        .parent = "",
         .data = item->data,
         .data_size = item->data_size,
         .imported = item->imported,

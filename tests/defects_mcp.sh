@@ -15,7 +15,8 @@ caught_by() {
     MCP_ID_TWICE) test=an_id_that_waits_is_taken ;;
     MCP_NEWS_OF_ALL) test=a_change_of_a_resource_is_told ;;
     MCP_KEEPS_AT_THE_END) test=what_is_held_is_given_back_when_the_client_closes ;;
-    MCP_EXECUTOR_CLOSED | MCP_REPORT_ONCE) test=a_report_that_is_refused_can_be_made_again ;;
+    MCP_EXECUTOR_CLOSED) test=a_report_that_is_refused_can_be_made_again ;;
+    MCP_REPORT_ONCE) test=a_report_that_met_a_lock_can_be_made_again ;;
     MCP_GO_IN_DOUBT) test=once ;;
     MCP_ONE_READER) test=a_write_over_something_unread_is_told ;;
     MCP_CLAIM_OUTLIVES) test=a_killed_server_holds_no_task ;;

@@ -99,7 +99,7 @@ static void test_killed_while_indexing(void **state)
     world_init("a");
     write_many("a", 0, 4000);
     world_digest("a", right);
-    for (int round = 0; round < 40; round++) {
+    for (int round = 0; round < 40 || (deaths < 10 && round < 400); round++) {
         if (round % 2 == 0)
             world_run("rm -f a/.strata/index-7.db*");
         deaths += world_killed(read_a, 0, 500 + (unsigned)(world_random(&rng) % 40000));

@@ -34,8 +34,8 @@ struct child {
     const uint64_t *until_ms;
     uint64_t term_ms;
     bool silent; /* with keep: do not pass it on */
-    size_t
-        keep; /* bytes to keep of standard output, and of standard error; 0: both go straight through */
+    /* Bytes to keep of standard output, and of standard error; 0: both go straight through. */
+    size_t keep;
     /* out */
     bool started; /* the program was executed; else `error` tells why not */
     int error;    /* errno of a failed execution */

@@ -159,7 +159,7 @@ static bool run(struct cli *c, struct words *w, const char *dir)
         .dir = dir,
         .inherit_fd = -1,
         .timeout_ms = CLIENT_MS,
-        .keep = true,
+        .keep = CHILD_KEEP_ONCE,
         .silent = true, /* our standard output is data */
     };
     bool good = child_run(&child) && child.started && child.status == 0 && !child.timed_out;
