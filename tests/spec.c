@@ -106,6 +106,8 @@ static bool same_member(const struct st_op *a, const struct st_op *b)
 /* The table of state.h. */
 static bool supersedes(const struct spec *s, const struct spec_op *a, const struct spec_op *b)
 {
+    if (a->op->kind == ST_OP_BEAT && b->op->kind == ST_OP_BEAT)
+        return same_text(a->r->agent, b->r->agent) && in_context(s, a, b);
     if (!is_about_attribute(a->op) || !is_about_attribute(b->op) ||
         !same_text(a->op->entity, b->op->entity) ||
         !same_text(a->op->attribute, b->op->attribute) || !in_context(s, a, b))
@@ -138,7 +140,7 @@ void spec_init(struct spec *s, const struct st_record *const *records, size_t co
     }
     for (size_t i = 0; i < s->op_count; i++) {
         struct spec_op *o = &s->ops[i];
-        o->live = is_write(o->op) || o->op->kind == ST_OP_ADD;
+        o->live = is_write(o->op) || o->op->kind == ST_OP_ADD || o->op->kind == ST_OP_BEAT;
         for (size_t j = 0; j < s->op_count && o->live; j++)
             o->live = !supersedes(s, &s->ops[j], o);
     }
@@ -289,7 +291,7 @@ void spec_attribute(const struct spec *s, struct st_str entity, struct st_str at
             !same_text(o->op->attribute, attribute))
             continue;
         out->written = true;
-        if (!o->live)
+        if (!o->live || !is_about_attribute(o->op))
             continue;
         struct st_item item = item_of(o);
         fill_over(s, o, &item);
@@ -356,7 +358,7 @@ bool spec_status(const struct spec *s, struct st_str agent, struct st_status_row
     const struct spec_op *best = NULL;
     for (size_t i = 0; i < s->op_count; i++) {
         const struct spec_op *o = &s->ops[i];
-        if (o->op->kind != ST_OP_BEAT || !same_text(o->r->agent, agent))
+        if (o->op->kind != ST_OP_BEAT || !same_text(o->r->agent, agent) || !o->live)
             continue;
         int order = 1;
         if (best != NULL) {

@@ -79,12 +79,12 @@ static void test_observe(void **state)
     assert_hlc(st_hlc_observe(last, (struct st_hlc){UINT64_MAX, 2}, 0), wall, 5);
 }
 
-/* Whatever the wall clock does and whatever is heard, a writer's timestamps grow, and a timestamp
+/* While the wall clock only wavers, whatever is heard, a writer's timestamps grow, and a timestamp
  * is later than every one heard before that was not too far ahead. */
 static void test_clock_grows(void **state)
 {
     struct st_hlc last = {0, 0};
-    uint64_t wall = 1000000;
+    uint64_t wall = 2 * ST_CLOCK_MS_MIN;
     int i;
 
     (void)state;
@@ -92,7 +92,7 @@ static void test_clock_grows(void **state)
         struct st_hlc heard = {wall - 50 + random_below(100), (uint32_t)random_below(3)};
         struct st_hlc next;
 
-        wall = random_below(10) == 0 ? wall - random_below(500) : wall + random_below(20);
+        wall = random_below(10) == 0 ? wall - random_below(500) : wall + random_below(60);
         last = st_hlc_observe(last, heard, wall);
         if (heard.ms <= wall + ST_CLOCK_AHEAD_MS_MAX)
             assert_true(st_hlc_compare(last, heard) >= 0);
@@ -100,6 +100,18 @@ static void test_clock_grows(void **state)
         assert_true(st_hlc_compare(next, last) > 0);
         last = next;
     }
+}
+
+static void test_clock_comes_back(void **state)
+{
+    (void)state;
+    uint64_t now = ST_CLOCK_MS_MIN, near = now + ST_CLOCK_AHEAD_MS_MAX, far = near + 1;
+    assert_int_equal(st_hlc_tick((struct st_hlc){near, 0}, now).ms, near);
+    assert_int_equal(st_hlc_tick((struct st_hlc){far, 0}, now).ms, now);
+    assert_int_equal(st_hlc_tick((struct st_hlc){now, 0}, 5).ms, now); /* a clock that is not set */
+    assert_true(st_time_is_later(near, now, now));
+    assert_true(st_time_is_later(now, far, now));
+    assert_true(st_time_is_later(far + 1, far, now));
 }
 
 /* --- vectors against a table of counters ------------------------------------------------------ */
@@ -315,6 +327,7 @@ int main(void)
         cmocka_unit_test(test_tick),
         cmocka_unit_test(test_observe),
         cmocka_unit_test(test_clock_grows),
+        cmocka_unit_test(test_clock_comes_back),
         cmocka_unit_test(test_vectors_against_a_table),
         cmocka_unit_test(test_join_against_a_table),
         cmocka_unit_test(test_vector_limit),

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <time.h>
 
 /* Both ways. After that neither has anything new for the other: replicas that meet every minute
  * must not fill their logs with nothing but having met. */
@@ -434,7 +435,7 @@ static void test_clocks_set_back_and_forward(void **state)
     (void)state;
     world_init("a");
     static const int64_t clocks[] = {0, -HOUR_MS, 24 * HOUR_MS, 0, -HOUR_MS, 0};
-    uint64_t last = 0;
+    int64_t start = (int64_t)time(NULL) * 1000;
     for (size_t i = 0; i < sizeof clocks / sizeof clocks[0]; i++) {
         char value[32];
         strata_written w;
@@ -447,8 +448,8 @@ static void test_clocks_set_back_and_forward(void **state)
         assert_false(w.unseen);
         assert_int_equal(w.replaced_count, i > 0);
         world_shows(s, "x", "y", value);
-        assert_true(w.time_ms >= last); /* a log's times never run back */
-        last = w.time_ms;
+        /* Each record has the time of its own clock. */
+        assert_in_range(w.time_ms, start + clocks[i], start + clocks[i] + HOUR_MS / 2);
         assert_int_equal(world_pending(s, STRATA_PENDING_CONFLICT, NULL), 0);
         strata_close(s);
     }

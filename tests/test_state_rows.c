@@ -367,7 +367,7 @@ static void damage(size_t row, size_t size, size_t at_byte, unsigned char flip)
     assert_int_equal(m.kv.put(&m, key, (struct st_str){bytes, size}), ST_OK);
     enum st_code code = read_all(&m.kv);
     assert_true(allowed(code));
-    if (size < from->value_size)
+    if (size < from->value_size && key.p[0] != 's') /* only the next beat reads that row */
         assert_int_equal(code, ST_DAMAGED);
     assert_true(allowed(apply_all(&m)));
     st_memkv_release(&m);

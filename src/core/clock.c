@@ -44,9 +44,19 @@ int st_hlc_compare(struct st_hlc a, struct st_hlc b)
 
 /* A logical counter that runs over borrows a millisecond from the future: the order matters,
  * the wall clock will catch up. */
+static bool is_far_ahead(uint64_t ms, uint64_t wall_ms)
+{
+    return ms > wall_ms && ms - wall_ms > ST_CLOCK_AHEAD_MS_MAX;
+}
+
+bool st_time_is_later(uint64_t a_ms, uint64_t b_ms, uint64_t wall_ms)
+{
+    return is_far_ahead(a_ms, wall_ms) == is_far_ahead(b_ms, wall_ms) ? a_ms > b_ms : a_ms < b_ms;
+}
+
 struct st_hlc st_hlc_tick(struct st_hlc last, uint64_t wall_ms)
 {
-    if (wall_ms > last.ms)
+    if (wall_ms > last.ms || (is_far_ahead(last.ms, wall_ms) && wall_ms >= ST_CLOCK_MS_MIN))
         return (struct st_hlc){wall_ms, 0};
     if (last.logical == UINT32_MAX) {
         ST_ASSERT(last.ms != UINT64_MAX);
@@ -57,7 +67,7 @@ struct st_hlc st_hlc_tick(struct st_hlc last, uint64_t wall_ms)
 
 struct st_hlc st_hlc_observe(struct st_hlc last, struct st_hlc remote, uint64_t wall_ms)
 {
-    if (remote.ms > wall_ms && remote.ms - wall_ms > ST_CLOCK_AHEAD_MS_MAX)
+    if (is_far_ahead(remote.ms, wall_ms))
         return last;
     return st_hlc_compare(remote, last) > 0 ? remote : last;
 }

@@ -8,8 +8,8 @@
  * vector   per writer the highest counter seen; records of a writer are taken in without
  *          gaps, so one number says it all.
  * hlc      hybrid logical clock (Kulkarni et al., "Logical Physical Clocks", 2014): wall
- *          clock milliseconds and a logical counter; grows along causality, stays near the
- *          wall clock. Used to order what is concurrent for display, never to decide what
+ *          clock milliseconds and a logical counter; stays near the wall clock, and grows
+ *          along causality while no clock is far wrong. Used to order what is concurrent for display, never to decide what
  *          supersedes what.
  */
 #ifndef ST_CORE_CLOCK_H
@@ -45,8 +45,13 @@ static inline uint64_t st_epoch_ordinal(uint64_t epoch)
     return epoch >> 48;
 }
 
+/* Whether a is later than b. A time far ahead of the wall clock is wrong, and counts as earlier than
+ * one that is not. */
+bool st_time_is_later(uint64_t a_ms, uint64_t b_ms, uint64_t wall_ms);
+
 /* The next timestamp of a writer whose last one was `last`, when the wall clock says
- * wall_ms. Always greater than `last`. */
+ * wall_ms. It is greater than `last`, unless that is more than ST_CLOCK_AHEAD_MS_MAX ahead:
+ * a clock that was wrong once must not date all later records. */
 struct st_hlc st_hlc_tick(struct st_hlc last, uint64_t wall_ms);
 
 /* `last` after having seen `remote`: the later of both, except that a remote time more than

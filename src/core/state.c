@@ -287,30 +287,68 @@ static enum st_code apply_count(const struct st_change *c)
     return code == ST_OK ? st_kv_touch(c, (struct st_str){s->key.p, prefix}) : code;
 }
 
+/* Whether the writer of the record knew that record. */
+static bool knows(const struct st_change *c, struct st_dot d)
+{
+    bool own = st_writer_compare(d.writer, c->r->dot.writer) == 0 && d.counter < c->r->dot.counter;
+    return own || st_vector_has(c->seen, d);
+}
+
+/* Adds the new status, s->value, to the live ones, s->copy: they go to s->rows in the order of their
+ * dots, without those that it supersedes. *shown: the latest. */
+static enum st_code statuses_merge(const struct st_change *c, struct st_str *shown)
+{
+    struct st_state *s = c->s;
+    struct st_str rest = st_buf_str(&s->copy), one;
+    struct st_status_row row, latest = {.time = c->r->time, .dot = c->r->dot};
+    bool added = false;
+    *shown = st_buf_str(&s->value);
+    st_buf_reset(&s->rows);
+    while (rest.n > 0) {
+        if (!st_row_take_bytes(&rest, &one) ||
+            st_status_decode(st_buf_str(&s->key), one, &row) != ST_OK)
+            return ST_DAMAGED;
+        int place = st_dot_compare(row.dot, c->r->dot),
+            order = st_hlc_compare(row.time, latest.time);
+        if (place == 0 || knows(c, row.dot))
+            continue;
+        if (place > 0 && !added)
+            st_row_add_bytes(&s->rows, st_buf_str(&s->value));
+        added = place > 0;
+        st_row_add_bytes(&s->rows, one);
+        if (order > 0 || (order == 0 && st_dot_compare(row.dot, latest.dot) > 0)) {
+            latest = row;
+            *shown = one;
+        }
+    }
+    if (!added)
+        st_row_add_bytes(&s->rows, st_buf_str(&s->value));
+    return s->rows.failed ? ST_NO_MEMORY : ST_OK;
+}
+
 static enum st_code apply_beat(const struct st_change *c)
 {
     struct st_state *s = c->s;
+    struct st_str shown;
+    char live[ST_AGENT_SIZE_MAX + 2];
     bool found;
     st_buf_reset(&s->key);
+    st_buf_reset(&s->value);
+    st_buf_reset(&s->copy);
     st_key_status(&s->key, c->r->agent);
-    if (s->key.failed)
+    st_status_encode(&s->value, c->r, c->op->value);
+    if (s->key.failed || s->value.failed)
         return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->key), &s->copy, &found);
-    if (code != ST_OK)
-        return code;
-    bool later = true;
-    if (found) {
-        struct st_status_row old;
-        if (st_status_decode(st_buf_str(&s->key), st_buf_str(&s->copy), &old) != ST_OK)
-            return ST_DAMAGED;
-        int order = st_hlc_compare(c->r->time, old.time);
-        later = order > 0 || (order == 0 && st_dot_compare(c->r->dot, old.dot) >= 0);
-    }
-    if (later) {
-        st_buf_reset(&s->value);
-        st_status_encode(&s->value, c->r, c->op->value);
-        code = st_kv_put(s->kv, &s->key, &s->value);
-    }
+    ST_ASSERT(s->key.n <= sizeof live);
+    struct st_str live_key = {memcpy(live, s->key.p, s->key.n), s->key.n};
+    live[0] = 's';
+    enum st_code code = st_kv_get(s->kv, live_key, &s->copy, &found);
+    if (code == ST_OK)
+        code = statuses_merge(c, &shown);
+    if (code == ST_OK)
+        code = s->kv->put(s->kv->ctx, live_key, st_buf_str(&s->rows));
+    if (code == ST_OK)
+        code = s->kv->put(s->kv->ctx, st_buf_str(&s->key), shown);
     return code == ST_OK ? st_kv_touch(c, st_buf_str(&s->key)) : code;
 }
 
@@ -328,8 +366,7 @@ static enum st_code apply_ack(const struct st_change *c)
 {
     struct st_state *s = c->s;
     struct st_dot d = c->op->dot;
-    bool own = st_writer_compare(d.writer, c->r->dot.writer) == 0 && d.counter < c->r->dot.counter;
-    if (d.counter == 0 || (!own && !st_vector_has(c->seen, d)))
+    if (d.counter == 0 || !knows(c, d))
         return ST_OK;
     st_buf_reset(&s->key);
     st_unseen_key(&s->key, d, 0);

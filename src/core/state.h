@@ -26,7 +26,8 @@
  *             remove). v with another value kind is another member.
  *   count     adds delta to the counter; nothing kills it. Sums saturate per writer at +-2^62,
  *             so a total is exact or visibly at its limit.
- *   beat      the agent's status: the latest (time, dot) is the status; never pending.
+ *   beat      kills the agent's statuses in its context, and adds one. The live one with the latest
+ *             (time, dot) is shown; never pending.
  *   seen      joins the writer's context.
  *   edit      changes the lines of a tracked file, see document.h.
  *   ack       removes the "overwritten unseen" rows of one record; does not touch values.
@@ -48,7 +49,8 @@
  *   'p' E 0 A 0                  (E, A) is pending; empty
  *   'u' dot op(4 bytes)          overwritten unseen; see st_unseen_decode
  *   'c' name 0 writer            one writer's sum
- *   'b' agent 0                  status
+ *   'b' agent 0                  the status that is shown
+ *   's' agent 0                  all its live statuses
  *   'w' writer                   what was applied of a writer, and its context
  * A register row is never deleted once made (it carries the key's history in the index);
  * member rows go with their last live add; 'p' rows come and go.

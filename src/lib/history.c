@@ -188,7 +188,8 @@ static enum st_code replay(strata *s, const uint64_t *numbers, size_t n, strata_
         if (code != ST_OK)
             return code;
         if (e.kind == STRATA_SET || e.kind == STRATA_UNSET) {
-            if (single && count == 1 && items[0].time_ms > e.time_ms)
+            if (single && count == 1 && items[0].time_ms > e.time_ms &&
+                strcmp(items[0].replica, e.replica) != 0)
                 continue;
             count = 0;
             single = true;

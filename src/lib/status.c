@@ -149,7 +149,8 @@ static void add_slot(void *arg, const struct st_slot *slot)
 {
     struct agents *a = arg;
     strata_agent *one = agent_of(a, st_str_of(slot->agent));
-    if (one == NULL || slot->time_ms < one->beat_ms)
+    uint64_t now = a->s->log.env->wall_ms(a->s->log.env->ctx);
+    if (one == NULL || (one->beat_ms != 0 && st_time_is_later(one->beat_ms, slot->time_ms, now)))
         return;
     one->beat_ms = slot->time_ms;
     one->replica = st_lib_replica_name(a->s, slot->replica);
@@ -166,9 +167,10 @@ static void heard(struct agents *a, strata_agent *one, const struct st_lease *le
     bool timed = st_strong_deadline_state(a->s->strong, &here) == ST_DEADLINE_AHEAD;
     uint64_t term = lease->deadline.term_ns / ST_NS_PER_MS;
     uint64_t left = st_lib_deadline_left(a->s, &lease->deadline, lease->earlier);
-    if (timed && left > 0 && left <= term && now > term - left && now - (term - left) > at)
+    if (timed && left > 0 && left <= term && now > term - left &&
+        st_time_is_later(now - (term - left), at, now))
         at = now - (term - left);
-    if (at > one->beat_ms)
+    if (one->beat_ms == 0 || st_time_is_later(at, one->beat_ms, now))
         one->beat_ms = at;
 }
 

@@ -60,10 +60,10 @@ static enum st_code slot_open(struct st_log *log, const char *agent, int *fd)
     return code;
 }
 
-static bool later(const struct st_slot *a, const struct st_slot *b)
+static bool later(const struct st_slot *a, const struct st_slot *b, uint64_t now_ms)
 {
     if (a->time_ms != b->time_ms)
-        return a->time_ms > b->time_ms;
+        return st_time_is_later(a->time_ms, b->time_ms, now_ms);
     return a->replica > b->replica;
 }
 
@@ -80,7 +80,7 @@ enum st_code st_board_beat(struct st_log *log, const struct st_slot *slot, int *
             return code;
     }
     struct st_slot there;
-    if (slot_read(env, *fd, &there) && later(&there, slot))
+    if (slot_read(env, *fd, &there) && later(&there, slot, env->wall_ms(env->ctx)))
         return ST_OK;
     char line[ST_SLOT_LINE_SIZE];
     size_t n = st_slot_format(slot, line);
