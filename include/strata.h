@@ -6,8 +6,7 @@
  *
  * Conventions
  *   - Functions return STRATA_OK (0) or a negative code; strata_last_error() then has a message
- *     and a hint. If a write fails with anything but STRATA_OUTCOME_UNKNOWN or STRATA_TIMEOUT,
- *     nothing was recorded.
+ *     and a hint. If a write fails with anything but STRATA_OUTCOME_UNKNOWN, nothing was recorded.
  *   - Texts are UTF-8 with a size in bytes beside them where they may be long; STRATA_NUL as
  *     size means "up to the NUL byte". Names (entities, attributes, counters): 1 to 255 bytes,
  *     no control characters, no space at either end. Agents: 1 to 64 of [A-Za-z0-9._-].
@@ -992,6 +991,12 @@ int strata_coordinator_accept(strata *s, const char *person);
  * operation that had not ended, and every key not known here, is in doubt from now on.
  */
 int strata_coordinator_force(strata *s, const char *person, const char *reason);
+/*
+ * Declares that this state was rolled back in a way that Strata cannot see, as with the snapshot of a whole
+ * machine. The copy goes on in a new epoch. If it decides, this is a forced move to itself, which
+ * records `by` and `reason`. It never makes a copy decide that did not.
+ */
+int strata_restored(strata *s, const char *by, const char *reason);
 
 /* One command of the ordered log: who wanted what, when, on what evidence. Lent for the visit; "" and
  * 0 where the command has none of it. */

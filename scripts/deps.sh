@@ -9,7 +9,8 @@ set -eu
 
 build="gcc meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev"
 check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-14-dev
-       python3 spin bubblewrap zsh fish"
+       python3 spin bubblewrap zsh fish
+       rsync xfsprogs"
 style="clang-format clang-tidy shellcheck"
 
 case ${1:-build} in

@@ -643,6 +643,19 @@ static uint64_t env_clock_id(void *ctx)
     return id | 1;
 }
 
+static uint64_t env_boot_time_us(void *ctx)
+{
+    (void)ctx;
+    return 0;
+}
+
+static bool env_volume_id(void *ctx, const char *dir, uint64_t *out)
+{
+    (void)ctx, (void)dir;
+    *out = 0;
+    return false;
+}
+
 static int env_boot_id(void *ctx, uint8_t out[16])
 {
     struct sim *s = ctx;
@@ -695,6 +708,8 @@ void sim_env_init(struct sim *s)
         .random = env_random,
         .clock_id = env_clock_id,
         .boot_id = env_boot_id,
+        .boot_time_us = env_boot_time_us,
+        .volume_id = env_volume_id,
         .process_id = env_process_id,
         .point = env_point,
         .ctx = s,

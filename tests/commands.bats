@@ -100,6 +100,7 @@ answers() {
     answers untrack untrack notes.md
     git init -q --bare ../hub && git init -q ../clone && strata init ../clone --new --name clone >/dev/null
     answers sync -C ../clone sync ../hub --yes
+    answers restored restored
     answers uninit uninit
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
     printf '%s\n' once work lock mcp hook merge-driver watch completion help "op settle" "op approve" \

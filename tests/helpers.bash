@@ -83,3 +83,9 @@ eventually() {
     echo "never so: $*"
     return 1
 }
+
+# roll_back SAVED DIRECTORY: as the snapshot of a whole machine does it, so that no file shows it
+roll_back() {
+    cp -r "$1/." "$2/"
+    find "$2" -path '*/witness/*' -delete
+}

@@ -157,7 +157,7 @@ static void writer_write(struct st_log *log, uint64_t id)
         if (write(ack_pipe[1], &a, sizeof a) != sizeof a)
             fail("report", "the driver has gone");
         __atomic_add_fetch(&shared->acks, 1, __ATOMIC_SEQ_CST);
-    } else if (code == ST_OUTCOME_UNKNOWN || code == ST_TIMEOUT) {
+    } else if (code == ST_OUTCOME_UNKNOWN) {
         __atomic_add_fetch(&shared->unknown, 1, __ATOMIC_SEQ_CST);
     } else if (code == ST_UNAVAILABLE) {
         __atomic_add_fetch(&shared->refused, 1, __ATOMIC_SEQ_CST);

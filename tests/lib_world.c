@@ -62,6 +62,11 @@ static int other_boot_id(void *ctx, uint8_t out[16])
     return r;
 }
 
+static uint64_t other_boot_time_us(void *ctx)
+{
+    return __real_st_env_posix()->boot_time_us(ctx) + world_boot * UINT64_C(1000000);
+}
+
 #define FDS 1024
 static bool dirty[FDS];
 static uint64_t closed_dirty;
@@ -330,6 +335,7 @@ const struct st_env *__wrap_st_env_posix(void)
         env = *__real_st_env_posix();
         env.wall_ms = shifted_wall_ms;
         env.boot_id = other_boot_id;
+        env.boot_time_us = other_boot_time_us;
         env.boot_ns = shifted_boot_ns;
         env.clock_id = other_clock_id;
         env.close = noting_close;
@@ -413,6 +419,11 @@ void world_run(const char *format, ...)
 }
 
 /* --- replicas --------------------------------------------------------------------------------- */
+
+void world_roll_back(const char *saved, const char *name)
+{
+    world_run("cp -r %s/. %s/ && find %s -path '*/witness/*' -delete", saved, name, name);
+}
 
 void world_init(const char *name)
 {

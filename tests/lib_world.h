@@ -59,6 +59,8 @@ const char *world_path(const char *name);
 const char *world_file(const char *name, const char *file);
 /* Runs a shell command, formatted, in the temporary directory; it has to succeed. */
 __attribute__((format(printf, 1, 2))) void world_run(const char *format, ...);
+/* Puts a saved directory back as the snapshot of a whole machine does it, so that no file shows it. */
+void world_roll_back(const char *saved, const char *name);
 
 void world_init(const char *name);
 strata *world_open(const char *name, const char *agent);

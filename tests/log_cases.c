@@ -413,7 +413,7 @@ static void case_stopped_appender(struct model *m, uint64_t seed)
     for (int i = 0; i < 3; i++) {
         if (a[i].code == ST_OK)
             continue; /* was done before */
-        EXPECT(m, a[i].code == ST_UNAVAILABLE || a[i].code == ST_TIMEOUT);
+        EXPECT(m, a[i].code == ST_UNAVAILABLE || a[i].code == ST_OUTCOME_UNKNOWN);
         EXPECT(m, a[i].took_ms >= 2000 && a[i].took_ms < 3000);
         if (a[i].code == ST_UNAVAILABLE && (strstr(a[i].fault.message, name) == NULL ||
                                             strstr(a[i].fault.message, "actor") == NULL))

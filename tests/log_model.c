@@ -154,7 +154,7 @@ static void record_fill(struct st_record *r, struct st_op *op, struct st_str tex
 /* Whether the code says that the outcome is not known. */
 static bool is_unknown(enum st_code code)
 {
-    return code == ST_OUTCOME_UNKNOWN || code == ST_TIMEOUT;
+    return code == ST_OUTCOME_UNKNOWN;
 }
 
 enum st_code model_write(struct model *m, struct st_log *log, uint32_t size, bool flush)

@@ -25,6 +25,7 @@ kernel_sources = files(
   '../src/store/alloc.c',
   '../src/store/fault.c',
   '../src/store/log_append.c',
+  '../src/store/log_boot.c',
   '../src/store/log_commit.c',
   '../src/store/log_epoch.c',
   '../src/store/log_flush.c',
@@ -36,6 +37,7 @@ kernel_sources = files(
   '../src/store/log_read.c',
   '../src/store/log_room.c',
   '../src/store/log_tail.c',
+  '../src/store/log_witness.c',
   '../src/store/mend.c',
   '../src/store/mend_fork.c',
   '../src/store/mend_rewrite.c',
@@ -57,7 +59,8 @@ test_log_sim = executable('test_log_sim',
     '-DST_CROWD=1', '-DST_ROOM_SIZE=2000', '-DST_ROOM_AFTER=1'])
 test('log-sim', test_log_sim, timeout: 600, priority: 90)
 
-test('kill-log', executable('kill_log', kernel_sources, '../src/store/env_posix.c', 'kill_log.c',
+test('kill-log', executable('kill_log', kernel_sources, '../src/store/env_posix.c',
+    '../src/store/env_machine.c', 'kill_log.c',
     include_directories: [inc, test_inc], dependencies: xxhash, link_with: core,
     c_args: ['-DST_SEGMENT_SIZE=4096', '-DST_CROWD=1', '-DST_ROOM_SIZE=2000', '-DST_ROOM_AFTER=1']), timeout: 300, priority: 80)
 
@@ -106,14 +109,18 @@ if get_option('b_sanitize') != 'none'
   cli_env.set('STRATA_SANITIZE', get_option('b_sanitize'))
 endif
 # The program, but it dies at a labelled point when it is told to, and its machine can have been suspended.
-strata_mortal = executable('strata_mortal', 'die_at.c', 'suspended.c',
+strata_mortal = executable('strata_mortal', 'die_at.c', 'suspended.c', 'slow_disk.c',
   objects: strata.extract_all_objects(recursive: false),
   include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
-  link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=clock_gettime'])
+  link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=clock_gettime', '-Wl,--wrap=fdatasync'])
 cli_env.set('STRATA_MORTAL', strata_mortal.full_path())
 foreach name : ['cli', 'files', 'queue', 'transfer', 'readonly', 'sync', 'git_records']
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
     timeout: 900)
+endforeach
+foreach name : ['mishaps', 'machines']
+  test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
+    timeout: 300)
 endforeach
 # The successive versions of a real QUEUE.md as direct edits: of the task view, of a generic list.
 foreach view : ['queue', 'facts']
@@ -141,6 +148,12 @@ foreach t : ['write', 'merge', 'index', 'identity', 'mend', 'kill', 'claims', 'o
       include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
       link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix'] + lib_wraps.get(t, [])), timeout: 300)
 endforeach
+
+# Few epochs are allowed.
+test('epochs', executable('test_epochs', 'test_epochs.c', 'lib_world.c', '../src/store/log_epoch.c',
+    include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
+    link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix'], c_args: ['-DST_EPOCHS_MAX=8']),
+  timeout: 120)
 
 # Few rows are kept in memory.
 test('rows', executable('test_rows', 'test_rows.c', 'lib_world.c', '../src/store/index_rows.c',

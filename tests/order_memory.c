@@ -211,6 +211,12 @@ static enum st_code memory_give_up(struct st_order *o)
     return set_role(o, false);
 }
 
+static enum st_code memory_renew(struct st_order *o)
+{
+    (void)o; /* memory is never rolled back */
+    return ST_OK;
+}
+
 static enum st_code memory_hold(struct st_order *o)
 {
     pthread_mutex_lock(&place_of(o)->held);
@@ -260,6 +266,7 @@ static const struct st_order_engine engine = {
     .wall_ms = memory_wall_ms,
     .take = memory_take,
     .give_up = memory_give_up,
+    .renew = memory_renew,
     .hold = memory_hold,
     .release = memory_release,
     .workspace = memory_workspace,

@@ -510,7 +510,7 @@ put_back() { # put_back DIRECTORY OLD
     chmod -R u+w "$1"
     comm -23 <(cd "$1" && find . -type f | sort) <(cd "$2" && find . -type f | sort) |
         (cd "$1" && xargs rm -f)
-    cp -r "$2/." "$1" # writes into the files that are there
+    roll_back "$2" "$1"
 }
 
 @test "a snapshot of the disk put back: what was published comes back, what was written since goes on" {

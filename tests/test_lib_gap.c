@@ -381,6 +381,7 @@ static void put_back(const char *name, unsigned again, bool whole)
               "for f in $(cd saved; echo log/*/*.jsonl); do "
               "truncate -s $(stat -c %%s saved/$f) %s/.strata/$f; done",
               name, name);
+    world_run("rm %s/.strata/witness/*", name); /* a snapshot leaves no trace */
     b = open_lazy(name, "bert", 50);
     for (unsigned i = 0; i < again; i++)
         world_set(b, "fresh", "y", "7");

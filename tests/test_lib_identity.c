@@ -125,13 +125,37 @@ static void test_restored_by_tar_over_the_living(void **state)
     restored("tar cf saved.tar a", "tar xf saved.tar");
 }
 
+static void test_restored_over_itself(void **state)
+{
+    (void)state;
+    restored("cp -a a saved", "cp -a saved/. a/");
+}
+
+static void test_restored_over_an_open_handle(void **state)
+{
+    (void)state;
+    world_init("a");
+    strata *s = world_open("a", "anna");
+    world_set(s, "x", "y", "1");
+    world_run("cp -a a saved");
+    world_set(s, "x", "y", "2");
+    world_run("cp -a saved/. a/");
+    for (int i = 0; i < 2; i++)
+        expect_code(s, world_write(s, STRATA_SET, "x", "y", "3", NULL), STRATA_UNAVAILABLE);
+    strata_close(s);
+    s = world_open("a", NULL);
+    assert_int_equal(world_notices(s, "copied or restored"), 1);
+    world_shows(s, "x", "y", "1");
+    strata_close(s);
+}
+
 static void test_restored_by_moving(void **state)
 {
     (void)state;
     restored("cp -a a saved", "mv a gone && mv saved a");
 }
 
-/* Bytes restored in place keep all inodes: only the other replica can tell. */
+/* After the rollback of a whole machine only the other replica can tell. */
 static void test_restored_in_place_meets_its_own_records(void **state)
 {
     (void)state;
@@ -142,7 +166,7 @@ static void test_restored_in_place_meets_its_own_records(void **state)
     world_init("b");
     world_merge("b", "a");
     uint64_t before = epoch_of("a");
-    world_run("cp -r saved/. a/");
+    world_roll_back("saved", "a");
     assert_true(epoch_of("a") == before); /* it cannot know */
     world_merge("a", "b");
     assert_true(epoch_of("a") != before);
@@ -174,7 +198,7 @@ static void test_two_lives_are_told(void **state)
         write_some("a", "late", 2);
         world_init("b");
         world_merge("b", "a");
-        world_run("cp -r saved/. a/");
+        world_roll_back("saved", "a");
         write_some("a", "after", 1 + more); /* shorter, as long, longer than b's */
         uint64_t before = epoch_of("a");
         if (forks_told("a", "b") != 1 || forks_told("b", "a") != 1)
@@ -294,7 +318,8 @@ static void test_copied_while_written(void **state)
         strata *s = world_open("a", NULL);
         last[i] = atoi(world_get(s, "x", "y"));
         strata_close(s);
-        world_run("cp -r a %s", names[i]);
+        /* The witness may get another name before cp reads it. */
+        world_run("! cp -r a %s 2>&1 | grep -v /witness/", names[i]);
     }
     kill(child, SIGKILL);
     waitpid(child, NULL, 0);
@@ -321,6 +346,8 @@ int main(void)
         TEST(test_copies_live_on),
         TEST(test_restored_from_a_copy),
         TEST(test_restored_by_tar_over_the_living),
+        TEST(test_restored_over_itself),
+        TEST(test_restored_over_an_open_handle),
         TEST(test_restored_by_moving),
         TEST(test_restored_in_place_meets_its_own_records),
         TEST(test_two_lives_are_told),

@@ -148,9 +148,10 @@ static void test_damaged_index(void **state)
     world_run("cp -a w/.strata saved && cp other/.strata/index-7.db saved/index-7.db.other");
     for (size_t i = 0; i < sizeof damages / sizeof damages[0]; i++) {
         /* In place: a copied state would be recognised, and begin a new epoch. */
-        world_run("cp saved/index-7.db* w/.strata/ && cd w/.strata && rm -f index-7.db-wal index-7.db-shm"
-                  " && { %s; }",
-                  damages[i]);
+        world_run(
+            "cp saved/index-7.db* w/.strata/ && cd w/.strata && rm -f index-7.db-wal index-7.db-shm"
+            " && { %s; }",
+            damages[i]);
         print_message("%s\n", damages[i]);
         check("w", digest);
         assert_false(is_private("w"));
@@ -313,7 +314,7 @@ static void test_index_ahead_in_the_same_epoch(void **state)
         strata_close(s);
         world_digest("w", digest);
         assert_string_not_equal(digest, early);
-        world_run("cp -r saved/. w/");
+        world_roll_back("saved", "w");
         if (more == 1) {
             /* As many records as the index has, but others. */
             s = world_open("w", "bert");

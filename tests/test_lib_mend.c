@@ -31,6 +31,7 @@ static void put_back(const char *name, const char *from)
               " [ -e ../%s/$f ] && cat ../%s/$f >$f || rm -f $f; done; cd ../%s &&"
               " find . -type f | while read -r f; do [ -e ../%s/$f ] || cp $f ../%s/$f; done",
               name, from, from, from, name, name);
+    world_run("rm -f %s/.strata/witness/*", name); /* a snapshot leaves no trace */
 }
 
 /* Two lives of `a` after `saved`: one in `published`, one in `a`, and again in `forked`. */

@@ -625,7 +625,7 @@ static void test_no_answer_before_it_is_durable(void **state)
     struct st_strong *s = open_place(&p);
     OK(s, begin(s, "kept", (struct st_deadline){0}, results));
     memory_disk(p.memory, false);
-    CODE(s, begin(s, "lost", (struct st_deadline){0}, results), ST_TIMEOUT);
+    CODE(s, begin(s, "lost", (struct st_deadline){0}, results), ST_OUTCOME_UNKNOWN);
     CODE(s, st_strong_begin(s), ST_TIMEOUT); /* reads would tell of it, too */
     memory_crash(p.memory);
     assert_int_equal(state_of(s, "kept"), ST_OPERATION_EXECUTING);
@@ -657,8 +657,9 @@ static void test_rows_are_a_cache(void **state)
     }
     OK(s, st_strong_head(s, &before));
     st_strong_close(s);
-    const char *const ruins[] = {"rm index-7.db*", "head -c 20000 /dev/urandom >index-7.db",
-                                 "rm -f index-7.db-wal index-7.db-shm; truncate -s 4096 index-7.db"};
+    const char *const ruins[] = {
+        "rm index-7.db*", "head -c 20000 /dev/urandom >index-7.db",
+        "rm -f index-7.db-wal index-7.db-shm; truncate -s 4096 index-7.db"};
     for (size_t i = 0; i < 3; i++) {
         snprintf(command, sizeof command, "cd '%s/strong' && %s", p.path, ruins[i]);
         assert_int_equal(system(command), 0);
@@ -684,8 +685,8 @@ static void test_rows_are_a_cache(void **state)
     OK(s, st_strong_head(s, &after));
     st_strong_close(s);
     snprintf(command, sizeof command,
-             "cd '%s/copy/strong' && rm -f index-7.db* && cp '%s'/strong/index-7.db* . && true", dir,
-             p.path);
+             "cd '%s/copy/strong' && rm -f index-7.db* && cp '%s'/strong/index-7.db* . && true",
+             dir, p.path);
     assert_int_equal(system(command), 0);
     copy = (struct place){.name = "copy"};
     snprintf(copy.path, sizeof copy.path, "%s/copy", dir);

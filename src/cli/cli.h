@@ -298,6 +298,8 @@ int cli_fail(struct cli *c, int code);
 /* The same where it was recorded, and only what became of it could not be read: the exit status does not
  * invite to do it again. */
 int cli_recorded(struct cli *c);
+/* As cli_fail(), for a command of several records that can be repeated. `recorded`: how much it wrote. */
+int cli_fail_midway(struct cli *c, int code, size_t recorded);
 /* An error of the program's own. hint may be NULL. Returns the exit status of the code. */
 int cli_error(struct cli *c, int code, const char *hint, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
@@ -436,6 +438,7 @@ int cmd_agent_register(struct cli *c);
 int cmd_agent_retire(struct cli *c);
 int cmd_coordinator_show(struct cli *c);
 int cmd_coordinator_move(struct cli *c);
+int cmd_restored(struct cli *c);
 int cmd_lock(struct cli *c);
 int cmd_lock_acquire(struct cli *c);
 int cmd_lock_renew(struct cli *c);

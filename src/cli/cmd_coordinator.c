@@ -105,3 +105,27 @@ int cmd_coordinator_move(struct cli *c)
     said(c);
     return 0;
 }
+
+/* A script may call it: it only adds doubt, and gives no copy a role that it did not have. */
+int cmd_restored(struct cli *c)
+{
+    const char *by = c->options[OPT_BY], *reason = c->options[OPT_REASON];
+    int status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_restored(c->s, by != NULL ? by : c->agent,
+                               reason != NULL ? reason : "restored from a backup");
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    bool here = strata_coordinator_here(c->s) == STRATA_OK;
+    if (c->json)
+        return cli_json(c, json_pack("{s:b}", "here", (int)here));
+    if (c->quiet)
+        return 0;
+    (void)puts("this copy counts as restored; `strata sync` brings back what other copies have");
+    (void)puts(
+        here ? "every once-only key that had not ended before the backup is in doubt, new keys too"
+             : "it does not decide about claims, locks and once-only operations; if no other copy "
+               "does, a person runs `strata coordinator move --force`");
+    return 0;
+}

@@ -304,7 +304,7 @@ static int resolve_all(struct cli *c)
         return status;
     int code = strata_resolve_all(c->s, under, &count);
     if (code != STRATA_OK)
-        return cli_fail(c, code);
+        return cli_fail_midway(c, code, count);
     if (c->json)
         return cli_json(c, json_pack("{s:I}", "count", (json_int_t)count));
     if (c->quiet)

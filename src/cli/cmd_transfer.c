@@ -180,15 +180,7 @@ static int write_all(struct transfer *t)
     int code = import_write(&t->writer);
     if (progress)
         fputs("\r\033[K", stderr);
-    if (code == STRATA_OK)
-        return 0;
-    int status = cli_fail(t->c, code);
-    if (t->writer.written > 0)
-        cli_warn(t->c,
-                 "%zu of %zu operations were written, but not yet flushed; run the same import "
-                 "again: it writes only what is missing",
-                 t->writer.written, total);
-    return status;
+    return code == STRATA_OK ? 0 : cli_fail_midway(t->c, code, t->writer.written);
 }
 
 /* --- telling ---------------------------------------------------------------------------------- */

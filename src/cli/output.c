@@ -60,6 +60,14 @@ int cli_recorded(struct cli *c)
                      "it is recorded, but cannot be shown: %s", message);
 }
 
+int cli_fail_midway(struct cli *c, int code, size_t recorded)
+{
+    if (recorded == 0)
+        return cli_fail(c, code);
+    return cli_error(c, STRATA_OUTCOME_UNKNOWN, "run it again: it writes only what is missing",
+                     "only a part was recorded (%s)", strata_code_name(code));
+}
+
 int cli_error(struct cli *c, int code, const char *hint, const char *format, ...)
 {
     char message[1024];

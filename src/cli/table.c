@@ -556,6 +556,16 @@ const struct cli_command cli_commands[] = {
       {"strata coordinator move --force --reason \"the laptop was stolen\"",
        "here, from now on"}},
      cmd_coordinator_move, false},
+    {"restored", "", 0, 0, ON(OPT_REASON) | ON(OPT_BY),
+     "declare that this machine was rolled back",
+     "Strata notices by itself when its files are restored with cp, rsync or tar. It cannot notice "
+     "when a whole machine or disk returns to a snapshot. Run this after such a rollback, before "
+     "any agent starts.\n\n"
+     "Tasks get numbers that no forgotten task had. If this copy decides, every operation that had "
+     "not ended, and every key that it does not know, is in doubt from then on, as after `strata "
+     "coordinator move --force`. This cannot be undone.",
+     {{"strata restored --reason \"snapshot of Monday\"", "after a rollback"}},
+     cmd_restored, false},
     {"log", "", 0, 0, ON(OPT_FOLLOW) | ON(OPT_LIMIT) | ON(OPT_SINCE_CURSOR) | ON(OPT_OPS),
      "what happened, in order of arrival here",
      "Prints the last events. With --since the first ones after that point, so that a program can "

@@ -90,7 +90,8 @@ int task_import(struct cli *c, const char *format, const char *bytes, size_t n)
         status = cli_open(c);
     if (status == 0) {
         code = strata_task_import(c->s, items.list, items.count, cli_given(c, OPT_DRY_RUN), &r);
-        status = code == STRATA_OK ? report(c, format, &items, &r) : cli_fail(c, code);
+        status =
+            code == STRATA_OK ? report(c, format, &items, &r) : cli_fail_midway(c, code, r.records);
     }
     task_items_release(&items);
     return status;

@@ -171,6 +171,22 @@ int strata_coordinator_force(strata *s, const char *person, const char *reason)
     return code;
 }
 
+int strata_restored(strata *s, const char *by, const char *reason)
+{
+    int code = check_person(s, by, reason);
+    if (code != STRATA_OK)
+        return code;
+    if (st_log_renew(&s->log, "doubt") != ST_OK)
+        return st_lib_fault(s, &s->log.fault);
+    s->log.began_epoch = false; /* the caller needs no notice of it */
+    if (!st_strong_exists(s->log.env, s->log.dir))
+        return STRATA_OK;
+    code = st_lib_strong_open(s);
+    if (code == STRATA_OK && st_strong_restored(s->strong, by, reason) != ST_OK)
+        code = st_lib_strong_fault(s);
+    return code;
+}
+
 /* --- another copy ----------------------------------------------------------------------------- */
 
 /* The strong layer of another copy of this workspace. */

@@ -78,7 +78,13 @@ struct st_env {
     /* Which clock boot_ns is: another number after a boot and in another time name space. */
     uint64_t (*clock_id)(void *ctx);
     int (*boot_id)(void *ctx, uint8_t out[16]); /* another value after every boot */
-    uint32_t (*process_id)(void *ctx);          /* for messages, and to know a forked child */
+    /* When the kernel started, on the wall clock: the same in all its containers, until the clock is
+     * set. 0: not known. */
+    uint64_t (*boot_time_us)(void *ctx);
+    /* Where fs_id is only a device number, which depends on the order of disks: a number from the
+     * UUID of the file system. False on all other file systems. */
+    bool (*volume_id)(void *ctx, const char *dir, uint64_t *out);
+    uint32_t (*process_id)(void *ctx); /* for messages, and to know a forked child */
 
     /* Labelled point in a protocol; tests kill or stop the process here. NULL in production. */
     void (*point)(void *ctx, const char *label);

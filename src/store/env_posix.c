@@ -1,6 +1,8 @@
 /* env_posix.c - the operating system as struct st_env: Linux system calls, nothing added. */
 #include "store/env.h"
 
+#include "store/env_machine.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -291,55 +293,6 @@ static int posix_random(void *ctx, void *buf, size_t n)
     return getrandom(buf, n, 0) == (ssize_t)n ? 0 : -EIO;
 }
 
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9')
-        return c - '0';
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
-static int posix_boot_id(void *ctx, uint8_t out[16])
-{
-    (void)ctx;
-    int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return -errno;
-    char text[64];
-    ssize_t n = read(fd, text, sizeof text);
-    close(fd);
-    size_t digits = 0;
-    memset(out, 0, 16);
-    for (ssize_t i = 0; i < n && digits < 32; i++) {
-        int d = hex_digit(text[i]);
-        if (d >= 0) {
-            out[digits / 2] = (uint8_t)(out[digits / 2] << 4 | d);
-            digits++;
-        }
-    }
-    return digits == 32 ? 0 : -EIO;
-}
-
-/* Of this process it never changes: it dies with the boot, and only its children enter another name
- * space. */
-static uint64_t posix_clock_id(void *ctx)
-{
-    static uint64_t known;
-    uint64_t before = __atomic_load_n(&known, __ATOMIC_RELAXED);
-    if (before != 0)
-        return before;
-    uint8_t boot[16];
-    uint64_t half[2] = {0, 0};
-    if (posix_boot_id(ctx, boot) == 0)
-        memcpy(half, boot, sizeof half);
-    /* time_namespaces(7): CLOCK_BOOTTIME has an offset of its own in each. */
-    struct stat st;
-    uint64_t name_space = stat("/proc/self/ns/time", &st) == 0 ? st.st_ino : 0;
-    uint64_t id = half[0] ^ (half[1] * 0x9e3779b97f4a7c15u) ^ (name_space * 0xff51afd7ed558ccdu);
-    id = id != 0 ? id : 1;
-    __atomic_store_n(&known, id, __ATOMIC_RELAXED);
-    return id;
-}
-
 static uint32_t posix_process_id(void *ctx)
 {
     (void)ctx;
@@ -376,8 +329,10 @@ const struct st_env *st_env_posix(void)
         .boot_ns = posix_boot_ns,
         .sleep_ns = posix_sleep_ns,
         .random = posix_random,
-        .clock_id = posix_clock_id,
-        .boot_id = posix_boot_id,
+        .clock_id = st_machine_clock_id,
+        .boot_id = st_machine_boot_id,
+        .boot_time_us = st_machine_boot_time_us,
+        .volume_id = st_machine_volume_id,
         .process_id = posix_process_id,
     };
     return &env;

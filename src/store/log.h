@@ -128,7 +128,7 @@ struct st_page {
     struct st_tail tail[2];
     struct st_holder holders[ST_LOCK_KINDS];
     uint32_t posts; /* atomic: slots of `posts` in use (log_post.c); more, when some were killed */
-    uint32_t reserved;
+    uint32_t boot_time; /* atomic: when the kernel started (log_boot.c); 0: not known */
 };
 
 struct st_identity {
@@ -155,6 +155,7 @@ struct st_log {
     const struct st_alloc *alloc; /* borrowed */
     char dir[ST_PATH_SIZE];       /* state directory */
     bool read_only;
+    bool epochs_used_up; /* that is why it is read-only */
     struct st_identity identity;
     struct st_page *page;   /* NULL when read-only and the page cannot be mapped */
     uint64_t page_inode;    /* of the file that is mapped */
@@ -254,9 +255,8 @@ enum st_code st_log_append_all(struct st_log *log, struct st_record *records, si
  * False: nothing is known, as without a page. */
 bool st_log_changes(const struct st_log *log, uint32_t *word);
 
-/* Waits until `counter` of epoch `epoch` is durable, flushing if nobody else does. ST_TIMEOUT
- * does not mean that it is not kept, only that nobody knows yet. ST_OUTCOME_UNKNOWN. Never a code
- * that means "nothing was recorded". */
+/* Waits until `counter` of epoch `epoch` is durable, flushing if nobody else does.
+ * ST_OUTCOME_UNKNOWN: the flush failed, or did not end in time. */
 enum st_code st_log_wait_durable(struct st_log *log, uint64_t epoch, uint64_t counter);
 
 /* Whether it is durable by now. Never waits. */

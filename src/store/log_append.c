@@ -422,7 +422,9 @@ enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail)
 {
     ST_ASSERT(log->locked[ST_LOCK_APPEND]);
     st_page_tail(log->page, tail);
-    enum st_code code;
+    enum st_code code = st_unused_end(log, tail);
+    if (code != ST_OK)
+        return code;
     if (tail->segment == 0 || tail->offset >= ST_SEGMENT_SIZE)
         code = rotate(log, tail);
     else

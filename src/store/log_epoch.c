@@ -98,6 +98,7 @@ static enum st_code settle_segment(struct st_log *log, struct st_writer w, uint6
 struct end {
     uint64_t watermark; /* up to here it was on disk */
     bool cut;           /* what is behind it does not count */
+    bool copied;        /* the state was copied or restored: the page tells nothing */
 };
 
 /*
@@ -107,7 +108,7 @@ struct end {
  */
 static enum st_code freeze(struct st_log *log, bool copied, struct end *end)
 {
-    *end = (struct end){0};
+    *end = (struct end){.copied = copied};
     if (!st_page_of_epoch(log) || copied)
         return ST_OK;
     bool running = st_page_valid(log);
@@ -209,7 +210,8 @@ static enum st_code settle(struct st_log *log, struct st_writer w, const struct 
         return code;
     if (tail.counter < watermark && !log->repairing)
         return damaged(log, w, &tail, watermark);
-    if (tail.counter < watermark)
+    /* A restore leaves the segments that are newer than its backup. */
+    if (tail.counter < watermark || old_end->copied)
         code = st_segments_aside(log, w, tail.counter);
     if (code != ST_OK)
         return code;
@@ -217,8 +219,7 @@ static enum st_code settle(struct st_log *log, struct st_writer w, const struct 
     if (tail.counter > 0) {
         code = st_context_read(log, w, NULL, &tail, &out->context);
         if (code == ST_OK && !st_vector_raise(&out->context, w, tail.counter))
-            code = st_fail(&log->fault, ST_LIMIT, "this replica has had more than %d epochs",
-                           ST_WRITERS_MAX);
+            code = st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
     }
     return code;
 }
@@ -278,58 +279,91 @@ static uint64_t page_number(const struct st_log *log)
     return tail.number;
 }
 
+#ifndef ST_EPOCHS_MAX /* a test has fewer */
+#define ST_EPOCHS_MAX ST_WRITERS_MAX
+#endif
+
+enum st_code st_epochs_used_up(struct st_log *log)
+{
+    log->epochs_used_up = true;
+    st_fail(
+        &log->fault, ST_READ_ONLY,
+        "this workspace was written to after %d restarts, which is the limit; it can still be read",
+        ST_EPOCHS_MAX);
+    return st_hint(&log->fault, "nothing was recorded; a person moves facts and tasks to a new "
+                                "workspace with `strata export` and `strata import`");
+}
+
+/* Makes *id the identity of the next epoch, and writes its first record. */
+static enum st_code epoch_next(struct st_log *log, const char *reason, const struct settled *old,
+                               struct st_identity *id, struct st_tail *tail)
+{
+    uint64_t random;
+    if (old->context.count >= ST_EPOCHS_MAX)
+        return st_epochs_used_up(log);
+    enum st_code code = st_random_id(log, &random);
+    if (code == ST_OK)
+        code = st_fingerprint(log, id);
+    if (code != ST_OK)
+        return code;
+    id->epoch = (st_epoch_ordinal(id->epoch) + 1) << 48 | (random & 0xffffffffffffu);
+    snprintf(id->reason, sizeof id->reason, "%s", reason);
+    if (suffix_is_due(reason))
+        st_suffix_renew(id);
+    return first_record(log, id, old, tail);
+}
+
+static enum st_code epoch_end(struct st_log *log, bool copied, struct settled *old)
+{
+    struct end end;
+    enum st_code code = copied ? flush_copy(log) : ST_OK;
+    if (code == ST_OK)
+        code = freeze(log, copied, &end);
+    if (code == ST_OK)
+        code = settle(log, st_log_writer(log), &end, old);
+#ifndef ST_DEFECT_NUMBERS_FROM_DISK
+    if (code == ST_OK && page_number(log) > old->tail.number)
+        old->tail.number = page_number(log);
+#endif
+    return code;
+}
+
 enum st_code st_epoch_begin(struct st_log *log, const char *reason)
 {
     ST_ASSERT(log->locked[ST_LOCK_APPEND] && log->page != NULL);
-    bool resumed = false;
+    bool resumed = false, copied = strcmp(reason, "copy") == 0,
+         booted = strcmp(reason, "boot") == 0;
     enum st_code code = st_mend_resume(log, &resumed);
     /* A copy of a state that is in the middle of it comes to the same new epoch as the state. */
-    if (code != ST_OK || (resumed && strcmp(reason, "copy") != 0))
+    if (code != ST_OK || (resumed && !copied))
         return code;
     struct st_identity id = log->identity;
-    struct st_writer old_writer = {id.replica, id.epoch};
     struct settled old = {0};
     st_vector_init(&old.context, log->alloc);
     st_point(log, "epoch.begin");
-    bool copied = strcmp(reason, "copy") == 0;
-    struct end end = {0};
-    if (copied)
-        code = flush_copy(log);
-    if (code == ST_OK && id.epoch != 0)
-        code = freeze(log, copied, &end);
-    if (code == ST_OK && id.epoch != 0)
-        code = settle(log, old_writer, &end, &old);
-#ifndef ST_DEFECT_NUMBERS_FROM_DISK
-    if (code == ST_OK && page_number(log) > old.tail.number)
-        old.tail.number = page_number(log);
-#endif
-    uint64_t random;
-    if (code == ST_OK)
-        code = st_random_id(log, &random);
-    if (code == ST_OK)
-        code = st_fingerprint(log, &id);
-    struct st_tail tail = {0};
-    if (code == ST_OK) {
-        uint64_t ordinal = st_epoch_ordinal(id.epoch) + 1;
-        id.epoch = ordinal << 48 | (random & 0xffffffffffffu);
-        memcpy(id.boot_id, log->boot_id, 16);
-        snprintf(id.reason, sizeof id.reason, "%s", reason);
-        if (suffix_is_due(reason))
-            st_suffix_renew(&id);
-        code = first_record(log, &id, &old, &tail);
-    }
+    if (id.epoch != 0)
+        code = epoch_end(log, copied, &old);
+    struct st_tail tail = old.tail;
+    if (code == ST_OK && !(booted && st_unused(log, &tail)))
+        code = epoch_next(log, reason, &old, &id, &tail);
+    st_vector_release(&old.context);
     st_point(log, "epoch.recorded");
+    memcpy(id.boot_id, log->boot_id, 16);
     if (code == ST_OK)
         code = st_identity_store(log, &id);
+    if (code == ST_OK)
+        code = st_volume_store(log);
     st_point(log, "epoch.stored");
-    if (code == ST_OK) {
-        st_segment_close(log);
-        log->identity = id;
-        st_page_begin(log, &tail);
-        log->began_epoch = true;
-    }
-    st_vector_release(&old.context);
-    return code;
+    if (code != ST_OK)
+        return code;
+    st_segment_close(log);
+    log->identity = id;
+    if (booted)
+        st_unused_mark(log);
+    st_witness_advance(log, st_mark(id.epoch, tail.counter));
+    st_page_begin(log, &tail);
+    log->began_epoch = true;
+    return ST_OK;
 }
 
 /* A version before this one, which made no numbers, has written here in this boot. */
@@ -348,10 +382,13 @@ enum st_code st_epoch_due(struct st_log *log, const char **reason)
     enum st_code code = st_fingerprint(log, &now);
     if (code != ST_OK)
         return code;
-    if (memcmp(log->identity.boot_id, log->boot_id, 16) != 0)
-        *reason = "boot";
-    else if (!st_fingerprint_same(&log->identity, &now))
+    st_boot_recognize(log);
+    if (!st_fingerprint_same(&log->identity, &now))
         *reason = "copy";
+    else if (st_witness_objects(log))
+        *reason = "restored";
+    else if (memcmp(log->identity.boot_id, log->boot_id, 16) != 0)
+        *reason = "boot";
     else if (!st_page_valid(log))
         *reason = page_is_older(log) ? "upgrade" : "doubt";
     else if (st_page_frozen(log->page))
@@ -361,13 +398,15 @@ enum st_code st_epoch_due(struct st_log *log, const char **reason)
 
 enum st_code st_epoch_check(struct st_log *log)
 {
-    enum st_code code = st_identity_load(log);
     const char *reason = NULL;
+    enum st_code code = st_log_present(log, 0);
+    if (code == ST_OK)
+        code = st_identity_load(log);
     if (code == ST_OK)
         code = st_epoch_due(log, &reason);
-    if (code == ST_OK && reason != NULL)
-        code = st_epoch_begin(log, reason);
-    return code;
+    if (code != ST_OK || reason == NULL)
+        return code;
+    return strcmp(reason, "restored") == 0 ? st_log_disown(log) : st_epoch_begin(log, reason);
 }
 
 enum st_code st_log_renew(struct st_log *log, const char *reason)

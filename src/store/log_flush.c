@@ -99,10 +99,12 @@ static enum st_code flush_to(struct st_log *log, uint64_t target)
 #ifdef ST_DEFECT_DURABLE_AFTER_FAILED_FLUSH
     r = 0;
 #endif
-    if (r < 0)
+    if (r < 0) {
         st_page_freeze(log, epoch);
-    else
+    } else {
+        st_witness_advance(log, mark);
         st_page_publish(page, epoch, target);
+    }
     st_point(log, "flush.published");
     flushing_clear(page, mark);
     return r < 0 ? st_flush_unknown(log) : ST_OK;
@@ -229,7 +231,7 @@ static enum st_code help(struct st_log *log)
 
 enum st_code st_log_not_in_time(struct st_log *log)
 {
-    st_fail(&log->fault, ST_TIMEOUT,
+    st_fail(&log->fault, ST_OUTCOME_UNKNOWN,
             "the write is in the log, but it was not flushed within %" PRIu64 " ms", log->wait_ms);
     return st_hint(&log->fault,
                    "do not write it again: `strata log` shows it; look whether the disk or the "

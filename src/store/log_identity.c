@@ -177,7 +177,35 @@ enum st_code st_log_describe(const struct st_env *env, const char *dir,
     return code;
 }
 
-/* What tells a copied or restored state directory from the one that the identity was made in. */
+#define VOLUME_LENGTH 17 /* 16 hex digits and a newline */
+
+enum st_code st_volume_store(struct st_log *log)
+{
+    char text[VOLUME_LENGTH + 1];
+    uint64_t id;
+    if (!log->env->volume_id(log->env->ctx, log->dir, &id))
+        return ST_OK;
+    snprintf(text, sizeof text, "%016" PRIx64 "\n", id);
+    return st_log_replace(log, "volume", text, VOLUME_LENGTH);
+}
+
+/* Whether the state is on the same file system as before, under another device number. */
+static bool is_renumbered(struct st_log *log)
+{
+    const struct st_env *env = log->env;
+    char path[ST_PATH_SIZE], text[VOLUME_LENGTH];
+    uint64_t now, before;
+    if (!env->volume_id(env->ctx, log->dir, &now) ||
+        st_path(&log->fault, path, log->dir, "volume", NULL) != ST_OK)
+        return false;
+    int fd = env->open(env->ctx, path, ST_OPEN_READ);
+    if (fd < 0) /* version 0.1.0 wrote none: then the birth times decide */
+        return fd == -ENOENT && log->identity.birth_ns != 0;
+    ssize_t n = env->pread(env->ctx, fd, text, sizeof text, 0);
+    env->close(env->ctx, fd);
+    return n == VOLUME_LENGTH && st_parse_hex64(text, &before) && before == now;
+}
+
 enum st_code st_fingerprint(struct st_log *log, struct st_identity *id)
 {
     const struct st_env *env = log->env;
@@ -195,9 +223,11 @@ enum st_code st_fingerprint(struct st_log *log, struct st_identity *id)
         return code;
     id->inode = dir.inode;
     id->birth_ns = dir.birth_ns;
-    id->fs_id = dir.fs_id;
     id->page_inode = page.inode;
     id->page_birth_ns = page.birth_ns;
+    id->fs_id = log->identity.fs_id;
+    if (dir.fs_id != id->fs_id && !(st_fingerprint_same(id, &log->identity) && is_renumbered(log)))
+        id->fs_id = dir.fs_id;
     return ST_OK;
 }
 

@@ -3,6 +3,8 @@
  *   log_identity.c  who writes here, and where everything lies
  *   log_page.c      the page that all processes share
  *   log_present.c   whether the state is still the one that was opened
+ *   log_witness.c   whether it was restored over itself
+ *   log_boot.c      whether the machine was restarted
  *   log_epoch.c     when it may not be the log that it was, a new epoch
  *   log_tail.c      the locks and the tail rule
  *   log_append.c    segments, appending
@@ -57,6 +59,8 @@ enum st_code st_identity_load(struct st_log *log);
 enum st_code st_identity_store(struct st_log *log, const struct st_identity *id);
 /* What tells a copied or restored state directory from the one that the identity was made in. */
 enum st_code st_fingerprint(struct st_log *log, struct st_identity *id);
+/* Writes the file `volume`, where the file system has no id that survives another order of disks. */
+enum st_code st_volume_store(struct st_log *log);
 bool st_fingerprint_same(const struct st_identity *a, const struct st_identity *b);
 
 /* --- log_present.c ------------------------------------------------------------------------------ */
@@ -67,6 +71,28 @@ bool st_fingerprint_same(const struct st_identity *a, const struct st_identity *
 enum st_code st_log_present(struct st_log *log, uint64_t after_ns);
 /* Says so. */
 enum st_code st_log_replaced(struct st_log *log);
+/* The append lock is held: gives up the page, and with it the fingerprint. The next process that opens the
+ * state finds a copy; all that have it open find it replaced, this one too (ST_UNAVAILABLE). */
+enum st_code st_log_disown(struct st_log *log);
+
+/* --- log_witness.c ------------------------------------------------------------------------------ */
+
+/* The log is on disk up to this mark. If this fails, the witness stays behind until the next flush. */
+void st_witness_advance(struct st_log *log, uint64_t mark);
+/* Whether the state was restored over itself. Without the append lock, true is only a suspicion. */
+bool st_witness_objects(struct st_log *log);
+
+/* --- log_boot.c --------------------------------------------------------------------------------- */
+
+/* When the kernel started, as the page keeps it; 0: not known. */
+uint32_t st_boot_time(const struct st_log *log);
+/* If the page is of the running kernel, log->boot_id becomes the id that the page has for it. */
+void st_boot_recognize(struct st_log *log);
+/* The append lock is held for these three. They mark a new epoch as unused, ask whether it still is, and end
+ * that before an append. */
+void st_unused_mark(struct st_log *log);
+bool st_unused(struct st_log *log, const struct st_tail *tail);
+enum st_code st_unused_end(struct st_log *log, const struct st_tail *tail);
 
 /* --- log_page.c -------------------------------------------------------------------------------- */
 
@@ -119,6 +145,8 @@ enum st_code st_epoch_due(struct st_log *log, const char **reason);
 /* The append lock is held: reloads the identity, begins a new epoch when one is due. */
 enum st_code st_epoch_check(struct st_log *log);
 enum st_code st_epoch_begin(struct st_log *log, const char *reason);
+/* ST_READ_ONLY: no further epoch can begin. */
+enum st_code st_epochs_used_up(struct st_log *log);
 /* A suffix for the numbers of this epoch: they can be no others than those made before. */
 void st_suffix_renew(struct st_identity *id);
 /* Moves whole segments that begin behind `counter` to quarantine. */
@@ -162,6 +190,8 @@ static inline void st_tail_after(struct st_tail *tail, const struct st_record *h
  */
 enum st_code st_tail_scan(struct st_log *log, int fd, struct st_writer w, struct st_tail *tail,
                           uint64_t last, bool *broken);
+/* The last whole record of the current epoch, without the page. */
+enum st_code st_tail_from_files(struct st_log *log, struct st_tail *out);
 /* Cuts the file at tail->offset; what is behind that, but for room, is copied to quarantine first, durably. */
 enum st_code st_tail_cut(struct st_log *log, int fd, const struct st_tail *tail);
 

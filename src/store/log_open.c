@@ -44,7 +44,9 @@ static enum st_code log_begin(struct st_log *log, const struct st_env *env,
                        ST_PATH_SIZE - 1);
     strcpy(log->dir, dir);
     int r = env->boot_id(env->ctx, log->boot_id);
-    return r < 0 ? st_fail_system(&log->fault, r, "cannot read the boot id") : ST_OK;
+    if (r < 0) /* another boot, unless st_boot_recognize() knows better */
+        r = env->random(env->ctx, log->boot_id, sizeof log->boot_id);
+    return r < 0 ? st_fail_system(&log->fault, r, "cannot get random numbers") : ST_OK;
 }
 
 /* The append lock, of a log that was not looked at yet. */
@@ -56,21 +58,36 @@ static enum st_code take_first(struct st_log *log)
     return code == ST_OK ? st_log_take(log, ST_LOCK_APPEND, log->wait_ms) : code;
 }
 
+static enum st_code page_remap(struct st_log *log)
+{
+    if (log->page != NULL)
+        log->env->unmap(log->env->ctx, log->page, sizeof *log->page);
+    log->page = NULL;
+    return st_page_map(log);
+}
+
+/* The append lock is held. After a restore the page is replaced, by this process or by the one before it. */
+static enum st_code check_first(struct st_log *log)
+{
+    enum st_code code = st_epoch_check(log);
+    if (code != ST_UNAVAILABLE)
+        return code;
+    code = page_remap(log);
+    return code == ST_OK ? st_epoch_check(log) : code;
+}
+
 static enum st_code open_writable(struct st_log *log)
 {
-    enum st_code code = locks_open(log);
-    if (code != ST_OK)
-        return code;
-    code = st_page_map(log);
     const char *reason = NULL;
+    enum st_code code = locks_open(log);
     if (code == ST_OK)
-        code = st_epoch_due(log, &reason);
-    if (code == ST_OK && reason != NULL) {
-        code = st_log_take(log, ST_LOCK_APPEND, log->wait_ms);
-        if (code == ST_OK)
-            code = st_epoch_check(log);
-        st_log_drop(log, ST_LOCK_APPEND);
-    }
+        code = st_page_map(log);
+    if (code != ST_OK || (st_epoch_due(log, &reason) == ST_OK && reason == NULL))
+        return code;
+    code = st_log_take(log, ST_LOCK_APPEND, log->wait_ms);
+    if (code == ST_OK)
+        code = check_first(log);
+    st_log_drop(log, ST_LOCK_APPEND);
     return code;
 }
 
@@ -87,10 +104,8 @@ enum st_code st_log_open(struct st_log *log, const struct st_env *env, const str
     }
     if (read_only && (code == ST_OK || code == ST_READ_ONLY)) {
         log->read_only = true;
-        if (log->page != NULL)
-            env->unmap(env->ctx, log->page, sizeof *log->page);
-        log->page = NULL;
-        code = st_page_map(log);
+        code = page_remap(log);
+        st_boot_recognize(log);
     }
     return code;
 }
@@ -215,6 +230,7 @@ enum st_code st_log_repair(const struct st_env *env, const struct st_alloc *allo
     log.repairing = true;
     if (code == ST_OK)
         code = st_identity_load(&log);
+    st_boot_recognize(&log);
     if (code == ST_OK)
         code = st_epoch_begin(&log, "repair");
     if (code != ST_OK)

@@ -38,3 +38,20 @@ enum st_code st_log_present(struct st_log *log, uint64_t after_ns)
     log->looked_ns = now;
     return ST_OK;
 }
+
+enum st_code st_log_disown(struct st_log *log)
+{
+    const struct st_env *env = log->env;
+    char path[ST_PATH_SIZE];
+    enum st_code code = st_path(&log->fault, path, log->dir, "page", NULL);
+    if (code != ST_OK)
+        return code;
+    st_atomic_store(&log->page->magic, 0u);
+    int r = env->unlink(env->ctx, path);
+    /* While the old page is mapped, the new one cannot get its inode. */
+    int fd = r >= 0 ? env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE) : r;
+    if (fd < 0)
+        return st_fail_system(&log->fault, fd, "cannot replace %s", path);
+    env->close(env->ctx, fd);
+    return st_log_replaced(log);
+}

@@ -54,6 +54,8 @@ enum st_code st_log_lock_timeout(struct st_log *log)
 
 enum st_code st_log_refuse(struct st_log *log)
 {
+    if (log->epochs_used_up)
+        return st_epochs_used_up(log);
     st_fail(&log->fault, ST_READ_ONLY, "the state in %s is read-only here", log->dir);
     return st_hint(&log->fault,
                    "nothing was recorded; use the MCP tools of this session, or "
@@ -269,7 +271,7 @@ enum st_code st_log_lock(struct st_log *log)
     if (code != ST_OK)
         return code;
     st_point(log, "append.locked");
-    if (!st_page_valid(log) || st_page_frozen(log->page))
+    if (!st_page_valid(log) || st_page_frozen(log->page) || st_witness_objects(log))
         code = st_epoch_check(log);
     if (code == ST_OK)
         code = st_log_present(log, ST_LOOK_NS);
@@ -300,8 +302,7 @@ static enum st_code read_to_end(struct st_log_reader *r, struct st_tail *out)
     return code == ST_NOT_FOUND || code == ST_DAMAGED ? ST_OK : code;
 }
 
-/* Without a page: what the files say. */
-static enum st_code tail_from_files(struct st_log *log, struct st_tail *out)
+enum st_code st_tail_from_files(struct st_log *log, struct st_tail *out)
 {
     struct st_log_reader r;
     enum st_code code = st_log_reader_open(&r, log->env, log->alloc, log->dir, st_log_writer(log));
@@ -344,7 +345,7 @@ enum st_code st_log_tail(struct st_log *log, struct st_tail *out)
                 return code;
         }
         if (!st_page_valid(log))
-            return tail_from_files(log, out);
+            return st_tail_from_files(log, out);
         st_page_tail(log->page, out);
         /* Where an epoch began meanwhile, it may be that one's. */
     } while (!st_page_valid(log));

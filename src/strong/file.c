@@ -295,6 +295,12 @@ static enum st_code file_give_up(struct st_order *o)
     return st_role_give_up(file_of(o));
 }
 
+static enum st_code file_renew(struct st_order *o)
+{
+    struct st_file *f = file_of(o);
+    return st_log_renew(&f->log, "doubt") == ST_OK ? ST_OK : st_file_log_fault(f);
+}
+
 static enum st_code file_hold(struct st_order *o)
 {
     struct st_file *f = file_of(o);
@@ -351,6 +357,7 @@ static const struct st_order_engine engine = {
     .wall_ms = file_wall_ms,
     .take = file_take,
     .give_up = file_give_up,
+    .renew = file_renew,
     .hold = file_hold,
     .release = file_release,
     .workspace = file_workspace,

@@ -331,3 +331,21 @@ enum st_code st_strong_force(struct st_strong *s, const char *person, const char
     s->order->engine->release(s->order);
     return code;
 }
+
+enum st_code st_strong_restored(struct st_strong *s, const char *person, const char *reason)
+{
+    struct st_order *o = s->order;
+    struct st_strong_head head;
+    enum st_code code = o->engine->hold(o);
+    if (code != ST_OK)
+        return st_strong_fail(s, code);
+    code = st_strong_head(s, &head);
+    bool decided = code == ST_OK && !head.sealed && st_strong_here(s);
+    if (code == ST_OK &&
+        ((decided && o->engine->give_up(o) != ST_OK) || o->engine->renew(o) != ST_OK))
+        code = st_strong_fail(s, o->fault.code);
+    if (code == ST_OK && decided)
+        code = force(s, person, reason);
+    o->engine->release(o);
+    return code;
+}

@@ -27,6 +27,7 @@
  *     another leader).
  *   - take: this place decides from now on. Who may call it: st_strong_force(), st_strong_accept().
  *   - give_up: it does not any more.
+ *   - renew: this place was rolled back. Later entries get marks that no forgotten entry had.
  *   - hold: nobody else takes this place, or writes its copy, until release(). ST_UNAVAILABLE: not to
  *     be had in time.
  *   - place: a name for this place that no copy of it has, for a seal to name.
@@ -108,6 +109,7 @@ struct st_order_engine {
     uint64_t (*wall_ms)(struct st_order *o);
     enum st_code (*take)(struct st_order *o, const char *by);
     enum st_code (*give_up)(struct st_order *o);
+    enum st_code (*renew)(struct st_order *o);
     enum st_code (*hold)(struct st_order *o);
     void (*release)(struct st_order *o);
     uint64_t (*workspace)(struct st_order *o);

@@ -227,7 +227,10 @@ enum st_code st_strong_begin(struct st_strong *s)
     if (code == ST_OK)
         return ST_OK;
     o->engine->end(o);
-    return st_strong_fail(s, code);
+    if (code != ST_OUTCOME_UNKNOWN)
+        return st_strong_fail(s, code);
+    st_fail(&s->fault, ST_TIMEOUT, "cannot read the ledger: its last entries are not on disk yet");
+    return st_hint(&s->fault, "try again; if it stays so, check the disk");
 }
 
 enum st_code st_strong_peek(struct st_strong *s)
@@ -385,7 +388,12 @@ enum st_code st_strong_order(struct st_strong *s, struct st_str agent, uint64_t 
     code = o->engine->answer(o, mark, results, count);
     if (code == ST_OK)
         code = durable(s, mark);
-    return code == ST_OK ? ST_OK : st_strong_fail(s, code);
+    if (code == ST_OK)
+        return ST_OK;
+    /* The entry is in the log, whatever failed after that. */
+    st_fail(&s->fault, ST_OUTCOME_UNKNOWN, "%s", o->fault.message);
+    return st_hint(&s->fault,
+                   "it may have taken effect: look at `strata log --ops` before you repeat it");
 }
 
 enum st_code st_strong_submit(struct st_strong *s, struct st_str agent, uint64_t incarnation,

@@ -78,7 +78,7 @@ uint64_t st_strong_workspace(const struct st_strong *s);
 
 /* Orders the commands as one entry (all or none ordered; each has its own verdict) and returns when
  * it is durable and applied. Expiries that are due go before them, in the same entry.
- * ST_UNAVAILABLE: nothing was ordered, or the log is sealed. ST_OUTCOME_UNKNOWN, ST_TIMEOUT:
+ * ST_UNAVAILABLE: nothing was ordered, or the log is sealed. ST_OUTCOME_UNKNOWN:
  * ordered, or not. */
 enum st_code st_strong_submit(struct st_strong *s, struct st_str agent, uint64_t incarnation,
                               struct st_command *commands, size_t count,
@@ -163,6 +163,8 @@ enum st_code st_strong_hold_to(struct st_strong *s, uint64_t generation, uint64_
                                const char *head, bool *doubted);
 /* Gives this place the role although nobody was asked: a higher generation, forced. */
 enum st_code st_strong_force(struct st_strong *s, const char *person, const char *reason);
+/* This place may have forgotten entries. If it decides, it goes on as after st_strong_force(). */
+enum st_code st_strong_restored(struct st_strong *s, const char *person, const char *reason);
 
 /* --- deadlines (due.c) ------------------------------------------------------------------------ */
 

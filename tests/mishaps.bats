@@ -1,0 +1,150 @@
+#!/usr/bin/env bats
+# mishaps.bats - restored backups, a slow disk, a wrong clock. STRATA: the program; STRATA_MORTAL: the
+# same with a clock and a disk that can be set.
+
+load helpers
+
+setup() {
+    program_alone
+    export EFFECTS=$BATS_TEST_TMPDIR/effects
+    in_workspace
+}
+
+teardown() {
+    rm -f "$BATS_TEST_TMPDIR/slow"
+}
+
+pay() { # pay STATUS [KEY]
+    try "$1" once --key "${2:-pay}" -- sh -c 'echo paid >>"$EFFECTS"'
+}
+
+# --- backups ---
+
+restored_by() { # restored_by COMMAND
+    strata add early >/dev/null
+    strata once --key first -- true
+    cp -a .strata backup
+    same "$(strata add forgotten)" 2
+    pay 0
+    eval "$1"
+    try 0 add later
+    has "$stderr" "copied or restored"
+    has "$output" "@desk-"
+    pay 116
+    person 0 coordinator move --force --reason restored
+    pay 117
+    ran 1
+    try 0 doctor
+}
+
+@test "restored with cp -a" { restored_by 'cp -a backup/. .strata/'; }
+@test "restored with cp -r" { restored_by 'cp -r backup/. .strata/'; }
+@test "restored with tar" { restored_by 'tar -C backup -c . | tar -C .strata -x'; }
+@test "restored with rsync" { restored_by 'rsync -a --delete backup/ .strata/'; }
+@test "restored with rsync in place" { restored_by 'rsync -aI --inplace --delete backup/ .strata/'; }
+
+@test "restored from a backup of version 0.1.0, which has no witness" {
+    restored_by 'rm -r backup/witness backup/strong/witness; cp -a backup/. .strata/'
+}
+
+@test "restored, and then many agents start at once: no write is lost" {
+    cp -a .strata backup
+    strata fact set api port 1
+    cp -a backup/. .strata/
+    seq 20 | xargs -P 20 -I @ "$STRATA" fact set e@ a v
+    same "$(strata fact list | grep -c '^e')" 20
+}
+
+@test "making a backup, or changing modes and times, is no restore" {
+    pay 0
+    cp -al .strata links
+    chmod -R g+w .strata
+    find .strata -exec touch {} +
+    mv ../work ../moved
+    pay 0 next
+    same "$stderr" ""
+}
+
+@test "restored: after the rollback of a whole machine, what the copy cannot know is in doubt" {
+    pay 0 early
+    cp -a .strata backup
+    pay 0
+    roll_back backup .strata
+    try 0 restored --json
+    json .data.here
+    pay 117
+    pay 0 early
+    ran 2
+    has "$(strata add later)" "@desk-"
+    try 0 lock acquire db
+}
+
+@test "restored: it does not let a second copy decide" {
+    cp -a . ../copy
+    cd ../copy
+    try 0 restored
+    has "$output" "does not decide"
+    pay 116
+}
+
+# --- a slow disk ---
+
+hangs_in_its_flush() { # hangs_in_its_flush ARGUMENT...
+    : >../slow
+    STRATA_SLOW_DISK=../slow "$STRATA_MORTAL" "$@" 3>&- &
+    eventually test -s ../slow
+}
+
+@test "a write that was not flushed in time has an unknown outcome" {
+    hangs_in_its_flush fact set a b 1
+    try 7 add "pay the bill" --wait 200ms
+    try 7 send ann hello --create --wait 200ms
+    try 7 fact set a b 2 --wait 200ms
+    rm ../slow
+    wait $!
+    has "$(strata list)" "pay the bill"
+}
+
+@test "an import that fails midway does not say that nothing was recorded" {
+    seq 20000 | sed 's/.*/{"entity":"e&","attribute":"a","value":"v"}/' >facts.jsonl
+    seq 20000 | sed 's/.*/{"id":"t-&","title":"task &","status":"open"}/' >tasks.jsonl
+    with_room() ( # KB, for any file
+        trap '' XFSZ
+        ulimit -f "$1"
+        strata "${@:2}"
+    )
+    run -7 with_room 400 import facts.jsonl
+    has "$output" "only a part"
+    try 0 import facts.jsonl
+    same "$(strata status --json | jq .data.attributes)" 20000
+    run -7 with_room 2000 import --format beads tasks.jsonl
+    has "$output" "only a part"
+}
+
+# --- a wrong clock ---
+
+with_clock() { # with_clock YEARS ARGUMENT...
+    echo $(($1 * 365 * 86400)) >../ahead
+    STRATA_CLOCK_AHEAD=../ahead "$STRATA_MORTAL" "${@:2}"
+}
+
+is_now() { # is_now TIME
+    local distance=$(($(date +%s) - $(date -d "$1" +%s)))
+    [ "${distance#-}" -lt 120 ] || { echo "not now: $1"; return 1; }
+}
+
+@test "after a command with a wrong clock, later writes have the right date and win" {
+    for years in 10 -10; do
+        with_clock $years fact set api port wrong
+        is_now "$(strata fact set api port right --json | jq -r .data.time)"
+        same "$(strata fact get api port)" right
+        same "$(strata fact get api port --as-of 2200-01-01T00:00:00Z)" right
+    done
+}
+
+@test "a status and a sign of life from a wrong clock do not stay for ever" {
+    with_clock 10 beat wrong
+    strata beat right
+    has "$(strata agent list)" right
+    has "$(with_clock 1 agent list)" gone
+}

@@ -1,0 +1,45 @@
+/* test_epochs.c - restarts, in a build that allows ST_EPOCHS_MAX epochs only. */
+#include "lib_world.h"
+
+static void test_restarts_without_a_write_use_no_epoch(void **state)
+{
+    (void)state;
+    size_t writers;
+    world_init("a");
+    for (int boot = 0; boot <= 5 * ST_EPOCHS_MAX; boot++) {
+        world_boot = (uint8_t)boot;
+        strata *s = world_open("a", "ann");
+        if (boot == 0 || boot == 5 * ST_EPOCHS_MAX)
+            world_set(s, "api", "port", "1");
+        world_shows(s, "api", "port", "1");
+        strata_close(s);
+    }
+    world_records("a", &writers);
+    assert_int_equal(writers, 2);
+}
+
+static void test_at_the_limit_all_can_be_read(void **state)
+{
+    (void)state;
+    world_init("a");
+    for (int boot = 0; boot < ST_EPOCHS_MAX + 2; boot++) {
+        world_boot = (uint8_t)boot;
+        strata *s = world_open("a", "ann");
+        expect_code(s, world_write(s, STRATA_COUNT, "written", NULL, "1", NULL),
+                    boot < ST_EPOCHS_MAX ? STRATA_OK : STRATA_READ_ONLY);
+        if (boot >= ST_EPOCHS_MAX)
+            assert_non_null(strstr(strata_last_error(s)->hint, "strata export"));
+        strata_close(s);
+    }
+    assert_int_equal(world_counted("a"), ST_EPOCHS_MAX);
+}
+
+int main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
+    const struct CMUnitTest tests[] = {
+        TEST(test_restarts_without_a_write_use_no_epoch),
+        TEST(test_at_the_limit_all_can_be_read),
+    };
+    return cmocka_run_group_tests_name("epochs", tests, NULL, NULL);
+}
