@@ -52,6 +52,7 @@ store_sources = files(
   'store/index_names.c',
   'store/index_near.c',
   'store/index_rows.c',
+  'store/index_shm.c',
   'store/index_whole.c',
   'store/intake.c',
   'store/log_append.c',

@@ -22,6 +22,9 @@ enum {
     ST_OPEN_EXCLUSIVE = 4, /* with CREATE: fail with -EEXIST when present */
 };
 
+/* From map(): the file system may copy on write, so that a store may need room on the disk (shared.h). */
+#define ST_MAP_COPIES 1
+
 struct st_file_info {
     uint64_t size; /* bytes */
     uint64_t inode;
@@ -63,8 +66,10 @@ struct st_env {
     int (*lock_try)(void *ctx, int fd);
     int (*unlock)(void *ctx, int fd);
 
-    /* Shared memory over the first `size` bytes of a file; coherent between processes. */
+    /* Shared memory over the first `size` bytes of a file; coherent between processes. 0 or ST_MAP_COPIES. */
     int (*map)(void *ctx, int fd, size_t size, bool writable, void **out);
+    /* Only after ST_MAP_COPIES: gets the room for a store into these bytes. -ENOSPC: it would raise SIGBUS. */
+    int (*map_prepare)(void *ctx, void *p, size_t size);
     void (*unmap)(void *ctx, void *p, size_t size);
     /* Sleeps while *word == expected, at most timeout_ns. Spurious returns are fine. */
     void (*futex_wait)(void *ctx, uint32_t *word, uint32_t expected, uint64_t timeout_ns);

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/futex.h>
+#include <linux/magic.h>
 #include <sched.h>
 #include <stdio.h>
 #include <string.h>
@@ -21,6 +22,10 @@
 #include <unistd.h>
 
 #define NS_PER_S 1000000000u
+
+#ifndef MADV_POPULATE_WRITE
+#define MADV_POPULATE_WRITE 23
+#endif
 
 static int result(int r)
 {
@@ -222,7 +227,19 @@ static int posix_map(void *ctx, int fd, size_t size, bool writable, void **out)
     if (p == MAP_FAILED)
         return -errno;
     *out = p;
-    return 0;
+    struct statfs fs;
+    bool in_place =
+        fstatfs(fd, &fs) == 0 && (fs.f_type == EXT4_SUPER_MAGIC || fs.f_type == TMPFS_MAGIC);
+    return in_place ? 0 : ST_MAP_COPIES;
+}
+
+/* Linux before 5.14 cannot tell, and answers EINVAL. */
+static int posix_map_prepare(void *ctx, void *p, size_t size)
+{
+    (void)ctx;
+    size_t before = (uintptr_t)p % (size_t)sysconf(_SC_PAGESIZE);
+    int r = result(madvise((char *)p - before, before + size, MADV_POPULATE_WRITE));
+    return r == -EFAULT ? -ENOSPC : 0;
 }
 
 static void posix_unmap(void *ctx, void *p, size_t size)
@@ -321,6 +338,7 @@ const struct st_env *st_env_posix(void)
         .lock_try = posix_lock_try,
         .unlock = posix_unlock,
         .map = posix_map,
+        .map_prepare = posix_map_prepare,
         .unmap = posix_unmap,
         .futex_wait = posix_futex_wait,
         .futex_wake_all = posix_futex_wake_all,

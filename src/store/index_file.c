@@ -115,6 +115,8 @@ static enum st_code database_open(struct st_index *x, const char *path, bool rea
                 (read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
     if (sqlite3_open_v2(path, &x->db, flags, NULL) != SQLITE_OK)
         return st_index_sql_fail(x, "open");
+    if (x->log->copies_on_write)
+        st_index_guard_shm(x->db);
     /* Checkpoints are writes: they happen under the index lock, never on closing. */
     sqlite3_db_config(x->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
     sqlite3_wal_hook(x->db, note_wal_pages, x);
@@ -191,8 +193,7 @@ static enum st_code open_create(struct st_index *x, const char *path)
         code = st_index_run(x, schema, "create");
         if (code == ST_OK)
             code = index_remove(x, OLD_NAME); /* a process of that release makes it anew */
-    }
-    else if (code == ST_OK && version != INDEX_VERSION)
+    } else if (code == ST_OK && version != INDEX_VERSION)
         code = ST_DAMAGED;
     if (code != ST_DAMAGED)
         return code;

@@ -231,4 +231,9 @@ void st_history_set_previous(struct st_index *x, uint64_t number, uint64_t previ
 enum st_code st_history_flush(struct st_index *x);
 void st_history_forget(struct st_index *x);
 
+/* --- index_shm.c ------------------------------------------------------------------------------ */
+
+/* From now on a full disk gives SQLITE_FULL, not SIGBUS. For a database that was just opened. */
+void st_index_guard_shm(sqlite3 *db);
+
 #endif

@@ -98,6 +98,10 @@ enum st_code st_unused_end(struct st_log *log, const struct st_tail *tail);
 
 /* Maps the page, made if need be; a reader that cannot goes on without. */
 enum st_code st_page_map(struct st_log *log);
+/* Whether the disk has room, now, for a store into these bytes of a mapped file of the state (shared.h). */
+bool st_log_can_store(const struct st_log *log, void *p, size_t size);
+/* Says that it has none. */
+enum st_code st_log_no_space(struct st_log *log);
 /* The append lock is held: the page describes log->identity from now on, which ends at *tail. */
 void st_page_begin(struct st_log *log, const struct st_tail *tail);
 /* Whether the page describes log->identity, under any boot; under this one. */

@@ -32,6 +32,17 @@ void st_page_set_tail(struct st_page *page, const struct st_tail *tail)
     st_atomic_store(&page->tail_changes, changes + 1);
 }
 
+bool st_log_can_store(const struct st_log *log, void *p, size_t size)
+{
+    return !log->copies_on_write || log->env->map_prepare(log->env->ctx, p, size) == 0;
+}
+
+enum st_code st_log_no_space(struct st_log *log)
+{
+    st_fail(&log->fault, ST_NO_SPACE, "no space left on the disk of %s", log->dir);
+    return st_hint(&log->fault, "free some disk space and %s again", log->full ? "start" : "try");
+}
+
 enum st_code st_page_map(struct st_log *log)
 {
     const struct st_env *env = log->env;
@@ -63,6 +74,7 @@ enum st_code st_page_map(struct st_log *log)
     if (r < 0)
         return log->read_only ? ST_OK : st_fail_system(&log->fault, r, "cannot map %s", path);
     log->page = p;
+    log->copies_on_write = r == ST_MAP_COPIES;
     log->page_inode = info.inode;
     log->looked_ns = env->boot_ns(env->ctx);
     return ST_OK;

@@ -47,6 +47,8 @@ int st_shared_map(const struct st_env *env, const char *path, size_t size, int t
     int r = make_room(env, fd, size, tries);
     if (r >= 0)
         r = env->map(env->ctx, fd, size, true, out);
+    if (r == ST_MAP_COPIES && (r = env->map_prepare(env->ctx, *out, 1)) < 0)
+        env->unmap(env->ctx, *out, size);
     env->close(env->ctx, fd);
     return r;
 }

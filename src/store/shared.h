@@ -1,5 +1,9 @@
 /*
  * shared.h - a file as memory that the processes of one machine share.
+ *
+ * Where the file system copies on write (btrfs; XFS after a reflink), the first store after each write-back needs a
+ * new block, and raises SIGBUS if there is none. No allocation in advance prevents that. So a process asks for the
+ * room right before it stores (st_log_can_store()), and does without the store or refuses the write.
  */
 #ifndef ST_STORE_SHARED_H
 #define ST_STORE_SHARED_H

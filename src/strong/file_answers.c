@@ -128,7 +128,9 @@ void st_answers_put(struct st_file *f, struct st_mark mark, const struct st_ledg
             .before = (uint8_t)results[i].before,
         };
     s.checksum = slot_checksum(&s);
-    memcpy(slot_of(f->answers, mark.number, count), &s, SLOT_SIZE(count));
+    unsigned char *slot = slot_of(f->answers, mark.number, count);
+    if (st_log_can_store(&f->log, slot, SLOT_SIZE(count)))
+        memcpy(slot, &s, SLOT_SIZE(count));
 }
 
 bool st_answers_get(struct st_file *f, struct st_mark mark, struct st_ledger_result *results,
@@ -154,6 +156,13 @@ bool st_answers_get(struct st_file *f, struct st_mark mark, struct st_ledger_res
 
 /* --- sleeping, waking ------------------------------------------------------------------------- */
 
+/* Without room for the words, sleepers wake by their time-out. */
+static bool can_store(const struct st_file *f)
+{
+    return f->answers != NULL &&
+           st_log_can_store(&f->log, f->answers, offsetof(struct st_answers, few));
+}
+
 static uint32_t *word_of(struct st_answers *a, uint64_t round)
 {
     return round % 2 == 0 ? &a->wake_even : &a->wake_odd;
@@ -162,7 +171,7 @@ static uint32_t *word_of(struct st_answers *a, uint64_t round)
 void st_answers_round(struct st_file *f, uint64_t last)
 {
     struct st_answers *a = f->answers;
-    if (a != NULL)
+    if (can_store(f))
         st_atomic_store(&a->round, last << 1 | ((st_atomic_load(&a->round) + 1) & 1));
 }
 
@@ -187,7 +196,7 @@ void st_answers_sleep(struct st_file *f, const struct st_watch *w)
 {
     const struct st_env *env = f->log.env;
     struct st_answers *a = f->answers;
-    if (w->word == NULL) {
+    if (w->word == NULL || !can_store(f)) {
         env->sleep_ns(env->ctx, ST_SLEEP_NS_MAX / 20);
         return;
     }
@@ -204,14 +213,14 @@ static void wake(struct st_file *f, uint32_t *word)
 
 void st_answers_wake_round(struct st_file *f)
 {
-    if (f->answers != NULL)
+    if (can_store(f))
         wake(f, word_of(f->answers, st_atomic_load(&f->answers->round)));
 }
 
 void st_answers_wake_next(struct st_file *f)
 {
     struct st_answers *a = f->answers;
-    if (a == NULL)
+    if (!can_store(f))
         return;
     st_word_wake(f->log.env, word_of(a, st_atomic_load(&a->round) + 1), &a->sleepers, false);
     if (st_answers_rows_awaited(f))
@@ -220,7 +229,7 @@ void st_answers_wake_next(struct st_file *f)
 
 void st_answers_wake(struct st_file *f)
 {
-    if (f->answers == NULL)
+    if (!can_store(f))
         return;
     wake(f, &f->answers->wake_even);
     wake(f, &f->answers->wake_odd);
