@@ -99,6 +99,9 @@ enum st_code st_log_open(struct st_log *log, const struct st_env *env, const str
         code = st_identity_load(log);
     if (code == ST_OK && !read_only) {
         code = open_writable(log);
+        log->full = code == ST_NO_SPACE; /* for a new epoch, which reads do not need */
+        if (log->full)
+            code = ST_READ_ONLY;
         /* A sandbox that lets us only read: go on as a reader. */
         read_only = code == ST_READ_ONLY;
     }

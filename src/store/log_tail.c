@@ -56,6 +56,8 @@ enum st_code st_log_refuse(struct st_log *log)
 {
     if (log->epochs_used_up)
         return st_epochs_used_up(log);
+    if (log->full)
+        return st_log_no_space(log);
     st_fail(&log->fault, ST_READ_ONLY, "the state in %s is read-only here", log->dir);
     return st_hint(&log->fault,
                    "nothing was recorded; use the MCP tools of this session, or "
@@ -87,6 +89,10 @@ enum st_code st_log_take(struct st_log *log, enum st_lock_kind kind, uint64_t wa
     }
     if (r < 0)
         return st_fail_system(&log->fault, r, "cannot lock %s", log->dir);
+    if (log->page != NULL && !st_log_can_store(log, log->page, sizeof *log->page)) {
+        env->unlock(env->ctx, log->lock_fds[kind]);
+        return st_log_no_space(log);
+    }
     log->locked[kind] = true;
     if (log->page != NULL) {
         struct st_holder *h = &log->page->holders[kind];
@@ -101,7 +107,7 @@ void st_log_drop(struct st_log *log, enum st_lock_kind kind)
 {
     if (!log->locked[kind])
         return;
-    if (log->page != NULL)
+    if (log->page != NULL && st_log_can_store(log, log->page, sizeof *log->page))
         log->page->holders[kind].process_id = 0;
     log->env->unlock(log->env->ctx, log->lock_fds[kind]);
     log->locked[kind] = false;
