@@ -5,6 +5,7 @@
  * no time zone, no allocation for the command line. A signal ends the program as the shell
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
+#include "cli/bus.h"
 #include "cli/child.h"
 #include "cli/cli.h"
 #include "cli/transfer.h"
@@ -125,6 +126,7 @@ int main(int argc, char **argv)
     /* A parent may have had it ignored; a reader that leaves early ends us quietly, unless there is
      * something to be told of what was recorded. */
     (void)signal(SIGPIPE, only_tells(&c) || goes_on(&c) ? SIG_DFL : SIG_IGN);
+    bus_catch(&c, !only_tells(&c), wraps(&c));
     if (status == 0)
         status = run(&c);
     else if (wraps(&c))
