@@ -97,6 +97,8 @@ typedef struct strata_init_result {
  * Makes a workspace in dir (idempotent). In a clone of a Git repository whose remotes carry a
  * workspace already, makes another copy of that one. STRATA_UNAVAILABLE: a remote could not be asked
  * whether it does, and no other one does; nothing was made. STRATA_NOT_FOUND: `join` carries none.
+ * STRATA_INVALID: the file system cannot hold a state. After STRATA_OK, the message and the hint of
+ * *error are empty, or a warning about the file system.
  */
 int strata_init(const char *dir, const strata_init_options *options, strata_init_result *result,
                 strata_error *error);

@@ -72,6 +72,7 @@ store_sources = files(
   'store/mend.c',
   'store/mend_fork.c',
   'store/mend_rewrite.c',
+  'store/mount.c',
   'store/row_cache.c',
   'store/search.c',
   'store/search_words.c',

@@ -1,6 +1,7 @@
 /* doctor.c - checking everything: all logs, the index, what lies about. Repairs move aside and
  * rebuild, they never delete. */
 #include "lib/internal.h"
+#include "store/mount.h"
 #include "strong/strong.h"
 
 #include <dirent.h>
@@ -178,9 +179,19 @@ static void check_ledger(struct doctor *d)
                "brings it back, `strata coordinator move --force` begins a new one");
 }
 
+static void check_mount(struct doctor *d)
+{
+    struct st_fault why;
+    enum st_mount mount = st_mount_judge(d->s->log.dir, !d->s->log.read_only, &why);
+    if (mount != ST_MOUNT_FIT)
+        report(d, mount == ST_MOUNT_UNFIT ? 2 : 1, d->s->log.dir, false, "%s; %s", why.message,
+               why.hint);
+}
+
 int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_finding *f), void *arg)
 {
     struct doctor d = {.s = s, .fix = fix && !s->log.read_only, .visit = visit, .arg = arg};
+    check_mount(&d);
     check_logs(&d);
     check_index(&d);
     check_quarantine(&d);

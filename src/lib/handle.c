@@ -2,6 +2,7 @@
 #include "lib/internal.h"
 
 #include "lib/task.h"
+#include "store/mount.h"
 #include "strong/strong.h"
 #include "sync/sync.h"
 
@@ -526,6 +527,10 @@ int strata_init(const char *dir, const strata_init_options *options, strata_init
     snprintf(identity, sizeof identity, "%s/identity", result->state_dir);
     bool exists = code == ST_OK && access(identity, F_OK) == 0;
     uint64_t workspace = 0;
+    struct st_fault warning = {0};
+    if (code == ST_OK && st_mount_judge(result->state_dir, !dry, &warning) == ST_MOUNT_UNFIT &&
+        !exists)
+        return fault_into(error, &warning);
     if (code == ST_OK && !exists)
         code = init_discover(dir != NULL ? dir : ".", options, dry, result, &workspace, &fault);
     if (code == ST_OK && !dry && !exists)
@@ -537,5 +542,8 @@ int strata_init(const char *dir, const strata_init_options *options, strata_init
         result->created = true;
         result->joined = workspace != 0;
     }
-    return code == ST_OK ? STRATA_OK : fault_into(error, &fault);
+    warning.code = ST_OK;
+    if (code == ST_OK && error == NULL)
+        return STRATA_OK;
+    return fault_into(error, code == ST_OK ? &warning : &fault);
 }
