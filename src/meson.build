@@ -44,6 +44,7 @@ store_sources = files(
   'store/env_machine.c',
   'store/env_posix.c',
   'store/fault.c',
+  'store/group.c',
   'store/index.c',
   'store/index_apply.c',
   'store/index_begin.c',

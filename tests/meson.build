@@ -60,7 +60,8 @@ test_log_sim = executable('test_log_sim',
 test('log-sim', test_log_sim, timeout: 600, priority: 90)
 
 test('kill-log', executable('kill_log', kernel_sources, '../src/store/env_posix.c',
-    '../src/store/env_machine.c', 'kill_log.c',
+    '../src/store/env_machine.c',
+    '../src/store/group.c', 'kill_log.c',
     include_directories: [inc, test_inc], dependencies: xxhash, link_with: core,
     c_args: ['-DST_SEGMENT_SIZE=4096', '-DST_CROWD=1', '-DST_ROOM_SIZE=2000', '-DST_ROOM_AFTER=1']), timeout: 300, priority: 80)
 

@@ -55,17 +55,19 @@ bool user_file_replace(const char *path, const char *text, size_t n)
 {
     char beside[PATH_MAX];
     struct stat st;
-    if (snprintf(beside, sizeof beside, "%s.strata-XXXXXX", path) >= (int)sizeof beside) {
+    unsigned number;
+    if (getentropy(&number, sizeof number) < 0)
+        return false;
+    if (snprintf(beside, sizeof beside, "%s.strata-%08x", path, number) >= (int)sizeof beside) {
         errno = ENAMETOOLONG;
         return false;
     }
-    int fd = mkostemp(beside, O_CLOEXEC);
+    bool there = lstat(path, &st) == 0;
+    /* The kernel decides the mode of a new file: by the directory's default ACL, or the umask. */
+    int fd = open(beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, there ? 0600 : 0666);
     if (fd < 0)
         return false;
-    mode_t mask = umask(0);
-    (void)umask(mask);
-    bool there = lstat(path, &st) == 0;
-    bool good = fchmod(fd, there ? st.st_mode & 07777 : 0666 & ~mask) == 0;
+    bool good = !there || fchmod(fd, st.st_mode & 07777) == 0;
     while (good && n > 0) {
         ssize_t done = write(fd, text, n);
         good = done >= 0 || errno == EINTR;

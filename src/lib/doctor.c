@@ -188,10 +188,28 @@ static void check_mount(struct doctor *d)
                why.hint);
 }
 
+static void check_group(struct doctor *d, bool fix)
+{
+    const char *state = d->s->log.dir;
+    struct st_group group = st_find_group(state);
+    size_t closed = st_group_closed(state, group, false);
+    size_t left = fix && closed > 0 ? st_group_closed(state, group, true) : closed;
+    if (left > 0)
+        report(d, 1, state, false,
+               "%zu files and directories can lock out other users of group %u: their owner opens "
+               "them with `strata doctor --fix`; on a file system without ACLs, all users need "
+               "umask 002",
+               left, (unsigned)group.id);
+    else if (closed > 0)
+        report(d, 1, state, true, "%zu files and directories were opened to group %u", closed,
+               (unsigned)group.id);
+}
+
 int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_finding *f), void *arg)
 {
     struct doctor d = {.s = s, .fix = fix && !s->log.read_only, .visit = visit, .arg = arg};
     check_mount(&d);
+    check_group(&d, fix); /* also where another user's files make the state read-only */
     check_logs(&d);
     check_index(&d);
     check_quarantine(&d);

@@ -5,11 +5,14 @@
  */
 #include "lib/internal.h"
 
+#include "sync/git.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -211,7 +214,7 @@ bool st_find_exclude(const char *root, char out[ST_PATH_SIZE])
     if (!own_git_dir(root, own) || !common_dir(own, common) || !join(info, common, "info") ||
         !join(out, info, "exclude"))
         return false;
-    return is_directory(info) || mkdir(info, 0777) == 0;
+    return is_directory(info) || st_env_posix()->mkdir(NULL, info) == 0;
 }
 
 bool st_find_repository(const char *dir, char out[ST_PATH_SIZE])
@@ -226,4 +229,35 @@ bool st_find_repository(const char *dir, char out[ST_PATH_SIZE])
         slash[slash == at ? 1 : 0] = '\0';
     }
     return true;
+}
+
+/* --- the group ----------------------------------------------------------------------------------- */
+
+/* A value of core.sharedRepository, git-config(1). */
+static mode_t shared_bits(const char *value)
+{
+    static const struct {
+        const char *word;
+        mode_t bits;
+    } words[] = {{"group", 070}, {"true", 070},  {"yes", 070},       {"on", 070}, {"1", 070},
+                 {"all", 075},   {"world", 075}, {"everybody", 075}, {"2", 075}};
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
+        if (strcasecmp(value, words[i].word) == 0)
+            return words[i].bits;
+    mode_t bits = (mode_t)strtoul(value, NULL, 8) & 066;
+    return bits | (bits & 044) >> 2;
+}
+
+struct st_group st_find_group(const char *state)
+{
+    static const char *const args[] = {"config", "core.sharedRepository", NULL};
+    char up[ST_PATH_SIZE], parent[PATH_MAX], value[32];
+    struct st_git git;
+    struct st_fault ignored;
+    struct st_group own = st_group_of(state), around = st_group_around(state);
+    if (join(up, state, "..") && realpath(up, parent) != NULL && is_git_dir(parent) &&
+        st_git_init(&git, st_alloc_libc(), parent, &ignored) == ST_OK &&
+        st_git_line(&git, args, value, sizeof value) == ST_OK)
+        around.bits = shared_bits(value);
+    return own.bits != 0 ? own : around;
 }

@@ -382,6 +382,7 @@ static enum st_code init_lock(const char *state, int *fd, struct st_fault *fault
     char path[ST_PATH_SIZE + 16];
     if (mkdir(state, 0777) < 0 && errno != EEXIST)
         return st_fail_system(fault, -errno, "cannot create %s", state);
+    st_group_begin(state, st_find_group(state));
     snprintf(path, sizeof path, "%s/init.lock", state);
     *fd = open(path, O_CREAT | O_RDWR | O_CLOEXEC, 0666);
     if (*fd < 0)

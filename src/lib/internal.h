@@ -40,6 +40,7 @@
 
 #include "core/task.h"
 #include "store/arena.h"
+#include "store/group.h"
 #include "store/index.h"
 #include "store/log.h"
 #include "strata.h"
@@ -144,6 +145,9 @@ bool st_find_exclude(const char *root, char out[ST_PATH_SIZE]);
 
 /* The directory that all work trees of the repository around `dir` share. */
 bool st_find_repository(const char *dir, char out[ST_PATH_SIZE]);
+/* The group that shares a state directory: by its own mode, else core.sharedRepository, else the mode of its
+ * parent. May start git. */
+struct st_group st_find_group(const char *state);
 
 /* --- status.c: taking in ------------------------------------------------------------------------ */
 

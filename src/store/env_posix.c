@@ -1,7 +1,8 @@
-/* env_posix.c - the operating system as struct st_env: Linux system calls, nothing added. */
+/* env_posix.c - the operating system as struct st_env: Linux system calls. */
 #include "store/env.h"
 
 #include "store/env_machine.h"
+#include "store/group.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -172,7 +173,10 @@ static int posix_unlink(void *ctx, const char *path)
 static int posix_mkdir(void *ctx, const char *path)
 {
     (void)ctx;
-    return result(mkdir(path, 0777));
+    int r = result(mkdir(path, 0777));
+    if (r == 0)
+        st_group_follow(path); /* the views of a linked work tree lie outside the state */
+    return r;
 }
 
 static int posix_sync_directory(void *ctx, const char *path)

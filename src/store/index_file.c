@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 /* In the name of the file, too: releases with different rows may work in one workspace at the same time. */
 #define INDEX_VERSION 7
@@ -111,9 +112,15 @@ static int note_wal_pages(void *arg, sqlite3 *db, const char *name, int pages)
 
 static enum st_code database_open(struct st_index *x, const char *path, bool read_only)
 {
-    int flags = SQLITE_OPEN_NOMUTEX |
-                (read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
-    if (sqlite3_open_v2(path, &x->db, flags, NULL) != SQLITE_OK)
+    int flags = SQLITE_OPEN_NOMUTEX | (read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE);
+    int result = sqlite3_open_v2(path, &x->db, flags, NULL);
+    if (result == SQLITE_CANTOPEN && !read_only) {
+        /* SQLite would create it closed to the group. Its other files get the mode of this one. */
+        (void)mknod(path, S_IFREG | 0666, 0);
+        sqlite3_close(x->db);
+        result = sqlite3_open_v2(path, &x->db, flags | SQLITE_OPEN_CREATE, NULL);
+    }
+    if (result != SQLITE_OK)
         return st_index_sql_fail(x, "open");
     if (x->log->copies_on_write)
         st_index_guard_shm(x->db);
