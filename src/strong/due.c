@@ -166,7 +166,7 @@ static void due_lower(struct st_strong *s, uint64_t ns)
 {
     uint64_t *bound = &s->order->due->ns;
     uint64_t old = st_atomic_load(bound);
-    while (ns < old && !st_atomic_replace(bound, &old, ns))
+    while (ns < old && st_order_can_store(s->order) && !st_atomic_replace(bound, &old, ns))
         ;
 }
 
@@ -394,7 +394,8 @@ enum st_code st_due_collect(struct st_strong *s, struct st_command *out, size_t 
     if (max == 0 ||
         (s->looked && st_atomic_load(&due->clock) == l.clock && st_atomic_load(&due->ns) > l.now))
         return ST_OK;
-    uint64_t mark = bound_lift(s);
+    bool lifted = st_order_can_store(o);
+    uint64_t mark = lifted ? bound_lift(s) : 0;
     enum st_code code = st_strong_begin(s);
     if (code != ST_OK)
         return code;
@@ -408,7 +409,7 @@ enum st_code st_due_collect(struct st_strong *s, struct st_command *out, size_t 
     if (code != ST_OK)
         return st_fail(&s->fault, code, "the deadlines of the ledger cannot be read");
     /* What is due is not yet ordered, and perhaps never will be: the next one looks, too. */
-    if (*count > 0)
+    if (*count > 0 || !lifted || !st_order_can_store(o))
         return ST_OK;
     bound_set(s, mark, &l);
     s->looked = true;

@@ -80,6 +80,11 @@ static enum st_code file_decides(struct st_order *o)
     return st_role_check(file_of(o));
 }
 
+static bool file_can_store(struct st_order *o)
+{
+    return file_of(o)->answers == NULL || st_answers_can_store(file_of(o));
+}
+
 static enum st_code file_append(struct st_order *o, const struct st_entry *e, struct st_mark *mark)
 {
     struct st_file *f = file_of(o);
@@ -364,6 +369,7 @@ static const struct st_order_engine engine = {
     .join = file_join,
     .place = file_place,
     .close = file_close,
+    .can_store = file_can_store,
 };
 
 static bool exists(const struct st_env *env, const char *dir, const char *name)

@@ -80,6 +80,8 @@ void st_role_place(const struct st_file *f, char out[ST_PLACE_SIZE]);
  * works for itself. */
 void st_answers_open(struct st_file *f, bool patient);
 void st_answers_close(struct st_file *f);
+/* Whether its words are there and the disk has room to change them. If not, sleepers wake by their time-out. */
+bool st_answers_can_store(const struct st_file *f);
 void st_answers_put(struct st_file *f, struct st_mark mark, const struct st_ledger_result *results,
                     size_t count);
 /* False: it is not there, or not any more. */

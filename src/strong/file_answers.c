@@ -156,8 +156,7 @@ bool st_answers_get(struct st_file *f, struct st_mark mark, struct st_ledger_res
 
 /* --- sleeping, waking ------------------------------------------------------------------------- */
 
-/* Without room for the words, sleepers wake by their time-out. */
-static bool can_store(const struct st_file *f)
+bool st_answers_can_store(const struct st_file *f)
 {
     return f->answers != NULL &&
            st_log_can_store(&f->log, f->answers, offsetof(struct st_answers, few));
@@ -171,7 +170,7 @@ static uint32_t *word_of(struct st_answers *a, uint64_t round)
 void st_answers_round(struct st_file *f, uint64_t last)
 {
     struct st_answers *a = f->answers;
-    if (can_store(f))
+    if (st_answers_can_store(f))
         st_atomic_store(&a->round, last << 1 | ((st_atomic_load(&a->round) + 1) & 1));
 }
 
@@ -196,7 +195,7 @@ void st_answers_sleep(struct st_file *f, const struct st_watch *w)
 {
     const struct st_env *env = f->log.env;
     struct st_answers *a = f->answers;
-    if (w->word == NULL || !can_store(f)) {
+    if (w->word == NULL || !st_answers_can_store(f)) {
         env->sleep_ns(env->ctx, ST_SLEEP_NS_MAX / 20);
         return;
     }
@@ -213,14 +212,14 @@ static void wake(struct st_file *f, uint32_t *word)
 
 void st_answers_wake_round(struct st_file *f)
 {
-    if (can_store(f))
+    if (st_answers_can_store(f))
         wake(f, word_of(f->answers, st_atomic_load(&f->answers->round)));
 }
 
 void st_answers_wake_next(struct st_file *f)
 {
     struct st_answers *a = f->answers;
-    if (!can_store(f))
+    if (!st_answers_can_store(f))
         return;
     st_word_wake(f->log.env, word_of(a, st_atomic_load(&a->round) + 1), &a->sleepers, false);
     if (st_answers_rows_awaited(f))
@@ -229,7 +228,7 @@ void st_answers_wake_next(struct st_file *f)
 
 void st_answers_wake(struct st_file *f)
 {
-    if (!can_store(f))
+    if (!st_answers_can_store(f))
         return;
     wake(f, &f->answers->wake_even);
     wake(f, &f->answers->wake_odd);

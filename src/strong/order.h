@@ -116,6 +116,13 @@ struct st_order_engine {
     enum st_code (*join)(struct st_order *o, uint64_t workspace);
     void (*place)(struct st_order *o, char out[ST_PLACE_SIZE]);
     void (*close)(struct st_order *o);
+    bool (*can_store)(struct st_order *o); /* NULL: always */
 };
+
+/* Whether *due and *looked can be changed now; a full disk may prevent that. */
+static inline bool st_order_can_store(struct st_order *o)
+{
+    return o->engine->can_store == NULL || o->engine->can_store(o);
+}
 
 #endif

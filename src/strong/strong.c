@@ -343,7 +343,8 @@ enum st_code st_strong_decides(struct st_strong *s)
 bool st_strong_looked(struct st_strong *s, uint64_t every_ns, uint64_t *own)
 {
     uint64_t now = s->env->boot_ns(s->env->ctx);
-    uint64_t *word = s->order->looked != NULL ? s->order->looked : own;
+    uint64_t *word =
+        s->order->looked != NULL && st_order_can_store(s->order) ? s->order->looked : own;
     bool was_us = st_atomic_load(word) == *own;
     if (!st_turn_take(word, now, was_us ? every_ns : 2 * every_ns))
         return false;
