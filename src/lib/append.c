@@ -20,12 +20,17 @@ static enum st_code append_once(strata *s, const char *path, struct st_str text,
     struct stat mine, there;
     struct st_buf line;
     char last = '\n';
-    int fd = open(path, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0666);
+    int flags = O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW, fd = open(path, flags);
+    bool created = fd < 0 && errno == ENOENT;
+    if (created)
+        fd = open(path, flags | O_CREAT, 0666);
     if (fd < 0)
         return st_fail_system(fault, -errno, "cannot open %s", path);
     st_buf_init(&line, st_alloc_libc());
     if (fstat(fd, &mine) == 0 && mine.st_size > 0)
         (void)!pread(fd, &last, 1, mine.st_size - 1);
+    else if (created)
+        st_group_follow(path);
     st_line_append(&line, last, text);
     st_point(&s->log, "append.opened");
     enum st_code code = ST_OK;
