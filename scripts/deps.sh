@@ -10,7 +10,7 @@ set -eu
 build="gcc meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev"
 check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-14-dev
        python3 spin bubblewrap zsh fish
-       rsync xfsprogs"
+       rsync xfsprogs btrfs-progs bindfs"
 style="clang-format clang-tidy shellcheck"
 
 case ${1:-build} in
