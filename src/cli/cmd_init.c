@@ -68,6 +68,8 @@ int cmd_init(struct cli *c)
     int code = strata_init(dir, &options, &result, &error);
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
+    if (error.message[0] != '\0')
+        cli_warn(c, "%s; %s", error.message, error.hint);
     if (result.joined && !options.dry_run)
         take_first(c, dir, &result);
     struct wire_report wiring = {0};

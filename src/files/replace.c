@@ -1,6 +1,7 @@
 /* replace.c - see replace.h. */
 #include "files/replace.h"
 
+#include "store/group.h"
 #include "store/log_internal.h"
 
 #include <errno.h>
@@ -183,10 +184,24 @@ bool st_replace_beside(const char *path, char out[])
                ST_PATH_SIZE;
 }
 
+/* Gives the new file the owner, group and mode of the old one. False: there is none, or its owner loses it, as
+ * with any editor that replaces files. */
+static bool inherit(int fd, const struct stat *mine, const char *path)
+{
+    struct stat old;
+    if (lstat(path, &old) < 0 || !S_ISREG(old.st_mode))
+        return false;
+    if (old.st_gid != mine->st_gid)
+        (void)!fchown(fd, (uid_t)-1, old.st_gid);
+    bool kept = old.st_uid == mine->st_uid || fchown(fd, old.st_uid, (gid_t)-1) == 0;
+    (void)fchmod(fd, old.st_mode & 07777);
+    return kept;
+}
+
 enum st_code st_replace_prepare(const struct st_env *env, const char *path, struct st_str text,
                                 struct st_replace *out, struct st_fault *fault)
 {
-    struct stat st, mine = {0};
+    struct stat mine = {0};
     memset(out, 0, sizeof *out);
     if (!st_replace_beside(path, out->beside))
         return st_fail(fault, ST_LIMIT, "the name of %s is too long", path);
@@ -197,12 +212,8 @@ enum st_code st_replace_prepare(const struct st_env *env, const char *path, stru
     int r = st_write_all(env, fd, text.p, text.n, 0);
     if (r == 0)
         r = fstat(fd, &mine) < 0 ? -errno : 0;
-    if (r == 0 && lstat(path, &st) == 0 && S_ISREG(st.st_mode)) {
-        /* An owner that we may not give stays ours, as with any editor that replaces files. */
-        if (st.st_uid != mine.st_uid || st.st_gid != mine.st_gid)
-            (void)!fchown(fd, st.st_uid, st.st_gid);
-        (void)fchmod(fd, st.st_mode & 07777);
-    }
+    if (r == 0 && !inherit(fd, &mine, path))
+        st_group_follow(out->beside);
     if (r == 0)
         r = env->fdatasync(env->ctx, fd);
     env->close(env->ctx, fd);
