@@ -6,6 +6,7 @@
 # A test mounts image files in a mount namespace of its own, and is skipped with a notice where it may not.
 # With STRATA_OLD, that program makes the workspaces on the full disks.
 
+# shellcheck disable=SC2154 # bats sets stderr
 load helpers
 
 GROUP=61000

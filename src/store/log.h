@@ -156,7 +156,7 @@ struct st_log {
     char dir[ST_PATH_SIZE];       /* state directory */
     bool read_only;
     bool epochs_used_up; /* that is why it is read-only */
-    bool full; /* read-only because the disk had no room when it was opened */
+    bool full;           /* read-only because the disk had no room when it was opened */
     struct st_identity identity;
     struct st_page *page;   /* NULL when read-only and the page cannot be mapped */
     bool copies_on_write;   /* its file system may, see shared.h */
