@@ -178,7 +178,6 @@ lib_sources = files(
   'lib/task_graph.c',
   'lib/task_import.c',
   'lib/task_list.c',
-  'lib/task_pool.c',
   'lib/task_ready.c',
   'lib/task_read.c',
   'lib/tasks.c',

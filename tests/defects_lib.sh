@@ -34,7 +34,6 @@ test_of() {
     STALE_ROWS) echo gap test_a_gap_is_never_seen ;;
     ENDS_BEFORE_REPORTS) echo task_ends test_decided_while_settling ;;
     CLAIM_UNCHECKED) echo task_ends test_a_claim_looks_again ;;
-    HAND_BLIND) echo task_ends test_going_on_sees_what_changed ;;
     END_REPLACES) echo task_ends test_cancelled_and_done_at_once ;;
     OUTPUT_DECIDES) echo task_ends test_any_output_ends_a_task ;;
     UNTOLD_IS_FAILURE) echo task_ends test_accepted_and_not_told_is_no_failure ;;

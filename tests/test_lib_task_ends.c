@@ -150,8 +150,7 @@ static void test_next_looks_again(void **state)
     }
 }
 
-/* Who goes on at once asks for what it saw to be free before: not for what was changed since, and
- * what is better now comes first. */
+/* An agent that ends a task and takes the next one sees every change since its last call. */
 static void test_going_on_sees_what_changed(void **state)
 {
     (void)state;
@@ -199,81 +198,6 @@ static void test_going_on_sees_what_changed(void **state)
     }
     strata_close(ann);
     strata_close(bob);
-}
-
-/* A look while a record is on its way, which it does not see. */
-static struct {
-    strata *s;
-    struct st_pooled seen;
-} looker;
-
-/* Now and then one is sent to look alone, and what was seen too slowly is too old. */
-static void look_for_one(void)
-{
-    looker.seen.given = false;
-    for (int i = 0; i < 1000 && !looker.seen.given; i++)
-        ok(looker.s, st_pool_take(looker.s, &anybody, &looker.seen));
-}
-
-static void look_meanwhile(const char *label)
-{
-    if (strcmp(label, "append.written") != 0)
-        return;
-    world_at_point = NULL;
-    world_term_ms += 1000; /* whatever was seen before is too old */
-    look_for_one();
-}
-
-static void test_a_look_at_the_wrong_moment(void **state)
-{
-    (void)state;
-    world_init("a");
-    strata *boss = world_open("a", "boss");
-    looker.s = world_open("a", "ann");
-    add(boss, "one", NULL);
-    add(boss, "two", NULL);
-    look_for_one();
-    assert_true(looker.seen.given && st_task_unchanged(looker.s, looker.seen.changes));
-    assert_string_equal(looker.seen.entity, "#1");
-    world_at_point = look_meanwhile;
-    ok(boss, change(boss, "2", "cancelled", NULL));
-    assert_true(looker.seen.given);
-    assert_string_equal(looker.seen.entity, "#2");
-    assert_false(st_task_unchanged(looker.s, looker.seen.changes));
-    strata_close(looker.s);
-    strata_close(boss);
-}
-
-/* What one saw is shared: nobody is given what another was, and who has something of his own looks for
- * himself. */
-static void test_one_looks_for_all(void **state)
-{
-    (void)state;
-    world_init("a");
-    strata *boss = world_open("a", "boss");
-    bool given[7] = {false};
-    for (int i = 0; i < 6; i++)
-        add(boss, "one of many", NULL);
-    for (int i = 0; i < 6; i++) {
-        looker.s = world_open("a", i % 2 == 0 ? "ann" : "bob");
-        look_for_one();
-        assert_true(looker.seen.given);
-        int number = atoi(looker.seen.entity + 1);
-        assert_in_range(number, 1, 6);
-        assert_false(given[number]);
-        given[number] = true;
-        (void)claim(looker.s, looker.seen.entity + 1);
-        strata_close(looker.s);
-    }
-    strata_task_new own = {
-        .size = sizeof own, .title = "ann's", .agent = "ann", .priority = STRATA_PRIORITY_NONE};
-    char id[STRATA_TASK_SIZE];
-    ok(boss, strata_task_add(boss, &own, 0, id, NULL));
-    looker.s = world_open("a", "ann");
-    look_for_one();
-    assert_false(looker.seen.given);
-    strata_close(looker.s);
-    strata_close(boss);
 }
 
 /* Who cancels and who ends do not know of each other: both are kept, and pending. */
@@ -345,42 +269,6 @@ static void test_given_back_and_not_told(void **state)
     assert_string_equal(got.state, "deferred");
     assert_string_equal(got.reason, "no network");
     assert_int_equal(got.retries, 1);
-    strata_close(s);
-}
-
-/* Several ends are copied with one write: one that others have to see is told, whatever is copied with it. */
-static void test_what_is_quiet_is_copied_apart(void **state)
-{
-    (void)state;
-    world_init("a");
-    strata *s = world_open("a", "ann");
-    for (int i = 0; i < 4; i++)
-        add(s, "one of four", NULL);
-    struct st_claim_end ends[] = {
-        {.name = "#1", .outcome = ST_OUTCOME_COMMITTED},
-        {.name = "#2", .outcome = ST_OUTCOME_RETRY, .result = "4102444800000\nno network"},
-        {.name = "#3", .outcome = ST_OUTCOME_COMMITTED}};
-    uint64_t token = claim(s, "4");
-    uint32_t before, after;
-    for (size_t i = 0; i < 3; i++)
-        ends[i].token = claim(s, ends[i].name + 1);
-    for (int told = 0; told < 2; told++) {
-        assert_true(st_log_changes(&s->log, &before));
-        for (size_t i = 0; i < 3 && told; i++) {
-            ends[i].result_size = ends[i].result != NULL ? strlen(ends[i].result) : 0;
-            ok(s, st_claims_finish(s, &ends[i]));
-        }
-        struct st_claim_end alone = {.name = "#4", .token = token, .outcome = ST_OUTCOME_COMMITTED};
-        if (!told)
-            ok(s, st_claims_finish(s, &alone));
-        ok(s, st_task_settle(s));
-        assert_true(st_log_changes(&s->log, &after));
-        assert_int_equal(before != after, told);
-    }
-    assert_string_equal(get(s, "1").state, "done");
-    assert_string_equal(get(s, "2").state, "deferred");
-    assert_string_equal(get(s, "3").state, "done");
-    assert_string_equal(get(s, "4").state, "done");
     strata_close(s);
 }
 
@@ -1128,12 +1016,9 @@ int main(void)
         TEST(test_a_claim_looks_again),
         TEST(test_next_looks_again),
         TEST(test_going_on_sees_what_changed),
-        TEST(test_a_look_at_the_wrong_moment),
-        TEST(test_one_looks_for_all),
         TEST(test_cancelled_and_done_at_once),
         TEST(test_a_late_retry_changes_nothing),
         TEST(test_given_back_and_not_told),
-        TEST(test_what_is_quiet_is_copied_apart),
         TEST(test_next_gives_back),
         TEST(test_who_waits_sees_an_end_that_was_not_told),
         TEST(test_next_ends_what_is_not_claimed),

@@ -177,10 +177,8 @@ static enum st_code acquire(struct st_ledger *l, struct st_head *h, const struct
     if (st_claim_is_over(lease->outcome))
         return ST_OK;
 #endif
-    if (!lease->held) {
-        out->count = lease->outcome == ST_CLAIM_RETRY;
+    if (!lease->held)
         return give(l, h, c, lease, out);
-    }
     /* An agent is its own holder: its incarnation is the token. */
     if (c->token == lease->token && (lease->kind == ST_LEASE_AGENT || same_holder(lease, c)))
         return renew(l, c, lease, out);

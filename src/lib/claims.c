@@ -159,7 +159,6 @@ struct choice {
     size_t count, equal;
     size_t free[FREE_MAX]; /* which are free, in order */
     size_t free_count, free_equal;
-    bool known;                 /* `free` needs no look */
     struct st_claim in_the_way; /* the first that is not free; name NULL: all are */
     size_t asked[FREE_MAX];     /* what the entry asks for */
     size_t asked_count;
@@ -217,7 +216,7 @@ static size_t start_at(strata *s, const struct choice *x)
     uint64_t random = 0;
     if (among > s->claim_spread)
         among = s->claim_spread;
-    if (x->known || among < 2 || s->log.env->random(s->log.env->ctx, &random, sizeof random) < 0)
+    if (among < 2 || s->log.env->random(s->log.env->ctx, &random, sizeof random) < 0)
         return 0;
     return random % among;
 }
@@ -247,9 +246,8 @@ static void find_granted(strata *s, const struct st_claim_entry *e, size_t first
         out->name = x->names[x->asked[i]];
         out->token = e->results[first + i].token;
         out->held = true;
-        out->back = e->results[first + i].count > 0;
     }
-    if (x->known || x->asked_count == 0)
+    if (x->asked_count == 0)
         return;
     if (i == 0 && s->claim_spread > 1)
         s->claim_spread -= 1 + s->claim_spread / 16;
@@ -286,14 +284,14 @@ static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
     size_t wanted = s->claim_spread > 1 ? FREE_MAX : ASKED;
     entry_begin(s, &e);
     size_t told = e.count;
-    int code = x->known ? STRATA_OK : choose(s, x, probe, wanted, &e);
+    int code = choose(s, x, probe, wanted, &e);
     if (code == STRATA_OK && x->free_count == 0 && !probe) {
         probe = true;
         code = choose(s, x, probe, wanted, &e);
     }
     if (code != STRATA_OK)
         return code;
-    if (probe && !x->known)
+    if (probe)
         s->claim_probed_ns = now;
     size_t end_at = e.count;
     if (end != NULL)
@@ -313,7 +311,7 @@ static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
         return STRATA_OK;
     if (x->asked_count > 0 && e.results[first].verdict == ST_VERDICT_STALE)
         return st_lib_replaced(s);
-    if (x->known || x->count > 1 || x->asked_count == 0)
+    if (x->count > 1 || x->asked_count == 0)
         return none_free(s, x, end != NULL);
     x->free_count = x->free_equal = 0;
     code = choose(s, x, true, 1, &e); /* somebody was faster: who? */
@@ -354,13 +352,6 @@ int st_claims_take(strata *s, const char *const *names, size_t count, size_t equ
                    struct st_claim *out)
 {
     struct choice x = {.names = names, .count = count, .equal = equal};
-    return take_chosen(s, &x, term_ms, run, end, out);
-}
-
-int st_claims_take_free(strata *s, const char *name, uint64_t term_ms, uint64_t run,
-                        const struct st_claim_end *end, struct st_claim *out)
-{
-    struct choice x = {.names = &name, .count = 1, .known = true, .free_count = 1};
     return take_chosen(s, &x, term_ms, run, end, out);
 }
 

@@ -37,7 +37,6 @@ struct st_claim {
     uint64_t token;            /* of the last grant; 0: never given out */
     uint64_t incarnation, run;
     bool held;   /* its term lasts, and the process of its run lives */
-    bool back;   /* taken now: its last holder had given it back */
     bool outrun; /* not taken: one that was seen to be free was somebody's when it was asked for */
     enum st_claim_outcome outcome;
     uint64_t since_ms, left_ms; /* left_ms: until it lapses */
@@ -66,17 +65,6 @@ int st_claims_take(strata *s, const char *const *names, size_t count, size_t equ
                    uint64_t term_ms, uint64_t run, const struct st_claim_end *end,
                    struct st_claim *out);
 
-/* The same for one that was free a moment ago: nothing is looked up before. STRATA_TIMEOUT: others
- * were faster. */
-int st_claims_take_free(strata *s, const char *name, uint64_t term_ms, uint64_t run,
-                        const struct st_claim_end *end, struct st_claim *out);
-
-/* Which of the names are free, in order, at most `max`. What has lapsed but nobody has said so is not;
- * nor is this a promise: only taking it is one. */
-int st_claims_free(strata *s, const char *const *names, size_t count, size_t max, size_t *out,
-                   size_t *found);
-/* The next look at what is taken looks for dead processes, too. */
-void st_claims_probe(strata *s);
 /* Another number whenever a claim may have changed, without opening the ledger; 0: none since the system
  * started. */
 uint64_t st_claims_moves(const strata *s);

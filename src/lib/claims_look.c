@@ -69,38 +69,9 @@ int st_claims_look(strata *s, const char *const *names, size_t count, struct st_
     return code == STRATA_OK ? st_claim_look_all(s, names, count, out, NULL) : code;
 }
 
-int st_claims_free(strata *s, const char *const *names, size_t count, size_t max, size_t *out,
-                   size_t *found)
-{
-    *found = 0;
-    int result = st_lib_strong_open(s);
-    if (result != STRATA_OK)
-        return result;
-    if (st_strong_at_hand(s->strong) != ST_OK)
-        return st_lib_strong_fault(s);
-    enum st_code code = ST_OK;
-    for (size_t i = 0; i < count && *found < max && code == ST_OK; i++) {
-        struct st_lease lease = {.held = false};
-        code =
-            st_lease_read(st_strong_ledger(s->strong), ST_LEASE_CLAIM, st_str_of(names[i]), &lease);
-        if (code == ST_NOT_FOUND ||
-            (code == ST_OK && !lease.held && !st_claim_is_over(lease.outcome)))
-            out[(*found)++] = i;
-        if (code == ST_NOT_FOUND)
-            code = ST_OK;
-    }
-    st_strong_end(s->strong);
-    return code == ST_OK ? STRATA_OK : st_lib_fail(s, code, "the ledger cannot be read");
-}
-
 uint64_t st_claims_moves(const strata *s)
 {
     return st_strong_moves(s->log.env, s->log.dir);
-}
-
-void st_claims_probe(strata *s)
-{
-    s->claim_probed_ns = 0;
 }
 
 struct listing {

@@ -238,13 +238,11 @@ void strata_close(strata *s)
         st_marks_release(s);
     if (s->slot_fd >= 0)
         close(s->slot_fd);
-    st_pool_release(s);
     st_log_close(&s->log);
     st_read_scratch_release(&s->read);
     st_arena_reset(&s->arena);
     free(s->names);
     free(s->held.list);
-    free(s->hand);
     free(s->dir);
     free(s);
 }

@@ -9,7 +9,6 @@
  *   tasks.c      tasks: names, adding, changing      task_read.c   reading one
  *   task_list.c  lists, counts                       task_ready.c  what is ready, best first
  *   task_graph.c what waits for what, cycles         task_next.c   taking the best that is ready
- *   task_pool.c  what all who take share of it
  *   task_claims.c taking a certain one, ending them
  *   task_import.c  from other trackers
  *   task_copy.c  from the ledger into the channels
@@ -67,9 +66,6 @@ struct st_held {
     size_t count;
 };
 
-struct st_hand; /* task_next.c */
-struct st_pool; /* task_pool.c */
-
 struct strata {
     struct st_log log;
     struct st_strong *strong; /* NULL until layer 3 is used */
@@ -94,8 +90,6 @@ struct strata {
     size_t claims_untold;   /* of these, how many it has not told */
     struct st_dot claims_by;
     unsigned claim_spread;    /* claims.c: among how many of the first to choose; 0, 1: none */
-    struct st_hand *hand;     /* task_next.c; NULL: none yet */
-    struct st_pool *pool;     /* task_pool.c; NULL: none yet */
     uint64_t claim_probed_ns; /* claims.c: when it was last looked who lives */
     size_t task_window;       /* task_claims.c: how many of the first to look at; 0: the least */
     uint64_t settled_ns;      /* task_copy.c: when it was last looked what is to be copied */

@@ -204,13 +204,6 @@ static void tell_copy(struct telling *t, const struct copy *c)
         tell_op(t, "checkpoint", k->checkpoint);
 }
 
-/* Whether it takes nothing away from what others have seen to be ready: an end, or a checkpoint, of
- * what only its holder could end. */
-static bool is_quiet(const struct st_claim_kept *k)
-{
-    return st_claim_is_over(k->outcome) || (k->outcome == ST_CLAIM_NONE && k->token == 0);
-}
-
 /* Records that are appended with one write. */
 #define TOLD_MAX 32
 
@@ -218,16 +211,13 @@ struct told {
     struct telling tellings[TOLD_MAX];
     struct st_record records[TOLD_MAX];
     size_t count;
-    bool quiet;
 };
 
 static int told_append(strata *s, struct told *t, struct st_dot *seen)
 {
     if (t->count == 0)
         return STRATA_OK;
-    s->log.quiet = t->quiet;
     enum st_code put = st_log_append_all(&s->log, t->records, t->count, (struct st_hlc){0});
-    s->log.quiet = false;
     if (put != ST_OK)
         return st_lib_fault(s, &s->log.fault);
     *seen = t->records[t->count - 1].dot;
@@ -237,9 +227,8 @@ static int told_append(strata *s, struct told *t, struct st_dot *seen)
 
 static int told_add(strata *s, struct told *t, const struct copy *c, struct st_dot *seen)
 {
-    bool quiet = is_quiet(&c->kept);
     int code = STRATA_OK;
-    if (t->count == TOLD_MAX || (t->count > 0 && t->quiet != quiet))
+    if (t->count == TOLD_MAX)
         code = told_append(s, t, seen);
     if (code != STRATA_OK)
         return code;
@@ -247,7 +236,6 @@ static int told_add(strata *s, struct told *t, const struct copy *c, struct st_d
     tell_copy(telling, c);
     t->records[t->count++] = (struct st_record){
         .agent = st_str_of(c->by), .ops = telling->ops, .op_count = telling->count};
-    t->quiet = quiet;
     return STRATA_OK;
 }
 
@@ -423,9 +411,5 @@ enum st_code st_task_copied(strata *s, const char *entity, uint64_t position, bo
 int st_task_settle_soon(strata *s)
 {
     bool other = s->strong != NULL && !st_strong_looked(s->strong, SOON_NS, &s->settled_ns);
-    if (other || !st_pool_settle_begin(s))
-        return STRATA_OK;
-    int code = st_task_settle(s);
-    st_pool_settle_end(s);
-    return code;
+    return other ? STRATA_OK : st_task_settle(s);
 }

@@ -22,7 +22,6 @@ struct st_listing {
     struct st_listed *found;
     size_t count, cap;
     size_t run;                                   /* of this run: how many were found */
-    struct st_apart *apart;                       /* whose runs are not listed; NULL: not wanted */
     char on_this_copy[2 * ST_AGENT_SIZE_MAX + 2]; /* "ann@laptop" */
 };
 

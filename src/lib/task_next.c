@@ -2,11 +2,7 @@
  * task_next.c - the best that is ready, taken, and the last one ended in the same step.
  *
  * Candidates are looked for in the channel, and claimed in the ledger; between the two the task may
- * have changed, so it is looked at again. Who goes on at once (an end with the next) is given one that
- * was seen to be free a moment ago, by whoever looked last (task_pool.c): it is asked for without a
- * look, as long as the log says that nothing came since that others have to look at
- * (st_log_changes()). What is told of an end is nothing of that kind: it makes tasks ready, and takes
- * none away.
+ * have changed, so it is looked at again.
  */
 #include "lib/task.h"
 
@@ -22,54 +18,6 @@
 
 /* A worker that waits looks again after this at the latest: claims lapse without a record. */
 #define LOOK_AGAIN_MS 1000
-
-/* --- what was taken last ---------------------------------------------------------------------- */
-
-struct st_hand {
-    char taken[ST_NUMBERED_SIZE + 1];
-    uint64_t token;   /* 0: nothing */
-    uint64_t query;   /* what was looked for */
-    uint32_t changes; /* the log's word before the look */
-    bool known;       /* it had one */
-};
-
-/* Nothing came since the look that it would have had to see. */
-static bool hand_is_good(const strata *s)
-{
-    return s->hand->known && st_task_unchanged(s, s->hand->changes);
-}
-
-static uint64_t query_of(const strata_task_query *q)
-{
-    const char *channel = q->channel != NULL ? q->channel : "";
-    const char *agent = q->agent != NULL ? q->agent : "";
-    uint64_t parts[] = {st_checksum(channel, strlen(channel)), st_checksum(agent, strlen(agent))};
-    return st_checksum(parts, sizeof parts);
-}
-
-/* *on: the end is that of what was taken last, of which nobody has said anything since. */
-static int hand_begin(strata *s, const strata_task_query *q, const strata_task_end *end, bool *on)
-{
-    if (s->hand == NULL)
-        s->hand = calloc(1, sizeof *s->hand);
-    if (s->hand == NULL)
-        return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
-    struct st_hand *h = s->hand;
-    uint64_t query = query_of(q);
-    *on = end != NULL && end->token != 0 && end->token == h->token && h->query == query &&
-          strcmp(end->id, h->taken + 1) == 0 && strcmp(end->state, "retry") != 0 && hand_is_good(s);
-    h->query = query;
-    h->token = 0;
-    return STRATA_OK;
-}
-
-static void hand_note(strata *s, const char *entity, uint64_t token)
-{
-    snprintf(s->hand->taken, sizeof s->hand->taken, "%s", entity);
-    s->hand->token = token;
-}
-
-/* --- the best one ----------------------------------------------------------------------------- */
 
 /* Between the look and the claim it may have been finished, given something to wait for, given back
  * for later, or to somebody else. */
@@ -156,8 +104,6 @@ struct taking {
     strata_task_taken *out;
     bool again;  /* others were faster: not a reason to wait */
     bool looked; /* all that is ready was seen to be held */
-    bool on;     /* it goes on from the last task: what was seen for that may still be used */
-    struct st_dot seen; /* on: as far as one has to see */
 };
 
 /* Another copy decides: what is for this agent here can be had all the same. */
@@ -181,8 +127,7 @@ static int keep_taken(struct taking *t, const struct st_claim *c)
     char entity[ST_NUMBERED_SIZE + 1];
     snprintf(entity, sizeof entity, "%s", c->name);
     st_task_taken(c, t->out);
-    hand_note(t->s, entity, t->out->token);
-    if ((hand_is_good(t->s) && !c->back) || still_ready(t->s, t->q, entity))
+    if (still_ready(t->s, t->q, entity))
         return STRATA_OK;
     t->again = true;
     int code = st_claims_release(t->s, entity, t->out->token);
@@ -206,12 +151,6 @@ static int want(struct taking *t, struct wanted *w)
     if (w->c.entities == NULL || w->names == NULL)
         return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
     w->c.spread = s->claim_spread;
-    /* Before anything is ended: what an end makes ready has to be seen. As what an earlier look saw may
-     * be all that this one sees, the word is of that. */
-    w->c.since = t->seen.counter != 0 && t->end != NULL;
-    w->c.at = t->seen;
-    if (!w->c.since)
-        s->hand->known = st_log_changes(&s->log, &s->hand->changes);
     int code = st_task_candidates(s, t->q, &w->c);
     w->all = w->c.all;
     for (size_t i = 0; i < w->c.count; i++)
@@ -277,33 +216,12 @@ static int ask_for(struct taking *t, const struct wanted *w)
     return over ? code : none_given(t, w, c.outrun, code);
 }
 
-/* What was seen to be free is asked for without a look. */
-static int ask_pooled(struct taking *t, const struct st_pooled *p)
-{
-    struct st_claim c;
-    const char *name = p->entity;
-    const struct st_claim_end *end = t->end;
-    int code = st_claims_take_free(t->s, name, t->term_ms, t->run, end, &c);
-    t->end = NULL;
-    t->again = c.token == 0;
-    return given(t, end, &c, code);
-}
-
 /* One try. STRATA_TIMEOUT: nothing is there, or others were faster. */
 static int try_next(struct taking *t)
 {
     struct wanted w;
-    struct st_pooled p = {.given = false};
     t->again = false;
-    int code = t->on ? st_pool_take(t->s, t->q, &p) : STRATA_OK;
-    if (code != STRATA_OK)
-        return code;
-    t->seen = p.seen;
-    t->s->hand->known = p.seen.counter != 0;
-    t->s->hand->changes = p.changes;
-    if (p.given)
-        return ask_pooled(t, &p);
-    code = want(t, &w);
+    int code = want(t, &w);
     if (code == STRATA_OK && w.c.count > 0 && w.c.assigned)
         snprintf(t->out->id, sizeof t->out->id, "%.95s", w.c.entities[0] + 1);
     else if (code == STRATA_OK && w.c.count == 0 && t->end == NULL)
@@ -379,16 +297,6 @@ static int end_before_next(strata *s, const strata_task_end *end, char entity[ST
     return code;
 }
 
-/* The end of what this handle has taken last: nobody has said anything of it since. */
-static int end_of_last(strata *s, const strata_task_end *end, char entity[ST_NUMBERED_SIZE + 1],
-                       struct st_task_ending *e, bool *joined)
-{
-    snprintf(entity, ST_NUMBERED_SIZE + 1, "%s", s->hand->taken);
-    int code = st_task_ending_init(s, e, entity, end, 0);
-    *joined = code == STRATA_OK;
-    return code;
-}
-
 static int next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_t term_ms,
                 uint64_t run, const strata_task_end *end, strata_task_taken *out)
 {
@@ -396,12 +304,9 @@ static int next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_
     struct st_task_ending e;
     struct taking t = {.s = s, .q = q, .term_ms = term_ms, .run = run, .out = out};
     bool joined = false;
-    int code = hand_begin(s, q, end, &t.on);
-    if (code == STRATA_OK)
-        code = end != NULL ? st_task_settle_soon(s) : st_task_settle(s);
+    int code = end != NULL ? st_task_settle_soon(s) : st_task_settle(s);
     if (code == STRATA_OK && end != NULL)
-        code = t.on ? end_of_last(s, end, entity, &e, &joined)
-                    : end_before_next(s, end, entity, &e, &joined);
+        code = end_before_next(s, end, entity, &e, &joined);
     if (joined)
         t.end = &e.end;
     *out = (strata_task_taken){.token = 0}; /* `end` may name what is in it */

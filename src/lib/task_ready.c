@@ -114,22 +114,6 @@ static enum st_code visit_run(void *arg, struct st_str key, struct st_str value)
     return n->channel.failed || n->agent.failed ? ST_NO_MEMORY : ST_SCAN_STOP;
 }
 
-uint64_t st_apart_mark(struct st_str agent)
-{
-    const char *at = memchr(agent.p, '@', agent.n);
-    return st_checksum(agent.p, at != NULL ? (size_t)(at - agent.p) : agent.n);
-}
-
-static void note_apart(const struct st_listing *l, struct st_str agent)
-{
-    struct st_apart *a = l->apart;
-    if (a == NULL || agent.n == 0)
-        return;
-    a->more = a->more || a->count == ST_APART_MAX;
-    if (!a->more)
-        a->agents[a->count++] = st_apart_mark(agent);
-}
-
 /* Goes from run to run; of each that fits the beginning is taken. */
 static enum st_code list_runs(struct st_listing *l)
 {
@@ -150,8 +134,6 @@ static enum st_code list_runs(struct st_listing *l)
         st_buf_reset(&key);
         st_task_key_ready(&key, channel, agent);
         l->run = 0;
-        if (st_listing_channel_fits(l, channel))
-            note_apart(l, agent);
         if (!key.failed && st_listing_channel_fits(l, channel) && st_listing_agent_fits(l, agent))
             code = kv->scan(kv->ctx, st_buf_str(&key), (struct st_str){"", 0}, visit_ready, l);
         /* Behind the run: a priority is far below 0xff. */
@@ -191,10 +173,8 @@ static enum st_code list_due(struct st_listing *l)
         struct st_task t;
         st_listed_entity(&l->found[i], entity);
         code = st_task_read(kv, st_str_of(entity), &key, &t);
-        if (code != ST_OK || !st_listing_channel_fits(l, t.channel))
-            continue;
-        note_apart(l, t.agent);
-        if (!st_listing_agent_fits(l, t.agent))
+        if (code != ST_OK || !st_listing_channel_fits(l, t.channel) ||
+            !st_listing_agent_fits(l, t.agent))
             continue;
         l->found[kept] = l->found[i];
         note_agent(l, &l->found[kept], t.agent);
@@ -305,15 +285,6 @@ static void choose_candidates(const struct st_listing *l, struct st_candidates *
     }
 }
 
-static int begin_since(strata *s, const struct st_candidates *c)
-{
-    if (c->since && s->index != NULL && st_index_begin_since(s->index, c->at) == ST_OK) {
-        st_arena_reset(&s->arena);
-        return STRATA_OK;
-    }
-    return st_lib_begin(s);
-}
-
 int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidates *c)
 {
     struct st_listing l;
@@ -321,12 +292,10 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
     c->assigned = false;
     st_listing_init(&l, s, q);
     l.limit = c->only_assigned ? 0 : c->max;
-    l.apart = c->apart;
     s->held.count = 0; /* who has what is for the ledger to say */
-    int result = begin_since(s, c);
+    int result = st_lib_begin(s);
     if (result != STRATA_OK)
         return result;
-    c->at = st_index_applied(s->index);
     enum st_code code = st_listing_ready(&l);
     c->all = l.count < c->max;
     if (code == ST_OK && !c->only_assigned)
