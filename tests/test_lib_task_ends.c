@@ -316,7 +316,7 @@ static int end_or_wait(void *arg, size_t i)
         usleep(300000); /* bob finds nothing meanwhile */
         ok(s, strata_task_next(s, &q, 0, 0, 0, &end, &t));
         assert_true(t.ended && strcmp(t.id, "2") == 0);
-        _exit(0); /* as one that is at work: closing the handle would tell */
+        _exit(0); /* without closing the handle, like an agent that is still at work */
     }
     ok(s, strata_task_next(s, &q, 10000, 0, 0, NULL, &t));
     assert_string_equal(t.id, "3");

@@ -1,7 +1,7 @@
 /* handle.c - opening and closing a workspace; errors and notices. */
 #include "lib/internal.h"
 
-#include "lib/task.h"
+#include "lib/claims.h"
 #include "strong/strong.h"
 #include "sync/sync.h"
 
@@ -229,8 +229,6 @@ void strata_close(strata *s)
 {
     if (s == NULL)
         return;
-    if (s->unsettled)
-        (void)st_task_settle(s); /* else the next command does */
     st_files_close(s);
     st_strong_close(s->strong);
     st_index_close(s->index);

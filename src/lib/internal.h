@@ -92,8 +92,6 @@ struct strata {
     unsigned claim_spread;    /* claims.c: among how many of the first to choose; 0, 1: none */
     uint64_t claim_probed_ns; /* claims.c: when it was last looked who lives */
     size_t task_window;       /* task_claims.c: how many of the first to look at; 0: the least */
-    uint64_t settled_ns;      /* task_copy.c: when it was last looked what is to be copied */
-    bool unsettled;           /* this handle has ended a task and not yet told so */
     uint64_t touch_ns;        /* when the agent's claims may need an extension; 0: at once */
     struct st_held held;      /* as of the last look */
     char *names;              /* the file `names`, see status.c; NULL: not read yet */
@@ -231,8 +229,6 @@ enum st_code st_task_may_take(strata *s, const strata_task_query *q, struct st_s
 int st_task_settle(strata *s);
 /* Whether the channel has what the ledger keeps of this one, up to a position. Within a read. */
 enum st_code st_task_copied(strata *s, const char *entity, uint64_t position, bool *copied);
-/* The same as st_task_settle() unless it was done a moment ago: for who goes on, and will. */
-int st_task_settle_soon(strata *s);
 /* Whether an agent's name is one on a certain copy. */
 static inline bool st_task_assigned(const char *agent)
 {

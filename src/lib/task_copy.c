@@ -388,8 +388,6 @@ int st_task_settle(strata *s)
     if (code == STRATA_OK)
         code = st_task_copy_all(s);
 #endif
-    if (code == STRATA_OK || code == STRATA_UNAVAILABLE)
-        s->unsettled = false;
     if (code != STRATA_UNAVAILABLE)
         return code;
     s->error = kept; /* another copy decides: nothing to do here */
@@ -403,13 +401,4 @@ enum st_code st_task_copied(strata *s, const char *entity, uint64_t position, bo
         position > 0 ? st_task_shown_number(s, entity, "copied", &known, NULL) : ST_OK;
     *copied = known >= position;
     return code;
-}
-
-/* How late others may see what was ended: far below what anybody waits for. Nanoseconds. */
-#define SOON_NS 20000000ull
-
-int st_task_settle_soon(strata *s)
-{
-    bool other = s->strong != NULL && !st_strong_looked(s->strong, SOON_NS, &s->settled_ns);
-    return other ? STRATA_OK : st_task_settle(s);
 }

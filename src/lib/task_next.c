@@ -181,7 +181,7 @@ static int none_given(struct taking *t, const struct wanted *w, bool outrun, int
     t->again = code == STRATA_TIMEOUT && w->c.count > 0 && helps;
     if (t->again && !w->all && t->s->task_window < WINDOW_MAX)
         t->s->task_window = 2 * w->c.count;
-    code = t->again && !w->all ? st_task_settle_soon(t->s) : st_task_settle(t->s);
+    code = st_task_settle(t->s);
     return code == STRATA_OK ? STRATA_TIMEOUT : code;
 }
 
@@ -200,7 +200,10 @@ static int given(struct taking *t, const struct st_claim_end *end, const struct 
         t->s->error = kept;
         return take_assigned(t);
     }
-    t->s->unsettled = t->s->unsettled || end != NULL;
+    strata_error why = t->s->error;
+    if (end != NULL)
+        (void)st_task_settle(t->s); /* else the next command does */
+    t->s->error = why;
     return c->token != 0 && code == STRATA_OK ? keep_taken(t, c) : code;
 }
 
@@ -262,9 +265,9 @@ static int take_next(struct taking *t, uint64_t wait_ms)
         if (spent >= wait_ms)
             return nothing_ready(t->s, t->q);
         code = wait_for_more(t->s, wait_ms - spent);
-        /* Who has ended what this waits for may be at work on its next one, and has not told so. */
+        /* A process may have died between an end and its copy. */
         if (code == STRATA_OK)
-            code = st_task_settle_soon(t->s);
+            code = st_task_settle(t->s);
     }
     return code;
 }
@@ -304,7 +307,7 @@ static int next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_
     struct st_task_ending e;
     struct taking t = {.s = s, .q = q, .term_ms = term_ms, .run = run, .out = out};
     bool joined = false;
-    int code = end != NULL ? st_task_settle_soon(s) : st_task_settle(s);
+    int code = st_task_settle(s);
     if (code == STRATA_OK && end != NULL)
         code = end_before_next(s, end, entity, &e, &joined);
     if (joined)
