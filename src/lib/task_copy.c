@@ -204,38 +204,14 @@ static void tell_copy(struct telling *t, const struct copy *c)
         tell_op(t, "checkpoint", k->checkpoint);
 }
 
-/* Records that are appended with one write. */
-#define TOLD_MAX 32
-
-struct told {
-    struct telling tellings[TOLD_MAX];
-    struct st_record records[TOLD_MAX];
-    size_t count;
-};
-
-static int told_append(strata *s, struct told *t, struct st_dot *seen)
+static int append_copy(strata *s, const struct copy *c, struct st_dot *seen)
 {
-    if (t->count == 0)
-        return STRATA_OK;
-    enum st_code put = st_log_append_all(&s->log, t->records, t->count, (struct st_hlc){0});
-    if (put != ST_OK)
+    struct telling t;
+    tell_copy(&t, c);
+    struct st_record r = {.agent = st_str_of(c->by), .ops = t.ops, .op_count = t.count};
+    if (st_log_append(&s->log, &r, (struct st_hlc){0}) != ST_OK)
         return st_lib_fault(s, &s->log.fault);
-    *seen = t->records[t->count - 1].dot;
-    t->count = 0;
-    return STRATA_OK;
-}
-
-static int told_add(strata *s, struct told *t, const struct copy *c, struct st_dot *seen)
-{
-    int code = STRATA_OK;
-    if (t->count == TOLD_MAX)
-        code = told_append(s, t, seen);
-    if (code != STRATA_OK)
-        return code;
-    struct telling *telling = &t->tellings[t->count];
-    tell_copy(telling, c);
-    t->records[t->count++] = (struct st_record){
-        .agent = st_str_of(c->by), .ops = telling->ops, .op_count = telling->count};
+    *seen = r.dot;
     return STRATA_OK;
 }
 
@@ -248,16 +224,9 @@ static int copy_locked(strata *s, struct copies *c)
         return st_lib_index_fault(s, st_index_fault(s->index)->code);
     int code = look_at_all(s, c, &any);
     st_index_end(s->index);
-    struct told *t = malloc(sizeof *t); /* large, and mostly little of it is used */
-    if (t == NULL)
-        return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
-    t->count = 0;
     for (size_t i = 0; i < c->count && code == STRATA_OK; i++)
         if (c->list[i].due)
-            code = told_add(s, t, &c->list[i], &c->seen);
-    if (code == STRATA_OK)
-        code = told_append(s, t, &c->seen);
-    free(t);
+            code = append_copy(s, &c->list[i], &c->seen);
     return code;
 }
 
