@@ -145,10 +145,6 @@ static int check_end(strata *s, const struct st_claim_end *end)
 /* Of these one entry asks for some: for more than one, as somebody may be faster. */
 #define FREE_MAX 64u
 #define ASKED    4u
-/* Whether a holder's process still lives is looked up so often; else its term counts. Nanoseconds. */
-#define PROBE_NS 200000000ull
-/* By who has work, and goes on: that costs a step as much as all the rest. */
-#define PROBE_BUSY_NS 2000000000ull
 
 /* Where many take at once each looks for its own among so many numbers, see find_granted(). */
 #define SPREAD_MAX 4096u
@@ -164,25 +160,9 @@ struct choice {
     size_t asked_count;
 };
 
-/* Held, as far as one can tell without looking for its process. */
-static bool surely_held(strata *s, const struct st_lease *lease)
-{
-    struct st_deadline d = st_strong_deadline_here(s->strong, &lease->deadline, lease->earlier);
-    return lease->held && lease->run != 0 &&
-           st_strong_deadline_state(s->strong, &d) == ST_DEADLINE_AHEAD;
-}
-
-static enum st_code choose_one(strata *s, struct choice *x, size_t i, bool probe,
-                               struct st_claim_entry *e)
+static enum st_code choose_one(strata *s, struct choice *x, size_t i, struct st_claim_entry *e)
 {
     struct st_claim c;
-    if (!probe) {
-        struct st_lease lease;
-        enum st_code code = st_lease_read(st_strong_ledger(s->strong), ST_LEASE_CLAIM,
-                                          st_str_of(x->names[i]), &lease);
-        if (code == ST_OK && surely_held(s, &lease))
-            return ST_OK;
-    }
     enum st_code code = st_claim_look_one(s, x->names[i], &c, e);
     if (code != ST_OK)
         return code;
@@ -195,7 +175,7 @@ static enum st_code choose_one(strata *s, struct choice *x, size_t i, bool probe
     return ST_OK;
 }
 
-static int choose(strata *s, struct choice *x, bool probe, size_t wanted, struct st_claim_entry *e)
+static int choose(strata *s, struct choice *x, size_t wanted, struct st_claim_entry *e)
 {
     if (st_strong_peek(s->strong) != ST_OK)
         return st_lib_strong_fault(s);
@@ -203,7 +183,7 @@ static int choose(strata *s, struct choice *x, bool probe, size_t wanted, struct
     size_t room = ST_ENTRY_COMMANDS_MAX - ST_CLAIMS_MAX - 2;
     for (size_t i = 0; i < x->count && code == ST_OK && x->free_count < wanted && e->count < room;
          i++)
-        code = choose_one(s, x, i, probe, e);
+        code = choose_one(s, x, i, e);
     st_strong_end(s->strong);
     return code == ST_OK ? STRATA_OK : st_lib_fail(s, code, "the ledger cannot be read");
 }
@@ -278,21 +258,12 @@ static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
                 const struct st_claim_end *end, struct st_claim *out)
 {
     struct st_claim_entry e;
-    uint64_t now = s->log.env->boot_ns(s->log.env->ctx);
-    uint64_t every_ns = end != NULL ? PROBE_BUSY_NS : PROBE_NS;
-    bool probe = x->count == 1 || s->claim_probed_ns == 0 || now - s->claim_probed_ns > every_ns;
     size_t wanted = s->claim_spread > 1 ? FREE_MAX : ASKED;
     entry_begin(s, &e);
     size_t told = e.count;
-    int code = choose(s, x, probe, wanted, &e);
-    if (code == STRATA_OK && x->free_count == 0 && !probe) {
-        probe = true;
-        code = choose(s, x, probe, wanted, &e);
-    }
+    int code = choose(s, x, wanted, &e);
     if (code != STRATA_OK)
         return code;
-    if (probe)
-        s->claim_probed_ns = now;
     size_t end_at = e.count;
     if (end != NULL)
         add_end(&e, end);
@@ -314,7 +285,7 @@ static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
     if (x->count > 1 || x->asked_count == 0)
         return none_free(s, x, end != NULL);
     x->free_count = x->free_equal = 0;
-    code = choose(s, x, true, 1, &e); /* somebody was faster: who? */
+    code = choose(s, x, 1, &e); /* somebody was faster: who? */
     return code == STRATA_OK ? none_free(s, x, end != NULL) : code;
 }
 
