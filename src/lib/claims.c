@@ -142,22 +142,13 @@ static int check_end(strata *s, const struct st_claim_end *end)
     return code == STRATA_OK ? check_text(s, "result", end->result, end->result_size) : code;
 }
 
-/* Of these one entry asks for some: for more than one, as somebody may be faster. */
-#define FREE_MAX 64u
-#define ASKED    4u
-
-/* Where many take at once each looks for its own among so many numbers, see find_granted(). */
-#define SPREAD_MAX 4096u
-
 /* What is known of the names that are wanted. */
 struct choice {
     const char *const *names;
-    size_t count, equal;
-    size_t free[FREE_MAX]; /* which are free, in order */
-    size_t free_count, free_equal;
+    size_t count, wanted;
+    size_t free[ST_CLAIMS_MAX]; /* which are free, in order: the entry asks for these */
+    size_t free_count;
     struct st_claim in_the_way; /* the first that is not free; name NULL: all are */
-    size_t asked[FREE_MAX];     /* what the entry asks for */
-    size_t asked_count;
 };
 
 static enum st_code choose_one(strata *s, struct choice *x, size_t i, struct st_claim_entry *e)
@@ -168,7 +159,6 @@ static enum st_code choose_one(strata *s, struct choice *x, size_t i, struct st_
         return code;
     if (!c.held && !st_claim_is_over(c.outcome)) {
         x->free[x->free_count++] = i;
-        x->free_equal += i < x->equal;
     } else if (x->in_the_way.name == NULL && (c.held || x->count == 1)) {
         x->in_the_way = c;
     }
@@ -188,51 +178,29 @@ static int choose(strata *s, struct choice *x, size_t wanted, struct st_claim_en
     return code == ST_OK ? STRATA_OK : st_lib_fail(s, code, "the ledger cannot be read");
 }
 
-/* Who was beaten to what it wanted looks further down the list, at a place of its own: of 64 that
- * all want the first, one gets it. */
-static size_t start_at(strata *s, const struct choice *x)
-{
-    size_t among = x->free_equal > 0 ? x->free_equal : x->free_count;
-    uint64_t random = 0;
-    if (among > s->claim_spread)
-        among = s->claim_spread;
-    if (among < 2 || s->log.env->random(s->log.env->ctx, &random, sizeof random) < 0)
-        return 0;
-    return random % among;
-}
-
 static void ask(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
                 struct st_claim_entry *e)
 {
-    size_t start = start_at(s, x);
-    for (size_t k = 0; k < x->free_count && k < ASKED; k++) {
-        size_t i = x->free[(start + k) % x->free_count];
-        struct st_command *c = add(e, ST_CMD_LEASE_ACQUIRE, x->names[i]);
+    for (size_t k = 0; k < x->free_count; k++) {
+        struct st_command *c = add(e, ST_CMD_LEASE_ACQUIRE, x->names[x->free[k]]);
         c->alternative = true;
         c->run = run;
         c->deadline = term(s, term_ms);
-        x->asked[x->asked_count++] = i;
     }
 }
 
 /* What the entry from `first` on was granted. */
-static void find_granted(strata *s, const struct st_claim_entry *e, size_t first,
-                         const struct choice *x, struct st_claim *out)
+static void find_granted(const struct st_claim_entry *e, size_t first, const struct choice *x,
+                         struct st_claim *out)
 {
     size_t i = 0;
-    while (i < x->asked_count && e->results[first + i].verdict != ST_VERDICT_DONE)
+    while (i < x->free_count && e->results[first + i].verdict != ST_VERDICT_DONE)
         i++;
-    if (i < x->asked_count) {
-        out->name = x->names[x->asked[i]];
+    if (i < x->free_count) {
+        out->name = x->names[x->free[i]];
         out->token = e->results[first + i].token;
         out->held = true;
     }
-    if (x->asked_count == 0)
-        return;
-    if (i == 0 && s->claim_spread > 1)
-        s->claim_spread -= 1 + s->claim_spread / 16;
-    else if (i > 0 && s->claim_spread < SPREAD_MAX)
-        s->claim_spread = s->claim_spread * 2 + 1;
 }
 
 /* None was free: says so of the first that is in the way. */
@@ -258,10 +226,9 @@ static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
                 const struct st_claim_end *end, struct st_claim *out)
 {
     struct st_claim_entry e;
-    size_t wanted = s->claim_spread > 1 ? FREE_MAX : ASKED;
     entry_begin(s, &e);
     size_t told = e.count;
-    int code = choose(s, x, wanted, &e);
+    int code = choose(s, x, x->wanted, &e);
     if (code != STRATA_OK)
         return code;
     size_t end_at = e.count;
@@ -274,17 +241,18 @@ static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
         code = entry_submit(s, &e);
     if (code != STRATA_OK)
         return code;
-    find_granted(s, &e, first, x, out);
+    find_granted(&e, first, x, out);
     if (end != NULL && e.results[end_at].verdict != ST_VERDICT_DONE &&
         e.results[end_at].verdict != ST_VERDICT_SAME)
         return refused(s, end->name, end->token, &e.results[end_at]);
     if (out->token != 0 || x->count == 0)
         return STRATA_OK;
-    if (x->asked_count > 0 && e.results[first].verdict == ST_VERDICT_STALE)
+    if (x->free_count > 0 && e.results[first].verdict == ST_VERDICT_STALE)
         return st_lib_replaced(s);
-    if (x->count > 1 || x->asked_count == 0)
+    out->outrun = x->free_count > 0;
+    if (x->count > 1 || x->free_count == 0)
         return none_free(s, x, end != NULL);
-    x->free_count = x->free_equal = 0;
+    x->free_count = 0;
     code = choose(s, x, 1, &e); /* somebody was faster: who? */
     return code == STRATA_OK ? none_free(s, x, end != NULL) : code;
 }
@@ -304,7 +272,6 @@ static int take_chosen(strata *s, struct choice *x, uint64_t term_ms, uint64_t r
     uint64_t asked_ns = env->boot_ns(env->ctx);
     if (code == STRATA_OK)
         code = take(s, x, term_ms, run, end, out);
-    out->outrun = out->token == 0 && x->asked_count > 0;
     if (out->token == 0)
         return code;
     out->incarnation = s->incarnation;
@@ -318,11 +285,11 @@ static int take_chosen(strata *s, struct choice *x, uint64_t term_ms, uint64_t r
     return code;
 }
 
-int st_claims_take(strata *s, const char *const *names, size_t count, size_t equal,
+int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
                    uint64_t term_ms, uint64_t run, const struct st_claim_end *end,
                    struct st_claim *out)
 {
-    struct choice x = {.names = names, .count = count, .equal = equal};
+    struct choice x = {.names = names, .count = count, .wanted = wanted};
     return take_chosen(s, &x, term_ms, run, end, out);
 }
 

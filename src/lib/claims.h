@@ -53,15 +53,15 @@ struct st_claim_end {
 
 /*
  * Takes the first of the names, which stand in order of preference, that is free, as one entry with
- * one flush. Where others take at the same time, any of the first `equal` ones is as good as the
- * first. out->token != 0: taken. STRATA_TIMEOUT: none is free, somebody has them; STRATA_CONFLICT:
+ * one flush. The entry asks for up to `wanted` free ones (at most ST_CLAIMS_MAX), as other
+ * processes may be faster. out->token != 0: taken. STRATA_TIMEOUT: none is free, somebody has them; STRATA_CONFLICT:
  * the only name given is done or failed (with an end: STRATA_TIMEOUT). term_ms 0: ST_CLAIM_TERM_MS. run: from
  * st_claims_run_begin(), or 0.
  *
  * `end` (may be NULL) is reported in the same entry. When it is refused that is the result
  * (STRATA_CONFLICT), and out->token tells whether the next was taken all the same.
  */
-int st_claims_take(strata *s, const char *const *names, size_t count, size_t equal,
+int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
                    uint64_t term_ms, uint64_t run, const struct st_claim_end *end,
                    struct st_claim *out);
 

@@ -89,8 +89,6 @@ struct strata {
     uint64_t claims_copied; /* see claims.h: how far this handle knows the outbox copied */
     size_t claims_untold;   /* of these, how many it has not told */
     struct st_dot claims_by;
-    unsigned claim_spread; /* claims.c: among how many of the first to choose; 0, 1: none */
-    size_t task_window;    /* task_claims.c: how many of the first to look at; 0: the least */
     uint64_t touch_ns;     /* when the agent's claims may need an extension; 0: at once */
     struct st_held held;   /* as of the last look */
     char *names;           /* the file `names`, see status.c; NULL: not read yet */

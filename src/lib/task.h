@@ -20,11 +20,9 @@ strata_task_query st_task_query_whole(const strata_task_query *q);
 struct st_candidates {
     char (*entities)[ST_NUMBERED_SIZE + 1]; /* best first; room for max */
     size_t max, count;
-    size_t equal;       /* how many are as good as the first */
     bool all;           /* there are no more than these */
     bool assigned;      /* the first is for the agent on this copy, and needs no claim */
     bool only_assigned; /* wanted: nothing else */
-    unsigned spread;    /* many take at once: begin anywhere among so many numbers; 0, 1: do not */
 };
 int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidates *c);
 

@@ -16,6 +16,9 @@
 #define WINDOW_MIN 64
 #define WINDOW_MAX 65536
 
+/* The first entry asks for so many free tasks; if others took them all, the next asks for more. */
+#define ASKED_FIRST 4
+
 /* A worker that waits looks again after this at the latest: claims lapse without a record. */
 #define LOOK_AGAIN_MS 1000
 
@@ -102,8 +105,9 @@ struct taking {
     uint64_t term_ms, run;
     const struct st_claim_end *end; /* to be reported with the next entry; NULL: none */
     strata_task_taken *out;
-    bool again;  /* others were faster: not a reason to wait */
-    bool looked; /* all that is ready was seen to be held */
+    size_t window; /* how many of the best tasks it looks at */
+    bool again;    /* others were faster: not a reason to wait */
+    bool looked;   /* all that is ready was seen to be held */
 };
 
 /* Another copy decides: what is for this agent here can be had all the same. */
@@ -145,12 +149,11 @@ struct wanted {
 static int want(struct taking *t, struct wanted *w)
 {
     strata *s = t->s;
-    size_t max = s->task_window > WINDOW_MIN ? s->task_window : WINDOW_MIN;
+    size_t max = t->window;
     *w = (struct wanted){.c = {.entities = malloc(max * sizeof *w->c.entities), .max = max},
                          .names = malloc(max * sizeof *w->names)};
     if (w->c.entities == NULL || w->names == NULL)
         return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
-    w->c.spread = s->claim_spread;
     int code = st_task_candidates(s, t->q, &w->c);
     w->all = w->c.all;
     for (size_t i = 0; i < w->c.count; i++)
@@ -179,8 +182,8 @@ static int none_given(struct taking *t, const struct wanted *w, bool outrun, int
     bool helps = outrun || !w->all || !t->looked;
     t->looked = true;
     t->again = code == STRATA_TIMEOUT && w->c.count > 0 && helps;
-    if (t->again && !w->all && t->s->task_window < WINDOW_MAX)
-        t->s->task_window = 2 * w->c.count;
+    if (t->again && !w->all && t->window < WINDOW_MAX)
+        t->window *= 2;
     code = st_task_settle(t->s);
     return code == STRATA_OK ? STRATA_TIMEOUT : code;
 }
@@ -211,7 +214,8 @@ static int ask_for(struct taking *t, const struct wanted *w)
 {
     struct st_claim c;
     const struct st_claim_end *end = t->end;
-    int code = st_claims_take(t->s, w->names, w->c.count, w->c.equal, t->term_ms, t->run, end, &c);
+    int code = st_claims_take(t->s, w->names, w->c.count, t->looked ? ST_CLAIMS_MAX : ASKED_FIRST,
+                              t->term_ms, t->run, end, &c);
     t->end = NULL;
     code = given(t, end, &c, code);
     bool over = c.token != 0 || code == STRATA_UNAVAILABLE || t->out->id[0] != '\0' ||
@@ -305,7 +309,8 @@ static int next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_
 {
     char entity[ST_NUMBERED_SIZE + 1];
     struct st_task_ending e;
-    struct taking t = {.s = s, .q = q, .term_ms = term_ms, .run = run, .out = out};
+    struct taking t = {
+        .s = s, .q = q, .term_ms = term_ms, .run = run, .out = out, .window = WINDOW_MIN};
     bool joined = false;
     int code = st_task_settle(s);
     if (code == STRATA_OK && end != NULL)

@@ -229,58 +229,17 @@ enum st_code st_task_may_take(strata *s, const strata_task_query *q, struct st_s
     return code;
 }
 
-/* Of many that are as good as the best, those from a number behind it on. */
-static enum st_code begin_anywhere(struct st_listing *l, unsigned spread)
-{
-    const struct st_env *env = l->s->log.env;
-    const struct st_kv *kv = st_index_kv(l->s->index);
-    char entity[ST_NUMBERED_SIZE + 1];
-    uint64_t random;
-    struct st_task t;
-    struct st_buf key;
-    size_t found = l->count;
-    if (found == 0 || spread < 2 || env->random(env->ctx, &random, sizeof random) < 0)
-        return ST_OK;
-    struct st_listed best = l->found[0];
-    st_listed_entity(&best, entity);
-    st_buf_init(&key, st_alloc_libc());
-    enum st_code code = st_task_read(kv, st_str_of(entity), &key, &t);
-    if (code == ST_OK && t.not_before_ms == 0) {
-        struct st_buf run;
-        st_buf_init(&run, st_alloc_libc());
-        st_task_key_ready_priority(&run, t.channel, t.agent, best.priority);
-        st_buf_reset(&key);
-        st_buf_add_str(&key, st_buf_str(&run));
-        st_task_key_number(&key, best.number + random % spread);
-        l->run = 0;
-        code = run.failed || key.failed
-                   ? ST_NO_MEMORY
-                   : kv->scan(kv->ctx, st_buf_str(&run), st_buf_str(&key), visit_ready, l);
-        st_buf_release(&run);
-    }
-    st_buf_release(&key);
-    if (code == ST_OK && l->count > found) {
-        l->count -= found;
-        memmove(l->found, l->found + found, l->count * sizeof *l->found);
-    }
-    return code;
-}
-
 /* The first decides about the kind. */
 static void choose_candidates(const struct st_listing *l, struct st_candidates *c)
 {
-    uint8_t priority = 0;
     for (size_t i = 0; i < l->count && c->count < c->max; i++) {
         const struct st_listed *one = &l->found[i];
         if (one->elsewhere || (c->only_assigned && !one->assigned))
             continue;
-        if (c->count == 0) {
+        if (c->count == 0)
             c->assigned = one->assigned;
-            priority = one->priority;
-        }
         if (one->assigned != c->assigned)
             continue;
-        c->equal += one->priority == priority;
         st_listed_entity(one, c->entities[c->count++]);
     }
 }
@@ -288,7 +247,7 @@ static void choose_candidates(const struct st_listing *l, struct st_candidates *
 int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidates *c)
 {
     struct st_listing l;
-    c->count = c->equal = 0;
+    c->count = 0;
     c->assigned = false;
     st_listing_init(&l, s, q);
     l.limit = c->only_assigned ? 0 : c->max;
@@ -298,8 +257,6 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
         return result;
     enum st_code code = st_listing_ready(&l);
     c->all = l.count < c->max;
-    if (code == ST_OK && !c->only_assigned)
-        code = begin_anywhere(&l, c->spread);
     choose_candidates(&l, c);
     free(l.found);
     if (code != ST_OK)
