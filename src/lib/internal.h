@@ -49,7 +49,6 @@
 
 struct st_intake;
 struct st_strong;
-struct st_marks;
 struct st_files;
 
 /* Notices are told once; more than these at one open would be noise. */
@@ -78,8 +77,7 @@ struct strata {
     size_t notice_count, notice_next;
     struct st_arena arena; /* lent to the caller until the next call */
     struct st_read_scratch read;
-    struct st_marks *marks; /* NULL until one is needed */
-    int marks_fd, slot_fd;  /* -1: not open */
+    int marks_fd, slot_fd; /* -1: not open */
     char last_status[ST_STATUS_SIZE_MAX + 1];
     char workspace_id[17], replica_id[17];
     char *dir;              /* the directory it was opened from; NULL: none is known */
@@ -244,7 +242,7 @@ void st_mark_set(strata *s, const char *entity, const char *attribute, struct st
 /* The agent was shown this attribute. */
 void st_mark_read(strata *s, const strata_attribute *a, const struct st_attribute *from);
 
-/* Writes the marks to their file and forgets them. */
+/* Closes their file. */
 void st_marks_release(strata *s);
 
 /* --- files.c ---------------------------------------------------------------------------------- */
