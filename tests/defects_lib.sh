@@ -26,7 +26,6 @@ test_of() {
     NEAR_* | WHOLE_*) echo gap 'test_*' ;;
     PAST_FORGOTTEN) echo merge test_ring ;;
     NUMBER_NOT_RAISED) echo tasks test_a_copy_that_joined_has_numbers_of_its_own ;;
-    RUN_KEPT_IN_DOUBT) echo operations test_a_run_file_serves_again ;;
     RESTORE_UNSEEN) echo identity test_restored_over_itself ;;
     REPLACED_UNSEEN) echo identity test_replaced_under_a_handle ;;
     OWN_FORK_UNSEEN | TAKE_UNCLOSED) echo identity test_two_lives_are_told ;;

@@ -216,16 +216,15 @@ static int run_files(void)
     return n;
 }
 
-/* The file of an executor serves the next operation of its handle, but never one of which somebody may
- * yet ask whether it is alive; and nobody's file stays. */
-static void test_a_run_file_serves_again(void **state)
+/* Each executor has its own file, and no file stays behind. */
+static void test_run_files_are_removed(void **state)
 {
     (void)state;
     world_init("w");
     strata *a = world_open("w", "anna"), *b = world_open("w", "bert");
     strata_op_answer op = begin(a, "done", 0, false);
     ok(a, strata_op_report(a, "done", op.token, "ok", 2, op.executor));
-    assert_int_equal(run_files(), 1);
+    assert_int_equal(run_files(), 0);
     op = begin(a, "unknown", 0, false);
     assert_int_equal(run_files(), 1);
     expect_code(b, strata_op_settle(b, "unknown", STRATA_SETTLE_FAILED, "pat", "I think", NULL, 0),
@@ -331,7 +330,7 @@ int main(void)
         TEST(test_who_could_not_share_shares_later),
         TEST(test_a_term_decides_where_nobody_lives_on),
         TEST(test_the_wall_clock_ends_no_term),
-        TEST(test_a_run_file_serves_again),
+        TEST(test_run_files_are_removed),
         TEST(test_limits),
         TEST(test_many_keys_are_pruned_in_parts),
     };

@@ -1095,9 +1095,8 @@ static int run_files(const struct place *p)
     return n;
 }
 
-/* The same file as often as there is something to run, unless a descendant still has it; what nobody
- * has is removed. */
-static void test_a_run_serves_again(void **state)
+/* A run lives while a descendant has its file; after that the file is removed. */
+static void test_a_run_lives_in_its_descendants(void **state)
 {
     (void)state;
     struct place p;
@@ -1108,22 +1107,11 @@ static void test_a_run_serves_again(void **state)
     next_number = 0xabc5;
     OK(a, st_strong_run_begin(a, &first, &fd));
     next_number = 0;
-    for (int i = 0; i < 3; i++) {
-        assert_true(st_strong_run_alive(b, first));
-        close(fd);
-        st_strong_run_keep(a, first);
-        assert_false(st_strong_run_alive(b, first));
-        OK(a, st_strong_run_begin(a, &run, &fd));
-        assert_int_equal(run, first);
-        assert_int_equal(run_files(&p), 1);
-    }
     int descendant = dup(fd); /* as a child has it */
-    close(fd);
-    st_strong_run_keep(a, first);
+    st_strong_run_end(a, first, fd);
     OK(a, st_strong_run_begin(a, &run, &fd));
     assert_int_not_equal(run, first);
-    close(fd);
-    st_strong_run_keep(a, run);
+    st_strong_run_end(a, run, fd);
     assert_true(st_strong_run_alive(b, first));
     assert_false(st_strong_run_alive(b, run));
     st_strong_close(a);
@@ -1159,13 +1147,20 @@ static void remove_it(int fd)
     assert_int_equal(unlink(path), 0);
 }
 
+static void other_numbers(int fd)
+{
+    (void)fd;
+    next_number = 0;
+}
+
 static void take_it(void)
 {
+    before_lock = other_numbers;
     OK(taker, st_strong_run_begin(taker, &taken, &taken_fd));
 }
 
-/* Whoever removes what a process left may come between the opening of a file and its lock; and whoever
- * takes its file again, between a look at it and its removal. */
+/* A process may remove a file between its creation and its lock; and the creator may lock it between
+ * the check and the removal. */
 static void test_a_run_is_found_by_its_name(void **state)
 {
     (void)state;
@@ -1174,14 +1169,12 @@ static void test_a_run_is_found_by_its_name(void **state)
     int fd;
     place_new(&p, "runs", true, true);
     struct st_strong *a = open_runs(&p), *b = open_runs(&p);
-    for (int i = 0; i < 2; i++) { /* a new one, and one that serves again */
-        before_lock = remove_it;
-        OK(a, st_strong_run_begin(a, &run, &fd));
-        assert_null(before_lock);
-        assert_true(st_strong_run_alive(b, run));
-        close(fd);
-        st_strong_run_keep(a, run);
-    }
+    before_lock = remove_it;
+    OK(a, st_strong_run_begin(a, &run, &fd));
+    assert_null(before_lock);
+    assert_true(st_strong_run_alive(b, run));
+    close(fd);
+    next_number = run; /* the taker opens this very file */
     taker = a;
     before_unlink = take_it;
     st_strong_run_clear(b, run);
@@ -1215,7 +1208,7 @@ int main(void)
         TEST(test_other_clock),
         TEST(test_many_deadlines),
         TEST(test_a_look_that_is_lost),
-        TEST(test_a_run_serves_again),
+        TEST(test_a_run_lives_in_its_descendants),
         TEST(test_a_run_is_found_by_its_name),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -205,22 +205,14 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
 
 /* --- ending ----------------------------------------------------------------------------------- */
 
-/* The file of an executor that is gone. That of the operation begun last is known; it serves again when
- * nobody will ask whether this one is alive. */
-static void end_run(strata *s, const char *key, int executor, const struct st_ledger_result *r)
+/* The file of an executor that is gone. That of the operation begun last is known. */
+static void end_run(strata *s, const char *key, int executor)
 {
     strata_operation o;
     struct st_known_operation known = {.run = s->op_run};
     bool mine = s->op_run != 0 && executor == s->op_fd;
-#ifdef ST_DEFECT_RUN_KEPT_IN_DOUBT
-    bool over = true;
-#else
-    bool over = r->verdict == ST_VERDICT_DONE && r->state == ST_OPERATION_COMMITTED;
-#endif
     close(executor);
-    if (mine && over)
-        st_strong_run_keep(s->strong, known.run);
-    else if (mine || st_operation_look(s, key, &o, &known) == STRATA_OK)
+    if (mine || st_operation_look(s, key, &o, &known) == STRATA_OK)
         st_strong_run_clear(s->strong, known.run);
     s->op_run = 0;
 }
@@ -255,7 +247,7 @@ static int end_with(strata *s, struct st_command *c, int executor)
         code = st_lib_submit(s, c, 1, &result);
     /* Only now: until the report is on disk, the executor counts as alive. */
     if (executor >= 0 && code == STRATA_OK)
-        end_run(s, c->key.p, executor, &result);
+        end_run(s, c->key.p, executor);
     if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE || result.verdict == ST_VERDICT_SAME)
         return code;
     return not_accepted(s, c, &result);

@@ -4,9 +4,7 @@
  * A file is removed under its lock only, and whoever locked one looks whether it still has its name. So
  * nobody counts on a lock that the others do not find.
  *
- * Making and removing a file is dear, so a handle uses its own again once what it was for has ended for
- * good. In between it is neither open nor locked: only a descendant that lives on has it, and then another
- * one is made. What a killed process left is removed by those who make new ones.
+ * A process that makes a new file removes some of those that killed processes left.
  */
 #include "strong/strong_internal.h"
 
@@ -81,7 +79,7 @@ static uint64_t run_number(struct st_strong *s)
     return id >> 11 != 0 ? id >> 11 : 1; /* fits a JSON number, should it ever be shown as one */
 }
 
-static enum st_code run_new(struct st_strong *s, uint64_t *run, int *fd)
+enum st_code st_strong_run_begin(struct st_strong *s, uint64_t *run, int *fd)
 {
     char path[ST_PATH_SIZE];
     *fd = -ENOENT;
@@ -97,15 +95,6 @@ static enum st_code run_new(struct st_strong *s, uint64_t *run, int *fd)
         return st_fail_system(&s->fault, *fd, "cannot create %s", path);
     sweep(s, *run);
     return ST_OK;
-}
-
-enum st_code st_strong_run_begin(struct st_strong *s, uint64_t *run, int *fd)
-{
-    char path[ST_PATH_SIZE];
-    *run = s->spare_run;
-    s->spare_run = 0;
-    *fd = *run != 0 && run_path(s, *run, path) ? run_lock(s, path, ST_OPEN_WRITE) : -ENOENT;
-    return *fd >= 0 ? ST_OK : run_new(s, run, fd);
 }
 
 bool st_strong_run_alive(struct st_strong *s, uint64_t run)
@@ -135,12 +124,4 @@ void st_strong_run_end(struct st_strong *s, uint64_t run, int fd)
 {
     s->env->close(s->env->ctx, fd);
     st_strong_run_clear(s, run);
-}
-
-void st_strong_run_keep(struct st_strong *s, uint64_t run)
-{
-    if (s->spare_run != 0)
-        st_strong_run_clear(s, run);
-    else
-        s->spare_run = run;
 }
