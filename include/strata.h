@@ -632,7 +632,7 @@ typedef struct strata_task_end {
 #define STRATA_TASK_RETRIES 5
 
 /* Takes the best ready one of the query (view, limit, after: not used); with `end` (NULL: none) ends
- * another in the same step. STRATA_TIMEOUT: nothing was to be had within wait_ms; the message says
+ * another one first. STRATA_TIMEOUT: no task was free within wait_ms; the message says
  * why. term_ms 0: an hour, extended by whatever the agent does here. run: 0, or from
  * strata_run_begin(): then the claim ends with the process, or with the term before: who lives on
  * renews it. */

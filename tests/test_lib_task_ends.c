@@ -272,6 +272,28 @@ static void test_given_back_and_not_told(void **state)
     strata_close(s);
 }
 
+/* The end is recorded also if the next task needs no claim; a refused end takes nothing. */
+static void test_the_end_comes_before_the_next(void **state)
+{
+    (void)state;
+    world_init("a");
+    strata *s = world_open("a", "ann");
+    strata_task_taken t;
+    add(s, "one", NULL);
+    add(s, "two", NULL);
+    uint64_t token = claim(s, "2");
+    strata_task_end end = end_of("2", token + 9, "done", NULL);
+    expect_code(s, strata_task_next(s, &anybody, 0, 0, 0, &end, &t), STRATA_CONFLICT);
+    assert_false(t.ended);
+    not_claimed("#1");
+    ok(s, change(s, "1", NULL, "ann@a"));
+    end.token = token;
+    ok(s, strata_task_next(s, &anybody, 0, 0, 0, &end, &t));
+    assert_string_equal(t.id, "1");
+    assert_string_equal(get(s, "2").state, "done");
+    strata_close(s);
+}
+
 static void test_next_gives_back(void **state)
 {
     (void)state;
@@ -1019,6 +1041,7 @@ int main(void)
         TEST(test_cancelled_and_done_at_once),
         TEST(test_a_late_retry_changes_nothing),
         TEST(test_given_back_and_not_told),
+        TEST(test_the_end_comes_before_the_next),
         TEST(test_next_gives_back),
         TEST(test_who_waits_sees_an_end_that_was_not_told),
         TEST(test_next_ends_what_is_not_claimed),

@@ -127,21 +127,6 @@ static int refused(strata *s, const char *name, uint64_t token, const struct st_
 
 /* --- taking ----------------------------------------------------------------------------------- */
 
-static void add_end(struct st_claim_entry *e, const struct st_claim_end *end)
-{
-    struct st_command *c = add(e, ST_CMD_CLAIM_FINISH, end->name);
-    c->lease = 0;
-    c->token = end->token;
-    c->outcome = end->outcome;
-    c->result = (struct st_str){end->result, end->result_size};
-}
-
-static int check_end(strata *s, const struct st_claim_end *end)
-{
-    int code = st_claim_name_check(s, end->name, 0);
-    return code == STRATA_OK ? check_text(s, "result", end->result, end->result_size) : code;
-}
-
 /* What is known of the names that are wanted. */
 struct choice {
     const char *const *names;
@@ -204,15 +189,14 @@ static void find_granted(const struct st_claim_entry *e, size_t first, const str
 }
 
 /* None was free: says so of the first that is in the way. */
-static int none_free(strata *s, const struct choice *x, bool ended)
+static int none_free(strata *s, const struct choice *x)
 {
     char reason[400] = "others were faster";
     const struct st_claim *c = &x->in_the_way;
     if (c->name != NULL)
         say_taken(c, reason, sizeof reason);
     if (x->count == 1) {
-        /* Behind an end a conflict would be that of the end. */
-        enum st_code code = c->name == NULL || c->held || ended ? ST_TIMEOUT : ST_CONFLICT;
+        enum st_code code = c->name == NULL || c->held ? ST_TIMEOUT : ST_CONFLICT;
         st_lib_fail(s, code, "%s", reason);
         if (c->name != NULL && c->held && s->agent[0] != '\0' && strcmp(c->holder, s->agent) == 0)
             st_lib_hint(s,
@@ -222,8 +206,7 @@ static int none_free(strata *s, const struct choice *x, bool ended)
     return st_lib_fail(s, ST_TIMEOUT, "none of %zu is free: %s", x->count, reason);
 }
 
-static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
-                const struct st_claim_end *end, struct st_claim *out)
+static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run, struct st_claim *out)
 {
     struct st_claim_entry e;
     entry_begin(s, &e);
@@ -231,9 +214,6 @@ static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
     int code = choose(s, x, x->wanted, &e);
     if (code != STRATA_OK)
         return code;
-    size_t end_at = e.count;
-    if (end != NULL)
-        add_end(&e, end);
     size_t first = e.count;
     ask(s, x, term_ms, run, &e);
     /* Terms of another clock begin anew here and now, or they would never end. */
@@ -242,28 +222,26 @@ static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
     if (code != STRATA_OK)
         return code;
     find_granted(&e, first, x, out);
-    if (end != NULL && e.results[end_at].verdict != ST_VERDICT_DONE &&
-        e.results[end_at].verdict != ST_VERDICT_SAME)
-        return refused(s, end->name, end->token, &e.results[end_at]);
-    if (out->token != 0 || x->count == 0)
+    if (out->token != 0)
         return STRATA_OK;
     if (x->free_count > 0 && e.results[first].verdict == ST_VERDICT_STALE)
         return st_lib_replaced(s);
     out->outrun = x->free_count > 0;
     if (x->count > 1 || x->free_count == 0)
-        return none_free(s, x, end != NULL);
+        return none_free(s, x);
     x->free_count = 0;
     code = choose(s, x, 1, &e); /* somebody was faster: who? */
-    return code == STRATA_OK ? none_free(s, x, end != NULL) : code;
+    return code == STRATA_OK ? none_free(s, x) : code;
 }
 
-static int take_chosen(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
-                       const struct st_claim_end *end, struct st_claim *out)
+int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
+                   uint64_t term_ms, uint64_t run, struct st_claim *out)
 {
+    struct choice x = {.names = names, .count = count, .wanted = wanted};
     *out = (struct st_claim){.name = "", .holder = s->agent};
-    int code = end != NULL ? check_end(s, end) : STRATA_OK;
-    for (size_t i = 0; i < x->count && code == STRATA_OK; i++)
-        code = st_claim_name_check(s, x->names[i], term_ms);
+    int code = STRATA_OK;
+    for (size_t i = 0; i < count && code == STRATA_OK; i++)
+        code = st_claim_name_check(s, names[i], term_ms);
     if (code == STRATA_OK)
         code = check_writable(s);
     if (code == STRATA_OK)
@@ -271,7 +249,7 @@ static int take_chosen(strata *s, struct choice *x, uint64_t term_ms, uint64_t r
     const struct st_env *env = s->log.env;
     uint64_t asked_ns = env->boot_ns(env->ctx);
     if (code == STRATA_OK)
-        code = take(s, x, term_ms, run, end, out);
+        code = take(s, &x, term_ms, run, out);
     if (out->token == 0)
         return code;
     out->incarnation = s->incarnation;
@@ -283,14 +261,6 @@ static int take_chosen(strata *s, struct choice *x, uint64_t term_ms, uint64_t r
     if (run == 0)
         st_claims_touch_from(s, term);
     return code;
-}
-
-int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
-                   uint64_t term_ms, uint64_t run, const struct st_claim_end *end,
-                   struct st_claim *out)
-{
-    struct choice x = {.names = names, .count = count, .wanted = wanted};
-    return take_chosen(s, &x, term_ms, run, end, out);
 }
 
 /* --- with a token ----------------------------------------------------------------------------- */
@@ -352,29 +322,26 @@ int st_claims_checkpoint(strata *s, const char *name, uint64_t token, const char
     return with_token(s, &e, name, token);
 }
 
-/* Whoever ends what nobody has claimed takes it for that, in the same entry. */
-static int finish_unclaimed(strata *s, struct st_claim_entry *e, const struct st_claim_end *end)
-{
-    struct st_claim claim;
-    int code = st_claim_look_all(s, &end->name, 1, &claim, e);
-    if (code != STRATA_OK)
-        return code;
-    add(e, ST_CMD_LEASE_ACQUIRE, end->name)->deadline = term(s, 0);
-    add_end(e, end);
-    return with_token(s, e, end->name, 0);
-}
-
 int st_claims_finish(strata *s, const struct st_claim_end *end)
 {
     struct st_claim_entry e;
-    int code = check_end(s, end);
+    int code = check_text(s, "result", end->result, end->result_size);
     if (code == STRATA_OK)
         code = open_for(s, end->name, 0, &e);
     if (code != STRATA_OK)
         return code;
-    if (end->token == 0)
-        return finish_unclaimed(s, &e, end);
-    add_end(&e, end);
+    if (end->token == 0) { /* an unclaimed task is claimed for its end, in the same entry */
+        struct st_claim claim;
+        code = st_claim_look_all(s, &end->name, 1, &claim, &e);
+        if (code != STRATA_OK)
+            return code;
+        add(&e, ST_CMD_LEASE_ACQUIRE, end->name)->deadline = term(s, 0);
+    }
+    struct st_command *c = add(&e, ST_CMD_CLAIM_FINISH, end->name);
+    c->lease = 0;
+    c->token = end->token;
+    c->outcome = end->outcome;
+    c->result = (struct st_str){end->result, end->result_size};
     return with_token(s, &e, end->name, end->token);
 }
 

@@ -52,18 +52,13 @@ struct st_claim_end {
 };
 
 /*
- * Takes the first of the names, which stand in order of preference, that is free, as one entry with
- * one flush. The entry asks for up to `wanted` free ones (at most ST_CLAIMS_MAX), as other
- * processes may be faster. out->token != 0: taken. STRATA_TIMEOUT: none is free, somebody has them; STRATA_CONFLICT:
- * the only name given is done or failed (with an end: STRATA_TIMEOUT). term_ms 0: ST_CLAIM_TERM_MS. run: from
- * st_claims_run_begin(), or 0.
- *
- * `end` (may be NULL) is reported in the same entry. When it is refused that is the result
- * (STRATA_CONFLICT), and out->token tells whether the next was taken all the same.
+ * Takes the first free one of the names, which stand in order of preference, as one entry with one
+ * flush. The entry asks for up to `wanted` free ones (at most ST_CLAIMS_MAX), as other processes may
+ * be faster. STRATA_TIMEOUT: none is free; STRATA_CONFLICT: the only name given is done or failed.
+ * term_ms 0: ST_CLAIM_TERM_MS. run: from st_claims_run_begin(), or 0.
  */
 int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
-                   uint64_t term_ms, uint64_t run, const struct st_claim_end *end,
-                   struct st_claim *out);
+                   uint64_t term_ms, uint64_t run, struct st_claim *out);
 
 /* Another number whenever a claim may have changed, without opening the ledger; 0: none since the system
  * started. */

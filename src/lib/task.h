@@ -59,15 +59,6 @@ int st_task_reports_decide(strata *s);
 
 /* --- task_claims.c ----------------------------------------------------------------------------- */
 
-/* Finds it and reads it, as it is now. */
-int st_task_look(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], strata_task *t);
-/* Fails: it is finished already. */
-int st_task_is_finished(strata *s, const strata_task *t);
-/* The claim that a command without a token means: the live one of this agent. */
-int st_task_own_token(strata *s, const char *entity, uint64_t *token);
-/* The end with its text as it can be kept, in `text`, which is to be released also when it fails. */
-int st_task_end_fit(strata *s, const strata_task_end *asked, strata_task_end *end,
-                    struct st_buf *text);
 void st_task_taken(const struct st_claim *c, strata_task_taken *out);
 
 /*

@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-int st_task_look(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], strata_task *t)
+static int read_task(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], strata_task *t)
 {
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -24,7 +24,7 @@ int st_task_look(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], s
     return got == ST_OK ? code : st_lib_index_fault(s, got);
 }
 
-int st_task_is_finished(strata *s, const strata_task *t)
+static int finished_already(strata *s, const strata_task *t)
 {
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.*s", t->id, t->state,
                 t->result_size > 0 ? ": " : "", (int)(t->result_size < 200 ? t->result_size : 200),
@@ -88,7 +88,7 @@ static int unclaimed_elsewhere(strata *s, const char *entity)
 }
 
 /* The claim that a command without a token means: the live one of this agent. */
-int st_task_own_token(strata *s, const char *entity, uint64_t *token)
+static int own_token(strata *s, const char *entity, uint64_t *token)
 {
     struct st_claim c;
     if (*token != 0)
@@ -130,8 +130,9 @@ static int tell(strata *s, const char *entity, const char *attribute, struct st_
 /* What the ledger keeps in front of the reason of a task that is given back. */
 #define RETRY_HEAD 24
 
-int st_task_end_fit(strata *s, const strata_task_end *asked, strata_task_end *end,
-                    struct st_buf *text)
+/* The end with a text that can be kept. Release `text`, also after a failure. */
+static int end_fit(strata *s, const strata_task_end *asked, strata_task_end *end,
+                   struct st_buf *text)
 {
     bool done = strcmp(asked->state, "done") == 0, retry = strcmp(asked->state, "retry") == 0;
     struct st_str v = {asked->text, st_task_text_size(asked->text, asked->text_size)};
@@ -159,7 +160,7 @@ void st_task_taken(const struct st_claim *c, strata_task_taken *out)
 static int check_open(strata *s, const strata_task *t)
 {
     if (t->finished)
-        return st_task_is_finished(s, t);
+        return finished_already(s, t);
     if (t->waits > 0) {
         st_lib_fail(s, ST_CONFLICT, "%s waits for %" PRIu64 " other task%s", t->id, t->waits,
                     t->waits == 1 ? "" : "s");
@@ -178,7 +179,7 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
     *out = (strata_task_taken){.token = 0};
     int code = st_task_settle(s);
     if (code == STRATA_OK)
-        code = st_task_look(s, id, entity, &t);
+        code = read_task(s, id, entity, &t);
     if (code == STRATA_OK)
         code = check_open(s, &t);
     if (code != STRATA_OK)
@@ -188,7 +189,7 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
         return STRATA_OK;
     }
     const char *const names[] = {entity};
-    code = st_claims_take(s, names, 1, 1, term_ms, run, NULL, &c);
+    code = st_claims_take(s, names, 1, 1, term_ms, run, &c);
     if (code != STRATA_OK)
         return code;
     st_task_taken(&c, out);
@@ -198,7 +199,7 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
     /* It may have changed between the look and the claim. */
     code = st_task_settle(s);
     if (code == STRATA_OK)
-        code = st_task_look(s, id, entity, &t);
+        code = read_task(s, id, entity, &t);
     if (code == STRATA_OK)
         code = check_open(s, &t);
     bool assigned = code == STRATA_OK && st_task_assigned(t.agent);
@@ -219,9 +220,9 @@ int strata_task_release(strata *s, const char *id, uint64_t token)
 {
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
-    int code = st_task_look(s, id, entity, &t);
+    int code = read_task(s, id, entity, &t);
     if (code == STRATA_OK)
-        code = st_task_own_token(s, entity, &token);
+        code = own_token(s, entity, &token);
     return code == STRATA_OK ? st_claims_release(s, entity, token) : code;
 }
 
@@ -230,7 +231,7 @@ int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_m
     char entity[ST_NUMBERED_SIZE + 1];
     if (snprintf(entity, sizeof entity, "#%s", id) >= (int)sizeof entity)
         return st_lib_fail(s, ST_INVALID, "'%.90s' is not the name of a task", id);
-    int code = st_task_own_token(s, entity, &token);
+    int code = own_token(s, entity, &token);
     return code == STRATA_OK ? st_claims_renew(s, entity, token, term_ms) : code;
 }
 
@@ -255,14 +256,14 @@ int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char
     if (code == STRATA_OK)
         code = st_task_settle(s);
     if (code == STRATA_OK)
-        code = st_task_look(s, id, entity, &t);
+        code = read_task(s, id, entity, &t);
     if (code != STRATA_OK)
         return code;
     if (t.finished)
-        return st_task_is_finished(s, &t);
+        return finished_already(s, &t);
     if (st_task_assigned(t.agent))
         return tell(s, entity, "checkpoint", v);
-    code = st_task_own_token(s, entity, &token);
+    code = own_token(s, entity, &token);
     if (code == STRATA_OK)
         code = st_claims_checkpoint(s, entity, token, v.p, v.n, term_ms);
     return code == STRATA_OK ? accepted_now(s) : code;
@@ -290,7 +291,7 @@ static int token_to_end(strata *s, const char *entity, uint64_t *token)
     if (*token != 0)
         return STRATA_OK;
     int code = st_claims_look(s, &entity, 1, &c);
-    return code == STRATA_OK && c.held ? st_task_own_token(s, entity, token) : code;
+    return code == STRATA_OK && c.held ? own_token(s, entity, token) : code;
 }
 
 static int finish_claimed(strata *s, const char *entity, const strata_task_end *asked,
@@ -337,7 +338,7 @@ static int finish(strata *s, const strata_task_end *end, bool *accepted)
     strata_task t;
     int code = st_task_settle(s);
     if (code == STRATA_OK)
-        code = st_task_look(s, end->id, entity, &t);
+        code = read_task(s, end->id, entity, &t);
     if (code != STRATA_OK)
         return code;
     uint64_t retried = t.retries;
@@ -347,7 +348,7 @@ static int finish(strata *s, const strata_task_end *end, bool *accepted)
         return finish_claimed(s, entity, end, retried, accepted);
     /* The same again, by who did it: as accepted. */
     bool same = end->token == 0 && strcmp(t.state, end->state) == 0;
-    return same ? end_told(s, end, end->state) : st_task_is_finished(s, &t);
+    return same ? end_told(s, end, end->state) : finished_already(s, &t);
 }
 
 int strata_task_finish(strata *s, const strata_task_end *asked, bool *accepted)
@@ -358,7 +359,7 @@ int strata_task_finish(strata *s, const strata_task_end *asked, bool *accepted)
     if (accepted == NULL)
         accepted = &unused;
     *accepted = true;
-    int code = st_task_end_fit(s, asked, &end, &text);
+    int code = end_fit(s, asked, &end, &text);
     if (code == STRATA_OK)
         code = finish(s, &end, accepted);
     st_buf_release(&text);
@@ -371,7 +372,7 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
     strata_task t;
     int code = st_task_settle(s);
     if (code == STRATA_OK)
-        code = st_task_look(s, id, entity, &t);
+        code = read_task(s, id, entity, &t);
     if (code == STRATA_OK)
         code = st_claims_reopen(s, entity, reason);
     if (code == STRATA_UNAVAILABLE)

@@ -1,5 +1,5 @@
 /*
- * task_next.c - the best that is ready, taken, and the last one ended in the same step.
+ * task_next.c - taking the best task that is ready.
  *
  * Candidates are looked for in the channel, and claimed in the ledger; between the two the task may
  * have changed, so it is looked at again.
@@ -103,7 +103,6 @@ struct taking {
     strata *s;
     const strata_task_query *q;
     uint64_t term_ms, run;
-    const struct st_claim_end *end; /* to be reported with the next entry; NULL: none */
     strata_task_taken *out;
     size_t window; /* how many of the best tasks it looks at */
     bool again;    /* others were faster: not a reason to wait */
@@ -188,39 +187,14 @@ static int none_given(struct taking *t, const struct wanted *w, bool outrun, int
     return code == STRATA_OK ? STRATA_TIMEOUT : code;
 }
 
-/* What the entry gave. STRATA_UNAVAILABLE: another copy decides. */
-static int given(struct taking *t, const struct st_claim_end *end, const struct st_claim *c,
-                 int code)
-{
-    if (code == STRATA_UNAVAILABLE) {
-        strata_error kept = t->s->error;
-        code = end != NULL ? st_task_report(t->s, end) : STRATA_OK;
-        if (end != NULL && code == STRATA_OK)
-            st_lib_notice(t->s, "another copy decides: the end of %s is kept as reported",
-                          end->name + 1);
-        if (code != STRATA_OK)
-            return code;
-        t->s->error = kept;
-        return take_assigned(t);
-    }
-    strata_error why = t->s->error;
-    if (end != NULL)
-        (void)st_task_settle(t->s); /* else the next command does */
-    t->s->error = why;
-    return c->token != 0 && code == STRATA_OK ? keep_taken(t, c) : code;
-}
-
 static int ask_for(struct taking *t, const struct wanted *w)
 {
     struct st_claim c;
-    const struct st_claim_end *end = t->end;
     int code = st_claims_take(t->s, w->names, w->c.count, t->looked ? ST_CLAIMS_MAX : ASKED_FIRST,
-                              t->term_ms, t->run, end, &c);
-    t->end = NULL;
-    code = given(t, end, &c, code);
-    bool over = c.token != 0 || code == STRATA_UNAVAILABLE || t->out->id[0] != '\0' ||
-                (end != NULL && code == STRATA_CONFLICT);
-    return over ? code : none_given(t, w, c.outrun, code);
+                              t->term_ms, t->run, &c);
+    if (code == STRATA_UNAVAILABLE)
+        return take_assigned(t);
+    return code == STRATA_OK ? keep_taken(t, &c) : none_given(t, w, c.outrun, code);
 }
 
 /* One try. STRATA_TIMEOUT: nothing is there, or others were faster. */
@@ -231,7 +205,7 @@ static int try_next(struct taking *t)
     int code = want(t, &w);
     if (code == STRATA_OK && w.c.count > 0 && w.c.assigned)
         snprintf(t->out->id, sizeof t->out->id, "%.95s", w.c.entities[0] + 1);
-    else if (code == STRATA_OK && w.c.count == 0 && t->end == NULL)
+    else if (code == STRATA_OK && w.c.count == 0)
         code = STRATA_TIMEOUT;
     else if (code == STRATA_OK)
         code = ask_for(t, &w);
@@ -256,14 +230,11 @@ static int take_next(struct taking *t, uint64_t wait_ms)
     uint64_t start = env->boot_ns(env->ctx);
     int code = STRATA_OK;
     while (code == STRATA_OK) {
-        bool ended = t->end != NULL;
         code = try_next(t);
         if (code != STRATA_TIMEOUT)
             return code;
         uint64_t spent = (env->boot_ns(env->ctx) - start) / 1000000;
         code = STRATA_OK;
-        if (ended && t->end == NULL)
-            continue; /* what was ended may have been what the next one waited for */
         if (t->again && spent < (wait_ms > LOOK_AGAIN_MS ? wait_ms : LOOK_AGAIN_MS))
             continue;
         if (spent >= wait_ms)
@@ -276,70 +247,17 @@ static int take_next(struct taking *t, uint64_t wait_ms)
     return code;
 }
 
-/* Whether the end goes into the entry of the next claim: it is of a claim, with its token. Whatever
- * else is ended by itself. */
-static int end_before_next(strata *s, const strata_task_end *end, char entity[ST_NUMBERED_SIZE + 1],
-                           struct st_task_ending *e, bool *joined)
-{
-    strata_task t;
-    strata_task_end asked = *end;
-    *joined = false;
-    int code = st_task_look(s, end->id, entity, &t);
-    if (code != STRATA_OK)
-        return code;
-    if (t.finished || st_task_assigned(t.agent))
-        return strata_task_finish(s, end, NULL);
-    uint64_t retried = t.retries;
-    if (asked.token == 0) {
-        struct st_claim c;
-        code = st_claims_look(s, (const char *const[]){entity}, 1, &c);
-        if (code == STRATA_OK && !c.held)
-            return strata_task_finish(s, end, NULL);
-        if (code == STRATA_OK)
-            code = st_task_own_token(s, entity, &asked.token);
-    }
-    if (code == STRATA_OK)
-        code = st_task_ending_init(s, e, entity, &asked, retried);
-    *joined = code == STRATA_OK;
-    return code;
-}
-
-static int next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_t term_ms,
-                uint64_t run, const strata_task_end *end, strata_task_taken *out)
-{
-    char entity[ST_NUMBERED_SIZE + 1];
-    struct st_task_ending e;
-    struct taking t = {
-        .s = s, .q = q, .term_ms = term_ms, .run = run, .out = out, .window = WINDOW_MIN};
-    bool joined = false;
-    int code = st_task_settle(s);
-    if (code == STRATA_OK && end != NULL)
-        code = end_before_next(s, end, entity, &e, &joined);
-    if (joined)
-        t.end = &e.end;
-    *out = (strata_task_taken){.token = 0}; /* `end` may name what is in it */
-    bool told = code == STRATA_OK && end != NULL && !joined;
-    if (code == STRATA_OK)
-        code = take_next(&t, wait_ms);
-    out->ended = told || (joined && t.end == NULL);
-    if (joined)
-        st_task_ending_release(&e);
-    return code;
-}
-
 int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_t term_ms,
-                     uint64_t run, const strata_task_end *asked, strata_task_taken *out)
+                     uint64_t run, const strata_task_end *end, strata_task_taken *out)
 {
     const strata_task_query whole = st_task_query_whole(q);
-    strata_task_end end;
-    struct st_buf text;
-    if (asked == NULL)
-        return next(s, &whole, wait_ms, term_ms, run, NULL, out);
-    int code = st_task_end_fit(s, asked, &end, &text);
-    if (code == STRATA_OK)
-        code = next(s, &whole, wait_ms, term_ms, run, &end, out);
-    else
-        *out = (strata_task_taken){.token = 0};
-    st_buf_release(&text);
-    return code;
+    struct taking t = {
+        .s = s, .q = &whole, .term_ms = term_ms, .run = run, .out = out, .window = WINDOW_MIN};
+    bool accepted = true;
+    int code = end != NULL ? strata_task_finish(s, end, &accepted) : st_task_settle(s);
+    bool ended = end != NULL && code == STRATA_OK;
+    if (ended && !accepted)
+        st_lib_notice(s, "another copy decides: the end of %s is kept as reported", end->id);
+    *out = (strata_task_taken){.ended = ended}; /* not earlier: `end` may point into it */
+    return code == STRATA_OK ? take_next(&t, wait_ms) : code;
 }
