@@ -24,7 +24,7 @@ static uint64_t claim(strata *s, const char *name)
 static struct st_claim look(strata *s, const char *name)
 {
     struct st_claim c;
-    ok(s, st_claims_look(s, &name, 1, &c));
+    ok(s, st_claims_look(s, name, &c));
     return c;
 }
 
@@ -285,7 +285,7 @@ static void test_a_dead_process_has_nothing(void **state)
         struct st_claim c;
         uint64_t run;
         int fd;
-        ok(s, st_claims_run_begin(s, &run, &fd));
+        ok(s, strata_run_begin(s, &run, &fd));
         ok(s, st_claims_take(s, &name, 1, 1, 0, run, &c));
         raise(SIGSTOP);
         _exit(0);
@@ -316,7 +316,7 @@ static void test_a_term_ends_though_the_process_lives(void **state)
     struct st_claim c;
     uint64_t run;
     int fd;
-    ok(a, st_claims_run_begin(a, &run, &fd));
+    ok(a, strata_run_begin(a, &run, &fd));
     ok(a, st_claims_take(a, &name, 1, 1, 1000, run, &c));
     assert_true(c.left_ms <= 1000);
     ok(a, st_claims_renew(a, name, c.token, 1000));
@@ -328,7 +328,7 @@ static void test_a_term_ends_though_the_process_lives(void **state)
     assert_true(next > c.token);
     struct st_claim_end end = done(name, c.token, "late");
     expect_code(a, st_claims_finish(a, &end), STRATA_CONFLICT);
-    st_claims_run_end(a, run, fd);
+    strata_run_end(a, run, fd);
     strata_close(a);
     strata_close(b);
 }

@@ -93,7 +93,7 @@ static void not_claimed(const char *name)
 {
     strata *s = world_open("a", "look");
     struct st_claim c;
-    ok(s, st_claims_look(s, &name, 1, &c));
+    ok(s, st_claims_look(s, name, &c));
     assert_false(c.held);
     strata_close(s);
 }
@@ -488,7 +488,7 @@ static void test_killed_at_every_change(void **state)
         assert_true(done || (!answered && t.result_size == 0));
         struct st_claim c;
         const char *name = "#1";
-        ok(s, st_claims_look(s, &name, 1, &c));
+        ok(s, st_claims_look(s, name, &c));
         assert_true((c.outcome == ST_CLAIM_DONE) == done);
         bool waiting = strcmp(get(s, "2").state, "waiting") == 0;
         assert_true(waiting == !done);

@@ -52,14 +52,6 @@ static struct st_deadline term(strata *s, uint64_t term_ms)
                               (term_ms != 0 ? term_ms : ST_CLAIM_TERM_MS) * ST_NS_PER_MS);
 }
 
-static int check_writable(strata *s)
-{
-    return s->log.read_only
-               ? st_lib_fail(s, ST_READ_ONLY,
-                             "the state in %s is read-only here; nothing was recorded", s->log.dir)
-               : STRATA_OK;
-}
-
 static int check_text(strata *s, const char *what, const char *text, size_t size)
 {
     if (size > ST_CLAIM_TEXT_SIZE_MAX)
@@ -107,7 +99,7 @@ static int refused(strata *s, const char *name, uint64_t token, const struct st_
         return STRATA_OK;
     if (r->verdict == ST_VERDICT_INVALID)
         return st_lib_fail(s, ST_INVALID, "%s: not a valid command", name);
-    int code = st_claim_look_all(s, &name, 1, &claim, NULL);
+    int code = st_claim_read(s, name, &claim, NULL);
     if (code != STRATA_OK)
         return code;
     if (claim.token == 0)
@@ -159,8 +151,7 @@ static int choose(strata *s, struct choice *x, size_t wanted, struct st_claim_en
     for (size_t i = 0; i < x->count && code == ST_OK && x->free_count < wanted && e->count < room;
          i++)
         code = choose_one(s, x, i, e);
-    st_strong_end(s->strong);
-    return code == ST_OK ? STRATA_OK : st_lib_fail(s, code, "the ledger cannot be read");
+    return st_lib_strong_end(s, code);
 }
 
 static void ask(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
@@ -243,9 +234,7 @@ int st_claims_take(strata *s, const char *const *names, size_t count, size_t wan
     for (size_t i = 0; i < count && code == STRATA_OK; i++)
         code = st_claim_name_check(s, names[i], term_ms);
     if (code == STRATA_OK)
-        code = check_writable(s);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+        code = st_lib_strong_open_writable(s);
     const struct st_env *env = s->log.env;
     uint64_t asked_ns = env->boot_ns(env->ctx);
     if (code == STRATA_OK)
@@ -275,9 +264,7 @@ static int open_for(strata *s, const char *name, uint64_t term_ms, struct st_cla
 {
     int code = st_claim_name_check(s, name, term_ms);
     if (code == STRATA_OK)
-        code = check_writable(s);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+        code = st_lib_strong_open_writable(s);
     if (code == STRATA_OK)
         entry_begin(s, e);
     return code;
@@ -332,7 +319,7 @@ int st_claims_finish(strata *s, const struct st_claim_end *end)
         return code;
     if (end->token == 0) { /* an unclaimed task is claimed for its end, in the same entry */
         struct st_claim claim;
-        code = st_claim_look_all(s, &end->name, 1, &claim, &e);
+        code = st_claim_read(s, end->name, &claim, &e);
         if (code != STRATA_OK)
             return code;
         add(&e, ST_CMD_LEASE_ACQUIRE, end->name)->deadline = term(s, 0);
@@ -353,7 +340,7 @@ int st_claims_reopen(strata *s, const char *name, const char *reason)
     if (code == STRATA_OK)
         code = open_for(s, name, 0, &e);
     if (code == STRATA_OK)
-        code = st_claim_look_all(s, &name, 1, &claim, &e);
+        code = st_claim_read(s, name, &claim, &e);
     if (code != STRATA_OK)
         return code;
     if (claim.token == 0)
@@ -367,17 +354,15 @@ int st_claims_reopen(strata *s, const char *name, const char *reason)
 
 /* --- runs ------------------------------------------------------------------------------------- */
 
-int st_claims_run_begin(strata *s, uint64_t *run, int *fd)
+int strata_run_begin(strata *s, uint64_t *run, int *fd)
 {
-    int code = check_writable(s);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+    int code = st_lib_strong_open_writable(s);
     if (code != STRATA_OK)
         return code;
     return st_strong_run_begin(s->strong, run, fd) == ST_OK ? STRATA_OK : st_lib_strong_fault(s);
 }
 
-void st_claims_run_end(strata *s, uint64_t run, int fd)
+void strata_run_end(strata *s, uint64_t run, int fd)
 {
     st_strong_run_end(s->strong, run, fd);
 }

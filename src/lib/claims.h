@@ -14,7 +14,7 @@
  *
  * Terms. A claim taken by a command that ends lasts an hour (ST_CLAIM_TERM_MS) and is extended by
  * any command of that agent: st_claims_touch(), which strata_open() calls. A process that lives on
- * takes short terms and renews; it may lock a run file besides (st_claims_run_begin): when it is
+ * takes short terms and renews; it may lock a run file besides (strata_run_begin): when it is
  * dead, its claims are free at once. A claim is over with its run or its term, whichever is first.
  *
  * Functions return STRATA_OK or a code with its message in the handle. Strings given out are lent
@@ -55,7 +55,7 @@ struct st_claim_end {
  * Takes the first free one of the names, which stand in order of preference, as one entry with one
  * flush. The entry asks for up to `wanted` free ones (at most ST_CLAIMS_MAX), as other processes may
  * be faster. STRATA_TIMEOUT: none is free; STRATA_CONFLICT: the only name given is done or failed.
- * term_ms 0: ST_CLAIM_TERM_MS. run: from st_claims_run_begin(), or 0.
+ * term_ms 0: ST_CLAIM_TERM_MS. run: from strata_run_begin(), or 0.
  */
 int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
                    uint64_t term_ms, uint64_t run, struct st_claim *out);
@@ -63,8 +63,8 @@ int st_claims_take(strata *s, const char *const *names, size_t count, size_t wan
 /* Another number whenever a claim may have changed, without opening the ledger; 0: none since the system
  * started. */
 uint64_t st_claims_moves(const strata *s);
-/* How things stand; out has `count` elements. Writes nothing. */
-int st_claims_look(strata *s, const char *const *names, size_t count, struct st_claim *out);
+/* How a claim stands. Writes nothing. */
+int st_claims_look(strata *s, const char *name, struct st_claim *out);
 /* What an agent holds (NULL: everybody), by name. The visitor must not call the handle. */
 int st_claims_held_each(strata *s, const char *agent,
                         int (*visit)(void *arg, const struct st_claim *c), void *arg);
@@ -99,9 +99,5 @@ void st_claims_touch(strata *s);
 
 /* touch.c: an agent took a claim of this term. */
 void st_claims_touch_from(strata *s, uint64_t term_ms);
-
-/* A run file, locked as long as *fd is open here or in a child. */
-int st_claims_run_begin(strata *s, uint64_t *run, int *fd);
-void st_claims_run_end(strata *s, uint64_t run, int fd);
 
 #endif

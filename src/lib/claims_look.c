@@ -46,27 +46,17 @@ enum st_code st_claim_look_one(strata *s, const char *name, struct st_claim *out
     return ST_OK;
 }
 
-int st_claim_look_all(strata *s, const char *const *names, size_t count, struct st_claim *out,
-                      struct st_claim_entry *e)
+int st_claim_read(strata *s, const char *name, struct st_claim *out, struct st_claim_entry *e)
 {
-    memset(out, 0, count * sizeof *out);
+    memset(out, 0, sizeof *out);
     int code = st_lib_strong_begin(s);
-    if (code != STRATA_OK)
-        return code;
-    enum st_code got = ST_OK;
-    for (size_t i = 0; i < count && got == ST_OK; i++)
-        got = st_claim_look_one(s, names[i], &out[i], e);
-    return st_lib_strong_end(s, got);
+    return code == STRATA_OK ? st_lib_strong_end(s, st_claim_look_one(s, name, out, e)) : code;
 }
 
-int st_claims_look(strata *s, const char *const *names, size_t count, struct st_claim *out)
+int st_claims_look(strata *s, const char *name, struct st_claim *out)
 {
-    int code = STRATA_OK;
-    for (size_t i = 0; i < count && code == STRATA_OK; i++)
-        code = st_claim_name_check(s, names[i], 0);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
-    return code == STRATA_OK ? st_claim_look_all(s, names, count, out, NULL) : code;
+    int code = st_lib_strong_open_for(s, "claim's name", name);
+    return code == STRATA_OK ? st_claim_read(s, name, out, NULL) : code;
 }
 
 uint64_t st_claims_moves(const strata *s)
@@ -96,9 +86,7 @@ int st_claims_held_each(strata *s, const char *agent,
                         int (*visit)(void *arg, const struct st_claim *c), void *arg)
 {
     struct listing l = {s, visit, arg, 0};
-    int code = st_lib_strong_open(s);
-    if (code == STRATA_OK)
-        code = st_lib_strong_begin(s);
+    int code = st_lib_strong_read(s);
     if (code != STRATA_OK)
         return code;
     code = st_lib_strong_end(
@@ -124,11 +112,9 @@ int st_claims_kept(strata *s, const char *name, struct st_claim_kept *out)
 {
     int code = st_claim_name_check(s, name, 0);
     if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+        code = st_lib_strong_read(s);
     if (code != STRATA_OK)
         return code;
-    if (st_strong_begin(s->strong) != ST_OK)
-        return st_lib_strong_fault(s);
     enum st_code got = st_claim_kept_read(st_strong_ledger(s->strong), st_str_of(name), out);
     if (got == ST_OK)
         got = keep(s, out);
@@ -177,9 +163,7 @@ int st_claims_uncopied(strata *s,
                        void *arg)
 {
     struct outbox o = {s, visit, arg, 0};
-    int code = st_lib_strong_open(s);
-    if (code == STRATA_OK)
-        code = st_lib_strong_begin(s);
+    int code = st_lib_strong_read(s);
     if (code != STRATA_OK)
         return code;
     code = st_lib_strong_end(s, st_claim_uncopied_each(st_strong_ledger(s->strong),

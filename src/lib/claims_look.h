@@ -18,8 +18,7 @@ int st_claim_name_check(strata *s, const char *name, uint64_t term_ms);
 /* Reads one lease between begin and end; adds to the entry (may be NULL) what has to be written down first. */
 enum st_code st_claim_look_one(strata *s, const char *name, struct st_claim *out,
                                struct st_claim_entry *e);
-/* The same of several, with begin and end. */
-int st_claim_look_all(strata *s, const char *const *names, size_t count, struct st_claim *out,
-                      struct st_claim_entry *e);
+/* The same, with begin and end. */
+int st_claim_read(strata *s, const char *name, struct st_claim *out, struct st_claim_entry *e);
 
 #endif

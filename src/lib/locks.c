@@ -30,17 +30,13 @@ static int lock_look(strata *s, const char *name, strata_lock *out, struct st_co
         return st_lib_strong_fault(s);
     enum st_code code =
         st_lease_read(st_strong_ledger(s->strong), ST_LEASE_LOCK, st_str_of(name), &lease);
-    int result = STRATA_OK;
-    if (code != ST_OK && code != ST_NOT_FOUND)
-        result = st_lib_fail(s, code, "the ledger cannot be read");
-    else if (!lock_of(s, &lease, out))
-        result = st_lib_fail(s, ST_NO_MEMORY, "out of memory");
-    if (result == STRATA_OK && first != NULL) {
+    if (code == ST_OK || code == ST_NOT_FOUND)
+        code = lock_of(s, &lease, out) ? ST_OK : ST_NO_MEMORY;
+    if (code == ST_OK && first != NULL) {
         *wanted = st_strong_expire(s->strong, &lease, first);
         first->key = st_str_of(name); /* the lease's own was lent */
     }
-    st_strong_end(s->strong);
-    return result;
+    return st_lib_strong_end(s, code);
 }
 
 struct asking {
@@ -137,9 +133,7 @@ static int lock_command(strata *s, enum st_command_kind kind, const char *name, 
                         uint64_t ttl_ms)
 {
     struct st_ledger_result result;
-    int code = st_lib_name(s, "lock's name", name);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+    int code = st_lib_strong_open_for(s, "lock's name", name);
     if (code != STRATA_OK)
         return code;
     struct st_command c = {
@@ -168,9 +162,7 @@ int strata_lock_release(strata *s, const char *name, uint64_t token)
 int strata_fence(strata *s, const char *name, uint64_t token)
 {
     strata_lock lock;
-    int code = st_lib_name(s, "lock's name", name);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+    int code = st_lib_strong_open_for(s, "lock's name", name);
     if (code == STRATA_OK)
         code = st_lib_decides(s); /* what was current when the log was copied is not advice */
     if (code == STRATA_OK)
@@ -206,9 +198,7 @@ static enum st_code visit_lock(void *arg, const struct st_lease *lease)
 
 int strata_lock_each(strata *s, int (*visit)(void *arg, const strata_lock *l), void *arg)
 {
-    int code = st_lib_strong_open(s);
-    if (code == STRATA_OK)
-        code = st_lib_strong_begin(s);
+    int code = st_lib_strong_read(s);
     if (code != STRATA_OK)
         return code;
     struct locks l = {s, visit, arg, 0};

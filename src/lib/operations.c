@@ -186,14 +186,9 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
     if (code == STRATA_OK && ST_HAS(request, term_ms))
         code = check_term(s, request->term_ms);
     if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+        code = st_lib_strong_open_writable(s);
     if (code != STRATA_OK)
         return code;
-    if (s->log.read_only)
-        return st_lib_fail(s, ST_READ_ONLY,
-                           "the state in %s is read-only here; nothing was "
-                           "recorded",
-                           s->log.dir);
     struct begin b = {
         .request = request,
         .term_ms = ST_HAS(request, term_ms) ? request->term_ms : 0,
@@ -240,9 +235,7 @@ static int not_accepted(strata *s, const struct st_command *c, const struct st_l
 static int end_with(strata *s, struct st_command *c, int executor)
 {
     struct st_ledger_result result;
-    int code = st_lib_name(s, "key", c->key.p);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+    int code = st_lib_strong_open_for(s, "key", c->key.p);
     if (code == STRATA_OK)
         code = st_lib_submit(s, c, 1, &result);
     /* Only now: until the report is on disk, the executor counts as alive. */

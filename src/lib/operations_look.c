@@ -102,9 +102,7 @@ int st_operation_unknown(strata *s, const char *key)
 int strata_op_get(strata *s, const char *key, strata_operation *out)
 {
     struct st_known_operation known;
-    int code = st_lib_name(s, "key", key);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+    int code = st_lib_strong_open_for(s, "key", key);
     if (code == STRATA_OK)
         code = st_operation_look(s, key, out, &known);
     return code == STRATA_OK && known.state == ST_OPERATION_NONE ? st_operation_unknown(s, key)
@@ -139,9 +137,7 @@ int strata_op_each(strata *s, int state, const char *after, size_t limit,
                    int (*visit)(void *arg, const strata_operation *o), void *arg)
 {
     struct listing l = {s, state, limit, 0, visit, arg, 0};
-    int code = st_lib_strong_open(s);
-    if (code == STRATA_OK)
-        code = st_lib_strong_begin(s);
+    int code = st_lib_strong_read(s);
     if (code != STRATA_OK)
         return code;
     struct st_ledger *ledger = st_strong_ledger(s->strong);

@@ -8,15 +8,11 @@
 
 #include <stdio.h>
 
-static int need_agent(strata *s)
-{
-    return s->agent[0] != '\0' ? STRATA_OK
-                               : st_lib_fail(s, ST_USAGE, "the handle has no agent to register");
-}
-
 static int read_lease(strata *s, struct st_lease *lease)
 {
-    int code = st_lib_strong_begin(s);
+    if (s->agent[0] == '\0')
+        return st_lib_fail(s, ST_USAGE, "the handle has no agent to register");
+    int code = st_lib_strong_read(s);
     if (code != STRATA_OK)
         return code;
     enum st_code got =
@@ -31,11 +27,7 @@ int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation)
     struct st_command entry[2];
     struct st_ledger_result results[2];
     *incarnation = 0;
-    int code = need_agent(s);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
-    if (code == STRATA_OK)
-        code = read_lease(s, &lease);
+    int code = read_lease(s, &lease);
     if (code != STRATA_OK)
         return code;
     size_t count = st_strong_expire(s->strong, &lease, &entry[0]) ? 1 : 0;
@@ -65,11 +57,7 @@ int strata_agent_retire(strata *s)
 {
     struct st_lease lease = {0};
     struct st_ledger_result result;
-    int code = need_agent(s);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
-    if (code == STRATA_OK)
-        code = read_lease(s, &lease);
+    int code = read_lease(s, &lease);
     if (code != STRATA_OK)
         return code;
     if (!lease.held)

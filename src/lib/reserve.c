@@ -95,9 +95,7 @@ int strata_reserve_each(strata *s, const char *tree, const char *path, const cha
     struct listing l = {
         .s = s, .path = st_str_of(path), .pattern = st_str_of(pattern), .visit = visit, .arg = arg};
     tree_id(tree, l.tree);
-    int code = st_lib_strong_open(s);
-    if (code == STRATA_OK)
-        code = st_lib_strong_begin(s);
+    int code = st_lib_strong_read(s);
     if (code != STRATA_OK)
         return code;
     code = st_lib_strong_end(

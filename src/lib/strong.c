@@ -36,6 +36,26 @@ int st_lib_strong_open(strata *s)
     return ST_UNAVAILABLE;
 }
 
+int st_lib_strong_open_for(strata *s, const char *what, const char *name)
+{
+    int code = st_lib_name(s, what, name);
+    return code == STRATA_OK ? st_lib_strong_open(s) : code;
+}
+
+int st_lib_strong_open_writable(strata *s)
+{
+    if (s->log.read_only)
+        return st_lib_fail(s, ST_READ_ONLY,
+                           "the state in %s is read-only here; nothing was recorded", s->log.dir);
+    return st_lib_strong_open(s);
+}
+
+int st_lib_strong_read(strata *s)
+{
+    int code = st_lib_strong_open(s);
+    return code == STRATA_OK ? st_lib_strong_begin(s) : code;
+}
+
 int st_lib_strong_begin(strata *s)
 {
     return st_strong_begin(s->strong) == ST_OK ? STRATA_OK : st_lib_strong_fault(s);

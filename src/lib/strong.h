@@ -20,6 +20,10 @@
 
 /* Opens the strong layer of the handle if need be; resets the arena. */
 int st_lib_strong_open(strata *s);
+/* The same for a command on a name, which is checked first: `what` in errors. */
+int st_lib_strong_open_for(strata *s, const char *what, const char *name);
+/* The same, but STRATA_READ_ONLY where the handle cannot write. */
+int st_lib_strong_open_writable(strata *s);
 /* The fault of the last call on it. */
 int st_lib_strong_fault(strata *s);
 /* st_strong_submit() in the name of the handle's agent and incarnation. */
@@ -27,6 +31,8 @@ int st_lib_submit(strata *s, struct st_command *commands, size_t count,
                   struct st_ledger_result *results);
 /* Begins to read the ledger, which is open. The end takes the code that reading went with. */
 int st_lib_strong_begin(strata *s);
+/* Opens it and begins to read. */
+int st_lib_strong_read(strata *s);
 int st_lib_strong_end(strata *s, enum st_code got);
 /* ST_OK, or ST_UNAVAILABLE and what to do: another copy decides. Not while something is read. */
 int st_lib_decides(strata *s);

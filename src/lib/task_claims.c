@@ -24,6 +24,14 @@ static int read_task(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1
     return got == ST_OK ? code : st_lib_index_fault(s, got);
 }
 
+/* The same, with all that the ledger has accepted. */
+static int read_settled(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1],
+                        strata_task *t)
+{
+    int code = st_task_settle(s);
+    return code == STRATA_OK ? read_task(s, id, entity, t) : code;
+}
+
 static int finished_already(strata *s, const strata_task *t)
 {
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.*s", t->id, t->state,
@@ -93,7 +101,7 @@ static int own_token(strata *s, const char *entity, uint64_t *token)
     struct st_claim c;
     if (*token != 0)
         return STRATA_OK;
-    int code = st_claims_look(s, &entity, 1, &c);
+    int code = st_claims_look(s, entity, &c);
     if (code != STRATA_OK)
         return code;
     bool mine = c.held && strcmp(c.holder, s->agent) == 0 &&
@@ -177,9 +185,7 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
     strata_task t;
     struct st_claim c;
     *out = (strata_task_taken){.token = 0};
-    int code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = read_task(s, id, entity, &t);
+    int code = read_settled(s, id, entity, &t);
     if (code == STRATA_OK)
         code = check_open(s, &t);
     if (code != STRATA_OK)
@@ -197,9 +203,7 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
     return STRATA_OK;
 #endif
     /* It may have changed between the look and the claim. */
-    code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = read_task(s, id, entity, &t);
+    code = read_settled(s, id, entity, &t);
     if (code == STRATA_OK)
         code = check_open(s, &t);
     bool assigned = code == STRATA_OK && st_task_assigned(t.agent);
@@ -254,9 +258,7 @@ int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char
     struct st_str v = {text, size == STRATA_NUL ? strlen(text) : size};
     int code = st_lib_value(s, "checkpoint", v);
     if (code == STRATA_OK)
-        code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = read_task(s, id, entity, &t);
+        code = read_settled(s, id, entity, &t);
     if (code != STRATA_OK)
         return code;
     if (t.finished)
@@ -290,7 +292,7 @@ static int token_to_end(strata *s, const char *entity, uint64_t *token)
     struct st_claim c;
     if (*token != 0)
         return STRATA_OK;
-    int code = st_claims_look(s, &entity, 1, &c);
+    int code = st_claims_look(s, entity, &c);
     return code == STRATA_OK && c.held ? own_token(s, entity, token) : code;
 }
 
@@ -336,9 +338,7 @@ static int finish(strata *s, const strata_task_end *end, bool *accepted)
 {
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
-    int code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = read_task(s, end->id, entity, &t);
+    int code = read_settled(s, end->id, entity, &t);
     if (code != STRATA_OK)
         return code;
     uint64_t retried = t.retries;
@@ -370,9 +370,7 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
 {
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
-    int code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = read_task(s, id, entity, &t);
+    int code = read_settled(s, id, entity, &t);
     if (code == STRATA_OK)
         code = st_claims_reopen(s, entity, reason);
     if (code == STRATA_UNAVAILABLE)
@@ -384,14 +382,4 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
                             .priority = STRATA_PRIORITY_NONE,
                             .not_before_ms = UINT64_MAX};
     return code == STRATA_OK ? strata_task_update(s, id, &c, 0) : code;
-}
-
-int strata_run_begin(strata *s, uint64_t *run, int *fd)
-{
-    return st_claims_run_begin(s, run, fd);
-}
-
-void strata_run_end(strata *s, uint64_t run, int fd)
-{
-    st_claims_run_end(s, run, fd);
 }

@@ -23,7 +23,7 @@
 struct copy {
     char entity[ST_NUMBERED_SIZE + 1];
     char by[ST_AGENT_SIZE_MAX + 1];
-    struct st_claim_kept kept; /* texts owned: result.p, checkpoint.p */
+    struct st_claim_kept kept; /* result and checkpoint are in `texts` of the list */
     /* of the channel */
     bool due, finished;
     uint64_t retries;
@@ -32,19 +32,9 @@ struct copy {
 struct copies {
     struct copy *list;
     size_t count, cap;
+    struct st_arena texts;
     struct st_dot seen; /* the record that the last look knew of, or that was written */
 };
-
-static bool own(struct st_str *text)
-{
-    char *p = malloc(text->n + 1);
-    if (p == NULL)
-        return false;
-    if (text->n > 0)
-        memcpy(p, text->p, text->n);
-    text->p = p;
-    return true;
-}
 
 static int visit_uncopied(void *arg, const char *name, const struct st_claim_kept *kept)
 {
@@ -60,12 +50,10 @@ static int visit_uncopied(void *arg, const char *name, const struct st_claim_kep
     *one = (struct copy){.kept = *kept};
     snprintf(one->entity, sizeof one->entity, "%s", name);
     snprintf(one->by, sizeof one->by, "%.*s", (int)kept->by.n, kept->by.p);
-    if (!own(&one->kept.result))
+    one->kept.result.p = st_arena_text(&c->texts, kept->result);
+    one->kept.checkpoint.p = st_arena_text(&c->texts, kept->checkpoint);
+    if (one->kept.result.p == NULL || one->kept.checkpoint.p == NULL)
         return STRATA_NO_MEMORY;
-    if (!own(&one->kept.checkpoint)) {
-        free((void *)(uintptr_t)one->kept.result.p);
-        return STRATA_NO_MEMORY;
-    }
     c->count++;
     return 0;
 }
@@ -254,10 +242,7 @@ static int copy_list(strata *s, struct copies *c)
 
 static void copies_release(struct copies *c)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        free((void *)(uintptr_t)c->list[i].kept.result.p);
-        free((void *)(uintptr_t)c->list[i].kept.checkpoint.p);
-    }
+    st_arena_reset(&c->texts);
     free(c->list);
 }
 

@@ -151,7 +151,7 @@ static bool is_kept(strata *s, const struct st_claim_end *end)
 static int report_unclaimed(strata *s, const struct st_claim_end *end)
 {
     struct st_claim claim;
-    int code = st_claims_look(s, &end->name, 1, &claim);
+    int code = st_claims_look(s, end->name, &claim);
     if (code != STRATA_OK)
         return code;
     return claim.token == 0
