@@ -204,8 +204,7 @@ same_log() { # DIR
     jq -e '[.data.commands[] | select(.command == "lease-acquire" and .key == "db") | [.agent, .verdict]]
         == [["ann", "done"], ["bob", "held"]]' <<<"$output"
     jq -e '[.data.commands[] | select(.key == "k2") | [.command, .verdict]] == [["propose", "done"],
-        ["grant", "done"], ["start", "done"], ["report", "done"], ["propose", "same"],
-        ["grant", "refused"], ["start", "stale"]]' <<<"$output"
+        ["grant", "done"], ["start", "done"], ["report", "done"]]' <<<"$output"
     try 0 log --ops
     [[ $output =~ "ann: asked for lock "db[^$'\n']*" -> done" ]]
     [[ $output =~ "bob: asked for lock "db[^$'\n']*" -> refused: somebody else has it" ]]

@@ -143,6 +143,27 @@ EOF
     ran 1
 }
 
+@test "a repeated request writes nothing, and only the copy that decides answers it" {
+    try 0 once --key pay -- sh -c "$effect"
+    try 115 once --key ask --needs-approval -- true
+    before=$(strata log --ops)
+    try 0 once --key pay -- sh -c "$effect"
+    try 115 once --key ask --needs-approval -- true
+    same "$(strata log --ops)" "$before"
+    cp -a . ../other
+    cd ../other
+    try 116 once --key pay -- sh -c "$effect"
+    ran 1
+}
+
+@test "an approval does not hold for another command" {
+    try 115 once --key pay --needs-approval -- true
+    person 0 op approve pay --by eve
+    run ! strata once --key pay --needs-approval -- sh -c "$effect"
+    ran 0
+    try 0 once --key pay --needs-approval -- true
+}
+
 @test "rejected: it never runs" {
     try 115 once --key pay --needs-approval -- sh -c "$effect"
     try 4 op reject pay --reason "wrong account"

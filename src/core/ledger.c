@@ -49,7 +49,7 @@ static bool wants_something(const struct st_command *c)
     }
 }
 
-static enum st_code speaker_stale(struct st_ledger *l, const struct st_command *c, bool *stale)
+enum st_code st_ledger_speaker_stale(struct st_ledger *l, const struct st_command *c, bool *stale)
 {
     struct st_lease lease;
     *stale = false;
@@ -362,7 +362,7 @@ static enum st_code apply(struct st_ledger *l, const struct st_command *c,
         out->verdict = ST_VERDICT_SEALED;
         return ST_OK;
     }
-    code = speaker_stale(l, c, &stale);
+    code = st_ledger_speaker_stale(l, c, &stale);
     if (code != ST_OK)
         return code;
     if (stale) {

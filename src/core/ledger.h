@@ -354,6 +354,8 @@ enum st_code st_lease_read(struct st_ledger *l, enum st_lease_kind kind, struct 
 enum st_code st_reservation_read(struct st_ledger *l, struct st_str pattern, uint64_t token,
                                  struct st_lease *out);
 enum st_code st_head_read(struct st_ledger *l, struct st_head *out);
+/* Whether the command would be refused because its agent has registered again since. */
+enum st_code st_ledger_speaker_stale(struct st_ledger *l, const struct st_command *c, bool *stale);
 /* Of a pruned key: in which state it ended, and when. ST_NOT_FOUND when it was not pruned. */
 enum st_code st_pruned_read(struct st_ledger *l, struct st_str key, enum st_operation_state *state,
                             uint64_t *ended_ms);

@@ -75,7 +75,9 @@ static int try_begin(strata *s, struct begin *b)
     if (b->term_ms != 0)
         entry[1].deadline = st_strong_deadline(s->strong, b->term_ms * ST_NS_PER_MS);
     int code = st_lib_submit(s, entry, b->only_grant ? 2 : 3, b->results);
-    b->granted = code == STRATA_OK && b->results[1].verdict == ST_VERDICT_DONE &&
+    /* The ledger grants a proposed operation also after a proposal with other parameters. */
+    b->granted = code == STRATA_OK && b->results[0].verdict != ST_VERDICT_MISMATCH &&
+                 b->results[1].verdict == ST_VERDICT_DONE &&
                  (b->only_grant || b->results[2].verdict == ST_VERDICT_DONE);
     return code;
 }
@@ -169,6 +171,73 @@ static int begin_run(strata *s, struct begin *b, strata_op_answer *out)
     return code;
 }
 
+/* Whether the ledger knows the key, or has pruned it, and would hear this agent. It waits for no flush,
+ * so that a new key loses no time. */
+static int peek_key(strata *s, struct st_command propose, bool *known, bool *pruned)
+{
+    struct st_head head;
+    struct st_operation o;
+    bool stale = false;
+    if (st_strong_peek(s->strong) != ST_OK)
+        return st_lib_strong_fault(s);
+    struct st_ledger *ledger = st_strong_ledger(s->strong);
+    propose.agent = st_str_of(s->agent);
+    propose.incarnation = s->incarnation;
+    enum st_code got = st_operation_read(ledger, propose.key, &o);
+    *pruned = got == ST_NOT_FOUND;
+    if (*pruned)
+        got = st_pruned_read(ledger, propose.key, &o.state, &o.ended_ms);
+    if (got == ST_OK)
+        got = st_ledger_speaker_stale(ledger, &propose, &stale);
+    if (got == ST_OK)
+        got = st_head_read(ledger, &head);
+    *known = got == ST_OK && !stale && !head.sealed;
+    return st_lib_strong_end(s, got == ST_NOT_FOUND ? ST_OK : got);
+}
+
+/* Whether asking for the operation could change it. */
+static bool needs_entry(const struct st_known_operation *known)
+{
+    switch (known->state) {
+    case ST_OPERATION_NONE:
+        return true;
+    case ST_OPERATION_PROPOSED:
+        return !known->needs_approval || known->approved;
+    case ST_OPERATION_GRANTED:
+    case ST_OPERATION_EXECUTING: /* a term of another boot begins anew with an entry */
+        return !known->alive || known->run == 0;
+    default:
+        return may_reissue(known);
+    }
+}
+
+/* Answers a request that changes nothing, without an entry. That is linearizable: on the copy that
+ * decides, a read sees every entry that was ordered before it, and only durable ones. */
+static int answer_by_reading(strata *s, const struct begin *b, strata_op_answer *out,
+                             bool *answered)
+{
+    struct st_command propose = propose_of(b);
+    struct st_known_operation known;
+    bool is_known = false, pruned = false;
+    int code = st_lib_decides(s);
+    if (code == STRATA_OK)
+        code = peek_key(s, propose, &is_known, &pruned);
+    if (code != STRATA_OK || !is_known)
+        return code;
+    code = st_operation_look(s, b->request->key, &out->operation, &known);
+    if (code != STRATA_OK)
+        return code;
+    enum st_verdict verdict = ST_VERDICT_SAME;
+    if (known.state == ST_OPERATION_NONE)
+        verdict = pruned ? ST_VERDICT_PRUNED : verdict;
+    else if (memcmp(known.parameters, propose.parameters, sizeof known.parameters) != 0)
+        verdict = ST_VERDICT_MISMATCH;
+    *answered = verdict != ST_VERDICT_SAME || !needs_entry(&known);
+    if (*answered)
+        out->answer = answer_of(&known, verdict);
+    return STRATA_OK;
+}
+
 static int check_term(strata *s, uint64_t term_ms)
 {
     return term_ms <= ST_TERM_MS_MAX ? STRATA_OK
@@ -195,7 +264,9 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
         .only_grant = ST_HAS(request, only_grant) && request->only_grant,
         .fd = -1,
     };
-    return begin_run(s, &b, out);
+    bool answered = false;
+    code = answer_by_reading(s, &b, out, &answered);
+    return code != STRATA_OK || answered ? code : begin_run(s, &b, out);
 }
 
 /* --- ending ----------------------------------------------------------------------------------- */

@@ -13,6 +13,7 @@
 struct st_known_operation {
     enum st_operation_state state;
     uint64_t token, run;
+    uint64_t parameters[2];
     bool alive;
     struct st_deadline deadline;
     enum st_operation_class class;
