@@ -635,7 +635,8 @@ typedef struct strata_task_end {
  * another one first. STRATA_TIMEOUT: no task was free within wait_ms; the message says
  * why. term_ms 0: an hour, extended by whatever the agent does here. run: 0, or from
  * strata_run_begin(): then the claim ends with the process, or with the term before: who lives on
- * renews it. */
+ * renews it. STRATA_UNAVAILABLE also if a read timed out. After any error, out->ended says whether
+ * the end is recorded. */
 int strata_task_next(strata *s, const strata_task_query *query, uint64_t wait_ms, uint64_t term_ms,
                      uint64_t run, const strata_task_end *end, strata_task_taken *out);
 /* STRATA_TIMEOUT: somebody has it. STRATA_CONFLICT: it is finished. */

@@ -105,6 +105,17 @@ hangs_in_its_flush() { # hangs_in_its_flush ARGUMENT...
     has "$(strata list)" "pay the bill"
 }
 
+@test "a ledger that cannot be read in time is not an empty list of tasks" {
+    strata add one
+    hangs_in_its_flush once --key slow -- true
+    try 6 next --agent ann --wait 200ms
+    has "$stderr" "cannot read the ledger"
+    try 116 work --agent ann --wait 200ms -- true
+    rm ../slow
+    wait $!
+    try 0 next --agent ann
+}
+
 @test "an import that fails midway does not say that nothing was recorded" {
     seq 20000 | sed 's/.*/{"entity":"e&","attribute":"a","value":"v"}/' >facts.jsonl
     seq 20000 | sed 's/.*/{"id":"t-&","title":"task &","status":"open"}/' >tasks.jsonl

@@ -218,11 +218,12 @@ static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run, str
     if (x->free_count > 0 && e.results[first].verdict == ST_VERDICT_STALE)
         return st_lib_replaced(s);
     out->outrun = x->free_count > 0;
-    if (x->count > 1 || x->free_count == 0)
-        return none_free(s, x);
-    x->free_count = 0;
-    code = choose(s, x, 1, &e); /* somebody was faster: who? */
-    return code == STRATA_OK ? none_free(s, x) : code;
+    if (x->count == 1 && out->outrun) {
+        x->free_count = 0;
+        (void)choose(s, x, 1, &e); /* only to name the agent that was faster */
+    }
+    out->none_free = true;
+    return none_free(s, x);
 }
 
 int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,

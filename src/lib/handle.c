@@ -84,6 +84,17 @@ void st_lib_hint(strata *s, const char *hint)
     snprintf(s->error.hint, sizeof s->error.hint, "%s", hint);
 }
 
+int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint)
+{
+    if (code != STRATA_TIMEOUT && code != STRATA_UNAVAILABLE && code != STRATA_NO_SPACE &&
+        code != STRATA_READ_ONLY)
+        return code;
+    st_lib_fail(s, ST_OUTCOME_UNKNOWN, "%s, but a later step failed (%s)", recorded,
+                strata_code_name(code));
+    st_lib_hint(s, hint);
+    return STRATA_OUTCOME_UNKNOWN;
+}
+
 const strata_error *strata_last_error(const strata *s)
 {
     return &s->error;

@@ -110,6 +110,9 @@ static inline int st_lib_no_memory(strata *s)
     st_lib_fail(s, ST_NO_MEMORY, "out of memory");
     return ST_NO_MEMORY;
 }
+/* For a step that follows a write. A code that says "nothing was recorded" becomes
+ * STRATA_OUTCOME_UNKNOWN; the message begins with `recorded`. Other codes pass. */
+int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint);
 void st_lib_hint(strata *s, const char *hint);
 void st_lib_notice(strata *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Notices about what the log did when it was opened or locked. */
@@ -222,8 +225,6 @@ enum st_code st_task_may_take(strata *s, const strata_task_query *q, struct st_s
                               bool *may);
 /* Copies into the channels what the ledger has accepted, and decides about reports. */
 int st_task_settle(strata *s);
-/* Whether the channel has what the ledger keeps of this one, up to a position. Within a read. */
-enum st_code st_task_copied(strata *s, const char *entity, uint64_t position, bool *copied);
 /* Whether an agent's name is one on a certain copy. */
 static inline bool st_task_assigned(const char *agent)
 {

@@ -114,8 +114,8 @@ static int try_again(strata *s, struct begin *b, strata_operation *operation,
     return code == STRATA_OK ? st_operation_look(s, key, operation, known) : code;
 }
 
-/* A key that was new with this entry has no more history than this. */
-static int new_operation(strata *s, const struct begin *b, strata_operation *out)
+/* What the entry itself says of the operation. A new key has no more history than this. */
+static int granted_operation(strata *s, const struct begin *b, strata_operation *out)
 {
     struct st_command propose = propose_of(b);
     struct st_operation o = {
@@ -141,17 +141,21 @@ static int answer(strata *s, struct begin *b, strata_op_answer *out)
 {
     struct st_known_operation known = {.state = ST_OPERATION_NONE};
     int code = try_begin(s, b);
-    if (code == STRATA_OK && b->results[0].verdict == ST_VERDICT_STALE)
-        return st_lib_replaced(s);
-    bool is_new = b->granted && b->results[0].before == ST_OPERATION_NONE;
-    if (code == STRATA_OK && is_new)
-        code = new_operation(s, b, &out->operation);
-    else if (code == STRATA_OK && b->granted)
-        code = st_operation_look(s, b->request->key, &out->operation, &known);
-    else if (code == STRATA_OK)
-        code = try_again(s, b, &out->operation, &known);
     if (code != STRATA_OK)
         return code;
+    if (b->results[0].verdict == ST_VERDICT_STALE)
+        return st_lib_replaced(s);
+    bool is_new = b->results[0].verdict == ST_VERDICT_DONE;
+    if (!b->granted)
+        code = try_again(s, b, &out->operation, &known);
+    else if (!is_new)
+        code = st_operation_look(s, b->request->key, &out->operation, &known);
+    /* A grant stands also if its history cannot be read: an error would leave it in doubt. */
+    if (b->granted && (code != STRATA_OK || known.state == ST_OPERATION_NONE))
+        code = granted_operation(s, b, &out->operation);
+    if (code != STRATA_OK)
+        return st_lib_after_write(s, code, "the request is in the ledger",
+                                  "it did not run; ask again with the same key");
     out->answer = b->granted ? STRATA_OP_RUN : answer_of(&known, b->results[0].verdict);
     return STRATA_OK;
 }

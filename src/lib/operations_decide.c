@@ -209,5 +209,6 @@ int strata_op_prune(strata *s, uint64_t older_than_ms, uint64_t *count)
         if (p.count > 0)
             snprintf(after, sizeof after, "%s", p.commands[p.count - 1].key.p);
     }
-    return code;
+    return *count > 0 ? st_lib_after_write(s, code, "some results were pruned", "prune again")
+                      : code;
 }

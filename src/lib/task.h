@@ -60,6 +60,9 @@ int st_task_reports_decide(strata *s);
 /* --- task_claims.c ----------------------------------------------------------------------------- */
 
 void st_task_taken(const struct st_claim *c, strata_task_taken *out);
+/* Gives back a claim that was just granted, and clears it in *taken. Returns `why`, with the handle's
+ * error as it was, or STRATA_OUTCOME_UNKNOWN if the claim may still stand. */
+int st_task_give_back(strata *s, const char *entity, strata_task_taken *taken, int why);
 
 /*
  * An end as the ledger takes it. A task that may be tried again is given back with a text that says

@@ -164,6 +164,23 @@ void st_task_taken(const struct st_claim *c, strata_task_taken *out)
     out->left_ms = c->left_ms;
 }
 
+int st_task_give_back(strata *s, const char *entity, strata_task_taken *taken, int why)
+{
+    strata_error kept = s->error;
+    int code = st_claims_release(s, entity, taken->token);
+    *taken = (strata_task_taken){.ended = taken->ended};
+    /* A conflict: the term is over already, and another agent has the task. */
+    if (code == STRATA_OK || code == STRATA_CONFLICT) {
+        s->error = kept;
+        return why;
+    }
+    st_lib_fail(s, ST_OUTCOME_UNKNOWN,
+                "%s was claimed for you, but could be neither confirmed nor given back (%s)",
+                entity + 1, strata_code_name(code));
+    st_lib_hint(s, "do not work on it yet: `strata release N` gives it back");
+    return STRATA_OUTCOME_UNKNOWN;
+}
+
 /* Why a task cannot be had, whoever wants it; STRATA_OK: it can. */
 static int check_open(strata *s, const strata_task *t)
 {
@@ -209,13 +226,10 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
     bool assigned = code == STRATA_OK && st_task_assigned(t.agent);
     if (code == STRATA_OK && !assigned)
         return STRATA_OK;
-    strata_error why = s->error;
-    int released = st_claims_release(s, entity, out->token);
-    s->error = why;
-    *out = (strata_task_taken){.token = 0};
+    code = st_task_give_back(s, entity, out, code);
     if (assigned)
         snprintf(out->id, sizeof out->id, "%s", entity + 1);
-    return code != STRATA_OK ? code : released;
+    return code;
 }
 
 /* --- with a claim ----------------------------------------------------------------------------- */
@@ -371,8 +385,10 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
     int code = read_settled(s, id, entity, &t);
-    if (code == STRATA_OK)
-        code = st_claims_reopen(s, entity, reason);
+    if (code != STRATA_OK)
+        return code;
+    code = st_claims_reopen(s, entity, reason);
+    bool accepted = code == STRATA_OK;
     if (code == STRATA_UNAVAILABLE)
         code = STRATA_OK; /* in the channel only; who decides sees it open there */
     if (code == STRATA_OK)
@@ -381,5 +397,9 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
                             .state = "open",
                             .priority = STRATA_PRIORITY_NONE,
                             .not_before_ms = UINT64_MAX};
-    return code == STRATA_OK ? strata_task_update(s, id, &c, 0) : code;
+    if (code == STRATA_OK)
+        code = strata_task_update(s, id, &c, 0);
+    return accepted ? st_lib_after_write(s, code, "the task is open in the ledger",
+                                         "`strata show N` shows whether it is still finished")
+                    : code;
 }

@@ -347,12 +347,3 @@ int st_task_settle(strata *s)
     s->error = kept; /* another copy decides: nothing to do here */
     return STRATA_OK;
 }
-
-enum st_code st_task_copied(strata *s, const char *entity, uint64_t position, bool *copied)
-{
-    uint64_t known = 0;
-    enum st_code code =
-        position > 0 ? st_task_shown_number(s, entity, "copied", &known, NULL) : ST_OK;
-    *copied = known >= position;
-    return code;
-}

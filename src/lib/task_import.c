@@ -424,5 +424,8 @@ int strata_task_import(strata *s, const strata_task_item *items, size_t count, b
     free(m.known);
     free(m.ops);
     free(m.targets);
+    if (out->records > 0)
+        code = st_lib_after_write(s, code, "a part of the tasks was imported",
+                                  "import them again: that writes only what is missing");
     return code;
 }

@@ -19,28 +19,38 @@
 /* The first entry asks for so many free tasks; if others took them all, the next asks for more. */
 #define ASKED_FIRST 4
 
+/* Tries in a row before a call waits or gives up. Ten widen the window fully; every other one means
+ * that other processes took 16 tasks meanwhile. */
+#define TRIES_MAX 64
+
+/* What a try can return beside STRATA_OK and errors, so that a read that timed out is never taken
+ * for an empty list. */
+enum { NONE_FREE = 1, TRY_AGAIN };
+
 /* A worker that waits looks again after this at the latest: claims lapse without a record. */
 #define LOOK_AGAIN_MS 1000
 
-/* Between the look and the claim it may have been finished, given something to wait for, given back
- * for later, or to somebody else. */
-static bool still_ready(strata *s, const strata_task_query *q, const char *entity)
+/* Between the look and the claim, the task may have been finished, given a dependency, deferred or
+ * assigned. *copied: the channel has all that earlier holders left; if not, *ready is false. */
+static int check_ready(strata *s, const strata_task_query *q, const char *entity, bool *copied,
+                       bool *ready)
 {
-    bool is = false, copied;
-    uint64_t position;
+    uint64_t position = 0, known = 0;
 #ifdef ST_DEFECT_CLAIM_UNCHECKED
-    return true;
+    *copied = *ready = true;
+    return STRATA_OK;
 #endif
-    if (st_claims_position(s, entity, &position) != STRATA_OK || st_lib_begin(s) != STRATA_OK)
-        return false;
-    /* What an earlier holder has left, as that it is for later, has to be in the channel. */
-    enum st_code code = st_task_copied(s, entity, position, &copied);
-    if (code == ST_OK && copied)
-        code = st_task_may_take(s, q, st_str_of(entity), &is);
+    int code = st_claims_position(s, entity, &position);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_task_shown_number(s, entity, "copied", &known, NULL);
+    *copied = known >= position;
+    if (got == ST_OK && *copied)
+        got = st_task_may_take(s, q, st_str_of(entity), ready);
     st_lib_end(s);
-    if (code == ST_OK && !copied)
-        return st_task_settle(s) == STRATA_OK && still_ready(s, q, entity);
-    return code == ST_OK && is;
+    return got == ST_OK ? STRATA_OK : st_lib_index_fault(s, got);
 }
 
 /* Who has what, of the first three. *own: the first that this agent has itself; NULL: none. */
@@ -64,6 +74,7 @@ static void who_has(const strata *s, const strata_task_query *q, char *out, size
         snprintf(out + used, size - used, ", and %zu more are claimed", s->held.count - shown);
 }
 
+/* Puts the reason into the handle's error, and returns NONE_FREE. */
 static int nothing_ready(strata *s, const strata_task_query *q)
 {
     char why[320], hint[200], rest[64] = "";
@@ -95,7 +106,7 @@ static int nothing_ready(strata *s, const strata_task_query *q)
         snprintf(hint, sizeof hint,
                  "`strata list` shows what is held, `strata list --blocked` what waits for what");
     st_lib_hint(s, hint);
-    return ST_TIMEOUT;
+    return NONE_FREE;
 }
 
 /* What one call of strata_task_next() is about. */
@@ -104,9 +115,9 @@ struct taking {
     const strata_task_query *q;
     uint64_t term_ms, run;
     strata_task_taken *out;
-    size_t window; /* how many of the best tasks it looks at */
-    bool again;    /* others were faster: not a reason to wait */
-    bool looked;   /* all that is ready was seen to be held */
+    size_t window;  /* how many of the best tasks it looks at */
+    bool elsewhere; /* another copy decides */
+    bool looked;    /* an earlier try found no free task */
 };
 
 /* Another copy decides: what is for this agent here can be had all the same. */
@@ -121,95 +132,64 @@ static int take_assigned(struct taking *t)
     if (code != STRATA_OK || c.count > 0)
         return code;
     t->s->error = kept;
+    t->elsewhere = true;
     return STRATA_UNAVAILABLE;
 }
 
-/* Takes the claim, unless its task is not to be had any more. */
+/* Keeps the claim if its task is still ready. */
 static int keep_taken(struct taking *t, const struct st_claim *c)
 {
-    char entity[ST_NUMBERED_SIZE + 1];
-    snprintf(entity, sizeof entity, "%s", c->name);
+    bool copied = false, ready = false;
     st_task_taken(c, t->out);
-    if (still_ready(t->s, t->q, entity))
-        return STRATA_OK;
-    t->again = true;
-    int code = st_claims_release(t->s, entity, t->out->token);
-    /* A conflict: the term was over before we came to it, and others have gone on. */
-    return code == STRATA_OK || code == STRATA_CONFLICT ? STRATA_TIMEOUT : code;
-}
-
-/* The candidates of one try. */
-struct wanted {
-    struct st_candidates c;
-    const char **names;
-    bool all; /* there are no more than these */
-};
-
-static int want(struct taking *t, struct wanted *w)
-{
-    strata *s = t->s;
-    size_t max = t->window;
-    *w = (struct wanted){.c = {.entities = malloc(max * sizeof *w->c.entities), .max = max},
-                         .names = malloc(max * sizeof *w->names)};
-    if (w->c.entities == NULL || w->names == NULL)
-        return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
-    int code = st_task_candidates(s, t->q, &w->c);
-    w->all = w->c.all;
-    for (size_t i = 0; i < w->c.count; i++)
-        w->names[i] = w->c.entities[i];
-    return code;
-}
-
-static void wanted_release(struct wanted *w)
-{
-    free(w->c.entities);
-    free(w->names);
-}
-
-/* After an entry that gave nothing. */
-static int none_given(struct taking *t, const struct wanted *w, bool outrun, int code)
-{
-    /* The only one has ended, and whoever ended it has not told so. */
-    if (code == STRATA_CONFLICT) {
-        code = STRATA_TIMEOUT;
-        outrun = true;
-    } else if (code != STRATA_OK && code != STRATA_TIMEOUT) {
-        return code;
+    int code = check_ready(t->s, t->q, c->name, &copied, &ready);
+    if (code == STRATA_OK && !copied) {
+        code = st_task_settle(t->s);
+        if (code == STRATA_OK)
+            code = check_ready(t->s, t->q, c->name, &copied, &ready);
     }
-    /* Where all are held, only time helps: whoever looks on and on takes it from who works. Once more, as
-     * what was left to be copied may have been in the way. */
-    bool helps = outrun || !w->all || !t->looked;
+    if (code == STRATA_OK && ready)
+        return STRATA_OK;
+    return st_task_give_back(t->s, c->name, t->out, code == STRATA_OK ? TRY_AGAIN : code);
+}
+
+static int ask_for(struct taking *t, const struct st_candidates *c, const char **names)
+{
+    struct st_claim claim;
+    for (size_t i = 0; i < c->count; i++)
+        names[i] = c->entities[i];
+    int code = st_claims_take(t->s, names, c->count, t->looked ? ST_CLAIMS_MAX : ASKED_FIRST,
+                              t->term_ms, t->run, &claim);
+    if (code == STRATA_OK)
+        return keep_taken(t, &claim);
+    if (!claim.none_free)
+        return code == STRATA_UNAVAILABLE ? take_assigned(t) : code;
+    /* If all are held, only time helps. But an end that the channel lacks may make others ready: so
+ * try once more, and again if the only candidate has ended (STRATA_CONFLICT). */
+    bool widen = !c->all && t->window < WINDOW_MAX;
+    bool again = claim.outrun || widen || !t->looked || code == STRATA_CONFLICT;
     t->looked = true;
-    t->again = code == STRATA_TIMEOUT && w->c.count > 0 && helps;
-    if (t->again && !w->all && t->window < WINDOW_MAX)
+    if (widen)
         t->window *= 2;
     code = st_task_settle(t->s);
-    return code == STRATA_OK ? STRATA_TIMEOUT : code;
+    if (code != STRATA_OK)
+        return code;
+    return again ? TRY_AGAIN : NONE_FREE;
 }
 
-static int ask_for(struct taking *t, const struct wanted *w)
-{
-    struct st_claim c;
-    int code = st_claims_take(t->s, w->names, w->c.count, t->looked ? ST_CLAIMS_MAX : ASKED_FIRST,
-                              t->term_ms, t->run, &c);
-    if (code == STRATA_UNAVAILABLE)
-        return take_assigned(t);
-    return code == STRATA_OK ? keep_taken(t, &c) : none_given(t, w, c.outrun, code);
-}
-
-/* One try. STRATA_TIMEOUT: nothing is there, or others were faster. */
 static int try_next(struct taking *t)
 {
-    struct wanted w;
-    t->again = false;
-    int code = want(t, &w);
-    if (code == STRATA_OK && w.c.count > 0 && w.c.assigned)
-        snprintf(t->out->id, sizeof t->out->id, "%.95s", w.c.entities[0] + 1);
-    else if (code == STRATA_OK && w.c.count == 0)
-        code = STRATA_TIMEOUT;
+    struct st_candidates c = {.entities = malloc(t->window * sizeof *c.entities), .max = t->window};
+    const char **names = malloc(t->window * sizeof *names);
+    int code = c.entities != NULL && names != NULL ? st_task_candidates(t->s, t->q, &c)
+                                                   : st_lib_no_memory(t->s);
+    if (code == STRATA_OK && c.count == 0)
+        code = NONE_FREE;
+    else if (code == STRATA_OK && c.assigned)
+        snprintf(t->out->id, sizeof t->out->id, "%.95s", c.entities[0] + 1);
     else if (code == STRATA_OK)
-        code = ask_for(t, &w);
-    wanted_release(&w);
+        code = ask_for(t, &c, names);
+    free(c.entities);
+    free(names);
     return code;
 }
 
@@ -231,12 +211,11 @@ static int take_next(struct taking *t, uint64_t wait_ms)
     int code = STRATA_OK;
     while (code == STRATA_OK) {
         code = try_next(t);
-        if (code != STRATA_TIMEOUT)
+        for (int tries = 1; code == TRY_AGAIN && tries < TRIES_MAX; tries++)
+            code = try_next(t);
+        if (code != NONE_FREE && code != TRY_AGAIN)
             return code;
         uint64_t spent = (env->boot_ns(env->ctx) - start) / 1000000;
-        code = STRATA_OK;
-        if (t->again && spent < (wait_ms > LOOK_AGAIN_MS ? wait_ms : LOOK_AGAIN_MS))
-            continue;
         if (spent >= wait_ms)
             return nothing_ready(t->s, t->q);
         code = wait_for_more(t->s, wait_ms - spent);
@@ -259,5 +238,15 @@ int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, ui
     if (ended && !accepted)
         st_lib_notice(s, "another copy decides: the end of %s is kept as reported", end->id);
     *out = (strata_task_taken){.ended = ended}; /* not earlier: `end` may point into it */
-    return code == STRATA_OK ? take_next(&t, wait_ms) : code;
+    if (code == STRATA_OK)
+        code = take_next(&t, wait_ms);
+    if (code == NONE_FREE)
+        return STRATA_TIMEOUT;
+    if (ended && t.elsewhere)
+        st_lib_hint(s, "the end is recorded; take the next task on the copy that decides");
+    else if (ended)
+        code = st_lib_after_write(s, code, "the end is recorded", "go on with `strata next`");
+    else if (code == STRATA_TIMEOUT) /* callers would take it for "nothing ready" */
+        code = s->error.code = STRATA_UNAVAILABLE;
+    return code;
 }
