@@ -166,6 +166,7 @@ lib_sources = files(
   'lib/operations_look.c',
   'lib/pending.c',
   'lib/registry.c',
+  'lib/agents.c',
   'lib/reserve.c',
   'lib/search.c',
   'lib/status.c',

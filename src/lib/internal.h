@@ -29,7 +29,7 @@
  *   append.c     a line at the end       watch.c      waiting for edits
  *   ignore.c     what Git is told of them
  *   strong.c, operations.c, locks.c, coordinator.c, claims.c, touch.c   layer 3, see strong.h
- *   status.c     status, agents, merge
+ *   status.c     status, merge           agents.c     which agents are alive
  *   doctor.c     checking and repairing
  *   version.c    which version of Strata each copy runs
  *   sync.c       exchange through Git
