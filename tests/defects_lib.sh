@@ -26,7 +26,6 @@ test_of() {
     NEAR_* | WHOLE_*) echo gap 'test_*' ;;
     PAST_FORGOTTEN) echo merge test_ring ;;
     NUMBER_NOT_RAISED) echo tasks test_a_copy_that_joined_has_numbers_of_its_own ;;
-    RUN_KEPT_IN_DOUBT) echo operations test_a_run_file_serves_again ;;
     RESTORE_UNSEEN) echo identity test_restored_over_itself ;;
     REPLACED_UNSEEN) echo identity test_replaced_under_a_handle ;;
     OWN_FORK_UNSEEN | TAKE_UNCLOSED) echo identity test_two_lives_are_told ;;
@@ -34,7 +33,6 @@ test_of() {
     STALE_ROWS) echo gap test_a_gap_is_never_seen ;;
     ENDS_BEFORE_REPORTS) echo task_ends test_decided_while_settling ;;
     CLAIM_UNCHECKED) echo task_ends test_a_claim_looks_again ;;
-    HAND_BLIND) echo task_ends test_going_on_sees_what_changed ;;
     END_REPLACES) echo task_ends test_cancelled_and_done_at_once ;;
     OUTPUT_DECIDES) echo task_ends test_any_output_ends_a_task ;;
     UNTOLD_IS_FAILURE) echo task_ends test_accepted_and_not_told_is_no_failure ;;

@@ -1,7 +1,7 @@
 /* handle.c - opening and closing a workspace; errors and notices. */
 #include "lib/internal.h"
 
-#include "lib/task.h"
+#include "lib/claims.h"
 #include "store/mount.h"
 #include "strong/strong.h"
 #include "sync/sync.h"
@@ -83,6 +83,17 @@ int st_lib_fault(strata *s, const struct st_fault *fault)
 void st_lib_hint(strata *s, const char *hint)
 {
     snprintf(s->error.hint, sizeof s->error.hint, "%s", hint);
+}
+
+int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint)
+{
+    if (code != STRATA_TIMEOUT && code != STRATA_UNAVAILABLE && code != STRATA_NO_SPACE &&
+        code != STRATA_READ_ONLY)
+        return code;
+    st_lib_fail(s, ST_OUTCOME_UNKNOWN, "%s, but a later step failed (%s)", recorded,
+                strata_code_name(code));
+    st_lib_hint(s, hint);
+    return STRATA_OUTCOME_UNKNOWN;
 }
 
 const strata_error *strata_last_error(const strata *s)
@@ -230,8 +241,6 @@ void strata_close(strata *s)
 {
     if (s == NULL)
         return;
-    if (s->unsettled)
-        (void)st_task_settle(s); /* else the next command does */
     st_files_close(s);
     st_strong_close(s->strong);
     st_index_close(s->index);
@@ -239,13 +248,11 @@ void strata_close(strata *s)
         st_marks_release(s);
     if (s->slot_fd >= 0)
         close(s->slot_fd);
-    st_pool_release(s);
     st_log_close(&s->log);
     st_read_scratch_release(&s->read);
     st_arena_reset(&s->arena);
     free(s->names);
     free(s->held.list);
-    free(s->hand);
     free(s->dir);
     free(s);
 }

@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-int st_task_look(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], strata_task *t)
+static int read_task(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], strata_task *t)
 {
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -24,7 +24,15 @@ int st_task_look(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], s
     return got == ST_OK ? code : st_lib_index_fault(s, got);
 }
 
-int st_task_is_finished(strata *s, const strata_task *t)
+/* The same, with all that the ledger has accepted. */
+static int read_settled(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1],
+                        strata_task *t)
+{
+    int code = st_task_settle(s);
+    return code == STRATA_OK ? read_task(s, id, entity, t) : code;
+}
+
+static int finished_already(strata *s, const strata_task *t)
 {
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.*s", t->id, t->state,
                 t->result_size > 0 ? ": " : "", (int)(t->result_size < 200 ? t->result_size : 200),
@@ -88,12 +96,12 @@ static int unclaimed_elsewhere(strata *s, const char *entity)
 }
 
 /* The claim that a command without a token means: the live one of this agent. */
-int st_task_own_token(strata *s, const char *entity, uint64_t *token)
+static int own_token(strata *s, const char *entity, uint64_t *token)
 {
     struct st_claim c;
     if (*token != 0)
         return STRATA_OK;
-    int code = st_claims_look(s, &entity, 1, &c);
+    int code = st_claims_look(s, entity, &c);
     if (code != STRATA_OK)
         return code;
     bool mine = c.held && strcmp(c.holder, s->agent) == 0 &&
@@ -130,8 +138,9 @@ static int tell(strata *s, const char *entity, const char *attribute, struct st_
 /* What the ledger keeps in front of the reason of a task that is given back. */
 #define RETRY_HEAD 24
 
-int st_task_end_fit(strata *s, const strata_task_end *asked, strata_task_end *end,
-                    struct st_buf *text)
+/* The end with a text that can be kept. Release `text`, also after a failure. */
+static int end_fit(strata *s, const strata_task_end *asked, strata_task_end *end,
+                   struct st_buf *text)
 {
     bool done = strcmp(asked->state, "done") == 0, retry = strcmp(asked->state, "retry") == 0;
     struct st_str v = {asked->text, st_task_text_size(asked->text, asked->text_size)};
@@ -155,11 +164,28 @@ void st_task_taken(const struct st_claim *c, strata_task_taken *out)
     out->left_ms = c->left_ms;
 }
 
+int st_task_give_back(strata *s, const char *entity, strata_task_taken *taken, int why)
+{
+    strata_error kept = s->error;
+    int code = st_claims_release(s, entity, taken->token);
+    *taken = (strata_task_taken){.ended = taken->ended};
+    /* A conflict: the term is over already, and another agent has the task. */
+    if (code == STRATA_OK || code == STRATA_CONFLICT) {
+        s->error = kept;
+        return why;
+    }
+    st_lib_fail(s, ST_OUTCOME_UNKNOWN,
+                "%s was claimed for you, but could be neither confirmed nor given back (%s)",
+                entity + 1, strata_code_name(code));
+    st_lib_hint(s, "do not work on it yet: `strata release N` gives it back");
+    return STRATA_OUTCOME_UNKNOWN;
+}
+
 /* Why a task cannot be had, whoever wants it; STRATA_OK: it can. */
 static int check_open(strata *s, const strata_task *t)
 {
     if (t->finished)
-        return st_task_is_finished(s, t);
+        return finished_already(s, t);
     if (t->waits > 0) {
         st_lib_fail(s, ST_CONFLICT, "%s waits for %" PRIu64 " other task%s", t->id, t->waits,
                     t->waits == 1 ? "" : "s");
@@ -176,9 +202,7 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
     strata_task t;
     struct st_claim c;
     *out = (strata_task_taken){.token = 0};
-    int code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = st_task_look(s, id, entity, &t);
+    int code = read_settled(s, id, entity, &t);
     if (code == STRATA_OK)
         code = check_open(s, &t);
     if (code != STRATA_OK)
@@ -188,7 +212,7 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
         return STRATA_OK;
     }
     const char *const names[] = {entity};
-    code = st_claims_take(s, names, 1, 1, term_ms, run, NULL, &c);
+    code = st_claims_take(s, names, 1, 1, term_ms, run, &c);
     if (code != STRATA_OK)
         return code;
     st_task_taken(&c, out);
@@ -196,21 +220,16 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
     return STRATA_OK;
 #endif
     /* It may have changed between the look and the claim. */
-    code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = st_task_look(s, id, entity, &t);
+    code = read_settled(s, id, entity, &t);
     if (code == STRATA_OK)
         code = check_open(s, &t);
     bool assigned = code == STRATA_OK && st_task_assigned(t.agent);
     if (code == STRATA_OK && !assigned)
         return STRATA_OK;
-    strata_error why = s->error;
-    int released = st_claims_release(s, entity, out->token);
-    s->error = why;
-    *out = (strata_task_taken){.token = 0};
+    code = st_task_give_back(s, entity, out, code);
     if (assigned)
         snprintf(out->id, sizeof out->id, "%s", entity + 1);
-    return code != STRATA_OK ? code : released;
+    return code;
 }
 
 /* --- with a claim ----------------------------------------------------------------------------- */
@@ -219,9 +238,9 @@ int strata_task_release(strata *s, const char *id, uint64_t token)
 {
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
-    int code = st_task_look(s, id, entity, &t);
+    int code = read_task(s, id, entity, &t);
     if (code == STRATA_OK)
-        code = st_task_own_token(s, entity, &token);
+        code = own_token(s, entity, &token);
     return code == STRATA_OK ? st_claims_release(s, entity, token) : code;
 }
 
@@ -230,7 +249,7 @@ int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_m
     char entity[ST_NUMBERED_SIZE + 1];
     if (snprintf(entity, sizeof entity, "#%s", id) >= (int)sizeof entity)
         return st_lib_fail(s, ST_INVALID, "'%.90s' is not the name of a task", id);
-    int code = st_task_own_token(s, entity, &token);
+    int code = own_token(s, entity, &token);
     return code == STRATA_OK ? st_claims_renew(s, entity, token, term_ms) : code;
 }
 
@@ -253,16 +272,14 @@ int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char
     struct st_str v = {text, size == STRATA_NUL ? strlen(text) : size};
     int code = st_lib_value(s, "checkpoint", v);
     if (code == STRATA_OK)
-        code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = st_task_look(s, id, entity, &t);
+        code = read_settled(s, id, entity, &t);
     if (code != STRATA_OK)
         return code;
     if (t.finished)
-        return st_task_is_finished(s, &t);
+        return finished_already(s, &t);
     if (st_task_assigned(t.agent))
         return tell(s, entity, "checkpoint", v);
-    code = st_task_own_token(s, entity, &token);
+    code = own_token(s, entity, &token);
     if (code == STRATA_OK)
         code = st_claims_checkpoint(s, entity, token, v.p, v.n, term_ms);
     return code == STRATA_OK ? accepted_now(s) : code;
@@ -289,8 +306,8 @@ static int token_to_end(strata *s, const char *entity, uint64_t *token)
     struct st_claim c;
     if (*token != 0)
         return STRATA_OK;
-    int code = st_claims_look(s, &entity, 1, &c);
-    return code == STRATA_OK && c.held ? st_task_own_token(s, entity, token) : code;
+    int code = st_claims_look(s, entity, &c);
+    return code == STRATA_OK && c.held ? own_token(s, entity, token) : code;
 }
 
 static int finish_claimed(strata *s, const char *entity, const strata_task_end *asked,
@@ -335,9 +352,7 @@ static int finish(strata *s, const strata_task_end *end, bool *accepted)
 {
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
-    int code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = st_task_look(s, end->id, entity, &t);
+    int code = read_settled(s, end->id, entity, &t);
     if (code != STRATA_OK)
         return code;
     uint64_t retried = t.retries;
@@ -347,7 +362,7 @@ static int finish(strata *s, const strata_task_end *end, bool *accepted)
         return finish_claimed(s, entity, end, retried, accepted);
     /* The same again, by who did it: as accepted. */
     bool same = end->token == 0 && strcmp(t.state, end->state) == 0;
-    return same ? end_told(s, end, end->state) : st_task_is_finished(s, &t);
+    return same ? end_told(s, end, end->state) : finished_already(s, &t);
 }
 
 int strata_task_finish(strata *s, const strata_task_end *asked, bool *accepted)
@@ -358,7 +373,7 @@ int strata_task_finish(strata *s, const strata_task_end *asked, bool *accepted)
     if (accepted == NULL)
         accepted = &unused;
     *accepted = true;
-    int code = st_task_end_fit(s, asked, &end, &text);
+    int code = end_fit(s, asked, &end, &text);
     if (code == STRATA_OK)
         code = finish(s, &end, accepted);
     st_buf_release(&text);
@@ -369,11 +384,11 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
 {
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
-    int code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = st_task_look(s, id, entity, &t);
-    if (code == STRATA_OK)
-        code = st_claims_reopen(s, entity, reason);
+    int code = read_settled(s, id, entity, &t);
+    if (code != STRATA_OK)
+        return code;
+    code = st_claims_reopen(s, entity, reason);
+    bool accepted = code == STRATA_OK;
     if (code == STRATA_UNAVAILABLE)
         code = STRATA_OK; /* in the channel only; who decides sees it open there */
     if (code == STRATA_OK)
@@ -382,15 +397,9 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
                             .state = "open",
                             .priority = STRATA_PRIORITY_NONE,
                             .not_before_ms = UINT64_MAX};
-    return code == STRATA_OK ? strata_task_update(s, id, &c, 0) : code;
-}
-
-int strata_run_begin(strata *s, uint64_t *run, int *fd)
-{
-    return st_claims_run_begin(s, run, fd);
-}
-
-void strata_run_end(strata *s, uint64_t run, int fd)
-{
-    st_claims_run_end(s, run, fd);
+    if (code == STRATA_OK)
+        code = strata_task_update(s, id, &c, 0);
+    return accepted ? st_lib_after_write(s, code, "the task is open in the ledger",
+                                         "`strata show N` shows whether it is still finished")
+                    : code;
 }

@@ -23,7 +23,7 @@
 struct copy {
     char entity[ST_NUMBERED_SIZE + 1];
     char by[ST_AGENT_SIZE_MAX + 1];
-    struct st_claim_kept kept; /* texts owned: result.p, checkpoint.p */
+    struct st_claim_kept kept; /* result and checkpoint are in `texts` of the list */
     /* of the channel */
     bool due, finished;
     uint64_t retries;
@@ -32,19 +32,9 @@ struct copy {
 struct copies {
     struct copy *list;
     size_t count, cap;
+    struct st_arena texts;
     struct st_dot seen; /* the record that the last look knew of, or that was written */
 };
-
-static bool own(struct st_str *text)
-{
-    char *p = malloc(text->n + 1);
-    if (p == NULL)
-        return false;
-    if (text->n > 0)
-        memcpy(p, text->p, text->n);
-    text->p = p;
-    return true;
-}
 
 static int visit_uncopied(void *arg, const char *name, const struct st_claim_kept *kept)
 {
@@ -60,12 +50,10 @@ static int visit_uncopied(void *arg, const char *name, const struct st_claim_kep
     *one = (struct copy){.kept = *kept};
     snprintf(one->entity, sizeof one->entity, "%s", name);
     snprintf(one->by, sizeof one->by, "%.*s", (int)kept->by.n, kept->by.p);
-    if (!own(&one->kept.result))
+    one->kept.result.p = st_arena_text(&c->texts, kept->result);
+    one->kept.checkpoint.p = st_arena_text(&c->texts, kept->checkpoint);
+    if (one->kept.result.p == NULL || one->kept.checkpoint.p == NULL)
         return STRATA_NO_MEMORY;
-    if (!own(&one->kept.checkpoint)) {
-        free((void *)(uintptr_t)one->kept.result.p);
-        return STRATA_NO_MEMORY;
-    }
     c->count++;
     return 0;
 }
@@ -204,50 +192,14 @@ static void tell_copy(struct telling *t, const struct copy *c)
         tell_op(t, "checkpoint", k->checkpoint);
 }
 
-/* Whether it takes nothing away from what others have seen to be ready: an end, or a checkpoint, of
- * what only its holder could end. */
-static bool is_quiet(const struct st_claim_kept *k)
+static int append_copy(strata *s, const struct copy *c, struct st_dot *seen)
 {
-    return st_claim_is_over(k->outcome) || (k->outcome == ST_CLAIM_NONE && k->token == 0);
-}
-
-/* Records that are appended with one write. */
-#define TOLD_MAX 32
-
-struct told {
-    struct telling tellings[TOLD_MAX];
-    struct st_record records[TOLD_MAX];
-    size_t count;
-    bool quiet;
-};
-
-static int told_append(strata *s, struct told *t, struct st_dot *seen)
-{
-    if (t->count == 0)
-        return STRATA_OK;
-    s->log.quiet = t->quiet;
-    enum st_code put = st_log_append_all(&s->log, t->records, t->count, (struct st_hlc){0});
-    s->log.quiet = false;
-    if (put != ST_OK)
+    struct telling t;
+    tell_copy(&t, c);
+    struct st_record r = {.agent = st_str_of(c->by), .ops = t.ops, .op_count = t.count};
+    if (st_log_append(&s->log, &r, (struct st_hlc){0}) != ST_OK)
         return st_lib_fault(s, &s->log.fault);
-    *seen = t->records[t->count - 1].dot;
-    t->count = 0;
-    return STRATA_OK;
-}
-
-static int told_add(strata *s, struct told *t, const struct copy *c, struct st_dot *seen)
-{
-    bool quiet = is_quiet(&c->kept);
-    int code = STRATA_OK;
-    if (t->count == TOLD_MAX || (t->count > 0 && t->quiet != quiet))
-        code = told_append(s, t, seen);
-    if (code != STRATA_OK)
-        return code;
-    struct telling *telling = &t->tellings[t->count];
-    tell_copy(telling, c);
-    t->records[t->count++] = (struct st_record){
-        .agent = st_str_of(c->by), .ops = telling->ops, .op_count = telling->count};
-    t->quiet = quiet;
+    *seen = r.dot;
     return STRATA_OK;
 }
 
@@ -260,16 +212,9 @@ static int copy_locked(strata *s, struct copies *c)
         return st_lib_index_fault(s, st_index_fault(s->index)->code);
     int code = look_at_all(s, c, &any);
     st_index_end(s->index);
-    struct told *t = malloc(sizeof *t); /* large, and mostly little of it is used */
-    if (t == NULL)
-        return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
-    t->count = 0;
     for (size_t i = 0; i < c->count && code == STRATA_OK; i++)
         if (c->list[i].due)
-            code = told_add(s, t, &c->list[i], &c->seen);
-    if (code == STRATA_OK)
-        code = told_append(s, t, &c->seen);
-    free(t);
+            code = append_copy(s, &c->list[i], &c->seen);
     return code;
 }
 
@@ -297,10 +242,7 @@ static int copy_list(strata *s, struct copies *c)
 
 static void copies_release(struct copies *c)
 {
-    for (size_t i = 0; i < c->count; i++) {
-        free((void *)(uintptr_t)c->list[i].kept.result.p);
-        free((void *)(uintptr_t)c->list[i].kept.checkpoint.p);
-    }
+    st_arena_reset(&c->texts);
     free(c->list);
 }
 
@@ -400,32 +342,8 @@ int st_task_settle(strata *s)
     if (code == STRATA_OK)
         code = st_task_copy_all(s);
 #endif
-    if (code == STRATA_OK || code == STRATA_UNAVAILABLE)
-        s->unsettled = false;
     if (code != STRATA_UNAVAILABLE)
         return code;
     s->error = kept; /* another copy decides: nothing to do here */
     return STRATA_OK;
-}
-
-enum st_code st_task_copied(strata *s, const char *entity, uint64_t position, bool *copied)
-{
-    uint64_t known = 0;
-    enum st_code code =
-        position > 0 ? st_task_shown_number(s, entity, "copied", &known, NULL) : ST_OK;
-    *copied = known >= position;
-    return code;
-}
-
-/* How late others may see what was ended: far below what anybody waits for. Nanoseconds. */
-#define SOON_NS 20000000ull
-
-int st_task_settle_soon(strata *s)
-{
-    bool other = s->strong != NULL && !st_strong_looked(s->strong, SOON_NS, &s->settled_ns);
-    if (other || !st_pool_settle_begin(s))
-        return STRATA_OK;
-    int code = st_task_settle(s);
-    st_pool_settle_end(s);
-    return code;
 }

@@ -1,12 +1,8 @@
 /*
- * task_next.c - the best that is ready, taken, and the last one ended in the same step.
+ * task_next.c - taking the best task that is ready.
  *
  * Candidates are looked for in the channel, and claimed in the ledger; between the two the task may
- * have changed, so it is looked at again. Who goes on at once (an end with the next) is given one that
- * was seen to be free a moment ago, by whoever looked last (task_pool.c): it is asked for without a
- * look, as long as the log says that nothing came since that others have to look at
- * (st_log_changes()). What is told of an end is nothing of that kind: it makes tasks ready, and takes
- * none away.
+ * have changed, so it is looked at again.
  */
 #include "lib/task.h"
 
@@ -20,76 +16,41 @@
 #define WINDOW_MIN 64
 #define WINDOW_MAX 65536
 
+/* The first entry asks for so many free tasks; if others took them all, the next asks for more. */
+#define ASKED_FIRST 4
+
+/* Tries in a row before a call waits or gives up. Ten widen the window fully; every other one means
+ * that other processes took 16 tasks meanwhile. */
+#define TRIES_MAX 64
+
+/* What a try can return beside STRATA_OK and errors, so that a read that timed out is never taken
+ * for an empty list. */
+enum { NONE_FREE = 1, TRY_AGAIN };
+
 /* A worker that waits looks again after this at the latest: claims lapse without a record. */
 #define LOOK_AGAIN_MS 1000
 
-/* --- what was taken last ---------------------------------------------------------------------- */
-
-struct st_hand {
-    char taken[ST_NUMBERED_SIZE + 1];
-    uint64_t token;   /* 0: nothing */
-    uint64_t query;   /* what was looked for */
-    uint32_t changes; /* the log's word before the look */
-    bool known;       /* it had one */
-};
-
-/* Nothing came since the look that it would have had to see. */
-static bool hand_is_good(const strata *s)
+/* Between the look and the claim, the task may have been finished, given a dependency, deferred or
+ * assigned. *copied: the channel has all that earlier holders left; if not, *ready is false. */
+static int check_ready(strata *s, const strata_task_query *q, const char *entity, bool *copied,
+                       bool *ready)
 {
-    return s->hand->known && st_task_unchanged(s, s->hand->changes);
-}
-
-static uint64_t query_of(const strata_task_query *q)
-{
-    const char *channel = q->channel != NULL ? q->channel : "";
-    const char *agent = q->agent != NULL ? q->agent : "";
-    uint64_t parts[] = {st_checksum(channel, strlen(channel)), st_checksum(agent, strlen(agent))};
-    return st_checksum(parts, sizeof parts);
-}
-
-/* *on: the end is that of what was taken last, of which nobody has said anything since. */
-static int hand_begin(strata *s, const strata_task_query *q, const strata_task_end *end, bool *on)
-{
-    if (s->hand == NULL)
-        s->hand = calloc(1, sizeof *s->hand);
-    if (s->hand == NULL)
-        return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
-    struct st_hand *h = s->hand;
-    uint64_t query = query_of(q);
-    *on = end != NULL && end->token != 0 && end->token == h->token && h->query == query &&
-          strcmp(end->id, h->taken + 1) == 0 && strcmp(end->state, "retry") != 0 && hand_is_good(s);
-    h->query = query;
-    h->token = 0;
-    return STRATA_OK;
-}
-
-static void hand_note(strata *s, const char *entity, uint64_t token)
-{
-    snprintf(s->hand->taken, sizeof s->hand->taken, "%s", entity);
-    s->hand->token = token;
-}
-
-/* --- the best one ----------------------------------------------------------------------------- */
-
-/* Between the look and the claim it may have been finished, given something to wait for, given back
- * for later, or to somebody else. */
-static bool still_ready(strata *s, const strata_task_query *q, const char *entity)
-{
-    bool is = false, copied;
-    uint64_t position;
+    uint64_t position = 0, known = 0;
 #ifdef ST_DEFECT_CLAIM_UNCHECKED
-    return true;
+    *copied = *ready = true;
+    return STRATA_OK;
 #endif
-    if (st_claims_position(s, entity, &position) != STRATA_OK || st_lib_begin(s) != STRATA_OK)
-        return false;
-    /* What an earlier holder has left, as that it is for later, has to be in the channel. */
-    enum st_code code = st_task_copied(s, entity, position, &copied);
-    if (code == ST_OK && copied)
-        code = st_task_may_take(s, q, st_str_of(entity), &is);
+    int code = st_claims_position(s, entity, &position);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_task_shown_number(s, entity, "copied", &known, NULL);
+    *copied = known >= position;
+    if (got == ST_OK && *copied)
+        got = st_task_may_take(s, q, st_str_of(entity), ready);
     st_lib_end(s);
-    if (code == ST_OK && !copied)
-        return st_task_settle(s) == STRATA_OK && still_ready(s, q, entity);
-    return code == ST_OK && is;
+    return got == ST_OK ? STRATA_OK : st_lib_index_fault(s, got);
 }
 
 /* Who has what, of the first three. *own: the first that this agent has itself; NULL: none. */
@@ -113,6 +74,7 @@ static void who_has(const strata *s, const strata_task_query *q, char *out, size
         snprintf(out + used, size - used, ", and %zu more are claimed", s->held.count - shown);
 }
 
+/* Puts the reason into the handle's error, and returns NONE_FREE. */
 static int nothing_ready(strata *s, const strata_task_query *q)
 {
     char why[320], hint[200], rest[64] = "";
@@ -144,7 +106,7 @@ static int nothing_ready(strata *s, const strata_task_query *q)
         snprintf(hint, sizeof hint,
                  "`strata list` shows what is held, `strata list --blocked` what waits for what");
     st_lib_hint(s, hint);
-    return ST_TIMEOUT;
+    return NONE_FREE;
 }
 
 /* What one call of strata_task_next() is about. */
@@ -152,12 +114,10 @@ struct taking {
     strata *s;
     const strata_task_query *q;
     uint64_t term_ms, run;
-    const struct st_claim_end *end; /* to be reported with the next entry; NULL: none */
     strata_task_taken *out;
-    bool again;  /* others were faster: not a reason to wait */
-    bool looked; /* all that is ready was seen to be held */
-    bool on;     /* it goes on from the last task: what was seen for that may still be used */
-    struct st_dot seen; /* on: as far as one has to see */
+    size_t window;  /* how many of the best tasks it looks at */
+    bool elsewhere; /* another copy decides */
+    bool looked;    /* an earlier try found no free task */
 };
 
 /* Another copy decides: what is for this agent here can be had all the same. */
@@ -172,145 +132,64 @@ static int take_assigned(struct taking *t)
     if (code != STRATA_OK || c.count > 0)
         return code;
     t->s->error = kept;
+    t->elsewhere = true;
     return STRATA_UNAVAILABLE;
 }
 
-/* Takes the claim, unless its task is not to be had any more. */
+/* Keeps the claim if its task is still ready. */
 static int keep_taken(struct taking *t, const struct st_claim *c)
 {
-    char entity[ST_NUMBERED_SIZE + 1];
-    snprintf(entity, sizeof entity, "%s", c->name);
+    bool copied = false, ready = false;
     st_task_taken(c, t->out);
-    hand_note(t->s, entity, t->out->token);
-    if ((hand_is_good(t->s) && !c->back) || still_ready(t->s, t->q, entity))
+    int code = check_ready(t->s, t->q, c->name, &copied, &ready);
+    if (code == STRATA_OK && !copied) {
+        code = st_task_settle(t->s);
+        if (code == STRATA_OK)
+            code = check_ready(t->s, t->q, c->name, &copied, &ready);
+    }
+    if (code == STRATA_OK && ready)
         return STRATA_OK;
-    t->again = true;
-    int code = st_claims_release(t->s, entity, t->out->token);
-    /* A conflict: the term was over before we came to it, and others have gone on. */
-    return code == STRATA_OK || code == STRATA_CONFLICT ? STRATA_TIMEOUT : code;
+    return st_task_give_back(t->s, c->name, t->out, code == STRATA_OK ? TRY_AGAIN : code);
 }
 
-/* The candidates of one try. */
-struct wanted {
-    struct st_candidates c;
-    const char **names;
-    bool all; /* there are no more than these */
-};
-
-static int want(struct taking *t, struct wanted *w)
+static int ask_for(struct taking *t, const struct st_candidates *c, const char **names)
 {
-    strata *s = t->s;
-    size_t max = s->task_window > WINDOW_MIN ? s->task_window : WINDOW_MIN;
-    *w = (struct wanted){.c = {.entities = malloc(max * sizeof *w->c.entities), .max = max},
-                         .names = malloc(max * sizeof *w->names)};
-    if (w->c.entities == NULL || w->names == NULL)
-        return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
-    w->c.spread = s->claim_spread;
-    /* Before anything is ended: what an end makes ready has to be seen. As what an earlier look saw may
-     * be all that this one sees, the word is of that. */
-    w->c.since = t->seen.counter != 0 && t->end != NULL;
-    w->c.at = t->seen;
-    if (!w->c.since)
-        s->hand->known = st_log_changes(&s->log, &s->hand->changes);
-    int code = st_task_candidates(s, t->q, &w->c);
-    w->all = w->c.all;
-    for (size_t i = 0; i < w->c.count; i++)
-        w->names[i] = w->c.entities[i];
-    return code;
-}
-
-static void wanted_release(struct wanted *w)
-{
-    free(w->c.entities);
-    free(w->names);
-}
-
-/* After an entry that gave nothing. */
-static int none_given(struct taking *t, const struct wanted *w, bool outrun, int code)
-{
-    /* The only one has ended, and whoever ended it has not told so. */
-    if (code == STRATA_CONFLICT) {
-        code = STRATA_TIMEOUT;
-        outrun = true;
-    } else if (code != STRATA_OK && code != STRATA_TIMEOUT) {
-        return code;
-    }
-    /* Where all are held, only time helps: whoever looks on and on takes it from who works. Once more, as
-     * what was left to be copied may have been in the way. */
-    bool helps = outrun || !w->all || !t->looked;
+    struct st_claim claim;
+    for (size_t i = 0; i < c->count; i++)
+        names[i] = c->entities[i];
+    int code = st_claims_take(t->s, names, c->count, t->looked ? ST_CLAIMS_MAX : ASKED_FIRST,
+                              t->term_ms, t->run, &claim);
+    if (code == STRATA_OK)
+        return keep_taken(t, &claim);
+    if (!claim.none_free)
+        return code == STRATA_UNAVAILABLE ? take_assigned(t) : code;
+    /* If all are held, only time helps. But an end that the channel lacks may make others ready: so
+ * try once more, and again if the only candidate has ended (STRATA_CONFLICT). */
+    bool widen = !c->all && t->window < WINDOW_MAX;
+    bool again = claim.outrun || widen || !t->looked || code == STRATA_CONFLICT;
     t->looked = true;
-    t->again = code == STRATA_TIMEOUT && w->c.count > 0 && helps;
-    if (t->again && !w->all && t->s->task_window < WINDOW_MAX)
-        t->s->task_window = 2 * w->c.count;
-    code = t->again && !w->all ? st_task_settle_soon(t->s) : st_task_settle(t->s);
-    return code == STRATA_OK ? STRATA_TIMEOUT : code;
-}
-
-/* What the entry gave. STRATA_UNAVAILABLE: another copy decides. */
-static int given(struct taking *t, const struct st_claim_end *end, const struct st_claim *c,
-                 int code)
-{
-    if (code == STRATA_UNAVAILABLE) {
-        strata_error kept = t->s->error;
-        code = end != NULL ? st_task_report(t->s, end) : STRATA_OK;
-        if (end != NULL && code == STRATA_OK)
-            st_lib_notice(t->s, "another copy decides: the end of %s is kept as reported",
-                          end->name + 1);
-        if (code != STRATA_OK)
-            return code;
-        t->s->error = kept;
-        return take_assigned(t);
-    }
-    t->s->unsettled = t->s->unsettled || end != NULL;
-    return c->token != 0 && code == STRATA_OK ? keep_taken(t, c) : code;
-}
-
-static int ask_for(struct taking *t, const struct wanted *w)
-{
-    struct st_claim c;
-    const struct st_claim_end *end = t->end;
-    int code = st_claims_take(t->s, w->names, w->c.count, w->c.equal, t->term_ms, t->run, end, &c);
-    t->end = NULL;
-    code = given(t, end, &c, code);
-    bool over = c.token != 0 || code == STRATA_UNAVAILABLE || t->out->id[0] != '\0' ||
-                (end != NULL && code == STRATA_CONFLICT);
-    return over ? code : none_given(t, w, c.outrun, code);
-}
-
-/* What was seen to be free is asked for without a look. */
-static int ask_pooled(struct taking *t, const struct st_pooled *p)
-{
-    struct st_claim c;
-    const char *name = p->entity;
-    const struct st_claim_end *end = t->end;
-    int code = st_claims_take_free(t->s, name, t->term_ms, t->run, end, &c);
-    t->end = NULL;
-    t->again = c.token == 0;
-    return given(t, end, &c, code);
-}
-
-/* One try. STRATA_TIMEOUT: nothing is there, or others were faster. */
-static int try_next(struct taking *t)
-{
-    struct wanted w;
-    struct st_pooled p = {.given = false};
-    t->again = false;
-    int code = t->on ? st_pool_take(t->s, t->q, &p) : STRATA_OK;
+    if (widen)
+        t->window *= 2;
+    code = st_task_settle(t->s);
     if (code != STRATA_OK)
         return code;
-    t->seen = p.seen;
-    t->s->hand->known = p.seen.counter != 0;
-    t->s->hand->changes = p.changes;
-    if (p.given)
-        return ask_pooled(t, &p);
-    code = want(t, &w);
-    if (code == STRATA_OK && w.c.count > 0 && w.c.assigned)
-        snprintf(t->out->id, sizeof t->out->id, "%.95s", w.c.entities[0] + 1);
-    else if (code == STRATA_OK && w.c.count == 0 && t->end == NULL)
-        code = STRATA_TIMEOUT;
+    return again ? TRY_AGAIN : NONE_FREE;
+}
+
+static int try_next(struct taking *t)
+{
+    struct st_candidates c = {.entities = malloc(t->window * sizeof *c.entities), .max = t->window};
+    const char **names = malloc(t->window * sizeof *names);
+    int code = c.entities != NULL && names != NULL ? st_task_candidates(t->s, t->q, &c)
+                                                   : st_lib_no_memory(t->s);
+    if (code == STRATA_OK && c.count == 0)
+        code = NONE_FREE;
+    else if (code == STRATA_OK && c.assigned)
+        snprintf(t->out->id, sizeof t->out->id, "%.95s", c.entities[0] + 1);
     else if (code == STRATA_OK)
-        code = ask_for(t, &w);
-    wanted_release(&w);
+        code = ask_for(t, &c, names);
+    free(c.entities);
+    free(names);
     return code;
 }
 
@@ -331,102 +210,43 @@ static int take_next(struct taking *t, uint64_t wait_ms)
     uint64_t start = env->boot_ns(env->ctx);
     int code = STRATA_OK;
     while (code == STRATA_OK) {
-        bool ended = t->end != NULL;
         code = try_next(t);
-        if (code != STRATA_TIMEOUT)
+        for (int tries = 1; code == TRY_AGAIN && tries < TRIES_MAX; tries++)
+            code = try_next(t);
+        if (code != NONE_FREE && code != TRY_AGAIN)
             return code;
         uint64_t spent = (env->boot_ns(env->ctx) - start) / 1000000;
-        code = STRATA_OK;
-        if (ended && t->end == NULL)
-            continue; /* what was ended may have been what the next one waited for */
-        if (t->again && spent < (wait_ms > LOOK_AGAIN_MS ? wait_ms : LOOK_AGAIN_MS))
-            continue;
         if (spent >= wait_ms)
             return nothing_ready(t->s, t->q);
         code = wait_for_more(t->s, wait_ms - spent);
-        /* Who has ended what this waits for may be at work on its next one, and has not told so. */
+        /* A process may have died between an end and its copy. */
         if (code == STRATA_OK)
-            code = st_task_settle_soon(t->s);
+            code = st_task_settle(t->s);
     }
-    return code;
-}
-
-/* Whether the end goes into the entry of the next claim: it is of a claim, with its token. Whatever
- * else is ended by itself. */
-static int end_before_next(strata *s, const strata_task_end *end, char entity[ST_NUMBERED_SIZE + 1],
-                           struct st_task_ending *e, bool *joined)
-{
-    strata_task t;
-    strata_task_end asked = *end;
-    *joined = false;
-    int code = st_task_look(s, end->id, entity, &t);
-    if (code != STRATA_OK)
-        return code;
-    if (t.finished || st_task_assigned(t.agent))
-        return strata_task_finish(s, end, NULL);
-    uint64_t retried = t.retries;
-    if (asked.token == 0) {
-        struct st_claim c;
-        code = st_claims_look(s, (const char *const[]){entity}, 1, &c);
-        if (code == STRATA_OK && !c.held)
-            return strata_task_finish(s, end, NULL);
-        if (code == STRATA_OK)
-            code = st_task_own_token(s, entity, &asked.token);
-    }
-    if (code == STRATA_OK)
-        code = st_task_ending_init(s, e, entity, &asked, retried);
-    *joined = code == STRATA_OK;
-    return code;
-}
-
-/* The end of what this handle has taken last: nobody has said anything of it since. */
-static int end_of_last(strata *s, const strata_task_end *end, char entity[ST_NUMBERED_SIZE + 1],
-                       struct st_task_ending *e, bool *joined)
-{
-    snprintf(entity, ST_NUMBERED_SIZE + 1, "%s", s->hand->taken);
-    int code = st_task_ending_init(s, e, entity, end, 0);
-    *joined = code == STRATA_OK;
-    return code;
-}
-
-static int next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_t term_ms,
-                uint64_t run, const strata_task_end *end, strata_task_taken *out)
-{
-    char entity[ST_NUMBERED_SIZE + 1];
-    struct st_task_ending e;
-    struct taking t = {.s = s, .q = q, .term_ms = term_ms, .run = run, .out = out};
-    bool joined = false;
-    int code = hand_begin(s, q, end, &t.on);
-    if (code == STRATA_OK)
-        code = end != NULL ? st_task_settle_soon(s) : st_task_settle(s);
-    if (code == STRATA_OK && end != NULL)
-        code = t.on ? end_of_last(s, end, entity, &e, &joined)
-                    : end_before_next(s, end, entity, &e, &joined);
-    if (joined)
-        t.end = &e.end;
-    *out = (strata_task_taken){.token = 0}; /* `end` may name what is in it */
-    bool told = code == STRATA_OK && end != NULL && !joined;
-    if (code == STRATA_OK)
-        code = take_next(&t, wait_ms);
-    out->ended = told || (joined && t.end == NULL);
-    if (joined)
-        st_task_ending_release(&e);
     return code;
 }
 
 int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_t term_ms,
-                     uint64_t run, const strata_task_end *asked, strata_task_taken *out)
+                     uint64_t run, const strata_task_end *end, strata_task_taken *out)
 {
     const strata_task_query whole = st_task_query_whole(q);
-    strata_task_end end;
-    struct st_buf text;
-    if (asked == NULL)
-        return next(s, &whole, wait_ms, term_ms, run, NULL, out);
-    int code = st_task_end_fit(s, asked, &end, &text);
+    struct taking t = {
+        .s = s, .q = &whole, .term_ms = term_ms, .run = run, .out = out, .window = WINDOW_MIN};
+    bool accepted = true;
+    int code = end != NULL ? strata_task_finish(s, end, &accepted) : st_task_settle(s);
+    bool ended = end != NULL && code == STRATA_OK;
+    if (ended && !accepted)
+        st_lib_notice(s, "another copy decides: the end of %s is kept as reported", end->id);
+    *out = (strata_task_taken){.ended = ended}; /* not earlier: `end` may point into it */
     if (code == STRATA_OK)
-        code = next(s, &whole, wait_ms, term_ms, run, &end, out);
-    else
-        *out = (strata_task_taken){.token = 0};
-    st_buf_release(&text);
+        code = take_next(&t, wait_ms);
+    if (code == NONE_FREE)
+        return STRATA_TIMEOUT;
+    if (ended && t.elsewhere)
+        st_lib_hint(s, "the end is recorded; take the next task on the copy that decides");
+    else if (ended)
+        code = st_lib_after_write(s, code, "the end is recorded", "go on with `strata next`");
+    else if (code == STRATA_TIMEOUT) /* callers would take it for "nothing ready" */
+        code = s->error.code = STRATA_UNAVAILABLE;
     return code;
 }
