@@ -26,7 +26,7 @@ soak: all
 	STRATA=$(BUILD)/strata python3 tests/soak.py $(SECONDS)
 
 bench: all
-	BUILD=$(BUILD) ./bench/run.sh
+	bench/speeds.py $(BUILD)/strata $(if $(DATA),--data $(DATA))
 
 # GCC's AddressSanitizer and UndefinedBehaviorSanitizer under everything that the tests start; TESTS: only
 # these. The deliberate defects are left out: their programs are built without.
