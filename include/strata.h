@@ -1021,7 +1021,7 @@ typedef struct strata_command {
     const char *tree;     /* of a reservation: which work tree its pattern (key) is of; an id */
     /* What came of it: "done"; "same": it was so already; "skipped": an alternative before it was had;
      * "refused", "mismatch", "stale", "held", "ended", "pruned", "person", "sealed", "invalid": not carried
-     * out. "": not known any more; of the latest 4,096 entries of a copy that decides it is. */
+     * out. "": the command is of a newer version. */
     const char *verdict;
 } strata_command;
 

@@ -84,8 +84,6 @@ strong_sources = files(
   'strong/chain.c',
   'strong/due.c',
   'strong/file.c',
-  'strong/file_answers.c',
-  'strong/file_serve.c',
   'strong/file_role.c',
   'strong/move.c',
   'strong/run.c',

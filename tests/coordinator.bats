@@ -208,11 +208,10 @@ same_log() { # DIR
     try 0 log --ops
     [[ $output =~ "ann: asked for lock "db[^$'\n']*" -> done" ]]
     [[ $output =~ "bob: asked for lock "db[^$'\n']*" -> refused: somebody else has it" ]]
-    rm .strata/strong/answers # who remembers it is gone
+    before=$output
+    rm .strata/strong/index-* # the log alone gives the same answers
     try 0 log --ops
-    hasnt "$output" "->"
-    try 0 log --ops --json
-    jq -e 'all(.data.commands[]; .verdict == "")' <<<"$output"
+    same "$output" "$before"
 }
 
 @test "log --ops: tasks and paths, as they are called elsewhere" {

@@ -187,7 +187,7 @@ static void note_names(const char *path)
 static bool rebuilt_file(const char *name)
 {
     return strncmp(name, "index", 5) == 0 || strcmp(name, "page") == 0 ||
-           strcmp(name, "answers") == 0 || strstr(name, ".lock") != NULL;
+           strstr(name, ".lock") != NULL;
 }
 
 static int note_one(const char *path, const struct stat *st, int type, struct FTW *ftw)

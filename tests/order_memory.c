@@ -24,7 +24,6 @@ struct memory_place {
     struct kept **entries;
     size_t count, cap, durable, applied;
     struct st_memkv rows;
-    struct st_due due;
     bool decides, disk;
     uint64_t clock, ns;
 };
@@ -150,12 +149,6 @@ static enum st_code memory_begin(struct st_order *o, struct st_mark *at)
     return code;
 }
 
-static enum st_code memory_at_hand(struct st_order *o)
-{
-    struct st_mark at;
-    return memory_begin(o, &at);
-}
-
 static void memory_end(struct st_order *o)
 {
     pthread_mutex_unlock(&place_of(o)->lock);
@@ -258,7 +251,6 @@ static const struct st_order_engine engine = {
     .answer = memory_answer,
     .tail = memory_tail,
     .begin = memory_begin,
-    .at_hand = memory_at_hand,
     .end = memory_end,
     .each = memory_each,
     .anew = memory_anew,
@@ -298,7 +290,6 @@ void memory_forget(struct memory_place *p)
     st_memkv_release(&p->rows);
     st_memkv_init(&p->rows, st_alloc_libc());
     p->applied = 0;
-    p->due = (struct st_due){0};
 }
 
 static void cut(struct memory_place *p, size_t count)
@@ -330,7 +321,6 @@ struct st_order *memory_open(struct memory_place *p)
     ST_ASSERT(h != NULL);
     h->order.engine = &engine;
     h->order.kv = &p->rows.kv;
-    h->order.due = &p->due;
     h->place = p;
     return &h->order;
 }

@@ -698,36 +698,14 @@ static void test_rows_are_a_cache(void **state)
     st_strong_close(s);
 }
 
-/* What the rows' files look like. */
-static struct timespec rows_written(const struct place *p)
-{
-    char path[300];
-    struct stat st;
-    snprintf(path, sizeof path, "%s/strong/index-7.db-wal", p->path);
-    assert_int_equal(stat(path, &st), 0);
-    return st.st_mtim;
-}
-
-/* Who is alone writes rows now and then. Others see what it has in memory only, and it sees theirs. */
-static void test_rows_in_memory(void **state)
+/* Two handles take turns: each sees what the other has decided. */
+static void test_two_handles(void **state)
 {
     struct place p;
     char name[16];
-    unsigned written = 0;
     (void)state;
     place_new(&p, "desk", true, true);
     struct st_strong *a = open_place(&p);
-    acquire(a, "ann", "first", 3600 * S_NS);
-    acquire(a, "ann", "second", 3600 * S_NS);
-    struct timespec last = rows_written(&p);
-    for (int i = 0; i < 200; i++) {
-        snprintf(name, sizeof name, "l%d", i);
-        acquire(a, "ann", name, 3600 * S_NS);
-        struct timespec now = rows_written(&p);
-        written += now.tv_sec != last.tv_sec || now.tv_nsec != last.tv_nsec;
-        last = now;
-    }
-    assert_in_range(written, 1, 10);
     struct st_strong *b = open_place(&p);
     uint64_t token = 0;
     for (int i = 0; i < 200; i++) {
@@ -755,12 +733,11 @@ static void test_rows_in_memory(void **state)
     st_strong_close(b);
 }
 
-/* The answer to an entry was overwritten before its process came to read it. */
+/* The answer to an entry is still there after later entries. */
 static void test_answer_again(void **state)
 {
     struct place p;
     struct st_ledger_result results[3], again[3];
-    char command[256];
     (void)state;
     place_new(&p, "desk", true, true);
     struct st_strong *s = open_place(&p);
@@ -769,56 +746,12 @@ static void test_answer_again(void **state)
     struct st_mark mark;
     OK(s, o->engine->tail(o, &mark));
     acquire(s, "ann", "l", S_NS);
-    snprintf(command, sizeof command,
-             "dd if=/dev/zero of='%s/strong/answers' conv=notrunc bs=4096 "
-             "count=1000 status=none",
-             p.path);
-    assert_int_equal(system(command), 0);
     OK(s, o->engine->answer(o, mark, again, 3));
     for (int i = 0; i < 3; i++) {
         assert_int_equal(again[i].verdict, results[i].verdict);
         assert_int_equal(again[i].token, results[i].token);
     }
     assert_int_equal(state_of(s, "k"), ST_OPERATION_EXECUTING);
-    st_strong_close(s);
-}
-
-static void poke(const struct place *p, const char *name, size_t offset, uint32_t value)
-{
-    char path[4200];
-    snprintf(path, sizeof path, "%s/strong/%s", p->path, name);
-    int fd = open(path, O_RDWR | O_CLOEXEC);
-    assert_true(fd >= 0);
-    assert_int_equal(pwrite(fd, &value, sizeof value, (off_t)offset), sizeof value);
-    close(fd);
-}
-
-/* Whoever served was killed: its name stands in the page, and some who slept are still counted. Nobody waits for
- * it longer than a nap; half a second is when they would give it up as stopped. */
-static void test_who_served_was_killed(void **state)
-{
-    struct place p;
-    (void)state;
-    place_new(&p, "desk", true, true);
-    struct st_strong *s = open_place(&p);
-    uint64_t best = UINT64_MAX;
-    for (int i = 0; i < 5; i++) {
-        char name[16];
-        struct timespec before, after;
-        poke(&p, "answers", 12, 1);
-        poke(&p, "page",
-             offsetof(struct st_page, holders) + ST_LOCK_INDEX * sizeof(struct st_holder) +
-                 offsetof(struct st_holder, process_id),
-             1);
-        snprintf(name, sizeof name, "l%d", i);
-        clock_gettime(CLOCK_MONOTONIC, &before);
-        assert_int_equal(acquire(s, "ann", name, S_NS).verdict, ST_VERDICT_DONE);
-        clock_gettime(CLOCK_MONOTONIC, &after);
-        int64_t ns =
-            (after.tv_sec - before.tv_sec) * (int64_t)S_NS + after.tv_nsec - before.tv_nsec;
-        best = (uint64_t)ns < best ? (uint64_t)ns : best;
-    }
-    assert_true(best < ST_INDEX_WAIT_MS * ST_NS_PER_MS);
     st_strong_close(s);
 }
 
@@ -1200,9 +1133,8 @@ int main(void)
         TEST(test_a_role_is_not_remembered),
         TEST(test_no_answer_before_it_is_durable),
         TEST(test_rows_are_a_cache),
-        TEST(test_rows_in_memory),
+        TEST(test_two_handles),
         TEST(test_answer_again),
-        TEST(test_who_served_was_killed),
         TEST(test_deadlines_memory),
         TEST(test_deadlines_file),
         TEST(test_other_clock),

@@ -57,8 +57,6 @@ struct st_machine {
     /* `number` is that of the record's first history entry. */
     enum st_code (*apply)(void *ctx, const struct st_kv *kv, const struct st_record *r,
                           uint64_t number);
-    /* A batch is applied, and not yet committed. NULL: nobody wants to know. */
-    void (*applied)(void *ctx);
     void *ctx;
 };
 

@@ -385,7 +385,5 @@ enum st_code st_index_apply(struct st_index *x, const struct st_tail *tail, uint
         if (!applied)
             break;
     }
-    if (code == ST_OK && x->machine.applied != NULL)
-        x->machine.applied(x->machine.ctx);
     return code;
 }

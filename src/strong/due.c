@@ -8,15 +8,13 @@
  * removed while commands are applied, by comparing what their subject had before and has
  * afterwards; so they are as much part of the state as the rows of the ledger.
  *
- * Looking is cheap: with none due, one word that all processes share (st_due) says so; else one
- * scan from the first row of this clock to the first that is still ahead. What was decided on a
+ * A look is one scan from the first row of this clock to the first that is still ahead. A decision on a
  * view that is old by now does no harm: the command names the deadline that it saw pass, and is
  * refused if that was renewed.
  *
  * A deadline on another clock (another boot, another time name space) cannot be compared with this
- * one. It begins one full term anew here, once: it is rearmed. For those a handle looks at its
- * first command, and at LOOK_MAX rows at most: they are the leftovers of a reboot, and every
- * command takes some of them away.
+ * one. It begins one full term anew here, once: it is rearmed. A command looks at LOOK_MAX such rows
+ * at most: they are left from a reboot, and every command removes some.
  */
 #include "strong/strong_internal.h"
 
@@ -28,8 +26,6 @@
 /* Expiries of one entry: what is due comes in a trickle, and a caller should not wait for all of a
  * fleet's. */
 #define EXPIRIES_MAX 16
-/* When to look again at what is due but whose executor still lives. */
-#define AGAIN_NS 1000000000ull
 
 /* 'X' clock ns kind token */
 #define ROW_KEY_FIXED (1 + 8 + 8 + 1 + 8)
@@ -160,16 +156,6 @@ enum st_code st_due_before(struct st_strong *s, const struct st_command *c,
     return out->kind != 0 && out->name.n > 0 ? subject_read(s, out, &as) : ST_OK;
 }
 
-/* Everybody's next look must not be later than this. Whichever clock the bound is for: too early a
- * look only costs one. */
-static void due_lower(struct st_strong *s, uint64_t ns)
-{
-    uint64_t *bound = &s->order->due->ns;
-    uint64_t old = st_atomic_load(bound);
-    while (ns < old && st_order_can_store(s->order) && !st_atomic_replace(bound, &old, ns))
-        ;
-}
-
 static bool has(const struct st_due_subject *of, const struct st_deadline *d)
 {
     for (size_t i = 0; i < of->count; i++)
@@ -183,11 +169,7 @@ static enum st_code row_put(struct st_strong *s, const struct st_due_subject *of
 {
     const struct st_kv *kv = s->order->kv;
     struct st_str key = row_key(s, of, d);
-    if (s->key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = kv->put(kv->ctx, key, ST_STR(""));
-    due_lower(s, d->ns);
-    return code;
+    return s->key.failed ? ST_NO_MEMORY : kv->put(kv->ctx, key, ST_STR(""));
 }
 
 static enum st_code row_del(struct st_strong *s, const struct st_due_subject *of,
@@ -228,7 +210,6 @@ struct look {
     struct st_buf *names; /* keys of rows, each with its length (2 bytes) before it */
     uint64_t clock, now;
     size_t count, seen;
-    uint64_t ahead; /* the first deadline on this clock that has not passed; UINT64_MAX: none */
 };
 
 static enum st_code note(struct look *l, struct st_str key)
@@ -248,10 +229,8 @@ static enum st_code visit_own(void *arg, struct st_str key, struct st_str value)
     (void)value;
     if (!row_parse(key, &of, &d))
         return ST_DAMAGED;
-    if (d.ns > l->now || l->count == LOOK_MAX) {
-        l->ahead = d.ns;
+    if (d.ns > l->now || l->count == LOOK_MAX)
         return ST_SCAN_STOP;
-    }
     return note(l, key);
 }
 
@@ -323,7 +302,6 @@ static enum st_code command_for(struct st_strong *s, struct look *l, struct st_s
     /* No operation lost an executor that lives, whatever its deadline says (core/ledger.h). */
     if (operation && counts && as.run != 0 && st_strong_run_alive(s, as.run)) {
         *wanted = false;
-        l->ahead = l->ahead < l->now + AGAIN_NS ? l->ahead : l->now + AGAIN_NS;
         return ST_OK;
     }
     if (operation && counts && as.state == ST_OPERATION_PROPOSED)
@@ -341,11 +319,7 @@ static enum st_code commands_for(struct st_strong *s, struct look *l, struct st_
 {
     struct st_str rest = st_buf_str(l->names);
     enum st_code code = ST_OK;
-    while (rest.n > 0 && code == ST_OK) {
-        if (*count == max) { /* the rest is for the next */
-            l->ahead = l->now;
-            break;
-        }
+    while (rest.n > 0 && code == ST_OK && *count < max) {
         size_t n = (size_t)(unsigned char)rest.p[0] << 8 | (unsigned char)rest.p[1];
         bool wanted;
         code = command_for(s, l, (struct st_str){rest.p + 2, n}, &out[*count], &wanted);
@@ -357,62 +331,30 @@ static enum st_code commands_for(struct st_strong *s, struct look *l, struct st_
     return code;
 }
 
-/*
- * Before a look: what is applied from here on lowers the bound again. Until the look has come to
- * its end nothing is known, and everybody looks for himself: the clock is a mark of this look, as
- * no clock has it. Stored twice, so that whoever is killed in between leaves a mark.
- */
-static uint64_t bound_lift(struct st_strong *s)
-{
-    struct st_due *due = s->order->due;
-    uint64_t mark = 0;
-    (void)s->env->random(s->env->ctx, &mark, sizeof mark); /* 0 is no clock, either */
-    st_atomic_store(&due->clock, mark);
-    st_atomic_store(&due->ns, UINT64_MAX);
-    st_atomic_store(&due->clock, mark);
-    return mark;
-}
-
-/* After it: the bound holds, unless somebody has begun another look meanwhile. */
-static void bound_set(struct st_strong *s, uint64_t mark, const struct look *l)
-{
-    due_lower(s, l->ahead);
-    st_atomic_replace(&s->order->due->clock, &mark, l->clock);
-}
-
 enum st_code st_due_collect(struct st_strong *s, struct st_command *out, size_t max, size_t *count)
 {
     struct st_order *o = s->order;
-    struct st_due *due = o->due;
-    struct look l = {.names = &s->names, .ahead = UINT64_MAX};
+    struct look l = {.names = &s->names};
     *count = 0;
     max = max < EXPIRIES_MAX ? max : EXPIRIES_MAX;
 #ifdef ST_DEFECT_NO_EXPIRY
     return ST_OK;
 #endif
     o->engine->clock(o, &l.clock, &l.now);
-    if (max == 0 ||
-        (s->looked && st_atomic_load(&due->clock) == l.clock && st_atomic_load(&due->ns) > l.now))
+    if (max == 0)
         return ST_OK;
-    bool lifted = st_order_can_store(o);
-    uint64_t mark = lifted ? bound_lift(s) : 0;
     enum st_code code = st_strong_begin(s);
     if (code != ST_OK)
         return code;
     st_buf_reset(&s->names);
     code = look_own(s, &l);
-    if (code == ST_OK && !s->looked)
+    if (code == ST_OK)
         code = look_other(s, &l);
     if (code == ST_OK)
         code = commands_for(s, &l, out, max, count);
     st_strong_end(s);
     if (code != ST_OK)
         return st_fail(&s->fault, code, "the deadlines of the ledger cannot be read");
-    /* What is due is not yet ordered, and perhaps never will be: the next one looks, too. */
-    if (*count > 0 || !lifted || !st_order_can_store(o))
-        return ST_OK;
-    bound_set(s, mark, &l);
-    s->looked = true;
     return ST_OK;
 }
 

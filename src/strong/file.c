@@ -8,22 +8,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Entries that one process, alone, applies in memory only before it writes rows: a commit costs
- * several times what applying an entry does. Who comes next applies as many again, some 10 us each. */
-#define INDEX_GAP 64
-
 static struct st_file *file_of(struct st_order *o)
 {
     return (struct st_file *)o;
 }
 
-enum st_code st_file_log_fault(struct st_file *f)
+static enum st_code log_fault(struct st_file *f)
 {
     f->order.fault = f->log.fault;
     return f->order.fault.code;
 }
 
-enum st_code st_file_index_fault(struct st_file *f, enum st_code code)
+static enum st_code index_fault(struct st_file *f, enum st_code code)
 {
     f->order.fault = *st_index_fault(f->index);
     f->order.fault.code = code;
@@ -43,6 +39,58 @@ static void entry_of(const struct st_record *r, uint64_t place,
             commands[out->count++] = r->ops[i].raw;
 }
 
+static struct st_mark mark_of(const struct st_record *r)
+{
+    return (struct st_mark){r->dot.writer.epoch, r->dot.counter};
+}
+
+/* The row 'R' epoch counter has the results of an entry: token (8 bytes), count (4), verdict, state, before. */
+#define KEY_SIZE    17
+#define RESULT_SIZE 16
+
+static struct st_str results_key(struct st_mark mark, char key[KEY_SIZE])
+{
+    key[0] = 'R';
+    st_put_u64(key + 1, mark.epoch);
+    st_put_u64(key + 9, mark.number);
+    return (struct st_str){key, KEY_SIZE};
+}
+
+static enum st_code results_put(const struct st_kv *kv, struct st_mark mark,
+                                const struct st_ledger_result *results, size_t count)
+{
+    char key[KEY_SIZE], row[ST_ENTRY_COMMANDS_MAX * RESULT_SIZE];
+    for (size_t i = 0; i < count; i++) {
+        const struct st_ledger_result *r = &results[i];
+        st_put_u64(row + i * RESULT_SIZE, r->token);
+        st_put_u64(row + i * RESULT_SIZE + 8,
+                   (uint64_t)r->count << 32 | r->verdict << 16 | r->state << 8 | r->before);
+    }
+    return kv->put(kv->ctx, results_key(mark, key), (struct st_str){row, count * RESULT_SIZE});
+}
+
+static enum st_code results_get(struct st_order *o, struct st_mark mark,
+                                struct st_ledger_result *results, size_t count)
+{
+    char key[KEY_SIZE];
+    struct st_str row;
+    if (o->kv->get(o->kv->ctx, results_key(mark, key), &row) != ST_OK ||
+        row.n != count * RESULT_SIZE)
+        return st_fail(&o->fault, ST_DAMAGED,
+                       "the index of the ledger lacks the result of an entry");
+    for (size_t i = 0; i < count; i++) {
+        uint64_t rest = st_get_u64(row.p + i * RESULT_SIZE + 8);
+        results[i] = (struct st_ledger_result){
+            .token = st_get_u64(row.p + i * RESULT_SIZE),
+            .count = (uint32_t)(rest >> 32),
+            .verdict = (uint8_t)(rest >> 16),
+            .state = (uint8_t)(rest >> 8),
+            .before = (uint8_t)rest,
+        };
+    }
+    return ST_OK;
+}
+
 static enum st_code apply_record(void *ctx, const struct st_kv *kv, const struct st_record *r,
                                  uint64_t number)
 {
@@ -50,27 +98,13 @@ static enum st_code apply_record(void *ctx, const struct st_kv *kv, const struct
     struct st_str commands[ST_ENTRY_COMMANDS_MAX];
     struct st_ledger_result results[ST_ENTRY_COMMANDS_MAX];
     struct st_entry e;
-    (void)kv; /* the machine has it */
     entry_of(r, number, commands, &e);
     if (e.count == 0)
         return ST_OK;
     enum st_code code = f->order.machine.apply(f->order.machine.ctx, &e, results);
     if (code != ST_OK)
         return code;
-    struct st_mark mark = {r->dot.writer.epoch, r->dot.counter};
-    st_answers_put(f, mark, results, e.count);
-    if (mark.epoch == f->wanted.epoch && mark.number == f->wanted.number) {
-        f->found = true;
-        memcpy(f->results, results, e.count * sizeof *results);
-    }
-    return ST_OK;
-}
-
-static void applied(void *ctx)
-{
-    struct st_file *f = ctx;
-    if (!f->serving)
-        st_answers_wake(f);
+    return results_put(kv, mark_of(r), results, e.count);
 }
 
 /* --- ordering --------------------------------------------------------------------------------- */
@@ -80,25 +114,18 @@ static enum st_code file_decides(struct st_order *o)
     return st_role_check(file_of(o));
 }
 
-static bool file_can_store(struct st_order *o)
-{
-    return file_of(o)->answers == NULL || st_answers_can_store(file_of(o));
-}
-
 static enum st_code file_append(struct st_order *o, const struct st_entry *e, struct st_mark *mark)
 {
     struct st_file *f = file_of(o);
     struct st_op ops[ST_ENTRY_COMMANDS_MAX];
     ST_ASSERT(e->count > 0 && e->count <= ST_ENTRY_COMMANDS_MAX);
-    if (f->answers == NULL)
-        st_answers_open(f, false); /* there may be room for it now */
     for (size_t i = 0; i < e->count; i++)
         ops[i] = (struct st_op){.kind = ST_OP_UNKNOWN, .raw = e->commands[i]};
     struct st_record r = {
         .agent = e->agent, .incarnation = e->incarnation, .ops = ops, .op_count = e->count};
     if (st_log_write(&f->log, &r, false) != ST_OK)
-        return st_file_log_fault(f);
-    *mark = (struct st_mark){r.dot.writer.epoch, r.dot.counter};
+        return log_fault(f);
+    *mark = mark_of(&r);
     return ST_OK;
 }
 
@@ -126,8 +153,7 @@ static enum st_code file_wait(struct st_order *o, struct st_mark mark)
         return ST_OK;
     if (f->log.read_only)
         return wait_reading(f, mark);
-    return st_log_wait_durable(&f->log, mark.epoch, mark.number) == ST_OK ? ST_OK
-                                                                          : st_file_log_fault(f);
+    return st_log_wait_durable(&f->log, mark.epoch, mark.number) == ST_OK ? ST_OK : log_fault(f);
 }
 
 static enum st_code file_tail(struct st_order *o, struct st_mark *out)
@@ -135,7 +161,7 @@ static enum st_code file_tail(struct st_order *o, struct st_mark *out)
     struct st_file *f = file_of(o);
     struct st_tail tail;
     if (st_log_tail(&f->log, &tail) != ST_OK)
-        return st_file_log_fault(f);
+        return log_fault(f);
     *out = (struct st_mark){st_log_writer(&f->log).epoch, tail.counter};
     return ST_OK;
 }
@@ -146,29 +172,9 @@ static enum st_code index_open(struct st_file *f)
 {
     enum st_code code = st_index_open(&f->index, &f->log, &f->order.fault);
     if (code == ST_OK) {
-        st_index_set_gap(f->index, INDEX_GAP);
-        st_index_set_machine(f->index, (struct st_machine){apply_record, applied, f});
+        st_index_set_machine(f->index, (struct st_machine){apply_record, f});
         f->order.kv = st_index_kv(f->index);
     }
-    return code;
-}
-
-/* The answer was overwritten by thousands of later ones before this process came to read it. The
- * log still tells: the machine goes through all of it again, beside the index. */
-enum st_code st_file_answer_again(struct st_file *f)
-{
-    enum st_code code = st_index_anew(f->index);
-    if (code == ST_OK)
-        code = st_index_begin(f->index);
-    st_index_end(f->index);
-    if (code != ST_OK)
-        return st_file_index_fault(f, code);
-    st_index_close(f->index);
-    f->index = NULL;
-    code = index_open(f);
-    if (code == ST_OK && !f->found)
-        code = st_fail(&f->order.fault, ST_OUTCOME_UNKNOWN,
-                       "the command was carried out or refused, but its answer is gone");
     return code;
 }
 
@@ -176,62 +182,28 @@ static enum st_code file_answer(struct st_order *o, struct st_mark mark,
                                 struct st_ledger_result *results, size_t count)
 {
     struct st_file *f = file_of(o);
-    f->wanted = mark;
-    f->found = false;
-    enum st_code code = st_serve_await(f, count);
-    if (code == ST_OK)
-        memcpy(results, f->results, count * sizeof *results);
-    f->wanted = (struct st_mark){0, 0};
+    enum st_code code = file_wait(o, mark);
+    if (code != ST_OK)
+        return code;
+    code = st_index_begin(f->index);
+    if (code != ST_OK)
+        return index_fault(f, code);
+    code = results_get(o, mark, results, count);
+    st_index_end(f->index);
     return code;
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-/* As st_serve_await(): who finds the index lock taken sleeps until what it needs has been applied,
- * and does not stand in line for the lock. */
-static enum st_code begin_shared(struct st_file *f)
-{
-    const struct st_env *env = f->log.env;
-    struct st_tail tail;
-    if (st_log_tail(&f->log, &tail) != ST_OK)
-        return ST_UNAVAILABLE;
-    uint64_t start = env->boot_ns(env->ctx);
-    do {
-        struct st_watch watch = st_answers_watch_rows(f);
-        enum st_code code = st_index_begin_at(f->index, &tail);
-        if (code != ST_UNAVAILABLE)
-            return code;
-        code = st_index_catch_up(f->index, 0);
-        if (code == ST_OK)
-            st_answers_wake(f);
-        else if (code == ST_UNAVAILABLE)
-            st_answers_sleep(f, &watch);
-        else
-            return code;
-    } while (env->boot_ns(env->ctx) - start < ST_INDEX_WAIT_MS * 1000000ull);
-    return ST_UNAVAILABLE;
-}
-
 static enum st_code file_begin(struct st_order *o, struct st_mark *at)
 {
     struct st_file *f = file_of(o);
-    enum st_code code = f->answers != NULL ? begin_shared(f) : ST_UNAVAILABLE;
+    enum st_code code = st_index_begin(f->index);
     if (code != ST_OK)
-        code = st_index_begin(f->index);
-    if (code != ST_OK)
-        return st_file_index_fault(f, code);
+        return index_fault(f, code);
     struct st_dot dot = st_index_applied(f->index);
     *at = (struct st_mark){dot.writer.epoch, dot.counter};
     return ST_OK;
-}
-
-/* Of this log, and not of none. */
-static enum st_code file_at_hand(struct st_order *o)
-{
-    struct st_file *f = file_of(o);
-    struct st_mark at;
-    struct st_dot first = {st_log_writer(&f->log), 1};
-    return st_index_begin_since(f->index, first) == ST_OK ? ST_OK : file_begin(o, &at);
 }
 
 static void file_end(struct st_order *o)
@@ -256,12 +228,12 @@ static enum st_code file_each(struct st_order *o, uint64_t place,
         if (code == ST_OK)
             code = st_index_record(f->index, &at, &r);
         if (code != ST_OK)
-            return st_file_index_fault(f, code);
+            return index_fault(f, code);
         entry_of(&r, number, commands, &e);
-        if (st_answers_get(f, (struct st_mark){r.dot.writer.epoch, r.dot.counter}, results,
-                           e.count))
-            e.results = results;
+        e.results = results;
         if (e.count > 0)
+            code = results_get(o, mark_of(&r), results, e.count);
+        if (e.count > 0 && code == ST_OK)
             code = visit(arg, &e);
         if (code != ST_OK)
             return code == ST_SCAN_STOP ? ST_OK : code;
@@ -274,7 +246,7 @@ static enum st_code file_anew(struct st_order *o)
 {
     struct st_file *f = file_of(o);
     enum st_code code = st_index_anew(f->index);
-    return code == ST_OK ? ST_OK : st_file_index_fault(f, code);
+    return code == ST_OK ? ST_OK : index_fault(f, code);
 }
 
 static void file_clock(struct st_order *o, uint64_t *clock, uint64_t *ns)
@@ -303,14 +275,13 @@ static enum st_code file_give_up(struct st_order *o)
 static enum st_code file_renew(struct st_order *o)
 {
     struct st_file *f = file_of(o);
-    return st_log_renew(&f->log, "doubt") == ST_OK ? ST_OK : st_file_log_fault(f);
+    return st_log_renew(&f->log, "doubt") == ST_OK ? ST_OK : log_fault(f);
 }
 
 static enum st_code file_hold(struct st_order *o)
 {
     struct st_file *f = file_of(o);
-    return st_log_take(&f->log, ST_LOCK_INTAKE, f->log.wait_ms) == ST_OK ? ST_OK
-                                                                         : st_file_log_fault(f);
+    return st_log_take(&f->log, ST_LOCK_INTAKE, f->log.wait_ms) == ST_OK ? ST_OK : log_fault(f);
 }
 
 static void file_release(struct st_order *o)
@@ -326,7 +297,7 @@ static uint64_t file_workspace(struct st_order *o)
 static enum st_code file_join(struct st_order *o, uint64_t workspace)
 {
     struct st_file *f = file_of(o);
-    return st_log_set_workspace(&f->log, workspace) == ST_OK ? ST_OK : st_file_log_fault(f);
+    return st_log_set_workspace(&f->log, workspace) == ST_OK ? ST_OK : log_fault(f);
 }
 
 static void file_place(struct st_order *o, char out[ST_PLACE_SIZE])
@@ -339,10 +310,8 @@ static void file_place(struct st_order *o, char out[ST_PLACE_SIZE])
 static void file_close(struct st_order *o)
 {
     struct st_file *f = file_of(o);
-    st_answers_close(f);
     st_index_close(f->index);
-    if (f->log_open)
-        st_log_close(&f->log);
+    st_log_close(&f->log);
     free(f);
 }
 
@@ -354,7 +323,6 @@ static const struct st_order_engine engine = {
     .answer = file_answer,
     .tail = file_tail,
     .begin = file_begin,
-    .at_hand = file_at_hand,
     .end = file_end,
     .each = file_each,
     .anew = file_anew,
@@ -369,7 +337,6 @@ static const struct st_order_engine engine = {
     .join = file_join,
     .place = file_place,
     .close = file_close,
-    .can_store = file_can_store,
 };
 
 static bool exists(const struct st_env *env, const char *dir, const char *name)
@@ -401,7 +368,7 @@ enum st_code st_file_found(const struct st_env *env, const struct st_alloc *allo
     if (code == ST_OK)
         code = st_role_take(&f, name);
     else
-        st_file_log_fault(&f);
+        log_fault(&f);
     if (code != ST_OK)
         *fault = f.order.fault;
     st_log_close(&f.log);
@@ -450,13 +417,10 @@ enum st_code st_file_open(struct st_order **out, const struct st_env *env,
         return st_fail(fault, ST_NO_MEMORY, "out of memory");
     f->order.engine = &engine;
     enum st_code code = st_log_open(&f->log, env, alloc, dir, read_only, what);
-    f->log_open = true;
     if (code != ST_OK)
-        st_file_log_fault(f);
+        log_fault(f);
     if (wait_ms != 0)
         f->log.wait_ms = wait_ms;
-    f->order.due = &f->no_due;
-    st_answers_open(f, true);
     if (code == ST_OK)
         code = index_open(f);
     if (code != ST_OK) {

@@ -55,37 +55,6 @@ enum st_code st_role_give_up(struct st_file *f)
     return role_write(f, nobody, sizeof nobody - 1);
 }
 
-/* It is asked for with every entry. Another file comes by that name, with its directory or without, or its
- * bytes change, which the system tells by a time: not within one of its ticks, so what has just changed is
- * read again. */
-#define SETTLED_MS 1000
-
-static bool still_ours(const struct st_file *f, const char *path)
-{
-    const struct st_role *r = &f->role;
-    struct st_file_info now;
-    if (r->epoch == 0 || r->epoch != f->log.identity.epoch)
-        return false;
-#ifdef ST_DEFECT_ROLE_REMEMBERED
-    return true;
-#endif
-    return f->log.env->look(f->log.env->ctx, path, &now) >= 0 && now.inode == r->inode &&
-           now.birth_ns == r->birth_ns && now.changed_ns == r->changed_ns;
-}
-
-/* Looked at before it is read; nothing is noted of what may change without being seen. */
-static void note(const struct st_file *f, const char *path, struct st_role *out)
-{
-    const struct st_env *env = f->log.env;
-    struct st_file_info info;
-    *out = (struct st_role){.epoch = 0};
-    if (env->look(env->ctx, path, &info) < 0)
-        return;
-    uint64_t changed_ms = info.changed_ns / ST_NS_PER_MS, now_ms = env->wall_ms(env->ctx);
-    if (changed_ms != 0 && changed_ms < now_ms && now_ms - changed_ms >= SETTLED_MS)
-        *out = (struct st_role){f->log.identity.epoch, info.inode, info.birth_ns, info.changed_ns};
-}
-
 static bool names_us(const struct st_file *f, const char *path, char have[ROLE_SIZE])
 {
     const struct st_env *env = f->log.env;
@@ -103,15 +72,9 @@ static bool names_us(const struct st_file *f, const char *path, char have[ROLE_S
 enum st_code st_role_check(struct st_file *f)
 {
     char have[ROLE_SIZE], path[ST_PATH_SIZE];
-    struct st_role seen;
     enum st_code code = role_path(f, path);
-    if (code != ST_OK || still_ours(f, path))
+    if (code != ST_OK || names_us(f, path, have))
         return code;
-    note(f, path, &seen);
-    bool us = names_us(f, path, have);
-    f->role = us ? seen : (struct st_role){.epoch = 0};
-    if (us)
-        return ST_OK;
     if (strstr(have, "\"inode\":") == NULL) { /* never had, or given up */
         st_fail(&f->order.fault, ST_UNAVAILABLE, "another copy of this workspace decides");
         return st_hint(&f->order.fault,

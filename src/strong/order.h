@@ -15,12 +15,11 @@
  *     is not, and never will be.
  *   - wait: until what the mark names is durable. ST_OUTCOME_UNKNOWN, ST_TIMEOUT.
  *   - answer: until it is applied; the results of its commands. Whether they may leave the process is
- *     for wait() to say. ST_OUTCOME_UNKNOWN: it is applied, the results are gone.
+ *     for wait() to say.
  *   - tail: the last entry ordered so far.
  *   - begin: a read of the rows as they are after everything ordered before the call, and perhaps
  *     after more. *at is what they are made of: they may leave the process when that is durable.
- *   - at_hand: a read of the rows as they are, however old; it waits for nobody.
- *   - end: ends either.
+ *   - end: ends it.
  *   - each: entries in order, from a place (st_entry) on; 0: from the first. Between begin and end.
  *   - clock: the clock that deadlines of this place are on: which one, and what it says. A deadline
  *     on another clock cannot be compared (another boot, another time name space; for a cluster:
@@ -63,14 +62,6 @@ struct st_mark {
     uint64_t epoch, number;
 };
 
-/* What is known of the nearest deadline on one clock: a lower bound, shared by all who use the log
- * on this machine, so that nobody has to look when none can have passed. Both are changed with
- * atomic operations only. */
-struct st_due {
-    uint64_t clock; /* one that nobody has, or 0: nothing is known */
-    uint64_t ns;    /* no deadline on that clock is earlier */
-};
-
 struct st_order_machine {
     /* Applies an entry to the rows; fills one result for each command. Deterministic. ST_OK, or
      * the store failed or is damaged: the engine rolls back. */
@@ -83,8 +74,6 @@ struct st_order_engine;
 struct st_order {
     const struct st_order_engine *engine;
     const struct st_kv *kv;          /* the rows; valid between begin and end, and in apply() */
-    struct st_due *due;              /* lent for the life of the handle */
-    uint64_t *looked;                /* the same: for st_strong_looked(); may be NULL */
     struct st_order_machine machine; /* set by who stands on it, before anything else is called */
     struct st_fault fault;
 };
@@ -98,7 +87,6 @@ struct st_order_engine {
                            struct st_ledger_result *results, size_t count);
     enum st_code (*tail)(struct st_order *o, struct st_mark *out);
     enum st_code (*begin)(struct st_order *o, struct st_mark *at);
-    enum st_code (*at_hand)(struct st_order *o);
     void (*end)(struct st_order *o);
     /* `visit` returns ST_SCAN_STOP to end it early, which is then ST_OK. What it is shown is lent
      * for the call. */
@@ -116,13 +104,6 @@ struct st_order_engine {
     enum st_code (*join)(struct st_order *o, uint64_t workspace);
     void (*place)(struct st_order *o, char out[ST_PLACE_SIZE]);
     void (*close)(struct st_order *o);
-    bool (*can_store)(struct st_order *o); /* NULL: always */
 };
-
-/* Whether *due and *looked can be changed now; a full disk may prevent that. */
-static inline bool st_order_can_store(struct st_order *o)
-{
-    return o->engine->can_store == NULL || o->engine->can_store(o);
-}
 
 #endif

@@ -242,15 +242,6 @@ enum st_code st_strong_peek(struct st_strong *s)
     return ST_OK;
 }
 
-enum st_code st_strong_at_hand(struct st_strong *s)
-{
-    enum st_code code = s->order->engine->at_hand(s->order);
-    if (code != ST_OK)
-        return st_strong_fail(s, code);
-    s->ledger.kv = s->order->kv;
-    return ST_OK;
-}
-
 void st_strong_end(struct st_strong *s)
 {
     s->order->engine->end(s->order);
@@ -337,18 +328,6 @@ enum st_code st_strong_decides(struct st_strong *s)
     if (st_strong_elsewhere(s) != ST_UNAVAILABLE)
         s->fault = why;
     return s->fault.code;
-}
-
-bool st_strong_looked(struct st_strong *s, uint64_t every_ns, uint64_t *own)
-{
-    uint64_t now = s->env->boot_ns(s->env->ctx);
-    uint64_t *word =
-        s->order->looked != NULL && st_order_can_store(s->order) ? s->order->looked : own;
-    bool was_us = st_atomic_load(word) == *own;
-    if (!st_turn_take(word, now, was_us ? every_ns : 2 * every_ns))
-        return false;
-    *own = now;
-    return true;
 }
 
 static enum st_code encode(struct st_strong *s, struct st_command *commands, size_t count,

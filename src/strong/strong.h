@@ -69,10 +69,6 @@ bool st_strong_here(struct st_strong *s);
 /* The same as a code: ST_OK, or ST_UNAVAILABLE with a fault that says where to go. Not between begin
  * and end. */
 enum st_code st_strong_decides(struct st_strong *s);
-/* Of the many who look after something together, whether we do it now: we did last, `every_ns` ago, and have
- * what it takes at hand; or whoever did has not for twice as long. *own: when we did, 0 at first; it decides
- * where nothing is shared. */
-bool st_strong_looked(struct st_strong *s, uint64_t every_ns, uint64_t *own);
 /* The workspace that it was made for. */
 uint64_t st_strong_workspace(const struct st_strong *s);
 
@@ -89,8 +85,6 @@ enum st_code st_strong_begin(struct st_strong *s);
 /* The same without waiting for anything to be durable: for choosing what to ask for, as what the
  * entry then says is all that counts. */
 enum st_code st_strong_peek(struct st_strong *s);
-/* The same of the rows as they are at hand: for guessing what is worth asking for. */
-enum st_code st_strong_at_hand(struct st_strong *s);
 void st_strong_end(struct st_strong *s);
 /* Between begin and end. */
 struct st_ledger *st_strong_ledger(struct st_strong *s);

@@ -31,7 +31,6 @@ struct st_strong {
     struct st_buf raw[ST_ENTRY_COMMANDS_MAX];
     struct st_buf key, value; /* of our own rows */
     struct st_buf names;      /* of what is due */
-    bool looked;              /* for deadlines, since this handle was opened */
     struct st_fault fault;
 };
 
