@@ -23,14 +23,13 @@ test_of() {
     MEND_NEEDS_UNSEEN) echo mend test_told_where_it_cannot_be_mended ;;
     MEND_UNPLANNED) echo mend test_killed_at_every_step ;;
     MEND_*) echo mend test_both_lives_go_on ;;
-    NEAR_* | WHOLE_*) echo gap 'test_*' ;;
     PAST_FORGOTTEN) echo merge test_ring ;;
     NUMBER_NOT_RAISED) echo tasks test_a_copy_that_joined_has_numbers_of_its_own ;;
     RESTORE_UNSEEN) echo identity test_restored_over_itself ;;
     REPLACED_UNSEEN) echo identity test_replaced_under_a_handle ;;
     OWN_FORK_UNSEEN | TAKE_UNCLOSED) echo identity test_two_lives_are_told ;;
     SEARCH_GATHERS) echo index test_search_for_a_beginning_is_bounded ;;
-    STALE_ROWS) echo gap test_a_gap_is_never_seen ;;
+    STALE_ROWS) echo handles test_all_handles_show_the_same ;;
     ENDS_BEFORE_REPORTS) echo task_ends test_decided_while_settling ;;
     CLAIM_UNCHECKED) echo task_ends test_a_claim_looks_again ;;
     END_REPLACES) echo task_ends test_cancelled_and_done_at_once ;;
@@ -40,7 +39,7 @@ test_of() {
     VERSION_REPEATED) echo version 'test_it_is_told_once*' ;;
     VERSION_ANSWERED) echo version 'test_copies_that_only*' ;;
     REPORT_REPLACED) echo task_ends test_one_report_of_a_claim ;;
-    *) printf '%s test_*\n' gap index identity tasks task_ends merge ;;
+    *) printf '%s test_*\n' handles index identity tasks task_ends merge ;;
     esac
 }
 

@@ -146,7 +146,7 @@ lib_wraps = {'task_ends': ['-Wl,--wrap=st_claims_uncopied'],
   'ledger_timeouts': ['-Wl,--wrap=st_strong_begin,--wrap=st_strong_peek,--wrap=st_strong_submit']}
 foreach t : ['write', 'merge', 'index', 'identity', 'mend', 'kill', 'claims', 'operations', 'tasks',
     'ledger_timeouts',
-    'task_ends', 'gap', 'views', 'queue', 'files', 'documents', 'view_merge', 'fetched', 'version']
+    'task_ends', 'handles', 'views', 'queue', 'files', 'documents', 'view_merge', 'fetched', 'version']
   test('lib-' + t, executable('test_lib_' + t, 'test_lib_' + t + '.c', 'lib_world.c', 'file_tools.c',
       include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
       link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix'] + lib_wraps.get(t, [])), timeout: 300)

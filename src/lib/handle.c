@@ -177,8 +177,6 @@ static enum st_code options_apply(strata *s, const strata_options *o, struct st_
     }
     if (ST_HAS(o, incarnation))
         s->incarnation = o->incarnation;
-    if (ST_HAS(o, index_gap))
-        s->index_gap = o->index_gap;
     return ST_OK;
 }
 
@@ -283,39 +281,24 @@ static int lib_open_index(strata *s)
     enum st_code code = s->index == NULL ? st_index_open(&s->index, &s->log, &fault) : ST_OK;
     if (code != ST_OK)
         return st_lib_fault(s, &fault);
-    st_index_set_gap(s->index, s->index_gap);
     return STRATA_OK;
 }
 
-static int lib_begin(strata *s, const char *entity)
+int st_lib_begin(strata *s)
 {
     st_arena_reset(&s->arena);
     int opened = lib_open_index(s);
     if (opened != STRATA_OK)
         return opened;
-    enum st_code code =
-        entity != NULL ? st_index_begin_for(s->index, st_str_of(entity)) : st_index_begin(s->index);
+    enum st_code code = st_index_begin(s->index);
     st_lib_log_notices(s);
     return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
-}
-
-int st_lib_begin(strata *s)
-{
-    return lib_begin(s, NULL);
-}
-
-int st_lib_begin_for(strata *s, const char *entity)
-{
-    return lib_begin(s, entity);
 }
 
 void st_lib_end(strata *s)
 {
     st_index_end(s->index);
 }
-
-/* As many as a command reads in less time than its start takes. */
-#define LEFT_WHEN_IDLE 64
 
 int strata_idle(strata *s)
 {
@@ -324,7 +307,7 @@ int strata_idle(strata *s)
     int code = lib_open_index(s);
     if (code != STRATA_OK)
         return code;
-    enum st_code got = st_index_catch_up_beyond(s->index, LEFT_WHEN_IDLE);
+    enum st_code got = st_index_catch_up(s->index, 0);
     /* Somebody else has the lock, to do the same. */
     return got == ST_OK || got == ST_UNAVAILABLE ? STRATA_OK : st_lib_index_fault(s, got);
 }

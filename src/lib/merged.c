@@ -54,7 +54,7 @@ static bool value_good(const strata_merge_value *v)
 static int find_places(struct keeping *k, const strata_merge_conflict *list, size_t count)
 {
     strata *s = k->s;
-    int code = st_lib_begin_for(s, k->entity);
+    int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
     enum st_code got = ST_OK;

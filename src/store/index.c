@@ -13,15 +13,6 @@
  * this is lost in a command's start; large enough for some 15 writing commands. Pages.
  */
 #define WAL_PAGES_MAX 128
-/*
- * Who has committed so often lives on, and while it does nobody comes first. More may gather then: each page
- * is copied back once, however often it has changed. And the file keeps its size, as giving up its blocks and
- * asking for them again costs more than copying. Whoever is alone after that reads it once in vain.
- */
-#define BUSY_COMMITS   16
-#define WAL_PAGES_BUSY 1024
-/* More than that, bytes, it has only where a reader was stopped, or after a large transaction: that is given up. */
-#define WAL_SIZE_KEPT 8388608
 
 /* --- the handle -------------------------------------------------------------------------------- */
 
@@ -36,8 +27,6 @@ enum st_code st_index_open(struct st_index **out, struct st_log *log, struct st_
     st_record_scratch_init(&x->scratch, x->alloc);
     st_record_scratch_init(&x->read_scratch, x->alloc);
     st_buf_init(&x->value, x->alloc);
-    st_buf_init(&x->name, x->alloc);
-    st_whole_init(x);
     enum st_code code = st_index_open_shared(x);
     /* Whatever is wrong with the file, reading goes on, from the log. */
     if (code != ST_OK)
@@ -49,11 +38,6 @@ enum st_code st_index_open(struct st_index **out, struct st_log *log, struct st_
     }
     *out = x;
     return ST_OK;
-}
-
-void st_index_set_gap(struct st_index *x, uint64_t records)
-{
-    x->gap = records;
 }
 
 void st_index_set_machine(struct st_index *x, struct st_machine machine)
@@ -75,8 +59,6 @@ void st_index_close(struct st_index *x)
     st_record_scratch_release(&x->scratch);
     st_record_scratch_release(&x->read_scratch);
     st_buf_release(&x->value);
-    st_whole_release(x);
-    st_buf_release(&x->name);
     free(x->writers);
     free(x->tail);
     free(x);
@@ -91,7 +73,6 @@ const struct st_fault *st_index_fault(const struct st_index *x)
 
 void st_index_forget(struct st_index *x)
 {
-    st_near_reset(x);
     st_rows_clear(x);
     st_history_forget(x);
     if (x->state_loaded)
@@ -119,17 +100,13 @@ enum st_code st_index_position_load(struct st_index *x)
         return st_index_sql_fail(x, "read");
     if (!x->reading)
         sqlite3_reset(s);
-    /* What is in memory is of another commit, or ahead of the database: start afresh. Who leaves a
-     * gap goes on in memory, as long as the database is the same, and writes from there. */
-    bool ahead = x->behind && x->gap == 0;
+        /* What is in memory is of another commit, or ahead of the database: start afresh. */
 #ifdef ST_DEFECT_STALE_ROWS
-    if (!x->loaded || ahead)
+    if (!x->loaded || x->behind)
 #else
-    if (!x->loaded || p.generation != x->position.generation || ahead)
+    if (!x->loaded || p.generation != x->position.generation || x->behind)
 #endif
         st_index_forget(x);
-    if (x->behind)
-        return ST_OK;
     x->position = p;
     x->stored = p;
     x->loaded = true;
@@ -172,14 +149,10 @@ enum st_code st_index_write_begin(struct st_index *x, uint64_t wait_ms)
  * Nor is an error one of the commit before. */
 static void checkpoint(struct st_index *x)
 {
-    bool busy = x->commits >= BUSY_COMMITS;
-    if (x->commits++ == BUSY_COMMITS)
-        sqlite3_exec(x->db, "PRAGMA journal_size_limit=" TEXT_OF(WAL_SIZE_KEPT), NULL, NULL, NULL);
-    if (x->wal_pages <= (busy ? WAL_PAGES_BUSY : WAL_PAGES_MAX))
+    if (x->wal_pages <= WAL_PAGES_MAX)
         return;
     sqlite3_busy_timeout(x->db, 0);
-    sqlite3_wal_checkpoint_v2(
-        x->db, NULL, busy ? SQLITE_CHECKPOINT_RESTART : SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
+    sqlite3_wal_checkpoint_v2(x->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
     sqlite3_busy_timeout(x->db, ST_INDEX_WAIT_MS);
     x->wal_pages = 0;
 }
@@ -251,24 +224,9 @@ enum st_code st_index_tell_context(struct st_index *x)
     return code;
 }
 
-static enum st_code nothing_get(void *ctx, struct st_str key, struct st_str *value)
-{
-    (void)ctx, (void)key, (void)value;
-    return ST_NOT_FOUND;
-}
-
-static enum st_code
-nothing_scan(void *ctx, struct st_str prefix, struct st_str after,
-             enum st_code (*visit)(void *arg, struct st_str key, struct st_str value), void *arg)
-{
-    (void)ctx, (void)prefix, (void)after, (void)visit, (void)arg;
-    return ST_OK;
-}
-
 const struct st_kv *st_index_kv(struct st_index *x)
 {
-    static const struct st_kv nothing = {.get = nothing_get, .scan = nothing_scan};
-    return x->nothing ? &nothing : &x->kv;
+    return &x->kv;
 }
 
 enum st_code st_index_state(struct st_index *x, const struct st_state **out)

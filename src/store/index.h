@@ -65,40 +65,21 @@ struct st_machine {
 enum st_code st_index_open(struct st_index **out, struct st_log *log, struct st_fault *fault);
 /* The machine is copied; its ctx is borrowed for the life of the index. */
 void st_index_set_machine(struct st_index *x, struct st_machine machine);
-/* Where at most so many records are missing they are applied in memory, and the file is left as it
- * is; 0 at first. For processes that live long and write often: many of them spend their time on
- * the index lock otherwise. */
-void st_index_set_gap(struct st_index *x, uint64_t records);
 void st_index_close(struct st_index *x);
 
 /* Begins a consistent read that includes everything appended before the call. The functions
  * below are valid between begin and end. */
 enum st_code st_index_begin(struct st_index *x);
-/* The same for a reader of one entity's attributes: what is missing and does not touch the entity
- * may stay missing (with a gap, see st_index_set_gap()). */
-enum st_code st_index_begin_for(struct st_index *x, struct st_str entity);
 /* The same as st_index_begin() without ever waiting for, or taking, the index lock: for a decision
  * under the append lock. What is missing is applied in memory. */
 enum st_code st_index_begin_alone(struct st_index *x);
-/* The same for who has appended the last record and is alone: ST_UNAVAILABLE when more than that is
- * missing in memory, or more than the gap in the file. */
-enum st_code st_index_begin_next(struct st_index *x);
 void st_index_end(struct st_index *x);
-/* The same without applying anything: ST_UNAVAILABLE when the index is behind `tail`. */
-enum st_code st_index_begin_at(struct st_index *x, const struct st_tail *tail);
-/* The same as it stands in the file, however old, but not older than `at`: else ST_UNAVAILABLE. */
-enum st_code st_index_begin_since(struct st_index *x, struct st_dot at);
 /* Applies what the log has now, under the index lock; no read is begun. ST_UNAVAILABLE: the lock
  * could not be had within wait_ms. */
 enum st_code st_index_catch_up(struct st_index *x, uint64_t wait_ms);
-/* The same where the file lacks more than so many records, and without waiting. */
-enum st_code st_index_catch_up_beyond(struct st_index *x, uint64_t records);
-/* The same in as many steps as its caller likes, in one transaction: begins it, applies up to `tail`, ends
- * it. Nothing else may be asked of the index in between. The end commits if `code`, which all went with, is
- * ST_OK; it returns that, or its own failure. ST_UNAVAILABLE: the lock could not be had. ST_LIMIT: there is
- * too much to apply for one transaction. */
+/* A write transaction. The end commits if `code` is ST_OK; it returns that, or its own failure.
+ * ST_UNAVAILABLE: the index lock is taken. */
 enum st_code st_index_write_begin(struct st_index *x, uint64_t wait_ms);
-enum st_code st_index_write_add(struct st_index *x, const struct st_tail *tail);
 enum st_code st_index_write_end(struct st_index *x, enum st_code code);
 /* The last record of the own log that the state is made of. Between begin and end. */
 struct st_dot st_index_applied(const struct st_index *x);

@@ -1,7 +1,4 @@
-/*
- * test_lib_gap.c - handles that leave a gap in the index (strata_options.index_gap) show at every
- * moment what a handle shows that leaves none.
- */
+/* test_lib_handles.c - handles that stay open show at every moment what a new handle shows. */
 #include "lib/internal.h"
 #include "lib_world.h"
 #include "store/index_internal.h"
@@ -74,7 +71,7 @@ static void compare(strata *exact, strata *lazy, const char *entity)
     assert_string_equal(a.text, b.text);
 }
 
-static void test_a_gap_is_never_seen(void **state)
+static void test_all_handles_show_the_same(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= 12; seed++) {
@@ -140,27 +137,6 @@ static void test_what_touches_the_entity_is_seen(void **state)
     strata_close(b);
 }
 
-static void test_within_the_gap_the_file_is_left_alone(void **state)
-{
-    (void)state;
-    struct stat before, after;
-    world_init("w");
-    strata *s = open_lazy("w", "anna", 10);
-    world_set(s, "x", "y", "0");
-    strata *exact = world_open("w", "bert");
-    world_shows(exact, "x", "y", "0"); /* brings it up to date */
-    assert_int_equal(stat(world_file("w", "index-7.db-wal"), &before), 0);
-    for (int i = 0; i < 10; i++) {
-        world_set(s, "x", "y", "1");
-        world_shows(s, "x", "y", "1");
-    }
-    assert_int_equal(stat(world_file("w", "index-7.db-wal"), &after), 0);
-    assert_int_equal(before.st_size, after.st_size);
-    assert_memory_equal(&before.st_mtim, &after.st_mtim, sizeof before.st_mtim);
-    strata_close(s);
-    strata_close(exact);
-}
-
 static void index_written(struct stat *out)
 {
     assert_int_equal(stat(world_file("w", "index-7.db-wal"), out), 0);
@@ -173,141 +149,9 @@ static bool is_written_since(const struct stat *before)
     return memcmp(&before->st_mtim, &now.st_mtim, sizeof now.st_mtim) != 0;
 }
 
-static void test_who_is_idle_leaves_little_of_the_gap(void **state)
-{
-    (void)state;
-    struct stat before;
-    world_init("w");
-    strata *s = open_lazy("w", "anna", 1000);
-    world_set(s, "x", "y", "0");
-    world_shows(s, "x", "y", "0"); /* from here on there is an index to be behind */
-    index_written(&before);
-    for (int i = 0; i < 60; i++)
-        world_set(s, "x", "y", "1");
-    ok(s, strata_idle(s));
-    assert_false(is_written_since(&before));
-    for (int i = 0; i < 60; i++)
-        world_set(s, "x", "y", "2");
-    world_shows(s, "x", "y", "2"); /* all of them applied, in memory */
-    /* Somebody else has the lock, most likely to do the same. */
-    int fd = open(world_file("w", "index.lock"), O_RDWR | O_CLOEXEC);
-    assert_int_equal(flock(fd, LOCK_EX), 0);
-    ok(s, strata_idle(s));
-    assert_false(is_written_since(&before));
-    close(fd);
-    ok(s, strata_idle(s));
-    assert_true(is_written_since(&before));
-    world_shows(s, "x", "y", "2");
-    strata_close(s);
-}
-
-/* Before anything was applied: only what touches the entity has to be, and nothing by who is idle. */
-static void test_the_first_records_may_stay_missing(void **state)
-{
-    (void)state;
-    struct stat before;
-    world_init("w");
-    strata *a = open_lazy("w", "anna", 50), *b = open_lazy("w", "bert", 50);
-    world_set(a, "api", "y", "1");
-    index_written(&before);
-    assert_int_equal(strata_fact_get(b, "other", "y", 0, &(strata_attribute){0}), STRATA_NOT_FOUND);
-    ok(b, strata_idle(b));
-    assert_false(is_written_since(&before));
-    world_shows(b, "api", "y", "1");
-    strata_close(a);
-    strata_close(b);
-    /* A copy has the others' records before its own; its first one takes them in. */
-    world_init("v");
-    world_merge("v", "w");
-    strata *c = world_open("v", "carl");
-    world_set(c, "web", "y", "2");
-    strata_close(c);
-    assert_int_equal(unlink(world_file("v", "index-7.db")), 0);
-    (void)unlink(world_file("v", "index-7.db-wal"));
-    (void)unlink(world_file("v", "index-7.db-shm"));
-    c = open_lazy("v", "carl", 50);
-    world_shows(c, "api", "y", "1");
-    strata_close(c);
-}
-
 static void has_none(strata *s, const char *entity)
 {
     assert_int_equal(strata_fact_get(s, entity, "y", 0, &(strata_attribute){0}), STRATA_NOT_FOUND);
-}
-
-/* What no line names is answered for without the database: it has to be seen as soon as one does, whoever
- * wrote it, and in whatever log it lies. */
-static void test_new_names_are_seen(void **state)
-{
-    (void)state;
-    static const char *const spelled[] = {"plain", "with \"quotes\"", "{\"op\":\"seen\"", "\\"};
-    world_init("w");
-    strata *a = open_lazy("w", "anna", 50), *b = open_lazy("w", "bert", 50);
-    for (size_t i = 0; i < sizeof spelled / sizeof spelled[0]; i++) {
-        has_none(a, spelled[i]);
-        world_set(b, spelled[i], "y", "1");
-        world_shows(a, spelled[i], "y", "1");
-        has_none(a, "never");
-    }
-    /* Within a record that has others, and behind operations that have no entity. */
-    strata_op ops[] = {
-        {.kind = STRATA_COUNT, .entity = "steps", .delta = 1},
-        {.kind = STRATA_SET, .entity = "first", .attribute = "y", .value = "1", .value_size = 1},
-        {.kind = STRATA_ADD, .entity = "last", .attribute = "y", .value = "2", .value_size = 1},
-    };
-    has_none(a, "last");
-    ok(b, strata_write(b, ops, 3, 0, NULL, NULL));
-    world_shows(a, "first", "y", "1");
-    assert_int_equal(strata_fact_get(a, "last", "y", 0, &(strata_attribute){0}), STRATA_OK);
-    /* From a copy. */
-    world_init("v");
-    world_merge("v", "w");
-    strata *c = world_open("v", "carl");
-    world_set(c, "far", "y", "3");
-    has_none(a, "far");
-    strata_merge_result merged;
-    ok(b, strata_merge_state(b, world_path("v"), false, &merged));
-    world_shows(a, "far", "y", "3");
-    world_set(c, "farther", "y", "4");
-    has_none(a, "farther");
-    ok(b, strata_merge_state(b, world_path("v"), false, &merged));
-    world_shows(a, "farther", "y", "4");
-    strata_close(c);
-    strata_close(b);
-    strata_close(a);
-    /* From another life of this copy. */
-    world_boot++;
-    a = open_lazy("w", "anna", 50);
-    has_none(a, "never");
-    world_set(a, "late", "y", "5");
-    world_shows(a, "plain", "y", "1");
-    world_shows(a, "far", "y", "3");
-    world_shows(a, "late", "y", "5");
-    b = open_lazy("w", "bert", 50);
-    has_none(b, "never");
-    world_shows(b, "farther", "y", "4");
-    world_shows(b, "late", "y", "5");
-    strata_close(b);
-    strata_close(a);
-}
-
-/* The log that is written goes on as another one, while somebody holds the names of the first. */
-static void test_names_of_another_epoch(void **state)
-{
-    (void)state;
-    world_init("w");
-    strata *a = open_lazy("w", "anna", 50);
-    for (int i = 0; i < 5; i++)
-        world_set(a, "old", "y", "1");
-    has_none(a, "new");
-    world_boot++;
-    strata *b = open_lazy("w", "bert", 50);
-    world_set(b, "new", "y", "2");
-    world_shows(a, "new", "y", "2");
-    world_shows(b, "old", "y", "1");
-    has_none(a, "never");
-    strata_close(b);
-    strata_close(a);
 }
 
 /* The names of the whole log, or, without them, those that the index lacks. */
@@ -323,41 +167,6 @@ static strata *asked;
 static void ask(void)
 {
     has_none(asked, "never");
-}
-
-/* An append of two lines fails half-way, and somebody has read the first before it was cut off. What is
- * written in its place has the same number. */
-static void test_a_line_that_was_taken_back(void **state)
-{
-    (void)state;
-    struct st_str y = ST_STR("y"), one = ST_STR("1");
-    struct st_op ops[2] = {
-        {.kind = ST_OP_SET, .entity = ST_STR("ghost"), .attribute = y, .value = one},
-        {.kind = ST_OP_SET, .entity = ST_STR("other"), .attribute = y, .value = one},
-    };
-    for (int way = 0; way < 4; way++) {
-        struct st_record records[2] = {{.ops = &ops[0], .op_count = 1},
-                                       {.ops = &ops[1], .op_count = 1}};
-        char name[8];
-        (void)snprintf(name, sizeof name, "w%d", way);
-        world_init(name);
-        strata *a = open_lazy(name, "anna", 50), *b = open_lazy(name, "bert", 50);
-        world_set(b, "first", "y", "1");
-        if (way % 2 == 0)
-            ask_first(a, false);
-        asked = a;
-        assert_int_equal(st_log_lock(&b->log), ST_OK);
-        world_at_full_disk = ask;
-        assert_int_equal(st_log_append_all(&b->log, records, 2, (struct st_hlc){0}), ST_NO_SPACE);
-        st_log_unlock(&b->log);
-        world_set(b, "real", "y", "7");
-        if (way < 2)
-            world_shows(b, "real", "y", "7"); /* and the index has it */
-        world_shows(a, "real", "y", "7");
-        has_none(a, "ghost");
-        strata_close(b);
-        strata_close(a);
-    }
 }
 
 /* The files are put back to an earlier moment, in place, under a process that goes on. */
@@ -411,7 +220,7 @@ static void test_an_operation_of_a_newer_version(void **state)
     struct st_record record = {.ops = &op, .op_count = 1};
     ask_first(a, true);
     assert_int_equal(st_log_lock(&b->log), ST_OK);
-    assert_int_equal(st_log_append_all(&b->log, &record, 1, (struct st_hlc){0}), ST_OK);
+    assert_int_equal(st_log_append(&b->log, &record, (struct st_hlc){0}), ST_OK);
     st_log_unlock(&b->log);
     has_none(a, "new");
     assert_true(a->index->whole.lost);
@@ -474,50 +283,16 @@ static void test_read_only_behind_a_segment_that_was_only_begun(void **state)
     }
 }
 
-/* So many names that hardly any could be told from others. */
-static void test_many_names(void **state)
-{
-    (void)state;
-    enum { AT_ONCE = 500, RECORDS = 100 };
-    static char many[AT_ONCE][24];
-    strata_op ops[AT_ONCE];
-    world_init("w");
-    strata *a = open_lazy("w", "anna", 1000), *b = open_lazy("w", "bert", 1000);
-    for (int r = 0; r < RECORDS; r++) {
-        for (int i = 0; i < AT_ONCE; i++) {
-            (void)snprintf(many[i], sizeof many[i], "n%d", r * AT_ONCE + i);
-            ops[i] = (strata_op){.kind = STRATA_SET,
-                                 .entity = many[i],
-                                 .attribute = "y",
-                                 .value = "1",
-                                 .value_size = 1};
-        }
-        has_none(a, many[0]);
-        ok(b, strata_write(b, ops, AT_ONCE, STRATA_NO_FLUSH, NULL, NULL));
-        world_shows(a, many[AT_ONCE - 1], "y", "1");
-        world_shows(a, "n0", "y", "1");
-    }
-    strata_close(b);
-    strata_close(a);
-}
-
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
     const struct CMUnitTest tests[] = {
-        TEST(test_a_gap_is_never_seen),
+        TEST(test_all_handles_show_the_same),
         TEST(test_what_touches_the_entity_is_seen),
-        TEST(test_within_the_gap_the_file_is_left_alone),
-        TEST(test_who_is_idle_leaves_little_of_the_gap),
-        TEST(test_the_first_records_may_stay_missing),
-        TEST(test_new_names_are_seen),
-        TEST(test_names_of_another_epoch),
-        TEST(test_many_names),
-        TEST(test_a_line_that_was_taken_back),
         TEST(test_put_back_under_a_handle),
         TEST(test_an_operation_of_a_newer_version),
         TEST(test_many_lives_keep_no_files_open),
         TEST(test_read_only_behind_a_segment_that_was_only_begun),
     };
-    return cmocka_run_group_tests_name("lib gap", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("lib handles", tests, NULL, NULL);
 }
