@@ -23,7 +23,6 @@ test_of() {
     MEND_NEEDS_UNSEEN) echo mend test_told_where_it_cannot_be_mended ;;
     MEND_UNPLANNED) echo mend test_killed_at_every_step ;;
     MEND_*) echo mend test_both_lives_go_on ;;
-    PAST_FORGOTTEN) echo merge test_ring ;;
     NUMBER_NOT_RAISED) echo tasks test_a_copy_that_joined_has_numbers_of_its_own ;;
     RESTORE_UNSEEN) echo identity test_restored_over_itself ;;
     REPLACED_UNSEEN) echo identity test_replaced_under_a_handle ;;

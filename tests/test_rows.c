@@ -192,8 +192,6 @@ static void test_rows_are_what_was_put(void **state)
         memcpy(before, rows, sizeof rows);
         assert_int_equal(st_index_write_begin(s->index, 1000), ST_OK);
         check_totals(s->index);
-        if (i == 0)
-            st_rows_begin_empty(s->index);
         for (size_t n = below(80); n > 0; n--)
             step(st_index_kv(s->index));
         check_totals(s->index);

@@ -52,7 +52,6 @@ void st_index_close(struct st_index *x)
     if (x->writing)
         (void)st_index_write_end(x, ST_UNAVAILABLE);
     st_index_forget(x);
-    st_rows_release(x);
     st_index_database_close(x);
     if (x->history_reader_open)
         st_log_reader_close(&x->history_reader);
@@ -73,7 +72,7 @@ const struct st_fault *st_index_fault(const struct st_index *x)
 
 void st_index_forget(struct st_index *x)
 {
-    st_rows_clear(x);
+    st_rows_free(&x->rows);
     st_history_forget(x);
     if (x->state_loaded)
         st_state_release(&x->state);

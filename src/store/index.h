@@ -40,9 +40,6 @@
 
 /* Records applied in one transaction: bounds memory and the time the lock is held. */
 #define ST_INDEX_BATCH 50000
-/* The same while an index is built from nothing, when nobody can read it yet: every transaction
- * writes nearly all pages of the table again, so few and large ones are half the work. */
-#define ST_INDEX_BATCH_FIRST 250000
 /* A transaction also ends when it has changed this many rows (a record can have 1,024 operations):
  * some 120 MB of memory. */
 #define ST_INDEX_ROWS_MAX 250000

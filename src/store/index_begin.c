@@ -17,14 +17,10 @@ static enum st_code catch_up_writing(struct st_index *x, const struct st_tail *t
         if (code != ST_OK)
             return code;
         code = st_index_compare(x, tail);
-        if (code == ST_UNAVAILABLE) {
-            if (x->position.records == 0)
-                st_rows_begin_empty(x);
-            bool first = x->rows.stored != NULL;
-            code = st_index_apply(x, tail, first ? ST_INDEX_BATCH_FIRST : ST_INDEX_BATCH, &done);
-        } else {
+        if (code == ST_UNAVAILABLE)
+            code = st_index_apply(x, tail, ST_INDEX_BATCH, &done);
+        else
             done = true;
-        }
         if (code == ST_DAMAGED && !rebuilt) {
             /* The index is not of this log, or ahead of it. */
             rebuilt = true;

@@ -137,10 +137,6 @@ enum st_code st_index_clear(struct st_index *x);
 
 /* index_rows.c */
 void st_rows_init(struct st_index *x);
-void st_rows_clear(struct st_index *x);
-/* The table kv is empty, and what comes into it comes from here, until st_rows_clear(). */
-void st_rows_begin_empty(struct st_index *x);
-void st_rows_release(struct st_index *x);
 /* Writes the changed rows to the database. */
 enum st_code st_rows_flush(struct st_index *x);
 /* Adds to sum what the changed rows do to the digest. */

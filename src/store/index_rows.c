@@ -37,19 +37,10 @@ static enum st_code no_memory(struct st_index *x)
 
 /* --- loading ---------------------------------------------------------------------------------- */
 
-/* Whether what the row was matters when it is written: to the digest, to the counts, to the history. */
-static bool has_past(struct st_str key)
-{
-    return st_key_visible(key) || key.p[0] == 'p' || key.p[0] == 'u';
-}
-
 /* Fills a new row from the database. */
 static enum st_code row_load(struct st_index *x, struct st_row *row)
 {
     struct st_str key = st_row_key(row), value = {"", 0};
-    if (!row->stored)
-        return ST_OK;
-    row->stored = false;
     sqlite3_stmt *s = st_index_sql(x, ST_SQL_GET);
     if (s == NULL)
         return x->fault.code;
@@ -76,8 +67,7 @@ static enum st_code row_load(struct st_index *x, struct st_row *row)
     return code;
 }
 
-/* The row of a key. It is not loaded for being written when its past does not matter: it may be in the
- * database then, and writing it is as good as looking. */
+/* The row of a key, loaded if it is not in memory yet. */
 static enum st_code row_get(struct st_index *x, struct st_str key, bool to_write,
                             struct st_row **out)
 {
@@ -85,42 +75,17 @@ static enum st_code row_get(struct st_index *x, struct st_str key, bool to_write
     bool is_new;
     /* Not before a write: what it writes may be lent from a row. */
     if (!to_write && rows->count >= ST_ROWS_KEPT_MAX && rows->dirty_count == 0)
-        st_rows_drop(rows);
+        st_rows_free(rows);
     struct st_row *row = st_rows_get(rows, key, &is_new);
     if (row == NULL)
         return no_memory(x);
     *out = row;
     if (!is_new)
         return ST_OK;
-    row->stored = st_rows_may_be_stored(rows, row);
-#ifdef ST_DEFECT_PAST_FORGOTTEN
-    if (to_write)
-#else
-    if (to_write && !has_past(key))
-#endif
-        return ST_OK;
     enum st_code code = row_load(x, row);
     if (code != ST_OK)
         st_rows_take_back(rows);
     return code;
-}
-
-void st_rows_begin_empty(struct st_index *x)
-{
-    st_rows_clear(x);
-    st_rows_filter_begin(&x->rows);
-}
-
-void st_rows_clear(struct st_index *x)
-{
-    st_rows_drop(&x->rows);
-    free(x->rows.stored);
-    x->rows.stored = NULL;
-}
-
-void st_rows_release(struct st_index *x)
-{
-    st_rows_free(&x->rows);
 }
 
 /* --- writing back ----------------------------------------------------------------------------- */
@@ -177,8 +142,6 @@ enum st_code st_rows_flush(struct st_index *x)
         if (row->exists)
             row_hash(st_row_key(row), st_row_value(row), row->hash);
         row->stored = row->exists;
-        if (row->stored && rows->stored != NULL)
-            st_rows_filter_add(rows, row);
     }
     st_rows_written(rows);
     return ST_OK;

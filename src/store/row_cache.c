@@ -10,14 +10,8 @@
 #include <xxhash.h>
 
 #define CAP_FIRST 1024
-/* What is kept when rows are dropped, so that whoever drops them every moment does not ask for the same
- * memory again: a table of 32 KiB, 512 KiB of rows. Below where the system is asked for each piece. */
-#define CAP_KEPT 8192
 /* Changed rows that are looked through one by one at a scan; more of them are sorted in first. */
 #define UNSORTED_MAX 256
-/* Bits of the filter, 2 of them to a key: with a million keys it errs in one of 70 cases, with ten
- * million in half of them, and then costs nothing but itself. 2 MB. */
-#define FILTER_BITS (UINT64_C(1) << 24)
 
 /* --- the table -------------------------------------------------------------------------------- */
 
@@ -117,51 +111,13 @@ bool st_rows_mark(struct st_rows *rows, struct st_row *row)
     return true;
 }
 
-void st_rows_drop(struct st_rows *rows)
-{
-    if (rows->cap > CAP_KEPT) {
-        free(rows->table);
-        free(rows->list);
-        rows->table = NULL;
-        rows->list = NULL;
-        rows->cap = rows->list_cap = 0;
-    } else if (rows->count > 0) {
-        memset(rows->table, 0, rows->cap * sizeof *rows->table);
-    }
-    st_arena_reset(&rows->arena);
-    rows->count = rows->dirty_count = rows->run_count = 0;
-}
-
 void st_rows_free(struct st_rows *rows)
 {
-    st_rows_drop(rows);
+    st_arena_reset(&rows->arena);
     free(rows->table);
     free(rows->list);
     free(rows->dirty);
-    free(rows->stored);
     *rows = (struct st_rows){.count = 0};
-}
-
-/* --- the filter ------------------------------------------------------------------------------- */
-
-void st_rows_filter_begin(struct st_rows *rows)
-{
-    free(rows->stored);
-    rows->stored = calloc(FILTER_BITS / 64, sizeof *rows->stored);
-}
-
-void st_rows_filter_add(struct st_rows *rows, const struct st_row *row)
-{
-    uint64_t h = row->key_hash, a = h % FILTER_BITS, b = (h >> 32) % FILTER_BITS;
-    rows->stored[a / 64] |= UINT64_C(1) << a % 64;
-    rows->stored[b / 64] |= UINT64_C(1) << b % 64;
-}
-
-bool st_rows_may_be_stored(const struct st_rows *rows, const struct st_row *row)
-{
-    uint64_t h = row->key_hash, a = h % FILTER_BITS, b = (h >> 32) % FILTER_BITS;
-    return rows->stored == NULL ||
-           (rows->stored[a / 64] >> a % 64 & rows->stored[b / 64] >> b % 64 & 1) != 0;
 }
 
 /* --- changed rows, in order --------------------------------------------------------------------- */

@@ -33,9 +33,6 @@ struct st_rows {
     size_t dirty_count, dirty_cap;
     size_t runs[ST_RUNS_MAX], run_count; /* where each run ends; each is at least twice the next */
     struct st_arena arena;
-    /* A Bloom filter of all keys in the database, which spares the look into it for a new key.
-     * NULL: not known, as the table was not empty when this process began. */
-    uint64_t *stored;
 };
 
 static inline struct st_str st_row_key(const struct st_row *row)
@@ -68,14 +65,7 @@ void st_rows_written(struct st_rows *rows);
 bool st_rows_changed(struct st_rows *rows, struct st_str prefix, struct st_str after,
                      uint32_t **list, size_t *count);
 
-/* Forgets all rows; the filter stays. */
-void st_rows_drop(struct st_rows *rows);
+/* Forgets all rows. */
 void st_rows_free(struct st_rows *rows);
-
-/* The filter begins: nothing is stored. Without memory for it every key is looked up. */
-void st_rows_filter_begin(struct st_rows *rows);
-void st_rows_filter_add(struct st_rows *rows, const struct st_row *row);
-/* False: certainly not. */
-bool st_rows_may_be_stored(const struct st_rows *rows, const struct st_row *row);
 
 #endif
