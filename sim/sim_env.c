@@ -397,13 +397,6 @@ static int ftruncate_now(struct sim *s, int fd, uint64_t size)
     return 0;
 }
 
-/* A file system that cannot: callers write zeros. */
-static int env_allocate(void *ctx, int fd, uint64_t size)
-{
-    (void)ctx, (void)fd, (void)size;
-    return -EOPNOTSUPP;
-}
-
 static int env_ftruncate(void *ctx, int fd, uint64_t size)
 {
     struct sim *s = ctx;
@@ -587,16 +580,8 @@ static void env_futex_wake_all(void *ctx, uint32_t *word)
 {
     struct sim *s = ctx;
     struct trouble t = enter(s, SIM_FUTEX_WAKE, "");
-    sim_wake(s, machine_of(s), word, SIM_PROCESSES_MAX);
+    sim_wake(s, machine_of(s), word);
     leave(s, &t, SIM_FUTEX_WAKE, "", *word, 0, 0);
-}
-
-static void env_futex_wake_one(void *ctx, uint32_t *word)
-{
-    struct sim *s = ctx;
-    struct trouble t = enter(s, SIM_FUTEX_WAKE, "one");
-    sim_wake(s, machine_of(s), word, 1);
-    leave(s, &t, SIM_FUTEX_WAKE, "one", *word, 0, 0);
 }
 
 /* --- clocks and the rest ------------------------------------------------------------------- */
@@ -686,7 +671,6 @@ void sim_env_init(struct sim *s)
         .pwrite = env_pwrite,
         .fdatasync = env_fdatasync,
         .ftruncate = env_ftruncate,
-        .allocate = env_allocate,
         .fstat = env_fstat,
         .stat = env_stat,
         .look = env_stat,
@@ -701,7 +685,6 @@ void sim_env_init(struct sim *s)
         .unmap = env_unmap,
         .futex_wait = env_futex_wait,
         .futex_wake_all = env_futex_wake_all,
-        .futex_wake_one = env_futex_wake_one,
         .wall_ms = env_wall_ms,
         .boot_ns = env_boot_ns,
         .sleep_ns = env_sleep_ns,

@@ -55,16 +55,13 @@ store_sources = files(
   'store/intake.c',
   'store/log_append.c',
   'store/log_boot.c',
-  'store/log_commit.c',
   'store/log_epoch.c',
   'store/log_flush.c',
   'store/log_identity.c',
   'store/log_open.c',
   'store/log_page.c',
-  'store/log_post.c',
   'store/log_present.c',
   'store/log_read.c',
-  'store/log_room.c',
   'store/log_tail.c',
   'store/log_witness.c',
   'store/mend.c',
@@ -74,7 +71,6 @@ store_sources = files(
   'store/row_cache.c',
   'store/search.c',
   'store/search_words.c',
-  'store/shared.c',
 )
 
 strong_sources = files(

@@ -4,11 +4,9 @@
 . "$(dirname "$0")/defects.sh"
 # shellcheck disable=SC2046 # a list of words
 defects_of $(find src/store -name 'log*.c' ! -name log_present.c ! -name log_witness.c) # those: defects_lib.sh
-flags="$flags -DST_SEGMENT_SIZE=4096 -DST_LINES_SIZE=1024 -DST_POSTS=3 -DST_POST_SIZE=256 -DST_CROWD=1"
-flags="$flags -DST_ROOM_SIZE=2000 -DST_ROOM_AFTER=1"
+flags="$flags -DST_SEGMENT_SIZE=4096"
 library
-# what has one of these sizes in it
-segments=$(grep -lE 'ST_(SEGMENT_SIZE|POSTS|POST_SIZE|CROWD|ROOM_SIZE|ROOM_AFTER)' src/*/*.c)
+segments=$(grep -lr --include='*.c' ST_SEGMENT_SIZE src)
 
 caught_by() {
     # shellcheck disable=SC2086 # a list of words

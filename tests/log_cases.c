@@ -65,19 +65,6 @@ static void act_append(struct actor *a, struct st_log *log)
     a->code = model_write(a->m, log, 40, false);
 }
 
-/* When those who began at once are at work, and when these are. */
-static void act_later(struct actor *a, struct st_log *log)
-{
-    log->env->sleep_ns(log->env->ctx, 10000000u);
-    a->code = model_write(a->m, log, 40, true);
-}
-
-static void act_last(struct actor *a, struct st_log *log)
-{
-    log->env->sleep_ns(log->env->ctx, 20000000u);
-    a->code = model_write(a->m, log, 40, true);
-}
-
 /* Appends, lets the others append too, then waits. */
 static void act_append_wait(struct actor *a, struct st_log *log)
 {
@@ -424,104 +411,6 @@ static void case_stopped_appender(struct model *m, uint64_t seed)
     finish(m);
 }
 
-/* Reads the word, and then the tail, while the appender is stopped at the very moment. */
-static void act_look(struct actor *a, struct st_log *log)
-{
-    struct st_tail seen, now;
-    uint32_t word, later;
-    log->env->sleep_ns(log->env->ctx, 1000000000u);
-    EXPECT(a->m, st_log_changes(log, &word) && st_log_tail(log, &seen) == ST_OK);
-    log->env->sleep_ns(log->env->ctx, 10000000000u);
-    EXPECT(a->m, st_log_changes(log, &later) && st_log_tail(log, &now) == ST_OK);
-    EXPECT(a->m, now.counter > seen.counter && later != word);
-}
-
-/* Who looks while a record is on its way, and does not see it, finds another word later. */
-static void case_look_meanwhile(struct model *m, uint64_t seed)
-{
-    begin(m, "a look while a record is on its way", seed);
-    struct actor holder = {0}, reader = {0};
-    int number = actor_start(&holder, m, act_append);
-    sim_inject(m->sim, &(struct sim_injection){.act = SIM_STOP_AFTER,
-                                               .calls = 1u << SIM_POINT,
-                                               .text = "append.written",
-                                               .process = number,
-                                               .stop_ns = 5000000000u});
-    actor_start(&reader, m, act_look);
-    sim_run(m->sim);
-    EXPECT(m, sim_counts(m->sim)->hits == 1 && holder.code == ST_OK);
-    finish(m);
-}
-
-/* Who appends for others is killed before it has written, then, or when the tail tells of it: each of theirs
- * is there, once, and they hear so. */
-static void case_killed_for_others(struct model *m, uint64_t seed)
-{
-    static const char *const points[] = {"post.placed", "post.written", "post.published"};
-    begin(m, "killed while it appends for others", seed);
-    struct sim *s = m->sim;
-    struct actor flusher = {0}, others[5] = {0};
-    int number = actor_start(&flusher, m, act_write), told = 0;
-    sim_inject(s, &(struct sim_injection){.act = SIM_STOP_AFTER,
-                                          .calls = 1u << SIM_POINT,
-                                          .text = "flush.marked",
-                                          .process = number,
-                                          .stop_ns = 100000000u});
-    sim_inject(s, &(struct sim_injection){
-                      .act = SIM_KILL_AFTER, .calls = 1u << SIM_POINT, .text = points[seed % 3]});
-    for (int i = 0; i < 5; i++) /* the first two sleep until somebody flushes: a crowd, here */
-        actor_start(&others[i], m, i < 2 ? act_later : act_last);
-    sim_run(s);
-    for (int i = 0; i < 5; i++)
-        told += others[i].code == ST_OK && others[i].took_ms > 0;
-    /* Mostly: who finds nobody asleep appends for itself. */
-    static uint64_t killed;
-    killed = (seed > 1 ? killed : 0) + (sim_counts(s)->hits == 2);
-    EXPECT(m, flusher.code == ST_OK && told == 6 - (int)sim_counts(s)->hits);
-    EXPECT(m, killed > seed / 2 || seed < SEEDS);
-    finish(m);
-}
-
-static void act_much_later(struct actor *a, struct st_log *log)
-{
-    log->env->sleep_ns(log->env->ctx, 3000000000u);
-    act_write(a, log);
-}
-
-/* Killed, or stopped, when it has just left its record for others, with nobody there to append it. Others come
- * when that is long over: it is not written then; who is stopped writes it when it goes on. */
-static void case_posted_and_gone(struct model *m, uint64_t seed)
-{
-    begin(m, "killed or stopped with a record posted", seed);
-    struct sim *s = m->sim;
-    struct actor flusher = {0}, first = {0}, gone = {0}, later[4] = {0};
-    bool killed = seed % 2 == 0;
-    int number = actor_start(&flusher, m, act_write);
-    sim_inject(s, &(struct sim_injection){.act = SIM_STOP_AFTER,
-                                          .calls = 1u << SIM_POINT,
-                                          .text = "flush.marked",
-                                          .process = number,
-                                          .stop_ns = 500000000u});
-    actor_start(&first, m, act_later);
-    int last = actor_start(&gone, m, act_last);
-    sim_inject(s, &(struct sim_injection){.act = killed ? SIM_KILL_AFTER : SIM_STOP_AFTER,
-                                          .calls = 1u << SIM_POINT,
-                                          .text = "post.posted",
-                                          .process = last,
-                                          .stop_ns = 9000000000u});
-    for (int i = 0; i < 4; i++)
-        actor_start(&later[i], m, act_much_later);
-    size_t attempt = m->count + 2; /* of `gone`, the third to begin */
-    sim_run(s);
-    bool posted = sim_counts(s)->hits == 2;
-    finish(m);
-    EXPECT(m, m->attempts[attempt].found == !(posted && killed));
-    EXPECT(m, killed || gone.code == ST_OK);
-    static uint64_t met;
-    met = (seed > 1 ? met : 0) + posted;
-    EXPECT(m, met > seed / 2 || seed < SEEDS);
-}
-
 /* Stopped with the flush lock: the others become durable within their wait. */
 static void case_stopped_flusher(struct model *m, uint64_t seed)
 {
@@ -586,6 +475,16 @@ static size_t room_of(struct model *m, size_t *size)
     return *size - end;
 }
 
+/* As version 0.1.0 does it. */
+static void room_make(struct model *m, struct st_log *log)
+{
+    char room[2000];
+    struct st_tail tail;
+    memset(room, '\n', sizeof room);
+    EXPECT(m, model_write(m, log, 40, true) == ST_OK && st_log_tail(log, &tail) == ST_OK);
+    EXPECT(m, log->env->pwrite(log->env->ctx, log->fd, room, sizeof room, tail.offset) > 0);
+}
+
 static enum st_code read_on(struct actor *a, struct st_log_reader *r, int count)
 {
     struct st_str line;
@@ -602,8 +501,7 @@ static void act_room(struct actor *a, struct st_log *log)
     struct st_log_reader r;
     struct st_tail tail;
     size_t size;
-    for (int i = 0; i < 3; i++)
-        EXPECT(m, model_write(m, log, 40, true) == ST_OK);
+    room_make(m, log);
     EXPECT(m, room_of(m, &size) > 0);
     EXPECT(m, st_log_tail(log, &tail) == ST_OK);
     EXPECT(m, st_log_reader_open(&r, log->env, log->alloc, log->dir, st_log_writer(log)) == ST_OK);
@@ -627,27 +525,7 @@ static void case_room(struct model *m, uint64_t seed)
 {
     begin(m, "room", seed);
     struct actor a = {0};
-    size_t size;
     one(m, &a, act_room);
-    EXPECT(m, room_of(m, &size) == 0);
-    finish(m);
-}
-
-/* A forked child's locks are its parent's. */
-static void act_room_forked(struct actor *a, struct st_log *log)
-{
-    for (int i = 0; i < 3; i++)
-        a->code = model_write(a->m, log, 40, true);
-    log->process_id++;
-}
-
-static void case_room_forked(struct model *m, uint64_t seed)
-{
-    begin(m, "room, closed in a child", seed);
-    struct actor a = {0};
-    size_t size;
-    one(m, &a, act_room_forked);
-    EXPECT(m, a.code == ST_OK && room_of(m, &size) > 0);
     finish(m);
 }
 
@@ -662,12 +540,11 @@ static void act_room_foreign(struct actor *a, struct st_log *log)
     struct st_tail tail = {0};
     /* The records reach it; or, where room is made late in the segment, that is full before. */
     uint64_t from = number % 2 == 0 ? 0 : ST_SEGMENT_SIZE - 1300;
-    for (int i = 0; i < 3 || tail.offset < from + 300; i++) {
-        if (tail.offset < from)
-            log->awaited = 0;
+    while (tail.offset < from) {
         EXPECT(m, model_write(m, log, 40, true) == ST_OK);
         EXPECT(m, st_log_tail(log, &tail) == ST_OK);
     }
+    room_make(m, log);
     EXPECT(m, room_of(m, &size) > 0);
     EXPECT(m, from == 0 || size >= ST_SEGMENT_SIZE + 600);
     EXPECT(m, log->env->pwrite(log->env->ctx, log->fd, text, sizeof text, size) ==
@@ -688,6 +565,7 @@ static void case_room_foreign(struct model *m, uint64_t seed)
 
 static void act_room_left(struct actor *a, struct st_log *log)
 {
+    room_make(a->m, log);
     for (int i = 0; i < 5; i++)
         a->code = model_write(a->m, log, 40, true);
 }
@@ -845,11 +723,7 @@ uint64_t cases_run(struct model *m, int only)
         case_read_only,
         case_full,
         case_context,
-        case_look_meanwhile,
-        case_killed_for_others,
-        case_posted_and_gone,
         case_room,
-        case_room_forked,
         case_room_foreign,
         case_room_left,
         case_empty_line,

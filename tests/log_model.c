@@ -234,45 +234,6 @@ enum st_code model_write_many(struct model *m, struct st_log *log, unsigned coun
     return code;
 }
 
-#define BATCH_MAX 4
-
-enum st_code model_write_batch(struct model *m, struct st_log *log, unsigned count, uint32_t size)
-{
-    static char text[PAYLOAD_SIZE_MAX];
-    struct st_record records[BATCH_MAX];
-    struct st_op ops[BATCH_MAX];
-    char *values[BATCH_MAX];
-    size_t first = 0;
-    enum st_code code = st_log_lock(log);
-    if (code != ST_OK)
-        return code;
-    for (unsigned i = 0; i < count; i++) {
-        size_t number = attempt_new(m, size);
-        if (i == 0)
-            first = number;
-        struct st_str value = payload(number, size, text);
-        values[i] = sim_alloc(m->sim)->resize(m->sim, NULL, PAYLOAD_SIZE_MAX);
-        memcpy(values[i], text, value.n);
-        ops[i] = (struct st_op){.kind = ST_OP_SET,
-                                .entity = ST_STR("several"),
-                                .attribute = ST_STR("note"),
-                                .value = {values[i], value.n}};
-        records[i] = (struct st_record){.agent = ST_STR("tester"), .ops = &ops[i], .op_count = 1};
-    }
-    code = st_log_append_all(log, records, count, (struct st_hlc){0});
-    st_log_unlock(log);
-    for (unsigned i = 0; i < count; i++) {
-        sim_alloc(m->sim)->resize(m->sim, values[i], 0);
-        if (code == ST_OK)
-            attempt_made(m, first + i, &records[i]);
-        /* Of several that fail some may be there; one alone is not. */
-        attempt_told(m, first + i, code,
-                     code == ST_OK || count > 1 || is_unknown(code) ? ATTEMPT_OPEN
-                                                                    : ATTEMPT_REFUSED);
-    }
-    return code == ST_OK ? model_wait(m, log, first + count - 1) : code;
-}
-
 /* --- checking --------------------------------------------------------------------------------- */
 
 struct seen_writer {
@@ -537,8 +498,6 @@ static enum st_code worker_step(struct worker *w, struct st_log *log)
         return model_write(w->model, log, size, false);
     case 1:
         return model_write_many(w->model, log, 1 + (unsigned)sim_below(s, 3), size);
-    case 2:
-        return model_write_batch(w->model, log, 1 + (unsigned)sim_below(s, BATCH_MAX), size);
     case 3:
         if (sim_below(s, 4) == 0)
             return st_log_renew(log, "doubt");

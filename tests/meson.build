@@ -26,22 +26,18 @@ kernel_sources = files(
   '../src/store/fault.c',
   '../src/store/log_append.c',
   '../src/store/log_boot.c',
-  '../src/store/log_commit.c',
   '../src/store/log_epoch.c',
   '../src/store/log_flush.c',
   '../src/store/log_identity.c',
   '../src/store/log_open.c',
   '../src/store/log_page.c',
-  '../src/store/log_post.c',
   '../src/store/log_present.c',
   '../src/store/log_read.c',
-  '../src/store/log_room.c',
   '../src/store/log_tail.c',
   '../src/store/log_witness.c',
   '../src/store/mend.c',
   '../src/store/mend_fork.c',
   '../src/store/mend_rewrite.c',
-  '../src/store/shared.c',
 )
 
 explore = executable('explore', 'spec.c', 'explore_check.c', 'explore.c',
@@ -55,15 +51,14 @@ test('explore-tasks', executable('explore_tasks',
 test_log_sim = executable('test_log_sim',
   sim_sources, kernel_sources, 'log_model.c', 'log_cases.c', 'test_log_sim.c',
   include_directories: [inc, test_inc], dependencies: xxhash, link_with: core,
-  c_args: ['-DST_SEGMENT_SIZE=4096', '-DST_LINES_SIZE=1024', '-DST_POSTS=3', '-DST_POST_SIZE=256',
-    '-DST_CROWD=1', '-DST_ROOM_SIZE=2000', '-DST_ROOM_AFTER=1'])
+  c_args: ['-DST_SEGMENT_SIZE=4096'])
 test('log-sim', test_log_sim, timeout: 600, priority: 90)
 
 test('kill-log', executable('kill_log', kernel_sources, '../src/store/env_posix.c',
     '../src/store/env_machine.c',
     '../src/store/group.c', 'kill_log.c',
     include_directories: [inc, test_inc], dependencies: xxhash, link_with: core,
-    c_args: ['-DST_SEGMENT_SIZE=4096', '-DST_CROWD=1', '-DST_ROOM_SIZE=2000', '-DST_ROOM_AFTER=1']), timeout: 300, priority: 80)
+    c_args: ['-DST_SEGMENT_SIZE=4096']), timeout: 300, priority: 80)
 
 
 # Are the tests able to fail? With a sanitizer the archives of this directory cannot be used.

@@ -1,7 +1,6 @@
 /* test_lib_handles.c - handles that stay open show at every moment what a new handle shows. */
 #include "lib/internal.h"
 #include "lib_world.h"
-#include "store/index_internal.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -11,16 +10,7 @@
 #include <unistd.h>
 
 #define ENTITIES 6
-#define LAZY     3
-
-static strata *open_lazy(const char *name, const char *agent, uint32_t gap)
-{
-    strata_options options = {.size = sizeof options, .agent = agent, .index_gap = gap};
-    strata_error error;
-    strata *s = NULL;
-    assert_int_equal(strata_open(world_path(name), &options, &s, &error), STRATA_OK);
-    return s;
-}
+#define HANDLES  3
 
 struct shown {
     char text[4096];
@@ -63,10 +53,10 @@ static void write_something(strata *s, uint64_t *x)
     ok(s, strata_write(s, &op, 1, r % 3 == 0 ? STRATA_ANSWER : STRATA_NO_FLUSH, NULL, NULL));
 }
 
-static void compare(strata *exact, strata *lazy, const char *entity)
+static void compare(strata *exact, strata *open, const char *entity)
 {
     struct shown a, b;
-    shows(lazy, entity, &a);
+    shows(open, entity, &a);
     shows(exact, entity, &b);
     assert_string_equal(a.text, b.text);
 }
@@ -80,16 +70,16 @@ static void test_all_handles_show_the_same(void **state)
         (void)snprintf(here, sizeof here, "here%u", (unsigned)seed);
         (void)snprintf(there, sizeof there, "there%u", (unsigned)seed);
         world_init(here);
-        strata *lazy[LAZY], *exact = world_open(here, "exact");
+        strata *open[HANDLES], *exact = world_open(here, "exact");
         world_set(exact, "a", "p", "0");
         world_init(there);
         world_merge(there, here);
         strata *other = world_open(there, "other");
-        for (size_t i = 0; i < LAZY; i++)
-            lazy[i] = open_lazy(here, i == 0 ? "anna" : "bert", (uint32_t)(1 + i * 4));
+        for (size_t i = 0; i < HANDLES; i++)
+            open[i] = world_open(here, i == 0 ? "anna" : "bert");
         for (unsigned step = 0; step < 150; step++) {
             uint64_t r = world_random(&x);
-            strata *s = lazy[r / 8 % LAZY];
+            strata *s = open[r / 8 % HANDLES];
             if (r % 8 < 4)
                 write_something(s, &x);
             else if (r % 8 == 4)
@@ -97,12 +87,12 @@ static void test_all_handles_show_the_same(void **state)
             else if (r % 8 == 5 && step % 3 == 0)
                 world_merge(here, there);
             else
-                compare(r / 64 % 4 == 0 ? exact : lazy[r / 16 % LAZY], s,
+                compare(r / 64 % 4 == 0 ? exact : open[r / 16 % HANDLES], s,
                         r / 512 % 5 == 0 ? NULL : names[r / 4096 % ENTITIES]);
         }
-        for (size_t i = 0; i < LAZY; i++) {
-            compare(exact, lazy[i], NULL);
-            strata_close(lazy[i]);
+        for (size_t i = 0; i < HANDLES; i++) {
+            compare(exact, open[i], NULL);
+            strata_close(open[i]);
         }
         strata_close(exact);
         strata_close(other);
@@ -113,9 +103,8 @@ static void test_all_handles_show_the_same(void **state)
 static void test_what_touches_the_entity_is_seen(void **state)
 {
     (void)state;
-    /* "x" is in every line: it is the key of the checksum. */
     world_init("w");
-    strata *a = open_lazy("w", "anna", 50), *b = open_lazy("w", "bert", 50);
+    strata *a = world_open("w", "anna"), *b = world_open("w", "bert");
     world_set(a, "api", "y", "1");
     world_shows(a, "api", "y", "1"); /* from here on there is an index file to be behind */
     world_shows(b, "api", "y", "1");
@@ -142,45 +131,25 @@ static void index_written(struct stat *out)
     assert_int_equal(stat(world_file("w", "index-7.db-wal"), out), 0);
 }
 
-static bool is_written_since(const struct stat *before)
-{
-    struct stat now;
-    index_written(&now);
-    return memcmp(&before->st_mtim, &now.st_mtim, sizeof now.st_mtim) != 0;
-}
-
 static void has_none(strata *s, const char *entity)
 {
     assert_int_equal(strata_fact_get(s, entity, "y", 0, &(strata_attribute){0}), STRATA_NOT_FOUND);
 }
 
-/* The names of the whole log, or, without them, those that the index lacks. */
-static void ask_first(strata *s, bool whole)
-{
-    has_none(s, "never");
-    assert_false(s->index->whole.lost);
-    s->index->whole.lost = !whole;
-}
-
 static strata *asked;
 
-static void ask(void)
-{
-    has_none(asked, "never");
-}
-
 /* The files are put back to an earlier moment, in place, under a process that goes on. */
-static void put_back(const char *name, unsigned again, bool whole)
+static void put_back(const char *name, unsigned again)
 {
     world_init(name);
-    strata *a = open_lazy(name, "anna", 50), *b = open_lazy(name, "bert", 50);
+    strata *a = world_open(name, "anna"), *b = world_open(name, "bert");
     for (int i = 0; i < 3; i++)
         world_set(b, "old", "y", "1");
-    ask_first(a, whole);
+    has_none(a, "never");
     world_shows(a, "old", "y", "1");
     strata_close(b);
     world_run("rm -rf saved; cp -a %s/.strata saved", name);
-    b = open_lazy(name, "bert", 50);
+    b = world_open(name, "bert");
     for (int i = 0; i < 4; i++)
         world_set(b, "lost", "y", "1");
     has_none(a, "fresh");
@@ -191,7 +160,7 @@ static void put_back(const char *name, unsigned again, bool whole)
               "truncate -s $(stat -c %%s saved/$f) %s/.strata/$f; done",
               name, name);
     world_run("rm %s/.strata/witness/*", name); /* a snapshot leaves no trace */
-    b = open_lazy(name, "bert", 50);
+    b = world_open(name, "bert");
     for (unsigned i = 0; i < again; i++)
         world_set(b, "fresh", "y", "7");
     world_shows(b, "fresh", "y", "7");
@@ -203,11 +172,9 @@ static void put_back(const char *name, unsigned again, bool whole)
 static void test_put_back_under_a_handle(void **state)
 {
     (void)state;
-    /* Until there are fewer records than before, or as many. */
-    put_back("w1", 1, true);
-    put_back("w2", 4, true);
-    put_back("w3", 1, false);
-    put_back("w4", 4, false);
+    put_back("shorter", 2);
+    put_back("equal", 4);
+    put_back("longer", 6);
 }
 
 /* It may touch what its own version says that it touches, and does so in the index that all share. */
@@ -215,15 +182,14 @@ static void test_an_operation_of_a_newer_version(void **state)
 {
     (void)state;
     world_init("w");
-    strata *a = open_lazy("w", "anna", 50), *b = open_lazy("w", "bert", 50);
+    strata *a = world_open("w", "anna"), *b = world_open("w", "bert");
     struct st_op op = {.kind = ST_OP_UNKNOWN, .raw = ST_STR("{\"op\":\"rename\",\"to\":\"new\"}")};
     struct st_record record = {.ops = &op, .op_count = 1};
-    ask_first(a, true);
+    has_none(a, "never");
     assert_int_equal(st_log_lock(&b->log), ST_OK);
     assert_int_equal(st_log_append(&b->log, &record, (struct st_hlc){0}), ST_OK);
     st_log_unlock(&b->log);
     has_none(a, "new");
-    assert_true(a->index->whole.lost);
     strata_close(b);
     strata_close(a);
 }
@@ -253,7 +219,7 @@ static void test_many_lives_keep_no_files_open(void **state)
     strata *exact = world_open("w", "bert");
     world_shows(exact, "old", "y", "1"); /* the index is up to date */
     strata_close(exact);
-    strata *s = open_lazy("w", "anna", 50);
+    strata *s = world_open("w", "anna");
     int before = open_files();
     has_none(s, "never");
     assert_true(open_files() - before < 10);
@@ -265,22 +231,20 @@ static void test_many_lives_keep_no_files_open(void **state)
 static void test_read_only_behind_a_segment_that_was_only_begun(void **state)
 {
     (void)state;
-    for (uint32_t gap = 0; gap <= 50; gap += 50) {
-        const char *name = gap == 0 ? "w" : "v";
-        world_init(name);
-        strata *s = open_lazy(name, "anna", 0);
-        for (int i = 0; i < 3; i++)
-            world_set(s, "old", "y", "1");
-        strata_close(s);
-        world_run("cd %s/.strata; for d in log/*; do : > $d/0000000000000004.jsonl; done", name);
-        world_boot++;
-        strata_options options = {.size = sizeof options, .read_only = true, .index_gap = gap};
-        strata_error error;
-        assert_int_equal(strata_open(world_path(name), &options, &s, &error), STRATA_OK);
-        world_shows(s, "old", "y", "1");
-        has_none(s, "never");
-        strata_close(s);
-    }
+    const char *name = "w";
+    world_init(name);
+    strata *s = world_open(name, "anna");
+    for (int i = 0; i < 3; i++)
+        world_set(s, "old", "y", "1");
+    strata_close(s);
+    world_run("cd %s/.strata; for d in log/*; do : > $d/0000000000000004.jsonl; done", name);
+    world_boot++;
+    strata_options options = {.size = sizeof options, .read_only = true};
+    strata_error error;
+    assert_int_equal(strata_open(world_path(name), &options, &s, &error), STRATA_OK);
+    world_shows(s, "old", "y", "1");
+    has_none(s, "never");
+    strata_close(s);
 }
 
 int main(void)

@@ -212,7 +212,6 @@ int strata_fact_each(strata *s, const strata_fact_query *query,
     int code = q.entity != NULL ? st_lib_name(s, "entity", q.entity) : STRATA_OK;
     if (code == STRATA_OK && q.attribute != NULL)
         code = st_lib_name(s, "attribute", q.attribute);
-    bool one = q.entity != NULL && q.as_of_ms == 0;
     if (code == STRATA_OK)
         code = st_lib_begin(s);
     if (code != STRATA_OK)

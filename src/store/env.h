@@ -44,9 +44,6 @@ struct st_env {
     ssize_t (*pwrite)(void *ctx, int fd, const void *buf, size_t n, uint64_t offset);
     int (*fdatasync)(void *ctx, int fd);
     int (*ftruncate)(void *ctx, int fd, uint64_t size);
-    /* Room on the disk for the first `size` bytes; the file is at least that long then, with zeros where
-     * nothing was. -EOPNOTSUPP: not on this file system. */
-    int (*allocate)(void *ctx, int fd, uint64_t size);
     int (*fstat)(void *ctx, int fd, struct st_file_info *out);
     int (*stat)(void *ctx, const char *path, struct st_file_info *out);
     /* stat without fs_id, which is cheaper. */
@@ -74,7 +71,6 @@ struct st_env {
     /* Sleeps while *word == expected, at most timeout_ns. Spurious returns are fine. */
     void (*futex_wait)(void *ctx, uint32_t *word, uint32_t expected, uint64_t timeout_ns);
     void (*futex_wake_all)(void *ctx, uint32_t *word);
-    void (*futex_wake_one)(void *ctx, uint32_t *word);
 
     uint64_t (*wall_ms)(void *ctx);           /* CLOCK_REALTIME */
     uint64_t (*boot_ns)(void *ctx);           /* CLOCK_BOOTTIME: counts suspend */

@@ -87,16 +87,6 @@ static int posix_ftruncate(void *ctx, int fd, uint64_t size)
     return result(ftruncate(fd, (off_t)size));
 }
 
-static int posix_allocate(void *ctx, int fd, uint64_t size)
-{
-    (void)ctx;
-    int r;
-    do
-        r = result(fallocate(fd, 0, 0, (off_t)size));
-    while (r == -EINTR);
-    return r == -ENOSYS ? -EOPNOTSUPP : r;
-}
-
 static int info_of(int dirfd, const char *path, int flags, struct st_file_info *out)
 {
     struct statx sx;
@@ -270,12 +260,6 @@ static void posix_futex_wake_all(void *ctx, uint32_t *word)
     syscall(SYS_futex, word, FUTEX_WAKE, INT_MAX, NULL, NULL, 0);
 }
 
-static void posix_futex_wake_one(void *ctx, uint32_t *word)
-{
-    (void)ctx;
-    syscall(SYS_futex, word, FUTEX_WAKE, 1, NULL, NULL, 0);
-}
-
 static uint64_t clock_ns(clockid_t clock)
 {
     struct timespec t;
@@ -329,7 +313,6 @@ const struct st_env *st_env_posix(void)
         .pwrite = posix_pwrite,
         .fdatasync = posix_fdatasync,
         .ftruncate = posix_ftruncate,
-        .allocate = posix_allocate,
         .fstat = posix_fstat,
         .stat = posix_stat,
         .look = posix_look,
@@ -346,7 +329,6 @@ const struct st_env *st_env_posix(void)
         .unmap = posix_unmap,
         .futex_wait = posix_futex_wait,
         .futex_wake_all = posix_futex_wake_all,
-        .futex_wake_one = posix_futex_wake_one,
         .wall_ms = posix_wall_ms,
         .boot_ns = posix_boot_ns,
         .sleep_ns = posix_sleep_ns,

@@ -18,7 +18,7 @@
  * Appending. The append lock is held to verify the tail, take the next counter, write once. The
  * tail (counter, segment, offset, checksum, time) is in the page, in two slots of which one is
  * current, so that a process killed while changing it leaves the old one. Verifying: what ends at
- * the tail's offset has the tail's checksum, and nothing follows, or room (log_room.c). If anything
+ * the tail's offset has the tail's checksum, and nothing follows, or room (st_is_room()). If anything
  * else does, somebody died between write and update, or in the middle of a write: whole valid records
  * are taken over, everything from the first break goes to quarantine. Readers never cut.
  *
@@ -64,20 +64,6 @@
 #define ST_SEGMENT_SIZE (8u * 1024 * 1024)
 #endif
 
-/* How many records may wait to be appended by somebody else, and how large each may be: more processes than
- * two cores can serve, and nearly all commands; what is more, or larger, is appended by who has it. 256 KiB
- * in all. Bytes. */
-#ifndef ST_POSTS
-#define ST_POSTS     128u
-#define ST_POST_SIZE 1720u
-#endif
-
-/* So many who wait make a crowd: from there on it is cheaper to sleep once than to append for oneself
- * (measured with 1 to 4, 8, 32 and 64 processes on two cores). */
-#ifndef ST_CROWD
-#define ST_CROWD 2u
-#endif
-
 /* How long to wait for a lock or a flush before giving up, by default. Longer than any flush
  * seen on a loaded disk, shorter than the patience of an agent's tool call. Milliseconds. */
 #define ST_WAIT_MS_DEFAULT 10000
@@ -114,20 +100,20 @@ struct st_holder {
 struct st_page {
     uint32_t magic;
     uint32_t version;
-    uint64_t epoch;        /* which epoch the fields below are of */
-    uint64_t durable;      /* atomic mark: the watermark, up to which all is flushed */
-    uint64_t flushing;     /* atomic mark: 0, or how far a flush is under way */
-    uint32_t tail_changes; /* atomic: counts changes; tail[tail_changes % 2] is current */
-    uint32_t changes; /* atomic: counts records that others have to look at, see st_log_changes() */
+    uint64_t epoch;            /* which epoch the fields below are of */
+    uint64_t durable;          /* atomic mark: the watermark, up to which all is flushed */
+    uint64_t flushing;         /* atomic mark: 0, or how far a flush is under way */
+    uint32_t tail_changes;     /* atomic: counts changes; tail[tail_changes % 2] is current */
+    uint32_t changes;          /* atomic: the same, for processes of version 0.1.0 */
     uint64_t previous_epoch;   /* the epoch before this one, for those who still wait for it */
     uint64_t previous_durable; /* the counter up to which it was taken over */
     uint8_t boot_id[16];
     /* all of the above lies in one 512-byte sector: on disk it is of one moment */
     uint32_t wake;     /* atomic futex word: changes with every flush result */
-    uint32_t sleepers; /* atomic: the low half of `wake`, and how many sleep on that value */
+    uint32_t sleepers; /* used by version 0.1.0 only */
     struct st_tail tail[2];
     struct st_holder holders[ST_LOCK_KINDS];
-    uint32_t posts; /* atomic: slots of `posts` in use (log_post.c); more, when some were killed */
+    uint32_t posts;     /* used by version 0.1.0 only */
     uint32_t boot_time; /* atomic: when the kernel started (log_boot.c); 0: not known */
 };
 
@@ -158,12 +144,10 @@ struct st_log {
     bool epochs_used_up; /* that is why it is read-only */
     bool full;           /* read-only because the disk had no room when it was opened */
     struct st_identity identity;
-    struct st_page *page;   /* NULL when read-only and the page cannot be mapped */
-    bool copies_on_write;   /* its file system may, see shared.h */
-    uint64_t page_inode;    /* of the file that is mapped */
-    uint64_t looked_ns;     /* when that was still the state's, boot_ns */
-    struct st_posts *posts; /* NULL: not needed yet, or cannot be mapped */
-    uint32_t post_first;    /* where to look for a free slot */
+    struct st_page *page; /* NULL when read-only and the page cannot be mapped */
+    bool copies_on_write; /* its file system may, see shared.h */
+    uint64_t page_inode;  /* of the file that is mapped */
+    uint64_t looked_ns;   /* when that was still the state's, boot_ns */
     int lock_fds[ST_LOCK_KINDS];
     bool locked[ST_LOCK_KINDS];
     char what[28];       /* for the holder entries */
@@ -173,11 +157,7 @@ struct st_log {
     /* The open segment of the current epoch. */
     int fd;
     uint64_t fd_segment, fd_epoch;
-    uint64_t fd_size;          /* of it, bytes, room included: when this process locked last */
-    uint32_t awaited;          /* how often it has waited for the disk */
-    bool made_room;            /* log_room.c */
-    struct st_buf draft;       /* of the record to be written */
-    struct st_buf line;        /* the records being written */
+    struct st_buf line;        /* the record being written */
     struct st_buf names;       /* of its new numbers */
     struct st_context context; /* as it was read last, or told */
     /* Told once by the next command: how much was moved to quarantine when this handle opened or
@@ -186,7 +166,6 @@ struct st_log {
     char quarantine_path[ST_PATH_SIZE];
     /* Set by the caller: goes along with the record that an intake writes; borrowed. NULL: nothing. */
     const struct st_op *intake_op;
-    bool quiet;            /* set by the caller around an append, see st_log_changes() */
     bool repairing;        /* damage below the watermark is moved aside, not refused */
     bool began_epoch;      /* this handle began a new epoch (identity.reason says why) */
     struct st_fault fault; /* details of the last error */
@@ -247,15 +226,6 @@ void st_log_tell_context(struct st_log *log, const struct st_tail *at,
  * Not durable yet. ST_NO_SPACE, ST_IO: nothing was recorded. ST_INVALID, ST_LIMIT: the record.
  */
 enum st_code st_log_append(struct st_log *log, struct st_record *r, struct st_hlc observed);
-/* The same for several, none of which takes new numbers, with few writes. On failure some may be recorded, the
- * first ones; which is not told. */
-enum st_code st_log_append_all(struct st_log *log, struct st_record *records, size_t count,
-                               struct st_hlc observed);
-
-/* A word that is another one after every record that was not appended as `quiet`: who has seen the
- * state, and finds the word that it read before that, knows what has come since by its kind alone.
- * False: nothing is known, as without a page. */
-bool st_log_changes(const struct st_log *log, uint32_t *word);
 
 /* Waits until `counter` of epoch `epoch` is durable, flushing if nobody else does.
  * ST_OUTCOME_UNKNOWN: the flush failed, or did not end in time. */
@@ -264,8 +234,7 @@ enum st_code st_log_wait_durable(struct st_log *log, uint64_t epoch, uint64_t co
 /* Whether it is durable by now. Never waits. */
 bool st_log_durable(const struct st_log *log, uint64_t epoch, uint64_t counter);
 
-/* lock, append, unlock; with `flush`, waits until durable, and leaves it all to another process where one is
- * at it (log_commit.c). */
+/* lock, append, unlock; with `flush`, waits until durable. */
 enum st_code st_log_write(struct st_log *log, struct st_record *r, bool flush);
 
 /* Waits for one of the other locks (intake, index). 0 ms: try once. */

@@ -142,103 +142,9 @@ struct st_writer st_log_writer(const struct st_log *log)
     return (struct st_writer){log->identity.replica, log->identity.epoch};
 }
 
-static enum st_code refused(struct st_log *log, enum st_code code, const char *what)
-{
-    return st_fail(&log->fault, code, "nothing was recorded: the %s %s", what,
-                   code == ST_LIMIT ? "is over its limit" : "is not valid");
-}
-
 static enum st_code no_memory(struct st_log *log)
 {
     return st_fail(&log->fault, ST_NO_MEMORY, "out of memory; nothing was recorded");
-}
-
-/* Room for the names of the record's new numbers: once it is written, nothing may fail any more. */
-static bool names_reserve(struct st_log *log, const struct st_record *r)
-{
-    st_buf_reset(&log->names);
-    return r->new_count == 0 || st_buf_reserve(&log->names, 2 * r->op_count * ST_NUMBERED_SIZE);
-}
-
-enum st_code st_draft_make(struct st_log *log, const struct st_record *r, struct st_draft *out)
-{
-    const char *what = "";
-    enum st_code code = st_record_check_draft(r, &what);
-    if (code != ST_OK)
-        return refused(log, code, what);
-    for (size_t i = 0; i < r->op_count; i++)
-        ST_ASSERT(r->ops[i].new_entity <= r->new_count && r->ops[i].new_value <= r->new_count);
-    st_buf_reset(&log->draft);
-    st_record_draft(r, &log->draft);
-    if (log->draft.failed || !names_reserve(log, r))
-        return no_memory(log);
-    *out = (struct st_draft){
-        .text = st_buf_str(&log->draft), .number = r->number, .new_count = r->new_count};
-    return ST_OK;
-}
-
-static void take_name(struct st_log *log, uint64_t number, struct st_str suffix, struct st_str *out)
-{
-    size_t start = log->names.n;
-    st_number_name(&log->names, number, suffix);
-    *out = (struct st_str){log->names.p + start, log->names.n - start};
-}
-
-void st_record_told(struct st_log *log, struct st_record *r, const struct st_record *head,
-                    struct st_str suffix)
-{
-    uint64_t before = head->number - r->new_count;
-    r->dot = head->dot;
-    r->previous = head->previous;
-    r->time = head->time;
-    r->number = head->number;
-    r->checksum = head->checksum;
-    for (size_t i = 0; i < r->op_count; i++) {
-        struct st_op *op = &r->ops[i];
-        if (op->new_entity != 0)
-            take_name(log, before + op->new_entity, suffix, &op->entity);
-        if (op->new_value != 0)
-            take_name(log, before + op->new_value, suffix, &op->value);
-    }
-}
-
-enum st_code st_record_put(struct st_log *log, struct st_writer w, const struct st_draft *draft,
-                           struct st_hlc observed, struct st_tail *tail, struct st_record *head)
-{
-    uint64_t wall = log->env->wall_ms(log->env->ctx);
-    struct st_hlc last = {tail->time_ms, (uint32_t)tail->time_logical};
-    uint64_t before = draft->number > tail->number ? draft->number : tail->number;
-    size_t start = log->line.n;
-    const char *what = "";
-#ifdef ST_DEFECT_NUMBER_OF_CALLER
-    before = draft->number;
-#endif
-    if (before > ST_NUMBER_MAX - draft->new_count)
-        return st_fail(&log->fault, ST_LIMIT, "there are no numbers left for new tasks");
-    *head = (struct st_record){
-        .dot = {w, tail->counter + 1},
-        .previous = tail->checksum,
-        .time = st_hlc_tick(st_hlc_observe(last, observed, wall), wall),
-        .number = before + draft->new_count,
-        .new_count = draft->new_count,
-    };
-    enum st_code code = st_record_check_head(head, &what);
-    if (code != ST_OK)
-        return refused(log, code, what);
-    st_record_place(head, st_str_of(log->identity.number_suffix), draft->text, &log->line);
-    if (!log->line.failed) {
-        head->checksum = st_checksum(log->line.p + start, log->line.n - start);
-        st_record_seal(&log->line, head->checksum);
-    }
-    if (log->line.failed)
-        return no_memory(log);
-    size_t n = log->line.n - start;
-    if (n > ST_LINE_SIZE_MAX)
-        return st_fail(&log->fault, ST_LIMIT,
-                       "the command is %zu bytes as a record; the limit is %d", n,
-                       ST_LINE_SIZE_MAX);
-    st_tail_after(tail, head, tail->offset + n);
-    return ST_OK;
 }
 
 enum st_code st_cannot_append(struct st_log *log, int negative_errno)
@@ -250,66 +156,80 @@ enum st_code st_cannot_append(struct st_log *log, int negative_errno)
                : log->fault.code;
 }
 
-enum st_code st_lines_write(struct st_log *log, int fd, uint64_t offset, bool *left)
+static struct st_str take_name(struct st_log *log, uint64_t number)
+{
+    size_t start = log->names.n;
+    st_number_name(&log->names, number, st_str_of(log->identity.number_suffix));
+    return (struct st_str){log->names.p + start, log->names.n - start};
+}
+
+/* Gives the record's new tasks and messages the numbers after `highest`. */
+static enum st_code take_numbers(struct st_log *log, struct st_record *r, uint64_t highest)
+{
+    uint64_t before = r->number > highest ? r->number : highest;
+#ifdef ST_DEFECT_NUMBER_OF_CALLER
+    before = r->number;
+#endif
+    if (before > ST_NUMBER_MAX - r->new_count)
+        return st_fail(&log->fault, ST_LIMIT, "there are no numbers left for new tasks");
+    r->number = before + r->new_count;
+    /* The names point into the buffer, so it must not grow. */
+    st_buf_reset(&log->names);
+    if (r->new_count > 0 && !st_buf_reserve(&log->names, 2 * r->op_count * ST_NUMBERED_SIZE))
+        return no_memory(log);
+    for (size_t i = 0; i < r->op_count; i++) {
+        struct st_op *op = &r->ops[i];
+        ST_ASSERT(op->new_entity <= r->new_count && op->new_value <= r->new_count);
+        if (op->new_entity != 0)
+            op->entity = take_name(log, before + op->new_entity);
+        if (op->new_value != 0)
+            op->value = take_name(log, before + op->new_value);
+    }
+    return ST_OK;
+}
+
+/* Into log->line; sets the checksum. */
+static enum st_code encode(struct st_log *log, struct st_record *r)
+{
+    const char *what = "";
+    enum st_code code = st_record_check(r, &what);
+    if (code != ST_OK)
+        return st_fail(&log->fault, code, "nothing was recorded: the %s %s", what,
+                       code == ST_LIMIT ? "is over its limit" : "is not valid");
+    st_buf_reset(&log->line);
+    st_record_encode(r, &log->line);
+    r->checksum = st_checksum(log->line.p, log->line.n);
+    st_record_seal(&log->line, r->checksum);
+    return log->line.failed ? no_memory(log) : ST_OK;
+}
+
+/* Writes the record behind *tail and moves *tail. Only a record that was written gets a dot. */
+static enum st_code record_write(struct st_log *log, int fd, struct st_writer w,
+                                 struct st_tail *tail, struct st_record *record,
+                                 struct st_hlc observed)
 {
     const struct st_env *env = log->env;
+    uint64_t wall = env->wall_ms(env->ctx);
+    struct st_hlc last = {tail->time_ms, (uint32_t)tail->time_logical};
+    struct st_record r = *record;
+    r.dot = (struct st_dot){w, tail->counter + 1};
+    r.previous = tail->checksum;
+    r.time = st_hlc_tick(st_hlc_observe(last, observed, wall), wall);
+    enum st_code code = take_numbers(log, &r, tail->number);
+    if (code == ST_OK)
+        code = encode(log, &r);
+    if (code != ST_OK)
+        return code;
     st_point(log, "append.before-write");
-    int e = st_write_all(env, fd, log->line.p, log->line.n, offset);
-    /* If cutting it fails too, the next to take the lock finds what is left. */
-    *left = e < 0 && env->ftruncate(env->ctx, fd, offset) < 0;
-    if (e >= 0) {
-        st_point(log, "append.written");
-        return ST_OK;
+    int e = st_write_all(env, fd, log->line.p, log->line.n, tail->offset);
+    if (e < 0) {
+        /* If this fails too, the next process that takes the lock cuts what is left. */
+        env->ftruncate(env->ctx, fd, tail->offset);
+        return st_cannot_append(log, e);
     }
-    return st_cannot_append(log, e);
-}
-
-/* Lines of so many bytes are written at once, and what one line has more. */
-#ifndef ST_LINES_SIZE
-#define ST_LINES_SIZE 65536
-#endif
-
-/* Puts the next of the records behind *tail, into log->line, and moves *tail. *count: how many there are; how
- * many it was. */
-static enum st_code records_put(struct st_log *log, struct st_writer w, struct st_tail *tail,
-                                struct st_record *records, size_t *count, struct st_hlc observed)
-{
-    struct st_str suffix = st_str_of(log->identity.number_suffix);
-    enum st_code code = ST_OK;
-    size_t n = 0;
-    st_buf_reset(&log->line);
-    for (; n < *count && log->line.n < ST_LINES_SIZE && code == ST_OK; n++) {
-        struct st_draft draft;
-        struct st_record head;
-        code = st_draft_make(log, &records[n], &draft);
-        if (code == ST_OK)
-            code = st_record_put(log, w, &draft, observed, tail, &head);
-        if (code == ST_OK)
-            st_record_told(log, &records[n], &head, suffix);
-    }
-    *count = n;
-    return code;
-}
-
-/* Writes the records behind *tail and moves *tail. On failure nothing is left behind of those that *tail
- * does not count. */
-static enum st_code records_write(struct st_log *log, int fd, struct st_writer w,
-                                  struct st_tail *tail, struct st_record *records, size_t count,
-                                  struct st_hlc observed)
-{
-    while (count > 0) {
-        struct st_tail next = *tail;
-        size_t n = count;
-        bool left;
-        enum st_code code = records_put(log, w, &next, records, &n, observed);
-        if (code == ST_OK)
-            code = st_lines_write(log, fd, tail->offset, &left);
-        if (code != ST_OK)
-            return code;
-        *tail = next;
-        records += n;
-        count -= n;
-    }
+    st_point(log, "append.written");
+    st_tail_after(tail, &r, tail->offset + log->line.n);
+    *record = r;
     return ST_OK;
 }
 
@@ -318,7 +238,7 @@ static enum st_code context_put(struct st_log *log, int fd, struct st_writer w,
 {
     struct st_op op = {.kind = ST_OP_SEEN, .vector = *context};
     struct st_record r = {.ops = &op, .op_count = 1};
-    return records_write(log, fd, w, tail, &r, 1, (struct st_hlc){0});
+    return record_write(log, fd, w, tail, &r, (struct st_hlc){0});
 }
 
 enum st_code st_segment_begin(struct st_log *log, struct st_writer w,
@@ -365,7 +285,6 @@ static enum st_code segment_create(struct st_log *log, struct st_tail *tail)
     log->fd = fd;
     log->fd_segment = tail->counter + 1;
     log->fd_epoch = w.epoch;
-    log->fd_size = 0;
     int r = env->sync_directory(env->ctx, dir);
     if (r < 0) {
         /* Without a durable name its records would not be durable: try again next time. */
@@ -436,50 +355,29 @@ enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail)
     return code == ST_OK ? st_segment_ready(log, tail) : code;
 }
 
-void st_changes_tell(struct st_log *log)
-{
-    st_atomic_add(&log->page->changes, 1u);
-}
-
-enum st_code st_log_append_all(struct st_log *log, struct st_record *records, size_t count,
-                               struct st_hlc observed)
+enum st_code st_log_append(struct st_log *log, struct st_record *r, struct st_hlc observed)
 {
     struct st_tail tail;
     enum st_code code = st_segment_ready(log, &tail);
-    for (size_t i = 0; i < count; i++)
-        ST_ASSERT(count == 1 || records[i].new_count == 0);
+    if (code == ST_OK)
+        code = record_write(log, log->fd, st_log_writer(log), &tail, r, observed);
     if (code != ST_OK)
         return code;
-    /* Before the records are there, and once more when they are: who finds the word unchanged has not missed
-     * them, and has not read it while they were on their way. */
-    if (!log->quiet)
-        st_changes_tell(log);
-    uint64_t before = tail.counter;
-    code = records_write(log, log->fd, st_log_writer(log), &tail, records, count, observed);
-    if (tail.counter == before)
-        return code;
     st_page_set_tail(log->page, &tail);
-    if (code == ST_OK)
-        st_room_make(log, &tail);
-#ifndef ST_DEFECT_CHANGE_TOLD_EARLY
-    if (!log->quiet)
-        st_changes_tell(log);
-#endif
     st_point(log, "append.published");
-    return code;
+    return ST_OK;
 }
 
-enum st_code st_log_append(struct st_log *log, struct st_record *r, struct st_hlc observed)
+enum st_code st_log_write(struct st_log *log, struct st_record *r, bool flush)
 {
-    return st_log_append_all(log, r, 1, observed);
-}
-
-bool st_log_changes(const struct st_log *log, uint32_t *word)
-{
-    if (!st_page_valid(log))
-        return false;
-    *word = st_atomic_load(&log->page->changes);
-    return true;
+    enum st_code code = st_log_lock(log);
+    if (code != ST_OK)
+        return code;
+    code = st_log_append(log, r, (struct st_hlc){0});
+    st_log_unlock(log);
+    if (code != ST_OK || !flush)
+        return code;
+    return st_log_wait_durable(log, r->dot.writer.epoch, r->dot.counter);
 }
 
 static void context_forget(struct st_log *log)

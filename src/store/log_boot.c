@@ -28,7 +28,7 @@ void st_boot_recognize(struct st_log *log)
     uint32_t ours = st_boot_time(log), distance = ours - st_atomic_load(&page->boot_time);
     if (ours != 0 && (distance <= 1 || distance == UINT32_MAX))
         memcpy(log->boot_id, page->boot_id, sizeof log->boot_id);
-    else if (!log->read_only && st_page_valid(log) && st_log_can_store(log, page, sizeof *page))
+    else if (!log->read_only && st_page_valid(log) && st_page_can_store(log))
         st_atomic_store(&page->boot_time, ours); /* the clock was set */
 }
 

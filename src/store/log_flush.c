@@ -45,16 +45,10 @@ void st_page_publish(struct st_page *page, uint64_t epoch, uint64_t durable)
         ;
 }
 
-/* Those who sleep here, and those whose records are up to `counter`. */
-static void wake_all(struct st_log *log, uint64_t epoch, uint64_t counter)
+static void wake_all(struct st_log *log)
 {
-    struct st_page *page = log->page;
-    uint32_t wake = st_atomic_add(&page->wake, 1u);
-    /* On the value before, or, if somebody was that quick, on this one. */
-    uint32_t sleepers = st_atomic_load(&page->sleepers);
-    if ((sleepers & 0xffff) != 0 && ((wake - (sleepers >> 16)) & 0xffff) <= 1)
-        log->env->futex_wake_all(log->env->ctx, &page->wake);
-    st_posts_wake(log, epoch, counter);
+    st_atomic_add(&log->page->wake, 1u);
+    log->env->futex_wake_all(log->env->ctx, &log->page->wake);
 }
 
 void st_page_freeze(struct st_log *log, uint64_t epoch)
@@ -63,7 +57,7 @@ void st_page_freeze(struct st_log *log, uint64_t epoch)
     uint64_t tag = st_mark(epoch, 0) >> 48, old = st_atomic_load(&page->durable);
     while (old >> 48 == tag && !st_atomic_replace(&page->durable, &old, old | ST_MARK_FROZEN))
         ;
-    wake_all(log, epoch, UINT64_MAX);
+    wake_all(log);
 }
 
 /* Clears the mark of a flush, unless it is another's by now. */
@@ -179,19 +173,11 @@ static void flush_unlock(struct st_log *log)
     log->env->unlock(log->env->ctx, log->lock_fds[ST_LOCK_FLUSH]);
 }
 
-/* Those whom a flush has released, when its lock is free: before, they would find it held, and sleep again. */
-static void wake_released(struct st_log *log, uint64_t durable_before)
-{
-    uint64_t epoch = st_atomic_load(&log->page->epoch), durable = st_page_durable(log->page);
-    if (durable != durable_before)
-        wake_all(log, epoch, durable);
-}
-
 enum st_code st_flush_all(struct st_log *log)
 {
     ST_ASSERT(log->locked[ST_LOCK_APPEND]);
     const struct st_env *env = log->env;
-    uint64_t start = env->boot_ns(env->ctx), durable = st_page_durable(log->page);
+    uint64_t start = env->boot_ns(env->ctx);
     int r;
     while ((r = flush_lock_try(log)) == -EWOULDBLOCK &&
            env->boot_ns(env->ctx) - start < ST_FLUSH_STALL_NS)
@@ -206,7 +192,7 @@ enum st_code st_flush_all(struct st_log *log)
         code = rescue(log);
     if (r >= 0)
         flush_unlock(log);
-    wake_released(log, durable);
+    wake_all(log);
     struct st_tail tail;
     st_page_tail(log->page, &tail);
     if (code == ST_OK && st_page_durable(log->page) < tail.counter)
@@ -229,7 +215,7 @@ static enum st_code help(struct st_log *log)
     return code;
 }
 
-enum st_code st_log_not_in_time(struct st_log *log)
+static enum st_code not_in_time(struct st_log *log)
 {
     st_fail(&log->fault, ST_OUTCOME_UNKNOWN,
             "the write is in the log, but it was not flushed within %" PRIu64 " ms", log->wait_ms);
@@ -240,41 +226,26 @@ enum st_code st_log_not_in_time(struct st_log *log)
 
 /* What goes wrong here is no answer to the question whether the record is on disk: the verdict is, or the
  * time-out. */
-bool st_flush_try(struct st_log *log, bool stalled)
+static bool flush_try(struct st_log *log, bool stalled)
 {
     bool lost = stalled || !st_page_valid(log);
-    uint64_t durable = st_page_durable(log->page);
     if (!lost && flush_lock_try(log) >= 0) {
         enum st_code code = flush_once(log, &lost);
         flush_unlock(log);
-        wake_released(log, durable);
-        if (code == ST_OK && !lost)
+        if (code == ST_OK && !lost) {
+            wake_all(log);
             return true;
+        }
     }
     return lost && help(log) == ST_OK;
-}
-
-/* Somebody is about to sleep on this value of the word, if it still has that. */
-static void sleeper_add(struct st_page *page, uint32_t wake)
-{
-    uint32_t old = st_atomic_load(&page->sleepers), now;
-    do {
-        uint16_t later = (uint16_t)((old >> 16) - wake);
-        if (later != 0 && later < 0x8000 && (old & 0xffff) != 0)
-            return; /* it has another by now, on which others sleep */
-        now = later == 0 && (old & 0xffff) != 0xffff ? old + 1 : wake << 16 | 1;
-    } while (!st_atomic_replace(&page->sleepers, &old, now));
 }
 
 /* One round of helping or sleeping. */
 static void wait_round(struct st_log *log, uint32_t seen_wake, bool stalled)
 {
     const struct st_env *env = log->env;
-    if (st_flush_try(log, stalled)) {
-        st_posts_hand_over(log);
+    if (flush_try(log, stalled))
         return;
-    }
-    sleeper_add(log->page, seen_wake);
     /* Woken by a flush that did not cover it, and too quick to get its lock: the next flush is mostly of that
      * same process, and covers both, but it may be gone. */
     bool flushing = st_atomic_load(&log->page->flushing) != 0;
@@ -282,57 +253,32 @@ static void wait_round(struct st_log *log, uint32_t seen_wake, bool stalled)
                     flushing ? ST_SLEEP_NS_MAX : ST_SLEEP_NS_MAX / 20);
 }
 
-enum st_code st_log_verdict(struct st_log *log, uint64_t epoch, uint64_t counter)
-{
-    enum verdict v = verdict_of(log, epoch, counter);
-    return v == VERDICT_DURABLE   ? ST_OK
-           : v == VERDICT_UNKNOWN ? st_flush_unknown(log)
-                                  : ST_NOT_FOUND;
-}
-
 bool st_log_durable(const struct st_log *log, uint64_t epoch, uint64_t counter)
 {
     return log->page != NULL && verdict_of(log, epoch, counter) == VERDICT_DURABLE;
 }
 
-void st_patience_begin(struct st_log *log, struct st_patience *p)
-{
-    log->awaited++;
-    uint64_t now = log->env->boot_ns(log->env->ctx);
-    *p = (struct st_patience){.start = now, .moved = now};
-}
-
-bool st_patience_lasts(const struct st_log *log, struct st_patience *p, bool *stalled)
-{
-    uint64_t now = log->env->boot_ns(log->env->ctx), durable = st_page_durable(log->page);
-    if (now - p->start >= log->wait_ms * ST_NS_PER_MS)
-        return false;
-    if (durable != p->watermark)
-        p->moved = now;
-    p->watermark = durable;
-    *stalled = now - p->moved >= ST_FLUSH_STALL_NS;
-    if (*stalled)
-        p->moved = now;
-    return true;
-}
-
 enum st_code st_log_wait_durable(struct st_log *log, uint64_t epoch, uint64_t counter)
 {
     ST_ASSERT(!log->locked[ST_LOCK_APPEND] && log->page != NULL);
-    struct st_patience patience;
-    st_patience_begin(log, &patience);
+    const struct st_env *env = log->env;
+    uint64_t start = env->boot_ns(env->ctx), moved = start, watermark = 0;
     for (;;) {
         uint32_t wake = st_atomic_load(&log->page->wake);
-        bool stalled;
-        enum st_code code = st_log_verdict(log, epoch, counter);
-        if (code != ST_NOT_FOUND)
-            return code;
+        enum verdict verdict = verdict_of(log, epoch, counter);
+        if (verdict != VERDICT_WAIT)
+            return verdict == VERDICT_DURABLE ? ST_OK : st_flush_unknown(log);
 #ifdef ST_DEFECT_EARLY_ACK
         if (st_atomic_load(&log->page->flushing) != 0)
             return ST_OK;
 #endif
-        if (!st_patience_lasts(log, &patience, &stalled))
-            return st_log_not_in_time(log);
+        uint64_t now = env->boot_ns(env->ctx), durable = st_page_durable(log->page);
+        if (now - start >= log->wait_ms * ST_NS_PER_MS)
+            return not_in_time(log);
+        bool stalled = durable == watermark && now - moved >= ST_FLUSH_STALL_NS;
+        if (stalled || durable != watermark)
+            moved = now;
+        watermark = durable;
         wait_round(log, wake, stalled);
     }
 }

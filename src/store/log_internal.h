@@ -8,10 +8,7 @@
  *   log_epoch.c     when it may not be the log that it was, a new epoch
  *   log_tail.c      the locks and the tail rule
  *   log_append.c    segments, appending
- *   log_room.c      room for records that are to come
  *   log_flush.c     the durable watermark
- *   log_post.c      records left for whoever appends next
- *   log_commit.c    appended and on disk, by one for all
  *   log_open.c      opening, creating, repairing
  *   log_read.c      reading any writer's segments
  *   mend.c          a log that went two ways; see mend_internal.h
@@ -19,8 +16,14 @@
 #ifndef ST_STORE_LOG_INTERNAL_H
 #define ST_STORE_LOG_INTERNAL_H
 
-#include "store/log_post.h"
-#include "store/shared.h"
+#include "store/log.h"
+
+#define st_atomic_load(p)         __atomic_load_n((p), __ATOMIC_SEQ_CST)
+#define st_atomic_store(p, value) __atomic_store_n((p), (value), __ATOMIC_SEQ_CST)
+#define st_atomic_add(p, value)   __atomic_add_fetch((p), (value), __ATOMIC_SEQ_CST)
+/* Whether it was *expected, and is the value now; else *expected is what it was. */
+#define st_atomic_replace(p, expected, value)                                                      \
+    __atomic_compare_exchange_n((p), (expected), (value), false, __ATOMIC_SEQ_CST, __ATOMIC_SEQ_CST)
 
 #define ST_PAGE_MAGIC   0x53545031u /* "STP1" */
 #define ST_PAGE_VERSION 2u
@@ -98,8 +101,9 @@ enum st_code st_unused_end(struct st_log *log, const struct st_tail *tail);
 
 /* Maps the page, made if need be; a reader that cannot goes on without. */
 enum st_code st_page_map(struct st_log *log);
-/* Whether the disk has room, now, for a store into these bytes of a mapped file of the state (shared.h). */
-bool st_log_can_store(const struct st_log *log, void *p, size_t size);
+/* Whether the disk has room, now, for a store into the page. Where the file system copies on write (btrfs; XFS
+ * after a reflink), the first store after each write-back needs a new block, and raises SIGBUS if there is none. */
+bool st_page_can_store(const struct st_log *log);
 /* Says that it has none. */
 enum st_code st_log_no_space(struct st_log *log);
 /* The append lock is held: the page describes log->identity from now on, which ends at *tail. */
@@ -126,13 +130,6 @@ static inline uint64_t st_page_durable(const struct st_page *page)
 static inline bool st_page_frozen(const struct st_page *page)
 {
     return (st_atomic_load(&page->durable) & ST_MARK_FROZEN) != 0;
-}
-
-/* How many have gone to sleep since the word was changed last: those of earlier words were woken, or killed. */
-static inline uint32_t st_page_sleepers(const struct st_page *page)
-{
-    uint32_t sleepers = st_atomic_load(&page->sleepers);
-    return sleepers >> 16 == (st_atomic_load(&page->wake) & 0xffff) ? sleepers & 0xffff : 0;
 }
 
 /* Raises the watermark of an epoch, unless it is frozen or of another epoch. */
@@ -163,14 +160,6 @@ enum st_code st_mend_resume(struct st_log *log, bool *resumed);
 
 /* --- log_tail.c --------------------------------------------------------------------------------- */
 
-/* A guess, for who would not wait for it anyway: its holder may have been killed. */
-static inline bool st_log_seems_held(const struct st_log *log, enum st_lock_kind kind)
-{
-    return log->page != NULL && st_atomic_load(&log->page->holders[kind].process_id) != 0;
-}
-
-/* The append lock was not to be had: nothing was recorded. */
-enum st_code st_log_lock_timeout(struct st_log *log);
 /* ST_READ_ONLY, and what an agent in a sandbox can do. */
 enum st_code st_log_refuse(struct st_log *log);
 
@@ -199,33 +188,11 @@ enum st_code st_tail_from_files(struct st_log *log, struct st_tail *out);
 /* Cuts the file at tail->offset; what is behind that, but for room, is copied to quarantine first, durably. */
 enum st_code st_tail_cut(struct st_log *log, int fd, const struct st_tail *tail);
 
-/* --- log_room.c --------------------------------------------------------------------------------- */
-
-/* Far more records than are flushed at once, and a write that takes no longer than a flush. Bytes. */
-#ifndef ST_ROOM_SIZE
-#define ST_ROOM_SIZE 65536
-#endif
-/* Who has waited for the disk so often will again: a command makes no room. */
-#ifndef ST_ROOM_AFTER
-#define ST_ROOM_AFTER 4
-#endif
-
-/* Zeros where the power failed. */
+/* Version 0.1.0 left room behind the last record: empty lines, or zeros after a power failure. */
 static inline bool st_is_room(char c)
 {
     return c == '\n' || c == '\0';
 }
-
-/* The append lock is held for all of these. */
-
-/* log->line was written, up to *tail, to log->fd: makes room there if that has made the file longer, and it is
- * worth while. */
-void st_room_make(struct st_log *log, const struct st_tail *tail);
-/* Where room begins behind `offset`: there, when nothing else is; at *size, the file's, when there is none. */
-enum st_code st_room_begins(struct st_log *log, int fd, uint64_t offset, uint64_t *begin,
-                            uint64_t *size);
-/* For a handle that ends, without the lock: cuts off what it has made, unless others are at work. */
-void st_room_return(struct st_log *log);
 
 /* --- log_append.c ----------------------------------------------------------------------------- */
 
@@ -235,23 +202,9 @@ int st_write_all(const struct st_env *env, int fd, const void *buf, size_t n, ui
 enum st_code st_segment_open(struct st_log *log, uint64_t segment);
 void st_segment_close(struct st_log *log);
 
-/* Checks the record; the text is lent until the next one. Makes room for st_record_told(). */
-enum st_code st_draft_make(struct st_log *log, const struct st_record *r, struct st_draft *out);
 /* The append lock is held: the segment that the next record goes to, as log->fd; *tail is where. */
 enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail);
-/* Gives a draft the place behind *tail and moves *tail; its line is added to log->line. *head: dot,
- * previous, time, number, checksum. */
-enum st_code st_record_put(struct st_log *log, struct st_writer w, const struct st_draft *draft,
-                           struct st_hlc observed, struct st_tail *tail, struct st_record *head);
-/* Writes log->line. On failure nothing is left behind, or (*left) some of it, which the next to take the
- * lock will find. */
-enum st_code st_lines_write(struct st_log *log, int fd, uint64_t offset, bool *left);
 enum st_code st_cannot_append(struct st_log *log, int negative_errno);
-/* Fills in where the record stands, and the names of its new numbers. */
-void st_record_told(struct st_log *log, struct st_record *r, const struct st_record *head,
-                    struct st_str suffix);
-/* Before and after records that others have to look at, see st_log_changes(). */
-void st_changes_tell(struct st_log *log);
 
 /* Creates the first segment of writer w with one record that tells the context, flushed, and
  * sets *tail behind it; time and numbers go on from *last. */
@@ -274,22 +227,6 @@ enum st_code st_flush_all(struct st_log *log);
 
 /* A flush failed: ST_OUTCOME_UNKNOWN, and what can be done. */
 enum st_code st_flush_unknown(struct st_log *log);
-
-/* Flushes if nobody else does, or helps where somebody does not get on (`stalled`: for long). False: there
- * was nothing that this process could do. */
-bool st_flush_try(struct st_log *log, bool stalled);
-/* Somebody who waits until something is flushed. */
-struct st_patience {
-    uint64_t start,
-        moved; /* when it began; when the watermark rose last, or somebody helped. Nanoseconds */
-    uint64_t watermark;
-};
-void st_patience_begin(struct st_log *log, struct st_patience *p);
-/* False: its time is over. *stalled: for long nobody gets on; it is for the caller to help. */
-bool st_patience_lasts(const struct st_log *log, struct st_patience *p, bool *stalled);
-/* ST_NOT_FOUND: not known yet. ST_OUTCOME_UNKNOWN. */
-enum st_code st_log_verdict(struct st_log *log, uint64_t epoch, uint64_t counter);
-enum st_code st_log_not_in_time(struct st_log *log);
 
 /* --- log_read.c --------------------------------------------------------------------------------- */
 

@@ -30,11 +30,13 @@ void st_page_set_tail(struct st_page *page, const struct st_tail *tail)
     uint32_t changes = st_atomic_load(&page->tail_changes);
     memcpy(&page->tail[(changes + 1) % 2], tail, sizeof *tail);
     st_atomic_store(&page->tail_changes, changes + 1);
+    st_atomic_add(&page->changes, 1u);
 }
 
-bool st_log_can_store(const struct st_log *log, void *p, size_t size)
+bool st_page_can_store(const struct st_log *log)
 {
-    return !log->copies_on_write || log->env->map_prepare(log->env->ctx, p, size) == 0;
+    return !log->copies_on_write ||
+           log->env->map_prepare(log->env->ctx, log->page, sizeof *log->page) == 0;
 }
 
 enum st_code st_log_no_space(struct st_log *log)
@@ -98,11 +100,9 @@ void st_page_begin(struct st_log *log, const struct st_tail *tail)
     memcpy(page->boot_id, log->boot_id, 16);
     st_atomic_store(&page->boot_time, st_boot_time(log));
     st_atomic_store(&page->epoch, log->identity.epoch);
-    st_atomic_add(&page->changes, 1u);
     st_page_set_tail(page, tail);
     st_atomic_store(&page->durable, st_mark(log->identity.epoch, tail->counter));
     st_atomic_store(&page->magic, ST_PAGE_MAGIC);
     st_atomic_add(&page->wake, 1u);
     log->env->futex_wake_all(log->env->ctx, &page->wake);
-    st_posts_wake(log, log->identity.epoch, UINT64_MAX);
 }

@@ -47,11 +47,6 @@ static enum st_code lock_timeout(struct st_log *log, enum st_lock_kind kind, uin
                                 "that process is stopped");
 }
 
-enum st_code st_log_lock_timeout(struct st_log *log)
-{
-    return lock_timeout(log, ST_LOCK_APPEND, log->wait_ms);
-}
-
 enum st_code st_log_refuse(struct st_log *log)
 {
     if (log->epochs_used_up)
@@ -89,7 +84,7 @@ enum st_code st_log_take(struct st_log *log, enum st_lock_kind kind, uint64_t wa
     }
     if (r < 0)
         return st_fail_system(&log->fault, r, "cannot lock %s", log->dir);
-    if (log->page != NULL && !st_log_can_store(log, log->page, sizeof *log->page)) {
+    if (log->page != NULL && !st_page_can_store(log)) {
         env->unlock(env->ctx, log->lock_fds[kind]);
         return st_log_no_space(log);
     }
@@ -107,12 +102,44 @@ void st_log_drop(struct st_log *log, enum st_lock_kind kind)
 {
     if (!log->locked[kind])
         return;
-    if (log->page != NULL && st_log_can_store(log, log->page, sizeof *log->page))
+    if (log->page != NULL && st_page_can_store(log))
         log->page->holders[kind].process_id = 0;
     log->env->unlock(log->env->ctx, log->lock_fds[kind]);
     log->locked[kind] = false;
 }
 /* --- the tail --------------------------------------------------------------------------------- */
+
+/* Where room begins behind `offset`: there, if nothing else follows; at *size, the file's, if there is none. */
+static enum st_code room_begins(struct st_log *log, int fd, uint64_t offset, uint64_t *begin,
+                                uint64_t *size)
+{
+    const struct st_env *env = log->env;
+    struct st_file_info info;
+    char buf[4096];
+    int r = env->fstat(env->ctx, fd, &info);
+    if (r < 0)
+        return st_fail_system(&log->fault, r, "cannot look at the log in %s", log->dir);
+    *begin = offset;
+    *size = info.size;
+    for (uint64_t at = offset; at < *size;) {
+        size_t want = *size - at < sizeof buf ? (size_t)(*size - at) : sizeof buf;
+        ssize_t n = env->pread(env->ctx, fd, buf, want, at);
+        if (n < 0)
+            return st_fail_system(&log->fault, (int)n, "cannot read the log in %s", log->dir);
+        if (n == 0)
+            break;
+        for (size_t i = (size_t)n; i > 0; i--)
+            if (!st_is_room(buf[i - 1])) {
+                *begin = at + i;
+                break;
+            }
+        at += (uint64_t)n;
+    }
+    /* A line's own newline is no room. */
+    if (*begin > offset && *begin < *size)
+        ++*begin;
+    return ST_OK;
+}
 
 enum st_code st_tail_scan(struct st_log *log, int fd, struct st_writer w, struct st_tail *tail,
                           uint64_t last, bool *broken)
@@ -136,7 +163,7 @@ enum st_code st_tail_scan(struct st_log *log, int fd, struct st_writer w, struct
     if (code != ST_OK)
         return code;
     uint64_t begin = tail->offset, size;
-    code = st_room_begins(log, fd, tail->offset, &begin, &size);
+    code = room_begins(log, fd, tail->offset, &begin, &size);
     *broken = begin > tail->offset;
     return code;
 }
@@ -193,7 +220,7 @@ static enum st_code quarantine(struct st_log *log, int fd, const struct st_tail 
 enum st_code st_tail_cut(struct st_log *log, int fd, const struct st_tail *tail)
 {
     uint64_t begin, size;
-    enum st_code code = st_room_begins(log, fd, tail->offset, &begin, &size);
+    enum st_code code = room_begins(log, fd, tail->offset, &begin, &size);
     if (code == ST_OK && begin > tail->offset)
         code = quarantine(log, fd, tail, begin);
     if (code != ST_OK || size <= tail->offset)
@@ -245,7 +272,6 @@ static enum st_code tail_verify(struct st_log *log)
         return st_fail_system(&log->fault, r, "cannot look at the log in %s", log->dir);
     if (info.unlinked)
         return st_log_replaced(log);
-    log->fd_size = info.size;
 #ifndef ST_DEFECT_NO_TAIL_CHECK
     if (info.size < tail.offset)
         return tail_lost(log, &tail, "was cut");
@@ -262,10 +288,8 @@ static enum st_code tail_verify(struct st_log *log)
         code = st_tail_scan(log, log->fd, st_log_writer(log), &tail, UINT64_MAX, &broken);
         if (code == ST_OK && broken)
             code = st_tail_cut(log, log->fd, &tail);
-        if (code == ST_OK) {
+        if (code == ST_OK)
             st_page_set_tail(log->page, &tail);
-            st_atomic_add(&log->page->changes, 1u); /* whatever it was that they wrote */
-        }
     }
 #endif
     return code;
