@@ -124,8 +124,8 @@ class Session(unittest.TestCase):
         self.servers.append(server)
         return server
 
-    def cli(self, *args, agent="ann"):
-        return subprocess.run([STRATA, *args], cwd=self.place.name, check=True, capture_output=True,
+    def cli(self, *args, agent="ann", program=STRATA):
+        return subprocess.run([program, *args], cwd=self.place.name, check=True, capture_output=True,
                               text=True, env={**os.environ, "STRATA_AGENT": agent}).stdout
 
     def error(self, message, code):
@@ -317,7 +317,8 @@ class Session(unittest.TestCase):
         self.assertEqual([c["key"] for c in commands if c["command"] == "lease-renew"], ["#1"] * 10)
         self.assertEqual(len([c for c in commands if c["command"] == "reserve" and c["token"] != 0]), 10)
         self.assertNotIn("lease-lapse", [c["command"] for c in commands])
-        self.assertGreater(json.loads(self.cli("agent", "list", "--json"))["data"]["agents"][0]["beat_at"], beat)
+        later = self.cli("agent", "list", "--json", program=os.environ["STRATA_MORTAL"])  # on the same clock
+        self.assertGreater(json.loads(later)["data"]["agents"][0]["beat_at"], beat)
 
     def test_who_holds_something_is_not_forgotten_for_another(self):
         s = self.start()
