@@ -126,17 +126,10 @@ static void test_what_touches_the_entity_is_seen(void **state)
     strata_close(b);
 }
 
-static void index_written(struct stat *out)
-{
-    assert_int_equal(stat(world_file("w", "index-7.db-wal"), out), 0);
-}
-
 static void has_none(strata *s, const char *entity)
 {
     assert_int_equal(strata_fact_get(s, entity, "y", 0, &(strata_attribute){0}), STRATA_NOT_FOUND);
 }
-
-static strata *asked;
 
 /* The files are put back to an earlier moment, in place, under a process that goes on. */
 static void put_back(const char *name, unsigned again)

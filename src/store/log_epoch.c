@@ -24,6 +24,13 @@ enum st_code st_random_id(struct st_log *log, uint64_t *out)
     return ST_OK;
 }
 
+/* What the page tells of the old log. */
+struct end {
+    uint64_t watermark; /* up to here it was on disk */
+    bool cut;           /* what is behind it does not count */
+    bool copied;        /* the state was copied or restored: the page tells nothing */
+};
+
 struct settled {
     struct st_tail tail;      /* of the old log */
     struct st_vector context; /* all that this replica has: the old log's context and itself */
@@ -58,9 +65,10 @@ static enum st_code damaged(struct st_log *log, struct st_writer w, const struct
 
 /* Scans one segment of the old log, cuts what is broken, flushes what stays. *more: the next
  * segment follows without a gap. */
-static enum st_code settle_segment(struct st_log *log, struct st_writer w, uint64_t watermark,
-                                   bool cut, struct st_tail *tail, bool *more)
+static enum st_code settle_segment(struct st_log *log, struct st_writer w, const struct end *end,
+                                   struct st_tail *tail, bool *more)
 {
+    uint64_t watermark = end->watermark;
     const struct st_env *env = log->env;
     char path[ST_PATH_SIZE];
     *more = false;
@@ -76,11 +84,14 @@ static enum st_code settle_segment(struct st_log *log, struct st_writer w, uint6
     /* A frozen log ends at its watermark: what the page cache shows behind that may be lost on
      * disk. */
     struct st_tail scan = *tail;
-    code = st_tail_scan(log, fd, w, &scan, cut ? watermark : UINT64_MAX, &broken);
+    code = st_tail_scan(log, fd, w, &scan, end->cut ? watermark : UINT64_MAX, &broken);
     if (code == ST_OK && scan.counter < watermark && broken && !log->repairing)
         code = damaged(log, w, &scan, watermark);
     if (code == ST_OK && (scan.counter >= watermark || log->repairing))
         code = st_tail_cut(log, fd, &scan);
+    /* What looks like another boot may be this one, seen from a sandbox. */
+    if (code == ST_OK && !end->copied && scan.counter > watermark)
+        code = st_write_again(log, fd, &scan, watermark);
     if (code == ST_OK) {
         int r = env->fdatasync(env->ctx, fd);
         if (r < 0)
@@ -93,13 +104,6 @@ static enum st_code settle_segment(struct st_log *log, struct st_writer w, uint6
     }
     return code;
 }
-
-/* What the page tells of the old log. */
-struct end {
-    uint64_t watermark; /* up to here it was on disk */
-    bool cut;           /* what is behind it does not count */
-    bool copied;        /* the state was copied or restored: the page tells nothing */
-};
 
 /*
  * Ends the old epoch for every process: flushes it if that can still be done, then freezes the
@@ -202,7 +206,7 @@ static enum st_code settle(struct st_log *log, struct st_writer w, const struct 
             next.offset = 0;
         }
         uint64_t before = tail.counter;
-        code = settle_segment(log, w, watermark, old_end->cut, &next, &more);
+        code = settle_segment(log, w, old_end, &next, &more);
         if (code == ST_OK && next.counter > before)
             tail = next;
     }

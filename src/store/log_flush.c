@@ -104,6 +104,31 @@ static enum st_code flush_to(struct st_log *log, uint64_t target)
     return r < 0 ? st_flush_unknown(log) : ST_OK;
 }
 
+enum st_code st_write_again(struct st_log *log, int fd, const struct st_tail *tail,
+                            uint64_t durable)
+{
+    struct st_log_reader r;
+    enum st_code code = st_log_reader_open(&r, log->env, log->alloc, log->dir, st_log_writer(log));
+    st_log_reader_seek(&r, tail->segment, 0, tail->segment - 1, 0);
+    r.checksum_known = false;
+    r.one_segment = true;
+    while (code == ST_OK && r.counter < tail->counter) {
+        struct st_str line;
+        struct st_record head;
+        code = st_log_reader_next(&r, &line, &head);
+        if (code != ST_OK || r.counter <= durable)
+            continue;
+        int e = st_write_all(log->env, fd, line.p, line.n, r.line_offset);
+        if (e < 0)
+            code = st_fail_system(&r.fault, e, "cannot write to the log in %s", log->dir);
+    }
+    if (code != ST_OK)
+        st_fail(&log->fault, code == ST_NO_SPACE ? code : ST_IO,
+                "cannot write the end of the log in %s again", log->dir);
+    st_log_reader_close(&r);
+    return code == ST_OK ? ST_OK : log->fault.code;
+}
+
 /* The append lock is held and the flush lock is, or its holder does not move: writes what is
  * above the watermark again, in place, and flushes it. */
 static enum st_code rescue(struct st_log *log)
@@ -118,23 +143,7 @@ static enum st_code rescue(struct st_log *log)
     enum st_code code = st_segment_open(log, tail.segment);
     if (code != ST_OK)
         return code;
-    struct st_log_reader r;
-    code = st_log_reader_open(&r, log->env, log->alloc, log->dir, st_log_writer(log));
-    st_log_reader_seek(&r, tail.segment, 0, tail.segment - 1, 0);
-    r.checksum_known = false;
-    r.one_segment = true;
-    while (code == ST_OK && r.counter < tail.counter) {
-        struct st_str line;
-        struct st_record head;
-        code = st_log_reader_next(&r, &line, &head);
-        if (code != ST_OK || r.counter <= durable)
-            continue;
-        int e = st_write_all(log->env, log->fd, line.p, line.n, r.line_offset);
-        if (e < 0)
-            code = st_fail_system(&r.fault, e, "cannot write to the log in %s", log->dir);
-    }
-    st_log_reader_close(&r);
-    if (code == ST_OK)
+    if (st_write_again(log, log->fd, &tail, durable) == ST_OK)
         return flush_to(log, tail.counter);
     /* What the page cache held is gone: those who wait cannot be told more. */
     st_page_freeze(log, log->identity.epoch);

@@ -225,6 +225,11 @@ enum st_code st_context_read(struct st_log *log, struct st_writer w, const struc
 /* The append lock is held: makes everything up to the tail durable. */
 enum st_code st_flush_all(struct st_log *log);
 
+/* Writes the records of the tail's segment above `durable` again, in place. After a failed flush the kernel
+ * may show pages that it will never write. */
+enum st_code st_write_again(struct st_log *log, int fd, const struct st_tail *tail,
+                            uint64_t durable);
+
 /* A flush failed: ST_OUTCOME_UNKNOWN, and what can be done. */
 enum st_code st_flush_unknown(struct st_log *log);
 
