@@ -11,7 +11,7 @@ ldflags=-Wl,--wrap=st_env_posix
 test_of() {
     case $1 in
     '') ;;
-    DISPLACED_UNSEEN | LAST_WRITER_WINS | PLAIN_RENAME) echo views test_document_written_in_between ;;
+    DISPLACED_UNSEEN | PLAIN_RENAME) echo views test_document_written_in_between ;;
     DROPS_NEWEST_MARKS) echo files test_marks_that_are_full ;;
     EXCLUDE_UNLOCKED) echo files test_many_trees_one_exclude_file ;;
     GIT_EDITS) echo documents test_git_takes_an_older_text ;;
@@ -20,8 +20,7 @@ test_of() {
     MERGE_IGNORES_STATE) echo view_merge test_board_with_both_logs ;;
     MERGE_KEEPS_DELETED) echo view_merge test_facts_without_logs ;;
     MERGE_TRUSTS_STATE) echo view_merge test_board_without_logs ;;
-    MERGED_FORGOTTEN) echo documents test_an_overlap_that_stays_open ;;
-    ONE_ANCESTOR) echo documents test_merged_crosswise ;;
+    LINES_ONE_ADDITION | LINES_UNTOLD) echo lines test_merge ;;
     ONE_NAME_BESIDE) echo files test_same_rendering_in_two_trees ;;
     QUEUE_ANEW) echo queue test_written_anew ;;
     QUEUE_KNOWS_ALL) echo view_merge test_queue_without_logs ;;
@@ -42,8 +41,10 @@ test_of() {
 caught_by() {
     test_of "$1" | while read -r name TEST; do
         export TEST
-        link "test_lib_$name" "$1" tests/lib_world.c tests/file_tools.c "tests/test_lib_$name.c"
-        if fails "test_lib_$name" 100; then
+        program=test_lib_$name
+        [ "$name" != lines ] || program=test_lines
+        link "$program" "$1" tests/lib_world.c tests/file_tools.c "tests/$program.c"
+        if fails "$program" 100; then
             failed_tests
             break
         fi

@@ -18,7 +18,7 @@ test_of() {
     END_WITHOUT_TOKEN | NO_COPY) echo tasks test_a_claim_is_one_agents ;;
     INDEX_AHEAD) echo index 'test_index_ahead*' ;;
     NAME_BEFORE_FLUSH) echo merge test_named_only_when_on_disk ;;
-    MEND_BASES_STAY) echo mend test_bases_are_forgotten ;;
+    MEND_BASES_STAY) echo mend test_bases_are_forgotten_by_append ;;
     MEND_CACHES_STAY) echo mend test_edits_replace_what_they_replaced ;;
     MEND_NEEDS_UNSEEN) echo mend test_told_where_it_cannot_be_mended ;;
     MEND_UNPLANNED) echo mend test_killed_at_every_step ;;

@@ -243,6 +243,23 @@ static void test_bases_are_forgotten(void **state)
     world_run("grep -qx three a/notes.md");
 }
 
+/* So was its last line: an appended line must not hang on what has that name now. */
+static void test_bases_are_forgotten_by_append(void **state)
+{
+    (void)state;
+    fork_it();
+    world_run("echo one >a/notes.md");
+    strata *s = world_open("a", "anna");
+    ok(s, strata_track(s, "notes.md"));
+    ok(s, strata_append(s, "notes.md", "two", STRATA_NUL));
+    take_published();
+    ok(s, strata_append(s, "notes.md", "three", STRATA_NUL));
+    strata_close(s);
+    world_run("test \"$(xargs <a/notes.md)\" = 'one two three'");
+    world_run("cd a/.strata/log && new=$(ls | tail -1) && grep -aq \"$new-[0-9]*:0>.,.v.:.three\" "
+              "$new/*");
+}
+
 /* Somebody has taken in a record that needs what was published, and so has the state that was put
  * back: which of the two lives it has seen is not known any more. */
 static void test_told_where_it_cannot_be_mended(void **state)
@@ -304,6 +321,7 @@ int main(void)
         TEST(test_reboots_in_between),
         TEST(test_edits_replace_what_they_replaced),
         TEST(test_bases_are_forgotten),
+        TEST(test_bases_are_forgotten_by_append),
         TEST(test_told_where_it_cannot_be_mended),
         TEST(test_killed_at_every_step),
     };
