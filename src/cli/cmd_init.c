@@ -1,5 +1,6 @@
 /* cmd_init.c - init, uninit. */
 #include "cli/cli.h"
+#include "cli/git_call.h"
 #include "cli/git_merge.h"
 #include "cli/git_records.h"
 #include "cli/wire.h"
@@ -7,6 +8,7 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* Who joins has the records at once; sending its own is asked for by `strata sync`. */
 static void take_first(struct cli *c, const char *dir, const strata_init_result *joined)
@@ -32,6 +34,52 @@ static void take_first(struct cli *c, const char *dir, const strata_init_result 
     else
         cli_warn(c, "its records are not here yet: %s; try `strata sync`", error.message);
     strata_close(s);
+}
+
+static bool ask_git_records(const struct cli *c, const char *remote)
+{
+    char name[512];
+    if (c->json || c->quiet || cli_given(c, OPT_YES) || !isatty(STDIN_FILENO) ||
+        !isatty(STDERR_FILENO))
+        return false;
+    (void)fprintf(
+        stderr,
+        "Records can travel with commits. Then all readers of %s can read them, from now on.\n",
+        cli_clean(remote, name, sizeof name));
+    return git_records_ask(remote);
+}
+
+/* The hook sends only to a remote that a sync has agreed to, so one sync comes first. */
+static int offer_git_records(struct cli *c, const char *dir, const strata_init_result *made)
+{
+    char url[8];
+    const char *remote = made->joined ? made->remote : "origin";
+    const char *const ask[] = {"remote", "get-url", "--", remote, NULL};
+    bool given = cli_given(c, OPT_GIT_RECORDS);
+    if (!given && !made->created)
+        return 0;
+    if (git_call(dir, ask, url, sizeof url) != 0)
+        return given
+                   ? cli_error(c, STRATA_INVALID, "name one: `strata sync REMOTE --git-records`",
+                               "the workspace is set up, but %s is no remote of this clone", remote)
+                   : 0;
+    if (!given && !ask_git_records(c, remote))
+        return 0;
+    strata_sync_options options = {.size = sizeof options,
+                                   .dir = dir,
+                                   .remote = remote,
+                                   .agreed = true,
+                                   .network_ms = c->wait_ms};
+    strata_sync_result result;
+    c->dir = dir;
+    int status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_sync(c->s, &options, &result);
+    status = code == STRATA_OK ? git_records_add(c, dir, remote) : cli_fail(c, code);
+    if (status == 0)
+        cli_note(c, "records travel with the commits of %s; `strata uninit` ends that", remote);
+    return status;
 }
 
 static json_t *agents_json(const strata_init_result *made, const struct wire_report *report)
@@ -83,6 +131,8 @@ int cmd_init(struct cli *c)
         cli_note(c, "it keeps its name %s", result.name);
     if (c->repeat_count > 0 && !options.dry_run)
         status = git_merge_add(c, dir, c->repeated, c->repeat_count);
+    if (status == 0 && !options.dry_run)
+        status = offer_git_records(c, dir, &result);
     if (status != 0) {
         json_decref(agents);
         return status;

@@ -3,7 +3,6 @@
  * and again.
  */
 #include "cli/cli.h"
-#include "cli/git_merge.h"
 #include "cli/git_records.h"
 
 #include <stdlib.h>
@@ -60,21 +59,6 @@ static int ask(void *arg, const strata_sync_offer *offer)
     bool read = fgets(answer, sizeof answer, stdin) != NULL;
     y->agreed = read && (answer[0] == 'y' || answer[0] == 'Y');
     return y->agreed;
-}
-
-/* Records that travel with commits change the clone, so that is a question of its own. */
-static bool ask_git_records(const char *remote)
-{
-    char answer[16], name[512];
-    (void)fprintf(
-        stderr,
-        "Shall `git fetch` bring the records of %s, too, `git push` send yours before the "
-        "commits, and Git merge tracked files with strata?\nThat changes the configuration of this "
-        "clone and its hook pre-push; `strata "
-        "uninit` takes it back. [y/N] ",
-        cli_clean(remote, name, sizeof name));
-    (void)fflush(stderr);
-    return fgets(answer, sizeof answer, stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y');
 }
 
 static void progress(void *arg, const char *step)
@@ -163,13 +147,12 @@ static int git_records(struct syncing *y, const char *remote)
 {
     bool named = strpbrk(remote, ":/") == NULL; /* an address has no configuration */
     bool wanted =
-        cli_given(y->c, OPT_GIT_RECORDS) || (y->agreed && named && ask_git_records(remote));
+        cli_given(y->c, OPT_GIT_RECORDS) || (y->agreed && named && git_records_ask(remote));
     y->agreed = false;
     if (!wanted || cli_given(y->c, OPT_DRY_RUN))
         return 0;
     const char *dir = y->c->dir != NULL ? y->c->dir : ".";
-    int status = git_records_add(y->c, dir, remote);
-    return status == 0 ? git_merge_tracked(y->c, dir) : status;
+    return git_records_add(y->c, dir, remote);
 }
 
 static int sync_one(struct syncing *y, const char *remote)

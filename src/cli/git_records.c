@@ -2,6 +2,7 @@
 #include "cli/git_records.h"
 
 #include "cli/git_call.h"
+#include "cli/git_merge.h"
 #include "cli/user_file.h"
 
 #include <errno.h>
@@ -257,6 +258,21 @@ static bool hook_there(const char *dir)
 
 /* --- both ------------------------------------------------------------------------------------- */
 
+/* Records that travel with commits change the clone, so that is a question of its own. */
+bool git_records_ask(const char *remote)
+{
+    char answer[16], name[512];
+    (void)fprintf(
+        stderr,
+        "Shall `git fetch` bring the records of %s, too, `git push` send yours before the "
+        "commits, and Git merge tracked files with strata?\nThat changes the configuration of this "
+        "clone and its hook pre-push; `strata "
+        "uninit` takes it back. [y/N] ",
+        cli_clean(remote, name, sizeof name));
+    (void)fflush(stderr);
+    return fgets(answer, sizeof answer, stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y');
+}
+
 int git_records_add(struct cli *c, const char *dir, const char *remote)
 {
     char url[8];
@@ -267,7 +283,9 @@ int git_records_add(struct cli *c, const char *dir, const char *remote)
     int status = remotes_add(c, strata_state_dir(c->s), remote);
     if (status == 0)
         status = refspec_add(c, dir, remote);
-    return status == 0 ? hook_add(c, dir) : status;
+    if (status == 0)
+        status = hook_add(c, dir);
+    return status == 0 ? git_merge_tracked(c, dir) : status;
 }
 
 int git_records_remove(struct cli *c, const char *dir, bool *removed)

@@ -10,7 +10,10 @@
 
 #include "cli/cli.h"
 
-/* An exit status. What a person has to do by hand is a warning. `dir`: in the repository. */
+/* Asks the person at the terminal. */
+bool git_records_ask(const char *remote);
+/* Git merges tracked files with strata then, too.
+ * An exit status. What a person has to do by hand is a warning. `dir`: in the repository. */
 int git_records_add(struct cli *c, const char *dir, const char *remote);
 /* Takes both back. */
 int git_records_remove(struct cli *c, const char *dir, bool *removed);

@@ -164,7 +164,7 @@ const struct cli_option cli_options[OPT_COUNT] = {
 const struct cli_command cli_commands[] = {
     {"init", "[DIR]", 0, 1,
      ON(OPT_NAME) | ON(OPT_DRY_RUN) | ON(OPT_JOIN) | ON(OPT_NEW) | ON(OPT_AGENTS) |
-         ON(OPT_AGENTS_MD) | ON(OPT_YES) | ON(OPT_GIT_MERGE),
+         ON(OPT_AGENTS_MD) | ON(OPT_YES) | ON(OPT_GIT_MERGE) | ON(OPT_GIT_RECORDS),
      "set up a workspace, or say where it is",
      "Makes the state directory: in a Git repository inside its .git directory, shared by all "
      "work trees and never tracked; elsewhere .strata in DIR. No file of yours is changed. "
@@ -173,6 +173,9 @@ const struct cli_command cli_commands[] = {
      "of that one, and takes in its records. When a remote cannot be asked, nothing is made.\n\n"
      "--git-merge sets `merge-driver` up for this clone, in its configuration and .git/info/attributes; "
      "`strata uninit` takes that back.\n\n"
+     "--git-records sends the records to the remote (the one that is joined, or origin), where all its "
+     "readers can read them, and lets them travel with commits from then on. At a terminal, a new copy "
+     "asks whether to do that.\n\n"
      "--agents writes a plugin into the state directory and asks before it calls `claude`, `codex` or "
      "`openclaw` to make Strata known there; without a terminal it prints what is left to do. With "
      "--dry-run it prints what it would ask for.",
