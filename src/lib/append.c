@@ -1,6 +1,6 @@
 /*
- * append.c - one line at the end of a file. Of a tracked one it becomes a version first and goes into
- * the file then, so that it is kept whoever writes the file meanwhile.
+ * append.c - one line at the end of a file. Of a tracked one it is recorded first and goes into
+ * the file then, so that it is kept whatever writes the file meanwhile.
  */
 #include "lib/files.h"
 
@@ -70,7 +70,7 @@ int strata_append(strata *s, const char *given, const char *text, size_t size)
     if (line.n > ST_VALUE_SIZE_MAX)
         return st_lib_fail(s, ST_LIMIT, "the text is %zu bytes long; the limit is %d", line.n,
                            ST_VALUE_SIZE_MAX);
-    int code = st_files_begin(s);
+    int code = st_files_begin_in_turn(s);
     if (code != STRATA_OK)
         return code;
     code = st_files_relative(s, given, relative);

@@ -28,7 +28,7 @@ static void name_author(struct st_files *f)
     const char *base = strrchr(f->root, '/');
     base = base != NULL ? base + 1 : f->root;
     if (st_agent_check(st_str_of(base)) == ST_OK)
-        snprintf(f->agent, sizeof f->agent, "%s", base);
+        snprintf(f->agent, sizeof f->agent, "%.*s", ST_AGENT_SIZE_MAX, base);
 }
 
 /* STRATA_OK; STRATA_NOT_FOUND: there is no work tree here (then s->files stays NULL). */
@@ -244,7 +244,7 @@ static int append(strata *s, struct st_str agent, struct st_op *ops, size_t coun
                   struct st_record *last)
 {
     struct st_record r = {.agent = agent, .ops = ops, .op_count = count};
-    enum st_code code = st_log_write(&s->log, &r, false);
+    enum st_code code = st_version_write(s, &r, false, false);
     st_lib_log_notices(s);
     *last = r;
     return code == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
@@ -310,11 +310,14 @@ static int files_lock(strata *s, uint64_t wait_ms)
 {
     char path[ST_PATH_SIZE + 8];
     snprintf(path, sizeof path, "%s/lock", s->files->home);
-    return st_files_lock(s, path, &s->files->lock_fd, wait_ms);
+    int code = st_files_lock(s, path, &s->files->lock_fd, wait_ms);
+    s->files->busy = code == ST_TIMEOUT;
+    return code;
 }
 
 static void files_unlock(strata *s)
 {
+    (void)futimens(s->files->lock_fd, NULL); /* for st_files_begin_in_turn() */
     s->log.env->unlock(s->log.env->ctx, s->files->lock_fd);
 }
 
@@ -364,6 +367,20 @@ int st_files_begin(strata *s)
     if (code != STRATA_OK)
         files_unlock(s);
     return code;
+}
+
+int st_files_begin_in_turn(strata *s)
+{
+    char path[ST_PATH_SIZE + 8];
+    if (st_files_find(s) != STRATA_OK)
+        return st_files_begin(s);
+    snprintf(path, sizeof path, "%s/lock", s->files->home);
+    for (;;) {
+        int64_t released_ns = st_file_mtime_ns(path);
+        int code = st_files_begin(s);
+        if (code != ST_TIMEOUT || !s->files->busy || st_file_mtime_ns(path) == released_ns)
+            return code;
+    }
 }
 
 int st_files_end(strata *s, int code)

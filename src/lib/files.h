@@ -40,6 +40,7 @@ struct st_files {
     struct st_file_stamp
         stamps[2]; /* of the lists that `registry` was read from; 0: there was none */
     int lock_fd;
+    bool busy;                         /* at the last try, another process had the lock */
     bool loaded, changed, changed_set; /* changed_set: entries came or went */
     strata_files_result *result;
     struct st_watch *watch; /* NULL until strata_files_wait() */
@@ -63,6 +64,8 @@ int st_files_list(strata *s);
  * right. st_files_end() after STRATA_OK saves the list, and returns `code` unless that is STRATA_OK. */
 int st_files_begin(strata *s);
 int st_files_end(strata *s, int code);
+/* As st_files_begin(), but it waits as long as the lock goes from one process to the next. */
+int st_files_begin_in_turn(strata *s);
 
 /* A path given by a person to one of the work tree, without symbolic links. */
 int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE]);
@@ -131,7 +134,7 @@ int st_document_update(strata *s, struct st_entry *e, unsigned why);
 int st_document_take(strata *s, struct st_entry *e);
 /* Takes in what was edited, then adds a line at the end, of the handle's agent; it is recorded before the file has
  * it. */
-int st_document_append(strata *s, struct st_entry *e, struct st_str line);
+int st_document_append(strata *s, struct st_entry *e, struct st_str text);
 /* As st_view_absorb(). */
 int st_document_absorb(strata *s, struct st_entry *e, struct st_str unseen, struct st_str now);
 

@@ -83,7 +83,7 @@ static int write_record(struct keeping *k)
                           .op_count = k->count};
     if (k->count == 0)
         return STRATA_OK;
-    enum st_code code = st_log_write(&k->s->log, &r, false);
+    enum st_code code = st_version_write(k->s, &r, false, false);
     st_lib_log_notices(k->s);
     if (code != ST_OK)
         return st_lib_fault(k->s, &k->s->log.fault);

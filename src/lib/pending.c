@@ -203,7 +203,7 @@ static int write_op(strata *s, struct st_op *op, strata_written *written)
 {
     struct st_record r = {
         .agent = st_str_of(s->agent), .incarnation = s->incarnation, .ops = op, .op_count = 1};
-    enum st_code code = st_log_write(&s->log, &r, false);
+    enum st_code code = st_version_write(s, &r, false, false);
     st_lib_log_notices(s);
     return code == ST_OK ? written_op(s, &r, written) : st_lib_fault(s, &s->log.fault);
 }
