@@ -92,6 +92,7 @@ strong_sources = files(
 files_sources = files(
   'files/block.c',
   'files/edit.c',
+  'files/fences.c',
   'files/kept.c',
   'files/lines.c',
   'files/queue_knows.c',
@@ -146,6 +147,7 @@ lib_sources = files(
   'lib/document_git.c',
   'lib/document_join.c',
   'lib/document_merge.c',
+  'lib/document_standins.c',
   'lib/documents.c',
   'lib/entity.c',
   'lib/facts.c',

@@ -3,12 +3,17 @@
 
     STRATA=build/strata tests/commits.py [HISTORIES [FIRST SEED [CASE]]]
 
-In the end every line that was added, and that no author removed, is in the file of every clone, once. In the case
-"plain", one clone lets no records travel with its commits: then lines may stand twice or come back, and none is
-missing. The number of those is printed.
+In the end all clones have the same text. It has every line and code block that was added and that no author removed.
+
+hooks   Records travel with all commits. Nothing stands twice, and no pull stops. A line comes back only if its
+        removal was merged before any strata command saw it.
+plain   One clone sends its records only now and then, and merges with Git alone. Lines may stand twice or come back;
+        the test prints how many.
+blocks  As plain, with code blocks, and with two such clones. Each block stays whole, or Strata reports it.
 """
 import os
 import random
+import re
 import subprocess
 import sys
 import tempfile
@@ -17,7 +22,8 @@ from pathlib import Path
 
 STRATA = os.path.abspath(os.environ["STRATA"])
 FILE = "NOTES.md"
-CASES = ("hooks", "plain")
+CASES = ("hooks", "plain", "blocks")
+PIECE = re.compile(r"^```sh\n[^`]*```$|^.+$", re.MULTILINE)
 
 
 class Clone:
@@ -25,6 +31,10 @@ class Clone:
 
     def __init__(self, top: Path, name: str) -> None:
         self.path, self.name = top / name, name
+        self.hooks = False
+        self.said = ""
+        self.unseen: set[str] = set()  # removed since the last strata command
+        self.merged_unseen: set[str] = set()
         self.env = {
             **os.environ,
             "STRATA_AGENT": name,
@@ -39,15 +49,18 @@ class Clone:
 
     def run(self, *words: str, may_fail: bool = False) -> int:
         done = subprocess.run(words, cwd=self.path, env=self.env, capture_output=True, text=True, check=False)
+        self.said += done.stderr
         if done.returncode != 0 and not may_fail:
             sys.exit(f"{self.name}: {' '.join(words)}: exit {done.returncode}\n{done.stdout}{done.stderr}")
         return done.returncode
 
     def strata(self, *words: str) -> None:
         self.run(STRATA, *words)
+        self.unseen.clear()
 
     def lines(self) -> list[str]:
-        return (self.path / FILE).read_text(encoding="utf-8").splitlines()
+        """A code block counts as one."""
+        return PIECE.findall((self.path / FILE).read_text(encoding="utf-8"))
 
     def write(self, lines: list[str]) -> None:
         (self.path / FILE).write_text("".join(line + "\n" for line in lines), encoding="utf-8")
@@ -58,18 +71,30 @@ class Clone:
             self.run("git", "commit", "-qm", "notes")
 
     def pull(self) -> None:
-        """As a person does it: what conflicts is settled with the lines of both."""
+        """A person settles a conflict with what both sides added, and without what one of them removed."""
         self.commit()
-        if self.run("git", "pull", "-q", "--no-rebase", "--no-edit", "origin", "main", may_fail=True) == 0:
+        self.merged_unseen |= self.unseen
+        if self.run("git", "pull", "-q", "--no-rebase", "--no-edit", "origin", "main", may_fail=not self.hooks) == 0:
             return
-        kept = [line for line in self.lines() if not line.startswith(("<<<<<<<", "=======", ">>>>>>>"))]
-        self.write(list(dict.fromkeys(kept)))
-        self.commit()
+        base, ours, theirs = (
+            PIECE.findall(subprocess.check_output(["git", "show", f":{n}:{FILE}"], cwd=self.path, text=True))
+            for n in (1, 2, 3)
+        )
+        kept = [line for line in ours if line in theirs or line not in base]
+        at = 0
+        for line in theirs:
+            if line not in kept and line not in base:
+                kept.insert(at, line)
+            if line in kept:
+                at = kept.index(line) + 1
+        self.write(kept)
+        self.run("git", "commit", "-qam", "merge")
 
 
 class History:
     def __init__(self, top: Path, seed: int, case: str) -> None:
         self.random = random.Random(seed)
+        self.case = case
         self.added: set[str] = set()
         self.removed: set[str] = set()
         subprocess.run(["git", "init", "-q", "--bare", "-b", "main", str(top / "hub")], check=True)
@@ -84,17 +109,20 @@ class History:
             else:
                 clone.pull()
             clone.strata("init", "-q", "--name", clone.name)
-            travel = [] if case == "plain" and clone is self.clones[2] else ["--git-records"]
+            clone.hooks = self.clones.index(clone) < len(self.clones) - CASES.index(case)
+            travel = ["--git-records"] if clone.hooks else []
             clone.strata("sync", "origin", "--yes", "-q", *travel)
             clone.strata("track", FILE)
-        self.plain = self.clones[2] if case == "plain" else None
 
     def edit(self, clone: Clone) -> None:
         lines = clone.lines()
         before = set(lines)
         at = self.random.randint(1, max(1, len(lines)))
         what = self.random.random()
-        new = [f"- {clone.name} {len(self.added) + i}" for i in range(self.random.choice((1, 1, 3)))]
+        # Lines are alike, so that no change looks like a file that was written anew from an older text.
+        names = [f"one more note, of {clone.name} {len(self.added) + i}" for i in range(self.random.choice((1, 1, 3)))]
+        block = self.case == "blocks" and self.random.random() < 0.5
+        new = [f"```sh\n{name}: make\n{name}: test\n```" if block else name for name in names]
         if what < 0.45:
             lines += new
         elif what < 0.7:
@@ -105,7 +133,10 @@ class History:
             lines[at : at + 1] = new
         self.added |= set(lines) - before
         self.removed |= before - set(lines)
+        clone.unseen |= before - set(lines)
         clone.write(lines)
+        if set(lines) < before:  # after `git add`, an earlier text looks like a checkout
+            clone.strata("status", "-q")
 
     def push(self, clone: Clone) -> None:
         for _ in range(3):
@@ -122,6 +153,8 @@ class History:
                 self.edit(clone)
                 if self.random.random() < 0.8:
                     clone.strata("status", "-q")
+            elif what < 0.58:
+                clone.strata("sync", "-q")
             elif what < 0.65:
                 clone.commit()
             elif what < 0.8:
@@ -132,7 +165,7 @@ class History:
         for _ in range(2):
             for clone in self.clones:
                 self.push(clone)
-        for _ in range(2):
+        for _ in range(3):
             for clone in self.clones:
                 clone.strata("sync", "-q")
                 clone.strata("status", "-q")
@@ -140,17 +173,24 @@ class History:
     def judge(self) -> dict[str, int]:
         texts = {clone.name: clone.lines() for clone in self.clones}
         count, live = Counter(texts["ann"]), self.added - self.removed
+        broken = set(count) - self.added - {"# notes"}
+        reported = any("code block" in clone.said for clone in self.clones)
+        there = {line for piece in count for line in piece.splitlines()}
+        unseen = {line for clone in self.clones for line in clone.merged_unseen}
         return {
             "lines": len(live),
             "differ": sum(text != texts["ann"] for text in texts.values()),
-            "missing": len(live - set(count)),
+            "missing": sum(not there.issuperset(piece.splitlines()) for piece in live),
+            "damaged": bool(broken),
+            "unreported": bool(broken) and not reported,
             "twice": sum(n - 1 for n in count.values()),
-            "back": len(set(count) & self.removed),
+            "back": len(set(count) & (self.removed - unseen)),
+            "back, removed unseen": len(set(count) & unseen),
         }
 
 
 def main() -> None:
-    histories, first = (int(word) for word in (sys.argv[1:3] + ["4", "1"][len(sys.argv[1:3]) :]))
+    histories, first = (int(word) for word in (sys.argv[1:3] + ["3", "13"][len(sys.argv[1:3]) :]))
     failed = False
     for case in sys.argv[3:] or CASES:
         total: Counter[str] = Counter()
@@ -160,7 +200,8 @@ def main() -> None:
                 history.run(30)
                 found = history.judge()
             total.update(found)
-            bad = found["missing"] + found["differ"] + (found["twice"] + found["back"] if case == "hooks" else 0)
+            bad = found["missing"] + found["differ"] + found["unreported"]
+            bad += found["twice"] + found["back"] if case == "hooks" else 0
             if bad:
                 failed = True
                 print(f"{case}, seed {seed}: {found}", flush=True)

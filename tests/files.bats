@@ -987,6 +987,46 @@ shared() {
     try 2 append log.md "$(head -c 70000 /dev/zero | tr '\0' x)"
 }
 
+@test "append: a long queue is no reason to refuse, a process that does not go on is" {
+    echo start >log.md
+    strata track log.md >/dev/null
+    local i pids=()
+    # Together they hold the lock much longer than one of them waits.
+    for i in $(seq 24); do
+        STRATA_DIE_AT=append.opened STRATA_THERE='sleep 0.2' "$STRATA_MORTAL" append plain.log "line $i" --wait 2s -q &
+        pids+=($!)
+        strata append log.md "line $i" --wait 2s -q &
+        pids+=($!)
+    done
+    for i in "${pids[@]}"; do wait "$i"; done
+    same "$(sed 1d log.md | sort)" "$(seq -f 'line %g' 24 | sort)"
+    same "$(sort plain.log)" "$(seq -f 'line %g' 24 | sort)"
+    STRATA_DIE_AT=append.opened STRATA_THERE="'$STRATA' append log.md x --wait 50ms 2>said || :" "$STRATA_MORTAL" append plain.log y
+    has "$(cat said)" "another process works on the files"
+}
+
+@test "append: one short record, however long the file is" {
+    seq -f 'a line of a long file, with the number %g' 10000 >log.md
+    strata track log.md >/dev/null
+    before=$(strata status --json)
+    strata append log.md "- the port is 9090" -q
+    strata status --json | jq -e --argjson was "$before" \
+        '.data.records == $was.data.records + 1 and .data.log_bytes - $was.data.log_bytes < 400'
+    same "$(tail -1 log.md)" "- the port is 9090"
+}
+
+@test "a tracked file keeps its line endings, and appended lines get them" {
+    printf 'a\nb\r\n' >mixed.md
+    printf 'a\r\n' >dos.md
+    strata track mixed.md dos.md >/dev/null
+    strata append dos.md $'b\r\nc\r\n' -q
+    strata append dos.md '' -q
+    printf 'a\nb\r\n' | cmp - mixed.md
+    printf 'a\r\nb\r\nc\r\n\r\n' | cmp - dos.md
+    try 2 append dos.md $'\e[0m'
+    has "$stderr" 'control character \x1b'
+}
+
 @test "append: where another file has taken the name meanwhile, the line is in that one, too" {
     echo one >plain.log
     ln plain.log was

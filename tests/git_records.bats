@@ -194,3 +194,69 @@ snapshot() { # all that `uninit` has to put back
     has "$(git -C c config --get-all remote.origin.fetch)" "refs/strata-remote/origin"
     grep -q before-push c/.git/hooks/pre-push
 }
+
+@test "init lets records travel with commits only if a person agrees" {
+    for c in c d e f; do git clone -q --template= "$PWD/hub" "$c"; done
+    script -qec "$(printf '%q init --new c' "$STRATA")" /dev/null <<<y
+    "$STRATA" init --new d --git-records
+    script -qec "$(printf '%q init --new e' "$STRATA")" /dev/null <<<n
+    "$STRATA" init --new f --yes
+    for c in c d; do
+        has "$(git -C $c config --get-all remote.origin.fetch)" "refs/strata-remote/origin"
+        "$STRATA" -C $c fact set api port 1
+        before=$(git -C hub for-each-ref refs/strata)
+        git -C $c push -q origin main:$c
+        [ "$(git -C hub for-each-ref refs/strata)" != "$before" ]
+    done
+    for c in e f; do
+        hasnt "$(cat $c/.git/config)" strata
+        [ ! -e $c/.git/hooks/pre-push ]
+    done
+}
+
+# Both track `file`. Each TEXT is one edit in a; b pulls them in one commit, without the records.
+commit_comes_first() { # commit_comes_first TEXT...
+    "$STRATA" -C a track file
+    "$STRATA" -C b track file
+    for text; do "$STRATA" -C a append file "$text"; done
+    git -C a commit -qam more
+    git -C a push -q origin main
+    git -C b pull -q origin main
+    "$STRATA" -C b status >/dev/null
+}
+
+exchange() {
+    for c in a b a; do "$STRATA" -C $c sync -q; done 2>said
+    cmp a/file b/file
+}
+
+@test "lines that came before their records are there once, and removed ones stay away" {
+    commit_comes_first two $'\n~~~\nmake\n~~~' three four
+    sed -i /three/d a/file
+    sed -i /four/d b/file
+    exchange
+    same "$(cat a/file)" $'one\ntwo\n\n~~~\nmake\n~~~'
+}
+
+@test "an author removes a line that is there twice, while the other copy does so, too: one stays" {
+    commit_comes_first two three
+    "$STRATA" -C b sync -q
+    "$STRATA" -C a sync -q
+    same "$(xargs <a/file)" "one two three two three"
+    printf '%s\n' one two three three >a/file
+    exchange
+    same "$(xargs <a/file)" "one two three"
+}
+
+@test "a code block that was changed before its records came stays whole, and is reported" {
+    commit_comes_first two $'~~~\nmake\ntest\n~~~'
+    sed -i s/test/tests/ b/file
+    exchange
+    has "$(cat said)" 'the code block with "make"'
+    has "$(cat a/file)" $'~~~\nmake\ntests\n~~~'
+}
+
+@test "a commit that leaves a code block open is reported" {
+    commit_comes_first $'~~~\nmake' 2>said
+    has "$(cat said)" "file:2: a code block lacks a fence"
+}

@@ -266,6 +266,7 @@ test('document-histories', executable('document_histories', 'document_histories.
 test('explore-document', executable('explore_document', 'explore_document.c',
     include_directories: inc, dependencies: xxhash, link_with: [files_library, store, core]),
   timeout: 600, priority: 80)
+test('commits', files('commits.py'), env: cli_env, depends: strata, timeout: 300)
 # Real merges, where they are: they are no part of the project.
 test('document-merges', executable('document_merges', 'document_merges.c',
     include_directories: inc, dependencies: xxhash, link_with: [files_library, store, core]),

@@ -83,6 +83,24 @@ static void test_it_is_told_once_with_what_the_copy_writes_anyway(void **state)
     told("a", 2);
 }
 
+static void test_an_old_copy_is_named_with_the_next_edit(void **state)
+{
+    (void)state;
+    world_init("a");
+    world_init("pi");
+    world_run("echo one >a/notes.md");
+    strata *s = world_open("a", "nina");
+    ok(s, strata_track(s, "notes.md"));
+    told("a", 1);
+    set_by_old("pi", "1");
+    world_merge("a", "pi");
+    for (int i = 0; i < 2; i++) {
+        ok(s, strata_append(s, "notes.md", "more", STRATA_NUL));
+        assert_int_equal(world_notices(s, "copy pi runs an older Strata"), i == 0);
+    }
+    strata_close(s);
+}
+
 static int count_event(void *arg, const strata_event *e)
 {
     ++*(int *)arg;
@@ -196,6 +214,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(test_it_is_told_once_with_what_the_copy_writes_anyway),
         T(test_it_is_no_event),
+        T(test_an_old_copy_is_named_with_the_next_edit),
         T(test_a_copy_that_tells_none_is_of_the_first_version),
         T(test_old_copies_are_named_until_they_are_updated),
         T(test_copies_that_only_take_in_tell_it_and_come_to_rest),

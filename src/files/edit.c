@@ -1,7 +1,7 @@
 /* edit.c - see edit.h. */
 #include "files/edit.h"
 
-#include "files/lines.h"
+#include "files/fences.h"
 
 #include <stdlib.h>
 
@@ -12,7 +12,8 @@
 struct side {
     struct st_str *lines;
     size_t count;
-    size_t *other; /* which line of the other one it is; ST_NO_LINE */
+    size_t *other;  /* which line of the other one it is; ST_NO_LINE */
+    size_t *within; /* how many lines of its code block stand in front of it */
 };
 
 static bool split(struct st_str text, struct side *out)
@@ -22,10 +23,16 @@ static bool split(struct st_str text, struct side *out)
         n += text.p[i] == '\n';
     out->lines = calloc(n + 1, sizeof *out->lines);
     out->other = malloc((n + 1) * sizeof *out->other);
-    if (out->lines == NULL || out->other == NULL)
+    out->within = calloc(n + 1, sizeof *out->within);
+    if (out->lines == NULL || out->other == NULL || out->within == NULL)
         return false;
-    for (; out->count < n; out->count++)
-        (void)st_line_next(&text, &out->lines[out->count]);
+    struct st_str rest = text, piece;
+    for (size_t i = 0, count; (count = st_piece_next(&rest, &piece)) > 0;)
+        for (size_t k = 0; k < count; k++)
+            out->within[i++] = k;
+    /* Where line endings are mixed, \r belongs to the line. */
+    for (const char *p = text.p; out->count < n && st_line_next(&text, &piece); p = text.p)
+        out->lines[out->count++] = (struct st_str){p, (size_t)(text.p - p) - 1};
     for (size_t i = 0; i <= n; i++)
         out->other[i] = ST_NO_LINE;
     return true;
@@ -35,14 +42,18 @@ static void release(struct side *s)
 {
     free(s->lines);
     free(s->other);
+    free(s->within);
 }
 
 /* --- where a block begins ----------------------------------------------------------------------- */
 
 /* A block that one side has more can often as well be said to begin some lines further up or down: where its last
- * line is the one in front of it. It begins at a heading, or else at an empty line, or else as far down as it can. */
+ * line is the one in front of it. It begins at a heading, or else at an empty line, or else as far down as it can;
+ * within a code block only if it must. */
 static int start_score(const struct side *s, size_t i)
 {
+    if (s->within[i] > 0)
+        return -1;
     return s->lines[i].n == 0 ? 1 : s->lines[i].p[0] == '#' ? 2 : 0;
 }
 
@@ -100,6 +111,71 @@ static void slide(struct side *s, struct side *other)
             other->other[s->other[i]] = i;
 }
 
+/* Pairs lines, and code blocks that are the same as a whole. */
+static enum st_code match_pieces(struct st_str before, struct st_str after, size_t **match)
+{
+    struct st_buf a, b;
+    st_buf_init(&a, st_alloc_libc());
+    st_buf_init(&b, st_alloc_libc());
+    st_buf_add_str(&a, before);
+    st_buf_add_str(&b, after);
+    st_blocks_fold(&a);
+    st_blocks_fold(&b);
+    enum st_code code =
+        a.failed || b.failed ? ST_NO_MEMORY : st_lines_match(st_buf_str(&a), st_buf_str(&b), match);
+    st_buf_release(&a);
+    st_buf_release(&b);
+    return code;
+}
+
+/* No code block gets lines of another. One that was changed is new as a whole. */
+static enum st_code compare_pieces(struct st_str before, struct st_str after, struct side *old,
+                                   struct side *new)
+{
+    size_t *match = NULL;
+    enum st_code code = split(before, old) && split(after, new)
+                            ? match_pieces(before, after, &match)
+                            : ST_NO_MEMORY;
+    /* Line i is of the old piece a, line j of the new piece b. */
+    for (size_t i = 0, j = 0, a = 0, b = 0; code == ST_OK && i < old->count;
+         a += old->within[++i] == 0) {
+        if (match[a] == ST_NO_LINE)
+            continue;
+        while (b < match[a])
+            b += new->within[++j] == 0;
+        old->other[i] = j + old->within[i];
+        new->other[j + old->within[i]] = i;
+    }
+    free(match);
+    if (code == ST_OK) {
+        slide(new, old);
+        slide(old, new);
+    }
+    return code;
+}
+
+/* Whether a code block of the old text is paired with lines of two blocks, by its fences alone, or with a part of
+ * one although the new text has it whole. */
+static bool tears_block(const struct side *old, const struct side *new, struct st_str after)
+{
+    for (size_t last = 0; last < old->count; last++) {
+        size_t size = old->within[last], first = last - size, paired = 0;
+        if (size == 0 || old->within[last + 1] > 0)
+            continue;
+        size_t a = old->other[first], b = old->other[last];
+        if (a != ST_NO_LINE && b != ST_NO_LINE && new->within[b] > 0 && b - new->within[b] != a)
+            return true;
+        for (size_t i = first; i <= last; i++)
+            paired += old->other[i] != ST_NO_LINE;
+        if (size > 2 && paired == 2 && a != ST_NO_LINE && b != ST_NO_LINE)
+            return true;
+        const char *p = old->lines[first].p, *end = old->lines[last].p + old->lines[last].n;
+        if (paired > 0 && paired <= size && memmem(after.p, after.n, p, (size_t)(end - p)) != NULL)
+            return true;
+    }
+    return false;
+}
+
 static enum st_code compare(struct st_str before, struct st_str after, struct side *old,
                             struct side *new)
 {
@@ -117,7 +193,12 @@ static enum st_code compare(struct st_str before, struct st_str after, struct si
         slide(new, old);
         slide(old, new);
     }
-    return code;
+    if (code != ST_OK || !(tears_block(old, new, after) || tears_block(new, old, before)))
+        return code;
+    release(old);
+    release(new);
+    *old = *new = (struct side){0};
+    return compare_pieces(before, after, old, new);
 }
 
 /* --- operations --------------------------------------------------------------------------------- */
@@ -127,6 +208,7 @@ struct finding {
     struct st_str entity;
     struct st_line_id *ids; /* of the old lines */
     bool found;
+    uint64_t finder; /* 0: any copy */
     struct st_file_ops *out;
     struct st_buf place, id, cuts;
 };
@@ -172,7 +254,7 @@ static struct st_run_id name_run(const struct finding *f, struct st_str text)
     XXH64_hash_t place = XXH3_64bits(f->place.p, f->place.n);
     do {
         XXH128_hash_t h = XXH3_128bits_withSeed(text.p, text.n, place + id.dot.counter);
-        id.dot.writer = (struct st_writer){h.high64 | 1, h.low64 | 1};
+        id.dot.writer = (struct st_writer){f->finder != 0 ? f->finder : h.high64 | 1, h.low64 | 1};
         id.dot.counter++;
     } while (st_document_run(f->base, id) != NULL);
     return id;
@@ -287,10 +369,30 @@ static enum st_code find_changes(struct finding *f, const struct side *old, cons
     return code;
 }
 
-enum st_code st_edit_find(const struct st_document *base, struct st_str entity, struct st_str text,
-                          bool found, struct st_file_ops *out)
+/* An author who removes the older of two equal lines means the other to stay. If that is a stand-in, its finder may
+ * take it out at the same time (lib/document_standins.c): so it is written anew. */
+static void renew_standins(const struct finding *f, struct side *old, struct side *new)
 {
-    struct finding f = {.base = base, .entity = entity, .found = found, .out = out};
+    for (size_t i = 0; i < old->count; i++) {
+        if (old->other[i] != ST_NO_LINE || old->lines[i].n == 0 || st_is_fence(old->lines[i]))
+            continue;
+        const struct st_run *gone = st_document_run(f->base, f->ids[i].run);
+        for (size_t s = 0, k = 0; s < f->base->span_count; k += f->base->spans[s++].count) {
+            const struct st_run *r = &f->base->runs[f->base->spans[s].run];
+            if (!r->found || r->parent == ST_NO_RUN || st_hlc_compare(gone->time, r->time) >= 0)
+                continue;
+            for (size_t j = k; j < k + f->base->spans[s].count; j++)
+                if (old->other[j] != ST_NO_LINE && st_str_equal(old->lines[i], old->lines[j])) {
+                    new->other[old->other[j]] = ST_NO_LINE;
+                    old->other[j] = ST_NO_LINE;
+                }
+        }
+    }
+}
+
+static enum st_code find(struct finding f, struct st_str text)
+{
+    const struct st_document *base = f.base;
     struct side old = {0}, new = {0};
     struct st_buf before;
     struct st_buf *const bufs[] = {&before, &f.place, &f.id, &f.cuts};
@@ -301,14 +403,31 @@ enum st_code st_edit_find(const struct st_document *base, struct st_str entity, 
         before.failed ? ST_NO_MEMORY : compare(st_buf_str(&before), text, &old, &new);
     if (code == ST_OK && (f.ids = ids_of(base, old.count)) == NULL)
         code = ST_NO_MEMORY;
-    if (code == ST_OK)
+    if (code == ST_OK) {
+        renew_standins(&f, &old, &new);
         code = find_changes(&f, &old, &new);
+    }
     free(f.ids);
     release(&old);
     release(&new);
     for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
         st_buf_release(bufs[i]);
     return code;
+}
+
+enum st_code st_edit_find(const struct st_document *base, struct st_str entity, struct st_str text,
+                          bool found, struct st_file_ops *out)
+{
+    return find((struct finding){.base = base, .entity = entity, .found = found, .out = out}, text);
+}
+
+enum st_code st_edit_find_standins(const struct st_document *base, struct st_str entity,
+                                   struct st_str text, uint64_t finder, struct st_file_ops *out)
+{
+    return find(
+        (struct finding){
+            .base = base, .entity = entity, .found = true, .finder = finder, .out = out},
+        text);
 }
 
 /* --- what the author had besides ---------------------------------------------------------------- */
@@ -368,55 +487,65 @@ enum st_code st_edit_complete(struct st_document *base, const struct st_document
 
 /* --- known lines at another place --------------------------------------------------------------- */
 
-/* Whether the lines from `at` on are those of the run that are shown, and all of them new. Returns how many; 0: no. */
-static size_t has_run(const struct side *text, size_t at, const struct st_run *r)
-{
-    size_t n = 0;
-    for (uint32_t k = 0; k < r->line_count; k++) {
-        if (r->states[k] != ST_LINE_SHOWN)
-            continue;
-        if (at + n >= text->count || text->other[at + n] != ST_NO_LINE ||
-            !st_str_equal(text->lines[at + n], st_run_line(r, k)))
-            return 0;
-        n++;
-    }
-    return n;
-}
-
-/* Any line that is there already counts as known: what a new line has in `other` tells them apart. */
+/* In `other`, of a new line that is no edit. */
 #define LEFT_OUT (ST_NO_LINE - 1)
 
-static void leave_out(const struct st_document *now, uint64_t edits, const struct side *old,
-                      struct side *text)
+/* Marks the first new piece with this text, and the new empty lines in front of it. */
+static void leave_out(struct side *text, struct st_str piece, size_t count)
 {
-    for (size_t i = 0, line = 0; i < now->span_count; line += now->spans[i++].count) {
-        const struct st_run *r = &now->runs[now->spans[i].run];
-        bool moved = r->edit > edits && old->other[line] == ST_NO_LINE;
-        for (size_t at = 0, n = 0; moved && n == 0 && at < text->count; at++) {
-            n = has_run(text, at, r);
-            for (size_t k = 0; k < n; k++)
-                text->other[at + k] = LEFT_OUT;
-        }
+    for (size_t at = 0; at + count <= text->count; at++) {
+        struct st_str first = text->lines[at], last = text->lines[at + count - 1];
+        last.n -= last.n > 0 && last.p[last.n - 1] == '\r';
+        if (text->other[at] != ST_NO_LINE || text->within[at] > 0 || text->within[at + count] > 0 ||
+            !st_str_equal(piece, (struct st_str){first.p, (size_t)(last.p + last.n - first.p)}))
+            continue;
+        for (size_t k = 0; k < count; k++)
+            text->other[at + k] = LEFT_OUT;
+        while (at-- > 0 && text->lines[at].n == 0 && text->other[at] == ST_NO_LINE)
+            text->other[at] = LEFT_OUT;
+        return;
     }
 }
 
-enum st_code st_edit_leave_out(const struct st_document *now, uint64_t edits, struct st_str text,
-                               struct st_buf *out)
+/* Whether the comparison takes out a piece with this text: then the new text has moved it, and must keep it. */
+static bool is_moved(const struct side *old, struct st_str piece)
+{
+    for (size_t i = 0; i < old->count; i++) {
+        struct st_str last = old->lines[old->count - 1], there;
+        struct st_str rest = {old->lines[i].p, (size_t)(last.p + last.n - old->lines[i].p)};
+        if (old->other[i] == ST_NO_LINE && st_piece_next(&rest, &there) > 0 &&
+            st_str_equal(there, piece))
+            return true;
+    }
+    return false;
+}
+
+enum st_code st_edit_leave_out(const struct st_document *base, struct st_buf *text)
 {
     struct side old = {0}, new = {0};
     struct st_buf lines;
     st_buf_init(&lines, st_alloc_libc());
-    st_document_text(now, &lines);
-    enum st_code code = lines.failed ? ST_NO_MEMORY : compare(st_buf_str(&lines), text, &old, &new);
-    if (code == ST_OK)
-        leave_out(now, edits, &old, &new);
+    st_document_text(base, &lines);
+    enum st_code code = lines.failed
+                            ? ST_NO_MEMORY
+                            : compare_pieces(st_buf_str(&lines), st_buf_str(text), &old, &new);
+    for (size_t i = 0; code == ST_OK && i < base->run_count; i++) {
+        const struct st_run *r = &base->runs[i];
+        struct st_str rest = r->text, piece;
+        for (size_t k = 0, count;
+             r->edit > base->edits && (count = st_piece_next(&rest, &piece)) > 0; k += count)
+            if (r->states[k] == ST_LINE_GONE && piece.n > 0 && !is_moved(&old, piece))
+                leave_out(&new, piece, count);
+    }
+    text->n = 0;
     for (size_t i = 0; code == ST_OK && i < new.count; i++)
         if (new.other[i] != LEFT_OUT) {
-            st_buf_add_str(out, new.lines[i]);
-            st_buf_add_char(out, '\n');
+            size_t size = new.lines[i].n + 1;
+            memmove(text->p + text->n, new.lines[i].p, size);
+            text->n += size;
         }
     release(&old);
     release(&new);
     st_buf_release(&lines);
-    return code == ST_OK && out->failed ? ST_NO_MEMORY : code;
+    return code;
 }

@@ -19,6 +19,9 @@
  */
 enum st_code st_edit_find(const struct st_document *base, struct st_str entity, struct st_str text,
                           bool found, struct st_file_ops *out);
+/* The same for a text that the copy `finder` found in a commit. New runs have that copy in their names. */
+enum st_code st_edit_find_standins(const struct st_document *base, struct st_str entity,
+                                   struct st_str text, uint64_t finder, struct st_file_ops *out);
 
 /*
  * Adds to the base, a text of before, what came since and `text` has as well: so an author who had lines from
@@ -28,10 +31,9 @@ enum st_code st_edit_complete(struct st_document *base, const struct st_document
                               struct st_str text, bool whole);
 
 /*
- * Appends the text without the lines that the document has by now, got since `edits`, and has elsewhere. A merge in Git
- * puts lines where it likes; that is no move.
+ * Removes from the text what the base lacks, and the document has got since: a merge in Git puts such lines where it
+ * likes, and keeps some that are gone by now. That is no edit.
  */
-enum st_code st_edit_leave_out(const struct st_document *now, uint64_t edits, struct st_str text,
-                               struct st_buf *out);
+enum st_code st_edit_leave_out(const struct st_document *base, struct st_buf *text);
 
 #endif

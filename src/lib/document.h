@@ -56,6 +56,8 @@ bool st_tracked_base(struct st_tracked *t, struct st_shown *out);
 
 /* --- document_edits.c --------------------------------------------------------------------------- */
 
+/* Refuses what a tracked file cannot have. The error calls the text `path`. */
+int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text);
 /* What an editor made of the file becomes an edit. */
 int st_tracked_take_in(struct st_tracked *t, struct st_str file);
 /* Writes operations. The text has to be read anew then. */
@@ -68,8 +70,15 @@ bool st_tracked_reform(struct st_tracked *t, unsigned form, struct st_file_ops *
 /* Makes one text of two that were tracked apart. */
 int st_tracked_join(struct st_tracked *t);
 
+/* --- document_standins.c ------------------------------------------------------------------------ */
+
+/* Takes out the lines that this copy found in commits, where the records of their authors have come since. */
+int st_tracked_drop_standins(struct st_tracked *t);
+
 /* --- document_earlier.c ------------------------------------------------------------------------- */
 
+/* The edit that took a line out; 0: none. */
+uint64_t st_run_line_end(const struct st_run *r, uint32_t line);
 /* After how many edits the file had these lines, the latest time; 0: never. */
 int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits);
 

@@ -80,7 +80,7 @@ static bool add_to_file(const struct st_tracked *t, struct st_str lines, struct 
 static int show_line(struct st_tracked *t, struct st_str lines, bool *done)
 {
     struct st_shown now;
-    struct st_buf whole, is;
+    struct st_buf whole;
     struct st_file_stamp stamp;
     struct st_fault fault;
     *done = false;
@@ -89,7 +89,6 @@ static int show_line(struct st_tracked *t, struct st_str lines, bool *done)
     if (code != STRATA_OK || now.edits != t->now.edits + 1 || now.form != t->now.form || !latest)
         return code;
     st_buf_init(&whole, st_alloc_libc());
-    st_buf_init(&is, st_alloc_libc());
     st_file_await_writers(t->s->log.env, t->path);
     if (add_to_file(t, lines, &whole)) {
         /* The file shows this now; what an editor has put there meanwhile is an edit of it. */
@@ -99,13 +98,13 @@ static int show_line(struct st_tracked *t, struct st_str lines, bool *done)
         code = st_tracked_shows(t, &now, &last);
         t->e->content = st_checksum(whole.p, whole.n);
         t->e->looked_ns = 0;
-        *done = st_file_get(t->path, ST_FILE_SIZE_MAX, &is, &stamp, &fault) == ST_OK &&
-                st_str_equal(st_buf_str(&is), st_buf_str(&whole));
+        st_buf_reset(&whole);
+        *done = st_file_get(t->path, ST_FILE_SIZE_MAX, &whole, &stamp, &fault) == ST_OK &&
+                st_checksum(whole.p, whole.n) == t->e->content;
         if (*done)
-            st_files_looked(t->s, t->e, &stamp, st_buf_str(&is));
+            st_files_looked(t->s, t->e, &stamp, st_buf_str(&whole));
     }
     st_buf_release(&whole);
-    st_buf_release(&is);
     return code;
 }
 
@@ -132,14 +131,14 @@ static int append_slowly(struct st_tracked *t, struct st_str lines)
     return code == STRATA_OK ? st_tracked_update(t, true, false) : code;
 }
 
-int st_document_append(strata *s, struct st_entry *e, struct st_str lines)
+static int append(strata *s, struct st_entry *e, struct st_str lines)
 {
     struct st_tracked t;
     struct st_line_id last;
     bool done = false;
-    if (lines.n > 0 && lines.p[lines.n - 1] == '\n')
-        lines.n--;
     int code = st_tracked_begin(s, e, &t);
+    if (code == STRATA_OK)
+        code = st_tracked_check(&t, "the text to append", lines);
     if (s->agent[0] != '\0')
         t.author = s->agent;
     if (code == STRATA_OK)
@@ -156,5 +155,22 @@ int st_document_append(strata *s, struct st_entry *e, struct st_str lines)
         code = append_slowly(&t, lines);
     }
     st_document_release(&t.text);
+    return code;
+}
+
+/* The lines get the endings of the file, whatever they came with. */
+int st_document_append(strata *s, struct st_entry *e, struct st_str text)
+{
+    struct st_buf lines;
+    struct st_str line;
+    st_buf_init(&lines, st_alloc_libc());
+    while (st_line_next(&text, &line)) {
+        st_buf_add_str(&lines, line);
+        if (text.n > 0)
+            st_buf_add_char(&lines, '\n');
+    }
+    int code = lines.failed ? st_lib_no_memory(s)
+                            : append(s, e, lines.n > 0 ? st_buf_str(&lines) : ST_STR(""));
+    st_buf_release(&lines);
     return code;
 }

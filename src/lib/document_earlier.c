@@ -20,8 +20,7 @@ static uint64_t sum_of(struct st_str text)
     return sum;
 }
 
-/* The edit that took a line out; 0: none. */
-static uint64_t end_of(const struct st_run *r, uint32_t line)
+uint64_t st_run_line_end(const struct st_run *r, uint32_t line)
 {
     struct st_cuts cuts = r->cuts;
     struct st_cut cut;
@@ -40,7 +39,7 @@ static uint64_t *changes_of(const struct st_document *d, uint64_t edits)
         const struct st_run *r = &d->runs[i];
         for (uint32_t k = 0; k < r->line_count; k++) {
             struct st_str line = st_run_line(r, k);
-            uint64_t sum = st_checksum(line.p, line.n), end = end_of(r, k);
+            uint64_t sum = st_checksum(line.p, line.n), end = st_run_line_end(r, k);
             if (r->edit <= edits)
                 changes[r->edit] += sum;
             if (end != 0 && end <= edits)

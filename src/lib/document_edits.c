@@ -15,9 +15,8 @@
 /* A line that another agent added so lately may have been written since the author read the file. */
 #define RECENT_MS (10u * 60 * 1000)
 
-static int check(struct st_tracked *t, struct st_str text)
+int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
 {
-    const char *path = t->e->path;
     size_t line = 1, start = 0;
     for (size_t i = 0; i < text.n; i++) {
         unsigned char c = (unsigned char)text.p[i];
@@ -40,7 +39,7 @@ static int check(struct st_tracked *t, struct st_str text)
     return STRATA_OK;
 }
 
-/* Old copies are named with the first edit of a file after so long. */
+/* Old copies are named again with an edit after so long. */
 #define QUIET_MS (60u * 60 * 1000)
 
 /* --- writing ------------------------------------------------------------------------------------ */
@@ -64,15 +63,20 @@ static void name_old_copies(struct st_tracked *t)
 {
     const char *names;
     size_t count = 0;
-    uint64_t now = t->s->log.env->wall_ms(t->s->log.env->ctx);
-    if (t->now.latest.time_ms + QUIET_MS > now || st_lib_begin(t->s) != STRATA_OK)
+    char mark[ST_PATH_SIZE + 32];
+    struct st_fault fault;
+    snprintf(mark, sizeof mark, "%s/old-copies-named", t->s->files->home);
+    int64_t ago_ms = (st_files_now_ns() - st_file_mtime_ns(mark)) / 1000000;
+    if ((t->now.edits > 0 && ago_ms >= 0 && ago_ms < QUIET_MS) || st_lib_begin(t->s) != STRATA_OK)
         return;
     int code = st_old_copies(t->s, "0.2.0", &names, &count);
-    if (code == STRATA_OK && count > 0)
+    if (code == STRATA_OK && count > 0) {
+        (void)st_file_put(t->s->log.env, mark, st_str_of(names), false, &fault);
         st_lib_notice(t->s, "%s %s %s an older Strata: update %s, until then %s see edits of %s",
                       count == 1 ? "copy" : "the copies", names, count == 1 ? "runs" : "run",
                       count == 1 ? "it" : "them", count == 1 ? "it does not" : "they do not",
                       t->e->path);
+    }
     st_lib_end(t->s);
 }
 
@@ -233,7 +237,11 @@ static int write_changes(struct st_tracked *t, const struct st_document *base, s
                          bool found, unsigned had, unsigned form)
 {
     struct st_file_ops ops = {0};
-    enum st_code got = st_edit_find(base, st_str_of(t->entity), text, found, &ops);
+    struct st_str entity = st_str_of(t->entity);
+    enum st_code got =
+        t->merged && t->now.edits > 0
+            ? st_edit_find_standins(base, entity, text, st_log_writer(&t->s->log).replica, &ops)
+            : st_edit_find(base, entity, text, found, &ops);
     bool good = got == ST_OK && (form == had || st_tracked_reform(t, form, &ops));
     int code = good ? STRATA_OK : st_lib_no_memory(t->s);
     for (size_t i = 0; i < ops.count; i++) {
@@ -249,25 +257,13 @@ static int write_changes(struct st_tracked *t, const struct st_document *base, s
     return code;
 }
 
-/* Lines of others that Git has merged into the file, at places of its own. */
-static int leave_out(struct st_tracked *t, uint64_t edits, struct st_buf *text)
-{
-    struct st_buf rest;
-    st_buf_init(&rest, st_alloc_libc());
-    enum st_code code = st_edit_leave_out(&t->text, edits, st_buf_str(text), &rest);
-    st_buf_reset(text);
-    st_buf_add_str(text, st_buf_str(&rest));
-    st_buf_release(&rest);
-    return code == ST_OK && !text->failed ? STRATA_OK : st_lib_no_memory(t->s);
-}
-
 int st_tracked_take_in(struct st_tracked *t, struct st_str file)
 {
     char mark[ST_ID_SIZE];
     struct st_shown shown;
     struct st_document base = {0};
     struct st_buf text;
-    int code = check(t, file);
+    int code = st_tracked_check(t, t->e->path, file);
     if (code != STRATA_OK)
         return code;
     bool marked = st_files_seen_get(t->s, t->e->path, mark) && st_shown_parse(mark, &shown);
@@ -284,13 +280,13 @@ int st_tracked_take_in(struct st_tracked *t, struct st_str file)
         known = shown.edits > 0;
     }
     unsigned had = known ? shown.form : t->now.edits > 0 ? form : 0;
-    if (code == STRATA_OK && known && t->merged)
-        code = leave_out(t, shown.edits, &text);
     if (code == STRATA_OK)
         code = text.failed ? st_lib_no_memory(t->s)
                            : read_base(t, &shown, known, marked, st_buf_str(&text), &base);
+    if (code == STRATA_OK && known && t->merged && st_edit_leave_out(&base, &text) != ST_OK)
+        code = st_lib_no_memory(t->s);
     if (code == STRATA_OK)
-        code = write_changes(t, &base, st_buf_str(&text), !known || t->found, had, form);
+        code = write_changes(t, &base, st_buf_str(&text), !known, had, form);
     if (code == STRATA_OK && held && !known)
         st_lib_notice(t->s,
                       "%s was made from a text of another commit: the lines that only it had are "

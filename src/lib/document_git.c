@@ -100,7 +100,8 @@ static bool is_in_history(struct question *q, const char *id)
 {
     char find[ST_OBJECT_ID_SIZE + 16], commit[ST_OBJECT_ID_SIZE];
     snprintf(find, sizeof find, "--find-object=%s", id);
-    const char *const args[] = {"log", "-1", "--format=%H", find, "HEAD", "--", q->spec, NULL};
+    const char *const args[] = {"log", "-1",   "--format=%H", "--full-history", "-m", "-s",
+                                find,  "HEAD", "--",          q->spec,          NULL};
     return st_git_line(&q->git, args, commit, sizeof commit) == ST_OK;
 }
 

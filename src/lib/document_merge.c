@@ -5,7 +5,7 @@
  */
 #include "lib/document.h"
 
-#include "files/lines.h"
+#include "files/fences.h"
 
 #include <stdlib.h>
 
@@ -82,9 +82,66 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text)
     return known;
 }
 
-static void ignore(void *arg, size_t line, struct st_str base, struct st_str a, struct st_str b)
+static size_t count_line(const struct sums *s, uint64_t sum, size_t *first)
 {
-    (void)arg, (void)line, (void)base, (void)a, (void)b;
+    size_t low = 0, high = s->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (s->list[middle] < sum)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    while (high < s->count && s->list[high] == sum)
+        high++;
+    *first = low;
+    return high - low;
+}
+
+/* A merge that keeps both sides of an overlap repeats lines, and keeps some that one side removed. Appends it without
+ * those. Only lines that no side has twice are judged. */
+static bool add_once(const struct sums sides[3], struct st_str text, struct st_buf *out)
+{
+    struct st_str line;
+    bool *added = calloc(sides[1].count + 1, sizeof *added), good = added != NULL;
+    for (const char *p = text.p; good && st_line_next(&text, &line); p = text.p) {
+        uint64_t sum = st_checksum(line.p, line.n);
+        size_t at, base = count_line(&sides[0], sum, &at), theirs = count_line(&sides[2], sum, &at);
+        size_t ours = count_line(&sides[1], sum, &at);
+        bool both = ours == 1 && theirs == 1;
+        if (line.n == 0 || !(both ? added[at] : base == 1 && ours + theirs == 1))
+            st_buf_add(out, p, (size_t)(text.p - p));
+        added[at] = added[at] || both;
+    }
+    free(added);
+    return good;
+}
+
+/* Without the records. Code blocks stay whole. */
+static bool merge_lines(const struct st_str sides[3], struct st_buf *out)
+{
+    struct st_buf folded[3], all;
+    struct sums sums[3] = {0};
+    bool good = true;
+    st_buf_init(&all, st_alloc_libc());
+    for (int i = 0; i < 3; i++) {
+        st_buf_init(&folded[i], st_alloc_libc());
+        st_buf_add_str(&folded[i], sides[i]);
+        st_blocks_fold(&folded[i]);
+        good = good && !folded[i].failed && sum_text(st_buf_str(&folded[i]), &sums[i]);
+    }
+    size_t overlaps;
+    good = good &&
+           st_lines_merge(st_buf_str(&folded[0]), st_buf_str(&folded[1]), st_buf_str(&folded[2]),
+                          ST_KEEP_BOTH, &all, &overlaps) == ST_OK &&
+           add_once(sums, st_buf_str(&all), out);
+    st_blocks_unfold(out);
+    for (int i = 0; i < 3; i++) {
+        st_buf_release(&folded[i]);
+        free(sums[i].list);
+    }
+    st_buf_release(&all);
+    return good;
 }
 
 /* sides: base, ours, theirs, without their form. */
@@ -101,8 +158,7 @@ static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *ou
     free(now.list);
     if (good && !known) {
         st_buf_reset(&lines);
-        good = st_lines_merge_each(sides[0], sides[1], sides[2], ST_KEEP_BOTH, &lines, ignore,
-                                   NULL) == ST_OK;
+        good = merge_lines(sides, &lines);
     }
     st_form_put_on(st_buf_str(&lines), t->now.form, out);
     good = good && !lines.failed && !out->failed;

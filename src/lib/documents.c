@@ -8,7 +8,7 @@
  */
 #include "lib/document.h"
 
-#include "files/edit.h"
+#include "files/fences.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -149,6 +149,15 @@ static int shows_now(struct st_tracked *t, const struct st_shown *shown)
     return st_tracked_shows(t, shown, &last);
 }
 
+/* Edits that are each right can leave a code block open together; so can a merge in Git. */
+static void check_fences(struct st_tracked *t, struct st_str before, struct st_str after)
+{
+    size_t line = st_fence_unpaired(after);
+    if (line > 0 && (t->merged || st_fence_unpaired(before) == 0))
+        st_lib_notice(t->s, "%s:%zu: a code block lacks a fence after a merge; check it",
+                      t->e->path, line);
+}
+
 /* Writes the text into the file, until no other process writes in between. `file`: what the file has. */
 static int write_file(struct st_tracked *t, struct st_buf *file, bool missing)
 {
@@ -165,6 +174,7 @@ static int write_file(struct st_tracked *t, struct st_buf *file, bool missing)
             code = st_files_replace(t->s, t->e, t->path, st_buf_str(&next), st_buf_str(file),
                                     &displaced);
         if (code == STRATA_OK) {
+            check_fences(t, st_buf_str(file), st_buf_str(&next));
             code = shows_now(t, &shown);
             done = true;
         } else if (code == ST_CONFLICT) {
@@ -232,6 +242,8 @@ int st_tracked_update(struct st_tracked *t, bool restore, bool take)
         code = take ? st_tracked_take_in(t, is) : take_in_or_hold(t, is, &stamp);
     if (code == STRATA_OK)
         code = st_tracked_join(t);
+    if (code == STRATA_OK)
+        code = st_tracked_drop_standins(t);
     if (restore)
         t->e->held = false;
     if (code == STRATA_OK && missing && !restore) {
@@ -263,6 +275,23 @@ static int is_current(strata *s, const struct st_entry *e, bool *current)
     return code;
 }
 
+/* A file that was written a moment ago counts as dirty, as its times prove nothing. Mostly it is as we left it. */
+static bool is_as_left(strata *s, struct st_entry *e)
+{
+    char path[ST_PATH_SIZE];
+    struct st_buf file;
+    struct st_file_stamp stamp;
+    struct st_fault fault;
+    st_buf_init(&file, st_alloc_libc());
+    bool same = st_files_path(s, e->path, path) == STRATA_OK &&
+                st_file_get(path, ST_FILE_SIZE_MAX, &file, &stamp, &fault) == ST_OK &&
+                st_checksum(file.p, file.n) == e->content;
+    if (same && stamp.ctime_ns + ST_STAMP_GRAIN_NS < st_files_now_ns())
+        st_files_looked(s, e, &stamp, st_buf_str(&file));
+    st_buf_release(&file);
+    return same;
+}
+
 int st_document_update(strata *s, struct st_entry *e, unsigned why)
 {
     struct st_tracked t;
@@ -270,8 +299,8 @@ int st_document_update(strata *s, struct st_entry *e, unsigned why)
     if (why == ST_VIEW_STALE && e->held)
         return STRATA_OK;
     /* Most of the time the log has moved for other reasons: no line is read for that. */
-    int code = why == ST_VIEW_STALE ? is_current(s, e, &current) : STRATA_OK;
-    if (code != STRATA_OK || current)
+    int code = (why & ST_VIEW_FORCE) == 0 ? is_current(s, e, &current) : STRATA_OK;
+    if (code != STRATA_OK || (current && (why == ST_VIEW_STALE || is_as_left(s, e))))
         return code;
     code = begin(s, e, &t);
     if (code == STRATA_OK)
