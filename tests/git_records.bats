@@ -260,3 +260,16 @@ exchange() {
     commit_comes_first $'~~~\nmake' 2>said
     has "$(cat said)" "file:2: a code block lacks a fence"
 }
+
+@test "a commit without records that repeats a line: the merge keeps it" {
+    records b
+    "$STRATA" -C b track file
+    "$STRATA" -C b append file two
+    git -C b commit -qam two
+    echo one >>a/file
+    git -C a commit -qam again
+    git -C a push -q origin main
+    git -C b pull -q --no-rebase --no-edit
+    "$STRATA" -C b status
+    same "$(sort b/file | xargs)" "one one two"
+}

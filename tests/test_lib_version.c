@@ -88,6 +88,11 @@ static void test_an_old_copy_is_named_with_the_next_edit(void **state)
     (void)state;
     world_init("a");
     world_init("pi");
+    strata_merge_result r;
+    strata *old = world_open("pi", NULL);
+    old->version_told = old->log.identity.epoch;
+    ok(old, strata_merge_state(old, world_path("a"), true, &r));
+    strata_close(old);
     world_run("echo one >a/notes.md");
     strata *s = world_open("a", "nina");
     ok(s, strata_track(s, "notes.md"));

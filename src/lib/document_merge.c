@@ -21,6 +21,22 @@ static int compare_sums(const void *a, const void *b)
     return *x < *y ? -1 : *x > *y;
 }
 
+static size_t count_line(const struct sums *s, uint64_t sum, size_t *first)
+{
+    size_t low = 0, high = s->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (s->list[middle] < sum)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    while (high < s->count && s->list[high] == sum)
+        high++;
+    *first = low;
+    return high - low;
+}
+
 static bool has_line(const struct sums *s, struct st_str line)
 {
     uint64_t sum = st_checksum(line.p, line.n);
@@ -61,10 +77,12 @@ static bool is_known(const struct sums *ever, const struct sums *now, struct st_
                      struct st_str side)
 {
     struct sums has;
-    struct st_str line, rest = side;
+    struct st_str line;
     bool known = sum_text(side, &has);
-    while (known && st_line_next(&rest, &line))
-        known = has_line(ever, line);
+    for (size_t i = 0, count, first; known && i < has.count; i += count) {
+        count = count_line(&has, has.list[i], &first);
+        known = count <= count_line(ever, has.list[i], &first);
+    }
     while (known && st_line_next(&base, &line))
         known = line.n == 0 || has_line(&has, line) || !has_line(now, line);
     free(has.list);
@@ -80,22 +98,6 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text)
         known = has_line(&ever, line);
     free(ever.list);
     return known;
-}
-
-static size_t count_line(const struct sums *s, uint64_t sum, size_t *first)
-{
-    size_t low = 0, high = s->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (s->list[middle] < sum)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    while (high < s->count && s->list[high] == sum)
-        high++;
-    *first = low;
-    return high - low;
 }
 
 /* A merge that keeps both sides of an overlap repeats lines, and keeps some that one side removed. Appends it without
