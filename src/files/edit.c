@@ -111,16 +111,29 @@ static void slide(struct side *s, struct side *other)
             other->other[s->other[i]] = i;
 }
 
+/* One line for each piece. An empty one is named after what follows: else two of them would outweigh a heading. */
+static void add_keys(struct st_str text, struct st_buf *out)
+{
+    struct st_str line;
+    for (const char *p = text.p; st_line_next(&text, &line); p = text.p) {
+        struct st_str rest = text;
+        if (line.n == 0 && st_line_next(&rest, &line)) {
+            st_buf_add_char(out, '\1');
+            st_buf_add_str(out, line);
+        }
+        st_buf_add(out, p, (size_t)(text.p - p));
+    }
+    st_blocks_fold(out);
+}
+
 /* Pairs lines, and code blocks that are the same as a whole. */
 static enum st_code match_pieces(struct st_str before, struct st_str after, size_t **match)
 {
     struct st_buf a, b;
     st_buf_init(&a, st_alloc_libc());
     st_buf_init(&b, st_alloc_libc());
-    st_buf_add_str(&a, before);
-    st_buf_add_str(&b, after);
-    st_blocks_fold(&a);
-    st_blocks_fold(&b);
+    add_keys(before, &a);
+    add_keys(after, &b);
     enum st_code code =
         a.failed || b.failed ? ST_NO_MEMORY : st_lines_match(st_buf_str(&a), st_buf_str(&b), match);
     st_buf_release(&a);
@@ -145,6 +158,15 @@ static enum st_code compare_pieces(struct st_str before, struct st_str after, st
             b += new->within[++j] == 0;
         old->other[i] = j + old->within[i];
         new->other[j + old->within[i]] = i;
+    }
+    /* An empty line stays, too, where only what follows it has changed. */
+    for (size_t i = 1; code == ST_OK && i < old->count; i++) {
+        size_t j = old->other[i - 1] == ST_NO_LINE ? new->count : old->other[i - 1] + 1;
+        if (j != new->count && old->lines[i].n + new->lines[j].n == 0 &&
+            old->other[i] == ST_NO_LINE &&new->other[j] == ST_NO_LINE) {
+            old->other[i] = j;
+            new->other[j] = i;
+        }
     }
     free(match);
     if (code == ST_OK) {
