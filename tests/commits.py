@@ -5,8 +5,7 @@
 
 In the end all clones have the same text. It has every line and code block that was added and that no author removed.
 
-hooks   Records travel with all commits. Nothing stands twice, and no pull stops. A line comes back only if its
-        removal was merged before any strata command saw it.
+hooks   Records travel with all commits. Nothing stands twice or comes back, and no pull stops.
 plain   One clone sends its records only now and then, and merges with Git alone. Lines may stand twice or come back;
         the test prints how many.
 blocks  As plain, with code blocks, and with two such clones. Each block stays whole, or Strata reports it.
@@ -33,8 +32,6 @@ class Clone:
         self.path, self.name = top / name, name
         self.hooks = False
         self.said = ""
-        self.unseen: set[str] = set()  # removed since the last strata command
-        self.merged_unseen: set[str] = set()
         self.env = {
             **os.environ,
             "STRATA_AGENT": name,
@@ -56,7 +53,6 @@ class Clone:
 
     def strata(self, *words: str) -> None:
         self.run(STRATA, *words)
-        self.unseen.clear()
 
     def lines(self) -> list[str]:
         """A code block counts as one."""
@@ -73,7 +69,6 @@ class Clone:
     def pull(self) -> None:
         """A person settles a conflict with what both sides added, and without what one of them removed."""
         self.commit()
-        self.merged_unseen |= self.unseen
         if self.run("git", "pull", "-q", "--no-rebase", "--no-edit", "origin", "main", may_fail=not self.hooks) == 0:
             return
         base, ours, theirs = (
@@ -133,7 +128,6 @@ class History:
             lines[at : at + 1] = new
         self.added |= set(lines) - before
         self.removed |= before - set(lines)
-        clone.unseen |= before - set(lines)
         clone.write(lines)
         if set(lines) < before:  # after `git add`, an earlier text looks like a checkout
             clone.strata("status", "-q")
@@ -176,7 +170,6 @@ class History:
         broken = set(count) - self.added - {"# notes"}
         reported = any("code block" in clone.said for clone in self.clones)
         there = {line for piece in count for line in piece.splitlines()}
-        unseen = {line for clone in self.clones for line in clone.merged_unseen}
         return {
             "lines": len(live),
             "differ": sum(text != texts["ann"] for text in texts.values()),
@@ -184,8 +177,7 @@ class History:
             "damaged": bool(broken),
             "unreported": bool(broken) and not reported,
             "twice": sum(n - 1 for n in count.values()),
-            "back": len(set(count) & (self.removed - unseen)),
-            "back, removed unseen": len(set(count) & unseen),
+            "back": len(set(count) & self.removed),
         }
 
 

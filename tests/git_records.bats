@@ -273,3 +273,17 @@ exchange() {
     "$STRATA" -C b status
     same "$(sort b/file | xargs)" "one one two"
 }
+
+@test "a pull with rebase keeps the lines of both, seen by a command or not" {
+    for c in a b; do
+        records $c
+        "$STRATA" -C $c track file
+        "$STRATA" -C $c append file ${c}1
+        echo ${c}2 >>$c/file
+        git -C $c commit -qam more
+    done
+    git -C a push -q origin main
+    git -C b pull -q --rebase
+    exchange
+    same "$(sort b/file | xargs)" "a1 a2 b1 b2 one"
+}

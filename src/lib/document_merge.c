@@ -168,6 +168,31 @@ static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *ou
     return good ? STRATA_OK : st_lib_no_memory(t->s);
 }
 
+/* An edit that was committed before any command saw it gets its record now. The file is Git's, and stays as it is. */
+static void record_ours(strata *s, const char *path, struct st_str ours)
+{
+    struct st_tracked t;
+    struct st_buf file;
+    struct st_file_stamp stamp;
+    struct st_fault fault;
+    bool held;
+    if (st_files_begin(s) != STRATA_OK)
+        return;
+    const struct st_entry *listed = st_files_entry(s, path);
+    if (listed != NULL && !listed->held && listed->content != st_checksum(ours.p, ours.n)) {
+        struct st_entry e = *listed; /* the list stays, too */
+        st_buf_init(&file, st_alloc_libc());
+        if (st_tracked_begin(s, &e, &t) == STRATA_OK &&
+            st_file_get(t.path, ST_FILE_SIZE_MAX, &file, &stamp, &fault) == ST_OK &&
+            st_str_equal(st_buf_str(&file), ours) && st_tracked_read(&t) == STRATA_OK &&
+            st_tracked_hold(&t, ours, &stamp, &held) == STRATA_OK && t.found && !held)
+            (void)st_tracked_take_in(&t, ours);
+        st_document_release(&t.text);
+        st_buf_release(&file);
+    }
+    (void)st_files_end(s, STRATA_OK);
+}
+
 int strata_file_merge(strata *s, const char *path, const char *const texts[3],
                       const size_t sizes[3], char **merged, size_t *size)
 {
@@ -182,12 +207,15 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
         code = st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
     if (code != STRATA_OK)
         return code;
+    (void)st_sync_take_fetched(s, &took);
+    record_ours(s, path, (struct st_str){texts[1], sizes[1]});
+    if ((e = st_files_entry(s, path)) == NULL) /* the list was read anew */
+        return st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
     for (int i = 0; i < 3; i++) {
         st_buf_init(&lines[i], st_alloc_libc());
         (void)st_form_take_off((struct st_str){texts[i], sizes[i]}, &lines[i]);
         sides[i] = st_buf_str(&lines[i]);
     }
-    (void)st_sync_take_fetched(s, &took);
     st_buf_init(&out, st_alloc_libc());
     code = st_tracked_begin(s, e, &t);
     if (code == STRATA_OK)
