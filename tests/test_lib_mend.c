@@ -251,7 +251,9 @@ static void test_bases_are_forgotten_by_append(void **state)
     world_run("echo one >a/notes.md");
     strata *s = world_open("a", "anna");
     ok(s, strata_track(s, "notes.md"));
-    ok(s, strata_append(s, "notes.md", "two", STRATA_NUL));
+    ok(s, strata_append(s, "notes.md", "too", STRATA_NUL));
+    world_run("sed -i s/too/two/ a/notes.md");
+    ok(s, strata_files_update(s, 0, NULL));
     take_published();
     ok(s, strata_append(s, "notes.md", "three", STRATA_NUL));
     strata_close(s);

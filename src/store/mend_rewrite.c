@@ -1,6 +1,8 @@
 /* mend_rewrite.c - the records of a forked life, written again as the beginning of a new epoch. See mend.h. */
 #include "store/mend_internal.h"
 
+#include "core/document.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -94,6 +96,28 @@ static struct st_str name_moved(struct st_mending *m, struct st_str name)
     st_buf_add_char(&m->names, '@');
     st_buf_add_text(&m->names, m->next.number_suffix);
     return (struct st_str){m->names.p + before, m->names.n - before};
+}
+
+/* Lines of tracked files are named after the records that added them. */
+static void edit_move(struct st_mending *m, struct st_op *op)
+{
+    struct st_line_place place;
+    struct st_lines_id lines;
+    size_t from = m->names.n;
+    if (op->place.n > 0 && st_line_place_parse(op->place, &place) && place.side != ST_SIDE_START) {
+        place.line.run.dot = dot_moved(m, place.line.run.dot);
+        st_line_place_add(&m->names, place);
+        op->place = (struct st_str){m->names.p + from, m->names.n - from};
+    }
+    if (op->cuts.n == 0)
+        return;
+    from = m->names.n + (st_lines_unaware(op->cuts) ? 0 : 2); /* with "~ ", or behind it */
+    st_buf_add_char(&m->names, '~');
+    while (op->cuts.n > 0 && st_lines_take(&op->cuts, &lines)) {
+        lines.run.dot = dot_moved(m, lines.run.dot);
+        st_lines_add(&m->names, lines);
+    }
+    op->cuts = (struct st_str){m->names.p + from, m->names.n - from};
 }
 
 /* A record of another replica that was taken in since, and needs one that was published. */
@@ -222,12 +246,14 @@ static enum st_code seen_moved(struct st_mending *m, const struct st_op *op, str
 /* Room for the vectors, dots and names of one record. */
 static enum st_code room_make(struct st_mending *m, const struct st_record *r)
 {
-    size_t dots = 1;
+    size_t dots = 1, names = 0;
     for (size_t i = 0; i < m->vector_count; i++)
         st_vector_release(&m->vectors[i]);
     m->vector_count = 0;
-    for (size_t i = 0; i < r->op_count; i++)
+    for (size_t i = 0; i < r->op_count; i++) {
         dots += r->ops[i].at_count;
+        names += 2 * (ST_NUMBERED_SIZE + r->ops[i].place.n + r->ops[i].cuts.n);
+    }
     struct st_vector *more = realloc(m->vectors, (r->op_count + 1) * sizeof *more);
     if (more == NULL)
         return st_mend_no_memory(m);
@@ -237,8 +263,7 @@ static enum st_code room_make(struct st_mending *m, const struct st_record *r)
         return st_mend_no_memory(m);
     m->dots = more_dots;
     st_buf_reset(&m->names);
-    return st_buf_reserve(&m->names, 2 * r->op_count * ST_NUMBERED_SIZE) ? ST_OK
-                                                                         : st_mend_no_memory(m);
+    return st_buf_reserve(&m->names, names) ? ST_OK : st_mend_no_memory(m);
 }
 
 /* Says the same of the records as they are called now; leaves out what it need not say. */
@@ -265,6 +290,8 @@ static enum st_code record_move(struct st_mending *m, struct st_record *r)
             dots += op.at_count;
         }
         op.dot = dot_moved(m, op.dot);
+        if (op.kind == ST_OP_EDIT)
+            edit_move(m, &op);
         if (op.kind != ST_OP_COUNT)
             op.entity = name_moved(m, op.entity);
         if (op.value_kind == ST_VALUE_LINK)
