@@ -208,7 +208,7 @@ static void test_parts_are_one_text(void **state)
     expect_text(A, "a\nbc\nd\n");
     (void)WRITE(A, "ann", text_op("text.2", "x\n"));
     expect_text(A, "a\nbc\nd\n");
-    assert_int_equal(count_rows(A, "f"), 1);
+    assert_int_equal(count_rows(A, "f"), 4); /* the text, and an empty row for each further part */
 }
 
 static void test_appends_on_two_copies_all_stay(void **state)

@@ -357,9 +357,22 @@ static enum st_code translate(struct st_old *v)
     return code == ST_OK ? st_old_write(v) : code;
 }
 
+/* A further part of a long text was an attribute. Its empty row keeps the number of attributes as it was. */
+static enum st_code count_part(const struct st_change *c)
+{
+    struct st_state *s = c->s;
+    st_buf_reset(&s->key);
+    st_buf_reset(&s->value);
+    st_key_register(&s->key, c->op->entity, c->op->attribute);
+    st_register_encode(&s->value, NULL, 0, 0);
+    return st_kv_put(s->kv, &s->key, &s->value);
+}
+
 enum st_code st_document_old(const struct st_change *c)
 {
     struct st_old v = {.c = c};
+    if (is_part(c->op->attribute))
+        return count_part(c);
     if (!is_version(c))
         return ST_OK;
     struct st_buf *const bufs[] = {
