@@ -66,9 +66,10 @@ class Clone:
         if self.run("git", "diff", "--cached", "--quiet", may_fail=True) != 0:
             self.run("git", "commit", "-qm", "notes")
 
-    def pull(self) -> None:
+    def pull(self, commit: bool = True) -> None:
         """A person settles a conflict with what both sides added, and without what one of them removed."""
-        self.commit()
+        if commit or not self.hooks:
+            self.commit()
         if self.run("git", "pull", "-q", "--no-rebase", "--no-edit", "origin", "main", may_fail=not self.hooks) == 0:
             return
         base, ours, theirs = (
@@ -152,7 +153,7 @@ class History:
             elif what < 0.65:
                 clone.commit()
             elif what < 0.8:
-                clone.pull()
+                clone.pull(commit=what < 0.7)
                 clone.strata("status", "-q")
             else:
                 self.push(clone)

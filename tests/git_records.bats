@@ -287,3 +287,25 @@ exchange() {
     exchange
     same "$(sort b/file | xargs)" "a1 a2 b1 b2 one"
 }
+
+@test "lines that Strata wrote into a file do not block a pull" {
+    for c in a b; do
+        records $c
+        "$STRATA" -C $c track file
+    done
+    for how in --ff-only --rebase --no-rebase; do
+        "$STRATA" -C a append file "committed $how"
+        git -C a commit -qam notes
+        "$STRATA" -C a append file "not committed $how"
+        push a
+        "$STRATA" -C b append file "of b $how"
+        "$STRATA" -C b sync
+        git -C b pull -q $how
+        same "$(git -C b stash list)" ""
+        for c in b a b; do "$STRATA" -C $c sync; done
+        same "$(grep -c -- "$how" b/file)" 3
+        cmp a/file b/file
+        git -C b commit -q --allow-empty -m "diverge"
+    done
+    same "$(wc -l <b/file)" 10
+}

@@ -123,6 +123,25 @@ static bool refspec_remove(const char *dir, const char *remote, bool *removed)
     return good;
 }
 
+/* --- local changes ---------------------------------------------------------------------------- */
+
+/* To Git, the lines that Strata writes into a file are local changes, and those stop a pull. With these
+ * settings Git puts them aside, and merges them back. The spelling of the value shows that Strata set it. */
+static const char *const stash_keys[] = {"merge.autoStash", "rebase.autoStash"};
+#define STASH_VALUE "ON"
+
+static void stash_set(const char *dir, bool on)
+{
+    for (size_t i = 0; i < sizeof stash_keys / sizeof *stash_keys; i++) {
+        const char *const ask[] = {"config", "--get", stash_keys[i], NULL};
+        const char *const set[] = {"config", "--local", stash_keys[i], STASH_VALUE, NULL};
+        const char *const unset[] = {
+            "config", "--local", "--fixed-value", "--unset", stash_keys[i], STASH_VALUE, NULL};
+        if (!on || git_call(dir, ask, NULL, 0) != 0) /* a person's own setting stays */
+            (void)git_call(dir, on ? set : unset, NULL, 0);
+    }
+}
+
 /* --- the hook --------------------------------------------------------------------------------- */
 
 /* <hooks>/pre-push, and whether that is the clone's own directory of hooks. */
@@ -265,7 +284,8 @@ bool git_records_ask(const char *remote)
     (void)fprintf(
         stderr,
         "Shall `git fetch` bring the records of %s, too, `git push` send yours before the "
-        "commits, and Git merge tracked files with strata?\nThat changes the configuration of this "
+        "commits, `git pull` carry local changes along (autostash), and Git merge tracked files "
+        "with strata?\nThat changes the configuration of this "
         "clone and its hook pre-push; `strata "
         "uninit` takes it back. [y/N] ",
         cli_clean(remote, name, sizeof name));
@@ -285,6 +305,8 @@ int git_records_add(struct cli *c, const char *dir, const char *remote)
         status = refspec_add(c, dir, remote);
     if (status == 0)
         status = hook_add(c, dir);
+    if (status == 0)
+        stash_set(dir, true);
     return status == 0 ? git_merge_tracked(c, dir) : status;
 }
 
@@ -295,7 +317,10 @@ int git_records_remove(struct cli *c, const char *dir, bool *removed)
     *removed = false;
     while (good && (remote = strsep(&rest, "\n")) != NULL)
         good = remote[0] == '\0' || refspec_remove(dir, remote, removed);
-    good = (text == NULL || text[0] == '\0' || hook_remove(dir, removed)) && good;
+    if (text != NULL && text[0] != '\0') {
+        stash_set(dir, false);
+        good = hook_remove(dir, removed) && good;
+    }
     free(text);
     if (good && unlink(path) < 0 && errno != ENOENT)
         good = false;
