@@ -18,7 +18,7 @@ xxhash = dependency('libxxhash')
 
 subdir('src')
 
-install_headers('include/strata.h')
+install_headers('include/strata.h', 'include/strata_limits.h')
 import('pkgconfig').generate(libstrata,
   name: 'strata',
   filebase: 'strata',

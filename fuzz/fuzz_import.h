@@ -14,7 +14,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 static inline void fuzz_name(const char *name)
 {
     size_t n = name != NULL ? strlen(name) : 0;
-    if (n == 0 || n > IMPORT_NAME_SIZE_MAX || name[0] == ' ' || name[n - 1] == ' ')
+    if (n == 0 || n > STRATA_NAME_SIZE_MAX || name[0] == ' ' || name[n - 1] == ' ')
         abort();
     for (size_t i = 0; i < n; i++) {
         if ((unsigned char)name[i] < 0x20 || name[i] == 0x7f)
@@ -32,7 +32,7 @@ static inline void fuzz_op(const strata_op *op)
     fuzz_name(op->attribute);
     if (op->link)
         fuzz_name(op->value);
-    if (op->value_size > IMPORT_VALUE_SIZE_MAX || strlen(op->value) != op->value_size)
+    if (op->value_size > STRATA_VALUE_SIZE_MAX || strlen(op->value) != op->value_size)
         abort();
 }
 

@@ -10,7 +10,7 @@
  *   - Texts are UTF-8 with a size in bytes beside them where they may be long; STRATA_NUL as
  *     size means "up to the NUL byte". Names (entities, attributes, counters): 1 to 255 bytes,
  *     no control characters, no space at either end. Agents: 1 to 64 of [A-Za-z0-9._-].
- *     Values: up to 65,536 bytes.
+ *     Values: up to 65,536 bytes. strata_limits.h names the limits.
  *   - What a function gives out by pointer is *lent*: valid until the next call on the handle,
  *     in a visitor until it returns. A visitor must not call the handle; it returns 0 to go on
  *     and anything else to stop (a negative code becomes the function's result).
@@ -23,6 +23,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+#include "strata_limits.h"
 
 #ifdef __cplusplus
 extern "C" {
@@ -154,7 +156,6 @@ typedef struct strata_op {
 } strata_op;
 
 /* What every JSON reader has exactly. */
-#define STRATA_DELTA_MAX ((INT64_C(1) << 53) - 1)
 
 enum {
     STRATA_NO_FLUSH = 1, /* return before the write is on disk */
@@ -701,7 +702,6 @@ typedef struct strata_message {
 } strata_message;
 
 /* Messages that wait in one inbox. */
-#define STRATA_INBOX_MAX 1000
 
 /* A message is for one agent, on every copy, until it is acknowledged. STRATA_NOT_FOUND: such an
  * agent was never heard of (create: send it all the same). STRATA_LIMIT: its inbox is full. */

@@ -4,7 +4,7 @@
 #
 #   tests/purity.sh [LIBCORE_A]
 #
-# core    includes itself and stddef, stdint, stdbool, limits, string; needs mem* and strlen only
+# core    includes itself, strata_limits.h, stddef, stdint, stdbool, limits, string; needs mem* and strlen only
 # store   does not know files, strong, sync, lib, edge, mcp, cli
 # strong, files, sync  know neither each other nor lib, edge, mcp, cli
 # lib     does not know edge, mcp, cli         edge    what mcp and cli share; like them it knows
@@ -38,7 +38,7 @@ $found"
 [ "$(includes src/core | wc -l)" -gt 10 ] || fail "no includes found in src/core"
 
 found=$(includes src/core |
-    grep -vE ': ("core/[a-z_]+\.h"|<(stddef|stdint|stdbool|limits|string)\.h>)$' || true)
+    grep -vE ': ("strata_limits\.h"|"core/[a-z_]+\.h"|<(stddef|stdint|stdbool|limits|string)\.h>)$' || true)
 [ -z "$found" ] || fail "src/core must not include this:
 $found"
 

@@ -29,12 +29,6 @@
 #include "edge/text.h"
 #include "strata.h"
 
-/* Limits of the public API, to name the argument that breaks one. Bytes. */
-#define CLI_NAME_SIZE_MAX   255
-#define CLI_AGENT_SIZE_MAX  64
-#define CLI_STATUS_SIZE_MAX 1024
-#define CLI_VALUE_SIZE_MAX  65536
-
 /* Lines of a listing unless --limit says otherwise: about what an agent reads with profit. */
 #define CLI_LIMIT_DEFAULT 50
 
@@ -195,7 +189,7 @@ struct cli {
     const char *dir;       /* NULL: the current directory */
     const char *state_dir; /* NULL: found from dir */
     const char *agent;     /* set by cli_open(); NULL: none */
-    char agent_buffer[CLI_AGENT_SIZE_MAX + 1];
+    char agent_buffer[STRATA_AGENT_SIZE_MAX + 1];
 
     strata *s;        /* set by cli_open() */
     bool stdin_used;  /* some argument was `-` */

@@ -14,7 +14,7 @@ int cmd_beat(struct cli *c)
     int status = 0;
 
     if (c->arg_count > 0)
-        status = cli_text_read(c, "STATUS", c->args[0], CLI_STATUS_SIZE_MAX, &status_text);
+        status = cli_text_read(c, "STATUS", c->args[0], STRATA_STATUS_SIZE_MAX, &status_text);
     if (status == 0)
         status = cli_open(c);
     if (status == 0)

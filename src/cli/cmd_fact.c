@@ -168,7 +168,7 @@ static int read_expect(struct cli *c, strata_expect *expect, struct cli_text *ol
         return 0;
     if (expect->absent)
         return cli_usage(c, "give either --expect or --expect-absent");
-    int status = cli_text_read(c, "--expect", c->options[OPT_EXPECT], CLI_VALUE_SIZE_MAX, old);
+    int status = cli_text_read(c, "--expect", c->options[OPT_EXPECT], STRATA_VALUE_SIZE_MAX, old);
     expect->value = old->p;
     expect->value_size = old->n;
     return status;
@@ -194,7 +194,7 @@ static int write_value(struct cli *c, int kind)
         status = refuse_document(c);
 
     if (status == 0)
-        status = cli_text_read(c, "VALUE", c->args[2], CLI_VALUE_SIZE_MAX, &value);
+        status = cli_text_read(c, "VALUE", c->args[2], STRATA_VALUE_SIZE_MAX, &value);
     if (status == 0)
         status = read_expect(c, &expect, &old);
     if (status == 0)
@@ -232,8 +232,6 @@ int cmd_fact_remove(struct cli *c)
 
 /* --- unset ------------------------------------------------------------------------------------ */
 
-#define UNSET_OPS_MAX 1024 /* of one record, see strata_write() */
-
 struct unset_list {
     strata_op *ops;
     size_t count, cap;
@@ -243,7 +241,7 @@ struct unset_list {
 static int add_unset(struct unset_list *list, int kind, const strata_attribute *a,
                      const strata_item *item)
 {
-    if (list->count == UNSET_OPS_MAX) {
+    if (list->count == STRATA_RECORD_OPS_MAX) {
         list->too_many = true;
         return 1;
     }
@@ -305,7 +303,8 @@ static int unset_all(struct cli *c, const char *entity, const char *attribute)
         status = cli_fail(c, code);
     else if (list.too_many)
         status = cli_error(c, STRATA_LIMIT, "unset its attributes one by one",
-                           "%s has more than %d values; nothing was written", shown, UNSET_OPS_MAX);
+                           "%s has more than %d values; nothing was written", shown,
+                           STRATA_RECORD_OPS_MAX);
     else if (list.count == 0)
         status = cli_error(c, STRATA_NOT_FOUND, NULL, "%s%s%s has no value; nothing was written",
                            shown, attribute != NULL ? " " : "", attribute != NULL ? attribute : "");

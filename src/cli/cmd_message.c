@@ -24,9 +24,9 @@ static int send(struct cli *c, const strata_message_new *m)
 int cmd_send(struct cli *c)
 {
     struct cli_text text = {0}, data = {0};
-    int status = cli_text_read(c, "TEXT", c->args[1], CLI_VALUE_SIZE_MAX, &text);
+    int status = cli_text_read(c, "TEXT", c->args[1], STRATA_VALUE_SIZE_MAX, &text);
     if (status == 0 && cli_given(c, OPT_DATA))
-        status = cli_text_read(c, "--data", c->options[OPT_DATA], CLI_VALUE_SIZE_MAX, &data);
+        status = cli_text_read(c, "--data", c->options[OPT_DATA], STRATA_VALUE_SIZE_MAX, &data);
     if (status == 0)
         status = cli_open(c);
     if (status == 0)

@@ -160,7 +160,7 @@ struct subject {
     const char *id;
     bool found;
     size_t number; /* the candidate to take, 0: the shown one */
-    char entity[CLI_NAME_SIZE_MAX + 1], attribute[CLI_NAME_SIZE_MAX + 1];
+    char entity[STRATA_NAME_SIZE_MAX + 1], attribute[STRATA_NAME_SIZE_MAX + 1];
     size_t count;
     char value[256]; /* what will be taken, for the answer */
 };
@@ -359,7 +359,7 @@ int cmd_resolve(struct cli *c)
         resolution.take = STRATA_TAKE_NUMBER;
         resolution.number = (size_t)number;
     } else if (cli_given(c, OPT_VALUE)) {
-        status = cli_text_read(c, "--value", c->options[OPT_VALUE], CLI_VALUE_SIZE_MAX, &value);
+        status = cli_text_read(c, "--value", c->options[OPT_VALUE], STRATA_VALUE_SIZE_MAX, &value);
         resolution.take = STRATA_TAKE_VALUE;
         resolution.value = value.p;
         resolution.value_size = value.n;

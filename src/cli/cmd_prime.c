@@ -158,7 +158,7 @@ static int post_edit(struct cli *c, const json_t *input)
 
 struct holdings {
     const char *agent;
-    char patterns[OWN_MAX][256];
+    char patterns[OWN_MAX][STRATA_NAME_SIZE_MAX + 1];
     uint64_t tokens[OWN_MAX];
     size_t count;
 };

@@ -71,7 +71,7 @@ struct page {
     json_t *list;
     size_t limit, count;
     bool more;
-    char entity[CLI_NAME_SIZE_MAX + 1], attribute[CLI_NAME_SIZE_MAX + 1];
+    char entity[STRATA_NAME_SIZE_MAX + 1], attribute[STRATA_NAME_SIZE_MAX + 1];
 };
 
 static int visit_attribute(void *arg, const strata_attribute *a)
@@ -93,9 +93,9 @@ static int visit_attribute(void *arg, const strata_attribute *a)
 }
 
 /* "entity/attribute": the last slash divides; a slash in an attribute is %2F, a percent %25. */
-static void cursor_text(const struct page *page, char out[4 * CLI_NAME_SIZE_MAX + 2])
+static void cursor_text(const struct page *page, char out[4 * STRATA_NAME_SIZE_MAX + 2])
 {
-    size_t n = (size_t)snprintf(out, CLI_NAME_SIZE_MAX + 2, "%s/", page->entity);
+    size_t n = (size_t)snprintf(out, STRATA_NAME_SIZE_MAX + 2, "%s/", page->entity);
     for (const char *p = page->attribute; *p != '\0'; p++) {
         bool escape = *p == '/' || *p == '%';
         if (escape)
@@ -114,11 +114,11 @@ static int cursor_parse(struct cli *c, const char *text, struct page *at)
     if (slash == NULL || slash == text || slash[1] == '\0')
         return cli_usage(c, "--after takes ENTITY/ATTRIBUTE, as an earlier page named it");
     n = (size_t)(slash - text);
-    if (n > CLI_NAME_SIZE_MAX || strlen(slash + 1) > 3 * CLI_NAME_SIZE_MAX)
+    if (n > STRATA_NAME_SIZE_MAX || strlen(slash + 1) > 3 * STRATA_NAME_SIZE_MAX)
         return cli_error(c, STRATA_LIMIT, NULL, "--after is longer than names can be");
     memcpy(at->entity, text, n);
     at->entity[n] = '\0';
-    for (const char *p = slash + 1; *p != '\0' && m < CLI_NAME_SIZE_MAX; p++) {
+    for (const char *p = slash + 1; *p != '\0' && m < STRATA_NAME_SIZE_MAX; p++) {
         bool slash_sign = strncmp(p, "%2F", 3) == 0, percent_sign = strncmp(p, "%25", 3) == 0;
         at->attribute[m++] = slash_sign ? '/' : percent_sign ? '%' : *p;
         p += slash_sign || percent_sign ? 2 : 0;
@@ -129,7 +129,7 @@ static int cursor_parse(struct cli *c, const char *text, struct page *at)
 
 static int print_page(struct cli *c, struct page *page, int code, const char *key)
 {
-    char next[4 * CLI_NAME_SIZE_MAX + 2] = "";
+    char next[4 * STRATA_NAME_SIZE_MAX + 2] = "";
 
     if (code != STRATA_OK && code != STRATA_NOT_FOUND) {
         json_decref(page->list);

@@ -174,7 +174,7 @@ int cli_held(struct cli *c, int code, const char *what, uint64_t token, bool hel
 int cmd_fence(struct cli *c)
 {
     uint64_t token;
-    int status = cli_number(c, "TOKEN", c->args[1], (UINT64_C(1) << 53) - 1, &token);
+    int status = cli_number(c, "TOKEN", c->args[1], STRATA_NUMBER_MAX, &token);
     if (status == 0)
         status = cli_open(c);
     if (status != 0)

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #define PARAMS_SIZE_MAX (1024 * 1024)
-#define RESULT_SIZE_MAX 131072 /* of the library */
 #define TERM_MS_DEFAULT (3600ull * 1000)
 
 int cli_class(struct cli *c, int *out)
@@ -44,17 +43,18 @@ int cli_token(struct cli *c, const char *list, uint64_t *token)
         return cli_usage(c, "--token N: the number that was printed when it was given out%s%s%s",
                          list != NULL ? " (`" : "", list != NULL ? list : "",
                          list != NULL ? "` shows it)" : "");
-    return cli_number(c, "--token", c->options[OPT_TOKEN], (UINT64_C(1) << 53) - 1, token);
+    return cli_number(c, "--token", c->options[OPT_TOKEN], STRATA_NUMBER_MAX, token);
 }
 
 int cli_result(struct cli *c, struct cli_text *out)
 {
     if (!cli_given(c, OPT_RESULT))
         return 0;
-    int status = cli_output_read(c, "--result", c->options[OPT_RESULT], RESULT_SIZE_MAX + 1, out);
-    if (status == 0 && out->n > RESULT_SIZE_MAX) {
-        out->n = RESULT_SIZE_MAX;
-        cli_warn(c, "the result is too long: its first %d bytes are kept", RESULT_SIZE_MAX);
+    int status =
+        cli_output_read(c, "--result", c->options[OPT_RESULT], STRATA_RESULT_SIZE_MAX + 1, out);
+    if (status == 0 && out->n > STRATA_RESULT_SIZE_MAX) {
+        out->n = STRATA_RESULT_SIZE_MAX;
+        cli_warn(c, "the result is too long: its first %d bytes are kept", STRATA_RESULT_SIZE_MAX);
     }
     return status;
 }

@@ -4,9 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Of all --after options together, as in the library. */
-#define AFTER_MAX 1000
-
 /* --- forms of arguments ----------------------------------------------------------------------- */
 
 static int read_priority(struct cli *c, int *priority)
@@ -43,7 +40,7 @@ static int read_not_before(struct cli *c, uint64_t none, uint64_t *ms)
 }
 
 struct after {
-    const char *list[AFTER_MAX];
+    const char *list[STRATA_AFTER_MAX];
     size_t count;
     char *copy[CLI_REPEATS_MAX]; /* memory of the names */
     size_t copies;
@@ -60,10 +57,10 @@ static int read_after(struct cli *c, struct after *a)
         while ((one = strsep(&rest, ", ")) != NULL) {
             if (one[0] == '\0')
                 continue;
-            if (a->count == AFTER_MAX)
+            if (a->count == STRATA_AFTER_MAX)
                 return cli_error(c, STRATA_LIMIT,
                                  "nothing was recorded; `strata dep add` adds more",
-                                 "--after names more than %d tasks", AFTER_MAX);
+                                 "--after names more than %d tasks", STRATA_AFTER_MAX);
             a->list[a->count++] = one;
         }
     }
@@ -107,9 +104,9 @@ int cmd_add(struct cli *c)
     };
     if (after == NULL)
         return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
-    int status = cli_text_read(c, "TITLE", c->args[0], CLI_VALUE_SIZE_MAX, &title);
+    int status = cli_text_read(c, "TITLE", c->args[0], STRATA_VALUE_SIZE_MAX, &title);
     if (status == 0 && cli_given(c, OPT_DATA))
-        status = cli_text_read(c, "--data", c->options[OPT_DATA], CLI_VALUE_SIZE_MAX, &data);
+        status = cli_text_read(c, "--data", c->options[OPT_DATA], STRATA_VALUE_SIZE_MAX, &data);
     if (status == 0)
         status = read_priority(c, &task.priority);
     if (status == 0)
@@ -220,9 +217,9 @@ int cmd_update(struct cli *c)
     if (cli_given(c, OPT_REOPEN) && cli_given(c, OPT_TASK_STATE))
         return cli_usage(c, "give either --reopen or --state");
     if (cli_given(c, OPT_TITLE))
-        status = cli_text_read(c, "--title", c->options[OPT_TITLE], CLI_VALUE_SIZE_MAX, &title);
+        status = cli_text_read(c, "--title", c->options[OPT_TITLE], STRATA_VALUE_SIZE_MAX, &title);
     if (status == 0 && cli_given(c, OPT_DATA))
-        status = cli_text_read(c, "--data", c->options[OPT_DATA], CLI_VALUE_SIZE_MAX, &data);
+        status = cli_text_read(c, "--data", c->options[OPT_DATA], STRATA_VALUE_SIZE_MAX, &data);
     if (status == 0)
         status = read_priority(c, &change.priority);
     if (status == 0)
@@ -292,7 +289,7 @@ static int end_task(struct cli *c, const char *state, enum cli_option_id text_op
     }
     if (status == 0 && cli_given(c, text_option))
         status = cli_output_read(c, cli_options[text_option].name, c->options[text_option],
-                                 CLI_VALUE_SIZE_MAX + 1, &text);
+                                 STRATA_VALUE_SIZE_MAX + 1, &text);
     if (status == 0)
         status = cli_open(c);
     if (status == 0) {
@@ -326,7 +323,7 @@ int cmd_cancel(struct cli *c)
     strata_task_change change = no_change();
     int status = 0;
     if (cli_given(c, OPT_REASON))
-        status = cli_text_read(c, "--reason", c->options[OPT_REASON], CLI_VALUE_SIZE_MAX, &text);
+        status = cli_text_read(c, "--reason", c->options[OPT_REASON], STRATA_VALUE_SIZE_MAX, &text);
     if (status == 0)
         status = cli_open(c);
     if (status == 0) {

@@ -99,7 +99,7 @@ int cmd_untrack(struct cli *c)
 int cmd_append(struct cli *c)
 {
     struct cli_text text = {0};
-    int status = cli_text_read(c, "TEXT", c->args[1], CLI_VALUE_SIZE_MAX, &text);
+    int status = cli_text_read(c, "TEXT", c->args[1], STRATA_VALUE_SIZE_MAX, &text);
     if (status == 0)
         status = cli_open(c);
     if (status == 0) {

@@ -95,8 +95,8 @@ static void store_checkpoint(struct worker *w)
          st.st_mtim.tv_nsec == w->checkpointed.tv_nsec))
         return;
     FILE *f = fopen(w->checkpoint, "re");
-    text = malloc(CLI_VALUE_SIZE_MAX + 1);
-    size_t n = f != NULL && text != NULL ? fread(text, 1, CLI_VALUE_SIZE_MAX + 1, f) : 0;
+    text = malloc(STRATA_VALUE_SIZE_MAX + 1);
+    size_t n = f != NULL && text != NULL ? fread(text, 1, STRATA_VALUE_SIZE_MAX + 1, f) : 0;
     if (f != NULL)
         (void)fclose(f);
     uint64_t asked_ms = child_now_ms();
@@ -209,7 +209,7 @@ static int do_task(struct worker *w)
                           .tick = tick,
                           .tick_arg = w,
                           .tick_ms = w->term_ms / 5,
-                          .keep = CLI_VALUE_SIZE_MAX + 1};
+                          .keep = STRATA_VALUE_SIZE_MAX + 1};
     w->lost = false;
     int code = strata_task_get(w->c->s, w->task.id, &t);
     if (code != STRATA_OK)

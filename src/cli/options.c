@@ -456,9 +456,9 @@ int cli_name_check(struct cli *c, const char *what, const char *name)
     size_t n = strlen(name);
     if (n == 0)
         return cli_error(c, STRATA_INVALID, NULL, "%s is empty", what);
-    if (n > CLI_NAME_SIZE_MAX)
+    if (n > STRATA_NAME_SIZE_MAX)
         return cli_error(c, STRATA_LIMIT, "put the text into the value, with a short name",
-                         "%s is %zu bytes long; the limit is %d", what, n, CLI_NAME_SIZE_MAX);
+                         "%s is %zu bytes long; the limit is %d", what, n, STRATA_NAME_SIZE_MAX);
     return 0;
 }
 

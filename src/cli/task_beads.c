@@ -14,8 +14,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DATA_MAX 65536
-
 static const char *state_of(const char *status)
 {
     if (strcmp(status, "open") == 0)
@@ -101,9 +99,9 @@ static int read_issue(struct task_items *t, size_t line, json_t *o)
         item->priority = (int)json_integer_value(priority);
     if (item->key == NULL || item->title == NULL)
         return task_items_fail(t, STRATA_NO_MEMORY, line, "out of memory");
-    if (item->data_size > DATA_MAX)
+    if (item->data_size > STRATA_VALUE_SIZE_MAX)
         return task_items_fail(t, STRATA_LIMIT, line, "the description has more than %d bytes",
-                               DATA_MAX);
+                               STRATA_VALUE_SIZE_MAX);
     int code = read_links(t, line, o, item);
     return code == STRATA_OK ? read_rest(t, line, o, item) : code;
 }

@@ -96,8 +96,9 @@ static struct st_str leading_name(struct st_str title)
 /* Keys are names: at most 255 bytes, cut at a character. */
 static struct st_str cut_key(struct st_str key)
 {
-    if (key.n > TASK_KEY_MAX)
-        for (key.n = TASK_KEY_MAX; key.n > 0 && ((unsigned char)key.p[key.n] & 0xc0) == 0x80;)
+    if (key.n > STRATA_NAME_SIZE_MAX)
+        for (key.n = STRATA_NAME_SIZE_MAX;
+             key.n > 0 && ((unsigned char)key.p[key.n] & 0xc0) == 0x80;)
             key.n--;
     return trim(key, " \t");
 }
@@ -238,11 +239,11 @@ static int add_data(struct task_queue *q, struct st_str line)
     item->data = keep(q, st_buf_str(&all));
     item->data_size = all.n;
     q->failed = q->failed || all.failed;
-    bool over = all.n > TASK_DATA_MAX;
+    bool over = all.n > STRATA_VALUE_SIZE_MAX;
     st_buf_release(&all);
     if (over)
         return task_items_fail(q->t, STRATA_LIMIT, q->line, "more than %d bytes of one task",
-                               TASK_DATA_MAX);
+                               STRATA_VALUE_SIZE_MAX);
     return q->failed ? task_items_fail(q->t, STRATA_NO_MEMORY, q->line, "out of memory")
                      : STRATA_OK;
 }
@@ -372,7 +373,7 @@ static int tell_apart(struct task_queue *q)
             same = 1;
             continue;
         }
-        char text[TASK_KEY_MAX + 32];
+        char text[STRATA_NAME_SIZE_MAX + 32];
         int n = snprintf(
             text, sizeof(text), "%.*s #%zu",
             (int)cut_key((struct st_str){first, strlen(first) < 230 ? strlen(first) : 230}).n,
@@ -402,9 +403,9 @@ int task_queue_parse(struct task_items *t, const char *bytes, size_t n)
             line.n--;
         if (memchr(line.p, '\0', line.n) != NULL)
             code = task_items_fail(t, STRATA_INVALID, q.line, "a NUL byte");
-        else if (line.n > TASK_DATA_MAX)
+        else if (line.n > STRATA_VALUE_SIZE_MAX)
             code = task_items_fail(t, STRATA_LIMIT, q.line, "a line has more than %d bytes",
-                                   TASK_DATA_MAX);
+                                   STRATA_VALUE_SIZE_MAX);
         else
             code = read_line(&q, line);
         at += size + 1;

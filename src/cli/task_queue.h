@@ -7,8 +7,6 @@
 #include "cli/task_import.h"
 #include "files/task_line.h"
 
-#define TASK_KEY_MAX  255
-#define TASK_DATA_MAX 65536
 /* Columns of a table that are looked at. */
 #define TASK_COLUMNS_MAX 32
 

@@ -12,7 +12,7 @@
 static bool agent_valid(const char *name)
 {
     size_t n = strlen(name);
-    bool good = n > 0 && n <= CLI_AGENT_SIZE_MAX && name[0] != '.' && name[0] != '-';
+    bool good = n > 0 && n <= STRATA_AGENT_SIZE_MAX && name[0] != '.' && name[0] != '-';
     for (size_t i = 0; good && i < n; i++) {
         char ch = name[i];
         good = (ch >= 'a' && ch <= 'z') || (ch >= 'A' && ch <= 'Z') || (ch >= '0' && ch <= '9') ||
@@ -68,9 +68,9 @@ int cli_find_agent(struct cli *c)
             return 0;
         }
     }
-    if (strlen(name) > CLI_AGENT_SIZE_MAX)
+    if (strlen(name) > STRATA_AGENT_SIZE_MAX)
         return cli_error(c, STRATA_LIMIT, NULL, "%s is %zu bytes long; the limit is %d", source,
-                         strlen(name), CLI_AGENT_SIZE_MAX);
+                         strlen(name), STRATA_AGENT_SIZE_MAX);
     if (!agent_valid(name))
         return cli_error(
             c, STRATA_INVALID, "letters, digits, dot, underscore and dash; no dot or dash in front",
@@ -95,7 +95,7 @@ static uint64_t incarnation(void)
     if (text == NULL || text[0] < '0' || text[0] > '9')
         return 0;
     uint64_t value = strtoull(text, &end, 10);
-    return *end == '\0' && value < UINT64_C(1) << 53 ? value : 0;
+    return *end == '\0' && value <= STRATA_NUMBER_MAX ? value : 0;
 }
 
 strata_options cli_open_options(const struct cli *c)

@@ -130,9 +130,6 @@
 /* Operation keys are chosen by people and scripts; long enough for a URL's worth of naming. Bytes;
  * a name (st_name_check). */
 #define ST_KEY_SIZE_MAX 255
-/* Kept output of an operation, standard output and error together: what fits a record three
- * times over after base64. Larger output is kept cut, and says so. Bytes. */
-#define ST_RESULT_SIZE_MAX (128 * 1024)
 /* Evidence, proof, reasons: a paragraph. Bytes. */
 #define ST_EVIDENCE_SIZE_MAX 4096
 /* Deadlines on earlier clocks that one lease keeps beside its newest. More than this many reboots

@@ -5,33 +5,24 @@
 #ifndef ST_CORE_LIMITS_H
 #define ST_CORE_LIMITS_H
 
-/* Entity, attribute, counter names: what fits a line of a terminal or a table cell several
- * times over; also keeps index keys short. Bytes. */
-#define ST_NAME_SIZE_MAX 255
+#include "strata_limits.h"
 
-/* Agent names become file names (slot, read marks) beside a suffix. Bytes. */
-#define ST_AGENT_SIZE_MAX 64
+/* The public limits, under their internal names. */
+#define ST_NAME_SIZE_MAX   STRATA_NAME_SIZE_MAX
+#define ST_AGENT_SIZE_MAX  STRATA_AGENT_SIZE_MAX
+#define ST_STATUS_SIZE_MAX STRATA_STATUS_SIZE_MAX
+#define ST_VALUE_SIZE_MAX  STRATA_VALUE_SIZE_MAX
+#define ST_RECORD_OPS_MAX  STRATA_RECORD_OPS_MAX
+#define ST_NUMBER_MAX      STRATA_NUMBER_MAX
+#define ST_RESULT_SIZE_MAX STRATA_RESULT_SIZE_MAX
 
 /* What follows the @ of a number made on another replica than the first: the replica's name, a
  * dash, and 6 hex digits. Bytes. */
 #define ST_SUFFIX_SIZE_MAX (ST_AGENT_SIZE_MAX + 7)
 
-/* Numbers of tasks and messages: what every JSON reader has exactly. */
-#define ST_NUMBER_MAX ((UINT64_C(1) << 53) - 1)
-
-/* Agent's current status: one line that a person reads in a list. Bytes. */
-#define ST_STATUS_SIZE_MAX 1024
-
-/* One value: a long paragraph or a small file; larger texts are documents. Bytes. */
-#define ST_VALUE_SIZE_MAX 65536
-
 /* The lines that one edit adds to a tracked file, and so one line of it: a record line holds them even when
  * every byte is escaped as two. Bytes. */
 #define ST_EDIT_SIZE_MAX (240 * 1024)
-
-/* Operations of one record: a command touches a handful; a bulk import is cut into records
- * of at most this many, so that a reader can hold one in memory. */
-#define ST_RECORD_OPS_MAX 1024
 
 /* One record line with its newline. Holds one value of the maximum size even when every
  * byte of it is escaped as \u00XX (6 bytes each), with room for the rest. Bytes. */

@@ -25,8 +25,8 @@
 /* Goes before a name that would not be a fact's. */
 #define GRAPH_NAME_PREFIX "entity:"
 /* The bound of a name (strata.h), with room for what is refused for being longer. Bytes. */
-#define GRAPH_ATTRIBUTE_SIZE (sizeof GRAPH_PREFIX + 256)
-#define GRAPH_ENTITY_SIZE    (sizeof GRAPH_NAME_PREFIX + 256)
+#define GRAPH_ATTRIBUTE_SIZE (sizeof GRAPH_PREFIX + STRATA_NAME_SIZE_MAX + 1)
+#define GRAPH_ENTITY_SIZE    (sizeof GRAPH_NAME_PREFIX + STRATA_NAME_SIZE_MAX + 1)
 
 enum graph_part { GRAPH_IS_TYPE, GRAPH_IS_RELATION, GRAPH_IS_OBSERVATION };
 

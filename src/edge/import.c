@@ -133,9 +133,9 @@ static int name_check(struct import *im, size_t line, const char *what, const ch
 {
     if (text == NULL || n == 0)
         return import_fail(im, STRATA_INVALID, line, "the %s is empty", what);
-    if (n > IMPORT_NAME_SIZE_MAX)
+    if (n > STRATA_NAME_SIZE_MAX)
         return import_fail(im, STRATA_LIMIT, line, "the %s has %zu bytes, more than %d", what, n,
-                           IMPORT_NAME_SIZE_MAX);
+                           STRATA_NAME_SIZE_MAX);
     const char *fault = text_fault(text, n, true);
     if (fault != NULL)
         return import_fail(im, STRATA_INVALID, line, "the %s %s", what, fault);
@@ -148,9 +148,9 @@ static int value_check(struct import *im, size_t line, const strata_op *op)
 {
     if (op->link)
         return name_check(im, line, "link's target", op->value, op->value_size);
-    if (op->value_size > IMPORT_VALUE_SIZE_MAX)
+    if (op->value_size > STRATA_VALUE_SIZE_MAX)
         return import_fail(im, STRATA_LIMIT, line, "the value of %s has %zu bytes, more than %d",
-                           op->attribute, op->value_size, IMPORT_VALUE_SIZE_MAX);
+                           op->attribute, op->value_size, STRATA_VALUE_SIZE_MAX);
     const char *fault = text_fault(op->value, op->value_size, false);
     if (fault != NULL)
         return import_fail(im, STRATA_INVALID, line, "the value of %s %s", op->attribute, fault);

@@ -19,11 +19,6 @@
 #define IMPORT_LINE_SIZE_MAX ((size_t)16 * 1024 * 1024)
 /* Operations of one input: the list takes 72 bytes for each beside its text. */
 #define IMPORT_OPS_MAX ((size_t)4 * 1000 * 1000)
-/* Same bounds as strata.h states for names and values. Bytes. */
-#define IMPORT_NAME_SIZE_MAX  255
-#define IMPORT_VALUE_SIZE_MAX 65536
-/* One step of a counter: whole numbers that every JSON reader holds exactly, 2^53 - 1. */
-#define IMPORT_STEP_MAX INT64_C(9007199254740991)
 /* A record of an import: small enough that a reader holds it in memory at ease, and that a
  * writer of something else waits only briefly. Operations; bytes as escaped JSON. */
 #define IMPORT_RECORD_OPS_MAX  500

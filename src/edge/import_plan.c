@@ -176,7 +176,7 @@ static int step_fail(struct import_plan *p, size_t i)
 {
     return import_fail(p->im, STRATA_LIMIT, p->im->lines[i],
                        "the counter's total is more than %" PRId64 " away from the present one",
-                       IMPORT_STEP_MAX);
+                       STRATA_DELTA_MAX);
 }
 
 int import_plan_counter(struct import_plan *p, const char *name, int64_t total)
@@ -211,7 +211,7 @@ int import_plan_finish(struct import_plan *p)
             p->state[i] = IMPORT_WRITE;
         bool write = p->state[i] == IMPORT_WRITE;
         if (write && op->kind == STRATA_COUNT &&
-            (op->delta > IMPORT_STEP_MAX || op->delta < -IMPORT_STEP_MAX))
+            (op->delta > STRATA_DELTA_MAX || op->delta < -STRATA_DELTA_MAX))
             return step_fail(p, i);
         p->write_count += write;
         p->there_count += p->state[i] == IMPORT_THERE;

@@ -6,9 +6,6 @@
 #include <stdlib.h>
 #include <time.h>
 
-/* Dependencies of a new task: what one record can hold beside everything else. */
-#define AFTER_MAX 1000
-
 /* --- names ------------------------------------------------------------------------------------ */
 
 void st_task_id_text(struct st_task_id id, char out[ST_NUMBERED_SIZE + 1])
@@ -348,9 +345,9 @@ int strata_task_add(strata *s, const strata_task_new *t, unsigned flags, char id
     *existed = false;
     if (t->title == NULL || t->title[0] == '\0')
         return st_lib_fail(s, ST_INVALID, "the title is empty");
-    if (count > AFTER_MAX)
+    if (count > STRATA_AFTER_MAX)
         return st_lib_fail(s, ST_LIMIT, "%zu dependencies; the limit for a new task is %d", count,
-                           AFTER_MAX);
+                           STRATA_AFTER_MAX);
     bool refers = count > 0 || (ST_HAS(t, parent) && t->parent != NULL);
     struct draft d = {.s = s};
     char(*entities)[ST_NUMBERED_SIZE + 1] = calloc(count + 1, sizeof *entities);

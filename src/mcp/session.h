@@ -12,7 +12,7 @@
 #include "mcp/server.h"
 
 struct mcp_agent {
-    char name[65]; /* "": writes carry no agent */
+    char name[STRATA_AGENT_SIZE_MAX + 1]; /* "": writes carry no agent */
     strata *s;
     bool known; /* it was asked for: others can write to it from then on */
     uint64_t used_ms;
@@ -25,7 +25,7 @@ enum mcp_hold_kind { MCP_HOLD_TASK, MCP_HOLD_PATHS, MCP_HOLD_SHARED_PATHS, MCP_H
 struct mcp_held {
     enum mcp_hold_kind kind;
     struct mcp_agent *agent;
-    char name[256]; /* task, pattern of paths, key */
+    char name[STRATA_NAME_SIZE_MAX + 1]; /* task, pattern of paths, key */
     uint64_t token;
     int fd; /* of a once-only operation's executor; else -1 */
 };
@@ -88,7 +88,7 @@ void mcp_session_goodbye(struct mcp_session *x);
 /* --- resources -------------------------------------------------------------------------------- */
 
 struct mcp_news {
-    char entities[MCP_NEWS_MAX][256];
+    char entities[MCP_NEWS_MAX][STRATA_NAME_SIZE_MAX + 1];
     size_t count;
     bool any, board, all; /* any: something happened; all: too much to tell what */
     uint64_t position;    /* of the ordered log of layer 3 */

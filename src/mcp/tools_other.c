@@ -244,14 +244,11 @@ enum mcp_progress tool_once_begin(struct mcp_call *call)
     return MCP_DONE;
 }
 
-/* Of a result; of a longer one the beginning is kept. */
-#define RESULT_SIZE_MAX 131072
-
 enum mcp_progress tool_once_report(struct mcp_call *call)
 {
     const char *key = mcp_text(call, "key"), *outcome = mcp_text(call, "outcome");
     const json_t *result = json_object_get(call->arguments, "result");
-    bool cut = json_string_length(result) > RESULT_SIZE_MAX;
+    bool cut = json_string_length(result) > STRATA_RESULT_SIZE_MAX;
     struct mcp_agent *a = mcp_call_agent(call);
     if (a == NULL)
         return MCP_DONE;
@@ -272,7 +269,7 @@ enum mcp_progress tool_once_report(struct mcp_call *call)
     int fd = mcp_take_fd(call->context, a, MCP_HOLD_ONCE, key), code;
     if (strcmp(outcome, "done") == 0)
         code = strata_op_report(a->s, key, token, json_string_value(result),
-                                cut ? RESULT_SIZE_MAX : json_string_length(result), fd);
+                                cut ? STRATA_RESULT_SIZE_MAX : json_string_length(result), fd);
     else if (strcmp(outcome, "unknown") == 0)
         code = strata_op_abandon(a->s, key, token, fd);
     else
@@ -300,7 +297,8 @@ enum mcp_progress tool_once_report(struct mcp_call *call)
                                                     : "%s: it is recorded that nothing happened.",
                   key);
     if (cut && strcmp(outcome, "done") == 0)
-        (void)fprintf(mcp_say(call), " Only the first %d bytes of it are kept.", RESULT_SIZE_MAX);
+        (void)fprintf(mcp_say(call), " Only the first %d bytes of it are kept.",
+                      STRATA_RESULT_SIZE_MAX);
     call->structured = json_object();
     return MCP_DONE;
 }
