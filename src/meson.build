@@ -203,7 +203,6 @@ edge_sources = files(
   'edge/import_plan.c',
   'edge/import_write.c',
   'edge/json.c',
-  'edge/json_text.c',
   'edge/prime.c',
   'edge/text.c',
   'edge/tree.c',

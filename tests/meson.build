@@ -96,8 +96,6 @@ test('codec-jansson', executable('test_codec_jansson', 'test_codec_jansson.c',
 test('sim', executable('test_sim', sim_sources, 'test_sim.c',
   include_directories: [inc, test_inc], dependencies: cmocka, link_with: core), timeout: 120)
 
-test('json-text', executable('test_json_text', 'test_json_text.c', '../src/edge/json_text.c',
-  include_directories: inc, dependencies: [cmocka, jansson], link_args: '-Wl,--wrap=realloc'), timeout: 120)
 test('import', executable('test_import', 'test_import.c',
   include_directories: inc, dependencies: [cmocka, jansson], link_with: import_library), timeout: 120)
 
@@ -214,7 +212,6 @@ mcp_core_sources = files(
   '../src/mcp/server.c',
   '../src/mcp/watch.c',
   '../src/edge/json.c',
-  '../src/edge/json_text.c',
 )
 test('mcp-session', files('mcp/session.py'), env: cli_env, depends: [strata, strata_mortal], timeout: 300)
 mcp_fixture = executable('mcp_fixture', 'mcp/fixture.c', mcp_core_sources, '../src/mcp/stdio.c',

@@ -8,7 +8,6 @@
  */
 #include "mcp/memory.h"
 
-#include "edge/json_text.h"
 #include "mcp/faces.h"
 
 #include <stdlib.h>
@@ -92,16 +91,13 @@ static const struct mcp_field names[] = {
 
 enum mcp_progress memory_answer(struct mcp_call *call, json_t *value, const char *member)
 {
-    struct edge_text text = {0};
-    edge_text_add_json(&text, value, 2);
-    if (text.failed) {
-        edge_text_release(&text);
+    call->text = json_dumps(value, JSON_INDENT(2));
+    if (call->text == NULL) {
         json_decref(value);
         mcp_refuse(call, "out of memory");
         return MCP_DONE;
     }
-    call->text = text.p;
-    call->text_size = text.n;
+    call->text_size = strlen(call->text);
     call->structured = member != NULL ? json_pack("{s:o}", member, value) : value;
     return MCP_DONE;
 }
@@ -286,16 +282,12 @@ static char *read_resource(void *context, const char *uri, const char **mime,
     struct mcp_agent *a = graph_agent(context, &error);
     if (a != NULL && memory_graph(a->s, &whole) != STRATA_OK)
         error = *strata_last_error(a->s);
-    struct edge_text text = {0};
-    edge_text_add_json(&text, whole, 2);
-    edge_text_add(&text, "", 1);
+    char *text = json_dumps(whole, JSON_INDENT(2));
     json_decref(whole);
-    if (text.failed) {
-        edge_text_release(&text);
+    if (text == NULL)
         (void)snprintf(message, MCP_FAULT_SIZE, "%s", error.message);
-    }
     *mime = "application/json";
-    return text.p;
+    return text;
 }
 
 void mcp_memory_face(struct mcp_session *x, struct mcp_face *face)

@@ -2,8 +2,7 @@
 #include "mcp/message.h"
 
 #include <assert.h>
-#include <stdarg.h>
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* One read from the client. Bytes: what a pipe holds. */
@@ -13,43 +12,44 @@
 
 char *mcp_lines_room(struct mcp_lines *l, size_t *room)
 {
-    struct edge_text *in = &l->in;
     if (l->start > 0) {
-        memmove(in->p, in->p + l->start, in->n - l->start);
-        in->n -= l->start;
+        memmove(l->bytes, l->bytes + l->start, l->size - l->start);
+        l->size -= l->start;
         l->scanned -= l->start;
         l->start = 0;
     }
-    if (!edge_text_room(in, READ_SIZE))
+    if (l->bytes == NULL)
+        l->bytes = malloc(MCP_MESSAGE_SIZE_MAX + READ_SIZE);
+    if (l->bytes == NULL)
         return NULL;
+    assert(l->size <= MCP_MESSAGE_SIZE_MAX);
     *room = READ_SIZE;
-    return in->p + in->n;
+    return l->bytes + l->size;
 }
 
 void mcp_lines_added(struct mcp_lines *l, size_t n)
 {
-    assert(n <= l->in.cap - l->in.n);
-    l->in.n += n;
+    assert(n <= READ_SIZE);
+    l->size += n;
 }
 
 enum mcp_line mcp_lines_next(struct mcp_lines *l, const char **line, size_t *n)
 {
-    struct edge_text *in = &l->in;
-    char *from = in->p + l->scanned;
-    char *end = l->scanned < in->n ? memchr(from, '\n', in->n - l->scanned) : NULL;
+    char *from = l->bytes + l->scanned;
+    char *end = l->scanned < l->size ? memchr(from, '\n', l->size - l->scanned) : NULL;
     if (end == NULL) {
-        l->scanned = in->n;
-        if (in->n - l->start <= MCP_MESSAGE_SIZE_MAX)
+        l->scanned = l->size;
+        if (l->size - l->start <= MCP_MESSAGE_SIZE_MAX)
             return MCP_LINE_NONE;
         /* Whatever comes before the next newline belongs to it. */
         bool first = !l->skipping;
         l->skipping = true;
-        l->start = l->scanned = in->n = 0;
+        l->start = l->scanned = l->size = 0;
         return first ? MCP_LINE_TOO_LONG : MCP_LINE_NONE;
     }
-    *line = in->p + l->start;
+    *line = l->bytes + l->start;
     *n = (size_t)(end - *line);
-    l->start = l->scanned = (size_t)(end - in->p) + 1;
+    l->start = l->scanned = (size_t)(end - l->bytes) + 1;
     if (l->skipping) {
         l->skipping = false;
         return mcp_lines_next(l, line, n);
@@ -59,7 +59,7 @@ enum mcp_line mcp_lines_next(struct mcp_lines *l, const char **line, size_t *n)
 
 void mcp_lines_release(struct mcp_lines *l)
 {
-    edge_text_release(&l->in);
+    free(l->bytes);
     *l = (struct mcp_lines){0};
 }
 
@@ -166,21 +166,4 @@ void mcp_message_release(struct mcp_message *m)
 {
     json_decref(m->root);
     *m = (struct mcp_message){0};
-}
-
-json_t *mcp_error(json_t *id, int code, json_t *data, const char *format, ...)
-{
-    char message[512];
-    va_list args;
-    va_start(args, format);
-    (void)vsnprintf(message, sizeof message, format, args);
-    va_end(args);
-    return json_pack("{s:s, s:o, s:{s:i, s:s, s:o*}}", "jsonrpc", "2.0", "id",
-                     id != NULL ? json_incref(id) : json_null(), "error", "code", code, "message",
-                     message, "data", data);
-}
-
-json_t *mcp_notification(const char *method, json_t *params)
-{
-    return json_pack("{s:s, s:s, s:o}", "jsonrpc", "2.0", "method", method, "params", params);
 }

@@ -11,7 +11,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "edge/json_text.h"
 #include "mcp/limits.h"
 
 /* JSON-RPC 2.0, section 5.1, and what MCP adds. */
@@ -29,7 +28,8 @@ enum {
 
 /* Bytes of the client, cut into lines. Holds at most MCP_MESSAGE_SIZE_MAX and one read. */
 struct mcp_lines {
-    struct edge_text in;
+    char *bytes; /* owned; pages that no message reaches are never touched */
+    size_t size;
     size_t start;   /* what comes before it was given out */
     size_t scanned; /* up to here there is no newline */
     bool skipping;  /* in the middle of a line that was too long */
@@ -37,7 +37,7 @@ struct mcp_lines {
 
 enum mcp_line { MCP_LINE_NONE, MCP_LINE_WHOLE, MCP_LINE_TOO_LONG };
 
-/* Where to put more bytes, and how many fit. NULL: out of memory. */
+/* Where to put more bytes, and how many fit. Take all lines first. NULL: out of memory. */
 char *mcp_lines_room(struct mcp_lines *l, size_t *room);
 void mcp_lines_added(struct mcp_lines *l, size_t n);
 /* The next line, without its newline; lent until the next call. */
@@ -61,11 +61,5 @@ struct mcp_message {
 /* Always fills out; the bytes are borrowed. */
 void mcp_message_read(const char *bytes, size_t n, struct mcp_message *out);
 void mcp_message_release(struct mcp_message *m);
-
-/* What goes back; new references, NULL when memory ran out. `id` is borrowed and may be NULL; the
- * rest is taken, always. */
-json_t *mcp_error(json_t *id, int code, json_t *data, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
-json_t *mcp_notification(const char *method, json_t *params);
 
 #endif

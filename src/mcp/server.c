@@ -13,31 +13,21 @@
 #define META_CAPABILITIES "io.modelcontextprotocol/clientCapabilities"
 #define META_SERVER       "io.modelcontextprotocol/serverInfo"
 
-/* What of an answer's memory is kept for the next one. Bytes. */
-#define LINE_SIZE_KEPT ((size_t)64 * 1024)
-
 /* --- sending ---------------------------------------------------------------------------------- */
 
-static bool line_send(struct mcp_server *v)
+/* Takes the message. False: it is too long, or memory ran out. */
+static bool send_message(struct mcp_server *v, json_t *message)
 {
-    struct edge_text *l = &v->line;
-    EDGE_TEXT_ADD(l, "\n");
-    bool fits = !l->failed && l->n <= MCP_RESULT_SIZE_MAX;
-    if (fits)
-        v->send(v->arg, l->p, l->n);
-    if (l->cap > LINE_SIZE_KEPT)
-        edge_text_release(l);
-    l->n = 0;
-    l->failed = false;
-    return fits;
-}
-
-/* Takes the message. */
-static void send_message(struct mcp_server *v, json_t *message)
-{
-    edge_text_add_json(&v->line, message, 0);
+    char *line = json_dumps(message, JSON_COMPACT);
+    size_t n = line != NULL ? strlen(line) : 0;
+    bool fits = line != NULL && n < MCP_RESULT_SIZE_MAX;
     json_decref(message);
-    (void)line_send(v);
+    if (fits) {
+        line[n] = '\n'; /* in place of the NUL */
+        v->send(v->arg, line, n + 1);
+    }
+    free(line);
+    return fits;
 }
 
 static json_t *server_info(const struct mcp_server *v)
@@ -61,13 +51,8 @@ void mcp_reply(struct mcp_server *v, json_t *id, bool stateless, json_t *result)
         }
     }
     bool memory = result != NULL;
-    EDGE_TEXT_ADD(&v->line, "{\"jsonrpc\":\"2.0\",\"id\":");
-    edge_text_add_json(&v->line, id, 0);
-    EDGE_TEXT_ADD(&v->line, ",\"result\":");
-    edge_text_add_json(&v->line, result, 0);
-    EDGE_TEXT_ADD(&v->line, "}");
-    json_decref(result);
-    if (!line_send(v))
+    json_t *reply = json_pack("{s:s, s:O, s:o}", "jsonrpc", "2.0", "id", id, "result", result);
+    if (!send_message(v, reply))
         mcp_reply_error(v, id, MCP_INTERNAL_ERROR, NULL, "%s",
                         memory ? "the answer is over 32 MiB; ask for less" : "out of memory");
 }
@@ -94,12 +79,15 @@ void mcp_reply_error(struct mcp_server *v, json_t *id, int code, json_t *data, c
     va_start(args, format);
     (void)vsnprintf(raw, sizeof raw, format, args);
     va_end(args);
-    send_message(v, mcp_error(id, code, data, "%s", edge_clean(raw, message, sizeof message)));
+    edge_clean(raw, message, sizeof message);
+    (void)send_message(v, json_pack("{s:s, s:O?, s:{s:i, s:s, s:o*}}", "jsonrpc", "2.0", "id", id,
+                                    "error", "code", code, "message", message, "data", data));
 }
 
 void mcp_notify(struct mcp_server *v, const char *method, json_t *params)
 {
-    send_message(v, params != NULL ? mcp_notification(method, params) : NULL);
+    (void)send_message(
+        v, json_pack("{s:s, s:s, s:o}", "jsonrpc", "2.0", "method", method, "params", params));
 }
 
 const char *mcp_param(struct mcp_server *v, const struct request *r, const char *name)
@@ -329,6 +317,5 @@ void mcp_server_free(struct mcp_server *v)
         (void)mcp_calls_cancel(v, v->waiting[0].id);
     v->send = NULL;
     mcp_watch_end(v);
-    edge_text_release(&v->line);
     free(v);
 }

@@ -3,7 +3,6 @@
 #ifndef ST_MCP_SERVER_INTERNAL_H
 #define ST_MCP_SERVER_INTERNAL_H
 
-#include "edge/json_text.h"
 #include "mcp/message.h"
 #include "mcp/server.h"
 
@@ -36,7 +35,6 @@ struct mcp_server {
     size_t waiting_count;
     struct watch watches[MCP_WATCHED_MAX];
     size_t watch_count;
-    struct edge_text line; /* what is being written to the client; its memory is used again */
     uint64_t looked_ms;
     uint64_t quiet_ms; /* since when its client has been answered and asks nothing; 0: not known */
     bool idle, idled;  /* the face was told so since the last line; ever */
