@@ -13,13 +13,10 @@
 
 #include <errno.h>
 #include <limits.h>
-#include <malloc.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -77,18 +74,10 @@ static void keep(void *arg, const char *line, size_t n)
     x->out_size += n;
 }
 
-/* Without blocking, and without changing the mode of a descriptor that others may share: to a pipe
- * with RWF_NOWAIT, to a socket with MSG_DONTWAIT. Where neither works (older kernels, other kinds of
- * files) what has room (poll() says so) is given pieces that fit for sure. */
+/* Without blocking, and without changing the mode of a descriptor that others may share: if
+ * poll() reports room, PIPE_BUF bytes fit. */
 static ssize_t put(const char *p, size_t n)
 {
-    struct iovec part = {(char *)(uintptr_t)p, n};
-    ssize_t done = pwritev2(STDOUT_FILENO, &part, 1, -1, RWF_NOWAIT);
-    if (done >= 0 || (errno != EOPNOTSUPP && errno != ENOSYS && errno != EINVAL))
-        return done;
-    done = send(STDOUT_FILENO, p, n, MSG_DONTWAIT | MSG_NOSIGNAL);
-    if (done >= 0 || errno != ENOTSOCK)
-        return done;
     struct pollfd fd = {.fd = STDOUT_FILENO, .events = POLLOUT};
     if (poll(&fd, 1, 0) <= 0 || (fd.revents & POLLOUT) == 0) {
         errno = (fd.revents & (POLLERR | POLLNVAL)) != 0 ? EPIPE : EAGAIN;
@@ -235,10 +224,6 @@ static int loop(struct stdio *x, strata_error *error)
 int mcp_stdio(const struct mcp_face *face, uint32_t wait_ms, strata_error *error)
 {
     struct stdio x = {.dry = true, .stall_ms = wait_ms != 0 ? wait_ms : MCP_STALL_MS};
-    /* Each call takes and gives back memory: that must not be a system call each time. */
-    (void)mallopt(M_MMAP_THRESHOLD, 4 << 20);
-    (void)mallopt(M_TRIM_THRESHOLD, 8 << 20);
-    (void)mallopt(M_TOP_PAD, 1 << 20);
     x.server = mcp_server_new(face, keep, &x);
     int code = x.server != NULL ? loop(&x, error) : STRATA_NO_MEMORY;
     mcp_server_free(x.server);
