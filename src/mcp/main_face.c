@@ -279,7 +279,6 @@ void mcp_main_face(struct mcp_session *x, struct mcp_face *face)
         .known = known,
         .look = look,
         .changed = changed,
-        .idle = mcp_session_idle,
         .tick = mcp_session_tick,
         .context = x,
     };

@@ -308,7 +308,6 @@ void mcp_memory_face(struct mcp_session *x, struct mcp_face *face)
         .known = known,
         .look = look,
         .changed = changed,
-        .idle = mcp_session_idle,
         .context = x,
     };
 }

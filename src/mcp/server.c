@@ -229,10 +229,6 @@ static void handle_notification(struct mcp_server *v, const struct mcp_message *
 void mcp_server_line(struct mcp_server *v, const char *line, size_t n, uint64_t now_ms)
 {
     struct mcp_message m;
-    v->quiet_ms = 0;
-#ifndef ST_DEFECT_MCP_NEVER_IDLE
-    v->idle = false;
-#endif
     if (line == NULL) {
         mcp_reply_error(v, NULL, MCP_INVALID_REQUEST, NULL,
                         "the message is longer than %zu bytes and was not read",
@@ -262,31 +258,13 @@ struct mcp_server *mcp_server_new(const struct mcp_face *face,
     if (v == NULL)
         return NULL;
     v->face = face;
-    v->idle = true; /* nothing was asked yet */
     v->send = send;
     v->arg = arg;
     return v;
 }
 
-static bool gets_idle(const struct mcp_server *v)
-{
-    return v->face->idle != NULL && !v->idle;
-}
-
-/* How long its client has to ask nothing. Not at all after its first answer: then it says hello. */
-static unsigned idle_ms(const struct mcp_server *v)
-{
-    return v->idled ? MCP_IDLE_MS : 0;
-}
-
 void mcp_server_tick(struct mcp_server *v, uint64_t now_ms)
 {
-    if (v->quiet_ms == 0)
-        v->quiet_ms = now_ms;
-    if (gets_idle(v) && now_ms - v->quiet_ms >= idle_ms(v)) {
-        v->idle = v->idled = true;
-        v->face->idle(v->face->context);
-    }
     mcp_calls_tick(v, now_ms, false);
     mcp_watch_tick(v, now_ms);
     if (v->face->tick != NULL)
@@ -295,8 +273,6 @@ void mcp_server_tick(struct mcp_server *v, uint64_t now_ms)
 
 int mcp_server_next_ms(const struct mcp_server *v)
 {
-    if (gets_idle(v))
-        return (int)idle_ms(v);
     if (v->waiting_count > 0 || v->watch_count > 0)
         return MCP_POLL_MS;
     return v->face->tick != NULL ? MCP_TICK_MS : -1;

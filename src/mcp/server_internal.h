@@ -36,8 +36,6 @@ struct mcp_server {
     struct watch watches[MCP_WATCHED_MAX];
     size_t watch_count;
     uint64_t looked_ms;
-    uint64_t quiet_ms; /* since when its client has been answered and asks nothing; 0: not known */
-    bool idle, idled;  /* the face was told so since the last line; ever */
 };
 
 /* --- server.c --------------------------------------------------------------------------------- */

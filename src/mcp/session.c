@@ -7,11 +7,6 @@
 #include <string.h>
 #include <time.h>
 
-/* Many servers live long on one workspace and look after each write (include/strata.h). As many as keep the
- * filter of their names half empty (store/index_near.c), and a server busy for some 5 ms when it applies
- * them. Records. */
-#define INDEX_GAP 1024
-
 void mcp_session_init(struct mcp_session *x, const struct mcp_options *options)
 {
     *x = (struct mcp_session){.options = options};
@@ -69,14 +64,15 @@ static int open_agent(struct mcp_session *x, const char *name, strata **s, strat
         .agent = name[0] != '\0' ? name : NULL,
         .program = "strata mcp",
         .wait_ms = o->wait_ms,
-        .index_gap = INDEX_GAP,
     };
     return strata_open(o->dir, &options, s, error);
 }
 
-static struct mcp_agent *find_or_open(struct mcp_session *x, const char *name, uint64_t now_ms,
-                                      strata_error *error)
+struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uint64_t now_ms,
+                                    strata_error *error)
 {
+    if (name == NULL || name[0] == '\0')
+        name = x->options->agent != NULL ? x->options->agent : "";
     for (size_t i = 0; i < x->agent_count; i++)
 #ifdef ST_DEFECT_MCP_ONE_READER
         if (true) {
@@ -100,51 +96,10 @@ static struct mcp_agent *find_or_open(struct mcp_session *x, const char *name, u
     }
     *a = (struct mcp_agent){.s = s, .used_ms = now_ms, .run_fd = -1};
     (void)snprintf(a->name, sizeof a->name, "%s", name);
+    /* From now on, other agents can send it messages. */
+    if (name[0] != '\0' && !x->options->memory && !strata_is_read_only(s))
+        (void)strata_beat(s, NULL);
     return a;
-}
-
-static const char *default_name(const struct mcp_session *x)
-{
-    return x->options->agent != NULL ? x->options->agent : "";
-}
-
-struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uint64_t now_ms,
-                                    strata_error *error)
-{
-    if (name == NULL || name[0] == '\0')
-        name = default_name(x);
-    struct mcp_agent *a = find_or_open(x, name, now_ms, error);
-    if (a == NULL || a->known)
-        return a;
-    a->known = true;
-    if (a->name[0] != '\0' && !x->options->memory && !strata_is_read_only(a->s))
-        (void)strata_beat(a->s, NULL);
-    return a;
-}
-
-/* Goes the ways that the first call will go: what they need is open then. */
-static void get_ready(strata *s)
-{
-    strata_attribute nothing;
-    (void)strata_fact_get(s, "strata", "ready", 0, &nothing);
-    if (!strata_is_read_only(s))
-        (void)strata_check(s);
-}
-
-void mcp_session_idle(void *session)
-{
-    struct mcp_session *x = session;
-    strata_error error;
-    bool first = !x->ready;
-    struct mcp_agent *a = x->agent_count > 0 ? &x->agents[0] : NULL;
-    if (first)
-        a = find_or_open(x, default_name(x), 0, &error);
-    x->ready = true;
-    if (a == NULL)
-        return;              /* the first call says why */
-    (void)strata_idle(a->s); /* they share the index */
-    if (first)
-        get_ready(a->s);
 }
 
 /* What the library's hints call commands, for who has tools. */

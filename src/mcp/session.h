@@ -14,7 +14,6 @@
 struct mcp_agent {
     char name[STRATA_AGENT_SIZE_MAX + 1]; /* "": writes carry no agent */
     strata *s;
-    bool known; /* it was asked for: others can write to it from then on */
     uint64_t used_ms;
     uint64_t run; /* what is claimed with it is free when this process has died; 0: none yet */
     int run_fd;
@@ -40,7 +39,6 @@ struct mcp_session {
     uint64_t beat_ms, renewed_ms;
     uint64_t cursor;       /* events up to here were looked at; 0: none were yet */
     struct mcp_news *news; /* what the last look found; NULL: nothing yet */
-    bool ready;            /* what the first call needs is open */
     bool taken_in;         /* the memory file was, or there is none */
 };
 
@@ -51,9 +49,6 @@ void mcp_session_close(struct mcp_session *x);
  * until the next call. NULL: *error says why. */
 struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uint64_t now_ms,
                                     strata_error *error);
-/* The client thinks. At first: opens the default agent's workspace and its files before the first call needs
- * them; nobody is told of the agent yet. Later: brings the index up to date. */
-void mcp_session_idle(void *session);
 /* The same for the agent that the call names; NULL: the call was refused. */
 struct mcp_agent *mcp_call_agent(struct mcp_call *call);
 /* Refuses the call with the handle's last error. */

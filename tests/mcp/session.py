@@ -263,30 +263,12 @@ class Session(unittest.TestCase):
         self.assertIn("is yours", other.text("reserve", path="src/a.c"))
         self.assertIn("half way", other.text("next"))
 
-    def test_a_server_gets_ready_while_its_client_thinks(self):
+    def test_an_agent_is_listed_only_after_its_first_call(self):
         s = self.start()
         s.request("tools/list")
-        end = time.monotonic() + 10
-        while not any(os.path.realpath(f).endswith("/index-7.db") for f in glob.glob(f"/proc/{s.process.pid}/fd/*")):
-            self.assertLess(time.monotonic(), end)
-            time.sleep(0.01)
-        # Nobody is told of an agent that has not called yet.
         self.assertEqual(self.cli("agent", "list", agent="bob"), "")
         s.text("prime")
         self.assertIn("ann", self.cli("agent", "list", agent="bob"))
-
-    def test_the_index_is_brought_up_to_date_while_its_client_thinks(self):
-        s = self.start()
-        s.tool("fact_set", entity="e", attribute="a", value="0")
-        self.cli("fact", "get", "e", "a")
-        wal = os.path.join(self.place.name, ".strata", "index-7.db-wal")
-        before = os.stat(wal).st_mtime_ns
-        for i in range(80):
-            s.tool("fact_set", entity="e", attribute="a", value=str(i))
-        end = time.monotonic() + 10
-        while os.stat(wal).st_mtime_ns == before:
-            self.assertLess(time.monotonic(), end)
-            time.sleep(0.01)
 
     def test_a_killed_server_holds_no_task(self):
         s = self.start()
