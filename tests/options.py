@@ -10,7 +10,7 @@ import sys
 
 SOURCES = pathlib.Path(__file__).resolve().parent.parent / "src" / "cli"
 FUNCTION = re.compile(r"^[a-z][^\n;={]*?\b(\w+)\([^;{]*?\)\n\{\n(.*?)^\}", re.M | re.S)
-COMMAND = re.compile(r'^    \{"([a-z -]+)", ".*?\b(cmd_\w+), (?:true|false)\}', re.M | re.S)
+COMMAND = re.compile(r'^    \{"([a-z -]+)", ".*?\b(cmd_\w+), [A-Z0_| ]+\}', re.M | re.S)
 
 
 def reached(bodies, start):

@@ -163,6 +163,15 @@ struct cli_example {
     const char *what;
 };
 
+enum cli_trait {
+    CLI_OPENS = 1,    /* main() opens the workspace; other handlers check their arguments first */
+    CLI_AGENT = 2,    /* cli_open() fails if the agent has no name */
+    CLI_READS = 4,    /* records nothing that its caller asked for: a repeat is harmless */
+    CLI_WRAPS = 8,    /* exits with the status of the command that it runs */
+    CLI_ENDLESS = 16, /* runs for as long as its output has a reader */
+    CLI_HIDDEN = 32,  /* not in help, man pages and suggestions */
+};
+
 struct cli_command {
     const char *name;      /* "fact set" */
     const char *arguments; /* "ENTITY ATTRIBUTE VALUE"; "" when none */
@@ -172,8 +181,13 @@ struct cli_command {
     const char *details; /* paragraphs, separated by an empty line; NULL: none */
     struct cli_example examples[5];
     int (*run)(struct cli *c);
-    bool hidden;
+    unsigned traits; /* enum cli_trait */
 };
+
+static inline bool cli_has(const struct cli_command *command, enum cli_trait trait)
+{
+    return command != NULL && (command->traits & trait) != 0;
+}
 
 struct cli {
     const struct cli_command *command; /* NULL until it is known */

@@ -17,8 +17,6 @@ int cmd_beat(struct cli *c)
         status = cli_text_read(c, "STATUS", c->args[0], STRATA_STATUS_SIZE_MAX, &status_text);
     if (status == 0)
         status = cli_open(c);
-    if (status == 0)
-        status = cli_need_agent(c);
     if (status == 0) {
         int code = strata_beat(c->s, status_text.p);
         if (code != STRATA_OK) {
@@ -88,9 +86,6 @@ static int visit_agent(void *arg, const strata_agent *a)
 int cmd_agent_list(struct cli *c)
 {
     struct agent_list l = {.c = c};
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     if (c->json)
         l.list = json_array();
     int code = strata_agent_each(c->s, visit_agent, &l);
@@ -110,11 +105,6 @@ int cmd_agent_list(struct cli *c)
 int cmd_agent_register(struct cli *c)
 {
     uint64_t incarnation;
-    int status = cli_open(c);
-    if (status == 0)
-        status = cli_need_agent(c);
-    if (status != 0)
-        return status;
     int code = strata_agent_register(c->s, cli_given(c, OPT_FORCE), &incarnation);
     if (code != STRATA_OK)
         return cli_fail(c, code);
@@ -128,11 +118,6 @@ int cmd_agent_register(struct cli *c)
 
 int cmd_agent_retire(struct cli *c)
 {
-    int status = cli_open(c);
-    if (status == 0)
-        status = cli_need_agent(c);
-    if (status != 0)
-        return status;
     int code = strata_agent_retire(c->s);
     if (code != STRATA_OK)
         return cli_fail(c, code);

@@ -79,8 +79,7 @@ int task_take_next(struct cli *c, const strata_task_end *end)
 
 int cmd_next(struct cli *c)
 {
-    int status = cli_open(c);
-    return status == 0 ? task_take_next(c, NULL) : status;
+    return task_take_next(c, NULL);
 }
 
 int cmd_claim(struct cli *c)
@@ -90,8 +89,6 @@ int cmd_claim(struct cli *c)
     int status = read_term(c, &term_ms);
     if (status == 0)
         status = cli_open(c);
-    if (status == 0)
-        status = cli_need_agent(c);
     if (status != 0)
         return status;
     int code = strata_task_claim(c->s, c->args[0], term_ms, 0, &taken);

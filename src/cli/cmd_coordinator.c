@@ -26,9 +26,6 @@ int cli_known_here(struct cli *c, bool only)
 int cmd_coordinator_show(struct cli *c)
 {
     strata_coordinator k;
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     int code = strata_coordinator_get(c->s, &k);
     if (code != STRATA_OK)
         return cli_fail(c, code);
@@ -110,9 +107,6 @@ int cmd_coordinator_move(struct cli *c)
 int cmd_restored(struct cli *c)
 {
     const char *by = c->options[OPT_BY], *reason = c->options[OPT_REASON];
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     int code = strata_restored(c->s, by != NULL ? by : c->agent,
                                reason != NULL ? reason : "restored from a backup");
     if (code != STRATA_OK)

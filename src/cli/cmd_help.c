@@ -87,7 +87,7 @@ static void put_commands(FILE *f, const char *group)
         const struct cli_command *command = &cli_commands[i];
         bool in_group = strncmp(command->name, group != NULL ? group : "", n) == 0 &&
                         (n == 0 || command->name[n] == ' ');
-        if (in_group && !command->hidden)
+        if (in_group && !cli_has(command, CLI_HIDDEN))
             (void)fprintf(f, "  %-*s %s\n", COMMAND_PAD, command->name, command->summary);
     }
 }

@@ -190,9 +190,6 @@ int cli_log_ops(struct cli *c, size_t limit, bool since, uint64_t after)
 int cmd_log_verify(struct cli *c)
 {
     strata_coordinator k;
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     int code = strata_log_verify(c->s, &k);
     if (code != STRATA_OK)
         return cli_fail(c, code);

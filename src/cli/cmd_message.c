@@ -184,8 +184,6 @@ int cmd_inbox(struct cli *c)
     int status = cli_limit(c, &limit);
     if (status == 0)
         status = cli_open(c);
-    if (status == 0)
-        status = cli_need_agent(c);
     if (status != 0)
         return status;
     /* Whoever reads an inbox can be written to. */

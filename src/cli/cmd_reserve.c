@@ -75,8 +75,6 @@ int cmd_reserve(struct cli *c)
         status = cli_duration(c, "--ttl", c->options[OPT_TTL], &r.ttl_ms);
     if (status == 0)
         status = cli_open(c);
-    if (status == 0)
-        status = cli_need_agent(c);
     if (status != 0)
         return status;
     r.tree = tree;

@@ -128,9 +128,6 @@ int cmd_status(struct cli *c)
     strata_status st = {0};
     strata_task_totals tasks = {0};
     size_t in_doubt = 0, approval = 0;
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     int code = cli_operations_waiting(c, NULL, &in_doubt, &approval);
     if (code == STRATA_OK)
         code = strata_task_totals_get(c->s, &tasks);
@@ -256,9 +253,6 @@ int cmd_doctor(struct cli *c)
 int cmd_merge_state(struct cli *c)
 {
     strata_merge_result r = {0};
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     int code = strata_merge_state(c->s, c->args[0], cli_given(c, OPT_ADOPT), &r);
     if (code != STRATA_OK)
         return cli_fail(c, code);

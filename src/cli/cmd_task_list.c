@@ -481,9 +481,6 @@ int cmd_show(struct cli *c)
 {
     strata_task t;
     char entity[STRATA_TASK_SIZE + 1];
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     int code = strata_task_get(c->s, c->args[0], &t);
     if (code != STRATA_OK)
         return cli_fail(c, code);

@@ -103,9 +103,6 @@ static int visit_view(void *arg, const strata_view *v)
 
 int cmd_view_list(struct cli *c)
 {
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     struct view_list l = {.list = c->json ? json_array() : NULL};
     int code = strata_view_each(c->s, visit_view, &l);
     if (code != STRATA_OK) {
@@ -122,9 +119,6 @@ int cmd_view_list(struct cli *c)
 int cmd_view_render(struct cli *c)
 {
     strata_files_result r = {0};
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     int code = strata_files_update(c->s, STRATA_FILES_ALL | STRATA_FILES_RENDER, &r);
     if (code != STRATA_OK)
         return cli_fail(c, code);

@@ -294,8 +294,6 @@ int cmd_work(struct cli *c)
         status = cli_error(c, STRATA_USAGE, NULL, "cannot run %s: %s", c->args[0], strerror(error));
     if (status == 0)
         status = cli_open(c);
-    if (status == 0)
-        status = cli_need_agent(c);
     int fd = status == 0 ? mkostemp(w.checkpoint, O_CLOEXEC) : -1;
     if (status == 0 && fd < 0)
         status = cli_error(c, STRATA_IO, NULL, "%s: %s", w.checkpoint, strerror(errno));

@@ -19,7 +19,7 @@ static void each_first_word(void (*put)(const char *word, const char *summary))
         size_t n = strcspn(cli_commands[i].name, " ");
         bool group = cli_commands[i].name[n] != '\0';
         (void)snprintf(word, sizeof(word), "%.*s", (int)n, cli_commands[i].name);
-        if (cli_commands[i].hidden || strcmp(word, last) == 0)
+        if (cli_has(&cli_commands[i], CLI_HIDDEN) || strcmp(word, last) == 0)
             continue;
         put(word, group ? "more commands" : cli_commands[i].summary);
         memcpy(last, word, sizeof(last));
@@ -107,7 +107,7 @@ static void put_members_pattern(void)
     const char *separator = "";
     for (size_t i = 0; i < cli_command_count; i++) {
         size_t n = strcspn(cli_commands[i].name, " ");
-        if (cli_commands[i].name[n] == '\0' || cli_commands[i].hidden)
+        if (cli_commands[i].name[n] == '\0' || cli_has(&cli_commands[i], CLI_HIDDEN))
             continue;
         (void)printf("%s%.*s:%s", separator, (int)n, cli_commands[i].name,
                      cli_commands[i].name + n + 1);
@@ -202,7 +202,7 @@ static void complete_bash(void)
     (void)puts("    esac\n"
                "    case $command in");
     for (size_t i = 0; i < cli_command_count; i++)
-        if (!cli_commands[i].hidden)
+        if (!cli_has(&cli_commands[i], CLI_HIDDEN))
             bash_command(&cli_commands[i]);
     (void)puts("    esac\n"
                "    COMPREPLY=($(compgen -W \"$words\" -- \"$cur\"))\n"
@@ -276,7 +276,7 @@ static void complete_zsh(void)
     (void)puts("    esac\n"
                "    case $command in");
     for (size_t i = 0; i < cli_command_count; i++)
-        if (!cli_commands[i].hidden)
+        if (!cli_has(&cli_commands[i], CLI_HIDDEN))
             zsh_command(&cli_commands[i]);
     (void)puts("    esac\n"
                "    if [[ $words[CURRENT] == -* ]]; then\n"
@@ -368,7 +368,7 @@ static void complete_fish(void)
         if (cli_options[id].name[1] == '-')
             fish_option("true", &cli_options[id]);
     for (size_t i = 0; i < cli_command_count; i++)
-        if (!cli_commands[i].hidden)
+        if (!cli_has(&cli_commands[i], CLI_HIDDEN))
             fish_command(&cli_commands[i]);
 }
 

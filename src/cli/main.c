@@ -38,61 +38,40 @@ static int run(struct cli *c)
         cli_help_short(stderr, NULL);
         return strata_code_exit(STRATA_USAGE);
     }
-    return c->command->run(c);
-}
-
-/* Its exit status is that of the command it runs. */
-static bool wraps(const struct cli *c)
-{
-    return c->command != NULL && (c->command->run == cmd_once || c->command->run == cmd_lock ||
-                                  c->command->run == cmd_work);
+    int status = cli_has(c->command, CLI_OPENS) ? cli_open(c) : 0;
+    return status == 0 ? c->command->run(c) : status;
 }
 
 /* It records nothing that its caller asked for: doing it again is harmless. */
 static bool only_tells(const struct cli *c)
 {
-    static int (*const commands[])(struct cli * c) = {
-        cmd_status,       cmd_agent_list, cmd_fact_get,   cmd_fact_list, cmd_history,
-        cmd_search,       cmd_pending,    cmd_ready,      cmd_list,      cmd_show,
-        cmd_op_list,      cmd_op_show,    cmd_lock_list,  cmd_fence,     cmd_reserve_check,
-        cmd_reserve_list, cmd_log,        cmd_log_verify, cmd_export,    cmd_prime,
-        cmd_hook,         cmd_view_list,  cmd_completion, cmd_help,      cmd_coordinator_show,
-    };
     if (c->command == NULL || cli_given(c, OPT_HELP) || cli_given(c, OPT_HELP_SHORT))
         return true;
-    for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
-        if (c->command->run == commands[i])
-            return true;
-    return (c->command->run == cmd_inbox && !cli_given(c, OPT_ACK)) ||
+    return cli_has(c->command, CLI_READS) ||
+           (c->command->run == cmd_inbox && !cli_given(c, OPT_ACK)) ||
            (c->command->run == cmd_doctor && !cli_given(c, OPT_FIX)) ||
            (c->command->run == cmd_count && c->arg_count < 2);
-}
-
-/* It goes on for as long as there is a reader. */
-static bool goes_on(const struct cli *c)
-{
-    return c->command != NULL &&
-           (c->command->run == cmd_watch || c->command->run == cmd_mcp || cli_given(c, OPT_WATCH));
 }
 
 /* What was printed has to have arrived, or a script goes on with half an answer. Where something was
  * recorded, the exit status must not invite to do it again. */
 static int finish_output(struct cli *c, int status)
 {
+    bool wraps = cli_has(c->command, CLI_WRAPS);
     int error = cli_flush(c);
-    if (error == 0 || (error == EPIPE && (wraps(c) || only_tells(c))) ||
+    if (error == 0 || (error == EPIPE && (wraps || only_tells(c))) ||
         (error == EBADF && only_tells(c))) /* who closes it wants only the exit status */
         return status;
-    int code = !only_tells(c) && !wraps(c)    ? STRATA_OUTCOME_UNKNOWN
-               : error == ENOSPC && !wraps(c) ? STRATA_NO_SPACE
-                                              : STRATA_IO;
+    int code = !only_tells(c) && !wraps    ? STRATA_OUTCOME_UNKNOWN
+               : error == ENOSPC && !wraps ? STRATA_NO_SPACE
+                                           : STRATA_IO;
 #ifdef ST_DEFECT_ANSWER_LOST_SAYS_NOTHING_DONE
     code = STRATA_NO_SPACE;
 #endif
     int exit_status = cli_error(
         c, code, only_tells(c) ? "" : "what it has recorded is kept: look before you do it again",
         "cannot write the answer: %s", strerror(error));
-    if (wraps(c))
+    if (wraps)
         exit_status = child_wrapped(exit_status);
     return status != 0 ? status : exit_status;
 }
@@ -122,12 +101,13 @@ int main(int argc, char **argv)
 
     open_standard();
     int status = cli_parse(&c, argc, argv);
+    bool endless = cli_has(c.command, CLI_ENDLESS) || cli_given(&c, OPT_WATCH);
     /* A parent may have had it ignored; a reader that leaves early ends us quietly, unless there is
      * something to be told of what was recorded. */
-    (void)signal(SIGPIPE, only_tells(&c) || goes_on(&c) ? SIG_DFL : SIG_IGN);
+    (void)signal(SIGPIPE, only_tells(&c) || endless ? SIG_DFL : SIG_IGN);
     if (status == 0)
         status = run(&c);
-    else if (wraps(&c))
+    else if (cli_has(c.command, CLI_WRAPS))
         status = child_wrapped(status);
     status = finish_output(&c, status);
     cli_update_files(&c);

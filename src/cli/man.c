@@ -180,7 +180,7 @@ static void put_references(void)
         const char *next = NULL;
         for (size_t i = 0; i < cli_command_count; i++) {
             const struct cli_command *command = &cli_commands[i];
-            if (!command->hidden && strcmp(command->name, last) > 0 &&
+            if (!cli_has(command, CLI_HIDDEN) && strcmp(command->name, last) > 0 &&
                 (next == NULL || strcmp(command->name, next) < 0))
                 next = command->name;
         }
@@ -202,7 +202,7 @@ static void page_of_program(void)
     (void)puts(".Ss Commands\n.Bl -tag -width Ds");
     for (size_t i = 0; i < cli_command_count; i++) {
         const struct cli_command *command = &cli_commands[i];
-        if (command->hidden)
+        if (cli_has(command, CLI_HIDDEN))
             continue;
         (void)printf(".It Cm %s", command->name);
         if (command->arguments[0] != '\0') {

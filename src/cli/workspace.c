@@ -130,7 +130,7 @@ int cli_open(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
     update_files(c, STRATA_FILES_EDITS);
-    return 0;
+    return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;
 }
 
 void cli_update_files(struct cli *c)
