@@ -155,8 +155,6 @@ typedef struct strata_op {
     int64_t delta; /* STRATA_COUNT: at most STRATA_DELTA_MAX either way */
 } strata_op;
 
-/* What every JSON reader has exactly. */
-
 enum {
     STRATA_NO_FLUSH = 1, /* return before the write is on disk */
     STRATA_ANSWER = 2,   /* fill `written`: needs the index, costs a read */
@@ -700,8 +698,6 @@ typedef struct strata_message {
     const char *data; /* "" when there is none */
     size_t data_size;
 } strata_message;
-
-/* Messages that wait in one inbox. */
 
 /* A message is for one agent, on every copy, until it is acknowledged. STRATA_NOT_FOUND: such an
  * agent was never heard of (create: send it all the same). STRATA_LIMIT: its inbox is full. */

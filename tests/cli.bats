@@ -827,17 +827,16 @@ conflict() {
 
 @test "help and man page of a command have all its options, and no other" {
     # What the completion script offers comes from the table, too, but another way.
-    strata completion bash | awk -F "'" '/words\+=/ {
-        n = split($4, words, " ")
-        for (i = 1; i <= n; i++) if (words[i] ~ /^--/) print $2 ": " words[i]
-    }' | sort -u >offered
-    cut -d: -f1 offered | uniq >commands
+    strata help --man strata | sed -n 's/^\.It Cm \([a-z -]*[a-z]\).*/\1/p' >commands
+    while read -r command; do
+        strata __complete -- $command -- | cut -f 1 | sed "s/^/$command: /"
+    done <commands | sort -u >offered
     [ "$(wc -l <commands)" -gt 60 ]
     while read -r command; do
         strata help --man $command | sed -n "s/^\.It .*Fl Fl \([a-z-]*\).*/$command: --\1/p" >>man
         strata help $command | sed -n "/^Options:/,\$s/^  \(-., \|    \)--\([a-z-]*\).*/$command: --\2/p" >>help
     done <commands
-    # The global ones are on the page of the program, and at the end of each help.
+    # The global ones are on the page of the program.
     strata help --man strata | sed -n 's/^\.It .*Fl Fl \([a-z-]*\).*/: --\1$/p' >global
     [ "$(wc -l <global)" -gt 5 ]
     grep -v -f global offered >own
@@ -848,6 +847,7 @@ conflict() {
 @test "completion in bash" {
     try 2 completion tcsh
     strata completion bash >script
+    PATH=$(dirname "$STRATA"):$PATH
     complete() { # words: the last one is being typed
         bash -c 'source ./script; shift; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _strata
                  echo "${COMPREPLY[*]}"' - - "$@"
@@ -870,6 +870,7 @@ conflict() {
 @test "completion in zsh" {
     command -v zsh >/dev/null || skip "no zsh here"
     strata completion zsh >script
+    PATH=$(dirname "$STRATA"):$PATH
     complete() { # zsh's own functions only print what they are given
         zsh -fc 'compdef() { }; compadd() { print -- $@; }; _files() { print FILES $@; }
                  _describe() { print -- ${(P)2%%:*}; }
@@ -891,6 +892,7 @@ conflict() {
 @test "completion in fish" {
     command -v fish >/dev/null || skip "no fish here"
     strata completion fish >script
+    PATH=$(dirname "$STRATA"):$PATH
     export HOME=$PWD
     complete() { # prints what can stand for the last word
         fish --no-config -c 'source ./script; complete -C $argv[1]' "$1" | cut -f 1 | sort | paste -sd ' '

@@ -234,6 +234,8 @@ unsigned cli_edit_distance(const char *a, const char *b);
 
 /* --- options.c -------------------------------------------------------------------------------- */
 
+/* The option that "-n", "--name" or "--name=value" means for a command (NULL: for all), or NULL. */
+const struct cli_option *cli_option_find(const struct cli_command *command, const char *arg);
 /* Fills c->command, args and options from the command line; reorders argv. Returns an exit
  * status; says what is wrong. */
 int cli_parse(struct cli *c, int argc, char **argv);
@@ -481,6 +483,7 @@ int cmd_untrack(struct cli *c);
 int cmd_append(struct cli *c);
 int cmd_watch(struct cli *c);
 int cmd_completion(struct cli *c);
+int cmd_complete(struct cli *c);
 int cmd_help(struct cli *c);
 
 #endif

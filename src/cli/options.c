@@ -17,11 +17,24 @@
 
 #define SHOWN_SIZE 96
 
-static bool option_allowed(const struct cli *c, size_t id)
+static bool option_allowed(const struct cli_command *command, size_t id)
 {
-    if (id < OPT_GLOBAL_COUNT)
-        return true;
-    return c->command != NULL && (c->command->options & CLI_SET(id)) != 0;
+    return id < OPT_GLOBAL_COUNT || (command != NULL && (command->options & CLI_SET(id)) != 0);
+}
+
+const struct cli_option *cli_option_find(const struct cli_command *command, const char *arg)
+{
+    size_t n = strcspn(arg, "=");
+    /* The command's own first: `add --agent ann` is about the task. */
+    for (size_t k = 0; k < OPT_COUNT; k++) {
+        size_t id = (k + OPT_GLOBAL_COUNT) % OPT_COUNT;
+        const struct cli_option *o = &cli_options[id];
+        bool match = arg[1] == '-' ? strlen(o->name) == n && strncmp(arg, o->name, n) == 0
+                                   : o->letter != 0 && arg[1] == o->letter && arg[2] == '\0';
+        if (match && option_allowed(command, id))
+            return o;
+    }
+    return NULL;
 }
 
 /* The option most probably meant, or NULL. Before the command is known it may be anybody's. */
@@ -32,7 +45,7 @@ static const struct cli_option *suggest_option(const struct cli *c, const char *
 
     for (size_t id = 0; id < OPT_COUNT; id++) {
         const struct cli_option *o = &cli_options[id];
-        bool wanted = c->command == NULL || option_allowed(c, id);
+        bool wanted = c->command == NULL || option_allowed(c->command, id);
         if (!wanted || o->hidden || o->name[1] != '-')
             continue;
         unsigned distance = cli_edit_distance(name, o->name);
@@ -68,40 +81,30 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
     bool is_long = arg[1] == '-';
     size_t n = equals != NULL && is_long ? (size_t)(equals - arg) : strlen(arg);
     char name[SHOWN_SIZE];
-    size_t id = OPT_COUNT;
+    const struct cli_option *o = cli_option_find(c->command, arg);
 
-    /* The command's own first: `add --agent ann` is about the task. */
-    for (size_t k = 0; k < OPT_COUNT && id == OPT_COUNT; k++) {
-        size_t candidate = (k + OPT_GLOBAL_COUNT) % OPT_COUNT;
-        const struct cli_option *o = &cli_options[candidate];
-        bool match = is_long ? strlen(o->name) == n && strncmp(arg, o->name, n) == 0
-                             : o->letter != 0 && arg[1] == o->letter && arg[2] == '\0';
-        if (match && option_allowed(c, candidate))
-            id = candidate;
-    }
-    if (id == OPT_COUNT) {
+    if (o == NULL) {
         (void)snprintf(name, sizeof(name), "%.*s", (int)(n < sizeof(name) ? n : sizeof(name)), arg);
         return refuse_option(c, name);
     }
-    bool again = c->options[id] != NULL && !cli_options[id].repeats;
-    if (again && cli_options[id].arg != NULL && id >= OPT_GLOBAL_COUNT)
-        return cli_usage(c, "%s is given twice", cli_options[id].name);
-    if (cli_options[id].arg == NULL) {
+    size_t id = (size_t)(o - cli_options);
+    bool again = c->options[id] != NULL && !o->repeats;
+    if (again && o->arg != NULL && id >= OPT_GLOBAL_COUNT)
+        return cli_usage(c, "%s is given twice", o->name);
+    if (o->arg == NULL) {
         if (is_long && equals != NULL)
-            return cli_usage(c, "%s takes no value", cli_options[id].name);
+            return cli_usage(c, "%s takes no value", o->name);
         c->options[id] = "";
     } else if (is_long && equals != NULL) {
         c->options[id] = equals + 1;
     } else if (*i + 1 < argc) {
         c->options[id] = argv[++*i];
     } else {
-        return cli_usage(c, "%s needs a value: %s %s", cli_options[id].name, cli_options[id].name,
-                         cli_options[id].arg);
+        return cli_usage(c, "%s needs a value: %s %s", o->name, o->name, o->arg);
     }
-    if (cli_options[id].repeats && c->repeat_count == CLI_REPEATS_MAX)
-        return cli_usage(c, "%s is given more than %d times", cli_options[id].name,
-                         CLI_REPEATS_MAX);
-    if (cli_options[id].repeats)
+    if (o->repeats && c->repeat_count == CLI_REPEATS_MAX)
+        return cli_usage(c, "%s is given more than %d times", o->name, CLI_REPEATS_MAX);
+    if (o->repeats)
         c->repeated[c->repeat_count++] = c->options[id];
     return 0;
 }
@@ -217,20 +220,6 @@ static bool wants_json(int argc, char **argv)
     return false;
 }
 
-/* `log --ops`, where there is `log verify` too: an option that is not for all commands tells that
- * the word alone is meant. */
-static void settle_word(struct cli *c, const char *word, const char *arg)
-{
-    size_t n = strcspn(arg, "=");
-    for (size_t id = 0; id < OPT_GLOBAL_COUNT; id++) {
-        const struct cli_option *o = &cli_options[id];
-        if ((strlen(o->name) == n && strncmp(arg, o->name, n) == 0) ||
-            (o->letter != 0 && arg[1] == o->letter && arg[2] == '\0'))
-            return;
-    }
-    c->command = cli_command_find(word);
-}
-
 /* Neither `-` (standard input) nor `-1` (a number) nor `- learned this` (an item of a list). */
 static bool looks_like_option(const char *arg)
 {
@@ -251,8 +240,9 @@ int cli_parse(struct cli *c, int argc, char **argv)
         if (is_option && strcmp(arg, "--") == 0) {
             options_end = true;
         } else if (is_option) {
-            if (c->command == NULL && word != NULL)
-                settle_word(c, word, arg);
+            /* `log --ops`: an option that is not global shows that no `verify` follows. */
+            if (c->command == NULL && word != NULL && cli_option_find(NULL, arg) == NULL)
+                c->command = cli_command_find(word);
             status = take_option(c, argc, argv, &i);
         } else if (c->command == NULL && !cli_given(c, OPT_HELP) && !cli_given(c, OPT_HELP_SHORT)) {
             status = take_word(c, &word, arg);
