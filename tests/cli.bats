@@ -772,7 +772,7 @@ conflict() {
     try 2 fail 3 because
     has "$stderr" "strata fail N --reason TEXT"
     try 2 xyzzyxyzzy --json
-    error_json '.schema_version == 1 and .error.code == "usage" and .error.hint == "all commands: strata help"'
+    error_json '.schema_version == 1 and .error.code == "usage" and .error.hint == "all commands: strata help --all"'
     try 2 fact
     try 2
 }
@@ -801,6 +801,13 @@ conflict() {
 
 @test "help: short, long with examples first, for every command" {
     try 0 --help
+    has "$output" "Once and locks:"
+    hasnt "$output" "merge-driver"
+    [ "${#lines[@]}" -le 24 ]
+    try 0 next --help
+    has "${lines[-1]}" "Common options"
+    try 0 help --all
+    hasnt "$output" __complete
     has "$output" "Examples:"
     all=$output
     for command in init uninit status doctor beat "agent list" "fact set" "fact add" "fact remove" \

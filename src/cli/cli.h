@@ -75,7 +75,8 @@ enum cli_option_id {
     OPT_ENTITY,     /* export --entity */
     OPT_OUTPUT,
     OPT_MAN,
-    OPT_KEY, /* once */
+    OPT_ALL_HELP, /* help --all */
+    OPT_KEY,      /* once */
     OPT_CLASS,
     OPT_VALID_FOR,
     OPT_TIMEOUT,
@@ -216,6 +217,12 @@ struct cli {
 extern const struct cli_option cli_options[OPT_COUNT];
 extern const struct cli_command cli_commands[];
 extern const size_t cli_command_count;
+
+/* The commands of a normal day, for `strata --help`. Both lists end with NULL. */
+struct cli_group {
+    const char *title, *commands[5];
+};
+extern const struct cli_group cli_everyday[];
 
 /* Names with their meaning, for help and man pages; end with a NULL name. */
 extern const struct cli_example cli_statuses[];
@@ -396,8 +403,6 @@ int cli_need_option(struct cli *c, enum cli_option_id id, const char *what);
 int cli_man(struct cli *c, const char *page);
 void cli_help_short(FILE *f, const struct cli_command *command); /* NULL: of the program */
 void cli_help_long(FILE *f, const struct cli_command *command);
-/* Prints text (paragraphs separated by an empty line) in lines of at most 78 columns. */
-void cli_help_wrap(FILE *f, const char *text, int indent);
 
 /* --- handlers --------------------------------------------------------------------------------- */
 

@@ -6,11 +6,12 @@
 #include <string.h>
 
 #define COLUMNS       78
-#define COMMAND_PAD   12
+#define COMMAND_PAD   16
 #define EXAMPLE_PAD   46
 #define NAME_TEXT_MAX 96
 
-void cli_help_wrap(FILE *f, const char *text, int indent)
+/* Prints text (paragraphs separated by an empty line) in lines of at most 78 columns. */
+static void put_wrapped(FILE *f, const char *text, int indent)
 {
     int column = indent;
 
@@ -49,7 +50,7 @@ static void put_option(FILE *f, const struct cli_option *o)
         (void)snprintf(name, sizeof(name), "    %s%s%s", o->name, o->arg != NULL ? " " : "",
                        o->arg != NULL ? o->arg : "");
     (void)fprintf(f, "  %s\n", name);
-    cli_help_wrap(f, o->help, 10);
+    put_wrapped(f, o->help, 10);
 }
 
 static void put_options(FILE *f, const struct cli_command *command)
@@ -98,12 +99,21 @@ static void put_usage(FILE *f, const struct cli_command *command)
                   command->arguments[0] != '\0' ? " " : "", command->arguments);
 }
 
+static void help_everyday(FILE *f)
+{
+    (void)fputs("usage: strata COMMAND [options] [arguments]\n", f);
+    for (const struct cli_group *group = cli_everyday; group->title != NULL; group++) {
+        (void)fprintf(f, "\n%s:\n", group->title);
+        for (const char *const *name = group->commands; *name != NULL; name++)
+            (void)fprintf(f, "  %-10s %s\n", *name, cli_command_find(*name)->summary);
+    }
+    (void)fputs("\nOne command: strata help COMMAND. All commands: strata help --all\n", f);
+}
+
 void cli_help_short(FILE *f, const struct cli_command *command)
 {
     if (command == NULL) {
-        (void)fputs("usage: strata COMMAND [options] [arguments]\n\n", f);
-        put_commands(f, NULL);
-        (void)fputs("\nmore: strata help, strata help COMMAND\n", f);
+        help_everyday(f);
         return;
     }
     put_usage(f, command);
@@ -112,12 +122,12 @@ void cli_help_short(FILE *f, const struct cli_command *command)
     (void)fprintf(f, "\nmore: strata help %s\n", command->name);
 }
 
-static void help_program(FILE *f)
+static void help_all(FILE *f)
 {
     (void)fputs("strata - coordination for agents that share a workspace\n\nExamples:\n", f);
     put_examples(f, cli_introduction, SIZE_MAX);
     (void)fputs("\nusage: strata COMMAND [options] [arguments]\n\n", f);
-    cli_help_wrap(f, cli_description, 0);
+    put_wrapped(f, cli_description, 0);
     (void)fputs("\nCommands:\n", f);
     put_commands(f, NULL);
     put_globals(f);
@@ -132,7 +142,7 @@ static void help_program(FILE *f)
 void cli_help_long(FILE *f, const struct cli_command *command)
 {
     if (command == NULL) {
-        help_program(f);
+        help_everyday(f);
         return;
     }
     (void)fprintf(f, "strata %s - %s\n\nExamples:\n", command->name, command->summary);
@@ -141,10 +151,11 @@ void cli_help_long(FILE *f, const struct cli_command *command)
     put_usage(f, command);
     if (command->details != NULL) {
         (void)fputc('\n', f);
-        cli_help_wrap(f, command->details, 0);
+        put_wrapped(f, command->details, 0);
     }
     put_options(f, command);
-    put_globals(f);
+    (void)fputs("\nCommon options (--agent, --dir, --json, --quiet, --wait): strata help --all\n",
+                f);
 }
 
 /* The words of the command as one name: "fact", "set" -> "fact set". */
@@ -163,6 +174,10 @@ int cmd_help(struct cli *c)
     join(c, name, sizeof(name));
     if (cli_given(c, OPT_MAN))
         return cli_man(c, c->arg_count > 0 ? name : "strata");
+    if (cli_given(c, OPT_ALL_HELP) && c->arg_count == 0) {
+        help_all(stdout);
+        return 0;
+    }
     const struct cli_command *command = cli_command_find(name);
     if (command != NULL || c->arg_count == 0) {
         cli_help_long(stdout, command);
@@ -176,7 +191,7 @@ int cmd_help(struct cli *c)
     }
     command = cli_command_suggest(name);
     (void)snprintf(hint, sizeof(hint), "%s%s", command != NULL ? "did you mean: strata help " : "",
-                   command != NULL ? command->name : "all commands: strata help");
+                   command != NULL ? command->name : "all commands: strata help --all");
     return cli_error(c, STRATA_USAGE, hint, "there is no command `%s`",
                      cli_clean(name, shown, sizeof(shown)));
 }

@@ -119,7 +119,7 @@ static int refuse_command(struct cli *c, const char *name)
         (void)snprintf(hint, sizeof(hint), "did you mean `strata %s`? See: strata help",
                        command->name);
     else
-        (void)snprintf(hint, sizeof(hint), "all commands: strata help");
+        (void)snprintf(hint, sizeof(hint), "all commands: strata help --all");
     return cli_error(c, STRATA_USAGE, hint, "there is no command `%s`", shown);
 }
 
@@ -263,8 +263,8 @@ int cli_parse(struct cli *c, int argc, char **argv)
     if (c->command == NULL && word != NULL)
         c->command = cli_command_find(word);
     if (c->command == NULL && word != NULL)
-        return cli_error(c, STRATA_USAGE, "see: strata help", "`strata %s` needs one more word",
-                         word);
+        return cli_error(c, STRATA_USAGE, "see: strata help --all",
+                         "`strata %s` needs one more word", word);
     if (c->command == NULL)
         return 0;
     status = take_globals(c);

@@ -63,6 +63,7 @@ const struct cli_option cli_options[OPT_COUNT] = {
     [OPT_OUTPUT] = {"--output", 'o', "FILE",
         "write to FILE, replaced only when all is written", false, false},
     [OPT_MAN] = {"--man", 0, NULL, "print the man page (mdoc)", true, false},
+    [OPT_ALL_HELP] = {"--all", 0, NULL, "all commands, common options and exit statuses", false, false},
     [OPT_KEY] = {"--key", 'k', "KEY", "the name of what must not happen twice", false, false},
     [OPT_CLASS] = {"--class", 0, "naked|keyed|queryable|idempotent",
         "what is known of the effect; naked if not given: nobody can look it up", false, false},
@@ -723,14 +724,24 @@ const struct cli_command cli_commands[] = {
     {"__complete", "-- WORD ...", 1, 4096, 0, "print the candidates for the last word", NULL,
      {{"strata __complete -- fact s", "as the completion scripts call it"}},
      cmd_complete, CLI_READS | CLI_HIDDEN},
-    {"help", "[COMMAND]", 0, 2, ON(OPT_MAN),
+    {"help", "[COMMAND]", 0, 2, ON(OPT_MAN) | ON(OPT_ALL_HELP),
      "explain a command", NULL,
-     {{"strata help", "all commands"}, {"strata help fact set", "one command"}},
+     {{"strata help --all", "all commands"}, {"strata help fact set", "one command"}},
      cmd_help, CLI_READS},
 };
 /* clang-format on */
 
 const size_t cli_command_count = sizeof(cli_commands) / sizeof(cli_commands[0]);
+
+const struct cli_group cli_everyday[] = {
+    {"Start", {"init", "prime"}},
+    {"Tasks", {"add", "next", "done"}},
+    {"Facts and messages", {"fact set", "fact get", "send", "inbox"}},
+    {"Files", {"track"}},
+    {"Once and locks", {"once", "lock"}},
+    {"Operator", {"status", "pending", "sync"}},
+    {NULL, {NULL}},
+};
 
 const struct cli_example cli_statuses[] = {
     {"0", "done"},
