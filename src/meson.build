@@ -203,6 +203,7 @@ edge_sources = files(
   'edge/import_plan.c',
   'edge/import_write.c',
   'edge/json.c',
+  'edge/once_advice.c',
   'edge/prime.c',
   'edge/text.c',
   'edge/tree.c',

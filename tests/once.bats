@@ -112,7 +112,7 @@ EOF
 @test "other arguments under the same key: 113, nothing runs" {
     try 0 once --key k -- sh -c "$effect"
     try 113 once --key k -- sh -c "$effect" other
-    has "$stderr" "not run: k stands for a command with other arguments, which is committed"
+    has "$stderr" "not run: k stands for an action with other arguments, which is committed"
     has "$stderr" "if that is the same in other words, do not run it"
     ran 1
     mkdir elsewhere && cd elsewhere # the key is bound to the arguments, not to the directory
@@ -232,7 +232,7 @@ EOF
     try 0 op begin --key m --params @mail
     token=$output
     try 5 op begin --key m --params @mail
-    has "$stderr" "m: ann is at it"
+    has "$stderr" "m is being run by ann"
     try 3 op begin --key m --params other
     try 3 op report m --token "$token" --result early # not started
     has "$stderr" "strata op start comes before it"
@@ -270,12 +270,12 @@ EOF
     first=$output
     eventually_ends 5 op begin --key s
     try 7 op begin --key s
-    has "$stderr" "Do not retry and do not use another key"
+    has "$stderr" "do not retry and do not use another key"
     try 0 op begin --key f
     [ "$output" -gt "$first" ]
     try 3 op start f --token "$first"
     has "$stderr" "its current token is another one"
-    has "$stderr" "do not make the call"
+    has "$stderr" "do not run it"
     state_is s in_doubt
     # A person is asked; who comes late with the current token may still tell what happened.
     try 0 pending

@@ -301,7 +301,6 @@ int cli_need_agent(struct cli *c);
  * token; NULL: none. */
 int cli_class(struct cli *c, int *out);
 int cli_valid_for(struct cli *c, int op_class, uint64_t *ms); /* 0 when it is not given */
-const char *cli_holder(const strata_operation *o);            /* or "somebody" */
 int cli_token(struct cli *c, const char *list, uint64_t *token);
 /* --result of an operation; of a long one the beginning, with a warning. */
 int cli_result(struct cli *c, struct cli_text *out);

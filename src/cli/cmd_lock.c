@@ -38,8 +38,8 @@ static void put_lock(const strata_lock *l)
     char left[CLI_AGE_SIZE];
     cli_span(l->left_ms, left);
     cli_put_name(stdout, l->name);
-    (void)printf(": held by %s, token %" PRIu64 ", for another %s\n",
-                 l->holder[0] != '\0' ? l->holder : "somebody", l->token, left);
+    (void)printf(": held by %s, token %" PRIu64 ", for another %s\n", edge_holder(l->holder),
+                 l->token, left);
 }
 
 /* --- lock NAME -- COMMAND --------------------------------------------------------------------- */

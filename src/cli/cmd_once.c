@@ -9,6 +9,7 @@
  */
 #include "cli/child.h"
 #include "cli/cli.h"
+#include "edge/once_advice.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -173,7 +174,7 @@ static int replay(struct once *o, const strata_operation *op)
     struct kept k;
     char stamp[CLI_STAMP_SIZE];
     cli_stamp(op->ended_ms, stamp);
-    const char *who = cli_holder(op);
+    const char *who = edge_holder(op->holder);
     if (!result_parse(op, &k)) {
         cli_note(o->c, "not run again: %s was done %s (%s)%s%s; %s", o->key, stamp, who,
                  op->evidence[0] != '\0' ? ": " : "", op->evidence,
@@ -202,34 +203,14 @@ static bool means_nothing(const struct once *o, int status)
     return false;
 }
 
-/* again: the same key may be asked for again, which runs it anew. */
-static int say_unknown(struct once *o, const char *why, bool again)
-{
-    (void)cli_error(
-        o->c, STRATA_OUTCOME_UNKNOWN,
-        again ? "do not use another key; who asks for this one again runs it again, as its class "
-                "allows"
-              : "do not retry and do not use another key. A person has been asked (strata op list "
-                "--state in_doubt); go on with other work",
-        "%s: %s", o->key, why);
-    return child_wrapped(strata_code_exit(STRATA_OUTCOME_UNKNOWN));
-}
-
 /* Of our own run, which has ended. */
 static int in_doubt(struct once *o, const char *why)
 {
-    return say_unknown(o, why, o->class == STRATA_IDEMPOTENT || o->class == STRATA_KEYED);
-}
-
-static int unknown_since(struct once *o, uint64_t started_ms)
-{
-    char stamp[CLI_STAMP_SIZE] = "", why[120];
-    if (started_ms != 0) /* of a key that a forced move left unknown nobody knows */
-        cli_stamp(started_ms, stamp);
-    snprintf(why, sizeof why, "outcome unknown%s%s: %s", started_ms != 0 ? " since " : "", stamp,
-             started_ms != 0 ? "whoever ran it died, or could not say"
-                             : "it may have run where this copy cannot look any more");
-    return say_unknown(o, why, false);
+    bool repeatable = o->class == STRATA_IDEMPOTENT || o->class == STRATA_KEYED;
+    const char *next = repeatable ? "do not use another key; the next call with this one runs it "
+                                    "again, as its class allows"
+                                  : ONCE_ADVICE_IN_DOUBT;
+    return child_wrapped(cli_error(o->c, STRATA_OUTCOME_UNKNOWN, next, "%s: %s", o->key, why));
 }
 
 /* The command has ended, or never began. */
@@ -309,43 +290,15 @@ static int run(struct once *o, uint64_t token, int executor)
 
 static int answered(struct once *o, const strata_op_answer *a)
 {
-    struct cli *c = o->c;
-    const strata_operation *op = &a->operation;
-    switch (a->answer) {
-    case STRATA_OP_REPLAY:
-        return replay(o, op);
-    case STRATA_OP_DOUBT:
-        return unknown_since(o, op->started_ms);
-    case STRATA_OP_MISMATCH:
-        (void)cli_error(
-            c, STRATA_CONFLICT,
-            "if that is the same in other words, do not run it: `strata op show` says what "
-            "became of it. Another key is for another effect only",
-            "not run: %s stands for a command with other arguments, which is %s", o->key,
-            strata_op_state_name(op->state));
-        return child_wrapped(strata_code_exit(STRATA_CONFLICT));
-    case STRATA_OP_APPROVAL:
-        (void)cli_error(c, STRATA_TIMEOUT, "go on with other work and ask again later",
-                        "%s waits for a person to approve it (strata op approve %s)", o->key,
-                        o->key);
-        return child_wrapped(strata_code_exit(STRATA_TIMEOUT));
-    case STRATA_OP_PRUNED:
-        (void)cli_error(c, STRATA_CONFLICT,
-                        "do not use another key for the same; whether it is to happen once more "
-                        "under a new one is for a person to say",
-                        "not run: %s was known before; its result was pruned", o->key);
-        return child_wrapped(strata_code_exit(STRATA_CONFLICT));
-    case STRATA_OP_ENDED:
-        (void)cli_error(c, STRATA_CONFLICT, "a person can have it run again: strata op again",
-                        "not run: %s has %s%s%s; nothing happened", o->key,
-                        strata_op_state_name(op->state), op->evidence[0] != '\0' ? ": " : "",
-                        op->evidence);
-        return child_wrapped(strata_code_exit(STRATA_CONFLICT));
-    default:
-        (void)cli_error(c, STRATA_TIMEOUT, "ask again later; do not use another key",
-                        "%s is being run by %s", o->key, cli_holder(op));
-        return child_wrapped(strata_code_exit(STRATA_TIMEOUT));
-    }
+    if (a->answer == STRATA_OP_REPLAY)
+        return replay(o, &a->operation);
+    struct once_advice advice = once_advice(o->key, a);
+    bool later = a->answer == STRATA_OP_BUSY || a->answer == STRATA_OP_APPROVAL;
+    int code = a->answer == STRATA_OP_DOUBT ? STRATA_OUTCOME_UNKNOWN
+               : later                      ? STRATA_TIMEOUT
+                                            : STRATA_CONFLICT;
+    return child_wrapped(cli_error(o->c, code, advice.next, "%s%s",
+                                   code == STRATA_CONFLICT ? "not run: " : "", advice.state));
 }
 
 /* In doubt, and there is a command that knows: true when it said that it happened. */

@@ -3,13 +3,12 @@
  * approve, reject, again.
  */
 #include "cli/cli.h"
+#include "edge/once_advice.h"
 
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-static const char *const class_names[] = {"naked", "keyed", "queryable", "idempotent"};
 
 /* --- printing --------------------------------------------------------------------------------- */
 
@@ -48,7 +47,7 @@ json_t *cli_json_operation(const strata_operation *o)
 {
     json_t *j = json_pack(
         "{s:s,s:s,s:s,s:I,s:i,s:i,s:s,s:b,s:b,s:b,s:o,s:o,s:o,s:s,s:s}", "key", o->key, "state",
-        strata_op_state_name(o->state), "class", class_names[o->op_class & 3], "token",
+        strata_op_state_name(o->state), "class", once_classes[o->op_class & 3], "token",
         (json_int_t)o->token, "attempts", (int)o->attempts, "runs", (int)o->runs, "holder",
         o->holder, "needs_approval", (int)o->needs_approval, "approved", (int)o->approved, "alive",
         (int)o->alive, "proposed_at", cli_json_time(o->proposed_ms), "started_at",
@@ -176,7 +175,7 @@ int cmd_op_list(struct cli *c)
 static void put_in_full(struct cli *c, const strata_operation *o)
 {
     cli_put_operation(c, o);
-    (void)printf("class %s, token %llu, attempts %u, runs %u\n", class_names[o->op_class & 3],
+    (void)printf("class %s, token %llu, attempts %u, runs %u\n", once_classes[o->op_class & 3],
                  (unsigned long long)o->token, o->attempts, o->runs);
     if (o->evidence[0] != '\0')
         (void)printf("%s%s%s\n", o->person, o->person[0] != '\0' ? ": " : "", o->evidence);

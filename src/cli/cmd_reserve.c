@@ -36,9 +36,8 @@ static void put_reservation(struct cli *c, const strata_reservation *r)
     (void)c;
     cli_span(r->left_ms, left);
     cli_put_text(stdout, r->pattern, strlen(r->pattern), 0);
-    (void)printf(": %s%s, token %" PRIu64 ", for another %s",
-                 r->holder[0] != '\0' ? r->holder : "somebody", r->shared ? ", shared" : "",
-                 r->token, left);
+    (void)printf(": %s%s, token %" PRIu64 ", for another %s", edge_holder(r->holder),
+                 r->shared ? ", shared" : "", r->token, left);
     if (!r->here)
         (void)fputs(", in another work tree", stdout);
     if (r->reason[0] != '\0') {
@@ -56,7 +55,7 @@ void cli_warn_elsewhere(struct cli *c, const strata_reservation *r)
         cli_warn(c,
                  "%s has reserved %s in another work tree: its files are not these, but a "
                  "merge of both may conflict",
-                 r->holder[0] != '\0' ? r->holder : "somebody", r->pattern);
+                 edge_holder(r->holder), r->pattern);
 }
 
 static int visit_elsewhere(void *arg, const strata_reservation *r)

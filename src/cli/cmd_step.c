@@ -3,6 +3,7 @@
  * begin, start, renew, report, refuse; and prune.
  */
 #include "cli/cli.h"
+#include "edge/once_advice.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -12,13 +13,12 @@
 
 int cli_class(struct cli *c, int *out)
 {
-    static const char *const names[] = {"naked", "keyed", "queryable", "idempotent"};
     const char *text = c->options[OPT_CLASS];
     *out = STRATA_NAKED;
     for (int i = 0; text != NULL && i < 4; i++)
-        if (strcmp(text, names[i]) == 0)
+        if (strcmp(text, once_classes[i]) == 0)
             *out = i;
-    if (text != NULL && strcmp(text, names[*out]) != 0)
+    if (text != NULL && strcmp(text, once_classes[*out]) != 0)
         return cli_usage(c, "--class is naked, keyed, queryable or idempotent, not `%s`", text);
     return 0;
 }
@@ -30,11 +30,6 @@ int cli_valid_for(struct cli *c, int op_class, uint64_t *ms)
     if (op_class != STRATA_KEYED)
         return cli_usage(c, "--valid-for is for --class keyed");
     return cli_duration(c, "--valid-for", c->options[OPT_VALID_FOR], ms);
-}
-
-const char *cli_holder(const strata_operation *o)
-{
-    return o->holder != NULL && o->holder[0] != '\0' ? o->holder : "somebody";
 }
 
 int cli_token(struct cli *c, const char *list, uint64_t *token)
@@ -70,32 +65,15 @@ static int read_term(struct cli *c, uint64_t *ms)
 
 /* --- begin ------------------------------------------------------------------------------------ */
 
-/* By answer: its name in JSON, the exit status, and what it means. */
+/* By answer: its name in JSON and the exit status. */
 static const struct {
     const char *name;
     int exit;
-    const char *text;
 } answers[] = {
-    [STRATA_OP_RUN] = {"run", 0, NULL},
-    [STRATA_OP_REPLAY] = {"replay", 8, "done before: this is its result; do not make the call"},
-    [STRATA_OP_BUSY] = {"in_progress", 5, NULL},
-    [STRATA_OP_DOUBT] = {"in_doubt", 7,
-                         "outcome unknown. Do not retry and do not use another key. A person has "
-                         "been asked; go on with other work"},
-    [STRATA_OP_MISMATCH] = {"mismatch", 3,
-                            "stands for something with other parameters; if that is the same in "
-                            "other words, do not make the call. Another key is for another effect "
-                            "only"},
-    [STRATA_OP_APPROVAL] =
-        {"approval", 4,
-         "waits for a person to approve it (strata pending lists it); go on with "
-         "other work"},
-    [STRATA_OP_ENDED] = {"ended", 9,
-                         "it ended and nothing happened; a person can have it run again"},
-    [STRATA_OP_PRUNED] =
-        {"pruned", 9,
-         "known before, its result was pruned; do not make the call, and do not use "
-         "another key for the same"},
+    [STRATA_OP_RUN] = {"run", 0},           [STRATA_OP_REPLAY] = {"replay", 8},
+    [STRATA_OP_BUSY] = {"in_progress", 5},  [STRATA_OP_DOUBT] = {"in_doubt", 7},
+    [STRATA_OP_MISMATCH] = {"mismatch", 3}, [STRATA_OP_APPROVAL] = {"approval", 4},
+    [STRATA_OP_ENDED] = {"ended", 9},       [STRATA_OP_PRUNED] = {"pruned", 9},
 };
 
 static int print_answer(struct cli *c, const char *key, const strata_op_answer *a)
@@ -108,13 +86,12 @@ static int print_answer(struct cli *c, const char *key, const strata_op_answer *
                                            "token", (json_int_t)a->token, "operation", operation));
         return status != 0 ? status : answers[a->answer].exit;
     }
-    if (a->answer == STRATA_OP_RUN)
+    if (a->answer == STRATA_OP_RUN) {
         (void)printf("%" PRIu64 "\n", a->token);
-    else if (a->answer == STRATA_OP_BUSY)
-        cli_warn(c, "%s: %s is at it; ask again later, under the same key", key,
-                 cli_holder(&a->operation));
-    else
-        cli_warn(c, "%s: %s", key, answers[a->answer].text);
+        return 0;
+    }
+    struct once_advice advice = once_advice(key, a);
+    cli_warn(c, "%s; %s", advice.state, advice.next);
     if (a->answer == STRATA_OP_REPLAY)
         fwrite(a->operation.result, 1, a->operation.result_size, stdout);
     return answers[a->answer].exit;

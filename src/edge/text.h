@@ -33,6 +33,11 @@ static inline bool edge_ends_with(const char *name, const char *ending)
     return n >= m && strcasecmp(name + n - m, ending) == 0;
 }
 
+static inline const char *edge_holder(const char *name)
+{
+    return name != NULL && name[0] != '\0' ? name : "an unnamed agent";
+}
+
 /* A copy of text for a message: valid UTF-8, no control characters, cut to fit. Returns out. */
 const char *edge_clean(const char *text, char *out, size_t size);
 

@@ -1,6 +1,7 @@
 /* tools_other.c - message, once_begin, once_report, reserve. */
 #include "mcp/tools.h"
 
+#include "edge/once_advice.h"
 #include "edge/text.h"
 
 #include <inttypes.h>
@@ -94,14 +95,13 @@ enum mcp_progress tool_message(struct mcp_call *call)
 
 /* --- once ------------------------------------------------------------------------------------- */
 
-static const char *const classes[] = {"naked", "keyed", "queryable", "idempotent", NULL};
 static const char *const outcomes[] = {"done", "nothing_happened", "unknown", NULL};
 
 const struct mcp_field once_begin_input[] = {
     {"key", .type = MCP_STRING},
     {"what", MCP_STRING,
      .about = "the action, in the same words each time: the same key with others is refused"},
-    {"class", MCP_STRING, .optional = true, .choices = classes,
+    {"class", MCP_STRING, .optional = true, .choices = once_classes,
      .about = "naked (default): a repeat is a second effect; keyed: the service drops repeats; "
               "queryable: it can be asked; idempotent: twice is harmless"},
     {"needs_approval", MCP_BOOLEAN, .optional = true, .about = "a person has to say yes first"},
@@ -123,80 +123,32 @@ const struct mcp_field once_report_input[] = {
 
 static int class_of(const char *name)
 {
-    for (int i = 0; name != NULL && classes[i] != NULL; i++)
-        if (strcmp(classes[i], name) == 0)
+    for (int i = 0; name != NULL && once_classes[i] != NULL; i++)
+        if (strcmp(once_classes[i], name) == 0)
             return i;
     return STRATA_NAKED;
 }
 
-static void put_done_before(FILE *f, const char *key, const strata_operation *o)
-{
-    char stamp[EDGE_STAMP_SIZE];
-    edge_stamp(o->ended_ms, stamp);
-    (void)fprintf(f, "Do not do it: %s was done %s (%s). This is its result:\n", key, stamp,
-                  o->holder[0] != '\0' ? o->holder : "somebody");
-    (void)fwrite(o->result, 1, o->result_size, f);
-}
-
 static void put_answer(FILE *f, const char *key, const strata_op_answer *x, bool own)
 {
-    switch (x->answer) {
-    case STRATA_OP_RUN:
+    if (x->answer == STRATA_OP_RUN) {
         (void)fprintf(f,
                       "Go: do it now, once, then once_report. If you cannot tell whether it "
                       "happened, report unknown. (%s, token %" PRIu64 ")",
                       key, x->token);
-        return;
-    case STRATA_OP_REPLAY:
-        put_done_before(f, key, &x->operation);
-        return;
-    case STRATA_OP_DOUBT:
-        (void)fprintf(
-            f,
-            "Do not do it: %s: outcome unknown. Do not retry or use another key. A person "
-            "has been asked; go on with other work.",
-            key);
-        return;
-    case STRATA_OP_APPROVAL:
+    } else if (x->answer == STRATA_OP_BUSY && own) {
         (void)fprintf(f,
-                      "Not yet: %s waits for a person to approve it. Go on with other work and "
-                      "ask again later with the same key.",
+                      "Do not do it again: you have begun %s and not said what became of it. "
+                      "Report it: once_report; unknown, if you cannot tell.",
                       key);
-        return;
-    case STRATA_OP_MISMATCH:
-        (void)fprintf(f,
-                      "Do not do it: %s was begun with another `what`. If that is this action in "
-                      "other words, "
-                      "ask with the same words; a key of its own is for another action only.",
-                      key);
-        return;
-    case STRATA_OP_ENDED:
-        (void)fprintf(f,
-                      "Do not do it: %s has %s%s%s; nothing happened. A person can have it run "
-                      "again.",
-                      key, strata_op_state_name(x->operation.state),
-                      x->operation.evidence[0] != '\0' ? ": " : "", x->operation.evidence);
-        return;
-    case STRATA_OP_PRUNED:
-        (void)fprintf(
-            f,
-            "Do not do it, under no other key either: %s was known before; its result is not kept "
-            "any more.",
-            key);
-        return;
-    default:
-        if (own) {
-            (void)fprintf(f,
-                          "Do not do it again: you have begun %s and not said what became of it. "
-                          "Report it: once_report; unknown, if you cannot tell.",
-                          key);
-            return;
-        }
-        (void)fprintf(
-            f, "Do not do it: %s is being done by %s. Ask again later with the same key.", key,
-            x->operation.holder != NULL && x->operation.holder[0] != '\0' ? x->operation.holder
-                                                                          : "somebody");
+    } else {
+        struct once_advice advice = once_advice(key, x);
+        (void)fprintf(f, "%s: %s; %s%s",
+                      x->answer == STRATA_OP_APPROVAL ? "Not yet" : "Do not do it", advice.state,
+                      advice.next, x->answer == STRATA_OP_REPLAY ? ":\n" : ".");
     }
+    if (x->answer == STRATA_OP_REPLAY)
+        (void)fwrite(x->operation.result, 1, x->operation.result_size, f);
 }
 
 /* The executor's descriptor stays open here until the report: should this server die before, the
@@ -366,7 +318,7 @@ static int put_other(void *arg, const strata_reservation *r)
     (void)fputs(o->more ? "\n" : "", o->f);
     o->more = true;
     edge_put_text(o->f, r->pattern, strlen(r->pattern), 0);
-    (void)fprintf(o->f, " is reserved by %s%s", r->holder[0] != '\0' ? r->holder : "somebody",
+    (void)fprintf(o->f, " is reserved by %s%s", edge_holder(r->holder),
                   r->here ? "" : " in another work tree");
     if (r->reason[0] != '\0') {
         (void)fputs(": ", o->f);

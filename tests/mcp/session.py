@@ -391,7 +391,7 @@ class Session(unittest.TestCase):
         self.assertFalse(again["structuredContent"]["go"] or again["isError"])
         self.assertIn("sent to ann", again["content"][0]["text"])
         # Who says it in other words must not be told to take another key.
-        self.assertIn("in other words, ask with the same words", s.text("once_begin", key="k", what="other"))
+        self.assertIn("in other words, do not run it: ask with the same words", s.text("once_begin", key="k", what="other"))
         self.assertTrue(s.tool("once_begin", key="twice", what="x")["structuredContent"]["go"])
         self.assertIn("you have begun twice", s.text("once_begin", key="twice", what="x"))
         approval = s.tool("once_begin", key="pay", what="x", needs_approval=True)
@@ -422,7 +422,7 @@ class Session(unittest.TestCase):
         self.assertTrue(s.tool("once_report", key="k", outcome="nothing_happened")["isError"])
         # Meanwhile it is being done, and not in doubt.
         meanwhile = self.start(agent="bob").text("once_begin", key="k", what="mail")
-        self.assertIn("being done by ann", meanwhile)
+        self.assertIn("being run by ann", meanwhile)
         self.assertIn("is done", s.text("once_report", key="k", outcome="done", result="sent"))
         self.assertIn("sent", s.text("once_begin", key="k", what="mail"))
 
@@ -451,7 +451,7 @@ class Session(unittest.TestCase):
         self.assertIn("do not do it again, only once_report", told)
         for lock in locks:
             lock.close()
-        self.assertIn("being done by ann", self.start(agent="bob").text("once_begin", key="k", what="mail"))
+        self.assertIn("being run by ann", self.start(agent="bob").text("once_begin", key="k", what="mail"))
         self.assertIn("is done", s.text("once_report", key="k", outcome="done", result="sent"))
 
     # Nothing that says no, or that nobody knows, may be taken for "do it again".
