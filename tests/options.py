@@ -38,7 +38,7 @@ def main():
     for command in commands:
         text = reached(bodies, command[2])
         for option in sorted(set(re.findall(r"ON\((OPT_\w+)\)", command[0]))):
-            wanted = "repeated" if option in repeated else option
+            wanted = "repeated" if option in repeated else "limit" if option == "OPT_LIMIT" else option
             if not re.search(rf"\b{wanted}\b", text):
                 print(f"strata {command[1]}: {option} is taken, and nothing looks at it")
                 dropped += 1

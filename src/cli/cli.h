@@ -192,11 +192,13 @@ static inline bool cli_has(const struct cli_command *command, enum cli_trait tra
 
 struct cli {
     const struct cli_command *command; /* NULL until it is known */
-    char **args;                       /* positional arguments of the command; borrowed */
+    char **args; /* positional arguments of the command, then NULL; borrowed */
     size_t arg_count;
     const char *options[OPT_COUNT];        /* argument, "" for one without; NULL: not given */
     const char *repeated[CLI_REPEATS_MAX]; /* of the option that can be repeated, all of them */
     size_t repeat_count;
+    uint64_t durations_ms[OPT_COUNT]; /* of the options that take a DURATION */
+    size_t limit; /* --limit or its default; 0: all, also if the command has no such option */
 
     /* from the global options and the environment */
     bool json, quiet, no_flush;
@@ -252,8 +254,11 @@ static inline bool cli_given(const struct cli *c, enum cli_option_id id)
     return c->options[id] != NULL;
 }
 
-/* --limit: *limit lines, 0 for all. */
-int cli_limit(struct cli *c, size_t *limit);
+static inline uint64_t cli_ms(const struct cli *c, enum cli_option_id id, uint64_t default_ms)
+{
+    return cli_given(c, id) ? c->durations_ms[id] : default_ms;
+}
+
 /* A whole number from 0 to max, digits only. */
 int cli_number(struct cli *c, const char *what, const char *text, uint64_t max, uint64_t *out);
 /* "500ms", "10s", "5m", "2h", "7d", "1w"; a bare number means seconds. */
@@ -297,10 +302,9 @@ strata_options cli_open_options(const struct cli *c);
 int cli_fail_with(struct cli *c, int code, const strata_error *error);
 /* Fails (usage) when no agent is known. After cli_open(). */
 int cli_need_agent(struct cli *c);
-/* --class, --token, and --term or --ttl: usage errors name the option. `list`: the command that shows the
- * token; NULL: none. */
-int cli_class(struct cli *c, int *out);
-int cli_valid_for(struct cli *c, int op_class, uint64_t *ms); /* 0 when it is not given */
+/* What `once` and `op begin` share: --key, --class, --valid-for, --needs-approval. */
+int cli_op_request(struct cli *c, strata_op_request *r);
+/* --token. `list`: the command that shows the token; NULL: none. */
 int cli_token(struct cli *c, const char *list, uint64_t *token);
 /* --result of an operation; of a long one the beginning, with a warning. */
 int cli_result(struct cli *c, struct cli_text *out);

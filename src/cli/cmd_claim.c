@@ -6,11 +6,8 @@
 
 static int read_term(struct cli *c, uint64_t *term_ms)
 {
-    *term_ms = 0;
-    if (!cli_given(c, OPT_TERM))
-        return 0;
-    int status = cli_duration(c, "--term", c->options[OPT_TERM], term_ms);
-    return status == 0 && *term_ms < 1000 ? cli_usage(c, "--term is at least 1s") : status;
+    *term_ms = cli_ms(c, OPT_TERM, 0);
+    return cli_given(c, OPT_TERM) && *term_ms < 1000 ? cli_usage(c, "--term is at least 1s") : 0;
 }
 
 static int print_taken(struct cli *c, const strata_task_taken *taken)
@@ -55,10 +52,8 @@ int task_take_next(struct cli *c, const strata_task_end *end)
     strata_task_query q = {
         .size = sizeof(q), .channel = c->options[OPT_CHANNEL], .agent = c->agent};
     strata_task_taken taken;
-    uint64_t wait_ms = 0, term_ms = 0;
+    uint64_t wait_ms = cli_ms(c, OPT_WAIT, 0), term_ms = 0;
     int status = read_term(c, &term_ms);
-    if (status == 0 && cli_given(c, OPT_WAIT))
-        status = cli_duration(c, "--wait", c->options[OPT_WAIT], &wait_ms);
     if (status == 0)
         status = cli_need_agent(c);
     if (status != 0)

@@ -7,23 +7,16 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define TTL_MS_DEFAULT 30000
 
-static int read_times(struct cli *c, uint64_t ttl_default, uint64_t *ttl_ms, uint64_t *wait_ms)
+static int read_ttl(struct cli *c, uint64_t default_ms, uint64_t *ttl_ms)
 {
-    int status = 0;
-    *ttl_ms = ttl_default;
-    *wait_ms = 0;
-    if (cli_given(c, OPT_TTL))
-        status = cli_duration(c, "--ttl", c->options[OPT_TTL], ttl_ms);
-    if (status == 0 && cli_given(c, OPT_WAIT))
-        status = cli_duration(c, "--wait", c->options[OPT_WAIT], wait_ms);
-    if (status == 0 && *ttl_ms < 100)
-        status = cli_usage(c, "--ttl is at least 100ms: a shorter term ends before its renewal");
-    return status;
+    *ttl_ms = cli_ms(c, OPT_TTL, default_ms);
+    if (*ttl_ms < 100)
+        return cli_usage(c, "--ttl is at least 100ms: a shorter term ends before its renewal");
+    return 0;
 }
 
 static json_t *lock_json(struct cli *c, const strata_lock *l)
@@ -72,12 +65,8 @@ static int run_locked(struct holding *h, int run_fd)
     char fence[64];
     snprintf(fence, sizeof fence, "STRATA_FENCE=%" PRIu64, h->token);
     const char *const environment[] = {fence, NULL};
-    char **argv = calloc(c->arg_count, sizeof *argv);
-    if (argv == NULL)
-        return child_wrapped(cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory"));
-    memcpy(argv, c->args + 1, (c->arg_count - 1) * sizeof *argv);
     struct child child = {
-        .argv = argv,
+        .argv = c->args + 1,
         .environment = environment,
         .inherit_fd = run_fd,
         .until_ms = &h->until_ms,
@@ -91,7 +80,6 @@ static int run_locked(struct holding *h, int run_fd)
     h->lost = h->lost || child_now_ms() >= h->until_ms;
     if (!h->lost)
         (void)strata_lock_release(c->s, h->name, h->token);
-    free(argv);
     if (!ran || !child.started)
         return child_wrapped(cli_error(c, STRATA_USAGE, NULL, "cannot run %s: %s", c->args[1],
                                        strerror(ran ? child.error : error)));
@@ -104,14 +92,14 @@ static int run_locked(struct holding *h, int run_fd)
     return child.status;
 }
 
-static int lock_and_run(struct cli *c, uint64_t ttl_ms, uint64_t wait_ms)
+static int lock_and_run(struct cli *c, uint64_t ttl_ms)
 {
     strata_lock lock;
     uint64_t run = 0;
     int run_fd = -1;
     int code = strata_run_begin(c->s, &run, &run_fd);
     if (code == STRATA_OK)
-        code = strata_lock_acquire(c->s, c->args[0], ttl_ms, wait_ms, run, &lock);
+        code = strata_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, OPT_WAIT, 0), run, &lock);
     int status;
     if (code == STRATA_OK) {
         struct holding h = {
@@ -132,8 +120,8 @@ static int lock_and_run(struct cli *c, uint64_t ttl_ms, uint64_t wait_ms)
 
 int cmd_lock(struct cli *c)
 {
-    uint64_t ttl_ms = 0, wait_ms = 0;
-    int status = read_times(c, TTL_MS_DEFAULT, &ttl_ms, &wait_ms);
+    uint64_t ttl_ms = 0;
+    int status = read_ttl(c, TTL_MS_DEFAULT, &ttl_ms);
     if (status == 0 && c->arg_count < 2)
         status = cli_usage(c, "which command? strata lock NAME -- COMMAND");
     int error = status == 0 ? child_check(c->args[1]) : 0;
@@ -141,21 +129,21 @@ int cmd_lock(struct cli *c)
         status = cli_error(c, STRATA_USAGE, NULL, "cannot run %s: %s", c->args[1], strerror(error));
     if (status == 0)
         status = cli_open(c);
-    return status == 0 ? lock_and_run(c, ttl_ms, wait_ms) : child_wrapped(status);
+    return status == 0 ? lock_and_run(c, ttl_ms) : child_wrapped(status);
 }
 
 /* --- plumbing --------------------------------------------------------------------------------- */
 
 int cmd_lock_acquire(struct cli *c)
 {
-    uint64_t ttl_ms = 0, wait_ms = 0;
+    uint64_t ttl_ms = 0;
     strata_lock lock;
-    int status = read_times(c, 3600ull * 1000, &ttl_ms, &wait_ms);
+    int status = read_ttl(c, 3600ull * 1000, &ttl_ms);
     if (status == 0)
         status = cli_open(c);
     if (status != 0)
         return status;
-    int code = strata_lock_acquire(c->s, c->args[0], ttl_ms, wait_ms, 0, &lock);
+    int code = strata_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, OPT_WAIT, 0), 0, &lock);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
@@ -180,8 +168,8 @@ static int find_renewed(void *arg, const strata_lock *l)
 
 int cmd_lock_renew(struct cli *c)
 {
-    uint64_t ttl_ms = 0, wait_ms = 0, token = 0;
-    int status = read_times(c, 3600ull * 1000, &ttl_ms, &wait_ms);
+    uint64_t ttl_ms = 0, token = 0;
+    int status = read_ttl(c, 3600ull * 1000, &ttl_ms);
     if (status == 0)
         status = cli_token(c, "strata lock list", &token);
     if (status == 0)

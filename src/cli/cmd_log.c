@@ -126,8 +126,7 @@ int cmd_history(struct cli *c)
 
     if (status == 0 && attribute != NULL)
         status = cli_name_check(c, "ATTRIBUTE", attribute);
-    if (status == 0)
-        status = cli_limit(c, &h.limit);
+    h.limit = c->limit;
     if (status == 0)
         status = cli_open(c);
     if (status != 0)
@@ -379,7 +378,8 @@ int cmd_log(struct cli *c)
     struct log l = {.c = c};
     bool since = cli_given(c, OPT_SINCE_CURSOR), follows = cli_given(c, OPT_FOLLOW);
     uint64_t after = 0, next = 0;
-    int code, status = cli_limit(c, &l.limit);
+    int code, status = 0;
+    l.limit = c->limit;
 
     if (status == 0 && since)
         status = cli_number(c, "--since", c->options[OPT_SINCE_CURSOR], INT64_MAX, &after);

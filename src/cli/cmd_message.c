@@ -80,11 +80,8 @@ static int find_message(void *arg, const strata_message *m)
 /* Until there is a message, at most as long as --wait says. */
 static int find_messages(struct cli *c, struct inbox *x, size_t limit)
 {
-    uint64_t wait_ms = 0, waited = 0, cursor;
-    int status = 0;
-    if (cli_given(c, OPT_WAIT))
-        status = cli_duration(c, "--wait", c->options[OPT_WAIT], &wait_ms);
-    while (status == 0) {
+    uint64_t wait_ms = cli_ms(c, OPT_WAIT, 0), waited = 0, cursor;
+    for (;;) {
         int code = strata_events_end(c->s, &cursor);
         if (code == STRATA_OK)
             code = strata_message_each(c->s, c->agent, limit, find_message, x);
@@ -98,13 +95,13 @@ static int find_messages(struct cli *c, struct inbox *x, size_t limit)
             return cli_fail(c, code);
         waited = wait_ms == 0 ? 0 : waited + step;
     }
-    if (status == 0 && x->count == 0 && wait_ms > 0)
+    if (x->count == 0 && wait_ms > 0)
         return cli_error(c, STRATA_TIMEOUT, NULL, "no message for %s within the time", c->agent);
-    if (status == 0 && x->count < c->arg_count)
+    if (x->count < c->arg_count)
         return cli_error(
             c, STRATA_NOT_FOUND, "nothing was acknowledged; `strata inbox` shows what waits",
             "of the messages named, %zu of %zu wait for %s", x->count, c->arg_count, c->agent);
-    return status;
+    return 0;
 }
 
 static int put_message(struct inbox *x, const strata_message *m)
@@ -180,17 +177,11 @@ static int show(struct inbox *x)
 int cmd_inbox(struct cli *c)
 {
     struct inbox x = {.c = c};
-    size_t limit;
-    int status = cli_limit(c, &limit);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
     /* Whoever reads an inbox can be written to. */
     if (!strata_is_read_only(c->s))
         (void)strata_beat(c->s, NULL);
     x.json = json_array();
-    status = find_messages(c, &x, c->arg_count > 0 ? 0 : limit);
+    int status = find_messages(c, &x, c->arg_count > 0 ? 0 : c->limit);
     if (status == 0 && x.count > 0)
         status = show(&x);
     else if (status == 0 && c->json)

@@ -33,7 +33,6 @@ struct once {
     strata_op_request request;
     char *parameters;
     size_t parameters_size;
-    uint64_t timeout_ms, wait_ms;
     int class; /* as the ledger has it: of whoever came first */
     int nothing[NOTHING_MAX];
     size_t nothing_count;
@@ -84,43 +83,21 @@ static int read_parameters(struct once *o)
     return 0;
 }
 
-static int read_duration(struct cli *c, enum cli_option_id id, const char *what, uint64_t *ms)
-{
-    return cli_given(c, id) ? cli_duration(c, what, c->options[id], ms) : 0;
-}
-
 static int once_read(struct once *o)
 {
     struct cli *c = o->c;
-    uint64_t valid_ms = 0;
-    int class, status = cli_class(c, &class);
-    o->wait_ms = UINT64_MAX;
-    if (status == 0 && !cli_given(c, OPT_KEY))
-        status = cli_usage(c, "--key names what must not happen twice");
-    if (status == 0)
-        status = cli_valid_for(c, class, &valid_ms);
-    if (status == 0)
-        status = read_duration(c, OPT_TIMEOUT, "--timeout", &o->timeout_ms);
-    if (status == 0)
-        status = read_duration(c, OPT_WAIT, "--wait", &o->wait_ms);
+    int status = cli_op_request(c, &o->request);
     if (status == 0)
         status = read_nothing(o);
     if (status == 0)
         status = read_parameters(o);
     if (status != 0)
         return status;
-    if (cli_given(c, OPT_CHECK) && class != STRATA_QUERYABLE)
+    if (cli_given(c, OPT_CHECK) && o->request.op_class != STRATA_QUERYABLE)
         return cli_usage(c, "--check is for --class queryable");
     o->key = c->options[OPT_KEY];
-    o->request = (strata_op_request){
-        .size = sizeof o->request,
-        .key = o->key,
-        .parameters = o->parameters,
-        .parameters_size = o->parameters_size,
-        .op_class = class,
-        .valid_for_ms = valid_ms,
-        .needs_approval = cli_given(c, OPT_NEEDS_APPROVAL),
-    };
+    o->request.parameters = o->parameters;
+    o->request.parameters_size = o->parameters_size;
     int error = child_check(c->args[0]);
     if (error != 0)
         return cli_error(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
@@ -263,26 +240,19 @@ static int run(struct once *o, uint64_t token, int executor)
     snprintf(key, sizeof key, "STRATA_OP_KEY=%s", o->key);
     snprintf(fence, sizeof fence, "STRATA_FENCE=%" PRIu64, token);
     const char *const environment[] = {key, fence, NULL};
-    char **argv = calloc(o->c->arg_count + 1, sizeof *argv);
     struct child child = {
-        .argv = argv,
+        .argv = o->c->args,
         .environment = environment,
         .inherit_fd = executor,
-        .timeout_ms = o->timeout_ms,
+        .timeout_ms = cli_ms(o->c, OPT_TIMEOUT, 0),
         .keep = CHILD_KEEP_ONCE,
     };
-    bool ran = false;
-    if (argv != NULL) {
-        memcpy(argv, o->c->args, o->c->arg_count * sizeof *argv);
-        ran = child_run(&child);
-    }
-    if (!ran)
+    if (!child_run(&child))
         child.error = errno;
     if (child.output_error != 0)
         o->c->output_error = child.output_error;
     int status = finish(o, token, executor, &child);
     child_release(&child);
-    free(argv);
     return status;
 }
 
@@ -328,7 +298,7 @@ static bool checked(struct once *o)
 
 static int once_run(struct once *o)
 {
-    uint64_t start = child_now_ms();
+    uint64_t start = child_now_ms(), wait_ms = cli_ms(o->c, OPT_WAIT, UINT64_MAX);
     bool asked = !cli_given(o->c, OPT_CHECK);
     for (;;) {
         strata_op_answer a;
@@ -343,7 +313,7 @@ static int once_run(struct once *o)
             if (checked(o))
                 continue;
         }
-        if (a.answer != STRATA_OP_BUSY || child_now_ms() - start >= o->wait_ms)
+        if (a.answer != STRATA_OP_BUSY || child_now_ms() - start >= wait_ms)
             return answered(o, &a);
         /* Only looking, until something changes: the ledger need not be written for that. */
         strata_operation op;
@@ -351,7 +321,7 @@ static int once_run(struct once *o)
             struct timespec t = {.tv_nsec = POLL_MS * 1000000L};
             nanosleep(&t, NULL);
             code = strata_op_get(o->c->s, o->key, &op);
-        } while (code == STRATA_OK && child_now_ms() - start < o->wait_ms &&
+        } while (code == STRATA_OK && child_now_ms() - start < wait_ms &&
                  (op.state == STRATA_OP_GRANTED || op.state == STRATA_OP_EXECUTING) && op.alive);
     }
 }

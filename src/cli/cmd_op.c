@@ -158,8 +158,7 @@ int cmd_op_list(struct cli *c)
 {
     struct op_list l = {.c = c};
     int state, status = read_state(c, &state);
-    if (status == 0)
-        status = cli_limit(c, &l.limit);
+    l.limit = c->limit;
     if (status == 0)
         status = cli_open(c);
     if (status == 0)

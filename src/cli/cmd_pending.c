@@ -98,7 +98,8 @@ int cmd_pending(struct cli *c)
     struct pending_list l = {.c = c};
     bool unseen = cli_given(c, OPT_UNSEEN), any = false;
     int kind = unseen ? STRATA_PENDING_UNSEEN : STRATA_PENDING_CONFLICT;
-    int status = cli_limit(c, &l.limit);
+    int status = 0;
+    l.limit = c->limit;
 
     if (status == 0)
         status = cli_open(c);

@@ -175,8 +175,7 @@ int cmd_fact_list(struct cli *c)
 
     if (status == 0)
         status = read_filters(c, &query);
-    if (status == 0)
-        status = cli_limit(c, &page.limit);
+    page.limit = c->limit;
     if (status == 0 && cli_given(c, OPT_AFTER)) {
         status = cursor_parse(c, c->options[OPT_AFTER], &after);
         query.after_entity = after.entity;
@@ -201,7 +200,8 @@ int cmd_search(struct cli *c)
     struct page page = {.c = c};
     char words[SEARCH_SIZE_MAX];
     size_t n = 0;
-    int status = cli_limit(c, &page.limit);
+    int status = 0;
+    page.limit = c->limit;
 
     for (size_t i = 0; status == 0 && i < c->arg_count; i++) {
         size_t size = strlen(c->args[i]);

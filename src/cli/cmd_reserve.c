@@ -68,10 +68,8 @@ int cmd_reserve(struct cli *c)
 {
     char tree[EDGE_PATH_SIZE];
     uint64_t token;
-    strata_reserve_request r = {.size = sizeof r, .ttl_ms = TERM_MS_DEFAULT};
+    strata_reserve_request r = {.size = sizeof r, .ttl_ms = cli_ms(c, OPT_TTL, TERM_MS_DEFAULT)};
     int status = find_tree(c, tree);
-    if (status == 0 && cli_given(c, OPT_TTL))
-        status = cli_duration(c, "--ttl", c->options[OPT_TTL], &r.ttl_ms);
     if (status == 0)
         status = cli_open(c);
     if (status != 0)

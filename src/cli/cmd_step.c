@@ -11,25 +11,24 @@
 #define PARAMS_SIZE_MAX (1024 * 1024)
 #define TERM_MS_DEFAULT (3600ull * 1000)
 
-int cli_class(struct cli *c, int *out)
+int cli_op_request(struct cli *c, strata_op_request *r)
 {
-    const char *text = c->options[OPT_CLASS];
-    *out = STRATA_NAKED;
-    for (int i = 0; text != NULL && i < 4; i++)
-        if (strcmp(text, once_classes[i]) == 0)
-            *out = i;
-    if (text != NULL && strcmp(text, once_classes[*out]) != 0)
-        return cli_usage(c, "--class is naked, keyed, queryable or idempotent, not `%s`", text);
-    return 0;
-}
-
-int cli_valid_for(struct cli *c, int op_class, uint64_t *ms)
-{
-    if (!cli_given(c, OPT_VALID_FOR))
-        return 0;
-    if (op_class != STRATA_KEYED)
+    const char *class = cli_given(c, OPT_CLASS) ? c->options[OPT_CLASS] : "naked";
+    *r = (strata_op_request){
+        .size = sizeof *r,
+        .key = c->options[OPT_KEY],
+        .valid_for_ms = cli_ms(c, OPT_VALID_FOR, 0),
+        .needs_approval = cli_given(c, OPT_NEEDS_APPROVAL),
+    };
+    while (once_classes[r->op_class] != NULL && strcmp(once_classes[r->op_class], class) != 0)
+        r->op_class++;
+    if (once_classes[r->op_class] == NULL)
+        return cli_usage(c, "--class is naked, keyed, queryable or idempotent, not `%s`", class);
+    if (r->key == NULL)
+        return cli_usage(c, "--key names what must not happen twice");
+    if (cli_given(c, OPT_VALID_FOR) && r->op_class != STRATA_KEYED)
         return cli_usage(c, "--valid-for is for --class keyed");
-    return cli_duration(c, "--valid-for", c->options[OPT_VALID_FOR], ms);
+    return 0;
 }
 
 int cli_token(struct cli *c, const char *list, uint64_t *token)
@@ -56,11 +55,8 @@ int cli_result(struct cli *c, struct cli_text *out)
 
 static int read_term(struct cli *c, uint64_t *ms)
 {
-    *ms = TERM_MS_DEFAULT;
-    int status = 0;
-    if (cli_given(c, OPT_TERM))
-        status = cli_duration(c, "--term", c->options[OPT_TERM], ms);
-    return status == 0 && *ms == 0 ? cli_usage(c, "--term is longer than nothing") : status;
+    *ms = cli_ms(c, OPT_TERM, TERM_MS_DEFAULT);
+    return *ms == 0 ? cli_usage(c, "--term is longer than nothing") : 0;
 }
 
 /* --- begin ------------------------------------------------------------------------------------ */
@@ -100,24 +96,19 @@ static int print_answer(struct cli *c, const char *key, const strata_op_answer *
 int cmd_op_begin(struct cli *c)
 {
     struct cli_text params = {0};
-    strata_op_request r = {.size = sizeof r, .only_grant = true};
-    int status = cli_class(c, &r.op_class);
-    if (status == 0 && !cli_given(c, OPT_KEY))
-        status = cli_usage(c, "--key names what must not happen twice");
+    strata_op_request r;
+    int status = cli_op_request(c, &r);
     if (status == 0)
         status = read_term(c, &r.term_ms);
-    if (status == 0)
-        status = cli_valid_for(c, r.op_class, &r.valid_for_ms);
     if (status == 0 && cli_given(c, OPT_PARAMS))
         status = cli_text_read(c, "parameters", c->options[OPT_PARAMS], PARAMS_SIZE_MAX, &params);
     if (status == 0)
         status = cli_open(c);
     if (status == 0) {
         strata_op_answer a;
-        r.key = c->options[OPT_KEY];
+        r.only_grant = true;
         r.parameters = params.p != NULL ? params.p : "";
         r.parameters_size = params.n;
-        r.needs_approval = cli_given(c, OPT_NEEDS_APPROVAL);
         int code = strata_op_begin(c->s, &r, &a);
         status = code == STRATA_OK ? print_answer(c, r.key, &a) : cli_fail(c, code);
     }
@@ -189,15 +180,13 @@ int cmd_op_refuse(struct cli *c)
 
 int cmd_op_prune(struct cli *c)
 {
-    uint64_t older_ms = 0, count;
-    int status = cli_given(c, OPT_OLDER_THAN)
-                     ? cli_duration(c, "--older-than", c->options[OPT_OLDER_THAN], &older_ms)
-                     : cli_usage(c, "--older-than DURATION: what ended in that time stays");
-    if (status == 0)
-        status = cli_open(c);
+    uint64_t count;
+    if (!cli_given(c, OPT_OLDER_THAN))
+        return cli_usage(c, "--older-than DURATION: what ended in that time stays");
+    int status = cli_open(c);
     if (status != 0)
         return status;
-    int code = strata_op_prune(c->s, older_ms, &count);
+    int code = strata_op_prune(c->s, c->durations_ms[OPT_OLDER_THAN], &count);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)

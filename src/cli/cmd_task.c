@@ -283,8 +283,8 @@ static int end_task(struct cli *c, const char *state, enum cli_option_id text_op
     strata_task_end end = {.size = sizeof(end), .id = c->args[0], .state = state};
     bool accepted;
     int status = task_token(c, &end.token);
-    if (status == 0 && cli_given(c, OPT_RETRY_IN)) {
-        status = cli_duration(c, "--retry-in", c->options[OPT_RETRY_IN], &end.retry_in_ms);
+    if (cli_given(c, OPT_RETRY_IN)) {
+        end.retry_in_ms = c->durations_ms[OPT_RETRY_IN];
         end.state = "retry";
     }
     if (status == 0 && cli_given(c, text_option))

@@ -129,7 +129,8 @@ int task_filters(struct cli *c, strata_task_query *q)
 static int list_begin(struct cli *c, struct task_list *l, strata_task_query *q)
 {
     *l = (struct task_list){.c = c};
-    int status = cli_limit(c, &l->limit);
+    int status = 0;
+    l->limit = c->limit;
     if (status == 0)
         status = task_filters(c, q);
     q->limit = l->limit != 0 ? l->limit + 1 : 0;

@@ -19,7 +19,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define WRAPPED         110
 #define TERM_MS_DEFAULT 30000
 /* How long one look for work waits before signals are looked at. */
 #define WAIT_STEP_MS 1000
@@ -265,30 +264,22 @@ static int work(struct worker *w)
 
 static int read_options(struct cli *c, struct worker *w)
 {
-    int status = 0;
-    w->term_ms = TERM_MS_DEFAULT;
+    w->term_ms = cli_ms(c, OPT_TERM, TERM_MS_DEFAULT);
+    w->retry_in_ms = cli_ms(c, OPT_RETRY_IN, 0);
+    w->wait_ms = cli_ms(c, OPT_WAIT, 0);
     w->waits_for_ever = !cli_given(c, OPT_WAIT);
     w->retries = cli_given(c, OPT_RETRY_IN);
-    if (cli_given(c, OPT_TERM))
-        status = cli_duration(c, "--term", c->options[OPT_TERM], &w->term_ms);
-    if (status == 0 && w->term_ms < 500)
-        status = cli_usage(c, "--term is at least 500ms: a shorter one ends before its renewal");
-    if (status == 0 && w->retries)
-        status = cli_duration(c, "--retry-in", c->options[OPT_RETRY_IN], &w->retry_in_ms);
-    if (status == 0 && cli_given(c, OPT_WAIT))
-        status = cli_duration(c, "--wait", c->options[OPT_WAIT], &w->wait_ms);
-    if (status == 0 && cli_given(c, OPT_TASKS_MAX))
-        status = cli_number(c, "--limit", c->options[OPT_TASKS_MAX], 1000000000, &w->limit);
-    return status;
+    if (w->term_ms < 500)
+        return cli_usage(c, "--term is at least 500ms: a shorter one ends before its renewal");
+    if (cli_given(c, OPT_TASKS_MAX))
+        return cli_number(c, "--limit", c->options[OPT_TASKS_MAX], 1000000000, &w->limit);
+    return 0;
 }
 
 int cmd_work(struct cli *c)
 {
     struct worker w = {.c = c, .run_fd = -1, .checkpoint = "/tmp/strata-work-XXXXXX"};
     int status = read_options(c, &w);
-    if (status == 0)
-        c->args[c->arg_count] =
-            NULL; /* where words of the command line were: it has room for one more */
     int error = status == 0 ? child_check(c->args[0]) : 0;
     if (error != 0)
         status = cli_error(c, STRATA_USAGE, NULL, "cannot run %s: %s", c->args[0], strerror(error));
@@ -316,5 +307,5 @@ int cmd_work(struct cli *c)
         strata_run_end(c->s, w.run, w.run_fd);
     if (fd >= 0)
         unlink(w.checkpoint);
-    return status == 0 ? 0 : WRAPPED + status;
+    return child_wrapped(status);
 }

@@ -189,9 +189,24 @@ static const char *from_environment(const char *given, const char *name)
     return value != NULL && (given != NULL || value[0] != '\0') ? value : NULL;
 }
 
+/* Durations and --limit have one form in all commands. */
+static int take_numbers(struct cli *c)
+{
+    uint64_t limit = option_allowed(c->command, OPT_LIMIT) ? CLI_LIMIT_DEFAULT : 0;
+    int status = 0;
+    if (cli_given(c, OPT_LIMIT))
+        status = cli_number(c, "--limit", c->options[OPT_LIMIT], 1000000000, &limit);
+    c->limit = (size_t)limit;
+    for (size_t id = 0; id < OPT_COUNT && status == 0; id++) {
+        const struct cli_option *o = &cli_options[id];
+        if (c->options[id] != NULL && o->arg != NULL && strcmp(o->arg, "DURATION") == 0)
+            status = cli_duration(c, o->name, c->options[id], &c->durations_ms[id]);
+    }
+    return status;
+}
+
 static int take_globals(struct cli *c)
 {
-    uint64_t ms = 0;
 
     c->quiet = cli_given(c, OPT_QUIET);
     c->no_flush = cli_given(c, OPT_NO_FLUSH);
@@ -202,9 +217,7 @@ static int take_globals(struct cli *c)
     if (c->state_dir != NULL && c->state_dir[0] == '\0')
         return cli_usage(c, "--state-dir is empty");
     if (cli_given(c, OPT_WAIT)) {
-        int status = cli_duration(c, "--wait", c->options[OPT_WAIT], &ms);
-        if (status != 0)
-            return status;
+        uint64_t ms = c->durations_ms[OPT_WAIT];
         /* 0 means "default" to the library; an hour is longer than anybody waits for a lock */
         c->wait_ms = ms == 0 ? 1 : ms > 3600000 ? 3600000 : (uint32_t)ms;
     }
@@ -252,6 +265,7 @@ int cli_parse(struct cli *c, int argc, char **argv)
         if (status != 0)
             return status;
     }
+    c->args[c->arg_count] = NULL;
     c->json = cli_given(c, OPT_JSON);
     if (cli_given(c, OPT_HELP) || cli_given(c, OPT_HELP_SHORT) || cli_given(c, OPT_VERSION)) {
         if (c->command == NULL && word != NULL)
@@ -267,7 +281,9 @@ int cli_parse(struct cli *c, int argc, char **argv)
                          "`strata %s` needs one more word", word);
     if (c->command == NULL)
         return 0;
-    status = take_globals(c);
+    status = take_numbers(c);
+    if (status == 0)
+        status = take_globals(c);
     return status != 0 ? status : check_count(c);
 }
 
@@ -289,18 +305,6 @@ int cli_number(struct cli *c, const char *what, const char *text, uint64_t max, 
         return cli_usage(c, "%s takes a whole number, not `%s`", what,
                          cli_clean(text, shown, sizeof(shown)));
     *out = n;
-    return 0;
-}
-
-int cli_limit(struct cli *c, size_t *limit)
-{
-    uint64_t n = CLI_LIMIT_DEFAULT;
-    if (cli_given(c, OPT_LIMIT)) {
-        int status = cli_number(c, "--limit", c->options[OPT_LIMIT], 1000000000, &n);
-        if (status != 0)
-            return status;
-    }
-    *limit = (size_t)n;
     return 0;
 }
 

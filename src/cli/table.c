@@ -409,7 +409,7 @@ const struct cli_command cli_commands[] = {
      "With --ack those that are shown are acknowledged, or only those that are named.",
      {{"strata inbox --agent ann --ack", "read, and done with"},
       {"strata inbox --wait 60s", "wait for one; exit 5 when none came"}},
-     cmd_inbox, CLI_AGENT},
+     cmd_inbox, CLI_AGENT | CLI_OPENS},
     {"cancel", "N", 1, 1, ON(OPT_REASON), "a task is not needed any more",
      "What waits for it does so no longer.",
      {{"strata cancel 143 --reason \"done by hand\"", "with the reason"}},
