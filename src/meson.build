@@ -207,6 +207,7 @@ edge_sources = files(
   'edge/prime.c',
   'edge/text.c',
   'edge/tree.c',
+  'edge/waiting.c',
 )
 
 mcp_sources = files(
@@ -266,7 +267,6 @@ cli_sources = files(
   'cli/git_merge.c',
   'cli/git_records.c',
   'cli/user_file.c',
-  'cli/json.c',
   'cli/log_task.c',
   'cli/main.c',
   'cli/merge_keep.c',

@@ -208,6 +208,11 @@ struct cli {
     const char *agent;     /* set by cli_open(); NULL: none */
     char agent_buffer[STRATA_AGENT_SIZE_MAX + 1];
 
+    /* the command's listing; see cli_list_next() */
+    json_t *list; /* with --json; main() owns it */
+    size_t listed;
+    bool more; /* than --limit */
+
     strata *s;        /* set by cli_open() */
     bool stdin_used;  /* some argument was `-` */
     uint64_t now_ms;  /* see cli_now() */
@@ -335,20 +340,20 @@ void cli_notices(struct cli *c);
 /* Prints {"schema_version":1,"data":DATA} and a newline. Takes data (always; NULL means that
  * memory ran out). Returns an exit status. */
 int cli_json(struct cli *c, json_t *data);
-/* The end of a command that lists: with --json `list`, which is taken; else `none` is said where nothing was
- * printed. `code` is what the listing returned. */
-int cli_listed(struct cli *c, int code, json_t *list, size_t count, const char *none);
+/* Counts one more entry of the listing. False: --limit is reached, and the visitor must stop. */
+bool cli_list_next(struct cli *c);
+/* How many entries to ask for: one more than --limit shows whether there are more. 0: all. */
+size_t cli_list_limit(const struct cli *c);
+/* Takes the entry. Returns what a visitor returns: 0 or STRATA_NO_MEMORY. */
+int cli_append(json_t *list, json_t *entry);
+/* Ends a listing that returned `code`. With --json prints c->list, as the member `key` unless that is
+ * NULL. Otherwise notes `none` if the listing was empty. */
+int cli_listed(struct cli *c, int code, const char *key, const char *none);
 /* One JSON value on a line of its own. Takes it. */
 int cli_json_line(struct cli *c, json_t *value);
 json_t *cli_json_operation(const strata_operation *o);
 /* One line about an operation. */
 void cli_put_operation(struct cli *c, const strata_operation *o);
-/* Operations that wait for a person: in doubt, or to be approved. Prints them, or (list) adds them to
- * it; *count: how many. Where this copy has no ledger: none. */
-int cli_operations_waiting(struct cli *c, json_t *list, size_t *in_doubt, size_t *approval);
-/* Tasks that were tried again as often as they may be and have failed: into the list, or printed (at
- * most limit; 0: all). */
-int cli_tasks_given_up(struct cli *c, json_t *list, size_t limit, size_t *count);
 /* The end of a command that says only with --json whether its first argument, a `what`, is held with this
  * token. */
 int cli_held(struct cli *c, int code, const char *what, uint64_t token, bool held);

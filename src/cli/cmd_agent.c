@@ -39,12 +39,6 @@ int cmd_beat(struct cli *c)
     return status;
 }
 
-struct agent_list {
-    struct cli *c;
-    json_t *list;
-    size_t count;
-};
-
 static const char *agent_state(int state)
 {
     return state == STRATA_AGENT_ALIVE ? "alive" : state == STRATA_AGENT_SILENT ? "silent" : "gone";
@@ -52,18 +46,18 @@ static const char *agent_state(int state)
 
 static int visit_agent(void *arg, const strata_agent *a)
 {
-    struct agent_list *l = arg;
+    struct cli *c = arg;
     char span[CLI_AGE_SIZE], since[CLI_AGE_SIZE];
 
-    l->count++;
-    if (l->c->json) {
+    c->listed++;
+    if (c->json) {
         json_t *o = json_pack("{s:s,s:s,s:s,s:o,s:o,s:o,s:I,s:I,s:I}", "agent", a->agent, "replica",
                               a->replica, "state", agent_state(a->state), "status",
                               cli_json_text(a->status, strlen(a->status)), "status_at",
                               cli_json_time(a->status_ms), "beat_at", cli_json_time(a->beat_ms),
                               "age_ms", (json_int_t)a->age_ms, "incarnation",
                               (json_int_t)a->incarnation, "tasks", (json_int_t)a->tasks);
-        return json_array_append_new(l->list, o) == 0 ? 0 : STRATA_NO_MEMORY;
+        return cli_append(c->list, o);
     }
     cli_span(a->age_ms, span);
     (void)printf("%s%s", a->agent, a->replica[0] != '\0' ? " on " : "");
@@ -74,7 +68,7 @@ static int visit_agent(void *arg, const strata_agent *a)
     if (a->tasks != 0)
         (void)printf("; has %" PRIu64 " task%s", a->tasks, a->tasks == 1 ? "" : "s");
     if (a->status[0] != '\0') {
-        cli_age(l->c, a->status_ms, since);
+        cli_age(c, a->status_ms, since);
         (void)fputs("; ", stdout);
         cli_put_text(stdout, a->status, strlen(a->status), 0);
         (void)printf(" (said %s)", since);
@@ -85,19 +79,9 @@ static int visit_agent(void *arg, const strata_agent *a)
 
 int cmd_agent_list(struct cli *c)
 {
-    struct agent_list l = {.c = c};
-    if (c->json)
-        l.list = json_array();
-    int code = strata_agent_each(c->s, visit_agent, &l);
-    if (code != STRATA_OK && code != STRATA_NOT_FOUND) {
-        json_decref(l.list);
-        return cli_fail(c, code);
-    }
-    if (c->json)
-        return cli_json(c, json_pack("{s:o}", "agents", l.list));
-    if (l.count == 0)
-        cli_note(c, "no agent has been heard of yet; one says it is there with: strata beat");
-    return 0;
+    int code = strata_agent_each(c->s, visit_agent, c);
+    return cli_listed(c, code == STRATA_NOT_FOUND ? STRATA_OK : code, "agents",
+                      "no agent has been heard of yet; one says it is there with: strata beat");
 }
 
 /* --- register, retire ------------------------------------------------------------------------- */
@@ -140,16 +124,11 @@ static int read_delta(struct cli *c, const char *text, int64_t *delta)
     return status;
 }
 
-struct counter_list {
-    json_t *object;
-};
-
 static int visit_counter(void *arg, const char *name, int64_t total)
 {
-    struct counter_list *l = arg;
-    if (l->object != NULL)
-        return json_object_set_new(l->object, name, json_integer(total)) == 0 ? 0
-                                                                              : STRATA_NO_MEMORY;
+    json_t *totals = arg;
+    if (totals != NULL)
+        return json_object_set_new(totals, name, json_integer(total)) == 0 ? 0 : STRATA_NO_MEMORY;
     cli_put_name(stdout, name);
     (void)printf(" = %lld\n", (long long)total);
     return ferror(stdout) ? 1 : 0;
@@ -157,13 +136,13 @@ static int visit_counter(void *arg, const char *name, int64_t total)
 
 static int list_counters(struct cli *c)
 {
-    struct counter_list l = {.object = c->json ? json_object() : NULL};
-    int code = strata_counter_each(c->s, NULL, visit_counter, &l);
+    json_t *totals = c->json ? json_object() : NULL;
+    int code = strata_counter_each(c->s, NULL, visit_counter, totals);
     if (code != STRATA_OK && code != STRATA_NOT_FOUND) {
-        json_decref(l.object);
+        json_decref(totals);
         return cli_fail(c, code);
     }
-    return c->json ? cli_json(c, json_pack("{s:o}", "counters", l.object)) : 0;
+    return c->json ? cli_json(c, json_pack("{s:o}", "counters", totals)) : 0;
 }
 
 static int print_total(struct cli *c, int64_t total, const char *id)

@@ -197,32 +197,21 @@ int cmd_lock_release(struct cli *c)
     return cli_held(c, strata_lock_release(c->s, c->args[0], token), "name", token, false);
 }
 
-struct lock_list {
-    struct cli *c;
-    json_t *list;
-    size_t count;
-};
-
 static int visit_lock(void *arg, const strata_lock *l)
 {
-    struct lock_list *list = arg;
-    list->count++;
-    if (list->list != NULL)
-        return json_array_append_new(list->list, lock_json(list->c, l)) == 0 ? 0 : STRATA_NO_MEMORY;
+    struct cli *c = arg;
+    c->listed++;
+    if (c->json)
+        return cli_append(c->list, lock_json(c, l));
     put_lock(l);
     return 0;
 }
 
 int cmd_lock_list(struct cli *c)
 {
-    struct lock_list l = {.c = c};
-    int status = cli_open(c);
-    if (status == 0)
-        status = cli_known_here(c, false);
+    int status = cli_known_here(c, false);
     if (status != 0)
         return status;
-    if (c->json)
-        l.list = json_array();
-    int code = strata_lock_each(c->s, visit_lock, &l);
-    return cli_listed(c, code, l.list, l.count, "nothing is locked");
+    int code = strata_lock_each(c->s, visit_lock, c);
+    return cli_listed(c, code, NULL, "nothing is locked");
 }

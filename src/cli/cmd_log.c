@@ -109,7 +109,7 @@ static int visit_history(void *arg, const strata_event *e)
             json_decref(o);
             return STRATA_NO_MEMORY;
         }
-        return json_array_append_new(h->list, o) == 0 ? 0 : STRATA_NO_MEMORY;
+        return cli_append(h->list, o);
     }
     put_event(stdout, e);
     (void)fputs(" (", stdout);
@@ -235,7 +235,7 @@ static int end_task(struct log *l)
 static int show_json(struct log *l, json_t *o)
 {
     if (l->list != NULL)
-        return json_array_append_new(l->list, o) == 0 ? 0 : STRATA_NO_MEMORY;
+        return cli_append(l->list, o);
     return cli_json_line(l->c, o) == 0 ? 0 : STRATA_NO_MEMORY;
 }
 

@@ -149,7 +149,7 @@ static int visit_command(void *arg, const strata_command *k)
     o->last = k->position;
     o->count++;
     if (o->list != NULL)
-        return json_array_append_new(o->list, command_json(k)) == 0 ? 0 : STRATA_NO_MEMORY;
+        return cli_append(o->list, command_json(k));
     put_command(k, k->alternative && o->wanted == k->position);
     if (k->alternative)
         o->wanted = k->position;

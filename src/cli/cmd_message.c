@@ -111,7 +111,7 @@ static int put_message(struct inbox *x, const strata_message *m)
                               m->from, "text", cli_json_text(m->text, m->text_size), "data",
                               m->data_size > 0 ? cli_json_text(m->data, m->data_size) : json_null(),
                               "time", cli_json_time(m->time_ms));
-        return json_array_append_new(x->json, o) == 0 ? 0 : STRATA_NO_MEMORY;
+        return cli_append(x->json, o);
     }
     (void)printf("%s  ", m->id);
     cli_put_origin(x->c, stdout, m->from, "", m->time_ms, false);

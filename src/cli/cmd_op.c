@@ -83,59 +83,18 @@ void cli_put_operation(struct cli *c, const strata_operation *o)
     (void)putchar('\n');
 }
 
-/* --- what waits for a person ------------------------------------------------------------------ */
-
-struct waiting {
-    struct cli *c;
-    json_t *list;
-    bool print;
-    size_t count;
-};
-
-static int visit_waiting(void *arg, const strata_operation *o)
-{
-    struct waiting *w = arg;
-    if (o->state == STRATA_OP_PROPOSED && (!o->needs_approval || o->approved))
-        return 0;
-    w->count++;
-    if (w->list != NULL)
-        return json_array_append_new(w->list, cli_json_operation(o)) == 0 ? 0 : STRATA_NO_MEMORY;
-    if (w->print)
-        cli_put_operation(w->c, o);
-    return 0;
-}
-
-int cli_operations_waiting(struct cli *c, json_t *list, size_t *in_doubt, size_t *approval)
-{
-    bool print = list == NULL && !c->json && c->command->run == cmd_pending;
-    struct waiting doubts = {c, list, print, 0}, approvals = {c, list, print, 0};
-    int code = strata_op_each(c->s, STRATA_OP_IN_DOUBT, NULL, 0, visit_waiting, &doubts);
-    if (code == STRATA_OK)
-        code = strata_op_each(c->s, STRATA_OP_PROPOSED, NULL, 0, visit_waiting, &approvals);
-    *in_doubt = doubts.count;
-    *approval = approvals.count;
-    return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
-}
-
 /* --- list, show ------------------------------------------------------------------------------- */
-
-struct op_list {
-    struct cli *c;
-    json_t *list;
-    size_t limit, count;
-};
 
 static int visit_operation(void *arg, const strata_operation *o)
 {
-    struct op_list *l = arg;
-    if (l->limit != 0 && l->count == l->limit) {
-        cli_note(l->c, "there are more: --limit N, or --after KEY");
+    struct cli *c = arg;
+    if (!cli_list_next(c)) {
+        cli_note(c, "there are more: --limit N, or --after KEY");
         return 1;
     }
-    l->count++;
-    if (l->list != NULL)
-        return json_array_append_new(l->list, cli_json_operation(o)) == 0 ? 0 : STRATA_NO_MEMORY;
-    cli_put_operation(l->c, o);
+    if (c->json)
+        return cli_append(c->list, cli_json_operation(o));
+    cli_put_operation(c, o);
     return 0;
 }
 
@@ -156,19 +115,15 @@ static int read_state(struct cli *c, int *state)
 
 int cmd_op_list(struct cli *c)
 {
-    struct op_list l = {.c = c};
     int state, status = read_state(c, &state);
-    l.limit = c->limit;
     if (status == 0)
         status = cli_open(c);
     if (status == 0)
         status = cli_known_here(c, false);
     if (status != 0)
         return status;
-    if (c->json)
-        l.list = json_array();
-    int code = strata_op_each(c->s, state, c->options[OPT_AFTER], 0, visit_operation, &l);
-    return cli_listed(c, code, l.list, l.count, "no operations");
+    int code = strata_op_each(c->s, state, c->options[OPT_AFTER], 0, visit_operation, c);
+    return cli_listed(c, code, NULL, "no operations");
 }
 
 static void put_in_full(struct cli *c, const strata_operation *o)

@@ -4,7 +4,8 @@
  *
  * resolve looks its entry up first, so that the answer can name the fact and what was taken.
  */
-#include "cli/cli.h"
+#include "cli/task.h"
+#include "edge/waiting.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -15,9 +16,8 @@
 
 struct pending_list {
     struct cli *c;
-    json_t *list;
-    size_t limit, count;
-    bool more;
+    json_t *operations, *tasks;
+    size_t in_doubt, to_approve, given_up;
 };
 
 static json_t *pending_json(const strata_pending *p)
@@ -74,15 +74,41 @@ static void put_entry(struct cli *c, const strata_pending *p)
 
 static int visit_pending(void *arg, const strata_pending *p)
 {
+    struct cli *c = ((struct pending_list *)arg)->c;
+    if (!cli_list_next(c))
+        return 1;
+    if (c->json)
+        return cli_append(c->list, pending_json(p));
+    put_entry(c, p);
+    return ferror(stdout) ? 1 : 0;
+}
+
+static int visit_operation(void *arg, const strata_operation *o)
+{
     struct pending_list *l = arg;
-    if (l->limit != 0 && l->count == l->limit) {
-        l->more = true;
+    l->in_doubt += o->state == STRATA_OP_IN_DOUBT;
+    l->to_approve += o->state == STRATA_OP_PROPOSED;
+    if (l->c->json)
+        return cli_append(l->operations, cli_json_operation(o));
+    cli_put_operation(l->c, o);
+    return 0;
+}
+
+static int visit_given_up(void *arg, const strata_task *t)
+{
+    struct pending_list *l = arg;
+    if (++l->given_up == cli_list_limit(l->c)) {
+        cli_note(l->c, "more tasks have failed too often; --limit 0 shows all");
         return 1;
     }
-    l->count++;
     if (l->c->json)
-        return json_array_append_new(l->list, pending_json(p)) == 0 ? 0 : STRATA_NO_MEMORY;
-    put_entry(l->c, p);
+        return cli_append(l->tasks, task_json(t, true));
+    (void)printf("%s: failed %d times%s", t->id, STRATA_TASK_RETRIES,
+                 t->reason[0] != '\0' ? ": " : "");
+    cli_put_text(stdout, t->reason, strlen(t->reason), 200);
+    (void)fputs("  (", stdout);
+    cli_put_text(stdout, t->title, strlen(t->title), 120);
+    (void)fputs(")\n", stdout);
     return ferror(stdout) ? 1 : 0;
 }
 
@@ -95,56 +121,37 @@ static int visit_any(void *arg, const strata_pending *p)
 
 int cmd_pending(struct cli *c)
 {
-    struct pending_list l = {.c = c};
+    struct pending_list l = {.c = c, .operations = json_array(), .tasks = json_array()};
+    struct waiting_visitors v = {visit_pending, visit_operation, visit_operation, visit_given_up,
+                                 &l};
     bool unseen = cli_given(c, OPT_UNSEEN), any = false;
-    int kind = unseen ? STRATA_PENDING_UNSEEN : STRATA_PENDING_CONFLICT;
-    int status = 0;
-    l.limit = c->limit;
-
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
-    if (c->json)
-        l.list = json_array();
-    size_t limit = l.limit != 0 ? l.limit + 1 : 0;
-    int code = strata_pending_each(c->s, kind, limit, visit_pending, &l);
-    if (code != STRATA_OK && code != STRATA_NOT_FOUND) {
-        json_decref(l.list);
+    size_t limit = cli_list_limit(c);
+    int code = unseen ? strata_pending_each(c->s, STRATA_PENDING_UNSEEN, limit, visit_pending, &l)
+                      : waiting_each(c->s, limit, &v);
+    if (code == STRATA_OK && c->json)
+        return cli_json(c, json_pack("{s:O,s:b,s:o,s:o}", "pending", c->list, "more", c->more,
+                                     "operations", l.operations, "tasks", l.tasks));
+    json_decref(l.operations);
+    json_decref(l.tasks);
+    if (code != STRATA_OK)
         return cli_fail(c, code);
-    }
-    size_t in_doubt = 0, approval = 0, given_up = 0;
-    json_t *operations = c->json ? json_array() : NULL, *tasks = c->json ? json_array() : NULL;
-    if (!unseen)
-        code = cli_operations_waiting(c, operations, &in_doubt, &approval);
-    if (!unseen && (code == STRATA_OK || code == STRATA_NOT_FOUND))
-        code = cli_tasks_given_up(c, tasks, l.limit, &given_up);
-    if (code != STRATA_OK && code != STRATA_NOT_FOUND) {
-        json_decref(l.list);
-        json_decref(operations);
-        json_decref(tasks);
-        return cli_fail(c, code);
-    }
-    if (c->json)
-        return cli_json(c, json_pack("{s:o,s:b,s:o,s:o}", "pending", l.list, "more", l.more,
-                                     "operations", operations, "tasks", tasks));
-    if (in_doubt > 0)
+    if (l.in_doubt > 0)
         cli_note(c, "a person finds out what happened, and says so: strata op settle KEY --outcome "
                     "committed|failed|retry --evidence TEXT");
-    if (approval > 0)
+    if (l.to_approve > 0)
         cli_note(c,
                  "a person decides: strata op approve KEY, or strata op reject KEY --reason TEXT");
-    if (given_up > 0)
+    if (l.given_up > 0)
         cli_note(c, "a person decides: strata update N --reopen tries again, strata cancel N gives "
                     "it up for good, and what waits for it goes on");
-    if (l.count == 0 && in_doubt + approval + given_up > 0)
+    if (c->listed == 0 && l.in_doubt + l.to_approve + l.given_up > 0)
         return 0;
-    if (l.count == 0)
+    if (c->listed == 0)
         (void)puts(unseen ? "nothing was overwritten unseen" : "nothing is pending");
     else
         cli_note(c, unseen ? "when you have looked at one: strata resolve ID --seen"
                            : "to settle one: strata resolve ID --take N (or latest, or --value V)");
-    if (l.more)
+    if (c->more)
         cli_note(c, "there is more; --limit N prints more, --limit 0 all");
     if (!unseen && !c->quiet) {
         (void)strata_pending_each(c->s, STRATA_PENDING_UNSEEN, 1, visit_any, &any);

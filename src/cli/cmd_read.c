@@ -65,12 +65,9 @@ int cmd_fact_get(struct cli *c)
 
 /* --- list, search ----------------------------------------------------------------------------- */
 
-/* A page of attributes: prints `limit` of them and remembers the last, to say where to go on. */
+/* A page of attributes: prints --limit of them and remembers the last, to say where to go on. */
 struct page {
     struct cli *c;
-    json_t *list;
-    size_t limit, count;
-    bool more;
     char entity[STRATA_NAME_SIZE_MAX + 1], attribute[STRATA_NAME_SIZE_MAX + 1];
 };
 
@@ -78,18 +75,15 @@ static int visit_attribute(void *arg, const strata_attribute *a)
 {
     struct page *page = arg;
 
-    if (page->limit != 0 && page->count == page->limit) {
-        page->more = true;
+    if (!cli_list_next(page->c))
         return 1;
-    }
-    page->count++;
     (void)snprintf(page->entity, sizeof(page->entity), "%s", a->entity);
     (void)snprintf(page->attribute, sizeof(page->attribute), "%s", a->attribute);
     if (!page->c->json) {
         cli_put_attribute(page->c, stdout, a);
         return ferror(stdout) ? 1 : 0;
     }
-    return json_array_append_new(page->list, cli_json_attribute(a)) == 0 ? 0 : STRATA_NO_MEMORY;
+    return cli_append(page->c->list, cli_json_attribute(a));
 }
 
 /* "entity/attribute": the last slash divides; a slash in an attribute is %2F, a percent %25. */
@@ -131,21 +125,19 @@ static int print_page(struct cli *c, struct page *page, int code, const char *ke
 {
     char next[4 * STRATA_NAME_SIZE_MAX + 2] = "";
 
-    if (code != STRATA_OK && code != STRATA_NOT_FOUND) {
-        json_decref(page->list);
+    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
         return cli_fail(c, code);
-    }
     bool pages = strcmp(key, "facts") == 0;
-    if (page->more && pages)
+    if (c->more && pages)
         cursor_text(page, next);
     if (c->json)
-        return cli_json(c, json_pack("{s:o,s:b,s:s?}", key, page->list, "more", page->more, "next",
+        return cli_json(c, json_pack("{s:O,s:b,s:s?}", key, c->list, "more", c->more, "next",
                                      next[0] != '\0' ? next : NULL));
-    if (page->more && pages)
+    if (c->more && pages)
         cli_note(c, "there is more; go on with: --after '%s' (or --limit N)", next);
-    else if (page->more)
+    else if (c->more)
         cli_note(c, "there is more; --limit N prints more");
-    else if (page->count == 0)
+    else if (c->listed == 0)
         cli_note(c, "nothing found");
     return 0;
 }
@@ -175,7 +167,6 @@ int cmd_fact_list(struct cli *c)
 
     if (status == 0)
         status = read_filters(c, &query);
-    page.limit = c->limit;
     if (status == 0 && cli_given(c, OPT_AFTER)) {
         status = cursor_parse(c, c->options[OPT_AFTER], &after);
         query.after_entity = after.entity;
@@ -187,9 +178,7 @@ int cmd_fact_list(struct cli *c)
         return status;
     query.entity = c->arg_count > 0 ? c->args[0] : NULL;
     query.facts_only = true;
-    query.limit = page.limit != 0 ? page.limit + 1 : 0;
-    if (c->json)
-        page.list = json_array();
+    query.limit = cli_list_limit(c);
     return print_page(c, &page, strata_fact_each(c->s, &query, visit_attribute, &page), "facts");
 }
 
@@ -200,10 +189,8 @@ int cmd_search(struct cli *c)
     struct page page = {.c = c};
     char words[SEARCH_SIZE_MAX];
     size_t n = 0;
-    int status = 0;
-    page.limit = c->limit;
 
-    for (size_t i = 0; status == 0 && i < c->arg_count; i++) {
+    for (size_t i = 0; i < c->arg_count; i++) {
         size_t size = strlen(c->args[i]);
         if (n + size + 2 > sizeof(words))
             return cli_error(c, STRATA_LIMIT, NULL, "WORDS is longer than the limit of %d bytes",
@@ -212,14 +199,10 @@ int cmd_search(struct cli *c)
         n += size;
         words[n++] = ' ';
     }
-    if (status == 0)
-        status = cli_open(c);
+    int status = cli_open(c);
     if (status != 0)
         return status;
     words[n - 1] = '\0';
-    if (c->json)
-        page.list = json_array();
-    size_t limit = page.limit != 0 ? page.limit + 1 : 0;
-    return print_page(c, &page, strata_search(c->s, words, limit, visit_attribute, &page),
-                      "matches");
+    return print_page(
+        c, &page, strata_search(c->s, words, cli_list_limit(c), visit_attribute, &page), "matches");
 }

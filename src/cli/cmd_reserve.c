@@ -30,10 +30,9 @@ static json_t *reservation_json(struct cli *c, const strata_reservation *r)
                      cli_json_time(cli_now(c) + r->left_ms));
 }
 
-static void put_reservation(struct cli *c, const strata_reservation *r)
+static void put_reservation(const strata_reservation *r)
 {
     char left[CLI_AGE_SIZE];
-    (void)c;
     cli_span(r->left_ms, left);
     cli_put_text(stdout, r->pattern, strlen(r->pattern), 0);
     (void)printf(": %s%s, token %" PRIu64 ", for another %s", edge_holder(r->holder),
@@ -91,20 +90,17 @@ int cmd_reserve(struct cli *c)
 
 struct listing {
     struct cli *c;
-    json_t *list;
-    size_t count;
     bool others; /* somebody else has it, here */
 };
 
 static int visit(void *arg, const strata_reservation *r)
 {
     struct listing *l = arg;
-    l->count++;
+    l->c->listed++;
     l->others = l->others || cli_is_refused(l->c, r);
-    if (l->list != NULL)
-        return json_array_append_new(l->list, reservation_json(l->c, r)) == 0 ? 0
-                                                                              : STRATA_NO_MEMORY;
-    put_reservation(l->c, r);
+    if (l->c->json)
+        return cli_append(l->c->list, reservation_json(l->c, r));
+    put_reservation(r);
     return 0;
 }
 
@@ -119,11 +115,9 @@ static int list(struct cli *c, const char *path, bool *others)
         status = cli_known_here(c, path != NULL);
     if (status != 0)
         return status;
-    if (c->json)
-        l.list = json_array();
     int code = strata_reserve_each(c->s, tree, path, NULL, visit, &l);
     *others = l.others;
-    return cli_listed(c, code, l.list, l.count,
+    return cli_listed(c, code, NULL,
                       path != NULL ? "nobody has reserved it" : "nothing is reserved");
 }
 

@@ -1,6 +1,7 @@
 /* cmd_status.c - the workspace as a whole: status, doctor, merge-state. */
 #include "cli/cli.h"
 #include "cli/git_records.h"
+#include "edge/waiting.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -123,12 +124,21 @@ static void status_text(struct cli *c, const strata_status *st, const strata_tas
         cli_note(c, "the index is in use; this answer came from the log");
 }
 
+static int count_by_state(void *counts, const strata_operation *o)
+{
+    ((size_t *)counts)[o->state]++;
+    return 0;
+}
+
 int cmd_status(struct cli *c)
 {
     strata_status st = {0};
     strata_task_totals tasks = {0};
-    size_t in_doubt = 0, approval = 0;
-    int code = cli_operations_waiting(c, NULL, &in_doubt, &approval);
+    size_t counts[STRATA_OP_IN_DOUBT + 1] = {0};
+    struct waiting_visitors v = {
+        .in_doubt = count_by_state, .to_approve = count_by_state, .arg = counts};
+    int code = waiting_each(c->s, 0, &v);
+    size_t in_doubt = counts[STRATA_OP_IN_DOUBT], approval = counts[STRATA_OP_PROPOSED];
     if (code == STRATA_OK)
         code = strata_task_totals_get(c->s, &tasks);
     if (code == STRATA_OK)
@@ -151,8 +161,7 @@ int cmd_status(struct cli *c)
 
 struct examination {
     struct cli *c;
-    json_t *findings;
-    unsigned count, bad;
+    unsigned bad;
 };
 
 static int visit_finding(void *arg, const strata_finding *f)
@@ -162,7 +171,6 @@ static int visit_finding(void *arg, const strata_finding *f)
                        : f->severity == 0 ? "ok"
                        : f->severity == 1 ? "note"
                                           : "broken";
-    x->count++;
     x->bad += f->severity >= 2 && !f->fixed;
     const char *path = f->path != NULL ? f->path : "";
     if (x->c->json) {
@@ -172,7 +180,7 @@ static int visit_finding(void *arg, const strata_finding *f)
                                                  : "broken",
                               "what", cli_json_text(f->what, strlen(f->what)), "path",
                               cli_json_text(path, strlen(path)), "fixed", f->fixed);
-        return json_array_append_new(x->findings, o) == 0 ? 0 : STRATA_NO_MEMORY;
+        return cli_append(x->c->list, o);
     }
     if (x->c->quiet && f->severity == 0)
         return 0;
@@ -225,19 +233,15 @@ int cmd_doctor(struct cli *c)
         status = cli_open(c);
     if (status != 0)
         return status;
-    if (c->json)
-        x.findings = json_array();
     int code = strata_doctor(c->s, fix, visit_finding, &x);
     if (code == STRATA_OK || code == STRATA_DAMAGED)
         git_records_check(c->dir != NULL ? c->dir : ".", strata_state_dir(c->s), visit_missing, &x);
-    if (code != STRATA_OK && code != STRATA_DAMAGED) {
-        json_decref(x.findings);
+    if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(c, code);
-    }
     status = strata_code_exit(code);
     if (c->json) {
-        int printed = cli_json(
-            c, json_pack("{s:b,s:o}", "healthy", code == STRATA_OK, "findings", x.findings));
+        int printed =
+            cli_json(c, json_pack("{s:b,s:O}", "healthy", code == STRATA_OK, "findings", c->list));
         return printed != 0 ? printed : status;
     }
     if (code == STRATA_OK)

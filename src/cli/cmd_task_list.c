@@ -84,123 +84,43 @@ static void put_task(FILE *f, const strata_task *t)
 
 /* --- lists ------------------------------------------------------------------------------------ */
 
-/* What a listing shows; the names are copies, since a visitor must not ask for more. */
-struct task_list {
-    struct cli *c;
-    size_t limit, count;
-    bool more;
-    json_t *json;
-    char (*ids)[STRATA_TASK_SIZE]; /* with `keep`: of what is shown */
-    bool keep;
-};
-
 static int visit_listed(void *arg, const strata_task *t)
 {
-    struct task_list *l = arg;
-    if (l->limit != 0 && l->count == l->limit) {
-        l->more = true;
+    struct cli *c = arg;
+    if (!cli_list_next(c))
         return 1;
-    }
-    l->count++;
-    if (l->keep) {
-        void *grown = realloc(l->ids, l->count * sizeof(*l->ids));
-        if (grown == NULL)
-            return STRATA_NO_MEMORY;
-        l->ids = grown;
-        (void)snprintf(l->ids[l->count - 1], STRATA_TASK_SIZE, "%s", t->id);
-        return 0;
-    }
-    if (l->c->json)
-        return json_array_append_new(l->json, task_json(t, false)) == 0 ? 0 : STRATA_NO_MEMORY;
+    if (c->json)
+        return cli_append(c->list, task_json(t, false));
     put_task(stdout, t);
     (void)putchar('\n');
     return ferror(stdout) ? 1 : 0;
 }
 
-int task_filters(struct cli *c, strata_task_query *q)
+static strata_task_query query_of(const struct cli *c, int view)
 {
-    q->channel = c->options[OPT_CHANNEL];
-    q->agent = c->options[OPT_FOR_AGENT];
-    q->parent = c->options[OPT_PARENT];
-    q->after = c->options[OPT_AFTER_TASK];
-    return 0;
+    return (strata_task_query){
+        .size = sizeof(strata_task_query),
+        .view = view,
+        .channel = c->options[OPT_CHANNEL],
+        .agent = c->options[OPT_FOR_AGENT],
+        .parent = c->options[OPT_PARENT],
+        .after = c->options[OPT_AFTER_TASK],
+        .limit = cli_list_limit(c),
+    };
 }
 
-static int list_begin(struct cli *c, struct task_list *l, strata_task_query *q)
+static int list_end(struct cli *c, int code, const char *nothing)
 {
-    *l = (struct task_list){.c = c};
-    int status = 0;
-    l->limit = c->limit;
-    if (status == 0)
-        status = task_filters(c, q);
-    q->limit = l->limit != 0 ? l->limit + 1 : 0;
-    if (status == 0)
-        status = cli_open(c);
-    if (status == 0 && c->json)
-        l->json = json_array();
-    return status;
-}
-
-static int list_end(struct task_list *l, int code, const char *nothing)
-{
-    struct cli *c = l->c;
-    if (code != STRATA_OK) {
-        json_decref(l->json);
-        return cli_fail(c, code);
-    }
-    if (l->more)
+    if (code == STRATA_OK && c->more)
         cli_note(c, "there are more; --limit 0 shows all");
-    if (c->json)
-        return cli_json(c, l->json);
-    if (l->count == 0)
-        cli_note(c, "%s", nothing);
-    return 0;
+    return cli_listed(c, code, NULL, nothing);
 }
 
 int cmd_ready(struct cli *c)
 {
-    strata_task_query q = {.size = sizeof(q), .view = STRATA_TASKS_READY};
-    struct task_list l;
-    int status = list_begin(c, &l, &q);
-    if (status != 0)
-        return status;
-    return list_end(&l, strata_task_each(c->s, &q, visit_listed, &l),
+    strata_task_query q = query_of(c, STRATA_TASKS_READY);
+    return list_end(c, strata_task_each(c->s, &q, visit_listed, c),
                     "nothing is ready; `strata list --blocked` shows what waits for what");
-}
-
-/* --- what was given up ------------------------------------------------------------------------ */
-
-static int visit_given_up(void *arg, const strata_task *t)
-{
-    struct task_list *l = arg;
-    if (l->limit != 0 && l->count == l->limit) {
-        l->more = true;
-        return 1;
-    }
-    l->count++;
-    if (l->json != NULL)
-        return json_array_append_new(l->json, task_json(t, true)) == 0 ? 0 : STRATA_NO_MEMORY;
-    (void)printf("%s: failed %d times", t->id, STRATA_TASK_RETRIES);
-    if (t->reason[0] != '\0') {
-        (void)fputs(": ", stdout);
-        cli_put_text(stdout, t->reason, strlen(t->reason), 200);
-    }
-    (void)fputs("  (", stdout);
-    cli_put_text(stdout, t->title, strlen(t->title), 120);
-    (void)fputs(")\n", stdout);
-    return ferror(stdout) ? 1 : 0;
-}
-
-int cli_tasks_given_up(struct cli *c, json_t *list, size_t limit, size_t *count)
-{
-    strata_task_query q = {.size = sizeof(q), .view = STRATA_TASKS_GIVEN_UP};
-    struct task_list l = {.c = c, .limit = limit, .json = list};
-    q.limit = limit != 0 ? limit + 1 : 0;
-    int code = strata_task_each(c->s, &q, visit_given_up, &l);
-    *count = l.count;
-    if (l.more)
-        cli_note(c, "more tasks have failed too often; --limit 0 shows all");
-    return code;
 }
 
 /* --- what waits ------------------------------------------------------------------------------- */
@@ -218,16 +138,15 @@ static int visit_waited_for(void *arg, const strata_task *t)
     if (w->c->json) {
         json_t *o = json_pack("{s:o,s:s,s:s}", "seq", task_json_name(t->id), "state", t->state,
                               "title", t->title);
-        return json_array_append_new(w->json, o) == 0 ? 0 : STRATA_NO_MEMORY;
+        return cli_append(w->json, o);
     }
     if (w->count <= WAITS_NAMED_MAX)
         (void)printf("%s%s (%s)", w->count > 1 ? ", " : "", t->id, t->state);
     return 0;
 }
 
-static int show_blocked(struct task_list *l, const char *id)
+static int show_blocked(struct cli *c, const char *id)
 {
-    struct cli *c = l->c;
     struct waits w = {.c = c, .json = c->json ? json_array() : NULL};
     const char *cycle = "";
     strata_task t;
@@ -249,7 +168,7 @@ static int show_blocked(struct task_list *l, const char *id)
     if (c->json) {
         (void)json_object_set_new(o, "waits_for", w.json);
         (void)json_object_set_new(o, "cycle", cycle[0] != '\0' ? json_string(cycle) : json_null());
-        return json_array_append_new(l->json, o) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+        return cli_append(c->list, o);
     }
     if (w.count > WAITS_NAMED_MAX)
         (void)printf(" and %zu more", w.count - WAITS_NAMED_MAX);
@@ -259,20 +178,21 @@ static int show_blocked(struct task_list *l, const char *id)
     return STRATA_OK;
 }
 
+static int collect_id(void *ids, const strata_task *t)
+{
+    return cli_append(ids, json_string(t->id));
+}
+
+/* Collects the names first: a visitor must not call the handle. */
 static int list_blocked(struct cli *c)
 {
-    strata_task_query q = {.size = sizeof(q), .view = STRATA_TASKS_BLOCKED};
-    struct task_list l;
-    int status = list_begin(c, &l, &q);
-    if (status != 0)
-        return status;
-    l.keep = true;
-    int code = strata_task_each(c->s, &q, visit_listed, &l);
-    for (size_t i = 0; i < l.count && code == STRATA_OK; i++)
-        code = show_blocked(&l, l.ids[i]);
-    status = list_end(&l, code, "nothing waits for anything");
-    free(l.ids);
-    return status;
+    strata_task_query q = query_of(c, STRATA_TASKS_BLOCKED);
+    json_t *ids = json_array();
+    int code = strata_task_each(c->s, &q, collect_id, ids);
+    for (size_t i = 0; i < json_array_size(ids) && code == STRATA_OK && cli_list_next(c); i++)
+        code = show_blocked(c, json_string_value(json_array_get(ids, i)));
+    json_decref(ids);
+    return list_end(c, code, "nothing waits for anything");
 }
 
 /* --- tree and graph --------------------------------------------------------------------------- */
@@ -399,30 +319,29 @@ static int list_dot(struct cli *c, strata_task_query *q)
 
 int cmd_list(struct cli *c)
 {
-    strata_task_query q = {.size = sizeof(q), .view = STRATA_TASKS_UNFINISHED};
-    struct task_list l;
+    strata_task_query q = query_of(c, STRATA_TASKS_UNFINISHED);
     bool tree = cli_given(c, OPT_TREE), dot = cli_given(c, OPT_DOT);
-    if (cli_given(c, OPT_BLOCKED))
-        return tree || dot ? cli_usage(c, "give one of --blocked, --tree, --dot") : list_blocked(c);
-    if (tree && dot)
+    if (cli_given(c, OPT_BLOCKED) + tree + dot > 1)
         return cli_usage(c, "give one of --blocked, --tree, --dot");
     if ((tree || dot) && c->json)
         return cli_usage(c, "--tree and --dot are for people; --json has `parent` and `depends`");
     if (cli_given(c, OPT_ALL_TASKS))
         q.view = STRATA_TASKS_ALL;
-    int status = list_begin(c, &l, &q);
+    int status = cli_open(c);
     if (status != 0)
         return status;
+    if (cli_given(c, OPT_BLOCKED))
+        return list_blocked(c);
     if (tree || dot)
         return tree ? list_tree(c, &q) : list_dot(c, &q);
-    return list_end(&l, strata_task_each(c->s, &q, visit_listed, &l), "there are no tasks");
+    return list_end(c, strata_task_each(c->s, &q, visit_listed, c), "there are no tasks");
 }
 
 /* --- show ------------------------------------------------------------------------------------- */
 
 static int visit_history(void *arg, const strata_event *e)
 {
-    return json_array_append_new(arg, cli_json_event(e)) == 0 ? 0 : STRATA_NO_MEMORY;
+    return cli_append(arg, cli_json_event(e));
 }
 
 static void put_field(const char *name, const char *text, size_t size)

@@ -18,11 +18,9 @@ static int visit_file(void *arg, const strata_tracked *file)
     const char *path = file->path;
     l->count++;
     if (l->list != NULL)
-        return json_array_append_new(
-                   l->list, json_pack("{s:o,s:b,s:b}", "file", cli_json_text(path, strlen(path)),
-                                      "pattern", file->pattern, "held", file->held)) == 0
-                   ? 0
-                   : STRATA_NO_MEMORY;
+        return cli_append(l->list,
+                          json_pack("{s:o,s:b,s:b}", "file", cli_json_text(path, strlen(path)),
+                                    "pattern", file->pattern, "held", file->held));
     cli_put_text(stdout, path, strlen(path), 0);
     (void)fputs(file->pattern ? " (and what matches later)\n"
                 : file->held  ? " (as Git has put it there, until it is edited)\n"

@@ -86,34 +86,21 @@ int cmd_view_remove(struct cli *c)
     return 0;
 }
 
-struct view_list {
-    json_t *list;
-    size_t count;
-};
-
 static int visit_view(void *arg, const strata_view *v)
 {
-    struct view_list *l = arg;
-    l->count++;
-    if (l->list != NULL)
-        return json_array_append_new(l->list, view_json(v)) == 0 ? 0 : STRATA_NO_MEMORY;
+    struct cli *c = arg;
+    c->listed++;
+    if (c->json)
+        return cli_append(c->list, view_json(v));
     put_view(v);
     return 0;
 }
 
 int cmd_view_list(struct cli *c)
 {
-    struct view_list l = {.list = c->json ? json_array() : NULL};
-    int code = strata_view_each(c->s, visit_view, &l);
-    if (code != STRATA_OK) {
-        json_decref(l.list);
-        return cli_fail(c, code);
-    }
-    if (c->json)
-        return cli_json(c, json_pack("{s:o}", "views", l.list));
-    if (l.count == 0)
-        cli_note(c, "there are no views here; `strata view add heartbeat` makes one");
-    return 0;
+    int code = strata_view_each(c->s, visit_view, c);
+    return cli_listed(c, code, "views",
+                      "there are no views here; `strata view add heartbeat` makes one");
 }
 
 int cmd_view_render(struct cli *c)

@@ -1,5 +1,5 @@
 /*
- * output.c - what the program says beside its data: errors and notes. Values for people are put in
+ * output.c - errors, notes, listings and the JSON envelope. Values for people are put in
  * words in edge/text.c, as JSON in edge/json.c.
  *
  * Data goes to standard output, the rest to standard error.
@@ -143,6 +143,53 @@ void cli_notices(struct cli *c)
         cli_note(c, "%s", notice);
         c->quiet = quiet;
     }
+}
+
+/* --- JSON and listings ------------------------------------------------------------------------- */
+
+int cli_json_line(struct cli *c, json_t *value)
+{
+    if (value == NULL)
+        return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
+    int result = json_dumpf(value, stdout, JSON_COMPACT | JSON_PRESERVE_ORDER);
+    json_decref(value);
+    /* A failed write leaves its error on stdout, where main() finds it. */
+    if (result == 0)
+        (void)fputc('\n', stdout);
+    return 0;
+}
+
+int cli_json(struct cli *c, json_t *data)
+{
+    return cli_json_line(c, json_pack("{s:i,s:o}", "schema_version", 1, "data", data));
+}
+
+bool cli_list_next(struct cli *c)
+{
+    c->more = c->limit != 0 && c->listed == c->limit;
+    c->listed += !c->more;
+    return !c->more;
+}
+
+size_t cli_list_limit(const struct cli *c)
+{
+    return c->limit != 0 ? c->limit + 1 : 0;
+}
+
+int cli_append(json_t *list, json_t *entry)
+{
+    return json_array_append_new(list, entry) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+int cli_listed(struct cli *c, int code, const char *key, const char *none)
+{
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, key != NULL ? json_pack("{s:O}", key, c->list) : json_incref(c->list));
+    if (c->listed == 0)
+        cli_note(c, "%s", none);
+    return 0;
 }
 
 /* --- time ------------------------------------------------------------------------------------- */

@@ -297,7 +297,7 @@ const struct cli_command cli_commands[] = {
      "as often as they may be tried again, are listed too, with the command that decides.",
      {{"strata pending", "values in conflict"},
       {"strata pending --unseen", "values overwritten by who had not read them"}},
-     cmd_pending, CLI_READS},
+     cmd_pending, CLI_READS | CLI_OPENS},
     {"resolve", "[ID]", 0, 1,
      ON(OPT_TAKE) | ON(OPT_VALUE) | ON(OPT_LINK) | ON(OPT_SEEN) | ON(OPT_ALL_PENDING) |
          ON(OPT_UNDER),
@@ -325,7 +325,7 @@ const struct cli_command cli_commands[] = {
      "Open tasks that wait for nothing, by priority and number.",
      {{"strata ready", "the first 50"},
       {"strata ready --agent ann --limit 1", "what ann would be given next"}},
-     cmd_ready, CLI_READS},
+     cmd_ready, CLI_READS | CLI_OPENS},
     {"list", "", 0, 0,
      ON(OPT_BLOCKED) | ON(OPT_TREE) | ON(OPT_DOT) | ON(OPT_ALL_TASKS) | ON(OPT_CHANNEL) |
          ON(OPT_FOR_AGENT) | ON(OPT_PARENT) | ON(OPT_AFTER_TASK) | ON(OPT_LIMIT),
@@ -515,7 +515,7 @@ const struct cli_command cli_commands[] = {
     {"lock release", "NAME", 1, 1, ON(OPT_TOKEN), "give a lock back", NULL,
      {{"strata lock release deploy --token $token", "done"}}, cmd_lock_release, 0},
     {"lock list", "", 0, 0, 0, "who holds what, and for how long", NULL,
-     {{"strata lock list", "all locks"}}, cmd_lock_list, CLI_READS},
+     {{"strata lock list", "all locks"}}, cmd_lock_list, CLI_READS | CLI_OPENS},
     {"fence", "NAME TOKEN", 2, 2, 0, "is this the current token of a lock?",
      "Exit status 3 when it is not. Advice: the lock may be lost before you have acted on the answer. "
      "What has to be certain, the one who is written to has to check.",

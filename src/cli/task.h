@@ -16,8 +16,6 @@
 json_t *task_json_name(const char *id);
 /* With `whole`, also what can be large. */
 json_t *task_json(const strata_task *t, bool whole);
-/* --channel, --agent, --parent, --after; NULL when not given. */
-int task_filters(struct cli *c, strata_task_query *q);
 /* --token; 0 when not given. */
 int task_token(struct cli *c, uint64_t *token);
 /* Tasks of another tracker: format "beads" or "queue". */

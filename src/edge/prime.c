@@ -2,6 +2,7 @@
 #include "edge/prime.h"
 
 #include "edge/text.h"
+#include "edge/waiting.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -15,7 +16,7 @@
 struct prime {
     FILE *f;
     const char *agent;
-    uint64_t now_ms, count;
+    uint64_t now_ms, count, doubts;
 };
 
 static int put_own(void *arg, const strata_task *t)
@@ -90,13 +91,13 @@ static int put_held(void *arg, const strata_tracked *file)
 static int put_doubt(void *arg, const strata_operation *o)
 {
     struct prime *p = arg;
-    if (p->count++ == 0)
+    if (p->doubts++ == 0)
         (void)fputs("\n## In doubt: do not retry, do not use another key; a person decides\n",
                     p->f);
     (void)fputs("- ", p->f);
     edge_put_name(p->f, o->key);
     (void)fputc('\n', p->f);
-    return 0;
+    return p->doubts >= LISTED;
 }
 
 static const char *const rules[] = {
@@ -135,6 +136,7 @@ static const char *const rules[] = {
 int edge_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum edge_door door)
 {
     struct prime p = {.f = f, .agent = agent, .now_ms = now_ms};
+    struct waiting_visitors waiting = {.conflict = put_pending, .in_doubt = put_doubt, .arg = &p};
     strata_task_query q = {.size = sizeof q, .view = STRATA_TASKS_UNFINISHED, .agent = agent};
     (void)fprintf(f, "# Strata: shared workspace%s%s\n", agent != NULL ? ", you are " : "",
                   agent != NULL ? agent : "");
@@ -150,14 +152,11 @@ int edge_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum edge
         code = strata_task_each(s, &q, put_ready, &p);
     p.count = 0;
     if (code == STRATA_OK)
-        code = strata_pending_each(s, STRATA_PENDING_CONFLICT, LISTED, put_pending, &p);
-    p.count = 0;
-    if (code == STRATA_OK)
         code = strata_file_each(s, put_held, &p);
     p.count = 0;
     /* Where the ledger cannot be read there is nothing to tell of it. */
     if (code == STRATA_OK)
-        (void)strata_op_each(s, STRATA_OP_IN_DOUBT, NULL, LISTED, put_doubt, &p);
+        (void)waiting_each(s, LISTED, &waiting);
     if (code == STRATA_OK)
         (void)fputs(rules[door], f);
     return code;

@@ -3,6 +3,7 @@
 #include "mcp/tools.h"
 
 #include "edge/text.h"
+#include "edge/waiting.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -46,6 +47,9 @@ static const struct mcp_resource templates[] = {
     {"strata://task/{id}", "task", "A task", TEXT},
     {0},
 };
+
+/* Entries of one kind in a resource. */
+#define LISTED_MAX 100
 
 struct out {
     FILE *f;
@@ -101,12 +105,7 @@ static int put_operation(void *arg, const strata_operation *op)
     edge_put_name(o->f, op->key);
     (void)fprintf(o->f, " is %s\n",
                   op->state == STRATA_OP_IN_DOUBT ? "in doubt" : "waiting to be approved");
-    return 0;
-}
-
-static int put_unapproved(void *arg, const strata_operation *op)
-{
-    return op->needs_approval && !op->approved ? put_operation(arg, op) : 0;
+    return ++o->count % LISTED_MAX == 0;
 }
 
 static int put_given_up(void *arg, const strata_task *t)
@@ -121,20 +120,6 @@ static int put_given_up(void *arg, const strata_task *t)
                   "cancel %s)\n",
                   t->id, t->id);
     return 0;
-}
-
-static int read_pending(struct out *o, strata *s)
-{
-    strata_task_query given_up = {
-        .size = sizeof(given_up), .view = STRATA_TASKS_GIVEN_UP, .limit = 100};
-    int code = strata_pending_each(s, STRATA_PENDING_CONFLICT, 100, put_pending, o);
-    if (code == STRATA_OK)
-        code = strata_op_each(s, STRATA_OP_IN_DOUBT, NULL, 100, put_operation, o);
-    if (code == STRATA_OK)
-        code = strata_op_each(s, STRATA_OP_PROPOSED, NULL, 100, put_unapproved, o);
-    if (code == STRATA_OK)
-        code = strata_task_each(s, &given_up, put_given_up, o);
-    return code;
 }
 
 static int read_task(struct out *o, strata *s, const char *id)
@@ -228,13 +213,14 @@ static int read_into(struct out *o, strata *s, const char *agent, const char *ur
 {
     char name[MCP_URI_SIZE_MAX];
     strata_task_query ready = {
-        .size = sizeof ready, .view = STRATA_TASKS_READY, .agent = agent, .limit = 100};
+        .size = sizeof ready, .view = STRATA_TASKS_READY, .agent = agent, .limit = LISTED_MAX};
+    struct waiting_visitors waiting = {put_pending, put_operation, put_operation, put_given_up, o};
     if (strcmp(uri, resources[0].uri) == 0)
         return strata_agent_each(s, put_agent, o);
     if (strcmp(uri, resources[1].uri) == 0)
         return strata_task_each(s, &ready, put_task, o);
     if (strcmp(uri, resources[2].uri) == 0)
-        return read_pending(o, s);
+        return waiting_each(s, LISTED_MAX, &waiting);
     return name_in(uri, ENTITY, name) ? tool_put_entity(o->f, s, name)
            : name_in(uri, TASK, name) ? read_task(o, s, name)
                                       : STRATA_NOT_FOUND;
