@@ -12,6 +12,7 @@ sim_sources = files(
   '../sim/sim_tree.c',
 )
 import_library = static_library('import', files(
+  '../src/edge/text.c',
   '../src/edge/graph.c',
   '../src/edge/import.c',
   '../src/edge/import_csv.c',

@@ -303,8 +303,6 @@ int cli_find_agent(struct cli *c);
 void cli_update_files(struct cli *c);
 /* What cli_open() opens with: for what has to open it in another way. */
 strata_options cli_open_options(const struct cli *c);
-/* As cli_fail(), for a call without a handle. */
-int cli_fail_with(struct cli *c, int code, const strata_error *error);
 /* Fails (usage) when no agent is known. After cli_open(). */
 int cli_need_agent(struct cli *c);
 /* What `once` and `op begin` share: --key, --class, --valid-for, --needs-approval. */
@@ -320,6 +318,8 @@ int cli_result(struct cli *c, struct cli_text *out);
 int cli_flush(struct cli *c);
 /* The error of the last call on c->s to standard error (JSON with --json); its exit status. */
 int cli_fail(struct cli *c, int code);
+/* As cli_fail(), for a call without a handle. */
+int cli_fail_with(struct cli *c, int code, const strata_error *error);
 /* The same where it was recorded, and only what became of it could not be read: the exit status does not
  * invite to do it again. */
 int cli_recorded(struct cli *c);

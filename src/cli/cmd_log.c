@@ -87,98 +87,61 @@ static void put_origin(FILE *out, const strata_event *e, const char *agent, cons
 
 /* --- history ---------------------------------------------------------------------------------- */
 
-struct history {
-    struct cli *c;
-    json_t *list;
-    size_t limit, count;
-    bool more;
-};
-
 static int visit_history(void *arg, const strata_event *e)
 {
-    struct history *h = arg;
-
-    if (h->limit != 0 && h->count == h->limit) {
-        h->more = true;
+    struct cli *c = arg;
+    if (!cli_list_next(c))
         return 1;
-    }
-    h->count++;
-    if (h->c->json) {
+    if (c->json) {
         json_t *o = cli_json_event(e);
         if (o == NULL || json_object_set_new(o, "current", json_boolean(e->current)) != 0) {
             json_decref(o);
             return STRATA_NO_MEMORY;
         }
-        return cli_append(h->list, o);
+        return cli_append(c->list, o);
     }
     put_event(stdout, e);
     (void)fputs(" (", stdout);
-    cli_put_origin(h->c, stdout, e->agent, e->replica, e->time_ms, true);
+    cli_put_origin(c, stdout, e->agent, e->replica, e->time_ms, true);
     (void)fputs(e->current ? ", current)\n" : ")\n", stdout);
     return ferror(stdout) ? 1 : 0;
 }
 
 int cmd_history(struct cli *c)
 {
-    struct history h = {.c = c};
     const char *attribute = c->arg_count > 1 ? c->args[1] : NULL;
-    int status = cli_name_check(c, "ENTITY", c->args[0]);
-
-    if (status == 0 && attribute != NULL)
-        status = cli_name_check(c, "ATTRIBUTE", attribute);
-    h.limit = c->limit;
+    int status = cli_subject_check(c);
     if (status == 0)
         status = cli_open(c);
     if (status != 0)
         return status;
-    if (c->json)
-        h.list = json_array();
-    size_t limit = h.limit != 0 ? h.limit + 1 : 0;
-    int code = strata_history(c->s, c->args[0], attribute, limit, visit_history, &h);
-    if (code != STRATA_OK && code != STRATA_NOT_FOUND) {
-        json_decref(h.list);
+    int code = strata_history(c->s, c->args[0], attribute, cli_list_limit(c), visit_history, c);
+    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
         return cli_fail(c, code);
-    }
     if (c->json)
-        return cli_json(c, json_pack("{s:o,s:b}", "events", h.list, "more", h.more));
-    if (h.more)
+        return cli_json(c, json_pack("{s:O,s:b}", "events", c->list, "more", c->more));
+    if (c->more)
         cli_note(c, "there is more; --limit N prints more, --limit 0 all");
-    else if (h.count == 0)
+    else if (c->listed == 0)
         cli_note(c, "nothing was ever written there");
     return 0;
 }
 
 /* --- log -------------------------------------------------------------------------------------- */
 
-/* What is to be shown, kept until it is known to be among the last. */
-struct kept {
-    char *line;
-    json_t *json;
-};
-
+/* What is to be shown, kept until it is known to be among the last: lines as strings, or events. */
 struct ring {
-    struct kept *slots;
-    size_t size, count, next; /* count: of all that went in */
+    json_t *slots;
+    size_t size, count; /* count: of all that went in */
 };
 
-/* Taken. */
-static void ring_add(struct ring *ring, char *line, json_t *json)
+/* Takes the entry. */
+static int ring_add(struct ring *ring, json_t *entry)
 {
-    struct kept *k = &ring->slots[ring->next];
-    free(k->line);
-    json_decref(k->json);
-    *k = (struct kept){line, json};
-    ring->next = (ring->next + 1) % ring->size;
-    ring->count++;
-}
-
-static void ring_release(struct ring *ring)
-{
-    for (size_t i = 0; ring->slots != NULL && i < ring->size; i++) {
-        free(ring->slots[i].line);
-        json_decref(ring->slots[i].json);
-    }
-    free(ring->slots);
+    size_t slot = ring->count++ % ring->size;
+    if (slot == json_array_size(ring->slots))
+        return cli_append(ring->slots, entry);
+    return json_array_set_new(ring->slots, slot, entry) == 0 ? 0 : STRATA_NO_MEMORY;
 }
 
 struct log {
@@ -205,12 +168,9 @@ static int line_end(struct log *l, FILE *out, uint64_t cursor)
     l->told = cursor;
     if (out == stdout)
         return ferror(stdout) ? 1 : 0;
-    if (fclose(out) != 0) {
-        free(l->line);
-        return STRATA_NO_MEMORY;
-    }
-    ring_add(l->ring, l->line, NULL);
-    return 0;
+    json_t *line = fclose(out) == 0 ? json_string_nocheck(l->line) : NULL;
+    free(l->line);
+    return ring_add(l->ring, line);
 }
 
 /* Shows what was gathered of one task. */
@@ -245,10 +205,7 @@ static int visit_json(struct log *l, const strata_event *e)
     if (o == NULL)
         return STRATA_NO_MEMORY;
     l->count++;
-    if (l->ring == NULL)
-        return show_json(l, o);
-    ring_add(l->ring, NULL, o);
-    return 0;
+    return l->ring != NULL ? ring_add(l->ring, o) : show_json(l, o);
 }
 
 static int visit_log(void *arg, const strata_event *e)
@@ -283,7 +240,7 @@ static int read_last(struct log *l, uint64_t *next)
     *next = end;
     while (code == STRATA_OK) {
         uint64_t after = end > window ? end - window : 0;
-        l->ring->count = l->ring->next = 0;
+        l->ring->count = 0;
         code = strata_events(l->c->s, after, 0, next, visit_log, l);
         if (code == STRATA_OK)
             code = end_task(l);
@@ -299,25 +256,20 @@ static int read_last(struct log *l, uint64_t *next)
 /* The last `limit` ones. */
 static int log_last(struct log *l, uint64_t *next)
 {
-    struct ring ring = {.size = l->limit};
-
-    ring.slots = calloc(ring.size, sizeof(*ring.slots));
-    if (ring.slots == NULL)
-        return STRATA_NO_MEMORY;
+    struct ring ring = {.slots = json_array(), .size = l->limit};
     l->ring = &ring;
     int code = read_last(l, next);
     l->ring = NULL;
     size_t have = ring.count < ring.size ? ring.count : ring.size;
-    size_t first = ring.count < ring.size ? 0 : ring.next;
     l->count = have;
     for (size_t i = 0; code == STRATA_OK && i < have; i++) {
-        struct kept *k = &ring.slots[(first + i) % ring.size];
-        if (k->line != NULL)
-            (void)fputs(k->line, stdout);
+        json_t *entry = json_array_get(ring.slots, (ring.count - have + i) % ring.size);
+        if (json_is_string(entry))
+            (void)fputs(json_string_value(entry), stdout);
         else
-            code = show_json(l, json_incref(k->json));
+            code = show_json(l, json_incref(entry));
     }
-    ring_release(&ring);
+    json_decref(ring.slots);
     return code;
 }
 
@@ -375,13 +327,12 @@ static int finish(struct log *l, int code, uint64_t next, bool since)
 
 int cmd_log(struct cli *c)
 {
-    struct log l = {.c = c};
+    struct log l = {.c = c, .limit = c->limit};
     bool since = cli_given(c, OPT_SINCE_CURSOR), follows = cli_given(c, OPT_FOLLOW);
     uint64_t after = 0, next = 0;
     int code, status = 0;
-    l.limit = c->limit;
 
-    if (status == 0 && since)
+    if (since)
         status = cli_number(c, "--since", c->options[OPT_SINCE_CURSOR], INT64_MAX, &after);
     if (status == 0 && !since && l.limit > LAST_MAX)
         status = cli_error(c, STRATA_LIMIT, "--limit 0 prints all, --since goes on from a point",

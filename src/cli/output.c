@@ -9,7 +9,6 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <string.h>
-#include <time.h>
 
 /* --- errors and notes ------------------------------------------------------------------------- */
 
@@ -39,17 +38,18 @@ static void print_error(struct cli *c, int code, const char *message, const char
         (void)fprintf(stderr, "hint: %s\n", hint);
 }
 
+int cli_fail_with(struct cli *c, int code, const strata_error *error)
+{
+    char message[1024], hint[1024];
+    cli_clean(error->message, message, sizeof(message));
+    cli_clean(error->hint, hint, sizeof(hint));
+    return cli_error(c, code, hint, "%s", message[0] != '\0' ? message : strata_code_name(code));
+}
+
 int cli_fail(struct cli *c, int code)
 {
-    const strata_error *e = c->s != NULL ? strata_last_error(c->s) : NULL;
-    char message[1024], hint[1024];
-
-    (void)cli_flush(c);
-    bool told = e != NULL && e->code == code && e->message[0] != '\0';
-    cli_clean(told ? e->message : strata_code_name(code), message, sizeof(message));
-    cli_clean(told ? e->hint : "", hint, sizeof(hint));
-    print_error(c, code, message, hint);
-    return strata_code_exit(code);
+    const strata_error none = {0}, *e = c->s != NULL ? strata_last_error(c->s) : &none;
+    return cli_fail_with(c, code, e->code == code ? e : &none);
 }
 
 int cli_recorded(struct cli *c)
@@ -196,8 +196,7 @@ int cli_listed(struct cli *c, int code, const char *key, const char *none)
 
 uint64_t cli_now(struct cli *c)
 {
-    struct timespec t;
-    if (c->now_ms == 0 && clock_gettime(CLOCK_REALTIME, &t) == 0)
-        c->now_ms = (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
+    if (c->now_ms == 0)
+        c->now_ms = edge_now_ms();
     return c->now_ms;
 }

@@ -1,11 +1,9 @@
 /* workspace.c - opening the workspace: who is asking, and with what. */
 #include "cli/cli.h"
+#include "edge/tree.h"
 
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 /* --- who is asking ---------------------------------------------------------------------------- */
 
@@ -21,33 +19,12 @@ static bool agent_valid(const char *name)
     return good;
 }
 
-static bool has_entry(const char *dir, size_t n, const char *name)
-{
-    char path[PATH_MAX + 16];
-    struct stat st;
-    (void)snprintf(path, sizeof(path), "%.*s/%s", (int)n, dir, name);
-    return stat(path, &st) == 0;
-}
-
 /* The base name of the work tree around dir; of dir itself outside of any. */
 static void default_agent(struct cli *c)
 {
-    char path[PATH_MAX];
-    const char *dir = c->dir != NULL ? c->dir : ".";
-
-    if (realpath(dir, path) == NULL)
+    char path[EDGE_PATH_SIZE];
+    if (!edge_tree(c->dir, path))
         return;
-    size_t root = strlen(path);
-    for (size_t n = root; n > 1;) {
-        if (has_entry(path, n, ".git") || has_entry(path, n, ".strata")) {
-            root = n;
-            break;
-        }
-        while (n > 0 && path[n - 1] != '/')
-            n--;
-        n = n > 1 ? n - 1 : n;
-    }
-    path[root] = '\0';
     const char *base = strrchr(path, '/');
     if (base == NULL || !agent_valid(base + 1))
         return;
@@ -77,14 +54,6 @@ int cli_find_agent(struct cli *c)
             "%s: `%s` is no name for an agent", source, cli_clean(name, shown, sizeof(shown)));
     c->agent = name;
     return 0;
-}
-
-int cli_fail_with(struct cli *c, int code, const strata_error *error)
-{
-    char message[1024], hint[1024];
-    cli_clean(error->message, message, sizeof(message));
-    cli_clean(error->hint, hint, sizeof(hint));
-    return cli_error(c, code, hint, "%s", message[0] != '\0' ? message : strata_code_name(code));
 }
 
 /* Which start of the agent; what is not a number is as if it were not there. */

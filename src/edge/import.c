@@ -94,29 +94,12 @@ static bool grow(struct import *im)
 
 /* --- checks ----------------------------------------------------------------------------------- */
 
-/* Length of the well-formed UTF-8 sequence at p (RFC 3629 section 4), 0 when there is none. */
-static size_t utf8_size(const unsigned char *p, size_t n)
-{
-    if (p[0] < 0x80)
-        return 1;
-    size_t size = p[0] >= 0xf0 ? 4 : p[0] >= 0xe0 ? 3 : 2;
-    if (p[0] < 0xc2 || p[0] > 0xf4 || n < size)
-        return 0;
-    for (size_t i = 1; i < size; i++) {
-        if ((p[i] & 0xc0) != 0x80)
-            return 0;
-    }
-    bool overlong = (p[0] == 0xe0 && p[1] < 0xa0) || (p[0] == 0xf0 && p[1] < 0x90);
-    bool outside = (p[0] == 0xed && p[1] > 0x9f) || (p[0] == 0xf4 && p[1] > 0x8f);
-    return overlong || outside ? 0 : size;
-}
-
 /* What is wrong with the characters of a text, or NULL. */
 static const char *text_fault(const char *text, size_t n, bool is_name)
 {
     const unsigned char *p = (const unsigned char *)text;
     for (size_t i = 0; i < n;) {
-        size_t size = utf8_size(p + i, n - i);
+        size_t size = edge_utf8_size(p + i, n - i);
         if (size == 0)
             return "is not UTF-8";
         bool blank = p[i] == '\t' || p[i] == '\n' || p[i] == '\r';

@@ -5,8 +5,16 @@
 #include "edge/text.h"
 
 #include <string.h>
+#include <time.h>
 
 /* --- time ------------------------------------------------------------------------------------- */
+
+uint64_t edge_now_ms(void)
+{
+    struct timespec t = {0};
+    (void)clock_gettime(CLOCK_REALTIME, &t);
+    return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
+}
 
 /* Not gmtime(3): it reads the time zone file of the machine first. */
 void edge_stamp(uint64_t ms, char out[EDGE_STAMP_SIZE])
@@ -66,8 +74,7 @@ void edge_age(uint64_t now_ms, uint64_t ms, char out[EDGE_AGE_SIZE])
 
 /* --- text for people -------------------------------------------------------------------------- */
 
-/* Bytes of the well-formed UTF-8 character at p (RFC 3629), 0 if it is none. */
-static size_t utf8_size(const unsigned char *p, size_t n)
+size_t edge_utf8_size(const unsigned char *p, size_t n)
 {
     size_t size = p[0] < 0x80   ? 1
                   : p[0] < 0xc2 ? 0
@@ -89,7 +96,7 @@ static size_t utf8_size(const unsigned char *p, size_t n)
 static size_t spell(const char *text, size_t n, char out[8], size_t *size)
 {
     const unsigned char *p = (const unsigned char *)text;
-    size_t used = utf8_size(p, n);
+    size_t used = edge_utf8_size(p, n);
     bool c1 = used == 2 && p[0] == 0xc2 && p[1] < 0xa0;
 
     if (used == 0 || c1 || p[0] < 0x20 || p[0] == 0x7f) {

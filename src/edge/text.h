@@ -10,6 +10,7 @@
 
 #include "strata.h"
 
+uint64_t edge_now_ms(void); /* wall clock */
 #define EDGE_STAMP_SIZE 48
 void edge_stamp(uint64_t ms, char out[EDGE_STAMP_SIZE]); /* "2026-11-23T22:51:32.123Z" */
 #define EDGE_AGE_SIZE 32
@@ -26,6 +27,8 @@ void edge_put_origin(FILE *f, uint64_t now_ms, const char *agent, const char *re
                      bool where);
 /* The lines of one attribute in a listing. */
 void edge_put_attribute(FILE *f, uint64_t now_ms, const strata_attribute *a);
+/* Bytes of the well-formed UTF-8 character at p (RFC 3629), 0 if it is none. */
+size_t edge_utf8_size(const unsigned char *p, size_t n);
 /* Whether a file's name ends like that, in any case. */
 static inline bool edge_ends_with(const char *name, const char *ending)
 {

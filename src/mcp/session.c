@@ -5,7 +5,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 void mcp_session_init(struct mcp_session *x, const struct mcp_options *options)
 {
@@ -21,13 +20,6 @@ void mcp_session_close(struct mcp_session *x)
     x->agent_count = 0;
     free(x->news);
     x->news = NULL;
-}
-
-uint64_t mcp_wall_ms(void)
-{
-    struct timespec t = {0};
-    (void)clock_gettime(CLOCK_REALTIME, &t);
-    return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
 }
 
 static bool holds(const struct mcp_session *x, const struct mcp_agent *a)

@@ -94,7 +94,5 @@ struct mcp_news {
 const struct mcp_news *mcp_session_news(struct mcp_session *x);
 /* Whether an entity is among it. */
 bool mcp_news_has(const struct mcp_news *n, const char *entity);
-/* Now, for "5 s ago". */
-uint64_t mcp_wall_ms(void);
 
 #endif

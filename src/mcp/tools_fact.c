@@ -66,7 +66,7 @@ static void put_replaced(FILE *f, const strata_written *w)
     if (!absent)
         edge_put_text(f, w->replaced.value, w->replaced.value_size, VALUE_SHOWN);
     (void)fputs(", ", f);
-    edge_put_origin(f, mcp_wall_ms(), w->replaced.agent, w->replaced.replica, w->replaced.time_ms,
+    edge_put_origin(f, edge_now_ms(), w->replaced.agent, w->replaced.replica, w->replaced.time_ms,
                     false);
     (void)fputc(')', f);
 }
@@ -102,7 +102,7 @@ static void put_conflict(struct mcp_call *call, strata *s, const strata_op *op)
         (void)fputs(" is ", f);
         edge_put_text(f, a.shown->value, a.shown->value_size, VALUE_SHOWN);
         (void)fputs(" now (", f);
-        edge_put_origin(f, mcp_wall_ms(), a.shown->agent, a.shown->replica, a.shown->time_ms,
+        edge_put_origin(f, edge_now_ms(), a.shown->agent, a.shown->replica, a.shown->time_ms,
                         false);
         (void)fputc(')', f);
     } else {
@@ -166,7 +166,7 @@ static int put_fact(void *arg, const strata_attribute *a)
     if (l->facts && strata_entity_kind(a->entity) != STRATA_ENTITY_FACT)
         return 0;
     l->count++;
-    edge_put_attribute(l->f, mcp_wall_ms(), a);
+    edge_put_attribute(l->f, edge_now_ms(), a);
     return l->count == l->most;
 }
 

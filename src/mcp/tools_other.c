@@ -31,7 +31,7 @@ static int put_message(void *arg, const strata_message *m)
 {
     struct inbox *x = arg;
     char age[EDGE_AGE_SIZE];
-    edge_age(mcp_wall_ms(), m->time_ms, age);
+    edge_age(edge_now_ms(), m->time_ms, age);
     (void)fprintf(x->f, "%s, from %s, %s: ", m->id, m->from[0] != '\0' ? m->from : "unnamed", age);
     edge_put_text(x->f, m->text, m->text_size, 0);
     if (m->data_size > 0)

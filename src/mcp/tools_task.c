@@ -56,7 +56,7 @@ enum mcp_progress tool_prime(struct mcp_call *call)
     if (a == NULL)
         return MCP_DONE;
     const char *agent = a->name[0] != '\0' ? a->name : NULL;
-    if (edge_prime(mcp_say(call), a->s, agent, mcp_wall_ms(), EDGE_TOOLS) != STRATA_OK)
+    if (edge_prime(mcp_say(call), a->s, agent, edge_now_ms(), EDGE_TOOLS) != STRATA_OK)
         mcp_call_fail(call, a->s);
     else
         call->structured = json_object();
