@@ -213,6 +213,7 @@ struct cli {
     size_t listed;
     bool more; /* than --limit */
 
+    json_t *texts;    /* owns what cli_text_read() has read */
     strata *s;        /* set by cli_open() */
     bool stdin_used;  /* some argument was `-` */
     uint64_t now_ms;  /* see cli_now() */
@@ -274,9 +275,8 @@ int cli_time(struct cli *c, const char *what, const char *text, bool end_of_day,
 /* A text argument: the argument itself, or what `@FILE` or `-` (standard input) has in it, less
  * one newline at the end; `@@x` is a literal `@x`. */
 struct cli_text {
-    const char *p; /* NUL-terminated */
+    const char *p; /* NUL-terminated; lives until the program ends */
     size_t n;
-    char *owned; /* memory of p, or NULL */
 };
 
 /* `what` names the argument in errors, max is its limit in bytes. */
@@ -285,7 +285,6 @@ int cli_text_read(struct cli *c, const char *what, const char *arg, size_t max,
 /* The same for what a command printed: any bytes, and of more than max the first max. */
 int cli_output_read(struct cli *c, const char *what, const char *arg, size_t max,
                     struct cli_text *out);
-void cli_text_release(struct cli_text *t);
 /* Refuses a name argument (never read from a file) that is empty or too long. */
 int cli_name_check(struct cli *c, const char *what, const char *name);
 /* The same for the first arguments, ENTITY and, if it is there, ATTRIBUTE. */

@@ -17,26 +17,19 @@ int cmd_beat(struct cli *c)
         status = cli_text_read(c, "STATUS", c->args[0], STRATA_STATUS_SIZE_MAX, &status_text);
     if (status == 0)
         status = cli_open(c);
-    if (status == 0) {
-        int code = strata_beat(c->s, status_text.p);
-        if (code != STRATA_OK) {
-            status = cli_fail(c, code);
-        } else if (c->json) {
-            status = cli_json(c, json_pack("{s:s,s:o}", "agent", c->agent, "status",
-                                           status_text.p != NULL
-                                               ? cli_json_text(status_text.p, status_text.n)
-                                               : json_null()));
-        } else if (!c->quiet) {
-            (void)printf("%s is alive", c->agent);
-            if (status_text.n > 0) {
-                (void)fputs(": ", stdout);
-                cli_put_text(stdout, status_text.p, status_text.n, 0);
-            }
-            (void)putchar('\n');
-        }
+    if (status != 0)
+        return status;
+    int code = strata_beat(c->s, status_text.p);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, json_pack("{s:s,s:s?}", "agent", c->agent, "status", status_text.p));
+    if (!c->quiet) {
+        (void)printf("%s is alive%s", c->agent, status_text.n > 0 ? ": " : "");
+        cli_put_text(stdout, status_text.p, status_text.n, 0);
+        (void)putchar('\n');
     }
-    cli_text_release(&status_text);
-    return status;
+    return 0;
 }
 
 static const char *agent_state(int state)

@@ -210,8 +210,6 @@ static int write_value(struct cli *c, int kind)
         };
         status = write_ops(c, &op, 1, expects ? &expect : NULL);
     }
-    cli_text_release(&value);
-    cli_text_release(&old);
     return status;
 }
 
@@ -341,6 +339,5 @@ int cmd_fact_unset(struct cli *c)
     } else if (status == 0) {
         status = unset_all(c, c->args[0], c->arg_count > 1 ? c->args[1] : NULL);
     }
-    cli_text_release(&old);
     return status;
 }

@@ -37,8 +37,6 @@ int cmd_send(struct cli *c)
                                                .data = data.p,
                                                .data_size = data.n,
                                                .create = cli_given(c, OPT_CREATE)});
-    cli_text_release(&text);
-    cli_text_release(&data);
     return status;
 }
 

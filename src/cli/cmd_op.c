@@ -231,7 +231,6 @@ int cmd_op_settle(struct cli *c)
                       strata_op_settle(c->s, c->args[0], outcome, person, c->options[OPT_EVIDENCE],
                                        result.p, result.n),
                       c->args[0]);
-    cli_text_release(&result);
     return status;
 }
 

@@ -377,6 +377,5 @@ int cmd_resolve(struct cli *c)
         status = cli_open(c);
     if (status == 0)
         status = cli_given(c, OPT_SEEN) ? resolve_seen(c) : resolve_one(c, &resolution);
-    cli_text_release(&value);
     return status;
 }

@@ -112,7 +112,6 @@ int cmd_op_begin(struct cli *c)
         int code = strata_op_begin(c->s, &r, &a);
         status = code == STRATA_OK ? print_answer(c, r.key, &a) : cli_fail(c, code);
     }
-    cli_text_release(&params);
     return status;
 }
 
@@ -159,7 +158,6 @@ int cmd_op_report(struct cli *c)
         status = open_with_token(c, &token);
     if (status == 0)
         status = said(c, strata_op_report(c->s, c->args[0], token, result.p, result.n, -1));
-    cli_text_release(&result);
     return status;
 }
 

@@ -123,8 +123,6 @@ int cmd_add(struct cli *c)
         task.after_count = after->count;
         status = add_task(c, &task);
     }
-    cli_text_release(&title);
-    cli_text_release(&data);
     after_release(after);
     return status;
 }
@@ -238,8 +236,6 @@ int cmd_update(struct cli *c)
             cli_given(c, OPT_REOPEN) || (change.state != NULL && strcmp(change.state, "open") == 0);
         status = opens ? reopen(c, &change) : change_task(c, &change);
     }
-    cli_text_release(&title);
-    cli_text_release(&data);
     return status;
 }
 
@@ -302,7 +298,6 @@ static int end_task(struct cli *c, const char *state, enum cli_option_id text_op
             status = code == STRATA_OK ? ended(c, accepted) : cli_fail(c, code);
         }
     }
-    cli_text_release(&text);
     return status;
 }
 
@@ -331,7 +326,6 @@ int cmd_cancel(struct cli *c)
         change.reason = text.p;
         status = change_task(c, &change);
     }
-    cli_text_release(&text);
     return status;
 }
 

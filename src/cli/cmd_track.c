@@ -111,6 +111,5 @@ int cmd_append(struct cli *c)
         else if (!c->quiet)
             (void)printf("appended to %s\n", c->args[0]);
     }
-    cli_text_release(&text);
     return status;
 }

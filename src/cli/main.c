@@ -38,6 +38,7 @@ static int run(struct cli *c)
         cli_help_short(stderr, NULL);
         return strata_code_exit(STRATA_USAGE);
     }
+    c->texts = json_array();
     c->list = c->json ? json_array() : NULL;
     int status = cli_has(c->command, CLI_OPENS) ? cli_open(c) : 0;
     return status == 0 ? c->command->run(c) : status;
@@ -114,6 +115,7 @@ int main(int argc, char **argv)
     cli_update_files(&c);
     cli_notices(&c);
     json_decref(c.list);
+    json_decref(c.texts);
     if (c.s != NULL)
         strata_close(c.s);
     return status;

@@ -9,7 +9,6 @@
 #include "cli/cli.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -464,56 +463,36 @@ int cli_subject_check(struct cli *c)
     return status;
 }
 
-/* Reads at most max + 2 bytes: one for a newline at the end, one to know that it is too long. */
-static char *read_all(int fd, size_t max, size_t *n)
-{
-    size_t cap = max + 2;
-    char *p = malloc(cap + 1);
-    *n = 0;
-    while (p != NULL && *n < cap) {
-        ssize_t got = read(fd, p + *n, cap - *n);
-        if (got < 0 && errno == EINTR)
-            continue;
-        if (got < 0) {
-            int saved = errno;
-            free(p);
-            errno = saved;
-            return NULL;
-        }
-        if (got == 0)
-            break;
-        *n += (size_t)got;
-    }
-    return p;
-}
-
 /* The bytes of a file or of standard input. */
 static int read_source(struct cli *c, const char *what, const char *arg, size_t max,
                        const char *shown, struct cli_text *out)
 {
     bool is_stdin = strcmp(arg, "-") == 0;
-    int fd;
 
     if (is_stdin && c->stdin_used)
         return cli_usage(c, "only one argument can be `-` (standard input)");
     c->stdin_used |= is_stdin;
-    fd = is_stdin ? STDIN_FILENO : open(arg + 1, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
+    FILE *f = is_stdin ? stdin : fopen(arg + 1, "re");
+    if (f == NULL)
         return cli_error(c, STRATA_INVALID,
                          "@ reads a file; a text that starts with @ is written with @@",
                          "%s: cannot read %s: %s", what, shown, strerror(errno));
-    out->owned = read_all(fd, max, &out->n);
-    int saved = errno;
+    /* Two bytes more: one for a newline at the end, one to know that the text is too long. */
+    char *bytes = malloc(max + 2);
+    out->n = bytes != NULL ? fread(bytes, 1, max + 2, f) : 0;
+    int error = ferror(f) ? errno : 0;
     if (!is_stdin)
-        (void)close(fd);
-    if (out->owned == NULL)
-        return cli_error(c, saved == ENOMEM ? STRATA_NO_MEMORY : STRATA_INVALID, NULL,
-                         "%s: cannot read %s: %s", what, shown, strerror(saved));
-    out->p = out->owned;
-    if (out->n > 0 && out->owned[out->n - 1] == '\n' && out->n <= max + 1)
+        (void)fclose(f);
+    if (out->n > 0 && bytes[out->n - 1] == '\n' && out->n <= max + 1)
         out->n--;
-    out->owned[out->n] = '\0';
-    return 0;
+    json_t *text = json_stringn_nocheck(bytes, out->n);
+    free(bytes);
+    if (cli_append(c->texts, text) != 0)
+        return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
+    out->p = json_string_value(text);
+    return error == 0 ? 0
+                      : cli_error(c, STRATA_INVALID, NULL, "%s: cannot read %s: %s", what, shown,
+                                  strerror(error));
 }
 
 /* Any bytes; of more than max, a few more than that. `shown` names where they are from. */
@@ -570,13 +549,5 @@ int cli_text_read(struct cli *c, const char *what, const char *arg, size_t max,
         status = cli_error(c, STRATA_INVALID, "values are text",
                            "%s from %s has a NUL byte at offset %zu", what, shown,
                            (size_t)(nul - out->p));
-    if (status != 0)
-        cli_text_release(out);
     return status;
-}
-
-void cli_text_release(struct cli_text *t)
-{
-    free(t->owned);
-    *t = (struct cli_text){0};
 }
