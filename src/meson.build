@@ -231,6 +231,7 @@ mcp_sources = files(
 )
 
 cli_sources = files(
+  'cli/beads_export.c',
   'cli/child.c',
   'cli/cmd_agent.c',
   'cli/cmd_claim.c',

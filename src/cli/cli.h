@@ -466,6 +466,8 @@ int cmd_lock_acquire(struct cli *c);
 int cmd_lock_renew(struct cli *c);
 int cmd_lock_release(struct cli *c);
 int cmd_lock_list(struct cli *c);
+int cmd_import(struct cli *c);
+int cmd_export(struct cli *c);
 int cmd_mcp(struct cli *c);
 int cmd_prime(struct cli *c);
 int cmd_hook(struct cli *c);

@@ -343,10 +343,8 @@ static enum import_format export_format(const struct cli *c)
     return dot ? IMPORT_DOT : IMPORT_JSONL;
 }
 
-static void export_notes(struct cli *c, enum import_format format,
-                         const struct export_counts *counts)
+static void export_notes(struct cli *c, const char *name, const struct export_counts *counts)
 {
-    const char *name = import_format_name(format);
     if (counts->pending > 0)
         cli_note(c,
                  "attributes that are pending: %" PRIu64 "; of each the shown value was written "
@@ -370,13 +368,20 @@ static void export_notes(struct cli *c, enum import_format format,
                  name, counts->reshaped);
 }
 
+static bool wants_beads(const struct cli *c)
+{
+    return cli_given(c, OPT_FORMAT_OUT) && strcmp(c->options[OPT_FORMAT_OUT], "beads") == 0;
+}
+
 static int export_run(struct cli *c, enum import_format format, const strata_fact_query *query,
                       struct target *o)
 {
     const char *entity = query->entity;
-    struct export_counts counts;
+    const char *name = wants_beads(c) ? "beads" : import_format_name(format);
+    struct export_counts counts = {0};
     errno = 0;
-    int code = export_write(c->s, format, query, o->out, &counts);
+    int code = wants_beads(c) ? export_beads(c->s, o->out, &counts)
+                              : export_write(c->s, format, query, o->out, &counts);
     int status = 0;
     if (ferror(o->out))
         status = cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s",
@@ -388,49 +393,22 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
     int closed = target_close(c, o, status == 0);
     if (status != 0 || closed != 0)
         return status != 0 ? status : closed;
-    export_notes(c, format, &counts);
+    export_notes(c, name, &counts);
     if (o->path == NULL || !c->json)
         return 0;
     return cli_json(c,
                     json_pack("{s:s, s:s, s:I, s:I, s:I, s:I, s:I, s:I}", "file", o->path, "format",
-                              import_format_name(format), "lines", (json_int_t)counts.lines,
-                              "pending", (json_int_t)counts.pending, "left_out",
-                              (json_int_t)counts.left_out, "reshaped", (json_int_t)counts.reshaped,
-                              "tasks_left_out", (json_int_t)counts.tasks_left_out, "files_left_out",
+                              name, "lines", (json_int_t)counts.lines, "pending",
+                              (json_int_t)counts.pending, "left_out", (json_int_t)counts.left_out,
+                              "reshaped", (json_int_t)counts.reshaped, "tasks_left_out",
+                              (json_int_t)counts.tasks_left_out, "files_left_out",
                               (json_int_t)counts.files_left_out));
-}
-
-static int export_tasks(struct cli *c)
-{
-    struct target o = {.path = c->options[OPT_OUTPUT]};
-    uint64_t lines = 0;
-    if (o.path != NULL && strcmp(o.path, "-") == 0)
-        o.path = NULL;
-    int status = cli_open(c);
-    if (status == 0)
-        status = target_open(c, &o);
-    if (status != 0) {
-        free(o.temporary);
-        return status;
-    }
-    int code = task_export(c, o.out, &lines);
-    status = target_close(c, &o, code == STRATA_OK);
-    if (code != STRATA_OK)
-        return cli_fail(c, code);
-    if (status == 0 && c->json && c->options[OPT_OUTPUT] != NULL)
-        return cli_json(c, json_pack("{s:s,s:s,s:I,s:i,s:i,s:i,s:i,s:i}", "file",
-                                     c->options[OPT_OUTPUT], "format", "beads", "lines",
-                                     (json_int_t)lines, "pending", 0, "left_out", 0, "reshaped", 0,
-                                     "tasks_left_out", 0, "files_left_out", 0));
-    return status;
 }
 
 int cmd_export(struct cli *c)
 {
-    if (cli_given(c, OPT_FORMAT_OUT) && strcmp(c->options[OPT_FORMAT_OUT], "beads") == 0)
-        return export_tasks(c);
     enum import_format format = export_format(c);
-    if (format == IMPORT_UNKNOWN)
+    if (format == IMPORT_UNKNOWN && !wants_beads(c))
         return cli_usage(c, "--format is jsonl, csv, memory, dot or beads, not %s",
                          c->options[OPT_FORMAT_OUT]);
     strata_fact_query query = {.size = sizeof query, .entity = c->options[OPT_ENTITY]};

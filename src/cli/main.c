@@ -7,7 +7,6 @@
  */
 #include "cli/child.h"
 #include "cli/cli.h"
-#include "cli/transfer.h"
 
 #include <errno.h>
 #include <fcntl.h>

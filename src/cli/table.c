@@ -3,7 +3,6 @@
  * and suggestions derive from it; nothing about a command's call is written anywhere else.
  */
 #include "cli/cli.h"
-#include "cli/transfer.h"
 
 #include <string.h>
 

@@ -5,7 +5,6 @@
  *   cmd_claim.c      next, claim, release, checkpoint
  *   cmd_work.c       work
  *   cmd_message.c    send, inbox
- *   task_import.c    tasks of other trackers, see task_import.h
  */
 #ifndef ST_CLI_TASK_H
 #define ST_CLI_TASK_H
@@ -18,10 +17,6 @@ json_t *task_json_name(const char *id);
 json_t *task_json(const strata_task *t, bool whole);
 /* --token; 0 when not given. */
 int task_token(struct cli *c, uint64_t *token);
-/* Tasks of another tracker: format "beads" or "queue". */
-int task_import(struct cli *c, const char *format, const char *bytes, size_t n);
-/* All tasks, as beads has them. Returns a code of the library. */
-int task_export(struct cli *c, FILE *out, uint64_t *lines);
 /* `next`, with `end` (NULL: none) in the same step; prints what was taken. */
 int task_take_next(struct cli *c, const strata_task_end *end);
 

@@ -1,5 +1,5 @@
 /*
- * transfer.h - `strata import` and `strata export`.
+ * transfer.h - writing facts and tasks in the formats of other programs (docs/exchange.md).
  */
 #ifndef STRATA_CLI_TRANSFER_H
 #define STRATA_CLI_TRANSFER_H
@@ -7,11 +7,6 @@
 #include "edge/import.h"
 
 #include <stdio.h>
-
-struct cli;
-
-int cmd_import(struct cli *c);
-int cmd_export(struct cli *c);
 
 /* What an export wrote. */
 struct export_counts {
@@ -27,5 +22,9 @@ struct export_counts {
  * caller flushes and closes, and looks at ferror(). A negative code when reading fails. */
 int export_write(strata *s, enum import_format format, const strata_fact_query *query, FILE *out,
                  struct export_counts *counts);
+/* The same for all tasks, as beads has them; adds to the counts. */
+int export_beads(strata *s, FILE *out, struct export_counts *counts);
+/* Writes and counts one line of JSON. Takes the object; NULL means that memory ran out. */
+int export_line(FILE *out, struct export_counts *counts, struct json_t *o);
 
 #endif

@@ -73,3 +73,10 @@ bool graph_is_reshaped(const strata_attribute *a)
 {
     return strcmp(a->attribute, GRAPH_OBSERVATION) != 0;
 }
+
+json_t *graph_observation(const strata_attribute *a, const strata_item *item)
+{
+    if (!graph_is_reshaped(a))
+        return json_stringn(item->value, item->value_size);
+    return json_sprintf("%s: %s", a->attribute, item->value);
+}

@@ -16,6 +16,8 @@
 #ifndef ST_EDGE_GRAPH_H
 #define ST_EDGE_GRAPH_H
 
+#include <jansson.h>
+
 #include "strata.h"
 
 #define GRAPH_TYPE        "type"
@@ -42,5 +44,7 @@ const char *graph_entity(const char *name, char buffer[GRAPH_ENTITY_SIZE]);
 const char *graph_name(const char *entity);
 /* Whether an observation reads "attribute: value", and not as its value alone. */
 bool graph_is_reshaped(const strata_attribute *a);
+/* The text of an observation; a new reference. */
+json_t *graph_observation(const strata_attribute *a, const strata_item *item);
 
 #endif

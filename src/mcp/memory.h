@@ -53,8 +53,6 @@ int memory_graph(strata *s, json_t **out);
 int memory_has_entity(strata *s, const char *name, bool *yes);
 /* Whether the operation, an addition, would add nothing. */
 int memory_has(strata *s, const strata_op *op, bool *yes);
-/* The text of an observation; a new reference. */
-json_t *memory_observation(const strata_attribute *a, const strata_item *item);
 
 /* A text to look for, whatever its case. */
 struct memory_query {

@@ -7,13 +7,6 @@
 #include <string.h>
 #include <wctype.h>
 
-json_t *memory_observation(const strata_attribute *a, const strata_item *item)
-{
-    if (!graph_is_reshaped(a))
-        return edge_json_text(item->value, item->value_size);
-    return json_sprintf("%s: %s", a->attribute, item->value);
-}
-
 /* --- the whole -------------------------------------------------------------------------------- */
 
 struct gathering {
@@ -83,7 +76,7 @@ static void gather_item(struct gathering *g, const strata_attribute *a, const st
                                          edge_json_text(item->value, item->value_size)) != 0;
         break;
     default:
-        g->failed |= json_array_append_new(g->observations, memory_observation(a, item)) != 0;
+        g->failed |= json_array_append_new(g->observations, graph_observation(a, item)) != 0;
     }
 }
 

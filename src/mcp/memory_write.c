@@ -319,7 +319,7 @@ static bool hit_observation(const struct deletion *d, const strata_attribute *a,
     const json_t *deletion;
     if (graph_part_of(a, item) != GRAPH_IS_OBSERVATION)
         return false;
-    json_t *text = memory_observation(a, item);
+    json_t *text = graph_observation(a, item);
     bool hit = false;
     json_array_foreach(d->list, i, deletion)
     {
