@@ -279,7 +279,7 @@ cli_sources = files(
   'cli/wire_plugin.c',
   'cli/wire_user.c',
   'cli/task_beads.c',
-  'cli/task_import.c',
+  'cli/cmd_export.c',
   'cli/task_items.c',
   'cli/task_queue.c',
   'cli/task_table.c',

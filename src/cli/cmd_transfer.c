@@ -1,19 +1,16 @@
 /*
- * cmd_transfer.c - `strata import FILE` and `strata export`.
+ * cmd_transfer.c - `strata import FILE`.
  *
  * An import reads and checks its whole input, asks the workspace what of it is there already, and
  * writes the rest (edge/import.h).
  */
 #include "cli/cli.h"
-#include "cli/task.h"
-#include "cli/transfer.h"
+#include "cli/task_import.h"
+#include "edge/import.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 /* Progress is shown for more operations than this, if somebody looks. */
@@ -32,34 +29,6 @@ struct transfer {
 };
 
 /* --- reading the file ------------------------------------------------------------------------- */
-
-static int read_all(struct transfer *t, int fd, char **bytes, size_t *n)
-{
-    size_t cap = 64 * 1024;
-    *n = 0;
-    *bytes = malloc(cap);
-    while (*bytes != NULL) {
-        if (*n == cap) {
-            cap *= 2;
-            char *more = realloc(*bytes, cap);
-            if (more == NULL)
-                break;
-            *bytes = more;
-        }
-        ssize_t got = read(fd, *bytes + *n, cap - *n);
-        if (got == 0)
-            return 0;
-        if (got < 0 && errno == EINTR)
-            continue;
-        if (got < 0)
-            return cli_error(t->c, STRATA_IO, NULL, "%s: %s", t->file, strerror(errno));
-        *n += (size_t)got;
-        if (*n > IMPORT_SIZE_MAX)
-            return cli_error(t->c, STRATA_LIMIT, "split it; nothing was written",
-                             "%s has more than %zu MB", t->file, IMPORT_SIZE_MAX >> 20);
-    }
-    return cli_error(t->c, STRATA_NO_MEMORY, NULL, "out of memory");
-}
 
 static int choose_format(struct transfer *t, const char *bytes, size_t n)
 {
@@ -86,32 +55,6 @@ static int parse(struct transfer *t, const char *bytes, size_t n)
         return cli_error(t->c, code, hint, "%s: %s", t->file, t->im.error);
     return cli_error(t->c, code, hint, "%s, line %zu (read as %s): %s", t->file, t->im.error_line,
                      import_format_name(t->format), t->im.error);
-}
-
-static int read_file(struct transfer *t, char **bytes, size_t *n)
-{
-    bool standard = strcmp(t->c->args[0], "-") == 0;
-    t->file = standard ? "standard input" : t->c->args[0];
-    *bytes = NULL;
-    int fd = standard ? STDIN_FILENO : open(t->file, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return cli_error(t->c, errno == ENOENT ? STRATA_NOT_FOUND : STRATA_IO, NULL, "%s: %s",
-                         t->file, strerror(errno));
-    int status = read_all(t, fd, bytes, n);
-    if (!standard)
-        close(fd);
-    return status;
-}
-
-static int load(struct transfer *t)
-{
-    char *bytes = NULL;
-    size_t n = 0;
-    int status = read_file(t, &bytes, &n);
-    if (status == 0)
-        status = parse(t, bytes, n);
-    free(bytes);
-    return status;
 }
 
 /* Formats of tasks; NULL: it is one of facts. */
@@ -236,10 +179,10 @@ static int report(struct transfer *t, bool dry_run)
     return 0;
 }
 
-static int import_run(struct transfer *t)
+static int import_facts(struct transfer *t, const char *bytes, size_t n)
 {
     bool dry_run = cli_given(t->c, OPT_DRY_RUN);
-    int status = load(t);
+    int status = parse(t, bytes, n);
     if (status == 0)
         status = cli_open(t->c);
     if (status == 0)
@@ -253,181 +196,111 @@ static int import_run(struct transfer *t)
     return status != 0 ? status : report(t, dry_run);
 }
 
-int cmd_import(struct cli *c)
+/* --- tasks ------------------------------------------------------------------------------------- */
+
+static json_t *unread_json(const struct task_items *t)
 {
-    struct transfer *t = calloc(1, sizeof *t);
-    if (t == NULL)
-        return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
-    t->c = c;
-    import_init(&t->im);
-    const char *tasks = task_format(c);
-    char *bytes = NULL;
-    size_t n = 0;
-    int status = tasks != NULL ? read_file(t, &bytes, &n) : import_run(t);
-    if (status == 0 && tasks != NULL)
-        status = task_import(c, tasks, bytes, n);
-    free(bytes);
-    import_plan_release(&t->plan);
-    import_release(&t->im);
-    free(t);
-    return status;
+    json_t *list = json_array();
+    for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++)
+        (void)json_array_append_new(
+            list, json_pack("{s:I,s:I,s:s}", "from", (json_int_t)t->unread[i].from, "to",
+                            (json_int_t)t->unread[i].to, "why", t->unread[i].why));
+    return list;
 }
 
-/* --- export ----------------------------------------------------------------------------------- */
-
-/* Where an export goes. A regular file is replaced when everything is written, never before. */
-struct target {
-    const char *path; /* NULL: standard output */
-    char *temporary;  /* NULL: written directly */
-    FILE *out;
-};
-
-static int target_open(struct cli *c, struct target *o)
+static void tell_unread(struct cli *c, const struct task_items *t)
 {
-    o->out = stdout;
-    if (o->path == NULL)
-        return 0;
-    struct stat st;
-    bool exists = lstat(o->path, &st) == 0;
-    mode_t mode = 0666;
-    if (!exists || S_ISREG(st.st_mode)) {
-        if (asprintf(&o->temporary, "%s.%d.tmp", o->path, (int)getpid()) < 0) {
-            o->temporary = NULL;
-            return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
-        }
-        if (exists)
-            mode = st.st_mode & 0777;
+    for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++) {
+        const struct task_unread *u = &t->unread[i];
+        if (u->from == u->to)
+            cli_note(c, "%s, line %zu was not read: %s", c->args[0], u->from, u->why);
+        else
+            cli_note(c, "%s, lines %zu to %zu were not read: %s", c->args[0], u->from, u->to,
+                     u->why);
     }
-    const char *path = o->temporary != NULL ? o->temporary : o->path;
-    int flags = o->temporary != NULL ? O_CREAT | O_EXCL : O_TRUNC;
-    int fd = open(path, O_WRONLY | O_CLOEXEC | flags, mode);
-    o->out = fd >= 0 ? fdopen(fd, "w") : NULL;
-    if (o->out != NULL)
-        return 0;
-    int error = errno;
-    if (fd >= 0)
-        close(fd);
-    return cli_error(c, STRATA_IO, NULL, "%s: %s", path, strerror(error));
+    if (t->unread_count > TASK_UNREAD_MAX)
+        cli_note(c, "%zu more places were not read", t->unread_count - TASK_UNREAD_MAX);
 }
 
-/* With keep, puts the file in its place. */
-static int target_close(struct cli *c, struct target *o, bool keep)
+/* A word such as in_progress holds a task here as it did there; who it was is not known. */
+static size_t held_count(const struct task_items *t, const char **word)
 {
-    int status = 0;
-    if (o->path != NULL && o->out != NULL) {
-        bool bad = fflush(o->out) != 0 || ferror(o->out) ||
-                   (keep && o->temporary != NULL && fsync(fileno(o->out)) != 0);
-        bad = fclose(o->out) != 0 || bad;
-        if (keep && !bad && o->temporary != NULL)
-            bad = rename(o->temporary, o->path) != 0;
-        if (keep && bad)
-            status = cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s",
-                               o->path, strerror(errno));
-        if ((!keep || bad) && o->temporary != NULL)
-            unlink(o->temporary);
+    size_t count = 0;
+    for (size_t i = 0; i < t->count; i++) {
+        const char *state = t->list[i].state;
+        if (state == NULL || strcmp(state, "done") == 0 || strcmp(state, "cancelled") == 0 ||
+            strcmp(state, "failed") == 0 || strcmp(state, "open") == 0)
+            continue;
+        *word = state;
+        count++;
     }
-    free(o->temporary);
-    o->temporary = NULL;
-    return status;
+    return count;
 }
 
-static enum import_format export_format(const struct cli *c)
+static int report_tasks(struct cli *c, const char *format, const struct task_items *items,
+                        const strata_task_imported *r)
 {
-    const char *name = c->options[OPT_FORMAT_OUT];
-    const char *output = c->options[OPT_OUTPUT];
-    if (name != NULL)
-        return import_format_of(name);
-    if (output != NULL && edge_ends_with(output, ".csv"))
-        return IMPORT_CSV;
-    bool dot = output != NULL && (edge_ends_with(output, ".dot") || edge_ends_with(output, ".gv"));
-    return dot ? IMPORT_DOT : IMPORT_JSONL;
-}
-
-static void export_notes(struct cli *c, const char *name, const struct export_counts *counts)
-{
-    if (counts->pending > 0)
+    bool dry_run = cli_given(c, OPT_DRY_RUN);
+    tell_unread(c, items);
+    if (r->unknown > 0)
+        cli_note(c, "%llu links to tasks that are nowhere were left out",
+                 (unsigned long long)r->unknown);
+    const char *word = "";
+    size_t held = held_count(items, &word);
+    if (held > 0)
         cli_note(c,
-                 "attributes that are pending: %" PRIu64 "; of each the shown value was written "
-                 "(`strata pending` lists the others)",
-                 counts->pending);
-    if (counts->left_out > 0)
-        cli_note(c, "counters left out, for which %s has no place: %" PRIu64, name,
-                 counts->left_out);
-    if (counts->tasks_left_out > 0)
-        cli_note(c,
-                 "left out, as they are no facts: tasks and messages: %" PRIu64
-                 "; `strata export --format beads` writes the tasks",
-                 counts->tasks_left_out);
-    if (counts->files_left_out > 0)
-        cli_note(c, "left out, as they are no facts: tracked files: %" PRIu64,
-                 counts->files_left_out);
-    if (counts->reshaped > 0)
-        cli_note(c,
-                 "values written as observations \"attribute: value\", for which %s has no "
-                 "other place: %" PRIu64,
-                 name, counts->reshaped);
+                 "%zu tasks are held by a word as `%s`, and by nobody: no agent gets them; "
+                 "`strata list` shows them, `strata update N --state open` frees one",
+                 held, word);
+    if (c->json)
+        return cli_json(c, json_pack("{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "file",
+                                     c->args[0], "format", format, "dry_run", dry_run, "added",
+                                     (json_int_t)r->added, "changed", (json_int_t)r->changed,
+                                     "same", (json_int_t)r->same, "held", (json_int_t)held,
+                                     "unknown", (json_int_t)r->unknown, "records",
+                                     (json_int_t)r->records, "unread", unread_json(items)));
+    if (!c->quiet)
+        (void)printf("%s: %llu tasks %s, %llu changed, %llu as before\n", format,
+                     (unsigned long long)r->added, dry_run ? "would be added" : "added",
+                     (unsigned long long)r->changed, (unsigned long long)r->same);
+    return 0;
 }
 
-static bool wants_beads(const struct cli *c)
+static int import_tasks(struct cli *c, const char *format, const char *bytes, size_t n)
 {
-    return cli_given(c, OPT_FORMAT_OUT) && strcmp(c->options[OPT_FORMAT_OUT], "beads") == 0;
-}
-
-static int export_run(struct cli *c, enum import_format format, const strata_fact_query *query,
-                      struct target *o)
-{
-    const char *entity = query->entity;
-    const char *name = wants_beads(c) ? "beads" : import_format_name(format);
-    struct export_counts counts = {0};
-    errno = 0;
-    int code = wants_beads(c) ? export_beads(c->s, o->out, &counts)
-                              : export_write(c->s, format, query, o->out, &counts);
+    struct task_items items = {.count = 0};
+    strata_task_imported r;
+    int code = strcmp(format, "beads") == 0 ? task_beads_parse(&items, bytes, n)
+                                            : task_queue_parse(&items, bytes, n);
     int status = 0;
-    if (ferror(o->out))
-        status = cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s",
-                           o->path != NULL ? o->path : "standard output", strerror(errno));
-    else if (code != STRATA_OK)
-        status = cli_fail(c, code);
-    else if (entity != NULL && counts.lines == 0)
-        status = cli_error(c, STRATA_NOT_FOUND, NULL, "nothing is known of %s", entity);
-    int closed = target_close(c, o, status == 0);
-    if (status != 0 || closed != 0)
-        return status != 0 ? status : closed;
-    export_notes(c, name, &counts);
-    if (o->path == NULL || !c->json)
-        return 0;
-    return cli_json(c,
-                    json_pack("{s:s, s:s, s:I, s:I, s:I, s:I, s:I, s:I}", "file", o->path, "format",
-                              name, "lines", (json_int_t)counts.lines, "pending",
-                              (json_int_t)counts.pending, "left_out", (json_int_t)counts.left_out,
-                              "reshaped", (json_int_t)counts.reshaped, "tasks_left_out",
-                              (json_int_t)counts.tasks_left_out, "files_left_out",
-                              (json_int_t)counts.files_left_out));
-}
-
-int cmd_export(struct cli *c)
-{
-    enum import_format format = export_format(c);
-    if (format == IMPORT_UNKNOWN && !wants_beads(c))
-        return cli_usage(c, "--format is jsonl, csv, memory, dot or beads, not %s",
-                         c->options[OPT_FORMAT_OUT]);
-    strata_fact_query query = {.size = sizeof query, .entity = c->options[OPT_ENTITY]};
-    int status = 0;
-    if (query.entity != NULL)
-        status = cli_name_check(c, "entity", query.entity);
-    if (status == 0 && cli_given(c, OPT_AS_OF))
-        status = cli_time(c, "--as-of", c->options[OPT_AS_OF], true, &query.as_of_ms);
+    if (code != STRATA_OK)
+        status = cli_error(c, code, "nothing was written", "%s, line %zu (read as %s): %s",
+                           c->args[0], items.error_line, format, items.error);
     if (status == 0)
         status = cli_open(c);
-    if (status != 0)
-        return status;
-    struct target o = {.path = c->options[OPT_OUTPUT]};
-    if (o.path != NULL && strcmp(o.path, "-") == 0)
-        o.path = NULL;
-    status = target_open(c, &o);
-    if (status != 0) {
-        free(o.temporary);
-        return status;
+    if (status == 0) {
+        code = strata_task_import(c->s, items.list, items.count, cli_given(c, OPT_DRY_RUN), &r);
+        status = code == STRATA_OK ? report_tasks(c, format, &items, &r)
+                                   : cli_fail_midway(c, code, r.records);
     }
-    return export_run(c, format, &query, &o);
+    task_items_release(&items);
+    return status;
+}
+
+int cmd_import(struct cli *c)
+{
+    bool standard = strcmp(c->args[0], "-") == 0;
+    struct transfer t = {.c = c, .file = standard ? "standard input" : c->args[0]};
+    const char *tasks = task_format(c);
+    char *bytes;
+    size_t n;
+    int status, code = import_read(&t.im, standard ? NULL : t.file, &bytes, &n);
+    if (code != STRATA_OK)
+        status = cli_error(c, code, "nothing was written", "%s: %s", t.file, t.im.error);
+    else
+        status = tasks != NULL ? import_tasks(c, tasks, bytes, n) : import_facts(&t, bytes, n);
+    free(bytes);
+    import_plan_release(&t.plan);
+    import_release(&t.im);
+    return status;
 }

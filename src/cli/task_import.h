@@ -1,6 +1,5 @@
 /*
  * task_import.h - tasks of other trackers on their way into the workspace and out of it:
- *   task_import.c  reading the file, what `import` and `export` say
  *   task_items.c   what was read
  *   task_beads.c   JSON Lines as the tracker beads writes them
  *   task_queue.c   Markdown lists; task_table.c: tables in them

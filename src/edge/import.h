@@ -129,6 +129,9 @@ size_t import_op_size(const strata_op *op);
 
 /* --- into a workspace (import_write.c) -------------------------------------------------------- */
 
+/* Reads a whole file (NULL: standard input); a failure sets the import's error. The caller frees *bytes in every case. */
+int import_read(struct import *im, const char *path, char **bytes, size_t *n);
+
 /* Makes the plan of what was parsed, for this workspace. STRATA_LIMIT with the import's error set
  * when a counter's step is too large; else the handle's error. */
 int import_look(struct import_plan *p, struct import *im, strata *s);

@@ -58,27 +58,6 @@ static bool list_has(FILE *list, const char *file)
 
 /* --- taking it in ----------------------------------------------------------------------------- */
 
-static int load(const char *file, char **bytes, size_t *n, strata_error *error)
-{
-    struct stat st;
-    FILE *f = fopen(file, "re");
-    *bytes = NULL;
-    if (f == NULL)
-        return fail(error, STRATA_IO, "%s: %s", file, strerror(errno));
-    int code = STRATA_OK;
-    if (fstat(fileno(f), &st) != 0 || !S_ISREG(st.st_mode) || (size_t)st.st_size > IMPORT_SIZE_MAX)
-        code = fail(error, STRATA_LIMIT, "%s: not a file of at most %zu MB", file,
-                    IMPORT_SIZE_MAX >> 20);
-    else if ((*bytes = malloc((size_t)st.st_size + 1)) == NULL)
-        code = fail(error, STRATA_NO_MEMORY, "out of memory");
-    else
-        *n = fread(*bytes, 1, (size_t)st.st_size, f);
-    if (code == STRATA_OK && ferror(f))
-        code = fail(error, STRATA_IO, "%s: cannot be read", file);
-    (void)fclose(f);
-    return code;
-}
-
 static int write_import(strata *s, struct import *im, strata_error *error)
 {
     struct import_plan plan;
@@ -99,8 +78,13 @@ static int take_in(strata *s, const char *file, strata_error *error)
     size_t n = 0;
     struct import im;
     import_init(&im);
-    int code = load(file, &bytes, &n, error);
-    if (code == STRATA_OK) {
+    struct stat st;
+    if (stat(file, &st) == 0 && !S_ISREG(st.st_mode)) /* a pipe would block the server */
+        return fail(error, STRATA_INVALID, "%s: not a file", file);
+    int code = import_read(&im, file, &bytes, &n);
+    if (code != STRATA_OK) {
+        (void)fail(error, code, "%s: %s", file, im.error);
+    } else {
         code = import_parse_memory(&im, bytes, n);
         if (code != STRATA_OK)
             (void)fail(error, code, "%s, line %zu: %s; nothing was taken in", file, im.error_line,

@@ -1,0 +1,168 @@
+/* cmd_export.c - `strata export`: the output file, and notes on what the format left out. */
+#include "cli/cli.h"
+#include "cli/transfer.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* Where an export goes. A regular file is replaced when everything is written, never before. */
+struct target {
+    const char *path; /* NULL: standard output */
+    char *temporary;  /* NULL: written directly */
+    FILE *out;
+};
+
+static int target_open(struct cli *c, struct target *o)
+{
+    o->out = stdout;
+    if (o->path == NULL)
+        return 0;
+    struct stat st;
+    bool exists = lstat(o->path, &st) == 0;
+    mode_t mode = 0666;
+    if (!exists || S_ISREG(st.st_mode)) {
+        if (asprintf(&o->temporary, "%s.%d.tmp", o->path, (int)getpid()) < 0) {
+            o->temporary = NULL;
+            return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
+        }
+        if (exists)
+            mode = st.st_mode & 0777;
+    }
+    const char *path = o->temporary != NULL ? o->temporary : o->path;
+    int flags = o->temporary != NULL ? O_CREAT | O_EXCL : O_TRUNC;
+    int fd = open(path, O_WRONLY | O_CLOEXEC | flags, mode);
+    o->out = fd >= 0 ? fdopen(fd, "w") : NULL;
+    if (o->out != NULL)
+        return 0;
+    int error = errno;
+    if (fd >= 0)
+        close(fd);
+    return cli_error(c, STRATA_IO, NULL, "%s: %s", path, strerror(error));
+}
+
+/* With keep, puts the file in its place. */
+static int target_close(struct cli *c, struct target *o, bool keep)
+{
+    int status = 0;
+    if (o->path != NULL && o->out != NULL) {
+        bool bad = fflush(o->out) != 0 || ferror(o->out) ||
+                   (keep && o->temporary != NULL && fsync(fileno(o->out)) != 0);
+        bad = fclose(o->out) != 0 || bad;
+        if (keep && !bad && o->temporary != NULL)
+            bad = rename(o->temporary, o->path) != 0;
+        if (keep && bad)
+            status = cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s",
+                               o->path, strerror(errno));
+        if ((!keep || bad) && o->temporary != NULL)
+            unlink(o->temporary);
+    }
+    free(o->temporary);
+    o->temporary = NULL;
+    return status;
+}
+
+static enum import_format export_format(const struct cli *c)
+{
+    const char *name = c->options[OPT_FORMAT_OUT];
+    const char *output = c->options[OPT_OUTPUT];
+    if (name != NULL)
+        return import_format_of(name);
+    if (output != NULL && edge_ends_with(output, ".csv"))
+        return IMPORT_CSV;
+    bool dot = output != NULL && (edge_ends_with(output, ".dot") || edge_ends_with(output, ".gv"));
+    return dot ? IMPORT_DOT : IMPORT_JSONL;
+}
+
+static void export_notes(struct cli *c, const char *name, const struct export_counts *counts)
+{
+    if (counts->pending > 0)
+        cli_note(c,
+                 "attributes that are pending: %" PRIu64 "; of each the shown value was written "
+                 "(`strata pending` lists the others)",
+                 counts->pending);
+    if (counts->left_out > 0)
+        cli_note(c, "counters left out, for which %s has no place: %" PRIu64, name,
+                 counts->left_out);
+    if (counts->tasks_left_out > 0)
+        cli_note(c,
+                 "left out, as they are no facts: tasks and messages: %" PRIu64
+                 "; `strata export --format beads` writes the tasks",
+                 counts->tasks_left_out);
+    if (counts->files_left_out > 0)
+        cli_note(c, "left out, as they are no facts: tracked files: %" PRIu64,
+                 counts->files_left_out);
+    if (counts->reshaped > 0)
+        cli_note(c,
+                 "values written as observations \"attribute: value\", for which %s has no "
+                 "other place: %" PRIu64,
+                 name, counts->reshaped);
+}
+
+static bool wants_beads(const struct cli *c)
+{
+    return cli_given(c, OPT_FORMAT_OUT) && strcmp(c->options[OPT_FORMAT_OUT], "beads") == 0;
+}
+
+static int export_run(struct cli *c, enum import_format format, const strata_fact_query *query,
+                      struct target *o)
+{
+    const char *entity = query->entity;
+    const char *name = wants_beads(c) ? "beads" : import_format_name(format);
+    struct export_counts counts = {0};
+    errno = 0;
+    int code = wants_beads(c) ? export_beads(c->s, o->out, &counts)
+                              : export_write(c->s, format, query, o->out, &counts);
+    int status = 0;
+    if (ferror(o->out))
+        status = cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s",
+                           o->path != NULL ? o->path : "standard output", strerror(errno));
+    else if (code != STRATA_OK)
+        status = cli_fail(c, code);
+    else if (entity != NULL && counts.lines == 0)
+        status = cli_error(c, STRATA_NOT_FOUND, NULL, "nothing is known of %s", entity);
+    int closed = target_close(c, o, status == 0);
+    if (status != 0 || closed != 0)
+        return status != 0 ? status : closed;
+    export_notes(c, name, &counts);
+    if (o->path == NULL || !c->json)
+        return 0;
+    return cli_json(c,
+                    json_pack("{s:s, s:s, s:I, s:I, s:I, s:I, s:I, s:I}", "file", o->path, "format",
+                              name, "lines", (json_int_t)counts.lines, "pending",
+                              (json_int_t)counts.pending, "left_out", (json_int_t)counts.left_out,
+                              "reshaped", (json_int_t)counts.reshaped, "tasks_left_out",
+                              (json_int_t)counts.tasks_left_out, "files_left_out",
+                              (json_int_t)counts.files_left_out));
+}
+
+int cmd_export(struct cli *c)
+{
+    enum import_format format = export_format(c);
+    if (format == IMPORT_UNKNOWN && !wants_beads(c))
+        return cli_usage(c, "--format is jsonl, csv, memory, dot or beads, not %s",
+                         c->options[OPT_FORMAT_OUT]);
+    strata_fact_query query = {.size = sizeof query, .entity = c->options[OPT_ENTITY]};
+    int status = 0;
+    if (query.entity != NULL)
+        status = cli_name_check(c, "entity", query.entity);
+    if (status == 0 && cli_given(c, OPT_AS_OF))
+        status = cli_time(c, "--as-of", c->options[OPT_AS_OF], true, &query.as_of_ms);
+    if (status == 0)
+        status = cli_open(c);
+    if (status != 0)
+        return status;
+    struct target o = {.path = c->options[OPT_OUTPUT]};
+    if (o.path != NULL && strcmp(o.path, "-") == 0)
+        o.path = NULL;
+    status = target_open(c, &o);
+    if (status != 0) {
+        free(o.temporary);
+        return status;
+    }
+    return export_run(c, format, &query, &o);
+}
