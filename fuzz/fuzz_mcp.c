@@ -2,7 +2,7 @@
  * fuzz_mcp.c - any bytes from a client of the MCP server: they are cut into lines and served by the
  * protocol, with a tool that answers and one that waits. Every answer has to be a line of JSON-RPC.
  */
-#include "mcp/message.h"
+#include "mcp/jsonrpc.h"
 #include "mcp/server.h"
 
 #include <stdint.h>
@@ -66,7 +66,7 @@ static void look(void *context)
     (void)context;
 }
 
-static const struct mcp_face face = {
+static const struct mcp_service service = {
     .name = "fuzz",
     .instructions = "",
     .tools = tools,
@@ -101,7 +101,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
     struct mcp_lines lines = {0};
     size_t answers = 0, at = 0;
     uint64_t now_ms = 1;
-    struct mcp_server *v = mcp_server_new(&face, check, &answers);
+    struct mcp_server *v = mcp_server_new(&service, check, &answers);
     while (v != NULL && at < n) {
         size_t room, size;
         char *p = mcp_lines_room(&lines, &room);

@@ -4,7 +4,7 @@
 #ifndef STRATA_FUZZ_TASKS_H
 #define STRATA_FUZZ_TASKS_H
 
-#include "cli/task_import.h"
+#include "formats/task_items.h"
 
 #include <stdlib.h>
 #include <string.h>

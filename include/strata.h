@@ -1060,6 +1060,16 @@ typedef struct strata_reservation {
     uint64_t token, left_ms, since_ms;
 } strata_reservation;
 
+#define STRATA_PATH_SIZE 4096 /* PATH_MAX, with the NUL byte */
+
+/* The root of the work tree that a directory (NULL: the current one) is in: what holds .git or
+ * .strata; else the directory itself. False: there is no such directory. */
+bool strata_work_tree(const char *dir, char tree[STRATA_PATH_SIZE]);
+
+/* The same for a file, which need not be there, and its path from that root. */
+bool strata_work_tree_of(const char *file, char tree[STRATA_PATH_SIZE],
+                         char path[STRATA_PATH_SIZE]);
+
 typedef struct strata_reserve_request {
     size_t size;
     const char *tree; /* path of the work tree's root; its files are not those of another */

@@ -12,13 +12,13 @@ dir=build-fuzz
 flags="-std=gnu17 -g -O1 -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=undefined
        -D_GNU_SOURCE -fno-strict-aliasing -Iinclude -Isrc -Ifuzz"
 core="src/core/*.c"
-import="src/edge/text.c src/edge/graph.c src/edge/import.c src/edge/import_csv.c src/edge/import_jsonl.c
-        src/edge/import_memory.c src/edge/import_plan.c src/lib/entity.c $core"
+import="src/output/text.c src/formats/knowledge_graph.c src/formats/import.c src/formats/csv_import.c src/formats/jsonl_import.c
+        src/formats/memory_import.c src/formats/import_plan.c src/lib/entity.c $core"
 
-tasks="src/store/alloc.c src/cli/task_items.c src/cli/task_beads.c src/cli/task_queue.c src/cli/task_table.c
+tasks="src/store/alloc.c src/formats/task_items.c src/formats/beads.c src/formats/markdown_tasks.c src/formats/markdown_table.c
        src/files/task_line.c src/files/block.c $core"
-mcp="src/edge/text.c src/edge/json.c src/mcp/calls.c src/mcp/message.c src/mcp/schema.c
-     src/mcp/server.c src/mcp/watch.c"
+mcp="src/output/text.c src/output/json.c src/mcp/tool_calls.c src/mcp/jsonrpc.c src/mcp/schema.c
+     src/mcp/server.c src/mcp/resources.c"
 
 mkdir -p "$dir"
 # shellcheck disable=SC2046 # a list of words

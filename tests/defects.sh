@@ -71,7 +71,7 @@ program() {
     if [ -n "$build" ]; then
         archives="$build/tests/libprogram.a $archives"
     else
-        make_archive program src/edge/*.c src/mcp/*.c src/cli/*.c src/files/json*.c
+        make_archive program src/output/*.c src/formats/*.c src/mcp/*.c src/cli/*.c src/files/json*.c
     fi
     libs="-ljansson $libs"
 }

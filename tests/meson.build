@@ -12,13 +12,13 @@ sim_sources = files(
   '../sim/sim_tree.c',
 )
 import_library = static_library('import', files(
-  '../src/edge/text.c',
-  '../src/edge/graph.c',
-  '../src/edge/import.c',
-  '../src/edge/import_csv.c',
-  '../src/edge/import_jsonl.c',
-  '../src/edge/import_memory.c',
-  '../src/edge/import_plan.c',
+  '../src/output/text.c',
+  '../src/formats/knowledge_graph.c',
+  '../src/formats/import.c',
+  '../src/formats/csv_import.c',
+  '../src/formats/jsonl_import.c',
+  '../src/formats/memory_import.c',
+  '../src/formats/import_plan.c',
   '../src/lib/entity.c',
 ), include_directories: inc, dependencies: jansson, link_with: core)
 # The kernel with small segments, on the simulated disk.
@@ -206,13 +206,13 @@ test('strong', executable('test_strong', 'test_strong.c', 'order_memory.c',
 
 # The MCP server: its message layer, a session, and what judges it from outside (npm).
 mcp_core_sources = files(
-  '../src/edge/text.c',
-  '../src/mcp/calls.c',
-  '../src/mcp/message.c',
+  '../src/output/text.c',
+  '../src/mcp/tool_calls.c',
+  '../src/mcp/jsonrpc.c',
   '../src/mcp/schema.c',
   '../src/mcp/server.c',
-  '../src/mcp/watch.c',
-  '../src/edge/json.c',
+  '../src/mcp/resources.c',
+  '../src/output/json.c',
 )
 test('mcp-session', files('mcp/session.py'), env: cli_env, depends: [strata, strata_mortal], timeout: 300)
 mcp_fixture = executable('mcp_fixture', 'mcp/fixture.c', mcp_core_sources, '../src/mcp/stdio.c',
@@ -227,8 +227,8 @@ add_test_setup('default', is_default: true, exclude_suites: ['clients'])
 test('mcp-agents', bats, args: files('mcp/agents.bats'), env: cli_env, depends: strata, timeout: 300)
 
 # The fuzz targets over their corpus, without a fuzzer.
-task_import_sources = files('../src/cli/task_items.c', '../src/cli/task_beads.c',
-  '../src/cli/task_queue.c', '../src/cli/task_table.c')
+task_import_sources = files('../src/formats/task_items.c', '../src/formats/beads.c',
+  '../src/formats/markdown_tasks.c', '../src/formats/markdown_table.c')
 foreach name, sources : {
   'record': [],
   'import_csv': [],

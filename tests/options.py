@@ -29,11 +29,11 @@ def main():
     for path in SOURCES.glob("*.c"):
         for name, body in FUNCTION.findall(path.read_text(encoding="utf-8")):
             bodies[name] = bodies.get(name, "") + body  # static ones of one name: any of them
-    table = (SOURCES / "table.c").read_text(encoding="utf-8")
+    table = (SOURCES / "commands.c").read_text(encoding="utf-8")
     repeated = set(re.findall(r"\[(OPT_\w+)\] = \{[^}]*, true\}", table))
     commands = list(COMMAND.finditer(table))
     if len(commands) < 60:
-        sys.exit(f"only {len(commands)} commands found in table.c")
+        sys.exit(f"only {len(commands)} commands found in commands.c")
     dropped = 0
     for command in commands:
         text = reached(bodies, command[2])

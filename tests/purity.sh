@@ -5,11 +5,10 @@
 #   tests/purity.sh [LIBCORE_A]
 #
 # core    includes itself, strata_limits.h, stddef, stdint, stdbool, limits, string; needs mem* and strlen only
-# store   does not know files, strong, sync, lib, edge, mcp, cli
-# strong, files, sync  know neither each other nor lib, edge, mcp, cli
-# lib     does not know edge, mcp, cli         edge    what mcp and cli share; like them it knows
-# mcp     does not know cli                            strata.h and no other header of the library:
-# cli     knows all three                              no private door
+# store   does not know files, strong, sync, lib, output, formats, mcp, cli
+# strong, files, sync  know neither each other nor lib, output, formats, mcp, cli
+# lib     does not know output, formats, mcp, cli
+# output, formats, mcp, cli  each knows those before it, and reaches a workspace only through strata.h
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -42,12 +41,14 @@ found=$(includes src/core |
 [ -z "$found" ] || fail "src/core must not include this:
 $found"
 
-refuse store 'files/|strong/|sync/|lib/|edge/|mcp/|cli/|strata\.h'
-refuse files 'strong/|sync/|lib/|edge/|mcp/|cli/|strata\.h'
-refuse strong 'files/|sync/|lib/|edge/|mcp/|cli/'
-refuse sync 'files/|strong/|lib/|edge/|mcp/|cli/|strata\.h'
-refuse lib 'edge/|mcp/|cli/'
-refuse edge 'core/|store/|files/|strong/|sync/|lib/|mcp/|cli/'
+refuse store 'files/|strong/|sync/|lib/|output/|formats/|mcp/|cli/|strata\.h'
+refuse files 'strong/|sync/|lib/|output/|formats/|mcp/|cli/|strata\.h'
+refuse strong 'files/|sync/|lib/|output/|formats/|mcp/|cli/'
+refuse sync 'files/|strong/|lib/|output/|formats/|mcp/|cli/|strata\.h'
+refuse lib 'output/|formats/|mcp/|cli/'
+refuse output 'core/|store/|files/|strong/|sync/|lib/|formats/|mcp/|cli/'
+# Task lists in Markdown have the lines of the queue view: files/task_line.h.
+refuse formats 'core/|store/|files/[^t]|strong/|sync/|lib/|mcp/|cli/'
 refuse mcp 'core/|store/|files/|strong/|sync/|lib/|cli/'
 # Merging texts needs no workspace.
 refuse cli 'core/|store/|files/(block|kept|registry|replace|view)|strong/|sync/|lib/'

@@ -1,6 +1,6 @@
 #include "cli/child.h"
 
-#include "cli/guard.h"
+#include "cli/child_watchdog.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -3,7 +3,7 @@
  *
  * The child gets a process group of its own, standard input only if that is no terminal, and one
  * descriptor that stays open in all its descendants. Its output is passed on, and its beginning kept.
- * With a term it has a guardian (guard.h).
+ * With a term it has a guardian (child_watchdog.h).
  */
 #ifndef ST_CLI_CHILD_H
 #define ST_CLI_CHILD_H

@@ -2,7 +2,7 @@
  * cli.h - what the files of the program `strata` share.
  *
  * The program stands on include/strata.h alone. main.c parses the command line by the one table
- * of commands (table.c) and calls the command's handler; help, completion scripts, suggestions
+ * of commands (commands.c) and calls the command's handler; help, completion scripts, suggestions
  * and man pages come from the same table.
  *
  * A handler is `int cmd_noun_verb(struct cli *c)` and returns the exit status. Data goes to
@@ -25,14 +25,14 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "edge/json.h"
-#include "edge/text.h"
+#include "output/json.h"
+#include "output/text.h"
 #include "strata.h"
 
 /* Lines of a listing unless --limit says otherwise: about what an agent reads with profit. */
 #define CLI_LIMIT_DEFAULT 50
 
-/* Every option of every command; table.c has name, argument and help. At most 128. */
+/* Every option of every command; commands.c has name, argument and help. At most 128. */
 enum cli_option_id {
     /* global: valid with every command, before and after it */
     OPT_AGENT,
@@ -220,7 +220,7 @@ struct cli {
     int output_error; /* see cli_flush() */
 };
 
-/* --- table.c ---------------------------------------------------------------------------------- */
+/* --- commands.c ---------------------------------------------------------------------------------- */
 
 extern const struct cli_option cli_options[OPT_COUNT];
 extern const struct cli_command cli_commands[];
@@ -363,34 +363,34 @@ void cli_warn_elsewhere(struct cli *c, const strata_reservation *r);
 
 uint64_t cli_now(struct cli *c); /* wall clock, read once a command */
 
-/* The program's names for what it shares with the MCP server (edge/text.h, edge/json.h). */
-#define CLI_STAMP_SIZE     EDGE_STAMP_SIZE
-#define CLI_AGE_SIZE       EDGE_AGE_SIZE
-#define cli_stamp          edge_stamp
-#define cli_span           edge_span
-#define cli_clean          edge_clean
-#define cli_put_text       edge_put_text
-#define cli_put_name       edge_put_name
-#define cli_json_time      edge_json_time
-#define cli_json_text      edge_json_text
-#define cli_json_item      edge_json_item
-#define cli_json_attribute edge_json_attribute
-#define cli_json_event     edge_json_event
+/* The program's names for what it shares with the MCP server (output/text.h, output/json.h). */
+#define CLI_STAMP_SIZE     OUT_STAMP_SIZE
+#define CLI_AGE_SIZE       OUT_AGE_SIZE
+#define cli_stamp          out_stamp
+#define cli_span           out_span
+#define cli_clean          out_clean
+#define cli_put_text       out_put_text
+#define cli_put_name       out_put_name
+#define cli_json_time      out_json_time
+#define cli_json_text      out_json_text
+#define cli_json_item      out_json_item
+#define cli_json_attribute out_json_attribute
+#define cli_json_event     out_json_event
 
 static inline void cli_age(struct cli *c, uint64_t ms, char out[CLI_AGE_SIZE])
 {
-    edge_age(cli_now(c), ms, out);
+    out_age(cli_now(c), ms, out);
 }
 
 static inline void cli_put_origin(struct cli *c, FILE *f, const char *agent, const char *replica,
                                   uint64_t ms, bool where)
 {
-    edge_put_origin(f, cli_now(c), agent, replica, ms, where);
+    out_put_origin(f, cli_now(c), agent, replica, ms, where);
 }
 
 static inline void cli_put_attribute(struct cli *c, FILE *f, const strata_attribute *a)
 {
-    edge_put_attribute(f, cli_now(c), a);
+    out_put_attribute(f, cli_now(c), a);
 }
 
 /* --- cmd_op.c --------------------------------------------------------------------------------- */
@@ -405,7 +405,7 @@ int cli_known_here(struct cli *c, bool only);
 /* Refuses (usage) when an option is missing; `what` is its call. */
 int cli_need_option(struct cli *c, enum cli_option_id id, const char *what);
 
-/* --- complete.c, man.c, cmd_help.c ------------------------------------------------------------ */
+/* --- cmd_completion.c, man.c, cmd_help.c ------------------------------------------------------------ */
 
 int cli_man(struct cli *c, const char *page);
 void cli_help_short(FILE *f, const struct cli_command *command); /* NULL: of the program */

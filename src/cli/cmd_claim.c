@@ -1,5 +1,5 @@
 /* cmd_claim.c - taking tasks and keeping them: next, claim, release, checkpoint. */
-#include "cli/task.h"
+#include "cli/cmd_task.h"
 
 #include <inttypes.h>
 #include <string.h>

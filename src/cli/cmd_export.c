@@ -1,6 +1,6 @@
 /* cmd_export.c - `strata export`: the output file, and notes on what the format left out. */
 #include "cli/cli.h"
-#include "cli/transfer.h"
+#include "formats/export.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -72,9 +72,9 @@ static enum import_format export_format(const struct cli *c)
     const char *output = c->options[OPT_OUTPUT];
     if (name != NULL)
         return import_format_of(name);
-    if (output != NULL && edge_ends_with(output, ".csv"))
+    if (output != NULL && out_ends_with(output, ".csv"))
         return IMPORT_CSV;
-    bool dot = output != NULL && (edge_ends_with(output, ".dot") || edge_ends_with(output, ".gv"));
+    bool dot = output != NULL && (out_ends_with(output, ".dot") || out_ends_with(output, ".gv"));
     return dot ? IMPORT_DOT : IMPORT_JSONL;
 }
 

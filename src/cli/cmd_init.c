@@ -1,8 +1,8 @@
 /* cmd_init.c - init, uninit. */
 #include "cli/cli.h"
+#include "cli/client_setup.h"
 #include "cli/git_merge.h"
 #include "cli/git_records.h"
-#include "cli/wire.h"
 
 #include <limits.h>
 #include <stdlib.h>

@@ -31,7 +31,7 @@ static void put_lock(const strata_lock *l)
     char left[CLI_AGE_SIZE];
     cli_span(l->left_ms, left);
     cli_put_name(stdout, l->name);
-    (void)printf(": held by %s, token %" PRIu64 ", for another %s\n", edge_holder(l->holder),
+    (void)printf(": held by %s, token %" PRIu64 ", for another %s\n", out_holder(l->holder),
                  l->token, left);
 }
 

@@ -1,11 +1,11 @@
 /*
  * cmd_log.c - log and history: events, one line each; but what one command wrote of one task is one
- * line (log_task.h). --limit counts what is shown: lines, with --json events.
+ * line (task_events.h). --limit counts what is shown: lines, with --json events.
  *
  * The log reads forward from a cursor only. Its last N lines are found by reading from ever
  * further before the end until N are there; N are kept in a ring.
  */
-#include "cli/log_task.h"
+#include "cli/task_events.h"
 
 #include <stdlib.h>
 #include <string.h>

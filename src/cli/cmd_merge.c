@@ -1,6 +1,6 @@
 /*
  * cmd_merge.c - merge-driver: what Git calls to merge one file. Needs no workspace; in one, what
- * is listed is kept for `strata pending`, too (merge_keep.h).
+ * is listed is kept for `strata pending`, too (merge_conflicts.h).
  *
  * JSON Lines are merged here, by records. For other texts the answer is that of `git merge-file`
  * where that is clean; where both sides changed the same lines, Markdown keeps both versions (a
@@ -9,7 +9,7 @@
  *
  * The result is written beside OURS and renamed: whoever is killed leaves OURS as it was.
  */
-#include "cli/merge_keep.h"
+#include "cli/merge_conflicts.h"
 #include "files/lines.h"
 
 #include <errno.h>
@@ -362,8 +362,8 @@ static bool keeps_both(const struct driver *d)
     for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++)
         if (d->text[s].n > 0 && memmem(d->text[s].p, d->text[s].n, begin, sizeof begin - 1) != NULL)
             return true;
-    return edge_ends_with(d->path, ".md") || edge_ends_with(d->path, ".markdown") ||
-           edge_ends_with(d->path, ".mdx");
+    return out_ends_with(d->path, ".md") || out_ends_with(d->path, ".markdown") ||
+           out_ends_with(d->path, ".mdx");
 }
 
 static int merge_both(struct driver *d)
@@ -455,7 +455,7 @@ static int merge_text(struct driver *d)
 
 static bool is_jsonl(const struct driver *d)
 {
-    if (edge_ends_with(d->path, ".jsonl") || edge_ends_with(d->path, ".ndjson"))
+    if (out_ends_with(d->path, ".jsonl") || out_ends_with(d->path, ".ndjson"))
         return true;
     const char *name = strrchr(d->path, '/');
     if (strrchr(name != NULL ? name : d->path, '.') != NULL && d->path != d->files[ST_JSONL_OURS])

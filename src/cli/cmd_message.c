@@ -1,5 +1,5 @@
 /* cmd_message.c - messages between agents: send, inbox. */
-#include "cli/task.h"
+#include "cli/cmd_task.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -9,7 +9,7 @@
  */
 #include "cli/child.h"
 #include "cli/cli.h"
-#include "edge/once_advice.h"
+#include "output/once_advice.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -151,7 +151,7 @@ static int replay(struct once *o, const strata_operation *op)
     struct kept k;
     char stamp[CLI_STAMP_SIZE];
     cli_stamp(op->ended_ms, stamp);
-    const char *who = edge_holder(op->holder);
+    const char *who = out_holder(op->holder);
     if (!result_parse(op, &k)) {
         cli_note(o->c, "not run again: %s was done %s (%s)%s%s; %s", o->key, stamp, who,
                  op->evidence[0] != '\0' ? ": " : "", op->evidence,

@@ -3,7 +3,7 @@
  * approve, reject, again.
  */
 #include "cli/cli.h"
-#include "edge/once_advice.h"
+#include "output/once_advice.h"
 
 #include <pwd.h>
 #include <stdlib.h>

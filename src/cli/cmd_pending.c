@@ -4,8 +4,8 @@
  *
  * resolve looks its entry up first, so that the answer can name the fact and what was taken.
  */
-#include "cli/task.h"
-#include "edge/waiting.h"
+#include "cli/cmd_task.h"
+#include "output/waiting.h"
 
 #include <stdlib.h>
 #include <string.h>

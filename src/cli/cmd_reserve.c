@@ -2,7 +2,6 @@
  * cmd_reserve.c - reservations of paths, and `fence`.
  */
 #include "cli/cli.h"
-#include "edge/tree.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -10,11 +9,12 @@
 #define TERM_MS_DEFAULT (3600ull * 1000)
 
 /* The root of the work tree here. */
-static int find_tree(struct cli *c, char out[EDGE_PATH_SIZE])
+static int find_tree(struct cli *c, char out[STRATA_PATH_SIZE])
 {
-    return edge_tree(c->dir, out) ? 0
-                                  : cli_error(c, STRATA_NOT_FOUND, NULL, "there is no directory %s",
-                                              c->dir != NULL ? c->dir : ".");
+    return strata_work_tree(c->dir, out)
+               ? 0
+               : cli_error(c, STRATA_NOT_FOUND, NULL, "there is no directory %s",
+                           c->dir != NULL ? c->dir : ".");
 }
 
 bool cli_is_refused(const struct cli *c, const strata_reservation *r)
@@ -35,7 +35,7 @@ static void put_reservation(const strata_reservation *r)
     char left[CLI_AGE_SIZE];
     cli_span(r->left_ms, left);
     cli_put_text(stdout, r->pattern, strlen(r->pattern), 0);
-    (void)printf(": %s%s, token %" PRIu64 ", for another %s", edge_holder(r->holder),
+    (void)printf(": %s%s, token %" PRIu64 ", for another %s", out_holder(r->holder),
                  r->shared ? ", shared" : "", r->token, left);
     if (!r->here)
         (void)fputs(", in another work tree", stdout);
@@ -54,7 +54,7 @@ void cli_warn_elsewhere(struct cli *c, const strata_reservation *r)
         cli_warn(c,
                  "%s has reserved %s in another work tree: its files are not these, but a "
                  "merge of both may conflict",
-                 edge_holder(r->holder), r->pattern);
+                 out_holder(r->holder), r->pattern);
 }
 
 static int visit_elsewhere(void *arg, const strata_reservation *r)
@@ -65,7 +65,7 @@ static int visit_elsewhere(void *arg, const strata_reservation *r)
 
 int cmd_reserve(struct cli *c)
 {
-    char tree[EDGE_PATH_SIZE];
+    char tree[STRATA_PATH_SIZE];
     uint64_t token;
     strata_reserve_request r = {.size = sizeof r, .ttl_ms = cli_ms(c, OPT_TTL, TERM_MS_DEFAULT)};
     int status = find_tree(c, tree);
@@ -106,7 +106,7 @@ static int visit(void *arg, const strata_reservation *r)
 
 static int list(struct cli *c, const char *path, bool *others)
 {
-    char tree[EDGE_PATH_SIZE];
+    char tree[STRATA_PATH_SIZE];
     struct listing l = {.c = c};
     int status = find_tree(c, tree);
     if (status == 0)
@@ -136,7 +136,7 @@ int cmd_reserve_list(struct cli *c)
 
 int cmd_reserve_release(struct cli *c)
 {
-    char tree[EDGE_PATH_SIZE];
+    char tree[STRATA_PATH_SIZE];
     uint64_t token;
     int status = cli_token(c, "strata reserve list", &token);
     if (status == 0)

@@ -1,7 +1,7 @@
 /* cmd_status.c - the workspace as a whole: status, doctor, merge-state. */
 #include "cli/cli.h"
 #include "cli/git_records.h"
-#include "edge/waiting.h"
+#include "output/waiting.h"
 
 #include <stdlib.h>
 #include <string.h>

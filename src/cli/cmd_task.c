@@ -1,5 +1,5 @@
 /* cmd_task.c - adding and changing tasks: add, update, done, fail, cancel, dep. */
-#include "cli/task.h"
+#include "cli/cmd_task.h"
 
 #include <stdlib.h>
 #include <string.h>

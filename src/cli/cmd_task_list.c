@@ -1,5 +1,5 @@
 /* cmd_task_list.c - reading tasks: ready, list, show. */
-#include "cli/task.h"
+#include "cli/cmd_task.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,10 +4,10 @@
  * Each task is claimed for a short term, which is renewed while the command lives, and with the
  * worker's run file, which the command inherits: when both have died, the task is free at once; when
  * the worker is stopped, as soon as the term has passed. A command whose worker died, or whose term
- * could not be renewed, is ended before the term is (guard.h).
+ * could not be renewed, is ended before the term is (child_watchdog.h).
  */
 #include "cli/child.h"
-#include "cli/task.h"
+#include "cli/cmd_task.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 /*
  * output.c - errors, notes, listings and the JSON envelope. Values for people are put in
- * words in edge/text.c, as JSON in edge/json.c.
+ * words in output/text.c, as JSON in output/json.c.
  *
  * Data goes to standard output, the rest to standard error.
  */
@@ -197,6 +197,6 @@ int cli_listed(struct cli *c, int code, const char *key, const char *none)
 uint64_t cli_now(struct cli *c)
 {
     if (c->now_ms == 0)
-        c->now_ms = edge_now_ms();
+        c->now_ms = out_now_ms();
     return c->now_ms;
 }

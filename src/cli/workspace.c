@@ -1,6 +1,5 @@
 /* workspace.c - opening the workspace: who is asking, and with what. */
 #include "cli/cli.h"
-#include "edge/tree.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,8 +21,8 @@ static bool agent_valid(const char *name)
 /* The base name of the work tree around dir; of dir itself outside of any. */
 static void default_agent(struct cli *c)
 {
-    char path[EDGE_PATH_SIZE];
-    if (!edge_tree(c->dir, path))
+    char path[STRATA_PATH_SIZE];
+    if (!strata_work_tree(c->dir, path))
         return;
     const char *base = strrchr(path, '/');
     if (base == NULL || !agent_valid(base + 1))

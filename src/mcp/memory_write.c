@@ -2,7 +2,7 @@
  * memory_write.c - the tools of the memory server that write. What a call plans is checked whole before
  * the first record is written.
  */
-#include "mcp/memory.h"
+#include "mcp/memory_service.h"
 
 #include "mcp/session.h"
 

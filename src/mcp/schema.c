@@ -1,7 +1,7 @@
 /* schema.c - tables of fields: the JSON Schema of them, and the check of arguments. */
 #include "mcp/schema.h"
 
-#include "edge/text.h"
+#include "output/text.h"
 
 #include <string.h>
 
@@ -92,7 +92,7 @@ static void add_path(const struct place *p, char path[PATH_SIZE])
         (void)snprintf(path + n, PATH_SIZE - n, "[%zu]", p->i);
     else
         (void)snprintf(path + n, PATH_SIZE - n, "%s%s", n > 0 ? "." : "",
-                       edge_clean(p->name, shown, sizeof shown));
+                       out_clean(p->name, shown, sizeof shown));
 }
 
 static bool fail(const struct check *c, const struct place *p, const char *what, const char *more)

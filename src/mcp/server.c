@@ -1,7 +1,7 @@
 /* server.c - the protocol: which revision a request speaks, and what its methods are. */
 #include "mcp/server_internal.h"
 
-#include "edge/text.h"
+#include "output/text.h"
 #include "strata.h"
 
 #include <assert.h>
@@ -32,7 +32,7 @@ static bool send_message(struct mcp_server *v, json_t *message)
 
 static json_t *server_info(const struct mcp_server *v)
 {
-    return json_pack("{s:s, s:s}", "name", v->face->name, "version", strata_version());
+    return json_pack("{s:s, s:s}", "name", v->service->name, "version", strata_version());
 }
 
 void mcp_reply(struct mcp_server *v, json_t *id, bool stateless, json_t *result)
@@ -79,7 +79,7 @@ void mcp_reply_error(struct mcp_server *v, json_t *id, int code, json_t *data, c
     va_start(args, format);
     (void)vsnprintf(raw, sizeof raw, format, args);
     va_end(args);
-    edge_clean(raw, message, sizeof message);
+    out_clean(raw, message, sizeof message);
     (void)send_message(v, json_pack("{s:s, s:O?, s:{s:i, s:s, s:o*}}", "jsonrpc", "2.0", "id", id,
                                     "error", "code", code, "message", message, "data", data));
 }
@@ -105,7 +105,7 @@ const char *mcp_param(struct mcp_server *v, const struct request *r, const char 
 
 static json_t *capabilities(const struct mcp_server *v)
 {
-    if (v->face->read == NULL)
+    if (v->service->read == NULL)
         return json_pack("{s:{}}", "tools");
     return json_pack("{s:{}, s:{s:b}}", "tools", "resources", "subscribe", 1);
 }
@@ -124,7 +124,7 @@ static void initialize(struct mcp_server *v, const struct request *r)
     mcp_reply(v, r->id, false,
               json_pack("{s:s, s:o, s:o, s:s}", "protocolVersion", v->version, "capabilities",
                         capabilities(v), "serverInfo", server_info(v), "instructions",
-                        v->face->instructions));
+                        v->service->instructions));
 }
 
 static void ping(struct mcp_server *v, const struct request *r)
@@ -140,7 +140,7 @@ static void discover(struct mcp_server *v, const struct request *r)
     mcp_reply_cached(v, r,
                      json_pack("{s:[s], s:o, s:s}", "supportedVersions", MCP_VERSION_STATELESS,
                                "capabilities", capabilities(v), "instructions",
-                               v->face->instructions),
+                               v->service->instructions),
                      STATIC_TTL_MS, true);
 }
 
@@ -169,7 +169,8 @@ static const struct method *method_find(const struct mcp_server *v, const char *
 {
     for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++)
         if (strcmp(methods[i].name, name) == 0)
-            return (methods[i].eras & era) != 0 && (!methods[i].resources || v->face->read != NULL)
+            return (methods[i].eras & era) != 0 &&
+                           (!methods[i].resources || v->service->read != NULL)
                        ? &methods[i]
                        : NULL;
     return NULL;
@@ -251,13 +252,13 @@ void mcp_server_line(struct mcp_server *v, const char *line, size_t n, uint64_t 
 
 /* --- life ------------------------------------------------------------------------------------- */
 
-struct mcp_server *mcp_server_new(const struct mcp_face *face,
+struct mcp_server *mcp_server_new(const struct mcp_service *service,
                                   void (*send)(void *arg, const char *line, size_t n), void *arg)
 {
     struct mcp_server *v = calloc(1, sizeof *v);
     if (v == NULL)
         return NULL;
-    v->face = face;
+    v->service = service;
     v->send = send;
     v->arg = arg;
     return v;
@@ -267,15 +268,15 @@ void mcp_server_tick(struct mcp_server *v, uint64_t now_ms)
 {
     mcp_calls_tick(v, now_ms, false);
     mcp_watch_tick(v, now_ms);
-    if (v->face->tick != NULL)
-        v->face->tick(v->face->context, now_ms);
+    if (v->service->tick != NULL)
+        v->service->tick(v->service->context, now_ms);
 }
 
 int mcp_server_next_ms(const struct mcp_server *v)
 {
     if (v->waiting_count > 0 || v->watch_count > 0)
         return MCP_POLL_MS;
-    return v->face->tick != NULL ? MCP_TICK_MS : -1;
+    return v->service->tick != NULL ? MCP_TICK_MS : -1;
 }
 
 void mcp_server_end(struct mcp_server *v, uint64_t now_ms)

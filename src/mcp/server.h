@@ -16,8 +16,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "mcp/limits.h"
 #include "mcp/schema.h"
+#include "mcp/server_limits.h"
 
 #define MCP_VERSION_STATELESS "2026-07-28"
 #define MCP_VERSION_2025_11   "2025-11-25"
@@ -43,7 +43,7 @@ struct mcp_tool {
 };
 
 struct mcp_call {
-    void *context;           /* of the face */
+    void *context;           /* of the service */
     const json_t *arguments; /* passed the check of the tool's input; NULL: none */
     uint64_t now_ms, started_ms, wait_ms;
     bool last; /* time is up, or there is no place to wait */
@@ -67,7 +67,7 @@ struct mcp_resource {
     const char *uri, *name, *about, *mime; /* uri may be a template (RFC 6570, level 1) */
 };
 
-struct mcp_face {
+struct mcp_service {
     const char *name, *instructions;
     const struct mcp_tool *tools;
     size_t tool_count;
@@ -88,8 +88,8 @@ struct mcp_face {
 
 /* --- the server ------------------------------------------------------------------------------- */
 
-/* `face` is borrowed. `send` is given whole lines, newline included. NULL: out of memory. */
-struct mcp_server *mcp_server_new(const struct mcp_face *face,
+/* `service` is borrowed. `send` is given whole lines, newline included. NULL: out of memory. */
+struct mcp_server *mcp_server_new(const struct mcp_service *service,
                                   void (*send)(void *arg, const char *line, size_t n), void *arg);
 void mcp_server_free(struct mcp_server *v);
 /* One line of the client, or a line that was too long (NULL). */

@@ -1,9 +1,9 @@
-/* server_internal.h - shared by server.c (eras, methods), calls.c (tools) and watch.c (resources).
+/* server_internal.h - shared by server.c (eras, methods), tool_calls.c (tools) and resources.c (resources).
  */
 #ifndef ST_MCP_SERVER_INTERNAL_H
 #define ST_MCP_SERVER_INTERNAL_H
 
-#include "mcp/message.h"
+#include "mcp/jsonrpc.h"
 #include "mcp/server.h"
 
 struct request {
@@ -27,7 +27,7 @@ struct watch {
 };
 
 struct mcp_server {
-    const struct mcp_face *face;
+    const struct mcp_service *service;
     void (*send)(void *arg, const char *line, size_t n);
     void *arg;
     const char *version; /* of `initialize`; NULL: there was none */
@@ -51,7 +51,7 @@ void mcp_notify(struct mcp_server *v, const char *method, json_t *params);
 /* A parameter that has to be a string; NULL: it was refused. */
 const char *mcp_param(struct mcp_server *v, const struct request *r, const char *name);
 
-/* --- calls.c ---------------------------------------------------------------------------------- */
+/* --- tool_calls.c ---------------------------------------------------------------------------------- */
 
 void mcp_tools_list(struct mcp_server *v, const struct request *r);
 void mcp_tools_call(struct mcp_server *v, const struct request *r);
@@ -60,7 +60,7 @@ void mcp_calls_tick(struct mcp_server *v, uint64_t now_ms, bool last);
 bool mcp_calls_cancel(struct mcp_server *v, const json_t *id);
 bool mcp_calls_known(const struct mcp_server *v, const json_t *id);
 
-/* --- watch.c ---------------------------------------------------------------------------------- */
+/* --- resources.c ---------------------------------------------------------------------------------- */
 
 void mcp_resources_list(struct mcp_server *v, const struct request *r);
 void mcp_resources_templates(struct mcp_server *v, const struct request *r);

@@ -1,7 +1,7 @@
 /* session.c - the open workspaces of the agents that a client speaks for. */
 #include "mcp/session.h"
 
-#include "edge/text.h"
+#include "output/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -9,7 +9,8 @@
 void mcp_session_init(struct mcp_session *x, const struct mcp_options *options)
 {
     *x = (struct mcp_session){.options = options};
-    (void)edge_tree(options->dir, x->tree); /* else there is no workspace: each call says so */
+    (void)strata_work_tree(options->dir,
+                           x->tree); /* else there is no workspace: each call says so */
 }
 
 void mcp_session_close(struct mcp_session *x)
@@ -114,7 +115,7 @@ static void hint_of(const strata_error *error, char out[600])
                        "%sask the operator to start this server where the state can be written",
                        said ? "" : "nothing was recorded; ");
     else
-        edge_clean(error->hint, out, 600);
+        out_clean(error->hint, out, 600);
     for (size_t i = 0; i < sizeof in_hints / sizeof in_hints[0]; i++) {
         char *at = strstr(out, in_hints[i].command), rest[600];
         if (at == NULL)
@@ -130,7 +131,7 @@ static void hint_of(const strata_error *error, char out[600])
 void mcp_call_error(struct mcp_call *call, const strata_error *error)
 {
     char message[600], hint[600];
-    edge_clean(error->message, message, sizeof message);
+    out_clean(error->message, message, sizeof message);
     hint_of(error, hint);
     mcp_refuse(call, "%s%s%s", message[0] != '\0' ? message : strata_code_name(error->code),
                hint[0] != '\0' ? "; " : "", hint);

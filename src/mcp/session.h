@@ -6,10 +6,9 @@
 #ifndef ST_MCP_SESSION_H
 #define ST_MCP_SESSION_H
 
-#include "edge/tree.h"
-#include "mcp/limits.h"
 #include "mcp/mcp.h"
 #include "mcp/server.h"
+#include "mcp/server_limits.h"
 
 struct mcp_agent {
     char name[STRATA_AGENT_SIZE_MAX + 1]; /* "": writes carry no agent */
@@ -31,7 +30,7 @@ struct mcp_held {
 
 struct mcp_session {
     const struct mcp_options *options;
-    char tree[EDGE_PATH_SIZE]; /* root of the work tree, whose paths are reserved */
+    char tree[STRATA_PATH_SIZE]; /* root of the work tree, whose paths are reserved */
     struct mcp_agent agents[MCP_AGENTS_MAX];
     size_t agent_count;
     struct mcp_held held[MCP_HELD_MAX];
@@ -41,6 +40,13 @@ struct mcp_session {
     struct mcp_news *news; /* what the last look found; NULL: nothing yet */
     bool taken_in;         /* the memory file was, or there is none */
 };
+
+/* Both fill the service, lent for the life of the session. What is wrong with the workspace each call says. */
+
+/* The tools of agents that work together. */
+void mcp_agent_service(struct mcp_session *x, struct mcp_service *service);
+/* The nine tools of the reference memory server; takes in its file at the first start. */
+void mcp_memory_service(struct mcp_session *x, struct mcp_service *service);
 
 void mcp_session_init(struct mcp_session *x, const struct mcp_options *options);
 void mcp_session_close(struct mcp_session *x);
@@ -54,7 +60,7 @@ struct mcp_agent *mcp_call_agent(struct mcp_call *call);
 /* Refuses the call with the handle's last error. */
 void mcp_call_fail(struct mcp_call *call, const strata *s);
 void mcp_call_error(struct mcp_call *call, const strata_error *error);
-/* --- what agents hold (hold.c) ---------------------------------------------------------------- */
+/* --- what agents hold (renewals.c) ---------------------------------------------------------------- */
 
 /* Reserves the paths, or (they are held already) begins the term anew. */
 int mcp_reserve(struct mcp_session *x, struct mcp_agent *a, const char *pattern, bool shared,

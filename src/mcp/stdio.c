@@ -9,7 +9,7 @@
  */
 #include "mcp/stdio.h"
 
-#include "mcp/message.h"
+#include "mcp/jsonrpc.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -221,10 +221,10 @@ static int loop(struct stdio *x, strata_error *error)
     return error->code;
 }
 
-int mcp_stdio(const struct mcp_face *face, uint32_t wait_ms, strata_error *error)
+int mcp_stdio(const struct mcp_service *service, uint32_t wait_ms, strata_error *error)
 {
     struct stdio x = {.dry = true, .stall_ms = wait_ms != 0 ? wait_ms : MCP_STALL_MS};
-    x.server = mcp_server_new(face, keep, &x);
+    x.server = mcp_server_new(service, keep, &x);
     int code = x.server != NULL ? loop(&x, error) : STRATA_NO_MEMORY;
     mcp_server_free(x.server);
     mcp_lines_release(&x.in);

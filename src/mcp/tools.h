@@ -21,7 +21,7 @@ enum mcp_progress tool_update(struct mcp_call *call);
 /* One task, whole. */
 void tool_put_task(FILE *f, const strata_task *t);
 
-/* tools_other.c: messages, once-only operations, reservations */
+/* tools_message.c, tools_once.c, tools_reserve.c */
 extern const struct mcp_field message_input[], once_begin_input[], once_begin_output[];
 extern const struct mcp_field once_report_input[], reserve_input[];
 enum mcp_progress tool_message(struct mcp_call *call);

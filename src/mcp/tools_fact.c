@@ -1,8 +1,8 @@
 /* tools_fact.c - fact_set and fact_search. */
 #include "mcp/tools.h"
 
-#include "edge/json.h"
-#include "edge/text.h"
+#include "output/json.h"
+#include "output/text.h"
 
 #include <string.h>
 
@@ -52,9 +52,9 @@ static int kind_of(const char *mode)
 
 static void put_subject(FILE *f, const strata_op *op)
 {
-    edge_put_name(f, op->entity);
+    out_put_name(f, op->entity);
     (void)fputc(' ', f);
-    edge_put_name(f, op->attribute);
+    out_put_name(f, op->attribute);
 }
 
 static void put_replaced(FILE *f, const strata_written *w)
@@ -64,10 +64,10 @@ static void put_replaced(FILE *f, const strata_written *w)
     bool absent = w->replaced.kind == STRATA_ITEM_ABSENT;
     (void)fputs(absent ? " (was unset" : " (replaced ", f);
     if (!absent)
-        edge_put_text(f, w->replaced.value, w->replaced.value_size, VALUE_SHOWN);
+        out_put_text(f, w->replaced.value, w->replaced.value_size, VALUE_SHOWN);
     (void)fputs(", ", f);
-    edge_put_origin(f, edge_now_ms(), w->replaced.agent, w->replaced.replica, w->replaced.time_ms,
-                    false);
+    out_put_origin(f, out_now_ms(), w->replaced.agent, w->replaced.replica, w->replaced.time_ms,
+                   false);
     (void)fputc(')', f);
 }
 
@@ -81,7 +81,7 @@ static void put_written(FILE *f, const strata_op *op, const strata_written *w)
                                            : " no longer has ",
                 f);
     if (op->kind != STRATA_UNSET)
-        edge_put_text(f, op->value, op->value_size, VALUE_SHOWN);
+        out_put_text(f, op->value, op->value_size, VALUE_SHOWN);
     if (!several)
         put_replaced(f, w);
     else if (!w->changed)
@@ -100,10 +100,9 @@ static void put_conflict(struct mcp_call *call, strata *s, const strata_op *op)
     put_subject(f, op);
     if (strata_fact_get(s, op->entity, op->attribute, 0, &a) == STRATA_OK && a.shown != NULL) {
         (void)fputs(" is ", f);
-        edge_put_text(f, a.shown->value, a.shown->value_size, VALUE_SHOWN);
+        out_put_text(f, a.shown->value, a.shown->value_size, VALUE_SHOWN);
         (void)fputs(" now (", f);
-        edge_put_origin(f, edge_now_ms(), a.shown->agent, a.shown->replica, a.shown->time_ms,
-                        false);
+        out_put_origin(f, out_now_ms(), a.shown->agent, a.shown->replica, a.shown->time_ms, false);
         (void)fputc(')', f);
     } else {
         (void)fputs(" has no such value now", f);
@@ -166,7 +165,7 @@ static int put_fact(void *arg, const strata_attribute *a)
     if (l->facts && strata_entity_kind(a->entity) != STRATA_ENTITY_FACT)
         return 0;
     l->count++;
-    edge_put_attribute(l->f, edge_now_ms(), a);
+    out_put_attribute(l->f, out_now_ms(), a);
     return l->count == l->most;
 }
 

@@ -1,8 +1,8 @@
 /* tools_task.c - prime, add, next, update. */
 #include "mcp/tools.h"
 
-#include "edge/prime.h"
-#include "edge/text.h"
+#include "output/prime.h"
+#include "output/text.h"
 
 #include <string.h>
 
@@ -56,7 +56,7 @@ enum mcp_progress tool_prime(struct mcp_call *call)
     if (a == NULL)
         return MCP_DONE;
     const char *agent = a->name[0] != '\0' ? a->name : NULL;
-    if (edge_prime(mcp_say(call), a->s, agent, edge_now_ms(), EDGE_TOOLS) != STRATA_OK)
+    if (out_prime(mcp_say(call), a->s, agent, out_now_ms(), OUT_TOOLS) != STRATA_OK)
         mcp_call_fail(call, a->s);
     else
         call->structured = json_object();
@@ -113,7 +113,7 @@ enum mcp_progress tool_add(struct mcp_call *call)
 void tool_put_task(FILE *f, const strata_task *t)
 {
     (void)fprintf(f, "Task %s (%s, P%d): ", t->id, t->state, t->priority);
-    edge_put_text(f, t->title, strlen(t->title), 0);
+    out_put_text(f, t->title, strlen(t->title), 0);
     if (t->data_size > 0)
         (void)fprintf(f, "\nData: %s", t->data);
     if (t->checkpoint_size > 0)
@@ -123,7 +123,7 @@ void tool_put_task(FILE *f, const strata_task *t)
     (void)fputc('\n', f);
 }
 
-/* A claim ends with this process, and is renewed while it lives (hold.c). */
+/* A claim ends with this process, and is renewed while it lives (renewals.c). */
 enum mcp_progress tool_next(struct mcp_call *call)
 {
     strata_task_taken taken = {.token = 0};
@@ -151,7 +151,7 @@ enum mcp_progress tool_next(struct mcp_call *call)
         strata_error error = *strata_last_error(a->s);
         char shown[600];
         (void)fprintf(mcp_say(call), "%s. To wait: wait_ms (at most %d). Or stop.",
-                      edge_clean(error.message, shown, sizeof shown), MCP_WAIT_MS_MAX);
+                      out_clean(error.message, shown, sizeof shown), MCP_WAIT_MS_MAX);
         call->structured = json_object();
         return MCP_DONE;
     }

@@ -93,7 +93,7 @@ static bool changed(void *context, const char *uri)
 
 int main(void)
 {
-    static const struct mcp_face face = {
+    static const struct mcp_service service = {
         .name = "fixture",
         .instructions = "For the conformance suite.",
         .tools = tools,
@@ -107,5 +107,5 @@ int main(void)
         .changed = changed,
     };
     strata_error error = {0};
-    return mcp_stdio(&face, 0, &error) == STRATA_OK ? 0 : 1;
+    return mcp_stdio(&service, 0, &error) == STRATA_OK ? 0 : 1;
 }

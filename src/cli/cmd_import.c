@@ -1,0 +1,306 @@
+/*
+ * cmd_import.c - `strata import FILE`.
+ *
+ * An import reads and checks its whole input, asks the workspace what of it is there already, and
+ * writes the rest (formats/import.h).
+ */
+#include "cli/cli.h"
+#include "formats/import.h"
+#include "formats/task_items.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* Progress is shown for more operations than this, if somebody looks. */
+#define PROGRESS_OPS 10000
+/* Replaced values that are named one by one; beyond it only their number is told. */
+#define REPLACED_NAMED_MAX 20
+
+struct transfer {
+    struct cli *c;
+    const char *file;
+    enum import_format format;
+    struct import im;
+    struct import_plan plan;
+    struct import_writer writer;
+    size_t replaced, unseen;
+};
+
+/* --- reading the file ------------------------------------------------------------------------- */
+
+static int choose_format(struct transfer *t, const char *bytes, size_t n)
+{
+    const char *name = t->c->options[OPT_FORMAT_IN];
+    t->format = name != NULL ? import_format_of(name) : import_guess(t->file, bytes, n);
+    if (name != NULL && (t->format == IMPORT_UNKNOWN || t->format == IMPORT_DOT))
+        return cli_usage(t->c, "--format is jsonl, csv, memory, beads or queue, not %s", name);
+    if (t->format == IMPORT_UNKNOWN)
+        return cli_usage(t->c, "%s: cannot tell its format; give --format jsonl, csv or memory",
+                         t->file);
+    return 0;
+}
+
+static int parse(struct transfer *t, const char *bytes, size_t n)
+{
+    int status = choose_format(t, bytes, n);
+    if (status != 0)
+        return status;
+    int code = import_parse(&t->im, t->format, bytes, n);
+    if (code == STRATA_OK)
+        return 0;
+    const char *hint = "nothing was written";
+    if (t->im.error_line == 0)
+        return cli_error(t->c, code, hint, "%s: %s", t->file, t->im.error);
+    return cli_error(t->c, code, hint, "%s, line %zu (read as %s): %s", t->file, t->im.error_line,
+                     import_format_name(t->format), t->im.error);
+}
+
+/* Formats of tasks; NULL: it is one of facts. */
+static const char *task_format(const struct cli *c)
+{
+    const char *name = c->options[OPT_FORMAT_IN], *file = c->args[0];
+    if (name != NULL)
+        return strcmp(name, "beads") == 0 ? "beads" : strcmp(name, "queue") == 0 ? "queue" : NULL;
+    if (out_ends_with(file, ".md"))
+        return "queue";
+    return out_ends_with(file, "issues.jsonl") || out_ends_with(file, "beads.jsonl") ? "beads"
+                                                                                     : NULL;
+}
+
+/* --- what is there already -------------------------------------------------------------------- */
+
+static int make_plan(struct transfer *t)
+{
+    int code = import_look(&t->plan, &t->im, t->c->s);
+    if (t->im.error[0] != '\0')
+        return cli_error(t->c, code, "nothing was written", "%s, line %zu: %s", t->file,
+                         t->im.error_line, t->im.error);
+    if (code != STRATA_OK)
+        return cli_fail(t->c, code);
+    return 0;
+}
+
+/* --- writing ---------------------------------------------------------------------------------- */
+
+static void tell_replaced(void *arg, const strata_op *op, const strata_written *w)
+{
+    struct transfer *t = arg;
+    if (w->replaced_count == 0)
+        return;
+    t->unseen += w->unseen;
+    /* A value where it had been taken away: nothing to tell. */
+    if (w->replaced_count == 1 && w->replaced.kind == STRATA_ITEM_ABSENT)
+        return;
+    if (t->replaced++ >= REPLACED_NAMED_MAX)
+        return;
+    char old[200], agent[80];
+    const char *by = w->replaced.agent != NULL ? w->replaced.agent : "";
+    cli_note(t->c, "%s %s: replaced \"%s\"%s%s", op->entity, op->attribute,
+             cli_clean(w->replaced.value != NULL ? w->replaced.value : "", old, sizeof old),
+             by[0] != '\0' ? " of " : "", cli_clean(by, agent, sizeof agent));
+}
+
+static void tell_progress(void *arg, size_t written)
+{
+    struct transfer *t = arg;
+    fprintf(stderr, "\r%zu of %zu ", written, t->plan.write_count);
+}
+
+static int write_all(struct transfer *t)
+{
+    size_t total = t->plan.write_count;
+    bool progress = total > PROGRESS_OPS && !t->c->quiet && !t->c->json && isatty(STDERR_FILENO);
+    t->writer = (struct import_writer){
+        .plan = &t->plan,
+        .s = t->c->s,
+        .no_flush = t->c->no_flush,
+        .tell = tell_replaced,
+        .progress = progress ? tell_progress : NULL,
+        .arg = t,
+    };
+    int code = import_write(&t->writer);
+    if (progress)
+        fputs("\r\033[K", stderr);
+    return code == STRATA_OK ? 0 : cli_fail_midway(t->c, code, t->writer.written);
+}
+
+/* --- telling ---------------------------------------------------------------------------------- */
+
+static void tell_dry_run(struct transfer *t)
+{
+    size_t told = 0;
+    t->replaced = t->plan.replace_count;
+    for (size_t i = 0; i < t->im.count && told < REPLACED_NAMED_MAX; i++) {
+        if (!t->plan.replaces[i] || t->plan.state[i] != IMPORT_WRITE)
+            continue;
+        cli_note(t->c, "%s %s: would be replaced (line %" PRIu32 ")", t->im.ops[i].entity,
+                 t->im.ops[i].attribute, t->im.lines[i]);
+        told++;
+    }
+}
+
+static int report_json(struct transfer *t, bool dry_run)
+{
+    json_t *data = json_pack(
+        "{s:s, s:s, s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:I}", "file", t->c->args[0], "format",
+        import_format_name(t->format), "dry_run", dry_run, "operations", (json_int_t)t->im.count,
+        "written", (json_int_t)(dry_run ? t->plan.write_count : t->writer.written), "already_there",
+        (json_int_t)t->plan.there_count, "repeated", (json_int_t)t->plan.repeated_count, "replaced",
+        (json_int_t)t->replaced, "overwritten_unseen", (json_int_t)t->unseen, "records",
+        (json_int_t)t->writer.records);
+    return cli_json(t->c, data);
+}
+
+static int report(struct transfer *t, bool dry_run)
+{
+    const struct import_plan *p = &t->plan;
+    if (t->replaced > REPLACED_NAMED_MAX)
+        cli_note(t->c, "and %zu more replaced values; see `strata history`",
+                 t->replaced - REPLACED_NAMED_MAX);
+    if (t->unseen > 0)
+        cli_note(t->c, "%zu of them were newer than what you had read: `strata pending --unseen`",
+                 t->unseen);
+    if (t->c->json)
+        return report_json(t, dry_run);
+    if (t->c->quiet)
+        return 0;
+    printf("%s: %zu %s%s", import_format_name(t->format), p->write_count,
+           p->write_count == 1 ? "operation" : "operations",
+           dry_run ? " would be written" : " written");
+    if (p->there_count > 0)
+        printf(", %zu skipped: there already", p->there_count);
+    if (p->repeated_count > 0)
+        printf(", %zu skipped: said again later in the input", p->repeated_count);
+    if (t->replaced > 0)
+        printf(", %zu %s replaced", t->replaced, t->replaced == 1 ? "value" : "values");
+    putchar('\n');
+    return 0;
+}
+
+static int import_facts(struct transfer *t, const char *bytes, size_t n)
+{
+    bool dry_run = cli_given(t->c, OPT_DRY_RUN);
+    int status = parse(t, bytes, n);
+    if (status == 0)
+        status = cli_open(t->c);
+    if (status == 0)
+        status = make_plan(t);
+    if (status != 0)
+        return status;
+    if (dry_run)
+        tell_dry_run(t);
+    else
+        status = write_all(t);
+    return status != 0 ? status : report(t, dry_run);
+}
+
+/* --- tasks ------------------------------------------------------------------------------------- */
+
+static json_t *unread_json(const struct task_items *t)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++)
+        (void)json_array_append_new(
+            list, json_pack("{s:I,s:I,s:s}", "from", (json_int_t)t->unread[i].from, "to",
+                            (json_int_t)t->unread[i].to, "why", t->unread[i].why));
+    return list;
+}
+
+static void tell_unread(struct cli *c, const struct task_items *t)
+{
+    for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++) {
+        const struct task_unread *u = &t->unread[i];
+        if (u->from == u->to)
+            cli_note(c, "%s, line %zu was not read: %s", c->args[0], u->from, u->why);
+        else
+            cli_note(c, "%s, lines %zu to %zu were not read: %s", c->args[0], u->from, u->to,
+                     u->why);
+    }
+    if (t->unread_count > TASK_UNREAD_MAX)
+        cli_note(c, "%zu more places were not read", t->unread_count - TASK_UNREAD_MAX);
+}
+
+/* A word such as in_progress holds a task here as it did there; who it was is not known. */
+static size_t held_count(const struct task_items *t, const char **word)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < t->count; i++) {
+        const char *state = t->list[i].state;
+        if (state == NULL || strcmp(state, "done") == 0 || strcmp(state, "cancelled") == 0 ||
+            strcmp(state, "failed") == 0 || strcmp(state, "open") == 0)
+            continue;
+        *word = state;
+        count++;
+    }
+    return count;
+}
+
+static int report_tasks(struct cli *c, const char *format, const struct task_items *items,
+                        const strata_task_imported *r)
+{
+    bool dry_run = cli_given(c, OPT_DRY_RUN);
+    tell_unread(c, items);
+    if (r->unknown > 0)
+        cli_note(c, "%llu links to tasks that are nowhere were left out",
+                 (unsigned long long)r->unknown);
+    const char *word = "";
+    size_t held = held_count(items, &word);
+    if (held > 0)
+        cli_note(c,
+                 "%zu tasks are held by a word as `%s`, and by nobody: no agent gets them; "
+                 "`strata list` shows them, `strata update N --state open` frees one",
+                 held, word);
+    if (c->json)
+        return cli_json(c, json_pack("{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "file",
+                                     c->args[0], "format", format, "dry_run", dry_run, "added",
+                                     (json_int_t)r->added, "changed", (json_int_t)r->changed,
+                                     "same", (json_int_t)r->same, "held", (json_int_t)held,
+                                     "unknown", (json_int_t)r->unknown, "records",
+                                     (json_int_t)r->records, "unread", unread_json(items)));
+    if (!c->quiet)
+        (void)printf("%s: %llu tasks %s, %llu changed, %llu as before\n", format,
+                     (unsigned long long)r->added, dry_run ? "would be added" : "added",
+                     (unsigned long long)r->changed, (unsigned long long)r->same);
+    return 0;
+}
+
+static int import_tasks(struct cli *c, const char *format, const char *bytes, size_t n)
+{
+    struct task_items items = {.count = 0};
+    strata_task_imported r;
+    int code = strcmp(format, "beads") == 0 ? task_beads_parse(&items, bytes, n)
+                                            : task_queue_parse(&items, bytes, n);
+    int status = 0;
+    if (code != STRATA_OK)
+        status = cli_error(c, code, "nothing was written", "%s, line %zu (read as %s): %s",
+                           c->args[0], items.error_line, format, items.error);
+    if (status == 0)
+        status = cli_open(c);
+    if (status == 0) {
+        code = strata_task_import(c->s, items.list, items.count, cli_given(c, OPT_DRY_RUN), &r);
+        status = code == STRATA_OK ? report_tasks(c, format, &items, &r)
+                                   : cli_fail_midway(c, code, r.records);
+    }
+    task_items_release(&items);
+    return status;
+}
+
+int cmd_import(struct cli *c)
+{
+    bool standard = strcmp(c->args[0], "-") == 0;
+    struct transfer t = {.c = c, .file = standard ? "standard input" : c->args[0]};
+    const char *tasks = task_format(c);
+    char *bytes;
+    size_t n;
+    int status, code = import_read(&t.im, standard ? NULL : t.file, &bytes, &n);
+    if (code != STRATA_OK)
+        status = cli_error(c, code, "nothing was written", "%s: %s", t.file, t.im.error);
+    else
+        status = tasks != NULL ? import_tasks(c, tasks, bytes, n) : import_facts(&t, bytes, n);
+    free(bytes);
+    import_plan_release(&t.plan);
+    import_release(&t.im);
+    return status;
+}

@@ -1,0 +1,19 @@
+/* mcp.c - `strata mcp`: the session, one of the two services, and the process. */
+#include "mcp/mcp.h"
+#include "mcp/session.h"
+#include "mcp/stdio.h"
+
+int mcp_serve(const struct mcp_options *options, strata_error *error)
+{
+    struct mcp_session session;
+    struct mcp_service service;
+    *error = (strata_error){0};
+    mcp_session_init(&session, options);
+    if (options->memory)
+        mcp_memory_service(&session, &service);
+    else
+        mcp_agent_service(&session, &service);
+    int code = mcp_stdio(&service, options->wait_ms, error);
+    mcp_session_close(&session);
+    return code;
+}

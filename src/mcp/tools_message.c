@@ -1,0 +1,90 @@
+/* tools_message.c - the tool message: send, and read the inbox. */
+#include "mcp/tools.h"
+
+#include "output/text.h"
+
+#include <string.h>
+
+const struct mcp_field message_input[] = {
+    {"to", MCP_STRING, .optional = true, .about = "agent; without it your inbox is read"},
+    {"text", MCP_STRING, .optional = true},
+    {"read", MCP_ARRAY, .optional = true, .about = "ids of messages not to show again"},
+    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {0},
+};
+
+/* Messages of one answer. */
+#define INBOX_SHOWN 20
+/* Messages acknowledged in one call. */
+#define READ_MAX 100
+
+struct inbox {
+    FILE *f;
+    size_t count;
+};
+
+static int put_message(void *arg, const strata_message *m)
+{
+    struct inbox *x = arg;
+    char age[OUT_AGE_SIZE];
+    out_age(out_now_ms(), m->time_ms, age);
+    (void)fprintf(x->f, "%s, from %s, %s: ", m->id, m->from[0] != '\0' ? m->from : "unnamed", age);
+    out_put_text(x->f, m->text, m->text_size, 0);
+    if (m->data_size > 0)
+        (void)fputs("\nData: ", x->f);
+    out_put_text(x->f, m->data, m->data_size, 0);
+    (void)fputc('\n', x->f);
+    x->count++;
+    return 0;
+}
+
+static int inbox(struct mcp_call *call, struct mcp_agent *a, const json_t *read)
+{
+    const char *ids[READ_MAX];
+    size_t count = json_array_size(read) < READ_MAX ? json_array_size(read) : READ_MAX;
+    for (size_t i = 0; i < count; i++)
+        ids[i] = json_string_value(json_array_get(read, i));
+    int code = count > 0 ? strata_message_ack(a->s, ids, count) : STRATA_OK;
+    struct inbox x = {.f = mcp_say(call)};
+    if (code == STRATA_OK)
+        code = strata_message_each(a->s, a->name, INBOX_SHOWN, put_message, &x);
+    if (code == STRATA_OK)
+        (void)fputs(x.count == 0 ? "No messages." : "When you have read them: message with read.",
+                    x.f);
+    return code;
+}
+
+enum mcp_progress tool_message(struct mcp_call *call)
+{
+    const char *to = mcp_text(call, "to");
+    const json_t *text = json_object_get(call->arguments, "text");
+    char id[STRATA_TASK_SIZE];
+    struct mcp_agent *a = mcp_call_agent(call);
+    if (a == NULL)
+        return MCP_DONE;
+    if ((to == NULL) != !json_is_string(text) || a->name[0] == '\0') {
+        mcp_refuse(call, a->name[0] == '\0'
+                             ? "message: say who you are with agent."
+                             : "message: to and text go together. Nothing was sent.");
+        return MCP_DONE;
+    }
+    int code;
+    if (to == NULL) {
+        code = inbox(call, a, json_object_get(call->arguments, "read"));
+    } else {
+        code = strata_message_send(a->s, to, json_string_value(text), json_string_length(text),
+                                   false, id);
+        if (code == STRATA_OK)
+            (void)fprintf(mcp_say(call), "Message %s waits for %s.", id, to);
+    }
+    if (code == STRATA_OK)
+        call->structured = json_object();
+    else if (to != NULL && code == STRATA_NOT_FOUND) /* the library's hint is for a shell */
+        mcp_refuse(call,
+                   "message: nobody called %s was ever heard of. Nothing was sent. strata://board "
+                   "has who works here.",
+                   to);
+    else
+        mcp_call_fail(call, a->s);
+    return MCP_DONE;
+}

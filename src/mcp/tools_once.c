@@ -1,0 +1,168 @@
+/* tools_once.c - the tools once_begin and once_report. */
+#include "mcp/tools.h"
+
+#include "output/once_advice.h"
+#include "output/text.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+static const char *const outcomes[] = {"done", "nothing_happened", "unknown", NULL};
+
+const struct mcp_field once_begin_input[] = {
+    {"key", .type = MCP_STRING},
+    {"what", MCP_STRING,
+     .about = "the action, in the same words each time: the same key with others is refused"},
+    {"class", MCP_STRING, .optional = true, .choices = once_classes,
+     .about = "naked (default): a repeat is a second effect; keyed: the service drops repeats; "
+              "queryable: it can be asked; idempotent: twice is harmless"},
+    {"needs_approval", MCP_BOOLEAN, .optional = true, .about = "a person has to say yes first"},
+    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {0},
+};
+const struct mcp_field once_begin_output[] = {
+    {"answer", .type = MCP_STRING},
+    {"go", MCP_BOOLEAN, .about = "do it now"},
+    {0},
+};
+const struct mcp_field once_report_input[] = {
+    {"key", .type = MCP_STRING},
+    {"outcome", MCP_STRING, .choices = outcomes, .about = "unknown: you cannot tell"},
+    {"result", MCP_STRING, .optional = true, .about = "given to whoever asks again; or the proof"},
+    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {0},
+};
+
+static int class_of(const char *name)
+{
+    for (int i = 0; name != NULL && once_classes[i] != NULL; i++)
+        if (strcmp(once_classes[i], name) == 0)
+            return i;
+    return STRATA_NAKED;
+}
+
+static void put_answer(FILE *f, const char *key, const strata_op_answer *x, bool own)
+{
+    if (x->answer == STRATA_OP_RUN) {
+        (void)fprintf(f,
+                      "Go: do it now, once, then once_report. If you cannot tell whether it "
+                      "happened, report unknown. (%s, token %" PRIu64 ")",
+                      key, x->token);
+    } else if (x->answer == STRATA_OP_BUSY && own) {
+        (void)fprintf(f,
+                      "Do not do it again: you have begun %s and not said what became of it. "
+                      "Report it: once_report; unknown, if you cannot tell.",
+                      key);
+    } else {
+        struct once_advice advice = once_advice(key, x);
+        (void)fprintf(f, "%s: %s; %s%s",
+                      x->answer == STRATA_OP_APPROVAL ? "Not yet" : "Do not do it", advice.state,
+                      advice.next, x->answer == STRATA_OP_REPLAY ? ":\n" : ".");
+    }
+    if (x->answer == STRATA_OP_REPLAY)
+        (void)fwrite(x->operation.result, 1, x->operation.result_size, f);
+}
+
+/* The executor's descriptor stays open here until the report: should this server die before, the
+ * operation is in doubt at once. */
+enum mcp_progress tool_once_begin(struct mcp_call *call)
+{
+    const char *key = mcp_text(call, "key"), *what = mcp_text(call, "what");
+    strata_op_answer answer;
+    struct mcp_agent *a = mcp_call_agent(call);
+    if (a == NULL)
+        return MCP_DONE;
+    if (!mcp_can_hold(call->context)) {
+        mcp_refuse(call,
+                   "once_begin: %d things are held already; report some first. Nothing was "
+                   "recorded.",
+                   MCP_HELD_MAX);
+        return MCP_DONE;
+    }
+    strata_op_request request = {
+        .size = sizeof request,
+        .key = key,
+        .parameters = what,
+        .parameters_size = strlen(what),
+        .op_class = class_of(mcp_text(call, "class")),
+        .needs_approval = json_is_true(json_object_get(call->arguments, "needs_approval")),
+    };
+    int code = strata_op_begin(a->s, &request, &answer);
+    if (code != STRATA_OK) {
+        mcp_call_fail(call, a->s);
+        (void)fputs(code == STRATA_INVALID || code == STRATA_LIMIT
+                        ? ". Do not do it before once_begin takes it."
+                        : ". Do not do it. once_begin with the same key says later how it stands.",
+                    mcp_say(call));
+        return MCP_DONE;
+    }
+    bool go = answer.answer == STRATA_OP_RUN;
+#ifdef ST_DEFECT_MCP_GO_IN_DOUBT
+    go = go || answer.answer == STRATA_OP_DOUBT;
+#endif
+    if (go)
+        mcp_hold(call->context, a, MCP_HOLD_ONCE, key, answer.token, answer.executor);
+    put_answer(mcp_say(call), key, &answer,
+               !go && mcp_held(call->context, a, MCP_HOLD_ONCE, key) != 0);
+    call->structured = json_pack("{s:b}", "go", go);
+    return MCP_DONE;
+}
+
+enum mcp_progress tool_once_report(struct mcp_call *call)
+{
+    const char *key = mcp_text(call, "key"), *outcome = mcp_text(call, "outcome");
+    const json_t *result = json_object_get(call->arguments, "result");
+    bool cut = json_string_length(result) > STRATA_RESULT_SIZE_MAX;
+    struct mcp_agent *a = mcp_call_agent(call);
+    if (a == NULL)
+        return MCP_DONE;
+    uint64_t token = mcp_held(call->context, a, MCP_HOLD_ONCE, key);
+    if (token == 0) {
+        mcp_refuse(call,
+                   "once_report: %s was not begun here by you, or is reported already. "
+                   "once_begin with the same key says how it stands.",
+                   key);
+        return MCP_DONE;
+    }
+    if (strcmp(outcome, "nothing_happened") == 0 && json_string_length(result) == 0) {
+        mcp_refuse(call,
+                   "once_report: say in result how you know that nothing happened. Nothing was "
+                   "recorded; if you do not know, report unknown.");
+        return MCP_DONE;
+    }
+    int fd = mcp_take_fd(call->context, a, MCP_HOLD_ONCE, key), code;
+    if (strcmp(outcome, "done") == 0)
+        code = strata_op_report(a->s, key, token, json_string_value(result),
+                                cut ? STRATA_RESULT_SIZE_MAX : json_string_length(result), fd);
+    else if (strcmp(outcome, "unknown") == 0)
+        code = strata_op_abandon(a->s, key, token, fd);
+    else
+        code = strata_op_refuse(a->s, key, token, json_string_value(result), fd);
+    if (code != STRATA_OK)
+        mcp_call_fail(call, a->s);
+#ifdef ST_DEFECT_MCP_REPORT_ONCE
+    if (false) {
+#else
+    if (code != STRATA_OK && code != STRATA_CONFLICT) {
+#endif
+        mcp_hold(call->context, a, MCP_HOLD_ONCE, key, token, fd);
+        (void)fprintf(mcp_say(call),
+                      ". It is still yours to report: do not do it again, only once_report.");
+        return MCP_DONE;
+    }
+    mcp_let_go(call->context, a, MCP_HOLD_ONCE, key);
+    if (code != STRATA_OK)
+        return MCP_DONE;
+    (void)fprintf(mcp_say(call),
+                  strcmp(outcome, "done") == 0 ? "%s is done; whoever asks again gets the result."
+                  : strcmp(outcome, "unknown") == 0 ? "%s is in doubt. Do not retry unless "
+                                                      "once_begin with the same key says so; else "
+                                                      "a person decides. Go on with other work."
+                                                    : "%s: it is recorded that nothing happened.",
+                  key);
+    if (cut && strcmp(outcome, "done") == 0)
+        (void)fprintf(mcp_say(call), " Only the first %d bytes of it are kept.",
+                      STRATA_RESULT_SIZE_MAX);
+    call->structured = json_object();
+    return MCP_DONE;
+}

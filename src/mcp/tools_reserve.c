@@ -1,0 +1,127 @@
+/* tools_reserve.c - the tool reserve. */
+#include "mcp/tools.h"
+
+#include "output/text.h"
+
+#include <string.h>
+
+static const char *const reserve_actions[] = {"take", "release", NULL};
+const struct mcp_field reserve_input[] = {
+    {"path", MCP_STRING, .about = "or a pattern: src/**"},
+    {"action", MCP_STRING, .optional = true, .choices = reserve_actions, .about = "default: take"},
+    {"shared", MCP_BOOLEAN, .optional = true, .about = "others may have it too, as shared"},
+    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {0},
+};
+
+/* As it is called from the root of the work tree. */
+static const char *from_root(const char *path, const char *tree)
+{
+    size_t n = strlen(tree);
+    if (strncmp(path, tree, n) == 0 && path[n] == '/')
+        return path + n + 1;
+    while (strncmp(path, "./", 2) == 0)
+        path += 2;
+    return path;
+}
+
+static void release(struct mcp_call *call, struct mcp_agent *a, const char *path)
+{
+    static const enum mcp_hold_kind kinds[] = {MCP_HOLD_PATHS, MCP_HOLD_SHARED_PATHS};
+    struct mcp_session *x = call->context;
+    size_t held = 0, lost = 0;
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+        uint64_t token = mcp_held(x, a, kinds[i], path);
+        if (token == 0)
+            continue;
+        held++;
+        lost += strata_reserve_release(a->s, x->tree, path, token) != STRATA_OK;
+        mcp_let_go(x, a, kinds[i], path);
+    }
+    (void)fprintf(mcp_say(call),
+                  held == 0  ? "You do not hold %s."
+                  : lost > 0 ? "%s was not yours any more."
+                             : "%s is free.",
+                  path);
+}
+
+/* Others' reservations that are told in one answer. */
+#define OTHERS_SHOWN 5
+
+struct others {
+    FILE *f;
+    const char *agent;
+    bool here, shared, more; /* more: something stands before it */
+    size_t count;
+};
+
+static int put_other(void *arg, const strata_reservation *r)
+{
+    struct others *o = arg;
+    char left[OUT_AGE_SIZE];
+    bool passed = o->here && o->shared && r->shared;
+    if (r->here != o->here || passed || strcmp(r->holder, o->agent) == 0)
+        return 0;
+    out_span(r->left_ms, left);
+    (void)fputs(o->more ? "\n" : "", o->f);
+    o->more = true;
+    out_put_text(o->f, r->pattern, strlen(r->pattern), 0);
+    (void)fprintf(o->f, " is reserved by %s%s", out_holder(r->holder),
+                  r->here ? "" : " in another work tree");
+    if (r->reason[0] != '\0') {
+        (void)fputs(": ", o->f);
+        out_put_text(o->f, r->reason, strlen(r->reason), 0);
+    }
+    (void)fprintf(o->f, ", for %s at most.", left);
+    return ++o->count == OTHERS_SHOWN;
+}
+
+static void take(struct mcp_call *call, struct mcp_agent *a, const char *path, bool shared)
+{
+    struct mcp_session *x = call->context;
+    uint64_t token;
+    int code = mcp_reserve(x, a, path, shared, &token);
+    if (code != STRATA_OK && code != STRATA_TIMEOUT) {
+        mcp_call_fail(call, a->s);
+        return;
+    }
+    struct others o = {.f = mcp_say(call),
+                       .agent = a->name,
+                       .here = code != STRATA_OK,
+                       .shared = shared,
+                       .more = code == STRATA_OK};
+    if (code == STRATA_OK) {
+        mcp_hold(x, a, shared ? MCP_HOLD_SHARED_PATHS : MCP_HOLD_PATHS, path, token, -1);
+        (void)fprintf(o.f, "%s is yours until you release it or this session ends.", path);
+    }
+    (void)strata_reserve_each(a->s, x->tree, NULL, path, put_other, &o);
+    if (code == STRATA_TIMEOUT)
+        (void)fputs(o.count > 0
+                        ? "\nNothing was reserved: work on something else, or ask with message."
+                        : "Somebody else had some of it just now: ask again.",
+                    o.f);
+    else if (o.count > 0)
+        (void)fputs("\nIts files are not yours, but a merge of both may conflict.", o.f);
+}
+
+enum mcp_progress tool_reserve(struct mcp_call *call)
+{
+    const struct mcp_session *x = call->context;
+    const char *path = from_root(mcp_text(call, "path"), x->tree);
+    const char *action = mcp_text(call, "action");
+    struct mcp_agent *a = mcp_call_agent(call);
+    if (a == NULL)
+        return MCP_DONE;
+    bool releases = action != NULL && strcmp(action, "release") == 0;
+    if (a->name[0] == '\0')
+        mcp_refuse(call, "reserve: say who you are with agent.");
+    else if (releases)
+        release(call, a, path);
+    else if (mcp_can_hold(x))
+        take(call, a, path, json_is_true(json_object_get(call->arguments, "shared")));
+    else
+        mcp_refuse(call, "reserve: %d things are held already; release some first.", MCP_HELD_MAX);
+    if (!call->is_error)
+        call->structured = json_object();
+    return MCP_DONE;
+}

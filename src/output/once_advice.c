@@ -1,0 +1,60 @@
+/* once_advice.c - see once_advice.h. Agents obey these texts: none may suggest a second run. */
+#include "output/once_advice.h"
+
+#include "output/text.h"
+
+const char *const once_classes[] = {"naked", "keyed", "queryable", "idempotent", NULL};
+
+struct once_advice once_advice(const char *key, const strata_op_answer *answer)
+{
+    const strata_operation *o = &answer->operation;
+    struct once_advice a;
+    char stamp[OUT_STAMP_SIZE];
+    switch (answer->answer) {
+    case STRATA_OP_REPLAY:
+        out_stamp(o->ended_ms, stamp);
+        (void)snprintf(a.state, sizeof a.state, "%s was done %s (%s)", key, stamp,
+                       out_holder(o->holder));
+        a.next = "do not run it again; this is its result";
+        break;
+    case STRATA_OP_DOUBT:
+        out_stamp(o->started_ms, stamp);
+        if (o->started_ms != 0)
+            (void)snprintf(a.state, sizeof a.state,
+                           "%s: outcome unknown since %s: its process died or could not tell", key,
+                           stamp);
+        else /* after a forced move or a restore */
+            (void)snprintf(
+                a.state, sizeof a.state,
+                "%s: outcome unknown: it may have run where this copy cannot look any more", key);
+        a.next = ONCE_ADVICE_IN_DOUBT;
+        break;
+    case STRATA_OP_MISMATCH:
+        (void)snprintf(a.state, sizeof a.state,
+                       "%s stands for an action with other arguments, which is %s", key,
+                       strata_op_state_name(o->state));
+        a.next = "if that is the same in other words, do not run it: ask with the same words. "
+                 "Another key is for another effect only";
+        break;
+    case STRATA_OP_APPROVAL:
+        (void)snprintf(a.state, sizeof a.state, "%s waits for a person to approve it", key);
+        a.next = "go on with other work and ask again later with the same key";
+        break;
+    case STRATA_OP_PRUNED:
+        (void)snprintf(a.state, sizeof a.state, "%s was known before; its result was pruned", key);
+        a.next = "do not use another key for the same action; only a person decides whether it "
+                 "happens again";
+        break;
+    case STRATA_OP_ENDED:
+        (void)snprintf(a.state, sizeof a.state, "%s has %s%s%.600s; nothing happened", key,
+                       strata_op_state_name(o->state), o->evidence[0] != '\0' ? ": " : "",
+                       o->evidence);
+        a.next = "a person can have it run again (strata op again)";
+        break;
+    default:
+        (void)snprintf(a.state, sizeof a.state, "%s is being run by %s", key,
+                       out_holder(o->holder));
+        a.next = "ask again later; do not use another key";
+    }
+    return a;
+}
