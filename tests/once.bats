@@ -275,7 +275,7 @@ EOF
     [ "$output" -gt "$first" ]
     try 3 op start f --token "$first"
     has "$stderr" "its current token is another one"
-    has "$stderr" "do not run it"
+    has "$stderr" "do not make the call"
     state_is s in_doubt
     # A person is asked; who comes late with the current token may still tell what happened.
     try 0 pending
@@ -378,7 +378,7 @@ EOF
     ran 1
     # What may be run again without asking anybody is not called a matter for a person.
     try 117 once --key i --class idempotent --timeout 200ms -- sleep 20
-    has "$stderr" "who asks for this one again runs it again"
+    has "$stderr" "the next call with this one runs it again"
     hasnt "$stderr" "do not retry"
     try 2 op list --state doubtful
     has "$stderr" "in_doubt"
