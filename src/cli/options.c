@@ -341,49 +341,37 @@ int cli_duration(struct cli *c, const char *what, const char *text, uint64_t *ms
                      cli_clean(text, shown, sizeof(shown)));
 }
 
-/* `count` digits at *p. -1 when there are other bytes. */
-static int digits(const char **p, int count)
+/* strptime(3), but only the exact form: no spaces, no missing zeros. Moves *p behind it. */
+static bool parse_exact(const char **p, const char *format, struct tm *tm)
 {
-    int n = 0;
-    for (int i = 0; i < count; i++, (*p)++) {
-        if (**p < '0' || **p > '9')
-            return -1;
-        n = n * 10 + (**p - '0');
-    }
-    return n;
+    char again[16];
+    *tm = (struct tm){0};
+    if (strptime(*p, format, tm) == NULL)
+        return false;
+    size_t n = strftime(again, sizeof again, format, tm);
+    if (strncmp(*p, again, n) != 0)
+        return false;
+    *p += n;
+    return true;
 }
 
 static bool parse_day(const char **p, int64_t *ms)
 {
-    static const int lengths[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-    int year = digits(p, 4);
-    if (year < 1970 || *(*p)++ != '-')
+    struct tm tm;
+    if (!parse_exact(p, "%Y-%m-%d", &tm) || tm.tm_year < 70)
         return false;
-    int month = digits(p, 2);
-    if (month < 1 || month > 12 || *(*p)++ != '-')
-        return false;
-    int day = digits(p, 2);
-    bool leap = month == 2 && year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-    if (day < 1 || day > lengths[month - 1] + leap)
-        return false;
-    struct tm tm = {.tm_year = year - 1900, .tm_mon = month - 1, .tm_mday = day};
+    int day = tm.tm_mday;
     *ms = (int64_t)timegm(&tm) * 1000;
-    return true;
+    return tm.tm_mday == day; /* timegm() moves February 30 into March */
 }
 
 /* "10:00:00", "10:00:00.123" */
 static bool parse_clock(const char **p, int64_t *ms)
 {
-    int hour = digits(p, 2);
-    if (hour < 0 || hour > 23 || *(*p)++ != ':')
+    struct tm tm;
+    if (!parse_exact(p, "%H:%M:%S", &tm) || tm.tm_sec > 60)
         return false;
-    int minute = digits(p, 2);
-    if (minute < 0 || minute > 59 || *(*p)++ != ':')
-        return false;
-    int second = digits(p, 2);
-    if (second < 0 || second > 60)
-        return false;
-    *ms += ((hour * 60 + minute) * 60 + second) * (int64_t)1000;
+    *ms += ((tm.tm_hour * 60 + tm.tm_min) * 60 + tm.tm_sec) * (int64_t)1000;
     if (**p == '.') {
         int64_t scale = 100;
         const char *start = ++*p;
@@ -400,15 +388,10 @@ static bool parse_zone(const char **p, int64_t *ms)
     char sign = *(*p)++;
     if (sign == 'Z' || sign == 'z')
         return true;
-    if (sign != '+' && sign != '-')
+    struct tm tm;
+    if ((sign != '+' && sign != '-') || !parse_exact(p, "%H:%M", &tm))
         return false;
-    int hour = digits(p, 2);
-    if (hour < 0 || hour > 23 || *(*p)++ != ':')
-        return false;
-    int minute = digits(p, 2);
-    if (minute < 0 || minute > 59)
-        return false;
-    *ms -= (sign == '+' ? 1 : -1) * (hour * 60 + minute) * (int64_t)60000;
+    *ms -= (sign == '+' ? 1 : -1) * (tm.tm_hour * 60 + tm.tm_min) * (int64_t)60000;
     return true;
 }
 
