@@ -18,14 +18,20 @@ struct exporter {
     FILE *out;
     struct export_counts *counts;
     enum import_format format;
-    json_t *entity, *relations; /* memory: the format needs all of an entity for its line */
-    bool described;             /* memory: that entity has a type or an observation */
-    char *last_node;            /* dot: the entity whose node was written last */
+    json_t *graph; /* memory: the current entity, whose line needs all of it */
+    char entity[STRATA_NAME_SIZE_MAX + 1]; /* see next_entity() */
     bool facts_only;
-    char *last_left; /* the entity that was left out last */
 };
 
 /* --- pieces ----------------------------------------------------------------------------------- */
+
+/* Whether the attribute belongs to another entity than at the last call. */
+static bool next_entity(struct exporter *x, const strata_attribute *a)
+{
+    bool other = strcmp(x->entity, a->entity) != 0;
+    (void)snprintf(x->entity, sizeof x->entity, "%s", a->entity);
+    return other;
+}
 
 int export_line(FILE *out, struct export_counts *counts, json_t *o)
 {
@@ -98,82 +104,56 @@ static void csv_item(FILE *out, const strata_attribute *a, const strata_item *it
 
 /* --- memory ----------------------------------------------------------------------------------- */
 
-/* Writes what was gathered of an entity, unless rc is an error, and forgets it. */
-static int entity_end(struct exporter *x, int rc)
+/* Writes one list of the graph, a line for each entry, and empties it. */
+static int memory_lines(struct exporter *x, const char *name, const char *type)
 {
-    if (rc == STRATA_OK && x->described)
-        rc = export_line(x->out, x->counts, json_incref(x->entity));
-    for (size_t i = 0; rc == STRATA_OK && i < json_array_size(x->relations); i++)
-        rc = export_line(x->out, x->counts, json_incref(json_array_get(x->relations, i)));
-    json_decref(x->entity);
-    json_decref(x->relations);
-    x->entity = x->relations = NULL;
-    x->described = false;
+    json_t *list = json_object_get(x->graph, name);
+    int rc = STRATA_OK;
+    for (size_t i = 0; rc == STRATA_OK && i < json_array_size(list); i++) {
+        json_t *line = json_pack("{s:s}", "type", type);
+        bool whole = json_object_update(line, json_array_get(list, i)) == 0;
+        rc = export_line(x->out, x->counts, whole ? json_incref(line) : NULL);
+        json_decref(line);
+    }
+    (void)json_array_clear(list);
     return rc;
+}
+
+static int entity_end(struct exporter *x)
+{
+    int rc = memory_lines(x, "entities", "entity");
+    return rc == STRATA_OK ? memory_lines(x, "relations", "relation") : rc;
 }
 
 static int memory_item(struct exporter *x, const strata_attribute *a, const strata_item *item)
 {
-    const char *name = graph_name(a->entity);
-    const char *last = json_string_value(json_object_get(x->entity, "name"));
-    if (last == NULL || strcmp(last, name) != 0) {
-        int rc = entity_end(x, STRATA_OK);
-        if (rc != STRATA_OK)
-            return rc;
-        x->entity = json_pack("{s:s,s:s,s:s,s:[]}", "type", "entity", "name", name, "entityType",
-                              "", "observations");
-        x->relations = json_array();
-    }
-    enum graph_part part = graph_part_of(a, item);
-    int bad;
-    if (part == GRAPH_IS_RELATION)
-        bad = json_array_append_new(x->relations,
-                                    json_pack("{s:s,s:s,s:s,s:s}", "type", "relation", "from", name,
-                                              "to", graph_name(item->value), "relationType",
-                                              graph_relation_type(a->attribute)));
-    else if (part == GRAPH_IS_TYPE)
-        bad = json_object_set_new(x->entity, "entityType",
-                                  out_json_text(item->value, item->value_size));
-    else
-        bad = json_array_append_new(json_object_get(x->entity, "observations"),
-                                    graph_observation(a, item));
-    x->described |= part != GRAPH_IS_RELATION;
-    x->counts->reshaped += part == GRAPH_IS_OBSERVATION && graph_is_reshaped(a);
-    return bad == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+    int rc = next_entity(x, a) ? entity_end(x) : STRATA_OK;
+    x->counts->reshaped += graph_part_of(a, item) == GRAPH_IS_OBSERVATION && graph_is_reshaped(a);
+    return rc == STRATA_OK ? graph_add(x->graph, a, item) : rc;
 }
 
 /* --- Graphviz --------------------------------------------------------------------------------- */
 
-static int dot_node(struct exporter *x, const char *name)
+static void dot_node(struct exporter *x, const char *name)
 {
-    if (x->last_node != NULL && strcmp(x->last_node, name) == 0)
-        return STRATA_OK;
-    free(x->last_node);
-    x->last_node = strdup(name);
-    if (x->last_node == NULL)
-        return STRATA_NO_MEMORY;
     fputs("  ", x->out);
     put_dot(x->out, name);
     fputs(" [label=", x->out);
     put_dot(x->out, name);
     fputs("];\n", x->out);
-    x->counts->lines++;
-    return STRATA_OK;
 }
 
 static int dot_item(struct exporter *x, const strata_attribute *a, const strata_item *item)
 {
-    int rc = dot_node(x, a->entity);
-    if (rc != STRATA_OK || !item->link)
-        return rc;
-    /* A node without a statement of its own gets its name as label, with escapes. */
-    if (strchr(item->value, '\\') != NULL) {
-        fputs("  ", x->out);
-        put_dot(x->out, item->value);
-        fputs(" [label=", x->out);
-        put_dot(x->out, item->value);
-        fputs("];\n", x->out);
+    if (next_entity(x, a)) {
+        dot_node(x, a->entity);
+        x->counts->lines++;
     }
+    if (!item->link)
+        return STRATA_OK;
+    /* A node without a statement of its own gets its name as label, with escapes. */
+    if (strchr(item->value, '\\') != NULL)
+        dot_node(x, item->value);
     fputs("  ", x->out);
     put_dot(x->out, a->entity);
     fputs(" -> ", x->out);
@@ -209,15 +189,13 @@ static int export_item(struct exporter *x, const strata_attribute *a, const stra
 /* Tasks, messages and tracked files have commands of their own, and cannot be imported as facts. */
 static int leave_out(struct exporter *x, const strata_attribute *a)
 {
-    if (x->last_left != NULL && strcmp(x->last_left, a->entity) == 0)
+    if (!next_entity(x, a))
         return STRATA_OK;
-    free(x->last_left);
-    x->last_left = strdup(a->entity);
     if (strata_entity_kind(a->entity) == STRATA_ENTITY_NUMBERED)
         x->counts->tasks_left_out++;
     else
         x->counts->files_left_out++;
-    return x->last_left != NULL ? STRATA_OK : STRATA_NO_MEMORY;
+    return STRATA_OK;
 }
 
 static int visit_attribute(void *arg, const strata_attribute *a)
@@ -259,6 +237,7 @@ int export_write(strata *s, enum import_format format, const strata_fact_query *
     struct exporter x = {.out = out,
                          .counts = counts,
                          .format = format,
+                         .graph = graph_new(),
                          .facts_only = format != IMPORT_DOT && query->entity == NULL};
     memset(counts, 0, sizeof *counts);
     if (format == IMPORT_CSV)
@@ -266,12 +245,12 @@ int export_write(strata *s, enum import_format format, const strata_fact_query *
     if (format == IMPORT_DOT)
         fputs("digraph strata {\n  rankdir=LR;\n  node [shape=box];\n", out);
     int rc = strata_fact_each(s, query, visit_attribute, &x);
-    rc = entity_end(&x, rc);
+    if (rc == STRATA_OK)
+        rc = entity_end(&x);
     if (rc == STRATA_OK && query->entity == NULL && query->as_of_ms == 0)
         rc = strata_counter_each(s, NULL, visit_counter, &x);
     if (format == IMPORT_DOT)
         fputs("}\n", out);
-    free(x.last_node);
-    free(x.last_left);
+    json_decref(x.graph);
     return rc;
 }

@@ -80,3 +80,38 @@ json_t *graph_observation(const strata_attribute *a, const strata_item *item)
         return json_stringn(item->value, item->value_size);
     return json_sprintf("%s: %s", a->attribute, item->value);
 }
+
+json_t *graph_new(void)
+{
+    return json_pack("{s:[], s:[]}", "entities", "relations");
+}
+
+/* The last entity if it has this name, else a new last one. Borrowed; NULL: out of memory. */
+static json_t *entity_named(json_t *graph, const char *name)
+{
+    json_t *entities = json_object_get(graph, "entities");
+    json_t *last = json_array_get(entities, json_array_size(entities) - 1);
+    if (last != NULL && strcmp(json_string_value(json_object_get(last, "name")), name) == 0)
+        return last;
+    last = json_pack("{s:s, s:s, s:[]}", "name", name, "entityType", "", "observations");
+    return json_array_append_new(entities, last) == 0 ? last : NULL;
+}
+
+int graph_add(json_t *graph, const strata_attribute *a, const strata_item *item)
+{
+    const char *name = graph_name(a->entity);
+    enum graph_part part = graph_part_of(a, item);
+    int bad;
+    if (part == GRAPH_IS_RELATION)
+        bad = json_array_append_new(json_object_get(graph, "relations"),
+                                    json_pack("{s:s, s:s, s:s}", "from", name, "to",
+                                              graph_name(item->value), "relationType",
+                                              graph_relation_type(a->attribute)));
+    else if (part == GRAPH_IS_TYPE)
+        bad = json_object_set_new(entity_named(graph, name), "entityType",
+                                  json_stringn(item->value, item->value_size));
+    else
+        bad = json_array_append_new(json_object_get(entity_named(graph, name), "observations"),
+                                    graph_observation(a, item));
+    return bad == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}

@@ -47,4 +47,9 @@ bool graph_is_reshaped(const strata_attribute *a);
 /* The text of an observation; a new reference. */
 json_t *graph_observation(const strata_attribute *a, const strata_item *item);
 
+/* {"entities":[],"relations":[]}; a new reference. */
+json_t *graph_new(void);
+/* Adds a visible item; the items of one entity must come together. An entity is listed only if it has a type or an observation. STRATA_OK or STRATA_NO_MEMORY. */
+int graph_add(json_t *graph, const strata_attribute *a, const strata_item *item);
+
 #endif

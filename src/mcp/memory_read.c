@@ -1,40 +1,11 @@
 /* memory_read.c - the graph of the memory server, read from the facts. */
 #include "mcp/memory_service.h"
 
-#include "output/json.h"
-
 #include <stdlib.h>
 #include <string.h>
 #include <wctype.h>
 
 /* --- the whole -------------------------------------------------------------------------------- */
-
-struct gathering {
-    json_t *entities, *relations;
-    json_t *observations; /* of the entity that is being gathered; borrowed by `entity` */
-    json_t *entity;       /* owned; NULL: none */
-    bool has_type, failed;
-};
-
-static void entity_end(struct gathering *g)
-{
-    if (g->entity == NULL)
-        return;
-    if (g->has_type || json_array_size(g->observations) > 0)
-        g->failed |= json_array_append(g->entities, g->entity) != 0;
-    json_decref(g->entity);
-    g->entity = NULL;
-}
-
-static void entity_begin(struct gathering *g, const char *name)
-{
-    entity_end(g);
-    g->observations = json_array();
-    g->entity = json_pack("{s:s, s:s, s:o}", "name", name, "entityType", "", "observations",
-                          g->observations);
-    g->has_type = false;
-    g->failed |= g->entity == NULL;
-}
 
 /* The counter and the number of the operation in the id of a write:
  * <replica>-<epoch>-<counter>.<op>.
@@ -61,58 +32,30 @@ static int by_age(const void *a, const void *b)
     return (p[1] > q[1]) - (p[1] < q[1]);
 }
 
-static void gather_item(struct gathering *g, const strata_attribute *a, const strata_item *item)
-{
-    switch (graph_part_of(a, item)) {
-    case GRAPH_IS_RELATION:
-        g->failed |= json_array_append_new(
-                         g->relations, json_pack("{s:s, s:s, s:s}", "from", graph_name(a->entity),
-                                                 "to", graph_name(item->value), "relationType",
-                                                 graph_relation_type(a->attribute))) != 0;
-        break;
-    case GRAPH_IS_TYPE:
-        g->has_type = true;
-        g->failed |= json_object_set_new(g->entity, "entityType",
-                                         out_json_text(item->value, item->value_size)) != 0;
-        break;
-    default:
-        g->failed |= json_array_append_new(g->observations, graph_observation(a, item)) != 0;
-    }
-}
-
 static int gather(void *arg, const strata_attribute *a)
 {
-    struct gathering *g = arg;
     size_t count = 0;
     if (strata_entity_kind(a->entity) != STRATA_ENTITY_FACT)
         return 0;
-    if (g->entity == NULL ||
-        strcmp(json_string_value(json_object_get(g->entity, "name")), graph_name(a->entity)) != 0)
-        entity_begin(g, graph_name(a->entity));
     const strata_item **items = calloc(a->count + 1, sizeof *items);
-    if (items == NULL || g->failed) {
-        free(items);
+    if (items == NULL)
         return STRATA_NO_MEMORY;
-    }
     for (size_t i = 0; i < a->count; i++)
         if (graph_is_visible(&a->items[i]))
             items[count++] = &a->items[i];
     qsort(items, count, sizeof *items, by_age);
-    for (size_t i = 0; i < count; i++)
-        gather_item(g, a, items[i]);
+    int code = STRATA_OK;
+    for (size_t i = 0; i < count && code == STRATA_OK; i++)
+        code = graph_add(arg, a, items[i]);
     free(items);
-    return g->failed ? STRATA_NO_MEMORY : 0;
+    return code;
 }
 
 int memory_graph(strata *s, json_t **out)
 {
     strata_fact_query all = {.size = sizeof all};
-    struct gathering g = {.entities = json_array(), .relations = json_array()};
-    int code = strata_fact_each(s, &all, gather, &g);
-    entity_end(&g);
-    json_t *whole = json_pack("{s:o, s:o}", "entities", g.entities, "relations", g.relations);
-    if (code == STRATA_OK && (g.failed || whole == NULL))
-        code = STRATA_NO_MEMORY;
+    json_t *whole = graph_new();
+    int code = whole != NULL ? strata_fact_each(s, &all, gather, whole) : STRATA_NO_MEMORY;
     if (code == STRATA_OK)
         *out = whole;
     else
