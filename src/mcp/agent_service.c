@@ -260,6 +260,7 @@ void mcp_agent_service(struct mcp_session *x, struct mcp_service *service)
         .repeated = true,
         .resources = resources,
         .templates = templates,
+        .open = mcp_call_agent,
         .read = read_resource,
         .known = known,
         .look = look,

@@ -120,7 +120,8 @@ static struct mcp_agent *graph_agent(struct mcp_session *x, strata_error *error)
     return a != NULL && take_file_in(x, a->s, error) ? a : NULL;
 }
 
-struct mcp_agent *memory_agent(struct mcp_call *call)
+/* mcp_call_agent(), once the memory file was taken in. NULL: the call was refused. */
+static struct mcp_agent *memory_agent(struct mcp_call *call)
 {
     strata_error error = {0};
     struct mcp_agent *a = mcp_call_agent(call);
@@ -304,6 +305,7 @@ void mcp_memory_service(struct mcp_session *x, struct mcp_service *service)
         .tool_count = sizeof tools / sizeof tools[0],
         .resources = resources,
         .templates = templates,
+        .open = memory_agent,
         .read = read_resource,
         .known = known,
         .look = look,

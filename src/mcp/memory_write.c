@@ -87,11 +87,6 @@ static bool plan_entity(struct mcp_call *call, struct import *im, size_t i, cons
 /* Only what the reference server keeps of an entity or a relation: all of the fields are there. */
 static json_t *only(json_t *o, const struct mcp_field *fields)
 {
-    size_t count = 0;
-    while (fields[count].name != NULL)
-        count++;
-    if (json_object_size(o) == count)
-        return json_incref(o);
     json_t *kept = json_object();
     for (const struct mcp_field *f = fields; f->name != NULL; f++)
         (void)json_object_set(kept, f->name, json_object_get(o, f->name));
@@ -118,12 +113,10 @@ create(struct mcp_call *call, const char *list, const struct mcp_field *fields,
        int (*there)(strata *s, const json_t *o, bool *yes),
        bool (*add)(struct mcp_call *call, struct import *im, size_t i, const json_t *o))
 {
-    struct mcp_agent *a = memory_agent(call);
+    struct mcp_agent *a = call->agent;
     struct import im;
     size_t i;
     json_t *o;
-    if (a == NULL)
-        return MCP_DONE;
     json_t *made = json_array();
     bool planned = true;
     import_init(&im);
@@ -236,12 +229,10 @@ static bool plan_addition(struct mcp_call *call, struct import *im, strata *s, s
 
 enum mcp_progress memory_add_observations(struct mcp_call *call)
 {
-    struct mcp_agent *a = memory_agent(call);
+    struct mcp_agent *a = call->agent;
     struct import im;
     size_t i;
     const json_t *addition;
-    if (a == NULL)
-        return MCP_DONE;
     json_t *results = json_array();
     bool planned = true;
     import_init(&im);
@@ -289,9 +280,7 @@ static int visit_deletion(void *arg, const strata_attribute *a)
 static enum mcp_progress delete_all(struct mcp_call *call, struct deletion *d, const char *message)
 {
     strata_fact_query all = {.size = sizeof all};
-    struct mcp_agent *a = memory_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     import_init(&d->im);
     int code = strata_fact_each(a->s, &all, visit_deletion, d);
     if (code == STRATA_OK)

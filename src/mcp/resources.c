@@ -22,13 +22,11 @@ static json_t *resource_list(const struct mcp_resource *list, const char *uri)
     return NULL;
 }
 
-#define LISTS_TTL_MS 3600000
-
 void mcp_resources_list(struct mcp_server *v, const struct request *r)
 {
     mcp_reply_cached(v, r,
                      json_pack("{s:o}", "resources", resource_list(v->service->resources, "uri")),
-                     LISTS_TTL_MS, true);
+                     MCP_STATIC_TTL_MS, true);
 }
 
 void mcp_resources_templates(struct mcp_server *v, const struct request *r)
@@ -36,7 +34,7 @@ void mcp_resources_templates(struct mcp_server *v, const struct request *r)
     mcp_reply_cached(v, r,
                      json_pack("{s:o}", "resourceTemplates",
                                resource_list(v->service->templates, "uriTemplate")),
-                     LISTS_TTL_MS, true);
+                     MCP_STATIC_TTL_MS, true);
 }
 
 void mcp_resources_read(struct mcp_server *v, const struct request *r)

@@ -132,16 +132,13 @@ static void ping(struct mcp_server *v, const struct request *r)
     mcp_reply(v, r->id, false, json_object());
 }
 
-/* What never changes while this program is installed. Milliseconds: an hour. */
-#define STATIC_TTL_MS 3600000
-
 static void discover(struct mcp_server *v, const struct request *r)
 {
     mcp_reply_cached(v, r,
                      json_pack("{s:[s], s:o, s:s}", "supportedVersions", MCP_VERSION_STATELESS,
                                "capabilities", capabilities(v), "instructions",
                                v->service->instructions),
-                     STATIC_TTL_MS, true);
+                     MCP_STATIC_TTL_MS, true);
 }
 
 enum { STATELESS = 1, SESSION = 2, BOTH = 3 };

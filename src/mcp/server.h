@@ -25,6 +25,7 @@
 
 struct mcp_server;
 struct mcp_call;
+struct mcp_agent;
 
 /* --- what is served --------------------------------------------------------------------------- */
 
@@ -46,7 +47,8 @@ struct mcp_call {
     void *context;           /* of the service */
     const json_t *arguments; /* passed the check of the tool's input; NULL: none */
     uint64_t now_ms, started_ms, wait_ms;
-    bool last; /* time is up, or there is no place to wait */
+    struct mcp_agent *agent; /* see `open` of the service */
+    bool last;               /* time is up, or there is no place to wait */
 
     json_t *structured; /* taken with the answer; stays NULL when the call is refused */
     bool is_error;
@@ -75,6 +77,8 @@ struct mcp_service {
     bool repeated; /* the text stands in the structured content too, as "answer": clients show
                       either to the model */
     const struct mcp_resource *resources, *templates; /* each ends with a NULL uri */
+    /* Optional. Finds the agent of a call before its tool runs, or refuses the call. */
+    struct mcp_agent *(*open)(struct mcp_call *call);
     /* The text of a resource, allocated; NULL with *message: why not. */
     char *(*read)(void *context, const char *uri, const char **mime, char message[MCP_FAULT_SIZE]);
     bool (*known)(void *context, const char *uri); /* there can be such a resource */

@@ -43,6 +43,9 @@
 #define MCP_PROGRESS_MS 5000
 #endif
 
+/* How long a client may cache what changes only with the program. Milliseconds: an hour. */
+#define MCP_STATIC_TTL_MS 3600000
+
 /* URIs that one client watches. */
 #define MCP_WATCHED_MAX 256
 

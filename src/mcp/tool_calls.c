@@ -43,9 +43,6 @@ static json_t *tool_json(const struct mcp_tool *t)
                      "idempotentHint", t->idempotent, "openWorldHint", 0);
 }
 
-/* The tools of a version of this program. Milliseconds: an hour. */
-#define TOOLS_TTL_MS 3600000
-
 void mcp_tools_list(struct mcp_server *v, const struct request *r)
 {
     json_t *list = json_array();
@@ -63,7 +60,7 @@ void mcp_tools_list(struct mcp_server *v, const struct request *r)
         json_decref(result);
         result = NULL;
     }
-    mcp_reply_cached(v, r, result, TOOLS_TTL_MS, true);
+    mcp_reply_cached(v, r, result, MCP_STATIC_TTL_MS, true);
 }
 
 /* --- calls ------------------------------------------------------------------------------------ */
@@ -121,6 +118,14 @@ static const struct mcp_tool *tool_find(const struct mcp_server *v, const char *
     return NULL;
 }
 
+static enum mcp_progress run(const struct mcp_server *v, const struct mcp_tool *tool,
+                             struct mcp_call *call)
+{
+    if (v->service->open != NULL)
+        call->agent = v->service->open(call);
+    return call->is_error ? MCP_DONE : tool->run(call);
+}
+
 void mcp_tools_call(struct mcp_server *v, const struct request *r)
 {
     char fault[MCP_FAULT_SIZE];
@@ -146,7 +151,7 @@ void mcp_tools_call(struct mcp_server *v, const struct request *r)
     if (!mcp_check(tool->input, call.arguments, v->service->strict, fault))
         mcp_refuse(&call, "%s: %s. Nothing was done.", name, fault);
     else
-        progress = tool->run(&call);
+        progress = run(v, tool, &call);
     if (progress == MCP_WAIT)
         wait_begin(v, r, tool, &call);
     else
@@ -188,7 +193,7 @@ static bool waiting_run(struct mcp_server *v, struct waiting *w, uint64_t now_ms
 #ifdef ST_DEFECT_MCP_WAITS_ON
     call.last = last;
 #endif
-    bool done = w->tool->run(&call) == MCP_DONE || call.last;
+    bool done = run(v, w->tool, &call) == MCP_DONE || call.last;
     if (done)
         call_answer(v, w->id, w->stateless, &call);
     call_release(&call);

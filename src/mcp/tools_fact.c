@@ -135,9 +135,7 @@ enum mcp_progress tool_fact_set(struct mcp_call *call)
                    "Nothing was done.");
         return MCP_DONE;
     }
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     int code =
         strata_write(a->s, &op, 1, STRATA_ANSWER, expected != NULL ? &expect : NULL, &written);
     if (code == STRATA_CONFLICT && expected != NULL) {
@@ -186,9 +184,7 @@ enum mcp_progress tool_fact_search(struct mcp_call *call)
                    "words are looked for in all facts: give either words, or entity and attribute");
         return MCP_DONE;
     }
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     size_t most = limit > 0 ? (size_t)limit : LIMIT_DEFAULT;
     struct listing l = {.f = mcp_say(call), .most = most, .facts = words == NULL && entity == NULL};
     strata_fact_query q = {.size = sizeof q, .entity = entity, .attribute = attribute};

@@ -59,9 +59,7 @@ enum mcp_progress tool_message(struct mcp_call *call)
     const char *to = mcp_text(call, "to");
     const json_t *text = json_object_get(call->arguments, "text");
     char id[STRATA_TASK_SIZE];
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     if ((to == NULL) != !json_is_string(text) || a->name[0] == '\0') {
         mcp_refuse(call, a->name[0] == '\0'
                              ? "message: say who you are with agent."

@@ -69,9 +69,7 @@ enum mcp_progress tool_once_begin(struct mcp_call *call)
 {
     const char *key = mcp_text(call, "key"), *what = mcp_text(call, "what");
     strata_op_answer answer;
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     if (!mcp_can_hold(call->context)) {
         mcp_refuse(call,
                    "once_begin: %d things are held already; report some first. Nothing was "
@@ -113,9 +111,7 @@ enum mcp_progress tool_once_report(struct mcp_call *call)
     const char *key = mcp_text(call, "key"), *outcome = mcp_text(call, "outcome");
     const json_t *result = json_object_get(call->arguments, "result");
     bool cut = json_string_length(result) > STRATA_RESULT_SIZE_MAX;
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     uint64_t token = mcp_held(call->context, a, MCP_HOLD_ONCE, key);
     if (token == 0) {
         mcp_refuse(call,

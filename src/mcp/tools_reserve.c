@@ -109,9 +109,7 @@ enum mcp_progress tool_reserve(struct mcp_call *call)
     const struct mcp_session *x = call->context;
     const char *path = from_root(mcp_text(call, "path"), x->tree);
     const char *action = mcp_text(call, "action");
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     bool releases = action != NULL && strcmp(action, "release") == 0;
     if (a->name[0] == '\0')
         mcp_refuse(call, "reserve: say who you are with agent.");

@@ -52,9 +52,7 @@ const struct mcp_field next_output[] = {
 
 enum mcp_progress tool_prime(struct mcp_call *call)
 {
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     const char *agent = a->name[0] != '\0' ? a->name : NULL;
     if (out_prime(mcp_say(call), a->s, agent, out_now_ms(), OUT_TOOLS) != STRATA_OK)
         mcp_call_fail(call, a->s);
@@ -65,18 +63,16 @@ enum mcp_progress tool_prime(struct mcp_call *call)
 
 /* --- add -------------------------------------------------------------------------------------- */
 
-#define AFTER_MAX 100
-
 enum mcp_progress tool_add(struct mcp_call *call)
 {
-    const char *after[AFTER_MAX];
+    const char *after[STRATA_AFTER_MAX];
     const json_t *list = json_object_get(call->arguments, "after");
     const json_t *data = json_object_get(call->arguments, "data");
     const json_t *priority = json_object_get(call->arguments, "priority");
     char id[STRATA_TASK_SIZE];
     bool existed = false;
-    if (json_array_size(list) > AFTER_MAX) {
-        mcp_refuse(call, "add: after has more than %d tasks. Nothing was done.", AFTER_MAX);
+    if (json_array_size(list) > STRATA_AFTER_MAX) {
+        mcp_refuse(call, "add: after has more than %d tasks. Nothing was done.", STRATA_AFTER_MAX);
         return MCP_DONE;
     }
     for (size_t i = 0; i < json_array_size(list); i++)
@@ -94,9 +90,7 @@ enum mcp_progress tool_add(struct mcp_call *call)
         .after = after,
         .after_count = json_array_size(list),
     };
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     if (strata_task_add(a->s, &task, 0, id, &existed) != STRATA_OK) {
         mcp_call_fail(call, a->s);
         return MCP_DONE;
@@ -128,9 +122,7 @@ enum mcp_progress tool_next(struct mcp_call *call)
 {
     strata_task_taken taken = {.token = 0};
     strata_task t;
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     if (a->name[0] == '\0') {
         mcp_refuse(call, "next: say who you are with agent.");
         return MCP_DONE;
@@ -212,9 +204,7 @@ static int checkpoint(struct mcp_call *call, struct mcp_agent *a, const char *id
 enum mcp_progress tool_update(struct mcp_call *call)
 {
     const char *id = bare(mcp_text(call, "id")), *action = mcp_text(call, "action");
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     uint64_t token = mcp_held(call->context, a, MCP_HOLD_TASK, id);
     int code;
     if (strcmp(action, "checkpoint") == 0 && mcp_text(call, "text") == NULL) {
