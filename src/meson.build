@@ -251,6 +251,8 @@ cli_sources = files(
   'cli/cmd_claim.c',
   'cli/cmd_completion.c',
   'cli/cmd_coordinator.c',
+  'cli/cmd_count.c',
+  'cli/cmd_doctor.c',
   'cli/cmd_export.c',
   'cli/cmd_fact_read.c',
   'cli/cmd_fact_write.c',

@@ -220,7 +220,7 @@ struct cli {
     int output_error; /* see cli_flush() */
 };
 
-/* --- commands.c ---------------------------------------------------------------------------------- */
+/* --- commands.c ------------------------------------------------------------------------------- */
 
 extern const struct cli_option cli_options[OPT_COUNT];
 extern const struct cli_command cli_commands[];
@@ -405,7 +405,7 @@ int cli_known_here(struct cli *c, bool only);
 /* Refuses (usage) when an option is missing; `what` is its call. */
 int cli_need_option(struct cli *c, enum cli_option_id id, const char *what);
 
-/* --- cmd_completion.c, man.c, cmd_help.c ------------------------------------------------------------ */
+/* --- cmd_completion.c, man.c, cmd_help.c ------------------------------------------------------ */
 
 int cli_man(struct cli *c, const char *page);
 void cli_help_short(FILE *f, const struct cli_command *command); /* NULL: of the program */

@@ -171,9 +171,9 @@ static json_t *part_of(json_t *whole, bool (*keep)(const json_t *entity, const v
 
 static json_t *whole_graph(struct mcp_call *call)
 {
-    struct mcp_agent *a = memory_agent(call);
+    struct mcp_agent *a = call->agent;
     json_t *whole = NULL;
-    if (a != NULL && memory_graph(a->s, &whole) != STRATA_OK)
+    if (memory_graph(a->s, &whole) != STRATA_OK)
         mcp_call_fail(call, a->s);
     return whole;
 }

@@ -11,7 +11,7 @@
 #include "formats/knowledge_graph.h"
 #include "mcp/server.h"
 
-/* --- memory_service.c --------------------------------------------------------------------------------- */
+/* --- memory_service.c ------------------------------------------------------------------------- */
 
 /* What the reference server keeps of an entity, and of a relation. */
 extern const struct mcp_field memory_entity_fields[], memory_relation_fields[];
@@ -42,7 +42,7 @@ enum mcp_progress memory_delete_entities(struct mcp_call *call);
 enum mcp_progress memory_delete_observations(struct mcp_call *call);
 enum mcp_progress memory_delete_relations(struct mcp_call *call);
 
-/* --- memory_read.c --------------------------------------------------------------------------- */
+/* --- memory_read.c ---------------------------------------------------------------------------- */
 
 /* {"entities":[...],"relations":[...]}: everything; a new reference. Observations by age. Tasks,
  * messages and documents are no part of it. */
@@ -62,7 +62,7 @@ void memory_query_init(struct memory_query *q, const char *text);
 bool memory_matches(const struct memory_query *q, const char *text);
 void memory_query_release(struct memory_query *q);
 
-/* --- memory_first_start.c -------------------------------------------------------------------------- */
+/* --- memory_first_start.c --------------------------------------------------------------------- */
 
 /* Takes in the file of the reference server, unless that was done before: what was deleted since
  * then must not come back. A file that is not there is no error. */

@@ -51,7 +51,7 @@ void mcp_notify(struct mcp_server *v, const char *method, json_t *params);
 /* A parameter that has to be a string; NULL: it was refused. */
 const char *mcp_param(struct mcp_server *v, const struct request *r, const char *name);
 
-/* --- tool_calls.c ---------------------------------------------------------------------------------- */
+/* --- tool_calls.c ----------------------------------------------------------------------------- */
 
 void mcp_tools_list(struct mcp_server *v, const struct request *r);
 void mcp_tools_call(struct mcp_server *v, const struct request *r);
@@ -60,7 +60,7 @@ void mcp_calls_tick(struct mcp_server *v, uint64_t now_ms, bool last);
 bool mcp_calls_cancel(struct mcp_server *v, const json_t *id);
 bool mcp_calls_known(const struct mcp_server *v, const json_t *id);
 
-/* --- resources.c ---------------------------------------------------------------------------------- */
+/* --- resources.c ------------------------------------------------------------------------------ */
 
 void mcp_resources_list(struct mcp_server *v, const struct request *r);
 void mcp_resources_templates(struct mcp_server *v, const struct request *r);

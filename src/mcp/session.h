@@ -60,7 +60,7 @@ struct mcp_agent *mcp_call_agent(struct mcp_call *call);
 /* Refuses the call with the handle's last error. */
 void mcp_call_fail(struct mcp_call *call, const strata *s);
 void mcp_call_error(struct mcp_call *call, const strata_error *error);
-/* --- what agents hold (renewals.c) ---------------------------------------------------------------- */
+/* --- what agents hold (renewals.c) ------------------------------------------------------------ */
 
 /* Reserves the paths, or (they are held already) begins the term anew. */
 int mcp_reserve(struct mcp_session *x, struct mcp_agent *a, const char *pattern, bool shared,

@@ -1,0 +1,99 @@
+/* cmd_doctor.c - `strata doctor`: check and repair. */
+#include "cli/cli.h"
+#include "cli/git_records.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct examination {
+    struct cli *c;
+    unsigned bad;
+};
+
+static int visit_finding(void *arg, const strata_finding *f)
+{
+    struct examination *x = arg;
+    const char *word = f->fixed           ? "fixed"
+                       : f->severity == 0 ? "ok"
+                       : f->severity == 1 ? "note"
+                                          : "broken";
+    x->bad += f->severity >= 2 && !f->fixed;
+    const char *path = f->path != NULL ? f->path : "";
+    if (x->c->json) {
+        json_t *o = json_pack("{s:s,s:o,s:o,s:b}", "severity",
+                              f->severity == 0   ? "ok"
+                              : f->severity == 1 ? "note"
+                                                 : "broken",
+                              "what", cli_json_text(f->what, strlen(f->what)), "path",
+                              cli_json_text(path, strlen(path)), "fixed", f->fixed);
+        return cli_append(x->c->list, o);
+    }
+    if (x->c->quiet && f->severity == 0)
+        return 0;
+    (void)printf("%-7s", word);
+    cli_put_text(stdout, f->what, strlen(f->what), 0);
+    if (path[0] != '\0') {
+        (void)fputs(" (", stdout);
+        cli_put_text(stdout, path, strlen(path), 0);
+        (void)putchar(')');
+    }
+    (void)putchar('\n');
+    return 0;
+}
+
+static void visit_missing(void *arg, const char *what)
+{
+    const strata_finding f = {.severity = 1, .what = what};
+    (void)visit_finding(arg, &f);
+}
+
+/* A log that cannot be written to any more is mended before anything can be looked at: opening
+ * it, or the flush that every write begins with, says so. */
+static int repair_if_damaged(struct cli *c)
+{
+    strata_options options = cli_open_options(c);
+    strata_error error = {0};
+    strata *s = NULL;
+    int code = strata_open(c->dir, &options, &s, &error);
+    if (code == STRATA_OK && !strata_is_read_only(s)) {
+        code = strata_check(s);
+        error = *strata_last_error(s);
+    }
+    strata_close(s);
+    if (code != STRATA_DAMAGED)
+        return code == STRATA_OK ? 0 : cli_fail_with(c, code, &error);
+    code = strata_repair(c->dir, &options, &error);
+    if (code != STRATA_OK)
+        return cli_fail_with(c, code, &error);
+    cli_note(c, "the damaged end of the log was moved to quarantine; records behind it come back "
+                "with `strata merge-state` from a copy that has them");
+    return 0;
+}
+
+int cmd_doctor(struct cli *c)
+{
+    bool fix = cli_given(c, OPT_FIX);
+    struct examination x = {.c = c};
+    int status = fix ? repair_if_damaged(c) : 0;
+    if (status == 0)
+        status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_doctor(c->s, fix, visit_finding, &x);
+    if (code == STRATA_OK || code == STRATA_DAMAGED)
+        git_records_check(c->dir != NULL ? c->dir : ".", strata_state_dir(c->s), visit_missing, &x);
+    if (code != STRATA_OK && code != STRATA_DAMAGED)
+        return cli_fail(c, code);
+    status = strata_code_exit(code);
+    if (c->json) {
+        int printed =
+            cli_json(c, json_pack("{s:b,s:O}", "healthy", code == STRATA_OK, "findings", c->list));
+        return printed != 0 ? printed : status;
+    }
+    if (code == STRATA_OK)
+        (void)puts("the workspace is in order");
+    else
+        (void)printf("%u %s to be mended%s\n", x.bad, x.bad == 1 ? "thing has" : "things have",
+                     fix ? " by a person" : "; what can be repaired: strata doctor --fix");
+    return status;
+}
