@@ -129,10 +129,12 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
     if (status != 0 || closed != 0)
         return status != 0 ? status : closed;
     export_notes(c, name, &counts);
-    if (o->path == NULL || !c->json)
+    /* Scripts rely on it: beads has its summary also after `--output -`. */
+    const char *file = wants_beads(c) ? c->options[OPT_OUTPUT] : o->path;
+    if (file == NULL || !c->json)
         return 0;
     return cli_json(c,
-                    json_pack("{s:s, s:s, s:I, s:I, s:I, s:I, s:I, s:I}", "file", o->path, "format",
+                    json_pack("{s:s, s:s, s:I, s:I, s:I, s:I, s:I, s:I}", "file", file, "format",
                               name, "lines", (json_int_t)counts.lines, "pending",
                               (json_int_t)counts.pending, "left_out", (json_int_t)counts.left_out,
                               "reshaped", (json_int_t)counts.reshaped, "tasks_left_out",

@@ -127,7 +127,7 @@ int import_plan_finish(struct import_plan *p);
 /* How much of a record's size one operation takes at most, as escaped JSON. Bytes. */
 size_t import_op_size(const strata_op *op);
 
-/* --- into a workspace (import_io.c) -------------------------------------------------------- */
+/* --- into a workspace (import_io.c) ----------------------------------------------------------- */
 
 /* Reads a whole file (NULL: standard input); a failure sets the import's error. The caller frees *bytes in every case. */
 int import_read(struct import *im, const char *path, char **bytes, size_t *n);

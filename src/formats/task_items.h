@@ -1,8 +1,8 @@
 /*
  * task_items.h - tasks of other trackers on their way into the workspace and out of it:
- *   task_items.c   what was read
- *   beads.c   JSON Lines as the tracker beads writes them
- *   markdown_tasks.c   Markdown lists; markdown_table.c: tables in them
+ *   task_items.c      what was read
+ *   beads.c           JSON Lines as the tracker beads writes them
+ *   markdown_tasks.c  Markdown lists; markdown_table.c: tables in them
  */
 #ifndef ST_FORMATS_TASK_ITEMS_H
 #define ST_FORMATS_TASK_ITEMS_H
