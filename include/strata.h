@@ -99,6 +99,8 @@ typedef struct strata_init_result {
  * Makes a workspace in dir (idempotent). In a clone of a Git repository whose remotes carry a
  * workspace already, makes another copy of that one. STRATA_UNAVAILABLE: a remote could not be asked
  * whether it does, and no other one does; nothing was made. STRATA_NOT_FOUND: `join` carries none.
+ * STRATA_INVALID: the file system cannot hold a state. After STRATA_OK, the message and the hint of
+ * *error are empty, or a warning about the file system.
  */
 int strata_init(const char *dir, const strata_init_options *options, strata_init_result *result,
                 strata_error *error);
@@ -111,9 +113,7 @@ typedef struct strata_options {
     uint64_t incarnation;  /* which start of the agent; 0: none */
     uint32_t wait_ms;      /* longest wait for a lock or a flush; 0: 10,000 */
     bool read_only;
-    uint32_t index_gap; /* bring the index up to date only when it lacks more records than this;
-                              fewer are read from the log. 0: always. For one of many processes that
-                              live long and call strata_idle(): about 1,000, else about 50 */
+    uint32_t index_gap; /* ignored; it stays for programs that set it */
 } strata_options;
 
 /* Opens the workspace that dir (NULL: $STRATA_DIR, else the current directory) or one of its
@@ -204,8 +204,7 @@ int strata_write(strata *s, const strata_op *ops, size_t count, unsigned flags,
 /* Returns when everything that was written here before, by anybody, is on disk. */
 int strata_flush(strata *s);
 
-/* For who has nothing else to do: brings the index up to date where it lacks so many records that the next
- * command would notice (64), unless somebody else is at it. Waits for nobody. */
+/* Brings the index up to date, so that the next read need not. Does nothing if another process is at it. */
 int strata_idle(strata *s);
 
 /* The agent (of the options) is alive and, with a status, does this now. A repeated status only
@@ -631,10 +630,11 @@ typedef struct strata_task_end {
 #define STRATA_TASK_RETRIES 5
 
 /* Takes the best ready one of the query (view, limit, after: not used); with `end` (NULL: none) ends
- * another in the same step. STRATA_TIMEOUT: nothing was to be had within wait_ms; the message says
+ * another one first. STRATA_TIMEOUT: no task was free within wait_ms; the message says
  * why. term_ms 0: an hour, extended by whatever the agent does here. run: 0, or from
  * strata_run_begin(): then the claim ends with the process, or with the term before: who lives on
- * renews it. */
+ * renews it. STRATA_UNAVAILABLE also if a read timed out. After any error, out->ended says whether
+ * the end is recorded. */
 int strata_task_next(strata *s, const strata_task_query *query, uint64_t wait_ms, uint64_t term_ms,
                      uint64_t run, const strata_task_end *end, strata_task_taken *out);
 /* STRATA_TIMEOUT: somebody has it. STRATA_CONFLICT: it is finished. */
@@ -1014,7 +1014,7 @@ typedef struct strata_command {
     const char *tree;     /* of a reservation: which work tree its pattern (key) is of; an id */
     /* What came of it: "done"; "same": it was so already; "skipped": an alternative before it was had;
      * "refused", "mismatch", "stale", "held", "ended", "pruned", "person", "sealed", "invalid": not carried
-     * out. "": not known any more; of the latest 4,096 entries of a copy that decides it is. */
+     * out. "": the command is of a newer version. */
     const char *verdict;
 } strata_command;
 

@@ -27,22 +27,18 @@ kernel_sources = files(
   '../src/store/fault.c',
   '../src/store/log_append.c',
   '../src/store/log_boot.c',
-  '../src/store/log_commit.c',
   '../src/store/log_epoch.c',
   '../src/store/log_flush.c',
   '../src/store/log_identity.c',
   '../src/store/log_open.c',
   '../src/store/log_page.c',
-  '../src/store/log_post.c',
   '../src/store/log_present.c',
   '../src/store/log_read.c',
-  '../src/store/log_room.c',
   '../src/store/log_tail.c',
   '../src/store/log_witness.c',
   '../src/store/mend.c',
   '../src/store/mend_fork.c',
   '../src/store/mend_rewrite.c',
-  '../src/store/shared.c',
 )
 
 explore = executable('explore', 'spec.c', 'explore_check.c', 'explore.c',
@@ -56,14 +52,14 @@ test('explore-tasks', executable('explore_tasks',
 test_log_sim = executable('test_log_sim',
   sim_sources, kernel_sources, 'log_model.c', 'log_cases.c', 'test_log_sim.c',
   include_directories: [inc, test_inc], dependencies: xxhash, link_with: core,
-  c_args: ['-DST_SEGMENT_SIZE=4096', '-DST_LINES_SIZE=1024', '-DST_POSTS=3', '-DST_POST_SIZE=256',
-    '-DST_CROWD=1', '-DST_ROOM_SIZE=2000', '-DST_ROOM_AFTER=1'])
+  c_args: ['-DST_SEGMENT_SIZE=4096'])
 test('log-sim', test_log_sim, timeout: 600, priority: 90)
 
 test('kill-log', executable('kill_log', kernel_sources, '../src/store/env_posix.c',
-    '../src/store/env_machine.c', 'kill_log.c',
+    '../src/store/env_machine.c',
+    '../src/store/group.c', 'kill_log.c',
     include_directories: [inc, test_inc], dependencies: xxhash, link_with: core,
-    c_args: ['-DST_SEGMENT_SIZE=4096', '-DST_CROWD=1', '-DST_ROOM_SIZE=2000', '-DST_ROOM_AFTER=1']), timeout: 300, priority: 80)
+    c_args: ['-DST_SEGMENT_SIZE=4096']), timeout: 300, priority: 80)
 
 
 # Are the tests able to fail? With a sanitizer the archives of this directory cannot be used.
@@ -117,7 +113,7 @@ foreach name : ['cli', 'files', 'queue', 'transfer', 'readonly', 'sync', 'git_re
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
     timeout: 900)
 endforeach
-foreach name : ['mishaps', 'machines']
+foreach name : ['mishaps', 'machines', 'disks']
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
     timeout: 300)
 endforeach
@@ -140,9 +136,11 @@ test('demo', files('demo.sh'), depends: [fleet, strata], timeout: 300,
   env: environment({'BUILD': meson.project_build_root()}))
 
 # The library on real directories and processes; the clock and the boot id can be set.
-lib_wraps = {'task_ends': ['-Wl,--wrap=st_claims_uncopied']}
+lib_wraps = {'task_ends': ['-Wl,--wrap=st_claims_uncopied'],
+  'ledger_timeouts': ['-Wl,--wrap=st_strong_begin,--wrap=st_strong_peek,--wrap=st_strong_submit']}
 foreach t : ['write', 'merge', 'index', 'identity', 'mend', 'kill', 'claims', 'operations', 'tasks',
-    'task_ends', 'gap', 'views', 'queue', 'files', 'documents', 'view_merge', 'fetched', 'version']
+    'ledger_timeouts',
+    'task_ends', 'handles', 'views', 'queue', 'files', 'documents', 'view_merge', 'fetched', 'version']
   test('lib-' + t, executable('test_lib_' + t, 'test_lib_' + t + '.c', 'lib_world.c', 'file_tools.c',
       include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
       link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix'] + lib_wraps.get(t, [])), timeout: 300)
@@ -264,6 +262,7 @@ test('document-histories', executable('document_histories', 'document_histories.
 test('explore-document', executable('explore_document', 'explore_document.c',
     include_directories: inc, dependencies: xxhash, link_with: [files_library, store, core]),
   timeout: 600, priority: 80)
+test('commits', files('commits.py'), env: cli_env, depends: strata, timeout: 300)
 # Real merges, where they are: they are no part of the project.
 test('document-merges', executable('document_merges', 'document_merges.c',
     include_directories: inc, dependencies: xxhash, link_with: [files_library, store, core]),

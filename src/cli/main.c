@@ -5,6 +5,7 @@
  * no time zone, no allocation for the command line. A signal ends the program as the shell
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
+#include "cli/bus.h"
 #include "cli/child.h"
 #include "cli/cli.h"
 
@@ -106,6 +107,7 @@ int main(int argc, char **argv)
     /* A parent may have had it ignored; a reader that leaves early ends us quietly, unless there is
      * something to be told of what was recorded. */
     (void)signal(SIGPIPE, only_tells(&c) || endless ? SIG_DFL : SIG_IGN);
+    bus_catch(&c, !only_tells(&c), cli_has(c.command, CLI_WRAPS));
     if (status == 0)
         status = run(&c);
     else if (cli_has(c.command, CLI_WRAPS))

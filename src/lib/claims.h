@@ -14,7 +14,7 @@
  *
  * Terms. A claim taken by a command that ends lasts an hour (ST_CLAIM_TERM_MS) and is extended by
  * any command of that agent: st_claims_touch(), which strata_open() calls. A process that lives on
- * takes short terms and renews; it may lock a run file besides (st_claims_run_begin): when it is
+ * takes short terms and renews; it may lock a run file besides (strata_run_begin): when it is
  * dead, its claims are free at once. A claim is over with its run or its term, whichever is first.
  *
  * Functions return STRATA_OK or a code with its message in the handle. Strings given out are lent
@@ -36,8 +36,8 @@ struct st_claim {
     const char *name, *holder; /* of the last grant; "" when nobody ever had it */
     uint64_t token;            /* of the last grant; 0: never given out */
     uint64_t incarnation, run;
-    bool held;   /* its term lasts, and the process of its run lives */
-    bool back;   /* taken now: its last holder had given it back */
+    bool held;      /* its term lasts, and the process of its run lives */
+    bool none_free; /* not taken, and no fault: every name is held or has ended */
     bool outrun; /* not taken: one that was seen to be free was somebody's when it was asked for */
     enum st_claim_outcome outcome;
     uint64_t since_ms, left_ms; /* left_ms: until it lapses */
@@ -53,35 +53,19 @@ struct st_claim_end {
 };
 
 /*
- * Takes the first of the names, which stand in order of preference, that is free, as one entry with
- * one flush. Where others take at the same time, any of the first `equal` ones is as good as the
- * first. out->token != 0: taken. STRATA_TIMEOUT: none is free, somebody has them; STRATA_CONFLICT:
- * the only name given is done or failed (with an end: STRATA_TIMEOUT). term_ms 0: ST_CLAIM_TERM_MS. run: from
- * st_claims_run_begin(), or 0.
- *
- * `end` (may be NULL) is reported in the same entry. When it is refused that is the result
- * (STRATA_CONFLICT), and out->token tells whether the next was taken all the same.
+ * Takes the first free one of the names, which stand in order of preference, as one entry with one
+ * flush. The entry asks for up to `wanted` free ones (at most ST_CLAIMS_MAX), as other processes may
+ * be faster. STRATA_TIMEOUT: none is free; STRATA_CONFLICT: the only name given is done or failed.
+ * term_ms 0: ST_CLAIM_TERM_MS. run: from strata_run_begin(), or 0.
  */
-int st_claims_take(strata *s, const char *const *names, size_t count, size_t equal,
-                   uint64_t term_ms, uint64_t run, const struct st_claim_end *end,
-                   struct st_claim *out);
+int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
+                   uint64_t term_ms, uint64_t run, struct st_claim *out);
 
-/* The same for one that was free a moment ago: nothing is looked up before. STRATA_TIMEOUT: others
- * were faster. */
-int st_claims_take_free(strata *s, const char *name, uint64_t term_ms, uint64_t run,
-                        const struct st_claim_end *end, struct st_claim *out);
-
-/* Which of the names are free, in order, at most `max`. What has lapsed but nobody has said so is not;
- * nor is this a promise: only taking it is one. */
-int st_claims_free(strata *s, const char *const *names, size_t count, size_t max, size_t *out,
-                   size_t *found);
-/* The next look at what is taken looks for dead processes, too. */
-void st_claims_probe(strata *s);
 /* Another number whenever a claim may have changed, without opening the ledger; 0: none since the system
  * started. */
 uint64_t st_claims_moves(const strata *s);
-/* How things stand; out has `count` elements. Writes nothing. */
-int st_claims_look(strata *s, const char *const *names, size_t count, struct st_claim *out);
+/* How a claim stands. Writes nothing. */
+int st_claims_look(strata *s, const char *name, struct st_claim *out);
 /* What an agent holds (NULL: everybody), by name. The visitor must not call the handle. */
 int st_claims_held_each(strata *s, const char *agent,
                         int (*visit)(void *arg, const struct st_claim *c), void *arg);
@@ -116,9 +100,5 @@ void st_claims_touch(strata *s);
 
 /* touch.c: an agent took a claim of this term. */
 void st_claims_touch_from(strata *s, uint64_t term_ms);
-
-/* A run file, locked as long as *fd is open here or in a child. */
-int st_claims_run_begin(strata *s, uint64_t *run, int *fd);
-void st_claims_run_end(strata *s, uint64_t run, int fd);
 
 #endif

@@ -1,7 +1,8 @@
 /* handle.c - opening and closing a workspace; errors and notices. */
 #include "lib/internal.h"
 
-#include "lib/task.h"
+#include "lib/claims.h"
+#include "store/mount.h"
 #include "strong/strong.h"
 #include "sync/sync.h"
 
@@ -82,6 +83,17 @@ int st_lib_fault(strata *s, const struct st_fault *fault)
 void st_lib_hint(strata *s, const char *hint)
 {
     snprintf(s->error.hint, sizeof s->error.hint, "%s", hint);
+}
+
+int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint)
+{
+    if (code != STRATA_TIMEOUT && code != STRATA_UNAVAILABLE && code != STRATA_NO_SPACE &&
+        code != STRATA_READ_ONLY)
+        return code;
+    st_lib_fail(s, ST_OUTCOME_UNKNOWN, "%s, but a later step failed (%s)", recorded,
+                strata_code_name(code));
+    st_lib_hint(s, hint);
+    return STRATA_OUTCOME_UNKNOWN;
 }
 
 const strata_error *strata_last_error(const strata *s)
@@ -165,8 +177,6 @@ static enum st_code options_apply(strata *s, const strata_options *o, struct st_
     }
     if (ST_HAS(o, incarnation))
         s->incarnation = o->incarnation;
-    if (ST_HAS(o, index_gap))
-        s->index_gap = o->index_gap;
     return ST_OK;
 }
 
@@ -229,8 +239,6 @@ void strata_close(strata *s)
 {
     if (s == NULL)
         return;
-    if (s->unsettled)
-        (void)st_task_settle(s); /* else the next command does */
     st_files_close(s);
     st_strong_close(s->strong);
     st_index_close(s->index);
@@ -238,13 +246,11 @@ void strata_close(strata *s)
         st_marks_release(s);
     if (s->slot_fd >= 0)
         close(s->slot_fd);
-    st_pool_release(s);
     st_log_close(&s->log);
     st_read_scratch_release(&s->read);
     st_arena_reset(&s->arena);
     free(s->names);
     free(s->held.list);
-    free(s->hand);
     free(s->dir);
     free(s);
 }
@@ -275,39 +281,24 @@ static int lib_open_index(strata *s)
     enum st_code code = s->index == NULL ? st_index_open(&s->index, &s->log, &fault) : ST_OK;
     if (code != ST_OK)
         return st_lib_fault(s, &fault);
-    st_index_set_gap(s->index, s->index_gap);
     return STRATA_OK;
 }
 
-static int lib_begin(strata *s, const char *entity)
+int st_lib_begin(strata *s)
 {
     st_arena_reset(&s->arena);
     int opened = lib_open_index(s);
     if (opened != STRATA_OK)
         return opened;
-    enum st_code code =
-        entity != NULL ? st_index_begin_for(s->index, st_str_of(entity)) : st_index_begin(s->index);
+    enum st_code code = st_index_begin(s->index);
     st_lib_log_notices(s);
     return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
-}
-
-int st_lib_begin(strata *s)
-{
-    return lib_begin(s, NULL);
-}
-
-int st_lib_begin_for(strata *s, const char *entity)
-{
-    return lib_begin(s, entity);
 }
 
 void st_lib_end(strata *s)
 {
     st_index_end(s->index);
 }
-
-/* As many as a command reads in less time than its start takes. */
-#define LEFT_WHEN_IDLE 64
 
 int strata_idle(strata *s)
 {
@@ -316,7 +307,7 @@ int strata_idle(strata *s)
     int code = lib_open_index(s);
     if (code != STRATA_OK)
         return code;
-    enum st_code got = st_index_catch_up_beyond(s->index, LEFT_WHEN_IDLE);
+    enum st_code got = st_index_catch_up(s->index, 0);
     /* Somebody else has the lock, to do the same. */
     return got == ST_OK || got == ST_UNAVAILABLE ? STRATA_OK : st_lib_index_fault(s, got);
 }
@@ -381,6 +372,7 @@ static enum st_code init_lock(const char *state, int *fd, struct st_fault *fault
     char path[ST_PATH_SIZE + 16];
     if (mkdir(state, 0777) < 0 && errno != EEXIST)
         return st_fail_system(fault, -errno, "cannot create %s", state);
+    st_group_begin(state, st_find_group(state));
     snprintf(path, sizeof path, "%s/init.lock", state);
     *fd = open(path, O_CREAT | O_RDWR | O_CLOEXEC, 0666);
     if (*fd < 0)
@@ -526,6 +518,10 @@ int strata_init(const char *dir, const strata_init_options *options, strata_init
     snprintf(identity, sizeof identity, "%s/identity", result->state_dir);
     bool exists = code == ST_OK && access(identity, F_OK) == 0;
     uint64_t workspace = 0;
+    struct st_fault warning = {0};
+    if (code == ST_OK && st_mount_judge(result->state_dir, !dry, &warning) == ST_MOUNT_UNFIT &&
+        !exists)
+        return fault_into(error, &warning);
     if (code == ST_OK && !exists)
         code = init_discover(dir != NULL ? dir : ".", options, dry, result, &workspace, &fault);
     if (code == ST_OK && !dry && !exists)
@@ -537,5 +533,8 @@ int strata_init(const char *dir, const strata_init_options *options, strata_init
         result->created = true;
         result->joined = workspace != 0;
     }
-    return code == ST_OK ? STRATA_OK : fault_into(error, &fault);
+    warning.code = ST_OK;
+    if (code == ST_OK && error == NULL)
+        return STRATA_OK;
+    return fault_into(error, code == ST_OK ? &warning : &fault);
 }

@@ -9,7 +9,6 @@
  *   tasks.c      tasks: names, adding, changing      task_read.c   reading one
  *   task_list.c  lists, counts                       task_ready.c  what is ready, best first
  *   task_graph.c what waits for what, cycles         task_next.c   taking the best that is ready
- *   task_pool.c  what all who take share of it
  *   task_claims.c taking a certain one, ending them
  *   task_import.c  from other trackers
  *   task_copy.c  from the ledger into the channels
@@ -30,7 +29,7 @@
  *   append.c     a line at the end       watch.c      waiting for edits
  *   ignore.c     what Git is told of them
  *   strong.c, operations.c, locks.c, coordinator.c, claims.c, touch.c   layer 3, see strong.h
- *   status.c     status, agents, merge
+ *   status.c     status, merge           agents.c     which agents are alive
  *   doctor.c     checking and repairing
  *   version.c    which version of Strata each copy runs
  *   sync.c       exchange through Git
@@ -40,6 +39,7 @@
 
 #include "core/task.h"
 #include "store/arena.h"
+#include "store/group.h"
 #include "store/index.h"
 #include "store/log.h"
 #include "strata.h"
@@ -50,7 +50,6 @@
 
 struct st_intake;
 struct st_strong;
-struct st_marks;
 struct st_files;
 
 /* Notices are told once; more than these at one open would be noise. */
@@ -67,23 +66,18 @@ struct st_held {
     size_t count;
 };
 
-struct st_hand; /* task_next.c */
-struct st_pool; /* task_pool.c */
-
 struct strata {
     struct st_log log;
     struct st_strong *strong; /* NULL until layer 3 is used */
     struct st_index *index;   /* NULL until something is read */
     char agent[ST_AGENT_SIZE_MAX + 1];
     uint64_t incarnation;
-    uint32_t index_gap;
     strata_error error;
     char notices[ST_NOTICES_MAX][256];
     size_t notice_count, notice_next;
     struct st_arena arena; /* lent to the caller until the next call */
     struct st_read_scratch read;
-    struct st_marks *marks; /* NULL until one is needed */
-    int marks_fd, slot_fd;  /* -1: not open */
+    int marks_fd, slot_fd; /* -1: not open */
     char last_status[ST_STATUS_SIZE_MAX + 1];
     char workspace_id[17], replica_id[17];
     char *dir;              /* the directory it was opened from; NULL: none is known */
@@ -93,17 +87,10 @@ struct strata {
     uint64_t claims_copied; /* see claims.h: how far this handle knows the outbox copied */
     size_t claims_untold;   /* of these, how many it has not told */
     struct st_dot claims_by;
-    unsigned claim_spread;    /* claims.c: among how many of the first to choose; 0, 1: none */
-    struct st_hand *hand;     /* task_next.c; NULL: none yet */
-    struct st_pool *pool;     /* task_pool.c; NULL: none yet */
-    uint64_t claim_probed_ns; /* claims.c: when it was last looked who lives */
-    size_t task_window;       /* task_claims.c: how many of the first to look at; 0: the least */
-    uint64_t settled_ns;      /* task_copy.c: when it was last looked what is to be copied */
-    bool unsettled;           /* this handle has ended a task and not yet told so */
-    uint64_t touch_ns;        /* when the agent's claims may need an extension; 0: at once */
-    struct st_held held;      /* as of the last look */
-    char *names;              /* the file `names`, see status.c; NULL: not read yet */
-    uint64_t version_told;    /* version.c: the epoch in which others were told it; 0: not known */
+    uint64_t touch_ns;     /* when the agent's claims may need an extension; 0: at once */
+    struct st_held held;   /* as of the last look */
+    char *names;           /* the file `names`, see status.c; NULL: not read yet */
+    uint64_t version_told; /* version.c: the epoch in which others were told it; 0: not known */
 };
 
 /* --- errors: each returns the negative code --------------------------------------------------- */
@@ -123,6 +110,9 @@ static inline int st_lib_no_memory(strata *s)
     st_lib_fail(s, ST_NO_MEMORY, "out of memory");
     return ST_NO_MEMORY;
 }
+/* For a step that follows a write. A code that says "nothing was recorded" becomes
+ * STRATA_OUTCOME_UNKNOWN; the message begins with `recorded`. Other codes pass. */
+int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint);
 void st_lib_hint(strata *s, const char *hint);
 void st_lib_notice(strata *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Notices about what the log did when it was opened or locked. */
@@ -144,6 +134,9 @@ bool st_find_exclude(const char *root, char out[ST_PATH_SIZE]);
 
 /* The directory that all work trees of the repository around `dir` share. */
 bool st_find_repository(const char *dir, char out[ST_PATH_SIZE]);
+/* The group that shares a state directory: by its own mode, else core.sharedRepository, else the mode of its
+ * parent. May start git. */
+struct st_group st_find_group(const char *state);
 
 /* --- status.c: taking in ------------------------------------------------------------------------ */
 
@@ -193,8 +186,6 @@ const char *st_lib_replica_name(strata *s, uint64_t replica);
 
 /* Opens the index if need be and begins a read; resets the arena unless keep. */
 int st_lib_begin(strata *s);
-/* The same, for reading the attributes of one entity and nothing else. */
-int st_lib_begin_for(strata *s, const char *entity);
 void st_lib_end(strata *s);
 int st_lib_index_fault(strata *s, enum st_code code);
 /* Checks a name given by the caller. */
@@ -235,10 +226,6 @@ enum st_code st_task_may_take(strata *s, const strata_task_query *q, struct st_s
                               bool *may);
 /* Copies into the channels what the ledger has accepted, and decides about reports. */
 int st_task_settle(strata *s);
-/* Whether the channel has what the ledger keeps of this one, up to a position. Within a read. */
-enum st_code st_task_copied(strata *s, const char *entity, uint64_t position, bool *copied);
-/* The same as st_task_settle() unless it was done a moment ago: for who goes on, and will. */
-int st_task_settle_soon(strata *s);
 /* Whether an agent's name is one on a certain copy. */
 static inline bool st_task_assigned(const char *agent)
 {
@@ -257,7 +244,7 @@ void st_mark_set(strata *s, const char *entity, const char *attribute, struct st
 /* The agent was shown this attribute. */
 void st_mark_read(strata *s, const strata_attribute *a, const struct st_attribute *from);
 
-/* Writes the marks to their file and forgets them. */
+/* Closes their file. */
 void st_marks_release(strata *s);
 
 /* --- files.c ---------------------------------------------------------------------------------- */

@@ -75,7 +75,9 @@ static int try_begin(strata *s, struct begin *b)
     if (b->term_ms != 0)
         entry[1].deadline = st_strong_deadline(s->strong, b->term_ms * ST_NS_PER_MS);
     int code = st_lib_submit(s, entry, b->only_grant ? 2 : 3, b->results);
-    b->granted = code == STRATA_OK && b->results[1].verdict == ST_VERDICT_DONE &&
+    /* The ledger grants a proposed operation also after a proposal with other parameters. */
+    b->granted = code == STRATA_OK && b->results[0].verdict != ST_VERDICT_MISMATCH &&
+                 b->results[1].verdict == ST_VERDICT_DONE &&
                  (b->only_grant || b->results[2].verdict == ST_VERDICT_DONE);
     return code;
 }
@@ -112,8 +114,8 @@ static int try_again(strata *s, struct begin *b, strata_operation *operation,
     return code == STRATA_OK ? st_operation_look(s, key, operation, known) : code;
 }
 
-/* A key that was new with this entry has no more history than this. */
-static int new_operation(strata *s, const struct begin *b, strata_operation *out)
+/* What the entry itself says of the operation. A new key has no more history than this. */
+static int granted_operation(strata *s, const struct begin *b, strata_operation *out)
 {
     struct st_command propose = propose_of(b);
     struct st_operation o = {
@@ -139,17 +141,21 @@ static int answer(strata *s, struct begin *b, strata_op_answer *out)
 {
     struct st_known_operation known = {.state = ST_OPERATION_NONE};
     int code = try_begin(s, b);
-    if (code == STRATA_OK && b->results[0].verdict == ST_VERDICT_STALE)
-        return st_lib_replaced(s);
-    bool is_new = b->granted && b->results[0].before == ST_OPERATION_NONE;
-    if (code == STRATA_OK && is_new)
-        code = new_operation(s, b, &out->operation);
-    else if (code == STRATA_OK && b->granted)
-        code = st_operation_look(s, b->request->key, &out->operation, &known);
-    else if (code == STRATA_OK)
-        code = try_again(s, b, &out->operation, &known);
     if (code != STRATA_OK)
         return code;
+    if (b->results[0].verdict == ST_VERDICT_STALE)
+        return st_lib_replaced(s);
+    bool is_new = b->results[0].verdict == ST_VERDICT_DONE;
+    if (!b->granted)
+        code = try_again(s, b, &out->operation, &known);
+    else if (!is_new)
+        code = st_operation_look(s, b->request->key, &out->operation, &known);
+    /* A grant stands also if its history cannot be read: an error would leave it in doubt. */
+    if (b->granted && (code != STRATA_OK || known.state == ST_OPERATION_NONE))
+        code = granted_operation(s, b, &out->operation);
+    if (code != STRATA_OK)
+        return st_lib_after_write(s, code, "the request is in the ledger",
+                                  "it did not run; ask again with the same key");
     out->answer = b->granted ? STRATA_OP_RUN : answer_of(&known, b->results[0].verdict);
     return STRATA_OK;
 }
@@ -169,6 +175,73 @@ static int begin_run(strata *s, struct begin *b, strata_op_answer *out)
     return code;
 }
 
+/* Whether the ledger knows the key, or has pruned it, and would hear this agent. It waits for no flush,
+ * so that a new key loses no time. */
+static int peek_key(strata *s, struct st_command propose, bool *known, bool *pruned)
+{
+    struct st_head head;
+    struct st_operation o;
+    bool stale = false;
+    if (st_strong_peek(s->strong) != ST_OK)
+        return st_lib_strong_fault(s);
+    struct st_ledger *ledger = st_strong_ledger(s->strong);
+    propose.agent = st_str_of(s->agent);
+    propose.incarnation = s->incarnation;
+    enum st_code got = st_operation_read(ledger, propose.key, &o);
+    *pruned = got == ST_NOT_FOUND;
+    if (*pruned)
+        got = st_pruned_read(ledger, propose.key, &o.state, &o.ended_ms);
+    if (got == ST_OK)
+        got = st_ledger_speaker_stale(ledger, &propose, &stale);
+    if (got == ST_OK)
+        got = st_head_read(ledger, &head);
+    *known = got == ST_OK && !stale && !head.sealed;
+    return st_lib_strong_end(s, got == ST_NOT_FOUND ? ST_OK : got);
+}
+
+/* Whether asking for the operation could change it. */
+static bool needs_entry(const struct st_known_operation *known)
+{
+    switch (known->state) {
+    case ST_OPERATION_NONE:
+        return true;
+    case ST_OPERATION_PROPOSED:
+        return !known->needs_approval || known->approved;
+    case ST_OPERATION_GRANTED:
+    case ST_OPERATION_EXECUTING: /* a term of another boot begins anew with an entry */
+        return !known->alive || known->run == 0;
+    default:
+        return may_reissue(known);
+    }
+}
+
+/* Answers a request that changes nothing, without an entry. That is linearizable: on the copy that
+ * decides, a read sees every entry that was ordered before it, and only durable ones. */
+static int answer_by_reading(strata *s, const struct begin *b, strata_op_answer *out,
+                             bool *answered)
+{
+    struct st_command propose = propose_of(b);
+    struct st_known_operation known;
+    bool is_known = false, pruned = false;
+    int code = st_lib_decides(s);
+    if (code == STRATA_OK)
+        code = peek_key(s, propose, &is_known, &pruned);
+    if (code != STRATA_OK || !is_known)
+        return code;
+    code = st_operation_look(s, b->request->key, &out->operation, &known);
+    if (code != STRATA_OK)
+        return code;
+    enum st_verdict verdict = ST_VERDICT_SAME;
+    if (known.state == ST_OPERATION_NONE)
+        verdict = pruned ? ST_VERDICT_PRUNED : verdict;
+    else if (memcmp(known.parameters, propose.parameters, sizeof known.parameters) != 0)
+        verdict = ST_VERDICT_MISMATCH;
+    *answered = verdict != ST_VERDICT_SAME || !needs_entry(&known);
+    if (*answered)
+        out->answer = answer_of(&known, verdict);
+    return STRATA_OK;
+}
+
 static int check_term(strata *s, uint64_t term_ms)
 {
     return term_ms <= ST_TERM_MS_MAX ? STRATA_OK
@@ -186,41 +259,30 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
     if (code == STRATA_OK && ST_HAS(request, term_ms))
         code = check_term(s, request->term_ms);
     if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+        code = st_lib_strong_open_writable(s);
     if (code != STRATA_OK)
         return code;
-    if (s->log.read_only)
-        return st_lib_fail(s, ST_READ_ONLY,
-                           "the state in %s is read-only here; nothing was "
-                           "recorded",
-                           s->log.dir);
     struct begin b = {
         .request = request,
         .term_ms = ST_HAS(request, term_ms) ? request->term_ms : 0,
         .only_grant = ST_HAS(request, only_grant) && request->only_grant,
         .fd = -1,
     };
-    return begin_run(s, &b, out);
+    bool answered = false;
+    code = answer_by_reading(s, &b, out, &answered);
+    return code != STRATA_OK || answered ? code : begin_run(s, &b, out);
 }
 
 /* --- ending ----------------------------------------------------------------------------------- */
 
-/* The file of an executor that is gone. That of the operation begun last is known; it serves again when
- * nobody will ask whether this one is alive. */
-static void end_run(strata *s, const char *key, int executor, const struct st_ledger_result *r)
+/* The file of an executor that is gone. That of the operation begun last is known. */
+static void end_run(strata *s, const char *key, int executor)
 {
     strata_operation o;
     struct st_known_operation known = {.run = s->op_run};
     bool mine = s->op_run != 0 && executor == s->op_fd;
-#ifdef ST_DEFECT_RUN_KEPT_IN_DOUBT
-    bool over = true;
-#else
-    bool over = r->verdict == ST_VERDICT_DONE && r->state == ST_OPERATION_COMMITTED;
-#endif
     close(executor);
-    if (mine && over)
-        st_strong_run_keep(s->strong, known.run);
-    else if (mine || st_operation_look(s, key, &o, &known) == STRATA_OK)
+    if (mine || st_operation_look(s, key, &o, &known) == STRATA_OK)
         st_strong_run_clear(s->strong, known.run);
     s->op_run = 0;
 }
@@ -248,14 +310,12 @@ static int not_accepted(strata *s, const struct st_command *c, const struct st_l
 static int end_with(strata *s, struct st_command *c, int executor)
 {
     struct st_ledger_result result;
-    int code = st_lib_name(s, "key", c->key.p);
-    if (code == STRATA_OK)
-        code = st_lib_strong_open(s);
+    int code = st_lib_strong_open_for(s, "key", c->key.p);
     if (code == STRATA_OK)
         code = st_lib_submit(s, c, 1, &result);
     /* Only now: until the report is on disk, the executor counts as alive. */
     if (executor >= 0 && code == STRATA_OK)
-        end_run(s, c->key.p, executor, &result);
+        end_run(s, c->key.p, executor);
     if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE || result.verdict == ST_VERDICT_SAME)
         return code;
     return not_accepted(s, c, &result);

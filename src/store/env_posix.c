@@ -1,13 +1,15 @@
-/* env_posix.c - the operating system as struct st_env: Linux system calls, nothing added. */
+/* env_posix.c - the operating system as struct st_env: Linux system calls. */
 #include "store/env.h"
 
 #include "store/env_machine.h"
+#include "store/group.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/futex.h>
+#include <linux/magic.h>
 #include <sched.h>
 #include <stdio.h>
 #include <string.h>
@@ -21,6 +23,10 @@
 #include <unistd.h>
 
 #define NS_PER_S 1000000000u
+
+#ifndef MADV_POPULATE_WRITE
+#define MADV_POPULATE_WRITE 23
+#endif
 
 static int result(int r)
 {
@@ -79,16 +85,6 @@ static int posix_ftruncate(void *ctx, int fd, uint64_t size)
 {
     (void)ctx;
     return result(ftruncate(fd, (off_t)size));
-}
-
-static int posix_allocate(void *ctx, int fd, uint64_t size)
-{
-    (void)ctx;
-    int r;
-    do
-        r = result(fallocate(fd, 0, 0, (off_t)size));
-    while (r == -EINTR);
-    return r == -ENOSYS ? -EOPNOTSUPP : r;
 }
 
 static int info_of(int dirfd, const char *path, int flags, struct st_file_info *out)
@@ -167,7 +163,10 @@ static int posix_unlink(void *ctx, const char *path)
 static int posix_mkdir(void *ctx, const char *path)
 {
     (void)ctx;
-    return result(mkdir(path, 0777));
+    int r = result(mkdir(path, 0777));
+    if (r == 0)
+        st_group_follow(path); /* the views of a linked work tree lie outside the state */
+    return r;
 }
 
 static int posix_sync_directory(void *ctx, const char *path)
@@ -222,7 +221,19 @@ static int posix_map(void *ctx, int fd, size_t size, bool writable, void **out)
     if (p == MAP_FAILED)
         return -errno;
     *out = p;
-    return 0;
+    struct statfs fs;
+    bool in_place =
+        fstatfs(fd, &fs) == 0 && (fs.f_type == EXT4_SUPER_MAGIC || fs.f_type == TMPFS_MAGIC);
+    return in_place ? 0 : ST_MAP_COPIES;
+}
+
+/* Linux before 5.14 cannot tell, and answers EINVAL. */
+static int posix_map_prepare(void *ctx, void *p, size_t size)
+{
+    (void)ctx;
+    size_t before = (uintptr_t)p % (size_t)sysconf(_SC_PAGESIZE);
+    int r = result(madvise((char *)p - before, before + size, MADV_POPULATE_WRITE));
+    return r == -EFAULT ? -ENOSPC : 0;
 }
 
 static void posix_unmap(void *ctx, void *p, size_t size)
@@ -247,12 +258,6 @@ static void posix_futex_wake_all(void *ctx, uint32_t *word)
 {
     (void)ctx;
     syscall(SYS_futex, word, FUTEX_WAKE, INT_MAX, NULL, NULL, 0);
-}
-
-static void posix_futex_wake_one(void *ctx, uint32_t *word)
-{
-    (void)ctx;
-    syscall(SYS_futex, word, FUTEX_WAKE, 1, NULL, NULL, 0);
 }
 
 static uint64_t clock_ns(clockid_t clock)
@@ -308,7 +313,6 @@ const struct st_env *st_env_posix(void)
         .pwrite = posix_pwrite,
         .fdatasync = posix_fdatasync,
         .ftruncate = posix_ftruncate,
-        .allocate = posix_allocate,
         .fstat = posix_fstat,
         .stat = posix_stat,
         .look = posix_look,
@@ -321,10 +325,10 @@ const struct st_env *st_env_posix(void)
         .lock_try = posix_lock_try,
         .unlock = posix_unlock,
         .map = posix_map,
+        .map_prepare = posix_map_prepare,
         .unmap = posix_unmap,
         .futex_wait = posix_futex_wait,
         .futex_wake_all = posix_futex_wake_all,
-        .futex_wake_one = posix_futex_wake_one,
         .wall_ms = posix_wall_ms,
         .boot_ns = posix_boot_ns,
         .sleep_ns = posix_sleep_ns,

@@ -8,6 +8,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 /* In the name of the file, too: releases with different rows may work in one workspace at the same time. */
 #define INDEX_VERSION 7
@@ -111,14 +112,21 @@ static int note_wal_pages(void *arg, sqlite3 *db, const char *name, int pages)
 
 static enum st_code database_open(struct st_index *x, const char *path, bool read_only)
 {
-    int flags = SQLITE_OPEN_NOMUTEX |
-                (read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
-    if (sqlite3_open_v2(path, &x->db, flags, NULL) != SQLITE_OK)
+    int flags = SQLITE_OPEN_NOMUTEX | (read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE);
+    int result = sqlite3_open_v2(path, &x->db, flags, NULL);
+    if (result == SQLITE_CANTOPEN && !read_only) {
+        /* SQLite would create it closed to the group. Its other files get the mode of this one. */
+        (void)mknod(path, S_IFREG | 0666, 0);
+        sqlite3_close(x->db);
+        result = sqlite3_open_v2(path, &x->db, flags | SQLITE_OPEN_CREATE, NULL);
+    }
+    if (result != SQLITE_OK)
         return st_index_sql_fail(x, "open");
+    if (x->log->copies_on_write)
+        st_index_guard_shm(x->db);
     /* Checkpoints are writes: they happen under the index lock, never on closing. */
     sqlite3_db_config(x->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
     sqlite3_wal_hook(x->db, note_wal_pages, x);
-    x->commits = 0;
     sqlite3_busy_timeout(x->db, ST_INDEX_WAIT_MS);
     return st_index_run(x, "PRAGMA synchronous=NORMAL", "open");
 }
@@ -191,8 +199,7 @@ static enum st_code open_create(struct st_index *x, const char *path)
         code = st_index_run(x, schema, "create");
         if (code == ST_OK)
             code = index_remove(x, OLD_NAME); /* a process of that release makes it anew */
-    }
-    else if (code == ST_OK && version != INDEX_VERSION)
+    } else if (code == ST_OK && version != INDEX_VERSION)
         code = ST_DAMAGED;
     if (code != ST_DAMAGED)
         return code;

@@ -30,6 +30,19 @@ void st_page_set_tail(struct st_page *page, const struct st_tail *tail)
     uint32_t changes = st_atomic_load(&page->tail_changes);
     memcpy(&page->tail[(changes + 1) % 2], tail, sizeof *tail);
     st_atomic_store(&page->tail_changes, changes + 1);
+    st_atomic_add(&page->changes, 1u);
+}
+
+bool st_page_can_store(const struct st_log *log)
+{
+    return !log->copies_on_write ||
+           log->env->map_prepare(log->env->ctx, log->page, sizeof *log->page) == 0;
+}
+
+enum st_code st_log_no_space(struct st_log *log)
+{
+    st_fail(&log->fault, ST_NO_SPACE, "no space left on the disk of %s", log->dir);
+    return st_hint(&log->fault, "free some disk space and %s again", log->full ? "start" : "try");
 }
 
 enum st_code st_page_map(struct st_log *log)
@@ -63,6 +76,7 @@ enum st_code st_page_map(struct st_log *log)
     if (r < 0)
         return log->read_only ? ST_OK : st_fail_system(&log->fault, r, "cannot map %s", path);
     log->page = p;
+    log->copies_on_write = r == ST_MAP_COPIES;
     log->page_inode = info.inode;
     log->looked_ns = env->boot_ns(env->ctx);
     return ST_OK;
@@ -86,11 +100,9 @@ void st_page_begin(struct st_log *log, const struct st_tail *tail)
     memcpy(page->boot_id, log->boot_id, 16);
     st_atomic_store(&page->boot_time, st_boot_time(log));
     st_atomic_store(&page->epoch, log->identity.epoch);
-    st_atomic_add(&page->changes, 1u);
     st_page_set_tail(page, tail);
     st_atomic_store(&page->durable, st_mark(log->identity.epoch, tail->counter));
     st_atomic_store(&page->magic, ST_PAGE_MAGIC);
     st_atomic_add(&page->wake, 1u);
     log->env->futex_wake_all(log->env->ctx, &page->wake);
-    st_posts_wake(log, log->identity.epoch, UINT64_MAX);
 }

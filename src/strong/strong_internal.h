@@ -15,7 +15,6 @@
 
 #include "core/command.h"
 #include "store/log.h"
-#include "store/shared.h"
 #include "strong/strong.h"
 
 /* Entries between two rows that say where one lies: as many are read in vain at the worst. */
@@ -25,14 +24,12 @@ struct st_strong {
     struct st_order *order; /* taken */
     const struct st_env *env;
     char run_dir[ST_PATH_SIZE]; /* "": none */
-    uint64_t spare_run;         /* run.c: a file that serves again; 0: none */
     bool swept;                 /* run.c: this handle has looked for what others left */
     struct st_ledger ledger;
     struct st_command_scratch scratch, event_scratch;
     struct st_buf raw[ST_ENTRY_COMMANDS_MAX];
     struct st_buf key, value; /* of our own rows */
     struct st_buf names;      /* of what is due */
-    bool looked;              /* for deadlines, since this handle was opened */
     struct st_fault fault;
 };
 
