@@ -18,14 +18,14 @@ xxhash = dependency('libxxhash')
 
 subdir('src')
 
-install_headers('include/strata.h')
+install_headers('include/strata.h', 'include/strata_limits.h')
 import('pkgconfig').generate(libstrata,
   name: 'strata',
   filebase: 'strata',
   description: 'Coordination for fleets of agents that share a workspace',
   libraries: [sqlite, xxhash])
 
-strata = executable('strata', cli_sources, mcp_sources, edge_sources, jsonl_sources,
+strata = executable('strata', cli_sources, mcp_sources, formats_sources, output_sources, jsonl_sources,
   include_directories: inc,
   dependencies: [jansson, sqlite],
   link_with: libstrata,

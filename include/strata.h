@@ -10,7 +10,7 @@
  *   - Texts are UTF-8 with a size in bytes beside them where they may be long; STRATA_NUL as
  *     size means "up to the NUL byte". Names (entities, attributes, counters): 1 to 255 bytes,
  *     no control characters, no space at either end. Agents: 1 to 64 of [A-Za-z0-9._-].
- *     Values: up to 65,536 bytes.
+ *     Values: up to 65,536 bytes. strata_limits.h names the limits.
  *   - What a function gives out by pointer is *lent*: valid until the next call on the handle,
  *     in a visitor until it returns. A visitor must not call the handle; it returns 0 to go on
  *     and anything else to stop (a negative code becomes the function's result).
@@ -23,6 +23,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+#include "strata_limits.h"
 
 #ifdef __cplusplus
 extern "C" {
@@ -152,9 +154,6 @@ typedef struct strata_op {
     bool link;     /* the value names an entity */
     int64_t delta; /* STRATA_COUNT: at most STRATA_DELTA_MAX either way */
 } strata_op;
-
-/* What every JSON reader has exactly. */
-#define STRATA_DELTA_MAX ((INT64_C(1) << 53) - 1)
 
 enum {
     STRATA_NO_FLUSH = 1, /* return before the write is on disk */
@@ -700,9 +699,6 @@ typedef struct strata_message {
     size_t data_size;
 } strata_message;
 
-/* Messages that wait in one inbox. */
-#define STRATA_INBOX_MAX 1000
-
 /* A message is for one agent, on every copy, until it is acknowledged. STRATA_NOT_FOUND: such an
  * agent was never heard of (create: send it all the same). STRATA_LIMIT: its inbox is full. */
 int strata_message_send(strata *s, const char *to, const char *text, size_t size, bool create,
@@ -1063,6 +1059,16 @@ typedef struct strata_reservation {
     bool shared;
     uint64_t token, left_ms, since_ms;
 } strata_reservation;
+
+#define STRATA_PATH_SIZE 4096 /* PATH_MAX, with the NUL byte */
+
+/* The root of the work tree that a directory (NULL: the current one) is in: what holds .git or
+ * .strata; else the directory itself. False: there is no such directory. */
+bool strata_work_tree(const char *dir, char tree[STRATA_PATH_SIZE]);
+
+/* The same for a file, which need not be there, and its path from that root. */
+bool strata_work_tree_of(const char *file, char tree[STRATA_PATH_SIZE],
+                         char path[STRATA_PATH_SIZE]);
 
 typedef struct strata_reserve_request {
     size_t size;

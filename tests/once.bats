@@ -112,7 +112,7 @@ EOF
 @test "other arguments under the same key: 113, nothing runs" {
     try 0 once --key k -- sh -c "$effect"
     try 113 once --key k -- sh -c "$effect" other
-    has "$stderr" "not run: k stands for a command with other arguments, which is committed"
+    has "$stderr" "not run: k stands for an action with other arguments, which is committed"
     has "$stderr" "if that is the same in other words, do not run it"
     ran 1
     mkdir elsewhere && cd elsewhere # the key is bound to the arguments, not to the directory
@@ -253,7 +253,7 @@ EOF
     try 0 op begin --key m --params @mail
     token=$output
     try 5 op begin --key m --params @mail
-    has "$stderr" "m: ann is at it"
+    has "$stderr" "m is being run by ann"
     try 3 op begin --key m --params other
     try 3 op report m --token "$token" --result early # not started
     has "$stderr" "strata op start comes before it"
@@ -291,7 +291,7 @@ EOF
     first=$output
     eventually_ends 5 op begin --key s
     try 7 op begin --key s
-    has "$stderr" "Do not retry and do not use another key"
+    has "$stderr" "do not retry and do not use another key"
     try 0 op begin --key f
     [ "$output" -gt "$first" ]
     try 3 op start f --token "$first"
@@ -399,7 +399,7 @@ EOF
     ran 1
     # What may be run again without asking anybody is not called a matter for a person.
     try 117 once --key i --class idempotent --timeout 200ms -- sleep 20
-    has "$stderr" "who asks for this one again runs it again"
+    has "$stderr" "the next call with this one runs it again"
     hasnt "$stderr" "do not retry"
     try 2 op list --state doubtful
     has "$stderr" "in_doubt"

@@ -10,7 +10,7 @@ import sys
 
 SOURCES = pathlib.Path(__file__).resolve().parent.parent / "src" / "cli"
 FUNCTION = re.compile(r"^[a-z][^\n;={]*?\b(\w+)\([^;{]*?\)\n\{\n(.*?)^\}", re.M | re.S)
-COMMAND = re.compile(r'^    \{"([a-z -]+)", ".*?\b(cmd_\w+), (?:true|false)\}', re.M | re.S)
+COMMAND = re.compile(r'^    \{"([a-z -]+)", ".*?\b(cmd_\w+), [A-Z0_| ]+\}', re.M | re.S)
 
 
 def reached(bodies, start):
@@ -29,16 +29,16 @@ def main():
     for path in SOURCES.glob("*.c"):
         for name, body in FUNCTION.findall(path.read_text(encoding="utf-8")):
             bodies[name] = bodies.get(name, "") + body  # static ones of one name: any of them
-    table = (SOURCES / "table.c").read_text(encoding="utf-8")
+    table = (SOURCES / "commands.c").read_text(encoding="utf-8")
     repeated = set(re.findall(r"\[(OPT_\w+)\] = \{[^}]*, true\}", table))
     commands = list(COMMAND.finditer(table))
     if len(commands) < 60:
-        sys.exit(f"only {len(commands)} commands found in table.c")
+        sys.exit(f"only {len(commands)} commands found in commands.c")
     dropped = 0
     for command in commands:
         text = reached(bodies, command[2])
         for option in sorted(set(re.findall(r"ON\((OPT_\w+)\)", command[0]))):
-            wanted = "repeated" if option in repeated else option
+            wanted = "repeated" if option in repeated else "limit" if option == "OPT_LIMIT" else option
             if not re.search(rf"\b{wanted}\b", text):
                 print(f"strata {command[1]}: {option} is taken, and nothing looks at it")
                 dropped += 1

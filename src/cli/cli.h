@@ -2,7 +2,7 @@
  * cli.h - what the files of the program `strata` share.
  *
  * The program stands on include/strata.h alone. main.c parses the command line by the one table
- * of commands (table.c) and calls the command's handler; help, completion scripts, suggestions
+ * of commands (commands.c) and calls the command's handler; help, completion scripts, suggestions
  * and man pages come from the same table.
  *
  * A handler is `int cmd_noun_verb(struct cli *c)` and returns the exit status. Data goes to
@@ -25,20 +25,14 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "edge/json.h"
-#include "edge/text.h"
+#include "output/json.h"
+#include "output/text.h"
 #include "strata.h"
-
-/* Limits of the public API, to name the argument that breaks one. Bytes. */
-#define CLI_NAME_SIZE_MAX   255
-#define CLI_AGENT_SIZE_MAX  64
-#define CLI_STATUS_SIZE_MAX 1024
-#define CLI_VALUE_SIZE_MAX  65536
 
 /* Lines of a listing unless --limit says otherwise: about what an agent reads with profit. */
 #define CLI_LIMIT_DEFAULT 50
 
-/* Every option of every command; table.c has name, argument and help. At most 128. */
+/* Every option of every command; commands.c has name, argument and help. At most 128. */
 enum cli_option_id {
     /* global: valid with every command, before and after it */
     OPT_AGENT,
@@ -81,7 +75,8 @@ enum cli_option_id {
     OPT_ENTITY,     /* export --entity */
     OPT_OUTPUT,
     OPT_MAN,
-    OPT_KEY, /* once */
+    OPT_ALL_HELP, /* help --all */
+    OPT_KEY,      /* once */
     OPT_CLASS,
     OPT_VALID_FOR,
     OPT_TIMEOUT,
@@ -169,6 +164,15 @@ struct cli_example {
     const char *what;
 };
 
+enum cli_trait {
+    CLI_OPENS = 1,    /* main() opens the workspace; other handlers check their arguments first */
+    CLI_AGENT = 2,    /* cli_open() fails if the agent has no name */
+    CLI_READS = 4,    /* records nothing that its caller asked for: a repeat is harmless */
+    CLI_WRAPS = 8,    /* exits with the status of the command that it runs */
+    CLI_ENDLESS = 16, /* runs for as long as its output has a reader */
+    CLI_HIDDEN = 32,  /* not in help, man pages and suggestions */
+};
+
 struct cli_command {
     const char *name;      /* "fact set" */
     const char *arguments; /* "ENTITY ATTRIBUTE VALUE"; "" when none */
@@ -178,16 +182,23 @@ struct cli_command {
     const char *details; /* paragraphs, separated by an empty line; NULL: none */
     struct cli_example examples[5];
     int (*run)(struct cli *c);
-    bool hidden;
+    unsigned traits; /* enum cli_trait */
 };
+
+static inline bool cli_has(const struct cli_command *command, enum cli_trait trait)
+{
+    return command != NULL && (command->traits & trait) != 0;
+}
 
 struct cli {
     const struct cli_command *command; /* NULL until it is known */
-    char **args;                       /* positional arguments of the command; borrowed */
+    char **args; /* positional arguments of the command, then NULL; borrowed */
     size_t arg_count;
     const char *options[OPT_COUNT];        /* argument, "" for one without; NULL: not given */
     const char *repeated[CLI_REPEATS_MAX]; /* of the option that can be repeated, all of them */
     size_t repeat_count;
+    uint64_t durations_ms[OPT_COUNT]; /* of the options that take a DURATION */
+    size_t limit; /* --limit or its default; 0: all, also if the command has no such option */
 
     /* from the global options and the environment */
     bool json, quiet, no_flush;
@@ -195,19 +206,31 @@ struct cli {
     const char *dir;       /* NULL: the current directory */
     const char *state_dir; /* NULL: found from dir */
     const char *agent;     /* set by cli_open(); NULL: none */
-    char agent_buffer[CLI_AGENT_SIZE_MAX + 1];
+    char agent_buffer[STRATA_AGENT_SIZE_MAX + 1];
 
+    /* the command's listing; see cli_list_next() */
+    json_t *list; /* with --json; main() owns it */
+    size_t listed;
+    bool more; /* than --limit */
+
+    json_t *texts;    /* owns what cli_text_read() has read */
     strata *s;        /* set by cli_open() */
     bool stdin_used;  /* some argument was `-` */
     uint64_t now_ms;  /* see cli_now() */
     int output_error; /* see cli_flush() */
 };
 
-/* --- table.c ---------------------------------------------------------------------------------- */
+/* --- commands.c ------------------------------------------------------------------------------- */
 
 extern const struct cli_option cli_options[OPT_COUNT];
 extern const struct cli_command cli_commands[];
 extern const size_t cli_command_count;
+
+/* The commands of a normal day, for `strata --help`. Both lists end with NULL. */
+struct cli_group {
+    const char *title, *commands[5];
+};
+extern const struct cli_group cli_everyday[];
 
 /* Names with their meaning, for help and man pages; end with a NULL name. */
 extern const struct cli_example cli_statuses[];
@@ -226,6 +249,8 @@ unsigned cli_edit_distance(const char *a, const char *b);
 
 /* --- options.c -------------------------------------------------------------------------------- */
 
+/* The option that "-n", "--name" or "--name=value" means for a command (NULL: for all), or NULL. */
+const struct cli_option *cli_option_find(const struct cli_command *command, const char *arg);
 /* Fills c->command, args and options from the command line; reorders argv. Returns an exit
  * status; says what is wrong. */
 int cli_parse(struct cli *c, int argc, char **argv);
@@ -235,8 +260,11 @@ static inline bool cli_given(const struct cli *c, enum cli_option_id id)
     return c->options[id] != NULL;
 }
 
-/* --limit: *limit lines, 0 for all. */
-int cli_limit(struct cli *c, size_t *limit);
+static inline uint64_t cli_ms(const struct cli *c, enum cli_option_id id, uint64_t default_ms)
+{
+    return cli_given(c, id) ? c->durations_ms[id] : default_ms;
+}
+
 /* A whole number from 0 to max, digits only. */
 int cli_number(struct cli *c, const char *what, const char *text, uint64_t max, uint64_t *out);
 /* "500ms", "10s", "5m", "2h", "7d", "1w"; a bare number means seconds. */
@@ -247,9 +275,8 @@ int cli_time(struct cli *c, const char *what, const char *text, bool end_of_day,
 /* A text argument: the argument itself, or what `@FILE` or `-` (standard input) has in it, less
  * one newline at the end; `@@x` is a literal `@x`. */
 struct cli_text {
-    const char *p; /* NUL-terminated */
+    const char *p; /* NUL-terminated; lives until the program ends */
     size_t n;
-    char *owned; /* memory of p, or NULL */
 };
 
 /* `what` names the argument in errors, max is its limit in bytes. */
@@ -258,7 +285,6 @@ int cli_text_read(struct cli *c, const char *what, const char *arg, size_t max,
 /* The same for what a command printed: any bytes, and of more than max the first max. */
 int cli_output_read(struct cli *c, const char *what, const char *arg, size_t max,
                     struct cli_text *out);
-void cli_text_release(struct cli_text *t);
 /* Refuses a name argument (never read from a file) that is empty or too long. */
 int cli_name_check(struct cli *c, const char *what, const char *name);
 /* The same for the first arguments, ENTITY and, if it is there, ATTRIBUTE. */
@@ -276,15 +302,11 @@ int cli_find_agent(struct cli *c);
 void cli_update_files(struct cli *c);
 /* What cli_open() opens with: for what has to open it in another way. */
 strata_options cli_open_options(const struct cli *c);
-/* As cli_fail(), for a call without a handle. */
-int cli_fail_with(struct cli *c, int code, const strata_error *error);
 /* Fails (usage) when no agent is known. After cli_open(). */
 int cli_need_agent(struct cli *c);
-/* --class, --token, and --term or --ttl: usage errors name the option. `list`: the command that shows the
- * token; NULL: none. */
-int cli_class(struct cli *c, int *out);
-int cli_valid_for(struct cli *c, int op_class, uint64_t *ms); /* 0 when it is not given */
-const char *cli_holder(const strata_operation *o);            /* or "somebody" */
+/* What `once` and `op begin` share: --key, --class, --valid-for, --needs-approval. */
+int cli_op_request(struct cli *c, strata_op_request *r);
+/* --token. `list`: the command that shows the token; NULL: none. */
 int cli_token(struct cli *c, const char *list, uint64_t *token);
 /* --result of an operation; of a long one the beginning, with a warning. */
 int cli_result(struct cli *c, struct cli_text *out);
@@ -295,6 +317,8 @@ int cli_result(struct cli *c, struct cli_text *out);
 int cli_flush(struct cli *c);
 /* The error of the last call on c->s to standard error (JSON with --json); its exit status. */
 int cli_fail(struct cli *c, int code);
+/* As cli_fail(), for a call without a handle. */
+int cli_fail_with(struct cli *c, int code, const strata_error *error);
 /* The same where it was recorded, and only what became of it could not be read: the exit status does not
  * invite to do it again. */
 int cli_recorded(struct cli *c);
@@ -315,20 +339,20 @@ void cli_notices(struct cli *c);
 /* Prints {"schema_version":1,"data":DATA} and a newline. Takes data (always; NULL means that
  * memory ran out). Returns an exit status. */
 int cli_json(struct cli *c, json_t *data);
-/* The end of a command that lists: with --json `list`, which is taken; else `none` is said where nothing was
- * printed. `code` is what the listing returned. */
-int cli_listed(struct cli *c, int code, json_t *list, size_t count, const char *none);
+/* Counts one more entry of the listing. False: --limit is reached, and the visitor must stop. */
+bool cli_list_next(struct cli *c);
+/* How many entries to ask for: one more than --limit shows whether there are more. 0: all. */
+size_t cli_list_limit(const struct cli *c);
+/* Takes the entry. Returns what a visitor returns: 0 or STRATA_NO_MEMORY. */
+int cli_append(json_t *list, json_t *entry);
+/* Ends a listing that returned `code`. With --json prints c->list, as the member `key` unless that is
+ * NULL. Otherwise notes `none` if the listing was empty. */
+int cli_listed(struct cli *c, int code, const char *key, const char *none);
 /* One JSON value on a line of its own. Takes it. */
 int cli_json_line(struct cli *c, json_t *value);
 json_t *cli_json_operation(const strata_operation *o);
 /* One line about an operation. */
 void cli_put_operation(struct cli *c, const strata_operation *o);
-/* Operations that wait for a person: in doubt, or to be approved. Prints them, or (list) adds them to
- * it; *count: how many. Where this copy has no ledger: none. */
-int cli_operations_waiting(struct cli *c, json_t *list, size_t *in_doubt, size_t *approval);
-/* Tasks that were tried again as often as they may be and have failed: into the list, or printed (at
- * most limit; 0: all). */
-int cli_tasks_given_up(struct cli *c, json_t *list, size_t limit, size_t *count);
 /* The end of a command that says only with --json whether its first argument, a `what`, is held with this
  * token. */
 int cli_held(struct cli *c, int code, const char *what, uint64_t token, bool held);
@@ -339,34 +363,34 @@ void cli_warn_elsewhere(struct cli *c, const strata_reservation *r);
 
 uint64_t cli_now(struct cli *c); /* wall clock, read once a command */
 
-/* The program's names for what it shares with the MCP server (edge/text.h, edge/json.h). */
-#define CLI_STAMP_SIZE     EDGE_STAMP_SIZE
-#define CLI_AGE_SIZE       EDGE_AGE_SIZE
-#define cli_stamp          edge_stamp
-#define cli_span           edge_span
-#define cli_clean          edge_clean
-#define cli_put_text       edge_put_text
-#define cli_put_name       edge_put_name
-#define cli_json_time      edge_json_time
-#define cli_json_text      edge_json_text
-#define cli_json_item      edge_json_item
-#define cli_json_attribute edge_json_attribute
-#define cli_json_event     edge_json_event
+/* The program's names for what it shares with the MCP server (output/text.h, output/json.h). */
+#define CLI_STAMP_SIZE     OUT_STAMP_SIZE
+#define CLI_AGE_SIZE       OUT_AGE_SIZE
+#define cli_stamp          out_stamp
+#define cli_span           out_span
+#define cli_clean          out_clean
+#define cli_put_text       out_put_text
+#define cli_put_name       out_put_name
+#define cli_json_time      out_json_time
+#define cli_json_text      out_json_text
+#define cli_json_item      out_json_item
+#define cli_json_attribute out_json_attribute
+#define cli_json_event     out_json_event
 
 static inline void cli_age(struct cli *c, uint64_t ms, char out[CLI_AGE_SIZE])
 {
-    edge_age(cli_now(c), ms, out);
+    out_age(cli_now(c), ms, out);
 }
 
 static inline void cli_put_origin(struct cli *c, FILE *f, const char *agent, const char *replica,
                                   uint64_t ms, bool where)
 {
-    edge_put_origin(f, cli_now(c), agent, replica, ms, where);
+    out_put_origin(f, cli_now(c), agent, replica, ms, where);
 }
 
 static inline void cli_put_attribute(struct cli *c, FILE *f, const strata_attribute *a)
 {
-    edge_put_attribute(f, cli_now(c), a);
+    out_put_attribute(f, cli_now(c), a);
 }
 
 /* --- cmd_op.c --------------------------------------------------------------------------------- */
@@ -381,13 +405,11 @@ int cli_known_here(struct cli *c, bool only);
 /* Refuses (usage) when an option is missing; `what` is its call. */
 int cli_need_option(struct cli *c, enum cli_option_id id, const char *what);
 
-/* --- complete.c, man.c, cmd_help.c ------------------------------------------------------------ */
+/* --- cmd_completion.c, man.c, cmd_help.c ------------------------------------------------------ */
 
 int cli_man(struct cli *c, const char *page);
 void cli_help_short(FILE *f, const struct cli_command *command); /* NULL: of the program */
 void cli_help_long(FILE *f, const struct cli_command *command);
-/* Prints text (paragraphs separated by an empty line) in lines of at most 78 columns. */
-void cli_help_wrap(FILE *f, const char *text, int indent);
 
 /* --- handlers --------------------------------------------------------------------------------- */
 
@@ -444,6 +466,8 @@ int cmd_lock_acquire(struct cli *c);
 int cmd_lock_renew(struct cli *c);
 int cmd_lock_release(struct cli *c);
 int cmd_lock_list(struct cli *c);
+int cmd_import(struct cli *c);
+int cmd_export(struct cli *c);
 int cmd_mcp(struct cli *c);
 int cmd_prime(struct cli *c);
 int cmd_hook(struct cli *c);
@@ -473,6 +497,7 @@ int cmd_untrack(struct cli *c);
 int cmd_append(struct cli *c);
 int cmd_watch(struct cli *c);
 int cmd_completion(struct cli *c);
+int cmd_complete(struct cli *c);
 int cmd_help(struct cli *c);
 
 #endif

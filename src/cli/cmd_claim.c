@@ -1,16 +1,13 @@
 /* cmd_claim.c - taking tasks and keeping them: next, claim, release, checkpoint. */
-#include "cli/task.h"
+#include "cli/cmd_task.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 static int read_term(struct cli *c, uint64_t *term_ms)
 {
-    *term_ms = 0;
-    if (!cli_given(c, OPT_TERM))
-        return 0;
-    int status = cli_duration(c, "--term", c->options[OPT_TERM], term_ms);
-    return status == 0 && *term_ms < 1000 ? cli_usage(c, "--term is at least 1s") : status;
+    *term_ms = cli_ms(c, OPT_TERM, 0);
+    return cli_given(c, OPT_TERM) && *term_ms < 1000 ? cli_usage(c, "--term is at least 1s") : 0;
 }
 
 static int print_taken(struct cli *c, const strata_task_taken *taken)
@@ -55,10 +52,8 @@ int task_take_next(struct cli *c, const strata_task_end *end)
     strata_task_query q = {
         .size = sizeof(q), .channel = c->options[OPT_CHANNEL], .agent = c->agent};
     strata_task_taken taken;
-    uint64_t wait_ms = 0, term_ms = 0;
+    uint64_t wait_ms = cli_ms(c, OPT_WAIT, 0), term_ms = 0;
     int status = read_term(c, &term_ms);
-    if (status == 0 && cli_given(c, OPT_WAIT))
-        status = cli_duration(c, "--wait", c->options[OPT_WAIT], &wait_ms);
     if (status == 0)
         status = cli_need_agent(c);
     if (status != 0)
@@ -79,8 +74,7 @@ int task_take_next(struct cli *c, const strata_task_end *end)
 
 int cmd_next(struct cli *c)
 {
-    int status = cli_open(c);
-    return status == 0 ? task_take_next(c, NULL) : status;
+    return task_take_next(c, NULL);
 }
 
 int cmd_claim(struct cli *c)
@@ -90,8 +84,6 @@ int cmd_claim(struct cli *c)
     int status = read_term(c, &term_ms);
     if (status == 0)
         status = cli_open(c);
-    if (status == 0)
-        status = cli_need_agent(c);
     if (status != 0)
         return status;
     int code = strata_task_claim(c->s, c->args[0], term_ms, 0, &taken);
@@ -127,13 +119,12 @@ int cmd_checkpoint(struct cli *c)
     if (status == 0 && !cli_given(c, OPT_CHECKPOINT_DATA))
         status = cli_usage(c, "checkpoint needs --data");
     if (status == 0)
-        status =
-            cli_text_read(c, "--data", c->options[OPT_CHECKPOINT_DATA], CLI_VALUE_SIZE_MAX, &text);
+        status = cli_text_read(c, "--data", c->options[OPT_CHECKPOINT_DATA], STRATA_VALUE_SIZE_MAX,
+                               &text);
     if (status == 0)
         status = cli_open(c);
     if (status == 0)
         status = answer(c, strata_task_checkpoint(c->s, c->args[0], token, text.p, text.n, 0),
                         "checkpoint kept");
-    cli_text_release(&text);
     return status;
 }

@@ -149,7 +149,7 @@ static int visit_command(void *arg, const strata_command *k)
     o->last = k->position;
     o->count++;
     if (o->list != NULL)
-        return json_array_append_new(o->list, command_json(k)) == 0 ? 0 : STRATA_NO_MEMORY;
+        return cli_append(o->list, command_json(k));
     put_command(k, k->alternative && o->wanted == k->position);
     if (k->alternative)
         o->wanted = k->position;
@@ -190,9 +190,6 @@ int cli_log_ops(struct cli *c, size_t limit, bool since, uint64_t after)
 int cmd_log_verify(struct cli *c)
 {
     strata_coordinator k;
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     int code = strata_log_verify(c->s, &k);
     if (code != STRATA_OK)
         return cli_fail(c, code);

@@ -9,6 +9,7 @@
  */
 #include "cli/child.h"
 #include "cli/cli.h"
+#include "output/once_advice.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -32,7 +33,6 @@ struct once {
     strata_op_request request;
     char *parameters;
     size_t parameters_size;
-    uint64_t timeout_ms, wait_ms;
     int class; /* as the ledger has it: of whoever came first */
     int nothing[NOTHING_MAX];
     size_t nothing_count;
@@ -83,43 +83,21 @@ static int read_parameters(struct once *o)
     return 0;
 }
 
-static int read_duration(struct cli *c, enum cli_option_id id, const char *what, uint64_t *ms)
-{
-    return cli_given(c, id) ? cli_duration(c, what, c->options[id], ms) : 0;
-}
-
 static int once_read(struct once *o)
 {
     struct cli *c = o->c;
-    uint64_t valid_ms = 0;
-    int class, status = cli_class(c, &class);
-    o->wait_ms = UINT64_MAX;
-    if (status == 0 && !cli_given(c, OPT_KEY))
-        status = cli_usage(c, "--key names what must not happen twice");
-    if (status == 0)
-        status = cli_valid_for(c, class, &valid_ms);
-    if (status == 0)
-        status = read_duration(c, OPT_TIMEOUT, "--timeout", &o->timeout_ms);
-    if (status == 0)
-        status = read_duration(c, OPT_WAIT, "--wait", &o->wait_ms);
+    int status = cli_op_request(c, &o->request);
     if (status == 0)
         status = read_nothing(o);
     if (status == 0)
         status = read_parameters(o);
     if (status != 0)
         return status;
-    if (cli_given(c, OPT_CHECK) && class != STRATA_QUERYABLE)
+    if (cli_given(c, OPT_CHECK) && o->request.op_class != STRATA_QUERYABLE)
         return cli_usage(c, "--check is for --class queryable");
     o->key = c->options[OPT_KEY];
-    o->request = (strata_op_request){
-        .size = sizeof o->request,
-        .key = o->key,
-        .parameters = o->parameters,
-        .parameters_size = o->parameters_size,
-        .op_class = class,
-        .valid_for_ms = valid_ms,
-        .needs_approval = cli_given(c, OPT_NEEDS_APPROVAL),
-    };
+    o->request.parameters = o->parameters;
+    o->request.parameters_size = o->parameters_size;
     int error = child_check(c->args[0]);
     if (error != 0)
         return cli_error(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
@@ -173,7 +151,7 @@ static int replay(struct once *o, const strata_operation *op)
     struct kept k;
     char stamp[CLI_STAMP_SIZE];
     cli_stamp(op->ended_ms, stamp);
-    const char *who = cli_holder(op);
+    const char *who = out_holder(op->holder);
     if (!result_parse(op, &k)) {
         cli_note(o->c, "not run again: %s was done %s (%s)%s%s; %s", o->key, stamp, who,
                  op->evidence[0] != '\0' ? ": " : "", op->evidence,
@@ -202,34 +180,14 @@ static bool means_nothing(const struct once *o, int status)
     return false;
 }
 
-/* again: the same key may be asked for again, which runs it anew. */
-static int say_unknown(struct once *o, const char *why, bool again)
-{
-    (void)cli_error(
-        o->c, STRATA_OUTCOME_UNKNOWN,
-        again ? "do not use another key; who asks for this one again runs it again, as its class "
-                "allows"
-              : "do not retry and do not use another key. A person has been asked (strata op list "
-                "--state in_doubt); go on with other work",
-        "%s: %s", o->key, why);
-    return child_wrapped(strata_code_exit(STRATA_OUTCOME_UNKNOWN));
-}
-
 /* Of our own run, which has ended. */
 static int in_doubt(struct once *o, const char *why)
 {
-    return say_unknown(o, why, o->class == STRATA_IDEMPOTENT || o->class == STRATA_KEYED);
-}
-
-static int unknown_since(struct once *o, uint64_t started_ms)
-{
-    char stamp[CLI_STAMP_SIZE] = "", why[120];
-    if (started_ms != 0) /* of a key that a forced move left unknown nobody knows */
-        cli_stamp(started_ms, stamp);
-    snprintf(why, sizeof why, "outcome unknown%s%s: %s", started_ms != 0 ? " since " : "", stamp,
-             started_ms != 0 ? "whoever ran it died, or could not say"
-                             : "it may have run where this copy cannot look any more");
-    return say_unknown(o, why, false);
+    bool repeatable = o->class == STRATA_IDEMPOTENT || o->class == STRATA_KEYED;
+    const char *next = repeatable ? "do not use another key; the next call with this one runs it "
+                                    "again, as its class allows"
+                                  : ONCE_ADVICE_IN_DOUBT;
+    return child_wrapped(cli_error(o->c, STRATA_OUTCOME_UNKNOWN, next, "%s: %s", o->key, why));
 }
 
 /* The command has ended, or never began. */
@@ -282,26 +240,19 @@ static int run(struct once *o, uint64_t token, int executor)
     snprintf(key, sizeof key, "STRATA_OP_KEY=%s", o->key);
     snprintf(fence, sizeof fence, "STRATA_FENCE=%" PRIu64, token);
     const char *const environment[] = {key, fence, NULL};
-    char **argv = calloc(o->c->arg_count + 1, sizeof *argv);
     struct child child = {
-        .argv = argv,
+        .argv = o->c->args,
         .environment = environment,
         .inherit_fd = executor,
-        .timeout_ms = o->timeout_ms,
+        .timeout_ms = cli_ms(o->c, OPT_TIMEOUT, 0),
         .keep = CHILD_KEEP_ONCE,
     };
-    bool ran = false;
-    if (argv != NULL) {
-        memcpy(argv, o->c->args, o->c->arg_count * sizeof *argv);
-        ran = child_run(&child);
-    }
-    if (!ran)
+    if (!child_run(&child))
         child.error = errno;
     if (child.output_error != 0)
         o->c->output_error = child.output_error;
     int status = finish(o, token, executor, &child);
     child_release(&child);
-    free(argv);
     return status;
 }
 
@@ -309,43 +260,15 @@ static int run(struct once *o, uint64_t token, int executor)
 
 static int answered(struct once *o, const strata_op_answer *a)
 {
-    struct cli *c = o->c;
-    const strata_operation *op = &a->operation;
-    switch (a->answer) {
-    case STRATA_OP_REPLAY:
-        return replay(o, op);
-    case STRATA_OP_DOUBT:
-        return unknown_since(o, op->started_ms);
-    case STRATA_OP_MISMATCH:
-        (void)cli_error(
-            c, STRATA_CONFLICT,
-            "if that is the same in other words, do not run it: `strata op show` says what "
-            "became of it. Another key is for another effect only",
-            "not run: %s stands for a command with other arguments, which is %s", o->key,
-            strata_op_state_name(op->state));
-        return child_wrapped(strata_code_exit(STRATA_CONFLICT));
-    case STRATA_OP_APPROVAL:
-        (void)cli_error(c, STRATA_TIMEOUT, "go on with other work and ask again later",
-                        "%s waits for a person to approve it (strata op approve %s)", o->key,
-                        o->key);
-        return child_wrapped(strata_code_exit(STRATA_TIMEOUT));
-    case STRATA_OP_PRUNED:
-        (void)cli_error(c, STRATA_CONFLICT,
-                        "do not use another key for the same; whether it is to happen once more "
-                        "under a new one is for a person to say",
-                        "not run: %s was known before; its result was pruned", o->key);
-        return child_wrapped(strata_code_exit(STRATA_CONFLICT));
-    case STRATA_OP_ENDED:
-        (void)cli_error(c, STRATA_CONFLICT, "a person can have it run again: strata op again",
-                        "not run: %s has %s%s%s; nothing happened", o->key,
-                        strata_op_state_name(op->state), op->evidence[0] != '\0' ? ": " : "",
-                        op->evidence);
-        return child_wrapped(strata_code_exit(STRATA_CONFLICT));
-    default:
-        (void)cli_error(c, STRATA_TIMEOUT, "ask again later; do not use another key",
-                        "%s is being run by %s", o->key, cli_holder(op));
-        return child_wrapped(strata_code_exit(STRATA_TIMEOUT));
-    }
+    if (a->answer == STRATA_OP_REPLAY)
+        return replay(o, &a->operation);
+    struct once_advice advice = once_advice(o->key, a);
+    bool later = a->answer == STRATA_OP_BUSY || a->answer == STRATA_OP_APPROVAL;
+    int code = a->answer == STRATA_OP_DOUBT ? STRATA_OUTCOME_UNKNOWN
+               : later                      ? STRATA_TIMEOUT
+                                            : STRATA_CONFLICT;
+    return child_wrapped(cli_error(o->c, code, advice.next, "%s%s",
+                                   code == STRATA_CONFLICT ? "not run: " : "", advice.state));
 }
 
 /* In doubt, and there is a command that knows: true when it said that it happened. */
@@ -375,7 +298,7 @@ static bool checked(struct once *o)
 
 static int once_run(struct once *o)
 {
-    uint64_t start = child_now_ms();
+    uint64_t start = child_now_ms(), wait_ms = cli_ms(o->c, OPT_WAIT, UINT64_MAX);
     bool asked = !cli_given(o->c, OPT_CHECK);
     for (;;) {
         strata_op_answer a;
@@ -390,7 +313,7 @@ static int once_run(struct once *o)
             if (checked(o))
                 continue;
         }
-        if (a.answer != STRATA_OP_BUSY || child_now_ms() - start >= o->wait_ms)
+        if (a.answer != STRATA_OP_BUSY || child_now_ms() - start >= wait_ms)
             return answered(o, &a);
         /* Only looking, until something changes: the ledger need not be written for that. */
         strata_operation op;
@@ -398,7 +321,7 @@ static int once_run(struct once *o)
             struct timespec t = {.tv_nsec = POLL_MS * 1000000L};
             nanosleep(&t, NULL);
             code = strata_op_get(o->c->s, o->key, &op);
-        } while (code == STRATA_OK && child_now_ms() - start < o->wait_ms &&
+        } while (code == STRATA_OK && child_now_ms() - start < wait_ms &&
                  (op.state == STRATA_OP_GRANTED || op.state == STRATA_OP_EXECUTING) && op.alive);
     }
 }

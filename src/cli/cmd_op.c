@@ -3,13 +3,12 @@
  * approve, reject, again.
  */
 #include "cli/cli.h"
+#include "output/once_advice.h"
 
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-static const char *const class_names[] = {"naked", "keyed", "queryable", "idempotent"};
 
 /* --- printing --------------------------------------------------------------------------------- */
 
@@ -48,7 +47,7 @@ json_t *cli_json_operation(const strata_operation *o)
 {
     json_t *j = json_pack(
         "{s:s,s:s,s:s,s:I,s:i,s:i,s:s,s:b,s:b,s:b,s:o,s:o,s:o,s:s,s:s}", "key", o->key, "state",
-        strata_op_state_name(o->state), "class", class_names[o->op_class & 3], "token",
+        strata_op_state_name(o->state), "class", once_classes[o->op_class & 3], "token",
         (json_int_t)o->token, "attempts", (int)o->attempts, "runs", (int)o->runs, "holder",
         o->holder, "needs_approval", (int)o->needs_approval, "approved", (int)o->approved, "alive",
         (int)o->alive, "proposed_at", cli_json_time(o->proposed_ms), "started_at",
@@ -84,59 +83,18 @@ void cli_put_operation(struct cli *c, const strata_operation *o)
     (void)putchar('\n');
 }
 
-/* --- what waits for a person ------------------------------------------------------------------ */
-
-struct waiting {
-    struct cli *c;
-    json_t *list;
-    bool print;
-    size_t count;
-};
-
-static int visit_waiting(void *arg, const strata_operation *o)
-{
-    struct waiting *w = arg;
-    if (o->state == STRATA_OP_PROPOSED && (!o->needs_approval || o->approved))
-        return 0;
-    w->count++;
-    if (w->list != NULL)
-        return json_array_append_new(w->list, cli_json_operation(o)) == 0 ? 0 : STRATA_NO_MEMORY;
-    if (w->print)
-        cli_put_operation(w->c, o);
-    return 0;
-}
-
-int cli_operations_waiting(struct cli *c, json_t *list, size_t *in_doubt, size_t *approval)
-{
-    bool print = list == NULL && !c->json && c->command->run == cmd_pending;
-    struct waiting doubts = {c, list, print, 0}, approvals = {c, list, print, 0};
-    int code = strata_op_each(c->s, STRATA_OP_IN_DOUBT, NULL, 0, visit_waiting, &doubts);
-    if (code == STRATA_OK)
-        code = strata_op_each(c->s, STRATA_OP_PROPOSED, NULL, 0, visit_waiting, &approvals);
-    *in_doubt = doubts.count;
-    *approval = approvals.count;
-    return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
-}
-
 /* --- list, show ------------------------------------------------------------------------------- */
-
-struct op_list {
-    struct cli *c;
-    json_t *list;
-    size_t limit, count;
-};
 
 static int visit_operation(void *arg, const strata_operation *o)
 {
-    struct op_list *l = arg;
-    if (l->limit != 0 && l->count == l->limit) {
-        cli_note(l->c, "there are more: --limit N, or --after KEY");
+    struct cli *c = arg;
+    if (!cli_list_next(c)) {
+        cli_note(c, "there are more: --limit N, or --after KEY");
         return 1;
     }
-    l->count++;
-    if (l->list != NULL)
-        return json_array_append_new(l->list, cli_json_operation(o)) == 0 ? 0 : STRATA_NO_MEMORY;
-    cli_put_operation(l->c, o);
+    if (c->json)
+        return cli_append(c->list, cli_json_operation(o));
+    cli_put_operation(c, o);
     return 0;
 }
 
@@ -157,26 +115,21 @@ static int read_state(struct cli *c, int *state)
 
 int cmd_op_list(struct cli *c)
 {
-    struct op_list l = {.c = c};
     int state, status = read_state(c, &state);
-    if (status == 0)
-        status = cli_limit(c, &l.limit);
     if (status == 0)
         status = cli_open(c);
     if (status == 0)
         status = cli_known_here(c, false);
     if (status != 0)
         return status;
-    if (c->json)
-        l.list = json_array();
-    int code = strata_op_each(c->s, state, c->options[OPT_AFTER], 0, visit_operation, &l);
-    return cli_listed(c, code, l.list, l.count, "no operations");
+    int code = strata_op_each(c->s, state, c->options[OPT_AFTER], 0, visit_operation, c);
+    return cli_listed(c, code, NULL, "no operations");
 }
 
 static void put_in_full(struct cli *c, const strata_operation *o)
 {
     cli_put_operation(c, o);
-    (void)printf("class %s, token %llu, attempts %u, runs %u\n", class_names[o->op_class & 3],
+    (void)printf("class %s, token %llu, attempts %u, runs %u\n", once_classes[o->op_class & 3],
                  (unsigned long long)o->token, o->attempts, o->runs);
     if (o->evidence[0] != '\0')
         (void)printf("%s%s%s\n", o->person, o->person[0] != '\0' ? ": " : "", o->evidence);
@@ -278,7 +231,6 @@ int cmd_op_settle(struct cli *c)
                       strata_op_settle(c->s, c->args[0], outcome, person, c->options[OPT_EVIDENCE],
                                        result.p, result.n),
                       c->args[0]);
-    cli_text_release(&result);
     return status;
 }
 

@@ -2,7 +2,6 @@
  * cmd_reserve.c - reservations of paths, and `fence`.
  */
 #include "cli/cli.h"
-#include "edge/tree.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -10,11 +9,12 @@
 #define TERM_MS_DEFAULT (3600ull * 1000)
 
 /* The root of the work tree here. */
-static int find_tree(struct cli *c, char out[EDGE_PATH_SIZE])
+static int find_tree(struct cli *c, char out[STRATA_PATH_SIZE])
 {
-    return edge_tree(c->dir, out) ? 0
-                                  : cli_error(c, STRATA_NOT_FOUND, NULL, "there is no directory %s",
-                                              c->dir != NULL ? c->dir : ".");
+    return strata_work_tree(c->dir, out)
+               ? 0
+               : cli_error(c, STRATA_NOT_FOUND, NULL, "there is no directory %s",
+                           c->dir != NULL ? c->dir : ".");
 }
 
 bool cli_is_refused(const struct cli *c, const strata_reservation *r)
@@ -30,15 +30,13 @@ static json_t *reservation_json(struct cli *c, const strata_reservation *r)
                      cli_json_time(cli_now(c) + r->left_ms));
 }
 
-static void put_reservation(struct cli *c, const strata_reservation *r)
+static void put_reservation(const strata_reservation *r)
 {
     char left[CLI_AGE_SIZE];
-    (void)c;
     cli_span(r->left_ms, left);
     cli_put_text(stdout, r->pattern, strlen(r->pattern), 0);
-    (void)printf(": %s%s, token %" PRIu64 ", for another %s",
-                 r->holder[0] != '\0' ? r->holder : "somebody", r->shared ? ", shared" : "",
-                 r->token, left);
+    (void)printf(": %s%s, token %" PRIu64 ", for another %s", out_holder(r->holder),
+                 r->shared ? ", shared" : "", r->token, left);
     if (!r->here)
         (void)fputs(", in another work tree", stdout);
     if (r->reason[0] != '\0') {
@@ -56,7 +54,7 @@ void cli_warn_elsewhere(struct cli *c, const strata_reservation *r)
         cli_warn(c,
                  "%s has reserved %s in another work tree: its files are not these, but a "
                  "merge of both may conflict",
-                 r->holder[0] != '\0' ? r->holder : "somebody", r->pattern);
+                 out_holder(r->holder), r->pattern);
 }
 
 static int visit_elsewhere(void *arg, const strata_reservation *r)
@@ -67,16 +65,12 @@ static int visit_elsewhere(void *arg, const strata_reservation *r)
 
 int cmd_reserve(struct cli *c)
 {
-    char tree[EDGE_PATH_SIZE];
+    char tree[STRATA_PATH_SIZE];
     uint64_t token;
-    strata_reserve_request r = {.size = sizeof r, .ttl_ms = TERM_MS_DEFAULT};
+    strata_reserve_request r = {.size = sizeof r, .ttl_ms = cli_ms(c, OPT_TTL, TERM_MS_DEFAULT)};
     int status = find_tree(c, tree);
-    if (status == 0 && cli_given(c, OPT_TTL))
-        status = cli_duration(c, "--ttl", c->options[OPT_TTL], &r.ttl_ms);
     if (status == 0)
         status = cli_open(c);
-    if (status == 0)
-        status = cli_need_agent(c);
     if (status != 0)
         return status;
     r.tree = tree;
@@ -96,26 +90,23 @@ int cmd_reserve(struct cli *c)
 
 struct listing {
     struct cli *c;
-    json_t *list;
-    size_t count;
     bool others; /* somebody else has it, here */
 };
 
 static int visit(void *arg, const strata_reservation *r)
 {
     struct listing *l = arg;
-    l->count++;
+    l->c->listed++;
     l->others = l->others || cli_is_refused(l->c, r);
-    if (l->list != NULL)
-        return json_array_append_new(l->list, reservation_json(l->c, r)) == 0 ? 0
-                                                                              : STRATA_NO_MEMORY;
-    put_reservation(l->c, r);
+    if (l->c->json)
+        return cli_append(l->c->list, reservation_json(l->c, r));
+    put_reservation(r);
     return 0;
 }
 
 static int list(struct cli *c, const char *path, bool *others)
 {
-    char tree[EDGE_PATH_SIZE];
+    char tree[STRATA_PATH_SIZE];
     struct listing l = {.c = c};
     int status = find_tree(c, tree);
     if (status == 0)
@@ -124,11 +115,9 @@ static int list(struct cli *c, const char *path, bool *others)
         status = cli_known_here(c, path != NULL);
     if (status != 0)
         return status;
-    if (c->json)
-        l.list = json_array();
     int code = strata_reserve_each(c->s, tree, path, NULL, visit, &l);
     *others = l.others;
-    return cli_listed(c, code, l.list, l.count,
+    return cli_listed(c, code, NULL,
                       path != NULL ? "nobody has reserved it" : "nothing is reserved");
 }
 
@@ -147,7 +136,7 @@ int cmd_reserve_list(struct cli *c)
 
 int cmd_reserve_release(struct cli *c)
 {
-    char tree[EDGE_PATH_SIZE];
+    char tree[STRATA_PATH_SIZE];
     uint64_t token;
     int status = cli_token(c, "strata reserve list", &token);
     if (status == 0)
@@ -174,7 +163,7 @@ int cli_held(struct cli *c, int code, const char *what, uint64_t token, bool hel
 int cmd_fence(struct cli *c)
 {
     uint64_t token;
-    int status = cli_number(c, "TOKEN", c->args[1], (UINT64_C(1) << 53) - 1, &token);
+    int status = cli_number(c, "TOKEN", c->args[1], STRATA_NUMBER_MAX, &token);
     if (status == 0)
         status = cli_open(c);
     if (status != 0)

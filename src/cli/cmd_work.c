@@ -4,10 +4,10 @@
  * Each task is claimed for a short term, which is renewed while the command lives, and with the
  * worker's run file, which the command inherits: when both have died, the task is free at once; when
  * the worker is stopped, as soon as the term has passed. A command whose worker died, or whose term
- * could not be renewed, is ended before the term is (guard.h).
+ * could not be renewed, is ended before the term is (child_watchdog.h).
  */
 #include "cli/child.h"
-#include "cli/task.h"
+#include "cli/cmd_task.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -19,7 +19,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define WRAPPED         110
 #define TERM_MS_DEFAULT 30000
 /* How long one look for work waits before signals are looked at. */
 #define WAIT_STEP_MS 1000
@@ -95,8 +94,8 @@ static void store_checkpoint(struct worker *w)
          st.st_mtim.tv_nsec == w->checkpointed.tv_nsec))
         return;
     FILE *f = fopen(w->checkpoint, "re");
-    text = malloc(CLI_VALUE_SIZE_MAX + 1);
-    size_t n = f != NULL && text != NULL ? fread(text, 1, CLI_VALUE_SIZE_MAX + 1, f) : 0;
+    text = malloc(STRATA_VALUE_SIZE_MAX + 1);
+    size_t n = f != NULL && text != NULL ? fread(text, 1, STRATA_VALUE_SIZE_MAX + 1, f) : 0;
     if (f != NULL)
         (void)fclose(f);
     uint64_t asked_ms = child_now_ms();
@@ -209,7 +208,7 @@ static int do_task(struct worker *w)
                           .tick = tick,
                           .tick_arg = w,
                           .tick_ms = w->term_ms / 5,
-                          .keep = CLI_VALUE_SIZE_MAX + 1};
+                          .keep = STRATA_VALUE_SIZE_MAX + 1};
     w->lost = false;
     int code = strata_task_get(w->c->s, w->task.id, &t);
     if (code != STRATA_OK)
@@ -265,37 +264,27 @@ static int work(struct worker *w)
 
 static int read_options(struct cli *c, struct worker *w)
 {
-    int status = 0;
-    w->term_ms = TERM_MS_DEFAULT;
+    w->term_ms = cli_ms(c, OPT_TERM, TERM_MS_DEFAULT);
+    w->retry_in_ms = cli_ms(c, OPT_RETRY_IN, 0);
+    w->wait_ms = cli_ms(c, OPT_WAIT, 0);
     w->waits_for_ever = !cli_given(c, OPT_WAIT);
     w->retries = cli_given(c, OPT_RETRY_IN);
-    if (cli_given(c, OPT_TERM))
-        status = cli_duration(c, "--term", c->options[OPT_TERM], &w->term_ms);
-    if (status == 0 && w->term_ms < 500)
-        status = cli_usage(c, "--term is at least 500ms: a shorter one ends before its renewal");
-    if (status == 0 && w->retries)
-        status = cli_duration(c, "--retry-in", c->options[OPT_RETRY_IN], &w->retry_in_ms);
-    if (status == 0 && cli_given(c, OPT_WAIT))
-        status = cli_duration(c, "--wait", c->options[OPT_WAIT], &w->wait_ms);
-    if (status == 0 && cli_given(c, OPT_TASKS_MAX))
-        status = cli_number(c, "--limit", c->options[OPT_TASKS_MAX], 1000000000, &w->limit);
-    return status;
+    if (w->term_ms < 500)
+        return cli_usage(c, "--term is at least 500ms: a shorter one ends before its renewal");
+    if (cli_given(c, OPT_TASKS_MAX))
+        return cli_number(c, "--limit", c->options[OPT_TASKS_MAX], 1000000000, &w->limit);
+    return 0;
 }
 
 int cmd_work(struct cli *c)
 {
     struct worker w = {.c = c, .run_fd = -1, .checkpoint = "/tmp/strata-work-XXXXXX"};
     int status = read_options(c, &w);
-    if (status == 0)
-        c->args[c->arg_count] =
-            NULL; /* where words of the command line were: it has room for one more */
     int error = status == 0 ? child_check(c->args[0]) : 0;
     if (error != 0)
         status = cli_error(c, STRATA_USAGE, NULL, "cannot run %s: %s", c->args[0], strerror(error));
     if (status == 0)
         status = cli_open(c);
-    if (status == 0)
-        status = cli_need_agent(c);
     int fd = status == 0 ? mkostemp(w.checkpoint, O_CLOEXEC) : -1;
     if (status == 0 && fd < 0)
         status = cli_error(c, STRATA_IO, NULL, "%s: %s", w.checkpoint, strerror(errno));
@@ -318,5 +307,5 @@ int cmd_work(struct cli *c)
         strata_run_end(c->s, w.run, w.run_fd);
     if (fd >= 0)
         unlink(w.checkpoint);
-    return status == 0 ? 0 : WRAPPED + status;
+    return child_wrapped(status);
 }

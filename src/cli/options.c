@@ -9,7 +9,6 @@
 #include "cli/cli.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -17,11 +16,24 @@
 
 #define SHOWN_SIZE 96
 
-static bool option_allowed(const struct cli *c, size_t id)
+static bool option_allowed(const struct cli_command *command, size_t id)
 {
-    if (id < OPT_GLOBAL_COUNT)
-        return true;
-    return c->command != NULL && (c->command->options & CLI_SET(id)) != 0;
+    return id < OPT_GLOBAL_COUNT || (command != NULL && (command->options & CLI_SET(id)) != 0);
+}
+
+const struct cli_option *cli_option_find(const struct cli_command *command, const char *arg)
+{
+    size_t n = strcspn(arg, "=");
+    /* The command's own first: `add --agent ann` is about the task. */
+    for (size_t k = 0; k < OPT_COUNT; k++) {
+        size_t id = (k + OPT_GLOBAL_COUNT) % OPT_COUNT;
+        const struct cli_option *o = &cli_options[id];
+        bool match = arg[1] == '-' ? strlen(o->name) == n && strncmp(arg, o->name, n) == 0
+                                   : o->letter != 0 && arg[1] == o->letter && arg[2] == '\0';
+        if (match && option_allowed(command, id))
+            return o;
+    }
+    return NULL;
 }
 
 /* The option most probably meant, or NULL. Before the command is known it may be anybody's. */
@@ -32,7 +44,7 @@ static const struct cli_option *suggest_option(const struct cli *c, const char *
 
     for (size_t id = 0; id < OPT_COUNT; id++) {
         const struct cli_option *o = &cli_options[id];
-        bool wanted = c->command == NULL || option_allowed(c, id);
+        bool wanted = c->command == NULL || option_allowed(c->command, id);
         if (!wanted || o->hidden || o->name[1] != '-')
             continue;
         unsigned distance = cli_edit_distance(name, o->name);
@@ -68,40 +80,30 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
     bool is_long = arg[1] == '-';
     size_t n = equals != NULL && is_long ? (size_t)(equals - arg) : strlen(arg);
     char name[SHOWN_SIZE];
-    size_t id = OPT_COUNT;
+    const struct cli_option *o = cli_option_find(c->command, arg);
 
-    /* The command's own first: `add --agent ann` is about the task. */
-    for (size_t k = 0; k < OPT_COUNT && id == OPT_COUNT; k++) {
-        size_t candidate = (k + OPT_GLOBAL_COUNT) % OPT_COUNT;
-        const struct cli_option *o = &cli_options[candidate];
-        bool match = is_long ? strlen(o->name) == n && strncmp(arg, o->name, n) == 0
-                             : o->letter != 0 && arg[1] == o->letter && arg[2] == '\0';
-        if (match && option_allowed(c, candidate))
-            id = candidate;
-    }
-    if (id == OPT_COUNT) {
+    if (o == NULL) {
         (void)snprintf(name, sizeof(name), "%.*s", (int)(n < sizeof(name) ? n : sizeof(name)), arg);
         return refuse_option(c, name);
     }
-    bool again = c->options[id] != NULL && !cli_options[id].repeats;
-    if (again && cli_options[id].arg != NULL && id >= OPT_GLOBAL_COUNT)
-        return cli_usage(c, "%s is given twice", cli_options[id].name);
-    if (cli_options[id].arg == NULL) {
+    size_t id = (size_t)(o - cli_options);
+    bool again = c->options[id] != NULL && !o->repeats;
+    if (again && o->arg != NULL && id >= OPT_GLOBAL_COUNT)
+        return cli_usage(c, "%s is given twice", o->name);
+    if (o->arg == NULL) {
         if (is_long && equals != NULL)
-            return cli_usage(c, "%s takes no value", cli_options[id].name);
+            return cli_usage(c, "%s takes no value", o->name);
         c->options[id] = "";
     } else if (is_long && equals != NULL) {
         c->options[id] = equals + 1;
     } else if (*i + 1 < argc) {
         c->options[id] = argv[++*i];
     } else {
-        return cli_usage(c, "%s needs a value: %s %s", cli_options[id].name, cli_options[id].name,
-                         cli_options[id].arg);
+        return cli_usage(c, "%s needs a value: %s %s", o->name, o->name, o->arg);
     }
-    if (cli_options[id].repeats && c->repeat_count == CLI_REPEATS_MAX)
-        return cli_usage(c, "%s is given more than %d times", cli_options[id].name,
-                         CLI_REPEATS_MAX);
-    if (cli_options[id].repeats)
+    if (o->repeats && c->repeat_count == CLI_REPEATS_MAX)
+        return cli_usage(c, "%s is given more than %d times", o->name, CLI_REPEATS_MAX);
+    if (o->repeats)
         c->repeated[c->repeat_count++] = c->options[id];
     return 0;
 }
@@ -116,7 +118,7 @@ static int refuse_command(struct cli *c, const char *name)
         (void)snprintf(hint, sizeof(hint), "did you mean `strata %s`? See: strata help",
                        command->name);
     else
-        (void)snprintf(hint, sizeof(hint), "all commands: strata help");
+        (void)snprintf(hint, sizeof(hint), "all commands: strata help --all");
     return cli_error(c, STRATA_USAGE, hint, "there is no command `%s`", shown);
 }
 
@@ -186,9 +188,24 @@ static const char *from_environment(const char *given, const char *name)
     return value != NULL && (given != NULL || value[0] != '\0') ? value : NULL;
 }
 
+/* Durations and --limit have one form in all commands. */
+static int take_numbers(struct cli *c)
+{
+    uint64_t limit = option_allowed(c->command, OPT_LIMIT) ? CLI_LIMIT_DEFAULT : 0;
+    int status = 0;
+    if (cli_given(c, OPT_LIMIT))
+        status = cli_number(c, "--limit", c->options[OPT_LIMIT], 1000000000, &limit);
+    c->limit = (size_t)limit;
+    for (size_t id = 0; id < OPT_COUNT && status == 0; id++) {
+        const struct cli_option *o = &cli_options[id];
+        if (c->options[id] != NULL && o->arg != NULL && strcmp(o->arg, "DURATION") == 0)
+            status = cli_duration(c, o->name, c->options[id], &c->durations_ms[id]);
+    }
+    return status;
+}
+
 static int take_globals(struct cli *c)
 {
-    uint64_t ms = 0;
 
     c->quiet = cli_given(c, OPT_QUIET);
     c->no_flush = cli_given(c, OPT_NO_FLUSH);
@@ -199,9 +216,7 @@ static int take_globals(struct cli *c)
     if (c->state_dir != NULL && c->state_dir[0] == '\0')
         return cli_usage(c, "--state-dir is empty");
     if (cli_given(c, OPT_WAIT)) {
-        int status = cli_duration(c, "--wait", c->options[OPT_WAIT], &ms);
-        if (status != 0)
-            return status;
+        uint64_t ms = c->durations_ms[OPT_WAIT];
         /* 0 means "default" to the library; an hour is longer than anybody waits for a lock */
         c->wait_ms = ms == 0 ? 1 : ms > 3600000 ? 3600000 : (uint32_t)ms;
     }
@@ -215,20 +230,6 @@ static bool wants_json(int argc, char **argv)
         if (strcmp(argv[i], "--json") == 0)
             return true;
     return false;
-}
-
-/* `log --ops`, where there is `log verify` too: an option that is not for all commands tells that
- * the word alone is meant. */
-static void settle_word(struct cli *c, const char *word, const char *arg)
-{
-    size_t n = strcspn(arg, "=");
-    for (size_t id = 0; id < OPT_GLOBAL_COUNT; id++) {
-        const struct cli_option *o = &cli_options[id];
-        if ((strlen(o->name) == n && strncmp(arg, o->name, n) == 0) ||
-            (o->letter != 0 && arg[1] == o->letter && arg[2] == '\0'))
-            return;
-    }
-    c->command = cli_command_find(word);
 }
 
 /* Neither `-` (standard input) nor `-1` (a number) nor `- learned this` (an item of a list). */
@@ -251,8 +252,9 @@ int cli_parse(struct cli *c, int argc, char **argv)
         if (is_option && strcmp(arg, "--") == 0) {
             options_end = true;
         } else if (is_option) {
-            if (c->command == NULL && word != NULL)
-                settle_word(c, word, arg);
+            /* `log --ops`: an option that is not global shows that no `verify` follows. */
+            if (c->command == NULL && word != NULL && cli_option_find(NULL, arg) == NULL)
+                c->command = cli_command_find(word);
             status = take_option(c, argc, argv, &i);
         } else if (c->command == NULL && !cli_given(c, OPT_HELP) && !cli_given(c, OPT_HELP_SHORT)) {
             status = take_word(c, &word, arg);
@@ -262,6 +264,7 @@ int cli_parse(struct cli *c, int argc, char **argv)
         if (status != 0)
             return status;
     }
+    c->args[c->arg_count] = NULL;
     c->json = cli_given(c, OPT_JSON);
     if (cli_given(c, OPT_HELP) || cli_given(c, OPT_HELP_SHORT) || cli_given(c, OPT_VERSION)) {
         if (c->command == NULL && word != NULL)
@@ -273,11 +276,13 @@ int cli_parse(struct cli *c, int argc, char **argv)
     if (c->command == NULL && word != NULL)
         c->command = cli_command_find(word);
     if (c->command == NULL && word != NULL)
-        return cli_error(c, STRATA_USAGE, "see: strata help", "`strata %s` needs one more word",
-                         word);
+        return cli_error(c, STRATA_USAGE, "see: strata help --all",
+                         "`strata %s` needs one more word", word);
     if (c->command == NULL)
         return 0;
-    status = take_globals(c);
+    status = take_numbers(c);
+    if (status == 0)
+        status = take_globals(c);
     return status != 0 ? status : check_count(c);
 }
 
@@ -299,18 +304,6 @@ int cli_number(struct cli *c, const char *what, const char *text, uint64_t max, 
         return cli_usage(c, "%s takes a whole number, not `%s`", what,
                          cli_clean(text, shown, sizeof(shown)));
     *out = n;
-    return 0;
-}
-
-int cli_limit(struct cli *c, size_t *limit)
-{
-    uint64_t n = CLI_LIMIT_DEFAULT;
-    if (cli_given(c, OPT_LIMIT)) {
-        int status = cli_number(c, "--limit", c->options[OPT_LIMIT], 1000000000, &n);
-        if (status != 0)
-            return status;
-    }
-    *limit = (size_t)n;
     return 0;
 }
 
@@ -348,49 +341,37 @@ int cli_duration(struct cli *c, const char *what, const char *text, uint64_t *ms
                      cli_clean(text, shown, sizeof(shown)));
 }
 
-/* `count` digits at *p. -1 when there are other bytes. */
-static int digits(const char **p, int count)
+/* strptime(3), but only the exact form: no spaces, no missing zeros. Moves *p behind it. */
+static bool parse_exact(const char **p, const char *format, struct tm *tm)
 {
-    int n = 0;
-    for (int i = 0; i < count; i++, (*p)++) {
-        if (**p < '0' || **p > '9')
-            return -1;
-        n = n * 10 + (**p - '0');
-    }
-    return n;
+    char again[16];
+    *tm = (struct tm){0};
+    if (strptime(*p, format, tm) == NULL)
+        return false;
+    size_t n = strftime(again, sizeof again, format, tm);
+    if (strncmp(*p, again, n) != 0)
+        return false;
+    *p += n;
+    return true;
 }
 
 static bool parse_day(const char **p, int64_t *ms)
 {
-    static const int lengths[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-    int year = digits(p, 4);
-    if (year < 1970 || *(*p)++ != '-')
+    struct tm tm;
+    if (!parse_exact(p, "%Y-%m-%d", &tm) || tm.tm_year < 70)
         return false;
-    int month = digits(p, 2);
-    if (month < 1 || month > 12 || *(*p)++ != '-')
-        return false;
-    int day = digits(p, 2);
-    bool leap = month == 2 && year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-    if (day < 1 || day > lengths[month - 1] + leap)
-        return false;
-    struct tm tm = {.tm_year = year - 1900, .tm_mon = month - 1, .tm_mday = day};
+    int day = tm.tm_mday;
     *ms = (int64_t)timegm(&tm) * 1000;
-    return true;
+    return tm.tm_mday == day; /* timegm() moves February 30 into March */
 }
 
 /* "10:00:00", "10:00:00.123" */
 static bool parse_clock(const char **p, int64_t *ms)
 {
-    int hour = digits(p, 2);
-    if (hour < 0 || hour > 23 || *(*p)++ != ':')
+    struct tm tm;
+    if (!parse_exact(p, "%H:%M:%S", &tm) || tm.tm_sec > 60)
         return false;
-    int minute = digits(p, 2);
-    if (minute < 0 || minute > 59 || *(*p)++ != ':')
-        return false;
-    int second = digits(p, 2);
-    if (second < 0 || second > 60)
-        return false;
-    *ms += ((hour * 60 + minute) * 60 + second) * (int64_t)1000;
+    *ms += ((tm.tm_hour * 60 + tm.tm_min) * 60 + tm.tm_sec) * (int64_t)1000;
     if (**p == '.') {
         int64_t scale = 100;
         const char *start = ++*p;
@@ -407,15 +388,10 @@ static bool parse_zone(const char **p, int64_t *ms)
     char sign = *(*p)++;
     if (sign == 'Z' || sign == 'z')
         return true;
-    if (sign != '+' && sign != '-')
+    struct tm tm;
+    if ((sign != '+' && sign != '-') || !parse_exact(p, "%H:%M", &tm))
         return false;
-    int hour = digits(p, 2);
-    if (hour < 0 || hour > 23 || *(*p)++ != ':')
-        return false;
-    int minute = digits(p, 2);
-    if (minute < 0 || minute > 59)
-        return false;
-    *ms -= (sign == '+' ? 1 : -1) * (hour * 60 + minute) * (int64_t)60000;
+    *ms -= (sign == '+' ? 1 : -1) * (tm.tm_hour * 60 + tm.tm_min) * (int64_t)60000;
     return true;
 }
 
@@ -456,9 +432,9 @@ int cli_name_check(struct cli *c, const char *what, const char *name)
     size_t n = strlen(name);
     if (n == 0)
         return cli_error(c, STRATA_INVALID, NULL, "%s is empty", what);
-    if (n > CLI_NAME_SIZE_MAX)
+    if (n > STRATA_NAME_SIZE_MAX)
         return cli_error(c, STRATA_LIMIT, "put the text into the value, with a short name",
-                         "%s is %zu bytes long; the limit is %d", what, n, CLI_NAME_SIZE_MAX);
+                         "%s is %zu bytes long; the limit is %d", what, n, STRATA_NAME_SIZE_MAX);
     return 0;
 }
 
@@ -470,56 +446,36 @@ int cli_subject_check(struct cli *c)
     return status;
 }
 
-/* Reads at most max + 2 bytes: one for a newline at the end, one to know that it is too long. */
-static char *read_all(int fd, size_t max, size_t *n)
-{
-    size_t cap = max + 2;
-    char *p = malloc(cap + 1);
-    *n = 0;
-    while (p != NULL && *n < cap) {
-        ssize_t got = read(fd, p + *n, cap - *n);
-        if (got < 0 && errno == EINTR)
-            continue;
-        if (got < 0) {
-            int saved = errno;
-            free(p);
-            errno = saved;
-            return NULL;
-        }
-        if (got == 0)
-            break;
-        *n += (size_t)got;
-    }
-    return p;
-}
-
 /* The bytes of a file or of standard input. */
 static int read_source(struct cli *c, const char *what, const char *arg, size_t max,
                        const char *shown, struct cli_text *out)
 {
     bool is_stdin = strcmp(arg, "-") == 0;
-    int fd;
 
     if (is_stdin && c->stdin_used)
         return cli_usage(c, "only one argument can be `-` (standard input)");
     c->stdin_used |= is_stdin;
-    fd = is_stdin ? STDIN_FILENO : open(arg + 1, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
+    FILE *f = is_stdin ? stdin : fopen(arg + 1, "re");
+    if (f == NULL)
         return cli_error(c, STRATA_INVALID,
                          "@ reads a file; a text that starts with @ is written with @@",
                          "%s: cannot read %s: %s", what, shown, strerror(errno));
-    out->owned = read_all(fd, max, &out->n);
-    int saved = errno;
+    /* Two bytes more: one for a newline at the end, one to know that the text is too long. */
+    char *bytes = malloc(max + 2);
+    out->n = bytes != NULL ? fread(bytes, 1, max + 2, f) : 0;
+    int error = ferror(f) ? errno : 0;
     if (!is_stdin)
-        (void)close(fd);
-    if (out->owned == NULL)
-        return cli_error(c, saved == ENOMEM ? STRATA_NO_MEMORY : STRATA_INVALID, NULL,
-                         "%s: cannot read %s: %s", what, shown, strerror(saved));
-    out->p = out->owned;
-    if (out->n > 0 && out->owned[out->n - 1] == '\n' && out->n <= max + 1)
+        (void)fclose(f);
+    if (out->n > 0 && bytes[out->n - 1] == '\n' && out->n <= max + 1)
         out->n--;
-    out->owned[out->n] = '\0';
-    return 0;
+    json_t *text = json_stringn_nocheck(bytes, out->n);
+    free(bytes);
+    if (cli_append(c->texts, text) != 0)
+        return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
+    out->p = json_string_value(text);
+    return error == 0 ? 0
+                      : cli_error(c, STRATA_INVALID, NULL, "%s: cannot read %s: %s", what, shown,
+                                  strerror(error));
 }
 
 /* Any bytes; of more than max, a few more than that. `shown` names where they are from. */
@@ -576,13 +532,5 @@ int cli_text_read(struct cli *c, const char *what, const char *arg, size_t max,
         status = cli_error(c, STRATA_INVALID, "values are text",
                            "%s from %s has a NUL byte at offset %zu", what, shown,
                            (size_t)(nul - out->p));
-    if (status != 0)
-        cli_text_release(out);
     return status;
-}
-
-void cli_text_release(struct cli_text *t)
-{
-    free(t->owned);
-    *t = (struct cli_text){0};
 }

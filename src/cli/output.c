@@ -1,6 +1,6 @@
 /*
- * output.c - what the program says beside its data: errors and notes. Values for people are put in
- * words in edge/text.c, as JSON in edge/json.c.
+ * output.c - errors, notes, listings and the JSON envelope. Values for people are put in
+ * words in output/text.c, as JSON in output/json.c.
  *
  * Data goes to standard output, the rest to standard error.
  */
@@ -9,7 +9,6 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <string.h>
-#include <time.h>
 
 /* --- errors and notes ------------------------------------------------------------------------- */
 
@@ -39,17 +38,18 @@ static void print_error(struct cli *c, int code, const char *message, const char
         (void)fprintf(stderr, "hint: %s\n", hint);
 }
 
+int cli_fail_with(struct cli *c, int code, const strata_error *error)
+{
+    char message[1024], hint[1024];
+    cli_clean(error->message, message, sizeof(message));
+    cli_clean(error->hint, hint, sizeof(hint));
+    return cli_error(c, code, hint, "%s", message[0] != '\0' ? message : strata_code_name(code));
+}
+
 int cli_fail(struct cli *c, int code)
 {
-    const strata_error *e = c->s != NULL ? strata_last_error(c->s) : NULL;
-    char message[1024], hint[1024];
-
-    (void)cli_flush(c);
-    bool told = e != NULL && e->code == code && e->message[0] != '\0';
-    cli_clean(told ? e->message : strata_code_name(code), message, sizeof(message));
-    cli_clean(told ? e->hint : "", hint, sizeof(hint));
-    print_error(c, code, message, hint);
-    return strata_code_exit(code);
+    const strata_error none = {0}, *e = c->s != NULL ? strata_last_error(c->s) : &none;
+    return cli_fail_with(c, code, e->code == code ? e : &none);
 }
 
 int cli_recorded(struct cli *c)
@@ -145,12 +145,58 @@ void cli_notices(struct cli *c)
     }
 }
 
+/* --- JSON and listings ------------------------------------------------------------------------- */
+
+int cli_json_line(struct cli *c, json_t *value)
+{
+    if (value == NULL)
+        return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
+    int result = json_dumpf(value, stdout, JSON_COMPACT | JSON_PRESERVE_ORDER);
+    json_decref(value);
+    /* A failed write leaves its error on stdout, where main() finds it. */
+    if (result == 0)
+        (void)fputc('\n', stdout);
+    return 0;
+}
+
+int cli_json(struct cli *c, json_t *data)
+{
+    return cli_json_line(c, json_pack("{s:i,s:o}", "schema_version", 1, "data", data));
+}
+
+bool cli_list_next(struct cli *c)
+{
+    c->more = c->limit != 0 && c->listed == c->limit;
+    c->listed += !c->more;
+    return !c->more;
+}
+
+size_t cli_list_limit(const struct cli *c)
+{
+    return c->limit != 0 ? c->limit + 1 : 0;
+}
+
+int cli_append(json_t *list, json_t *entry)
+{
+    return json_array_append_new(list, entry) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+int cli_listed(struct cli *c, int code, const char *key, const char *none)
+{
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, key != NULL ? json_pack("{s:O}", key, c->list) : json_incref(c->list));
+    if (c->listed == 0)
+        cli_note(c, "%s", none);
+    return 0;
+}
+
 /* --- time ------------------------------------------------------------------------------------- */
 
 uint64_t cli_now(struct cli *c)
 {
-    struct timespec t;
-    if (c->now_ms == 0 && clock_gettime(CLOCK_REALTIME, &t) == 0)
-        c->now_ms = (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
+    if (c->now_ms == 0)
+        c->now_ms = out_now_ms();
     return c->now_ms;
 }

@@ -1,18 +1,15 @@
 /* workspace.c - opening the workspace: who is asking, and with what. */
 #include "cli/cli.h"
 
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 /* --- who is asking ---------------------------------------------------------------------------- */
 
 static bool agent_valid(const char *name)
 {
     size_t n = strlen(name);
-    bool good = n > 0 && n <= CLI_AGENT_SIZE_MAX && name[0] != '.' && name[0] != '-';
+    bool good = n > 0 && n <= STRATA_AGENT_SIZE_MAX && name[0] != '.' && name[0] != '-';
     for (size_t i = 0; good && i < n; i++) {
         char ch = name[i];
         good = (ch >= 'a' && ch <= 'z') || (ch >= 'A' && ch <= 'Z') || (ch >= '0' && ch <= '9') ||
@@ -21,33 +18,12 @@ static bool agent_valid(const char *name)
     return good;
 }
 
-static bool has_entry(const char *dir, size_t n, const char *name)
-{
-    char path[PATH_MAX + 16];
-    struct stat st;
-    (void)snprintf(path, sizeof(path), "%.*s/%s", (int)n, dir, name);
-    return stat(path, &st) == 0;
-}
-
 /* The base name of the work tree around dir; of dir itself outside of any. */
 static void default_agent(struct cli *c)
 {
-    char path[PATH_MAX];
-    const char *dir = c->dir != NULL ? c->dir : ".";
-
-    if (realpath(dir, path) == NULL)
+    char path[STRATA_PATH_SIZE];
+    if (!strata_work_tree(c->dir, path))
         return;
-    size_t root = strlen(path);
-    for (size_t n = root; n > 1;) {
-        if (has_entry(path, n, ".git") || has_entry(path, n, ".strata")) {
-            root = n;
-            break;
-        }
-        while (n > 0 && path[n - 1] != '/')
-            n--;
-        n = n > 1 ? n - 1 : n;
-    }
-    path[root] = '\0';
     const char *base = strrchr(path, '/');
     if (base == NULL || !agent_valid(base + 1))
         return;
@@ -68,23 +44,15 @@ int cli_find_agent(struct cli *c)
             return 0;
         }
     }
-    if (strlen(name) > CLI_AGENT_SIZE_MAX)
+    if (strlen(name) > STRATA_AGENT_SIZE_MAX)
         return cli_error(c, STRATA_LIMIT, NULL, "%s is %zu bytes long; the limit is %d", source,
-                         strlen(name), CLI_AGENT_SIZE_MAX);
+                         strlen(name), STRATA_AGENT_SIZE_MAX);
     if (!agent_valid(name))
         return cli_error(
             c, STRATA_INVALID, "letters, digits, dot, underscore and dash; no dot or dash in front",
             "%s: `%s` is no name for an agent", source, cli_clean(name, shown, sizeof(shown)));
     c->agent = name;
     return 0;
-}
-
-int cli_fail_with(struct cli *c, int code, const strata_error *error)
-{
-    char message[1024], hint[1024];
-    cli_clean(error->message, message, sizeof(message));
-    cli_clean(error->hint, hint, sizeof(hint));
-    return cli_error(c, code, hint, "%s", message[0] != '\0' ? message : strata_code_name(code));
 }
 
 /* Which start of the agent; what is not a number is as if it were not there. */
@@ -95,7 +63,7 @@ static uint64_t incarnation(void)
     if (text == NULL || text[0] < '0' || text[0] > '9')
         return 0;
     uint64_t value = strtoull(text, &end, 10);
-    return *end == '\0' && value < UINT64_C(1) << 53 ? value : 0;
+    return *end == '\0' && value <= STRATA_NUMBER_MAX ? value : 0;
 }
 
 strata_options cli_open_options(const struct cli *c)
@@ -130,7 +98,7 @@ int cli_open(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
     update_files(c, STRATA_FILES_EDITS);
-    return 0;
+    return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;
 }
 
 void cli_update_files(struct cli *c)

@@ -1,7 +1,7 @@
 /* server.c - the protocol: which revision a request speaks, and what its methods are. */
 #include "mcp/server_internal.h"
 
-#include "edge/text.h"
+#include "output/text.h"
 #include "strata.h"
 
 #include <assert.h>
@@ -13,36 +13,26 @@
 #define META_CAPABILITIES "io.modelcontextprotocol/clientCapabilities"
 #define META_SERVER       "io.modelcontextprotocol/serverInfo"
 
-/* What of an answer's memory is kept for the next one. Bytes. */
-#define LINE_SIZE_KEPT ((size_t)64 * 1024)
-
 /* --- sending ---------------------------------------------------------------------------------- */
 
-static bool line_send(struct mcp_server *v)
+/* Takes the message. False: it is too long, or memory ran out. */
+static bool send_message(struct mcp_server *v, json_t *message)
 {
-    struct edge_text *l = &v->line;
-    EDGE_TEXT_ADD(l, "\n");
-    bool fits = !l->failed && l->n <= MCP_RESULT_SIZE_MAX;
-    if (fits)
-        v->send(v->arg, l->p, l->n);
-    if (l->cap > LINE_SIZE_KEPT)
-        edge_text_release(l);
-    l->n = 0;
-    l->failed = false;
-    return fits;
-}
-
-/* Takes the message. */
-static void send_message(struct mcp_server *v, json_t *message)
-{
-    edge_text_add_json(&v->line, message, 0);
+    char *line = json_dumps(message, JSON_COMPACT);
+    size_t n = line != NULL ? strlen(line) : 0;
+    bool fits = line != NULL && n < MCP_RESULT_SIZE_MAX;
     json_decref(message);
-    (void)line_send(v);
+    if (fits) {
+        line[n] = '\n'; /* in place of the NUL */
+        v->send(v->arg, line, n + 1);
+    }
+    free(line);
+    return fits;
 }
 
 static json_t *server_info(const struct mcp_server *v)
 {
-    return json_pack("{s:s, s:s}", "name", v->face->name, "version", strata_version());
+    return json_pack("{s:s, s:s}", "name", v->service->name, "version", strata_version());
 }
 
 void mcp_reply(struct mcp_server *v, json_t *id, bool stateless, json_t *result)
@@ -61,13 +51,8 @@ void mcp_reply(struct mcp_server *v, json_t *id, bool stateless, json_t *result)
         }
     }
     bool memory = result != NULL;
-    EDGE_TEXT_ADD(&v->line, "{\"jsonrpc\":\"2.0\",\"id\":");
-    edge_text_add_json(&v->line, id, 0);
-    EDGE_TEXT_ADD(&v->line, ",\"result\":");
-    edge_text_add_json(&v->line, result, 0);
-    EDGE_TEXT_ADD(&v->line, "}");
-    json_decref(result);
-    if (!line_send(v))
+    json_t *reply = json_pack("{s:s, s:O, s:o}", "jsonrpc", "2.0", "id", id, "result", result);
+    if (!send_message(v, reply))
         mcp_reply_error(v, id, MCP_INTERNAL_ERROR, NULL, "%s",
                         memory ? "the answer is over 32 MiB; ask for less" : "out of memory");
 }
@@ -94,12 +79,15 @@ void mcp_reply_error(struct mcp_server *v, json_t *id, int code, json_t *data, c
     va_start(args, format);
     (void)vsnprintf(raw, sizeof raw, format, args);
     va_end(args);
-    send_message(v, mcp_error(id, code, data, "%s", edge_clean(raw, message, sizeof message)));
+    out_clean(raw, message, sizeof message);
+    (void)send_message(v, json_pack("{s:s, s:O?, s:{s:i, s:s, s:o*}}", "jsonrpc", "2.0", "id", id,
+                                    "error", "code", code, "message", message, "data", data));
 }
 
 void mcp_notify(struct mcp_server *v, const char *method, json_t *params)
 {
-    send_message(v, params != NULL ? mcp_notification(method, params) : NULL);
+    (void)send_message(
+        v, json_pack("{s:s, s:s, s:o}", "jsonrpc", "2.0", "method", method, "params", params));
 }
 
 const char *mcp_param(struct mcp_server *v, const struct request *r, const char *name)
@@ -117,7 +105,7 @@ const char *mcp_param(struct mcp_server *v, const struct request *r, const char 
 
 static json_t *capabilities(const struct mcp_server *v)
 {
-    if (v->face->read == NULL)
+    if (v->service->read == NULL)
         return json_pack("{s:{}}", "tools");
     return json_pack("{s:{}, s:{s:b}}", "tools", "resources", "subscribe", 1);
 }
@@ -136,7 +124,7 @@ static void initialize(struct mcp_server *v, const struct request *r)
     mcp_reply(v, r->id, false,
               json_pack("{s:s, s:o, s:o, s:s}", "protocolVersion", v->version, "capabilities",
                         capabilities(v), "serverInfo", server_info(v), "instructions",
-                        v->face->instructions));
+                        v->service->instructions));
 }
 
 static void ping(struct mcp_server *v, const struct request *r)
@@ -144,16 +132,13 @@ static void ping(struct mcp_server *v, const struct request *r)
     mcp_reply(v, r->id, false, json_object());
 }
 
-/* What never changes while this program is installed. Milliseconds: an hour. */
-#define STATIC_TTL_MS 3600000
-
 static void discover(struct mcp_server *v, const struct request *r)
 {
     mcp_reply_cached(v, r,
                      json_pack("{s:[s], s:o, s:s}", "supportedVersions", MCP_VERSION_STATELESS,
                                "capabilities", capabilities(v), "instructions",
-                               v->face->instructions),
-                     STATIC_TTL_MS, true);
+                               v->service->instructions),
+                     MCP_STATIC_TTL_MS, true);
 }
 
 enum { STATELESS = 1, SESSION = 2, BOTH = 3 };
@@ -181,7 +166,8 @@ static const struct method *method_find(const struct mcp_server *v, const char *
 {
     for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++)
         if (strcmp(methods[i].name, name) == 0)
-            return (methods[i].eras & era) != 0 && (!methods[i].resources || v->face->read != NULL)
+            return (methods[i].eras & era) != 0 &&
+                           (!methods[i].resources || v->service->read != NULL)
                        ? &methods[i]
                        : NULL;
     return NULL;
@@ -241,10 +227,6 @@ static void handle_notification(struct mcp_server *v, const struct mcp_message *
 void mcp_server_line(struct mcp_server *v, const char *line, size_t n, uint64_t now_ms)
 {
     struct mcp_message m;
-    v->quiet_ms = 0;
-#ifndef ST_DEFECT_MCP_NEVER_IDLE
-    v->idle = false;
-#endif
     if (line == NULL) {
         mcp_reply_error(v, NULL, MCP_INVALID_REQUEST, NULL,
                         "the message is longer than %zu bytes and was not read",
@@ -267,51 +249,31 @@ void mcp_server_line(struct mcp_server *v, const char *line, size_t n, uint64_t 
 
 /* --- life ------------------------------------------------------------------------------------- */
 
-struct mcp_server *mcp_server_new(const struct mcp_face *face,
+struct mcp_server *mcp_server_new(const struct mcp_service *service,
                                   void (*send)(void *arg, const char *line, size_t n), void *arg)
 {
     struct mcp_server *v = calloc(1, sizeof *v);
     if (v == NULL)
         return NULL;
-    v->face = face;
-    v->idle = true; /* nothing was asked yet */
+    v->service = service;
     v->send = send;
     v->arg = arg;
     return v;
 }
 
-static bool gets_idle(const struct mcp_server *v)
-{
-    return v->face->idle != NULL && !v->idle;
-}
-
-/* How long its client has to ask nothing. Not at all after its first answer: then it says hello. */
-static unsigned idle_ms(const struct mcp_server *v)
-{
-    return v->idled ? MCP_IDLE_MS : 0;
-}
-
 void mcp_server_tick(struct mcp_server *v, uint64_t now_ms)
 {
-    if (v->quiet_ms == 0)
-        v->quiet_ms = now_ms;
-    if (gets_idle(v) && now_ms - v->quiet_ms >= idle_ms(v)) {
-        v->idle = v->idled = true;
-        v->face->idle(v->face->context);
-    }
     mcp_calls_tick(v, now_ms, false);
     mcp_watch_tick(v, now_ms);
-    if (v->face->tick != NULL)
-        v->face->tick(v->face->context, now_ms);
+    if (v->service->tick != NULL)
+        v->service->tick(v->service->context, now_ms);
 }
 
 int mcp_server_next_ms(const struct mcp_server *v)
 {
-    if (gets_idle(v))
-        return (int)idle_ms(v);
     if (v->waiting_count > 0 || v->watch_count > 0)
         return MCP_POLL_MS;
-    return v->face->tick != NULL ? MCP_TICK_MS : -1;
+    return v->service->tick != NULL ? MCP_TICK_MS : -1;
 }
 
 void mcp_server_end(struct mcp_server *v, uint64_t now_ms)
@@ -329,6 +291,5 @@ void mcp_server_free(struct mcp_server *v)
         (void)mcp_calls_cancel(v, v->waiting[0].id);
     v->send = NULL;
     mcp_watch_end(v);
-    edge_text_release(&v->line);
     free(v);
 }

@@ -16,8 +16,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "mcp/limits.h"
 #include "mcp/schema.h"
+#include "mcp/server_limits.h"
 
 #define MCP_VERSION_STATELESS "2026-07-28"
 #define MCP_VERSION_2025_11   "2025-11-25"
@@ -25,6 +25,7 @@
 
 struct mcp_server;
 struct mcp_call;
+struct mcp_agent;
 
 /* --- what is served --------------------------------------------------------------------------- */
 
@@ -43,10 +44,11 @@ struct mcp_tool {
 };
 
 struct mcp_call {
-    void *context;           /* of the face */
+    void *context;           /* of the service */
     const json_t *arguments; /* passed the check of the tool's input; NULL: none */
     uint64_t now_ms, started_ms, wait_ms;
-    bool last; /* time is up, or there is no place to wait */
+    struct mcp_agent *agent; /* see `open` of the service */
+    bool last;               /* time is up, or there is no place to wait */
 
     json_t *structured; /* taken with the answer; stays NULL when the call is refused */
     bool is_error;
@@ -67,7 +69,7 @@ struct mcp_resource {
     const char *uri, *name, *about, *mime; /* uri may be a template (RFC 6570, level 1) */
 };
 
-struct mcp_face {
+struct mcp_service {
     const char *name, *instructions;
     const struct mcp_tool *tools;
     size_t tool_count;
@@ -75,14 +77,14 @@ struct mcp_face {
     bool repeated; /* the text stands in the structured content too, as "answer": clients show
                       either to the model */
     const struct mcp_resource *resources, *templates; /* each ends with a NULL uri */
+    /* Optional. Finds the agent of a call before its tool runs, or refuses the call. */
+    struct mcp_agent *(*open)(struct mcp_call *call);
     /* The text of a resource, allocated; NULL with *message: why not. */
     char *(*read)(void *context, const char *uri, const char **mime, char message[MCP_FAULT_SIZE]);
     bool (*known)(void *context, const char *uri); /* there can be such a resource */
     /* Looks for changes since the last look; then `changed` tells for one resource. */
     void (*look)(void *context);
     bool (*changed)(void *context, const char *uri);
-    /* Is called whenever the client has asked something and waits for nothing since; or NULL. */
-    void (*idle)(void *context);
     /* Is called every few seconds, or NULL. */
     void (*tick)(void *context, uint64_t now_ms);
     void *context;
@@ -90,8 +92,8 @@ struct mcp_face {
 
 /* --- the server ------------------------------------------------------------------------------- */
 
-/* `face` is borrowed. `send` is given whole lines, newline included. NULL: out of memory. */
-struct mcp_server *mcp_server_new(const struct mcp_face *face,
+/* `service` is borrowed. `send` is given whole lines, newline included. NULL: out of memory. */
+struct mcp_server *mcp_server_new(const struct mcp_service *service,
                                   void (*send)(void *arg, const char *line, size_t n), void *arg);
 void mcp_server_free(struct mcp_server *v);
 /* One line of the client, or a line that was too long (NULL). */

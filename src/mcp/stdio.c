@@ -9,25 +9,22 @@
  */
 #include "mcp/stdio.h"
 
-#include "mcp/message.h"
+#include "mcp/jsonrpc.h"
 
 #include <errno.h>
 #include <limits.h>
-#include <malloc.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
 
 struct stdio {
     struct mcp_server *server;
     struct mcp_lines in;
-    struct edge_text out; /* answers; what of them is written to the client: */
-    size_t written;
+    char *out; /* answers; owned */
+    size_t out_size, written;
     uint64_t wrote_ms; /* when the client last took something, or had nothing to take */
     uint64_t stall_ms;
     bool dry; /* no whole line is left in `in`, and there was room for answers to all */
@@ -54,35 +51,33 @@ static uint64_t now_ms(void)
 
 static size_t pending(const struct stdio *x)
 {
-    return x->out.n - x->written;
+    return x->out_size - x->written;
 }
 
 static void keep(void *arg, const char *line, size_t n)
 {
     struct stdio *x = arg;
     if (x->written > 0) {
-        memmove(x->out.p, x->out.p + x->written, pending(x));
-        x->out.n -= x->written;
+        memmove(x->out, x->out + x->written, pending(x));
+        x->out_size -= x->written;
         x->written = 0;
     }
-    if (x->out.n == 0)
+    if (x->out_size == 0)
         x->wrote_ms = now_ms();
-    edge_text_add(&x->out, line, n);
-    x->no_memory = x->no_memory || x->out.failed;
+    char *out = realloc(x->out, x->out_size + n);
+    if (out == NULL) {
+        x->no_memory = true;
+        return;
+    }
+    memcpy(out + x->out_size, line, n);
+    x->out = out;
+    x->out_size += n;
 }
 
-/* Without blocking, and without changing the mode of a descriptor that others may share: to a pipe
- * with RWF_NOWAIT, to a socket with MSG_DONTWAIT. Where neither works (older kernels, other kinds of
- * files) what has room (poll() says so) is given pieces that fit for sure. */
+/* Without blocking, and without changing the mode of a descriptor that others may share: if
+ * poll() reports room, PIPE_BUF bytes fit. */
 static ssize_t put(const char *p, size_t n)
 {
-    struct iovec part = {(char *)(uintptr_t)p, n};
-    ssize_t done = pwritev2(STDOUT_FILENO, &part, 1, -1, RWF_NOWAIT);
-    if (done >= 0 || (errno != EOPNOTSUPP && errno != ENOSYS && errno != EINVAL))
-        return done;
-    done = send(STDOUT_FILENO, p, n, MSG_DONTWAIT | MSG_NOSIGNAL);
-    if (done >= 0 || errno != ENOTSOCK)
-        return done;
     struct pollfd fd = {.fd = STDOUT_FILENO, .events = POLLOUT};
     if (poll(&fd, 1, 0) <= 0 || (fd.revents & POLLOUT) == 0) {
         errno = (fd.revents & (POLLERR | POLLNVAL)) != 0 ? EPIPE : EAGAIN;
@@ -94,7 +89,7 @@ static ssize_t put(const char *p, size_t n)
 static void drain(struct stdio *x, uint64_t now)
 {
     while (pending(x) > 0 && !x->gone) {
-        ssize_t n = put(x->out.p + x->written, pending(x));
+        ssize_t n = put(x->out + x->written, pending(x));
         if (n < 0 && errno == EINTR)
             continue;
         if (n < 0) {
@@ -105,7 +100,7 @@ static void drain(struct stdio *x, uint64_t now)
         x->wrote_ms = now;
     }
     if (pending(x) == 0)
-        x->written = x->out.n = 0;
+        x->written = x->out_size = 0;
 }
 
 /* --- input ------------------------------------------------------------------------------------ */
@@ -226,17 +221,13 @@ static int loop(struct stdio *x, strata_error *error)
     return error->code;
 }
 
-int mcp_stdio(const struct mcp_face *face, uint32_t wait_ms, strata_error *error)
+int mcp_stdio(const struct mcp_service *service, uint32_t wait_ms, strata_error *error)
 {
     struct stdio x = {.dry = true, .stall_ms = wait_ms != 0 ? wait_ms : MCP_STALL_MS};
-    /* Each call takes and gives back memory: that must not be a system call each time. */
-    (void)mallopt(M_MMAP_THRESHOLD, 4 << 20);
-    (void)mallopt(M_TRIM_THRESHOLD, 8 << 20);
-    (void)mallopt(M_TOP_PAD, 1 << 20);
-    x.server = mcp_server_new(face, keep, &x);
+    x.server = mcp_server_new(service, keep, &x);
     int code = x.server != NULL ? loop(&x, error) : STRATA_NO_MEMORY;
     mcp_server_free(x.server);
     mcp_lines_release(&x.in);
-    edge_text_release(&x.out);
+    free(x.out);
     return code;
 }

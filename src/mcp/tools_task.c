@@ -1,8 +1,8 @@
 /* tools_task.c - prime, add, next, update. */
 #include "mcp/tools.h"
 
-#include "edge/prime.h"
-#include "edge/text.h"
+#include "output/prime.h"
+#include "output/text.h"
 
 #include <string.h>
 
@@ -52,11 +52,9 @@ const struct mcp_field next_output[] = {
 
 enum mcp_progress tool_prime(struct mcp_call *call)
 {
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     const char *agent = a->name[0] != '\0' ? a->name : NULL;
-    if (edge_prime(mcp_say(call), a->s, agent, mcp_wall_ms(), EDGE_TOOLS) != STRATA_OK)
+    if (out_prime(mcp_say(call), a->s, agent, out_now_ms(), OUT_TOOLS) != STRATA_OK)
         mcp_call_fail(call, a->s);
     else
         call->structured = json_object();
@@ -65,18 +63,16 @@ enum mcp_progress tool_prime(struct mcp_call *call)
 
 /* --- add -------------------------------------------------------------------------------------- */
 
-#define AFTER_MAX 100
-
 enum mcp_progress tool_add(struct mcp_call *call)
 {
-    const char *after[AFTER_MAX];
+    const char *after[STRATA_AFTER_MAX];
     const json_t *list = json_object_get(call->arguments, "after");
     const json_t *data = json_object_get(call->arguments, "data");
     const json_t *priority = json_object_get(call->arguments, "priority");
     char id[STRATA_TASK_SIZE];
     bool existed = false;
-    if (json_array_size(list) > AFTER_MAX) {
-        mcp_refuse(call, "add: after has more than %d tasks. Nothing was done.", AFTER_MAX);
+    if (json_array_size(list) > STRATA_AFTER_MAX) {
+        mcp_refuse(call, "add: after has more than %d tasks. Nothing was done.", STRATA_AFTER_MAX);
         return MCP_DONE;
     }
     for (size_t i = 0; i < json_array_size(list); i++)
@@ -94,9 +90,7 @@ enum mcp_progress tool_add(struct mcp_call *call)
         .after = after,
         .after_count = json_array_size(list),
     };
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     if (strata_task_add(a->s, &task, 0, id, &existed) != STRATA_OK) {
         mcp_call_fail(call, a->s);
         return MCP_DONE;
@@ -113,7 +107,7 @@ enum mcp_progress tool_add(struct mcp_call *call)
 void tool_put_task(FILE *f, const strata_task *t)
 {
     (void)fprintf(f, "Task %s (%s, P%d): ", t->id, t->state, t->priority);
-    edge_put_text(f, t->title, strlen(t->title), 0);
+    out_put_text(f, t->title, strlen(t->title), 0);
     if (t->data_size > 0)
         (void)fprintf(f, "\nData: %s", t->data);
     if (t->checkpoint_size > 0)
@@ -123,14 +117,12 @@ void tool_put_task(FILE *f, const strata_task *t)
     (void)fputc('\n', f);
 }
 
-/* A claim ends with this process, and is renewed while it lives (hold.c). */
+/* A claim ends with this process, and is renewed while it lives (renewals.c). */
 enum mcp_progress tool_next(struct mcp_call *call)
 {
     strata_task_taken taken = {.token = 0};
     strata_task t;
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     if (a->name[0] == '\0') {
         mcp_refuse(call, "next: say who you are with agent.");
         return MCP_DONE;
@@ -151,7 +143,7 @@ enum mcp_progress tool_next(struct mcp_call *call)
         strata_error error = *strata_last_error(a->s);
         char shown[600];
         (void)fprintf(mcp_say(call), "%s. To wait: wait_ms (at most %d). Or stop.",
-                      edge_clean(error.message, shown, sizeof shown), MCP_WAIT_MS_MAX);
+                      out_clean(error.message, shown, sizeof shown), MCP_WAIT_MS_MAX);
         call->structured = json_object();
         return MCP_DONE;
     }
@@ -212,9 +204,7 @@ static int checkpoint(struct mcp_call *call, struct mcp_agent *a, const char *id
 enum mcp_progress tool_update(struct mcp_call *call)
 {
     const char *id = bare(mcp_text(call, "id")), *action = mcp_text(call, "action");
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL)
-        return MCP_DONE;
+    struct mcp_agent *a = call->agent;
     uint64_t token = mcp_held(call->context, a, MCP_HOLD_TASK, id);
     int code;
     if (strcmp(action, "checkpoint") == 0 && mcp_text(call, "text") == NULL) {
