@@ -25,7 +25,7 @@ import('pkgconfig').generate(libstrata,
   description: 'Coordination for fleets of agents that share a workspace',
   libraries: [sqlite, xxhash])
 
-strata = executable('strata', cli_sources, mcp_sources, formats_sources, output_sources, jsonl_sources,
+strata = executable('strata', program_sources,
   include_directories: inc,
   dependencies: [jansson, sqlite],
   link_with: libstrata,

@@ -5,9 +5,9 @@
  * In the end both copies have the same rows and the same text, every earlier text can be read, and a file that shows
  * the text is no edit. The bytes are also parsed as what an operation says of places and lines.
  */
-#include "core/memkv.h"
-#include "files/edit.h"
-#include "store/alloc.h"
+#include "markdown/text_edit.h"
+#include "memkv.h"
+#include "store/system/alloc.h"
 
 #include <stdlib.h>
 

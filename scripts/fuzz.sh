@@ -10,32 +10,22 @@ seconds=${1:-60}
 [ $# -eq 0 ] || shift
 dir=build-fuzz
 flags="-std=gnu17 -g -O1 -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=undefined
-       -D_GNU_SOURCE -fno-strict-aliasing -Iinclude -Isrc -Ifuzz"
-core="src/core/*.c"
-import="src/output/text.c src/formats/knowledge_graph.c src/formats/import.c src/formats/csv_import.c src/formats/jsonl_import.c
-        src/formats/memory_import.c src/formats/import_plan.c src/lib/entity.c $core"
+       -D_GNU_SOURCE -fno-strict-aliasing -Iinclude -Isrc -Itests"
 
-tasks="src/store/alloc.c src/formats/task_items.c src/formats/beads.c src/formats/markdown_tasks.c src/formats/markdown_table.c
-       src/files/task_line.c src/files/block.c $core"
-mcp="src/output/text.c src/output/json.c src/mcp/tool_calls.c src/mcp/jsonrpc.c src/mcp/schema.c
-     src/mcp/server.c src/mcp/resources.c"
-
-mkdir -p "$dir"
+mkdir -p "$dir/objects"
+# shellcheck disable=SC2016 # the inner shell expands them
+find src tests/memkv.c -name '*.c' ! -path 'src/cli/*' | flags=$flags dir=$dir xargs -P "$(nproc)" -n 1 \
+    sh -c '${CLANG:-clang} $flags -c "$1" -o "$dir/objects/${1##*/}.o"' -
+rm -f "$dir/all.a"
+ar rcs "$dir/all.a" "$dir"/objects/*.o
 # shellcheck disable=SC2046 # a list of words
 [ $# -gt 0 ] || set -- $(basename -s .c fuzz/fuzz_*.c | sed 's/^fuzz_//')
 failed=0
 for target in "$@"; do
-    case $target in
-    import_beads | import_queue) sources=$tasks ;;
-    edit | view) sources="src/files/[beklqtrv]*.c src/store/*.c $core -lxxhash -lsqlite3" ;;
-    import_*) sources=$import ;;
-    mcp) sources=$mcp ;;
-    merge_lines) sources="-DST_LINES_EDITS_MAX=12 src/files/lines.c src/store/*.c $core -lxxhash -lsqlite3" ;;
-    merge_*) sources="src/files/jsonl*.c src/files/jsonscan.c src/store/*.c $core -lxxhash -lsqlite3" ;;
-    *) sources=$core ;;
-    esac
+    sources=
+    [ "$target" != merge_lines ] || sources="-DST_LINES_EDITS_MAX=12 src/markdown/line_merge.c"
     # shellcheck disable=SC2086 # lists of words
-    ${CLANG:-clang} $flags "fuzz/fuzz_$target.c" $sources -ljansson -o "$dir/fuzz_$target"
+    ${CLANG:-clang} $flags "fuzz/fuzz_$target.c" $sources "$dir/all.a" -ljansson -lsqlite3 -lxxhash -o "$dir/fuzz_$target"
     mkdir -p "$dir/corpus/$target"
     if "$dir/fuzz_$target" -max_total_time="$seconds" -max_len=8192 -timeout=10 \
         -print_final_stats=1 -artifact_prefix="$dir/$target-" "$dir/corpus/$target" \

@@ -1,5 +1,5 @@
 /*
- * sim.h - a deterministic simulator behind struct st_env (store/env.h).
+ * sim.h - a deterministic simulator behind struct st_env (store/system/env.h).
  *
  * One OS thread; everything that happens follows from one seed. Simulated processes are
  * coroutines; every call into the environment is a place where the scheduler may switch to
@@ -30,7 +30,7 @@
 #define SIM_SIM_H
 
 #include "core/base.h"
-#include "store/env.h"
+#include "store/system/env.h"
 
 #include <stdio.h>
 

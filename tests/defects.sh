@@ -52,17 +52,15 @@ make_archive() {
 # the library, as it was built or with our flags
 library() {
     if [ -n "$build" ]; then
-        archives="$build/src/libstrata.a $archives"
+        archives="$build/tests/libmemory_core.a $build/src/libstrata.a $archives"
     else
         library_here
     fi
 }
 
-# Merging JSON Lines is of the program, and needs jansson.
 library_here() {
     # shellcheck disable=SC2046 # a list of words
-    make_archive strata $(printf '%s\n' src/core/*.c src/store/*.c src/strong/*.c src/sync/*.c \
-        src/files/*.c src/lib/*.c | grep -v files/json)
+    make_archive strata tests/memkv.c $(find src/core src/store src/ledger src/markdown src/sync src/lib -name '*.c')
 }
 
 # the rest of the program, with its main()
@@ -71,7 +69,7 @@ program() {
     if [ -n "$build" ]; then
         archives="$build/tests/libprogram.a $archives"
     else
-        make_archive program src/output/*.c src/formats/*.c src/mcp/*.c src/cli/*.c src/files/json*.c
+        make_archive program src/output/*.c src/formats/*.c src/mcp/*.c src/cli/*.c
     fi
     libs="-ljansson $libs"
 }

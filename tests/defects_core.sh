@@ -3,8 +3,8 @@
 # a defect is a test of its own. Its histories show nothing of AT_COVERS and EARLY_SHOWN, which test_state
 # has to catch; it would go through all of them.)
 . "$(dirname "$0")/defects.sh"
-layer1="src/core/attribute.c src/core/state.c src/core/state_read.c src/core/rows.c src/core/record*.c
-    src/core/clock.c src/core/base.c src/core/memkv.c"
+layer1="src/core/fact_apply.c src/core/state.c src/core/state_read.c src/core/state_rows.c src/core/record*.c
+    src/core/clock.c src/core/base.c tests/memkv.c"
 tasks="src/core/task.c src/core/task_apply.c"
 # shellcheck disable=SC2086 # lists of words
 defects_of $layer1 $tasks

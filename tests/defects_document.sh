@@ -2,7 +2,7 @@
 # defects_document.sh - every deliberate defect of the text of tracked files must be caught by its unit tests, or
 # else by a small history. See defects.sh. (Without a defect the histories are a test of their own.)
 . "$(dirname "$0")/defects.sh"
-defects_of src/core/document*.c src/files/edit.c
+defects_of src/core/document*.c src/markdown/text_edit.c
 library
 
 caught_by() {

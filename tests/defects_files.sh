@@ -1,8 +1,8 @@
 #!/bin/sh
 # defects_files.sh - every deliberate defect of views and tracked documents must be caught. See defects.sh.
 . "$(dirname "$0")/defects.sh"
-defects_of src/files/block.c src/files/kept.c src/files/lines.c src/files/re*.c src/files/view*.c src/files/queue*.c \
-    src/lib/files*.c src/lib/view*.c src/lib/document*.c src/lib/tracked.c src/lib/ignore.c src/lib/watch.c
+defects_of src/markdown/view*.c src/markdown/queue*.c src/markdown/line_merge.c src/store/system/file_replace.c \
+    src/lib/files/*.c
 library
 ldflags=-Wl,--wrap=st_env_posix
 

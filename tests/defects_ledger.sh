@@ -5,7 +5,7 @@
 # (START_NOT_DURABLE is one of the world around the machine. The tests without a defect are tests of their
 # own.)
 . "$(dirname "$0")/defects.sh"
-defects_of src/core/ledger*.c src/core/operation.c src/core/lease.c src/core/claim.c tests/explore_ledger.c
+defects_of src/core/ledger/*.c tests/explore_ledger.c
 library
 at_once=2
 

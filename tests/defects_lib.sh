@@ -2,8 +2,8 @@
 # defects_lib.sh - every deliberate defect of the index, of intake and of the tasks must be caught by a test
 # of the library; with small segments, several to a log. See defects.sh.
 . "$(dirname "$0")/defects.sh"
-defects_of src/store/index*.c src/store/intake.c src/store/search*.c src/store/mend*.c src/lib/task*.c \
-    src/lib/operations*.c src/lib/fit.c src/store/log_present.c src/store/log_witness.c src/lib/version.c
+defects_of src/store/index/*.c src/store/log/fork*.c src/store/log/log_receive.c src/store/log/log_replaced.c \
+    src/store/log/log_restored.c src/lib/base/*.c src/lib/tasks/*.c src/lib/ledger/*.c
 flags="$flags -DST_SEGMENT_SIZE=4096"
 library_here
 environment=-Wl,--wrap=st_env_posix

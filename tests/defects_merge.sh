@@ -3,7 +3,7 @@
 # Lines in the program, tests/merge_judge.py looks at random merges; the fuzz target of merging by lines has to
 # notice those of it in its corpus. See defects.sh.
 . "$(dirname "$0")/defects.sh"
-defects_of src/files/json*.c src/files/lines.c
+defects_of src/formats/jsonl_merge*.c src/markdown/line_merge.c
 program
 
 caught_by() {

@@ -4,7 +4,7 @@
 # minutes. Those of
 # taking in what was fetched are caught by tests/test_lib_fetched.c. See defects.sh.
 . "$(dirname "$0")/defects.sh"
-defects_of src/sync/*.c src/lib/sync.c
+defects_of src/sync/*.c src/lib/sync_remote.c
 program
 
 # a part of the name of the case that has to say no

@@ -12,9 +12,9 @@
  * In some histories all lines are one of three. Then only the copies have to agree, and what a file showed must stay
  * known.
  */
-#include "core/memkv.h"
-#include "files/edit.h"
-#include "store/alloc.h"
+#include "markdown/text_edit.h"
+#include "memkv.h"
+#include "store/system/alloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>

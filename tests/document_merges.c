@@ -11,10 +11,10 @@
  * No line that one side added may be missing, and 19 of 20 merges that Git makes without a conflict have to come out as
  * Git's.
  */
-#include "core/memkv.h"
-#include "files/edit.h"
-#include "files/lines.h"
-#include "store/alloc.h"
+#include "markdown/line_merge.h"
+#include "markdown/text_edit.h"
+#include "memkv.h"
+#include "store/system/alloc.h"
 
 #include <dirent.h>
 #include <stdio.h>

@@ -30,9 +30,9 @@
 
 #include <xxhash.h>
 
-#include "core/memkv.h"
 #include "explore.h"
 #include "explore_tools.h"
+#include "memkv.h"
 
 #define NOT_POSSIBLE UINT32_MAX
 

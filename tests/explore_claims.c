@@ -2,7 +2,7 @@
  * explore_claims.c - bounded-exhaustive exploration of claims and their outbox.
  *
  * One or two tasks, three agents, up to four tokens. The machine is the production code
- * (st_ledger_apply); around it, in every order:
+ * (st_rules_apply); around it, in every order:
  *
  *   - agents take the first free one of the tasks, or a certain one, in one entry; the answer
  *     arrives or is lost; they send checkpoints and one end: done, failed, given back (finish),
@@ -46,10 +46,10 @@
 
 #include <xxhash.h>
 
-#include "core/command.h"
-#include "core/memkv.h"
+#include "core/ledger/command.h"
 #include "core/state_internal.h"
 #include "explore_tools.h"
+#include "memkv.h"
 
 #define NAMES      2
 #define AGENTS     3
@@ -254,10 +254,10 @@ static enum st_code see_held(void *arg, const struct st_lease *lease)
 
 static void rows_describe(struct st_memkv *m, struct rows *r)
 {
-    struct st_ledger l;
+    struct st_rules l;
     struct st_head h;
     unsigned held = 0, in_index = 0;
-    st_ledger_init(&l, &m->kv, &arena_alloc);
+    st_rules_init(&l, &m->kv, &arena_alloc);
     if (st_head_read(&l, &h) != ST_OK)
         violation("a head that cannot be read");
     r->last = (uint8_t)h.number;
@@ -337,14 +337,14 @@ static struct answer ask(uint32_t id, unsigned entry)
     asked = &entries[entry];
     for (int i = 0; i < 2; i++) {
         struct st_memkv m;
-        struct st_ledger l;
+        struct st_rules l;
         memset(&a[i], 0, sizeof(a[i]));
         rows_load(&rows[id], &m);
-        st_ledger_init(&l, &m.kv, &arena_alloc);
-        st_ledger_entry(&l);
+        st_rules_init(&l, &m.kv, &arena_alloc);
+        st_rules_entry(&l);
         for (unsigned k = 0; k < asked->count; k++) {
             struct st_ledger_result result;
-            if (st_ledger_apply(&l, &asked->commands[k], &result) != ST_OK)
+            if (st_rules_apply(&l, &asked->commands[k], &result) != ST_OK)
                 violation("a command that cannot be applied");
             a[i].verdicts[k] = (uint8_t)result.verdict;
             a[i].tokens[k] = (uint8_t)result.token;

@@ -15,9 +15,9 @@
  *
  * Exit status 1 and a trace at the first mismatch.
  */
-#include "core/memkv.h"
-#include "files/edit.h"
-#include "store/alloc.h"
+#include "markdown/text_edit.h"
+#include "memkv.h"
+#include "store/system/alloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>

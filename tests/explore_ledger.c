@@ -2,7 +2,7 @@
  * explore_ledger.c - bounded-exhaustive exploration of the strong layer's state machine.
  *
  * One operation, three agents, up to four tokens. The machine is the production code: every
- * distinct pair of rows and command is given to st_ledger_apply() (twice, to see that it is a
+ * distinct pair of rows and command is given to st_rules_apply() (twice, to see that it is a
  * function) and the answer kept; the exploration then walks over all interleavings of the world
  * around it:
  *
@@ -36,10 +36,10 @@
 
 #include <xxhash.h>
 
-#include "core/command.h"
-#include "core/memkv.h"
+#include "core/ledger/command.h"
 #include "core/state_internal.h"
 #include "explore_tools.h"
+#include "memkv.h"
 
 #define AGENTS      3
 #define TOKENS_MAX  4
@@ -272,12 +272,12 @@ static void check_index(const struct st_memkv *m, const struct rows *r)
 
 static void rows_describe(struct st_memkv *m, struct rows *r)
 {
-    struct st_ledger l;
+    struct st_rules l;
     struct st_operation o;
     enum st_operation_state state;
     uint64_t ended;
     struct st_head head;
-    st_ledger_init(&l, &m->kv, &arena_alloc);
+    st_rules_init(&l, &m->kv, &arena_alloc);
     if (st_head_read(&l, &head) != ST_OK)
         violation("a head that cannot be read");
     r->doubt = head.doubt != 0;
@@ -425,7 +425,7 @@ static bool for_persons(const struct st_command *c)
 }
 
 /* What is asked of one answer, whatever the world. */
-static void check_answer(const struct rows *r, const struct st_command *c, struct st_ledger *l,
+static void check_answer(const struct rows *r, const struct st_command *c, struct st_rules *l,
                          const struct st_ledger_result *result, const struct rows *after)
 {
     bool done = result->verdict == ST_VERDICT_DONE;
@@ -482,14 +482,14 @@ static struct answer ask(uint32_t id, unsigned command)
     if (rows[id].answers[command].next != UINT32_MAX)
         return rows[id].answers[command];
     struct st_memkv m;
-    struct st_ledger l;
+    struct st_rules l;
     struct st_ledger_result result[2];
     uint32_t next[2];
     asked = &commands[command];
     for (int i = 0; i < 2; i++) {
         rows_load(&rows[id], &m);
-        st_ledger_init(&l, &m.kv, &arena_alloc);
-        if (st_ledger_apply(&l, asked, &result[i]) != ST_OK)
+        st_rules_init(&l, &m.kv, &arena_alloc);
+        if (st_rules_apply(&l, asked, &result[i]) != ST_OK)
             violation("a command that cannot be applied");
         next[i] = rows_intern(&m, command_count);
         applied++;
@@ -898,7 +898,7 @@ static void step_world(const struct world *w)
 static uint32_t first_rows(void)
 {
     struct st_memkv m;
-    struct st_ledger l;
+    struct st_rules l;
     struct st_ledger_result result;
     struct st_command seal = {
         .kind = ST_CMD_SEAL, .successor = ST_STR("desk"), .position = 1, .time_ms = 1};
@@ -909,9 +909,9 @@ static uint32_t first_rows(void)
                             .time_ms = 1};
     arena_used = 0;
     st_memkv_init(&m, &arena_alloc);
-    st_ledger_init(&l, &m.kv, &arena_alloc);
-    if (st_ledger_apply(&l, &seal, &result) != ST_OK || result.verdict != ST_VERDICT_DONE ||
-        st_ledger_apply(&l, &go, &result) != ST_OK || result.verdict != ST_VERDICT_DONE)
+    st_rules_init(&l, &m.kv, &arena_alloc);
+    if (st_rules_apply(&l, &seal, &result) != ST_OK || result.verdict != ST_VERDICT_DONE ||
+        st_rules_apply(&l, &go, &result) != ST_OK || result.verdict != ST_VERDICT_DONE)
         violation("a planned move is refused");
     return rows_intern(&m, command_count);
 }

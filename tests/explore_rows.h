@@ -13,9 +13,9 @@
 
 #include <xxhash.h>
 
-#include "core/memkv.h"
 #include "core/state_internal.h"
 #include "explore_tools.h"
+#include "memkv.h"
 
 /* Of the explorer: reads what it wants to know of a content; checks a state. */
 static void rows_describe(struct st_memkv *m, struct rows *r);

@@ -16,7 +16,7 @@
  * What a kill cannot show, since the page cache survives it, is lost flushes: test_log_sim does.
  */
 #include "kill_tools.h"
-#include "store/log.h"
+#include "store/log/log.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "core/command.h"
-#include "core/memkv.h"
+#include "core/ledger/command.h"
+#include "memkv.h"
 
 /* Grants `left` allocations, then fails. */
 struct budget {
@@ -37,7 +37,7 @@ static const struct st_alloc heap = {budget_resize, &plenty};
 
 struct ledger {
     struct st_memkv m;
-    struct st_ledger l;
+    struct st_rules l;
 };
 
 static inline int ledger_open(void **state)
@@ -45,7 +45,7 @@ static inline int ledger_open(void **state)
     struct ledger *w = calloc(1, sizeof(*w));
     assert_non_null(w);
     st_memkv_init(&w->m, &heap);
-    st_ledger_init(&w->l, &w->m.kv, &heap);
+    st_rules_init(&w->l, &w->m.kv, &heap);
     *state = w;
     return 0;
 }
@@ -53,7 +53,7 @@ static inline int ledger_open(void **state)
 static inline int ledger_close(void **state)
 {
     struct ledger *w = *state;
-    st_ledger_release(&w->l);
+    st_rules_release(&w->l);
     st_memkv_release(&w->m);
     free(w);
     return 0;
@@ -62,7 +62,7 @@ static inline int ledger_close(void **state)
 static inline struct st_ledger_result give(struct ledger *w, struct st_command c)
 {
     struct st_ledger_result result;
-    assert_int_equal(st_ledger_apply(&w->l, &c, &result), ST_OK);
+    assert_int_equal(st_rules_apply(&w->l, &c, &result), ST_OK);
     return result;
 }
 

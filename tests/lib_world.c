@@ -2,9 +2,9 @@
 #include "lib_world.h"
 
 #include "core/record.h"
-#include "lib/internal.h"
-#include "store/index.h"
-#include "store/log.h"
+#include "lib/base/handle.h"
+#include "store/index/index.h"
+#include "store/log/log.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* log_model.c - see log_model.h. */
 #include "log_model.h"
 
-#include "store/log_internal.h"
+#include "store/log/log_internal.h"
 
 #include <inttypes.h>
 #include <signal.h>

@@ -17,7 +17,7 @@
 #define LOG_MODEL_H
 
 #include "sim/sim.h"
-#include "store/log.h"
+#include "store/log/log.h"
 
 #define STATE_DIR "/state"
 

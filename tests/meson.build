@@ -11,66 +11,37 @@ sim_sources = files(
   '../sim/sim_proc.c',
   '../sim/sim_tree.c',
 )
-import_library = static_library('import', files(
-  '../src/output/text.c',
-  '../src/formats/knowledge_graph.c',
-  '../src/formats/import.c',
-  '../src/formats/csv_import.c',
-  '../src/formats/jsonl_import.c',
-  '../src/formats/memory_import.c',
-  '../src/formats/import_plan.c',
-  '../src/lib/entity.c',
-), include_directories: inc, dependencies: jansson, link_with: core)
-# The kernel with small segments, on the simulated disk.
-kernel_sources = files(
-  '../src/store/alloc.c',
-  '../src/store/fault.c',
-  '../src/store/log_append.c',
-  '../src/store/log_boot.c',
-  '../src/store/log_epoch.c',
-  '../src/store/log_flush.c',
-  '../src/store/log_identity.c',
-  '../src/store/log_open.c',
-  '../src/store/log_page.c',
-  '../src/store/log_present.c',
-  '../src/store/log_read.c',
-  '../src/store/log_tail.c',
-  '../src/store/log_witness.c',
-  '../src/store/mend.c',
-  '../src/store/mend_fork.c',
-  '../src/store/mend_rewrite.c',
-)
+program_archive = static_library('program', objects: strata.extract_all_objects(recursive: false))
+# The core, with a store in memory.
+memory_core = static_library('memory_core', 'memkv.c', include_directories: inc, link_with: core)
 
 explore = executable('explore', 'spec.c', 'explore_check.c', 'explore.c',
-  include_directories: [inc, test_inc], dependencies: xxhash, link_with: core)
+  include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core)
 test('explore', explore, timeout: 600, priority: 90)
 test('explore-tasks', executable('explore_tasks',
     'spec.c', 'explore_check.c', 'explore_tasks.c', 'explore.c',
-    include_directories: [inc, test_inc], dependencies: xxhash, link_with: core,
+    include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core,
     c_args: ['-DEXPLORE_TASKS']), timeout: 600, priority: 90)
 
 test_log_sim = executable('test_log_sim',
-  sim_sources, kernel_sources, 'log_model.c', 'log_cases.c', 'test_log_sim.c',
-  include_directories: [inc, test_inc], dependencies: xxhash, link_with: core,
+  sim_sources, log_sources, 'log_model.c', 'log_cases.c', 'test_log_sim.c',
+  include_directories: [inc, test_inc], dependencies: xxhash, link_with: libstrata,
   c_args: ['-DST_SEGMENT_SIZE=4096'])
 test('log-sim', test_log_sim, timeout: 600, priority: 90)
 
-test('kill-log', executable('kill_log', kernel_sources, '../src/store/env_posix.c',
-    '../src/store/env_machine.c',
-    '../src/store/group.c', 'kill_log.c',
-    include_directories: [inc, test_inc], dependencies: xxhash, link_with: core,
+test('kill-log', executable('kill_log', log_sources, 'kill_log.c',
+    include_directories: [inc, test_inc], dependencies: xxhash, link_with: libstrata,
     c_args: ['-DST_SEGMENT_SIZE=4096']), timeout: 300, priority: 80)
 
 
 # Are the tests able to fail? With a sanitizer the archives of this directory cannot be used.
-program_archive = static_library('program', objects: strata.extract_all_objects(recursive: false))
 defects_env = environment()
 if get_option('b_sanitize') == 'none'
   defects_env.set('BUILD', meson.project_build_root())
 endif
-foreach name : ['core', 'store', 'ledger', 'lib', 'files', 'strong', 'cli', 'merge', 'sync', 'mcp', 'document']
+foreach name : ['core', 'store', 'ledger', 'lib', 'files', 'engines', 'cli', 'merge', 'sync', 'mcp', 'document']
   test('defects-' + name, files('defects_' + name + '.sh'), env: defects_env,
-    depends: [libstrata, program_archive], suite: 'defects', timeout: 900, priority: 100)
+    depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900, priority: 100)
 endforeach
 
 test('defects-all', files('defects_all.sh'))
@@ -84,17 +55,17 @@ foreach name, extra : {
   'test_state_rows': state_world,
 }
   test(name, executable(name, [name + '.c', extra],
-    include_directories: [inc, test_inc], dependencies: cmocka, link_with: core), timeout: 120)
+    include_directories: [inc, test_inc], dependencies: cmocka, link_with: memory_core), timeout: 120)
 endforeach
 
 test('codec-jansson', executable('test_codec_jansson', 'test_codec_jansson.c',
-  include_directories: inc, dependencies: jansson, link_with: core), timeout: 300)
+  include_directories: inc, dependencies: jansson, link_with: memory_core), timeout: 300)
 
 test('sim', executable('test_sim', sim_sources, 'test_sim.c',
-  include_directories: [inc, test_inc], dependencies: cmocka, link_with: core), timeout: 120)
+  include_directories: [inc, test_inc], dependencies: cmocka, link_with: memory_core), timeout: 120)
 
 test('import', executable('test_import', 'test_import.c',
-  include_directories: inc, dependencies: [cmocka, jansson], link_with: import_library), timeout: 120)
+  include_directories: inc, dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]), timeout: 120)
 
 cli_env = environment({
   'STRATA': strata.full_path(),
@@ -127,6 +98,7 @@ foreach name : ['hello', 'json', 'man', 'tour']
     workdir: meson.project_source_root(), timeout: 300)
 endforeach
 test('valgrind', files('valgrind.sh'), env: cli_env, depends: strata, timeout: 300)
+test('structure', files('structure.py'))
 test('purity', files('purity.sh'), args: core, workdir: meson.project_source_root())
 
 test('fleet', files('fleet.sh'), depends: [fleet, strata], timeout: 600, priority: 70,
@@ -137,7 +109,7 @@ test('demo', files('demo.sh'), depends: [fleet, strata], timeout: 300,
 
 # The library on real directories and processes; the clock and the boot id can be set.
 lib_wraps = {'task_ends': ['-Wl,--wrap=st_claims_uncopied'],
-  'ledger_timeouts': ['-Wl,--wrap=st_strong_begin,--wrap=st_strong_peek,--wrap=st_strong_submit']}
+  'ledger_timeouts': ['-Wl,--wrap=st_ledger_begin,--wrap=st_ledger_peek,--wrap=st_ledger_submit']}
 foreach t : ['write', 'merge', 'index', 'identity', 'mend', 'kill', 'claims', 'operations', 'tasks',
     'ledger_timeouts',
     'task_ends', 'handles', 'views', 'queue', 'files', 'documents', 'view_merge', 'fetched', 'version']
@@ -147,13 +119,13 @@ foreach t : ['write', 'merge', 'index', 'identity', 'mend', 'kill', 'claims', 'o
 endforeach
 
 # Few epochs are allowed.
-test('epochs', executable('test_epochs', 'test_epochs.c', 'lib_world.c', '../src/store/log_epoch.c',
+test('epochs', executable('test_epochs', 'test_epochs.c', 'lib_world.c', '../src/store/log/log_epoch.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
     link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix'], c_args: ['-DST_EPOCHS_MAX=8']),
   timeout: 120)
 
 # Few rows are kept in memory.
-test('rows', executable('test_rows', 'test_rows.c', 'lib_world.c', '../src/store/index_rows.c',
+test('rows', executable('test_rows', 'test_rows.c', 'lib_world.c', '../src/store/index/index_rows.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
     link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix'], c_args: ['-DST_ROWS_KEPT_MAX=40']),
   timeout: 120)
@@ -166,13 +138,13 @@ test('lib-million', executable('test_lib_million', 'test_lib_million.c', 'lib_wo
 # Layer 3: the state machine, explored; the Promela model beside it; real processes.
 foreach name : ['test_command', 'test_glob', 'test_lease', 'test_ledger']
   test(name, executable(name, name + '.c',
-    include_directories: [inc, test_inc], dependencies: cmocka, link_with: core), timeout: 120)
+    include_directories: [inc, test_inc], dependencies: cmocka, link_with: memory_core), timeout: 120)
 endforeach
 test('explore-ledger', executable('explore_ledger', 'explore_ledger.c',
-    include_directories: [inc, test_inc], dependencies: xxhash, link_with: core),
+    include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core),
   timeout: 600, priority: 85)
 test('explore-claims', executable('explore_claims', 'explore_claims.c',
-    include_directories: [inc, test_inc], dependencies: xxhash, link_with: core),
+    include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core),
   timeout: 600, priority: 85)
 test('ledger-spin', files('ledger_spin.sh'), timeout: 600, priority: 85)
 test('coordinator', bats, args: files('coordinator.bats'), env: cli_env, depends: strata,
@@ -198,7 +170,7 @@ test('kill-tasks', executable('kill_tasks', 'kill_tasks.c',
   args: ['-t', '2000'], timeout: 600, priority: 70)
 
 # The strong layer on two engines.
-test('strong', executable('test_strong', 'test_strong.c', 'order_memory.c',
+test('engines', executable('test_engines', 'test_engines.c', 'order_memory.c', 'memkv.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash, dependency('threads')],
     link_with: libstrata), timeout: 300, priority: 60)
 
@@ -225,26 +197,13 @@ add_test_setup('default', is_default: true, exclude_suites: ['clients'])
 test('mcp-agents', bats, args: files('mcp/agents.bats'), env: cli_env, depends: strata, timeout: 300)
 
 # The fuzz targets over their corpus, without a fuzzer.
-task_import_sources = files('../src/formats/task_items.c', '../src/formats/beads.c',
-  '../src/formats/markdown_tasks.c', '../src/formats/markdown_table.c')
-foreach name, sources : {
-  'record': [],
-  'import_csv': [],
-  'import_jsonl': [],
-  'import_memory': [],
-  'import_beads': task_import_sources,
-  'import_queue': task_import_sources,
-  'edit': [],
-  'view': [],
-  'mcp': mcp_core_sources,
-  'merge_jsonl': jsonl_sources,
-  'merge_lines': [],
-}
+foreach name : ['record', 'import_csv', 'import_jsonl', 'import_memory', 'import_beads', 'import_queue',
+    'edit', 'view', 'mcp', 'merge_jsonl', 'merge_lines']
   corpus = run_command('sh', '-c', 'ls -d ../fuzz/corpus/' + name + '/*', check: true).stdout()
   test('replay-' + name, executable('replay_' + name, '../fuzz/replay.c',
-      '../fuzz/fuzz_' + name + '.c', sources,
-      include_directories: [inc, include_directories('../fuzz')],
-      dependencies: [jansson, sqlite, xxhash], link_with: [import_library, libstrata]),
+      '../fuzz/fuzz_' + name + '.c',
+      include_directories: [inc, test_inc],
+      dependencies: [jansson, sqlite, xxhash], link_with: [program_archive, memory_core, libstrata]),
     args: files(corpus.strip().split()))
 endforeach
 
@@ -257,16 +216,16 @@ test('merge', bats, args: files('merge.bats'), env: cli_env, depends: strata, ti
 
 # The text of a tracked file on several copies.
 test('document-histories', executable('document_histories', 'document_histories.c',
-    include_directories: inc, dependencies: xxhash, link_with: [files_library, store, core]),
+    include_directories: inc, dependencies: xxhash, link_with: [memory_core, libstrata]),
   timeout: 600, priority: 80)
 test('explore-document', executable('explore_document', 'explore_document.c',
-    include_directories: inc, dependencies: xxhash, link_with: [files_library, store, core]),
+    include_directories: inc, dependencies: xxhash, link_with: [memory_core, libstrata]),
   timeout: 600, priority: 80)
 test('commits', files('commits.py'), env: cli_env, depends: strata, timeout: 300)
 # Real merges, where they are: they are no part of the project.
 test('document-merges', executable('document_merges', 'document_merges.c',
-    include_directories: inc, dependencies: xxhash, link_with: [files_library, store, core]),
+    include_directories: inc, dependencies: xxhash, link_with: [memory_core, libstrata]),
   args: meson.project_source_root() / '../shared/data/merges-md', timeout: 120)
 test('test_document', executable('test_document', 'test_document.c', state_world,
     include_directories: [inc, test_inc], dependencies: [cmocka, xxhash],
-    link_with: [files_library, store, core]), timeout: 120)
+    link_with: [memory_core, libstrata]), timeout: 120)

@@ -1,8 +1,8 @@
 /* order_memory.c - see order_memory.h. */
 #include "order_memory.h"
 
-#include "core/memkv.h"
-#include "store/log.h"
+#include "memkv.h"
+#include "store/log/log.h"
 
 #include <pthread.h>
 #include <stdio.h>

@@ -1,12 +1,12 @@
 /*
- * order_memory.h - a second engine (src/strong/order.h), in memory, for the tests: a list of
+ * order_memory.h - a second engine (src/ledger/engine.h), in memory, for the tests: a list of
  * entries and the ledger over memkv. Many handles, one for each thread, stand on one place. Entries
  * are durable only when somebody flushed: memory_crash() loses what was not, and all rows.
  */
 #ifndef ORDER_MEMORY_H
 #define ORDER_MEMORY_H
 
-#include "strong/order.h"
+#include "ledger/engine.h"
 
 struct memory_place;
 

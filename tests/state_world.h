@@ -13,8 +13,8 @@
 
 #include <cmocka.h>
 
-#include "core/memkv.h"
 #include "core/state_internal.h"
+#include "memkv.h"
 
 /* How many more allocations succeed; -1: all. */
 extern int allocations_left;

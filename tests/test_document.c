@@ -2,9 +2,9 @@
  * test_document.c - the text of a tracked file: its operations and their limits, cases for a person, places, long
  * texts, earlier texts, the form of a file. All small histories are the work of explore_document.c.
  */
-#include "files/edit.h"
+#include "markdown/text_edit.h"
 #include "state_world.h"
-#include "store/alloc.h"
+#include "store/system/alloc.h"
 
 #include <stdio.h>
 

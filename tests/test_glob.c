@@ -3,7 +3,7 @@
  * four parts of a small alphabet is compared on every path of up to six characters with a matcher
  * that tries everything; two patterns overlap if and only if one of those paths matches both.
  */
-#include "core/glob.h"
+#include "core/ledger/glob.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

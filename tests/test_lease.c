@@ -8,7 +8,7 @@
  * current token per name; tokens only grow; a former holder's renew, release or lapse has no
  * effect; two reservations that overlap and are not both shared have one holder.
  */
-#include "core/glob.h"
+#include "core/ledger/glob.h"
 #include "ledger_world.h"
 
 #define ACQUIRE(n, a) CMD(ST_CMD_LEASE_ACQUIRE, K(n), AGENT(a), .incarnation = 1)
@@ -412,10 +412,10 @@ static void test_an_end_of_what_nobody_had(void **state)
         CMD(ST_CMD_LEASE_ACQUIRE, K("#1"), AGENT("ann"), .lease = ST_LEASE_CLAIM);
     const struct st_command end =
         CMD(ST_CMD_CLAIM_FINISH, K("#1"), AGENT("ann"), .outcome = ST_OUTCOME_COMMITTED);
-    st_ledger_entry(&w->l);
+    st_rules_entry(&w->l);
     EXPECT(REFUSED, w, end);
     EXPECT(DONE, w, take);
-    st_ledger_entry(&w->l);
+    st_rules_entry(&w->l);
     EXPECT(STALE, w, end);
     EXPECT(HELD, w, take);
     EXPECT(STALE, w, end);
@@ -424,7 +424,7 @@ static void test_an_end_of_what_nobody_had(void **state)
     EXPECT(STALE, w, end);
     EXPECT(DONE, w, take);
     EXPECT(DONE, w, end);
-    st_ledger_entry(&w->l);
+    st_rules_entry(&w->l);
     EXPECT(ENDED, w, take);
     EXPECT(STALE, w, end);
 }

@@ -151,7 +151,7 @@ static void check_cell(const struct line *line, enum stage stage, enum st_operat
     (void)bring(w, stage, propose);
     st_memkv_init(&before, &heap);
     assert_int_equal(st_memkv_copy(&before, &w->m), ST_OK);
-    assert_int_equal(st_ledger_apply(&w->l, &line->c, &result), ST_OK);
+    assert_int_equal(st_rules_apply(&w->l, &line->c, &result), ST_OK);
     if (letter(&result) != expected)
         fail_msg("%s in stage %d, class %d: '%c' instead of '%c'", st_command_name(line->c.kind),
                  (int)stage, (int)class, letter(&result), expected);
@@ -483,14 +483,14 @@ static void test_cut_rows_are_damage(void **state)
             row->value_size = cut;
             for (size_t k = 0; k < sizeof(all) / sizeof(all[0]); k++) {
                 struct st_memkv copy;
-                struct st_ledger l;
+                struct st_rules l;
                 st_memkv_init(&copy, &heap);
                 assert_int_equal(st_memkv_copy(&copy, &w->m), ST_OK);
-                st_ledger_init(&l, &copy.kv, &heap);
-                enum st_code code = st_ledger_apply(&l, &all[k], &result);
+                st_rules_init(&l, &copy.kv, &heap);
+                enum st_code code = st_rules_apply(&l, &all[k], &result);
                 assert_true(code == ST_OK || code == ST_DAMAGED);
                 found += code == ST_DAMAGED;
-                st_ledger_release(&l);
+                st_rules_release(&l);
                 st_memkv_release(&copy);
             }
         }
@@ -508,7 +508,7 @@ static void test_lack_of_memory_is_told(void **state)
         struct budget budget = {allowed};
         struct st_alloc alloc = {budget_resize, &budget};
         struct st_memkv m;
-        struct st_ledger l;
+        struct st_rules l;
         struct st_ledger_result r;
         bool all = true;
         struct st_command p = PROPOSE("x", NAKED);
@@ -520,15 +520,15 @@ static void test_lack_of_memory_is_told(void **state)
             CMD(ST_CMD_RESERVE, K("a/*")),
             CMD(ST_CMD_PRUNE, .limit_ms = 5)};
         st_memkv_init(&m, &alloc);
-        st_ledger_init(&l, &m.kv, &alloc);
-        enum st_code code = st_ledger_apply(&l, &p, &r);
+        st_rules_init(&l, &m.kv, &alloc);
+        enum st_code code = st_rules_apply(&l, &p, &r);
         for (size_t i = 0; code == ST_OK && i < sizeof(more) / sizeof(more[0]); i++) {
-            code = st_ledger_apply(&l, &more[i], &r);
+            code = st_rules_apply(&l, &more[i], &r);
             all = all && (code != ST_OK || r.verdict == ST_VERDICT_DONE);
         }
         assert_true(code == ST_OK || code == ST_NO_MEMORY);
         assert_true(all);
-        st_ledger_release(&l);
+        st_rules_release(&l);
         st_memkv_release(&m);
         if (code == ST_OK) {
             assert_true(allowed > 5);

@@ -2,7 +2,7 @@
  * between the two logs. */
 #include "lib_world.h"
 
-#include "lib/claims.h"
+#include "lib/ledger/claims.h"
 
 #include <signal.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* test_lib_fetched.c - records that a `git fetch` has brought are taken in without asking a remote. */
 #include "lib_world.h"
 
-#include "lib/internal.h"
+#include "lib/workspace.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

@@ -2,8 +2,8 @@
  * writes, work trees that share a file of Git's, watching. */
 #include "file_tools.h"
 
-#include "lib/files.h"
-#include "store/log.h"
+#include "lib/files/files.h"
+#include "store/log/log.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -341,27 +341,27 @@ static void test_watch_ten_thousand_files(void **state)
 {
     (void)state;
     bool all;
-    struct st_registry r;
+    struct st_file_list r;
     struct st_fault fault;
     char name[64], line[32];
     world_init("a");
     world_run("cd a && for d in $(seq 0 99); do mkdir d$d; done");
     world_run("mkdir -p a/.strata/views");
-    st_registry_init(&r);
+    st_file_list_init(&r);
     for (int i = 0; i < ST_FILES_MAX; i++) {
         snprintf(name, sizeof name, "a/d%d/f%d.md", i % 100, i);
         int n = snprintf(line, sizeof line, "file %d\n", i);
         file_put_text(world_path(name), line);
-        struct st_entry e = {.kind = ST_ENTRY_FILE, .path = name + 2, .base = ""};
+        struct st_file_entry e = {.kind = ST_ENTRY_FILE, .path = name + 2, .base = ""};
         e.content = st_checksum(line, (size_t)n);
         assert_int_equal(st_file_stamp_get(world_path(name), &e.stamp, &fault), ST_OK);
         e.looked_ns = e.stamp.ctime_ns + 2 * ST_STAMP_GRAIN_NS; /* and was looked at later */
-        assert_non_null(st_registry_add(&r, &e));
+        assert_non_null(st_file_list_add(&r, &e));
     }
-    assert_int_equal(st_registry_save(&r, st_env_posix(), world_file("a", "views/tracked"), false,
-                                      false, &fault),
+    assert_int_equal(st_file_list_save(&r, st_env_posix(), world_file("a", "views/tracked"), false,
+                                       false, &fault),
                      ST_OK);
-    st_registry_release(&r);
+    st_file_list_release(&r);
     strata *s = world_open("a", "ann");
     assert_int_equal(files_update(s, STRATA_FILES_EDITS), 0);
     watched(s, true);

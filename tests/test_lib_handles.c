@@ -1,5 +1,5 @@
 /* test_lib_handles.c - handles that stay open show at every moment what a new handle shows. */
-#include "lib/internal.h"
+#include "lib/base/handle.h"
 #include "lib_world.h"
 
 #include <dirent.h>

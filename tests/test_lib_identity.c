@@ -2,7 +2,7 @@
  * no number is given out twice, and when the copies meet nothing is lost. */
 #include "lib_world.h"
 
-#include "lib/internal.h"
+#include "lib/base/handle.h"
 
 #include <signal.h>
 #include <stdlib.h>

@@ -2,9 +2,9 @@
  * lock, answers are right, nothing is lost, and it is mended without being asked. */
 #include "lib_world.h"
 
-#include "lib/internal.h"
-#include "store/index_internal.h"
-#include "store/search.h"
+#include "lib/base/handle.h"
+#include "store/index/full_text.h"
+#include "store/index/index_internal.h"
 
 #include <glob.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
  * disks that are full. Repeating, or freeing space, gives the right result. */
 #include "lib_world.h"
 
-#include "lib/internal.h"
+#include "lib/base/handle.h"
 
 #include <errno.h>
 #include <fcntl.h>

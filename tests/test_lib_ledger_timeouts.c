@@ -2,11 +2,11 @@
  * code that says "nothing was recorded" has to be true. */
 #include "lib_world.h"
 
-#include "strong/strong_internal.h"
+#include "ledger/ledger_internal.h"
 
 static unsigned steps, first, last; /* the steps from first to last time out */
 
-static bool times_out(struct st_strong *s)
+static bool times_out(struct st_ledger *s)
 {
     steps++;
     if (steps < first || steps > last)
@@ -15,32 +15,32 @@ static bool times_out(struct st_strong *s)
     return true;
 }
 
-enum st_code __real_st_strong_begin(struct st_strong *s);
-enum st_code __wrap_st_strong_begin(struct st_strong *s);
-enum st_code __wrap_st_strong_begin(struct st_strong *s)
+enum st_code __real_st_ledger_begin(struct st_ledger *s);
+enum st_code __wrap_st_ledger_begin(struct st_ledger *s);
+enum st_code __wrap_st_ledger_begin(struct st_ledger *s)
 {
-    return times_out(s) ? ST_TIMEOUT : __real_st_strong_begin(s);
+    return times_out(s) ? ST_TIMEOUT : __real_st_ledger_begin(s);
 }
 
-enum st_code __real_st_strong_peek(struct st_strong *s);
-enum st_code __wrap_st_strong_peek(struct st_strong *s);
-enum st_code __wrap_st_strong_peek(struct st_strong *s)
+enum st_code __real_st_ledger_peek(struct st_ledger *s);
+enum st_code __wrap_st_ledger_peek(struct st_ledger *s);
+enum st_code __wrap_st_ledger_peek(struct st_ledger *s)
 {
-    return times_out(s) ? ST_TIMEOUT : __real_st_strong_peek(s);
+    return times_out(s) ? ST_TIMEOUT : __real_st_ledger_peek(s);
 }
 
-enum st_code __real_st_strong_submit(struct st_strong *s, struct st_str agent, uint64_t incarnation,
+enum st_code __real_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
                                      struct st_command *commands, size_t count,
                                      struct st_ledger_result *results);
-enum st_code __wrap_st_strong_submit(struct st_strong *s, struct st_str agent, uint64_t incarnation,
+enum st_code __wrap_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
                                      struct st_command *commands, size_t count,
                                      struct st_ledger_result *results);
-enum st_code __wrap_st_strong_submit(struct st_strong *s, struct st_str agent, uint64_t incarnation,
+enum st_code __wrap_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
                                      struct st_command *commands, size_t count,
                                      struct st_ledger_result *results)
 {
     return times_out(s) ? ST_TIMEOUT
-                        : __real_st_strong_submit(s, agent, incarnation, commands, count, results);
+                        : __real_st_ledger_submit(s, agent, incarnation, commands, count, results);
 }
 
 static const strata_task_query any = {.size = sizeof any};

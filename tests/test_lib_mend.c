@@ -2,8 +2,8 @@
  * then is taken in, what was written in between is written again, and nothing is there twice. */
 #include "lib_world.h"
 
-#include "lib/internal.h"
-#include "store/intake.h"
+#include "lib/base/handle.h"
+#include "store/log/log_receive.h"
 
 #include <stdlib.h>
 

@@ -5,8 +5,8 @@
  */
 #include "lib_world.h"
 
-#include "store/log.h"
-#include "strong/strong.h"
+#include "ledger/ledger.h"
+#include "store/log/log.h"
 
 #include <sqlite3.h>
 #include <stdlib.h>
@@ -65,7 +65,7 @@ static void run(sqlite3 *db, const char *sql)
         fail_msg("%s: %s", sql, error);
 }
 
-/* Both rows of an operation (core/ledger.h, 'O' and 'Q'), under `count` keys. */
+/* Both rows of an operation (core/ledger/rules.h, 'O' and 'Q'), under `count` keys. */
 static void copies(sqlite3 *db, const char *from, int state, const char *name, int count)
 {
     char sql[512];
@@ -229,7 +229,7 @@ static int no_flush(void *ctx, int fd)
 }
 
 /* Operations begun and ended, many to an entry; tokens are given out in order. */
-static void order(struct st_strong *s, int first, int count)
+static void order(struct st_ledger *s, int first, int count)
 {
     static uint64_t token;
     char keys[OPERATIONS][32];
@@ -246,27 +246,27 @@ static void order(struct st_strong *s, int first, int count)
             entry[n++] = (struct st_command){
                 .kind = ST_CMD_REPORT, .key = key, .token = ++token, .result = ST_STR("ok")};
         }
-        assert_int_equal(st_strong_submit(s, ST_STR("anna"), 0, entry, n, results), ST_OK);
+        assert_int_equal(st_ledger_submit(s, ST_STR("anna"), 0, entry, n, results), ST_OK);
         assert_int_equal(results[n - 1].verdict, ST_VERDICT_DONE);
     }
 }
 
 static unsigned long verified(const struct st_env *env, int count)
 {
-    struct st_strong *s;
-    struct st_strong_head head;
+    struct st_ledger *s;
+    struct st_ledger_head head;
     struct st_fault fault;
     char state[512];
     snprintf(state, sizeof state, "%s", world_file("w", ""));
-    assert_int_equal(st_strong_open(&s, env, st_alloc_libc(), state, false, "test", 0, &fault),
+    assert_int_equal(st_ledger_open(&s, env, st_alloc_libc(), state, false, "test", 0, &fault),
                      ST_OK);
     order(s, count - VERIFIED, VERIFIED);
     sqlite3_memory_highwater(1);
     unsigned long before = steps;
-    assert_int_equal(st_strong_verify(s, &head), ST_OK);
+    assert_int_equal(st_ledger_verify(s, &head), ST_OK);
     assert_int_equal(head.position, count / VERIFIED * ((VERIFIED + OPERATIONS - 1) / OPERATIONS));
     assert_in_range(sqlite3_memory_highwater(0), 1, VERIFIED_MAX);
-    st_strong_close(s);
+    st_ledger_close(s);
     return steps_since(&before);
 }
 

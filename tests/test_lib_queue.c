@@ -2,8 +2,8 @@
  * saved again, what a line of a task says and what comes back of it. */
 #include "lib_world.h"
 
-#include "files/task_line.h"
-#include "store/log.h"
+#include "markdown/task_line.h"
+#include "store/log/log.h"
 
 #include <stdlib.h>
 

@@ -2,7 +2,7 @@
  * cancels it: the two logs of one copy, and reports from another. */
 #include "lib_world.h"
 
-#include "lib/task.h"
+#include "lib/tasks/tasks.h"
 
 #include <signal.h>
 #include <stdlib.h>

@@ -2,8 +2,8 @@
  * what on several copies, and random histories held against a plain computation. */
 #include "lib_world.h"
 
-#include "lib/claims.h"
-#include "lib/internal.h"
+#include "lib/base/handle.h"
+#include "lib/ledger/claims.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

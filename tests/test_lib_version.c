@@ -1,7 +1,7 @@
 /* test_lib_version.c - each copy tells which version of Strata it runs, once, and others see it. */
 #include "lib_world.h"
 
-#include "lib/internal.h"
+#include "lib/base/handle.h"
 
 /* As version 0.1.0, which tells nothing. */
 static void set_by_old(const char *name, const char *value)

@@ -2,7 +2,7 @@
  * merge driver makes of their files is held against what the merged logs show. */
 #include "file_tools.h"
 
-#include "files/view.h"
+#include "markdown/view.h"
 
 #include <stdlib.h>
 #include <sys/stat.h>

@@ -2,8 +2,8 @@
  * step, renderings that are old, unknown or damaged. */
 #include "file_tools.h"
 
-#include "files/view.h"
-#include "lib/files.h"
+#include "lib/files/files.h"
+#include "markdown/view.h"
 
 #include <errno.h>
 #include <signal.h>

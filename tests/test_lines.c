@@ -1,6 +1,6 @@
 /* test_lines.c - the three-way merge of texts by lines, against plain rules on random texts. */
-#include "files/lines.h"
-#include "store/log.h"
+#include "markdown/line_merge.h"
+#include "store/log/log.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -4,8 +4,8 @@
  */
 #include "lib_world.h"
 
-#include "lib/internal.h"
-#include "store/index_internal.h"
+#include "lib/base/handle.h"
+#include "store/index/index_internal.h"
 
 #include <stdlib.h>
 

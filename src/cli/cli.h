@@ -364,20 +364,8 @@ void cli_warn_elsewhere(struct cli *c, const strata_reservation *r);
 uint64_t cli_now(struct cli *c); /* wall clock, read once a command */
 
 /* The program's names for what it shares with the MCP server (output/text.h, output/json.h). */
-#define CLI_STAMP_SIZE     OUT_STAMP_SIZE
-#define CLI_AGE_SIZE       OUT_AGE_SIZE
-#define cli_stamp          out_stamp
-#define cli_span           out_span
-#define cli_clean          out_clean
-#define cli_put_text       out_put_text
-#define cli_put_name       out_put_name
-#define cli_json_time      out_json_time
-#define cli_json_text      out_json_text
-#define cli_json_item      out_json_item
-#define cli_json_attribute out_json_attribute
-#define cli_json_event     out_json_event
 
-static inline void cli_age(struct cli *c, uint64_t ms, char out[CLI_AGE_SIZE])
+static inline void cli_age(struct cli *c, uint64_t ms, char out[OUT_AGE_SIZE])
 {
     out_age(cli_now(c), ms, out);
 }

@@ -168,14 +168,14 @@ static bool run(struct cli *c, struct words *w, const char *dir)
         cli_warn(c, "%s did not end within %d s", w->argv[0], CLIENT_MS / 1000);
     else if (!good)
         cli_warn(c, "%s ended with status %d: %s", w->argv[0], child.status,
-                 cli_clean(said, shown, sizeof shown));
+                 out_clean(said, shown, sizeof shown));
     child_release(&child);
     return good;
 }
 
 static void add_text(json_t *list, const char *text)
 {
-    (void)json_array_append_new(list, cli_json_text(text, strlen(text)));
+    (void)json_array_append_new(list, out_json_text(text, strlen(text)));
 }
 
 /* Whether all of a client's commands were run: asks, and says what is left to do. */
@@ -246,7 +246,7 @@ static int wire_client(struct cli *c, const strata_init_result *made, const stru
 
 /* --- AGENTS.md -------------------------------------------------------------------------------- */
 
-/* How our block begins says what the file was like before. A view's block begins otherwise (files/block.h). */
+/* How our block begins says what the file was like before. A view's block begins otherwise (markdown/view_block.h). */
 enum block_kind { BLOCK_PLAIN, BLOCK_UNENDED, BLOCK_IN_EMPTY, BLOCK_KINDS };
 static const char *const block_begins[BLOCK_KINDS] = {
     [BLOCK_PLAIN] = "<!-- strata:begin -->\n",
@@ -359,12 +359,12 @@ static void put_wiring(struct cli *c, const char *state_dir, const struct wire_r
         dry ? "would write the plugin for Claude Code, Codex and OpenClaw (tools, skill, hooks): "
             : "plugin for Claude Code, Codex and OpenClaw (tools, skill, hooks): ",
         stdout);
-    cli_put_text(stdout, state_dir, strlen(state_dir), 0);
+    out_put_text(stdout, state_dir, strlen(state_dir), 0);
     (void)fputs(
         "/plugin\nagents in a sandbox write through the MCP tools; for the command line, let "
         "it write to ",
         stdout);
-    cli_put_text(stdout, state_dir, strlen(state_dir), 0);
+    out_put_text(stdout, state_dir, strlen(state_dir), 0);
     (void)putchar('\n');
 }
 
@@ -399,7 +399,7 @@ static bool is_last_user(struct cli *c, const struct client *client, const char 
     if (!wire_user_other(client->name, state_dir, other))
         return true;
     cli_note(c, "%s keeps its entry: another workspace needs it (%s)", client->name,
-             cli_clean(other, shown, sizeof shown));
+             out_clean(other, shown, sizeof shown));
     return false;
 }
 

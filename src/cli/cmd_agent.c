@@ -26,7 +26,7 @@ int cmd_beat(struct cli *c)
         return cli_json(c, json_pack("{s:s,s:s?}", "agent", c->agent, "status", status_text.p));
     if (!c->quiet) {
         (void)printf("%s is alive%s", c->agent, status_text.n > 0 ? ": " : "");
-        cli_put_text(stdout, status_text.p, status_text.n, 0);
+        out_put_text(stdout, status_text.p, status_text.n, 0);
         (void)putchar('\n');
     }
     return 0;
@@ -40,21 +40,21 @@ static const char *agent_state(int state)
 static int visit_agent(void *arg, const strata_agent *a)
 {
     struct cli *c = arg;
-    char span[CLI_AGE_SIZE], since[CLI_AGE_SIZE];
+    char span[OUT_AGE_SIZE], since[OUT_AGE_SIZE];
 
     c->listed++;
     if (c->json) {
         json_t *o = json_pack("{s:s,s:s,s:s,s:o,s:o,s:o,s:I,s:I,s:I}", "agent", a->agent, "replica",
                               a->replica, "state", agent_state(a->state), "status",
-                              cli_json_text(a->status, strlen(a->status)), "status_at",
-                              cli_json_time(a->status_ms), "beat_at", cli_json_time(a->beat_ms),
+                              out_json_text(a->status, strlen(a->status)), "status_at",
+                              out_json_time(a->status_ms), "beat_at", out_json_time(a->beat_ms),
                               "age_ms", (json_int_t)a->age_ms, "incarnation",
                               (json_int_t)a->incarnation, "tasks", (json_int_t)a->tasks);
         return cli_append(c->list, o);
     }
-    cli_span(a->age_ms, span);
+    out_span(a->age_ms, span);
     (void)printf("%s%s", a->agent, a->replica[0] != '\0' ? " on " : "");
-    cli_put_text(stdout, a->replica, strlen(a->replica), 0);
+    out_put_text(stdout, a->replica, strlen(a->replica), 0);
     (void)printf(": %s, last heard of %s ago", agent_state(a->state), span);
     if (a->incarnation != 0)
         (void)printf("; registered, incarnation %" PRIu64, a->incarnation);
@@ -63,7 +63,7 @@ static int visit_agent(void *arg, const strata_agent *a)
     if (a->status[0] != '\0') {
         cli_age(c, a->status_ms, since);
         (void)fputs("; ", stdout);
-        cli_put_text(stdout, a->status, strlen(a->status), 0);
+        out_put_text(stdout, a->status, strlen(a->status), 0);
         (void)printf(" (said %s)", since);
     }
     (void)putchar('\n');

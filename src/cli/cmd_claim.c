@@ -13,7 +13,7 @@ static int read_term(struct cli *c, uint64_t *term_ms)
 static int print_taken(struct cli *c, const strata_task_taken *taken)
 {
     strata_task t;
-    char left[CLI_AGE_SIZE];
+    char left[OUT_AGE_SIZE];
     if (strata_task_get(c->s, taken->id, &t) != STRATA_OK)
         return cli_recorded(c);
     if (c->json) {
@@ -21,7 +21,7 @@ static int print_taken(struct cli *c, const strata_task_taken *taken)
         (void)json_object_set_new(
             o, "token", taken->token != 0 ? json_integer((json_int_t)taken->token) : json_null());
         (void)json_object_set_new(o, "lease_until",
-                                  taken->token != 0 ? cli_json_time(cli_now(c) + taken->left_ms)
+                                  taken->token != 0 ? out_json_time(cli_now(c) + taken->left_ms)
                                                     : json_null());
         if (t.agent[0] == '\0' && c->agent != NULL)
             (void)json_object_set_new(o, "agent", json_string(c->agent));
@@ -32,17 +32,17 @@ static int print_taken(struct cli *c, const strata_task_taken *taken)
         return 0;
     }
     (void)printf("%s  P%d  ", t.id, t.priority);
-    cli_put_text(stdout, t.title, strlen(t.title), 0);
-    cli_span(taken->left_ms, left);
+    out_put_text(stdout, t.title, strlen(t.title), 0);
+    out_span(taken->left_ms, left);
     if (taken->token != 0)
         (void)printf("\nyours for %s (token %" PRIu64 "); any command of yours extends that", left,
                      taken->token);
     if (t.data_size > 0)
         (void)fputs("\ndata       ", stdout);
-    cli_put_text(stdout, t.data, t.data_size, 0);
+    out_put_text(stdout, t.data, t.data_size, 0);
     if (t.checkpoint_size > 0)
         (void)fputs("\ncheckpoint ", stdout);
-    cli_put_text(stdout, t.checkpoint, t.checkpoint_size, 0);
+    out_put_text(stdout, t.checkpoint, t.checkpoint_size, 0);
     (void)putchar('\n');
     return 0;
 }

@@ -55,7 +55,7 @@ int cmd_completion(struct cli *c)
             return 0;
         }
     return cli_usage(c, "completion knows bash, zsh and fish, not `%s`",
-                     cli_clean(c->args[0], shown, sizeof shown));
+                     out_clean(c->args[0], shown, sizeof shown));
 }
 
 /* Prints the first n bytes of word, if they begin with what was typed. */

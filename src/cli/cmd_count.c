@@ -7,7 +7,7 @@ static int read_delta(struct cli *c, const char *text, int64_t *delta)
     uint64_t n;
     char shown[64];
 
-    cli_clean(text, shown, sizeof(shown));
+    out_clean(text, shown, sizeof(shown));
     if (text[0] != '+' && text[0] != '-')
         return cli_usage(c, "write +N or -N, not `%s`: a counter is changed, never set", shown);
     int status = cli_number(c, "N", text + 1, STRATA_DELTA_MAX, &n);
@@ -20,7 +20,7 @@ static int visit_counter(void *arg, const char *name, int64_t total)
     json_t *totals = arg;
     if (totals != NULL)
         return json_object_set_new(totals, name, json_integer(total)) == 0 ? 0 : STRATA_NO_MEMORY;
-    cli_put_name(stdout, name);
+    out_put_name(stdout, name);
     (void)printf(" = %lld\n", (long long)total);
     return ferror(stdout) ? 1 : 0;
 }

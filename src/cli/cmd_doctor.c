@@ -1,6 +1,6 @@
 /* cmd_doctor.c - `strata doctor`: check and repair. */
 #include "cli/cli.h"
-#include "cli/git_records.h"
+#include "cli/git_records_setup.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -24,17 +24,17 @@ static int visit_finding(void *arg, const strata_finding *f)
                               f->severity == 0   ? "ok"
                               : f->severity == 1 ? "note"
                                                  : "broken",
-                              "what", cli_json_text(f->what, strlen(f->what)), "path",
-                              cli_json_text(path, strlen(path)), "fixed", f->fixed);
+                              "what", out_json_text(f->what, strlen(f->what)), "path",
+                              out_json_text(path, strlen(path)), "fixed", f->fixed);
         return cli_append(x->c->list, o);
     }
     if (x->c->quiet && f->severity == 0)
         return 0;
     (void)printf("%-7s", word);
-    cli_put_text(stdout, f->what, strlen(f->what), 0);
+    out_put_text(stdout, f->what, strlen(f->what), 0);
     if (path[0] != '\0') {
         (void)fputs(" (", stdout);
-        cli_put_text(stdout, path, strlen(path), 0);
+        out_put_text(stdout, path, strlen(path), 0);
         (void)putchar(')');
     }
     (void)putchar('\n');

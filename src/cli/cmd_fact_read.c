@@ -12,7 +12,7 @@
 
 static void tell_pending(struct cli *c, const strata_attribute *a)
 {
-    char value[PENDING_VALUE_MAX], age[CLI_AGE_SIZE];
+    char value[PENDING_VALUE_MAX], age[OUT_AGE_SIZE];
 
     for (size_t i = 0; i < a->count; i++) {
         const strata_item *item = &a->items[i];
@@ -20,7 +20,7 @@ static void tell_pending(struct cli *c, const strata_attribute *a)
             continue;
         cli_age(c, item->time_ms, age);
         bool absent = item->kind == STRATA_ITEM_ABSENT;
-        cli_clean(absent ? "unset" : item->value, value, sizeof(value));
+        out_clean(absent ? "unset" : item->value, value, sizeof(value));
         cli_note(c, "pending for %s %s: %s%s (%s on %s, %s)", a->entity, a->attribute,
                  absent ? "" : "= ", value, item->agent[0] != '\0' ? item->agent : "unnamed",
                  item->replica, age);
@@ -47,7 +47,7 @@ int cmd_fact_get(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(c, cli_json_attribute(&a));
+        return cli_json(c, out_json_attribute(&a));
     if (a.shown != NULL && a.shown->kind == STRATA_ITEM_VALUE) {
         (void)fwrite(a.shown->value, 1, a.shown->value_size, stdout);
         (void)putchar('\n');
@@ -83,7 +83,7 @@ static int visit_attribute(void *arg, const strata_attribute *a)
         cli_put_attribute(page->c, stdout, a);
         return ferror(stdout) ? 1 : 0;
     }
-    return cli_append(page->c->list, cli_json_attribute(a));
+    return cli_append(page->c->list, out_json_attribute(a));
 }
 
 /* "entity/attribute": the last slash divides; a slash in an attribute is %2F, a percent %25. */

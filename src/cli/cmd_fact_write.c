@@ -26,18 +26,18 @@ static json_t *written_json(const strata_op *op, const strata_written *w)
 {
     json_t *o = json_pack("{s:s,s:s,s:s,s:s,s:o,s:i,s:b,s:b}", "kind", op_name(op->kind), "entity",
                           op->entity, "attribute", op->attribute, "id", w->id, "time",
-                          cli_json_time(w->time_ms), "replaced_count", (int)w->replaced_count,
+                          out_json_time(w->time_ms), "replaced_count", (int)w->replaced_count,
                           "unseen", w->unseen, "changed", w->changed);
     if (o == NULL)
         return NULL;
     int bad = 0;
     if (op->kind != STRATA_UNSET) {
-        bad |= json_object_set_new(o, "value", cli_json_text(op->value, op->value_size));
+        bad |= json_object_set_new(o, "value", out_json_text(op->value, op->value_size));
         bad |= json_object_set_new(o, "link", json_boolean(op->link));
     }
     if (op->kind == STRATA_SET || op->kind == STRATA_UNSET)
         bad |= json_object_set_new(
-            o, "replaced", w->replaced_count > 0 ? cli_json_item(&w->replaced) : json_null());
+            o, "replaced", w->replaced_count > 0 ? out_json_item(&w->replaced) : json_null());
     if (bad == 0)
         return o;
     json_decref(o);
@@ -46,9 +46,9 @@ static json_t *written_json(const strata_op *op, const strata_written *w)
 
 static void put_subject(const strata_op *op)
 {
-    cli_put_name(stdout, op->entity);
+    out_put_name(stdout, op->entity);
     (void)putchar(' ');
-    cli_put_name(stdout, op->attribute);
+    out_put_name(stdout, op->attribute);
 }
 
 static void put_replaced(struct cli *c, const strata_written *w)
@@ -58,7 +58,7 @@ static void put_replaced(struct cli *c, const strata_written *w)
     bool absent = w->replaced.kind == STRATA_ITEM_ABSENT;
     (void)fputs(absent ? " (was unset" : " (replaced ", stdout);
     if (!absent)
-        cli_put_text(stdout, w->replaced.value, w->replaced.value_size, ANSWERED_VALUE_MAX);
+        out_put_text(stdout, w->replaced.value, w->replaced.value_size, ANSWERED_VALUE_MAX);
     (void)fputs(", ", stdout);
     cli_put_origin(c, stdout, w->replaced.agent, w->replaced.replica, w->replaced.time_ms, false);
     if (w->replaced_count > 1)
@@ -74,14 +74,14 @@ static void put_written(struct cli *c, const strata_op *op, const strata_written
         put_replaced(c, w);
     } else if (op->kind == STRATA_SET) {
         (void)fputs(op->link ? " = -> " : " = ", stdout);
-        cli_put_text(stdout, op->value, op->value_size, ANSWERED_VALUE_MAX);
+        out_put_text(stdout, op->value, op->value_size, ANSWERED_VALUE_MAX);
         put_replaced(c, w);
     } else {
         bool add = op->kind == STRATA_ADD;
         (void)fputs(add ? " has " : " no longer has ", stdout);
         if (op->link)
             (void)fputs("-> ", stdout);
-        cli_put_text(stdout, op->value, op->value_size, ANSWERED_VALUE_MAX);
+        out_put_text(stdout, op->value, op->value_size, ANSWERED_VALUE_MAX);
         if (!w->changed)
             (void)fputs(add ? " (it had it already)" : " (it did not have it)", stdout);
     }
@@ -90,12 +90,12 @@ static void put_written(struct cli *c, const strata_op *op, const strata_written
 
 static void warn_unseen(struct cli *c, const strata_op *op, const strata_written *w)
 {
-    char value[ANSWERED_VALUE_MAX], age[CLI_AGE_SIZE];
+    char value[ANSWERED_VALUE_MAX], age[OUT_AGE_SIZE];
     if (!w->unseen)
         return;
     cli_age(c, w->replaced.time_ms, age);
     bool absent = w->replaced.kind == STRATA_ITEM_ABSENT;
-    cli_clean(absent ? "unset" : w->replaced.value, value, sizeof(value));
+    out_clean(absent ? "unset" : w->replaced.value, value, sizeof(value));
     cli_warn(c,
              "you had not read what you replaced in %s %s: %s, by %s, %s. It is kept; see: strata "
              "pending --unseen",
@@ -108,7 +108,7 @@ static int fail_conflict(struct cli *c, int code, const strata_op *op)
 {
     strata_error e = *strata_last_error(c->s);
     strata_attribute a = {0};
-    char value[ANSWERED_VALUE_MAX], age[CLI_AGE_SIZE];
+    char value[ANSWERED_VALUE_MAX], age[OUT_AGE_SIZE];
 
     int got = strata_fact_get(c->s, op->entity, op->attribute, 0, &a);
     if (got == STRATA_NOT_FOUND)
@@ -117,7 +117,7 @@ static int fail_conflict(struct cli *c, int code, const strata_op *op)
     if (got != STRATA_OK || a.shown == NULL)
         return cli_error(c, code, e.hint, "%s", e.message);
     cli_age(c, a.shown->time_ms, age);
-    cli_clean(a.shown->value, value, sizeof(value));
+    out_clean(a.shown->value, value, sizeof(value));
     return cli_error(c, code,
                      a.pending ? "nothing was written; see: strata pending"
                                : "nothing was written; decide with this value in mind",
@@ -296,7 +296,7 @@ static int unset_all(struct cli *c, const char *entity, const char *attribute)
     int status;
 
     int code = strata_fact_each(c->s, &query, visit_unset, &list);
-    cli_clean(entity, shown, sizeof(shown));
+    out_clean(entity, shown, sizeof(shown));
     if (code != STRATA_OK && code != STRATA_NOT_FOUND)
         status = cli_fail(c, code);
     else if (list.too_many)

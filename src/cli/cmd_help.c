@@ -193,5 +193,5 @@ int cmd_help(struct cli *c)
     (void)snprintf(hint, sizeof(hint), "%s%s", command != NULL ? "did you mean: strata help " : "",
                    command != NULL ? command->name : "all commands: strata help --all");
     return cli_error(c, STRATA_USAGE, hint, "there is no command `%s`",
-                     cli_clean(name, shown, sizeof(shown)));
+                     out_clean(name, shown, sizeof(shown)));
 }

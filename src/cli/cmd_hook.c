@@ -71,20 +71,20 @@ struct edit {
 static int look_at_reservation(void *arg, const strata_reservation *r)
 {
     struct edit *e = arg;
-    char span[CLI_AGE_SIZE], shown[512], pattern[512], reason[512];
+    char span[OUT_AGE_SIZE], shown[512], pattern[512], reason[512];
     if (e->warn)
         cli_warn_elsewhere(e->c, r);
     if (!cli_is_refused(e->c, r) || e->refused)
         return 0;
     e->refused = true;
     const char *holder = r->holder[0] != '\0' ? r->holder : "somebody";
-    cli_span(r->left_ms, span);
+    out_span(r->left_ms, span);
     (void)fprintf(stderr,
                   "strata: %s: %s is reserved by %s%s%s, for %s at most; nothing was changed. Work "
                   "on something else, or ask them: strata send %s TEXT\n",
-                  cli_clean(e->path, shown, sizeof shown),
-                  cli_clean(r->pattern, pattern, sizeof pattern), holder,
-                  r->reason[0] != '\0' ? ": " : "", cli_clean(r->reason, reason, sizeof reason),
+                  out_clean(e->path, shown, sizeof shown),
+                  out_clean(r->pattern, pattern, sizeof pattern), holder,
+                  r->reason[0] != '\0' ? ": " : "", out_clean(r->reason, reason, sizeof reason),
                   span, holder);
     return 0;
 }

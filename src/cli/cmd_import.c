@@ -98,8 +98,8 @@ static void tell_replaced(void *arg, const strata_op *op, const strata_written *
     char old[200], agent[80];
     const char *by = w->replaced.agent != NULL ? w->replaced.agent : "";
     cli_note(t->c, "%s %s: replaced \"%s\"%s%s", op->entity, op->attribute,
-             cli_clean(w->replaced.value != NULL ? w->replaced.value : "", old, sizeof old),
-             by[0] != '\0' ? " of " : "", cli_clean(by, agent, sizeof agent));
+             out_clean(w->replaced.value != NULL ? w->replaced.value : "", old, sizeof old),
+             by[0] != '\0' ? " of " : "", out_clean(by, agent, sizeof agent));
 }
 
 static void tell_progress(void *arg, size_t written)

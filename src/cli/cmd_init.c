@@ -2,8 +2,8 @@
 #include "cli/cli.h"
 #include "cli/client_setup.h"
 #include "cli/git_call.h"
-#include "cli/git_merge.h"
-#include "cli/git_records.h"
+#include "cli/git_driver_setup.h"
+#include "cli/git_records_setup.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -45,7 +45,7 @@ static bool ask_git_records(const struct cli *c, const char *remote)
     (void)fprintf(
         stderr,
         "Records can travel with commits. Then all readers of %s can read them, from now on.\n",
-        cli_clean(remote, name, sizeof name));
+        out_clean(remote, name, sizeof name));
     return git_records_ask(remote);
 }
 
@@ -86,7 +86,7 @@ static json_t *agents_json(const strata_init_result *made, const struct wire_rep
 {
     char plugin[PATH_MAX + 8];
     (void)snprintf(plugin, sizeof plugin, "%s/plugin", made->state_dir);
-    return json_pack("{s:o,s:O,s:O,s:O}", "plugin", cli_json_text(plugin, strlen(plugin)), "wired",
+    return json_pack("{s:o,s:O,s:O,s:O}", "plugin", out_json_text(plugin, strlen(plugin)), "wired",
                      report->wired, "left", report->left, "missing", report->missing);
 }
 
@@ -141,10 +141,10 @@ int cmd_init(struct cli *c)
     }
     json_t *merged = c->json ? json_array() : NULL;
     for (size_t i = 0; c->json && i < c->repeat_count; i++)
-        (void)json_array_append_new(merged, cli_json_text(c->repeated[i], strlen(c->repeated[i])));
+        (void)json_array_append_new(merged, out_json_text(c->repeated[i], strlen(c->repeated[i])));
     if (c->json)
         return cli_json(c, json_pack("{s:o,s:s,s:s,s:s,s:b,s:b,s:b,s:o,s:o?}", "state_dir",
-                                     cli_json_text(result.state_dir, strlen(result.state_dir)),
+                                     out_json_text(result.state_dir, strlen(result.state_dir)),
                                      "workspace", result.workspace, "replica", result.replica,
                                      "name", result.name, "created", result.created, "joined",
                                      result.joined, "dry_run", options.dry_run, "git_merge", merged,
@@ -160,10 +160,10 @@ int cmd_init(struct cli *c)
                            : (result.joined ? "joined the workspace; its state is in "
                                             : "made a workspace; its state is in ");
     (void)fputs(what, stdout);
-    cli_put_text(stdout, result.state_dir, strlen(result.state_dir), 0);
+    out_put_text(stdout, result.state_dir, strlen(result.state_dir), 0);
     for (size_t i = 0; i < c->repeat_count; i++) {
         (void)printf("\nGit %s merge ", options.dry_run ? "would" : "will");
-        cli_put_text(stdout, c->repeated[i], strlen(c->repeated[i]), 0);
+        out_put_text(stdout, c->repeated[i], strlen(c->repeated[i]), 0);
         (void)fputs(" with strata (configuration and info/attributes of the clone)", stdout);
     }
     (void)fputs(options.dry_run ? "\nnothing was done (--dry-run)\n"
@@ -219,7 +219,7 @@ static void put_unwired(const char *state_dir, const struct wire_report *wiring,
                     stdout);
     put_kept_files(kept);
     (void)fputs("your data stays in ", stdout);
-    cli_put_text(stdout, state_dir, strlen(state_dir), 0);
+    out_put_text(stdout, state_dir, strlen(state_dir), 0);
     (void)fputs("; `strata init` goes on with it\n", stdout);
 }
 
@@ -246,7 +246,7 @@ int cmd_uninit(struct cli *c)
         (void)strata_file_each(c->s, count_tracked, &kept);
     if (status == 0 && c->json)
         status = cli_json(c, json_pack("{s:o,s:O,s:O,s:O,s:b,s:I,s:I}", "state_dir",
-                                       cli_json_text(state_dir, strlen(state_dir)), "unwired",
+                                       out_json_text(state_dir, strlen(state_dir)), "unwired",
                                        wiring.wired, "left", wiring.left, "shared", wiring.shared,
                                        "data_kept", 1, "views", (json_int_t)kept.views, "tracked",
                                        (json_int_t)kept.tracked));

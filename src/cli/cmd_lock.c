@@ -23,14 +23,14 @@ static json_t *lock_json(struct cli *c, const strata_lock *l)
 {
     return json_pack("{s:s,s:s,s:I,s:b,s:o}", "name", l->name, "holder", l->holder, "token",
                      (json_int_t)l->token, "held", (int)l->held, "until",
-                     cli_json_time(cli_now(c) + l->left_ms));
+                     out_json_time(cli_now(c) + l->left_ms));
 }
 
 static void put_lock(const strata_lock *l)
 {
-    char left[CLI_AGE_SIZE];
-    cli_span(l->left_ms, left);
-    cli_put_name(stdout, l->name);
+    char left[OUT_AGE_SIZE];
+    out_span(l->left_ms, left);
+    out_put_name(stdout, l->name);
     (void)printf(": held by %s, token %" PRIu64 ", for another %s\n", out_holder(l->holder),
                  l->token, left);
 }

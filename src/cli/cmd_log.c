@@ -16,9 +16,9 @@
 
 static void put_fact(FILE *out, const strata_event *e)
 {
-    cli_put_name(out, e->entity);
+    out_put_name(out, e->entity);
     (void)fputc(' ', out);
-    cli_put_name(out, e->attribute);
+    out_put_name(out, e->attribute);
     const char *verb = e->kind == STRATA_SET     ? " = "
                        : e->kind == STRATA_UNSET ? " unset"
                        : e->kind == STRATA_ADD   ? " has "
@@ -28,16 +28,16 @@ static void put_fact(FILE *out, const strata_event *e)
         return;
     if (e->link)
         (void)fputs("-> ", out);
-    cli_put_text(out, e->value, e->value_size, EVENT_VALUE_MAX);
+    out_put_text(out, e->value, e->value_size, EVENT_VALUE_MAX);
 }
 
 /* "MEMORY.md: +- the port is 9090" */
 static void put_edit(FILE *out, const strata_event *e)
 {
     const char *colon = strchr(e->entity, ':');
-    cli_put_name(out, colon != NULL ? colon + 1 : e->entity);
+    out_put_name(out, colon != NULL ? colon + 1 : e->entity);
     (void)fputs(": ", out);
-    cli_put_text(out, e->changes, e->changes_size, EVENT_VALUE_MAX);
+    out_put_text(out, e->changes, e->changes_size, EVENT_VALUE_MAX);
 }
 
 static void put_event(FILE *out, const strata_event *e)
@@ -55,12 +55,12 @@ static void put_event(FILE *out, const strata_event *e)
         break;
     case STRATA_COUNT:
         (void)fputs("count ", out);
-        cli_put_name(out, e->entity);
+        out_put_name(out, e->entity);
         (void)fprintf(out, " %+lld", (long long)e->delta);
         break;
     case STRATA_BEAT:
         (void)fputs("status: ", out);
-        cli_put_text(out, e->value, e->value_size, EVENT_VALUE_MAX);
+        out_put_text(out, e->value, e->value_size, EVENT_VALUE_MAX);
         break;
     case STRATA_SEEN:
         (void)fputs("took in records of another copy", out);
@@ -70,18 +70,18 @@ static void put_event(FILE *out, const strata_event *e)
         break;
     default:
         (void)fputs("of a newer version: ", out);
-        cli_put_text(out, e->value, e->value_size, EVENT_VALUE_MAX);
+        out_put_text(out, e->value, e->value_size, EVENT_VALUE_MAX);
     }
 }
 
 /* "120 2026-11-23T22:51:32Z ann on laptop: " */
 static void put_origin(FILE *out, const strata_event *e, const char *agent, const char *replica)
 {
-    char stamp[CLI_STAMP_SIZE];
-    cli_stamp(e->time_ms, stamp);
+    char stamp[OUT_STAMP_SIZE];
+    out_stamp(e->time_ms, stamp);
     (void)fprintf(out, "%llu %.19sZ %s on ", (unsigned long long)e->cursor, stamp,
                   agent[0] != '\0' ? agent : "unnamed");
-    cli_put_text(out, replica, strlen(replica), 0);
+    out_put_text(out, replica, strlen(replica), 0);
     (void)fputs(": ", out);
 }
 
@@ -93,7 +93,7 @@ static int visit_history(void *arg, const strata_event *e)
     if (!cli_list_next(c))
         return 1;
     if (c->json) {
-        json_t *o = cli_json_event(e);
+        json_t *o = out_json_event(e);
         if (o == NULL || json_object_set_new(o, "current", json_boolean(e->current)) != 0) {
             json_decref(o);
             return STRATA_NO_MEMORY;
@@ -201,7 +201,7 @@ static int show_json(struct log *l, json_t *o)
 
 static int visit_json(struct log *l, const strata_event *e)
 {
-    json_t *o = cli_json_event(e);
+    json_t *o = out_json_event(e);
     if (o == NULL)
         return STRATA_NO_MEMORY;
     l->count++;

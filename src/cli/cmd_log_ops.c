@@ -59,7 +59,7 @@ static json_t *command_json(const strata_command *k)
 {
     return json_pack(
         "{s:I,s:o,s:s,s:s,s:s,s:s,s:s,s:I,s:s,s:s,s:s,s:s,s:I,s:b,s:b,s:b,s:I,s:s,s:s}", "position",
-        (json_int_t)k->position, "time", cli_json_time(k->time_ms), "agent", k->agent, "command",
+        (json_int_t)k->position, "time", out_json_time(k->time_ms), "agent", k->agent, "command",
         k->command, "key", k->key, "kind", k->kind, "class", k->op_class, "token",
         (json_int_t)k->token, "outcome", k->outcome, "person", k->person, "evidence", k->evidence,
         "successor", k->successor, "generation", (json_int_t)k->generation, "forced",
@@ -103,8 +103,8 @@ static const char *verdict_words(const strata_command *k)
 /* "17 2026-11-23T22:51:32Z ann: settled deploy-42 as committed (token 9); by eve: it is there -> done" */
 static void put_command(const strata_command *k, bool or_else)
 {
-    char stamp[CLI_STAMP_SIZE];
-    cli_stamp(k->time_ms, stamp);
+    char stamp[OUT_STAMP_SIZE];
+    out_stamp(k->time_ms, stamp);
     (void)printf("%llu %.19sZ %s: %s", (unsigned long long)k->position, stamp,
                  k->agent[0] != '\0'    ? k->agent
                  : k->person[0] != '\0' ? k->person
@@ -114,7 +114,7 @@ static void put_command(const strata_command *k, bool or_else)
         (void)printf(" %s", k->kind);
     if (k->key[0] != '\0') {
         (void)putchar(' ');
-        cli_put_name(stdout, k->key);
+        out_put_name(stdout, k->key);
     }
     if (k->tree[0] != '\0')
         (void)printf(" (work tree %s)", k->tree);
@@ -132,11 +132,11 @@ static void put_command(const strata_command *k, bool or_else)
         (void)fputs("; by its check command", stdout);
     if (k->person[0] != '\0') {
         (void)fputs("; by ", stdout);
-        cli_put_text(stdout, k->person, strlen(k->person), 0);
+        out_put_text(stdout, k->person, strlen(k->person), 0);
     }
     if (k->evidence[0] != '\0') {
         (void)fputs(": ", stdout);
-        cli_put_text(stdout, k->evidence, strlen(k->evidence), EVIDENCE_MAX);
+        out_put_text(stdout, k->evidence, strlen(k->evidence), EVIDENCE_MAX);
     }
     if (k->verdict[0] != '\0')
         (void)printf(" -> %s", verdict_words(k));

@@ -106,18 +106,18 @@ static int put_message(struct inbox *x, const strata_message *m)
 {
     if (x->c->json) {
         json_t *o = json_pack("{s:o,s:s,s:o,s:o,s:o}", "seq", task_json_name(m->id), "from",
-                              m->from, "text", cli_json_text(m->text, m->text_size), "data",
-                              m->data_size > 0 ? cli_json_text(m->data, m->data_size) : json_null(),
-                              "time", cli_json_time(m->time_ms));
+                              m->from, "text", out_json_text(m->text, m->text_size), "data",
+                              m->data_size > 0 ? out_json_text(m->data, m->data_size) : json_null(),
+                              "time", out_json_time(m->time_ms));
         return cli_append(x->json, o);
     }
     (void)printf("%s  ", m->id);
     cli_put_origin(x->c, stdout, m->from, "", m->time_ms, false);
     (void)fputs(": ", stdout);
-    cli_put_text(stdout, m->text, m->text_size, 0);
+    out_put_text(stdout, m->text, m->text_size, 0);
     if (m->data_size > 0)
         (void)fputs("\ndata  ", stdout);
-    cli_put_text(stdout, m->data, m->data_size, 0);
+    out_put_text(stdout, m->data, m->data_size, 0);
     (void)putchar('\n');
     return 0;
 }

@@ -149,8 +149,8 @@ static bool result_parse(const strata_operation *o, struct kept *k)
 static int replay(struct once *o, const strata_operation *op)
 {
     struct kept k;
-    char stamp[CLI_STAMP_SIZE];
-    cli_stamp(op->ended_ms, stamp);
+    char stamp[OUT_STAMP_SIZE];
+    out_stamp(op->ended_ms, stamp);
     const char *who = out_holder(op->holder);
     if (!result_parse(op, &k)) {
         cli_note(o->c, "not run again: %s was done %s (%s)%s%s; %s", o->key, stamp, who,
@@ -288,7 +288,7 @@ static bool checked(struct once *o)
                     child.status == 0;
     if (happened) {
         snprintf(text, sizeof text, "the check command ended with 0: %.300s", argv[2]);
-        cli_clean(text, evidence, sizeof evidence);
+        out_clean(text, evidence, sizeof evidence);
         happened =
             strata_op_checked(o->c->s, o->key, evidence, child.out, child.out_size) == STRATA_OK;
     }

@@ -40,7 +40,7 @@ static void add_result(json_t *j, const strata_operation *o)
     (void)json_object_set_new(j, "result_base64",
                               text == NULL ? json_base64(o->result, o->result_size) : json_null());
     (void)json_object_set_new(j, "result",
-                              text != NULL ? text : cli_json_text(o->result, o->result_size));
+                              text != NULL ? text : out_json_text(o->result, o->result_size));
 }
 
 json_t *cli_json_operation(const strata_operation *o)
@@ -50,9 +50,9 @@ json_t *cli_json_operation(const strata_operation *o)
         strata_op_state_name(o->state), "class", once_classes[o->op_class & 3], "token",
         (json_int_t)o->token, "attempts", (int)o->attempts, "runs", (int)o->runs, "holder",
         o->holder, "needs_approval", (int)o->needs_approval, "approved", (int)o->approved, "alive",
-        (int)o->alive, "proposed_at", cli_json_time(o->proposed_ms), "started_at",
-        o->started_ms != 0 ? cli_json_time(o->started_ms) : json_null(), "ended_at",
-        o->ended_ms != 0 ? cli_json_time(o->ended_ms) : json_null(), "evidence", o->evidence,
+        (int)o->alive, "proposed_at", out_json_time(o->proposed_ms), "started_at",
+        o->started_ms != 0 ? out_json_time(o->started_ms) : json_null(), "ended_at",
+        o->ended_ms != 0 ? out_json_time(o->ended_ms) : json_null(), "evidence", o->evidence,
         "person", o->person);
     if (j != NULL)
         add_result(j, o);
@@ -64,9 +64,9 @@ void cli_put_operation(struct cli *c, const strata_operation *o)
     uint64_t since = o->ended_ms != 0     ? o->ended_ms
                      : o->started_ms != 0 ? o->started_ms
                                           : o->proposed_ms;
-    char age[CLI_AGE_SIZE];
+    char age[OUT_AGE_SIZE];
     cli_age(c, since, age);
-    cli_put_name(stdout, o->key);
+    out_put_name(stdout, o->key);
     (void)printf(": %s", strcmp(strata_op_state_name(o->state), "in_doubt") == 0
                              ? "in doubt"
                              : strata_op_state_name(o->state));

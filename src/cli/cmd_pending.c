@@ -24,7 +24,7 @@ static json_t *pending_json(const strata_pending *p)
 {
     json_t *items = json_array();
     for (size_t i = 0; i < p->count; i++) {
-        json_t *item = cli_json_item(&p->items[i]);
+        json_t *item = out_json_item(&p->items[i]);
         if (p->kind == STRATA_PENDING_CONFLICT && item != NULL)
             (void)json_object_set_new(item, "number", json_integer((json_int_t)i + 1));
         if (json_array_append_new(items, item) != 0) {
@@ -45,15 +45,15 @@ static void put_value(const strata_item *item)
     }
     if (item->link)
         (void)fputs("-> ", stdout);
-    cli_put_text(stdout, item->value, item->value_size, PENDING_VALUE_MAX);
+    out_put_text(stdout, item->value, item->value_size, PENDING_VALUE_MAX);
 }
 
 static void put_entry(struct cli *c, const strata_pending *p)
 {
     (void)printf("%s: ", p->id);
-    cli_put_name(stdout, p->entity);
+    out_put_name(stdout, p->entity);
     (void)putchar(' ');
-    cli_put_name(stdout, p->attribute);
+    out_put_name(stdout, p->attribute);
     if (p->kind == STRATA_PENDING_CONFLICT)
         (void)printf(" was written in %zu places at once\n", p->count);
     else
@@ -105,9 +105,9 @@ static int visit_given_up(void *arg, const strata_task *t)
         return cli_append(l->tasks, task_json(t, true));
     (void)printf("%s: failed %d times%s", t->id, STRATA_TASK_RETRIES,
                  t->reason[0] != '\0' ? ": " : "");
-    cli_put_text(stdout, t->reason, strlen(t->reason), 200);
+    out_put_text(stdout, t->reason, strlen(t->reason), 200);
     (void)fputs("  (", stdout);
-    cli_put_text(stdout, t->title, strlen(t->title), 120);
+    out_put_text(stdout, t->title, strlen(t->title), 120);
     (void)fputs(")\n", stdout);
     return ferror(stdout) ? 1 : 0;
 }
@@ -187,7 +187,7 @@ static int visit_subject(void *arg, const strata_pending *p)
         if (taken && p->items[i].kind == STRATA_ITEM_ABSENT)
             (void)snprintf(s->value, sizeof(s->value), "no value (unset)");
         else if (taken)
-            cli_clean(p->items[i].value, s->value, sizeof(s->value));
+            out_clean(p->items[i].value, s->value, sizeof(s->value));
     }
     return 1;
 }
@@ -201,7 +201,7 @@ static int not_pending(struct cli *c, const struct subject *s, int kind)
     strata_task t;
     bool is_task =
         s->id[0] >= '0' && s->id[0] <= '9' && strata_task_get(c->s, s->id, &t) == STRATA_OK;
-    cli_clean(s->id, shown, sizeof(shown));
+    out_clean(s->id, shown, sizeof(shown));
     if (!is_task)
         return cli_error(c, STRATA_NOT_FOUND, see,
                          "%s is not pending; perhaps it has been settled already", shown);
@@ -239,15 +239,15 @@ static int put_settled(struct cli *c, const struct subject *s, const strata_writ
     if (c->json)
         return cli_json(c, json_pack("{s:s,s:s,s:s,s:o,s:s,s:o}", "settled", s->id, "entity",
                                      s->entity, "attribute", s->attribute, "value",
-                                     cli_json_text(s->value, strlen(s->value)), "id", w->id, "time",
-                                     cli_json_time(w->time_ms)));
+                                     out_json_text(s->value, strlen(s->value)), "id", w->id, "time",
+                                     out_json_time(w->time_ms)));
     if (c->quiet) {
         (void)printf("%s\n", w->id);
         return 0;
     }
-    cli_put_name(stdout, s->entity);
+    out_put_name(stdout, s->entity);
     (void)putchar(' ');
-    cli_put_name(stdout, s->attribute);
+    out_put_name(stdout, s->attribute);
     (void)printf(" = %s (settled; the other values stay in the history)\n", s->value);
     return 0;
 }
@@ -295,7 +295,7 @@ static int resolve_one(struct cli *c, strata_resolution *resolution)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (resolution->take == STRATA_TAKE_VALUE)
-        cli_clean(resolution->value, s.value, sizeof(s.value));
+        out_clean(resolution->value, s.value, sizeof(s.value));
     status = put_settled(c, &s, &written);
     note_merged(c, &s);
     return status;

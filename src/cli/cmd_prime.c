@@ -19,7 +19,7 @@ int cmd_prime(struct cli *c)
         (void)fclose(f);
     status = code != STRATA_OK ? cli_fail(c, code)
              : c->json         ? cli_json(c, json_pack("{s:s?,s:o}", "agent", c->agent, "text",
-                                                       cli_json_text(text, size)))
+                                                       out_json_text(text, size)))
                                : 0;
     free(text);
     return status;

@@ -27,21 +27,21 @@ static json_t *reservation_json(struct cli *c, const strata_reservation *r)
     return json_pack("{s:s,s:s,s:s,s:I,s:b,s:b,s:s,s:o}", "pattern", r->pattern, "holder",
                      r->holder, "reason", r->reason, "token", (json_int_t)r->token, "shared",
                      (int)r->shared, "here", (int)r->here, "tree", r->tree, "until",
-                     cli_json_time(cli_now(c) + r->left_ms));
+                     out_json_time(cli_now(c) + r->left_ms));
 }
 
 static void put_reservation(const strata_reservation *r)
 {
-    char left[CLI_AGE_SIZE];
-    cli_span(r->left_ms, left);
-    cli_put_text(stdout, r->pattern, strlen(r->pattern), 0);
+    char left[OUT_AGE_SIZE];
+    out_span(r->left_ms, left);
+    out_put_text(stdout, r->pattern, strlen(r->pattern), 0);
     (void)printf(": %s%s, token %" PRIu64 ", for another %s", out_holder(r->holder),
                  r->shared ? ", shared" : "", r->token, left);
     if (!r->here)
         (void)fputs(", in another work tree", stdout);
     if (r->reason[0] != '\0') {
         (void)fputs(": ", stdout);
-        cli_put_text(stdout, r->reason, strlen(r->reason), 0);
+        out_put_text(stdout, r->reason, strlen(r->reason), 0);
     }
     (void)putchar('\n');
 }

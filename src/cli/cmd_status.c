@@ -44,14 +44,14 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         const strata_replica_info *r = &st->replicas[i];
         json_t *o = json_pack("{s:s,s:s,s:b,s:I,s:o,s:I,s:s}", "id", r->id, "name", r->name, "self",
                               r->self, "records", (json_int_t)r->records, "last_at",
-                              cli_json_time(r->last_ms), "ahead_ms", (json_int_t)r->ahead_ms,
+                              out_json_time(r->last_ms), "ahead_ms", (json_int_t)r->ahead_ms,
                               "version", r->version);
         (void)json_array_append_new(replicas, o);
     }
     json_t *data = json_pack(
         "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:I,s:I,s:s?,s:o}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
-        cli_json_text(st->state_dir, strlen(st->state_dir)), "epoch", (int)st->epoch, "digest",
+        out_json_text(st->state_dir, strlen(st->state_dir)), "epoch", (int)st->epoch, "digest",
         st->digest, "records", (json_int_t)st->records, "attributes", (json_int_t)st->attributes,
         "pending", (json_int_t)st->pending, "unseen", (json_int_t)st->unseen, "waiting",
         (json_int_t)st->waiting, "quarantined_bytes", (json_int_t)st->quarantined, "log_bytes",
@@ -73,10 +73,10 @@ static void put_size(uint64_t bytes)
 
 static void put_replica(struct cli *c, const strata_replica_info *r)
 {
-    char age[CLI_AGE_SIZE];
+    char age[OUT_AGE_SIZE];
 
     (void)fputs("copy       ", stdout);
-    cli_put_text(stdout, r->name[0] != '\0' ? r->name : r->id,
+    out_put_text(stdout, r->name[0] != '\0' ? r->name : r->id,
                  strlen(r->name[0] != '\0' ? r->name : r->id), 0);
     (void)printf(" (%s%s): %llu records", r->id, r->self ? ", this one" : "",
                  (unsigned long long)r->records);
@@ -87,7 +87,7 @@ static void put_replica(struct cli *c, const strata_replica_info *r)
     if (strcmp(r->version, strata_version()) != 0)
         (void)printf("; it runs Strata %s, this one %s", r->version, strata_version());
     if (r->ahead_ms > 0) {
-        cli_span((uint64_t)r->ahead_ms, age);
+        out_span((uint64_t)r->ahead_ms, age);
         (void)printf("; its clock is %s ahead of this one", age);
     }
     (void)putchar('\n');
@@ -96,7 +96,7 @@ static void put_replica(struct cli *c, const strata_replica_info *r)
 static void status_text(struct cli *c, const strata_status *st, const strata_task_totals *tasks)
 {
     (void)printf("workspace  %s\nstate      ", st->workspace);
-    cli_put_text(stdout, st->state_dir, strlen(st->state_dir), 0);
+    out_put_text(stdout, st->state_dir, strlen(st->state_dir), 0);
     (void)printf("%s\nagent      %s\n", st->read_only ? " (read-only here)" : "",
                  c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
     (void)printf("attributes %llu\n", (unsigned long long)st->attributes);

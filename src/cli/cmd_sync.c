@@ -3,7 +3,7 @@
  * and again.
  */
 #include "cli/cli.h"
-#include "cli/git_records.h"
+#include "cli/git_records_setup.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -51,7 +51,7 @@ static int ask(void *arg, const strata_sync_offer *offer)
                       (unsigned long long)offer->entries,
                       offer->entries == 1 ? "entry" : "entries");
     (void)fprintf(stderr, " would become readable at\n  %s\n",
-                  cli_clean(offer->url, url, sizeof url));
+                  out_clean(offer->url, url, sizeof url));
     (void)fprintf(stderr, "for everybody who can read that repository, with all that follows. "
                           "Send them? [y/N] ");
     (void)fflush(stderr);
@@ -77,11 +77,11 @@ static json_t *result_json(const strata_sync_result *r)
     for (size_t i = 0; i < r->refused_count; i++)
         (void)json_array_append_new(
             refused, json_pack("{s:o,s:o}", "ref",
-                               cli_json_text(r->refused[i].ref, strlen(r->refused[i].ref)), "why",
-                               cli_json_text(r->refused[i].why, strlen(r->refused[i].why))));
+                               out_json_text(r->refused[i].ref, strlen(r->refused[i].ref)), "why",
+                               out_json_text(r->refused[i].why, strlen(r->refused[i].why))));
     return json_pack(
         "{s:o,s:o,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "remote",
-        cli_json_text(r->remote, strlen(r->remote)), "url", cli_json_text(r->url, strlen(r->url)),
+        out_json_text(r->remote, strlen(r->remote)), "url", out_json_text(r->url, strlen(r->url)),
         "sent", (json_int_t)r->sent, "taken", (json_int_t)r->taken, "changed",
         (json_int_t)r->changed, "waiting", (json_int_t)r->waiting, "ledger_sent",
         (json_int_t)r->ledger_sent, "ledger_taken", (json_int_t)r->ledger_taken, "pending_before",
@@ -95,7 +95,7 @@ static bool something(const strata_sync_result *r)
 
 static void put_result(struct syncing *y, const strata_sync_result *r)
 {
-    cli_put_text(stdout, r->remote, strlen(r->remote), 0);
+    out_put_text(stdout, r->remote, strlen(r->remote), 0);
     if (cli_given(y->c, OPT_DRY_RUN))
         (void)printf(": would send %llu %s; %llu %s published something new\n",
                      (unsigned long long)r->sent, r->sent == 1 ? "record" : "records",

@@ -158,7 +158,7 @@ static int change_and_say(struct cli *c, const strata_task_change *change, const
         return 0;
     }
     (void)printf("%s is %s: ", t.id, t.state);
-    cli_put_text(stdout, t.title, strlen(t.title), 200);
+    out_put_text(stdout, t.title, strlen(t.title), 200);
     (void)putchar('\n');
     return 0;
 }
@@ -267,7 +267,7 @@ static int ended(struct cli *c, bool accepted)
         return 0;
     }
     (void)printf("%s is %s: ", t.id, accepted ? t.state : "reported");
-    cli_put_text(stdout, t.title, strlen(t.title), 200);
+    out_put_text(stdout, t.title, strlen(t.title), 200);
     (void)putchar('\n');
     return 0;
 }

@@ -31,18 +31,18 @@ static json_t *depends_json(const strata_task *t)
 
 static json_t *text_or_null(const char *text, size_t size)
 {
-    return size > 0 ? cli_json_text(text, size) : json_null();
+    return size > 0 ? out_json_text(text, size) : json_null();
 }
 
 json_t *task_json(const strata_task *t, bool whole)
 {
     json_t *o = json_pack("{s:o,s:o,s:s,s:i,s:o,s:I,s:s,s:s,s:o,s:s,s:o,s:s,s:o,s:b,s:s}", "seq",
-                          task_json_name(t->id), "title", cli_json_text(t->title, strlen(t->title)),
+                          task_json_name(t->id), "title", out_json_text(t->title, strlen(t->title)),
                           "state", t->state, "priority", t->priority, "depends", depends_json(t),
                           "waits", (json_int_t)t->waits, "channel", t->channel, "agent", t->agent,
                           "parent", task_json_name(t->parent), "key", t->key, "not_before",
-                          cli_json_time(t->not_before_ms), "author", t->author, "created_at",
-                          cli_json_time(t->created_ms), "pending", t->pending, "holder", t->holder);
+                          out_json_time(t->not_before_ms), "author", t->author, "created_at",
+                          out_json_time(t->created_ms), "pending", t->pending, "holder", t->holder);
     if (o == NULL || !whole)
         return o;
     int bad = json_object_set_new(o, "data", text_or_null(t->data, t->data_size));
@@ -60,21 +60,21 @@ json_t *task_json(const strata_task *t, bool whole)
 static void put_task(FILE *f, const strata_task *t)
 {
     (void)fprintf(f, "%s  P%d  %s  ", t->id, t->priority, t->state);
-    cli_put_text(f, t->title, strlen(t->title), 120);
+    out_put_text(f, t->title, strlen(t->title), 120);
     const char *between = "  (";
     if (strcmp(t->channel, "default") != 0) {
         (void)fputs("  (channel ", f);
-        cli_put_text(f, t->channel, strlen(t->channel), 0);
+        out_put_text(f, t->channel, strlen(t->channel), 0);
         between = ", ";
     }
     if (t->holder[0] != '\0') {
         (void)fprintf(f, "%sclaimed by ", between);
-        cli_put_text(f, t->holder, strlen(t->holder), 0);
+        out_put_text(f, t->holder, strlen(t->holder), 0);
         between = ", ";
     }
     if (t->agent[0] != '\0') {
         (void)fprintf(f, "%sfor ", between);
-        cli_put_text(f, t->agent, strlen(t->agent), 0);
+        out_put_text(f, t->agent, strlen(t->agent), 0);
         between = ", ";
     }
     (void)fputs(between[0] == ',' ? ")" : "", f);
@@ -341,7 +341,7 @@ int cmd_list(struct cli *c)
 
 static int visit_history(void *arg, const strata_event *e)
 {
-    return cli_append(arg, cli_json_event(e));
+    return cli_append(arg, out_json_event(e));
 }
 
 static void put_field(const char *name, const char *text, size_t size)
@@ -349,13 +349,13 @@ static void put_field(const char *name, const char *text, size_t size)
     if (size == 0)
         return;
     (void)printf("%-11s", name);
-    cli_put_text(stdout, text, size, 0);
+    out_put_text(stdout, text, size, 0);
     (void)putchar('\n');
 }
 
 static void show_text(struct cli *c, const strata_task *t)
 {
-    char stamp[CLI_STAMP_SIZE];
+    char stamp[OUT_STAMP_SIZE];
     put_task(stdout, t);
     (void)putchar('\n');
     (void)fputs("added      ", stdout);
@@ -364,7 +364,7 @@ static void show_text(struct cli *c, const strata_task *t)
     put_field("key", t->key, strlen(t->key));
     put_field("part of", t->parent, strlen(t->parent));
     if (t->not_before_ms != 0) {
-        cli_stamp(t->not_before_ms, stamp);
+        out_stamp(t->not_before_ms, stamp);
         put_field("not before", stamp, strlen(stamp));
     }
     put_field("data", t->data, t->data_size);
@@ -384,13 +384,13 @@ static int put_history(void *arg, const strata_event *e)
     if (e->attribute[0] == '\0')
         return 0;
     (void)fputs("    ", stdout);
-    cli_put_text(stdout, e->attribute, strlen(e->attribute), 0);
+    out_put_text(stdout, e->attribute, strlen(e->attribute), 0);
     (void)fputs(e->kind == STRATA_UNSET    ? " taken away"
                 : e->kind == STRATA_ADD    ? " + "
                 : e->kind == STRATA_REMOVE ? " - "
                                            : " = ",
                 stdout);
-    cli_put_text(stdout, e->value, e->value_size, 100);
+    out_put_text(stdout, e->value, e->value_size, 100);
     (void)fputs("  (", stdout);
     cli_put_origin(c, stdout, e->agent, e->replica, e->time_ms, true);
     (void)fputs(")\n", stdout);

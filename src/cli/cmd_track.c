@@ -2,8 +2,8 @@
  * cmd_track.c - tracked files: track, untrack, append.
  */
 #include "cli/cli.h"
-#include "cli/git_merge.h"
-#include "cli/git_records.h"
+#include "cli/git_driver_setup.h"
+#include "cli/git_records_setup.h"
 
 #include <string.h>
 
@@ -19,9 +19,9 @@ static int visit_file(void *arg, const strata_tracked *file)
     l->count++;
     if (l->list != NULL)
         return cli_append(l->list,
-                          json_pack("{s:o,s:b,s:b}", "file", cli_json_text(path, strlen(path)),
+                          json_pack("{s:o,s:b,s:b}", "file", out_json_text(path, strlen(path)),
                                     "pattern", file->pattern, "held", file->held));
-    cli_put_text(stdout, path, strlen(path), 0);
+    out_put_text(stdout, path, strlen(path), 0);
     (void)fputs(file->pattern ? " (and what matches later)\n"
                 : file->held  ? " (as Git has put it there, until it is edited)\n"
                               : "\n",
@@ -55,9 +55,9 @@ static int each_file(struct cli *c, int (*fn)(strata *s, const char *path), cons
             return cli_fail(c, code);
         }
         if (files != NULL)
-            (void)json_array_append_new(files, cli_json_text(c->args[i], strlen(c->args[i])));
+            (void)json_array_append_new(files, out_json_text(c->args[i], strlen(c->args[i])));
         else if (!c->quiet) {
-            cli_put_text(stdout, c->args[i], strlen(c->args[i]), 0);
+            out_put_text(stdout, c->args[i], strlen(c->args[i]), 0);
             (void)printf(" %s\n", did);
         }
     }
@@ -106,7 +106,7 @@ int cmd_append(struct cli *c)
             status = cli_fail(c, code);
         else if (c->json)
             status = cli_json(c, json_pack("{s:o,s:I}", "file",
-                                           cli_json_text(c->args[0], strlen(c->args[0])), "bytes",
+                                           out_json_text(c->args[0], strlen(c->args[0])), "bytes",
                                            (json_int_t)text.n));
         else if (!c->quiet)
             (void)printf("appended to %s\n", c->args[0]);

@@ -16,7 +16,7 @@ static json_t *view_json(const strata_view *v)
     bool queue = is_queue(v->name);
     return json_pack("{s:s,s:s?,s:s?,s:o,s:b}", "name", v->name, "entity", queue ? NULL : subject,
                      "channel", queue ? subject : NULL, "file",
-                     cli_json_text(v->path, strlen(v->path)), "committed", v->committed);
+                     out_json_text(v->path, strlen(v->path)), "committed", v->committed);
 }
 
 /* --entity, or of a queue --channel. */
@@ -35,10 +35,10 @@ static void put_view(const strata_view *v)
     (void)fputs(v->name, stdout);
     if (v->subject[0] != '\0') {
         (void)fputs(" of ", stdout);
-        cli_put_name(stdout, v->subject);
+        out_put_name(stdout, v->subject);
     }
     (void)fputs(" in ", stdout);
-    cli_put_text(stdout, v->path, strlen(v->path), 0);
+    out_put_text(stdout, v->path, strlen(v->path), 0);
     (void)fputs(v->committed ? ", committed\n" : "\n", stdout);
 }
 

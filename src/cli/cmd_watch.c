@@ -8,11 +8,11 @@
 
 static int report(struct cli *c, const strata_files_result *r)
 {
-    char stamp[CLI_STAMP_SIZE];
+    char stamp[OUT_STAMP_SIZE];
     if (r->taken_in == 0 && r->written == 0)
         return 0;
     c->now_ms = 0;
-    cli_stamp(cli_now(c), stamp);
+    out_stamp(cli_now(c), stamp);
     if (c->json)
         return cli_json_line(c,
                              json_pack("{s:s,s:I,s:I}", "time", stamp, "taken_in",

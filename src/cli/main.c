@@ -5,9 +5,9 @@
  * no time zone, no allocation for the command line. A signal ends the program as the shell
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
-#include "cli/bus.h"
 #include "cli/child.h"
 #include "cli/cli.h"
+#include "cli/sigbus.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -241,5 +241,5 @@ int cli_man(struct cli *c, const char *page)
         return 0;
     }
     return cli_error(c, STRATA_USAGE, NULL, "there is no man page `%s`",
-                     cli_clean(page, shown, sizeof(shown)));
+                     out_clean(page, shown, sizeof(shown)));
 }

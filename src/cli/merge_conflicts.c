@@ -62,7 +62,7 @@ static void not_kept(struct cli *c, const strata_error *error)
 {
     char message[512];
     cli_warn(c, "what is listed could not be kept for `strata pending`: %s",
-             cli_clean(error->message, message, sizeof(message)));
+             out_clean(error->message, message, sizeof(message)));
 }
 
 size_t merge_keep_write(struct merge_keep *k, struct cli *c, const char *path)

@@ -3,7 +3,7 @@
 #define ST_CLI_MERGE_CONFLICTS_H
 
 #include "cli/cli.h"
-#include "files/jsonl.h"
+#include "formats/jsonl_merge.h"
 
 /* Of one merge: what a person may still go through. The rest is told, and in the commits. */
 #define MERGE_KEEP_MAX 1000

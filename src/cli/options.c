@@ -62,7 +62,7 @@ static int refuse_option(struct cli *c, const char *name)
     char shown[SHOWN_SIZE];
     const struct cli_option *meant = suggest_option(c, name);
 
-    cli_clean(name, shown, sizeof(shown));
+    out_clean(name, shown, sizeof(shown));
     if (meant != NULL && strcmp(meant->name, name) == 0)
         return cli_usage(c, "put %s after the command", shown);
     if (meant != NULL)
@@ -113,7 +113,7 @@ static int refuse_command(struct cli *c, const char *name)
     char shown[SHOWN_SIZE], hint[256];
     const struct cli_command *command = cli_command_suggest(name);
 
-    cli_clean(name, shown, sizeof(shown));
+    out_clean(name, shown, sizeof(shown));
     if (command != NULL)
         (void)snprintf(hint, sizeof(hint), "did you mean `strata %s`? See: strata help",
                        command->name);
@@ -168,7 +168,7 @@ static int check_count(struct cli *c)
                          command->arguments);
     if (c->arg_count > command->args_max) {
         char shown[SHOWN_SIZE];
-        cli_clean(c->args[command->args_max], shown, sizeof(shown));
+        out_clean(c->args[command->args_max], shown, sizeof(shown));
         if (command->args_max == 0)
             return cli_usage(c, "%s takes no argument, but `%s` was given", command->name, shown);
         if (text_option(command) != NULL)
@@ -302,7 +302,7 @@ int cli_number(struct cli *c, const char *what, const char *text, uint64_t max, 
     }
     if (p == text || *p != '\0')
         return cli_usage(c, "%s takes a whole number, not `%s`", what,
-                         cli_clean(text, shown, sizeof(shown)));
+                         out_clean(text, shown, sizeof(shown)));
     *out = n;
     return 0;
 }
@@ -338,7 +338,7 @@ int cli_duration(struct cli *c, const char *what, const char *text, uint64_t *ms
     if (parse_span(text, ms))
         return 0;
     return cli_usage(c, "%s takes a duration such as 500ms, 10s, 5m or 2h, not `%s`", what,
-                     cli_clean(text, shown, sizeof(shown)));
+                     out_clean(text, shown, sizeof(shown)));
 }
 
 /* strptime(3), but only the exact form: no spaces, no missing zeros. Moves *p behind it. */
@@ -420,7 +420,7 @@ int cli_time(struct cli *c, const char *what, const char *text, bool end_of_day,
         return cli_usage(c,
                          "%s takes a time such as 2026-11-23, 2026-11-23T10:00:00Z or 2h (ago), "
                          "not `%s`",
-                         what, cli_clean(text, shown, sizeof(shown)));
+                         what, out_clean(text, shown, sizeof(shown)));
     *ms = at == 0 ? 1 : (uint64_t)at; /* 0 means "no bound" to the library */
     return 0;
 }
@@ -493,7 +493,7 @@ static int read_bytes(struct cli *c, const char *what, const char *arg, size_t m
     if (arg[0] == '-')
         (void)snprintf(shown, SHOWN_SIZE, "standard input");
     else
-        cli_clean(arg + 1, shown, SHOWN_SIZE);
+        out_clean(arg + 1, shown, SHOWN_SIZE);
     return read_source(c, what, arg, max, shown, out);
 }
 

@@ -25,8 +25,8 @@ static void print_error(struct cli *c, int code, const char *message, const char
     if (c->json) {
         json_t *e =
             json_pack("{s:i,s:{s:s,s:o,s:o}}", "schema_version", 1, "error", "code",
-                      strata_code_name(code), "message", cli_json_text(message, strlen(message)),
-                      "hint", cli_json_text(hint, strlen(hint)));
+                      strata_code_name(code), "message", out_json_text(message, strlen(message)),
+                      "hint", out_json_text(hint, strlen(hint)));
         if (e != NULL)
             (void)json_dumpf(e, stderr, JSON_COMPACT | JSON_ENSURE_ASCII);
         (void)fputc('\n', stderr);
@@ -41,8 +41,8 @@ static void print_error(struct cli *c, int code, const char *message, const char
 int cli_fail_with(struct cli *c, int code, const strata_error *error)
 {
     char message[1024], hint[1024];
-    cli_clean(error->message, message, sizeof(message));
-    cli_clean(error->hint, hint, sizeof(hint));
+    out_clean(error->message, message, sizeof(message));
+    out_clean(error->hint, hint, sizeof(hint));
     return cli_error(c, code, hint, "%s", message[0] != '\0' ? message : strata_code_name(code));
 }
 
@@ -55,7 +55,7 @@ int cli_fail(struct cli *c, int code)
 int cli_recorded(struct cli *c)
 {
     char message[1024];
-    cli_clean(strata_last_error(c->s)->message, message, sizeof(message));
+    out_clean(strata_last_error(c->s)->message, message, sizeof(message));
     return cli_error(c, STRATA_OUTCOME_UNKNOWN, "look how it stands before you do it again",
                      "it is recorded, but cannot be shown: %s", message);
 }
@@ -103,7 +103,7 @@ static void tell(struct cli *c, const char *kind, const char *format, va_list ar
 
     (void)cli_flush(c); /* the answer first: it must stand even if nobody reads this */
     (void)vsnprintf(raw, sizeof(raw), format, args);
-    cli_clean(raw, message, sizeof(message));
+    out_clean(raw, message, sizeof(message));
     if (!c->json) {
         (void)fprintf(stderr, "strata: %s: %s\n", kind, message);
         return;

@@ -66,7 +66,7 @@ static const struct phrase *phrase_of(const char *attribute)
 
 static void put_value(FILE *out, const strata_event *e)
 {
-    cli_put_text(out, e->value, e->value_size, VALUE_MAX);
+    out_put_text(out, e->value, e->value_size, VALUE_MAX);
 }
 
 static bool is_value(const strata_event *e, const char *word)
@@ -115,7 +115,7 @@ static void put_phrase(struct log_task *t, const strata_event *e, bool first)
         put_state(t->out, e);
     } else if (p == NULL) {
         (void)fputs(gone ? "without " : "", t->out);
-        cli_put_name(t->out, e->attribute);
+        out_put_name(t->out, e->attribute);
         (void)fputs(e->kind == STRATA_UNSET ? "" : " ", t->out);
         if (e->kind != STRATA_UNSET)
             put_value(t->out, e);

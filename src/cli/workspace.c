@@ -50,7 +50,7 @@ int cli_find_agent(struct cli *c)
     if (!agent_valid(name))
         return cli_error(
             c, STRATA_INVALID, "letters, digits, dot, underscore and dash; no dot or dash in front",
-            "%s: `%s` is no name for an agent", source, cli_clean(name, shown, sizeof(shown)));
+            "%s: `%s` is no name for an agent", source, out_clean(name, shown, sizeof(shown)));
     c->agent = name;
     return 0;
 }

@@ -1,11 +1,11 @@
 /*
  * document_old_edit.c - the runs that an old version adds, and the lines that it takes out. See document_old.c.
  *
- * Each place that was changed makes one operation, as in files/edit.c; they are counted from ST_RECORD_OPS_MAX on.
+ * Each place that was changed makes one operation, as in markdown/text_edit.c; they are counted from ST_RECORD_OPS_MAX on.
  */
 #include "core/document_old_internal.h"
 
-/* As in files/edit.h when this was written. Bytes. */
+/* As in markdown/text_edit.h when this was written. Bytes. */
 #define RUN_SIZE 8192
 
 /* Whether the version takes out a line, by the rules in document_old.c. */

@@ -1,7 +1,7 @@
 /*
  * document_old_rows.c - the rows of old versions: which run has each line of them.
  *
- * A version mostly has nearly the lines of the one before it. So a row (v, dot: rows.c) names those, and only at times
+ * A version mostly has nearly the lines of the one before it. So a row (v, dot: state_rows.c) names those, and only at times
  * has the whole list:
  *   v form, v changes; unless changes is 0: dot of the base
  *   ranges of lines: v count, byte 1, v first: lines of the base; or v count, byte 0, dot, v operation, v first: of a run

@@ -1,7 +1,7 @@
 /*
  * document_rows.c - how runs of lines are written: in the operations of a record, and in rows.
  *
- * The value of an 'l' row (v, bytes, time: rows.c; run: its dot and v operation) begins with a u32 big-endian:
+ * The value of an 'l' row (v, bytes, time: state_rows.c; run: its dot and v operation) begins with a u32 big-endian:
  * the size of what is the same on all copies:
  *   byte side (enum st_side), 4 more if the run was found; unless the side is 0 the line: run, v line
  *   time, bytes agent, v lines, bytes removals, and the rest is the text, with \n between its lines

@@ -16,7 +16,7 @@
 
 #define OPS_CAP_MIN 8
 
-struct reader {
+struct record_reader {
     const char *p;
     const char *end;      /* of what is to be read */
     const char *readable; /* bytes up to here may be looked at: at least `end` */
@@ -25,13 +25,13 @@ struct reader {
 };
 
 /* Everything that does not match is damage; limits and memory say so themselves. */
-static bool fail(struct reader *r, enum st_code code)
+static bool fail(struct record_reader *r, enum st_code code)
 {
     r->code = code == ST_INVALID ? ST_DAMAGED : code;
     return false;
 }
 
-static inline size_t left(const struct reader *r)
+static inline size_t left(const struct record_reader *r)
 {
     return (size_t)(r->end - r->p);
 }
@@ -43,7 +43,7 @@ static inline size_t left(const struct reader *r)
          ? ((r)->p += sizeof(literal) - 1, true)                                                   \
          : false)
 
-static inline bool take_hex64(struct reader *r, uint64_t *value)
+static inline bool take_hex64(struct record_reader *r, uint64_t *value)
 {
     if (left(r) < 16 || !st_parse_hex64(r->p, value))
         return false;
@@ -52,7 +52,7 @@ static inline bool take_hex64(struct reader *r, uint64_t *value)
 }
 
 /* Decimal without leading zeros, at most `max`, which is far below 2^64 / 10. */
-static inline bool take_number(struct reader *r, uint64_t max, uint64_t *value)
+static inline bool take_number(struct record_reader *r, uint64_t max, uint64_t *value)
 {
     const char *start = r->p;
     uint64_t n = 0;
@@ -66,19 +66,19 @@ static inline bool take_number(struct reader *r, uint64_t max, uint64_t *value)
     return r->p > start && (*start != '0' || r->p - start == 1);
 }
 
-static bool take_writer(struct reader *r, bool dash, struct st_writer *w)
+static bool take_writer(struct record_reader *r, bool dash, struct st_writer *w)
 {
     return take_hex64(r, &w->replica) && (!dash || TAKE(r, "-")) && take_hex64(r, &w->epoch) &&
            st_writer_valid(*w);
 }
 
-static bool take_dot(struct reader *r, struct st_dot *d)
+static bool take_dot(struct record_reader *r, struct st_dot *d)
 {
     return take_writer(r, true, &d->writer) && TAKE(r, "-") &&
            take_number(r, ST_U53_MAX, &d->counter) && d->counter > 0;
 }
 
-static bool take_entry(struct reader *r, struct st_vector_entry *e)
+static bool take_entry(struct record_reader *r, struct st_vector_entry *e)
 {
     return TAKE(r, "\"") && take_writer(r, false, &e->writer) && TAKE(r, "\":") &&
            take_number(r, ST_U53_MAX, &e->counter) && e->counter > 0;
@@ -88,7 +88,7 @@ static bool take_entry(struct reader *r, struct st_vector_entry *e)
 
 /* The rest of a string at its first backslash, of which `start` is the beginning. Escapes other
  * than these stand for control characters that no field of a record may hold. */
-static bool take_escaped(struct reader *r, const char *start, struct st_str *out)
+static bool take_escaped(struct record_reader *r, const char *start, struct st_str *out)
 {
     struct st_buf *text = &r->scratch->text;
     size_t before = text->n;
@@ -118,7 +118,7 @@ static bool take_escaped(struct reader *r, const char *start, struct st_str *out
 }
 
 /* Behind the opening quote, with the closing one. Not yet checked as UTF-8. */
-static inline bool take_string(struct reader *r, struct st_str *out)
+static inline bool take_string(struct record_reader *r, struct st_str *out)
 {
     const char *start = r->p;
 
@@ -131,7 +131,8 @@ static inline bool take_string(struct reader *r, struct st_str *out)
     return TAKE(r, "\"");
 }
 
-static bool take_checked(struct reader *r, enum st_code (*check)(struct st_str), struct st_str *out)
+static bool take_checked(struct record_reader *r, enum st_code (*check)(struct st_str),
+                         struct st_str *out)
 {
     enum st_code code;
 
@@ -144,7 +145,7 @@ static bool take_checked(struct reader *r, enum st_code (*check)(struct st_str),
 /* --- vectors ---------------------------------------------------------------------------------- */
 
 /* Into scratch->text, as a view: cap stays 0. */
-static bool take_vector(struct reader *r, struct st_vector *v)
+static bool take_vector(struct record_reader *r, struct st_vector *v)
 {
     struct st_buf *text = &r->scratch->text;
     size_t start = (text->n + 7) & ~(size_t)7;
@@ -175,7 +176,7 @@ static bool take_vector(struct reader *r, struct st_vector *v)
 bool st_vector_parse(struct st_str text, struct st_vector *v)
 {
     struct st_vector_entry e, last = {0};
-    struct reader r = {0};
+    struct record_reader r = {0};
     size_t count = 0;
 
     if (text.n == 0)
@@ -206,7 +207,7 @@ bool st_vector_parse(struct st_str text, struct st_vector *v)
 
 bool st_dot_parse(struct st_str text, struct st_dot *out)
 {
-    struct reader r = {0};
+    struct record_reader r = {0};
 
     if (text.n == 0)
         return false;
@@ -215,7 +216,7 @@ bool st_dot_parse(struct st_str text, struct st_dot *out)
     return take_dot(&r, out) && r.p == r.end;
 }
 
-static bool take_dots(struct reader *r, const struct st_dot **out, size_t *count)
+static bool take_dots(struct record_reader *r, const struct st_dot **out, size_t *count)
 {
     struct st_buf *text = &r->scratch->text;
     size_t start = (text->n + 7) & ~(size_t)7;
@@ -246,13 +247,13 @@ static bool take_dots(struct reader *r, const struct st_dot **out, size_t *count
 
 /* --- operations ------------------------------------------------------------------------------- */
 
-static bool take_attribute(struct reader *r, struct st_op *op)
+static bool take_attribute(struct record_reader *r, struct st_op *op)
 {
     return TAKE(r, ",\"e\":\"") && take_checked(r, st_name_check, &op->entity) &&
            TAKE(r, ",\"a\":\"") && take_checked(r, st_name_check, &op->attribute);
 }
 
-static bool take_value(struct reader *r, struct st_op *op)
+static bool take_value(struct record_reader *r, struct st_op *op)
 {
     if (TAKE(r, ",\"v\":\""))
         return take_checked(r, st_value_check, &op->value);
@@ -260,18 +261,18 @@ static bool take_value(struct reader *r, struct st_op *op)
     return TAKE(r, ",\"l\":\"") && take_checked(r, st_name_check, &op->value);
 }
 
-static bool take_at(struct reader *r, struct st_op *op)
+static bool take_at(struct record_reader *r, struct st_op *op)
 {
     op->has_at = TAKE(r, ",\"at\":");
     return !op->has_at || take_dots(r, &op->at, &op->at_count);
 }
 
-static bool take_read(struct reader *r, struct st_op *op)
+static bool take_read(struct record_reader *r, struct st_op *op)
 {
     return !TAKE(r, ",\"read\":\"") || (take_dot(r, &op->dot) && TAKE(r, "\""));
 }
 
-static bool take_delta(struct reader *r, int64_t *delta)
+static bool take_delta(struct record_reader *r, int64_t *delta)
 {
     bool negative = TAKE(r, "-");
     uint64_t amount;
@@ -283,12 +284,12 @@ static bool take_delta(struct reader *r, int64_t *delta)
 }
 
 /* One that is there has something in it. */
-static bool take_filled(struct reader *r, struct st_str *out)
+static bool take_filled(struct record_reader *r, struct st_str *out)
 {
     return take_string(r, out) && out->n > 0;
 }
 
-static bool take_edit(struct reader *r, struct st_op *op)
+static bool take_edit(struct record_reader *r, struct st_op *op)
 {
     const char *what;
     enum st_code code;
@@ -308,7 +309,7 @@ static bool take_edit(struct reader *r, struct st_op *op)
 }
 
 /* Behind the name of the operation. */
-static bool take_fields(struct reader *r, struct st_op *op)
+static bool take_fields(struct record_reader *r, struct st_op *op)
 {
     switch (op->kind) {
     case ST_OP_SET:
@@ -338,7 +339,7 @@ static bool take_fields(struct reader *r, struct st_op *op)
     return false;
 }
 
-static bool take_op(struct reader *r, struct st_op *op)
+static bool take_op(struct record_reader *r, struct st_op *op)
 {
     const char *start = r->p, *end;
     struct st_str name;
@@ -363,7 +364,7 @@ static bool take_op(struct reader *r, struct st_op *op)
     return true;
 }
 
-static bool ops_grow(struct reader *r)
+static bool ops_grow(struct record_reader *r)
 {
     struct st_record_scratch *s = r->scratch;
     size_t cap = s->ops_cap < OPS_CAP_MIN ? OPS_CAP_MIN : s->ops_cap * 2;
@@ -376,7 +377,7 @@ static bool ops_grow(struct reader *r)
     return true;
 }
 
-static bool take_ops(struct reader *r, struct st_record *out)
+static bool take_ops(struct record_reader *r, struct st_record *out)
 {
     size_t count = 0;
 
@@ -397,7 +398,7 @@ static bool take_ops(struct reader *r, struct st_record *out)
 /* --- records ---------------------------------------------------------------------------------- */
 
 /* The end of the line first: with it in place, the rest is read up to r->end only. */
-static bool take_seal(struct reader *r, struct st_str line, uint64_t *checksum)
+static bool take_seal(struct record_reader *r, struct st_str line, uint64_t *checksum)
 {
     if (line.n > ST_LINE_SIZE_MAX)
         return fail(r, ST_LIMIT);
@@ -413,7 +414,7 @@ static bool take_seal(struct reader *r, struct st_str line, uint64_t *checksum)
     return true;
 }
 
-static bool take_head(struct reader *r, struct st_str line, struct st_record *out)
+static bool take_head(struct record_reader *r, struct st_str line, struct st_record *out)
 {
     uint64_t logical;
 
@@ -433,7 +434,7 @@ static bool take_head(struct reader *r, struct st_str line, struct st_record *ou
     return st_writer_valid(out->dot.writer) && out->dot.counter > 0;
 }
 
-static bool take_record(struct reader *r, struct st_str line, struct st_record *out)
+static bool take_record(struct record_reader *r, struct st_str line, struct st_record *out)
 {
     if (!take_head(r, line, out))
         return false;
@@ -451,7 +452,7 @@ static bool take_record(struct reader *r, struct st_str line, struct st_record *
 enum st_code st_record_decode(struct st_str line, struct st_record_scratch *scratch,
                               struct st_record *out)
 {
-    struct reader r = {.scratch = scratch, .code = ST_DAMAGED};
+    struct record_reader r = {.scratch = scratch, .code = ST_DAMAGED};
 
     return take_record(&r, line, out) ? ST_OK : r.code;
 }
@@ -473,7 +474,7 @@ bool st_record_may_see(struct st_str line)
 
 enum st_code st_record_decode_head(struct st_str line, struct st_record *out)
 {
-    struct reader r = {.code = ST_DAMAGED};
+    struct record_reader r = {.code = ST_DAMAGED};
 
     return take_head(&r, line, out) ? ST_OK : r.code;
 }

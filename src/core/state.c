@@ -1,6 +1,6 @@
 /*
  * state.c - applying records: who wrote what so far, and the operations that are not about an
- * attribute (those are in attribute.c).
+ * attribute (those are in fact_apply.c).
  *
  * What is known of each writer is held in memory, sorted, and written back by
  * st_state_save(). After an error of the store or of memory, memory may be ahead of the

@@ -31,7 +31,7 @@
  *   seen      joins the writer's context.
  *   edit      changes the lines of a tracked file, see document.h.
  *   ack       removes the "overwritten unseen" rows of one record; does not touch values.
- *   version   tells which version of Strata writes for the replica, see version.h.
+ *   version   tells which version of Strata writes for the replica, see version_rows.h.
  *   unknown   nothing.
  *
  * Shown: of several values the one with the latest (time, dot, operation). Exception: attributes
@@ -56,7 +56,7 @@
  * member rows go with their last live add; 'p' rows come and go.
  *   'q' ...                      what is derived of tasks and messages, see task.h
  *   'l', 'o' ...                  the lines of tracked files, see document.h
- *   'v' replica                  its version, see version.h
+ *   'v' replica                  its version, see version_rows.h
  * Rows 'f', 'c', 'b', 'l' are the visible state: the digest is taken over them. Their bytes are a
  * function of the set of applied records alone, whatever the order (items sorted by dot).
  */

@@ -1,6 +1,6 @@
 /*
  * state_internal.h - what the files of the state share: lists of items, the encoding of rows,
- * and the entry points of each kind of operation. Used by state.c, attribute.c, rows.c and
+ * and the entry points of each kind of operation. Used by state.c, fact_apply.c, state_rows.c and
  * state_read.c; the ledger uses the fields of rows and the access to the store.
  */
 #ifndef ST_CORE_STATE_INTERNAL_H
@@ -35,7 +35,7 @@ bool st_pending(const struct st_item *items, size_t count, uint64_t members, boo
 enum st_code st_rows_read(const struct st_kv *kv, struct st_str entity, struct st_str attribute,
                           struct st_read_scratch *scratch, struct st_attribute *out);
 
-/* --- encoding of rows; rows.c has the formats ------------------------------------------------- */
+/* --- encoding of rows; state_rows.c has the formats ------------------------------------------------- */
 
 /* Some rows begin with the part that is the same on all copies which applied the same records. begin: where
  * the row starts, for end; what comes after that is this copy's own. */

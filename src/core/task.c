@@ -6,7 +6,8 @@
  *            v waits, v not_before, bytes channel, bytes agent, bytes key, bytes to
  *   totals   v tasks, v unfinished, v ready, v messages, v waiting, v deferred, v failed, v cancelled
  */
-#include "core/task_internal.h"
+#include "core/task.h"
+#include "core/state_internal.h"
 
 #include "core/date.h"
 

@@ -122,4 +122,16 @@ bool st_task_ready_split(struct st_str key, struct st_task_ready_key *out);
 bool st_task_deferred_split(struct st_str key, uint64_t *not_before_ms, struct st_task_id *id);
 enum st_code st_task_decode(struct st_str row, struct st_task *out);
 
+void st_task_key_unfinished(struct st_buf *out, struct st_task_id id);
+/* Where a ready task stands: its 'r' or its 'd' row. */
+void st_task_key_place(struct st_buf *out, const struct st_task *t, struct st_task_id id);
+void st_task_key_reported(struct st_buf *out, struct st_task_id id);
+void st_task_key_failed(struct st_buf *out, struct st_task_id id);
+void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_task_id id);
+void st_task_key_of_key(struct st_buf *out, struct st_str key, struct st_task_id id);
+void st_task_key_message(struct st_buf *out, struct st_str agent, struct st_task_id id);
+
+void st_task_encode(struct st_buf *out, const struct st_task *t);
+void st_task_totals_encode(struct st_buf *out, const struct st_task_totals *t);
+
 #endif

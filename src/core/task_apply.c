@@ -8,7 +8,8 @@
  * says. If that settles the task, or unsettles it, the tasks that depend on it are counted down, or
  * up; no further, as waiting for something that waits makes no difference.
  */
-#include "core/task_internal.h"
+#include "core/state_internal.h"
+#include "core/task.h"
 
 enum {
     TITLE = 1 << 0,

@@ -82,14 +82,14 @@ int import_look(struct import_plan *p, struct import *im, strata *s)
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-struct batch {
+struct op_batch {
     strata_op ops[IMPORT_RECORD_OPS_MAX];
     strata_written answers[IMPORT_RECORD_OPS_MAX];
     size_t count;
     size_t next; /* operation of the import to go on from */
 };
 
-static void batch_fill(struct batch *b, const struct import_plan *p)
+static void batch_fill(struct op_batch *b, const struct import_plan *p)
 {
     size_t size = 0;
     for (b->count = 0; b->next < p->im->count && b->count < IMPORT_RECORD_OPS_MAX; b->next++) {
@@ -103,7 +103,7 @@ static void batch_fill(struct batch *b, const struct import_plan *p)
     }
 }
 
-static int batch_write(struct batch *b, struct import_writer *w)
+static int batch_write(struct op_batch *b, struct import_writer *w)
 {
     bool last = w->written + b->count == w->plan->write_count;
     bool sets = false;
@@ -124,7 +124,7 @@ static int batch_write(struct batch *b, struct import_writer *w)
 
 int import_write(struct import_writer *w)
 {
-    struct batch *b = calloc(1, sizeof *b);
+    struct op_batch *b = calloc(1, sizeof *b);
     int code = b != NULL ? STRATA_OK : STRATA_NO_MEMORY;
     while (code == STRATA_OK && w->written < w->plan->write_count) {
         batch_fill(b, w->plan);

@@ -1,7 +1,7 @@
 /*
  * markdown_tasks.c - task lists in Markdown, as people and agents keep them:
  *
- *   - [ ] title            an item with a box and marks, as in files/task_line.h
+ *   - [ ] title            an item with a box and marks, as in markdown/task_line.h
  *   ## title               a heading with a line `- Status: ...` below it, and more such lines
  *   | Task | Status |      a table with these two columns at least (markdown_table.c)
  *

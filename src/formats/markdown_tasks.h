@@ -4,8 +4,8 @@
 #ifndef ST_FORMATS_MARKDOWN_TASKS_H
 #define ST_FORMATS_MARKDOWN_TASKS_H
 
-#include "files/task_line.h"
 #include "formats/task_items.h"
+#include "markdown/task_line.h"
 
 /* Columns of a table that are looked at. */
 #define TASK_COLUMNS_MAX 32

@@ -1,8 +1,8 @@
 /* doctor.c - checking everything: all logs, the index, what lies about. Repairs move aside and
  * rebuild, they never delete. */
-#include "lib/internal.h"
-#include "store/mount.h"
-#include "strong/strong.h"
+#include "ledger/ledger.h"
+#include "lib/base/handle.h"
+#include "store/system/mount_check.h"
 
 #include <dirent.h>
 #include <inttypes.h>
@@ -169,11 +169,11 @@ static void check_clocks(struct doctor *d)
                    st.replicas[i].name, st.replicas[i].ahead_ms / 1000);
 }
 
-/* Every workspace is founded with one (st_strong_found). */
+/* Every workspace is founded with one (st_ledger_found). */
 static void check_ledger(struct doctor *d)
 {
     const struct st_log *log = &d->s->log;
-    if (!st_strong_exists(log->env, log->dir))
+    if (!st_ledger_exists(log->env, log->dir))
         report(d, 2, log->dir, false,
                "the ledger of operations, locks and claims is gone: `strata merge-state` of a copy "
                "brings it back, `strata coordinator move --force` begins a new one");

@@ -1,6 +1,7 @@
 /* pending.c - what waits for somebody: values written at the same time elsewhere, and values
  * overwritten by an author who had read something older. */
-#include "lib/document.h"
+#include "lib/facts/facts.h"
+#include "lib/files/tracked.h"
 
 #include <inttypes.h>
 #include <stdio.h>

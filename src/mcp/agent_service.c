@@ -185,7 +185,7 @@ static void look(void *context)
 
 static bool tasks_changed(const struct mcp_news *n)
 {
-    bool task = n->all || n->strong;
+    bool task = n->all || n->ledger;
     for (size_t i = 0; i < n->count; i++)
         task = task || strata_entity_kind(n->entities[i]) == STRATA_ENTITY_NUMBERED;
     return task;
@@ -202,10 +202,10 @@ static bool changed(void *context, const char *uri)
     if (strcmp(uri, resources[1].uri) == 0)
         return tasks_changed(n);
     if (strcmp(uri, resources[2].uri) == 0)
-        return n->any || n->strong;
+        return n->any || n->ledger;
     if (name_in(uri, ENTITY, name))
         return mcp_news_has(n, name);
-    return name_in(uri, TASK, task + 1) && (n->strong || mcp_news_has(n, task));
+    return name_in(uri, TASK, task + 1) && (n->ledger || mcp_news_has(n, task));
 }
 
 static int read_into(struct out *o, strata *s, const char *agent, const char *uri)

@@ -73,15 +73,15 @@ struct check {
 };
 
 /* Where in the arguments: "entities[2].name" is a member of an element of a member. NULL: they themselves. */
-struct place {
-    const struct place *outer;
+struct field_path {
+    const struct field_path *outer;
     const char *name; /* of a member; NULL: an element, */
     size_t i;         /* and which */
 };
 
 #define PATH_SIZE 200
 
-static void add_path(const struct place *p, char path[PATH_SIZE])
+static void add_path(const struct field_path *p, char path[PATH_SIZE])
 {
     char shown[80];
     if (p == NULL)
@@ -95,7 +95,8 @@ static void add_path(const struct place *p, char path[PATH_SIZE])
                        out_clean(p->name, shown, sizeof shown));
 }
 
-static bool fail(const struct check *c, const struct place *p, const char *what, const char *more)
+static bool fail(const struct check *c, const struct field_path *p, const char *what,
+                 const char *more)
 {
     char path[PATH_SIZE] = "";
     add_path(p, path);
@@ -104,11 +105,11 @@ static bool fail(const struct check *c, const struct place *p, const char *what,
     return false;
 }
 
-static bool check_object(const struct check *c, const struct place *p,
+static bool check_object(const struct check *c, const struct field_path *p,
                          const struct mcp_field *fields, const json_t *o);
 
-static bool check_string(const struct check *c, const struct place *p, const struct mcp_field *f,
-                         const json_t *v)
+static bool check_string(const struct check *c, const struct field_path *p,
+                         const struct mcp_field *f, const json_t *v)
 {
     char list[160] = "";
     if (!json_is_string(v))
@@ -127,8 +128,8 @@ static bool check_string(const struct check *c, const struct place *p, const str
     return fail(c, p, "has to be one of: ", list);
 }
 
-static bool check_integer(const struct check *c, const struct place *p, const struct mcp_field *f,
-                          const json_t *v)
+static bool check_integer(const struct check *c, const struct field_path *p,
+                          const struct mcp_field *f, const json_t *v)
 {
     char bound[32];
     if (!json_is_integer(v))
@@ -139,10 +140,10 @@ static bool check_integer(const struct check *c, const struct place *p, const st
     return fail(c, p, "has to be from 0 to ", bound);
 }
 
-static bool check_array(const struct check *c, const struct place *p, const struct mcp_field *f,
-                        const json_t *v)
+static bool check_array(const struct check *c, const struct field_path *p,
+                        const struct mcp_field *f, const json_t *v)
 {
-    struct place element = {.outer = p};
+    struct field_path element = {.outer = p};
     const json_t *item;
     if (!json_is_array(v))
         return fail(c, p, "has to be an array", "");
@@ -155,8 +156,8 @@ static bool check_array(const struct check *c, const struct place *p, const stru
     return true;
 }
 
-static bool check_field(const struct check *c, const struct place *p, const struct mcp_field *f,
-                        const json_t *v)
+static bool check_field(const struct check *c, const struct field_path *p,
+                        const struct mcp_field *f, const json_t *v)
 {
     switch (f->type) {
     case MCP_STRING:
@@ -175,11 +176,11 @@ static bool check_field(const struct check *c, const struct place *p, const stru
     return json_is_object(v) || fail(c, p, "has to be an object", "");
 }
 
-static bool check_unknown(const struct check *c, const struct place *outer,
+static bool check_unknown(const struct check *c, const struct field_path *outer,
                           const struct mcp_field *fields, const char *key)
 {
     char list[240] = "";
-    struct place p = {.outer = outer, .name = key};
+    struct field_path p = {.outer = outer, .name = key};
     for (const struct mcp_field *f = fields; f->name != NULL; f++)
         if (strcmp(f->name, key) == 0)
             return true;
@@ -192,7 +193,7 @@ static bool check_unknown(const struct check *c, const struct place *outer,
                 list);
 }
 
-static bool check_object(const struct check *c, const struct place *outer,
+static bool check_object(const struct check *c, const struct field_path *outer,
                          const struct mcp_field *fields, const json_t *o)
 {
     const char *key;
@@ -200,7 +201,7 @@ static bool check_object(const struct check *c, const struct place *outer,
     if (!json_is_object(o))
         return fail(c, outer, "has to be an object", "");
     for (const struct mcp_field *f = fields; f->name != NULL; f++) {
-        struct place p = {.outer = outer, .name = f->name};
+        struct field_path p = {.outer = outer, .name = f->name};
         const json_t *v = json_object_get(o, f->name);
         if (v == NULL && !f->optional)
             return fail(c, &p, "is missing", "");

@@ -189,14 +189,14 @@ const struct mcp_news *mcp_session_news(struct mcp_session *x)
     if (a == NULL || n == NULL)
         return NULL;
     n->count = 0;
-    n->any = n->board = n->all = n->strong = false;
+    n->any = n->board = n->all = n->ledger = false;
     /* At the first look everything is old. */
     if (first)
         (void)strata_events_end(a->s, &x->cursor);
     else
         (void)strata_events(a->s, x->cursor, 0, &x->cursor, see_event, n);
     if (strata_coordinator_get(a->s, &coordinator) == STRATA_OK) {
-        n->strong = coordinator.position != n->position && !first;
+        n->ledger = coordinator.position != n->position && !first;
         n->position = coordinator.position;
     }
     return n;

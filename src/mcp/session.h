@@ -93,7 +93,7 @@ struct mcp_news {
     size_t count;
     bool any, board, all; /* any: something happened; all: too much to tell what */
     uint64_t position;    /* of the ordered log of layer 3 */
-    bool strong;          /* that moved */
+    bool ledger;          /* that moved */
 };
 
 /* Looks what happened since the last look. Lent; NULL: out of memory, or no workspace. */

@@ -151,7 +151,7 @@ enum mcp_progress tool_fact_set(struct mcp_call *call)
 
 /* --- fact_search ------------------------------------------------------------------------------ */
 
-struct listing {
+struct fact_listing {
     FILE *f;
     size_t count, most; /* most 0: all */
     bool facts;         /* what tasks and tracked files consist of is none of it */
@@ -159,7 +159,7 @@ struct listing {
 
 static int put_fact(void *arg, const strata_attribute *a)
 {
-    struct listing *l = arg;
+    struct fact_listing *l = arg;
     if (l->facts && strata_entity_kind(a->entity) != STRATA_ENTITY_FACT)
         return 0;
     l->count++;
@@ -169,7 +169,7 @@ static int put_fact(void *arg, const strata_attribute *a)
 
 int tool_put_entity(FILE *f, strata *s, const char *entity)
 {
-    struct listing l = {.f = f};
+    struct fact_listing l = {.f = f};
     strata_fact_query q = {.size = sizeof q, .entity = entity};
     return strata_fact_each(s, &q, put_fact, &l);
 }
@@ -186,7 +186,8 @@ enum mcp_progress tool_fact_search(struct mcp_call *call)
     }
     struct mcp_agent *a = call->agent;
     size_t most = limit > 0 ? (size_t)limit : LIMIT_DEFAULT;
-    struct listing l = {.f = mcp_say(call), .most = most, .facts = words == NULL && entity == NULL};
+    struct fact_listing l = {
+        .f = mcp_say(call), .most = most, .facts = words == NULL && entity == NULL};
     strata_fact_query q = {.size = sizeof q, .entity = entity, .attribute = attribute};
     int code = words != NULL ? strata_search(a->s, words, most, put_fact, &l)
                              : strata_fact_each(a->s, &q, put_fact, &l);

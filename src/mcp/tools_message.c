@@ -18,14 +18,14 @@ const struct mcp_field message_input[] = {
 /* Messages acknowledged in one call. */
 #define READ_MAX 100
 
-struct inbox {
+struct tool_inbox {
     FILE *f;
     size_t count;
 };
 
 static int put_message(void *arg, const strata_message *m)
 {
-    struct inbox *x = arg;
+    struct tool_inbox *x = arg;
     char age[OUT_AGE_SIZE];
     out_age(out_now_ms(), m->time_ms, age);
     (void)fprintf(x->f, "%s, from %s, %s: ", m->id, m->from[0] != '\0' ? m->from : "unnamed", age);
@@ -45,7 +45,7 @@ static int inbox(struct mcp_call *call, struct mcp_agent *a, const json_t *read)
     for (size_t i = 0; i < count; i++)
         ids[i] = json_string_value(json_array_get(read, i));
     int code = count > 0 ? strata_message_ack(a->s, ids, count) : STRATA_OK;
-    struct inbox x = {.f = mcp_say(call)};
+    struct tool_inbox x = {.f = mcp_say(call)};
     if (code == STRATA_OK)
         code = strata_message_each(a->s, a->name, INBOX_SHOWN, put_message, &x);
     if (code == STRATA_OK)

@@ -1,6 +1,6 @@
 #include "sync/catalog.h"
 
-#include "store/alloc.h"
+#include "store/system/alloc.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -153,13 +153,13 @@ static bool take_char(const char **at, char c)
 
 /* --- the listing ------------------------------------------------------------------------------ */
 
-struct listing {
+struct tree_listing {
     struct st_git *git;
     struct st_catalog *catalog;
     const char *commit;
 };
 
-static enum st_code refused(struct listing *l, const char *path, const char *why)
+static enum st_code refused(struct tree_listing *l, const char *path, const char *why)
 {
     char shown[80];
     size_t n = 0;
@@ -169,7 +169,7 @@ static enum st_code refused(struct listing *l, const char *path, const char *why
     return st_fail(l->git->fault, ST_DAMAGED, "its entry `%s` is refused: %s", shown, why);
 }
 
-struct entry {
+struct tree_entry {
     bool directory;
     bool gone; /* a blob that git does not have (any more): its size is no number then */
     const char *id;
@@ -178,7 +178,7 @@ struct entry {
 };
 
 /* "<mode> <type> <id> <size, or - for a directory>\t<path>", cut at the blanks. */
-static bool entry_split(char *line, struct entry *e)
+static bool entry_split(char *line, struct tree_entry *e)
 {
     char *type = strchr(line, ' ');
     char *id = type != NULL ? strchr(type + 1, ' ') : NULL;
@@ -205,7 +205,7 @@ static bool of_a_later_version(const char *path)
            strncmp(path, "strong-", 7) != 0;
 }
 
-static enum st_code piece_follows(struct listing *l, const struct entry *e,
+static enum st_code piece_follows(struct tree_listing *l, const struct tree_entry *e,
                                   const struct st_piece *p)
 {
     const struct st_catalog *c = l->catalog;
@@ -228,7 +228,7 @@ static enum st_code piece_follows(struct listing *l, const struct entry *e,
     return ST_OK;
 }
 
-static enum st_code take_entry(struct listing *l, const struct entry *e)
+static enum st_code take_entry(struct tree_listing *l, const struct tree_entry *e)
 {
     const char *at = e->path;
     struct st_piece p = {.size = e->size};
@@ -271,12 +271,12 @@ static enum st_code take_entry(struct listing *l, const struct entry *e)
                : st_fail(l->git->fault, ST_NO_MEMORY, "out of memory");
 }
 
-static enum st_code take_listing(struct listing *l, char *text, size_t n)
+static enum st_code take_listing(struct tree_listing *l, char *text, size_t n)
 {
     enum st_code code = ST_OK;
     for (char *line = text; code == ST_OK && line < text + n;) {
         char *next = line + strlen(line) + 1;
-        struct entry e;
+        struct tree_entry e;
         if (!entry_split(line, &e))
             code = refused(l, line, "neither a plain file nor a directory");
         else if (e.gone)
@@ -295,7 +295,7 @@ enum st_code st_catalog_read(struct st_git *g, const char *commit, struct st_cat
     struct st_git_call call = {.args = args, .out = &text};
     memset(out, 0, sizeof *out);
     st_buf_init(&text, g->alloc);
-    struct listing l = {g, out, commit};
+    struct tree_listing l = {g, out, commit};
     enum st_code code = st_git_run(g, &call);
     if (code == ST_OK && call.status != 0)
         code = st_fail(g->fault, ST_NOT_FOUND, "its commit cannot be read: %s", call.message);
@@ -331,7 +331,7 @@ int st_manifest_format(const struct st_manifest *m, char out[ST_MANIFEST_TEXT_SI
 enum st_code st_manifest_parse(const char *text, struct st_manifest *out)
 {
     int end = 0;
-    struct st_ledger_head *l = &out->ledger;
+    struct st_published_head *l = &out->ledger;
     memset(out, 0, sizeof *out);
     if (strncmp(text, "{\"format\":", 10) == 0 && strncmp(text + 10, "1,", 2) != 0)
         return ST_VERSION;
@@ -347,6 +347,6 @@ enum st_code st_manifest_parse(const char *text, struct st_manifest *out)
                ",\"ledger\":{\"generation\":%" SCNu64 ",\"position\":%" SCNu64
                ",\"head\":\"%32[0-9a-f]\"}",
                &l->generation, &l->position, l->head) != 3)
-        *l = (struct st_ledger_head){0};
+        *l = (struct st_published_head){0};
     return ST_OK;
 }

@@ -5,7 +5,7 @@
  *                                    "name":"...","ledger":{"generation":N,"position":N,
  *                                    "head":"<32 hex>"}}\n   on one line; "ledger" is left out
  *                                    where this replica has ordered nothing
- *   board                           heartbeats: lines of <agent> <slot, see store/board.h>
+ *   board                           heartbeats: lines of <agent> <slot, see store/log/heartbeat_slots.h>
  *   log-<replica>-<epoch>/          one for each epoch of this replica
  *     <segment, 16 digits>/           one for each segment, named as its file in the state
  *       <first>-<last>-<checksum>       the lines of records first to last, 16 digits each;
@@ -28,7 +28,7 @@
 
 #include "sync/git.h"
 
-/* A segment is closed at 8 MB (store/log.h); its last record may be a line of half a megabyte, and
+/* A segment is closed at 8 MB (store/log/log.h); its last record may be a line of half a megabyte, and
  * a later version may choose otherwise. Bytes. */
 #define ST_PIECE_SIZE_MAX (32u * 1024 * 1024)
 /* `strata` and `board`: some thousand agents. Bytes. */
@@ -91,15 +91,15 @@ void st_piece_name(const struct st_piece *p, char out[ST_ENTRY_SIZE]);
 void st_segment_name(uint64_t segment, char out[ST_ENTRY_SIZE]);
 void st_writer_name(enum st_log_kind kind, struct st_writer w, char out[ST_ENTRY_SIZE]);
 
-/* How far somebody's ordered log goes (strong/strong.h). */
-struct st_ledger_head {
+/* How far somebody's ordered log goes (ledger/ledger.h). */
+struct st_published_head {
     uint64_t generation, position; /* position 0: nothing is said of it */
     char head[33];
 };
 struct st_manifest {
     uint64_t workspace, replica;
     char name[ST_AGENT_SIZE_MAX + 1];
-    struct st_ledger_head ledger;
+    struct st_published_head ledger;
 };
 #define ST_MANIFEST_TEXT_SIZE 384
 int st_manifest_format(const struct st_manifest *m, char out[ST_MANIFEST_TEXT_SIZE]);

@@ -1,7 +1,7 @@
 /*
  * collection.h - shared by the files that take in what others have published:
  *   collect.c   which pieces are wanted, of whom
- *   layout.c    laying them out like the logs of a state directory, and verifying that
+ *   collect_layout.c    laying them out like the logs of a state directory, and verifying that
  */
 #ifndef ST_SYNC_COLLECTION_H
 #define ST_SYNC_COLLECTION_H

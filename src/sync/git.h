@@ -11,7 +11,7 @@
 #ifndef ST_SYNC_GIT_H
 #define ST_SYNC_GIT_H
 
-#include "store/log.h"
+#include "store/log/log.h"
 
 /* A hash in hex: 40 digits with SHA-1, 64 with SHA-256. */
 #define ST_OBJECT_ID_SIZE 65

@@ -10,7 +10,7 @@
  *   st_sync_begin     one at a time in a clone (sync.lock)
  *   st_sync_look      what the remote has, what we have published
  *   st_sync_collect   fetch what is new, check it, lay its logs out in <state>/sync/in like a state
- *   (intake)          store/intake.h takes in from there
+ *   (intake)          store/log/log_receive.h takes in from there
  *   st_sync_taken     remember it
  *   st_sync_publish   blobs, trees, commit, our own reference here
  *   st_sync_push      ST_CONFLICT: somebody pushed meanwhile; begin again with st_sync_look
@@ -78,7 +78,7 @@ struct st_sync {
     /* The log of the strong layer; borrowed until st_sync_end(). NULL: not published, what was stays.
      */
     struct st_log *ledger;
-    struct st_ledger_head ledger_head; /* published beside it, and without it */
+    struct st_published_head ledger_head; /* published beside it, and without it */
     struct st_git git;
     struct st_fault fault;
     char dir[ST_PATH_SIZE]; /* <state>/sync */

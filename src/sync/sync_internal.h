@@ -1,14 +1,14 @@
 /*
  * sync_internal.h - shared by the files of the Git transport:
  *   git.c       the program
- *   board.c     heartbeats
+ *   publish_heartbeats.c     heartbeats
  *   catalog.c   what a replica publishes
  *   sync.c      lock, remote, agreement
  *   refs.c      references
  *   fetch.c     what others have pushed
- *   fetched.c   whether a `git fetch` brought something
+ *   fetch_detect.c   whether a `git fetch` brought something
  *   collect.c   what is wanted of it; see collection.h
- *   layout.c    laying that out, checking it
+ *   collect_layout.c    laying that out, checking it
  *   publish.c   from the log to a commit; see publication.h
  *   push.c      from there to the remote
  *   discover.c  which workspace the remotes of a clone carry
@@ -16,7 +16,7 @@
 #ifndef ST_SYNC_SYNC_INTERNAL_H
 #define ST_SYNC_SYNC_INTERNAL_H
 
-#include "store/log_internal.h"
+#include "store/log/log.h"
 #include "sync/sync.h"
 
 /* What a replica publishes, and where it is kept once it was fetched. */
@@ -47,7 +47,7 @@ enum st_code st_sync_blob(struct st_sync *y, const char *id, struct st_buf *out)
 /* Whether a log has the record that a piece ends with; then the reader stands behind it. Errors are in
  * r->fault. */
 enum st_code st_sync_has_end(struct st_log_reader *r, const struct st_piece *piece, bool *yes);
-/* What is published of our heartbeats (board.c). */
+/* What is published of our heartbeats (publish_heartbeats.c). */
 void st_sync_board_text(struct st_sync *y, struct st_buf *out);
 /* Reads our own reference and those fetched from the remote, as they are here now. */
 enum st_code st_sync_local_refs(struct st_sync *y);

@@ -1,0 +1,16 @@
+/* git_driver_setup.h - telling Git to merge files with `strata merge-driver`, and taking that back. */
+#ifndef ST_GIT_DRIVER_SETUP_H
+#define ST_GIT_DRIVER_SETUP_H
+
+#include "cli/cli.h"
+
+/* Whether git_merge_add() could be done. An exit status. */
+int git_merge_check(struct cli *c, const char *dir, const char *const *patterns, size_t count);
+/* For files of these patterns in the clone around dir. Doing it again is harmless. */
+int git_merge_add(struct cli *c, const char *dir, const char *const *patterns, size_t count);
+/* For the files that are tracked in the workspace, which is open. */
+int git_merge_tracked(struct cli *c, const char *dir);
+/* Both files are byte for byte as they were before. *removed: there was something. */
+int git_merge_remove(struct cli *c, const char *dir, bool *removed);
+
+#endif

@@ -1,0 +1,76 @@
+/* version_rows.c - see version_rows.h. */
+#include "core/version_rows.h"
+
+#include "core/state_internal.h"
+
+#define PLACE_SIZE 16 /* epoch, counter */
+
+static void add_key(struct st_buf *out, uint64_t replica)
+{
+    st_buf_reset(out);
+    st_buf_add_char(out, 'v');
+    st_row_add_u64(out, replica);
+}
+
+enum st_code st_version_apply(const struct st_change *c)
+{
+    struct st_state *s = c->s;
+    bool found;
+    add_key(&s->key, c->r->dot.writer.replica);
+    st_buf_reset(&s->value);
+    st_row_add_u64(&s->value, c->r->dot.writer.epoch);
+    st_row_add_u64(&s->value, c->r->dot.counter);
+    st_buf_add_str(&s->value, c->op->value);
+    if (s->key.failed || s->value.failed)
+        return ST_NO_MEMORY;
+    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->key), &s->copy, &found);
+    if (code != ST_OK)
+        return code;
+    if (found && s->copy.n >= PLACE_SIZE && memcmp(s->copy.p, s->value.p, PLACE_SIZE) > 0)
+        return ST_OK;
+    return st_kv_put(s->kv, &s->key, &s->value);
+}
+
+enum st_code st_version_read(const struct st_kv *kv, uint64_t replica, struct st_str *version)
+{
+    char key[9] = {'v'};
+    st_put_u64(key + 1, replica);
+    enum st_code code = kv->get(kv->ctx, (struct st_str){key, sizeof key}, version);
+    if (code == ST_NOT_FOUND) {
+        *version = ST_STR(ST_VERSION_FIRST);
+        return ST_OK;
+    }
+    if (code == ST_OK && version->n <= PLACE_SIZE)
+        return ST_DAMAGED;
+    if (code == ST_OK)
+        *version = (struct st_str){version->p + PLACE_SIZE, version->n - PLACE_SIZE};
+    return code;
+}
+
+/* The number that the text begins with; takes it off, with a dot behind it. */
+static uint64_t take_number(struct st_str *s)
+{
+    uint64_t n = 0;
+    while (s->n > 0 && *s->p >= '0' && *s->p <= '9' && n < UINT32_MAX) {
+        n = n * 10 + (uint64_t)(*s->p - '0');
+        s->p++;
+        s->n--;
+    }
+    if (s->n > 0 && *s->p == '.') {
+        s->p++;
+        s->n--;
+    } else {
+        s->n = 0;
+    }
+    return n;
+}
+
+bool st_version_is_older(struct st_str a, struct st_str b)
+{
+    while (a.n > 0 || b.n > 0) {
+        uint64_t x = take_number(&a), y = take_number(&b);
+        if (x != y)
+            return x < y;
+    }
+    return false;
+}

@@ -1,0 +1,398 @@
+/* file_engine.c - the file engine. See file_engine.h. */
+#include "ledger/file_engine.h"
+
+#include "store/log/log.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static struct st_file *file_of(struct st_order *o)
+{
+    return (struct st_file *)o;
+}
+
+static enum st_code log_fault(struct st_file *f)
+{
+    f->order.fault = f->log.fault;
+    return f->order.fault.code;
+}
+
+static enum st_code index_fault(struct st_file *f, enum st_code code)
+{
+    f->order.fault = *st_index_fault(f->index);
+    f->order.fault.code = code;
+    return code;
+}
+
+/* --- entries and records ---------------------------------------------------------------------- */
+
+/* The commands of a record, as an entry; count 0 when it has none. */
+static void entry_of(const struct st_record *r, uint64_t place,
+                     struct st_str commands[ST_ENTRY_COMMANDS_MAX], struct st_entry *out)
+{
+    *out = (struct st_entry){
+        .agent = r->agent, .incarnation = r->incarnation, .commands = commands, .place = place};
+    for (size_t i = 0; i < r->op_count && out->count < ST_ENTRY_COMMANDS_MAX; i++)
+        if (r->ops[i].kind == ST_OP_UNKNOWN)
+            commands[out->count++] = r->ops[i].raw;
+}
+
+static struct st_mark mark_of(const struct st_record *r)
+{
+    return (struct st_mark){r->dot.writer.epoch, r->dot.counter};
+}
+
+/* The row 'R' epoch counter has the results of an entry: token (8 bytes), count (4), verdict, state, before. */
+#define KEY_SIZE    17
+#define RESULT_SIZE 16
+
+static struct st_str results_key(struct st_mark mark, char key[KEY_SIZE])
+{
+    key[0] = 'R';
+    st_put_u64(key + 1, mark.epoch);
+    st_put_u64(key + 9, mark.number);
+    return (struct st_str){key, KEY_SIZE};
+}
+
+static enum st_code results_put(const struct st_kv *kv, struct st_mark mark,
+                                const struct st_ledger_result *results, size_t count)
+{
+    char key[KEY_SIZE], row[ST_ENTRY_COMMANDS_MAX * RESULT_SIZE];
+    for (size_t i = 0; i < count; i++) {
+        const struct st_ledger_result *r = &results[i];
+        st_put_u64(row + i * RESULT_SIZE, r->token);
+        st_put_u64(row + i * RESULT_SIZE + 8,
+                   (uint64_t)r->count << 32 | r->verdict << 16 | r->state << 8 | r->before);
+    }
+    return kv->put(kv->ctx, results_key(mark, key), (struct st_str){row, count * RESULT_SIZE});
+}
+
+static enum st_code results_get(struct st_order *o, struct st_mark mark,
+                                struct st_ledger_result *results, size_t count)
+{
+    char key[KEY_SIZE];
+    struct st_str row;
+    if (o->kv->get(o->kv->ctx, results_key(mark, key), &row) != ST_OK ||
+        row.n != count * RESULT_SIZE)
+        return st_fail(&o->fault, ST_DAMAGED,
+                       "the index of the ledger lacks the result of an entry");
+    for (size_t i = 0; i < count; i++) {
+        uint64_t rest = st_get_u64(row.p + i * RESULT_SIZE + 8);
+        results[i] = (struct st_ledger_result){
+            .token = st_get_u64(row.p + i * RESULT_SIZE),
+            .count = (uint32_t)(rest >> 32),
+            .verdict = (uint8_t)(rest >> 16),
+            .state = (uint8_t)(rest >> 8),
+            .before = (uint8_t)rest,
+        };
+    }
+    return ST_OK;
+}
+
+static enum st_code apply_record(void *ctx, const struct st_kv *kv, const struct st_record *r,
+                                 uint64_t number)
+{
+    struct st_file *f = ctx;
+    struct st_str commands[ST_ENTRY_COMMANDS_MAX];
+    struct st_ledger_result results[ST_ENTRY_COMMANDS_MAX];
+    struct st_entry e;
+    entry_of(r, number, commands, &e);
+    if (e.count == 0)
+        return ST_OK;
+    enum st_code code = f->order.machine.apply(f->order.machine.ctx, &e, results);
+    if (code != ST_OK)
+        return code;
+    return results_put(kv, mark_of(r), results, e.count);
+}
+
+/* --- ordering --------------------------------------------------------------------------------- */
+
+static enum st_code file_decides(struct st_order *o)
+{
+    return st_role_check(file_of(o));
+}
+
+static enum st_code file_append(struct st_order *o, const struct st_entry *e, struct st_mark *mark)
+{
+    struct st_file *f = file_of(o);
+    struct st_op ops[ST_ENTRY_COMMANDS_MAX];
+    ST_ASSERT(e->count > 0 && e->count <= ST_ENTRY_COMMANDS_MAX);
+    for (size_t i = 0; i < e->count; i++)
+        ops[i] = (struct st_op){.kind = ST_OP_UNKNOWN, .raw = e->commands[i]};
+    struct st_record r = {
+        .agent = e->agent, .incarnation = e->incarnation, .ops = ops, .op_count = e->count};
+    if (st_log_write(&f->log, &r, false) != ST_OK)
+        return log_fault(f);
+    *mark = mark_of(&r);
+    return ST_OK;
+}
+
+static enum st_code file_wait(struct st_order *o, struct st_mark mark)
+{
+    struct st_file *f = file_of(o);
+    if (mark.number == 0)
+        return ST_OK;
+    return st_log_wait_durable(&f->log, mark.epoch, mark.number) == ST_OK ? ST_OK : log_fault(f);
+}
+
+static enum st_code file_tail(struct st_order *o, struct st_mark *out)
+{
+    struct st_file *f = file_of(o);
+    struct st_tail tail;
+    if (st_log_tail(&f->log, &tail) != ST_OK)
+        return log_fault(f);
+    *out = (struct st_mark){st_log_writer(&f->log).epoch, tail.counter};
+    return ST_OK;
+}
+
+/* --- answers ---------------------------------------------------------------------------------- */
+
+static enum st_code index_open(struct st_file *f)
+{
+    enum st_code code = st_index_open(&f->index, &f->log, &f->order.fault);
+    if (code == ST_OK) {
+        st_index_set_machine(f->index, (struct st_machine){apply_record, f});
+        f->order.kv = st_index_kv(f->index);
+    }
+    return code;
+}
+
+static enum st_code file_answer(struct st_order *o, struct st_mark mark,
+                                struct st_ledger_result *results, size_t count)
+{
+    struct st_file *f = file_of(o);
+    enum st_code code = file_wait(o, mark);
+    if (code != ST_OK)
+        return code;
+    code = st_index_begin(f->index);
+    if (code != ST_OK)
+        return index_fault(f, code);
+    code = results_get(o, mark, results, count);
+    st_index_end(f->index);
+    return code;
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+static enum st_code file_begin(struct st_order *o, struct st_mark *at)
+{
+    struct st_file *f = file_of(o);
+    enum st_code code = st_index_begin(f->index);
+    if (code != ST_OK)
+        return index_fault(f, code);
+    struct st_dot dot = st_index_applied(f->index);
+    *at = (struct st_mark){dot.writer.epoch, dot.counter};
+    return ST_OK;
+}
+
+static void file_end(struct st_order *o)
+{
+    st_index_end(file_of(o)->index);
+}
+
+static enum st_code file_each(struct st_order *o, uint64_t place,
+                              enum st_code (*visit)(void *arg, const struct st_entry *e), void *arg)
+{
+    struct st_file *f = file_of(o);
+    struct st_index_totals totals;
+    st_index_totals(f->index, &totals);
+    uint64_t number = place > 0 ? place : 1;
+    while (number <= totals.entries) {
+        struct st_index_entry at;
+        struct st_record r;
+        struct st_str commands[ST_ENTRY_COMMANDS_MAX];
+        struct st_ledger_result results[ST_ENTRY_COMMANDS_MAX];
+        struct st_entry e;
+        enum st_code code = st_index_entry(f->index, number, &at);
+        if (code == ST_OK)
+            code = st_index_record(f->index, &at, &r);
+        if (code != ST_OK)
+            return index_fault(f, code);
+        entry_of(&r, number, commands, &e);
+        e.results = results;
+        if (e.count > 0)
+            code = results_get(o, mark_of(&r), results, e.count);
+        if (e.count > 0 && code == ST_OK)
+            code = visit(arg, &e);
+        if (code != ST_OK)
+            return code == ST_SCAN_STOP ? ST_OK : code;
+        number += r.op_count - at.op;
+    }
+    return ST_OK;
+}
+
+static enum st_code file_anew(struct st_order *o)
+{
+    struct st_file *f = file_of(o);
+    enum st_code code = st_index_anew(f->index);
+    return code == ST_OK ? ST_OK : index_fault(f, code);
+}
+
+static void file_clock(struct st_order *o, uint64_t *clock, uint64_t *ns)
+{
+    const struct st_env *env = file_of(o)->log.env;
+    *clock = env->clock_id(env->ctx);
+    *ns = env->boot_ns(env->ctx);
+}
+
+static uint64_t file_wall_ms(struct st_order *o)
+{
+    const struct st_env *env = file_of(o)->log.env;
+    return env->wall_ms(env->ctx);
+}
+
+static enum st_code file_take(struct st_order *o, const char *by)
+{
+    return st_role_take(file_of(o), by);
+}
+
+static enum st_code file_give_up(struct st_order *o)
+{
+    return st_role_give_up(file_of(o));
+}
+
+static enum st_code file_renew(struct st_order *o)
+{
+    struct st_file *f = file_of(o);
+    return st_log_renew(&f->log, "doubt") == ST_OK ? ST_OK : log_fault(f);
+}
+
+static enum st_code file_hold(struct st_order *o)
+{
+    struct st_file *f = file_of(o);
+    return st_log_take(&f->log, ST_LOCK_INTAKE, f->log.wait_ms) == ST_OK ? ST_OK : log_fault(f);
+}
+
+static void file_release(struct st_order *o)
+{
+    st_log_drop(&file_of(o)->log, ST_LOCK_INTAKE);
+}
+
+static uint64_t file_workspace(struct st_order *o)
+{
+    return file_of(o)->log.identity.workspace;
+}
+
+static enum st_code file_join(struct st_order *o, uint64_t workspace)
+{
+    struct st_file *f = file_of(o);
+    return st_log_set_workspace(&f->log, workspace) == ST_OK ? ST_OK : log_fault(f);
+}
+
+static void file_place(struct st_order *o, char out[ST_PLACE_SIZE])
+{
+    st_role_place(file_of(o), out);
+}
+
+/* --- opening ---------------------------------------------------------------------------------- */
+
+static void file_close(struct st_order *o)
+{
+    struct st_file *f = file_of(o);
+    st_index_close(f->index);
+    st_log_close(&f->log);
+    free(f);
+}
+
+static const struct st_order_engine engine = {
+    .name = "file",
+    .decides = file_decides,
+    .append = file_append,
+    .wait = file_wait,
+    .answer = file_answer,
+    .tail = file_tail,
+    .begin = file_begin,
+    .end = file_end,
+    .each = file_each,
+    .anew = file_anew,
+    .clock = file_clock,
+    .wall_ms = file_wall_ms,
+    .take = file_take,
+    .give_up = file_give_up,
+    .renew = file_renew,
+    .hold = file_hold,
+    .release = file_release,
+    .workspace = file_workspace,
+    .join = file_join,
+    .place = file_place,
+    .close = file_close,
+};
+
+static bool exists(const struct st_env *env, const char *dir, const char *name)
+{
+    struct st_file_info info;
+    char path[ST_PATH_SIZE];
+    return snprintf(path, sizeof path, "%s/%s", dir, name) < (int)sizeof path &&
+           env->stat(env->ctx, path, &info) >= 0;
+}
+
+bool st_file_exists(const struct st_env *env, const char *dir)
+{
+    return exists(env, dir, "identity");
+}
+
+enum st_code st_file_found(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
+                           uint64_t workspace, const char *name, bool decides,
+                           struct st_fault *fault)
+{
+    struct st_identity id = {.workspace = workspace};
+    struct st_file f = {0};
+    snprintf(id.name, sizeof id.name, "%s", name);
+    enum st_code code = st_log_create(env, alloc, dir, &id, fault);
+    if (code == ST_EXISTS)
+        code = ST_OK;
+    if (code != ST_OK || !decides || exists(env, dir, "coordinator"))
+        return code;
+    code = st_log_open(&f.log, env, alloc, dir, false, "init");
+    if (code == ST_OK)
+        code = st_role_take(&f, name);
+    else
+        log_fault(&f);
+    if (code != ST_OK)
+        *fault = f.order.fault;
+    st_log_close(&f.log);
+    return code;
+}
+
+enum st_code st_file_glance(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
+                            uint64_t *workspace, bool *empty)
+{
+    struct st_log log;
+    struct st_tail tail;
+    enum st_code code = st_log_open(&log, env, alloc, dir, true, "merge");
+    if (code == ST_OK)
+        code = st_log_tail(&log, &tail);
+    if (code == ST_OK) {
+        *workspace = log.identity.workspace;
+        /* A later epoch begins with a record that names the earlier ones. */
+        *empty = tail.counter == 0;
+    }
+    st_log_close(&log);
+    return code;
+}
+
+enum st_code st_file_open(struct st_order **out, const struct st_env *env,
+                          const struct st_alloc *alloc, const char *dir, bool read_only,
+                          const char *what, uint64_t wait_ms, struct st_fault *fault)
+{
+    struct st_file *f = calloc(1, sizeof *f);
+    if (f == NULL)
+        return st_fail(fault, ST_NO_MEMORY, "out of memory");
+    f->order.engine = &engine;
+    enum st_code code = st_log_open(&f->log, env, alloc, dir, read_only, what);
+    if (code != ST_OK)
+        log_fault(f);
+    if (wait_ms != 0)
+        f->log.wait_ms = wait_ms;
+    if (code == ST_OK)
+        code = index_open(f);
+    if (code != ST_OK) {
+        *fault = f->order.fault;
+        file_close(&f->order);
+        return code;
+    }
+    *out = &f->order;
+    return ST_OK;
+}

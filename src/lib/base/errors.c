@@ -1,0 +1,126 @@
+/* errors.c - errors and notices of a handle. */
+#include "lib/base/handle.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+/* The public list of codes is a copy; here both have to agree. */
+#define SAME(name, public_name) _Static_assert((int)ST_##name == (int)(public_name), #name)
+SAME(OK, STRATA_OK);
+SAME(USAGE, STRATA_USAGE);
+SAME(INVALID, STRATA_INVALID);
+SAME(LIMIT, STRATA_LIMIT);
+SAME(NOT_FOUND, STRATA_NOT_FOUND);
+SAME(CONFLICT, STRATA_CONFLICT);
+SAME(DENIED, STRATA_DENIED);
+SAME(NO_WORKSPACE, STRATA_NO_WORKSPACE);
+SAME(EXISTS, STRATA_EXISTS);
+SAME(TIMEOUT, STRATA_TIMEOUT);
+SAME(UNAVAILABLE, STRATA_UNAVAILABLE);
+SAME(READ_ONLY, STRATA_READ_ONLY);
+SAME(NO_SPACE, STRATA_NO_SPACE);
+SAME(OUTCOME_UNKNOWN, STRATA_OUTCOME_UNKNOWN);
+SAME(IO, STRATA_IO);
+SAME(DAMAGED, STRATA_DAMAGED);
+SAME(VERSION, STRATA_VERSION_NEWER);
+SAME(NO_MEMORY, STRATA_NO_MEMORY);
+SAME(INTERRUPTED, STRATA_INTERRUPTED);
+SAME(INTERNAL, STRATA_INTERNAL);
+
+const char *strata_code_name(int code)
+{
+    return st_code_name((enum st_code)code);
+}
+
+int strata_code_exit(int code)
+{
+    return st_code_exit((enum st_code)code);
+}
+
+/* --- errors ------------------------------------------------------------------------------------
+ */
+
+void st_lib_error_set(strata *s, enum st_code code, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    vsnprintf(s->error.message, sizeof s->error.message, format, args);
+    va_end(args);
+    s->error.code = code;
+    s->error.hint[0] = '\0';
+}
+
+int st_lib_error_of(strata_error *error, const struct st_fault *fault)
+{
+    error->code = fault->code;
+    snprintf(error->message, sizeof error->message, "%s", fault->message);
+    snprintf(error->hint, sizeof error->hint, "%s", fault->hint);
+    return fault->code;
+}
+
+int st_lib_fault(strata *s, const struct st_fault *fault)
+{
+    return st_lib_error_of(&s->error, fault);
+}
+
+void st_lib_hint(strata *s, const char *hint)
+{
+    snprintf(s->error.hint, sizeof s->error.hint, "%s", hint);
+}
+
+int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint)
+{
+    if (code != STRATA_TIMEOUT && code != STRATA_UNAVAILABLE && code != STRATA_NO_SPACE &&
+        code != STRATA_READ_ONLY)
+        return code;
+    st_lib_fail(s, ST_OUTCOME_UNKNOWN, "%s, but a later step failed (%s)", recorded,
+                strata_code_name(code));
+    st_lib_hint(s, hint);
+    return STRATA_OUTCOME_UNKNOWN;
+}
+
+const strata_error *strata_last_error(const strata *s)
+{
+    return &s->error;
+}
+
+void st_lib_notice(strata *s, const char *format, ...)
+{
+    if (s->notice_count == ST_NOTICES_MAX)
+        return;
+    va_list args;
+    va_start(args, format);
+    vsnprintf(s->notices[s->notice_count++], sizeof s->notices[0], format, args);
+    va_end(args);
+}
+
+const char *strata_next_notice(strata *s)
+{
+    if (s->notice_next < s->notice_count)
+        return s->notices[s->notice_next++];
+    s->notice_next = s->notice_count = 0; /* all told: room for others */
+    return NULL;
+}
+
+void st_lib_log_notices(strata *s)
+{
+    if (s->log.quarantined_size > 0) {
+        st_lib_notice(s, "%" PRIu64 " bytes behind the last whole record were moved to %s",
+                      s->log.quarantined_size, s->log.quarantine_path);
+        s->log.quarantined_size = 0;
+    }
+    if (!s->log.began_epoch)
+        return;
+    s->log.began_epoch = false;
+    const char *reason = s->log.identity.reason;
+    if (strcmp(reason, "copy") == 0)
+        st_lib_notice(s, "this state was copied or restored: it goes on as a new epoch, so that "
+                         "nothing is counted twice");
+    else if (strcmp(reason, "dead") == 0)
+        st_lib_notice(s, "a flush of the log had failed: what was not on disk is in quarantine, "
+                         "and a new epoch began");
+    else if (strcmp(reason, "doubt") == 0)
+        st_lib_notice(s, "it was not sure which records of this state others have seen: it goes "
+                         "on as a new epoch");
+}

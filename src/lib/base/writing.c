@@ -1,0 +1,73 @@
+/* writing.c - appending a record, with or without a condition, and waiting for the disk. */
+#include "lib/base/handle.h"
+
+/* The append lock is held: nobody can write between the look and the write. */
+static int check_locked(strata *s, st_lib_check *check, void *arg)
+{
+    enum st_code code = st_index_begin_alone(s->index);
+    if (code != ST_OK)
+        return st_lib_index_fault(s, code);
+    int result = check(s, arg);
+    st_index_end(s->index);
+    return result;
+}
+
+static int append_checked(strata *s, struct st_record *r, st_lib_check *check, void *arg)
+{
+    /* Most of the catching up before the lock, not under it. */
+    int result = st_lib_begin(s);
+    if (result != STRATA_OK)
+        return result;
+    st_lib_end(s);
+    if (st_log_lock(&s->log) != ST_OK)
+        return st_lib_fault(s, &s->log.fault);
+    result = check_locked(s, check, arg);
+    if (result == STRATA_OK && st_version_write(s, r, true, false) != ST_OK)
+        result = st_lib_fault(s, &s->log.fault);
+    st_log_unlock(&s->log);
+    return result;
+}
+
+int st_lib_wait(strata *s, const struct st_record *r)
+{
+    return st_log_wait_durable(&s->log, r->dot.writer.epoch, r->dot.counter) == ST_OK
+               ? STRATA_OK
+               : st_lib_fault(s, &s->log.fault);
+}
+
+int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags)
+{
+    bool flush = (flags & STRATA_NO_FLUSH) == 0;
+    int code = STRATA_OK;
+    if (check != NULL)
+        code = append_checked(s, r, check, arg);
+    else if (st_version_write(s, r, false, flush) != ST_OK)
+        code = st_lib_fault(s, &s->log.fault);
+    st_lib_log_notices(s);
+    return code == STRATA_OK && check != NULL && flush ? st_lib_wait(s, r) : code;
+}
+
+int strata_check(strata *s)
+{
+    enum st_code code = st_log_lock(&s->log);
+    if (code != ST_OK)
+        return st_lib_fault(s, &s->log.fault);
+    st_log_unlock(&s->log);
+    st_lib_log_notices(s);
+    return STRATA_OK;
+}
+
+int strata_flush(strata *s)
+{
+    struct st_tail tail;
+    /* Under the lock: the tail and the epoch that it is of belong together. */
+    enum st_code code = st_log_lock(&s->log);
+    if (code == ST_OK) {
+        code = st_log_tail(&s->log, &tail);
+        st_log_unlock(&s->log);
+    }
+    if (code == ST_OK && tail.counter > 0)
+        code = st_log_wait_durable(&s->log, st_log_writer(&s->log).epoch, tail.counter);
+    st_lib_log_notices(s);
+    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
+}

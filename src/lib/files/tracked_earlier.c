@@ -1,0 +1,85 @@
+/*
+ * tracked_earlier.c - whether a tracked file had a text at some time. A file that came by another way, as with a
+ * clone of the repository, often has one of before; that is no edit.
+ *
+ * Each edit changes the sum of the checksums of all lines. So one pass over what was ever there tells after which
+ * edits the sum was that of the text; only those texts are put together and compared.
+ */
+#include "lib/files/tracked.h"
+
+#include "markdown/text_edit.h"
+
+#include <stdlib.h>
+
+static uint64_t sum_of(struct st_str text)
+{
+    uint64_t sum = 0;
+    struct st_str line;
+    while (st_line_next(&text, &line))
+        sum += st_checksum(line.p, line.n);
+    return sum;
+}
+
+uint64_t st_run_line_end(const struct st_run *r, uint32_t line)
+{
+    struct st_cuts cuts = r->cuts;
+    struct st_cut cut;
+    uint64_t end = 0;
+    while (st_cut_take(&cuts, &cut))
+        if (cut.first <= line && line - cut.first < cut.count && (end == 0 || cut.edit < end))
+            end = cut.edit;
+    return end;
+}
+
+/* What each edit adds to the sum. */
+static uint64_t *changes_of(const struct st_document *d, uint64_t edits)
+{
+    uint64_t *changes = calloc(edits + 1, sizeof *changes);
+    for (size_t i = 0; changes != NULL && i < d->run_count; i++) {
+        const struct st_run *r = &d->runs[i];
+        for (uint32_t k = 0; k < r->line_count; k++) {
+            struct st_str line = st_run_line(r, k);
+            uint64_t sum = st_checksum(line.p, line.n), end = st_run_line_end(r, k);
+            if (r->edit <= edits)
+                changes[r->edit] += sum;
+            if (end != 0 && end <= edits)
+                changes[end] -= sum;
+        }
+    }
+    return changes;
+}
+
+static int is_text_after(struct st_tracked *t, uint64_t edits, struct st_str text, bool *same)
+{
+    struct st_document d;
+    struct st_buf was;
+    st_buf_init(&was, st_alloc_libc());
+    int code = st_tracked_read_at(t, edits, &d);
+    if (code == STRATA_OK) {
+        st_document_text(&d, &was);
+        *same = st_str_equal(st_buf_str(&was), text);
+        code = was.failed ? st_lib_no_memory(t->s) : STRATA_OK;
+    }
+    st_document_release(&d);
+    st_buf_release(&was);
+    return code;
+}
+
+int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
+{
+    uint64_t *changes = changes_of(&t->text, t->now.edits), sum = 0, wanted = sum_of(text);
+    bool same = false;
+    int code = changes != NULL ? STRATA_OK : st_lib_no_memory(t->s);
+    *edits = 0;
+    for (uint64_t i = 1; code == STRATA_OK && i <= t->now.edits; i++)
+        sum += changes[i];
+    for (uint64_t i = t->now.edits; code == STRATA_OK && !same && i > 0; i--) {
+        if (sum == wanted)
+            code = is_text_after(t, i, text, &same);
+        if (same)
+            *edits = i;
+        sum -= changes[i];
+    }
+    free(changes);
+    return code;
+}

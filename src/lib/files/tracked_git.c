@@ -1,0 +1,272 @@
+/*
+ * tracked_git.c - texts of tracked files that Git has put there: by a checkout, a reset, a stash, a rebase.
+ *
+ * Such a text is no edit. Its lines are missing because they came later or elsewhere, and nobody has
+ * taken them out. So it is left as it is ("held") until somebody edits it, and the document goes on
+ * without this file. How it is told from an edit:
+ *
+ * - Git has it exactly so: its index knows the file by the times that it has now, and HEAD has the same.
+ *   Who types an earlier text again has other times.
+ * - It does not come from the text that the document has: that one is not in the history of the file
+ *   up to HEAD. What was pulled on top of it is an edit, and so is a revert that was committed on top.
+ * - It is a text that the document had before, or was committed before the document got the one it has,
+ *   or that one was committed elsewhere. An edit that was committed before we saw it is none of these.
+ *
+ * A file with a merge that is not resolved is left alone, too, until it is.
+ */
+#include "lib/files/tracked.h"
+
+#include "sync/git.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+struct question {
+    struct st_git git;
+    struct st_fault fault;
+    const char *path;             /* of the file, below the top of the work tree */
+    char spec[ST_PATH_SIZE + 16]; /* the same, as what git takes for a path and no pattern */
+};
+
+static bool begin(struct question *q, const struct st_tracked *t)
+{
+    char dir[ST_PATH_SIZE + 8];
+    q->path = t->e->path;
+    snprintf(q->spec, sizeof q->spec, ":(literal,top)%s", q->path);
+    snprintf(dir, sizeof dir, "%s/.git", t->s->files->root);
+    return st_git_init(&q->git, st_alloc_libc(), dir, &q->fault) == ST_OK;
+}
+
+static bool succeeds(struct question *q, const char *const *args)
+{
+    struct st_git_call call = {.args = args};
+    return st_git_run(&q->git, &call) == ST_OK && call.status == 0;
+}
+
+/* The index was written after the file: else Git has not looked at it, and need not be asked. */
+static bool index_is_newer(const struct st_tracked *t, const struct st_file_stamp *stamp)
+{
+    char index[ST_PATH_SIZE];
+    return st_find_index(t->s->files->root, index) && st_file_mtime_ns(index) >= stamp->mtime_ns;
+}
+
+static bool is_as_committed(struct question *q)
+{
+    char name[ST_PATH_SIZE + 8], id[ST_OBJECT_ID_SIZE];
+    snprintf(name, sizeof name, "HEAD:%s", q->path);
+    const char *const same[] = {"diff-index", "--quiet", "HEAD", "--", q->spec, NULL};
+    const char *const there[] = {"rev-parse", "--verify", "--quiet", name, NULL};
+    return succeeds(q, same) && st_git_line(&q->git, there, id, sizeof id) == ST_OK;
+}
+
+static bool has_marker(struct st_str text)
+{
+    struct st_str line;
+    while (st_line_next(&text, &line))
+        if (line.n >= 8 && memcmp(line.p, "<<<<<<< ", 8) == 0)
+            return true;
+    return false;
+}
+
+static bool is_unmerged(struct question *q)
+{
+    struct st_buf out;
+    const char *const args[] = {"ls-files", "--unmerged", "--", q->spec, NULL};
+    struct st_git_call call = {.args = args, .out = &out};
+    st_buf_init(&out, st_alloc_libc());
+    bool unmerged = st_git_run(&q->git, &call) == ST_OK && call.status == 0 && out.n > 0;
+    st_buf_release(&out);
+    return unmerged;
+}
+
+/* The object that a text of this file is, or would be, in Git. */
+static bool object_of(struct question *q, struct st_str text, char id[ST_OBJECT_ID_SIZE])
+{
+    char path[ST_PATH_SIZE + 16];
+    struct st_buf out;
+    snprintf(path, sizeof path, "--path=%s", q->path);
+    const char *const args[] = {"hash-object", "--stdin", path, NULL};
+    struct st_git_call call = {.args = args, .input = text, .out = &out};
+    st_buf_init(&out, st_alloc_libc());
+    bool good = st_git_run(&q->git, &call) == ST_OK && call.status == 0 && out.n > 0 &&
+                out.n <= ST_OBJECT_ID_SIZE;
+    if (good)
+        snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)out.n - 1, out.p);
+    st_buf_release(&out);
+    return good && st_object_id_valid(id);
+}
+
+static bool is_in_history(struct question *q, const char *id)
+{
+    char find[ST_OBJECT_ID_SIZE + 16], commit[ST_OBJECT_ID_SIZE];
+    snprintf(find, sizeof find, "--find-object=%s", id);
+    const char *const args[] = {"log", "-1",   "--format=%H", "--full-history", "-m", "-s",
+                                find,  "HEAD", "--",          q->spec,          NULL};
+    return st_git_line(&q->git, args, commit, sizeof commit) == ST_OK;
+}
+
+static bool is_known_to_git(struct question *q, const char *id)
+{
+    const char *const args[] = {"cat-file", "-e", id, NULL};
+    return succeeds(q, args);
+}
+
+/* Whether the file was last committed before this moment. */
+static bool is_older(struct question *q, uint64_t time_ms)
+{
+    char seconds[32];
+    const char *const args[] = {"log", "-1", "--format=%ct", "HEAD", "--", q->spec, NULL};
+    return st_git_line(&q->git, args, seconds, sizeof seconds) == ST_OK &&
+           strtoull(seconds, NULL, 10) < time_ms / 1000;
+}
+
+/* `shown`: what the file had, since time_ms. */
+static bool is_no_edit(struct question *q, struct st_str shown, uint64_t time_ms, bool known)
+{
+    char id[ST_OBJECT_ID_SIZE];
+#ifdef ST_DEFECT_GIT_HOLDS
+    return true;
+#endif
+    return object_of(q, shown, id) && !is_in_history(q, id) &&
+           (known || is_older(q, time_ms) || is_known_to_git(q, id));
+}
+
+static int hold(struct st_tracked *t, uint64_t known)
+{
+    struct st_shown shown = {.edits = known, .form = t->now.form, .at = t->now.at};
+    t->e->held = true;
+    t->e->base = "";
+    t->s->files->changed = true;
+    return known != 0 ? st_tracked_shows(t, &shown, NULL) : STRATA_OK;
+}
+
+static void tell(struct st_tracked *t, bool known)
+{
+    const char *path = t->e->path;
+    st_lib_notice(
+        t->s,
+        "%s has %s, as Git has it: the file is left so, and nothing of the document "
+        "is removed; `strata track %s` writes the document's text, `strata track --take %s` "
+        "makes this one the document's",
+        path, known ? "an older text" : "a text of another commit", path, path);
+}
+
+/* The text that the file showed before, and when it got it. */
+static int read_shown(struct st_tracked *t, struct st_buf *out, uint64_t *time_ms)
+{
+    struct st_shown shown;
+    struct st_document d;
+    if (!st_tracked_base(t, &shown))
+        shown = t->now;
+    int code = st_tracked_read_at(t, shown.edits, &d);
+    if (code == STRATA_OK)
+        code = st_tracked_file(t, &d, shown.form, out);
+    *time_ms = 0;
+    for (size_t i = 0; i < d.run_count; i++)
+        if (d.runs[i].edit <= shown.edits && d.runs[i].time.ms > *time_ms)
+            *time_ms = d.runs[i].time.ms;
+    st_document_release(&d);
+    return code;
+}
+
+int st_tracked_hold(struct st_tracked *t, struct st_str file, const struct st_file_stamp *stamp,
+                    bool *held)
+{
+    struct question q;
+    struct st_buf was, lines;
+    uint64_t known = 0, time_ms;
+    *held = false;
+#ifdef ST_DEFECT_GIT_EDITS
+    return STRATA_OK;
+#endif
+    if (t->now.edits == 0 || !begin(&q, t))
+        return STRATA_OK;
+    if (has_marker(file) && is_unmerged(&q)) {
+        *held = t->e->held = true;
+        st_lib_notice(t->s, "%s has a merge that is not resolved: it is taken in when it is",
+                      t->e->path);
+        return STRATA_OK;
+    }
+    if (!index_is_newer(t, stamp) || !is_as_committed(&q))
+        return STRATA_OK;
+    t->found = true;
+    st_buf_init(&was, st_alloc_libc());
+    st_buf_init(&lines, st_alloc_libc());
+    (void)st_form_take_off(file, &lines);
+    int code = read_shown(t, &was, &time_ms);
+    if (code == STRATA_OK && !st_str_equal(st_buf_str(&was), file)) {
+        code = st_tracked_find(t, st_buf_str(&lines), &known);
+        *held = code == STRATA_OK && is_no_edit(&q, st_buf_str(&was), time_ms, known != 0);
+    }
+    st_buf_release(&was);
+    st_buf_release(&lines);
+    if (code == STRATA_OK && *held) {
+        code = hold(t, known);
+        tell(t, known != 0);
+    }
+    return code;
+}
+
+/* --- records that did not come along ------------------------------------------------------------ */
+
+/* What a command waits at most for a remote that it was not asked to call. Milliseconds. */
+#define ASK_MS 5000
+
+/* Whether Git has fetched something since the file was looked at. */
+static bool has_fetched(const struct st_tracked *t)
+{
+    char path[ST_PATH_SIZE + 16];
+    if (!st_find_index(t->s->files->root, path))
+        return false;
+    char *name = strrchr(path, '/') + 1;
+    snprintf(name, sizeof path - (size_t)(name - path), "FETCH_HEAD");
+    return st_file_mtime_ns(path) + ST_STAMP_GRAIN_NS > t->e->looked_ns;
+}
+
+static void fetch_records(struct question *q, const char *remote)
+{
+    char space[ST_PATH_SIZE];
+    if (snprintf(space, sizeof space, "+refs/strata/*:refs/strata-remote/%s/*", remote) >=
+        (int)sizeof space)
+        return;
+    const char *const args[] = {"fetch",
+                                "--quiet",
+                                "--no-tags",
+                                "--no-write-fetch-head",
+                                "--no-recurse-submodules",
+                                "--no-filter",
+                                "--refmap=",
+                                "--",
+                                remote,
+                                space,
+                                NULL};
+    struct st_git_call call = {.args = args, .network = true};
+    (void)st_git_run(&q->git, &call);
+}
+
+int st_tracked_ask(struct st_tracked *t, struct st_str text)
+{
+    char path[ST_PATH_SIZE + 16];
+    struct question q;
+    struct st_buf remotes;
+    struct st_fault fault;
+    struct st_str rest, line;
+    bool took = false;
+    snprintf(path, sizeof path, "%s/git-records", t->s->log.dir);
+    t->merged = t->found || has_fetched(t);
+    if (!t->merged || st_tracked_knows(t, text))
+        return STRATA_OK;
+    st_buf_init(&remotes, st_alloc_libc());
+    if (st_file_get(path, ST_PATH_SIZE, &remotes, NULL, &fault) == ST_OK && begin(&q, t)) {
+        st_git_limit(&q.git, ASK_MS);
+        rest = st_buf_str(&remotes);
+        while (st_line_next(&rest, &line)) {
+            char remote[ST_PATH_SIZE];
+            snprintf(remote, sizeof remote, "%.*s", (int)line.n, line.p);
+            fetch_records(&q, remote);
+        }
+        (void)t->s->take_fetched(t->s, &took);
+    }
+    st_buf_release(&remotes);
+    return took ? st_tracked_read(t) : STRATA_OK;
+}

@@ -1,0 +1,79 @@
+/*
+ * tracked_join.c - two copies that track the same file before they have heard of each other start with the same lines
+ * if their texts are the same. If they differ, both texts stand one behind the other. Whoever sees that writes the
+ * edit that makes one text of them: what both have once, and what only one has at its place.
+ *
+ * Several copies may do that at once: what they find has the same names, and is there once.
+ */
+#include "lib/files/tracked.h"
+
+#include "markdown/line_merge.h"
+#include "markdown/text_edit.h"
+
+/* The part of the text that begins with span *i. */
+static void add_tree(const struct st_document *d, size_t *i, struct st_buf *out)
+{
+    for (uint32_t root = d->spans[*i].root; *i < d->span_count && d->spans[*i].root == root; ++*i)
+        for (uint32_t k = 0; k < d->spans[*i].count; k++) {
+            st_buf_add_str(out, st_run_line(&d->runs[d->spans[*i].run], d->spans[*i].first + k));
+            st_buf_add_char(out, '\n');
+        }
+}
+
+/* The text with each found part merged into the one before it. */
+static enum st_code join(const struct st_document *d, struct st_buf *out)
+{
+    enum st_code code = ST_OK;
+    size_t i = 0, overlaps;
+    while (code == ST_OK && i < d->span_count) {
+        struct st_buf next, common, both;
+        bool found = d->runs[d->spans[i].root].found && out->n > 0;
+        st_buf_init(&next, st_alloc_libc());
+        st_buf_init(&common, st_alloc_libc());
+        st_buf_init(&both, st_alloc_libc());
+        add_tree(d, &i, &next);
+        if (found) {
+            code = st_lines_common(st_buf_str(out), st_buf_str(&next), &common);
+            if (code == ST_OK)
+                code = st_lines_merge(st_buf_str(&common), st_buf_str(out), st_buf_str(&next),
+                                      ST_KEEP_BOTH, &both, &overlaps);
+            st_buf_reset(out);
+            st_buf_add_str(out, st_buf_str(&both));
+        } else {
+            st_buf_add_str(out, st_buf_str(&next));
+        }
+        st_buf_release(&next);
+        st_buf_release(&common);
+        st_buf_release(&both);
+    }
+    return code == ST_OK && out->failed ? ST_NO_MEMORY : code;
+}
+
+static bool has_several(const struct st_document *d)
+{
+    size_t found = 0;
+    for (size_t i = 0; i < d->span_count; i++)
+        found +=
+            (i == 0 || d->spans[i].root != d->spans[i - 1].root) && d->runs[d->spans[i].root].found;
+    return found > 1;
+}
+
+int st_tracked_join(struct st_tracked *t)
+{
+    struct st_buf text;
+    struct st_file_ops ops = {0};
+    if (!has_several(&t->text))
+        return STRATA_OK;
+    st_buf_init(&text, st_alloc_libc());
+    enum st_code got = join(&t->text, &text);
+    if (got == ST_OK)
+        got = st_edit_find(&t->text, st_str_of(t->entity), st_buf_str(&text), true, &ops);
+    int code = got == ST_OK ? STRATA_OK : st_lib_no_memory(t->s);
+    if (code == STRATA_OK && ops.count > 0)
+        code = st_tracked_write(t, &ops);
+    if (code == STRATA_OK && ops.count > 0)
+        code = st_tracked_read(t);
+    st_file_ops_release(&ops);
+    st_buf_release(&text);
+    return code;
+}

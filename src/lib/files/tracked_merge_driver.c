@@ -1,0 +1,237 @@
+/*
+ * tracked_merge_driver.c - Git merges two commits of a tracked file. Where the records of both are here, the text has what
+ * both have, and is the result: nothing is decided twice. Else the merge is by lines, and keeps what both have
+ * written; the next command takes it in. So a tracked file never stops a merge.
+ */
+#include "lib/files/tracked.h"
+
+#include "markdown/code_fences.h"
+
+#include <stdlib.h>
+
+/* The sums of lines, sorted. */
+struct sums {
+    uint64_t *list;
+    size_t count;
+};
+
+static int compare_sums(const void *a, const void *b)
+{
+    const uint64_t *x = a, *y = b;
+    return *x < *y ? -1 : *x > *y;
+}
+
+static size_t count_line(const struct sums *s, uint64_t sum, size_t *first)
+{
+    size_t low = 0, high = s->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (s->list[middle] < sum)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    while (high < s->count && s->list[high] == sum)
+        high++;
+    *first = low;
+    return high - low;
+}
+
+static bool has_line(const struct sums *s, struct st_str line)
+{
+    uint64_t sum = st_checksum(line.p, line.n);
+    return bsearch(&sum, s->list, s->count, sizeof sum, compare_sums) != NULL;
+}
+
+/* All that the file ever had. */
+static bool sum_runs(const struct st_document *d, struct sums *out)
+{
+    *out = (struct sums){malloc((d->line_count + 1) * sizeof *out->list), 0};
+    for (size_t i = 0; out->list != NULL && i < d->run_count; i++)
+        for (uint32_t k = 0; k < d->runs[i].line_count; k++) {
+            struct st_str line = st_run_line(&d->runs[i], k);
+            out->list[out->count++] = st_checksum(line.p, line.n);
+        }
+    if (out->list != NULL)
+        qsort(out->list, out->count, sizeof *out->list, compare_sums);
+    return out->list != NULL;
+}
+
+static bool sum_text(struct st_str text, struct sums *out)
+{
+    struct st_str rest = text, line;
+    size_t n = 0;
+    while (st_line_next(&rest, &line))
+        n++;
+    *out = (struct sums){malloc((n + 1) * sizeof *out->list), n};
+    for (size_t i = 0; out->list != NULL && st_line_next(&text, &line); i++)
+        out->list[i] = st_checksum(line.p, line.n);
+    if (out->list != NULL)
+        qsort(out->list, n, sizeof *out->list, compare_sums);
+    return out->list != NULL;
+}
+
+/* Whether the records have what one side made of the base: no line is new to them, and none that the side took out
+ * is still there. */
+static bool is_known(const struct sums *ever, const struct sums *now, struct st_str base,
+                     struct st_str side)
+{
+    struct sums has;
+    struct st_str line;
+    bool known = sum_text(side, &has);
+    for (size_t i = 0, count, first; known && i < has.count; i += count) {
+        count = count_line(&has, has.list[i], &first);
+        known = count <= count_line(ever, has.list[i], &first);
+    }
+    while (known && st_line_next(&base, &line))
+        known = line.n == 0 || has_line(&has, line) || !has_line(now, line);
+    free(has.list);
+    return known;
+}
+
+bool st_tracked_knows(const struct st_tracked *t, struct st_str text)
+{
+    struct sums ever;
+    struct st_str line;
+    bool known = sum_runs(&t->text, &ever);
+    while (known && st_line_next(&text, &line))
+        known = has_line(&ever, line);
+    free(ever.list);
+    return known;
+}
+
+/* A merge that keeps both sides of an overlap repeats lines, and keeps some that one side removed. Appends it without
+ * those. Only lines that no side has twice are judged. */
+static bool add_once(const struct sums sides[3], struct st_str text, struct st_buf *out)
+{
+    struct st_str line;
+    bool *added = calloc(sides[1].count + 1, sizeof *added), good = added != NULL;
+    for (const char *p = text.p; good && st_line_next(&text, &line); p = text.p) {
+        uint64_t sum = st_checksum(line.p, line.n);
+        size_t at, base = count_line(&sides[0], sum, &at), theirs = count_line(&sides[2], sum, &at);
+        size_t ours = count_line(&sides[1], sum, &at);
+        bool both = ours == 1 && theirs == 1;
+        if (line.n == 0 || !(both ? added[at] : base == 1 && ours + theirs == 1))
+            st_buf_add(out, p, (size_t)(text.p - p));
+        added[at] = added[at] || both;
+    }
+    free(added);
+    return good;
+}
+
+/* Without the records. Code blocks stay whole. */
+static bool merge_lines(const struct st_str sides[3], struct st_buf *out)
+{
+    struct st_buf folded[3], all;
+    struct sums sums[3] = {0};
+    bool good = true;
+    st_buf_init(&all, st_alloc_libc());
+    for (int i = 0; i < 3; i++) {
+        st_buf_init(&folded[i], st_alloc_libc());
+        st_buf_add_str(&folded[i], sides[i]);
+        st_blocks_fold(&folded[i]);
+        good = good && !folded[i].failed && sum_text(st_buf_str(&folded[i]), &sums[i]);
+    }
+    size_t overlaps;
+    good = good &&
+           st_lines_merge(st_buf_str(&folded[0]), st_buf_str(&folded[1]), st_buf_str(&folded[2]),
+                          ST_KEEP_BOTH, &all, &overlaps) == ST_OK &&
+           add_once(sums, st_buf_str(&all), out);
+    st_blocks_unfold(out);
+    for (int i = 0; i < 3; i++) {
+        st_buf_release(&folded[i]);
+        free(sums[i].list);
+    }
+    st_buf_release(&all);
+    return good;
+}
+
+/* sides: base, ours, theirs, without their form. */
+static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *out)
+{
+    struct st_buf lines;
+    struct sums ever = {0}, now = {0};
+    st_buf_init(&lines, st_alloc_libc());
+    st_document_text(&t->text, &lines);
+    bool good = !lines.failed && sum_runs(&t->text, &ever) && sum_text(st_buf_str(&lines), &now);
+    bool known = good && is_known(&ever, &now, sides[0], sides[1]) &&
+                 is_known(&ever, &now, sides[0], sides[2]);
+    free(ever.list);
+    free(now.list);
+    if (good && !known) {
+        st_buf_reset(&lines);
+        good = merge_lines(sides, &lines);
+    }
+    st_form_put_on(st_buf_str(&lines), t->now.form, out);
+    good = good && !lines.failed && !out->failed;
+    st_buf_release(&lines);
+    return good ? STRATA_OK : st_lib_no_memory(t->s);
+}
+
+/* An edit that was committed before any command saw it gets its record now. The file is Git's, and stays as it is. */
+static void record_ours(strata *s, const char *path, struct st_str ours)
+{
+    struct st_tracked t;
+    struct st_buf file;
+    struct st_file_stamp stamp;
+    struct st_fault fault;
+    bool held;
+    if (st_files_begin(s) != STRATA_OK)
+        return;
+    const struct st_file_entry *listed = st_files_entry(s, path);
+    if (listed != NULL && !listed->held && listed->content != st_checksum(ours.p, ours.n)) {
+        struct st_file_entry e = *listed; /* the list stays, too */
+        st_buf_init(&file, st_alloc_libc());
+        if (st_tracked_begin(s, &e, &t) == STRATA_OK &&
+            st_file_get(t.path, ST_FILE_SIZE_MAX, &file, &stamp, &fault) == ST_OK &&
+            st_str_equal(st_buf_str(&file), ours) && st_tracked_read(&t) == STRATA_OK &&
+            st_tracked_hold(&t, ours, &stamp, &held) == STRATA_OK && t.found && !held)
+            (void)st_tracked_take_in(&t, ours);
+        st_document_release(&t.text);
+        st_buf_release(&file);
+    }
+    (void)st_files_end(s, STRATA_OK);
+}
+
+int strata_file_merge(strata *s, const char *path, const char *const texts[3],
+                      const size_t sizes[3], char **merged, size_t *size)
+{
+    struct st_tracked t;
+    struct st_buf out, lines[3];
+    struct st_str sides[3];
+    bool took;
+    *merged = NULL;
+    int code = st_files_list(s);
+    struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, path) : NULL;
+    if (code == STRATA_OK && (e == NULL || e->kind != ST_ENTRY_FILE))
+        code = st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
+    if (code != STRATA_OK)
+        return code;
+    (void)s->take_fetched(s, &took);
+    record_ours(s, path, (struct st_str){texts[1], sizes[1]});
+    if ((e = st_files_entry(s, path)) == NULL) /* the list was read anew */
+        return st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
+    for (int i = 0; i < 3; i++) {
+        st_buf_init(&lines[i], st_alloc_libc());
+        (void)st_form_take_off((struct st_str){texts[i], sizes[i]}, &lines[i]);
+        sides[i] = st_buf_str(&lines[i]);
+    }
+    st_buf_init(&out, st_alloc_libc());
+    code = st_tracked_begin(s, e, &t);
+    if (code == STRATA_OK)
+        code = st_tracked_read(&t);
+    if (code == STRATA_OK)
+        code = st_tracked_ask(&t, sides[2]);
+    if (code == STRATA_OK)
+        code = merge(&t, sides, &out);
+    st_document_release(&t.text);
+    for (int i = 0; i < 3; i++)
+        st_buf_release(&lines[i]);
+    if (code == STRATA_OK && (*merged = malloc(out.n + 1)) == NULL)
+        code = st_lib_no_memory(s);
+    if (code == STRATA_OK && out.n > 0)
+        memcpy(*merged, out.p, out.n);
+    *size = out.n;
+    st_buf_release(&out);
+    return code;
+}

@@ -1,0 +1,223 @@
+/* init.c - making a workspace, or joining one. */
+#include "lib/workspace.h"
+
+#include "ledger/ledger.h"
+#include "store/system/mount_check.h"
+#include "sync/sync.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* A replica's name for people: the host's, made to fit. */
+static void default_name(char out[ST_AGENT_SIZE_MAX + 1])
+{
+    char host[256] = "";
+    gethostname(host, sizeof host - 1);
+    size_t n = 0;
+    for (const char *p = host; *p != '\0' && *p != '.' && n < ST_AGENT_SIZE_MAX; p++) {
+        char c = *p;
+        bool fits = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+                    c == '-' || c == '_';
+        out[n++] = fits ? c : '-';
+    }
+    out[n] = '\0';
+    if (st_agent_check(st_str_of(out)) != ST_OK)
+        strcpy(out, "replica");
+}
+
+/* The state must not be tracked, also where `git init` comes later. */
+static void ignore_in_git(const char *state)
+{
+    char path[ST_PATH_SIZE + 16];
+    size_t n = strlen(state);
+    if (n < 8 || strcmp(state + n - 8, "/.strata") != 0)
+        return;
+    snprintf(path, sizeof path, "%s/.gitignore", state);
+    FILE *f = fopen(path, "wxe");
+    if (f == NULL)
+        return;
+    fputs("*\n", f);
+    fclose(f);
+}
+
+/* Longest wait for another process that makes the same workspace. Milliseconds. */
+#define INIT_WAIT_MS 10000
+
+/* One process makes a workspace; others that want the same wait, and find it. */
+static enum st_code init_lock(const char *state, int *fd, struct st_fault *fault)
+{
+    const struct st_env *env = st_env_posix();
+    char path[ST_PATH_SIZE + 16];
+    if (mkdir(state, 0777) < 0 && errno != EEXIST)
+        return st_fail_system(fault, -errno, "cannot create %s", state);
+    st_group_begin(state, st_find_group(state));
+    snprintf(path, sizeof path, "%s/init.lock", state);
+    *fd = open(path, O_CREAT | O_RDWR | O_CLOEXEC, 0666);
+    if (*fd < 0)
+        return st_fail_system(fault, -errno, "cannot create %s", path);
+    for (int waited_ms = 0; flock(*fd, LOCK_EX | LOCK_NB) < 0; waited_ms += 10) {
+        if (waited_ms >= INIT_WAIT_MS) {
+            close(*fd);
+            return st_fail(fault, ST_TIMEOUT, "another process has been making %s for %d s", state,
+                           INIT_WAIT_MS / 1000);
+        }
+        env->sleep_ns(env->ctx, 10000000);
+    }
+    return ST_OK;
+}
+
+/* So that the first command finds it made, and nobody waits for that. */
+static void make_index(const char *state)
+{
+    struct st_log log;
+    struct st_index *index = NULL;
+    struct st_fault ignored;
+    if (st_log_open(&log, st_env_posix(), st_alloc_libc(), state, false, "strata init") == ST_OK &&
+        st_index_open(&index, &log, &ignored) == ST_OK)
+        st_index_close(index);
+    st_log_close(&log);
+}
+
+static enum st_code init_locked(const char *state, const char *name, uint64_t workspace,
+                                strata_init_result *result, struct st_fault *fault)
+{
+    struct st_identity id = {.workspace = workspace};
+    snprintf(id.name, sizeof id.name, "%s", name);
+    if (workspace != 0)
+        snprintf(id.reason, sizeof id.reason, "join");
+    if (workspace == 0 && st_env_posix()->random(NULL, &id.workspace, sizeof id.workspace) < 0)
+        return st_fail(fault, ST_IO, "no random numbers");
+    /* Before there is a workspace that could be copied: see st_ledger_found(). Who joins does not
+     * decide. */
+    enum st_code code = st_ledger_found(st_env_posix(), st_alloc_libc(), state, id.workspace, name,
+                                        workspace == 0, fault);
+    if (code == ST_OK)
+        code = st_log_create(st_env_posix(), st_alloc_libc(), state, &id, fault);
+    result->created = code == ST_OK;
+    result->joined = result->created && workspace != 0;
+    if (code == ST_OK) {
+        make_index(state);
+        ignore_in_git(state);
+    }
+    return code == ST_EXISTS ? ST_OK : code;
+}
+
+static enum st_code init_state(const char *state, const char *name, uint64_t workspace,
+                               strata_init_result *result, struct st_fault *fault)
+{
+    char identity[ST_PATH_SIZE + 16];
+    int fd = -1;
+    enum st_code code = init_lock(state, &fd, fault);
+    if (code != ST_OK)
+        return code;
+    snprintf(identity, sizeof identity, "%s/identity", state);
+    if (access(identity, F_OK) != 0)
+        code = init_locked(state, name, workspace, result, fault);
+    close(fd);
+    return code;
+}
+
+static enum st_code init_report(const char *state, strata_init_result *result,
+                                struct st_fault *fault)
+{
+    struct st_log log;
+    enum st_code code =
+        st_log_open(&log, st_env_posix(), st_alloc_libc(), state, true, "strata init");
+    if (code == ST_OK) {
+        snprintf(result->workspace, sizeof result->workspace, "%016" PRIx64,
+                 log.identity.workspace);
+        snprintf(result->replica, sizeof result->replica, "%016" PRIx64, log.identity.replica);
+        snprintf(result->name, sizeof result->name, "%s", log.identity.name);
+    } else {
+        *fault = log.fault;
+    }
+    st_log_close(&log);
+    return code;
+}
+
+/* How long a remote may take to say which references it has. Milliseconds: a slow line with a login
+ * takes some seconds. */
+#define ASK_MS 20000
+
+/* The workspace that the clone around the state to be belongs to already: 0 when there is none. */
+static enum st_code init_discover(const char *dir, const strata_init_options *options, bool dry,
+                                  strata_init_result *result, uint64_t *workspace,
+                                  struct st_fault *fault)
+{
+    char repository[ST_PATH_SIZE];
+    struct st_found found;
+    const char *join = ST_HAS(options, join) ? options->join : NULL;
+    uint64_t wait_ms = ST_HAS(options, network_ms) ? options->network_ms : 0;
+    *workspace = 0;
+    if (ST_HAS(options, found) && options->found)
+        return ST_OK;
+    if (!st_find_repository(dir, repository))
+        return join == NULL ? ST_OK : st_fail(fault, ST_INVALID, "%s is in no Git repository", dir);
+    enum st_code code = st_sync_discover(st_env_posix(), st_alloc_libc(), repository, join, dry,
+                                         wait_ms != 0 ? wait_ms : ASK_MS, &found, fault);
+    if (code != ST_OK)
+        return code;
+    if (found.workspace == 0 && join != NULL)
+        return st_fail(fault, ST_NOT_FOUND, "%.200s carries no workspace; nothing was made", join);
+    if (found.workspace == 0 && found.unreached[0] != '\0') {
+        st_fail(
+            fault, ST_UNAVAILABLE,
+            "%.200s could not be asked whether it carries a workspace to be joined; nothing was "
+            "made",
+            found.unreached);
+        return st_hint(fault, "try again when it can be reached; if it certainly carries none, "
+                              "`strata init --new` makes a new workspace");
+    }
+    *workspace = found.workspace;
+    snprintf(result->remote, sizeof result->remote, "%s", found.remote);
+    return ST_OK;
+}
+
+int strata_init(const char *dir, const strata_init_options *options, strata_init_result *result,
+                strata_error *error)
+{
+    struct st_fault fault = {0};
+    char name[ST_AGENT_SIZE_MAX + 1];
+    memset(result, 0, sizeof *result);
+    default_name(name);
+    enum st_code code = ST_OK;
+    if (ST_HAS(options, name) && options->name != NULL) {
+        if (st_agent_check(st_str_of(options->name)) != ST_OK)
+            code = st_fail(&fault, ST_INVALID, "'%.80s' cannot be a replica's name", options->name);
+        else
+            strcpy(name, options->name);
+    }
+    if (code == ST_OK && ST_HAS(options, state_dir) && options->state_dir != NULL)
+        code = st_lib_state_of(NULL, options->state_dir, result->state_dir, &fault);
+    else if (code == ST_OK)
+        code = st_find_state(dir != NULL ? dir : ".", true, result->state_dir, &fault);
+    bool dry = ST_HAS(options, dry_run) && options->dry_run;
+    char identity[ST_PATH_SIZE + 16];
+    snprintf(identity, sizeof identity, "%s/identity", result->state_dir);
+    bool exists = code == ST_OK && access(identity, F_OK) == 0;
+    uint64_t workspace = 0;
+    struct st_fault warning = {0};
+    if (code == ST_OK && st_mount_judge(result->state_dir, !dry, &warning) == ST_MOUNT_UNFIT &&
+        !exists)
+        return st_lib_error_of(error, &warning);
+    if (code == ST_OK && !exists)
+        code = init_discover(dir != NULL ? dir : ".", options, dry, result, &workspace, &fault);
+    if (code == ST_OK && !dry && !exists)
+        code = init_state(result->state_dir, name, workspace, result, &fault);
+    snprintf(result->name, sizeof result->name, "%s", name);
+    if (code == ST_OK && (exists || !dry))
+        code = init_report(result->state_dir, result, &fault);
+    if (dry && !exists) { /* would be */
+        result->created = true;
+        result->joined = workspace != 0;
+    }
+    warning.code = ST_OK;
+    if (code == ST_OK && error == NULL)
+        return STRATA_OK;
+    return st_lib_error_of(error, code == ST_OK ? &warning : &fault);
+}

@@ -1,0 +1,162 @@
+/*
+ * agent_liveness.c - the list of agents, and which of them count as alive, silent or gone. Statuses,
+ * heartbeats, registrations and claims are the signs of life.
+ */
+#include "lib/ledger/ledger_access.h"
+
+#include "store/log/heartbeat_slots.h"
+
+#include <stdlib.h>
+
+struct agents {
+    strata *s;
+    strata_agent *list;
+    size_t count, cap;
+    bool failed;
+};
+
+static strata_agent *agent_of(struct agents *a, struct st_str name)
+{
+    for (size_t i = 0; i < a->count; i++)
+        if (st_str_equal(st_str_of(a->list[i].agent), name))
+            return &a->list[i];
+    if (!st_grow(&a->list, &a->cap, a->count + 1, sizeof *a->list)) {
+        a->failed = true;
+        return NULL;
+    }
+    const char *text = st_arena_text(&a->s->arena, name);
+    if (text == NULL)
+        return NULL;
+    a->list[a->count] = (strata_agent){.agent = text, .replica = "", .status = ""};
+    return &a->list[a->count++];
+}
+
+static enum st_code add_status(void *arg, struct st_str key, struct st_str value)
+{
+    struct agents *a = arg;
+    struct st_status_row row;
+    enum st_code code = st_status_decode(key, value, &row);
+    if (code != ST_OK)
+        return code;
+    strata_agent *one = agent_of(a, row.agent);
+    const char *status = st_arena_text(&a->s->arena, row.status);
+    if (one == NULL || status == NULL)
+        return ST_NO_MEMORY;
+    one->status = status;
+    one->status_ms = one->beat_ms = row.time.ms;
+    one->replica = st_lib_replica_name(a->s, row.dot.writer.replica);
+    return ST_OK;
+}
+
+static void add_slot(void *arg, const struct st_slot *slot)
+{
+    struct agents *a = arg;
+    strata_agent *one = agent_of(a, st_str_of(slot->agent));
+    uint64_t now = a->s->log.env->wall_ms(a->s->log.env->ctx);
+    if (one == NULL || (one->beat_ms != 0 && st_time_is_later(one->beat_ms, slot->time_ms, now)))
+        return;
+    one->beat_ms = slot->time_ms;
+    one->replica = st_lib_replica_name(a->s, slot->replica);
+}
+
+/* A term is begun anew by what the agent does, or by its process. When that was, only the clock tells that it
+ * was set on: after a restart of the machine there is another one. */
+static void heard(struct agents *a, strata_agent *one, const struct st_lease *lease)
+{
+    const struct st_env *env = a->s->log.env;
+    uint64_t now = env->wall_ms(env->ctx), at = lease->since_ms;
+    struct st_deadline here =
+        st_ledger_deadline_here(a->s->ledger, &lease->deadline, lease->earlier);
+    bool timed = st_ledger_deadline_state(a->s->ledger, &here) == ST_DEADLINE_AHEAD;
+    uint64_t term = lease->deadline.term_ns / ST_NS_PER_MS;
+    uint64_t left = st_lib_deadline_left(a->s, &lease->deadline, lease->earlier);
+    if (timed && left > 0 && left <= term && now > term - left &&
+        st_time_is_later(now - (term - left), at, now))
+        at = now - (term - left);
+    if (one->beat_ms == 0 || st_time_is_later(at, one->beat_ms, now))
+        one->beat_ms = at;
+}
+
+/* Only those that are registered now; lapsed ones are as if they had never been. */
+static enum st_code add_registered(void *arg, const struct st_lease *lease)
+{
+    struct agents *a = arg;
+    if (!st_ledger_lease_holds(a->s->ledger, lease))
+        return ST_OK;
+    strata_agent *one = agent_of(a, lease->name);
+    if (one == NULL)
+        return ST_NO_MEMORY;
+    one->incarnation = lease->token;
+    heard(a, one, lease);
+    return ST_OK;
+}
+
+/* An agent with a task is at work, whatever else is known of it. */
+static enum st_code add_claimed(void *arg, const struct st_lease *lease)
+{
+    struct agents *a = arg;
+    if (lease->holder.n == 0 || !st_ledger_lease_holds(a->s->ledger, lease))
+        return ST_OK;
+    strata_agent *one = agent_of(a, lease->holder);
+    if (one == NULL)
+        return ST_NO_MEMORY;
+    one->tasks++;
+    heard(a, one, lease);
+    return ST_OK;
+}
+
+static enum st_code read_registry(strata *s, struct agents *a)
+{
+    if (s->ledger == NULL || st_ledger_begin(s->ledger) != ST_OK)
+        return ST_OK; /* this copy has no ledger: it knows of no registration */
+    enum st_code code =
+        st_lease_each(st_ledger_rules(s->ledger), ST_LEASE_AGENT, add_registered, a);
+    if (code == ST_OK)
+        code = st_claim_held_each(st_ledger_rules(s->ledger), (struct st_str){NULL, 0}, add_claimed,
+                                  a);
+    st_ledger_end(s->ledger);
+    return code;
+}
+
+static int compare_agents(const void *x, const void *y)
+{
+    return strcmp(((const strata_agent *)x)->agent, ((const strata_agent *)y)->agent);
+}
+
+static void judge(strata_agent *one, uint64_t now)
+{
+    one->age_ms = now > one->beat_ms ? now - one->beat_ms : 0;
+    one->state = one->age_ms <= ST_ALIVE_MS    ? STRATA_AGENT_ALIVE
+                 : one->age_ms <= ST_SILENT_MS ? STRATA_AGENT_SILENT
+                                               : STRATA_AGENT_GONE;
+}
+
+int strata_agent_each(strata *s, int (*visit)(void *arg, const strata_agent *a), void *arg)
+{
+    (void)st_lib_ledger_open(s);
+    int code = st_lib_begin(s), result = 0;
+    if (code != STRATA_OK)
+        return code;
+    struct agents a = {.s = s};
+    struct st_fault fault;
+    const struct st_kv *kv = st_index_kv(s->index);
+    enum st_code got = kv->scan(kv->ctx, ST_STR("b"), (struct st_str){"", 0}, add_status, &a);
+    st_lib_end(s);
+    if (got != ST_OK)
+        code = st_lib_index_fault(s, got);
+    if (code == STRATA_OK &&
+        st_heartbeat_each(s->log.env, s->log.dir, add_slot, &a, &fault) != ST_OK)
+        code = st_lib_fault(s, &fault);
+    if (code == STRATA_OK && read_registry(s, &a) != ST_OK)
+        code = st_lib_fail(s, ST_DAMAGED, "the registry cannot be read");
+    if (code == STRATA_OK && a.failed)
+        code = st_lib_fail(s, ST_NO_MEMORY, "out of memory");
+    if (a.count > 1)
+        qsort(a.list, a.count, sizeof *a.list, compare_agents);
+    for (size_t i = 0; code == STRATA_OK && result == 0 && i < a.count; i++) {
+        judge(&a.list[i], s->log.env->wall_ms(s->log.env->ctx));
+        result = visit(arg, &a.list[i]);
+    }
+    free(a.list);
+    return code == STRATA_OK && result < 0 ? result : code;
+}

@@ -1,0 +1,380 @@
+/*
+ * operations.c - once-only operations for the API: beginning and ending one, and the rounds of commands
+ * that an answer takes.
+ *
+ * An executor that lives on while the operation runs has a run file, named by a random number,
+ * which it locks before it asks for anything: an operation whose file is free has lost its
+ * executor. One that comes and goes, command by command, has a term instead.
+ */
+#include "lib/ledger/operations.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+/* --- beginning -------------------------------------------------------------------------------- */
+
+static int answer_of(const struct st_known_operation *known, enum st_verdict proposed)
+{
+    if (proposed == ST_VERDICT_MISMATCH)
+        return STRATA_OP_MISMATCH;
+    if (proposed == ST_VERDICT_PRUNED)
+        return STRATA_OP_PRUNED;
+    switch (known->state) {
+    case ST_OPERATION_COMMITTED:
+        return STRATA_OP_REPLAY;
+    case ST_OPERATION_FAILED:
+    case ST_OPERATION_EXPIRED:
+        return STRATA_OP_ENDED;
+    case ST_OPERATION_IN_DOUBT:
+        return STRATA_OP_DOUBT;
+    case ST_OPERATION_PROPOSED:
+        return known->needs_approval && !known->approved ? STRATA_OP_APPROVAL : STRATA_OP_BUSY;
+    default:
+        return STRATA_OP_BUSY;
+    }
+}
+
+/* A key that is to be begun. */
+struct begin {
+    const strata_op_request *request;
+    uint64_t term_ms, now_ms;
+    bool only_grant;
+    uint64_t run; /* 0: it has a term instead */
+    int fd;       /* of the run file; -1: none */
+    struct st_ledger_result results[3];
+    bool granted;
+};
+
+static struct st_command propose_of(const struct begin *b)
+{
+    const strata_op_request *r = b->request;
+    XXH128_hash_t hash = XXH3_128bits(r->parameters, r->parameters_size);
+    uint64_t valid = ST_HAS(r, valid_for_ms) ? r->valid_for_ms : 0;
+    return (struct st_command){
+        .kind = ST_CMD_PROPOSE,
+        .key = st_str_of(r->key),
+        .parameters = {hash.low64, hash.high64},
+        .class = (enum st_operation_class)r->op_class,
+        .valid_until_ms = valid != 0 ? b->now_ms + valid : 0,
+        .needs_approval = ST_HAS(r, needs_approval) && r->needs_approval,
+    };
+}
+
+/* Propose, grant and start in one entry: either all of it is on disk before the caller may act, or
+ * the caller may not. */
+static int try_begin(strata *s, struct begin *b)
+{
+    b->now_ms = s->log.env->wall_ms(s->log.env->ctx);
+    struct st_command entry[3] = {propose_of(b)};
+    entry[1] = (struct st_command){.kind = ST_CMD_GRANT, .key = entry[0].key, .run = b->run};
+    entry[2] = (struct st_command){.kind = ST_CMD_START, .key = entry[0].key};
+    if (b->term_ms != 0)
+        entry[1].deadline = st_ledger_deadline(s->ledger, b->term_ms * ST_NS_PER_MS);
+    int code = st_lib_submit(s, entry, b->only_grant ? 2 : 3, b->results);
+    /* The ledger grants a proposed operation also after a proposal with other parameters. */
+    b->granted = code == STRATA_OK && b->results[0].verdict != ST_VERDICT_MISMATCH &&
+                 b->results[1].verdict == ST_VERDICT_DONE &&
+                 (b->only_grant || b->results[2].verdict == ST_VERDICT_DONE);
+    return code;
+}
+
+/* May an operation in doubt be run again without asking anybody? */
+static bool may_reissue(const struct st_known_operation *known)
+{
+    return known->state == ST_OPERATION_IN_DOUBT && !known->alive &&
+           (known->class == ST_CLASS_IDEMPOTENT || known->class == ST_CLASS_KEYED);
+}
+
+/* It was not given out: what a dead executor left is written down, what may be repeated is issued
+ * again, and then it is tried once more. */
+static int try_again(strata *s, struct begin *b, strata_operation *operation,
+                     struct st_known_operation *known)
+{
+    const char *key = b->request->key;
+    struct st_ledger_result result;
+    int code = st_operation_look(s, key, operation, known);
+    bool changed = code == STRATA_OK && st_operation_orphaned(known);
+    if (changed) {
+        code = st_operation_bury(s, key, known);
+        if (code == STRATA_OK)
+            code = st_operation_look(s, key, operation, known);
+    }
+    if (code == STRATA_OK && may_reissue(known)) {
+        struct st_command c = {.kind = ST_CMD_REISSUE, .key = st_str_of(key)};
+        changed = true;
+        code = st_lib_submit(s, &c, 1, &result);
+    }
+    if (code != STRATA_OK || !changed)
+        return code;
+    code = try_begin(s, b);
+    return code == STRATA_OK ? st_operation_look(s, key, operation, known) : code;
+}
+
+/* What the entry itself says of the operation. A new key has no more history than this. */
+static int granted_operation(strata *s, const struct begin *b, strata_operation *out)
+{
+    struct st_command propose = propose_of(b);
+    struct st_operation o = {
+        .key = propose.key,
+        .state = b->only_grant ? ST_OPERATION_GRANTED : ST_OPERATION_EXECUTING,
+        .class = propose.class,
+        .token = b->results[1].token,
+        .attempts = 1,
+        .runs = 1,
+        .holder = st_str_of(s->agent),
+        .run = b->run,
+        .proposed_ms = b->now_ms,
+        .started_ms = b->only_grant ? 0 : b->now_ms,
+    };
+    if (b->term_ms != 0)
+        o.deadline = st_ledger_deadline(s->ledger, b->term_ms * ST_NS_PER_MS);
+    return st_operation_for_caller(s, &o, true, out) /* it is the caller's */
+               ? STRATA_OK
+               : st_lib_fail(s, ST_NO_MEMORY, "out of memory");
+}
+
+static int answer(strata *s, struct begin *b, strata_op_answer *out)
+{
+    struct st_known_operation known = {.state = ST_OPERATION_NONE};
+    int code = try_begin(s, b);
+    if (code != STRATA_OK)
+        return code;
+    if (b->results[0].verdict == ST_VERDICT_STALE)
+        return st_lib_replaced(s);
+    bool is_new = b->results[0].verdict == ST_VERDICT_DONE;
+    if (!b->granted)
+        code = try_again(s, b, &out->operation, &known);
+    else if (!is_new)
+        code = st_operation_look(s, b->request->key, &out->operation, &known);
+    /* A grant stands also if its history cannot be read: an error would leave it in doubt. */
+    if (b->granted && (code != STRATA_OK || known.state == ST_OPERATION_NONE))
+        code = granted_operation(s, b, &out->operation);
+    if (code != STRATA_OK)
+        return st_lib_after_write(s, code, "the request is in the ledger",
+                                  "it did not run; ask again with the same key");
+    out->answer = b->granted ? STRATA_OP_RUN : answer_of(&known, b->results[0].verdict);
+    return STRATA_OK;
+}
+
+static int begin_run(strata *s, struct begin *b, strata_op_answer *out)
+{
+    if (b->term_ms == 0 && st_ledger_run_begin(s->ledger, &b->run, &b->fd) != ST_OK)
+        return st_lib_ledger_fault(s);
+    int code = answer(s, b, out);
+    if (code == STRATA_OK && b->granted) {
+        out->token = b->results[1].token;
+        out->executor = s->op_fd = b->fd;
+        s->op_run = b->run;
+    } else if (b->run != 0) {
+        st_ledger_run_end(s->ledger, b->run, b->fd);
+    }
+    return code;
+}
+
+/* Whether the ledger knows the key, or has pruned it, and would hear this agent. It waits for no flush,
+ * so that a new key loses no time. */
+static int peek_key(strata *s, struct st_command propose, bool *known, bool *pruned)
+{
+    struct st_head head;
+    struct st_operation o;
+    bool stale = false;
+    if (st_ledger_peek(s->ledger) != ST_OK)
+        return st_lib_ledger_fault(s);
+    struct st_rules *ledger = st_ledger_rules(s->ledger);
+    propose.agent = st_str_of(s->agent);
+    propose.incarnation = s->incarnation;
+    enum st_code got = st_operation_read(ledger, propose.key, &o);
+    *pruned = got == ST_NOT_FOUND;
+    if (*pruned)
+        got = st_pruned_read(ledger, propose.key, &o.state, &o.ended_ms);
+    if (got == ST_OK)
+        got = st_rules_speaker_stale(ledger, &propose, &stale);
+    if (got == ST_OK)
+        got = st_head_read(ledger, &head);
+    *known = got == ST_OK && !stale && !head.sealed;
+    return st_lib_ledger_end(s, got == ST_NOT_FOUND ? ST_OK : got);
+}
+
+/* Whether asking for the operation could change it. */
+static bool needs_entry(const struct st_known_operation *known)
+{
+    switch (known->state) {
+    case ST_OPERATION_NONE:
+        return true;
+    case ST_OPERATION_PROPOSED:
+        return !known->needs_approval || known->approved;
+    case ST_OPERATION_GRANTED:
+    case ST_OPERATION_EXECUTING: /* a term of another boot begins anew with an entry */
+        return !known->alive || known->run == 0;
+    default:
+        return may_reissue(known);
+    }
+}
+
+/* Answers a request that changes nothing, without an entry. That is linearizable: on the copy that
+ * decides, a read sees every entry that was ordered before it, and only durable ones. */
+static int answer_by_reading(strata *s, const struct begin *b, strata_op_answer *out,
+                             bool *answered)
+{
+    struct st_command propose = propose_of(b);
+    struct st_known_operation known;
+    bool is_known = false, pruned = false;
+    int code = st_lib_decides(s);
+    if (code == STRATA_OK)
+        code = peek_key(s, propose, &is_known, &pruned);
+    if (code != STRATA_OK || !is_known)
+        return code;
+    code = st_operation_look(s, b->request->key, &out->operation, &known);
+    if (code != STRATA_OK)
+        return code;
+    enum st_verdict verdict = ST_VERDICT_SAME;
+    if (known.state == ST_OPERATION_NONE)
+        verdict = pruned ? ST_VERDICT_PRUNED : verdict;
+    else if (memcmp(known.parameters, propose.parameters, sizeof known.parameters) != 0)
+        verdict = ST_VERDICT_MISMATCH;
+    *answered = verdict != ST_VERDICT_SAME || !needs_entry(&known);
+    if (*answered)
+        out->answer = answer_of(&known, verdict);
+    return STRATA_OK;
+}
+
+static int check_term(strata *s, uint64_t term_ms)
+{
+    return term_ms <= ST_TERM_MS_MAX ? STRATA_OK
+                                     : st_lib_fail(s, ST_LIMIT, "a term is at most 30 days");
+}
+
+int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answer *out)
+{
+    memset(out, 0, sizeof *out);
+    out->executor = -1;
+    int code = st_lib_name(s, "key", request->key);
+    if (code == STRATA_OK &&
+        (request->op_class < STRATA_NAKED || request->op_class > STRATA_IDEMPOTENT))
+        code = st_lib_fail(s, ST_USAGE, "no operation has the class %d", request->op_class);
+    if (code == STRATA_OK && ST_HAS(request, term_ms))
+        code = check_term(s, request->term_ms);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_open_writable(s);
+    if (code != STRATA_OK)
+        return code;
+    struct begin b = {
+        .request = request,
+        .term_ms = ST_HAS(request, term_ms) ? request->term_ms : 0,
+        .only_grant = ST_HAS(request, only_grant) && request->only_grant,
+        .fd = -1,
+    };
+    bool answered = false;
+    code = answer_by_reading(s, &b, out, &answered);
+    return code != STRATA_OK || answered ? code : begin_run(s, &b, out);
+}
+
+/* --- ending ----------------------------------------------------------------------------------- */
+
+/* The file of an executor that is gone. That of the operation begun last is known. */
+static void end_run(strata *s, const char *key, int executor)
+{
+    strata_operation o;
+    struct st_known_operation known = {.run = s->op_run};
+    bool mine = s->op_run != 0 && executor == s->op_fd;
+    close(executor);
+    if (mine || st_operation_look(s, key, &o, &known) == STRATA_OK)
+        st_ledger_run_clear(s->ledger, known.run);
+    s->op_run = 0;
+}
+
+/* In words: a caller that is refused must know whether to make the call. */
+static int not_accepted(strata *s, const struct st_command *c, const struct st_ledger_result *r)
+{
+    bool stale = r->verdict == ST_VERDICT_STALE;
+    st_lib_fail(s, ST_CONFLICT, "%s: not accepted%s; it is %s", c->key.p,
+                stale ? ": its current token is another one" : "",
+                st_operation_state_name(r->state));
+    if (c->kind == ST_CMD_START && r->state == ST_OPERATION_EXECUTING && !stale)
+        st_lib_hint(s, "it was started before: do not make the call a second time");
+    else if (c->kind == ST_CMD_START)
+        st_lib_hint(s, "do not make the call; ask anew with the same key (strata op begin)");
+    else if (r->state == ST_OPERATION_GRANTED && !stale)
+        st_lib_hint(s, "nobody has said that the call was made: strata op start comes before it");
+    else
+        st_lib_hint(s,
+                    "it was given to somebody else since, or has ended, or a person has decided: "
+                    "strata op show tells");
+    return ST_CONFLICT;
+}
+
+static int end_with(strata *s, struct st_command *c, int executor)
+{
+    struct st_ledger_result result;
+    int code = st_lib_ledger_open_for(s, "key", c->key.p);
+    if (code == STRATA_OK)
+        code = st_lib_submit(s, c, 1, &result);
+    /* Only now: until the report is on disk, the executor counts as alive. */
+    if (executor >= 0 && code == STRATA_OK)
+        end_run(s, c->key.p, executor);
+    if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE || result.verdict == ST_VERDICT_SAME)
+        return code;
+    return not_accepted(s, c, &result);
+}
+
+int strata_op_report(strata *s, const char *key, uint64_t token, const void *result,
+                     size_t result_size, int executor)
+{
+    if (result_size > ST_RESULT_SIZE_MAX)
+        return st_lib_fail(s, ST_LIMIT, "the result is %zu bytes long; the limit is %d",
+                           result_size, ST_RESULT_SIZE_MAX);
+    struct st_command c = {.kind = ST_CMD_REPORT,
+                           .key = st_str_of(key),
+                           .token = token,
+                           .result = {result, result_size}};
+    return end_with(s, &c, executor);
+}
+
+int strata_op_refuse(strata *s, const char *key, uint64_t token, const char *proof, int executor)
+{
+    struct st_buf text;
+    if (proof == NULL || proof[0] == '\0')
+        return st_lib_fail(s, ST_USAGE, "the proof is missing");
+    st_buf_init(&text, st_alloc_libc());
+    int code = st_lib_fit(s, "proof", st_str_of(proof), ST_EVIDENCE_SIZE_MAX, &text);
+    struct st_command c = {.kind = ST_CMD_REFUSE,
+                           .key = st_str_of(key),
+                           .token = token,
+                           .evidence = st_buf_str(&text)};
+    if (code == STRATA_OK)
+        code = end_with(s, &c, executor);
+    st_buf_release(&text);
+    return code;
+}
+
+int strata_op_abandon(strata *s, const char *key, uint64_t token, int executor)
+{
+    struct st_command c = {.kind = ST_CMD_LAPSE, .key = st_str_of(key), .token = token};
+    return end_with(s, &c, executor);
+}
+
+int strata_op_start(strata *s, const char *key, uint64_t token)
+{
+    struct st_command c = {.kind = ST_CMD_START, .key = st_str_of(key), .token = token};
+    if (token == 0) /* would mean: of the grant before it */
+        return st_lib_fail(s, ST_USAGE, "start needs the token that begin gave out");
+    return end_with(s, &c, -1);
+}
+
+int strata_op_renew(strata *s, const char *key, uint64_t token, uint64_t term_ms)
+{
+    struct st_command c = {.kind = ST_CMD_RENEW, .key = st_str_of(key), .token = token};
+    int code = check_term(s, term_ms);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_open(s);
+    if (code != STRATA_OK)
+        return code;
+    if (term_ms == 0 || token == 0)
+        return st_lib_fail(s, ST_USAGE, "renew needs a term, and the token that begin gave out");
+    c.deadline = st_ledger_deadline(s->ledger, term_ms * ST_NS_PER_MS);
+    return end_with(s, &c, -1);
+}

@@ -1,0 +1,114 @@
+/* merge_state.c - receiving the records of another copy from its state directory. */
+#include "lib/workspace.h"
+
+#include "lib/ledger/ledger_access.h"
+#include "store/log/heartbeat_slots.h"
+#include "store/log/log_receive.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+static void take_slot(void *arg, const struct st_slot *slot)
+{
+    strata *s = arg;
+    int fd = -1;
+    /* A heartbeat that cannot be taken over is replaced by the next one. */
+    st_heartbeat_beat(&s->log, slot, &fd);
+    if (fd >= 0)
+        s->log.env->close(s->log.env->ctx, fd);
+}
+
+void st_lib_keep_waiting(strata *s, uint64_t waiting)
+{
+    char path[ST_PATH_SIZE + 16];
+    snprintf(path, sizeof path, "%s/waiting", s->log.dir);
+    FILE *f = fopen(path, "we");
+    if (f == NULL)
+        return;
+    fprintf(f, "%" PRIu64 "\n", waiting);
+    fclose(f);
+}
+
+int st_lib_pending(strata *s, uint64_t *count)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    struct st_index_totals t;
+    st_index_totals(s->index, &t);
+    *count = t.pending;
+    enum st_code told = st_index_tell_context(s->index);
+    st_lib_end(s);
+    return told == ST_OK ? STRATA_OK : st_lib_index_fault(s, told);
+}
+
+/* Each workspace has a task 1: in one state they would be one. */
+static int check_numbers(strata *s, const char *other)
+{
+    struct st_log there;
+    struct st_tail mine = {.number = 0}, theirs = {.number = 0};
+    enum st_code code = st_log_open(&there, s->log.env, s->log.alloc, other, true, s->log.what);
+    bool foreign = code == ST_OK && there.identity.workspace != s->log.identity.workspace;
+    if (foreign)
+        code = st_log_tail(&there, &theirs);
+    if (foreign && code == ST_OK)
+        code = st_log_tail(&s->log, &mine);
+    int result = code == ST_OK ? STRATA_OK : st_lib_fault(s, &there.fault);
+    st_log_close(&there);
+    if (mine.number == 0 || theirs.number == 0)
+        return result;
+    st_lib_fail(s, ST_CONFLICT,
+                "both workspaces have tasks or messages: 1 here and 1 in %s are not the same",
+                other);
+    st_lib_hint(s,
+                "nothing was taken in; there `strata export --format beads`, here `strata import "
+                "--format beads` takes the tasks over under numbers of their own");
+    return ST_CONFLICT;
+}
+
+int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_result *out)
+{
+    char other[ST_PATH_SIZE];
+    struct st_fault fault;
+    struct st_intake in;
+    memset(out, 0, sizeof *out);
+    if (st_find_state(dir, false, other, &fault) != ST_OK)
+        return st_lib_fault(s, &fault);
+    struct st_file_info a, b;
+    char mine[ST_PATH_SIZE + 8], theirs[ST_PATH_SIZE + 8];
+    snprintf(mine, sizeof mine, "%s/log", s->log.dir);
+    snprintf(theirs, sizeof theirs, "%s/log", other);
+    if (s->log.env->stat(s->log.env->ctx, mine, &a) >= 0 &&
+        s->log.env->stat(s->log.env->ctx, theirs, &b) >= 0 && a.inode == b.inode &&
+        a.fs_id == b.fs_id)
+        return st_lib_fail(s, ST_INVALID, "%s is this workspace itself", other);
+    int code = adopt ? check_numbers(s, other) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_lib_pending(s, &out->pending_before);
+    if (code != STRATA_OK)
+        return code;
+    s->log.intake_op = st_version_due(s);
+    enum st_code got = st_intake(&s->log, other, adopt, &in);
+    st_version_taken(s, &in);
+    st_lib_log_notices(s);
+    if (got != ST_OK)
+        return st_lib_fault(s, &s->log.fault);
+    if (in.own_found)
+        st_lib_ledger_hold_to(s, 0, 0, "");
+    st_lib_ledger_merge(s, other, in.joined);
+    st_lib_take_names(s, other);
+    st_heartbeat_each(s->log.env, other, take_slot, s, &fault);
+    st_lib_keep_waiting(s, in.waiting);
+    out->records = in.records;
+    out->writers = in.writers;
+    out->waiting = in.waiting;
+    snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
+    if (in.forks > 0)
+        st_lib_notice(s,
+                      "%s exists here and there with different records under the same numbers; "
+                      "what is there was not taken in",
+                      in.fork);
+    if (in.joined)
+        st_lib_notice(s, "this replica was empty and is now one of workspace %s", s->workspace_id);
+    return st_lib_pending(s, &out->pending_after);
+}

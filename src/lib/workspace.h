@@ -1,0 +1,21 @@
+/* workspace.h - shared by the files that span facts, tasks, files and the ledger. */
+#ifndef ST_WORKSPACE_H
+#define ST_WORKSPACE_H
+
+#include "lib/base/handle.h"
+
+/* The state directory: `state_dir` if given, else the one of `dir`. */
+enum st_code st_lib_state_of(const char *dir, const char *state_dir, char out[ST_PATH_SIZE],
+                             struct st_fault *fault);
+
+/* Remembers how many records of others wait. */
+void st_lib_keep_waiting(strata *s, uint64_t waiting);
+/* How many conflicts there are now. Before records are taken in: it tells the log its context. */
+int st_lib_pending(strata *s, uint64_t *count);
+
+/* Takes in the records that a `git fetch` has brought, and sets *took if there were any. Asks no remote.
+ * While Git's references stay as they are, it starts no process and costs some 10 us. Not within a read;
+ * what the arena has lent ends. After a fault the caller may go on: the next call tries again. */
+int st_sync_take_fetched(strata *s, bool *took);
+
+#endif

@@ -1,0 +1,576 @@
+/* text_edit.c - see text_edit.h. */
+#include "markdown/text_edit.h"
+
+#include "markdown/code_fences.h"
+
+#include <stdlib.h>
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+/* A text, and an earlier or later one beside it. */
+struct edit_side {
+    struct st_str *lines;
+    size_t count;
+    size_t *other;  /* which line of the other one it is; ST_NO_LINE */
+    size_t *within; /* how many lines of its code block stand in front of it */
+};
+
+static bool split(struct st_str text, struct edit_side *out)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < text.n; i++)
+        n += text.p[i] == '\n';
+    out->lines = calloc(n + 1, sizeof *out->lines);
+    out->other = malloc((n + 1) * sizeof *out->other);
+    out->within = calloc(n + 1, sizeof *out->within);
+    if (out->lines == NULL || out->other == NULL || out->within == NULL)
+        return false;
+    struct st_str rest = text, piece;
+    for (size_t i = 0, count; (count = st_piece_next(&rest, &piece)) > 0;)
+        for (size_t k = 0; k < count; k++)
+            out->within[i++] = k;
+    /* Where line endings are mixed, \r belongs to the line. */
+    for (const char *p = text.p; out->count < n && st_line_next(&text, &piece); p = text.p)
+        out->lines[out->count++] = (struct st_str){p, (size_t)(text.p - p) - 1};
+    for (size_t i = 0; i <= n; i++)
+        out->other[i] = ST_NO_LINE;
+    return true;
+}
+
+static void release(struct edit_side *s)
+{
+    free(s->lines);
+    free(s->other);
+    free(s->within);
+}
+
+/* --- where a block begins ----------------------------------------------------------------------- */
+
+/* A block that one side has more can often as well be said to begin some lines further up or down: where its last
+ * line is the one in front of it. It begins at a heading, or else at an empty line, or else as far down as it can;
+ * within a code block only if it must. */
+static int start_score(const struct edit_side *s, size_t i)
+{
+    if (s->within[i] > 0)
+        return -1;
+    return s->lines[i].n == 0 ? 1 : s->lines[i].p[0] == '#' ? 2 : 0;
+}
+
+static void swap(struct edit_side *s, size_t i, size_t j)
+{
+    size_t other = s->other[i];
+    s->other[i] = s->other[j];
+    s->other[j] = other;
+}
+
+/* Whether nothing was taken out between two lines of s; from 0, and up to the end. */
+static bool is_together(const struct edit_side *s, size_t i, size_t j, size_t other_count)
+{
+    size_t before = i == SIZE_MAX ? 0 : s->other[i] + 1;
+    return before == (j < s->count ? s->other[j] : other_count);
+}
+
+/* Lines `from` to `to` are new in s, and nothing was taken out there. Returns where they end then. */
+static size_t slide_block(struct edit_side *s, size_t from, size_t to, size_t other_count)
+{
+    while (from > 0 && st_str_equal(s->lines[from - 1], s->lines[to - 1]) &&
+           s->other[from - 1] != ST_NO_LINE &&
+           is_together(s, from > 1 ? from - 2 : SIZE_MAX, from - 1, other_count))
+        swap(s, --from, --to);
+    size_t best = from, at = from, end = to;
+    int score = start_score(s, from);
+    while (end < s->count && st_str_equal(s->lines[at], s->lines[end]) &&
+           s->other[end] != ST_NO_LINE && is_together(s, end, end + 1, other_count)) {
+        at++;
+        end++;
+        if (start_score(s, at) >= score) {
+            best = at;
+            score = start_score(s, at);
+        }
+    }
+    for (; from < best; from++, to++)
+        swap(s, from, to);
+    return to;
+}
+
+static void slide(struct edit_side *s, struct edit_side *other)
+{
+    for (size_t i = 0; i < s->count; i++) {
+        size_t end = i;
+        while (end < s->count && s->other[end] == ST_NO_LINE)
+            end++;
+        if (end > i && is_together(s, i - 1, end, other->count))
+            end = slide_block(s, i, end, other->count);
+        i = end;
+    }
+    for (size_t i = 0; i < other->count; i++)
+        other->other[i] = ST_NO_LINE;
+    for (size_t i = 0; i < s->count; i++)
+        if (s->other[i] != ST_NO_LINE)
+            other->other[s->other[i]] = i;
+}
+
+/* One line for each piece. An empty one is named after what follows: else two of them would outweigh a heading. */
+static void add_keys(struct st_str text, struct st_buf *out)
+{
+    struct st_str line;
+    for (const char *p = text.p; st_line_next(&text, &line); p = text.p) {
+        struct st_str rest = text;
+        if (line.n == 0 && st_line_next(&rest, &line)) {
+            st_buf_add_char(out, '\1');
+            st_buf_add_str(out, line);
+        }
+        st_buf_add(out, p, (size_t)(text.p - p));
+    }
+    st_blocks_fold(out);
+}
+
+/* Pairs lines, and code blocks that are the same as a whole. */
+static enum st_code match_pieces(struct st_str before, struct st_str after, size_t **match)
+{
+    struct st_buf a, b;
+    st_buf_init(&a, st_alloc_libc());
+    st_buf_init(&b, st_alloc_libc());
+    add_keys(before, &a);
+    add_keys(after, &b);
+    enum st_code code =
+        a.failed || b.failed ? ST_NO_MEMORY : st_lines_match(st_buf_str(&a), st_buf_str(&b), match);
+    st_buf_release(&a);
+    st_buf_release(&b);
+    return code;
+}
+
+/* No code block gets lines of another. One that was changed is new as a whole. */
+static enum st_code compare_pieces(struct st_str before, struct st_str after, struct edit_side *old,
+                                   struct edit_side *new)
+{
+    size_t *match = NULL;
+    enum st_code code = split(before, old) && split(after, new)
+                            ? match_pieces(before, after, &match)
+                            : ST_NO_MEMORY;
+    /* Line i is of the old piece a, line j of the new piece b. */
+    for (size_t i = 0, j = 0, a = 0, b = 0; code == ST_OK && i < old->count;
+         a += old->within[++i] == 0) {
+        if (match[a] == ST_NO_LINE)
+            continue;
+        while (b < match[a])
+            b += new->within[++j] == 0;
+        old->other[i] = j + old->within[i];
+        new->other[j + old->within[i]] = i;
+    }
+    /* An empty line stays, too, where only what follows it has changed. */
+    for (size_t i = 1; code == ST_OK && i < old->count; i++) {
+        size_t j = old->other[i - 1] == ST_NO_LINE ? new->count : old->other[i - 1] + 1;
+        if (j != new->count && old->lines[i].n + new->lines[j].n == 0 &&
+            old->other[i] == ST_NO_LINE &&new->other[j] == ST_NO_LINE) {
+            old->other[i] = j;
+            new->other[j] = i;
+        }
+    }
+    free(match);
+    if (code == ST_OK) {
+        slide(new, old);
+        slide(old, new);
+    }
+    return code;
+}
+
+/* Whether a code block of the old text is paired with lines of two blocks, by its fences alone, or with a part of
+ * one although the new text has it whole. */
+static bool tears_block(const struct edit_side *old, const struct edit_side *new,
+                        struct st_str after)
+{
+    for (size_t last = 0; last < old->count; last++) {
+        size_t size = old->within[last], first = last - size, paired = 0;
+        if (size == 0 || old->within[last + 1] > 0)
+            continue;
+        size_t a = old->other[first], b = old->other[last];
+        if (a != ST_NO_LINE && b != ST_NO_LINE && new->within[b] > 0 && b - new->within[b] != a)
+            return true;
+        for (size_t i = first; i <= last; i++)
+            paired += old->other[i] != ST_NO_LINE;
+        if (size > 2 && paired == 2 && a != ST_NO_LINE && b != ST_NO_LINE)
+            return true;
+        const char *p = old->lines[first].p, *end = old->lines[last].p + old->lines[last].n;
+        if (paired > 0 && paired <= size && memmem(after.p, after.n, p, (size_t)(end - p)) != NULL)
+            return true;
+    }
+    return false;
+}
+
+static enum st_code compare(struct st_str before, struct st_str after, struct edit_side *old,
+                            struct edit_side *new)
+{
+    size_t *match = NULL;
+    if (!split(before, old) || !split(after, new))
+        return ST_NO_MEMORY;
+    enum st_code code = st_lines_match(before, after, &match);
+    for (size_t i = 0; code == ST_OK && i < old->count; i++) {
+        old->other[i] = match[i];
+        if (match[i] != ST_NO_LINE)
+            new->other[match[i]] = i;
+    }
+    free(match);
+    if (code == ST_OK) {
+        slide(new, old);
+        slide(old, new);
+    }
+    if (code != ST_OK || !(tears_block(old, new, after) || tears_block(new, old, before)))
+        return code;
+    release(old);
+    release(new);
+    *old = *new = (struct edit_side){0};
+    return compare_pieces(before, after, old, new);
+}
+
+/* --- operations --------------------------------------------------------------------------------- */
+
+struct finding {
+    const struct st_document *base;
+    struct st_str entity;
+    struct st_line_id *ids; /* of the old lines */
+    bool found;
+    uint64_t finder; /* 0: any copy */
+    struct st_file_ops *out;
+    struct st_buf place, id, cuts;
+};
+
+static struct st_line_id *ids_of(const struct st_document *d, size_t count)
+{
+    struct st_line_id *ids = malloc((count + 1) * sizeof *ids);
+    size_t n = 0;
+    for (size_t i = 0; ids != NULL && i < d->span_count; i++)
+        for (uint32_t k = 0; k < d->spans[i].count; k++)
+            ids[n++] = (struct st_line_id){d->runs[d->spans[i].run].id, d->spans[i].first + k};
+    return ids;
+}
+
+static bool add(struct finding *f, struct st_op *op)
+{
+    op->kind = ST_OP_EDIT;
+    op->entity = f->entity;
+    bool failed = f->place.failed || f->id.failed || f->cuts.failed;
+    return !failed && st_file_ops_add(f->out, (struct st_str){"", 0}, op, NULL, 0);
+}
+
+/* f->cuts, with its mark only if others have taken out lines of it that the author still had. */
+static struct st_str cuts_of(const struct finding *f)
+{
+    struct st_str whole = st_buf_str(&f->cuts), cuts = whole;
+    struct st_lines_id lines;
+    uint32_t next;
+    while (cuts.n > 0 && st_lines_take(&cuts, &lines)) {
+        const struct st_run *r = st_document_run(f->base, lines.run);
+#ifndef ST_DEFECT_OLDER_TEXT_UNSAID
+        if (st_cuts_have(r->cuts, lines.first, &next) || next <= lines.last)
+            return whole;
+#endif
+    }
+    return whole.n > 2 ? (struct st_str){whole.p + 2, whole.n - 2} : (struct st_str){NULL, 0};
+}
+
+/* A name that follows from the text and its place, and that no run has yet. */
+static struct st_run_id name_run(const struct finding *f, struct st_str text)
+{
+    struct st_run_id id = {.dot.counter = 0};
+    XXH64_hash_t place = XXH3_64bits(f->place.p, f->place.n);
+    do {
+        XXH128_hash_t h = XXH3_128bits_withSeed(text.p, text.n, place + id.dot.counter);
+        id.dot.writer = (struct st_writer){f->finder != 0 ? f->finder : h.high64 | 1, h.low64 | 1};
+        id.dot.counter++;
+    } while (st_document_run(f->base, id) != NULL);
+    return id;
+}
+
+/* How many lines make one run. */
+static size_t run_length(const struct st_str *lines, size_t count)
+{
+    size_t n = 1;
+    while (n < count && (size_t)(lines[n].p + lines[n].n - lines[0].p) <= ST_RUN_SIZE)
+        n++;
+    return n;
+}
+
+static enum st_code add_run(struct finding *f, const struct st_str *lines, size_t count,
+                            struct st_line_place *place, bool first)
+{
+    struct st_op op = {
+        .value = {lines[0].p, (size_t)(lines[count - 1].p + lines[count - 1].n - lines[0].p)}};
+    if (op.value.n > ST_EDIT_SIZE_MAX)
+        return ST_LIMIT;
+    st_buf_reset(&f->place);
+    st_line_place_add(&f->place, *place);
+    op.place = st_buf_str(&f->place);
+    if (first)
+        op.cuts = cuts_of(f);
+    if (f->found) {
+        struct st_run_id id = name_run(f, op.value);
+        st_buf_reset(&f->id);
+        st_run_id_add(&f->id, id);
+        op.found = st_buf_str(&f->id);
+        *place = (struct st_line_place){ST_SIDE_RIGHT, {id, (uint32_t)count - 1}};
+    }
+    return add(f, &op) ? ST_OK : ST_NO_MEMORY;
+}
+
+/* Adds lines in runs; the first of them takes out what f->cuts names. Found ones have names, and each run hangs on
+ * the one before. Others all hang at the same place: there, what is added first stands next to the line. */
+static enum st_code add_lines(struct finding *f, const struct st_str *lines, size_t count,
+                              struct st_line_place place)
+{
+    size_t *ends = malloc(count * sizeof *ends), runs = 0;
+    enum st_code code = ends != NULL ? ST_OK : ST_NO_MEMORY;
+    bool back = !f->found && place.side == ST_SIDE_LEFT;
+#ifdef ST_DEFECT_PARTS_REVERSED
+    back = false;
+#endif
+    for (size_t i = 0; code == ST_OK && i < count; ends[runs++] = i)
+        i += run_length(lines + i, count - i);
+    for (size_t k = 0; code == ST_OK && k < runs; k++) {
+        size_t number = back ? runs - 1 - k : k, from = number > 0 ? ends[number - 1] : 0;
+        code = add_run(f, lines + from, ends[number] - from, &place, from == 0);
+    }
+    free(ends);
+    return code;
+}
+
+/* What takes out the old lines `from` to `to` that are not in the new text, with their twins. */
+static enum st_code cut_lines(struct finding *f, size_t from, size_t to)
+{
+    st_buf_reset(&f->cuts);
+    st_buf_add_char(&f->cuts, '~');
+    for (size_t i = from; i < to; i++) {
+        struct st_lines_id lines = {f->ids[i].run, f->ids[i].line, f->ids[i].line};
+        while (i + 1 < to && st_run_id_compare(f->ids[i + 1].run, lines.run) == 0 &&
+               f->ids[i + 1].line == lines.last + 1) {
+            lines.last++;
+            i++;
+        }
+        st_document_twins(f->base, &lines, &f->cuts);
+        if (f->cuts.n < ST_VALUE_SIZE_MAX)
+            continue;
+        struct st_op op = {.cuts = cuts_of(f)};
+        if (!add(f, &op))
+            return ST_NO_MEMORY;
+        st_buf_reset(&f->cuts);
+        st_buf_add_char(&f->cuts, '~');
+    }
+    return ST_OK;
+}
+
+/* Old lines i to i_end became new lines j to j_end. */
+static enum st_code change(struct finding *f, const struct edit_side *old,
+                           const struct edit_side *new, size_t i, size_t i_end, size_t j,
+                           size_t j_end)
+{
+    enum st_code code = cut_lines(f, i, i_end);
+    if (code != ST_OK)
+        return code;
+    if (j < j_end)
+        return add_lines(f, new->lines + j, j_end - j,
+                         st_document_place(f->base, i > 0 ? &f->ids[i - 1] : NULL,
+                                           i < old->count ? &f->ids[i] : NULL));
+    struct st_op op = {.cuts = cuts_of(f)};
+    return op.cuts.n == 0 || add(f, &op) ? ST_OK : ST_NO_MEMORY;
+}
+
+static enum st_code find_changes(struct finding *f, const struct edit_side *old,
+                                 const struct edit_side *new)
+{
+    size_t i = 0, j = 0;
+    enum st_code code = ST_OK;
+    while (code == ST_OK && (i < old->count || j < new->count)) {
+        size_t i_end = i, j_end = j;
+        while (i_end < old->count && old->other[i_end] == ST_NO_LINE)
+            i_end++;
+        while (j_end < new->count &&new->other[j_end] == ST_NO_LINE)
+            j_end++;
+        if (i_end > i || j_end > j)
+            code = change(f, old, new, i, i_end, j, j_end);
+        i = i_end + 1;
+        j = j_end + 1;
+    }
+    return code;
+}
+
+/* An author who removes the older of two equal lines means the other to stay. If that is a stand-in, its finder may
+ * take it out at the same time (lib/files/tracked_commit_lines.c): so it is written anew. */
+static void renew_standins(const struct finding *f, struct edit_side *old, struct edit_side *new)
+{
+    for (size_t i = 0; i < old->count; i++) {
+        if (old->other[i] != ST_NO_LINE || old->lines[i].n == 0 || st_is_fence(old->lines[i]))
+            continue;
+        const struct st_run *gone = st_document_run(f->base, f->ids[i].run);
+        for (size_t s = 0, k = 0; s < f->base->span_count; k += f->base->spans[s++].count) {
+            const struct st_run *r = &f->base->runs[f->base->spans[s].run];
+            if (!r->found || r->parent == ST_NO_RUN || st_hlc_compare(gone->time, r->time) >= 0)
+                continue;
+            for (size_t j = k; j < k + f->base->spans[s].count; j++)
+                if (old->other[j] != ST_NO_LINE && st_str_equal(old->lines[i], old->lines[j])) {
+                    new->other[old->other[j]] = ST_NO_LINE;
+                    old->other[j] = ST_NO_LINE;
+                }
+        }
+    }
+}
+
+static enum st_code find(struct finding f, struct st_str text)
+{
+    const struct st_document *base = f.base;
+    struct edit_side old = {0}, new = {0};
+    struct st_buf before;
+    struct st_buf *const bufs[] = {&before, &f.place, &f.id, &f.cuts};
+    for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
+        st_buf_init(bufs[i], st_alloc_libc());
+    st_document_text(base, &before);
+    enum st_code code =
+        before.failed ? ST_NO_MEMORY : compare(st_buf_str(&before), text, &old, &new);
+    if (code == ST_OK && (f.ids = ids_of(base, old.count)) == NULL)
+        code = ST_NO_MEMORY;
+    if (code == ST_OK) {
+        renew_standins(&f, &old, &new);
+        code = find_changes(&f, &old, &new);
+    }
+    free(f.ids);
+    release(&old);
+    release(&new);
+    for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
+        st_buf_release(bufs[i]);
+    return code;
+}
+
+enum st_code st_edit_find(const struct st_document *base, struct st_str entity, struct st_str text,
+                          bool found, struct st_file_ops *out)
+{
+    return find((struct finding){.base = base, .entity = entity, .found = found, .out = out}, text);
+}
+
+enum st_code st_edit_find_standins(const struct st_document *base, struct st_str entity,
+                                   struct st_str text, uint64_t finder, struct st_file_ops *out)
+{
+    return find(
+        (struct finding){
+            .base = base, .entity = entity, .found = true, .finder = finder, .out = out},
+        text);
+}
+
+/* --- what the author had besides ---------------------------------------------------------------- */
+
+/* Marks the lines of a later run as part of the base. True: it has some now. */
+static bool show_run(struct st_run *to, const struct st_run *now, const unsigned char *has,
+                     bool whole)
+{
+    bool any = false;
+    for (uint32_t k = 0; k < now->line_count; k++)
+        if (whole && now->states[k] == ST_LINE_SHOWN && has[k] == 0)
+            return false;
+    for (uint32_t k = 0; k < now->line_count; k++)
+        if (to->states[k] == ST_LINE_GONE && has[k] != 0) {
+            to->states[k] = ST_LINE_SHOWN;
+            any = true;
+        }
+    return any;
+}
+
+enum st_code st_edit_complete(struct st_document *base, const struct st_document *now,
+                              struct st_str text, bool whole)
+{
+    struct st_buf lines;
+    size_t *match = NULL, n = 0;
+    bool any = false;
+    if (base->edits >= now->edits)
+        return ST_OK;
+    st_buf_init(&lines, st_alloc_libc());
+    st_document_text(now, &lines);
+    enum st_code code =
+        lines.failed ? ST_NO_MEMORY : st_lines_match(st_buf_str(&lines), text, &match);
+    /* For each line of each run whether the text has it. The lines of all runs stand in one row. */
+    const unsigned char *all = now->run_count > 0 ? now->runs[0].states : NULL;
+    unsigned char *has = calloc(now->line_count + 1, 1);
+    if (has == NULL)
+        code = ST_NO_MEMORY;
+    for (size_t i = 0; code == ST_OK && i < now->span_count; i++) {
+        const struct st_span *span = &now->spans[i];
+        const struct st_run *r = &now->runs[span->run];
+        for (uint32_t k = 0; k < span->count; k++)
+            has[r->states + span->first + k - all] = match[n++] != ST_NO_LINE;
+    }
+    for (size_t i = 0; code == ST_OK && i < now->run_count; i++) {
+        const struct st_run *r = &now->runs[i];
+        struct st_run *to = (struct st_run *)st_document_run(base, r->id);
+        if (to != NULL && to->edit > base->edits)
+            any = show_run(to, r, has + (r->states - all), whole) || any;
+    }
+    if (code == ST_OK && any)
+        st_document_order(base);
+    free(has);
+    free(match);
+    st_buf_release(&lines);
+    return code;
+}
+
+/* --- known lines at another place --------------------------------------------------------------- */
+
+/* In `other`, of a new line that is no edit. */
+#define LEFT_OUT (ST_NO_LINE - 1)
+
+/* Marks the first new piece with this text, and the new empty lines in front of it. */
+static void leave_out(struct edit_side *text, struct st_str piece, size_t count)
+{
+    for (size_t at = 0; at + count <= text->count; at++) {
+        struct st_str first = text->lines[at], last = text->lines[at + count - 1];
+        last.n -= last.n > 0 && last.p[last.n - 1] == '\r';
+        if (text->other[at] != ST_NO_LINE || text->within[at] > 0 || text->within[at + count] > 0 ||
+            !st_str_equal(piece, (struct st_str){first.p, (size_t)(last.p + last.n - first.p)}))
+            continue;
+        for (size_t k = 0; k < count; k++)
+            text->other[at + k] = LEFT_OUT;
+        while (at-- > 0 && text->lines[at].n == 0 && text->other[at] == ST_NO_LINE)
+            text->other[at] = LEFT_OUT;
+        return;
+    }
+}
+
+/* Whether the comparison takes out a piece with this text: then the new text has moved it, and must keep it. */
+static bool is_moved(const struct edit_side *old, struct st_str piece)
+{
+    for (size_t i = 0; i < old->count; i++) {
+        struct st_str last = old->lines[old->count - 1], there;
+        struct st_str rest = {old->lines[i].p, (size_t)(last.p + last.n - old->lines[i].p)};
+        if (old->other[i] == ST_NO_LINE && st_piece_next(&rest, &there) > 0 &&
+            st_str_equal(there, piece))
+            return true;
+    }
+    return false;
+}
+
+enum st_code st_edit_leave_out(const struct st_document *base, struct st_buf *text)
+{
+    struct edit_side old = {0}, new = {0};
+    struct st_buf lines;
+    st_buf_init(&lines, st_alloc_libc());
+    st_document_text(base, &lines);
+    enum st_code code = lines.failed
+                            ? ST_NO_MEMORY
+                            : compare_pieces(st_buf_str(&lines), st_buf_str(text), &old, &new);
+    for (size_t i = 0; code == ST_OK && i < base->run_count; i++) {
+        const struct st_run *r = &base->runs[i];
+        struct st_str rest = r->text, piece;
+        for (size_t k = 0, count;
+             r->edit > base->edits && (count = st_piece_next(&rest, &piece)) > 0; k += count)
+            if (r->states[k] == ST_LINE_GONE && piece.n > 0 && !is_moved(&old, piece))
+                leave_out(&new, piece, count);
+    }
+    text->n = 0;
+    for (size_t i = 0; code == ST_OK && i < new.count; i++)
+        if (new.other[i] != LEFT_OUT) {
+            size_t size = new.lines[i].n + 1;
+            memmove(text->p + text->n, new.lines[i].p, size);
+            text->n += size;
+        }
+    release(&old);
+    release(&new);
+    st_buf_release(&lines);
+    return code;
+}

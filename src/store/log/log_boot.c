@@ -1,0 +1,76 @@
+/*
+ * log_boot.c - whether the machine was restarted, and whether that needs a new epoch.
+ *
+ * A restart loses the records that were not flushed, and their counters must not be given out again.
+ * Two cases lose nothing, and need no new epoch:
+ *   - A container has a boot id of its own, and a sandbox may have none, but both share the kernel and
+ *     its cache with the host. The time at which the kernel started shows that.
+ *   - No process has appended to the epoch. The file `unused` shows that: it is removed, durably,
+ *     before the first append.
+ */
+#include "store/log/log_internal.h"
+
+#include <errno.h>
+
+/* Far more than two readings of the time differ, far less than two starts do. */
+#define TICK_US 64
+
+uint32_t st_boot_time(const struct st_log *log)
+{
+    return (uint32_t)(log->env->boot_time_us(log->env->ctx) / TICK_US);
+}
+
+void st_boot_recognize(struct st_log *log)
+{
+    struct st_page *page = log->page;
+    if (page == NULL || st_atomic_load(&page->magic) != ST_PAGE_MAGIC)
+        return;
+    uint32_t ours = st_boot_time(log), distance = ours - st_atomic_load(&page->boot_time);
+    if (ours != 0 && (distance <= 1 || distance == UINT32_MAX))
+        memcpy(log->boot_id, page->boot_id, sizeof log->boot_id);
+    else if (!log->read_only && st_page_valid(log) && st_page_can_store(log))
+        st_atomic_store(&page->boot_time, ours); /* the clock was set */
+}
+
+/* Whether a restart began the epoch, and it has at most the record that tells its context. */
+static bool is_fresh(const struct st_log *log, const struct st_tail *tail)
+{
+    return tail->counter <= 1 && strcmp(log->identity.reason, "boot") == 0;
+}
+
+void st_unused_mark(struct st_log *log)
+{
+    const struct st_env *env = log->env;
+    char path[ST_PATH_SIZE];
+    if (st_path(&log->fault, path, log->dir, "unused", NULL) != ST_OK)
+        return;
+    int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (fd >= 0)
+        env->close(env->ctx, fd);
+}
+
+bool st_unused(struct st_log *log, const struct st_tail *tail)
+{
+    struct st_file_info info;
+    char path[ST_PATH_SIZE];
+    return is_fresh(log, tail) && st_path(&log->fault, path, log->dir, "unused", NULL) == ST_OK &&
+           log->env->look(log->env->ctx, path, &info) >= 0;
+}
+
+enum st_code st_unused_end(struct st_log *log, const struct st_tail *tail)
+{
+    const struct st_env *env = log->env;
+    char path[ST_PATH_SIZE];
+#ifdef ST_DEFECT_USED_EPOCH_GOES_ON
+    return ST_OK;
+#endif
+    if (!is_fresh(log, tail))
+        return ST_OK;
+    enum st_code code = st_path(&log->fault, path, log->dir, "unused", NULL);
+    if (code != ST_OK)
+        return code;
+    int r = env->unlink(env->ctx, path);
+    if (r >= 0 || r == -ENOENT)
+        r = env->sync_directory(env->ctx, log->dir);
+    return r < 0 ? st_cannot_append(log, r) : ST_OK;
+}

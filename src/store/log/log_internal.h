@@ -1,0 +1,222 @@
+/*
+ * log_internal.h - shared by the files of the log kernel:
+ *   log_identity.c  who writes here, and where everything lies
+ *   log_page.c      the page that all processes share
+ *   log_replaced.c   whether the state is still the one that was opened
+ *   log_restored.c   whether it was restored over itself
+ *   log_boot.c      whether the machine was restarted
+ *   log_epoch.c     when it may not be the log that it was, a new epoch
+ *   log_tail.c      the locks and the tail rule
+ *   log_append.c    segments, appending
+ *   log_flush.c     the durable watermark
+ *   log_open.c      opening, creating, repairing
+ *   log_read.c      reading any writer's segments
+ *   fork_repair.c          a log that went two ways; see fork_internal.h
+ */
+#ifndef ST_LOG_INTERNAL_H
+#define ST_LOG_INTERNAL_H
+
+#include "store/log/log.h"
+
+#define st_atomic_load(p)         __atomic_load_n((p), __ATOMIC_SEQ_CST)
+#define st_atomic_store(p, value) __atomic_store_n((p), (value), __ATOMIC_SEQ_CST)
+#define st_atomic_add(p, value)   __atomic_add_fetch((p), (value), __ATOMIC_SEQ_CST)
+/* Whether it was *expected, and is the value now; else *expected is what it was. */
+#define st_atomic_replace(p, expected, value)                                                      \
+    __atomic_compare_exchange_n((p), (expected), (value), false, __ATOMIC_SEQ_CST, __ATOMIC_SEQ_CST)
+
+#define ST_PAGE_MAGIC   0x53545031u /* "STP1" */
+#define ST_PAGE_VERSION 2u
+
+/* How long a flush may show no progress before others stop waiting for its process and do it
+ * again themselves (it may be stopped): far above a flush on a busy disk, far below the default
+ * wait. Nanoseconds. */
+#define ST_FLUSH_STALL_NS 1000000000ull
+
+/* Upper bound of one sleep of who waits for another process: if that is killed between its work and the
+ * wake-up, it costs the others this much. Nanoseconds. */
+#define ST_SLEEP_NS_MAX 20000000ull
+
+/* --- log_identity.c ---------------------------------------------------------------------------- */
+
+/* Reads `identity`; on ST_OK log->identity is set. */
+enum st_code st_identity_load(struct st_log *log);
+enum st_code st_identity_store(struct st_log *log, const struct st_identity *id);
+/* What tells a copied or restored state directory from the one that the identity was made in. */
+enum st_code st_fingerprint(struct st_log *log, struct st_identity *id);
+/* Writes the file `volume`, where the file system has no id that survives another order of disks. */
+enum st_code st_volume_store(struct st_log *log);
+bool st_fingerprint_same(const struct st_identity *a, const struct st_identity *b);
+
+/* --- log_replaced.c ------------------------------------------------------------------------------ */
+
+/* Between two looks, which cost a system call each. */
+#define ST_LOOK_NS UINT64_C(100000000)
+/* ST_UNAVAILABLE: the state was removed or replaced. ST_OK also when that was looked at less than so long ago. */
+enum st_code st_log_present(struct st_log *log, uint64_t after_ns);
+/* Says so. */
+enum st_code st_log_replaced(struct st_log *log);
+/* The append lock is held: gives up the page, and with it the fingerprint. The next process that opens the
+ * state finds a copy; all that have it open find it replaced, this one too (ST_UNAVAILABLE). */
+enum st_code st_log_disown(struct st_log *log);
+
+/* --- log_restored.c ------------------------------------------------------------------------------ */
+
+/* The log is on disk up to this mark. If this fails, the witness stays behind until the next flush. */
+void st_witness_advance(struct st_log *log, uint64_t mark);
+/* Whether the state was restored over itself. Without the append lock, true is only a suspicion. */
+bool st_witness_objects(struct st_log *log);
+
+/* --- log_boot.c --------------------------------------------------------------------------------- */
+
+/* When the kernel started, as the page keeps it; 0: not known. */
+uint32_t st_boot_time(const struct st_log *log);
+/* If the page is of the running kernel, log->boot_id becomes the id that the page has for it. */
+void st_boot_recognize(struct st_log *log);
+/* The append lock is held for these three. They mark a new epoch as unused, ask whether it still is, and end
+ * that before an append. */
+void st_unused_mark(struct st_log *log);
+bool st_unused(struct st_log *log, const struct st_tail *tail);
+enum st_code st_unused_end(struct st_log *log, const struct st_tail *tail);
+
+/* --- log_page.c -------------------------------------------------------------------------------- */
+
+/* Maps the page, made if need be; a reader that cannot goes on without. */
+enum st_code st_page_map(struct st_log *log);
+/* Whether the disk has room, now, for a store into the page. Where the file system copies on write (btrfs; XFS
+ * after a reflink), the first store after each write-back needs a new block, and raises SIGBUS if there is none. */
+bool st_page_can_store(const struct st_log *log);
+/* Says that it has none. */
+enum st_code st_log_no_space(struct st_log *log);
+/* The append lock is held: the page describes log->identity from now on, which ends at *tail. */
+void st_page_begin(struct st_log *log, const struct st_tail *tail);
+/* Whether the page describes log->identity, under any boot; under this one. */
+bool st_page_of_epoch(const struct st_log *log);
+bool st_page_valid(const struct st_log *log);
+void st_page_tail(const struct st_page *page, struct st_tail *out);
+void st_page_set_tail(struct st_page *page, const struct st_tail *tail);
+
+#define ST_MARK_FROZEN  (UINT64_C(1) << 47)
+#define ST_MARK_COUNTER (ST_MARK_FROZEN - 1)
+
+static inline uint64_t st_mark(uint64_t epoch, uint64_t counter)
+{
+    return st_epoch_ordinal(epoch) << 48 | (counter & ST_MARK_COUNTER);
+}
+
+static inline uint64_t st_page_durable(const struct st_page *page)
+{
+    return st_atomic_load(&page->durable) & ST_MARK_COUNTER;
+}
+
+static inline bool st_page_frozen(const struct st_page *page)
+{
+    return (st_atomic_load(&page->durable) & ST_MARK_FROZEN) != 0;
+}
+
+/* Raises the watermark of an epoch, unless it is frozen or of another epoch. */
+void st_page_publish(struct st_page *page, uint64_t epoch, uint64_t durable);
+/* Freezes it, if it is of this epoch, and wakes all that wait. */
+void st_page_freeze(struct st_log *log, uint64_t epoch);
+
+/* --- log_epoch.c ------------------------------------------------------------------------------- */
+
+/* Not 0. */
+enum st_code st_random_id(struct st_log *log, uint64_t *out);
+/* Why a new epoch is due, or NULL. */
+enum st_code st_epoch_due(struct st_log *log, const char **reason);
+/* The append lock is held: reloads the identity, begins a new epoch when one is due. */
+enum st_code st_epoch_check(struct st_log *log);
+enum st_code st_epoch_begin(struct st_log *log, const char *reason);
+/* ST_READ_ONLY: no further epoch can begin. */
+enum st_code st_epochs_used_up(struct st_log *log);
+/* A suffix for the numbers of this epoch: they can be no others than those made before. */
+void st_suffix_renew(struct st_identity *id);
+/* Moves whole segments that begin behind `counter` to quarantine. */
+enum st_code st_segments_aside(struct st_log *log, struct st_writer w, uint64_t counter);
+
+/* --- fork_repair.c ------------------------------------------------------------------------------------ */
+
+/* The append lock is held: does the rest of what somebody began who has died (store/log/fork_repair.h). */
+enum st_code st_fork_resume(struct st_log *log, bool *resumed);
+
+/* --- log_tail.c --------------------------------------------------------------------------------- */
+
+/* ST_READ_ONLY, and what an agent in a sandbox can do. */
+enum st_code st_log_refuse(struct st_log *log);
+
+/* *tail is behind this record, which ends at `offset`, in the same segment. */
+static inline void st_tail_after(struct st_tail *tail, const struct st_record *head,
+                                 uint64_t offset)
+{
+    *tail = (struct st_tail){.counter = head->dot.counter,
+                             .segment = tail->segment,
+                             .offset = offset,
+                             .checksum = head->checksum,
+                             .time_ms = head->time.ms,
+                             .time_logical = head->time.logical,
+                             .number = head->number};
+}
+
+/*
+ * Verifies the records of a segment from *tail on (offset, counter, checksum as in *tail; the
+ * checksum is not compared at offset 0) up to counter `last` or the end of the file and moves
+ * *tail behind the last valid one. *broken tells whether anything but room is behind that.
+ */
+enum st_code st_tail_scan(struct st_log *log, int fd, struct st_writer w, struct st_tail *tail,
+                          uint64_t last, bool *broken);
+/* The last whole record of the current epoch, without the page. */
+enum st_code st_tail_from_files(struct st_log *log, struct st_tail *out);
+/* Cuts the file at tail->offset; what is behind that, but for room, is copied to quarantine first, durably. */
+enum st_code st_tail_cut(struct st_log *log, int fd, const struct st_tail *tail);
+
+/* Version 0.1.0 left room behind the last record: empty lines, or zeros after a power failure. */
+static inline bool st_is_room(char c)
+{
+    return c == '\n' || c == '\0';
+}
+
+/* --- log_append.c ----------------------------------------------------------------------------- */
+
+/* Opens the segment of the tail as log->fd (no-op when it is open already). */
+enum st_code st_segment_open(struct st_log *log, uint64_t segment);
+void st_segment_close(struct st_log *log);
+
+/* The append lock is held: the segment that the next record goes to, as log->fd; *tail is where. */
+enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail);
+enum st_code st_cannot_append(struct st_log *log, int negative_errno);
+
+/* Creates the first segment of writer w with one record that tells the context, flushed, and
+ * sets *tail behind it; time and numbers go on from *last. */
+enum st_code st_segment_begin(struct st_log *log, struct st_writer w,
+                              const struct st_vector *context, const struct st_tail *last,
+                              struct st_tail *tail);
+
+/* Flushes all segments of a writer. */
+enum st_code st_writer_flush(struct st_log *log, struct st_writer w);
+
+/* Joins the context of writer w's log up to `tail` into *context: the "seen" operations of the
+ * tail's segment, behind `from` if that is in it (NULL: of all of it). */
+enum st_code st_context_read(struct st_log *log, struct st_writer w, const struct st_tail *from,
+                             const struct st_tail *tail, struct st_vector *context);
+
+/* --- log_flush.c ------------------------------------------------------------------------------ */
+
+/* The append lock is held: makes everything up to the tail durable. */
+enum st_code st_flush_all(struct st_log *log);
+
+/* Writes the records of the tail's segment above `durable` again, in place. After a failed flush the kernel
+ * may show pages that it will never write. */
+enum st_code st_write_again(struct st_log *log, int fd, const struct st_tail *tail,
+                            uint64_t durable);
+
+/* A flush failed: ST_OUTCOME_UNKNOWN, and what can be done. */
+enum st_code st_flush_unknown(struct st_log *log);
+
+/* --- log_read.c --------------------------------------------------------------------------------- */
+
+/* The segment in a writer's directory that holds `counter`, or would; 0 when there is none. */
+enum st_code st_segment_find(const struct st_env *env, const char *dir, uint64_t counter,
+                             uint64_t *segment, struct st_fault *fault);
+
+#endif

@@ -1,0 +1,101 @@
+/*
+ * fetch_detect.c - whether a `git fetch` brought records, without starting git.
+ *
+ * Git writes a reference into a file of its own, by renaming; so the directory changes. When it packs
+ * references, it replaces the file packed-refs. With the other format of references (reftable) it
+ * replaces reftable/tables.list. The mark covers all of these.
+ */
+#include "sync/sync_internal.h"
+
+#include <stdio.h>
+
+/* The clock of a file system moves in ticks: of some ms on Linux, of a second elsewhere. So a directory that
+ * has just changed may change again without a sign. ns. */
+#define SETTLED_NS (1000 * ST_NS_PER_MS)
+
+struct ref_walk {
+    const struct st_env *env;
+    struct st_fetched_mark *mark;
+    const char *dir; /* that is being listed */
+};
+
+static bool add_file(struct ref_walk *w, const char *path)
+{
+    struct st_file_info f;
+    if (w->env->look(w->env->ctx, path, &f) < 0)
+        return false;
+    const uint64_t what[] = {f.inode, f.changed_ns, f.size};
+    w->mark->value += st_checksum((const char *)what, sizeof what);
+    if (f.changed_ns > w->mark->changed_ns)
+        w->mark->changed_ns = f.changed_ns;
+    return f.is_directory;
+}
+
+static int add_entry(void *arg, const char *name);
+
+static void add_directory(struct ref_walk *w, const char *path)
+{
+    struct ref_walk inner = {w->env, w->mark, path};
+    if (add_file(w, path))
+        (void)w->env->list(w->env->ctx, path, add_entry, &inner);
+}
+
+/* References of replicas are what the directories hold; a remote's name may have a slash. */
+static int add_entry(void *arg, const char *name)
+{
+    struct ref_walk *w = arg;
+    char path[ST_PATH_SIZE];
+    uint64_t replica;
+    if (strlen(name) == 16 && st_parse_hex64(name, &replica))
+        return 0;
+    if (snprintf(path, sizeof path, "%s/%s", w->dir, name) < (int)sizeof path)
+        add_directory(w, path);
+    return 0;
+}
+
+void st_fetched_mark(const struct st_env *env, const char *git_dir, struct st_fetched_mark *out)
+{
+    static const char *const names[] = {"refs/strata-remote", "packed-refs",
+                                        "reftable/tables.list"};
+    struct ref_walk w = {env, out, git_dir};
+    *out = (struct st_fetched_mark){0};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+        (void)add_entry(&w, names[i]);
+}
+
+/* --- what was kept ---------------------------------------------------------------------------- */
+
+#define MARK_SIZE 17 /* 16 hex digits, newline */
+
+bool st_fetched_is_known(const struct st_log *log, const struct st_fetched_mark *mark)
+{
+    char path[ST_PATH_SIZE], text[MARK_SIZE];
+    uint64_t known = 0; /* as without references */
+    if (snprintf(path, sizeof path, "%s/sync/fetched-mark", log->dir) >= (int)sizeof path)
+        return true;
+    int fd = mark->value != 0 ? log->env->open(log->env->ctx, path, ST_OPEN_READ) : -1;
+    if (fd >= 0 && log->env->pread(log->env->ctx, fd, text, sizeof text, 0) == MARK_SIZE)
+        (void)st_parse_hex64(text, &known);
+    if (fd >= 0)
+        log->env->close(log->env->ctx, fd);
+    return known == mark->value;
+}
+
+void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark)
+{
+    const struct st_env *env = y->log->env;
+    char path[ST_PATH_SIZE], text[MARK_SIZE + 1];
+    uint64_t now_ns = env->wall_ms(env->ctx) * ST_NS_PER_MS;
+    bool settled = now_ns > mark->changed_ns + SETTLED_NS || now_ns + SETTLED_NS < mark->changed_ns;
+#ifdef ST_DEFECT_FETCHED_UNSETTLED
+    settled = true;
+#endif
+    if (!settled || st_sync_path(y, "fetched-mark", path) != ST_OK)
+        return;
+    snprintf(text, sizeof text, "%016llx\n", (unsigned long long)mark->value);
+    int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (fd < 0)
+        return;
+    (void)st_write_all(env, fd, text, MARK_SIZE, 0);
+    env->close(env->ctx, fd);
+}
