@@ -21,9 +21,12 @@ check:
 judges: all
 	meson test -C $(BUILD) --print-errorlogs --suite clients
 
-# Two copies, six agents, all layers at once, killed at random: looks for what no other test thinks of.
-soak: all
-	STRATA=$(BUILD)/strata python3 tests/soak.py $(SECONDS)
+# Three copies, all layers at once, every kind of mishap: looks for what no other test thinks of.
+# It takes an hour, or SECONDS.
+soak:
+	./scripts/deps.sh check
+	$(MAKE) all
+	python3 -B tests/soak $(BUILD)/strata $(SECONDS:%=--seconds %) $(SEED:%=--seed %)
 
 bench: all
 	BUILD=$(BUILD) ./bench/run.sh
@@ -54,6 +57,7 @@ lint:
 	./scripts/deps.sh style
 	git ls-files '*.c' '*.h' | xargs clang-format --dry-run --Werror
 	git ls-files '*.sh' .ci/run | xargs shellcheck
+	mypy --strict --cache-dir=/dev/null tests/soak/*.py
 
 install: all
 	meson install -C $(BUILD)

@@ -4,14 +4,14 @@
 #
 #   scripts/deps.sh build    what the program and the demo need
 #   scripts/deps.sh check    the tests too
-#   scripts/deps.sh style    clang-format, clang-tidy, shellcheck
+#   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy
 set -eu
 
 build="gcc meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev"
 check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-14-dev
-       python3 spin bubblewrap zsh fish
+       python3 spin bubblewrap zsh fish mount
        rsync xfsprogs"
-style="clang-format clang-tidy shellcheck"
+style="clang-format clang-tidy shellcheck mypy"
 
 case ${1:-build} in
 build) wanted=$build ;;

@@ -137,6 +137,9 @@ test('purity', files('purity.sh'), args: core, workdir: meson.project_source_roo
 test('fleet', files('fleet.sh'), depends: [fleet, strata], timeout: 600, priority: 70,
   env: environment({'FLEET': fleet.full_path(), 'STRATA': strata.full_path()}))
 
+test('soak', find_program('python3'), timeout: 900, priority: 70,
+  args: ['-B', meson.current_source_dir() / 'soak', strata, '--seconds', '60'])
+
 test('demo', files('demo.sh'), depends: [fleet, strata], timeout: 300,
   env: environment({'BUILD': meson.project_build_root()}))
 

@@ -1,0 +1,82 @@
+"""The agents that use commands, and the one of each copy that syncs."""
+
+import blocks
+from caller import TIMEOUT, UNKNOWN, Caller
+from journal import numbers_in, tag
+from world import FILES
+
+EFFECT = 'echo "$STRATA_OP_KEY $CALL" >>"$EFFECTS"; echo "$CALL"'
+
+
+class Agent(Caller):
+    def work(self) -> None:
+        strong = 4 if self.copy is self.world.decider else 0.2
+        weights = {
+            self.fact: 3,
+            self.count: 2,
+            self.append: 4,
+            self.add: 0.7,
+            self.send: 1,
+            self.read: 1,
+            self.beat: 0.5,
+            self.finish: strong,
+            self.operate: strong,
+        }
+        while not self.world.stop.wait(self.random.uniform(0, 2)):
+            # Commands come in bursts, so that those of several agents meet.
+            for step in self.random.choices(list(weights), list(weights.values()), k=3):
+                with self.copy.gate.shared():
+                    step(next(self.world.journal.numbers))
+
+    def fact(self, n: int) -> None:
+        entity = f"e{self.random.randrange(40)}"
+        self.note(n, "fact", self.call("fact", "set", entity, "a", tag(n)), entity)
+
+    def count(self, n: int) -> None:
+        self.note(n, "count", self.call("count", "steps", f"+{n}"), "steps")
+
+    def append(self, n: int) -> None:
+        name = self.random.choice(FILES)
+        self.note(n, "append", self.call("append", name, "\n".join(blocks.make(n))), name)
+
+    def add(self, n: int) -> None:
+        call = self.call("add", tag(n))
+        self.note(n, "task", call, str(call.answer.data["seq"]) if call.ok else "")
+
+    def send(self, n: int) -> None:
+        to = self.random.choice(self.random.choice(self.world.copies).agents)
+        self.note(n, "message", self.call("send", to, tag(n), "--create"), to)
+
+    def read(self, n: int) -> None:
+        call = self.call("inbox", "--ack")
+        if messages := numbers_in(call.answer.out):
+            self.note(n, "read", call, self.name, messages)
+
+    def beat(self, n: int) -> None:
+        self.call("beat", f"at step {n}")
+
+    def finish(self, n: int) -> None:
+        claim = self.call("next", usual=[TIMEOUT])
+        if claim.ok:
+            task = str(claim.answer.data["seq"])
+            call = self.call("done", task, "--result", tag(n))
+            self.note(n, "done", call, task, numbers_in(claim.answer.data["title"]))
+
+    def operate(self, n: int) -> None:
+        # The keys move on, so that there are always new ones and ones that have run.
+        self.once(n, f"key-{n // 40 + self.random.randrange(6)}")
+
+    def once(self, n: int, key: str) -> None:
+        env = {"CALL": tag(n), "EFFECTS": str(self.world.effects_file)}
+        call = self.call("once", "--key", key, "--", "sh", "-c", EFFECT, usual=[UNKNOWN], env=env)
+        self.note(n, "once", call, key, numbers_in(call.answer.out))
+
+
+class Syncer(Caller):
+    def work(self) -> None:
+        while not self.world.stop.wait(self.random.uniform(0, 4)):
+            with self.copy.gate.shared():
+                call = self.call("sync")
+                if call.ok:
+                    self.copy.synced = call.answer.began
+                    self.world.journal.count("sync")

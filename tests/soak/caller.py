@@ -1,0 +1,103 @@
+"""Calls Strata as one agent. Some calls are killed, have a wrong clock, or do not wait."""
+
+import random
+import time
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Collection, Mapping
+
+from journal import Outcome, Write
+from process import Answer
+from world import Copy, World
+
+# Exit statuses, from docs/json.md. `once` adds 110.
+FAILED, TIMEOUT, UNAVAILABLE, UNKNOWN = 1, 5, 6, 7
+NEEDS_DECIDER = ("once", "next", "done", "op")
+WAIT_S = 10  # how long a command waits for another process
+SHIFTS_S = (3600, 40 * 86400, 3650 * 86400)
+CHANCES = {"kill": 0.1, "clock ahead": 0.02, "clock behind": 0.02, "no patience": 0.03, "": 0.83}
+
+
+@dataclass
+class Call:
+    answer: Answer
+    outcome: Outcome
+    dates: tuple[float, float] | None  # None: its clock was wrong
+
+    @property
+    def ok(self) -> bool:
+        return self.outcome is Outcome.KEPT
+
+
+def is_explained(world: World, copy: Copy, verb: str, status: int, answer: Answer) -> bool:
+    """Whether a trouble, or a slow machine, accounts for this refusal."""
+    if status in (TIMEOUT, UNKNOWN) and answer.ended - answer.began >= WAIT_S:
+        return True
+    if copy.full.since(answer.began):
+        if "no_space" in answer.err:
+            world.journal.count("full disk")
+        if status in (UNAVAILABLE, UNKNOWN) or (verb == "sync" and status == FAILED):
+            return True
+    if verb == "sync" and world.refusing.since(answer.began) and "declined" in answer.err:
+        world.journal.count("refused push")
+        return True
+    undecided = copy is not world.decider or world.undecided.since(answer.began)
+    return verb in NEEDS_DECIDER and status == UNAVAILABLE and undecided
+
+
+def judge(world: World, copy: Copy, verb: str, answer: Answer, usual: Collection[int]) -> Outcome:
+    """What the exit status promises. A refusal that is neither `usual` nor explained is a fault."""
+    status = answer.status - 110 if verb == "once" and answer.status > 110 else answer.status
+    if status == 0:
+        return Outcome.KEPT
+    if answer.killed:
+        world.journal.count("killed sync" if verb == "sync" else "kill")
+    elif status < 0:
+        world.journal.fault("crash", f"{verb} on {copy.name}: signal {-status} {answer.err}")
+    elif not is_explained(world, copy, verb, status, answer) and status not in usual:
+        world.journal.fault(f"{verb} refused with exit {status}", f"{copy.name}: {answer.err}")
+    return Outcome.UNKNOWN if status < 0 or status in (FAILED, UNKNOWN) else Outcome.NOTHING
+
+
+class Caller:
+    def __init__(self, world: World, copy: Copy, tree: Path, name: str, seed: float) -> None:
+        self.world = world
+        self.copy = copy
+        self.tree = tree
+        self.name = name
+        self.random = random.Random(seed)
+        self._took_s: dict[str, float] = {}
+
+    def call(self, *args: str, usual: Collection[int] = (), env: Mapping[str, str] = {}) -> Call:
+        """The thread has passed the copy's gate."""
+        world, verb = self.world, args[0]
+        command = [world.strata, "--json", "--agent", self.name]
+        extra = {**env, **self.copy.disk.env}
+        kill_after_s = None
+        mishap = self.random.choices(list(CHANCES), list(CHANCES.values()))[0]
+        # Syncs are few and have many steps, so more of them are killed.
+        if mishap == "kill" or (not mishap and verb == "sync" and self.random.random() < 0.2):
+            kill_after_s = self.random.uniform(0.01, 1) * self._took_s.get(verb, 0.01)
+        elif mishap.startswith("clock"):
+            sign = 1 if mishap == "clock ahead" else -1
+            extra["SOAK_CLOCK_S"] = str(sign * self.random.choice(SHIFTS_S))
+        elif mishap == "no patience" and verb != "sync":
+            command += ["--wait", "1ms"]
+            usual = (*usual, TIMEOUT, UNKNOWN)
+        if "SOAK_CLOCK_S" in extra or "SOAK_DISK" in extra:
+            extra["LD_PRELOAD"] = str(world.preload)
+        date = time.time()
+        answer = world.run(self.tree, *command, *args, env=extra, kill_after_s=kill_after_s)
+        if answer.status == 0:
+            self._took_s[verb] = answer.ended - answer.began
+            if mishap.startswith("clock"):
+                world.journal.count(mishap)
+        dates = None if mishap.startswith("clock") else (date, time.time())
+        return Call(answer, judge(world, self.copy, verb, answer, usual), dates)
+
+    def note(
+        self, number: int, kind: str, call: Call, subject: str, saw: Collection[int] = ()
+    ) -> None:
+        write = Write(number, kind, self.copy.name, call.outcome, call.answer.ended)
+        write.dates, write.subject, write.saw = call.dates, subject, tuple(saw)
+        self.world.journal.add(write)

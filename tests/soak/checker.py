@@ -1,0 +1,155 @@
+"""Compares the copies, at rest, with the journal. It uses commands and files, as a user does."""
+
+from collections import Counter, defaultdict
+from datetime import datetime
+from typing import Any, Iterator
+
+import blocks
+import person
+from journal import Journal, Outcome, Write, numbers_in, tag
+from world import FILES, Copy, World
+
+DATE_SLACK_S = 60  # for a machine that adjusts its clock; the wrong clocks are an hour off or more
+
+
+def check(world: World) -> None:
+    check_effects(world)
+    person.settle_doubts(world)
+    exchange(world)
+    for copy in world.copies:
+        check_health(world, copy)
+        check_log(world, copy)
+        check_tasks(world, copy)
+        check_messages(world, copy)
+    for name in FILES:
+        check_file(world, name)
+
+
+def exchange(world: World) -> None:
+    for _ in range(3):
+        for copy in world.copies:
+            for tree in copy.trees:
+                world.ask(tree, "status")
+            world.ask(copy.root, "sync")
+    trees = [tree for copy in world.copies for tree in copy.trees]
+    digests = [world.ask(tree, "status")["digest"] for tree in trees]
+    if len(set(digests)) > 1:
+        world.journal.fault("copies differ", digests)
+
+
+def check_health(world: World, copy: Copy) -> None:
+    doctor = world.run(copy.root, world.strata, "doctor")
+    if doctor.status != 0:
+        findings = [line for line in doctor.out.splitlines() if not line.startswith("ok")]
+        world.journal.fault("doctor is not content", f"{copy.name}: {findings} {doctor.err}")
+    if waiting := world.ask(copy.root, "status")["waiting"]:
+        world.journal.fault("records wait for ever", f"{waiting} on {copy.name}")
+
+
+def check_presence(journal: Journal, write: Write, count: int, place: str) -> None:
+    if count == 0 and write.owed:
+        journal.fault(f"lost from {place}", write)
+    if count > 0 and write.outcome is Outcome.NOTHING:
+        journal.fault(f"refused, but in {place}", write)
+    if count > 1:
+        journal.fault(f"twice in {place}", write)
+
+
+def events(world: World, copy: Copy) -> Iterator[Any]:
+    page: Any = {"more": True, "next": 0}
+    while page["more"]:
+        page = world.ask(copy.root, "log", "--since", str(page["next"]), "--limit", "5000")
+        yield from page["events"]
+
+
+def check_log(world: World, copy: Copy) -> None:
+    journal, total = world.journal, 0
+    dates: dict[int, list[float]] = defaultdict(list)
+    for event in events(world, copy):
+        if event["kind"] == "count":
+            numbers = [event["delta"]]
+            total += event["delta"]
+        elif event["kind"] == "edit":
+            added = [line for line in event["changes"].splitlines() if line.startswith("+")]
+            numbers = numbers_in(" ".join(added))
+        else:
+            numbers = numbers_in(event.get("value") or "")
+        for number in set(numbers):
+            dates[number].append(datetime.fromisoformat(event["time"]).timestamp())
+    if (shown := world.ask(copy.root, "count", "steps")["total"]) != total:
+        journal.fault("wrong total", f"{copy.name} shows {shown}, its steps make {total}")
+    for write in journal.of("fact", "count", "task", "queued", "message"):
+        check_presence(journal, write, len(dates[write.number]), "the log")
+    # Strata may repeat these records. The files and the tasks show that they count once.
+    for write in journal.of("append", "insertion", "rewrite", "done"):
+        check_presence(journal, write, min(1, len(dates[write.number])), "the log")
+    # Another command, with its own clock, may record the other kinds.
+    for write in journal.of("fact", "count", "task", "message", "append"):
+        if write.owed and write.dates and (found := dates[write.number]):
+            first, last = write.dates
+            if not any(first - DATE_SLACK_S <= date <= last + DATE_SLACK_S for date in found):
+                journal.fault("wrong date", f"{write}: {found[0] - first:+.0f} s")
+
+
+def check_tasks(world: World, copy: Copy) -> None:
+    journal = world.journal
+    tasks = {task["title"]: task for task in world.ask(copy.root, "list", "--all", "--limit", "0")}
+    for write in journal.of("task", "queued"):
+        task = tasks.get(tag(write.number))
+        check_presence(journal, write, int(task is not None), "the tasks")
+        if task and task["state"] == "cancelled":
+            journal.fault("task cancelled by itself", write)
+        if task and write.owed and write.kind == "task" and str(task["seq"]) != write.subject:
+            journal.fault("task has another number", f"{write}: {task['seq']}")
+    ends = Counter(title for write in journal.of("done") if write.owed for title in write.saw)
+    for title, count in ends.items():
+        if count > 1:
+            journal.fault("task done twice", tag(title))
+        if tasks.get(tag(title), {}).get("state") != "done":
+            journal.fault("task not done any more", tag(title))
+
+
+def check_messages(world: World, copy: Copy) -> None:
+    journal = world.journal
+    for agent in copy.agents:
+        inbox = world.ask(copy.root, "inbox", "--agent", agent, "--limit", "0")
+        waiting = [number for message in inbox for number in numbers_in(message["text"])]
+        reads = [write for write in journal.of("read") if write.subject == agent]
+        surely = Counter(waiting + [n for read in reads if read.owed for n in read.saw])
+        perhaps = {n for read in reads if read.outcome is not Outcome.NOTHING for n in read.saw}
+        for write in journal.of("message"):
+            if write.subject == agent:
+                count = surely[write.number] or int(write.number in perhaps)
+                check_presence(journal, write, count, "the inbox")
+
+
+def check_effects(world: World) -> None:
+    """No restore excuses anything here."""
+    journal, effects = world.journal, world.effects()
+    for key, calls in effects.items():
+        if len(calls) > 1:
+            journal.fault("effect twice", f"{key}: {[*map(tag, calls)]}")
+    for write in journal.of("once"):
+        calls = effects.get(write.subject, [])
+        if write.outcome is Outcome.NOTHING and write.number in calls:
+            journal.fault("refused, but run", write)
+        if write.outcome is Outcome.KEPT and (len(write.saw) != 1 or write.saw[0] not in calls):
+            journal.fault("wrong output of an operation", f"{write}: {write.saw}, not {calls}")
+
+
+def check_file(world: World, name: str) -> None:
+    journal = world.journal
+    texts = {(tree / name).read_text() for copy in world.copies for tree in copy.trees}
+    if len(texts) > 1:
+        journal.fault("files differ", name)
+    writes = [write for write in journal.writes if write.subject == name]
+    perhaps_removed = {number for write in writes for number in write.saw}
+    removed = {number: write for write in writes if write.owed for number in write.saw}
+    for text in texts:
+        blocks.check(journal, name, text)
+        present = set(numbers_in(text))
+        for number in sorted(present & removed.keys()):
+            journal.fault("removed line is back", f"{tag(number)} after {removed[number]}")
+        for write in writes:
+            if write.kind != "removal" and write.number not in perhaps_removed:
+                check_presence(journal, write, int(write.number in present), "the file")

@@ -1,0 +1,59 @@
+/*
+ * preload.c - mishaps for one command of the soak, through LD_PRELOAD.
+ *
+ *   SOAK_CLOCK_S   seconds that are added to the wall clock
+ *   SOAK_DISK      a directory: no file in it grows while the file <directory>.full exists
+ */
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+int clock_gettime(clockid_t id, struct timespec *t)
+{
+    const char *shift = getenv("SOAK_CLOCK_S");
+    int result = (int)syscall(SYS_clock_gettime, id, t);
+    if (result == 0 && shift != NULL && (id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE))
+        t->tv_sec += atol(shift);
+    return result;
+}
+
+/* Whether the file cannot have a size of `end`. Sets errno. */
+static bool lacks_room(int fd, off_t end)
+{
+    const char *disk = getenv("SOAK_DISK");
+    char mark[PATH_MAX], link[32], path[PATH_MAX] = "";
+    struct stat st;
+    if (disk == NULL)
+        return false;
+    int before = errno;
+    snprintf(mark, sizeof mark, "%s.full", disk);
+    snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+    bool lacks = access(mark, F_OK) == 0 && readlink(link, path, sizeof path - 1) > 0 &&
+                 strncmp(path, disk, strlen(disk)) == 0 && fstat(fd, &st) == 0 && end > st.st_size;
+    errno = lacks ? ENOSPC : before;
+    return lacks;
+}
+
+ssize_t write(int fd, const void *p, size_t size)
+{
+    return lacks_room(fd, LONG_MAX) ? -1 : syscall(SYS_write, fd, p, size);
+}
+
+ssize_t pwrite(int fd, const void *p, size_t size, off_t at)
+{
+    return lacks_room(fd, at + (off_t)size) ? -1 : syscall(SYS_pwrite64, fd, p, size, at);
+}
+
+ssize_t pwrite64(int fd, const void *p, size_t size, off64_t at)
+{
+    return pwrite(fd, p, size, at);
+}

@@ -1,0 +1,72 @@
+"""Runs one command, kills it if asked to, and waits for all that it started."""
+
+import json
+import os
+import select
+import signal
+import subprocess
+import time
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, Mapping, Sequence
+
+# No load makes a command take this long: it hangs.
+HANG_S = 180
+
+
+class Stuck(Exception):
+    """The run cannot go on."""
+
+
+@dataclass
+class Answer:
+    status: int
+    out: str
+    err: str
+    began: float  # by the monotonic clock
+    ended: float
+    killed: bool  # by the soak
+
+    @property
+    def data(self) -> Any:
+        return json.loads(self.out)["data"]
+
+
+def run(
+    command: Sequence[str],
+    cwd: Path,
+    env: Mapping[str, str],
+    kill_after_s: float | None = None,
+    stdin: int = subprocess.DEVNULL,
+) -> Answer:
+    began = time.monotonic()
+    # Every descendant inherits `alive`, so `gone` ends with the last of them.
+    gone, alive = os.pipe()
+    child = subprocess.Popen(
+        command,
+        cwd=cwd,
+        env=env,
+        stdin=stdin,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        errors="replace",
+        start_new_session=True,
+        pass_fds=[alive],
+    )
+    os.close(alive)
+    try:
+        try:
+            out, err = child.communicate(timeout=kill_after_s or HANG_S)
+        except subprocess.TimeoutExpired:
+            with suppress(ProcessLookupError):
+                os.killpg(child.pid, signal.SIGKILL)
+            out, err = child.communicate(timeout=HANG_S)
+            if kill_after_s is None:
+                raise Stuck(f"{command} hangs in {cwd}") from None
+        if not select.select([gone], [], [], HANG_S)[0]:
+            raise Stuck(f"{command} left a process behind in {cwd}")
+    finally:
+        os.close(gone)
+    killed = kill_after_s is not None and child.returncode == -signal.SIGKILL
+    return Answer(child.returncode, out, err, began, time.monotonic(), killed)

@@ -1,0 +1,175 @@
+"""Three copies of a workspace, their hub, and the troubles that they are in."""
+
+import math
+import os
+import subprocess
+import threading
+import time
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any, Iterator, Mapping
+
+import process
+from disk import Disk, Tmpfs
+from journal import Journal, numbers_in
+
+FILES = ("MEMORY.md", "notes.md")
+HEADING = "# Shared"
+GIT_CONFIG = """\
+[user]
+name = soak
+email = soak@example.org
+[gc]
+auto = 0
+"""
+
+
+class Trouble:
+    """Lasts for a `with` block, and explains refusals of the commands that overlap it."""
+
+    def __init__(self) -> None:
+        self._ended = -math.inf
+
+    def __enter__(self) -> None:
+        self._ended = math.inf
+
+    def __exit__(self, *_: object) -> None:
+        self._ended = time.monotonic()
+
+    def since(self, moment: float) -> bool:
+        return self._ended >= moment
+
+
+class Gate:
+    """Lets many commands run at once, or one thread work alone."""
+
+    def __init__(self) -> None:
+        self._door = threading.RLock()
+        self._left = threading.Condition()
+        self._inside = 0
+
+    @contextmanager
+    def shared(self) -> Iterator[None]:
+        with self._door, self._left:
+            self._inside += 1
+        try:
+            yield
+        finally:
+            with self._left:
+                self._inside -= 1
+                self._left.notify_all()
+
+    @contextmanager
+    def alone(self) -> Iterator[None]:
+        with self._door:
+            with self._left:
+                self._left.wait_for(lambda: self._inside == 0)
+            yield
+
+
+class Copy:
+    def __init__(self, disk: Disk) -> None:
+        self.disk = disk
+        self.name = disk.path.name
+        self.root = disk.path / "main"
+        self.trees = [self.root]
+        self.state = self.root / ".git/strata"
+        self.agents = [f"{self.name}-{i}" for i in range(3)]
+        self.gate = Gate()
+        self.editing = threading.Lock()  # from an editor's read until Strata has its edit
+        self.full = Trouble()
+        self.synced = -math.inf  # when the last acknowledged sync began
+
+
+class World:
+    def __init__(self, home: Path, strata: Path, tmpfs_mb: int | None) -> None:
+        self.home = home
+        self.strata = str(strata)
+        self.hub = home / "hub"
+        self.effects_file = home / "effects"
+        self.preload = home / "preload.so"
+        self.journal = Journal()
+        self.refusing = Trouble()  # the hub refuses pushes
+        self.undecided = Trouble()  # from a restore of the copy that decides to the forced move
+        self.stop = threading.Event()
+        self.began = time.monotonic()
+        self.env = {
+            "PATH": os.environ["PATH"],
+            "HOME": str(home),
+            "GIT_CONFIG_NOSYSTEM": "1",
+            "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0",
+            "UBSAN_OPTIONS": os.environ.get("UBSAN_OPTIONS", ""),
+        }
+        # The third copy stays on the machine's disk, where a flush takes time.
+        self.small = [
+            Copy(Tmpfs(home / name, tmpfs_mb) if tmpfs_mb else Disk(home / name))
+            for name in ("desk", "box")
+        ]
+        self.copies = [*self.small, Copy(Disk(home / "pi"))]
+        self.decider = self.copies[0]
+
+    def trace(self, text: str) -> None:
+        with open(self.home / "trace", "a", encoding="utf-8") as trace:
+            trace.write(f"{time.monotonic() - self.began:.3f} {text}\n")
+
+    def run(
+        self,
+        cwd: Path,
+        *command: str,
+        env: Mapping[str, str] = {},
+        kill_after_s: float | None = None,
+        stdin: int = subprocess.DEVNULL,
+    ) -> process.Answer:
+        answer = process.run(command, cwd, {**self.env, **env}, kill_after_s, stdin)
+        self.trace(
+            f"{cwd.relative_to(self.home)} {' '.join(command).removeprefix(self.strata)!r} "
+            f"clock {env.get('SOAK_CLOCK_S', 0)}, {answer.ended - answer.began:.3f} s, "
+            f"exit {answer.status} {answer.err[:1000]!r}"
+        )
+        return answer
+
+    def must(self, cwd: Path, *command: str) -> process.Answer:
+        answer = self.run(cwd, *command)
+        if answer.status != 0:
+            raise process.Stuck(f"{command} in {cwd}: exit {answer.status}: {answer.err}")
+        return answer
+
+    def ask(self, tree: Path, *args: str) -> Any:
+        """A command that meets no mishap, and has to succeed."""
+        return self.must(tree, self.strata, "--json", *args).data
+
+    def effects(self) -> dict[str, list[int]]:
+        """For each once-only key, the calls that ran its command."""
+        effects: dict[str, list[int]] = {}
+        for line in self.effects_file.read_text().splitlines():
+            effects.setdefault(line.split()[0], []).extend(numbers_in(line))
+        return effects
+
+    def make(self) -> None:
+        source = Path(__file__).resolve().with_name("preload.c")
+        self.must(self.home, "cc", "-shared", "-fPIC", "-o", str(self.preload), str(source))
+        (self.home / ".gitconfig").write_text(GIT_CONFIG)
+        self.effects_file.touch()
+        self.must(self.home, "git", "init", "--bare", "hub")
+        for copy in self.copies:
+            self._make_copy(copy)
+
+    def _make_copy(self, copy: Copy) -> None:
+        # A server does not die with its client.
+        server = "remote.origin.receivepack=setsid --wait git-receive-pack"
+        self.must(self.home, "git", "clone", "--no-local", "-c", server, "hub", str(copy.root))
+        if copy is self.decider:
+            for name in FILES:
+                (copy.root / name).write_text(HEADING + "\n")
+            self.must(copy.root, "git", "add", FILES[0])
+            self.must(copy.root, "git", "commit", "-m", "Begin")
+            self.must(copy.root, "git", "push", "origin", "HEAD")
+            self.must(copy.root, "git", "worktree", "add", "../branch")
+            copy.trees.append(copy.disk.path / "branch")
+        self.ask(copy.root, "init", "--name", copy.name)
+        self.ask(copy.root, "sync", "origin", "--yes", "--ledger")
+        for tree in copy.trees:
+            self.ask(tree, "track", *FILES)
+            self.ask(tree, "view", "add", "queue")
+            self.ask(tree, "view", "add", "heartbeat")
+        self.ask(copy.root, "sync")
