@@ -48,8 +48,9 @@ class Agent(Caller):
         self.note(n, "message", self.call("send", to, tag(n), "--create"), to)
 
     def read(self, n: int) -> None:
+        again = self.copy.unread_again
         call = self.call("inbox", "--ack")
-        if messages := numbers_in(call.answer.out):
+        if messages := [m for m in numbers_in(call.answer.out) if m not in again]:
             self.note(n, "read", call, self.name, messages)
 
     def beat(self, n: int) -> None:
@@ -79,4 +80,5 @@ class Syncer(Caller):
                 call = self.call("sync")
                 if call.ok:
                     self.copy.synced = call.answer.began
+                    self.copy.unread_again = frozenset()
                     self.world.journal.count("sync")

@@ -82,7 +82,7 @@ class Mishaps:
         backup.mkdir()
         with copy.editing, copy.gate.alone():
             world.must(copy.root, *save)
-            saved, keys = time.monotonic(), set(world.effects())
+            saved, keys, unread = time.monotonic(), set(world.effects()), copy.unread_again
         self.linger(8)
         if decides:
             self.wait_for("an effect after the backup", lambda: set(world.effects()) - keys)
@@ -90,6 +90,8 @@ class Mishaps:
             with copy.editing, copy.gate.alone():
                 world.must(copy.root, *put_back)
                 self.mark_destroyed(copy, saved)
+                reads = [w for w in world.journal.of("read") if w.owed and w.ended > saved]
+                copy.unread_again = unread.union(*(read.saw for read in reads))
                 # Ask for what the backup does not know, before a sync can give the restore away.
                 agent = Agent(world, copy, copy.root, "early", self.random.random())
                 for key in sorted(set(world.effects()) - keys) if decides else []:

@@ -79,6 +79,8 @@ class Copy:
         self.editing = threading.Lock()  # from an editor's read until Strata has its edit
         self.full = Trouble()
         self.synced = -math.inf  # when the last acknowledged sync began
+        # Messages that a restore made unread again, until a sync brings their reading back.
+        self.unread_again: frozenset[int] = frozenset()
 
 
 class World:
