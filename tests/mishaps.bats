@@ -43,6 +43,25 @@ restored_by() { # restored_by COMMAND
 @test "restored with rsync" { restored_by 'rsync -a --delete backup/ .strata/'; }
 @test "restored with rsync in place" { restored_by 'rsync -aI --inplace --delete backup/ .strata/'; }
 
+@test "restored: the lines that it had published since the backup stay in the file once" {
+    cd "$BATS_TEST_TMPDIR"
+    git init -q --bare hub
+    git clone -q hub clone
+    cd clone
+    echo first >notes.md
+    try 0 init
+    try 0 track notes.md
+    try 0 sync origin --yes
+    cp -a .git/strata ../backup
+    try 0 append notes.md published
+    try 0 sync
+    try 0 append notes.md unpublished
+    cp -a ../backup/. .git/strata/
+    try 0 status
+    try 0 sync
+    same "$(xargs <notes.md)" "first published unpublished"
+}
+
 @test "restored from a backup of version 0.1.0, which has no witness" {
     restored_by 'rm -r backup/witness backup/strong/witness; cp -a backup/. .strata/'
 }

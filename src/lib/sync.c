@@ -434,9 +434,10 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
 /* What one remote had. What cannot be used of it is for the next sync to tell. */
 static int take_space(struct round *r, const char *space)
 {
-    bool news = false;
     if (st_sync_look_fetched(&r->y, space) != ST_OK)
         return sync_fault(r);
+    /* After a restore, our own reference has records that the log lacks and that tracked files still show. */
+    bool news = r->y.local[0] != '\0';
     for (size_t i = 0; i < r->y.ref_count; i++)
         news = news || !r->y.refs[i].taken;
     enum st_code code = news ? st_sync_collect(&r->y) : ST_OK;

@@ -3,7 +3,8 @@
  *
  * Git writes a reference into a file of its own, by renaming; so the directory changes. When it packs
  * references, it replaces the file packed-refs. With the other format of references (reftable) it
- * replaces reftable/tables.list. The mark covers all of these.
+ * replaces reftable/tables.list. The mark covers all of these. It also covers our own reference, which
+ * may be ahead of a state that was restored.
  */
 #include "sync/sync_internal.h"
 
@@ -55,7 +56,7 @@ static int add_entry(void *arg, const char *name)
 
 void st_fetched_mark(const struct st_env *env, const char *git_dir, struct st_fetched_mark *out)
 {
-    static const char *const names[] = {"refs/strata-remote", "packed-refs",
+    static const char *const names[] = {"refs/strata-remote", "refs/strata", "packed-refs",
                                         "reftable/tables.list"};
     struct walk w = {env, out, git_dir};
     *out = (struct st_fetched_mark){0};

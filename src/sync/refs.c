@@ -179,6 +179,8 @@ enum st_code st_sync_spaces(struct st_sync *y, struct st_buf *out)
         st_buf_add(out, line, n);
         st_buf_add_char(out, '\n');
     }
+    if (last_size == 0) /* an empty one, so that our own reference is looked at */
+        st_buf_add_str(out, ST_STR(ST_REMOTE_PREFIX "none/\n"));
     bool failed = text.failed || out->failed;
     st_buf_release(&text);
     return code == ST_OK && failed ? st_fail(&y->fault, ST_NO_MEMORY, "out of memory") : code;

@@ -150,7 +150,7 @@ bool st_fetched_is_known(const struct st_log *log, const struct st_fetched_mark 
 /* Call it with a mark that was read before the references were. */
 void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark);
 /* The places of what was fetched, one for each remote (refs/strata-remote/<remote>/), newline after
- * each, appended to *out. */
+ * each, appended to *out; an empty place where nothing was fetched. */
 enum st_code st_sync_spaces(struct st_sync *y, struct st_buf *out);
 enum st_code st_sync_look_fetched(struct st_sync *y, const char *space);
 /* References that cannot be used are refused one by one (y->refusals); ST_CONFLICT: the remote
