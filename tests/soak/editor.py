@@ -25,7 +25,10 @@ class Editor(Caller):
                 began = time.monotonic()
                 try:
                     path = self.tree / self.random.choice(FILES)
-                    self.random.choice(steps)(next(self.world.journal.numbers), path)
+                    # A restored state may not know what the file had, and so what is removed.
+                    choices = [self.insert] if self.tree in self.copy.just_restored else steps
+                    self.random.choice(choices)(next(self.world.journal.numbers), path)
+                    self.copy.just_restored.discard(self.tree)
                 except OSError as error:
                     if error.errno != errno.ENOSPC or not self.copy.full.since(began):
                         raise

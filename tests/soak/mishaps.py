@@ -90,6 +90,7 @@ class Mishaps:
             with copy.editing, copy.gate.alone():
                 world.must(copy.root, *put_back)
                 self.mark_destroyed(copy, saved)
+                copy.just_restored = set(copy.trees)
                 reads = [w for w in world.journal.of("read") if w.owed and w.ended > saved]
                 copy.unread_again = unread.union(*(read.saw for read in reads))
                 # Ask for what the backup does not know, before a sync can give the restore away.

@@ -77,6 +77,7 @@ class Copy:
         self.agents = [f"{self.name}-{i}" for i in range(3)]
         self.gate = Gate()
         self.editing = threading.Lock()  # from an editor's read until Strata has its edit
+        self.just_restored: set[Path] = set()  # work trees without an edit since a restore
         self.full = Trouble()
         self.synced = -math.inf  # when the last acknowledged sync began
         # Messages that a restore made unread again, until a sync brings their reading back.
