@@ -321,6 +321,35 @@ static void test_many_keys_are_pruned_in_parts(void **state)
     strata_close(s);
 }
 
+struct executor {
+    strata *s;
+    strata_op_answer answer;
+};
+
+static int end_meanwhile(void *arg, const strata_operation *o)
+{
+    struct executor *e = arg;
+    assert_int_not_equal(o->state, STRATA_OP_IN_DOUBT);
+    if (strcmp(o->key, "a") == 0) {
+        ok(e->s, strata_op_report(e->s, "b", e->answer.token, "ok", 2, e->answer.executor));
+        strata_close(e->s);
+    }
+    return 0;
+}
+
+static void test_what_ends_during_a_listing_is_not_in_doubt(void **state)
+{
+    (void)state;
+    world_init("w");
+    strata *s = world_open("w", "anna");
+    (void)begin(s, "a", 60000, false);
+    struct executor e = {.s = world_open("w", "bert")};
+    e.answer = begin(e.s, "b", 0, false);
+    ok(s, strata_op_each(s, STRATA_OP_UNKNOWN, "", 0, end_meanwhile, &e));
+    assert_int_equal(state_of(s, "b"), STRATA_OP_COMMITTED);
+    strata_close(s);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
 
 int main(void)
@@ -332,6 +361,7 @@ int main(void)
         TEST(test_a_term_decides_where_nobody_lives_on),
         TEST(test_the_wall_clock_ends_no_term),
         TEST(test_a_run_file_serves_again),
+        TEST(test_what_ends_during_a_listing_is_not_in_doubt),
         TEST(test_limits),
         TEST(test_many_keys_are_pruned_in_parts),
     };

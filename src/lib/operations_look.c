@@ -51,8 +51,8 @@ bool st_operation_for_caller(strata *s, const struct st_operation *from, bool al
     return true;
 }
 
-int st_operation_look(strata *s, const char *key, strata_operation *out,
-                      struct st_known_operation *known)
+static int look_once(strata *s, const char *key, strata_operation *out,
+                     struct st_known_operation *known)
 {
     struct st_operation o;
     memset(known, 0, sizeof *known);
@@ -78,6 +78,19 @@ int st_operation_look(strata *s, const char *key, strata_operation *out,
     }
     st_strong_end(s->strong);
     return result;
+}
+
+/* An executor may report and end between our read of the ledger and our look at it. So it has died only if a
+ * later read still lacks its report. */
+int st_operation_look(strata *s, const char *key, strata_operation *out,
+                      struct st_known_operation *known)
+{
+    for (uint64_t gone = 0;; gone = known->token) {
+        int code = look_once(s, key, out, known);
+        if (code != STRATA_OK || known->state != ST_OPERATION_EXECUTING || known->alive ||
+            known->token == gone)
+            return code;
+    }
 }
 
 int st_operation_unknown(strata *s, const char *key)
@@ -118,14 +131,42 @@ struct listing {
     int (*visit)(void *arg, const strata_operation *o);
     void *arg;
     int result;
+    struct st_buf
+        gone; /* tokens whose executors had ended before the read; see st_operation_look() */
 };
+
+static enum st_code note_gone(void *arg, const struct st_operation *o)
+{
+    struct listing *l = arg;
+    if (!operation_alive(l->s, o))
+        st_buf_add(&l->gone, (const char *)&o->token, sizeof o->token);
+    return l->gone.failed ? ST_NO_MEMORY : ST_OK;
+}
+
+static int find_gone(struct listing *l, const char *after)
+{
+    int code = st_lib_strong_begin(l->s);
+    if (code != STRATA_OK)
+        return code;
+    struct st_ledger *ledger = st_strong_ledger(l->s->strong);
+    return st_lib_strong_end(
+        l->s, st_operation_each(ledger, ST_OPERATION_EXECUTING, st_str_of(after), note_gone, l));
+}
+
+static bool listed_alive(const struct listing *l, const struct st_operation *o)
+{
+    bool may_be_gone = o->state != ST_OPERATION_EXECUTING;
+    for (size_t at = 0; !may_be_gone && at < l->gone.n; at += sizeof o->token)
+        may_be_gone = memcmp(l->gone.p + at, &o->token, sizeof o->token) == 0;
+    return !may_be_gone || operation_alive(l->s, o);
+}
 
 static enum st_code visit_operation(void *arg, const struct st_operation *o)
 {
     struct listing *l = arg;
     strata_operation out;
     st_arena_reset(&l->s->arena);
-    if (!st_operation_for_caller(l->s, o, operation_alive(l->s, o), &out))
+    if (!st_operation_for_caller(l->s, o, listed_alive(l, o), &out))
         return ST_NO_MEMORY;
     if (l->state != STRATA_OP_UNKNOWN && out.state != l->state)
         return ST_OK;
@@ -138,12 +179,17 @@ static enum st_code visit_operation(void *arg, const struct st_operation *o)
 int strata_op_each(strata *s, int state, const char *after, size_t limit,
                    int (*visit)(void *arg, const strata_operation *o), void *arg)
 {
-    struct listing l = {s, state, limit, 0, visit, arg, 0};
+    struct listing l = {s, state, limit, 0, visit, arg, 0, {0}};
+    st_buf_init(&l.gone, st_alloc_libc());
     int code = st_lib_strong_open(s);
     if (code == STRATA_OK)
+        code = find_gone(&l, after);
+    if (code == STRATA_OK)
         code = st_lib_strong_begin(s);
-    if (code != STRATA_OK)
+    if (code != STRATA_OK) {
+        st_buf_release(&l.gone);
         return code;
+    }
     struct st_ledger *ledger = st_strong_ledger(s->strong);
     enum st_code got = st_operation_each(ledger, (enum st_operation_state)state, st_str_of(after),
                                          visit_operation, &l);
@@ -153,6 +199,7 @@ int strata_op_each(strata *s, int state, const char *after, size_t limit,
         got = st_operation_each(ledger, ST_OPERATION_EXECUTING, st_str_of(after), visit_operation,
                                 &l);
     code = st_lib_strong_end(s, got);
+    st_buf_release(&l.gone);
     return code == STRATA_OK && l.result < 0 ? l.result : code;
 }
 
