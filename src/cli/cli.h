@@ -363,8 +363,6 @@ void cli_warn_elsewhere(struct cli *c, const strata_reservation *r);
 
 uint64_t cli_now(struct cli *c); /* wall clock, read once a command */
 
-/* The program's names for what it shares with the MCP server (output/text.h, output/json.h). */
-
 static inline void cli_age(struct cli *c, uint64_t ms, char out[OUT_AGE_SIZE])
 {
     out_age(cli_now(c), ms, out);
