@@ -2,7 +2,7 @@
 # defects_files.sh - every deliberate defect of views and tracked documents must be caught. See defects.sh.
 . "$(dirname "$0")/defects.sh"
 defects_of src/markdown/view*.c src/markdown/queue*.c src/markdown/line_merge.c src/store/system/file_replace.c \
-    src/lib/files/*.c
+    src/store/system/env_linux_events.c src/lib/files/*.c
 library
 ldflags=-Wl,--wrap=st_env_posix
 

@@ -99,6 +99,7 @@ foreach name : ['hello', 'json', 'man', 'tour']
 endforeach
 test('valgrind', files('valgrind.sh'), env: cli_env, depends: strata, timeout: 300)
 test('structure', files('structure.py'))
+test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: strata)
 test('purity', files('purity.sh'), args: core, workdir: meson.project_source_root())
 
 test('fleet', files('fleet.sh'), depends: [fleet, strata], timeout: 600, priority: 70,
@@ -189,7 +190,7 @@ mcp_core_sources = files(
 )
 test('mcp-session', files('mcp/session.py'), env: cli_env, depends: [strata, strata_mortal], timeout: 300)
 mcp_fixture = executable('mcp_fixture', 'mcp/fixture.c', mcp_core_sources, '../src/mcp/stdio.c',
-  include_directories: inc, dependencies: jansson, c_args: ['-DMCP_PROGRESS_MS=300'])
+  include_directories: inc, dependencies: jansson, link_with: libstrata, c_args: ['-DMCP_PROGRESS_MS=300'])
 judge_env = environment({'STRATA': strata.full_path(), 'FIXTURE': mcp_fixture.full_path()})
 test('mcp-judges', files('mcp/judge.sh'), env: judge_env, depends: [strata, mcp_fixture], timeout: 600, priority: 65,
   args: meson.project_build_root() / 'judges')

@@ -3,7 +3,7 @@
  *
  * The child gets a process group of its own, standard input only if that is no terminal, and one
  * descriptor that stays open in all its descendants. Its output is passed on, and its beginning kept.
- * With a term it has a guardian (child_watchdog.h).
+ * With a term it has a guardian (store/system/watchdog.h).
  */
 #ifndef ST_CLI_CHILD_H
 #define ST_CLI_CHILD_H
@@ -14,9 +14,6 @@
 
 /* Of standard output, and of standard error, for `once`. Bytes: together they fit one result. */
 #define CHILD_KEEP_ONCE (63u * 1024)
-
-/* Between asking a child to end and ending it. Milliseconds: enough to remove a temporary file. */
-#define CHILD_GRACE_MS 5000
 
 struct child {
     /* in */
@@ -49,10 +46,8 @@ struct child {
     int output_error; /* errno: some of its standard output could not be passed on */
 };
 
-/* For a term that the command is not to outlive. Milliseconds on CLOCK_BOOTTIME. */
-uint64_t child_now_ms(void);
 /* When a command has to be asked to end: a tenth before the end of a term, which is counted from
- * before it was asked for. Most of the tenth is its grace. */
+ * before it was asked for. Most of the tenth is its grace. Milliseconds on ST_CLOCK_BOOT. */
 uint64_t child_term_end(uint64_t asked_ms, uint64_t term_ms);
 
 /* Whether `program` can be executed (looks along PATH). 0 or an errno value. */

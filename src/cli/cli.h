@@ -27,6 +27,7 @@
 
 #include "output/json.h"
 #include "output/text.h"
+#include "store/system/this_process.h"
 #include "strata.h"
 
 /* Lines of a listing unless --limit says otherwise: about what an agent reads with profit. */
@@ -361,6 +362,8 @@ bool cli_is_refused(const struct cli *c, const strata_reservation *r);
 /* A warning if it is of another work tree. */
 void cli_warn_elsewhere(struct cli *c, const strata_reservation *r);
 
+/* Ends a question on standard error with " [y/N] ", and reads the answer. */
+bool cli_confirm(void);
 uint64_t cli_now(struct cli *c); /* wall clock, read once a command */
 
 static inline void cli_age(struct cli *c, uint64_t ms, char out[OUT_AGE_SIZE])

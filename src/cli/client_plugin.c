@@ -9,8 +9,6 @@
 #include <errno.h>
 #include <limits.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 static const char claude_json[] = "{\"name\":\"strata\",\"version\":\"" STRATA_VERSION
                                   "\",\"description\":\"Shared memory, tasks "
@@ -64,22 +62,6 @@ static const struct {
     {"/plugin/skills/strata/SKILL.md", skill_md},
 };
 
-/* Makes the directories of a path below the state directory. */
-static bool make_parents(const char *state_dir, const char *path)
-{
-    char part[PATH_MAX];
-    size_t base = strlen(state_dir);
-    (void)snprintf(part, sizeof part, "%s%s", state_dir, path);
-    for (char *slash = strchr(part + base + 1, '/'); slash != NULL;
-         slash = strchr(slash + 1, '/')) {
-        *slash = '\0';
-        if (mkdir(part, 0777) != 0 && errno != EEXIST)
-            return false;
-        *slash = '/';
-    }
-    return true;
-}
-
 int wire_plugin_write(struct cli *c, const char *state_dir, const char *market)
 {
     char path[PATH_MAX], text[2048];
@@ -88,7 +70,7 @@ int wire_plugin_write(struct cli *c, const char *state_dir, const char *market)
         int n = plugin[i].text == marketplace_json
                     ? snprintf(text, sizeof text, marketplace_json, market)
                     : snprintf(text, sizeof text, "%s", plugin[i].text);
-        if (n >= (int)sizeof text || !make_parents(state_dir, plugin[i].path) ||
+        if (n >= (int)sizeof text || !st_directory_make_above(path, 0777) ||
             !user_file_replace(path, text, (size_t)n))
             return cli_error(c, STRATA_IO, NULL, "cannot write %s: %s", path, strerror(errno));
     }
@@ -105,11 +87,11 @@ void wire_plugin_remove(const char *state_dir, json_t *list)
     bool any = false;
     for (size_t i = 0; i < sizeof plugin / sizeof plugin[0]; i++) {
         (void)snprintf(path, sizeof path, "%s%s", state_dir, plugin[i].path);
-        any = unlink(path) == 0 || any;
+        any = st_file_remove(path) || any;
     }
     for (size_t i = 0; i < sizeof directories / sizeof directories[0]; i++) {
         (void)snprintf(path, sizeof path, "%s%s", state_dir, directories[i]);
-        (void)rmdir(path);
+        st_directory_remove(path);
     }
     if (any)
         (void)json_array_append_new(list, json_string("plugin"));

@@ -8,7 +8,6 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 /* --- what was changed outside ----------------------------------------------------------------- */
 
@@ -19,17 +18,9 @@ static void wired_path(const char *state_dir, char out[PATH_MAX])
 
 static bool is_wired(const char *state_dir, const char *what)
 {
-    char path[PATH_MAX], line[PATH_MAX + 128];
+    char path[PATH_MAX];
     wired_path(state_dir, path);
-    FILE *f = fopen(path, "re");
-    bool found = false;
-    while (f != NULL && !found && fgets(line, sizeof line, f) != NULL) {
-        line[strcspn(line, "\n")] = '\0';
-        found = strcmp(line, what) == 0;
-    }
-    if (f != NULL)
-        (void)fclose(f);
-    return found;
+    return st_file_has_line(path, what);
 }
 
 static int note_wired(struct cli *c, const char *state_dir, const char *what)
@@ -38,10 +29,7 @@ static int note_wired(struct cli *c, const char *state_dir, const char *what)
     wired_path(state_dir, path);
     if (is_wired(state_dir, what))
         return 0;
-    FILE *f = fopen(path, "ae");
-    bool good = f != NULL && fprintf(f, "%s\n", what) > 0;
-    if (f != NULL && fclose(f) != 0)
-        good = false;
+    bool good = st_file_print(path, ST_FILE_APPEND, "%s\n", what);
     return good ? 0 : cli_error(c, STRATA_IO, NULL, "cannot write %s", path);
 }
 
@@ -115,23 +103,21 @@ static char *command_text(const struct words *w)
             (void)fputs(*p == '\'' ? "'\\''" : (char[]){*p, '\0'}, f);
         (void)fputs(quoted ? "'" : "", f);
     }
-    if (f != NULL)
-        (void)fclose(f);
+    free(text);
     return text;
 }
 
 /* Without a terminal, or where only data is wanted, nobody can say yes. */
 static bool ask(struct cli *c, char *const *commands, size_t count)
 {
-    char answer[16];
     if (cli_given(c, OPT_YES))
         return true;
-    if (c->json || c->quiet || !isatty(STDIN_FILENO))
+    if (c->json || c->quiet || !st_is_terminal(stdin))
         return false;
     for (size_t i = 0; i < count; i++)
         (void)fprintf(stderr, "%s%s", i == 0 ? "run `" : "`, `", commands[i]);
-    (void)fputs("`? [y/N] ", stderr);
-    return fgets(answer, sizeof answer, stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y');
+    (void)fputs("`?", stderr);
+    return cli_confirm();
 }
 
 /* Longest time for a client's own program. Milliseconds: one was seen to take 95 s on a machine
@@ -285,7 +271,7 @@ static int wire_agents_md(struct cli *c, const char *state_dir, const char *dir,
                           struct wire_report *report)
 {
     char path[PATH_MAX], what[PATH_MAX + 8];
-    if (realpath(dir, path) == NULL || strlen(path) + sizeof "/AGENTS.md" > sizeof path)
+    if (!st_real_path(dir, path) || strlen(path) + sizeof "/AGENTS.md" > sizeof path)
         return cli_error(c, STRATA_IO, NULL, "%s: %s", dir, strerror(errno));
     strcat(path, "/AGENTS.md");
     char *text = user_file_read(path);
@@ -300,9 +286,7 @@ static int wire_agents_md(struct cli *c, const char *state_dir, const char *dir,
         enum block_kind kind;
         there = find_block(text, &kind) != NULL;
         bool ended = n == 0 || text[n - 1] == '\n';
-        kind = !ended                              ? BLOCK_UNENDED
-               : n == 0 && access(path, F_OK) == 0 ? BLOCK_IN_EMPTY
-                                                   : BLOCK_PLAIN;
+        kind = !ended ? BLOCK_UNENDED : n == 0 && st_exists(path) ? BLOCK_IN_EMPTY : BLOCK_PLAIN;
         int size = snprintf(all, n + 512, "%s%s%s%s%s%s", text, ended ? "" : "\n",
                             n > 0 ? "\n" : "", block_begins[kind], block_text, block_end);
         if (!there && !user_file_replace(path, all, (size_t)size))
@@ -326,7 +310,7 @@ static bool unwire_file(struct cli *c, const char *path)
     enum block_kind kind;
     if (good && cut_block(text, &kind)) {
         bool made_by_us = text[0] == '\0' && kind != BLOCK_IN_EMPTY;
-        good = made_by_us ? unlink(path) == 0 : user_file_replace(path, text, strlen(text));
+        good = made_by_us ? st_file_remove(path) : user_file_replace(path, text, strlen(text));
     }
     if (!good)
         cli_note(c, "%s was left as it is: it cannot be changed: %s", path, strerror(errno));
@@ -422,7 +406,7 @@ static bool unwire_client(struct cli *c, const char *state_dir, const char *line
         return true;
     }
     /* A work tree that is gone took its settings with it. */
-    bool gone = tree != NULL && access(tree, F_OK) != 0;
+    bool gone = tree != NULL && !st_exists(tree);
     if (!gone && !run_all(c, client->remove, state_dir, market, tree, report))
         return false;
     add_text(report->wired, line);
@@ -435,8 +419,7 @@ static bool unwire_line(struct cli *c, const char *state_dir, const char *line,
 {
     if (strncmp(line, "client ", 7) == 0)
         return unwire_client(c, state_dir, line, report);
-    if (strncmp(line, "file ", 5) != 0 ||
-        (access(line + 5, F_OK) == 0 && !unwire_file(c, line + 5)))
+    if (strncmp(line, "file ", 5) != 0 || (st_exists(line + 5) && !unwire_file(c, line + 5)))
         return false;
     add_text(report->wired, line);
     return true;
@@ -444,14 +427,13 @@ static bool unwire_line(struct cli *c, const char *state_dir, const char *line,
 
 int unwire_agents(struct cli *c, const char *state_dir, struct wire_report *report)
 {
-    char path[PATH_MAX], line[PATH_MAX + 128], kept[8 * PATH_MAX] = "";
+    char path[PATH_MAX], kept[8 * PATH_MAX] = "";
     bool plugin_used = false;
     report_init(report);
     wired_path(state_dir, path);
-    FILE *f = fopen(path, "re");
-    while (f != NULL && fgets(line, sizeof line, f) != NULL) {
-        line[strcspn(line, "\n")] = '\0';
-        if (unwire_line(c, state_dir, line, report))
+    char *text = st_file_read(path, SIZE_MAX, NULL);
+    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if (line[0] == '\0' || unwire_line(c, state_dir, line, report))
             continue;
         bool client = strncmp(line, "client ", 7) == 0;
         plugin_used = plugin_used || (client && strchr(line + 7, ' ') != NULL);
@@ -459,12 +441,11 @@ int unwire_agents(struct cli *c, const char *state_dir, struct wire_report *repo
         if (n + strlen(line) + 2 <= sizeof kept)
             strcat(strcpy(kept + n, line), "\n");
     }
-    if (f != NULL)
-        (void)fclose(f);
+    free(text);
     if (!plugin_used)
         wire_plugin_remove(state_dir, report->wired);
     if (kept[0] == '\0')
-        (void)unlink(path);
+        (void)st_file_remove(path);
     else if (!user_file_replace(path, kept, strlen(kept)))
         return cli_error(c, STRATA_IO, NULL, "cannot write %s: %s", path, strerror(errno));
     return 0;

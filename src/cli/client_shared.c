@@ -8,12 +8,9 @@
  */
 #include "cli/client_setup.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 static bool directory_of(const char *client, char out[PATH_MAX])
 {
@@ -27,30 +24,33 @@ static bool directory_of(const char *client, char out[PATH_MAX])
     return n > 0 && n < PATH_MAX;
 }
 
-static bool make_path(char *path)
-{
-    for (char *slash = strchr(path + 1, '/');; slash = strchr(slash + 1, '/')) {
-        if (slash != NULL)
-            *slash = '\0';
-        if (mkdir(path, 0700) != 0 && errno != EEXIST)
-            return false;
-        if (slash == NULL)
-            return true;
-        *slash = '/';
-    }
-}
-
 bool wire_user_add(const char *client, const char *replica, const char *state_dir)
 {
     char dir[PATH_MAX], path[PATH_MAX];
-    if (!directory_of(client, dir) || !make_path(dir))
+    if (!directory_of(client, dir))
         return false;
     if (snprintf(path, sizeof path, "%s/%s", dir, replica) >= (int)sizeof path) {
         errno = ENAMETOOLONG;
         return false;
     }
-    (void)unlink(path); /* of a workspace that was moved */
-    return symlink(state_dir, path) == 0;
+    (void)st_file_remove(path); /* of a workspace that was moved */
+    return st_directory_make_above(path, 0700) && st_link_make(path, state_dir);
+}
+
+struct link_search {
+    const char *dir, *state_dir;
+    bool others;
+    char *link, *target;
+};
+
+static int is_wanted(void *arg, const char *name)
+{
+    const struct link_search *s = arg;
+    if (snprintf(s->link, PATH_MAX, "%s/%s", s->dir, name) >= PATH_MAX ||
+        !st_link_read(s->link, s->target))
+        return 0;
+    bool own = strcmp(s->target, s->state_dir) == 0;
+    return s->others ? !own && st_exists(s->target) : own;
 }
 
 /* The first link that leads to state_dir, or (others) to another state directory that there is. */
@@ -58,28 +58,15 @@ static bool find(const char *client, const char *state_dir, bool others, char li
                  char target[PATH_MAX])
 {
     char dir[PATH_MAX];
-    DIR *d = directory_of(client, dir) ? opendir(dir) : NULL;
-    bool found = false;
-    for (struct dirent *e; !found && d != NULL && (e = readdir(d)) != NULL;) {
-        ssize_t n = -1;
-        if (snprintf(link, PATH_MAX, "%s/%s", dir, e->d_name) < PATH_MAX)
-            n = readlink(link, target, PATH_MAX - 1);
-        if (n <= 0)
-            continue;
-        target[n] = '\0';
-        bool own = strcmp(target, state_dir) == 0;
-        found = others ? !own && access(target, F_OK) == 0 : own;
-    }
-    if (d != NULL)
-        (void)closedir(d);
-    return found;
+    struct link_search s = {dir, state_dir, others, link, target};
+    return directory_of(client, dir) && st_env_posix()->list(NULL, dir, is_wanted, &s) > 0;
 }
 
 void wire_user_remove(const char *client, const char *state_dir)
 {
     char link[PATH_MAX], target[PATH_MAX];
     while (find(client, state_dir, false, link, target))
-        if (unlink(link) != 0)
+        if (!st_file_remove(link))
             break;
 }
 

@@ -3,7 +3,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <sys/stat.h>
 
 int cli_known_here(struct cli *c, bool only)
 {
@@ -47,12 +46,6 @@ int cmd_coordinator_show(struct cli *c)
     return 0;
 }
 
-static bool is_directory(const char *path)
-{
-    struct stat st;
-    return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
-}
-
 static int move(struct cli *c, const char *person)
 {
     const char *to = c->options[OPT_TO], *reason = c->options[OPT_REASON];
@@ -60,8 +53,8 @@ static int move(struct cli *c, const char *person)
         return strata_coordinator_force(c->s, person, reason);
     if (cli_given(c, OPT_ACCEPT))
         return strata_coordinator_accept(c->s, person);
-    return is_directory(to) ? strata_coordinator_hand_over(c->s, to, person, reason)
-                            : strata_coordinator_seal(c->s, to, person, reason);
+    return st_is_directory(to) ? strata_coordinator_hand_over(c->s, to, person, reason)
+                               : strata_coordinator_seal(c->s, to, person, reason);
 }
 
 static void said(struct cli *c)
@@ -71,7 +64,7 @@ static void said(struct cli *c)
                     "doubt");
     else if (cli_given(c, OPT_ACCEPT))
         cli_note(c, "this copy decides from now on");
-    else if (is_directory(c->options[OPT_TO]))
+    else if (st_is_directory(c->options[OPT_TO]))
         cli_note(c, "the copy in %s decides from now on", c->options[OPT_TO]);
     else
         cli_note(c,

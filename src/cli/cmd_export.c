@@ -1,69 +1,24 @@
 /* cmd_export.c - `strata export`: the output file, and notes on what the format left out. */
 #include "cli/cli.h"
 #include "formats/export.h"
+#include "store/system/file_replace.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
-/* Where an export goes. A regular file is replaced when everything is written, never before. */
-struct target {
-    const char *path; /* NULL: standard output */
-    char *temporary;  /* NULL: written directly */
-    FILE *out;
-};
-
-static int target_open(struct cli *c, struct target *o)
+/* With keep, puts the file in its place: it is replaced only when everything is written. */
+static int target_close(struct cli *c, struct st_draft *o, bool keep)
 {
-    o->out = stdout;
     if (o->path == NULL)
         return 0;
-    struct stat st;
-    bool exists = lstat(o->path, &st) == 0;
-    mode_t mode = 0666;
-    if (!exists || S_ISREG(st.st_mode)) {
-        if (asprintf(&o->temporary, "%s.%d.tmp", o->path, (int)getpid()) < 0) {
-            o->temporary = NULL;
-            return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
-        }
-        if (exists)
-            mode = st.st_mode & 0777;
-    }
-    const char *path = o->temporary != NULL ? o->temporary : o->path;
-    int flags = o->temporary != NULL ? O_CREAT | O_EXCL : O_TRUNC;
-    int fd = open(path, O_WRONLY | O_CLOEXEC | flags, mode);
-    o->out = fd >= 0 ? fdopen(fd, "w") : NULL;
-    if (o->out != NULL)
-        return 0;
-    int error = errno;
-    if (fd >= 0)
-        close(fd);
-    return cli_error(c, STRATA_IO, NULL, "%s: %s", path, strerror(error));
-}
-
-/* With keep, puts the file in its place. */
-static int target_close(struct cli *c, struct target *o, bool keep)
-{
-    int status = 0;
-    if (o->path != NULL && o->out != NULL) {
-        bool bad = fflush(o->out) != 0 || ferror(o->out) ||
-                   (keep && o->temporary != NULL && fsync(fileno(o->out)) != 0);
-        bad = fclose(o->out) != 0 || bad;
-        if (keep && !bad && o->temporary != NULL)
-            bad = rename(o->temporary, o->path) != 0;
-        if (keep && bad)
-            status = cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s",
-                               o->path, strerror(errno));
-        if ((!keep || bad) && o->temporary != NULL)
-            unlink(o->temporary);
-    }
-    free(o->temporary);
-    o->temporary = NULL;
-    return status;
+    if (!keep)
+        st_draft_discard(o);
+    else if (!st_draft_close(o, true) || !st_draft_commit(o))
+        return cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s", o->path,
+                         strerror(errno));
+    return 0;
 }
 
 static enum import_format export_format(const struct cli *c)
@@ -109,7 +64,7 @@ static bool wants_beads(const struct cli *c)
 }
 
 static int export_run(struct cli *c, enum import_format format, const strata_fact_query *query,
-                      struct target *o)
+                      struct st_draft *o)
 {
     const char *entity = query->entity;
     const char *name = wants_beads(c) ? "beads" : import_format_name(format);
@@ -158,13 +113,9 @@ int cmd_export(struct cli *c)
         status = cli_open(c);
     if (status != 0)
         return status;
-    struct target o = {.path = c->options[OPT_OUTPUT]};
-    if (o.path != NULL && strcmp(o.path, "-") == 0)
-        o.path = NULL;
-    status = target_open(c, &o);
-    if (status != 0) {
-        free(o.temporary);
-        return status;
-    }
+    struct st_draft o = {.out = stdout};
+    const char *path = c->options[OPT_OUTPUT];
+    if (path != NULL && strcmp(path, "-") != 0 && !st_draft_open(&o, path, true))
+        return cli_error(c, STRATA_IO, NULL, "%s: %s", path, strerror(errno));
     return export_run(c, format, &query, &o);
 }

@@ -8,10 +8,8 @@
 #include "cli/cli.h"
 #include "output/prime.h"
 
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 /* What a client tells a hook: the text of an edit may be in it. Bytes. */
 #define HOOK_INPUT_MAX (4 * 1024 * 1024)
@@ -25,11 +23,11 @@ static json_t *read_input(void)
 {
     char *text = malloc(HOOK_INPUT_MAX);
     json_t *o = NULL;
-    struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
     size_t n = 0;
-    ssize_t got = text != NULL && !isatty(STDIN_FILENO);
-    while (o == NULL && got > 0 && n < HOOK_INPUT_MAX && poll(&input, 1, HOOK_INPUT_MS) > 0) {
-        got = read(STDIN_FILENO, text + n, HOOK_INPUT_MAX - n);
+    ssize_t got = text != NULL && !st_is_terminal(stdin);
+    while (o == NULL && got > 0 && n < HOOK_INPUT_MAX &&
+           st_fd_wait(fileno(stdin), HOOK_INPUT_MS) > 0) {
+        got = st_input_read(text + n, HOOK_INPUT_MAX - n);
         n += got > 0 ? (size_t)got : 0;
         size_t end = n;
         while (end > 0 && strchr(" \t\r\n", text[end - 1]) != NULL)
@@ -45,11 +43,9 @@ static json_t *read_input(void)
 static void tell_environment(const struct cli *c)
 {
     const char *path = getenv("CLAUDE_ENV_FILE");
-    FILE *f = path != NULL && path[0] != '\0' && c->agent != NULL ? fopen(path, "ae") : NULL;
-    if (f == NULL)
-        return;
-    (void)fprintf(f, "export STRATA_AGENT=%s\n", c->agent); /* letters, digits, dots, dashes */
-    (void)fclose(f);
+    /* A name needs no quotes: it has only letters, digits, dots and dashes. */
+    if (path != NULL && path[0] != '\0' && c->agent != NULL)
+        (void)st_file_print(path, ST_FILE_APPEND, "export STRATA_AGENT=%s\n", c->agent);
 }
 
 static int session_start(struct cli *c, const json_t *input)

@@ -11,7 +11,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 /* Progress is shown for more operations than this, if somebody looks. */
 #define PROGRESS_OPS 10000
@@ -111,7 +110,7 @@ static void tell_progress(void *arg, size_t written)
 static int write_all(struct transfer *t)
 {
     size_t total = t->plan.write_count;
-    bool progress = total > PROGRESS_OPS && !t->c->quiet && !t->c->json && isatty(STDERR_FILENO);
+    bool progress = total > PROGRESS_OPS && !t->c->quiet && !t->c->json && st_is_terminal(stderr);
     t->writer = (struct import_writer){
         .plan = &t->plan,
         .s = t->c->s,

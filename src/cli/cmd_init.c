@@ -8,7 +8,6 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 /* Who joins has the records at once; sending its own is asked for by `strata sync`. */
 static void take_first(struct cli *c, const char *dir, const strata_init_result *joined)
@@ -39,8 +38,8 @@ static void take_first(struct cli *c, const char *dir, const strata_init_result 
 static bool ask_git_records(const struct cli *c, const char *remote)
 {
     char name[512];
-    if (c->json || c->quiet || cli_given(c, OPT_YES) || !isatty(STDIN_FILENO) ||
-        !isatty(STDERR_FILENO))
+    if (c->json || c->quiet || cli_given(c, OPT_YES) || !st_is_terminal(stdin) ||
+        !st_is_terminal(stderr))
         return false;
     (void)fprintf(
         stderr,

@@ -50,11 +50,11 @@ struct holding {
 static int renew(void *arg)
 {
     struct holding *h = arg;
-    uint64_t asked_ms = child_now_ms();
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
     int code = strata_lock_renew(h->c->s, h->name, h->token, h->ttl_ms);
     if (code == STRATA_OK)
         h->until_ms = child_term_end(asked_ms, h->ttl_ms);
-    h->lost = code == STRATA_CONFLICT || child_now_ms() >= h->until_ms;
+    h->lost = code == STRATA_CONFLICT || st_clock_ms(ST_CLOCK_BOOT) >= h->until_ms;
     return h->lost;
 }
 
@@ -77,7 +77,7 @@ static int run_locked(struct holding *h, int run_fd)
     };
     bool ran = child_run(&child);
     int error = errno;
-    h->lost = h->lost || child_now_ms() >= h->until_ms;
+    h->lost = h->lost || st_clock_ms(ST_CLOCK_BOOT) >= h->until_ms;
     if (!h->lost)
         (void)strata_lock_release(c->s, h->name, h->token);
     if (!ran || !child.started)
@@ -107,7 +107,8 @@ static int lock_and_run(struct cli *c, uint64_t ttl_ms)
             .name = c->args[0],
             .token = lock.token,
             .ttl_ms = ttl_ms,
-            .until_ms = child_term_end(child_now_ms() - (ttl_ms - lock.left_ms), ttl_ms),
+            .until_ms =
+                child_term_end(st_clock_ms(ST_CLOCK_BOOT) - (ttl_ms - lock.left_ms), ttl_ms),
         };
         status = run_locked(&h, run_fd);
     } else {

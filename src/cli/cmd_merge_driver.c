@@ -11,17 +11,12 @@
  */
 #include "cli/merge_conflicts.h"
 #include "markdown/line_merge.h"
+#include "store/system/file_replace.h"
+#include "store/system/process.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
-extern char **environ;
 
 /* Bytes of a value in a line for people; --json and Git have it whole. */
 #define SHOWN_MAX 200
@@ -37,7 +32,7 @@ struct driver {
     const char *path;                  /* in the work tree; for people */
     uint64_t marker_size;
     struct st_buf text[ST_JSONL_SIDES], out;
-    mode_t mode;
+    struct st_draft draft;   /* of OURS */
     json_t *merged, *listed; /* with --json */
     size_t merged_count, listed_count;
     struct merge_keep keep; /* where Git says which file it is */
@@ -225,82 +220,44 @@ static int out_of_memory(struct cli *c)
     return 1;
 }
 
-static int read_fd(struct driver *d, enum st_jsonl_side side, int fd)
-{
-    struct st_buf *b = &d->text[side];
-    struct stat st;
-    if (fstat(fd, &st) < 0)
-        return system_error(d->c, "read", d->files[side]);
-    if (!S_ISREG(st.st_mode) || (uint64_t)st.st_size > ST_JSONL_SIZE_MAX) {
-        (void)cli_error(d->c, STRATA_LIMIT, NULL, "%s is no file, or over the limit of %u bytes",
-                        d->files[side], ST_JSONL_SIZE_MAX);
-        return 1;
-    }
-    if (side == ST_JSONL_OURS)
-        d->mode = st.st_mode & 07777;
-    for (;;) {
-        size_t room = (uint64_t)st.st_size > b->n ? (size_t)st.st_size - b->n + 1 : 1;
-        if (!st_buf_reserve(b, room))
-            return out_of_memory(d->c);
-        ssize_t n = read(fd, b->p + b->n, room);
-        if (n < 0 && errno != EINTR)
-            return system_error(d->c, "read", d->files[side]);
-        if (n == 0)
-            return 0;
-        b->n += n > 0 ? (size_t)n : 0;
-    }
-}
-
 static int read_all(struct driver *d)
 {
     for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++) {
-        int fd = open(d->files[s], O_RDONLY | O_CLOEXEC);
-        if (fd < 0)
+        char path[ST_PATH_SIZE];
+        struct st_fault fault;
+        if (!st_real_path(d->files[s], path))
             return system_error(d->c, "open", d->files[s]);
-        int status = read_fd(d, s, fd);
-        close(fd);
-        if (status != 0)
-            return status;
+        enum st_code code = st_file_get(path, ST_JSONL_SIZE_MAX, &d->text[s], NULL, &fault);
+        if (code == ST_INVALID || code == ST_LIMIT) {
+            (void)cli_error(d->c, STRATA_LIMIT, NULL,
+                            "%s is no file, or over the limit of %u bytes", d->files[s],
+                            ST_JSONL_SIZE_MAX);
+            return 1;
+        }
+        if (code != ST_OK)
+            return code == ST_NO_MEMORY ? out_of_memory(d->c)
+                                        : system_error(d->c, "read", d->files[s]);
     }
     return 0;
 }
 
 /* A new file beside OURS with this text and the mode of OURS. */
-static int write_beside(struct driver *d, struct st_str text, char beside[4096])
+static int write_beside(struct driver *d, struct st_str text)
 {
-    int size = snprintf(beside, 4096, "%s.strata-XXXXXX", d->files[ST_JSONL_OURS]);
-    int fd = size < 4096 ? mkostemp(beside, O_CLOEXEC) : (errno = ENAMETOOLONG, -1);
-    if (fd < 0)
-        return system_error(d->c, "write beside", d->files[ST_JSONL_OURS]);
-    bool failed = fchmod(fd, d->mode) < 0;
-    while (!failed && text.n > 0) {
-        ssize_t n = write(fd, text.p, text.n);
-        failed = n < 0 && errno != EINTR;
-        text.p += n > 0 ? n : 0;
-        text.n -= n > 0 ? (size_t)n : 0;
-    }
-    failed = (close(fd) < 0) || failed;
-    if (!failed)
-        return 0;
-    int status = system_error(d->c, "write beside", d->files[ST_JSONL_OURS]);
-    (void)unlink(beside);
-    return status;
+    const char *ours = d->files[ST_JSONL_OURS];
+    return st_draft_write(&d->draft, ours, text, false) ? 0
+                                                        : system_error(d->c, "write beside", ours);
 }
 
-static int replace(struct driver *d, const char *beside)
+static int replace(struct driver *d)
 {
-    if (rename(beside, d->files[ST_JSONL_OURS]) == 0)
-        return 0;
-    int status = system_error(d->c, "replace", d->files[ST_JSONL_OURS]);
-    (void)unlink(beside);
-    return status;
+    return st_draft_commit(&d->draft) ? 0 : system_error(d->c, "replace", d->draft.path);
 }
 
 static int write_out(struct driver *d)
 {
-    char beside[4096];
-    int status = write_beside(d, st_buf_str(&d->out), beside);
-    return status != 0 ? status : replace(d, beside);
+    int status = write_beside(d, st_buf_str(&d->out));
+    return status != 0 ? status : replace(d);
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */
@@ -324,13 +281,11 @@ static int merge_jsonl(struct driver *d)
     return status != 0 ? status : finish(d, "jsonl", true);
 }
 
-/* `git merge-file` on the file `beside`. Its exit status: conflicts, 0 for none, over 127 for an
+/* `git merge-file` on the draft. Its exit status: conflicts, 0 for none, over 127 for an
  * error; -1: there is no git. */
-static int run_merge_file(const struct driver *d, char *beside)
+static int run_merge_file(const struct driver *d)
 {
     char marker[48];
-    pid_t pid;
-    int status;
     (void)snprintf(marker, sizeof marker, "--marker-size=%llu", (unsigned long long)d->marker_size);
     const char *argv[] = {"git",
                           "merge-file",
@@ -343,16 +298,11 @@ static int run_merge_file(const struct driver *d, char *beside)
                           "-L",
                           "theirs",
                           "--",
-                          beside,
+                          d->draft.beside,
                           d->files[ST_JSONL_BASE],
                           d->files[ST_JSONL_THEIRS],
                           NULL};
-    if (posix_spawnp(&pid, "git", NULL, NULL, (char *const *)(uintptr_t)argv, environ) != 0)
-        return -1;
-    while (waitpid(pid, &status, 0) < 0)
-        if (errno != EINTR)
-            return -1;
-    return WIFEXITED(status) ? WEXITSTATUS(status) : 255;
+    return st_process_run(&(struct st_process){.argv = argv});
 }
 
 /* Markdown, and whatever has a managed block. */
@@ -428,20 +378,19 @@ static bool merge_by_state(struct driver *d, int *status)
 
 static int merge_text(struct driver *d)
 {
-    char beside[4096];
     int status;
     if (merge_by_state(d, &status))
         return status;
-    status = write_beside(d, st_buf_str(&d->text[ST_JSONL_OURS]), beside);
+    status = write_beside(d, st_buf_str(&d->text[ST_JSONL_OURS]));
     if (status != 0)
         return status;
-    int conflicts = run_merge_file(d, beside);
+    int conflicts = run_merge_file(d);
     if (conflicts > 0 && conflicts <= 127 && keeps_both(d)) {
-        (void)unlink(beside);
+        st_draft_discard(&d->draft);
         return merge_both(d);
     }
     if (conflicts < 0 || conflicts > 127) {
-        (void)unlink(beside);
+        st_draft_discard(&d->draft);
         (void)cli_error(d->c, STRATA_INVALID, "the file is as it was",
                         conflicts < 0 ? "%s: git cannot be run"
                                       : "%s cannot be merged by lines; is it a text?",
@@ -449,7 +398,7 @@ static int merge_text(struct driver *d)
         return 1;
     }
     d->listed_count = (size_t)conflicts;
-    status = replace(d, beside);
+    status = replace(d);
     return status != 0 ? status : finish(d, "text", conflicts == 0);
 }
 
@@ -481,9 +430,9 @@ int cmd_merge_driver(struct cli *c)
         d.merged = json_array();
         d.listed = json_array();
     }
-    st_buf_init(&d.out, st_alloc_large());
+    st_buf_init(&d.out, st_alloc_libc());
     for (int s = 0; s < ST_JSONL_SIDES; s++)
-        st_buf_init(&d.text[s], st_alloc_large());
+        st_buf_init(&d.text[s], st_alloc_libc());
     int status = read_all(&d);
     if (status == 0)
         status = is_jsonl(&d) ? merge_jsonl(&d) : merge_text(&d);

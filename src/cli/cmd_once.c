@@ -15,8 +15,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 /* Waiting for somebody else's run: between two looks. Milliseconds. */
 #define POLL_MS 50
@@ -222,7 +220,7 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
         size_t size;
         char *result = result_make(child, &size);
         if (result == NULL) {
-            close(executor);
+            st_fd_close(&executor);
             return in_doubt(o, "it ran, but there was no memory to keep its result");
         }
         code = strata_op_report(c->s, o->key, token, result, size, executor);
@@ -298,7 +296,7 @@ static bool checked(struct once *o)
 
 static int once_run(struct once *o)
 {
-    uint64_t start = child_now_ms(), wait_ms = cli_ms(o->c, OPT_WAIT, UINT64_MAX);
+    uint64_t start = st_clock_ms(ST_CLOCK_BOOT), wait_ms = cli_ms(o->c, OPT_WAIT, UINT64_MAX);
     bool asked = !cli_given(o->c, OPT_CHECK);
     for (;;) {
         strata_op_answer a;
@@ -313,15 +311,14 @@ static int once_run(struct once *o)
             if (checked(o))
                 continue;
         }
-        if (a.answer != STRATA_OP_BUSY || child_now_ms() - start >= wait_ms)
+        if (a.answer != STRATA_OP_BUSY || st_clock_ms(ST_CLOCK_BOOT) - start >= wait_ms)
             return answered(o, &a);
         /* Only looking, until something changes: the ledger need not be written for that. */
         strata_operation op;
         do {
-            struct timespec t = {.tv_nsec = POLL_MS * 1000000L};
-            nanosleep(&t, NULL);
+            st_sleep_ms(POLL_MS);
             code = strata_op_get(o->c->s, o->key, &op);
-        } while (code == STRATA_OK && child_now_ms() - start < wait_ms &&
+        } while (code == STRATA_OK && st_clock_ms(ST_CLOCK_BOOT) - start < wait_ms &&
                  (op.state == STRATA_OP_GRANTED || op.state == STRATA_OP_EXECUTING) && op.alive);
     }
 }

@@ -5,10 +5,8 @@
 #include "cli/cli.h"
 #include "output/once_advice.h"
 
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 /* --- printing --------------------------------------------------------------------------------- */
 
@@ -180,10 +178,9 @@ int cli_need_person(struct cli *c, const char **name)
             return cli_error(c, STRATA_DENIED, hint,
                              "this is for a person: %s says that an agent is calling",
                              agent_marks[i]);
-    if (!isatty(STDIN_FILENO) && !isatty(STDERR_FILENO))
+    if (!st_is_terminal(stdin) && !st_is_terminal(stderr))
         return cli_error(c, STRATA_DENIED, hint, "this is for a person at a terminal");
-    const struct passwd *user = getpwuid(getuid());
-    *name = c->options[OPT_BY] != NULL ? c->options[OPT_BY] : user != NULL ? user->pw_name : NULL;
+    *name = c->options[OPT_BY] != NULL ? c->options[OPT_BY] : st_user_name();
     return *name != NULL ? 0 : cli_usage(c, "--by NAME: who decides?");
 }
 

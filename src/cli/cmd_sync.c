@@ -7,8 +7,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 /* Remotes that are synced when none is named: more than anybody has. */
 #define REMOTES_MAX 64
@@ -29,20 +27,13 @@ struct syncing {
     uint64_t start_ms;
 };
 
-static uint64_t clock_ms(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
-}
-
 /* --- asking ----------------------------------------------------------------------------------- */
 
 static int ask(void *arg, const strata_sync_offer *offer)
 {
     struct syncing *y = arg;
-    char answer[16], url[512];
-    if (!isatty(STDIN_FILENO) || !isatty(STDERR_FILENO))
+    char url[512];
+    if (!st_is_terminal(stdin) || !st_is_terminal(stderr))
         return 0;
     (void)fprintf(stderr, "%llu %s of this copy", (unsigned long long)offer->records,
                   offer->records == 1 ? "record" : "records");
@@ -53,18 +44,16 @@ static int ask(void *arg, const strata_sync_offer *offer)
     (void)fprintf(stderr, " would become readable at\n  %s\n",
                   out_clean(offer->url, url, sizeof url));
     (void)fprintf(stderr, "for everybody who can read that repository, with all that follows. "
-                          "Send them? [y/N] ");
-    (void)fflush(stderr);
-    y->start_ms = clock_ms();
-    bool read = fgets(answer, sizeof answer, stdin) != NULL;
-    y->agreed = read && (answer[0] == 'y' || answer[0] == 'Y');
+                          "Send them?");
+    y->start_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    y->agreed = cli_confirm();
     return y->agreed;
 }
 
 static void progress(void *arg, const char *step)
 {
     struct syncing *y = arg;
-    uint64_t spent = clock_ms() - y->start_ms;
+    uint64_t spent = st_clock_ms(ST_CLOCK_AWAKE) - y->start_ms;
     if (y->progress && spent >= PATIENCE_MS)
         (void)fprintf(stderr, "strata: %s (%llu s)\n", step, (unsigned long long)(spent / 1000));
 }
@@ -170,7 +159,7 @@ static int sync_one(struct syncing *y, const char *remote)
         .ledger = cli_given(y->c, OPT_LEDGER),
     };
     strata_sync_result result;
-    y->start_ms = clock_ms();
+    y->start_ms = st_clock_ms(ST_CLOCK_AWAKE);
     int code = strata_sync(y->c->s, &options, &result);
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(y->c, code);
@@ -205,8 +194,7 @@ static int watch(struct syncing *y, uint64_t interval_ms)
         if (!worth_trying_again(status))
             return status;
         cli_notices(y->c);
-        struct timespec t = {(time_t)(interval_ms / 1000), (long)(interval_ms % 1000) * 1000000};
-        (void)nanosleep(&t, NULL);
+        st_sleep_ms(interval_ms);
     }
 }
 
@@ -264,7 +252,7 @@ int cmd_sync(struct cli *c)
         status = cli_open(c);
     if (status != 0)
         return status;
-    struct syncing y = {.c = c, .progress = !c->quiet && !c->json && isatty(STDERR_FILENO)};
+    struct syncing y = {.c = c, .progress = !c->quiet && !c->json && st_is_terminal(stderr)};
     status = find_remotes(&y);
     if (status == 0 && interval_ms != 0)
         status = watch(&y, interval_ms);

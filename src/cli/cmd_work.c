@@ -4,20 +4,17 @@
  * Each task is claimed for a short term, which is renewed while the command lives, and with the
  * worker's run file, which the command inherits: when both have died, the task is free at once; when
  * the worker is stopped, as soon as the term has passed. A command whose worker died, or whose term
- * could not be renewed, is ended before the term is (child_watchdog.h).
+ * could not be renewed, is ended before the term is (watchdog.h).
  */
 #include "cli/child.h"
 #include "cli/cmd_task.h"
+#include "store/system/file_replace.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #define TERM_MS_DEFAULT 30000
 /* How long one look for work waits before signals are looked at. */
@@ -30,15 +27,6 @@ static void on_signal(int number)
     end_asked = number;
 }
 
-static void catch_signals(void)
-{
-    struct sigaction action = {.sa_handler = on_signal};
-    sigemptyset(&action.sa_mask);
-    sigaction(SIGTERM, &action, NULL);
-    sigaction(SIGINT, &action, NULL);
-    sigaction(SIGHUP, &action, NULL);
-}
-
 struct worker {
     struct cli *c;
     strata_task_query query;
@@ -46,9 +34,8 @@ struct worker {
     bool retries, waits_for_ever;
     uint64_t run;
     int run_fd;
-    char checkpoint[64];          /* path of the file */
-    struct timespec checkpointed; /* its time when it was stored last */
-    off_t checkpoint_size;
+    char checkpoint[64];         /* path of the file */
+    struct st_file_stamp stored; /* of that file, when it was stored last */
     strata_task_taken task;
     uint64_t until_ms; /* child_term_end() of its last renewal */
     bool lost;
@@ -61,51 +48,29 @@ static void renewed(struct worker *w, int code, uint64_t asked_ms)
 {
     if (code == STRATA_OK)
         w->until_ms = child_term_end(asked_ms, w->term_ms);
-    w->lost = w->lost || code == STRATA_CONFLICT || child_now_ms() >= w->until_ms;
+    w->lost = w->lost || code == STRATA_CONFLICT || st_clock_ms(ST_CLOCK_BOOT) >= w->until_ms;
 }
 
 /* --- checkpoints ------------------------------------------------------------------------------ */
 
-static int write_file(const char *path, const char *text, size_t n)
-{
-    FILE *f = fopen(path, "we");
-    if (f == NULL)
-        return -1;
-    bool bad = fwrite(text, 1, n, f) != n;
-    return fclose(f) != 0 || bad ? -1 : 0;
-}
-
-static void note_file(struct worker *w)
-{
-    struct stat st;
-    if (stat(w->checkpoint, &st) != 0)
-        return;
-    w->checkpointed = st.st_mtim;
-    w->checkpoint_size = st.st_size;
-}
-
 /* Stores what the command has written since the last look. */
 static void store_checkpoint(struct worker *w)
 {
-    struct stat st;
-    char *text;
-    if (stat(w->checkpoint, &st) != 0 ||
-        (st.st_size == w->checkpoint_size && st.st_mtim.tv_sec == w->checkpointed.tv_sec &&
-         st.st_mtim.tv_nsec == w->checkpointed.tv_nsec))
+    struct st_file_stamp now = st_file_stamp_follow(w->checkpoint);
+    if (now.inode == 0 || (now.size == w->stored.size && now.mtime_ns == w->stored.mtime_ns))
         return;
-    FILE *f = fopen(w->checkpoint, "re");
-    text = malloc(STRATA_VALUE_SIZE_MAX + 1);
-    size_t n = f != NULL && text != NULL ? fread(text, 1, STRATA_VALUE_SIZE_MAX + 1, f) : 0;
-    if (f != NULL)
-        (void)fclose(f);
-    uint64_t asked_ms = child_now_ms();
+    size_t n;
+    char *text = st_file_read(w->checkpoint, STRATA_VALUE_SIZE_MAX + 1, &n);
+    if (text == NULL)
+        return;
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
     int code = strata_task_checkpoint(w->c->s, w->task.id, w->task.token, text, n, w->term_ms);
     if (w->task.token != 0) /* what is assigned has no term */
         renewed(w, code, asked_ms);
     if (code != STRATA_OK && code != STRATA_CONFLICT)
         cli_warn(w->c, "the checkpoint of %s was not kept: %s", w->task.id,
                  strata_last_error(w->c->s)->message);
-    note_file(w);
+    w->stored = st_file_stamp_follow(w->checkpoint);
     free(text);
 }
 
@@ -117,7 +82,7 @@ static int tick(void *arg)
     store_checkpoint(w);
     if (w->task.token == 0 || w->lost)
         return w->lost;
-    uint64_t asked_ms = child_now_ms();
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
     renewed(w, strata_task_renew(w->c->s, w->task.id, w->task.token, w->term_ms), asked_ms);
     return w->lost;
 }
@@ -126,13 +91,9 @@ static int tick(void *arg)
 static int give_input(struct worker *w, const strata_task *t)
 {
     json_t *o = task_json(t, true);
-    int fd = memfd_create("task", MFD_CLOEXEC);
     char *text = o != NULL ? json_dumps(o, JSON_COMPACT | JSON_PRESERVE_ORDER) : NULL;
     json_decref(o);
-    bool bad = fd < 0 || text == NULL || dprintf(fd, "%s\n", text) < 0 ||
-               lseek(fd, 0, SEEK_SET) < 0 || dup2(fd, STDIN_FILENO) < 0;
-    if (fd >= 0)
-        close(fd);
+    bool bad = text == NULL || !st_input_replace(text);
     free(text);
     return bad ? cli_error(w->c, STRATA_IO, NULL, "cannot give the task to the command: %s",
                            strerror(errno))
@@ -177,8 +138,9 @@ static int run_command(struct worker *w, const strata_task *t, struct child *chi
     (void)snprintf(fence, sizeof(fence), "STRATA_FENCE=%" PRIu64, w->task.token);
     (void)snprintf(file, sizeof(file), "STRATA_CHECKPOINT=%s", w->checkpoint);
     const char *const environment[] = {id, title, fence, file, NULL};
-    (void)write_file(w->checkpoint, t->checkpoint, t->checkpoint_size);
-    note_file(w);
+    (void)st_file_write(w->checkpoint, ST_FILE_OVERWRITE,
+                        (struct st_str){t->checkpoint, t->checkpoint_size});
+    w->stored = st_file_stamp_follow(w->checkpoint);
     int status = give_input(w, t);
     if (status != 0)
         return status;
@@ -190,7 +152,7 @@ static int run_command(struct worker *w, const strata_task *t, struct child *chi
         w->c->output_error = child->output_error;
     if (child->told != 0)
         end_asked = child->told;
-    catch_signals();
+    st_on_end_signals(on_signal);
     if (ran && child->started)
         return 0;
     (void)strata_task_release(w->c->s, w->task.id, w->task.token);
@@ -214,7 +176,7 @@ static int do_task(struct worker *w)
     if (code != STRATA_OK)
         return cli_fail(w->c, code);
     int status = run_command(w, &t, &child);
-    w->lost = w->lost || child_now_ms() >= w->until_ms;
+    w->lost = w->lost || st_clock_ms(ST_CLOCK_BOOT) >= w->until_ms;
     if (status == 0 && !w->lost)
         store_checkpoint(w);
     if (status == 0 && w->lost)
@@ -239,7 +201,8 @@ static int take(struct worker *w)
         int code = strata_task_next(w->c->s, &w->query, step, w->term_ms, w->run, NULL, &w->task);
         w->until_ms =
             w->task.token != 0
-                ? child_term_end(child_now_ms() + w->task.left_ms - w->term_ms, w->term_ms)
+                ? child_term_end(st_clock_ms(ST_CLOCK_BOOT) + w->task.left_ms - w->term_ms,
+                                 w->term_ms)
                 : UINT64_MAX; /* what is assigned has no term */
         waited += step;
         if (code != STRATA_TIMEOUT || end_asked != 0 ||
@@ -285,11 +248,9 @@ int cmd_work(struct cli *c)
         status = cli_error(c, STRATA_USAGE, NULL, "cannot run %s: %s", c->args[0], strerror(error));
     if (status == 0)
         status = cli_open(c);
-    int fd = status == 0 ? mkostemp(w.checkpoint, O_CLOEXEC) : -1;
-    if (status == 0 && fd < 0)
+    bool created = status == 0 && st_file_temporary(w.checkpoint);
+    if (status == 0 && !created)
         status = cli_error(c, STRATA_IO, NULL, "%s: %s", w.checkpoint, strerror(errno));
-    if (fd >= 0)
-        close(fd);
     if (status == 0) {
         int code = strata_run_begin(c->s, &w.run, &w.run_fd);
         status = code == STRATA_OK || code == STRATA_UNAVAILABLE ? 0 : cli_fail(c, code);
@@ -298,14 +259,14 @@ int cmd_work(struct cli *c)
         w.query = (strata_task_query){
             .size = sizeof(w.query), .channel = c->options[OPT_CHANNEL], .agent = c->agent};
         (void)strata_beat(c->s, NULL);
-        catch_signals();
+        st_on_end_signals(on_signal);
         status = work(&w);
         if (!c->quiet && !c->json)
             cli_note(c, "%" PRIu64 " tasks, %" PRIu64 " of them failed", w.worked, w.failed);
     }
     if (w.run_fd >= 0)
         strata_run_end(c->s, w.run, w.run_fd);
-    if (fd >= 0)
-        unlink(w.checkpoint);
+    if (created)
+        st_file_remove(w.checkpoint);
     return child_wrapped(status);
 }

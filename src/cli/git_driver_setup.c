@@ -12,8 +12,6 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 static const char begin_mark[] = "# strata: merged by strata (until the next comment of strata)\n";
 /* Then the line end before it is ours, too. */
@@ -44,11 +42,9 @@ static bool driver_command(char *out, size_t size)
 /* An empty text takes the file away. */
 static bool put_attributes(const char *path, const char *text)
 {
-    char folder[PATH_MAX];
     if (text[0] == '\0')
-        return unlink(path) == 0 || errno == ENOENT;
-    (void)snprintf(folder, sizeof folder, "%.*s", (int)(strrchr(path, '/') - path), path);
-    (void)mkdir(folder, 0777);
+        return st_file_remove(path) || errno == ENOENT;
+    (void)st_directory_make_above(path, 0777);
     return user_file_replace(path, text, strlen(text));
 }
 

@@ -8,8 +8,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 /* Our lines in the hook. How they begin says whether the file was there before. */
 static const char begin_mark[] = "# strata: begin (sends the records before the commits)\n";
@@ -46,9 +44,7 @@ static int remotes_add(struct cli *c, const char *state_dir, const char *remote)
     if (git_records_wanted(state_dir, remote))
         return 0;
     (void)snprintf(path, sizeof path, "%s/git-records", state_dir);
-    FILE *f = fopen(path, "ae");
-    bool good = f != NULL && fprintf(f, "%s\n", remote) > 0;
-    good = (f == NULL || fclose(f) == 0) && good;
+    bool good = st_file_print(path, ST_FILE_APPEND, "%s\n", remote);
     return good ? 0 : cli_error(c, STRATA_IO, NULL, "cannot write %s: %s", path, strerror(errno));
 }
 
@@ -203,28 +199,27 @@ static bool hook_write(const char *path, const char *text, const char *line)
         return false;
     int n = snprintf(all, size, "%.*s%s%s%s%s", (int)first, head,
                      fresh ? begin_mark_new : begin_mark, line, end_mark, head + first);
-    bool good = user_file_replace(path, all, (size_t)n) && (!fresh || chmod(path, 0755) == 0);
+    bool good = user_file_replace(path, all, (size_t)n) && (!fresh || st_file_set_mode(path, 0755));
     free(all);
     return good;
 }
 
 static int hook_add(struct cli *c, const char *dir)
 {
-    char path[PATH_MAX], folder[PATH_MAX], line[LINE_SIZE];
+    char path[PATH_MAX], line[LINE_SIZE];
     bool own;
     if (!hook_path(dir, path, &own) || !call_line(line))
         return cli_error(c, STRATA_INVALID, NULL, "--git-records: Git could not call this program");
-    (void)snprintf(folder, sizeof folder, "%.*s", (int)(strrchr(path, '/') - path), path);
     if (own)
-        (void)mkdir(folder, 0777);
+        (void)st_directory_make_above(path, 0777);
     char *text = user_file_read(path);
     bool there = text != NULL && strstr(text, call_mark) != NULL;
     const char *why = there  ? NULL
                       : !own ? "core.hooksPath names a directory that other programs look after"
                       : text == NULL                               ? strerror(errno)
-                      : text[0] == '\0' && access(path, F_OK) == 0 ? "it is empty"
+                      : text[0] == '\0' && st_exists(path)         ? "it is empty"
                       : text[0] != '\0' && !is_shell_script(text)  ? "it is no shell script"
-                      : text[0] != '\0' && access(path, X_OK) != 0 ? "it cannot be executed"
+                      : text[0] != '\0' && !st_is_executable(path) ? "it cannot be executed"
                                                                    : NULL;
     int status = 0;
     if (why != NULL)
@@ -250,7 +245,7 @@ static bool hook_remove(const char *dir, bool *removed)
     if (end != NULL) {
         end += sizeof end_mark - 1;
         memmove(begin, end, strlen(end) + 1);
-        good = fresh && strcmp(text, shell_line) == 0 ? unlink(path) == 0
+        good = fresh && strcmp(text, shell_line) == 0 ? st_file_remove(path)
                                                       : user_file_replace(path, text, strlen(text));
         *removed = *removed || good;
     }
@@ -280,17 +275,16 @@ static bool hook_there(const char *dir)
 /* Records that travel with commits change the clone, so that is a question of its own. */
 bool git_records_ask(const char *remote)
 {
-    char answer[16], name[512];
+    char name[512];
     (void)fprintf(
         stderr,
         "Shall `git fetch` bring the records of %s, too, `git push` send yours before the "
         "commits, `git pull` carry local changes along (autostash), and Git merge tracked files "
         "with strata?\nThat changes the configuration of this "
         "clone and its hook pre-push; `strata "
-        "uninit` takes it back. [y/N] ",
+        "uninit` takes it back.",
         out_clean(remote, name, sizeof name));
-    (void)fflush(stderr);
-    return fgets(answer, sizeof answer, stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y');
+    return cli_confirm();
 }
 
 int git_records_add(struct cli *c, const char *dir, const char *remote)
@@ -322,7 +316,7 @@ int git_records_remove(struct cli *c, const char *dir, bool *removed)
         good = hook_remove(dir, removed) && good;
     }
     free(text);
-    if (good && unlink(path) < 0 && errno != ENOENT)
+    if (good && !st_file_remove(path) && errno != ENOENT)
         good = false;
     return good ? 0
                 : cli_error(c, STRATA_IO, NULL,

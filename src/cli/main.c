@@ -7,13 +7,10 @@
  */
 #include "cli/child.h"
 #include "cli/cli.h"
-#include "cli/sigbus.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <string.h>
-#include <unistd.h>
 
 static int run(struct cli *c)
 {
@@ -78,36 +75,32 @@ static int finish_output(struct cli *c, int status)
     return status != 0 ? status : exit_status;
 }
 
-/* A descriptor 0, 1 or 2 that a caller left closed would be the next file that is opened: an answer
- * would then be written into the state. Standard output is made one that cannot be written to, as a closed
- * one: an answer that goes nowhere was not given. */
-static void open_standard(void)
+/* The fault comes from an access to a mapped file, never from inside malloc or stdio: printing is safe. */
+static int give_up(void *arg)
 {
-    int fd = open("/dev/null", O_RDWR);
-    while (fd >= 0 && fd <= STDERR_FILENO) {
-#ifndef ST_DEFECT_CLOSED_OUTPUT_READS
-        if (fd == STDOUT_FILENO) {
-            close(fd);
-            (void)open("/dev/null", O_RDONLY);
-        }
-#endif
-        fd = open("/dev/null", O_RDWR);
-    }
-    if (fd >= 0)
-        close(fd);
+    struct cli *c = arg;
+    bool records = !only_tells(c);
+    int status = cli_error(
+        c, records ? STRATA_OUTCOME_UNKNOWN : STRATA_IO,
+        records ? "free some disk space; `strata log` shows what this command recorded"
+                : "free some disk space and try again",
+        "cannot use the shared memory of the state: the disk is full or fails, or a file was cut "
+        "short");
+    (void)cli_flush(c);
+    return cli_has(c->command, CLI_WRAPS) ? child_wrapped(status) : status;
 }
 
 int main(int argc, char **argv)
 {
     struct cli c = {0};
 
-    open_standard();
+    st_streams_open();
     int status = cli_parse(&c, argc, argv);
     bool endless = cli_has(c.command, CLI_ENDLESS) || cli_given(&c, OPT_WATCH);
     /* A parent may have had it ignored; a reader that leaves early ends us quietly, unless there is
      * something to be told of what was recorded. */
-    (void)signal(SIGPIPE, only_tells(&c) || endless ? SIG_DFL : SIG_IGN);
-    bus_catch(&c, !only_tells(&c), cli_has(c.command, CLI_WRAPS));
+    st_end_on_closed_pipe(only_tells(&c) || endless);
+    st_on_map_fault(give_up, &c);
     if (status == 0)
         status = run(&c);
     else if (cli_has(c.command, CLI_WRAPS))

@@ -12,7 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 #define SHOWN_SIZE 96
 
@@ -455,17 +454,13 @@ static int read_source(struct cli *c, const char *what, const char *arg, size_t 
     if (is_stdin && c->stdin_used)
         return cli_usage(c, "only one argument can be `-` (standard input)");
     c->stdin_used |= is_stdin;
-    FILE *f = is_stdin ? stdin : fopen(arg + 1, "re");
-    if (f == NULL)
-        return cli_error(c, STRATA_INVALID,
-                         "@ reads a file; a text that starts with @ is written with @@",
-                         "%s: cannot read %s: %s", what, shown, strerror(errno));
     /* Two bytes more: one for a newline at the end, one to know that the text is too long. */
-    char *bytes = malloc(max + 2);
-    out->n = bytes != NULL ? fread(bytes, 1, max + 2, f) : 0;
-    int error = ferror(f) ? errno : 0;
-    if (!is_stdin)
-        (void)fclose(f);
+    char *bytes = st_file_read(is_stdin ? NULL : arg + 1, max + 2, &out->n);
+    if (bytes == NULL)
+        return cli_error(c, errno == ENOMEM ? STRATA_NO_MEMORY : STRATA_INVALID,
+                         is_stdin ? NULL
+                                  : "@ reads a file; a text that starts with @ is written with @@",
+                         "%s: cannot read %s: %s", what, shown, strerror(errno));
     if (out->n > 0 && bytes[out->n - 1] == '\n' && out->n <= max + 1)
         out->n--;
     json_t *text = json_stringn_nocheck(bytes, out->n);
@@ -473,9 +468,7 @@ static int read_source(struct cli *c, const char *what, const char *arg, size_t 
     if (cli_append(c->texts, text) != 0)
         return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
     out->p = json_string_value(text);
-    return error == 0 ? 0
-                      : cli_error(c, STRATA_INVALID, NULL, "%s: cannot read %s: %s", what, shown,
-                                  strerror(error));
+    return 0;
 }
 
 /* Any bytes; of more than max, a few more than that. `shown` names where they are from. */
@@ -503,7 +496,7 @@ static void read_on(void)
     char rest[8192];
     ssize_t n;
     do
-        n = read(STDIN_FILENO, rest, sizeof(rest));
+        n = st_input_read(rest, sizeof(rest));
     while (n > 0 || (n < 0 && errno == EINTR));
 }
 

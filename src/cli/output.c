@@ -200,3 +200,11 @@ uint64_t cli_now(struct cli *c)
         c->now_ms = out_now_ms();
     return c->now_ms;
 }
+
+bool cli_confirm(void)
+{
+    char answer[16];
+    (void)fputs(" [y/N] ", stderr);
+    (void)fflush(stderr);
+    return fgets(answer, sizeof answer, stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y');
+}

@@ -1,5 +1,6 @@
 /* import_io.c - reads the file, finds what the workspace has already, and writes the rest. */
 #include "formats/import.h"
+#include "store/system/file_io.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -11,31 +12,16 @@
 
 int import_read(struct import *im, const char *path, char **bytes, size_t *n)
 {
-    *bytes = NULL;
-    *n = 0;
-    FILE *f = path != NULL ? fopen(path, "re") : stdin;
-    if (f == NULL)
+    *bytes = st_file_read(path, IMPORT_SIZE_MAX + 1, n);
+    if (*bytes == NULL && errno == ENOMEM)
+        return import_fail(im, STRATA_NO_MEMORY, 0, "out of memory");
+    if (*bytes == NULL)
         return import_fail(im, errno == ENOENT ? STRATA_NOT_FOUND : STRATA_IO, 0, "%s",
                            strerror(errno));
-    int code = STRATA_OK;
-    /* The doubled sizes reach IMPORT_SIZE_MAX; one byte more shows that the file is longer. */
-    for (size_t size = 65536; code == STRATA_OK && !feof(f); size *= 2) {
-        char *more = realloc(*bytes, size + 1);
-        if (more == NULL) {
-            code = import_fail(im, STRATA_NO_MEMORY, 0, "out of memory");
-            break;
-        }
-        *bytes = more;
-        *n += fread(more + *n, 1, size + 1 - *n, f);
-        if (ferror(f))
-            code = import_fail(im, STRATA_IO, 0, "%s", strerror(errno));
-        else if (*n > IMPORT_SIZE_MAX)
-            code = import_fail(im, STRATA_LIMIT, 0, "it has more than %zu MB; split it",
-                               IMPORT_SIZE_MAX >> 20);
-    }
-    if (path != NULL)
-        (void)fclose(f);
-    return code;
+    if (*n > IMPORT_SIZE_MAX)
+        return import_fail(im, STRATA_LIMIT, 0, "it has more than %zu MB; split it",
+                           IMPORT_SIZE_MAX >> 20);
+    return STRATA_OK;
 }
 
 /* --- what is there already -------------------------------------------------------------------- */

@@ -4,7 +4,6 @@
 #include "lib/base/handle.h"
 #include "store/system/mount_check.h"
 
-#include <dirent.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -145,13 +144,7 @@ static void check_quarantine(struct doctor *d)
 {
     char path[ST_PATH_SIZE + 16];
     snprintf(path, sizeof path, "%s/quarantine", d->s->log.dir);
-    DIR *q = opendir(path);
-    size_t count = 0;
-    struct dirent *e;
-    while (q != NULL && (e = readdir(q)) != NULL)
-        count += e->d_name[0] != '.';
-    if (q != NULL)
-        closedir(q);
+    size_t count = st_tree_measure(path, 0).count;
     if (count > 0)
         report(d, 1, path, false, "%zu torn tails lie in quarantine; they were never acknowledged",
                count);

@@ -3,21 +3,18 @@
 
 #include "ledger/ledger.h"
 #include "store/system/mount_check.h"
+#include "store/system/this_process.h"
 #include "sync/sync.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <sys/file.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 /* A replica's name for people: the host's, made to fit. */
 static void default_name(char out[ST_AGENT_SIZE_MAX + 1])
 {
-    char host[256] = "";
-    gethostname(host, sizeof host - 1);
+    char host[256];
+    st_host_name(host, sizeof host);
     size_t n = 0;
     for (const char *p = host; *p != '\0' && *p != '.' && n < ST_AGENT_SIZE_MAX; p++) {
         char c = *p;
@@ -38,11 +35,7 @@ static void ignore_in_git(const char *state)
     if (n < 8 || strcmp(state + n - 8, "/.strata") != 0)
         return;
     snprintf(path, sizeof path, "%s/.gitignore", state);
-    FILE *f = fopen(path, "wxe");
-    if (f == NULL)
-        return;
-    fputs("*\n", f);
-    fclose(f);
+    (void)st_file_write(path, ST_FILE_NEW, ST_STR("*\n"));
 }
 
 /* Longest wait for another process that makes the same workspace. Milliseconds. */
@@ -53,16 +46,16 @@ static enum st_code init_lock(const char *state, int *fd, struct st_fault *fault
 {
     const struct st_env *env = st_env_posix();
     char path[ST_PATH_SIZE + 16];
-    if (mkdir(state, 0777) < 0 && errno != EEXIST)
+    if (!st_directory_make(state, 0777))
         return st_fail_system(fault, -errno, "cannot create %s", state);
     st_group_begin(state, st_find_group(state));
     snprintf(path, sizeof path, "%s/init.lock", state);
-    *fd = open(path, O_CREAT | O_RDWR | O_CLOEXEC, 0666);
+    *fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
     if (*fd < 0)
-        return st_fail_system(fault, -errno, "cannot create %s", path);
-    for (int waited_ms = 0; flock(*fd, LOCK_EX | LOCK_NB) < 0; waited_ms += 10) {
+        return st_fail_system(fault, *fd, "cannot create %s", path);
+    for (int waited_ms = 0; env->lock_try(env->ctx, *fd) < 0; waited_ms += 10) {
         if (waited_ms >= INIT_WAIT_MS) {
-            close(*fd);
+            st_fd_close(fd);
             return st_fail(fault, ST_TIMEOUT, "another process has been making %s for %d s", state,
                            INIT_WAIT_MS / 1000);
         }
@@ -116,9 +109,9 @@ static enum st_code init_state(const char *state, const char *name, uint64_t wor
     if (code != ST_OK)
         return code;
     snprintf(identity, sizeof identity, "%s/identity", state);
-    if (access(identity, F_OK) != 0)
+    if (!st_exists(identity))
         code = init_locked(state, name, workspace, result, fault);
-    close(fd);
+    st_fd_close(&fd);
     return code;
 }
 
@@ -199,7 +192,7 @@ int strata_init(const char *dir, const strata_init_options *options, strata_init
     bool dry = ST_HAS(options, dry_run) && options->dry_run;
     char identity[ST_PATH_SIZE + 16];
     snprintf(identity, sizeof identity, "%s/identity", result->state_dir);
-    bool exists = code == ST_OK && access(identity, F_OK) == 0;
+    bool exists = code == ST_OK && st_exists(identity);
     uint64_t workspace = 0;
     struct st_fault warning = {0};
     if (code == ST_OK && st_mount_judge(result->state_dir, !dry, &warning) == ST_MOUNT_UNFIT &&

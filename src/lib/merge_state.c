@@ -22,11 +22,7 @@ void st_lib_keep_waiting(strata *s, uint64_t waiting)
 {
     char path[ST_PATH_SIZE + 16];
     snprintf(path, sizeof path, "%s/waiting", s->log.dir);
-    FILE *f = fopen(path, "we");
-    if (f == NULL)
-        return;
-    fprintf(f, "%" PRIu64 "\n", waiting);
-    fclose(f);
+    (void)st_file_print(path, ST_FILE_OVERWRITE, "%" PRIu64 "\n", waiting);
 }
 
 int st_lib_pending(strata *s, uint64_t *count)

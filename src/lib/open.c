@@ -9,7 +9,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 const char *strata_version(void)
 {
@@ -70,7 +69,8 @@ static enum st_code open_state(strata *s, const char *dir, const strata_options 
         *fault = s->log.fault;
     if (ST_HAS(o, wait_ms) && o->wait_ms != 0)
         s->log.wait_ms = o->wait_ms;
-    s->dir = realpath(start_of(dir), NULL);
+    char real[ST_PATH_SIZE];
+    s->dir = st_real_path(start_of(dir), real) ? strdup(real) : NULL;
     return code;
 }
 
@@ -118,8 +118,7 @@ void strata_close(strata *s)
     st_index_close(s->index);
     if (s->log.env != NULL)
         st_marks_release(s);
-    if (s->slot_fd >= 0)
-        close(s->slot_fd);
+    st_fd_close(&s->slot_fd);
     st_log_close(&s->log);
     st_read_scratch_release(&s->read);
     st_arena_reset(&s->arena);

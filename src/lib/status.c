@@ -1,48 +1,22 @@
 /* status.c - the workspace as a whole: its size, its copies, its checksum. */
 #include "lib/base/handle.h"
 
-#include <dirent.h>
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 
 static uint64_t directory_size(const char *dir, const char *name, int depth)
 {
-    char path[ST_PATH_SIZE];
-    uint64_t sum = 0;
-    if (snprintf(path, sizeof path, "%s/%s", dir, name) >= (int)sizeof path)
-        return 0;
-    DIR *d = opendir(path);
-    if (d == NULL)
-        return 0;
-    struct dirent *e;
-    while ((e = readdir(d)) != NULL) {
-        struct stat st;
-        if (e->d_name[0] == '.' || fstatat(dirfd(d), e->d_name, &st, 0) < 0)
-            continue;
-        if (S_ISREG(st.st_mode))
-            sum += (uint64_t)st.st_size;
-        else if (depth > 0)
-            sum += directory_size(path, e->d_name, depth - 1);
-    }
-    closedir(d);
-    return sum;
+    char path[ST_PATH_SIZE + 16];
+    snprintf(path, sizeof path, "%s/%s", dir, name);
+    return st_tree_measure(path, depth).size;
 }
 
 static uint64_t number_in(const char *dir, const char *name)
 {
-    char path[ST_PATH_SIZE + 16];
-    uint64_t value = 0;
+    char path[ST_PATH_SIZE + 16], text[32];
     snprintf(path, sizeof path, "%s/%s", dir, name);
-    FILE *f = fopen(path, "re");
-    if (f == NULL)
-        return 0;
-    if (fscanf(f, "%" SCNu64, &value) != 1)
-        value = 0;
-    fclose(f);
-    return value;
+    return st_file_head(path, text, sizeof text) > 0 ? strtoull(text, NULL, 10) : 0;
 }
 
 static bool fill_replicas(strata *s, const struct st_state *state, strata_status *out)

@@ -8,7 +8,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 
 struct round {
     strata *s;
@@ -32,13 +31,12 @@ static int sync_fault(struct round *r)
 static bool repository_of(const strata *s, const char *dir, char out[ST_PATH_SIZE])
 {
     char head[ST_PATH_SIZE + 8];
-    struct stat st;
     snprintf(out, ST_PATH_SIZE, "%s", s->log.dir);
     char *slash = strrchr(out, '/');
     if (slash != NULL && strcmp(slash, "/strata") == 0) {
         *slash = '\0';
         snprintf(head, sizeof head, "%s/HEAD", out);
-        if (stat(head, &st) == 0)
+        if (st_exists(head))
             return true;
     }
     return st_find_repository(dir != NULL && dir[0] != '\0' ? dir : ".", out);

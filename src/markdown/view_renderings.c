@@ -6,12 +6,9 @@
 #include "store/system/file_replace.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 static const char magic[] = "strata-rendering 1 ";
 #define HEAD_SIZE (sizeof magic - 1 + 16 + 1)
@@ -189,8 +186,7 @@ static bool decode(struct st_str file, const char *key, const char *hash, struct
 bool st_kept_has(const char *dir, const char *hash)
 {
     char path[ST_PATH_SIZE];
-    struct stat st;
-    return hash[0] != '\0' && path_of(path, dir, hash) && stat(path, &st) == 0;
+    return hash[0] != '\0' && path_of(path, dir, hash) && st_exists(path);
 }
 
 enum st_code st_kept_load(const char *dir, const char *key, const char *hash,
@@ -208,6 +204,6 @@ enum st_code st_kept_load(const char *dir, const char *key, const char *hash,
         code = ST_NOT_FOUND;
     st_buf_release(&text);
     if (code == ST_OK)
-        utimensat(AT_FDCWD, path, NULL, 0); /* used: not among the first to go */
+        st_file_touch(path); /* used: not among the first to go */
     return code == ST_OK || code == ST_NO_MEMORY ? code : ST_NOT_FOUND;
 }

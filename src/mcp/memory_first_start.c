@@ -1,16 +1,13 @@
 /* memory_first_start.c - the file of the reference memory server, taken in once. */
 #include "mcp/memory_service.h"
+#include "store/system/file_io.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 __attribute__((format(printf, 3, 4))) static int fail(strata_error *error, int code,
                                                       const char *format, ...)
@@ -23,40 +20,6 @@ __attribute__((format(printf, 3, 4))) static int fail(strata_error *error, int c
     error->hint[0] = '\0';
     return code;
 }
-
-/* --- which files were taken in ---------------------------------------------------------------- */
-
-/*
- * <state>/memory-files has the path of each, one a line. It is locked while a file is taken in, so
- * that of servers that start together one does it and the others wait, and none serves before it is
- * done.
- */
-static FILE *list_open(strata *s, strata_error *error)
-{
-    char path[PATH_MAX];
-    (void)snprintf(path, sizeof path, "%s/memory-files", strata_state_dir(s));
-    FILE *f = fopen(path, "a+e");
-    if (f != NULL && flock(fileno(f), LOCK_EX) == 0)
-        return f;
-    (void)fail(error, STRATA_IO, "%s: %s", path, strerror(errno));
-    if (f != NULL)
-        (void)fclose(f);
-    return NULL;
-}
-
-static bool list_has(FILE *list, const char *file)
-{
-    char line[PATH_MAX + 1];
-    rewind(list);
-    while (fgets(line, sizeof line, list) != NULL) {
-        line[strcspn(line, "\n")] = '\0';
-        if (strcmp(line, file) == 0)
-            return true;
-    }
-    return false;
-}
-
-/* --- taking it in ----------------------------------------------------------------------------- */
 
 static int write_import(strata *s, struct import *im, strata_error *error)
 {
@@ -78,8 +41,7 @@ static int take_in(strata *s, const char *file, strata_error *error)
     size_t n = 0;
     struct import im;
     import_init(&im);
-    struct stat st;
-    if (stat(file, &st) == 0 && !S_ISREG(st.st_mode)) /* a pipe would block the server */
+    if (!st_is_file(file) && st_exists(file)) /* a pipe would block the server */
         return fail(error, STRATA_INVALID, "%s: not a file", file);
     int code = import_read(&im, file, &bytes, &n);
     if (code != STRATA_OK) {
@@ -97,24 +59,30 @@ static int take_in(strata *s, const char *file, strata_error *error)
     return code;
 }
 
+/*
+ * <state>/memory-files has the path of each, one a line. It is locked while a file is taken in, so
+ * that of servers that start together one does it and the others wait, and none serves before it is
+ * done.
+ */
 int memory_import(strata *s, const char *file, strata_error *error)
 {
-    char path[PATH_MAX];
+    char path[PATH_MAX], list[PATH_MAX];
     /* A name with a newline in it cannot stand in the list; nobody has one. */
-    if (realpath(file, path) == NULL || strchr(path, '\n') != NULL)
+    if (!st_real_path(file, path) || strchr(path, '\n') != NULL)
         return errno == ENOENT ? STRATA_OK
                                : fail(error, STRATA_IO, "%s: %s", file, strerror(errno));
-    FILE *list = list_open(s, error);
-    if (list == NULL)
-        return error->code;
+    (void)snprintf(list, sizeof list, "%s/memory-files", strata_state_dir(s));
+    int lock = st_file_lock(list);
+    if (lock < 0)
+        return fail(error, STRATA_IO, "%s: %s", list, strerror(errno));
 #ifdef ST_DEFECT_MCP_IMPORT_AGAIN
     int code = take_in(s, path, error);
 #else
-    int code = list_has(list, path) ? STRATA_OK : take_in(s, path, error);
+    int code = st_file_has_line(list, path) ? STRATA_OK : take_in(s, path, error);
 #endif
-    if (code == STRATA_OK && !list_has(list, path) &&
-        (fprintf(list, "%s\n", path) < 0 || fflush(list) != 0 || fsync(fileno(list)) != 0))
+    if (code == STRATA_OK && !st_file_has_line(list, path) &&
+        !st_file_print(list, ST_FILE_APPEND | ST_FILE_FLUSH, "%s\n", path))
         code = fail(error, STRATA_IO, "cannot write the list of files that were taken in");
-    (void)fclose(list);
+    st_fd_close(&lock);
     return code;
 }

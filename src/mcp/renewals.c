@@ -5,9 +5,9 @@
  * lapses.
  */
 #include "mcp/session.h"
+#include "store/system/file_io.h"
 
 #include <string.h>
-#include <unistd.h>
 
 bool mcp_can_hold(const struct mcp_session *x)
 {
@@ -27,8 +27,7 @@ static struct mcp_held *find(const struct mcp_session *x, const struct mcp_agent
 
 static void drop(struct mcp_session *x, struct mcp_held *h)
 {
-    if (h->fd >= 0)
-        close(h->fd);
+    st_fd_close(&h->fd);
     *h = x->held[--x->held_count];
 }
 
@@ -38,15 +37,12 @@ void mcp_hold(struct mcp_session *x, struct mcp_agent *a, enum mcp_hold_kind kin
     mcp_let_go(x, a, kind, name); /* of an earlier time */
     if (!mcp_can_hold(x)) {
         /* A claim: it is renewed by the agent's own calls. */
-        if (fd >= 0)
-            close(fd);
+        st_fd_close(&fd);
         return;
     }
     struct mcp_held *h = &x->held[x->held_count++];
 #ifdef ST_DEFECT_MCP_EXECUTOR_CLOSED
-    if (fd >= 0)
-        close(fd);
-    fd = -1;
+    st_fd_close(&fd);
 #endif
     *h = (struct mcp_held){.kind = kind, .agent = a, .token = token, .fd = fd};
     (void)snprintf(h->name, sizeof h->name, "%s", name);

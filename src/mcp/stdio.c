@@ -10,15 +10,13 @@
 #include "mcp/stdio.h"
 
 #include "mcp/jsonrpc.h"
+#include "store/system/this_process.h"
 
 #include <errno.h>
 #include <limits.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 struct stdio {
     struct mcp_server *server;
@@ -42,9 +40,7 @@ static void stop(int signal)
 /* A clock that goes on while the machine sleeps would take a sleeping client for dead. */
 static uint64_t now_ms(void)
 {
-    struct timespec t = {0};
-    (void)clock_gettime(CLOCK_MONOTONIC, &t);
-    return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
+    return st_clock_ms(ST_CLOCK_AWAKE);
 }
 
 /* --- output ----------------------------------------------------------------------------------- */
@@ -74,22 +70,10 @@ static void keep(void *arg, const char *line, size_t n)
     x->out_size += n;
 }
 
-/* Without blocking, and without changing the mode of a descriptor that others may share: if
- * poll() reports room, PIPE_BUF bytes fit. */
-static ssize_t put(const char *p, size_t n)
-{
-    struct pollfd fd = {.fd = STDOUT_FILENO, .events = POLLOUT};
-    if (poll(&fd, 1, 0) <= 0 || (fd.revents & POLLOUT) == 0) {
-        errno = (fd.revents & (POLLERR | POLLNVAL)) != 0 ? EPIPE : EAGAIN;
-        return -1;
-    }
-    return write(STDOUT_FILENO, p, n < PIPE_BUF ? n : PIPE_BUF);
-}
-
 static void drain(struct stdio *x, uint64_t now)
 {
     while (pending(x) > 0 && !x->gone) {
-        ssize_t n = put(x->out + x->written, pending(x));
+        ssize_t n = st_output_try(x->out + x->written, pending(x));
         if (n < 0 && errno == EINTR)
             continue;
         if (n < 0) {
@@ -132,7 +116,7 @@ static void take_bytes(struct stdio *x)
         x->no_memory = true;
         return;
     }
-    ssize_t n = read(STDIN_FILENO, p, room);
+    ssize_t n = st_input_read(p, room);
     if (n > 0)
         mcp_lines_added(&x->in, (size_t)n);
     else if (n == 0 || (errno != EINTR && errno != EAGAIN))
@@ -150,23 +134,17 @@ static int wait_ms_of(const struct stdio *x, uint64_t now)
     return ms >= 0 && (uint64_t)ms < left ? ms : (int)(left < INT_MAX ? left : INT_MAX);
 }
 
-static void turn(struct stdio *x, const sigset_t *unblocked)
+static void turn(struct stdio *x)
 {
     uint64_t now = now_ms();
     bool reads = !x->ended && x->dry;
-    int ms = wait_ms_of(x, now);
-    struct timespec limit = {ms / 1000, ms % 1000 * 1000000L};
-    struct pollfd fds[2] = {
-        {.fd = reads ? STDIN_FILENO : -1, .events = POLLIN},
-        /* Also without anything to write: a closed pipe is reported in any case. */
-        {.fd = STDOUT_FILENO, .events = (short)(pending(x) > 0 ? POLLOUT : 0)},
-    };
-    if (ppoll(fds, 2, ms >= 0 ? &limit : NULL, unblocked) < 0)
+    int events = st_streams_wait(reads, pending(x) > 0, wait_ms_of(x, now));
+    if (events < 0)
         return;
-    if ((fds[1].revents & (POLLERR | POLLHUP | POLLNVAL)) != 0)
+    if ((events & ST_OUTPUT_GONE) != 0)
         x->gone = true;
     drain(x, now_ms());
-    if (reads && fds[0].revents != 0)
+    if ((events & ST_INPUT_READY) != 0)
         take_bytes(x);
     take_lines(x);
     mcp_server_tick(x->server, now_ms());
@@ -178,30 +156,14 @@ static bool stalled(const struct stdio *x)
     return pending(x) > 0 && now_ms() - x->wrote_ms >= x->stall_ms;
 }
 
-/* SIGTERM and its kin end the loop, and only while it waits. */
-static void catch_signals(sigset_t *unblocked)
-{
-    static const int signals[] = {SIGTERM, SIGINT, SIGHUP};
-    struct sigaction action = {.sa_handler = stop};
-    sigset_t blocked;
-    sigemptyset(&blocked);
-    (void)sigprocmask(SIG_SETMASK, NULL, unblocked);
-    for (size_t i = 0; i < sizeof signals / sizeof signals[0]; i++) {
-        (void)sigaction(signals[i], &action, NULL);
-        sigaddset(&blocked, signals[i]);
-        sigdelset(unblocked, signals[i]);
-    }
-    (void)sigprocmask(SIG_BLOCK, &blocked, NULL);
-    (void)signal(SIGPIPE, SIG_IGN);
-}
-
 static int loop(struct stdio *x, strata_error *error)
 {
-    sigset_t unblocked;
-    catch_signals(&unblocked);
+    st_on_end_signals(stop);
+    st_defer_end_signals();
+    st_end_on_closed_pipe(false);
     bool idle = false; /* nothing more can come, and all is written */
     while (!x->gone && !x->no_memory && !stopped && !idle && !stalled(x)) {
-        turn(x, &unblocked);
+        turn(x);
         if (x->ended && x->dry && !x->gone) {
             mcp_server_end(x->server, now_ms());
             drain(x, now_ms());

@@ -3,6 +3,7 @@
  * Text from files and arguments is never put out as it is: control characters are spelled out.
  */
 #include "output/text.h"
+#include "store/system/env.h"
 
 #include <string.h>
 #include <time.h>
@@ -11,9 +12,7 @@
 
 uint64_t out_now_ms(void)
 {
-    struct timespec t = {0};
-    (void)clock_gettime(CLOCK_REALTIME, &t);
-    return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
+    return st_clock_ms(ST_CLOCK_WALL);
 }
 
 /* Not gmtime(3): it reads the time zone file of the machine first. */

@@ -192,7 +192,7 @@ static enum st_code take_away(struct st_collection *k, size_t ref)
         if (code == ST_OK)
             code = st_writer_path(&k->y->fault, path, root, k->laid[i].writer);
         if (code == ST_OK)
-            st_sync_remove(path);
+            st_tree_remove(path);
     }
     return code;
 }

@@ -123,19 +123,12 @@ bool st_sync_is_sent(struct st_sync *y, const char *url)
     char path[ST_PATH_SIZE], should[SENT_SIZE], is[SENT_SIZE] = "";
     if (st_log_tail(y->log, &tail) != ST_OK || !sent_line(y, url, &tail, path, should))
         return false;
-    FILE *f = fopen(path, "re");
-    bool same = f != NULL && fgets(is, sizeof is, f) != NULL && strcmp(is, should) == 0;
-    if (f != NULL)
-        fclose(f);
-    return same;
+    return st_file_head(path, is, sizeof is) > 0 && strcmp(is, should) == 0;
 }
 
 void st_sync_keep_sent(struct st_sync *y, const char *url, const struct st_tail *tail)
 {
     char path[ST_PATH_SIZE], line[SENT_SIZE];
-    FILE *f = sent_line(y, url, tail, path, line) ? fopen(path, "we") : NULL;
-    if (f == NULL)
-        return;
-    (void)fputs(line, f);
-    (void)fclose(f);
+    if (sent_line(y, url, tail, path, line))
+        (void)st_file_write(path, ST_FILE_OVERWRITE, st_str_of(line));
 }

@@ -1,13 +1,11 @@
 /* sync.c - one round of exchange: the lock, the remote, its references and ours. */
+#include "store/system/file_replace.h"
 #include "sync/sync_internal.h"
 
 #include <errno.h>
-#include <ftw.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 /* --- directories ------------------------------------------------------------------------------ */
 
@@ -16,24 +14,13 @@ enum st_code st_sync_path(struct st_sync *y, const char *name, char out[ST_PATH_
     return st_path(&y->fault, out, y->dir, name, NULL);
 }
 
-static int remove_one(const char *path, const struct stat *st, int type, struct FTW *ftw)
-{
-    (void)st, (void)type, (void)ftw;
-    return remove(path) == 0 || errno == ENOENT ? 0 : -1;
-}
-
-void st_sync_remove(const char *path)
-{
-    nftw(path, remove_one, 8, FTW_DEPTH | FTW_PHYS);
-}
-
 enum st_code st_sync_directory(struct st_sync *y, const char *name, char out[ST_PATH_SIZE])
 {
     const struct st_env *env = y->log->env;
     enum st_code code = st_sync_path(y, name, out);
     if (code != ST_OK)
         return code;
-    st_sync_remove(out);
+    st_tree_remove(out);
     int r = env->mkdir(env->ctx, out);
     return r < 0 ? st_fail_system(&y->fault, r, "cannot create %s", out) : ST_OK;
 }
@@ -79,12 +66,11 @@ static enum st_code lock_take(struct st_sync *y)
 /* Git does its work in another directory than ours. */
 static enum st_code absolute(struct st_sync *y)
 {
-    char *path = realpath(y->dir, NULL);
-    bool good = path != NULL && strlen(path) < sizeof y->dir;
-    if (good)
-        strcpy(y->dir, path);
-    free(path);
-    return good ? ST_OK : st_fail_system(&y->fault, -errno, "cannot find %s", y->dir);
+    char path[ST_PATH_SIZE];
+    if (!st_real_path(y->dir, path))
+        return st_fail_system(&y->fault, -errno, "cannot find %s", y->dir);
+    strcpy(y->dir, path);
+    return ST_OK;
 }
 
 enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *git_dir, bool here,
@@ -138,9 +124,9 @@ void st_sync_end(struct st_sync *y)
     char path[ST_PATH_SIZE];
     if (y->lock_fd >= 0) {
         if (y->dir[0] != '\0' && st_sync_path(y, st_sync_stage_name(y), path) == ST_OK)
-            st_sync_remove(path);
+            st_tree_remove(path);
         if (y->dir[0] != '\0' && !y->here && st_sync_path(y, "out", path) == ST_OK)
-            st_sync_remove(path);
+            st_tree_remove(path);
         y->log->env->close(y->log->env->ctx, y->lock_fd);
     }
     y->lock_fd = -1;
@@ -165,9 +151,8 @@ static enum st_code check_text(struct st_sync *y, const char *remote)
 /* An address: where it is a directory here, by its full path. */
 static enum st_code remote_address(struct st_sync *y, const char *remote, char url[ST_REMOTE_SIZE])
 {
-    char *path = realpath(remote, NULL);
-    struct stat st;
-    bool directory = path != NULL && stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+    char path[ST_PATH_SIZE];
+    bool directory = st_real_path(remote, path) && st_is_directory(path);
     const char *address = directory ? path : remote;
     enum st_code code = check_text(y, address);
     if (code == ST_OK && !directory && strchr(address, ':') == NULL) {
@@ -176,12 +161,11 @@ static enum st_code remote_address(struct st_sync *y, const char *remote, char u
         code = st_hint(&y->fault, "`git remote -v` lists the remotes of the clone");
     }
     if (code == ST_OK) {
-        snprintf(y->remote, sizeof y->remote, "%s", address);
-        snprintf(url, ST_REMOTE_SIZE, "%s", address);
+        snprintf(y->remote, sizeof y->remote, "%.*s", ST_REMOTE_SIZE - 1, address);
+        snprintf(url, ST_REMOTE_SIZE, "%.*s", ST_REMOTE_SIZE - 1, address);
         snprintf(y->space, sizeof y->space, ST_REMOTE_PREFIX "url-%016" PRIx64 "/",
                  st_checksum(address, strlen(address)));
     }
-    free(path);
     return code;
 }
 
@@ -208,14 +192,11 @@ enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_R
 
 static enum st_code remotes_read(struct st_log *log, struct st_buf *out, struct st_fault *fault)
 {
-    char path[ST_PATH_SIZE], buf[4096];
-    size_t n;
+    char path[ST_PATH_SIZE];
     enum st_code code = st_path(fault, path, log->dir, "sync", "remotes");
-    FILE *f = code == ST_OK ? fopen(path, "re") : NULL;
-    while (f != NULL && (n = fread(buf, 1, sizeof buf, f)) > 0)
-        st_buf_add(out, buf, n);
-    if (f != NULL)
-        fclose(f);
+    char *text = code == ST_OK ? st_file_read(path, SIZE_MAX, NULL) : NULL;
+    st_buf_add_str(out, st_str_of(text));
+    free(text);
     st_buf_add_char(out, '\0');
     return code == ST_OK && out->failed ? st_fail(fault, ST_NO_MEMORY, "out of memory") : code;
 }
@@ -266,7 +247,7 @@ enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_cons
 {
     struct st_buf text, fresh;
     const char *old;
-    char path[ST_PATH_SIZE], new_path[ST_PATH_SIZE];
+    char path[ST_PATH_SIZE];
     st_buf_init(&text, y->log->alloc);
     st_buf_init(&fresh, y->log->alloc);
     enum st_code code = remotes_read(y->log, &text, &y->fault);
@@ -282,12 +263,7 @@ enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_cons
     if (code == ST_OK)
         code = st_sync_path(y, "remotes", path);
     if (code == ST_OK)
-        code = st_sync_path(y, "remotes.new", new_path);
-    FILE *f = code == ST_OK ? fopen(new_path, "we") : NULL;
-    bool good = f != NULL && fwrite(fresh.p, 1, fresh.n, f) == fresh.n;
-    good = (f == NULL || fclose(f) == 0) && good && rename(new_path, path) == 0;
-    if (code == ST_OK && !good)
-        code = st_fail_system(&y->fault, -errno, "cannot write %s", path);
+        code = st_file_put(y->log->env, path, st_buf_str(&fresh), false, &y->fault);
     st_buf_release(&text);
     st_buf_release(&fresh);
     return code;
@@ -324,16 +300,15 @@ static enum st_code taken_path(struct st_sync *y, const char *end, char out[ST_P
 
 enum st_code st_sync_taken_read(struct st_sync *y)
 {
-    char path[ST_PATH_SIZE], line[ST_OBJECT_ID_SIZE + 1];
+    char path[ST_PATH_SIZE];
     enum st_code code = taken_path(y, "", path);
-    FILE *f = code == ST_OK ? fopen(path, "re") : NULL;
-    while (f != NULL && fgets(line, sizeof line, f) != NULL) {
-        line[strcspn(line, "\n")] = '\0';
+    char *text = code == ST_OK ? st_file_read(path, SIZE_MAX, NULL) : NULL;
+    for (char *rest = text; rest != NULL && *rest != '\0';) {
+        const char *line = strsep(&rest, "\n");
         for (size_t i = 0; i < y->ref_count; i++)
             y->refs[i].taken = y->refs[i].taken || strcmp(y->refs[i].id, line) == 0;
     }
-    if (f != NULL)
-        fclose(f);
+    free(text);
     for (size_t i = 0; i < y->ref_count; i++)
         if (y->refs[i].own)
             y->refs[i].taken = !y->remote_ahead;
@@ -348,17 +323,16 @@ enum st_code st_sync_taken(struct st_sync *y)
         code = taken_path(y, y->here ? ".fetched" : ".new", fresh);
     if (code != ST_OK)
         return code;
-    FILE *f = fopen(fresh, "we");
-    if (f == NULL)
-        return st_fail_system(&y->fault, -errno, "cannot create %s", fresh);
+    struct st_buf ids = {.alloc = y->log->alloc};
     for (size_t i = 0; i < y->ref_count; i++)
-        if (!y->refs[i].own && !y->refs[i].refused)
-            fprintf(f, "%s\n", y->refs[i].taken ? y->refs[i].id : y->refs[i].fetched);
-    bool failed = ferror(f) != 0;
-    failed = fclose(f) != 0 || failed;
-    if (failed || rename(fresh, path) < 0)
-        return st_fail_system(&y->fault, -errno, "cannot write %s", path);
-    return ST_OK;
+        if (!y->refs[i].own && !y->refs[i].refused) {
+            st_buf_add_text(&ids, y->refs[i].taken ? y->refs[i].id : y->refs[i].fetched);
+            st_buf_add_char(&ids, '\n');
+        }
+    bool written = !ids.failed && st_file_write(fresh, ST_FILE_OVERWRITE, st_buf_str(&ids));
+    int r = written ? y->log->env->rename(y->log->env->ctx, fresh, path) : -errno;
+    st_buf_release(&ids);
+    return r == 0 ? ST_OK : st_fail_system(&y->fault, r, "cannot write %s", path);
 }
 
 /* --- what was published --------------------------------------------------------------------- */
@@ -367,11 +341,9 @@ bool st_sync_manifest_known(struct st_sync *y, const char *id, char text[ST_MANI
 {
     char path[ST_PATH_SIZE], have[ST_OBJECT_ID_SIZE + ST_MANIFEST_TEXT_SIZE] = "";
     size_t n = strlen(id);
-    FILE *f = st_sync_path(y, "manifest", path) == ST_OK ? fopen(path, "re") : NULL;
-    if (f == NULL)
-        return false;
-    size_t got = fread(have, 1, sizeof have - 1, f);
-    fclose(f);
+    if (st_sync_path(y, "manifest", path) == ST_OK)
+        (void)st_file_head(path, have, sizeof have);
+    size_t got = strlen(have);
     bool known = n > 0 && got > n + 1 && got - n - 1 < ST_MANIFEST_TEXT_SIZE &&
                  strncmp(have, id, n) == 0 && have[n] == '\n' && have[got - 1] == '\n';
     if (known)
@@ -382,11 +354,8 @@ bool st_sync_manifest_known(struct st_sync *y, const char *id, char text[ST_MANI
 void st_sync_manifest_remember(struct st_sync *y, const char *id, const char *text)
 {
     char path[ST_PATH_SIZE];
-    FILE *f = st_sync_path(y, "manifest", path) == ST_OK ? fopen(path, "we") : NULL;
-    if (f == NULL)
-        return;
-    (void)fprintf(f, "%s\n%s", id, text);
-    (void)fclose(f);
+    if (st_sync_path(y, "manifest", path) == ST_OK)
+        (void)st_file_print(path, ST_FILE_OVERWRITE, "%s\n%s", id, text);
 }
 
 /* --- refusals --------------------------------------------------------------------------------- */

@@ -27,7 +27,6 @@
 enum st_code st_sync_path(struct st_sync *y, const char *name, char out[ST_PATH_SIZE]);
 /* Makes the directory <state>/sync/<name> anew and empty. */
 enum st_code st_sync_directory(struct st_sync *y, const char *name, char out[ST_PATH_SIZE]);
-void st_sync_remove(const char *path);
 /* Where records are laid out: two places, as a sync may wait for its remote meanwhile. */
 static inline const char *st_sync_stage_name(const struct st_sync *y)
 {

@@ -8,25 +8,10 @@
 #include "sync/git.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-static bool is_directory(const char *path)
-{
-    struct stat st;
-    return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
-}
-
-static bool is_file(const char *path)
-{
-    struct stat st;
-    return stat(path, &st) == 0 && S_ISREG(st.st_mode);
-}
 
 static bool join(char out[ST_PATH_SIZE], const char *a, const char *b)
 {
@@ -38,14 +23,8 @@ static bool join(char out[ST_PATH_SIZE], const char *a, const char *b)
 /* The first line of a small file without its newline. */
 static bool read_line(const char *path, char out[ST_PATH_SIZE])
 {
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
+    if (st_file_head(path, out, ST_PATH_SIZE) <= 0)
         return false;
-    ssize_t n = read(fd, out, ST_PATH_SIZE - 1);
-    close(fd);
-    if (n <= 0)
-        return false;
-    out[n] = '\0';
     out[strcspn(out, "\r\n")] = '\0';
     return true;
 }
@@ -59,34 +38,43 @@ static bool common_dir(const char *git_dir, char out[ST_PATH_SIZE])
         return false;
     if (!read_line(path, line))
         return snprintf(out, ST_PATH_SIZE, "%s", git_dir) < ST_PATH_SIZE;
-    return join(joined, git_dir, line) && realpath(joined, out) != NULL;
+    return join(joined, git_dir, line) && st_real_path(joined, out);
 }
 
 /* A bare repository, or somewhere inside a .git directory. */
 static bool is_git_dir(const char *dir)
 {
     char head[ST_PATH_SIZE], objects[ST_PATH_SIZE];
-    return join(head, dir, "HEAD") && join(objects, dir, "objects") && is_file(head) &&
-           is_directory(objects);
+    return join(head, dir, "HEAD") && join(objects, dir, "objects") && st_is_file(head) &&
+           st_is_directory(objects);
 }
 
-static bool git_dir_of(const char *dir, char out[ST_PATH_SIZE])
+/* The git directory of the work tree `dir` itself, before its common directory is looked up. */
+static bool own_git_dir(const char *dir, char out[ST_PATH_SIZE])
 {
     static const char prefix[] = "gitdir: ";
     char path[ST_PATH_SIZE], line[ST_PATH_SIZE];
     if (!join(path, dir, ".git"))
         return false;
-    if (is_directory(path))
-        return common_dir(path, out);
-    if (is_file(path) && read_line(path, line) && strncmp(line, prefix, sizeof prefix - 1) == 0)
-        return join(path, dir, line + sizeof prefix - 1) && common_dir(path, out);
+    if (st_is_directory(path))
+        return snprintf(out, ST_PATH_SIZE, "%s", path) < ST_PATH_SIZE;
+    return st_is_file(path) && read_line(path, line) &&
+           strncmp(line, prefix, sizeof prefix - 1) == 0 &&
+           join(out, dir, line + sizeof prefix - 1);
+}
+
+static bool git_dir_of(const char *dir, char out[ST_PATH_SIZE])
+{
+    char own[ST_PATH_SIZE];
+    if (own_git_dir(dir, own))
+        return common_dir(own, out);
     return is_git_dir(dir) && snprintf(out, ST_PATH_SIZE, "%s", dir) < ST_PATH_SIZE;
 }
 
 static bool has_state(const char *state)
 {
     char path[ST_PATH_SIZE];
-    return join(path, state, "identity") && is_file(path);
+    return join(path, state, "identity") && st_is_file(path);
 }
 
 /* Looks in one directory. *candidate: where the state would be, if this is a repository. */
@@ -107,7 +95,7 @@ enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE
                            struct st_fault *fault)
 {
     char at[PATH_MAX], candidate[ST_PATH_SIZE];
-    if (realpath(dir, at) == NULL)
+    if (!st_real_path(dir, at))
         return st_fail(fault, ST_INVALID, "cannot open the directory '%s': %s", dir,
                        strerror(errno));
     char start[PATH_MAX];
@@ -134,37 +122,17 @@ enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE
 
 /* --- the work tree ------------------------------------------------------------------------------- */
 
-/* The git directory of the work tree `dir` itself, before its common directory is looked up. */
-static bool own_git_dir(const char *dir, char out[ST_PATH_SIZE])
-{
-    static const char prefix[] = "gitdir: ";
-    char path[ST_PATH_SIZE], line[ST_PATH_SIZE];
-    if (!join(path, dir, ".git"))
-        return false;
-    if (is_directory(path))
-        return snprintf(out, ST_PATH_SIZE, "%s", path) < ST_PATH_SIZE;
-    return is_file(path) && read_line(path, line) &&
-           strncmp(line, prefix, sizeof prefix - 1) == 0 &&
-           join(out, dir, line + sizeof prefix - 1);
-}
-
-static bool same_directory(const char *a, const char *b)
-{
-    struct stat x, y;
-    return stat(a, &x) == 0 && stat(b, &y) == 0 && x.st_ino == y.st_ino && x.st_dev == y.st_dev;
-}
-
 /* Where the list of files of the work tree `at` is, if the state is its usual one. */
 static bool usual_home(const char *at, const char *state, char home[ST_PATH_SIZE])
 {
     char path[ST_PATH_SIZE], own[ST_PATH_SIZE], common[ST_PATH_SIZE], theirs[ST_PATH_SIZE];
-    if (join(path, at, ".strata") && same_directory(path, state))
+    if (join(path, at, ".strata") && st_is_same_file(path, state))
         return join(home, state, "views");
     if (!own_git_dir(at, own) || !common_dir(own, common) || !join(theirs, common, "strata") ||
-        !same_directory(theirs, state))
+        !st_is_same_file(theirs, state))
         return false;
-    return same_directory(own, common) ? join(home, state, "views")
-                                       : join(home, own, "strata-views");
+    return st_is_same_file(own, common) ? join(home, state, "views")
+                                        : join(home, own, "strata-views");
 }
 
 /* The same for a state elsewhere: one list for each directory that uses it. */
@@ -178,7 +146,7 @@ enum st_code st_find_tree(const char *dir, const char *state, char root[ST_PATH_
                           char home[ST_PATH_SIZE])
 {
     char at[PATH_MAX], git[ST_PATH_SIZE];
-    if (realpath(dir, at) == NULL)
+    if (!st_real_path(dir, at))
         return ST_NOT_FOUND;
     for (;;) {
         bool tree = own_git_dir(at, git);
@@ -186,11 +154,11 @@ enum st_code st_find_tree(const char *dir, const char *state, char root[ST_PATH_
             return ST_NOT_FOUND;
         if (usual_home(at, state, home))
             return snprintf(root, ST_PATH_SIZE, "%s", at) < ST_PATH_SIZE ? ST_OK : ST_LIMIT;
-        if (tree || (other_home(at, state, home) && is_directory(home)))
+        if (tree || (other_home(at, state, home) && st_is_directory(home)))
             break;
         char *slash = strrchr(at, '/');
         if (slash == NULL || strcmp(at, "/") == 0) {
-            if (realpath(dir, at) == NULL)
+            if (!st_real_path(dir, at))
                 return ST_NOT_FOUND;
             break;
         }
@@ -214,13 +182,13 @@ bool st_find_exclude(const char *root, char out[ST_PATH_SIZE])
     if (!own_git_dir(root, own) || !common_dir(own, common) || !join(info, common, "info") ||
         !join(out, info, "exclude"))
         return false;
-    return is_directory(info) || st_env_posix()->mkdir(NULL, info) == 0;
+    return st_is_directory(info) || st_env_posix()->mkdir(NULL, info) == 0;
 }
 
 bool st_find_repository(const char *dir, char out[ST_PATH_SIZE])
 {
     char at[PATH_MAX];
-    if (realpath(dir, at) == NULL)
+    if (!st_real_path(dir, at))
         return false;
     while (!git_dir_of(at, out)) {
         char *slash = strrchr(at, '/');
@@ -255,7 +223,7 @@ struct st_group st_find_group(const char *state)
     struct st_git git;
     struct st_fault ignored;
     struct st_group own = st_group_of(state), around = st_group_around(state);
-    if (join(up, state, "..") && realpath(up, parent) != NULL && is_git_dir(parent) &&
+    if (join(up, state, "..") && st_real_path(up, parent) && is_git_dir(parent) &&
         st_git_init(&git, st_alloc_libc(), parent, &ignored) == ST_OK &&
         st_git_line(&git, args, value, sizeof value) == ST_OK)
         around.bits = shared_bits(value);

@@ -10,18 +10,8 @@ static char *read_names(const char *state_dir)
 {
     char path[ST_PATH_SIZE + 8];
     snprintf(path, sizeof path, "%s/names", state_dir);
-    FILE *f = fopen(path, "re");
-    char *text = NULL;
-    size_t n = 0, size = 0;
-    if (f != NULL) {
-        n = (size_t)getdelim(&text, &size, '\0', f);
-        fclose(f);
-    }
-    if (f == NULL || n == (size_t)-1) {
-        free(text);
-        return calloc(1, 1);
-    }
-    return text;
+    char *text = st_file_read(path, SIZE_MAX, NULL);
+    return text != NULL ? text : strdup("");
 }
 
 static bool name_in(const char *names, uint64_t replica, char out[ST_AGENT_SIZE_MAX + 1])
@@ -63,11 +53,7 @@ void st_lib_add_name(strata *s, uint64_t replica, const char *name)
         name_in(s->names, replica, known) || st_agent_check(st_str_of(name)) != ST_OK)
         return;
     snprintf(path, sizeof path, "%s/names", s->log.dir);
-    FILE *f = fopen(path, "ae");
-    if (f == NULL)
-        return;
-    fprintf(f, "%016" PRIx64 " %s\n", replica, name);
-    fclose(f);
+    (void)st_file_print(path, ST_FILE_APPEND, "%016" PRIx64 " %s\n", replica, name);
     free(s->names);
     s->names = NULL;
 }

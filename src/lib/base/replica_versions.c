@@ -27,7 +27,6 @@ static size_t line_of(uint64_t epoch, char out[LINE_SIZE])
 
 const struct st_op *st_version_due(strata *s)
 {
-    const struct st_env *env = s->log.env;
     char path[ST_PATH_SIZE], should[LINE_SIZE], is[LINE_SIZE];
     uint64_t epoch = s->log.identity.epoch;
 #ifndef ST_DEFECT_VERSION_REPEATED
@@ -37,11 +36,7 @@ const struct st_op *st_version_due(strata *s)
     size_t n = line_of(epoch, should);
     if (snprintf(path, sizeof path, "%s/version", s->log.dir) >= (int)sizeof path)
         return NULL;
-    int fd = env->open(env->ctx, path, ST_OPEN_READ);
-    bool told = fd >= 0 && env->pread(env->ctx, fd, is, sizeof is, 0) == (ssize_t)n &&
-                memcmp(is, should, n) == 0;
-    if (fd >= 0)
-        env->close(env->ctx, fd);
+    bool told = st_file_head(path, is, sizeof is) == (ssize_t)n && memcmp(is, should, n) == 0;
 #ifdef ST_DEFECT_VERSION_REPEATED
     told = false;
 #endif
@@ -53,15 +48,10 @@ const struct st_op *st_version_due(strata *s)
 static void told_in(strata *s, uint64_t epoch)
 {
     char path[ST_PATH_SIZE], line[LINE_SIZE];
-    FILE *f = NULL;
     s->version_told = epoch;
     (void)line_of(epoch, line);
     if (snprintf(path, sizeof path, "%s/version", s->log.dir) < (int)sizeof path)
-        f = fopen(path, "we");
-    if (f == NULL)
-        return;
-    (void)fputs(line, f);
-    (void)fclose(f);
+        (void)st_file_write(path, ST_FILE_OVERWRITE, st_str_of(line));
 }
 
 void st_version_taken(strata *s, const struct st_intake *in)

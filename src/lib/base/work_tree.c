@@ -1,10 +1,10 @@
 /* work_tree.c - work trees: their roots, and what a path is called from there. */
+#include "store/system/file_io.h"
 #include "strata.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 static bool is_root(const char *dir, size_t n)
 {
@@ -13,14 +13,14 @@ static bool is_root(const char *dir, size_t n)
     bool found = false;
     for (int i = 0; i < 2 && !found; i++) {
         (void)snprintf(probe, sizeof probe, "%.*s/%s", (int)n, dir, marks[i]);
-        found = access(probe, F_OK) == 0;
+        found = st_exists(probe);
     }
     return found;
 }
 
 bool strata_work_tree(const char *dir, char tree[STRATA_PATH_SIZE])
 {
-    if (realpath(dir != NULL ? dir : ".", tree) == NULL)
+    if (!st_real_path(dir != NULL ? dir : ".", tree))
         return false;
     for (size_t n = strlen(tree); n > 0; n--) {
         bool whole = tree[n] == '\0' || tree[n] == '/';
@@ -46,7 +46,7 @@ bool strata_work_tree_of(const char *file, char tree[STRATA_PATH_SIZE], char pat
         while (n > 0 && dir[n - 1] != '/')
             n--;
         dir[n] = '\0';
-        found = realpath(n > 0 ? dir : ".", real) != NULL;
+        found = st_real_path(n > 0 ? dir : ".", real);
     } while (!found && n > 0);
     if (!found || !strata_work_tree(real, tree))
         return false;

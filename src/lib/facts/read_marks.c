@@ -12,11 +12,7 @@
  */
 #include "lib/facts/facts.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #define SETS 1024u
 #define WAYS 4u
@@ -46,18 +42,18 @@ static bool marks_open(strata *s)
         return true;
     char path[ST_PATH_SIZE + 80];
     snprintf(path, sizeof path, "%s/reads", s->log.dir);
-    if (mkdir(path, 0777) < 0 && errno != EEXIST)
+    if (!st_directory_make(path, 0777))
         return false;
     snprintf(path, sizeof path, "%s/reads/%s", s->log.dir, s->agent);
-    s->marks_fd = open(path, O_CREAT | O_RDWR | O_CLOEXEC, 0666);
+    s->marks_fd = s->log.env->open(s->log.env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
     return s->marks_fd >= 0;
 }
 
-static void read_set(int fd, uint64_t hash, struct read_mark set[WAYS])
+static void read_set(strata *s, uint64_t hash, struct read_mark set[WAYS])
 {
     memset(set, 0, WAYS * sizeof *set);
-    off_t at = (off_t)((hash % SETS) * WAYS * sizeof *set);
-    if (pread(fd, set, WAYS * sizeof *set, at) < 0)
+    uint64_t at = (hash % SETS) * WAYS * sizeof *set;
+    if (s->log.env->pread(s->log.env->ctx, s->marks_fd, set, WAYS * sizeof *set, at) < 0)
         memset(set, 0, WAYS * sizeof *set);
 }
 
@@ -81,7 +77,7 @@ void st_mark_get(strata *s, const char *entity, const char *attribute, struct st
     if (!marks_open(s))
         return;
     uint64_t hash = hash_of(entity, attribute);
-    read_set(s->marks_fd, hash, set);
+    read_set(s, hash, set);
     const struct read_mark *p = &set[place_for(set, hash)];
     if (p->hash == hash && p->counter != 0)
         *dot = (struct st_dot){{p->replica, p->epoch}, p->counter};
@@ -93,7 +89,7 @@ void st_mark_set(strata *s, const char *entity, const char *attribute, struct st
     if (!marks_open(s))
         return;
     uint64_t hash = hash_of(entity, attribute);
-    read_set(s->marks_fd, hash, set);
+    read_set(s, hash, set);
     size_t chosen = place_for(set, hash);
     struct read_mark p = {hash, dot.writer.replica, dot.writer.epoch, dot.counter, 0};
     if (memcmp(&p, &set[chosen], offsetof(struct read_mark, turn)) == 0)
@@ -101,15 +97,14 @@ void st_mark_set(strata *s, const char *entity, const char *attribute, struct st
     for (size_t i = 0; i < WAYS; i++)
         if (set[i].turn >= p.turn)
             p.turn = set[i].turn + 1;
-    off_t at = (off_t)(((hash % SETS) * WAYS + chosen) * sizeof p);
-    (void)!pwrite(s->marks_fd, &p, sizeof p, at); /* a mark may be lost */
+    uint64_t at = ((hash % SETS) * WAYS + chosen) * sizeof p;
+    (void)s->log.env->pwrite(s->log.env->ctx, s->marks_fd, &p, sizeof p,
+                             at); /* a mark may be lost */
 }
 
 void st_marks_release(strata *s)
 {
-    if (s->marks_fd >= 0)
-        close(s->marks_fd);
-    s->marks_fd = -1;
+    st_fd_close(&s->marks_fd);
 }
 
 void st_mark_read(strata *s, const strata_attribute *a, const struct st_attribute *from)

@@ -8,48 +8,25 @@
 #include "store/log/log.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 /* One write(2) at the end, flushed. *again: another file is there by now. */
 static enum st_code append_once(strata *s, const char *path, struct st_str text, bool *again,
                                 struct st_fault *fault)
 {
-    struct stat mine, there;
-    struct st_buf line;
-    char last = '\n';
-    int flags = O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW, fd = open(path, flags);
-    bool created = fd < 0 && errno == ENOENT;
-    if (created)
-        fd = open(path, flags | O_CREAT, 0666);
-    if (fd < 0)
+    struct st_appending file;
+    struct st_buf line = {.alloc = st_alloc_libc()};
+    if (!st_appending_open(&file, path))
         return st_fail_system(fault, -errno, "cannot open %s", path);
-    st_buf_init(&line, st_alloc_libc());
-    if (fstat(fd, &mine) == 0 && mine.st_size > 0)
-        (void)!pread(fd, &last, 1, mine.st_size - 1);
-    else if (created)
-        st_group_follow(path);
-    st_line_append(&line, last, text);
+    st_line_append(&line, file.last, text);
     st_point(&s->log, "append.opened");
     enum st_code code = ST_OK;
     if (line.failed)
         code = st_fail(fault, ST_NO_MEMORY, "out of memory");
-    ssize_t n = code == ST_OK ? write(fd, line.p, line.n) : 0;
-    if (code == ST_OK && n >= 0 && (size_t)n < line.n) {
-        /* A full disk: all or nothing, unless somebody has written behind it. */
-        off_t end = lseek(fd, 0, SEEK_END);
-        if (end == mine.st_size + n)
-            (void)!ftruncate(fd, mine.st_size);
-        errno = ENOSPC;
-        n = -1;
-    }
-    if (code == ST_OK && (n < 0 || fdatasync(fd) < 0))
+    else if (!st_appending_write(&file, path, st_buf_str(&line)))
         code = st_fail_system(fault, -errno, "cannot append to %s", path);
-    *again = code == ST_OK &&
-             (stat(path, &there) < 0 || there.st_ino != mine.st_ino || there.st_dev != mine.st_dev);
-    close(fd);
+    *again = file.replaced;
+    st_fd_close(&file.fd);
     st_buf_release(&line);
     return code;
 }

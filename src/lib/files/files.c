@@ -10,16 +10,6 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
-#include <time.h>
-#include <unistd.h>
-
-int64_t st_files_now_ns(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_REALTIME, &t);
-    return (int64_t)t.tv_sec * 1000000000 + t.tv_nsec;
-}
 
 /* --- finding ---------------------------------------------------------------------------------- */
 
@@ -68,8 +58,7 @@ void st_files_close(strata *s)
         return;
     st_file_list_release(&s->files->registry);
     st_watch_close(s->files->watch);
-    if (s->files->lock_fd >= 0)
-        close(s->files->lock_fd);
+    st_fd_close(&s->files->lock_fd);
     free(s->files);
     s->files = NULL;
 }
@@ -155,7 +144,7 @@ int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE])
         return st_lib_fail(s, ST_LIMIT, "the path of %s is too long", relative);
     snprintf(parent, sizeof parent, "%s", out);
     *strrchr(parent, '/') = '\0';
-    if (realpath(parent, real) != NULL && strcmp(real, parent) != 0)
+    if (st_real_path(parent, real) && strcmp(real, parent) != 0)
         return st_lib_fail(s, ST_INVALID,
                            "a symbolic link leads from %s to %s; the file was not touched", parent,
                            real);
@@ -174,13 +163,12 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
     char *slash = strrchr(full, '/');
     char name[NAME_MAX + 1];
     snprintf(name, sizeof name, "%s", slash + 1);
-    struct stat st;
-    if (lstat(full, &st) == 0 && S_ISLNK(st.st_mode) && realpath(full, real) == NULL)
+    if (st_is_link(full) && !st_real_path(full, real))
         return st_lib_fail(s, ST_INVALID, "'%.200s' is a symbolic link that leads nowhere", given);
-    if (realpath(full, real) == NULL) {
+    if (!st_real_path(full, real)) {
         /* Not there yet: its directory has to be. */
         *slash = '\0';
-        if (realpath(slash == full ? "/" : full, real) == NULL) {
+        if (!st_real_path(slash == full ? "/" : full, real)) {
             st_lib_fail(s, ST_INVALID, "cannot find the directory of '%.200s'", given);
             st_lib_hint(s, "make the directory first");
             return ST_INVALID;
@@ -189,7 +177,7 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
         if (used + strlen(name) + 2 > sizeof real || name[0] == '\0')
             return st_lib_fail(s, ST_INVALID, "'%.200s' is no name of a file", given);
         snprintf(real + used, sizeof real - used, "/%s", name);
-    } else if (stat(real, &st) == 0 && !S_ISREG(st.st_mode)) {
+    } else if (!st_is_file(real) && st_exists(real)) {
         return st_lib_fail(s, ST_INVALID, "'%.200s' is no regular file", given);
     }
     size_t root = strlen(f->root);
@@ -317,7 +305,7 @@ static int files_lock(strata *s, uint64_t wait_ms)
 
 static void files_unlock(strata *s)
 {
-    (void)futimens(s->files->lock_fd, NULL); /* for st_files_begin_in_turn() */
+    st_fd_touch(s->files->lock_fd); /* for st_files_begin_in_turn() */
     s->log.env->unlock(s->log.env->ctx, s->files->lock_fd);
 }
 

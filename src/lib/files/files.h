@@ -76,8 +76,6 @@ int st_files_room(strata *s);
 /* Locks a file, opened if *fd is -1 and made if need be; close(2) or unlock ends it. STRATA_TIMEOUT:
  * somebody else has it. */
 int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms);
-/* The real time, as the stamps of files have it. */
-int64_t st_files_now_ns(void);
 
 /* The absolute path of an entry. ST_LIMIT; ST_INVALID: a directory on the way leads elsewhere. */
 int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE]);

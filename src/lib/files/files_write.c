@@ -19,7 +19,7 @@ void st_files_looked(strata *s, struct st_file_entry *e, const struct st_file_st
 {
     e->stamp = *stamp;
     e->content = st_checksum(text.p, text.n);
-    e->looked_ns = st_files_now_ns();
+    e->looked_ns = st_clock_ns(ST_CLOCK_WALL);
     s->files->changed = true;
 }
 

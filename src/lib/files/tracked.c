@@ -286,7 +286,7 @@ static bool is_as_left(strata *s, struct st_file_entry *e)
     bool same = st_files_path(s, e->path, path) == STRATA_OK &&
                 st_file_get(path, ST_FILE_SIZE_MAX, &file, &stamp, &fault) == ST_OK &&
                 st_checksum(file.p, file.n) == e->content;
-    if (same && stamp.ctime_ns + ST_STAMP_GRAIN_NS < st_files_now_ns())
+    if (same && stamp.ctime_ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL))
         st_files_looked(s, e, &stamp, st_buf_str(&file));
     st_buf_release(&file);
     return same;

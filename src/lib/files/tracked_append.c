@@ -9,10 +9,7 @@
 
 #include "markdown/text_edit.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
-#include <unistd.h>
 
 /* Adds the lines behind `last`, or to an empty text. */
 static int record(struct st_tracked *t, const struct st_line_id *last, struct st_str lines)
@@ -67,13 +64,9 @@ static bool add_to_file(const struct st_tracked *t, struct st_str lines, struct 
     size_t size = whole->n;
     st_buf_add_str(whole, lines);
     st_buf_add_char(whole, '\n');
-    int fd = whole->failed ? -1 : open(t->path, O_WRONLY | O_APPEND | O_CLOEXEC | O_NOFOLLOW);
-    bool good = fd >= 0 &&
-                write(fd, whole->p + size, whole->n - size) == (ssize_t)(whole->n - size) &&
-                fdatasync(fd) == 0;
-    if (fd >= 0)
-        close(fd);
-    return good;
+    return !whole->failed &&
+           st_file_write(t->path, ST_FILE_APPEND | ST_FILE_EXISTING | ST_FILE_FLUSH,
+                         (struct st_str){whole->p + size, whole->n - size});
 }
 
 /* *done: the file has the lines, and nothing else has changed. Else it has to be looked at. */

@@ -66,7 +66,7 @@ static void name_old_copies(struct st_tracked *t)
     char mark[ST_PATH_SIZE + 32];
     struct st_fault fault;
     snprintf(mark, sizeof mark, "%s/old-copies-named", t->s->files->home);
-    int64_t ago_ms = (st_files_now_ns() - st_file_mtime_ns(mark)) / 1000000;
+    int64_t ago_ms = (st_clock_ns(ST_CLOCK_WALL) - st_file_mtime_ns(mark)) / 1000000;
     if ((t->now.edits > 0 && ago_ms >= 0 && ago_ms < QUIET_MS) || st_lib_begin(t->s) != STRATA_OK)
         return;
     int code = st_old_copies(t->s, "0.2.0", &names, &count);

@@ -60,7 +60,7 @@ int st_pattern_update(strata *s, struct st_file_entry *e)
     struct matches m = {s, pattern, slash != NULL ? (size_t)(slash - pattern) + 1 : 0, STRATA_OK};
     int64_t ns = directory_ns(s, pattern, dir);
     /* The list may move while it grows: the entry is changed first. */
-    e->looked_ns = ns + ST_STAMP_GRAIN_NS < st_files_now_ns() ? ns : 0;
+    e->looked_ns = ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL) ? ns : 0;
     s->files->changed = true;
     s->log.env->list(s->log.env->ctx, dir, match_one, &m);
     return m.code;

@@ -10,7 +10,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -281,7 +280,7 @@ static void end_run(strata *s, const char *key, int executor)
     strata_operation o;
     struct st_known_operation known = {.run = s->op_run};
     bool mine = s->op_run != 0 && executor == s->op_fd;
-    close(executor);
+    st_fd_close(&executor);
     if (mine || st_operation_look(s, key, &o, &known) == STRATA_OK)
         st_ledger_run_clear(s->ledger, known.run);
     s->op_run = 0;

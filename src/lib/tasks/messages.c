@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 /* --- sending ---------------------------------------------------------------------------------- */
 
@@ -41,7 +40,7 @@ static int agent_known(strata *s, const char *agent, bool *known)
     int code = strata_agent_each(s, visit_agent, &l);
     for (size_t i = 0; i < sizeof notes / sizeof *notes && !l.found; i++) {
         snprintf(path, sizeof path, "%s/%s/%s", s->log.dir, notes[i], agent);
-        l.found = access(path, F_OK) == 0;
+        l.found = st_exists(path);
     }
     if (code == STRATA_NOT_FOUND || code == STRATA_OK)
         code = l.found ? STRATA_OK : strata_events_end(s, &end);

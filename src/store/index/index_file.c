@@ -8,7 +8,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 
 /* In the name of the file, too: releases with different rows may work in one workspace at the same time. */
 #define INDEX_VERSION 7
@@ -116,7 +115,7 @@ static enum st_code database_open(struct st_index *x, const char *path, bool rea
     int result = sqlite3_open_v2(path, &x->db, flags, NULL);
     if (result == SQLITE_CANTOPEN && !read_only) {
         /* SQLite would create it closed to the group. Its other files get the mode of this one. */
-        (void)mknod(path, S_IFREG | 0666, 0);
+        st_file_create(path);
         sqlite3_close(x->db);
         result = sqlite3_open_v2(path, &x->db, flags | SQLITE_OPEN_CREATE, NULL);
     }

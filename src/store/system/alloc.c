@@ -1,12 +1,7 @@
 #include "store/system/alloc.h"
 
-#include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-
-/* A large page on most machines, and from where on it is worth it. Bytes. */
-#define LARGE_SIZE (2u * 1024 * 1024)
 
 static void *libc_resize(void *ctx, void *p, size_t size)
 {
@@ -21,29 +16,6 @@ static void *libc_resize(void *ctx, void *p, size_t size)
 const struct st_alloc *st_alloc_libc(void)
 {
     static const struct st_alloc alloc = {.resize = libc_resize};
-    return &alloc;
-}
-
-static void *large_resize(void *ctx, void *p, size_t size)
-{
-    if (size < LARGE_SIZE || size > SIZE_MAX - LARGE_SIZE)
-        return libc_resize(ctx, p, size);
-    size_t whole = (size + LARGE_SIZE - 1) / LARGE_SIZE * LARGE_SIZE;
-    void *next = aligned_alloc(LARGE_SIZE, whole);
-    if (next == NULL)
-        return NULL;
-    madvise(next, whole, MADV_HUGEPAGE);
-    if (p != NULL) {
-        size_t was = malloc_usable_size(p);
-        memcpy(next, p, was < size ? was : size);
-        free(p);
-    }
-    return next;
-}
-
-const struct st_alloc *st_alloc_large(void)
-{
-    static const struct st_alloc alloc = {.resize = large_resize};
     return &alloc;
 }
 

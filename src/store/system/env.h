@@ -1,7 +1,10 @@
 /*
- * env.h - the one door to the operating system: files, locks, shared memory, clocks, random
- * numbers. Everything in src/store goes through this table, so that a simulator (sim/) can
- * stand behind it, interleave processes, lose unflushed pages and fail any call.
+ * env.h - the operating system: files, locks, shared memory, clocks, random numbers.
+ *
+ * Only this folder calls the system, and only its files env_linux*.c know Linux; tests/system_calls.py checks both.
+ * The logs go through this table, so that a simulator (sim/) can stand behind it, interleave processes, lose
+ * unflushed pages and fail any call. What needs no simulation is a plain function: see file_io.h, process.h and
+ * this_process.h.
  *
  * Functions return 0 or a count on success and a negative errno value on failure.
  */
@@ -94,5 +97,15 @@ struct st_env {
 
 /* The real one. Static, never freed. */
 const struct st_env *st_env_posix(void);
+
+/* The real clocks, for file times, child processes and output. Records and terms use the table. */
+enum st_clock_kind {
+    ST_CLOCK_WALL,  /* since 1970 */
+    ST_CLOCK_BOOT,  /* counts suspend */
+    ST_CLOCK_AWAKE, /* stops during suspend */
+};
+int64_t st_clock_ns(enum st_clock_kind clock);
+uint64_t st_clock_ms(enum st_clock_kind clock);
+void st_sleep_ms(uint64_t ms);
 
 #endif

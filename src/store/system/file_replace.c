@@ -1,12 +1,10 @@
 /* file_replace.c - see file_replace.h. */
 #include "store/system/file_replace.h"
 
-#include "store/system/file_io.h"
 #include "store/system/group_access.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -45,63 +43,21 @@ enum st_code st_file_stamp_get(const char *path, struct st_file_stamp *out, stru
     return regular(path, &st, fault);
 }
 
-int64_t st_file_mtime_ns(const char *path)
+struct st_file_stamp st_file_stamp_follow(const char *path)
 {
     struct stat st;
-    return stat(path, &st) == 0 ? stamp_of(&st).mtime_ns : 0;
+    return stat(path, &st) == 0 ? stamp_of(&st) : (struct st_file_stamp){0};
+}
+
+int64_t st_file_mtime_ns(const char *path)
+{
+    return st_file_stamp_follow(path).mtime_ns;
 }
 
 bool st_file_stamp_equal(const struct st_file_stamp *a, const struct st_file_stamp *b)
 {
     return a->size == b->size && a->inode == b->inode && a->mtime_ns == b->mtime_ns &&
            a->ctime_ns == b->ctime_ns;
-}
-
-static enum st_code read_whole(int fd, const char *path, size_t max, struct st_buf *out,
-                               struct st_fault *fault)
-{
-    size_t start = out->n;
-    for (;;) {
-        if (!st_buf_reserve(out, 65536))
-            return st_fail(fault, ST_NO_MEMORY, "out of memory reading %s", path);
-        ssize_t n = read(fd, out->p + out->n, out->cap - out->n);
-        if (n < 0 && errno == EINTR)
-            continue;
-        if (n < 0)
-            return st_fail_system(fault, -errno, "cannot read %s", path);
-        if (n == 0)
-            return ST_OK;
-        out->n += (size_t)n;
-        if (out->n - start > max)
-            return st_fail(fault, ST_LIMIT, "%s is over the limit of %zu bytes; it was not touched",
-                           path, max);
-    }
-}
-
-/* A lease on reading is refused as long as somebody writes. Should somebody begin to write in the
- * moment that we have it, the signal for us is one that is ignored. */
-static bool is_being_written(const char *path)
-{
-    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
-    if (fd < 0)
-        return false;
-    bool written =
-        fcntl(fd, F_SETSIG, SIGURG) == 0 && fcntl(fd, F_SETLEASE, F_RDLCK) < 0 && errno == EAGAIN;
-    if (!written)
-        (void)fcntl(fd, F_SETLEASE, F_UNLCK);
-    close(fd);
-    return written;
-}
-
-void st_file_await_writers(const struct st_env *env, const char *path)
-{
-#ifndef ST_DEFECT_WRITERS_UNSEEN
-    uint64_t until_ns = env->boot_ns(env->ctx) + ST_WRITER_WAIT_MS * UINT64_C(1000000);
-    while (is_being_written(path) && env->boot_ns(env->ctx) < until_ns)
-        env->sleep_ns(env->ctx, 2000000);
-#else
-    (void)env, (void)path, (void)is_being_written;
-#endif
 }
 
 enum st_code st_file_get(const char *path, size_t max, struct st_buf *out,
@@ -122,10 +78,14 @@ enum st_code st_file_get(const char *path, size_t max, struct st_buf *out,
                        "%s is %llu bytes long, over the limit of %zu; it was not "
                        "touched",
                        path, (unsigned long long)st.st_size, max);
-    if (code == ST_OK && !st_buf_reserve(out, (size_t)st.st_size + 1))
+    size_t start = out->n;
+    if (code == ST_OK && !st_buf_reserve(out, (size_t)st.st_size + 4096))
         code = st_fail(fault, ST_NO_MEMORY, "out of memory reading %s", path);
-    if (code == ST_OK)
-        code = read_whole(fd, path, max, out, fault);
+    if (code == ST_OK && !st_fd_read(fd, max < SIZE_MAX ? max + 1 : max, out))
+        code = st_fail_system(fault, -errno, "cannot read %s", path);
+    if (code == ST_OK && out->n - start > max)
+        code = st_fail(fault, ST_LIMIT, "%s is over the limit of %zu bytes; it was not touched",
+                       path, max);
     if (code == ST_OK && stamp != NULL)
         *stamp = stamp_of(&st);
     close(fd);
@@ -261,4 +221,110 @@ enum st_code st_replace_exchange(const struct st_env *env, const char *path, str
     if (result < 0)
         return st_fail_system(fault, result, "cannot replace %s", path);
     return ST_OK;
+}
+
+/* --- files of the user ------------------------------------------------------------------------ */
+
+static int draft_create(struct st_draft *d)
+{
+    struct stat st;
+    unsigned number;
+    if (getentropy(&number, sizeof number) < 0)
+        return -1;
+    if (snprintf(d->beside, sizeof d->beside, "%s.strata-%08x", d->path, number) >= ST_PATH_SIZE) {
+        errno = ENAMETOOLONG;
+        return -1;
+    }
+    bool there = stat(d->path, &st) == 0;
+    /* The kernel decides the mode of a new file: by the directory's default ACL, or the umask. */
+    int fd = open(d->beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, there ? 0600 : 0666);
+    if (fd >= 0 && there)
+        (void)fchmod(fd, st.st_mode & 07777); /* some file systems have no modes */
+    return fd;
+}
+
+bool st_draft_open(struct st_draft *d, const char *path, bool through)
+{
+    struct stat st;
+    *d = (struct st_draft){.path = path};
+    bool direct = through && lstat(path, &st) == 0 && !S_ISREG(st.st_mode);
+    int fd = direct ? open(path, O_WRONLY | O_TRUNC | O_CLOEXEC) : draft_create(d);
+    if (fd >= 0 && (d->out = fdopen(fd, "w")) == NULL) {
+        st_fd_close(&fd);
+        st_draft_discard(d);
+    }
+    return fd >= 0;
+}
+
+bool st_draft_close(struct st_draft *d, bool flush)
+{
+    bool good = fflush(d->out) == 0 && !ferror(d->out) &&
+                (!flush || d->beside[0] == '\0' || fsync(fileno(d->out)) == 0);
+    good = fclose(d->out) == 0 && good;
+    d->out = NULL;
+    if (!good)
+        st_draft_discard(d);
+    return good;
+}
+
+bool st_draft_write(struct st_draft *d, const char *path, struct st_str text, bool flush)
+{
+    if (!st_draft_open(d, path, false))
+        return false;
+    if (text.n > 0)
+        (void)fwrite(text.p, 1, text.n, d->out);
+    return st_draft_close(d, flush);
+}
+
+bool st_draft_commit(struct st_draft *d)
+{
+    if (d->beside[0] == '\0' || rename(d->beside, d->path) == 0)
+        return true;
+    st_draft_discard(d);
+    return false;
+}
+
+void st_draft_discard(struct st_draft *d)
+{
+    int error = errno;
+    if (d->out != NULL)
+        (void)fclose(d->out);
+    d->out = NULL;
+    (void)unlink(d->beside);
+    errno = error;
+}
+
+bool st_appending_open(struct st_appending *a, const char *path)
+{
+    struct stat st;
+    int flags = O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW, fd = open(path, flags);
+    bool created = fd < 0 && errno == ENOENT;
+    if (created)
+        fd = open(path, flags | O_CREAT, 0666);
+    if (fd < 0 || fstat(fd, &st) < 0) {
+        st_fd_close(&fd);
+        return false;
+    }
+    *a = (struct st_appending){fd, (uint64_t)st.st_size, st.st_ino, st.st_dev, '\n', false};
+    if (st.st_size > 0)
+        (void)!pread(fd, &a->last, 1, st.st_size - 1);
+    else if (created)
+        st_group_follow(path);
+    return true;
+}
+
+bool st_appending_write(struct st_appending *a, const char *path, struct st_str text)
+{
+    struct stat st;
+    ssize_t n = write(a->fd, text.p, text.n);
+    if (n >= 0 && (size_t)n < text.n) {
+        if (lseek(a->fd, 0, SEEK_END) == (off_t)a->size + n)
+            (void)!ftruncate(a->fd, (off_t)a->size);
+        errno = ENOSPC;
+        return false;
+    }
+    if (n < 0 || fdatasync(a->fd) < 0)
+        return false;
+    a->replaced = stat(path, &st) < 0 || st.st_ino != a->inode || st.st_dev != a->device;
+    return true;
 }

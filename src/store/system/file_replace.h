@@ -17,10 +17,9 @@
 #define ST_FILE_REPLACE_H
 
 #include "core/base.h"
-#include "store/system/env.h"
-#include "store/system/fault.h"
+#include "store/system/file_io.h"
 
-#include <sys/types.h>
+#include <stdio.h>
 
 /* Files with views and tracked documents are read whole. Larger ones are no text that people and
  * agents edit. Bytes. */
@@ -34,6 +33,8 @@ struct st_file_stamp {
 
 /* ST_OK, ST_NOT_FOUND, ST_INVALID (a symbolic link, a directory, a device). */
 enum st_code st_file_stamp_get(const char *path, struct st_file_stamp *out, struct st_fault *fault);
+/* The same of whatever the path leads to; all 0 if nothing is there. */
+struct st_file_stamp st_file_stamp_follow(const char *path);
 /* When it was last changed, whatever it is; 0: it is not there. */
 int64_t st_file_mtime_ns(const char *path);
 bool st_file_stamp_equal(const struct st_file_stamp *a, const struct st_file_stamp *b);
@@ -75,5 +76,37 @@ enum st_code st_replace_prepare(const struct st_env *env, const char *path, stru
 /* Exchanges. Then `beside` has what was displaced (nothing when existed is false). */
 enum st_code st_replace_exchange(const struct st_env *env, const char *path, struct st_replace *r,
                                  struct st_fault *fault);
+
+/* --- files of the user: a function that fails sets errno -------------------------------------- */
+
+/* The next version of a file. It lies beside the file under a random name, and has its mode. */
+struct st_draft {
+    const char *path;          /* borrowed */
+    char beside[ST_PATH_SIZE]; /* empty: `out` is the file itself */
+    FILE *out;                 /* NULL: closed */
+};
+
+/* With `through`, a symbolic link, a pipe or a device is written directly. */
+bool st_draft_open(struct st_draft *d, const char *path, bool through);
+/* Closes the stream. A failure discards the draft. */
+bool st_draft_close(struct st_draft *d, bool flush);
+/* Opens, writes and closes. */
+bool st_draft_write(struct st_draft *d, const char *path, struct st_str text, bool flush);
+/* Puts a closed draft in the place of the file. A failure discards the draft. */
+bool st_draft_commit(struct st_draft *d);
+void st_draft_discard(struct st_draft *d);
+
+/* One write at the end of a file that other programs write too. The caller closes `fd`. */
+struct st_appending {
+    int fd;
+    uint64_t size, inode, device;
+    char last;     /* byte of the file; a newline if it is empty */
+    bool replaced; /* after the write, the path led to another file */
+};
+
+/* Creates a missing file. Follows no symbolic link. */
+bool st_appending_open(struct st_appending *a, const char *path);
+/* Flushes. On a full disk it takes its part back, unless another program has written behind it. */
+bool st_appending_write(struct st_appending *a, const char *path, struct st_str text);
 
 #endif

@@ -1,6 +1,6 @@
-#include "cli/child_watchdog.h"
-
-#include "cli/child.h"
+/* env_linux_process.c - the watchdog, and the parts of process.h and this_process.h that need Linux. */
+#include "store/system/process.h"
+#include "store/system/this_process.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -8,8 +8,11 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -19,6 +22,30 @@
 
 /* Between two looks whether a group that was asked to end has done so. Milliseconds. */
 #define LOOK_MS 10
+
+int st_process_end_fd(pid_t id)
+{
+    return (int)syscall(SYS_pidfd_open, id, 0);
+}
+
+void st_process_end_with_parent(void)
+{
+    prctl(PR_SET_PDEATHSIG, SIGTERM);
+}
+
+bool st_program_path(char out[ST_PATH_SIZE])
+{
+    return st_link_read("/proc/self/exe", out);
+}
+
+bool st_input_replace(const char *line)
+{
+    int fd = memfd_create("input", MFD_CLOEXEC);
+    bool good = fd >= 0 && dprintf(fd, "%s\n", line) >= 0 && lseek(fd, 0, SEEK_SET) == 0 &&
+                dup2(fd, STDIN_FILENO) >= 0;
+    st_fd_close(&fd);
+    return good;
+}
 
 /* --- the guardian's side: descriptor 0 comes from the wrapper ---------------------------------- */
 
@@ -45,7 +72,7 @@ static enum told await(int timer, uint64_t *until_ms)
     struct pollfd polls[2] = {{.fd = 0, .events = POLLIN}, {.fd = timer, .events = POLLIN}};
     struct itimerspec at = {.it_value = {.tv_sec = (time_t)(*until_ms / 1000),
                                          .tv_nsec = (long)(*until_ms % 1000) * 1000000}};
-    uint64_t now = child_now_ms();
+    uint64_t now = st_clock_ms(ST_CLOCK_BOOT);
     if (now >= *until_ms)
         return TOLD_NOTHING;
     uint64_t left = *until_ms - now;
@@ -64,7 +91,7 @@ static void end_group(pid_t group, uint64_t kill_ms, bool orphan)
     uint64_t ignored;
     kill(-group, SIGTERM);
     kill(-group, SIGCONT); /* what is stopped does not hear */
-    while (child_now_ms() < kill_ms && lives(group)) {
+    while (st_clock_ms(ST_CLOCK_BOOT) < kill_ms && lives(group)) {
         struct pollfd p = {.fd = orphan ? -1 : 0, .events = POLLIN};
         if (poll(&p, 1, LOOK_MS) <= 0)
             continue;
@@ -92,27 +119,23 @@ static void watch(pid_t group, uint64_t until_ms, uint64_t grace_ms)
     return;
 #endif
 #ifdef ST_DEFECT_GUARD_FORGETS_WRAPPER
-    while (child_now_ms() < until_ms) {
+    while (st_clock_ms(ST_CLOCK_BOOT) < until_ms) {
         sleep(told == TOLD_DEATH); /* as if it were still there */
 #else
-    while (told != TOLD_DEATH && child_now_ms() < until_ms) {
+    while (told != TOLD_DEATH && st_clock_ms(ST_CLOCK_BOOT) < until_ms) {
 #endif
         told = await(timer, &until_ms);
         if (told == TOLD_OVER)
             return;
     }
-    uint64_t kill_ms = child_now_ms() + CHILD_GRACE_MS;
+    uint64_t kill_ms = st_clock_ms(ST_CLOCK_BOOT) + ST_COMMAND_GRACE_MS;
     end_group(group, kill_ms < until_ms + grace_ms ? kill_ms : until_ms + grace_ms,
               told == TOLD_DEATH);
 }
 
 static void become(int from, pid_t group, uint64_t until_ms, uint64_t grace_ms)
 {
-    struct sigaction action = {.sa_handler = SIG_DFL};
-    sigemptyset(&action.sa_mask);
-    sigaction(SIGTERM, &action, NULL);
-    sigaction(SIGINT, &action, NULL);
-    sigaction(SIGHUP, &action, NULL);
+    st_on_end_signals(NULL);
     setsid();
     prctl(PR_SET_NAME, "strata-guardian");
     /* Nothing of the wrapper's is kept open: not its output, and no run file. */
@@ -125,39 +148,38 @@ static void become(int from, pid_t group, uint64_t until_ms, uint64_t grace_ms)
 
 /* --- the wrapper's side ----------------------------------------------------------------------- */
 
-int guard_start(struct guard *g, pid_t group, uint64_t until_ms, uint64_t grace_ms)
+bool st_watchdog_start(struct st_watchdog *g, pid_t group)
 {
     int fds[2];
     if (pipe2(fds, O_CLOEXEC) < 0)
-        return -1;
+        return false;
     g->pid = fork();
     if (g->pid == 0) {
         close(fds[1]);
-        become(fds[0], group, until_ms, grace_ms);
+        become(fds[0], group, g->until_ms, g->grace_ms);
     }
     close(fds[0]);
     g->fd = fds[1];
-    if (g->pid > 0)
-        return 0;
-    int error = errno;
-    close(fds[1]);
-    errno = error;
-    return -1;
+    if (g->pid < 0)
+        st_fd_close(&g->fd);
+    return g->pid > 0;
 }
 
-static void tell(struct guard *g, uint64_t value)
+static void tell(struct st_watchdog *g, uint64_t value)
 {
     /* A guardian that was killed: SIGPIPE is ignored here, and the wrapper does what it can. */
     while (write(g->fd, &value, sizeof value) < 0 && errno == EINTR)
         ;
 }
 
-void guard_extend(struct guard *g, uint64_t until_ms)
+void st_watchdog_extend(struct st_watchdog *g, uint64_t until_ms)
 {
-    tell(g, until_ms);
+    if (until_ms != g->until_ms)
+        tell(g, until_ms);
+    g->until_ms = until_ms;
 }
 
-void guard_end(struct guard *g)
+void st_watchdog_end(struct st_watchdog *g)
 {
     tell(g, OVER);
     close(g->fd);

@@ -1,6 +1,6 @@
-/* env_machine.h - the members of struct st_env that tell which boot and which disk this is. See env.h. */
-#ifndef ST_ENV_MACHINE_H
-#define ST_ENV_MACHINE_H
+/* env_linux_machine.h - the members of struct st_env that tell which boot and which disk this is. See env.h. */
+#ifndef ST_ENV_LINUX_MACHINE_H
+#define ST_ENV_LINUX_MACHINE_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,4 +1,4 @@
-/* mount_check.c - see mount_check.h. */
+/* env_linux_mount.c - see mount_check.h. */
 #include "store/system/mount_check.h"
 
 #include "store/system/file_io.h"

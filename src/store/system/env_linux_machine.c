@@ -1,5 +1,6 @@
-/* env_machine.c - which boot and which disk this is, on Linux. */
-#include "store/system/env_machine.h"
+/* env_linux_machine.c - which boot and which disk this is, on Linux. */
+#include "store/system/env_linux_machine.h"
+#include "store/system/file_io.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -9,33 +10,13 @@
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
-#include <time.h>
 #include <unistd.h>
-
-/* Reads a small file as a string. Returns its length, or a negative errno value. */
-static ssize_t read_text(const char *path, char *out, size_t size)
-{
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    ssize_t n = fd >= 0 ? read(fd, out, size - 1) : -1;
-    int error = errno;
-    if (fd >= 0)
-        close(fd);
-    out[n > 0 ? n : 0] = '\0';
-    return n < 0 ? -error : n;
-}
-
-static int64_t clock_us(clockid_t clock)
-{
-    struct timespec t;
-    clock_gettime(clock, &t);
-    return (int64_t)t.tv_sec * 1000000 + t.tv_nsec / 1000;
-}
 
 /* What this time name space adds to CLOCK_BOOTTIME; see time_namespaces(7). */
 static int64_t name_space_offset_us(void)
 {
     char text[128];
-    (void)read_text("/proc/self/timens_offsets", text, sizeof text);
+    (void)st_file_head("/proc/self/timens_offsets", text, sizeof text);
     char *at = strstr(text, "boottime");
     if (at == NULL)
         return 0;
@@ -49,7 +30,8 @@ uint64_t st_machine_boot_time_us(void *ctx)
     /* A pause between the two readings makes their difference larger: the smallest is right. */
     int64_t least = INT64_MAX;
     for (int i = 0; i < 4; i++) {
-        int64_t up = clock_us(CLOCK_BOOTTIME), at = clock_us(CLOCK_REALTIME) - up;
+        int64_t up = st_clock_ns(ST_CLOCK_BOOT) / 1000;
+        int64_t at = st_clock_ns(ST_CLOCK_WALL) / 1000 - up;
         least = at < least ? at : least;
     }
     least += name_space_offset_us();
@@ -68,9 +50,9 @@ int st_machine_boot_id(void *ctx, uint8_t out[16])
 {
     (void)ctx;
     char text[64];
-    ssize_t n = read_text("/proc/sys/kernel/random/boot_id", text, sizeof text);
+    ssize_t n = st_file_head("/proc/sys/kernel/random/boot_id", text, sizeof text);
     if (n < 0)
-        return (int)n;
+        return -errno;
     size_t digits = 0;
     memset(out, 0, 16);
     for (ssize_t i = 0; i < n && digits < 32; i++) {

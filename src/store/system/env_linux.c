@@ -1,7 +1,8 @@
-/* env_posix.c - the operating system as struct st_env: Linux system calls. */
+/* env_linux.c - the operating system as struct st_env: Linux system calls. */
 #include "store/system/env.h"
 
-#include "store/system/env_machine.h"
+#include "store/system/env_linux_machine.h"
+#include "store/system/file_io.h"
 #include "store/system/group_access.h"
 
 #include <dirent.h>
@@ -48,6 +49,11 @@ static int posix_open(void *ctx, const char *path, int flags)
     return result(fd);
 }
 
+void st_file_create(const char *path)
+{
+    (void)mknod(path, S_IFREG | 0666, 0);
+}
+
 static int posix_close(void *ctx, int fd)
 {
     (void)ctx;
@@ -87,10 +93,11 @@ static int posix_ftruncate(void *ctx, int fd, uint64_t size)
     return result(ftruncate(fd, (off_t)size));
 }
 
-static int info_of(int dirfd, const char *path, int flags, struct st_file_info *out)
+static int posix_look(void *ctx, const char *path, struct st_file_info *out)
 {
+    (void)ctx;
     struct statx sx;
-    if (statx(dirfd, path, flags, STATX_BASIC_STATS | STATX_BTIME, &sx) < 0)
+    if (statx(AT_FDCWD, path, 0, STATX_BASIC_STATS | STATX_BTIME, &sx) < 0)
         return -errno;
     *out = (struct st_file_info){
         .size = sx.stx_size,
@@ -120,16 +127,9 @@ static int posix_fstat(void *ctx, int fd, struct st_file_info *out)
     return 0;
 }
 
-static int posix_look(void *ctx, const char *path, struct st_file_info *out)
-{
-    (void)ctx;
-    return info_of(AT_FDCWD, path, 0, out);
-}
-
 static int posix_stat(void *ctx, const char *path, struct st_file_info *out)
 {
-    (void)ctx;
-    int r = info_of(AT_FDCWD, path, 0, out);
+    int r = posix_look(ctx, path, out);
     if (r < 0)
         return r;
     struct statfs fs;
@@ -260,26 +260,40 @@ static void posix_futex_wake_all(void *ctx, uint32_t *word)
     syscall(SYS_futex, word, FUTEX_WAKE, INT_MAX, NULL, NULL, 0);
 }
 
-static uint64_t clock_ns(clockid_t clock)
+int64_t st_clock_ns(enum st_clock_kind clock)
 {
+    static const clockid_t ids[] = {CLOCK_REALTIME, CLOCK_BOOTTIME, CLOCK_MONOTONIC};
     struct timespec t;
-    clock_gettime(clock, &t);
-    return (uint64_t)t.tv_sec * NS_PER_S + (uint64_t)t.tv_nsec;
+    clock_gettime(ids[clock], &t);
+    return (int64_t)t.tv_sec * NS_PER_S + t.tv_nsec;
+}
+
+uint64_t st_clock_ms(enum st_clock_kind clock)
+{
+#ifdef ST_DEFECT_WRAPPER_CLOCK_STOPS
+    clock = clock == ST_CLOCK_BOOT ? ST_CLOCK_AWAKE : clock;
+#endif
+    return (uint64_t)st_clock_ns(clock) / ST_NS_PER_MS;
+}
+
+void st_sleep_ms(uint64_t ms)
+{
+    nanosleep(&(struct timespec){(time_t)(ms / 1000), (long)(ms % 1000) * 1000000}, NULL);
 }
 
 static uint64_t posix_wall_ms(void *ctx)
 {
     (void)ctx;
-    return clock_ns(CLOCK_REALTIME) / 1000000;
+    return st_clock_ms(ST_CLOCK_WALL);
 }
 
 static uint64_t posix_boot_ns(void *ctx)
 {
     (void)ctx;
 #ifdef ST_DEFECT_CLOCK_STOPS
-    return clock_ns(CLOCK_MONOTONIC);
+    return (uint64_t)st_clock_ns(ST_CLOCK_AWAKE);
 #endif
-    return clock_ns(CLOCK_BOOTTIME);
+    return (uint64_t)st_clock_ns(ST_CLOCK_BOOT);
 }
 
 static void posix_sleep_ns(void *ctx, uint64_t ns)

@@ -1,4 +1,4 @@
-/* group_access.c - see group_access.h. */
+/* env_linux_group.c - see group_access.h. */
 #include "store/system/group_access.h"
 
 #include <dirent.h>

@@ -1,0 +1,263 @@
+/* process.c - see process.h. */
+#include "store/system/process.h"
+
+#include "store/system/file_io.h"
+#include "store/system/this_process.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* How often to look whether the process has ended, where the kernel cannot tell. Milliseconds. */
+#define LOOK_MS 2
+
+/* The channels to a new process. REPORT carries the errno of a failed execution. GO carries one byte when the
+ * watchdog runs. */
+enum { IN, OUT, ERR, REPORT, GO, CHANNELS };
+enum { OURS, THEIRS };
+enum { END = 3 }; /* in st_process.fds */
+
+static volatile sig_atomic_t forwarded, command_group;
+
+static void forward(int number)
+{
+    forwarded = number;
+    if (command_group > 0)
+        kill(-(pid_t)command_group, number);
+}
+
+/* --- starting --------------------------------------------------------------------------------- */
+
+static size_t count_of(const char *const *list)
+{
+    size_t n = 0;
+    while (list != NULL && list[n] != NULL)
+        n++;
+    return n;
+}
+
+static bool names(const char *const *list, const char *variable)
+{
+    for (; list != NULL && *list != NULL; list++) {
+        size_t n = strcspn(*list, "=");
+        if (strncmp(variable, *list, n) == 0 && variable[n] == '=')
+            return true;
+    }
+    return false;
+}
+
+/* The caller frees the list; the strings are borrowed. NULL: out of memory. */
+static const char **environment_of(const char *const *const changes[2])
+{
+    size_t n = 0, count = count_of((const char *const *)environ);
+    const char **list =
+        calloc(count + count_of(changes[0]) + count_of(changes[1]) + 1, sizeof *list);
+    if (list == NULL)
+        return NULL;
+    for (size_t i = 0; i < count; i++)
+        if (!names(changes[0], environ[i]) && !names(changes[1], environ[i]))
+            list[n++] = environ[i];
+    for (size_t i = 0; i < 2; i++)
+        for (const char *const *e = changes[i]; e != NULL && *e != NULL; e++)
+            if (strchr(*e, '=') != NULL)
+                list[n++] = *e;
+    return list;
+}
+
+/* Sockets where we write: a process that has ended then raises no SIGPIPE. */
+static bool channels_open(const struct st_process *p, int ends[CHANNELS][2])
+{
+    const int type = SOCK_STREAM | SOCK_CLOEXEC;
+    if (p->take != NULL && (pipe2(ends[OUT], O_CLOEXEC) < 0 || pipe2(ends[ERR], O_CLOEXEC) < 0))
+        return false;
+    if (p->watchdog != NULL && socketpair(AF_UNIX, type, 0, ends[GO]) < 0)
+        return false;
+    if (p->kind == ST_PROCESS_DETACHED)
+        return socketpair(AF_UNIX, type, 0, ends[IN]) == 0;
+    return pipe2(ends[REPORT], O_CLOEXEC) == 0;
+}
+
+/* In the child: only what may be called between fork and exec. */
+static void become(const struct st_process *p, const char **env, int ends[CHANNELS][2],
+                   pid_t parent)
+{
+    char go;
+    if (p->watchdog != NULL && (close(ends[GO][OURS]) < 0 || read(ends[GO][THEIRS], &go, 1) != 1))
+        _exit(127);
+    signal(SIGPIPE, SIG_DFL);
+    if (p->kind == ST_PROCESS_DETACHED) {
+        sigset_t none;
+        sigemptyset(&none);
+        sigprocmask(SIG_SETMASK, &none, NULL);
+        setsid();
+        st_process_end_with_parent();
+        if (getppid() != parent)
+            _exit(127);
+    } else if (p->kind == ST_PROCESS_COMMAND) {
+        st_on_end_signals(NULL);
+        setpgid(0, 0);
+        if (isatty(IN))
+            ends[IN][THEIRS] = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    }
+    bool ready = p->dir == NULL || chdir(p->dir) == 0;
+    for (int i = IN; ready && i <= ERR; i++)
+        ready = ends[i][THEIRS] < 0 || dup2(ends[i][THEIRS], i) == i;
+    if (p->inherit_fd > 0)
+        fcntl(p->inherit_fd, F_SETFD, 0);
+    environ = (char **)(uintptr_t)env;
+    if (ready)
+        execvp(p->argv[0], (char *const *)(uintptr_t)p->argv);
+    if (ends[REPORT][THEIRS] >= 0)
+        (void)!write(ends[REPORT][THEIRS], &errno, sizeof errno);
+    _exit(127);
+}
+
+/* A command with a term begins only when its watchdog runs. */
+static bool command_begin(struct st_process *p, int *go)
+{
+    setpgid(p->id, p->id);
+    if (p->watchdog != NULL && !st_watchdog_start(p->watchdog, p->id)) {
+        st_fd_close(go);
+        waitpid(p->id, NULL, 0);
+        return false;
+    }
+    if (p->watchdog != NULL)
+        (void)send(*go, "g", 1, MSG_NOSIGNAL);
+    command_group = (sig_atomic_t)p->id;
+    st_on_end_signals(forward);
+    return true;
+}
+
+bool st_process_start(struct st_process *p)
+{
+    int ends[CHANNELS][2];
+    memset(ends, -1, sizeof ends);
+    if (p->kind == ST_PROCESS_COMMAND) {
+        signal(SIGPIPE, SIG_IGN);
+        signal(SIGCHLD, SIG_DFL); /* if it is ignored, the kernel drops the status */
+        fflush(NULL);
+    }
+    const char **env = environment_of(p->environment);
+    pid_t parent = getpid();
+    p->id = env != NULL && channels_open(p, ends) ? fork() : -1;
+    if (p->id == 0)
+        become(p, env, ends, parent);
+    free(env);
+    for (int i = 0; i < CHANNELS; i++)
+        st_fd_close(&ends[i][THEIRS]);
+    bool good = p->id > 0 && (p->kind != ST_PROCESS_COMMAND || command_begin(p, &ends[GO][OURS]));
+    st_fd_close(&ends[GO][OURS]);
+    int report = good ? ends[REPORT][OURS] : -1;
+    while (report >= 0 && read(report, &p->error, sizeof p->error) < 0 && errno == EINTR)
+        ;
+    st_fd_close(&ends[REPORT][OURS]);
+    for (int i = IN; i <= ERR; i++) {
+        p->fds[i] = ends[i][OURS];
+        if (!good)
+            st_fd_close(&p->fds[i]);
+    }
+    p->fds[END] = good ? st_process_end_fd(p->id) : -1;
+    return good;
+}
+
+/* --- running ---------------------------------------------------------------------------------- */
+
+static void feed(struct st_process *p)
+{
+    ssize_t n =
+        p->input.n > 0 ? send(p->fds[IN], p->input.p, p->input.n, MSG_NOSIGNAL | MSG_DONTWAIT) : 0;
+    if (n > 0)
+        p->input = (struct st_str){p->input.p + n, p->input.n - (size_t)n};
+    /* If it wants no more, its status says why. */
+    if (p->input.n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR))
+        st_fd_close(&p->fds[IN]);
+}
+
+/* Reads once, and returns the bytes. A command's go in small pieces: a slow reader of ours delays renewals. */
+static int pump(struct st_process *p, int stream)
+{
+    char buf[65536];
+    ssize_t n = read(p->fds[stream], buf, p->kind == ST_PROCESS_COMMAND ? 8192 : sizeof buf);
+    if (n > 0)
+        p->take(p->arg, stream, (struct st_str){buf, (size_t)n});
+    else if (n == 0 || errno != EINTR)
+        st_fd_close(&p->fds[stream]);
+    return n > 0 ? (int)n : 0;
+}
+
+bool st_process_ended(struct st_process *p)
+{
+    int status;
+    if (p->ended)
+        return true;
+    pid_t id = waitpid(p->id, &status, WNOHANG);
+    p->ended = id != 0;
+    if (id < 0) {
+        p->status = 127; /* other code has waited for our child, so its status is lost */
+    } else if (id > 0) {
+        p->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+        p->status = p->signal != 0 ? 128 + p->signal : WEXITSTATUS(status);
+    }
+    return p->ended;
+}
+
+void st_process_step(struct st_process *p, int ms)
+{
+    struct pollfd polls[END + 1];
+    for (int i = IN; i <= END; i++)
+        polls[i] = (struct pollfd){.fd = p->fds[i], .events = i == IN ? POLLOUT : POLLIN};
+    poll(polls, END + 1, p->fds[END] >= 0 ? ms : LOOK_MS);
+    if (polls[IN].revents != 0)
+        feed(p);
+    for (int i = OUT; i <= ERR; i++)
+        if (polls[i].revents != 0)
+            pump(p, i);
+}
+
+void st_process_stop(const struct st_process *p, bool force)
+{
+    if (!p->ended)
+        kill(-p->id, force ? SIGKILL : SIGTERM);
+}
+
+/* What is in the pipe, and no more: a descendant may go on filling it. */
+static void drain(struct st_process *p, int stream)
+{
+    int left = 0;
+    if (p->fds[stream] >= 0 && ioctl(p->fds[stream], FIONREAD, &left) == 0)
+        while (left > 0 && st_fd_wait(p->fds[stream], 0) > 0)
+            left -= pump(p, stream);
+}
+
+void st_process_finish(struct st_process *p)
+{
+    while (!st_process_ended(p))
+        st_process_step(p, -1);
+    drain(p, OUT);
+    drain(p, ERR);
+    for (int i = IN; i <= END; i++)
+        st_fd_close(&p->fds[i]);
+    if (p->watchdog != NULL)
+        st_watchdog_end(p->watchdog);
+    if (p->kind == ST_PROCESS_COMMAND) {
+        command_group = 0;
+        st_on_end_signals(NULL);
+        p->forwarded = forwarded;
+        forwarded = 0;
+    }
+}
+
+int st_process_run(struct st_process *p)
+{
+    if (!st_process_start(p))
+        return -1;
+    st_process_finish(p);
+    return p->error == 0 ? p->status : -1;
+}

@@ -1,0 +1,60 @@
+/* process.h - running a program, given as an array of arguments, and collecting what it prints. */
+#ifndef ST_PROCESS_H
+#define ST_PROCESS_H
+
+#include "core/base.h"
+#include "store/system/watchdog.h"
+
+enum st_process_kind {
+    /* Shares our process group and standard input. */
+    ST_PROCESS_PLAIN,
+    /* Has its own session, so it cannot ask on the terminal. Reads `input`. Gets SIGTERM if we die. If it cannot be
+     * executed, its status is 127. */
+    ST_PROCESS_DETACHED,
+    /* A user's command. Has its own process group, and our standard input unless that is a terminal. Gets the
+     * signals that ask us to end. Only one runs at a time. */
+    ST_PROCESS_COMMAND,
+};
+
+struct st_process {
+    /* in; all borrowed, and lists end with NULL */
+    enum st_process_kind kind;
+    const char *const *argv;
+    const char *const *environment[2]; /* up to two lists: NAME=VALUE sets, NAME removes */
+    const char *dir;                   /* NULL: here */
+    struct st_str input;
+    int inherit_fd; /* if above 0, it stays open in the program */
+    /* Gets standard output (stream 1) and error (2) as they come. NULL: the program writes to ours. */
+    void (*take)(void *arg, int stream, struct st_str bytes);
+    void *arg;
+    struct st_watchdog *watchdog; /* starts before the program does; NULL: none */
+    /* out */
+    int error;     /* errno, if the program could not be executed */
+    int status;    /* exit status, or 128 + signal */
+    int signal;    /* that killed it; 0: none */
+    int forwarded; /* the last signal that it got through us; 0: none */
+    /* private */
+    pid_t id;
+    bool ended;
+    int fds[4]; /* our ends of its three streams, and st_process_end_fd(); -1: closed */
+};
+
+/* False with errno: there is no new process. */
+bool st_process_start(struct st_process *p);
+/* Waits at most `ms` for input, output or the end of the process. Passes input and output on. */
+void st_process_step(struct st_process *p, int ms);
+bool st_process_ended(struct st_process *p);
+/* Asks its process group to end, or kills it. Not for ST_PROCESS_PLAIN. */
+void st_process_stop(const struct st_process *p, bool force);
+/* Waits for its end and releases it. Does not wait for descendants that keep its streams open. */
+void st_process_finish(struct st_process *p);
+/* Starts and finishes. Returns the status, or -1 if the program could not be run. */
+int st_process_run(struct st_process *p);
+
+/* --- what each system has to provide ---------------------------------------------------------- */
+
+/* A descriptor that becomes readable when the process ends; -1 if the kernel has none. */
+int st_process_end_fd(pid_t id);
+void st_process_end_with_parent(void);
+
+#endif

@@ -1,0 +1,147 @@
+/* this_process.c - see this_process.h. */
+#include "store/system/this_process.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <pwd.h>
+#include <signal.h>
+#include <unistd.h>
+
+/* The process may hold a lock, so this is well below the 10 s that others wait for one. Seconds. */
+#define BUS_WAIT_S   3
+#define BUS_RETRY_MS 50
+
+static const int end_signals[] = {SIGINT, SIGTERM, SIGHUP};
+#define END_SIGNALS (sizeof end_signals / sizeof end_signals[0])
+static sigset_t blocked_in_wait;
+
+const char *st_user_name(void)
+{
+    const struct passwd *user = getpwuid(getuid());
+    return user != NULL ? user->pw_name : NULL;
+}
+
+void st_host_name(char *out, size_t size)
+{
+    memset(out, 0, size);
+    gethostname(out, size - 1);
+}
+
+/* --- standard streams ------------------------------------------------------------------------- */
+
+/* A descriptor 0, 1 or 2 that a caller left closed would be the next file that is opened: an answer
+ * would then be written into the state. Standard output is made one that cannot be written to, as a closed
+ * one: an answer that goes nowhere was not given. */
+void st_streams_open(void)
+{
+    int fd = open("/dev/null", O_RDWR);
+    while (fd >= 0 && fd <= STDERR_FILENO) {
+#ifndef ST_DEFECT_CLOSED_OUTPUT_READS
+        if (fd == STDOUT_FILENO) {
+            close(fd);
+            (void)open("/dev/null", O_RDONLY);
+        }
+#endif
+        fd = open("/dev/null", O_RDWR);
+    }
+    if (fd >= 0)
+        close(fd);
+}
+
+bool st_is_terminal(FILE *stream)
+{
+    return isatty(fileno(stream));
+}
+
+ssize_t st_input_read(void *out, size_t size)
+{
+    return read(STDIN_FILENO, out, size);
+}
+
+/* Without blocking, and without changing the mode of a descriptor that others may share: if
+ * poll() reports room, PIPE_BUF bytes fit. */
+ssize_t st_output_try(const char *p, size_t n)
+{
+    struct pollfd fd = {.fd = STDOUT_FILENO, .events = POLLOUT};
+    if (poll(&fd, 1, 0) <= 0 || (fd.revents & POLLOUT) == 0) {
+        errno = (fd.revents & (POLLERR | POLLNVAL)) != 0 ? EPIPE : EAGAIN;
+        return -1;
+    }
+    return write(STDOUT_FILENO, p, n < PIPE_BUF ? n : PIPE_BUF);
+}
+
+int st_streams_wait(bool reads, bool writes, int ms)
+{
+    struct timespec limit = {ms / 1000, ms % 1000 * 1000000L};
+    struct pollfd fds[2] = {
+        {.fd = reads ? STDIN_FILENO : -1, .events = POLLIN},
+        /* Also without anything to write: a closed pipe is reported in any case. */
+        {.fd = STDOUT_FILENO, .events = (short)(writes ? POLLOUT : 0)},
+    };
+    if (ppoll(fds, 2, ms >= 0 ? &limit : NULL, &blocked_in_wait) < 0)
+        return -1;
+    bool gone = (fds[1].revents & (POLLERR | POLLHUP | POLLNVAL)) != 0;
+    return (fds[0].revents != 0 ? ST_INPUT_READY : 0) | (gone ? ST_OUTPUT_GONE : 0);
+}
+
+/* --- signals ---------------------------------------------------------------------------------- */
+
+void st_on_end_signals(void (*handler)(int number))
+{
+    struct sigaction action = {.sa_handler = handler != NULL ? handler : SIG_DFL};
+    for (size_t i = 0; i < END_SIGNALS; i++)
+        sigaction(end_signals[i], &action, NULL);
+}
+
+void st_defer_end_signals(void)
+{
+    sigset_t blocked;
+    sigemptyset(&blocked);
+    sigprocmask(SIG_SETMASK, NULL, &blocked_in_wait);
+    for (size_t i = 0; i < END_SIGNALS; i++) {
+        sigaddset(&blocked, end_signals[i]);
+        sigdelset(&blocked_in_wait, end_signals[i]);
+    }
+    sigprocmask(SIG_BLOCK, &blocked, NULL);
+}
+
+void st_end_on_closed_pipe(bool ends)
+{
+    (void)signal(SIGPIPE, ends ? SIG_DFL : SIG_IGN);
+}
+
+static struct {
+    int (*give_up)(void *arg);
+    void *arg;
+    uint64_t first_s, last_s; /* of the current series of faults */
+} bus;
+
+/* A return repeats the access. */
+static void on_bus(int number, siginfo_t *info, void *context)
+{
+    (void)context;
+    if (info->si_code != BUS_ADRERR) {
+        (void)signal(number, SIG_DFL);
+        (void)raise(number);
+        return;
+    }
+    int saved = errno;
+    uint64_t now_s = st_clock_ms(ST_CLOCK_AWAKE) / 1000;
+    if (now_s - bus.last_s > BUS_WAIT_S)
+        bus.first_s = now_s;
+    bus.last_s = now_s;
+    if (now_s - bus.first_s >= BUS_WAIT_S)
+        _exit(bus.give_up(bus.arg));
+    st_sleep_ms(BUS_RETRY_MS);
+    errno = saved;
+}
+
+void st_on_map_fault(int (*give_up)(void *arg), void *arg)
+{
+    struct sigaction action = {.sa_sigaction = on_bus, .sa_flags = SA_SIGINFO};
+    bus.give_up = give_up;
+    bus.arg = arg;
+    (void)sigaction(SIGBUS, &action, NULL);
+}

@@ -1,0 +1,71 @@
+#!/usr/bin/env python3
+"""system_calls.py BUILD - only src/store/system calls the system, and only its env_linux*.c know Linux.
+
+It reads the undefined symbols of the objects. Each fault names the file, the call and the fix.
+"""
+import json
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+SYSTEM = "src/store/system/"
+# What any file may use. No function here opens a file, so a stream is a standard one, memory, or one from SYSTEM.
+PURE = r"""mem(chr|rchr|cmp|cpy|pcpy|mem|move|set) bcmp str\w+ stpcpy (m|c|re)alloc free qsort(_r)? bsearch l*abs
+    v?(f|s|sn|as)?printf sscanf f?puts f?putc putchar fwrite fgets fflush fclose ferror ftell fileno std(in|out|err)
+    open_memstream getenv errno_location abort assert_fail ctype_\w+ is(alnum|alpha|x?digit|space|lower|upper)
+    tow?(lower|upper)(_l)? wcs\w+ (new|free)locale gmtime_r timegm dirname pthread_mutex_(un)?lock
+    json_(?!(load|dump)(_file|fd))\w+ sqlite3_\w+ XXH\w+
+    GLOBAL_OFFSET_TABLE_ stack_chk_\w+ (a|ub|t)san_\w+ (start|stop)_asan_\w+ gcov_\w+ aarch64_\w+ \w+[dt]i[234]"""
+LINUX = r"""(inotify|pidfd|timerfd|epoll|memfd)_\w+ eventfd signalfd prctl syscall statx f?statfs renameat2 \w+xattr
+    close_range getrandom madvise fallocate"""
+LINUX_TEXT = r'"/proc/|<linux/|\bF_SETLEASE\b|\bCLOCK_BOOTTIME[,)]'
+HEADERS = {
+    "env.h": r"clock_\w+ time gettimeofday \w*sleep \w*rand\w* getentropy",
+    "process.h": r"v?fork exec\w+ posix_spawn\w* system popen wait\w* kill",
+    "this_process.h": r"sig\w+ isatty getpw\w+ gethostname",
+    "file_io.h": r".*",
+}
+
+
+def among(name: str, patterns: str) -> bool:
+    return re.fullmatch("|".join(patterns.split()), name) is not None
+
+
+def fault(path: str, symbol: str) -> str | None:
+    call = re.sub(r"^_+(isoc\d+_)?|(64)?(_chk|_2)?$", "", symbol)
+    if path.startswith(SYSTEM + "env_linux") or among(call, PURE):
+        return None
+    if among(call, LINUX) or re.match(LINUX_TEXT, call):
+        return f"{path}: {call} needs Linux: move it to {SYSTEM}env_linux*.c"
+    if path.startswith(SYSTEM):
+        return None
+    header = next(name for name, calls in HEADERS.items() if among(call, calls))
+    return (f"{path}: calls {call}(): use a function of {SYSTEM}{header}. "
+            "If it does not reach the system, add it to PURE in tests/system_calls.py")
+
+
+def symbols(file: Path, which: str) -> set[str]:
+    listing = subprocess.check_output(["nm", "-gP", which, file], text=True)
+    return {line.split()[0] for line in listing.splitlines()}
+
+
+def main() -> None:
+    assert all(fault("src/lib/a.c", call) for call in ("fopen64", "__read_chk", "memfd_create", "json_load_file"))
+    assert fault(SYSTEM + "a.c", "prctl") and fault(SYSTEM + "a.c", '"/proc/')
+    root, build = Path(__file__).resolve().parent.parent, Path(sys.argv[1])
+    objects = {(build / entry["file"]).resolve(): build / entry["output"]
+               for entry in json.loads((build / "compile_commands.json").read_bytes())
+               if entry["output"].startswith(("src/", "strata.p/"))}
+    assert objects
+    ours = {name for file in objects.values() for name in symbols(file, "--defined-only")}
+    faults = []
+    for source, file in sorted(objects.items()):
+        used = symbols(file, "--undefined-only") - ours
+        used.update(re.findall(LINUX_TEXT, source.read_text(encoding="utf-8")))
+        faults += [why for name in sorted(used) if (why := fault(str(source.relative_to(root)), name))]
+    sys.exit("\n".join(faults) or 0)
+
+
+if __name__ == "__main__":
+    main()
