@@ -34,7 +34,7 @@ def is_explained(world: World, copy: Copy, verb: str, status: int, answer: Answe
     if status in (TIMEOUT, UNKNOWN) and answer.ended - answer.began >= WAIT_S:
         return True
     if copy.full.since(answer.began):
-        if "no_space" in answer.err:
+        if "no_space" in answer.err or "No space left" in answer.err:
             world.journal.count("full disk")
         if status in (UNAVAILABLE, UNKNOWN) or (verb == "sync" and status == FAILED):
             return True
