@@ -55,7 +55,10 @@ restored_by() { # restored_by COMMAND
     cp -a .git/strata ../backup
     try 0 append notes.md published
     try 0 sync
-    try 0 append notes.md unpublished
+    sleep 1.1 # then Strata notes that it knows the references; the note outlives the restore
+    echo unpublished >>notes.md
+    try 0 status
+    rm -f ../backup/sync/fetched-mark
     cp -a ../backup/. .git/strata/
     try 0 status
     try 0 sync

@@ -68,6 +68,12 @@ void st_fetched_mark(const struct st_env *env, const char *git_dir, struct st_fe
 
 #define MARK_SIZE 17 /* 16 hex digits, newline */
 
+/* A mark holds for one epoch: a restore may leave the file of a later time in place. */
+static uint64_t kept_value(const struct st_log *log, const struct st_fetched_mark *mark)
+{
+    return mark->value != 0 ? mark->value ^ st_log_writer(log).epoch : 0;
+}
+
 bool st_fetched_is_known(const struct st_log *log, const struct st_fetched_mark *mark)
 {
     char path[ST_PATH_SIZE], text[MARK_SIZE];
@@ -79,7 +85,7 @@ bool st_fetched_is_known(const struct st_log *log, const struct st_fetched_mark 
         (void)st_parse_hex64(text, &known);
     if (fd >= 0)
         log->env->close(log->env->ctx, fd);
-    return known == mark->value;
+    return known == kept_value(log, mark);
 }
 
 void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark)
@@ -93,7 +99,7 @@ void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark)
 #endif
     if (!settled || st_sync_path(y, "fetched-mark", path) != ST_OK)
         return;
-    snprintf(text, sizeof text, "%016llx\n", (unsigned long long)mark->value);
+    snprintf(text, sizeof text, "%016llx\n", (unsigned long long)kept_value(y->log, mark));
     int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
     if (fd < 0)
         return;
