@@ -26,8 +26,9 @@ class Editor(Caller):
                 try:
                     path = self.tree / self.random.choice(FILES)
                     # A restored state may not know what the file had, and so what is removed.
-                    choices = [self.insert] if self.tree in self.copy.just_restored else steps
-                    self.random.choice(choices)(next(self.world.journal.numbers), path)
+                    only_add = self.tree in self.copy.just_restored
+                    step = self.insert if only_add else self.random.choice(steps)
+                    step(next(self.world.journal.numbers), path)
                     self.copy.just_restored.discard(self.tree)
                 except OSError as error:
                     if error.errno != errno.ENOSPC or not self.copy.full.since(began):
