@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 int64_t world_clock_ms;
+uint64_t world_fixed_ms;
 uint8_t world_boot;
 uint64_t world_strike, world_term_ms, world_time_space;
 uint64_t world_unflushed;
@@ -42,6 +43,8 @@ const struct st_env *__wrap_st_env_posix(void);
 
 static uint64_t shifted_wall_ms(void *ctx)
 {
+    if (world_fixed_ms != 0)
+        return world_fixed_ms;
     return (uint64_t)((int64_t)__real_st_env_posix()->wall_ms(ctx) + world_clock_ms);
 }
 

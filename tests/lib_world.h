@@ -23,6 +23,7 @@
 #include <cmocka.h>
 
 extern int64_t world_clock_ms;    /* added to the wall clock */
+extern uint64_t world_fixed_ms;   /* not 0: the wall clock stands at this time */
 extern uint8_t world_boot;        /* another value: another boot */
 extern uint64_t world_term_ms;    /* added to the clock of terms (CLOCK_BOOTTIME) */
 extern uint64_t world_time_space; /* another value: another clock of terms */

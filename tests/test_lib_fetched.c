@@ -123,15 +123,13 @@ static void test_a_reference_that_has_just_changed_is_looked_at_again(void **sta
 {
     (void)state;
     struct stat st;
-    struct timespec now;
     publish("a", "8080");
     world_run("git -C b fetch -q");
     assert_int_equal(stat(world_path("b/.git/refs/strata-remote/origin"), &st), 0);
-    clock_gettime(CLOCK_REALTIME, &now);
-    world_clock_ms = (st.st_ctim.tv_sec - now.tv_sec) * 1000 - 900;
+    world_fixed_ms = (uint64_t)(st.st_ctim.tv_sec * 1000 + st.st_ctim.tv_nsec / 1000000);
     assert_true(take("b"));
     assert_true(starts_git("b"));
-    world_clock_ms = 0;
+    world_fixed_ms = 0;
 }
 
 static void test_a_sync_that_waits_for_its_remote_is_not_waited_for(void **state)
