@@ -138,20 +138,35 @@ hangs_in_its_flush() { # hangs_in_its_flush ARGUMENT...
     try 0 next --agent ann
 }
 
+with_room() ( # KB, for any file
+    trap '' XFSZ
+    ulimit -f "$1"
+    strata "${@:2}"
+)
+
 @test "an import that fails midway does not say that nothing was recorded" {
     seq 20000 | sed 's/.*/{"entity":"e&","attribute":"a","value":"v"}/' >facts.jsonl
     seq 20000 | sed 's/.*/{"id":"t-&","title":"task &","status":"open"}/' >tasks.jsonl
-    with_room() ( # KB, for any file
-        trap '' XFSZ
-        ulimit -f "$1"
-        strata "${@:2}"
-    )
     run -7 with_room 400 import facts.jsonl
     has "$output" "only a part"
     try 0 import facts.jsonl
     same "$(strata status --json | jq .data.attributes)" 20000
     run -7 with_room 2000 import --format beads tasks.jsonl
     has "$output" "only a part"
+}
+
+@test "append: a line that is recorded is no failure, and the file gets it whole, once" {
+    seq 400000 | head -c $((2000 * 1024 - 5)) >notes.md
+    echo >>notes.md
+    strata track notes.md
+    strata restored # a new segment, far below the limit
+    strata append notes.md x
+    cp notes.md expected
+    echo "more than there is room for" >>expected
+    run -0 with_room 2000 append notes.md "more than there is room for"
+    has "$output" "the line is kept"
+    strata status
+    cmp notes.md expected
 }
 
 # --- a wrong clock ---

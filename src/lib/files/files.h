@@ -134,7 +134,7 @@ int st_document_update(strata *s, struct st_file_entry *e, unsigned why);
 int st_document_take(strata *s, struct st_file_entry *e);
 /* Takes in what was edited, then adds a line at the end, of the handle's agent; it is recorded before the file has
  * it. */
-int st_document_append(strata *s, struct st_file_entry *e, struct st_str text);
+int st_document_append(strata *s, struct st_file_entry *e, struct st_str text, bool *kept);
 /* As st_view_absorb(). */
 int st_document_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now);
 

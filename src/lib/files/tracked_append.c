@@ -15,7 +15,8 @@
 #include <unistd.h>
 
 /* Adds the lines behind `last`, or to an empty text. */
-static int record(struct st_tracked *t, const struct st_line_id *last, struct st_str lines)
+static int record(struct st_tracked *t, const struct st_line_id *last, struct st_str lines,
+                  bool *kept)
 {
     struct st_file_ops ops = {0};
     struct st_buf place;
@@ -32,6 +33,7 @@ static int record(struct st_tracked *t, const struct st_line_id *last, struct st
                 ((t->now.form & ST_FORM_OPEN) == 0 ||
                  st_tracked_reform(t, t->now.form & ~(unsigned)ST_FORM_OPEN, &ops));
     int code = good ? st_tracked_write(t, &ops) : st_lib_no_memory(t->s);
+    *kept = code == STRATA_OK;
     st_buf_release(&place);
     st_file_ops_release(&ops);
     return code;
@@ -68,9 +70,11 @@ static bool add_to_file(const struct st_tracked *t, struct st_str lines, struct 
     st_buf_add_str(whole, lines);
     st_buf_add_char(whole, '\n');
     int fd = whole->failed ? -1 : open(t->path, O_WRONLY | O_APPEND | O_CLOEXEC | O_NOFOLLOW);
-    bool good = fd >= 0 &&
-                write(fd, whole->p + size, whole->n - size) == (ssize_t)(whole->n - size) &&
-                fdatasync(fd) == 0;
+    ssize_t n = fd >= 0 ? write(fd, whole->p + size, whole->n - size) : -1;
+    bool good = n == (ssize_t)(whole->n - size) && fdatasync(fd) == 0;
+    /* On a full disk, half a line would look like an edit. */
+    if (!good && n > 0 && lseek(fd, 0, SEEK_END) == (off_t)size + n)
+        (void)!ftruncate(fd, (off_t)size);
     if (fd >= 0)
         close(fd);
     return good;
@@ -110,7 +114,7 @@ static int show_line(struct st_tracked *t, struct st_str lines, bool *done)
 
 /* --- appending ---------------------------------------------------------------------------------- */
 
-static int append_slowly(struct st_tracked *t, struct st_str lines)
+static int append_slowly(struct st_tracked *t, struct st_str lines, bool *kept)
 {
     struct st_line_id last;
     const char *author = t->author;
@@ -125,13 +129,13 @@ static int append_slowly(struct st_tracked *t, struct st_str lines)
         last = (struct st_line_id){d->runs[span->run].id, span->first + span->count - 1};
     }
     if (code == STRATA_OK)
-        code = record(t, d->span_count > 0 ? &last : NULL, lines);
+        code = record(t, d->span_count > 0 ? &last : NULL, lines, kept);
     if (code == STRATA_OK)
         code = st_tracked_read(t);
     return code == STRATA_OK ? st_tracked_update(t, true, false) : code;
 }
 
-static int append(strata *s, struct st_file_entry *e, struct st_str lines)
+static int append(strata *s, struct st_file_entry *e, struct st_str lines, bool *kept)
 {
     struct st_tracked t;
     struct st_line_id last;
@@ -144,7 +148,7 @@ static int append(strata *s, struct st_file_entry *e, struct st_str lines)
     if (code == STRATA_OK)
         code = st_tracked_look(s, t.entity, &t.now);
     if (code == STRATA_OK && is_untouched(&t, &last)) {
-        code = record(&t, &last, lines);
+        code = record(&t, &last, lines, kept);
         if (code == STRATA_OK)
             code = show_line(&t, lines, &done);
         if (code == STRATA_OK && !done)
@@ -152,14 +156,14 @@ static int append(strata *s, struct st_file_entry *e, struct st_str lines)
         if (code == STRATA_OK && !done)
             code = st_tracked_update(&t, true, false);
     } else if (code == STRATA_OK) {
-        code = append_slowly(&t, lines);
+        code = append_slowly(&t, lines, kept);
     }
     st_document_release(&t.text);
     return code;
 }
 
 /* The lines get the endings of the file, whatever they came with. */
-int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
+int st_document_append(strata *s, struct st_file_entry *e, struct st_str text, bool *kept)
 {
     struct st_buf lines;
     struct st_str line;
@@ -170,7 +174,7 @@ int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
             st_buf_add_char(&lines, '\n');
     }
     int code = lines.failed ? st_lib_no_memory(s)
-                            : append(s, e, lines.n > 0 ? st_buf_str(&lines) : ST_STR(""));
+                            : append(s, e, lines.n > 0 ? st_buf_str(&lines) : ST_STR(""), kept);
     st_buf_release(&lines);
     return code;
 }
