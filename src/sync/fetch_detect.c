@@ -68,18 +68,21 @@ void st_fetched_mark(const struct st_env *env, const char *git_dir, struct st_fe
 
 #define MARK_SIZE 17 /* 16 hex digits, newline */
 
+/* A mark holds for one epoch: a restore may leave the file of a later time in place. */
+static uint64_t kept_value(const struct st_log *log, const struct st_fetched_mark *mark)
+{
+    return mark->value != 0 ? mark->value ^ st_log_writer(log).epoch : 0;
+}
+
 bool st_fetched_is_known(const struct st_log *log, const struct st_fetched_mark *mark)
 {
-    char path[ST_PATH_SIZE], text[MARK_SIZE];
+    char path[ST_PATH_SIZE], text[MARK_SIZE + 1];
     uint64_t known = 0; /* as without references */
     if (snprintf(path, sizeof path, "%s/sync/fetched-mark", log->dir) >= (int)sizeof path)
         return true;
-    int fd = mark->value != 0 ? log->env->open(log->env->ctx, path, ST_OPEN_READ) : -1;
-    if (fd >= 0 && log->env->pread(log->env->ctx, fd, text, sizeof text, 0) == MARK_SIZE)
+    if (mark->value != 0 && st_file_head(path, text, sizeof text) == MARK_SIZE)
         (void)st_parse_hex64(text, &known);
-    if (fd >= 0)
-        log->env->close(log->env->ctx, fd);
-    return known == mark->value;
+    return known == kept_value(log, mark);
 }
 
 void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark)
@@ -93,10 +96,6 @@ void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark)
 #endif
     if (!settled || st_sync_path(y, "fetched-mark", path) != ST_OK)
         return;
-    snprintf(text, sizeof text, "%016llx\n", (unsigned long long)mark->value);
-    int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
-    if (fd < 0)
-        return;
-    (void)st_write_all(env, fd, text, MARK_SIZE, 0);
-    env->close(env->ctx, fd);
+    snprintf(text, sizeof text, "%016llx\n", (unsigned long long)kept_value(y->log, mark));
+    (void)st_file_write(path, ST_FILE_IN_PLACE, st_str_of(text));
 }

@@ -1,6 +1,7 @@
 /* sync.c - one round of exchange: the lock, the remote, its references and ours. */
-#include "store/system/file_replace.h"
 #include "sync/sync_internal.h"
+
+#include "store/system/file_replace.h"
 
 #include <errno.h>
 #include <inttypes.h>

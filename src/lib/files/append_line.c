@@ -16,7 +16,7 @@ static enum st_code append_once(strata *s, const char *path, struct st_str text,
 {
     struct st_appending file;
     struct st_buf line = {.alloc = st_alloc_libc()};
-    if (!st_appending_open(&file, path))
+    if (!st_appending_open(&file, path, true))
         return st_fail_system(fault, -errno, "cannot open %s", path);
     st_line_append(&line, file.last, text);
     st_point(&s->log, "append.opened");
@@ -59,9 +59,17 @@ int strata_append(strata *s, const char *given, const char *text, size_t size)
     if (code == STRATA_OK)
         code = st_files_path(s, relative, path);
     struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, relative) : NULL;
-    if (code == STRATA_OK && e != NULL && e->kind == ST_ENTRY_FILE)
-        code = st_document_append(s, e, line);
-    else if (code == STRATA_OK)
+    bool kept = false;
+    if (code == STRATA_OK && e != NULL && e->kind == ST_ENTRY_FILE) {
+        code = st_document_append(s, e, line, &kept);
+    } else if (code == STRATA_OK) {
         code = append_plain(s, relative, path, line);
-    return st_files_end(s, code);
+        kept = code == STRATA_OK;
+    }
+    code = st_files_end(s, code);
+    if (code == STRATA_OK || !kept)
+        return code;
+    st_lib_notice(s, "the line is kept, but %s may not show it until a later command: %s", relative,
+                  s->error.message);
+    return STRATA_OK;
 }

@@ -12,7 +12,8 @@
 #include <stdio.h>
 
 /* Adds the lines behind `last`, or to an empty text. */
-static int record(struct st_tracked *t, const struct st_line_id *last, struct st_str lines)
+static int record(struct st_tracked *t, const struct st_line_id *last, struct st_str lines,
+                  bool *kept)
 {
     struct st_file_ops ops = {0};
     struct st_buf place;
@@ -29,6 +30,7 @@ static int record(struct st_tracked *t, const struct st_line_id *last, struct st
                 ((t->now.form & ST_FORM_OPEN) == 0 ||
                  st_tracked_reform(t, t->now.form & ~(unsigned)ST_FORM_OPEN, &ops));
     int code = good ? st_tracked_write(t, &ops) : st_lib_no_memory(t->s);
+    *kept = code == STRATA_OK;
     st_buf_release(&place);
     st_file_ops_release(&ops);
     return code;
@@ -64,9 +66,13 @@ static bool add_to_file(const struct st_tracked *t, struct st_str lines, struct 
     size_t size = whole->n;
     st_buf_add_str(whole, lines);
     st_buf_add_char(whole, '\n');
-    return !whole->failed &&
-           st_file_write(t->path, ST_FILE_APPEND | ST_FILE_EXISTING | ST_FILE_FLUSH,
-                         (struct st_str){whole->p + size, whole->n - size});
+    struct st_appending file;
+    if (whole->failed || !st_appending_open(&file, t->path, false))
+        return false;
+    bool good =
+        st_appending_write(&file, t->path, (struct st_str){whole->p + size, whole->n - size});
+    st_fd_close(&file.fd);
+    return good;
 }
 
 /* *done: the file has the lines, and nothing else has changed. Else it has to be looked at. */
@@ -103,7 +109,7 @@ static int show_line(struct st_tracked *t, struct st_str lines, bool *done)
 
 /* --- appending ---------------------------------------------------------------------------------- */
 
-static int append_slowly(struct st_tracked *t, struct st_str lines)
+static int append_slowly(struct st_tracked *t, struct st_str lines, bool *kept)
 {
     struct st_line_id last;
     const char *author = t->author;
@@ -118,13 +124,13 @@ static int append_slowly(struct st_tracked *t, struct st_str lines)
         last = (struct st_line_id){d->runs[span->run].id, span->first + span->count - 1};
     }
     if (code == STRATA_OK)
-        code = record(t, d->span_count > 0 ? &last : NULL, lines);
+        code = record(t, d->span_count > 0 ? &last : NULL, lines, kept);
     if (code == STRATA_OK)
         code = st_tracked_read(t);
     return code == STRATA_OK ? st_tracked_update(t, true, false) : code;
 }
 
-static int append(strata *s, struct st_file_entry *e, struct st_str lines)
+static int append(strata *s, struct st_file_entry *e, struct st_str lines, bool *kept)
 {
     struct st_tracked t;
     struct st_line_id last;
@@ -137,7 +143,7 @@ static int append(strata *s, struct st_file_entry *e, struct st_str lines)
     if (code == STRATA_OK)
         code = st_tracked_look(s, t.entity, &t.now);
     if (code == STRATA_OK && is_untouched(&t, &last)) {
-        code = record(&t, &last, lines);
+        code = record(&t, &last, lines, kept);
         if (code == STRATA_OK)
             code = show_line(&t, lines, &done);
         if (code == STRATA_OK && !done)
@@ -145,14 +151,14 @@ static int append(strata *s, struct st_file_entry *e, struct st_str lines)
         if (code == STRATA_OK && !done)
             code = st_tracked_update(&t, true, false);
     } else if (code == STRATA_OK) {
-        code = append_slowly(&t, lines);
+        code = append_slowly(&t, lines, kept);
     }
     st_document_release(&t.text);
     return code;
 }
 
 /* The lines get the endings of the file, whatever they came with. */
-int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
+int st_document_append(strata *s, struct st_file_entry *e, struct st_str text, bool *kept)
 {
     struct st_buf lines;
     struct st_str line;
@@ -163,7 +169,7 @@ int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
             st_buf_add_char(&lines, '\n');
     }
     int code = lines.failed ? st_lib_no_memory(s)
-                            : append(s, e, lines.n > 0 ? st_buf_str(&lines) : ST_STR(""));
+                            : append(s, e, lines.n > 0 ? st_buf_str(&lines) : ST_STR(""), kept);
     st_buf_release(&lines);
     return code;
 }

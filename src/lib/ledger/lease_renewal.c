@@ -58,11 +58,9 @@ static bool note_read(strata *s, uint64_t *due_ns)
     char path[ST_PATH_SIZE], text[NOTE_SIZE + 1] = "";
     uint64_t clock;
     *due_ns = 0;
-    int fd = note_path(s, path) ? env->open(env->ctx, path, ST_OPEN_READ) : -1;
-    if (fd < 0)
+    ssize_t n = note_path(s, path) ? st_file_head(path, text, sizeof text) : -1;
+    if (n < 0)
         return false;
-    ssize_t n = env->pread(env->ctx, fd, text, NOTE_SIZE, 0);
-    env->close(env->ctx, fd);
     if (n == NOTE_SIZE && st_parse_hex64(text, &clock) && st_parse_hex64(text + 17, due_ns) &&
         clock != env->clock_id(env->ctx))
         *due_ns = 0;

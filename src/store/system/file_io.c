@@ -177,11 +177,11 @@ bool st_file_has_line(const char *path, const char *line)
 
 bool st_file_write(const char *path, int how, struct st_str text)
 {
-    int flags = (how & ST_FILE_EXISTING) != 0 ? O_NOFOLLOW : O_CREAT;
+    int flags = O_WRONLY | O_CREAT | O_CLOEXEC;
     flags |= (how & ST_FILE_OVERWRITE) != 0 ? O_TRUNC : 0;
     flags |= (how & ST_FILE_APPEND) != 0 ? O_APPEND : 0;
     flags |= (how & ST_FILE_NEW) != 0 ? O_EXCL : 0;
-    int fd = open(path, O_WRONLY | O_CLOEXEC | flags, 0666);
+    int fd = open(path, flags, 0666);
     if (fd < 0)
         return false;
     bool good = st_fd_write(fd, text) && ((how & ST_FILE_FLUSH) == 0 || fdatasync(fd) == 0);

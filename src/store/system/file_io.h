@@ -46,13 +46,13 @@ ssize_t st_file_head(const char *path, char *out, size_t size);
 bool st_file_has_line(const char *path, const char *line);
 
 enum {
+    ST_FILE_IN_PLACE = 0, /* for texts of one fixed size: the file is never empty */
     ST_FILE_OVERWRITE = 1,
     ST_FILE_APPEND = 2,
-    ST_FILE_NEW = 4,      /* fail if the file exists */
-    ST_FILE_EXISTING = 8, /* fail if it is missing, or a symbolic link */
-    ST_FILE_FLUSH = 16,
+    ST_FILE_NEW = 4, /* fail if the file exists */
+    ST_FILE_FLUSH = 8,
 };
-/* Both write in place, so a reader may see a part. file_replace.h avoids that. */
+/* Both create a missing file. They write directly, so a reader may see a part. file_replace.h avoids that. */
 bool st_file_write(const char *path, int how, struct st_str text);
 bool st_file_print(const char *path, int how, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

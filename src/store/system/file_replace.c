@@ -294,11 +294,11 @@ void st_draft_discard(struct st_draft *d)
     errno = error;
 }
 
-bool st_appending_open(struct st_appending *a, const char *path)
+bool st_appending_open(struct st_appending *a, const char *path, bool create)
 {
     struct stat st;
     int flags = O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW, fd = open(path, flags);
-    bool created = fd < 0 && errno == ENOENT;
+    bool created = create && fd < 0 && errno == ENOENT;
     if (created)
         fd = open(path, flags | O_CREAT, 0666);
     if (fd < 0 || fstat(fd, &st) < 0) {
@@ -317,14 +317,14 @@ bool st_appending_write(struct st_appending *a, const char *path, struct st_str 
 {
     struct stat st;
     ssize_t n = write(a->fd, text.p, text.n);
-    if (n >= 0 && (size_t)n < text.n) {
-        if (lseek(a->fd, 0, SEEK_END) == (off_t)a->size + n)
+    bool cut = n >= 0 && (size_t)n < text.n;
+    if (n < 0 || cut || fdatasync(a->fd) < 0) {
+        int error = cut ? ENOSPC : errno;
+        if (n > 0 && lseek(a->fd, 0, SEEK_END) == (off_t)a->size + n)
             (void)!ftruncate(a->fd, (off_t)a->size);
-        errno = ENOSPC;
+        errno = error;
         return false;
     }
-    if (n < 0 || fdatasync(a->fd) < 0)
-        return false;
     a->replaced = stat(path, &st) < 0 || st.st_ino != a->inode || st.st_dev != a->device;
     return true;
 }

@@ -104,9 +104,9 @@ struct st_appending {
     bool replaced; /* after the write, the path led to another file */
 };
 
-/* Creates a missing file. Follows no symbolic link. */
-bool st_appending_open(struct st_appending *a, const char *path);
-/* Flushes. On a full disk it takes its part back, unless another program has written behind it. */
+/* Follows no symbolic link. */
+bool st_appending_open(struct st_appending *a, const char *path, bool create);
+/* Flushes. A failure takes the text back, unless another program has written behind it. */
 bool st_appending_write(struct st_appending *a, const char *path, struct st_str text);
 
 #endif
