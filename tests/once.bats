@@ -993,3 +993,8 @@ worker() {
     try 0 status --json
     json '.data.operations_in_doubt == 1 and .data.operations_to_approve == 1'
 }
+
+@test "once: a caller that ignores SIGCHLD still gets the status" {
+    run timeout -s KILL 20 env --ignore-signal=CHLD "$STRATA" once --key child -- sh -c 'exit 7'
+    [ "$status" -eq 7 ]
+}
