@@ -1,18 +1,22 @@
 #!/bin/sh
-# tour.sh - the five-minute tour of README.md is what really happens: runs its commands in a fresh
-# directory and compares the output, with times, ids, hashes and sizes made alike.
+# tour.sh - checks the examples in README.md and docs/tour.md. It runs each page's commands in a fresh
+# directory, and compares the output except for times, ids, hashes and sizes.
 #
 #   STRATA=build/strata tests/tour.sh            compare
-#   STRATA=build/strata tests/tour.sh --write    put the real output into README.md
+#   STRATA=build/strata tests/tour.sh --write    put the real output into the pages
 #
 # Between the markers <!-- tour --> and <!-- /tour -->, in blocks marked console: a line "$ COMMAND"
 # is run by sh, what follows up to the next such line or the end of the block is its output, standard
-# output and standard error as a terminal would show them. All blocks are one session in one directory.
+# output and standard error as a terminal would show them. The blocks of a page are one session.
 set -eu
 
 : "${STRATA:?path of the program}"
 cd "$(dirname "$0")/.."
-readme=$PWD/README.md
+if [ -z "${TOUR_PAGE:-}" ]; then
+    TOUR_PAGE=README.md tests/tour.sh "$@"
+    TOUR_PAGE=docs/tour.md
+fi
+page=$PWD/$TOUR_PAGE
 case $STRATA in
 /*) ;;
 *) STRATA=$PWD/$STRATA ;;
@@ -27,7 +31,7 @@ PATH=$dir/bin:$PATH
 cd "$dir/project"
 
 # The tour as it is, and as it would be with today's output.
-sed -n '/^<!-- tour -->$/,/^<!-- \/tour -->$/p' "$readme" >"$dir/written"
+sed -n '/^<!-- tour -->$/,/^<!-- \/tour -->$/p' "$page" >"$dir/written"
 in_block=false
 while IFS= read -r line; do
     case $line in
@@ -47,8 +51,8 @@ while IFS= read -r line; do
 done <"$dir/written" >"$dir/real"
 
 commands=$(grep -c '^\$ ' "$dir/written" || true)
-if [ "$commands" -lt 10 ]; then
-    echo "tour.sh: only $commands commands found in README.md" >&2
+if [ "$commands" -lt 6 ]; then
+    echo "tour.sh: only $commands commands found in $TOUR_PAGE" >&2
     exit 1
 fi
 
@@ -59,6 +63,7 @@ alike() {
         -e 's/[0-9a-f]{32}/HASH/g; s/[0-9a-f]{16}/ID/g; s/\bc[0-9a-f]{8}\b/PENDING/g' \
         -e 's/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]*Z/TIME/g' \
         -e 's/just now|[0-9]+ (s|min|h) ago/AGO/g; s/[0-9]+ bytes/N bytes/g' \
+        -e 's/yours for [^(]*/yours for TERM /' \
         -e 's/^  [0-9]\) /  N) /' "$1" |
         awk 'function flush(  i, j, t) {
                  for (i = 2; i <= n; i++)
@@ -80,13 +85,13 @@ alike() {
 if [ "${1:-}" = --write ]; then
     sed -i "s|$dir/|/home/ann/|g" "$dir/real"
     sed -e '/^<!-- tour -->$/,/^<!-- \/tour -->$/{/^<!-- \/tour -->$/r '"$dir/real" -e 'd}' \
-        "$readme" >"$dir/readme"
-    cat "$dir/readme" >"$readme"
+        "$page" >"$dir/page"
+    cat "$dir/page" >"$page"
     exit 0
 fi
 alike "$dir/written" >"$dir/written.alike"
 alike "$dir/real" >"$dir/real.alike"
 if ! diff -u "$dir/written.alike" "$dir/real.alike"; then
-    echo "tour.sh: README.md shows something else than what happens (tests/tour.sh --write)" >&2
+    echo "tour.sh: $TOUR_PAGE differs from the real output (tests/tour.sh --write)" >&2
     exit 1
 fi
