@@ -60,8 +60,8 @@ const char *strata_code_name(int code); /* "no_space"; static */
 int strata_code_exit(int code);         /* exit status for programs: 0, 1, 2, 3, ... */
 const char *strata_version(void);       /* of the library; static */
 
-/* Whose the name of an entity is: those that begin with # and a digit are tasks and messages, those
- * that begin with file: tracked files. */
+/* What an entity's name stands for. # and a digit begin a task or message; file: begins a
+ * tracked file. */
 enum { STRATA_ENTITY_FACT = 0, STRATA_ENTITY_NUMBERED, STRATA_ENTITY_DOCUMENT };
 int strata_entity_kind(const char *entity);
 
@@ -82,7 +82,7 @@ typedef struct strata_init_options {
     bool dry_run;
     const char *join;    /* the workspace that this remote of the clone carries; NULL: any */
     bool found;          /* a new workspace, whatever the remotes carry */
-    uint32_t network_ms; /* longest wait for one answer of a remote; 0: 20,000 */
+    uint32_t network_ms; /* timeout for one answer of a remote; 0: 20,000 */
 } strata_init_options;
 
 typedef struct strata_init_result {
@@ -92,15 +92,15 @@ typedef struct strata_init_result {
     char name[65];
     bool created;      /* false: it was there already */
     bool joined;       /* another replica of an existing workspace */
-    char remote[2048]; /* joined: where that was found; strata_sync() brings its records */
+    char remote[2048]; /* if joined: the remote; strata_sync() brings its records */
 } strata_init_result;
 
 /*
- * Makes a workspace in dir (idempotent). In a clone of a Git repository whose remotes carry a
- * workspace already, makes another copy of that one. STRATA_UNAVAILABLE: a remote could not be asked
- * whether it does, and no other one does; nothing was made. STRATA_NOT_FOUND: `join` carries none.
- * STRATA_INVALID: the file system cannot hold a state. After STRATA_OK, the message and the hint of
- * *error are empty, or a warning about the file system.
+ * Creates a workspace in dir; a repeat is harmless. If a Git remote already has a workspace,
+ * creates another copy of it.
+ * STRATA_UNAVAILABLE: a remote is unreachable and no other has one; nothing was created.
+ * STRATA_NOT_FOUND: `join` has none. STRATA_INVALID: the file system cannot hold a state.
+ * After STRATA_OK, the texts of *error are empty, or a warning about the file system.
  */
 int strata_init(const char *dir, const strata_init_options *options, strata_init_result *result,
                 strata_error *error);
@@ -109,7 +109,7 @@ typedef struct strata_options {
     size_t size;
     const char *state_dir; /* NULL: found from dir, as in strata_init */
     const char *agent;     /* NULL: writes carry no agent */
-    const char *program;   /* shown to others who wait for a lock; NULL: "strata" */
+    const char *program;   /* shown to processes that wait for a lock; NULL: "strata" */
     uint64_t incarnation;  /* which start of the agent; 0: none */
     uint32_t wait_ms;      /* longest wait for a lock or a flush; 0: 10,000 */
     bool read_only;
@@ -126,8 +126,7 @@ const char *strata_state_dir(const strata *s);
 /* Whether this handle can only read (the state directory is not writable here). */
 bool strata_is_read_only(const strata *s);
 
-/* Things the user should be told once (a torn tail was moved aside, a new epoch began, ...):
- * the next one, or NULL. Lent. */
+/* The next notice for the user, such as a torn tail or a new epoch, or NULL. Lent. */
 const char *strata_next_notice(strata *s);
 
 /* --- writing ------------------------------------------------------------------------ */
@@ -140,7 +139,7 @@ enum strata_op_kind {
     STRATA_REMOVE,
     STRATA_COUNT,
     STRATA_BEAT,
-    STRATA_SEEN, /* in events only: took in another replica's records */
+    STRATA_SEEN, /* in events only: another replica's records were received */
     STRATA_ACK,  /* in events only: an overwrite was acknowledged */
     STRATA_EDIT, /* in events only: lines of a tracked file were changed */
 };
@@ -193,22 +192,21 @@ typedef struct strata_written {
 } strata_written;
 
 /*
- * Writes the operations as one record: all or nothing. At most 1,024. Returns when the record is
- * on disk, unless STRATA_NO_FLUSH. With `expect` (count must be 1, kind SET or UNSET) the write is
- * made only if the attribute shows that value now and nothing is pending on it; else
- * STRATA_CONFLICT and nothing is recorded. `written`: an array of `count`, or NULL.
+ * Writes at most 1,024 operations as one atomic record. Without STRATA_NO_FLUSH, returns when
+ * the record is on disk. `written` is an array of `count`, or NULL.
+ * `expect` needs a single SET or UNSET. If the attribute shows another value or is pending, the
+ * result is STRATA_CONFLICT, and nothing is recorded.
  */
 int strata_write(strata *s, const strata_op *ops, size_t count, unsigned flags,
                  const strata_expect *expect, strata_written *written);
 
-/* Returns when everything that was written here before, by anybody, is on disk. */
+/* Returns when all earlier writes of all processes on this copy are on disk. */
 int strata_flush(strata *s);
 
-/* Brings the index up to date, so that the next read need not. Does nothing if another process is at it. */
+/* Updates the index ahead of the next read. If another process is doing that, does nothing. */
 int strata_idle(strata *s);
 
-/* The agent (of the options) is alive and, with a status, does this now. A repeated status only
- * moves the heartbeat; a new one is also a record. Not flushed. */
+/* Sends a heartbeat for the handle's agent. A new status is also a record. Not flushed. */
 int strata_beat(strata *s, const char *status);
 
 /* --- reading ------------------------------------------------------------------------ */
@@ -222,8 +220,8 @@ typedef struct strata_attribute {
     bool pending;
 } strata_attribute;
 
-/* STRATA_NOT_FOUND when there is nothing to show (out is filled all the same). Leaves a mark of
- * what the agent has read. as_of_ms 0: now. */
+/* Reads an attribute, and notes that the agent has read it. as_of_ms 0: now.
+ * STRATA_NOT_FOUND: there is nothing to show; *out is still filled. */
 int strata_fact_get(strata *s, const char *entity, const char *attribute, uint64_t as_of_ms,
                     strata_attribute *out);
 
@@ -265,8 +263,9 @@ typedef struct strata_event {
     int64_t delta;
     bool current; /* history: still a current value, absence or member */
     bool first;   /* nothing was known here of this attribute before */
-    /* Edits of a tracked file: a "-" and each line that was taken out, a "+" and each that was added; else NULL. In
-     * the history the value is the whole text after the edit, and the kind STRATA_SET. */
+    /* For an edit of a tracked file: each removed line after a "-", and each added line after a
+     * "+". Else NULL. In the history, the kind is STRATA_SET, and the value is the whole text
+     * after the edit. */
     const char *changes;
     size_t changes_size;
 } strata_event;
@@ -296,7 +295,7 @@ typedef struct strata_agent {
     uint64_t beat_ms;     /* last sign of life */
     uint64_t age_ms;      /* how long ago that was by this machine's clock */
     int state;            /* STRATA_AGENT_...: of its process, by its last sign of life */
-    uint64_t incarnation; /* of its registration; 0: not registered. status_ms tells its progress */
+    uint64_t incarnation; /* of its registration; 0: not registered */
     uint64_t tasks;       /* how many it has claimed, as far as this copy knows */
 } strata_agent;
 
@@ -306,16 +305,16 @@ enum {
     STRATA_AGENT_GONE = 2,
 };
 
-/* Registers the handle's agent: a lease of its name, for an hour from its last command on. *incarnation
- * tells this start from earlier ones of the same name: give it in strata_options of later handles.
- * STRATA_CONFLICT: the name is registered; with takeover it is taken, and what the earlier one asks
- * for from then on is refused. */
+/* Leases the agent's name until an hour after its last command. *incarnation identifies this
+ * start: pass it in the strata_options of later handles.
+ * STRATA_CONFLICT: the name is registered. With takeover the call succeeds, and the ledger
+ * refuses new requests of the earlier incarnation. */
 int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation);
 int strata_agent_retire(strata *s);
 
 int strata_agent_each(strata *s, int (*visit)(void *arg, const strata_agent *a), void *arg);
 
-/* --- what waits for somebody ---------------------------------------------------------- */
+/* --- what waits for a decision -------------------------------------------------------- */
 
 enum { STRATA_PENDING_CONFLICT = 0, STRATA_PENDING_UNSEEN = 1 };
 
@@ -323,8 +322,8 @@ typedef struct strata_pending {
     char id[80]; /* for strata_resolve; short, stable while it is pending */
     int kind;
     const char *entity, *attribute;
-    const strata_item *items; /* conflict: all candidates, numbered from 1 by position;
-                                 unseen: [0] what was overwritten, [1] what stands there by that */
+    const strata_item *items; /* conflict: all candidates, numbered from 1;
+                               * unseen: [0] the overwritten value, [1] the new one */
     size_t count;
 } strata_pending;
 
@@ -342,18 +341,17 @@ typedef struct strata_resolution {
     bool link;
 } strata_resolution;
 
-/* Settles one item of the pending list with one write that supersedes all candidates as they
- * stand now. For an unseen overwrite: take NULL acknowledges it. STRATA_NOT_FOUND. */
+/* Settles a pending item with one write that supersedes all current candidates. For an unseen
+ * overwrite, a NULL resolution acknowledges it. STRATA_NOT_FOUND: no such item. */
 int strata_resolve(strata *s, const char *id, const strata_resolution *resolution,
                    strata_written *written);
-/* All conflicts (under an entity, else NULL) by their latest value. *count: how many. */
+/* Settles the conflicts of an entity (NULL: all) by their latest values. *count: how many. */
 int strata_resolve_all(strata *s, const char *entity, size_t *count);
 
 /*
- * What a merge of a file could not decide, kept as conflicts until somebody settles them: attributes
- * of the entity "file:<path>" named by the place, with STRATA_MERGE_MARK behind it. Settling one says
- * that it was looked at; the file is not written. One record for many; all are on disk when it
- * returns. *kept: how many; a value over the limit, or that is no text, is left out.
+ * Records the conflicts of a file merge as pending, and flushes them. Each is an attribute of
+ * "file:<path>", named by its place and STRATA_MERGE_MARK. Settling one does not write the file.
+ * A value that is too long or not text is left out. *kept: how many were recorded.
  */
 #define STRATA_MERGE_MARK " (merge)"
 typedef struct strata_merge_value {
@@ -372,11 +370,11 @@ int strata_merge_keep(strata *s, const char *path, const strata_merge_conflict *
 typedef struct strata_replica_info {
     const char *id;
     const char *name; /* "" when unknown */
-    uint64_t records; /* taken in of all its epochs */
+    uint64_t records; /* applied here, from all its epochs */
     uint64_t last_ms; /* time of its last record */
     int64_t ahead_ms; /* suspect clock: how far ahead of ours its last record is; else 0 */
     bool self;
-    const char *version; /* of Strata, as it has told; "0.1.0" for a copy that tells none */
+    const char *version; /* of Strata; "0.1.0" if the copy has recorded none */
 } strata_replica_info;
 
 typedef struct strata_status {
@@ -393,30 +391,29 @@ typedef struct strata_status {
     const strata_replica_info *replicas;
     size_t replica_count;
     bool read_only;
-    bool index_behind; /* somebody holds the index lock: this answer came from the log */
+    bool index_behind; /* the index was not writable: this answer came from the log */
 } strata_status;
 
 int strata_status_get(strata *s, strata_status *out);
 
 typedef struct strata_finding {
-    int severity;     /* 0 fine, 1 worth knowing, 2 has to be mended */
+    int severity;     /* 0 fine, 1 worth knowing, 2 needs repair */
     const char *what; /* one line */
     const char *path; /* "" when none */
     bool fixed;
 } strata_finding;
 
-/* Checks everything (reads all logs). With fix, repairs what can be repaired without loss: moves
- * aside, never deletes. Result STRATA_DAMAGED when something of severity 2 remains. */
+/* Reads and checks all logs. With fix, repairs what it can without loss: it moves data aside,
+ * and never deletes it. STRATA_DAMAGED: a finding of severity 2 remains. */
 int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_finding *f), void *arg);
 
 /* Whether a write could be made now: takes the append lock, verifies the tail, writes nothing. */
 int strata_check(strata *s);
 
 /*
- * For a workspace whose log is damaged where it was on disk already, so that strata_open or every
- * write says STRATA_DAMAGED: goes on with what is readable up to the damage; everything behind it is
- * moved to the directory quarantine of the state. Records behind the damage come back with
- * strata_merge_state from a copy that has them.
+ * Repairs a log whose flushed part is damaged, so that strata_open() or every write returns
+ * STRATA_DAMAGED. Keeps the records before the damage, and moves the rest to quarantine. If
+ * another copy has those records, strata_merge_state() brings them back.
  */
 int strata_repair(const char *dir, const strata_options *options, strata_error *error);
 
@@ -427,19 +424,18 @@ typedef struct strata_merge_result {
     uint64_t pending_before, pending_after;
 } strata_merge_result;
 
-/* Takes in the logs of another copy of this workspace: its state directory, or a directory that
- * has one. STRATA_CONFLICT: another workspace (adopt: take it in all the same, unless both
- * have tasks or messages, whose numbers would mean two things). */
+/* Receives the logs of another copy. dir is its state directory, or a directory that has one.
+ * STRATA_CONFLICT: it is another workspace. `adopt` accepts that, unless both have tasks or
+ * messages, whose numbers would collide. */
 int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_result *out);
 
 /* --- exchange through Git ------------------------------------------------------------------- */
 
 /*
- * One round of exchange with a Git repository that other copies of the workspace use, too: takes in
- * what they have published there, publishes what was written here. Records are kept on a reference of
- * this copy (refs/strata/<replica>); work trees, index and branches are not touched. Nothing is sent
- * to a remote before somebody has agreed to that remote, once. Needs the program git and a workspace
- * in a Git repository. May be interrupted and repeated at any time.
+ * A sync receives what other copies have published in a Git repository, and publishes this
+ * copy's records on refs/strata/<replica>. It leaves Git's index and branches alone. It sends
+ * nothing until a person has agreed to the remote. It needs the git program and a workspace in a
+ * Git repository. You may interrupt and repeat it at any time.
  */
 typedef struct strata_sync_offer {
     const char *remote, *url;
@@ -449,22 +445,22 @@ typedef struct strata_sync_offer {
 
 typedef struct strata_sync_options {
     size_t size;
-    const char *dir; /* to find the repository, where the state is elsewhere; NULL: the current */
+    const char *dir;     /* finds the repository if the state is elsewhere; NULL: "." */
     const char *remote;  /* name of a remote of the clone, or an address or a path */
-    bool dry_run;        /* only look; what is told may change until then */
-    bool take_only;      /* send nothing, so that nobody has to agree */
-    bool agreed;         /* somebody agrees to the remote now */
+    bool dry_run;        /* only report what a sync would do now */
+    bool take_only;      /* only receive; needs no agreement */
+    bool agreed;         /* a person agrees to the remote now */
     uint32_t network_ms; /* longest wait for one answer of the remote; 0: 600,000 */
-    /* Asked when nobody has agreed to the remote yet: 1 yes, 0 no. NULL: no. */
+    /* Called if the remote is not yet agreed to. Returns 1 for yes, 0 for no. NULL: no. */
     int (*ask)(void *arg, const strata_sync_offer *offer);
-    /* Told what is being done now. NULL: not told. */
+    /* Called at each step; may be NULL. */
     void (*progress)(void *arg, const char *step);
     void *arg; /* of both */
-    /* The ledger of operations and claims may go there, too, from now on: as a copy to read, which
-     * coordinator moves start from. Has to be agreed to once, as the remote itself. */
+    /* From now on, also send the ledger, for reading and for moves of the coordinator. This
+     * needs its own agreement, once. */
     bool ledger;
     bool
-        if_written; /* do nothing when this copy has written nothing since its last sync with the remote */
+        if_written; /* skip the sync if this copy has written nothing since its last one with the remote */
     uint32_t total_ms; /* longest wait for all answers of the remote together; 0: no limit */
 } strata_sync_options;
 
@@ -475,7 +471,7 @@ typedef struct strata_sync_refusal {
 typedef struct strata_sync_result {
     const char *remote, *url; /* lent, as are the refusals */
     uint64_t sent;    /* records of this copy that were not there before (dry run: would be) */
-    uint64_t taken;   /* records of others that are new here */
+    uint64_t taken;   /* records received */
     uint64_t changed; /* dry run: copies that have published something new */
     uint64_t waiting; /* found, but a predecessor is missing */
     uint64_t pending_before, pending_after;
@@ -485,25 +481,26 @@ typedef struct strata_sync_result {
 } strata_sync_result;
 
 /*
- * STRATA_DENIED: nobody has agreed to the remote, or it does not accept the reference.
- * STRATA_UNAVAILABLE, STRATA_TIMEOUT: it could not be reached, or another sync is at work here.
- * STRATA_CONFLICT: another workspace. STRATA_DAMAGED: something there cannot be used (`refused`);
- * all the rest was exchanged. What came is merged into the files of the work tree before anything is sent.
+ * Updates the files of the work tree with what it receives, before it sends.
+ * STRATA_DENIED: the remote is not agreed to, or it refuses the reference.
+ * STRATA_UNAVAILABLE, STRATA_TIMEOUT: the remote is unreachable, or another sync runs here.
+ * STRATA_CONFLICT: the remote has another workspace.
+ * STRATA_DAMAGED: some references are unusable (`refused`); the rest was exchanged.
  */
 int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out);
-/* The remotes that somebody has agreed to. */
+/* Visits the remotes that a person has agreed to. */
 int strata_sync_remotes(strata *s, int (*visit)(void *arg, const char *remote), void *arg);
 /* --- layer 2: tasks ------------------------------------------------------------------------ */
 
 /*
- * Tasks and messages are named by numbers: "143" when made on the founding copy of the workspace,
- * "143@pi-3f9a2c" when made on another. A function that takes the name of one takes a leading # and a
- * shortened suffix ("143@pi") too; STRATA_INVALID when more than one fits.
- * What is said of a task are attributes of the entity "#143": history, conflicts, search and merging
- * are those of facts. strata_write() refuses to write to it.
+ * Tasks and messages have numbers: "143" from the founding copy, "143@pi-3f9a2c" from another.
+ * Functions also accept a leading # and a shortened suffix ("143@pi"). If that is ambiguous,
+ * they return STRATA_INVALID.
+ * A task's fields are facts of the entity "#143", with history, conflicts and search.
+ * strata_write() refuses to write them.
  */
 #define STRATA_TASK_SIZE 96 /* of a name, with the NUL byte */
-/* Keys that begin so were made for a new line of a list in a file; they say nothing to people. */
+/* The prefix of keys that Strata makes for new lines of a list. They are not for people. */
 #define STRATA_KEY_OF_LINE "line:"
 
 typedef struct strata_task_new {
@@ -514,14 +511,14 @@ typedef struct strata_task_new {
     uint64_t not_before_ms;                     /* not ready before; 0: at once */
     const char *data;                           /* up to 65,536 bytes; NULL: none */
     size_t data_size;
-    const char *const *after; /* what has to be done before */
+    const char *const *after; /* the tasks that it waits for */
     size_t after_count;       /* at most 1,000 */
 } strata_task_new;
 
 #define STRATA_PRIORITY_NONE (-1)
 
-/* One record. With a key that a task has already: *existed, and the name of that task. flags:
- * STRATA_NO_FLUSH. Without key, parent and after the state is not read. */
+/* Writes one record. If a task already has the key, sets *existed and returns that task's name.
+ * flags: STRATA_NO_FLUSH. Without key, parent and after, it does not read the state. */
 int strata_task_add(strata *s, const strata_task_new *task, unsigned flags,
                     char id[STRATA_TASK_SIZE], bool *existed);
 
@@ -529,8 +526,8 @@ int strata_task_add(strata *s, const strata_task_new *task, unsigned flags,
 typedef struct strata_task {
     const char *id; /* "143" */
     const char *title;
-    const char *state; /* ready, claimed, waiting, deferred, done, failed, cancelled, or what
-                            somebody set */
+    const char *state; /* ready, claimed, waiting, deferred, done, failed, cancelled,
+                        * or the word that holds it */
     const char *channel, *agent, *parent, *key, *result, *reason, *author;
     int priority;
     uint64_t not_before_ms, created_ms;
@@ -539,10 +536,10 @@ typedef struct strata_task {
     const char *const *depends; /* names */
     size_t depends_count;
     uint64_t waits;         /* how many of them are not settled */
-    bool finished, pending; /* pending: something of it was written in two places at once */
+    bool finished, pending; /* pending: one of its fields has a conflict */
     const char *imported;   /* fields of another tracker, as JSON (see strata_task_import) */
     size_t imported_size;
-    const char *holder;      /* who has claimed it */
+    const char *holder;      /* the agent that has claimed it */
     uint64_t token, left_ms; /* of that claim */
     uint64_t retries;
 } strata_task;
@@ -563,7 +560,7 @@ typedef struct strata_task_query {
     size_t size;
     int view;
     const char *channel; /* NULL: all */
-    const char *agent;   /* NULL: all; else what this agent may do: its own, and what is nobody's */
+    const char *agent;   /* NULL: all; else this agent's tasks and unassigned ones */
     const char *parent;  /* NULL: all */
     const char *after;   /* by number: go on after this one */
     size_t limit;        /* 0: no limit */
@@ -572,13 +569,12 @@ typedef struct strata_task_query {
 int strata_task_each(strata *s, const strata_task_query *query,
                      int (*visit)(void *arg, const strata_task *t), void *arg);
 
-/* What of the dependencies of a task is not settled, each with its state ("unknown" when it is not
- * here); at most limit. */
+/* Visits at most `limit` open dependencies. One that has not arrived has the state "unknown". */
 int strata_task_waits_for(strata *s, const char *id, size_t limit,
                           int (*visit)(void *arg, const strata_task *t), void *arg);
 
-/* What a change leaves alone is NULL (not_before_ms: UINT64_MAX, priority:
- * STRATA_PRIORITY_NONE); "" takes the value away. */
+/* NULL keeps a field, and "" clears it. UINT64_MAX keeps not_before_ms, and STRATA_PRIORITY_NONE
+ * keeps the priority. */
 typedef struct strata_task_change {
     size_t size;
     const char *title, *channel, *agent, *parent;
@@ -589,29 +585,28 @@ typedef struct strata_task_change {
     uint64_t not_before_ms;
 } strata_task_change;
 
-/* STRATA_NOT_FOUND; STRATA_CONFLICT when the task is finished and the change is not to open it
- * again, or says "done" of what is done with the same result (then nothing is written). */
+/* A finished task can be reopened, and a failed one cancelled. The same end again succeeds, and
+ * writes nothing. Any other state or end is STRATA_CONFLICT. STRATA_NOT_FOUND: no such task. */
 int strata_task_update(strata *s, const char *id, const strata_task_change *change, unsigned flags);
 
-/* id waits for `on`, or no longer does. STRATA_CONFLICT when that would be a cycle: the message
- * has it. *changed: it was not so before. */
+/* Adds or removes the dependency of id on `on`. *changed: the call changed something.
+ * STRATA_CONFLICT: it would make a cycle, which the message shows. */
 int strata_task_depend(strata *s, const char *id, const char *on, bool remove, bool *changed);
 
-/* The shortest cycle through a task, as "1 -> 2 -> 1", first and last the same; "" when
- * there is none. Of more than 16 tasks the first 10 and the last 5 are named, and between them how many there are
- * more: "... 984 more ...". Lent. */
+/* The shortest cycle through a task, as "1 -> 2 -> 1", or "". Lent. If it has more than 16
+ * tasks, the text names the first 10 and the last 5, with "... 984 more ..." between them. */
 int strata_task_cycle(strata *s, const char *id, const char **cycle);
 
 /*
- * Taking tasks. A claim has a token; checkpoints and ends are accepted with the current one only, an
- * end once. STRATA_UNAVAILABLE where another copy decides. A task for `agent@copy` needs no claim
- * (token 0). Token 0 in a call: the live claim of the handle's agent.
+ * A claim has a token. The ledger accepts checkpoints and one end, with the current token only.
+ * In a call, token 0 means the live claim of the handle's agent. A task for `agent@copy` needs
+ * no claim. If another copy decides, claims fail with STRATA_UNAVAILABLE.
  */
 typedef struct strata_task_taken {
     char id[STRATA_TASK_SIZE];
     uint64_t token;   /* 0: needs no claim */
     uint64_t left_ms; /* until the claim lapses unless it is extended */
-    bool ended;       /* strata_task_next: `end` came in, also when nothing was to be had */
+    bool ended;       /* strata_task_next: `end` is recorded, even if no task was free */
 } strata_task_taken;
 
 typedef struct strata_task_end {
@@ -620,39 +615,40 @@ typedef struct strata_task_end {
     uint64_t token;
     const char *state; /* "done", "failed", or "retry": failed, but may be tried again */
     const char
-        *text; /* result or reason; NULL: none. Any bytes: one that is no text is kept as \x and
-                        * two digits, and of more than 65,536 bytes the beginning is kept. */
+        *text; /* result or reason; NULL: none. Strata keeps the first 65,536 bytes, and stores a
+                * byte that is not text as \x and two hex digits. */
     size_t text_size;
     uint64_t retry_in_ms; /* "retry": not ready before */
 } strata_task_end;
 
-/* Failing tasks are given back so often; then they have failed. */
+/* After this many retries, a task has failed. */
 #define STRATA_TASK_RETRIES 5
 
-/* Takes the best ready one of the query (view, limit, after: not used); with `end` (NULL: none) ends
- * another one first. STRATA_TIMEOUT: no task was free within wait_ms; the message says
- * why. term_ms 0: an hour, extended by whatever the agent does here. run: 0, or from
- * strata_run_begin(): then the claim ends with the process, or with the term before: who lives on
- * renews it. STRATA_UNAVAILABLE also if a read timed out. After any error, out->ended says whether
- * the end is recorded. */
+/* Ends the task in `end` (NULL: none), then claims the best ready task of the query. It ignores
+ * the query's view, limit and after.
+ * term_ms 0: an hour, which the agent's calls extend. run: 0, or from strata_run_begin(). With a
+ * run, the claim also ends with the process, and the process must renew it.
+ * STRATA_TIMEOUT: no task was free within wait_ms; the message says why.
+ * STRATA_UNAVAILABLE: another copy decides, or a read timed out.
+ * After any error, out->ended says whether the end is recorded. */
 int strata_task_next(strata *s, const strata_task_query *query, uint64_t wait_ms, uint64_t term_ms,
                      uint64_t run, const strata_task_end *end, strata_task_taken *out);
-/* STRATA_TIMEOUT: somebody has it. STRATA_CONFLICT: it is finished. */
+/* STRATA_TIMEOUT: another agent holds the task. STRATA_CONFLICT: it is finished. */
 int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
                       strata_task_taken *out);
-/* STRATA_CONFLICT: the token is not the current one; the message says who has the task. */
+/* STRATA_CONFLICT: the token is not current; the message names the holder. */
 int strata_task_release(strata *s, const char *id, uint64_t token);
 int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_ms);
-/* The claim's term begins anew. */
+/* Also renews the claim. */
 int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char *text, size_t size,
                            uint64_t term_ms);
 /* *accepted false: another copy decides; the report is kept for it. */
 int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted);
-/* Opens what is finished again, in the ledger too. */
+/* Reopens a finished task, in the ledger too. */
 int strata_task_reopen(strata *s, const char *id, const char *reason);
 
-/* A process that lives on: what it claims with the run is free when it has died, also before the
- * term ends. fd stays open in children only if they are to hold the claim too. */
+/* Begins a run for a long-lived process. If the process dies, its claims with this run are free
+ * at once. A child that inherits fd holds them too. */
 int strata_run_begin(strata *s, uint64_t *run, int *fd);
 void strata_run_end(strata *s, uint64_t run, int fd);
 
@@ -666,7 +662,7 @@ typedef struct strata_task_item {
     int priority;
     const char *data; /* NULL: none */
     size_t data_size;
-    const char *imported; /* what else there is of it, kept as it is; NULL: nothing */
+    const char *imported; /* its other fields, kept unchanged; NULL: none */
     size_t imported_size;
     const char *parent; /* a key; NULL: none */
     const struct strata_task_link {
@@ -679,12 +675,12 @@ typedef struct strata_task_item {
 
 typedef struct strata_task_imported {
     uint64_t added, changed, same;
-    uint64_t unknown; /* links to keys that are nowhere: left out */
+    uint64_t unknown; /* links to unknown keys, which are left out */
     uint64_t records;
 } strata_task_imported;
 
-/* All of them, checked as a whole before anything is written: STRATA_CONFLICT for a cycle. Tasks whose
- * key is known are changed where they differ. Can be repeated; dry_run writes nothing. */
+/* Checks all items before it writes. If a key is known, updates that task. A repeat is harmless,
+ * and dry_run writes nothing. STRATA_CONFLICT: the items have a cycle. */
 int strata_task_import(strata *s, const strata_task_item *items, size_t count, bool dry_run,
                        strata_task_imported *out);
 
@@ -699,8 +695,8 @@ typedef struct strata_message {
     size_t data_size;
 } strata_message;
 
-/* A message is for one agent, on every copy, until it is acknowledged. STRATA_NOT_FOUND: such an
- * agent was never heard of (create: send it all the same). STRATA_LIMIT: its inbox is full. */
+/* The message stays in the agent's inbox, on every copy, until it is acknowledged.
+ * STRATA_NOT_FOUND: unknown agent; `create` sends it anyway. STRATA_LIMIT: the inbox is full. */
 int strata_message_send(strata *s, const char *to, const char *text, size_t size, bool create,
                         char id[STRATA_TASK_SIZE]);
 typedef struct strata_message_new {
@@ -722,21 +718,21 @@ typedef struct strata_task_totals {
     uint64_t tasks, unfinished, messages; /* messages: not acknowledged */
     uint64_t ready;             /* open, and waiting for nothing: also claimed, and deferred ones */
     uint64_t waiting, deferred; /* for others; for a time that is still to come */
-    uint64_t held;              /* by a word that somebody wrote, as "blocked" */
+    uint64_t held;              /* by a state such as "blocked" */
     uint64_t done, failed, cancelled;
     uint64_t claimed;   /* live claims; none where another copy decides */
-    uint64_t to_be_had; /* ready and neither claimed nor deferred */
+    uint64_t to_be_had; /* available: ready, and neither claimed nor deferred */
 } strata_task_totals;
 
-/* Costs as much as there are claims, and tasks whose not_before time has come. */
+/* The cost grows with the claims, and with the tasks whose not_before time has come. */
 int strata_task_totals_get(strata *s, strata_task_totals *out);
 
-/* --- files: views and documents ----------------------------------------------------------- */
+/* --- files: views and tracked files ------------------------------------------------------- */
 
 /*
- * A view is a block of Markdown lines in a file of the work tree, made from the state. Edits of its
- * lines, by any editor, become records when the files are looked at next (strata_files_update); text
- * outside of the block is never touched. Views: "heartbeat", "facts", "queue". docs/views.md.
+ * A view is a block of Markdown that shows a part of the state: "heartbeat", "facts" or "queue".
+ * strata_files_update() records edits of its lines. Strata keeps the text outside the block. See
+ * docs/views.md.
  */
 typedef struct strata_view {
     const char *name;    /* strings are lent */
@@ -756,24 +752,24 @@ typedef struct strata_view_options {
 /* Adds the view and writes it. STRATA_EXISTS; STRATA_CONFLICT: the usual file has instructions for
  * agents, see the hint. */
 int strata_view_add(strata *s, const strata_view_options *options, strata_view *out);
-/* Takes in what was edited, then takes the block out. The file goes when nothing else is in it.
- * subject and path may be NULL. STRATA_NOT_FOUND. */
+/* Records the view's edits, then removes its block. If that empties the file, deletes it.
+ * subject and path may be NULL. STRATA_NOT_FOUND: no such view. */
 int strata_view_remove(strata *s, const char *name, const char *subject, const char *path);
 int strata_view_each(strata *s, int (*visit)(void *arg, const strata_view *v), void *arg);
 
 /* Whether a text has a view in it. */
 bool strata_has_view(const char *text, size_t size);
 
-/* An overlap: what both sides changed, at this line of ours, from 1. Borrowed. */
+/* Both sides changed this place. `line` counts from 1 in ours. The texts are borrowed. */
 typedef void strata_overlap_visit(void *arg, size_t line, const char *base, size_t base_size,
                                   const char *ours, size_t ours_size, const char *theirs,
                                   size_t theirs_size);
 /*
- * Merges a text with views three ways (base, ours, theirs), as Git asks for. What stands outside of the
- * views is merged by lines, and both versions are kept where both changed the same. A view is what the
- * state shows, where that has seen what both sides show; edits are taken in before. Where it has not, the
- * lines of both are kept, without what either took out, and the next strata_files_update() repairs it.
- * s may be NULL: there is no workspace. *merged: from malloc(3), for the caller to free.
+ * Merges three texts with views (base, ours, theirs) for Git. Outside the views it merges by
+ * lines, and keeps both versions of an overlap. If the state has seen both sides of a view, it
+ * records their edits and renders the state. Otherwise it merges the view's lines, and the next
+ * strata_files_update() repairs the view.
+ * Without a workspace, s is NULL. The caller frees *merged with free(3).
  */
 int strata_view_merge(strata *s, const char *const texts[3], const size_t sizes[3],
                       strata_overlap_visit *overlap, void *arg, char **merged, size_t *size);
@@ -784,24 +780,24 @@ typedef struct strata_files_result {
 } strata_files_result;
 
 enum {
-    STRATA_FILES_EDITS = 1,  /* take in edits only; write nothing that was not edited */
+    STRATA_FILES_EDITS = 1,  /* only record edits; write only edited files */
     STRATA_FILES_ALL = 2,    /* look into every file, whatever its times say */
     STRATA_FILES_RENDER = 4, /* write views that Git has, too */
 };
 
 /*
- * Merges two commits of a tracked file (base, ours, theirs), as Git asks for: what all copies share of it, where the
- * records of both are here, else by lines, and then the lines of both are kept. *merged: from malloc(3), for the
- * caller to free. STRATA_NOT_FOUND: it is not tracked here.
+ * Merges three commits of a tracked file (base, ours, theirs) for Git. If the records of both
+ * sides are here, the result is the shared text. Otherwise it keeps the lines of both. The
+ * caller frees *merged with free(3). STRATA_NOT_FOUND: the file is not tracked here.
  */
 int strata_file_merge(strata *s, const char *path, const char *const texts[3],
                       const size_t sizes[3], char **merged, size_t *size);
 
 /*
- * A tracked file is merged by lines, between editors and between copies of the workspace: against what
- * its editor had read (strata_file_seen), else against what was last written there. Up to 245,760
- * bytes of UTF-8. path: relative to the current directory; or a pattern such as memory/ *.md (without
- * the space), whose files are tracked as they appear.
+ * Shares the lines of a file with all copies (docs/tracked-files.md). Strata compares an edit
+ * with what its author had read (strata_file_seen), else with the text last written. The file
+ * has up to 64 MB of UTF-8, and a line up to 245,760 bytes.
+ * path is relative to the current directory. A pattern also covers files that appear later.
  */
 int strata_track(strata *s, const char *path);
 int strata_untrack(strata *s, const char *path);
@@ -809,45 +805,41 @@ int strata_untrack(strata *s, const char *path);
 typedef struct strata_tracked {
     const char *path; /* from the top of the work tree */
     bool pattern;
-    bool held; /* it has a text that Git put there, and is left so until it is edited */
+    bool held; /* Git put its text there; Strata leaves it until it is edited */
 } strata_tracked;
-/* visit: what is not 0 ends it, and is returned when it is negative. */
+/* Visits the tracked files and patterns of the work tree. */
 int strata_file_each(strata *s, int (*visit)(void *arg, const strata_tracked *file), void *arg);
-/* The text that a tracked file has, as it is, becomes the next version: what it does not have is removed
- * for all. */
+/* Makes the file's current text the shared text. Lines that it lacks are removed on all copies. */
 int strata_file_take(strata *s, const char *path);
-/* The handle's agent has read the file now: its next edit is merged against what it has now. */
+/* Notes that the handle's agent has read the file. Its next edit is compared with this text. */
 int strata_file_seen(strata *s, const char *path);
-/* Appends a line to a file, tracked or not, made if need be: one write at the end, on disk when this
- * returns. At most 65,536 bytes. */
+/* Appends a line of at most 65,536 bytes with one write, and flushes it. The file need not exist
+ * or be tracked. */
 int strata_append(strata *s, const char *path, const char *text, size_t size);
 
-/* Looks after the views and tracked files of the work tree: takes in edits, writes what changed.
- * Costs a stat(2) per file when there is nothing to do. What is wrong with single files is told by
- * strata_next_notice(). result may be NULL. */
+/* Records the edits of views and tracked files, and writes the files that changed. If there is
+ * nothing to do, it costs one stat(2) for each file. strata_next_notice() reports problems with
+ * single files. result may be NULL. */
 int strata_files_update(strata *s, unsigned flags, strata_files_result *result);
 
 /*
- * Sleeps until a view or tracked file may have been edited, or the state may have changed, at most
- * wait_ms. STRATA_OK: look (strata_files_update); *all: look into every file, events were lost.
- * STRATA_TIMEOUT: nothing. Watches with inotify(7) from the first call to strata_close().
+ * Sleeps until a view, a tracked file or the state may have changed. After STRATA_OK, call
+ * strata_files_update(); if *all is set, events were lost, so pass STRATA_FILES_ALL.
+ * STRATA_TIMEOUT: nothing changed within wait_ms. Uses inotify(7) until strata_close().
  */
 int strata_files_wait(strata *s, uint32_t wait_ms, bool *all);
 
 /* --- layer 3: once-only operations -------------------------------------------------------- */
 
 /*
- * An operation is an effect outside that must not happen twice: an e-mail, a deployment, a payment.
- * It is named by a key; all who want it done use the same key. A program that makes the call itself
- *   1. calls strata_op_begin(): one caller gets STRATA_OP_RUN with a token, and may then, and only
- *      then, make the call (that it was started is on disk when this returns);
- *   2. calls strata_op_report() with the result, or strata_op_refuse() if it is certain that nothing
- *      happened.
- * If it dies in between, the operation is in doubt: nobody runs it again until a person has found
- * out what happened and settles it.
+ * An operation is an external effect that must not happen twice, such as a payment. All its
+ * callers use the same key. See docs/ledger.md.
+ * 1. Call strata_op_begin(). Only the caller that gets STRATA_OP_RUN may act.
+ * 2. Call strata_op_report(). If it is certain that nothing happened, call strata_op_refuse().
+ * If the caller dies in between, the operation is in doubt until a person settles it.
  */
 enum strata_op_class {
-    STRATA_NAKED = 0,  /* nobody can look up whether it happened (the default) */
+    STRATA_NAKED = 0,  /* the effect cannot be looked up (the default) */
     STRATA_KEYED,      /* the service takes a key of ours and removes repeats, for a time */
     STRATA_QUERYABLE,  /* a check command tells whether it happened */
     STRATA_IDEMPOTENT, /* doing it twice is harmless */
@@ -888,15 +880,15 @@ typedef struct strata_op_request {
     int op_class;
     uint64_t valid_for_ms; /* STRATA_KEYED: how long the service remembers the key; 0: for ever */
     bool needs_approval;
-    uint64_t term_ms; /* 0: the caller lives until it reports (`executor`). Else it may end in
-                              between: it counts as at work for this long, from the last call on */
+    uint64_t term_ms; /* 0: the caller holds `executor` until it reports. Else it may exit, and
+                       * counts as alive for this long after each call */
     bool only_grant;  /* do not start it yet: strata_op_start() before the call is made */
 } strata_op_request;
 
 enum {
     STRATA_OP_RUN = 1,  /* do it now, with the token */
     STRATA_OP_REPLAY,   /* done before: here is the result */
-    STRATA_OP_BUSY,     /* somebody is doing it */
+    STRATA_OP_BUSY,     /* another executor is running it */
     STRATA_OP_DOUBT,    /* in doubt: do not retry, do not use another key */
     STRATA_OP_MISMATCH, /* the key stands for something else */
     STRATA_OP_APPROVAL, /* a person has to approve it first */
@@ -907,22 +899,22 @@ enum {
 typedef struct strata_op_answer {
     int answer;                 /* STRATA_OP_RUN ... */
     uint64_t token;             /* STRATA_OP_RUN */
-    int executor;               /* STRATA_OP_RUN: a locked descriptor that children inherit; as long
-                                   as anybody has it open, the operation cannot be settled */
-    strata_operation operation; /* as it stands */
+    int executor;               /* STRATA_OP_RUN: a locked descriptor that children inherit;
+                                 * while a process has it, the operation cannot be settled */
+    strata_operation operation; /* its current state */
 } strata_op_answer;
 
-/* One look and, if it is to be run, the grant and the start: durable when this returns.
- * STRATA_UNAVAILABLE: this copy of the workspace does not decide; nothing was recorded. */
+/* Looks the key up. If the operation is to run, grants and starts it, and flushes that.
+ * STRATA_UNAVAILABLE: this copy does not decide; nothing was recorded. */
 int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answer *answer);
-/* After only_grant: it is on disk, when this returns, that the effect may happen. Accepted once: who
- * did not get the answer must not act. STRATA_CONFLICT. */
+/* After only_grant: records on disk that the effect may happen. A second call gets
+ * STRATA_CONFLICT. If the caller did not get STRATA_OK, it must not act. */
 int strata_op_start(strata *s, const char *key, uint64_t token);
-/* Begins the term anew. STRATA_CONFLICT: the token is not the current one. */
+/* Renews the term. STRATA_CONFLICT: the token is not current. */
 int strata_op_renew(strata *s, const char *key, uint64_t token, uint64_t term_ms);
-/* Ends what strata_op_begin gave out; `executor` is closed, but for an error other than
- * STRATA_CONFLICT: then it is yours as before, and can be reported again (what was recorded after all
- * is accepted again). result_size: at most 131,072. */
+/* Commits the operation with a result of at most 131,072 bytes. On STRATA_OK or STRATA_CONFLICT,
+ * it closes `executor`. After any other error, the caller keeps `executor` and can safely report
+ * again. */
 int strata_op_report(strata *s, const char *key, uint64_t token, const void *result,
                      size_t result_size, int executor);
 /* The service said no, or the call was never made: nothing happened, and `proof` shows it. */
@@ -936,55 +928,55 @@ int strata_op_each(strata *s, int state, const char *after, size_t limit,
                    int (*visit)(void *arg, const strata_operation *o), void *arg);
 
 enum { STRATA_SETTLE_COMMITTED, STRATA_SETTLE_FAILED, STRATA_SETTLE_RETRY };
-/* For persons, named. STRATA_CONFLICT: not in doubt. STRATA_UNAVAILABLE: something of it may
- * still run. */
+/* For a named person. STRATA_CONFLICT: the operation is not in doubt.
+ * STRATA_UNAVAILABLE: one of its processes may still run. */
 int strata_op_settle(strata *s, const char *key, int outcome, const char *person,
                      const char *evidence, const void *result, size_t result_size);
 int strata_op_decide(strata *s, const char *key, bool approve, const char *person,
                      const char *reason);
 int strata_op_again(strata *s, const char *key, const char *person, const char *reason);
-/* The check command of a queryable operation in doubt says that it happened. STRATA_UNAVAILABLE:
- * something of it still runs. STRATA_DENIED: not queryable. */
+/* Commits a queryable operation in doubt, because its check found the effect.
+ * STRATA_UNAVAILABLE: one of its processes still runs. STRATA_DENIED: it is not queryable. */
 int strata_op_checked(strata *s, const char *key, const char *evidence, const void *result,
                       size_t result_size);
-/* Forgets the results of operations that ended longer ago; their keys stay known, and are never run
- * in silence. What is in doubt, or has not ended, stays. *count: how many. */
+/* Forgets the results of operations that ended more than older_than_ms ago. Their keys stay
+ * known, so they do not run again. *count: how many. */
 int strata_op_prune(strata *s, uint64_t older_than_ms, uint64_t *count);
 
-/* --- layer 3: who decides --------------------------------------------------------------------- */
+/* --- layer 3: the coordinator ----------------------------------------------------------------- */
 
 typedef struct strata_coordinator {
     bool here;           /* this copy of the workspace decides */
     uint64_t generation; /* grows with every move */
-    uint64_t position;   /* entries of the ordered log that are known here */
-    char head[33];       /* a checksum over all of them, hex: two copies with the same head have
-                               the same log */
+    uint64_t position;   /* entries of the ledger that are known here */
+    char head[33];       /* their checksum, hex; equal heads mean equal ledgers */
     bool doubt;          /* a forced move left unknown keys in doubt */
-    bool sealed;         /* this log has ended: `successor` goes on */
+    bool sealed;         /* this ledger has ended: `successor` goes on */
     char successor[256]; /* the place that goes on, or that began this generation; may be "" */
     char place[96];      /* this place, as `strata coordinator move --to` wants it */
 } strata_coordinator;
 
 int strata_coordinator_get(strata *s, strata_coordinator *out);
-/* STRATA_OK: this copy decides. STRATA_UNAVAILABLE: it does not, and the error says what to do; lists of
- * operations, locks and reservations have then what was known when the ordered log last came here. */
+/* STRATA_OK: this copy decides. STRATA_UNAVAILABLE: it does not, and the error says what to do.
+ * Lists of operations, locks and reservations then show the ledger as last received. */
 int strata_coordinator_here(strata *s);
 /*
- * A planned move, for persons, named. Where both copies are reachable, strata_coordinator_hand_over()
- * at the one that decides does it all: `dir` belongs to the other copy of this workspace. Otherwise
- * in steps: strata_coordinator_seal() here names the other's `place`, and the log here accepts
- * nothing from then on; it travels (strata_merge_state() there, or sync); strata_coordinator_accept()
- * there goes on from exactly there. In between nobody decides. STRATA_CONFLICT: the log does not name
- * that place, or is not sealed. STRATA_UNAVAILABLE: this copy does not decide.
+ * A planned move, for a named person. If the other copy's `dir` is reachable, call
+ * strata_coordinator_hand_over() on the coordinator. Otherwise:
+ * 1. Call strata_coordinator_seal() with the other copy's `place`. Now no copy decides.
+ * 2. Bring the ledger there, with strata_merge_state() or a sync.
+ * 3. Call strata_coordinator_accept() there.
+ * STRATA_CONFLICT: the ledger is not sealed for that place.
+ * STRATA_UNAVAILABLE: this copy does not decide.
  */
 int strata_coordinator_hand_over(strata *s, const char *dir, const char *person,
                                  const char *reason);
 int strata_coordinator_seal(strata *s, const char *place, const char *person, const char *reason);
 int strata_coordinator_accept(strata *s, const char *person);
 /*
- * Makes this copy decide although the one that decided so far was not asked: for when that one is
- * gone for good. For persons, named. What ran there after this copy was made is not known here: every
- * operation that had not ended, and every key not known here, is in doubt from now on.
+ * For a named person: if the coordinator is gone for good, makes this copy decide. The end of
+ * the old ledger may be missing. So every unfinished operation and every unknown key is in doubt
+ * from now on.
  */
 int strata_coordinator_force(strata *s, const char *person, const char *reason);
 /*
@@ -994,8 +986,7 @@ int strata_coordinator_force(strata *s, const char *person, const char *reason);
  */
 int strata_restored(strata *s, const char *by, const char *reason);
 
-/* One command of the ordered log: who wanted what, when, on what evidence. Lent for the visit; "" and
- * 0 where the command has none of it. */
+/* One command of the ledger, lent for the visit. Unused fields are "" or 0. */
 typedef struct strata_command {
     uint64_t position; /* of its entry; several commands may be one entry */
     uint64_t time_ms;
@@ -1010,21 +1001,21 @@ typedef struct strata_command {
     uint64_t generation;
     bool forced, by_check;
     uint64_t result_size; /* bytes of its result */
-    bool alternative;     /* wanted only if no alternative before it in the entry was to be had */
-    const char *tree;     /* of a reservation: which work tree its pattern (key) is of; an id */
-    /* What came of it: "done"; "same": it was so already; "skipped": an alternative before it was had;
-     * "refused", "mismatch", "stale", "held", "ended", "pruned", "person", "sealed", "invalid": not carried
-     * out. "": the command is of a newer version. */
+    bool alternative;     /* applies only if no earlier alternative of the entry was granted */
+    const char *tree;     /* of a reservation: the id of its work tree */
+    /* "done"; "same": nothing changed; "skipped": an earlier alternative was granted. Not
+     * carried out: "refused", "mismatch", "stale", "held", "ended", "pruned", "person",
+     * "sealed", "invalid". "": the command is from a newer version. */
     const char *verdict;
 } strata_command;
 
-/* The commands of the entries after `after`, at most `limit` entries (0: all). A command is what
- * somebody wanted; whether it was carried out is its verdict, or for strata_op_get() and the like to say. */
+/* Visits the commands of at most `limit` entries (0: all) after position `after`. A command is a
+ * request; its verdict says whether it was carried out. */
 int strata_commands(strata *s, uint64_t after, uint64_t limit,
                     int (*visit)(void *arg, const strata_command *c), void *arg);
 
-/* Reads the whole ordered log and checks its chain of checksums. STRATA_DAMAGED: it is broken, or
- * not what the index was made of; the error says where. */
+/* Reads the whole ledger and checks its chain of checksums.
+ * STRATA_DAMAGED: it is broken, or differs from the index; the error says where. */
 int strata_log_verify(strata *s, strata_coordinator *out);
 
 /* --- layer 3: locks ------------------------------------------------------------------------- */
@@ -1037,17 +1028,17 @@ typedef struct strata_lock {
     uint64_t since_ms;
 } strata_lock;
 
-/* STRATA_TIMEOUT: not to be had within wait_ms (then *out tells who has it). run: 0, or from
- * strata_run_begin(): then the lock is free when its process, and every child that inherited the
- * descriptor, has died, or when its term ends, whichever is first. */
+/* STRATA_TIMEOUT: timed out after wait_ms; *out names the holder.
+ * run: 0, or from strata_run_begin(). With a run, the lock also ends when all processes that
+ * have its descriptor are dead. */
 int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait_ms,
                         uint64_t run, strata_lock *out);
 /* STRATA_CONFLICT: the token is not the current one; the lock is lost. */
 int strata_lock_renew(strata *s, const char *name, uint64_t token, uint64_t ttl_ms);
 int strata_lock_release(strata *s, const char *name, uint64_t token);
 int strata_lock_each(strata *s, int (*visit)(void *arg, const strata_lock *l), void *arg);
-/* Whether this is the current token of a lock that is held: STRATA_CONFLICT if not. Advice: it may be
- * lost before you have done anything about it. */
+/* STRATA_CONFLICT: the lock is not held with this token. STRATA_OK is only advice, because the
+ * lock may be lost right afterwards. */
 int strata_fence(strata *s, const char *name, uint64_t token);
 
 /* --- layer 3: reservations of paths ---------------------------------------------------------- */
@@ -1062,8 +1053,8 @@ typedef struct strata_reservation {
 
 #define STRATA_PATH_SIZE 4096 /* PATH_MAX, with the NUL byte */
 
-/* The root of the work tree that a directory (NULL: the current one) is in: what holds .git or
- * .strata; else the directory itself. False: there is no such directory. */
+/* Finds the root of the work tree of dir (NULL: the current directory). The root has .git or
+ * .strata; if there is none, it is dir itself. False: dir does not exist. */
 bool strata_work_tree(const char *dir, char tree[STRATA_PATH_SIZE]);
 
 /* The same for a file, which need not be there, and its path from that root. */
@@ -1072,20 +1063,19 @@ bool strata_work_tree_of(const char *file, char tree[STRATA_PATH_SIZE],
 
 typedef struct strata_reserve_request {
     size_t size;
-    const char *tree; /* path of the work tree's root; its files are not those of another */
-    const char
-        *pattern; /* src/ ** (without the space), as in docs/strong.md; relative to the root */
-    const char *reason; /* may be NULL */
+    const char *tree;    /* path of the work tree's root; its files are not those of another */
+    const char *pattern; /* relative to the root; see docs/ledger.md */
+    const char *reason;  /* may be NULL */
     bool shared;
     uint64_t ttl_ms; /* at most 30 days */
 } strata_reserve_request;
 
-/* Reserves the paths for the handle's agent; the same again begins the term anew. STRATA_TIMEOUT:
- * somebody else has some of them in this work tree; the message tells who. */
+/* Reserves the paths for the handle's agent. A repeat renews the term.
+ * STRATA_TIMEOUT: another agent has some of them in this work tree; the message names it. */
 int strata_reserve(strata *s, const strata_reserve_request *request, uint64_t *token);
 /* STRATA_CONFLICT: there is none with this token. */
 int strata_reserve_release(strata *s, const char *tree, const char *pattern, uint64_t token);
-/* All; or (path) those that hold a path; or (pattern) those that have a path in common with it. */
+/* Visits all reservations, those that cover `path`, or those that overlap `pattern`. */
 int strata_reserve_each(strata *s, const char *tree, const char *path, const char *pattern,
                         int (*visit)(void *arg, const strata_reservation *r), void *arg);
 
