@@ -5,7 +5,7 @@
  */
 #include "lib/document.h"
 
-#include "files/lines.h"
+#include "files/fences.h"
 
 #include <stdlib.h>
 
@@ -19,6 +19,22 @@ static int compare_sums(const void *a, const void *b)
 {
     const uint64_t *x = a, *y = b;
     return *x < *y ? -1 : *x > *y;
+}
+
+static size_t count_line(const struct sums *s, uint64_t sum, size_t *first)
+{
+    size_t low = 0, high = s->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (s->list[middle] < sum)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    while (high < s->count && s->list[high] == sum)
+        high++;
+    *first = low;
+    return high - low;
 }
 
 static bool has_line(const struct sums *s, struct st_str line)
@@ -61,10 +77,12 @@ static bool is_known(const struct sums *ever, const struct sums *now, struct st_
                      struct st_str side)
 {
     struct sums has;
-    struct st_str line, rest = side;
+    struct st_str line;
     bool known = sum_text(side, &has);
-    while (known && st_line_next(&rest, &line))
-        known = has_line(ever, line);
+    for (size_t i = 0, count, first; known && i < has.count; i += count) {
+        count = count_line(&has, has.list[i], &first);
+        known = count <= count_line(ever, has.list[i], &first);
+    }
     while (known && st_line_next(&base, &line))
         known = line.n == 0 || has_line(&has, line) || !has_line(now, line);
     free(has.list);
@@ -82,9 +100,50 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text)
     return known;
 }
 
-static void ignore(void *arg, size_t line, struct st_str base, struct st_str a, struct st_str b)
+/* A merge that keeps both sides of an overlap repeats lines, and keeps some that one side removed. Appends it without
+ * those. Only lines that no side has twice are judged. */
+static bool add_once(const struct sums sides[3], struct st_str text, struct st_buf *out)
 {
-    (void)arg, (void)line, (void)base, (void)a, (void)b;
+    struct st_str line;
+    bool *added = calloc(sides[1].count + 1, sizeof *added), good = added != NULL;
+    for (const char *p = text.p; good && st_line_next(&text, &line); p = text.p) {
+        uint64_t sum = st_checksum(line.p, line.n);
+        size_t at, base = count_line(&sides[0], sum, &at), theirs = count_line(&sides[2], sum, &at);
+        size_t ours = count_line(&sides[1], sum, &at);
+        bool both = ours == 1 && theirs == 1;
+        if (line.n == 0 || !(both ? added[at] : base == 1 && ours + theirs == 1))
+            st_buf_add(out, p, (size_t)(text.p - p));
+        added[at] = added[at] || both;
+    }
+    free(added);
+    return good;
+}
+
+/* Without the records. Code blocks stay whole. */
+static bool merge_lines(const struct st_str sides[3], struct st_buf *out)
+{
+    struct st_buf folded[3], all;
+    struct sums sums[3] = {0};
+    bool good = true;
+    st_buf_init(&all, st_alloc_libc());
+    for (int i = 0; i < 3; i++) {
+        st_buf_init(&folded[i], st_alloc_libc());
+        st_buf_add_str(&folded[i], sides[i]);
+        st_blocks_fold(&folded[i]);
+        good = good && !folded[i].failed && sum_text(st_buf_str(&folded[i]), &sums[i]);
+    }
+    size_t overlaps;
+    good = good &&
+           st_lines_merge(st_buf_str(&folded[0]), st_buf_str(&folded[1]), st_buf_str(&folded[2]),
+                          ST_KEEP_BOTH, &all, &overlaps) == ST_OK &&
+           add_once(sums, st_buf_str(&all), out);
+    st_blocks_unfold(out);
+    for (int i = 0; i < 3; i++) {
+        st_buf_release(&folded[i]);
+        free(sums[i].list);
+    }
+    st_buf_release(&all);
+    return good;
 }
 
 /* sides: base, ours, theirs, without their form. */
@@ -101,13 +160,37 @@ static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *ou
     free(now.list);
     if (good && !known) {
         st_buf_reset(&lines);
-        good = st_lines_merge_each(sides[0], sides[1], sides[2], ST_KEEP_BOTH, &lines, ignore,
-                                   NULL) == ST_OK;
+        good = merge_lines(sides, &lines);
     }
     st_form_put_on(st_buf_str(&lines), t->now.form, out);
     good = good && !lines.failed && !out->failed;
     st_buf_release(&lines);
     return good ? STRATA_OK : st_lib_no_memory(t->s);
+}
+
+/* An edit that was committed before any command saw it gets its record now. The file is Git's, and stays as it is. */
+static void record_ours(strata *s, const char *path, struct st_str ours)
+{
+    struct st_tracked t;
+    struct st_buf file;
+    struct st_file_stamp stamp;
+    struct st_fault fault;
+    bool held;
+    if (st_files_begin(s) != STRATA_OK)
+        return;
+    const struct st_entry *listed = st_files_entry(s, path);
+    if (listed != NULL && !listed->held && listed->content != st_checksum(ours.p, ours.n)) {
+        struct st_entry e = *listed; /* the list stays, too */
+        st_buf_init(&file, st_alloc_libc());
+        if (st_tracked_begin(s, &e, &t) == STRATA_OK &&
+            st_file_get(t.path, ST_FILE_SIZE_MAX, &file, &stamp, &fault) == ST_OK &&
+            st_str_equal(st_buf_str(&file), ours) && st_tracked_read(&t) == STRATA_OK &&
+            st_tracked_hold(&t, ours, &stamp, &held) == STRATA_OK && t.found && !held)
+            (void)st_tracked_take_in(&t, ours);
+        st_document_release(&t.text);
+        st_buf_release(&file);
+    }
+    (void)st_files_end(s, STRATA_OK);
 }
 
 int strata_file_merge(strata *s, const char *path, const char *const texts[3],
@@ -124,12 +207,15 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
         code = st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
     if (code != STRATA_OK)
         return code;
+    (void)st_sync_take_fetched(s, &took);
+    record_ours(s, path, (struct st_str){texts[1], sizes[1]});
+    if ((e = st_files_entry(s, path)) == NULL) /* the list was read anew */
+        return st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
     for (int i = 0; i < 3; i++) {
         st_buf_init(&lines[i], st_alloc_libc());
         (void)st_form_take_off((struct st_str){texts[i], sizes[i]}, &lines[i]);
         sides[i] = st_buf_str(&lines[i]);
     }
-    (void)st_sync_take_fetched(s, &took);
     st_buf_init(&out, st_alloc_libc());
     code = st_tracked_begin(s, e, &t);
     if (code == STRATA_OK)
