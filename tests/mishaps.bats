@@ -143,6 +143,70 @@ hangs_in_its_flush() { # hangs_in_its_flush ARGUMENT...
     has "$output" "only a part"
 }
 
+@test "an append whose file has no room does not say that nothing was recorded" {
+    seq -f '%0999g' 500 >notes.md
+    strata track notes.md >/dev/null
+    strata restored >/dev/null # the log goes on in a small file
+    with_room() (
+        trap '' XFSZ
+        ulimit -f 400
+        strata "$@"
+    )
+    run -7 with_room append notes.md last
+    try 0 status
+    same "$(grep -c last notes.md)" 1
+}
+
+@test "a rewrite that finds no room keeps the mark of what its author had read" {
+    seq -f '%0999g' 500 >notes.md
+    try 0 track notes.md
+    try 0 track --seen notes.md
+    sed 1d notes.md >rewritten
+    try 0 append notes.md later --agent bob
+    mv rewritten notes.md
+    (trap '' XFSZ && ulimit -f 400 && strata status) >/dev/null 2>&1 || true
+    try 0 status
+    same "$(tail -n 1 notes.md | cut -c 1-9)" later
+}
+
+@test "restored: an edit in a linked work tree removes no line that it never showed" {
+    cd "$BATS_TEST_TMPDIR"
+    git init -q clone
+    cd clone
+    git -c user.name=t -c user.email=t@example.org commit -q --allow-empty -m first
+    git worktree add -q ../linked
+    echo first >notes.md
+    try 0 init
+    try 0 track notes.md
+    cp -a .git/strata ../backup
+    (cd ../linked && strata track notes.md && strata append notes.md "line 1")
+    cp -a ../backup/. .git/strata/
+    try 0 append notes.md "line 2"
+    cd ../linked
+    echo "line 3" >>notes.md
+    try 0 status
+    same "$(sort notes.md | xargs)" "first line 1 line 2 line 3"
+}
+
+@test "restored: the rest of a published block is not added again" {
+    cd "$BATS_TEST_TMPDIR"
+    git init -q --bare hub
+    git clone -q hub clone
+    cd clone
+    echo first >notes.md
+    try 0 init
+    try 0 track notes.md
+    try 0 sync origin --yes
+    cp -a .git/strata ../backup
+    try 0 append notes.md $'goes\nstays'
+    try 0 sync
+    sed -i /goes/d notes.md
+    try 0 status
+    cp -a ../backup/. .git/strata/
+    try 0 sync
+    same "$(grep -c stays notes.md)" 1
+}
+
 # --- a wrong clock ---
 
 with_clock() { # with_clock YEARS ARGUMENT...

@@ -56,6 +56,7 @@ static int append_plain(strata *s, const char *relative, const char *path, struc
     for (int i = 0; again && i < ST_FILES_TRIES; i++)
         if (append_once(s, path, line, &again, &fault) != ST_OK)
             return st_lib_fault(s, &fault);
+    s->files->recorded = true;
     if (!again)
         return STRATA_OK;
     return st_lib_fail(s, ST_OUTCOME_UNKNOWN,

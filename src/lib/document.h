@@ -27,6 +27,7 @@ struct st_tracked {
     const char *author;
     struct st_dot
         unseen;  /* whose lines the author may have taken out without having seen them; or none */
+    bool marked; /* an edit was taken in from the text that a hook named */
     bool merged; /* Git may have put lines of others into it */
     bool found;  /* what the file has comes from a commit, or was there before it was tracked */
     /* The text as it is now; read anew by st_tracked_read(). */

@@ -219,6 +219,45 @@ static int written_from_older(struct st_tracked *t, struct st_document *base, st
     return code;
 }
 
+static bool has_removed_line(const struct st_run *r, struct st_str text)
+{
+    for (uint32_t k = 0; k < r->line_count; k++) {
+        struct st_str line = st_run_line(r, k);
+        if (r->states[k] != ST_LINE_SHOWN && line.n > 0 &&
+            memmem(text.p, text.n, line.p, line.n) != NULL)
+            return true;
+    }
+    return false;
+}
+
+/* After a restore the file may show any text between the base and now, with edits that are lost. So each line that
+ * came since the base is known: also a part of a run, and one that is removed by now. */
+static int complete_restored(struct st_tracked *t, struct st_document *base, struct st_str text)
+{
+    int code =
+        st_edit_complete(base, &t->text, text, false) == ST_OK ? STRATA_OK : st_lib_no_memory(t->s);
+    for (size_t i = 0; code == STRATA_OK && i < t->text.run_count; i++) {
+        const struct st_run *r = &t->text.runs[i];
+        struct st_document then;
+        if (r->edit <= base->edits || !has_removed_line(r, text))
+            continue;
+        code = st_tracked_read_at(t, r->edit, &then);
+        if (code == STRATA_OK && st_edit_complete(base, &then, text, false) != ST_OK)
+            code = st_lib_no_memory(t->s);
+        st_document_release(&then);
+    }
+    return code;
+}
+
+/* Whether the file was last looked at in another epoch, and Git has not changed it. */
+static bool may_be_restored(const struct st_tracked *t)
+{
+    struct st_shown base;
+    return t->e->content != 0 && !t->e->held && !t->merged &&
+           (!st_shown_parse(t->e->base, &base) ||
+            base.at.writer.epoch != st_log_writer(&t->s->log).epoch);
+}
+
 /* What the author had: the text after the edits of `shown`, and what came since as far as the new text has it. */
 static int read_base(struct st_tracked *t, const struct st_shown *shown, bool known, bool marked,
                      struct st_str text, struct st_document *base)
@@ -226,6 +265,8 @@ static int read_base(struct st_tracked *t, const struct st_shown *shown, bool kn
     int code = st_tracked_read_at(t, known ? shown->edits : 0, base);
     if (code == STRATA_OK && known && !marked)
         code = written_from_older(t, base, text);
+    if (code == STRATA_OK && !marked && may_be_restored(t))
+        return complete_restored(t, base, text);
     if (code == STRATA_OK && st_edit_complete(base, &t->text, text, known) != ST_OK)
         code = st_lib_no_memory(t->s);
     return code;
@@ -266,7 +307,9 @@ int st_tracked_take_in(struct st_tracked *t, struct st_str file)
     int code = st_tracked_check(t, t->e->path, file);
     if (code != STRATA_OK)
         return code;
-    bool marked = st_files_seen_get(t->s, t->e->path, mark) && st_shown_parse(mark, &shown);
+    bool marked =
+        !t->marked && st_files_seen_get(t->s, t->e->path, mark) && st_shown_parse(mark, &shown);
+    t->marked = t->marked || marked;
     if (marked)
         t->author = t->s->agent;
     bool known = marked || st_tracked_base(t, &shown), held = t->e->held;

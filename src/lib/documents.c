@@ -259,6 +259,9 @@ int st_tracked_update(struct st_tracked *t, bool restore, bool take)
         if (!t->e->held)
             code = write_file(t, &file, missing);
     }
+    /* Not earlier: after a kill or a full disk, the next command takes the same edit in again. */
+    if (code == STRATA_OK && t->marked)
+        st_files_seen_drop(s, t->e->path);
     st_buf_release(&file);
     return code;
 }
@@ -290,6 +293,24 @@ static bool is_as_left(strata *s, struct st_entry *e)
         st_files_looked(s, e, &stamp, st_buf_str(&file));
     st_buf_release(&file);
     return same;
+}
+
+bool st_document_base_moved(strata *s, struct st_entry *e)
+{
+    struct st_tracked t;
+    struct st_shown base;
+    struct st_buf text;
+    if (e->held || e->content == 0 || !st_shown_parse(e->base, &base))
+        return false;
+    st_buf_init(&text, st_alloc_libc());
+    bool moved = st_tracked_begin(s, e, &t) == STRATA_OK &&
+                 st_tracked_look(s, t.entity, &t.now) == STRATA_OK &&
+                 st_tracked_read_at(&t, base.edits, &t.text) == STRATA_OK &&
+                 st_tracked_file(&t, &t.text, base.form, &text) == STRATA_OK &&
+                 (base.edits > t.now.edits || st_checksum(text.p, text.n) != e->content);
+    st_document_release(&t.text);
+    st_buf_release(&text);
+    return moved;
 }
 
 int st_document_update(strata *s, struct st_entry *e, unsigned why)

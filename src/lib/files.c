@@ -268,6 +268,7 @@ int st_files_write(strata *s, const struct st_file_ops *ops)
             batch[n++] = o->op;
         }
         code = append(s, agent.n > 0 ? agent : st_str_of(s->files->agent), batch, n, &last);
+        s->files->recorded = s->files->recorded || code == STRATA_OK;
     }
     free(batch);
     if (code == STRATA_OK && last.op_count > 0 &&
@@ -334,7 +335,7 @@ static void forget_moved_bases(strata *s)
         struct st_shown base;
         struct st_entry *e = &r->list[i];
         if (e->kind == ST_ENTRY_FILE && st_shown_parse(e->base, &base) &&
-            !st_mend_keeps(&s->log, base.at)) {
+            (!st_mend_keeps(&s->log, base.at) || st_document_base_moved(s, e))) {
             e->base = "";
             s->files->changed = true;
         }
@@ -366,6 +367,7 @@ int st_files_begin(strata *s)
         code = st_files_recover(s);
     if (code != STRATA_OK)
         files_unlock(s);
+    s->files->recorded = false;
     return code;
 }
 
@@ -383,11 +385,30 @@ int st_files_begin_in_turn(strata *s)
     }
 }
 
+/* Whether the same call may succeed later. */
+static bool may_pass(int code)
+{
+    return code == ST_NO_SPACE || code == ST_TIMEOUT || code == ST_UNAVAILABLE ||
+           code == ST_READ_ONLY;
+}
+
 int st_files_end(strata *s, int code)
 {
     int saved = list_save(s);
     files_unlock(s);
-    return code != STRATA_OK ? code : saved;
+    bool recorded = s->files->recorded;
+    s->files->recorded = false;
+    if (code == STRATA_OK)
+        code = saved;
+    /* These codes promise that nothing was recorded: the caller would do it a second time. */
+    if (!recorded || !may_pass(code))
+        return code;
+    strata_error cause = s->error;
+    st_lib_fail(s, ST_OUTCOME_UNKNOWN, "an edit is recorded, but the file may not show it: %s",
+                cause.message);
+    st_lib_hint(s,
+                "the next command that can write updates the file; read it before you repeat this");
+    return ST_OUTCOME_UNKNOWN;
 }
 
 /* --- going through them ------------------------------------------------------------------------
@@ -504,6 +525,7 @@ static int entry_update(strata *s, struct st_entry *e, unsigned why)
 static int go_through(strata *s, const struct work *w)
 {
     struct st_registry *r = &s->files->registry;
+    bool later = false; /* the next command has to try again */
     for (size_t i = 0; i < r->count; i++) {
         struct st_entry *e = &r->list[i];
         unsigned why = why_of(s, w, e);
@@ -511,8 +533,9 @@ static int go_through(strata *s, const struct work *w)
         e = &r->list[i]; /* new files of a pattern may have moved the list */
         if (code != STRATA_OK)
             st_lib_notice(s, "%s: %s", e->path, s->error.message);
+        later = later || may_pass(code) || code == ST_OUTCOME_UNKNOWN;
     }
-    if (w->moved) {
+    if (w->moved && !later) {
         r->epoch = st_log_writer(&s->log).epoch;
         r->counter = w->tail.counter;
         r->beside = w->beside;

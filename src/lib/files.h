@@ -42,6 +42,7 @@ struct st_files {
     int lock_fd;
     bool busy;                         /* at the last try, another process had the lock */
     bool loaded, changed, changed_set; /* changed_set: entries came or went */
+    bool recorded;                     /* this call has written a record, or appended to a file */
     strata_files_result *result;
     struct st_watch *watch; /* NULL until strata_files_wait() */
 };
@@ -123,8 +124,9 @@ int st_pattern_update(strata *s, struct st_entry *e);
 bool st_pattern_moved(strata *s, const struct st_entry *e);
 
 /* What the handle's agent has been told to have read of a file, as the list of the work tree has it ("base"). The
- * mark is good for one edit: getting it takes it away. False: none. */
+ * mark is good for one edit: drop it when the file shows that edit. False: none. */
 bool st_files_seen_get(strata *s, const char *path, char base[ST_ID_SIZE]);
+void st_files_seen_drop(strata *s, const char *path);
 
 /* --- documents.c ------------------------------------------------------------------------------ */
 
@@ -132,6 +134,9 @@ bool st_files_seen_get(strata *s, const char *path, char base[ST_ID_SIZE]);
 int st_document_update(strata *s, struct st_entry *e, unsigned why);
 /* The text of the file as it is becomes the text of all. */
 int st_document_take(strata *s, struct st_entry *e);
+/* Whether the base of the entry names another text than the file had. A restore of the state does that to a
+ * linked work tree: its list stays, and the edits are counted anew. */
+bool st_document_base_moved(strata *s, struct st_entry *e);
 /* Takes in what was edited, then adds a line at the end, of the handle's agent; it is recorded before the file has
  * it. */
 int st_document_append(strata *s, struct st_entry *e, struct st_str text);

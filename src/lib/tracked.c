@@ -105,7 +105,7 @@ static struct st_str newest_marks(struct st_str marks)
     return marks;
 }
 
-/* Takes the mark of a path out of an agent's file, and puts another in. */
+/* Finds the mark of a path in an agent's file. `put` takes its place; "" removes it, NULL leaves it. */
 static bool seen_change(strata *s, const char *path, const char *put, char base[ST_ID_SIZE])
 {
     char file[ST_PATH_SIZE + 80];
@@ -130,13 +130,13 @@ static bool seen_change(strata *s, const char *path, const char *put, char base[
             found = true;
         }
     }
-    if (put != NULL) {
+    if (put != NULL && put[0] != '\0') {
         st_buf_add_text(&out, put);
         st_buf_add_char(&out, '\t');
         st_buf_add_text(&out, path);
         st_buf_add_char(&out, '\n');
     }
-    if ((found || put != NULL) && !out.failed)
+    if (put != NULL && !out.failed)
         st_file_put(s->log.env, file, newest_marks(st_buf_str(&out)), false, &fault);
     st_buf_release(&text);
     st_buf_release(&out);
@@ -148,6 +148,12 @@ bool st_files_seen_get(strata *s, const char *path, char base[ST_ID_SIZE])
     struct st_shown marked;
     return s->agent[0] != '\0' && seen_change(s, path, NULL, base) &&
            st_shown_parse(base, &marked) && st_mend_keeps(&s->log, marked.at);
+}
+
+void st_files_seen_drop(strata *s, const char *path)
+{
+    char base[ST_ID_SIZE];
+    (void)seen_change(s, path, "", base);
 }
 
 static int not_tracked(strata *s, const char *path)
@@ -194,6 +200,10 @@ int strata_file_seen(strata *s, const char *given)
         code = st_document_update(s, e, ST_VIEW_DIRTY);
     if (code == STRATA_OK)
         seen_change(s, e->path, e->base, before);
+    if (code == STRATA_OK && e->base[0] != '\0' &&
+        (!seen_change(s, e->path, NULL, before) || strcmp(before, e->base) != 0))
+        code =
+            st_lib_fail(s, ST_NO_SPACE, "cannot write the mark for %s; is the disk full?", e->path);
     return st_files_end(s, code);
 }
 
