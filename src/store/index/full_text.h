@@ -1,6 +1,6 @@
 /*
  * full_text.h - full text over the current state: SQLite's FTS5, in two further tables of index-7.db,
- * brought up to date when somebody searches and not before:
+ * brought up to date when an agent searches and not before:
  *   fts(entity, attribute, value)   one row per attribute that has something to show
  *   fts_row(id, k BLOB)             row to register key
  * The position of the text index is a history entry number, row "search" of meta.
@@ -13,7 +13,7 @@
 /* Entries taken over in one transaction. */
 #define ST_SEARCH_BATCH 20000
 
-/* Words of one query; more are not looked at by anybody. */
+/* Words of one query; a person types far fewer. */
 #define ST_SEARCH_WORDS_MAX 32
 
 /* To rank means to read every match (a microsecond each). When more match, or more are asked for,
@@ -26,7 +26,7 @@
 #define ST_SEARCH_TERMS_MAX 64
 
 /* Brings the text index up to date. Begins and ends its own transactions. ST_UNAVAILABLE: the
- * index lock could not be had; what is found may then be old. */
+ * index lock is taken; what is found may then be old. */
 enum st_code st_search_update(struct st_index *x);
 
 /* First the attributes that have all the words, ranked (but see above), then those in which words

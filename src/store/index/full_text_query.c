@@ -1,9 +1,9 @@
 /*
- * full_text_query.c - what somebody searches for, as a query of FTS5.
+ * full_text_query.c - the words of a search, as a query of FTS5.
  *
  * FTS5 gathers all matches of a prefix ("bui"*) before it returns the first. So a word that may be the mere
  * beginning of others is replaced by the terms of the text index that begin with it, of which each is read only
- * as far as somebody asks: ("build" OR "builds"). There are ST_SEARCH_TERMS_MAX of them at most.
+ * as far as the caller asks: ("build" OR "builds"). There are ST_SEARCH_TERMS_MAX of them at most.
  */
 #include "store/index/full_text.h"
 
@@ -22,7 +22,7 @@ struct text_query {
     bool more;
 };
 
-/* The next word of what somebody typed; empty: there is none. */
+/* The next word of the query; empty: there is none. */
 static struct st_str next_word(const char **words)
 {
     *words += strspn(*words, " \t\r\n");

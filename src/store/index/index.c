@@ -112,7 +112,7 @@ enum st_code st_index_position_load(struct st_index *x)
     return ST_OK;
 }
 
-/* Where nothing was applied the commit is not told: all others would forget what they have in memory. */
+/* If nothing was applied, the position stays, so other processes keep their rows in memory. */
 static enum st_code position_store(struct st_index *x)
 {
     if (memcmp(&x->position, &x->stored, sizeof x->position) == 0)

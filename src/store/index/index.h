@@ -30,11 +30,11 @@
 #include "core/state.h"
 #include "store/log/log.h"
 
-/* How long a reader waits for somebody else's indexing before it works alone. Milliseconds: a
+/* How long a reader waits for the index lock before it works alone. Milliseconds: a
  * batch of ST_INDEX_BATCH records takes about this long. */
 #define ST_INDEX_WAIT_MS 500
 
-/* Who had to do without the file tries to have it again when this has passed. Milliseconds: it costs
+/* A process that could not use the file tries again after this time. Milliseconds: it costs
  * opening a database, or, where the file is behind by then, writing what is missing. */
 #define ST_INDEX_RETRY_MS 5000
 
@@ -58,7 +58,7 @@ struct st_machine {
 };
 
 /* Opens (creates, if need be) the index of an open log. ST_OK also when only a private one in
- * memory could be had. The log is borrowed for the life of the index. */
+ * memory is available. The log is borrowed for the life of the index. */
 enum st_code st_index_open(struct st_index **out, struct st_log *log, struct st_fault *fault);
 /* The machine is copied; its ctx is borrowed for the life of the index. */
 void st_index_set_machine(struct st_index *x, struct st_machine machine);
@@ -72,7 +72,7 @@ enum st_code st_index_begin(struct st_index *x);
 enum st_code st_index_begin_alone(struct st_index *x);
 void st_index_end(struct st_index *x);
 /* Applies what the log has now, under the index lock; no read is begun. ST_UNAVAILABLE: the lock
- * could not be had within wait_ms. */
+ * stayed taken for wait_ms. */
 enum st_code st_index_catch_up(struct st_index *x, uint64_t wait_ms);
 /* A write transaction. The end commits if `code` is ST_OK; it returns that, or its own failure.
  * ST_UNAVAILABLE: the index lock is taken. */
@@ -80,7 +80,7 @@ enum st_code st_index_write_begin(struct st_index *x, uint64_t wait_ms);
 enum st_code st_index_write_end(struct st_index *x, enum st_code code);
 /* The last record of the own log that the state is made of. Between begin and end. */
 struct st_dot st_index_applied(const struct st_index *x);
-/* Tells the log the context that the state is made of, so that nobody need read it there. Between
+/* Tells the log the context that the state is made of, so that the log need not read it. Between
  * begin and end. */
 enum st_code st_index_tell_context(struct st_index *x);
 /* From here on in memory only: for what has to be written where the file cannot be. */
@@ -105,7 +105,7 @@ struct st_index_totals {
     uint64_t pending;    /* 'p' rows */
     uint64_t unseen;     /* 'u' rows */
     uint64_t digest[2];
-    bool behind;  /* this reader works alone: the index lock could not be had */
+    bool behind;  /* this reader works alone: the index lock is taken */
     bool private; /* no index file: memory only */
 };
 void st_index_totals(struct st_index *x, struct st_index_totals *out);

@@ -144,7 +144,7 @@ enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail)
 #else
     if (p->counter == tail->counter)
         return p->checksum == tail->checksum ? ST_OK : misfit(x);
-    /* Somebody has appended and indexed since the tail was read - or the log lost its tail. */
+    /* Another process has appended and indexed since the tail was read - or the log lost its tail. */
     struct st_tail now;
     enum st_code code = st_log_tail(x->log, &now);
     if (code != ST_OK) {
@@ -294,7 +294,7 @@ static enum st_code take_in(struct st_index *x, const struct st_vector *target, 
     if (progress)
         return ST_OK;
     return st_fail(&x->fault, ST_DAMAGED,
-                   "records that this replica has taken in wait for records that it lacks");
+                   "records that this copy has received wait for records that it lacks");
 }
 
 /* The vector of the record's "seen" operation, or NULL. */

@@ -96,7 +96,7 @@ static enum st_code begin_once(struct st_index *x)
 
 /* --- back to the file --------------------------------------------------------------------------- */
 
-/* As begin_once(), without waiting for anybody and without applying in memory. */
+/* As begin_once(), without waiting and without applying in memory. */
 static enum st_code begin_in_file(struct st_index *x)
 {
     struct st_tail tail;
@@ -116,7 +116,7 @@ static enum st_code begin_in_file(struct st_index *x)
 
 /*
  * A handle may live for days (the MCP server), and what kept it from the file may have been one error: a
- * full disk, somebody who was stopped. ST_OK: a read of the file has begun. Else everything is as before.
+ * full disk, a stopped process. ST_OK: a read of the file has begun. Else everything is as before.
  */
 static enum st_code rejoin(struct st_index *x)
 {

@@ -1,12 +1,4 @@
-/*
- * index_internal.h - shared by the files of the index:
- *   index.c          the handle, transactions, the position
- *   index_file.c     the database and its file
- *   index_begin.c    catching up, beginning to read
- *   index_apply.c    applying what the log says
- *   index_rows.c     the store interface over kv: a write-back cache
- *   index_history.c  entries and the records behind them
- */
+/* index_internal.h - shared by the files of the index. */
 #ifndef ST_INDEX_INTERNAL_H
 #define ST_INDEX_INTERNAL_H
 
@@ -115,7 +107,7 @@ enum st_code st_index_open_shared(struct st_index *x);
 enum st_code st_index_open_private(struct st_index *x);
 void st_index_database_close(struct st_index *x);
 /*
- * SQLite found the file damaged: begins a new one, unless somebody else has done so meanwhile.
+ * SQLite found the file damaged: begins a new one, unless another process has done so meanwhile.
  * Processes that have the old one open go on with it until they find the damage.
  */
 enum st_code st_index_replace_corrupt(struct st_index *x);

@@ -1,5 +1,5 @@
 /*
- * index_shm.c - SQLite's shared memory (the file -shm) on a file system that copies on write, see shared.h.
+ * index_shm.c - SQLite's shared memory (the file -shm) on a file system that copies on write.
  *
  * SQLite stores into that memory only under one of its exclusive locks. So two methods of the database's file
  * prepare the memory first, and answer SQLITE_FULL where the disk has no room. The index then goes on in memory.

@@ -1,5 +1,5 @@
 /*
- * row_cache.h - rows of the index in memory: found by their keys, changed there, and told again in the
+ * row_cache.h - rows of the index in memory: found by their keys, changed there, and listed in the
  * order of their keys. It knows nothing of the database (index_rows.c).
  *
  * Rows and their bytes are given up all at once. A row that was got stays where it is until the next one
