@@ -985,6 +985,12 @@ int strata_coordinator_force(strata *s, const char *person, const char *reason);
  * records `by` and `reason`. It never makes a copy decide that did not.
  */
 int strata_restored(strata *s, const char *by, const char *reason);
+/*
+ * Ends the doubt about unknown keys after a forced move or a restore. The person states that no agent
+ * will ask again for a key that only the lost part knew. Operations that are in doubt stay so.
+ * STRATA_CONFLICT: there is no such doubt.
+ */
+int strata_coordinator_clear(strata *s, const char *person, const char *evidence);
 
 /* One command of the ledger, lent for the visit. Unused fields are "" or 0. */
 typedef struct strata_command {

@@ -104,7 +104,7 @@ answers() {
     answers uninit uninit
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
     printf '%s\n' once work lock mcp hook merge-driver watch completion help "op settle" "op approve" \
-        "op reject" "op again" "coordinator move" >>answered
+        "op reject" "op again" "coordinator move" "coordinator clear" >>answered
     strata help --man strata | sed -n '/^\.Ss Commands/,/^\.El/s/^\.It Cm \([a-z -]*\).*/\1/p' | sed 's/ *$//' |
         sort >commands
     same "$(sort -u answered | comm -3 commands -)" ""

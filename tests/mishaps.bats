@@ -101,6 +101,18 @@ restored_by() { # restored_by COMMAND
     try 0 lock acquire db
 }
 
+@test "restored: only a person lets new keys run again, and known doubts stay" {
+    person 3 coordinator clear --evidence "no doubt yet"
+    try 0 restored
+    pay 117
+    try 4 coordinator clear --evidence "an agent says so"
+    person 0 coordinator clear --evidence "the bank shows one payment"
+    pay 117
+    pay 0 new
+    ran 1
+    has "$(strata log --ops)" "the bank shows one payment"
+}
+
 @test "restored: it does not let a second copy decide" {
     cp -a . ../copy
     cd ../copy

@@ -446,6 +446,7 @@ int cmd_agent_register(struct cli *c);
 int cmd_agent_retire(struct cli *c);
 int cmd_coordinator_show(struct cli *c);
 int cmd_coordinator_move(struct cli *c);
+int cmd_coordinator_clear(struct cli *c);
 int cmd_restored(struct cli *c);
 int cmd_lock(struct cli *c);
 int cmd_lock_acquire(struct cli *c);

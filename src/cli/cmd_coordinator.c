@@ -103,6 +103,21 @@ int cmd_coordinator_move(struct cli *c)
     return 0;
 }
 
+int cmd_coordinator_clear(struct cli *c)
+{
+    const char *person;
+    int status = cli_need_person(c, &person);
+    if (status == 0)
+        status = cli_need_option(c, OPT_EVIDENCE, "--evidence TEXT (how do you know it?)");
+    if (status != 0)
+        return status;
+    int code = strata_coordinator_clear(c->s, person, c->options[OPT_EVIDENCE]);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    cli_note(c, "new keys run again; operations that are in doubt stay so");
+    return c->json ? cmd_coordinator_show(c) : 0;
+}
+
 /* A script may call it: it only adds doubt, and gives no copy a role that it did not have. */
 int cmd_restored(struct cli *c)
 {
@@ -118,8 +133,10 @@ int cmd_restored(struct cli *c)
         return 0;
     (void)puts("this copy counts as restored; `strata sync` brings back what other copies have");
     (void)puts(
-        here ? "every once-only key that had not ended before the backup is in doubt, new keys too"
-             : "it does not decide about claims, locks and once-only operations; if no other copy "
-               "does, a person runs `strata coordinator move --force`");
+        here
+            ? "every once-only key that had not ended before the backup is in doubt, new keys too; "
+              "see `strata help coordinator clear`"
+            : "it does not decide about claims, locks and once-only operations; if no other copy "
+              "does, a person runs `strata coordinator move --force`");
     return 0;
 }

@@ -23,7 +23,7 @@ static const struct {
     {"settle", "settled"},
     {"again", "wants another run of"},
     {"prune", "pruned"},
-    {"clear", "said that it never ran:"},
+    {"clear", "ended the doubt about unknown keys"},
     {"lease-acquire", "asked for"},
     {"lease-renew", "extended the term of"},
     {"lease-release", "gave back"},

@@ -559,6 +559,15 @@ const struct cli_command cli_commands[] = {
       {"strata coordinator move --force --reason \"the laptop was stolen\"",
        "here, from now on"}},
      cmd_coordinator_move, 0},
+    {"coordinator clear", "", 0, 0, ON(OPT_EVIDENCE) | ON(OPT_BY),
+     "let new keys run again after a forced move or a restore (for persons)",
+     "After a forced move or a restore, every unknown key starts in doubt: it may have run in the "
+     "part of the ledger that is lost. This ends that. If an agent then asks for a key that only the "
+     "lost part knew, its command runs a second time. So let the agents repeat their unfinished work "
+     "first: its keys are then in doubt, and stay so until you settle them.",
+     {{"strata coordinator clear --evidence \"the bank shows no payment since the backup\"",
+       "after you have checked"}},
+     cmd_coordinator_clear, CLI_OPENS},
     {"restored", "", 0, 0, ON(OPT_REASON) | ON(OPT_BY),
      "declare that this machine was rolled back",
      "Strata notices by itself when its files are restored with cp, rsync or tar. It cannot notice "
@@ -566,7 +575,7 @@ const struct cli_command cli_commands[] = {
      "any agent starts.\n\n"
      "Tasks get numbers that no forgotten task had. If this copy decides, every operation that had "
      "not ended, and every key that it does not know, is in doubt from then on, as after `strata "
-     "coordinator move --force`. This cannot be undone.",
+     "coordinator move --force`. A person ends that with `strata coordinator clear`.",
      {{"strata restored --reason \"snapshot of Monday\"", "after a rollback"}},
      cmd_restored, CLI_OPENS},
     {"log", "", 0, 0, ON(OPT_FOLLOW) | ON(OPT_LIMIT) | ON(OPT_SINCE_CURSOR) | ON(OPT_OPS),

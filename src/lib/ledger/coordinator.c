@@ -187,6 +187,24 @@ int strata_restored(strata *s, const char *by, const char *reason)
     return code;
 }
 
+int strata_coordinator_clear(strata *s, const char *person, const char *evidence)
+{
+    struct st_ledger_result result;
+    int code = check_person(s, person, evidence);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_open(s);
+    if (code != STRATA_OK)
+        return code;
+    struct st_command c = {.kind = ST_CMD_CLEAR,
+                           .person = st_str_of(person),
+                           .evidence = st_str_of(evidence),
+                           .quiescent = true};
+    code = st_lib_submit(s, &c, 1, &result);
+    if (code == STRATA_OK && result.verdict != ST_VERDICT_DONE)
+        code = st_lib_fail(s, ST_CONFLICT, "unknown keys are not in doubt; nothing was changed");
+    return code;
+}
+
 /* --- another copy ----------------------------------------------------------------------------- */
 
 /* The strong layer of another copy of this workspace. */
