@@ -1,15 +1,9 @@
 /*
  * base.c - buffers, numbers as text, varints, UTF-8.
- *
- * Built with -ffreestanding, where the compiler takes memcpy() for any function: the
- * __builtin_ forms are used where a copy of a few bytes should stay a few instructions.
  */
 #include "core/base.h"
 
 #define BUF_CAP_MIN 64
-
-/* One byte repeated in all eight places of a word. */
-#define EACH(byte) (UINT64_C(0x0101010101010101) * (byte))
 
 int st_str_compare(struct st_str a, struct st_str b)
 {
@@ -93,79 +87,25 @@ void st_buf_add_i64(struct st_buf *b, int64_t value)
     st_buf_add_u64(b, value < 0 ? 0 - (uint64_t)value : (uint64_t)value);
 }
 
-/* Between eight characters and a word whose highest byte is the first character. */
-static uint64_t word_of(const char *p)
-{
-    uint64_t word;
-
-    __builtin_memcpy(&word, p, sizeof(word));
-#if __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__
-    word = __builtin_bswap64(word);
-#endif
-    return word;
-}
-
-static void word_to(char *p, uint64_t word)
-{
-#if __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__
-    word = __builtin_bswap64(word);
-#endif
-    __builtin_memcpy(p, &word, sizeof(word));
-}
-
-/* Eight values 0 to 15, one per byte, as lower-case hex digits: '0' + n, and 39 more for the
- * letters, found by the carry of n + 6 into bit 4. */
-static uint64_t hex_digits(uint64_t nibbles)
-{
-    uint64_t letters = ((nibbles + EACH(6)) >> 4) & EACH(1);
-
-    return nibbles + EACH('0') + letters * 39;
-}
-
-static uint64_t nibbles_spread(uint32_t value)
-{
-    uint64_t x = value;
-
-    x = (x | x << 16) & UINT64_C(0x0000ffff0000ffff);
-    x = (x | x << 8) & UINT64_C(0x00ff00ff00ff00ff);
-    return (x | x << 4) & EACH(0x0f);
-}
-
-static uint32_t nibbles_gather(uint64_t x)
-{
-    x = (x | x >> 4) & UINT64_C(0x00ff00ff00ff00ff);
-    x = (x | x >> 8) & UINT64_C(0x0000ffff0000ffff);
-    return (uint32_t)(x | x >> 16);
-}
-
 void st_buf_add_hex64(struct st_buf *b, uint64_t value)
 {
-    if (!st_buf_reserve(b, 16))
-        return;
-    word_to(b->p + b->n, hex_digits(nibbles_spread((uint32_t)(value >> 32))));
-    word_to(b->p + b->n + 8, hex_digits(nibbles_spread((uint32_t)value)));
-    b->n += 16;
-}
-
-/* A digit has its value in the low four bits, a letter 9 less. Whatever is no hex digit gives
- * some nibble too, but is not that nibble's digit: one comparison with the way back tells. */
-static bool parse_hex32(const char *p, uint32_t *value)
-{
-    uint64_t word = word_of(p);
-    uint64_t letters = (word >> 6) & EACH(1);
-    uint64_t nibbles = ((word & EACH(0x0f)) + letters * 9) & EACH(0x0f);
-
-    *value = nibbles_gather(nibbles);
-    return hex_digits(nibbles) == word;
+    for (int shift = 60; shift >= 0; shift -= 4)
+        st_buf_add_char(b, "0123456789abcdef"[value >> shift & 15]);
 }
 
 bool st_parse_hex64(const char *p, uint64_t *value)
 {
-    uint32_t high, low;
+    uint64_t result = 0;
 
-    if (!parse_hex32(p, &high) || !parse_hex32(p + 8, &low))
-        return false;
-    *value = (uint64_t)high << 32 | low;
+    for (size_t i = 0; i < 16; i++) {
+        if (p[i] >= '0' && p[i] <= '9')
+            result = result << 4 | (uint64_t)(p[i] - '0');
+        else if (p[i] >= 'a' && p[i] <= 'f')
+            result = result << 4 | (uint64_t)(p[i] - 'a' + 10);
+        else
+            return false;
+    }
+    *value = result;
     return true;
 }
 
@@ -254,17 +194,7 @@ bool st_utf8_valid(struct st_str s)
     size_t i = 0;
 
     while (i < s.n) {
-        uint64_t word;
-        size_t size;
-
-        if (s.n - i >= sizeof(word)) {
-            __builtin_memcpy(&word, p + i, sizeof(word));
-            if ((word & EACH(0x80)) == 0) {
-                i += sizeof(word);
-                continue;
-            }
-        }
-        size = p[i] < 0x80 ? 1 : utf8_sequence(p + i, s.n - i);
+        size_t size = p[i] < 0x80 ? 1 : utf8_sequence(p + i, s.n - i);
         if (size == 0)
             return false;
         i += size;

@@ -33,31 +33,16 @@ enum st_op_kind st_op_kind_of(struct st_str name)
 
 /* --- texts ------------------------------------------------------------------------------------ */
 
-/* Whether all eight bytes are printable ASCII. */
-static bool word_printable(const char *p)
-{
-    const uint64_t ones = UINT64_C(0x0101010101010101);
-    uint64_t word, delete;
-
-    __builtin_memcpy(&word, p, sizeof(word));
-    delete = word ^ ones * 0x7f;
-    return ((word | ((word - ones * 0x20) & ~word) | ((delete - ones) & ~delete)) & ones * 0x80) ==
-           0;
-}
-
 /* UTF-8 without control characters; with `lines`, tab, newline and return are none. */
 static bool text_valid(struct st_str s, bool lines)
 {
     bool ascii = true;
-    size_t i = 0;
 
-    while (i < s.n) {
+    for (size_t i = 0; i < s.n; i++) {
         uint8_t c = (uint8_t)s.p[i];
 
-        if (s.n - i >= sizeof(uint64_t) && word_printable(s.p + i)) {
-            i += sizeof(uint64_t);
+        if (c >= 0x20 && c < 0x7f)
             continue;
-        }
         if (c < 0x20 && !(lines && (c == '\t' || c == '\n' || c == '\r')))
             return false;
         if (c == 0x7f)
@@ -65,7 +50,6 @@ static bool text_valid(struct st_str s, bool lines)
         if (c == 0xc2 && i + 1 < s.n && (uint8_t)s.p[i + 1] < 0xa0)
             return false; /* U+0080 to U+009F, or not UTF-8 */
         ascii = ascii && c < 0x80;
-        i++;
     }
     return ascii || st_utf8_valid(s);
 }

@@ -40,23 +40,6 @@ static inline size_t st_json_plain(const char *p, size_t n)
 {
     size_t i = 0;
 
-#if __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__
-    const uint64_t ones = UINT64_C(0x0101010101010101), tops = ones * 0x80;
-
-    /* x - 1 borrows into the top bit of a byte that was 0; a borrow that runs on can only spoil
-     * bytes behind the first hit, and only the first counts. */
-    for (; n - i >= sizeof(uint64_t); i += sizeof(uint64_t)) {
-        uint64_t word, quote, backslash, hits;
-
-        __builtin_memcpy(&word, p + i, sizeof(word));
-        quote = word ^ ones * '"';
-        backslash = word ^ ones * '\\';
-        hits = ((quote - ones) & ~quote) | ((backslash - ones) & ~backslash) |
-               ((word - ones * 0x20) & ~word);
-        if ((hits & tops) != 0)
-            return i + (size_t)__builtin_ctzll(hits & tops) / 8;
-    }
-#endif
     while (i < n && p[i] != '"' && p[i] != '\\' && (uint8_t)p[i] >= 0x20)
         i++;
     return i;
