@@ -653,7 +653,10 @@ static void test_limit_of_the_line(void **state)
     assert_int_equal(verdict(f, &r), ST_OK);
     assert_int_equal(f->line.n - 1, ST_LINE_SIZE_MAX);
     ops[15].value = ST_STR("busy!");
-    assert_int_equal(verdict(f, &r), ST_LIMIT);
+    encode(f, &r);
+    assert_int_equal(
+        st_record_decode((struct st_str){f->line.p, f->line.n - 1}, &f->scratch, &f->record),
+        ST_LIMIT);
 }
 
 static void test_limit_of_at(void **state)

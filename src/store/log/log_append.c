@@ -185,6 +185,9 @@ static enum st_code encode(struct st_log *log, struct st_record *r)
     st_record_encode(r, &log->line);
     r->checksum = st_checksum(log->line.p, log->line.n);
     st_record_seal(&log->line, r->checksum);
+    if (log->line.n > ST_LINE_SIZE_MAX)
+        return st_fail(&log->fault, ST_LIMIT,
+                       "nothing was recorded: the size of the record is over its limit");
     return log->line.failed ? no_memory(log) : ST_OK;
 }
 
