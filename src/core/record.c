@@ -6,28 +6,18 @@
 #include "core/document.h"
 #include "core/record_internal.h"
 
+const char *const st_op_names[] = {
+    [ST_OP_SET] = "set",         [ST_OP_UNSET] = "unset", [ST_OP_ADD] = "add",
+    [ST_OP_REMOVE] = "remove",   [ST_OP_COUNT] = "count", [ST_OP_BEAT] = "beat",
+    [ST_OP_SEEN] = "seen",       [ST_OP_ACK] = "ack",     [ST_OP_EDIT] = "edit",
+    [ST_OP_VERSION] = "version",
+};
+
 enum st_op_kind st_op_kind_of(struct st_str name)
 {
-    if (ST_STR_IS(name, "set"))
-        return ST_OP_SET;
-    if (ST_STR_IS(name, "unset"))
-        return ST_OP_UNSET;
-    if (ST_STR_IS(name, "add"))
-        return ST_OP_ADD;
-    if (ST_STR_IS(name, "remove"))
-        return ST_OP_REMOVE;
-    if (ST_STR_IS(name, "count"))
-        return ST_OP_COUNT;
-    if (ST_STR_IS(name, "beat"))
-        return ST_OP_BEAT;
-    if (ST_STR_IS(name, "seen"))
-        return ST_OP_SEEN;
-    if (ST_STR_IS(name, "ack"))
-        return ST_OP_ACK;
-    if (ST_STR_IS(name, "edit"))
-        return ST_OP_EDIT;
-    if (ST_STR_IS(name, "version"))
-        return ST_OP_VERSION;
+    for (size_t kind = ST_OP_SET; kind < sizeof st_op_names / sizeof *st_op_names; kind++)
+        if (st_str_equal(name, st_str_of(st_op_names[kind])))
+            return (enum st_op_kind)kind;
     return ST_OP_UNKNOWN;
 }
 

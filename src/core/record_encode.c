@@ -3,8 +3,6 @@
  */
 #include "core/record_internal.h"
 
-#define ADD(out, literal) st_buf_add((out), (literal), sizeof(literal) - 1)
-
 static void add_escape(struct st_buf *out, uint8_t c)
 {
     static const char letters[] = "\bb\ff\nn\rr\tt\"\"\\\\";
@@ -27,8 +25,6 @@ void st_json_add_string(struct st_buf *out, struct st_str s)
 {
     size_t i = 0;
 
-    if (!st_buf_reserve(out, s.n + 2))
-        return;
     st_buf_add_char(out, '"');
     while (i < s.n) {
         size_t run = st_json_plain(s.p + i, s.n - i);
@@ -61,31 +57,17 @@ void st_vector_add(struct st_buf *out, const struct st_vector *v)
         st_buf_add_char(out, '"');
         st_buf_add_hex64(out, v->entries[i].writer.replica);
         st_buf_add_hex64(out, v->entries[i].writer.epoch);
-        ADD(out, "\":");
+        st_buf_add_text(out, "\":");
         st_buf_add_u64(out, v->entries[i].counter);
     }
     st_buf_add_char(out, '}');
-}
-
-static void add_attribute(struct st_buf *out, const struct st_op *op)
-{
-    ADD(out, ",\"e\":");
-    st_json_add_string(out, op->entity);
-    ADD(out, ",\"a\":");
-    st_json_add_string(out, op->attribute);
-}
-
-static void add_value(struct st_buf *out, const struct st_op *op)
-{
-    st_buf_add_text(out, op->value_kind == ST_VALUE_LINK ? ",\"l\":" : ",\"v\":");
-    st_json_add_string(out, op->value);
 }
 
 static void add_at(struct st_buf *out, const struct st_op *op)
 {
     if (!op->has_at)
         return;
-    ADD(out, ",\"at\":[");
+    st_buf_add_text(out, ",\"at\":[");
     for (size_t i = 0; i < op->at_count; i++) {
         st_buf_add_text(out, i > 0 ? ",\"" : "\"");
         st_dot_add(out, op->at[i]);
@@ -109,6 +91,19 @@ static void add_field(struct st_buf *out, const char *name, struct st_str value)
     st_json_add_string(out, value);
 }
 
+/* set, unset, add, remove */
+static void add_attribute_op(struct st_buf *out, const struct st_op *op)
+{
+    add_field(out, ",\"e\":", op->entity);
+    add_field(out, ",\"a\":", op->attribute);
+    if (op->kind != ST_OP_UNSET)
+        add_field(out, op->value_kind == ST_VALUE_LINK ? ",\"l\":" : ",\"v\":", op->value);
+    if (op->kind != ST_OP_ADD)
+        add_at(out, op);
+    if (op->kind == ST_OP_SET || op->kind == ST_OP_UNSET)
+        add_read(out, op);
+}
+
 static void add_edit(struct st_buf *out, const struct st_op *op)
 {
     if (op->place.n > 0) {
@@ -124,57 +119,37 @@ static void add_edit(struct st_buf *out, const struct st_op *op)
 
 static void add_op(struct st_buf *out, const struct st_op *op)
 {
+    if (op->kind != ST_OP_UNKNOWN)
+        add_field(out, "{\"op\":", st_str_of(st_op_names[op->kind]));
     switch (op->kind) {
     case ST_OP_SET:
-        ADD(out, "{\"op\":\"set\"");
-        add_attribute(out, op);
-        add_value(out, op);
-        add_at(out, op);
-        add_read(out, op);
-        break;
     case ST_OP_UNSET:
-        ADD(out, "{\"op\":\"unset\"");
-        add_attribute(out, op);
-        add_at(out, op);
-        add_read(out, op);
-        break;
     case ST_OP_ADD:
-        ADD(out, "{\"op\":\"add\"");
-        add_attribute(out, op);
-        add_value(out, op);
-        break;
     case ST_OP_REMOVE:
-        ADD(out, "{\"op\":\"remove\"");
-        add_attribute(out, op);
-        add_value(out, op);
-        add_at(out, op);
+        add_attribute_op(out, op);
         break;
     case ST_OP_COUNT:
-        ADD(out, "{\"op\":\"count\",\"n\":");
-        st_json_add_string(out, op->entity);
-        ADD(out, ",\"d\":");
+        add_field(out, ",\"n\":", op->entity);
+        st_buf_add_text(out, ",\"d\":");
         st_buf_add_i64(out, op->delta);
         break;
     case ST_OP_BEAT:
-        ADD(out, "{\"op\":\"beat\",\"s\":");
-        st_json_add_string(out, op->value);
+        add_field(out, ",\"s\":", op->value);
         break;
     case ST_OP_SEEN:
-        ADD(out, "{\"op\":\"seen\",\"v\":");
+        st_buf_add_text(out, ",\"v\":");
         st_vector_add(out, &op->vector);
         break;
     case ST_OP_ACK:
-        ADD(out, "{\"op\":\"ack\",\"d\":\"");
+        st_buf_add_text(out, ",\"d\":\"");
         st_dot_add(out, op->dot);
         st_buf_add_char(out, '"');
         break;
     case ST_OP_VERSION:
-        ADD(out, "{\"op\":\"version\",\"v\":");
-        st_json_add_string(out, op->value);
+        add_field(out, ",\"v\":", op->value);
         break;
     case ST_OP_EDIT:
-        ADD(out, "{\"op\":\"edit\",\"e\":");
-        st_json_add_string(out, op->entity);
+        add_field(out, ",\"e\":", op->entity);
         add_edit(out, op);
         break;
     case ST_OP_UNKNOWN:
@@ -187,21 +162,21 @@ static void add_op(struct st_buf *out, const struct st_op *op)
 /* What depends on where the record stands: all before the agent. */
 static void add_head(struct st_buf *out, const struct st_record *r)
 {
-    ADD(out, "{\"r\":\"");
+    st_buf_add_text(out, "{\"r\":\"");
     st_buf_add_hex64(out, r->dot.writer.replica);
-    ADD(out, "\",\"e\":\"");
+    st_buf_add_text(out, "\",\"e\":\"");
     st_buf_add_hex64(out, r->dot.writer.epoch);
-    ADD(out, "\",\"c\":");
+    st_buf_add_text(out, "\",\"c\":");
     st_buf_add_u64(out, r->dot.counter);
-    ADD(out, ",\"p\":\"");
+    st_buf_add_text(out, ",\"p\":\"");
     st_buf_add_hex64(out, r->previous);
-    ADD(out, "\",\"t\":[");
+    st_buf_add_text(out, "\",\"t\":[");
     st_buf_add_u64(out, r->time.ms);
     st_buf_add_char(out, ',');
     st_buf_add_u64(out, r->time.logical);
     st_buf_add_char(out, ']');
     if (r->number != 0) {
-        ADD(out, ",\"n\":");
+        st_buf_add_text(out, ",\"n\":");
         st_buf_add_u64(out, r->number);
     }
 }
@@ -209,16 +184,14 @@ static void add_head(struct st_buf *out, const struct st_record *r)
 void st_record_encode(const struct st_record *r, struct st_buf *out)
 {
     add_head(out, r);
-    if (r->agent.n > 0) {
-        ADD(out, ",\"a\":");
-        st_json_add_string(out, r->agent);
-    }
+    if (r->agent.n > 0)
+        add_field(out, ",\"a\":", r->agent);
     if (r->incarnation != 0) {
-        ADD(out, ",\"i\":\"");
+        st_buf_add_text(out, ",\"i\":\"");
         st_buf_add_hex64(out, r->incarnation);
         st_buf_add_char(out, '"');
     }
-    ADD(out, ",\"o\":[");
+    st_buf_add_text(out, ",\"o\":[");
     for (size_t i = 0; i < r->op_count; i++) {
         if (i > 0)
             st_buf_add_char(out, ',');
@@ -239,7 +212,7 @@ void st_number_name(struct st_buf *out, uint64_t number, struct st_str suffix)
 
 void st_record_seal(struct st_buf *out, uint64_t checksum)
 {
-    ADD(out, ",\"x\":\"");
+    st_buf_add_text(out, ",\"x\":\"");
     st_buf_add_hex64(out, checksum);
-    ADD(out, "\"}\n");
+    st_buf_add_text(out, "\"}\n");
 }

@@ -14,9 +14,8 @@
  * exactly. */
 #define ST_U53_MAX ((UINT64_C(1) << 53) - 1)
 
-/* Whether a string is this literal; the constant size makes it a few instructions. */
-#define ST_STR_IS(s, literal)                                                                      \
-    ((s).n == sizeof(literal) - 1 && __builtin_memcmp((s).p, (literal), sizeof(literal) - 1) == 0)
+/* The value of "op" for each kind, except for ST_OP_UNKNOWN. */
+extern const char *const st_op_names[];
 
 /* ST_OP_UNKNOWN for any other name. */
 enum st_op_kind st_op_kind_of(struct st_str name);

@@ -187,17 +187,14 @@ static bool scan_value(struct scan *s, unsigned depth)
 static bool scan_sibling_key(struct scan *s)
 {
     struct st_str key;
-    size_t i;
 
     key.p = s->p;
     if (!scan_string(s))
         return false;
     key.n = (size_t)(s->p - key.p);
-    for (i = 0; i < key.n; i++) {
-        if (key.p[i] == '\\')
-            return false;
-    }
-    return !ST_STR_IS(key, "\"op\"") && scan_char(s, ':');
+    if (memchr(key.p, '\\', key.n) != NULL)
+        return false;
+    return !st_str_equal(key, ST_STR("\"op\"")) && scan_char(s, ':');
 }
 
 const char *st_op_unknown_end(const char *p, const char *end)

@@ -14,8 +14,6 @@ static const char base64_digits[] =
 static void add_base64(struct st_buf *out, struct st_str s)
 {
     st_buf_add_char(out, '"');
-    if (!st_buf_reserve(out, (s.n + 2) / 3 * 4 + 1))
-        return;
     for (size_t i = 0; i < s.n; i += 3) {
         char quad[4] = {'=', '=', '=', '='};
         uint32_t bits = (uint32_t)(uint8_t)s.p[i] << 16;
@@ -157,42 +155,26 @@ static bool take_escape(struct reader *r)
 
 static bool take_string(struct reader *r, struct st_str *out)
 {
+    size_t before = r->text->n;
     if (!take(r, "\""))
         return false;
-    const char *start = r->p;
-    size_t before = r->text->n;
-    bool escaped = false;
     for (;;) {
         size_t run = st_json_plain(r->p, (size_t)(r->end - r->p));
-        if (escaped)
-            st_buf_add(r->text, r->p, run);
+        st_buf_add(r->text, r->p, run);
         r->p += run;
-        if (r->p == r->end || (*r->p != '"' && *r->p != '\\'))
-            return false;
-        if (*r->p == '"')
+        if (take(r, "\""))
             break;
-        if (!escaped)
-            st_buf_add(r->text, start, (size_t)(r->p - start));
-        escaped = true;
-        r->p++;
-        if (!take_escape(r))
+        if (!take(r, "\\") || !take_escape(r))
             return false;
     }
-    *out = escaped ? (struct st_str){r->text->p + before, r->text->n - before}
-                   : (struct st_str){start, (size_t)(r->p - start)};
-    r->p++;
+    *out = (struct st_str){r->text->p + before, r->text->n - before};
     return true;
 }
 
 static int base64_value(char c)
 {
-    if (c >= 'A' && c <= 'Z')
-        return c - 'A';
-    if (c >= 'a' && c <= 'z')
-        return c - 'a' + 26;
-    if (c >= '0' && c <= '9')
-        return c - '0' + 52;
-    return c == '+' ? 62 : c == '/' ? 63 : -1;
+    const char *digit = memchr(base64_digits, c, sizeof base64_digits - 1);
+    return digit != NULL ? (int)(digit - base64_digits) : -1;
 }
 
 /* Four characters at r->p; padding only in the last four, the bits behind the end zero. */
