@@ -89,9 +89,6 @@ static size_t vector_position(const struct st_vector *v, struct st_writer w)
 {
     size_t low = 0, high = v->count;
 
-    /* Vectors are mostly built in order. */
-    if (high > 0 && st_writer_compare(v->entries[high - 1].writer, w) < 0)
-        return high;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
 
@@ -153,64 +150,18 @@ bool st_vector_raise(struct st_vector *v, struct st_writer w, uint64_t counter)
     return true;
 }
 
-/* How many entries of b have a writer that a lacks. */
-static size_t vector_missing(const struct st_vector *a, const struct st_vector *b)
-{
-    size_t i = 0, j, missing = 0;
-
-    for (j = 0; j < b->count; j++) {
-        while (i < a->count && st_writer_compare(a->entries[i].writer, b->entries[j].writer) < 0)
-            i++;
-        missing +=
-            i == a->count || st_writer_compare(a->entries[i].writer, b->entries[j].writer) != 0;
-    }
-    return missing;
-}
-
-/* Merges from the back into the grown array, so that nothing is overwritten before it was read.
- * On failure v is as it was. */
 bool st_vector_join(struct st_vector *v, const struct st_vector *other)
 {
-    size_t missing = vector_missing(v, other);
-    size_t i = v->count, j = other->count, k = v->count + missing;
-
-    if (missing > 0 && !vector_reserve(v, k))
-        return false;
-    v->count = k;
-    while (j > 0) {
-        struct st_vector_entry theirs = other->entries[j - 1];
-        int order = i == 0 ? -1 : st_writer_compare(v->entries[i - 1].writer, theirs.writer);
-
-        if (order > 0) {
-            v->entries[--k] = v->entries[--i];
-            continue;
-        }
-        if (order == 0) {
-            if (v->entries[i - 1].counter > theirs.counter)
-                theirs.counter = v->entries[i - 1].counter;
-            i--;
-        }
-        v->entries[--k] = theirs;
-        j--;
-    }
-    ST_ASSERT(i == k);
+    for (size_t i = 0; i < other->count; i++)
+        if (!st_vector_raise(v, other->entries[i].writer, other->entries[i].counter))
+            return false;
     return true;
 }
 
 bool st_vector_within(const struct st_vector *a, const struct st_vector *b)
 {
-    size_t i, j = 0;
-
-    if (a->count > b->count)
-        return false;
-    for (i = 0; i < a->count; i++) {
-        const struct st_vector_entry *e = &a->entries[i];
-
-        while (j < b->count && st_writer_compare(b->entries[j].writer, e->writer) < 0)
-            j++;
-        if (j == b->count || st_writer_compare(b->entries[j].writer, e->writer) != 0 ||
-            b->entries[j].counter < e->counter)
+    for (size_t i = 0; i < a->count; i++)
+        if (a->entries[i].counter > st_vector_get(b, a->entries[i].writer))
             return false;
-    }
     return true;
 }
