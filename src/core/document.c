@@ -298,9 +298,7 @@ enum st_code st_document_read(const struct st_kv *kv, struct st_str entity, uint
     st_buf_init(&out->order, alloc);
     st_buf_init(&prefix, alloc);
     st_run_prefix(&prefix, ST_ROW_RUN, entity);
-    enum st_code code = prefix.failed ? ST_NO_MEMORY
-                                      : kv->scan(kv->ctx, st_buf_str(&prefix),
-                                                 (struct st_str){NULL, 0}, collect, out);
+    enum st_code code = st_kv_each(kv, &prefix, collect, out);
     st_buf_release(&prefix);
     if (code != ST_OK || out->run_count == 0)
         return code;

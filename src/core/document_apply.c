@@ -11,9 +11,7 @@ static bool is_known(const struct st_change *c, struct st_run_id by)
         return st_dot_compare(by.dot, c->r->dot) == 0;
     if (c->index >= ST_RECORD_OPS_MAX && by.op < ST_RECORD_OPS_MAX)
         return false;
-    return (st_writer_compare(by.dot.writer, c->r->dot.writer) == 0 &&
-            by.dot.counter <= c->r->dot.counter) ||
-           st_vector_has(c->seen, by.dot);
+    return st_dot_compare(by.dot, c->r->dot) == 0 || st_change_knows(c, by.dot);
 }
 
 /* --- taking lines out --------------------------------------------------------------------------- */
@@ -94,9 +92,7 @@ static enum st_code get_run(const struct st_change *c, struct st_run_id id, stru
     struct st_state *s = c->s;
     st_buf_reset(&s->key);
     st_run_key(&s->key, ST_ROW_RUN, c->op->entity, id);
-    if (s->key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->key), &s->copy, found);
+    enum st_code code = st_kv_get(s->kv, &s->key, &s->copy, found);
     out->id = id;
     if (code == ST_OK && *found && !st_run_decode(st_buf_str(&s->copy), out))
         code = ST_DAMAGED;
@@ -133,8 +129,7 @@ static enum st_code take_out(const struct st_change *c, uint64_t edit,
         return code;
     st_buf_reset(&s->key);
     st_run_key(&s->key, ST_ROW_OVERLAP, c->op->entity, r.id);
-    st_buf_reset(&s->value);
-    return st_kv_put(s->kv, &s->key, &s->value);
+    return st_kv_mark(s->kv, &s->key, true);
 }
 
 /* --- adding lines ------------------------------------------------------------------------------- */
@@ -202,9 +197,7 @@ enum st_code st_document_note(const struct st_change *c, uint64_t *edit)
                           .agent = c->r->agent};
     st_buf_reset(&s->key);
     st_key_register(&s->key, c->op->entity, ST_STR(ST_DOCUMENT_TEXT));
-    if (s->key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->key), &s->copy, &found);
+    enum st_code code = st_kv_get(s->kv, &s->key, &s->copy, &found);
     if (code == ST_OK && found)
         code = st_register_decode(st_buf_str(&s->copy), &list, &members);
     if (code != ST_OK)

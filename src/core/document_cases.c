@@ -57,9 +57,7 @@ static enum st_code read_run(struct cases *x, struct st_run_id id, struct st_buf
 {
     st_buf_reset(&x->key);
     st_run_key(&x->key, ST_ROW_RUN, x->entity, id);
-    if (x->key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(x->kv, st_buf_str(&x->key), row, found);
+    enum st_code code = st_kv_get(x->kv, &x->key, row, found);
     out->id = id;
     return code != ST_OK || !*found || st_run_decode(st_buf_str(row), out) ? code : ST_DAMAGED;
 }
@@ -258,9 +256,7 @@ static enum st_code each_case(const struct st_kv *kv, struct st_str entity,
     for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
         st_buf_init(bufs[i], alloc);
     st_run_prefix(&x.key, ST_ROW_OVERLAP, entity);
-    enum st_code code = x.key.failed ? ST_NO_MEMORY
-                                     : kv->scan(kv->ctx, st_buf_str(&x.key),
-                                                (struct st_str){NULL, 0}, collect_run, &x);
+    enum st_code code = st_kv_each(kv, &x.key, collect_run, &x);
     for (size_t i = 0; code == ST_OK && i < x.runs.n; i += sizeof(struct st_run_id)) {
         struct st_run_id run;
         memcpy(&run, x.runs.p + i, sizeof run);
@@ -325,10 +321,7 @@ static enum st_code change_rows(const struct st_change *c, struct st_str names, 
             continue;
         st_buf_reset(&c->s->key);
         st_key_pending(&c->s->key, c->op->entity, name);
-        if (c->s->key.failed)
-            return ST_NO_MEMORY;
-        code = put ? kv->put(kv->ctx, st_buf_str(&c->s->key), (struct st_str){NULL, 0})
-                   : kv->del(kv->ctx, st_buf_str(&c->s->key));
+        code = st_kv_mark(kv, &c->s->key, put);
     }
     return code;
 }
@@ -346,7 +339,7 @@ static enum st_code forget(const struct st_change *c, const struct st_buf *settl
         memcpy(&run, settled->p + i, sizeof run);
         st_buf_reset(&c->s->key);
         st_run_key(&c->s->key, ST_ROW_OVERLAP, c->op->entity, run);
-        code = c->s->key.failed ? ST_NO_MEMORY : kv->del(kv->ctx, st_buf_str(&c->s->key));
+        code = st_kv_mark(kv, &c->s->key, false);
     }
     return code;
 }

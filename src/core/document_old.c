@@ -152,17 +152,10 @@ static void mark_lines(struct st_old *v, bool replaced, bool equal)
     }
 }
 
-static bool is_known(const struct st_change *c, struct st_dot dot)
-{
-    return (st_writer_compare(dot.writer, c->r->dot.writer) == 0 &&
-            dot.counter < c->r->dot.counter) ||
-           st_vector_has(c->seen, dot);
-}
-
 static enum st_code add_parent(struct st_old *v, struct st_dot dot, bool replaced)
 {
     const struct st_change *c = v->c;
-    if (!is_known(c, dot))
+    if (!st_change_knows(c, dot))
         return ST_OK;
     enum st_code code = st_old_read(c->s->kv, c->op->entity, &v->d, dot, &v->parent);
     if (code != ST_OK || !v->parent.found)
@@ -214,7 +207,7 @@ static enum st_code read_context(struct st_old *v)
     for (size_t i = 0; code == ST_OK && i < dots.n; i += sizeof(struct st_dot)) {
         struct st_dot dot;
         memcpy(&dot, dots.p + i, sizeof dot);
-        if (!is_known(c, dot))
+        if (!st_change_knows(c, dot))
             continue;
         v->found = false;
         if (c->op->has_at)

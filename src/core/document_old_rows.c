@@ -22,12 +22,6 @@ static void version_key(struct st_buf *out, struct st_str entity, struct st_dot 
 
 /* --- writing ------------------------------------------------------------------------------------ */
 
-static void add_dot(struct st_buf *out, struct st_dot dot)
-{
-    st_row_add_writer(out, dot.writer);
-    st_buf_add_varint(out, dot.counter);
-}
-
 static bool same_line(struct st_old_line a, struct st_old_line b)
 {
     return a.run == b.run && a.line == b.line;
@@ -54,7 +48,7 @@ static size_t add_run_lines(struct st_buf *out, const struct st_old *v, size_t j
         run < known ? v->d.runs[run].id : ((struct st_run_id *)(void *)v->runs.p)[run - known];
     st_buf_add_varint(out, n);
     st_buf_add_char(out, 0);
-    add_dot(out, id.dot);
+    st_row_add_dot(out, id.dot);
     st_buf_add_varint(out, id.op);
     st_buf_add_varint(out, now[j].line);
     return n;
@@ -71,7 +65,7 @@ enum st_code st_old_write(const struct st_old *v)
     st_buf_add_varint(&row, v->now.form);
     st_buf_add_varint(&row, based ? v->first.changes + 1 : 0);
     if (based)
-        add_dot(&row, v->first_dot);
+        st_row_add_dot(&row, v->first_dot);
     for (size_t j = 0, n; j < st_old_now(v); j += n) {
         n = based && match[j] != ST_NO_OLD_LINE ? count_same(v, j, match[j]) : 0;
         if (n == 0) {
@@ -144,8 +138,7 @@ static enum st_code read_version(const struct st_kv *kv, struct st_str entity,
     st_buf_init(&key, out->lines.alloc);
     st_buf_init(&row, out->lines.alloc);
     version_key(&key, entity, dot);
-    enum st_code code =
-        key.failed ? ST_NO_MEMORY : st_kv_get(kv, st_buf_str(&key), &row, &out->found);
+    enum st_code code = st_kv_get(kv, &key, &row, &out->found);
     if (code == ST_OK && out->found)
         code = read_row(kv, entity, d, st_buf_str(&row), depth, out);
     st_buf_release(&key);
@@ -198,9 +191,7 @@ enum st_code st_old_list(const struct st_kv *kv, struct st_str entity, struct st
     struct st_buf prefix;
     st_buf_init(&prefix, dots->alloc);
     st_run_prefix(&prefix, ST_ROW_VERSION, entity);
-    enum st_code code = prefix.failed ? ST_NO_MEMORY
-                                      : kv->scan(kv->ctx, st_buf_str(&prefix),
-                                                 (struct st_str){NULL, 0}, collect_dot, dots);
+    enum st_code code = st_kv_each(kv, &prefix, collect_dot, dots);
     st_buf_release(&prefix);
     return code;
 }

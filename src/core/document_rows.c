@@ -169,8 +169,7 @@ enum st_code st_edit_check(const struct st_op *op, const char **what)
 
 static void add_row_id(struct st_buf *out, struct st_run_id id)
 {
-    st_row_add_writer(out, id.dot.writer);
-    st_buf_add_varint(out, id.dot.counter);
+    st_row_add_dot(out, id.dot);
     st_buf_add_varint(out, id.op);
 }
 

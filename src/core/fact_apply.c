@@ -27,12 +27,6 @@ struct site {
     struct st_item lost_last; /* the latest of them; strings lent by the state's `copy` */
 };
 
-static bool same_dot(struct st_dot a, struct st_dot b)
-{
-    return a.counter == b.counter && a.writer.replica == b.writer.replica &&
-           a.writer.epoch == b.writer.epoch;
-}
-
 static bool is_at(const struct st_op *op, struct st_dot dot)
 {
     for (size_t i = 0; i < op->at_count; i++)
@@ -41,7 +35,7 @@ static bool is_at(const struct st_op *op, struct st_dot dot)
             dot.counter <= op->at[i].counter)
             return true;
 #else
-        if (same_dot(op->at[i], dot))
+        if (st_dot_compare(op->at[i], dot) == 0)
             return true;
 #endif
     return false;
@@ -57,17 +51,13 @@ static bool in_context(const struct st_change *c, const struct st_item *item)
     if (c->op->kind == ST_OP_REMOVE || c->op->kind == ST_OP_UNSET)
         return true;
 #endif
-    if (same_dot(item->dot, c->r->dot))
+    if (st_dot_compare(item->dot, c->r->dot) == 0)
         return !c->op->has_at && item->op < c->index;
-    bool own = item->dot.writer.replica == c->r->dot.writer.replica &&
-               item->dot.writer.epoch == c->r->dot.writer.epoch;
-    bool known =
-        (own && item->dot.counter < c->r->dot.counter) || st_vector_has(c->seen, item->dot);
 #ifndef ST_DEFECT_IGNORE_AT
     if (c->op->has_at && !is_at(c->op, item->dot))
         return false;
 #endif
-    return known;
+    return st_change_knows(c, item->dot);
 }
 
 static struct st_items scratch_items(struct st_state *s, size_t n)
@@ -82,10 +72,8 @@ static enum st_code site_open(struct site *site, const struct st_change *c)
     *site = (struct site){.c = c, .times = st_attribute_is_time(c->op->attribute)};
     st_buf_reset(&s->key);
     st_key_register(&s->key, c->op->entity, c->op->attribute);
-    if (s->key.failed)
-        return ST_NO_MEMORY;
 
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->key), &s->copy, &site->existed);
+    enum st_code code = st_kv_get(s->kv, &s->key, &s->copy, &site->existed);
     if (code != ST_OK || !site->existed)
         return code;
     struct st_items list = scratch_items(s, 0);
@@ -115,10 +103,7 @@ static enum st_code site_close(struct site *site)
         return ST_OK;
     st_buf_reset(&s->value);
     st_key_pending(&s->value, site->c->op->entity, site->c->op->attribute);
-    if (s->value.failed)
-        return ST_NO_MEMORY;
-    return pending ? s->kv->put(s->kv->ctx, st_buf_str(&s->value), (struct st_str){NULL, 0})
-                   : s->kv->del(s->kv->ctx, st_buf_str(&s->value));
+    return st_kv_mark(s->kv, &s->value, pending);
 }
 
 /* Puts an item into its place among items[base..count); the caller counts it. */
@@ -173,7 +158,7 @@ static void note_killed(struct site *site, const struct st_item *item)
     site->killed_values += item->kind == ST_ITEM_VALUE;
 
     const struct st_change *c = site->c;
-    if (member || c->op->dot.counter == 0 || same_dot(item->dot, c->op->dot) ||
+    if (member || c->op->dot.counter == 0 || st_dot_compare(item->dot, c->op->dot) == 0 ||
         st_str_equal(item->agent, c->r->agent))
         return;
     if (site->lost == 0 || st_item_compare_time(item, &site->lost_last) > 0)
@@ -236,10 +221,8 @@ static enum st_code visit_member(void *arg, struct st_str key, struct st_str val
     st_buf_reset(&s->value);
     if (list.n > site->count)
         st_member_encode(&s->value, s->items + site->count, list.n - site->count);
-    st_row_add_u64(&s->rows, key.n);
-    st_buf_add_str(&s->rows, key);
-    st_row_add_u64(&s->rows, s->value.n);
-    st_buf_add_str(&s->rows, st_buf_str(&s->value));
+    st_row_add_bytes(&s->rows, key);
+    st_row_add_bytes(&s->rows, st_buf_str(&s->value));
     return s->value.failed || s->rows.failed ? ST_NO_MEMORY : ST_OK;
 }
 
@@ -254,14 +237,8 @@ static enum st_code kill_members(struct site *site)
     enum st_code code = kv->scan(kv->ctx, prefix, st_buf_str(&s->key), visit_member, site);
     struct st_str todo = st_buf_str(&s->rows);
     while (code == ST_OK && todo.n > 0) {
-        uint64_t key_size = 0;
-        uint64_t value_size = 0;
-        ST_ASSERT(st_row_take_u64(&todo, &key_size));
-        struct st_str key = {todo.p, (size_t)key_size};
-        todo = (struct st_str){todo.p + key_size, todo.n - (size_t)key_size};
-        ST_ASSERT(st_row_take_u64(&todo, &value_size));
-        struct st_str value = {todo.p, (size_t)value_size};
-        todo = (struct st_str){todo.p + value_size, todo.n - (size_t)value_size};
+        struct st_str key, value;
+        ST_ASSERT(st_row_take_bytes(&todo, &key) && st_row_take_bytes(&todo, &value));
         if (value.n > 0) {
             code = kv->put(kv->ctx, key, value);
             continue;
@@ -340,12 +317,8 @@ static enum st_code apply_member(struct site *site)
     if (is_add)
         kill_register(site, true);
 
-    /* The member's key is the register's with another tail. */
     st_buf_reset(&s->rows);
-    st_buf_add(&s->rows, s->key.p, s->key.n - 1);
-    st_buf_add_char(&s->rows, 1);
-    st_buf_add_char(&s->rows, (char)c->op->value_kind);
-    st_buf_add_str(&s->rows, c->op->value);
+    st_key_member(&s->rows, c->op->entity, c->op->attribute, c->op->value_kind, c->op->value);
     if (s->rows.failed)
         return ST_NO_MEMORY;
 
@@ -353,7 +326,7 @@ static enum st_code apply_member(struct site *site)
     enum st_code code = ST_OK;
     struct st_items list = scratch_items(s, site->count);
     if (site->members > 0)
-        code = st_kv_get(s->kv, st_buf_str(&s->rows), &s->held, &found);
+        code = st_kv_get(s->kv, &s->rows, &s->held, &found);
     if (code == ST_OK && found)
         code = st_member_decode(st_buf_str(&s->held), c->op->value_kind, c->op->value, &list);
     size_t before = list.n;

@@ -10,10 +10,11 @@
 
 /* --- the store -------------------------------------------------------------------------------- */
 
-enum st_code st_kv_get(const struct st_kv *kv, struct st_str key, struct st_buf *copy, bool *found)
+enum st_code st_kv_get(const struct st_kv *kv, const struct st_buf *key, struct st_buf *copy,
+                       bool *found)
 {
     struct st_str value;
-    enum st_code code = kv->get(kv->ctx, key, &value);
+    enum st_code code = key->failed ? ST_NO_MEMORY : kv->get(kv->ctx, st_buf_str(key), &value);
     *found = code == ST_OK;
     if (code != ST_OK)
         return code == ST_NOT_FOUND ? ST_OK : code;
@@ -27,6 +28,23 @@ enum st_code st_kv_put(const struct st_kv *kv, const struct st_buf *key, const s
     if (key->failed || value->failed)
         return ST_NO_MEMORY;
     return kv->put(kv->ctx, st_buf_str(key), st_buf_str(value));
+}
+
+enum st_code st_kv_mark(const struct st_kv *kv, const struct st_buf *key, bool present)
+{
+    if (key->failed)
+        return ST_NO_MEMORY;
+    return present ? kv->put(kv->ctx, st_buf_str(key), ST_STR(""))
+                   : kv->del(kv->ctx, st_buf_str(key));
+}
+
+enum st_code st_kv_each(const struct st_kv *kv, const struct st_buf *prefix,
+                        enum st_code (*visit)(void *arg, struct st_str key, struct st_str value),
+                        void *arg)
+{
+    if (prefix->failed)
+        return ST_NO_MEMORY;
+    return kv->scan(kv->ctx, st_buf_str(prefix), (struct st_str){NULL, 0}, visit, arg);
 }
 
 enum st_code st_kv_touch(const struct st_change *c, struct st_str key)
@@ -274,9 +292,7 @@ static enum st_code apply_count(const struct st_change *c)
     st_key_counter(&s->key, c->op->entity);
     size_t prefix = s->key.n;
     st_row_add_writer(&s->key, c->r->dot.writer);
-    if (s->key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->key), &s->copy, &found);
+    enum st_code code = st_kv_get(s->kv, &s->key, &s->copy, &found);
     if (code != ST_OK)
         return code;
     if (found && !st_sum_decode(st_buf_str(&s->copy), &sum))
@@ -287,8 +303,7 @@ static enum st_code apply_count(const struct st_change *c)
     return code == ST_OK ? st_kv_touch(c, (struct st_str){s->key.p, prefix}) : code;
 }
 
-/* Whether the writer of the record knew that record. */
-static bool knows(const struct st_change *c, struct st_dot d)
+bool st_change_knows(const struct st_change *c, struct st_dot d)
 {
     bool own = st_writer_compare(d.writer, c->r->dot.writer) == 0 && d.counter < c->r->dot.counter;
     return own || st_vector_has(c->seen, d);
@@ -310,7 +325,7 @@ static enum st_code statuses_merge(const struct st_change *c, struct st_str *sho
             return ST_DAMAGED;
         int place = st_dot_compare(row.dot, c->r->dot),
             order = st_hlc_compare(row.time, latest.time);
-        if (place == 0 || knows(c, row.dot))
+        if (place == 0 || st_change_knows(c, row.dot))
             continue;
         if (place > 0 && !added)
             st_row_add_bytes(&s->rows, st_buf_str(&s->value));
@@ -330,7 +345,6 @@ static enum st_code apply_beat(const struct st_change *c)
 {
     struct st_state *s = c->s;
     struct st_str shown;
-    char live[ST_AGENT_SIZE_MAX + 2];
     bool found;
     st_buf_reset(&s->key);
     st_buf_reset(&s->value);
@@ -339,14 +353,14 @@ static enum st_code apply_beat(const struct st_change *c)
     st_status_encode(&s->value, c->r, c->op->value);
     if (s->key.failed || s->value.failed)
         return ST_NO_MEMORY;
-    ST_ASSERT(s->key.n <= sizeof live);
-    struct st_str live_key = {memcpy(live, s->key.p, s->key.n), s->key.n};
-    live[0] = 's';
-    enum st_code code = st_kv_get(s->kv, live_key, &s->copy, &found);
+    st_buf_reset(&s->held); /* the key of the live statuses */
+    st_buf_add_char(&s->held, 's');
+    st_row_add_name(&s->held, c->r->agent);
+    enum st_code code = st_kv_get(s->kv, &s->held, &s->copy, &found);
     if (code == ST_OK)
         code = statuses_merge(c, &shown);
     if (code == ST_OK)
-        code = s->kv->put(s->kv->ctx, live_key, st_buf_str(&s->rows));
+        code = st_kv_put(s->kv, &s->held, &s->rows);
     if (code == ST_OK)
         code = s->kv->put(s->kv->ctx, st_buf_str(&s->key), shown);
     return code == ST_OK ? st_kv_touch(c, st_buf_str(&s->key)) : code;
@@ -366,7 +380,7 @@ static enum st_code apply_ack(const struct st_change *c)
 {
     struct st_state *s = c->s;
     struct st_dot d = c->op->dot;
-    if (d.counter == 0 || !knows(c, d))
+    if (d.counter == 0 || !st_change_knows(c, d))
         return ST_OK;
     st_buf_reset(&s->key);
     st_unseen_key(&s->key, d, 0);

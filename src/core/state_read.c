@@ -3,7 +3,7 @@
  *
  * A reader first gathers the rows of one attribute in its scratch (the store lends them only
  * until its next call), then decodes them there. Format of the scratch: the register's key and
- * value, then per member u64 key size, u64 value size, key, value.
+ * value, then the key and the value of each member, each after its length.
  */
 #include "core/document.h"
 #include "core/state_internal.h"
@@ -51,10 +51,8 @@ static enum st_code gather_member(void *arg, struct st_str key, struct st_str va
     struct st_buf *bytes = &g->x->bytes;
     if (g->key_size == 0 || key.n <= g->key_size || memcmp(key.p, bytes->p, g->key_size - 1) != 0)
         return ST_DAMAGED; /* a member without a register row */
-    st_row_add_u64(bytes, key.n);
-    st_row_add_u64(bytes, value.n);
-    st_buf_add_str(bytes, key);
-    st_buf_add_str(bytes, value);
+    st_row_add_bytes(bytes, key);
+    st_row_add_bytes(bytes, value);
     return bytes->failed ? ST_NO_MEMORY : ST_OK;
 }
 
@@ -63,12 +61,9 @@ static enum st_code decode_members(const struct gather *g, struct st_str rest,
 {
     *rows = 0;
     while (rest.n > 0) {
-        uint64_t key_size = 0;
-        uint64_t value_size = 0;
-        ST_ASSERT(st_row_take_u64(&rest, &key_size) && st_row_take_u64(&rest, &value_size));
-        struct st_str tail = {rest.p + g->key_size - 1, (size_t)key_size - (g->key_size - 1)};
-        struct st_str row = {rest.p + key_size, (size_t)value_size};
-        rest = (struct st_str){row.p + row.n, rest.n - (size_t)(key_size + value_size)};
+        struct st_str key, row;
+        ST_ASSERT(st_row_take_bytes(&rest, &key) && st_row_take_bytes(&rest, &row));
+        struct st_str tail = {key.p + g->key_size - 1, key.n - (g->key_size - 1)};
         enum st_value_kind kind;
         struct st_str value;
         if (!st_member_split(tail, &kind, &value))

@@ -139,16 +139,7 @@ void st_row_add_writer(struct st_buf *out, struct st_writer w)
     st_row_add_u64(out, w.epoch);
 }
 
-static size_t put_varint(char *at, uint64_t value)
-{
-    size_t n = 0;
-    for (; value >= 0x80; value >>= 7)
-        at[n++] = (char)(unsigned char)(value | 0x80);
-    at[n++] = (char)(unsigned char)value;
-    return n;
-}
-
-static void add_dot(struct st_buf *out, struct st_dot d)
+void st_row_add_dot(struct st_buf *out, struct st_dot d)
 {
     st_row_add_writer(out, d.writer);
     st_buf_add_varint(out, d.counter);
@@ -211,9 +202,9 @@ bool st_row_take_time(struct st_str *s, struct st_hlc *t)
     return st_take_varint(s, &t->ms) && st_row_take_u32(s, &t->logical);
 }
 
-static bool take_byte(struct st_str *s, unsigned *value)
+bool st_row_take_byte(struct st_str *s, unsigned max, unsigned *value)
 {
-    if (s->n == 0)
+    if (s->n == 0 || (unsigned char)s->p[0] > max)
         return false;
     *value = (unsigned char)s->p[0];
     s->p++;
@@ -232,7 +223,7 @@ static void add_flags(struct st_buf *out, enum st_item_kind kind, enum st_value_
 static bool take_flags(struct st_str *s, enum st_item_kind *kind, enum st_value_kind *value_kind)
 {
     unsigned flags;
-    if (!take_byte(s, &flags) || flags > FLAG_LINK)
+    if (!st_row_take_byte(s, FLAG_LINK, &flags))
         return false;
     *kind = flags == FLAG_ABSENT ? ST_ITEM_ABSENT : ST_ITEM_VALUE;
     *value_kind = flags == FLAG_LINK ? ST_VALUE_LINK : ST_VALUE_TEXT;
@@ -241,20 +232,12 @@ static bool take_flags(struct st_str *s, enum st_item_kind *kind, enum st_value_
 
 /* --- register and member rows ----------------------------------------------------------------- */
 
-/* As add_dot(), a varint, st_row_add_time(), st_row_add_bytes(), in one piece: this is most of what
- * applying a record writes. */
 static void add_origin(struct st_buf *out, const struct st_item *item)
 {
-    char bytes[16 + 5 * 10];
-    st_put_u64(bytes, item->dot.writer.replica);
-    st_put_u64(bytes + 8, item->dot.writer.epoch);
-    size_t n = 16 + put_varint(bytes + 16, item->dot.counter);
-    n += put_varint(bytes + n, item->op);
-    n += put_varint(bytes + n, item->time.ms);
-    n += put_varint(bytes + n, item->time.logical);
-    n += put_varint(bytes + n, item->agent.n);
-    st_buf_add(out, bytes, n);
-    st_buf_add_str(out, item->agent);
+    st_row_add_dot(out, item->dot);
+    st_buf_add_varint(out, item->op);
+    st_row_add_time(out, item->time);
+    st_row_add_bytes(out, item->agent);
 }
 
 static bool take_origin(struct st_str *s, struct st_item *item)
@@ -263,18 +246,13 @@ static bool take_origin(struct st_str *s, struct st_item *item)
            st_row_take_time(s, &item->time) && st_row_take_bytes(s, &item->agent);
 }
 
-static bool same_writer(struct st_writer a, struct st_writer b)
-{
-    return a.replica == b.replica && a.epoch == b.epoch;
-}
-
 static void add_over(struct st_buf *out, const struct st_item *item)
 {
     if (item->over_count == 0) {
         st_buf_add_varint(out, 0);
         return;
     }
-    bool same = same_writer(item->over.writer, item->dot.writer);
+    bool same = st_writer_compare(item->over.writer, item->dot.writer) == 0;
     st_buf_add_varint(out, (uint64_t)item->over_count << 1 | (same ? 1U : 0U));
     if (!same)
         st_row_add_writer(out, item->over.writer);
@@ -388,7 +366,7 @@ enum st_code st_member_decode(struct st_str row, enum st_value_kind kind, struct
 
 void st_status_encode(struct st_buf *out, const struct st_record *r, struct st_str status)
 {
-    add_dot(out, r->dot);
+    st_row_add_dot(out, r->dot);
     st_row_add_time(out, r->time);
     st_buf_add_varint(out, r->incarnation);
     st_row_add_bytes(out, status);
@@ -420,7 +398,7 @@ void st_unseen_encode(struct st_buf *out, const struct st_unseen_row *row)
     st_row_add_bytes(out, row->attribute);
     st_row_add_bytes(out, row->agent);
     st_row_add_time(out, row->time);
-    add_dot(out, row->lost);
+    st_row_add_dot(out, row->lost);
     st_row_add_bytes(out, row->lost_agent);
     st_row_add_time(out, row->lost_time);
     add_flags(out, row->lost_kind, row->lost_value_kind);
@@ -468,7 +446,7 @@ bool st_sum_decode(struct st_str row, int64_t *sum)
 
 /* --- keys ------------------------------------------------------------------------------------- */
 
-static void add_name(struct st_buf *out, struct st_str name)
+void st_row_add_name(struct st_buf *out, struct st_str name)
 {
     st_buf_add_str(out, name);
     st_buf_add_char(out, '\0');
@@ -477,13 +455,13 @@ static void add_name(struct st_buf *out, struct st_str name)
 void st_key_entity(struct st_buf *out, struct st_str entity)
 {
     st_buf_add_char(out, 'f');
-    add_name(out, entity);
+    st_row_add_name(out, entity);
 }
 
 void st_key_attribute(struct st_buf *out, struct st_str entity, struct st_str attribute)
 {
     st_key_entity(out, entity);
-    add_name(out, attribute);
+    st_row_add_name(out, attribute);
 }
 
 void st_key_register(struct st_buf *out, struct st_str entity, struct st_str attribute)
@@ -504,27 +482,26 @@ void st_key_member(struct st_buf *out, struct st_str entity, struct st_str attri
 void st_key_pending(struct st_buf *out, struct st_str entity, struct st_str attribute)
 {
     st_buf_add_char(out, 'p');
-    add_name(out, entity);
-    add_name(out, attribute);
+    st_row_add_name(out, entity);
+    st_row_add_name(out, attribute);
 }
 
 void st_key_counter(struct st_buf *out, struct st_str name)
 {
     st_buf_add_char(out, 'c');
-    add_name(out, name);
+    st_row_add_name(out, name);
 }
 
 void st_key_status(struct st_buf *out, struct st_str agent)
 {
     st_buf_add_char(out, 'b');
-    add_name(out, agent);
+    st_row_add_name(out, agent);
 }
 
-/* Takes a name and its NUL off the front of *s. */
-static bool take_name(struct st_str *s, struct st_str *name)
+bool st_row_take_name(struct st_str *s, struct st_str *name)
 {
     const char *end = s->n > 0 ? memchr(s->p, '\0', s->n) : NULL;
-    if (end == NULL || end == s->p)
+    if (end == NULL)
         return false;
     *name = (struct st_str){s->p, (size_t)(end - s->p)};
     s->n -= name->n + 1;
@@ -537,7 +514,8 @@ bool st_key_split(struct st_str key, struct st_str *entity, struct st_str *attri
     if (key.n == 0 || (key.p[0] != 'f' && key.p[0] != 'p'))
         return false;
     struct st_str rest = {key.p + 1, key.n - 1};
-    if (!take_name(&rest, entity) || !take_name(&rest, attribute))
+    if (!st_row_take_name(&rest, entity) || !st_row_take_name(&rest, attribute) || entity->n == 0 ||
+        attribute->n == 0)
         return false;
     if (key.p[0] == 'p')
         return rest.n == 0;

@@ -45,12 +45,7 @@ bool st_task_id_parse(struct st_str entity, struct st_task_id *out)
 
 void st_task_id_add(struct st_buf *out, struct st_task_id id)
 {
-    st_buf_add_char(out, '#');
-    st_buf_add_u64(out, id.number);
-    if (id.suffix.n > 0) {
-        st_buf_add_char(out, '@');
-        st_buf_add_str(out, id.suffix);
-    }
+    st_number_name(out, id.number, id.suffix);
 }
 
 /* --- times ------------------------------------------------------------------------------------ */
@@ -98,16 +93,10 @@ static void key_begin(struct st_buf *out, char kind)
     st_buf_add_char(out, kind);
 }
 
-static void add_name(struct st_buf *out, struct st_str name)
-{
-    st_buf_add_str(out, name);
-    st_buf_add_char(out, '\0');
-}
-
 static void add_id(struct st_buf *out, struct st_task_id id)
 {
     st_row_add_u64(out, id.number);
-    add_name(out, id.suffix);
+    st_row_add_name(out, id.suffix);
 }
 
 void st_task_key(struct st_buf *out, struct st_task_id id)
@@ -137,8 +126,8 @@ void st_task_key_reported(struct st_buf *out, struct st_task_id id)
 void st_task_key_ready(struct st_buf *out, struct st_str channel, struct st_str agent)
 {
     key_begin(out, 'r');
-    add_name(out, channel);
-    add_name(out, agent);
+    st_row_add_name(out, channel);
+    st_row_add_name(out, agent);
 }
 
 void st_task_key_place(struct st_buf *out, const struct st_task *t, struct st_task_id id)
@@ -156,7 +145,7 @@ void st_task_key_place(struct st_buf *out, const struct st_task *t, struct st_ta
 void st_task_key_dependents(struct st_buf *out, struct st_str target)
 {
     key_begin(out, 'v');
-    add_name(out, target);
+    st_row_add_name(out, target);
 }
 
 void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_task_id id)
@@ -168,7 +157,7 @@ void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_t
 void st_task_key_keyed(struct st_buf *out, struct st_str key)
 {
     key_begin(out, 'k');
-    add_name(out, key);
+    st_row_add_name(out, key);
 }
 
 void st_task_key_of_key(struct st_buf *out, struct st_str key, struct st_task_id id)
@@ -180,7 +169,7 @@ void st_task_key_of_key(struct st_buf *out, struct st_str key, struct st_task_id
 void st_task_key_inbox(struct st_buf *out, struct st_str agent)
 {
     key_begin(out, 'i');
-    add_name(out, agent);
+    st_row_add_name(out, agent);
 }
 
 void st_task_key_message(struct st_buf *out, struct st_str agent, struct st_task_id id)
@@ -192,24 +181,12 @@ void st_task_key_message(struct st_buf *out, struct st_str agent, struct st_task
 void st_task_key_inbox_count(struct st_buf *out, struct st_str agent)
 {
     key_begin(out, 'I');
-    add_name(out, agent);
-}
-
-/* Takes a name with its NUL off the front. */
-static bool take_name(struct st_str *s, struct st_str *out)
-{
-    const char *end = s->n > 0 ? memchr(s->p, '\0', s->n) : NULL;
-    if (end == NULL)
-        return false;
-    *out = (struct st_str){s->p, (size_t)(end - s->p)};
-    s->n -= out->n + 1;
-    s->p = end + 1;
-    return true;
+    st_row_add_name(out, agent);
 }
 
 static bool take_id(struct st_str *s, struct st_task_id *out)
 {
-    return st_row_take_u64(s, &out->number) && take_name(s, &out->suffix) && s->n == 0;
+    return st_row_take_u64(s, &out->number) && st_row_take_name(s, &out->suffix) && s->n == 0;
 }
 
 bool st_task_id_take(struct st_str key, size_t at, struct st_task_id *out)
@@ -221,8 +198,8 @@ bool st_task_id_take(struct st_str key, size_t at, struct st_task_id *out)
 bool st_task_ready_split(struct st_str key, struct st_task_ready_key *out)
 {
     struct st_str rest = {key.p + 2, key.n - 2};
-    if (key.n < 2 || !take_name(&rest, &out->channel) || !take_name(&rest, &out->agent) ||
-        rest.n == 0)
+    if (key.n < 2 || !st_row_take_name(&rest, &out->channel) ||
+        !st_row_take_name(&rest, &out->agent) || rest.n == 0)
         return false;
     out->priority = (uint8_t)rest.p[0];
     rest.p++;

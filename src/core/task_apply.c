@@ -69,15 +69,6 @@ void st_task_site_release(struct st_task_site *t)
 
 /* --- small changes ---------------------------------------------------------------------------- */
 
-static enum st_code put_empty(struct st_state *s, bool put)
-{
-    const struct st_kv *kv = s->kv;
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
-    return put ? kv->put(kv->ctx, st_buf_str(&s->task.key), (struct st_str){"", 0})
-               : kv->del(kv->ctx, st_buf_str(&s->task.key));
-}
-
 /* A row that stands at one key by the old summary and at another, or none, by the new. */
 typedef bool key_fn(struct st_buf *key, const struct st_task *t, struct st_task_id id);
 
@@ -235,9 +226,7 @@ static enum st_code summary_load(struct st_state *s, struct st_task_id id, struc
     bool found;
     st_buf_reset(&s->task.key);
     st_task_key(&s->task.key, id);
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->task.key), copy, &found);
+    enum st_code code = st_kv_get(s->kv, &s->task.key, copy, &found);
     *out = (struct st_task){.priority = ST_PRIORITY_DEFAULT, .channel = ST_STR(ST_CHANNEL_DEFAULT)};
     return code == ST_OK && found ? st_task_decode(st_buf_str(copy), out) : code;
 }
@@ -281,20 +270,12 @@ static enum st_code dependents_count(struct st_state *s, struct st_str target, b
     st_buf_reset(&s->task.key);
     st_task_key_dependents(&s->task.key, target);
     st_buf_reset(&s->task.list);
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = s->kv->scan(s->kv->ctx, st_buf_str(&s->task.key), (struct st_str){NULL, 0},
-                                    collect_dependent, s);
+    enum st_code code = st_kv_each(s->kv, &s->task.key, collect_dependent, s);
     struct st_str rest = st_buf_str(&s->task.list);
     while (code == ST_OK && rest.n > 0) {
-        const char *end = rest.n > 8 ? memchr(rest.p + 8, '\0', rest.n - 8) : NULL;
         struct st_task_id id;
-        if (end == NULL)
-            return ST_DAMAGED;
-        struct st_str one = {rest.p, (size_t)(end + 1 - rest.p)};
-        rest = (struct st_str){end + 1, rest.n - one.n};
         struct st_task old, new;
-        if (!st_task_id_take(one, 0, &id))
+        if (!st_row_take_u64(&rest, &id.number) || !st_row_take_name(&rest, &id.suffix))
             return ST_DAMAGED;
         code = summary_load(s, id, &s->task.row, &old);
         if (code != ST_OK)
@@ -313,24 +294,6 @@ static enum st_code dependents_count(struct st_state *s, struct st_str target, b
 
 /* --- dependencies ----------------------------------------------------------------------------- */
 
-static enum st_code has_row(struct st_state *s, struct st_str key, bool *has)
-{
-    struct st_str value;
-    enum st_code code = s->kv->get(s->kv->ctx, key, &value);
-    *has = code == ST_OK;
-    return code == ST_NOT_FOUND ? ST_OK : code;
-}
-
-/* Whether the link to target is a member of `depends` now. */
-static enum st_code is_member(struct st_state *s, struct st_str entity, struct st_str target,
-                              bool *is)
-{
-    struct st_buf *key = &s->task.key;
-    st_buf_reset(key);
-    st_key_member(key, entity, ST_STR("depends"), ST_VALUE_LINK, target);
-    return key->failed ? ST_NO_MEMORY : has_row(s, st_buf_str(key), is);
-}
-
 /* Brings the row of one dependency, and the count, into line with the members. */
 static enum st_code dependency_follow(struct st_state *s, struct st_str entity,
                                       struct st_str target)
@@ -339,16 +302,16 @@ static enum st_code dependency_follow(struct st_state *s, struct st_str entity,
     struct st_task t = {.state = ST_TASK_OPEN};
     bool was = false, is = false;
     ST_ASSERT(st_task_id_parse(entity, &id));
-    enum st_code code = is_member(s, entity, target, &is);
+    st_buf_reset(&s->task.key);
+    st_key_member(&s->task.key, entity, ST_STR("depends"), ST_VALUE_LINK, target);
+    enum st_code code = st_kv_get(s->kv, &s->task.key, &s->task.row, &is);
     st_buf_reset(&s->task.key);
     st_task_key_dependent(&s->task.key, target, id);
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
     if (code == ST_OK)
-        code = has_row(s, st_buf_str(&s->task.key), &was);
+        code = st_kv_get(s->kv, &s->task.key, &s->task.row, &was);
     if (code != ST_OK || was == is)
         return code;
-    code = put_empty(s, is);
+    code = st_kv_mark(s->kv, &s->task.key, is);
     if (code == ST_OK && st_task_id_parse(target, &on))
         code = summary_load(s, on, &s->task.row, &t);
 #ifdef ST_DEFECT_SETTLED_COUNTS
@@ -368,10 +331,8 @@ static enum st_code collect_member(void *arg, struct st_str key, struct st_str v
     if (!st_member_split((struct st_str){key.p + s->task.key.n - 1, key.n - (s->task.key.n - 1)},
                          &kind, &member))
         return ST_DAMAGED;
-    if (kind == ST_VALUE_LINK) {
-        st_buf_add_str(&s->task.list, member);
-        st_buf_add_char(&s->task.list, '\0');
-    }
+    if (kind == ST_VALUE_LINK)
+        st_row_add_name(&s->task.list, member);
     return s->task.list.failed ? ST_NO_MEMORY : ST_OK;
 }
 
@@ -397,9 +358,7 @@ static enum st_code value_of(struct st_state *s, const char *attribute, bool is_
     *out = (struct st_str){"", 0};
     st_buf_reset(&s->task.key);
     st_key_register(&s->task.key, s->task.entity, st_str_of(attribute));
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->task.key), &s->copy, &found);
+    enum st_code code = st_kv_get(s->kv, &s->task.key, &s->copy, &found);
     if (code != ST_OK || !found)
         return code;
     struct st_items list = {&s->items, &s->items_cap, 0, s->alloc};
@@ -569,12 +528,8 @@ enum st_code st_task_after(const struct st_change *c)
                    ? dependency_follow(s, c->op->entity, c->op->value)
                    : ST_OK;
     struct st_str rest = st_buf_str(&s->task.list);
-    while (code == ST_OK && rest.n > 0) {
-        const char *end = memchr(rest.p, '\0', rest.n);
-        ST_ASSERT(end != NULL);
-        struct st_str target = {rest.p, (size_t)(end - rest.p)};
-        rest = (struct st_str){end + 1, rest.n - target.n - 1};
+    struct st_str target;
+    while (code == ST_OK && st_row_take_name(&rest, &target))
         code = dependency_follow(s, c->op->entity, target);
-    }
     return code;
 }

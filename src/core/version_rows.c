@@ -23,7 +23,7 @@ enum st_code st_version_apply(const struct st_change *c)
     st_buf_add_str(&s->value, c->op->value);
     if (s->key.failed || s->value.failed)
         return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->key), &s->copy, &found);
+    enum st_code code = st_kv_get(s->kv, &s->key, &s->copy, &found);
     if (code != ST_OK)
         return code;
     if (found && s->copy.n >= PLACE_SIZE && memcmp(s->copy.p, s->value.p, PLACE_SIZE) > 0)

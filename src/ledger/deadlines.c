@@ -32,19 +32,18 @@
 
 /* --- rows ------------------------------------------------------------------------------------- */
 
-static struct st_str row_key(struct st_ledger *s, const struct st_due_subject *of,
-                             const struct st_deadline *d)
+/* Puts or deletes the row of a deadline. */
+static enum st_code row_mark(struct st_ledger *s, const struct st_due_subject *of,
+                             const struct st_deadline *d, bool present)
 {
-    char fixed[ROW_KEY_FIXED];
-    fixed[0] = 'X';
-    st_put_u64(fixed + 1, d->clock);
-    st_put_u64(fixed + 9, d->ns);
-    fixed[17] = of->kind;
-    st_put_u64(fixed + 18, of->token);
     st_buf_reset(&s->key);
-    st_buf_add(&s->key, fixed, sizeof fixed);
+    st_buf_add_char(&s->key, 'X');
+    st_row_add_u64(&s->key, d->clock);
+    st_row_add_u64(&s->key, d->ns);
+    st_buf_add_char(&s->key, of->kind);
+    st_row_add_u64(&s->key, of->token);
     st_buf_add_str(&s->key, of->name);
-    return st_buf_str(&s->key);
+    return st_kv_mark(s->order->kv, &s->key, present);
 }
 
 static bool row_parse(struct st_str key, struct st_due_subject *of, struct st_deadline *d)
@@ -164,22 +163,6 @@ static bool has(const struct st_due_subject *of, const struct st_deadline *d)
     return false;
 }
 
-static enum st_code row_put(struct st_ledger *s, const struct st_due_subject *of,
-                            const struct st_deadline *d)
-{
-    const struct st_kv *kv = s->order->kv;
-    struct st_str key = row_key(s, of, d);
-    return s->key.failed ? ST_NO_MEMORY : kv->put(kv->ctx, key, ST_STR(""));
-}
-
-static enum st_code row_del(struct st_ledger *s, const struct st_due_subject *of,
-                            const struct st_deadline *d)
-{
-    const struct st_kv *kv = s->order->kv;
-    struct st_str key = row_key(s, of, d);
-    return s->key.failed ? ST_NO_MEMORY : kv->del(kv->ctx, key);
-}
-
 enum st_code st_due_after(struct st_ledger *s, const struct st_command *c,
                           const struct st_ledger_result *result, struct st_due_subject *before)
 {
@@ -193,30 +176,28 @@ enum st_code st_due_after(struct st_ledger *s, const struct st_command *c,
     enum st_code code = subject_read(s, &now, &as);
     for (size_t i = 0; i < before->count && code == ST_OK; i++)
         if (!has(&now, &before->deadlines[i]))
-            code = row_del(s, before, &before->deadlines[i]);
+            code = row_mark(s, before, &before->deadlines[i], false);
     for (size_t i = 0; i < now.count && code == ST_OK; i++)
         if (!has(before, &now.deadlines[i]))
-            code = row_put(s, &now, &now.deadlines[i]);
+            code = row_mark(s, &now, &now.deadlines[i], true);
     /* A row whose subject went another way (pruned, in doubt after a forced move): what was said to
      * have passed is not looked at again. */
     if (code == ST_OK && c->deadline.clock != 0 && !has(&now, &c->deadline))
-        code = row_del(s, &now, &c->deadline);
+        code = row_mark(s, &now, &c->deadline, false);
     return code;
 }
 
 /* --- looking ---------------------------------------------------------------------------------- */
 
 struct look {
-    struct st_buf *names; /* keys of rows, each with its length (2 bytes) before it */
+    struct st_buf *names; /* keys of rows, each with its length before it */
     uint64_t clock, now;
     size_t count, seen;
 };
 
 static enum st_code note(struct look *l, struct st_str key)
 {
-    st_buf_add_char(l->names, (char)(unsigned char)(key.n >> 8));
-    st_buf_add_char(l->names, (char)(unsigned char)key.n);
-    st_buf_add_str(l->names, key);
+    st_row_add_bytes(l->names, key);
     l->count++;
     return l->names->failed ? ST_NO_MEMORY : ST_OK;
 }
@@ -317,16 +298,13 @@ static enum st_code command_for(struct st_ledger *s, struct look *l, struct st_s
 static enum st_code commands_for(struct st_ledger *s, struct look *l, struct st_command *out,
                                  size_t max, size_t *count)
 {
-    struct st_str rest = st_buf_str(l->names);
+    struct st_str rest = st_buf_str(l->names), key;
     enum st_code code = ST_OK;
-    while (rest.n > 0 && code == ST_OK && *count < max) {
-        size_t n = (size_t)(unsigned char)rest.p[0] << 8 | (unsigned char)rest.p[1];
+    while (code == ST_OK && *count < max && st_row_take_bytes(&rest, &key)) {
         bool wanted;
-        code = command_for(s, l, (struct st_str){rest.p + 2, n}, &out[*count], &wanted);
+        code = command_for(s, l, key, &out[*count], &wanted);
         if (code == ST_OK && wanted)
             ++*count;
-        rest.p += 2 + n;
-        rest.n -= 2 + n;
     }
     return code;
 }

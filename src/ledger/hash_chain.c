@@ -15,13 +15,6 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-static void add_u64(struct st_buf *b, uint64_t value)
-{
-    char bytes[8];
-    st_put_u64(bytes, value);
-    st_buf_add(b, bytes, sizeof bytes);
-}
-
 /* --- rows ------------------------------------------------------------------------------------- */
 
 #define HEAD_ROW_SIZE 24
@@ -32,7 +25,7 @@ static void key_of(struct st_ledger *s, uint64_t position)
     st_buf_reset(&s->key);
     st_buf_add_char(&s->key, 'N');
     if (position != 0)
-        add_u64(&s->key, position);
+        st_row_add_u64(&s->key, position);
 }
 
 static enum st_code row_get(struct st_ledger *s, uint64_t position, struct st_str *value)
@@ -44,11 +37,8 @@ static enum st_code row_get(struct st_ledger *s, uint64_t position, struct st_st
 
 static enum st_code row_put(struct st_ledger *s, uint64_t position)
 {
-    const struct st_kv *kv = s->order->kv;
     key_of(s, position);
-    if (s->key.failed || s->value.failed)
-        return ST_NO_MEMORY;
-    return kv->put(kv->ctx, st_buf_str(&s->key), st_buf_str(&s->value));
+    return st_kv_put(s->order->kv, &s->key, &s->value);
 }
 
 enum st_code st_chain_read(struct st_ledger *s, struct st_chain *out)
@@ -88,9 +78,9 @@ static enum st_code step_read(struct st_ledger *s, uint64_t position, struct ste
 static enum st_code step_write(struct st_ledger *s, uint64_t position, const struct step *step)
 {
     st_buf_reset(&s->value);
-    add_u64(&s->value, step->place);
-    add_u64(&s->value, step->head[0]);
-    add_u64(&s->value, step->head[1]);
+    st_row_add_u64(&s->value, step->place);
+    st_row_add_u64(&s->value, step->head[0]);
+    st_row_add_u64(&s->value, step->head[1]);
     st_buf_add_char(&s->value, step->seals ? 1 : 0);
     return row_put(s, position);
 }
@@ -129,9 +119,9 @@ enum st_code st_chain_add(struct st_ledger *s, struct st_chain *c, const struct 
     if (mark != ST_CHAIN_PLAIN || c->position % ST_CHAIN_STEP == 1)
         code = step_write(s, c->position, &step);
     st_buf_reset(&s->value);
-    add_u64(&s->value, c->position);
-    add_u64(&s->value, c->head[0]);
-    add_u64(&s->value, c->head[1]);
+    st_row_add_u64(&s->value, c->position);
+    st_row_add_u64(&s->value, c->head[0]);
+    st_row_add_u64(&s->value, c->head[1]);
     return code == ST_OK ? row_put(s, 0) : code;
 }
 

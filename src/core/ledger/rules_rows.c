@@ -24,16 +24,6 @@
 
 /* --- fields ----------------------------------------------------------------------------------- */
 
-static bool take_small(struct st_str *s, unsigned max, unsigned *value)
-{
-    if (s->n == 0 || (unsigned char)s->p[0] > max)
-        return false;
-    *value = (unsigned char)s->p[0];
-    s->p++;
-    s->n--;
-    return true;
-}
-
 static void add_small(struct st_buf *out, unsigned value)
 {
     ST_ASSERT(value < 0x80);
@@ -76,7 +66,7 @@ static bool take_deadlines(struct st_str *s, struct st_deadline *newest,
     unsigned count;
     *newest = (struct st_deadline){0};
     memset(earlier, 0, ST_EARLIER_MAX * sizeof(*earlier));
-    if (!take_small(s, 1 + ST_EARLIER_MAX, &count))
+    if (!st_row_take_byte(s, 1 + ST_EARLIER_MAX, &count))
         return false;
     for (unsigned i = 0; i < count; i++) {
         struct st_deadline *d = i == 0 ? newest : &earlier[i - 1];
@@ -91,8 +81,7 @@ static struct st_str key_of(struct st_buf *out, char kind, struct st_str name)
 {
     st_buf_reset(out);
     st_buf_add_char(out, kind);
-    st_buf_add_str(out, name);
-    st_buf_add_char(out, '\0');
+    st_row_add_name(out, name);
     return st_buf_str(out);
 }
 
@@ -106,8 +95,7 @@ struct st_str st_key_state(struct st_buf *out, enum st_operation_state state, st
     st_buf_reset(out);
     st_buf_add_char(out, 'Q');
     st_buf_add_char(out, (char)state);
-    st_buf_add_str(out, name);
-    st_buf_add_char(out, '\0');
+    st_row_add_name(out, name);
     return st_buf_str(out);
 }
 
@@ -119,8 +107,7 @@ static void key_of_lease(struct st_buf *out, enum st_lease_kind kind, struct st_
     st_buf_add_char(out, path ? 'P' : 'L');
     if (!path)
         st_buf_add_char(out, (char)kind);
-    st_buf_add_str(out, name);
-    st_buf_add_char(out, '\0');
+    st_row_add_name(out, name);
     if (path)
         st_row_add_u64(out, token);
 }
@@ -139,9 +126,7 @@ static enum st_code row_put(struct st_rules *l)
 
 static enum st_code row_del(struct st_rules *l)
 {
-    if (l->key.failed)
-        return ST_NO_MEMORY;
-    return l->kv->del(l->kv->ctx, st_buf_str(&l->key));
+    return st_kv_mark(l->kv, &l->key, false);
 }
 
 /* --- the head --------------------------------------------------------------------------------- */
@@ -149,7 +134,7 @@ static enum st_code row_del(struct st_rules *l)
 static bool head_decode(struct st_str s, struct st_head *h)
 {
     unsigned flags;
-    if (!take_small(&s, FLAG_SEALED, &flags) || !st_take_varint(&s, &h->generation) ||
+    if (!st_row_take_byte(&s, FLAG_SEALED, &flags) || !st_take_varint(&s, &h->generation) ||
         !st_take_varint(&s, &h->number) || !st_take_varint(&s, &h->doubt) ||
         !st_take_varint(&s, &h->position) || !st_take_varint(&s, &h->copies) ||
         !st_row_take_bytes(&s, &h->successor) || s.n != 0)
@@ -217,9 +202,9 @@ static void operation_encode(struct st_buf *out, const struct st_operation *o)
 bool st_operation_decode(struct st_str s, struct st_operation *o)
 {
     unsigned state, class, flags;
-    if (!take_small(&s, ST_OPERATION_IN_DOUBT, &state) || state == ST_OPERATION_NONE ||
-        !take_small(&s, ST_CLASS_IDEMPOTENT, &class) ||
-        !take_small(&s, FLAG_NEEDS_APPROVAL | FLAG_APPROVED, &flags) ||
+    if (!st_row_take_byte(&s, ST_OPERATION_IN_DOUBT, &state) || state == ST_OPERATION_NONE ||
+        !st_row_take_byte(&s, ST_CLASS_IDEMPOTENT, &class) ||
+        !st_row_take_byte(&s, FLAG_NEEDS_APPROVAL | FLAG_APPROVED, &flags) ||
         !st_row_take_u64(&s, &o->parameters[0]) || !st_row_take_u64(&s, &o->parameters[1]) ||
         !st_take_varint(&s, &o->valid_until_ms) || !st_take_varint(&s, &o->token) ||
         !st_row_take_u32(&s, &o->attempts) || !st_row_take_u32(&s, &o->runs) ||
@@ -293,8 +278,8 @@ enum st_code st_pruned_read(struct st_rules *l, struct st_str key, enum st_opera
     enum st_code code = row_get(l, &value);
     if (code != ST_OK)
         return code;
-    if (!take_small(&value, ST_OPERATION_IN_DOUBT, &small) || !st_take_varint(&value, ended_ms) ||
-        value.n != 0)
+    if (!st_row_take_byte(&value, ST_OPERATION_IN_DOUBT, &small) ||
+        !st_take_varint(&value, ended_ms) || value.n != 0)
         return ST_DAMAGED;
     *state = (enum st_operation_state)small;
     return ST_OK;
@@ -306,20 +291,8 @@ static void key_of_held(struct st_buf *out, struct st_str holder, struct st_str 
 {
     st_buf_reset(out);
     st_buf_add_char(out, 'H');
-    st_buf_add_str(out, holder);
-    st_buf_add_char(out, '\0');
-    st_buf_add_str(out, name);
-    st_buf_add_char(out, '\0');
-}
-
-/* Which claims are held; the key is in l->list. The holder changes only while nobody holds it: no
- * row is left behind. */
-static enum st_code held_write(struct st_rules *l, bool held)
-{
-    if (l->list.failed)
-        return ST_NO_MEMORY;
-    struct st_str key = st_buf_str(&l->list);
-    return held ? l->kv->put(l->kv->ctx, key, (struct st_str){"", 0}) : l->kv->del(l->kv->ctx, key);
+    st_row_add_name(out, holder);
+    st_row_add_name(out, name);
 }
 
 enum st_code st_lease_write(struct st_rules *l, const struct st_lease *lease)
@@ -341,13 +314,14 @@ enum st_code st_lease_write(struct st_rules *l, const struct st_lease *lease)
     if (claim)
         key_of_held(&l->list, lease->holder, lease->name);
     enum st_code code = row_put(l);
-    return code == ST_OK && claim ? held_write(l, held) : code;
+    /* The holder changes only while the claim is free, so no 'H' row is left behind. */
+    return code == ST_OK && claim ? st_kv_mark(l->kv, &l->list, held) : code;
 }
 
 bool st_lease_decode(struct st_str s, struct st_lease *out)
 {
     unsigned flags;
-    if (!take_small(&s, FLAGS_LEASE_MAX, &flags) || !st_take_varint(&s, &out->token) ||
+    if (!st_row_take_byte(&s, FLAGS_LEASE_MAX, &flags) || !st_take_varint(&s, &out->token) ||
         !st_take_varint(&s, &out->incarnation) || !st_take_varint(&s, &out->run) ||
         !st_take_varint(&s, &out->since_ms) || !take_deadlines(&s, &out->deadline, out->earlier) ||
         !st_row_take_bytes(&s, &out->holder) || !st_row_take_bytes(&s, &out->reason) || s.n != 0)
@@ -414,7 +388,7 @@ enum st_code st_claim_kept_write(struct st_rules *l, struct st_str name,
 static bool kept_decode(struct st_str s, struct st_claim_kept *out)
 {
     unsigned outcome;
-    if (!st_take_varint(&s, &out->position) || !take_small(&s, ST_CLAIM_RETRY, &outcome) ||
+    if (!st_take_varint(&s, &out->position) || !st_row_take_byte(&s, ST_CLAIM_RETRY, &outcome) ||
         !st_take_varint(&s, &out->token) || !st_row_take_bytes(&s, &out->by) ||
         !st_take_varint(&s, &out->ended_ms) || !st_take_varint(&s, &out->checkpoint_token) ||
         !st_take_varint(&s, &out->checkpoint_ms) || !st_row_take_bytes(&s, &out->result) ||

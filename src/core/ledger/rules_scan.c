@@ -152,12 +152,9 @@ static enum st_code visit_held(void *arg, struct st_str key, struct st_str value
 {
     struct claim_visit *v = arg;
     struct st_lease lease;
-    struct st_str name;
+    struct st_str holder, name;
     (void)value;
-    size_t holder = 1;
-    while (holder < key.n && key.p[holder] != '\0')
-        holder++;
-    if (holder + 1 >= key.n || !key_name(key, holder + 1, 0, &name))
+    if (!st_row_take_name(&key, &holder) || !key_name(key, 0, 0, &name))
         return ST_DAMAGED;
     enum st_code code = st_lease_read(v->l, ST_LEASE_CLAIM, name, &lease);
     if (code == ST_NOT_FOUND || (code == ST_OK && !lease.held))
