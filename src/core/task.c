@@ -111,35 +111,11 @@ void st_task_key_unfinished(struct st_buf *out, struct st_task_id id)
     add_id(out, id);
 }
 
-void st_task_key_failed(struct st_buf *out, struct st_task_id id)
-{
-    key_begin(out, 'f');
-    add_id(out, id);
-}
-
-void st_task_key_reported(struct st_buf *out, struct st_task_id id)
-{
-    key_begin(out, 'w');
-    add_id(out, id);
-}
-
 void st_task_key_ready(struct st_buf *out, struct st_str channel, struct st_str agent)
 {
     key_begin(out, 'r');
     st_row_add_name(out, channel);
     st_row_add_name(out, agent);
-}
-
-void st_task_key_place(struct st_buf *out, const struct st_task *t, struct st_task_id id)
-{
-    if (t->not_before_ms != 0) {
-        key_begin(out, 'd');
-        st_row_add_u64(out, t->not_before_ms);
-    } else {
-        st_task_key_ready(out, t->channel, t->agent);
-        st_buf_add_char(out, (char)t->priority);
-    }
-    add_id(out, id);
 }
 
 void st_task_key_dependents(struct st_buf *out, struct st_str target)
@@ -160,28 +136,39 @@ void st_task_key_keyed(struct st_buf *out, struct st_str key)
     st_row_add_name(out, key);
 }
 
-void st_task_key_of_key(struct st_buf *out, struct st_str key, struct st_task_id id)
-{
-    st_task_key_keyed(out, key);
-    add_id(out, id);
-}
-
 void st_task_key_inbox(struct st_buf *out, struct st_str agent)
 {
     key_begin(out, 'i');
     st_row_add_name(out, agent);
 }
 
-void st_task_key_message(struct st_buf *out, struct st_str agent, struct st_task_id id)
-{
-    st_task_key_inbox(out, agent);
-    add_id(out, id);
-}
-
 void st_task_key_inbox_count(struct st_buf *out, struct st_str agent)
 {
     key_begin(out, 'I');
     st_row_add_name(out, agent);
+}
+
+void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
+                        struct st_task_id id)
+{
+    bool task = t->is_task && !t->is_message;
+    if ((list == 'o' && task && !st_task_finished(t->state)) ||
+        (list == 'f' && task && t->state == ST_TASK_FAILED) || (list == 'w' && t->reported)) {
+        key_begin(out, list);
+    } else if (list == 'r' && st_task_ready(t) && t->not_before_ms == 0) {
+        st_task_key_ready(out, t->channel, t->agent);
+        st_buf_add_char(out, (char)t->priority);
+    } else if (list == 'd' && st_task_ready(t) && t->not_before_ms != 0) {
+        key_begin(out, list);
+        st_row_add_u64(out, t->not_before_ms);
+    } else if (list == 'k' && t->is_task && t->key.n > 0) {
+        st_task_key_keyed(out, t->key);
+    } else if (list == 'i' && st_task_in_inbox(t)) {
+        st_task_key_inbox(out, t->to);
+    } else {
+        return;
+    }
+    add_id(out, id);
 }
 
 static bool take_id(struct st_str *s, struct st_task_id *out)

@@ -87,6 +87,11 @@ static inline bool st_task_ready(const struct st_task *t)
     return t->is_task && !t->is_message && t->state == ST_TASK_OPEN && t->waits == 0;
 }
 
+static inline bool st_task_in_inbox(const struct st_task *t)
+{
+    return t->is_message && !t->acknowledged && t->to.n > 0;
+}
+
 struct st_task_totals {
     uint64_t tasks, unfinished, ready, messages; /* messages: not acknowledged */
     uint64_t waiting, deferred; /* of the open ones; deferred: ready, with a not_before */
@@ -123,13 +128,13 @@ bool st_task_deferred_split(struct st_str key, uint64_t *not_before_ms, struct s
 enum st_code st_task_decode(struct st_str row, struct st_task *out);
 
 void st_task_key_unfinished(struct st_buf *out, struct st_task_id id);
-/* Where a ready task stands: its 'r' or its 'd' row. */
-void st_task_key_place(struct st_buf *out, const struct st_task *t, struct st_task_id id);
-void st_task_key_reported(struct st_buf *out, struct st_task_id id);
-void st_task_key_failed(struct st_buf *out, struct st_task_id id);
 void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_task_id id);
-void st_task_key_of_key(struct st_buf *out, struct st_str key, struct st_task_id id);
-void st_task_key_message(struct st_buf *out, struct st_str agent, struct st_task_id id);
+
+/* The kinds of rows that list a task, depending on its summary. */
+#define ST_TASK_LISTS "ordfkiw"
+/* Appends the key of the task in one of these lists. Appends nothing if the task is not in it. */
+void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
+                        struct st_task_id id);
 
 void st_task_encode(struct st_buf *out, const struct st_task *t);
 void st_task_totals_encode(struct st_buf *out, const struct st_task_totals *t);

@@ -69,78 +69,24 @@ void st_task_site_release(struct st_task_site *t)
 
 /* --- small changes ---------------------------------------------------------------------------- */
 
-/* A row that stands at one key by the old summary and at another, or none, by the new. */
-typedef bool key_fn(struct st_buf *key, const struct st_task *t, struct st_task_id id);
-
-static enum st_code move_row(struct st_state *s, key_fn *key_of, struct st_task_id id,
+/* Adds, moves or deletes the row of a task in one list, as its new summary requires. */
+static enum st_code move_row(struct st_state *s, char list, struct st_task_id id,
                              const struct st_task *old, const struct st_task *new)
 {
     struct st_buf *key = &s->task.key;
     st_buf_reset(key);
-    bool was = key_of(key, old, id);
+    st_task_key_listed(key, list, old, id);
     size_t split = key->n;
-    bool is = key_of(key, new, id);
+    st_task_key_listed(key, list, new, id);
     if (key->failed)
         return ST_NO_MEMORY;
     struct st_str from = {key->p, split}, to = {key->p + split, key->n - split};
-    if (was == is && st_str_equal(from, to))
+    if (st_str_equal(from, to))
         return ST_OK;
-    enum st_code code = was ? s->kv->del(s->kv->ctx, from) : ST_OK;
-    if (code == ST_OK && is)
+    enum st_code code = from.n > 0 ? s->kv->del(s->kv->ctx, from) : ST_OK;
+    if (code == ST_OK && to.n > 0)
         code = s->kv->put(s->kv->ctx, to, (struct st_str){"", 0});
     return code;
-}
-
-static bool key_unfinished(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    bool is = t->is_task && !t->is_message && !st_task_finished(t->state);
-    if (is)
-        st_task_key_unfinished(key, id);
-    return is;
-}
-
-static bool key_place(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    bool is = st_task_ready(t);
-    if (is)
-        st_task_key_place(key, t, id);
-    return is;
-}
-
-static bool key_keyed(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    bool is = t->is_task && t->key.n > 0;
-    if (is)
-        st_task_key_of_key(key, t->key, id);
-    return is;
-}
-
-static bool key_failed(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    bool is = t->is_task && !t->is_message && t->state == ST_TASK_FAILED;
-    if (is)
-        st_task_key_failed(key, id);
-    return is;
-}
-
-static bool key_reported(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    if (t->reported)
-        st_task_key_reported(key, id);
-    return t->reported;
-}
-
-static bool in_inbox(const struct st_task *t)
-{
-    return t->is_message && !t->acknowledged && t->to.n > 0;
-}
-
-static bool key_message(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    bool is = in_inbox(t);
-    if (is)
-        st_task_key_message(key, t->to, id);
-    return is;
 }
 
 /* --- counts ----------------------------------------------------------------------------------- */
@@ -172,7 +118,7 @@ static enum st_code totals_follow(struct st_state *s, const struct st_task *old,
     count(&t.tasks, was, is);
     count(&t.unfinished, was && !st_task_finished(old->state), is && !st_task_finished(new->state));
     count(&t.ready, st_task_ready(old), st_task_ready(new));
-    count(&t.messages, in_inbox(old), in_inbox(new));
+    count(&t.messages, st_task_in_inbox(old), st_task_in_inbox(new));
     count(&t.waiting, is_waiting(old), is_waiting(new));
     count(&t.deferred, is_deferred(old), is_deferred(new));
     count(&t.failed, was && old->state == ST_TASK_FAILED, is && new->state == ST_TASK_FAILED);
@@ -210,7 +156,7 @@ static enum st_code inbox_add(struct st_state *s, struct st_str agent, int step)
 static enum st_code inbox_follow(struct st_state *s, const struct st_task *old,
                                  const struct st_task *new)
 {
-    bool was = in_inbox(old), is = in_inbox(new);
+    bool was = st_task_in_inbox(old), is = st_task_in_inbox(new);
     if (was == is && st_str_equal(old->to, new->to))
         return ST_OK;
     enum st_code code = was ? inbox_add(s, old->to, -1) : ST_OK;
@@ -240,10 +186,8 @@ static enum st_code summary_store(struct st_state *s, struct st_task_id id,
     st_buf_reset(&s->task.value);
     st_task_encode(&s->task.value, new);
     enum st_code code = st_kv_put(s->kv, &s->task.key, &s->task.value);
-    static key_fn *const rows[] = {key_unfinished, key_place,   key_failed,
-                                   key_keyed,      key_message, key_reported};
-    for (size_t i = 0; i < sizeof rows / sizeof *rows && code == ST_OK; i++)
-        code = move_row(s, rows[i], id, old, new);
+    for (const char *list = ST_TASK_LISTS; *list != '\0' && code == ST_OK; list++)
+        code = move_row(s, *list, id, old, new);
     if (code == ST_OK)
         code = totals_follow(s, old, new);
     return code == ST_OK ? inbox_follow(s, old, new) : code;
@@ -469,15 +413,12 @@ enum st_code st_task_close(struct st_state *s)
     new.waits += (uint64_t)site->waits;
     if (code == ST_OK)
         code = summary_store(s, id, &old, &new);
-    bool turned = settled(&old) != settled(&new);
     struct st_str entity = site->entity;
-    bool now = settled(&new);
-    *site = (struct st_task_site){.key = site->key,
-                                  .old = site->old,
-                                  .row = site->row,
-                                  .list = site->list,
-                                  .value = site->value};
-    return code == ST_OK && turned ? dependents_count(s, entity, now) : code;
+    site->entity.p = NULL;
+    site->changed = 0;
+    site->waits = 0;
+    bool turned = settled(&old) != settled(&new);
+    return code == ST_OK && turned ? dependents_count(s, entity, settled(&new)) : code;
 }
 
 /* --- operations ------------------------------------------------------------------------------- */
