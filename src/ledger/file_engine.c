@@ -8,11 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static struct st_file *file_of(struct st_order *o)
-{
-    return (struct st_file *)o;
-}
-
 static enum st_code log_fault(struct st_file *f)
 {
     f->order.fault = f->log.fault;
@@ -109,14 +104,9 @@ static enum st_code apply_record(void *ctx, const struct st_kv *kv, const struct
 
 /* --- ordering --------------------------------------------------------------------------------- */
 
-static enum st_code file_decides(struct st_order *o)
-{
-    return st_role_check(file_of(o));
-}
-
 static enum st_code file_append(struct st_order *o, const struct st_entry *e, struct st_mark *mark)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     struct st_op ops[ST_ENTRY_COMMANDS_MAX];
     ST_ASSERT(e->count > 0 && e->count <= ST_ENTRY_COMMANDS_MAX);
     for (size_t i = 0; i < e->count; i++)
@@ -131,7 +121,7 @@ static enum st_code file_append(struct st_order *o, const struct st_entry *e, st
 
 static enum st_code file_wait(struct st_order *o, struct st_mark mark)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     if (mark.number == 0)
         return ST_OK;
     return st_log_wait_durable(&f->log, mark.epoch, mark.number) == ST_OK ? ST_OK : log_fault(f);
@@ -139,7 +129,7 @@ static enum st_code file_wait(struct st_order *o, struct st_mark mark)
 
 static enum st_code file_tail(struct st_order *o, struct st_mark *out)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     struct st_tail tail;
     if (st_log_tail(&f->log, &tail) != ST_OK)
         return log_fault(f);
@@ -162,7 +152,7 @@ static enum st_code index_open(struct st_file *f)
 static enum st_code file_answer(struct st_order *o, struct st_mark mark,
                                 struct st_ledger_result *results, size_t count)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     enum st_code code = file_wait(o, mark);
     if (code != ST_OK)
         return code;
@@ -178,7 +168,7 @@ static enum st_code file_answer(struct st_order *o, struct st_mark mark,
 
 static enum st_code file_begin(struct st_order *o, struct st_mark *at)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     enum st_code code = st_index_begin(f->index);
     if (code != ST_OK)
         return index_fault(f, code);
@@ -189,13 +179,13 @@ static enum st_code file_begin(struct st_order *o, struct st_mark *at)
 
 static void file_end(struct st_order *o)
 {
-    st_index_end(file_of(o)->index);
+    st_index_end(st_file_of(o)->index);
 }
 
 static enum st_code file_each(struct st_order *o, uint64_t place,
                               enum st_code (*visit)(void *arg, const struct st_entry *e), void *arg)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     struct st_index_totals totals;
     st_index_totals(f->index, &totals);
     uint64_t number = place > 0 ? place : 1;
@@ -225,72 +215,57 @@ static enum st_code file_each(struct st_order *o, uint64_t place,
 
 static enum st_code file_anew(struct st_order *o)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     enum st_code code = st_index_anew(f->index);
     return code == ST_OK ? ST_OK : index_fault(f, code);
 }
 
 static void file_clock(struct st_order *o, uint64_t *clock, uint64_t *ns)
 {
-    const struct st_env *env = file_of(o)->log.env;
+    const struct st_env *env = st_file_of(o)->log.env;
     *clock = env->clock_id(env->ctx);
     *ns = env->boot_ns(env->ctx);
 }
 
 static uint64_t file_wall_ms(struct st_order *o)
 {
-    const struct st_env *env = file_of(o)->log.env;
+    const struct st_env *env = st_file_of(o)->log.env;
     return env->wall_ms(env->ctx);
-}
-
-static enum st_code file_take(struct st_order *o, const char *by)
-{
-    return st_role_take(file_of(o), by);
-}
-
-static enum st_code file_give_up(struct st_order *o)
-{
-    return st_role_give_up(file_of(o));
 }
 
 static enum st_code file_renew(struct st_order *o)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     return st_log_renew(&f->log, "doubt") == ST_OK ? ST_OK : log_fault(f);
 }
 
 static enum st_code file_hold(struct st_order *o)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     return st_log_take(&f->log, ST_LOCK_INTAKE, f->log.wait_ms) == ST_OK ? ST_OK : log_fault(f);
 }
 
 static void file_release(struct st_order *o)
 {
-    st_log_drop(&file_of(o)->log, ST_LOCK_INTAKE);
+    st_log_drop(&st_file_of(o)->log, ST_LOCK_INTAKE);
 }
 
 static uint64_t file_workspace(struct st_order *o)
 {
-    return file_of(o)->log.identity.workspace;
+    return st_file_of(o)->log.identity.workspace;
 }
 
 static enum st_code file_join(struct st_order *o, uint64_t workspace)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     return st_log_set_workspace(&f->log, workspace) == ST_OK ? ST_OK : log_fault(f);
-}
-
-static void file_place(struct st_order *o, char out[ST_PLACE_SIZE])
-{
-    st_role_place(file_of(o), out);
 }
 
 /* --- opening ---------------------------------------------------------------------------------- */
 
 static void file_close(struct st_order *o)
 {
-    struct st_file *f = file_of(o);
+    struct st_file *f = st_file_of(o);
     st_index_close(f->index);
     st_log_close(&f->log);
     free(f);
@@ -298,7 +273,7 @@ static void file_close(struct st_order *o)
 
 static const struct st_order_engine engine = {
     .name = "file",
-    .decides = file_decides,
+    .decides = st_role_check,
     .append = file_append,
     .wait = file_wait,
     .answer = file_answer,
@@ -309,14 +284,14 @@ static const struct st_order_engine engine = {
     .anew = file_anew,
     .clock = file_clock,
     .wall_ms = file_wall_ms,
-    .take = file_take,
-    .give_up = file_give_up,
+    .take = st_role_take,
+    .give_up = st_role_give_up,
     .renew = file_renew,
     .hold = file_hold,
     .release = file_release,
     .workspace = file_workspace,
     .join = file_join,
-    .place = file_place,
+    .place = st_role_place,
     .close = file_close,
 };
 
@@ -347,7 +322,7 @@ enum st_code st_file_found(const struct st_env *env, const struct st_alloc *allo
         return code;
     code = st_log_open(&f.log, env, alloc, dir, false, "init");
     if (code == ST_OK)
-        code = st_role_take(&f, name);
+        code = st_role_take(&f.order, name);
     else
         log_fault(&f);
     if (code != ST_OK)

@@ -22,6 +22,11 @@ struct st_file {
     struct st_index *index;
 };
 
+static inline struct st_file *st_file_of(struct st_order *o)
+{
+    return (struct st_file *)o;
+}
+
 /* Makes the log in an existing directory; with `decides`, gives it the role unless there is a file
  * `coordinator`. Doing it again is harmless. */
 enum st_code st_file_found(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
@@ -40,10 +45,10 @@ enum st_code st_file_open(struct st_order **out, const struct st_env *env,
 /* --- file_engine_role.c ------------------------------------------------------------------------------ */
 
 /* ST_OK: this directory has the role. */
-enum st_code st_role_check(struct st_file *f);
-enum st_code st_role_take(struct st_file *f, const char *by);
+enum st_code st_role_check(struct st_order *o);
+enum st_code st_role_take(struct st_order *o, const char *by);
 /* Nobody has it, and founding again does not give it back. */
-enum st_code st_role_give_up(struct st_file *f);
-void st_role_place(const struct st_file *f, char out[ST_PLACE_SIZE]);
+enum st_code st_role_give_up(struct st_order *o);
+void st_role_place(struct st_order *o, char out[ST_PLACE_SIZE]);
 
 #endif

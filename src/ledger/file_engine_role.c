@@ -42,17 +42,18 @@ static enum st_code role_write(struct st_file *f, const char *text, size_t n)
     return code;
 }
 
-enum st_code st_role_take(struct st_file *f, const char *by)
+enum st_code st_role_take(struct st_order *o, const char *by)
 {
+    struct st_file *f = st_file_of(o);
     char text[ROLE_SIZE];
     int n = role_text(&f->log.identity, by, text);
     return role_write(f, text, (size_t)n);
 }
 
-enum st_code st_role_give_up(struct st_file *f)
+enum st_code st_role_give_up(struct st_order *o)
 {
     static const char nobody[] = "{\"format\":1,\"by\":\"\"}\n";
-    return role_write(f, nobody, sizeof nobody - 1);
+    return role_write(st_file_of(o), nobody, sizeof nobody - 1);
 }
 
 static bool names_us(const struct st_file *f, const char *path, char have[ROLE_SIZE])
@@ -69,8 +70,9 @@ static bool names_us(const struct st_file *f, const char *path, char have[ROLE_S
     return n > 0 && strncmp(have, should, directory) == 0 && role_directory(have) == directory;
 }
 
-enum st_code st_role_check(struct st_file *f)
+enum st_code st_role_check(struct st_order *o)
 {
+    struct st_file *f = st_file_of(o);
     char have[ROLE_SIZE], path[ST_PATH_SIZE];
     enum st_code code = role_path(f, path);
     if (code != ST_OK || names_us(f, path, have))
@@ -90,9 +92,9 @@ enum st_code st_role_check(struct st_file *f)
                                     "person says so with `strata coordinator move --force`");
 }
 
-void st_role_place(const struct st_file *f, char out[ST_PLACE_SIZE])
+void st_role_place(struct st_order *o, char out[ST_PLACE_SIZE])
 {
-    const struct st_identity *id = &f->log.identity;
+    const struct st_identity *id = &st_file_of(o)->log.identity;
     uint64_t directory[] = {id->replica, id->inode,      id->birth_ns,
                             id->fs_id,   id->page_inode, id->page_birth_ns};
     snprintf(out, ST_PLACE_SIZE, "%s:%016" PRIx64, id->name,

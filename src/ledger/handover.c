@@ -79,15 +79,11 @@ static enum st_code follow_entry(void *arg, uint64_t position, const struct st_e
 /* Held: nobody else writes here. */
 static enum st_code follow(struct st_ledger *s, struct st_ledger *other, uint64_t *count)
 {
-    struct st_chain here;
+    struct st_ledger_head here;
     struct follow f = {.s = s};
-    enum st_code code = st_ledger_begin(s);
+    enum st_code code = st_ledger_head(s, &here);
     if (code != ST_OK)
         return code;
-    code = st_chain_read(s, &here);
-    st_ledger_end(s);
-    if (code != ST_OK)
-        return st_fail(&s->fault, code, "the ledger cannot be read");
     s->fault.code = ST_OK;
     code = st_ledger_begin(other);
     if (code == ST_OK) {
@@ -247,8 +243,9 @@ static enum st_code not_for_here(struct st_ledger *s, const struct st_ledger_hea
                    head->place);
 }
 
-/* Held. */
-static enum st_code accept(struct st_ledger *s, const char *person)
+/* Starts the next generation here and takes the role. The caller holds the engine's lock. */
+static enum st_code take_over(struct st_ledger *s, const char *person, const char *reason,
+                              bool forced)
 {
     struct st_order *o = s->order;
     struct st_ledger_head head;
@@ -258,21 +255,25 @@ static enum st_code accept(struct st_ledger *s, const char *person)
     if (o->engine->decides(o) == ST_OK && !head.sealed)
         return st_fail(&s->fault, ST_EXISTS, "this copy decides already; nothing was changed");
 #ifdef ST_DEFECT_ACCEPT_ANY
-    snprintf(head.place, sizeof head.place, "%s", head.successor);
+    if (!forced)
+        snprintf(head.place, sizeof head.place, "%s", head.successor);
 #endif
-    if (strcmp(head.successor, head.place) != 0)
+    if (!forced && strcmp(head.successor, head.place) != 0)
         return not_for_here(s, &head);
-    /* Not sealed: the generation was ordered, and then somebody died. */
-    if (head.sealed) {
+    /* If a planned move finds no seal, an earlier process ordered the generation and died. */
+    if (forced || head.sealed) {
         struct st_command c = {
             .kind = ST_CMD_GENERATION,
             .successor = st_str_of(head.place),
             .generation = head.generation + 1,
             .position = head.position,
+            .forced = forced,
             .person = st_str_of(person),
+            .evidence = st_str_of(reason),
         };
         code = decide_command(s, &c, "move");
     }
+    /* The role comes last, so that no other entry can precede the new generation. */
     if (code == ST_OK && o->engine->take(o, person) != ST_OK)
         code = st_ledger_fail(s, o->fault.code);
     return code;
@@ -283,7 +284,17 @@ enum st_code st_ledger_accept(struct st_ledger *s, const char *person)
     enum st_code code = s->order->engine->hold(s->order);
     if (code != ST_OK)
         return st_ledger_fail(s, code);
-    code = accept(s, person);
+    code = take_over(s, person, NULL, false);
+    s->order->engine->release(s->order);
+    return code;
+}
+
+enum st_code st_ledger_force(struct st_ledger *s, const char *person, const char *reason)
+{
+    enum st_code code = s->order->engine->hold(s->order);
+    if (code != ST_OK)
+        return st_ledger_fail(s, code);
+    code = take_over(s, person, reason, true);
     s->order->engine->release(s->order);
     return code;
 }
@@ -294,42 +305,6 @@ enum st_code st_ledger_resign(struct st_ledger *s, uint64_t workspace)
     if (code == ST_OK)
         code = s->order->engine->join(s->order, workspace);
     return code == ST_OK ? ST_OK : st_ledger_fail(s, code);
-}
-
-/* Held. */
-static enum st_code force(struct st_ledger *s, const char *person, const char *reason)
-{
-    struct st_order *o = s->order;
-    struct st_ledger_head head;
-    enum st_code code = st_ledger_head(s, &head);
-    if (code != ST_OK)
-        return code;
-    if (o->engine->decides(o) == ST_OK && !head.sealed)
-        return st_fail(&s->fault, ST_EXISTS, "this copy decides already; nothing was changed");
-    struct st_command c = {
-        .kind = ST_CMD_GENERATION,
-        .successor = st_str_of(head.place),
-        .generation = head.generation + 1,
-        .position = head.position,
-        .forced = true,
-        .person = st_str_of(person),
-        .evidence = st_str_of(reason),
-    };
-    code = decide_command(s, &c, "move");
-    /* The new generation is ordered before anything else can be: only then the role. */
-    if (code == ST_OK && o->engine->take(o, person) != ST_OK)
-        code = st_ledger_fail(s, o->fault.code);
-    return code;
-}
-
-enum st_code st_ledger_force(struct st_ledger *s, const char *person, const char *reason)
-{
-    enum st_code code = s->order->engine->hold(s->order);
-    if (code != ST_OK)
-        return st_ledger_fail(s, code);
-    code = force(s, person, reason);
-    s->order->engine->release(s->order);
-    return code;
 }
 
 enum st_code st_ledger_restored(struct st_ledger *s, const char *person, const char *reason)
@@ -345,7 +320,7 @@ enum st_code st_ledger_restored(struct st_ledger *s, const char *person, const c
         ((decided && o->engine->give_up(o) != ST_OK) || o->engine->renew(o) != ST_OK))
         code = st_ledger_fail(s, o->fault.code);
     if (code == ST_OK && decided)
-        code = force(s, person, reason);
+        code = take_over(s, person, reason, true);
     o->engine->release(o);
     return code;
 }
