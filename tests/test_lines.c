@@ -71,12 +71,6 @@ static void vary(const char *from, char mark, char *out)
     }
 }
 
-static void count_line(void *arg, struct st_str line)
-{
-    (void)line;
-    (*(size_t *)arg)++;
-}
-
 static bool has_line(const char *text, const char *line, size_t n)
 {
     for (const char *p = text; *p != '\0'; p = strchr(p, '\n') + 1)
@@ -120,8 +114,6 @@ static void test_random(void **state)
         assert_string_equal(text, a);
         assert_int_equal(none, 0);
         free(text);
-        assert_int_equal(st_lines_removed(st_str_of(a), st_str_of(a), count_line, &removed), ST_OK);
-        assert_int_equal(removed, 0);
     }
     assert_true(clean > 100);
 }

@@ -408,37 +408,16 @@ void st_line_append(struct st_buf *out, char before, struct st_str text)
         st_buf_add_char(out, '\n');
 }
 
-/* Calls visit for each line of `from` that is, or is not, in `to`. */
-static enum st_code each_line(struct st_str from, struct st_str to, bool in,
-                              void (*visit)(void *arg, struct st_str line), void *arg)
-{
-    struct lines lf = {0}, lt = {0};
-    size_t *match = NULL;
-    enum st_code code = split(from, &lf) && split(to, &lt) ? ST_OK : ST_NO_MEMORY;
-    if (code == ST_OK)
-        code = compare(&lf, &lt, &match);
-    for (size_t i = 0; code == ST_OK && i < lf.count; i++)
-        if ((match[i] != NONE) == in)
-            visit(arg, lf.list[i].text);
-    free(lf.list);
-    free(lt.list);
-    free(match);
-    return code;
-}
-
-enum st_code st_lines_removed(struct st_str from, struct st_str to,
-                              void (*visit)(void *arg, struct st_str line), void *arg)
-{
-    return each_line(from, to, false, visit, arg);
-}
-
-static void add_line(void *arg, struct st_str line)
-{
-    st_buf_add_str(arg, line);
-}
-
 enum st_code st_lines_common(struct st_str a, struct st_str b, struct st_buf *out)
 {
-    enum st_code code = each_line(a, b, true, add_line, out);
+    struct lines la = {0}, lb = {0};
+    size_t *match = NULL;
+    enum st_code code = split(a, &la) && split(b, &lb) ? compare(&la, &lb, &match) : ST_NO_MEMORY;
+    for (size_t i = 0; code == ST_OK && i < la.count; i++)
+        if (match[i] != NONE)
+            st_buf_add_str(out, la.list[i].text);
+    free(la.list);
+    free(lb.list);
+    free(match);
     return code == ST_OK && out->failed ? ST_NO_MEMORY : code;
 }

@@ -154,18 +154,10 @@ static enum st_code has_name(struct st_queue_applier *a, struct st_str list, str
 static enum st_code remove_link(struct st_queue_applier *a, const struct st_edit *e,
                                 struct st_str entity, struct st_str target)
 {
-    struct st_attribute now;
     struct st_view_fact f = fact_of(entity, "depends", target);
     f.kind = ST_ITEM_MEMBER;
     f.link = true;
-    enum st_code code = st_attribute_read(a->src->kv, entity, f.attribute, &a->now.scratch, &now);
-    bool live = false;
-    for (size_t i = 0; code == ST_OK && !live && i < now.count; i++)
-        live = st_view_has_dot(e->dots, e->dot_count, now.items[i].dot) &&
-               st_view_item_is(&now.items[i], &f);
-    if (live && !st_view_op_add(a->out, ST_OP_REMOVE, &f, e->dots, e->dot_count))
-        return ST_NO_MEMORY;
-    return code;
+    return st_view_member_remove(a->src, &f, e, &a->now.scratch, a->out);
 }
 
 static enum st_code write_depends(struct st_queue_applier *a, const struct st_edit *e,

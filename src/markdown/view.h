@@ -152,6 +152,11 @@ enum st_code st_view_register_write(const struct st_view_source *src, const stru
                                     size_t count, struct st_read_scratch *scratch,
                                     struct st_file_ops *out);
 
+/* Removes the member that the edited line showed. A member that was added again since stays. */
+enum st_code st_view_member_remove(const struct st_view_source *src, const struct st_view_fact *f,
+                                   const struct st_edit *e, struct st_read_scratch *scratch,
+                                   struct st_file_ops *out);
+
 /* Whether somebody wrote this since the rendering whose line has these dots. */
 bool st_view_written_since(const struct st_view_source *src, const struct st_view_fact *f,
                            const struct st_dot *dots, size_t count);

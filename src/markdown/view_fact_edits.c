@@ -50,8 +50,9 @@ static bool made(const struct st_op *op, const struct st_view_fact *f)
            st_str_equal(op->value, f->value) && (op->value_kind == ST_VALUE_LINK) == f->link;
 }
 
-enum st_code st_view_was_written(const struct st_view_source *src, const struct st_view_fact *f,
-                                 bool *was)
+/* Searches the history of the attribute for this fact, from the latest write back to `dots`. */
+static enum st_code find_write(const struct st_view_source *src, const struct st_view_fact *f,
+                               const struct st_dot *dots, size_t count, bool *was)
 {
     struct st_buf key;
     uint64_t number = 0;
@@ -69,38 +70,26 @@ enum st_code st_view_was_written(const struct st_view_source *src, const struct 
         code = st_index_entry(src->index, number, &entry);
         if (code == ST_OK)
             code = st_index_record(src->index, &entry, &r);
-        if (code == ST_OK)
-            *was = made(&r.ops[entry.op], f);
+        if (code != ST_OK || st_view_has_dot(dots, count, r.dot))
+            break;
+        *was = made(&r.ops[entry.op], f);
         number = entry.previous;
     }
     return code;
+}
+
+enum st_code st_view_was_written(const struct st_view_source *src, const struct st_view_fact *f,
+                                 bool *was)
+{
+    return find_write(src, f, NULL, 0, was);
 }
 
 /* A process that took the edit in may have died before it wrote the file. */
 bool st_view_written_since(const struct st_view_source *src, const struct st_view_fact *f,
                            const struct st_dot *dots, size_t count)
 {
-    struct st_buf key;
-    uint64_t number = 0;
-    bool found = false, older = false;
-    st_buf_init(&key, st_alloc_libc());
-    st_key_register(&key, f->entity, f->attribute);
-    if (src->index == NULL || key.failed ||
-        st_index_head(src->index, st_buf_str(&key), &number) != ST_OK)
-        number = 0;
-    st_buf_release(&key);
-    for (int i = 0; number != 0 && !found && !older && i < LOOK_BACK_MAX; i++) {
-        struct st_index_entry entry;
-        struct st_record r;
-        if (st_index_entry(src->index, number, &entry) != ST_OK ||
-            st_index_record(src->index, &entry, &r) != ST_OK)
-            break;
-        const struct st_op *op = &r.ops[entry.op];
-        older = st_view_has_dot(dots, count, r.dot);
-        found = !older && made(op, f);
-        number = entry.previous;
-    }
-    return found;
+    bool found;
+    return find_write(src, f, dots, count, &found) == ST_OK && found;
 }
 
 enum st_code st_view_register_write(const struct st_view_source *src, const struct st_view_fact *f,
@@ -132,6 +121,20 @@ enum st_code st_view_register_write(const struct st_view_source *src, const stru
     bool added =
         n > 0 ? st_view_op_add(out, kind, f, same, n) : st_view_op_add(out, kind, f, dots, count);
     return added ? ST_OK : ST_NO_MEMORY;
+}
+
+enum st_code st_view_member_remove(const struct st_view_source *src, const struct st_view_fact *f,
+                                   const struct st_edit *e, struct st_read_scratch *scratch,
+                                   struct st_file_ops *out)
+{
+    struct st_attribute now;
+    enum st_code code = st_attribute_read(src->kv, f->entity, f->attribute, scratch, &now);
+    for (size_t i = 0; code == ST_OK && i < now.count; i++)
+        if (st_view_has_dot(e->dots, e->dot_count, now.items[i].dot) &&
+            st_view_item_is(&now.items[i], f))
+            return st_view_op_add(out, ST_OP_REMOVE, f, e->dots, e->dot_count) ? ST_OK
+                                                                               : ST_NO_MEMORY;
+    return code;
 }
 
 bool st_view_wish_add(struct st_file_ops *ops, const struct st_wish *wish)

@@ -38,15 +38,14 @@ static void add_cell(struct st_buf *out, struct st_str s)
         size_t spaces = i;
         while (c == ' ' && spaces < s.n && s.p[spaces] == ' ')
             spaces++;
-        bool at_end = c == ' ' && (spaces == s.n || i == 0 || out->p[out->n - 1] == 's');
+        bool at_end = c == ' ' && (spaces == s.n || i == 0);
         const char *spelled = c == '\\'                      ? "\\\\"
                               : c == '|'                     ? "\\|"
                               : c == '\n'                    ? "\\n"
                               : c == '\r'                    ? "\\r"
                               : c == '\t'                    ? "\\t"
                               : st_line_starts(rest, "<!--") ? "\\<"
-                              : at_end && i == 0             ? "\\s"
-                              : at_end && spaces == s.n      ? "\\s"
+                              : at_end                       ? "\\s"
                                                              : NULL;
         if (spelled != NULL)
             st_buf_add_text(out, spelled);
@@ -278,11 +277,6 @@ static struct st_view_fact fact_of(const struct st_attribute *a, const struct st
                                  item->value_kind == ST_VALUE_LINK};
 }
 
-static bool same_value(const struct st_item *a, const struct st_item *b)
-{
-    return a->kind == b->kind && a->value_kind == b->value_kind && st_str_equal(a->value, b->value);
-}
-
 /* The values of an attribute that are pending: one line each, equal ones together, the shown first.
  */
 static void render_candidates(struct renderer *r, const struct st_attribute *a, size_t count)
@@ -291,14 +285,14 @@ static void render_candidates(struct renderer *r, const struct st_attribute *a, 
         size_t i = n == 0 ? a->shown : n <= a->shown ? n - 1 : n;
         bool first = true;
         for (size_t k = 0; k < n && first; k++)
-            first = !same_value(&a->items[k == 0          ? a->shown
-                                          : k <= a->shown ? k - 1
-                                                          : k],
-                                &a->items[i]);
+            first = !st_item_same(&a->items[k == 0          ? a->shown
+                                            : k <= a->shown ? k - 1
+                                                            : k],
+                                  &a->items[i]);
         if (!first)
             continue;
         for (size_t k = 0; k < count; k++)
-            if (same_value(&a->items[k], &a->items[i]))
+            if (st_item_same(&a->items[k], &a->items[i]))
                 st_rendering_add_dot(r->out, a->items[k].dot);
         struct st_view_fact f = fact_of(a, &a->items[i]);
         render_line(r, &f, n == 0 ? NULL : &a->items[i].dot, true);
@@ -309,7 +303,7 @@ static void render_members(struct renderer *r, const struct st_attribute *a, siz
 {
     for (size_t i = from; i < a->count; i++) {
         st_rendering_add_dot(r->out, a->items[i].dot);
-        if (i + 1 < a->count && same_value(&a->items[i], &a->items[i + 1]))
+        if (i + 1 < a->count && st_item_same(&a->items[i], &a->items[i + 1]))
             continue; /* several additions of one member */
         struct st_view_fact f = fact_of(a, &a->items[i]);
         render_line(r, &f, NULL, false);
@@ -367,12 +361,6 @@ struct applier {
     size_t dot_cap;
 };
 
-static enum st_code add_op(struct applier *a, enum st_op_kind kind, const struct st_view_fact *f,
-                           const struct st_dot *dots, size_t count)
-{
-    return st_view_op_add(a->out, kind, f, dots, count) ? ST_OK : ST_NO_MEMORY;
-}
-
 static enum st_code write_register(struct applier *a, const struct st_view_fact *f,
                                    const struct st_view_fact *was, const struct st_dot *dots,
                                    size_t count)
@@ -396,19 +384,7 @@ static enum st_code add_fact(struct applier *a, const struct st_view_fact *f)
             absences[n++] = now.items[i].dot;
     }
     enum st_op_kind kind = f->kind == ST_ITEM_MEMBER ? ST_OP_ADD : ST_OP_SET;
-    return add_op(a, kind, f, absences, now.present ? 0 : n);
-}
-
-static enum st_code remove_member(struct applier *a, const struct st_view_fact *f,
-                                  const struct st_edit *e)
-{
-    struct st_attribute now;
-    enum st_code code = st_attribute_read(a->src->kv, f->entity, f->attribute, &a->scratch, &now);
-    for (size_t i = 0; code == ST_OK && i < now.count; i++)
-        if (st_view_has_dot(e->dots, e->dot_count, now.items[i].dot) &&
-            st_view_item_is(&now.items[i], f))
-            return add_op(a, ST_OP_REMOVE, f, e->dots, e->dot_count);
-    return code; /* gone already, or added anew since */
+    return st_view_op_add(a->out, kind, f, absences, now.present ? 0 : n) ? ST_OK : ST_NO_MEMORY;
 }
 
 static enum st_code knows(const struct st_view_source *src, struct st_str line,
@@ -489,7 +465,7 @@ static enum st_code apply_member(struct applier *a, const struct st_edit *e)
     struct st_view_fact before = {0}, after = {0};
     if (!parse_edit(a, e, &before, &after))
         return ST_OK;
-    enum st_code code = remove_member(a, &before, e);
+    enum st_code code = st_view_member_remove(a->src, &before, e, &a->scratch, a->out);
     if (code == ST_OK && e->kind == ST_EDIT_CHANGED)
         code = add_fact(a, &after);
     return code;

@@ -252,18 +252,15 @@ static enum st_code write_status(const struct board *b, struct st_str agent, str
 static enum st_code apply_one(const struct board *b, const struct st_edit *e,
                               struct st_file_ops *out)
 {
-    struct st_str before, after, agent, status, ignored;
+    struct st_str agent, status;
     bool tagged;
     if (e->kind == ST_EDIT_KEPT)
         return ST_OK;
-    bool had = e->before.n > 0 && parse(e->before, &before, &ignored, &tagged);
-    bool has = e->after.n > 0 && parse(e->after, &after, &status, &tagged);
-    agent = has ? after : before;
-    if (!has && !had)
-        return ST_OK;
-    if (!has)
-        status = (struct st_str){"", 0};
-    return write_status(b, agent, status, e, out);
+    if (parse(e->after, &agent, &status, &tagged))
+        return write_status(b, agent, status, e, out);
+    if (parse(e->before, &agent, &status, &tagged))
+        return write_status(b, agent, ST_STR(""), e, out);
+    return ST_OK;
 }
 
 static enum st_code apply(const struct st_view_source *src, const struct st_edits *edits,
