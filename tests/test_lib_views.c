@@ -418,6 +418,22 @@ static int first_status(void *arg, const strata_agent *a)
     return 0;
 }
 
+static void test_board_after_a_clock_that_was_far_ahead(void **state)
+{
+    (void)state;
+    const int day_ms = 24 * 3600 * 1000;
+    world_init("a");
+    strata *s = world_open("a", "bob");
+    world_clock_ms += day_ms;
+    ok(s, strata_beat(s, "busy"));
+    world_clock_ms -= day_ms;
+    ok(s, strata_beat(s, NULL));
+    world_clock_ms += 2 * 3600 * 1000;
+    files_add_view(s, "heartbeat", "BOARD.md", false);
+    file_must_have(world_path("a/BOARD.md"), ", gone since 20");
+    strata_close(s);
+}
+
 static void test_board_edit_behind_a_newer_status(void **state)
 {
     (void)state;
@@ -610,6 +626,7 @@ int main(void)
         TEST(test_damaged_blocks),
         TEST(test_begin_is_gone),
         TEST(test_lines_that_are_no_items),
+        TEST(test_board_after_a_clock_that_was_far_ahead),
         TEST(test_board_edit_behind_a_newer_status),
         TEST(test_document_written_in_between),
         TEST(test_killed_at_every_step),

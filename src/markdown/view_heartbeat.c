@@ -30,6 +30,7 @@ struct row {
 struct board {
     struct row *rows;
     size_t count, cap;
+    uint64_t now_ms;
     bool failed;
 };
 
@@ -78,8 +79,10 @@ static enum st_code add_status(void *arg, struct st_str key, struct st_str value
 
 static void add_slot(void *arg, const struct st_slot *slot)
 {
-    struct row *row = row_of(arg, st_str_of(slot->agent));
-    if (row != NULL && slot->time_ms > row->beat_ms)
+    struct board *b = arg;
+    struct row *row = row_of(b, st_str_of(slot->agent));
+    if (row != NULL &&
+        (row->beat_ms == 0 || st_time_is_later(slot->time_ms, row->beat_ms, b->now_ms)))
         row->beat_ms = slot->time_ms;
 }
 
@@ -91,7 +94,7 @@ static int compare_rows(const void *a, const void *b)
 static enum st_code board_read(const struct st_view_source *src, struct board *b)
 {
     struct st_fault fault;
-    memset(b, 0, sizeof *b);
+    *b = (struct board){.now_ms = src->now_ms};
     enum st_code code =
         src->kv->scan(src->kv->ctx, ST_STR("b"), (struct st_str){"", 0}, add_status, b);
     if (code == ST_OK)
