@@ -152,6 +152,13 @@ bool st_vector_raise(struct st_vector *v, struct st_writer w, uint64_t counter)
 
 bool st_vector_join(struct st_vector *v, const struct st_vector *other)
 {
+    size_t missing = 0;
+
+    /* Makes room first, so that a failure leaves v unchanged. */
+    for (size_t i = 0; i < other->count; i++)
+        missing += st_vector_get(v, other->entries[i].writer) == 0;
+    if (missing > 0 && !vector_reserve(v, v->count + missing))
+        return false;
     for (size_t i = 0; i < other->count; i++)
         if (!st_vector_raise(v, other->entries[i].writer, other->entries[i].counter))
             return false;
