@@ -6,7 +6,7 @@
 #ifndef ST_CORE_STATE_INTERNAL_H
 #define ST_CORE_STATE_INTERNAL_H
 
-#include "core/state.h"
+#include "core/state_rows.h"
 
 /* Sums of one writer stay within +-ST_SUM_MAX; so does a total. */
 #define ST_SUM_MAX (INT64_C(1) << 62)
@@ -42,23 +42,6 @@ enum st_code st_rows_read(const struct st_kv *kv, struct st_str entity, struct s
 size_t st_row_begin(struct st_buf *out);
 void st_row_end_visible(struct st_buf *out, size_t start);
 bool st_row_split(struct st_str row, struct st_str *visible, struct st_str *local);
-
-void st_row_add_u64(struct st_buf *out, uint64_t value); /* 8 bytes, big-endian */
-void st_row_add_writer(struct st_buf *out, struct st_writer w);
-void st_row_add_bytes(struct st_buf *out, struct st_str s);   /* length, then bytes */
-void st_row_add_name(struct st_buf *out, struct st_str name); /* bytes, then NUL */
-void st_row_add_dot(struct st_buf *out, struct st_dot d);
-void st_row_add_time(struct st_buf *out, struct st_hlc t);
-
-/* Each takes a field off the front of *s; false when it is cut short or out of range. */
-bool st_row_take_u64(struct st_str *s, uint64_t *value);
-bool st_row_take_u32(struct st_str *s, uint32_t *value); /* a varint up to 2^32 - 1 */
-bool st_row_take_writer(struct st_str *s, struct st_writer *w);
-bool st_row_take_dot(struct st_str *s, struct st_dot *d); /* writer, counter as varint */
-bool st_row_take_bytes(struct st_str *s, struct st_str *out);
-bool st_row_take_name(struct st_str *s, struct st_str *name);
-bool st_row_take_byte(struct st_str *s, unsigned max, unsigned *value);
-bool st_row_take_time(struct st_str *s, struct st_hlc *t);
 
 /* Appends the register items of a row to the list; strings are lent by the row. */
 enum st_code st_register_decode(struct st_str row, struct st_items *list, uint64_t *members);
@@ -113,19 +96,6 @@ enum st_code st_task_close(struct st_state *s);
 void st_task_site_init(struct st_task_site *t, const struct st_alloc *alloc);
 void st_task_site_release(struct st_task_site *t);
 
-/* Copies what get() lends into `copy`, so that it outlives further calls. *found is false and
- * the code ST_OK when there is no such row. */
-enum st_code st_kv_get(const struct st_kv *kv, const struct st_buf *key, struct st_buf *copy,
-                       bool *found);
-/* put(), unless one of the buffers ran out of memory. */
-enum st_code st_kv_put(const struct st_kv *kv, const struct st_buf *key,
-                       const struct st_buf *value);
-/* Puts a row with an empty value, or deletes the row. */
-enum st_code st_kv_mark(const struct st_kv *kv, const struct st_buf *key, bool present);
-/* scan() of all rows with this prefix. */
-enum st_code st_kv_each(const struct st_kv *kv, const struct st_buf *prefix,
-                        enum st_code (*visit)(void *arg, struct st_str key, struct st_str value),
-                        void *arg);
 enum st_code st_kv_touch(const struct st_change *c, struct st_str key);
 
 #endif

@@ -14,7 +14,7 @@
 #define ST_LEDGER_INTERNAL_H
 
 #include "core/ledger/command.h"
-#include "core/state_internal.h"
+#include "core/state_rows.h"
 #include "ledger/ledger.h"
 #include "store/log/log.h"
 

@@ -11,7 +11,7 @@
 #define ST_RULES_INTERNAL_H
 
 #include "core/ledger/rules.h"
-#include "core/state_internal.h"
+#include "core/state_rows.h"
 
 /* The next token; 0 when this generation has none left. */
 uint64_t st_head_token(struct st_head *h);
