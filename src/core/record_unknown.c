@@ -60,24 +60,10 @@ static bool scan_escape(struct scan *s)
 {
     unsigned unit;
 
-    if (s->p == s->end)
-        return false;
-    switch (*s->p++) {
-    case '"':
-    case '\\':
-    case '/':
-    case 'b':
-    case 'f':
-    case 'n':
-    case 'r':
-    case 't':
-        return true;
-    case 'u':
-        break;
-    default:
-        return false;
-    }
-    if (!scan_unit(s, &unit) || unit == 0)
+    for (const char *c = "\"\\/bfnrt"; *c != '\0'; c++)
+        if (scan_char(s, *c))
+            return true;
+    if (!scan_char(s, 'u') || !scan_unit(s, &unit) || unit == 0)
         return false;
     if (unit < 0xd800 || unit > 0xdfff)
         return true;

@@ -14,7 +14,7 @@ uint64_t st_head_token(struct st_head *h)
     return h->generation << ST_TOKEN_NUMBER_BITS | h->number;
 }
 
-static bool ended(const struct st_operation *o)
+bool st_operation_has_ended(const struct st_operation *o)
 {
     return o->state == ST_OPERATION_COMMITTED || o->state == ST_OPERATION_FAILED ||
            o->state == ST_OPERATION_EXPIRED;
@@ -358,7 +358,7 @@ static enum st_verdict on_again(const struct st_head *h, const struct st_command
 {
     if (c->person.n == 0)
         return ST_VERDICT_PERSON;
-    if (!ended(o) || o->runs == UINT32_MAX)
+    if (!st_operation_has_ended(o) || o->runs == UINT32_MAX)
         return ST_VERDICT_REFUSED;
     /* Ended before a forced move: the lost part may have begun the next run. */
     bool lost = h->doubt != 0 && o->generation < h->doubt;

@@ -203,8 +203,7 @@ static enum st_code prune_one(struct st_rules *l, const struct st_command *c,
     }
     out->before = out->state = o.state;
     out->token = o.token;
-    bool ended = o.state == ST_OPERATION_COMMITTED || o.state == ST_OPERATION_FAILED ||
-                 o.state == ST_OPERATION_EXPIRED;
+    bool ended = st_operation_has_ended(&o);
 #ifdef ST_DEFECT_PRUNE_IN_DOUBT
     ended = ended || o.state == ST_OPERATION_IN_DOUBT;
 #endif

@@ -68,6 +68,7 @@ bool st_deadline_known(const struct st_deadline *newest, const struct st_deadlin
  * the command may now be in *o. */
 enum st_verdict st_operation_step(struct st_head *h, const struct st_command *c,
                                   struct st_operation *o);
+bool st_operation_has_ended(const struct st_operation *o);
 /* What a propose of an unknown key makes. */
 void st_operation_new(const struct st_head *h, const struct st_command *c, bool in_doubt,
                       struct st_operation *o);
