@@ -90,7 +90,7 @@ static void test_random(void **state)
             sprintf(base + strlen(base), "%u\n", random_below(20));
         vary(base, 'a', a);
         vary(base, 'b', b);
-        size_t overlaps, none, removed = 0;
+        size_t overlaps, none;
         char *text = merged(base, a, b, ST_PREFER_B, &overlaps);
         /* nothing that one side added is missing where nothing overlaps; b's additions never are */
         for (const char *p = a; overlaps == 0 && *p != '\0'; p = strchr(p, '\n') + 1)

@@ -261,16 +261,6 @@ static bool keep_dots(struct st_arena *a, struct st_op *op, const struct st_dot 
     return true;
 }
 
-static bool keep_vector(struct st_arena *a, struct st_vector *v)
-{
-    struct st_vector_entry *entries = st_arena_take(a, (v->count + 1) * sizeof *entries);
-    if (entries == NULL)
-        return false;
-    memcpy(entries, v->entries, v->count * sizeof *entries);
-    *v = (struct st_vector){.entries = entries, .count = v->count, .cap = v->count};
-    return true;
-}
-
 bool st_file_ops_add(struct st_file_ops *ops, struct st_str agent, const struct st_op *op,
                      const struct st_dot *dots, size_t dot_count)
 {
@@ -284,8 +274,6 @@ bool st_file_ops_add(struct st_file_ops *ops, struct st_str agent, const struct 
         !keep(&ops->arena, &to->op.cuts))
         return false;
     if (op->has_at && !keep_dots(&ops->arena, &to->op, dots, dot_count))
-        return false;
-    if (op->kind == ST_OP_SEEN && !keep_vector(&ops->arena, &to->op.vector))
         return false;
     ops->count++;
     return true;
