@@ -409,6 +409,22 @@ static void test_who_may_only_read_leaves_nothing(void **state)
     assert_int_not_equal(access(world_file("w", "reads"), F_OK), 0);
 }
 
+/* Each value is within its limit, but together they exceed the size of a line. */
+static void test_record_that_is_too_long(void **state)
+{
+    (void)state;
+    static char value[STRATA_VALUE_SIZE_MAX + 1];
+    strata_op ops[9];
+    memset(value, 'x', STRATA_VALUE_SIZE_MAX);
+    for (size_t i = 0; i < 9; i++)
+        ops[i] = (strata_op){.kind = STRATA_SET, .entity = "e", .attribute = "a", .value = value};
+    world_init("a");
+    strata *s = world_open("a", "ann");
+    assert_int_equal(strata_write(s, ops, 9, 0, NULL, NULL), STRATA_LIMIT);
+    ok(s, strata_write(s, ops, 7, 0, NULL, NULL));
+    strata_close(s);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
@@ -424,6 +440,7 @@ int main(void)
         TEST(test_every_replacement_is_told),
         TEST(test_counters_and_members_of_many),
         TEST(test_a_conflict_is_settled_once),
+        TEST(test_record_that_is_too_long),
     };
     return cmocka_run_group_tests_name("lib write", tests, NULL, NULL);
 }
