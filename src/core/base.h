@@ -20,14 +20,14 @@
 #include <stdint.h>
 #include <string.h>
 
-/* What our own code guarantees, checked in production too. Never for input. */
+/* Checks what our own code guarantees, in production too. Never use it for input. */
 #define ST_ASSERT(condition)                                                                       \
     do {                                                                                           \
         if (__builtin_expect(!(condition), 0))                                                     \
             __builtin_trap();                                                                      \
     } while (0)
 
-/* Bytes that belong to somebody else. Not NUL-terminated, may contain anything. */
+/* Borrowed bytes. They are not NUL-terminated and may contain anything. */
 struct st_str {
     const char *p;
     size_t n; /* bytes */
@@ -73,7 +73,7 @@ void st_buf_init(struct st_buf *b, const struct st_alloc *alloc);
 void st_buf_release(struct st_buf *b);
 /* Forgets the content, keeps the memory, clears `failed`. */
 void st_buf_reset(struct st_buf *b);
-/* st_buf_reserve() where the buffer is full. */
+/* The part of st_buf_reserve() that runs when the buffer is full. */
 bool st_buf_grow(struct st_buf *b, size_t more);
 
 /* Makes room for `more` further bytes. False (and `failed`) when there is none. */
@@ -101,7 +101,7 @@ void st_buf_add_text(struct st_buf *b, const char *text);
 void st_buf_add_u64(struct st_buf *b, uint64_t value);   /* decimal */
 void st_buf_add_i64(struct st_buf *b, int64_t value);    /* decimal */
 void st_buf_add_hex64(struct st_buf *b, uint64_t value); /* 16 lower-case digits */
-/* 8 bytes, big-endian: sorted as numbers. For index rows, as the next. */
+/* 8 bytes, big-endian, so that keys of the index sort as numbers. */
 void st_put_u64(char *at, uint64_t value);
 uint64_t st_get_u64(const char *at);
 /* LEB128, 1 to 10 bytes; for index rows, never for log records. */

@@ -2,7 +2,7 @@
  * clock.c - comparing writers and dots, the hybrid logical clock, version vectors.
  *
  * A vector's entries are strictly ascending by writer; every function here keeps that and may
- * rely on it. A vector with cap 0 but entries is a view of memory that somebody else owns (the
+ * rely on it. A vector with cap 0 but entries is a view of memory with another owner (the
  * vectors of a decoded record are): it can be read and released, not raised by a new writer.
  */
 #include "core/clock.h"
@@ -42,8 +42,6 @@ int st_hlc_compare(struct st_hlc a, struct st_hlc b)
     return (a.logical > b.logical) - (a.logical < b.logical);
 }
 
-/* A logical counter that runs over borrows a millisecond from the future: the order matters,
- * the wall clock will catch up. */
 static bool is_far_ahead(uint64_t ms, uint64_t wall_ms)
 {
     return ms > wall_ms && ms - wall_ms > ST_CLOCK_AHEAD_MS_MAX;
@@ -58,6 +56,7 @@ struct st_hlc st_hlc_tick(struct st_hlc last, uint64_t wall_ms)
 {
     if (wall_ms > last.ms || (is_far_ahead(last.ms, wall_ms) && wall_ms >= ST_CLOCK_MS_MIN))
         return (struct st_hlc){wall_ms, 0};
+    /* On overflow, borrow a millisecond: the order matters, and the wall clock will catch up. */
     if (last.logical == UINT32_MAX) {
         ST_ASSERT(last.ms != UINT64_MAX);
         return (struct st_hlc){last.ms + 1, 0};

@@ -5,12 +5,12 @@
  *          machine write as the same writer; a reboot, a copy or a lost disk page starts a
  *          new epoch, so no counter is ever given out twice.
  * dot      (writer, counter): names one record for ever. Counters start at 1.
- * vector   per writer the highest counter seen; records of a writer are taken in without
+ * vector   per writer the highest counter seen; records of a writer are received without
  *          gaps, so one number says it all.
  * hlc      hybrid logical clock (Kulkarni et al., "Logical Physical Clocks", 2014): wall
  *          clock milliseconds and a logical counter; stays near the wall clock, and grows
- *          along causality while no clock is far wrong. Used to order what is concurrent for display, never to decide what
- *          supersedes what.
+ *          along causality while no clock is far wrong. Used to order what is concurrent for
+ *          display, never to decide what supersedes what.
  */
 #ifndef ST_CORE_CLOCK_H
 #define ST_CORE_CLOCK_H
@@ -36,7 +36,8 @@ struct st_hlc {
 
 int st_writer_compare(struct st_writer a, struct st_writer b);
 int st_dot_compare(struct st_dot a, struct st_dot b); /* writer, then counter */
-/* Puts d into a sorted list with room for one more, unless it is there. Returns the new count. */
+/* Inserts d into a sorted list, unless the list has it. The list needs room for one more. Returns
+ * the new count. */
 size_t st_dots_add(struct st_dot *list, size_t count, struct st_dot d);
 int st_hlc_compare(struct st_hlc a, struct st_hlc b);
 
@@ -45,8 +46,8 @@ static inline uint64_t st_epoch_ordinal(uint64_t epoch)
     return epoch >> 48;
 }
 
-/* Whether a is later than b. A time far ahead of the wall clock is wrong, and counts as earlier than
- * one that is not. */
+/* Whether a is later than b. A time far ahead of the wall clock is wrong, and counts as earlier
+ * than one that is not. */
 bool st_time_is_later(uint64_t a_ms, uint64_t b_ms, uint64_t wall_ms);
 
 /* The next timestamp of a writer whose last one was `last`, when the wall clock says
@@ -54,8 +55,8 @@ bool st_time_is_later(uint64_t a_ms, uint64_t b_ms, uint64_t wall_ms);
  * a clock that was wrong once must not date all later records. */
 struct st_hlc st_hlc_tick(struct st_hlc last, uint64_t wall_ms);
 
-/* `last` after having seen `remote`: the later of both, except that a remote time more than
- * ST_CLOCK_AHEAD_MS_MAX ahead of wall_ms is left out (it is stored as it is, elsewhere). */
+/* Returns the later of `last` and `remote`. Ignores a remote time that is more than
+ * ST_CLOCK_AHEAD_MS_MAX ahead of wall_ms; its record still keeps that time. */
 struct st_hlc st_hlc_observe(struct st_hlc last, struct st_hlc remote, uint64_t wall_ms);
 
 /* A version vector: entries sorted by writer, no duplicates, counters >= 1. */
@@ -77,7 +78,7 @@ void st_vector_release(struct st_vector *v);
 uint64_t st_vector_get(const struct st_vector *v, struct st_writer w);
 /* Raises one entry; never lowers. False when out of memory or over ST_WRITERS_MAX. */
 bool st_vector_raise(struct st_vector *v, struct st_writer w, uint64_t counter);
-/* Least upper bound into v. False as st_vector_raise. */
+/* Stores the least upper bound in v. Fails like st_vector_raise(), and then leaves v unchanged. */
 bool st_vector_join(struct st_vector *v, const struct st_vector *other);
 static inline bool st_vector_has(const struct st_vector *v, struct st_dot d)
 {

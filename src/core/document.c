@@ -1,15 +1,15 @@
 /*
  * document.c - the text of a tracked file: its runs read from their rows, and their lines in order.
  *
- * Each run has a list of those that hang on it, in the order in which they stand in the text: what hangs in
- * front of its lines, from the first line to the last, then what hangs behind them, from the last to the
- * first. So one pass over the tree needs no more than a cursor for each run that it is in.
+ * Each run has a list of its children, in the order of the text. First come the children in front
+ * of its lines, from the first line to the last. Then come those behind its lines, from the last to
+ * the first. So one pass over the tree needs only one cursor for each level.
  */
 #include "core/document_internal.h"
 
-/* --- memory ------------------------------------------------------------------------------------- */
+/* --- memory ----------------------------------------------------------------------------------- */
 
-/* The one array of a buffer; NULL: out of memory. */
+/* Uses the buffer as one array. Returns NULL when out of memory. */
 static void *take_array(struct st_buf *b, size_t count, size_t size)
 {
     return st_buf_reserve(b, count * size) ? b->p : NULL;
@@ -23,7 +23,7 @@ void st_document_release(struct st_document *d)
     st_buf_release(&d->order);
 }
 
-/* --- reading the rows --------------------------------------------------------------------------- */
+/* --- reading the rows ------------------------------------------------------------------------- */
 
 static enum st_code collect(void *arg, struct st_str key, struct st_str value)
 {
@@ -56,7 +56,7 @@ static enum st_code decode(struct st_document *d)
     return ST_OK;
 }
 
-/* Where each line begins, and what was taken out by then. */
+/* Finds where each line begins, and which lines were gone after `edits` edits. */
 static enum st_code find_lines(struct st_run *r, uint64_t edits)
 {
     uint32_t line = 0;
@@ -97,7 +97,7 @@ const struct st_run *st_document_run(const struct st_document *d, struct st_run_
     return NULL;
 }
 
-/* --- the order ---------------------------------------------------------------------------------- */
+/* --- the order -------------------------------------------------------------------------------- */
 
 int st_run_compare_age(const struct st_run *a, const struct st_run *b)
 {
@@ -113,7 +113,7 @@ int st_run_compare_age(const struct st_run *a, const struct st_run *b)
     return order != 0 ? order : st_run_id_compare(a->id, b->id);
 }
 
-/* As they stand in the text, those that hang on one run together. */
+/* Sorts by parent, then in the order of the text. */
 static int compare_runs(const struct st_run *a, const struct st_run *b)
 {
     if (a->parent != b->parent)
@@ -128,7 +128,7 @@ static int compare_runs(const struct st_run *a, const struct st_run *b)
     return left ? -order : order;
 }
 
-/* As they came: what a run hangs on stands before it. */
+/* Sorts in the order of arrival, so a parent comes before its children. */
 static int compare_edits(const struct st_run *a, const struct st_run *b)
 {
     if (a->edit != b->edit)
@@ -159,9 +159,9 @@ static void sort_runs(const struct st_document *d, uint32_t *list, uint32_t *spa
     }
 }
 
-/* A run that the pass is in. */
+/* One level of the pass over the tree. */
 struct visit {
-    uint32_t run, child, line; /* what comes next: among those that hang on it, of its lines */
+    uint32_t run, child, line; /* the next child, the next line */
 };
 
 static void add_lines(struct st_document *d, uint32_t root, struct visit *v, uint32_t until)
@@ -210,7 +210,7 @@ static bool is_ahead(const struct st_run *r, const struct st_run *parent)
     return st_dot_compare(r->id.dot, parent->id.dot) == 0 && parent->id.op >= r->id.op;
 }
 
-/* The number of the run that each hangs on. A place that is not known, which no writer gives, counts as the
+/* Finds the parent of each run. An unknown place, which no correct writer gives, counts as the
  * beginning of the text. */
 static void find_parents(struct st_document *d)
 {
@@ -309,7 +309,7 @@ enum st_code st_document_read(const struct st_kv *kv, struct st_str entity, uint
     return code == ST_OK ? put_in_order(out) : code;
 }
 
-/* --- the text ----------------------------------------------------------------------------------- */
+/* --- the text --------------------------------------------------------------------------------- */
 
 struct st_str st_run_line(const struct st_run *r, uint32_t line)
 {

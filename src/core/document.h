@@ -1,53 +1,61 @@
 /*
  * document.h - a tracked file: a text that all copies share, line by line.
  *
- * The specification. An operation "edit" adds a run of lines at one place, and takes lines out. A line is in
- * the text from the operation that adds it until one takes it out, and nothing else changes that. Only an
- * author who had a line can take it out. So the text follows from the set of records, whatever their order:
- * copies that have the same records have the same text, and no copy merges anything.
+ * The specification. An operation "edit" adds a run of lines at one place, and takes lines out. A
+ * line is in the text from the operation that adds it until one takes it out, and nothing else
+ * changes that. Only an author who had a line can take it out. So the text follows from the set of
+ * records, whatever their order: copies that have the same records have the same text, and no copy
+ * merges anything.
  *
- *   {"op":"edit","e":"file:MEMORY.md"[,"at":PLACE[,"id":RUN],"v":"LINE\nLINE"][,"cut":"LINES .."][,"unseen":"<dot>"]}
+ *   {"op":"edit","e":"file:MEMORY.md"[,"at":PLACE[,"id":RUN],"v":"LINE\nLINE"]
+ *    [,"cut":"LINES .."][,"unseen":"<dot>"]}
  *
  *   RUN    "<dot>[.<operation>]", the operation that added the lines.
- *   id     a name that is no operation's. Lines that were found in a file when it was tracked, or in a commit, have
- *          one that is made of the text and its place: so copies that find the same text add the same lines.
- *   PLACE  "RUN:LINE>" behind a line, "RUN:LINE<" in front of it, ">" in an empty text. Lines count from 0.
- *   LINES  "RUN:LINE" or "RUN:FIRST-LAST", with a space between them. A "~" in front of all: the author had these
- *          lines, and did not know that others had taken some out by then.
- *   unseen the first record whose lines the operation takes out although its author may not have seen them; they are
- *          listed as overwritten unseen (a 'u' row).
+ *   id     a name made of the text and its place, for lines that were found in a newly tracked file
+ *          or in a commit. So copies that find the same text add the same lines.
+ *   PLACE  "RUN:LINE>" behind a line, "RUN:LINE<" in front of it, ">" in an empty text. Lines count
+ *          from 0.
+ *   LINES  "RUN:LINE" or "RUN:FIRST-LAST", with a space between them. A "~" in front of all: the
+ *          author had these lines, and did not know that others had taken some out by then.
+ *   unseen the first record whose lines the operation takes out although its author may not have
+ *          seen them; they are listed as overwritten unseen (a 'u' row).
  *
- * The order of lines is that of a tree (Fugue: Weidner and Kleppmann, "The Art of the Fugue", 2023). The first
- * line of a run hangs on the line that its place names, at the left or at the right; each further line hangs
- * at the right of the one before. The text is the tree read from left to right. What hangs at one side of a
- * line is sorted by time, the earliest next to the line; but a run goes on before anything else at the right.
- * Found lines come first, by name: a copy that found them earlier may become known at any time.
- * So what one author wrote together stays together.
+ * The order of lines is that of a tree (Fugue: Weidner and Kleppmann, "The Art of the Fugue",
+ * 2023). The first line of a run hangs on the line that its place names, at the left or at the
+ * right; each further line hangs at the right of the one before. The text is the tree read from
+ * left to right. What hangs at one side of a line is sorted by time, the earliest next to the line;
+ * but a run goes on before anything else at the right. Found lines come first, by name: a copy that
+ * found them earlier may become known at any time. So what one author wrote together stays
+ * together.
  *
- * Two runs with the same lines at the same place were written by authors who did not know of each other: they
- * are twins, and count as one run (document_twins.c).
+ * Two runs with the same lines at the same place were written by authors who did not know of each
+ * other: they are twins, and count as one run (document_twins.c).
  *
- * A change takes the old lines out and adds the new ones in front of them. Two authors who change a line at the
- * same time leave both new lines, side by side, and one case in the pending list; so does a change beside a
- * removal. The case ends when the lines of all authors but one are gone, or when a record takes the old line
- * out once more, knowing both (no "~").
+ * A change takes the old lines out and adds the new ones in front of them. Two authors who change a
+ * line at the same time leave both new lines, side by side, and one case in the pending list; so
+ * does a change beside a removal. The case ends when the lines of all authors but one are gone, or
+ * when a record takes the old line out once more, knowing both (no "~").
  *
- * Rows (state.h; RUN: the dot, 24 bytes, and the operation, 4 bytes):
- *   'l' E 0 RUN               a run: place, origin, what took lines out of it, its text (document_rows.c)
- *   'o' E 0 RUN               two authors took out the same line of it, neither knowing of the other; empty
- *   'f' E 0 "text" 0 0x00     a register row with one item: the latest edit; its value says how many there were
+ * Rows (state.h; RUN: the dot, 24 bytes, and the operation, 8 bytes):
+ *   'l' E 0 RUN               a run: place, origin, what took lines out of it, its text
+ *                             (document_rows.c)
+ *   'o' E 0 RUN               two authors took out the same line of it, neither knowing of the
+ *                             other; empty
+ *   'f' E 0 "text" 0 0x00     a register row with one item: the latest edit; its value says how
+ *                             many there were
  *   'v' E 0 DOT               the lines of a version that 0.1.0 stored (document_old_internal.h)
- *   'p' E 0 "text:RUN" 0      a case for a person, named after the first of the operations that differ
+ *   'p' E 0 "text:RUN" 0      a case for a person, named after the first of the operations that
+ *                             differ
  */
 #ifndef ST_CORE_DOCUMENT_H
 #define ST_CORE_DOCUMENT_H
 
 #include "core/state.h"
 
-/* The attribute that has the text. Version 0.1.0 kept what is longer than a value in "text.2", "text.3", ..,
- * and the text is still read in such parts. */
+/* The attribute that has the text. Version 0.1.0 kept what is longer than a value in "text.2",
+ * "text.3", .., and the text is still read in such parts. */
 #define ST_DOCUMENT_TEXT "text"
-/* What the names of cases begin with. */
+/* The prefix of the name of a case. */
 #define ST_DOCUMENT_CASE "text:"
 
 /* Names the operation that added a run of lines. */
@@ -76,22 +84,22 @@ struct st_lines_id {
 
 int st_run_id_compare(struct st_run_id a, struct st_run_id b);
 
-/* --- the texts of an operation ------------------------------------------------------------------ */
+/* --- the texts of an operation ---------------------------------------------------------------- */
 
 void st_line_place_add(struct st_buf *out, struct st_line_place place);
 bool st_line_place_parse(struct st_str text, struct st_line_place *out);
 void st_run_id_add(struct st_buf *out, struct st_run_id id);
 bool st_run_id_parse(struct st_str text, struct st_run_id *out);
-/* Puts a space in front if something is there already. */
+/* Appends to a list, after a space if the list is not empty. */
 void st_lines_add(struct st_buf *out, struct st_lines_id lines);
-/* Takes the next ones off the front; false: there are none, or what follows is not well-formed. */
+/* Takes the next range off the front. False if there is none, or if the text is malformed. */
 bool st_lines_take(struct st_str *text, struct st_lines_id *out);
-/* Whether the author of such a list did not know that lines of it were gone. */
+/* Whether the author of the list did not know that some of its lines were already gone. */
 bool st_lines_unaware(struct st_str text);
 /* Whether the fields of an operation "edit" are well-formed. */
 enum st_code st_edit_check(const struct st_op *op, const char **what);
 
-/* --- reading ------------------------------------------------------------------------------------ */
+/* --- reading ---------------------------------------------------------------------------------- */
 
 /* What became of a line. */
 enum st_line_state {
@@ -100,7 +108,8 @@ enum st_line_state {
     ST_LINE_GONE, /* taken out, or not there yet */
 };
 
-/* Lines of a run that are gone, and the first edit that took them out, as this copy counts edits. */
+/* Lines of a run that are gone, and the first edit that took them out, as this copy counts
+ * edits. */
 struct st_cut {
     uint32_t first, count;
     uint64_t edit;
@@ -110,39 +119,39 @@ struct st_cuts {
     struct st_str list; /* as in the row */
 };
 
-/* Takes the next one off. False at the end, and where a row is damaged. */
+/* Takes the next cut off the list. False at the end, or if the row is damaged. */
 bool st_cut_take(struct st_cuts *cuts, struct st_cut *out);
-/* Whether a line is gone; *next: the line behind it with which that changes. */
+/* Whether a line is gone. The answer holds for all following lines before *next. */
 bool st_cuts_have(struct st_cuts cuts, uint32_t line, uint32_t *next);
 
 struct st_run {
     struct st_run_id id;
     struct st_line_place place;
-    bool found; /* it has a name that is no operation's */
+    bool found; /* named after its text, not after an operation */
     struct st_hlc time;
     struct st_str agent;
     uint64_t edit; /* number of the edit that added it, as this copy counts them */
     struct st_cuts cuts;
-    struct st_str removals; /* who took lines out: see document_rows.c */
+    struct st_str removals; /* the operations that took lines out: see document_rows.c */
     struct st_str text;     /* its lines, with \n between them */
     uint32_t line_count;
-    uint32_t parent; /* number of the run that it hangs on, of twins the first; ST_NO_RUN: none */
+    uint32_t parent; /* number of the run that it hangs on (the first twin), or ST_NO_RUN */
     uint32_t first_twin, next_twin; /* its own number and ST_NO_RUN, if it has no twin */
-    const struct st_run *oldest;    /* of its twins: that one's time counts */
+    const struct st_run *oldest;    /* the oldest twin, whose time counts */
     uint32_t *starts;               /* where each line begins in the text, and its size + 1 */
     unsigned char *states;          /* of each line */
 };
 
 #define ST_NO_RUN UINT32_MAX
 
-/* Lines of a run that stand in the text one behind the other. */
+/* Lines of one run that are adjacent in the text. */
 struct st_span {
     uint32_t run; /* number in the list of runs */
     uint32_t first, count;
     uint32_t root; /* number of the run that begins the tree: a text that was found on its own */
 };
 
-/* A text as it stands, with all that was ever in it. */
+/* A text, with all lines that it ever had. */
 struct st_document {
     struct st_run *runs; /* sorted by id */
     size_t run_count;
@@ -150,11 +159,12 @@ struct st_document {
     size_t span_count;
     size_t line_count; /* of all runs */
     uint64_t edits;
-    struct st_buf rows, list, lines, order; /* what the others point into */
+    struct st_buf rows, list, lines, order; /* memory for the fields above */
 };
 
-/* The text after the first `edits` edits, as this copy got them; UINT64_MAX: as it is now. ST_OK also when there
- * is nothing. Release it in any case. */
+/* Reads the text after the first `edits` edits, in the order in which this copy received them.
+ * UINT64_MAX gives the current text. An unknown document is empty. Release *out even after an
+ * error. */
 enum st_code st_document_read(const struct st_kv *kv, struct st_str entity, uint64_t edits,
                               const struct st_alloc *alloc, struct st_document *out);
 struct st_edit_origin {
@@ -162,33 +172,33 @@ struct st_edit_origin {
     uint64_t time_ms;
 };
 
-/* How many edits this copy has; 0: it is no document. `latest`, if not NULL: the latest of them. */
+/* Counts the edits that this copy has; 0 if the entity is no document. Fills *latest unless it is
+ * NULL. */
 enum st_code st_document_edits(const struct st_kv *kv, struct st_str entity,
                                struct st_read_scratch *scratch, uint64_t *edits,
                                struct st_edit_origin *latest);
 void st_document_release(struct st_document *d);
 /* Puts the text together again after a change of what is shown. */
 void st_document_order(struct st_document *d);
-/* NULL: there is none. */
+/* Returns NULL if there is no such run. */
 const struct st_run *st_document_run(const struct st_document *d, struct st_run_id id);
 struct st_str st_run_line(const struct st_run *r, uint32_t line);
 /* Appends the lines of the text, with \n behind each. */
 void st_document_text(const struct st_document *d, struct st_buf *out);
-/* Where new lines have to hang to stand between two lines that stood one behind the other. NULL: there is none
- * before, or after them. */
+/* The place for new lines between two adjacent lines. `before` is NULL at the start of the text,
+ * `after` at its end. */
 struct st_line_place st_document_place(const struct st_document *d, const struct st_line_id *before,
                                        const struct st_line_id *after);
 
-/* Appends lines of the text, with those of their twins: who takes out the one takes out all that it had. */
+/* Appends a range of lines, and the same range of each twin. An author who takes out a line takes
+ * out all its known twins. */
 void st_document_twins(const struct st_document *d, const struct st_lines_id *lines,
                        struct st_buf *out);
 
-/* --- what a file is beside its lines --------------------------------------------------------------- */
+/* --- the form of a file ----------------------------------------------------------------------- */
 
-/*
- * What a text file is beside its lines. It is kept as the attribute ST_DOCUMENT_FORM of the file, words with a space
- * between them; a file of lines that end in \n has none of them.
- */
+/* The form of a text file is everything except for its lines. The attribute ST_DOCUMENT_FORM holds
+ * it as words, separated by spaces. A file whose lines all end in \n needs no word. */
 #define ST_DOCUMENT_FORM "form"
 enum st_form {
     ST_FORM_CRLF = 1, /* "crlf": lines end in \r\n */
@@ -198,22 +208,23 @@ enum st_form {
 void st_form_write(unsigned form, struct st_buf *out);
 unsigned st_form_read(struct st_str text);
 
-/* Appends the lines of a file, each with \n behind it, and tells its form. */
+/* Appends the lines of a file, each ending in \n. Returns the form of the file. */
 unsigned st_form_take_off(struct st_str file, struct st_buf *lines);
-/* The other way. */
+/* The inverse. */
 void st_form_put_on(struct st_str lines, unsigned form, struct st_buf *file);
 
-/* Appends what an edit did to a document: a "-" and each line that it took out, a "+" and each that it added. */
+/* Appends what an edit did to a document: a "-" and each line that it took out, a "+" and each that
+ * it added. */
 enum st_code st_edit_describe(const struct st_kv *kv, const struct st_op *op,
                               const struct st_alloc *alloc, struct st_buf *out);
 enum st_code st_document_form(const struct st_kv *kv, struct st_str entity,
                               const struct st_alloc *alloc, unsigned *form);
-/* Appends what the file is to have after so many edits: its lines in its form, which is that of now. */
+/* Appends the content of the file after `edits` edits, in the current form. */
 enum st_code st_document_file(const struct st_kv *kv, struct st_str entity, uint64_t edits,
                               const struct st_alloc *alloc, struct st_buf *out);
 bool st_document_is_text(struct st_str entity, struct st_str attribute);
 
-/* --- cases for a person -------------------------------------------------------------------------- */
+/* --- cases for a person ----------------------------------------------------------------------- */
 
 /* An operation that took out a line which another one took out, too. */
 struct st_rival {
@@ -221,7 +232,7 @@ struct st_rival {
     bool changed;        /* it put lines in their place: the run of its name */
 };
 
-/* Rivals in the open cases of a document: beyond, cases come up once others are settled. */
+/* Rivals in the open cases of a document. Further cases appear once others are settled. */
 #define ST_RIVALS_MAX 256
 
 struct st_case {
@@ -238,8 +249,9 @@ enum st_code st_document_cases(const struct st_kv *kv, struct st_str entity,
                                enum st_code (*visit)(void *arg, const struct st_case *c),
                                void *arg);
 
-/* Appends what one rival made of the lines that all of them changed, without \n behind the last. *restored: that has
- * lines which only others took out. The document has nothing else afterwards: release it. */
+/* Appends one rival's version of the disputed lines, without a final \n. Sets *restored if that
+ * version has lines which only other rivals took out. This changes the document: release it
+ * afterwards. */
 void st_case_side(struct st_document *d, const struct st_case *c, size_t chosen, struct st_buf *out,
                   bool *restored);
 

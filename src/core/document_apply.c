@@ -1,10 +1,10 @@
 /*
- * document_apply.c - what an operation "edit" changes: the row of the run that it adds, and those of the runs
- * that it takes lines out of. Its cost does not depend on how long the text is.
+ * document_apply.c - what an operation "edit" changes: the row of the run that it adds, and those
+ * of the runs that it takes lines out of. Its cost does not depend on how long the text is.
  */
 #include "core/document_internal.h"
 
-/* Whether the author had that operation. Copies with 0.1.0 take in edits, but do not show them. */
+/* Whether the author knew that operation. Copies with 0.1.0 receive edits, but do not show them. */
 static bool is_known(const struct st_change *c, struct st_run_id by)
 {
     if (st_lines_unaware(c->op->cuts))
@@ -14,7 +14,7 @@ static bool is_known(const struct st_change *c, struct st_run_id by)
     return st_dot_compare(by.dot, c->r->dot) == 0 || st_change_knows(c, by.dot);
 }
 
-/* --- taking lines out --------------------------------------------------------------------------- */
+/* --- taking lines out ------------------------------------------------------------------------- */
 
 /* The removals of a run, being written anew. */
 struct removals {
@@ -29,7 +29,8 @@ static void add_part(struct removals *out, const struct st_removal *r, uint32_t 
         st_removal_add(out->list, &(struct st_removal){r->by, r->run, first, end - first});
 }
 
-/* Those of a row with one more, which is all that is left where its author knew of another. */
+/* Adds a removal to those of a row. Where it overlaps a removal that its author knew, it replaces
+ * that one. */
 static enum st_code add_removal(const struct st_change *c, struct st_str list,
                                 const struct st_removal *more, struct removals *out)
 {
@@ -61,7 +62,7 @@ static enum st_code add_removal(const struct st_change *c, struct st_str list,
     return out->list->failed ? ST_NO_MEMORY : ST_OK;
 }
 
-/* The cuts of a row, and the lines that are gone only now. */
+/* Appends the cuts of a row, then the lines of `more` that were not yet gone. */
 static enum st_code add_cuts(struct st_cuts cuts, struct st_cut more, struct st_buf *out)
 {
     uint32_t end = more.first + more.count, next;
@@ -107,7 +108,7 @@ static enum st_code take_out(const struct st_change *c, uint64_t edit,
     struct st_run r;
     bool found;
     enum st_code code = get_run(c, lines->run, &r, &found);
-    /* Lines that are not there are taken out already, for all that it matters. */
+    /* A line that does not exist needs no removal. */
     if (code != ST_OK || !found || lines->first >= r.line_count)
         return code;
     uint32_t last = lines->last < r.line_count ? lines->last : r.line_count - 1;
@@ -132,7 +133,7 @@ static enum st_code take_out(const struct st_change *c, uint64_t edit,
     return st_kv_mark(s->kv, &s->key, true);
 }
 
-/* --- adding lines ------------------------------------------------------------------------------- */
+/* --- adding lines ----------------------------------------------------------------------------- */
 
 static uint32_t count_lines(struct st_str text)
 {
@@ -165,7 +166,8 @@ static enum st_code add_run(const struct st_change *c, uint64_t edit)
         return code;
     if (!found)
         return put_run(c, &r);
-    /* Several copies found the same text: the earliest counts, and what was taken out of it stays out. */
+    /* Several copies found the same text: the earliest counts, and what was taken out of it stays
+     * out. */
     int order = st_hlc_compare(r.time, had.time);
     if (order > 0 || (order == 0 && st_str_compare(r.agent, had.agent) >= 0))
         return ST_OK;
@@ -174,7 +176,7 @@ static enum st_code add_run(const struct st_change *c, uint64_t edit)
     return put_run(c, &had);
 }
 
-/* --- the register row --------------------------------------------------------------------------- */
+/* --- the register row ------------------------------------------------------------------------- */
 
 uint64_t st_edits_parse(struct st_str value)
 {
@@ -214,7 +216,8 @@ enum st_code st_document_note(const struct st_change *c, uint64_t *edit)
     return code == ST_OK ? st_kv_touch(c, st_buf_str(&s->key)) : code;
 }
 
-/* Lists lines of other agents that the operation took out, and that its author may not have seen. */
+/* Lists lines of other agents that the operation took out, and that its author may not have
+ * seen. */
 static enum st_code note_unseen(const struct st_change *c)
 {
     struct st_state *s = c->s;

@@ -1,10 +1,11 @@
 /*
  * document_cases.c - what two authors changed at the same time, for a person to settle.
  *
- * Where two operations took out the same line, and neither author knew of the other, the run of that line has an
- * 'o' row. They are rivals while they leave different texts there: two runs that have lines yet, or one beside a
- * removal. Rivals that share a line, directly or through others, are one case. The 'o' row goes when no rivals are
- * left; lines that are gone never come back, so only another removal can make it necessary again.
+ * Where two operations took out the same line, and neither author knew of the other, the run of
+ * that line has an 'o' row. The operations are rivals while they leave different texts there: two
+ * runs that still have lines, or one such run and a plain removal. Rivals that share a line,
+ * directly or through others, are one case. The 'o' row goes when no rivals are left; lines that
+ * are gone never come back, so only another removal can make it necessary again.
  */
 #include "core/document_internal.h"
 
@@ -12,19 +13,19 @@
 
 struct member {
     struct st_rival rival;
-    struct st_line_place place; /* of the lines that it put there */
+    struct st_line_place place; /* of the lines that the rival added */
     size_t size;                /* of their text */
-    size_t like;                /* number of the first that left the same, or its own */
-    size_t group;               /* number of another one of its case, or its own */
+    size_t like;                /* the first member with the same text; may be this one */
+    size_t group;               /* another member of the same case, or this one */
 };
 
 struct cases {
     const struct st_kv *kv;
     struct st_str entity;
-    struct st_buf runs;    /* ids of those with an 'o' row */
-    struct st_buf settled; /* of those that need none */
-    struct st_buf lines;   /* old ones: struct old */
-    struct st_buf rivals;  /* of the run that is being looked at: struct taker */
+    struct st_buf runs;    /* ids of the runs with an 'o' row */
+    struct st_buf settled; /* ids of the runs that no longer need one */
+    struct st_buf lines;   /* the disputed lines: struct old */
+    struct st_buf rivals;  /* of the current run: struct taker */
     struct st_buf key, row, other, third;
     struct member list[ST_RIVALS_MAX];
     size_t count;
@@ -62,7 +63,7 @@ static enum st_code read_run(struct cases *x, struct st_run_id id, struct st_buf
     return code != ST_OK || !*found || st_run_decode(st_buf_str(row), out) ? code : ST_DAMAGED;
 }
 
-/* --- what an operation left --------------------------------------------------------------------- */
+/* --- what an operation left ------------------------------------------------------------------- */
 
 static bool has_lines(const struct st_run *r)
 {
@@ -72,7 +73,8 @@ static bool has_lines(const struct st_run *r)
     return line < r->line_count;
 }
 
-/* Whether two runs are twins (document_twins.c): then so are those that they hang on, if they are not one. */
+/* Whether two runs are twins (document_twins.c). Their parents must be the same run, or twins
+ * too. */
 static enum st_code are_twins(struct cases *x, struct st_run_id a, struct st_run_id b, bool *twins)
 {
     *twins = true;
@@ -114,7 +116,8 @@ static enum st_code find_like(struct cases *x, size_t i)
     return code;
 }
 
-/* *member: NONE if nothing of it is left, or there are too many. */
+/* Finds or adds the member for an operation. *member is NONE if all its lines are gone, or if the
+ * list is full. */
 static enum st_code member_of(struct cases *x, struct st_run_id by, size_t *member)
 {
     struct st_run r;
@@ -140,7 +143,7 @@ static enum st_code member_of(struct cases *x, struct st_run_id by, size_t *memb
     return find_like(x, i);
 }
 
-/* --- who took out the same line ----------------------------------------------------------------- */
+/* --- operations that took out the same line --------------------------------------------------- */
 
 static size_t group_of(const struct cases *x, size_t i)
 {
@@ -149,7 +152,7 @@ static size_t group_of(const struct cases *x, size_t i)
     return i;
 }
 
-/* Whether they are rivals. */
+/* If the two are rivals, puts them into one case and returns true. */
 static bool add_pair(struct cases *x, struct st_run_id run, const struct taker *a,
                      const struct taker *b)
 {
@@ -191,9 +194,9 @@ static enum st_code find_rivals(struct cases *x, struct st_run_id run)
     return code == ST_OK && failed ? ST_NO_MEMORY : code;
 }
 
-/* --- telling ------------------------------------------------------------------------------------ */
+/* --- reporting -------------------------------------------------------------------------------- */
 
-/* The rivals of a case, sorted; of those that left the same the first. */
+/* Lists the rivals of a case, sorted. If several left the same text, only the first is listed. */
 static size_t list_rivals(const struct cases *x, size_t group, struct st_rival *out)
 {
     size_t likes[ST_RIVALS_MAX], count = 0, kept = 0;
@@ -221,8 +224,9 @@ static size_t list_rivals(const struct cases *x, size_t group, struct st_rival *
     return kept;
 }
 
-static enum st_code tell(struct cases *x, size_t group,
-                         enum st_code (*visit)(void *arg, const struct st_case *c), void *arg)
+static enum st_code report_case(struct cases *x, size_t group,
+                                enum st_code (*visit)(void *arg, const struct st_case *c),
+                                void *arg)
 {
     struct st_rival rivals[ST_RIVALS_MAX];
     size_t count = list_rivals(x, group, rivals);
@@ -264,7 +268,7 @@ static enum st_code each_case(const struct st_kv *kv, struct st_str entity,
     }
     for (size_t i = 0; code == ST_OK && i < x.count; i++)
         if (group_of(&x, i) == i)
-            code = tell(&x, i, visit, arg);
+            code = report_case(&x, i, visit, arg);
     if (settled != NULL)
         st_buf_add(settled, x.settled.p, x.settled.n);
     for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
@@ -279,9 +283,9 @@ enum st_code st_document_cases(const struct st_kv *kv, struct st_str entity,
     return each_case(kv, entity, alloc, NULL, visit, arg);
 }
 
-/* --- the 'p' rows ------------------------------------------------------------------------------- */
+/* --- the 'p' rows ----------------------------------------------------------------------------- */
 
-/* Names, each with its size before it. */
+/* Collects names, each after its length. */
 static enum st_code collect_pending(void *arg, struct st_str key, struct st_str value)
 {
     struct st_buf *names = arg;
@@ -309,15 +313,15 @@ static bool has_name(struct st_str names, struct st_str name)
     return false;
 }
 
-/* Puts ('p' rows that are missing) or deletes (those that are too many). */
-static enum st_code change_rows(const struct st_change *c, struct st_str names, struct st_str but,
-                                bool put)
+/* Puts or deletes the 'p' row of each name that is not in `except`. */
+static enum st_code change_rows(const struct st_change *c, struct st_str names,
+                                struct st_str except, bool put)
 {
     const struct st_kv *kv = c->s->kv;
     struct st_str name;
     enum st_code code = ST_OK;
     while (code == ST_OK && st_row_take_bytes(&names, &name)) {
-        if (has_name(but, name))
+        if (has_name(except, name))
             continue;
         st_buf_reset(&c->s->key);
         st_key_pending(&c->s->key, c->op->entity, name);
@@ -347,8 +351,8 @@ static enum st_code forget(const struct st_change *c, const struct st_buf *settl
 enum st_code st_document_follow_cases(const struct st_change *c)
 {
     struct st_state *s = c->s;
-    st_buf_reset(&s->rows); /* those that are open */
-    st_buf_reset(&s->held); /* those that were */
+    st_buf_reset(&s->rows); /* the cases that are open now */
+    st_buf_reset(&s->held); /* the cases that were open */
     st_buf_reset(&s->value);
     enum st_code code =
         each_case(s->kv, c->op->entity, s->alloc, &s->value, collect_open, &s->rows);

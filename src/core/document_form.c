@@ -1,4 +1,4 @@
-/* document_form.c - what a text file is beside its lines. */
+/* document_form.c - the form of a text file: line endings and the byte-order mark. */
 #include "core/document.h"
 
 static const char bom[] = "\xef\xbb\xbf";
@@ -34,7 +34,7 @@ unsigned st_form_read(struct st_str text)
     return form;
 }
 
-/* Whether every line that ends does so with \r\n. */
+/* Whether all line endings are \r\n. */
 static bool is_crlf(struct st_str text)
 {
     bool any = false;

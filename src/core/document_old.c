@@ -1,16 +1,17 @@
 /*
  * document_old.c - what version 0.1.0 stored of tracked files, read as edits of lines.
  *
- * What a version changes follows from its record and from the versions that it names, its parents, and from nothing
- * else that this copy knows. So all copies read the same, in whatever order records arrive, and the rules can never
- * change:
+ * What a version changes follows from its record and from the versions that it names, its parents,
+ * and from nothing else that this copy knows. So all copies read the same, in whatever order
+ * records arrive, and the rules can never change:
  * - Without a parent all lines are new. Copies that track the same text apart add the same lines.
  * - A person changed the text of one parent: lines that it lacks are taken out, others are new.
- * - The program merged several parents. In 0.1.0 such merges lost lines, also such that all parents had, and doubled
- *   others. So a merge adds no line that a parent has, and takes out none.
- * - A person settled what several parents have: the text is that of one of them, or has a line that none has. Then all
- *   that it lacks is taken out. But where a "seen" names a parent, the person had not seen that text: only what all
- *   parents have is taken out, and nothing if there is no such line.
+ * - The program merged several parents. In 0.1.0 such merges lost lines, even lines that all
+ *   parents had, and doubled others. So a merge adds no line that a parent has, and takes out none.
+ * - A person settled what several parents have: the text is that of one of them, or has a line that
+ *   none has. Then all that it lacks is taken out. But where a "seen" names a parent, the person
+ *   had not seen that text: only what all parents have is taken out, and nothing if there is no
+ *   such line.
  * Parents with the same text count as one: 0.1.0 names them all when a person changes that text.
  */
 #include "core/document_old_internal.h"
@@ -23,7 +24,7 @@ static struct st_str text_of(const struct st_old *v, struct st_old_line line)
     return st_run_line(&v->d.runs[line.run], line.line);
 }
 
-/* --- the record --------------------------------------------------------------------------------- */
+/* --- the record ------------------------------------------------------------------------------- */
 
 static bool is_part(struct st_str attribute)
 {
@@ -39,7 +40,7 @@ bool st_document_is_old(const struct st_op *op)
            (st_str_equal(op->attribute, ST_STR(ST_DOCUMENT_TEXT)) || is_part(op->attribute));
 }
 
-/* Whether the operation is the one of its record that stands for the version. */
+/* Whether this is the operation that represents the version in its record. */
 static bool is_version(const struct st_change *c)
 {
     if (!st_str_equal(c->op->attribute, ST_STR(ST_DOCUMENT_TEXT)) ||
@@ -79,7 +80,7 @@ static enum st_code read_text(struct st_old *v)
     return v->lines.failed || v->now.lines.failed ? ST_NO_MEMORY : ST_OK;
 }
 
-/* --- parents ------------------------------------------------------------------------------------ */
+/* --- parents ---------------------------------------------------------------------------------- */
 
 static bool same_texts(const struct st_old *v, const struct st_old_version *a,
                        const struct st_str *b, size_t count)
@@ -114,8 +115,8 @@ static bool is_less(struct st_old_line a, struct st_old_line b)
     return a.run != b.run ? a.run < b.run : a.line < b.line;
 }
 
-/* Whether the line of a parent is the one that the text has there. `now`: what is known of it so far. Of equal parents
- * the lesser line counts: so copies that merge at the same time keep the same one. */
+/* Whether a parent's line should replace `now`, the match so far. Among equal parents the lesser
+ * line wins, so copies that merge at the same time keep the same line. */
 static bool is_same(const struct st_old *v, struct st_old_line line, struct st_old_line now,
                     bool equal)
 {
@@ -233,9 +234,10 @@ static enum st_code read_parents(struct st_old *v)
     return code == ST_OK && !v->first.found ? read_context(v) : code;
 }
 
-/* --- lines that a merge has, and that no comparison found ------------------------------------------ */
+/* --- lines that a merge has, and that no comparison found ------------------------------------- */
 
-/* One that the version does not have yet, if there is one. False: no parent has such a line. */
+/* Finds a parent's line with this text, preferably one that the version does not have yet. False if
+ * no parent has such a line. */
 static bool find_line(const struct st_old *v, const struct st_old_table *t, struct st_str text,
                       struct st_old_line *out)
 {
@@ -249,8 +251,8 @@ static bool find_line(const struct st_old *v, const struct st_old_table *t, stru
     return true;
 }
 
-/* Lines that stand together, and of which a parent has each, are those. Where no parent has one of them, a person
- * wrote them all: an empty line of a new paragraph is no old one. */
+/* Matches adjacent lines if each of them is in some parent. Otherwise a person wrote them all: the
+ * empty line of a new paragraph is not an old line. */
 static void find_piece(struct st_old *v, const struct st_old_table *t, size_t from, size_t end)
 {
     const struct st_str *lines = (void *)v->lines.p;
@@ -290,7 +292,7 @@ static enum st_code find_rest(struct st_old *v)
     return ST_OK;
 }
 
-/* Only now it is known which of several equal lines the text has. */
+/* Marks the kept lines again, now that the choice among equal lines is final. */
 static void mark_kept(struct st_old *v)
 {
     for (size_t i = 0; i < v->line_count; i++)
@@ -300,9 +302,9 @@ static void mark_kept(struct st_old *v)
             *st_old_state(v, st_old_lines(&v->now)[j]) |= ST_OLD_KEPT;
 }
 
-/* --- the version -------------------------------------------------------------------------------- */
+/* --- the version ------------------------------------------------------------------------------ */
 
-/* The form of the file is a fact of its own now. The history tells of the version, and not of this. */
+/* Stores the form of the file as a fact. The history shows only the version, not this fact. */
 static enum st_code set_form(struct st_old *v)
 {
     struct st_change c = *v->c;
@@ -350,7 +352,8 @@ static enum st_code translate(struct st_old *v)
     return code == ST_OK ? st_old_write(v) : code;
 }
 
-/* A further part of a long text was an attribute. Its empty row keeps the number of attributes as it was. */
+/* A further part of a long text was an attribute. Its empty row keeps the number of attributes as
+ * it was. */
 static enum st_code count_part(const struct st_change *c)
 {
     struct st_state *s = c->s;

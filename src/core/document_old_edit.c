@@ -1,7 +1,9 @@
 /*
- * document_old_edit.c - the runs that an old version adds, and the lines that it takes out. See document_old.c.
+ * document_old_edit.c - the runs that an old version adds, and the lines that it takes out. See
+ * document_old.c.
  *
- * Each place that was changed makes one operation, as in markdown/text_edit.c; they are counted from ST_RECORD_OPS_MAX on.
+ * Each place that was changed makes one operation, as in markdown/text_edit.c; they are counted
+ * from ST_RECORD_OPS_MAX on.
  */
 #include "core/document_old_internal.h"
 
@@ -19,7 +21,7 @@ static bool is_out(const struct st_old *v, unsigned state)
     return (state & had) != 0 && (state & ST_OLD_KEPT) == 0;
 }
 
-/* What takes out lines of the first parent; they are not taken out again. */
+/* Adds lines of the first parent to v->cuts, and marks them so that they are cut only once. */
 static void cut_lines(struct st_old *v, size_t from, size_t end)
 {
     const struct st_old_line *lines = st_old_lines(&v->first);
@@ -38,7 +40,7 @@ static void cut_lines(struct st_old *v, size_t from, size_t end)
     }
 }
 
-/* --- names -------------------------------------------------------------------------------------- */
+/* --- names ------------------------------------------------------------------------------------ */
 
 /* Names depend on this: it can never change. */
 static uint64_t mix(uint64_t h, struct st_str s)
@@ -50,8 +52,8 @@ static uint64_t mix(uint64_t h, struct st_str s)
     return h;
 }
 
-/* The name of lines that were found in a file when it was tracked follows from them and their place: copies that
- * track the same text, neither knowing of the other, add the same lines. */
+/* The name of lines that were found in a file when it was tracked follows from them and their
+ * place: copies that track the same text, neither knowing of the other, add the same lines. */
 static struct st_run_id name_found(struct st_str place, struct st_str text)
 {
     struct st_writer writer = {mix(mix(1, place), text) | 1, mix(mix(2, place), text) | 1};
@@ -71,7 +73,7 @@ static void name_run(struct st_old *v, uint32_t number, struct st_op *op)
     st_buf_add(&v->runs, &id, sizeof id);
 }
 
-/* --- operations --------------------------------------------------------------------------------- */
+/* --- operations ------------------------------------------------------------------------------- */
 
 /* Adds lines (none: from == end), and takes out what v->cuts names. */
 static enum st_code change(struct st_old *v, size_t from, size_t end)
@@ -119,8 +121,8 @@ static void hang_on_last(struct st_old *v, size_t line_count)
     st_line_place_add(&v->place, place);
 }
 
-/* Found lines hang one run on the other, so that each place has one name. Others all hang at the same place; at the left
- * of a line, what is added first stands next to it. */
+/* Found lines hang one run on the other, so that each place has one name. Others all hang at the
+ * same place; at the left of a line, what is added first stands next to it. */
 static enum st_code add_lines(struct st_old *v, size_t from, size_t end, bool left)
 {
     const struct st_str *lines = (void *)v->lines.p;
@@ -168,7 +170,8 @@ static enum st_code insert(struct st_old *v, size_t from, size_t end,
     return add_lines(v, from, end, place.side == ST_SIDE_LEFT);
 }
 
-/* What stands now between two lines of the first parent: its lines i to i_end became lines j to j_end. */
+/* Handles one gap between matched lines: lines i to i_end of the first parent became lines j to
+ * j_end. */
 static enum st_code change_piece(struct st_old *v, size_t i, size_t i_end, size_t j, size_t j_end)
 {
     enum st_code code = ST_OK;
@@ -185,7 +188,7 @@ static enum st_code change_piece(struct st_old *v, size_t i, size_t i_end, size_
     return code == ST_OK && v->cuts.n > 0 ? change(v, 0, 0) : code;
 }
 
-/* Takes out what is left to be taken out: lines of further parents. */
+/* Takes out the remaining lines, which belong to further parents. */
 static enum st_code cut_rest(struct st_old *v)
 {
     for (size_t i = 0; i < v->d.run_count; i++) {

@@ -4,10 +4,10 @@
  */
 #include "core/document_old_internal.h"
 
-/* How often the lines between two common ones are compared in turn. Part of what can never change. */
+/* How deep the comparison recurses between common lines. This can never change. */
 #define DEPTH_MAX 32
 
-/* --- lines by their texts ------------------------------------------------------------------------ */
+/* --- lines by their texts --------------------------------------------------------------------- */
 
 bool st_old_table_begin(struct st_old_table *t, size_t count, const struct st_alloc *alloc)
 {
@@ -22,7 +22,7 @@ bool st_old_table_begin(struct st_old_table *t, size_t count, const struct st_al
     return true;
 }
 
-/* Only for finding slots: what comes out does not depend on it. */
+/* Only finds slots. The result of the comparison does not depend on this hash. */
 static uint64_t hash(struct st_str text)
 {
     uint64_t h = text.n, part;
@@ -72,17 +72,17 @@ void st_old_table_fill(struct st_old_table *t, const struct st_str *a, size_t a_
     }
 }
 
-/* --- the comparison ------------------------------------------------------------------------------ */
+/* --- the comparison --------------------------------------------------------------------------- */
 
 struct matching {
     const struct st_str *a, *b;
     uint32_t *match;
     struct st_old_table lines;
     uint32_t *other;         /* of a line of a: the line of b */
-    uint32_t *before, *tops; /* of a row of common lines; room for each line of a */
+    uint32_t *before, *tops; /* chains of common lines; one entry for each line of a */
 };
 
-/* A part of both that is not compared yet. */
+/* A part of both texts that is not compared yet. */
 struct gap {
     uint32_t a, a_end, b, b_end;
 };
@@ -101,8 +101,8 @@ static void find_unique(struct matching *m, const struct gap *g)
     }
 }
 
-/* Matches as many of them as are in the same order. tops[k]: of the rows of k + 1 lines, the last line of the one
- * that ends first in b. False: there is none. */
+/* Matches the longest chain of unique lines that have the same order in both texts. tops[k] is the
+ * last line of the chain of k + 1 lines that ends first in b. False if no line is unique. */
 static bool match_unique(struct matching *m, const struct gap *g)
 {
     uint32_t rows = 0;

@@ -1,10 +1,12 @@
 /*
  * document_old_rows.c - the rows of old versions: which run has each line of them.
  *
- * A version mostly has nearly the lines of the one before it. So a row (v, dot: state_rows.c) names those, and only at times
- * has the whole list:
+ * Most versions differ little from the one before. So a row usually refers to that base, and only
+ * sometimes has the whole list (v, dot: see state_rows.c):
  *   v form, v changes; unless changes is 0: dot of the base
- *   ranges of lines: v count, byte 1, v first: lines of the base; or v count, byte 0, dot, v operation, v first: of a run
+ *   then ranges of lines, each in one of two forms:
+ *     of the base: v count, byte 1, v first
+ *     of a run:    v count, byte 0, dot, v operation, v first
  */
 #include "core/document_old_internal.h"
 
@@ -20,7 +22,7 @@ static void version_key(struct st_buf *out, struct st_str entity, struct st_dot 
     st_row_add_u64(out, dot.counter);
 }
 
-/* --- writing ------------------------------------------------------------------------------------ */
+/* --- writing ---------------------------------------------------------------------------------- */
 
 static bool same_line(struct st_old_line a, struct st_old_line b)
 {
@@ -82,7 +84,7 @@ enum st_code st_old_write(const struct st_old *v)
     return code;
 }
 
-/* --- reading ------------------------------------------------------------------------------------ */
+/* --- reading ---------------------------------------------------------------------------------- */
 
 /* Appends lines of a run. */
 static enum st_code take_run_lines(struct st_str *row, const struct st_document *d, uint32_t count,

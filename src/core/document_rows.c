@@ -1,14 +1,15 @@
 /*
  * document_rows.c - how runs of lines are written: in the operations of a record, and in rows.
  *
- * The value of an 'l' row (v, bytes, time: state_rows.c; run: its dot and v operation) begins with a u32 big-endian:
- * the size of what is the same on all copies:
- *   byte side (enum st_side), 4 more if the run was found; unless the side is 0 the line: run, v line
- *   time, bytes agent, v lines, bytes removals, and the rest is the text, with \n between its lines
- *   removals: for each operation that took lines out, sorted: run, v first, v count * 2; that + 1, and another run
- *   behind it, if it added lines with a name of their own
- * Behind it what this copy counts: the number of the edit that added the run, and of all lines that are gone the
- * first edit that took them out: v first, v count, v edit.
+ * The value of an 'l' row (v, bytes, time: state_rows.c; run: its dot and v operation) begins with
+ * a u32 big-endian: the size of what is the same on all copies:
+ *   byte side (enum st_side), plus 4 if the run was found
+ *   unless the side is 0, the line that the run hangs on: run, v line
+ *   time, bytes agent, v lines, bytes removals; the rest is the text, with \n between its lines
+ *   removals, sorted by operation: run, v first, v count * 2. If the operation added lines with
+ *     a name of their own, the last number is 1 higher, and that run follows
+ * The local part follows: the number of the edit that added the run, then each range of removed
+ * lines with the first edit that removed it: v first, v count, v edit.
  */
 #include "core/document_internal.h"
 #include "core/record_internal.h"
@@ -19,7 +20,7 @@ int st_run_id_compare(struct st_run_id a, struct st_run_id b)
     return order != 0 ? order : (a.op > b.op) - (a.op < b.op);
 }
 
-/* --- in operations ------------------------------------------------------------------------------ */
+/* --- in operations ---------------------------------------------------------------------------- */
 
 void st_run_id_add(struct st_buf *out, struct st_run_id id)
 {
@@ -77,7 +78,7 @@ static bool take_number(struct st_str *s, uint32_t *out)
     return true;
 }
 
-/* The dot ends at a dot or a colon. */
+/* The dot of the record ends at a period or a colon. */
 static bool take_run_id(struct st_str *s, struct st_run_id *out)
 {
     *out = (struct st_run_id){0};
@@ -165,7 +166,7 @@ enum st_code st_edit_check(const struct st_op *op, const char **what)
     return st_edit_text_check(op->value);
 }
 
-/* --- rows --------------------------------------------------------------------------------------- */
+/* --- rows ------------------------------------------------------------------------------------- */
 
 static void add_row_id(struct st_buf *out, struct st_run_id id)
 {

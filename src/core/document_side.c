@@ -1,6 +1,6 @@
 /*
- * document_side.c - what one of the authors made of lines that several changed at the same time: their part of the
- * text as it would be if only that author had changed it.
+ * document_side.c - one author's version of lines that several authors changed at the same time:
+ * that part of the text as if only this author had changed it.
  */
 #include "core/document_internal.h"
 
@@ -9,10 +9,11 @@ static bool is_by(const struct st_removal *removal, const struct st_rival *rival
     return st_run_id_compare(rival->changed ? removal->run : removal->by, rival->by) == 0;
 }
 
-/* Who took a line out: the chosen rival, another one, or neither of them alone. */
+/* What took a line out: nothing, the chosen rival, another rival, or an operation outside the
+ * case. */
 enum taken { TAKEN_NOT, TAKEN_CHOSEN, TAKEN_OTHER, TAKEN_ELSEWHERE };
 
-static enum taken who_took(const struct st_run *r, uint32_t line, const struct st_case *c,
+static enum taken taken_by(const struct st_run *r, uint32_t line, const struct st_case *c,
                            size_t chosen)
 {
     struct st_str removals = r->removals;
@@ -32,7 +33,7 @@ static enum taken who_took(const struct st_run *r, uint32_t line, const struct s
     return taken;
 }
 
-/* NULL: it is not one of those that the rivals added. */
+/* Returns the rival that added the run, or NULL. */
 static const struct st_rival *rival_of(const struct st_case *c, const struct st_run *r)
 {
     for (size_t i = 0; i < c->rival_count; i++)
@@ -52,7 +53,7 @@ void st_case_side(struct st_document *d, const struct st_case *c, size_t chosen,
             if (r->states[k] != ST_LINE_GONE) {
                 if (rival != &c->rivals[chosen])
                     r->states[k] = ST_LINE_GONE;
-            } else if (r->removals.n > 0 && who_took(r, k, c, chosen) == TAKEN_OTHER) {
+            } else if (r->removals.n > 0 && taken_by(r, k, c, chosen) == TAKEN_OTHER) {
                 r->states[k] = ST_LINE_SHOWN;
                 *restored = true;
             }

@@ -1,8 +1,8 @@
 /*
  * document_twins.c - runs that two authors added alike, neither knowing of the other.
  *
- * Twins have the same lines and hang at the same place, or on twins. They count as one run: what hangs on one of them
- * hangs on all, and a line is in the text, once, while one of them has it.
+ * Twins have the same lines and hang at the same place, or on twins. They count as one run: what
+ * hangs on one of them hangs on all, and a line is in the text, once, while one of them has it.
  */
 #include "core/document_internal.h"
 
@@ -12,7 +12,7 @@ static bool same_place(const struct st_run *a, const struct st_run *b)
            a->place.line.line == b->place.line.line;
 }
 
-/* Of the place, and of how the text begins and ends: most texts differ there. */
+/* Hashes the place, and the start and end of the text: most texts differ there. */
 static uint32_t hash_run(const struct st_run *r)
 {
     uint32_t h = r->parent * 31 + (uint32_t)r->place.side;
@@ -23,7 +23,8 @@ static uint32_t hash_run(const struct st_run *r)
     return h ^ h >> 15;
 }
 
-/* What one record adds are different lines, even if they are alike. Records come one after the other here. */
+/* Runs of one record are never twins, even if they are equal. The runs of a record arrive together,
+ * so a look at the last twin is enough. */
 static bool are_twins(const struct st_document *d, const struct st_run *first,
                       const struct st_run *r)
 {
@@ -49,7 +50,7 @@ static void find_twin(struct st_document *d, uint32_t run, uint32_t *table, uint
     r->first_twin = table[at];
     r->next_twin = first->next_twin;
     first->next_twin = run;
-    /* What came later does not change the order that an earlier text had. */
+    /* A later edit must not change the order of an earlier text. */
     if (r->edit <= d->edits && st_run_compare_age(r, first->oldest) < 0)
         first->oldest = r;
 }

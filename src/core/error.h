@@ -6,7 +6,7 @@
  * Classes: CALLER  the caller's fault, the same call fails again
  *          RETRY   try again later
  *          UNKNOWN the outcome is unknown: the write may or may not be kept
- *          FATAL   somebody has to look
+ *          FATAL   a person has to look
  */
 #ifndef ST_CORE_ERROR_H
 #define ST_CORE_ERROR_H

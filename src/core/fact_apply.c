@@ -16,14 +16,14 @@ struct site {
     bool times;       /* the name ends in "_at" */
     uint64_t members; /* live member rows */
     size_t count;     /* register items, the first ones in the state's scratch */
-    bool existed;     /* the register row did */
+    bool existed;     /* the register row existed */
     bool was_pending;
     bool changed;    /* the register row has to be written */
     uint32_t killed; /* items, members included */
     uint32_t killed_values;
-    struct st_item best; /* the one of the killed that was shown; strings not kept */
+    struct st_item best; /* the killed item that was shown; its strings are not kept */
     bool best_is_member;
-    uint32_t lost;            /* of the killed, those that the author had not read */
+    uint32_t lost;            /* killed items that the author had not read */
     struct st_item lost_last; /* the latest of them; strings lent by the state's `copy` */
 };
 
@@ -84,7 +84,7 @@ static enum st_code site_open(struct site *site, const struct st_change *c)
     return code;
 }
 
-/* Writes the register row if it is new or changed, and lets the 'p' row follow. */
+/* Writes the register row if it is new or changed, and updates the 'p' row. */
 static enum st_code site_close(struct site *site)
 {
     struct st_state *s = site->c->s;
@@ -166,7 +166,7 @@ static void note_killed(struct site *site, const struct st_item *item)
     site->lost++;
 }
 
-/* Takes the items of the register out that the operation kills. */
+/* Removes the register items that the operation kills. */
 static void kill_register(struct site *site, bool absences_only)
 {
     struct st_item *items = site->c->s->items;
@@ -232,7 +232,7 @@ static enum st_code kill_members(struct site *site)
     struct st_state *s = site->c->s;
     const struct st_kv *kv = s->kv;
     st_buf_reset(&s->rows);
-    /* The member rows are those that share the key but for its last byte, behind it. */
+    /* The member rows follow the register row, and share its key except for the last byte. */
     struct st_str prefix = {s->key.p, s->key.n - 1};
     enum st_code code = kv->scan(kv->ctx, prefix, st_buf_str(&s->key), visit_member, site);
     struct st_str todo = st_buf_str(&s->rows);

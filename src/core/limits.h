@@ -16,12 +16,12 @@
 #define ST_NUMBER_MAX      STRATA_NUMBER_MAX
 #define ST_RESULT_SIZE_MAX STRATA_RESULT_SIZE_MAX
 
-/* What follows the @ of a number made on another replica than the first: the replica's name, a
+/* What follows the @ of a number that was not made on the founding replica: the replica's name, a
  * dash, and 6 hex digits. Bytes. */
 #define ST_SUFFIX_SIZE_MAX (ST_AGENT_SIZE_MAX + 7)
 
-/* The lines that one edit adds to a tracked file, and so one line of it: a record line holds them even when
- * every byte is escaped as two. Bytes. */
+/* The lines that one edit adds to a tracked file, and so the longest line of such a file. A record
+ * holds them even if every byte is escaped as two. Bytes. */
 #define ST_EDIT_SIZE_MAX (240 * 1024)
 
 /* One record line with its newline. Holds one value of the maximum size even when every
@@ -42,15 +42,16 @@
 /* Nesting of the JSON inside an operation that this version does not know. */
 #define ST_JSON_DEPTH_MAX 32
 
-/* Wall clock ahead of the local one by more than this is named as suspect, and does not
- * advance the local clock. Milliseconds: 5 minutes, far above any NTP error. */
+/* A time that is further ahead of the local clock is reported as suspect, and does not advance that
+ * clock. Milliseconds: 5 minutes, far above any NTP error. */
 #define ST_CLOCK_AHEAD_MS_MAX (5 * 60 * 1000)
 
-/* A wall clock that says less than this (2026-01-01) is not set: Strata did not exist. Milliseconds. */
+/* A wall clock that says less than this (2026-01-01) is not set: Strata did not exist.
+ * Milliseconds. */
 #define ST_CLOCK_MS_MIN UINT64_C(1767225600000)
 
-/* An agent is alive while its last sign of life is not older than the first, silent up to the
- * second, gone beyond: thinking for minutes is not death. Milliseconds. */
+/* By the age of its last sign of life, an agent is alive up to the first limit, silent up to the
+ * second, and then gone. An agent may think for minutes. Milliseconds. */
 #define ST_ALIVE_MS  (2u * 60 * 1000)
 #define ST_SILENT_MS (60u * 60 * 1000)
 

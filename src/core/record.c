@@ -23,7 +23,7 @@ enum st_op_kind st_op_kind_of(struct st_str name)
 
 /* --- texts ------------------------------------------------------------------------------------ */
 
-/* UTF-8 without control characters; with `lines`, tab, newline and return are none. */
+/* Whether s is UTF-8 without control characters. `lines` allows tab, newline and return. */
 static bool text_valid(struct st_str s, bool lines)
 {
     bool ascii = true;
@@ -111,7 +111,7 @@ enum st_code st_status_check(struct st_str status)
 
 /* --- records ---------------------------------------------------------------------------------- */
 
-static enum st_code said(enum st_code code, const char *field, const char **what)
+static enum st_code blame(enum st_code code, const char *field, const char **what)
 {
     if (code != ST_OK)
         *what = field;
@@ -153,26 +153,26 @@ static enum st_code dots_check(const struct st_dot *dots, size_t count)
 /* set, unset, add, remove */
 static enum st_code attribute_op_check(const struct st_op *op, const char **what)
 {
-    enum st_code code = said(st_name_check(op->entity), "entity", what);
+    enum st_code code = blame(st_name_check(op->entity), "entity", what);
 
     if (code == ST_OK)
-        code = said(st_name_check(op->attribute), "attribute", what);
+        code = blame(st_name_check(op->attribute), "attribute", what);
     if (code == ST_OK && op->kind != ST_OP_UNSET) {
         if (op->value_kind == ST_VALUE_TEXT && op->new_value == 0)
-            code = said(st_value_check(op->value), "value", what);
+            code = blame(st_value_check(op->value), "value", what);
         else if (op->value_kind == ST_VALUE_TEXT || op->value_kind == ST_VALUE_LINK)
-            code = said(st_name_check(op->value), "link", what);
+            code = blame(st_name_check(op->value), "link", what);
         else
-            code = said(ST_INVALID, "kind of value", what);
+            code = blame(ST_INVALID, "kind of value", what);
     }
     if (code == ST_OK && op->has_at) {
         if (op->kind == ST_OP_ADD)
-            return said(ST_INVALID, "context of an add", what);
-        code = said(dots_check(op->at, op->at_count), "context", what);
+            return blame(ST_INVALID, "context of an add", what);
+        code = blame(dots_check(op->at, op->at_count), "context", what);
     }
     if (code == ST_OK && (op->kind == ST_OP_SET || op->kind == ST_OP_UNSET) &&
         op->dot.counter != 0 && !dot_valid(op->dot))
-        return said(ST_INVALID, "write that was read", what);
+        return blame(ST_INVALID, "write that was read", what);
     return code;
 }
 
@@ -188,24 +188,24 @@ static enum st_code op_check(const struct st_op *op, const char **what)
         return attribute_op_check(op, what);
     case ST_OP_COUNT:
         if (op->delta > (int64_t)ST_U53_MAX || op->delta < -(int64_t)ST_U53_MAX)
-            return said(ST_LIMIT, "amount", what);
-        return said(st_name_check(op->entity), "name of the counter", what);
+            return blame(ST_LIMIT, "amount", what);
+        return blame(st_name_check(op->entity), "name of the counter", what);
     case ST_OP_BEAT:
-        return said(st_status_check(op->value), "status", what);
+        return blame(st_status_check(op->value), "status", what);
     case ST_OP_SEEN:
-        return said(vector_check(&op->vector), "seen", what);
+        return blame(vector_check(&op->vector), "seen", what);
     case ST_OP_ACK:
-        return said(dot_valid(op->dot) ? ST_OK : ST_INVALID, "acknowledged write", what);
+        return blame(dot_valid(op->dot) ? ST_OK : ST_INVALID, "acknowledged write", what);
     case ST_OP_VERSION:
-        return said(st_agent_check(op->value), "version", what);
+        return blame(st_agent_check(op->value), "version", what);
     case ST_OP_EDIT:
         return st_edit_check(op, what);
     case ST_OP_UNKNOWN:
         end = op->raw.n > 0 ? st_op_unknown_end(op->raw.p, op->raw.p + op->raw.n) : NULL;
-        return said(end != NULL && end == op->raw.p + op->raw.n ? ST_OK : ST_INVALID, "operation",
-                    what);
+        return blame(end != NULL && end == op->raw.p + op->raw.n ? ST_OK : ST_INVALID, "operation",
+                     what);
     default:
-        return said(ST_INVALID, "kind of operation", what);
+        return blame(ST_INVALID, "kind of operation", what);
     }
 }
 
@@ -213,13 +213,13 @@ static enum st_code head_check(const struct st_record *r, const char **what)
 {
     *what = "";
     if (!st_writer_valid(r->dot.writer))
-        return said(ST_INVALID, "writer", what);
+        return blame(ST_INVALID, "writer", what);
     if (!st_counter_valid(r->dot.counter))
-        return said(ST_LIMIT, "counter", what);
+        return blame(ST_LIMIT, "counter", what);
     if (r->time.ms > ST_U53_MAX)
-        return said(ST_LIMIT, "time", what);
+        return blame(ST_LIMIT, "time", what);
     if (r->number > ST_NUMBER_MAX)
-        return said(ST_LIMIT, "number", what);
+        return blame(ST_LIMIT, "number", what);
     return ST_OK;
 }
 
@@ -229,11 +229,11 @@ enum st_code st_record_check(const struct st_record *r, const char **what)
     size_t i;
 
     if (code == ST_OK && r->agent.n > 0)
-        code = said(st_agent_check(r->agent), "agent", what);
+        code = blame(st_agent_check(r->agent), "agent", what);
     if (code == ST_OK && r->op_count == 0)
-        return said(ST_INVALID, "number of operations", what);
+        return blame(ST_INVALID, "number of operations", what);
     if (code == ST_OK && r->op_count > ST_RECORD_OPS_MAX)
-        return said(ST_LIMIT, "number of operations", what);
+        return blame(ST_LIMIT, "number of operations", what);
     for (i = 0; code == ST_OK && i < r->op_count; i++)
         code = op_check(&r->ops[i], what);
     return code;

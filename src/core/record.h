@@ -29,12 +29,11 @@
  *   {"op":"version","v":VERSION}
  *   {"op":"edit","e":E[,"at":PLACE[,"id":RUN],"v":TEXT][,"cut":LINES][,"unseen":"<dot>"]}
  *                                                                         (document.h)
- *   {"op":"version","v":VERSION}
  * Anything else with a string "op" first is ST_OP_UNKNOWN: kept as it is, passed on, not applied.
  *
  * What supersedes what. A record's causal context is: every earlier record of the same writer,
  * and everything covered by the "seen" operations of the same writer so far ("seen" is written
- * when a replica takes in others' records; its vector entries join). The first record of a
+ * when a replica receives records of others; its vector entries join). The first record of a
  * writer starts with a "seen" of everything its replica had, unless that is nothing. "at"
  * narrows the context of one operation to some records (an edit of what they had made).
  * "read" is the dot of the value that the author had last read; without it the write was blind.
@@ -78,8 +77,8 @@ enum st_value_kind {
 
 struct st_op {
     enum st_op_kind kind;
-    /* In a record about to be appended: the entity, or the value, is the name of the record's
-     * i-th new number, from 1; the kernel fills it in. 0: as it stands. Not part of the line. */
+    /* Only before an append. If i > 0, the log fills the entity, or the value, with the name of the
+     * record's i-th new number. These fields are not part of the line. */
     uint32_t new_entity, new_value;
     struct st_str entity;    /* set, unset, add, remove, edit; count: the counter's name */
     struct st_str attribute; /* set, unset, add, remove */
@@ -90,12 +89,11 @@ struct st_op {
     const struct st_dot *at; /* sorted, no duplicates */
     size_t at_count;
     struct st_vector vector; /* seen */
-    struct st_dot
-        dot; /* "read" of set and unset (counter 0: blind), "d" of ack, "unseen" of edit */
-    struct st_str place; /* edit: where it adds lines; empty: it adds none */
-    struct st_str found; /* edit: the name of lines that were found; empty: it is the operation's */
-    struct st_str cuts;  /* edit: the lines that it takes out */
-    struct st_str raw;   /* unknown: the whole operation as it stands in the line */
+    struct st_dot dot;       /* set, unset: "read" (counter 0: blind); ack: "d"; edit: "unseen" */
+    struct st_str place;     /* edit: where it adds lines; empty: it adds none */
+    struct st_str found;     /* edit: the name of found lines; empty: named after the operation */
+    struct st_str cuts;      /* edit: the lines that it takes out */
+    struct st_str raw;       /* unknown: the whole operation as it stands in the line */
 };
 
 struct st_record {
@@ -103,7 +101,7 @@ struct st_record {
     uint64_t previous; /* checksum of the writer's previous record */
     struct st_hlc time;
     uint64_t number;      /* 0: none */
-    uint32_t new_count;   /* to be appended: how many new numbers it makes */
+    uint32_t new_count;   /* before an append: how many new numbers the record makes */
     struct st_str agent;  /* empty: none */
     uint64_t incarnation; /* 0: none */
     struct st_op *ops;
@@ -148,11 +146,11 @@ void st_record_seal(struct st_buf *out, uint64_t checksum);
 enum st_code st_record_decode(struct st_str line, struct st_record_scratch *scratch,
                               struct st_record *out);
 
-/* The fixed fields of a line only: dot, previous, time, number, checksum; agent empty, no operations.
- * For tail checks and for skipping. Same results as st_record_decode(), cheaper. */
+/* The fixed fields of a line only: dot, previous, time, number, checksum; agent empty, no
+ * operations. For tail checks and for skipping. Same results as st_record_decode(), cheaper. */
 enum st_code st_record_decode_head(struct st_str line, struct st_record *out);
 
-/* Whether a line may hold a "seen" operation. No: it certainly holds none; much cheaper than decoding. */
+/* Whether a line may hold a "seen" operation. False is certain. Much cheaper than decoding. */
 bool st_record_may_see(struct st_str line);
 
 /* Whether the fields of the record are well-formed and within their limits. The caller compares
@@ -163,8 +161,8 @@ enum st_code st_record_check(const struct st_record *r, const char **what);
 /* Names of entities, attributes, counters: 1 to ST_NAME_SIZE_MAX bytes of UTF-8 without control
  * characters (U+0000-U+001F, U+007F-U+009F), no leading or trailing space. */
 enum st_code st_name_check(struct st_str name);
-/* Whose the name of an entity is, well-formed or not. Names that begin with # and a digit are for
- * tasks and messages (task.h), those that begin with file: for tracked files; the rest for facts. */
+/* The kind of an entity, by its name, which may be malformed. Tasks and messages (task.h) begin
+ * with # and a digit, and tracked files with "file:". All other entities hold facts. */
 #define ST_DOCUMENT_PREFIX "file:"
 enum st_entity_kind { ST_ENTITY_FACT, ST_ENTITY_NUMBERED, ST_ENTITY_DOCUMENT };
 enum st_entity_kind st_entity_kind(struct st_str entity);

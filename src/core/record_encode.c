@@ -159,7 +159,7 @@ static void add_op(struct st_buf *out, const struct st_op *op)
     st_buf_add_char(out, '}');
 }
 
-/* What depends on where the record stands: all before the agent. */
+/* The fields before the agent. They depend on the position of the record. */
 static void add_head(struct st_buf *out, const struct st_record *r)
 {
     st_buf_add_text(out, "{\"r\":\"");

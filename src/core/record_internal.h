@@ -1,17 +1,11 @@
-/*
- * record_internal.h - what the files of the record codec share:
- *   record.c          what a valid record is
- *   record_unknown.c  operations of a newer version
- *   record_encode.c   record to line
- *   record_decode.c   line to record
- */
+/* record_internal.h - what the files of the record codec share. */
 #ifndef ST_CORE_RECORD_INTERNAL_H
 #define ST_CORE_RECORD_INTERNAL_H
 
 #include "core/record.h"
 
-/* Numbers in records: what every JSON reader, those that know only doubles included, has
- * exactly. */
+/* The largest number in a record. Every JSON reader holds it exactly, even one that has only
+ * doubles. */
 #define ST_U53_MAX ((UINT64_C(1) << 53) - 1)
 
 /* The value of "op" for each kind, except for ST_OP_UNKNOWN. */
@@ -20,8 +14,8 @@ extern const char *const st_op_names[];
 /* ST_OP_UNKNOWN for any other name. */
 enum st_op_kind st_op_kind_of(struct st_str name);
 
-/* Where the unknown operation that starts at p ends: behind its brace. NULL when there is none
- * that is well-formed, see record_unknown.c. */
+/* Returns the end of the unknown operation that starts at p, after its brace. Returns NULL if the
+ * operation is malformed; see record_unknown.c. */
 const char *st_op_unknown_end(const char *p, const char *end);
 
 static inline bool st_writer_valid(struct st_writer w)

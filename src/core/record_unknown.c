@@ -55,7 +55,7 @@ static bool scan_unit(struct scan *s, unsigned *unit)
     return true;
 }
 
-/* Behind the backslash. */
+/* Starts after the backslash. */
 static bool scan_escape(struct scan *s)
 {
     unsigned unit;
@@ -71,7 +71,7 @@ static bool scan_escape(struct scan *s)
            unit <= 0xdfff;
 }
 
-/* Whether the bytes are UTF-8 is left to the end, for the whole operation at once. */
+/* Does not check UTF-8: st_op_unknown_end() does that for the whole operation. */
 static bool scan_string(struct scan *s)
 {
     if (!scan_char(s, '"'))
@@ -126,7 +126,7 @@ static bool scan_number(struct scan *s)
 
 static bool scan_value(struct scan *s, unsigned depth);
 
-/* Behind the bracket or brace that opens a list of values, or of keys and values. */
+/* Starts after the bracket or brace that opens an array or an object. */
 static bool scan_list(struct scan *s, bool keys, unsigned depth)
 {
     char close = keys ? '}' : ']';

@@ -1,5 +1,5 @@
 /*
- * state.c - applying records: who wrote what so far, and the operations that are not about an
+ * state.c - applying records: the progress of each writer, and the operations that are not about an
  * attribute (those are in fact_apply.c).
  *
  * What is known of each writer is held in memory, sorted, and written back by
@@ -237,8 +237,8 @@ static bool name_usable(struct st_str name)
     return name.n > 0 && name.n <= ST_NAME_SIZE_MAX && memchr(name.p, '\0', name.n) == NULL;
 }
 
-/* What the keys rely on. Callers check whole records (st_record_check); a name with a NUL
- * would be another key, so it is refused here too. */
+/* Checks what the keys rely on. Callers check whole records (st_record_check), but a name with a
+ * NUL would make another key, so this refuses it too. */
 static enum st_code check_keys(const struct st_record *r)
 {
     if (r->agent.n > ST_NAME_SIZE_MAX ||
@@ -309,8 +309,8 @@ bool st_change_knows(const struct st_change *c, struct st_dot d)
     return own || st_vector_has(c->seen, d);
 }
 
-/* Adds the new status, s->value, to the live ones, s->copy: they go to s->rows in the order of their
- * dots, without those that it supersedes. *shown: the latest. */
+/* Merges the new status (s->value) and the live statuses (s->copy) into s->rows, sorted by dot.
+ * Drops those that the new one supersedes. *shown is the latest. */
 static enum st_code statuses_merge(const struct st_change *c, struct st_str *shown)
 {
     struct st_state *s = c->s;

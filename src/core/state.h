@@ -5,7 +5,7 @@
  * context contains it supersedes it; the state is the set of live operations. Everything here
  * is an incremental computation of that, row by row, over a dumb ordered key-value store. The
  * store has two implementations with the same behaviour: SQLite tables (src/store) and sorted
- * arrays in memory (memkv.h).
+ * arrays in memory (tests/memkv.h).
  *
  * Records are applied in causal order: a writer's records in the order of their counters, and
  * a record with a "seen" operation only when everything that it names is applied. So an
@@ -100,10 +100,10 @@ struct st_writer_state {
     bool dirty;
 };
 
-/* Scratch: the task that the operations applied last were about, see task_apply.c. */
+/* Scratch: the task that the latest operations changed; see task_apply.c. */
 struct st_task_site {
     struct st_str entity; /* borrowed from the record; p NULL: none */
-    unsigned changed;     /* its attributes, a set of bits */
+    unsigned changed;     /* one bit for each changed attribute */
     int64_t waits;        /* what to add to the number of dependencies that are not settled */
     struct st_buf key, old, row, list, value;
 };
@@ -128,10 +128,10 @@ void st_state_release(struct st_state *s);
 /* NULL when nothing of this writer was applied. Lent. */
 const struct st_writer_state *st_state_writer(const struct st_state *s, struct st_writer w);
 
-/* Whether r can be applied now: it is the next of its writer (ST_OK), was applied before
- * (ST_EXISTS), or has to wait for a gap or for what its "seen" names (ST_UNAVAILABLE). The next
- * counter with a wrong predecessor checksum, or an applied counter that has the last applied
- * counter but another checksum, is ST_DAMAGED: two records with one dot. */
+/* Whether r can be applied now. ST_OK: r is the next record of its writer. ST_EXISTS: r was applied
+ * before. ST_UNAVAILABLE: r has to wait for earlier records, or for those that its "seen" names.
+ * ST_DAMAGED: two records have one dot, as the checksum of r or of its predecessor differs from
+ * that of the last applied record. */
 enum st_code st_state_ready(const struct st_state *s, const struct st_record *r);
 
 /* Applies a record for which st_state_ready() said ST_OK (anything else: its code, nothing
@@ -153,8 +153,7 @@ struct st_item {
     uint32_t op; /* which operation of the record */
     struct st_hlc time;
     struct st_str agent;
-    /* Of what a set or unset killed: how many items, and the dot and operation of the one among
-     * them that was shown. over_count 0: it replaced nothing. */
+    /* A set or unset killed over_count items. `over` and over_op name the one that was shown. */
     struct st_dot over;
     uint32_t over_op;
     uint32_t over_count; /* local knowledge, see st_row_visible */
@@ -181,7 +180,8 @@ struct st_read_scratch {
     const struct st_alloc *alloc;
 };
 
-/* Which of two is shown is greater: the later, or of times ("_at") the greater value. */
+/* The item to show is greater: the later one, or for times ("_at") the one with the greater
+ * value. */
 int st_item_compare_shown(const struct st_item *a, const struct st_item *b, bool times);
 /* The same kind and value. */
 bool st_item_same(const struct st_item *a, const struct st_item *b);
@@ -189,15 +189,16 @@ bool st_item_same(const struct st_item *a, const struct st_item *b);
 void st_read_scratch_init(struct st_read_scratch *s, const struct st_alloc *alloc);
 void st_read_scratch_release(struct st_read_scratch *s);
 
-/* ST_OK also when nothing was ever written (count 0, present false). The text of a tracked file is put together
- * from its lines. */
+/* ST_OK also when nothing was ever written (count 0, present false). The text of a tracked file is
+ * put together from its lines. */
 enum st_code st_attribute_read(const struct st_kv *kv, struct st_str entity,
                                struct st_str attribute, struct st_read_scratch *scratch,
                                struct st_attribute *out);
 
-/* Visits the attributes of one entity (the text of a tracked file has no value then) (or, entity empty, of all) in key order, after
- * (after_entity, after_attribute) when those are not empty. Absent ones are visited too. The
- * attribute is lent for the visit. ST_SCAN_STOP ends. The visitor must not call the store. */
+/* Visits the attributes of one entity in key order, or of all entities if `entity` is empty. Starts
+ * after (after_entity, after_attribute) unless those are empty. Visits absent attributes too, but
+ * does not assemble the text of a tracked file. The attribute is lent for the visit. The visitor
+ * may return ST_SCAN_STOP, and must not call the store. */
 enum st_code st_attribute_each(const struct st_kv *kv, struct st_str entity,
                                struct st_str after_entity, struct st_str after_attribute,
                                struct st_read_scratch *scratch,
@@ -224,7 +225,7 @@ struct st_unseen_row {
     struct st_dot dot; /* the write that overwrote */
     uint32_t op;
     struct st_str entity, attribute;
-    struct st_str agent; /* who overwrote */
+    struct st_str agent; /* the author of that write */
     struct st_hlc time;
     struct st_dot lost; /* what was overwritten unseen (the latest when several) */
     struct st_str lost_agent;

@@ -1,7 +1,6 @@
 /*
- * state_internal.h - what the files of the state share: lists of items, the encoding of rows,
- * and the entry points of each kind of operation. Used by state.c, fact_apply.c, state_rows.c and
- * state_read.c; the ledger uses the fields of rows and the access to the store.
+ * state_internal.h - what the files of the state share: lists of items, the encoding of rows, and
+ * the entry point of each kind of operation.
  */
 #ifndef ST_CORE_STATE_INTERNAL_H
 #define ST_CORE_STATE_INTERNAL_H
@@ -11,7 +10,7 @@
 /* Sums of one writer stay within +-ST_SUM_MAX; so does a total. */
 #define ST_SUM_MAX (INT64_C(1) << 62)
 
-/* A list of items in somebody else's array: the scratch of a state or of a reader. */
+/* A list of items in a borrowed array: the scratch of a state or of a reader. */
 struct st_items {
     struct st_item **p;
     size_t *cap;
@@ -31,14 +30,14 @@ bool st_attribute_is_time(struct st_str attribute);
 /* The rule of state.h over register items and the number of members. */
 bool st_pending(const struct st_item *items, size_t count, uint64_t members, bool times);
 
-/* As the rows have it: of a tracked file's text, how often it was edited. */
+/* Like st_attribute_read(), but the value of a tracked file's text is the number of its edits. */
 enum st_code st_rows_read(const struct st_kv *kv, struct st_str entity, struct st_str attribute,
                           struct st_read_scratch *scratch, struct st_attribute *out);
 
-/* --- encoding of rows; state_rows.c has the formats ------------------------------------------------- */
+/* --- encoding of rows; state_rows.c has the formats ------------------------------------------- */
 
-/* Some rows begin with the part that is the same on all copies which applied the same records. begin: where
- * the row starts, for end; what comes after that is this copy's own. */
+/* Some rows begin with a visible part, which is the same on all copies that applied the same
+ * records. The rest is local. Pass the result of st_row_begin() to st_row_end_visible(). */
 size_t st_row_begin(struct st_buf *out);
 void st_row_end_visible(struct st_buf *out, size_t start);
 bool st_row_split(struct st_str row, struct st_str *visible, struct st_str *local);
@@ -82,14 +81,16 @@ enum st_code st_attribute_apply(const struct st_change *c);
 
 /* edit. */
 enum st_code st_document_edit(const struct st_change *c);
-/* The attributes that had the text of a tracked file in version 0.1.0, and what operations on them mean. */
+/* The attributes that had the text of a tracked file in version 0.1.0, and what operations on them
+ * mean. */
 bool st_document_is_old(const struct st_op *op);
 enum st_code st_document_old(const struct st_change *c);
 
 /* version. */
 enum st_code st_version_apply(const struct st_change *c);
 
-/* Around each operation on an attribute, and at the end of a record: the rows of task.h follow. */
+/* Keep the rows of task.h up to date. Call them before and after each operation on an attribute,
+ * and at the end of a record. */
 enum st_code st_task_before(const struct st_change *c);
 enum st_code st_task_after(const struct st_change *c);
 enum st_code st_task_close(struct st_state *s);

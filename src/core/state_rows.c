@@ -91,7 +91,7 @@ bool st_pending(const struct st_item *items, size_t count, uint64_t members, boo
     return differ || (values > 0 && members > 0);
 }
 
-/* --- what is the same on all copies -------------------------------------------------------------- */
+/* --- what is the same on all copies ----------------------------------------------------------- */
 
 size_t st_row_begin(struct st_buf *out)
 {

@@ -4,7 +4,8 @@
  * Values (v: varint, bytes: v length and that many bytes):
  *   summary  byte flags (1 task, 2 message, 4 acknowledged, 8 reported), byte state, byte priority,
  *            v waits, v not_before, bytes channel, bytes agent, bytes key, bytes to
- *   totals   v tasks, v unfinished, v ready, v messages, v waiting, v deferred, v failed, v cancelled
+ *   totals   v tasks, v unfinished, v ready, v messages, v waiting, v deferred, v failed, v
+ *            cancelled
  */
 #include "core/task.h"
 #include "core/state_internal.h"

@@ -2,25 +2,25 @@
  * task.h - layer 2: what facts about tasks and messages mean, and the rows that answer for them.
  *
  * A task or a message is an entity `#143` or, made on another replica than the founding one,
- * `#143@pi-3f9a2c`. What is said of it are attributes as of any entity (state.h), so conflicts,
+ * `#143@pi-3f9a2c`. It has attributes like any entity (state.h), so conflicts,
  * history and merging are those of facts:
  *
  *   title        what is to be done; an entity with a title is a task
  *   state        none or "open"; "done", "failed", "cancelled" (finished); anything else holds it
  *   depends      members, links to tasks: it is not ready before each is done or cancelled
- *   channel      none: "default"                   agent     who it is for, maybe `ann@pi`
+ *   channel      none: "default"                   agent     its assignee, maybe `ann@pi`
  *   priority     "0" (first) to "4"; none: 2       not_before  RFC 3339, UTC
- *   key          of whoever added it, against a second time
- *   message, to  an entity with a message is one, for the agent `to`; `acknowledged`: it was read
- *   reported     what somebody says became of it, where it could not be decided
+ *   key          chosen by its author, to prevent a duplicate
+ *   message, to  a message and its recipient; `acknowledged`: the message was read
+ *   reported     an outcome that an agent reported on a copy that does not decide
  *   parent, data, result, reason, checkpoint, retries, ...  no meaning here
  *
- * The specification of the derived rows, in one paragraph: the state of a task is the latest of
- * the live values of `state` that are finished, if there is one (finished absorbs; only a write
- * that supersedes it opens it again), else the shown one. A dependency is settled when its state
- * is done or cancelled; one on something unknown, or failed, or that is no task, is not. A task
- * waits for as many as are not settled. It is ready when it has a title and no message, is open,
- * and waits for none; of what is ready with a not_before, the reader judges the time.
+ * The derived rows follow these rules. If some live values of `state` are finished, the latest of
+ * them is the state of the task; only a write that supersedes it reopens the task. Otherwise the
+ * shown value is the state. A dependency is settled when it is done or cancelled. A dependency that
+ * is unknown, failed or not a task is not settled. A task is ready when it has a title and no
+ * message, is open, and all its dependencies are settled. The reader compares not_before with the
+ * clock.
  *
  * Rows (all begin with 'q'; not visible state: no part of the digest). An ID is the number, 8
  * bytes big-endian, the suffix, and a NUL byte, so that IDs sort by number:
@@ -33,7 +33,7 @@
  *   'i' agent 0 ID                      messages not acknowledged; the summary has no more of them
  *   'I' agent 0                         varint: how many
  *   'f' ID                              tasks that have failed
- *   'w' ID                              has a report that nobody has accepted or refused
+ *   'w' ID                              has a report that is not yet accepted or refused
  *   'n'                                 struct st_task_totals
  * Finishing a task costs in proportion to what depends on it, a new dependency is one row and one
  * count; no change reads more than it changes.
@@ -66,7 +66,7 @@ static inline bool st_task_finished(enum st_task_state s)
 }
 
 enum st_task_state st_task_state_of(struct st_str value); /* "": open */
-/* Of two live values of `state`, whether it is a that counts. */
+/* Whether a wins over b, of two live values of `state`. */
 bool st_task_state_better(const struct st_item *a, const struct st_item *b);
 
 #define ST_PRIORITY_MAX     4
@@ -101,9 +101,9 @@ struct st_task_totals {
 /* RFC 3339 in UTC with seconds and maybe milliseconds, as the program writes it. */
 bool st_time_parse(struct st_str text, uint64_t *ms);
 
-/* --- reading; rows are lent as by the store ----------------------------------------------------- */
+/* --- reading; rows are lent as by the store --------------------------------------------------- */
 
-/* ST_NOT_FOUND when nothing is known of it. */
+/* ST_NOT_FOUND if the task or message is unknown. */
 enum st_code st_task_read(const struct st_kv *kv, struct st_str entity, struct st_buf *scratch,
                           struct st_task *out);
 enum st_code st_task_totals_read(const struct st_kv *kv, struct st_task_totals *out);

@@ -1,12 +1,11 @@
 /*
- * task_apply.c - the rows of task.h follow the facts.
+ * task_apply.c - keeps the rows of task.h up to date with the facts.
  *
- * The operations of a record on one task come one after the other. While they are applied only a
- * set of changed attributes is noted, and the rows of dependencies are kept; when another task's
- * turn comes, or the record ends, the task is closed: its summary is made anew from what changed,
- * and the rows that depend on it move from where the old summary has them to where the new one
- * says. If that settles the task, or unsettles it, the tasks that depend on it are counted down, or
- * up; no further, as waiting for something that waits makes no difference.
+ * A record's operations on one task are adjacent. Each of them only notes which attribute changed,
+ * and updates the rows of dependencies. When another task follows, or the record ends, the task is
+ * closed: its summary is updated, and its rows in the lists move accordingly. If that settles or
+ * unsettles the task, the counts of its dependents change. The change spreads no further, because
+ * waiting does not affect whether a task is settled.
  */
 #include "core/state_internal.h"
 #include "core/task.h"
@@ -177,7 +176,7 @@ static enum st_code summary_load(struct st_state *s, struct st_task_id id, struc
     return code == ST_OK && found ? st_task_decode(st_buf_str(copy), out) : code;
 }
 
-/* Writes a summary, and lets the rows that go with it follow. */
+/* Writes a summary, and updates the rows that derive from it. */
 static enum st_code summary_store(struct st_state *s, struct st_task_id id,
                                   const struct st_task *old, const struct st_task *new)
 {
@@ -208,7 +207,7 @@ static enum st_code collect_dependent(void *arg, struct st_str key, struct st_st
     return s->task.list.failed ? ST_NO_MEMORY : ST_OK;
 }
 
-/* The target was settled, or is not settled any more. */
+/* Updates the dependents of a task that became settled or unsettled. */
 static enum st_code dependents_count(struct st_state *s, struct st_str target, bool now_settled)
 {
     st_buf_reset(&s->task.key);
@@ -293,7 +292,7 @@ bool st_task_state_better(const struct st_item *a, const struct st_item *b)
     return st_item_compare_shown(a, b, false) > 0;
 }
 
-/* The value of an attribute that counts; "" when there is none. Lent by s->copy. */
+/* The winning value of an attribute, or "". Lent by s->copy. */
 static enum st_code value_of(struct st_state *s, const char *attribute, bool is_state,
                              struct st_str *out)
 {
@@ -332,7 +331,7 @@ enum st_task_state st_task_state_of(struct st_str value)
     return ST_TASK_HELD;
 }
 
-/* Names become parts of keys, which end with NUL; a value that cannot be one counts for nothing. */
+/* Copies a name for use in keys. A value that is not a valid name counts as empty. */
 static struct st_str keep_name(struct st_buf *out, struct st_str value)
 {
     if (value.n > ST_NAME_SIZE_MAX || st_name_check(value) != ST_OK)
@@ -423,7 +422,7 @@ enum st_code st_task_close(struct st_state *s)
 
 /* --- operations ------------------------------------------------------------------------------- */
 
-/* Whether the operation is about a task; then that task is open. */
+/* If the operation changes a task, makes that the current task. Otherwise *bit is 0. */
 static enum st_code site_open(const struct st_change *c, unsigned *bit)
 {
     struct st_state *s = c->s;
@@ -444,7 +443,7 @@ enum st_code st_task_before(const struct st_change *c)
     enum st_code code = site_open(c, &bit);
     if (code != ST_OK || bit != DEPENDS || !whole)
         return code;
-    /* It can take members away: which there are. */
+    /* The operation may remove members, so list them first. */
     st_buf_reset(&s->task.list);
     st_buf_reset(&s->task.key);
     st_key_register(&s->task.key, c->op->entity, c->op->attribute);

@@ -47,7 +47,7 @@ enum st_code st_version_read(const struct st_kv *kv, uint64_t replica, struct st
     return code;
 }
 
-/* The number that the text begins with; takes it off, with a dot behind it. */
+/* Takes a number, and the period after it, off the front of the text. */
 static uint64_t take_number(struct st_str *s)
 {
     uint64_t n = 0;

@@ -1,30 +1,30 @@
 /*
- * deadlines.c - deadlines. Nobody runs all the time: whoever gives a command first writes down what has
- * expired by then.
+ * deadlines.c - deadlines. There is no daemon, so a process that submits a command first records
+ * what has expired.
  *
  * Every deadline that counts has a row: 'X' clock ns kind token name, all numbers 8 bytes, in the
  * order in which they will pass on that clock. `kind` is 'o' for an operation, '0' + kind for a
- * lease; the token is 0 but for reservations, of which one pattern may have many. Rows are made and
- * removed while commands are applied, by comparing what their subject had before and has
+ * lease; the token is 0 except for reservations, of which one pattern may have many. Rows are made
+ * and removed while commands are applied, by comparing what their subject had before and has
  * afterwards; so they are as much part of the state as the rows of the ledger.
  *
- * A look is one scan from the first row of this clock to the first that is still ahead. A decision on a
- * view that is old by now does no harm: the command names the deadline that it saw pass, and is
- * refused if that was renewed.
+ * Finding expiries takes one scan, from the first row of this clock to the first that is still
+ * ahead. An outdated view does no harm: the command names the deadline that passed, and is refused
+ * if that deadline was renewed.
  *
  * A deadline on another clock (another boot, another time name space) cannot be compared with this
- * one. It begins one full term anew here, once: it is rearmed. A command looks at LOOK_MAX such rows
- * at most: they are left from a reboot, and every command removes some.
+ * one. Such a deadline is rearmed: it gets one full term on this clock, once. A command looks at
+ * LOOK_MAX such rows at most: they are left from a reboot, and every command removes some.
  */
 #include "ledger/ledger_internal.h"
 
 #include <string.h>
 
-/* Rows that are looked at, at one time. */
+/* Rows that one scan reads. */
 #define LOOK_MAX 64
 
-/* Expiries of one entry: what is due comes in a trickle, and a caller should not wait for all of a
- * fleet's. */
+/* Expiries in one entry. Usually few are due, and one caller should not wait for those of a whole
+ * fleet. */
 #define EXPIRIES_MAX 16
 
 /* 'X' clock ns kind token */
@@ -57,7 +57,7 @@ static bool row_parse(struct st_str key, struct st_due_subject *of, struct st_de
     return true;
 }
 
-/* --- what a subject has ----------------------------------------------------------------------- */
+/* --- the deadlines of an operation or a lease ------------------------------------------------- */
 
 static enum st_lease_kind lease_kind(const struct st_due_subject *of)
 {
@@ -74,7 +74,7 @@ static void deadline_add(struct st_due_subject *of, const struct st_deadline *ne
         of->deadlines[of->count++] = earlier[i];
 }
 
-/* How a subject stands. */
+/* The current state of a subject. */
 struct standing {
     enum st_operation_state state;
     uint64_t token, run;
@@ -109,7 +109,7 @@ static enum st_code subject_read(struct st_ledger *s, struct st_due_subject *of,
     return ST_OK;
 }
 
-/* What a command is about, if it may change a deadline. */
+/* Finds the subject of a command, if the command may change a deadline. */
 static void subject_of(const struct st_command *c, struct st_due_subject *out)
 {
     *out = (struct st_due_subject){.name = c->key};
@@ -180,14 +180,14 @@ enum st_code st_due_after(struct st_ledger *s, const struct st_command *c,
     for (size_t i = 0; i < now.count && code == ST_OK; i++)
         if (!has(before, &now.deadlines[i]))
             code = row_mark(s, &now, &now.deadlines[i], true);
-    /* A row whose subject went another way (pruned, in doubt after a forced move): what was said to
-     * have passed is not looked at again. */
+    /* The subject may have lost the deadline in another way: it was pruned, or a forced move put it
+     * in doubt. Delete the row, so that no later scan finds it. */
     if (code == ST_OK && c->deadline.clock != 0 && !has(&now, &c->deadline))
         code = row_mark(s, &now, &c->deadline, false);
     return code;
 }
 
-/* --- looking ---------------------------------------------------------------------------------- */
+/* --- finding expiries ------------------------------------------------------------------------- */
 
 struct look {
     struct st_buf *names; /* keys of rows, each with its length before it */
@@ -238,7 +238,7 @@ static enum st_code look_own(struct st_ledger *s, struct look *l)
                     visit_own, l);
 }
 
-/* The rows on clocks before this one, then those on clocks behind it. */
+/* Scans the rows of clocks that sort before this one, then those that sort after it. */
 static enum st_code look_other(struct st_ledger *s, struct look *l)
 {
     const struct st_kv *kv = s->order->kv;
@@ -250,7 +250,7 @@ static enum st_code look_other(struct st_ledger *s, struct look *l)
     return kv->scan(kv->ctx, ST_STR("X"), (struct st_str){behind, 9}, visit_other, l);
 }
 
-/* The command that a row asks for now. False: none (rearmed already). */
+/* Makes the command that a row calls for. *wanted is false if none is needed. */
 static enum st_code command_for(struct st_ledger *s, struct look *l, struct st_str key,
                                 struct st_command *out, bool *wanted)
 {
@@ -272,7 +272,7 @@ static enum st_code command_for(struct st_ledger *s, struct look *l, struct st_s
         d.clock = l->clock;
 #endif
     if (d.clock != l->clock && counts) {
-        /* Its newest term, once on this clock. */
+        /* Grant the newest term once on this clock. */
         struct st_deadline here = st_deadline_on(&of.deadlines[0], of.deadlines + 1, l->clock);
         *wanted = here.clock == 0;
         out->kind = operation ? ST_CMD_REARM : ST_CMD_LEASE_REARM;
@@ -280,7 +280,7 @@ static enum st_code command_for(struct st_ledger *s, struct look *l, struct st_s
                                              of.deadlines[0].term_ns};
         return ST_OK;
     }
-    /* No operation lost an executor that lives, whatever its deadline says (core/ledger/rules.h). */
+    /* While its executor lives, an operation does not lapse (core/ledger/rules.h). */
     if (operation && counts && as.run != 0 && st_ledger_run_alive(s, as.run)) {
         *wanted = false;
         return ST_OK;
@@ -289,7 +289,7 @@ static enum st_code command_for(struct st_ledger *s, struct look *l, struct st_s
         out->kind = ST_CMD_EXPIRE;
     else
         out->kind = operation ? ST_CMD_LAPSE : ST_CMD_LEASE_LAPSE;
-    /* Of a subject that went another way: refused, and the row is gone. */
+    /* If the subject has no token any more, the command is refused, but still deletes the row. */
     if (out->kind != ST_CMD_EXPIRE && out->token == 0)
         out->token = 1;
     return ST_OK;
@@ -386,7 +386,7 @@ bool st_ledger_expire(struct st_ledger *s, const struct st_lease *lease, struct 
         st_ledger_run_clear(s, lease->run);
         return true;
     }
-    out->deadline = d; /* stale should it be renewed before this is ordered */
+    out->deadline = d; /* a renewal in the meantime makes the command stale */
     if (st_ledger_deadline_state(s, &d) != ST_DEADLINE_OTHER_CLOCK)
         return st_ledger_deadline_state(s, &d) == ST_DEADLINE_PASSED;
     out->kind = ST_CMD_LEASE_REARM;

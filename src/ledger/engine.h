@@ -1,5 +1,5 @@
 /*
- * engine.h - what the strong layer needs of an engine: one totally ordered, durable log of entries.
+ * engine.h - what the ledger needs from an engine: one totally ordered, durable log of entries.
  *
  * An entry carries the commands of one caller: all of them are ordered, next to each other, or none
  * is. The engine knows nothing of what they mean. It gives every entry, in the order of the log and
@@ -7,33 +7,33 @@
  * log gives the same rows and the same results everywhere. So an engine may apply an entry as often
  * as it likes, in one process or in many, to a store that it has thrown away and begun anew.
  *
- * What an engine is asked for:
- *   - decides: may this place order anything? Roles are the engine's: a file that names a directory,
- *     an elected leader, a lease in etcd. Asked before an append, and not only once.
- *   - append: orders an entry; it may be lost yet. ST_OUTCOME_UNKNOWN, ST_TIMEOUT: it may be ordered
- *     all the same (a leader that lost its office, a connection that broke). Every other code: it
- *     is not, and never will be.
- *   - wait: until what the mark names is durable. ST_OUTCOME_UNKNOWN, ST_TIMEOUT.
- *   - answer: until it is applied; the results of its commands. Whether they may leave the process is
- *     for wait() to say.
+ * The functions of an engine:
+ *   - decides: may this place order anything? Roles are the engine's: a file that names a
+ *     directory, an elected leader, a lease in etcd. Called before every submit.
+ *   - append: orders an entry; a crash may still lose it. ST_OUTCOME_UNKNOWN, ST_TIMEOUT: it may be
+ *     ordered all the same (a leader that lost its office, a connection that broke). Every other
+ *     code: it is not, and never will be.
+ *   - wait: waits until the marked entry is durable. ST_OUTCOME_UNKNOWN, ST_TIMEOUT.
+ *   - answer: waits until the entry is applied, and returns the results of its commands. They may
+ *     leave the process only after wait().
  *   - tail: the last entry ordered so far.
  *   - begin: a read of the rows as they are after everything ordered before the call, and perhaps
- *     after more. *at is what they are made of: they may leave the process when that is durable.
- *   - end: ends it.
+ *     after more. *at is the last applied entry. The rows may leave the process once it is durable.
+ *   - end: ends the read.
  *   - each: entries in order, from a place (st_entry) on; 0: from the first. Between begin and end.
  *   - clock: the clock that deadlines of this place are on: which one, and what it says. A deadline
  *     on another clock cannot be compared (another boot, another time name space; for a cluster:
  *     another leader).
- *   - take: this place decides from now on. Who may call it: st_ledger_force(), st_ledger_accept().
- *   - give_up: it does not any more.
+ *   - take: this place decides from now on. Only for st_ledger_force(), st_ledger_accept().
+ *   - give_up: this place stops deciding.
  *   - renew: this place was rolled back. Later entries get marks that no forgotten entry had.
- *   - hold: nobody else takes this place, or writes its copy, until release(). ST_UNAVAILABLE: not to
- *     be had in time.
+ *   - hold: locks this place against other moves and against following, until release().
+ *     ST_UNAVAILABLE: timed out.
  *   - place: a name for this place that no copy of it has, for a seal to name.
  *   - close: frees everything.
  *
- * NULL is allowed for none of them. Codes other than ST_OK leave their text in order->fault. A
- * handle is for one thread; many handles, in many processes, may stand on one log.
+ * No function may be NULL. Codes other than ST_OK leave their text in order->fault. A
+ * handle is for one thread; many handles, in many processes, may share one log.
  */
 #ifndef ST_ENGINE_H
 #define ST_ENGINE_H
@@ -44,7 +44,8 @@
 /* Commands of one entry: expiries of deadlines that have passed, then what the caller wants. */
 #define ST_ENTRY_COMMANDS_MAX 48
 
-/* A place's name: a name for people and what tells it from its copies. Bytes with the NUL. */
+/* The name of a place: a name for people, and a part that differs in each copy. Bytes, with the
+ * NUL. */
 #define ST_PLACE_SIZE 96
 
 struct st_entry {
@@ -52,12 +53,12 @@ struct st_entry {
     uint64_t incarnation;
     const struct st_str *commands; /* core/ledger/command.h */
     size_t count;                  /* 1 to ST_ENTRY_COMMANDS_MAX */
-    uint64_t place;                /* set by the engine: where it lies, for each(); never 0 */
-    /* Set by each(), of each command, for as long as the engine remembers; else NULL. */
+    uint64_t place;                /* its position in the engine, for each(); never 0 */
+    /* The result of each command, set by each(). NULL if the engine no longer has them. */
     const struct st_ledger_result *results;
 };
 
-/* Names one entry of one log for as long as somebody waits for it. number 0: none. */
+/* Names an entry while a process waits for it. Number 0 means none. */
 struct st_mark {
     uint64_t epoch, number;
 };
@@ -74,7 +75,7 @@ struct st_order_engine;
 struct st_order {
     const struct st_order_engine *engine;
     const struct st_kv *kv;          /* the rows; valid between begin and end, and in apply() */
-    struct st_order_machine machine; /* set by who stands on it, before anything else is called */
+    struct st_order_machine machine; /* set by the ledger before any other call */
     struct st_fault fault;
 };
 
@@ -88,8 +89,8 @@ struct st_order_engine {
     enum st_code (*tail)(struct st_order *o, struct st_mark *out);
     enum st_code (*begin)(struct st_order *o, struct st_mark *at);
     void (*end)(struct st_order *o);
-    /* `visit` returns ST_SCAN_STOP to end it early, which is then ST_OK. What it is shown is lent
-     * for the call. */
+    /* `visit` may return ST_SCAN_STOP, which ends the scan with ST_OK. The entry is lent for the
+     * call. */
     enum st_code (*each)(struct st_order *o, uint64_t place,
                          enum st_code (*visit)(void *arg, const struct st_entry *e), void *arg);
     enum st_code (*anew)(struct st_order *o);

@@ -1,4 +1,5 @@
-/* engine_choice.c - which engine keeps the ledger of a state directory: the file engine, in <state>/strong. */
+/* engine_choice.c - which engine keeps the ledger of a state directory: the file engine, in
+ * <state>/strong. */
 #include "ledger/ledger.h"
 
 #include "ledger/file_engine.h"
@@ -66,8 +67,8 @@ enum st_code st_ledger_open(struct st_ledger **out, const struct st_env *env,
     if (!st_file_exists(env, dir)) {
         st_fail(fault, ST_UNAVAILABLE, "this copy of the workspace does not decide: it has no %s",
                 dir);
-        return st_hint(fault, "nothing was recorded; if the other one is gone for good, a person "
-                              "says so with `strata coordinator move --force`");
+        return st_hint(fault, "nothing was recorded; if the copy that decides is lost for ever, a "
+                              "person can run `strata coordinator move --force` here");
     }
     enum st_code code = st_file_open(&order, env, alloc, dir, read_only, what, wait_ms, fault);
     return code == ST_OK ? st_ledger_stand(out, order, env, alloc, run, fault) : code;

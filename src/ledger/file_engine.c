@@ -39,7 +39,8 @@ static struct st_mark mark_of(const struct st_record *r)
     return (struct st_mark){r->dot.writer.epoch, r->dot.counter};
 }
 
-/* The row 'R' epoch counter has the results of an entry: token (8 bytes), count (4), verdict, state, before. */
+/* The row 'R' epoch counter has the results of an entry: token (8 bytes), count (4), verdict,
+ * state, before. */
 #define KEY_SIZE    17
 #define RESULT_SIZE 16
 

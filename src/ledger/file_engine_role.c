@@ -1,7 +1,8 @@
 /*
- * file_engine_role.c - the role of the coordinator: <state>/strong/coordinator, one line that names the
- * directory which has it, by its fingerprint (the inode and birth time of `log` and `page`, the
- * file system), and who gave it that role. A copy has another fingerprint, and so not the role.
+ * file_engine_role.c - the role of the coordinator: <state>/strong/coordinator, one line that names
+ * the directory which has it, by its fingerprint (the inode and birth time of `log` and `page`, the
+ * file system), and the person who gave it that role. A copy has another fingerprint, and so not
+ * the role.
  */
 #include "ledger/file_engine.h"
 
@@ -21,7 +22,7 @@ static int role_text(const struct st_identity *id, const char *by, char out[ROLE
                     id->inode, id->birth_ns, id->fs_id, id->page_inode, id->page_birth_ns, by);
 }
 
-/* The part that names the directory: all before the name of who gave the role. */
+/* The length of the part that names the directory: everything before "by". */
 static size_t role_directory(const char *text)
 {
     const char *by = strstr(text, ",\"by\":");
@@ -52,8 +53,8 @@ enum st_code st_role_take(struct st_order *o, const char *by)
 
 enum st_code st_role_give_up(struct st_order *o)
 {
-    static const char nobody[] = "{\"format\":1,\"by\":\"\"}\n";
-    return role_write(st_file_of(o), nobody, sizeof nobody - 1);
+    static const char vacant[] = "{\"format\":1,\"by\":\"\"}\n";
+    return role_write(st_file_of(o), vacant, sizeof vacant - 1);
 }
 
 static bool names_us(const struct st_file *f, const char *path, char have[ROLE_SIZE])
@@ -77,19 +78,21 @@ enum st_code st_role_check(struct st_order *o)
     enum st_code code = role_path(f, path);
     if (code != ST_OK || names_us(f, path, have))
         return code;
-    if (strstr(have, "\"inode\":") == NULL) { /* never had, or given up */
+    if (strstr(have, "\"inode\":") == NULL) { /* this copy never had the role, or gave it up */
         st_fail(&f->order.fault, ST_UNAVAILABLE, "another copy of this workspace decides");
         return st_hint(&f->order.fault,
-                       "nothing was recorded; run this there (`strata coordinator show` says `this "
-                       "copy decides` on it); if it is gone for good, a person says so here with "
-                       "`strata coordinator move --force`");
+                       "nothing was recorded; run this on the copy where `strata coordinator show` "
+                       "says `this copy decides`; if that copy is lost for ever, a person can run "
+                       "`strata coordinator move --force` here");
     }
     st_fail(&f->order.fault, ST_UNAVAILABLE,
-            "this copy of the workspace does not decide: %s was copied or restored, and two that "
+            "this copy of the workspace does not decide: %s was copied or restored, and two copies "
+            "that "
             "decide would let an operation run twice",
             f->log.dir);
-    return st_hint(&f->order.fault, "nothing was recorded; if the other one is gone for good, a "
-                                    "person says so with `strata coordinator move --force`");
+    return st_hint(&f->order.fault,
+                   "nothing was recorded; if the copy that decides is lost for ever, a person can "
+                   "run `strata coordinator move --force` here");
 }
 
 void st_role_place(struct st_order *o, char out[ST_PLACE_SIZE])

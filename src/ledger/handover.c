@@ -1,13 +1,13 @@
 /*
- * handover.c - which log is whose: comparing, following, sealing, going on.
+ * handover.c - comparing and following ledgers, and moving the role of the coordinator.
  *
- * A planned move: the log is sealed (its last entry names the place that goes on), travels, and
- * that place accepts: its first entry is a generation that names the same place and position.
- * Nobody decides in between; a crash leaves that, and `accept` again goes on. Two cannot accept: a
- * place is one directory, and its copies are others.
+ * In a planned move, the old place seals the ledger: the last entry names the successor. The
+ * successor receives the ledger and accepts: its first entry is a generation with the same place
+ * and position. In between, no copy decides. After a crash, a second `accept` completes the move.
+ * Only one copy can accept, because a place is one directory, and a copy of it is another place.
  *
- * A forced move asks nobody. Then two logs may have grown apart; which one counts is what the
- * generations say, and the other is set aside by who finds out (the library's merge).
+ * A forced move needs no seal, so two ledgers may grow apart. Their generations say which one
+ * counts. The library's merge sets the other one aside.
  */
 #include "ledger/ledger_internal.h"
 
@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <string.h>
 
-static struct st_str nobody = {"", 0};
+static struct st_str no_agent = {"", 0};
 
 /* --- comparing -------------------------------------------------------------------------------- */
 
@@ -31,7 +31,7 @@ static enum st_code chain_of(struct st_ledger *s, uint64_t position, struct st_c
         code = st_chain_at(s, position < last->position ? position : last->position, at);
     st_ledger_end(s);
     if (code != ST_OK && s->fault.code == ST_OK)
-        st_fail(&s->fault, code, "the ordered log cannot be read (%s)", st_code_name(code));
+        st_fail(&s->fault, code, "the ledger cannot be read (%s)", st_code_name(code));
     return code;
 }
 
@@ -76,7 +76,7 @@ static enum st_code follow_entry(void *arg, uint64_t position, const struct st_e
     return code == ST_OK ? ST_OK : st_ledger_fail(f->s, code);
 }
 
-/* Held: nobody else writes here. */
+/* The caller holds the engine's lock. */
 static enum st_code follow(struct st_ledger *s, struct st_ledger *other, uint64_t *count)
 {
     struct st_ledger_head here;
@@ -98,24 +98,24 @@ static enum st_code follow(struct st_ledger *s, struct st_ledger *other, uint64_
     return code;
 }
 
-/* This place decides, and the other's log goes on from here: it was taken over by force from a copy
- * that knew everything, or this directory was put back to an earlier moment. */
+/* This place decides, but the other ledger continues this one. Either a copy that had all entries
+ * took over by force, or this directory was restored from a backup. */
 static enum st_code stand_down(struct st_ledger *s)
 {
     enum st_code code = s->order->engine->give_up(s->order);
     if (code != ST_OK)
         return st_ledger_fail(s, code);
-    return st_fail(&s->fault, ST_DENIED,
-                   "the log of the other copy goes on where this one ends: it was moved there by "
-                   "force, or this one was put back to an earlier moment. This copy does not "
-                   "decide any more");
+    return st_fail(
+        &s->fault, ST_DENIED,
+        "the ledger of the other copy continues this one: the role was moved there by force, or "
+        "this copy was put back to an earlier moment. This copy does not decide any more");
 }
 
 static enum st_code forked(struct st_ledger *s)
 {
     return st_fail(&s->fault, ST_CONFLICT,
-                   "the ordered logs here and there have grown apart after a forced move; nothing "
-                   "of it was taken in");
+                   "the ledgers of the two copies have grown apart after a forced move; no entry "
+                   "was received");
 }
 
 enum st_code st_ledger_follow(struct st_ledger *s, struct st_ledger *other, uint64_t *count)
@@ -182,14 +182,14 @@ enum st_code st_ledger_hold_to(struct st_ledger *s, uint64_t generation, uint64_
 static enum st_code decide_command(struct st_ledger *s, struct st_command *c, const char *what)
 {
     struct st_ledger_result result = {0};
-    enum st_code code = st_ledger_order(s, nobody, 0, c, 1, &result);
+    enum st_code code = st_ledger_order(s, no_agent, 0, c, 1, &result);
     if (code == ST_OK && result.verdict != ST_VERDICT_DONE)
         code = st_fail(&s->fault, ST_CONFLICT, "the %s was refused (%s)", what,
                        st_verdict_name(result.verdict));
     return code;
 }
 
-/* Held. */
+/* The caller holds the engine's lock. */
 static enum st_code seal(struct st_ledger *s, struct st_command *c)
 {
     struct st_order *o = s->order;
@@ -231,16 +231,17 @@ enum st_code st_ledger_seal(struct st_ledger *s, const char *successor, const ch
 static enum st_code not_for_here(struct st_ledger *s, const struct st_ledger_head *head)
 {
     if (head->sealed) {
-        st_fail(&s->fault, ST_CONFLICT, "the log was sealed for %s; this is %s", head->successor,
+        st_fail(&s->fault, ST_CONFLICT, "the ledger was sealed for %s; this is %s", head->successor,
                 head->place);
         return st_hint(&s->fault, "nothing was changed; accept it there");
     }
-    st_fail(&s->fault, ST_CONFLICT, "the log that is known here is not sealed");
-    return st_hint(&s->fault,
-                   "nothing was changed; first `strata coordinator move --to %s` at the "
-                   "copy that decides, then take its log in (`strata merge-state`, or `strata sync "
-                   "REMOTE --ledger` on both copies)",
-                   head->place);
+    st_fail(&s->fault, ST_CONFLICT, "the ledger of this copy is not sealed");
+    return st_hint(
+        &s->fault,
+        "nothing was changed; first `strata coordinator move --to %s` at the "
+        "copy that decides, then receive its ledger (`strata merge-state`, or `strata sync "
+        "REMOTE --ledger` on both copies)",
+        head->place);
 }
 
 /* Starts the next generation here and takes the role. The caller holds the engine's lock. */

@@ -1,12 +1,12 @@
 /*
- * hash_chain.c - positions and the head. The head after an entry is the XXH3-128 of the head before it
- * and of all that the entry says: agent, incarnation, commands. It shows accidents and forks; it
- * does not withstand somebody who crafts entries to collide.
+ * hash_chain.c - positions and the head. The head after an entry is the XXH3-128 of the head before
+ * it and of all that the entry says: agent, incarnation, commands. It shows accidents and forks; it
+ * does not withstand an attacker who crafts entries to collide.
  *
  *   'N'            position head(16)
  *   'N' position   place head(16) seals(1): where the entry of this position lies, the head before
- *                  it, whether it seals the log. For every ST_CHAIN_STEP-th entry from the first
- * on, for seals, and for what goes on behind one.
+ *                  it, whether it seals the log. Written for every ST_CHAIN_STEP-th entry from the
+ *                  first, for seals, and for the entry that continues after a seal.
  */
 #include "ledger/ledger_internal.h"
 
@@ -131,7 +131,7 @@ struct walk {
     struct st_ledger *s;
     struct st_chain at; /* the entry visited last */
     uint64_t after, end;
-    bool sealed; /* it sealed the log */
+    bool sealed; /* that entry sealed the ledger */
     enum st_code (*visit)(void *arg, uint64_t position, const struct st_entry *e);
     void *arg;
 };
@@ -157,7 +157,7 @@ static enum st_code walk_entry(void *arg, const struct st_entry *e)
     return w->sealed && code == ST_OK ? ST_SCAN_STOP : code;
 }
 
-/* From the last row at or before position `after` + 1 on. */
+/* Starts at the last row at or before position `after` + 1. */
 static enum st_code walk(struct walk *w)
 {
     struct st_order *o = w->s->order;
@@ -174,7 +174,7 @@ static enum st_code walk(struct walk *w)
         w->sealed = false;
         code = o->engine->each(o, step.place, walk_entry, w);
         if (code == ST_OK && !w->sealed && w->at.position < w->end)
-            return st_fail(&w->s->fault, ST_DAMAGED, "the ordered log ends at entry %llu of %llu",
+            return st_fail(&w->s->fault, ST_DAMAGED, "the ledger ends at entry %llu of %llu",
                            (unsigned long long)w->at.position, (unsigned long long)w->end);
         first = w->at.position + 1; /* behind a seal */
     }

@@ -19,8 +19,8 @@ enum st_code st_ledger_fail(struct st_ledger *s, enum st_code code)
 struct applying {
     const struct st_entry *entry;
     struct st_chain chain; /* before the entry */
-    bool sealed;           /* before it */
-    bool seals, goes_on;   /* what it did */
+    bool sealed;           /* before the entry */
+    bool seals, goes_on;   /* what the entry did */
 };
 
 static void complete(const struct applying *a, struct st_command *c)
@@ -74,7 +74,7 @@ static enum st_code apply_entry(void *ctx, const struct st_entry *e,
     }
 #ifndef ST_DEFECT_BEHIND_SEAL
     if (a.sealed && !a.goes_on)
-        return ST_OK; /* behind the end */
+        return ST_OK; /* an entry after the seal is not part of the ledger */
 #endif
     return st_chain_add(s, &a.chain, e,
                         a.seals     ? ST_CHAIN_SEALS
@@ -133,7 +133,7 @@ const struct st_fault *st_ledger_fault(const struct st_ledger *s)
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-/* Nothing that was computed from an entry leaves before it is durable. */
+/* No result may leave the process before its entry is durable. */
 static enum st_code durable(struct st_ledger *s, struct st_mark mark)
 {
 #ifdef ST_DEFECT_ANSWER_EARLY
@@ -152,7 +152,7 @@ enum st_code st_ledger_begin(struct st_ledger *s)
     if (code != ST_OK)
         return st_ledger_fail(s, code);
     s->rules.kv = o->kv;
-    /* What is read may be of entries that nobody has flushed yet. */
+    /* The rows may reflect entries that are not flushed yet. */
     code = durable(s, at);
     if (code == ST_OK)
         return ST_OK;
@@ -160,7 +160,7 @@ enum st_code st_ledger_begin(struct st_ledger *s)
     if (code != ST_OUTCOME_UNKNOWN)
         return st_ledger_fail(s, code);
     st_fail(&s->fault, ST_TIMEOUT, "cannot read the ledger: its last entries are not on disk yet");
-    return st_hint(&s->fault, "try again; if it stays so, check the disk");
+    return st_hint(&s->fault, "try again; if this continues, check the disk");
 }
 
 enum st_code st_ledger_peek(struct st_ledger *s)
@@ -224,10 +224,11 @@ enum st_code st_ledger_elsewhere(struct st_ledger *s)
     if (code != ST_OK)
         return code;
     if (head.sealed) {
-        st_fail(&s->fault, ST_UNAVAILABLE,
-                "this copy of the workspace does not decide: its log was sealed at entry %" PRIu64
-                " and goes on in %s",
-                head.position, head.successor);
+        st_fail(
+            &s->fault, ST_UNAVAILABLE,
+            "this copy of the workspace does not decide: its ledger was sealed at entry %" PRIu64
+            " and goes on in %s",
+            head.position, head.successor);
         return st_hint(&s->fault,
                        "nothing was recorded; work there, or have a person take over there with "
                        "`strata coordinator move --accept` if that was not done yet");
@@ -237,8 +238,8 @@ enum st_code st_ledger_elsewhere(struct st_ledger *s)
     st_fail(&s->fault, ST_UNAVAILABLE,
             "this copy of the workspace does not decide: since generation %" PRIu64 " %s does",
             head.generation, head.successor);
-    return st_hint(&s->fault, "nothing was recorded; work there; if it is gone for good, a person "
-                              "says so with `strata coordinator move --force`");
+    return st_hint(&s->fault, "nothing was recorded; work there; if that copy is lost for ever, a "
+                              "person can run `strata coordinator move --force` here");
 }
 
 uint64_t st_ledger_workspace(const struct st_ledger *s)
@@ -264,7 +265,7 @@ enum st_code st_ledger_decides(struct st_ledger *s)
 static enum st_code encode(struct st_ledger *s, struct st_command *commands, size_t count,
                            struct st_str raw[ST_ENTRY_COMMANDS_MAX])
 {
-    /* Where the command enters the log: what decides about validity is this. */
+    /* Stamp the time where the command enters the ledger: this time decides validity. */
     uint64_t now = s->order->engine->wall_ms(s->order);
     for (size_t i = 0; i < count; i++) {
         commands[i].time_ms = now;
@@ -300,7 +301,7 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_str agent, uint64_t 
         code = durable(s, mark);
     if (code == ST_OK)
         return ST_OK;
-    /* The entry is in the log, whatever failed after that. */
+    /* The entry is in the ledger, whatever failed afterwards. */
     st_fail(&s->fault, ST_OUTCOME_UNKNOWN, "%s", o->fault.message);
     return st_hint(&s->fault,
                    "it may have taken effect: look at `strata log --ops` before you repeat it");
@@ -314,7 +315,7 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
     struct st_ledger_result verdicts[ST_ENTRY_COMMANDS_MAX];
     size_t due = 0;
     ST_ASSERT(count > 0 && count <= ST_ENTRY_COMMANDS_MAX);
-    /* Every time: the role may have come, or gone, since the log was opened. */
+    /* Check every time: the role may have moved since the ledger was opened. */
     enum st_code code = st_ledger_decides(s);
     if (code != ST_OK)
         return code;
@@ -331,7 +332,7 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
     return ST_OK;
 }
 
-/* --- the log ---------------------------------------------------------------------------------- */
+/* --- verifying and listing -------------------------------------------------------------------- */
 
 enum st_code st_ledger_verify(struct st_ledger *s, struct st_ledger_head *out)
 {
@@ -346,7 +347,7 @@ enum st_code st_ledger_verify(struct st_ledger *s, struct st_ledger_head *out)
         code = st_ledger_begin(s);
     if (code != ST_OK)
         return code;
-    /* The log may have grown meanwhile. */
+    /* The ledger may have grown meanwhile. */
     char head[ST_HEAD_SIZE] = "";
     code = st_chain_at(s, rows.position, &at);
     if (code == ST_OK)
@@ -355,14 +356,14 @@ enum st_code st_ledger_verify(struct st_ledger *s, struct st_ledger_head *out)
     if (code == ST_OK && strcmp(head, rows.head) == 0)
         return ST_OK;
     return st_fail(&s->fault, ST_DAMAGED,
-                   "the rows say %s at entry %" PRIu64
-                   ", the log does not: they are of another log",
+                   "the index has the head %s at entry %" PRIu64
+                   ", but the ledger does not: the index belongs to another ledger",
                    rows.head, rows.position);
 }
 
 struct events {
     struct st_ledger *s;
-    uint64_t last; /* position; the visit ends behind it */
+    uint64_t last; /* the last position to visit */
     enum st_code (*visit)(void *arg, const struct st_ledger_event *e);
     void *arg;
 };
@@ -401,6 +402,6 @@ enum st_code st_ledger_events(struct st_ledger *s, uint64_t after, uint64_t limi
     code = st_chain_each(s, after, visit_entry, &v);
     st_ledger_end(s);
     if (code != ST_OK && s->fault.code == ST_OK)
-        st_fail(&s->fault, code, "the ordered log cannot be read (%s)", st_code_name(code));
+        st_fail(&s->fault, code, "the ledger cannot be read (%s)", st_code_name(code));
     return code;
 }

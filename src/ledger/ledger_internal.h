@@ -1,14 +1,9 @@
 /*
- * ledger_internal.h - shared by the files of the strong layer, whatever the engine:
- *   ledger.c  opening, submitting, applying, reading
- *   hash_chain.c   positions and the head; reading the log
- *   handover.c    comparing logs, following, sealing, going on
- *   deadlines.c     deadlines: their rows, and what has expired
- *   run_files.c     executors
+ * ledger_internal.h - shared by the files of the ledger, whatever the engine.
  *
- * Rows beside those of the ledger (core/ledger/rules.h), in the order of the log:
+ * Rows beside those of the rules (core/ledger/rules.h), in the order of the log:
  *   'N' ..                         positions and heads (hash_chain.c)
- *   'D' clock ns kind token name   a deadline that counts; empty value
+ *   'X' clock ns kind token name   a deadline that counts; empty value (deadlines.c)
  */
 #ifndef ST_LEDGER_INTERNAL_H
 #define ST_LEDGER_INTERNAL_H
@@ -18,14 +13,14 @@
 #include "ledger/ledger.h"
 #include "store/log/log.h"
 
-/* Entries between two rows that say where one lies: as many are read in vain at the worst. */
+/* Entries between two 'N' rows. Finding an entry reads at most this many others. */
 #define ST_CHAIN_STEP 256u
 
 struct st_ledger {
     struct st_order *order; /* taken */
     const struct st_env *env;
     char run_dir[ST_PATH_SIZE]; /* "": none */
-    bool swept;                 /* run_files.c: this handle has looked for what others left */
+    bool swept;                 /* this handle has looked for abandoned run files */
     struct st_rules rules;
     struct st_command_scratch scratch, event_scratch;
     struct st_buf raw[ST_ENTRY_COMMANDS_MAX];
@@ -36,15 +31,15 @@ struct st_ledger {
 
 /* Takes over the engine's fault. */
 enum st_code st_ledger_fail(struct st_ledger *s, enum st_code code);
-/* Encodes, orders, waits: without asking who decides, without expiries. */
+/* Encodes and orders the commands, and waits. Does not check the role, and adds no expiries. */
 enum st_code st_ledger_order(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
                              struct st_command *commands, size_t count,
                              struct st_ledger_result *results);
-/* ST_UNAVAILABLE, and the fault says who decides, if the log here names another place; else ST_OK.
- */
+/* If the ledger names another place, returns ST_UNAVAILABLE with a fault that names it. Else
+ * ST_OK. */
 enum st_code st_ledger_elsewhere(struct st_ledger *s);
 
-/* --- hash_chain.c ---------------------------------------------------------------------------------- */
+/* --- hash_chain.c ----------------------------------------------------------------------------- */
 
 struct st_chain {
     uint64_t position;
@@ -58,16 +53,16 @@ enum st_code st_chain_add(struct st_ledger *s, struct st_chain *c, const struct 
                           enum st_chain_mark mark);
 /* The head at a position that is here. Between begin and end. */
 enum st_code st_chain_at(struct st_ledger *s, uint64_t position, struct st_chain *out);
-/* Visits the entries of the log after a position, without those behind a seal. Between begin and
- * end. */
+/* Visits the entries after a position, except for late entries after a seal. Call it between begin
+ * and end. */
 enum st_code st_chain_each(struct st_ledger *s, uint64_t after,
                            enum st_code (*visit)(void *arg, uint64_t position,
                                                  const struct st_entry *e),
                            void *arg);
 
-/* --- deadlines.c ------------------------------------------------------------------------------------ */
+/* --- deadlines.c ------------------------------------------------------------------------------ */
 
-/* The deadlines of what a command is about, before it was applied. */
+/* The subject of a command, with its deadlines before the command is applied. */
 struct st_due_subject {
     char kind; /* 0: none */
     struct st_str name;
@@ -77,7 +72,7 @@ struct st_due_subject {
 };
 enum st_code st_due_before(struct st_ledger *s, const struct st_command *c,
                            struct st_due_subject *out);
-/* Brings the rows up to date after it was applied. */
+/* Updates the rows after the command was applied. */
 enum st_code st_due_after(struct st_ledger *s, const struct st_command *c,
                           const struct st_ledger_result *result, struct st_due_subject *subject);
 /* What has expired by this place's clock, as commands (at most `max`). Their strings are lent until

@@ -1,8 +1,8 @@
 /*
  * run_files.c - executors: a file for each, locked for as long as anything of it runs.
  *
- * A file is removed under its lock only, and whoever locked one looks whether it still has its name. So
- * nobody counts on a lock that the others do not find.
+ * A process removes a file only under its lock. After locking a file, a process checks that the
+ * file still has its name. So no process relies on a lock that others cannot find.
  *
  * A process that makes a new file removes some of those that killed processes left.
  */
@@ -16,7 +16,8 @@
 
 #define NAME_SIZE 16
 
-/* A new file that somebody removed before it was locked: so often in a row is no chance. */
+/* Another process may remove a new file before it is locked. That does not happen this often in a
+ * row by chance. */
 #define NEW_TRIES 8
 
 static bool run_path(struct st_ledger *s, uint64_t run, char out[ST_PATH_SIZE])
@@ -25,7 +26,8 @@ static bool run_path(struct st_ledger *s, uint64_t run, char out[ST_PATH_SIZE])
            snprintf(out, ST_PATH_SIZE, "%s/%016" PRIx64, s->run_dir, run) < ST_PATH_SIZE;
 }
 
-/* A descriptor. -EWOULDBLOCK: somebody holds it; -ENOENT: it is not there, or not any more. */
+/* Returns a locked descriptor. -EWOULDBLOCK: another process holds the file. -ENOENT: the file is
+ * gone. */
 static int run_lock(struct st_ledger *s, const char *path, int flags)
 {
     const struct st_env *env = s->env;
@@ -44,11 +46,11 @@ static int run_lock(struct st_ledger *s, const char *path, int flags)
     return r < 0 ? r : -ENOENT;
 }
 
-/* --- what was left ---------------------------------------------------------------------------- */
+/* --- abandoned files -------------------------------------------------------------------------- */
 
 struct sweep {
     struct st_ledger *s;
-    char last; /* digit of the names that are looked at */
+    char last; /* the last digit of the names to check */
 };
 
 static int sweep_one(void *arg, const char *name)
@@ -59,7 +61,7 @@ static int sweep_one(void *arg, const char *name)
     return 0;
 }
 
-/* Those whose number ends as that of the new file: one in sixteen, others each time. */
+/* Checks the files whose number ends like that of the new file: a random sixteenth of them. */
 static void sweep(struct st_ledger *s, uint64_t run)
 {
     struct sweep w = {s, "0123456789abcdef"[run % 16]};
@@ -103,7 +105,7 @@ bool st_ledger_run_alive(struct st_ledger *s, uint64_t run)
     int fd = run_path(s, run, path) ? run_lock(s, path, ST_OPEN_READ) : -ENOENT;
     if (fd >= 0)
         s->env->close(s->env->ctx, fd);
-    return fd < 0 && fd != -ENOENT; /* where it cannot be told, too */
+    return fd < 0 && fd != -ENOENT; /* in doubt, the run counts as alive */
 }
 
 void st_ledger_run_clear(struct st_ledger *s, uint64_t run)

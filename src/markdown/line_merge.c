@@ -102,7 +102,7 @@ struct line_gap {
     size_t *match; /* of all lines */
 };
 
-/* Myers' greedy search. Without *found it would take too many edits, and nothing is matched. */
+/* Myers' greedy search. If it needs too many edits, it matches nothing and clears *found. */
 static enum st_code search(const struct line_gap *g, bool *found)
 {
     const struct text_line *a = g->a + g->a_from, *b = g->b + g->b_from;
@@ -129,7 +129,7 @@ static enum st_code search(const struct line_gap *g, bool *found)
 /* A line that each side of a gap has once. */
 struct anchor {
     size_t a, b;
-    size_t before; /* the anchor before it in the longest row so far */
+    size_t before; /* the previous anchor in the longest chain so far */
 };
 
 struct line_place {
@@ -150,7 +150,7 @@ static int compare_anchors(const void *x, const void *y)
     return p->a < q->a ? -1 : p->a > q->a;
 }
 
-/* Their number; in the order of a. SIZE_MAX: out of memory. */
+/* Lists the anchors in the order of a. Returns their number, or SIZE_MAX when out of memory. */
 static size_t find_anchors(const struct line_gap *g, struct anchor *out)
 {
     size_t na = g->a_to - g->a_from, n = na + g->b_to - g->b_from, count = 0;
@@ -174,8 +174,8 @@ static size_t find_anchors(const struct line_gap *g, struct anchor *out)
     return count;
 }
 
-/* Matches the longest row of anchors that are in the same order on both sides: patience sorting.
- * tops[k]: the anchor with the least b that ends a row of k + 1. *matched: how many. */
+/* Matches the longest chain of anchors that are in the same order on both sides: patience sorting.
+ * tops[k]: the anchor with the least b that ends a chain of k + 1. *matched: how many. */
 static bool match_anchors(const struct line_gap *g, struct anchor *list, size_t count,
                           size_t *matched)
 {
@@ -204,7 +204,7 @@ static bool match_anchors(const struct line_gap *g, struct anchor *list, size_t 
 
 static enum st_code close_gap(struct line_gap g);
 
-/* Too many edits to find the fewest: by the lines that both have once, then between those. */
+/* For a gap with too many edits for search(): matches the anchors, then the lines between them. */
 static enum st_code divide(const struct line_gap *g)
 {
     struct anchor *list = malloc((g->a_to - g->a_from) * sizeof *list);
@@ -280,7 +280,7 @@ static bool same_span(struct span x, struct span y)
 static void emit(struct st_buf *out, struct span s)
 {
     for (size_t i = s.from; i < s.to; i++) {
-        /* Behind a last line that had no end. */
+        /* The previous line may lack its \n. */
         if (out->n > 0 && out->p[out->n - 1] != '\n')
             st_buf_add_char(out, '\n');
         st_buf_add_str(out, s.of->list[i].text);

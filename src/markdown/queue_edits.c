@@ -124,7 +124,7 @@ static enum st_code keyed(struct st_queue_applier *a, struct st_str key,
     return kv->scan(kv->ctx, st_buf_str(&a->now.key), (struct st_str){"", 0}, visit_keyed, &k);
 }
 
-/* A name in `depends` as a number, if it is a key. */
+/* If a name in `depends` is a key, replaces it by the number of its task. */
 static enum st_code as_number(struct st_queue_applier *a, struct st_str *name,
                               char out[ST_NUMBERED_SIZE + 1])
 {
@@ -150,7 +150,7 @@ static enum st_code has_name(struct st_queue_applier *a, struct st_str list, str
     return code;
 }
 
-/* Takes away what was shown, not what was added anew since. */
+/* Removes a dependency that the line showed. */
 static enum st_code remove_link(struct st_queue_applier *a, const struct st_edit *e,
                                 struct st_str entity, struct st_str target)
 {
@@ -188,7 +188,7 @@ static enum st_code write_depends(struct st_queue_applier *a, const struct st_ed
     return code;
 }
 
-/* Where a task without a channel mark is. */
+/* The channel of a task whose line has no channel mark. */
 static struct st_str usual_channel(const struct st_queue_applier *a)
 {
     return st_str_of(a->src->subject);
@@ -222,11 +222,9 @@ static enum st_code write_fields(struct st_queue_applier *a, const struct st_edi
     return code == ST_OK ? write_depends(a, e, entity, before->depends, after->depends) : code;
 }
 
-/*
- * Between words that do not end a task an edit is one of an attribute, as any other. What ends it or
- * opens it again is a wish, unless the task is not any more as its author was shown it, or this was
- * carried out before.
- */
+/* A change between unfinished states is a plain write of the attribute. A change that ends or
+ * reopens a task becomes a wish. There is no wish if the task has changed since its author saw it,
+ * or if the edit was applied before. */
 static enum st_code write_state(struct st_queue_applier *a, const struct st_edit *e,
                                 struct st_str entity, const struct st_task_line *before,
                                 const struct st_task_line *after)
@@ -289,7 +287,7 @@ enum st_code st_queue_apply_removed(struct st_queue_applier *a, const struct st_
 
 /* --- new lines -------------------------------------------------------------------------------- */
 
-/* A task that a new line means by its key: it is on the list again. */
+/* A new line has the key of an existing task: puts that task back on the list. */
 static enum st_code apply_again(struct st_queue_applier *a, const struct st_task_line *after,
                                 struct st_str entity)
 {
@@ -302,7 +300,7 @@ static enum st_code apply_again(struct st_queue_applier *a, const struct st_task
         return code == ST_NOT_FOUND ? ST_OK : code;
     struct st_task_line before = a->now.line;
     if (!a->edits->base_known)
-        return ST_OK; /* then nothing is changed */
+        return ST_OK; /* without the rendering, existing tasks stay unchanged */
     bool gone = before.box == ST_BOX_CANCELLED;
     if (!gone && !(a->now.unlisted && st_task_finished(a->now.summary.state))) {
         a->out->unknown += !st_str_equal(before.title, after->title);
@@ -326,8 +324,8 @@ static enum st_code apply_again(struct st_queue_applier *a, const struct st_task
     return code;
 }
 
-/* Whether the task was made of this very line, and is on the list: a process died before it wrote
- * the file, or somebody has saved an old text once more. */
+/* Whether the task that was made from this line is still on the list. That happens if a process
+ * died before it wrote the file, or if an editor saved an old text again. */
 static enum st_code is_there(struct st_queue_applier *a, const char *number, bool *is)
 {
     char name[ST_NUMBERED_SIZE + 1];
@@ -338,10 +336,10 @@ static enum st_code is_there(struct st_queue_applier *a, const char *number, boo
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
-#define SAME_LINE_MAX 1000 /* times that one line was added, and its task left the list again */
+#define SAME_LINE_MAX 1000 /* how often one line may be added after its task left the list */
 
-/* The key of a new line: of its text, the rendering that it was added to, and how often it was
- * added. *there: its task is there already. */
+/* Makes the key of a new line from its text, the rendering that it was added to, and how often it
+ * was added. Sets *there if its task already exists. */
 static enum st_code line_key(struct st_queue_applier *a, struct st_str line, char key[32],
                              bool *there)
 {
@@ -366,7 +364,7 @@ static enum st_code line_key(struct st_queue_applier *a, struct st_str line, cha
 #endif
             if (*there)
                 return code;
-            *there = true; /* the next one */
+            *there = true; /* try the next key */
         }
     }
     return code;
@@ -398,7 +396,7 @@ enum st_code st_queue_apply_added(struct st_queue_applier *a, struct st_str line
             return code;
         t->key = st_str_of(key);
         if (there)
-            w.entity = st_str_of(key); /* for what other lines call it */
+            w.entity = st_str_of(key); /* other lines may refer to its seq */
     }
     if (t->channel.n == 0)
         t->channel = usual_channel(a);

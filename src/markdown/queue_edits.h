@@ -1,13 +1,13 @@
 /*
- * queue_edits.h - what an edit of the queue makes of tasks: operations and wishes. Of the view
- * (view_queue.c), which says which line an edit means.
+ * queue_edits.h - turns edits of the queue into operations and wishes. view_queue.c decides which
+ * line an edit refers to.
  */
 #ifndef ST_QUEUE_EDITS_H
 #define ST_QUEUE_EDITS_H
 
 #include "markdown/queue_rows.h"
 
-/* A line that is missing, under its title or its key. */
+/* A missing line, indexed by its title or its key. */
 struct st_queue_missing {
     uint64_t hash;
     size_t edit;
@@ -22,18 +22,18 @@ struct st_queue_applier {
     struct st_buf before, after;
     struct st_queue_missing *missing; /* sorted */
     size_t missing_count;
-    bool *found; /* of each edit: a line without an id is it */
-    bool loose;  /* the line was written anew: what it leaves out is as it was */
+    bool *found; /* for each edit: a line without an id matched it */
+    bool loose;  /* the line was rewritten: omitted marks keep their values */
     uint64_t *new_lines;
     size_t new_count;
 };
 
-/* A task is as this line says. */
+/* Changes a task to match its edited line. */
 enum st_code st_queue_apply_changed(struct st_queue_applier *a, const struct st_edit *e,
                                     struct st_str line);
-/* Its line is missing. */
+/* Cancels or unlists a task whose line is missing. */
 enum st_code st_queue_apply_removed(struct st_queue_applier *a, const struct st_edit *e);
-/* A line that is no task's so far. */
+/* Handles a line that belongs to no task yet. */
 enum st_code st_queue_apply_added(struct st_queue_applier *a, struct st_str line);
 
 #endif

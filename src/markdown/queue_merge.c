@@ -1,20 +1,19 @@
 /*
- * queue_merge.c - whether what a line of a queue says has been in the state: for merging blocks of
- * which not every rendering is known here (lib/files/view_merge_driver.c).
+ * queue_merge.c - checks whether the content of a queue line was ever in the state. The merge
+ * driver (lib/files/view_merge_driver.c) needs this if a rendering is unknown here.
  *
- * A line says many things of one task. What it says otherwise than the line before has to be what the
- * state says now, or to have been written at some time. Who holds a task is not the log's to say,
- * and left out.
+ * Each field that differs from the earlier line must match the current state, or an earlier write.
+ * The holder of a task is ignored, because the log does not record it.
  */
 #include "markdown/queue_rows.h"
 
 #include <stdio.h>
 
-/* A task's line after and before, and as it would be now. */
+/* A task's line after the edit, before it, and in the current state. */
 struct queue_look {
     const struct st_view_source *src;
     struct st_str entity;
-    const struct st_task_line *after, *before, *now; /* before: NULL: there was none */
+    const struct st_task_line *after, *before, *now; /* `before` may be NULL */
 };
 
 static enum st_code was_written(const struct queue_look *l, const char *attribute,
@@ -28,7 +27,7 @@ static enum st_code was_written(const struct queue_look *l, const char *attribut
     return st_view_was_written(l->src, &f, known);
 }
 
-/* `usual`: what an attribute that is not there means. */
+/* `usual` is the default value of the attribute. */
 static enum st_code field_known(const struct queue_look *l, const char *attribute,
                                 struct st_str after, struct st_str before, struct st_str now,
                                 struct st_str usual, bool *known)
@@ -68,7 +67,7 @@ static bool lists(struct st_str list, struct st_str wanted)
     return false;
 }
 
-/* What was added has to be there, or to have been; what was taken out must not be there. */
+/* An added dependency must exist or have existed. A removed one must not exist. */
 static enum st_code depends_known(const struct queue_look *l, bool *known)
 {
     char target[ST_NUMBERED_SIZE + 1];

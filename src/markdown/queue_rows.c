@@ -7,12 +7,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Lines of tasks that are not finished: some hundred pages; who has more looks with `strata list`. */
+/* Lines of unfinished tasks: some hundred pages. `strata list` shows the rest. */
 #define OPEN_MAX 10000
-/* Finished ones with the highest numbers: what a person looks back through. */
+/* Lines of finished tasks, those with the highest numbers: as many as a person looks through. */
 #define FINISHED_MAX 1000
-/* Numbers that are looked through for them: bounds what a rendering costs in a long-lived workspace.
- */
+/* Numbers that are searched for finished tasks. Bounds the cost of a rendering in an old
+ * workspace. */
 #define FINISHED_NUMBERS 65536
 
 const char st_queue_more_open[] = "_There are more: `strata list`._";
@@ -58,7 +58,7 @@ static void add_depends(struct st_queue_reader *r, const struct st_attribute *a)
     }
 }
 
-/* Attributes that a line can say something of. */
+/* The attributes that a line can change. */
 static const char *const editable[] = {"title",    "state",      "agent",  "channel",
                                        "priority", "not_before", "parent", "depends"};
 
@@ -156,7 +156,7 @@ enum st_code st_queue_task_read(struct st_queue_reader *r, struct st_str entity)
     return r->failed || r->depends.failed ? ST_NO_MEMORY : ST_OK;
 }
 
-/* --- which ------------------------------------------------------------------------------------ */
+/* --- choosing the tasks ----------------------------------------------------------------------- */
 
 struct id {
     uint64_t number;
@@ -167,7 +167,7 @@ struct ids {
     const struct st_view_source *src;
     struct id *list;
     size_t count, cap;
-    size_t page; /* of one scan: at most so many; 0: no limit */
+    size_t page; /* the most ids that one scan adds; 0: no limit */
 };
 
 static enum st_code ids_add(struct ids *x, struct st_task_id id)
@@ -202,7 +202,7 @@ static enum st_code visit_open(void *arg, struct st_str key, struct st_str value
     return code == ST_OK && --x->page == 0 ? ST_SCAN_STOP : code;
 }
 
-/* Of those from `first` on only the ones of the channel stay. */
+/* Drops the tasks of other channels, from index `first` on. */
 static enum st_code keep_fitting(struct ids *x, size_t first)
 {
     struct st_buf key;
@@ -222,7 +222,7 @@ static enum st_code keep_fitting(struct ids *x, size_t first)
     return code;
 }
 
-/* What is not finished, by number; *more: there is more than OPEN_MAX. */
+/* Lists the unfinished tasks by number. Sets *more if there are more than OPEN_MAX. */
 static enum st_code find_open(struct ids *x, bool *more)
 {
     const struct st_kv *kv = x->src->kv;
@@ -301,7 +301,8 @@ static enum st_code visit_finished(void *arg, struct st_str key, struct st_str v
     return shown ? ids_add(x, id) : ST_OK;
 }
 
-/* The last ones that are done or failed: looked for in ever more numbers before the highest. */
+/* Lists the last tasks that are done or failed. Searches a growing range below the highest
+ * number. */
 static enum st_code find_finished(struct ids *x, bool *more)
 {
     const struct st_kv *kv = x->src->kv;

@@ -53,7 +53,7 @@ static struct st_str *field(struct st_task_line *t, enum mark mark)
     }
 }
 
-/* The mark that begins at s: which it is, and what it says. MARKS: none does. */
+/* Returns the mark at the start of s, with its value and size. Returns MARKS if there is none. */
 static enum mark mark_at(struct st_str s, struct st_str *value, size_t *size)
 {
     const char *colon = s.n > 1 && s.p[0] == '[' ? memchr(s.p, ':', s.n < 16 ? s.n : 16) : NULL;
@@ -75,7 +75,7 @@ static enum mark mark_at(struct st_str s, struct st_str *value, size_t *size)
 
 /* --- characters ------------------------------------------------------------------------------- */
 
-/* "&#10;": the characters that are written so. */
+/* Parses a reference such as "&#10;". Accepts only the characters in `written`. */
 static bool reference(struct st_str s, char *c, size_t *size)
 {
     static const unsigned char written[] = {9, 10, 13, 32, 38, 44, 60, 91, 93};
@@ -191,7 +191,7 @@ static bool take_priority(struct st_str value, int *out)
     return true;
 }
 
-/* Where a mark was, one space is left. */
+/* Leaves one space where a mark was. */
 static void close_gap(struct st_buf *title, struct st_str rest, size_t *i)
 {
     while (title->n > 0 && (title->p[title->n - 1] == ' ' || title->p[title->n - 1] == '\t'))
@@ -202,7 +202,7 @@ static void close_gap(struct st_buf *title, struct st_str rest, size_t *i)
         st_buf_add_char(title, ' ');
 }
 
-/* Appends what is no mark. */
+/* Stores the marks in *out, and appends the other text to the title. */
 static bool take_marks(struct st_str rest, struct st_buf *title, struct st_task_line *out)
 {
     struct st_str value;
@@ -228,7 +228,7 @@ bool st_task_title_parse(struct st_str rest, struct st_buf *text, struct st_task
 {
     *out = (struct st_task_line){.box = ST_BOX_OPEN, .priority = -1};
     st_buf_reset(text);
-    /* What is decoded is no longer than what is read: nothing that is lent moves. */
+    /* Decoding never lengthens a text, so with this room the lent strings do not move. */
     if (!st_buf_reserve(text, 2 * rest.n + 1) || !take_marks(st_line_trim(rest), text, out))
         return false;
     out->title = add_decoded(text, st_line_trim(st_buf_str(text)));

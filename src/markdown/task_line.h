@@ -3,18 +3,18 @@
  *
  *   - [ ] [seq:142] [depends:141,138] [agent:code-intel] build frontend
  *
- * The box: ' ' open, x done, ~ somebody is at it (or it is held), ! failed, - cancelled. A mark is
+ * The box: ' ' open, x done, ~ in progress or held, ! failed, - cancelled. A mark is
  * `[name:value]`; it may stand anywhere in the line, each name once:
  *
- *   seq         the task's number: its id        key         what else it is known by
- *   depends     numbers or keys, with commas     agent       who it is for
+ *   seq         the task's number: its id        key         another name for the task
+ *   depends     numbers or keys, with commas     agent       the assignee
  *   priority    0 to 4, or P0 to P4              channel     its queue
  *   parent      a number or key                  not_before  RFC 3339, UTC
- *   state       the word that holds it           claimed     who has it: shown, not to be edited
+ *   state       the word that holds it           claimed     the holder; read-only
  *
- * What is no mark is the title. In titles and values &#10; and the like stand for what cannot be
- * written as it is: control characters, a space at an end, what would be read as a mark, a comment.
- * Pure.
+ * The rest of the line is the title. In titles and values &#10; and the like stand for what cannot
+ * be written as it is: control characters, a space at an end, what would be read as a mark, a
+ * comment. Pure.
  */
 #ifndef ST_TASK_LINE_H
 #define ST_TASK_LINE_H
@@ -40,10 +40,8 @@ struct st_task_line {
 
 /* Whether the line is a box behind a bullet (-, * or +); *rest is what follows it. */
 bool st_task_line_box(struct st_str line, char *box, struct st_str *rest);
-/*
- * False: no such line, or one whose marks are not well-formed. What is decoded is lent by text,
- * which is reset. Only the form is checked, not what the values say: names of agents and the like.
- */
+/* False if the line is not a task, or if its marks are malformed. Resets `text`, which lends the
+ * decoded strings. Checks only the form, not values such as the names of agents. */
 bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out);
 /* The same for a title that has no box in front of it. */
 bool st_task_title_parse(struct st_str rest, struct st_buf *text, struct st_task_line *out);

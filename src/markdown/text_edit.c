@@ -8,12 +8,12 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-/* A text, and an earlier or later one beside it. */
+/* One of two texts that are compared. */
 struct edit_side {
     struct st_str *lines;
     size_t count;
-    size_t *other;  /* which line of the other one it is; ST_NO_LINE */
-    size_t *within; /* how many lines of its code block stand in front of it */
+    size_t *other;  /* for each line: its match in the other text, or ST_NO_LINE */
+    size_t *within; /* for each line: its index in its code block */
 };
 
 static bool split(struct st_str text, struct edit_side *out)
@@ -45,11 +45,11 @@ static void release(struct edit_side *s)
     free(s->within);
 }
 
-/* --- where a block begins ----------------------------------------------------------------------- */
+/* --- where a block begins --------------------------------------------------------------------- */
 
-/* A block that one side has more can often as well be said to begin some lines further up or down: where its last
- * line is the one in front of it. It begins at a heading, or else at an empty line, or else as far down as it can;
- * within a code block only if it must. */
+/* If an added block ends with the same line that precedes it, the block can slide up or down. The
+ * best start is a heading, then an empty line, then the lowest position. A start within a code
+ * block is the worst. */
 static int start_score(const struct edit_side *s, size_t i)
 {
     if (s->within[i] > 0)
@@ -64,14 +64,16 @@ static void swap(struct edit_side *s, size_t i, size_t j)
     s->other[j] = other;
 }
 
-/* Whether nothing was taken out between two lines of s; from 0, and up to the end. */
+/* Whether the matches of lines i and j are adjacent in the other text. i may be SIZE_MAX for the
+ * start, and j may be the end. */
 static bool is_together(const struct edit_side *s, size_t i, size_t j, size_t other_count)
 {
     size_t before = i == SIZE_MAX ? 0 : s->other[i] + 1;
     return before == (j < s->count ? s->other[j] : other_count);
 }
 
-/* Lines `from` to `to` are new in s, and nothing was taken out there. Returns where they end then. */
+/* Slides the added lines `from` to `to`, which replace nothing, to their best start. Returns their
+ * new end. */
 static size_t slide_block(struct edit_side *s, size_t from, size_t to, size_t other_count)
 {
     while (from > 0 && st_str_equal(s->lines[from - 1], s->lines[to - 1]) &&
@@ -111,7 +113,8 @@ static void slide(struct edit_side *s, struct edit_side *other)
             other->other[s->other[i]] = i;
 }
 
-/* One line for each piece. An empty one is named after what follows: else two of them would outweigh a heading. */
+/* Appends one line for each piece. An empty line is named after the next line; otherwise two empty
+ * lines would outweigh a heading. */
 static void add_keys(struct st_str text, struct st_buf *out)
 {
     struct st_str line;
@@ -141,7 +144,8 @@ static enum st_code match_pieces(struct st_str before, struct st_str after, size
     return code;
 }
 
-/* No code block gets lines of another. One that was changed is new as a whole. */
+/* Compares code blocks as a whole, so that no block gets lines of another. A changed block is
+ * entirely new. */
 static enum st_code compare_pieces(struct st_str before, struct st_str after, struct edit_side *old,
                                    struct edit_side *new)
 {
@@ -176,8 +180,8 @@ static enum st_code compare_pieces(struct st_str before, struct st_str after, st
     return code;
 }
 
-/* Whether a code block of the old text is paired with lines of two blocks, by its fences alone, or with a part of
- * one although the new text has it whole. */
+/* Whether a code block of the old text is paired with lines of two blocks, by its fences alone, or
+ * with a part of one although the new text has it whole. */
 static bool tears_block(const struct edit_side *old, const struct edit_side *new,
                         struct st_str after)
 {
@@ -224,7 +228,7 @@ static enum st_code compare(struct st_str before, struct st_str after, struct ed
     return compare_pieces(before, after, old, new);
 }
 
-/* --- operations --------------------------------------------------------------------------------- */
+/* --- operations ------------------------------------------------------------------------------- */
 
 struct finding {
     const struct st_document *base;
@@ -254,7 +258,8 @@ static bool add(struct finding *f, struct st_op *op)
     return !failed && st_file_ops_add(f->out, (struct st_str){"", 0}, op, NULL, 0);
 }
 
-/* f->cuts, with its mark only if others have taken out lines of it that the author still had. */
+/* Returns f->cuts. Keeps its "~" only if other authors took out lines that this author still
+ * had. */
 static struct st_str cuts_of(const struct finding *f)
 {
     struct st_str whole = st_buf_str(&f->cuts), cuts = whole;
@@ -314,8 +319,9 @@ static enum st_code add_run(struct finding *f, const struct st_str *lines, size_
     return add(f, &op) ? ST_OK : ST_NO_MEMORY;
 }
 
-/* Adds lines in runs; the first of them takes out what f->cuts names. Found ones have names, and each run hangs on
- * the one before. Others all hang at the same place: there, what is added first stands next to the line. */
+/* Adds lines in runs. The first run also takes out f->cuts. Found runs have names, and each hangs
+ * on the one before. Other runs all hang at the same place, where the run that is added first
+ * stands next to the line. */
 static enum st_code add_lines(struct finding *f, const struct st_str *lines, size_t count,
                               struct st_line_place place)
 {
@@ -335,7 +341,7 @@ static enum st_code add_lines(struct finding *f, const struct st_str *lines, siz
     return code;
 }
 
-/* What takes out the old lines `from` to `to` that are not in the new text, with their twins. */
+/* Lists the old lines `from` to `to`, and their twins, in f->cuts. */
 static enum st_code cut_lines(struct finding *f, size_t from, size_t to)
 {
     st_buf_reset(&f->cuts);
@@ -394,8 +400,9 @@ static enum st_code find_changes(struct finding *f, const struct edit_side *old,
     return code;
 }
 
-/* An author who removes the older of two equal lines means the other to stay. If that is a stand-in, its finder may
- * take it out at the same time (lib/files/tracked_commit_lines.c): so it is written anew. */
+/* An author who removes the older of two equal lines means the other to stay. If that is a
+ * stand-in, its finder may take it out at the same time (lib/files/tracked_commit_lines.c): so it
+ * is written anew. */
 static void renew_standins(const struct finding *f, struct edit_side *old, struct edit_side *new)
 {
     for (size_t i = 0; i < old->count; i++) {
@@ -455,9 +462,9 @@ enum st_code st_edit_find_standins(const struct st_document *base, struct st_str
         text);
 }
 
-/* --- what the author had besides ---------------------------------------------------------------- */
+/* --- later lines that the author already had -------------------------------------------------- */
 
-/* Marks the lines of a later run as part of the base. True: it has some now. */
+/* Marks the lines of a later run as part of the base. True if any line was marked. */
 static bool show_run(struct st_run *to, const struct st_run *now, const unsigned char *has,
                      bool whole)
 {
@@ -485,7 +492,8 @@ enum st_code st_edit_complete(struct st_document *base, const struct st_document
     st_document_text(now, &lines);
     enum st_code code =
         lines.failed ? ST_NO_MEMORY : st_lines_match(st_buf_str(&lines), text, &match);
-    /* For each line of each run whether the text has it. The lines of all runs stand in one row. */
+    /* `has` says for each line of each run whether the text has it. The states of all runs form one
+     * array. */
     const unsigned char *all = now->run_count > 0 ? now->runs[0].states : NULL;
     unsigned char *has = calloc(now->line_count + 1, 1);
     if (has == NULL)
@@ -510,9 +518,9 @@ enum st_code st_edit_complete(struct st_document *base, const struct st_document
     return code;
 }
 
-/* --- known lines at another place --------------------------------------------------------------- */
+/* --- known lines at another place ------------------------------------------------------------- */
 
-/* In `other`, of a new line that is no edit. */
+/* The value of `other` for a new line that is not an edit. */
 #define LEFT_OUT (ST_NO_LINE - 1)
 
 /* Marks the first new piece with this text, and the new empty lines in front of it. */
@@ -532,7 +540,8 @@ static void leave_out(struct edit_side *text, struct st_str piece, size_t count)
     }
 }
 
-/* Whether the comparison takes out a piece with this text: then the new text has moved it, and must keep it. */
+/* Whether the comparison takes out a piece with this text: then the new text has moved it, and must
+ * keep it. */
 static bool is_moved(const struct edit_side *old, struct st_str piece)
 {
     for (size_t i = 0; i < old->count; i++) {

@@ -127,7 +127,7 @@ static struct st_edit *edit_add(struct st_edits *e, enum st_edit_kind kind)
     return &e->list[e->count++];
 }
 
-/* Everything of the rendering counts as removed until it is found. */
+/* Each line of the rendering counts as removed until it is found. */
 static enum st_code edits_begin(const struct st_view *view, const struct st_rendering *base,
                                 struct st_edits *e, struct id_table *t)
 {
@@ -165,7 +165,7 @@ static enum st_code add_new(struct st_edits *e, struct st_str line)
     return ST_OK;
 }
 
-/* A line that is no item goes behind the block, where it is text of the author's. */
+/* A line that is not an item moves below the block, as ordinary text. */
 static enum st_code add_below(struct st_edits *e, struct st_str line)
 {
     st_buf_add_str(&e->below, line);
@@ -193,7 +193,7 @@ static enum st_code look_at_id(const struct st_view *view, struct st_edits *e,
     edit->after = line;
     if (edit->kind == ST_EDIT_KEPT || view->classify(line) != ST_LINE_OTHER)
         return ST_OK;
-    /* What cannot be stored is kept as text, and the item as it was. */
+    /* An edit that cannot be stored is kept as text, and the item stays unchanged. */
     edit->kind = ST_EDIT_KEPT;
     edit->after = edit->before;
     return add_below(e, line);

@@ -36,7 +36,8 @@ struct st_view_source {
     const char *subject;   /* "" when the view takes none */
     uint64_t now_ms;
     bool founding; /* plain numbers of tasks are made here */
-    /* Who has claimed a task; NULL: nobody, or it is not known here. Lent. */
+    /* Returns the agent that claimed a task (lent). NULL if the task is free, or if this copy does
+     * not know. */
     const char *(*holder)(void *arg, struct st_str entity);
     void *holder_arg;
 };
@@ -79,42 +80,38 @@ struct st_edit {
 struct st_edits {
     struct st_edit *list;
     size_t count, cap;
-    size_t changes; /* that are not KEPT */
-    struct st_buf
-        below; /* lines that are no items: they go behind the block, where they are text */
+    size_t changes;      /* edits other than ST_EDIT_KEPT */
+    struct st_buf below; /* lines that are not items; they move below the block */
     size_t below_count;
     size_t repeated; /* lines with an id that another line has already */
     size_t unknown;  /* lines with an id that the rendering does not have */
     bool base_known;
-    char
-        base[ST_BLOCK_HASH_SIZE]; /* the rendering's name; "": not known. For the caller to fill. */
+    char base[ST_BLOCK_HASH_SIZE]; /* the rendering's name, or ""; the caller fills it in */
 };
 
 struct st_view;
 
-/* Compares the lines between the markers with the rendering that they were made from; NULL: it is
- * not known, then only new lines count. Texts are borrowed from both. ST_NO_MEMORY. */
+/* Compares the lines between the markers with `base`, the rendering that they came from. If `base`
+ * is NULL, only new lines count. *out borrows texts from both. May give ST_NO_MEMORY. */
 enum st_code st_edits_find(const struct st_view *view, const struct st_rendering *base,
                            struct st_str body, struct st_edits *out);
 void st_edits_release(struct st_edits *e);
 
 /* Operations of one or more records. Strings live in the arena. */
 struct st_file_op {
-    struct st_str agent; /* whose status this is; empty: the one who takes the edit in */
+    struct st_str agent; /* the author; empty: the agent that records the edit */
     struct st_op op;
 };
 
-/*
- * What is not for a record alone to say, but for the commands on tasks: a new one gets a number, an
- * end is for the ledger to accept, a cycle is refused.
- */
+/* A wish is a change that needs a task command, not just a record: a new task needs a number, the
+ * ledger must accept an end, and a dependency must not close a cycle. */
 enum st_wish_kind { ST_WISH_ADD, ST_WISH_DEPEND, ST_WISH_STATE };
 
 struct st_wish {
     enum st_wish_kind kind;
-    struct st_str entity;     /* depend, state; add: not empty when it is there already */
+    struct st_str entity;     /* depend, state: the task; add: set if it already exists */
     struct st_str value;      /* depend: on which number or key; state: a word */
-    struct st_task_line line; /* add; its key names it, its seq is what its author called it */
+    struct st_task_line line; /* add: the key names the task; seq is the author's label */
 };
 
 struct st_file_ops {
@@ -123,7 +120,7 @@ struct st_file_ops {
     size_t count, cap;
     struct st_wish *wishes;
     size_t wish_count, wish_cap;
-    size_t unknown; /* lines, or names in them, of what is not known here: not taken in */
+    size_t unknown; /* lines or names that were ignored because they are unknown here */
 };
 
 void st_file_ops_release(struct st_file_ops *ops);
@@ -131,7 +128,7 @@ void st_file_ops_release(struct st_file_ops *ops);
 bool st_file_ops_add(struct st_file_ops *ops, struct st_str agent, const struct st_op *op,
                      const struct st_dot *dots, size_t dot_count);
 
-/* --- writing facts (view_fact_edits.c) ------------------------------------------------------------- */
+/* --- writing facts (view_fact_edits.c) -------------------------------------------------------- */
 
 /* What a line says of an attribute. Strings are borrowed. */
 struct st_view_fact {
@@ -142,11 +139,12 @@ struct st_view_fact {
 
 bool st_view_has_dot(const struct st_dot *dots, size_t count, struct st_dot dot);
 bool st_view_item_is(const struct st_item *item, const struct st_view_fact *f);
-/* Set, unset, add or remove; all but add supersede `dots`. False: out of memory. */
+/* Adds a set, unset, add or remove. All except for add supersede `dots`. False: out of memory. */
 bool st_view_op_add(struct st_file_ops *ops, enum st_op_kind kind, const struct st_view_fact *f,
                     const struct st_dot *dots, size_t count);
-/* Sets the attribute, or (ST_ITEM_ABSENT) unsets it; supersedes `dots`, which showed `was`. Nothing
- * when it says so already, or did since the rendering: the edit came in before. */
+/* Sets the attribute, or unsets it for ST_ITEM_ABSENT. Supersedes `dots`, which showed `was`. Adds
+ * nothing if the attribute has this value, or had it since the rendering: then the edit was
+ * recorded before. */
 enum st_code st_view_register_write(const struct st_view_source *src, const struct st_view_fact *f,
                                     const struct st_view_fact *was, const struct st_dot *dots,
                                     size_t count, struct st_read_scratch *scratch,
@@ -157,10 +155,10 @@ enum st_code st_view_member_remove(const struct st_view_source *src, const struc
                                    const struct st_edit *e, struct st_read_scratch *scratch,
                                    struct st_file_ops *out);
 
-/* Whether somebody wrote this since the rendering whose line has these dots. */
+/* Whether a record wrote this fact after the rendering whose line has these dots. */
 bool st_view_written_since(const struct st_view_source *src, const struct st_view_fact *f,
                            const struct st_dot *dots, size_t count);
-/* Whether somebody ever wrote this. ST_NO_MEMORY, ... */
+/* Whether a record ever wrote this fact. */
 enum st_code st_view_was_written(const struct st_view_source *src, const struct st_view_fact *f,
                                  bool *was);
 /* Copies the wish with its strings. False: out of memory. */
@@ -170,20 +168,20 @@ bool st_view_wish_add(struct st_file_ops *ops, const struct st_wish *wish);
 
 struct st_view {
     const char *name;
-    const char *file;   /* when none is given; NULL: made from the subject */
-    bool takes_subject; /* an entity, of the queue a channel; may be left out */
+    const char *file;   /* the default; NULL: made from the subject */
+    bool takes_subject; /* optional: an entity, or for the queue a channel */
     bool names_are_ids; /* an author chooses the id of a new item: an unknown one is an addition */
     bool shows_board;   /* renders heartbeats: changes with time, not with records alone */
     bool shows_claims;  /* wants `holder` */
-    bool (*shows)(const struct st_op *op); /* whether it can change what the view shows */
+    bool (*shows)(const struct st_op *op); /* whether op can change the view */
     enum st_code (*render)(const struct st_view_source *source, struct st_rendering *out);
     bool (*identify)(struct st_str line, struct st_str *id);
     st_line_classify *classify;
     enum st_code (*apply)(const struct st_view_source *source, const struct st_edits *edits,
                           struct st_file_ops *out);
-    /* Whether what a rendered line shows was ever in the state, what it does not show otherwise than
-     * `before` (the line of this id before; empty: none) left out. NULL: only what it shows now is
-     * known to have been. */
+    /* Whether the content of a rendered line was ever in the state. Checks only what differs from
+     * `before`, the earlier line with this id, which may be empty. If the function is NULL, only
+     * the current rendering counts as known. */
     enum st_code (*knows)(const struct st_view_source *source, struct st_str line,
                           struct st_str before, bool *known);
 };

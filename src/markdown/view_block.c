@@ -116,7 +116,7 @@ static size_t whole_end(struct st_str text, struct st_str rest, const char *key)
     return 0;
 }
 
-/* The end of the lines that can be the view's, without a gap. */
+/* Returns the end of the adjacent lines that may belong to the view. */
 static size_t own_end(struct st_str text, struct st_str rest, const char *key,
                       st_line_classify *classify)
 {
@@ -159,7 +159,8 @@ static bool ends_crlf(struct st_str text, size_t end)
     return end >= 2 && text.p[end - 1] == '\n' && text.p[end - 2] == '\r';
 }
 
-/* A begin: its line starts at `start`, `rest` is behind it. Returns where the piece ends. */
+/* Handles a begin marker whose line starts at `start` and is followed by `rest`. Returns the end of
+ * the piece. */
 static size_t take_begin(struct finder *f, size_t start, struct st_str rest, const char *hash)
 {
     if (f->out->count == 0)
@@ -189,7 +190,7 @@ void st_blocks_find(struct st_str text, const char *key, st_line_classify *class
             rest = (struct st_str){text.p + end, text.n - end};
             f.own_from = SIZE_MAX;
         } else if (mark == ST_MARK_END) {
-            /* Its begin is gone: the own lines before it go with it. */
+            /* The begin marker is missing. The view's lines before this marker form the piece. */
             out->damaged = true;
             add_piece(&f, f.own_from != SIZE_MAX ? f.own_from : start, at(text, rest), "");
             f.own_from = SIZE_MAX;

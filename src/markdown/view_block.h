@@ -21,7 +21,8 @@
 #define ST_BLOCK_KEY_SIZE 96
 /* 16 hex digits and the NUL. */
 #define ST_BLOCK_HASH_SIZE 17
-/* Copies of one block in one file that are looked at; a merge or a paste makes two or three. */
+/* The most duplicates of one block that are handled in a file. A merge or a paste makes two or
+ * three. */
 #define ST_BLOCK_PIECES_MAX 16
 
 /* What a line of a block is to its view. */
@@ -58,9 +59,10 @@ bool st_line_next(struct st_str *rest, struct st_str *line);
 enum st_mark_kind { ST_MARK_NONE, ST_MARK_BEGIN, ST_MARK_END };
 /* Whether the line is a marker of this key (of any, when NULL); hash may be NULL. */
 enum st_mark_kind st_block_mark(struct st_str line, const char *key, char hash[ST_BLOCK_HASH_SIZE]);
-/* The key of a begin, of whatever view. False: it is none, or no key of ours. */
+/* Reads the key of any view's begin marker. False if the line is not one, or if the key is
+ * invalid. */
 bool st_block_mark_key(struct st_str line, char key[ST_BLOCK_KEY_SIZE]);
-/* Whether Git wrote it: <<<<<<< ======= ||||||| >>>>>>> */
+/* Whether the line is a conflict marker of Git: <<<<<<< ======= ||||||| >>>>>>> */
 bool st_line_is_conflict(struct st_str line);
 
 /*
@@ -70,7 +72,7 @@ bool st_line_is_conflict(struct st_str line);
  */
 void st_block_put(struct st_str text, const struct st_blocks *blocks, const char *key,
                   const char *hash, struct st_str body, struct st_str below, struct st_buf *out);
-/* The same without any block: for who takes a view out of a file. */
+/* Appends `text` without its blocks, to remove a view from a file. */
 void st_block_cut(struct st_str text, const struct st_blocks *blocks, struct st_buf *out);
 
 #endif

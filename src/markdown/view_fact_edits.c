@@ -1,6 +1,4 @@
-/*
- * view_fact_edits.c - edited lines that say something of an attribute become operations.
- */
+/* view_fact_edits.c - turns edited lines about attributes into operations. */
 #include "markdown/view.h"
 
 #include "store/index/index.h"
@@ -37,8 +35,7 @@ bool st_view_op_add(struct st_file_ops *ops, enum st_op_kind kind, const struct 
     return st_file_ops_add(ops, (struct st_str){"", 0}, &op, dots, count);
 }
 
-/* How many writes of an attribute are looked back through, to see whether something was there before.
- */
+/* How many earlier writes of an attribute are searched for a value. */
 #define LOOK_BACK_MAX 256
 
 /* Whether the operation made such an item. */
@@ -84,7 +81,7 @@ enum st_code st_view_was_written(const struct st_view_source *src, const struct 
     return find_write(src, f, NULL, 0, was);
 }
 
-/* A process that took the edit in may have died before it wrote the file. */
+/* A process that recorded the edit may have died before it wrote the file. */
 bool st_view_written_since(const struct st_view_source *src, const struct st_view_fact *f,
                            const struct st_dot *dots, size_t count)
 {
@@ -112,7 +109,7 @@ enum st_code st_view_register_write(const struct st_view_source *src, const stru
     if (!live && (there || (!again && st_view_written_since(src, f, dots, count))))
         return ST_OK;
 #endif
-    /* The same value was written again since: that is what was shown, too. */
+    /* If the shown value was written again since, the edit supersedes that write. */
     size_t n = 0;
     struct st_dot same[16];
     for (size_t i = 0; !live && again && i < now.count && n < 16; i++)

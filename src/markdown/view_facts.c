@@ -10,9 +10,9 @@
  * `-> x` is a link to the entity x, `+ x` one member of an attribute that has several. What stands
  * behind the last bar is the id: of the attribute, or of one of its members. A new line has none.
  *
- * An attribute with several values that nobody has settled has a line for each, marked `pending`;
- * the first is the one that is shown. To delete all but one settles it. `\unset` is the value of
- * somebody who took the value away.
+ * An attribute with several unsettled values has a line for each, marked `pending`;
+ * the first is the one that is shown. To delete all but one settles it. `\unset` stands for a write
+ * that removed the value.
  *
  * Inside a cell: \\ \| \n \r \t \s (a space at an end) \< (of a comment) and a backslash before a
  * leading `-> ` or `+ ` that is text. Any other backslash stands for itself.
@@ -174,10 +174,8 @@ static void decode_value(struct st_str cell, struct st_view_fact *f, struct st_b
     add_decoded(out, cell);
 }
 
-/*
- * The fact of a row: two cells (subject says whose) or three. The subject may be empty: then a row
- * with two cells is checked for form only. Strings are lent by `text`.
- */
+/* Parses a row of three cells, or of two cells with `subject` as the entity. If the subject is
+ * empty, a row of two cells is checked only for its form. Strings are lent by `text`. */
 static bool parse(struct st_str line, struct st_str subject, struct st_buf *text,
                   struct st_view_fact *f)
 {
@@ -231,7 +229,7 @@ struct renderer {
     struct st_buf id;
 };
 
-/* What an id stands for: the attribute; one of several values of it; a member. */
+/* Appends the id of an attribute, of one of its pending values, or of a member. */
 static void add_id(struct renderer *r, const struct st_view_fact *f, const struct st_dot *candidate)
 {
     struct st_buf *id = &r->id;
@@ -277,8 +275,7 @@ static struct st_view_fact fact_of(const struct st_attribute *a, const struct st
                                  item->value_kind == ST_VALUE_LINK};
 }
 
-/* The values of an attribute that are pending: one line each, equal ones together, the shown first.
- */
+/* Renders one line for each distinct pending value, the shown value first. */
 static void render_candidates(struct renderer *r, const struct st_attribute *a, size_t count)
 {
     for (size_t n = 0; n < count; n++) {
@@ -368,7 +365,7 @@ static enum st_code write_register(struct applier *a, const struct st_view_fact 
     return st_view_register_write(a->src, f, was, dots, count, &a->scratch, a->out);
 }
 
-/* A line without an id. It supersedes only that there was nothing. */
+/* Adds the fact of a line without an id. It supersedes only absences. */
 static enum st_code add_fact(struct applier *a, const struct st_view_fact *f)
 {
     struct st_attribute now;
@@ -416,7 +413,7 @@ static bool parse_edit(struct applier *a, const struct st_edit *e, struct st_vie
     return had && has;
 }
 
-/* What is left of one line of a group: its value, if it is still a value of the same attribute. */
+/* Whether the edited line still holds a value of the same attribute. */
 static bool left_of(struct applier *a, const struct st_edit *e, struct st_view_fact *before,
                     struct st_view_fact *after)
 {
@@ -425,7 +422,7 @@ static bool left_of(struct applier *a, const struct st_edit *e, struct st_view_f
     return after->kind != ST_ITEM_MEMBER && same_attribute(before, after);
 }
 
-/* The lines of one attribute, several when it is pending: `all` has what they all show. */
+/* Applies the edits to the lines of one attribute. A pending attribute has several lines. */
 static enum st_code apply_group(struct applier *a, const struct st_edit *e, size_t n)
 {
     struct st_view_fact before = {0}, after = {0};
@@ -443,7 +440,7 @@ static enum st_code apply_group(struct applier *a, const struct st_edit *e, size
     }
     for (size_t i = 0; code == ST_OK && i < n; i++) {
         bool stays = left_of(a, &e[i], &before, &after);
-        bool settled = left < n; /* lines went: those that stay are the answer */
+        bool settled = left < n; /* deleting lines settles on those that remain */
         if (stays && settled)
             code = write_register(a, &after, &before, a->dots, all);
         else if (stays && e[i].kind == ST_EDIT_CHANGED)

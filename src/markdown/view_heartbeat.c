@@ -24,7 +24,7 @@ struct row {
     char status[ST_STATUS_SIZE_MAX + 1];
     struct st_dot dot;
     uint64_t status_ms, beat_ms;
-    bool said; /* it has had a status */
+    bool has_status; /* the agent has had a status */
 };
 
 struct board {
@@ -73,7 +73,7 @@ static enum st_code add_status(void *arg, struct st_str key, struct st_str value
     row->status[status.status.n] = '\0';
     row->dot = status.dot;
     row->status_ms = row->beat_ms = status.time.ms;
-    row->said = true;
+    row->has_status = true;
     return ST_OK;
 }
 
@@ -126,23 +126,23 @@ static void render_row(const struct row *row, uint64_t now_ms, struct st_renderi
     st_buf_add_text(t, "- [agent:");
     st_buf_add_text(t, row->agent);
     st_buf_add_text(t, "]");
-    if (row->said) {
+    if (row->has_status) {
         st_buf_add_char(t, ' ');
         st_buf_add_text(t, row->status);
     }
-    if (row->said || gone) {
+    if (row->has_status || gone) {
         st_buf_add_text(t, " (");
-        if (row->said) {
+        if (row->has_status) {
             st_buf_add_text(t, "since ");
             add_minute(t, row->status_ms);
         }
         if (gone) {
-            st_buf_add_text(t, row->said ? ", gone since " : "gone since ");
+            st_buf_add_text(t, row->has_status ? ", gone since " : "gone since ");
             add_minute(t, row->beat_ms);
         }
         st_buf_add_char(t, ')');
     }
-    if (row->said)
+    if (row->has_status)
         st_rendering_add_dot(out, row->dot);
     st_rendering_end_line(out);
 }
@@ -152,7 +152,7 @@ static enum st_code render(const struct st_view_source *src, struct st_rendering
     struct board b;
     enum st_code code = board_read(src, &b);
     for (size_t i = 0; code == ST_OK && i < b.count; i++)
-        if (!b.rows[i].said || b.rows[i].status[0] != '\0')
+        if (!b.rows[i].has_status || b.rows[i].status[0] != '\0')
             render_row(&b.rows[i], src->now_ms, out);
     free(b.rows);
     return code == ST_OK && out->failed ? ST_NO_MEMORY : code;
@@ -170,8 +170,7 @@ static bool bullet(struct st_str line, struct st_str *rest)
     return true;
 }
 
-/* " (since 2026-11-24T00:21Z)" and its kin at the end belong to the rendering, not to the status.
- */
+/* Strips a suffix such as " (since 2026-11-24T00:21Z)", which is not part of the status. */
 static struct st_str without_times(struct st_str s)
 {
     if (s.n == 0 || s.p[s.n - 1] != ')')
@@ -220,26 +219,24 @@ static enum st_line_class classify(struct st_str line)
 
 /* --- edits ------------------------------------------------------------------------------------ */
 
-static bool say(struct st_file_ops *out, struct st_str agent, struct st_str status)
+static bool add_beat(struct st_file_ops *out, struct st_str agent, struct st_str status)
 {
     struct st_op op = {.kind = ST_OP_BEAT, .value = status};
     return st_file_ops_add(out, agent, &op, NULL, 0);
 }
 
-/*
- * An agent's newest status stays when it said something since the rendering: then the edit goes
- * into the log before it, where it can be found, and the status is said again.
- */
+/* If the agent set a status after the rendering, that status stays. The edit is recorded for the
+ * history, and then the newer status is recorded again. */
 static enum st_code write_status(const struct board *b, struct st_str agent, struct st_str status,
                                  const struct st_edit *e, struct st_file_ops *out)
 {
     const struct row *now = row_find(b, agent);
     struct st_str current = st_str_of(now != NULL ? now->status : "");
-    if (now != NULL && now->said && st_str_equal(current, status))
+    if (now != NULL && now->has_status && st_str_equal(current, status))
         return ST_OK;
     bool newer = false;
 #ifndef ST_DEFECT_VIEW_IGNORES_BASE
-    newer = now != NULL && now->said &&
+    newer = now != NULL && now->has_status &&
             (e->dot_count == 0 || st_dot_compare(now->dot, e->dots[0]) != 0);
     struct st_str was_agent, was;
     bool tagged;
@@ -247,7 +244,7 @@ static enum st_code write_status(const struct board *b, struct st_str agent, str
         st_str_equal(was, current))
         newer = false; /* the same words again */
 #endif
-    if (!say(out, agent, status) || (newer && !say(out, agent, current)))
+    if (!add_beat(out, agent, status) || (newer && !add_beat(out, agent, current)))
         return ST_NO_MEMORY;
     return ST_OK;
 }
@@ -277,7 +274,7 @@ static enum st_code apply(const struct st_view_source *src, const struct st_edit
     return code;
 }
 
-/* Of an agent the last status is kept: what was said before that was in the state, too. */
+/* The state keeps only an agent's last status. Any older status counts as known. */
 static enum st_code knows(const struct st_view_source *src, struct st_str line,
                           struct st_str before, bool *known)
 {
@@ -293,7 +290,7 @@ static enum st_code knows(const struct st_view_source *src, struct st_str line,
     const char *since = memmem(line.p, line.n, "(since ", 7);
     if (row != NULL && since == NULL) {
         *known = true; /* a sign of life */
-    } else if (row != NULL && row->said) {
+    } else if (row != NULL && row->has_status) {
         struct st_buf now;
         st_buf_init(&now, st_alloc_libc());
         add_minute(&now, row->status_ms);

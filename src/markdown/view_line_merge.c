@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-/* What theirs added, in chains: those that come behind one line of ours. */
+/* The lines that theirs added, as one chain after each line of ours. */
 struct additions {
     const struct st_view_line **list;
     uint32_t *next, *first, *last; /* plus one; first, last: by the number of the line plus one */
@@ -93,7 +93,7 @@ static bool same(const struct st_view_line *a, const struct st_view_line *b)
     return a != NULL && b != NULL && st_str_equal(a->text, b->text);
 }
 
-/* What theirs has and ours has not, unless ours deleted it. */
+/* Finds the lines that only theirs has, unless ours deleted them. */
 static bool additions_find(const struct st_view_lines *base, const struct st_view_lines *ours,
                            const struct st_view_lines *theirs, struct additions *a)
 {
@@ -153,7 +153,7 @@ enum st_code st_view_merge_lines(const struct st_view *view, struct st_str base,
     struct additions a = {0};
     bool good = st_view_lines_init(view, base, &b) && st_view_lines_init(view, ours, &o) &&
                 st_view_lines_init(view, theirs, &t) && additions_find(&b, &o, &t, &a);
-    size_t behind = 0; /* whose additions wait until what ours added there is out */
+    size_t behind = 0; /* their additions after this line follow our additions */
     for (size_t i = 0; good && i < o.count; i++) {
         const struct st_view_line *in_theirs = find(&t, &o.list[i]);
         if (in_theirs != NULL) {

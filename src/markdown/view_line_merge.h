@@ -1,10 +1,10 @@
 /*
- * view_line_merge.h - three-way merge of the lines of a view's block. Pure but for memory.
+ * view_line_merge.h - three-way merge of the lines of a view's block. Pure, except for memory.
  *
- * A line is known by its id, one without by its bytes. What one side added, changed or deleted is
- * taken; what both changed, and what one changed and the other deleted, stays: two lines with one id
- * if need be, which whoever takes the block in will tell. The order is that of ours; what theirs
- * added comes behind the line that it is behind in theirs, and behind what ours added there.
+ * A line is identified by its id, or else by its bytes. An addition, change or deletion on one side
+ * is taken. If both sides changed a line, both versions stay, and the command that next reads the
+ * block reports the repeated id. A change wins over a deletion. The order is that of ours. A line
+ * that theirs added follows its predecessor in theirs, and any lines that ours added there.
  */
 #ifndef ST_VIEW_LINE_MERGE_H
 #define ST_VIEW_LINE_MERGE_H
@@ -26,10 +26,11 @@ struct st_view_lines {
     size_t mask;
 };
 
-/* False: out of memory. Released in any case. */
+/* False: out of memory. Release *out in either case. */
 bool st_view_lines_init(const struct st_view *view, struct st_str text, struct st_view_lines *out);
 void st_view_lines_release(struct st_view_lines *lines);
-/* The one with the id of this line, or without one the same; NULL. */
+/* Finds the line with the same id or, if there is no id, with the same text. NULL if there is
+ * none. */
 const struct st_view_line *st_view_lines_find(const struct st_view_lines *lines,
                                               const struct st_view *view, struct st_str line);
 

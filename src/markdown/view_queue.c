@@ -1,5 +1,6 @@
 /*
- * view_queue.c - tasks, one line each (task_line.h), by number; with a subject those of one channel.
+ * view_queue.c - tasks, one line each (task_line.h), by number; with a subject those of one
+ * channel.
  *
  *   - [ ] [seq:142] [depends:141] [agent:code-intel] build frontend
  *
@@ -9,8 +10,8 @@
  *   a title, a mark     the attribute, superseding what the line showed
  *   a new line          a new task; its seq, if it has one, is what other new lines call it
  *   a missing line      the task is cancelled; one that is finished leaves the list (`unlisted`)
- * A line without its seq that has the title or the key of a line that is missing is that line: who
- * writes the list anew in his own hand loses no task. What such a line leaves out is as it was.
+ * A line without a seq stands for a missing line with the same title or key. So an author who
+ * rewrites the list loses no task. Marks that such a line omits keep their values.
  */
 #include "markdown/queue_edits.h"
 

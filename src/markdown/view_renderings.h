@@ -1,6 +1,6 @@
 /*
- * view_renderings.h - renderings that were put into files, kept so that an edit made hours later can be
- * compared with what its author was shown.
+ * view_renderings.h - renderings that were put into files, kept so that an edit made hours later
+ * can be compared with what its author was shown.
  *
  * <state>/views/kept/<hash>, hash as in the block's begin (st_rendering_hash):
  *
@@ -9,17 +9,17 @@
  *   \n
  *   <the lines of the rendering>
  *
- * A cache with consequences: without a rendering, of an edit made against it only the new lines are
- * taken in. So it is bounded by number and size, and the longest unused go first. What does not
- * verify counts as unknown.
+ * Losing a rendering has a cost: of an edit that was based on it, only the new lines are recorded.
+ * The cache is bounded by number and size, and drops the least recently used renderings first. A
+ * rendering that fails its checksum counts as unknown.
  */
 #ifndef ST_VIEW_RENDERINGS_H
 #define ST_VIEW_RENDERINGS_H
 
 #include "markdown/view.h"
 
-/* Renderings that are kept, of all work trees of a clone: at one change a minute of one view, most
- * of a day; each is as large as its view, and together they are bounded by size as well. Bytes. */
+/* The number and the total bytes of the renderings that are kept for all work trees of a clone. If
+ * one view changes every minute, they cover most of a day. */
 #define ST_KEPT_COUNT_MAX 1000
 #define ST_KEPT_SIZE_MAX  (64u * 1024 * 1024)
 /* Deleting starts at the maximum and ends here, so that not every write has to look. */

@@ -1,12 +1,13 @@
 /*
- * claim_rules.c - what claims have beside other leases: checkpoints, outcomes, the outbox. See rules.h.
+ * claim_rules.c - what claims add to leases: checkpoints, outcomes, the outbox. See rules.h.
  *
  * Invariants: between two grants (or reopenings) of a claim at most one outcome is accepted; every
  * change of a 'D' row leaves an outbox row, and a claim has at most one.
  */
 #include "core/ledger/rules_internal.h"
 
-/* Writes what was left, with its place at the end of the outbox. Strings of `kept` may be lent. */
+/* Writes the 'D' row, and moves the claim to the end of the outbox. Strings of `kept` may be
+ * lent. */
 static enum st_code leave(struct st_rules *l, struct st_head *h, struct st_str name,
                           struct st_claim_kept *kept)
 {
@@ -22,8 +23,8 @@ static enum st_code leave(struct st_rules *l, struct st_head *h, struct st_str n
     return code == ST_OK ? st_head_write(l, h) : code;
 }
 
-/* The verdict on who speaks with another token, or too late; DONE: go on. */
-static enum st_verdict may_speak(const struct st_command *c, const struct st_lease *lease)
+/* Refuses a command that has another token or comes too late. DONE: the command may proceed. */
+static enum st_verdict check_holder(const struct st_command *c, const struct st_lease *lease)
 {
 #ifndef ST_DEFECT_CLAIM_STALE_TOKEN
     if (c->token != lease->token)
@@ -40,7 +41,7 @@ static enum st_code checkpoint(struct st_rules *l, struct st_head *h, const stru
                                struct st_lease *lease, struct st_claim_kept *kept,
                                struct st_ledger_result *out)
 {
-    out->verdict = may_speak(c, lease);
+    out->verdict = check_holder(c, lease);
     if (out->verdict != ST_VERDICT_DONE)
         return ST_OK;
     kept->by = c->agent;
@@ -67,7 +68,7 @@ static enum st_code finish(struct st_rules *l, struct st_head *h, const struct s
                            struct st_ledger_result *out)
 {
     enum st_claim_outcome outcome = outcome_of(c->outcome);
-    out->verdict = may_speak(c, lease);
+    out->verdict = check_holder(c, lease);
     bool repeated = out->verdict != ST_VERDICT_DONE && out->verdict != ST_VERDICT_STALE &&
                     kept->token == c->token && kept->outcome == outcome &&
                     st_str_equal(kept->result, c->result);
@@ -133,7 +134,7 @@ enum st_code st_claim_apply(struct st_rules *l, struct st_head *h, const struct 
         return ST_OK; /* never given out */
     if (lease->holder.n > sizeof(holder))
         return ST_DAMAGED;
-    /* It outlives further reads. */
+    /* The holder must outlive further reads. */
     if (lease->holder.n > 0)
         memcpy(holder, lease->holder.p, lease->holder.n);
     lease->holder.p = holder;
@@ -174,7 +175,7 @@ enum st_code st_claim_copied(struct st_rules *l, const struct st_head *h,
     uint64_t position;
     out->verdict = ST_VERDICT_REFUSED;
     if (c->position > h->copies)
-        return ST_OK; /* of another life of this log */
+        return ST_OK; /* a position from another history of this ledger */
     st_buf_reset(&l->list);
     enum st_code code = st_claim_uncopied_each(l, 0, select_copied, &s);
     struct st_str rest = st_buf_str(&l->list);

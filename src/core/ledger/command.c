@@ -1,5 +1,5 @@
 /*
- * command.c - commands of the strong layer: what a valid one is.
+ * command.c - what a valid command of the ledger is.
  *
  * One table says which fields each kind has and which of them it must have; check, encoder and
  * decoder (command_codec.c) all follow it, so they cannot differ.

@@ -1,12 +1,12 @@
 /*
- * command.h - one command of the strong layer as one operation of a record (record.h), and back.
+ * command.h - one command of the ledger as one operation of a record (record.h), and back.
  *
  *   {"op":"propose","t":1795472400123,"k":"deploy-42","h":"<32 hex>","c":"naked"}
  *
  * without spaces, keys in exactly this order; a field that is zero, false or empty is left out, and
  * each command has its own fields only (the table in command.c). The record's operation is an
  * ST_OP_UNKNOWN one for layer 1: kept, passed on, not applied. Agent and incarnation are the
- * record's; who decodes puts them in.
+ * record's; the caller fills them in after decoding.
  *
  *   t   time_ms            k   key, name, pattern     n   token              h   parameters
  *   c   class              v   valid_until_ms         ap  needs_approval     oc  outcome
@@ -45,7 +45,7 @@ enum st_code st_command_check(const struct st_command *c, const char **what);
 enum st_code st_command_encode(const struct st_command *c, struct st_buf *out);
 
 /*
- * `raw` is the whole operation with its braces. The command is lent: strings point into raw or into
+ * `raw` is the whole operation with its braces. The command is lent: strings point into
  * the scratch, valid until the next decode with it. ST_OK; ST_NOT_FOUND: not a command of this
  * version; ST_DAMAGED: not canonical, or not valid; ST_NO_MEMORY.
  */

@@ -1,5 +1,5 @@
 /*
- * command_codec.c - commands of the strong layer to JSON and back. The format is in command.h.
+ * command_codec.c - commands of the ledger to JSON and back. The format is in command.h.
  *
  * The decoder compares the text with the one spelling that the encoder gives, from left to right.
  */
@@ -103,7 +103,7 @@ static bool take(struct reader *r, const char *text)
     return true;
 }
 
-/* Not zero: zero is left out. */
+/* Refuses zero, which the encoder leaves out. */
 static bool take_number(struct reader *r, uint64_t *value)
 {
     uint64_t n = 0;

@@ -1,8 +1,4 @@
-/*
- * command_internal.h - what the files of the command codec share:
- *   command.c        what a valid command is
- *   command_codec.c  command to JSON and back
- */
+/* command_internal.h - the tables that the check and the codec of commands share. */
 #ifndef ST_COMMAND_INTERNAL_H
 #define ST_COMMAND_INTERNAL_H
 
@@ -41,15 +37,15 @@ enum st_command_field {
 
 #define ST_COMMAND_KINDS (ST_CMD_CLAIM_COPIED + 1)
 
-/* Which fields each kind has and which of them it must have; the time may always be there. name
- * NULL: there is no such kind. */
+/* The fields that each kind must have and may have. The time is always allowed. If `name` is NULL,
+ * there is no such kind. */
 struct st_command_kind_fields {
     const char *name;
     uint32_t must, may;
 };
 extern const struct st_command_kind_fields st_command_kinds[ST_COMMAND_KINDS];
 
-/* How the encoding writes it, with the comma before it. */
+/* The JSON key of each field, with the comma before it. */
 extern const char *const st_command_keys[F_COUNT];
 #define ST_COMMAND_CLASSES  4
 #define ST_COMMAND_LEASES   4
@@ -58,13 +54,13 @@ extern const char *const st_command_classes[ST_COMMAND_CLASSES];
 extern const char *const st_command_leases[ST_COMMAND_LEASES];
 extern const char *const st_command_outcomes[ST_COMMAND_OUTCOMES];
 
-/* The field behind its number; NULL when it is not of that type. */
+/* A pointer to field f, or NULL if the field has another type. */
 uint64_t *st_command_number(struct st_command *c, enum st_command_field f);
 bool *st_command_flag(struct st_command *c, enum st_command_field f);
 struct st_str *st_command_string(struct st_command *c, enum st_command_field f);
 /* Whether the field is other than its empty value; class, lease and outcome have none. */
 bool st_command_is_set(const struct st_command *c, enum st_command_field f);
-/* Written also when zero. */
+/* Whether the field is written even when it is zero. */
 bool st_command_is_always(enum st_command_field f);
 
 #endif

@@ -1,14 +1,14 @@
 /*
  * glob.c - patterns of paths. See glob.h.
  *
- * Two levels of the same table: cell (i, j) says whether what is left of one side from i and of the
- * other from j can be the same. The outer one has components, the inner one the pieces of two
- * components. Both are filled from the end, one row at a time: time is the product of the lengths,
- * whatever the pattern.
+ * Overlap uses one kind of table at two levels. Cell (i, j) says whether the rest of one pattern
+ * from i and the rest of the other from j can match the same text. The outer one has components,
+ * the inner one the pieces of two components. Both are filled from the end, one row at a time: time
+ * is the product of the lengths, whatever the pattern.
  */
 #include "core/ledger/glob.h"
 
-/* Of one component: a piece is at least one byte. */
+/* Pieces of one component. A piece takes at least one byte. */
 #define PIECES_MAX     ST_NAME_SIZE_MAX
 #define COMPONENTS_MAX ((ST_NAME_SIZE_MAX + 1) / 2)
 
@@ -115,7 +115,7 @@ static bool both_have(const struct piece *a, const struct piece *b, uint32_t c)
     return usable(c) && piece_has(a, c) && piece_has(b, c);
 }
 
-/* Where the ranges of a set begin, or what it excludes ends. */
+/* Tries the start of each range of a set, and the character after its end. */
 static bool edges_common(const struct piece *of, const struct piece *a, const struct piece *b)
 {
     struct st_str set = of->set;
@@ -146,7 +146,7 @@ static bool pieces_meet(const struct piece *a, const struct piece *b)
 
 /* --- parsing ---------------------------------------------------------------------------------- */
 
-/* Behind the opening bracket: the set, without the closing one. */
+/* Takes a set and its closing bracket. Starts after the opening bracket. */
 static bool take_set(struct st_str *s, struct st_str *set)
 {
     size_t at = 0;
@@ -218,7 +218,7 @@ static bool parse_component(struct st_str s, struct piece *pieces, size_t *count
     return true;
 }
 
-/* Only literal characters, which are one or two dots. */
+/* Whether the component is "." or "..". */
 static bool is_dots(const struct piece *pieces, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -228,8 +228,8 @@ static bool is_dots(const struct piece *pieces, size_t count)
     return count <= 2;
 }
 
-/* Takes the component before the next `/` off *s: in a pattern a `/` within brackets or behind a
- * backslash is not one of those, but neither is allowed. *more: a `/` follows. */
+/* Takes the component before the next `/` off *s. A pattern may not have a `/` within brackets or
+ * after a backslash, so every `/` separates. *more: a `/` follows. */
 static struct st_str take_component(struct st_str *s, bool *more)
 {
     const char *slash = s->n > 0 ? memchr(s->p, '/', s->n) : NULL;
@@ -263,8 +263,8 @@ enum st_code st_glob_check(struct st_str pattern)
 
 /* --- one component against another ------------------------------------------------------------ */
 
-/* Whether pieces a[i] and b[j] may stand at the same place: the cell, from the row below (i + 1),
- * the cell to the right (j + 1) and the one below that. */
+/* Computes cell (i, j) for the pieces a and b, from the cells `down` (i + 1, j), `right` (i, j + 1)
+ * and `across` (i + 1, j + 1). */
 static bool cell(const struct piece *a, const struct piece *b, bool down, bool right, bool across)
 {
     static const struct piece any = {.kind = PIECE_ANY};
@@ -296,8 +296,8 @@ static bool pieces_overlap(const struct piece *a, size_t a_count, const struct p
     return rows[0][0];
 }
 
-/* A path's component as pieces that are all characters would need an array of any length: one
- * row over the pattern, character by character, from the start. */
+/* A component of a path may have any length, so it cannot become an array of pieces. This keeps one
+ * row over the pattern, and reads the text character by character. */
 static bool pieces_match(const struct piece *p, size_t count, struct st_str text)
 {
     bool at[PIECES_MAX + 1] = {true}; /* at[i]: what was read matches p[0..i) */

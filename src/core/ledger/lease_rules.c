@@ -3,7 +3,7 @@
  *
  * Invariants: every acquire that gives something gives a new token; a command with another token
  * than the lease's last one changes nothing; a lease that ended keeps its row and token (so that
- * its former holder is told STALE, never "unknown"), a reservation that ended goes.
+ * its former holder gets STALE, never "unknown"), a reservation that ended goes.
  */
 #include "core/ledger/glob.h"
 #include "core/ledger/rules_internal.h"
@@ -90,7 +90,7 @@ static enum st_code renew(struct st_rules *l, const struct st_command *c, struct
     return st_lease_write(l, lease);
 }
 
-/* A claim that is given back is not finished by who gave it back. */
+/* A holder that released a claim cannot finish it afterwards. */
 static void give_back(struct st_lease *lease, const struct st_command *c)
 {
     if (lease->kind == ST_LEASE_CLAIM && c->kind == ST_CMD_LEASE_RELEASE)
@@ -141,7 +141,7 @@ static bool token_matters(const struct st_command *c)
 #endif
 }
 
-/* renew, release, lapse, rearm: of the lease that has this token. */
+/* Renews, releases, lapses or rearms the lease, if the command has its token. */
 static enum st_code by_token(struct st_rules *l, const struct st_command *c, struct st_lease *lease,
                              struct st_ledger_result *out)
 {
@@ -192,7 +192,7 @@ static enum st_code acquire(struct st_rules *l, struct st_head *h, const struct 
 
 struct conflict {
     const struct st_command *c;
-    uint64_t token; /* of the first that is in the way */
+    uint64_t token; /* of the first conflicting reservation */
     uint32_t count;
 };
 
@@ -222,7 +222,7 @@ static enum st_code reserve(struct st_rules *l, struct st_head *h, const struct 
     return give(l, h, c, &lease, out);
 }
 
-/* One of many: found by its token, gone when it ended. */
+/* A pattern may have many reservations. The token names one, whose row is deleted when it ends. */
 static enum st_code apply_path(struct st_rules *l, struct st_head *h, const struct st_command *c,
                                struct st_ledger_result *out)
 {

@@ -1,6 +1,6 @@
 /*
- * operation_rules.c - the table of rules.h: what one command does to one operation. Pure functions of
- * the head, the command and the operation; nothing here touches the store.
+ * operation_rules.c - the table of rules.h: what one command does to one operation. Pure functions
+ * of the head, the command and the operation; nothing here touches the store.
  *
  * Each function either returns DONE and has changed the operation, or has changed nothing.
  */
@@ -20,19 +20,19 @@ bool st_operation_has_ended(const struct st_operation *o)
            o->state == ST_OPERATION_EXPIRED;
 }
 
-/* For what an executor says: it has a token. */
+/* For commands of an executor, which always has a token. */
 static bool current(const struct st_operation *o, const struct st_command *c)
 {
     return c->token != 0 && c->token == o->token;
 }
 
-/* For what is said about an operation as it was seen: perhaps before its first grant. */
+/* For commands of an observer, which may have seen the operation before its first grant. */
 static bool as_seen(const struct st_operation *o, const struct st_command *c)
 {
     return c->token == o->token;
 }
 
-/* Whether a second start may follow one whose outcome nobody knows. */
+/* Whether a second start may follow one whose outcome is unknown. */
 static bool repeatable(const struct st_operation *o, const struct st_command *c)
 {
 #ifdef ST_DEFECT_NAKED_RETRY
@@ -74,7 +74,7 @@ static void to_end(struct st_operation *o, enum st_operation_state state,
     no_deadline(o);
 }
 
-/* No (further) attempt: the end, unless an earlier start may still have its effect. */
+/* Ends the operation. If an earlier start may still have its effect, puts it in doubt instead. */
 static void to_end_or_doubt(struct st_operation *o, enum st_operation_state state,
                             const struct st_command *c)
 {
@@ -299,7 +299,7 @@ static enum st_verdict on_lapse(const struct st_command *c, struct st_operation 
     else
         to_doubt(o);
 #ifdef ST_DEFECT_FENCED_RETRY
-    /* "The old holder's token is fenced off": so is its report, but not what it does. */
+    /* The mistake: fencing the old token stops the holder's report, but not its effect. */
     if (o->state == ST_OPERATION_IN_DOUBT) {
         o->open = 0;
         to_proposed(o);

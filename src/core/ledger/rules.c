@@ -1,5 +1,5 @@
 /*
- * rules.c - applying one command: who may still speak, which row it is about, moves and prunes.
+ * rules.c - applying one command: stale agents, dispatch, moves and prunes.
  * The table itself is in operation_rules.c, leases in lease_rules.c, rows in rules_rows.c.
  *
  * Invariant: a command whose verdict is not DONE leaves every row as it is.
@@ -27,11 +27,11 @@ void st_rules_release(struct st_rules *l)
     st_buf_release(&l->list);
 }
 
-/* --- who may still speak ---------------------------------------------------------------------- */
+/* --- stale agents ----------------------------------------------------------------------------- */
 
-/* What a dead namesake must not begin any more. What it reports or gives back is judged by its
- * token alone. */
-static bool wants_something(const struct st_command *c)
+/* Whether the command begins or extends something, which a replaced incarnation must not do.
+ * Reports and releases are judged by their token alone. */
+static bool begins_or_extends(const struct st_command *c)
 {
     switch (c->kind) {
     case ST_CMD_PROPOSE:
@@ -53,7 +53,7 @@ enum st_code st_rules_speaker_stale(struct st_rules *l, const struct st_command 
 {
     struct st_lease lease;
     *stale = false;
-    if (!wants_something(c) || c->agent.n == 0 || c->incarnation == 0)
+    if (!begins_or_extends(c) || c->agent.n == 0 || c->incarnation == 0)
         return ST_OK;
     enum st_code code = st_lease_read(l, ST_LEASE_AGENT, c->agent, &lease);
     if (code == ST_OK)
@@ -88,7 +88,7 @@ static enum st_code propose_new(struct st_rules *l, const struct st_head *h,
     return code == ST_OK && cleared ? st_clear_delete(l, c->key) : code;
 }
 
-/* A person says that nothing of a key, or of all unknown keys, ran in the lost part. */
+/* A person states that one key, or every unknown key, did not run in the lost part. */
 static enum st_code clear_unknown(struct st_rules *l, struct st_head *h, const struct st_command *c,
                                   struct st_ledger_result *out)
 {
@@ -108,7 +108,7 @@ static enum st_code clear_unknown(struct st_rules *l, struct st_head *h, const s
         if (code != ST_OK)
             return code;
     }
-    /* For all keys, the row without a key says who did so. */
+    /* If all keys were cleared, the row with the empty key names the person. */
     return st_clear_write(l, c->key, generation, c);
 }
 
@@ -155,7 +155,7 @@ static enum st_code apply_operation(struct st_rules *l, struct st_head *h,
 
 /* --- prune ------------------------------------------------------------------------------------ */
 
-/* A list of keys with what decides about each: state, end; l->list holds it. */
+/* Collects keys in l->list, each with the time when its operation ended. */
 struct selection {
     struct st_buf *list;
     uint64_t limit_ms;
@@ -243,7 +243,7 @@ static enum st_code seal(struct st_rules *l, struct st_head *h, const struct st_
     return st_head_write(l, h);
 }
 
-/* Everything in this state may have gone on in the lost part. */
+/* Puts all operations of this state in doubt: they may have continued in the lost part. */
 static enum st_code doubt_state(struct st_rules *l, const struct st_head *h,
                                 enum st_operation_state state, struct st_ledger_result *out)
 {
@@ -290,7 +290,8 @@ static enum st_code generation(struct st_rules *l, struct st_head *h, const stru
         h->generation = c->generation;
     if (c->forced) {
         h->doubt = h->generation;
-        /* What the lost part left may have been copied: what comes now is later than all of it. */
+        /* Outbox rows of the lost part may have been copied. New positions must be above them
+         * all. */
 #ifndef ST_DEFECT_COPIES_BEHIND
         h->copies = h->generation << ST_TOKEN_NUMBER_BITS;
 #endif
@@ -353,7 +354,7 @@ static enum st_code apply(struct st_rules *l, const struct st_command *c,
         return code;
     if (h.successor.n > sizeof(successor))
         return ST_DAMAGED;
-    /* It outlives further reads. */
+    /* The successor must outlive further reads. */
     if (h.successor.n > 0)
         memcpy(successor, h.successor.p, h.successor.n);
     h.successor.p = successor;

@@ -1,8 +1,8 @@
 /*
- * rules.h - layer 3: the deterministic state machine of the strong layer: once-only operations,
+ * rules.h - layer 3: the deterministic state machine of the ledger: once-only operations,
  * leases (locks, claims, the registry of agents), reservations of paths.
  *
- * It applies a totally ordered, durable log of commands; an engine (src/strong) supplies the
+ * It applies a totally ordered, durable log of commands; an engine (src/ledger) supplies the
  * order. Applying never fails for what a command says: a command that may not be carried out
  * changes nothing and has a result that says why. It never looks at a clock: commands carry the
  * times that matter, and what a clock decides (a deadline has passed) is a command of its own.
@@ -19,7 +19,7 @@
  *   'U' position     outbox: the name of a claim whose 'D' row was changed and is not yet copied
  *   'T'              the last token given out; generation, seal, what a forced move left in doubt
  *   'K' key 0        a pruned key: what is left of it (its last state and when)
- *   'C' key 0        a key cleared after a forced move: by whom, on what evidence
+ *   'C' key 0        a key cleared after a forced move: the person and the evidence
  *
  * Tokens. One counter for everything; every grant of anything takes the next number. A token is
  * (generation << 40 | number); a forced move of the coordinator starts a higher generation, so
@@ -34,17 +34,20 @@
  *   any             propose          same parameters: no change, the result is the state
  *                                    other parameters: refused, MISMATCH
  *   PROPOSED        approve          needs approval; by a person                 PROPOSED
- *   PROPOSED        reject           by a person, with a reason                  FAILED, or IN DOUBT
- *                                    and no longer approved when a start is open
+ *   PROPOSED        reject           by a person, with a reason                  FAILED, or IN
+ *                                    DOUBT and no longer approved when a start is open
  *   PROPOSED        grant            approved if approval is needed              GRANTED
- *   PROPOSED        expire           the token as it was seen                    EXPIRED, or IN DOUBT
- *                                                                                when a start is open
+ *   PROPOSED        expire           the token as it was seen                    EXPIRED, or IN
+ *                                    DOUBT
+ *                                                                                when a start is
+ *                                                                                open
  *   GRANTED         lapse            current                                     PROPOSED
  *   GRANTED         start            current; if an earlier start is open: idempotent, or keyed
  *                                    and still valid                             EXECUTING
  *   GRANTED, EXECUTING    renew      current                                     the same
  *   EXECUTING, IN DOUBT   report     current                                     COMMITTED
- *   EXECUTING       refuse           current; proof                              FAILED, or IN DOUBT
+ *   EXECUTING       refuse           current; proof                              FAILED, or IN
+ *                                    DOUBT
  *                                                                 when an earlier start is open
  *   EXECUTING       lapse            current                                     IN DOUBT
  *   IN DOUBT        reissue          idempotent, or keyed and the command's time is within its
@@ -57,18 +60,19 @@
  *                                    next run, to be approved again if approval is needed;
  *                                    no token is current until its first grant; the ended run
  *                                    stays in the log
- *   COMMITTED, FAILED, EXPIRED   prune   ended before the command's limit        gone, but for 'K'
+ *   COMMITTED, FAILED, EXPIRED   prune   ended before the command's limit        only 'K' stays
  *   pruned          propose          refused, PRUNED: known before
  *
  * Why "open": a refusal, a rejection or an expiry says that *this* attempt, or no further one,
- * happens. It says nothing of an earlier start whose outcome nobody knows (reissued after a lapse,
+ * happens. It says nothing of an earlier start whose outcome is unknown (reissued after a lapse,
  * or lost in a forced move). FAILED and EXPIRED promise "no effect, for ever": only with none open.
  * "settle ... retry" and "settle ... failed" both claim that nothing happened, and close all.
  *
  * Whatever is not in the table is refused with the operation's state as result and changes
- * nothing. COMMITTED, FAILED and EXPIRED absorb (but for `again` by a person); a replay returns the
- * kept result, byte for byte. The answer of `start` is the one that must never be given twice: a
- * repeated start is refused, also with the current token. Who lost that answer does not act.
+ * nothing. COMMITTED, FAILED and EXPIRED absorb (except for `again` by a person); a replay returns
+ * the kept result, byte for byte. The answer of `start` is the one that must never be given twice:
+ * a repeated start is refused, also with the current token. A process that lost that answer must
+ * not act.
  *
  * After a forced move the copy may lack the last commands: every operation in it that has not ended
  * becomes IN DOUBT, and so does a propose of an unknown key, unless a person said before that it
@@ -79,35 +83,36 @@
  * incarnation with the given token (then as renew); it always takes a new token for a new holder.
  * renew, release: current token only. lapse: current token only (so an expiry that was decided on
  * an old view is harmless). Kinds: lock, claim, agent, path (reservations; below). An agent's lease
- * is its registration: its incarnation is the token of the acquire; a later acquire by name replaces
- * a lapsed or released one, a live one only with `takeover` (the earlier incarnation, known by its
- * lower number, is then told so on its next command that wants something: STALE; what it reports or
- * gives back with a current token is still taken).
+ * is its registration: its incarnation is the token of the acquire; a later acquire by name
+ * replaces a lapsed or released one, and a live one only with `takeover`. The earlier incarnation
+ * has a lower number, and gets STALE when it next tries to begin or extend something. Its reports
+ * and releases with a current token are still accepted.
  *
- * Claims. Leases of kind claim; the name is a task's. Beside what every lease can:
+ * Claims. Leases of kind claim; the name is a task's. They add these rules:
  *
  *   acquire           refused, ENDED, when the last holder's outcome was done or failed; with
  *                     `alternative`: SKIPPED when an earlier acquire of the same entry was granted,
  *                     so that one entry takes the first free one of several
- *   claim-checkpoint  current token, no outcome yet; keeps the text, extends the term. Of a claim
- *                     that lapsed and that nobody took since: held again
+ *   claim-checkpoint  current token, no outcome yet; keeps the text, extends the term. A lapsed
+ *                     claim that is still free is held again
  *   claim-finish      current token, no outcome yet (also when it lapsed since): done, failed, or
  *                     retry (given back); the same again: SAME. So an outcome is accepted once.
  *                     Token 0: of the acquire before it in the same entry
  *   claim-reopen      the token as it was seen; not held; done or failed: may be taken again. Takes
- *                     a new token, so that whoever ended it cannot end it again
+ *                     a new token, so that the last holder cannot end it again
  *   release           given back: a finish with that token is refused from then on
  *
- * What a holder left has to be copied to where tasks are kept. That is another log: so every
- * checkpoint, finish and reopen also leaves an outbox row, one per claim, by a number that only
- * grows; who has copied says up to which number (claim-copied). A crash in between leaves the row,
- * and the copy is made by whoever comes next. Copying twice is harmless, forgetting is not.
+ * Checkpoints and outcomes have to be copied to the log that holds the tasks. So every checkpoint,
+ * finish and reopen also leaves an outbox row, one per claim, under a number that only grows. The
+ * process that copies them records the last number (claim-copied). If it crashes before that, the
+ * row stays, and the next process copies it. Copying twice is harmless, forgetting is not.
  *
- * Executors. `run` names a locked file (src/strong) that is free when nothing of the executor runs.
- * An operation with a run is over when that file is free, whatever its deadline says: nobody else
- * may have its effect while the executor lives. A lease with a run is over when the file is free or
- * its deadline has passed, whichever is first: a holder that was stopped, and so neither dies nor
- * renews, does not keep a task or a lock for ever. Whatever has no run is over by its deadline.
+ * Executors. `run` names a locked file (ledger/run_files.c) that is free when nothing of the
+ * executor runs. An operation with a run is over when that file is free, whatever its deadline
+ * says: no other process may run it while the executor lives. A lease with a run is over when the
+ * file is free or its deadline has passed, whichever is first: a holder that was stopped, and so
+ * neither dies nor renews, does not keep a task or a lock for ever. Whatever has no run is over by
+ * its deadline.
  *
  * Reservations. Leases of kind path; the name is a pattern (glob.h). Many at a time, each with its
  * own token; granted unless it overlaps one of another holder (agent and incarnation) and not both
@@ -115,9 +120,10 @@
  *
  * Deadlines are opaque to the machine: (clock id, ns) as given by the proposer, stored, returned.
  * lapse and expire may name the deadline that they saw passed; they are then STALE when it has been
- * renewed since. Without one they say that the holder is known to be dead. `rearm` adds a deadline on
- * another clock (another boot, another time namespace, another leader), at most once per clock; the
- * earlier ones still count on their own clocks, so that two clocks cannot extend a lease in turn.
+ * renewed since. Without one they say that the holder is known to be dead. `rearm` adds a deadline
+ * on another clock (another boot, another time namespace, another leader), at most once per clock;
+ * the earlier ones still count on their own clocks, so that two clocks cannot extend a lease in
+ * turn.
  *
  * Times: `time_ms` decides validity and prune limits. It is to be stamped where the command enters
  * the log, not where it was first sent.
@@ -132,14 +138,14 @@
 #define ST_KEY_SIZE_MAX 255
 /* Evidence, proof, reasons: a paragraph. Bytes. */
 #define ST_EVIDENCE_SIZE_MAX 4096
-/* Deadlines on earlier clocks that one lease keeps beside its newest. More than this many reboots
- * within one term forget the oldest, which no process can read any more. */
+/* Deadlines on earlier clocks that a lease keeps beside its newest. After more reboots within one
+ * term, the oldest is dropped; no process can read its clock any more. */
 #define ST_EARLIER_MAX 3
 /* Reservations at one time: every new one is compared with all of them. */
 #define ST_RESERVATIONS_MAX 4096
-/* A checkpoint, or the result of a claim: a value of layer 1, where it is copied to. Bytes. */
+/* A checkpoint, or the result of a claim. It is copied into a value of layer 1. Bytes. */
 #define ST_CLAIM_TEXT_SIZE_MAX ST_VALUE_SIZE_MAX
-/* Operations that one prune command removes: what fits a transaction that nobody waits for. */
+/* Operations that one prune command removes, so that its transaction stays short. */
 #define ST_PRUNE_MAX 1024
 /* Generations: tokens stay below 2^53, exact in every JSON reader. */
 #define ST_GENERATION_MAX    8191
@@ -199,13 +205,13 @@ enum st_command_kind {
 
 enum st_lease_kind { ST_LEASE_LOCK, ST_LEASE_CLAIM, ST_LEASE_AGENT, ST_LEASE_PATH };
 
-/* Of a settled operation; of a finished claim, where COMMITTED means done. */
+/* The outcome of a settled operation or a finished claim. For a claim, COMMITTED means done. */
 enum st_outcome { ST_OUTCOME_COMMITTED, ST_OUTCOME_FAILED, ST_OUTCOME_RETRY };
 
-/* Of the last holder of a claim. RETRY: given back, free. */
+/* The outcome that the last holder of a claim left. RETRY: the claim was released and is free. */
 enum st_claim_outcome { ST_CLAIM_NONE, ST_CLAIM_DONE, ST_CLAIM_FAILED, ST_CLAIM_RETRY };
 
-/* Whether that was the end of what was claimed. */
+/* Whether the outcome ends the claimed task. */
 static inline bool st_claim_is_over(enum st_claim_outcome outcome)
 {
     return outcome == ST_CLAIM_DONE || outcome == ST_CLAIM_FAILED;
@@ -221,19 +227,19 @@ struct st_command {
     enum st_operation_class class;
     uint64_t valid_until_ms; /* keyed: the service forgets its key then; 0: never */
     bool needs_approval;
-    /* propose (until when it may start), grant, acquire, renew, rearm, reserve; what was seen to
-     * have passed: lapse, expire */
+    /* propose: the latest start. grant, acquire, renew, rearm, reserve: the end of the term. lapse,
+     * expire: the deadline that the proposer saw pass. */
     struct st_deadline deadline;
     enum st_lease_kind lease;
     bool takeover, shared;
-    bool alternative; /* acquire: not when an earlier one of the entry was granted */
+    bool alternative; /* acquire: skip if an earlier acquire of the entry was granted */
     uint64_t run;     /* grant, acquire: the executor's run file; 0: none */
     /* report, refuse, settle, approve, reject, again, clear, checkpoint, finish, reopen, reserve */
     struct st_str result;   /* opaque bytes */
     struct st_str evidence; /* evidence, proof, reason */
-    struct st_str person;   /* who settles, approves, ...; empty: not a person */
+    struct st_str person;   /* the person who settles or approves; may be empty */
     enum st_outcome outcome;
-    bool quiescent; /* settle, clear: shown by whoever proposed the command */
+    bool quiescent; /* settle, clear: the proposer has shown that nothing runs any more */
     bool by_check;  /* settle: by the check command of a queryable operation */
     /* everything */
     uint64_t time_ms;    /* wall clock of the proposer: for people, validity and prune limits */
@@ -252,10 +258,10 @@ enum st_verdict {
     ST_VERDICT_REFUSED,  /* the state does not allow it */
     ST_VERDICT_MISMATCH, /* the key is known with other parameters */
     ST_VERDICT_STALE,    /* the token is not the current one */
-    ST_VERDICT_HELD,     /* somebody else holds it */
+    ST_VERDICT_HELD,     /* another agent holds the lease */
     ST_VERDICT_PRUNED,   /* known before, pruned */
     ST_VERDICT_PERSON,   /* for persons only */
-    ST_VERDICT_SEALED,   /* the log is sealed */
+    ST_VERDICT_SEALED,   /* the ledger is sealed */
     ST_VERDICT_INVALID,  /* over a limit or not well-formed */
     ST_VERDICT_SKIPPED,  /* an earlier alternative was granted */
     ST_VERDICT_ENDED,    /* the claim has an outcome */
@@ -297,8 +303,8 @@ struct st_lease {
 struct st_claim_kept {
     uint64_t position; /* in the outbox, when it was last changed */
     enum st_claim_outcome outcome;
-    uint64_t token;   /* that ended it; of a reopened one: the new one; 0: never ended */
-    struct st_str by; /* who said that, or left the checkpoint, whichever came last */
+    uint64_t token;   /* that ended the claim, or the new one after a reopen; 0: never ended */
+    struct st_str by; /* the agent of the last outcome or checkpoint */
     uint64_t ended_ms;
     uint64_t checkpoint_token, checkpoint_ms; /* 0: none */
     struct st_str result, checkpoint;
@@ -310,8 +316,8 @@ struct st_head {
     uint64_t doubt; /* generation that began with a forced move and still has unknown keys in
                           doubt; 0: none */
     bool sealed;
-    struct st_str successor; /* sealed: who goes on; else: who this generation belongs to. Lent */
-    uint64_t position;       /* sealed: where it goes on; else: where this generation began */
+    struct st_str successor; /* sealed: the next place; else: the current one. Lent */
+    uint64_t position;       /* of the seal, or of the start of this generation */
     uint64_t copies; /* the last number given out in the outbox; after a forced move above those of
                         every earlier generation */
 };
@@ -327,10 +333,10 @@ struct st_rules {
 
 struct st_ledger_result {
     enum st_verdict verdict;
-    uint64_t token;                /* granted or current; the right to it only with DONE */
+    uint64_t token;                /* granted or current; usable only with DONE */
     enum st_operation_state state; /* of the operation afterwards */
     enum st_operation_state before;
-    uint32_t count; /* prune: how many went; generation: how many in doubt */
+    uint32_t count; /* prune: operations removed; generation: operations put in doubt */
 };
 
 void st_rules_init(struct st_rules *l, const struct st_kv *kv, const struct st_alloc *alloc);
@@ -353,7 +359,8 @@ enum st_code st_reservation_read(struct st_rules *l, struct st_str pattern, uint
 enum st_code st_head_read(struct st_rules *l, struct st_head *out);
 /* Whether the command would be refused because its agent has registered again since. */
 enum st_code st_rules_speaker_stale(struct st_rules *l, const struct st_command *c, bool *stale);
-/* Of a pruned key: in which state it ended, and when. ST_NOT_FOUND when it was not pruned. */
+/* Reads in which state a pruned operation ended, and when. ST_NOT_FOUND if the key was not
+ * pruned. */
 enum st_code st_pruned_read(struct st_rules *l, struct st_str key, enum st_operation_state *state,
                             uint64_t *ended_ms);
 /* Visits operations in one state (ST_OPERATION_NONE: all), after a key, in key order. */
@@ -361,7 +368,7 @@ enum st_code st_operation_each(struct st_rules *l, enum st_operation_state state
                                struct st_str after,
                                enum st_code (*visit)(void *arg, const struct st_operation *o),
                                void *arg);
-/* Also those that ended (held false). */
+/* Visits the leases of one kind, including those that ended (`held` is false). */
 enum st_code st_lease_each(struct st_rules *l, enum st_lease_kind kind,
                            enum st_code (*visit)(void *arg, const struct st_lease *o), void *arg);
 
@@ -371,7 +378,7 @@ enum st_code st_claim_held_each(struct st_rules *l, struct st_str holder,
                                 void *arg);
 /* ST_NOT_FOUND: nothing was left. Lent until the next call on the store. */
 enum st_code st_claim_kept_read(struct st_rules *l, struct st_str name, struct st_claim_kept *out);
-/* What is not yet copied, by position, after one. The visitor may read the ledger. */
+/* Visits the outbox in order, after a position. The visitor may read the ledger. */
 enum st_code st_claim_uncopied_each(struct st_rules *l, uint64_t after,
                                     enum st_code (*visit)(void *arg, struct st_str name,
                                                           const struct st_claim_kept *kept),

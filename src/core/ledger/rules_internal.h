@@ -1,12 +1,4 @@
-/*
- * rules_internal.h - what the files of the ledger share:
- *   rules.c       one command: the head, who may still speak, dispatch, prune, moves
- *   operation_rules.c    the table of rules.h: one operation, one command
- *   lease_rules.c        leases and reservations
- *   claim_rules.c        what claims have beside that: checkpoints, outcomes, the outbox
- *   rules_rows.c  rows, one by one
- *   rules_scan.c  reading many of them
- */
+/* rules_internal.h - what the files of the ledger's rules share. */
 #ifndef ST_RULES_INTERNAL_H
 #define ST_RULES_INTERNAL_H
 
@@ -18,7 +10,7 @@ uint64_t st_head_token(struct st_head *h);
 
 /* --- rows ------------------------------------------------------------------------------------- */
 
-/* The head's successor is copied into l->list by nobody: it is lent until the next call. */
+/* h->successor may be lent by the store: it is encoded before the store is called. */
 enum st_code st_head_write(struct st_rules *l, const struct st_head *h);
 
 /* Strings of `o` may be lent by the store: they are encoded before it is called. `was` is the
@@ -32,7 +24,7 @@ enum st_code st_operation_prune(struct st_rules *l, struct st_str key,
 enum st_code st_lease_write(struct st_rules *l, const struct st_lease *lease);
 enum st_code st_reservation_delete(struct st_rules *l, struct st_str pattern, uint64_t token);
 
-/* A clearance of this generation: *found, and who and on what evidence (lent). */
+/* Sets *found if the key was cleared in this generation. The person and the evidence are lent. */
 enum st_code st_clear_read(struct st_rules *l, struct st_str key, uint64_t generation, bool *found,
                            struct st_str *person, struct st_str *evidence);
 enum st_code st_clear_write(struct st_rules *l, struct st_str key, uint64_t generation,
@@ -41,11 +33,11 @@ enum st_code st_clear_delete(struct st_rules *l, struct st_str key);
 
 enum st_code st_claim_kept_write(struct st_rules *l, struct st_str name,
                                  const struct st_claim_kept *kept);
-/* The outbox: a name at a position, and gone again. */
+/* Add a row to the outbox, and delete one. */
 enum st_code st_claim_note_write(struct st_rules *l, uint64_t position, struct st_str name);
 enum st_code st_claim_note_delete(struct st_rules *l, uint64_t position);
 
-/* For reading many: keys (lent by out) and values. */
+/* Keys (lent by `out`) and values, for scans. */
 struct st_str st_key_operation(struct st_buf *out, struct st_str name);
 struct st_str st_key_state(struct st_buf *out, enum st_operation_state state, struct st_str name);
 struct st_str st_key_note(struct st_buf *out, uint64_t position);
@@ -55,10 +47,10 @@ bool st_lease_decode(struct st_str s, struct st_lease *out);
 /* --- deadlines -------------------------------------------------------------------------------- */
 
 void st_deadline_set(struct st_deadline *newest, struct st_deadline *earlier, struct st_deadline d);
-/* False: that clock has one already, or there is no deadline at all. */
+/* False if that clock already has a deadline, or if there is no deadline at all. */
 bool st_deadline_rearm(struct st_deadline *newest, struct st_deadline *earlier,
                        struct st_deadline d);
-/* Whether d, if it names one, is among those that count. */
+/* Whether d is empty or one of the current deadlines. */
 bool st_deadline_known(const struct st_deadline *newest, const struct st_deadline *earlier,
                        struct st_deadline d);
 
@@ -69,13 +61,13 @@ bool st_deadline_known(const struct st_deadline *newest, const struct st_deadlin
 enum st_verdict st_operation_step(struct st_head *h, const struct st_command *c,
                                   struct st_operation *o);
 bool st_operation_has_ended(const struct st_operation *o);
-/* What a propose of an unknown key makes. */
+/* Makes the operation for a propose of an unknown key. */
 void st_operation_new(const struct st_head *h, const struct st_command *c, bool in_doubt,
                       struct st_operation *o);
-/* After a forced move: what the lost part may have done to it. */
+/* Puts an operation in doubt after a forced move: the lost part may have started it. */
 void st_operation_doubt(const struct st_head *h, struct st_operation *o);
 
-/* checkpoint, finish, reopen: of the claim as it was read (known false: it never was given out). */
+/* Applies checkpoint, finish or reopen. `known` is false if the claim was never granted. */
 enum st_code st_claim_apply(struct st_rules *l, struct st_head *h, const struct st_command *c,
                             struct st_lease *lease, bool known, struct st_ledger_result *out);
 enum st_code st_claim_copied(struct st_rules *l, const struct st_head *h,

@@ -1,7 +1,7 @@
 /*
  * rules_rows.c - the rows of the ledger, one by one.
  *
- * Values (numbers are varints, strings have their length before them; state_internal.h):
+ * Values (numbers are varints, strings have their length before them; state_rows.h):
  *   'O'  state class flags hash(16 bytes) valid-until token attempts runs open generation
  *        expiry deadlines holder incarnation run proposed started ended result evidence person
  *   'L' 'P'  flags token incarnation run since deadlines holder reason
@@ -309,7 +309,7 @@ enum st_code st_lease_write(struct st_rules *l, const struct st_lease *lease)
     st_row_add_bytes(out, lease->holder);
     st_row_add_bytes(out, lease->reason);
     key_of_lease(&l->key, lease->kind, lease->name, lease->token);
-    /* Now: what the lease has of the store is lent until the next call on it. */
+    /* Build this key first: the strings of the lease are lent until the next call on the store. */
     bool claim = lease->kind == ST_LEASE_CLAIM, held = lease->held;
     if (claim)
         key_of_held(&l->list, lease->holder, lease->name);

@@ -4,7 +4,7 @@
  */
 #include "core/ledger/rules_internal.h"
 
-/* A key of one letter, a name and a NUL, as written by key_of(). */
+/* Finds the name in a key: `head` bytes, the name, a NUL, `tail` bytes. */
 static bool key_name(struct st_str key, size_t head, size_t tail, struct st_str *name)
 {
     if (key.n < head + tail + 2 || key.p[key.n - tail - 1] != '\0')
