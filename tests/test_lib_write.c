@@ -417,7 +417,11 @@ static void test_record_that_is_too_long(void **state)
     strata_op ops[9];
     memset(value, 'x', STRATA_VALUE_SIZE_MAX);
     for (size_t i = 0; i < 9; i++)
-        ops[i] = (strata_op){.kind = STRATA_SET, .entity = "e", .attribute = "a", .value = value};
+        ops[i] = (strata_op){.kind = STRATA_SET,
+                             .entity = "e",
+                             .attribute = "a",
+                             .value = value,
+                             .value_size = STRATA_VALUE_SIZE_MAX};
     world_init("a");
     strata *s = world_open("a", "ann");
     assert_int_equal(strata_write(s, ops, 9, 0, NULL, NULL), STRATA_LIMIT);
