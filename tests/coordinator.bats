@@ -49,7 +49,7 @@ same_log() { # DIR
     [ "$(coordinator here)" = false ]
     once 116 k
     has "$stderr" "another copy of this workspace decides"
-    has "$stderr" "nothing was recorded; run this there"
+    has "$stderr" "nothing was recorded; run this on the copy"
     try 0 op show k
     try 6 lock acquire l
     cd ../desk
