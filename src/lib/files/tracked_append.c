@@ -15,8 +15,7 @@
 #include <unistd.h>
 
 /* Adds the lines behind `last`, or to an empty text. */
-static int record(struct st_tracked *t, const struct st_line_id *last, struct st_str lines,
-                  bool *kept)
+static int record(struct st_tracked *t, const struct st_line_id *last, struct st_str lines)
 {
     struct st_file_ops ops = {0};
     struct st_buf place;
@@ -33,7 +32,6 @@ static int record(struct st_tracked *t, const struct st_line_id *last, struct st
                 ((t->now.form & ST_FORM_OPEN) == 0 ||
                  st_tracked_reform(t, t->now.form & ~(unsigned)ST_FORM_OPEN, &ops));
     int code = good ? st_tracked_write(t, &ops) : st_lib_no_memory(t->s);
-    *kept = code == STRATA_OK;
     st_buf_release(&place);
     st_file_ops_release(&ops);
     return code;
@@ -114,7 +112,7 @@ static int show_line(struct st_tracked *t, struct st_str lines, bool *done)
 
 /* --- appending ---------------------------------------------------------------------------------- */
 
-static int append_slowly(struct st_tracked *t, struct st_str lines, bool *kept)
+static int append_slowly(struct st_tracked *t, struct st_str lines)
 {
     struct st_line_id last;
     const char *author = t->author;
@@ -129,13 +127,13 @@ static int append_slowly(struct st_tracked *t, struct st_str lines, bool *kept)
         last = (struct st_line_id){d->runs[span->run].id, span->first + span->count - 1};
     }
     if (code == STRATA_OK)
-        code = record(t, d->span_count > 0 ? &last : NULL, lines, kept);
+        code = record(t, d->span_count > 0 ? &last : NULL, lines);
     if (code == STRATA_OK)
         code = st_tracked_read(t);
     return code == STRATA_OK ? st_tracked_update(t, true, false) : code;
 }
 
-static int append(strata *s, struct st_file_entry *e, struct st_str lines, bool *kept)
+static int append(strata *s, struct st_file_entry *e, struct st_str lines)
 {
     struct st_tracked t;
     struct st_line_id last;
@@ -148,7 +146,7 @@ static int append(strata *s, struct st_file_entry *e, struct st_str lines, bool 
     if (code == STRATA_OK)
         code = st_tracked_look(s, t.entity, &t.now);
     if (code == STRATA_OK && is_untouched(&t, &last)) {
-        code = record(&t, &last, lines, kept);
+        code = record(&t, &last, lines);
         if (code == STRATA_OK)
             code = show_line(&t, lines, &done);
         if (code == STRATA_OK && !done)
@@ -156,14 +154,14 @@ static int append(strata *s, struct st_file_entry *e, struct st_str lines, bool 
         if (code == STRATA_OK && !done)
             code = st_tracked_update(&t, true, false);
     } else if (code == STRATA_OK) {
-        code = append_slowly(&t, lines, kept);
+        code = append_slowly(&t, lines);
     }
     st_document_release(&t.text);
     return code;
 }
 
 /* The lines get the endings of the file, whatever they came with. */
-int st_document_append(strata *s, struct st_file_entry *e, struct st_str text, bool *kept)
+int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
 {
     struct st_buf lines;
     struct st_str line;
@@ -174,7 +172,7 @@ int st_document_append(strata *s, struct st_file_entry *e, struct st_str text, b
             st_buf_add_char(&lines, '\n');
     }
     int code = lines.failed ? st_lib_no_memory(s)
-                            : append(s, e, lines.n > 0 ? st_buf_str(&lines) : ST_STR(""), kept);
+                            : append(s, e, lines.n > 0 ? st_buf_str(&lines) : ST_STR(""));
     st_buf_release(&lines);
     return code;
 }
