@@ -55,29 +55,15 @@ static bool scan_unit(struct scan *s, unsigned *unit)
     return true;
 }
 
-/* Behind the backslash. */
+/* Starts after the backslash. */
 static bool scan_escape(struct scan *s)
 {
     unsigned unit;
 
-    if (s->p == s->end)
-        return false;
-    switch (*s->p++) {
-    case '"':
-    case '\\':
-    case '/':
-    case 'b':
-    case 'f':
-    case 'n':
-    case 'r':
-    case 't':
-        return true;
-    case 'u':
-        break;
-    default:
-        return false;
-    }
-    if (!scan_unit(s, &unit) || unit == 0)
+    for (const char *c = "\"\\/bfnrt"; *c != '\0'; c++)
+        if (scan_char(s, *c))
+            return true;
+    if (!scan_char(s, 'u') || !scan_unit(s, &unit) || unit == 0)
         return false;
     if (unit < 0xd800 || unit > 0xdfff)
         return true;
@@ -85,7 +71,7 @@ static bool scan_escape(struct scan *s)
            unit <= 0xdfff;
 }
 
-/* Whether the bytes are UTF-8 is left to the end, for the whole operation at once. */
+/* Does not check UTF-8: st_op_unknown_end() does that for the whole operation. */
 static bool scan_string(struct scan *s)
 {
     if (!scan_char(s, '"'))
@@ -140,7 +126,7 @@ static bool scan_number(struct scan *s)
 
 static bool scan_value(struct scan *s, unsigned depth);
 
-/* Behind the bracket or brace that opens a list of values, or of keys and values. */
+/* Starts after the bracket or brace that opens an array or an object. */
 static bool scan_list(struct scan *s, bool keys, unsigned depth)
 {
     char close = keys ? '}' : ']';
@@ -187,17 +173,14 @@ static bool scan_value(struct scan *s, unsigned depth)
 static bool scan_sibling_key(struct scan *s)
 {
     struct st_str key;
-    size_t i;
 
     key.p = s->p;
     if (!scan_string(s))
         return false;
     key.n = (size_t)(s->p - key.p);
-    for (i = 0; i < key.n; i++) {
-        if (key.p[i] == '\\')
-            return false;
-    }
-    return !ST_STR_IS(key, "\"op\"") && scan_char(s, ':');
+    if (memchr(key.p, '\\', key.n) != NULL)
+        return false;
+    return !st_str_equal(key, ST_STR("\"op\"")) && scan_char(s, ':');
 }
 
 const char *st_op_unknown_end(const char *p, const char *end)

@@ -1,12 +1,11 @@
 /*
- * task_apply.c - the rows of task.h follow the facts.
+ * task_apply.c - keeps the rows of task.h up to date with the facts.
  *
- * The operations of a record on one task come one after the other. While they are applied only a
- * set of changed attributes is noted, and the rows of dependencies are kept; when another task's
- * turn comes, or the record ends, the task is closed: its summary is made anew from what changed,
- * and the rows that depend on it move from where the old summary has them to where the new one
- * says. If that settles the task, or unsettles it, the tasks that depend on it are counted down, or
- * up; no further, as waiting for something that waits makes no difference.
+ * A record's operations on one task are adjacent. Each of them only notes which attribute changed,
+ * and updates the rows of dependencies. When another task follows, or the record ends, the task is
+ * closed: its summary is updated, and its rows in the lists move accordingly. If that settles or
+ * unsettles the task, the counts of its dependents change. The change spreads no further, because
+ * waiting does not affect whether a task is settled.
  */
 #include "core/state_internal.h"
 #include "core/task.h"
@@ -69,87 +68,24 @@ void st_task_site_release(struct st_task_site *t)
 
 /* --- small changes ---------------------------------------------------------------------------- */
 
-static enum st_code put_empty(struct st_state *s, bool put)
-{
-    const struct st_kv *kv = s->kv;
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
-    return put ? kv->put(kv->ctx, st_buf_str(&s->task.key), (struct st_str){"", 0})
-               : kv->del(kv->ctx, st_buf_str(&s->task.key));
-}
-
-/* A row that stands at one key by the old summary and at another, or none, by the new. */
-typedef bool key_fn(struct st_buf *key, const struct st_task *t, struct st_task_id id);
-
-static enum st_code move_row(struct st_state *s, key_fn *key_of, struct st_task_id id,
+/* Adds, moves or deletes the row of a task in one list, as its new summary requires. */
+static enum st_code move_row(struct st_state *s, char list, struct st_task_id id,
                              const struct st_task *old, const struct st_task *new)
 {
     struct st_buf *key = &s->task.key;
     st_buf_reset(key);
-    bool was = key_of(key, old, id);
+    st_task_key_listed(key, list, old, id);
     size_t split = key->n;
-    bool is = key_of(key, new, id);
+    st_task_key_listed(key, list, new, id);
     if (key->failed)
         return ST_NO_MEMORY;
     struct st_str from = {key->p, split}, to = {key->p + split, key->n - split};
-    if (was == is && st_str_equal(from, to))
+    if (st_str_equal(from, to))
         return ST_OK;
-    enum st_code code = was ? s->kv->del(s->kv->ctx, from) : ST_OK;
-    if (code == ST_OK && is)
+    enum st_code code = from.n > 0 ? s->kv->del(s->kv->ctx, from) : ST_OK;
+    if (code == ST_OK && to.n > 0)
         code = s->kv->put(s->kv->ctx, to, (struct st_str){"", 0});
     return code;
-}
-
-static bool key_unfinished(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    bool is = t->is_task && !t->is_message && !st_task_finished(t->state);
-    if (is)
-        st_task_key_unfinished(key, id);
-    return is;
-}
-
-static bool key_place(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    bool is = st_task_ready(t);
-    if (is)
-        st_task_key_place(key, t, id);
-    return is;
-}
-
-static bool key_keyed(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    bool is = t->is_task && t->key.n > 0;
-    if (is)
-        st_task_key_of_key(key, t->key, id);
-    return is;
-}
-
-static bool key_failed(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    bool is = t->is_task && !t->is_message && t->state == ST_TASK_FAILED;
-    if (is)
-        st_task_key_failed(key, id);
-    return is;
-}
-
-static bool key_reported(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    if (t->reported)
-        st_task_key_reported(key, id);
-    return t->reported;
-}
-
-static bool in_inbox(const struct st_task *t)
-{
-    return t->is_message && !t->acknowledged && t->to.n > 0;
-}
-
-static bool key_message(struct st_buf *key, const struct st_task *t, struct st_task_id id)
-{
-    bool is = in_inbox(t);
-    if (is)
-        st_task_key_message(key, t->to, id);
-    return is;
 }
 
 /* --- counts ----------------------------------------------------------------------------------- */
@@ -181,7 +117,7 @@ static enum st_code totals_follow(struct st_state *s, const struct st_task *old,
     count(&t.tasks, was, is);
     count(&t.unfinished, was && !st_task_finished(old->state), is && !st_task_finished(new->state));
     count(&t.ready, st_task_ready(old), st_task_ready(new));
-    count(&t.messages, in_inbox(old), in_inbox(new));
+    count(&t.messages, st_task_in_inbox(old), st_task_in_inbox(new));
     count(&t.waiting, is_waiting(old), is_waiting(new));
     count(&t.deferred, is_deferred(old), is_deferred(new));
     count(&t.failed, was && old->state == ST_TASK_FAILED, is && new->state == ST_TASK_FAILED);
@@ -219,7 +155,7 @@ static enum st_code inbox_add(struct st_state *s, struct st_str agent, int step)
 static enum st_code inbox_follow(struct st_state *s, const struct st_task *old,
                                  const struct st_task *new)
 {
-    bool was = in_inbox(old), is = in_inbox(new);
+    bool was = st_task_in_inbox(old), is = st_task_in_inbox(new);
     if (was == is && st_str_equal(old->to, new->to))
         return ST_OK;
     enum st_code code = was ? inbox_add(s, old->to, -1) : ST_OK;
@@ -235,14 +171,12 @@ static enum st_code summary_load(struct st_state *s, struct st_task_id id, struc
     bool found;
     st_buf_reset(&s->task.key);
     st_task_key(&s->task.key, id);
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->task.key), copy, &found);
+    enum st_code code = st_kv_get(s->kv, &s->task.key, copy, &found);
     *out = (struct st_task){.priority = ST_PRIORITY_DEFAULT, .channel = ST_STR(ST_CHANNEL_DEFAULT)};
     return code == ST_OK && found ? st_task_decode(st_buf_str(copy), out) : code;
 }
 
-/* Writes a summary, and lets the rows that go with it follow. */
+/* Writes a summary, and updates the rows that derive from it. */
 static enum st_code summary_store(struct st_state *s, struct st_task_id id,
                                   const struct st_task *old, const struct st_task *new)
 {
@@ -251,10 +185,8 @@ static enum st_code summary_store(struct st_state *s, struct st_task_id id,
     st_buf_reset(&s->task.value);
     st_task_encode(&s->task.value, new);
     enum st_code code = st_kv_put(s->kv, &s->task.key, &s->task.value);
-    static key_fn *const rows[] = {key_unfinished, key_place,   key_failed,
-                                   key_keyed,      key_message, key_reported};
-    for (size_t i = 0; i < sizeof rows / sizeof *rows && code == ST_OK; i++)
-        code = move_row(s, rows[i], id, old, new);
+    for (const char *list = ST_TASK_LISTS; *list != '\0' && code == ST_OK; list++)
+        code = move_row(s, *list, id, old, new);
     if (code == ST_OK)
         code = totals_follow(s, old, new);
     return code == ST_OK ? inbox_follow(s, old, new) : code;
@@ -275,26 +207,18 @@ static enum st_code collect_dependent(void *arg, struct st_str key, struct st_st
     return s->task.list.failed ? ST_NO_MEMORY : ST_OK;
 }
 
-/* The target was settled, or is not settled any more. */
+/* Updates the dependents of a task that became settled or unsettled. */
 static enum st_code dependents_count(struct st_state *s, struct st_str target, bool now_settled)
 {
     st_buf_reset(&s->task.key);
     st_task_key_dependents(&s->task.key, target);
     st_buf_reset(&s->task.list);
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = s->kv->scan(s->kv->ctx, st_buf_str(&s->task.key), (struct st_str){NULL, 0},
-                                    collect_dependent, s);
+    enum st_code code = st_kv_each(s->kv, &s->task.key, collect_dependent, s);
     struct st_str rest = st_buf_str(&s->task.list);
     while (code == ST_OK && rest.n > 0) {
-        const char *end = rest.n > 8 ? memchr(rest.p + 8, '\0', rest.n - 8) : NULL;
         struct st_task_id id;
-        if (end == NULL)
-            return ST_DAMAGED;
-        struct st_str one = {rest.p, (size_t)(end + 1 - rest.p)};
-        rest = (struct st_str){end + 1, rest.n - one.n};
         struct st_task old, new;
-        if (!st_task_id_take(one, 0, &id))
+        if (!st_row_take_u64(&rest, &id.number) || !st_row_take_name(&rest, &id.suffix))
             return ST_DAMAGED;
         code = summary_load(s, id, &s->task.row, &old);
         if (code != ST_OK)
@@ -313,24 +237,6 @@ static enum st_code dependents_count(struct st_state *s, struct st_str target, b
 
 /* --- dependencies ----------------------------------------------------------------------------- */
 
-static enum st_code has_row(struct st_state *s, struct st_str key, bool *has)
-{
-    struct st_str value;
-    enum st_code code = s->kv->get(s->kv->ctx, key, &value);
-    *has = code == ST_OK;
-    return code == ST_NOT_FOUND ? ST_OK : code;
-}
-
-/* Whether the link to target is a member of `depends` now. */
-static enum st_code is_member(struct st_state *s, struct st_str entity, struct st_str target,
-                              bool *is)
-{
-    struct st_buf *key = &s->task.key;
-    st_buf_reset(key);
-    st_key_member(key, entity, ST_STR("depends"), ST_VALUE_LINK, target);
-    return key->failed ? ST_NO_MEMORY : has_row(s, st_buf_str(key), is);
-}
-
 /* Brings the row of one dependency, and the count, into line with the members. */
 static enum st_code dependency_follow(struct st_state *s, struct st_str entity,
                                       struct st_str target)
@@ -339,16 +245,16 @@ static enum st_code dependency_follow(struct st_state *s, struct st_str entity,
     struct st_task t = {.state = ST_TASK_OPEN};
     bool was = false, is = false;
     ST_ASSERT(st_task_id_parse(entity, &id));
-    enum st_code code = is_member(s, entity, target, &is);
+    st_buf_reset(&s->task.key);
+    st_key_member(&s->task.key, entity, ST_STR("depends"), ST_VALUE_LINK, target);
+    enum st_code code = st_kv_get(s->kv, &s->task.key, &s->task.row, &is);
     st_buf_reset(&s->task.key);
     st_task_key_dependent(&s->task.key, target, id);
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
     if (code == ST_OK)
-        code = has_row(s, st_buf_str(&s->task.key), &was);
+        code = st_kv_get(s->kv, &s->task.key, &s->task.row, &was);
     if (code != ST_OK || was == is)
         return code;
-    code = put_empty(s, is);
+    code = st_kv_mark(s->kv, &s->task.key, is);
     if (code == ST_OK && st_task_id_parse(target, &on))
         code = summary_load(s, on, &s->task.row, &t);
 #ifdef ST_DEFECT_SETTLED_COUNTS
@@ -368,10 +274,8 @@ static enum st_code collect_member(void *arg, struct st_str key, struct st_str v
     if (!st_member_split((struct st_str){key.p + s->task.key.n - 1, key.n - (s->task.key.n - 1)},
                          &kind, &member))
         return ST_DAMAGED;
-    if (kind == ST_VALUE_LINK) {
-        st_buf_add_str(&s->task.list, member);
-        st_buf_add_char(&s->task.list, '\0');
-    }
+    if (kind == ST_VALUE_LINK)
+        st_row_add_name(&s->task.list, member);
     return s->task.list.failed ? ST_NO_MEMORY : ST_OK;
 }
 
@@ -388,7 +292,7 @@ bool st_task_state_better(const struct st_item *a, const struct st_item *b)
     return st_item_compare_shown(a, b, false) > 0;
 }
 
-/* The value of an attribute that counts; "" when there is none. Lent by s->copy. */
+/* The winning value of an attribute, or "". Lent by s->copy. */
 static enum st_code value_of(struct st_state *s, const char *attribute, bool is_state,
                              struct st_str *out)
 {
@@ -397,9 +301,7 @@ static enum st_code value_of(struct st_state *s, const char *attribute, bool is_
     *out = (struct st_str){"", 0};
     st_buf_reset(&s->task.key);
     st_key_register(&s->task.key, s->task.entity, st_str_of(attribute));
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->task.key), &s->copy, &found);
+    enum st_code code = st_kv_get(s->kv, &s->task.key, &s->copy, &found);
     if (code != ST_OK || !found)
         return code;
     struct st_items list = {&s->items, &s->items_cap, 0, s->alloc};
@@ -429,7 +331,7 @@ enum st_task_state st_task_state_of(struct st_str value)
     return ST_TASK_HELD;
 }
 
-/* Names become parts of keys, which end with NUL; a value that cannot be one counts for nothing. */
+/* Copies a name for use in keys. A value that is not a valid name counts as empty. */
 static struct st_str keep_name(struct st_buf *out, struct st_str value)
 {
     if (value.n > ST_NAME_SIZE_MAX || st_name_check(value) != ST_OK)
@@ -510,20 +412,17 @@ enum st_code st_task_close(struct st_state *s)
     new.waits += (uint64_t)site->waits;
     if (code == ST_OK)
         code = summary_store(s, id, &old, &new);
-    bool turned = settled(&old) != settled(&new);
     struct st_str entity = site->entity;
-    bool now = settled(&new);
-    *site = (struct st_task_site){.key = site->key,
-                                  .old = site->old,
-                                  .row = site->row,
-                                  .list = site->list,
-                                  .value = site->value};
-    return code == ST_OK && turned ? dependents_count(s, entity, now) : code;
+    site->entity.p = NULL;
+    site->changed = 0;
+    site->waits = 0;
+    bool turned = settled(&old) != settled(&new);
+    return code == ST_OK && turned ? dependents_count(s, entity, settled(&new)) : code;
 }
 
 /* --- operations ------------------------------------------------------------------------------- */
 
-/* Whether the operation is about a task; then that task is open. */
+/* If the operation changes a task, makes that the current task. Otherwise *bit is 0. */
 static enum st_code site_open(const struct st_change *c, unsigned *bit)
 {
     struct st_state *s = c->s;
@@ -544,7 +443,7 @@ enum st_code st_task_before(const struct st_change *c)
     enum st_code code = site_open(c, &bit);
     if (code != ST_OK || bit != DEPENDS || !whole)
         return code;
-    /* It can take members away: which there are. */
+    /* The operation may remove members, so list them first. */
     st_buf_reset(&s->task.list);
     st_buf_reset(&s->task.key);
     st_key_register(&s->task.key, c->op->entity, c->op->attribute);
@@ -569,12 +468,8 @@ enum st_code st_task_after(const struct st_change *c)
                    ? dependency_follow(s, c->op->entity, c->op->value)
                    : ST_OK;
     struct st_str rest = st_buf_str(&s->task.list);
-    while (code == ST_OK && rest.n > 0) {
-        const char *end = memchr(rest.p, '\0', rest.n);
-        ST_ASSERT(end != NULL);
-        struct st_str target = {rest.p, (size_t)(end - rest.p)};
-        rest = (struct st_str){end + 1, rest.n - target.n - 1};
+    struct st_str target;
+    while (code == ST_OK && st_row_take_name(&rest, &target))
         code = dependency_follow(s, c->op->entity, target);
-    }
     return code;
 }

@@ -23,7 +23,7 @@ enum st_code st_version_apply(const struct st_change *c)
     st_buf_add_str(&s->value, c->op->value);
     if (s->key.failed || s->value.failed)
         return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, st_buf_str(&s->key), &s->copy, &found);
+    enum st_code code = st_kv_get(s->kv, &s->key, &s->copy, &found);
     if (code != ST_OK)
         return code;
     if (found && s->copy.n >= PLACE_SIZE && memcmp(s->copy.p, s->value.p, PLACE_SIZE) > 0)
@@ -47,7 +47,7 @@ enum st_code st_version_read(const struct st_kv *kv, uint64_t replica, struct st
     return code;
 }
 
-/* The number that the text begins with; takes it off, with a dot behind it. */
+/* Takes a number, and the period after it, off the front of the text. */
 static uint64_t take_number(struct st_str *s)
 {
     uint64_t n = 0;

@@ -1,12 +1,12 @@
 /*
- * hash_chain.c - positions and the head. The head after an entry is the XXH3-128 of the head before it
- * and of all that the entry says: agent, incarnation, commands. It shows accidents and forks; it
- * does not withstand somebody who crafts entries to collide.
+ * hash_chain.c - positions and the head. The head after an entry is the XXH3-128 of the head before
+ * it and of all that the entry says: agent, incarnation, commands. It shows accidents and forks; it
+ * does not withstand an attacker who crafts entries to collide.
  *
  *   'N'            position head(16)
  *   'N' position   place head(16) seals(1): where the entry of this position lies, the head before
- *                  it, whether it seals the log. For every ST_CHAIN_STEP-th entry from the first
- * on, for seals, and for what goes on behind one.
+ *                  it, whether it seals the log. Written for every ST_CHAIN_STEP-th entry from the
+ *                  first, for seals, and for the entry that continues after a seal.
  */
 #include "ledger/ledger_internal.h"
 
@@ -14,13 +14,6 @@
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
-
-static void add_u64(struct st_buf *b, uint64_t value)
-{
-    char bytes[8];
-    st_put_u64(bytes, value);
-    st_buf_add(b, bytes, sizeof bytes);
-}
 
 /* --- rows ------------------------------------------------------------------------------------- */
 
@@ -32,7 +25,7 @@ static void key_of(struct st_ledger *s, uint64_t position)
     st_buf_reset(&s->key);
     st_buf_add_char(&s->key, 'N');
     if (position != 0)
-        add_u64(&s->key, position);
+        st_row_add_u64(&s->key, position);
 }
 
 static enum st_code row_get(struct st_ledger *s, uint64_t position, struct st_str *value)
@@ -44,11 +37,8 @@ static enum st_code row_get(struct st_ledger *s, uint64_t position, struct st_st
 
 static enum st_code row_put(struct st_ledger *s, uint64_t position)
 {
-    const struct st_kv *kv = s->order->kv;
     key_of(s, position);
-    if (s->key.failed || s->value.failed)
-        return ST_NO_MEMORY;
-    return kv->put(kv->ctx, st_buf_str(&s->key), st_buf_str(&s->value));
+    return st_kv_put(s->order->kv, &s->key, &s->value);
 }
 
 enum st_code st_chain_read(struct st_ledger *s, struct st_chain *out)
@@ -88,9 +78,9 @@ static enum st_code step_read(struct st_ledger *s, uint64_t position, struct ste
 static enum st_code step_write(struct st_ledger *s, uint64_t position, const struct step *step)
 {
     st_buf_reset(&s->value);
-    add_u64(&s->value, step->place);
-    add_u64(&s->value, step->head[0]);
-    add_u64(&s->value, step->head[1]);
+    st_row_add_u64(&s->value, step->place);
+    st_row_add_u64(&s->value, step->head[0]);
+    st_row_add_u64(&s->value, step->head[1]);
     st_buf_add_char(&s->value, step->seals ? 1 : 0);
     return row_put(s, position);
 }
@@ -129,9 +119,9 @@ enum st_code st_chain_add(struct st_ledger *s, struct st_chain *c, const struct 
     if (mark != ST_CHAIN_PLAIN || c->position % ST_CHAIN_STEP == 1)
         code = step_write(s, c->position, &step);
     st_buf_reset(&s->value);
-    add_u64(&s->value, c->position);
-    add_u64(&s->value, c->head[0]);
-    add_u64(&s->value, c->head[1]);
+    st_row_add_u64(&s->value, c->position);
+    st_row_add_u64(&s->value, c->head[0]);
+    st_row_add_u64(&s->value, c->head[1]);
     return code == ST_OK ? row_put(s, 0) : code;
 }
 
@@ -141,7 +131,7 @@ struct walk {
     struct st_ledger *s;
     struct st_chain at; /* the entry visited last */
     uint64_t after, end;
-    bool sealed; /* it sealed the log */
+    bool sealed; /* that entry sealed the ledger */
     enum st_code (*visit)(void *arg, uint64_t position, const struct st_entry *e);
     void *arg;
 };
@@ -167,7 +157,7 @@ static enum st_code walk_entry(void *arg, const struct st_entry *e)
     return w->sealed && code == ST_OK ? ST_SCAN_STOP : code;
 }
 
-/* From the last row at or before position `after` + 1 on. */
+/* Starts at the last row at or before position `after` + 1. */
 static enum st_code walk(struct walk *w)
 {
     struct st_order *o = w->s->order;
@@ -184,7 +174,7 @@ static enum st_code walk(struct walk *w)
         w->sealed = false;
         code = o->engine->each(o, step.place, walk_entry, w);
         if (code == ST_OK && !w->sealed && w->at.position < w->end)
-            return st_fail(&w->s->fault, ST_DAMAGED, "the ordered log ends at entry %llu of %llu",
+            return st_fail(&w->s->fault, ST_DAMAGED, "the ledger ends at entry %llu of %llu",
                            (unsigned long long)w->at.position, (unsigned long long)w->end);
         first = w->at.position + 1; /* behind a seal */
     }
