@@ -472,7 +472,7 @@ line 2" >/dev/null
     same "$(strata fact get a b)" 1
     echo '{"format":2,"workspace":"x"}' >.strata/identity
     try 1 init
-    has "$stderr" "newer version"
+    has "$stderr" "made by a newer Strata, update this one"
 }
 
 @test "a lock that something else holds is named" {

@@ -84,7 +84,7 @@ foreach name : ['cli', 'files', 'queue', 'transfer', 'readonly', 'sync', 'git_re
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
     timeout: 900)
 endforeach
-foreach name : ['mishaps', 'machines', 'disks']
+foreach name : ['mishaps', 'machines', 'disks', 'newer']
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
     timeout: 300)
 endforeach

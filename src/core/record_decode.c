@@ -479,6 +479,13 @@ enum st_code st_record_decode_head(struct st_str line, struct st_record *out)
     return take_head(&r, line, out) ? ST_OK : r.code;
 }
 
+bool st_record_decode_seal(struct st_str line, uint64_t *checksum)
+{
+    struct record_reader r = {0};
+
+    return take_seal(&r, line, checksum);
+}
+
 void st_record_scratch_init(struct st_record_scratch *s, const struct st_alloc *alloc)
 {
     *s = (struct st_record_scratch){.alloc = alloc};

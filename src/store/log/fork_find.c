@@ -66,7 +66,7 @@ static enum st_code before_it(struct st_fork *m, struct st_writer w, struct st_d
     if (code == ST_OK)
         code = st_log_reader_next(&r, &line, &first);
     if (code == ST_OK)
-        code = st_record_decode(line, &m->scratch, &first);
+        code = st_log_reader_decode(&r, line, &m->scratch, &first);
     for (size_t i = 0; code == ST_OK && i < first.op_count; i++)
         for (size_t n = 0; first.ops[i].kind == ST_OP_SEEN && n < first.ops[i].vector.count; n++) {
             const struct st_vector_entry *e = &first.ops[i].vector.entries[n];
@@ -78,6 +78,8 @@ static enum st_code before_it(struct st_fork *m, struct st_writer w, struct st_d
         }
     if (found != 1)
         out->counter = 0;
+    if (code != ST_OK && code != ST_NOT_FOUND)
+        m->log->fault = r.fault;
     st_log_reader_close(&r);
     return code == ST_NOT_FOUND ? ST_OK : code;
 }

@@ -135,7 +135,7 @@ static enum st_code needs_published(struct st_fork *m, struct st_writer w, uint6
     while (code == ST_OK && !needs && r.counter < to) {
         code = st_log_reader_next(&r, &line, &record);
         if (code == ST_OK)
-            code = st_record_decode(line, &scratch, &record);
+            code = st_log_reader_decode(&r, line, &scratch, &record);
         for (size_t i = 0; code == ST_OK && i < record.op_count; i++)
             for (size_t n = 0; record.ops[i].kind == ST_OP_SEEN && n < record.ops[i].vector.count;
                  n++) {
@@ -317,7 +317,7 @@ static enum st_code log_rewrite(struct st_fork *m, struct st_fork_cut *cut)
     while (code == ST_OK && r.counter < cut->end) {
         code = st_log_reader_next(&r, &line, &record);
         if (code == ST_OK)
-            code = st_record_decode(line, &m->scratch, &record);
+            code = st_log_reader_decode(&r, line, &m->scratch, &record);
         if (code != ST_OK) {
             m->log->fault = r.fault;
             break;

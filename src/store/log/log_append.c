@@ -104,7 +104,7 @@ enum st_code st_context_read(struct st_log *log, struct st_writer w, const struc
         struct st_record record;
         code = st_log_reader_next(&r, &line, &record);
         if (code == ST_OK && st_record_may_see(line)) {
-            code = st_record_decode(line, &scratch, &record);
+            code = st_log_reader_decode(&r, line, &scratch, &record);
             if (code == ST_OK && !join_seen(&record, context))
                 code = st_fail(&r.fault, ST_LIMIT, "a context has more than %d writers",
                                ST_WRITERS_MAX);

@@ -107,7 +107,7 @@ enum st_code st_identity_load(struct st_log *log)
         return st_fail_system(&log->fault, (int)n, "cannot read %s", path);
     text[n] = '\0';
     if (strncmp(text, "{\"format\":", 10) == 0 && strtoul(text + 10, NULL, 10) > 1)
-        return st_fail(&log->fault, ST_VERSION, "%s was made by a newer version of Strata", path);
+        return st_made_by_newer(&log->fault, "the state", path);
     struct st_identity id;
     if (!identity_parse(text, &id)) {
         st_fail(&log->fault, ST_DAMAGED, "%s is damaged", path);

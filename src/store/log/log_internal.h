@@ -215,6 +215,13 @@ enum st_code st_flush_unknown(struct st_log *log);
 
 /* --- log_read.c --------------------------------------------------------------------------------- */
 
+/* Returns ST_VERSION, with the advice to update. */
+enum st_code st_made_by_newer(struct st_fault *fault, const char *what, const char *path);
+
+/* Decodes a line of this reader; with scratch NULL, only its head. Sets the reader's fault on failure. */
+enum st_code st_log_reader_decode(struct st_log_reader *r, struct st_str line,
+                                  struct st_record_scratch *scratch, struct st_record *out);
+
 /* The segment in a writer's directory that holds `counter`, or would; 0 when there is none. */
 enum st_code st_segment_find(const struct st_env *env, const char *dir, uint64_t counter,
                              uint64_t *segment, struct st_fault *fault);

@@ -184,22 +184,38 @@ static enum st_code reader_advance(struct st_log_reader *r)
     return ST_OK;
 }
 
-static enum st_code reader_decode(struct st_log_reader *r, struct st_str line,
-                                  struct st_record *out)
+enum st_code st_made_by_newer(struct st_fault *fault, const char *what, const char *path)
 {
-    if (r->scratch != NULL && st_record_decode(line, r->scratch, out) == ST_OK)
-        return ST_OK;
-    return st_record_decode_head(line, out);
+    st_fail(fault, ST_VERSION, "%s was made by a newer Strata, update this one", what);
+    return st_hint(fault, "nothing needs a repair; leave %s as it is", path);
+}
+
+/* Damage does not produce a correct checksum. So if such a line does not decode, a newer version wrote it. */
+static enum st_code reader_undecoded(struct st_log_reader *r, struct st_str line)
+{
+    uint64_t checksum;
+    if (!st_record_decode_seal(line, &checksum) ||
+        checksum != st_checksum(line.p, line.n - ST_SEAL_SIZE))
+        return reader_damaged(r, "not a record");
+    return st_made_by_newer(&r->fault, "a record", r->dir);
+}
+
+enum st_code st_log_reader_decode(struct st_log_reader *r, struct st_str line,
+                                  struct st_record_scratch *scratch, struct st_record *out)
+{
+    enum st_code code =
+        scratch != NULL ? st_record_decode(line, scratch, out) : st_record_decode_head(line, out);
+    if (code == ST_NO_MEMORY)
+        return st_fail(&r->fault, code, "out of memory");
+    return code == ST_OK ? ST_OK : reader_undecoded(r, line);
 }
 
 static enum st_code reader_verify(struct st_log_reader *r, struct st_str line,
                                   struct st_record *head)
 {
-    if (line.n > ST_LINE_SIZE_MAX || line.n <= ST_SEAL_SIZE)
-        return reader_damaged(r, "not a record");
-    enum st_code code = reader_decode(r, line, head);
+    enum st_code code = st_log_reader_decode(r, line, r->scratch, head);
     if (code != ST_OK)
-        return reader_damaged(r, "not a record");
+        return code;
 #ifndef ST_DEFECT_ADOPT_TORN
     if (head->checksum != st_checksum(line.p, line.n - ST_SEAL_SIZE))
         return reader_damaged(r, "the checksum does not fit");
@@ -302,8 +318,7 @@ enum st_code st_log_reader_at(struct st_log_reader *r, uint64_t segment, uint64_
     r->checksum_known = false;
     r->counter_known = false;
     r->one_segment = true;
-    enum st_code code = st_log_reader_next(r, line, &head);
-    return code;
+    return st_log_reader_next(r, line, &head);
 }
 
 /* --- which writers there are ------------------------------------------------------------------ */

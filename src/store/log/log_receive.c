@@ -135,29 +135,23 @@ static enum st_code copy_line(struct receiving *k, const struct st_log_reader *r
 
 /* --- what a record needs ---------------------------------------------------------------------- */
 
-static enum st_code need_add(struct receiving *k, size_t run, struct st_str line)
+static enum st_code need_add(struct receiving *k, size_t run, const struct st_record *r)
 {
-    struct st_record r;
-    /* Not decodable: verified as a record, unreadable inside; applying will say so. */
-    if (!st_record_may_see(line) || st_record_decode(line, &k->scratch, &r) != ST_OK) {
-        k->runs[run].tells = true;
-        return ST_OK;
-    }
-    for (size_t i = 0; i < r.op_count; i++) {
-        if (r.ops[i].kind != ST_OP_SEEN) {
+    for (size_t i = 0; i < r->op_count; i++) {
+        if (r->ops[i].kind != ST_OP_SEEN) {
 #ifdef ST_DEFECT_VERSION_ANSWERED
             k->runs[run].tells = true;
 #endif
-            k->runs[run].tells = k->runs[run].tells || r.ops[i].kind != ST_OP_VERSION;
+            k->runs[run].tells = k->runs[run].tells || r->ops[i].kind != ST_OP_VERSION;
             continue;
         }
         if (!st_grow(&k->needs, &k->need_cap, k->need_count + 1, sizeof *k->needs))
             return no_memory(k->log);
         struct need *n = &k->needs[k->need_count++];
         n->run = run;
-        n->counter = r.dot.counter;
+        n->counter = r->dot.counter;
         st_vector_init(&n->vector, k->log->alloc);
-        if (!st_vector_join(&n->vector, &r.ops[i].vector))
+        if (!st_vector_join(&n->vector, &r->ops[i].vector))
             return no_memory(k->log);
     }
     return ST_OK;
@@ -202,8 +196,7 @@ static void close_causally(struct receiving *k)
 
 /* --- one writer ------------------------------------------------------------------------------- */
 
-static enum st_code note(struct receiving *k, size_t run, struct st_str line,
-                         const struct st_record *head)
+static enum st_code note(struct receiving *k, size_t run, const struct st_record *head)
 {
     if (st_hlc_compare(head->time, k->latest) > 0)
         k->latest = head->time;
@@ -212,7 +205,7 @@ static enum st_code note(struct receiving *k, size_t run, struct st_str line,
         k->number = head->number;
 #endif
     k->runs[run].end = head->dot.counter;
-    return need_add(k, run, line);
+    return need_add(k, run, head);
 }
 
 /* What of this writer is on our disk; *checksum of its last record, when *known. */
@@ -226,12 +219,12 @@ static enum st_code scan_ours(struct receiving *k, size_t run, uint64_t *checksu
         st_log_reader_open(&r, k->log->env, k->log->alloc, k->log->dir, ours->writer);
     if (code == ST_OK && ours->named > 0)
         code = st_log_reader_find(&r, ours->named + 1);
+    r.scratch = &k->scratch;
     while (code == ST_OK && (code = st_log_reader_next(&r, &line, &head)) == ST_OK)
-        code = note(k, run, line, &head);
+        code = note(k, run, &head);
     *checksum = r.checksum;
     *known = r.checksum_known;
-    bool lacks = r.counter < ours->named;
-    if (lacks)
+    if (r.counter < ours->named && code != ST_VERSION)
         code = st_fail(&r.fault, ST_DAMAGED, "%s ends before record %" PRIu64, r.dir, ours->named);
     else if (code == ST_NOT_FOUND || code == ST_DAMAGED)
         code = ST_OK; /* an interrupted copy: written again */
@@ -284,6 +277,7 @@ static enum st_code copy_theirs(struct receiving *k, size_t run, uint64_t checks
     } else if (code == ST_NOT_FOUND && differs(k, &r)) {
         forked(k, ours->writer);
     }
+    r.scratch = &k->scratch;
     while (code == ST_OK && (code = st_log_reader_next(&r, &line, &head)) == ST_OK) {
         if (known && head.dot.counter == here + 1 && head.previous != checksum) {
             forked(k, ours->writer);
@@ -291,7 +285,7 @@ static enum st_code copy_theirs(struct receiving *k, size_t run, uint64_t checks
         }
         code = copy_line(k, &r, line);
         if (code == ST_OK)
-            code = note(k, run, line, &head);
+            code = note(k, run, &head);
     }
     if (code == ST_NOT_FOUND || code == ST_DAMAGED)
         code = ST_OK; /* an append in progress there, or damage there: what was whole is here */

@@ -145,11 +145,14 @@ enum st_code st_tail_scan(struct st_log *log, int fd, struct st_writer w, struct
                           uint64_t last, bool *broken)
 {
     struct st_log_reader r;
+    struct st_record_scratch scratch;
+    st_record_scratch_init(&scratch, log->alloc);
     enum st_code code = st_log_reader_open(&r, log->env, log->alloc, log->dir, w);
     if (code == ST_OK) {
         st_log_reader_seek(&r, tail->segment, tail->offset, tail->counter, tail->checksum);
         r.checksum_known = tail->checksum != 0;
         r.one_segment = true;
+        r.scratch = &scratch;
         struct st_str line;
         struct st_record head;
         while (tail->counter < last && (code = st_log_reader_next(&r, &line, &head)) == ST_OK)
@@ -160,6 +163,7 @@ enum st_code st_tail_scan(struct st_log *log, int fd, struct st_writer w, struct
     if (code != ST_OK)
         log->fault = r.fault;
     st_log_reader_close(&r);
+    st_record_scratch_release(&scratch);
     if (code != ST_OK)
         return code;
     uint64_t begin = tail->offset, size;
