@@ -74,6 +74,27 @@ restored_by() { # restored_by COMMAND
     same "$(strata fact list | grep -c '^e')" 20
 }
 
+@test "restored: the new page is whole before another process can open it" {
+    cp -a .strata backup
+    strata fact set api port 1
+    cp -a backup/. .strata/
+    STRATA_DIE_AT=page.replaced run -137 "$STRATA_MORTAL" status
+    same "$(stat -c %s .strata/page)" "$(stat -c %s backup/page)"
+    try 0 add later
+    has "$stderr" "copied or restored"
+}
+
+@test "restored: if the witness cannot be read, nothing runs" {
+    strata once --key first -- true
+    cp -a .strata backup
+    pay 0
+    cp -a backup/. .strata/
+    mv .strata/strong/witness .
+    ln -s witness .strata/strong/witness
+    pay 111
+    ran 1
+}
+
 @test "making a backup, or changing modes and times, is no restore" {
     pay 0
     cp -al .strata links
@@ -112,6 +133,19 @@ hangs_in_its_flush() { # hangs_in_its_flush ARGUMENT...
     : >../slow
     STRATA_SLOW_DISK=../slow "$STRATA_MORTAL" "$@" 3>&- &
     eventually test -s ../slow
+}
+
+@test "records that a killed merge has copied are flushed before the log names them" {
+    strata fact set api port 1
+    own=$(echo .strata/log/*/*.jsonl)
+    cp -a . ../copy
+    strata -C ../copy fact set api port 2
+    cp -r ../copy/.strata/log/*-0002* .strata/log/
+    hangs_in_its_flush merge-state ../copy
+    hasnt "$(cat "$own")" '"op":"seen"'
+    rm ../slow
+    wait $!
+    same "$(strata fact get api port)" 2
 }
 
 @test "a write that was not flushed in time has an unknown outcome" {

@@ -387,9 +387,13 @@ enum st_code st_epoch_due(struct st_log *log, const char **reason)
     if (code != ST_OK)
         return code;
     st_boot_recognize(log);
-    if (!st_fingerprint_same(&log->identity, &now))
+    bool copied = !st_fingerprint_same(&log->identity, &now), restored = false;
+    code = copied ? ST_OK : st_witness_check(log, &restored);
+    if (code != ST_OK)
+        return code;
+    if (copied)
         *reason = "copy";
-    else if (st_witness_objects(log))
+    else if (restored)
         *reason = "restored";
     else if (memcmp(log->identity.boot_id, log->boot_id, 16) != 0)
         *reason = "boot";

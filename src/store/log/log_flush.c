@@ -37,7 +37,8 @@ static enum verdict verdict_of(const struct st_log *log, uint64_t epoch, uint64_
     return st_atomic_load(&page->magic) == ST_PAGE_MAGIC ? VERDICT_UNKNOWN : VERDICT_WAIT;
 }
 
-void st_page_publish(struct st_page *page, uint64_t epoch, uint64_t durable)
+/* Raises the watermark, unless it is frozen or belongs to another epoch. */
+static void publish(struct st_page *page, uint64_t epoch, uint64_t durable)
 {
     uint64_t mark = st_mark(epoch, durable), old = st_atomic_load(&page->durable);
     /* Same epoch, not frozen, lower: all in one comparison of words. */
@@ -97,7 +98,7 @@ static enum st_code flush_to(struct st_log *log, uint64_t target)
         st_page_freeze(log, epoch);
     } else {
         st_witness_advance(log, mark);
-        st_page_publish(page, epoch, target);
+        publish(page, epoch, target);
     }
     st_point(log, "flush.published");
     flushing_clear(page, mark);

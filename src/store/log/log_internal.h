@@ -65,7 +65,7 @@ enum st_code st_log_disown(struct st_log *log);
 /* The log is on disk up to this mark. If this fails, the witness stays behind until the next flush. */
 void st_witness_advance(struct st_log *log, uint64_t mark);
 /* Whether the state was restored over itself. Without the append lock, true is only a suspicion. */
-bool st_witness_objects(struct st_log *log);
+enum st_code st_witness_check(struct st_log *log, bool *restored);
 
 /* --- log_boot.c --------------------------------------------------------------------------------- */
 
@@ -114,9 +114,7 @@ static inline bool st_page_frozen(const struct st_page *page)
     return (st_atomic_load(&page->durable) & ST_MARK_FROZEN) != 0;
 }
 
-/* Raises the watermark of an epoch, unless it is frozen or of another epoch. */
-void st_page_publish(struct st_page *page, uint64_t epoch, uint64_t durable);
-/* Freezes it, if it is of this epoch, and wakes all that wait. */
+/* Freezes the watermark, if it is of this epoch, and wakes all that wait. */
 void st_page_freeze(struct st_log *log, uint64_t epoch);
 
 /* --- log_epoch.c ------------------------------------------------------------------------------- */

@@ -15,6 +15,7 @@ struct record_run {
     struct st_writer writer;
     uint64_t named; /* in our context before */
     uint64_t end;   /* on our disk after copying */
+    bool leftover;  /* an earlier process copied some of the new records */
     bool tells;     /* what is new holds more than "seen" operations */
 };
 
@@ -102,7 +103,8 @@ static enum st_code copier_begin(struct receiving *k, struct st_writer w, uint64
     if (code != ST_OK)
         return code;
     int r = env->mkdir(env->ctx, dir);
-    r = r == -EEXIST ? 0 : r < 0 ? r : env->sync_directory(env->ctx, parent);
+    if (r >= 0 || r == -EEXIST)
+        r = offset == 0 ? env->sync_directory(env->ctx, parent) : 0;
     int fd = r < 0 ? r : env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
     if (fd < 0)
         return st_fail_system(&k->log->fault, fd, "cannot create %s", path);
@@ -222,6 +224,7 @@ static enum st_code scan_ours(struct receiving *k, size_t run, uint64_t *checksu
     r.scratch = &k->scratch;
     while (code == ST_OK && (code = st_log_reader_next(&r, &line, &head)) == ST_OK)
         code = note(k, run, &head);
+    ours->leftover = ours->end > ours->named;
     *checksum = r.checksum;
     *known = r.checksum_known;
     if (r.counter < ours->named && code != ST_VERSION)
@@ -353,6 +356,16 @@ static bool worth_naming(const struct receiving *k)
     return false;
 }
 
+/* The process that copied them may have died before its flush. */
+static enum st_code flush_leftovers(struct receiving *k)
+{
+    enum st_code code = ST_OK;
+    for (size_t i = 0; i < k->run_count && code == ST_OK; i++)
+        if (k->runs[i].leftover)
+            code = st_writer_flush(k->log, k->runs[i].writer);
+    return code;
+}
+
 static enum st_code name_them(struct receiving *k)
 {
     if (!worth_naming(k))
@@ -371,7 +384,7 @@ static enum st_code name_them(struct receiving *k)
         k->out->writers++;
         ok = st_vector_raise(&op->vector, run->writer, run->end);
     }
-    enum st_code code = ok ? ST_OK
+    enum st_code code = ok ? flush_leftovers(k)
                            : st_fail(&k->log->fault, ST_LIMIT,
                                      "more than %d writers in one workspace", ST_WRITERS_MAX);
     if (code == ST_OK && op->vector.count > 0)

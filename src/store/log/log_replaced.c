@@ -39,19 +39,13 @@ enum st_code st_log_present(struct st_log *log, uint64_t after_ns)
     return ST_OK;
 }
 
+/* The new page appears at its full size. If it were shorter, each starting process would fill it with
+ * zeros, without a lock, and a slow one would erase a page that is already in use. */
 enum st_code st_log_disown(struct st_log *log)
 {
-    const struct st_env *env = log->env;
-    char path[ST_PATH_SIZE];
-    enum st_code code = st_path(&log->fault, path, log->dir, "page", NULL);
-    if (code != ST_OK)
-        return code;
+    static const struct st_page empty;
     st_atomic_store(&log->page->magic, 0u);
-    int r = env->unlink(env->ctx, path);
-    /* While the old page is mapped, the new one cannot get its inode. */
-    int fd = r >= 0 ? env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE) : r;
-    if (fd < 0)
-        return st_fail_system(&log->fault, fd, "cannot replace %s", path);
-    env->close(env->ctx, fd);
-    return st_log_replaced(log);
+    enum st_code code = st_log_replace(log, "page", (const char *)&empty, sizeof empty);
+    st_point(log, "page.replaced");
+    return code == ST_OK ? st_log_replaced(log) : code;
 }

@@ -114,20 +114,24 @@ void st_witness_advance(struct st_log *log, uint64_t mark)
         log->env->rename(log->env->ctx, from, to);
 }
 
-bool st_witness_objects(struct st_log *log)
+enum st_code st_witness_check(struct st_log *log, bool *restored)
 {
     struct witness_search s = {.log = log};
     struct st_tail tail = {0};
+    *restored = false;
 #ifdef ST_DEFECT_RESTORE_UNSEEN
-    return false;
+    return ST_OK;
 #endif
-    if (search(&s) < 0 || s.replaced)
-        return s.replaced;
+    int r = search(&s);
+    if (r < 0 && r != -ENOENT)
+        return st_fail_system(&log->fault, r, "cannot list %s/witness", log->dir);
+    *restored = s.replaced;
     if (st_page_of_epoch(log))
         st_page_tail(log->page, &tail);
-    if (s.latest.mark <= st_mark(log->identity.epoch, tail.counter))
-        return false;
+    if (*restored || s.latest.mark <= st_mark(log->identity.epoch, tail.counter))
+        return ST_OK;
     /* After a power failure the page may be behind the files. */
-    return st_tail_from_files(log, &tail) == ST_OK &&
-           s.latest.mark > st_mark(log->identity.epoch, tail.counter);
+    enum st_code code = st_tail_from_files(log, &tail);
+    *restored = code == ST_OK && s.latest.mark > st_mark(log->identity.epoch, tail.counter);
+    return code;
 }

@@ -305,7 +305,9 @@ enum st_code st_log_lock(struct st_log *log)
     if (code != ST_OK)
         return code;
     st_point(log, "append.locked");
-    if (!st_page_valid(log) || st_page_frozen(log->page) || st_witness_objects(log))
+    bool restored = false;
+    if (!st_page_valid(log) || st_page_frozen(log->page) ||
+        st_witness_check(log, &restored) != ST_OK || restored)
         code = st_epoch_check(log);
     if (code == ST_OK)
         code = st_log_present(log, ST_LOOK_NS);
