@@ -1,10 +1,10 @@
-/* fork_find.c - whether a log of ours went two ways, and where. See fork_repair.h. */
+/* fork_find.c - finds out whether a log of this copy has forked, and where. See fork_repair.h. */
 #include "store/log/fork_internal.h"
 
 /* --- whether there is a fork ------------------------------------------------------------------ */
 
-/* Reads a log of ours and what was published of it side by side. *forked: record cut->keep + 1 is
- * another one there; *high: the highest number that was known there in the end. */
+/* Compares a local log with its published form. Sets *forked if they differ at record cut->keep
+ * + 1. Then m->high is the highest number that the published log knows. */
 static enum st_code compare(struct st_fork *m, const char *published, struct st_fork_cut *cut,
                             bool *forked)
 {
@@ -53,9 +53,9 @@ static bool is_published(struct st_log *log, const char *published, struct st_wr
     return yes;
 }
 
-/* The epoch that a log of ours goes on from, and how far that went: the one before of those that its
- * first record names. Counter 0: that does not tell. */
-static enum st_code before_it(struct st_fork *m, struct st_writer w, struct st_dot *out)
+/* Finds the epoch that a local log continues, and its end: the log's first record names it. The
+ * counter is 0 if that record names no such epoch, or several. */
+static enum st_code predecessor(struct st_fork *m, struct st_writer w, struct st_dot *out)
 {
     struct st_log_reader r;
     struct st_str line;
@@ -84,19 +84,19 @@ static enum st_code before_it(struct st_fork *m, struct st_writer w, struct st_d
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
-/* The current log and those it goes on from, the latest first; `tail` is its end. */
+/* Collects the current log, which ends at `tail`, and its predecessors, the latest first. */
 static enum st_code logs_of(struct st_fork *m, uint64_t tail)
 {
     struct st_dot at = {st_log_writer(m->log), tail};
     enum st_code code = ST_OK;
-    while (code == ST_OK && at.counter > 0 && m->count < ST_MEND_LOGS_MAX) {
+    while (code == ST_OK && at.counter > 0 && m->count < ST_FORK_LOGS_MAX) {
         m->cuts[m->count++] = (struct st_fork_cut){.writer = at.writer, .end = at.counter};
-        code = before_it(m, at.writer, &at);
+        code = predecessor(m, at.writer, &at);
     }
     return code;
 }
 
-/* The last epoch that others know is the one that can have forked. */
+/* Only the last published epoch can have forked. */
 enum st_code st_fork_find(struct st_fork *m, const char *published, uint64_t tail)
 {
     enum st_code code = logs_of(m, tail);

@@ -1,16 +1,11 @@
-/*
- * fork_internal.h - shared by the files that mend a forked log (fork_repair.h):
- *   fork_repair.c           the steps, and going on after a death
- *   fork_find.c      whether there is a fork, and which logs belong to it
- *   fork_rewrite.c   its records as the beginning of a new epoch
- */
+/* fork_internal.h - shared by the files that repair a forked log (fork_repair.h). */
 #ifndef ST_FORK_INTERNAL_H
 #define ST_FORK_INTERNAL_H
 
 #include "store/log/fork_repair.h"
 #include "store/log/log_internal.h"
 
-/* One log of the forked life: its records after `keep`, up to `end`, move. */
+/* One log of the local branch. Its records after `keep`, up to `end`, move to the new epoch. */
 struct st_fork_cut {
     struct st_writer writer;
     uint64_t keep, end;
@@ -20,30 +15,30 @@ struct st_fork_cut {
 struct st_fork {
     struct st_log *log;
     struct st_identity next; /* of the new epoch */
-    struct st_fork_cut cuts[ST_MEND_LOGS_MAX];
+    struct st_fork_cut cuts[ST_FORK_LOGS_MAX];
     size_t count;
-    uint64_t low, high; /* numbers above, up to: both lives may have given them */
+    uint64_t low, high; /* both branches may have used the numbers low + 1 to high */
     bool trying;        /* nothing is written */
     /* the new epoch's log */
     int fd;
     struct st_tail tail;
     struct st_vector context; /* of the tail, without the epoch itself */
     uint64_t records;         /* written again */
-    struct st_buf out;        /* behind what is in the file */
+    struct st_buf out;        /* not yet written to the file */
     struct st_record_scratch scratch;
     struct st_buf names;
     struct st_vector *vectors; /* "seen" of the operations of one record */
     size_t vector_count;
-    struct st_dot *dots; /* "at" of them */
+    struct st_dot *dots; /* their "at" lists */
 };
 
 enum st_code st_fork_no_memory(struct st_fork *m);
-/* Leaves the logs of the forked life in m->cuts, the earliest first; none: there is nothing to
- * mend. `tail`: the end of the current log. */
+/* Puts the logs of the local branch into m->cuts, the earliest first. If there are none, nothing
+ * needs a repair. `tail` is the end of the current log. */
 enum st_code st_fork_find(struct st_fork *m, const char *published, uint64_t tail);
-/* Who writes the new epoch. */
+/* The writer of the new epoch. */
 struct st_writer st_fork_writer(const struct st_fork *m);
-/* Writes the new epoch's log; trying: only as if. ST_CONFLICT: it cannot be mended. */
+/* Writes the new epoch's log; `trying` makes it a dry run. ST_CONFLICT: no repair is possible. */
 enum st_code st_fork_rewrite(struct st_fork *m, bool trying);
 
 #endif

@@ -1,4 +1,4 @@
-/* fork_repair.c - a forked log: trying, doing it, going on after a death. See fork_repair.h. */
+/* fork_repair.c - the steps that repair a forked log, also after a crash. See fork_repair.h. */
 #include "store/log/fork_internal.h"
 
 #include <errno.h>
@@ -11,7 +11,7 @@ enum st_code st_fork_no_memory(struct st_fork *m)
     return st_fail(&m->log->fault, ST_NO_MEMORY, "out of memory; nothing was changed");
 }
 
-static void mend_init(struct st_fork *m, struct st_log *log)
+static void repair_init(struct st_fork *m, struct st_log *log)
 {
     *m = (struct st_fork){.log = log, .next = log->identity, .fd = -1};
     st_vector_init(&m->context, log->alloc);
@@ -20,7 +20,7 @@ static void mend_init(struct st_fork *m, struct st_log *log)
     st_record_scratch_init(&m->scratch, log->alloc);
 }
 
-static void mend_release(struct st_fork *m)
+static void repair_release(struct st_fork *m)
 {
     if (m->fd >= 0)
         m->log->env->close(m->log->env->ctx, m->fd);
@@ -86,7 +86,7 @@ static enum st_code epoch_write(struct st_fork *m)
     return r < 0 ? st_fail_system(&m->log->fault, r, "cannot flush %s", parent) : code;
 }
 
-/* The end of the new epoch's log, which is whole. */
+/* Finds the end of the new epoch's log, which is already complete. */
 static enum st_code epoch_end(struct st_fork *m)
 {
     struct st_log_reader r;
@@ -153,20 +153,20 @@ static enum st_code file_read(struct st_log *log, const char *name, struct st_bu
     return out->failed ? st_fail(&log->fault, ST_NO_MEMORY, "out of memory") : code;
 }
 
-static void mended_line(const struct st_fork_cut *cut, char out[80])
+static void cut_line(const struct st_fork_cut *cut, char out[80])
 {
     snprintf(out, 80, "%016" PRIx64 " %016" PRIx64 " %" PRIu64 "\n", cut->writer.replica,
              cut->writer.epoch, cut->keep);
 }
 
-static enum st_code mended_note(struct st_fork *m)
+static enum st_code cuts_store(struct st_fork *m)
 {
     struct st_buf text;
     char line[80];
     st_buf_init(&text, m->log->alloc);
     enum st_code code = file_read(m->log, "mended", &text);
     for (size_t i = 0; code == ST_OK && i < m->count; i++) {
-        mended_line(&m->cuts[i], line);
+        cut_line(&m->cuts[i], line);
         if (text.n == 0 || memmem(text.p, text.n, line, strlen(line)) == NULL)
             st_buf_add_text(&text, line);
     }
@@ -178,8 +178,7 @@ static enum st_code mended_note(struct st_fork *m)
     return code;
 }
 
-/* What names records by their dots, and may be forgotten: marks of what agents have read, and the
- * renderings of views. */
+/* Empties the caches that name records by their dots: read marks, and renderings of views. */
 static enum st_code caches_empty(struct st_fork *m)
 {
     static const char *const names[] = {"reads", "views/kept"};
@@ -233,7 +232,7 @@ static bool plan_parse(struct st_fork *m, const char *text)
     size_t count = 0;
     if (sscanf(text, "strata-mend 1 %16" SCNx64 " %" SCNu64 " %" SCNu64 " %zu\n%n", &m->next.epoch,
                &m->low, &m->high, &count, &n) != 4 ||
-        n == 0 || count == 0 || count > ST_MEND_LOGS_MAX)
+        n == 0 || count == 0 || count > ST_FORK_LOGS_MAX)
         return false;
     while (m->count < count) {
         struct st_fork_cut *cut = &m->cuts[m->count];
@@ -248,7 +247,7 @@ static bool plan_parse(struct st_fork *m, const char *text)
     return true;
 }
 
-/* Everything behind the plan; the append lock is held. */
+/* Runs all steps that follow the stored plan. The append lock is held. */
 static enum st_code finish(struct st_fork *m)
 {
     struct st_log *log = m->log;
@@ -269,7 +268,7 @@ static enum st_code finish(struct st_fork *m)
     if (code == ST_OK)
         code = caches_empty(m);
     if (code == ST_OK)
-        code = mended_note(m);
+        code = cuts_store(m);
     if (code == ST_OK)
         code = plan_forget(m);
     st_point(log, "mend.done");
@@ -280,7 +279,7 @@ static enum st_code finish(struct st_fork *m)
         log->identity = m->next;
     st_page_begin(log, &m->tail);
     log->began_epoch = true;
-    log->quarantined_size = 0; /* it is told otherwise */
+    log->quarantined_size = 0; /* the repair has its own notice */
     return ST_OK;
 }
 
@@ -295,7 +294,7 @@ enum st_code st_fork_resume(struct st_log *log, bool *resumed)
         st_buf_release(&text);
         return code;
     }
-    mend_init(&m, log);
+    repair_init(&m, log);
     st_buf_add_char(&text, '\0');
     if (text.failed)
         code = st_fork_no_memory(&m);
@@ -304,12 +303,12 @@ enum st_code st_fork_resume(struct st_log *log, bool *resumed)
     if (code == ST_OK)
         code = finish(&m);
     *resumed = code == ST_OK;
-    mend_release(&m);
+    repair_release(&m);
     st_buf_release(&text);
     return code;
 }
 
-/* Frozen, so that nobody goes on writing to it, whatever happens next. */
+/* Freezes the log first, so that no process appends to it, even if a later step fails. */
 static enum st_code begin(struct st_fork *m)
 {
     struct st_log *log = m->log;
@@ -351,7 +350,7 @@ enum st_code st_fork_repair(struct st_log *log, const char *published, struct st
     enum st_code code = st_log_lock(log);
     if (code != ST_OK)
         return code;
-    mend_init(&m, log);
+    repair_init(&m, log);
     code = try_it(&m, published);
     if (code == ST_OK && m.count > 0) {
         uint64_t records = m.records;
@@ -361,9 +360,9 @@ enum st_code st_fork_repair(struct st_log *log, const char *published, struct st
         out->number_high = m.high;
         snprintf(out->suffix, sizeof out->suffix, "%s", m.next.number_suffix);
     } else if (code == ST_CONFLICT || code == ST_LIMIT || code == ST_INVALID) {
-        code = ST_OK; /* told as any other fork */
+        code = ST_OK; /* reported like any other fork */
     }
-    mend_release(&m);
+    repair_release(&m);
     st_log_unlock(log);
     return code;
 }

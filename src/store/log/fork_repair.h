@@ -1,66 +1,69 @@
 /*
- * fork_repair.h - a log that went two ways under one name, and the way back to one.
+ * fork_repair.h - repairs a log that has forked.
  *
- * A state is put back to an earlier moment in place (the snapshot of a machine), so that nothing
- * here tells, and written to. Then two lives have given the same counters to different records: one
- * is published and stays true for everybody, the other is here only. The second one's records are
- * written again, in their order, as the beginning of a new epoch:
+ * If a state is rolled back without a trace (the snapshot of a machine) and then written to, two
+ * branches give the same counters to different records. The published branch stays valid for all
+ * copies. The repair writes the records of the local branch again, in order, as the start of a
+ * new epoch:
  *
- *   - The epoch's first record names what they had seen before they went their own way. So they
- *     supersede exactly what they superseded, and are concurrent with what was published.
- *   - Time, agent, incarnation, values are as they were. What names one of their own dots ("at",
- *     "read", "ack") names the new one. An operation of a later version of Strata is kept as it is.
- *   - A number that both lives may have given to a task gets the new epoch's suffix.
- *   - Where the forked life saw a reboot, or anything else that begins an epoch, the epochs after
- *     the fork are written again, too, as long as nothing of them was published.
+ *   - The epoch's first record names what they had seen before the fork. So they supersede
+ *     exactly what they superseded before, and are concurrent with the published branch.
+ *   - Time, agent, incarnation and values stay. A reference to a moved record ("at", "read",
+ *     "ack") gets the new dot. An operation of a newer Strata stays as it is.
+ *   - A number that both branches may have given to a task gets the new epoch's suffix.
+ *   - If the local branch began more epochs (after a reboot, for example), these are written
+ *     again too, unless a part of them was published.
  *
- * Nothing is mended when a record of another replica that was taken in since needs one that was
- * published: which of the two it has seen is not known here any more. Then, as with all other
- * forks, both logs stay as they are, and it is told.
+ * If this copy has since received a record that depends on a forked dot, it cannot know which
+ * branch that record has seen. Then both logs stay as they are, and the fork is reported like
+ * any other.
  *
- * In this order, under the append lock:
+ * The steps, under the append lock:
  *
- *   try it without writing anything             flush, freeze the page
- *   <state>/mend: what is to be done            the new epoch's segments, flushed
- *   identity                                    the forked records, moved to quarantine
- *   marks and renderings, which name dots       <state>/mended; away with <state>/mend; the page
+ *   1. Do a dry run.
+ *   2. Flush the log, and freeze the page.
+ *   3. Store the plan in <state>/mend. Until then, nothing has changed.
+ *   4. Write and flush the new epoch's segments. Replace the identity.
+ *   5. Move the forked records to quarantine. Empty the caches that name dots.
+ *   6. Update <state>/mended, remove the plan, and set up the page.
  *
- * Whoever finds a page that is frozen or not of the identity looks for <state>/mend first and does
- * the rest, from the same records to the same bytes. Before it is there nothing has happened.
+ * If a process finds a page that is frozen or does not match the identity, it first looks for a
+ * plan and finishes it. The same records give the same bytes. The plan's format:
  *
  *   strata-mend 1 <epoch, hex> <numbers above> <numbers up to> <lines that follow>
  *   <replica> <epoch> <keep> <end>              records after `keep`, up to `end`, move
  *
- * <state>/mended has a line <replica> <epoch> <keep> for each log that was cut: a dot behind it that
- * somebody remembers is now another record, or none.
+ * <state>/mended has a line <replica> <epoch> <keep> for each log that was cut. A remembered dot
+ * after `keep` now names another record, or none.
  */
 #ifndef ST_FORK_REPAIR_H
 #define ST_FORK_REPAIR_H
 
 #include "store/log/log.h"
 
-/* Epochs of one forked life: reboots between a restore and the next sync. */
-#define ST_MEND_LOGS_MAX 64
+/* Epochs of the local branch: one for each reboot between a restore and the next sync. */
+#define ST_FORK_LOGS_MAX 64
 
 struct st_fork_repaired {
     uint64_t records;                    /* written again; 0: nothing was forked */
     uint64_t number_low;                 /* tasks above this number... */
     uint64_t number_high;                /* ...and up to this one got another name; equal: none */
-    char suffix[ST_SUFFIX_SIZE_MAX + 1]; /* behind it */
+    char suffix[ST_SUFFIX_SIZE_MAX + 1]; /* the suffix of their new names */
 };
 
 /*
- * `published`: a directory with `log`, laid out as in a state directory, that holds what was
- * published of this replica; whole, where it is not as here. On ST_OK with out->records 0 nothing
- * was changed. The intake lock is held, the append lock is not.
+ * `published` is a directory with `log`, laid out like a state directory. It holds what this
+ * replica has published, with the whole of each log that differs from the local one. ST_OK with
+ * out->records 0 means that nothing changed. The caller holds the receive lock, but not the
+ * append lock.
  */
 enum st_code st_fork_repair(struct st_log *log, const char *published,
                             struct st_fork_repaired *out);
 
-/* Whether a state directory is in the middle of it: its logs are not to be read. */
+/* Whether a state directory has an unfinished repair. If so, its logs must not be read. */
 bool st_fork_under_way(const struct st_env *env, const char *state_dir);
 
-/* Whether a dot that was remembered before the current epoch began names what it named. */
+/* Whether a dot that was remembered before the current epoch still names the same record. */
 bool st_fork_keeps(const struct st_log *log, struct st_dot dot);
 
 #endif

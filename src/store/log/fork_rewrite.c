@@ -1,4 +1,4 @@
-/* fork_rewrite.c - the records of a forked life, written again as the beginning of a new epoch. See fork_repair.h. */
+/* fork_rewrite.c - writes the local branch of a fork again, as a new epoch. See fork_repair.h. */
 #include "store/log/fork_internal.h"
 
 #include "core/document.h"
@@ -36,7 +36,7 @@ static struct st_dot dot_moved(const struct st_fork *m, struct st_dot d)
     return (struct st_dot){st_fork_writer(m), cut->to[d.counter - cut->keep - 1]};
 }
 
-/* Joins into *out what `in` says of what stays. */
+/* Joins `in` into *out, without the records that move. */
 static bool vector_stays(const struct st_fork *m, const struct st_vector *in, struct st_vector *out)
 {
     bool ok = true;
@@ -50,7 +50,7 @@ static bool vector_stays(const struct st_fork *m, const struct st_vector *in, st
     return ok;
 }
 
-/* Joins the names that single records have now. */
+/* Joins `in`, whose entries name single records, into *out under their new dots. */
 static bool vector_moved(const struct st_fork *m, const struct st_vector *in, struct st_vector *out)
 {
     bool ok = true;
@@ -62,7 +62,7 @@ static bool vector_moved(const struct st_fork *m, const struct st_vector *in, st
     return ok;
 }
 
-/* Into out, in their order, each once. Returns how many. */
+/* Puts the new dots of op->at into `out`, sorted and unique. Returns their count. */
 static size_t dots_moved(const struct st_fork *m, const struct st_op *op, struct st_dot *out)
 {
     size_t count = 0;
@@ -71,7 +71,7 @@ static size_t dots_moved(const struct st_fork *m, const struct st_op *op, struct
     return count;
 }
 
-/* A name that both lives may have given. */
+/* Renames a task or message if both branches may have used its number. */
 static struct st_str name_moved(struct st_fork *m, struct st_str name)
 {
     const char *suffix = m->log->identity.number_suffix;
@@ -118,7 +118,7 @@ static void edit_move(struct st_fork *m, struct st_op *op)
     op->cuts = (struct st_str){m->names.p + from, m->names.n - from};
 }
 
-/* A record of another replica that was taken in since, and needs one that was published. */
+/* ST_CONFLICT if a record of w after `from`, up to `to`, depends on a forked dot. */
 static enum st_code needs_published(struct st_fork *m, struct st_writer w, uint64_t from,
                                     uint64_t to)
 {
@@ -202,7 +202,8 @@ static enum st_code record_put(struct st_fork *m, struct st_record *r)
         return st_fork_no_memory(m);
     size_t size = m->out.n - start;
     if (size > ST_LINE_SIZE_MAX)
-        return st_fail(&m->log->fault, ST_LIMIT, "written again a record is %zu bytes long", size);
+        return st_fail(&m->log->fault, ST_LIMIT, "a rewritten record would be %zu bytes long",
+                       size);
     m->tail = (struct st_tail){r->dot.counter, m->tail.segment, m->tail.offset + size,
                                checksum,       r->time.ms,      r->time.logical,
                                r->number};
@@ -221,7 +222,7 @@ static enum st_code context_put(struct st_fork *m)
     return code == ST_OK && m->context.count > 0 ? record_put(m, &r) : code;
 }
 
-/* Of what a record says that it has seen: what stays, and is not known yet. *news: something is. */
+/* Reduces a "seen" operation to the records that stay. Sets *news if it extends the context. */
 static enum st_code seen_moved(struct st_fork *m, const struct st_op *op, struct st_vector *out,
                                bool *news)
 {
@@ -264,7 +265,7 @@ static enum st_code room_make(struct st_fork *m, const struct st_record *r)
     return st_buf_reserve(&m->names, names) ? ST_OK : st_fork_no_memory(m);
 }
 
-/* Says the same of the records as they are called now; leaves out what it need not say. */
+/* Gives a record's references their new names, and drops a "seen" that adds nothing. */
 static enum st_code record_move(struct st_fork *m, struct st_record *r)
 {
     enum st_code code = room_make(m, r);
@@ -335,7 +336,7 @@ static enum st_code log_rewrite(struct st_fork *m, struct st_fork_cut *cut)
     return code;
 }
 
-/* Where both lives still were one. */
+/* Finds the last record that both branches share, and its context. */
 static enum st_code common_tail(struct st_fork *m)
 {
     const struct st_fork_cut *cut = &m->cuts[0];

@@ -14,12 +14,13 @@
 
 struct st_slot {
     char agent[ST_AGENT_SIZE_MAX + 1];
-    uint64_t time_ms; /* wall clock of the machine where it beat */
+    uint64_t time_ms; /* wall clock of the agent's machine */
     uint64_t replica;
     uint64_t incarnation;
 };
 
-/* The line of a slot, with its newline; and back: false when it does not verify. The agent is not in it. */
+/* A slot's line has a newline, and lacks the agent's name. Parsing fails if the checksum is
+ * wrong. */
 #define ST_SLOT_LINE_SIZE 80
 size_t st_slot_format(const struct st_slot *slot, char line[ST_SLOT_LINE_SIZE]);
 bool st_slot_parse(const char *line, size_t n, struct st_slot *slot);

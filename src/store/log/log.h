@@ -1,53 +1,49 @@
 /*
- * log.h - the log kernel: one replica's append-only log, shared by all processes of a machine.
+ * log.h - one replica's append-only log, shared by all processes of a machine. docs/format.md
+ * describes the files of a state directory.
  *
- * Files in a state directory:
- *   identity                       who writes here: replica, epoch, boot, fingerprint (JSON);
- *                                  replaced by rename
- *   page                           shared memory of all processes (struct st_page)
- *   append.lock flush.lock intake.lock index.lock
- *   log/<replica>-<epoch>/<first counter, 16 decimal digits>.jsonl    segments, 16 hex each
- *   quarantine/                    what was cut off a log's tail
+ * Segments. A segment is valid if its lines are valid records (record.h) of the directory's
+ * writer, the counters run from the file's name without gaps, and each record names the checksum
+ * of the one before, across segments too. Its first record begins with a "seen" operation that
+ * holds the writer's whole context, unless that is empty. So the last segment alone gives the
+ * context of the tail.
  *
- * Validity of a segment: its records are valid lines (record.h) of the directory's writer, the
- * counters run from the file name's without gaps, each names the checksum of the one before
- * (across segments), and the first record of every segment begins with a "seen" operation that
- * holds the writer's whole context (left out when that is empty). So the context of a tail can
- * be had from the last segment alone.
+ * Appending. Under the append lock, a process verifies the tail, takes the next counter, and
+ * writes once. The page has two slots for the tail, so a process that is killed during an update
+ * leaves the old one. The record that ends at the tail's offset must have the tail's checksum,
+ * and only room (st_is_room()) may follow. Anything else means that a process died during its
+ * write, or before it updated the page. Then whole valid records are kept, and everything from
+ * the first break goes to quarantine. Readers never cut.
  *
- * Appending. The append lock is held to verify the tail, take the next counter, write once. The
- * tail (counter, segment, offset, checksum, time) is in the page, in two slots of which one is
- * current, so that a process killed while changing it leaves the old one. Verifying: what ends at
- * the tail's offset has the tail's checksum, and nothing follows, or room (st_is_room()). If anything
- * else does, somebody died between write and update, or in the middle of a write: whole valid records
- * are taken over, everything from the first break goes to quarantine. Readers never cut.
+ * Newer versions. A line that has a correct checksum and does not decode is no break: a newer
+ * Strata wrote it. It stays where it is, and the call fails with ST_VERSION.
  *
- * Flushing. The durable watermark is the counter up to which everything is on disk. One process
- * flushes (flush lock) for all that wrote before it; the others sleep on a futex in the page.
- * `flushing` is set around every flush: if it is found set with the lock free, the flusher died
- * and its result, perhaps an error that Linux reports only once, is lost. Then what is
- * above the watermark is verified, written again in place and flushed.
- * A failed flush freezes the watermark for every process: all that wait for more get
- * ST_OUTCOME_UNKNOWN, and the next append begins a new epoch that takes over what was durable;
- * the rest goes to quarantine. An epoch ends in the same way: first the watermark is raised to the
- * tail and frozen, so nobody can append to it any more, whatever happens next.
+ * Flushing. The watermark is the counter up to which all records are on disk. The holder of the
+ * flush lock flushes for all processes that wrote before it; they sleep on a futex in the page.
+ * `flushing` is set during every flush. If it is set and the lock is free, the flusher has died.
+ * Its result is lost, and may have been an error that Linux reports only once. So the next
+ * process verifies the records above the watermark, writes them again in place, and flushes
+ * them.
  *
- * Epochs. A new one begins when the boot id changed, the fingerprint of the state directory
- * (inode and birth time of `log` and `page`, file system) is another (copied, restored), the
- * page does not belong to the identity, the watermark is frozen, or the caller has its own doubt.
- * Under the append lock: flush and freeze the old log, verify it, write the new epoch's first
- * record, replace `identity` durably, set up the page.
+ * A failed flush freezes the watermark. Each process that waits for a later record gets
+ * ST_OUTCOME_UNKNOWN. The next append begins a new epoch, which keeps the durable records; the
+ * rest goes to quarantine. Any other epoch ends in the same way, after the watermark was raised
+ * to the tail. No process can append to a frozen epoch.
  *
- * Numbers. Tasks and messages are named by numbers that the kernel gives out: the tail knows the
- * highest that this replica has made or taken in, a record takes the next ones under the append
- * lock, and its header carries the highest ("n"), so that the tail is known after a crash too. So
- * a number is known from the append alone, and no two processes get the same. Between replicas:
- * those of the founding one are plain, `#143`; all others have a suffix, `#143@pi-3f9a2c`, which
- * lives in the identity. It is given to who joins a workspace, and anew to an epoch that begins
- * because others may go on with the same log (copy, doubt) or know more of it than is left
- * (repair): 24 random bits beside the name keep two of them apart.
+ * Epochs. A new epoch begins if the machine was restarted (log_boot.c), the state was copied or
+ * restored (its fingerprint; log_restored.c), the page does not match the identity, the
+ * watermark is frozen, or the caller asks for one. log_epoch.c has the steps.
  *
- * Locks are taken in the order intake, append, flush; index after none of them or alone.
+ * Numbers. The log numbers tasks and messages. The tail has the highest number that this replica
+ * has made or received. A record takes the next ones under the append lock, and its header
+ * carries the highest ("n"), which therefore survives a crash. So the append alone decides a
+ * number, and no two processes get the same. The founding replica makes plain numbers, `#143`. A
+ * replica that joins gets a suffix, `#143@pi-3f9a2c`, which the identity stores. An epoch gets a
+ * new suffix if other copies may continue the same log (copy, doubt), or know more of it than is
+ * left (repair). The 24 random bits keep copies with the same name apart.
+ *
+ * Locks are taken in the order receive, append, flush. The index lock is never taken after any
+ * of them.
  */
 #ifndef ST_LOG_H
 #define ST_LOG_H
@@ -77,9 +73,10 @@ struct st_tail {
     uint64_t number; /* the highest known number of a task or message */
 };
 
+/* The file of the receive lock is intake.lock. */
 enum st_lock_kind { ST_LOCK_APPEND, ST_LOCK_FLUSH, ST_LOCK_INTAKE, ST_LOCK_INDEX, ST_LOCK_KINDS };
 
-/* Who holds a lock, for messages. Written by the holder, read by anybody, trusted by nobody. */
+/* The process that holds a lock. The holder writes this, and only messages rely on it. */
 struct st_holder {
     uint32_t process_id;
     char what[28];     /* NUL-terminated: program and agent */
@@ -96,15 +93,15 @@ struct st_holder {
 struct st_page {
     uint32_t magic;
     uint32_t version;
-    uint64_t epoch;            /* which epoch the fields below are of */
+    uint64_t epoch;            /* the epoch that the fields below describe */
     uint64_t durable;          /* atomic mark: the watermark, up to which all is flushed */
     uint64_t flushing;         /* atomic mark: 0, or how far a flush is under way */
     uint32_t tail_changes;     /* atomic: counts changes; tail[tail_changes % 2] is current */
     uint32_t changes;          /* atomic: the same, for processes of version 0.1.0 */
-    uint64_t previous_epoch;   /* the epoch before this one, for those who still wait for it */
-    uint64_t previous_durable; /* the counter up to which it was taken over */
+    uint64_t previous_epoch;   /* for processes that still wait for that epoch */
+    uint64_t previous_durable; /* the counter up to which it was kept */
     uint8_t boot_id[16];
-    /* all of the above lies in one 512-byte sector: on disk it is of one moment */
+    /* the fields up to here share a 512-byte sector, so they reach the disk together */
     uint32_t wake;     /* atomic futex word: changes with every flush result */
     uint32_t sleepers; /* used by version 0.1.0 only */
     struct st_tail tail[2];
@@ -118,10 +115,11 @@ struct st_identity {
     uint64_t replica;
     uint64_t epoch;
     uint8_t boot_id[16];
-    /* Fingerprint: of the directory `log`, and of `page`, which Strata never replaces. */
+    /* Fingerprint of the directory `log` and of `page`. Only st_log_disown() replaces the page. */
     uint64_t inode, birth_ns, fs_id, page_inode, page_birth_ns;
     char name[64 + 1]; /* the replica's name for people, as an agent name */
-    char reason[32];   /* why this epoch began: init, boot, copy, dead, doubt, repair, upgrade */
+    char
+        reason[32]; /* why this epoch began: init, join, boot, copy, dead, doubt, repair, upgrade */
     char number_suffix[ST_SUFFIX_SIZE_MAX + 1]; /* of numbers made here; "": the founding replica */
 };
 
@@ -137,17 +135,17 @@ struct st_log {
     const struct st_alloc *alloc; /* borrowed */
     char dir[ST_PATH_SIZE];       /* state directory */
     bool read_only;
-    bool epochs_used_up; /* that is why it is read-only */
+    bool epochs_used_up; /* read-only because no further epoch can begin */
     bool full;           /* read-only because the disk had no room when it was opened */
     struct st_identity identity;
     struct st_page *page; /* NULL when read-only and the page cannot be mapped */
-    bool copies_on_write; /* its file system may, see shared.h */
+    bool copies_on_write; /* the page's file system may: see st_page_can_store() */
     uint64_t page_inode;  /* of the file that is mapped */
-    uint64_t looked_ns;   /* when that was still the state's, boot_ns */
+    uint64_t looked_ns;   /* boot_ns of the last check that the path leads to it */
     int lock_fds[ST_LOCK_KINDS];
     bool locked[ST_LOCK_KINDS];
     char what[28];       /* for the holder entries */
-    uint32_t process_id; /* the same: of who opened it */
+    uint32_t process_id; /* of the process that opened the log */
     uint64_t wait_ms;
     uint8_t boot_id[16]; /* of the running system */
     /* The open segment of the current epoch. */
@@ -155,12 +153,12 @@ struct st_log {
     uint64_t fd_segment, fd_epoch;
     struct st_buf line;        /* the record being written */
     struct st_buf names;       /* of its new numbers */
-    struct st_context context; /* as it was read last, or told */
-    /* Told once by the next command: how much was moved to quarantine when this handle opened or
-     * locked, and where it lies. */
+    struct st_context context; /* as last read, or as given by the caller */
+    /* How much this handle has moved to quarantine, and where. The next command reports it once. */
     uint64_t quarantined_size;
     char quarantine_path[ST_PATH_SIZE];
-    /* Set by the caller: goes along with the record that an intake writes; borrowed. NULL: nothing. */
+    /* Borrowed, or NULL. The caller sets it; it is added to the record that names received
+     * records. */
     const struct st_op *intake_op;
     bool repairing;        /* damage below the watermark is moved aside, not refused */
     bool began_epoch;      /* this handle began a new epoch (identity.reason says why) */
@@ -173,8 +171,7 @@ struct st_log {
 enum st_code st_log_create(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
                            struct st_identity *identity, struct st_fault *fault);
 
-/* Writes an identity beside the copy of another's log (`dir` has `log`), so that it can be opened
- * with read_only. */
+/* Writes an identity beside a copied log (`dir` has `log`), so that it can be opened read-only. */
 enum st_code st_log_describe(const struct st_env *env, const char *dir,
                              const struct st_identity *identity, struct st_fault *fault);
 
@@ -188,9 +185,9 @@ enum st_code st_log_open(struct st_log *log, const struct st_env *env, const str
 void st_log_close(struct st_log *log);
 
 /*
- * For a log that st_log_open() or st_log_lock() calls damaged: begins a new epoch that keeps what
- * is readable up to the damage; everything from there on goes to quarantine. The records behind
- * the damage come back when another copy of the workspace that has them is taken in.
+ * Repairs a log that st_log_open() or st_log_lock() reports as damaged. A new epoch keeps the
+ * records before the damage, and the rest goes to quarantine. This copy can receive them again
+ * from a copy that has them.
  */
 enum st_code st_log_repair(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
                            const char *what, struct st_fault *fault);
@@ -201,15 +198,14 @@ struct st_writer st_log_writer(const struct st_log *log);
 /* Takes the append lock, verifies the tail, begins a new epoch if one became due. */
 enum st_code st_log_lock(struct st_log *log);
 void st_log_unlock(struct st_log *log);
-/* The tail: exact while the append lock is held, else a moment ago. Without a page (read-only):
- * scanned from the files. */
+/* The tail is exact while the append lock is held; otherwise it may be a moment old. A read-only
+ * handle without a page scans the files for it. */
 enum st_code st_log_tail(struct st_log *log, struct st_tail *out);
 
-/* All that this replica has: the context of its tail, and the tail itself. Joined into *out. Reads
- * what is new since the last time, or since what it was told. */
+/* Joins all that this replica has into *out: the tail and its context. Reads only the records
+ * since the last call, or since st_log_tell_context(). */
 enum st_code st_log_context(struct st_log *log, struct st_vector *out);
-/* Tells what all records of the current epoch up to `at` have seen. Used as long as the log goes
- * through `at`. */
+/* Supplies the context of the current epoch up to `at`. It is used while the log contains `at`. */
 void st_log_tell_context(struct st_log *log, const struct st_tail *at,
                          const struct st_vector *seen);
 
@@ -223,29 +219,29 @@ void st_log_tell_context(struct st_log *log, const struct st_tail *at,
  */
 enum st_code st_log_append(struct st_log *log, struct st_record *r, struct st_hlc observed);
 
-/* Waits until `counter` of epoch `epoch` is durable, flushing if nobody else does.
- * ST_OUTCOME_UNKNOWN: the flush failed, or did not end in time. */
+/* Waits until record `counter` of `epoch` is durable, and flushes if no other process does.
+ * ST_OUTCOME_UNKNOWN: the flush failed or timed out. */
 enum st_code st_log_wait_durable(struct st_log *log, uint64_t epoch, uint64_t counter);
 
-/* Whether it is durable by now. Never waits. */
+/* Whether the record is durable. Never waits. */
 bool st_log_durable(const struct st_log *log, uint64_t epoch, uint64_t counter);
 
 /* lock, append, unlock; with `flush`, waits until durable. */
 enum st_code st_log_write(struct st_log *log, struct st_record *r, bool flush);
 
-/* Waits for one of the other locks (intake, index). 0 ms: try once. */
+/* Waits for the receive lock or the index lock. With 0 ms, it tries once. */
 enum st_code st_log_take(struct st_log *log, enum st_lock_kind kind, uint64_t wait_ms);
 void st_log_drop(struct st_log *log, enum st_lock_kind kind);
 
 /* Begins a new epoch for the caller's own reason ("doubt", ...); takes the append lock itself. */
 enum st_code st_log_renew(struct st_log *log, const char *reason);
 
-/* Makes an empty replica one of another workspace: it joins. */
+/* Lets an empty replica join another workspace. */
 enum st_code st_log_set_workspace(struct st_log *log, uint64_t workspace);
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-/* Reads the records of one writer in order, whoever that is. Never changes anything. */
+/* Reads the records of any one writer in order. Never changes anything. */
 struct st_log_reader {
     const struct st_env *env;
     const struct st_alloc *alloc;
@@ -277,10 +273,10 @@ void st_log_reader_seek(struct st_log_reader *r, uint64_t segment, uint64_t offs
 /* Goes to the segment that holds `counter` and skips to it: next() returns it. */
 enum st_code st_log_reader_find(struct st_log_reader *r, uint64_t counter);
 /*
- * The next line, verified (checksum, writer, counter, predecessor); lent. ST_NOT_FOUND at the
- * end: no further whole line. ST_DAMAGED: what follows is not a valid record (fault names file
- * and offset); at the very tail of a log being written this can be an append in progress, so
- * callers stop at the tail or at a known counter.
+ * Lends the next line, verified (checksum, writer, counter, predecessor). ST_NOT_FOUND: no
+ * further whole line. ST_VERSION: a newer Strata wrote the line. ST_DAMAGED: the line is no
+ * valid record, and the fault names file and offset. At the tail, that can be an append in
+ * progress, so callers stop at the tail or at a known counter.
  */
 enum st_code st_log_reader_next(struct st_log_reader *r, struct st_str *line,
                                 struct st_record *head);
@@ -301,7 +297,7 @@ enum st_code st_writer_path(struct st_fault *f, char out[ST_PATH_SIZE], const ch
 /* The path of one segment. */
 enum st_code st_segment_path(struct st_fault *f, char out[ST_PATH_SIZE], const char *state_dir,
                              struct st_writer w, uint64_t segment);
-/* Writes a small file of the state directory anew, durably: it has the old text or the new one. */
+/* Replaces a small file of the state directory, atomically and durably. */
 enum st_code st_log_replace(struct st_log *log, const char *name, const char *text, size_t n);
 /* A number that changes with each record, without opening the log; 0: not known. */
 uint64_t st_log_moves(const struct st_env *env, const char *dir);

@@ -32,13 +32,13 @@ enum st_code st_segment_open(struct st_log *log, uint64_t segment)
     log->fd = fd;
     log->fd_segment = segment;
     log->fd_epoch = log->identity.epoch;
-    /* If the state is replaced from here on, the file has no name any more. */
+    /* If the state is replaced after this check, tail_verify() finds the file unlinked. */
     code = st_log_present(log, 0);
     if (code != ST_OK)
         st_segment_close(log);
     return code;
 }
-/* Flushes all segments of a writer and their names. */
+
 struct flush_work {
     struct st_log *log;
     struct st_writer w;
@@ -173,7 +173,7 @@ static enum st_code take_numbers(struct st_log *log, struct st_record *r, uint64
     return ST_OK;
 }
 
-/* Into log->line; sets the checksum. */
+/* Encodes the record into log->line, and sets its checksum. */
 static enum st_code encode(struct st_log *log, struct st_record *r)
 {
     const char *what = "";
@@ -279,7 +279,7 @@ static enum st_code segment_create(struct st_log *log, struct st_tail *tail)
     tail->segment = tail->counter + 1;
     tail->offset = 0;
     st_point(log, "segment.created");
-    /* Somebody may have died right here, with or without a record in the file. */
+    /* A process may have died at this point, with or without a record in the file. */
     bool broken;
     code = st_tail_scan(log, fd, w, tail, UINT64_MAX, &broken);
     if (code == ST_OK && broken)
@@ -287,7 +287,7 @@ static enum st_code segment_create(struct st_log *log, struct st_tail *tail)
     return code;
 }
 
-/* It keeps its size from now on, after a power loss, too; whoever cut it before has not flushed that. */
+/* Makes the segment's final size durable. An earlier process may have cut it without a flush. */
 static enum st_code segment_end(struct st_log *log, const struct st_tail *tail)
 {
 #ifdef ST_DEFECT_ROOM_KEPT
@@ -315,7 +315,7 @@ static enum st_code rotate(struct st_log *log, struct st_tail *tail)
         code = segment_create(log, tail);
     if (code == ST_OK && tail->offset == 0 && context.count > 0)
         code = context_put(log, log->fd, st_log_writer(log), &context, tail);
-    /* Not before the segment has a record: a tail always names the checksum of its last one. */
+    /* Wait for the segment's first record: a tail always names the checksum of a record. */
     if (code == ST_OK && tail->offset > 0)
         st_page_set_tail(log->page, tail);
     st_vector_release(&context);
@@ -335,7 +335,7 @@ enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail)
         code = st_segment_open(log, tail->segment);
     if (code != ST_OUTCOME_UNKNOWN)
         return code;
-    /* The flush of the full segment failed: for those who wait for it, not for what comes now. */
+    /* The flush of the full segment failed. That affects its records, but not the new one. */
     code = st_epoch_begin(log, "dead");
     return code == ST_OK ? st_segment_ready(log, tail) : code;
 }
@@ -385,8 +385,9 @@ void st_log_tell_context(struct st_log *log, const struct st_tail *at, const str
     known->at = *at;
 }
 
-/* Whether reading can go on where the context is known: a later segment begins with all of it. That
- * the log goes through there is for the reader to say, or, at the tail, for the checksum. */
+/* Whether reading can continue from the known context. A later segment does not need it, as it
+ * begins with the whole context. The reader checks that the log contains the known record; at
+ * the tail, the checksum does. */
 static bool context_helps(const struct st_log *log, const struct st_tail *tail)
 {
     const struct st_context *known = &log->context;

@@ -12,7 +12,7 @@
 
 #include <errno.h>
 
-/* Far more than two readings of the time differ, far less than two starts do. */
+/* Two readings of one boot time differ by far less; two boots differ by far more. */
 #define TICK_US 64
 
 uint32_t st_boot_time(const struct st_log *log)
@@ -32,7 +32,7 @@ void st_boot_recognize(struct st_log *log)
         st_atomic_store(&page->boot_time, ours); /* the clock was set */
 }
 
-/* Whether a restart began the epoch, and it has at most the record that tells its context. */
+/* Whether a restart began the epoch, and it has at most the record with its context. */
 static bool is_fresh(const struct st_log *log, const struct st_tail *tail)
 {
     return tail->counter <= 1 && strcmp(log->identity.reason, "boot") == 0;

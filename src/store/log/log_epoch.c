@@ -1,11 +1,11 @@
 /*
- * log_epoch.c - epochs: when this may not be the log that it was, a new one begins.
+ * log_epoch.c - begins a new epoch when the log may have lost records, or may continue
+ * elsewhere.
  *
- * A new epoch is made in this order, so that a crash anywhere leaves either the old epoch, frozen,
- * or the new one complete: flush and freeze the old log, settle its tail, write the new epoch's
- * first record, replace the identity, set up the page. Whoever finds a frozen page, or one that
- * does not belong to the identity, does it all again; a directory with one record that nobody
- * refers to may be left behind.
+ * The steps, under the append lock: flush and freeze the old log, settle its tail, write the new
+ * epoch's first record, replace the identity, set up the page. So a crash leaves either the old
+ * epoch, frozen, or the complete new one. If a process finds a page that is frozen or does not
+ * match the identity, it repeats all steps. That may leave an unused directory with one record.
  */
 #include "store/log/log_internal.h"
 
@@ -24,11 +24,11 @@ enum st_code st_random_id(struct st_log *log, uint64_t *out)
     return ST_OK;
 }
 
-/* What the page tells of the old log. */
+/* What the page says about the old log. */
 struct end {
     uint64_t watermark; /* up to here it was on disk */
-    bool cut;           /* what is behind it does not count */
-    bool copied;        /* the state was copied or restored: the page tells nothing */
+    bool cut;           /* records above the watermark do not count */
+    bool copied;        /* the state was copied or restored, so the page is ignored */
 };
 
 struct settled {
@@ -58,9 +58,10 @@ static enum st_code damaged(struct st_log *log, struct st_writer w, const struct
             "%s is damaged at byte %" PRIu64 ": record %" PRIu64 " cannot be read, though %" PRIu64
             " records were on disk",
             path, tail->offset, tail->counter + 1, watermark);
-    return st_hint(&log->fault,
-                   "nothing was changed; run `strata doctor`, and restore the file from a copy or "
-                   "another replica, or let `strata doctor --fix` move the damage aside");
+    return st_hint(
+        &log->fault,
+        "nothing was changed; run `strata doctor`, and restore the file from a backup or "
+        "another copy, or let `strata doctor --fix` move the damage aside");
 }
 
 /* Scans one segment of the old log, cuts what is broken, flushes what stays. *more: the next
@@ -106,9 +107,8 @@ static enum st_code settle_segment(struct st_log *log, struct st_writer w, const
 }
 
 /*
- * Ends the old epoch for every process: flushes it if that can still be done, then freezes the
- * watermark. A page from before a reboot, or one that was copied, only tells what was on disk; in a
- * copy not even that.
+ * Ends the old epoch for every process: flushes it if possible, then freezes the watermark. A
+ * page from before a reboot only shows what was on disk. A copied page does not even show that.
  */
 static enum st_code freeze(struct st_log *log, bool copied, struct end *end)
 {
@@ -128,7 +128,7 @@ static enum st_code freeze(struct st_log *log, bool copied, struct end *end)
     return ST_OK;
 }
 
-/* Nobody knows whether a copy is on disk. */
+/* The program that copied the state may not have flushed it. */
 static enum st_code flush_copy(struct st_log *log)
 {
     const struct st_env *env = log->env;
@@ -185,8 +185,8 @@ enum st_code st_segments_aside(struct st_log *log, struct st_writer w, uint64_t 
 }
 
 /*
- * The old log as it stays for ever: from the persisted watermark on everything is verified, what
- * is broken is moved to quarantine, the rest is flushed.
+ * Gives the old log its final form. Verifies the records from the stored watermark on, moves
+ * broken ones to quarantine, and flushes the rest.
  */
 static enum st_code settle(struct st_log *log, struct st_writer w, const struct end *old_end,
                            struct settled *out)
@@ -228,7 +228,7 @@ static enum st_code settle(struct st_log *log, struct st_writer w, const struct 
     return code;
 }
 
-/* Writes the new epoch's first record, flushed, if there is a context to tell. */
+/* Writes and flushes the new epoch's first record, unless the context is empty. */
 static enum st_code first_record(struct st_log *log, const struct st_identity *id,
                                  const struct settled *old, struct st_tail *tail)
 {
@@ -259,7 +259,7 @@ void st_suffix_renew(struct st_identity *id)
              id->epoch & 0xffffffu);
 }
 
-/* Whether others may make, or know, numbers that this log would give out next. */
+/* Whether other copies may make, or know, numbers that this log would give out next. */
 static bool suffix_is_due(const char *reason)
 {
 #ifdef ST_DEFECT_KEEP_SUFFIX
@@ -370,7 +370,7 @@ enum st_code st_epoch_begin(struct st_log *log, const char *reason)
     return ST_OK;
 }
 
-/* A version before this one, which made no numbers, has written here in this boot. */
+/* Whether the page has the first layout, which had no task numbers. */
 static bool page_is_older(const struct st_log *log)
 {
     const struct st_page *page = log->page;
@@ -378,7 +378,6 @@ static bool page_is_older(const struct st_log *log)
            page->epoch == log->identity.epoch;
 }
 
-/* Why a new epoch is due, or NULL. */
 enum st_code st_epoch_due(struct st_log *log, const char **reason)
 {
     struct st_identity now = {0};

@@ -1,11 +1,11 @@
 /*
- * log_flush.c - the durable watermark: one process flushes for all.
+ * log_flush.c - the watermark: one process flushes for all.
  *
  * Linux reports a write-back error once to every descriptor that was open when it happened. So
- * the result of a flush may be lost only with its process, and `flushing` tells that it was
- * under way. Whoever then comes cannot know whether pages were dropped; it verifies what is in
- * the page cache, writes it again in place and flushes that ("rescue"). The same helps when the
- * flusher is stopped: a rescue needs the append lock, not the flush lock.
+ * the result of a flush is lost only if its process dies, and then `flushing` stays set. The
+ * next process cannot know whether pages were dropped. It verifies the records in the page
+ * cache, writes them again in place, and flushes them: a "rescue". That also works if the
+ * flusher is stopped, because a rescue needs the append lock, not the flush lock.
  */
 #include "store/log/log_internal.h"
 
@@ -33,7 +33,7 @@ static enum verdict verdict_of(const struct st_log *log, uint64_t epoch, uint64_
             return VERDICT_WAIT;
         return end >= counter ? VERDICT_DURABLE : VERDICT_UNKNOWN;
     }
-    /* Two epochs on: the order of the fields in page_begin() makes this a moment's view at most. */
+    /* Two epochs have begun since, unless st_page_begin() is changing the fields right now. */
     return st_atomic_load(&page->magic) == ST_PAGE_MAGIC ? VERDICT_UNKNOWN : VERDICT_WAIT;
 }
 
@@ -61,7 +61,7 @@ void st_page_freeze(struct st_log *log, uint64_t epoch)
     wake_all(log);
 }
 
-/* Clears the mark of a flush, unless it is another's by now. */
+/* Clears the mark of a flush, unless another flush has replaced it. */
 static void flushing_clear(struct st_page *page, uint64_t mark)
 {
     st_atomic_replace(&page->flushing, &mark, (uint64_t)0);
@@ -72,12 +72,12 @@ enum st_code st_flush_unknown(struct st_log *log)
     st_fail(&log->fault, ST_OUTCOME_UNKNOWN,
             "the disk failed to flush the log in %s: whether this write is kept is unknown",
             log->dir);
-    return st_hint(&log->fault, "look with `strata log` whether it is there before writing it "
-                                "again; check the disk");
+    return st_hint(&log->fault, "before you write it again, look for it in `strata log`; "
+                                "check the disk");
 }
 
-/* Flushes log->fd, which holds everything above the watermark of this epoch up to `target`. A new
- * epoch may begin meanwhile: then the result is of no use to anybody, and does no harm. */
+/* Flushes log->fd, which holds this epoch's records from the watermark up to `target`. If a new
+ * epoch begins meanwhile, the result has no effect. */
 static enum st_code flush_to(struct st_log *log, uint64_t target)
 {
     const struct st_env *env = log->env;
@@ -130,8 +130,8 @@ enum st_code st_write_again(struct st_log *log, int fd, const struct st_tail *ta
     return code == ST_OK ? ST_OK : log->fault.code;
 }
 
-/* The append lock is held and the flush lock is, or its holder does not move: writes what is
- * above the watermark again, in place, and flushes it. */
+/* Writes the records above the watermark again, in place, and flushes them. The caller holds the
+ * append lock. It also holds the flush lock, unless the holder of that has stalled. */
 static enum st_code rescue(struct st_log *log)
 {
     struct st_tail tail;
@@ -146,18 +146,18 @@ static enum st_code rescue(struct st_log *log)
         return code;
     if (st_write_again(log, log->fd, &tail, durable) == ST_OK)
         return flush_to(log, tail.counter);
-    /* What the page cache held is gone: those who wait cannot be told more. */
+    /* The page cache has lost the records, so their outcome is unknown. */
     st_page_freeze(log, log->identity.epoch);
     return st_flush_unknown(log);
 }
 
-/* The flush lock is held. *lost: a flusher died at work, a rescue is needed. */
+/* The flush lock is held. Sets *lost if a process died during its flush: a rescue is needed. */
 static enum st_code flush_once(struct st_log *log, bool *lost)
 {
     struct st_tail tail;
     st_page_tail(log->page, &tail);
     *lost = false;
-    /* The tail is of this epoch if the page still is: the page gets its name before its tail. */
+    /* If the page still has our epoch, so has the tail: st_page_begin() sets the epoch first. */
     if (!st_page_valid(log))
         return ST_OK;
 #ifndef ST_DEFECT_LOST_FLUSHER
@@ -210,8 +210,8 @@ enum st_code st_flush_all(struct st_log *log)
     return code;
 }
 
-/* For a waiter that nobody helps: takes the append lock, finishes an epoch change that somebody
- * left half done, or does what rescue() does. */
+/* For a waiting process that sees no progress. Takes the append lock, then flushes, or finishes
+ * a change of epoch that another process began. */
 static enum st_code help(struct st_log *log)
 {
     enum st_code code = st_log_take(log, ST_LOCK_APPEND, log->wait_ms);
@@ -230,12 +230,12 @@ static enum st_code not_in_time(struct st_log *log)
     st_fail(&log->fault, ST_OUTCOME_UNKNOWN,
             "the write is in the log, but it was not flushed within %" PRIu64 " ms", log->wait_ms);
     return st_hint(&log->fault,
-                   "do not write it again: `strata log` shows it; look whether the disk or the "
+                   "do not write it again: `strata log` shows it; check whether the disk or the "
                    "process that flushes hangs");
 }
 
-/* What goes wrong here is no answer to the question whether the record is on disk: the verdict is, or the
- * time-out. */
+/* An error here does not say whether the record is on disk. The verdict or the timeout answers
+ * that. */
 static bool flush_try(struct st_log *log, bool stalled)
 {
     bool lost = stalled || !st_page_valid(log);
@@ -256,8 +256,9 @@ static void wait_round(struct st_log *log, uint32_t seen_wake, bool stalled)
     const struct st_env *env = log->env;
     if (flush_try(log, stalled))
         return;
-    /* Woken by a flush that did not cover it, and too quick to get its lock: the next flush is mostly of that
-     * same process, and covers both, but it may be gone. */
+    /* A flush may have woken this process without covering its record. Usually the same flusher
+     * soon covers it, but that process may have ended. So sleep only briefly if no flush is
+     * under way. */
     bool flushing = st_atomic_load(&log->page->flushing) != 0;
     env->futex_wait(env->ctx, &log->page->wake, seen_wake,
                     flushing ? ST_SLEEP_NS_MAX : ST_SLEEP_NS_MAX / 20);
@@ -268,8 +269,8 @@ bool st_log_durable(const struct st_log *log, uint64_t epoch, uint64_t counter)
     return log->page != NULL && verdict_of(log, epoch, counter) == VERDICT_DURABLE;
 }
 
-/* Who may not write cannot flush: waits until somebody did. Without a page of this boot all that
- * can be read came from the disk. */
+/* A read-only handle cannot flush, so it waits for another process. Without a page of this boot,
+ * all readable records came from the disk. */
 static enum st_code wait_reading(struct st_log *log, uint64_t epoch, uint64_t counter)
 {
     const struct st_env *env = log->env;

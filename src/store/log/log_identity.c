@@ -1,5 +1,5 @@
 /*
- * log_identity.c - who writes here: the identity file, and where everything lies.
+ * log_identity.c - the identity file, the fingerprint, and the paths of segments.
  *
  * The identity file is one line of JSON with the fields of struct st_identity in this order:
  *   {"format":1,"workspace":"<16 hex>","replica":"<16 hex>","epoch":"<16 hex>",

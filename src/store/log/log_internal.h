@@ -1,18 +1,4 @@
-/*
- * log_internal.h - shared by the files of the log kernel:
- *   log_identity.c  who writes here, and where everything lies
- *   log_page.c      the page that all processes share
- *   log_replaced.c   whether the state is still the one that was opened
- *   log_restored.c   whether it was restored over itself
- *   log_boot.c      whether the machine was restarted
- *   log_epoch.c     when it may not be the log that it was, a new epoch
- *   log_tail.c      the locks and the tail rule
- *   log_append.c    segments, appending
- *   log_flush.c     the durable watermark
- *   log_open.c      opening, creating, repairing
- *   log_read.c      reading any writer's segments
- *   fork_repair.c          a log that went two ways; see fork_internal.h
- */
+/* log_internal.h - shared by the files that implement log.h. */
 #ifndef ST_LOG_INTERNAL_H
 #define ST_LOG_INTERNAL_H
 
@@ -21,20 +7,19 @@
 #define st_atomic_load(p)         __atomic_load_n((p), __ATOMIC_SEQ_CST)
 #define st_atomic_store(p, value) __atomic_store_n((p), (value), __ATOMIC_SEQ_CST)
 #define st_atomic_add(p, value)   __atomic_add_fetch((p), (value), __ATOMIC_SEQ_CST)
-/* Whether it was *expected, and is the value now; else *expected is what it was. */
+/* Stores the value if *p equals *expected. Otherwise copies *p to *expected, and is false. */
 #define st_atomic_replace(p, expected, value)                                                      \
     __atomic_compare_exchange_n((p), (expected), (value), false, __ATOMIC_SEQ_CST, __ATOMIC_SEQ_CST)
 
 #define ST_PAGE_MAGIC   0x53545031u /* "STP1" */
 #define ST_PAGE_VERSION 2u
 
-/* How long a flush may show no progress before others stop waiting for its process and do it
- * again themselves (it may be stopped): far above a flush on a busy disk, far below the default
- * wait. Nanoseconds. */
+/* If a flush shows no progress for this long, its process may be stopped, and another one
+ * repeats it. Far above a flush on a busy disk, far below the default wait. Nanoseconds. */
 #define ST_FLUSH_STALL_NS 1000000000ull
 
-/* Upper bound of one sleep of who waits for another process: if that is killed between its work and the
- * wake-up, it costs the others this much. Nanoseconds. */
+/* The longest sleep of a waiting process. It loses this much time if the flusher is killed
+ * before the wake-up. Nanoseconds. */
 #define ST_SLEEP_NS_MAX 20000000ull
 
 /* --- log_identity.c ---------------------------------------------------------------------------- */
@@ -42,7 +27,7 @@
 /* Reads `identity`; on ST_OK log->identity is set. */
 enum st_code st_identity_load(struct st_log *log);
 enum st_code st_identity_store(struct st_log *log, const struct st_identity *id);
-/* What tells a copied or restored state directory from the one that the identity was made in. */
+/* Fills in the fingerprint, which distinguishes a state directory from its copies. */
 enum st_code st_fingerprint(struct st_log *log, struct st_identity *id);
 /* Writes the file `volume`, where the file system has no id that survives another order of disks. */
 enum st_code st_volume_store(struct st_log *log);
@@ -50,14 +35,15 @@ bool st_fingerprint_same(const struct st_identity *a, const struct st_identity *
 
 /* --- log_replaced.c ------------------------------------------------------------------------------ */
 
-/* Between two looks, which cost a system call each. */
+/* The time between two checks, as each costs a system call. */
 #define ST_LOOK_NS UINT64_C(100000000)
-/* ST_UNAVAILABLE: the state was removed or replaced. ST_OK also when that was looked at less than so long ago. */
+/* ST_UNAVAILABLE: the state was removed or replaced. Skips the check if the last one was within
+ * `after_ns`. */
 enum st_code st_log_present(struct st_log *log, uint64_t after_ns);
-/* Says so. */
+/* Returns that error. */
 enum st_code st_log_replaced(struct st_log *log);
-/* The append lock is held: gives up the page, and with it the fingerprint. The next process that opens the
- * state finds a copy; all that have it open find it replaced, this one too (ST_UNAVAILABLE). */
+/* Replaces the page, and so changes the fingerprint. The append lock is held. The next process
+ * that opens the state finds a copy. Every open handle gets ST_UNAVAILABLE, this one too. */
 enum st_code st_log_disown(struct st_log *log);
 
 /* --- log_restored.c ------------------------------------------------------------------------------ */
@@ -81,16 +67,16 @@ enum st_code st_unused_end(struct st_log *log, const struct st_tail *tail);
 
 /* --- log_page.c -------------------------------------------------------------------------------- */
 
-/* Maps the page, made if need be; a reader that cannot goes on without. */
+/* Maps the page, and creates it if needed. If a read-only handle cannot, it works without one. */
 enum st_code st_page_map(struct st_log *log);
 /* Whether the disk has room, now, for a store into the page. Where the file system copies on write (btrfs; XFS
  * after a reflink), the first store after each write-back needs a new block, and raises SIGBUS if there is none. */
 bool st_page_can_store(const struct st_log *log);
-/* Says that it has none. */
+/* Returns ST_NO_SPACE, with advice. */
 enum st_code st_log_no_space(struct st_log *log);
 /* The append lock is held: the page describes log->identity from now on, which ends at *tail. */
 void st_page_begin(struct st_log *log, const struct st_tail *tail);
-/* Whether the page describes log->identity, under any boot; under this one. */
+/* Whether the page describes log->identity. A valid page is also of this boot. */
 bool st_page_of_epoch(const struct st_log *log);
 bool st_page_valid(const struct st_log *log);
 void st_page_tail(const struct st_page *page, struct st_tail *out);
@@ -119,7 +105,7 @@ void st_page_freeze(struct st_log *log, uint64_t epoch);
 
 /* --- log_epoch.c ------------------------------------------------------------------------------- */
 
-/* Not 0. */
+/* Never gives 0. */
 enum st_code st_random_id(struct st_log *log, uint64_t *out);
 /* Why a new epoch is due, or NULL. */
 enum st_code st_epoch_due(struct st_log *log, const char **reason);
@@ -128,14 +114,14 @@ enum st_code st_epoch_check(struct st_log *log);
 enum st_code st_epoch_begin(struct st_log *log, const char *reason);
 /* ST_READ_ONLY: no further epoch can begin. */
 enum st_code st_epochs_used_up(struct st_log *log);
-/* A suffix for the numbers of this epoch: they can be no others than those made before. */
+/* Gives the epoch its own suffix, so that its numbers differ from all earlier ones. */
 void st_suffix_renew(struct st_identity *id);
 /* Moves whole segments that begin behind `counter` to quarantine. */
 enum st_code st_segments_aside(struct st_log *log, struct st_writer w, uint64_t counter);
 
 /* --- fork_repair.c ------------------------------------------------------------------------------------ */
 
-/* The append lock is held: does the rest of what somebody began who has died (store/log/fork_repair.h). */
+/* Finishes a repair whose process has died (fork_repair.h). The append lock is held. */
 enum st_code st_fork_resume(struct st_log *log, bool *resumed);
 
 /* --- log_tail.c --------------------------------------------------------------------------------- */
@@ -143,7 +129,7 @@ enum st_code st_fork_resume(struct st_log *log, bool *resumed);
 /* ST_READ_ONLY, and what an agent in a sandbox can do. */
 enum st_code st_log_refuse(struct st_log *log);
 
-/* *tail is behind this record, which ends at `offset`, in the same segment. */
+/* Moves *tail past this record, which ends at `offset` in the same segment. */
 static inline void st_tail_after(struct st_tail *tail, const struct st_record *head,
                                  uint64_t offset)
 {
@@ -157,15 +143,16 @@ static inline void st_tail_after(struct st_tail *tail, const struct st_record *h
 }
 
 /*
- * Verifies the records of a segment from *tail on (offset, counter, checksum as in *tail; the
- * checksum is not compared at offset 0) up to counter `last` or the end of the file and moves
- * *tail behind the last valid one. *broken tells whether anything but room is behind that.
+ * Verifies a segment's records from *tail up to counter `last` or the end of the file, and moves
+ * *tail past the last valid one. A checksum of 0 in *tail is not compared. Sets *broken if
+ * anything except room follows. ST_VERSION: a newer Strata wrote a record, and the caller must
+ * not cut it.
  */
 enum st_code st_tail_scan(struct st_log *log, int fd, struct st_writer w, struct st_tail *tail,
                           uint64_t last, bool *broken);
 /* The last whole record of the current epoch, without the page. */
 enum st_code st_tail_from_files(struct st_log *log, struct st_tail *out);
-/* Cuts the file at tail->offset; what is behind that, but for room, is copied to quarantine first, durably. */
+/* Cuts the file at tail->offset. First copies the rest, except for room, durably to quarantine. */
 enum st_code st_tail_cut(struct st_log *log, int fd, const struct st_tail *tail);
 
 /* Version 0.1.0 left room behind the last record: empty lines, or zeros after a power failure. */
@@ -180,12 +167,12 @@ static inline bool st_is_room(char c)
 enum st_code st_segment_open(struct st_log *log, uint64_t segment);
 void st_segment_close(struct st_log *log);
 
-/* The append lock is held: the segment that the next record goes to, as log->fd; *tail is where. */
+/* Opens the next record's segment as log->fd, and sets *tail. The append lock is held. */
 enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail);
 enum st_code st_cannot_append(struct st_log *log, int negative_errno);
 
-/* Creates the first segment of writer w with one record that tells the context, flushed, and
- * sets *tail behind it; time and numbers go on from *last. */
+/* Creates and flushes writer w's first segment, with one record that holds the context, and sets
+ * *tail. Time and numbers continue from *last. */
 enum st_code st_segment_begin(struct st_log *log, struct st_writer w,
                               const struct st_vector *context, const struct st_tail *last,
                               struct st_tail *tail);
@@ -193,8 +180,8 @@ enum st_code st_segment_begin(struct st_log *log, struct st_writer w,
 /* Flushes all segments of a writer. */
 enum st_code st_writer_flush(struct st_log *log, struct st_writer w);
 
-/* Joins the context of writer w's log up to `tail` into *context: the "seen" operations of the
- * tail's segment, behind `from` if that is in it (NULL: of all of it). */
+/* Joins the context of writer w's log up to `tail` into *context. Reads the "seen" operations of
+ * the tail's segment after `from`, or all of them if `from` is NULL. */
 enum st_code st_context_read(struct st_log *log, struct st_writer w, const struct st_tail *from,
                              const struct st_tail *tail, struct st_vector *context);
 
@@ -208,7 +195,7 @@ enum st_code st_flush_all(struct st_log *log);
 enum st_code st_write_again(struct st_log *log, int fd, const struct st_tail *tail,
                             uint64_t durable);
 
-/* A flush failed: ST_OUTCOME_UNKNOWN, and what can be done. */
+/* Returns ST_OUTCOME_UNKNOWN for a failed flush, with advice. */
 enum st_code st_flush_unknown(struct st_log *log);
 
 /* --- log_read.c --------------------------------------------------------------------------------- */

@@ -48,7 +48,7 @@ static enum st_code log_begin(struct st_log *log, const struct st_env *env,
     return r < 0 ? st_fail_system(&log->fault, r, "cannot get random numbers") : ST_OK;
 }
 
-/* The append lock, of a log that was not looked at yet. */
+/* Takes the append lock of a log that is not open yet. */
 static enum st_code take_first(struct st_log *log)
 {
     enum st_code code = locks_open(log);
@@ -146,7 +146,7 @@ static enum st_code make_directory(struct st_log *log, const char *name)
     return ST_OK;
 }
 
-/* Records that lost their identity file would not be seen any more behind a new one. */
+/* Refuses records without an identity file: a new identity would hide them. */
 static enum st_code check_empty(struct st_log *log)
 {
     struct st_writer *writers = NULL;
@@ -175,7 +175,7 @@ static enum st_code create_locked(struct st_log *log, struct st_identity *identi
 {
     enum st_code code = st_identity_load(log);
     if (code == ST_OK)
-        return st_fail(&log->fault, ST_EXISTS, "%s holds a replica already", log->dir);
+        return st_fail(&log->fault, ST_EXISTS, "%s already holds a copy", log->dir);
     if (code != ST_NO_WORKSPACE)
         return code;
     log->fault = (struct st_fault){.code = ST_OK};

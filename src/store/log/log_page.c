@@ -66,7 +66,7 @@ enum st_code st_page_map(struct st_log *log)
             env->close(env->ctx, fd);
             return ST_OK;
         }
-        /* Written, not only made longer: a store into a hole of a full disk kills, too. */
+        /* Write the bytes: on a full disk, a store into a hole also kills the process. */
         static const struct st_page empty;
         r = st_write_all(env, fd, (const char *)&empty + info.size, sizeof empty - info.size,
                          info.size);
@@ -84,14 +84,16 @@ enum st_code st_page_map(struct st_log *log)
     return ST_OK;
 }
 
-/* The append lock is held. While magic is 0 nobody trusts the page. Those who still wait for
- * records of the epoch that the page described so far find its end in previous_*. */
+/* While magic is 0, no process trusts the page. A process that still waits for a record of the
+ * old epoch finds that epoch's end in previous_*. */
 void st_page_begin(struct st_log *log, const struct st_tail *tail)
 {
     struct st_page *page = log->page;
-    bool told = st_atomic_load(&page->magic) == ST_PAGE_MAGIC && page->version == ST_PAGE_VERSION &&
-                memcmp(page->boot_id, log->boot_id, 16) == 0;
-    uint64_t previous = told ? page->epoch : 0, end = told ? st_page_durable(page) : 0;
+    bool has_previous = st_atomic_load(&page->magic) == ST_PAGE_MAGIC &&
+                        page->version == ST_PAGE_VERSION &&
+                        memcmp(page->boot_id, log->boot_id, 16) == 0;
+    uint64_t previous = has_previous ? page->epoch : 0,
+             end = has_previous ? st_page_durable(page) : 0;
     st_atomic_store(&page->magic, 0u);
     st_point(log, "epoch.page");
     page->version = ST_PAGE_VERSION;

@@ -9,8 +9,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Reads grow from one to the other: a command looks at one record, a rebuild at all. A larger buffer
- * costs more page faults than it saves system calls. */
+/* Reads start small and grow: a command needs one record, a rebuild needs all. A larger buffer
+ * costs more in page faults than it saves in system calls. */
 #define READ_SIZE_MIN (8u * 1024)
 #define READ_SIZE_MAX (64u * 1024)
 
@@ -160,11 +160,11 @@ static enum st_code reader_fill(struct st_log_reader *r)
     return n == 0 ? ST_NOT_FOUND : ST_OK;
 }
 
-/* The end of a segment: on to the next one, if there is one. */
+/* At the end of a segment, moves to the next one, if there is one. */
 static enum st_code reader_advance(struct st_log_reader *r)
 {
     bool partial = r->end > r->start;
-    /* What is incomplete now may be cut and replaced before the next look. */
+    /* An incomplete line may be cut and replaced before the next read. */
     r->start = r->end = 0;
     if (partial || r->one_segment || r->counter + 1 == r->segment)
         return ST_NOT_FOUND;
@@ -245,8 +245,8 @@ static int64_t room_size(struct st_log_reader *r, uint64_t at)
     return n == 0 ? size : -1;
 }
 
-/* Where the line that the buffer begins with is no record, at a second look: room, after which the next segment
- * comes, if there is one; or a record that is being written over room; or damage. */
+/* The buffer's first line was read twice, and is no record. It is room, which ends the segment;
+ * or a record that a process is writing over room; or damage. */
 static enum st_code reader_no_record(struct st_log_reader *r, size_t line_size)
 {
     if (line_size == 1)

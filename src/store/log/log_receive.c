@@ -10,13 +10,13 @@
 /* Bytes gathered before one write: with what the last line adds, they stay in the processor's cache. */
 #define COPY_SIZE (64u * 1024)
 
-/* One writer's records here and there. */
+/* One writer's records in this copy. */
 struct record_run {
     struct st_writer writer;
-    uint64_t named; /* in our context before */
-    uint64_t end;   /* on our disk after copying */
-    bool leftover;  /* an earlier process copied some of the new records */
-    bool tells;     /* what is new holds more than "seen" operations */
+    uint64_t named;   /* in our context before */
+    uint64_t end;     /* on our disk after copying */
+    bool leftover;    /* an earlier process copied some of the new records */
+    bool has_content; /* the new records hold more than "seen" and "version" */
 };
 
 /* A record with a "seen" operation: what it needs. */
@@ -27,7 +27,7 @@ struct need {
 };
 
 struct copier {
-    int fd;                   /* of ours; -1: none */
+    int fd;                   /* the local segment; -1: none */
     uint64_t segment, offset; /* where buf starts */
     struct st_buf buf;
 };
@@ -35,7 +35,7 @@ struct copier {
 struct receiving {
     struct st_log *log;
     const char *other;
-    bool published; /* it has what was published of our own log */
+    bool published; /* `other` has the published form of our own log */
     struct st_vector context;
     struct record_run *runs;
     size_t run_count, run_cap;
@@ -43,14 +43,14 @@ struct receiving {
     size_t need_count, need_cap;
     struct st_record_scratch scratch;
     struct st_hlc latest;
-    uint64_t number; /* the highest that what was taken in knows */
+    uint64_t number; /* the highest number in the received records */
     struct copier copier;
     struct st_intake *out;
 };
 
 static enum st_code no_memory(struct st_log *log)
 {
-    return st_fail(&log->fault, ST_NO_MEMORY, "out of memory; nothing was taken in");
+    return st_fail(&log->fault, ST_NO_MEMORY, "out of memory; nothing was received");
 }
 
 /* --- copying -------------------------------------------------------------------------------------
@@ -63,7 +63,7 @@ static enum st_code copier_write(struct receiving *k)
         return ST_OK;
     int r = st_write_all(k->log->env, c->fd, c->buf.p, c->buf.n, c->offset);
     if (r < 0)
-        return st_fail_system(&k->log->fault, r, "cannot store another replica's records in %s",
+        return st_fail_system(&k->log->fault, r, "cannot store another copy's records in %s",
                               k->log->dir);
     c->offset += c->buf.n;
     st_buf_reset(&c->buf);
@@ -85,7 +85,7 @@ static enum st_code copier_end(struct receiving *k)
     k->log->env->close(k->log->env->ctx, c->fd);
     c->fd = -1;
     st_buf_reset(&c->buf);
-    return r < 0 ? st_fail_system(&k->log->fault, r, "cannot flush another replica's records in %s",
+    return r < 0 ? st_fail_system(&k->log->fault, r, "cannot flush another copy's records in %s",
                                   k->log->dir)
                  : code;
 }
@@ -142,9 +142,9 @@ static enum st_code need_add(struct receiving *k, size_t run, const struct st_re
     for (size_t i = 0; i < r->op_count; i++) {
         if (r->ops[i].kind != ST_OP_SEEN) {
 #ifdef ST_DEFECT_VERSION_ANSWERED
-            k->runs[run].tells = true;
+            k->runs[run].has_content = true;
 #endif
-            k->runs[run].tells = k->runs[run].tells || r->ops[i].kind != ST_OP_VERSION;
+            k->runs[run].has_content = k->runs[run].has_content || r->ops[i].kind != ST_OP_VERSION;
             continue;
         }
         if (!st_grow(&k->needs, &k->need_cap, k->need_count + 1, sizeof *k->needs))
@@ -175,7 +175,7 @@ static bool need_met(const struct receiving *k, const struct need *n)
     return true;
 }
 
-/* Lowers the ends of the runs until everything that is named has what it needs. */
+/* Shortens the runs until each remaining record has its whole context here. */
 static void close_causally(struct receiving *k)
 {
     bool changed = true;
@@ -210,7 +210,7 @@ static enum st_code note(struct receiving *k, size_t run, const struct st_record
     return need_add(k, run, head);
 }
 
-/* What of this writer is on our disk; *checksum of its last record, when *known. */
+/* Scans this writer's local records. If *known is set, *checksum is that of the last one. */
 static enum st_code scan_ours(struct receiving *k, size_t run, uint64_t *checksum, bool *known)
 {
     struct st_log_reader r;
@@ -243,8 +243,7 @@ static void forked(struct receiving *k, struct st_writer w)
     snprintf(k->out->fork, sizeof k->out->fork, "%016" PRIx64 "-%016" PRIx64, w.replica, w.epoch);
 }
 
-/* Whether the last record that a reader of theirs has read is another one than ours under the same
- * number. */
+/* Whether the last record read from the other copy differs from the local one with the same dot. */
 static bool differs(struct receiving *k, const struct st_log_reader *theirs)
 {
     struct st_log_reader r;
@@ -291,7 +290,7 @@ static enum st_code copy_theirs(struct receiving *k, size_t run, uint64_t checks
             code = note(k, run, &head);
     }
     if (code == ST_NOT_FOUND || code == ST_DAMAGED)
-        code = ST_OK; /* an append in progress there, or damage there: what was whole is here */
+        code = ST_OK; /* an append in progress, or damage: the whole records are copied */
     else if (code != ST_OK && k->log->fault.code == ST_OK)
         k->log->fault = r.fault;
     st_log_reader_close(&r);
@@ -299,7 +298,7 @@ static enum st_code copy_theirs(struct receiving *k, size_t run, uint64_t checks
     return code == ST_OK ? end : code;
 }
 
-static enum st_code take_writer(struct receiving *k, struct st_writer w)
+static enum st_code receive_writer(struct receiving *k, struct st_writer w)
 {
     if (!st_grow(&k->runs, &k->run_cap, k->run_count + 1, sizeof *k->runs))
         return no_memory(k->log);
@@ -315,8 +314,7 @@ static enum st_code take_writer(struct receiving *k, struct st_writer w)
 
 /* --- the whole -------------------------------------------------------------------------------- */
 
-/* Whether the other side has records of our current epoch that we lack, or others than ours under
- * the same numbers. */
+/* Whether the other copy has records of our current epoch that are missing or different here. */
 static enum st_code own_found(struct receiving *k, bool *found)
 {
     struct st_tail tail;
@@ -336,7 +334,7 @@ static enum st_code own_found(struct receiving *k, bool *found)
     *found = differs(k, &r);
 #endif
     if (code == ST_OK) {
-        /* It may have taken in from here what was appended just now. */
+        /* The other copy may have received a record that was appended here just now. */
         code = st_log_tail(k->log, &tail);
         *found = *found || tail.counter < head.dot.counter;
     } else {
@@ -346,12 +344,12 @@ static enum st_code own_found(struct receiving *k, bool *found)
     return code;
 }
 
-/* Two replicas that only told each other what they have seen would go on with that for ever: such
- * records are named with the next ones that tell something. */
+/* If each "seen" were answered with a "seen", two replicas would never stop. So such records are
+ * named only together with records that have content. */
 static bool worth_naming(const struct receiving *k)
 {
     for (size_t i = 0; i < k->run_count; i++)
-        if (k->runs[i].tells && k->runs[i].end > k->runs[i].named)
+        if (k->runs[i].has_content && k->runs[i].end > k->runs[i].named)
             return true;
     return false;
 }
@@ -400,7 +398,7 @@ static enum st_code name_them(struct receiving *k)
     return code;
 }
 
-static enum st_code take_all(struct receiving *k)
+static enum st_code receive_all(struct receiving *k)
 {
     struct st_writer *writers = NULL;
     size_t count = 0;
@@ -417,12 +415,12 @@ static enum st_code take_all(struct receiving *k)
         code = st_log_renew(k->log, "doubt");
     }
     if (code == ST_OK)
-        /* Others may have seen our own records: those we have. */
+        /* The context includes our own records, which other copies may have seen. */
         code = st_log_context(k->log, &k->context);
     struct st_writer own = st_log_writer(k->log);
     for (size_t i = 0; i < count && code == ST_OK; i++)
         if (st_writer_compare(writers[i], own) != 0)
-            code = take_writer(k, writers[i]);
+            code = receive_writer(k, writers[i]);
     free(writers);
     if (code == ST_OK) {
 #ifndef ST_DEFECT_TAKE_UNCLOSED
@@ -433,7 +431,7 @@ static enum st_code take_all(struct receiving *k)
     return code;
 }
 
-/* An empty replica takes over the other's workspace. */
+/* An empty replica joins the other copy's workspace. */
 static enum st_code check_workspace(struct st_log *log, const char *other, uint64_t workspace,
                                     bool adopt, struct st_intake *out)
 {
@@ -446,15 +444,14 @@ static enum st_code check_workspace(struct st_log *log, const char *other, uint6
     if (tail.counter > 0 && !adopt) {
         st_fail(&log->fault, ST_CONFLICT, "%s is another workspace (%016" PRIx64 ")", other,
                 workspace);
-        return st_hint(&log->fault,
-                       "nothing was taken in; --adopt takes its records in all the same");
+        return st_hint(&log->fault, "nothing was received; --adopt accepts its records anyway");
     }
     out->joined = tail.counter == 0;
     return out->joined ? st_log_set_workspace(log, workspace) : ST_OK;
 }
 
-static enum st_code take_logs(struct st_log *log, const char *dir, uint64_t workspace, bool adopt,
-                              bool published, struct st_intake *out)
+static enum st_code receive_logs(struct st_log *log, const char *dir, uint64_t workspace,
+                                 bool adopt, bool published, struct st_intake *out)
 {
     struct receiving k = {
         .log = log, .other = dir, .published = published, .copier.fd = -1, .out = out};
@@ -468,7 +465,7 @@ static enum st_code take_logs(struct st_log *log, const char *dir, uint64_t work
     st_record_scratch_init(&k.scratch, log->alloc);
     code = check_workspace(log, dir, workspace, adopt, out);
     if (code == ST_OK)
-        code = take_all(&k);
+        code = receive_all(&k);
     if (k.copier.fd >= 0)
         log->env->close(log->env->ctx, k.copier.fd);
     st_log_drop(log, ST_LOCK_INTAKE);
@@ -485,7 +482,7 @@ static enum st_code take_logs(struct st_log *log, const char *dir, uint64_t work
 enum st_code st_intake_published(struct st_log *log, const char *dir, uint64_t workspace,
                                  struct st_intake *out)
 {
-    return take_logs(log, dir, workspace, false, true, out);
+    return receive_logs(log, dir, workspace, false, true, out);
 }
 
 enum st_code st_intake(struct st_log *log, const char *other_state_dir, bool adopt,
@@ -502,9 +499,10 @@ enum st_code st_intake(struct st_log *log, const char *other_state_dir, bool ado
         return code;
     }
     if (st_fork_under_way(log->env, other_state_dir)) {
-        st_fail(&log->fault, ST_UNAVAILABLE, "somebody died while mending the log of %s",
+        st_fail(&log->fault, ST_UNAVAILABLE, "a process died while it repaired the log of %s",
                 other_state_dir);
-        return st_hint(&log->fault, "nothing was taken in; any strata command there puts it right");
+        return st_hint(&log->fault,
+                       "nothing was received; any strata command there finishes the repair");
     }
-    return take_logs(log, other_state_dir, there.identity.workspace, adopt, false, out);
+    return receive_logs(log, other_state_dir, there.identity.workspace, adopt, false, out);
 }

@@ -1,16 +1,17 @@
 /*
- * log_receive.h - taking in the logs of another copy of the workspace, from its state directory.
+ * log_receive.h - receives the logs of another copy of the workspace, from its state directory.
  *
- * In this order, under the intake lock: copy what is new behind what is here, byte for byte, into
- * files of the same names; flush them; then append one record with a "seen" operation to the own
- * log and flush it. From that record on, and not before, the new records count: for readers (the
- * index follows the own log) and as context of what is written here.
+ * The steps, under the receive lock: append the new records, byte for byte, to local files of
+ * the same names; flush them; append a record with a "seen" operation to this copy's own log,
+ * and flush it. Only from that record on do the new records count, both for readers (the index
+ * follows the own log) and as the context of later writes.
  *
- * Only whole, verified, contiguous runs are copied. A record whose context names records that are
- * not here waits: it is on disk, but not yet named.
+ * Only whole, verified, contiguous runs are copied. If a record's context names missing records,
+ * it waits: it is on disk, but not yet named. If a record needs a newer Strata, the call fails
+ * with ST_VERSION and names nothing, as the index could not get past that record.
  *
- * Two records with one dot (a copy went on in the same epoch, or somebody edited a log) cannot be
- * merged: the other side's run stops before the fork, and is reported.
+ * Two records with one dot cannot be merged (a copy continued the same epoch, or a person edited
+ * a log). The other copy's run then stops before the fork, which is reported.
  */
 #ifndef ST_LOG_RECEIVE_H
 #define ST_LOG_RECEIVE_H
@@ -23,11 +24,9 @@ struct st_intake {
     uint64_t waiting; /* on disk, waiting for records that are not here */
     uint64_t forks;   /* writers whose logs differ here and there */
     char fork[64];    /* one of them, <replica>-<epoch> */
-    bool own_found;   /* the other side had records of our current epoch that we had not, or had
-                          otherwise: this state was restored from an older copy; a new epoch was
-                          begun */
-    struct st_fork_repaired mended; /* our own log and what was published of it had forked */
-    bool joined;                    /* this replica was empty and is now of the other's workspace */
+    bool own_found;   /* the other copy showed that this state was restored; a new epoch began */
+    struct st_fork_repaired mended; /* our own log had forked from its published form */
+    bool joined;                    /* this replica was empty, and has joined the workspace */
 };
 
 /* ST_CONFLICT: another workspace, and `adopt` is false. */
@@ -35,10 +34,11 @@ enum st_code st_intake(struct st_log *log, const char *other_state_dir, bool ado
                        struct st_intake *out);
 
 /*
- * The same from a directory that has nothing but `log`, laid out as in a state directory: what was
- * published. Parts of writers' logs will do: whole segments, beginning with one that holds what
- * comes next here; of our own where it has more than ours, or something else, all. That is true for
- * everybody, so a log of ours that forked from it is mended.
+ * Receives published records from a directory that has only `log`, laid out like a state
+ * directory. A writer's log may be partial: whole segments, from the one with the next record
+ * that this copy needs. Our own log must be complete if it is longer than the local one, or
+ * differs. Published records are valid for all copies, so a local log that has forked from them
+ * is repaired.
  */
 enum st_code st_intake_published(struct st_log *log, const char *dir, uint64_t workspace,
                                  struct st_intake *out);

@@ -1,9 +1,10 @@
 /*
- * log_replaced.c - whether the state is still the one that was opened.
+ * log_replaced.c - checks that the state is still the one that was opened.
  *
- * It may be removed, or put aside for a copy of itself, under a process that goes on. What that has mapped and
- * open is then not what the path leads to: what it writes would be acknowledged and seen by nobody, and what
- * it reads is the past. The shared page tells: while it is mapped, no other file has its inode.
+ * A person may remove the state, or swap it for a copy, while a process runs. The path then no
+ * longer leads to the files that this process has open. It would read old data, and acknowledge
+ * writes that no other process sees. The page shows this: while it is mapped, no other file can
+ * have its inode.
  */
 #include "store/log/log_internal.h"
 

@@ -40,7 +40,7 @@ static uint64_t page_hash(const struct st_log *log)
     return file_hash(log->identity.page_inode, log->identity.page_birth_ns);
 }
 
-/* w NULL: of the directory. */
+/* If w is NULL, gives the path of the directory. */
 static bool path_of(const struct st_log *log, const struct witness *w, char out[ST_PATH_SIZE])
 {
     struct st_fault ignored;

@@ -1,6 +1,6 @@
 /*
- * log_tail.c - the locks, and the tail rule: whoever takes the append lock verifies the tail; what
- * is behind the first break goes to quarantine.
+ * log_tail.c - the locks, and the tail rule: each process that takes the append lock verifies
+ * the tail, and moves everything from the first break to quarantine.
  */
 #include "store/log/log_internal.h"
 
@@ -10,9 +10,8 @@
 
 /* --- locks ------------------------------------------------------------------------------------ */
 
-/* Waiting for a lock starts with giving way: the append lock is held for microseconds. Then with
- * sleeps that double up to the maximum: a long holder is worth no more than a thousand tries a
- * second. */
+/* A waiting process first yields, because the append lock is held for microseconds. Then its
+ * sleeps double up to the maximum: a thousand tries a second are enough for a slow holder. */
 #define LOCK_YIELDS       20
 #define LOCK_SLEEP_NS_MIN 10000ull
 #define LOCK_SLEEP_NS_MAX 1000000ull
@@ -28,11 +27,11 @@ static enum st_code lock_timeout(struct st_log *log, enum st_lock_kind kind, uin
     const struct st_env *env = log->env;
     if (log->page == NULL || log->page->holders[kind].process_id == 0) {
         st_fail(&log->fault, ST_UNAVAILABLE,
-                "the %s lock of %s could not be had within %" PRIu64 " ms", lock_name(kind),
+                "waiting for the %s lock of %s timed out after %" PRIu64 " ms", lock_name(kind),
                 log->dir, wait_ms);
         return st_hint(&log->fault,
-                       "nothing was recorded; try again, and if it stays so look who has that file "
-                       "open: fuser %s/%s.lock",
+                       "nothing was recorded; try again; if that fails, find the process that has "
+                       "the file open: fuser %s/%s.lock",
                        log->dir, lock_name(kind));
     } else {
         struct st_holder h = log->page->holders[kind];
@@ -43,7 +42,7 @@ static enum st_code lock_timeout(struct st_log *log, enum st_lock_kind kind, uin
                 "the %s lock is held by process %" PRIu32 " (%s) for %" PRIu64 ".%" PRIu64 " s",
                 lock_name(kind), h.process_id, h.what, held_ms / 1000, held_ms % 1000 / 100);
     }
-    return st_hint(&log->fault, "nothing was recorded; try again, and if it stays so look whether "
+    return st_hint(&log->fault, "nothing was recorded; try again; if that fails, check whether "
                                 "that process is stopped");
 }
 
@@ -109,7 +108,8 @@ void st_log_drop(struct st_log *log, enum st_lock_kind kind)
 }
 /* --- the tail --------------------------------------------------------------------------------- */
 
-/* Where room begins behind `offset`: there, if nothing else follows; at *size, the file's, if there is none. */
+/* Finds where the room at the end of the file begins, at `offset` or later. Without room, that
+ * is *size. */
 static enum st_code room_begins(struct st_log *log, int fd, uint64_t offset, uint64_t *begin,
                                 uint64_t *size)
 {
@@ -198,7 +198,7 @@ static enum st_code quarantine_copy(struct st_log *log, int fd, uint64_t offset,
     return r < 0 ? st_fail_system(&log->fault, r, "cannot write %s", path) : ST_OK;
 }
 
-/* What is behind the tail, up to `end`. */
+/* Copies the bytes between the tail and `end` to quarantine. */
 static enum st_code quarantine(struct st_log *log, int fd, const struct st_tail *tail, uint64_t end)
 {
     const struct st_env *env = log->env;
@@ -237,9 +237,9 @@ enum st_code st_tail_cut(struct st_log *log, int fd, const struct st_tail *tail)
 }
 
 /*
- * The tail is not as the page says. If a flush was under way or failed, the kernel may have
- * dropped the pages that it could not write: the log goes on behind what was on disk. Otherwise
- * somebody changed it.
+ * The tail differs from the page. If a flush was under way or failed, the kernel may have
+ * dropped pages that it could not write, and the log continues after the durable records.
+ * Otherwise another program has changed the file.
  */
 static enum st_code tail_lost(struct st_log *log, const struct st_tail *tail, const char *how)
 {
@@ -256,7 +256,7 @@ static enum st_code tail_lost(struct st_log *log, const struct st_tail *tail, co
             tail->offset);
     return st_hint(
         &log->fault,
-        "somebody changed the log by hand; run `strata doctor`, then `strata doctor --fix`");
+        "the log was changed outside Strata; run `strata doctor`, then `strata doctor --fix`");
 }
 
 /* The file must end where the page says, with the record that the page says. */
@@ -325,7 +325,7 @@ void st_log_unlock(struct st_log *log)
     st_log_drop(log, ST_LOCK_APPEND);
 }
 
-/* To the last whole record of the segment that the reader is in. */
+/* Reads up to the last whole record. */
 static enum st_code read_to_end(struct st_log_reader *r, struct st_tail *out)
 {
     enum st_code code;
@@ -348,7 +348,7 @@ enum st_code st_tail_from_files(struct st_log *log, struct st_tail *out)
     uint64_t last = code == ST_OK ? r.segment : 0;
     if (code == ST_OK)
         code = read_to_end(&r, out);
-    /* Whoever began the last one died before its first record was whole. */
+    /* The process that began the last segment died before its first record was whole. */
     if (code == ST_OK && out->counter == 0 && last > 1) {
         code = st_log_reader_find(&r, last - 1);
         if (code == ST_OK)
@@ -383,7 +383,7 @@ enum st_code st_log_tail(struct st_log *log, struct st_tail *out)
         if (!st_page_valid(log))
             return st_tail_from_files(log, out);
         st_page_tail(log->page, out);
-        /* Where an epoch began meanwhile, it may be that one's. */
+        /* If an epoch began meanwhile, the tail may belong to that one. */
     } while (!st_page_valid(log));
     return ST_OK;
 }
