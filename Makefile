@@ -55,9 +55,7 @@ format:
 
 lint:
 	./scripts/deps.sh style
-	git ls-files '*.c' '*.h' | xargs clang-format --dry-run --Werror
-	git ls-files '*.sh' .ci/run | xargs shellcheck
-	mypy --strict --cache-dir=/dev/null tests/soak/*.py
+	./scripts/lint.sh
 
 install: all
 	meson install -C $(BUILD)

@@ -4,14 +4,14 @@
 #
 #   scripts/deps.sh build    what the program and the demo need
 #   scripts/deps.sh check    the tests too
-#   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy
+#   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
 set -eu
 
 build="gcc meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev"
-check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-14-dev
+check="libcmocka-dev bats mandoc jq valgrind clang
        python3 spin bubblewrap zsh fish mount
        rsync xfsprogs btrfs-progs bindfs"
-style="clang-format clang-tidy shellcheck mypy"
+style="clang-format clang-tidy shellcheck mypy pyflakes3 jq"
 
 case ${1:-build} in
 build) wanted=$build ;;
@@ -34,32 +34,39 @@ installed() {
     [ "$1" = pkg-config ] && command -v pkg-config >/dev/null
 }
 
-missing=
-for package in $wanted; do
-    installed "$package" || missing="$missing $package"
-done
-[ -n "$missing" ] || exit 0
-
-# Says what somebody else has to do.
+# Says what an administrator has to do.
 by_hand() {
     echo "deps.sh: $1 Missing are Debian packages; as root, run: apt-get install$missing" >&2
     exit 1
 }
 
-as_root=
-if [ "$(id -u)" -ne 0 ]; then
-    command -v sudo >/dev/null || by_hand "You are not root, and there is no sudo here."
-    as_root=sudo
-fi
-
-echo "deps.sh: installing$missing"
 apt() {
     $as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq "$@"
 }
-# The lists of packages may be older than the packages.
-# shellcheck disable=SC2086 # a list of words
-apt install -y --no-install-recommends $missing >/dev/null 2>&1 || {
-    apt update || by_hand "apt-get update failed."
-    # shellcheck disable=SC2086
-    apt install -y --no-install-recommends $missing >/dev/null || by_hand "apt-get install failed."
+
+# shellcheck disable=SC2086 # lists of words
+install_missing() { # install_missing PACKAGES
+    missing=
+    for package in $1; do
+        installed "$package" || missing="$missing $package"
+    done
+    [ -n "$missing" ] || return 0
+
+    as_root=
+    if [ "$(id -u)" -ne 0 ]; then
+        command -v sudo >/dev/null || by_hand "You are not root, and there is no sudo here."
+        as_root=sudo
+    fi
+    echo "deps.sh: installing$missing"
+    # The lists of packages may be older than the packages.
+    apt install -y --no-install-recommends $missing >/dev/null 2>&1 || {
+        apt update || by_hand "apt-get update failed."
+        apt install -y --no-install-recommends $missing >/dev/null || by_hand "apt-get install failed."
+    }
 }
+
+install_missing "$wanted"
+# Each version of clang has its own runtime for sanitizers and fuzzers.
+if [ "${1:-}" = check ]; then
+    install_missing "libclang-rt-$(clang -dumpversion | cut -d. -f1)-dev"
+fi

@@ -3,6 +3,9 @@
 # once. Any finding fails.
 #
 #   scripts/tidy.sh BUILD_DIR [PATTERN]      only files whose path matches the extended regular expression
+#
+# Paths are relative to the project. The most recently changed files come first. With TIDY_SECONDS, no
+# further file is begun after that time.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -12,12 +15,20 @@ dir=$build/tidy
 mkdir -p "$dir"
 # Files of several targets are there several times, and would be looked at as often.
 jq 'unique_by(.file)' "$build/compile_commands.json" >"$dir/compile_commands.json"
+jq -r '.[] | .directory + "/" + .file' "$dir/compile_commands.json" | xargs realpath --relative-to=. |
+    grep -E "$pattern" >"$dir/files"
+: >"$dir/checked"
+deadline=$(($(date +%s) + ${TIDY_SECONDS:-86400}))
 status=0
-jq -r '.[] | .directory + "/" + .file' "$dir/compile_commands.json" | xargs realpath | grep -E "$pattern" |
-    xargs -P "$(nproc)" -n 1 clang-tidy --quiet -p "$dir" >"$dir/findings" 2>"$dir/log" || status=$?
+# shellcheck disable=SC2016 # the inner shell expands them
+git log --format= --name-only | cat - "$dir/files" | grep -Fxf "$dir/files" | awk '!seen[$0]++' |
+    xargs -P "$(nproc)" -n 1 sh -c '
+        [ "$(date +%s)" -lt "$2" ] || exit 0
+        echo "$3" >>"$1/checked"
+        exec clang-tidy --quiet -p "$1" "$3"' tidy "$dir" "$deadline" >"$dir/findings" 2>"$dir/log" || status=$?
 cat "$dir/findings"
 if [ "$status" -ne 0 ] && [ ! -s "$dir/findings" ]; then
     cat "$dir/log" >&2
 fi
-echo "clang-tidy: $(jq length "$dir/compile_commands.json") files, $(grep -c ' error: ' "$dir/findings") findings"
+echo "clang-tidy: $(wc -l <"$dir/checked") of $(wc -l <"$dir/files") files, $(grep -c ' error: ' "$dir/findings") findings"
 exit "$status"

@@ -332,7 +332,7 @@ line 2" >/dev/null
     strata fact set api port 2 >/dev/null
     same "$(who)" ann
     mkdir below
-    (cd below && STRATA_AGENT= strata fact set api port 3 >/dev/null)
+    (cd below && STRATA_AGENT='' strata fact set api port 3 >/dev/null)
     same "$(who)" work
     try 2 fact set api port 4 --agent "a b"
     has "$stderr" "no name for an agent"
@@ -840,7 +840,7 @@ conflict() {
     done <commands | sort -u >offered
     [ "$(wc -l <commands)" -gt 60 ]
     while read -r command; do
-        strata help --man $command | sed -n "s/^\.It .*Fl Fl \([a-z-]*\).*/$command: --\1/p" >>man
+        strata help --man $command | sed -n "s/^\.It .*Fl Fl \([a-z-]*\).*/$command: --\1/p" >>"man"
         strata help $command | sed -n "/^Options:/,\$s/^  \(-., \|    \)--\([a-z-]*\).*/$command: --\2/p" >>help
     done <commands
     # The global ones are on the page of the program.
@@ -912,7 +912,7 @@ conflict() {
     same "$(complete "strata log v")" verify
     same "$(complete "strata log --fol")" --follow
     same "$(complete "strata completion z")" zsh
-    >notes.md
+    : >notes.md
     same "$(complete "strata track no")" notes.md
     same "$(complete "strata fact set no")" notes.md
 }

@@ -355,7 +355,7 @@ no_marker() {
     git reset -q --hard HEAD^
     mv .git/info/attributes ../attributes
     rm -r .git/strata/views/aside
-    ! $pull 2>/dev/null >&2
+    run ! $pull
     grep -q '^<<<<<<<' BOARD.md && grep -q '^<<<<<<<' FACTS.md
     try 0 status
     has "$stderr" "BOARD.md"

@@ -261,7 +261,7 @@ END
     "$STRATA" export --output out.jsonl
     jq -e '.value == "8080"' out.jsonl
     [ "$(stat -c %a out.jsonl)" = 640 ]
-    [ "$(ls | grep -c tmp)" -eq 0 ]
+    [ -z "$(compgen -G '*tmp*')" ]
     if [ -e /dev/full ]; then
         run "$STRATA" export --output /dev/full
         [ "$status" -ne 0 ]
