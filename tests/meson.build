@@ -79,6 +79,8 @@ strata_mortal = executable('strata_mortal', 'die_at.c', 'suspended.c', 'slow_dis
   objects: strata.extract_all_objects(recursive: false),
   include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
   link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=clock_gettime', '-Wl,--wrap=fdatasync'])
+old_dir = meson.project_build_root() / 'old'
+cli_env.set('STRATA_OLD_DIR', old_dir)
 cli_env.set('STRATA_MORTAL', strata_mortal.full_path())
 foreach name : ['cli', 'files', 'queue', 'transfer', 'readonly', 'sync', 'git_records']
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
@@ -88,6 +90,15 @@ foreach name : ['mishaps', 'machines', 'disks', 'newer']
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
     timeout: 300)
 endforeach
+# What earlier releases offered and stored: compat/README.md.
+test('compat-state', files('compat/state.py'), args: ['check', strata], suite: 'compat', timeout: 300)
+test('compat-cli', files('compat/cli.py'), args: strata, suite: 'compat', timeout: 300)
+test('compat-api', files('compat/check-api.sh'), args: meson.project_build_root(), env: cli_env,
+  depends: libstrata, suite: 'compat', timeout: 300)
+test('compat-beside', files('compat/state.py'), args: ['beside', strata, old_dir], suite: 'compat',
+  timeout: 600, priority: 75)
+test('compat-v2', bats, args: files('compat/v2.bats'), env: cli_env, depends: strata, suite: 'compat',
+  timeout: 300)
 # The successive versions of a real QUEUE.md as direct edits: of the task view, of a generic list.
 foreach view : ['queue', 'facts']
   test('versions-' + view, files('queue_versions.py'), args: view, env: cli_env, depends: strata,

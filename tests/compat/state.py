@@ -318,6 +318,8 @@ def one_file_two_releases(old, new):
 def older_copy(desk, pi):
     """A copy with the old release is named, its edits arrive, and it catches up after its update."""
     name = "memory/monday.md"
+    os.mkdir(os.path.join(pi.directory, "memory"))
+    pi.run("track", name, agent="pia")
     pi.run("append", name, "of the old copy", agent="pia")
     for copy in (pi, desk):
         copy.run("sync", "origin")
