@@ -461,8 +461,8 @@ static size_t require_edit(const json_t *json, const struct st_op *op)
 
 static void require_op(const json_t *json, const struct st_op *op)
 {
-    static const char *const names[] = {NULL,    "set",  "unset", "add", "remove",
-                                        "count", "beat", "seen",  "ack", "edit", "version"};
+    static const char *const names[] = {NULL,   "set",  "unset", "add",  "remove", "count",
+                                        "beat", "seen", "ack",   "edit", "version"};
     size_t keys = 1;
 
     if (op->kind == ST_OP_UNKNOWN) {

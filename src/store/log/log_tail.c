@@ -223,7 +223,7 @@ static enum st_code quarantine(struct st_log *log, int fd, const struct st_tail 
 
 enum st_code st_tail_cut(struct st_log *log, int fd, const struct st_tail *tail)
 {
-    uint64_t begin, size;
+    uint64_t begin = 0, size = 0;
     enum st_code code = room_begins(log, fd, tail->offset, &begin, &size);
     if (code == ST_OK && begin > tail->offset)
         code = quarantine(log, fd, tail, begin);
