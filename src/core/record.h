@@ -153,6 +153,9 @@ enum st_code st_record_decode_head(struct st_str line, struct st_record *out);
 /* Whether a line may hold a "seen" operation. False is certain. Much cheaper than decoding. */
 bool st_record_may_see(struct st_str line);
 
+/* The checksum that a line ends with. Every version of Strata ends its lines in the same way. */
+bool st_record_decode_seal(struct st_str line, uint64_t *checksum);
+
 /* Whether the fields of the record are well-formed and within their limits. The caller compares
  * the encoded line with ST_LINE_SIZE_MAX.
  * ST_OK, ST_INVALID, ST_LIMIT; *what then points at a static text that names the field. */

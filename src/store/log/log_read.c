@@ -9,8 +9,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Reads grow from one to the other: a command looks at one record, a rebuild at all. A larger buffer
- * costs more page faults than it saves system calls. */
+/* Reads start small and grow: a command needs one record, a rebuild needs all. A larger buffer
+ * costs more in page faults than it saves in system calls. */
 #define READ_SIZE_MIN (8u * 1024)
 #define READ_SIZE_MAX (64u * 1024)
 
@@ -160,11 +160,11 @@ static enum st_code reader_fill(struct st_log_reader *r)
     return n == 0 ? ST_NOT_FOUND : ST_OK;
 }
 
-/* The end of a segment: on to the next one, if there is one. */
+/* At the end of a segment, moves to the next one, if there is one. */
 static enum st_code reader_advance(struct st_log_reader *r)
 {
     bool partial = r->end > r->start;
-    /* What is incomplete now may be cut and replaced before the next look. */
+    /* An incomplete line may be cut and replaced before the next read. */
     r->start = r->end = 0;
     if (partial || r->one_segment || r->counter + 1 == r->segment)
         return ST_NOT_FOUND;
@@ -184,22 +184,38 @@ static enum st_code reader_advance(struct st_log_reader *r)
     return ST_OK;
 }
 
-static enum st_code reader_decode(struct st_log_reader *r, struct st_str line,
-                                  struct st_record *out)
+enum st_code st_made_by_newer(struct st_fault *fault, const char *what, const char *path)
 {
-    if (r->scratch != NULL && st_record_decode(line, r->scratch, out) == ST_OK)
-        return ST_OK;
-    return st_record_decode_head(line, out);
+    st_fail(fault, ST_VERSION, "%s was made by a newer Strata, update this one", what);
+    return st_hint(fault, "nothing needs a repair; leave %s as it is", path);
+}
+
+/* Damage does not produce a correct checksum. So if such a line does not decode, a newer version wrote it. */
+static enum st_code reader_undecoded(struct st_log_reader *r, struct st_str line)
+{
+    uint64_t checksum;
+    if (!st_record_decode_seal(line, &checksum) ||
+        checksum != st_checksum(line.p, line.n - ST_SEAL_SIZE))
+        return reader_damaged(r, "not a record");
+    return st_made_by_newer(&r->fault, "a record", r->dir);
+}
+
+enum st_code st_log_reader_decode(struct st_log_reader *r, struct st_str line,
+                                  struct st_record_scratch *scratch, struct st_record *out)
+{
+    enum st_code code =
+        scratch != NULL ? st_record_decode(line, scratch, out) : st_record_decode_head(line, out);
+    if (code == ST_NO_MEMORY)
+        return st_fail(&r->fault, code, "out of memory");
+    return code == ST_OK ? ST_OK : reader_undecoded(r, line);
 }
 
 static enum st_code reader_verify(struct st_log_reader *r, struct st_str line,
                                   struct st_record *head)
 {
-    if (line.n > ST_LINE_SIZE_MAX || line.n <= ST_SEAL_SIZE)
-        return reader_damaged(r, "not a record");
-    enum st_code code = reader_decode(r, line, head);
+    enum st_code code = st_log_reader_decode(r, line, r->scratch, head);
     if (code != ST_OK)
-        return reader_damaged(r, "not a record");
+        return code;
 #ifndef ST_DEFECT_ADOPT_TORN
     if (head->checksum != st_checksum(line.p, line.n - ST_SEAL_SIZE))
         return reader_damaged(r, "the checksum does not fit");
@@ -229,8 +245,8 @@ static int64_t room_size(struct st_log_reader *r, uint64_t at)
     return n == 0 ? size : -1;
 }
 
-/* Where the line that the buffer begins with is no record, at a second look: room, after which the next segment
- * comes, if there is one; or a record that is being written over room; or damage. */
+/* The buffer's first line was read twice, and is no record. It is room, which ends the segment;
+ * or a record that a process is writing over room; or damage. */
 static enum st_code reader_no_record(struct st_log_reader *r, size_t line_size)
 {
     if (line_size == 1)
@@ -302,8 +318,7 @@ enum st_code st_log_reader_at(struct st_log_reader *r, uint64_t segment, uint64_
     r->checksum_known = false;
     r->counter_known = false;
     r->one_segment = true;
-    enum st_code code = st_log_reader_next(r, line, &head);
-    return code;
+    return st_log_reader_next(r, line, &head);
 }
 
 /* --- which writers there are ------------------------------------------------------------------ */
