@@ -51,6 +51,7 @@ behind_the_tail() { # behind_the_tail SED_SCRIPT
 stays_untouched() {
     cp "$segment" ../segment
     asks_for_update fact set api port 3
+    asks_for_update doctor
     asks_for_update doctor --fix
     cp -a . ../copy
     asks_for_update -C ../copy status
@@ -81,6 +82,7 @@ stays_untouched() {
     make_newer "$NEW_BODY" "$segment"
     rm .strata/index-*
     asks_for_update fact get api port
+    asks_for_update doctor
 }
 
 @test "merge-state refuses newer records, and this copy goes on" {
@@ -94,4 +96,33 @@ stays_untouched() {
         try 0 doctor
         rm -r ../copy
     done
+}
+
+@test "sync refuses a copy with newer records, and receives from the others" {
+    cd ..
+    git init -q --bare hub
+    for copy in a b c; do
+        git clone -q hub "$copy"
+        strata init --new --name "$copy" "$copy"
+        strata -C "$copy" sync origin --yes
+    done
+    strata -C c fact set api host c
+    strata -C c sync
+    strata -C b sync
+    strata -C b fact set api owner b
+    strata -C b fact set api port 2
+    strata -C b sync
+    ref=refs/strata/$(jq -r .replica b/.git/strata/identity)
+    git clone -q hub newer
+    git -C newer pull -q origin "$ref"
+    piece=$(grep -l '"v":"2"' newer/log-*/*/*)
+    make_newer "$NEW_BODY" "$piece"
+    mv "$piece" "${piece%-*}-$(tail -1 "$piece" | jq -r .x)"
+    git -C newer add .
+    git -C newer -c user.name=t -c user.email=t@example.org commit -qm newer
+    git -C newer push -q origin "HEAD:$ref"
+    asks_for_update -C a sync
+    has "$output" "$ref"
+    try 0 -C a doctor
+    same "$(strata -C a fact get api host)" c
 }

@@ -50,12 +50,12 @@ static void check_writer(struct doctor *d, struct st_writer w, uint64_t named)
     enum st_code code = st_log_reader_open(&r, d->s->log.env, d->s->log.alloc, d->s->log.dir, w);
     struct st_record_scratch scratch;
     st_record_scratch_init(&scratch, d->s->log.alloc);
-    while (code == ST_OK && (code = st_log_reader_next(&r, &line, &head)) == ST_OK)
-        if (st_record_decode(line, &scratch, &head) != ST_OK) {
-            report(d, 2, r.dir, false, "record %" PRIu64 " of %s cannot be read", r.counter, r.dir);
-            break;
-        }
-    if (code == ST_DAMAGED && r.counter < named)
+    r.scratch = &scratch;
+    while (code == ST_OK)
+        code = st_log_reader_next(&r, &line, &head);
+    if (code == ST_VERSION)
+        d->result = st_lib_fault(d->s, &r.fault);
+    else if (code == ST_DAMAGED && r.counter < named)
         report(d, 2, r.dir, false, "%s", r.fault.message);
     else if (code == ST_DAMAGED)
         report(d, 1, r.dir, false, "%s behind the last record taken in: %s", r.dir,
@@ -77,6 +77,8 @@ static void check_logs(struct doctor *d)
     struct st_writer *writers = NULL;
     size_t count = 0;
     int code = st_lib_begin(d->s);
+    if (code == ST_VERSION)
+        d->result = code;
     enum st_code got = code == STRATA_OK ? st_index_state(d->s->index, &state) : ST_OK;
     if (code != STRATA_OK || got != ST_OK) {
         report(d, 2, d->s->log.dir, false, "the state cannot be read: %s",
@@ -211,6 +213,8 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
     check_mount(&d);
     check_group(&d, fix); /* also where another user's files make the state read-only */
     check_logs(&d);
+    if (d.result == ST_VERSION) /* this version cannot judge the rest */
+        return d.result;
     check_index(&d);
     check_quarantine(&d);
     check_clocks(&d);

@@ -46,7 +46,7 @@ static enum st_code manifest_read(struct st_collection *k, struct st_remote_ref 
     if (code == ST_OK)
         code = st_manifest_parse(text.p, &ref->manifest);
     if (code == ST_VERSION)
-        st_fail(&y->fault, ST_VERSION, "it was made by a newer version of Strata");
+        st_fail(&y->fault, ST_VERSION, "it was made by a newer Strata, update this one");
     else if (code == ST_DAMAGED)
         st_fail(&y->fault, ST_DAMAGED, "its entry `strata` is not readable");
     else if (code == ST_OK && ref->manifest.replica != ref->replica)

@@ -161,6 +161,9 @@ enum st_code st_laid_verify(struct st_collection *k, const struct st_laid *l)
     code = st_log_reader_open(&r, y->log->env, y->log->alloc, root, l->writer);
     st_log_reader_seek(&r, l->first, 0, l->first - 1, 0);
     r.checksum_known = l->first == 1;
+    struct st_record_scratch scratch;
+    st_record_scratch_init(&scratch, y->log->alloc);
+    r.scratch = &scratch;
     while (code == ST_OK && r.counter < l->last)
         code = st_log_reader_next(&r, &line, &head);
     if (code == ST_OK && head.checksum != l->checksum)
@@ -177,6 +180,7 @@ enum st_code st_laid_verify(struct st_collection *k, const struct st_laid *l)
     else if (code != ST_OK)
         y->fault = r.fault;
     st_log_reader_close(&r);
+    st_record_scratch_release(&scratch);
     return code;
 }
 
@@ -209,7 +213,7 @@ enum st_code st_collection_verify(struct st_collection *k)
         if (ref != SIZE_MAX && y->refs[ref].refused)
             continue;
         code = st_laid_verify(k, &k->laid[i]);
-        if (code != ST_DAMAGED)
+        if (code != ST_DAMAGED && code != ST_VERSION)
             continue;
         code = ref != SIZE_MAX ? st_sync_refuse(y, &y->refs[ref]) : ST_OK;
         if (code == ST_OK)

@@ -223,11 +223,7 @@ static enum st_code next_record(struct st_index *x, struct st_log_reader *r, str
 {
     struct st_str line;
     enum st_code code = st_log_reader_next(r, &line, out);
-    if (code == ST_OK && out->op_count == 0) {
-        code = st_record_decode(line, &x->scratch, out);
-        if (code != ST_OK)
-            st_fail(&r->fault, code, "%s: record %" PRIu64 " cannot be read", r->dir, r->counter);
-    } else if (code == ST_NOT_FOUND) {
+    if (code == ST_NOT_FOUND) {
         code = st_fail(&r->fault, ST_DAMAGED, "%s ends before record %" PRIu64, r->dir,
                        r->counter + 1);
         st_hint(&r->fault, "run `strata doctor`; records of other replicas come back with the next "
