@@ -6,58 +6,33 @@
 #include "core/document.h"
 #include "core/record_internal.h"
 
+const char *const st_op_names[] = {
+    [ST_OP_SET] = "set",         [ST_OP_UNSET] = "unset", [ST_OP_ADD] = "add",
+    [ST_OP_REMOVE] = "remove",   [ST_OP_COUNT] = "count", [ST_OP_BEAT] = "beat",
+    [ST_OP_SEEN] = "seen",       [ST_OP_ACK] = "ack",     [ST_OP_EDIT] = "edit",
+    [ST_OP_VERSION] = "version",
+};
+
 enum st_op_kind st_op_kind_of(struct st_str name)
 {
-    if (ST_STR_IS(name, "set"))
-        return ST_OP_SET;
-    if (ST_STR_IS(name, "unset"))
-        return ST_OP_UNSET;
-    if (ST_STR_IS(name, "add"))
-        return ST_OP_ADD;
-    if (ST_STR_IS(name, "remove"))
-        return ST_OP_REMOVE;
-    if (ST_STR_IS(name, "count"))
-        return ST_OP_COUNT;
-    if (ST_STR_IS(name, "beat"))
-        return ST_OP_BEAT;
-    if (ST_STR_IS(name, "seen"))
-        return ST_OP_SEEN;
-    if (ST_STR_IS(name, "ack"))
-        return ST_OP_ACK;
-    if (ST_STR_IS(name, "edit"))
-        return ST_OP_EDIT;
-    if (ST_STR_IS(name, "version"))
-        return ST_OP_VERSION;
+    for (size_t kind = ST_OP_SET; kind < sizeof st_op_names / sizeof *st_op_names; kind++)
+        if (st_str_equal(name, st_str_of(st_op_names[kind])))
+            return (enum st_op_kind)kind;
     return ST_OP_UNKNOWN;
 }
 
 /* --- texts ------------------------------------------------------------------------------------ */
 
-/* Whether all eight bytes are printable ASCII. */
-static bool word_printable(const char *p)
-{
-    const uint64_t ones = UINT64_C(0x0101010101010101);
-    uint64_t word, delete;
-
-    __builtin_memcpy(&word, p, sizeof(word));
-    delete = word ^ ones * 0x7f;
-    return ((word | ((word - ones * 0x20) & ~word) | ((delete - ones) & ~delete)) & ones * 0x80) ==
-           0;
-}
-
-/* UTF-8 without control characters; with `lines`, tab, newline and return are none. */
+/* Whether s is UTF-8 without control characters. `lines` allows tab, newline and return. */
 static bool text_valid(struct st_str s, bool lines)
 {
     bool ascii = true;
-    size_t i = 0;
 
-    while (i < s.n) {
+    for (size_t i = 0; i < s.n; i++) {
         uint8_t c = (uint8_t)s.p[i];
 
-        if (s.n - i >= sizeof(uint64_t) && word_printable(s.p + i)) {
-            i += sizeof(uint64_t);
+        if (c >= 0x20 && c < 0x7f)
             continue;
-        }
         if (c < 0x20 && !(lines && (c == '\t' || c == '\n' || c == '\r')))
             return false;
         if (c == 0x7f)
@@ -65,7 +40,6 @@ static bool text_valid(struct st_str s, bool lines)
         if (c == 0xc2 && i + 1 < s.n && (uint8_t)s.p[i + 1] < 0xa0)
             return false; /* U+0080 to U+009F, or not UTF-8 */
         ascii = ascii && c < 0x80;
-        i++;
     }
     return ascii || st_utf8_valid(s);
 }
@@ -135,130 +109,9 @@ enum st_code st_status_check(struct st_str status)
     return text_valid(status, false) ? ST_OK : ST_INVALID;
 }
 
-/* --- sizes ------------------------------------------------------------------------------------ */
-
-static size_t string_size(struct st_str s)
-{
-    size_t size = 2 + s.n, i = 0;
-
-    while (i < s.n) {
-        i += st_json_plain(s.p + i, s.n - i);
-        /* A valid text has no control character that needs more than two bytes. */
-        if (i < s.n) {
-            size++;
-            i++;
-        }
-    }
-    return size;
-}
-
-static size_t decimal_size(uint64_t value)
-{
-    size_t size = 1;
-
-    for (; value >= 10; value /= 10)
-        size++;
-    return size;
-}
-
-static size_t dot_size(struct st_dot d)
-{
-    return 2 * (16 + 1) + decimal_size(d.counter);
-}
-
-static size_t vector_size(const struct st_vector *v)
-{
-    size_t size = 2 + v->count + (v->count > 0 ? v->count - 1 : 0), i;
-
-    for (i = 0; i < v->count; i++)
-        size += 34 + decimal_size(v->entries[i].counter);
-    return size;
-}
-
-#define SIZE(text) (sizeof(text) - 1)
-
-static size_t dots_size(const struct st_dot *dots, size_t count)
-{
-    size_t size = SIZE("[]") + (count > 0 ? count - 1 : 0);
-
-    for (size_t i = 0; i < count; i++)
-        size += SIZE("\"\"") + dot_size(dots[i]);
-    return size;
-}
-
-static size_t key_value_size(const struct st_op *op)
-{
-    return SIZE(",\"e\":") + string_size(op->entity) + SIZE(",\"a\":") +
-           string_size(op->attribute) +
-           (op->kind == ST_OP_UNSET ? 0 : SIZE(",\"v\":") + string_size(op->value));
-}
-
-static size_t op_size(const struct st_op *op)
-{
-    size_t size;
-
-    switch (op->kind) {
-    case ST_OP_SET:
-        size = SIZE("{\"op\":\"set\"}") + key_value_size(op);
-        break;
-    case ST_OP_UNSET:
-        size = SIZE("{\"op\":\"unset\"}") + key_value_size(op);
-        break;
-    case ST_OP_ADD:
-        size = SIZE("{\"op\":\"add\"}") + key_value_size(op);
-        break;
-    case ST_OP_REMOVE:
-        size = SIZE("{\"op\":\"remove\"}") + key_value_size(op);
-        break;
-    case ST_OP_COUNT:
-        return SIZE("{\"op\":\"count\",\"n\":,\"d\":}") + string_size(op->entity) +
-               (op->delta < 0) + decimal_size((uint64_t)(op->delta < 0 ? -op->delta : op->delta));
-    case ST_OP_BEAT:
-        return SIZE("{\"op\":\"beat\",\"s\":}") + string_size(op->value);
-    case ST_OP_SEEN:
-        return SIZE("{\"op\":\"seen\",\"v\":}") + vector_size(&op->vector);
-    case ST_OP_ACK:
-        return SIZE("{\"op\":\"ack\",\"d\":\"\"}") + dot_size(op->dot);
-    case ST_OP_VERSION:
-        return SIZE("{\"op\":\"version\",\"v\":}") + string_size(op->value);
-    case ST_OP_EDIT:
-        return SIZE("{\"op\":\"edit\",\"e\":,\"at\":\"\",\"id\":\"\",\"v\":,\"cut\":\"\"}") +
-               string_size(op->entity) + op->place.n + op->found.n + string_size(op->value) +
-               op->cuts.n +
-               (op->dot.counter != 0 ? SIZE(",\"unseen\":\"\"") + dot_size(op->dot) : 0);
-    case ST_OP_UNKNOWN:
-    default:
-        return op->raw.n;
-    }
-    if (op->has_at)
-        size += SIZE(",\"at\":") + dots_size(op->at, op->at_count);
-    if ((op->kind == ST_OP_SET || op->kind == ST_OP_UNSET) && op->dot.counter != 0)
-        size += SIZE(",\"read\":\"\"") + dot_size(op->dot);
-    return size;
-}
-
-/* Of the whole line, with checksum and newline. */
-static size_t line_size(const struct st_record *r)
-{
-    size_t size = SIZE("{\"r\":\"\",\"e\":\"\",\"c\":,\"p\":\"\",\"t\":[,],\"o\":[]") + 3 * 16 +
-                  decimal_size(r->dot.counter) + decimal_size(r->time.ms) +
-                  decimal_size(r->time.logical) + ST_SEAL_SIZE;
-    size_t i;
-
-    if (r->number != 0)
-        size += SIZE(",\"n\":") + decimal_size(r->number);
-    if (r->agent.n > 0)
-        size += SIZE(",\"a\":\"\"") + r->agent.n;
-    if (r->incarnation != 0)
-        size += SIZE(",\"i\":\"\"") + 16;
-    for (i = 0; i < r->op_count; i++)
-        size += op_size(&r->ops[i]) + (i > 0);
-    return size;
-}
-
 /* --- records ---------------------------------------------------------------------------------- */
 
-static enum st_code said(enum st_code code, const char *field, const char **what)
+static enum st_code blame(enum st_code code, const char *field, const char **what)
 {
     if (code != ST_OK)
         *what = field;
@@ -300,26 +153,26 @@ static enum st_code dots_check(const struct st_dot *dots, size_t count)
 /* set, unset, add, remove */
 static enum st_code attribute_op_check(const struct st_op *op, const char **what)
 {
-    enum st_code code = said(st_name_check(op->entity), "entity", what);
+    enum st_code code = blame(st_name_check(op->entity), "entity", what);
 
     if (code == ST_OK)
-        code = said(st_name_check(op->attribute), "attribute", what);
+        code = blame(st_name_check(op->attribute), "attribute", what);
     if (code == ST_OK && op->kind != ST_OP_UNSET) {
         if (op->value_kind == ST_VALUE_TEXT && op->new_value == 0)
-            code = said(st_value_check(op->value), "value", what);
+            code = blame(st_value_check(op->value), "value", what);
         else if (op->value_kind == ST_VALUE_TEXT || op->value_kind == ST_VALUE_LINK)
-            code = said(st_name_check(op->value), "link", what);
+            code = blame(st_name_check(op->value), "link", what);
         else
-            code = said(ST_INVALID, "kind of value", what);
+            code = blame(ST_INVALID, "kind of value", what);
     }
     if (code == ST_OK && op->has_at) {
         if (op->kind == ST_OP_ADD)
-            return said(ST_INVALID, "context of an add", what);
-        code = said(dots_check(op->at, op->at_count), "context", what);
+            return blame(ST_INVALID, "context of an add", what);
+        code = blame(dots_check(op->at, op->at_count), "context", what);
     }
     if (code == ST_OK && (op->kind == ST_OP_SET || op->kind == ST_OP_UNSET) &&
         op->dot.counter != 0 && !dot_valid(op->dot))
-        return said(ST_INVALID, "write that was read", what);
+        return blame(ST_INVALID, "write that was read", what);
     return code;
 }
 
@@ -335,24 +188,24 @@ static enum st_code op_check(const struct st_op *op, const char **what)
         return attribute_op_check(op, what);
     case ST_OP_COUNT:
         if (op->delta > (int64_t)ST_U53_MAX || op->delta < -(int64_t)ST_U53_MAX)
-            return said(ST_LIMIT, "amount", what);
-        return said(st_name_check(op->entity), "name of the counter", what);
+            return blame(ST_LIMIT, "amount", what);
+        return blame(st_name_check(op->entity), "name of the counter", what);
     case ST_OP_BEAT:
-        return said(st_status_check(op->value), "status", what);
+        return blame(st_status_check(op->value), "status", what);
     case ST_OP_SEEN:
-        return said(vector_check(&op->vector), "seen", what);
+        return blame(vector_check(&op->vector), "seen", what);
     case ST_OP_ACK:
-        return said(dot_valid(op->dot) ? ST_OK : ST_INVALID, "acknowledged write", what);
+        return blame(dot_valid(op->dot) ? ST_OK : ST_INVALID, "acknowledged write", what);
     case ST_OP_VERSION:
-        return said(st_agent_check(op->value), "version", what);
+        return blame(st_agent_check(op->value), "version", what);
     case ST_OP_EDIT:
         return st_edit_check(op, what);
     case ST_OP_UNKNOWN:
         end = op->raw.n > 0 ? st_op_unknown_end(op->raw.p, op->raw.p + op->raw.n) : NULL;
-        return said(end != NULL && end == op->raw.p + op->raw.n ? ST_OK : ST_INVALID, "operation",
-                    what);
+        return blame(end != NULL && end == op->raw.p + op->raw.n ? ST_OK : ST_INVALID, "operation",
+                     what);
     default:
-        return said(ST_INVALID, "kind of operation", what);
+        return blame(ST_INVALID, "kind of operation", what);
     }
 }
 
@@ -360,13 +213,13 @@ static enum st_code head_check(const struct st_record *r, const char **what)
 {
     *what = "";
     if (!st_writer_valid(r->dot.writer))
-        return said(ST_INVALID, "writer", what);
+        return blame(ST_INVALID, "writer", what);
     if (!st_counter_valid(r->dot.counter))
-        return said(ST_LIMIT, "counter", what);
+        return blame(ST_LIMIT, "counter", what);
     if (r->time.ms > ST_U53_MAX)
-        return said(ST_LIMIT, "time", what);
+        return blame(ST_LIMIT, "time", what);
     if (r->number > ST_NUMBER_MAX)
-        return said(ST_LIMIT, "number", what);
+        return blame(ST_LIMIT, "number", what);
     return ST_OK;
 }
 
@@ -376,14 +229,12 @@ enum st_code st_record_check(const struct st_record *r, const char **what)
     size_t i;
 
     if (code == ST_OK && r->agent.n > 0)
-        code = said(st_agent_check(r->agent), "agent", what);
+        code = blame(st_agent_check(r->agent), "agent", what);
     if (code == ST_OK && r->op_count == 0)
-        return said(ST_INVALID, "number of operations", what);
+        return blame(ST_INVALID, "number of operations", what);
     if (code == ST_OK && r->op_count > ST_RECORD_OPS_MAX)
-        return said(ST_LIMIT, "number of operations", what);
+        return blame(ST_LIMIT, "number of operations", what);
     for (i = 0; code == ST_OK && i < r->op_count; i++)
         code = op_check(&r->ops[i], what);
-    if (code == ST_OK && line_size(r) > ST_LINE_SIZE_MAX)
-        return said(ST_LIMIT, "size of the record", what);
     return code;
 }

@@ -1,7 +1,8 @@
 /*
- * file_engine_role.c - the role of the coordinator: <state>/strong/coordinator, one line that names the
- * directory which has it, by its fingerprint (the inode and birth time of `log` and `page`, the
- * file system), and who gave it that role. A copy has another fingerprint, and so not the role.
+ * file_engine_role.c - the role of the coordinator: <state>/strong/coordinator, one line that names
+ * the directory which has it, by its fingerprint (the inode and birth time of `log` and `page`, the
+ * file system), and the person who gave it that role. A copy has another fingerprint, and so not
+ * the role.
  */
 #include "ledger/file_engine.h"
 
@@ -21,7 +22,7 @@ static int role_text(const struct st_identity *id, const char *by, char out[ROLE
                     id->inode, id->birth_ns, id->fs_id, id->page_inode, id->page_birth_ns, by);
 }
 
-/* The part that names the directory: all before the name of who gave the role. */
+/* The length of the part that names the directory: everything before "by". */
 static size_t role_directory(const char *text)
 {
     const char *by = strstr(text, ",\"by\":");
@@ -42,17 +43,18 @@ static enum st_code role_write(struct st_file *f, const char *text, size_t n)
     return code;
 }
 
-enum st_code st_role_take(struct st_file *f, const char *by)
+enum st_code st_role_take(struct st_order *o, const char *by)
 {
+    struct st_file *f = st_file_of(o);
     char text[ROLE_SIZE];
     int n = role_text(&f->log.identity, by, text);
     return role_write(f, text, (size_t)n);
 }
 
-enum st_code st_role_give_up(struct st_file *f)
+enum st_code st_role_give_up(struct st_order *o)
 {
-    static const char nobody[] = "{\"format\":1,\"by\":\"\"}\n";
-    return role_write(f, nobody, sizeof nobody - 1);
+    static const char vacant[] = "{\"format\":1,\"by\":\"\"}\n";
+    return role_write(st_file_of(o), vacant, sizeof vacant - 1);
 }
 
 static bool names_us(const struct st_file *f, const char *path, char have[ROLE_SIZE])
@@ -69,30 +71,33 @@ static bool names_us(const struct st_file *f, const char *path, char have[ROLE_S
     return n > 0 && strncmp(have, should, directory) == 0 && role_directory(have) == directory;
 }
 
-enum st_code st_role_check(struct st_file *f)
+enum st_code st_role_check(struct st_order *o)
 {
+    struct st_file *f = st_file_of(o);
     char have[ROLE_SIZE], path[ST_PATH_SIZE];
     enum st_code code = role_path(f, path);
     if (code != ST_OK || names_us(f, path, have))
         return code;
-    if (strstr(have, "\"inode\":") == NULL) { /* never had, or given up */
+    if (strstr(have, "\"inode\":") == NULL) { /* this copy never had the role, or gave it up */
         st_fail(&f->order.fault, ST_UNAVAILABLE, "another copy of this workspace decides");
         return st_hint(&f->order.fault,
-                       "nothing was recorded; run this there (`strata coordinator show` says `this "
-                       "copy decides` on it); if it is gone for good, a person says so here with "
-                       "`strata coordinator move --force`");
+                       "nothing was recorded; run this on the copy where `strata coordinator show` "
+                       "says `this copy decides`; if that copy is lost for ever, a person can run "
+                       "`strata coordinator move --force` here");
     }
     st_fail(&f->order.fault, ST_UNAVAILABLE,
-            "this copy of the workspace does not decide: %s was copied or restored, and two that "
+            "this copy of the workspace does not decide: %s was copied or restored, and two copies "
+            "that "
             "decide would let an operation run twice",
             f->log.dir);
-    return st_hint(&f->order.fault, "nothing was recorded; if the other one is gone for good, a "
-                                    "person says so with `strata coordinator move --force`");
+    return st_hint(&f->order.fault,
+                   "nothing was recorded; if the copy that decides is lost for ever, a person can "
+                   "run `strata coordinator move --force` here");
 }
 
-void st_role_place(const struct st_file *f, char out[ST_PLACE_SIZE])
+void st_role_place(struct st_order *o, char out[ST_PLACE_SIZE])
 {
-    const struct st_identity *id = &f->log.identity;
+    const struct st_identity *id = &st_file_of(o)->log.identity;
     uint64_t directory[] = {id->replica, id->inode,      id->birth_ns,
                             id->fs_id,   id->page_inode, id->page_birth_ns};
     snprintf(out, ST_PLACE_SIZE, "%s:%016" PRIx64, id->name,

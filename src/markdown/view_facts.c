@@ -10,9 +10,9 @@
  * `-> x` is a link to the entity x, `+ x` one member of an attribute that has several. What stands
  * behind the last bar is the id: of the attribute, or of one of its members. A new line has none.
  *
- * An attribute with several values that nobody has settled has a line for each, marked `pending`;
- * the first is the one that is shown. To delete all but one settles it. `\unset` is the value of
- * somebody who took the value away.
+ * An attribute with several unsettled values has a line for each, marked `pending`;
+ * the first is the one that is shown. To delete all but one settles it. `\unset` stands for a write
+ * that removed the value.
  *
  * Inside a cell: \\ \| \n \r \t \s (a space at an end) \< (of a comment) and a backslash before a
  * leading `-> ` or `+ ` that is text. Any other backslash stands for itself.
@@ -38,15 +38,14 @@ static void add_cell(struct st_buf *out, struct st_str s)
         size_t spaces = i;
         while (c == ' ' && spaces < s.n && s.p[spaces] == ' ')
             spaces++;
-        bool at_end = c == ' ' && (spaces == s.n || i == 0 || out->p[out->n - 1] == 's');
+        bool at_end = c == ' ' && (spaces == s.n || i == 0);
         const char *spelled = c == '\\'                      ? "\\\\"
                               : c == '|'                     ? "\\|"
                               : c == '\n'                    ? "\\n"
                               : c == '\r'                    ? "\\r"
                               : c == '\t'                    ? "\\t"
                               : st_line_starts(rest, "<!--") ? "\\<"
-                              : at_end && i == 0             ? "\\s"
-                              : at_end && spaces == s.n      ? "\\s"
+                              : at_end                       ? "\\s"
                                                              : NULL;
         if (spelled != NULL)
             st_buf_add_text(out, spelled);
@@ -175,10 +174,8 @@ static void decode_value(struct st_str cell, struct st_view_fact *f, struct st_b
     add_decoded(out, cell);
 }
 
-/*
- * The fact of a row: two cells (subject says whose) or three. The subject may be empty: then a row
- * with two cells is checked for form only. Strings are lent by `text`.
- */
+/* Parses a row of three cells, or of two cells with `subject` as the entity. If the subject is
+ * empty, a row of two cells is checked only for its form. Strings are lent by `text`. */
 static bool parse(struct st_str line, struct st_str subject, struct st_buf *text,
                   struct st_view_fact *f)
 {
@@ -232,7 +229,7 @@ struct renderer {
     struct st_buf id;
 };
 
-/* What an id stands for: the attribute; one of several values of it; a member. */
+/* Appends the id of an attribute, of one of its pending values, or of a member. */
 static void add_id(struct renderer *r, const struct st_view_fact *f, const struct st_dot *candidate)
 {
     struct st_buf *id = &r->id;
@@ -278,27 +275,21 @@ static struct st_view_fact fact_of(const struct st_attribute *a, const struct st
                                  item->value_kind == ST_VALUE_LINK};
 }
 
-static bool same_value(const struct st_item *a, const struct st_item *b)
-{
-    return a->kind == b->kind && a->value_kind == b->value_kind && st_str_equal(a->value, b->value);
-}
-
-/* The values of an attribute that are pending: one line each, equal ones together, the shown first.
- */
+/* Renders one line for each distinct pending value, the shown value first. */
 static void render_candidates(struct renderer *r, const struct st_attribute *a, size_t count)
 {
     for (size_t n = 0; n < count; n++) {
         size_t i = n == 0 ? a->shown : n <= a->shown ? n - 1 : n;
         bool first = true;
         for (size_t k = 0; k < n && first; k++)
-            first = !same_value(&a->items[k == 0          ? a->shown
-                                          : k <= a->shown ? k - 1
-                                                          : k],
-                                &a->items[i]);
+            first = !st_item_same(&a->items[k == 0          ? a->shown
+                                            : k <= a->shown ? k - 1
+                                                            : k],
+                                  &a->items[i]);
         if (!first)
             continue;
         for (size_t k = 0; k < count; k++)
-            if (same_value(&a->items[k], &a->items[i]))
+            if (st_item_same(&a->items[k], &a->items[i]))
                 st_rendering_add_dot(r->out, a->items[k].dot);
         struct st_view_fact f = fact_of(a, &a->items[i]);
         render_line(r, &f, n == 0 ? NULL : &a->items[i].dot, true);
@@ -309,7 +300,7 @@ static void render_members(struct renderer *r, const struct st_attribute *a, siz
 {
     for (size_t i = from; i < a->count; i++) {
         st_rendering_add_dot(r->out, a->items[i].dot);
-        if (i + 1 < a->count && same_value(&a->items[i], &a->items[i + 1]))
+        if (i + 1 < a->count && st_item_same(&a->items[i], &a->items[i + 1]))
             continue; /* several additions of one member */
         struct st_view_fact f = fact_of(a, &a->items[i]);
         render_line(r, &f, NULL, false);
@@ -367,12 +358,6 @@ struct applier {
     size_t dot_cap;
 };
 
-static enum st_code add_op(struct applier *a, enum st_op_kind kind, const struct st_view_fact *f,
-                           const struct st_dot *dots, size_t count)
-{
-    return st_view_op_add(a->out, kind, f, dots, count) ? ST_OK : ST_NO_MEMORY;
-}
-
 static enum st_code write_register(struct applier *a, const struct st_view_fact *f,
                                    const struct st_view_fact *was, const struct st_dot *dots,
                                    size_t count)
@@ -380,7 +365,7 @@ static enum st_code write_register(struct applier *a, const struct st_view_fact 
     return st_view_register_write(a->src, f, was, dots, count, &a->scratch, a->out);
 }
 
-/* A line without an id. It supersedes only that there was nothing. */
+/* Adds the fact of a line without an id. It supersedes only absences. */
 static enum st_code add_fact(struct applier *a, const struct st_view_fact *f)
 {
     struct st_attribute now;
@@ -396,19 +381,7 @@ static enum st_code add_fact(struct applier *a, const struct st_view_fact *f)
             absences[n++] = now.items[i].dot;
     }
     enum st_op_kind kind = f->kind == ST_ITEM_MEMBER ? ST_OP_ADD : ST_OP_SET;
-    return add_op(a, kind, f, absences, now.present ? 0 : n);
-}
-
-static enum st_code remove_member(struct applier *a, const struct st_view_fact *f,
-                                  const struct st_edit *e)
-{
-    struct st_attribute now;
-    enum st_code code = st_attribute_read(a->src->kv, f->entity, f->attribute, &a->scratch, &now);
-    for (size_t i = 0; code == ST_OK && i < now.count; i++)
-        if (st_view_has_dot(e->dots, e->dot_count, now.items[i].dot) &&
-            st_view_item_is(&now.items[i], f))
-            return add_op(a, ST_OP_REMOVE, f, e->dots, e->dot_count);
-    return code; /* gone already, or added anew since */
+    return st_view_op_add(a->out, kind, f, absences, now.present ? 0 : n) ? ST_OK : ST_NO_MEMORY;
 }
 
 static enum st_code knows(const struct st_view_source *src, struct st_str line,
@@ -440,7 +413,7 @@ static bool parse_edit(struct applier *a, const struct st_edit *e, struct st_vie
     return had && has;
 }
 
-/* What is left of one line of a group: its value, if it is still a value of the same attribute. */
+/* Whether the edited line still holds a value of the same attribute. */
 static bool left_of(struct applier *a, const struct st_edit *e, struct st_view_fact *before,
                     struct st_view_fact *after)
 {
@@ -449,7 +422,7 @@ static bool left_of(struct applier *a, const struct st_edit *e, struct st_view_f
     return after->kind != ST_ITEM_MEMBER && same_attribute(before, after);
 }
 
-/* The lines of one attribute, several when it is pending: `all` has what they all show. */
+/* Applies the edits to the lines of one attribute. A pending attribute has several lines. */
 static enum st_code apply_group(struct applier *a, const struct st_edit *e, size_t n)
 {
     struct st_view_fact before = {0}, after = {0};
@@ -467,7 +440,7 @@ static enum st_code apply_group(struct applier *a, const struct st_edit *e, size
     }
     for (size_t i = 0; code == ST_OK && i < n; i++) {
         bool stays = left_of(a, &e[i], &before, &after);
-        bool settled = left < n; /* lines went: those that stay are the answer */
+        bool settled = left < n; /* deleting lines settles on those that remain */
         if (stays && settled)
             code = write_register(a, &after, &before, a->dots, all);
         else if (stays && e[i].kind == ST_EDIT_CHANGED)
@@ -489,7 +462,7 @@ static enum st_code apply_member(struct applier *a, const struct st_edit *e)
     struct st_view_fact before = {0}, after = {0};
     if (!parse_edit(a, e, &before, &after))
         return ST_OK;
-    enum st_code code = remove_member(a, &before, e);
+    enum st_code code = st_view_member_remove(a->src, &before, e, &a->scratch, a->out);
     if (code == ST_OK && e->kind == ST_EDIT_CHANGED)
         code = add_fact(a, &after);
     return code;

@@ -24,12 +24,13 @@ struct row {
     char status[ST_STATUS_SIZE_MAX + 1];
     struct st_dot dot;
     uint64_t status_ms, beat_ms;
-    bool said; /* it has had a status */
+    bool has_status; /* the agent has had a status */
 };
 
 struct board {
     struct row *rows;
     size_t count, cap;
+    uint64_t now_ms;
     bool failed;
 };
 
@@ -72,14 +73,16 @@ static enum st_code add_status(void *arg, struct st_str key, struct st_str value
     row->status[status.status.n] = '\0';
     row->dot = status.dot;
     row->status_ms = row->beat_ms = status.time.ms;
-    row->said = true;
+    row->has_status = true;
     return ST_OK;
 }
 
 static void add_slot(void *arg, const struct st_slot *slot)
 {
-    struct row *row = row_of(arg, st_str_of(slot->agent));
-    if (row != NULL && slot->time_ms > row->beat_ms)
+    struct board *b = arg;
+    struct row *row = row_of(b, st_str_of(slot->agent));
+    if (row != NULL &&
+        (row->beat_ms == 0 || st_time_is_later(slot->time_ms, row->beat_ms, b->now_ms)))
         row->beat_ms = slot->time_ms;
 }
 
@@ -91,7 +94,7 @@ static int compare_rows(const void *a, const void *b)
 static enum st_code board_read(const struct st_view_source *src, struct board *b)
 {
     struct st_fault fault;
-    memset(b, 0, sizeof *b);
+    *b = (struct board){.now_ms = src->now_ms};
     enum st_code code =
         src->kv->scan(src->kv->ctx, ST_STR("b"), (struct st_str){"", 0}, add_status, b);
     if (code == ST_OK)
@@ -123,23 +126,23 @@ static void render_row(const struct row *row, uint64_t now_ms, struct st_renderi
     st_buf_add_text(t, "- [agent:");
     st_buf_add_text(t, row->agent);
     st_buf_add_text(t, "]");
-    if (row->said) {
+    if (row->has_status) {
         st_buf_add_char(t, ' ');
         st_buf_add_text(t, row->status);
     }
-    if (row->said || gone) {
+    if (row->has_status || gone) {
         st_buf_add_text(t, " (");
-        if (row->said) {
+        if (row->has_status) {
             st_buf_add_text(t, "since ");
             add_minute(t, row->status_ms);
         }
         if (gone) {
-            st_buf_add_text(t, row->said ? ", gone since " : "gone since ");
+            st_buf_add_text(t, row->has_status ? ", gone since " : "gone since ");
             add_minute(t, row->beat_ms);
         }
         st_buf_add_char(t, ')');
     }
-    if (row->said)
+    if (row->has_status)
         st_rendering_add_dot(out, row->dot);
     st_rendering_end_line(out);
 }
@@ -149,7 +152,7 @@ static enum st_code render(const struct st_view_source *src, struct st_rendering
     struct board b;
     enum st_code code = board_read(src, &b);
     for (size_t i = 0; code == ST_OK && i < b.count; i++)
-        if (!b.rows[i].said || b.rows[i].status[0] != '\0')
+        if (!b.rows[i].has_status || b.rows[i].status[0] != '\0')
             render_row(&b.rows[i], src->now_ms, out);
     free(b.rows);
     return code == ST_OK && out->failed ? ST_NO_MEMORY : code;
@@ -167,8 +170,7 @@ static bool bullet(struct st_str line, struct st_str *rest)
     return true;
 }
 
-/* " (since 2026-11-24T00:21Z)" and its kin at the end belong to the rendering, not to the status.
- */
+/* Strips a suffix such as " (since 2026-11-24T00:21Z)", which is not part of the status. */
 static struct st_str without_times(struct st_str s)
 {
     if (s.n == 0 || s.p[s.n - 1] != ')')
@@ -217,26 +219,24 @@ static enum st_line_class classify(struct st_str line)
 
 /* --- edits ------------------------------------------------------------------------------------ */
 
-static bool say(struct st_file_ops *out, struct st_str agent, struct st_str status)
+static bool add_beat(struct st_file_ops *out, struct st_str agent, struct st_str status)
 {
     struct st_op op = {.kind = ST_OP_BEAT, .value = status};
     return st_file_ops_add(out, agent, &op, NULL, 0);
 }
 
-/*
- * An agent's newest status stays when it said something since the rendering: then the edit goes
- * into the log before it, where it can be found, and the status is said again.
- */
+/* If the agent set a status after the rendering, that status stays. The edit is recorded for the
+ * history, and then the newer status is recorded again. */
 static enum st_code write_status(const struct board *b, struct st_str agent, struct st_str status,
                                  const struct st_edit *e, struct st_file_ops *out)
 {
     const struct row *now = row_find(b, agent);
     struct st_str current = st_str_of(now != NULL ? now->status : "");
-    if (now != NULL && now->said && st_str_equal(current, status))
+    if (now != NULL && now->has_status && st_str_equal(current, status))
         return ST_OK;
     bool newer = false;
 #ifndef ST_DEFECT_VIEW_IGNORES_BASE
-    newer = now != NULL && now->said &&
+    newer = now != NULL && now->has_status &&
             (e->dot_count == 0 || st_dot_compare(now->dot, e->dots[0]) != 0);
     struct st_str was_agent, was;
     bool tagged;
@@ -244,7 +244,7 @@ static enum st_code write_status(const struct board *b, struct st_str agent, str
         st_str_equal(was, current))
         newer = false; /* the same words again */
 #endif
-    if (!say(out, agent, status) || (newer && !say(out, agent, current)))
+    if (!add_beat(out, agent, status) || (newer && !add_beat(out, agent, current)))
         return ST_NO_MEMORY;
     return ST_OK;
 }
@@ -252,18 +252,15 @@ static enum st_code write_status(const struct board *b, struct st_str agent, str
 static enum st_code apply_one(const struct board *b, const struct st_edit *e,
                               struct st_file_ops *out)
 {
-    struct st_str before, after, agent, status, ignored;
+    struct st_str agent, status;
     bool tagged;
     if (e->kind == ST_EDIT_KEPT)
         return ST_OK;
-    bool had = e->before.n > 0 && parse(e->before, &before, &ignored, &tagged);
-    bool has = e->after.n > 0 && parse(e->after, &after, &status, &tagged);
-    agent = has ? after : before;
-    if (!has && !had)
-        return ST_OK;
-    if (!has)
-        status = (struct st_str){"", 0};
-    return write_status(b, agent, status, e, out);
+    if (parse(e->after, &agent, &status, &tagged))
+        return write_status(b, agent, status, e, out);
+    if (parse(e->before, &agent, &status, &tagged))
+        return write_status(b, agent, ST_STR(""), e, out);
+    return ST_OK;
 }
 
 static enum st_code apply(const struct st_view_source *src, const struct st_edits *edits,
@@ -277,7 +274,7 @@ static enum st_code apply(const struct st_view_source *src, const struct st_edit
     return code;
 }
 
-/* Of an agent the last status is kept: what was said before that was in the state, too. */
+/* The state keeps only an agent's last status. Any older status counts as known. */
 static enum st_code knows(const struct st_view_source *src, struct st_str line,
                           struct st_str before, bool *known)
 {
@@ -293,7 +290,7 @@ static enum st_code knows(const struct st_view_source *src, struct st_str line,
     const char *since = memmem(line.p, line.n, "(since ", 7);
     if (row != NULL && since == NULL) {
         *known = true; /* a sign of life */
-    } else if (row != NULL && row->said) {
+    } else if (row != NULL && row->has_status) {
         struct st_buf now;
         st_buf_init(&now, st_alloc_libc());
         add_minute(&now, row->status_ms);
