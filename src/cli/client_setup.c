@@ -13,7 +13,8 @@
 
 static void wired_path(const char *state_dir, char out[PATH_MAX])
 {
-    (void)snprintf(out, PATH_MAX, "%s/wired", state_dir);
+    if (snprintf(out, PATH_MAX, "%s/wired", state_dir) >= PATH_MAX)
+        out[0] = '\0'; /* names no file */
 }
 
 static bool is_wired(const char *state_dir, const char *what)
@@ -103,7 +104,8 @@ static char *command_text(const struct words *w)
             (void)fputs(*p == '\'' ? "'\\''" : (char[]){*p, '\0'}, f);
         (void)fputs(quoted ? "'" : "", f);
     }
-    free(text);
+    if (f != NULL)
+        (void)fclose(f);
     return text;
 }
 
