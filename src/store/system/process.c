@@ -201,6 +201,8 @@ bool st_process_ended(struct st_process *p)
     p->ended = id != 0;
     if (id < 0) {
         p->status = 127; /* other code has waited for our child, so its status is lost */
+        if (p->kind == ST_PROCESS_PLAIN)
+            p->error = errno;
     } else if (id > 0) {
         p->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
         p->status = p->signal != 0 ? 128 + p->signal : WEXITSTATUS(status);
