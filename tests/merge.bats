@@ -131,7 +131,7 @@ pending() { # pending FILTER
     git merge -q side 2>err 9>&-
     exec 9>&-
     has "$(cat err)" '"b" "title": changed by both'
-    has "$(cat err)" "could not be kept for \`strata pending\`: the append lock"
+    has "$(cat err)" "could not be kept for \`strata pending\`: waiting for the append lock"
     merged
     same "$("$STRATA" log --json | jq '.data.events | length')" "$before"
     # No workspace.
