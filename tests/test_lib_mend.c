@@ -60,13 +60,13 @@ static void fork_it(void)
     world_run("cp -r a forked");
 }
 
-static struct st_intake taken;
+static struct st_received taken;
 
 static void take_published(void)
 {
     strata *s = world_open("a", NULL);
-    if (st_intake_published(&s->log, world_file("published", ""), s->log.identity.workspace,
-                            &taken) != ST_OK)
+    if (st_receive_published(&s->log, world_file("published", ""), s->log.identity.workspace,
+                             &taken) != ST_OK)
         fail_msg("%s", s->log.fault.message);
     strata_close(s);
 }

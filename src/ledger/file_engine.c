@@ -243,12 +243,12 @@ static enum st_code file_renew(struct st_order *o)
 static enum st_code file_hold(struct st_order *o)
 {
     struct st_file *f = st_file_of(o);
-    return st_log_take(&f->log, ST_LOCK_INTAKE, f->log.wait_ms) == ST_OK ? ST_OK : log_fault(f);
+    return st_log_take(&f->log, ST_LOCK_RECEIVE, f->log.wait_ms) == ST_OK ? ST_OK : log_fault(f);
 }
 
 static void file_release(struct st_order *o)
 {
-    st_log_drop(&st_file_of(o)->log, ST_LOCK_INTAKE);
+    st_log_drop(&st_file_of(o)->log, ST_LOCK_RECEIVE);
 }
 
 static uint64_t file_workspace(struct st_order *o)

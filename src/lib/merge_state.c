@@ -66,7 +66,7 @@ int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_resu
 {
     char other[ST_PATH_SIZE];
     struct st_fault fault;
-    struct st_intake in;
+    struct st_received in;
     memset(out, 0, sizeof *out);
     if (st_find_state(dir, false, other, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
@@ -83,8 +83,8 @@ int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_resu
         code = st_lib_pending(s, &out->pending_before);
     if (code != STRATA_OK)
         return code;
-    s->log.intake_op = st_version_due(s);
-    enum st_code got = st_intake(&s->log, other, adopt, &in);
+    s->log.receive_op = st_version_due(s);
+    enum st_code got = st_receive(&s->log, other, adopt, &in);
     st_version_taken(s, &in);
     st_lib_log_notices(s);
     if (got != ST_OK)

@@ -244,12 +244,12 @@ static int take_in(struct round *r)
     strata *s = r->s;
     r->ledger_behind = r->ledger_own = false;
     char stage[ST_PATH_SIZE];
-    struct st_intake in = {0};
+    struct st_received in = {0};
     if (r->y.staged) {
         if (st_sync_stage(&r->y, stage) != ST_OK)
             return sync_fault(r);
-        s->log.intake_op = st_version_due(s);
-        enum st_code code = st_intake_published(&s->log, stage, r->y.workspace, &in);
+        s->log.receive_op = st_version_due(s);
+        enum st_code code = st_receive_published(&s->log, stage, r->y.workspace, &in);
         st_version_taken(s, &in);
         tell_mended(s, &in.mended);
         st_lib_log_notices(s);

@@ -77,6 +77,7 @@ int main(void)
     OK(strata_status_get(s, &status));
     assert(strcmp(status.replicas[0].version, STRATA_VERSION) == 0);
     OK(strata_restored(s, "eve", "a snapshot"));
+    OK(strata_coordinator_clear(s, "eve", "nothing ran"));
     strata_close(s);
     return 0;
 }

@@ -13,7 +13,7 @@
 #define ST_HAS(o, field)                                                                           \
     ((o) != NULL && (o)->size >= offsetof(__typeof__(*(o)), field) + sizeof((o)->field))
 
-struct st_intake;
+struct st_received;
 struct st_ledger;
 struct st_files;
 
@@ -114,8 +114,8 @@ struct st_group st_find_group(const char *state);
 
 /* The operation that tells our version, if the copy's next record has to have it; else NULL. */
 const struct st_op *st_version_due(strata *s);
-/* After an intake that had it as log.intake_op. */
-void st_version_taken(strata *s, const struct st_intake *in);
+/* After an intake that had it as log.receive_op. */
+void st_version_taken(strata *s, const struct st_received *in);
 /* Writes a record, with that operation where it is due: st_log_append() under the append lock, else
  * st_log_write(). */
 enum st_code st_version_write(strata *s, struct st_record *r, bool locked, bool flush);

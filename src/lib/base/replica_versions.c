@@ -54,11 +54,11 @@ static void told_in(strata *s, uint64_t epoch)
         (void)st_file_write(path, ST_FILE_OVERWRITE, st_str_of(line));
 }
 
-void st_version_taken(strata *s, const struct st_intake *in)
+void st_version_taken(strata *s, const struct st_received *in)
 {
-    if (s->log.intake_op != NULL && in->records > 0)
+    if (s->log.receive_op != NULL && in->records > 0)
         told_in(s, s->log.identity.epoch);
-    s->log.intake_op = NULL;
+    s->log.receive_op = NULL;
 }
 
 static enum st_code write_one(strata *s, struct st_record *r, bool locked, bool flush)

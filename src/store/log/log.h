@@ -74,7 +74,7 @@ struct st_tail {
 };
 
 /* The file of the receive lock is intake.lock. */
-enum st_lock_kind { ST_LOCK_APPEND, ST_LOCK_FLUSH, ST_LOCK_INTAKE, ST_LOCK_INDEX, ST_LOCK_KINDS };
+enum st_lock_kind { ST_LOCK_APPEND, ST_LOCK_FLUSH, ST_LOCK_RECEIVE, ST_LOCK_INDEX, ST_LOCK_KINDS };
 
 /* The process that holds a lock. The holder writes this, and only messages rely on it. */
 struct st_holder {
@@ -159,7 +159,7 @@ struct st_log {
     char quarantine_path[ST_PATH_SIZE];
     /* Borrowed, or NULL. The caller sets it; it is added to the record that names received
      * records. */
-    const struct st_op *intake_op;
+    const struct st_op *receive_op;
     bool repairing;        /* damage below the watermark is moved aside, not refused */
     bool began_epoch;      /* this handle began a new epoch (identity.reason says why) */
     struct st_fault fault; /* details of the last error */

@@ -45,7 +45,7 @@ struct receiving {
     struct st_hlc latest;
     uint64_t number; /* the highest number in the received records */
     struct copier copier;
-    struct st_intake *out;
+    struct st_received *out;
 };
 
 static enum st_code no_memory(struct st_log *log)
@@ -370,8 +370,8 @@ static enum st_code name_them(struct receiving *k)
         return ST_OK;
     struct st_op ops[2] = {{.kind = ST_OP_SEEN}}, *op = &ops[0];
     size_t count = 1;
-    if (k->log->intake_op != NULL)
-        ops[count++] = *k->log->intake_op;
+    if (k->log->receive_op != NULL)
+        ops[count++] = *k->log->receive_op;
     st_vector_init(&op->vector, k->log->alloc);
     bool ok = true;
     for (size_t i = 0; i < k->run_count && ok; i++) {
@@ -433,7 +433,7 @@ static enum st_code receive_all(struct receiving *k)
 
 /* An empty replica joins the other copy's workspace. */
 static enum st_code check_workspace(struct st_log *log, const char *other, uint64_t workspace,
-                                    bool adopt, struct st_intake *out)
+                                    bool adopt, struct st_received *out)
 {
     if (workspace == log->identity.workspace)
         return ST_OK;
@@ -451,13 +451,13 @@ static enum st_code check_workspace(struct st_log *log, const char *other, uint6
 }
 
 static enum st_code receive_logs(struct st_log *log, const char *dir, uint64_t workspace,
-                                 bool adopt, bool published, struct st_intake *out)
+                                 bool adopt, bool published, struct st_received *out)
 {
     struct receiving k = {
         .log = log, .other = dir, .published = published, .copier.fd = -1, .out = out};
     memset(out, 0, sizeof *out);
     log->fault.code = ST_OK;
-    enum st_code code = st_log_take(log, ST_LOCK_INTAKE, log->wait_ms);
+    enum st_code code = st_log_take(log, ST_LOCK_RECEIVE, log->wait_ms);
     if (code != ST_OK)
         return code;
     st_vector_init(&k.context, log->alloc);
@@ -468,7 +468,7 @@ static enum st_code receive_logs(struct st_log *log, const char *dir, uint64_t w
         code = receive_all(&k);
     if (k.copier.fd >= 0)
         log->env->close(log->env->ctx, k.copier.fd);
-    st_log_drop(log, ST_LOCK_INTAKE);
+    st_log_drop(log, ST_LOCK_RECEIVE);
     for (size_t i = 0; i < k.need_count; i++)
         st_vector_release(&k.needs[i].vector);
     free(k.needs);
@@ -479,14 +479,14 @@ static enum st_code receive_logs(struct st_log *log, const char *dir, uint64_t w
     return code;
 }
 
-enum st_code st_intake_published(struct st_log *log, const char *dir, uint64_t workspace,
-                                 struct st_intake *out)
+enum st_code st_receive_published(struct st_log *log, const char *dir, uint64_t workspace,
+                                  struct st_received *out)
 {
     return receive_logs(log, dir, workspace, false, true, out);
 }
 
-enum st_code st_intake(struct st_log *log, const char *other_state_dir, bool adopt,
-                       struct st_intake *out)
+enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool adopt,
+                        struct st_received *out)
 {
     struct st_log there = {.env = log->env};
     memset(out, 0, sizeof *out);

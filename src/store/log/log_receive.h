@@ -18,7 +18,7 @@
 
 #include "store/log/fork_repair.h"
 
-struct st_intake {
+struct st_received {
     uint64_t records; /* new here and named now */
     uint64_t writers; /* epochs they came from */
     uint64_t waiting; /* on disk, waiting for records that are not here */
@@ -30,8 +30,8 @@ struct st_intake {
 };
 
 /* ST_CONFLICT: another workspace, and `adopt` is false. */
-enum st_code st_intake(struct st_log *log, const char *other_state_dir, bool adopt,
-                       struct st_intake *out);
+enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool adopt,
+                        struct st_received *out);
 
 /*
  * Receives published records from a directory that has only `log`, laid out like a state
@@ -40,7 +40,7 @@ enum st_code st_intake(struct st_log *log, const char *other_state_dir, bool ado
  * differs. Published records are valid for all copies, so a local log that has forked from them
  * is repaired.
  */
-enum st_code st_intake_published(struct st_log *log, const char *dir, uint64_t workspace,
-                                 struct st_intake *out);
+enum st_code st_receive_published(struct st_log *log, const char *dir, uint64_t workspace,
+                                  struct st_received *out);
 
 #endif
