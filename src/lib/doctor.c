@@ -34,10 +34,9 @@ report(struct doctor *d, int severity, const char *path, bool fixed, const char 
 }
 
 /* The end of what this replica has taken in of a writer; its own epoch: the tail. */
-static uint64_t named_of(strata *s, const struct st_state *state, struct st_writer w)
+static uint64_t named_of(const struct st_state *state, struct st_writer w)
 {
     const struct st_writer_state *known = st_state_writer(state, w);
-    (void)s;
     return known != NULL ? known->counter : 0;
 }
 
@@ -89,7 +88,7 @@ static void check_logs(struct doctor *d)
     if (got != ST_OK)
         report(d, 2, d->s->log.dir, false, "the logs cannot be listed: %s", st_code_text(got));
     for (size_t i = 0; i < count; i++)
-        check_writer(d, writers[i], named_of(d->s, state, writers[i]));
+        check_writer(d, writers[i], named_of(state, writers[i]));
     st_lib_end(d->s);
     free(writers);
 }

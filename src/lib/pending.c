@@ -5,7 +5,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 /* Identifiers are short for people: 32 bits of a hash of the attribute (or of the write). */
 static void conflict_id(struct st_str key, char out[ST_ID_SIZE])
@@ -149,16 +148,7 @@ static enum st_code unseen_of(strata *s, struct st_str key, strata_pending *out)
         code = st_history_event(s, number, &e);
     if (code != ST_OK)
         return code;
-    items[1] = (strata_item){
-        .kind = e.kind == STRATA_UNSET ? STRATA_ITEM_ABSENT : STRATA_ITEM_VALUE,
-        .link = e.link,
-        .value = e.value,
-        .value_size = e.value_size,
-        .time_ms = e.time_ms,
-        .agent = e.agent,
-        .replica = e.replica,
-    };
-    memcpy(items[1].id, e.id, sizeof e.id);
+    items[1] = st_item_of_event(&e);
     return ST_OK;
 }
 
@@ -191,8 +181,9 @@ int strata_pending_each(strata *s, int kind, size_t limit,
 /* The record is appended: waits until it is on disk. */
 static int written_op(strata *s, const struct st_record *r, strata_written *written)
 {
-    if (st_log_wait_durable(&s->log, r->dot.writer.epoch, r->dot.counter) != ST_OK)
-        return st_lib_fault(s, &s->log.fault);
+    int code = st_lib_wait(s, r);
+    if (code != STRATA_OK)
+        return code;
     if (written != NULL) {
         st_id_format(r->dot, 0, written->id);
         written->time_ms = r->time.ms;
@@ -261,8 +252,7 @@ static int pick(strata *s, const strata_pending *p, const strata_resolution *r, 
                 chosen = &p->items[i];
         break;
     case STRATA_TAKE_VALUE:
-        op->value = (struct st_str){r->value,
-                                    r->value_size == STRATA_NUL ? strlen(r->value) : r->value_size};
+        op->value = st_lib_text(r->value, r->value_size);
         op->value_kind = r->link ? ST_VALUE_LINK : ST_VALUE_TEXT;
         return STRATA_OK;
     default:

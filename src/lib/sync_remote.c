@@ -7,7 +7,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 struct round {
     strata *s;
@@ -391,7 +390,7 @@ static int describe(struct round *r)
     }
     r->out->refused = list;
     r->out->refused_count = good ? count : 0;
-    return good ? STRATA_OK : st_lib_fail(s, ST_NO_MEMORY, "out of memory");
+    return good ? STRATA_OK : st_lib_no_memory(s);
 }
 
 int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out)

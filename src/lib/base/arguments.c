@@ -1,6 +1,13 @@
 /* arguments.c - checks of the names and values that a caller passes. */
 #include "lib/base/handle.h"
 
+struct st_str st_lib_text(const char *text, size_t size)
+{
+    if (text == NULL)
+        return ST_STR("");
+    return (struct st_str){text, size == STRATA_NUL ? strlen(text) : size};
+}
+
 int st_lib_name(strata *s, const char *what, const char *name)
 {
     enum st_code code = name == NULL ? ST_INVALID : st_name_check(st_str_of(name));

@@ -139,6 +139,8 @@ bool st_lib_item(strata *s, const struct st_item *from, strata_item *out);
 int st_lib_begin(strata *s);
 void st_lib_end(strata *s);
 int st_lib_index_fault(strata *s, enum st_code code);
+/* A text that the caller gave with its size or with STRATA_NUL. NULL is the empty text. */
+struct st_str st_lib_text(const char *text, size_t size);
 /* Checks a name given by the caller. */
 int st_lib_name(strata *s, const char *what, const char *name);
 int st_lib_value(strata *s, const char *what, struct st_str value);

@@ -3,7 +3,6 @@
 #include "strata.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 static bool is_root(const char *dir, size_t n)

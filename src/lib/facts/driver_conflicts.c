@@ -141,7 +141,7 @@ int strata_merge_keep(strata *s, const char *path, const strata_merge_conflict *
     int code = STRATA_OK;
     *kept = 0;
     if (k == NULL || places == NULL)
-        code = st_lib_fail(s, ST_NO_MEMORY, "out of memory");
+        code = st_lib_no_memory(s);
     if (code == STRATA_OK) {
         k->s = s;
         k->places = places;

@@ -2,9 +2,6 @@
 #include "core/document.h"
 #include "lib/facts/facts.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
 int strata_fact_get(strata *s, const char *entity, const char *attribute, uint64_t as_of_ms,
                     strata_attribute *out)
 {

@@ -1,18 +1,10 @@
 /* fact_write.c - writing: one call is one record, all or nothing. */
 #include "lib/facts/facts.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 /* --- checking ------------------------------------------------------------------------------------
  */
-
-static struct st_str text_of(const char *p, size_t size)
-{
-    return (struct st_str){p != NULL ? p : "", p == NULL            ? 0
-                                               : size == STRATA_NUL ? strlen(p)
-                                                                    : size};
-}
 
 static bool has_value(int kind)
 {
@@ -49,7 +41,7 @@ static int convert_op(strata *s, const strata_op *from, struct st_op *to)
         code = st_lib_fail(s, ST_LIMIT, "a counter changes by at most %lld at a time",
                            (long long)STRATA_DELTA_MAX);
     if (has_value(from->kind)) {
-        to->value = text_of(from->value, from->value_size);
+        to->value = st_lib_text(from->value, from->value_size);
         code = st_lib_value(s, "value", to->value);
         if (code == STRATA_OK && from->link && st_name_check(to->value) != ST_OK)
             code = st_lib_fail(s, ST_INVALID, "a link names an entity; '%.80s' cannot be one",
@@ -69,7 +61,7 @@ static bool is_expected(const struct st_attribute *a, const strata_expect *e)
     if (e->absent)
         return !a->present;
     return a->present && a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE &&
-           st_str_equal(a->items[a->shown].value, text_of(e->value, e->value_size));
+           st_str_equal(a->items[a->shown].value, st_lib_text(e->value, e->value_size));
 }
 
 static int unexpected(strata *s, const strata_op *op, const struct st_attribute *a)
@@ -124,18 +116,7 @@ static int fill_replaced(strata *s, const struct st_op *op, const struct st_item
         code = st_history_event(s, number, &e);
     if (code != ST_OK)
         return st_lib_index_fault(s, code);
-    w->replaced = (strata_item){
-        .kind = e.kind == STRATA_UNSET ? STRATA_ITEM_ABSENT
-                : e.kind == STRATA_ADD ? STRATA_ITEM_MEMBER
-                                       : STRATA_ITEM_VALUE,
-        .link = e.link,
-        .value = e.value,
-        .value_size = e.value_size,
-        .time_ms = e.time_ms,
-        .agent = e.agent,
-        .replica = e.replica,
-    };
-    memcpy(w->replaced.id, e.id, sizeof e.id);
+    w->replaced = st_item_of_event(&e);
     return STRATA_OK;
 }
 
@@ -156,14 +137,10 @@ static int fill_replaced_before(strata *s, const struct st_op *op, struct st_dot
     return STRATA_OK;
 }
 
-struct prefix_search {
-    bool found;
-};
-
 static enum st_code found_one(void *arg, struct st_str key, struct st_str value)
 {
     (void)key, (void)value;
-    ((struct prefix_search *)arg)->found = true;
+    *(bool *)arg = true;
     return ST_SCAN_STOP;
 }
 
@@ -172,13 +149,12 @@ static enum st_code is_unseen(strata *s, struct st_dot dot, uint32_t op, bool *o
     struct st_buf key;
     st_buf_init(&key, st_alloc_libc());
     st_unseen_key(&key, dot, op);
-    struct prefix_search search = {false};
+    *out = false;
     const struct st_kv *kv = st_index_kv(s->index);
-    enum st_code code = key.failed ? ST_NO_MEMORY
-                                   : kv->scan(kv->ctx, st_buf_str(&key), (struct st_str){"", 0},
-                                              found_one, &search);
+    enum st_code code =
+        key.failed ? ST_NO_MEMORY
+                   : kv->scan(kv->ctx, st_buf_str(&key), (struct st_str){"", 0}, found_one, out);
     st_buf_release(&key);
-    *out = search.found;
     return code;
 }
 

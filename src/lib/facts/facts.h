@@ -18,6 +18,8 @@ enum st_code st_history_find(strata *s, struct st_str entity, struct st_str attr
                              struct st_dot dot, uint32_t op, uint64_t *number);
 /* Fills an event from entry `number`. */
 enum st_code st_history_event(strata *s, uint64_t number, strata_event *out);
+/* The value, member or absence that an event wrote. It borrows the strings of the event. */
+strata_item st_item_of_event(const strata_event *e);
 /* The attribute as it was: the latest value or absence and the members at that time. */
 enum st_code st_history_as_of(strata *s, const char *entity, const char *attribute,
                               uint64_t as_of_ms, strata_attribute *out);

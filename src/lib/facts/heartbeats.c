@@ -3,8 +3,6 @@
 
 #include "store/log/heartbeat_slots.h"
 
-#include <stdio.h>
-
 static int record_status(strata *s, const char *status)
 {
     int code = st_lib_begin(s);

@@ -5,9 +5,7 @@
 #include "core/document.h"
 #include "lib/facts/facts.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 static const int public_kinds[] = {
     [ST_OP_UNKNOWN] = STRATA_OP_OTHER, [ST_OP_SET] = STRATA_SET,
@@ -108,7 +106,7 @@ enum st_code st_history_find(strata *s, struct st_str entity, struct st_str attr
 
 /* --- as it was -------------------------------------------------------------------------------- */
 
-static bool add_item(strata_item *items, size_t *count, const strata_event *e)
+strata_item st_item_of_event(const strata_event *e)
 {
     strata_item item = {
         .kind = e->kind == STRATA_UNSET ? STRATA_ITEM_ABSENT
@@ -120,11 +118,16 @@ static bool add_item(strata_item *items, size_t *count, const strata_event *e)
         .time_ms = e->time_ms,
         .agent = e->agent,
         .replica = e->replica,
-        .shown = e->kind != STRATA_UNSET,
     };
     memcpy(item.id, e->id, sizeof item.id);
+    return item;
+}
+
+static void add_item(strata_item *items, size_t *count, const strata_event *e)
+{
+    strata_item item = st_item_of_event(e);
+    item.shown = e->kind != STRATA_UNSET;
     items[(*count)++] = item;
-    return true;
 }
 
 static void drop_member(strata_item *items, size_t *count, const strata_event *e)

@@ -3,8 +3,6 @@
 
 #include "store/index/full_text.h"
 
-#include <stdio.h>
-
 static enum st_code visit_found(strata *s, const struct st_buf *found,
                                 int (*visit)(void *arg, const strata_attribute *a), void *arg,
                                 int *result)

@@ -150,7 +150,7 @@ int strata_agent_each(strata *s, int (*visit)(void *arg, const strata_agent *a),
     if (code == STRATA_OK && read_registry(s, &a) != ST_OK)
         code = st_lib_fail(s, ST_DAMAGED, "the registry cannot be read");
     if (code == STRATA_OK && a.failed)
-        code = st_lib_fail(s, ST_NO_MEMORY, "out of memory");
+        code = st_lib_no_memory(s);
     if (a.count > 1)
         qsort(a.list, a.count, sizeof *a.list, compare_agents);
     for (size_t i = 0; code == STRATA_OK && result == 0 && i < a.count; i++) {

@@ -6,8 +6,6 @@
 
 #include "lib/ledger/ledger_access.h"
 
-#include <stdio.h>
-
 static int read_lease(strata *s, struct st_lease *lease)
 {
     if (s->agent[0] == '\0')

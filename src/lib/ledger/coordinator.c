@@ -6,7 +6,6 @@
 
 #include "core/ledger/command.h"
 
-#include <errno.h>
 #include <inttypes.h>
 
 #include <stdio.h>

@@ -78,7 +78,7 @@ static int lock_ask(strata *s, struct asking *a, const struct st_command *first,
         .deadline = entry[count - 1].deadline,
         .since_ms = s->log.env->wall_ms(s->log.env->ctx),
     };
-    return lock_of(s, &mine, a->out) ? code : st_lib_fail(s, ST_NO_MEMORY, "out of memory");
+    return lock_of(s, &mine, a->out) ? code : st_lib_no_memory(s);
 }
 
 /* Looks why it is not to be had. If its holder's time is over, that is written down and the lock

@@ -8,9 +8,6 @@
  */
 #include "lib/ledger/operations.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
@@ -133,7 +130,7 @@ static int granted_operation(strata *s, const struct begin *b, strata_operation 
         o.deadline = st_ledger_deadline(s->ledger, b->term_ms * ST_NS_PER_MS);
     return st_operation_for_caller(s, &o, true, out) /* it is the caller's */
                ? STRATA_OK
-               : st_lib_fail(s, ST_NO_MEMORY, "out of memory");
+               : st_lib_no_memory(s);
 }
 
 static int answer(strata *s, struct begin *b, strata_op_answer *out)

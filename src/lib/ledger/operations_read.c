@@ -3,8 +3,6 @@
  */
 #include "lib/ledger/operations.h"
 
-#include <stdlib.h>
-
 const char *strata_op_state_name(int state)
 {
     return st_operation_state_name((enum st_operation_state)state);
@@ -72,7 +70,7 @@ static int look_once(strata *s, const char *key, strata_operation *out,
             .needs_approval = o.needs_approval,
             .approved = o.approved};
         if (!st_operation_for_caller(s, &o, operation_alive(s, &o), out))
-            result = st_lib_fail(s, ST_NO_MEMORY, "out of memory");
+            result = st_lib_no_memory(s);
         known->alive = out->alive;
     } else if (code != ST_NOT_FOUND) {
         result = st_lib_fail(s, code, "the ledger cannot be read");

@@ -1,7 +1,6 @@
 /* messages.c - messages between agents: entities as tasks are, with a text instead of a title. */
 #include "lib/tasks/tasks.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -93,16 +92,10 @@ static int check_message(strata *s, const char *to, struct st_str text, struct s
     return ST_NOT_FOUND;
 }
 
-static struct st_str given(const char *text, size_t size)
-{
-    return (struct st_str){text != NULL ? text : "", text == NULL         ? 0
-                                                     : size == STRATA_NUL ? strlen(text)
-                                                                          : size};
-}
-
 int strata_message_post(strata *s, const strata_message_new *m, char id[STRATA_TASK_SIZE])
 {
-    struct st_str text = given(m->text, m->text_size), data = given(m->data, m->data_size);
+    struct st_str text = st_lib_text(m->text, m->text_size),
+                  data = st_lib_text(m->data, m->data_size);
     int code = check_message(s, m->to, text, data, m->create);
     if (code != STRATA_OK)
         return code;

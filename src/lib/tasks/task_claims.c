@@ -143,7 +143,7 @@ static int end_fit(strata *s, const strata_task_end *asked, strata_task_end *end
                    struct st_buf *text)
 {
     bool done = strcmp(asked->state, "done") == 0, retry = strcmp(asked->state, "retry") == 0;
-    struct st_str v = {asked->text, st_task_text_size(asked->text, asked->text_size)};
+    struct st_str v = st_lib_text(asked->text, asked->text_size);
     st_buf_init(text, st_alloc_libc());
     *end = *asked;
     if (v.n == 0)
@@ -269,7 +269,7 @@ int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char
 {
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
-    struct st_str v = {text, size == STRATA_NUL ? strlen(text) : size};
+    struct st_str v = st_lib_text(text, size);
     int code = st_lib_value(s, "checkpoint", v);
     if (code == STRATA_OK)
         code = read_settled(s, id, entity, &t);

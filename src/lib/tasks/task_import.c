@@ -7,7 +7,6 @@
  */
 #include "lib/tasks/tasks.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 

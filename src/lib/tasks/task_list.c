@@ -4,8 +4,6 @@
 #include "lib/tasks/task_list.h"
 #include "lib/tasks/tasks.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 /* By number. With a filter on what is in the attributes, more is gathered than is shown. */

@@ -267,7 +267,7 @@ int st_task_copy_all(strata *s)
 int st_task_ending_init(strata *s, struct st_task_ending *e, const char *entity,
                         const strata_task_end *asked, uint64_t retried)
 {
-    size_t size = st_task_text_size(asked->text, asked->text_size);
+    size_t size = st_lib_text(asked->text, asked->text_size).n;
     bool retry = strcmp(asked->state, "retry") == 0 && retried + 1 < STRATA_TASK_RETRIES;
     e->end = (struct st_claim_end){
         .name = entity,

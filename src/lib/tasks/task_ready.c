@@ -8,7 +8,6 @@
 #include "lib/tasks/task_list.h"
 #include "lib/tasks/tasks.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -144,7 +144,7 @@ static void draft_set(struct draft *d, const char *attribute, const char *value,
 {
     if (value == NULL || d->code != STRATA_OK)
         return;
-    struct st_str v = {value, size == STRATA_NUL ? strlen(value) : size};
+    struct st_str v = st_lib_text(value, size);
     if (v.n == 0) {
         if (d->entity != NULL)
             draft_op(d, ST_OP_UNSET, attribute);
@@ -379,12 +379,6 @@ struct changing {
     struct st_record *r;
 };
 
-static bool same_text(const char *a, size_t a_size, const char *b, size_t b_size)
-{
-    size_t n = a == NULL ? 0 : a_size == STRATA_NUL ? strlen(a) : a_size;
-    return n == b_size && (n == 0 || memcmp(a, b, n) == 0);
-}
-
 /* Finished absorbs: what is finished stays so, unless it is opened again, with all its tries. */
 static int check_change(strata *s, void *arg)
 {
@@ -416,9 +410,10 @@ static int check_change(strata *s, void *arg)
     /* What has failed can be given up: then what waits for it goes on. */
     if (strcmp(t.state, "failed") == 0 && strcmp(c->state, "cancelled") == 0)
         return STRATA_OK;
-    bool same = strcmp(t.state, c->state) == 0 &&
-                (!ST_HAS(c, result_size) || c->result == NULL ||
-                 same_text(c->result, c->result_size, t.result, t.result_size));
+    bool same =
+        strcmp(t.state, c->state) == 0 && (!ST_HAS(c, result_size) || c->result == NULL ||
+                                           st_str_equal(st_lib_text(c->result, c->result_size),
+                                                        st_lib_text(t.result, t.result_size)));
     if (same)
         return STRATA_EXISTS;
     st_lib_fail(s, ST_CONFLICT, "%s is %s already%s%.*s", t.id, t.state,
@@ -436,7 +431,7 @@ static int fit_end(strata *s, const strata_task_change *c, strata_task_change *o
     *out = (strata_task_change){.priority = STRATA_PRIORITY_NONE, .not_before_ms = UINT64_MAX};
     memcpy(out, c, c->size < sizeof *out ? c->size : sizeof *out);
     if (ST_HAS(c, result_size) && c->result != NULL) {
-        struct st_str v = {c->result, st_task_text_size(c->result, c->result_size)};
+        struct st_str v = st_lib_text(c->result, c->result_size);
         code = st_lib_fit(s, "result", v, ST_VALUE_SIZE_MAX, &text[0]);
         out->result = text[0].p;
         out->result_size = text[0].n;

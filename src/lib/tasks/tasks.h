@@ -29,12 +29,6 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
 /* "#143@pi" */
 void st_task_id_text(struct st_task_id id, char out[ST_NUMBERED_SIZE + 1]);
 
-/* The size of a text that was given with its size, or STRATA_NUL. */
-static inline size_t st_task_text_size(const char *text, size_t size)
-{
-    return text == NULL ? 0 : size == STRATA_NUL ? strlen(text) : size;
-}
-
 /* Begins a read; what the ledger knows comes first. */
 int st_task_begin(strata *s);
 

@@ -5,7 +5,6 @@
 #include "store/index/index_internal.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 static enum st_code no_memory(struct st_index *x)

@@ -8,7 +8,6 @@
  */
 #include "store/index/index_internal.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* --- chunks ------------------------------------------------------------------------------------- */
@@ -208,11 +207,6 @@ enum st_code st_index_entry(struct st_index *x, uint64_t number, struct st_index
         .offset = e.offset,
     };
     return ST_OK;
-}
-
-enum st_code st_index_head(struct st_index *x, struct st_str key, uint64_t *number)
-{
-    return st_rows_head(x, key, number);
 }
 
 enum st_code st_index_record(struct st_index *x, const struct st_index_entry *entry,

@@ -133,7 +133,6 @@ void st_rows_init(struct st_index *x);
 enum st_code st_rows_flush(struct st_index *x);
 /* Adds to sum what the changed rows do to the digest. */
 void st_rows_digest(const struct st_index *x, uint64_t digest[2]);
-enum st_code st_rows_head(struct st_index *x, struct st_str key, uint64_t *head);
 
 /* index_apply.c */
 /* Whether the position is at the log's tail (ST_OK), behind it (ST_UNAVAILABLE), or not of this

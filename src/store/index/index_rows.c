@@ -328,10 +328,10 @@ void st_rows_init(struct st_index *x)
     };
 }
 
-enum st_code st_rows_head(struct st_index *x, struct st_str key, uint64_t *head)
+enum st_code st_index_head(struct st_index *x, struct st_str key, uint64_t *number)
 {
     struct st_row *row;
     enum st_code code = row_get(x, key, false, &row);
-    *head = code == ST_OK ? row->head : 0;
+    *number = code == ST_OK ? row->head : 0;
     return code;
 }
