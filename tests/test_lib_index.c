@@ -676,6 +676,35 @@ static void test_what_applies_nothing_is_not_told(void **state)
     strata_close(b);
 }
 
+static int ignore_finding(void *arg, const strata_finding *f)
+{
+    (void)arg, (void)f;
+    return 0;
+}
+
+static void test_doctor_compares_with_the_logs(void **state)
+{
+    (void)state;
+    world_init("w");
+    strata *s = world_open("w", "anna");
+    world_set(s, "x", "y", "1");
+    assert_int_equal(strata_doctor(s, false, ignore_finding, NULL), STRATA_OK);
+
+    /* The index loses a row, as if a record had been applied wrongly. */
+    const struct st_kv *kv = st_index_kv(s->index);
+    struct st_buf key;
+    st_buf_init(&key, st_alloc_libc());
+    st_key_register(&key, ST_STR("x"), ST_STR("y"));
+    assert_int_equal(st_index_write_begin(s->index, 0), ST_OK);
+    assert_int_equal(st_index_write_end(s->index, kv->del(kv->ctx, st_buf_str(&key))), ST_OK);
+    st_buf_release(&key);
+
+    assert_int_equal(strata_doctor(s, false, ignore_finding, NULL), STRATA_DAMAGED);
+    assert_int_equal(strata_doctor(s, true, ignore_finding, NULL), STRATA_OK);
+    world_shows(s, "x", "y", "1");
+    strata_close(s);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
@@ -683,6 +712,7 @@ int main(void)
         TEST(test_init_makes_index_and_segment),
         TEST(test_damaged_index),
         TEST(test_damage_found_while_reading),
+        TEST(test_doctor_compares_with_the_logs),
         TEST(test_back_to_the_file),
         TEST(test_the_file_is_not_waited_for),
         TEST(test_index_of_another_version),

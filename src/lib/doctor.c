@@ -114,6 +114,8 @@ static void check_index(struct doctor *d)
     if (code == ST_OK)
         code = st_index_open(&fresh, &log, &fault);
     if (code == ST_OK)
+        code = st_index_anew(fresh);
+    if (code == ST_OK)
         code = st_index_begin(fresh);
     if (code == ST_OK)
         st_index_totals(fresh, &should);
