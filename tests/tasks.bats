@@ -188,6 +188,13 @@ EOF
     try 3 done 1 --token "$token"
 }
 
+@test "an assigned task that is done refuses a retry" {
+    strata add mine --agent ann@here >/dev/null
+    try 0 "done" 1
+    try 3 fail 1 --reason late --retry-in 1h
+    has "$output$stderr" "1 is done already"
+}
+
 @test "fail, --retry-in, the retry limit, cancel, --reopen" {
     add flaky
     strata add after --after 1 >/dev/null

@@ -410,6 +410,7 @@ static void test_an_hour_of_thought(void **state)
         world_term_ms += 590000; /* the machine may be slow, too */
         expect_code(bob, strata_task_claim(bob, "1", 600000, 0, &other), STRATA_TIMEOUT);
         ok(ann, strata_task_renew(ann, "1", t.token, 600000));
+        ok(ann, strata_task_renew(ann, "#1", t.token, 600000));
     }
     ok(ann, strata_task_checkpoint(ann, "1", t.token, "thought", STRATA_NUL, 600000));
     strata_run_end(ann, run, fd); /* as if it had died */

@@ -247,7 +247,7 @@ int strata_task_release(strata *s, const char *id, uint64_t token)
 int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_ms)
 {
     char entity[ST_NUMBERED_SIZE + 1];
-    if (snprintf(entity, sizeof entity, "#%s", id) >= (int)sizeof entity)
+    if (snprintf(entity, sizeof entity, "#%s", id[0] == '#' ? id + 1 : id) >= (int)sizeof entity)
         return st_lib_fail(s, ST_INVALID, "'%.90s' is not the name of a task", id);
     int code = own_token(s, entity, &token);
     return code == STRATA_OK ? st_claims_renew(s, entity, token, term_ms) : code;
@@ -355,6 +355,8 @@ static int finish(strata *s, const strata_task_end *end, bool *accepted)
     int code = read_settled(s, end->id, entity, &t);
     if (code != STRATA_OK)
         return code;
+    if (t.finished && strcmp(end->state, "retry") == 0)
+        return finished_already(s, &t);
     uint64_t retried = t.retries;
     if (st_task_assigned(t.agent))
         return finish_assigned(s, entity, end, retried);
