@@ -735,7 +735,7 @@ conflict() {
             error_json '.error.code == "usage"'
         has "$stderr" "--agent"
         try 2 init "--name=$name"
-        has "$stderr" "replica's name"
+        has "$stderr" "copy's name"
     done
     same "$(strata fact list)" ""
     # An entity, an attribute, a counter is never a path.

@@ -256,7 +256,7 @@ EOF
     has "$stderr" "m is being run by ann"
     try 3 op begin --key m --params other
     try 3 op report m --token "$token" --result early # not started
-    has "$stderr" "strata op start comes before it"
+    has "$stderr" "strata op start comes first"
     try 0 op start m --token "$token"
     try 3 op start m --token "$token" # accepted once
     has "$stderr" "do not make the call a second time"
@@ -280,7 +280,7 @@ EOF
     person 0 op approve a
     try 0 op begin --key a --needs-approval
     person 3 op again a --reason "once more"
-    has "$output" "only what has ended is run once more"
+    has "$output" "only an operation that has ended can run again"
 }
 
 @test "a term that ends: started is in doubt, not started is free" {
@@ -295,7 +295,7 @@ EOF
     try 0 op begin --key f
     [ "$output" -gt "$first" ]
     try 3 op start f --token "$first"
-    has "$stderr" "its current token is another one"
+    has "$stderr" "the token is not the current one"
     has "$stderr" "do not make the call"
     state_is s in_doubt
     # A person is asked; who comes late with the current token may still tell what happened.
@@ -469,7 +469,7 @@ END
     try 0 once --key k -- sh -c "$effect; exec sleep 60"
     same "$output" "sent"
     person 3 op settle k --outcome failed --evidence "changed my mind"
-    has "$output" "only what is in doubt is settled"
+    has "$output" "only an operation in doubt can be settled"
     person 1 op approve nobody
     try 0 op begin --key s --term 1h
     person 3 op settle s --outcome failed --evidence "it was never started"
@@ -532,7 +532,7 @@ END
         child=$(pgrep -P $wrapper)
         kill -9 $wrapper "$child"
         person 6 op settle "k$how" --outcome failed --evidence "the wrapper is dead"
-        has "$output" "something of it still runs"
+        has "$output" "one of its processes still runs"
         try 115 once --key "k$how" --wait 100ms -- \
             sh -c "$how sh -c 'echo \$\$ >pid; exec sleep 60' & wait"
         kill -9 "$(cat pid)"
@@ -887,7 +887,7 @@ worker() {
     has "$stderr" "the current token of db is $token (ann)"
     try 0 lock release db --token "$token"
     try 3 fence db "$token"
-    has "$stderr" "held by nobody"
+    has "$stderr" "is not held"
     try 2 fence db x
 }
 

@@ -573,7 +573,7 @@ put_back() { # put_back DIRECTORY OLD
     "$STRATA" -C b fact set w n 1 >/dev/null # b has seen what was published
     try_in 0 a sync
     has "$stderr" "written again in a new epoch"
-    has "$stderr" "others know #2 to #2 for something else"
+    has "$stderr" "other copies already use #2 to #2 for something else"
     converge a b
     for clone in a b; do
         same "$(get $clone y n2)" 2
@@ -816,7 +816,7 @@ same_ledger() {
     ref=$(own_ref a)
     exchange_blob "$ref" '	strong-' 's/"k":"k"/"k":"j"/'
     try_in 0 b sync
-    has "$stderr" "the ledger of a was not taken in"
+    has "$stderr" "the ledger of a was not received"
     same "$(get b x n1)" 1
     same "$(coordinator b .position)" 0
     once a 0 l

@@ -7,7 +7,7 @@
 static void set_by_old(const char *name, const char *value)
 {
     strata *s = world_open(name, "otto");
-    s->version_told = s->log.identity.epoch;
+    s->version_announced = s->log.identity.epoch;
     world_set(s, "api", "port", value);
     strata_close(s);
 }
@@ -16,7 +16,7 @@ static void merge_by_old(const char *to, const char *from)
 {
     strata_merge_result r;
     strata *s = world_open(to, NULL);
-    s->version_told = s->log.identity.epoch;
+    s->version_announced = s->log.identity.epoch;
     ok(s, strata_merge_state(s, world_path(from), false, &r));
     strata_close(s);
 }
@@ -90,7 +90,7 @@ static void test_an_old_copy_is_named_with_the_next_edit(void **state)
     world_init("pi");
     strata_merge_result r;
     strata *old = world_open("pi", NULL);
-    old->version_told = old->log.identity.epoch;
+    old->version_announced = old->log.identity.epoch;
     ok(old, strata_merge_state(old, world_path("a"), true, &r));
     strata_close(old);
     world_run("echo one >a/notes.md");

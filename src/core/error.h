@@ -27,11 +27,11 @@ enum st_error_class {
     X(INVALID,        -2, "invalid",             2, CALLER,  "invalid value")                      \
     X(LIMIT,          -3, "limit",               2, CALLER,  "over a limit")                       \
     X(NOT_FOUND,      -4, "not_found",           1, CALLER,  "not found")                          \
-    X(CONFLICT,       -5, "conflict",            3, CALLER,  "the current value is another one")   \
+    X(CONFLICT,       -5, "conflict",            3, CALLER,  "the current value differs")   \
     X(DENIED,         -6, "denied",              4, CALLER,  "not allowed")                        \
     X(NO_WORKSPACE,   -7, "no_workspace",        1, CALLER,  "no workspace here")                  \
-    X(EXISTS,         -8, "exists",              1, CALLER,  "exists already")                     \
-    X(TIMEOUT,        -9, "timeout",             5, RETRY,   "not acquired in time")               \
+    X(EXISTS,         -8, "exists",              1, CALLER,  "already exists")                     \
+    X(TIMEOUT,        -9, "timeout",             5, RETRY,   "timed out")               \
     X(UNAVAILABLE,   -10, "unavailable",         6, RETRY,   "unavailable")                        \
     X(READ_ONLY,     -11, "read_only",           6, RETRY,   "the state is read-only here")        \
     X(NO_SPACE,      -12, "no_space",            6, RETRY,   "no space left")                      \

@@ -1,5 +1,5 @@
-/* doctor.c - checking everything: all logs, the index, what lies about. Repairs move aside and
- * rebuild, they never delete. */
+/* doctor.c - checks the logs, the index and the rest of the state. A repair moves aside and
+ * rebuilds; it never deletes. */
 #include "ledger/ledger.h"
 #include "lib/base/handle.h"
 #include "store/system/mount_check.h"
@@ -33,7 +33,7 @@ report(struct doctor *d, int severity, const char *path, bool fixed, const char 
         d->result = d->visit(d->arg, &f);
 }
 
-/* The end of what this replica has taken in of a writer; its own epoch: the tail. */
+/* The counter of the last record that this copy has received from a writer, or written itself. */
 static uint64_t named_of(const struct st_state *state, struct st_writer w)
 {
     const struct st_writer_state *known = st_state_writer(state, w);
@@ -56,10 +56,9 @@ static void check_writer(struct doctor *d, struct st_writer w, uint64_t named)
     else if (code == ST_DAMAGED && r.counter < named)
         report(d, 2, r.dir, false, "%s", r.fault.message);
     else if (code == ST_DAMAGED)
-        report(d, 1, r.dir, false, "%s behind the last record taken in: %s", r.dir,
-               r.fault.message);
+        report(d, 1, r.dir, false, "%s after the last received record: %s", r.dir, r.fault.message);
     else if (r.counter < named)
-        report(d, 2, r.dir, false, "%s ends at record %" PRIu64 "; %" PRIu64 " were taken in",
+        report(d, 2, r.dir, false, "%s ends at record %" PRIu64 "; %" PRIu64 " were received",
                r.dir, r.counter, named);
     else
         report(d, 0, r.dir, false,
@@ -102,7 +101,7 @@ static bool totals_now(struct doctor *d, struct st_index_totals *t)
     return true;
 }
 
-/* A second index, built in memory from the logs alone, has to come to the same digest. */
+/* A second index, built from the logs alone, must reach the same digest. */
 static void check_index(struct doctor *d)
 {
     struct st_log log;
@@ -128,7 +127,7 @@ static void check_index(struct doctor *d)
     }
     if (have.records != should.records) {
         report(d, 1, d->s->log.dir, false,
-               "somebody is writing: the index was not compared with the logs");
+               "another process is writing: the index was not compared with the logs");
         return;
     }
     bool same = have.digest[0] == should.digest[0] && have.digest[1] == should.digest[1];
@@ -149,7 +148,7 @@ static void check_quarantine(struct doctor *d)
     snprintf(path, sizeof path, "%s/quarantine", d->s->log.dir);
     size_t count = st_tree_measure(path, 0).count;
     if (count > 0)
-        report(d, 1, path, false, "%zu torn tails lie in quarantine; they were never acknowledged",
+        report(d, 1, path, false, "%zu torn tails are in quarantine; they were never acknowledged",
                count);
 }
 
@@ -165,7 +164,7 @@ static void check_clocks(struct doctor *d)
                    st.replicas[i].name, st.replicas[i].ahead_ms / 1000);
 }
 
-/* Every workspace is founded with one (st_ledger_found). */
+/* Every workspace is created with a ledger (st_ledger_found). */
 static void check_ledger(struct doctor *d)
 {
     const struct st_log *log = &d->s->log;
@@ -217,6 +216,6 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
         return d.result;
     if (!d.bad)
         return STRATA_OK;
-    st_lib_fail(s, ST_DAMAGED, "something has to be mended, see above");
+    st_lib_fail(s, ST_DAMAGED, "something has to be repaired, see above");
     return ST_DAMAGED;
 }

@@ -27,7 +27,7 @@ static void default_name(char out[ST_AGENT_SIZE_MAX + 1])
         strcpy(out, "replica");
 }
 
-/* The state must not be tracked, also where `git init` comes later. */
+/* Git must not track the state, even if `git init` comes later. */
 static void ignore_in_git(const char *state)
 {
     char path[ST_PATH_SIZE + 16];
@@ -64,7 +64,7 @@ static enum st_code init_lock(const char *state, int *fd, struct st_fault *fault
     return ST_OK;
 }
 
-/* So that the first command finds it made, and nobody waits for that. */
+/* Creates the index now, so that the first commands need not wait for it. */
 static void make_index(const char *state)
 {
     struct st_log log;
@@ -85,8 +85,8 @@ static enum st_code init_locked(const char *state, const char *name, uint64_t wo
         snprintf(id.reason, sizeof id.reason, "join");
     if (workspace == 0 && st_env_posix()->random(NULL, &id.workspace, sizeof id.workspace) < 0)
         return st_fail(fault, ST_IO, "no random numbers");
-    /* Before there is a workspace that could be copied: see st_ledger_found(). Who joins does not
-     * decide. */
+    /* The ledger comes first, before the workspace can be copied: see st_ledger_found(). A copy
+     * that joins does not decide. */
     enum st_code code = st_ledger_found(st_env_posix(), st_alloc_libc(), state, id.workspace, name,
                                         workspace == 0, fault);
     if (code == ST_OK)
@@ -137,7 +137,7 @@ static enum st_code init_report(const char *state, strata_init_result *result,
  * takes some seconds. */
 #define ASK_MS 20000
 
-/* The workspace that the clone around the state to be belongs to already: 0 when there is none. */
+/* The workspace that the clone around `dir` already belongs to; 0: none. */
 static enum st_code init_discover(const char *dir, const strata_init_options *options, bool dry,
                                   strata_init_result *result, uint64_t *workspace,
                                   struct st_fault *fault)
@@ -160,8 +160,7 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
     if (found.workspace == 0 && found.unreached[0] != '\0') {
         st_fail(
             fault, ST_UNAVAILABLE,
-            "%.200s could not be asked whether it carries a workspace to be joined; nothing was "
-            "made",
+            "%.200s could not be asked whether it carries a workspace to join; nothing was made",
             found.unreached);
         return st_hint(fault, "try again when it can be reached; if it certainly carries none, "
                               "`strata init --new` makes a new workspace");
@@ -181,7 +180,7 @@ int strata_init(const char *dir, const strata_init_options *options, strata_init
     enum st_code code = ST_OK;
     if (ST_HAS(options, name) && options->name != NULL) {
         if (st_agent_check(st_str_of(options->name)) != ST_OK)
-            code = st_fail(&fault, ST_INVALID, "'%.80s' cannot be a replica's name", options->name);
+            code = st_fail(&fault, ST_INVALID, "'%.80s' cannot be a copy's name", options->name);
         else
             strcpy(name, options->name);
     }
@@ -205,7 +204,7 @@ int strata_init(const char *dir, const strata_init_options *options, strata_init
     snprintf(result->name, sizeof result->name, "%s", name);
     if (code == ST_OK && (exists || !dry))
         code = init_report(result->state_dir, result, &fault);
-    if (dry && !exists) { /* would be */
+    if (dry && !exists) { /* what a real run would do */
         result->created = true;
         result->joined = workspace != 0;
     }

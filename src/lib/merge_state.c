@@ -12,7 +12,7 @@ static void take_slot(void *arg, const struct st_slot *slot)
 {
     strata *s = arg;
     int fd = -1;
-    /* A heartbeat that cannot be taken over is replaced by the next one. */
+    /* If a heartbeat cannot be stored, the next one replaces it. */
     st_heartbeat_beat(&s->log, slot, &fd);
     if (fd >= 0)
         s->log.env->close(s->log.env->ctx, fd);
@@ -33,12 +33,12 @@ int st_lib_pending(strata *s, uint64_t *count)
     struct st_index_totals t;
     st_index_totals(s->index, &t);
     *count = t.pending;
-    enum st_code told = st_index_tell_context(s->index);
+    enum st_code got = st_index_tell_context(s->index);
     st_lib_end(s);
-    return told == ST_OK ? STRATA_OK : st_lib_index_fault(s, told);
+    return got == ST_OK ? STRATA_OK : st_lib_index_fault(s, got);
 }
 
-/* Each workspace has a task 1: in one state they would be one. */
+/* Each workspace has its own task 1. A merge would make one task of the two. */
 static int check_numbers(strata *s, const char *other)
 {
     struct st_log there;
@@ -56,9 +56,8 @@ static int check_numbers(strata *s, const char *other)
     st_lib_fail(s, ST_CONFLICT,
                 "both workspaces have tasks or messages: 1 here and 1 in %s are not the same",
                 other);
-    st_lib_hint(s,
-                "nothing was taken in; there `strata export --format beads`, here `strata import "
-                "--format beads` takes the tasks over under numbers of their own");
+    st_lib_hint(s, "nothing was received; to bring the tasks over under new numbers, run `strata "
+                   "export --format beads` there and `strata import --format beads` here");
     return ST_CONFLICT;
 }
 
@@ -101,10 +100,10 @@ int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_resu
     snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
     if (in.forks > 0)
         st_lib_notice(s,
-                      "%s exists here and there with different records under the same numbers; "
-                      "what is there was not taken in",
+                      "%s exists here and there with different records under the same numbers; the "
+                      "records there were not received",
                       in.fork);
     if (in.joined)
-        st_lib_notice(s, "this replica was empty and is now one of workspace %s", s->workspace_id);
+        st_lib_notice(s, "this copy was empty and has joined workspace %s", s->workspace_id);
     return st_lib_pending(s, &out->pending_after);
 }

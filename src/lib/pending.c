@@ -1,5 +1,5 @@
-/* pending.c - what waits for somebody: values written at the same time elsewhere, and values
- * overwritten by an author who had read something older. */
+/* pending.c - what waits for a decision: values that two copies wrote concurrently, and values that
+ * an agent overwrote after reading an older one. */
 #include "lib/facts/facts.h"
 #include "lib/files/tracked.h"
 
@@ -203,7 +203,7 @@ static int write_op(strata *s, struct st_op *op, strata_written *written)
 static int not_pending(strata *s, const char *id)
 {
     st_lib_fail(s, ST_NOT_FOUND, "nothing pending has the id '%.40s'", id);
-    st_lib_hint(s, "`strata pending` lists what is; somebody may have settled it");
+    st_lib_hint(s, "`strata pending` lists the ids; another agent may have settled this one");
     return ST_NOT_FOUND;
 }
 
@@ -270,7 +270,7 @@ static int pick(strata *s, const strata_pending *p, const strata_resolution *r, 
     return STRATA_OK;
 }
 
-/* What settles it: of lines in a tracked file an edit, else one value. */
+/* The operation that settles a conflict: an edit for lines of a tracked file, else one value. */
 static int settlement(strata *s, struct st_str key, const strata_pending *p,
                       const strata_resolution *resolution, struct st_file_ops *ops)
 {
@@ -291,7 +291,7 @@ static int settlement(strata *s, struct st_str key, const strata_pending *p,
     return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
 }
 
-/* The append lock is held: what is settled here is what is pending now. */
+/* The append lock is held, so the conflict cannot change before it is settled. */
 static int settle_locked(strata *s, const char *id, const strata_resolution *resolution,
                          struct st_file_ops *ops)
 {
@@ -313,8 +313,8 @@ static int settle_locked(strata *s, const char *id, const strata_resolution *res
     return result;
 }
 
-/* Of two who settle the same at once the second is told so, and does not replace in silence what
- * the first has decided. */
+/* If two processes settle the same conflict at once, the second gets an error. It never silently
+ * replaces the decision of the first. */
 static int settle(strata *s, const char *id, const strata_resolution *resolution,
                   strata_written *written)
 {
@@ -351,7 +351,7 @@ int strata_resolve(strata *s, const char *id, const strata_resolution *resolutio
     if (resolution == NULL)
         return st_lib_fail(s, ST_USAGE,
                            "a conflict is settled by a number, the latest, or a value");
-    /* Most of the catching up before the lock, not under it. */
+    /* Do most of the catching up before taking the lock. */
     int result = st_lib_begin(s);
     if (result != STRATA_OK)
         return result;
@@ -383,7 +383,7 @@ int strata_resolve_all(strata *s, const char *entity, size_t *count)
         if (result == STRATA_OK)
             (*count)++;
         else if (result == STRATA_NOT_FOUND)
-            result = STRATA_OK; /* somebody else was faster */
+            result = STRATA_OK; /* another process was faster */
     }
     st_buf_release(&k.bytes);
     return result;

@@ -1,4 +1,4 @@
-/* sync_remote.c - exchange through Git for the API: one round, and again when it lost a race. */
+/* sync_remote.c - exchange through Git. A round that loses a race is repeated. */
 #include "lib/ledger/ledger_access.h"
 
 #include "lib/workspace.h"
@@ -16,8 +16,8 @@ struct round {
     char url[ST_REMOTE_SIZE]; /* where records go */
     enum st_sync_consent consent;
     struct st_log ledger; /* open while y.ledger points here */
-    bool ledger_behind;   /* somebody's ledger goes on from ours, and could not be taken in */
-    bool ledger_own;      /* and that somebody is this copy, at a later moment */
+    bool ledger_behind;   /* a published ledger is ahead of ours, and could not be received */
+    bool ledger_own;      /* and this copy published it, before a restore */
 };
 
 static int sync_fault(struct round *r)
@@ -46,8 +46,9 @@ static int find_repository(strata *s, const char *dir, char out[ST_PATH_SIZE])
     if (repository_of(s, dir, out))
         return STRATA_OK;
     st_lib_fail(s, ST_UNAVAILABLE, "this workspace is not in a Git repository");
-    st_lib_hint(s, "`strata sync` exchanges records through Git; without, a copy is taken in with "
-                   "`strata merge-state DIR`");
+    st_lib_hint(
+        s,
+        "`strata sync` exchanges records through Git; without Git, use `strata merge-state DIR`");
     return ST_UNAVAILABLE;
 }
 
@@ -58,7 +59,7 @@ static bool ledger_wanted(const struct round *r)
     return ST_HAS(r->o, ledger) && r->o->ledger;
 }
 
-/* What this copy knows of the ordered log of this workspace; false: nothing. */
+/* The head of the ledger, as this copy knows it. False: it has no entry. */
 static bool ledger_head(strata *s, struct st_ledger_head *head)
 {
     strata_error error = s->error;
@@ -89,20 +90,20 @@ static enum st_code ledger_open(struct round *r)
     return code;
 }
 
-/* Its head is told by who ordered something: here, or with a seal that the successor waits for. A
- * copy that only reads has nothing to tell that others do not tell better. */
-static bool ledger_tells(strata *s, const struct st_sync *y, const struct st_ledger_head *head)
+/* A copy publishes the head only if it has ordered entries: it decides, or its successor waits for
+ * its seal. A copy that only reads has nothing to add. */
+static bool publishes_head(strata *s, const struct st_sync *y, const struct st_ledger_head *head)
 {
     return st_catalog_has_ledger(&y->base) || head->sealed || st_ledger_here(s->ledger);
 }
 
-/* What is to be published of it. */
+/* Chooses what to publish of the ledger: the head, and with `log` also the entries. */
 static enum st_code ledger_offer(struct round *r, bool log)
 {
     struct st_ledger_head head;
     ledger_close(r);
     r->y.ledger_head = (struct st_published_head){0};
-    if (!ledger_head(r->s, &head) || !ledger_tells(r->s, &r->y, &head) || r->ledger_own)
+    if (!ledger_head(r->s, &head) || !publishes_head(r->s, &r->y, &head) || r->ledger_own)
         return ST_OK;
     r->y.ledger_head.generation = head.generation;
     r->y.ledger_head.position = head.position;
@@ -110,15 +111,15 @@ static enum st_code ledger_offer(struct round *r, bool log)
     return log ? ledger_open(r) : ST_OK;
 }
 
-/* Takes the ordered log of a reference in as a copy to read. What is wrong with it is a notice:
- * records have been exchanged all the same. */
+/* Receives the ledger of a reference, for reading. A failure is only a notice, because the records
+ * have already been exchanged. */
 static void ledger_take(struct round *r, const struct st_remote_ref *ref, bool joined)
 {
     char state_dir[ST_PATH_SIZE];
     struct st_ledger_head before = {0}, after = {0};
     (void)ledger_head(r->s, &before);
     if (st_sync_stage_ledger(&r->y, ref, state_dir) != ST_OK) {
-        st_lib_notice(r->s, "the ledger of %s was not taken in: %s", ref->manifest.name,
+        st_lib_notice(r->s, "the ledger of %s was not received: %s", ref->manifest.name,
                       r->y.fault.message);
         return;
     }
@@ -134,7 +135,7 @@ static bool ledger_after(const struct st_published_head *l, uint64_t generation,
     return l->generation > generation || (l->generation == generation && l->position > position);
 }
 
-/* `ref` if it tells of more than is known here, and of more than `best`. */
+/* `ref` if its ledger is ahead of both `known` and `best`; else `best`. */
 static struct st_remote_ref *ledger_further(struct st_remote_ref *ref, struct st_remote_ref *best,
                                             const struct st_ledger_head *known)
 {
@@ -145,7 +146,7 @@ static struct st_remote_ref *ledger_further(struct st_remote_ref *ref, struct st
     return news && (b == NULL || ledger_after(l, b->generation, b->position)) ? ref : best;
 }
 
-/* The furthest first: the others then tell of nothing new, or have grown apart from it. */
+/* Receives the most advanced ledger first. The others then have nothing new, or have diverged. */
 static void ledgers_take(struct round *r, bool joined)
 {
     struct st_remote_ref *best;
@@ -167,7 +168,8 @@ static void ledgers_take(struct round *r, bool joined)
     } while (true);
 }
 
-/* What we have published of our own ordered log, we must have: that is told in every publication. */
+/* This copy must still have all that it published of its ledger. Every publication names the
+ * head. */
 static void ledger_hold_to(struct round *r, bool put_back)
 {
     if (put_back)
@@ -187,18 +189,18 @@ static void ledger_hold_to(struct round *r, bool put_back)
 
 /* --- agreement -------------------------------------------------------------------------------- */
 
-static int nobody_agreed(struct round *r, const strata_sync_offer *offer)
+static int no_consent(struct round *r, const strata_sync_offer *offer)
 {
     char ledger[80] = "";
     if (offer->entries > 0)
         snprintf(ledger, sizeof ledger, " and %llu entries of the ledger, with results,",
                  (unsigned long long)offer->entries);
     st_lib_fail(r->s, ST_DENIED,
-                "nobody has agreed to %.200s: %llu records of this copy%s would become readable "
-                "at %.200s",
+                "syncing with %.200s needs consent: %llu records of this copy%s would become "
+                "readable at %.200s",
                 r->y.remote, (unsigned long long)offer->records, ledger, r->url);
-    st_lib_hint(r->s, "nothing was sent; a person who wants that runs `strata sync` with this "
-                      "remote in a terminal, or with --yes");
+    st_lib_hint(r->s, "nothing was sent; to agree, a person runs `strata sync` with this remote in "
+                      "a terminal, or with --yes");
     return ST_DENIED;
 }
 
@@ -214,31 +216,31 @@ static int agree(struct round *r)
         st_sync_unpublished(&r->y, &offer.records, &offer.entries) != ST_OK)
         return sync_fault(r);
     if (!r->o->agreed && (r->o->ask == NULL || r->o->ask(r->o->arg, &offer) != 1))
-        return nobody_agreed(r, &offer);
+        return no_consent(r, &offer);
     r->consent = wanted;
     return st_sync_agree(&r->y, r->url, wanted) == ST_OK ? STRATA_OK : sync_fault(r);
 }
 
-/* --- taking in -------------------------------------------------------------------------------- */
+/* --- receiving -------------------------------------------------------------------------------- */
 
-static void tell_mended(strata *s, const struct st_fork_repaired *m)
+static void report_repair(strata *s, const struct st_fork_repaired *m)
 {
     if (m->records == 0)
         return;
     st_lib_notice(s,
                   "this state was put back to an earlier moment and written to since: %" PRIu64
-                  " records were written again in a new epoch, beside what was published (as they "
-                  "were: in `quarantine`); look at `strata pending`",
+                  " records were written again in a new epoch, beside what was published (the "
+                  "originals are in `quarantine`); see `strata pending`",
                   m->records);
     if (m->number_high > m->number_low)
-        st_lib_notice(s,
-                      "others know #%" PRIu64 " to #%" PRIu64
-                      " for something else than was made here since then, which is now called "
-                      "#N@%s",
-                      m->number_low + 1, m->number_high, m->suffix);
+        st_lib_notice(
+            s,
+            "other copies already use #%" PRIu64 " to #%" PRIu64
+            " for something else; what this copy made under these numbers is now called #N@%s",
+            m->number_low + 1, m->number_high, m->suffix);
 }
 
-static int take_in(struct round *r)
+static int receive(struct round *r)
 {
     strata *s = r->s;
     r->ledger_behind = r->ledger_own = false;
@@ -250,15 +252,14 @@ static int take_in(struct round *r)
         s->log.receive_op = st_version_due(s);
         enum st_code code = st_receive_published(&s->log, stage, r->y.workspace, &in);
         st_version_taken(s, &in);
-        tell_mended(s, &in.mended);
+        report_repair(s, &in.mended);
         st_lib_log_notices(s);
         if (code != ST_OK)
             return st_lib_fault(s, &s->log.fault);
         st_lib_keep_waiting(s, in.waiting);
         snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
         if (in.joined)
-            st_lib_notice(s, "this replica was empty and is now one of workspace %s",
-                          s->workspace_id);
+            st_lib_notice(s, "this copy was empty and has joined workspace %s", s->workspace_id);
     }
     for (size_t i = 0; i < r->y.ref_count; i++)
         if (r->y.refs[i].manifest.name[0] != '\0' && !r->y.refs[i].refused)
@@ -268,12 +269,12 @@ static int take_in(struct round *r)
     r->out->waiting = in.waiting;
     if (in.forks > 0)
         st_lib_notice(s,
-                      "%s exists here and there with different records under the same numbers; "
-                      "what is there was not taken in",
+                      "%s exists here and there with different records under the same numbers; the "
+                      "records there were not received",
                       in.fork);
     ledger_hold_to(r, in.own_found || in.mended.records > 0);
     ledgers_take(r, in.joined);
-    /* What waits is looked at again next time. */
+    /* If something still waits, the next sync looks at it again. */
     if (in.waiting == 0 && !r->ledger_behind && st_sync_taken(&r->y) != ST_OK)
         return sync_fault(r);
     return STRATA_OK;
@@ -286,11 +287,10 @@ static int refused(struct round *r)
     const struct st_refusal *one = &r->y.refusals[0];
     st_lib_fail(r->s, ST_DAMAGED, "%.40s of %.100s cannot be used: %.300s", one->ref, r->y.remote,
                 one->why);
-    st_lib_hint(r->s, r->y.own_refused
-                          ? "it is not what this copy has sent, and as long as it is there nothing "
-                            "of this copy can be sent; a person has to look at it"
-                          : "nothing of it was taken in, all others were; a person has to look at "
-                            "it");
+    st_lib_hint(r->s, r->y.own_refused ? "it differs from what this copy sent; while it is there, "
+                                         "this copy can send nothing; a person has to look at it"
+                                       : "this reference was skipped, and all others were "
+                                         "received; a person has to look at it");
     return ST_DAMAGED;
 }
 
@@ -306,8 +306,8 @@ static int dry_run(struct round *r)
     return STRATA_OK;
 }
 
-/* What came is merged into the files of the work tree now, so that the records which that makes go along.
- * What is wrong with the files does not keep them from being sent. */
+/* Merges the received records into the files of the work tree now, so that this round also sends
+ * the records that the merge makes. A failure with the files does not stop the sending. */
 static void files_update(struct round *r)
 {
 #ifdef ST_DEFECT_SYNC_MERGED_LATER
@@ -315,17 +315,16 @@ static void files_update(struct round *r)
 #endif
     if (r->out->taken == 0 || strata_files_update(r->s, 0, NULL) == STRATA_OK)
         return;
-    st_lib_notice(r->s, "the files of the work tree were not looked after: %s",
-                  r->s->error.message);
+    st_lib_notice(r->s, "the files of the work tree were not updated: %s", r->s->error.message);
 }
 
-/* ST_CONFLICT with *again: somebody was faster. */
+/* Sets *again if another process pushed first. */
 static int exchange(struct round *r, bool *again)
 {
     *again = false;
     if (st_sync_look(&r->y) != ST_OK || st_sync_collect(&r->y) != ST_OK)
         return sync_fault(r);
-    int code = take_in(r);
+    int code = receive(r);
     if (code != STRATA_OK)
         return code;
     if (!r->y.own_refused && !r->o->take_only) {
@@ -427,14 +426,15 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     return code;
 }
 
-/* --- what was fetched before ------------------------------------------------------------------- */
+/* --- what was fetched before ------------------------------------------------------------------ */
 
-/* What one remote had. What cannot be used of it is for the next sync to tell. */
+/* Receives what was fetched from one remote. The next sync reports what cannot be used. */
 static int take_space(struct round *r, const char *space)
 {
     if (st_sync_look_fetched(&r->y, space) != ST_OK)
         return sync_fault(r);
-    /* After a restore, our own reference has records that the log lacks and that tracked files still show. */
+    /* After a restore, our own reference has records that the log lacks and that tracked files
+     * still show. */
     bool news = r->y.local[0] != '\0';
     for (size_t i = 0; i < r->y.ref_count; i++)
         news = news || !r->y.refs[i].taken;
@@ -443,7 +443,7 @@ static int take_space(struct round *r, const char *space)
         return STRATA_OK;
     if (code != ST_OK)
         return sync_fault(r);
-    return news ? take_in(r) : STRATA_OK;
+    return news ? receive(r) : STRATA_OK;
 }
 
 static int take_spaces(struct round *r)

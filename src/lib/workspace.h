@@ -8,14 +8,15 @@
 enum st_code st_lib_state_of(const char *dir, const char *state_dir, char out[ST_PATH_SIZE],
                              struct st_fault *fault);
 
-/* Remembers how many records of others wait. */
+/* Remembers how many records of other copies wait. */
 void st_lib_keep_waiting(strata *s, uint64_t waiting);
-/* How many conflicts there are now. Before records are taken in: it tells the log its context. */
+/* Counts the conflicts. Call it before receiving records: it also gives the log its context. */
 int st_lib_pending(strata *s, uint64_t *count);
 
-/* Takes in the records that a `git fetch` has brought, and sets *took if there were any. Asks no remote.
- * While Git's references stay as they are, it starts no process and costs some 10 us. Not within a read;
- * what the arena has lent ends. After a fault the caller may go on: the next call tries again. */
+/* Receives the records that a `git fetch` has brought, and sets *took if there were any. Asks no
+ * remote. If Git's references are unchanged, it starts no process and costs about 10 us. Call it
+ * outside a read; it resets the arena. After a fault the caller may go on: the next call tries
+ * again. */
 int st_sync_take_fetched(strata *s, bool *took);
 
 #endif

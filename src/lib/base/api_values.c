@@ -41,7 +41,7 @@ bool st_lib_attribute(strata *s, const struct st_attribute *from, strata_attribu
         return false;
     for (size_t i = 0; i < from->count; i++) {
         const struct st_item *item = &from->items[i];
-        /* Several live adds of one member are one member to the user: the latest tells. */
+        /* The user sees several live adds of one member as one member: the latest. */
         if (item->kind == ST_ITEM_MEMBER && i + 1 < from->count &&
             from->items[i + 1].kind == ST_ITEM_MEMBER &&
             from->items[i + 1].value_kind == item->value_kind &&

@@ -5,7 +5,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-/* The public list of codes is a copy; here both have to agree. */
+/* The public list of codes is a copy. Both lists must agree. */
 #define SAME(name, public_name) _Static_assert((int)ST_##name == (int)(public_name), #name)
 SAME(OK, STRATA_OK);
 SAME(USAGE, STRATA_USAGE);
@@ -99,14 +99,14 @@ const char *strata_next_notice(strata *s)
 {
     if (s->notice_next < s->notice_count)
         return s->notices[s->notice_next++];
-    s->notice_next = s->notice_count = 0; /* all told: room for others */
+    s->notice_next = s->notice_count = 0; /* all are reported: room for more */
     return NULL;
 }
 
 void st_lib_log_notices(strata *s)
 {
     if (s->log.quarantined_size > 0) {
-        st_lib_notice(s, "%" PRIu64 " bytes behind the last whole record were moved to %s",
+        st_lib_notice(s, "%" PRIu64 " bytes after the last whole record were moved to %s",
                       s->log.quarantined_size, s->log.quarantine_path);
         s->log.quarantined_size = 0;
     }
@@ -115,12 +115,12 @@ void st_lib_log_notices(strata *s)
     s->log.began_epoch = false;
     const char *reason = s->log.identity.reason;
     if (strcmp(reason, "copy") == 0)
-        st_lib_notice(s, "this state was copied or restored: it goes on as a new epoch, so that "
+        st_lib_notice(s, "this state was copied or restored: it continues in a new epoch, so that "
                          "nothing is counted twice");
     else if (strcmp(reason, "dead") == 0)
         st_lib_notice(s, "a flush of the log had failed: what was not on disk is in quarantine, "
                          "and a new epoch began");
     else if (strcmp(reason, "doubt") == 0)
-        st_lib_notice(s, "it was not sure which records of this state others have seen: it goes "
-                         "on as a new epoch");
+        st_lib_notice(s, "it is unclear which records of this state other copies have seen: it "
+                         "continues in a new epoch");
 }

@@ -1,7 +1,8 @@
 /*
- * find_workspace.c - where the state of a directory is: in a Git repository <common dir>/strata, which all
- * work trees of the clone share and which `git clean` and branch switches leave alone; elsewhere
- * <dir>/.strata. Git's files are read directly: starting git would cost more than most commands.
+ * find_workspace.c - finding the state of a directory. In a Git repository it is <common
+ * dir>/strata: all work trees of the clone share it, and `git clean` and branch switches leave it
+ * alone. Elsewhere it is <dir>/.strata. We read Git's files directly, because starting git would
+ * cost more than most commands.
  */
 #include "lib/base/handle.h"
 
@@ -120,9 +121,9 @@ enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE
     return st_hint(fault, "run `strata init` in the workspace's directory");
 }
 
-/* --- the work tree ------------------------------------------------------------------------------- */
+/* --- the work tree ---------------------------------------------------------------------------- */
 
-/* Where the list of files of the work tree `at` is, if the state is its usual one. */
+/* If `state` is the usual state of the work tree `at`: where that tree's list of files is. */
 static bool usual_home(const char *at, const char *state, char home[ST_PATH_SIZE])
 {
     char path[ST_PATH_SIZE], own[ST_PATH_SIZE], common[ST_PATH_SIZE], theirs[ST_PATH_SIZE];
@@ -199,7 +200,7 @@ bool st_find_repository(const char *dir, char out[ST_PATH_SIZE])
     return true;
 }
 
-/* --- the group ----------------------------------------------------------------------------------- */
+/* --- the group -------------------------------------------------------------------------------- */
 
 /* A value of core.sharedRepository, git-config(1). */
 static mode_t shared_bits(const char *value)

@@ -1,4 +1,5 @@
-/* handle.h - the open workspace behind include/strata.h, and what all parts of the library do with it. */
+/* handle.h - the open workspace behind include/strata.h, and what all parts of the library do with
+ * it. */
 #ifndef ST_HANDLE_H
 #define ST_HANDLE_H
 
@@ -17,10 +18,10 @@ struct st_received;
 struct st_ledger;
 struct st_files;
 
-/* Notices are told once; more than these at one open would be noise. */
+/* Each notice is reported once. More than these at one open would be noise. */
 #define ST_NOTICES_MAX 8
 
-/* The claims that are live: left out of what is ready. Empty where another copy decides. */
+/* A live claim. Its task does not count as ready. If another copy decides, there are none. */
 struct st_held_one {
     char entity[ST_NUMBERED_SIZE + 1];
     char holder[ST_AGENT_SIZE_MAX + 1];
@@ -33,7 +34,7 @@ struct st_held {
 
 struct strata {
     struct st_log log;
-    struct st_ledger *ledger; /* NULL until layer 3 is used */
+    struct st_ledger *ledger; /* NULL until the ledger is used */
     struct st_index *index;   /* NULL until something is read */
     char agent[ST_AGENT_SIZE_MAX + 1];
     uint64_t incarnation;
@@ -49,16 +50,16 @@ struct strata {
     struct st_files *files; /* NULL until the files of the work tree are looked at */
     uint64_t op_run;        /* the run file of the operation begun last, and its descriptor */
     int op_fd;
-    /* Tracked files call it, so that the records of a commit are here before its text (lib/workspace.h). */
+    /* Tracked files call it, so that the records of a commit are here before its text
+     * (lib/workspace.h). */
     int (*take_fetched)(strata *s, bool *took);
-    uint64_t claims_copied; /* see claims.h: how far this handle knows the outbox copied */
-    size_t claims_untold;   /* of these, how many it has not told */
+    uint64_t claims_copied;    /* the outbox is copied up to this position (claims.h) */
+    size_t claims_unconfirmed; /* how many of these the ledger has not been informed of */
     struct st_dot claims_by;
-    uint64_t touch_ns;   /* when the agent's claims may need an extension; 0: at once */
-    struct st_held held; /* as of the last look */
-    char *names;         /* the file `names`, see replica_names.c; NULL: not read yet */
-    uint64_t
-        version_told; /* replica_versions.c: the epoch in which others were told it; 0: not known */
+    uint64_t renewal_ns;        /* when the agent's claims may need an extension; 0: at once */
+    struct st_held held;        /* as of the last st_task_held() */
+    char *names;                /* the file `names`, see replica_names.c; NULL: not read yet */
+    uint64_t version_announced; /* the epoch in which the version was announced; 0: unknown */
 };
 
 /* --- errors: each returns the negative code --------------------------------------------------- */
@@ -69,7 +70,7 @@ static inline int st_lib_code(enum st_code code)
 {
     return (int)code;
 }
-/* A macro for the reason of st_fail(). */
+/* A macro, for the same reason as st_fail(). */
 #define st_lib_fail(s, code, ...) (st_lib_error_set((s), (code), __VA_ARGS__), st_lib_code(code))
 /* From a fault of the store. */
 int st_lib_fault(strata *s, const struct st_fault *fault);
@@ -87,7 +88,7 @@ void st_lib_notice(strata *s, const char *format, ...) __attribute__((format(pri
 /* Notices about what the log did when it was opened or locked. */
 void st_lib_log_notices(strata *s);
 
-/* --- find_workspace.c ----------------------------------------------------------------------------------- */
+/* --- find_workspace.c ------------------------------------------------------------------------- */
 
 /* Where the state of dir is, or (for_init) would be. ST_NO_WORKSPACE, ST_LIMIT, ST_INVALID. */
 enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE],
@@ -98,34 +99,35 @@ enum st_code st_find_tree(const char *dir, const char *state, char root[ST_PATH_
                           char home[ST_PATH_SIZE]);
 /* The index of Git for a work tree. False: there is no Git. */
 bool st_find_index(const char *root, char out[ST_PATH_SIZE]);
-/* info/exclude of the clone that the work tree is of. False: there is no Git. */
+/* info/exclude of the work tree's clone. False: there is no Git. */
 bool st_find_exclude(const char *root, char out[ST_PATH_SIZE]);
 
 /* The directory that all work trees of the repository around `dir` share. */
 bool st_find_repository(const char *dir, char out[ST_PATH_SIZE]);
-/* The group that shares a state directory: by its own mode, else core.sharedRepository, else the mode of its
- * parent. May start git. */
+/* The group that shares a state directory: by its own mode, else core.sharedRepository, else the
+ * mode of its parent. May start git. */
 struct st_group st_find_group(const char *state);
 
-/* --- replica_versions.c ---------------------------------------------------------------------------------- */
+/* --- replica_versions.c ----------------------------------------------------------------------- */
 
-/* Copies that were silent for so long are taken for gone. A month: a machine in a drawer, a long leave. ms. */
+/* A copy that is silent for so long counts as gone. A month allows for a long leave. */
 #define ST_COPY_SILENT_MS (30ull * 24 * 3600 * 1000)
 
-/* The operation that tells our version, if the copy's next record has to have it; else NULL. */
+/* The operation that announces our version, if the next record needs it; else NULL. */
 const struct st_op *st_version_due(strata *s);
-/* After an intake that had it as log.receive_op. */
+/* Call it after receiving records with that operation as log.receive_op. */
 void st_version_taken(strata *s, const struct st_received *in);
-/* Writes a record, with that operation where it is due: st_log_append() under the append lock, else
- * st_log_write(). */
+/* Writes a record, with that operation if it is due. If `locked`, the caller holds the append
+ * lock. */
 enum st_code st_version_write(strata *s, struct st_record *r, bool locked, bool flush);
 /* Which version a copy runs; lent by the arena. Within a read. */
 enum st_code st_version_of(strata *s, uint64_t replica, const char **version);
-/* How many copies run a version before `since` ("0.2.0"), and their names with commas between them, lent by the
- * arena. Such a copy does not apply operations that are new since then. Within a read. */
+/* How many copies run a version before `since` ("0.2.0"), and their names with commas between them,
+ * lent by the arena. Such a copy does not apply operations that are new since then. Within a
+ * read. */
 int st_old_copies(strata *s, const char *since, const char **names, size_t *count);
 
-/* --- api_values.c -------------------------------------------------------------------------------- */
+/* --- api_values.c ----------------------------------------------------------------------------- */
 
 #define ST_ID_SIZE 80
 void st_id_format(struct st_dot dot, uint32_t op, char out[ST_ID_SIZE]);
@@ -135,7 +137,7 @@ bool st_lib_item(strata *s, const struct st_item *from, strata_item *out);
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-/* Opens the index if need be and begins a read; resets the arena unless keep. */
+/* Opens the index if needed, resets the arena and begins a read. */
 int st_lib_begin(strata *s);
 void st_lib_end(strata *s);
 int st_lib_index_fault(strata *s, enum st_code code);
@@ -144,23 +146,23 @@ struct st_str st_lib_text(const char *text, size_t size);
 /* Checks a name given by the caller. */
 int st_lib_name(strata *s, const char *what, const char *name);
 int st_lib_value(strata *s, const char *what, struct st_str value);
-/* Adds any bytes as a text of at most `max` bytes, and a NUL byte behind it: what is no text is spelled out,
- * of more than that the beginning is kept, and a notice says so. */
+/* Appends any bytes as a text of at most `max` bytes, followed by NUL. Bytes that are not text are
+ * escaped, and a longer text is cut. A notice reports either. */
 int st_lib_fit(strata *s, const char *what, struct st_str text, size_t max, struct st_buf *out);
 
-/* --- writing.c --- ---------------------------------------------------------------------------------- */
+/* --- writing.c -------------------------------------------------------------------------------- */
 
-/* Looks at the state, which cannot change before the write; anything but STRATA_OK: no write. */
+/* Checks the state, which cannot change before the write. Only STRATA_OK allows the write. */
 typedef int st_lib_check(strata *s, void *arg);
-/* Appends a record, if check (NULL: none) agrees; unless STRATA_NO_FLUSH, until it is durable. Where that
- * failed and r->dot is set, it is in the log all the same. */
+/* Appends a record if `check` (may be NULL) agrees. Without STRATA_NO_FLUSH, waits until it is
+ * durable. If the call fails and r->dot is set, the record is still in the log. */
 int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags);
-/* Until the record is durable. */
+/* Waits until the record is durable. */
 int st_lib_wait(strata *s, const struct st_record *r);
 
-/* --- replica_names.c ------------------------------------------------------------------------- */
+/* --- replica_names.c -------------------------------------------------------------------------- */
 
-/* Remembers the name of a replica, if it is one. */
+/* Remembers the name of a replica, if the name is valid. */
 void st_lib_add_name(strata *s, uint64_t replica, const char *name);
 /* The name of a replica if known, else its id; lent. */
 const char *st_lib_replica_name(strata *s, uint64_t replica);

@@ -1,6 +1,7 @@
 /*
- * output_as_text.c - what a command printed, as a text that can be kept. That something has ended must not depend on
- * what it says of it: bytes that are no text are spelled out, and of a long text the beginning is kept.
+ * output_as_text.c - turns what a command printed into a text that can be stored. Recording an end
+ * must not fail because of its output. So bytes that are not text are escaped, and a long text is
+ * cut.
  */
 #include "lib/base/handle.h"
 
@@ -8,7 +9,7 @@
 
 static const char cut_here[] = "\n[cut here: it was longer]";
 
-/* Bytes of the character at p; 0: it is no text. */
+/* The size of the character at p; 0: it is not text. */
 static size_t character(const char *p, size_t n)
 {
     unsigned char c = (unsigned char)*p;
@@ -16,11 +17,11 @@ static size_t character(const char *p, size_t n)
     return size <= n && st_value_check((struct st_str){p, size}) == ST_OK ? size : 0;
 }
 
-/* *spelled: how many bytes were. False: it does not fit. */
+/* *spelled counts the escaped bytes. False: the text was cut. */
 static bool spell(struct st_str text, size_t max, struct st_buf *out, size_t *spelled)
 {
     const size_t start = out->n;
-    size_t whole = start; /* up to here it fits with the word on the cut */
+    size_t whole = start; /* up to here, the text fits together with cut_here */
     for (size_t i = 0; i < text.n;) {
         char hex[8];
         size_t size = character(text.p + i, text.n - i);

@@ -42,6 +42,6 @@ int strata_idle(strata *s)
     if (code != STRATA_OK)
         return code;
     enum st_code got = st_index_catch_up(s->index, 0);
-    /* Somebody else has the lock, to do the same. */
+    /* ST_UNAVAILABLE: another process holds the lock, and does the same work. */
     return got == ST_OK || got == ST_UNAVAILABLE ? STRATA_OK : st_lib_index_fault(s, got);
 }

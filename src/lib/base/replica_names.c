@@ -1,5 +1,5 @@
-/* replica_names.c - the names of the copies that this one has met, for people. The file <state>/names has
- * lines of <16 hex> <name>. It is appended to and may lose a line. */
+/* replica_names.c - the names of the copies that this one has met, for people. The file
+ * <state>/names has lines of <16 hex> <name>. It is appended to and may lose a line. */
 #include "lib/base/handle.h"
 
 #include <inttypes.h>

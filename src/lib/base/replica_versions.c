@@ -1,10 +1,10 @@
 /*
- * replica_versions.c - every copy tells which version of Strata it runs (core/version_rows.h).
+ * replica_versions.c - every copy announces its version of Strata (core/version_rows.h).
  *
- * The operation goes along with the first record that a copy writes in an epoch, and with the first of a new
- * version: so it makes no record of its own, and a copy that writes nothing tells nothing. It stands last in
- * the record, where it is no event. What was told
- * stands in <state>/version: <epoch, 16 hex> <version>. Where that is lost, it is told once more.
+ * The operation is added to a copy's first record in an epoch, and to the first record of a new
+ * version. So it needs no record of its own, and a copy that writes nothing announces nothing. It
+ * comes last in the record, where it is not an event. <state>/version holds the last announcement:
+ * <epoch, 16 hex> <version>. If that file is lost, the copy announces its version again.
  */
 #include "lib/base/handle.h"
 
@@ -30,25 +30,25 @@ const struct st_op *st_version_due(strata *s)
     char path[ST_PATH_SIZE], should[LINE_SIZE], is[LINE_SIZE];
     uint64_t epoch = s->log.identity.epoch;
 #ifndef ST_DEFECT_VERSION_REPEATED
-    if (s->version_told == epoch)
+    if (s->version_announced == epoch)
         return NULL;
 #endif
     size_t n = line_of(epoch, should);
     if (snprintf(path, sizeof path, "%s/version", s->log.dir) >= (int)sizeof path)
         return NULL;
-    bool told = st_file_head(path, is, sizeof is) == (ssize_t)n && memcmp(is, should, n) == 0;
+    bool announced = st_file_head(path, is, sizeof is) == (ssize_t)n && memcmp(is, should, n) == 0;
 #ifdef ST_DEFECT_VERSION_REPEATED
-    told = false;
+    announced = false;
 #endif
-    if (told)
-        s->version_told = epoch;
-    return told ? NULL : &ours;
+    if (announced)
+        s->version_announced = epoch;
+    return announced ? NULL : &ours;
 }
 
-static void told_in(strata *s, uint64_t epoch)
+static void announced_in(strata *s, uint64_t epoch)
 {
     char path[ST_PATH_SIZE], line[LINE_SIZE];
-    s->version_told = epoch;
+    s->version_announced = epoch;
     (void)line_of(epoch, line);
     if (snprintf(path, sizeof path, "%s/version", s->log.dir) < (int)sizeof path)
         (void)st_file_write(path, ST_FILE_OVERWRITE, st_str_of(line));
@@ -57,7 +57,7 @@ static void told_in(strata *s, uint64_t epoch)
 void st_version_taken(strata *s, const struct st_received *in)
 {
     if (s->log.receive_op != NULL && in->records > 0)
-        told_in(s, s->log.identity.epoch);
+        announced_in(s, s->log.identity.epoch);
     s->log.receive_op = NULL;
 }
 
@@ -82,14 +82,14 @@ enum st_code st_version_write(strata *s, struct st_record *r, bool locked, bool 
     memcpy(r->ops, ops, r->op_count * sizeof *ops); /* the names of new tasks were filled in */
     free(ops);
     if (code == ST_OK)
-        told_in(s, r->dot.writer.epoch);
+        announced_in(s, r->dot.writer.epoch);
     if (code != ST_LIMIT)
         return code;
-    *r = alone; /* with it the record was too long */
+    *r = alone; /* the operation made the record too long */
     return write_one(s, r, locked, flush);
 }
 
-/* --- who runs what ---------------------------------------------------------------------------- */
+/* --- the versions of the copies --------------------------------------------------------------- */
 
 enum st_code st_version_of(strata *s, uint64_t replica, const char **version)
 {
@@ -101,7 +101,7 @@ enum st_code st_version_of(strata *s, uint64_t replica, const char **version)
     return code == ST_OK && *version == NULL ? ST_NO_MEMORY : code;
 }
 
-/* Whether the writer is the last of its replica, in whose order they are. */
+/* Whether writer i is the last of its replica. The writers are sorted by replica. */
 static bool is_last(const struct st_state *state, size_t i)
 {
     return i + 1 == state->writer_count ||

@@ -39,7 +39,7 @@ bool strata_work_tree_of(const char *file, char tree[STRATA_PATH_SIZE], char pat
     if (n >= sizeof dir)
         return false;
     memcpy(dir, file, n + 1);
-    /* Of the directories above it, the last one that is there. */
+    /* Find the nearest directory above the file that exists. */
     do {
         n -= n > 0;
         while (n > 0 && dir[n - 1] != '/')

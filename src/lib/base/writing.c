@@ -1,7 +1,7 @@
 /* writing.c - appending a record, with or without a condition, and waiting for the disk. */
 #include "lib/base/handle.h"
 
-/* The append lock is held: nobody can write between the look and the write. */
+/* The append lock is held: no process can write between the check and the write. */
 static int check_locked(strata *s, st_lib_check *check, void *arg)
 {
     enum st_code code = st_index_begin_alone(s->index);
@@ -14,7 +14,7 @@ static int check_locked(strata *s, st_lib_check *check, void *arg)
 
 static int append_checked(strata *s, struct st_record *r, st_lib_check *check, void *arg)
 {
-    /* Most of the catching up before the lock, not under it. */
+    /* Do most of the catching up before taking the lock. */
     int result = st_lib_begin(s);
     if (result != STRATA_OK)
         return result;
@@ -60,7 +60,7 @@ int strata_check(strata *s)
 int strata_flush(strata *s)
 {
     struct st_tail tail;
-    /* Under the lock: the tail and the epoch that it is of belong together. */
+    /* Under the lock, so that the tail and its epoch match. */
     enum st_code code = st_log_lock(&s->log);
     if (code == ST_OK) {
         code = st_log_tail(&s->log, &tail);

@@ -1,19 +1,18 @@
 /*
- * driver_conflicts.c - what a merge of a file could not decide, kept as conflicts: pending, settled, and
- * exchanged as those of facts are.
+ * driver_conflicts.c - stores what the merge of a file could not decide. These conflicts are
+ * listed, settled and exchanged like those of facts.
  *
- * A place of the file is an attribute of the entity file:<path>, named by the caller, with " (merge)"
- * behind it so that it cannot be mistaken for a part of a tracked file. One record has both values,
- * neither superseding the other; the one that the merge put into the file is written last, and so is
- * the one that is shown. What an earlier merge left at the same place and nobody has settled yet
- * stays beside them.
+ * A place in the file is an attribute of the entity file:<path>. The caller names it, and the
+ * suffix " (merge)" keeps it apart from the parts of a tracked file. One record has both values,
+ * and neither supersedes the other. The value that the merge put into the file is written last, so
+ * it is shown. Unsettled values from an earlier merge at the same place stay beside them.
  */
 #include "lib/base/handle.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Values of one record: it fits into its line however it is escaped. Bytes. */
+/* Bytes of values in one record: the record fits its line, however they are escaped. */
 #define RECORD_SIZE_MAX ST_EDIT_SIZE_MAX
 _Static_assert(RECORD_SIZE_MAX > 2 * ST_VALUE_SIZE_MAX, "a record holds a conflict");
 
@@ -27,11 +26,11 @@ struct keeping {
     char entity[ST_NAME_SIZE_MAX + 1];
     struct place *places;
     struct st_op ops[ST_RECORD_OPS_MAX];
-    size_t count, size;      /* of the record to be */
-    struct st_record newest; /* of those written; counter 0: none */
+    size_t count, size;      /* of the record being built */
+    struct st_record newest; /* the last one written; counter 0: none */
 };
 
-/* The name of a place; where it is too long it is cut, and a checksum tells it from others. */
+/* The name of a place. If it is too long, it is cut, and a checksum keeps it unique. */
 static void place_name(const char *place, char out[ST_NAME_SIZE_MAX + 1])
 {
     static const char mark[] = STRATA_MERGE_MARK;
@@ -92,7 +91,7 @@ static int write_record(struct keeping *k)
     return STRATA_OK;
 }
 
-/* An operation that supersedes nothing, or what is there. */
+/* Adds an operation. If `supersedes`, it replaces the current values; else it joins them. */
 static void add_op(struct keeping *k, const struct place *p, const strata_merge_value *v,
                    bool supersedes)
 {

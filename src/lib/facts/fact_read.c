@@ -96,14 +96,14 @@ struct fact_walk {
     void *arg;
     size_t visited;
     int result;
-    const char *skip_to; /* stopped at what is no fact: where it ends */
+    const char *skip_to; /* stopped at an entity that is not a fact: where to go on */
     bool text;           /* stopped at the text of a tracked file, whose name is in `names` */
-    /* For the state as it was: names only, looked at afterwards. */
+    /* For a query about the past: the names, which are read after the scan. */
     struct st_buf names;
 };
 
-/* The names of tasks and messages, and those of tracked files, stand together: all of them are passed over
- * at once. */
+/* The names of tasks and messages sort together, as do those of tracked files. So the scan skips
+ * each group in one step. */
 static bool is_skipped(struct fact_walk *w, const struct st_attribute *a)
 {
     enum st_entity_kind kind = st_entity_kind(a->entity);
@@ -127,7 +127,7 @@ static enum st_code visited(struct fact_walk *w, const strata_attribute *a)
     return w->result != 0 || enough ? ST_SCAN_STOP : ST_OK;
 }
 
-/* The text of a tracked file is put together from other rows, for which this one has to be left. */
+/* The text of a tracked file is assembled from other rows. The scan has to stop to read them. */
 static enum st_code stop_at_text(struct fact_walk *w, const struct st_attribute *a)
 {
     st_buf_reset(&w->names);
@@ -156,7 +156,7 @@ static enum st_code visit_now(void *arg, const struct st_attribute *a)
     return visited(w, &out);
 }
 
-/* w->text ends here when that was the last. */
+/* Clears w->text if the listing ends with this text. */
 static enum st_code visit_text(struct fact_walk *w)
 {
     struct st_attribute a;

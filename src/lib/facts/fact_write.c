@@ -25,8 +25,9 @@ static int convert_op(strata *s, const strata_op *from, struct st_op *to)
         code = st_lib_name(s, "attribute", from->attribute);
     if (code == STRATA_OK && !count &&
         st_entity_kind(st_str_of(from->entity)) == ST_ENTITY_NUMBERED)
-        code = st_lib_fail(s, ST_DENIED, "%s is a task or a message: not to be written as a fact",
-                           from->entity);
+        code =
+            st_lib_fail(s, ST_DENIED, "%s is a task or a message: it cannot be written as a fact",
+                        from->entity);
     *to = (struct st_op){
         .kind = kinds[from->kind],
         .value_kind = from->link ? ST_VALUE_LINK : ST_VALUE_TEXT,
@@ -66,9 +67,9 @@ static bool is_expected(const struct st_attribute *a, const strata_expect *e)
 
 static int unexpected(strata *s, const strata_op *op, const struct st_attribute *a)
 {
-    const char *hint = "nothing was recorded; read it again and decide anew";
+    const char *hint = "nothing was recorded; read the value again, then decide";
     if (a->pending)
-        st_lib_fail(s, ST_CONFLICT, "%s %s has several values that nobody has settled", op->entity,
+        st_lib_fail(s, ST_CONFLICT, "%s %s has several unsettled values", op->entity,
                     op->attribute);
     else if (!a->present)
         st_lib_fail(s, ST_CONFLICT, "%s %s has no value", op->entity, op->attribute);
@@ -120,7 +121,7 @@ static int fill_replaced(strata *s, const struct st_op *op, const struct st_item
     return STRATA_OK;
 }
 
-/* The write itself was replaced before anybody could look: what it replaced, from the history. */
+/* Another write has already replaced this one. So the history says what this one replaced. */
 static int fill_replaced_before(strata *s, const struct st_op *op, struct st_dot dot, uint32_t i,
                                 strata_written *w)
 {
@@ -197,7 +198,7 @@ static int answer(strata *s, const struct st_record *r, strata_written *written)
     return code;
 }
 
-/* Whether add and remove change anything, as far as one can tell before writing. */
+/* Whether add and remove change anything, judged by the state before the write. */
 static int look_before(strata *s, const struct st_record *r, strata_written *written)
 {
     bool any = false;

@@ -10,7 +10,7 @@ void st_mark_set(strata *s, const char *entity, const char *attribute, struct st
 /* The agent was shown this attribute. */
 void st_mark_read(strata *s, const strata_attribute *a, const struct st_attribute *from);
 
-/* Closes their file. */
+/* Closes the file of the marks. */
 void st_marks_release(strata *s);
 
 /* Finds the operation (dot, op) among the newest operations of an attribute; *number its entry. */
@@ -23,7 +23,7 @@ strata_item st_item_of_event(const strata_event *e);
 /* The attribute as it was: the latest value or absence and the members at that time. */
 enum st_code st_history_as_of(strata *s, const char *entity, const char *attribute,
                               uint64_t as_of_ms, strata_attribute *out);
-/* The attribute as it was for the writer of entry `number` just before; without names. */
+/* The attribute as the writer of entry `number` saw it just before that entry; without names. */
 enum st_code st_history_before(strata *s, uint64_t number, strata_attribute *out);
 
 #endif

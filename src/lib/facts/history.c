@@ -1,6 +1,7 @@
 /*
- * history.c - events, history, the state as it was. All from the index's entries (every operation
- * in the order in which this replica applied it, chained by attribute) and the records behind them.
+ * history.c - events, history and past states. They come from the index's entries and their
+ * records. The entries list every operation in the order in which this copy applied it, chained by
+ * attribute.
  */
 #include "core/document.h"
 #include "lib/facts/facts.h"
@@ -150,8 +151,8 @@ static bool replaces_all(const struct st_record *r, uint32_t op, const struct st
            (r->ops[op].kind == ST_OP_SET || r->ops[op].kind == ST_OP_UNSET);
 }
 
-/* The numbers of an attribute's entries from `number` back, newest first: up to a time; back to
- * where `by`, if not NULL, replaced all. */
+/* The numbers of an attribute's entries up to as_of_ms, from `number` backwards. If `by` is not
+ * NULL, the list ends at the entry in which that writer replaced all values. */
 static enum st_code entries_until(strata *s, uint64_t number, uint64_t as_of_ms,
                                   const struct st_writer *by, uint64_t **out, size_t *count)
 {
@@ -177,7 +178,7 @@ static enum st_code entries_until(strata *s, uint64_t number, uint64_t as_of_ms,
     return code;
 }
 
-/* Of values written at the same time elsewhere the later in time counts, as it was shown then. */
+/* If copies wrote values concurrently, the later one counts, because it was shown then. */
 static enum st_code replay(strata *s, const uint64_t *numbers, size_t n, strata_attribute *out)
 {
     strata_item *items = st_arena_take(&s->arena, (n + 1) * sizeof *items);
@@ -215,7 +216,7 @@ static enum st_code replay(strata *s, const uint64_t *numbers, size_t n, strata_
     return ST_OK;
 }
 
-/* The text of a tracked file, after the edits that were here and not younger. */
+/* The text of a tracked file after the last edit up to as_of_ms. */
 static enum st_code text_as_of(strata *s, uint64_t number, uint64_t as_of_ms, strata_attribute *out)
 {
     const struct st_kv *kv = st_index_kv(s->index);
@@ -301,7 +302,7 @@ enum st_code st_history_before(strata *s, uint64_t number, strata_attribute *out
 /* One attribute's chain, being walked from its newest entry back. */
 struct chain {
     uint64_t number;
-    uint64_t edits; /* of the text of a tracked file: how many it had after this entry; else 0 */
+    uint64_t edits; /* a tracked file's number of edits after this entry; else 0 */
 };
 
 struct chains {
@@ -485,7 +486,7 @@ int strata_events_end(strata *s, uint64_t *cursor)
     return STRATA_OK;
 }
 
-/* How often a follower looks: a person does not notice, a core does not mind. Nanoseconds. */
+/* How often a waiting process polls: too fast for a person to notice, and still cheap. */
 #define POLL_NS 20000000ull
 
 int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms)

@@ -1,14 +1,14 @@
 /*
- * read_marks.c - what each agent has read: for the answer "you have overwritten something newer than
- * you had read". Local, unreplicated, and allowed to forget: a lost mark makes a write blind.
+ * read_marks.c - what each agent has read: for the answer "you have overwritten something newer
+ * than you had read". Local, unreplicated, and allowed to forget: a lost mark makes a write blind.
  *
  * The file <state>/reads/<agent> is a table of 1024 sets of 4 places of 40 bytes:
  *   hash of (entity, attribute) (8), replica (8), epoch (8), counter (8), turn (8)
  * in native byte order; hash 0: free. A new mark takes the place of the same hash, else a free
  * one, else the one with the lowest turn.
  *
- * A place is written with one call, without a lock: of two
- * processes of one agent one mark may win, which is as true as the other.
+ * A place is written with one call, without a lock. If two processes of one agent race, either mark
+ * may win. Both are true.
  */
 #include "lib/facts/facts.h"
 

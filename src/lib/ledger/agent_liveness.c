@@ -1,6 +1,6 @@
 /*
- * agent_liveness.c - the list of agents, and which of them count as alive, silent or gone. Statuses,
- * heartbeats, registrations and claims are the signs of life.
+ * agent_liveness.c - the list of agents, and which of them count as alive, silent or gone.
+ * Statuses, heartbeats, registrations and claims are the signs of life.
  */
 #include "lib/ledger/ledger_access.h"
 
@@ -59,8 +59,8 @@ static void add_slot(void *arg, const struct st_slot *slot)
     one->replica = st_lib_replica_name(a->s, slot->replica);
 }
 
-/* A term is begun anew by what the agent does, or by its process. When that was, only the clock tells that it
- * was set on: after a restart of the machine there is another one. */
+/* The start of a term is a sign of life, because the agent's commands or its process restart the
+ * term. Only the clock that set the term can date it, and a reboot changes the clock. */
 static void heard(struct agents *a, strata_agent *one, const struct st_lease *lease)
 {
     const struct st_env *env = a->s->log.env;
@@ -77,7 +77,7 @@ static void heard(struct agents *a, strata_agent *one, const struct st_lease *le
         one->beat_ms = at;
 }
 
-/* Only those that are registered now; lapsed ones are as if they had never been. */
+/* Only current registrations count. Lapsed ones are ignored. */
 static enum st_code add_registered(void *arg, const struct st_lease *lease)
 {
     struct agents *a = arg;

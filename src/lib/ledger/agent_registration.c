@@ -1,6 +1,7 @@
 /*
- * agent_registration.c - the registry of agents: a lease of the agent's name, whose token is its incarnation.
- * It lasts an hour and is extended, like claims, by whatever the agent does (lease_renewal.c).
+ * agent_registration.c - the registry of agents: a lease of the agent's name, whose token is its
+ * incarnation. It lasts an hour and is extended, like claims, by whatever the agent does
+ * (lease_renewal.c).
  */
 #include "lib/ledger/claims.h"
 
@@ -15,7 +16,7 @@ static int read_lease(strata *s, struct st_lease *lease)
         return code;
     enum st_code got =
         st_lease_read(st_ledger_rules(s->ledger), ST_LEASE_AGENT, st_str_of(s->agent), lease);
-    lease->name = lease->holder = st_str_of(s->agent); /* what was read was lent */
+    lease->name = lease->holder = st_str_of(s->agent); /* the names that were read are only lent */
     return st_lib_ledger_end(s, got == ST_NOT_FOUND ? ST_OK : got);
 }
 
@@ -42,12 +43,12 @@ int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation)
         return code;
     if (results[count - 1].verdict != ST_VERDICT_DONE) {
         st_lib_fail(s, ST_CONFLICT, "%s is registered already", s->agent);
-        st_lib_hint(s, "take another name; if the earlier one is gone for good, take its name over "
-                       "(--force)");
+        st_lib_hint(s, "take another name; if the earlier agent is gone for good, take its name "
+                       "over (--force)");
         return ST_CONFLICT;
     }
     s->incarnation = *incarnation = results[count - 1].token;
-    st_claims_touch_from(s, ST_CLAIM_TERM_MS);
+    st_leases_schedule(s, ST_CLAIM_TERM_MS);
     return STRATA_OK;
 }
 

@@ -1,6 +1,6 @@
 /*
- * claims.c - claims on tasks: one entry for each answer, with the lapses that it stands on. See
- * claims.h.
+ * claims.c - taking and ending claims on tasks. Each answer costs one entry, which also holds the
+ * lapses that it depends on. See claims.h.
  */
 #include "lib/ledger/claims_read.h"
 
@@ -15,24 +15,24 @@ static struct st_command *add(struct st_claim_entry *e, enum st_command_kind kin
     return c;
 }
 
-/* Copies that are on disk already, by whoever's flush, are told for nothing; for more than these a
- * flush is made. Until they are told, every process looks at them. */
-#define UNTOLD_MAX 32
+/* If the records that copied claims are already durable, confirming them to the ledger is free. If
+ * more than this many wait, we flush. Until they are confirmed, every process checks them. */
+#define UNCONFIRMED_MAX 32
 
 static bool copies_durable(strata *s)
 {
     struct st_dot d = s->claims_by;
     if (d.counter == 0 || st_log_durable(&s->log, d.writer.epoch, d.counter))
         return true;
-    return s->claims_untold > UNTOLD_MAX &&
+    return s->claims_unconfirmed > UNCONFIRMED_MAX &&
            st_log_wait_durable(&s->log, d.writer.epoch, d.counter) == ST_OK;
 }
 
-/* Whatever has been copied since the last entry is told first. */
+/* An entry first confirms what was copied since the last one. */
 static void entry_begin(strata *s, struct st_claim_entry *e)
 {
     e->count = 0;
-    if (s->claims_untold == 0 || !copies_durable(s))
+    if (s->claims_unconfirmed == 0 || !copies_durable(s))
         return;
     e->commands[e->count++] =
         (struct st_command){.kind = ST_CMD_CLAIM_COPIED, .position = s->claims_copied};
@@ -42,7 +42,7 @@ static int entry_submit(strata *s, struct st_claim_entry *e)
 {
     int code = st_lib_submit(s, e->commands, e->count, e->results);
     if (code == STRATA_OK && e->commands[0].kind == ST_CMD_CLAIM_COPIED)
-        s->claims_untold = 0;
+        s->claims_unconfirmed = 0;
     return code;
 }
 
@@ -64,33 +64,34 @@ static int check_text(strata *s, const char *what, const char *text, size_t size
 
 /* --- refusals --------------------------------------------------------------------------------- */
 
-static const char *who(const char *agent)
+static const char *holder_name(const char *agent)
 {
-    return agent[0] != '\0' ? agent : "somebody";
+    return agent[0] != '\0' ? agent : "an unnamed agent";
 }
 
-/* As people write it. */
+/* The task's name as people write it. */
 static const char *id_of(const char *name)
 {
     return name[0] == '#' ? name + 1 : name;
 }
 
-/* Why it is not to be had: by whom, and for how long. */
+/* Says why the task is not available: which agent has it, and for how long. */
 static void say_taken(const struct st_claim *c, char *out, size_t size)
 {
     const char *id = id_of(c->name);
     if (st_claim_is_over(c->outcome))
-        snprintf(out, size, "%s is %s (%s)", id, st_claim_outcome_name(c->outcome), who(c->holder));
+        snprintf(out, size, "%s is %s (%s)", id, st_claim_outcome_name(c->outcome),
+                 holder_name(c->holder));
     else if (c->held && c->left_ms > 0)
         snprintf(out, size, "%s is claimed by %s, for another %" PRIu64 " s at most", id,
-                 who(c->holder), (c->left_ms + 999) / 1000);
+                 holder_name(c->holder), (c->left_ms + 999) / 1000);
     else if (c->held)
-        snprintf(out, size, "%s is claimed by %s", id, who(c->holder));
+        snprintf(out, size, "%s is claimed by %s", id, holder_name(c->holder));
     else
         snprintf(out, size, "%s is not claimed", id);
 }
 
-/* A command with a token was not carried out: says who has it now. */
+/* If a command with a token was refused, sets an error that names the current holder. */
 static int refused(strata *s, const char *name, uint64_t token, const struct st_ledger_result *r)
 {
     struct st_claim claim;
@@ -110,7 +111,8 @@ static int refused(strata *s, const char *name, uint64_t token, const struct st_
         say_taken(&claim, reason, sizeof reason);
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s", reason);
     if (token > claim.token)
-        st_lib_hint(s, "that token was never given out; without one your own live claim is meant");
+        st_lib_hint(s, "that token was never given out; without a token, the command uses your own "
+                       "live claim");
     else if (token != 0 && claim.token != token)
         st_lib_hint(s, "your token is not the current one: your term had ended, and the task is no "
                        "longer yours. Stop working on it");
@@ -165,7 +167,7 @@ static void ask(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
     }
 }
 
-/* What the entry from `first` on was granted. */
+/* Finds the granted claim among the entry's commands from `first` on. */
 static void find_granted(const struct st_claim_entry *e, size_t first, const struct choice *x,
                          struct st_claim *out)
 {
@@ -179,10 +181,10 @@ static void find_granted(const struct st_claim_entry *e, size_t first, const str
     }
 }
 
-/* None was free: says so of the first that is in the way. */
+/* No task was free: the error names the first one that is in the way. */
 static int none_free(strata *s, const struct choice *x)
 {
-    char reason[400] = "others were faster";
+    char reason[400] = "other agents were faster";
     const struct st_claim *c = &x->in_the_way;
     if (c->name != NULL)
         say_taken(c, reason, sizeof reason);
@@ -201,14 +203,14 @@ static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run, str
 {
     struct st_claim_entry e;
     entry_begin(s, &e);
-    size_t told = e.count;
+    size_t confirmations = e.count;
     int code = choose(s, x, x->wanted, &e);
     if (code != STRATA_OK)
         return code;
     size_t first = e.count;
     ask(s, x, term_ms, run, &e);
-    /* Terms of another clock begin anew here and now, or they would never end. */
-    if (e.count > told)
+    /* Submit even if no task is free: a term of another clock must restart, or it never ends. */
+    if (e.count > confirmations)
         code = entry_submit(s, &e);
     if (code != STRATA_OK)
         return code;
@@ -249,7 +251,7 @@ int st_claims_take(strata *s, const char *const *names, size_t count, size_t wan
     uint64_t spent_ms = (env->boot_ns(env->ctx) - asked_ns) / ST_NS_PER_MS;
     out->left_ms = spent_ms < term ? term - spent_ms : 0;
     if (run == 0)
-        st_claims_touch_from(s, term);
+        st_leases_schedule(s, term);
     return code;
 }
 

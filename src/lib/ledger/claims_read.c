@@ -1,6 +1,6 @@
 /*
- * claims_read.c - claims as they stand: who has what, what was left of them, what is to be copied into
- * the channels. See claims.h.
+ * claims_read.c - reading claims: their holders, what the holders left, and what must be copied
+ * into the channels. See claims.h.
  */
 #include "lib/ledger/claims_read.h"
 
@@ -39,7 +39,7 @@ enum st_code st_claim_look_one(strata *s, const char *name, struct st_claim *out
         return ST_NO_MEMORY;
     struct st_command first;
     if (e != NULL && st_ledger_expire(s->ledger, &lease, &first)) {
-        first.key = st_str_of(name); /* the lease's own was lent */
+        first.key = st_str_of(name); /* the lease's name is only lent */
         ST_ASSERT(e->count < ST_ENTRY_COMMANDS_MAX);
         e->commands[e->count++] = first;
     }
@@ -120,7 +120,7 @@ int st_claims_kept(strata *s, const char *name, struct st_claim_kept *out)
         got = keep(s, out);
     st_ledger_end(s->ledger);
     if (got == ST_NOT_FOUND)
-        return st_lib_fail(s, got, "nobody has left anything for %s", name);
+        return st_lib_fail(s, got, "%s has no checkpoint or outcome", name);
     return got == ST_OK ? STRATA_OK : st_lib_fail(s, got, "the ledger cannot be read");
 }
 
@@ -175,6 +175,6 @@ void st_claims_copied(strata *s, uint64_t position, size_t count, struct st_dot 
 {
     if (position > s->claims_copied)
         s->claims_copied = position;
-    s->claims_untold += count;
+    s->claims_unconfirmed += count;
     s->claims_by = by;
 }

@@ -1,5 +1,6 @@
 /*
- * claims_read.h - what claims.c, which takes and ends claims, needs of claims_read.c, which reads them.
+ * claims_read.h - what claims.c, which takes and ends claims, needs of claims_read.c, which reads
+ * them.
  */
 #ifndef ST_CLAIMS_READ_H
 #define ST_CLAIMS_READ_H
@@ -7,7 +8,7 @@
 #include "lib/ledger/claims.h"
 #include "lib/ledger/ledger_access.h"
 
-/* An entry of the ordered log in the making. */
+/* An entry of the ledger that is being built. */
 struct st_claim_entry {
     struct st_command commands[ST_ENTRY_COMMANDS_MAX];
     struct st_ledger_result results[ST_ENTRY_COMMANDS_MAX];
@@ -15,7 +16,8 @@ struct st_claim_entry {
 };
 
 int st_claim_name_check(strata *s, const char *name, uint64_t term_ms);
-/* Reads one lease between begin and end; adds to the entry (may be NULL) what has to be written down first. */
+/* Reads one lease, within a read. If a lapse or a new term must be recorded first, adds that
+ * command to the entry (may be NULL). */
 enum st_code st_claim_look_one(strata *s, const char *name, struct st_claim *out,
                                struct st_claim_entry *e);
 /* The same, with begin and end. */

@@ -1,6 +1,6 @@
 /*
- * coordinator.c - which copy decides, and moving that; the ordered log travels with a merge as a
- * read-only copy.
+ * coordinator.c - which copy decides, and moving that role. In a merge, the other copies receive
+ * the ledger for reading.
  */
 #include "lib/ledger/ledger_access.h"
 
@@ -57,7 +57,7 @@ int strata_log_verify(strata *s, strata_coordinator *out)
     return code;
 }
 
-/* --- the ordered log -------------------------------------------------------------------------- */
+/* --- listing the ledger ----------------------------------------------------------------------- */
 
 struct commands {
     strata *s;
@@ -143,7 +143,7 @@ int strata_commands(strata *s, uint64_t after, uint64_t limit,
     return v.result < 0 ? v.result : code;
 }
 
-/* --- a forced move ----------------------------------------------------------------------------- */
+/* --- a forced move ---------------------------------------------------------------------------- */
 
 static int check_person(strata *s, const char *person, const char *reason)
 {
@@ -206,7 +206,7 @@ int strata_coordinator_clear(strata *s, const char *person, const char *evidence
 
 /* --- another copy ----------------------------------------------------------------------------- */
 
-/* The strong layer of another copy of this workspace. */
+/* Opens the ledger of another copy of this workspace. */
 static enum st_code other_open(strata *s, const char *state_dir, bool read_only,
                                struct st_ledger **out, struct st_fault *fault)
 {
@@ -229,7 +229,7 @@ static enum st_code other_workspace(strata *s, const char *state_dir, uint64_t *
     return code;
 }
 
-/* The log here is another's past: out of the way, and nothing of it is lost. */
+/* Another ledger supersedes this one. Moves this one to quarantine, so that nothing is lost. */
 static int set_aside(strata *s)
 {
     const struct st_env *env = s->log.env;
@@ -246,8 +246,8 @@ static int set_aside(strata *s)
     if (r < 0)
         return st_lib_fail(s, ST_IO, "cannot move %s aside: %s", from, strerror(-r));
     st_lib_notice(s,
-                  "the ordered log here and there have grown apart; the other is of a later "
-                  "generation and is taken in, the one that was here lies in %s",
+                  "the ledgers here and there have grown apart; the other one has a later "
+                  "generation and replaces this one, which is now in %s",
                   to);
     return found_here(s);
 }
@@ -262,8 +262,8 @@ static int follow_forked(strata *s, struct st_ledger *other, bool joined)
         return st_lib_fault(s, st_ledger_fault(other));
     if (!joined && theirs.generation <= mine.generation) {
         st_lib_notice(s,
-                      "the ordered logs here and there have grown apart (generations %" PRIu64
-                      " and %" PRIu64 "); nothing of it was taken in",
+                      "the ledgers here and there have grown apart (generations %" PRIu64
+                      " and %" PRIu64 "); the other ledger was not received",
                       mine.generation, theirs.generation);
         return STRATA_OK;
     }
@@ -286,8 +286,8 @@ static int follow(strata *s, struct st_ledger *other, bool joined)
     return code == ST_OK ? STRATA_OK : st_lib_ledger_fault(s);
 }
 
-/* Also where the log here was made for a workspace of its own, before this copy joined another: it
- * is one of that workspace from now on, and does not decide there. */
+/* Opens the ledger. If it was made before this copy joined another workspace, it now becomes a
+ * ledger of that workspace, and stops deciding. */
 static int open_joined(strata *s, bool *joined)
 {
     struct st_fault fault = {0};
@@ -325,7 +325,7 @@ static bool nothing_to_take(strata *s, const char *state_dir)
            theirs_empty;
 }
 
-/* Whatever is wrong with it, the rest of the merge holds. */
+/* If this fails, the rest of the merge still holds. */
 void st_lib_ledger_take(strata *s, const char *state_dir, bool joined)
 {
     struct st_fault fault = {0};
@@ -343,7 +343,7 @@ void st_lib_ledger_take(strata *s, const char *state_dir, bool joined)
         code = follow(s, other, joined);
     st_ledger_close(other);
     if (code != STRATA_OK)
-        st_lib_notice(s, "the ordered log was not taken in: %s", strata_last_error(s)->message);
+        st_lib_notice(s, "the ledger was not received: %s", strata_last_error(s)->message);
 }
 
 void st_lib_ledger_hold_to(strata *s, uint64_t generation, uint64_t position, const char *head)
@@ -354,7 +354,7 @@ void st_lib_ledger_hold_to(strata *s, uint64_t generation, uint64_t position, co
         st_ledger_hold_to(s->ledger, generation, position, head, &doubted) == ST_OK && doubted)
         st_lib_notice(s, "once-only operations and claims are not decided here any more: this "
                          "state was put back to an earlier moment. A person who knows what was "
-                         "done since then says `strata coordinator move --force`");
+                         "done since then runs `strata coordinator move --force`");
     s->error = error;
 }
 
@@ -390,7 +390,7 @@ static int hand_over(strata *s, struct st_ledger *to, const char *person, const 
 {
     struct st_ledger_head there;
     uint64_t count;
-    /* Most of it before the seal, as nobody decides behind it. */
+    /* Copy most entries before the seal, because no copy decides from the seal until the accept. */
     enum st_code code = st_ledger_follow(to, s->ledger, &count);
     if (code == ST_OK)
         code = st_ledger_head(to, &there);
@@ -402,14 +402,13 @@ static int hand_over(strata *s, struct st_ledger *to, const char *person, const 
     if (code == ST_OK)
         code = st_ledger_accept(to, person);
     if (code == ST_OK) {
-        /* So that here, too, it is known who decides; if not now, then with the next merge. */
+        /* Lets this copy know which copy decides. If that fails, the next merge does it. */
         (void)st_ledger_follow(s->ledger, to, &count);
         return STRATA_OK;
     }
     st_lib_fault(s, st_ledger_fault(to));
-    st_lib_hint(s,
-                "the log is sealed, nobody decides; in the other copy: `strata merge-state` from "
-                "here, then `strata coordinator move --accept`");
+    st_lib_hint(s, "the ledger is sealed, and no copy decides; in the other copy, run `strata "
+                   "merge-state` from here, then `strata coordinator move --accept`");
     return code;
 }
 
@@ -429,7 +428,9 @@ int strata_coordinator_hand_over(strata *s, const char *dir, const char *person,
         return st_lib_fault(s, &fault);
     if (workspace != s->log.identity.workspace) {
         st_lib_fail(s, ST_CONFLICT, "%s is another workspace; nothing was changed", state_dir);
-        st_lib_hint(s, "`strata merge-state` there makes an empty one a copy of this");
+        st_lib_hint(
+            s,
+            "if that workspace is empty, `strata merge-state` there makes it a copy of this one");
         return ST_CONFLICT;
     }
     if (st_ledger_found(s->log.env, s->log.alloc, state_dir, workspace, name, false, &fault) !=

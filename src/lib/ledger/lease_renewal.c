@@ -1,11 +1,10 @@
 /*
- * lease_renewal.c - the terms of an agent's claims, and of its registration, are extended by whatever it
- * does.
+ * lease_renewal.c - every command of an agent extends its claims and its registration.
  *
  * <state>/strong/claims/<agent> exists while the agent has, or lately had, claims with a term:
  *   <clock, 16 hex> <when the next extension is due on that clock, ns, 16 hex>\n
- * It is advice: lost, the terms are not extended and the claims lapse in time; stale, one look at
- * the ledger is made in vain.
+ * The file is only a hint. If it is lost, the terms are not extended, and the claims lapse. If it
+ * is stale, a process reads the ledger once in vain.
  */
 #include "lib/ledger/claims.h"
 
@@ -16,12 +15,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* So many extensions are due within a term: some may fail. */
+/* A term is extended this many times, so that some attempts may fail. */
 #define PARTS 6
-/* Without claims the file is looked at again after this: another process of the agent may have
- * taken one. Far below the shortest time until its first extension. Nanoseconds. */
+/* A handle without claims reads the file again after this time, because another process of the
+ * agent may have taken one. It is far below the shortest time until a first extension. */
 #define LOOK_NS (60ull * 1000 * 1000 * 1000)
-/* Terms below this are renewed by who took them. Milliseconds. */
+/* If a term is shorter, the process that took the claim renews it. */
 #define TERM_MS_MIN (10ull * 60 * 1000)
 
 #define NOTE_SIZE 34
@@ -51,7 +50,7 @@ static void note_write(strata *s, uint64_t due_ns)
     env->close(env->ctx, fd);
 }
 
-/* False: no claims with a term. Due at once when it is of another clock. */
+/* False: the agent has no claims with a term. A note from another clock is due at once. */
 static bool note_read(strata *s, uint64_t *due_ns)
 {
     const struct st_env *env = s->log.env;
@@ -74,7 +73,7 @@ static void note_remove(strata *s)
         (void)s->log.env->unlink(s->log.env->ctx, path);
 }
 
-void st_claims_touch_from(strata *s, uint64_t term_ms)
+void st_leases_schedule(strata *s, uint64_t term_ms)
 {
     const struct st_env *env = s->log.env;
     uint64_t due_ns;
@@ -84,20 +83,20 @@ void st_claims_touch_from(strata *s, uint64_t term_ms)
     if (note_read(s, &due_ns) && due_ns != 0 && due_ns < at_ns)
         at_ns = due_ns; /* of another claim */
     note_write(s, at_ns);
-    s->touch_ns = at_ns;
+    s->renewal_ns = at_ns;
 }
 
 /* --- extending -------------------------------------------------------------------------------- */
 
-struct touch {
+struct renewals {
     strata *s;
     struct st_command *commands; /* renewals */
     size_t count, cap;
     uint64_t term_ns_min;
 };
 
-/* `key` has to last until they are submitted. */
-static enum st_code add_renewal(struct touch *t, const struct st_lease *lease, const char *key,
+/* Borrows `key` until the renewals are submitted. */
+static enum st_code add_renewal(struct renewals *t, const struct st_lease *lease, const char *key,
                                 uint64_t term_ns)
 {
     if (!st_grow(&t->commands, &t->cap, t->count + 1, sizeof *t->commands))
@@ -115,7 +114,7 @@ static enum st_code add_renewal(struct touch *t, const struct st_lease *lease, c
 
 static enum st_code visit_claim(void *arg, const struct st_lease *lease)
 {
-    struct touch *t = arg;
+    struct renewals *t = arg;
     strata *s = t->s;
     struct st_deadline d = st_ledger_deadline_here(s->ledger, &lease->deadline, lease->earlier);
     if (lease->run != 0 || lease->incarnation != s->incarnation ||
@@ -126,7 +125,7 @@ static enum st_code visit_claim(void *arg, const struct st_lease *lease)
 }
 
 /* The agent's registration is extended with its claims. */
-static enum st_code add_registration(struct touch *t)
+static enum st_code add_registration(struct renewals *t)
 {
     strata *s = t->s;
     struct st_lease lease;
@@ -137,7 +136,7 @@ static enum st_code add_registration(struct touch *t)
     return add_renewal(t, &lease, s->agent, ST_CLAIM_TERM_MS * ST_NS_PER_MS);
 }
 
-static int submit(struct touch *t)
+static int submit(struct renewals *t)
 {
     struct st_ledger_result results[ST_CLAIMS_MAX];
     int code = STRATA_OK;
@@ -151,7 +150,7 @@ static int submit(struct touch *t)
 
 static void extend(strata *s)
 {
-    struct touch t = {.s = s, .term_ns_min = UINT64_MAX};
+    struct renewals t = {.s = s, .term_ns_min = UINT64_MAX};
     if (st_lib_ledger_open(s) != STRATA_OK || st_ledger_begin(s->ledger) != ST_OK)
         return;
     enum st_code code = add_registration(&t);
@@ -161,8 +160,8 @@ static void extend(strata *s)
     if (code == ST_OK && t.count == 0)
         note_remove(s);
     if (code == ST_OK && t.count > 0 && submit(&t) == STRATA_OK) {
-        s->touch_ns = s->log.env->boot_ns(s->log.env->ctx) + t.term_ns_min / PARTS;
-        note_write(s, s->touch_ns);
+        s->renewal_ns = s->log.env->boot_ns(s->log.env->ctx) + t.term_ns_min / PARTS;
+        note_write(s, s->renewal_ns);
     }
     free(t.commands);
 }
@@ -171,13 +170,13 @@ void st_leases_renew(strata *s)
 {
     const struct st_env *env = s->log.env;
     uint64_t now = env->boot_ns(env->ctx), due_ns;
-    if (s->agent[0] == '\0' || s->log.read_only || now < s->touch_ns)
+    if (s->agent[0] == '\0' || s->log.read_only || now < s->renewal_ns)
         return;
-    s->touch_ns = now + LOOK_NS; /* also should it fail */
+    s->renewal_ns = now + LOOK_NS; /* also if the renewal fails */
     if (!note_read(s, &due_ns))
         return;
     if (now < due_ns) {
-        s->touch_ns = due_ns;
+        s->renewal_ns = due_ns;
         return;
     }
     strata_error kept = s->error;

@@ -1,4 +1,4 @@
-/* ledger_access.c - what the parts of layer 3 in the API share. See lib/ledger/ledger_access.h. */
+/* ledger_access.c - opening the ledger, reading it and submitting commands. */
 #include "lib/ledger/ledger_access.h"
 
 int st_lib_ledger_fault(strata *s)
@@ -6,8 +6,8 @@ int st_lib_ledger_fault(strata *s)
     return st_lib_fault(s, st_ledger_fault(s->ledger));
 }
 
-/* It was made for a workspace of its own, before this copy joined another. Where it has no entry it is one
- * of that workspace from now on, which does not decide there. */
+/* Whether the ledger belongs to this workspace. It may date from before this copy joined. If such a
+ * ledger is empty, it joins too, and stops deciding. */
 static bool opened_joined(strata *s)
 {
     struct st_ledger_head head;
@@ -83,10 +83,8 @@ int st_lib_decides(strata *s)
 int st_lib_replaced(strata *s)
 {
     st_lib_fail(s, ST_CONFLICT,
-                "another %s has been registered since; this one is refused what it "
-                "asks for",
-                s->agent);
-    st_lib_hint(s, "stop: somebody else goes on under this name");
+                "another %s has been registered since; requests of this one are refused", s->agent);
+    st_lib_hint(s, "stop: another agent now works under this name");
     return ST_CONFLICT;
 }
 
@@ -97,7 +95,7 @@ uint64_t st_lib_deadline_left(strata *s, const struct st_deadline *newest,
     struct st_deadline d = st_ledger_deadline_here(s->ledger, newest, earlier);
     uint64_t now = env->boot_ns(env->ctx);
     switch (st_ledger_deadline_state(s->ledger, &d)) {
-    case ST_DEADLINE_AHEAD: /* when it was asked; it may have passed since */
+    case ST_DEADLINE_AHEAD: /* it may have passed since the check */
         return d.ns > now ? (d.ns - now) / ST_NS_PER_MS : 0;
     case ST_DEADLINE_OTHER_CLOCK:
         return d.term_ns / ST_NS_PER_MS;

@@ -1,10 +1,10 @@
 /*
- * locks.c - locks for the API. Who asks first writes down what has lapsed: nobody runs all the
- * time.
+ * locks.c - locks for the API. There is no daemon, so the first process that asks for a lapsed lock
+ * records the lapse.
  */
 #include "lib/ledger/ledger_access.h"
 
-/* Between two looks at a lock that somebody else has. Nanoseconds. */
+/* How often a process polls a lock that another one holds. */
 #define LOCK_POLL_NS 10000000ull
 
 static bool lock_of(strata *s, const struct st_lease *from, strata_lock *out)
@@ -20,7 +20,7 @@ static bool lock_of(strata *s, const struct st_lease *from, strata_lock *out)
     return out->name != NULL && out->holder != NULL;
 }
 
-/* *first (may be NULL): what has to be written down of it, if `wanted`. */
+/* Reads a lock. If *wanted is set, the command *first (may be NULL) must be recorded first. */
 static int lock_look(strata *s, const char *name, strata_lock *out, struct st_command *first,
                      bool *wanted)
 {
@@ -34,7 +34,7 @@ static int lock_look(strata *s, const char *name, strata_lock *out, struct st_co
         code = lock_of(s, &lease, out) ? ST_OK : ST_NO_MEMORY;
     if (code == ST_OK && first != NULL) {
         *wanted = st_ledger_expire(s->ledger, &lease, first);
-        first->key = st_str_of(name); /* the lease's own was lent */
+        first->key = st_str_of(name); /* the lease's name is only lent */
     }
     return st_lib_ledger_end(s, code);
 }
@@ -81,8 +81,8 @@ static int lock_ask(strata *s, struct asking *a, const struct st_command *first,
     return lock_of(s, &mine, a->out) ? code : st_lib_no_memory(s);
 }
 
-/* Looks why it is not to be had. If its holder's time is over, that is written down and the lock
- * asked for, as one entry. */
+/* Finds out why the lock is not available. If its term is over, one entry records the lapse and
+ * asks for the lock. */
 static int lock_again(strata *s, struct asking *a)
 {
     struct st_command first;
@@ -94,10 +94,10 @@ static int lock_again(strata *s, struct asking *a)
     return code == STRATA_OK && !a->got ? lock_look(s, a->name, a->out, NULL, NULL) : code;
 }
 
-static int not_had(strata *s, const char *name, const strata_lock *l)
+static int timed_out(strata *s, const char *name, const strata_lock *l)
 {
     st_lib_fail(s, ST_TIMEOUT, "%s is held by %s for another %llu s at most", name,
-                l->holder != NULL && l->holder[0] != '\0' ? l->holder : "somebody",
+                l->holder != NULL && l->holder[0] != '\0' ? l->holder : "an unnamed agent",
                 (unsigned long long)((l->left_ms + 999) / 1000));
     st_lib_hint(s, "go on with other work, or wait for it: --wait 60s");
     return ST_TIMEOUT;
@@ -122,7 +122,7 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
         if (code != STRATA_OK || a.got)
             return code;
         if (env->boot_ns(env->ctx) - start >= wait_ms * ST_NS_PER_MS)
-            return not_had(s, name, out);
+            return timed_out(s, name, out);
         env->sleep_ns(env->ctx, LOCK_POLL_NS);
         st_arena_reset(&s->arena);
     }
@@ -164,16 +164,16 @@ int strata_fence(strata *s, const char *name, uint64_t token)
     strata_lock lock;
     int code = st_lib_ledger_open_for(s, "lock's name", name);
     if (code == STRATA_OK)
-        code = st_lib_decides(s); /* what was current when the log was copied is not advice */
+        code = st_lib_decides(s); /* another copy's view of the ledger may be stale */
     if (code == STRATA_OK)
         code = lock_look(s, name, &lock, NULL, NULL);
     if (code != STRATA_OK || (lock.held && lock.token == token))
         return code;
     if (!lock.held)
-        return st_lib_fail(s, ST_CONFLICT, "%s is held by nobody", name);
+        return st_lib_fail(s, ST_CONFLICT, "%s is not held", name);
     return st_lib_fail(s, ST_CONFLICT, "the current token of %s is %llu (%s)", name,
                        (unsigned long long)lock.token,
-                       lock.holder[0] != '\0' ? lock.holder : "somebody");
+                       lock.holder[0] != '\0' ? lock.holder : "an unnamed agent");
 }
 
 struct locks {

@@ -1,10 +1,9 @@
 /*
- * operations.c - once-only operations for the API: beginning and ending one, and the rounds of commands
- * that an answer takes.
+ * operations.c - beginning and ending once-only operations.
  *
- * An executor that lives on while the operation runs has a run file, named by a random number,
- * which it locks before it asks for anything: an operation whose file is free has lost its
- * executor. One that comes and goes, command by command, has a term instead.
+ * A long-lived executor has a run file, named by a random number. It locks the file before it asks
+ * for anything. So if the file is free, the operation has lost its executor. An executor that
+ * consists of separate commands has a term instead.
  */
 #include "lib/ledger/operations.h"
 
@@ -60,8 +59,7 @@ static struct st_command propose_of(const struct begin *b)
     };
 }
 
-/* Propose, grant and start in one entry: either all of it is on disk before the caller may act, or
- * the caller may not. */
+/* Proposes, grants and starts in one entry. The caller may act only when all of it is on disk. */
 static int try_begin(strata *s, struct begin *b)
 {
     b->now_ms = s->log.env->wall_ms(s->log.env->ctx);
@@ -78,15 +76,15 @@ static int try_begin(strata *s, struct begin *b)
     return code;
 }
 
-/* May an operation in doubt be run again without asking anybody? */
+/* Whether an operation in doubt may run again without a person's decision. */
 static bool may_reissue(const struct st_known_operation *known)
 {
     return known->state == ST_OPERATION_IN_DOUBT && !known->alive &&
            (known->class == ST_CLASS_IDEMPOTENT || known->class == ST_CLASS_KEYED);
 }
 
-/* It was not given out: what a dead executor left is written down, what may be repeated is issued
- * again, and then it is tried once more. */
+/* The operation was not granted. Records the lapse of a dead executor, reissues an operation that
+ * may be repeated, and then tries once more. */
 static int try_again(strata *s, struct begin *b, strata_operation *operation,
                      struct st_known_operation *known)
 {
@@ -128,7 +126,7 @@ static int granted_operation(strata *s, const struct begin *b, strata_operation 
     };
     if (b->term_ms != 0)
         o.deadline = st_ledger_deadline(s->ledger, b->term_ms * ST_NS_PER_MS);
-    return st_operation_for_caller(s, &o, true, out) /* it is the caller's */
+    return st_operation_for_caller(s, &o, true, out) /* the caller is alive */
                ? STRATA_OK
                : st_lib_no_memory(s);
 }
@@ -171,8 +169,8 @@ static int begin_run(strata *s, struct begin *b, strata_op_answer *out)
     return code;
 }
 
-/* Whether the ledger knows the key, or has pruned it, and would hear this agent. It waits for no flush,
- * so that a new key loses no time. */
+/* Whether the ledger knows the key, or has pruned it, and would hear this agent. It waits for no
+ * flush, so that a new key loses no time. */
 static int peek_key(strata *s, struct st_command propose, bool *known, bool *pruned)
 {
     struct st_head head;
@@ -204,7 +202,7 @@ static bool needs_entry(const struct st_known_operation *known)
     case ST_OPERATION_PROPOSED:
         return !known->needs_approval || known->approved;
     case ST_OPERATION_GRANTED:
-    case ST_OPERATION_EXECUTING: /* a term of another boot begins anew with an entry */
+    case ST_OPERATION_EXECUTING: /* an entry restarts a term of another boot */
         return !known->alive || known->run == 0;
     default:
         return may_reissue(known);
@@ -271,7 +269,8 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
 
 /* --- ending ----------------------------------------------------------------------------------- */
 
-/* The file of an executor that is gone. That of the operation begun last is known. */
+/* Removes the run file of an executor that has ended. The handle knows the run that it began
+ * last. */
 static void end_run(strata *s, const char *key, int executor)
 {
     strata_operation o;
@@ -283,23 +282,22 @@ static void end_run(strata *s, const char *key, int executor)
     s->op_run = 0;
 }
 
-/* In words: a caller that is refused must know whether to make the call. */
+/* Explains a refusal: the caller must know whether to make the call. */
 static int not_accepted(strata *s, const struct st_command *c, const struct st_ledger_result *r)
 {
     bool stale = r->verdict == ST_VERDICT_STALE;
     st_lib_fail(s, ST_CONFLICT, "%s: not accepted%s; it is %s", c->key.p,
-                stale ? ": its current token is another one" : "",
+                stale ? ": the token is not the current one" : "",
                 st_operation_state_name(r->state));
     if (c->kind == ST_CMD_START && r->state == ST_OPERATION_EXECUTING && !stale)
         st_lib_hint(s, "it was started before: do not make the call a second time");
     else if (c->kind == ST_CMD_START)
-        st_lib_hint(s, "do not make the call; ask anew with the same key (strata op begin)");
+        st_lib_hint(s, "do not make the call; ask again with the same key (strata op begin)");
     else if (r->state == ST_OPERATION_GRANTED && !stale)
-        st_lib_hint(s, "nobody has said that the call was made: strata op start comes before it");
+        st_lib_hint(s, "the call was never started: strata op start comes first");
     else
-        st_lib_hint(s,
-                    "it was given to somebody else since, or has ended, or a person has decided: "
-                    "strata op show tells");
+        st_lib_hint(s, "another executor has it now, or it has ended, or a person has decided: see "
+                       "strata op show");
     return ST_CONFLICT;
 }
 
@@ -356,7 +354,7 @@ int strata_op_abandon(strata *s, const char *key, uint64_t token, int executor)
 int strata_op_start(strata *s, const char *key, uint64_t token)
 {
     struct st_command c = {.kind = ST_CMD_START, .key = st_str_of(key), .token = token};
-    if (token == 0) /* would mean: of the grant before it */
+    if (token == 0) /* the ledger reads 0 as the token of the preceding grant */
         return st_lib_fail(s, ST_USAGE, "start needs the token that begin gave out");
     return end_with(s, &c, -1);
 }

@@ -1,15 +1,10 @@
-/*
- * operations.h - once-only operations: what the files operations*.c share.
- *   operations.c         beginning, ending
- *   operations_read.c    how they stand, who is alive
- *   operations_decide.c  what persons say, pruning
- */
+/* operations.h - shared by the files that implement once-only operations. */
 #ifndef ST_OPERATIONS_H
 #define ST_OPERATIONS_H
 
 #include "lib/ledger/ledger_access.h"
 
-/* What is needed of an operation after the store has moved on. */
+/* The fields of an operation that are needed after the read has ended. */
 struct st_known_operation {
     enum st_operation_state state;
     uint64_t token, run;
@@ -20,18 +15,19 @@ struct st_known_operation {
     bool needs_approval, approved;
 };
 
-/* As it stands, for the caller, in the handle's arena, and what is needed further on; ST_OPERATION_NONE:
- * there is none. */
+/* Reads an operation into *out, lent by the arena, and into *known. If there is none, the state is
+ * ST_OPERATION_NONE. */
 int st_operation_look(strata *s, const char *key, strata_operation *out,
                       struct st_known_operation *known);
-/* Copies what the store lends into the handle's arena; `alive`: somebody is at it. False: no memory. */
+/* Copies an operation into the arena. `alive`: its executor lives. False: out of memory. */
 bool st_operation_for_caller(strata *s, const struct st_operation *from, bool alive,
                              strata_operation *out);
-/* Known before and pruned, or never heard of; a copy that does not decide cannot know that. */
+/* Sets the error for a missing key: pruned, or unknown. Only the copy that decides can know that a
+ * key is unknown. */
 int st_operation_unknown(strata *s, const char *key);
-/* It was given out, and nobody is at it any more. */
+/* Whether the operation was granted, and its executor is gone. */
 bool st_operation_orphaned(const struct st_known_operation *known);
-/* Writes down what a dead executor left: it was granted and never started, or it is in doubt. */
+/* Records the lapse of a dead executor. If it had started, the operation is now in doubt. */
 int st_operation_bury(strata *s, const char *key, const struct st_known_operation *known);
 
 #endif

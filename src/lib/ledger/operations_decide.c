@@ -1,6 +1,6 @@
 /*
- * operations_decide.c - what is decided about once-only operations: by persons, by the check of a
- * queryable one; and which results are forgotten.
+ * operations_decide.c - decisions about once-only operations, by a person or by the check of a
+ * queryable operation; and pruning results.
  */
 #include "lib/ledger/operations.h"
 
@@ -16,12 +16,12 @@ static int person_refused(strata *s, const struct st_command *c, const char *wha
                            what);
     st_lib_fail(s, ST_CONFLICT, "%s cannot be %s: it is %s", c->key.p, what,
                 st_operation_state_name(r->state));
-    st_lib_hint(s, c->kind == ST_CMD_SETTLE ? "only what is in doubt is settled; what has ended is "
-                                              "run once more by strata op again"
+    st_lib_hint(s, c->kind == ST_CMD_SETTLE ? "only an operation in doubt can be settled; to "
+                                              "repeat one that has ended, use strata op again"
                    : c->kind == ST_CMD_AGAIN
-                       ? "only what has ended is run once more; what is in "
-                         "doubt is settled first (strata op settle)"
-                       : "only what waits for approval is approved or rejected");
+                       ? "only an operation that has ended can run again; if it is in doubt, "
+                         "settle it first (strata op settle)"
+                       : "only an operation that waits for approval can be approved or rejected");
     return ST_CONFLICT;
 }
 
@@ -44,7 +44,7 @@ static int by_person(strata *s, struct st_command *c, const char *what)
     return person_refused(s, c, what, &result);
 }
 
-/* Looks at what is to be settled; writes down what a dead executor left. */
+/* Reads the operation to settle. If its executor is dead, records the lapse. */
 static int settle_prepare(strata *s, const char *key, size_t result_size,
                           struct st_known_operation *known)
 {
@@ -68,8 +68,8 @@ static int settle_prepare(strata *s, const char *key, size_t result_size,
         return st_operation_unknown(s, key);
     if (o.alive && known->state != ST_OPERATION_GRANTED) {
         st_lib_fail(s, ST_UNAVAILABLE, "%s: %s, so its outcome is not final", key,
-                    known->run != 0 ? "something of it still runs"
-                                    : "whoever began it may still report, as its term is not over");
+                    known->run != 0 ? "one of its processes still runs"
+                                    : "its executor may still report, as its term is not over");
         st_lib_hint(s, known->run != 0 ? "end that process first, then settle"
                                        : "settle when the term is over");
         return ST_UNAVAILABLE;
@@ -87,8 +87,8 @@ int strata_op_checked(strata *s, const char *key, const char *evidence, const vo
         code = settle_prepare(s, key, result_size, &known);
     if (code != STRATA_OK)
         return code;
-    /* Only that it happened: that nothing did needs that nothing can come any more, and a
-     * descendant that closed its descriptors does not show. */
+    /* A check can prove only that the effect happened. To prove the opposite, no process may be
+     * left, and we cannot see a descendant that has closed its descriptors. */
     struct st_command c = {
         .kind = ST_CMD_SETTLE,
         .key = st_str_of(key),
@@ -152,7 +152,7 @@ int strata_op_again(strata *s, const char *key, const char *person, const char *
 
 /* --- pruning ---------------------------------------------------------------------------------- */
 
-/* Of one entry. */
+/* The most keys that one entry prunes. */
 #define PRUNE_MAX (ST_ENTRY_COMMANDS_MAX - 1)
 
 struct prunable {
@@ -177,7 +177,7 @@ static enum st_code visit_prunable(void *arg, const struct st_operation *o)
     return p->count == PRUNE_MAX ? ST_SCAN_STOP : ST_OK;
 }
 
-/* The next ones behind a key. Looking holds nobody up, however many there are. */
+/* Collects the next keys after `after`. The read blocks no process, however long it takes. */
 static int look_prunable(strata *s, const char *after, struct prunable *p)
 {
     int code = st_lib_ledger_begin(s);

@@ -1,6 +1,4 @@
-/*
- * operations_read.c - once-only operations as they stand, and the judgement of who is alive.
- */
+/* operations_read.c - reading once-only operations, and judging whether their executors live. */
 #include "lib/ledger/operations.h"
 
 const char *strata_op_state_name(int state)
@@ -43,7 +41,7 @@ bool st_operation_for_caller(strata *s, const struct st_operation *from, bool al
         return false;
     if (from->result.n > 0)
         memcpy(result, from->result.p, from->result.n);
-    /* Nobody has written it down yet, but that is what it is. */
+    /* The operation is in doubt, although no process has recorded that yet. */
     if (from->state == ST_OPERATION_EXECUTING && !out->alive)
         out->state = STRATA_OP_IN_DOUBT;
     return true;
@@ -79,8 +77,8 @@ static int look_once(strata *s, const char *key, strata_operation *out,
     return result;
 }
 
-/* An executor may report and end between our read of the ledger and our look at it. So it has died only if a
- * later read still lacks its report. */
+/* An executor may report and end between our read of the ledger and our look at it. So it has died
+ * only if a later read still lacks its report. */
 int st_operation_look(strata *s, const char *key, strata_operation *out,
                       struct st_known_operation *known)
 {
@@ -190,7 +188,7 @@ int strata_op_each(strata *s, int state, const char *after, size_t limit,
     struct st_rules *ledger = st_ledger_rules(s->ledger);
     enum st_code got = st_operation_each(ledger, (enum st_operation_state)state, st_str_of(after),
                                          visit_operation, &l);
-    /* What executes with nobody alive is in doubt, only not written down yet. */
+    /* An operation whose executor is dead is also in doubt, although that is not yet recorded. */
     if (got == ST_OK && state == STRATA_OP_IN_DOUBT && l.result == 0 &&
         (limit == 0 || l.count < limit))
         got = st_operation_each(ledger, ST_OPERATION_EXECUTING, st_str_of(after), visit_operation,
@@ -200,14 +198,14 @@ int strata_op_each(strata *s, int state, const char *after, size_t limit,
     return code == STRATA_OK && l.result < 0 ? l.result : code;
 }
 
-/* --- executors that are gone ------------------------------------------------------------------- */
+/* --- executors that are gone ------------------------------------------------------------------ */
 
 int st_operation_bury(strata *s, const char *key, const struct st_known_operation *known)
 {
     struct st_command c = {.kind = ST_CMD_LAPSE, .key = st_str_of(key), .token = known->token};
     struct st_ledger_result result;
     if (known->run == 0)
-        c.deadline = known->deadline; /* stale should it be renewed before this is ordered */
+        c.deadline = known->deadline; /* a renewal that comes first makes the lapse stale */
     int code = st_lib_submit(s, &c, 1, &result);
     if (code == STRATA_OK)
         st_ledger_run_clear(s->ledger, known->run);

@@ -1,7 +1,7 @@
 /*
- * reservations.c - reservations of paths. The ledger knows patterns only; a work tree is the first
- * component of one, `@` and 16 hex digits: so patterns of different work trees never overlap there,
- * and what is the same path in both is compared here.
+ * reservations.c - reservations of paths. The ledger knows only patterns. The first component of a
+ * pattern names the work tree: `@` and 16 hex digits. So patterns of different work trees never
+ * overlap in the ledger; this file compares paths across work trees.
  */
 #include "lib/ledger/ledger_access.h"
 
@@ -110,7 +110,7 @@ struct preparation {
     strata *s;
     struct st_str pattern;
     bool shared;
-    uint64_t own; /* token of the agent's own reservation of just this; 0: none */
+    uint64_t own; /* token of the agent's identical reservation; 0: none */
     struct st_command commands[ST_ENTRY_COMMANDS_MAX];
     size_t count;
 };
@@ -133,7 +133,7 @@ static enum st_code prepare_one(void *arg, const struct st_lease *lease)
 
 struct in_the_way {
     uint64_t token;
-    char who[400];
+    char message[400];
 };
 
 static int visit_in_the_way(void *arg, const strata_reservation *r)
@@ -141,19 +141,19 @@ static int visit_in_the_way(void *arg, const strata_reservation *r)
     struct in_the_way *w = arg;
     if (r->token != w->token)
         return 0;
-    snprintf(w->who, sizeof w->who, "%.200s is reserved by %s%s%.100s", r->pattern,
-             r->holder[0] != '\0' ? r->holder : "somebody", r->reason[0] != '\0' ? ": " : "",
-             r->reason);
+    snprintf(w->message, sizeof w->message, "%.200s is reserved by %s%s%.100s", r->pattern,
+             r->holder[0] != '\0' ? r->holder : "an unnamed agent",
+             r->reason[0] != '\0' ? ": " : "", r->reason);
     return 1;
 }
 
 static int reserved_by(strata *s, const char *tree, uint64_t token)
 {
-    struct in_the_way w = {.token = token, .who = "somebody else has reserved some of it"};
+    struct in_the_way w = {.token = token, .message = "another agent has reserved a part of it"};
     int code = strata_reserve_each(s, tree, NULL, NULL, visit_in_the_way, &w);
     if (code != STRATA_OK)
         return code;
-    st_lib_fail(s, ST_TIMEOUT, "%s", w.who);
+    st_lib_fail(s, ST_TIMEOUT, "%s", w.message);
     st_lib_hint(s, "work on something else, or ask its holder; nothing was reserved");
     return ST_TIMEOUT;
 }

@@ -1,4 +1,5 @@
-/* messages.c - messages between agents: entities as tasks are, with a text instead of a title. */
+/* messages.c - messages between agents. Like a task, a message is a numbered entity. It has a text
+ * instead of a title. */
 #include "lib/tasks/tasks.h"
 
 #include <stdio.h>
@@ -25,11 +26,11 @@ static int visit_author(void *arg, const strata_event *e)
     return l->found;
 }
 
-/* Who has written nothing for so many changes, and shows in no other way, may be gone for good. */
+/* If an agent wrote none of this many events, and left no other sign, it may be gone for good. */
 #define LOOK_BACK 10000
 
-/* Somebody was heard of who has shown a sign of life, has read something here, has taken a task, or has
- * lately written something, here or on another copy. */
+/* An agent is known if it has shown a sign of life, read something here, taken a task, or lately
+ * written something on any copy. */
 static int agent_known(strata *s, const char *agent, bool *known)
 {
     static const char *const notes[] = {"reads", "strong/claims"};
@@ -87,7 +88,7 @@ static int check_message(strata *s, const char *to, struct st_str text, struct s
         code = agent_known(s, to, &known);
     if (code != STRATA_OK || known)
         return code;
-    st_lib_fail(s, ST_NOT_FOUND, "nobody called %s was ever heard of", to);
+    st_lib_fail(s, ST_NOT_FOUND, "unknown agent: %s", to);
     st_lib_hint(s, "nothing was sent; an agent is known once it has done or read something here");
     return ST_NOT_FOUND;
 }

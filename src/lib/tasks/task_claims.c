@@ -1,9 +1,9 @@
 /*
- * task_claims.c - taking a certain task, reporting on it, ending it. (The best one: task_next.c.)
+ * task_claims.c - claiming a given task, reporting on it, ending it.
  *
- * A claim, a checkpoint, an end is first accepted by the ledger (claims.h), then told in the
- * channel (task_outcomes.c). A task for `agent@copy` is that agent's on that copy without a claim.
- * Where another copy decides, an end is kept in the channel as `reported`.
+ * The ledger first accepts a claim, a checkpoint or an end (claims.h). Then task_outcomes.c copies
+ * the result into the channel. A task for `agent@copy` belongs to that agent on that copy, without
+ * a claim. If another copy decides, the channel keeps an end as `reported`.
  */
 #include "lib/tasks/tasks.h"
 
@@ -84,14 +84,15 @@ const struct st_held_one *st_task_holder(const strata *s, struct st_str entity)
     return bsearch(&key, s->held.list, s->held.count, sizeof key, compare_held);
 }
 
-/* Here nobody can claim it, so it is no use to advise that. */
+/* No agent can claim the task on this copy, so the hint must not advise that. */
 static int unclaimed_elsewhere(strata *s, const char *entity)
 {
     st_lib_fail(s, ST_UNAVAILABLE,
                 "not accepted: you have not claimed %s, and another copy decides", entity + 1);
-    st_lib_hint(s, "nothing was recorded; claim it and go on there (`strata coordinator show` says "
-                   "`this copy decides` on it), or keep here with `strata done` or `strata fail` "
-                   "how it ended");
+    st_lib_hint(
+        s,
+        "nothing was recorded; claim it on the copy that decides (`strata coordinator show` says "
+        "`this copy decides` there), or report its end here with `strata done` or `strata fail`");
     return ST_UNAVAILABLE;
 }
 
@@ -121,10 +122,10 @@ static int own_token(strata *s, const char *entity, uint64_t *token)
     return ST_CONFLICT;
 }
 
-/* --- telling ---------------------------------------------------------------------------------- */
+/* --- writing to the channel ------------------------------------------------------------------- */
 
-/* Layer 2 alone: what is assigned. */
-static int tell(strata *s, const char *entity, const char *attribute, struct st_str value)
+/* Sets an attribute without the ledger, for an assigned task. */
+static int set_in_channel(strata *s, const char *entity, const char *attribute, struct st_str value)
 {
     struct st_op op = {.kind = ST_OP_SET,
                        .entity = st_str_of(entity),
@@ -135,10 +136,10 @@ static int tell(strata *s, const char *entity, const char *attribute, struct st_
     return st_lib_append(s, &r, NULL, NULL, 0);
 }
 
-/* What the ledger keeps in front of the reason of a task that is given back. */
+/* Room for the time that precedes the reason of a retry. */
 #define RETRY_HEAD 24
 
-/* The end with a text that can be kept. Release `text`, also after a failure. */
+/* Copies the end, and makes its text fit for storing. Release `text`, also after a failure. */
 static int end_fit(strata *s, const strata_task_end *asked, strata_task_end *end,
                    struct st_buf *text)
 {
@@ -181,7 +182,7 @@ int st_task_give_back(strata *s, const char *entity, strata_task_taken *taken, i
     return STRATA_OUTCOME_UNKNOWN;
 }
 
-/* Why a task cannot be had, whoever wants it; STRATA_OK: it can. */
+/* Fails if the task is available to no agent. */
 static int check_open(strata *s, const strata_task *t)
 {
     if (t->finished)
@@ -219,7 +220,7 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
 #ifdef ST_DEFECT_CLAIM_UNCHECKED
     return STRATA_OK;
 #endif
-    /* It may have changed between the look and the claim. */
+    /* The task may have changed between the read and the claim. */
     code = read_settled(s, id, entity, &t);
     if (code == STRATA_OK)
         code = check_open(s, &t);
@@ -253,8 +254,8 @@ int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_m
     return code == STRATA_OK ? st_claims_renew(s, entity, token, term_ms) : code;
 }
 
-/* The ledger has accepted it, so it is recorded, whether it can be told in the channel now or not: the next
- * command that reads tasks makes up for that. */
+/* The ledger has accepted the command, so it is recorded. If copying it into the channel fails now,
+ * the next command that reads tasks does it. */
 static int accepted_now(strata *s)
 {
 #ifdef ST_DEFECT_UNTOLD_IS_FAILURE
@@ -278,7 +279,7 @@ int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char
     if (t.finished)
         return finished_already(s, &t);
     if (st_task_assigned(t.agent))
-        return tell(s, entity, "checkpoint", v);
+        return set_in_channel(s, entity, "checkpoint", v);
     code = own_token(s, entity, &token);
     if (code == STRATA_OK)
         code = st_claims_checkpoint(s, entity, token, v.p, v.n, term_ms);
@@ -287,7 +288,7 @@ int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char
 
 /* --- ending ----------------------------------------------------------------------------------- */
 
-static int end_told(strata *s, const strata_task_end *end, const char *state)
+static int end_in_channel(strata *s, const strata_task_end *end, const char *state)
 {
     bool done = strcmp(state, "done") == 0;
     strata_task_change c = {.size = sizeof c,
@@ -300,7 +301,7 @@ static int end_told(strata *s, const strata_task_end *end, const char *state)
     return strata_task_update(s, end->id, &c, 0);
 }
 
-/* Without a token: the live claim of this agent; of nobody's, none. */
+/* If *token is 0, uses this agent's live claim. If the task is unclaimed, *token stays 0. */
 static int token_to_end(strata *s, const char *entity, uint64_t *token)
 {
     struct st_claim c;
@@ -319,7 +320,7 @@ static int finish_claimed(strata *s, const char *entity, const strata_task_end *
         code = token_to_end(s, entity, &e.end.token);
 #ifdef ST_DEFECT_END_WITHOUT_TOKEN
     if (code == STRATA_OK)
-        code = end_told(s, asked, asked->state);
+        code = end_in_channel(s, asked, asked->state);
 #else
     if (code == STRATA_OK)
         code = st_claims_finish(s, &e.end);
@@ -334,7 +335,7 @@ static int finish_claimed(strata *s, const char *entity, const strata_task_end *
     return code;
 }
 
-/* Of a task that needs no claim: without the ledger. */
+/* Ends an assigned task. It needs no claim, and so no ledger. */
 static int finish_assigned(strata *s, const char *entity, const strata_task_end *asked,
                            uint64_t retried)
 {
@@ -342,8 +343,9 @@ static int finish_assigned(strata *s, const char *entity, const strata_task_end 
     int code = st_task_ending_init(s, &e, entity, asked, retried);
     if (code == STRATA_OK)
         code = e.end.outcome == ST_OUTCOME_RETRY
-                   ? st_task_tell_retry(s, entity, retried, st_buf_str(&e.text))
-                   : end_told(s, asked, e.end.outcome == ST_OUTCOME_COMMITTED ? "done" : "failed");
+                   ? st_task_write_retry(s, entity, retried, st_buf_str(&e.text))
+                   : end_in_channel(s, asked,
+                                    e.end.outcome == ST_OUTCOME_COMMITTED ? "done" : "failed");
     st_task_ending_release(&e);
     return code;
 }
@@ -362,9 +364,9 @@ static int finish(strata *s, const strata_task_end *end, bool *accepted)
         return finish_assigned(s, entity, end, retried);
     if (!t.finished)
         return finish_claimed(s, entity, end, retried, accepted);
-    /* The same again, by who did it: as accepted. */
+    /* Repeating the same end counts as accepted. */
     bool same = end->token == 0 && strcmp(t.state, end->state) == 0;
-    return same ? end_told(s, end, end->state) : finished_already(s, &t);
+    return same ? end_in_channel(s, end, end->state) : finished_already(s, &t);
 }
 
 int strata_task_finish(strata *s, const strata_task_end *asked, bool *accepted)
@@ -392,7 +394,7 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
     code = st_claims_reopen(s, entity, reason);
     bool accepted = code == STRATA_OK;
     if (code == STRATA_UNAVAILABLE)
-        code = STRATA_OK; /* in the channel only; who decides sees it open there */
+        code = STRATA_OK; /* reopen it in the channel, which the deciding copy receives */
     if (code == STRATA_OK)
         code = st_task_settle(s);
     strata_task_change c = {.size = sizeof c,

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-/* Tasks that one search looks at: a second or so; more would hold up every writer. */
+/* The most tasks that one search visits, in about a second. More would hold up every writer. */
 #define SEEN_MAX 200000
 
 /* A search from one task, breadth first, so that the first path found is the shortest. */
@@ -91,10 +91,10 @@ static void add_number(struct st_buf *out, struct st_str name)
     st_buf_add(out, name.p + 1, name.n - 1);
 }
 
-/* Of a long way the beginning and the end are told, and how many are between them: where it closes is what
- * has to be opened. */
-#define FIRST_TOLD 10
-#define LAST_TOLD  5
+/* A long path is shown as its beginning, its end, and the number of tasks between them. The user
+ * needs to see where the cycle closes. */
+#define FIRST_SHOWN 10
+#define LAST_SHOWN  5
 
 /* The names from the first task to the node, then the last one. */
 static const char *path_text(struct search *x, size_t node, struct st_str last)
@@ -109,11 +109,11 @@ static const char *path_text(struct search *x, size_t node, struct st_str last)
     for (size_t i = node, k = length; way != NULL && k > 0; i = x->nodes[i].before)
         way[--k] = i;
     for (size_t k = 0; way != NULL && k < length; k++) {
-        if (k == FIRST_TOLD && length > FIRST_TOLD + LAST_TOLD + 1) {
+        if (k == FIRST_SHOWN && length > FIRST_SHOWN + LAST_SHOWN + 1) {
             st_buf_add_text(&text, "... ");
-            st_buf_add_u64(&text, length - FIRST_TOLD - LAST_TOLD);
+            st_buf_add_u64(&text, length - FIRST_SHOWN - LAST_SHOWN);
             st_buf_add_text(&text, " more ... -> ");
-            k = length - LAST_TOLD;
+            k = length - LAST_SHOWN;
         }
         add_number(&text, name_of(x, way[k]));
         st_buf_add_text(&text, " -> ");

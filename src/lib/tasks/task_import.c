@@ -1,9 +1,9 @@
 /*
- * task_import.c - tasks of other trackers.
+ * task_import.c - importing the tasks of other trackers.
  *
- * The first record takes the numbers of all new tasks, so that every link can be written at once,
- * whatever comes first. A task and its links are in one record: one that waits for a task which is
- * still to come waits for something unknown, and is not ready meanwhile.
+ * The first record takes the numbers of all new tasks, so that links can be written in any order. A
+ * task and its links are in one record. If a task depends on one that is not yet written, it waits
+ * for an unknown task, and is not ready meanwhile.
  */
 #include "lib/tasks/tasks.h"
 
@@ -12,7 +12,7 @@
 
 /* Bytes of values in one record; escaped they are at most twice as many. */
 #define RECORD_BYTES (200u * 1024)
-/* Operations that one task may add to a record that is begun; more begin the next. */
+/* If a task would bring a record above this many operations, a new record begins. */
 #define RECORD_OPS (ST_RECORD_OPS_MAX - 64)
 
 struct item_place {
@@ -80,8 +80,8 @@ static int check_item(strata *s, const strata_task_item *t)
     return code;
 }
 
-/* Follows dependencies backwards from a task that has some left: they end in a cycle. */
-static int tell_cycle(const struct task_import *m, const size_t *left)
+/* Reports a cycle. The dependencies of any task that is left lead into one. */
+static int report_cycle(const struct task_import *m, const size_t *left)
 {
     char text[400] = "";
     size_t at = 0, used = 0;
@@ -110,7 +110,7 @@ static int tell_cycle(const struct task_import *m, const size_t *left)
     return ST_CONFLICT;
 }
 
-/* Takes away, again and again, what waits for nothing. */
+/* Repeatedly removes the tasks that wait for nothing. If tasks are left, there is a cycle. */
 static int check_cycles(const struct task_import *m)
 {
     size_t *left = calloc(m->count + 1, sizeof *left), gone = 0;
@@ -138,7 +138,7 @@ static int check_cycles(const struct task_import *m)
         }
     }
     if (gone < m->count)
-        code = tell_cycle(m, left);
+        code = report_cycle(m, left);
     free(left);
     return code;
 }
@@ -160,7 +160,7 @@ static int place_all(struct task_import *m)
     for (size_t i = 0; i < m->count; i++) {
         struct item_place *p = &m->places[slot_of(m, m->items[i].key)];
         if (p->key != NULL)
-            return st_lib_fail(m->s, ST_INVALID, "%s is there twice", p->key);
+            return st_lib_fail(m->s, ST_INVALID, "%s occurs twice", p->key);
         *p = (struct item_place){m->items[i].key, i};
     }
     return STRATA_OK;
@@ -202,7 +202,7 @@ static void add_text(struct task_import *m, size_t item, const char *attribute, 
     m->bytes += size + 100;
 }
 
-/* A link that names a task by its entity. */
+/* Whether `key` is the entity of an existing task. */
 static bool is_there(struct task_import *m, const char *key, char found[ST_NUMBERED_SIZE + 1])
 {
     struct st_task t;
@@ -265,7 +265,7 @@ static bool differs(const char *a, size_t a_size, const char *b, size_t b_size)
     return a_size != b_size || (a_size > 0 && memcmp(a, b, a_size) != 0);
 }
 
-/* Only what is not so already. */
+/* Adds only the fields that differ. */
 static int add_changes(struct task_import *m, size_t i)
 {
     const strata_task_item *t = &m->items[i];
@@ -336,7 +336,7 @@ static int write_item(struct task_import *m, size_t i)
         return code == STRATA_OK ? add_missing_links(m, i) : code;
     }
     m->out->added++;
-    /* The links first: with more of them than a record holds the task must not be ready between. */
+    /* Links come first: if they fill several records, the task must not be ready in between. */
     for (size_t k = 0; k < t->link_count && code == STRATA_OK; k++) {
         add_link(m, i, ST_OP_ADD, t->links[k].kind, t->links[k].key);
         if (m->op_count >= RECORD_OPS)
@@ -359,7 +359,7 @@ static int find_known(struct task_import *m)
     return STRATA_OK;
 }
 
-/* Numbers for all that are new: a record that takes them, and names the first. */
+/* Writes one record that takes the numbers of all new tasks, and names the first. */
 static int take_numbers(struct task_import *m)
 {
     struct st_record r;

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-/* By number. With a filter on what is in the attributes, more is gathered than is shown. */
+/* Collects tasks by number. Filters on attributes apply later, so some may not be shown. */
 static enum st_code visit_summary(void *arg, struct st_str key, struct st_str value)
 {
     struct st_listing *l = arg;
@@ -68,7 +68,7 @@ static enum st_code show(struct st_listing *l, struct task_walk *w)
     return code;
 }
 
-/* By number, in pieces, until enough was shown: what is in the attributes is only known then. */
+/* Lists by number, in batches, until enough tasks have passed the filters on attributes. */
 static enum st_code list_by_number(struct st_listing *l, const char *after, struct task_walk *w)
 {
     const struct st_kv *kv = st_index_kv(l->s->index);
@@ -150,7 +150,7 @@ int strata_task_each(strata *s, const strata_task_query *q,
     if (result == STRATA_OK && l.view == STRATA_TASKS_READY) {
         size_t limit = l.limit;
         if (l.parent != NULL)
-            l.limit = 0; /* known only of each task */
+            l.limit = 0; /* the parent is known only after reading each task */
         code = st_listing_ready(&l);
         l.limit = limit;
         if (code == ST_OK)

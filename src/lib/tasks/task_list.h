@@ -1,5 +1,5 @@
 /*
- * task_list.h - a list of tasks in the making, shared by task_ready.c and task_list.c.
+ * task_list.h - a list of tasks being built, shared by task_ready.c and task_list.c.
  */
 #ifndef ST_TASK_LIST_H
 #define ST_TASK_LIST_H
@@ -9,7 +9,7 @@
 struct st_listed {
     uint64_t number;
     uint8_t priority;
-    bool assigned, elsewhere; /* ready: for an agent on a certain copy; and another's than asked */
+    bool assigned, elsewhere; /* for an agent@copy; and not the one of the query */
     char suffix[ST_SUFFIX_SIZE_MAX + 1];
 };
 
@@ -25,7 +25,7 @@ struct st_listing {
     char on_this_copy[2 * ST_AGENT_SIZE_MAX + 2]; /* "ann@laptop" */
 };
 
-/* What a query says, but for the names that have to be found first. */
+/* Copies the query, except for the names that must be looked up first. */
 void st_listing_init(struct st_listing *l, strata *s, const strata_task_query *q);
 enum st_code st_listing_add(struct st_listing *l, struct st_task_id id, uint8_t priority);
 bool st_listing_agent_fits(const struct st_listing *l, struct st_str agent);
@@ -34,7 +34,7 @@ void st_listed_entity(const struct st_listed *c, char entity[ST_NUMBERED_SIZE + 
 
 /* What is ready, best first, up to the limit. */
 enum st_code st_listing_ready(struct st_listing *l);
-/* How many have waited for a time that has come; those that somebody has are not counted. */
+/* Counts the unclaimed tasks whose not-before time has come. */
 enum st_code st_listing_due_count(strata *s, size_t *count);
 
 #endif

@@ -1,8 +1,8 @@
 /*
  * task_next.c - taking the best task that is ready.
  *
- * Candidates are looked for in the channel, and claimed in the ledger; between the two the task may
- * have changed, so it is looked at again.
+ * A process finds candidates in the channel, and claims one in the ledger. The task may change in
+ * between, so the process checks it again.
  */
 #include "lib/tasks/tasks.h"
 
@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Of ready tasks, that many are looked at for one that is free; more are claimed at no time. */
+/* How many ready tasks are searched for a free one. No fleet claims more than the maximum. */
 #define WINDOW_MIN 64
 #define WINDOW_MAX 65536
 
@@ -53,9 +53,9 @@ static int check_ready(strata *s, const strata_task_query *q, const char *entity
     return got == ST_OK ? STRATA_OK : st_lib_index_fault(s, got);
 }
 
-/* Who has what, of the first three. *own: the first that this agent has itself; NULL: none. */
-static void who_has(const strata *s, const strata_task_query *q, char *out, size_t size,
-                    const char **own)
+/* Names the holders of the first three claims. *own: this agent's first task; NULL: none. */
+static void describe_holders(const strata *s, const strata_task_query *q, char *out, size_t size,
+                             const char **own)
 {
     const char *agent = q->agent != NULL ? q->agent : s->agent;
     size_t used = 0, shown = s->held.count < 3 ? s->held.count : 3;
@@ -85,7 +85,7 @@ static int nothing_ready(strata *s, const strata_task_query *q)
         code = strata_task_totals_get(s, &t);
     if (code != STRATA_OK)
         return code;
-    who_has(s, q, why, sizeof why, &own);
+    describe_holders(s, q, why, sizeof why, &own);
     uint64_t waiting = t.unfinished > t.ready ? t.unfinished - t.ready : 0;
     if (waiting > 0)
         snprintf(rest, sizeof rest, "; %" PRIu64 " more %s or %s held", waiting,
@@ -93,7 +93,7 @@ static int nothing_ready(strata *s, const strata_task_query *q)
     st_lib_fail(s, ST_TIMEOUT, "nothing ready%s%s: %s%s", q->channel != NULL ? " in " : "",
                 q->channel != NULL ? q->channel : "",
                 why[0] != '\0' ? why
-                : waiting > 0  ? "nobody has taken any"
+                : waiting > 0  ? "no task is claimed"
                                : "there is no open task",
                 rest);
     if (own != NULL)
@@ -120,7 +120,7 @@ struct taking {
     bool looked;    /* an earlier try found no free task */
 };
 
-/* Another copy decides: what is for this agent here can be had all the same. */
+/* Another copy decides, but a task assigned to this agent on this copy is still available. */
 static int take_assigned(struct taking *t)
 {
     char entity[1][ST_NUMBERED_SIZE + 1];

@@ -1,13 +1,13 @@
 /*
- * task_outcomes.c - from the ledger into the channels.
+ * task_outcomes.c - copies from the ledger into the channels.
  *
- * What the strong layer has accepted (a checkpoint, an end, a reopening) is told in the channel by
- * an ordinary record, so that every copy sees it. The two logs cannot be written in one step: the
- * ledger remembers what was not yet copied, and every process that reads or ends tasks makes up for
- * what one that died has left. The attribute `copied` of a task is the ledger's position of what
- * was copied last, so that an old copy never comes after a newer word.
+ * When the ledger has accepted a checkpoint, an end or a reopening, an ordinary record repeats it
+ * in the channel, so that every copy sees it. The two logs cannot be written in one step. So the
+ * ledger remembers what is not yet copied, and every process that reads or ends tasks completes the
+ * work of a process that died. A task's attribute `copied` is the ledger's position of what was
+ * copied last. It keeps an old outcome from overwriting a newer change.
  *
- * The other way round go reports from copies that do not decide (task_remote_ends.c).
+ * Reports from copies that do not decide go the other way (task_remote_ends.c).
  */
 #include "lib/tasks/tasks.h"
 
@@ -17,14 +17,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* So many under one lock. */
+/* The most claims that are copied under one lock. */
 #define COPIES_MAX 256
 
 struct copy {
     char entity[ST_NUMBERED_SIZE + 1];
     char by[ST_AGENT_SIZE_MAX + 1];
     struct st_claim_kept kept; /* result and checkpoint are in `texts` of the list */
-    /* of the channel */
+    /* What the channel says. */
     bool due, finished;
     uint64_t retries;
 };
@@ -33,7 +33,7 @@ struct copies {
     struct copy *list;
     size_t count, cap;
     struct st_arena texts;
-    struct st_dot seen; /* the record that the last look knew of, or that was written */
+    struct st_dot seen; /* the last record that was read or written */
 };
 
 static int visit_uncopied(void *arg, const char *name, const struct st_claim_kept *kept)
@@ -89,8 +89,8 @@ enum st_code st_task_shown_number(strata *s, const char *entity, const char *att
     return code;
 }
 
-/* Whether somebody has said that it is finished who did not ask the ledger, as an operator who
- * cancelled it, or another copy: in another record than the last copy. */
+/* Whether a record other than `copied` finished the task, without the ledger. For example, an
+ * operator cancelled it, or another copy ended it. */
 static enum st_code is_finished(strata *s, const char *entity, struct st_dot copied, bool *out)
 {
     struct st_str v;
@@ -130,15 +130,15 @@ static int look_at_all(strata *s, struct copies *c, bool *any)
     return code;
 }
 
-/* A record in the making. */
-struct telling {
+/* A record that is being built. */
+struct outcome_record {
     const char *entity;
     struct st_op ops[6];
     size_t count;
     char position[24], retries[24], not_before[ST_TIME_SIZE];
 };
 
-static struct st_op *tell_op(struct telling *t, const char *attribute, struct st_str value)
+static struct st_op *add_op(struct outcome_record *t, const char *attribute, struct st_str value)
 {
     struct st_op *op = &t->ops[t->count++];
     *op = (struct st_op){.kind = value.n > 0 ? ST_OP_SET : ST_OP_UNSET,
@@ -148,54 +148,55 @@ static struct st_op *tell_op(struct telling *t, const char *attribute, struct st
     return op;
 }
 
-/* Finished absorbs: where the channel says already that it is, both words are kept and pending. */
-static void tell_end(struct telling *t, const char *attribute, struct st_str value, bool beside)
+/* If the channel already says that the task is finished, both ends are kept as a conflict. */
+static void add_end(struct outcome_record *t, const char *attribute, struct st_str value,
+                    bool beside)
 {
     if (value.n == 0)
         return;
-    struct st_op *op = tell_op(t, attribute, value);
+    struct st_op *op = add_op(t, attribute, value);
     op->has_at = beside; /* an empty context: it replaces nothing */
 #ifdef ST_DEFECT_END_REPLACES
     op->has_at = false;
 #endif
 }
 
-static void tell_retry(struct telling *t, uint64_t retries, struct st_str text)
+static void add_retry(struct outcome_record *t, uint64_t retries, struct st_str text)
 {
     uint64_t not_before_ms;
     struct st_str reason;
     st_task_retry_parse(text, &not_before_ms, &reason);
     snprintf(t->retries, sizeof t->retries, "%" PRIu64, retries + 1);
-    tell_op(t, "retries", st_str_of(t->retries));
+    add_op(t, "retries", st_str_of(t->retries));
     if (reason.n > 0)
-        tell_op(t, "reason", reason);
+        add_op(t, "reason", reason);
     if (not_before_ms != 0 && st_task_time(not_before_ms, t->not_before))
-        tell_op(t, "not_before", st_str_of(t->not_before));
+        add_op(t, "not_before", st_str_of(t->not_before));
 }
 
-static void tell_copy(struct telling *t, const struct copy *c)
+static void add_copy(struct outcome_record *t, const struct copy *c)
 {
     const struct st_claim_kept *k = &c->kept;
-    *t = (struct telling){.entity = c->entity};
+    *t = (struct outcome_record){.entity = c->entity};
     snprintf(t->position, sizeof t->position, "%" PRIu64, k->position);
-    tell_op(t, "copied", st_str_of(t->position));
+    add_op(t, "copied", st_str_of(t->position));
     if (st_claim_is_over(k->outcome)) {
         bool done = k->outcome == ST_CLAIM_DONE;
-        tell_end(t, "state", st_str_of(st_claim_outcome_name(k->outcome)), c->finished);
-        tell_end(t, done ? "result" : "reason", k->result, c->finished);
+        add_end(t, "state", st_str_of(st_claim_outcome_name(k->outcome)), c->finished);
+        add_end(t, done ? "result" : "reason", k->result, c->finished);
     } else if (k->outcome == ST_CLAIM_RETRY) {
-        tell_retry(t, c->retries, k->result);
+        add_retry(t, c->retries, k->result);
     } else if (k->token != 0) {
-        tell_op(t, "state", ST_STR("open"));
+        add_op(t, "state", ST_STR("open"));
     }
     if (k->checkpoint_token != 0)
-        tell_op(t, "checkpoint", k->checkpoint);
+        add_op(t, "checkpoint", k->checkpoint);
 }
 
 static int append_copy(strata *s, const struct copy *c, struct st_dot *seen)
 {
-    struct telling t;
-    tell_copy(&t, c);
+    struct outcome_record t;
+    add_copy(&t, c);
     struct st_record r = {.agent = st_str_of(c->by), .ops = t.ops, .op_count = t.count};
     if (st_log_append(&s->log, &r, (struct st_hlc){0}) != ST_OK)
         return st_lib_fault(s, &s->log.fault);
@@ -203,8 +204,7 @@ static int append_copy(strata *s, const struct copy *c, struct st_dot *seen)
     return STRATA_OK;
 }
 
-/* The append lock is held: nobody can copy, or say anything else, between the look and the record.
- */
+/* The append lock is held: no process can write between the check and the record. */
 static int copy_locked(strata *s, struct copies *c)
 {
     bool any;
@@ -218,7 +218,7 @@ static int copy_locked(strata *s, struct copies *c)
     return code;
 }
 
-/* Most are found copied, as their writer has done it; else all of them under one lock. */
+/* Usually the writers have copied their claims already. The rest is copied under one lock. */
 static int copy_list(strata *s, struct copies *c)
 {
     bool any;
@@ -234,7 +234,7 @@ static int copy_list(strata *s, struct copies *c)
     code = copy_locked(s, c);
     st_log_unlock(&s->log);
     st_lib_log_notices(s);
-    /* While the rows are in memory that were looked at. */
+    /* Update the index while the rows that were read are still in memory. */
     if (code == STRATA_OK)
         (void)st_index_catch_up(s->index, 0);
     return code;
@@ -310,10 +310,10 @@ void st_task_retry_parse(struct st_str text, uint64_t *not_before_ms, struct st_
     *reason = (struct st_str){text.p + digits + 1, text.n - digits - 1};
 }
 
-int st_task_tell_retry(strata *s, const char *entity, uint64_t retried, struct st_str text)
+int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct st_str text)
 {
-    struct telling t = {.entity = entity};
-    tell_retry(&t, retried, text);
+    struct outcome_record t = {.entity = entity};
+    add_retry(&t, retried, text);
     struct st_record r = {.agent = st_str_of(s->agent),
                           .incarnation = s->incarnation,
                           .ops = t.ops,
@@ -321,7 +321,7 @@ int st_task_tell_retry(strata *s, const char *entity, uint64_t retried, struct s
     return st_lib_append(s, &r, NULL, NULL, 0);
 }
 
-/* --- settling ---------------------------------------------------------------------------------- */
+/* --- settling --------------------------------------------------------------------------------- */
 
 int st_task_settle(strata *s)
 {
@@ -331,8 +331,8 @@ int st_task_settle(strata *s)
 #ifdef ST_DEFECT_NO_COPY
     return STRATA_OK;
 #endif
-    /* In this order: a report that another process has decided meanwhile is gone only when its end is
-     * there to be copied. */
+    /* The order matters. If another process decides a report meanwhile, it removes the report only
+     * after the end is in the ledger. So the second step finds that end. */
 #ifdef ST_DEFECT_ENDS_BEFORE_REPORTS
     int code = st_task_copy_all(s);
     if (code == STRATA_OK)

@@ -37,7 +37,7 @@ static void fill_depends(struct filling *f, const struct st_attribute *a)
     f->out->depends_count = n;
 }
 
-/* The finished states absorb, see core/task.h. */
+/* A finished state wins over the others; see core/task.h. */
 static size_t shown_state(const struct st_attribute *a)
 {
     size_t best = a->shown;
@@ -149,7 +149,6 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
     return code == ST_OK && f.failed ? ST_NO_MEMORY : code;
 }
 
-/* Begins a read; what the ledger knows comes first. */
 int st_task_begin(strata *s)
 {
     int code = st_task_settle(s);

@@ -1,9 +1,9 @@
 /*
- * task_ready.c - what is ready, best first.
+ * task_ready.c - the ready tasks, best first.
  *
- * What is ready stands in one row per task, in one run for each channel and agent
- * (core/task.h): a page is the beginning of each run, merged. What has a not-before time stands
- * apart, in order of time, and is looked at as far as its time has come.
+ * Each ready task has one row. The rows form one run for each channel and agent (core/task.h). A
+ * page merges the beginnings of the runs. Tasks with a not-before time have separate rows, sorted
+ * by time, which are read up to the present.
  */
 #include "lib/tasks/task_list.h"
 #include "lib/tasks/tasks.h"
@@ -61,7 +61,7 @@ static int compare_candidates(const void *a, const void *b)
     return strcmp(x->suffix, y->suffix);
 }
 
-/* Whether somebody has claimed it. */
+/* Whether an agent has claimed the task. */
 static bool is_held(const struct st_listing *l, struct st_task_id id)
 {
     char entity[ST_NUMBERED_SIZE + 1];
@@ -93,7 +93,7 @@ static enum st_code visit_ready(void *arg, struct st_str key, struct st_str valu
     return code == ST_OK && l->limit != 0 && l->run >= l->limit ? ST_SCAN_STOP : code;
 }
 
-/* The first row behind a place: which run it begins. */
+/* The run that begins with the first row after a given key. */
 struct next_run {
     struct st_buf channel, agent;
     bool found;
@@ -114,7 +114,7 @@ static enum st_code visit_run(void *arg, struct st_str key, struct st_str value)
     return n->channel.failed || n->agent.failed ? ST_NO_MEMORY : ST_SCAN_STOP;
 }
 
-/* Goes from run to run; of each that fits the beginning is taken. */
+/* Takes the beginning of each run that fits the query. */
 static enum st_code list_runs(struct st_listing *l)
 {
     const struct st_kv *kv = st_index_kv(l->s->index);
@@ -136,7 +136,7 @@ static enum st_code list_runs(struct st_listing *l)
         l->run = 0;
         if (!key.failed && st_listing_channel_fits(l, channel) && st_listing_agent_fits(l, agent))
             code = kv->scan(kv->ctx, st_buf_str(&key), (struct st_str){"", 0}, visit_ready, l);
-        /* Behind the run: a priority is far below 0xff. */
+        /* Skip to the end of the run: a priority is far below 0xff. */
         st_buf_add_char(&key, (char)(unsigned char)0xff);
         if (key.failed)
             code = ST_NO_MEMORY;
@@ -147,7 +147,7 @@ static enum st_code list_runs(struct st_listing *l)
     return code;
 }
 
-/* Priority 0 for the moment: it is in the summary. */
+/* Adds tasks with priority 0. list_due() reads the real one from the summary. */
 static enum st_code visit_due(void *arg, struct st_str key, struct st_str value)
 {
     struct st_listing *l = arg;
@@ -229,7 +229,7 @@ enum st_code st_task_may_take(strata *s, const strata_task_query *q, struct st_s
     return code;
 }
 
-/* The first decides about the kind. */
+/* The candidates are all assigned or all unassigned, like the first one. */
 static void choose_candidates(const struct st_listing *l, struct st_candidates *c)
 {
     for (size_t i = 0; i < l->count && c->count < c->max; i++) {
@@ -251,7 +251,7 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
     c->assigned = false;
     st_listing_init(&l, s, q);
     l.limit = c->only_assigned ? 0 : c->max;
-    s->held.count = 0; /* who has what is for the ledger to say */
+    s->held.count = 0; /* the ledger checks the claims later */
     int result = st_lib_begin(s);
     if (result != STRATA_OK)
         return result;

@@ -1,9 +1,10 @@
 /*
- * task_remote_ends.c - ends that are told where another copy decides.
+ * task_remote_ends.c - ends of tasks that are reported on a copy that does not decide.
  *
- * A report is the attribute `reported` of a task: "WORD TOKEN AGENT\nTEXT"; WORD is done, failed or retry,
- * AGENT "-" when it has none, and the text of a retry as in tasks.h. It travels with the channel. The copy that
- * decides puts it to the ledger, and then takes it away, whatever the ledger says.
+ * A report is the attribute `reported` of a task: "WORD TOKEN AGENT\nTEXT". WORD is done, failed or
+ * retry. AGENT is "-" if there is none. tasks.h describes the text of a retry. The report travels
+ * with the channel. The copy that decides submits it to the ledger, and then removes it, whatever
+ * the ledger answers.
  */
 #include "lib/tasks/tasks.h"
 
@@ -16,7 +17,7 @@
 static const char *const words[] = {
     [ST_OUTCOME_COMMITTED] = "done", [ST_OUTCOME_FAILED] = "failed", [ST_OUTCOME_RETRY] = "retry"};
 
-/* Its first line. False: that cannot be read. */
+/* Parses the first line of a report. False: it is malformed. */
 static bool report_head(const char *text, char word[16], uint64_t *token,
                         char agent[ST_AGENT_SIZE_MAX + 1])
 {
@@ -24,7 +25,7 @@ static bool report_head(const char *text, char word[16], uint64_t *token,
     return sscanf(text, "%15[a-z] %" SCNu64 " %64[A-Za-z0-9._-]", word, token, agent) >= 2;
 }
 
-/* Within a read: the one that is kept of a task, lent; "" when none is. */
+/* The stored report of a task, lent; "" if there is none. Within a read. */
 static int reported(strata *s, const char *entity, struct st_str *out)
 {
     struct st_attribute a;
@@ -40,7 +41,7 @@ struct report {
     struct st_str text;
 };
 
-/* One is kept already: it stands, unless it is of an earlier claim. The same again is kept once. */
+/* A stored report stands, unless it belongs to an earlier claim. A repeated one is stored once. */
 static int check_report(strata *s, void *arg)
 {
     const struct report *r = arg;
@@ -61,8 +62,8 @@ static int check_report(strata *s, void *arg)
     bool named = agent[0] != '\0' && strcmp(agent, "-") != 0;
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s is reported as %s already%s%s", r->entity + 1,
                 word, named ? " by " : "", named ? agent : "");
-    st_lib_hint(s, "nothing was recorded; another copy decides on that report: say this there, or "
-                   "here when it has come back");
+    st_lib_hint(s, "nothing was recorded; another copy decides on that report: run this there, or "
+                   "here after its decision has arrived");
     return ST_CONFLICT;
 }
 
@@ -109,7 +110,7 @@ static enum st_code visit_reported(void *arg, struct st_str key, struct st_str v
     return ++r->count == sizeof r->list / sizeof *r->list ? ST_SCAN_STOP : ST_OK;
 }
 
-/* What was decided about is still there: another report that came meanwhile is not touched. */
+/* Checks that the decided report is still the stored one. A newer report must stay. */
 static int check_decided(strata *s, void *arg)
 {
     const struct report *x = arg;
@@ -132,7 +133,8 @@ static int report_end(strata *s, struct report *x, const char *refusal)
     return code == STRATA_EXISTS ? STRATA_OK : code; /* another process has decided, too */
 }
 
-/* Whether the ledger has this very end: whoever put it there died before it could say so here. */
+/* Whether the ledger already has this end: a process submitted it, and died before it removed the
+ * report. */
 static bool is_kept(strata *s, const struct st_claim_end *end)
 {
     struct st_claim_kept kept;
@@ -147,7 +149,7 @@ static bool is_kept(strata *s, const struct st_claim_end *end)
     return is;
 }
 
-/* Without a token: accepted if nobody has claimed it. */
+/* A report without a token is accepted only if no agent has claimed the task. */
 static int report_unclaimed(strata *s, const struct st_claim_end *end)
 {
     struct st_claim claim;
@@ -159,7 +161,7 @@ static int report_unclaimed(strata *s, const struct st_claim_end *end)
                : st_lib_fail(s, ST_CONFLICT, "%s was claimed meanwhile", end->name + 1);
 }
 
-/* What *out has of it is lent from `text`. */
+/* *out borrows from `text`. */
 static bool report_parse(const char *text, uint64_t retried, struct st_claim_end *out,
                          char agent[ST_AGENT_SIZE_MAX + 1])
 {
@@ -202,7 +204,7 @@ static int decide(strata *s, const char *entity, const char *text)
         return code;
     if (!report_parse(text, retried, &end, agent))
         return st_lib_fail(s, ST_CONFLICT, "the report cannot be read");
-    /* It is said in the name of who reported it. */
+    /* Submit the end in the name of the agent that reported it. */
     strcpy(own, s->agent);
     if (st_agent_check(st_str_of(agent)) == ST_OK) {
         strcpy(s->agent, agent);
@@ -255,7 +257,7 @@ int st_task_reports_decide(strata *s)
         return st_lib_index_fault(s, got);
     if (r.count == 0)
         return STRATA_OK;
-    code = st_task_copy_all(s); /* it tells how often a task was tried again */
+    code = st_task_copy_all(s); /* brings the counts of retries up to date */
     if (code == STRATA_OK && !st_ledger_here(s->ledger))
         return STRATA_OK; /* another copy decides */
     for (size_t i = 0; i < r.count && code == STRATA_OK; i++)

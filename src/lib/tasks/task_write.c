@@ -1,4 +1,5 @@
-/* task_write.c - tasks: their names, adding and changing them. See core/task.h for what they are. */
+/* task_write.c - tasks: their names, adding and changing them. See core/task.h for what they
+ * are. */
 #include "lib/facts/facts.h"
 #include "lib/tasks/tasks.h"
 
@@ -139,7 +140,7 @@ static struct st_op *draft_op(struct draft *d, enum st_op_kind kind, const char 
     return op;
 }
 
-/* Sets an attribute; NULL leaves it alone, "" takes it away. */
+/* Sets an attribute. NULL leaves it alone, and "" removes it. */
 static void draft_set(struct draft *d, const char *attribute, const char *value, size_t size)
 {
     if (value == NULL || d->code != STRATA_OK)
@@ -155,7 +156,7 @@ static void draft_set(struct draft *d, const char *attribute, const char *value,
         draft_op(d, ST_OP_SET, attribute)->value = v;
 }
 
-/* One that is a name: channels, agents, keys. */
+/* The same for a value that is a name: a channel, a key or a state. */
 static void draft_name(struct draft *d, const char *attribute, const char *value)
 {
     if (value != NULL && value[0] != '\0' && d->code == STRATA_OK)
@@ -208,7 +209,7 @@ bool st_task_time(uint64_t ms, char out[ST_TIME_SIZE])
     return true;
 }
 
-/* `out` holds the text for as long as the draft. UINT64_MAX: leave it alone; 0: take it away. */
+/* The draft borrows `out`. UINT64_MAX leaves the time alone, and 0 removes it. */
 static void draft_not_before(struct draft *d, uint64_t ms, char out[ST_TIME_SIZE])
 {
     if (ms == UINT64_MAX || d->code != STRATA_OK)
@@ -270,7 +271,7 @@ enum st_code st_task_keyed(strata *s, const char *key, char entity[ST_NUMBERED_S
     return code == ST_OK && !f.found ? ST_NOT_FOUND : code;
 }
 
-/* With the append lock: of two with one key the second finds the first. */
+/* Runs under the append lock: if two processes add the same key, the second finds the first. */
 static int check_key(strata *s, void *arg)
 {
     const struct adding *a = arg;
@@ -302,7 +303,7 @@ static void draft_task(struct draft *d, const strata_task_new *t, char not_befor
         draft_set(d, "data", t->data, t->data_size);
 }
 
-/* Finds what the new task refers to; entities is an array of names for each, the parent's last. */
+/* Finds the tasks that the new one refers to. `entities` gets the dependencies, then the parent. */
 static int find_references(strata *s, const strata_task_new *t, size_t count,
                            char (*entities)[ST_NUMBERED_SIZE + 1])
 {
@@ -328,7 +329,7 @@ static int add_drafted(strata *s, struct draft *d, const strata_task_new *t, uns
 #endif
     int code = st_lib_append(s, &r, keyed ? check_key : NULL, &a, flags);
     if (code == STRATA_EXISTS && *existed)
-        return strata_flush(s); /* what is told about is on disk first */
+        return strata_flush(s); /* the existing task must be durable before we name it */
     if (code != STRATA_OK)
         return code;
     snprintf(id, STRATA_TASK_SIZE, "%.*s", (int)d->ops[0].entity.n - 1, d->ops[0].entity.p + 1);
@@ -379,7 +380,7 @@ struct changing {
     struct st_record *r;
 };
 
-/* Finished absorbs: what is finished stays so, unless it is opened again, with all its tries. */
+/* A finished task stays finished unless it is reopened. Reopening resets its retries. */
 static int check_change(strata *s, void *arg)
 {
     struct changing *x = arg;
@@ -398,7 +399,7 @@ static int check_change(strata *s, void *arg)
         if (t.retries > 0)
             draft_op(x->d, ST_OP_UNSET, "retries");
         x->r->op_count = x->d->count;
-        /* Only that it is open, which it is: said by nobody else, and not held by another word. */
+        /* If the change only opens a task that is open, without a conflict, write nothing. */
         static const char *const open_states[] = {"ready", "waiting", "deferred", "claimed"};
         bool open = false;
         for (size_t i = 0; i < sizeof open_states / sizeof *open_states && !t.pending; i++)
@@ -407,7 +408,7 @@ static int check_change(strata *s, void *arg)
     }
     if (!t.finished)
         return STRATA_OK;
-    /* What has failed can be given up: then what waits for it goes on. */
+    /* A failed task can be cancelled. Then the tasks that wait for it go on. */
     if (strcmp(t.state, "failed") == 0 && strcmp(c->state, "cancelled") == 0)
         return STRATA_OK;
     bool same =
@@ -423,7 +424,7 @@ static int check_change(strata *s, void *arg)
     return ST_CONFLICT;
 }
 
-/* The change with how the task ended, in words, as that can be kept; the texts are in `text`. */
+/* Copies the change, and makes its result and reason fit for storing. `text` holds them. */
 static int fit_end(strata *s, const strata_task_change *c, strata_task_change *out,
                    struct st_buf text[2])
 {
@@ -492,13 +493,13 @@ static int update(strata *s, const char *id, const strata_task_change *c, unsign
     if (d.code != STRATA_OK)
         return d.code;
     if (d.count == 0)
-        return st_lib_fail(s, ST_USAGE, "nothing to change: it is not said what");
+        return st_lib_fail(s, ST_USAGE, "nothing to change: no field was given");
     struct st_record r = record_of(&d);
     struct changing x = {c, &d, &r};
     bool judged = ST_HAS(c, state) && c->state != NULL;
     code = st_lib_append(s, &r, judged ? check_change : NULL, &x, flags);
     if (code == STRATA_EXISTS)
-        return strata_flush(s); /* it says the same already */
+        return strata_flush(s); /* the task is already in that state */
     if (code != STRATA_OK)
         return code;
     for (size_t i = 0; i < d.count; i++)

@@ -124,7 +124,7 @@ static enum st_code row_of(struct text_search *q, sqlite3_int64 *id, bool *is_ne
     return r == SQLITE_ROW ? ST_OK : st_index_sql_fail(q->x, "search");
 }
 
-/* Only the newest entry of an attribute counts: the rows are of now, whatever the entry says. */
+/* Only the newest entry of an attribute counts, because the rows hold the current state. */
 static enum st_code take_attribute(struct text_search *q, struct st_str entity,
                                    struct st_str attribute, uint64_t number)
 {
@@ -235,7 +235,7 @@ static enum st_code is_common(struct st_index *x, struct st_str query, bool *com
     return code;
 }
 
-/* Whether the pair of names at out->p + from stands before it, too. */
+/* Whether the pair of names at out->p + from also occurs earlier. */
 static bool is_repeated(const struct st_buf *out, size_t from)
 {
     size_t n = out->n - from;
@@ -276,7 +276,7 @@ static enum st_code find(struct st_index *x, const char *sql, struct st_str quer
     return code;
 }
 
-/* So many are asked for that every match is read anyway. */
+/* For a limit so high that every match is read anyway. */
 static enum st_code find_many(struct st_index *x, const char *words, size_t limit,
                               struct st_buf *out)
 {

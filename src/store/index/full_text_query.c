@@ -1,9 +1,9 @@
 /*
- * full_text_query.c - the words of a search, as a query of FTS5.
+ * full_text_query.c - turns the words of a search into an FTS5 query.
  *
- * FTS5 gathers all matches of a prefix ("bui"*) before it returns the first. So a word that may be the mere
- * beginning of others is replaced by the terms of the text index that begin with it, of which each is read only
- * as far as the caller asks: ("build" OR "builds"). There are ST_SEARCH_TERMS_MAX of them at most.
+ * FTS5 gathers all matches of a prefix ("bui"*) before it returns the first. So we replace a prefix
+ * by up to ST_SEARCH_TERMS_MAX terms of the text index that begin with it: ("build" OR "builds").
+ * FTS5 reads each term only as far as the caller asks.
  */
 #include "store/index/full_text.h"
 
@@ -17,8 +17,7 @@ struct text_query {
     sqlite3_stmt *next; /* the first term from ?1 on */
     fts5_tokenizer cut;
     Fts5Tokenizer *cutter;
-    struct st_buf before,
-        last; /* of the word: its tokens with a space after each, without the last; that one */
+    struct st_buf before, last; /* the word's leading tokens, each with a space; its last */
     bool more;
 };
 
@@ -90,7 +89,7 @@ static int take_token(void *context, int flags, const char *token, int n, int st
 
 /* --- the terms that begin with it ------------------------------------------------------------- */
 
-/* To go on from one place to the next is cheaper than to look for a term anew, if there are few of it. */
+/* If a term has at most this many occurrences, stepping over them is cheaper than a new lookup. */
 #define PLACES_MAX 16
 
 static void look_from(struct text_query *q, struct st_str from)
@@ -166,7 +165,7 @@ static enum st_code add_word(struct text_query *q, struct st_str word)
     if (r != SQLITE_OK || q->before.failed || q->last.failed)
         return st_fail(&q->x->fault, ST_NO_MEMORY, "out of memory");
     if (q->last.n == 0)
-        return ST_OK; /* of signs only: as if it were not there */
+        return ST_OK; /* only punctuation: ignore the word */
     if (q->out->n > 0)
         st_buf_add_text(q->out, " AND ");
     return add_alternatives(q);

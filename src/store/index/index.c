@@ -6,15 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/*
- * The WAL is emptied when a commit leaves more pages than this in it. SQLite's own checkpoint does
- * not do: a command is often alone, and the first connection to come reads the whole WAL (5
- * microseconds a page) and no longer knows what of it was copied back already. Small enough that
- * this is lost in a command's start; large enough for some 15 writing commands. Pages.
- */
+/* If a commit leaves more pages in the WAL, we empty it. SQLite's own checkpoint is not enough. A
+ * command often runs alone, and the first connection reads the whole WAL (5 microseconds a page)
+ * without knowing which pages were already copied back. This size adds little to a command's start,
+ * and lasts for about 15 writing commands. */
 #define WAL_PAGES_MAX 128
 
-/* --- the handle -------------------------------------------------------------------------------- */
+/* --- the handle ------------------------------------------------------------------------------- */
 
 enum st_code st_index_open(struct st_index **out, struct st_log *log, struct st_fault *fault)
 {
@@ -28,7 +26,7 @@ enum st_code st_index_open(struct st_index **out, struct st_log *log, struct st_
     st_record_scratch_init(&x->read_scratch, x->alloc);
     st_buf_init(&x->value, x->alloc);
     enum st_code code = st_index_open_shared(x);
-    /* Whatever is wrong with the file, reading goes on, from the log. */
+    /* If the file cannot be used, build an index in memory from the log. */
     if (code != ST_OK)
         code = st_index_open_private(x);
     if (code != ST_OK) {
@@ -68,7 +66,7 @@ const struct st_fault *st_index_fault(const struct st_index *x)
     return &x->fault;
 }
 
-/* --- transactions ------------------------------------------------------------------------------ */
+/* --- transactions ----------------------------------------------------------------------------- */
 
 void st_index_forget(struct st_index *x)
 {
@@ -99,7 +97,8 @@ enum st_code st_index_position_load(struct st_index *x)
         return st_index_sql_fail(x, "read");
     if (!x->reading)
         sqlite3_reset(s);
-        /* What is in memory is of another commit, or ahead of the database: start afresh. */
+        /* If the rows in memory belong to another commit, or are ahead of the database, drop
+         * them. */
 #ifdef ST_DEFECT_STALE_ROWS
     if (!x->loaded || x->behind)
 #else
@@ -144,8 +143,8 @@ enum st_code st_index_write_begin(struct st_index *x, uint64_t wait_ms)
     return code == ST_OK ? ST_OK : st_index_write_end(x, code);
 }
 
-/* The index lock is held. Readers of older pages are not waited for: the next commit tries again.
- * Nor is an error one of the commit before. */
+/* The index lock is held. Does not wait for readers of older pages: the next commit tries again. An
+ * error here does not fail the commit. */
 static void checkpoint(struct st_index *x)
 {
     if (x->wal_pages <= WAL_PAGES_MAX)

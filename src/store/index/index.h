@@ -3,7 +3,7 @@
  * log. A cache: it can be thrown away at any time and is rebuilt from the log.
  *
  * Tables of <state>/index-7.db (the number is the version of the rows; user_version has it, too):
- *   meta(k TEXT PRIMARY KEY, v BLOB)            one row "position": struct position, index.c
+ *   meta(k TEXT PRIMARY KEY, v BLOB)            one row "position": struct st_position
  *   kv(k BLOB PRIMARY KEY, v BLOB)              the rows of core/state.h; before each value 8
  *                                               bytes: the key's newest history entry or 0
  *   hist(chunk INTEGER PRIMARY KEY, data BLOB)  history entries, 126 to a chunk: every operation
@@ -21,8 +21,8 @@
  *
  * Writing to the index (checkpoints included) happens under the index lock. A reader that cannot
  * have it, because another process is indexing or stopped, or because the state is read-only,
- * applies what is missing in memory, for itself. Where the file cannot be used at all, the whole index
- * is in memory, until the file can be used again.
+ * applies what is missing in memory, for itself. Where the file cannot be used at all, the whole
+ * index is in memory, until the file can be used again.
  */
 #ifndef ST_INDEX_H
 #define ST_INDEX_H
@@ -34,8 +34,8 @@
  * batch of ST_INDEX_BATCH records takes about this long. */
 #define ST_INDEX_WAIT_MS 500
 
-/* A process that could not use the file tries again after this time. Milliseconds: it costs
- * opening a database, or, where the file is behind by then, writing what is missing. */
+/* A process that could not use the file tries again after this time. A try opens a database, and
+ * writes what the file lacks. */
 #define ST_INDEX_RETRY_MS 5000
 
 /* Records applied in one transaction: bounds memory and the time the lock is held. */
@@ -46,10 +46,8 @@
 
 struct st_index;
 
-/*
- * A further state machine over the same log: it is given every record after layer 1 has applied
- * it, and keeps its rows in the same store, under keys of its own, in the same transaction.
- */
+/* A second state machine over the same log. It gets every record after core/state.c has applied it.
+ * It keeps its rows under its own keys, in the same store and transaction. */
 struct st_machine {
     /* `number` is that of the record's first history entry. */
     enum st_code (*apply)(void *ctx, const struct st_kv *kv, const struct st_record *r,
@@ -78,15 +76,15 @@ enum st_code st_index_catch_up(struct st_index *x, uint64_t wait_ms);
  * ST_UNAVAILABLE: the index lock is taken. */
 enum st_code st_index_write_begin(struct st_index *x, uint64_t wait_ms);
 enum st_code st_index_write_end(struct st_index *x, enum st_code code);
-/* The last record of the own log that the state is made of. Between begin and end. */
+/* The last applied record of this copy's log. Within a read. */
 struct st_dot st_index_applied(const struct st_index *x);
-/* Tells the log the context that the state is made of, so that the log need not read it. Between
- * begin and end. */
+/* Gives the log the context of the state, so that the log need not read it. Within a read. */
 enum st_code st_index_tell_context(struct st_index *x);
-/* From here on in memory only: for what has to be written where the file cannot be. */
+/* Moves to an index in memory for good. For a caller that must write when the file is not
+ * writable. */
 enum st_code st_index_leave_file(struct st_index *x);
-/* From here on in a temporary file of its own, empty at first: for applying the whole log anew, which has
- * no bound, in memory that has one. */
+/* Moves to an empty, private temporary file for good. So a log of any size can be applied again in
+ * bounded memory. */
 enum st_code st_index_anew(struct st_index *x);
 const struct st_fault *st_index_fault(const struct st_index *x);
 

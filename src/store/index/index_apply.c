@@ -1,6 +1,6 @@
 /*
- * index_apply.c - catching up: reading the own log from the position on, and at every "seen" the
- * logs of the others first, as far as it names them.
+ * index_apply.c - catching up. Reads this copy's log from the position on. At every "seen", it
+ * first applies the records of other writers that the operation names.
  */
 #include "store/index/index_internal.h"
 
@@ -12,7 +12,7 @@ static enum st_code no_memory(struct st_index *x)
     return st_fail(&x->fault, ST_NO_MEMORY, "out of memory for the index");
 }
 
-/* An index that does not fit its log; the caller rebuilds it. No message: that is the sign. */
+/* The index does not fit its log. The empty message tells the caller so, which then rebuilds it. */
 static enum st_code misfit(struct st_index *x)
 {
     x->fault = (struct st_fault){.code = ST_DAMAGED};
@@ -43,8 +43,8 @@ static bool writer_add(struct st_index *x, struct st_writer w, uint64_t segment,
     return true;
 }
 
-/* The one whose place is in the position; NULL: none yet. It changes with every record, so its row is
- * written once it is another's turn, and as long as it has none. */
+/* The writer whose place the position holds; NULL: none yet. That place changes with every record.
+ * So its row is written only if it has none, or when the position moves to another writer. */
 static struct st_index_writer *writer_of_position(struct st_index *x)
 {
     struct st_writer w = {x->position.replica, x->position.epoch};
@@ -143,7 +143,8 @@ enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail)
 #else
     if (p->counter == tail->counter)
         return p->checksum == tail->checksum ? ST_OK : misfit(x);
-    /* Another process has appended and indexed since the tail was read - or the log lost its tail. */
+    /* Another process has appended and indexed since the tail was read - or the log lost its
+     * tail. */
     struct st_tail now;
     enum st_code code = st_log_tail(x->log, &now);
     if (code != ST_OK) {
@@ -187,7 +188,7 @@ static enum st_code reader_of(struct st_index *x, uint32_t no, struct st_log_rea
     return st_log_reader_find(&w->reader, known->counter + 1);
 }
 
-/* Operations that are events. Which version writes, as it stands last, is nothing that an agent did. */
+/* How many operations are events. A version at the end is not one, because no agent did it. */
 static size_t event_count(const struct st_record *r)
 {
     return r->op_count - (r->op_count > 1 && r->ops[r->op_count - 1].kind == ST_OP_VERSION);
@@ -225,7 +226,7 @@ static enum st_code next_record(struct st_index *x, struct st_log_reader *r, str
     if (code == ST_NOT_FOUND) {
         code = st_fail(&r->fault, ST_DAMAGED, "%s ends before record %" PRIu64, r->dir,
                        r->counter + 1);
-        st_hint(&r->fault, "run `strata doctor`; records of other replicas come back with the next "
+        st_hint(&r->fault, "run `strata doctor`; records of other copies come back with the next "
                            "`strata merge-state` or `strata sync`");
     }
     if (code != ST_OK)
@@ -234,8 +235,8 @@ static enum st_code next_record(struct st_index *x, struct st_log_reader *r, str
 }
 
 /* Applies records of one other writer up to `counter`; stops early where one has to wait. */
-static enum st_code take_in_writer(struct st_index *x, struct st_writer w, uint64_t counter,
-                                   uint64_t limit, bool *progress)
+static enum st_code apply_writer(struct st_index *x, struct st_writer w, uint64_t counter,
+                                 uint64_t limit, bool *progress)
 {
     uint32_t no = st_index_writer_no(x, w);
     if (no == 0)
@@ -264,8 +265,8 @@ static enum st_code take_in_writer(struct st_index *x, struct st_writer w, uint6
 }
 
 /* Applies what `target` names, in causal order. *done: all of it. */
-static enum st_code take_in(struct st_index *x, const struct st_vector *target, uint64_t limit,
-                            bool *done)
+static enum st_code apply_seen(struct st_index *x, const struct st_vector *target, uint64_t limit,
+                               bool *done)
 {
     struct st_writer own = st_log_writer(x->log);
     bool progress = true;
@@ -277,7 +278,7 @@ static enum st_code take_in(struct st_index *x, const struct st_vector *target, 
             if (st_writer_compare(e.writer, own) == 0 ||
                 st_vector_get(&x->state.applied, e.writer) >= e.counter)
                 continue;
-            enum st_code code = take_in_writer(x, e.writer, e.counter, limit, &progress);
+            enum st_code code = apply_writer(x, e.writer, e.counter, limit, &progress);
             if (code != ST_OK)
                 return code;
         }
@@ -301,8 +302,8 @@ static const struct st_vector *seen_of(const struct st_record *r)
     return NULL;
 }
 
-/* What the first record of an epoch names is all that this replica had. An index that has more is
- * ahead of the log: the rest was lost, or it is from elsewhere. */
+/* The first record of an epoch names all that this copy had. If the index has more, it is ahead of
+ * the log: records were lost, or the index comes from elsewhere. */
 static bool fits_first(struct st_index *x, const struct st_record *r)
 {
     const struct st_vector *seen = seen_of(r);
@@ -328,7 +329,7 @@ static enum st_code apply_own(struct st_index *x, struct st_log_reader *reader, 
         struct st_vector target;
         st_vector_init(&target, x->alloc);
         bool done = false;
-        code = st_vector_join(&target, seen) ? take_in(x, &target, limit, &done) : no_memory(x);
+        code = st_vector_join(&target, seen) ? apply_seen(x, &target, limit, &done) : no_memory(x);
         st_vector_release(&target);
         /* The scratch was used meanwhile: read the record again, now or in the next batch. */
         reader = &x->writers[no - 1].reader;

@@ -1,6 +1,6 @@
 /*
- * index_begin.c - catching up with the log in the file or in memory, and beginning to read from one of the two.
- * See index.h.
+ * index_begin.c - catching up with the log in the file or in memory, and beginning to read from one
+ * of the two. See index.h.
  */
 #include "store/index/index_internal.h"
 
@@ -34,7 +34,7 @@ static enum st_code catch_up_writing(struct st_index *x, const struct st_tail *t
     return ST_OK;
 }
 
-/* The end of the log; a failure is the index's then. */
+/* Reads the end of the log. A failure becomes the index's fault. */
 static enum st_code tail_of(struct st_index *x, struct st_tail *tail)
 {
     enum st_code code = st_log_tail(x->log, tail);
@@ -51,7 +51,7 @@ static enum st_code catch_up_alone(struct st_index *x, const struct st_tail *tai
         x->behind = true;
         code = st_index_apply(x, tail, UINT64_MAX, &done);
     }
-    /* Without a message it is the index; else the log, or the file, and the message says where. */
+    /* No message means that the index does not fit. Other damage comes with its own message. */
     if (code == ST_DAMAGED && x->fault.message[0] == '\0') {
         st_fail(&x->fault, ST_DAMAGED, "the index of %s does not fit its log", x->log->dir);
         return st_hint(&x->fault, "it is rebuilt as soon as the index lock is free");
@@ -59,8 +59,8 @@ static enum st_code catch_up_alone(struct st_index *x, const struct st_tail *tai
     return code;
 }
 
-/* SQLite keeps the state that the first statement sees until the last one is reset: the position's is, at
- * the end. That is a third of what BEGIN and COMMIT cost. */
+/* SQLite keeps the first statement's snapshot until the last statement is reset. So the position's
+ * statement stays open until st_index_end(). That costs a third of BEGIN and COMMIT. */
 static enum st_code read_begin(struct st_index *x)
 {
     x->reading = true;
@@ -94,7 +94,7 @@ static enum st_code begin_once(struct st_index *x)
     return code == ST_OK ? catch_up_alone(x, &tail) : code;
 }
 
-/* --- back to the file --------------------------------------------------------------------------- */
+/* --- back to the file ------------------------------------------------------------------------- */
 
 /* As begin_once(), without waiting and without applying in memory. */
 static enum st_code begin_in_file(struct st_index *x)
@@ -114,10 +114,9 @@ static enum st_code begin_in_file(struct st_index *x)
     return code == ST_OK ? read_begin(x) : code;
 }
 
-/*
- * A handle may live for days (the MCP server), and what kept it from the file may have been one error: a
- * full disk, a stopped process. ST_OK: a read of the file has begun. Else everything is as before.
- */
+/* Tries the file again. A handle may live for days (the MCP server), and its error may have passed:
+ * a full disk, a stopped process. ST_OK: a read of the file has begun. Otherwise nothing
+ * changes. */
 static enum st_code rejoin(struct st_index *x)
 {
     if (!x->private || x->left ||
@@ -147,7 +146,7 @@ enum st_code st_index_begin(struct st_index *x)
             code = begin_once(x);
     }
     if (code != ST_OK && recoverable(code) && !x->private) {
-        /* The index file is beyond use here; the log is not. */
+        /* The index file is unusable here, but the log can still be read. */
         st_index_end(x);
         st_index_forget(x);
         code = st_index_open_private(x);
@@ -180,7 +179,7 @@ void st_index_end(struct st_index *x)
             if (x->sql[i] != NULL)
                 sqlite3_reset(x->sql[i]);
     x->reading = false;
-    /* For the next one. */
+    /* Replace a damaged file for the next read. */
     if (x->corrupt && !x->private && !x->log->read_only && !x->log->locked[ST_LOCK_APPEND])
         st_index_replace_corrupt(x);
 }

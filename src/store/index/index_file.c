@@ -1,6 +1,6 @@
 /*
- * index_file.c - the database of the index and its file: SQL, opening, making, replacing what cannot be used,
- * doing without. See index.h.
+ * index_file.c - the database of the index: its SQL, opening and creating the file, replacing a
+ * damaged one, and working without one. See index.h.
  */
 #include "store/index/index_internal.h"
 
@@ -9,7 +9,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* In the name of the file, too: releases with different rows may work in one workspace at the same time. */
+/* The file's name has the version too, because releases with different rows may share a
+ * workspace. */
 #define INDEX_VERSION 7
 #define INDEX_NAME    "index-" TEXT_OF(INDEX_VERSION) ".db"
 /* Of version 0.1.0. */
@@ -170,8 +171,8 @@ uint64_t st_index_now_ns(const struct st_index *x)
     return x->log->env->boot_ns(x->log->env->ctx);
 }
 
-/* What only this process sees: IN_MEMORY for where no file can be written; IN_FILE, a temporary one without
- * a name, for as much as there may be, with some megabytes of it in memory. */
+/* Private databases. IN_MEMORY works if no file can be written. IN_FILE is a nameless temporary
+ * file of any size, which keeps a few megabytes in memory. */
 #define IN_MEMORY ":memory:"
 #define IN_FILE   ""
 
@@ -197,7 +198,7 @@ static enum st_code open_create(struct st_index *x, const char *path)
     if (code == ST_OK && version == 0) {
         code = st_index_run(x, schema, "create");
         if (code == ST_OK)
-            code = index_remove(x, OLD_NAME); /* a process of that release makes it anew */
+            code = index_remove(x, OLD_NAME); /* version 0.1.0 rebuilds it if needed */
     } else if (code == ST_OK && version != INDEX_VERSION)
         code = ST_DAMAGED;
     if (code != ST_DAMAGED)
@@ -267,7 +268,7 @@ enum st_code st_index_replace_corrupt(struct st_index *x)
     return code == ST_OK ? code : st_index_open_private(x);
 }
 
-/* --- doing without the file ----------------------------------------------------------------------- */
+/* --- doing without the file ------------------------------------------------------------------- */
 
 static enum st_code leave_file(struct st_index *x, const char *where)
 {

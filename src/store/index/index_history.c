@@ -1,16 +1,16 @@
 /*
- * index_history.c - every operation in the order in which this replica applied it.
+ * index_history.c - every operation, in the order in which this copy applied it.
  *
- * 126 entries make a chunk, one row of the table hist; the last, unfinished chunk is rewritten with
- * every commit. In a chunk each entry is five varints: how many entries before it the one on the same
- * attribute is (0: there is none), the writer's number, the number of the operation, and by how much
- * segment and offset are more than those of the entry before it in the chunk (zigzag).
+ * 126 entries make a chunk, one row of the table hist. Every commit rewrites the last, unfinished
+ * chunk. An entry is five varints: the distance to the previous entry of the same attribute (0:
+ * none), the writer's number, the operation's number, the segment and the offset. The last two are
+ * zigzag differences from the preceding entry in the chunk.
  */
 #include "store/index/index_internal.h"
 
 #include <string.h>
 
-/* --- chunks ------------------------------------------------------------------------------------- */
+/* --- chunks ----------------------------------------------------------------------------------- */
 
 static uint64_t zigzag(uint64_t to, uint64_t from)
 {
@@ -104,7 +104,7 @@ static enum st_code chunk_write(struct st_index *x, uint64_t first, const struct
     return r == SQLITE_DONE ? ST_OK : st_index_sql_fail(x, "write");
 }
 
-/* --- the end ------------------------------------------------------------------------------------ */
+/* --- the end ---------------------------------------------------------------------------------- */
 
 void st_history_forget(struct st_index *x)
 {
@@ -177,7 +177,7 @@ enum st_code st_history_flush(struct st_index *x)
     return ST_OK;
 }
 
-/* --- looking up --------------------------------------------------------------------------------- */
+/* --- looking up ------------------------------------------------------------------------------- */
 
 enum st_code st_index_entry(struct st_index *x, uint64_t number, struct st_index_entry *out)
 {

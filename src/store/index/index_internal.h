@@ -11,8 +11,8 @@
 #define TEXT(x)    #x
 #define TEXT_OF(x) TEXT(x)
 
-/* The unfinished chunk is written with every commit, and read for every entry that is looked up: some
- * 900 bytes. */
+/* The unfinished chunk is written with every commit, and read for every entry that is looked up:
+ * some 900 bytes. */
 #define ST_CHUNK_ENTRIES 126u
 /* Entries that wait in memory before they are written within a transaction: 32 KiB. */
 #define ST_TAIL_ENTRIES_MAX 1024u
@@ -29,8 +29,7 @@ struct st_place {
 struct st_position {
     uint64_t replica, epoch; /* whose log */
     uint64_t counter, checksum;
-    uint64_t segment,
-        offset; /* where its next record starts; what `writers` says of it may be old */
+    uint64_t segment, offset; /* where its next record starts; `writers` may be stale */
     uint64_t entries, records, attributes, pending, unseen;
     uint64_t digest[2];
     uint64_t generation; /* changes with every commit */
@@ -63,9 +62,9 @@ struct st_index {
     const struct st_alloc *alloc;
     sqlite3 *db;
     sqlite3_stmt *sql[ST_SQL_COUNT];
-    bool private;        /* the database is in memory */
+    bool private;        /* the database is in memory or in a temporary file */
     bool left;           /* and stays there, see st_index_leave_file() */
-    uint64_t private_ns; /* since when it was tried to have the file, boot_ns */
+    uint64_t private_ns; /* boot_ns of the last try to use the file */
     bool writing;        /* a write transaction is open */
     bool reading;        /* a read transaction is open */
     bool behind;         /* rows in memory are ahead of the database */
@@ -131,7 +130,7 @@ enum st_code st_index_clear(struct st_index *x);
 void st_rows_init(struct st_index *x);
 /* Writes the changed rows to the database. */
 enum st_code st_rows_flush(struct st_index *x);
-/* Adds to sum what the changed rows do to the digest. */
+/* Adds the effect of the changed rows to `digest`. */
 void st_rows_digest(const struct st_index *x, uint64_t digest[2]);
 
 /* index_apply.c */

@@ -73,7 +73,7 @@ static enum st_code row_get(struct st_index *x, struct st_str key, bool to_write
 {
     struct st_rows *rows = &x->rows;
     bool is_new;
-    /* Not before a write: what it writes may be lent from a row. */
+    /* Never drop the rows before a write: its value may be lent from one. */
     if (!to_write && rows->count >= ST_ROWS_KEPT_MAX && rows->dirty_count == 0)
         st_rows_free(rows);
     struct st_row *row = st_rows_get(rows, key, &is_new);
@@ -209,7 +209,7 @@ struct overlay {
     size_t count, next;
 };
 
-/* The first key behind all that start with prefix, into end; false when there is none. */
+/* Puts the first key after all keys with the prefix into `end`. Returns its size; 0: none. */
 static size_t prefix_end(struct st_str prefix, char *end)
 {
     memcpy(end, prefix.p, prefix.n);

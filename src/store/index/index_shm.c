@@ -1,15 +1,16 @@
 /*
  * index_shm.c - SQLite's shared memory (the file -shm) on a file system that copies on write.
  *
- * SQLite stores into that memory only under one of its exclusive locks. So two methods of the database's file
- * prepare the memory first, and answer SQLITE_FULL where the disk has no room. The index then goes on in memory.
+ * SQLite stores into that memory only under one of its exclusive locks. So two methods of the
+ * database's file prepare the memory first, and answer SQLITE_FULL where the disk has no room. The
+ * index then goes on in memory.
  */
 #include "store/index/index_internal.h"
 
 #include <pthread.h>
 
-/* From SQLite's "WAL-mode File Format": the size of a region, and the lock of the writer. The other locks
- * guard only words at the start of the first region. */
+/* From SQLite's "WAL-mode File Format": the size of a region, and the lock of the writer. The other
+ * locks guard only words at the start of the first region. */
 #define REGION_SIZE 32768
 #define WRITE_LOCK  0
 

@@ -10,7 +10,7 @@
 #include <xxhash.h>
 
 #define CAP_FIRST 1024
-/* Changed rows that are looked through one by one at a scan; more of them are sorted in first. */
+/* A scan checks up to this many changed rows one by one. If there are more, it sorts them first. */
 #define UNSORTED_MAX 256
 
 /* --- the table -------------------------------------------------------------------------------- */
@@ -45,7 +45,8 @@ static bool table_grow(struct st_rows *rows)
     return true;
 }
 
-/* Its bytes get another size: in their place when they were taken last, as those of a new row are. */
+/* Resizes a row's bytes. If they are the arena's last allocation, as for a new row, they stay in
+ * place. */
 static bool bytes_resize(struct st_rows *rows, struct st_row *row, size_t cap)
 {
     ST_ASSERT(cap <= UINT32_MAX);
@@ -60,7 +61,7 @@ static bool bytes_resize(struct st_rows *rows, struct st_row *row, size_t cap)
 struct st_row *st_rows_get(struct st_rows *rows, struct st_str key, bool *is_new)
 {
     *is_new = false;
-    /* An operation gets, puts and touches one row after the other. */
+    /* An operation gets, puts and touches the same row in succession. */
     if (rows->last < rows->count && st_str_equal(st_row_key(&rows->list[rows->last]), key))
         return &rows->list[rows->last];
     if ((rows->count * 2 >= rows->cap && !table_grow(rows)) ||
@@ -120,7 +121,7 @@ void st_rows_free(struct st_rows *rows)
     *rows = (struct st_rows){.count = 0};
 }
 
-/* --- changed rows, in order --------------------------------------------------------------------- */
+/* --- changed rows, in order ------------------------------------------------------------------- */
 
 static int compare_rows(const void *a, const void *b, void *arg)
 {
@@ -134,7 +135,7 @@ static size_t run_start(const struct st_rows *rows, size_t run)
     return run == 0 ? 0 : rows->runs[run - 1];
 }
 
-/* Of the last two runs one, merged from behind. */
+/* Merges the last two runs, from the end. */
 static bool runs_merge(struct st_rows *rows)
 {
     size_t start = run_start(rows, rows->run_count - 2), old = rows->runs[rows->run_count - 2];
@@ -153,8 +154,8 @@ static bool runs_merge(struct st_rows *rows)
     return true;
 }
 
-/* What was changed since the last time becomes a run; all of them one, or as many as keep their sizes
- * apart: so each row is merged as often as the logarithm of their number says. */
+/* Makes a run of the rows that changed since the last call. Then merges runs: into one if `all`,
+ * else until each is at least twice the next. So a row is merged O(log n) times. */
 static bool sort(struct st_rows *rows, bool all)
 {
     size_t start = run_start(rows, rows->run_count), n = rows->dirty_count - start;

@@ -1,9 +1,9 @@
 /*
- * row_cache.h - rows of the index in memory: found by their keys, changed there, and listed in the
- * order of their keys. It knows nothing of the database (index_rows.c).
+ * row_cache.h - rows of the index in memory, found by key and listed in key order. The cache knows
+ * nothing of the database (index_rows.c).
  *
- * Rows and their bytes are given up all at once. A row that was got stays where it is until the next one
- * is got; its bytes until the rows are dropped.
+ * All rows are freed at once. A pointer to a row is valid until the next st_rows_get(). Its bytes
+ * are valid until st_rows_free().
  */
 #ifndef ST_ROW_CACHE_H
 #define ST_ROW_CACHE_H
@@ -47,21 +47,21 @@ static inline struct st_str st_row_value(const struct st_row *row)
 
 /* The row of a key; *is_new: there was none, and it is empty now. NULL: out of memory. */
 struct st_row *st_rows_get(struct st_rows *rows, struct st_str key, bool *is_new);
-/* Forgets the row that was got last, which is new. */
+/* Removes the new row that st_rows_get() has just made. */
 void st_rows_take_back(struct st_rows *rows);
 /* `value` may be lent from the row. False: out of memory, and the row is as it was. */
 bool st_row_set(struct st_rows *rows, struct st_row *row, struct st_str value);
-/* It differs from the database. */
+/* Marks a row as different from the database. */
 bool st_rows_mark(struct st_rows *rows, struct st_row *row);
 
-/* All changed rows in the order of their keys: rows->dirty. */
+/* Sorts rows->dirty, the changed rows, by key. */
 bool st_rows_sort(struct st_rows *rows);
-/* They are no longer. */
+/* Marks all rows as unchanged. */
 void st_rows_written(struct st_rows *rows);
 
-/* Numbers of the changed rows whose keys start with prefix and come after `after`, in order; *list is
- * the caller's to free(). Costs what it finds, however many others were changed: a transaction may scan
- * for each record. */
+/* The numbers of the changed rows whose keys start with `prefix` and come after `after`, in order.
+ * The caller frees *list. The cost depends on the rows found, not on all changed rows, so a
+ * transaction may scan for each record. */
 bool st_rows_changed(struct st_rows *rows, struct st_str prefix, struct st_str after,
                      uint32_t **list, size_t *count);
 
