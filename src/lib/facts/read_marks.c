@@ -26,9 +26,9 @@ static uint64_t hash_of(const char *entity, const char *attribute)
     char key[2 * ST_NAME_SIZE_MAX + 2];
     size_t n = strlen(entity), m = strlen(attribute);
     ST_ASSERT(n <= ST_NAME_SIZE_MAX && m <= ST_NAME_SIZE_MAX);
-    memcpy(key, entity, n);
+    memcpy(key, entity, n + 1);
     key[n] = '\n';
-    memcpy(key + n + 1, attribute, m);
+    memcpy(key + n + 1, attribute, m + 1);
     uint64_t hash = st_checksum(key, n + 1 + m);
     return hash != 0 ? hash : 1;
 }
