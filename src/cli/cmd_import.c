@@ -36,9 +36,19 @@ static int choose_format(struct transfer *t, const char *bytes, size_t n)
     if (name != NULL && (t->format == IMPORT_UNKNOWN || t->format == IMPORT_DOT))
         return cli_usage(t->c, "--format is jsonl, csv, memory, beads or queue, not %s", name);
     if (t->format == IMPORT_UNKNOWN)
-        return cli_usage(t->c, "%s: cannot tell its format; give --format jsonl, csv or memory",
-                         t->file);
+        return cli_usage(
+            t->c, "%s: cannot tell its format; give --format jsonl, csv, memory, beads or queue",
+            t->file);
     return 0;
+}
+
+/* Whether the first line is an issue of the tracker beads. */
+static bool looks_like_beads(const char *bytes, size_t n)
+{
+    json_t *first = json_loadb(bytes, n, JSON_DISABLE_EOF_CHECK, NULL);
+    bool issue = json_object_get(first, "id") != NULL && json_object_get(first, "title") != NULL;
+    json_decref(first);
+    return issue;
 }
 
 static int parse(struct transfer *t, const char *bytes, size_t n)
@@ -49,7 +59,10 @@ static int parse(struct transfer *t, const char *bytes, size_t n)
     int code = import_parse(&t->im, t->format, bytes, n);
     if (code == STRATA_OK)
         return 0;
-    const char *hint = "nothing was written";
+    const char *hint =
+        looks_like_beads(bytes, n)
+            ? "nothing was written; to import these issues as tasks, use --format beads"
+            : "nothing was written";
     if (t->im.error_line == 0)
         return cli_error(t->c, code, hint, "%s: %s", t->file, t->im.error);
     return cli_error(t->c, code, hint, "%s, line %zu (read as %s): %s", t->file, t->im.error_line,
@@ -279,8 +292,7 @@ static int import_tasks(struct cli *c, const char *format, const char *bytes, si
         status = cli_open(c);
     if (status == 0) {
         code = strata_task_import(c->s, items.list, items.count, cli_given(c, OPT_DRY_RUN), &r);
-        status = code == STRATA_OK ? report_tasks(c, format, &items, &r)
-                                   : cli_fail_midway(c, code, r.records);
+        status = code == STRATA_OK ? report_tasks(c, format, &items, &r) : cli_fail(c, code);
     }
     task_items_release(&items);
     return status;
