@@ -589,3 +589,15 @@ END
     strata dep add 1 15 2>short || true
     has "$(cat short)" "1 -> 15 -> 14 -> 13 -> 12 -> 11 -> 10 -> 9 -> 8 -> 7 -> 6 -> 5 -> 4 -> 3 -> 2 -> 1"
 }
+
+@test "inbox --wait: other writes do not shorten the wait" {
+    strata inbox --agent bob --wait 15s >got 3>&- &
+    local reader=$! i
+    for i in {1..20}; do
+        strata count builds +1 >/dev/null
+        sleep 0.1
+    done
+    strata send bob hello --create
+    wait "$reader"
+    has "$(cat got)" hello
+}

@@ -78,20 +78,20 @@ static int find_message(void *arg, const strata_message *m)
 /* Until there is a message, at most as long as --wait says. */
 static int find_messages(struct cli *c, struct inbox *x, size_t limit)
 {
-    uint64_t wait_ms = cli_ms(c, OPT_WAIT, 0), waited = 0, cursor;
+    uint64_t wait_ms = cli_ms(c, OPT_WAIT, 0), start = st_clock_ms(ST_CLOCK_BOOT), cursor;
     for (;;) {
         int code = strata_events_end(c->s, &cursor);
         if (code == STRATA_OK)
             code = strata_message_each(c->s, c->agent, limit, find_message, x);
         if (code != STRATA_OK)
             return cli_fail(c, code);
+        uint64_t waited = st_clock_ms(ST_CLOCK_BOOT) - start;
         if (x->count > 0 || waited >= wait_ms)
             break;
         uint64_t step = wait_ms - waited < 1000 ? wait_ms - waited : 1000;
         code = strata_events_wait(c->s, cursor, (uint32_t)step);
         if (code != STRATA_OK)
             return cli_fail(c, code);
-        waited = wait_ms == 0 ? 0 : waited + step;
     }
     if (x->count == 0 && wait_ms > 0)
         return cli_error(c, STRATA_TIMEOUT, NULL, "no message for %s within the time", c->agent);
