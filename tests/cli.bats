@@ -976,3 +976,8 @@ conflict() {
     strata fact get api port >/dev/null
     same "$(stat -c %i "$index")" "$inode"
 }
+
+@test "init --agents-md without --agents does not claim to have written AGENTS.md" {
+    try 0 init --agents-md
+    hasnt "$output" AGENTS.md
+}

@@ -601,3 +601,13 @@ END
     wait "$reader"
     has "$(cat got)" hello
 }
+
+@test "list --dot cuts a long title between two characters" {
+    strata add "x$(printf 'é%.0s' {1..40})"
+    strata list --dot | iconv -f UTF-8 -t UTF-8
+}
+
+@test "a priority over 4 is refused with its bound" {
+    try 2 add x --priority 55555555555
+    has "$stderr" "--priority is at most 4"
+}

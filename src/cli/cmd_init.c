@@ -165,11 +165,11 @@ int cmd_init(struct cli *c)
         out_put_text(stdout, c->repeated[i], strlen(c->repeated[i]), 0);
         (void)fputs(" with strata (configuration and info/attributes of the clone)", stdout);
     }
+    bool agents_md = cli_given(c, OPT_AGENTS) && cli_given(c, OPT_AGENTS_MD);
     (void)fputs(options.dry_run ? "\nnothing was done (--dry-run)\n"
-                : cli_given(c, OPT_AGENTS_MD)
-                    ? "\nAGENTS.md has a block about it; no other file of "
-                      "yours was changed\n"
-                    : "\nno file of yours was changed\n",
+                : agents_md     ? "\nAGENTS.md has a block about it; no other file of "
+                                  "yours was changed\n"
+                                : "\nno file of yours was changed\n",
                 stdout);
     return 0;
 }

@@ -8,7 +8,7 @@
 
 static int read_priority(struct cli *c, int *priority)
 {
-    uint64_t n;
+    uint64_t n = 0;
     *priority = STRATA_PRIORITY_NONE;
     if (!cli_given(c, OPT_PRIORITY))
         return 0;

@@ -297,7 +297,10 @@ static int visit_dot(void *arg, const strata_task *t)
 {
     (void)arg;
     (void)printf("  \"%s\" [label=\"%s ", t->id, t->id);
-    for (const char *p = t->title; *p != '\0' && p - t->title < 60; p++)
+    const char *end = t->title + strnlen(t->title, 60);
+    while (((unsigned char)*end & 0xc0) == 0x80) /* do not cut a character of UTF-8 */
+        end++;
+    for (const char *p = t->title; p < end; p++)
         if ((unsigned char)*p >= 0x20)
             (void)printf("%s%c", *p == '"' || *p == '\\' ? "\\" : "", *p);
     (void)printf("\"%s];\n", t->finished ? ",style=dashed" : "");

@@ -295,7 +295,7 @@ int cli_number(struct cli *c, const char *what, const char *text, uint64_t max, 
 
     for (; *p >= '0' && *p <= '9'; p++) {
         uint64_t digit = (uint64_t)(*p - '0');
-        if (n > (max - digit) / 10)
+        if (digit > max || n > (max - digit) / 10)
             return cli_usage(c, "%s is at most %llu", what, (unsigned long long)max);
         n = n * 10 + digit;
     }
