@@ -72,7 +72,7 @@ static void ask_to_end(const struct st_process *p, uint64_t *asked_ms, uint64_t 
     }
 }
 
-static void look_after(struct child *c, struct st_process *p)
+static void supervise(struct child *c, struct st_process *p)
 {
     uint64_t start = st_clock_ms(ST_CLOCK_BOOT), next_tick = start + c->tick_ms, asked_ms = 0;
     do {
@@ -111,11 +111,11 @@ bool child_run(struct child *c)
     }
     if (!st_process_start(&p))
         return false;
-    look_after(c, &p);
+    supervise(c, &p);
     st_process_finish(&p);
     c->started = p.error == 0;
     c->error = p.error;
-    c->told = p.forwarded;
+    c->forwarded = p.forwarded;
     c->status = p.status;
     c->signal = p.signal;
     return true;

@@ -34,11 +34,11 @@ struct child {
     /* Bytes to keep of standard output, and of standard error; 0: both go straight through. */
     size_t keep;
     /* out */
-    bool started; /* the program was executed; else `error` tells why not */
-    int error;    /* errno of a failed execution */
-    int status;   /* exit status, 128 + signal when it was killed */
-    int signal;   /* that killed it; 0: it ended by itself */
-    int told;     /* a signal to end that was passed on to it; 0: none */
+    bool started;  /* the program was executed; else `error` tells why not */
+    int error;     /* errno of a failed execution */
+    int status;    /* exit status, 128 + signal when it was killed */
+    int signal;    /* that killed it; 0: it ended by itself */
+    int forwarded; /* a signal to end that was passed on to it; 0: none */
     bool timed_out, ended_by_tick;
     char *out, *err; /* owned by the struct; NULL: nothing */
     size_t out_size, err_size;

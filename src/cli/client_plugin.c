@@ -62,7 +62,7 @@ static const struct {
     {"/plugin/skills/strata/SKILL.md", skill_md},
 };
 
-int wire_plugin_write(struct cli *c, const char *state_dir, const char *market)
+int client_plugin_write(struct cli *c, const char *state_dir, const char *market)
 {
     char path[PATH_MAX], text[2048];
     for (size_t i = 0; i < sizeof plugin / sizeof plugin[0]; i++) {
@@ -77,7 +77,7 @@ int wire_plugin_write(struct cli *c, const char *state_dir, const char *market)
     return 0;
 }
 
-void wire_plugin_remove(const char *state_dir, json_t *list)
+void client_plugin_remove(const char *state_dir, json_t *list)
 {
     static const char *const directories[] = {
         "/plugin/.claude-plugin", "/plugin/.codex-plugin", "/plugin/hooks",

@@ -11,24 +11,24 @@
 
 /* --- what was changed outside ----------------------------------------------------------------- */
 
-static void wired_path(const char *state_dir, char out[PATH_MAX])
+static void changes_path(const char *state_dir, char out[PATH_MAX])
 {
     if (snprintf(out, PATH_MAX, "%s/wired", state_dir) >= PATH_MAX)
         out[0] = '\0'; /* names no file */
 }
 
-static bool is_wired(const char *state_dir, const char *what)
+static bool is_set_up(const char *state_dir, const char *what)
 {
     char path[PATH_MAX];
-    wired_path(state_dir, path);
+    changes_path(state_dir, path);
     return st_file_has_line(path, what);
 }
 
-static int note_wired(struct cli *c, const char *state_dir, const char *what)
+static int note_change(struct cli *c, const char *state_dir, const char *what)
 {
     char path[PATH_MAX];
-    wired_path(state_dir, path);
-    if (is_wired(state_dir, what))
+    changes_path(state_dir, path);
+    if (is_set_up(state_dir, what))
         return 0;
     bool good = st_file_print(path, ST_FILE_APPEND, "%s\n", what);
     return good ? 0 : cli_error(c, STRATA_IO, NULL, "cannot write %s", path);
@@ -69,8 +69,8 @@ static const struct client {
 /* One command, filled in. */
 struct words {
     char *argv[WORDS_MAX + 1];
-    char plugin[PATH_MAX + sizeof "/plugin"], id[WIRE_MARKET_SIZE + sizeof "strata@"];
-    char market[WIRE_MARKET_SIZE];
+    char plugin[PATH_MAX + sizeof "/plugin"], id[CLIENT_MARKET_SIZE + sizeof "strata@"];
+    char market[CLIENT_MARKET_SIZE];
 };
 
 static void fill_in(struct words *w, const char *const *from, const char *state_dir,
@@ -168,7 +168,7 @@ static void add_text(json_t *list, const char *text)
 
 /* Whether all of a client's commands were run: asks, and says what is left to do. */
 static bool run_all(struct cli *c, const char *const from[2][WORDS_MAX], const char *state_dir,
-                    const char *market, const char *dir, struct wire_report *report)
+                    const char *market, const char *dir, struct client_report *report)
 {
     struct words list[2];
     char *texts[2];
@@ -198,38 +198,39 @@ static bool run_all(struct cli *c, const char *const from[2][WORDS_MAX], const c
 }
 
 /* A client with one list for all that a user does: who else needs it is noted before it is called. */
-static bool wire_one(struct cli *c, const strata_init_result *made, const struct client *client,
-                     const char *market, const char *tree, struct wire_report *report)
+static bool run_add_commands(struct cli *c, const strata_init_result *made,
+                             const struct client *client, const char *market, const char *tree,
+                             struct client_report *report)
 {
     bool user = !client->local && !cli_given(c, OPT_DRY_RUN);
-    if (user && !wire_user_add(client->name, made->replica, made->state_dir))
+    if (user && !client_shared_add(client->name, made->replica, made->state_dir))
         cli_warn(c, "it cannot be noted for other workspaces that this one needs %s's entry: %s",
                  client->name, strerror(errno));
     bool good = run_all(c, client->add, made->state_dir, market, tree, report);
     if (user && !good)
-        wire_user_remove(client->name, made->state_dir);
+        client_shared_remove(client->name, made->state_dir);
     return good;
 }
 
-static int wire_client(struct cli *c, const strata_init_result *made, const struct client *client,
-                       const char *market, const char *tree, struct wire_report *report)
+static int add_client(struct cli *c, const strata_init_result *made, const struct client *client,
+                      const char *market, const char *tree, struct client_report *report)
 {
     char what[PATH_MAX + 128];
     (void)snprintf(what, sizeof what, client->local ? "client %s %s %s" : "client %s", client->name,
                    market, tree);
-    if (is_wired(made->state_dir, what)) {
-        add_text(report->wired, what);
+    if (is_set_up(made->state_dir, what)) {
+        add_text(report->changes, what);
         return 0;
     }
     if (child_check(client->name) != 0) {
         add_text(report->missing, client->name);
         return 0;
     }
-    if (!wire_one(c, made, client, market, tree, report))
+    if (!run_add_commands(c, made, client, market, tree, report))
         return 0;
     cli_note(c, "%s knows Strata now", client->name);
-    add_text(report->wired, what);
-    return note_wired(c, made->state_dir, what);
+    add_text(report->changes, what);
+    return note_change(c, made->state_dir, what);
 }
 
 /* --- AGENTS.md -------------------------------------------------------------------------------- */
@@ -269,8 +270,8 @@ static bool cut_block(char *text, enum block_kind *kind)
     return true;
 }
 
-static int wire_agents_md(struct cli *c, const char *state_dir, const char *dir,
-                          struct wire_report *report)
+static int add_agents_md(struct cli *c, const char *state_dir, const char *dir,
+                         struct client_report *report)
 {
     char path[PATH_MAX], what[PATH_MAX + 8];
     if (!st_real_path(dir, path) || strlen(path) + sizeof "/AGENTS.md" > sizeof path)
@@ -298,14 +299,14 @@ static int wire_agents_md(struct cli *c, const char *state_dir, const char *dir,
     free(text);
     (void)snprintf(what, sizeof what, "file %s", path);
     /* What somebody else has put there, and committed perhaps, is not ours to take away. */
-    if (status != 0 || (there && !is_wired(state_dir, what)))
+    if (status != 0 || (there && !is_set_up(state_dir, what)))
         return status;
-    add_text(report->wired, what);
-    return note_wired(c, state_dir, what);
+    add_text(report->changes, what);
+    return note_change(c, state_dir, what);
 }
 
 /* True when our block is not in it any more. */
-static bool unwire_file(struct cli *c, const char *path)
+static bool remove_block(struct cli *c, const char *path)
 {
     char *text = user_file_read(path);
     bool good = text != NULL;
@@ -322,21 +323,21 @@ static bool unwire_file(struct cli *c, const char *path)
 
 /* --- both ways -------------------------------------------------------------------------------- */
 
-static void report_init(struct wire_report *report)
+static void report_init(struct client_report *report)
 {
-    *report = (struct wire_report){json_array(), json_array(), json_array(), json_array()};
+    *report = (struct client_report){json_array(), json_array(), json_array(), json_array()};
 }
 
-void wire_report_release(struct wire_report *report)
+void client_report_release(struct client_report *report)
 {
-    json_decref(report->wired);
+    json_decref(report->changes);
     json_decref(report->left);
     json_decref(report->shared);
     json_decref(report->missing);
-    *report = (struct wire_report){0};
+    *report = (struct client_report){0};
 }
 
-static void put_wiring(struct cli *c, const char *state_dir, const struct wire_report *report)
+static void put_setup(struct cli *c, const char *state_dir, const struct client_report *report)
 {
     const bool dry = cli_given(c, OPT_DRY_RUN);
     for (size_t i = 0; i < json_array_size(report->missing); i++)
@@ -354,10 +355,10 @@ static void put_wiring(struct cli *c, const char *state_dir, const struct wire_r
     (void)putchar('\n');
 }
 
-int wire_agents(struct cli *c, const strata_init_result *made, const char *dir,
-                struct wire_report *report)
+int client_setup_add(struct cli *c, const strata_init_result *made, const char *dir,
+                     struct client_report *report)
 {
-    char market[WIRE_MARKET_SIZE], tree[STRATA_PATH_SIZE];
+    char market[CLIENT_MARKET_SIZE], tree[STRATA_PATH_SIZE];
     const bool dry = cli_given(c, OPT_DRY_RUN);
     report_init(report);
     /* Two workspaces of one user are two things to Claude Code. What is not there has no number yet. */
@@ -367,13 +368,13 @@ int wire_agents(struct cli *c, const strata_init_result *made, const char *dir,
         return cli_error(c, STRATA_IO, NULL, "%s: %s", dir, strerror(errno));
     if (child_check("strata") != 0)
         cli_warn(c, "no program `strata` is found along PATH: clients start it by that name");
-    int status = dry ? 0 : wire_plugin_write(c, made->state_dir, market);
+    int status = dry ? 0 : client_plugin_write(c, made->state_dir, market);
     for (size_t i = 0; status == 0 && i < sizeof clients / sizeof clients[0]; i++)
-        status = wire_client(c, made, &clients[i], market, tree, report);
+        status = add_client(c, made, &clients[i], market, tree, report);
     if (status == 0 && cli_given(c, OPT_AGENTS_MD) && !dry)
-        status = wire_agents_md(c, made->state_dir, dir, report);
+        status = add_agents_md(c, made->state_dir, dir, report);
     if (status == 0 && !c->json && !c->quiet)
-        put_wiring(c, made->state_dir, report);
+        put_setup(c, made->state_dir, report);
     return status;
 }
 
@@ -381,8 +382,8 @@ int wire_agents(struct cli *c, const strata_init_result *made, const char *dir,
 static bool is_last_user(struct cli *c, const struct client *client, const char *state_dir)
 {
     char other[PATH_MAX], shown[600];
-    wire_user_remove(client->name, state_dir);
-    if (!wire_user_other(client->name, state_dir, other))
+    client_shared_remove(client->name, state_dir);
+    if (!client_shared_other(client->name, state_dir, other))
         return true;
     cli_note(c, "%s keeps its entry: another workspace needs it (%s)", client->name,
              out_clean(other, shown, sizeof shown));
@@ -390,10 +391,10 @@ static bool is_last_user(struct cli *c, const struct client *client, const char 
 }
 
 /* "NAME" or "NAME MARKET TREE", of the line `what`. */
-static bool unwire_client(struct cli *c, const char *state_dir, const char *line,
-                          struct wire_report *report)
+static bool remove_client(struct cli *c, const char *state_dir, const char *line,
+                          struct client_report *report)
 {
-    char name[32], market[WIRE_MARKET_SIZE] = "";
+    char name[32], market[CLIENT_MARKET_SIZE] = "";
     const char *what = line + strlen("client ");
     int end = 0, words = sscanf(what, "%31s %23s %n", name, market, &end);
     const char *tree = words == 2 ? what + end : NULL;
@@ -411,31 +412,31 @@ static bool unwire_client(struct cli *c, const char *state_dir, const char *line
     bool gone = tree != NULL && !st_exists(tree);
     if (!gone && !run_all(c, client->remove, state_dir, market, tree, report))
         return false;
-    add_text(report->wired, line);
+    add_text(report->changes, line);
     return true;
 }
-_Static_assert(WIRE_MARKET_SIZE == 24, "the format above names it");
+_Static_assert(CLIENT_MARKET_SIZE == 24, "the format above names it");
 
-static bool unwire_line(struct cli *c, const char *state_dir, const char *line,
-                        struct wire_report *report)
+static bool undo_change(struct cli *c, const char *state_dir, const char *line,
+                        struct client_report *report)
 {
     if (strncmp(line, "client ", 7) == 0)
-        return unwire_client(c, state_dir, line, report);
-    if (strncmp(line, "file ", 5) != 0 || (st_exists(line + 5) && !unwire_file(c, line + 5)))
+        return remove_client(c, state_dir, line, report);
+    if (strncmp(line, "file ", 5) != 0 || (st_exists(line + 5) && !remove_block(c, line + 5)))
         return false;
-    add_text(report->wired, line);
+    add_text(report->changes, line);
     return true;
 }
 
-int unwire_agents(struct cli *c, const char *state_dir, struct wire_report *report)
+int client_setup_remove(struct cli *c, const char *state_dir, struct client_report *report)
 {
     char path[PATH_MAX], kept[8 * PATH_MAX] = "";
     bool plugin_used = false;
     report_init(report);
-    wired_path(state_dir, path);
+    changes_path(state_dir, path);
     char *text = st_file_read(path, SIZE_MAX, NULL);
     for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
-        if (line[0] == '\0' || unwire_line(c, state_dir, line, report))
+        if (line[0] == '\0' || undo_change(c, state_dir, line, report))
             continue;
         bool client = strncmp(line, "client ", 7) == 0;
         plugin_used = plugin_used || (client && strchr(line + 7, ' ') != NULL);
@@ -445,7 +446,7 @@ int unwire_agents(struct cli *c, const char *state_dir, struct wire_report *repo
     }
     free(text);
     if (!plugin_used)
-        wire_plugin_remove(state_dir, report->wired);
+        client_plugin_remove(state_dir, report->changes);
     if (kept[0] == '\0')
         (void)st_file_remove(path);
     else if (!user_file_replace(path, kept, strlen(kept)))

@@ -14,33 +14,33 @@
 #include <limits.h>
 
 /* The name under which Claude Code finds the plugin of one workspace: "strata-" and 8 digits. */
-#define WIRE_MARKET_SIZE 24
+#define CLIENT_MARKET_SIZE 24
 
 /* What came of it: arrays of texts. */
-struct wire_report {
-    json_t *wired;   /* lines of <state>/wired; of `uninit`: what was taken back */
+struct client_report {
+    json_t *changes; /* lines of <state>/wired; of `uninit`: what was taken back */
     json_t *left;    /* commands that are left to do (--dry-run: that would be asked for) */
     json_t *shared;  /* lines that other workspaces have, too: the client keeps its entry */
     json_t *missing; /* clients that are not installed */
 };
-void wire_report_release(struct wire_report *report);
+void client_report_release(struct client_report *report);
 
 /* Writes the plugin, asks before it calls a client's own program, says what is left to do. `dir`:
  * in the work tree. With --dry-run only says so. *report is to be released, whatever the status. */
-int wire_agents(struct cli *c, const strata_init_result *made, const char *dir,
-                struct wire_report *report);
+int client_setup_add(struct cli *c, const strata_init_result *made, const char *dir,
+                     struct client_report *report);
 /* Takes it back. */
-int unwire_agents(struct cli *c, const char *state_dir, struct wire_report *report);
+int client_setup_remove(struct cli *c, const char *state_dir, struct client_report *report);
 
 /* client_plugin.c */
-int wire_plugin_write(struct cli *c, const char *state_dir, const char *market);
-void wire_plugin_remove(const char *state_dir, json_t *list);
+int client_plugin_write(struct cli *c, const char *state_dir, const char *market);
+void client_plugin_remove(const char *state_dir, json_t *list);
 
 /* client_shared.c: which workspaces of this user need an entry that a client has once for all of them. */
 /* False with errno. */
-bool wire_user_add(const char *client, const char *replica, const char *state_dir);
-void wire_user_remove(const char *client, const char *state_dir);
+bool client_shared_add(const char *client, const char *replica, const char *state_dir);
+void client_shared_remove(const char *client, const char *state_dir);
 /* Whether a workspace other than state_dir needs it, and which. */
-bool wire_user_other(const char *client, const char *state_dir, char other[PATH_MAX]);
+bool client_shared_other(const char *client, const char *state_dir, char other[PATH_MAX]);
 
 #endif

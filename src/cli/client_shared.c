@@ -24,7 +24,7 @@ static bool directory_of(const char *client, char out[PATH_MAX])
     return n > 0 && n < PATH_MAX;
 }
 
-bool wire_user_add(const char *client, const char *replica, const char *state_dir)
+bool client_shared_add(const char *client, const char *replica, const char *state_dir)
 {
     char dir[PATH_MAX], path[PATH_MAX];
     if (!directory_of(client, dir))
@@ -62,7 +62,7 @@ static bool find(const char *client, const char *state_dir, bool others, char li
     return directory_of(client, dir) && st_env_posix()->list(NULL, dir, is_wanted, &s) > 0;
 }
 
-void wire_user_remove(const char *client, const char *state_dir)
+void client_shared_remove(const char *client, const char *state_dir)
 {
     char link[PATH_MAX], target[PATH_MAX];
     while (find(client, state_dir, false, link, target))
@@ -70,7 +70,7 @@ void wire_user_remove(const char *client, const char *state_dir)
             break;
 }
 
-bool wire_user_other(const char *client, const char *state_dir, char other[PATH_MAX])
+bool client_shared_other(const char *client, const char *state_dir, char other[PATH_MAX])
 {
     char link[PATH_MAX];
     return find(client, state_dir, true, link, other);

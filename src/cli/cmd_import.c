@@ -142,14 +142,14 @@ static int write_all(struct transfer *t)
 
 static void tell_dry_run(struct transfer *t)
 {
-    size_t told = 0;
+    size_t named = 0;
     t->replaced = t->plan.replace_count;
-    for (size_t i = 0; i < t->im.count && told < REPLACED_NAMED_MAX; i++) {
+    for (size_t i = 0; i < t->im.count && named < REPLACED_NAMED_MAX; i++) {
         if (!t->plan.replaces[i] || t->plan.state[i] != IMPORT_WRITE)
             continue;
         cli_note(t->c, "%s %s: would be replaced (line %" PRIu32 ")", t->im.ops[i].entity,
                  t->im.ops[i].attribute, t->im.lines[i]);
-        told++;
+        named++;
     }
 }
 

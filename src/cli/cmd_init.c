@@ -10,7 +10,7 @@
 #include <string.h>
 
 /* Who joins has the records at once; sending its own is asked for by `strata sync`. */
-static void take_first(struct cli *c, const char *dir, const strata_init_result *joined)
+static void receive_first(struct cli *c, const char *dir, const strata_init_result *joined)
 {
     strata_options open = {
         .size = sizeof open, .state_dir = joined->state_dir, .program = "strata init"};
@@ -81,12 +81,12 @@ static int offer_git_records(struct cli *c, const char *dir, const strata_init_r
     return status;
 }
 
-static json_t *agents_json(const strata_init_result *made, const struct wire_report *report)
+static json_t *agents_json(const strata_init_result *made, const struct client_report *report)
 {
     char plugin[PATH_MAX + 8];
     (void)snprintf(plugin, sizeof plugin, "%s/plugin", made->state_dir);
     return json_pack("{s:o,s:O,s:O,s:O}", "plugin", out_json_text(plugin, strlen(plugin)), "wired",
-                     report->wired, "left", report->left, "missing", report->missing);
+                     report->changes, "left", report->left, "missing", report->missing);
 }
 
 int cmd_init(struct cli *c)
@@ -109,7 +109,7 @@ int cmd_init(struct cli *c)
         return cli_usage(c, "give either DIR or --dir");
     if (options.join != NULL && options.found)
         return cli_usage(c, "give either --join or --new");
-    int status = c->repeat_count > 0 ? git_merge_check(c, dir, c->repeated, c->repeat_count) : 0;
+    int status = c->repeat_count > 0 ? git_driver_check(c, dir, c->repeated, c->repeat_count) : 0;
     if (status != 0)
         return status;
     int code = strata_init(dir, &options, &result, &error);
@@ -118,12 +118,12 @@ int cmd_init(struct cli *c)
     if (error.message[0] != '\0')
         cli_warn(c, "%s; %s", error.message, error.hint);
     if (result.joined && !options.dry_run)
-        take_first(c, dir, &result);
-    struct wire_report wiring = {0};
+        receive_first(c, dir, &result);
+    struct client_report report = {0};
     if (cli_given(c, OPT_AGENTS))
-        status = wire_agents(c, &result, dir, &wiring);
-    json_t *agents = c->json && cli_given(c, OPT_AGENTS) ? agents_json(&result, &wiring) : NULL;
-    wire_report_release(&wiring);
+        status = client_setup_add(c, &result, dir, &report);
+    json_t *agents = c->json && cli_given(c, OPT_AGENTS) ? agents_json(&result, &report) : NULL;
+    client_report_release(&report);
     if (status != 0) {
         json_decref(agents);
         return status;
@@ -131,7 +131,7 @@ int cmd_init(struct cli *c)
     if (options.name != NULL && !result.created && strcmp(options.name, result.name) != 0)
         cli_note(c, "it keeps its name %s", result.name);
     if (c->repeat_count > 0 && !options.dry_run)
-        status = git_merge_add(c, dir, c->repeated, c->repeat_count);
+        status = git_driver_add(c, dir, c->repeated, c->repeat_count);
     if (status == 0 && !options.dry_run)
         status = offer_git_records(c, dir, &result);
     if (status != 0) {
@@ -206,13 +206,13 @@ static void put_kept_files(const struct kept_files *k)
             k->tracked, k->tracked == 1 ? "file" : "files", k->tracked == 1 ? "stays" : "stay");
 }
 
-static void put_unwired(const char *state_dir, const struct wire_report *wiring,
-                        const struct kept_files *kept)
+static void put_undone(const char *state_dir, const struct client_report *report,
+                       const struct kept_files *kept)
 {
-    size_t count = json_array_size(wiring->wired);
+    size_t count = json_array_size(report->changes);
     for (size_t i = 0; i < count; i++)
-        (void)printf("taken back: %s\n", json_string_value(json_array_get(wiring->wired, i)));
-    if (count == 0 && json_array_size(wiring->left) == 0 && json_array_size(wiring->shared) == 0)
+        (void)printf("taken back: %s\n", json_string_value(json_array_get(report->changes, i)));
+    if (count == 0 && json_array_size(report->left) == 0 && json_array_size(report->shared) == 0)
         (void)fputs("nothing outside of the state directory was wired, so nothing had to be "
                     "taken back\n",
                     stdout);
@@ -225,32 +225,32 @@ static void put_unwired(const char *state_dir, const struct wire_report *wiring,
 /* The answer has to tell where the data is, too, and that it stays. */
 int cmd_uninit(struct cli *c)
 {
-    struct wire_report wiring = {0};
+    struct client_report report = {0};
     struct kept_files kept = {0};
     bool removed = false, records = false;
     int status = cli_open(c);
     if (status == 0)
-        status = git_merge_remove(c, c->dir != NULL ? c->dir : ".", &removed);
+        status = git_driver_remove(c, c->dir != NULL ? c->dir : ".", &removed);
     if (status == 0)
         status = git_records_remove(c, c->dir != NULL ? c->dir : ".", &records);
     if (status != 0)
         return status;
     const char *state_dir = strata_state_dir(c->s);
-    status = unwire_agents(c, state_dir, &wiring);
+    status = client_setup_remove(c, state_dir, &report);
     if (status == 0 && removed)
-        (void)json_array_append_new(wiring.wired, json_string("git-merge"));
+        (void)json_array_append_new(report.changes, json_string("git-merge"));
     if (status == 0 && records)
-        (void)json_array_append_new(wiring.wired, json_string("git-records"));
+        (void)json_array_append_new(report.changes, json_string("git-records"));
     if (status == 0 && strata_view_each(c->s, count_view, &kept) == STRATA_OK)
         (void)strata_file_each(c->s, count_tracked, &kept);
     if (status == 0 && c->json)
         status = cli_json(c, json_pack("{s:o,s:O,s:O,s:O,s:b,s:I,s:I}", "state_dir",
                                        out_json_text(state_dir, strlen(state_dir)), "unwired",
-                                       wiring.wired, "left", wiring.left, "shared", wiring.shared,
+                                       report.changes, "left", report.left, "shared", report.shared,
                                        "data_kept", 1, "views", (json_int_t)kept.views, "tracked",
                                        (json_int_t)kept.tracked));
     else if (status == 0)
-        put_unwired(state_dir, &wiring, &kept);
-    wire_report_release(&wiring);
+        put_undone(state_dir, &report, &kept);
+    client_report_release(&report);
     return status;
 }

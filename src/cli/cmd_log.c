@@ -148,10 +148,10 @@ struct log {
     struct cli *c;
     json_t *list; /* NULL: one line for each event */
     size_t limit, count;
-    uint64_t told; /* the cursor behind what was shown last */
+    uint64_t shown_cursor; /* the cursor behind what was shown last */
     bool more;
     struct ring *ring; /* NULL: shown at once */
-    struct log_task task;
+    struct task_events task;
     char *line; /* in the making, for the ring */
     size_t line_size;
 };
@@ -165,7 +165,7 @@ static FILE *line_begin(struct log *l)
 static int line_end(struct log *l, FILE *out, uint64_t cursor)
 {
     l->count++;
-    l->told = cursor;
+    l->shown_cursor = cursor;
     if (out == stdout)
         return ferror(stdout) ? 1 : 0;
     json_t *line = fclose(out) == 0 ? json_string_nocheck(l->line) : NULL;
@@ -177,7 +177,7 @@ static int line_end(struct log *l, FILE *out, uint64_t cursor)
 static int end_task(struct log *l)
 {
     int code = 0;
-    char *text = log_task_end(&l->task);
+    char *text = task_events_end(&l->task);
     if (text != NULL && text[0] != '\0') {
         FILE *out = line_begin(l);
         if (out == NULL) {
@@ -214,14 +214,14 @@ static int visit_log(void *arg, const strata_event *e)
     int code = 0;
     if (l->c->json)
         return visit_json(l, e);
-    if (!log_task_same(&l->task, e))
+    if (!task_events_same(&l->task, e))
         code = end_task(l);
     if (code == 0 && l->ring == NULL && l->limit != 0 && l->count == l->limit) {
         l->more = true;
         return 1;
     }
-    if (code == 0 && log_task_is(e))
-        return log_task_add(&l->task, e) ? 0 : STRATA_NO_MEMORY;
+    if (code == 0 && task_events_is(e))
+        return task_events_add(&l->task, e) ? 0 : STRATA_NO_MEMORY;
     FILE *out = code == 0 ? line_begin(l) : NULL;
     if (out == NULL)
         return code != 0 ? code : STRATA_NO_MEMORY;
@@ -281,7 +281,7 @@ static int log_first(struct log *l, uint64_t after, uint64_t *next)
     if (code == STRATA_OK && !l->more)
         code = end_task(l);
     if (l->more)
-        *next = l->told;
+        *next = l->shown_cursor;
     else if (code == STRATA_OK && strata_events_end(l->c->s, &end) == STRATA_OK)
         l->more = l->limit != 0 && *next < end;
     return code;

@@ -35,8 +35,8 @@ struct driver {
     struct st_draft draft;   /* of OURS */
     json_t *merged, *listed; /* with --json */
     size_t merged_count, listed_count;
-    struct merge_keep keep; /* where Git says which file it is */
-    size_t pending_count;   /* of these: kept for `strata pending` */
+    struct merge_conflicts conflicts; /* where Git says which file it is */
+    size_t pending_count;             /* of these: kept for `strata pending` */
     bool no_memory;
 };
 
@@ -146,7 +146,7 @@ static void visit_note(void *arg, const struct st_jsonl_note *n)
     struct driver *d = arg;
     bool listed = st_jsonl_listed(n->kind);
     ++*(listed ? &d->listed_count : &d->merged_count);
-    merge_keep_note(&d->keep, n);
+    merge_conflicts_note(&d->conflicts, n);
     if (d->c->json)
         note_json(d, n);
     else if (listed)
@@ -158,7 +158,7 @@ static void visit_overlap(void *arg, size_t line, struct st_str base, struct st_
 {
     struct driver *d = arg;
     d->listed_count++;
-    merge_keep_overlap(&d->keep, line, a, b);
+    merge_conflicts_overlap(&d->conflicts, line, a, b);
     if (d->c->json) {
         json_t *o = json_pack("{s:s,s:I,s:o,s:o,s:o}", "what", "overlap", "line", (json_int_t)line,
                               "base", out_json_text(base.p != NULL ? base.p : "", base.n), "ours",
@@ -179,7 +179,7 @@ static void visit_overlap(void *arg, size_t line, struct st_str base, struct st_
 static int finish(struct driver *d, const char *format, bool merged)
 {
     if (d->c->arg_count > 4)
-        d->pending_count = merge_keep_write(&d->keep, d->c, d->path);
+        d->pending_count = merge_conflicts_write(&d->conflicts, d->c, d->path);
     if (!d->c->json) {
         if (d->listed_count > 0 && !d->c->quiet)
             (void)fprintf(stderr,
@@ -439,7 +439,7 @@ int cmd_merge_driver(struct cli *c)
     st_buf_release(&d.out);
     for (int s = 0; s < ST_JSONL_SIDES; s++)
         st_buf_release(&d.text[s]);
-    merge_keep_release(&d.keep);
+    merge_conflicts_release(&d.conflicts);
     json_decref(d.merged);
     json_decref(d.listed);
     return status;

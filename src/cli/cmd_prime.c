@@ -12,9 +12,9 @@ int cmd_prime(struct cli *c)
     if (status != 0)
         return status;
     /* Where the commands cannot write, the tools of the session can. */
-    enum out_door door = strata_is_read_only(c->s) ? OUT_TOOLS : OUT_COMMANDS;
+    enum out_interface interface = strata_is_read_only(c->s) ? OUT_TOOLS : OUT_COMMANDS;
     FILE *f = c->json ? open_memstream(&text, &size) : stdout;
-    int code = f != NULL ? out_prime(f, c->s, c->agent, cli_now(c), door) : STRATA_NO_MEMORY;
+    int code = f != NULL ? out_prime(f, c->s, c->agent, cli_now(c), interface) : STRATA_NO_MEMORY;
     if (c->json && f != NULL)
         (void)fclose(f);
     status = code != STRATA_OK ? cli_fail(c, code)

@@ -21,7 +21,7 @@ struct syncing {
     struct cli *c;
     char *remotes[REMOTES_MAX];
     size_t count;
-    json_t *told; /* an object for each remote; NULL: for people */
+    json_t *results; /* an object for each remote; NULL: for people */
     bool watching, progress;
     bool agreed; /* a person has said yes to the remote just now */
     uint64_t start_ms;
@@ -123,8 +123,8 @@ static void tell(struct syncing *y, const strata_sync_result *r)
         return;
     if (y->watching && y->c->json)
         (void)cli_json_line(y->c, result_json(r));
-    else if (y->told != NULL)
-        (void)json_array_append_new(y->told, result_json(r));
+    else if (y->results != NULL)
+        (void)json_array_append_new(y->results, result_json(r));
     else if (!y->c->quiet)
         put_result(y, r);
     (void)fflush(stdout);
@@ -257,14 +257,14 @@ int cmd_sync(struct cli *c)
     if (status == 0 && interval_ms != 0)
         status = watch(&y, interval_ms);
     else if (status == 0) {
-        y.told = c->json ? json_array() : NULL;
+        y.results = c->json ? json_array() : NULL;
         status = sync_all(&y);
-        if (c->json && json_array_size(y.told) > 0) {
-            int printed = cli_json(
-                c, json_pack("{s:b,s:O}", "dry_run", cli_given(c, OPT_DRY_RUN), "remotes", y.told));
+        if (c->json && json_array_size(y.results) > 0) {
+            int printed = cli_json(c, json_pack("{s:b,s:O}", "dry_run", cli_given(c, OPT_DRY_RUN),
+                                                "remotes", y.results));
             status = status != 0 ? status : printed;
         }
-        json_decref(y.told);
+        json_decref(y.results);
     }
     for (size_t i = 0; i < y.count; i++)
         free(y.remotes[i]);

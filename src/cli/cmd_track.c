@@ -83,7 +83,7 @@ int cmd_track(struct cli *c)
     status = each_file(c, strata_track, "is tracked");
     /* Where a person has agreed that records travel with commits, Git merges the file with us, too. */
     if (status == 0 && git_records_wanted(strata_state_dir(c->s), NULL))
-        status = git_merge_tracked(c, c->dir != NULL ? c->dir : ".");
+        status = git_driver_tracked(c, c->dir != NULL ? c->dir : ".");
     return status;
 }
 

@@ -150,8 +150,8 @@ static int run_command(struct worker *w, const strata_task *t, struct child *chi
     int error = ran ? child->error : errno;
     if (child->output_error != 0)
         w->c->output_error = child->output_error;
-    if (child->told != 0)
-        end_asked = child->told;
+    if (child->forwarded != 0)
+        end_asked = child->forwarded;
     st_on_end_signals(on_signal);
     if (ran && child->started)
         return 0;

@@ -129,7 +129,7 @@ static int unreadable(struct cli *c, const char *path)
                      errno == EINVAL ? "it has a NUL byte: it is no text" : strerror(errno));
 }
 
-int git_merge_check(struct cli *c, const char *dir, const char *const *patterns, size_t count)
+int git_driver_check(struct cli *c, const char *dir, const char *const *patterns, size_t count)
 {
     char path[PATH_MAX], command[PATH_MAX + 64];
     int status = check_patterns(c, patterns, count);
@@ -146,10 +146,10 @@ int git_merge_check(struct cli *c, const char *dir, const char *const *patterns,
     return status;
 }
 
-int git_merge_add(struct cli *c, const char *dir, const char *const *patterns, size_t count)
+int git_driver_add(struct cli *c, const char *dir, const char *const *patterns, size_t count)
 {
     char path[PATH_MAX], command[PATH_MAX + 64];
-    int status = git_merge_check(c, dir, patterns, count);
+    int status = git_driver_check(c, dir, patterns, count);
     if (status != 0 || !attributes_path(dir, path) || !driver_command(command, sizeof command))
         return status;
     const char *const name[] = {"config", "merge.strata.name", "strata: nothing is lost", NULL};
@@ -166,7 +166,7 @@ int git_merge_add(struct cli *c, const char *dir, const char *const *patterns, s
                             strerror(errno));
 }
 
-int git_merge_remove(struct cli *c, const char *dir, bool *removed)
+int git_driver_remove(struct cli *c, const char *dir, bool *removed)
 {
     char path[PATH_MAX], driver[16], *end;
     bool cut, good = true;
@@ -215,14 +215,14 @@ static int add_pattern(void *arg, const strata_tracked *file)
     return p->list[p->count++] != NULL ? 0 : STRATA_NO_MEMORY;
 }
 
-int git_merge_tracked(struct cli *c, const char *dir)
+int git_driver_tracked(struct cli *c, const char *dir)
 {
     struct patterns p = {0};
     int code = strata_file_each(c->s, add_pattern, &p), status = 0;
     if (code != STRATA_OK)
         status = cli_fail(c, code);
     else if (p.count > 0)
-        status = git_merge_add(c, dir, (const char *const *)p.list, p.count);
+        status = git_driver_add(c, dir, (const char *const *)p.list, p.count);
     for (size_t i = 0; i < p.count; i++)
         free(p.list[i]);
     free(p.list);

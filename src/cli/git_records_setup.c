@@ -301,7 +301,7 @@ int git_records_add(struct cli *c, const char *dir, const char *remote)
         status = hook_add(c, dir);
     if (status == 0)
         stash_set(dir, true);
-    return status == 0 ? git_merge_tracked(c, dir) : status;
+    return status == 0 ? git_driver_tracked(c, dir) : status;
 }
 
 int git_records_remove(struct cli *c, const char *dir, bool *removed)

@@ -42,7 +42,7 @@ static int run(struct cli *c)
 }
 
 /* It records nothing that its caller asked for: doing it again is harmless. */
-static bool only_tells(const struct cli *c)
+static bool only_reads(const struct cli *c)
 {
     if (c->command == NULL || cli_given(c, OPT_HELP) || cli_given(c, OPT_HELP_SHORT))
         return true;
@@ -58,17 +58,17 @@ static int finish_output(struct cli *c, int status)
 {
     bool wraps = cli_has(c->command, CLI_WRAPS);
     int error = cli_flush(c);
-    if (error == 0 || (error == EPIPE && (wraps || only_tells(c))) ||
-        (error == EBADF && only_tells(c))) /* who closes it wants only the exit status */
+    if (error == 0 || (error == EPIPE && (wraps || only_reads(c))) ||
+        (error == EBADF && only_reads(c))) /* who closes it wants only the exit status */
         return status;
-    int code = !only_tells(c) && !wraps    ? STRATA_OUTCOME_UNKNOWN
+    int code = !only_reads(c) && !wraps    ? STRATA_OUTCOME_UNKNOWN
                : error == ENOSPC && !wraps ? STRATA_NO_SPACE
                                            : STRATA_IO;
 #ifdef ST_DEFECT_ANSWER_LOST_SAYS_NOTHING_DONE
     code = STRATA_NO_SPACE;
 #endif
     int exit_status = cli_error(
-        c, code, only_tells(c) ? "" : "what it has recorded is kept: look before you do it again",
+        c, code, only_reads(c) ? "" : "what it has recorded is kept: look before you do it again",
         "cannot write the answer: %s", strerror(error));
     if (wraps)
         exit_status = child_wrapped(exit_status);
@@ -79,7 +79,7 @@ static int finish_output(struct cli *c, int status)
 static int give_up(void *arg)
 {
     struct cli *c = arg;
-    bool records = !only_tells(c);
+    bool records = !only_reads(c);
     int status = cli_error(
         c, records ? STRATA_OUTCOME_UNKNOWN : STRATA_IO,
         records ? "free some disk space; `strata log` shows what this command recorded"
@@ -99,7 +99,7 @@ int main(int argc, char **argv)
     bool endless = cli_has(c.command, CLI_ENDLESS) || cli_given(&c, OPT_WATCH);
     /* A parent may have had it ignored; a reader that leaves early ends us quietly, unless there is
      * something to be told of what was recorded. */
-    st_end_on_closed_pipe(only_tells(&c) || endless);
+    st_end_on_closed_pipe(only_reads(&c) || endless);
     st_on_map_fault(give_up, &c);
     if (status == 0)
         status = run(&c);

@@ -7,11 +7,11 @@
 /* Git waits for us: nobody is kept waiting by a lock for longer than this. Milliseconds. */
 #define WAIT_MS 2000
 
-static void add(struct merge_keep *k, char *place, struct st_str taken, struct st_str other)
+static void add(struct merge_conflicts *k, char *place, struct st_str taken, struct st_str other)
 {
-    if (k->count == k->cap && k->cap < MERGE_KEEP_MAX) {
+    if (k->count == k->cap && k->cap < MERGE_CONFLICTS_MAX) {
         size_t cap = k->cap > 0 ? 4 * k->cap : 16;
-        cap = cap < MERGE_KEEP_MAX ? cap : MERGE_KEEP_MAX;
+        cap = cap < MERGE_CONFLICTS_MAX ? cap : MERGE_CONFLICTS_MAX;
         strata_merge_conflict *list = realloc(k->list, cap * sizeof(*list));
         if (list != NULL) {
             k->list = list;
@@ -42,7 +42,7 @@ static char *place_of(struct st_str id, struct st_str field)
     return place;
 }
 
-void merge_keep_note(struct merge_keep *k, const struct st_jsonl_note *n)
+void merge_conflicts_note(struct merge_conflicts *k, const struct st_jsonl_note *n)
 {
     bool kept = n->kind == ST_JSONL_KEPT && !n->said_nothing;
     if (n->kind == ST_JSONL_FIELD || n->kind == ST_JSONL_WHOLE || kept)
@@ -50,7 +50,8 @@ void merge_keep_note(struct merge_keep *k, const struct st_jsonl_note *n)
             n->shown, kept ? (struct st_str){0} : n->other);
 }
 
-void merge_keep_overlap(struct merge_keep *k, size_t line, struct st_str ours, struct st_str theirs)
+void merge_conflicts_overlap(struct merge_conflicts *k, size_t line, struct st_str ours,
+                             struct st_str theirs)
 {
     char *place = malloc(32);
     if (place != NULL)
@@ -65,7 +66,7 @@ static void not_kept(struct cli *c, const strata_error *error)
              out_clean(error->message, message, sizeof(message)));
 }
 
-size_t merge_keep_write(struct merge_keep *k, struct cli *c, const char *path)
+size_t merge_conflicts_write(struct merge_conflicts *k, struct cli *c, const char *path)
 {
     strata_error error = {0};
     strata *s = NULL;
@@ -93,7 +94,7 @@ size_t merge_keep_write(struct merge_keep *k, struct cli *c, const char *path)
     return kept;
 }
 
-void merge_keep_release(struct merge_keep *k)
+void merge_conflicts_release(struct merge_conflicts *k)
 {
     for (size_t i = 0; i < k->count; i++)
         free((char *)(uintptr_t)k->list[i].place);

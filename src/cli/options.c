@@ -491,7 +491,7 @@ static int read_bytes(struct cli *c, const char *what, const char *arg, size_t m
 }
 
 /* Who writes to our standard input is not to be ended by it that we have enough. */
-static void read_on(void)
+static void drain_input(void)
 {
     char rest[8192];
     ssize_t n;
@@ -506,7 +506,7 @@ int cli_output_read(struct cli *c, const char *what, const char *arg, size_t max
     char shown[SHOWN_SIZE];
     int status = read_bytes(c, what, arg, max, shown, out);
     if (status == 0 && strcmp(arg, "-") == 0)
-        read_on();
+        drain_input();
     if (out->n > max)
         out->n = max;
     return status;

@@ -5,7 +5,7 @@
 
 #define VALUE_MAX 200
 
-bool log_task_is(const strata_event *e)
+bool task_events_is(const strata_event *e)
 {
     bool fact = e->kind == STRATA_SET || e->kind == STRATA_UNSET || e->kind == STRATA_ADD ||
                 e->kind == STRATA_REMOVE;
@@ -20,7 +20,7 @@ static void record_of(const char *id, char out[80])
     (void)snprintf(out, 80, "%.*s", dot != NULL ? (int)(dot - id) : 79, id);
 }
 
-bool log_task_same(const struct log_task *t, const strata_event *e)
+bool task_events_same(const struct task_events *t, const strata_event *e)
 {
     char record[80];
     record_of(e->id, record);
@@ -93,7 +93,7 @@ static void put_state(FILE *out, const strata_event *e)
     put_value(out, e);
 }
 
-static void put_phrase(struct log_task *t, const strata_event *e, bool first)
+static void put_phrase(struct task_events *t, const strata_event *e, bool first)
 {
     const struct phrase *p = phrase_of(e->attribute);
     bool gone = e->kind == STRATA_UNSET || e->kind == STRATA_REMOVE;
@@ -126,7 +126,7 @@ static void put_phrase(struct log_task *t, const strata_event *e, bool first)
     }
 }
 
-bool log_task_add(struct log_task *t, const strata_event *e)
+bool task_events_add(struct task_events *t, const strata_event *e)
 {
     if (t->out == NULL) {
         t->text = NULL;
@@ -143,7 +143,7 @@ bool log_task_add(struct log_task *t, const strata_event *e)
     return !ferror(t->out);
 }
 
-char *log_task_end(struct log_task *t)
+char *task_events_end(struct task_events *t)
 {
     if (t->out == NULL)
         return NULL;

@@ -8,7 +8,7 @@
 #include "cli/cli.h"
 
 /* What is told of one task, until an event of another command or task comes. */
-struct log_task {
+struct task_events {
     char record[80], entity[STRATA_TASK_SIZE + 1];
     strata_event last; /* its texts are not valid */
     char agent[80], replica[80];
@@ -17,12 +17,12 @@ struct log_task {
     FILE *out; /* NULL: nothing is told now */
 };
 
-bool log_task_is(const strata_event *e);
+bool task_events_is(const strata_event *e);
 /* Whether the event goes on with what is told now. */
-bool log_task_same(const struct log_task *t, const strata_event *e);
+bool task_events_same(const struct task_events *t, const strata_event *e);
 /* Begins or goes on. False: out of memory. */
-bool log_task_add(struct log_task *t, const strata_event *e);
+bool task_events_add(struct task_events *t, const strata_event *e);
 /* Ends; the text is NULL or "" when there is nothing to tell. It is the caller's. */
-char *log_task_end(struct log_task *t);
+char *task_events_end(struct task_events *t);
 
 #endif

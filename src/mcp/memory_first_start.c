@@ -35,7 +35,7 @@ static int write_import(strata *s, struct import *im, strata_error *error)
     return code;
 }
 
-static int take_in(strata *s, const char *file, strata_error *error)
+static int import_file(strata *s, const char *file, strata_error *error)
 {
     char *bytes;
     size_t n = 0;
@@ -76,9 +76,9 @@ int memory_import(strata *s, const char *file, strata_error *error)
     if (lock < 0)
         return fail(error, STRATA_IO, "%s: %s", list, strerror(errno));
 #ifdef ST_DEFECT_MCP_IMPORT_AGAIN
-    int code = take_in(s, path, error);
+    int code = import_file(s, path, error);
 #else
-    int code = st_file_has_line(list, path) ? STRATA_OK : take_in(s, path, error);
+    int code = st_file_has_line(list, path) ? STRATA_OK : import_file(s, path, error);
 #endif
     if (code == STRATA_OK && !st_file_has_line(list, path) &&
         !st_file_print(list, ST_FILE_APPEND | ST_FILE_FLUSH, "%s\n", path))

@@ -109,7 +109,7 @@ int memory_has(strata *s, const strata_op *op, bool *yes)
 /* --- looking for texts ------------------------------------------------------------------------ */
 
 /* The next character of valid UTF-8, in lower case where there is one. */
-static wchar_t next_lower(const unsigned char **p)
+static wchar_t next_character(const unsigned char **p)
 {
     const unsigned char *c = *p;
     unsigned n = c[0] < 0x80 ? 1 : c[0] < 0xe0 ? 2 : c[0] < 0xf0 ? 3 : 4;
@@ -127,7 +127,7 @@ static wchar_t *lower(locale_t locale, const char *text, size_t *size)
     wchar_t *out = calloc(strlen(text) + 1, sizeof *out);
     *size = 0;
     while (out != NULL && *p != '\0') {
-        wchar_t w = next_lower(&p);
+        wchar_t w = next_character(&p);
         bool ascii = locale == (locale_t)0;
         out[(*size)++] = (wchar_t)(ascii ? towlower((wint_t)w) : towlower_l((wint_t)w, locale));
     }

@@ -103,13 +103,13 @@ enum mcp_progress memory_answer(struct mcp_call *call, json_t *value, const char
 }
 
 /* Of the reference server; where that cannot be done, it is tried again with each call, which says why. */
-static bool take_file_in(struct mcp_session *x, strata *s, strata_error *error)
+static bool import_once(struct mcp_session *x, strata *s, strata_error *error)
 {
     const char *file = x->options->memory_file;
-    if (!x->taken_in && file != NULL && !strata_is_read_only(s) &&
+    if (!x->imported && file != NULL && !strata_is_read_only(s) &&
         memory_import(s, file, error) != STRATA_OK)
         return false;
-    x->taken_in = true;
+    x->imported = true;
     return true;
 }
 
@@ -117,7 +117,7 @@ static bool take_file_in(struct mcp_session *x, strata *s, strata_error *error)
 static struct mcp_agent *graph_agent(struct mcp_session *x, strata_error *error)
 {
     struct mcp_agent *a = mcp_session_agent(x, NULL, 0, error);
-    return a != NULL && take_file_in(x, a->s, error) ? a : NULL;
+    return a != NULL && import_once(x, a->s, error) ? a : NULL;
 }
 
 /* mcp_call_agent(), once the memory file was taken in. NULL: the call was refused. */
@@ -125,7 +125,7 @@ static struct mcp_agent *memory_agent(struct mcp_call *call)
 {
     strata_error error = {0};
     struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL || take_file_in(call->context, a->s, &error))
+    if (a == NULL || import_once(call->context, a->s, &error))
         return a;
     mcp_call_error(call, &error);
     return NULL;

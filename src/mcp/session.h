@@ -38,7 +38,7 @@ struct mcp_session {
     uint64_t beat_ms, renewed_ms;
     uint64_t cursor;       /* events up to here were looked at; 0: none were yet */
     struct mcp_news *news; /* what the last look found; NULL: nothing yet */
-    bool taken_in;         /* the memory file was, or there is none */
+    bool imported;         /* the memory file was, or there is none */
 };
 
 /* Both fill the service, lent for the life of the session. What is wrong with the workspace each call says. */

@@ -133,7 +133,7 @@ static const char *const rules[] = {
         "COMMAND` explains.\n",
 };
 
-int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_door door)
+int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_interface interface)
 {
     struct prime p = {.f = f, .agent = agent, .now_ms = now_ms};
     struct waiting_visitors waiting = {.conflict = put_pending, .in_doubt = put_doubt, .arg = &p};
@@ -158,6 +158,6 @@ int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_d
     if (code == STRATA_OK)
         (void)waiting_each(s, LISTED, &waiting);
     if (code == STRATA_OK)
-        (void)fputs(rules[door], f);
+        (void)fputs(rules[interface], f);
     return code;
 }
