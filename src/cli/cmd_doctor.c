@@ -2,7 +2,6 @@
 #include "cli/cli.h"
 #include "cli/git_records_setup.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 struct examination {

@@ -5,6 +5,7 @@
  * Whoever overwrites something that he has not read is told so on standard error.
  */
 #include "cli/cli.h"
+#include "store/system/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -243,14 +244,8 @@ static int add_unset(struct unset_list *list, int kind, const strata_attribute *
         list->too_many = true;
         return 1;
     }
-    if (list->count == list->cap) {
-        size_t cap = list->cap != 0 ? list->cap * 2 : 16;
-        strata_op *ops = realloc(list->ops, cap * sizeof(*ops));
-        if (ops == NULL)
-            return STRATA_NO_MEMORY;
-        list->ops = ops;
-        list->cap = cap;
-    }
+    if (!st_grow(&list->ops, &list->cap, list->count + 1, sizeof(*list->ops)))
+        return STRATA_NO_MEMORY;
     /* One allocation for both strings of the operation: what the visitor sees is only lent. */
     size_t name = strlen(a->attribute) + 1, size = item != NULL ? item->value_size : 0;
     char *copy = malloc(name + size + 1);

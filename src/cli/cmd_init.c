@@ -6,7 +6,6 @@
 #include "cli/git_records_setup.h"
 
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Who joins has the records at once; sending its own is asked for by `strata sync`. */

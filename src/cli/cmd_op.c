@@ -65,9 +65,8 @@ void cli_put_operation(struct cli *c, const strata_operation *o)
     char age[OUT_AGE_SIZE];
     cli_age(c, since, age);
     out_put_name(stdout, o->key);
-    (void)printf(": %s", strcmp(strata_op_state_name(o->state), "in_doubt") == 0
-                             ? "in doubt"
-                             : strata_op_state_name(o->state));
+    (void)printf(": %s",
+                 o->state == STRATA_OP_IN_DOUBT ? "in doubt" : strata_op_state_name(o->state));
     if (o->state == STRATA_OP_PROPOSED && o->needs_approval && !o->approved)
         (void)fputs(", waits for approval", stdout);
     else if (o->state == STRATA_OP_PROPOSED && o->approved)

@@ -7,7 +7,6 @@
 #include "cli/cmd_task.h"
 #include "output/waiting.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define PENDING_VALUE_MAX 500

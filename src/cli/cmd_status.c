@@ -2,7 +2,6 @@
 #include "cli/cli.h"
 #include "output/waiting.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* --- status ----------------------------------------------------------------------------------- */

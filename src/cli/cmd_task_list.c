@@ -1,5 +1,6 @@
 /* cmd_task_list.c - reading tasks: ready, list, show. */
 #include "cli/cmd_task.h"
+#include "store/system/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -212,14 +213,8 @@ struct tree {
 static int visit_branch(void *arg, const strata_task *t)
 {
     struct tree *tree = arg;
-    if (tree->count == tree->cap) {
-        size_t cap = tree->cap == 0 ? 64 : tree->cap * 2;
-        void *grown = realloc(tree->list, cap * sizeof(*tree->list));
-        if (grown == NULL)
-            return STRATA_NO_MEMORY;
-        tree->list = grown;
-        tree->cap = cap;
-    }
+    if (!st_grow(&tree->list, &tree->cap, tree->count + 1, sizeof(*tree->list)))
+        return STRATA_NO_MEMORY;
     struct branch *b = &tree->list[tree->count];
     *b = (struct branch){.shown = false};
     (void)snprintf(b->id, sizeof(b->id), "%s", t->id);

@@ -1,5 +1,6 @@
 /* merge_conflicts.c - see merge_conflicts.h. */
 #include "cli/merge_conflicts.h"
+#include "store/system/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -9,18 +10,9 @@
 
 static void add(struct merge_conflicts *k, char *place, struct st_str taken, struct st_str other)
 {
-    if (k->count == k->cap && k->cap < MERGE_CONFLICTS_MAX) {
-        size_t cap = k->cap > 0 ? 4 * k->cap : 16;
-        cap = cap < MERGE_CONFLICTS_MAX ? cap : MERGE_CONFLICTS_MAX;
-        strata_merge_conflict *list = realloc(k->list, cap * sizeof(*list));
-        if (list != NULL) {
-            k->list = list;
-            k->cap = cap;
-        }
-    }
-    if (place == NULL || k->count == k->cap) {
+    if (place == NULL || k->count == MERGE_CONFLICTS_MAX ||
+        !st_grow(&k->list, &k->cap, k->count + 1, sizeof(*k->list))) {
         free(place);
-        k->left_out++;
         return;
     }
     k->list[k->count++] = (strata_merge_conflict){place, {taken.p, taken.n}, {other.p, other.n}};
@@ -88,8 +80,6 @@ size_t merge_conflicts_write(struct merge_conflicts *k, struct cli *c, const cha
     }
     if (code != STRATA_OK)
         not_kept(c, &error);
-    else
-        k->left_out += k->count - kept;
     strata_close(s);
     return kept;
 }

@@ -11,7 +11,6 @@
 struct merge_conflicts {
     strata_merge_conflict *list; /* places are owned, values borrowed from what is merged */
     size_t count, cap;
-    size_t left_out; /* over the limit, or out of memory */
 };
 
 /* A field or a record that both changed, or that one deleted; the rest of the kinds is passed over:

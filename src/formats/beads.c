@@ -28,6 +28,11 @@ static const char *text_field(json_t *o, const char *name)
     return json_string_value(json_object_get(o, name));
 }
 
+static bool is_blocking(const char *type)
+{
+    return strcmp(type, "blocks") == 0 || strcmp(type, "blocked-by") == 0;
+}
+
 static int read_links(struct task_items *t, size_t line, json_t *o, strata_task_item *item)
 {
     json_t *list = json_object_get(o, "dependencies");
@@ -44,9 +49,8 @@ static int read_links(struct task_items *t, size_t line, json_t *o, strata_task_
             return task_items_fail(t, STRATA_INVALID, line,
                                    "a dependency needs \"type\" and \"depends_on_id\"");
         char *key = task_items_text(t, on, strlen(on));
-        bool blocks = strcmp(type, "blocks") == 0 || strcmp(type, "blocked-by") == 0;
-        char *kind =
-            blocks ? task_items_text(t, "depends", 7) : task_items_text(t, type, strlen(type));
+        char *kind = is_blocking(type) ? task_items_text(t, "depends", 7)
+                                       : task_items_text(t, type, strlen(type));
         if (key == NULL || kind == NULL)
             return task_items_fail(t, STRATA_NO_MEMORY, line, "out of memory");
         if (strcmp(type, "parent-child") == 0 && item->parent == NULL)
@@ -146,11 +150,6 @@ static void put_status(json_t *o, const strata_task *t)
     if (strcmp(now, "done") == 0 || strcmp(now, "cancelled") == 0 || strcmp(now, "failed") == 0)
         now = "closed";
     (void)json_object_set_new(o, "status", json_string(now));
-}
-
-static bool is_blocking(const char *type)
-{
-    return strcmp(type, "blocks") == 0 || strcmp(type, "blocked-by") == 0;
 }
 
 /* Whether a link that the issue came with still holds. */

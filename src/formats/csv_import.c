@@ -8,6 +8,7 @@
  * would put a value where it does not belong.
  */
 #include "formats/import.h"
+#include "store/system/alloc.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -40,14 +41,8 @@ static int put(struct csv *c, char byte)
         return import_fail(c->im, STRATA_LIMIT, c->row_line,
                            "the row has more than %zu bytes; is a quote missing?",
                            IMPORT_LINE_SIZE_MAX);
-    if (c->text_size == c->text_cap) {
-        size_t cap = c->text_cap == 0 ? 4096 : c->text_cap * 2;
-        char *text = realloc(c->text, cap);
-        if (text == NULL)
-            return import_fail(c->im, STRATA_NO_MEMORY, c->row_line, "out of memory");
-        c->text = text;
-        c->text_cap = cap;
-    }
+    if (!st_grow(&c->text, &c->text_cap, c->text_size + 1, 1))
+        return import_fail(c->im, STRATA_NO_MEMORY, c->row_line, "out of memory");
     c->text[c->text_size++] = byte;
     return STRATA_OK;
 }

@@ -14,13 +14,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BLOCK_SIZE ((size_t)256 * 1024)
-
-struct import_block {
-    struct import_block *next;
-    char bytes[];
-};
-
 void import_init(struct import *im)
 {
     memset(im, 0, sizeof *im);
@@ -28,12 +21,7 @@ void import_init(struct import *im)
 
 void import_release(struct import *im)
 {
-    struct import_block *b = im->blocks;
-    while (b != NULL) {
-        struct import_block *next = b->next;
-        free(b);
-        b = next;
-    }
+    st_arena_reset(&im->texts);
     free(im->ops);
     free(im->lines);
     import_init(im);
@@ -55,27 +43,6 @@ int import_fail(struct import *im, int code, size_t line, const char *format, ..
 }
 
 /* --- memory ----------------------------------------------------------------------------------- */
-
-static char *arena_copy(struct import *im, const char *text, size_t n)
-{
-    if (n + 1 > im->block_left) {
-        size_t size = n + 1 > BLOCK_SIZE ? n + 1 : BLOCK_SIZE;
-        struct import_block *b = malloc(sizeof *b + size);
-        if (b == NULL)
-            return NULL;
-        b->next = im->blocks;
-        im->blocks = b;
-        im->block_next = b->bytes;
-        im->block_left = size;
-    }
-    char *copy = im->block_next;
-    if (n > 0)
-        memcpy(copy, text, n);
-    copy[n] = '\0';
-    im->block_next += n + 1;
-    im->block_left -= n + 1;
-    return copy;
-}
 
 static bool grow(struct import *im)
 {
@@ -159,7 +126,7 @@ static const char *name_copy(struct import *im, const char *previous, const char
 {
     if (previous != NULL && strcmp(previous, text) == 0)
         return previous;
-    return arena_copy(im, text, strlen(text));
+    return st_arena_text(&im->texts, st_str_of(text));
 }
 
 int import_add(struct import *im, size_t line, const strata_op *op)
@@ -183,7 +150,7 @@ int import_add(struct import *im, size_t line, const strata_op *op)
     } else {
         copy.attribute =
             name_copy(im, previous != NULL ? previous->attribute : NULL, op->attribute);
-        copy.value = arena_copy(im, op->value, op->value_size);
+        copy.value = st_arena_text(&im->texts, (struct st_str){op->value, op->value_size});
         ok = copy.attribute != NULL && copy.value != NULL;
     }
     if (copy.entity == NULL || !ok)

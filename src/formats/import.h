@@ -11,6 +11,7 @@
 #ifndef ST_FORMATS_IMPORT_H
 #define ST_FORMATS_IMPORT_H
 
+#include "store/system/arena.h"
 #include "strata.h"
 
 /* One input file. A store of two million facts is smaller; more has to be split. Bytes. */
@@ -27,7 +28,6 @@
 #define IMPORT_JSONL_VERSION 1
 
 struct json_t;
-struct import_block;
 
 enum import_format {
     IMPORT_UNKNOWN = 0,
@@ -46,9 +46,7 @@ struct import {
     strata_op *ops;
     uint32_t *lines; /* where each operation stands, from 1 */
     size_t count, cap;
-    struct import_block *blocks; /* the strings */
-    size_t block_left;
-    char *block_next;
+    struct st_arena texts;
     size_t error_line; /* 0: the error has no line */
     char error[320];   /* one line without control characters; "" when there is none */
 };

@@ -3,7 +3,6 @@
 #include "store/system/file_io.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

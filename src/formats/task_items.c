@@ -1,5 +1,6 @@
 /* task_items.c - what was read of another tracker's tasks, and the memory that it is in. */
 #include "formats/task_items.h"
+#include "store/system/alloc.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -16,14 +17,8 @@ void task_items_release(struct task_items *t)
 
 void *task_items_memory(struct task_items *t, size_t size)
 {
-    if (t->text_count == t->text_cap) {
-        size_t cap = t->text_cap == 0 ? 256 : t->text_cap * 2;
-        void **texts = realloc(t->texts, cap * sizeof(*texts));
-        if (texts == NULL)
-            return NULL;
-        t->texts = texts;
-        t->text_cap = cap;
-    }
+    if (!st_grow(&t->texts, &t->text_cap, t->text_count + 1, sizeof(*t->texts)))
+        return NULL;
     void *p = calloc(1, size);
     if (p != NULL)
         t->texts[t->text_count++] = p;
@@ -40,14 +35,8 @@ char *task_items_text(struct task_items *t, const char *p, size_t n)
 
 strata_task_item *task_items_add(struct task_items *t)
 {
-    if (t->count == t->cap) {
-        size_t cap = t->cap == 0 ? 256 : t->cap * 2;
-        strata_task_item *list = realloc(t->list, cap * sizeof(*list));
-        if (list == NULL)
-            return NULL;
-        t->list = list;
-        t->cap = cap;
-    }
+    if (!st_grow(&t->list, &t->cap, t->count + 1, sizeof(*t->list)))
+        return NULL;
     strata_task_item *item = &t->list[t->count++];
     *item = (strata_task_item){.priority = STRATA_PRIORITY_NONE};
     return item;

@@ -10,7 +10,6 @@
 
 #include "mcp/session.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* --- arguments and results -------------------------------------------------------------------- */

@@ -1,7 +1,6 @@
 /* tools_fact.c - fact_set and fact_search. */
 #include "mcp/tools.h"
 
-#include "output/json.h"
 #include "output/text.h"
 
 #include <string.h>

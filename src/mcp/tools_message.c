@@ -3,8 +3,6 @@
 
 #include "output/text.h"
 
-#include <string.h>
-
 const struct mcp_field message_input[] = {
     {"to", MCP_STRING, .optional = true, .about = "agent; without it your inbox is read"},
     {"text", MCP_STRING, .optional = true},

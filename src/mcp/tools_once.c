@@ -2,7 +2,6 @@
 #include "mcp/tools.h"
 
 #include "output/once_advice.h"
-#include "output/text.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -4,7 +4,6 @@
 #include "output/text.h"
 #include "output/waiting.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 /* Of each list; whoever wants more asks. */

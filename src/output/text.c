@@ -6,7 +6,6 @@
 #include "store/system/env.h"
 
 #include <string.h>
-#include <time.h>
 
 /* --- time ------------------------------------------------------------------------------------- */
 
