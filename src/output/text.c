@@ -3,6 +3,7 @@
  * Text from files and arguments is never put out as it is: control characters are spelled out.
  */
 #include "output/text.h"
+#include "core/date.h"
 #include "store/system/env.h"
 
 #include <string.h>
@@ -17,21 +18,17 @@ uint64_t out_now_ms(void)
 /* Not gmtime(3): it reads the time zone file of the machine first. */
 void out_stamp(uint64_t ms, char out[OUT_STAMP_SIZE])
 {
-    uint64_t day = ms / 86400000, rest = ms % 86400000;
-    uint64_t z = day + 719468, era = z / 146097, in_era = z % 146097;
-    uint64_t year_of_era = (in_era - in_era / 1460 + in_era / 36524 - in_era / 146096) / 365;
-    uint64_t in_year = in_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    uint64_t mp = (5 * in_year + 2) / 153, month = mp < 10 ? mp + 3 : mp - 9;
-    uint64_t year = year_of_era + era * 400 + (month <= 2);
-    unsigned date = (unsigned)(in_year - (153 * mp + 2) / 5 + 1);
+    struct st_date date = st_date_of((int64_t)(ms / 86400000));
+    uint64_t rest = ms % 86400000;
 
-    if (year > 9999) { /* RFC 3339 has four digits; only a broken clock gets here */
+    if (date.year > 9999) { /* RFC 3339 has four digits; only a broken clock gets here */
         (void)snprintf(out, OUT_STAMP_SIZE, "9999-12-31T23:59:59.999Z");
         return;
     }
-    (void)snprintf(out, OUT_STAMP_SIZE, "%04u-%02u-%02uT%02u:%02u:%02u.%03uZ", (unsigned)year,
-                   (unsigned)month, date, (unsigned)(rest / 3600000), (unsigned)(rest / 60000 % 60),
-                   (unsigned)(rest / 1000 % 60), (unsigned)(rest % 1000));
+    (void)snprintf(out, OUT_STAMP_SIZE, "%04u-%02u-%02uT%02u:%02u:%02u.%03uZ", (unsigned)date.year,
+                   (unsigned)date.month, (unsigned)date.day, (unsigned)(rest / 3600000),
+                   (unsigned)(rest / 60000 % 60), (unsigned)(rest / 1000 % 60),
+                   (unsigned)(rest % 1000));
 }
 
 void out_span(uint64_t span_ms, char out[OUT_AGE_SIZE])
