@@ -9,154 +9,192 @@
 /* clang-format off */
 const struct cli_option cli_options[OPT_COUNT] = {
     [OPT_AGENT] = {"--agent", 0, "NAME",
-        "who is writing and reading; else $STRATA_AGENT, else the work tree's name", false, false},
+        "the agent that reads and writes; default: $STRATA_AGENT, then the work tree's name",
+        false, false},
     [OPT_DIR] = {"--dir", 'C', "DIR",
-        "the workspace that DIR belongs to; else $STRATA_DIR, else the current directory", false, false},
+        "use the workspace of DIR; default: $STRATA_DIR, then the current directory",
+        false, false},
     [OPT_STATE_DIR] = {"--state-dir", 0, "DIR",
-        "where the state is, if not in its usual place; else $STRATA_STATE_DIR", false, false},
+        "the state directory, if it is not in its usual place; default: $STRATA_STATE_DIR",
+        false, false},
     [OPT_JSON] = {"--json", 0, NULL, "answer with one JSON object; errors as JSON too", false, false},
-    [OPT_QUIET] = {"--quiet", 'q', NULL, "writes print only the id; no notes", false, false},
+    [OPT_QUIET] = {"--quiet", 'q', NULL,
+        "print only the id of a write, and no notes", false, false},
     [OPT_NO_FLUSH] = {"--no-flush", 0, NULL,
-        "do not wait for the disk: faster, a power cut may lose the last seconds", false, false},
+        "do not wait for the disk; faster, but a power cut may lose the last seconds",
+        false, false},
     [OPT_WAIT] = {"--wait", 0, "DURATION",
-        "longest wait for another process (500ms, 10s, 2m); 10s if not given", false, false},
+        "longest wait for another process (500ms, 10s, 2m); default: 10s", false, false},
     [OPT_HELP_SHORT] = {"-h", 'h', NULL, "short help", false, false},
     [OPT_HELP] = {"--help", 0, NULL, "full help, examples first", false, false},
     [OPT_VERSION] = {"--version", 'V', NULL, "print the version", false, false},
 
-    [OPT_NAME] = {"--name", 0, "NAME", "name of this copy for people; else the host's name", false, false},
+    [OPT_NAME] = {"--name", 0, "NAME",
+        "the name of this copy; default: the host's name", false, false},
     [OPT_DRY_RUN] = {"--dry-run", 'n', NULL, "say what would be done, and do nothing", false, false},
     [OPT_LINK] = {"--link", 'l', NULL, "VALUE is the name of an entity", false, false},
     [OPT_EXPECT] = {"--expect", 0, "OLD",
-        "write only if the value is OLD now; else exit 3, nothing written", false, false},
+        "write only if the current value is OLD; otherwise exit with 3", false, false},
     [OPT_EXPECT_ABSENT] = {"--expect-absent", 0, NULL,
-        "write only if there is no value now; else exit 3, nothing written", false, false},
+        "write only if there is no value; otherwise exit with 3", false, false},
     [OPT_ATTRIBUTE] = {"--attribute", 'a', "A", "only this attribute", false, false},
     [OPT_AUTHOR] = {"--author", 0, "AGENT", "only what AGENT wrote", false, false},
     [OPT_SINCE] = {"--since", 0, "T",
-        "only what was written at or after T: 2026-11-23, 2026-11-23T10:00:00Z, or an age as 2h",
+        "only writes at or after T: 2026-11-23, 2026-11-23T10:00:00Z, or an age such as 2h",
         false, false},
-    [OPT_UNTIL] = {"--until", 0, "T", "only what was written at or before T", false, false},
-    [OPT_AS_OF] = {"--as-of", 0, "T", "as it was at T", false, false},
-    [OPT_LIMIT] = {"--limit", 'n', "N", "at most N (0: all); 50 if not given", false, false},
-    [OPT_AFTER] = {"--after", 0, "E/A", "go on after this entity and attribute", false, false},
-    [OPT_ALL_ABSENT] = {"--all", 0, NULL, "also attributes whose value was taken away", false, false},
-    [OPT_UNSEEN] = {"--unseen", 0, NULL, "values that were overwritten by who had not read them",
-        false, false},
-    [OPT_TAKE] = {"--take", 0, "N|latest", "the value with this number, or the latest", false, false},
-    [OPT_VALUE] = {"--value", 0, "V", "another value; `-` and @FILE read it", false, false},
-    [OPT_SEEN] = {"--seen", 0, NULL, "an overwritten value: it has been looked at", false, false},
-    [OPT_ALL_PENDING] = {"--all", 0, NULL, "everything; with --take latest", false, false},
-    [OPT_UNDER] = {"--under", 0, "ENTITY", "with --all: only of this entity", false, false},
-    [OPT_FOLLOW] = {"--follow", 'f', NULL, "go on printing as events arrive", false, false},
+    [OPT_UNTIL] = {"--until", 0, "T", "only writes at or before T", false, false},
+    [OPT_AS_OF] = {"--as-of", 0, "T", "read the state as it was at time T", false, false},
+    [OPT_LIMIT] = {"--limit", 'n', "N",
+        "print at most N entries (0: all); default: 50", false, false},
+    [OPT_AFTER] = {"--after", 0, "E/A",
+        "continue after this entity and attribute; for `op list`, after this key", false, false},
+    [OPT_ALL_ABSENT] = {"--all", 0, NULL, "include attributes that were unset", false, false},
+    [OPT_UNSEEN] = {"--unseen", 0, NULL,
+        "list values that an agent overwrote without reading them", false, false},
+    [OPT_TAKE] = {"--take", 0, "N|latest",
+        "keep the value with this number, or the latest", false, false},
+    [OPT_VALUE] = {"--value", 0, "V",
+        "write this value instead; accepts `-` and @FILE", false, false},
+    [OPT_SEEN] = {"--seen", 0, NULL, "mark an overwritten value as seen", false, false},
+    [OPT_ALL_PENDING] = {"--all", 0, NULL,
+        "settle all conflicts; needs --take latest", false, false},
+    [OPT_UNDER] = {"--under", 0, "ENTITY",
+        "with --all: only the conflicts of this entity", false, false},
+    [OPT_FOLLOW] = {"--follow", 'f', NULL, "keep printing events as they arrive", false, false},
     [OPT_SINCE_CURSOR] = {"--since", 0, "CURSOR",
-        "what came after this number, the first column of an earlier `strata log`", false, false},
+        "only events after this number, from the first column of `strata log`", false, false},
     [OPT_FIX] = {"--fix", 0, NULL, "repair what can be repaired without loss; deletes nothing",
         false, false},
-    [OPT_ADOPT] = {"--adopt", 0, NULL, "take it in even though it is another workspace", false, false},
+    [OPT_ADOPT] = {"--adopt", 0, NULL,
+        "receive the records even if they belong to another workspace", false, false},
     [OPT_FORMAT_IN] = {"--format", 0, "jsonl|csv|memory|beads|queue",
-        "format of FILE; guessed if not given", false, false},
+        "format of FILE; default: guessed from its name and content", false, false},
     [OPT_FORMAT_OUT] = {"--format", 0, "jsonl|csv|memory|dot|beads",
-        "format of the output; by the ending of --output, else jsonl", false, false},
+        "format of the output; default: from the extension of --output, then jsonl", false, false},
     [OPT_ENTITY] = {"--entity", 0, "ENTITY", "only this entity, without counters", false, false},
     [OPT_OUTPUT] = {"--output", 'o', "FILE",
-        "write to FILE, replaced only when all is written", false, false},
+        "write to FILE; it is replaced only when the export is complete", false, false},
     [OPT_MAN] = {"--man", 0, NULL, "print the man page (mdoc)", true, false},
     [OPT_ALL_HELP] = {"--all", 0, NULL, "all commands, common options and exit statuses", false, false},
-    [OPT_KEY] = {"--key", 'k', "KEY", "the name of what must not happen twice", false, false},
+    [OPT_KEY] = {"--key", 'k', "KEY",
+        "the name of the action that must not happen twice", false, false},
     [OPT_CLASS] = {"--class", 0, "naked|keyed|queryable|idempotent",
-        "what is known of the effect; naked if not given: nobody can look it up", false, false},
+        "naked (default): a repeat is a second effect; keyed: the service drops repeats; "
+        "queryable: the outcome can be looked up; idempotent: a repeat is harmless", false, false},
     [OPT_VALID_FOR] = {"--valid-for", 0, "DURATION",
         "with --class keyed: how long the service remembers the key", false, false},
     [OPT_TIMEOUT] = {"--timeout", 0, "DURATION",
-        "end the command after this; its outcome is then unknown", false, false},
+        "stop the command after this time; its outcome is then unknown", false, false},
     [OPT_NEEDS_APPROVAL] = {"--needs-approval", 0, NULL, "a person has to approve it first", false, false},
     [OPT_NOTHING_ON] = {"--nothing-happened-on", 0, "STATUS[,STATUS]",
         "exit statuses that mean that nothing happened", false, false},
     [OPT_STATE] = {"--state", 0,
-        "proposed|granted|executing|committed|failed|expired|in_doubt", "only these", false, false},
+        "proposed|granted|executing|committed|failed|expired|in_doubt",
+        "only operations in this state", false, false},
     [OPT_OUTCOME] = {"--outcome", 0, "committed|failed|retry",
-        "it happened; it did not; it did not, and is to be run", false, false},
+        "committed: it happened; failed: it did not; retry: it did not, and should run again",
+        false, false},
     [OPT_EVIDENCE] = {"--evidence", 0, "TEXT", "how you know", false, false},
-    [OPT_RESULT] = {"--result", 0, "TEXT", "its result; `-` and @FILE read it", false, false},
-    [OPT_REASON] = {"--reason", 0, "TEXT", "why", false, false},
-    [OPT_BY] = {"--by", 0, "NAME", "who decides; your user name if not given", false, false},
+    [OPT_RESULT] = {"--result", 0, "TEXT", "the result; accepts `-` and @FILE", false, false},
+    [OPT_REASON] = {"--reason", 0, "TEXT", "the reason, for the record", false, false},
+    [OPT_BY] = {"--by", 0, "NAME",
+        "the person that decides; default: your user name", false, false},
     [OPT_TTL] = {"--ttl", 0, "DURATION", "how long it lasts unless it is renewed: 100ms to 30d", false,
         false},
-    [OPT_FORCE] = {"--force", 0, NULL, "without asking whoever had it so far", false, false},
-    [OPT_TOKEN] = {"--token", 0, "N", "the number that was printed when it was given out", false, false},
+    [OPT_FORCE] = {"--force", 0, NULL,
+        "take over without the consent of the current holder", false, false},
+    [OPT_TOKEN] = {"--token", 0, "N", "the token that the acquiring command printed", false, false},
     [OPT_PARAMS] = {"--params", 0, "TEXT",
-        "what is done: the same key with others is refused; `-` and @FILE read it", false, false},
-    [OPT_OLDER_THAN] = {"--older-than", 0, "DURATION", "only what ended longer ago", false, false},
+        "the parameters of the action; the same key with other parameters is refused; accepts `-` "
+        "and @FILE", false, false},
+    [OPT_OLDER_THAN] = {"--older-than", 0, "DURATION",
+        "only operations that ended more than this long ago", false, false},
     [OPT_CHECK] = {"--check", 0, "COMMAND",
-        "with --class queryable: a shell command that ends with 0 if it happened", false, false},
-    [OPT_SHARED] = {"--shared", 0, NULL, "others may reserve it too, as shared", false, false},
-    [OPT_TO] = {"--to", 0, "DIR|PLACE", "the copy that is to decide", false, false},
-    [OPT_ACCEPT] = {"--accept", 0, NULL, "go on here with the log that was sealed for this copy",
+        "with --class queryable: a shell command that exits with 0 if the action happened",
         false, false},
-    [OPT_OPS] = {"--ops", 0, NULL, "the ordered log: who did what, when, on what evidence", false, false},
+    [OPT_SHARED] = {"--shared", 0, NULL,
+        "allow other shared reservations of the same paths", false, false},
+    [OPT_TO] = {"--to", 0, "DIR|PLACE", "the copy that will decide", false, false},
+    [OPT_ACCEPT] = {"--accept", 0, NULL,
+        "take over the ledger that was sealed for this copy", false, false},
+    [OPT_OPS] = {"--ops", 0, NULL,
+        "show the ledger: each request with its agent, time, evidence and result", false, false},
     [OPT_MEMORY] = {"--memory", 0, NULL,
-        "the nine tools of the MCP memory server, in its place", false, false},
+        "replace the MCP memory server: serve its nine tools", false, false},
     [OPT_AGENTS] = {"--agents", 0, NULL,
-        "also wire Claude Code, Codex and OpenClaw: tools, skill, hooks", false, false},
-    [OPT_AGENTS_MD] = {"--agents-md", 0, NULL, "with --agents: also a block in AGENTS.md", false, false},
+        "also set up Claude Code, Codex and OpenClaw: tools, skill, hooks", false, false},
+    [OPT_AGENTS_MD] = {"--agents-md", 0, NULL,
+        "with --agents: also add a block to AGENTS.md", false, false},
     [OPT_YES] = {"--yes", 'y', NULL, "agree without being asked", false, false},
-    [OPT_JOIN] = {"--join", 0, "REMOTE", "join the workspace that this remote carries", false, false},
-    [OPT_NEW] = {"--new", 0, NULL, "a new workspace; do not ask the remotes for one", false, false},
-    [OPT_WATCH] = {"--watch", 0, "INTERVAL", "again and again, this long after each (10s, 5m)",
-        false, false},
-    [OPT_LEDGER] = {"--ledger", 0, NULL, "the ledger, with results of operations, may go there, too",
-        false, false},
-    [OPT_DEPENDS] = {"--after", 0, "N", "not before task N is done; several: 141,142, or again",
+    [OPT_JOIN] = {"--join", 0, "REMOTE", "join the workspace on this remote", false, false},
+    [OPT_NEW] = {"--new", 0, NULL,
+        "create a new workspace; do not look for one on the remotes", false, false},
+    [OPT_WATCH] = {"--watch", 0, "INTERVAL",
+        "repeat, with this pause between syncs (10s, 5m)", false, false},
+    [OPT_LEDGER] = {"--ledger", 0, NULL,
+        "also send the ledger, which includes the results of operations", false, false},
+    [OPT_DEPENDS] = {"--after", 0, "N",
+        "wait until task N is done; for several, write 141,142 or repeat the option",
         false, true},
-    [OPT_CHANNEL] = {"--channel", 'c', "NAME", "the channel: a queue of its own", false, false},
+    [OPT_CHANNEL] = {"--channel", 'c', "NAME",
+        "the channel, a separate queue of tasks", false, false},
     [OPT_FOR_AGENT] = {"--agent", 0, "AGENT",
-        "for this agent, or for AGENT@COPY on one copy; else for anybody", false, false},
-    [OPT_PRIORITY] = {"--priority", 'p', "0|1|2|3|4", "0 is first; 2 if not given", false, false},
+        "for this agent, or for AGENT@COPY on one copy; default: any agent", false, false},
+    [OPT_PRIORITY] = {"--priority", 'p', "0|1|2|3|4",
+        "0 is the most urgent; default: 2", false, false},
     [OPT_NOT_BEFORE] = {"--not-before", 0, "T",
-        "not ready before T: 2026-11-23T10:00:00Z, or in a while as 2h", false, false},
-    [OPT_PARENT] = {"--parent", 0, "N", "a part of task N; without meaning for what is ready",
-        false, false},
-    [OPT_DATA] = {"--data", 0, "TEXT", "what belongs to it; `-` and @FILE read it", false, false},
+        "not ready before T: 2026-11-23T10:00:00Z, or a delay such as 2h", false, false},
+    [OPT_PARENT] = {"--parent", 0, "N",
+        "part of task N; this does not affect when a task is ready", false, false},
+    [OPT_DATA] = {"--data", 0, "TEXT", "attached data; accepts `-` and @FILE", false, false},
     [OPT_TASK_KEY] = {"--key", 'k', "KEY",
-        "a name of your own: with it a second add gives the first task's number", false, false},
-    [OPT_AFTER_TASK] = {"--after", 0, "N", "go on after this task", false, false},
-    [OPT_BLOCKED] = {"--blocked", 0, NULL, "what waits for something, and for what", false, false},
-    [OPT_TREE] = {"--tree", 0, NULL, "parts below what they are part of", false, false},
-    [OPT_DOT] = {"--dot", 0, NULL, "a graph of what waits for what, for Graphviz", false, false},
-    [OPT_ALL_TASKS] = {"--all", 0, NULL, "finished ones too", false, false},
-    [OPT_TASK_STATE] = {"--state", 0, "STATE",
-        "open, done, failed, cancelled; any other word, as blocked, holds the task: nobody gets it",
+        "your own name for the task; a second add with this key prints the first task's number",
         false, false},
-    [OPT_TITLE] = {"--title", 0, "TEXT", "what is to be done", false, false},
-    [OPT_REOPEN] = {"--reopen", 0, NULL, "open what is finished again", false, false},
-    [OPT_NEXT] = {"--next", 0, NULL, "and take the next one, in the same step", false, false},
+    [OPT_AFTER_TASK] = {"--after", 0, "N", "continue after this task", false, false},
+    [OPT_BLOCKED] = {"--blocked", 0, NULL,
+        "list waiting tasks, and what each waits for", false, false},
+    [OPT_TREE] = {"--tree", 0, NULL, "show each task below its parent", false, false},
+    [OPT_DOT] = {"--dot", 0, NULL, "print the dependencies as a graph for Graphviz", false, false},
+    [OPT_ALL_TASKS] = {"--all", 0, NULL, "include finished tasks", false, false},
+    [OPT_TASK_STATE] = {"--state", 0, "STATE",
+        "open, done, failed or cancelled; another word, such as blocked, holds the task, so that "
+        "no agent gets it", false, false},
+    [OPT_TITLE] = {"--title", 0, "TEXT", "the new title", false, false},
+    [OPT_REOPEN] = {"--reopen", 0, NULL, "reopen a finished task", false, false},
+    [OPT_NEXT] = {"--next", 0, NULL, "also take the next task, in the same step", false, false},
     [OPT_RETRY_IN] = {"--retry-in", 0, "DURATION",
-        "it may be tried again after this; five times, then it has failed", false, false},
+        "allow another attempt after this time; after five attempts the task has failed",
+        false, false},
     [OPT_TASK_TOKEN] = {"--token", 0, "N",
-        "of the claim; your live claim on the task if not given", false, false},
+        "the token of the claim; default: your current claim on the task", false, false},
     [OPT_CHECKPOINT_DATA] = {"--data", 0, "TEXT",
-        "how far it is: for whoever goes on with it; `-` and @FILE read it", false, false},
+        "the progress so far, for the agent that continues; accepts `-` and @FILE", false, false},
     [OPT_TERM] = {"--term", 0, "DURATION",
-        "how long it lasts without a sign of life; if not given an hour, of `work` 30s", false, false},
-    [OPT_TASKS_MAX] = {"--limit", 'n', "N", "end after N tasks", false, false},
-    [OPT_CREATE] = {"--create", 0, NULL, "also to an agent that was never heard of", false, false},
-    [OPT_ACK] = {"--ack", 0, NULL, "they are read: not shown again", false, false},
-    [OPT_DEP_KIND] = {"--kind", 0, "blocks|parent", "what N is to M; blocks if not given", false, false},
-    [OPT_FILE] = {"--file", 'f', "FILE", "the file it is in", false, false},
-    [OPT_ENTITY_VIEW] = {"--entity", 0, "ENTITY", "facts: only those of this entity", false, false},
+        "how long it lasts without a sign of life; default: 1h, for `work` 30s", false, false},
+    [OPT_TASKS_MAX] = {"--limit", 'n', "N", "stop after N tasks", false, false},
+    [OPT_CREATE] = {"--create", 0, NULL, "send even if the agent is unknown", false, false},
+    [OPT_ACK] = {"--ack", 0, NULL,
+        "mark the messages as read, so that they are not shown again", false, false},
+    [OPT_DEP_KIND] = {"--kind", 0, "blocks|parent",
+        "blocks (default): N waits for M; parent: N is a part of M", false, false},
+    [OPT_FILE] = {"--file", 'f', "FILE", "the file that contains the view", false, false},
+    [OPT_ENTITY_VIEW] = {"--entity", 0, "ENTITY",
+        "for a view of facts: only this entity", false, false},
     [OPT_GIT_MERGE] = {"--git-merge", 0, "PATTERN",
         "have Git merge files like '*.jsonl' with strata; may be repeated", false, true},
     [OPT_GIT_RECORDS] = {"--git-records", 0, NULL,
-        "`git fetch` brings the records, too, and `git push` sends them first", false, false},
+        "make `git fetch` receive records and `git push` send them; also turns on Git's autostash",
+        false, false},
     [OPT_BEFORE_PUSH] = {"--before-push", 0, NULL,
-        "as Git's hook calls it: send what is new, within 20 s, and never fail", false, false},
+        "for Git's pre-push hook: send new records within 20 s, and never fail", false, false},
     [OPT_COMMITTED] = {"--committed", 0, NULL,
-        "Git has the file: write it after edits, and by `view render` only", false, false},
+        "the file is committed to Git: rewrite it only after edits and on `view render`",
+        false, false},
     [OPT_SEEN_FILE] = {"--seen", 0, NULL,
-        "the agent has read FILE: merge its next edit against what FILE has now", false, false},
+        "the agent has read FILE: merge its next edit against the current text", false, false},
     [OPT_TAKE_FILE] = {"--take", 0, NULL,
-        "the text that FILE has is the next version as it is: what is missing in it is removed", false, false},
+        "record the text of FILE as the next version, without a merge; missing lines are removed",
+        false, false},
 };
 
 #define ON(id) CLI_SET(id)
@@ -166,61 +204,65 @@ const struct cli_command cli_commands[] = {
      ON(OPT_NAME) | ON(OPT_DRY_RUN) | ON(OPT_JOIN) | ON(OPT_NEW) | ON(OPT_AGENTS) |
          ON(OPT_AGENTS_MD) | ON(OPT_YES) | ON(OPT_GIT_MERGE) | ON(OPT_GIT_RECORDS),
      "set up a workspace, or say where it is",
-     "Makes the state directory: in a Git repository inside its .git directory, shared by all "
-     "work trees and never tracked; elsewhere .strata in DIR. No file of yours is changed. "
-     "Doing it again is harmless.\n\n"
-     "In a clone whose remote carries a workspace already (`strata sync`), this becomes another copy "
-     "of that one, and takes in its records. When a remote cannot be asked, nothing is made.\n\n"
-     "--git-merge sets `merge-driver` up for this clone, in its configuration and .git/info/attributes; "
-     "`strata uninit` takes that back.\n\n"
-     "--git-records sends the records to the remote (the one that is joined, or origin), where all its "
-     "readers can read them, and lets them travel with commits from then on. At a terminal, a new copy "
-     "asks whether to do that.\n\n"
-     "--agents writes a plugin into the state directory and asks before it calls `claude`, `codex` or "
-     "`openclaw` to make Strata known there; without a terminal it prints what is left to do. With "
-     "--dry-run it prints what it would ask for.",
-     {{"strata init", "here"},
+     "Creates the state directory. In a Git repository it is inside .git, so all work trees share "
+     "it and Git never tracks it. Elsewhere it is DIR/.strata. Your files stay unchanged. It is "
+     "safe to run init again.\n\n"
+     "If a remote of the clone already has a workspace (see `strata sync`), init joins it as "
+     "another copy and receives its records. If a remote cannot be reached, init creates "
+     "nothing.\n\n"
+     "--git-merge sets up `merge-driver` in the clone's configuration and in "
+     ".git/info/attributes. `strata uninit` undoes that.\n\n"
+     "--git-records sends the records to the joined remote, or to origin. All readers of that "
+     "remote can read them. From then on, records travel with commits, and Git's autostash is on "
+     "(see `strata help sync`). At a terminal, a new copy offers this.\n\n"
+     "--agents writes a plugin into the state directory, and registers Strata with `claude`, "
+     "`codex` and `openclaw`. It asks before it runs them. Without a terminal, or with --dry-run, "
+     "it prints the commands instead.",
+     {{"strata init", "in this directory"},
       {"strata init --git-merge '*.jsonl'", "and merge trackers without loss"},
       {"strata init --dry-run", "only say what would be made"},
-      {"strata init --name laptop ~/project", "there, with a name for this machine"},
-      {"strata init --agents", "wire the agents' clients too; asks before calling them"}},
+      {"strata init --name laptop ~/project", "in ~/project, with a name for this copy"},
+      {"strata init --agents", "also set up the agents' clients"}},
      cmd_init, 0},
     {"uninit", "", 0, 0, ON(OPT_YES),
-     "take the wiring back; the data stays",
-     "Undoes what init changed outside of the state directory. The facts, the history and "
-     "everything else that was written stay where they are, and `strata init` goes on with them. So do views "
-     "and tracked files: `strata view remove` and `strata untrack` end those.\n\n"
-     "It asks before it calls a client, and prints what is left to do where it may not. What a client "
-     "has once for all workspaces of a user stays until the last of them that needs it is unwired.",
-     {{"strata uninit", "take the wiring back"},
-      {"strata uninit --yes", "without being asked about each client"}},
+     "undo the set-up of clients and Git; keep the data",
+     "Undoes what init changed outside the state directory. Facts, history and all other data "
+     "stay, and `strata init` continues with them. Views and tracked files stay too; to end them, "
+     "use `strata view remove` and `strata untrack`.\n\n"
+     "It asks before it runs a client's program. Without your consent, it prints the commands "
+     "instead. If several of your workspaces share a client's entry, the entry stays until you "
+     "run uninit in the last one.",
+     {{"strata uninit", "undo the set-up"},
+      {"strata uninit --yes", "do not ask about each client"}},
      cmd_uninit, 0},
     {"status", "", 0, 0, 0,
-     "overview of the workspace", NULL,
+     "show an overview of the workspace", NULL,
      {{"strata status", "for people"},
       {"strata status --json", "for programs: .data.pending, .data.replica, ..."}},
      cmd_status, CLI_READS | CLI_OPENS},
     {"doctor", "", 0, 0, ON(OPT_FIX),
-     "check everything, repair what can be repaired",
-     "Reads all logs and compares them with the index. Exit status 1 when something has to be "
-     "mended. With --fix damaged parts are moved aside, never deleted.",
+     "check the workspace, and repair it with --fix",
+     "Reads all logs and compares them with the index. If something needs repair, the exit status "
+     "is 1. --fix moves damaged parts aside, and never deletes them.",
      {{"strata doctor", "check"}, {"strata doctor --fix", "check and repair"}},
      cmd_doctor, 0},
     {"beat", "[STATUS]", 0, 1, 0,
-     "say that this agent is alive, and what it does",
-     "Of heartbeats only the last is kept; a changed status is kept in the log too.",
+     "report that this agent is alive, and what it does",
+     "Strata keeps only an agent's last heartbeat. If the status changes, the log records that "
+     "too.",
      {{"strata beat \"reviewing #12\" --agent ann", "alive, and busy with this"},
       {"strata beat --agent ann", "still alive, status unchanged"}},
      cmd_beat, CLI_AGENT},
     {"agent list", "", 0, 0, 0,
-     "who works here, on what, and when they were last heard of",
-     "alive: a sign of life within 2 minutes. silent: within an hour. gone: longer ago.",
+     "list the agents, with their status and last sign of life",
+     "An agent is alive for 2 minutes after its last sign of life. Then it is silent. After an "
+     "hour it is gone.",
      {{"strata agent list", "all agents"}},
      cmd_agent_list, CLI_READS | CLI_OPENS},
     {"agent register", "", 0, 0, ON(OPT_FORCE), "register this agent; prints its incarnation",
-     "The name is this agent's for an hour from its last command on. The incarnation tells this start "
-     "from earlier ones: with STRATA_INCARNATION in its environment, an agent whose name was taken over "
-     "(--force) is refused what it asks for.",
+     "Reserves the name until an hour after the agent's last command. The incarnation is a number "
+     "that identifies this start of the agent. Put it in STRATA_INCARNATION. If another process "
+     "then takes over the name with --force, Strata refuses the requests of the old one.",
      {{"export STRATA_INCARNATION=$(strata agent register --agent ann)", "at the start"}},
      cmd_agent_register, CLI_AGENT | CLI_OPENS},
     {"agent retire", "", 0, 0, 0, "end this agent's registration", NULL,
@@ -228,38 +270,38 @@ const struct cli_command cli_commands[] = {
     {"fact set", "ENTITY ATTRIBUTE VALUE", 3, 3,
      ON(OPT_LINK) | ON(OPT_EXPECT) | ON(OPT_EXPECT_ABSENT),
      "set an attribute to one value",
-     "Replaces the value that is shown here. The answer says what was replaced, whose it was and "
-     "how old. When it has answered, the value is kept.\n\n"
-     "VALUE is literal; @FILE reads it from a file and `-` from standard input (one newline at "
-     "the end is left out); @@x means the text @x.",
+     "Replaces the value that this copy shows. The answer names the old value, its author and its "
+     "age. Once the command has answered, the new value is stored.\n\n"
+     "VALUE is literal text. @FILE reads it from a file, and `-` from standard input; both drop "
+     "one final newline. @@x means the text @x.",
      {{"strata fact set api port 9090", "one value"},
       {"strata fact set api port 9090 --expect 8080", "only if it is 8080 now; else exit 3"},
-      {"strata fact set build lock ann --expect-absent", "only if nobody has set it"},
+      {"strata fact set build lock ann --expect-absent", "only if it has no value"},
       {"strata fact set api owner ann --link", "a value that points at the entity ann"},
       {"git log -1 | strata fact set repo head -", "a longer text"}},
      cmd_fact_set, 0},
     {"fact add", "ENTITY ATTRIBUTE VALUE", 3, 3, ON(OPT_LINK),
-     "add a member to an attribute that has several",
-     "Nothing is replaced: additions of different agents all stay.",
+     "add a member to an attribute with several values",
+     "Replaces nothing: the additions of all agents stay.",
      {{"strata fact add api tag public", "one more tag"},
-      {"strata fact add api uses db --link", "one more edge to an entity"}},
+      {"strata fact add api uses db --link", "one more link to an entity"}},
      cmd_fact_add, 0},
     {"fact remove", "ENTITY ATTRIBUTE VALUE", 3, 3, ON(OPT_LINK),
-     "take one member out of an attribute", NULL,
+     "remove one member from an attribute", NULL,
      {{"strata fact remove api tag public", "the other tags stay"}},
      cmd_fact_remove, 0},
     {"fact unset", "ENTITY [ATTRIBUTE]", 1, 2, ON(OPT_EXPECT),
-     "take away the value of an attribute, or all of an entity",
-     "The history keeps what was there. Without ATTRIBUTE everything that the entity shows goes "
-     "at once: values and members.",
+     "remove the value of an attribute, or all values of an entity",
+     "The history keeps the old values. Without ATTRIBUTE, it removes all values and members of "
+     "the entity in one step.",
      {{"strata fact unset api port", "one attribute"},
       {"strata fact unset api", "the whole entity"},
       {"strata fact unset build lock --expect ann", "only if it is ann now; else exit 3"}},
      cmd_fact_unset, 0},
     {"fact get", "ENTITY ATTRIBUTE", 2, 2, ON(OPT_AS_OF),
      "print a value, and nothing else",
-     "Prints the value alone; members one per line. If somebody wrote another value at the same "
-     "time, standard error says so. Exit status 1 when there is no value.",
+     "Prints only the value, or the members one per line. If another value was written at the "
+     "same time, a note on standard error names it. If there is no value, the exit status is 1.",
      {{"strata fact get api port", "9090"},
       {"strata fact get api port --as-of 2h", "what it was two hours ago"}},
      cmd_fact_get, CLI_READS},
@@ -267,300 +309,323 @@ const struct cli_command cli_commands[] = {
      ON(OPT_ATTRIBUTE) | ON(OPT_AUTHOR) | ON(OPT_SINCE) | ON(OPT_UNTIL) | ON(OPT_AS_OF) |
          ON(OPT_LIMIT) | ON(OPT_AFTER) | ON(OPT_ALL_ABSENT),
      "list facts",
-     "Tasks, messages and tracked files are kept in the same way, and are listed when ENTITY names one: "
-     "`strata fact list file:MEMORY.md`.",
+     "Tasks, messages and tracked files are stored as entities too. To list one, name it: `strata "
+     "fact list file:MEMORY.md`.",
      {{"strata fact list", "all facts, the first 50"},
       {"strata fact list api", "one entity"},
       {"strata fact list --author ann --since 1d", "what ann wrote since yesterday"},
       {"strata fact list --after api/port", "the next page"}},
      cmd_fact_list, CLI_READS},
     {"history", "ENTITY [ATTRIBUTE]", 1, 2, ON(OPT_LIMIT),
-     "all that was written to an entity or an attribute, newest first", NULL,
+     "list the writes to an entity or an attribute, newest first", NULL,
      {{"strata history api port", "one attribute"}, {"strata history api", "one entity"}},
      cmd_history, CLI_READS},
     {"search", "WORDS", 1, 64, ON(OPT_LIMIT),
-     "full-text search in the facts",
-     "All words must occur, in the entity's name, the attribute's name or the value. Whole words come first, then "
-     "what only begins with them.",
+     "search the facts for words",
+     "Each word must occur in the entity's name, the attribute's name or the value. Matches of "
+     "whole words come first, then matches of prefixes.",
      {{"strata search api port", "facts with both words"}},
      cmd_search, CLI_READS},
     {"count", "[NAME [+N|-N]]", 0, 2, 0,
      "read or change a counter",
-     "Prints the counter's value alone. Counts of different agents and machines add up, none is "
-     "lost in a merge; a power cut may lose the last seconds. Without NAME lists all counters.",
+     "Prints only the counter's value. The counts of all agents and copies add up, and a merge "
+     "loses none. A power cut may lose the last seconds. Without NAME, it lists all counters.",
      {{"strata count builds +1", "count one more"},
       {"strata count builds", "how many"},
       {"strata count", "all counters"}},
      cmd_count, 0},
     {"pending", "", 0, 0, ON(OPT_UNSEEN) | ON(OPT_LIMIT),
-     "what waits for a decision: values written in two places at once",
-     "Each entry has an ID and its values numbered from 1; one is shown meanwhile, none is lost. "
-     "`strata resolve` settles it. Operations in doubt or to be approved, and tasks that have failed "
-     "as often as they may be tried again, are listed too, with the command that decides.",
+     "list what waits for a decision",
+     "If two copies write an attribute at the same time, Strata keeps both values and shows one "
+     "of them. Each such conflict has an ID, and its values are numbered from 1. `strata resolve` "
+     "settles it.\n\n"
+     "The list also has operations that are in doubt or need approval, and tasks that have no "
+     "retries left. Notes name the commands that settle them.",
      {{"strata pending", "values in conflict"},
-      {"strata pending --unseen", "values overwritten by who had not read them"}},
+      {"strata pending --unseen", "values that were overwritten unread"}},
      cmd_pending, CLI_READS | CLI_OPENS},
     {"resolve", "[ID]", 0, 1,
      ON(OPT_TAKE) | ON(OPT_VALUE) | ON(OPT_LINK) | ON(OPT_SEEN) | ON(OPT_ALL_PENDING) |
          ON(OPT_UNDER),
-     "settle what is pending",
+     "settle a pending conflict",
      "ID comes from `strata pending`. The values that were not taken stay in the history.",
      {{"strata resolve ID --take 2", "the second value"},
       {"strata resolve ID --take latest", "the latest"},
       {"strata resolve ID --value 9091", "another one"},
-      {"strata resolve ID --seen", "an overwritten value: noted"},
-      {"strata resolve --all --take latest --under api", "all of one entity"}},
+      {"strata resolve ID --seen", "mark an overwritten value as seen"},
+      {"strata resolve --all --take latest --under api", "all conflicts of one entity"}},
      cmd_resolve, 0},
     {"add", "TITLE", 1, 1,
      ON(OPT_DEPENDS) | ON(OPT_FOR_AGENT) | ON(OPT_PRIORITY) | ON(OPT_NOT_BEFORE) |
          ON(OPT_PARENT) | ON(OPT_CHANNEL) | ON(OPT_TASK_KEY) | ON(OPT_DATA),
      "add a task; prints its number",
-     "The number stays the task's for ever. On another copy than the first it has the copy's name "
-     "behind it, as 143@pi-3f9a2c; where only one fits, 143@pi will do.",
+     "A task's number never changes. On every copy except the first, the number ends with the "
+     "copy's name: 143@pi-3f9a2c. If only one task matches, 143@pi is enough.",
      {{"strata add \"build frontend\"", "143"},
       {"strata add \"deploy\" --after 143 --priority 0", "ready when 143 is done"},
       {"strata add \"review\" --agent ann --channel docs", "for ann, in a channel of its own"},
-      {"strata add \"nightly\" --key nightly-2026-11-23", "once, however often it is said"}},
+      {"strata add \"nightly\" --key nightly-2026-11-23", "a repeat adds no second task"}},
      cmd_add, 0},
     {"ready", "", 0, 0, ON(OPT_CHANNEL) | ON(OPT_FOR_AGENT) | ON(OPT_PARENT) | ON(OPT_LIMIT),
-     "tasks that can be done now, the first ones first",
-     "Open tasks that wait for nothing, by priority and number.",
+     "list the tasks that can start now, most urgent first",
+     "Lists the open tasks that wait for nothing, by priority and then by number.",
      {{"strata ready", "the first 50"},
-      {"strata ready --agent ann --limit 1", "what ann would be given next"}},
+      {"strata ready --agent ann --limit 1", "the task that ann would get next"}},
      cmd_ready, CLI_READS | CLI_OPENS},
     {"list", "", 0, 0,
      ON(OPT_BLOCKED) | ON(OPT_TREE) | ON(OPT_DOT) | ON(OPT_ALL_TASKS) | ON(OPT_CHANNEL) |
          ON(OPT_FOR_AGENT) | ON(OPT_PARENT) | ON(OPT_AFTER_TASK) | ON(OPT_LIMIT),
-     "tasks that are not finished, by number",
-     "With --blocked what waits, and for what: also cycles, which two copies can make together.",
+     "list the unfinished tasks, by number",
+     "--blocked shows what each waiting task waits for. It also shows cycles, which can arise "
+     "when two copies add dependencies.",
      {{"strata list", "the first 50"},
-      {"strata list --blocked", "who waits for what"},
+      {"strata list --blocked", "which task waits for which"},
       {"strata list --tree --all", "all tasks with their parts"},
       {"strata list --dot | dot -Tsvg > tasks.svg", "a picture"}},
      cmd_list, CLI_READS},
-    {"show", "N", 1, 1, 0, "all about one task, with its history", NULL,
+    {"show", "N", 1, 1, 0, "show one task, with its history", NULL,
      {{"strata show 143", "for people"}, {"strata show 143 --json", "for programs"}},
      cmd_show, CLI_READS | CLI_OPENS},
     {"update", "N", 1, 1,
      ON(OPT_TITLE) | ON(OPT_FOR_AGENT) | ON(OPT_PRIORITY) | ON(OPT_NOT_BEFORE) | ON(OPT_PARENT) |
          ON(OPT_CHANNEL) | ON(OPT_DATA) | ON(OPT_TASK_STATE) | ON(OPT_REOPEN),
      "change a task",
-     "An empty text takes a value away: --agent \"\".",
-     {{"strata update 143 --priority 0", "first"},
-      {"strata update 143 --state blocked", "held until it is opened: --state open"},
+     "An empty text removes a value: --agent \"\".",
+     {{"strata update 143 --priority 0", "make it most urgent"},
+      {"strata update 143 --state blocked", "hold it until --state open"},
       {"strata update 143 --reopen", "it was not done after all"}},
      cmd_update, 0},
-    {"dep add", "N M", 2, 2, ON(OPT_DEP_KIND), "task N waits for task M",
-     "Refused when M waits for N already: the cycle is printed. With --kind parent N becomes a part "
-     "of M.",
+    {"dep add", "N M", 2, 2, ON(OPT_DEP_KIND), "make task N wait for task M",
+     "If M already waits for N, Strata refuses and prints the cycle. With --kind parent, N "
+     "becomes a part of M.",
      {{"strata dep add 143 141", "143 is not ready before 141 is done"}},
      cmd_dep_add, 0},
-    {"dep remove", "N M", 2, 2, ON(OPT_DEP_KIND), "task N no longer waits for task M", NULL,
-     {{"strata dep remove 143 141", "141 may take its time"}}, cmd_dep_remove, 0},
+    {"dep remove", "N M", 2, 2, ON(OPT_DEP_KIND), "stop task N from waiting for task M", NULL,
+     {{"strata dep remove 143 141", "143 no longer waits for 141"}}, cmd_dep_remove, 0},
     {"next", "", 0, 0, ON(OPT_CHANNEL) | ON(OPT_TERM),
-     "take the best task that is ready",
-     "Claims it for you: nobody else is given it while you are at work. Any command of yours "
-     "extends the claim, which lasts an hour otherwise. If somebody worked on it before, the answer "
-     "has the last checkpoint. Exit status 5 when nothing is ready within --wait; the error says "
-     "who has what.",
-     {{"strata next --agent ann", "what ann is to do now"},
+     "take the most urgent ready task",
+     "Claims the task, so that no other agent gets it. The claim lasts an hour, and each of your "
+     "commands extends it. If an agent worked on the task before, the answer includes its last "
+     "checkpoint. If no task is ready within --wait, the exit status is 5, and the error says "
+     "which agents hold tasks.",
+     {{"strata next --agent ann", "take ann's next task"},
       {"strata next --wait 60s --json", "for scripts: data.seq, data.title, data.token, data.checkpoint"}},
      cmd_next, CLI_OPENS},
-    {"claim", "N", 1, 1, ON(OPT_TERM), "take one task", NULL,
-     {{"strata claim 143", "exit 5 when somebody has it"}}, cmd_claim, CLI_AGENT},
+    {"claim", "N", 1, 1, ON(OPT_TERM), "take a specific task", NULL,
+     {{"strata claim 143", "exit 5 if another agent holds it"}}, cmd_claim, CLI_AGENT},
     {"release", "N", 1, 1, ON(OPT_TASK_TOKEN), "give a task back, for others to take", NULL,
-     {{"strata release 143", "your claim"}}, cmd_release, 0},
+     {{"strata release 143", "end your claim"}}, cmd_release, 0},
     {"checkpoint", "N", 1, 1, ON(OPT_CHECKPOINT_DATA) | ON(OPT_TASK_TOKEN),
-     "keep how far a task is",
-     "Whoever takes it after you goes on from there. Refused (exit 3) when the task is no longer "
-     "yours.",
+     "save the progress of a task",
+     "The next agent that takes the task continues from this checkpoint. If the task is no longer "
+     "yours, the exit status is 3.",
      {{"strata checkpoint 143 --data @progress.md", "from a file"}}, cmd_checkpoint, 0},
     {"done", "N", 1, 1, ON(OPT_RESULT) | ON(OPT_TASK_TOKEN) | ON(OPT_NEXT) | ON(OPT_CHANNEL),
      "finish a task",
-     "What waits for it and for nothing else is ready then. Accepted once, and only from whoever "
-     "has the task: a second, different result is refused (exit 3). Where another copy decides, the "
-     "report is kept, and accepted there if the claim still holds.",
+     "Tasks that waited only for this one become ready. Strata accepts one result, and only from "
+     "the agent that holds the task. It refuses a second, different result with exit status 3. If "
+     "another copy decides, Strata keeps the report, and that copy accepts it if the claim still "
+     "holds.",
      {{"strata done 143", "done"},
       {"strata done 143 --result @report.md", "with a result"},
-      {"strata done 143 --next --json", "and the next one, as with `next`"}},
+      {"strata done 143 --next --json", "also take the next task"}},
      cmd_done, 0},
     {"fail", "N", 1, 1, ON(OPT_REASON) | ON(OPT_TASK_TOKEN) | ON(OPT_RETRY_IN),
-     "a task did not succeed",
-     "What waits for it goes on waiting, until it is opened again, or cancelled.",
+     "report that a task failed",
+     "Tasks that depend on it keep waiting. To unblock them, reopen and finish it, or cancel it.",
      {{"strata fail 143 --reason \"no credentials\"", "with the reason"},
       {"strata fail 143 --reason \"rate limit\" --retry-in 5m", "ready again in 5 minutes"}},
      cmd_fail, 0},
     {"work", "-- COMMAND [ARGUMENT ...]", 1, 4096,
      ON(OPT_CHANNEL) | ON(OPT_TERM) | ON(OPT_RETRY_IN) | ON(OPT_TASKS_MAX),
      "take tasks, and run a command for each",
-     "The command gets the task as JSON on standard input, and STRATA_TASK, STRATA_TASK_TITLE and "
-     "STRATA_FENCE (the claim's token) in its environment. What it writes into the file "
-     "STRATA_CHECKPOINT is kept as the checkpoint; at the start the last checkpoint is in it. Exit "
-     "status 0 finishes the task, with what was printed as its result; any other fails it, or gives "
-     "it back with --retry-in. The claim is renewed while the command lives, and ends with this "
-     "process; a command whose claim could not be renewed in time is ended. SIGTERM is passed on to "
-     "the command; then the task is given back.\n\n"
-     "With --wait the worker ends when nothing was ready for that long; else it goes on.",
-     {{"strata work --agent coder -- ./solve.sh", "for ever"},
-      {"strata work --wait 0s -- ./solve.sh", "what is there now"}},
+     "The command gets the task as JSON on standard input. Its environment has STRATA_TASK, "
+     "STRATA_TASK_TITLE and STRATA_FENCE (the claim's token). STRATA_CHECKPOINT names a file with "
+     "the last checkpoint. What the command writes there becomes the new checkpoint.\n\n"
+     "If the command exits with 0, the task is done, and the output is its result. Any other "
+     "status fails the task or, with --retry-in, gives it back.\n\n"
+     "The worker renews the claim while the command runs, and the claim ends with the worker. If "
+     "a renewal comes too late, the command is stopped. On SIGTERM, the worker forwards the "
+     "signal and gives the task back.\n\n"
+     "With --wait, the worker exits when no task was ready for that long. Otherwise it keeps "
+     "running.",
+     {{"strata work --agent coder -- ./solve.sh", "keep running"},
+      {"strata work --wait 0s -- ./solve.sh", "exit when no task is ready"}},
      cmd_work, CLI_WRAPS | CLI_AGENT},
-    {"send", "AGENT TEXT", 2, 2, ON(OPT_CREATE) | ON(OPT_DATA), "a message to an agent",
-     "Stays in the agent's inbox until it is acknowledged, on every copy. At most 1,000 wait.",
+    {"send", "AGENT TEXT", 2, 2, ON(OPT_CREATE) | ON(OPT_DATA), "send a message to an agent",
+     "The message stays in the agent's inbox, on every copy, until the agent acknowledges it. An "
+     "inbox holds at most 1,000 messages.",
      {{"strata send ann \"the API has changed, see 143\"", "prints its number"}}, cmd_send, 0},
-    {"inbox", "[N ...]", 0, 100, ON(OPT_ACK) | ON(OPT_LIMIT), "your messages",
-     "With --ack those that are shown are acknowledged, or only those that are named.",
-     {{"strata inbox --agent ann --ack", "read, and done with"},
-      {"strata inbox --wait 60s", "wait for one; exit 5 when none came"}},
+    {"inbox", "[N ...]", 0, 100, ON(OPT_ACK) | ON(OPT_LIMIT), "read your messages",
+     "--ack acknowledges the messages that are shown. If you give numbers, only those messages "
+     "are shown.",
+     {{"strata inbox --agent ann --ack", "read and acknowledge"},
+      {"strata inbox --wait 60s", "wait for a message; exit 5 if none arrives"}},
      cmd_inbox, CLI_AGENT | CLI_OPENS},
-    {"cancel", "N", 1, 1, ON(OPT_REASON), "a task is not needed any more",
-     "What waits for it does so no longer.",
+    {"cancel", "N", 1, 1, ON(OPT_REASON), "cancel a task that is no longer needed",
+     "Tasks that depend on it stop waiting for it.",
      {{"strata cancel 143 --reason \"done by hand\"", "with the reason"}},
      cmd_cancel, 0},
     {"once", "-- COMMAND [ARGUMENT ...]", 1, 4096,
      ON(OPT_KEY) | ON(OPT_CLASS) | ON(OPT_VALID_FOR) | ON(OPT_TIMEOUT) | ON(OPT_NEEDS_APPROVAL) |
          ON(OPT_NOTHING_ON) | ON(OPT_CHECK),
      "run a command at most once, across all agents and restarts",
-     "The first caller of a key runs the command. Everybody else waits if it is running (--wait "
-     "bounds that), and is then given its output and exit status, byte for byte, as long as the "
-     "key is known. Up to 64,512 bytes each of standard output and standard error are kept. The "
-     "command finds STRATA_OP_KEY and STRATA_FENCE in its environment.\n\n"
-     "If whoever runs it dies in between, nobody knows whether it happened: it is in doubt, and is "
-     "not run again until a person has found out and settles it (`strata op settle`). With "
-     "--class idempotent, or keyed within --valid-for, it is run again without asking. With --class "
-     "queryable, --check is asked: if that ends with 0, it happened, and what it printed is the "
-     "result; that nothing happened is for a person to say, as something of it may still come.\n\n"
-     "Exit status: the command's own; 110 plus the code where Strata has to say something: 113 the "
-     "key stands for something else, 115 not in time, 116 unavailable, 117 in doubt.",
+     "The first caller of a key runs the command. While it runs, other callers wait; --wait "
+     "limits that. As long as the result is kept, later callers get the same output and exit "
+     "status, byte for byte. Strata keeps up to 64,512 bytes each of standard output and standard "
+     "error. The command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
+     "If the process dies while the command runs, the outcome is unknown, and the operation is in "
+     "doubt. It does not run again until a person finds out what happened and runs `strata op "
+     "settle`.\n\n"
+     "With --class idempotent, or keyed within --valid-for, an operation in doubt runs again "
+     "without a person. With --class queryable, Strata runs the --check command. If the check "
+     "exits with 0, the action happened, and the check's output is the result. Only a person can "
+     "declare that nothing happened, because the effect may still arrive.\n\n"
+     "The exit status is the command's own. Strata's own statuses are 110 higher than usual: 113 "
+     "the key stands for another action, 115 timed out, 116 unavailable, 117 in doubt.",
      {{"strata once --key deploy-42 -- ./deploy.sh staging", "deploys once"},
       {"strata once --key mail-7 --nothing-happened-on 75 -- ./send-mail 7",
        "exit 75 means that nothing was sent"},
       {"strata once --key pay-9 --needs-approval -- ./pay 9", "a person approves first"}},
      cmd_once, CLI_WRAPS},
     {"op list", "", 0, 0, ON(OPT_STATE) | ON(OPT_LIMIT) | ON(OPT_AFTER),
-     "the ledger of once-only operations", NULL,
+     "list the once-only operations", NULL,
      {{"strata op list --state in_doubt", "what waits for a person"}},
      cmd_op_list, CLI_READS},
-    {"op show", "KEY", 1, 1, 0, "one operation, with its result", NULL,
+    {"op show", "KEY", 1, 1, 0, "show one operation, with its result", NULL,
      {{"strata op show deploy-42 --json", "for scripts: data.state, data.token, data.attempts, data.result"}},
      cmd_op_show, CLI_READS},
     {"op settle", "KEY", 1, 1,
      ON(OPT_OUTCOME) | ON(OPT_EVIDENCE) | ON(OPT_RESULT) | ON(OPT_BY),
-     "say what became of an operation in doubt (for persons)",
-     "Refused while something of it still runs. Refused without a terminal, or where the "
-     "environment says that an agent is calling: a guard, not a wall.",
+     "record the outcome of an operation in doubt (people only)",
+     "Strata refuses while a process of the operation still runs. It also refuses without a "
+     "terminal, or if the environment shows that an agent is calling. This prevents mistakes; it "
+     "is not a security barrier.",
      {{"strata op settle mail-7 --outcome committed --evidence \"it is in the outbox\"",
        "it happened"},
       {"strata op settle mail-7 --outcome retry --evidence \"the outbox is empty\"",
        "it did not; the next caller runs it"}},
      cmd_op_settle, 0},
-    {"op approve", "KEY", 1, 1, ON(OPT_BY) | ON(OPT_REASON), "approve an operation (for persons)",
+    {"op approve", "KEY", 1, 1, ON(OPT_BY) | ON(OPT_REASON),
+     "approve an operation (people only)",
      NULL, {{"strata op approve pay-9", "the next caller runs it"}}, cmd_op_approve, 0},
-    {"op reject", "KEY", 1, 1, ON(OPT_BY) | ON(OPT_REASON), "reject an operation (for persons)",
+    {"op reject", "KEY", 1, 1, ON(OPT_BY) | ON(OPT_REASON),
+     "reject an operation (people only)",
      NULL, {{"strata op reject pay-9 --reason \"wrong account\"", "it is never run"}},
      cmd_op_reject, 0},
     {"op again", "KEY", 1, 1, ON(OPT_BY) | ON(OPT_REASON),
-     "have an ended operation run once more (for persons)", NULL,
+     "let an ended operation run once more (people only)", NULL,
      {{"strata op again deploy-42 --reason \"rolled back by hand\"", "the next caller runs it"}},
      cmd_op_again, 0},
     {"op begin", "", 0, 0,
      ON(OPT_KEY) | ON(OPT_PARAMS) | ON(OPT_CLASS) | ON(OPT_VALID_FOR) | ON(OPT_NEEDS_APPROVAL) |
          ON(OPT_TERM),
      "ask for the right to make a call that must not happen twice",
-     "For programs that make the call themselves, in several steps: begin prints a token; `op start` "
-     "just before the call; then `op report` with the result, or `op refuse` if it is certain that "
-     "nothing happened. Who does not report within the term (`op renew` begins it anew) leaves the "
-     "operation in doubt if it was started, and free if it was not.\n\n"
-     "Exit status: 0 go on, the token is printed; 8 done before, the result is printed; 5 somebody "
-     "is at it; 7 in doubt; 3 the key stands for something else; 4 a person has to approve it; "
-     "9 it ended without effect, or its result was pruned.",
-     {{"token=$(strata op begin --key mail-7 --params @mail.txt)", "may I?"},
-      {"strata op start mail-7 --token $token && ./send", "on disk before the call"},
+     "For programs that make the call themselves. `op begin` prints a token. Run `op start` just "
+     "before the call. Then run `op report` with the result, or `op refuse` if you are certain "
+     "that nothing happened.\n\n"
+     "Report within the term; `op renew` restarts it. If the term ends first, a started operation "
+     "is in doubt, and an unstarted one is free again.\n\n"
+     "Exit status: 0 proceed, the token is printed; 3 the key stands for another action; 4 a "
+     "person has to approve it; 5 another process is running it; 7 in doubt; 8 already done, the "
+     "result is printed; 9 it ended without effect, or its result was pruned.",
+     {{"token=$(strata op begin --key mail-7 --params @mail.txt)", "ask first"},
+      {"strata op start mail-7 --token $token && ./send", "record the start, then call"},
       {"strata op report mail-7 --token $token --result @answer.txt", "it happened"}},
      cmd_op_begin, 0},
-    {"op start", "KEY", 1, 1, ON(OPT_TOKEN), "say that the call is made now",
-     "When it has answered, that is on disk. It is accepted once: without exit status 0 do not make "
-     "the call.",
+    {"op start", "KEY", 1, 1, ON(OPT_TOKEN), "record that the call starts now",
+     "Once the command has answered, the start is on disk. Strata accepts it only once. Make the "
+     "call only if the exit status is 0.",
      {{"strata op start mail-7 --token $token", "just before the call"}}, cmd_op_start, 0},
-    {"op renew", "KEY", 1, 1, ON(OPT_TOKEN) | ON(OPT_TERM), "begin the term anew", NULL,
-     {{"strata op renew mail-7 --token $token --term 10m", "still at it"}}, cmd_op_renew, 0},
-    {"op report", "KEY", 1, 1, ON(OPT_TOKEN) | ON(OPT_RESULT), "it happened: keep the result",
-     "Every later caller of the key is given this result.",
+    {"op renew", "KEY", 1, 1, ON(OPT_TOKEN) | ON(OPT_TERM),
+     "restart the term of an operation", NULL,
+     {{"strata op renew mail-7 --token $token --term 10m", "ten more minutes"}}, cmd_op_renew, 0},
+    {"op report", "KEY", 1, 1, ON(OPT_TOKEN) | ON(OPT_RESULT),
+     "record that the call happened, with its result",
+     "Every later caller of the key gets this result.",
      {{"strata op report mail-7 --token $token --result @answer.txt", "it happened"}},
      cmd_op_report, 0},
     {"op refuse", "KEY", 1, 1, ON(OPT_TOKEN) | ON(OPT_EVIDENCE),
-     "nothing happened: the service said no, or the call was not made", NULL,
+     "record that nothing happened: the call was refused, or never made", NULL,
      {{"strata op refuse mail-7 --token $token --evidence \"550 no such user\"", "with the proof"}},
      cmd_op_refuse, 0},
     {"op prune", "", 0, 0, ON(OPT_OLDER_THAN),
      "forget the results of operations that ended long ago",
-     "Their keys stay known: who asks for one is told that it was known before, and it is not run. "
-     "What is in doubt stays.",
+     "The keys stay known. A later caller learns that the result was pruned, and the operation "
+     "does not run again. Operations in doubt are not pruned.",
      {{"strata op prune --older-than 90d", "results of the last 90 days stay"}}, cmd_op_prune, 0},
     {"lock", "NAME -- COMMAND [ARGUMENT ...]", 1, 4096, ON(OPT_TTL),
      "run a command while holding a lock",
-     "The lock is renewed while the command lives; its term is 30s if --ttl is not given. When it cannot be renewed in time, or this "
-     "program is killed, the command and its process group are asked to end, and ended before the "
-     "lock's term is over. A descendant that left the group is not: it can know by STRATA_FENCE, a "
-     "number that only grows, in its environment. --wait says how long to wait for the lock; not "
-     "at all if not given. Exit status: the command's own; 113 when the lock was lost, 115 when it "
-     "was not to be had.",
+     "Strata renews the lock while the command runs. The default term (--ttl) is 30s. If a "
+     "renewal comes too late, or Strata is killed, the command and its process group are asked to "
+     "stop. They are killed before the term ends.\n\n"
+     "A descendant that left the group keeps running. It can check STRATA_FENCE in its "
+     "environment, a token that only grows (see `strata help fence`).\n\n"
+     "Without --wait, Strata does not wait for the lock. The exit status is the command's own, "
+     "113 if the lock was lost, or 115 if waiting timed out.",
      {{"strata lock deploy --wait 10s -- ./deploy.sh", "one at a time"}},
      cmd_lock, CLI_WRAPS},
     {"lock acquire", "NAME", 1, 1, ON(OPT_TTL), "take a lock; prints its token",
-     "For an hour if --ttl is not given. Exit status 5 when it was not to be had within --wait.",
+     "The default term (--ttl) is an hour. If the lock is not free within --wait, the exit status "
+     "is 5.",
      {{"token=$(strata lock acquire deploy --ttl 10m --wait 5s)", "for programs"}},
      cmd_lock_acquire, 0},
-    {"lock renew", "NAME", 1, 1, ON(OPT_TTL) | ON(OPT_TOKEN), "begin the term of a lock anew",
-     "Exit status 3 when the token is not the current one: the lock is lost.",
+    {"lock renew", "NAME", 1, 1, ON(OPT_TTL) | ON(OPT_TOKEN), "restart the term of a lock",
+     "If the token is not the current one, the lock is lost, and the exit status is 3.",
      {{"strata lock renew deploy --token $token --ttl 10m", "still needed"}},
      cmd_lock_renew, 0},
     {"lock release", "NAME", 1, 1, ON(OPT_TOKEN), "give a lock back", NULL,
      {{"strata lock release deploy --token $token", "done"}}, cmd_lock_release, 0},
-    {"lock list", "", 0, 0, 0, "who holds what, and for how long", NULL,
+    {"lock list", "", 0, 0, 0, "list the locks, with their holders and remaining terms", NULL,
      {{"strata lock list", "all locks"}}, cmd_lock_list, CLI_READS | CLI_OPENS},
-    {"fence", "NAME TOKEN", 2, 2, 0, "is this the current token of a lock?",
-     "Exit status 3 when it is not. Advice: the lock may be lost before you have acted on the answer. "
-     "What has to be certain, the one who is written to has to check.",
-     {{"strata fence deploy $STRATA_FENCE && ./step-2.sh", "still ours"}}, cmd_fence, CLI_READS},
+    {"fence", "NAME TOKEN", 2, 2, 0, "check that a token is the current one of a lock",
+     "If the token is not current, the exit status is 3. The lock can be lost before you act on "
+     "the answer. For a guarantee, the service that you write to must check the token.",
+     {{"strata fence deploy $STRATA_FENCE && ./step-2.sh",
+       "continue only while the lock is held"}}, cmd_fence, CLI_READS},
     {"reserve", "PATTERN", 1, 1, ON(OPT_SHARED) | ON(OPT_REASON) | ON(OPT_TTL),
      "reserve paths of this work tree; prints a token",
-     "PATTERN is relative to the work tree: * and ? within a name, ** for any directories. Exit status "
-     "5 when somebody else has some of these paths; two --shared ones may overlap. In another work "
-     "tree the same paths are other files: that is only warned of. For an hour if --ttl is not given; "
-     "the same again begins the term anew. A reservation is a promise between agents: nothing keeps an "
-     "editor from writing.",
+     "PATTERN is relative to the work tree. * and ? match within a name, and ** matches any "
+     "directories. If another agent has reserved some of the paths, the exit status is 5. Two "
+     "--shared reservations may overlap. An overlap with another work tree only causes a warning, "
+     "because its files are separate.\n\n"
+     "The default term (--ttl) is an hour. Reserving again restarts it. A reservation is an "
+     "agreement between agents: it does not stop an editor from writing.",
      {{"strata reserve 'src/**' --agent ann --reason \"renaming\"", "these files are ann's"},
-      {"strata reserve 'docs/*.md' --shared", "others may, too"}},
+      {"strata reserve 'docs/*.md' --shared", "other agents may share them"}},
      cmd_reserve, CLI_AGENT},
-    {"reserve check", "PATH", 1, 1, 0, "who has reserved this path",
-     "Exit status 3 when somebody else has it in this work tree, alone.",
+    {"reserve check", "PATH", 1, 1, 0, "show the reservations of a path",
+     "If another agent has an exclusive reservation of the path in this work tree, the exit "
+     "status is 3.",
      {{"strata reserve check src/main.c", "before you write"}}, cmd_reserve_check, CLI_READS},
-    {"reserve list", "", 0, 0, 0, "who has reserved what", NULL,
+    {"reserve list", "", 0, 0, 0, "list the reservations", NULL,
      {{"strata reserve list", "all work trees"}}, cmd_reserve_list, CLI_READS},
     {"reserve release", "PATTERN", 1, 1, ON(OPT_TOKEN), "give reserved paths back", NULL,
      {{"strata reserve release 'src/**' --token $token", "done"}}, cmd_reserve_release, 0},
-    {"coordinator show", "", 0, 0, 0, "which copy decides about once-only operations and locks",
+    {"coordinator show", "", 0, 0, 0,
+     "show which copy decides about claims, locks and once-only operations",
      NULL, {{"strata coordinator show", "here or elsewhere"}}, cmd_coordinator_show, CLI_READS | CLI_OPENS},
     {"coordinator move", "", 0, 0,
      ON(OPT_TO) | ON(OPT_ACCEPT) | ON(OPT_FORCE) | ON(OPT_REASON) | ON(OPT_BY),
-     "let another copy decide (for persons)",
-     "--to DIR hands over to the copy of this workspace in DIR, at once. Where it cannot be reached "
-     "from here: --to PLACE (`strata coordinator show` there prints it) seals the log here; when it "
-     "has arrived there (`strata merge-state`, or `strata sync REMOTE --ledger` on both), --accept "
-     "there goes on from exactly there. In between nobody decides.\n\n"
-     "--force is for when the copy that decided is gone for good. What ran there after this copy was "
-     "made is not known here: every operation that had not ended, and every key that is not known "
-     "here, is in doubt from then on, and is not run. Locks and claims that only the lost part knew "
-     "may still be held: wait for their terms to end.",
+     "let another copy decide (people only)",
+     "--to DIR hands over at once to the copy of this workspace in DIR.\n\n"
+     "If this machine cannot reach the other copy, take three steps. First, seal the ledger here "
+     "with --to PLACE; `strata coordinator show` on the other copy prints its place. Second, "
+     "transfer the ledger with `strata merge-state`, or with `strata sync REMOTE --ledger` on "
+     "both copies. Third, use --accept on the other copy. Until then, no copy decides.\n\n"
+     "Use --force only if the deciding copy is lost for good. This copy cannot know what ran "
+     "there last. So every unfinished operation and every unknown key is in doubt from then on, "
+     "and does not run. Locks and claims that only the lost copy knew may still be held: wait "
+     "until their terms end.",
      {{"strata coordinator move --to ~/box/project --reason \"the laptop travels\"", "hand over"},
       {"strata coordinator move --to box:5f3a9e10c2b84d67 --reason \"the laptop travels\"",
        "seal, for a copy that is not reachable"},
-      {"strata coordinator move --accept", "there, when the log has arrived"},
+      {"strata coordinator move --accept", "on the other copy, once it has the ledger"},
       {"strata coordinator move --force --reason \"the laptop was stolen\"",
-       "here, from now on"}},
+       "this copy decides from now on"}},
      cmd_coordinator_move, 0},
     {"coordinator clear", "", 0, 0, ON(OPT_EVIDENCE) | ON(OPT_BY),
-     "let new keys run again after a forced move or a restore (for persons)",
+     "let new keys run again after a forced move or a restore (people only)",
      "After a forced move or a restore, every unknown key starts in doubt: it may have run in the "
      "part of the ledger that is lost. This ends that. If an agent then asks for a key that only the "
      "lost part knew, its command runs a second time. So let the agents repeat their unfinished work "
@@ -579,23 +644,24 @@ const struct cli_command cli_commands[] = {
      {{"strata restored --reason \"snapshot of Monday\"", "after a rollback"}},
      cmd_restored, CLI_OPENS},
     {"log", "", 0, 0, ON(OPT_FOLLOW) | ON(OPT_LIMIT) | ON(OPT_SINCE_CURSOR) | ON(OPT_OPS),
-     "what happened, in order of arrival here",
-     "Prints the last events. With --since the first ones after that point, so that a program can "
-     "go on where it stopped. What one command wrote of a task is one line, and one to --limit; with "
-     "--json each change counts. --follow --json prints one JSON object per line. With --ops: what "
-     "somebody wanted, in the order that decides who gets it; `op show`, `lock list` and `show` tell "
-     "what became of it.",
+     "list events, in the order of their arrival on this copy",
+     "Prints the last events. With --since, it prints the first events after that point, so that "
+     "a program can continue where it stopped. One command's changes to a task form one line, "
+     "which counts once for --limit. With --json, each change counts. --follow --json prints one "
+     "JSON object per line.\n\n"
+     "--ops prints the ledger: the agents' requests, in the order that decides between them. `op "
+     "show`, `lock list` and `show` print the current state.",
      {{"strata log", "the last 50"},
       {"strata log --since 120", "what came after 120"},
       {"strata log --follow --json", "a stream for programs"},
-      {"strata log --ops", "once-only operations, locks, claims: who wanted what, on what evidence, and what came of it"}},
+      {"strata log --ops", "requests for operations, locks and claims"}},
      cmd_log, CLI_READS},
-    {"log verify", "", 0, 0, 0, "check every link of the ordered log, and print its head",
-     "Two copies with the same head have the same once-only operations, locks and claims in the same "
-     "order. Exit status 1 when a link is broken; the message says where.",
-     {{"strata log verify", "all of it"}}, cmd_log_verify, CLI_READS | CLI_OPENS},
+    {"log verify", "", 0, 0, 0, "check every link of the ledger, and print its head",
+     "Two copies with the same head have the same once-only operations, locks and claims in the "
+     "same order. If a link is broken, the message names it, and the exit status is 1.",
+     {{"strata log verify", "the whole ledger"}}, cmd_log_verify, CLI_READS | CLI_OPENS},
     {"import", "FILE", 1, 1, ON(OPT_FORMAT_IN) | ON(OPT_DRY_RUN),
-     "take in facts, or tasks, from a file",
+     "import facts or tasks from a file",
      "The whole file is checked before the first fact is written. Importing it again adds "
      "nothing. `-` reads standard input.",
      {{"strata import facts.jsonl", "facts that `strata export` wrote"},
@@ -611,121 +677,130 @@ const struct cli_command cli_commands[] = {
       {"strata export --format dot | dot -Tsvg > facts.svg", "a picture of the links"}},
      cmd_export, CLI_READS},
     {"merge-state", "DIR", 1, 1, ON(OPT_ADOPT),
-     "take in what another copy of this workspace has",
-     "DIR is the other copy's state directory, or a directory that has one. It is only read. Doing "
-     "it again is harmless.",
-     {{"strata merge-state /mnt/usb/project", "take in the copy on the stick"}},
+     "receive the records of another copy of this workspace",
+     "DIR is the other copy's state directory, or a directory that contains it. Strata only reads "
+     "DIR. It is safe to run this again.",
+     {{"strata merge-state /mnt/usb/project", "from a copy on a USB stick"}},
      cmd_merge_state, CLI_OPENS},
     {"prime", "", 0, 0, 0,
-     "what an agent has to know when it starts, in Markdown",
-     "Its unfinished task with the last checkpoint, messages, what is ready, what is pending, and the "
-     "rules of the workspace.",
+     "print what an agent needs to know when it starts",
+     "Prints, in Markdown, the agent's unfinished task with its last checkpoint, its messages, "
+     "the ready tasks, what is pending, and the rules of the workspace.",
      {{"strata prime --agent ann", "for ann"}},
      cmd_prime, CLI_READS},
     {"hook", "NAME", 1, 1, 0,
-     "what an agent's client calls by itself: session-start, pre-edit, post-read, post-edit, session-end",
-     "Reads what the client tells from standard input, as JSON. session-start prints `strata prime` "
-     "and gives the session its name; pre-edit refuses (exit status 2) to edit a file that another "
-     "agent has reserved; post-read and post-edit are for tracked files: an edit is merged against what its "
-     "agent has read; session-end gives reservations back. Anything that is wrong with a hook is "
-     "passed over.",
+     "run a client's hook: session-start, pre-edit, post-read, post-edit, session-end",
+     "An agent's client calls this, with JSON on standard input.\n\n"
+     "session-start prints `strata prime` and sets the session's agent name. If another agent has "
+     "reserved the file, pre-edit refuses the edit with exit status 2. post-read and post-edit "
+     "let Strata merge an edit of a tracked file against the text that the agent has read. "
+     "session-end releases the agent's reservations. A hook ignores its own errors.",
      {{"strata hook session-start", "in the client's settings; `strata init --agents` writes them"}},
      cmd_hook, CLI_READS},
     {"mcp", "", 0, 0, ON(OPT_MEMORY),
-     "serve agents by the Model Context Protocol, on standard input and output",
-     "A client starts one for each agent; any number may be open on one workspace. It serves the "
-     "protocol's revisions 2026-07-28, 2025-11-25 and 2025-06-18, and ends when the client "
-     "closes.\n\n"
-     "With --memory it stands in for the reference memory server: same tools, same arguments, same "
-     "results. The file that MEMORY_FILE_PATH names is taken in at the first start and not "
-     "written; the workspace is then the one of its directory, and is made if there is none.",
+     "run the Model Context Protocol server on standard input and output",
+     "A client starts one server for each agent. Any number of servers can share a workspace. The "
+     "server supports the protocol revisions 2026-07-28, 2025-11-25 and 2025-06-18. It exits when "
+     "the client closes the connection.\n\n"
+     "With --memory, it replaces the reference memory server, with the same tools, arguments and "
+     "results. If MEMORY_FILE_PATH names a file, the server imports it at the first start, and "
+     "never writes it. It then uses the workspace of that file's directory, and creates one if "
+     "necessary.",
      {{"claude mcp add strata -- strata mcp", "for Claude Code"},
       {"MEMORY_FILE_PATH=~/memory.jsonl strata mcp --memory", "a memory for several agents"}},
      cmd_mcp, CLI_ENDLESS},
     {"merge-driver", "BASE OURS THEIRS [MARKER_SIZE] [PATH]", 3, 5, 0,
      "merge three versions of a file into OURS, for Git",
-     "Works outside of a workspace too. JSON Lines (by the ending of PATH, or by what is in the "
-     "files) are merged record by record and field by field: no addition and no change is lost, "
-     "and nothing deleted comes back. Where both sides changed the same lines of another text, "
-     "Markdown keeps both versions, ours first, and any other text gets Git's conflict markers. A view is "
-     "made from the state where that has seen both sides, else merged line by line.\n\n"
-     "What somebody should look at is listed on standard error; with --json everything that was "
-     "merged is. In a workspace, when Git calls, what has to be decided is pending, too (strata "
-     "pending). Exit status: 0 when nothing is lost, 1 when it could not be merged.",
+     "Works outside a workspace too. The driver recognises JSON Lines by the extension of PATH or "
+     "by the content, and merges them by record and by field. It loses no addition or change. A "
+     "deleted record stays deleted, unless the other side changed it.\n\n"
+     "If both sides changed the same lines of Markdown, the driver keeps both versions, ours "
+     "first. Other text gets Git's conflict markers. If the state has seen both sides of a view, "
+     "the driver renders the view from the state. Otherwise it merges the view by lines.\n\n"
+     "Standard error lists what a person should review; with --json it lists everything that was "
+     "merged. If Git calls the driver in a workspace, conflicts also appear in `strata pending`. "
+     "The exit status is 0 if nothing is lost, and 1 if the merge failed.",
      {{"strata merge-driver %O %A %B %L %P", "as Git calls it"},
       {"strata merge-driver base.jsonl ours.jsonl theirs.jsonl", "by hand; the result is in ours.jsonl"}},
      cmd_merge_driver, 0},
     {"view add", "heartbeat|facts|queue", 1, 1,
      ON(OPT_FILE) | ON(OPT_ENTITY_VIEW) | ON(OPT_CHANNEL) | ON(OPT_COMMITTED),
      "show a part of the state as Markdown, to read and to edit",
-     "heartbeat: who does what, in HEARTBEAT.md. facts: a table, in FACTS.md; with --entity the page "
-     "of one, in ENTITY.md. queue: the tasks, in QUEUE.md; with --channel those of one channel. The "
-     "view is a block between two comments; the rest of the file stays "
-     "yours. Whatever is changed in its lines, by any editor, is written to the state when the next "
-     "strata command runs in this work tree.",
-     {{"strata view add heartbeat --file AGENTS-STATUS.md", "the board"},
+     "heartbeat shows the agents' statuses in HEARTBEAT.md. facts shows a table in FACTS.md or, "
+     "with --entity, one entity in ENTITY.md. queue shows the tasks in QUEUE.md; --channel "
+     "selects one channel.\n\n"
+     "A view is a block between two comments. The rest of the file stays yours. You can change "
+     "the block with any editor. The next strata command in this work tree records the edit.",
+     {{"strata view add heartbeat --file AGENTS-STATUS.md", "the agents' statuses"},
       {"strata view add facts", "all facts"},
       {"strata view add facts --entity api --file docs/api.md", "a page for one entity"},
       {"strata view add queue --channel docs", "tasks as a list with boxes"}},
      cmd_view_add, 0},
     {"view remove", "NAME", 1, 1, ON(OPT_FILE) | ON(OPT_ENTITY_VIEW) | ON(OPT_CHANNEL),
-     "take a view out of its file",
-     "Edits are taken in first. The state stays as it is. A file with nothing else in it goes.",
-     {{"strata view remove heartbeat", "the block goes"}}, cmd_view_remove, 0},
-    {"view list", "", 0, 0, 0, "the views of this work tree", NULL,
+     "remove a view from its file",
+     "Strata records any edits first. The data stays in the state. If the file contains nothing "
+     "else, it is deleted.",
+     {{"strata view remove heartbeat", "remove the block"}}, cmd_view_remove, 0},
+    {"view list", "", 0, 0, 0, "list the views of this work tree", NULL,
      {{"strata view list", "names and files"}}, cmd_view_list, CLI_READS | CLI_OPENS},
-    {"view render", "", 0, 0, 0, "take in all edits and write all views",
-     "Every command does that for what has changed; this one looks into every file, and also writes "
-     "the views that were added with --committed.",
+    {"view render", "", 0, 0, 0, "record all edits and write all views",
+     "Every command does this for the files that changed. This command reads every file, and also "
+     "writes the views that were added with --committed.",
      {{"strata view render", "before a commit"}}, cmd_view_render, CLI_OPENS},
     {"track", "[FILE ...]", 0, 1024, ON(OPT_SEEN_FILE) | ON(OPT_TAKE_FILE),
-     "share a text file, merged by lines; without FILE: list them",
-     "What any editor writes into a tracked file is taken in by the next strata command. It is merged "
-     "by lines with what others wrote meanwhile, here or in another copy of the workspace. Where both "
-     "changed the same lines, both versions are kept: `strata pending`. A pattern in quotes tracks "
-     "files of one directory as they appear. Up to 240 KiB of UTF-8. A missing file is written again. A file "
-     "that Git has put back to an older text (checkout, stash, reset) is left so until it is edited; "
-     "`track FILE` brings it up to date, `track --take FILE` makes the older text that of all.",
+     "share a text file, merged by lines; without FILE, list such files",
+     "You can change a tracked file with any editor. The next strata command records the edit, "
+     "and merges it by lines with other edits from this copy and from others. If two edits change "
+     "the same lines, Strata keeps both versions; see `strata pending`.\n\n"
+     "A pattern in quotes tracks the matching files of one directory, including future ones. A "
+     "file can hold up to 240 KiB of UTF-8. If a file is missing, Strata writes it again.\n\n"
+     "If Git restores an older text (checkout, stash, reset), Strata leaves the file alone until "
+     "it is edited. `track FILE` brings it up to date. `track --take FILE` makes the older text "
+     "current on all copies.",
      {{"strata track MEMORY.md", "one file"},
       {"strata track 'memory/*.md'", "all in a directory, later ones too"},
       {"strata track --seen MEMORY.md --agent ann", "for hooks: ann has read it now"}},
      cmd_track, 0},
-    {"untrack", "FILE ...", 1, 1024, 0, "no longer track a file",
+    {"untrack", "FILE ...", 1, 1024, 0, "stop tracking a file",
      "The file stays as it is, and so does its history.",
-     {{"strata untrack MEMORY.md", "from now on a file like others"}}, cmd_untrack, 0},
+     {{"strata untrack MEMORY.md", "make it an ordinary file again"}}, cmd_untrack, 0},
     {"append", "FILE TEXT", 2, 2, 0, "append a line to a file",
-     "One write at the end of the file, on disk when it has answered; many may append at once. Works "
-     "for tracked files and for others.",
+     "Appends the text in one write. Once the command has answered, the text is on disk. Many "
+     "processes can append at once. The file need not be tracked.",
      {{"strata append memory/today.md \"- the port is 9090\"", "one line"},
       {"git log -1 | strata append log.md -", "a longer text"}},
      cmd_append, 0},
-    {"watch", "", 0, 0, 0, "take in edits at once, and keep the views up to date",
-     "Runs until it is ended. Prints a line for each time that something was taken in or written; with "
-     "--json one JSON object per line. A tracked file that is truncated and closed is an edit, too, to "
-     "an empty text; what it had stays: strata fact get file:FILE text --as-of TIME.",
+    {"watch", "", 0, 0, 0, "record edits at once, and keep the views up to date",
+     "Runs until you stop it. It prints a line whenever it records an edit or writes a file; with "
+     "--json, one JSON object per line. If a program truncates a tracked file and closes it, that "
+     "counts as an edit too. To get the earlier text, run `strata fact get file:FILE text --as-of "
+     "TIME`.",
      {{"strata watch", "in a terminal of its own"}}, cmd_watch, CLI_ENDLESS},
     {"sync", "[REMOTE]", 0, 1,
      ON(OPT_WATCH) | ON(OPT_DRY_RUN) | ON(OPT_YES) | ON(OPT_LEDGER) | ON(OPT_GIT_RECORDS) |
          ON(OPT_BEFORE_PUSH),
      "exchange records with other copies through a Git repository",
-     "REMOTE is a remote of the clone, or the address or path of a repository; a plain bare one "
-     "will do. Without REMOTE all are synced that were agreed to before. Records travel on a "
-     "reference of this copy, refs/strata/...; branches, index and work trees are not touched, and "
-     "nothing is ever sent by force. It may be interrupted at any time and run again. Each copy "
-     "sends its own records and nobody else's: all copies have to sync with one remote at least.\n\n"
-     "Whoever can read the remote can read the records. So the first sync with a remote asks, and "
-     "is refused where nobody can answer, unless --yes is given. What operations have printed stays "
-     "here: the ledger of operations and claims goes along only after --ledger, which asks once, "
-     "too. Other copies can then read it, and start from it when the one that decides is moved. "
-     "--git-records lets the records travel with the commits: it adds them to what `git fetch` gets from "
-     "REMOTE, and lines to the clone's hook pre-push, which sends them before the commits. After the "
-     "first sync with a remote a person is asked about that, too. `strata uninit` takes it back.\n\n"
-     "--wait bounds the wait for each answer of the remote; 10m if not given.",
-     {{"strata sync origin", "the first time it asks, then never again"},
+     "REMOTE is a remote of the clone, or the address or path of a repository. A plain bare "
+     "repository is enough. Without REMOTE, Strata syncs with every remote that you agreed to "
+     "before. You can interrupt a sync at any time and run it again.\n\n"
+     "Each copy sends only its own records, on its own reference under refs/strata/. So all "
+     "copies must share at least one remote. Strata never pushes by force, and Git's branches, "
+     "index and work trees are not touched.\n\n"
+     "All readers of the remote can read the records. So the first sync with a remote asks for "
+     "your consent. Without a terminal, it needs --yes. The ledger holds claims and operations, "
+     "including their output. It is sent only after --ledger, which also asks once. Other copies "
+     "can then read the ledger, and continue it after `strata coordinator move`.\n\n"
+     "--git-records makes records travel with commits. `git fetch` then receives them from "
+     "REMOTE, and the clone's pre-push hook sends them before the commits. It also makes Git "
+     "merge tracked files with Strata, and turns on merge.autoStash and rebase.autoStash unless "
+     "you have set them. At a terminal, the first sync with a remote offers this. `strata uninit` "
+     "undoes it.\n\n"
+     "--wait limits the wait for each answer of the remote. The default is 10m.",
+     {{"strata sync origin", "asks only the first time"},
       {"strata sync origin --git-records", "and from now on with each `git fetch` and `git push`"},
       {"strata sync", "with all remotes that were agreed to"},
       {"strata sync --watch 1m", "every minute, until it is interrupted"},
-      {"strata sync origin --dry-run", "what would be sent, and who has something new"}},
+      {"strata sync origin --dry-run", "show what would be sent, and whether there is news"}},
      cmd_sync, 0},
     {"completion", "bash|zsh|fish", 1, 1, 0,
      "print a completion script for a shell", NULL,
