@@ -72,7 +72,7 @@ two_copies() {
 @test "uninit keeps the data" {
     strata fact set api port 1 >/dev/null
     try 0 uninit
-    has "$output" "nothing outside of the state directory was wired"
+    has "$output" "nothing was set up outside the state directory"
     has "$output" "your data stays in"
     same "$(strata fact get api port)" 1
 }
@@ -207,7 +207,7 @@ two_copies() {
     strata fact set e1 c x --agent bob >/dev/null
     try 0 fact list --limit 2
     same "$(wc -l <<<"$output")" 2
-    has "$stderr" "there is more; go on with: --after 'e1/c'"
+    has "$stderr" "there is more; continue with: --after 'e1/c'"
     try 0 fact list --limit 2 --after e1/c
     same "$(cut -d' ' -f1 <<<"$output" | tr '\n' ' ')" "e2 e3 "
     has "$stderr" "--after 'e3/a%2Fb'"
@@ -335,7 +335,7 @@ line 2" >/dev/null
     (cd below && STRATA_AGENT='' strata fact set api port 3 >/dev/null)
     same "$(who)" work
     try 2 fact set api port 4 --agent "a b"
-    has "$stderr" "no name for an agent"
+    has "$stderr" "not a valid agent name"
     try 2 fact set api port 4 --agent ../x
     STRATA_AGENT=-x try 2 beat
     has "$stderr" "STRATA_AGENT"
@@ -365,7 +365,7 @@ line 2" >/dev/null
     cursor=${lines[1]%% *}
     try 0 log --since "$cursor" --limit 2
     has "${lines[0]}" "api port = 3"
-    has "$stderr" "go on with: strata log --since"
+    has "$stderr" "continue with: strata log --since"
     next=${stderr##* }
     try 0 log --since "$next"
     has "${lines[0]}" "api port = 5"
@@ -450,7 +450,7 @@ line 2" >/dev/null
     mkdir ../other
     (cd ../other && strata init --name other >/dev/null)
     try 0 merge-state "$PWD" --dir ../other
-    has "$output" "took in"
+    has "$output" "received"
     same "$(strata --dir ../other fact get db host)" x
     same "$(strata --dir ../other status --json | jq -r .data.workspace)" \
         "$(strata status --json | jq -r .data.workspace)"
@@ -507,7 +507,7 @@ line 2" >/dev/null
     has "$stderr" "--adopt"
     try 1 fact get db host
     try 0 merge-state ../other --adopt
-    has "$output" "took in"
+    has "$output" "received"
     same "$(strata fact get db host)" x
     try 0 merge-state ../other --adopt --json
     json '.data.records == 0 and .data.pending == 0'

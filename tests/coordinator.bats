@@ -207,7 +207,7 @@ same_log() { # DIR
         ["grant", "done"], ["start", "done"], ["report", "done"]]' <<<"$output"
     try 0 log --ops
     [[ $output =~ "ann: asked for lock "db[^$'\n']*" -> done" ]]
-    [[ $output =~ "bob: asked for lock "db[^$'\n']*" -> refused: somebody else has it" ]]
+    [[ $output =~ "bob: asked for lock "db[^$'\n']*" -> refused: another agent holds it" ]]
     before=$output
     rm .strata/strong/index-* # the log alone gives the same answers
     try 0 log --ops

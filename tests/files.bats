@@ -39,8 +39,8 @@ line() {
     strata view add heartbeat >/dev/null
     sed -i 's/reviewing #12/merging #12/; /agent:cid/d; $ i - bob: building' HEARTBEAT.md
     try 0 agent list
-    has "$output" "ann on desk: alive, last heard of 0 s ago; merging #12"
-    has "$output" "bob on desk: alive, last heard of 0 s ago; building"
+    has "$output" "ann on desk: alive, last seen 0 s ago; merging #12"
+    has "$output" "bob on desk: alive, last seen 0 s ago; building"
     hasnt "$output" "idle"
     has "$stderr" "HEARTBEAT.md: 3 edited lines were taken in"
     has "$(line 3 HEARTBEAT.md)" "- [agent:bob] building (since "
@@ -457,7 +457,7 @@ no_marker() {
     echo one >MEMORY.md && strata track MEMORY.md >/dev/null
     try 0 uninit
     has "$output" '2 views of this work tree stay, and are written as before: `strata view list`; `strata view remove`'
-    has "$output" '1 tracked file of it stays tracked: `strata track`; `strata untrack` ends that'
+    has "$output" '1 file of this work tree stays tracked: `strata track`; `strata untrack` ends that'
     try 0 uninit --json
     json '.data | .views == 2 and .tracked == 1 and .unwired == []'
     strata view remove facts >/dev/null
@@ -472,7 +472,7 @@ no_marker() {
     local pattern
     for pattern in '' '#x' '[attr]x' 'x[a' 'two words'; do
         try 2 init --git-merge "$pattern"
-        has "$stderr" "--git-merge: this is no pattern: $pattern"
+        has "$stderr" "--git-merge: invalid pattern: $pattern"
     done
     ! grep -q merge=strata .git/info/attributes
 }
@@ -909,7 +909,7 @@ shared() {
     git commit -qam merged
     same "$(shared)" "zero $all"
     try 0 track --take NOTES.md
-    same "$output" "NOTES.md is the document's text"
+    same "$output" "NOTES.md is now the current version"
     try 1 track --take nowhere.md
     try 2 track --take
 }
@@ -1141,5 +1141,5 @@ log_has() {
     "$STRATA" fact set x z 5 --state-dir "$PWD/.git/strata" --dir / >/dev/null
     eventually grep -q '| x | z | 5 |' FACTS.md
     kill "$watcher"
-    grep -q 'taken in' watch.out
+    grep -q 'recorded' watch.out
 }

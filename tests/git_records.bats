@@ -138,7 +138,7 @@ snapshot() { # all that `uninit` has to put back
         [ "$(published a)" -gt "$before" ]
         [ $kind != own ] || has "$(cat refs)" refs/heads/main # what the hook reads is its own
         try 0 -C a uninit
-        has "$output" "taken back: git-records"
+        has "$output" "removed: git-records"
         snapshot a >after
         diff before after
     done
@@ -149,7 +149,7 @@ snapshot() { # all that `uninit` has to put back
     mkdir -p a/.git/hooks
     install hook a/.git/hooks/pre-push
     try 0 -C a sync origin --git-records
-    has "$stderr" "it is no shell script"
+    has "$stderr" "it is not a shell script"
     has "$stderr" "sync \"\$1\" --before-push"
     cmp hook a/.git/hooks/pre-push
     rm a/.git/hooks/pre-push

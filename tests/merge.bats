@@ -131,7 +131,7 @@ pending() { # pending FILTER
     git merge -q side 2>err 9>&-
     exec 9>&-
     has "$(cat err)" '"b" "title": changed by both'
-    has "$(cat err)" "could not be kept for \`strata pending\`: waiting for the append lock"
+    has "$(cat err)" "cannot record the conflicts for \`strata pending\`: waiting for the append lock"
     merged
     same "$("$STRATA" log --json | jq '.data.events | length')" "$before"
     # No workspace.
@@ -160,7 +160,7 @@ pending() { # pending FILTER
     "$STRATA" init --git-merge '*.jsonl' --git-merge 'QUEUE.md' >/dev/null
     same "$(git check-attr merge QUEUE.md a/b.jsonl c.png | cut -d: -f3 | tr -d '\n')" " strata strata unset"
     [ -z "$(find .git/hooks -type f ! -name '*.sample')" ]
-    "$STRATA" uninit | grep -q 'taken back: git-merge'
+    "$STRATA" uninit | grep -q 'removed: git-merge'
     cmp .git/info/attributes before
     cmp .git/config config
     run "$STRATA" init --git-merge 'a b'
@@ -179,8 +179,8 @@ driver() {
     printf '%s\n' '{"id":"a"}' '{"id":"b"' >theirs
     driver x.jsonl 0
     same "$(sort ours)" "$(printf '%s\n' '{"id":"a"}' '<<<<<<< x' '{"id":"a","n":1}' '{"id":"b"' | sort)"
-    [[ $stderr == *'line 2 of ours is no JSON'* ]]
-    [[ $stderr == *'line 2 of theirs is no JSON'* ]]
+    [[ $stderr == *'line 2 of ours is not JSON'* ]]
+    [[ $stderr == *'line 2 of theirs is not JSON'* ]]
     [[ $stderr == *'line 3 of ours: a second record with the id "a"'* ]]
 }
 
@@ -212,8 +212,8 @@ driver() {
     [ -z "${STRATA_SANITIZE:-}" ] || memory=unlimited # a sanitizer maps terabytes
     (ulimit -v "$memory" && timeout 120 "$STRATA" merge-driver base ours theirs 7 x.jsonl 2>err)
     has "$(cat err)" 'line 999001 of ours: a second record with the id "t-3"'
-    has "$(cat err)" 'line 999002 of ours is no JSON'
-    has "$(cat err)" 'line 999002 of theirs is no JSON'
+    has "$(cat err)" 'line 999002 of ours is not JSON'
+    has "$(cat err)" 'line 999002 of theirs is not JSON'
     same "$(wc -l <ours)" $((1000000 - 2000 + 4))
     same "$(grep -c '"closed"' ours)" 10000
     same "$(grep -c '"n":1' ours)" "$(grep -c '"n":1' theirs)"

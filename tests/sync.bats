@@ -109,7 +109,7 @@ logs() {
     try_in 0 a sync
     has "$output" "origin: sent 1"
     try_in 0 b sync
-    has "$output" "took in 1"
+    has "$output" "received 1"
     same "$(get b api port)" 8080
     "$STRATA" -C b fact set api port 9090 --agent bob >/dev/null
     converge a b
@@ -131,7 +131,7 @@ logs() {
     clone c
     "$STRATA" init --name c c >/dev/null
     try_in 0 c sync origin --yes
-    has "$stderr" "wait for earlier ones that are not there yet: of a copy that has to sync with this remote, too"
+    has "$stderr" "wait for earlier ones from a copy that still has to sync with this remote"
     same "$(get c api port)" nothing
     sync b origin
     sync c
@@ -668,7 +668,7 @@ same_ledger() {
     try_in 0 a sync origin --ledger --yes
     has "$output" "the ledger: sent"
     try_in 0 b sync
-    has "$output" "the ledger: took in"
+    has "$output" "the ledger: received"
     try_in 0 b op show k
     has "$output" "ran k"
     same_ledger

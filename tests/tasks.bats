@@ -39,7 +39,7 @@ second_copy() {
     for word in closed completed in_progress ready; do
         run strata update 1 --state "$word"
         [ "$status" -eq 2 ]
-        has "$output" "would hold it"
+        has "$output" "would hold the task"
     done
     [ "$(strata show 1 --json | jq -r .data.state)" = ready ]
     strata create "another" >/dev/null
@@ -446,7 +446,7 @@ END
     add one two
     strata next --agent bob >/dev/null
     try 0 agent list
-    has "$output" "bob: alive, last heard of"
+    has "$output" "bob: alive, last seen"
     has "$output" "has 1 task"
     try 0 agent list --json
     json '.data.agents | length == 1 and .[0].agent == "bob" and .[0].tasks == 1 and .[0].age_ms < 60000'
@@ -461,7 +461,7 @@ END
 {"id":"a-3","title":"three","status":"closed"}
 END
     try 0 import issues.jsonl --format beads
-    has "$stderr" '1 tasks are held by a word as `in_progress`, and by nobody'
+    has "$stderr" '1 tasks are held by a state such as `in_progress`'
     same "$(strata ready --json | jq -c '[.data[].seq]')" '[2]'
     has "$(strata list)" "in_progress"
     strata update 1 --state open >/dev/null

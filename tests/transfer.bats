@@ -100,7 +100,7 @@ END
     printf '%s\n' '{"entity":"a","attribute":"b","value":"1"}' \
         '{"entity":"a","attribute":"b","value":"2"}' >in.jsonl
     run "$STRATA" import in.jsonl
-    [[ "$output" == *"1 operation written, 1 skipped: said again later"* ]]
+    [[ "$output" == *"1 operation written, 1 skipped: repeated later"* ]]
     [ "$("$STRATA" fact get a b)" = 2 ]
 }
 

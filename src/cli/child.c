@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Between two looks at the clock while a child runs. Milliseconds. */
+/* Interval between checks of the clock while a child runs. Milliseconds. */
 #define LOOK_MS 20
 
 uint64_t child_term_end(uint64_t asked_ms, uint64_t term_ms)
@@ -38,7 +38,7 @@ int child_check(const char *program)
     return error;
 }
 
-/* A tenth of the term is the margin; the last bit of it is for the guardian itself. */
+/* A tenth of the term is the margin; the last bit of it is for the watchdog itself. */
 static uint64_t term_grace(uint64_t term_ms)
 {
     uint64_t grace = term_ms / 10 * 4 / 5;

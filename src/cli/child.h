@@ -1,9 +1,9 @@
 /*
- * child.h - running a command and keeping what it prints, for `once`.
+ * child.h - running a command and keeping its output.
  *
  * The child gets a process group of its own, standard input only if that is no terminal, and one
- * descriptor that stays open in all its descendants. Its output is passed on, and its beginning kept.
- * With a term it has a guardian (store/system/watchdog.h).
+ * descriptor that stays open in all its descendants. Its output is passed on, and its beginning
+ * kept. With a term it has a watchdog (store/system/watchdog.h).
  */
 #ifndef ST_CLI_CHILD_H
 #define ST_CLI_CHILD_H
@@ -46,8 +46,8 @@ struct child {
     int output_error; /* errno: some of its standard output could not be passed on */
 };
 
-/* When a command has to be asked to end: a tenth before the end of a term, which is counted from
- * before it was asked for. Most of the tenth is its grace. Milliseconds on ST_CLOCK_BOOT. */
+/* When to ask a command to stop: a tenth of the term before its end. The term counts from the
+ * request. Most of that tenth is the grace period. Milliseconds on ST_CLOCK_BOOT. */
 uint64_t child_term_end(uint64_t asked_ms, uint64_t term_ms);
 
 /* Whether `program` can be executed (looks along PATH). 0 or an errno value. */
@@ -56,7 +56,7 @@ int child_check(const char *program);
 bool child_run(struct child *c);
 void child_release(struct child *c);
 
-/* Commands that wrap another pass its status on; their own are so many more. */
+/* Commands that wrap another pass its status on; they add this to their own statuses. */
 #define CHILD_WRAPPED 110
 static inline int child_wrapped(int status)
 {

@@ -1,9 +1,9 @@
 /*
  * cli.h - what the files of the program `strata` share.
  *
- * The program stands on include/strata.h alone. main.c parses the command line by the one table
- * of commands (commands.c) and calls the command's handler; help, completion scripts, suggestions
- * and man pages come from the same table.
+ * The program reaches the workspace only through include/strata.h. main.c parses the command line
+ * by the one table of commands (commands.c) and calls the command's handler; help, completion
+ * scripts, suggestions and man pages come from the same table.
  *
  * A handler is `int cmd_noun_verb(struct cli *c)` and returns the exit status. Data goes to
  * standard output, everything else to standard error, both through output.c: functions here that
@@ -30,7 +30,7 @@
 #include "store/system/this_process.h"
 #include "strata.h"
 
-/* Lines of a listing unless --limit says otherwise: about what an agent reads with profit. */
+/* Lines of a listing unless --limit says otherwise: about as many as an agent can use. */
 #define CLI_LIMIT_DEFAULT 50
 
 /* Every option of every command; commands.c has name, argument and help. At most 128. */
@@ -71,8 +71,8 @@ enum cli_option_id {
     OPT_SINCE_CURSOR, /* log --since */
     OPT_FIX,
     OPT_ADOPT,
-    OPT_FORMAT_IN,  /* import --format jsonl|csv|memory */
-    OPT_FORMAT_OUT, /* export --format jsonl|csv|memory|dot */
+    OPT_FORMAT_IN,  /* import --format */
+    OPT_FORMAT_OUT, /* export --format */
     OPT_ENTITY,     /* export --entity */
     OPT_OUTPUT,
     OPT_MAN,
@@ -109,7 +109,7 @@ enum cli_option_id {
     OPT_LEDGER,    /* sync */
     OPT_DEPENDS,   /* add --after */
     OPT_CHANNEL,   /* tasks */
-    OPT_FOR_AGENT, /* add, update --for */
+    OPT_FOR_AGENT, /* add, update --agent */
     OPT_PRIORITY,
     OPT_NOT_BEFORE,
     OPT_PARENT,
@@ -293,15 +293,15 @@ int cli_subject_check(struct cli *c);
 
 /* --- workspace.c ------------------------------------------------------------------------------ */
 
-/* Opens the workspace into c->s, with the agent that --agent, STRATA_AGENT or the work tree's
- * name gives, and takes in what was edited in the files of the work tree. */
+/* Opens the workspace into c->s, with the agent that --agent, STRATA_AGENT or the work tree's name
+ * gives, and records the edits in the files of the work tree. */
 int cli_open(struct cli *c);
-/* Only finds out who is asking: c->agent. */
+/* Sets c->agent without opening the workspace. */
 int cli_find_agent(struct cli *c);
 
-/* After the command: writes the files of the work tree that show something else now. */
+/* After the command: rewrites the outdated files of the work tree. */
 void cli_update_files(struct cli *c);
-/* What cli_open() opens with: for what has to open it in another way. */
+/* The options of cli_open(), for commands that open the workspace themselves. */
 strata_options cli_open_options(const struct cli *c);
 /* Fails (usage) when no agent is known. After cli_open(). */
 int cli_need_agent(struct cli *c);
@@ -309,21 +309,23 @@ int cli_need_agent(struct cli *c);
 int cli_op_request(struct cli *c, strata_op_request *r);
 /* --token. `list`: the command that shows the token; NULL: none. */
 int cli_token(struct cli *c, const char *list, uint64_t *token);
-/* --result of an operation; of a long one the beginning, with a warning. */
+/* --result of an operation; a long result is cut, with a warning. */
 int cli_result(struct cli *c, struct cli_text *out);
 
 /* --- output.c --------------------------------------------------------------------------------- */
 
-/* Writes out what was printed. 0, or the errno value of the first error ever: then some of it is lost. */
+/* Writes out what was printed. 0, or the errno value of the first error ever: then some of it is
+ * lost. */
 int cli_flush(struct cli *c);
 /* The error of the last call on c->s to standard error (JSON with --json); its exit status. */
 int cli_fail(struct cli *c, int code);
 /* As cli_fail(), for a call without a handle. */
 int cli_fail_with(struct cli *c, int code, const strata_error *error);
-/* The same where it was recorded, and only what became of it could not be read: the exit status does not
- * invite to do it again. */
+/* For a write that succeeded, but whose result cannot be read. The exit status does not invite a
+ * retry. */
 int cli_recorded(struct cli *c);
-/* As cli_fail(), for a command of several records that can be repeated. `recorded`: how much it wrote. */
+/* As cli_fail(), for a command of several records that can be repeated. `recorded`: how much it
+ * wrote. */
 int cli_fail_midway(struct cli *c, int code, size_t recorded);
 /* An error of the program's own. hint may be NULL. Returns the exit status of the code. */
 int cli_error(struct cli *c, int code, const char *hint, const char *format, ...)
@@ -334,7 +336,7 @@ int cli_usage(struct cli *c, const char *format, ...) __attribute__((format(prin
 void cli_note(struct cli *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* The same as `strata: warning: ...`, and --quiet does not silence it. */
 void cli_warn(struct cli *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* Passes on what the library has to tell once. */
+/* Prints the library's notices, each once. */
 void cli_notices(struct cli *c);
 
 /* Prints {"schema_version":1,"data":DATA} and a newline. Takes data (always; NULL means that
@@ -346,20 +348,20 @@ bool cli_list_next(struct cli *c);
 size_t cli_list_limit(const struct cli *c);
 /* Takes the entry. Returns what a visitor returns: 0 or STRATA_NO_MEMORY. */
 int cli_append(json_t *list, json_t *entry);
-/* Ends a listing that returned `code`. With --json prints c->list, as the member `key` unless that is
- * NULL. Otherwise notes `none` if the listing was empty. */
+/* Ends a listing that returned `code`. With --json prints c->list, as the member `key` unless that
+ * is NULL. Otherwise notes `none` if the listing was empty. */
 int cli_listed(struct cli *c, int code, const char *key, const char *none);
 /* One JSON value on a line of its own. Takes it. */
 int cli_json_line(struct cli *c, json_t *value);
 json_t *cli_json_operation(const strata_operation *o);
 /* One line about an operation. */
 void cli_put_operation(struct cli *c, const strata_operation *o);
-/* The end of a command that says only with --json whether its first argument, a `what`, is held with this
- * token. */
+/* Ends a command about a lock or reservation. With --json, prints the first argument as the member
+ * `what`, the token and `held`. */
 int cli_held(struct cli *c, int code, const char *what, uint64_t token, bool held);
-/* Whether somebody else has the paths for himself, in the work tree that was asked for. */
+/* Whether another agent holds the paths exclusively, in the requested work tree. */
 bool cli_is_refused(const struct cli *c, const strata_reservation *r);
-/* A warning if it is of another work tree. */
+/* Warns if the reservation belongs to another work tree. */
 void cli_warn_elsewhere(struct cli *c, const strata_reservation *r);
 
 /* Ends a question on standard error with " [y/N] ", and reads the answer. */
@@ -387,9 +389,8 @@ static inline void cli_put_attribute(struct cli *c, FILE *f, const strata_attrib
 /* Refuses (exit 4) where the environment says that an agent is calling, or without a terminal; else
  * *name is --by, or the user's name. */
 int cli_need_person(struct cli *c, const char **name);
-/* After what was read of the ledger: a note when this copy does not decide, so that it may be old;
- * `unavailable` (its exit status) when nothing of the ledger ever came here, or `only` what is current
- * would do. */
+/* For commands that read the ledger. If another copy decides, notes that the data may be old. Fails
+ * as unavailable instead if this copy has no ledger, or if `only` current data will do. */
 int cli_known_here(struct cli *c, bool only);
 /* Refuses (usage) when an option is missing; `what` is its call. */
 int cli_need_option(struct cli *c, enum cli_option_id id, const char *what);

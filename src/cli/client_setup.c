@@ -1,4 +1,4 @@
-/* client_setup.c - the wiring of agents' clients. */
+/* client_setup.c - sets up the agents' clients, and undoes that. */
 #include "cli/client_setup.h"
 
 #include "cli/child.h"
@@ -42,9 +42,9 @@ static int note_change(struct cli *c, const char *state_dir, const char *what)
 #define MARKET     "<market>" /* for the name under which Claude Code finds it */
 #define PLUGIN_ID  "<id>"     /* for the plugin's full name */
 
-/* Commands that wire a client, and that take it back: one after the other. Claude Code knows what
- * belongs to one work tree (by its own local settings, which are not tracked), and takes tools,
- * skill and hooks from the plugin; the others have one list of servers for all that a user does. */
+/* The commands that set up a client, and those that undo it, in order. Claude Code has untracked
+ * settings for each work tree, and takes tools, skill and hooks from the plugin. The other clients
+ * have one list of servers for each user. */
 static const struct client {
     const char *name;
     bool local; /* to a work tree */
@@ -109,7 +109,7 @@ static char *command_text(const struct words *w)
     return text;
 }
 
-/* Without a terminal, or where only data is wanted, nobody can say yes. */
+/* Without a terminal, or with --json or --quiet, only --yes gives consent. */
 static bool ask(struct cli *c, char *const *commands, size_t count)
 {
     if (cli_given(c, OPT_YES))
@@ -197,15 +197,15 @@ static bool run_all(struct cli *c, const char *const from[2][WORDS_MAX], const c
     return done == count;
 }
 
-/* A client with one list for all that a user does: who else needs it is noted before it is called. */
+/* If workspaces share the client's entry, registers this one before it runs the commands. */
 static bool run_add_commands(struct cli *c, const strata_init_result *made,
                              const struct client *client, const char *market, const char *tree,
                              struct client_report *report)
 {
     bool user = !client->local && !cli_given(c, OPT_DRY_RUN);
     if (user && !client_shared_add(client->name, made->replica, made->state_dir))
-        cli_warn(c, "it cannot be noted for other workspaces that this one needs %s's entry: %s",
-                 client->name, strerror(errno));
+        cli_warn(c, "cannot record that this workspace needs %s's entry: %s", client->name,
+                 strerror(errno));
     bool good = run_all(c, client->add, made->state_dir, market, tree, report);
     if (user && !good)
         client_shared_remove(client->name, made->state_dir);
@@ -228,14 +228,15 @@ static int add_client(struct cli *c, const strata_init_result *made, const struc
     }
     if (!run_add_commands(c, made, client, market, tree, report))
         return 0;
-    cli_note(c, "%s knows Strata now", client->name);
+    cli_note(c, "%s is set up for Strata", client->name);
     add_text(report->changes, what);
     return note_change(c, made->state_dir, what);
 }
 
 /* --- AGENTS.md -------------------------------------------------------------------------------- */
 
-/* How our block begins says what the file was like before. A view's block begins otherwise (markdown/view_block.h). */
+/* How our block begins says what the file was like before. A view's block begins otherwise
+ * (markdown/view_block.h). */
 enum block_kind { BLOCK_PLAIN, BLOCK_UNENDED, BLOCK_IN_EMPTY, BLOCK_KINDS };
 static const char *const block_begins[BLOCK_KINDS] = {
     [BLOCK_PLAIN] = "<!-- strata:begin -->\n",
@@ -298,7 +299,7 @@ static int add_agents_md(struct cli *c, const char *state_dir, const char *dir,
     free(all);
     free(text);
     (void)snprintf(what, sizeof what, "file %s", path);
-    /* What somebody else has put there, and committed perhaps, is not ours to take away. */
+    /* A block that this copy did not add may be committed, so uninit must not remove it. */
     if (status != 0 || (there && !is_set_up(state_dir, what)))
         return status;
     add_text(report->changes, what);
@@ -361,13 +362,13 @@ int client_setup_add(struct cli *c, const strata_init_result *made, const char *
     char market[CLIENT_MARKET_SIZE], tree[STRATA_PATH_SIZE];
     const bool dry = cli_given(c, OPT_DRY_RUN);
     report_init(report);
-    /* Two workspaces of one user are two things to Claude Code. What is not there has no number yet. */
+    /* Claude Code needs a distinct name for each workspace. A dry run may have no id yet. */
     (void)snprintf(market, sizeof market, "strata-%.8s",
                    made->replica[0] != '\0' ? made->replica : "XXXXXXXX");
     if (!strata_work_tree(dir, tree))
         return cli_error(c, STRATA_IO, NULL, "%s: %s", dir, strerror(errno));
     if (child_check("strata") != 0)
-        cli_warn(c, "no program `strata` is found along PATH: clients start it by that name");
+        cli_warn(c, "`strata` is not in PATH: clients start it by that name");
     int status = dry ? 0 : client_plugin_write(c, made->state_dir, market);
     for (size_t i = 0; status == 0 && i < sizeof clients / sizeof clients[0]; i++)
         status = add_client(c, made, &clients[i], market, tree, report);
@@ -378,7 +379,7 @@ int client_setup_add(struct cli *c, const strata_init_result *made, const char *
     return status;
 }
 
-/* Whether the client's entry may go; who else needs it is told. */
+/* Whether the client's entry can be removed. If another workspace needs it, a note says so. */
 static bool is_last_user(struct cli *c, const struct client *client, const char *state_dir)
 {
     char other[PATH_MAX], shown[600];

@@ -1,10 +1,10 @@
 /*
- * client_shared.c - which workspaces of this user need an entry that a client has once for all of them:
+ * client_shared.c - which workspaces of this user need a client's shared entry:
  *
  *   $XDG_STATE_HOME/strata/CLIENT/REPLICA     (~/.local/state when it is not set)
  *
  * is a symbolic link to the workspace's state directory. It is made before the client is called, so
- * that whoever takes the entry back in between sees it. A link that leads nowhere counts for nothing.
+ * that a concurrent uninit sees it. A dangling link is ignored.
  */
 #include "cli/client_setup.h"
 

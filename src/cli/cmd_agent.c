@@ -1,5 +1,6 @@
 /*
- * cmd_agent.c - beat, and agent list, register, retire. A beat is not flushed: the next one repairs it.
+ * cmd_agent.c - beat, and agent list, register, retire. A beat is not flushed: the next one repairs
+ * it.
  */
 #include "cli/cli.h"
 
@@ -55,7 +56,7 @@ static int visit_agent(void *arg, const strata_agent *a)
     out_span(a->age_ms, span);
     (void)printf("%s%s", a->agent, a->replica[0] != '\0' ? " on " : "");
     out_put_text(stdout, a->replica, strlen(a->replica), 0);
-    (void)printf(": %s, last heard of %s ago", agent_state(a->state), span);
+    (void)printf(": %s, last seen %s ago", agent_state(a->state), span);
     if (a->incarnation != 0)
         (void)printf("; registered, incarnation %" PRIu64, a->incarnation);
     if (a->tasks != 0)
@@ -74,7 +75,7 @@ int cmd_agent_list(struct cli *c)
 {
     int code = strata_agent_each(c->s, visit_agent, c);
     return cli_listed(c, code == STRATA_NOT_FOUND ? STRATA_OK : code, "agents",
-                      "no agent has been heard of yet; one says it is there with: strata beat");
+                      "no agents yet; an agent announces itself with: strata beat");
 }
 
 /* --- register, retire ------------------------------------------------------------------------- */

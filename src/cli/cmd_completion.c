@@ -1,8 +1,10 @@
 /*
- * cmd_completion.c - completion for bash, zsh and fish. `strata completion SHELL` prints a stub, which calls
- * `strata __complete -- WORD...` with the words up to the cursor. That never opens a workspace.
+ * cmd_completion.c - completion for bash, zsh and fish. `strata completion SHELL` prints a stub,
+ * which calls `strata __complete -- WORD...` with the words up to the cursor. That never opens a
+ * workspace.
  *
- * The answer has a line "WORD<tab>DESCRIPTION" for each candidate, or the one line ":files" or ":dirs".
+ * The answer has a line "WORD<tab>DESCRIPTION" for each candidate, or the one line ":files" or
+ * ":dirs".
  */
 #include "cli/cli.h"
 

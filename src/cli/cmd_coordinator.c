@@ -35,7 +35,7 @@ int cmd_coordinator_show(struct cli *c)
                                      "sealed", (int)k.sealed, "successor", k.successor, "place",
                                      k.place));
     if (k.sealed)
-        (void)printf("nobody decides that is known here: the log was sealed for %s\n",
+        (void)printf("no copy is known to decide: the ledger was sealed for %s\n",
                      strcmp(k.successor, k.place) == 0 ? "this copy; accept it" : k.successor);
     else
         (void)puts(k.here ? "this copy decides" : "another copy decides");
@@ -60,17 +60,18 @@ static int move(struct cli *c, const char *person)
 static void said(struct cli *c)
 {
     if (cli_given(c, OPT_FORCE))
-        cli_note(c, "this copy decides from now on; what is not known here to have ended is in "
-                    "doubt");
+        cli_note(
+            c,
+            "this copy decides from now on; unfinished operations and unknown keys are in doubt");
     else if (cli_given(c, OPT_ACCEPT))
         cli_note(c, "this copy decides from now on");
     else if (st_is_directory(c->options[OPT_TO]))
         cli_note(c, "the copy in %s decides from now on", c->options[OPT_TO]);
     else
         cli_note(c,
-                 "the log here is sealed; nobody decides until it has arrived at %s "
-                 "(`strata merge-state`, or `strata sync REMOTE --ledger` on both) and is accepted "
-                 "there (`strata coordinator move --accept`)",
+                 "the ledger is sealed; no copy decides until it has arrived at %s (`strata "
+                 "merge-state`, or `strata sync REMOTE --ledger` on both) and is accepted there "
+                 "(`strata coordinator move --accept`)",
                  c->options[OPT_TO]);
 }
 
@@ -80,9 +81,9 @@ int cmd_coordinator_move(struct cli *c)
     int status = cli_need_person(c, &person);
     int ways = cli_given(c, OPT_TO) + cli_given(c, OPT_ACCEPT) + cli_given(c, OPT_FORCE);
     if (status == 0 && ways != 1)
-        status = cli_usage(c, "one of --to DIR (the other copy is reachable), --to PLACE and then "
-                              "--accept there (it is not), --force (the copy that decided is gone "
-                              "for good)");
+        status = cli_usage(
+            c, "give one of --to DIR (a reachable copy), --to PLACE (an unreachable copy), "
+               "--accept (on that copy), --force (the deciding copy is lost for good)");
     if (status == 0 && !cli_given(c, OPT_ACCEPT))
         status = cli_need_option(c, OPT_REASON, "--reason TEXT");
     if (status == 0)

@@ -46,8 +46,8 @@ static void visit_missing(void *arg, const char *what)
     (void)visit_finding(arg, &f);
 }
 
-/* A log that cannot be written to any more is mended before anything can be looked at: opening
- * it, or the flush that every write begins with, says so. */
+/* If damage blocks writes to the log, it must be repaired before the checks. Opening the log or
+ * flushing it reveals such damage. */
 static int repair_if_damaged(struct cli *c)
 {
     strata_options options = cli_open_options(c);
@@ -64,8 +64,8 @@ static int repair_if_damaged(struct cli *c)
     code = strata_repair(c->dir, &options, &error);
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
-    cli_note(c, "the damaged end of the log was moved to quarantine; records behind it come back "
-                "with `strata merge-state` from a copy that has them");
+    cli_note(c, "the damaged end of the log was moved to quarantine; later records come back with "
+                "`strata merge-state` from a copy that has them");
     return 0;
 }
 
@@ -92,7 +92,7 @@ int cmd_doctor(struct cli *c)
     if (code == STRATA_OK)
         (void)puts("the workspace is in order");
     else
-        (void)printf("%u %s to be mended%s\n", x.bad, x.bad == 1 ? "thing has" : "things have",
-                     fix ? " by a person" : "; what can be repaired: strata doctor --fix");
+        (void)printf("%u %s to be repaired%s\n", x.bad, x.bad == 1 ? "thing has" : "things have",
+                     fix ? " by a person" : "; try: strata doctor --fix");
     return status;
 }

@@ -36,19 +36,19 @@ static void export_notes(struct cli *c, const char *name, const struct export_co
 {
     if (counts->pending > 0)
         cli_note(c,
-                 "attributes that are pending: %" PRIu64 "; of each the shown value was written "
-                 "(`strata pending` lists the others)",
+                 "attributes that are pending: %" PRIu64
+                 "; only their shown values were written (`strata pending` lists the others)",
                  counts->pending);
     if (counts->left_out > 0)
         cli_note(c, "counters left out, for which %s has no place: %" PRIu64, name,
                  counts->left_out);
     if (counts->tasks_left_out > 0)
         cli_note(c,
-                 "left out, as they are no facts: tasks and messages: %" PRIu64
+                 "left out, because they are not facts: tasks and messages: %" PRIu64
                  "; `strata export --format beads` writes the tasks",
                  counts->tasks_left_out);
     if (counts->files_left_out > 0)
-        cli_note(c, "left out, as they are no facts: tracked files: %" PRIu64,
+        cli_note(c, "left out, because they are not facts: tracked files: %" PRIu64,
                  counts->files_left_out);
     if (counts->reshaped > 0)
         cli_note(c,

@@ -134,7 +134,7 @@ static int print_page(struct cli *c, struct page *page, int code, const char *ke
         return cli_json(c, json_pack("{s:O,s:b,s:s?}", key, c->list, "more", c->more, "next",
                                      next[0] != '\0' ? next : NULL));
     if (c->more && pages)
-        cli_note(c, "there is more; go on with: --after '%s' (or --limit N)", next);
+        cli_note(c, "there is more; continue with: --after '%s' (or --limit N)", next);
     else if (c->more)
         cli_note(c, "there is more; --limit N prints more");
     else if (c->listed == 0)

@@ -1,8 +1,8 @@
 /*
  * cmd_fact_write.c - writing facts: set, add, remove, unset. Reading them: cmd_fact_read.c.
  *
- * An answer to a write tells what it replaced: "api port = 9090 (replaced 8080, ann, 5 s ago)".
- * Whoever overwrites something that he has not read is told so on standard error.
+ * An answer to a write tells what it replaced: "api port = 9090 (replaced 8080, ann, 5 s ago)". If
+ * an agent overwrites a value that it has not read, it gets a warning on standard error.
  */
 #include "cli/cli.h"
 #include "store/system/alloc.h"

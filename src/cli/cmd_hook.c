@@ -1,9 +1,8 @@
 /*
  * cmd_hook.c - `strata hook NAME`: what an agent's client calls by itself.
  *
- * A hook helps and never stands in the way: whatever is wrong with it, its status is 0, but for the
- * one refusal that it is for (2: somebody else has reserved the file). Clients read its input from
- * standard input as one JSON object.
+ * A hook never blocks the client by accident: its status is 0 even after an error. The exception is
+ * 2, if another agent has reserved the file. The client sends one JSON object on standard input.
  */
 #include "cli/cli.h"
 #include "output/prime.h"
@@ -73,7 +72,7 @@ static int look_at_reservation(void *arg, const strata_reservation *r)
     if (!cli_is_refused(e->c, r) || e->refused)
         return 0;
     e->refused = true;
-    const char *holder = r->holder[0] != '\0' ? r->holder : "somebody";
+    const char *holder = out_holder(r->holder);
     out_span(r->left_ms, span);
     (void)fprintf(stderr,
                   "strata: %s: %s is reserved by %s%s%s, for %s at most; nothing was changed. Work "
@@ -81,7 +80,7 @@ static int look_at_reservation(void *arg, const strata_reservation *r)
                   out_clean(e->path, shown, sizeof shown),
                   out_clean(r->pattern, pattern, sizeof pattern), holder,
                   r->reason[0] != '\0' ? ": " : "", out_clean(r->reason, reason, sizeof reason),
-                  span, holder);
+                  span, r->holder[0] != '\0' ? r->holder : "AGENT");
     return 0;
 }
 
@@ -99,14 +98,14 @@ static int pre_edit(struct cli *c, const json_t *input)
     const char *file = file_of(input);
     if (file == NULL || !strata_work_tree_of(file, tree, path))
         return 0;
-    /* Of a file elsewhere it is not known whether it belongs to this workspace. */
+    /* A file in another work tree may not belong to this workspace. */
     struct edit e = {
         .c = c, .path = path, .warn = strata_work_tree(c->dir, here) && strcmp(here, tree) == 0};
     (void)strata_reserve_each(c->s, tree, path, NULL, look_at_reservation, &e);
     return e.refused ? 2 : 0;
 }
 
-/* Of a tracked file: the agent's next edit is merged against what it has read now. */
+/* For a tracked file: the agent's next edit is merged against what it has read now. */
 static int post_read(struct cli *c, const json_t *input)
 {
     const char *file = file_of(input);
@@ -115,7 +114,7 @@ static int post_read(struct cli *c, const json_t *input)
     return 0;
 }
 
-/* The edit is taken in as this agent's, before somebody else's command finds it. */
+/* Records the edit as this agent's, before another agent's command finds it. */
 static int post_edit(struct cli *c, const json_t *input)
 {
     if (c->agent == NULL || strata_is_read_only(c->s))
@@ -125,7 +124,7 @@ static int post_edit(struct cli *c, const json_t *input)
     return post_read(c, input);
 }
 
-/* Given back in one go; then the next ones. */
+/* Reservations that are released in one batch. */
 #define OWN_MAX 16
 
 struct holdings {
@@ -169,7 +168,8 @@ static const struct {
     {"post-edit", post_edit},         {"session-end", session_end},
 };
 
-/* In the current directory, or where the client's session began: an agent goes elsewhere at times. */
+/* In the current directory, or where the client's session began: an agent goes elsewhere at
+ * times. */
 static bool open_for_hook(struct cli *c, strata_options *options)
 {
     const char *dirs[] = {c->dir, c->dir == NULL ? getenv("CLAUDE_PROJECT_DIR") : NULL};
@@ -193,7 +193,7 @@ int cmd_hook(struct cli *c)
     while (i < sizeof hooks / sizeof hooks[0] && strcmp(hooks[i].name, c->args[0]) != 0)
         i++;
     if (i == sizeof hooks / sizeof hooks[0])
-        /* Not 2: that would have the client refuse what it is about, for a hook of a newer version. */
+        /* Not 2: the client would then block its action because of a newer version's hook. */
         return cli_error(c, STRATA_NOT_FOUND, "see: strata help hook",
                          "NAME is session-start, pre-edit, post-read, post-edit or session-end");
     json_t *input = read_input();

@@ -12,9 +12,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Progress is shown for more operations than this, if somebody looks. */
+/* Progress is shown for more operations than this, at a terminal. */
 #define PROGRESS_OPS 10000
-/* Replaced values that are named one by one; beyond it only their number is told. */
+/* Replaced values that are named one by one; beyond it only their number is reported. */
 #define REPLACED_NAMED_MAX 20
 
 struct transfer {
@@ -102,7 +102,7 @@ static void tell_replaced(void *arg, const strata_op *op, const strata_written *
     if (w->replaced_count == 0)
         return;
     t->unseen += w->unseen;
-    /* A value where it had been taken away: nothing to tell. */
+    /* The attribute was unset, so no value was replaced. */
     if (w->replaced_count == 1 && w->replaced.kind == STRATA_ITEM_ABSENT)
         return;
     if (t->replaced++ >= REPLACED_NAMED_MAX)
@@ -184,7 +184,7 @@ static int report(struct transfer *t, bool dry_run)
     if (p->there_count > 0)
         printf(", %zu skipped: there already", p->there_count);
     if (p->repeated_count > 0)
-        printf(", %zu skipped: said again later in the input", p->repeated_count);
+        printf(", %zu skipped: repeated later in the input", p->repeated_count);
     if (t->replaced > 0)
         printf(", %zu %s replaced", t->replaced, t->replaced == 1 ? "value" : "values");
     putchar('\n');
@@ -208,7 +208,7 @@ static int import_facts(struct transfer *t, const char *bytes, size_t n)
     return status != 0 ? status : report(t, dry_run);
 }
 
-/* --- tasks ------------------------------------------------------------------------------------- */
+/* --- tasks ------------------------------------------------------------------------------------ */
 
 static json_t *unread_json(const struct task_items *t)
 {
@@ -234,7 +234,7 @@ static void tell_unread(struct cli *c, const struct task_items *t)
         cli_note(c, "%zu more places were not read", t->unread_count - TASK_UNREAD_MAX);
 }
 
-/* A word such as in_progress holds a task here as it did there; who it was is not known. */
+/* A word such as in_progress holds a task here as it did there; its agent is unknown. */
 static size_t held_count(const struct task_items *t, const char **word)
 {
     size_t count = 0;
@@ -255,14 +255,13 @@ static int report_tasks(struct cli *c, const char *format, const struct task_ite
     bool dry_run = cli_given(c, OPT_DRY_RUN);
     tell_unread(c, items);
     if (r->unknown > 0)
-        cli_note(c, "%llu links to tasks that are nowhere were left out",
-                 (unsigned long long)r->unknown);
+        cli_note(c, "%llu links to unknown tasks were left out", (unsigned long long)r->unknown);
     const char *word = "";
     size_t held = held_count(items, &word);
     if (held > 0)
         cli_note(c,
-                 "%zu tasks are held by a word as `%s`, and by nobody: no agent gets them; "
-                 "`strata list` shows them, `strata update N --state open` frees one",
+                 "%zu tasks are held by a state such as `%s`, so no agent gets them; `strata list` "
+                 "shows them, `strata update N --state open` frees one",
                  held, word);
     if (c->json)
         return cli_json(c, json_pack("{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "file",

@@ -8,7 +8,7 @@
 #include <limits.h>
 #include <string.h>
 
-/* Who joins has the records at once; sending its own is asked for by `strata sync`. */
+/* A joining copy receives the records at once. It sends none until a person agrees. */
 static void receive_first(struct cli *c, const char *dir, const strata_init_result *joined)
 {
     strata_options open = {
@@ -27,7 +27,7 @@ static void receive_first(struct cli *c, const char *dir, const strata_init_resu
         error = *strata_last_error(s);
     }
     if (code == STRATA_OK)
-        cli_note(c, "took in %llu records of %s; `strata sync %s` sends what is written here",
+        cli_note(c, "received %llu records of %s; `strata sync %s` sends what is written here",
                  (unsigned long long)result.taken, joined->remote, joined->remote);
     else
         cli_warn(c, "its records are not here yet: %s; try `strata sync`", error.message);
@@ -57,10 +57,10 @@ static int offer_git_records(struct cli *c, const char *dir, const strata_init_r
     if (!given && !made->created)
         return 0;
     if (git_call(dir, ask, url, sizeof url) != 0)
-        return given
-                   ? cli_error(c, STRATA_INVALID, "name one: `strata sync REMOTE --git-records`",
-                               "the workspace is set up, but %s is no remote of this clone", remote)
-                   : 0;
+        return given ? cli_error(c, STRATA_INVALID, "name one: `strata sync REMOTE --git-records`",
+                                 "the workspace is set up, but %s is not a remote of this clone",
+                                 remote)
+                     : 0;
     if (!given && !ask_git_records(c, remote))
         return 0;
     strata_sync_options options = {.size = sizeof options,
@@ -173,7 +173,7 @@ int cmd_init(struct cli *c)
     return 0;
 }
 
-/* What goes on being looked after in this work tree. */
+/* The files of this work tree that Strata keeps updating after uninit. */
 struct kept_files {
     size_t views, tracked;
 };
@@ -196,12 +196,12 @@ static void put_kept_files(const struct kept_files *k)
 {
     if (k->views > 0)
         (void)printf("%zu %s of this work tree %s, and %s written as before: `strata view list`; "
-                     "`strata view remove` takes one out\n",
+                     "`strata view remove` removes one\n",
                      k->views, k->views == 1 ? "view" : "views", k->views == 1 ? "stays" : "stay",
                      k->views == 1 ? "is" : "are");
     if (k->tracked > 0)
         (void)printf(
-            "%zu tracked %s of it %s tracked: `strata track`; `strata untrack` ends that\n",
+            "%zu %s of this work tree %s tracked: `strata track`; `strata untrack` ends that\n",
             k->tracked, k->tracked == 1 ? "file" : "files", k->tracked == 1 ? "stays" : "stay");
 }
 
@@ -210,15 +210,14 @@ static void put_undone(const char *state_dir, const struct client_report *report
 {
     size_t count = json_array_size(report->changes);
     for (size_t i = 0; i < count; i++)
-        (void)printf("taken back: %s\n", json_string_value(json_array_get(report->changes, i)));
+        (void)printf("removed: %s\n", json_string_value(json_array_get(report->changes, i)));
     if (count == 0 && json_array_size(report->left) == 0 && json_array_size(report->shared) == 0)
-        (void)fputs("nothing outside of the state directory was wired, so nothing had to be "
-                    "taken back\n",
+        (void)fputs("nothing was set up outside the state directory, so there is nothing to undo\n",
                     stdout);
     put_kept_files(kept);
     (void)fputs("your data stays in ", stdout);
     out_put_text(stdout, state_dir, strlen(state_dir), 0);
-    (void)fputs("; `strata init` goes on with it\n", stdout);
+    (void)fputs("; `strata init` continues with it\n", stdout);
 }
 
 /* The answer has to tell where the data is, too, and that it stays. */

@@ -46,7 +46,7 @@ struct holding {
 };
 
 /* A renewal that cannot be made now is tried again, as long as the term lasts. Whether it can or
- * not, the guardian ends the command in time. */
+ * not, the watchdog ends the command in time. */
 static int renew(void *arg)
 {
     struct holding *h = arg;
@@ -58,7 +58,7 @@ static int renew(void *arg)
     return h->lost;
 }
 
-/* `run_fd`: as long as a descendant has it, and the term lasts, nobody else gets the lock. */
+/* `run_fd`: as long as a descendant has it, and the term lasts, no other process gets the lock. */
 static int run_locked(struct holding *h, int run_fd)
 {
     struct cli *c = h->c;
@@ -84,11 +84,10 @@ static int run_locked(struct holding *h, int run_fd)
         return child_wrapped(cli_error(c, STRATA_USAGE, NULL, "cannot run %s: %s", c->args[1],
                                        strerror(ran ? child.error : error)));
     if (h->lost)
-        return child_wrapped(
-            cli_error(c, STRATA_CONFLICT,
-                      "it was held up, and its term could not be extended in time; "
-                      "run it again if it is still wanted",
-                      "the lock %s was lost, the command was ended", h->name));
+        return child_wrapped(cli_error(c, STRATA_CONFLICT,
+                                       "the process was delayed, and could not renew the lock in "
+                                       "time; run it again if it is still wanted",
+                                       "the lock %s was lost, the command was ended", h->name));
     return child.status;
 }
 

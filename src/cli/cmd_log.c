@@ -63,10 +63,10 @@ static void put_event(FILE *out, const strata_event *e)
         out_put_text(out, e->value, e->value_size, EVENT_VALUE_MAX);
         break;
     case STRATA_SEEN:
-        (void)fputs("took in records of another copy", out);
+        (void)fputs("received records of another copy", out);
         break;
     case STRATA_ACK:
-        (void)fputs("an overwritten value was looked at", out);
+        (void)fputs("an overwritten value was marked as seen", out);
         break;
     default:
         (void)fputs("of a newer version: ", out);
@@ -292,7 +292,7 @@ static int follow(struct log *l, uint64_t cursor)
     for (;;) {
         (void)end_task(l);
         if (fflush(stdout) != 0 || ferror(stdout))
-            return STRATA_OK; /* main() tells */
+            return STRATA_OK; /* main() reports it */
         int code = strata_events_wait(l->c->s, cursor, 1000);
         if (code != STRATA_OK && code != STRATA_TIMEOUT)
             return code;
@@ -317,7 +317,8 @@ static int finish(struct log *l, int code, uint64_t next, bool since)
         return cli_json(c, json_pack("{s:o,s:b,s:I}", "events", l->list, "more", l->more, "next",
                                      (json_int_t)next));
     if (l->more && since)
-        cli_note(c, "there is more; go on with: strata log --since %llu", (unsigned long long)next);
+        cli_note(c, "there is more; continue with: strata log --since %llu",
+                 (unsigned long long)next);
     else if (l->more)
         cli_note(c, "there is more before; --limit N prints more, --limit 0 all");
     else if (l->count == 0)

@@ -1,11 +1,11 @@
-/* cmd_log_ops.c - log --ops, log verify: the ordered log, in words. */
+/* cmd_log_ops.c - log --ops, log verify: the ledger, in words. */
 #include "cli/cli.h"
 
 #include <string.h>
 
 #define EVIDENCE_MAX 300
 
-/* What somebody wanted of what; "by" whom comes before, why behind. */
+/* The words for each command of the ledger. The agent precedes them; the subject follows. */
 static const struct {
     const char *command, *words;
 } sentences[] = {
@@ -16,10 +16,10 @@ static const struct {
     {"start", "started"},
     {"renew", "extended the term of"},
     {"report", "reported the result of"},
-    {"refuse", "reported that nothing happened of"},
-    {"lapse", "noted that the term or executor was lost of"},
+    {"refuse", "reported no effect of"},
+    {"lapse", "noted the lost term or process of"},
     {"expire", "noted the expiry of"},
-    {"reissue", "had run again"},
+    {"reissue", "reissued"},
     {"settle", "settled"},
     {"again", "wants another run of"},
     {"prune", "pruned"},
@@ -27,16 +27,16 @@ static const struct {
     {"lease-acquire", "asked for"},
     {"lease-renew", "extended the term of"},
     {"lease-release", "gave back"},
-    {"lease-lapse", "noted that the term ended of"},
-    {"rearm", "began the term anew, on another clock, of"},
-    {"lease-rearm", "began the term anew, on another clock, of"},
+    {"lease-lapse", "noted the end of the term of"},
+    {"rearm", "restarted, on another clock, the term of"},
+    {"lease-rearm", "restarted, on another clock, the term of"},
     {"reserve", "asked for the paths"},
     {"unreserve", "gave back the paths"},
     {"claim-checkpoint", "left a checkpoint of"},
     {"claim-finish", "finished"},
     {"claim-reopen", "reopened"},
     {"claim-copied", "copied outcomes of tasks"},
-    {"seal", "sealed the log; it goes on in"},
+    {"seal", "sealed the ledger; it continues in"},
     {"generation", "took over in"},
 };
 
@@ -82,14 +82,14 @@ static const char *verdict_words(const strata_command *k)
     static const struct {
         const char *verdict, *words;
     } words[] = {
-        {"same", "nothing to do, it was so already"},
-        {"refused", "refused, as it stood"},
+        {"same", "no change"},
+        {"refused", "refused in its current state"},
         {"mismatch", "refused: the key stands for something else"},
         {"stale", "refused: the token is not the current one"},
-        {"held", "refused: somebody else has it"},
+        {"held", "refused: another agent holds it"},
         {"pruned", "refused: known before, and pruned"},
         {"person", "refused: that is for a person"},
-        {"sealed", "refused: this log had ended"},
+        {"sealed", "refused: the ledger was sealed"},
         {"invalid", "refused: over a limit or not well-formed"},
         {"skipped", "not wanted any more"},
         {"ended", "refused: it has an outcome"},
@@ -100,7 +100,8 @@ static const char *verdict_words(const strata_command *k)
     return k->verdict;
 }
 
-/* "17 2026-11-23T22:51:32Z ann: settled deploy-42 as committed (token 9); by eve: it is there -> done" */
+/* "17 2026-11-23T22:51:32Z ann: settled deploy-42 as committed (token 9); by eve: it is there ->
+ * done" */
 static void put_command(const strata_command *k, bool or_else)
 {
     char stamp[OUT_STAMP_SIZE];
@@ -178,12 +179,12 @@ int cli_log_ops(struct cli *c, size_t limit, bool since, uint64_t after)
         return cli_json(c, json_pack("{s:o,s:b,s:I}", "commands", o.list, "more", (int)more, "next",
                                      (json_int_t)o.last));
     if (more && since)
-        cli_note(c, "there is more; go on with: strata log --ops --since %llu",
+        cli_note(c, "there is more; continue with: strata log --ops --since %llu",
                  (unsigned long long)o.last);
     else if (more)
         cli_note(c, "there is more before; --limit N prints more entries, --limit 0 all");
     else if (o.count == 0)
-        cli_note(c, since ? "nothing since then" : "nothing was ordered yet");
+        cli_note(c, since ? "nothing since then" : "the ledger is empty");
     return 0;
 }
 

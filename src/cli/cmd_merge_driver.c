@@ -1,13 +1,13 @@
 /*
- * cmd_merge_driver.c - merge-driver: what Git calls to merge one file. Needs no workspace; in one, what
- * is listed is kept for `strata pending`, too (merge_conflicts.h).
+ * cmd_merge_driver.c - merge-driver: what Git calls to merge one file. Needs no workspace; in one,
+ * what is listed is kept for `strata pending`, too (merge_conflicts.h).
  *
  * JSON Lines are merged here, by records. For other texts the answer is that of `git merge-file`
  * where that is clean; where both sides changed the same lines, Markdown keeps both versions (a
  * marker between them would be read as text by agents, and break a managed block), and every other
  * text gets Git's markers.
  *
- * The result is written beside OURS and renamed: whoever is killed leaves OURS as it was.
+ * The result is written beside OURS and renamed: if the process is killed, OURS is unchanged.
  */
 #include "cli/merge_conflicts.h"
 #include "markdown/line_merge.h"
@@ -54,7 +54,7 @@ static const char *kind_name(enum st_jsonl_kind kind)
     return names[kind];
 }
 
-/* A value as JSON; what is no JSON as text. */
+/* A value as JSON; invalid JSON becomes a string. */
 static json_t *raw_json(struct st_str raw)
 {
     json_t *value = raw.p != NULL ? json_loadb(raw.p, raw.n, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL)
@@ -125,7 +125,7 @@ static void note_text(const struct driver *d, const struct st_jsonl_note *n)
         (void)fputs(": kept\n", stderr);
         return;
     case ST_JSONL_BROKEN:
-        (void)fprintf(stderr, "line %zu of %s is no JSON, left as it is: ", n->line, side);
+        (void)fprintf(stderr, "line %zu of %s is not JSON, left as it is: ", n->line, side);
         put_raw(n->shown);
         (void)fputc('\n', stderr);
         return;
@@ -230,7 +230,7 @@ static int read_all(struct driver *d)
         enum st_code code = st_file_get(path, ST_JSONL_SIZE_MAX, &d->text[s], NULL, &fault);
         if (code == ST_INVALID || code == ST_LIMIT) {
             (void)cli_error(d->c, STRATA_LIMIT, NULL,
-                            "%s is no file, or over the limit of %u bytes", d->files[s],
+                            "%s is not a file, or over the limit of %u bytes", d->files[s],
                             ST_JSONL_SIZE_MAX);
             return 1;
         }
@@ -343,8 +343,8 @@ static bool has_view(const struct driver *d)
     return false;
 }
 
-/* What the state says of a file: of a tracked one its text, of a view what it shows. The files of the work tree are
- * Git's for now: they are left alone. *status: how it went, unless the result is false: it is neither. */
+/* Merges a tracked file or a view with the help of the state, and sets *status. Returns false for
+ * any other file. Leaves the work tree alone, because Git is changing it. */
 static bool merge_by_state(struct driver *d, int *status)
 {
     strata_options options = {.size = sizeof options, .program = "strata merge-driver"};

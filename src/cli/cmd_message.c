@@ -9,10 +9,10 @@ static int send(struct cli *c, const strata_message_new *m)
     char id[STRATA_TASK_SIZE];
     int code = strata_message_post(c->s, m, id);
     if (code == STRATA_NOT_FOUND)
-        return cli_error(c, code,
-                         "nothing was sent; `strata agent list` has the names, --create "
-                         "sends it all the same",
-                         "%s", strata_last_error(c->s)->message);
+        return cli_error(
+            c, code,
+            "nothing was sent; `strata agent list` has the names, --create sends it anyway", "%s",
+            strata_last_error(c->s)->message);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
@@ -42,8 +42,8 @@ int cmd_send(struct cli *c)
 
 /* --- inbox ------------------------------------------------------------------------------------ */
 
-/* Messages that are written out and acknowledged together: so many are shown again at most when we are
- * killed in between. */
+/* Messages that are printed and acknowledged together. After a kill, at most this many are shown
+ * again. */
 #define PIECE 20
 
 struct inbox {
@@ -94,7 +94,7 @@ static int find_messages(struct cli *c, struct inbox *x, size_t limit)
             return cli_fail(c, code);
     }
     if (x->count == 0 && wait_ms > 0)
-        return cli_error(c, STRATA_TIMEOUT, NULL, "no message for %s within the time", c->agent);
+        return cli_error(c, STRATA_TIMEOUT, NULL, "timed out: no message for %s", c->agent);
     if (x->count < c->arg_count)
         return cli_error(
             c, STRATA_NOT_FOUND, "nothing was acknowledged; `strata inbox` shows what waits",
@@ -122,7 +122,7 @@ static int put_message(struct inbox *x, const strata_message *m)
     return 0;
 }
 
-/* One that another process has acknowledged meanwhile is passed over. */
+/* One that another process has acknowledged meanwhile is skipped. */
 static int visit_message(void *arg, const strata_message *m)
 {
     struct inbox *x = arg;
@@ -163,7 +163,7 @@ static int show(struct inbox *x)
         if (code == STRATA_OK && c->json)
             status = cli_json(c, json_incref(x->json));
         if (code == STRATA_OK && ack && cli_flush(c) != 0)
-            return status; /* main() tells */
+            return status; /* main() reports it */
         if (code == STRATA_OK && ack)
             code = acknowledge(x, from);
         if (code != STRATA_OK)
@@ -175,7 +175,7 @@ static int show(struct inbox *x)
 int cmd_inbox(struct cli *c)
 {
     struct inbox x = {.c = c};
-    /* Whoever reads an inbox can be written to. */
+    /* The heartbeat makes this agent known, so that other agents can send it messages. */
     if (!strata_is_read_only(c->s))
         (void)strata_beat(c->s, NULL);
     x.json = json_array();

@@ -16,13 +16,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Waiting for somebody else's run: between two looks. Milliseconds. */
+/* Interval between checks of another process's run. Milliseconds. */
 #define POLL_MS 50
 
 /* Statuses of --nothing-happened-on; one program has no more ways to say no. */
 #define NOTHING_MAX 16
 
-/* A check command that takes longer knows nothing. Milliseconds. */
+/* Time limit of a check command. Milliseconds. */
 #define CHECK_MS_MAX 60000
 
 struct once {
@@ -31,7 +31,7 @@ struct once {
     strata_op_request request;
     char *parameters;
     size_t parameters_size;
-    int class; /* as the ledger has it: of whoever came first */
+    int class; /* as the ledger has it: from the first caller */
     int nothing[NOTHING_MAX];
     size_t nothing_count;
 };
@@ -149,16 +149,16 @@ static int replay(struct once *o, const strata_operation *op)
     struct kept k;
     char stamp[OUT_STAMP_SIZE];
     out_stamp(op->ended_ms, stamp);
-    const char *who = out_holder(op->holder);
+    const char *holder = out_holder(op->holder);
     if (!result_parse(op, &k)) {
-        cli_note(o->c, "not run again: %s was done %s (%s)%s%s; %s", o->key, stamp, who,
+        cli_note(o->c, "not run again: %s was done %s (%s)%s%s; %s", o->key, stamp, holder,
                  op->evidence[0] != '\0' ? ": " : "", op->evidence,
                  op->result_size > 0 ? "this is its result" : "no output of it was kept");
         fwrite(op->result, 1, op->result_size, stdout);
         return 0;
     }
-    cli_note(o->c, "not run again: %s ran %s (%s, exit %d); this is its output", o->key, stamp, who,
-             k.exit);
+    cli_note(o->c, "not run again: %s ran %s (%s, exit %d); this is its output", o->key, stamp,
+             holder, k.exit);
     const char *text = (const char *)op->result + k.head;
     fwrite(text, 1, k.out, stdout);
     (void)cli_flush(o->c);
@@ -269,7 +269,7 @@ static int answered(struct once *o, const strata_op_answer *a)
                                    code == STRATA_CONFLICT ? "not run: " : "", advice.state));
 }
 
-/* In doubt, and there is a command that knows: true when it said that it happened. */
+/* Runs --check for an operation in doubt. True if the action happened, and that is recorded. */
 static bool checked(struct once *o)
 {
     char *argv[] = {"/bin/sh", "-c", (char *)(uintptr_t)o->c->options[OPT_CHECK], NULL};

@@ -30,7 +30,7 @@ static json_t *json_base64(const unsigned char *p, size_t n)
     return value;
 }
 
-/* The result: as a text, which is for people where it is none; and then as bytes, too. */
+/* Adds the result as text. If it is not UTF-8, the text is lossy, and Base64 has the bytes. */
 static void add_result(json_t *j, const strata_operation *o)
 {
     bool has = o->state == STRATA_OP_COMMITTED;
@@ -76,7 +76,7 @@ void cli_put_operation(struct cli *c, const strata_operation *o)
     else
         (void)printf(" (%s)", age);
     if (o->state == STRATA_OP_IN_DOUBT && o->alive)
-        (void)fputs("; something of it still runs", stdout);
+        (void)fputs("; one of its processes still runs", stdout);
     (void)putchar('\n');
 }
 
@@ -154,7 +154,7 @@ int cmd_op_show(struct cli *c)
 }
 /* --- persons ---------------------------------------------------------------------------------- */
 
-/* What is set where an agent calls. A guard against a model that means well, not a wall. */
+/* Variables that reveal an agent. They prevent mistakes, and are not a security barrier. */
 static const char *const agent_marks[] = {"STRATA_AGENT",           "CLAUDECODE",
                                           "CLAUDE_CODE_ENTRYPOINT", "CODEX_SANDBOX",
                                           "OPENCLAW_AGENT",         "OPENCLAW_SESSION"};
@@ -180,7 +180,7 @@ int cli_need_person(struct cli *c, const char **name)
     if (!st_is_terminal(stdin) && !st_is_terminal(stderr))
         return cli_error(c, STRATA_DENIED, hint, "this is for a person at a terminal");
     *name = c->options[OPT_BY] != NULL ? c->options[OPT_BY] : st_user_name();
-    return *name != NULL ? 0 : cli_usage(c, "--by NAME: who decides?");
+    return *name != NULL ? 0 : cli_usage(c, "give your name with --by NAME");
 }
 
 int cli_need_option(struct cli *c, enum cli_option_id id, const char *what)
@@ -200,7 +200,7 @@ static int said(struct cli *c, int code, const char *key)
     if (!c->quiet)
         cli_put_operation(c, &o);
     if (o.state == STRATA_OP_PROPOSED)
-        cli_note(c, "nothing runs by that: the next caller of the key runs it");
+        cli_note(c, "it has not run yet: the next caller of the key runs it");
     return 0;
 }
 
@@ -214,7 +214,7 @@ int cmd_op_settle(struct cli *c)
             outcome = i;
     if (status == 0 && outcome < 0)
         status = cli_usage(c, "--outcome is committed (it happened), failed (it did not) or retry "
-                              "(it did not, and is to be run)");
+                              "(it did not, and should run again)");
     if (status == 0)
         status = cli_need_option(c, OPT_EVIDENCE, "--evidence TEXT (how do you know it?)");
     struct cli_text result = {0};

@@ -34,9 +34,9 @@ int cli_op_request(struct cli *c, strata_op_request *r)
 int cli_token(struct cli *c, const char *list, uint64_t *token)
 {
     if (!cli_given(c, OPT_TOKEN))
-        return cli_usage(c, "--token N: the number that was printed when it was given out%s%s%s",
-                         list != NULL ? " (`" : "", list != NULL ? list : "",
-                         list != NULL ? "` shows it)" : "");
+        return cli_usage(
+            c, "--token N is missing: the number that the acquiring command printed%s%s%s",
+            list != NULL ? " (`" : "", list != NULL ? list : "", list != NULL ? "` shows it)" : "");
     return cli_number(c, "--token", c->options[OPT_TOKEN], STRATA_NUMBER_MAX, token);
 }
 
@@ -56,7 +56,7 @@ int cli_result(struct cli *c, struct cli_text *out)
 static int read_term(struct cli *c, uint64_t *ms)
 {
     *ms = cli_ms(c, OPT_TERM, TERM_MS_DEFAULT);
-    return *ms == 0 ? cli_usage(c, "--term is longer than nothing") : 0;
+    return *ms == 0 ? cli_usage(c, "--term must be greater than 0") : 0;
 }
 
 /* --- begin ------------------------------------------------------------------------------------ */
@@ -180,7 +180,7 @@ int cmd_op_prune(struct cli *c)
 {
     uint64_t count;
     if (!cli_given(c, OPT_OLDER_THAN))
-        return cli_usage(c, "--older-than DURATION: what ended in that time stays");
+        return cli_usage(c, "--older-than DURATION is missing; newer results stay");
     int status = cli_open(c);
     if (status != 0)
         return status;

@@ -1,6 +1,6 @@
 /*
- * cmd_pending.c - what waits for somebody: pending and resolve. Operations and tasks that wait for a
- * person are listed with it, and settled by their own commands.
+ * cmd_pending.c - what waits for a decision: pending and resolve. Operations and tasks that wait
+ * for a person are listed with it, and settled by their own commands.
  *
  * resolve looks its entry up first, so that the answer can name the fact and what was taken.
  */
@@ -56,7 +56,7 @@ static void put_entry(struct cli *c, const strata_pending *p)
     if (p->kind == STRATA_PENDING_CONFLICT)
         (void)printf(" was written in %zu places at once\n", p->count);
     else
-        (void)fputs(" was overwritten by who had not read it\n", stdout);
+        (void)fputs(" was overwritten by an agent that had not read it\n", stdout);
     for (size_t i = 0; i < p->count; i++) {
         const strata_item *item = &p->items[i];
         if (p->kind == STRATA_PENDING_CONFLICT)
@@ -141,8 +141,8 @@ int cmd_pending(struct cli *c)
         cli_note(c,
                  "a person decides: strata op approve KEY, or strata op reject KEY --reason TEXT");
     if (l.given_up > 0)
-        cli_note(c, "a person decides: strata update N --reopen tries again, strata cancel N gives "
-                    "it up for good, and what waits for it goes on");
+        cli_note(c, "a person decides: strata update N --reopen tries again, strata cancel N "
+                    "cancels it and unblocks the tasks that wait for it");
     if (c->listed == 0 && l.in_doubt + l.to_approve + l.given_up > 0)
         return 0;
     if (c->listed == 0)
@@ -191,7 +191,7 @@ static int visit_subject(void *arg, const strata_pending *p)
     return 1;
 }
 
-/* Of a task: it is opened or cancelled by its own commands, once it has failed too often. */
+/* Reports an unknown ID. If it names a failed task, the hint names the commands for that. */
 static int not_pending(struct cli *c, const struct subject *s, int kind)
 {
     char shown[96], hint[STRATA_TASK_SIZE * 2 + 120];
@@ -206,14 +206,12 @@ static int not_pending(struct cli *c, const struct subject *s, int kind)
                          "%s is not pending; perhaps it has been settled already", shown);
     if (strcmp(t.state, "failed") != 0)
         return cli_error(c, STRATA_INVALID, "see: strata pending, and strata show N",
-                         "%s is a task, and %s; values of it that are pending have an ID of their "
-                         "own",
-                         shown, t.state);
-    (void)snprintf(
-        hint, sizeof(hint),
-        "strata update %s --reopen tries it again; strata cancel %s gives it up for good, "
-        "and what waits for it goes on",
-        t.id, t.id);
+                         "%s is a task, and %s; its pending values have their own IDs", shown,
+                         t.state);
+    (void)snprintf(hint, sizeof(hint),
+                   "strata update %s --reopen tries it again; strata cancel %s cancels it and "
+                   "unblocks the tasks that wait for it",
+                   t.id, t.id);
     return cli_error(c, STRATA_INVALID, hint, "%s is a task that has failed: nothing to resolve",
                      shown);
 }
@@ -277,8 +275,7 @@ static void note_merged(struct cli *c, const struct subject *s)
     size_t n = strlen(s->attribute), mark = sizeof(STRATA_MERGE_MARK) - 1;
     if (strata_entity_kind(s->entity) == STRATA_ENTITY_DOCUMENT && n > mark &&
         strcmp(s->attribute + n - mark, STRATA_MERGE_MARK) == 0)
-        cli_note(c,
-                 "the file is as the merge left it; if something else is to stand there, edit it");
+        cli_note(c, "the file is as the merge left it; to change its text, edit it");
 }
 
 static int resolve_one(struct cli *c, strata_resolution *resolution)
@@ -339,7 +336,7 @@ static int check_resolve(struct cli *c)
         return cli_usage(c, "resolve needs an ID from `strata pending`, or --all --take latest");
     if (cli_given(c, OPT_UNDER))
         return cli_usage(c, "--under goes with --all");
-    /* What is no ID is told first, see not_pending(). */
+    /* An argument that is not an ID is reported first, see not_pending(). */
     if (ways != 1 && (ways > 1 || c->args[0][0] < '0' || c->args[0][0] > '9'))
         return cli_usage(c, "give one of --take N, --take latest, --value V, --seen");
     if (cli_given(c, OPT_LINK) && !cli_given(c, OPT_VALUE))

@@ -52,8 +52,8 @@ void cli_warn_elsewhere(struct cli *c, const strata_reservation *r)
 {
     if (!r->here)
         cli_warn(c,
-                 "%s has reserved %s in another work tree: its files are not these, but a "
-                 "merge of both may conflict",
+                 "%s has reserved %s in another work tree: the files are separate, but a merge may "
+                 "conflict",
                  out_holder(r->holder), r->pattern);
 }
 
@@ -90,7 +90,7 @@ int cmd_reserve(struct cli *c)
 
 struct listing {
     struct cli *c;
-    bool others; /* somebody else has it, here */
+    bool others; /* another agent holds it in this work tree */
 };
 
 static int visit(void *arg, const strata_reservation *r)
@@ -111,14 +111,14 @@ static int list(struct cli *c, const char *path, bool *others)
     int status = find_tree(c, tree);
     if (status == 0)
         status = cli_open(c);
-    if (status == 0) /* whether a path is free is for the copy that decides to say */
+    if (status == 0) /* only the copy that decides knows whether a path is free */
         status = cli_known_here(c, path != NULL);
     if (status != 0)
         return status;
     int code = strata_reserve_each(c->s, tree, path, NULL, visit, &l);
     *others = l.others;
     return cli_listed(c, code, NULL,
-                      path != NULL ? "nobody has reserved it" : "nothing is reserved");
+                      path != NULL ? "no agent has reserved it" : "nothing is reserved");
 }
 
 int cmd_reserve_check(struct cli *c)

@@ -32,7 +32,8 @@ static void put_totals(const strata_task_totals *t)
         before = ", ";
     }
     if (t->tasks > 0)
-        (void)printf("%s\n", t->failed > 0 ? " (what waits for a failed one goes on waiting)" : "");
+        (void)printf("%s\n",
+                     t->failed > 0 ? " (tasks that depend on a failed one keep waiting)" : "");
 }
 
 static int status_json(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
@@ -171,7 +172,7 @@ int cmd_merge_state(struct cli *c)
     if (r.records == 0)
         (void)puts("nothing new there");
     else
-        (void)printf("took in %llu %s; %llu pending%s\n", (unsigned long long)r.records,
+        (void)printf("received %llu %s; %llu pending%s\n", (unsigned long long)r.records,
                      r.records == 1 ? "record" : "records", (unsigned long long)r.pending_after,
                      r.pending_after > 0 ? " (strata pending)" : "");
     if (r.waiting > 0)

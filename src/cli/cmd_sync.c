@@ -8,13 +8,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Remotes that are synced when none is named: more than anybody has. */
+/* Remotes that are synced when none is named: more than any clone has. */
 #define REMOTES_MAX 64
-/* Shorter than this a remote is not asked again. */
+/* The shortest pause between two syncs with a remote. */
 #define INTERVAL_MS_MIN 1000
-/* What takes longer is told to whoever looks. */
+/* After this time, a terminal shows the progress. */
 #define PATIENCE_MS 1500
-/* So long at most a `git push` waits for the records. */
+/* The longest time that `git push` waits for the records. */
 #define BEFORE_PUSH_MS 20000
 
 struct syncing {
@@ -43,8 +43,8 @@ static int ask(void *arg, const strata_sync_offer *offer)
                       offer->entries == 1 ? "entry" : "entries");
     (void)fprintf(stderr, " would become readable at\n  %s\n",
                   out_clean(offer->url, url, sizeof url));
-    (void)fprintf(stderr, "for everybody who can read that repository, with all that follows. "
-                          "Send them?");
+    (void)fprintf(stderr,
+                  "for all readers of that repository. So would all later records. Send them?");
     y->start_ms = st_clock_ms(ST_CLOCK_AWAKE);
     y->agreed = cli_confirm();
     return y->agreed;
@@ -92,7 +92,7 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
     else if (!something(r))
         (void)puts(": nothing new here or there");
     else
-        (void)printf(": sent %llu, took in %llu; %llu pending%s\n", (unsigned long long)r->sent,
+        (void)printf(": sent %llu, received %llu; %llu pending%s\n", (unsigned long long)r->sent,
                      (unsigned long long)r->taken, (unsigned long long)r->pending_after,
                      r->pending_after > 0 ? " (strata pending)" : "");
     if (r->ledger_sent > 0)
@@ -100,13 +100,13 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
                      cli_given(y->c, OPT_DRY_RUN) ? "would send" : "sent",
                      (unsigned long long)r->ledger_sent, r->ledger_sent == 1 ? "entry" : "entries");
     if (r->ledger_taken > 0)
-        (void)printf("  the ledger: took in %llu %s, to read\n",
+        (void)printf("  the ledger: received %llu %s, to read\n",
                      (unsigned long long)r->ledger_taken,
                      r->ledger_taken == 1 ? "entry" : "entries");
     if (r->waiting > 0)
         cli_note(y->c,
-                 "%llu records wait for earlier ones that are not there yet: of a copy that has "
-                 "to sync with this remote, too",
+                 "%llu records wait for earlier ones from a copy that still has to sync with this "
+                 "remote",
                  (unsigned long long)r->waiting);
 }
 
@@ -215,11 +215,11 @@ static int find_remotes(struct syncing *y)
         return cli_fail(y->c, code);
     if (y->count == 0)
         return cli_usage(y->c,
-                         "no remote has been agreed to yet: name one, as `strata sync origin`");
+                         "no remote has been agreed to yet: name one, as in `strata sync origin`");
     return 0;
 }
 
-/* Git's hook: it calls this for whatever is pushed to, and the push goes on whatever comes of it. */
+/* Git's hook calls this for every remote. The push continues even if the sync fails. */
 static int before_push(struct cli *c)
 {
     strata_sync_options options = {.size = sizeof options,

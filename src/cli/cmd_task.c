@@ -34,7 +34,7 @@ static int read_not_before(struct cli *c, uint64_t none, uint64_t *ms)
         return cli_time(c, "--not-before", text, false, ms);
     uint64_t span;
     int status =
-        cli_duration(c, "--not-before takes a time as 2027-01-31T09:00:00Z, or", text, &span);
+        cli_duration(c, "--not-before takes a time such as 2027-01-31T09:00:00Z, or", text, &span);
     *ms = cli_now(c) + span;
     return status;
 }
@@ -199,9 +199,9 @@ static int check_state_word(struct cli *c)
     const char *state = c->options[OPT_TASK_STATE];
     for (size_t i = 0; state != NULL && i < sizeof(words) / sizeof(words[0]); i++)
         if (strcmp(state, words[i].word) == 0)
-            return cli_usage(c,
-                             "--state %s would hold it: nobody would get it; use: strata %s %s%s",
-                             state, words[i].command, c->args[0], words[i].option);
+            return cli_usage(
+                c, "--state %s would hold the task, so no agent would get it; use: strata %s %s%s",
+                state, words[i].command, c->args[0], words[i].option);
     return 0;
 }
 
@@ -311,7 +311,7 @@ int cmd_fail(struct cli *c)
     return end_task(c, "failed", OPT_REASON);
 }
 
-/* For whoever is in charge: no claim is asked for. */
+/* Cancelling needs no claim. */
 int cmd_cancel(struct cli *c)
 {
     struct cli_text text = {0};

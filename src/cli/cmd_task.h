@@ -1,10 +1,5 @@
 /*
- * cmd_task.h - what the commands about tasks share:
- *   cmd_task.c       add, update, done, fail, cancel, dep
- *   cmd_task_list.c  ready, list, show
- *   cmd_claim.c      next, claim, release, checkpoint
- *   cmd_work.c       work
- *   cmd_message.c    send, inbox
+ * cmd_task.h - what the commands about tasks and messages share.
  */
 #ifndef ST_CLI_CMD_TASK_H
 #define ST_CLI_CMD_TASK_H

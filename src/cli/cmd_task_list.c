@@ -175,7 +175,7 @@ static int show_blocked(struct cli *c, const char *id)
         (void)printf(" and %zu more", w.count - WAITS_NAMED_MAX);
     (void)putchar('\n');
     if (cycle[0] != '\0')
-        (void)printf("    a cycle: %s; `strata dep remove` opens it\n", cycle);
+        (void)printf("    a cycle: %s; `strata dep remove` breaks it\n", cycle);
     return STRATA_OK;
 }
 
@@ -383,7 +383,7 @@ static int put_history(void *arg, const strata_event *e)
         return 0;
     (void)fputs("    ", stdout);
     out_put_text(stdout, e->attribute, strlen(e->attribute), 0);
-    (void)fputs(e->kind == STRATA_UNSET    ? " taken away"
+    (void)fputs(e->kind == STRATA_UNSET    ? " unset"
                 : e->kind == STRATA_ADD    ? " + "
                 : e->kind == STRATA_REMOVE ? " - "
                                            : " = ",

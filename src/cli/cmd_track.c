@@ -77,11 +77,12 @@ int cmd_track(struct cli *c)
     if (c->arg_count == 0)
         return list_files(c);
     if (seen)
-        return each_file(c, strata_file_seen, "is as it was read");
+        return each_file(c, strata_file_seen, "is marked as read");
     if (take)
-        return each_file(c, strata_file_take, "is the document's text");
+        return each_file(c, strata_file_take, "is now the current version");
     status = each_file(c, strata_track, "is tracked");
-    /* Where a person has agreed that records travel with commits, Git merges the file with us, too. */
+    /* Where a person has agreed that records travel with commits, Git merges the file with us,
+     * too. */
     if (status == 0 && git_records_wanted(strata_state_dir(c->s), NULL))
         status = git_driver_tracked(c, c->dir != NULL ? c->dir : ".");
     return status;

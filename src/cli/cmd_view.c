@@ -24,8 +24,8 @@ static int subject_of(struct cli *c, const char **subject)
 {
     bool queue = is_queue(c->args[0]);
     if (cli_given(c, queue ? OPT_ENTITY_VIEW : OPT_CHANNEL))
-        return cli_usage(c, queue ? "a queue is of a channel: --channel"
-                                  : "only a queue is of a channel");
+        return cli_usage(c, queue ? "a queue takes --channel, not --entity"
+                                  : "only a queue takes --channel");
     *subject = c->options[queue ? OPT_CHANNEL : OPT_ENTITY_VIEW];
     return 0;
 }
@@ -113,7 +113,7 @@ int cmd_view_render(struct cli *c)
         return cli_json(c, json_pack("{s:I,s:I}", "taken_in", (json_int_t)r.taken_in, "written",
                                      (json_int_t)r.written));
     if (!c->quiet)
-        (void)printf("%zu %s taken in, %zu %s written\n", r.taken_in,
+        (void)printf("%zu %s recorded, %zu %s written\n", r.taken_in,
                      r.taken_in == 1 ? "edit" : "edits", r.written,
                      r.written == 1 ? "file" : "files");
     return 0;

@@ -1,9 +1,9 @@
 /*
- * cmd_watch.c - strata watch: edits are taken in at once.
+ * cmd_watch.c - strata watch: records edits at once.
  */
 #include "cli/cli.h"
 
-/* Heartbeats are no events of files: the board is looked at this often. Milliseconds. */
+/* Heartbeats cause no file events, so the views are checked this often. Milliseconds. */
 #define WATCH_MS 15000
 
 static int report(struct cli *c, const strata_files_result *r)
@@ -17,7 +17,7 @@ static int report(struct cli *c, const strata_files_result *r)
         return cli_json_line(c,
                              json_pack("{s:s,s:I,s:I}", "time", stamp, "taken_in",
                                        (json_int_t)r->taken_in, "written", (json_int_t)r->written));
-    (void)printf("%s %zu taken in, %zu written\n", stamp, r->taken_in, r->written);
+    (void)printf("%s %zu recorded, %zu written\n", stamp, r->taken_in, r->written);
     return 0;
 }
 

@@ -2,9 +2,9 @@
  * cmd_work.c - `work -- COMMAND`: a worker loop for commands in any language.
  *
  * Each task is claimed for a short term, which is renewed while the command lives, and with the
- * worker's run file, which the command inherits: when both have died, the task is free at once; when
- * the worker is stopped, as soon as the term has passed. A command whose worker died, or whose term
- * could not be renewed, is ended before the term is (watchdog.h).
+ * worker's run file, which the command inherits: when both have died, the task is free at once;
+ * when the worker is stopped, as soon as the term has passed. A command whose worker died, or whose
+ * term could not be renewed, is ended before the term is (watchdog.h).
  */
 #include "cli/child.h"
 #include "cli/cmd_task.h"
@@ -65,7 +65,7 @@ static void store_checkpoint(struct worker *w)
         return;
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
     int code = strata_task_checkpoint(w->c->s, w->task.id, w->task.token, text, n, w->term_ms);
-    if (w->task.token != 0) /* what is assigned has no term */
+    if (w->task.token != 0) /* an assigned task has no term */
         renewed(w, code, asked_ms);
     if (code != STRATA_OK && code != STRATA_CONFLICT)
         cli_warn(w->c, "the checkpoint of %s was not kept: %s", w->task.id,
@@ -203,7 +203,7 @@ static int take(struct worker *w)
             w->task.token != 0
                 ? child_term_end(st_clock_ms(ST_CLOCK_BOOT) + w->task.left_ms - w->term_ms,
                                  w->term_ms)
-                : UINT64_MAX; /* what is assigned has no term */
+                : UINT64_MAX; /* an assigned task has no term */
         waited += step;
         if (code != STRATA_TIMEOUT || end_asked != 0 ||
             (!w->waits_for_ever && waited >= w->wait_ms))

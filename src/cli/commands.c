@@ -17,7 +17,8 @@ const struct cli_option cli_options[OPT_COUNT] = {
     [OPT_STATE_DIR] = {"--state-dir", 0, "DIR",
         "the state directory, if it is not in its usual place; default: $STRATA_STATE_DIR",
         false, false},
-    [OPT_JSON] = {"--json", 0, NULL, "answer with one JSON object; errors as JSON too", false, false},
+    [OPT_JSON] = {"--json", 0, NULL,
+        "answer with one JSON object; errors as JSON too", false, false},
     [OPT_QUIET] = {"--quiet", 'q', NULL,
         "print only the id of a write, and no notes", false, false},
     [OPT_NO_FLUSH] = {"--no-flush", 0, NULL,
@@ -31,7 +32,8 @@ const struct cli_option cli_options[OPT_COUNT] = {
 
     [OPT_NAME] = {"--name", 0, "NAME",
         "the name of this copy; default: the host's name", false, false},
-    [OPT_DRY_RUN] = {"--dry-run", 'n', NULL, "say what would be done, and do nothing", false, false},
+    [OPT_DRY_RUN] = {"--dry-run", 'n', NULL,
+        "say what would be done, and do nothing", false, false},
     [OPT_LINK] = {"--link", 'l', NULL, "VALUE is the name of an entity", false, false},
     [OPT_EXPECT] = {"--expect", 0, "OLD",
         "write only if the current value is OLD; otherwise exit with 3", false, false},
@@ -75,7 +77,8 @@ const struct cli_option cli_options[OPT_COUNT] = {
     [OPT_OUTPUT] = {"--output", 'o', "FILE",
         "write to FILE; it is replaced only when the export is complete", false, false},
     [OPT_MAN] = {"--man", 0, NULL, "print the man page (mdoc)", true, false},
-    [OPT_ALL_HELP] = {"--all", 0, NULL, "all commands, common options and exit statuses", false, false},
+    [OPT_ALL_HELP] = {"--all", 0, NULL,
+        "all commands, common options and exit statuses", false, false},
     [OPT_KEY] = {"--key", 'k', "KEY",
         "the name of the action that must not happen twice", false, false},
     [OPT_CLASS] = {"--class", 0, "naked|keyed|queryable|idempotent",
@@ -85,7 +88,8 @@ const struct cli_option cli_options[OPT_COUNT] = {
         "with --class keyed: how long the service remembers the key", false, false},
     [OPT_TIMEOUT] = {"--timeout", 0, "DURATION",
         "stop the command after this time; its outcome is then unknown", false, false},
-    [OPT_NEEDS_APPROVAL] = {"--needs-approval", 0, NULL, "a person has to approve it first", false, false},
+    [OPT_NEEDS_APPROVAL] = {"--needs-approval", 0, NULL,
+        "a person has to approve it first", false, false},
     [OPT_NOTHING_ON] = {"--nothing-happened-on", 0, "STATUS[,STATUS]",
         "exit statuses that mean that nothing happened", false, false},
     [OPT_STATE] = {"--state", 0,
@@ -99,7 +103,8 @@ const struct cli_option cli_options[OPT_COUNT] = {
     [OPT_REASON] = {"--reason", 0, "TEXT", "the reason, for the record", false, false},
     [OPT_BY] = {"--by", 0, "NAME",
         "the person that decides; default: your user name", false, false},
-    [OPT_TTL] = {"--ttl", 0, "DURATION", "how long it lasts unless it is renewed: 100ms to 30d", false,
+    [OPT_TTL] = {"--ttl", 0, "DURATION",
+        "how long it lasts unless it is renewed: 100ms to 30d", false,
         false},
     [OPT_FORCE] = {"--force", 0, NULL,
         "take over without the consent of the current holder", false, false},
@@ -409,7 +414,8 @@ const struct cli_command cli_commands[] = {
      "checkpoint. If no task is ready within --wait, the exit status is 5, and the error says "
      "which agents hold tasks.",
      {{"strata next --agent ann", "take ann's next task"},
-      {"strata next --wait 60s --json", "for scripts: data.seq, data.title, data.token, data.checkpoint"}},
+      {"strata next --wait 60s --json",
+       "for scripts: data.seq, data.title, data.token, data.checkpoint"}},
      cmd_next, CLI_OPENS},
     {"claim", "N", 1, 1, ON(OPT_TERM), "take a specific task", NULL,
      {{"strata claim 143", "exit 5 if another agent holds it"}}, cmd_claim, CLI_AGENT},
@@ -493,7 +499,8 @@ const struct cli_command cli_commands[] = {
      {{"strata op list --state in_doubt", "what waits for a person"}},
      cmd_op_list, CLI_READS},
     {"op show", "KEY", 1, 1, 0, "show one operation, with its result", NULL,
-     {{"strata op show deploy-42 --json", "for scripts: data.state, data.token, data.attempts, data.result"}},
+     {{"strata op show deploy-42 --json",
+       "for scripts: data.state, data.token, data.attempts, data.result"}},
      cmd_op_show, CLI_READS},
     {"op settle", "KEY", 1, 1,
      ON(OPT_OUTCOME) | ON(OPT_EVIDENCE) | ON(OPT_RESULT) | ON(OPT_BY),
@@ -604,7 +611,8 @@ const struct cli_command cli_commands[] = {
      {{"strata reserve release 'src/**' --token $token", "done"}}, cmd_reserve_release, 0},
     {"coordinator show", "", 0, 0, 0,
      "show which copy decides about claims, locks and once-only operations",
-     NULL, {{"strata coordinator show", "here or elsewhere"}}, cmd_coordinator_show, CLI_READS | CLI_OPENS},
+     NULL, {{"strata coordinator show", "here or elsewhere"}},
+     cmd_coordinator_show, CLI_READS | CLI_OPENS},
     {"coordinator move", "", 0, 0,
      ON(OPT_TO) | ON(OPT_ACCEPT) | ON(OPT_FORCE) | ON(OPT_REASON) | ON(OPT_BY),
      "let another copy decide (people only)",
@@ -695,7 +703,8 @@ const struct cli_command cli_commands[] = {
      "reserved the file, pre-edit refuses the edit with exit status 2. post-read and post-edit "
      "let Strata merge an edit of a tracked file against the text that the agent has read. "
      "session-end releases the agent's reservations. A hook ignores its own errors.",
-     {{"strata hook session-start", "in the client's settings; `strata init --agents` writes them"}},
+     {{"strata hook session-start",
+       "in the client's settings; `strata init --agents` writes them"}},
      cmd_hook, CLI_READS},
     {"mcp", "", 0, 0, ON(OPT_MEMORY),
      "run the Model Context Protocol server on standard input and output",
@@ -721,7 +730,8 @@ const struct cli_command cli_commands[] = {
      "merged. If Git calls the driver in a workspace, conflicts also appear in `strata pending`. "
      "The exit status is 0 if nothing is lost, and 1 if the merge failed.",
      {{"strata merge-driver %O %A %B %L %P", "as Git calls it"},
-      {"strata merge-driver base.jsonl ours.jsonl theirs.jsonl", "by hand; the result is in ours.jsonl"}},
+      {"strata merge-driver base.jsonl ours.jsonl theirs.jsonl",
+       "by hand; the result is in ours.jsonl"}},
      cmd_merge_driver, 0},
     {"view add", "heartbeat|facts|queue", 1, 1,
      ON(OPT_FILE) | ON(OPT_ENTITY_VIEW) | ON(OPT_CHANNEL) | ON(OPT_COMMITTED),
@@ -831,24 +841,23 @@ const struct cli_group cli_everyday[] = {
 
 const struct cli_example cli_statuses[] = {
     {"0", "done"},
-    {"1", "error; nothing found; the doctor found something to mend"},
-    {"2", "wrong call, or a name or value that is not allowed"},
-    {"3", "conflict: the value is not what --expect said; it is somebody else's, or ended; another "
-          "workspace"},
+    {"1", "error; nothing found; the doctor found something to repair"},
+    {"2", "wrong usage, or a name or value that is not allowed"},
+    {"3", "conflict: --expect failed; another agent holds it; it has ended; or another workspace"},
     {"4", "not allowed"},
-    {"5", "not acquired in time"},
+    {"5", "timed out"},
     {"6",
      "unavailable: another copy decides, read-only state, no space left; nothing was recorded"},
-    {"7", "in doubt: nobody knows whether it happened, or is kept; look, do not just try again"},
+    {"7", "in doubt: the outcome is unknown; check it before you try again"},
     {"130", "interrupted"},
     {NULL, NULL},
 };
 
 const struct cli_example cli_environment[] = {
-    {"STRATA_AGENT", "who is writing and reading, as --agent"},
-    {"STRATA_INCARNATION", "which start of the agent, as `strata agent register` printed it"},
-    {"STRATA_DIR", "the workspace that this directory belongs to, as --dir"},
-    {"STRATA_STATE_DIR", "where the state is, as --state-dir"},
+    {"STRATA_AGENT", "the agent that reads and writes, like --agent"},
+    {"STRATA_INCARNATION", "the number that `strata agent register` printed"},
+    {"STRATA_DIR", "use the workspace of this directory, like --dir"},
+    {"STRATA_STATE_DIR", "the state directory, like --state-dir"},
     {"NO_COLOR", "has no effect: no colors are printed"},
     {NULL, NULL},
 };
@@ -857,16 +866,14 @@ const char cli_description[] =
     "Facts, files, tasks, messages, locks and once-only operations for agents that share a "
     "workspace on one machine or a few. When a command has answered, your write is kept: it is the "
     "current value, or in `strata history` under what replaced it, or in `strata pending` because "
-    "somebody wrote the same "
-    "thing elsewhere at the same time. Of heartbeats only the last is kept, and `count` may lose "
-    "its last seconds in a power cut.";
+    "another copy wrote the same attribute at the same time. Strata keeps only an agent's last "
+    "heartbeat, and `count` may lose its last seconds in a power cut.";
 
 const struct cli_example cli_introduction[] = {
     {"strata init", "set up the workspace, once"},
     {"strata fact set api port 9090", "write; the answer says what was replaced"},
     {"strata fact get api port", "read"},
-    {"strata add \"build frontend\" --after 141",
-     "a task; `strata next` takes the best that is ready"},
+    {"strata add \"build frontend\" --after 141", "a task; `strata next` takes a ready one"},
     {"strata once --key deploy-42 -- ./deploy.sh", "what must not happen twice"},
     {"strata pending", "what waits for a decision"},
     {NULL, NULL},
@@ -898,7 +905,7 @@ static const struct {
     {"message", "send"},
 };
 
-/* Words of other programs, of the MCP tools, and of hope: what is meant is only said, not done. */
+/* Words from other programs and the MCP tools. They are only suggested, never run. */
 static const struct {
     const char *word, *name;
 } meant[] = {

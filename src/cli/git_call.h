@@ -1,4 +1,5 @@
-/* git_call.h - for the commands that change a clone's configuration: running git, and being run by it. */
+/* git_call.h - for the commands that change a clone's configuration: running git, and being run by
+ * it. */
 #ifndef ST_CLI_GIT_CALL_H
 #define ST_CLI_GIT_CALL_H
 

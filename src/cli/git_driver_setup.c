@@ -1,7 +1,7 @@
 /*
- * git_driver_setup.c - telling Git to merge files with `strata merge-driver`: the driver in the clone's
- * configuration, and lines of our own, between two comments, in its info/attributes. Neither is
- * tracked, both are shared by all work trees of the clone, and hooks are left alone.
+ * git_driver_setup.c - telling Git to merge files with `strata merge-driver`: the driver in the
+ * clone's configuration, and lines of our own, between two comments, in its info/attributes.
+ * Neither is tracked, both are shared by all work trees of the clone, and hooks are left alone.
  */
 #include "cli/git_driver_setup.h"
 
@@ -117,16 +117,16 @@ static int check_patterns(struct cli *c, const char *const *patterns, size_t cou
             good = (unsigned char)*p > ' ';
         if (!good)
             return cli_error(c, STRATA_INVALID, "as in .gitattributes, without spaces: '*.jsonl'",
-                             "--git-merge: this is no pattern: %s", patterns[i]);
+                             "--git-merge: invalid pattern: %s", patterns[i]);
     }
     return 0;
 }
 
 static int unreadable(struct cli *c, const char *path)
 {
-    return cli_error(c, STRATA_INVALID, "it was not touched; see to it, then try again",
+    return cli_error(c, STRATA_INVALID, "it was not touched; fix it, then try again",
                      "%s cannot be changed: %s", path,
-                     errno == EINVAL ? "it has a NUL byte: it is no text" : strerror(errno));
+                     errno == EINVAL ? "it has a NUL byte, so it is not text" : strerror(errno));
 }
 
 int git_driver_check(struct cli *c, const char *dir, const char *const *patterns, size_t count)
@@ -155,7 +155,7 @@ int git_driver_add(struct cli *c, const char *dir, const char *const *patterns, 
     const char *const name[] = {"config", "merge.strata.name", "strata: nothing is lost", NULL};
     const char *const driver[] = {"config", "merge.strata.driver", command, NULL};
     if (git_call(dir, name, NULL, 0) != 0 || git_call(dir, driver, NULL, 0) != 0)
-        return cli_error(c, STRATA_IO, NULL, "--git-merge: Git did not take the configuration");
+        return cli_error(c, STRATA_IO, NULL, "--git-merge: cannot change Git's configuration");
     char *text = user_file_read(path),
          *wanted = text != NULL ? with_patterns(text, patterns, count) : NULL;
     bool good = wanted != NULL && (strcmp(text, wanted) == 0 || put_attributes(path, wanted));
@@ -188,10 +188,10 @@ int git_driver_remove(struct cli *c, const char *dir, bool *removed)
     free(text);
     if (good && git_call(dir, ask, driver, sizeof driver) == 0)
         *removed = good = git_call(dir, forget, NULL, 0) == 0;
-    return good ? 0 : cli_error(c, STRATA_IO, NULL, "the merge driver could not be taken back");
+    return good ? 0 : cli_error(c, STRATA_IO, NULL, "cannot remove the merge driver");
 }
 
-/* --- tracked files ------------------------------------------------------------------------------ */
+/* --- tracked files ---------------------------------------------------------------------------- */
 
 /* Patterns of info/attributes, from the top of the work tree. */
 struct patterns {

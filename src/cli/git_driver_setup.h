@@ -1,4 +1,4 @@
-/* git_driver_setup.h - telling Git to merge files with `strata merge-driver`, and taking that back. */
+/* git_driver_setup.h - telling Git to merge files with `strata merge-driver`, and undoing that. */
 #ifndef ST_GIT_DRIVER_SETUP_H
 #define ST_GIT_DRIVER_SETUP_H
 

@@ -69,7 +69,7 @@ static bool refspec_there(const char *dir, const struct refspec *r)
     return git_call(dir, ask, NULL, 0) == 0;
 }
 
-/* A remote without a line of its own is fetched by name, and with ours alone its branches would not come. */
+/* If a remote has no refspec, adding only ours would stop Git from fetching its branches. */
 static int refspec_add(struct cli *c, const char *dir, const char *remote)
 {
     struct refspec r;
@@ -98,7 +98,7 @@ static int refspec_add(struct cli *c, const char *dir, const char *remote)
     }
     return git_call(dir, add, NULL, 0) == 0
                ? 0
-               : cli_error(c, STRATA_IO, NULL, "--git-records: Git did not take the configuration");
+               : cli_error(c, STRATA_IO, NULL, "--git-records: cannot change Git's configuration");
 }
 
 /* From whatever the remote is called now. */
@@ -121,8 +121,9 @@ static bool refspec_remove(const char *dir, const char *remote, bool *removed)
 
 /* --- local changes ---------------------------------------------------------------------------- */
 
-/* To Git, the lines that Strata writes into a file are local changes, and those stop a pull. With these
- * settings Git puts them aside, and merges them back. The spelling of the value shows that Strata set it. */
+/* To Git, the lines that Strata writes into a file are local changes, and those stop a pull. With
+ * these settings Git puts them aside, and merges them back. The spelling of the value shows that
+ * Strata set it. */
 static const char *const stash_keys[] = {"merge.autoStash", "rebase.autoStash"};
 #define STASH_VALUE "ON"
 
@@ -182,10 +183,8 @@ static bool is_shell_script(const char *text)
 static void hook_by_hand(struct cli *c, const char *path, const char *why, const char *line)
 {
     char shown[PATH_MAX];
-    cli_warn(
-        c,
-        "%s was not changed: %s. So that records are sent before commits, add to that hook: %.*s",
-        out_clean(path, shown, sizeof shown), why, (int)strcspn(line, "\n"), line);
+    cli_warn(c, "%s was not changed: %s. To send records before commits, add to that hook: %.*s",
+             out_clean(path, shown, sizeof shown), why, (int)strcspn(line, "\n"), line);
 }
 
 /* Our lines stand first: a hook may end early, and it needs its standard input. */
@@ -214,11 +213,11 @@ static int hook_add(struct cli *c, const char *dir)
         (void)st_directory_make_above(path, 0777);
     char *text = user_file_read(path);
     bool there = text != NULL && strstr(text, call_mark) != NULL;
-    const char *why = there  ? NULL
-                      : !own ? "core.hooksPath names a directory that other programs look after"
-                      : text == NULL                               ? strerror(errno)
+    const char *why = there          ? NULL
+                      : !own         ? "core.hooksPath names a directory that other programs manage"
+                      : text == NULL ? strerror(errno)
                       : text[0] == '\0' && st_exists(path)         ? "it is empty"
-                      : text[0] != '\0' && !is_shell_script(text)  ? "it is no shell script"
+                      : text[0] != '\0' && !is_shell_script(text)  ? "it is not a shell script"
                       : text[0] != '\0' && !st_is_executable(path) ? "it cannot be executed"
                                                                    : NULL;
     int status = 0;
@@ -259,7 +258,7 @@ static bool hook_there(const char *dir)
     char path[PATH_MAX], above[PATH_MAX + 16];
     bool own, there = false;
     if (!hook_path(dir, path, &own))
-        return true; /* nothing can be told */
+        return true; /* unknown, so do not warn */
     (void)snprintf(above, sizeof above, "%.*s/../pre-push", (int)(strrchr(path, '/') - path), path);
     const char *const files[] = {path, above};
     for (int i = 0; i < (own ? 1 : 2); i++) {
@@ -276,14 +275,12 @@ static bool hook_there(const char *dir)
 bool git_records_ask(const char *remote)
 {
     char name[512];
-    (void)fprintf(
-        stderr,
-        "Shall `git fetch` bring the records of %s, too, `git push` send yours before the "
-        "commits, `git pull` carry local changes along (autostash), and Git merge tracked files "
-        "with strata?\nThat changes the configuration of this "
-        "clone and its hook pre-push; `strata "
-        "uninit` takes it back.",
-        out_clean(remote, name, sizeof name));
+    (void)fprintf(stderr,
+                  "Shall `git fetch` bring the records of %s, too, `git push` send yours before "
+                  "the commits, `git pull` carry local changes along (autostash), and Git merge "
+                  "tracked files with strata?\nThat changes the configuration of this clone and "
+                  "its pre-push hook; `strata uninit` undoes it.",
+                  out_clean(remote, name, sizeof name));
     return cli_confirm();
 }
 
@@ -293,7 +290,7 @@ int git_records_add(struct cli *c, const char *dir, const char *remote)
     const char *const ask[] = {"remote", "get-url", "--", remote, NULL};
     if (git_call(dir, ask, url, sizeof url) != 0)
         return cli_error(c, STRATA_INVALID, "`git remote add` gives an address a name",
-                         "--git-records: %s is no remote of this clone", remote);
+                         "--git-records: %s is not a remote of this clone", remote);
     int status = remotes_add(c, strata_state_dir(c->s), remote);
     if (status == 0)
         status = refspec_add(c, dir, remote);
@@ -319,10 +316,7 @@ int git_records_remove(struct cli *c, const char *dir, bool *removed)
     if (good && !st_file_remove(path) && errno != ENOENT)
         good = false;
     return good ? 0
-                : cli_error(c, STRATA_IO, NULL,
-                            "what lets records travel with commits could not be taken "
-                            "back: %s",
-                            strerror(errno));
+                : cli_error(c, STRATA_IO, NULL, "cannot undo --git-records: %s", strerror(errno));
 }
 
 void git_records_check(const char *dir, const char *state_dir,
@@ -346,7 +340,6 @@ void git_records_check(const char *dir, const char *state_dir,
     }
     free(text);
     if (any && !hook_there(dir))
-        tell(arg, "`git push` does not send the records first, as its hook pre-push does not call "
-                  "strata: "
-                  "`strata sync REMOTE --git-records`");
+        tell(arg, "`git push` does not send the records first, as its pre-push hook does not call "
+                  "strata: `strata sync REMOTE --git-records`");
 }

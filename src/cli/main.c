@@ -51,14 +51,14 @@ static bool only_reads(const struct cli *c)
            (c->command->run == cmd_count && c->arg_count < 2);
 }
 
-/* What was printed has to have arrived, or a script goes on with half an answer. Where something was
- * recorded, the exit status must not invite to do it again. */
+/* What was printed has to have arrived, or a script goes on with half an answer. Where something
+ * was recorded, the exit status must not invite to do it again. */
 static int finish_output(struct cli *c, int status)
 {
     bool wraps = cli_has(c->command, CLI_WRAPS);
     int error = cli_flush(c);
     if (error == 0 || (error == EPIPE && (wraps || only_reads(c))) ||
-        (error == EBADF && only_reads(c))) /* who closes it wants only the exit status */
+        (error == EBADF && only_reads(c))) /* the caller wants only the exit status */
         return status;
     int code = !only_reads(c) && !wraps    ? STRATA_OUTCOME_UNKNOWN
                : error == ENOSPC && !wraps ? STRATA_NO_SPACE
@@ -74,7 +74,8 @@ static int finish_output(struct cli *c, int status)
     return status != 0 ? status : exit_status;
 }
 
-/* The fault comes from an access to a mapped file, never from inside malloc or stdio: printing is safe. */
+/* The fault comes from an access to a mapped file, never from inside malloc or stdio: printing is
+ * safe. */
 static int give_up(void *arg)
 {
     struct cli *c = arg;
@@ -96,8 +97,8 @@ int main(int argc, char **argv)
     st_streams_open();
     int status = cli_parse(&c, argc, argv);
     bool endless = cli_has(c.command, CLI_ENDLESS) || cli_given(&c, OPT_WATCH);
-    /* A parent may have had it ignored; a reader that leaves early ends us quietly, unless there is
-     * something to be told of what was recorded. */
+    /* The parent may have ignored SIGPIPE. If the reader leaves early, the process ends quietly,
+     * unless it has to report a write. */
     st_end_on_closed_pipe(only_reads(&c) || endless);
     st_on_map_fault(give_up, &c);
     if (status == 0)

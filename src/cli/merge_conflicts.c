@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Git waits for us: nobody is kept waiting by a lock for longer than this. Milliseconds. */
+/* The longest wait for a lock; short, because Git waits for the driver. Milliseconds. */
 #define WAIT_MS 2000
 
 static void add(struct merge_conflicts *k, char *place, struct st_str taken, struct st_str other)
@@ -54,7 +54,7 @@ void merge_conflicts_overlap(struct merge_conflicts *k, size_t line, struct st_s
 static void not_kept(struct cli *c, const strata_error *error)
 {
     char message[512];
-    cli_warn(c, "what is listed could not be kept for `strata pending`: %s",
+    cli_warn(c, "cannot record the conflicts for `strata pending`: %s",
              out_clean(error->message, message, sizeof(message)));
 }
 

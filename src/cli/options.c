@@ -3,8 +3,8 @@
  * arguments that several commands take (numbers, times, texts).
  *
  * Options stand anywhere, `--` ends them, `--name=value` and `--name value` are the same. An
- * argument that starts with a dash and a digit or a space is no option, so that `count builds -3` and
- * `append MEMORY.md "- learned this"` work.
+ * argument that starts with a dash and a digit or a space is no option, so that `count builds -3`
+ * and `append MEMORY.md "- learned this"` work.
  */
 #include "cli/cli.h"
 
@@ -35,7 +35,7 @@ const struct cli_option *cli_option_find(const struct cli_command *command, cons
     return NULL;
 }
 
-/* The option most probably meant, or NULL. Before the command is known it may be anybody's. */
+/* The option most probably meant, or NULL. Before the command is known all options count. */
 static const struct cli_option *suggest_option(const struct cli *c, const char *name)
 {
     const struct cli_option *found = NULL;
@@ -68,7 +68,7 @@ static int refuse_option(struct cli *c, const char *name)
         return cli_usage(c, "unknown option %s; did you mean %s?", shown, meant->name);
     if (c->command == NULL)
         return cli_usage(c, "unknown option %s", shown);
-    return cli_usage(c, "%s has no option %s; before a text that starts with a dash put --",
+    return cli_usage(c, "%s has no option %s; if a text starts with a dash, put -- before it",
                      c->command->name, shown);
 }
 
@@ -216,13 +216,13 @@ static int take_globals(struct cli *c)
         return cli_usage(c, "--state-dir is empty");
     if (cli_given(c, OPT_WAIT)) {
         uint64_t ms = c->durations_ms[OPT_WAIT];
-        /* 0 means "default" to the library; an hour is longer than anybody waits for a lock */
+        /* 0 means "default" to the library; no process needs to wait over an hour for a lock */
         c->wait_ms = ms == 0 ? 1 : ms > 3600000 ? 3600000 : (uint32_t)ms;
     }
     return 0;
 }
 
-/* Looked for first, so that a mistake before it is told as JSON too. */
+/* Looked for first, so that a mistake before it is reported as JSON too. */
 static bool wants_json(int argc, char **argv)
 {
     for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++)
@@ -490,7 +490,7 @@ static int read_bytes(struct cli *c, const char *what, const char *arg, size_t m
     return read_source(c, what, arg, max, shown, out);
 }
 
-/* Who writes to our standard input is not to be ended by it that we have enough. */
+/* Reads the rest of standard input, so that SIGPIPE does not kill the writing process. */
 static void drain_input(void)
 {
     char rest[8192];

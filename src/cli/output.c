@@ -56,7 +56,7 @@ int cli_recorded(struct cli *c)
 {
     char message[1024];
     out_clean(strata_last_error(c->s)->message, message, sizeof(message));
-    return cli_error(c, STRATA_OUTCOME_UNKNOWN, "look how it stands before you do it again",
+    return cli_error(c, STRATA_OUTCOME_UNKNOWN, "check the state before you do it again",
                      "it is recorded, but cannot be shown: %s", message);
 }
 
@@ -101,7 +101,7 @@ static void tell(struct cli *c, const char *kind, const char *format, va_list ar
 {
     char raw[1024], message[1024];
 
-    (void)cli_flush(c); /* the answer first: it must stand even if nobody reads this */
+    (void)cli_flush(c); /* the answer first: it must arrive even if stderr has no reader */
     (void)vsnprintf(raw, sizeof(raw), format, args);
     out_clean(raw, message, sizeof(message));
     if (!c->json) {
@@ -145,7 +145,7 @@ void cli_notices(struct cli *c)
     }
 }
 
-/* --- JSON and listings ------------------------------------------------------------------------- */
+/* --- JSON and listings ------------------------------------------------------------------------ */
 
 int cli_json_line(struct cli *c, json_t *value)
 {

@@ -13,7 +13,7 @@ bool task_events_is(const strata_event *e)
            strlen(e->entity) < STRATA_TASK_SIZE;
 }
 
-/* Of all operations of one record this is the same. */
+/* The part of an id that all operations of one record share. */
 static void record_of(const char *id, char out[80])
 {
     const char *dot = strchr(id, '.');
@@ -27,16 +27,16 @@ bool task_events_same(const struct task_events *t, const strata_event *e)
     return t->out != NULL && strcmp(t->record, record) == 0 && strcmp(t->entity, e->entity) == 0;
 }
 
-/* How an attribute is told: before its value, and without one when it was taken away. */
+/* The words for an attribute that was set, and for one that was unset. */
 struct phrase {
     const char *attribute, *set, *unset;
-    bool value; /* the value is told, too */
+    bool value; /* the value is reported, too */
 };
 
 static const struct phrase phrases[] = {
     {"title", "title: ", "without a title", true},
     {"depends", "waits for ", "no longer waits for ", true},
-    {"agent", "for ", "for anybody", true},
+    {"agent", "for ", "for any agent", true},
     {"channel", "in channel ", "in the default channel", true},
     {"priority", "priority ", "usual priority", true},
     {"not_before", "not before ", "at any time", true},
@@ -44,14 +44,14 @@ static const struct phrase phrases[] = {
     {"key", "key ", "without a key", true},
     {"data", "data: ", "without data", true},
     {"checkpoint", "checkpoint: ", "without a checkpoint", true},
-    {"retries", "tried again, so often: ", "not tried yet", true},
-    {"reported", "reported, not accepted yet: ", "its report was looked at", true},
+    {"retries", "retries: ", "not tried yet", true},
+    {"reported", "reported, not accepted yet: ", "its report was processed", true},
     {"refused", "report not accepted: ", "no report refused", true},
     {"unlisted", "taken off the list", "on the list again", false},
     {"message", "message: ", "no message", true},
-    {"to", "to ", "to nobody", true},
+    {"to", "to ", "without a recipient", true},
     {"acknowledged", "read", "not read", false},
-    {"beads", "with what else its tracker knew", "without what its tracker knew", false},
+    {"beads", "with other fields of its tracker", "without the fields of its tracker", false},
     {"copied", NULL, NULL, false}, /* between the two logs, and nothing that happened */
     {"imported", NULL, NULL, false},
 };

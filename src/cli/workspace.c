@@ -1,10 +1,10 @@
-/* workspace.c - opening the workspace: who is asking, and with what. */
+/* workspace.c - opening the workspace: the agent's name and the options. */
 #include "cli/cli.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* --- who is asking ---------------------------------------------------------------------------- */
+/* --- the agent's name ------------------------------------------------------------------------- */
 
 static bool agent_valid(const char *name)
 {
@@ -50,7 +50,7 @@ int cli_find_agent(struct cli *c)
     if (!agent_valid(name))
         return cli_error(
             c, STRATA_INVALID, "letters, digits, dot, underscore and dash; no dot or dash in front",
-            "%s: `%s` is no name for an agent", source, out_clean(name, shown, sizeof(shown)));
+            "%s: `%s` is not a valid agent name", source, out_clean(name, shown, sizeof(shown)));
     c->agent = name;
     return 0;
 }
@@ -78,12 +78,12 @@ strata_options cli_open_options(const struct cli *c)
     };
 }
 
-/* What is wrong with the files does not keep a command from its work. */
+/* An error in the files does not stop the command. */
 static void update_files(struct cli *c, unsigned flags)
 {
     int code = strata_files_update(c->s, flags, NULL);
     if (code != STRATA_OK)
-        cli_warn(c, "the files of the work tree were not looked after: %s",
+        cli_warn(c, "the files of the work tree were not updated: %s",
                  strata_last_error(c->s)->message);
 }
 
@@ -112,5 +112,5 @@ int cli_need_agent(struct cli *c)
     if (c->agent != NULL)
         return 0;
     return cli_error(c, STRATA_USAGE, "give --agent NAME or set STRATA_AGENT",
-                     "it is not known who you are: the directory's name is no name for an agent");
+                     "the agent has no name: the directory's name is not a valid agent name");
 }

@@ -123,7 +123,7 @@ int task_beads_parse(struct task_items *t, const char *bytes, size_t n)
             json_t *o = json_loadb(bytes + at, size, JSON_REJECT_DUPLICATES, &e);
             code = json_is_object(o)
                        ? read_issue(t, line, o)
-                       : task_items_fail(t, STRATA_INVALID, line, "no JSON object: %s",
+                       : task_items_fail(t, STRATA_INVALID, line, "not a JSON object: %s",
                                          o == NULL ? e.text : "something else");
             json_decref(o);
         }
@@ -179,7 +179,8 @@ static void add_link(json_t *list, const char *key, const char *on, const char *
         list, json_pack("{s:s,s:s,s:s}", "issue_id", key, "depends_on_id", on, "type", type));
 }
 
-/* What it no longer waits for goes, what is new comes; so does its parent, the first of that type. */
+/* What it no longer waits for goes, what is new comes; so does its parent, the first of that
+ * type. */
 static void put_links(json_t *o, const strata_task *t, const char *key,
                       const struct task_names *names)
 {

@@ -2,10 +2,10 @@
  * csv_import.c - comma-separated values by RFC 4180 (docs/exchange.md).
  *
  * The first row names the columns: entity, attribute and value, with kind and link if they are
- * wanted, in any order. A field in quotes may hold commas, line ends and doubled quotes. Lines
- * end with LF or CRLF; empty lines are passed over. A row with another number of fields than the
- * header, a quote inside an unquoted field and text after a closing quote are refused: a guess
- * would put a value where it does not belong.
+ * wanted, in any order. A field in quotes may hold commas, line ends and doubled quotes. Lines end
+ * with LF or CRLF; empty lines are skipped. A row with another number of fields than the header, a
+ * quote inside an unquoted field and text after a closing quote are refused: a guess would put a
+ * value where it does not belong.
  */
 #include "formats/import.h"
 #include "store/system/alloc.h"
@@ -76,8 +76,9 @@ static int read_quoted(struct csv *c)
             return rc;
     }
     if (c->p < c->end && *c->p != ',' && line_end(c) == 0)
-        return import_fail(c->im, STRATA_INVALID, c->line,
-                           "text after the closing quote of a field; double quotes inside of one");
+        return import_fail(
+            c->im, STRATA_INVALID, c->line,
+            "text after the closing quote of a field; inside a field, write each quote twice");
     return STRATA_OK;
 }
 

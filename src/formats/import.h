@@ -1,6 +1,6 @@
 /*
- * import.h - from the bytes of a file to a list of operations, and into a workspace. Pure but for
- * import_io.c: no files, no workspace.
+ * import.h - from the bytes of a file to a list of operations, and into a workspace. Pure except
+ * for import_io.c: no files, no workspace.
  *
  * Every parser reads the whole input, checks each operation against the limits of strata.h and
  * stops at the first thing that is wrong, naming its line. Only a list that was parsed to its end
@@ -38,9 +38,9 @@ enum import_format {
 };
 
 /*
- * What was read. Kinds are STRATA_SET, STRATA_ADD and STRATA_COUNT; of the last, `delta` is the
- * *total* that the input names, and whoever writes it turns it into a difference. All strings are
- * owned by the import, NUL-terminated, and live until import_release().
+ * What was read. Kinds are STRATA_SET, STRATA_ADD and STRATA_COUNT; for a count, `delta` is the
+ * *total* that the input names, and the plan turns it into a difference. All strings are owned by
+ * the import, NUL-terminated, and live until import_release().
  */
 struct import {
     strata_op *ops;
@@ -127,7 +127,8 @@ size_t import_op_size(const strata_op *op);
 
 /* --- into a workspace (import_io.c) ----------------------------------------------------------- */
 
-/* Reads a whole file (NULL: standard input); a failure sets the import's error. The caller frees *bytes in every case. */
+/* Reads a whole file (NULL: standard input); a failure sets the import's error. The caller frees
+ * *bytes in every case. */
 int import_read(struct import *im, const char *path, char **bytes, size_t *n);
 
 /* Makes the plan of what was parsed, for this workspace. STRATA_LIMIT with the import's error set
@@ -141,7 +142,7 @@ struct import_writer {
     const struct import_plan *plan; /* borrowed, like the rest */
     strata *s;
     bool no_flush;
-    /* Each set, with what it replaced; NULL: nobody wants to know. */
+    /* Each set, with what it replaced; may be NULL. */
     void (*tell)(void *arg, const strata_op *op, const strata_written *w);
     void (*progress)(void *arg, size_t written); /* after each record, or NULL */
     void *arg;

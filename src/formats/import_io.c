@@ -94,7 +94,7 @@ static int batch_write(struct op_batch *b, struct import_writer *w)
     bool sets = false;
     for (size_t i = 0; i < b->count && w->tell != NULL; i++)
         sets = sets || b->ops[i].kind == STRATA_SET;
-    /* What a set replaced is always told, so the answer is needed where there is one. */
+    /* What a set replaced is always reported, so the answer is needed where there is one. */
     unsigned flags = (sets ? STRATA_ANSWER : 0u) | (last && !w->no_flush ? 0u : STRATA_NO_FLUSH);
     int code = strata_write(w->s, b->ops, b->count, flags, NULL, sets ? b->answers : NULL);
     if (code != STRATA_OK)

@@ -1,7 +1,7 @@
 /*
  * json_scan.h - where the parts of a JSON text are, without building anything: a merge carries
  * values over byte for byte, so it needs their places more than their meaning. RFC 8259, strictly,
- * but for UTF-8, which the caller checks once for the whole text. Pure.
+ * except for UTF-8, which the caller checks once for the whole text. Pure.
  */
 #ifndef ST_JSON_SCAN_H
 #define ST_JSON_SCAN_H

@@ -493,7 +493,7 @@ static bool ends_line(struct st_str text)
     return text.n > 0 && text.p[text.n - 1] == '\n';
 }
 
-/* How lines end is ours' affair; whether the last one does, is merged like a field. */
+/* Ours decides the line ending. The presence of a final newline is merged like a field. */
 static void trim_end(struct merge *m, const struct st_str in[ST_JSONL_SIDES], size_t start)
 {
     bool base = ends_line(in[ST_JSONL_BASE]), ours = ends_line(in[ST_JSONL_OURS]),

@@ -1,6 +1,6 @@
 /*
- * jsonl_merge.h - three-way merge of JSON Lines, record by record and field by field. Pure but for
- * memory.
+ * jsonl_merge.h - three-way merge of JSON Lines, record by record and field by field. Pure except
+ * for memory.
  *
  * A record is a line with an object; it is known by its field `id`, in any order of the lines. What
  * has no id (lines that are no objects, or no JSON at all) or shares it with another line of the
@@ -16,8 +16,8 @@
  *     both changed a list                                   by elements
  *     both changed anything else                            that of the side that is later, listed
  *
- * Any difference is a change, that of a time or of a hash alone too: somebody has worked on the record
- * after the other had seen it. Which fields were changed is said.
+ * Any difference is a change, that of a time or of a hash alone too: one side worked on the record
+ * after the other had seen it. The note names the changed fields.
  *
  * The side that is later has the later `updated_at`; ours when they are equal or not known. Lists
  * are merged as sets with repetitions; an element is known by its value.
@@ -48,7 +48,7 @@ enum st_jsonl_kind {
     ST_JSONL_DELETED, /* by `side`, and unchanged on the other */
     ST_JSONL_TAKEN,   /* changed by theirs only */
     ST_JSONL_MERGED,  /* changed by both */
-    /* listed: for somebody to look at */
+    /* listed: for a person to review */
     ST_JSONL_FIELD,     /* shown is that of `side`, other what the other side has */
     ST_JSONL_WHOLE,     /* the same of a record whose fields cannot be told apart */
     ST_JSONL_KEPT,      /* changed by `side`, deleted by the other */
@@ -73,8 +73,8 @@ static inline bool st_jsonl_listed(enum st_jsonl_kind kind)
 /* Borrowed for the call. */
 typedef void st_jsonl_visit(void *arg, const struct st_jsonl_note *note);
 
-/* Appends the merge to out. ST_OK (listed or not), ST_LIMIT (`*limit_line` of `*limit_side`: a line
- * that is too long; 0: the input is too large), ST_NO_MEMORY. */
+/* Appends the merge to out. ST_OK (listed or not), ST_LIMIT (*fault names a line that is too long;
+ * 0: the input is too large), ST_NO_MEMORY. */
 struct st_jsonl_fault {
     enum st_jsonl_side side;
     size_t line;

@@ -1,7 +1,7 @@
 /*
- * knowledge_graph.h - facts as the knowledge graph of the MCP memory server: entities with a type and
- * observations, and relations between them (docs/exchange.md). Import, export and
- * `strata mcp --memory` agree by going through here.
+ * knowledge_graph.h - facts as the knowledge graph of the MCP memory server: entities with a type
+ * and observations, and relations between them (docs/exchange.md). Import, export and `strata mcp
+ * --memory` agree by going through here.
  *
  *   the value of the attribute "type"      the entity's type
  *   a link                                 a relation, whose type is the attribute
@@ -10,8 +10,8 @@
  *
  * A relation named "type" would stand beside the value of the entity's type in one attribute: it
  * becomes "relation:type" (and "relation:type" becomes "relation:relation:type", so that the way
- * back is unique). In the same way a name that is a task or a tracked file in a workspace, as "#12" or
- * "file:a.c", becomes "entity:#12", and "entity:#12" becomes "entity:entity:#12".
+ * back is unique). In the same way a name that is a task or a tracked file in a workspace, as "#12"
+ * or "file:a.c", becomes "entity:#12", and "entity:#12" becomes "entity:entity:#12".
  */
 #ifndef ST_FORMATS_KNOWLEDGE_GRAPH_H
 #define ST_FORMATS_KNOWLEDGE_GRAPH_H
@@ -49,7 +49,8 @@ json_t *graph_observation(const strata_attribute *a, const strata_item *item);
 
 /* {"entities":[],"relations":[]}; a new reference. */
 json_t *graph_new(void);
-/* Adds a visible item; the items of one entity must come together. An entity is listed only if it has a type or an observation. STRATA_OK or STRATA_NO_MEMORY. */
+/* Adds a visible item; the items of one entity must come together. An entity is listed only if it
+ * has a type or an observation. STRATA_OK or STRATA_NO_MEMORY. */
 int graph_add(json_t *graph, const strata_attribute *a, const strata_item *item);
 
 #endif

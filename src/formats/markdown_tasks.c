@@ -5,11 +5,12 @@
  *   ## title               a heading with a line `- Status: ...` below it, and more such lines
  *   | Task | Status |      a table with these two columns at least (markdown_table.c)
  *
- * An item is known by its [key:..], else by its [seq:..], else by a name in front of its title, as in
- * `PR-12: title`, else by its title; others wait for it by that name. An open box below a heading
- * that says how things stand there ("In Progress", "Blocked") is held by that. What is said of a
- * heading's item beside status, dependencies, agent and priority is its data. Blocks that are Strata's
- * own, and code, are passed over. What looks like tasks and cannot be read is noted with its lines.
+ * An item is known by its [key:..], else by its [seq:..], else by a name in front of its title, as
+ * in `PR-12: title`, else by its title; others wait for it by that name. An open box below a
+ * heading that says how things stand there ("In Progress", "Blocked") is held by that. What is said
+ * of a heading's item beside status, dependencies, agent and priority is its data. Blocks that are
+ * Strata's own, and code, are skipped. What looks like tasks and cannot be read is noted with its
+ * lines.
  */
 #include "formats/markdown_tasks.h"
 
@@ -169,7 +170,7 @@ static int read_box(struct task_queue *q, struct st_str line)
     const char *state;
     if (!st_task_line_parse(line, &q->text, &t))
         return task_items_fail(q->t, STRATA_INVALID, q->line,
-                               "a mark in brackets is there twice or says what it cannot");
+                               "a mark in brackets is repeated or invalid");
     switch (t.box) {
     case ST_BOX_DONE:
         state = "done";
@@ -345,7 +346,7 @@ static int read_line(struct task_queue *q, struct st_str line)
     return read_below(q, line);
 }
 
-/* --- names that are there twice ----------------------------------------------------------------- */
+/* --- names that are there twice --------------------------------------------------------------- */
 
 static int compare_keys(const void *a, const void *b)
 {

@@ -1,5 +1,6 @@
 /*
- * markdown_tasks.h - reading task lists in Markdown: what markdown_tasks.c and markdown_table.c share.
+ * markdown_tasks.h - reading task lists in Markdown: what markdown_tasks.c and markdown_table.c
+ * share.
  */
 #ifndef ST_FORMATS_MARKDOWN_TASKS_H
 #define ST_FORMATS_MARKDOWN_TASKS_H

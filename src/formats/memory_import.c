@@ -7,8 +7,8 @@
  *   {"type":"relation","from":F,"to":G,"relationType":R}
  *       add F R, a link to G
  *
- * Relatives write "_type" for "type", and an observation as an object with its "text" or
- * "content" beside a time. Other keys are passed over: they are not facts.
+ * Relatives write "_type" for "type", and an observation as an object with its "text" or "content"
+ * beside a time. Other keys are skipped: they are not facts.
  */
 #include "formats/import.h"
 #include "formats/knowledge_graph.h"

@@ -1,8 +1,5 @@
 /*
- * task_items.h - tasks of other trackers on their way into the workspace and out of it:
- *   task_items.c      what was read
- *   beads.c           JSON Lines as the tracker beads writes them
- *   markdown_tasks.c  Markdown lists; markdown_table.c: tables in them
+ * task_items.h - tasks of other trackers on their way into the workspace and out of it.
  */
 #ifndef ST_FORMATS_TASK_ITEMS_H
 #define ST_FORMATS_TASK_ITEMS_H
@@ -17,7 +14,7 @@ struct task_unread {
     const char *why; /* static */
 };
 
-/* So many are told one by one. */
+/* This many are reported one by one. */
 #define TASK_UNREAD_MAX 20
 
 /* What was read; strings are owned by `texts`. */
@@ -37,7 +34,7 @@ void task_items_release(struct task_items *t);
 char *task_items_text(struct task_items *t, const char *p, size_t n);
 /* Memory that lives as long as the items; NULL: none left. */
 void *task_items_memory(struct task_items *t, size_t size);
-/* A new item, zeroed but for the priority; NULL: out of memory. */
+/* A new item, zeroed except for the priority; NULL: out of memory. */
 strata_task_item *task_items_add(struct task_items *t);
 int task_items_fail(struct task_items *t, int code, size_t line, const char *format, ...)
     __attribute__((format(printf, 4, 5)));

@@ -11,9 +11,9 @@
 static const struct mcp_tool tools[] = {
     {"prime", NULL, "What you have to know now: your unfinished task, messages, rules. Call first",
      prime_input, answer_output, .read_only = true, .idempotent = true, .run = tool_prime},
-    {"add", NULL, "Add a task for anybody, or for one agent", add_input, id_output,
+    {"add", NULL, "Add a task for any agent, or for one agent", add_input, id_output,
      .run = tool_add},
-    {"next", NULL, "Take the best ready task; nobody else gets it", next_input, next_output,
+    {"next", NULL, "Take the best ready task; only you get it", next_input, next_output,
      .run = tool_next},
     {"update", NULL, "Your task: save a checkpoint, end it, give it back", update_input,
      answer_output, .run = tool_update},
@@ -26,7 +26,7 @@ static const struct mcp_tool tools[] = {
     {"once_begin", NULL,
      "Before what must not happen twice (mail, deployment, payment): do it only if it says go",
      once_begin_input, once_begin_output, .run = tool_once_begin},
-    {"once_report", NULL, "Say what became of it", once_report_input, answer_output,
+    {"once_report", NULL, "Report the outcome", once_report_input, answer_output,
      .run = tool_once_report},
     {"reserve", NULL, "Keep a file to yourself while you change it", reserve_input, answer_output,
      .idempotent = true, .run = tool_reserve},
@@ -36,7 +36,7 @@ static const struct mcp_tool tools[] = {
 
 #define TEXT "text/plain"
 static const struct mcp_resource resources[] = {
-    {"strata://board", "board", "Who works here, and on what", TEXT},
+    {"strata://board", "board", "The agents and their work", TEXT},
     {"strata://tasks/ready", "ready", "Tasks that can be taken", TEXT},
     {"strata://pending", "pending", "What waits for a person", TEXT},
     {0},
@@ -60,8 +60,8 @@ static int put_agent(void *arg, const strata_agent *a)
     struct out *o = arg;
     char span[OUT_AGE_SIZE];
     out_span(a->age_ms, span);
-    (void)fprintf(o->f, "%s%s%s, last heard of %s ago", a->agent,
-                  a->replica[0] != '\0' ? " on " : "", a->replica, span);
+    (void)fprintf(o->f, "%s%s%s, last seen %s ago", a->agent, a->replica[0] != '\0' ? " on " : "",
+                  a->replica, span);
     if (a->tasks != 0)
         (void)fprintf(o->f, ", has %llu task%s", (unsigned long long)a->tasks,
                       a->tasks == 1 ? "" : "s");

@@ -9,11 +9,11 @@
 
 struct mcp_options {
     const char *dir, *state_dir; /* as for strata_open(); NULL: found */
-    const char *agent;           /* who calls, if a call does not say it; NULL: nobody */
+    const char *agent;           /* for calls that name no agent; NULL: none */
     uint32_t wait_ms;            /* longest wait for another process, and for the client to read; 0:
                                     the defaults */
     bool memory;                 /* the nine tools of the reference memory server */
-    const char *memory_file;     /* its file, taken in at the first start; NULL: none */
+    const char *memory_file;     /* its file, imported at the first start; NULL: none */
 };
 
 /* Serves until the client closes, a signal ends the process, or the client stops reading. Returns a

@@ -1,4 +1,4 @@
-/* memory_first_start.c - the file of the reference memory server, taken in once. */
+/* memory_first_start.c - the file of the reference memory server, imported once. */
 #include "mcp/memory_service.h"
 #include "store/system/file_io.h"
 
@@ -49,7 +49,7 @@ static int import_file(strata *s, const char *file, strata_error *error)
     } else {
         code = import_parse_memory(&im, bytes, n);
         if (code != STRATA_OK)
-            (void)fail(error, code, "%s, line %zu: %s; nothing was taken in", file, im.error_line,
+            (void)fail(error, code, "%s, line %zu: %s; nothing was imported", file, im.error_line,
                        im.error);
         else
             code = write_import(s, &im, error);
@@ -60,14 +60,14 @@ static int import_file(strata *s, const char *file, strata_error *error)
 }
 
 /*
- * <state>/memory-files has the path of each, one a line. It is locked while a file is taken in, so
+ * <state>/memory-files has the path of each, one a line. It is locked while a file is imported, so
  * that of servers that start together one does it and the others wait, and none serves before it is
  * done.
  */
 int memory_import(strata *s, const char *file, strata_error *error)
 {
     char path[PATH_MAX], list[PATH_MAX];
-    /* A name with a newline in it cannot stand in the list; nobody has one. */
+    /* A name with a newline in it cannot be stored in the list. */
     if (!st_real_path(file, path) || strchr(path, '\n') != NULL)
         return errno == ENOENT ? STRATA_OK
                                : fail(error, STRATA_IO, "%s: %s", file, strerror(errno));
@@ -82,7 +82,7 @@ int memory_import(strata *s, const char *file, strata_error *error)
 #endif
     if (code == STRATA_OK && !st_file_has_line(list, path) &&
         !st_file_print(list, ST_FILE_APPEND | ST_FILE_FLUSH, "%s\n", path))
-        code = fail(error, STRATA_IO, "cannot write the list of files that were taken in");
+        code = fail(error, STRATA_IO, "cannot write the list of imported files");
     st_fd_close(&lock);
     return code;
 }

@@ -75,7 +75,7 @@ static int see_entity(void *arg, const strata_attribute *a)
     return 0;
 }
 
-/* A name that cannot be one is nobody's: whoever writes it is told. */
+/* An invalid name matches nothing. A write with that name reports the error. */
 static int nothing_there(int code)
 {
     return code == STRATA_NOT_FOUND || code == STRATA_INVALID || code == STRATA_LIMIT ? STRATA_OK
@@ -108,7 +108,7 @@ int memory_has(strata *s, const strata_op *op, bool *yes)
 
 /* --- looking for texts ------------------------------------------------------------------------ */
 
-/* The next character of valid UTF-8, in lower case where there is one. */
+/* Decodes the next character of valid UTF-8. */
 static wchar_t next_character(const unsigned char **p)
 {
     const unsigned char *c = *p;

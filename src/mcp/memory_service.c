@@ -101,7 +101,7 @@ enum mcp_progress memory_answer(struct mcp_call *call, json_t *value, const char
     return MCP_DONE;
 }
 
-/* Of the reference server; where that cannot be done, it is tried again with each call, which says why. */
+/* Imports the reference server's file. After a failure, each call retries and reports the error. */
 static bool import_once(struct mcp_session *x, strata *s, strata_error *error)
 {
     const char *file = x->options->memory_file;
@@ -119,7 +119,7 @@ static struct mcp_agent *graph_agent(struct mcp_session *x, strata_error *error)
     return a != NULL && import_once(x, a->s, error) ? a : NULL;
 }
 
-/* mcp_call_agent(), once the memory file was taken in. NULL: the call was refused. */
+/* mcp_call_agent(), once the memory file was imported. NULL: the call was refused. */
 static struct mcp_agent *memory_agent(struct mcp_call *call)
 {
     strata_error error = {0};
@@ -222,7 +222,7 @@ static enum mcp_progress open_nodes(struct mcp_call *call)
                : MCP_DONE;
 }
 
-/* --- the service --------------------------------------------------------------------------------- */
+/* --- the service ------------------------------------------------------------------------------ */
 
 static const struct mcp_tool tools[] = {
     {"create_entities", "Create Entities", "Create new entities in the knowledge graph", entities,
@@ -293,7 +293,7 @@ static char *read_resource(void *context, const char *uri, const char **mime,
 void mcp_memory_service(struct mcp_session *x, struct mcp_service *service)
 {
     strata_error error;
-    /* Before anybody is served; what is wrong the calls say. */
+    /* Import before the first call. If that fails, the calls report the error. */
     (void)graph_agent(x, &error);
     *service = (struct mcp_service){
         .name = "strata-memory",

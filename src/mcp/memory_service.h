@@ -1,5 +1,5 @@
-/* memory_service.h - what the tools of the memory server stand on: its graph in the facts of a workspace.
- */
+/* memory_service.h - what the tools of the memory server stand on: its graph in the facts of a
+ * workspace. */
 #ifndef ST_MCP_MEMORY_SERVICE_H
 #define ST_MCP_MEMORY_SERVICE_H
 
@@ -64,7 +64,7 @@ void memory_query_release(struct memory_query *q);
 
 /* --- memory_first_start.c --------------------------------------------------------------------- */
 
-/* Takes in the file of the reference server, unless that was done before: what was deleted since
+/* Imports the file of the reference server, unless that was done before: what was deleted since
  * then must not come back. A file that is not there is no error. */
 int memory_import(strata *s, const char *file, strata_error *error);
 

@@ -1,6 +1,6 @@
 /*
- * memory_write.c - the tools of the memory server that write. What a call plans is checked whole before
- * the first record is written.
+ * memory_write.c - the tools of the memory server that write. What a call plans is checked whole
+ * before the first record is written.
  */
 #include "mcp/memory_service.h"
 

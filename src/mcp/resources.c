@@ -1,4 +1,4 @@
-/* resources.c - resources: their lists, reading, and telling who watches them that they changed. */
+/* resources.c - resources: their lists, reading, and notifying subscribers of changes. */
 #include "mcp/server_internal.h"
 
 #include <stdlib.h>

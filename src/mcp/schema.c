@@ -72,7 +72,8 @@ struct check {
     char *fault; /* MCP_FAULT_SIZE */
 };
 
-/* Where in the arguments: "entities[2].name" is a member of an element of a member. NULL: they themselves. */
+/* Where in the arguments: "entities[2].name" is a member of an element of a member. NULL: they
+ * themselves. */
 struct field_path {
     const struct field_path *outer;
     const char *name; /* of a member; NULL: an element, */
@@ -217,7 +218,7 @@ static bool check_object(const struct check *c, const struct field_path *outer,
     return true;
 }
 
-/* --- numbers as strings ------------------------------------------------------------------------- */
+/* --- numbers as strings ----------------------------------------------------------------------- */
 
 static json_t *digits(const json_t *number)
 {

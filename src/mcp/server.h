@@ -3,8 +3,8 @@
  * the time come in as arguments, what goes out goes through `send`.
  *
  *   2026-07-28               stateless: each request names its version and the client's
- * capabilities in _meta; server/discover, subscriptions/listen 2025-11-25, 2025-06-18 `initialize`
- * first; resources/subscribe
+ *                            capabilities in _meta; server/discover, subscriptions/listen
+ *   2025-11-25, 2025-06-18   `initialize` first; resources/subscribe
  *
  * A request that names its version in _meta is served by the first, whatever came before it.
  */

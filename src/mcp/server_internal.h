@@ -1,5 +1,4 @@
-/* server_internal.h - shared by server.c (eras, methods), tool_calls.c (tools) and resources.c (resources).
- */
+/* server_internal.h - what the parts of the MCP server share. */
 #ifndef ST_MCP_SERVER_INTERNAL_H
 #define ST_MCP_SERVER_INTERNAL_H
 
@@ -71,7 +70,7 @@ void mcp_listen(struct mcp_server *v, const struct request *r);
 void mcp_watch_tick(struct mcp_server *v, uint64_t now_ms);
 bool mcp_watch_cancel(struct mcp_server *v, const json_t *id);
 bool mcp_watch_known(const struct mcp_server *v, const json_t *id);
-/* Ends all; those of subscriptions/listen are told. */
+/* Ends all; each subscriptions/listen gets its reply. */
 void mcp_watch_end(struct mcp_server *v);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * server_limits.h - every bound of the MCP server and its sessions, with its reason. Beyond a bound there
- * is a named error, and a test. How much of a list a tool takes or shows is said where the tool is.
+ * server_limits.h - every bound of the MCP server and its sessions, with its reason. Beyond a bound
+ * there is a named error, and a test. How much of a list a tool takes or shows is said where the
+ * tool is.
  */
 #ifndef ST_MCP_SERVER_LIMITS_H
 #define ST_MCP_SERVER_LIMITS_H
@@ -21,7 +22,8 @@
 #define MCP_OUTPUT_SIZE_MAX ((size_t)1024 * 1024)
 
 /* A client that reads nothing for so long while answers wait for it is taken for dead.
- * Milliseconds: longer than a machine under load needs, shorter than a lease that nobody renews. */
+ * Milliseconds: longer than a machine under load needs, shorter than a lease that is not
+ * renewed. */
 #define MCP_STALL_MS 60000
 
 /* Calls that wait (for a task, for an operation) at one time. Beyond it a call that would wait is
@@ -31,8 +33,8 @@
 /* Longest wait of one call. Clients give up after a minute or so. Milliseconds. */
 #define MCP_WAIT_MS_MAX 55000
 
-/* Between two looks for calls that wait and resources that are watched. Milliseconds: nobody
- * notices, and a core does not mind. */
+/* Between two looks for calls that wait and resources that are watched. Milliseconds: too short to
+ * notice, and long enough to cost little. */
 #define MCP_POLL_MS 100
 
 /* Between two looks at what has to be renewed. Milliseconds. */
@@ -56,8 +58,9 @@
  * and a linear search through them is cheap. */
 #define MCP_HELD_MAX 128
 
-/* What is held for an agent lapses so long after it was last renewed: a killed server keeps others
- * waiting no longer, and one that is stopped for a while loses nothing. Milliseconds. */
+/* An agent's claims and reservations lapse this long after it was last renewed: a killed server
+ * keeps others waiting no longer, and one that is stopped for a while loses nothing.
+ * Milliseconds. */
 #define MCP_TERM_MS 600000
 /* Between two renewals: four may fail before the term has passed. Milliseconds. */
 #define MCP_RENEW_MS 120000
@@ -68,7 +71,7 @@
 /* Entities that changed between two looks; with more of them everything counts as changed. */
 #define MCP_NEWS_MAX 256
 
-/* An URI of ours: a name of 255 bytes, each of which may be written as %XX. Bytes. */
+/* A URI of ours: a name of 255 bytes, each of which may be written as %XX. Bytes. */
 #define MCP_URI_SIZE_MAX 1024
 
 #endif

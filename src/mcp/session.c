@@ -95,20 +95,20 @@ struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uin
     return a;
 }
 
-/* What the library's hints call commands, for who has tools. */
+/* Replacements for the commands in the library's hints, for agents that use tools. */
 static const struct {
     const char *command, *here;
 } in_hints[] = {
     {"`strata list --blocked`", "strata://task/N"},
     {"`strata list`", "the resource strata://tasks/ready"},
     {"`strata claim N` takes it", "the tool next takes tasks"},
-    {"`strata agent list`", "the resource strata://board has who works here"},
+    {"`strata agent list`", "the resource strata://board lists the agents"},
     {"`strata pending`", "the resource strata://pending"},
 };
 
 static void hint_of(const strata_error *error, char out[600])
 {
-    /* The library's hint sends who writes in a sandbox to the tools that this is one of. */
+    /* The library's hint recommends the MCP tools, which this agent already uses. */
     bool said = strstr(error->message, "nothing was recorded") != NULL;
     if (error->code == STRATA_READ_ONLY)
         (void)snprintf(out, 600,

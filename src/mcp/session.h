@@ -1,7 +1,7 @@
 /*
  * session.h - what the tools stand on: the open workspace, once for each agent that the client
  * speaks for, so that each has its own reads (a write over something newer than its author has read
- * is told).
+ * is reported).
  */
 #ifndef ST_MCP_SESSION_H
 #define ST_MCP_SESSION_H
@@ -41,11 +41,12 @@ struct mcp_session {
     bool imported;         /* the memory file was, or there is none */
 };
 
-/* Both fill the service, lent for the life of the session. What is wrong with the workspace each call says. */
+/* Both fill the service, lent for the life of the session. Each call reports errors of the
+ * workspace. */
 
 /* The tools of agents that work together. */
 void mcp_agent_service(struct mcp_session *x, struct mcp_service *service);
-/* The nine tools of the reference memory server; takes in its file at the first start. */
+/* The nine tools of the reference memory server; imports its file at the first start. */
 void mcp_memory_service(struct mcp_session *x, struct mcp_service *service);
 
 void mcp_session_init(struct mcp_session *x, const struct mcp_options *options);
@@ -62,7 +63,7 @@ void mcp_call_fail(struct mcp_call *call, const strata *s);
 void mcp_call_error(struct mcp_call *call, const strata_error *error);
 /* --- what agents hold (renewals.c) ------------------------------------------------------------ */
 
-/* Reserves the paths, or (they are held already) begins the term anew. */
+/* Reserves the paths, or (they are held already) restarts the term. */
 int mcp_reserve(struct mcp_session *x, struct mcp_agent *a, const char *pattern, bool shared,
                 uint64_t *token);
 bool mcp_can_hold(const struct mcp_session *x);
@@ -92,7 +93,7 @@ struct mcp_news {
     char entities[MCP_NEWS_MAX][STRATA_NAME_SIZE_MAX + 1];
     size_t count;
     bool any, board, all; /* any: something happened; all: too much to tell what */
-    uint64_t position;    /* of the ordered log of layer 3 */
+    uint64_t position;    /* of the ledger */
     bool ledger;          /* that moved */
 };
 

@@ -5,8 +5,9 @@
 #include "mcp/server.h"
 #include "strata.h"
 
-/* Serves the service until the client closes, a signal ends the process, or the client has read nothing
- * for wait_ms (0: MCP_STALL_MS). Returns a code of strata.h; with an error the text is in *error. */
+/* Serves the service until the client closes, a signal ends the process, or the client has read
+ * nothing for wait_ms (0: MCP_STALL_MS). Returns a code of strata.h; with an error the text is in
+ * *error. */
 int mcp_stdio(const struct mcp_service *service, uint32_t wait_ms, strata_error *error);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-/* Facts in an answer unless asked for more: what a model reads with profit. */
+/* Facts in an answer unless asked for more: about as many as a model can use. */
 #define LIMIT_DEFAULT 20
 #define LIMIT_MAX     200
 /* A value in a sentence: enough to recognise it. Bytes. */
@@ -21,15 +21,15 @@ const struct mcp_field fact_set_input[] = {
      .about = "set replaces (default); add, remove: one of several values"},
     {"expect", MCP_STRING, .optional = true, .about = "write only if this is the value now"},
     {"link", MCP_BOOLEAN, .optional = true, .about = "value names an entity"},
-    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
 const struct mcp_field fact_search_input[] = {
-    {"words", MCP_STRING, .optional = true, .about = "all must occur; alone"},
+    {"words", MCP_STRING, .optional = true, .about = "all must occur; use alone"},
     {"entity", MCP_STRING, .optional = true, .about = "read one entity"},
     {"attribute", MCP_STRING, .optional = true},
     {"limit", MCP_INTEGER, .optional = true, .max = LIMIT_MAX},
-    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
 const struct mcp_field fact_search_output[] = {
@@ -195,7 +195,7 @@ enum mcp_progress tool_fact_search(struct mcp_call *call)
         return MCP_DONE;
     }
     if (l.count == 0)
-        (void)fputs("Nothing is known of that. Try fewer words, or write it with fact_set.", l.f);
+        (void)fputs("No facts found. Try fewer words, or write it with fact_set.", l.f);
     else if (l.count == most)
         (void)fprintf(l.f, "There may be more: raise limit (at most %d).", LIMIT_MAX);
     call->structured = json_pack("{s:I}", "count", (json_int_t)l.count);

@@ -7,7 +7,7 @@ const struct mcp_field message_input[] = {
     {"to", MCP_STRING, .optional = true, .about = "agent; without it your inbox is read"},
     {"text", MCP_STRING, .optional = true},
     {"read", MCP_ARRAY, .optional = true, .about = "ids of messages not to show again"},
-    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
 
@@ -60,7 +60,7 @@ enum mcp_progress tool_message(struct mcp_call *call)
     struct mcp_agent *a = call->agent;
     if ((to == NULL) != !json_is_string(text) || a->name[0] == '\0') {
         mcp_refuse(call, a->name[0] == '\0'
-                             ? "message: say who you are with agent."
+                             ? "message: give your name in the argument agent."
                              : "message: to and text go together. Nothing was sent.");
         return MCP_DONE;
     }
@@ -77,8 +77,7 @@ enum mcp_progress tool_message(struct mcp_call *call)
         call->structured = json_object();
     else if (to != NULL && code == STRATA_NOT_FOUND) /* the library's hint is for a shell */
         mcp_refuse(call,
-                   "message: nobody called %s was ever heard of. Nothing was sent. strata://board "
-                   "has who works here.",
+                   "message: unknown agent: %s. Nothing was sent. strata://board lists the agents.",
                    to);
     else
         mcp_call_fail(call, a->s);

@@ -16,7 +16,7 @@ const struct mcp_field once_begin_input[] = {
      .about = "naked (default): a repeat is a second effect; keyed: the service drops repeats; "
               "queryable: it can be asked; idempotent: twice is harmless"},
     {"needs_approval", MCP_BOOLEAN, .optional = true, .about = "a person has to say yes first"},
-    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
 const struct mcp_field once_begin_output[] = {
@@ -27,8 +27,8 @@ const struct mcp_field once_begin_output[] = {
 const struct mcp_field once_report_input[] = {
     {"key", .type = MCP_STRING},
     {"outcome", MCP_STRING, .choices = outcomes, .about = "unknown: you cannot tell"},
-    {"result", MCP_STRING, .optional = true, .about = "given to whoever asks again; or the proof"},
-    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {"result", MCP_STRING, .optional = true, .about = "for later callers; or the proof"},
+    {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
 
@@ -49,8 +49,8 @@ static void put_answer(FILE *f, const char *key, const strata_op_answer *x, bool
                       key, x->token);
     } else if (x->answer == STRATA_OP_BUSY && own) {
         (void)fprintf(f,
-                      "Do not do it again: you have begun %s and not said what became of it. "
-                      "Report it: once_report; unknown, if you cannot tell.",
+                      "Do not do it again: you have begun %s and not reported its outcome. Report "
+                      "it: once_report; unknown, if you cannot tell.",
                       key);
     } else {
         struct once_advice advice = once_advice(key, x);
@@ -62,7 +62,7 @@ static void put_answer(FILE *f, const char *key, const strata_op_answer *x, bool
         (void)fwrite(x->operation.result, 1, x->operation.result_size, f);
 }
 
-/* The executor's descriptor stays open here until the report: should this server die before, the
+/* The executor's descriptor stays open here until the report: if this server dies first, the
  * operation is in doubt at once. */
 enum mcp_progress tool_once_begin(struct mcp_call *call)
 {
@@ -88,8 +88,8 @@ enum mcp_progress tool_once_begin(struct mcp_call *call)
     if (code != STRATA_OK) {
         mcp_call_fail(call, a->s);
         (void)fputs(code == STRATA_INVALID || code == STRATA_LIMIT
-                        ? ". Do not do it before once_begin takes it."
-                        : ". Do not do it. once_begin with the same key says later how it stands.",
+                        ? ". Do not do it before once_begin accepts it."
+                        : ". Do not do it. once_begin with the same key reports its state later.",
                     mcp_say(call));
         return MCP_DONE;
     }
@@ -114,8 +114,8 @@ enum mcp_progress tool_once_report(struct mcp_call *call)
     uint64_t token = mcp_held(call->context, a, MCP_HOLD_ONCE, key);
     if (token == 0) {
         mcp_refuse(call,
-                   "once_report: %s was not begun here by you, or is reported already. "
-                   "once_begin with the same key says how it stands.",
+                   "once_report: %s was not begun here by you, or is reported already. once_begin "
+                   "with the same key reports its state.",
                    key);
         return MCP_DONE;
     }
@@ -149,7 +149,7 @@ enum mcp_progress tool_once_report(struct mcp_call *call)
     if (code != STRATA_OK)
         return MCP_DONE;
     (void)fprintf(mcp_say(call),
-                  strcmp(outcome, "done") == 0 ? "%s is done; whoever asks again gets the result."
+                  strcmp(outcome, "done") == 0      ? "%s is done; later callers get the result."
                   : strcmp(outcome, "unknown") == 0 ? "%s is in doubt. Do not retry unless "
                                                       "once_begin with the same key says so; else "
                                                       "a person decides. Go on with other work."

@@ -10,7 +10,7 @@ const struct mcp_field reserve_input[] = {
     {"path", MCP_STRING, .about = "or a pattern: src/**"},
     {"action", MCP_STRING, .optional = true, .choices = reserve_actions, .about = "default: take"},
     {"shared", MCP_BOOLEAN, .optional = true, .about = "others may have it too, as shared"},
-    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
 
@@ -45,7 +45,7 @@ static void release(struct mcp_call *call, struct mcp_agent *a, const char *path
                   path);
 }
 
-/* Others' reservations that are told in one answer. */
+/* Others' reservations that are reported in one answer. */
 #define OTHERS_SHOWN 5
 
 struct others {
@@ -98,7 +98,7 @@ static void take(struct mcp_call *call, struct mcp_agent *a, const char *path, b
     if (code == STRATA_TIMEOUT)
         (void)fputs(o.count > 0
                         ? "\nNothing was reserved: work on something else, or ask with message."
-                        : "Somebody else had some of it just now: ask again.",
+                        : "Another agent held some of these paths just now: ask again.",
                     o.f);
     else if (o.count > 0)
         (void)fputs("\nIts files are not yours, but a merge of both may conflict.", o.f);
@@ -112,7 +112,7 @@ enum mcp_progress tool_reserve(struct mcp_call *call)
     struct mcp_agent *a = call->agent;
     bool releases = action != NULL && strcmp(action, "release") == 0;
     if (a->name[0] == '\0')
-        mcp_refuse(call, "reserve: say who you are with agent.");
+        mcp_refuse(call, "reserve: give your name in the argument agent.");
     else if (releases)
         release(call, a, path);
     else if (mcp_can_hold(x))

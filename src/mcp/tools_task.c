@@ -8,34 +8,34 @@
 
 const struct mcp_field prime_input[] = {
     {"agent", MCP_STRING, .optional = true,
-     .about = "who you are, here and in every tool, if this server speaks for several"},
+     .about = "your name; give it to every tool if agents share this server"},
     {0},
 };
 const struct mcp_field add_input[] = {
     {"title", .type = MCP_STRING},
     {"after", MCP_ARRAY, .optional = true, .about = "tasks to be done before"},
-    {"for", MCP_STRING, .optional = true, .about = "agent; else anybody"},
+    {"for", MCP_STRING, .optional = true, .about = "agent; default: any"},
     {"channel", MCP_STRING, .optional = true, .about = "queue"},
     {"priority", MCP_INTEGER, .optional = true, .max = 4, .about = "0 is first"},
     {"data", MCP_STRING, .optional = true, .about = "what else its worker has to know"},
     {"key", MCP_STRING, .optional = true, .about = "adding it twice gives the first task"},
-    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
 const struct mcp_field next_input[] = {
     {"channel", MCP_STRING, .optional = true},
     {"wait_ms", MCP_INTEGER, .optional = true, .max = MCP_WAIT_MS_MAX,
      .about = "wait for one if none is ready"},
-    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+    {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
 static const char *const actions[] = {"checkpoint", "done", "fail", "retry", "release", NULL};
 const struct mcp_field update_input[] = {
     {"id", .type = MCP_STRING},
     {"action", MCP_STRING, .choices = actions,
-     .about = "fail: for good; retry: failed, another try may do; release: not tried"},
-    {"text", MCP_STRING, .optional = true, .about = "how far it is; the result; the reason"},
-    {"agent", MCP_STRING, .optional = true, .about = "who you are"},
+     .about = "fail: final; retry: failed, but try again; release: not tried"},
+    {"text", MCP_STRING, .optional = true, .about = "progress, result or reason"},
+    {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
 const struct mcp_field answer_output[] = {{"answer", .type = MCP_STRING}, {0}};
@@ -96,8 +96,8 @@ enum mcp_progress tool_add(struct mcp_call *call)
         return MCP_DONE;
     }
     (void)fprintf(mcp_say(call),
-                  existed ? "Task %s is it: it was added before." : "Task %s is added, for %s.", id,
-                  task.agent != NULL ? task.agent : "anybody");
+                  existed ? "Task %s was added before." : "Task %s is added, for %s.", id,
+                  task.agent != NULL ? task.agent : "any agent");
     call->structured = json_pack("{s:s}", "id", id);
     return MCP_DONE;
 }
@@ -124,7 +124,7 @@ enum mcp_progress tool_next(struct mcp_call *call)
     strata_task t;
     struct mcp_agent *a = call->agent;
     if (a->name[0] == '\0') {
-        mcp_refuse(call, "next: say who you are with agent.");
+        mcp_refuse(call, "next: give your name in the argument agent.");
         return MCP_DONE;
     }
     call->wait_ms = (uint64_t)json_integer_value(json_object_get(call->arguments, "wait_ms"));
@@ -154,8 +154,9 @@ enum mcp_progress tool_next(struct mcp_call *call)
         return MCP_DONE;
     }
     tool_put_task(mcp_say(call), &t);
-    (void)fprintf(mcp_say(call), "It is yours. Save how far you are with update (checkpoint); end "
-                                 "with done or fail.");
+    (void)fprintf(
+        mcp_say(call),
+        "It is yours. Save your progress with update (checkpoint); end with done or fail.");
     call->structured = json_pack("{s:s}", "id", taken.id);
     return MCP_DONE;
 }
@@ -196,8 +197,8 @@ static int checkpoint(struct mcp_call *call, struct mcp_agent *a, const char *id
     int code = strata_task_checkpoint(a->s, id, token, json_string_value(text),
                                       json_string_length(text), MCP_TERM_MS);
     if (code == STRATA_OK)
-        (void)fprintf(mcp_say(call), "Task %s: checkpoint kept. Whoever goes on with it gets it.",
-                      id);
+        (void)fprintf(mcp_say(call),
+                      "Task %s: checkpoint kept. The next agent on this task gets it.", id);
     return code;
 }
 

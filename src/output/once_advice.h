@@ -1,4 +1,5 @@
-/* once_advice.h - what `once`, `op begin` and the tool once_begin say when the caller must not act. */
+/* once_advice.h - what `once`, `op begin` and the tool once_begin say when the caller must not
+ * act. */
 #ifndef ST_OUTPUT_ONCE_ADVICE_H
 #define ST_OUTPUT_ONCE_ADVICE_H
 

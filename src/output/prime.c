@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-/* Of each list; whoever wants more asks. */
+/* Entries of each list. */
 #define LISTED 5
 /* Of a text: enough to know what it is about, and to go on from a checkpoint. Bytes. */
 #define TEXT_MAX       300
@@ -79,8 +79,7 @@ static int put_held(void *arg, const strata_tracked *file)
     if (!file->held)
         return 0;
     if (p->count++ == 0)
-        (void)fputs("\n## Files that Git has put back: what was written since is not in them\n",
-                    p->f);
+        (void)fputs("\n## Files that Git has put back: they lack later edits\n", p->f);
     (void)fputs("- ", p->f);
     out_put_name(p->f, file->path);
     (void)fputc('\n', p->f);
@@ -102,32 +101,31 @@ static int put_doubt(void *arg, const strata_operation *o)
 static const char *const rules[] = {
     [OUT_TOOLS] =
         "\n## Rules\n"
-        "1. Take work with `next`; nobody else gets it while you hold it.\n"
-        "2. Save how far you are with `update` (checkpoint) before long steps; end with done or "
+        "1. Take work with `next`; no other agent gets it while you hold it.\n"
+        "2. Save your progress with `update` (checkpoint) before long steps; end with done or "
         "fail.\n"
-        "3. What others have to know is a fact: `fact_set`. Look first: `fact_search`.\n"
-        "4. An answer that says what you replaced, or that it was newer than what you had read, is "
-        "for you to judge.\n"
+        "3. Share what other agents need to know: `fact_set`. Look first: `fact_search`.\n"
+        "4. If an answer says that you replaced a value, above all an unread one, check that this "
+        "was right.\n"
         "5. What must not happen twice (mail, deployment, payment): `once_begin`, do it only when "
         "told to, then `once_report`.\n"
-        "6. In doubt means that nobody knows: do not retry, do not use another key, go on with "
-        "other work.\n"
-        "7. Nothing ready is no error: wait with wait_ms, or stop.\n",
+        "6. In doubt means that the outcome is unknown: do not retry, do not use another key, go "
+        "on with other work.\n"
+        "7. If no task is ready, that is not an error: wait with wait_ms, or stop.\n",
     [OUT_COMMANDS] =
         "\n## Rules\n"
-        "1. Take work with `strata next`; nobody else gets it while you hold it.\n"
-        "2. Save how far you are with `strata checkpoint N --data TEXT` before long steps; end "
-        "with "
+        "1. Take work with `strata next`; no other agent gets it while you hold it.\n"
+        "2. Save your progress with `strata checkpoint N --data TEXT` before long steps; end with "
         "`strata done N` or `strata fail N --reason TEXT`.\n"
-        "3. What others have to know is a fact: `strata fact set ENTITY ATTRIBUTE VALUE`. Look "
+        "3. Share what other agents need to know: `strata fact set ENTITY ATTRIBUTE VALUE`. Look "
         "first: `strata search WORDS`, `strata fact list ENTITY`.\n"
-        "4. An answer that says what you replaced, or that it was newer than what you had read, is "
-        "for you to judge.\n"
+        "4. If an answer says that you replaced a value, above all an unread one, check that this "
+        "was right.\n"
         "5. What must not happen twice (mail, deployment, payment): `strata once --key KEY -- "
         "COMMAND`.\n"
-        "6. In doubt means that nobody knows: do not retry, do not use another key, go on with "
-        "other work.\n"
-        "7. Nothing ready is no error: `strata next --wait 60s`, or stop.\n"
+        "6. In doubt means that the outcome is unknown: do not retry, do not use another key, go "
+        "on with other work.\n"
+        "7. If no task is ready, that is not an error: `strata next --wait 60s`, or stop.\n"
         "8. `strata inbox` has your messages, `strata send AGENT TEXT` answers, `strata help "
         "COMMAND` explains.\n",
 };

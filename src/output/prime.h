@@ -6,10 +6,10 @@
 
 #include "strata.h"
 
-/* In which words the rules are: who has tools does not know the commands, and the other way round. */
+/* Whether the rules name MCP tools or commands. An agent usually knows only one kind. */
 enum out_interface { OUT_TOOLS, OUT_COMMANDS };
 
-/* A code of strata.h. agent NULL: nobody in particular. */
+/* A code of strata.h. The agent may be NULL. */
 int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_interface interface);
 
 #endif

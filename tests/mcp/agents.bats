@@ -51,7 +51,7 @@ called() { cat "$BATS_TEST_TMPDIR/called"; }
     strata init --agents >/dev/null
     run strata uninit
     [ "$status" -eq 0 ]
-    has "$output" "taken back: plugin"
+    has "$output" "removed: plugin"
     [ ! -e .git/strata/plugin ]
     [ -e .git/strata/identity ]
 }
@@ -85,7 +85,7 @@ $PWD: codex mcp add strata -- strata mcp" ]
     [ -e "$plugin/.mcp.json" ]
     : >"$BATS_TEST_TMPDIR/called"
     run strata uninit --yes
-    has "$output" "taken back: client claude"
+    has "$output" "removed: client claude"
     [ "$(called)" = "$PWD: claude plugin uninstall --scope local strata@$market
 $PWD: claude plugin marketplace remove --scope local $market
 $PWD: codex mcp remove strata
@@ -169,7 +169,7 @@ openclaw mcp unset strata" ]
     # A program that is not found by its name is told.
     rm "$BATS_TEST_TMPDIR/bin/strata"
     run "$STRATA" init --agents
-    has "$output" 'no program `strata` is found along PATH'
+    has "$output" '`strata` is not in PATH'
 }
 
 @test "AGENTS.md is changed only when asked, and comes back byte for byte" {

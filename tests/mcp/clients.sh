@@ -66,7 +66,7 @@ for round in 1 2; do
     [ "$round" -eq 1 ] || break
     [ -z "$(git status --porcelain --untracked-files=no)" ] || fail "a tracked file was changed"
     strata uninit --yes >"$work/out" 2>&1
-    [ "$(grep -c "taken back: client" "$work/out")" -eq 3 ] || fail "$(cat "$work/out")"
+    [ "$(grep -c "removed: client" "$work/out")" -eq 3 ] || fail "$(cat "$work/out")"
     says "No MCP servers configured" claude mcp list
     says "No MCP servers configured" codex mcp list
 done

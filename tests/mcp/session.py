@@ -411,7 +411,7 @@ class Session(unittest.TestCase):
         for key in ("", "k" * 300):
             result = s.tool("once_begin", key=key, what="w", **{"class": "keyed"})
             self.assertTrue(result["isError"])
-            self.assertNotIn("says later", result["content"][0]["text"])
+            self.assertNotIn("state later", result["content"][0]["text"])
         # What may be done again is not said to wait for a person.
         s.tool("once_begin", key="k", what="w", **{"class": "keyed"})
         said = s.tool("once_report", key="k", outcome="unknown")["content"][0]["text"]
@@ -480,7 +480,7 @@ class Session(unittest.TestCase):
             self.assertNotIn("`strata", text)
         self.assertIn("strata://tasks/ready", told[0])
         self.assertIn("next takes tasks", told[2])
-        self.assertIn("for anybody", s.text("add", title="x", agent="bob"))
+        self.assertIn("for any agent", s.text("add", title="x", agent="bob"))
         self.assertIn("for bob", s.text("add", title="x", **{"for": "bob"}))
 
     def test_tracked_files_and_tasks_are_no_facts_to_be_set_or_listed(self):
@@ -510,7 +510,7 @@ class Session(unittest.TestCase):
         refused = s.tool("message", to="nobody-here", text="x")
         self.assertTrue(refused["isError"])
         told = refused["content"][0]["text"]
-        self.assertIn("nobody called nobody-here", told)
+        self.assertIn("unknown agent: nobody-here", told)
         self.assertIn("strata://board", told)
         self.assertNotIn("--", told)
 
