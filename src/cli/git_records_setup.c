@@ -223,7 +223,7 @@ static int hook_add(struct cli *c, const char *dir)
     int status = 0;
     if (why != NULL)
         hook_by_hand(c, path, why, line);
-    else if (!there && !hook_write(path, text, line))
+    else if (text != NULL && !there && !hook_write(path, text, line))
         status = cli_error(c, STRATA_IO, NULL, "cannot write %s: %s", path, strerror(errno));
     free(text);
     return status;
