@@ -39,7 +39,7 @@ second_copy() {
     for word in closed completed in_progress ready; do
         run strata update 1 --state "$word"
         [ "$status" -eq 2 ]
-        has "$output" "would hold it"
+        has "$output" "would hold the task"
     done
     [ "$(strata show 1 --json | jq -r .data.state)" = ready ]
     strata create "another" >/dev/null
@@ -453,7 +453,7 @@ END
     add one two
     strata next --agent bob >/dev/null
     try 0 agent list
-    has "$output" "bob: alive, last heard of"
+    has "$output" "bob: alive, last seen"
     has "$output" "has 1 task"
     try 0 agent list --json
     json '.data.agents | length == 1 and .[0].agent == "bob" and .[0].tasks == 1 and .[0].age_ms < 60000'
@@ -468,7 +468,7 @@ END
 {"id":"a-3","title":"three","status":"closed"}
 END
     try 0 import issues.jsonl --format beads
-    has "$stderr" '1 tasks are held by a word as `in_progress`, and by nobody'
+    has "$stderr" '1 tasks are held by a state such as `in_progress`'
     same "$(strata ready --json | jq -c '[.data[].seq]')" '[2]'
     has "$(strata list)" "in_progress"
     strata update 1 --state open >/dev/null
@@ -595,4 +595,26 @@ END
     strata dep remove 1000 999 >/dev/null
     strata dep add 1 15 2>short || true
     has "$(cat short)" "1 -> 15 -> 14 -> 13 -> 12 -> 11 -> 10 -> 9 -> 8 -> 7 -> 6 -> 5 -> 4 -> 3 -> 2 -> 1"
+}
+
+@test "inbox --wait: other writes do not shorten the wait" {
+    strata inbox --agent bob --wait 15s >got 3>&- &
+    local reader=$! i
+    for i in {1..20}; do
+        strata count builds +1 >/dev/null
+        sleep 0.1
+    done
+    strata send bob hello --create
+    wait "$reader"
+    has "$(cat got)" hello
+}
+
+@test "list --dot cuts a long title between two characters" {
+    strata add "x$(printf 'é%.0s' {1..40})"
+    strata list --dot | iconv -f UTF-8 -t UTF-8
+}
+
+@test "a priority over 4 is refused with its bound" {
+    try 2 add x --priority 55555555555
+    has "$stderr" "--priority is at most 4"
 }

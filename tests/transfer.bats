@@ -100,7 +100,7 @@ END
     printf '%s\n' '{"entity":"a","attribute":"b","value":"1"}' \
         '{"entity":"a","attribute":"b","value":"2"}' >in.jsonl
     run "$STRATA" import in.jsonl
-    [[ "$output" == *"1 operation written, 1 skipped: said again later"* ]]
+    [[ "$output" == *"1 operation written, 1 skipped: repeated later"* ]]
     [ "$("$STRATA" fact get a b)" = 2 ]
 }
 
@@ -304,4 +304,19 @@ END
     try 4 --dir ../other import bad.jsonl
     has "$stderr" "#1"
     try 1 --dir ../other fact get api host
+}
+
+@test "a beads file with another name: the hint names the format" {
+    echo '{"id":"bd-1","title":"build"}' >tracker.jsonl
+    try 2 import tracker.jsonl
+    has "$stderr" "--format beads"
+    try 0 import tracker.jsonl --format beads
+}
+
+@test "a task import that fails midway names the cause" {
+    jq -nc 'range(3000) | {id: "bd-\(.)", title: "t", description: ("x" * 2000)}' >issues.jsonl
+    run bash -c 'trap "" XFSZ; ulimit -f 3000; exec "$STRATA" import issues.jsonl'
+    same "$status" 7
+    has "$output" "a part of the tasks was imported"
+    hasnt "$output" outcome_unknown
 }

@@ -1,10 +1,10 @@
 /*
- * client_shared.c - which workspaces of this user need an entry that a client has once for all of them:
+ * client_shared.c - which workspaces of this user need a client's shared entry:
  *
  *   $XDG_STATE_HOME/strata/CLIENT/REPLICA     (~/.local/state when it is not set)
  *
  * is a symbolic link to the workspace's state directory. It is made before the client is called, so
- * that whoever takes the entry back in between sees it. A link that leads nowhere counts for nothing.
+ * that a concurrent uninit sees it. A dangling link is ignored.
  */
 #include "cli/client_setup.h"
 
@@ -24,7 +24,7 @@ static bool directory_of(const char *client, char out[PATH_MAX])
     return n > 0 && n < PATH_MAX;
 }
 
-bool wire_user_add(const char *client, const char *replica, const char *state_dir)
+bool client_shared_add(const char *client, const char *replica, const char *state_dir)
 {
     char dir[PATH_MAX], path[PATH_MAX];
     if (!directory_of(client, dir))
@@ -62,7 +62,7 @@ static bool find(const char *client, const char *state_dir, bool others, char li
     return directory_of(client, dir) && st_env_posix()->list(NULL, dir, is_wanted, &s) > 0;
 }
 
-void wire_user_remove(const char *client, const char *state_dir)
+void client_shared_remove(const char *client, const char *state_dir)
 {
     char link[PATH_MAX], target[PATH_MAX];
     while (find(client, state_dir, false, link, target))
@@ -70,7 +70,7 @@ void wire_user_remove(const char *client, const char *state_dir)
             break;
 }
 
-bool wire_user_other(const char *client, const char *state_dir, char other[PATH_MAX])
+bool client_shared_other(const char *client, const char *state_dir, char other[PATH_MAX])
 {
     char link[PATH_MAX];
     return find(client, state_dir, true, link, other);

@@ -6,11 +6,10 @@
 #include "cli/git_records_setup.h"
 
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 
-/* Who joins has the records at once; sending its own is asked for by `strata sync`. */
-static void take_first(struct cli *c, const char *dir, const strata_init_result *joined)
+/* A joining copy receives the records at once. It sends none until a person agrees. */
+static void receive_first(struct cli *c, const char *dir, const strata_init_result *joined)
 {
     strata_options open = {
         .size = sizeof open, .state_dir = joined->state_dir, .program = "strata init"};
@@ -28,7 +27,7 @@ static void take_first(struct cli *c, const char *dir, const strata_init_result 
         error = *strata_last_error(s);
     }
     if (code == STRATA_OK)
-        cli_note(c, "took in %llu records of %s; `strata sync %s` sends what is written here",
+        cli_note(c, "received %llu records of %s; `strata sync %s` sends what is written here",
                  (unsigned long long)result.taken, joined->remote, joined->remote);
     else
         cli_warn(c, "its records are not here yet: %s; try `strata sync`", error.message);
@@ -58,10 +57,10 @@ static int offer_git_records(struct cli *c, const char *dir, const strata_init_r
     if (!given && !made->created)
         return 0;
     if (git_call(dir, ask, url, sizeof url) != 0)
-        return given
-                   ? cli_error(c, STRATA_INVALID, "name one: `strata sync REMOTE --git-records`",
-                               "the workspace is set up, but %s is no remote of this clone", remote)
-                   : 0;
+        return given ? cli_error(c, STRATA_INVALID, "name one: `strata sync REMOTE --git-records`",
+                                 "the workspace is set up, but %s is not a remote of this clone",
+                                 remote)
+                     : 0;
     if (!given && !ask_git_records(c, remote))
         return 0;
     strata_sync_options options = {.size = sizeof options,
@@ -81,12 +80,12 @@ static int offer_git_records(struct cli *c, const char *dir, const strata_init_r
     return status;
 }
 
-static json_t *agents_json(const strata_init_result *made, const struct wire_report *report)
+static json_t *agents_json(const strata_init_result *made, const struct client_report *report)
 {
     char plugin[PATH_MAX + 8];
     (void)snprintf(plugin, sizeof plugin, "%s/plugin", made->state_dir);
     return json_pack("{s:o,s:O,s:O,s:O}", "plugin", out_json_text(plugin, strlen(plugin)), "wired",
-                     report->wired, "left", report->left, "missing", report->missing);
+                     report->changes, "left", report->left, "missing", report->missing);
 }
 
 int cmd_init(struct cli *c)
@@ -109,7 +108,7 @@ int cmd_init(struct cli *c)
         return cli_usage(c, "give either DIR or --dir");
     if (options.join != NULL && options.found)
         return cli_usage(c, "give either --join or --new");
-    int status = c->repeat_count > 0 ? git_merge_check(c, dir, c->repeated, c->repeat_count) : 0;
+    int status = c->repeat_count > 0 ? git_driver_check(c, dir, c->repeated, c->repeat_count) : 0;
     if (status != 0)
         return status;
     int code = strata_init(dir, &options, &result, &error);
@@ -118,12 +117,12 @@ int cmd_init(struct cli *c)
     if (error.message[0] != '\0')
         cli_warn(c, "%s; %s", error.message, error.hint);
     if (result.joined && !options.dry_run)
-        take_first(c, dir, &result);
-    struct wire_report wiring = {0};
+        receive_first(c, dir, &result);
+    struct client_report report = {0};
     if (cli_given(c, OPT_AGENTS))
-        status = wire_agents(c, &result, dir, &wiring);
-    json_t *agents = c->json && cli_given(c, OPT_AGENTS) ? agents_json(&result, &wiring) : NULL;
-    wire_report_release(&wiring);
+        status = client_setup_add(c, &result, dir, &report);
+    json_t *agents = c->json && cli_given(c, OPT_AGENTS) ? agents_json(&result, &report) : NULL;
+    client_report_release(&report);
     if (status != 0) {
         json_decref(agents);
         return status;
@@ -131,7 +130,7 @@ int cmd_init(struct cli *c)
     if (options.name != NULL && !result.created && strcmp(options.name, result.name) != 0)
         cli_note(c, "it keeps its name %s", result.name);
     if (c->repeat_count > 0 && !options.dry_run)
-        status = git_merge_add(c, dir, c->repeated, c->repeat_count);
+        status = git_driver_add(c, dir, c->repeated, c->repeat_count);
     if (status == 0 && !options.dry_run)
         status = offer_git_records(c, dir, &result);
     if (status != 0) {
@@ -165,16 +164,16 @@ int cmd_init(struct cli *c)
         out_put_text(stdout, c->repeated[i], strlen(c->repeated[i]), 0);
         (void)fputs(" with strata (configuration and info/attributes of the clone)", stdout);
     }
+    bool agents_md = cli_given(c, OPT_AGENTS) && cli_given(c, OPT_AGENTS_MD);
     (void)fputs(options.dry_run ? "\nnothing was done (--dry-run)\n"
-                : cli_given(c, OPT_AGENTS_MD)
-                    ? "\nAGENTS.md has a block about it; no other file of "
-                      "yours was changed\n"
-                    : "\nno file of yours was changed\n",
+                : agents_md     ? "\nAGENTS.md has a block about it; no other file of "
+                                  "yours was changed\n"
+                                : "\nno file of yours was changed\n",
                 stdout);
     return 0;
 }
 
-/* What goes on being looked after in this work tree. */
+/* The files of this work tree that Strata keeps updating after uninit. */
 struct kept_files {
     size_t views, tracked;
 };
@@ -197,60 +196,59 @@ static void put_kept_files(const struct kept_files *k)
 {
     if (k->views > 0)
         (void)printf("%zu %s of this work tree %s, and %s written as before: `strata view list`; "
-                     "`strata view remove` takes one out\n",
+                     "`strata view remove` removes one\n",
                      k->views, k->views == 1 ? "view" : "views", k->views == 1 ? "stays" : "stay",
                      k->views == 1 ? "is" : "are");
     if (k->tracked > 0)
         (void)printf(
-            "%zu tracked %s of it %s tracked: `strata track`; `strata untrack` ends that\n",
+            "%zu %s of this work tree %s tracked: `strata track`; `strata untrack` ends that\n",
             k->tracked, k->tracked == 1 ? "file" : "files", k->tracked == 1 ? "stays" : "stay");
 }
 
-static void put_unwired(const char *state_dir, const struct wire_report *wiring,
-                        const struct kept_files *kept)
+static void put_undone(const char *state_dir, const struct client_report *report,
+                       const struct kept_files *kept)
 {
-    size_t count = json_array_size(wiring->wired);
+    size_t count = json_array_size(report->changes);
     for (size_t i = 0; i < count; i++)
-        (void)printf("taken back: %s\n", json_string_value(json_array_get(wiring->wired, i)));
-    if (count == 0 && json_array_size(wiring->left) == 0 && json_array_size(wiring->shared) == 0)
-        (void)fputs("nothing outside of the state directory was wired, so nothing had to be "
-                    "taken back\n",
+        (void)printf("removed: %s\n", json_string_value(json_array_get(report->changes, i)));
+    if (count == 0 && json_array_size(report->left) == 0 && json_array_size(report->shared) == 0)
+        (void)fputs("nothing was set up outside the state directory, so there is nothing to undo\n",
                     stdout);
     put_kept_files(kept);
     (void)fputs("your data stays in ", stdout);
     out_put_text(stdout, state_dir, strlen(state_dir), 0);
-    (void)fputs("; `strata init` goes on with it\n", stdout);
+    (void)fputs("; `strata init` continues with it\n", stdout);
 }
 
 /* The answer has to tell where the data is, too, and that it stays. */
 int cmd_uninit(struct cli *c)
 {
-    struct wire_report wiring = {0};
+    struct client_report report = {0};
     struct kept_files kept = {0};
     bool removed = false, records = false;
     int status = cli_open(c);
     if (status == 0)
-        status = git_merge_remove(c, c->dir != NULL ? c->dir : ".", &removed);
+        status = git_driver_remove(c, c->dir != NULL ? c->dir : ".", &removed);
     if (status == 0)
         status = git_records_remove(c, c->dir != NULL ? c->dir : ".", &records);
     if (status != 0)
         return status;
     const char *state_dir = strata_state_dir(c->s);
-    status = unwire_agents(c, state_dir, &wiring);
+    status = client_setup_remove(c, state_dir, &report);
     if (status == 0 && removed)
-        (void)json_array_append_new(wiring.wired, json_string("git-merge"));
+        (void)json_array_append_new(report.changes, json_string("git-merge"));
     if (status == 0 && records)
-        (void)json_array_append_new(wiring.wired, json_string("git-records"));
+        (void)json_array_append_new(report.changes, json_string("git-records"));
     if (status == 0 && strata_view_each(c->s, count_view, &kept) == STRATA_OK)
         (void)strata_file_each(c->s, count_tracked, &kept);
     if (status == 0 && c->json)
         status = cli_json(c, json_pack("{s:o,s:O,s:O,s:O,s:b,s:I,s:I}", "state_dir",
                                        out_json_text(state_dir, strlen(state_dir)), "unwired",
-                                       wiring.wired, "left", wiring.left, "shared", wiring.shared,
+                                       report.changes, "left", report.left, "shared", report.shared,
                                        "data_kept", 1, "views", (json_int_t)kept.views, "tracked",
                                        (json_int_t)kept.tracked));
     else if (status == 0)
-        put_unwired(state_dir, &wiring, &kept);
-    wire_report_release(&wiring);
+        put_undone(state_dir, &report, &kept);
+    client_report_release(&report);
     return status;
 }

@@ -1,13 +1,13 @@
 /*
- * cmd_merge_driver.c - merge-driver: what Git calls to merge one file. Needs no workspace; in one, what
- * is listed is kept for `strata pending`, too (merge_conflicts.h).
+ * cmd_merge_driver.c - merge-driver: what Git calls to merge one file. Needs no workspace; in one,
+ * what is listed is kept for `strata pending`, too (merge_conflicts.h).
  *
  * JSON Lines are merged here, by records. For other texts the answer is that of `git merge-file`
  * where that is clean; where both sides changed the same lines, Markdown keeps both versions (a
  * marker between them would be read as text by agents, and break a managed block), and every other
  * text gets Git's markers.
  *
- * The result is written beside OURS and renamed: whoever is killed leaves OURS as it was.
+ * The result is written beside OURS and renamed: if the process is killed, OURS is unchanged.
  */
 #include "cli/merge_conflicts.h"
 #include "markdown/line_merge.h"
@@ -35,8 +35,8 @@ struct driver {
     struct st_draft draft;   /* of OURS */
     json_t *merged, *listed; /* with --json */
     size_t merged_count, listed_count;
-    struct merge_keep keep; /* where Git says which file it is */
-    size_t pending_count;   /* of these: kept for `strata pending` */
+    struct merge_conflicts conflicts; /* where Git says which file it is */
+    size_t pending_count;             /* of these: kept for `strata pending` */
     bool no_memory;
 };
 
@@ -54,7 +54,7 @@ static const char *kind_name(enum st_jsonl_kind kind)
     return names[kind];
 }
 
-/* A value as JSON; what is no JSON as text. */
+/* A value as JSON; invalid JSON becomes a string. */
 static json_t *raw_json(struct st_str raw)
 {
     json_t *value = raw.p != NULL ? json_loadb(raw.p, raw.n, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL)
@@ -125,7 +125,7 @@ static void note_text(const struct driver *d, const struct st_jsonl_note *n)
         (void)fputs(": kept\n", stderr);
         return;
     case ST_JSONL_BROKEN:
-        (void)fprintf(stderr, "line %zu of %s is no JSON, left as it is: ", n->line, side);
+        (void)fprintf(stderr, "line %zu of %s is not JSON, left as it is: ", n->line, side);
         put_raw(n->shown);
         (void)fputc('\n', stderr);
         return;
@@ -146,7 +146,7 @@ static void visit_note(void *arg, const struct st_jsonl_note *n)
     struct driver *d = arg;
     bool listed = st_jsonl_listed(n->kind);
     ++*(listed ? &d->listed_count : &d->merged_count);
-    merge_keep_note(&d->keep, n);
+    merge_conflicts_note(&d->conflicts, n);
     if (d->c->json)
         note_json(d, n);
     else if (listed)
@@ -158,7 +158,7 @@ static void visit_overlap(void *arg, size_t line, struct st_str base, struct st_
 {
     struct driver *d = arg;
     d->listed_count++;
-    merge_keep_overlap(&d->keep, line, a, b);
+    merge_conflicts_overlap(&d->conflicts, line, a, b);
     if (d->c->json) {
         json_t *o = json_pack("{s:s,s:I,s:o,s:o,s:o}", "what", "overlap", "line", (json_int_t)line,
                               "base", out_json_text(base.p != NULL ? base.p : "", base.n), "ours",
@@ -179,7 +179,7 @@ static void visit_overlap(void *arg, size_t line, struct st_str base, struct st_
 static int finish(struct driver *d, const char *format, bool merged)
 {
     if (d->c->arg_count > 4)
-        d->pending_count = merge_keep_write(&d->keep, d->c, d->path);
+        d->pending_count = merge_conflicts_write(&d->conflicts, d->c, d->path);
     if (!d->c->json) {
         if (d->listed_count > 0 && !d->c->quiet)
             (void)fprintf(stderr,
@@ -230,7 +230,7 @@ static int read_all(struct driver *d)
         enum st_code code = st_file_get(path, ST_JSONL_SIZE_MAX, &d->text[s], NULL, &fault);
         if (code == ST_INVALID || code == ST_LIMIT) {
             (void)cli_error(d->c, STRATA_LIMIT, NULL,
-                            "%s is no file, or over the limit of %u bytes", d->files[s],
+                            "%s is not a file, or over the limit of %u bytes", d->files[s],
                             ST_JSONL_SIZE_MAX);
             return 1;
         }
@@ -343,8 +343,8 @@ static bool has_view(const struct driver *d)
     return false;
 }
 
-/* What the state says of a file: of a tracked one its text, of a view what it shows. The files of the work tree are
- * Git's for now: they are left alone. *status: how it went, unless the result is false: it is neither. */
+/* Merges a tracked file or a view with the help of the state, and sets *status. Returns false for
+ * any other file. Leaves the work tree alone, because Git is changing it. */
 static bool merge_by_state(struct driver *d, int *status)
 {
     strata_options options = {.size = sizeof options, .program = "strata merge-driver"};
@@ -439,7 +439,7 @@ int cmd_merge_driver(struct cli *c)
     st_buf_release(&d.out);
     for (int s = 0; s < ST_JSONL_SIDES; s++)
         st_buf_release(&d.text[s]);
-    merge_keep_release(&d.keep);
+    merge_conflicts_release(&d.conflicts);
     json_decref(d.merged);
     json_decref(d.listed);
     return status;

@@ -1,5 +1,6 @@
 /* cmd_task_list.c - reading tasks: ready, list, show. */
 #include "cli/cmd_task.h"
+#include "store/system/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -174,7 +175,7 @@ static int show_blocked(struct cli *c, const char *id)
         (void)printf(" and %zu more", w.count - WAITS_NAMED_MAX);
     (void)putchar('\n');
     if (cycle[0] != '\0')
-        (void)printf("    a cycle: %s; `strata dep remove` opens it\n", cycle);
+        (void)printf("    a cycle: %s; `strata dep remove` breaks it\n", cycle);
     return STRATA_OK;
 }
 
@@ -212,14 +213,8 @@ struct tree {
 static int visit_branch(void *arg, const strata_task *t)
 {
     struct tree *tree = arg;
-    if (tree->count == tree->cap) {
-        size_t cap = tree->cap == 0 ? 64 : tree->cap * 2;
-        void *grown = realloc(tree->list, cap * sizeof(*tree->list));
-        if (grown == NULL)
-            return STRATA_NO_MEMORY;
-        tree->list = grown;
-        tree->cap = cap;
-    }
+    if (!st_grow(&tree->list, &tree->cap, tree->count + 1, sizeof(*tree->list)))
+        return STRATA_NO_MEMORY;
     struct branch *b = &tree->list[tree->count];
     *b = (struct branch){.shown = false};
     (void)snprintf(b->id, sizeof(b->id), "%s", t->id);
@@ -297,7 +292,10 @@ static int visit_dot(void *arg, const strata_task *t)
 {
     (void)arg;
     (void)printf("  \"%s\" [label=\"%s ", t->id, t->id);
-    for (const char *p = t->title; *p != '\0' && p - t->title < 60; p++)
+    const char *end = t->title + strnlen(t->title, 60);
+    while (((unsigned char)*end & 0xc0) == 0x80) /* do not cut a character of UTF-8 */
+        end++;
+    for (const char *p = t->title; p < end; p++)
         if ((unsigned char)*p >= 0x20)
             (void)printf("%s%c", *p == '"' || *p == '\\' ? "\\" : "", *p);
     (void)printf("\"%s];\n", t->finished ? ",style=dashed" : "");
@@ -385,7 +383,7 @@ static int put_history(void *arg, const strata_event *e)
         return 0;
     (void)fputs("    ", stdout);
     out_put_text(stdout, e->attribute, strlen(e->attribute), 0);
-    (void)fputs(e->kind == STRATA_UNSET    ? " taken away"
+    (void)fputs(e->kind == STRATA_UNSET    ? " unset"
                 : e->kind == STRATA_ADD    ? " + "
                 : e->kind == STRATA_REMOVE ? " - "
                                            : " = ",

@@ -1,26 +1,18 @@
 /* merge_conflicts.c - see merge_conflicts.h. */
 #include "cli/merge_conflicts.h"
+#include "store/system/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* Git waits for us: nobody is kept waiting by a lock for longer than this. Milliseconds. */
+/* The longest wait for a lock; short, because Git waits for the driver. Milliseconds. */
 #define WAIT_MS 2000
 
-static void add(struct merge_keep *k, char *place, struct st_str taken, struct st_str other)
+static void add(struct merge_conflicts *k, char *place, struct st_str taken, struct st_str other)
 {
-    if (k->count == k->cap && k->cap < MERGE_KEEP_MAX) {
-        size_t cap = k->cap > 0 ? 4 * k->cap : 16;
-        cap = cap < MERGE_KEEP_MAX ? cap : MERGE_KEEP_MAX;
-        strata_merge_conflict *list = realloc(k->list, cap * sizeof(*list));
-        if (list != NULL) {
-            k->list = list;
-            k->cap = cap;
-        }
-    }
-    if (place == NULL || k->count == k->cap) {
+    if (place == NULL || k->count == MERGE_CONFLICTS_MAX ||
+        !st_grow(&k->list, &k->cap, k->count + 1, sizeof(*k->list))) {
         free(place);
-        k->left_out++;
         return;
     }
     k->list[k->count++] = (strata_merge_conflict){place, {taken.p, taken.n}, {other.p, other.n}};
@@ -42,7 +34,7 @@ static char *place_of(struct st_str id, struct st_str field)
     return place;
 }
 
-void merge_keep_note(struct merge_keep *k, const struct st_jsonl_note *n)
+void merge_conflicts_note(struct merge_conflicts *k, const struct st_jsonl_note *n)
 {
     bool kept = n->kind == ST_JSONL_KEPT && !n->said_nothing;
     if (n->kind == ST_JSONL_FIELD || n->kind == ST_JSONL_WHOLE || kept)
@@ -50,7 +42,8 @@ void merge_keep_note(struct merge_keep *k, const struct st_jsonl_note *n)
             n->shown, kept ? (struct st_str){0} : n->other);
 }
 
-void merge_keep_overlap(struct merge_keep *k, size_t line, struct st_str ours, struct st_str theirs)
+void merge_conflicts_overlap(struct merge_conflicts *k, size_t line, struct st_str ours,
+                             struct st_str theirs)
 {
     char *place = malloc(32);
     if (place != NULL)
@@ -61,11 +54,11 @@ void merge_keep_overlap(struct merge_keep *k, size_t line, struct st_str ours, s
 static void not_kept(struct cli *c, const strata_error *error)
 {
     char message[512];
-    cli_warn(c, "what is listed could not be kept for `strata pending`: %s",
+    cli_warn(c, "cannot record the conflicts for `strata pending`: %s",
              out_clean(error->message, message, sizeof(message)));
 }
 
-size_t merge_keep_write(struct merge_keep *k, struct cli *c, const char *path)
+size_t merge_conflicts_write(struct merge_conflicts *k, struct cli *c, const char *path)
 {
     strata_error error = {0};
     strata *s = NULL;
@@ -87,13 +80,11 @@ size_t merge_keep_write(struct merge_keep *k, struct cli *c, const char *path)
     }
     if (code != STRATA_OK)
         not_kept(c, &error);
-    else
-        k->left_out += k->count - kept;
     strata_close(s);
     return kept;
 }
 
-void merge_keep_release(struct merge_keep *k)
+void merge_conflicts_release(struct merge_conflicts *k)
 {
     for (size_t i = 0; i < k->count; i++)
         free((char *)(uintptr_t)k->list[i].place);

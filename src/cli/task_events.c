@@ -5,7 +5,7 @@
 
 #define VALUE_MAX 200
 
-bool log_task_is(const strata_event *e)
+bool task_events_is(const strata_event *e)
 {
     bool fact = e->kind == STRATA_SET || e->kind == STRATA_UNSET || e->kind == STRATA_ADD ||
                 e->kind == STRATA_REMOVE;
@@ -13,30 +13,30 @@ bool log_task_is(const strata_event *e)
            strlen(e->entity) < STRATA_TASK_SIZE;
 }
 
-/* Of all operations of one record this is the same. */
+/* The part of an id that all operations of one record share. */
 static void record_of(const char *id, char out[80])
 {
     const char *dot = strchr(id, '.');
     (void)snprintf(out, 80, "%.*s", dot != NULL ? (int)(dot - id) : 79, id);
 }
 
-bool log_task_same(const struct log_task *t, const strata_event *e)
+bool task_events_same(const struct task_events *t, const strata_event *e)
 {
     char record[80];
     record_of(e->id, record);
     return t->out != NULL && strcmp(t->record, record) == 0 && strcmp(t->entity, e->entity) == 0;
 }
 
-/* How an attribute is told: before its value, and without one when it was taken away. */
+/* The words for an attribute that was set, and for one that was unset. */
 struct phrase {
     const char *attribute, *set, *unset;
-    bool value; /* the value is told, too */
+    bool value; /* the value is reported, too */
 };
 
 static const struct phrase phrases[] = {
     {"title", "title: ", "without a title", true},
     {"depends", "waits for ", "no longer waits for ", true},
-    {"agent", "for ", "for anybody", true},
+    {"agent", "for ", "for any agent", true},
     {"channel", "in channel ", "in the default channel", true},
     {"priority", "priority ", "usual priority", true},
     {"not_before", "not before ", "at any time", true},
@@ -44,14 +44,14 @@ static const struct phrase phrases[] = {
     {"key", "key ", "without a key", true},
     {"data", "data: ", "without data", true},
     {"checkpoint", "checkpoint: ", "without a checkpoint", true},
-    {"retries", "tried again, so often: ", "not tried yet", true},
-    {"reported", "reported, not accepted yet: ", "its report was looked at", true},
+    {"retries", "retries: ", "not tried yet", true},
+    {"reported", "reported, not accepted yet: ", "its report was processed", true},
     {"refused", "report not accepted: ", "no report refused", true},
     {"unlisted", "taken off the list", "on the list again", false},
     {"message", "message: ", "no message", true},
-    {"to", "to ", "to nobody", true},
+    {"to", "to ", "without a recipient", true},
     {"acknowledged", "read", "not read", false},
-    {"beads", "with what else its tracker knew", "without what its tracker knew", false},
+    {"beads", "with other fields of its tracker", "without the fields of its tracker", false},
     {"copied", NULL, NULL, false}, /* between the two logs, and nothing that happened */
     {"imported", NULL, NULL, false},
 };
@@ -93,7 +93,7 @@ static void put_state(FILE *out, const strata_event *e)
     put_value(out, e);
 }
 
-static void put_phrase(struct log_task *t, const strata_event *e, bool first)
+static void put_phrase(struct task_events *t, const strata_event *e, bool first)
 {
     const struct phrase *p = phrase_of(e->attribute);
     bool gone = e->kind == STRATA_UNSET || e->kind == STRATA_REMOVE;
@@ -126,7 +126,7 @@ static void put_phrase(struct log_task *t, const strata_event *e, bool first)
     }
 }
 
-bool log_task_add(struct log_task *t, const strata_event *e)
+bool task_events_add(struct task_events *t, const strata_event *e)
 {
     if (t->out == NULL) {
         t->text = NULL;
@@ -143,7 +143,7 @@ bool log_task_add(struct log_task *t, const strata_event *e)
     return !ferror(t->out);
 }
 
-char *log_task_end(struct log_task *t)
+char *task_events_end(struct task_events *t)
 {
     if (t->out == NULL)
         return NULL;

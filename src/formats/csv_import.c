@@ -2,12 +2,13 @@
  * csv_import.c - comma-separated values by RFC 4180 (docs/exchange.md).
  *
  * The first row names the columns: entity, attribute and value, with kind and link if they are
- * wanted, in any order. A field in quotes may hold commas, line ends and doubled quotes. Lines
- * end with LF or CRLF; empty lines are passed over. A row with another number of fields than the
- * header, a quote inside an unquoted field and text after a closing quote are refused: a guess
- * would put a value where it does not belong.
+ * wanted, in any order. A field in quotes may hold commas, line ends and doubled quotes. Lines end
+ * with LF or CRLF; empty lines are skipped. A row with another number of fields than the header, a
+ * quote inside an unquoted field and text after a closing quote are refused: a guess would put a
+ * value where it does not belong.
  */
 #include "formats/import.h"
+#include "store/system/alloc.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -40,14 +41,8 @@ static int put(struct csv *c, char byte)
         return import_fail(c->im, STRATA_LIMIT, c->row_line,
                            "the row has more than %zu bytes; is a quote missing?",
                            IMPORT_LINE_SIZE_MAX);
-    if (c->text_size == c->text_cap) {
-        size_t cap = c->text_cap == 0 ? 4096 : c->text_cap * 2;
-        char *text = realloc(c->text, cap);
-        if (text == NULL)
-            return import_fail(c->im, STRATA_NO_MEMORY, c->row_line, "out of memory");
-        c->text = text;
-        c->text_cap = cap;
-    }
+    if (!st_grow(&c->text, &c->text_cap, c->text_size + 1, 1))
+        return import_fail(c->im, STRATA_NO_MEMORY, c->row_line, "out of memory");
     c->text[c->text_size++] = byte;
     return STRATA_OK;
 }
@@ -81,8 +76,9 @@ static int read_quoted(struct csv *c)
             return rc;
     }
     if (c->p < c->end && *c->p != ',' && line_end(c) == 0)
-        return import_fail(c->im, STRATA_INVALID, c->line,
-                           "text after the closing quote of a field; double quotes inside of one");
+        return import_fail(
+            c->im, STRATA_INVALID, c->line,
+            "text after the closing quote of a field; inside a field, write each quote twice");
     return STRATA_OK;
 }
 

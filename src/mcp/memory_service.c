@@ -10,7 +10,6 @@
 
 #include "mcp/session.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* --- arguments and results -------------------------------------------------------------------- */
@@ -102,14 +101,14 @@ enum mcp_progress memory_answer(struct mcp_call *call, json_t *value, const char
     return MCP_DONE;
 }
 
-/* Of the reference server; where that cannot be done, it is tried again with each call, which says why. */
-static bool take_file_in(struct mcp_session *x, strata *s, strata_error *error)
+/* Imports the reference server's file. After a failure, each call retries and reports the error. */
+static bool import_once(struct mcp_session *x, strata *s, strata_error *error)
 {
     const char *file = x->options->memory_file;
-    if (!x->taken_in && file != NULL && !strata_is_read_only(s) &&
+    if (!x->imported && file != NULL && !strata_is_read_only(s) &&
         memory_import(s, file, error) != STRATA_OK)
         return false;
-    x->taken_in = true;
+    x->imported = true;
     return true;
 }
 
@@ -117,15 +116,15 @@ static bool take_file_in(struct mcp_session *x, strata *s, strata_error *error)
 static struct mcp_agent *graph_agent(struct mcp_session *x, strata_error *error)
 {
     struct mcp_agent *a = mcp_session_agent(x, NULL, 0, error);
-    return a != NULL && take_file_in(x, a->s, error) ? a : NULL;
+    return a != NULL && import_once(x, a->s, error) ? a : NULL;
 }
 
-/* mcp_call_agent(), once the memory file was taken in. NULL: the call was refused. */
+/* mcp_call_agent(), once the memory file was imported. NULL: the call was refused. */
 static struct mcp_agent *memory_agent(struct mcp_call *call)
 {
     strata_error error = {0};
     struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL || take_file_in(call->context, a->s, &error))
+    if (a == NULL || import_once(call->context, a->s, &error))
         return a;
     mcp_call_error(call, &error);
     return NULL;
@@ -223,7 +222,7 @@ static enum mcp_progress open_nodes(struct mcp_call *call)
                : MCP_DONE;
 }
 
-/* --- the service --------------------------------------------------------------------------------- */
+/* --- the service ------------------------------------------------------------------------------ */
 
 static const struct mcp_tool tools[] = {
     {"create_entities", "Create Entities", "Create new entities in the knowledge graph", entities,
@@ -294,7 +293,7 @@ static char *read_resource(void *context, const char *uri, const char **mime,
 void mcp_memory_service(struct mcp_session *x, struct mcp_service *service)
 {
     strata_error error;
-    /* Before anybody is served; what is wrong the calls say. */
+    /* Import before the first call. If that fails, the calls report the error. */
     (void)graph_agent(x, &error);
     *service = (struct mcp_service){
         .name = "strata-memory",
