@@ -309,3 +309,18 @@ exchange() {
     done
     same "$(wc -l <b/file)" 10
 }
+
+@test "a pull of one branch over uncommitted lines brings no removed line back" {
+    for c in a b; do
+        records $c
+        "$STRATA" -C $c track file
+    done
+    "$STRATA" -C a append file $'a1\na2\na3\ngoes'
+    "$STRATA" -C b append file b1
+    exchange
+    sed -i s/goes/new/ a/file
+    git -C a commit -qam notes
+    push a
+    git -C b pull -q origin main
+    same "$(sort b/file | xargs)" "a1 a2 a3 b1 new one"
+}

@@ -220,8 +220,9 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     code = st_tracked_begin(s, e, &t);
     if (code == STRATA_OK)
         code = st_tracked_read(&t);
-    if (code == STRATA_OK)
-        code = st_tracked_ask(&t, sides[2]);
+    /* If Git rebases or applies a stash, the pulled commit is "ours". */
+    for (int i = 1; code == STRATA_OK && i < 3; i++)
+        code = st_tracked_ask(&t, sides[i]);
     if (code == STRATA_OK)
         code = merge(&t, sides, &out);
     st_document_release(&t.text);
