@@ -324,3 +324,19 @@ exchange() {
     git -C b pull -q origin main
     same "$(sort b/file | xargs)" "a1 a2 a3 b1 new one"
 }
+
+@test "a revert without records: the merge reports the lines that it leaves out" {
+    records b
+    commit b two
+    "$STRATA" -C b track file
+    sed -i /two/d b/file
+    "$STRATA" -C b status
+    git -C b commit -qam less
+    push b
+    git -C a pull -q
+    git -C a revert --no-edit HEAD
+    push a
+    commit b three
+    run git -C b pull -q --no-rebase --no-edit
+    has "$output" 'leaves out 1 line that an author removed: "two"'
+}

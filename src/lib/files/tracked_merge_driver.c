@@ -146,6 +146,31 @@ static bool merge_lines(const struct st_str sides[3], struct st_buf *out)
     return good;
 }
 
+/* A side may add a line that the records have removed. Either the removal came later, or the commit
+ * restores the line and has no records. The texts do not show which, so a person has to check. */
+static void report_left_out(struct st_tracked *t, const struct st_str sides[3],
+                            const struct sums *now)
+{
+    struct sums base;
+    struct st_str line;
+    if (!sum_text(sides[0], &base))
+        return;
+    for (int i = 1; i < 3; i++) {
+        struct st_str first = {0};
+        size_t count = 0;
+        for (struct st_str rest = sides[i]; st_line_next(&rest, &line);)
+            if (line.n > 0 && !has_line(&base, line) && !has_line(now, line) && count++ == 0)
+                first = line;
+        if (count > 0)
+            st_lib_notice(t->s,
+                          "%s: the merge leaves out %zu %s that an author removed: \"%.*s\"; "
+                          "if a commit meant to restore that text, add it again",
+                          t->e->path, count, count == 1 ? "line" : "lines",
+                          first.n < 80 ? (int)first.n : 80, first.p);
+    }
+    free(base.list);
+}
+
 /* sides: base, ours, theirs, without their form. */
 static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *out)
 {
@@ -156,6 +181,8 @@ static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *ou
     bool good = !lines.failed && sum_runs(&t->text, &ever) && sum_text(st_buf_str(&lines), &now);
     bool known = good && is_known(&ever, &now, sides[0], sides[1]) &&
                  is_known(&ever, &now, sides[0], sides[2]);
+    if (known)
+        report_left_out(t, sides, &now);
     free(ever.list);
     free(now.list);
     if (good && !known) {
