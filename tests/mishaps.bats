@@ -264,6 +264,26 @@ with_room() ( # KB, for any file
     same "$(grep -c stays notes.md)" 1
 }
 
+@test "restored: an edit waits until the published records are received" {
+    cd "$BATS_TEST_TMPDIR"
+    git init -q --bare hub
+    git clone -q hub clone
+    cd clone
+    echo first >notes.md
+    try 0 init
+    try 0 track notes.md
+    try 0 sync origin --yes
+    cp -a .git/strata ../backup
+    try 0 append notes.md second
+    try 0 append notes.md third
+    try 0 sync
+    cp -a ../backup/. .git/strata/
+    echo fourth >>notes.md
+    env PATH=/no-git "$STRATA" status
+    try 0 sync
+    same "$(xargs <notes.md)" "first second third fourth"
+}
+
 # --- a wrong clock ---
 
 with_clock() { # with_clock YEARS ARGUMENT...

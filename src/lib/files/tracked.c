@@ -215,7 +215,9 @@ static int take_in_or_hold(struct st_tracked *t, struct st_str file,
                            const struct st_file_stamp *stamp)
 {
     bool held = false, followed = t->e->content != 0 || t->e->base[0] != '\0';
-    int code = followed ? st_tracked_hold(t, file, stamp, &held) : STRATA_OK;
+    int code = st_tracked_receive_restored(t);
+    if (code == STRATA_OK && followed)
+        code = st_tracked_hold(t, file, stamp, &held);
     if (code != STRATA_OK || held)
         return code;
     code = st_tracked_take_in(t, file);

@@ -59,6 +59,9 @@ bool st_tracked_base(struct st_tracked *t, struct st_shown *out);
 
 /* Refuses what a tracked file cannot have. The error calls the text `path`. */
 int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text);
+/* After a restore, the file may show records that only Git still has. Receives them. If that fails,
+ * the edit has to wait: it would add their lines a second time. */
+int st_tracked_receive_restored(struct st_tracked *t);
 /* What an editor made of the file becomes an edit. */
 int st_tracked_take_in(struct st_tracked *t, struct st_str file);
 /* Writes operations. The text has to be read anew then. */

@@ -258,6 +258,13 @@ static bool may_be_restored(const struct st_tracked *t)
             base.at.writer.epoch != st_log_writer(&t->s->log).epoch);
 }
 
+int st_tracked_receive_restored(struct st_tracked *t)
+{
+    bool received = false;
+    int code = may_be_restored(t) ? t->s->take_fetched(t->s, &received) : STRATA_OK;
+    return code == STRATA_OK && received ? st_tracked_read(t) : code;
+}
+
 /* What the author had: the text after the edits of `shown`, and what came since as far as the new text has it. */
 static int read_base(struct st_tracked *t, const struct st_shown *shown, bool known, bool marked,
                      struct st_str text, struct st_document *base)
