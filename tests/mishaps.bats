@@ -284,6 +284,25 @@ with_room() ( # KB, for any file
     same "$(xargs <notes.md)" "first second third fourth"
 }
 
+@test "restored: a mark in a linked work tree removes no line that its agent never read" {
+    cd "$BATS_TEST_TMPDIR"
+    git init -q clone
+    cd clone
+    git -c user.name=t -c user.email=t@example.org commit -q --allow-empty -m first
+    git worktree add -q ../linked
+    echo first >notes.md
+    try 0 init
+    try 0 track notes.md
+    cp -a .git/strata ../backup
+    (cd ../linked && strata track notes.md && strata append notes.md "line 1" && strata track --seen notes.md)
+    cp -a ../backup/. .git/strata/
+    try 0 append notes.md "line 2"
+    cd ../linked
+    echo "line 3" >>notes.md
+    try 0 status
+    same "$(sort notes.md | xargs)" "first line 1 line 2 line 3"
+}
+
 # --- a wrong clock ---
 
 with_clock() { # with_clock YEARS ARGUMENT...

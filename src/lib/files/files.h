@@ -28,6 +28,7 @@
  * command. */
 #define ST_FILES_TRIES 8
 
+struct st_shown;
 struct st_watch;
 
 struct st_files {
@@ -123,7 +124,7 @@ bool st_pattern_moved(strata *s, const struct st_file_entry *e);
 
 /* What the handle's agent has been told to have read of a file, as the list of the work tree has it ("base"). The
  * mark is good for one edit: drop it when the file shows that edit. False: none. */
-bool st_files_seen_get(strata *s, const char *path, char base[ST_ID_SIZE]);
+bool st_files_seen_get(strata *s, const char *path, struct st_shown *out);
 void st_files_seen_drop(strata *s, const char *path);
 
 /* --- tracked.c ------------------------------------------------------------------------------ */

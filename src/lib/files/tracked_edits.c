@@ -307,15 +307,13 @@ static int write_changes(struct st_tracked *t, const struct st_document *base, s
 
 int st_tracked_take_in(struct st_tracked *t, struct st_str file)
 {
-    char mark[ST_ID_SIZE];
     struct st_shown shown;
     struct st_document base = {0};
     struct st_buf text;
     int code = st_tracked_check(t, t->e->path, file);
     if (code != STRATA_OK)
         return code;
-    bool marked =
-        !t->marked && st_files_seen_get(t->s, t->e->path, mark) && st_shown_parse(mark, &shown);
+    bool marked = !t->marked && st_files_seen_get(t->s, t->e->path, &shown);
     t->marked = t->marked || marked;
     if (marked)
         t->author = t->s->agent;

@@ -3,14 +3,16 @@
  * read of them.
  *
  * <home>/seen-<agent>, the marks of one agent, the oldest first:
- *   <what the file showed, see tracked.h> <path>
- * with a tab between them.
+ *   <content>:<base> <path>
+ * with a tab before the path. See file_list.h for the fields.
  */
 #include "lib/files/tracked.h"
 
 #include "core/ledger/glob.h"
 
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* --- patterns --------------------------------------------------------------------------------- */
 
@@ -143,11 +145,18 @@ static bool seen_change(strata *s, const char *path, const char *put, char base[
     return found;
 }
 
-bool st_files_seen_get(strata *s, const char *path, char base[ST_ID_SIZE])
+bool st_files_seen_get(strata *s, const char *path, struct st_shown *out)
 {
-    struct st_shown marked;
-    return s->agent[0] != '\0' && seen_change(s, path, NULL, base) &&
-           st_shown_parse(base, &marked) && st_fork_keeps(&s->log, marked.at);
+    char mark[ST_ID_SIZE], *rest;
+    if (s->agent[0] == '\0' || !seen_change(s, path, NULL, mark))
+        return false;
+    struct st_file_entry seen = {.path = path, .content = strtoull(mark, &rest, 16)};
+    seen.base = rest + 1;
+    if (*rest != ':' || !st_shown_parse(seen.base, out) || !st_fork_keeps(&s->log, out->at))
+        return false;
+    /* A mark can outlive a restore, and then name a text that the agent never read. */
+    return out->at.writer.epoch == st_log_writer(&s->log).epoch ||
+           !st_document_base_moved(s, &seen);
 }
 
 void st_files_seen_drop(strata *s, const char *path)
@@ -188,7 +197,7 @@ int strata_file_take(strata *s, const char *given)
 
 int strata_file_seen(strata *s, const char *given)
 {
-    char before[ST_ID_SIZE];
+    char mark[ST_ID_SIZE] = "", stored[ST_ID_SIZE];
     struct st_file_entry *e;
     if (s->agent[0] == '\0')
         return st_lib_fail(s, ST_USAGE, "who has read it? a mark needs an agent's name");
@@ -198,10 +207,12 @@ int strata_file_seen(strata *s, const char *given)
     code = tracked_entry(s, given, &e);
     if (code == STRATA_OK)
         code = st_document_update(s, e, ST_VIEW_DIRTY);
+    if (code == STRATA_OK && e->base[0] != '\0')
+        snprintf(mark, sizeof mark, "%" PRIx64 ":%s", e->content, e->base);
     if (code == STRATA_OK)
-        seen_change(s, e->path, e->base, before);
+        seen_change(s, e->path, mark, stored);
     if (code == STRATA_OK && e->base[0] != '\0' &&
-        (!seen_change(s, e->path, NULL, before) || strcmp(before, e->base) != 0))
+        (!seen_change(s, e->path, NULL, stored) || strcmp(stored, mark) != 0))
         code =
             st_lib_fail(s, ST_NO_SPACE, "cannot write the mark for %s; is the disk full?", e->path);
     return st_files_end(s, code);
