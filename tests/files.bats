@@ -1143,3 +1143,15 @@ log_has() {
     kill "$watcher"
     grep -q 'taken in' watch.out
 }
+
+@test "track writes a deleted empty file again" {
+    : >empty.md
+    echo one >emptied.md
+    try 0 track empty.md emptied.md
+    : >emptied.md
+    try 0 status
+    rm empty.md emptied.md
+    try 0 track empty.md emptied.md
+    cmp empty.md /dev/null
+    cmp emptied.md /dev/null
+}

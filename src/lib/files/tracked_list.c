@@ -10,6 +10,7 @@
 
 #include "core/ledger/glob.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -253,6 +254,25 @@ static int track_pattern(strata *s, const char *pattern)
     return code;
 }
 
+/* A file that was always empty has no records. If it was tracked before, creates it again. */
+static int track_empty(strata *s, const char *relative, bool added)
+{
+    char path[ST_PATH_SIZE];
+    struct st_appending file;
+    struct st_fault fault;
+    int code = st_files_path(s, relative, path);
+    if (code != STRATA_OK || st_is_file(path))
+        return code;
+    if (added)
+        return st_lib_fail(s, ST_NOT_FOUND, "there is no file %s", relative);
+    if (!st_appending_open(&file, path, true)) {
+        st_fail_system(&fault, -errno, "cannot create %s", path);
+        return st_lib_fault(s, &fault);
+    }
+    st_fd_close(&file.fd);
+    return STRATA_OK;
+}
+
 static int track_file(strata *s, const char *given, char path[ST_PATH_SIZE])
 {
     int code = st_files_relative(s, given, path);
@@ -272,14 +292,8 @@ static int track_file(strata *s, const char *given, char path[ST_PATH_SIZE])
         return st_lib_no_memory(s);
     s->files->changed_set = s->files->changed_set || added;
     code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
-    if (code == STRATA_OK && e->content == 0) {
-        char full[ST_PATH_SIZE];
-        struct st_file_stamp stamp;
-        struct st_fault fault;
-        if (st_files_path(s, path, full) != STRATA_OK ||
-            st_file_stamp_get(full, &stamp, &fault) != ST_OK)
-            code = st_lib_fail(s, ST_NOT_FOUND, "there is no file %s", path);
-    }
+    if (code == STRATA_OK && e->content == 0)
+        code = track_empty(s, path, added);
     if (code != STRATA_OK && added)
         st_file_list_remove(&s->files->registry, e);
     return code;
