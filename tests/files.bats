@@ -1155,3 +1155,10 @@ log_has() {
     cmp empty.md /dev/null
     cmp emptied.md /dev/null
 }
+
+@test "a missing directory: the error says what to do" {
+    run "$STRATA" append memory/today.md one
+    has "$output" "mkdir -p"
+    run "$STRATA" view add facts --file docs/api.md
+    has "$output" "mkdir -p"
+}

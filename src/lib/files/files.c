@@ -170,7 +170,7 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
         *slash = '\0';
         if (!st_real_path(slash == full ? "/" : full, real)) {
             st_lib_fail(s, ST_INVALID, "cannot find the directory of '%.200s'", given);
-            st_lib_hint(s, "make the directory first");
+            st_lib_hint(s, "create the directory with `mkdir -p`, then run the command again");
             return ST_INVALID;
         }
         size_t used = strlen(real);
