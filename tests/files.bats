@@ -571,7 +571,7 @@ EOF
     has "$stderr" "'dangling.md' is a symbolic link that leads nowhere"
     (cd dir && run --separate-stderr "$STRATA" track ../dangling.md && has "$stderr" "leads nowhere")
     try 2 append nodir/x.md text
-    has "$stderr" "make the directory first"
+    has "$stderr" "mkdir -p"
     try 2 append dir text
     has "$stderr" "'dir' is no regular file"
     try 1 untrack new.md

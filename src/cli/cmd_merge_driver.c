@@ -364,6 +364,8 @@ static bool merge_by_state(struct driver *d, int *status)
         code = strata_file_merge(s, d->path, texts, sizes, &merged, &size);
     if (code != STRATA_OK && has_view(d))
         code = strata_view_merge(s, texts, sizes, visit_view_overlap, d, &merged, &size);
+    for (const char *notice; s != NULL && (notice = strata_next_notice(s)) != NULL;)
+        cli_note(d->c, "%s", notice);
     strata_close(s);
     if (code == STRATA_OK)
         st_buf_add(&d->out, merged, size);
