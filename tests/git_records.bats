@@ -340,3 +340,17 @@ exchange() {
     run git -C b pull -q --no-rebase --no-edit
     has "$output" 'leaves out 1 line that an author removed: "two"'
 }
+
+@test "lines in Git's autostash do not count as removed" {
+    for c in a b; do
+        records $c
+        "$STRATA" -C $c track file
+    done
+    "$STRATA" -C b append file "a line of b, recorded"
+    echo "a line of b, not recorded" >>b/file
+    commit a "a line of a, recorded"
+    push a
+    git -C b pull -q origin main
+    exchange
+    same "$(grep -c 'a line' b/file)" 3
+}

@@ -109,6 +109,9 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text);
 int st_tracked_hold(struct st_tracked *t, struct st_str file, const struct st_file_stamp *stamp,
                     bool *held);
 
+/* Whether HEAD last moved by `git commit`. After a pull or a reset, lines that the file lacks may
+ * be in a stash: no author has removed them. */
+bool st_tracked_committed_here(const struct st_tracked *t);
 /* Where a commit was pulled whose records are not here: asks the remotes for them, if a person has agreed that records
  * travel with commits. */
 int st_tracked_ask(struct st_tracked *t, struct st_str text);

@@ -207,6 +207,16 @@ int st_tracked_hold(struct st_tracked *t, struct st_str file, const struct st_fi
     return code;
 }
 
+bool st_tracked_committed_here(const struct st_tracked *t)
+{
+    struct question q;
+    char action[32];
+    const char *const args[] = {
+        "log", "--walk-reflogs", "-1", "--format=%<(8,trunc)%gs", "HEAD", "--", NULL};
+    return begin(&q, t) && st_git_line(&q.git, args, action, sizeof action) == ST_OK &&
+           strncmp(action, "commit", 6) == 0;
+}
+
 /* --- records that did not come along ------------------------------------------------------------ */
 
 /* What a command waits at most for a remote that it was not asked to call. Milliseconds. */

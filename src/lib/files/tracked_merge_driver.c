@@ -211,7 +211,8 @@ static void record_ours(strata *s, const char *path, struct st_str ours)
         st_buf_init(&file, st_alloc_libc());
         if (st_tracked_begin(s, &e, &t) == STRATA_OK &&
             st_file_get(t.path, ST_FILE_SIZE_MAX, &file, &stamp, &fault) == ST_OK &&
-            st_str_equal(st_buf_str(&file), ours) && st_tracked_read(&t) == STRATA_OK &&
+            st_str_equal(st_buf_str(&file), ours) && st_tracked_committed_here(&t) &&
+            st_tracked_read(&t) == STRATA_OK &&
             st_tracked_hold(&t, ours, &stamp, &held) == STRATA_OK && t.found && !held)
             (void)st_tracked_take_in(&t, ours);
         st_document_release(&t.text);
