@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 /* Arguments of one call: a fetch names every replica of a workspace. */
 #define ARGS_MAX 4352

@@ -1,7 +1,6 @@
 /* refs.c - the references of the replicas: on a remote, fetched from it, and our own. */
 #include "sync/sync_internal.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -388,15 +388,11 @@ int st_files_end(strata *s, int code)
     s->files->recorded = false;
     if (code == STRATA_OK)
         code = saved;
-    /* These codes promise that nothing was recorded: the caller would do it a second time. */
-    if (!recorded || !may_pass(code))
+    if (!recorded)
         return code;
-    strata_error cause = s->error;
-    st_lib_fail(s, ST_OUTCOME_UNKNOWN, "an edit is recorded, but the file may not show it: %s",
-                cause.message);
-    st_lib_hint(s,
-                "the next command that can write updates the file; read it before you repeat this");
-    return ST_OUTCOME_UNKNOWN;
+    return st_lib_after_write(
+        s, code, "an edit is recorded",
+        "the next command that can write updates the file; read it before you repeat this");
 }
 
 /* --- going through them ------------------------------------------------------------------------

@@ -66,6 +66,8 @@ int st_tracked_receive_restored(struct st_tracked *t);
 int st_tracked_take_in(struct st_tracked *t, struct st_str file);
 /* Writes operations. The text has to be read anew then. */
 int st_tracked_write(struct st_tracked *t, const struct st_file_ops *ops);
+/* Writes the operations, if there are any, and reads the text again. */
+int st_tracked_apply(struct st_tracked *t, const struct st_file_ops *ops);
 /* Adds the operation that gives the file another form. */
 bool st_tracked_reform(struct st_tracked *t, unsigned form, struct st_file_ops *ops);
 

@@ -9,8 +9,6 @@
 
 #include "markdown/text_edit.h"
 
-#include <stdio.h>
-
 /* Adds the lines behind `last`, or to an empty text. */
 static int record(struct st_tracked *t, const struct st_line_id *last, struct st_str lines)
 {

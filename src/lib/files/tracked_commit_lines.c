@@ -181,10 +181,8 @@ int st_tracked_drop_standins(struct st_tracked *t)
     }
     free(all.list);
     int code = good ? STRATA_OK : st_lib_no_memory(t->s);
-    if (code == STRATA_OK && ops.count > 0)
-        code = st_tracked_write(t, &ops);
-    if (code == STRATA_OK && ops.count > 0)
-        code = st_tracked_read(t);
+    if (code == STRATA_OK)
+        code = st_tracked_apply(t, &ops);
     st_file_ops_release(&ops);
     return code;
 }

@@ -6,8 +6,6 @@
 
 #include "markdown/text_edit.h"
 
-#include <stdio.h>
-
 bool st_is_case(struct st_str entity, struct st_str attribute)
 {
     static const char prefix[] = ST_DOCUMENT_CASE;

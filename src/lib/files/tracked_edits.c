@@ -90,6 +90,14 @@ int st_tracked_write(struct st_tracked *t, const struct st_file_ops *ops)
     return code;
 }
 
+int st_tracked_apply(struct st_tracked *t, const struct st_file_ops *ops)
+{
+    if (ops->count == 0)
+        return STRATA_OK;
+    int code = st_tracked_write(t, ops);
+    return code == STRATA_OK ? st_tracked_read(t) : code;
+}
+
 /* --- which text the author had ------------------------------------------------------------------ */
 
 /* Whether two lines have more in common than not: then the one is a change of the other. */
@@ -297,10 +305,8 @@ static int write_changes(struct st_tracked *t, const struct st_document *base, s
         if (ops.list[i].op.cuts.n > 0)
             ops.list[i].op.dot = t->unseen;
     }
-    if (code == STRATA_OK && ops.count > 0)
-        code = st_tracked_write(t, &ops);
-    if (code == STRATA_OK && ops.count > 0)
-        code = st_tracked_read(t);
+    if (code == STRATA_OK)
+        code = st_tracked_apply(t, &ops);
     st_file_ops_release(&ops);
     return code;
 }

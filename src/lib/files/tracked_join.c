@@ -69,10 +69,8 @@ int st_tracked_join(struct st_tracked *t)
     if (got == ST_OK)
         got = st_edit_find(&t->text, st_str_of(t->entity), st_buf_str(&text), true, &ops);
     int code = got == ST_OK ? STRATA_OK : st_lib_no_memory(t->s);
-    if (code == STRATA_OK && ops.count > 0)
-        code = st_tracked_write(t, &ops);
-    if (code == STRATA_OK && ops.count > 0)
-        code = st_tracked_read(t);
+    if (code == STRATA_OK)
+        code = st_tracked_apply(t, &ops);
     st_file_ops_release(&ops);
     st_buf_release(&text);
     return code;

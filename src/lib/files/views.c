@@ -11,8 +11,6 @@
 #include "markdown/line_merge.h"
 #include "markdown/view_renderings.h"
 
-#include <stdlib.h>
-
 /* One view in one file. */
 struct job {
     strata *s;

@@ -94,8 +94,3 @@ int st_code_exit(enum st_code code)
 {
     return row_of(code)->exit_status;
 }
-
-enum st_error_class st_code_class(enum st_code code)
-{
-    return row_of(code)->class;
-}

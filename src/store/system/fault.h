@@ -38,6 +38,5 @@ enum st_code st_hint(struct st_fault *f, const char *format, ...)
 const char *st_code_name(enum st_code code); /* "no_space" */
 const char *st_code_text(enum st_code code); /* "no space left" */
 int st_code_exit(enum st_code code);
-enum st_error_class st_code_class(enum st_code code);
 
 #endif
