@@ -42,7 +42,7 @@ line() {
     has "$output" "ann on desk: alive, last heard of 0 s ago; merging #12"
     has "$output" "bob on desk: alive, last heard of 0 s ago; building"
     hasnt "$output" "idle"
-    has "$stderr" "HEARTBEAT.md: 3 edited lines were taken in"
+    has "$stderr" "HEARTBEAT.md: 3 edited lines were recorded"
     has "$(line 3 HEARTBEAT.md)" "- [agent:bob] building (since "
     hasnt "$(cat HEARTBEAT.md)" cid
     # nothing is taken in twice
@@ -573,7 +573,7 @@ EOF
     try 2 append nodir/x.md text
     has "$stderr" "mkdir -p"
     try 2 append dir text
-    has "$stderr" "'dir' is no regular file"
+    has "$stderr" "'dir' is not a regular file"
     try 1 untrack new.md
     has "$stderr" '`strata track` lists what is tracked'
     try 2 track --seen --take new.md
@@ -870,7 +870,7 @@ shared() {
     try 0 status
     git stash -q
     try 0 status
-    has "$stderr" "NOTES.md has an older text, as Git has it: the file is left so"
+    has "$stderr" "NOTES.md has an older text, as Git has it: the file stays unchanged"
     try 0 track --json
     json '.data.files == [{file: "NOTES.md", pattern: false, held: true}]'
     try 0 prime

@@ -56,7 +56,7 @@ two_tasks() {
     json '.data[0] | .state == "done"'
     json '.data[1] | .state == "ready" and .title == "build the frontend" and .agent == "cid" and .priority == 0'
     json '.data[2] | .seq == 3 and .title == "write docs" and .agent == "bob" and .depends == [2]'
-    has "$stderr" "QUEUE.md: 3 edited lines were taken in"
+    has "$stderr" "QUEUE.md: 3 edited lines were recorded"
     same "$(block)" "- [x] [seq:1] build backend
 - [ ] [seq:2] [depends:1] [agent:cid] [priority:0] build the frontend
 - [ ] [seq:3] [depends:2] [agent:bob] write docs"

@@ -1028,7 +1028,7 @@ exchange_blob() {
     tree=$(GIT_DIR=hub GIT_INDEX_FILE="$PWD/index" git write-tree)
     git -C hub update-ref "$own" "$(git -C hub commit-tree -p "$kept" -m forged "$tree")"
     try_in 1 a sync
-    has "$stderr" "under the name of another replica"
+    has "$stderr" "under the name of another copy"
     same "$(get a x n1)" nothing
     git -C hub update-ref "$ref" "$good"
     git -C hub update-ref -d "$own"

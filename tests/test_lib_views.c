@@ -403,7 +403,7 @@ static void test_lines_that_are_no_items(void **state)
     file_edit(facts(), "<!-- strata:end", "| x | y | 7 | <!-- 0123456789ab -->\n<!-- strata:end");
     files_update(s, 0);
     world_shows(s, "x", "y", "1");
-    assert_int_equal(world_notices(s, "not taken in"), 1);
+    assert_int_equal(world_notices(s, "not recorded"), 1);
     assert_int_equal(files_count(world_file("a", "views/aside"), "FACTS.md"), 1);
     strata_close(s);
 }

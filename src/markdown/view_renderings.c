@@ -127,7 +127,7 @@ enum st_code st_kept_save(const struct st_env *env, const char *dir, const char 
         code = st_file_put_shared(env, path, st_buf_str(&text), false, fault);
     }
     st_buf_release(&text);
-    /* Looking through the directory costs more than saving: one time in thirty-two will do. */
+    /* Listing the directory costs more than saving, so do it one time in 32. */
     if (code == ST_OK && hash[0] == '0' && hash[1] < '8')
         bound(env, dir);
     return code;
@@ -204,6 +204,6 @@ enum st_code st_kept_load(const char *dir, const char *key, const char *hash,
         code = ST_NOT_FOUND;
     st_buf_release(&text);
     if (code == ST_OK)
-        st_file_touch(path); /* used: not among the first to go */
+        st_file_touch(path); /* recently used renderings are deleted last */
     return code == ST_OK || code == ST_NO_MEMORY ? code : ST_NOT_FOUND;
 }

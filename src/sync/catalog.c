@@ -171,7 +171,7 @@ static enum st_code refused(struct tree_listing *l, const char *path, const char
 
 struct tree_entry {
     bool directory;
-    bool gone; /* a blob that git does not have (any more): its size is no number then */
+    bool gone; /* Git lacks the blob, so its size is not a number */
     const char *id;
     uint64_t size;
     const char *path;
@@ -197,7 +197,7 @@ static bool entry_split(char *line, struct tree_entry *e)
     return (e->directory || plain) && st_object_id_valid(id);
 }
 
-/* A newer version may add entries beside ours; they are passed over, whatever is below them. */
+/* A newer version may add entries beside ours; they are skipped, whatever is below them. */
 static bool of_a_later_version(const char *path)
 {
     size_t n = strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789-");
@@ -240,7 +240,7 @@ static enum st_code take_entry(struct tree_listing *l, const struct tree_entry *
         return ST_OK;
     p.kind = strncmp(at, "strong-", 7) == 0 ? ST_LOG_STRONG : ST_LOG_MAIN;
     if (strncmp(at, kind_prefix[p.kind], strlen(kind_prefix[p.kind])) != 0)
-        return refused(l, at, "not a name that Strata gives");
+        return refused(l, at, "not a name that Strata uses");
     at += strlen(kind_prefix[p.kind]);
     bool good =
         take_hex(&at, &p.writer.replica) && take_char(&at, '-') && take_hex(&at, &p.writer.epoch);
@@ -261,7 +261,7 @@ static enum st_code take_entry(struct tree_listing *l, const struct tree_entry *
            take_char(&at, '-') && take_decimal(&at, &p.last) && take_char(&at, '-') &&
            take_hex(&at, &p.checksum) && *at == '\0';
     if (!good)
-        return refused(l, e->path, "not a name that Strata gives");
+        return refused(l, e->path, "not a name that Strata uses");
     enum st_code code = piece_follows(l, e, &p);
     if (code != ST_OK)
         return code;

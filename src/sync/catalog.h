@@ -5,21 +5,22 @@
  *                                    "name":"...","ledger":{"generation":N,"position":N,
  *                                    "head":"<32 hex>"}}\n   on one line; "ledger" is left out
  *                                    where this replica has ordered nothing
- *   board                           heartbeats: lines of <agent> <slot, see store/log/heartbeat_slots.h>
+ *   board                           heartbeats: lines of <agent> <slot, see
+ * store/log/heartbeat_slots.h>
  *   log-<replica>-<epoch>/          one for each epoch of this replica
  *     <segment, 16 digits>/           one for each segment, named as its file in the state
  *       <first>-<last>-<checksum>       the lines of records first to last, 16 digits each;
  *                                       checksum (16 hex) of the last one
- *   strong-<replica>-<epoch>/...    the same of the strong layer's log, if it may travel; <replica>
+ *   strong-<replica>-<epoch>/...    the same for the ledger, if it may travel; <replica>
  *                                   is the one that writes that log, which is another number
  *
  * A blob never changes. Its name says whose records it has, which, and where the chain of checksums
  * stands behind it: so two publications, or a publication and a log, are compared without reading
- * either. A later commit adds blobs, or puts one in the place of several small ones; of the strong
- * layer's log it has what the publisher has now, which after a forced move is another log.
+ * either. A later commit adds blobs, or replaces several small ones with one. It has the
+ * publisher's current ledger, which is a different log after a forced move.
  *
- * Everything here may come from somebody hostile. A catalog is refused as a whole when a name is
- * not exactly of this form, ranges have gaps or overlap, an entry is no plain file or directory, or
+ * Everything here may come from an attacker. A catalog is refused as a whole when a name is not
+ * exactly of this form, ranges have gaps or overlap, an entry is not a plain file or directory, or
  * a blob is larger than a segment can be. Nothing in it is ever used as a path: paths are made from
  * the numbers.
  */
@@ -28,8 +29,8 @@
 
 #include "sync/git.h"
 
-/* A segment is closed at 8 MB (store/log/log.h); its last record may be a line of half a megabyte, and
- * a later version may choose otherwise. Bytes. */
+/* A segment is closed at 8 MB (store/log/log.h); its last record may be a line of half a megabyte,
+ * and a later version may choose otherwise. Bytes. */
 #define ST_PIECE_SIZE_MAX (32u * 1024 * 1024)
 /* `strata` and `board`: some thousand agents. Bytes. */
 #define ST_MANIFEST_SIZE_MAX (256u * 1024)
@@ -69,10 +70,11 @@ void st_catalog_release(struct st_catalog *c);
  * such commit, or it is not complete here. */
 enum st_code st_catalog_read(struct st_git *g, const char *commit, struct st_catalog *out);
 
-/* Where the pieces of a writer begin, or would; and where those of the writer of a piece end. */
+/* The index where a writer's pieces begin, or would begin; and the end of the pieces of one piece's
+ * writer. */
 size_t st_catalog_find(const struct st_catalog *c, enum st_log_kind kind, struct st_writer w);
 size_t st_catalog_end(const struct st_catalog *c, size_t from);
-/* Whether the strong layer's log is in it. */
+/* Whether the ledger is in it. */
 bool st_catalog_has_ledger(const struct st_catalog *c);
 /* The last piece of a writer, or NULL; lent. */
 const struct st_piece *st_catalog_last(const struct st_catalog *c, enum st_log_kind kind,
@@ -91,9 +93,9 @@ void st_piece_name(const struct st_piece *p, char out[ST_ENTRY_SIZE]);
 void st_segment_name(uint64_t segment, char out[ST_ENTRY_SIZE]);
 void st_writer_name(enum st_log_kind kind, struct st_writer w, char out[ST_ENTRY_SIZE]);
 
-/* How far somebody's ordered log goes (ledger/ledger.h). */
+/* How far a replica's ledger goes (ledger/ledger.h). */
 struct st_published_head {
-    uint64_t generation, position; /* position 0: nothing is said of it */
+    uint64_t generation, position; /* position 0: not stated */
     char head[33];
 };
 struct st_manifest {

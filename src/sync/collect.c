@@ -1,10 +1,10 @@
 /*
- * collect.c - what others have published, once fetched: checked, and laid out like the logs of a state
- * directory, in <state>/sync/in, for intake to take in from.
+ * collect.c - checks the fetched publications, and lays them out in <state>/sync/in like the logs
+ * of a state directory. The log receives them from there.
  *
- * Of each writer only the segments are laid out that hold something new, each from its beginning.
- * A reference speaks for its own replica only. One that cannot be used is refused as a whole, with
- * the reason; the others are taken in all the same.
+ * Only segments with new records are laid out, each from its beginning. A reference speaks only for
+ * its own replica. An unusable reference is refused as a whole, with the reason; the others are
+ * still received.
  */
 #include "sync/collection.h"
 
@@ -50,7 +50,7 @@ static enum st_code manifest_read(struct st_collection *k, struct st_remote_ref 
     else if (code == ST_DAMAGED)
         st_fail(&y->fault, ST_DAMAGED, "its entry `strata` is not readable");
     else if (code == ST_OK && ref->manifest.replica != ref->replica)
-        code = st_fail(&y->fault, ST_DAMAGED, "it says that it is of another replica");
+        code = st_fail(&y->fault, ST_DAMAGED, "it says that it belongs to another copy");
     st_buf_release(&text);
     return code;
 }
@@ -60,8 +60,8 @@ static uint64_t have(const struct st_collection *k, enum st_log_kind kind, struc
     return kind == ST_LOG_MAIN ? st_vector_get(&k->context, w) : 0;
 }
 
-/* Whether our log has another record where this piece of it ends: the state was put back to an
- * earlier moment, and written since. */
+/* Whether our log has a different record at the end of this piece. Then the state was rolled back,
+ * and written to since. */
 static enum st_code is_other(struct st_collection *k, const struct st_piece *last, bool *yes)
 {
     struct st_log *log = k->y->log;
@@ -77,7 +77,7 @@ static enum st_code is_other(struct st_collection *k, const struct st_piece *las
     return code;
 }
 
-/* Whether a later epoch of ours is published: then it is known by now if this one has forked. */
+/* Whether a later epoch of ours is published. Then a fork of this epoch is already known. */
 static bool is_followed(const struct st_collection *k, const struct st_catalog *c,
                         struct st_writer w)
 {
@@ -91,7 +91,7 @@ static bool is_followed(const struct st_collection *k, const struct st_catalog *
     return false;
 }
 
-/* Whether our own log of this epoch lacks something of it, or has something else: both have to be
+/* Whether our log of this epoch lacks published records, or differs. Then the two must be
  * compared. */
 static enum st_code is_own_life(struct st_collection *k, const struct st_catalog *c,
                                 const struct st_piece *last, bool *yes)
@@ -107,7 +107,7 @@ static enum st_code is_own_life(struct st_collection *k, const struct st_catalog
     return is_other(k, last, yes);
 }
 
-/* The first segment of a writer that holds something new, or of our own all. 0: none. */
+/* A writer's first segment with new records; for our own log, its very first. 0: none. */
 static enum st_code first_wanted(struct st_collection *k, const struct st_catalog *c, size_t from,
                                  size_t end, uint64_t *segment)
 {
@@ -170,7 +170,7 @@ static enum st_code want_all(struct st_collection *k, size_t ref, uint64_t repli
 #ifndef ST_DEFECT_SYNC_SPEAKS_FOR_OTHERS
         if (c->pieces[from].writer.replica != replica)
             return st_fail(&k->y->fault, ST_DAMAGED,
-                           "it has records under the name of another replica (%016" PRIx64 ")",
+                           "it has records under the name of another copy (%016" PRIx64 ")",
                            c->pieces[from].writer.replica);
 #endif
         code = want_writer(k, ref, c, from, end);
@@ -225,8 +225,8 @@ static enum st_code other_workspace(struct st_collection *k, uint64_t other)
                    "`strata init` makes its state");
 }
 
-/* References of other workspaces are refused; where there are no others, all of it is: but an empty
- * replica joins. */
+/* Refuses the references of other workspaces. If no reference remains, refuses the remote, unless
+ * this replica is empty: then it joins that workspace. */
 static enum st_code check_workspaces(struct st_collection *k)
 {
     struct st_sync *y = k->y;
@@ -252,7 +252,7 @@ static enum st_code check_workspaces(struct st_collection *k)
         struct st_remote_ref *ref = &y->refs[i];
         if (ref->taken || ref->refused || ref->manifest.workspace == y->workspace)
             continue;
-        st_fail(&y->fault, ST_CONFLICT, "it is of another workspace (%016" PRIx64 ")",
+        st_fail(&y->fault, ST_CONFLICT, "it belongs to another workspace (%016" PRIx64 ")",
                 ref->manifest.workspace);
         code = st_sync_refuse(y, ref);
     }
@@ -268,7 +268,7 @@ enum st_code st_sync_base(struct st_sync *y)
     enum st_code code = st_catalog_read(&y->git, y->local, &y->base);
     if (code != ST_NOT_FOUND)
         return code;
-    y->local[0] = '\0'; /* what it refers to is gone: published again from the log */
+    y->local[0] = '\0'; /* its objects are gone: publish it again from the log */
     return ST_OK;
 }
 
@@ -283,8 +283,7 @@ enum st_code st_sync_has_end(struct st_log_reader *r, const struct st_piece *pie
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
-/* What we have published: that it knows more than the log, or something else, means that the state is
- * an older copy. */
+/* Checks our own publication. If it is ahead of the log, or differs, the state was rolled back. */
 static enum st_code look_at_own(struct st_collection *k)
 {
     struct st_sync *y = k->y;
@@ -371,7 +370,7 @@ enum st_code st_sync_stage(struct st_sync *y, char out[ST_PATH_SIZE])
     return st_path(&y->fault, out, y->dir, st_sync_stage_name(y), "main");
 }
 
-/* --- the strong layer's log ------------------------------------------------------------------- */
+/* --- the ledger ------------------------------------------------------------------------------- */
 
 static enum st_code ledger_lay_out(struct st_collection *k, const struct st_remote_ref *ref,
                                    const struct st_catalog *c)
@@ -385,7 +384,7 @@ static enum st_code ledger_lay_out(struct st_collection *k, const struct st_remo
         if (c->pieces[from].kind != ST_LOG_STRONG)
             continue;
         if (c->pieces[from].writer.replica != last->writer.replica)
-            return st_fail(&y->fault, ST_DAMAGED, "it is of several writers");
+            return st_fail(&y->fault, ST_DAMAGED, "it has several writers");
         code = want_writer(k, SIZE_MAX, c, from, end);
     }
     if (code == ST_OK)

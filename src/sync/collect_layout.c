@@ -1,4 +1,6 @@
-/* collect_layout.c - pieces from Git as logs in <state>/sync/in, and whether they are whole. */
+/*
+ * collect_layout.c - lays out pieces from Git as logs in <state>/sync/in, and verifies them.
+ */
 #include "sync/collection.h"
 
 #include <errno.h>
@@ -184,7 +186,7 @@ enum st_code st_laid_verify(struct st_collection *k, const struct st_laid *l)
     return code;
 }
 
-/* Nothing of a refused reference stays to be taken in. */
+/* Removes what was laid out for a refused reference. */
 static enum st_code take_away(struct st_collection *k, size_t ref)
 {
     enum st_code code = ST_OK;

@@ -1,7 +1,5 @@
 /*
- * collection.h - shared by the files that take in what others have published:
- *   collect.c   which pieces are wanted, of whom
- *   collect_layout.c    laying them out like the logs of a state directory, and verifying that
+ * collection.h - what the files collect*.c share. collect.c has the overview.
  */
 #ifndef ST_SYNC_COLLECTION_H
 #define ST_SYNC_COLLECTION_H
@@ -36,7 +34,7 @@ struct st_collection {
 };
 
 enum st_code st_collection_no_memory(struct st_collection *k);
-/* What intake is given: a directory <in>/main or <in>/strong with a directory `log`. */
+/* The directory to receive from: <in>/main or <in>/strong, which contains `log`. */
 enum st_code st_collection_root(struct st_collection *k, enum st_log_kind kind,
                                 char root[ST_PATH_SIZE]);
 /* Lays out all that is wanted. ST_DAMAGED: a blob is not what it should be. */
@@ -45,7 +43,7 @@ enum st_code st_collection_lay_out(struct st_collection *k);
 enum st_code st_laid_verify(struct st_collection *k, const struct st_laid *l);
 /* Verifies all; a reference with anything wrong is refused, and nothing of it stays laid out. */
 enum st_code st_collection_verify(struct st_collection *k);
-/* What is wanted of references that are refused is wanted no more. */
+/* Drops the wanted pieces of refused references. */
 void st_collection_leave_out_refused(struct st_collection *k);
 
 #endif

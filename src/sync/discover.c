@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-/* Of one commit; what cannot be read is passed over: it is refused when it is to be taken in. */
+/* The workspace of one commit. Skips an unreadable commit: a later sync refuses it. */
 static uint64_t workspace_of(struct st_sync *y, const char *commit)
 {
     char text[ST_MANIFEST_TEXT_SIZE], object[ST_OBJECT_ID_SIZE + 8];
@@ -17,8 +17,8 @@ static uint64_t workspace_of(struct st_sync *y, const char *commit)
 static enum st_code several(struct st_sync *y)
 {
     st_fail(&y->fault, ST_CONFLICT, "%s carries more than one workspace", y->remote);
-    return st_hint(&y->fault, "nothing was made; a person has to look which references under "
-                              "refs/strata of it are wanted");
+    return st_hint(&y->fault, "nothing was made; a person has to decide which of its references "
+                              "under refs/strata to keep");
 }
 
 static enum st_code look_at(struct st_sync *y, const char *remote, bool look_only,
@@ -79,7 +79,7 @@ enum st_code st_sync_discover(const struct st_env *env, const struct st_alloc *a
                               const char *git_dir, const char *remote, bool look_only,
                               uint64_t network_ms, struct st_found *out, struct st_fault *fault)
 {
-    /* There is no log yet; nothing of it is looked at but this. */
+    /* There is no log yet; only these members are used. */
     struct st_log log = {.env = env, .alloc = alloc};
     struct st_sync y = {.log = &log, .lock_fd = -1};
     memset(out, 0, sizeof *out);

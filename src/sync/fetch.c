@@ -1,12 +1,14 @@
-/* fetch.c - what others have pushed, to references of our own for each remote. */
+/*
+ * fetch.c - fetches the references of other replicas, into one name space for each remote.
+ */
 #include "sync/sync_internal.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-/* What is listed, not here, and not taken in. A partial clone would leave the records out, and get each over a
- * connection of its own later. */
+/* Fetches the listed references that are neither here nor received. Uses no filter: a partial clone
+ * would fetch each blob later, over its own connection. */
 static enum st_code fetch(struct st_sync *y)
 {
     static const char *const options[] = {
@@ -47,9 +49,9 @@ static enum st_code fetch(struct st_sync *y)
 /* --- references to nothing -------------------------------------------------------------------- */
 
 /*
- * A `git gc --prune=now` that looked for what is needed before a reference was there takes its objects
- * away after. Git then refuses to fetch anything. Ours is published again from the log, and those of
- * others are fetched again: so the reference goes.
+ * A concurrent `git gc --prune=now` can delete the objects of a new reference. Git then refuses to
+ * fetch anything, so delete the reference. Ours is published again from the log, and the others are
+ * fetched again.
  */
 static bool drop_if_gone(struct st_sync *y, const char *ref, char id[ST_OBJECT_ID_SIZE])
 {

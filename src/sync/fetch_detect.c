@@ -1,17 +1,17 @@
 /*
  * fetch_detect.c - whether a `git fetch` brought records, without starting git.
  *
- * Git writes a reference into a file of its own, by renaming; so the directory changes. When it packs
- * references, it replaces the file packed-refs. With the other format of references (reftable) it
- * replaces reftable/tables.list. The mark covers all of these. It also covers our own reference, which
- * may be ahead of a state that was restored.
+ * Git writes a reference into a file of its own, by renaming; so the directory changes. When it
+ * packs references, it replaces the file packed-refs. With the other format of references
+ * (reftable) it replaces reftable/tables.list. The mark covers all of these. It also covers our own
+ * reference, which may be ahead of a state that was restored.
  */
 #include "sync/sync_internal.h"
 
 #include <stdio.h>
 
-/* The clock of a file system moves in ticks: of some ms on Linux, of a second elsewhere. So a directory that
- * has just changed may change again without a sign. ns. */
+/* The clock of a file system moves in ticks: of some ms on Linux, of a second elsewhere. So a
+ * directory that has just changed may change again without a sign. ns. */
 #define SETTLED_NS (1000 * ST_NS_PER_MS)
 
 struct ref_walk {

@@ -81,8 +81,8 @@ static uint64_t wait_of(const struct st_git *g, const struct st_git_call *call)
     return wait_ms;
 }
 
-/* What every call is told: no hooks, no window of a credential helper, what we refer to is on disk
- * before the reference is, and a reference that somebody else is looking after is worth a short wait. */
+/* Options of every call: run no hooks, open no credential window, flush objects before their
+ * reference, and wait briefly for a reference that another process has locked. */
 static const char *const settings[] = {"-c", "credential.interactive=false",
                                        "-c", "core.hooksPath=/dev/null",
                                        "-c", "core.fsync=committed,reference",
@@ -163,7 +163,7 @@ static void serve(struct st_process *git, struct git_output *p, uint64_t wait_ms
                     (unsigned long long)(wait_ms / 1000));
             p->code =
                 st_hint(p->git->fault,
-                        "it was ended; try again, and look whether the remote can be reached");
+                        "it was ended; try again, and check whether the remote can be reached");
             break;
         }
         st_process_step(git, wait_ms - spent < 60000 ? (int)(wait_ms - spent) : 60000);

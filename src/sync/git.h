@@ -1,12 +1,10 @@
 /*
- * git.h - running the `git` program: one call is one process, started with an array of arguments
- * and never through a shell.
+ * git.h - runs the `git` program. Each call is one process, started without a shell.
  *
- * Every call has a time-out, after which the process and all that it started are ended. It gets a
- * session of its own, so that nothing it starts can ask on the terminal of whoever runs us, and no
- * program that asks in a window; if we die, it is told to end (its locks then go with it). The variables by which git is told where the
- * repository is are taken out of its environment, because we may run inside one of git's hooks;
- * hooks of the clone are not run.
+ * Every call has a time-out, which ends the process and all that it started. Git gets its own
+ * session, and cannot ask questions on the terminal or in a window. If we die, Git gets a signal,
+ * and removes its locks. We may run inside a Git hook, so the variables that name a repository are
+ * removed from Git's environment. The clone's hooks do not run.
  */
 #ifndef ST_SYNC_GIT_H
 #define ST_SYNC_GIT_H
@@ -18,8 +16,8 @@
 
 /* A local call reads and writes some megabytes; far above that on a busy disk. Milliseconds. */
 #define ST_GIT_WAIT_MS 60000
-/* A call that goes over the network, unless the user says otherwise: gigabytes over a slow line are
- * not given up too early, and a line that is dead is given up in the end. Milliseconds. */
+/* The default limit of a network call: enough for gigabytes over a slow line, yet it ends the wait
+ * for a dead one. Milliseconds. */
 #define ST_GIT_NETWORK_WAIT_MS 600000
 
 /* What a call may print: the listing of some 400,000 chunks. Bytes. */
@@ -43,7 +41,7 @@ struct st_git_call {
     struct st_str input;            /* standard input */
     struct st_buf *out;             /* standard output is appended to it; NULL: thrown away */
     struct st_buf *err;             /* the same of standard error, of which `message` has the end */
-    /* Or is given away as it comes; what is not ST_OK ends the call and is its result. */
+    /* Or this function gets the output as it comes. An error ends the call, and is its result. */
     enum st_code (*sink)(void *arg, const char *p, size_t n);
     void *arg;
     bool network;
@@ -52,7 +50,7 @@ struct st_git_call {
     char message[ST_GIT_MESSAGE_SIZE]; /* of standard error, on one line */
 };
 
-/* The repository `dir` is the common directory of. */
+/* `dir` is the repository's common directory. */
 enum st_code st_git_init(struct st_git *g, const struct st_alloc *alloc, const char *dir,
                          struct st_fault *fault);
 

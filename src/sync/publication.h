@@ -1,12 +1,9 @@
 /*
- * publication.h - shared by the files that make a publication of the log:
- *   publish.c           what is to be published, and the commit
- *   publish_pieces.c    the log in pieces, and their blobs
- *   publish_trees.c     the trees above them
+ * publication.h - what the files publish*.c share.
  *
- * What was published before stays as it is; what is new becomes one piece for each segment that it
- * is in. When many small pieces of a segment have come together they are put in one: the listing of
- * a segment stays short, and no byte is stored more than a few times.
+ * Published records never change. New records become one piece for each segment. If a segment has
+ * many small pieces, they are joined. So its listing stays short, and no byte is stored more than a
+ * few times.
  */
 #ifndef ST_SYNC_PUBLICATION_H
 #define ST_SYNC_PUBLICATION_H
@@ -15,7 +12,7 @@
 
 struct st_publication {
     struct st_sync *y;
-    struct st_catalog next; /* the pieces of the commit to be; without trees */
+    struct st_catalog next; /* the pieces of the next commit; without trees */
     bool *fresh;            /* of each piece: its blob is not made yet */
     size_t fresh_cap;
     size_t hashed;     /* pieces before this one have their blobs */
@@ -44,11 +41,12 @@ enum st_code st_publication_file(struct st_publication *k, const char *path, con
 
 /* Adds a piece; fresh: its bytes lie in <out>/<number of the piece>. */
 enum st_code st_piece_add(struct st_publication *k, const struct st_piece *p, bool fresh);
-/* Publishes what is new of a writer behind its last `had` pieces, which are there already. Where our
- * log is another one: of the ordered log ours counts, of the records what was published (a new epoch
- * has begun, or will). */
+/* Publishes a writer's new records after its `had` existing pieces. If our log differs from those:
+ * for the ledger, our log wins; for records, the publication wins (a new epoch has begun, or
+ * will). */
 enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *t, size_t had);
-/* Makes the blobs of all pieces that are in files, and with `head` those of `strata` and `board`. */
+/* Makes the blobs of all pieces that are in files, and with `head` those of `strata` and
+ * `board`. */
 enum st_code st_pieces_hash(struct st_publication *k, bool head);
 
 /* Makes the trees of what is published; *root is the one of the commit. */

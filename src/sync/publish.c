@@ -42,8 +42,7 @@ struct targets {
     size_t count;
 };
 
-/* A log of ours as far as it is on disk: *end, of the epoch that is current then and in *context.
- */
+/* Sets *end to the durable end of one of our logs, in the epoch that *context names. */
 static enum st_code durable_end(struct st_sync *y, struct st_log *log, struct st_vector *context,
                                 uint64_t *end)
 {
@@ -59,7 +58,7 @@ static enum st_code durable_end(struct st_sync *y, struct st_log *log, struct st
 #endif
         if (code == ST_OK)
             code = st_log_context(log, context);
-        /* Somebody may begin a new epoch meanwhile. */
+        /* Another process may begin a new epoch meanwhile. */
     } while (code == ST_OK && st_writer_compare(w, st_log_writer(log)) != 0);
     *end = tail.counter;
     if (code != ST_OK)
@@ -67,7 +66,7 @@ static enum st_code durable_end(struct st_sync *y, struct st_log *log, struct st
     return code;
 }
 
-/* Adds one of our logs, with what we have of our earlier epochs. */
+/* Adds one of our logs, including its earlier epochs. */
 static enum st_code targets_add(struct st_sync *y, enum st_log_kind kind, struct st_log *log,
                                 struct targets *out)
 {
@@ -114,13 +113,13 @@ static enum st_code keep(struct st_publication *k, size_t from, size_t end)
     return code;
 }
 
-/* Whether pieces stay that our log knows nothing of. */
+/* Whether to keep pieces that our log lacks. */
 static bool keeps_unknown(const struct st_sync *y, enum st_log_kind kind)
 {
     return kind == ST_LOG_MAIN || y->ledger == NULL;
 }
 
-/* Goes through what was published and what is to be side by side: both are sorted. */
+/* Walks the published pieces and the targets together; both are sorted. */
 static enum st_code assemble(struct st_publication *k, const struct targets *targets)
 {
     const struct st_catalog *base = &k->y->base;
@@ -177,12 +176,12 @@ static enum st_code commit_make(struct st_publication *k, const char *root)
     const char *args[10] = {"commit-tree", root, "-m", message};
     size_t n = 4;
     snprintf(message, sizeof message, "strata: %" PRIu64 " records", y->published);
-    static const char *const who[] = {"GIT_AUTHOR", "GIT_COMMITTER"};
+    static const char *const roles[] = {"GIT_AUTHOR", "GIT_COMMITTER"};
     const char *environment[5] = {variables[0], variables[1], variables[2], variables[3], NULL};
     for (int i = 0; i < 2; i++) {
-        snprintf(variables[2 * i], sizeof variables[0], "%s_NAME=%s", who[i], id->name);
+        snprintf(variables[2 * i], sizeof variables[0], "%s_NAME=%s", roles[i], id->name);
         snprintf(variables[2 * i + 1], sizeof variables[0], "%s_EMAIL=%016" PRIx64 "@strata",
-                 who[i], id->replica);
+                 roles[i], id->replica);
     }
     if (y->remote_ahead) {
         args[n++] = "-p";

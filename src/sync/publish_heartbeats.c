@@ -1,6 +1,6 @@
 /*
- * publish_heartbeats.c - heartbeats travel with what is published anyway: of each agent that was last heard of at
- * this copy, its slot. A beat alone is worth no commit.
+ * publish_heartbeats.c - publishes the slot of each agent whose last heartbeat was on this replica.
+ * Heartbeats travel with other changes; alone, they cause no commit.
  */
 #include "store/log/heartbeat_slots.h"
 

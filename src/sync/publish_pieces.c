@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Pieces lie in <state>/sync/out until git has them; more than this at once is not gathered. */
+/* The most that waits in <state>/sync/out before it is handed to Git. */
 #define GATHER_SIZE_MAX (64u * 1024 * 1024)
 
 /* --- blobs ------------------------------------------------------------------------------------ */
@@ -134,8 +134,8 @@ static enum st_code read_piece(struct reading *g, uint64_t first, uint64_t last)
     return k->bytes.failed ? st_publication_no_memory(k) : ST_OK;
 }
 
-/* Where a run of pieces at the end that are all smaller than `limit` begins, if there are enough of
- * them, the new one included; else SIZE_MAX. */
+/* Finds where the trailing pieces smaller than `limit` begin. SIZE_MAX: they are too few, even with
+ * the new one. */
 static size_t run_begins(const struct st_catalog *c, const struct st_piece *fresh, uint64_t limit)
 {
     size_t i = c->piece_count;
@@ -159,7 +159,7 @@ static size_t run_begins(const struct st_catalog *c, const struct st_piece *fres
     return c->piece_count - i + 1 >= ST_PIECES_RUN ? i : SIZE_MAX;
 }
 
-/* Puts the new piece and the small ones before it together, if it is time. */
+/* Joins the new piece with the small ones before it, if there are enough. */
 static enum st_code put_together(struct reading *g)
 {
     struct st_catalog *next = &g->k->next;

@@ -1,4 +1,7 @@
-/* publish_trees.c - the trees above the pieces: of segments, of writers, and the root. See catalog.h. */
+/*
+ * publish_trees.c - the trees above the pieces: of segments, of writers, and the root. See
+ * catalog.h.
+ */
 #include "sync/publication.h"
 
 static void tree_line(struct st_buf *out, const char *mode_and_type, const char *id,

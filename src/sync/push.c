@@ -1,10 +1,12 @@
-/* push.c - our own reference to the remote, never by force. */
+/*
+ * push.c - pushes our own reference, never by force.
+ */
 #include "sync/sync_internal.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-/* Somebody else has moved the reference since it was looked at: a copy of this clone. */
+/* Whether a copy of this clone has moved the reference since we listed it. */
 static bool lost_a_race(const char *report)
 {
     static const char *const signs[] = {
@@ -48,7 +50,7 @@ static enum st_code not_accepted(struct st_sync *y, const char *line, char *erro
     st_buf_release(&said);
     return st_hint(&y->fault,
                    says ? "the records are kept here, and are sent when the server accepts them"
-                        : "the records are kept here; whoever runs the remote has to allow "
+                        : "the records are kept here; the remote's administrator has to allow "
                           "references under refs/strata");
 }
 
@@ -57,7 +59,7 @@ static enum st_code push_refused(struct st_sync *y, const struct st_git_call *ca
     char *line = strstr(report, "!\t");
     if (line == NULL) {
         st_fail(&y->fault, ST_UNAVAILABLE, "git push failed: %s", call->message);
-        return st_hint(&y->fault, "the records are kept here and are sent next time; look whether "
+        return st_hint(&y->fault, "the records are kept here and are sent next time; check whether "
                                   "`git push` to that remote works");
     }
     line[strcspn(line, "\n")] = '\0';
@@ -106,7 +108,7 @@ enum st_code st_sync_push(struct st_sync *y)
 
 #define SENT_SIZE (ST_REMOTE_SIZE + 64)
 
-/* Where it stands, and what. */
+/* The path and the content of the mark. */
 static bool sent_line(struct st_sync *y, const char *url, const struct st_tail *tail,
                       char path[ST_PATH_SIZE], char line[SENT_SIZE])
 {

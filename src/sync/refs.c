@@ -15,7 +15,7 @@ static bool ref_replica(const char *ref, const char *prefix, uint64_t *replica)
 static enum st_code add_ref(struct st_sync *y, const char *id, uint64_t replica)
 {
     if (y->ref_count == ST_SYNC_REPLICAS_MAX)
-        return st_fail(&y->fault, ST_LIMIT, "%s has more than %d replicas", y->remote,
+        return st_fail(&y->fault, ST_LIMIT, "%s has more than %d copies", y->remote,
                        ST_SYNC_REPLICAS_MAX);
     if (y->refs == NULL)
         y->refs = calloc(ST_SYNC_REPLICAS_MAX, sizeof *y->refs);
@@ -116,12 +116,12 @@ enum st_code st_sync_list(struct st_sync *y)
     st_sync_say(y, "asking the remote");
     enum st_code code = refs_read(y, &call, '\t', visit_remote);
     if (code == ST_UNAVAILABLE)
-        st_hint(&y->fault, "nothing was exchanged; look whether `git ls-remote %.200s` works here",
+        st_hint(&y->fault, "nothing was exchanged; check whether `git ls-remote %.200s` works here",
                 y->remote);
     return code == ST_OK ? st_sync_local_refs(y) : code;
 }
 
-/* What is to be taken in of what is listed. */
+/* Decides which of the listed references to receive. */
 static enum st_code compare(struct st_sync *y)
 {
     if (y->remote_own[0] != '\0')

@@ -54,7 +54,7 @@ static enum st_code lock_take(struct st_sync *y)
         if (env->boot_ns(env->ctx) - start >= y->log->wait_ms * ST_NS_PER_MS) {
             st_fail(&y->fault, ST_UNAVAILABLE,
                     "another %s is at work in this clone for longer than %" PRIu64 " s",
-                    y->here ? "process that takes in records" : "`strata sync`",
+                    y->here ? "process that receives records" : "`strata sync`",
                     y->log->wait_ms / 1000);
             return st_hint(&y->fault, "nothing was done; it does the same work, so there may be "
                                       "nothing left to do");
@@ -149,7 +149,7 @@ static enum st_code check_text(struct st_sync *y, const char *remote)
     return ST_OK;
 }
 
-/* An address: where it is a directory here, by its full path. */
+/* If the address is a local directory, uses its full path. */
 static enum st_code remote_address(struct st_sync *y, const char *remote, char url[ST_REMOTE_SIZE])
 {
     char path[ST_PATH_SIZE];
@@ -287,10 +287,10 @@ enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_f
     return code == ST_OK && out->failed ? st_fail(fault, ST_NO_MEMORY, "out of memory") : code;
 }
 
-/* --- what was taken in ------------------------------------------------------------------------ */
+/* --- what was received ------------------------------------------------------------------------ */
 
-/* <state>/sync/taken-<remote>: the commits of which everything was taken in, one to a line. It only
- * spares work. */
+/* <state>/sync/taken-<remote> lists the fully received commits, one per line. It only saves
+ * work. */
 static enum st_code taken_path(struct st_sync *y, const char *end, char out[ST_PATH_SIZE])
 {
     char name[64];
@@ -336,7 +336,7 @@ enum st_code st_sync_taken(struct st_sync *y)
     return r == 0 ? ST_OK : st_fail_system(&y->fault, r, "cannot write %s", path);
 }
 
-/* --- what was published --------------------------------------------------------------------- */
+/* --- what was published ----------------------------------------------------------------------- */
 
 bool st_sync_manifest_known(struct st_sync *y, const char *id, char text[ST_MANIFEST_TEXT_SIZE])
 {

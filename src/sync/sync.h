@@ -10,10 +10,10 @@
  *   st_sync_begin     one at a time in a clone (sync.lock)
  *   st_sync_look      what the remote has, what we have published
  *   st_sync_collect   fetch what is new, check it, lay its logs out in <state>/sync/in like a state
- *   (intake)          store/log/log_receive.h takes in from there
+ *   (receive)         store/log/log_receive.h receives from there
  *   st_sync_taken     remember it
  *   st_sync_publish   blobs, trees, commit, our own reference here
- *   st_sync_push      ST_CONFLICT: somebody pushed meanwhile; begin again with st_sync_look
+ *   st_sync_push      ST_CONFLICT: another copy pushed meanwhile; begin again with st_sync_look
  *   st_sync_end
  *
  * A person's `git fetch` may bring the same references. Then the round has no remote to ask:
@@ -21,14 +21,14 @@
  * and a place of its own, so that it does not wait for a sync whose remote is slow.
  *
  * A process may die between any two steps and inside of each: what git has then is unreferenced, or
- * is published again; what lies in <state>/sync is thrown away by the next.
+ * is published again; what lies in <state>/sync is thrown away by the next sync.
  *
  * The log is the truth, the reference a publication of it. So our own reference is only ever added
- * to: where the remote has one that ours does not descend from (a copy of this clone goes on
- * elsewhere, or ours was lost or restored), the next commit is made on top of that. Whether a
- * publication knows more of our own log than we do, or knows it otherwise, is looked for in the
- * records themselves: intake then begins a new epoch. Commits are no proof: two copies that know of
- * each other push the same reference by turns, and need no new epoch each time.
+ * to. If the remote has one that ours does not descend from (a copy of this clone goes on
+ * elsewhere, or ours was lost or restored), the next commit is made on top of that. The records
+ * themselves show whether a publication is ahead of our log, or differs from it. Receiving them
+ * then begins a new epoch. Commits are no proof: two copies that know of each other push the same
+ * reference by turns, and need no new epoch each time.
  *
  * Only durable records travel: up to the watermark, which is raised to the tail first.
  */
@@ -44,17 +44,17 @@
 /* Addresses of remotes, and names of remotes. Bytes with the NUL. */
 #define ST_REMOTE_SIZE 2048
 
-/* Rounds of one sync that lose the race for our own reference against a copy of this clone. */
+/* How often one sync tries, if a copy of this clone keeps pushing our reference first. */
 #define ST_SYNC_ATTEMPTS 5
 
 /* Small pieces are put together when there are this many of them in a row: a listing of a segment
  * stays within some hundred lines, however often it is synced. */
 #define ST_PIECES_RUN 16
-/* What small is: two sizes, so that no byte is stored more than a few times. Bytes. */
+/* The limits of a small piece. With two, no byte is stored more than a few times. Bytes. */
 #define ST_PIECE_SMALL  (4u * 1024)
 #define ST_PIECE_MEDIUM (64u * 1024)
 
-/* What one refused reference was refused for. */
+/* Why a reference was refused. */
 struct st_refusal {
     char ref[ST_REMOTE_SIZE];
     char why[ST_FAULT_TEXT_SIZE];
@@ -66,25 +66,24 @@ struct st_remote_ref {
     char id[ST_OBJECT_ID_SIZE];      /* as the remote listed it */
     char fetched[ST_OBJECT_ID_SIZE]; /* as it is here; "": not here */
     bool own;                        /* of our replica */
-    bool taken;                      /* all that it has was taken in before */
+    bool taken;                      /* all that it has was received before */
     bool refused;
-    bool ledger;                   /* it has the strong layer's log */
-    char board[ST_OBJECT_ID_SIZE]; /* of its heartbeats; "": none, or taken before */
+    bool ledger;                   /* it has the ledger */
+    char board[ST_OBJECT_ID_SIZE]; /* of its heartbeats; "": none, or already received */
     struct st_manifest manifest;
 };
 
 struct st_sync {
     struct st_log *log; /* borrowed */
-    /* The log of the strong layer; borrowed until st_sync_end(). NULL: not published, what was stays.
-     */
+    /* The ledger; borrowed until st_sync_end(). NULL: the published ledger stays as it is. */
     struct st_log *ledger;
-    struct st_published_head ledger_head; /* published beside it, and without it */
+    struct st_published_head ledger_head; /* published even without the ledger */
     struct st_git git;
     struct st_fault fault;
     char dir[ST_PATH_SIZE]; /* <state>/sync */
     int lock_fd;
     bool here;                   /* only what was fetched before; no remote is asked */
-    char remote[ST_REMOTE_SIZE]; /* as git is told */
+    char remote[ST_REMOTE_SIZE]; /* as passed to Git */
     bool named;                  /* a remote of the clone's configuration, else an address */
     char space[ST_REMOTE_SIZE];  /* refs/strata-remote/<...>, with a slash at the end */
     char own_ref[64];
@@ -94,20 +93,19 @@ struct st_sync {
     uint64_t strange_refs;               /* of the remote, under refs/strata, but no replica's */
     char local_value[ST_OBJECT_ID_SIZE]; /* our own reference here; "": none */
     char local[ST_OBJECT_ID_SIZE];       /* the same; "" also when its commit is not readable */
-    char remote_own[ST_OBJECT_ID_SIZE];  /* and there */
+    char remote_own[ST_OBJECT_ID_SIZE];  /* our own reference on the remote */
     bool remote_ahead;                   /* ours does not descend from theirs */
     bool own_refused;                    /* theirs cannot be used, so ours cannot be sent */
     struct st_catalog base;              /* of what the next commit adds to */
     /* what st_sync_collect() found */
-    struct st_remote_ref mine; /* what we have published, as it is here: a ledger that was put back
-                                  to an earlier moment finds the rest there */
+    struct st_remote_ref mine; /* our local publication; completes a rolled-back ledger */
     bool staged;
     uint64_t workspace; /* of what is staged */
     struct st_refusal *refusals;
     size_t refusal_count;
     /* what st_sync_publish() did */
     uint64_t published;        /* records that were new in it */
-    uint64_t ledger_published; /* and of the strong layer's log */
+    uint64_t ledger_published; /* and of the ledger */
     char commit[ST_OBJECT_ID_SIZE];
     void (*progress)(void *arg, const char *step); /* may be NULL */
     void *progress_arg;
@@ -119,14 +117,14 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
                            struct st_fault *fault);
 void st_sync_end(struct st_sync *y);
 
-/* Which remote: the name of one of the clone's, else an address or a path. *url: where records
- * would go. ST_NOT_FOUND, ST_INVALID. */
+/* Selects the remote: a name in the clone, an address or a path. *url: where records would go.
+ * ST_NOT_FOUND, ST_INVALID. */
 enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_REMOTE_SIZE]);
 
 /*
- * What somebody has agreed to, kept in <state>/sync/remotes: lines of <remote> <tab> <where its
- * records go>, with <tab> `ledger` behind it when the strong layer's log may go there, too. A remote
- * that goes elsewhere since then has to be agreed to again.
+ * What a person has agreed to. <state>/sync/remotes has lines of <remote> <tab> <address>, followed
+ * by <tab> `ledger` if the ledger may go there too. If a remote's address changes, a person must
+ * agree again.
  */
 enum st_sync_consent { ST_SYNC_NOTHING, ST_SYNC_RECORDS, ST_SYNC_LEDGER };
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out);
@@ -137,9 +135,8 @@ enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_f
 enum st_code st_sync_look(struct st_sync *y);
 
 /*
- * What was fetched before. The mark stands for the state of the references in the repository; it is
- * read without git, from the times of directories. While it is the one that was kept last, nothing
- * has come.
+ * A mark stands for the state of the repository's references. It comes from the times of
+ * directories, without Git. If it equals the saved mark, nothing new was fetched.
  */
 struct st_fetched_mark {
     uint64_t value;
@@ -149,8 +146,8 @@ void st_fetched_mark(const struct st_env *env, const char *git_dir, struct st_fe
 bool st_fetched_is_known(const struct st_log *log, const struct st_fetched_mark *mark);
 /* Call it with a mark that was read before the references were. */
 void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark);
-/* The places of what was fetched, one for each remote (refs/strata-remote/<remote>/), newline after
- * each, appended to *out; an empty place where nothing was fetched. */
+/* Appends to *out one line for each fetched remote: refs/strata-remote/<remote>/. If nothing was
+ * fetched, names one empty name space. */
 enum st_code st_sync_spaces(struct st_sync *y, struct st_buf *out);
 enum st_code st_sync_look_fetched(struct st_sync *y, const char *space);
 /* References that cannot be used are refused one by one (y->refusals); ST_CONFLICT: the remote
@@ -158,24 +155,24 @@ enum st_code st_sync_look_fetched(struct st_sync *y, const char *space);
 enum st_code st_sync_collect(struct st_sync *y);
 /* Where st_sync_collect() laid out what is new. */
 enum st_code st_sync_stage(struct st_sync *y, char out[ST_PATH_SIZE]);
-/* Lays the strong layer's log of a reference out, all of it, verified, as that of a state directory,
- * in the place of all that was laid out before. ST_DAMAGED. */
+/* Lays out and verifies the whole ledger of a reference, as in a state directory. Replaces all that
+ * was laid out before. ST_DAMAGED. */
 enum st_code st_sync_stage_ledger(struct st_sync *y, const struct st_remote_ref *ref,
                                   char state_dir[ST_PATH_SIZE]);
-/* Takes in the heartbeats of all that is not refused. What cannot be read is left out: the next beat
- * replaces it. */
+/* Receives the heartbeats of all accepted references. Skips unreadable ones: the next heartbeat
+ * replaces them. */
 void st_sync_take_board(struct st_sync *y);
 enum st_code st_sync_taken(struct st_sync *y);
 /* Reads what was published so far, for st_sync_unpublished() without st_sync_collect(). */
 enum st_code st_sync_base(struct st_sync *y);
-/* Counts what would be published that is not yet: records, and those of the strong layer's log. */
+/* Counts the unpublished records and ledger entries. */
 enum st_code st_sync_unpublished(struct st_sync *y, uint64_t *records, uint64_t *entries);
 enum st_code st_sync_publish(struct st_sync *y);
 enum st_code st_sync_push(struct st_sync *y);
 
 /*
- * Whether this copy has written nothing since all that it had was sent there: told without asking the
- * remote. Kept in <state>/sync/sent-<remote>; the tail is that of the log before st_sync_publish().
+ * Whether the remote has all that this replica wrote, according to <state>/sync/sent-<remote>. Does
+ * not ask the remote. The tail is that of the log before st_sync_publish().
  */
 bool st_sync_is_sent(struct st_sync *y, const char *url);
 void st_sync_keep_sent(struct st_sync *y, const char *url, const struct st_tail *tail);

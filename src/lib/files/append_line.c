@@ -1,6 +1,5 @@
 /*
- * append_line.c - one line at the end of a file. Of a tracked one it is recorded first and goes into
- * the file then, so that it is kept whatever writes the file meanwhile.
+ * append_line.c - appends one line to a file. For a tracked file, see tracked_append.c.
  */
 #include "lib/files/files.h"
 
@@ -10,7 +9,7 @@
 #include <errno.h>
 #include <stdio.h>
 
-/* One write(2) at the end, flushed. *again: another file is there by now. */
+/* One write(2) at the end, flushed. *again: the file was replaced meanwhile. */
 static enum st_code append_once(strata *s, const char *path, struct st_str text, bool *again,
                                 struct st_fault *fault)
 {
@@ -42,7 +41,7 @@ static int append_plain(strata *s, const char *relative, const char *path, struc
     if (!again)
         return STRATA_OK;
     return st_lib_fail(s, ST_OUTCOME_UNKNOWN,
-                       "%s was replaced by somebody each time: the line may not be in it",
+                       "%s was replaced by another process each time: the line may not be in it",
                        relative);
 }
 

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* A registry with ST_FILES_MAX entries of the longest kind. Bytes. */
+/* A list with ST_FILES_MAX entries of the longest kind. Bytes. */
 #define REGISTRY_SIZE_MAX (16u * 1024 * 1024)
 #define FIELDS_MAX        10
 

@@ -1,5 +1,5 @@
 /*
- * files.c - the files of the work tree: finding their list, locking, going through them.
+ * files.c - finds, locks and updates the views and tracked files of a work tree.
  */
 #include "lib/files/tracked.h"
 
@@ -21,7 +21,6 @@ static void name_author(struct st_files *f)
         snprintf(f->agent, sizeof f->agent, "%.*s", ST_AGENT_SIZE_MAX, base);
 }
 
-/* STRATA_OK; STRATA_NOT_FOUND: there is no work tree here (then s->files stays NULL). */
 int st_files_find(strata *s)
 {
     if (s->files != NULL)
@@ -46,8 +45,7 @@ int st_files_find(strata *s)
 
 static int st_files_no_tree(strata *s)
 {
-    st_lib_fail(s, ST_NOT_FOUND,
-                "there is no work tree here: views and tracked files are files of one");
+    st_lib_fail(s, ST_NOT_FOUND, "there is no work tree here: views and tracked files need one");
     st_lib_hint(s, "run it in a work tree, or name one with --dir");
     return ST_NOT_FOUND;
 }
@@ -63,7 +61,7 @@ void st_files_close(strata *s)
     s->files = NULL;
 }
 
-/* The stamps of both lists; 0 of one that is not there. ST_NOT_FOUND: neither is. */
+/* The stamps of both lists; 0 for a missing one. ST_NOT_FOUND: both are missing. */
 static enum st_code stamp_lists(const struct st_files *f, struct st_file_stamp stamps[2],
                                 struct st_fault *fault)
 {
@@ -78,7 +76,6 @@ static enum st_code stamp_lists(const struct st_files *f, struct st_file_stamp s
     return found ? ST_OK : ST_NOT_FOUND;
 }
 
-/* Reads the lists unless they are those that were read last. ST_NOT_FOUND: there are none. */
 int st_files_load(strata *s)
 {
     struct st_files *f = s->files;
@@ -110,7 +107,7 @@ int st_files_list(strata *s)
     return code == ST_NOT_FOUND ? STRATA_OK : code;
 }
 
-/* Most work trees have only views, or none: then one list does. */
+/* Most work trees track no file, and need no second list. */
 static bool has_tracked(const struct st_files *f)
 {
     for (size_t i = 0; i < f->registry.count; i++)
@@ -151,7 +148,6 @@ int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE])
     return STRATA_OK;
 }
 
-/* A path given by a person to one of the work tree, without symbolic links. */
 int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
 {
     struct st_files *f = s->files;
@@ -166,7 +162,7 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
     if (st_is_link(full) && !st_real_path(full, real))
         return st_lib_fail(s, ST_INVALID, "'%.200s' is a symbolic link that leads nowhere", given);
     if (!st_real_path(full, real)) {
-        /* Not there yet: its directory has to be. */
+        /* The file may be missing, but its directory must exist. */
         *slash = '\0';
         if (!st_real_path(slash == full ? "/" : full, real)) {
             st_lib_fail(s, ST_INVALID, "cannot find the directory of '%.200s'", given);
@@ -175,10 +171,10 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
         }
         size_t used = strlen(real);
         if (used + strlen(name) + 2 > sizeof real || name[0] == '\0')
-            return st_lib_fail(s, ST_INVALID, "'%.200s' is no name of a file", given);
+            return st_lib_fail(s, ST_INVALID, "'%.200s' is not a file name", given);
         snprintf(real + used, sizeof real - used, "/%s", name);
     } else if (!st_is_file(real) && st_exists(real)) {
-        return st_lib_fail(s, ST_INVALID, "'%.200s' is no regular file", given);
+        return st_lib_fail(s, ST_INVALID, "'%.200s' is not a regular file", given);
     }
     size_t root = strlen(f->root);
     if (strncmp(real, f->root, root) != 0 || real[root] != '/')
@@ -208,7 +204,6 @@ struct st_file_entry *st_files_entry(strata *s, const char *path)
     return NULL;
 }
 
-/* STRATA_LIMIT: one entry more is too many. */
 int st_files_room(strata *s)
 {
     if (s->files->registry.count < ST_FILES_MAX)
@@ -284,7 +279,7 @@ int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms)
         env->sleep_ns(env->ctx, ST_NS_PER_MS);
     if (r == -EWOULDBLOCK) {
         st_lib_fail(s, ST_TIMEOUT, "another process works on the files of %s", s->files->root);
-        st_lib_hint(s, "try again, and if it stays so look whether that process is stopped");
+        st_lib_hint(s, "try again; if it keeps failing, check whether that process is stopped");
         return ST_TIMEOUT;
     }
     if (r < 0) {
@@ -294,7 +289,7 @@ int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms)
     return STRATA_OK;
 }
 
-/* STRATA_TIMEOUT: somebody else works on the files. */
+/* STRATA_TIMEOUT: another process holds the lock. */
 static int files_lock(strata *s, uint64_t wait_ms)
 {
     char path[ST_PATH_SIZE + 8];
@@ -310,12 +305,12 @@ static void files_unlock(strata *s)
     s->log.env->unlock(s->log.env->ctx, s->files->lock_fd);
 }
 
-/* After our own log was mended (store/log/fork_repair.h) some dots of the time before name other records: what tracked files
- * showed then is not known any more. */
+/* After a restore or a repair of our log (store/log/fork_repair.h), a base may name other records
+ * than before. Forgets such bases. */
 static void forget_moved_bases(strata *s)
 {
     struct st_file_list *r = &s->files->registry;
-    struct st_tail tail; /* so that a handle hears of an epoch that others began */
+    struct st_tail tail; /* so that the handle sees an epoch that another process began */
     if (!s->files->loaded || st_log_tail(&s->log, &tail) != ST_OK ||
         r->epoch == st_log_writer(&s->log).epoch)
         return;
@@ -330,8 +325,6 @@ static void forget_moved_bases(strata *s)
     }
 }
 
-/* For calls that are about files: the lock, the list (a new one if there is none), things put
- * right. st_files_end() after STRATA_OK. */
 int st_files_begin(strata *s)
 {
     const struct st_env *env = s->log.env;
@@ -374,7 +367,7 @@ int st_files_begin_in_turn(strata *s)
 }
 
 /* Whether the same call may succeed later. */
-static bool may_pass(int code)
+static bool is_temporary(int code)
 {
     return code == ST_NO_SPACE || code == ST_TIMEOUT || code == ST_UNAVAILABLE ||
            code == ST_READ_ONLY;
@@ -395,15 +388,14 @@ int st_files_end(strata *s, int code)
         "the next command that can write updates the file; read it before you repeat this");
 }
 
-/* --- going through them ------------------------------------------------------------------------
- */
+/* --- updating --------------------------------------------------------------------------------- */
 
 static uint64_t wall_ms(strata *s)
 {
     return s->log.env->wall_ms(s->log.env->ctx);
 }
 
-/* Whether views may show something else than when they were last rendered. */
+/* Whether the log has changed since the views were last rendered. */
 static bool state_moved(strata *s, const struct st_file_list *r, struct st_tail *tail)
 {
     memset(tail, 0, sizeof *tail);
@@ -423,8 +415,7 @@ bool st_files_show(const struct st_file_list *r, bool claims)
     return false;
 }
 
-/* Another number whenever something is changed that views show beside the log: heartbeats, claims. 0: no
- * view shows any. */
+/* A number that changes with the heartbeats and claims that views show. 0: no view shows any. */
 static uint64_t beside_of(strata *s, const struct st_file_list *r)
 {
     char board[ST_PATH_SIZE + 8];
@@ -457,7 +448,7 @@ static bool entry_dirty(strata *s, const struct st_file_entry *e)
 struct work {
     unsigned flags;
     bool moved, dirty;
-    bool log_only; /* it is only the log that has moved */
+    bool log_only; /* only the log has changed */
     struct st_tail tail;
     uint64_t beside;
     uint64_t now_ms;
@@ -505,8 +496,8 @@ static int entry_update(strata *s, struct st_file_entry *e, unsigned why)
     return STRATA_OK;
 }
 
-/* What is wrong with one file is told, and does not keep the others from being looked after. */
-static int go_through(strata *s, const struct work *w)
+/* If one file fails, reports that and continues with the others. */
+static int update_entries(strata *s, const struct work *w)
 {
     struct st_file_list *r = &s->files->registry;
     bool later = false; /* the next command has to try again */
@@ -517,7 +508,7 @@ static int go_through(strata *s, const struct work *w)
         e = &r->list[i]; /* new files of a pattern may have moved the list */
         if (code != STRATA_OK)
             st_lib_notice(s, "%s: %s", e->path, s->error.message);
-        later = later || may_pass(code) || code == ST_OUTCOME_UNKNOWN;
+        later = later || is_temporary(code) || code == ST_OUTCOME_UNKNOWN;
     }
     if (w->moved && !later) {
         r->epoch = st_log_writer(&s->log).epoch;
@@ -532,7 +523,7 @@ static int go_through(strata *s, const struct work *w)
 static int update_once(strata *s, unsigned flags, bool *again)
 {
     struct work w;
-    bool took = false;
+    bool received = false;
     *again = false;
     int code = st_files_load(s);
     if (code != STRATA_OK)
@@ -540,9 +531,9 @@ static int update_once(strata *s, unsigned flags, bool *again)
     look(s, flags, &w);
     if (!w.moved && !w.dirty)
         return STRATA_OK;
-    /* What Git has put into a tracked file is known if its records are. */
-    if (w.dirty && has_tracked(s->files) && s->take_fetched(s, &took) != STRATA_OK)
-        st_lib_notice(s, "the records that `git fetch` brought are not taken in: %s",
+    /* Receive first, so that lines which Git has put into a tracked file are known. */
+    if (w.dirty && has_tracked(s->files) && s->take_fetched(s, &received) != STRATA_OK)
+        st_lib_notice(s, "cannot receive the records that `git fetch` brought: %s",
                       s->error.message);
     code = files_lock(s, ST_FILES_WAIT_MS);
     if (code != STRATA_OK)
@@ -554,7 +545,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
     }
     if (code == STRATA_OK) {
         look(s, flags, &w);
-        code = go_through(s, &w);
+        code = update_entries(s, &w);
     }
     code = st_files_end(s, code == ST_NOT_FOUND ? STRATA_OK : code);
     struct st_tail tail;

@@ -1,10 +1,9 @@
 /*
- * files_write.c - replacing files of the work tree, and putting things right after a process died
- * in the middle.
+ * files_write.c - replaces files of the work tree, and recovers if a process died midway.
  *
  * <home>/writing, while a file is being replaced:
  *   <path> <inode of the new text> <checksum of the new text> <of the text it was made from>
- * with tabs between them. See st_files_recover() for what it is good for.
+ * with tabs between them. st_files_recover() reads this journal.
  */
 #include "lib/files/files.h"
 
@@ -28,7 +27,7 @@ static void journal_path(const struct st_files *f, char out[ST_PATH_SIZE + 16])
     snprintf(out, ST_PATH_SIZE + 16, "%s/writing", f->home);
 }
 
-/* Where what was displaced is kept until it has been taken in: `.<name>.strata-old`. */
+/* A displaced text stays in `.<name>.strata-old` until it is recorded. */
 static void old_path(const char *beside, char out[ST_PATH_SIZE])
 {
     snprintf(out, ST_PATH_SIZE, "%.*sold", (int)(strlen(beside) - 3), beside);
@@ -57,7 +56,7 @@ static void journal_end(strata *s, const char *beside)
     env->unlink(env->ctx, path);
 }
 
-/* Reads what was displaced; keeps it under its other name if it is something new. */
+/* Reads the displaced text. If it has an edit, keeps it under old_path(). */
 static int look_at_displaced(strata *s, const struct st_replace *r, struct st_str made_from,
                              struct st_buf *displaced)
 {
@@ -150,8 +149,7 @@ int st_files_put_aside(strata *s, const char *path, struct st_str text, const ch
     return STRATA_OK;
 }
 
-/* --- after a death -----------------------------------------------------------------------------
- */
+/* --- recovery --------------------------------------------------------------------------------- */
 
 struct journal {
     char path[ST_PATH_SIZE];
@@ -177,7 +175,7 @@ static bool journal_read(strata *s, struct journal *j)
     return good;
 }
 
-/* A text that was displaced and not looked at: as if it had been found in the file just now. */
+/* Treats a displaced, unread text as if it had just been found in the file. */
 static int absorb(strata *s, const struct journal *j, const char *path, struct st_str unseen)
 {
     struct st_buf now;
@@ -191,15 +189,14 @@ static int absorb(strata *s, const struct journal *j, const char *path, struct s
         result = e->kind == ST_ENTRY_VIEW ? st_view_absorb(s, e, unseen, st_buf_str(&now))
                                           : st_document_absorb(s, e, unseen, st_buf_str(&now));
     else
-        result = st_files_put_aside(s, path, unseen,
-                                    "a process died while it was written, and it has been "
-                                    "changed since");
+        result = st_files_put_aside(
+            s, path, unseen,
+            "a process died while it wrote the file, and the file has changed since");
     st_buf_release(&now);
     return result;
 }
 
-/* A text that was displaced, under one of its names. What cannot be read or kept stays where it is,
- * and the journal with it. */
+/* Recovers the displaced text in `name`. If that fails, the text and the journal stay. */
 static int recover_one(strata *s, const struct journal *j, const char *path, const char *name)
 {
     struct st_buf text;
@@ -212,17 +209,16 @@ static int recover_one(strata *s, const struct journal *j, const char *path, con
     else if (code != ST_OK && code != ST_NOT_FOUND)
         result = st_lib_fault(s, &fault);
     if (result != STRATA_OK)
-        st_lib_hint(s, "a text that nobody has seen yet is there under a name that ends in "
-                       ".strata-old or .strata-new; a person has to look at it");
+        st_lib_hint(s, "a file whose name ends in .strata-old or .strata-new has an unrecorded "
+                       "text; a person has to check it");
     st_buf_release(&text);
     return result;
 }
 
 /*
- * A process died between writing the journal and removing it. The text beside is ours, and not in
- * place yet, if it has the inode of the journal: it goes. With another inode, or under its other
- * name, it is what was displaced; if that is not what the new text was made from, nobody has seen
- * it.
+ * A remaining journal means that a process died. If .strata-new has the journal's inode, it is our
+ * new text, not yet in place: delete it. Otherwise it is the displaced text, and so is .strata-old.
+ * If that differs from what the new text was made from, it has an unrecorded edit.
  */
 int st_files_recover(strata *s)
 {

@@ -1,8 +1,8 @@
 /*
- * git_exclude.c - views and Git: a file that is made for a view is kept out of `git add -A` by a line in
- * info/exclude of the clone; one that Git has already is written less often.
+ * git_exclude.c - keeps a file that was created for a view out of `git add -A`, with a line in the
+ * clone's info/exclude.
  *
- * The lines stand between two comments, so that they can be taken back:
+ * The lines stand between two comments, so that they can be removed:
  *   # strata: files of views
  *   /FACTS.md
  *   # strata: end
@@ -16,7 +16,7 @@
 static const char begin_line[] = "# strata: files of views";
 static const char end_line[] = "# strata: end";
 
-/* info/exclude is written by hand; nobody has one of this size. Bytes. */
+/* People write info/exclude by hand, so it stays far below this size. Bytes. */
 #define EXCLUDE_SIZE_MAX (1024u * 1024)
 
 bool st_git_has(const char *root, const char *path)
@@ -43,7 +43,7 @@ static void add_pattern(struct st_buf *out, const char *path)
     }
 }
 
-/* The text without the pattern, and with it again when wanted. False: it is as it should be. */
+/* Writes the text to `out`, with the pattern only if `ignored`. False: nothing to change. */
 static bool rewrite(struct st_str text, struct st_str pattern, bool ignored, struct st_buf *out)
 {
     struct st_buf ours;
@@ -79,7 +79,7 @@ static bool rewrite(struct st_str text, struct st_str pattern, bool ignored, str
     return good && there != ignored;
 }
 
-/* Reads, changes, replaces; under the lock, as all work trees of the clone share the file. */
+/* Needs the lock, because all work trees of the clone share the file. */
 static enum st_code change(strata *s, const char *file, const char *path, bool ignored,
                            struct st_fault *fault)
 {

@@ -1,10 +1,10 @@
 /*
- * tracked.c - tracked files: texts that people and agents edit, with whatever editor they have.
+ * tracked.c - tracked files: texts that people and agents edit with any editor.
  *
- * The text is that of core/document.h: lines that all copies share. The file shows it. What an editor made of the
- * file is compared with what it showed, and becomes an edit of lines (tracked_edits.c); then the file gets the
- * text as it is with that, and with all that others have written. The list of the work tree says what each file
- * shows: how many edits, and in which form.
+ * A file shows the lines that all copies share (core/document.h). If it has changed, the difference
+ * is recorded as an edit (tracked_edits.c). The file then gets the shared text, with the edits of
+ * other authors. The work tree's list notes what each file shows: how many edits, and in which
+ * form.
  */
 #include "lib/files/tracked.h"
 
@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* --- what a file shows -------------------------------------------------------------------------- */
+/* --- what a file shows ------------------------------------------------------------------------ */
 
 /* "<edits>:<form>:<dot>" */
 bool st_shown_parse(const char *base, struct st_shown *out)
@@ -53,7 +53,7 @@ int st_tracked_shows(struct st_tracked *t, const struct st_shown *shown,
     return STRATA_OK;
 }
 
-/* Version 0.1.0 noted the dot of a version: which of the edits was that? */
+/* Version 0.1.0 noted the dot of a version. Finds the number of that edit. */
 static bool find_version(struct st_tracked *t, uint64_t *edits)
 {
     struct st_dot dot;
@@ -88,7 +88,7 @@ bool st_tracked_base(struct st_tracked *t, struct st_shown *out)
     return st_shown_parse(t->e->base, out) || find_version(t, &out->edits);
 }
 
-/* --- reading ------------------------------------------------------------------------------------ */
+/* --- reading ---------------------------------------------------------------------------------- */
 
 int st_tracked_read_at(struct st_tracked *t, uint64_t edits, struct st_document *out)
 {
@@ -121,7 +121,7 @@ int st_tracked_read(struct st_tracked *t)
 {
     st_document_release(&t->text);
     int code = st_tracked_look(t->s, t->entity, &t->now);
-    /* What came in between the two reads comes with the next look. */
+    /* Edits that arrive between the two reads are left for the next update. */
     return code == STRATA_OK ? st_tracked_read_at(t, t->now.edits, &t->text) : code;
 }
 
@@ -137,7 +137,7 @@ int st_tracked_file(struct st_tracked *t, const struct st_document *text, unsign
     return failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 
-/* --- the file ----------------------------------------------------------------------------------- */
+/* --- the file --------------------------------------------------------------------------------- */
 
 static int shows_now(struct st_tracked *t, const struct st_shown *shown)
 {
@@ -158,7 +158,8 @@ static void check_fences(struct st_tracked *t, struct st_str before, struct st_s
                       t->e->path, line);
 }
 
-/* Writes the text into the file, until no other process writes in between. `file`: what the file has. */
+/* Writes the text into the file, until no other process writes in between. `file`: what the file
+ * has. */
 static int write_file(struct st_tracked *t, struct st_buf *file, bool missing)
 {
     int code = STRATA_OK;
@@ -179,7 +180,7 @@ static int write_file(struct st_tracked *t, struct st_buf *file, bool missing)
             done = true;
         } else if (code == ST_CONFLICT) {
             /* The displaced text is an edit of what the file showed before. */
-            code = st_tracked_take_in(t, st_buf_str(&displaced));
+            code = st_tracked_record(t, st_buf_str(&displaced));
             if (code == STRATA_OK)
                 code = st_tracked_shows(t, &shown, NULL);
             st_buf_reset(file);
@@ -210,9 +211,9 @@ static int begin(strata *s, struct st_file_entry *e, struct st_tracked *t)
     return code == STRATA_OK ? st_tracked_read(t) : code;
 }
 
-/* What the file has is an edit; or it is Git's, and left so. */
-static int take_in_or_hold(struct st_tracked *t, struct st_str file,
-                           const struct st_file_stamp *stamp)
+/* Records the file's text as an edit, unless Git has put it there. */
+static int record_or_hold(struct st_tracked *t, struct st_str file,
+                          const struct st_file_stamp *stamp)
 {
     bool held = false, followed = t->e->content != 0 || t->e->base[0] != '\0';
     int code = st_tracked_receive_restored(t);
@@ -220,12 +221,12 @@ static int take_in_or_hold(struct st_tracked *t, struct st_str file,
         code = st_tracked_hold(t, file, stamp, &held);
     if (code != STRATA_OK || held)
         return code;
-    code = st_tracked_take_in(t, file);
+    code = st_tracked_record(t, file);
     t->e->held = false;
     return code;
 }
 
-/* Whether it was edited is judged by what is read here: it may have been since it was looked at. */
+/* Checks for an edit again: the file may have changed since the caller looked. */
 int st_tracked_update(struct st_tracked *t, bool restore, bool take)
 {
     strata *s = t->s;
@@ -241,7 +242,7 @@ int st_tracked_update(struct st_tracked *t, bool restore, bool take)
     bool edited = code == STRATA_OK && !missing &&
                   (t->e->content == 0 || st_checksum(is.p, is.n) != t->e->content);
     if (edited)
-        code = take ? st_tracked_take_in(t, is) : take_in_or_hold(t, is, &stamp);
+        code = take ? st_tracked_record(t, is) : record_or_hold(t, is, &stamp);
     if (code == STRATA_OK)
         code = st_tracked_join(t);
     if (code == STRATA_OK)
@@ -249,7 +250,7 @@ int st_tracked_update(struct st_tracked *t, bool restore, bool take)
     if (restore)
         t->e->held = false;
     if (code == STRATA_OK && missing && !restore) {
-        /* Another branch, a clean-up: not for us to put it back, nor to remove the text. */
+        /* A checkout or a clean-up may have removed it. Leave it missing, and keep the text. */
         if (t->e->content != 0)
             st_lib_notice(s, "%s is gone; its text is kept, and `strata track %s` writes it again",
                           t->e->path, t->e->path);
@@ -261,7 +262,7 @@ int st_tracked_update(struct st_tracked *t, bool restore, bool take)
         if (!t->e->held)
             code = write_file(t, &file, missing);
     }
-    /* Not earlier: after a kill or a full disk, the next command takes the same edit in again. */
+    /* Not earlier: after a kill or a full disk, the next command reads the same edit again. */
     if (code == STRATA_OK && t->marked)
         st_files_seen_drop(s, t->e->path);
     st_buf_release(&file);
@@ -280,7 +281,8 @@ static int is_current(strata *s, const struct st_file_entry *e, bool *current)
     return code;
 }
 
-/* A file that was written a moment ago counts as dirty, as its times prove nothing. Mostly it is as we left it. */
+/* A file that was just written counts as dirty, because its times prove nothing. Usually its
+ * content is unchanged. */
 static bool is_as_left(strata *s, struct st_file_entry *e)
 {
     char path[ST_PATH_SIZE];
@@ -321,7 +323,7 @@ int st_document_update(strata *s, struct st_file_entry *e, unsigned why)
     bool current = false;
     if (why == ST_VIEW_STALE && e->held)
         return STRATA_OK;
-    /* Most of the time the log has moved for other reasons: no line is read for that. */
+    /* Most new records concern something else. Then no line is read. */
     int code = (why & ST_VIEW_FORCE) == 0 ? is_current(s, e, &current) : STRATA_OK;
     if (code != STRATA_OK || (current && (why == ST_VIEW_STALE || is_as_left(s, e))))
         return code;
@@ -355,7 +357,7 @@ int st_document_absorb(strata *s, struct st_file_entry *e, struct st_str unseen,
     st_buf_add_str(&file, now);
     int code = begin(s, e, &t);
     if (code == STRATA_OK)
-        code = st_tracked_take_in(&t, unseen);
+        code = st_tracked_record(&t, unseen);
     if (code == STRATA_OK && t.now.edits > 0)
         code = write_file(&t, &file, false);
     st_document_release(&t.text);

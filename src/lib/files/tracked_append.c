@@ -1,9 +1,9 @@
 /*
- * tracked_append.c - a line at the end of a tracked file. It is recorded first, so that it is kept whatever other
- * processes do to the file.
+ * tracked_append.c - appends a line to a tracked file. The line is recorded first, so it survives
+ * whatever other processes do to the file.
  *
- * Mostly the file shows the text as it is, and nobody has touched it. Then neither the lines of the text are read,
- * nor is the file written anew: the list of the work tree knows the last line, and the file gets one more.
+ * Usually the file is current and unedited. Then the work tree's list names the last line, and
+ * there is no need to read the shared lines or to rewrite the file.
  */
 #include "lib/files/tracked.h"
 
@@ -32,9 +32,9 @@ static int record(struct st_tracked *t, const struct st_line_id *last, struct st
     return code;
 }
 
-/* --- without reading the text ------------------------------------------------------------------- */
+/* --- without reading the text ----------------------------------------------------------------- */
 
-/* Whether the file shows the text as it is, by all that its stamp tells; then *last is its last line. */
+/* Whether the file is current and its stamp unchanged. Then *last is its last line. */
 static bool is_untouched(const struct st_tracked *t, struct st_line_id *last)
 {
     struct st_shown base;
@@ -51,7 +51,7 @@ static bool is_untouched(const struct st_tracked *t, struct st_line_id *last)
     return true;
 }
 
-/* Adds the lines to the file, if it is as it was looked at last. *whole: what it has then. False: it is not. */
+/* If the file is unchanged, appends the lines, sets *whole to the new content, and returns true. */
 static bool add_to_file(const struct st_tracked *t, struct st_str lines, struct st_buf *whole)
 {
     struct st_fault fault;
@@ -71,7 +71,7 @@ static bool add_to_file(const struct st_tracked *t, struct st_str lines, struct 
     return good;
 }
 
-/* *done: the file has the lines, and nothing else has changed. Else it has to be looked at. */
+/* *done: the file has the lines, and nothing else has changed. Otherwise it needs an update. */
 static int show_line(struct st_tracked *t, struct st_str lines, bool *done)
 {
     struct st_shown now;
@@ -103,7 +103,7 @@ static int show_line(struct st_tracked *t, struct st_str lines, bool *done)
     return code;
 }
 
-/* --- appending ---------------------------------------------------------------------------------- */
+/* --- appending -------------------------------------------------------------------------------- */
 
 static int append_slowly(struct st_tracked *t, struct st_str lines)
 {

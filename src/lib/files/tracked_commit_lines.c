@@ -1,11 +1,13 @@
 /*
  * tracked_commit_lines.c - lines that came in a commit, before their records.
  *
- * This copy records such lines itself, as stand-ins: their author may have no Strata. When the originals come, it takes
- * its stand-ins out, by an ordinary edit. An original came here later than its stand-in, and is older: so neither
- * author knew of the other. Only the younger of two gives way, so two copies never take out both.
+ * This copy records such lines itself, as stand-ins: their author may have no Strata. When the
+ * originals come, it removes its stand-ins with an ordinary edit. An original came here later than
+ * its stand-in, and is older: so neither author knew of the other. Only the younger of two gives
+ * way, so two copies never remove both.
  *
- * Texts are compared by pieces: a line that is not empty, or a whole code block. In doubt a piece stays twice.
+ * Texts are compared by pieces: a line that is not empty, or a whole code block. In doubt a piece
+ * stays twice.
  */
 #include "lib/files/tracked.h"
 
@@ -20,7 +22,7 @@ struct text_piece {
     bool paired;
 };
 
-/* All that the file ever had, sorted by text, then as it came. */
+/* All pieces that the file ever had, sorted by text, then by arrival. */
 struct pieces {
     struct text_piece *list;
     size_t count;
@@ -61,7 +63,7 @@ static uint32_t gone_before(const struct text_piece *p, uint64_t edit)
     return count;
 }
 
-/* Whether b has what a begins with, or began with before lines of it went. */
+/* Whether b contains the first remaining piece of a, or a removed piece before that. */
 static bool has_head(const struct st_run *a, const struct st_run *b)
 {
     struct st_str rest = a->text, head, other;
@@ -98,7 +100,7 @@ static bool is_written_into(const struct st_document *d, const struct text_piece
     return false;
 }
 
-/* Takes a piece out, with the empty lines in front of it, and with those that end its run. */
+/* Removes a piece, with the empty lines in front of it, and with those that end its run. */
 static bool take_out(struct st_tracked *t, const struct text_piece *p, struct st_file_ops *ops)
 {
     struct st_lines_id lines = {p->run->id, p->first, p->run->line_count - 1};

@@ -1,6 +1,6 @@
 /*
- * tracked_conflicts.c - lines of a tracked file that two authors changed at the same time: shown as conflicts, and
- * settled by an edit that leaves one of the texts.
+ * tracked_conflicts.c - lines of a tracked file that two authors changed at the same time: shown as
+ * conflicts, and settled by an edit that leaves one of the texts.
  */
 #include "lib/files/tracked.h"
 
@@ -13,7 +13,7 @@ bool st_is_case(struct st_str entity, struct st_str attribute)
            memcmp(attribute.p, prefix, sizeof prefix - 1) == 0;
 }
 
-/* A case with copies of what it has; in the arena of the handle. */
+/* A case, copied into the handle's arena. */
 struct one {
     strata *s;
     struct st_str name;
@@ -50,7 +50,7 @@ static enum st_code find_case(strata *s, struct st_str entity, struct st_str nam
     return x.found.name.n > 0 ? ST_OK : ST_NOT_FOUND;
 }
 
-/* Who removed lines, and when, is in the record alone. */
+/* Only the record has the author and time of a removal. */
 static enum st_code find_origin(strata *s, struct st_str entity, struct st_dot dot,
                                 strata_item *out)
 {
@@ -126,16 +126,16 @@ enum st_code st_case_items(strata *s, struct st_str entity, struct st_str name,
     return list != NULL ? code : ST_NO_MEMORY;
 }
 
-/* --- settling ----------------------------------------------------------------------------------- */
+/* --- settling --------------------------------------------------------------------------------- */
 
 struct settling {
     struct st_document d;
     struct st_buf cuts, place, text;
-    struct st_line_id first; /* of what is taken out */
+    struct st_line_id first; /* of the removed lines */
     bool any;
 };
 
-/* Takes out what a rival put there, as far as it is still there. */
+/* Removes the remaining lines of a rival. */
 static void cut_rival(struct settling *x, const struct st_rival *rival)
 {
     const struct st_run *r = rival->changed ? st_document_run(&x->d, rival->by) : NULL;
@@ -149,8 +149,8 @@ static void cut_rival(struct settling *x, const struct st_rival *rival)
     }
 }
 
-/* The chosen lines stay as they are, unless the others took out more than that author did: then their text is written
- * anew, as any other that a person gives. */
+/* Keeps the chosen lines. If the other authors removed more than the chosen one did, writes the
+ * chosen text again, like a text that a person gives. */
 static enum st_code settle(strata *s, struct st_str entity, const struct st_case *c, size_t chosen,
                            const struct st_str *text, struct settling *x)
 {
@@ -163,7 +163,7 @@ static enum st_code settle(strata *s, struct st_str entity, const struct st_case
     for (size_t i = 0; i < c->rival_count; i++)
         if (i != chosen || anew)
             cut_rival(x, &c->rivals[i]);
-    /* Taken out once more, by an author who knows of both: that ends the case. */
+    /* A second removal, by an author who has seen both sides, ends the case. */
     for (size_t i = 0; i < c->line_count; i++)
         st_lines_add(&x->cuts, c->lines[i]);
     if (anew && x->any && x->text.n > 0)

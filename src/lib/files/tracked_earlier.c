@@ -1,9 +1,10 @@
 /*
- * tracked_earlier.c - whether a tracked file had a text at some time. A file that came by another way, as with a
- * clone of the repository, often has one of before; that is no edit.
+ * tracked_earlier.c - whether a tracked file had a text at some time. A fresh clone often has an
+ * earlier text, and that is not an edit.
  *
- * Each edit changes the sum of the checksums of all lines. So one pass over what was ever there tells after which
- * edits the sum was that of the text; only those texts are put together and compared.
+ * Each edit changes the sum of the checksums of all lines. So one pass over what was ever there
+ * tells after which edits the sum was that of the text; only those texts are put together and
+ * compared.
  */
 #include "lib/files/tracked.h"
 

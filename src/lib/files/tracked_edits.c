@@ -1,8 +1,9 @@
 /*
- * tracked_edits.c - what an editor made of a tracked file becomes an edit of its lines.
+ * tracked_edits.c - records the changes in a tracked file as an edit of its lines.
  *
- * The edit is the difference from the text that its author had: the one that a hook named, or the one that the file
- * showed. An author may have had an older one, and not say so: see written_from_older().
+ * The edit is the difference from the text that its author had: the one that a hook named, or the
+ * one that the file showed. An author may have had an older one, and not say so: see
+ * written_from_older().
  */
 #include "lib/files/tracked.h"
 
@@ -12,7 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* A line that another agent added so lately may have been written since the author read the file. */
+/* An author may not have read a line that another agent added within this time. */
 #define RECENT_MS (10u * 60 * 1000)
 
 int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
@@ -22,12 +23,12 @@ int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
         unsigned char c = (unsigned char)text.p[i];
         if ((c < 0x20 && c != '\t' && c != '\n' && c != '\r') || c == 0x7f)
             return st_lib_fail(t->s, ST_INVALID,
-                               "line %zu of %s has the control character \\x%02x: it is no text, "
-                               "and was not taken in",
+                               "line %zu of %s has the control character \\x%02x: it is not text, "
+                               "and was not recorded",
                                line, path, c);
         if (i - start > ST_EDIT_SIZE_MAX)
             return st_lib_fail(t->s, ST_LIMIT,
-                               "line %zu of %s is over %d bytes long; it was not taken in", line,
+                               "line %zu of %s is over %d bytes long; it was not recorded", line,
                                path, ST_EDIT_SIZE_MAX);
         if (c != '\n')
             continue;
@@ -35,14 +36,14 @@ int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
         start = i + 1;
     }
     if (!st_utf8_valid(text))
-        return st_lib_fail(t->s, ST_INVALID, "%s is not UTF-8, and was not taken in", path);
+        return st_lib_fail(t->s, ST_INVALID, "%s is not UTF-8, and was not recorded", path);
     return STRATA_OK;
 }
 
-/* Old copies are named again with an edit after so long. */
+/* The least time between two notices about old copies. */
 #define QUIET_MS (60u * 60 * 1000)
 
-/* --- writing ------------------------------------------------------------------------------------ */
+/* --- writing ---------------------------------------------------------------------------------- */
 
 bool st_tracked_reform(struct st_tracked *t, unsigned form, struct st_file_ops *ops)
 {
@@ -98,9 +99,9 @@ int st_tracked_apply(struct st_tracked *t, const struct st_file_ops *ops)
     return code == STRATA_OK ? st_tracked_read(t) : code;
 }
 
-/* --- which text the author had ------------------------------------------------------------------ */
+/* --- which text the author had ---------------------------------------------------------------- */
 
-/* Whether two lines have more in common than not: then the one is a change of the other. */
+/* If two lines share more than half of their bytes, one counts as a change of the other. */
 static bool are_alike(struct st_str a, struct st_str b)
 {
     size_t longer = a.n > b.n ? a.n : b.n, shorter = a.n > b.n ? b.n : a.n, same = 0, end = 0;
@@ -135,7 +136,7 @@ static struct old_line *old_lines(const struct st_document *base, const size_t *
     return list;
 }
 
-/* Lines that other agents added lately, later than all that the new text has, and that it lacks. */
+/* Recent lines of other agents that the new text lacks, and that are newer than all it keeps. */
 struct loss {
     uint64_t first; /* the first of their edits */
     struct st_dot dot;
@@ -165,7 +166,8 @@ static struct loss find_loss(struct st_tracked *t, const struct old_line *list, 
     return loss;
 }
 
-/* Whether the new text has lines that the base lacks, and none of them is a change of one that is gone. */
+/* Whether the new text has lines that the base lacks, and none of them is a change of one that is
+ * gone. */
 static bool only_adds(const struct old_line *list, size_t count, struct st_str text,
                       const size_t *match)
 {
@@ -191,9 +193,9 @@ static bool only_adds(const struct old_line *list, size_t count, struct st_str t
 }
 
 /*
- * An author who wrote the whole file anew may have read it before others added lines, and does not say so. Then all
- * that they added since is missing, and something else is new. The base is the text before that. Where nothing is
- * new, the author took those lines out; that is told, as the author may not have seen them.
+ * An author who rewrites the file may have read it before other agents added lines. If all those
+ * lines are missing and something else is new, the base is the text before them. If nothing is new,
+ * the author removed them. That is reported, because the author may not have seen them.
  */
 static int written_from_older(struct st_tracked *t, struct st_document *base, struct st_str text)
 {
@@ -238,8 +240,9 @@ static bool has_removed_line(const struct st_run *r, struct st_str text)
     return false;
 }
 
-/* After a restore the file may show any text between the base and now, with edits that are lost. So each line that
- * came since the base is known: also a part of a run, and one that is removed by now. */
+/* After a restore the file may show any text between the base and now, with edits that are lost. So
+ * each line that came since the base is known: also a part of a run, and one that is removed by
+ * now. */
 static int complete_restored(struct st_tracked *t, struct st_document *base, struct st_str text)
 {
     int code =
@@ -273,7 +276,7 @@ int st_tracked_receive_restored(struct st_tracked *t)
     return code == STRATA_OK && received ? st_tracked_read(t) : code;
 }
 
-/* What the author had: the text after the edits of `shown`, and what came since as far as the new text has it. */
+/* Reads the text that the author had: that of `shown`, plus the later lines that `text` has too. */
 static int read_base(struct st_tracked *t, const struct st_shown *shown, bool known, bool marked,
                      struct st_str text, struct st_document *base)
 {
@@ -287,7 +290,7 @@ static int read_base(struct st_tracked *t, const struct st_shown *shown, bool kn
     return code;
 }
 
-/* --- taking in ---------------------------------------------------------------------------------- */
+/* --- recording -------------------------------------------------------------------------------- */
 
 static int write_changes(struct st_tracked *t, const struct st_document *base, struct st_str text,
                          bool found, unsigned had, unsigned form)
@@ -311,7 +314,7 @@ static int write_changes(struct st_tracked *t, const struct st_document *base, s
     return code;
 }
 
-int st_tracked_take_in(struct st_tracked *t, struct st_str file)
+int st_tracked_record(struct st_tracked *t, struct st_str file)
 {
     struct st_shown shown;
     struct st_document base = {0};
@@ -343,8 +346,8 @@ int st_tracked_take_in(struct st_tracked *t, struct st_str file)
         code = write_changes(t, &base, st_buf_str(&text), !known, had, form);
     if (code == STRATA_OK && held && !known)
         st_lib_notice(t->s,
-                      "%s was made from a text of another commit: the lines that only it had are "
-                      "in the document now, and those that it did not have are in the file again",
+                      "%s was made from a text of another commit: its extra lines are shared now, "
+                      "and the lines that it lacked are back",
                       t->e->path);
     st_document_release(&base);
     st_buf_release(&text);

@@ -1,18 +1,22 @@
 /*
- * tracked_git.c - texts of tracked files that Git has put there: by a checkout, a reset, a stash, a rebase.
+ * tracked_git.c - recognises a text that a checkout, reset, stash or rebase has put into a tracked
+ * file.
  *
- * Such a text is no edit. Its lines are missing because they came later or elsewhere, and nobody has
- * taken them out. So it is left as it is ("held") until somebody edits it, and the document goes on
- * without this file. How it is told from an edit:
+ * Such a text is not an edit. It lacks lines because they came later or on another branch; no
+ * author removed them. So the file is left alone ("held") until it is edited. A file is held if all
+ * of this is true:
  *
- * - Git has it exactly so: its index knows the file by the times that it has now, and HEAD has the same.
- *   Who types an earlier text again has other times.
- * - It does not come from the text that the document has: that one is not in the history of the file
- *   up to HEAD. What was pulled on top of it is an edit, and so is a revert that was committed on top.
- * - It is a text that the document had before, or was committed before the document got the one it has,
- *   or that one was committed elsewhere. An edit that was committed before we saw it is none of these.
+ * - Git's index has the file's current times, and HEAD has its text. If an author types an earlier
+ *   text again, the times differ.
  *
- * A file with a merge that is not resolved is left alone, too, until it is.
+ * - The text that the file showed before is not in its history up to HEAD. A commit on top of that
+ *   text is an edit, even a revert.
+ *
+ * - The new text is an earlier shared text, or was committed before the shown text was written, or
+ *   the shown text was committed elsewhere. None of this holds for an edit that was committed
+ *   before Strata saw it.
+ *
+ * A file with an unresolved merge is held too.
  */
 #include "lib/files/tracked.h"
 
@@ -25,7 +29,7 @@ struct question {
     struct st_git git;
     struct st_fault fault;
     const char *path;             /* of the file, below the top of the work tree */
-    char spec[ST_PATH_SIZE + 16]; /* the same, as what git takes for a path and no pattern */
+    char spec[ST_PATH_SIZE + 16]; /* the same, as a literal pathspec */
 };
 
 static bool begin(struct question *q, const struct st_tracked *t)
@@ -43,7 +47,7 @@ static bool succeeds(struct question *q, const char *const *args)
     return st_git_run(&q->git, &call) == ST_OK && call.status == 0;
 }
 
-/* The index was written after the file: else Git has not looked at it, and need not be asked. */
+/* If the index is older than the file, Git has not seen the file, and need not be asked. */
 static bool index_is_newer(const struct st_tracked *t, const struct st_file_stamp *stamp)
 {
     char index[ST_PATH_SIZE];
@@ -140,15 +144,14 @@ static int hold(struct st_tracked *t, uint64_t known)
     return known != 0 ? st_tracked_shows(t, &shown, NULL) : STRATA_OK;
 }
 
-static void tell(struct st_tracked *t, bool known)
+static void report(struct st_tracked *t, bool known)
 {
     const char *path = t->e->path;
-    st_lib_notice(
-        t->s,
-        "%s has %s, as Git has it: the file is left so, and nothing of the document "
-        "is removed; `strata track %s` writes the document's text, `strata track --take %s` "
-        "makes this one the document's",
-        path, known ? "an older text" : "a text of another commit", path, path);
+    st_lib_notice(t->s,
+                  "%s has %s, as Git has it: the file stays unchanged, and no shared line is "
+                  "removed; `strata track %s` writes the shared text, `strata track --take %s` "
+                  "shares this one instead",
+                  path, known ? "an older text" : "a text of another commit", path, path);
 }
 
 /* The text that the file showed before, and when it got it. */
@@ -183,8 +186,9 @@ int st_tracked_hold(struct st_tracked *t, struct st_str file, const struct st_fi
         return STRATA_OK;
     if (has_marker(file) && is_unmerged(&q)) {
         *held = t->e->held = true;
-        st_lib_notice(t->s, "%s has a merge that is not resolved: it is taken in when it is",
-                      t->e->path);
+        st_lib_notice(
+            t->s, "%s has a merge that is not resolved: resolve it, then Strata records the result",
+            t->e->path);
         return STRATA_OK;
     }
     if (!index_is_newer(t, stamp) || !is_as_committed(&q))
@@ -202,7 +206,7 @@ int st_tracked_hold(struct st_tracked *t, struct st_str file, const struct st_fi
     st_buf_release(&lines);
     if (code == STRATA_OK && *held) {
         code = hold(t, known);
-        tell(t, known != 0);
+        report(t, known != 0);
     }
     return code;
 }
@@ -217,9 +221,9 @@ bool st_tracked_committed_here(const struct st_tracked *t)
            strncmp(action, "commit", 6) == 0;
 }
 
-/* --- records that did not come along ------------------------------------------------------------ */
+/* --- records that did not come along ---------------------------------------------------------- */
 
-/* What a command waits at most for a remote that it was not asked to call. Milliseconds. */
+/* The longest wait for a fetch that the user did not ask for. Milliseconds. */
 #define ASK_MS 5000
 
 /* Whether Git has fetched something since the file was looked at. */
@@ -261,7 +265,7 @@ int st_tracked_ask(struct st_tracked *t, struct st_str text)
     struct st_buf remotes;
     struct st_fault fault;
     struct st_str rest, line;
-    bool took = false;
+    bool received = false;
     snprintf(path, sizeof path, "%s/git-records", t->s->log.dir);
     t->merged = t->found || has_fetched(t);
     if (!t->merged || st_tracked_knows(t, text))
@@ -275,8 +279,8 @@ int st_tracked_ask(struct st_tracked *t, struct st_str text)
             snprintf(remote, sizeof remote, "%.*s", (int)line.n, line.p);
             fetch_records(&q, remote);
         }
-        (void)t->s->take_fetched(t->s, &took);
+        (void)t->s->take_fetched(t->s, &received);
     }
     st_buf_release(&remotes);
-    return took ? st_tracked_read(t) : STRATA_OK;
+    return received ? st_tracked_read(t) : STRATA_OK;
 }

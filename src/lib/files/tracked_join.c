@@ -1,9 +1,9 @@
 /*
- * tracked_join.c - two copies that track the same file before they have heard of each other start with the same lines
- * if their texts are the same. If they differ, both texts stand one behind the other. Whoever sees that writes the
- * edit that makes one text of them: what both have once, and what only one has at its place.
+ * tracked_join.c - joins the texts of copies that began to track a file before they synced.
  *
- * Several copies may do that at once: what they find has the same names, and is there once.
+ * Equal texts have the same lines. Different texts appear one after the other. A copy that sees
+ * this records an edit that joins them: common lines appear once, and the others keep their places.
+ * If several copies do so at once, their lines get the same names, and appear once.
  */
 #include "lib/files/tracked.h"
 

@@ -1,6 +1,6 @@
 /*
- * tracked_list.c - which files of a work tree are tracked: by name, by pattern; and what each agent has
- * read of them.
+ * tracked_list.c - which files of a work tree are tracked: by name, by pattern; and what each agent
+ * has read of them.
  *
  * <home>/seen-<agent>, the marks of one agent, the oldest first:
  *   <content>:<base> <path>
@@ -17,7 +17,7 @@
 
 /* --- patterns --------------------------------------------------------------------------------- */
 
-/* The directory of a pattern; 0: none. */
+/* Finds the directory of a pattern, and returns its modification time; 0: it is missing. */
 static int64_t directory_ns(strata *s, const char *pattern, char out[ST_PATH_SIZE])
 {
     if (snprintf(out, ST_PATH_SIZE, "%s/%s", s->files->root, pattern) >= ST_PATH_SIZE)
@@ -55,7 +55,6 @@ static int match_one(void *arg, const char *name)
     return m->code;
 }
 
-/* Files that match by now are tracked from now on. */
 int st_pattern_update(strata *s, struct st_file_entry *e)
 {
     char dir[ST_PATH_SIZE];
@@ -82,7 +81,7 @@ static void seen_path(const struct st_files *f, const char *agent, char out[ST_P
     snprintf(out, ST_PATH_SIZE + 80, "%s/seen-%s", f->home, agent);
 }
 
-/* "<base> <path>" with a tab between them. */
+/* Splits a mark at its tab. */
 static bool split_mark(struct st_str line, struct st_str *base, struct st_str *path)
 {
     const char *tab = memchr(line.p, '\t', line.n);
@@ -93,7 +92,7 @@ static bool split_mark(struct st_str line, struct st_str *base, struct st_str *p
     return true;
 }
 
-/* Without its first lines, if it is over the limit: those are the oldest. */
+/* If the marks exceed the limit, drops the oldest. */
 static struct st_str newest_marks(struct st_str marks)
 {
     struct st_str line;
@@ -108,7 +107,8 @@ static struct st_str newest_marks(struct st_str marks)
     return marks;
 }
 
-/* Finds the mark of a path in an agent's file. `put` takes its place; "" removes it, NULL leaves it. */
+/* Finds the mark of a path in an agent's file. `put` takes its place; "" removes it, NULL leaves
+ * it. */
 static bool seen_change(strata *s, const char *path, const char *put, char base[ST_ID_SIZE])
 {
     char file[ST_PATH_SIZE + 80];
@@ -201,7 +201,7 @@ int strata_file_seen(strata *s, const char *given)
     char mark[ST_ID_SIZE] = "", stored[ST_ID_SIZE];
     struct st_file_entry *e;
     if (s->agent[0] == '\0')
-        return st_lib_fail(s, ST_USAGE, "who has read it? a mark needs an agent's name");
+        return st_lib_fail(s, ST_USAGE, "a mark needs an agent's name");
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;

@@ -1,7 +1,9 @@
 /*
- * tracked_merge_driver.c - Git merges two commits of a tracked file. Where the records of both are here, the text has what
- * both have, and is the result: nothing is decided twice. Else the merge is by lines, and keeps what both have
- * written; the next command takes it in. So a tracked file never stops a merge.
+ * tracked_merge_driver.c - merges two commits of a tracked file for Git.
+ *
+ * If this copy has the records of both, the shared text is the result, so nothing is decided twice.
+ * Otherwise a merge by lines keeps what both sides wrote, and the next command records it. So a
+ * tracked file never stops a merge.
  */
 #include "lib/files/tracked.h"
 
@@ -71,8 +73,7 @@ static bool sum_text(struct st_str text, struct sums *out)
     return out->list != NULL;
 }
 
-/* Whether the records have what one side made of the base: no line is new to them, and none that the side took out
- * is still there. */
+/* Whether the records cover one side's changes: they know all its lines, and all its removals. */
 static bool is_known(const struct sums *ever, const struct sums *now, struct st_str base,
                      struct st_str side)
 {
@@ -100,8 +101,8 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text)
     return known;
 }
 
-/* A merge that keeps both sides of an overlap repeats lines, and keeps some that one side removed. Appends it without
- * those. Only lines that no side has twice are judged. */
+/* A merge that keeps both sides of an overlap repeats lines, and keeps some that one side removed.
+ * Appends it without those. Only lines that no side has twice are judged. */
 static bool add_once(const struct sums sides[3], struct st_str text, struct st_buf *out)
 {
     struct st_str line;
@@ -195,7 +196,8 @@ static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *ou
     return good ? STRATA_OK : st_lib_no_memory(t->s);
 }
 
-/* An edit that was committed before any command saw it gets its record now. The file is Git's, and stays as it is. */
+/* An edit that was committed before any command saw it gets its record now. The file is Git's, and
+ * stays as it is. */
 static void record_ours(strata *s, const char *path, struct st_str ours)
 {
     struct st_tracked t;
@@ -214,7 +216,7 @@ static void record_ours(strata *s, const char *path, struct st_str ours)
             st_str_equal(st_buf_str(&file), ours) && st_tracked_committed_here(&t) &&
             st_tracked_read(&t) == STRATA_OK &&
             st_tracked_hold(&t, ours, &stamp, &held) == STRATA_OK && t.found && !held)
-            (void)st_tracked_take_in(&t, ours);
+            (void)st_tracked_record(&t, ours);
         st_document_release(&t.text);
         st_buf_release(&file);
     }
@@ -227,7 +229,7 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     struct st_tracked t;
     struct st_buf out, lines[3];
     struct st_str sides[3];
-    bool took;
+    bool received;
     *merged = NULL;
     int code = st_files_list(s);
     struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, path) : NULL;
@@ -235,7 +237,7 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
         code = st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
     if (code != STRATA_OK)
         return code;
-    (void)s->take_fetched(s, &took);
+    (void)s->take_fetched(s, &received);
     record_ours(s, path, (struct st_str){texts[1], sizes[1]});
     if ((e = st_files_entry(s, path)) == NULL) /* the list was read anew */
         return st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);

@@ -1,5 +1,5 @@
 /*
- * view_list.c - which views there are in the files of a work tree: adding, removing, listing.
+ * view_list.c - adds, removes and lists the views of a work tree.
  */
 #include "lib/files/files.h"
 
@@ -19,8 +19,8 @@ static struct st_file_entry *view_find(strata *s, const char *name, const char *
     return NULL;
 }
 
-/* Whether a HEARTBEAT.md has something for an agent to do. Comments, headings and empty list items
- * are nothing, as agents that follow such a file take it. */
+/* Whether a HEARTBEAT.md has something for an agent to do. Agents ignore comments, headings and
+ * empty list items. */
 static bool has_instructions(struct st_str text)
 {
     struct st_blocks blocks;
@@ -141,7 +141,7 @@ int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
     }
     const char *subject = ST_HAS(o, subject) && o->subject != NULL ? o->subject : "";
     if (subject[0] != '\0' && !view->takes_subject)
-        return st_lib_fail(s, ST_USAGE, "the view %s is not of one entity", view->name);
+        return st_lib_fail(s, ST_USAGE, "the view %s takes no entity", view->name);
     int code = subject[0] != '\0' ? st_lib_name(s, "entity", subject) : STRATA_OK;
     if (code == STRATA_OK)
         code = st_files_begin(s);
@@ -171,7 +171,7 @@ int strata_view_remove(strata *s, const char *name, const char *subject, const c
         code == STRATA_OK ? view_find(s, name, subject, path != NULL ? relative : NULL) : NULL;
     if (code == STRATA_OK && e == NULL) {
         code = st_lib_fail(s, ST_NOT_FOUND, "there is no view %s here", name);
-        st_lib_hint(s, "`strata view list` has them");
+        st_lib_hint(s, "`strata view list` lists the views");
     }
     if (code == STRATA_OK)
         code = st_view_take_out(s, e);

@@ -1,16 +1,16 @@
 /*
  * view_merge_driver.c - merging a text with views three ways, for Git.
  *
- * Each block is folded into its two markers (and a line that says so, if it was edited), the rest is
- * merged by lines, and the block put back. What is in it then:
+ * Each block is folded into its two markers (and a line that says so, if it was edited), the rest
+ * is merged by lines, and the block put back. The block then contains:
  *
  *   one side left it as it was        what the other side has
  *   both are of the same rendering    their lines, merged by id: an edit of that rendering
- *   the state has seen all they show  what the state shows now; edits are taken in before
+ *   the state has seen all they show  what the state shows now; edits are recorded first
  *   anything else                     their lines, merged by id, of an unknown rendering
  *
- * The state has seen what a side shows when that was rendered here; or when every line of it is known
- * here, and what the side no longer has is not here either.
+ * The state has seen what a side shows when that was rendered here; or when every line of it is
+ * known here, and what the side no longer has is not here either.
  */
 #include "lib/files/files.h"
 
@@ -194,7 +194,7 @@ static bool share_dot(const struct st_rendering *a, size_t i, const struct st_re
     return false;
 }
 
-/* A side that was rendered elsewhere, held against what is shown here. */
+/* A side that another copy rendered, compared with this copy's view. */
 struct view_look {
     const struct block *b;
     const struct st_rendering *now;
@@ -209,8 +209,8 @@ static const struct st_view_line *line_in(const struct view_look *l,
     return found != NULL && st_str_equal(found->text, line) ? found : NULL;
 }
 
-/* Whether a line of the base that the side has no longer is shown here as it was: then its removal is
- * not known here. One that was written again since is another, if that can be told. */
+/* Whether this copy still shows a line that the side removed: then the removal is unknown here. A
+ * line that is known to be written again since counts as a different line. */
 static bool comes_back(const struct view_look *l, struct st_str line)
 {
     struct st_str id;
@@ -221,8 +221,8 @@ static bool comes_back(const struct view_look *l, struct st_str line)
            (was == NULL || share_dot(l->now, at->number, &l->b->face[BASE].shown, was->number));
 }
 
-/* Whether the side shows nothing that was not in the state here, and lacks nothing that is still in
- * it. Within a read. */
+/* Whether this copy's state covers all that the side shows, and all that it removed. Within a
+ * read. */
 static enum st_code look_through(const struct view_look *l, const struct face *f, bool *is)
 {
     struct st_view_source source = st_view_source(l->b->m->s, l->b->subject);
@@ -270,8 +270,8 @@ static enum st_code render(struct block *b, struct st_rendering *out)
     return b->view->render(&source, out);
 }
 
-/* What was edited on a side becomes records. *is false: not all of it can. */
-static int take_in(struct block *b, struct face *f, bool *is)
+/* Records the edits of a side. *is false: some cannot be recorded. */
+static int record_edits(struct block *b, struct face *f, bool *is)
 {
     strata *s = b->m->s;
     struct st_edits edits;
@@ -287,7 +287,7 @@ static int take_in(struct block *b, struct face *f, bool *is)
             source = st_view_source(b->m->s, b->subject);
             code = b->view->apply(&source, &edits, &ops);
             st_lib_end(s);
-            /* What is wished of tasks is for the next command. */
+            /* Changes to tasks are left for the next command. */
             *is = code == ST_OK && ops.wish_count + ops.unknown == 0;
         }
         if (result == STRATA_OK && *is && ops.count > 0)
@@ -311,7 +311,7 @@ static bool from_state(struct block *b)
     for (int i = OURS; is && i < SIDES; i++) {
         struct face *f = &b->face[i];
         if (f->kept && !f->pure)
-            is = take_in(b, f, &is) == STRATA_OK && is;
+            is = record_edits(b, f, &is) == STRATA_OK && is;
     }
     if (is && st_view_begin(s, b->view) == STRATA_OK) {
         enum st_code code = render(b, &now);
@@ -361,7 +361,7 @@ static bool of_one_rendering(const struct block *b)
     return hash[0] != '\0' && strcmp(hash, b->face[THEIRS].hash) == 0;
 }
 
-/* What both sides are edits of, if it is one rendering: its lines, as far as they can be told. */
+/* If both sides are edits of one rendering, gets its lines, as far as they are known. */
 static struct st_str common_base(const struct block *b)
 {
     const struct face *base = &b->face[BASE], *ours = &b->face[OURS], *theirs = &b->face[THEIRS];
@@ -401,7 +401,7 @@ static enum st_code unfold(struct block *b, struct st_buf *text)
     struct st_buf out;
     st_blocks_find(st_buf_str(text), b->key, b->view->classify, &blocks);
     if (blocks.count == 0)
-        return ST_OK; /* it was taken out */
+        return ST_OK; /* it was removed */
     enum st_code code = block_merge(b);
     if (code != ST_OK)
         return code;
@@ -472,7 +472,7 @@ int strata_view_merge(strata *s, const char *const texts[3], const size_t sizes[
 {
     struct view_merge m = {.overlap = overlap, .arg = arg};
     struct st_buf out;
-    /* What cannot be had of the state is done without it: correctness does not depend on it. */
+    /* If the state is unavailable, merge without it: the result is still correct. */
     if (s != NULL && st_files_begin(s) == STRATA_OK)
         m.s = s;
     st_buf_init(&out, st_alloc_libc());

@@ -1,11 +1,10 @@
 /*
- * view_staleness.c - what the log says since views were last looked at, and which of them that can
- * change.
+ * view_staleness.c - which views the newest records can have changed.
  *
- * Rendering a view of a thousand lines costs more than all the rest of a command. Mostly a command
- * leaves one record, which is of something else: so the last records of our own log are read, from
- * the end backwards, which needs no index. Whoever took in records of others, or wrote more than is
- * looked through, has all views rendered.
+ * Rendering a view of a thousand lines costs more than the rest of a command. Most commands write
+ * one record, about something else. So this reads our log backwards from its end, which needs no
+ * index. If a process has received records, or written more than the limits below, all views are
+ * rendered.
  */
 #include "lib/files/files.h"
 
@@ -13,7 +12,7 @@
 
 #include <stdlib.h>
 
-/* Records that are looked through: those of one command, mostly one. */
+/* The most records to check. A command usually writes one. */
 #define RECORDS_MAX 64
 /* And their bytes, from the end of the log. */
 #define LOOK_SIZE (64u * 1024)
@@ -61,8 +60,8 @@ static bool last_line(struct st_str *text, struct st_str *line)
     return true;
 }
 
-/* Which views (bit i: st_view_at(i)) the records after `counter` can have changed; all when it is not
- * known. */
+/* Which views (bit i: st_view_at(i)) the records after `counter` can have changed; all when it is
+ * not known. */
 static uint64_t moved_since(strata *s, uint64_t counter, const struct st_tail *tail)
 {
     struct st_record_scratch scratch;
@@ -97,7 +96,7 @@ bool st_files_moved(strata *s, const struct st_file_entry *e, const struct st_ta
     uint64_t epoch = st_log_writer(&s->log).epoch, counter = r->epoch == epoch ? r->counter : 0;
     const struct st_view *v;
     if (e->kind != ST_ENTRY_VIEW)
-        return true; /* documents look for themselves */
+        return true; /* tracked files have their own check */
     if (e->shown_epoch == epoch && e->shown_counter > counter)
         counter = e->shown_counter;
     else if (r->epoch != epoch)

@@ -1,6 +1,6 @@
 /*
- * view_tasks.c - what an edit of a view wants of tasks, done as the commands do it: by whoever edits
- * the files of this work tree.
+ * view_tasks.c - applies the task changes in an edited view, as the commands would. Their author is
+ * the work tree's agent.
  */
 #include "lib/facts/facts.h"
 #include "lib/files/files.h"
@@ -16,7 +16,7 @@ struct task_edits {
     size_t refused;
 };
 
-/* Refused for a reason that stays: told, and the rest goes on. */
+/* Reports a permanent refusal, so that the other changes can continue. */
 static int refusal(struct task_edits *w, int code, const char *id)
 {
     switch (code) {
@@ -37,7 +37,7 @@ static int refusal(struct task_edits *w, int code, const char *id)
 
 /* --- new tasks -------------------------------------------------------------------------------- */
 
-/* The new line that a name in another means: its key; NULL: none. */
+/* The key of the new line that a name refers to; NULL: none. */
 static const char *new_key(const struct task_edits *w, struct st_str name)
 {
     for (size_t i = 0; i < w->ops->wish_count; i++) {
@@ -170,7 +170,7 @@ static int update_state(strata *s, const char *id, const char *word)
     return strata_task_update(s, id, &change, 0);
 }
 
-/* What somebody is at work on is not cancelled by a line that is missing. */
+/* A missing line does not cancel a task that an agent has claimed. */
 static int cancel(struct task_edits *w, const char *entity)
 {
     const struct st_held_one *held = st_task_holder(w->s, st_str_of(entity));

@@ -1,9 +1,9 @@
 /*
- * views.c - edits of views taken in, and views written anew.
+ * views.c - records edits of views, and rewrites views.
  *
- * A step: the text of the file, the block in it, the rendering that the block names; what differs
- * from that becomes records; the state as it then is, is rendered; the file is replaced if that is
- * not what it has. If somebody wrote in between, the displaced text is the next step's.
+ * One step compares the file's block with the rendering that it names, and records the difference.
+ * It then renders the state, and replaces the file if that differs. If another process wrote in
+ * between, the next step handles the displaced text.
  */
 #include "lib/files/files.h"
 
@@ -30,7 +30,7 @@ static int job_begin(strata *s, struct st_file_entry *e, unsigned why, struct jo
     *j = (struct job){.s = s, .e = e, .why = why, .view = st_view_find(e->name)};
     st_rendering_init(&j->now);
     if (j->view == NULL)
-        return st_lib_fail(s, ST_VERSION, "the view %s is of a newer version", e->name);
+        return st_lib_fail(s, ST_VERSION, "the view %s needs a newer version", e->name);
     st_view_key(j->view, e->subject, j->key);
     return st_files_path(s, e->path, j->path);
 }
@@ -90,18 +90,18 @@ static int render(struct job *j)
     return STRATA_OK;
 }
 
-/* --- taking in -------------------------------------------------------------------------------- */
+/* --- recording -------------------------------------------------------------------------------- */
 
-/* Also keeps the text as it was where not all of it could be taken in. */
-static int tell(struct job *j, const struct st_edits *e, const struct st_blocks *b,
-                const struct st_file_ops *ops, size_t refused, struct st_str text)
+/* If a part of the edit was not recorded, also saves the text. */
+static int report(struct job *j, const struct st_edits *e, const struct st_blocks *b,
+                  const struct st_file_ops *ops, size_t refused, struct st_str text)
 {
     strata *s = j->s;
     size_t lines = 0;
     for (size_t i = 0; i < e->count; i++)
         lines += e->list[i].kind != ST_EDIT_KEPT;
     if (ops->count + ops->wish_count > 0)
-        st_lib_notice(s, "%s: %zu edited %s taken in", j->e->path, lines,
+        st_lib_notice(s, "%s: %zu edited %s recorded", j->e->path, lines,
                       lines == 1 ? "line was" : "lines were");
     if (e->below_count > 0)
         st_lib_notice(s, "%s: %zu %s no line of the view %s and now %s below its block", j->e->path,
@@ -109,14 +109,14 @@ static int tell(struct job *j, const struct st_edits *e, const struct st_blocks 
                       e->below_count == 1 ? "stands" : "stand");
     const char *why = NULL;
     if (b->damaged)
-        why = "the block was damaged: new lines were taken in, other changes were not";
+        why = "the block was damaged: new lines were recorded, other changes were not";
     else if (!e->base_known && e->unknown > 0)
-        why = "it is not known what its author was shown: new lines were taken in, other changes "
+        why = "it is not known what its author was shown: new lines were recorded, other changes "
               "were not";
     else if (refused > 0)
-        why = "not all that was edited could be done";
+        why = "a part of the edit could not be applied";
     else if (e->unknown + e->repeated + ops->unknown > 0)
-        why = "lines with the id of another or an unknown item were not taken in; a new line is "
+        why = "lines with the id of another or an unknown item were not recorded; a new line is "
               "written without an id";
     return why != NULL ? st_files_put_aside(s, j->path, text, why) : STRATA_OK;
 }
@@ -131,15 +131,15 @@ static int apply(struct job *j, const struct st_edits *edits, struct st_file_ops
     st_lib_end(j->s);
     if (got == ST_INVALID || got == ST_LIMIT)
         return st_lib_fail(j->s, got,
-                           "a line of the view %s has a text that is not allowed or too "
-                           "long; nothing of the edit was taken in",
+                           "a line of the view %s has a text that is not allowed or too long; "
+                           "nothing of the edit was recorded",
                            j->view->name);
     if (got != ST_OK)
         return got == ST_NO_MEMORY ? st_lib_no_memory(j->s) : st_lib_index_fault(j->s, got);
     return STRATA_OK;
 }
 
-/* All lines of all pieces; the markers among them are passed over later. */
+/* All lines of all pieces; the markers among them are skipped later. */
 static bool body_of(struct st_str text, const struct st_blocks *b, struct st_buf *body)
 {
     for (size_t i = 0; i < b->count; i++) {
@@ -149,10 +149,9 @@ static bool body_of(struct st_str text, const struct st_blocks *b, struct st_buf
     return !body->failed;
 }
 
-/* What is edited in the text becomes records. Lines that are none of the view's: appended to below.
- */
-static int take_in(struct job *j, struct st_str text, const struct st_blocks *b,
-                   struct st_buf *below)
+/* Records the edits in the text. Appends lines that do not belong to the view to `below`. */
+static int record_edits(struct job *j, struct st_str text, const struct st_blocks *b,
+                        struct st_buf *below)
 {
     strata *s = j->s;
     struct st_rendering base;
@@ -176,11 +175,11 @@ static int take_in(struct job *j, struct st_str text, const struct st_blocks *b,
         code = st_files_wishes(s, j->e->path, &ops, &refused);
     if (code == STRATA_OK) {
         st_buf_add_str(below, st_buf_str(&edits.below));
-        code = tell(j, &edits, b, &ops, refused, text);
+        code = report(j, &edits, b, &ops, refused, text);
         if (s->files->result != NULL)
             s->files->result->taken_in += ops.count + ops.wish_count > 0 ? edits.changes : 0;
         if (edits.changes + edits.below_count + edits.unknown + edits.repeated > 0 || b->damaged)
-            j->why |= ST_VIEW_FORCE; /* it is being edited: also where Git has it */
+            j->why |= ST_VIEW_FORCE; /* an edited view is written even if it is committed */
     }
     st_edits_release(&edits);
     st_file_ops_release(&ops);
@@ -198,7 +197,7 @@ static int compose(struct job *j, struct st_str text, struct st_buf *out)
     struct st_buf below;
     st_blocks_find(text, j->key, j->view->classify, &b);
     st_buf_init(&below, st_alloc_libc());
-    int code = b.count > 0 ? take_in(j, text, &b, &below) : STRATA_OK;
+    int code = b.count > 0 ? record_edits(j, text, &b, &below) : STRATA_OK;
     if (code == STRATA_OK && b.count == 0 && j->e->rendering[0] != '\0' && !j->missing)
         st_lib_notice(j->s,
                       "%s: the block of the view %s was gone and is there again; `strata view "
@@ -214,7 +213,8 @@ static int compose(struct job *j, struct st_str text, struct st_buf *out)
     return code;
 }
 
-/* Whether the file may stay as it is: what Git has is not written only because the state moved. */
+/* Whether the file may stay as it is. A change of the state alone does not rewrite a committed
+ * file. */
 static bool leave_alone(const struct job *j, const struct st_blocks *b)
 {
     return j->e->committed && (j->why & ST_VIEW_FORCE) == 0 && b->count == 1 && !b->damaged;
@@ -228,7 +228,8 @@ static int keep_rendering(struct job *j)
     return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
 }
 
-/* The file has it already, from another copy of the workspace perhaps: what is edited next, is edited of it. */
+/* The file already has this rendering, perhaps from another copy. It is the base of the next
+ * edit. */
 static int adopt_rendering(struct job *j)
 {
     strata *s = j->s;
@@ -240,8 +241,8 @@ static int adopt_rendering(struct job *j)
 }
 
 /*
- * Steps until the file has what it should. `text` is what is to be taken in, `made_from` what the
- * file has (the same, but after a death).
+ * Repeats the step until the file is current. `text` is the text to record, and `made_from` the
+ * file's content. They differ only during recovery.
  */
 static int step_until_done(struct job *j, struct st_buf *text, struct st_buf *made_from)
 {
@@ -269,8 +270,8 @@ static int step_until_done(struct job *j, struct st_buf *text, struct st_buf *ma
                 memcpy(j->e->rendering, j->hash, sizeof j->hash);
         }
         if (code == ST_CONFLICT) {
-            /* The first displaced text has all that was outside of the block. A later one may be of
-             * an author who did not have what the one before wrote. */
+            /* The first displaced text has everything outside the block. The author of a later one
+             * may not have seen the previous one. */
             struct st_buf merged;
             size_t overlaps;
             st_buf_init(&merged, st_alloc_libc());
@@ -303,14 +304,14 @@ static int read_file(struct job *j, struct st_buf *text, struct st_file_stamp *s
     return code == ST_OK || j->missing ? STRATA_OK : st_lib_fault(j->s, &fault);
 }
 
-/* As it was when all of it was taken in. Its times alone do not tell: within the grain of their clock it may
- * have been written again, and after our own writing that is always so. */
+/* Whether the file is unchanged since it was last recorded. Its times cannot prove that within one
+ * clock tick of a write, and so never right after our own. */
 static bool is_as_looked_at(const struct job *j, struct st_str text)
 {
     return !j->missing && j->e->looked_ns != 0 && st_checksum(text.p, text.n) == j->e->content;
 }
 
-/* The file is read, taken in, and written if need be. */
+/* Reads the file, records its edits, and writes it if necessary. */
 static int update_file(struct job *j, bool stale)
 {
     struct st_buf text, made_from;
@@ -328,7 +329,7 @@ static int update_file(struct job *j, bool stale)
         st_buf_add_str(&made_from, st_buf_str(&text));
         code = made_from.failed ? st_lib_no_memory(j->s) : step_until_done(j, &text, &made_from);
         if (code != STRATA_OK)
-            j->e->looked_ns = 0; /* what was edited is not taken in: to be looked at again */
+            j->e->looked_ns = 0; /* the edit is not recorded: read the file again next time */
     }
     st_buf_release(&text);
     st_buf_release(&made_from);
@@ -343,7 +344,7 @@ int st_view_update(strata *s, struct st_file_entry *e, unsigned why)
     if (code == STRATA_OK && !needed) {
         code = render(&j);
         needed = code == STRATA_OK && strcmp(j.hash, e->rendering) != 0;
-        /* Forgotten meanwhile: an edit of what the file shows would not be understood. */
+        /* The saved rendering is gone, and the next edit needs it as its base. */
         if (code == STRATA_OK && !needed && !st_kept_has(s->files->kept, j.hash))
             code = keep_rendering(&j);
     }
@@ -375,7 +376,7 @@ int st_view_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, str
     return code;
 }
 
-/* --- taking a view out ------------------------------------------------------------------------ */
+/* --- removing a view -------------------------------------------------------------------------- */
 
 static bool is_space(char c)
 {
@@ -390,7 +391,7 @@ static bool only_space(struct st_str s)
     return true;
 }
 
-/* The text without the block; what was edited in it is taken in. */
+/* Records the block's edits, and gets the text without the block. */
 static int cut_out(struct job *j, struct st_buf *text, struct st_buf *out)
 {
     struct st_blocks b;
@@ -402,7 +403,7 @@ static int cut_out(struct job *j, struct st_buf *text, struct st_buf *out)
     }
     st_buf_init(&below, st_alloc_libc());
     st_buf_init(&with, st_alloc_libc());
-    int code = take_in(j, st_buf_str(text), &b, &below);
+    int code = record_edits(j, st_buf_str(text), &b, &below);
     if (code == STRATA_OK) {
         st_block_put(st_buf_str(text), &b, j->key, "", (struct st_str){"", 0}, st_buf_str(&below),
                      &with);
@@ -415,7 +416,7 @@ static int cut_out(struct job *j, struct st_buf *text, struct st_buf *out)
     return code;
 }
 
-/* The file with this text, or without it no file at all. */
+/* Writes the text. If there is none, removes the file. */
 static int put_or_take_away(struct job *j, struct st_str next, struct st_str made_from,
                             struct st_buf *displaced)
 {
@@ -429,7 +430,7 @@ static int put_or_take_away(struct job *j, struct st_str next, struct st_str mad
 #endif
 }
 
-/* Until nobody writes in between. */
+/* Repeats until no other process writes in between. */
 static int take_out(struct job *j, struct st_buf *text)
 {
     struct st_buf made_from, next, displaced;

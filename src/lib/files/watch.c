@@ -1,10 +1,12 @@
 /*
- * watch.c - waiting for edits: events of the directories of the files, not of the files, so
- * that renames and swap files of editors are seen; of the directories above them, which may come, go
- * and change places with a branch switch; of the list of files; and of the log, for what others write.
+ * watch.c - waits for edits.
  *
- * Events are not looked at one by one: any of them means to look at all files (a stat(2) each). What
- * they do say is when the watches have to be set anew, and that some were lost.
+ * Watches directories, not files, to see the renames and swap files of editors. Also watches their
+ * parents, which a branch switch may create, remove or move; the list of files; and the log, for
+ * the writes of other processes.
+ *
+ * After any event, all files are checked (one stat(2) each). The kind of event only shows whether
+ * the watches need renewing, and whether events were lost.
  */
 #include "lib/files/files.h"
 #include "store/system/file_events.h"
@@ -28,7 +30,7 @@ struct st_watch {
     bool blind; /* some directory is not watched */
 };
 
-/* False: there is no such directory. A symbolic link is none: what it leads to is not ours. */
+/* False: there is no such directory. A symbolic link does not count: its target is not ours. */
 static bool add(strata *s, const char *dir, enum st_file_events events)
 {
     struct st_watch *w = s->files->watch;
@@ -45,8 +47,8 @@ static bool add(strata *s, const char *dir, enum st_file_events events)
     return false;
 }
 
-/* The directory of an entry and those above it, from the top: what appears behind us is an event of
- * the one above. Adding one twice is the same watch. */
+/* Watches an entry's directory and its parents, from the top. So a directory that appears later
+ * raises an event in its parent. Adding a watch twice is harmless. */
 static void add_entry(strata *s, const struct st_file_entry *e)
 {
     char path[ST_PATH_SIZE];
@@ -97,8 +99,8 @@ static int watch_open(strata *s)
                        "(fs.inotify.max_user_instances)");
 }
 
-/* All watches anew, before anybody looks: what comes after that is an event. Those that there were go,
- * as a directory takes its watch along to where it is moved. */
+/* Renews all watches before the files are checked, so that each later change raises an event. Drops
+ * the old ones, because a watch follows a directory that moves. */
 static void rearm(strata *s)
 {
     struct st_watch *w = s->files->watch;

@@ -1,5 +1,5 @@
 /*
- * arena.h - memory that is given back all at once: for what lives as long as one call.
+ * arena.h - memory that lives as long as one call, and is freed all at once.
  */
 #ifndef ST_ARENA_H
 #define ST_ARENA_H
@@ -12,8 +12,9 @@ struct st_arena {
 
 void st_arena_reset(struct st_arena *a);
 void *st_arena_take(struct st_arena *a, size_t size); /* NULL: out of memory */
-/* What was taken with `size` bytes (NULL, 0: nothing), with `more` of them: in its place if it was taken
- * last and there is room, else a copy, and what was there stays readable. NULL: out of memory. */
+/* Grows an allocation of `size` bytes (NULL, 0: none) to `more`. If it is the latest and there is
+ * room, it stays in place. Otherwise it is copied, and the old bytes stay readable. NULL: out of
+ * memory. */
 void *st_arena_extend(struct st_arena *a, void *p, size_t size, size_t more);
 /* A copy with a NUL behind it; NULL: out of memory. */
 const char *st_arena_text(struct st_arena *a, struct st_str text);

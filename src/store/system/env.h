@@ -1,10 +1,10 @@
 /*
  * env.h - the operating system: files, locks, shared memory, clocks, random numbers.
  *
- * Only this folder calls the system, and only its files env_linux*.c know Linux; tests/system_calls.py checks both.
- * The logs go through this table, so that a simulator (sim/) can stand behind it, interleave processes, lose
- * unflushed pages and fail any call. What needs no simulation is a plain function: see file_io.h, process.h and
- * this_process.h.
+ * Only this folder calls the system, and only its files env_linux*.c know Linux;
+ * tests/system_calls.py checks both. The logs go through this table, so that a simulator (sim/) can
+ * stand behind it, interleave processes, lose unflushed pages and fail any call. What needs no
+ * simulation is a plain function: see file_io.h, process.h and this_process.h.
  *
  * Functions return 0 or a count on success and a negative errno value on failure.
  */
@@ -25,7 +25,8 @@ enum {
     ST_OPEN_EXCLUSIVE = 4, /* with CREATE: fail with -EEXIST when present */
 };
 
-/* From map(): the file system may copy on write, so that a store may need room on the disk (shared.h). */
+/* From map(): the file system may copy on write, so that a store may need room on the disk
+ * (shared.h). */
 #define ST_MAP_COPIES 1
 
 struct st_file_info {
@@ -35,7 +36,8 @@ struct st_file_info {
     uint64_t fs_id;    /* of the file system */
     bool is_directory;
     bool unlinked; /* fstat only: no name leads to this file any more */
-    /* look only: when its bytes or names last changed, ns since 1970, in ticks of some ms; 0: not known */
+    /* look only: when its bytes or names last changed, ns since 1970, in ticks of some ms; 0: not
+     * known */
     uint64_t changed_ns;
 };
 
@@ -52,13 +54,13 @@ struct st_env {
     /* stat without fs_id, which is cheaper. */
     int (*look)(void *ctx, const char *path, struct st_file_info *out);
     int (*rename)(void *ctx, const char *from, const char *to); /* replaces `to` */
-    /* Both change names in one step. -EINVAL, -ENOSYS: not on this file system. */
+    /* Swaps two names atomically. -EINVAL, -ENOSYS: not on this file system. */
     int (*exchange)(void *ctx, const char *a, const char *b);
     int (*unlink)(void *ctx, const char *path);
     int (*mkdir)(void *ctx, const char *path); /* -EEXIST when present */
     /* Makes creations, renames and removals in this directory durable. */
     int (*sync_directory)(void *ctx, const char *path);
-    /* Calls visit for each entry but "." and "..", in no order, until it returns non-zero;
+    /* Calls visit for each entry except "." and "..", in no order, until it returns non-zero;
      * that is then the result. */
     int (*list)(void *ctx, const char *path, int (*visit)(void *arg, const char *name), void *arg);
 
@@ -66,9 +68,11 @@ struct st_env {
     int (*lock_try)(void *ctx, int fd);
     int (*unlock)(void *ctx, int fd);
 
-    /* Shared memory over the first `size` bytes of a file; coherent between processes. 0 or ST_MAP_COPIES. */
+    /* Shared memory over the first `size` bytes of a file; coherent between processes. 0 or
+     * ST_MAP_COPIES. */
     int (*map)(void *ctx, int fd, size_t size, bool writable, void **out);
-    /* Only after ST_MAP_COPIES: gets the room for a store into these bytes. -ENOSPC: it would raise SIGBUS. */
+    /* Only after ST_MAP_COPIES: gets the room for a store into these bytes. -ENOSPC: it would raise
+     * SIGBUS. */
     int (*map_prepare)(void *ctx, void *p, size_t size);
     void (*unmap)(void *ctx, void *p, size_t size);
     /* Sleeps while *word == expected, at most timeout_ns. Spurious returns are fine. */
@@ -79,11 +83,11 @@ struct st_env {
     uint64_t (*boot_ns)(void *ctx);           /* CLOCK_BOOTTIME: counts suspend */
     void (*sleep_ns)(void *ctx, uint64_t ns); /* 0: gives way to others */
     int (*random)(void *ctx, void *buf, size_t n);
-    /* Which clock boot_ns is: another number after a boot and in another time name space. */
+    /* Identifies the clock of boot_ns. Differs after a boot, and between time name spaces. */
     uint64_t (*clock_id)(void *ctx);
     int (*boot_id)(void *ctx, uint8_t out[16]); /* another value after every boot */
-    /* When the kernel started, on the wall clock: the same in all its containers, until the clock is
-     * set. 0: not known. */
+    /* When the kernel started, on the wall clock: the same in all its containers, until the clock
+     * is set. 0: not known. */
     uint64_t (*boot_time_us)(void *ctx);
     /* Where fs_id is only a device number, which depends on the order of disks: a number from the
      * UUID of the file system. False on all other file systems. */

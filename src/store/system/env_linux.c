@@ -110,8 +110,8 @@ static int posix_look(void *ctx, const char *path, struct st_file_info *out)
     return 0;
 }
 
-/* Without times: who asks for those makes the next write note its time on disk, too (Linux 6.13, multigrain
- * timestamps), a write more for the flush of a segment that has room. */
+/* Omits the times. If a process asks for them, the next write also stores its time on disk (Linux
+ * 6.13, multigrain timestamps). That adds a write to the flush of a segment that has room. */
 static int posix_fstat(void *ctx, int fd, struct st_file_info *out)
 {
     (void)ctx;

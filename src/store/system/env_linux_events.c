@@ -46,8 +46,8 @@ void st_file_events_drain(int fd, bool *lost, bool *moved)
         }
 }
 
-/* A lease on reading is refused as long as somebody writes. Should somebody begin to write in the
- * moment that we have it, the signal for us is one that is ignored. */
+/* The kernel refuses a read lease while a process has the file open for writing. If a writer
+ * arrives while we hold the lease, we get a signal that is ignored. */
 static bool is_being_written(const char *path)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);

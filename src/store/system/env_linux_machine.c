@@ -65,7 +65,7 @@ int st_machine_boot_id(void *ctx, uint8_t out[16])
     return digits == 32 ? 0 : -EIO;
 }
 
-/* Of this process it never changes: it dies with the boot, and only its children enter another name
+/* Constant for this process: it ends with the boot, and only its children enter another name
  * space. */
 uint64_t st_machine_clock_id(void *ctx)
 {

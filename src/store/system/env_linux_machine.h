@@ -1,4 +1,7 @@
-/* env_linux_machine.h - the members of struct st_env that tell which boot and which disk this is. See env.h. */
+/*
+ * env_linux_machine.h - the members of struct st_env that tell which boot and which disk this is.
+ * See env.h.
+ */
 #ifndef ST_ENV_LINUX_MACHINE_H
 #define ST_ENV_LINUX_MACHINE_H
 

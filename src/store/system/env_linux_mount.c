@@ -46,7 +46,8 @@ static const struct kind *kind_of(const char *dir)
     return NULL;
 }
 
-/* All FUSE mounts have one f_type; the table of mounts names the program. Without it `name` stays. */
+/* All FUSE mounts have one f_type; the table of mounts names the program. Without it `name`
+ * stays. */
 static void fuse_name(const char *dir, char name[NAME_SIZE])
 {
     struct stat st;

@@ -1,4 +1,7 @@
-/* env_linux_process.c - the watchdog, and the parts of process.h and this_process.h that need Linux. */
+/*
+ * env_linux_process.c - the watchdog, and the parts of process.h and this_process.h that need
+ * Linux.
+ */
 #include "store/system/process.h"
 #include "store/system/this_process.h"
 
@@ -17,10 +20,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Told instead of a time: the command has ended. */
+/* Sent instead of a time: the command has ended. */
 #define OVER 0
 
-/* Between two looks whether a group that was asked to end has done so. Milliseconds. */
+/* How often to check whether a process group has ended. Milliseconds. */
 #define LOOK_MS 10
 
 int st_process_end_fd(pid_t id)
@@ -47,7 +50,7 @@ bool st_input_replace(const char *line)
     return good;
 }
 
-/* --- the guardian's side: descriptor 0 comes from the wrapper ---------------------------------- */
+/* --- the watchdog's side: descriptor 0 comes from the wrapper --------------------------------- */
 
 enum told { TOLD_TIME, TOLD_OVER, TOLD_DEATH, TOLD_NOTHING };
 
@@ -65,8 +68,8 @@ static enum told hear(uint64_t *until_ms)
     return TOLD_TIME;
 }
 
-/* Waits for a word of the wrapper, or for the time. The timer is there for a suspended machine:
- * poll() does not count that. */
+/* Waits for a message from the wrapper, or for the deadline. Uses a timer, because poll() does not
+ * count the time of a suspend. */
 static enum told await(int timer, uint64_t *until_ms)
 {
     struct pollfd polls[2] = {{.fd = 0, .events = POLLIN}, {.fd = timer, .events = POLLIN}};
@@ -90,7 +93,7 @@ static void end_group(pid_t group, uint64_t kill_ms, bool orphan)
 {
     uint64_t ignored;
     kill(-group, SIGTERM);
-    kill(-group, SIGCONT); /* what is stopped does not hear */
+    kill(-group, SIGCONT); /* a stopped process handles no signal */
     while (st_clock_ms(ST_CLOCK_BOOT) < kill_ms && lives(group)) {
         struct pollfd p = {.fd = orphan ? -1 : 0, .events = POLLIN};
         if (poll(&p, 1, LOOK_MS) <= 0)
@@ -138,7 +141,7 @@ static void become(int from, pid_t group, uint64_t until_ms, uint64_t grace_ms)
     st_on_end_signals(NULL);
     setsid();
     prctl(PR_SET_NAME, "strata-guardian");
-    /* Nothing of the wrapper's is kept open: not its output, and no run file. */
+    /* Close all of the wrapper's files, including its output and run file. */
     int null = open("/dev/null", O_RDWR);
     if (dup2(from, 0) < 0 || dup2(null, 1) < 0 || dup2(null, 2) < 0 || close_range(3, ~0U, 0) < 0)
         _exit(1);
@@ -167,7 +170,7 @@ bool st_watchdog_start(struct st_watchdog *g, pid_t group)
 
 static void tell(struct st_watchdog *g, uint64_t value)
 {
-    /* A guardian that was killed: SIGPIPE is ignored here, and the wrapper does what it can. */
+    /* If the watchdog was killed, SIGPIPE is ignored, and the wrapper continues alone. */
     while (write(g->fd, &value, sizeof value) < 0 && errno == EINTR)
         ;
 }

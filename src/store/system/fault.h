@@ -23,8 +23,8 @@ static inline enum st_code st_fault_code(enum st_code code)
 {
     return code;
 }
-/* The same with the value `code`, for `return st_fail(...)`: a macro, so that a checker of the source,
- * too, sees that a failure is not ST_OK. */
+/* The same with the value `code`, for `return st_fail(...)`. It is a macro, so that static analysis
+ * sees that a failure is not ST_OK. */
 #define st_fail(f, code, ...) (st_fault_set((f), (code), __VA_ARGS__), st_fault_code(code))
 /* From a negative errno value: picks the code (ENOSPC, EDQUOT: ST_NO_SPACE; EROFS, EACCES,
  * EPERM: ST_READ_ONLY; ENOMEM: ST_NO_MEMORY; else ST_IO) and appends the system's text. */

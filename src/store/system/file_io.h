@@ -38,8 +38,8 @@ int st_fd_wait(int fd, int ms);
 /* Closes *fd unless it is -1, and sets it to -1. Keeps errno. */
 void st_fd_close(int *fd);
 
-/* The first `max` bytes of a file or pipe, with a NUL behind them; the caller frees them. `path` NULL: standard
- * input. `size` may be NULL. For files of the work tree, see st_file_get(). */
+/* The first `max` bytes of a file or pipe, with a NUL behind them; the caller frees them. `path`
+ * NULL: standard input. `size` may be NULL. For files of the work tree, see st_file_get(). */
 char *st_file_read(const char *path, size_t max, size_t *size);
 /* The start of a small file as a string. Returns its length; on failure -1, and `out` is empty. */
 ssize_t st_file_head(const char *path, char *out, size_t size);
@@ -52,16 +52,19 @@ enum {
     ST_FILE_NEW = 4, /* fail if the file exists */
     ST_FILE_FLUSH = 8,
 };
-/* Both create a missing file. They write directly, so a reader may see a part. file_replace.h avoids that. */
+/* Both create a missing file. They write directly, so a reader may see a part. file_replace.h
+ * avoids that. */
 bool st_file_write(const char *path, int how, struct st_str text);
 bool st_file_print(const char *path, int how, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /* Creates an empty file that only this user can open. Replaces the XXXXXX at the end of `path`. */
 bool st_file_temporary(char *path);
-/* Creates an empty file without opening it: to close a database would release SQLite's locks on it. */
+/* Creates an empty file without opening it: to close a database would release SQLite's locks on
+ * it. */
 void st_file_create(const char *path);
-/* Creates the file if necessary and waits for its lock. Returns the descriptor that holds it, or -1. */
+/* Creates the file if necessary and waits for its lock. Returns the descriptor that holds it, or
+ * -1. */
 int st_file_lock(const char *path);
 /* Both set the times of the file to now. */
 void st_file_touch(const char *path);

@@ -143,8 +143,8 @@ bool st_replace_beside(const char *path, char out[])
                ST_PATH_SIZE;
 }
 
-/* Gives the new file the owner, group and mode of the old one. False: there is none, or its owner loses it, as
- * with any editor that replaces files. */
+/* Gives the new file the owner, group and mode of the old one. False: there is none, or its owner
+ * loses it, as with any editor that replaces files. */
 static bool inherit(int fd, const struct stat *mine, const char *path)
 {
     struct stat old;
@@ -207,7 +207,7 @@ enum st_code st_replace_exchange(const struct st_env *env, const char *path, str
     r->existed = true;
     int result = env->exchange(env->ctx, r->beside, path);
     if (result == -ENOENT) {
-        /* No file there, or no longer. Not over one that appears meanwhile. */
+        /* The file is missing. Do not overwrite one that appears meanwhile. */
         r->existed = false;
         result = link(r->beside, path) < 0 ? -errno : env->unlink(env->ctx, r->beside);
         if (result == -EEXIST) {

@@ -1,17 +1,16 @@
 /*
- * file_replace.h - reading files that others edit, and replacing them so that no write of theirs is
- * lost.
+ * file_replace.h - reads files that other programs edit, and replaces them without losing a write.
  *
- * A file is replaced by exchange: the new text is written beside it, flushed, and both change names
- * in one step (renameat2(2), RENAME_EXCHANGE). What was displaced is then read again: if it is not
- * what the new text was made from, somebody wrote in between, and the caller takes that in. Where
- * the file system has no exchange, the file gets a second name by link(2) before rename(2) replaces
- * it: what was displaced is at hand as well, but a file put there between the two calls is not
- * seen.
+ * The new text is written beside the file and flushed. Then the two swap names atomically
+ * (renameat2(2), RENAME_EXCHANGE), and the displaced text is read again. If it differs from what
+ * the new text was made from, another process wrote in between, and the caller records that edit.
+ * If the file system cannot swap, link(2) gives the file a second name before rename(2) replaces
+ * it. That also keeps the displaced text, but misses a file that is put there between the two
+ * calls.
  *
- * The text beside is `.<name>.strata-new` in the same directory. A process may die with it there,
- * so the caller writes down first which inode it has: with that inode it is
- * ours and can go, with another it is what was displaced, and has to be looked at.
+ * The new text is `.<name>.strata-new` in the same directory. A process may die and leave it there,
+ * so the caller first notes its inode. If a leftover has that inode, it is ours and can be deleted.
+ * Otherwise it is the displaced text, and must be read.
  */
 #ifndef ST_FILE_REPLACE_H
 #define ST_FILE_REPLACE_H
@@ -21,8 +20,7 @@
 
 #include <stdio.h>
 
-/* Files with views and tracked documents are read whole. Larger ones are no text that people and
- * agents edit. Bytes. */
+/* Views and tracked files are read whole. People and agents do not edit larger texts. Bytes. */
 #define ST_FILE_SIZE_MAX (64u * 1024 * 1024)
 
 /* What stat(2) says, to see that a file has changed without reading it. */
@@ -35,15 +33,14 @@ struct st_file_stamp {
 enum st_code st_file_stamp_get(const char *path, struct st_file_stamp *out, struct st_fault *fault);
 /* The same of whatever the path leads to; all 0 if nothing is there. */
 struct st_file_stamp st_file_stamp_follow(const char *path);
-/* When it was last changed, whatever it is; 0: it is not there. */
+/* The modification time of any kind of file; 0: it is missing. */
 int64_t st_file_mtime_ns(const char *path);
 bool st_file_stamp_equal(const struct st_file_stamp *a, const struct st_file_stamp *b);
 
-/* Waits until nobody has the file open for writing: whoever empties a file and then writes it must not
- * be taken for one who wants it empty, and what he writes must not go into a file that was replaced
- * meanwhile. At most ST_WRITER_WAIT_MS: a program that writes a text is done sooner, and one that keeps its
- * file open (a log) is not waited for. Where the kernel does not tell (files of other users) it does
- * not wait. */
+/* Waits until no process has the file open for writing. A program may empty a file and then write
+ * it: the empty file is not an edit, and the write must not go to a replaced file. Waits at most
+ * ST_WRITER_WAIT_MS: an editor finishes sooner, and a logger never does. If the kernel cannot tell
+ * (files of other users), does not wait. */
 #define ST_WRITER_WAIT_MS 500u
 void st_file_await_writers(const struct st_env *env, const char *path);
 
@@ -55,8 +52,7 @@ enum st_code st_file_get(const char *path, size_t max, struct st_buf *out,
 enum st_code st_file_put(const struct st_env *env, const char *path, struct st_str text, bool flush,
                          struct st_fault *fault);
 
-/* The same where several may do it at once. A process that dies leaves what it has written, under a name
- * that ends in .new. */
+/* The same without a lock. A process that dies leaves a file whose name ends in .new. */
 enum st_code st_file_put_shared(const struct st_env *env, const char *path, struct st_str text,
                                 bool flush, struct st_fault *fault);
 

@@ -1,9 +1,10 @@
 /*
  * group_access.h - files that the users of one group share.
  *
- * Each directory of a shared state has the setgid bit and a default ACL (acl(5)). The kernel then gives every new
- * file the group and its permissions, whatever the umask is, in the step that creates it. So the code that
- * creates files knows nothing of groups, and a killed process leaves no file that locks out the others.
+ * Each directory of a shared state has the setgid bit and a default ACL (acl(5)). The kernel then
+ * gives every new file the group and its permissions, whatever the umask is, in the step that
+ * creates it. So the code that creates files knows nothing of groups, and a killed process leaves
+ * no file that locks out the others.
  *
  * `bits` are the permissions of group and others, as a directory has them: 070, 075, 050.
  */
@@ -24,8 +25,8 @@ struct st_group st_group_of(const char *dir);
 /* The same of the directory that holds `path`. */
 struct st_group st_group_around(const char *path);
 
-/* Counts the files and directories at and below `path` that are closed to the group, or whose new files would
- * be. With `fix` it first opens those that it may. It follows no symbolic link. */
+/* Counts the files and directories at and below `path` that are closed to the group, or whose new
+ * files would be. With `fix` it first opens those that it may. It follows no symbolic link. */
 size_t st_group_closed(const char *path, struct st_group group, bool fix);
 /* Opens a new file or directory to the group, but nothing that lies in it. */
 void st_group_begin(const char *path, struct st_group group);

@@ -17,8 +17,8 @@
 /* How often to look whether the process has ended, where the kernel cannot tell. Milliseconds. */
 #define LOOK_MS 2
 
-/* The channels to a new process. REPORT carries the errno of a failed execution. GO carries one byte when the
- * watchdog runs. */
+/* The channels to a new process. REPORT carries the errno of a failed execution. GO carries one
+ * byte when the watchdog runs. */
 enum { IN, OUT, ERR, REPORT, GO, CHANNELS };
 enum { OURS, THEIRS };
 enum { END = 3 }; /* in st_process.fds */
@@ -179,7 +179,8 @@ static void feed(struct st_process *p)
         st_fd_close(&p->fds[IN]);
 }
 
-/* Reads once, and returns the bytes. A command's go in small pieces: a slow reader of ours delays renewals. */
+/* Reads once, and returns the bytes. Reads a command's output in small pieces, because a slow
+ * reader of our output delays renewals. */
 static int pump(struct st_process *p, int stream)
 {
     char buf[65536];

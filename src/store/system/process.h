@@ -8,11 +8,11 @@
 enum st_process_kind {
     /* Shares our process group and standard input. */
     ST_PROCESS_PLAIN,
-    /* Has its own session, so it cannot ask on the terminal. Reads `input`. Gets SIGTERM if we die. If it cannot be
-     * executed, its status is 127. */
+    /* Has its own session, so it cannot ask on the terminal. Reads `input`. Gets SIGTERM if we die.
+     * If it cannot be executed, its status is 127. */
     ST_PROCESS_DETACHED,
-    /* A user's command. Has its own process group, and our standard input unless that is a terminal. Gets the
-     * signals that ask us to end. Only one runs at a time. */
+    /* A user's command. Has its own process group, and our standard input unless that is a
+     * terminal. Gets the signals that ask us to end. Only one runs at a time. */
     ST_PROCESS_COMMAND,
 };
 
@@ -24,7 +24,8 @@ struct st_process {
     const char *dir;                   /* NULL: here */
     struct st_str input;
     int inherit_fd; /* if above 0, it stays open in the program */
-    /* Gets standard output (stream 1) and error (2) as they come. NULL: the program writes to ours. */
+    /* Gets standard output (stream 1) and error (2) as they come. NULL: the program writes to
+     * ours. */
     void (*take)(void *arg, int stream, struct st_str bytes);
     void *arg;
     struct st_watchdog *watchdog; /* starts before the program does; NULL: none */

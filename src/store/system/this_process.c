@@ -31,9 +31,9 @@ void st_host_name(char *out, size_t size)
 
 /* --- standard streams ------------------------------------------------------------------------- */
 
-/* A descriptor 0, 1 or 2 that a caller left closed would be the next file that is opened: an answer
- * would then be written into the state. Standard output is made one that cannot be written to, as a closed
- * one: an answer that goes nowhere was not given. */
+/* If the caller left descriptor 0, 1 or 2 closed, the next open file would get it, and output would
+ * go into the state. Standard output stays unwritable, so that a lost answer still counts as a
+ * failure. */
 void st_streams_open(void)
 {
     int fd = open("/dev/null", O_RDWR);

@@ -21,8 +21,8 @@ bool st_input_replace(const char *line);
 ssize_t st_output_try(const char *p, size_t n);
 
 enum { ST_INPUT_READY = 1, ST_OUTPUT_GONE = 2 };
-/* Waits for input if `reads`, for room if `writes`, or `ms` (-1: no limit). Returns the flags above, or -1 after a
- * signal. */
+/* Waits for input if `reads`, for room if `writes`, or `ms` (-1: no limit). Returns the flags
+ * above, or -1 after a signal. */
 int st_streams_wait(bool reads, bool writes, int ms);
 
 /* Sets the handler of SIGINT, SIGTERM and SIGHUP. NULL: they end the process. */
@@ -33,9 +33,10 @@ void st_defer_end_signals(void);
 void st_end_on_closed_pipe(bool ends);
 
 /*
- * The last resort against SIGBUS. The library asks for room before it stores into a mapped file, but the disk can
- * fill up between the two. The process then waits for room, and at last exits with the status that `give_up`
- * returns. To other processes it was stopped, then killed: the state survives both at any point.
+ * The last resort against SIGBUS. The library asks for room before it stores into a mapped file,
+ * but the disk can fill up between the two. The process then waits for room, and at last exits with
+ * the status that `give_up` returns. To other processes it was stopped, then killed: the state
+ * survives both at any point.
  */
 void st_on_map_fault(int (*give_up)(void *arg), void *arg);
 

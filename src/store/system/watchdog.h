@@ -1,11 +1,11 @@
 /*
- * watchdog.h - the guardian of a command that must not outlive a term: it ends it also when the
- * wrapper cannot, as it was killed, is stopped, or waits for a disk.
+ * watchdog.h - ends a command that must not outlive its term, even if the wrapper was killed, is
+ * stopped, or waits for a disk.
  *
- * It is a process in a session of its own, so that what is sent to the wrapper, or to its group,
- * does not reach it. Before the term ends, or when the wrapper has died, it asks the command's
- * process group to end, and then ends it. Descendants that left the group are beyond its reach: they
- * see a token that is no longer current.
+ * The watchdog is a process in its own session, so signals to the wrapper or its group do not reach
+ * it. Before the term ends, or when the wrapper has died, it asks the command's process group to
+ * end, and then kills it. Descendants that left the group are beyond its reach: they see a token
+ * that is no longer current.
  *
  * All times are milliseconds on ST_CLOCK_BOOT, which counts suspend.
  */
@@ -16,14 +16,15 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Between asking a command to end and killing it. Milliseconds: enough to remove a temporary file. */
+/* Between asking a command to end and killing it. Milliseconds: enough to remove a temporary
+ * file. */
 #define ST_COMMAND_GRACE_MS 5000
 
 struct st_watchdog {
     uint64_t until_ms; /* in: when it asks the group to end */
     uint64_t grace_ms; /* in: how much later it kills the group */
-    pid_t pid;         /* of the guardian */
-    int fd;            /* to it; its end tells that the wrapper has died */
+    pid_t pid;         /* of the watchdog */
+    int fd;            /* to the watchdog; it closes if the wrapper dies */
 };
 
 /* False with errno. */
