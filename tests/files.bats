@@ -42,7 +42,7 @@ line() {
     has "$output" "ann on desk: alive, last seen 0 s ago; merging #12"
     has "$output" "bob on desk: alive, last seen 0 s ago; building"
     hasnt "$output" "idle"
-    has "$stderr" "HEARTBEAT.md: 3 edited lines were taken in"
+    has "$stderr" "HEARTBEAT.md: 3 edited lines were recorded"
     has "$(line 3 HEARTBEAT.md)" "- [agent:bob] building (since "
     hasnt "$(cat HEARTBEAT.md)" cid
     # nothing is taken in twice
@@ -571,9 +571,9 @@ EOF
     has "$stderr" "'dangling.md' is a symbolic link that leads nowhere"
     (cd dir && run --separate-stderr "$STRATA" track ../dangling.md && has "$stderr" "leads nowhere")
     try 2 append nodir/x.md text
-    has "$stderr" "make the directory first"
+    has "$stderr" "mkdir -p"
     try 2 append dir text
-    has "$stderr" "'dir' is no regular file"
+    has "$stderr" "'dir' is not a regular file"
     try 1 untrack new.md
     has "$stderr" '`strata track` lists what is tracked'
     try 2 track --seen --take new.md
@@ -870,7 +870,7 @@ shared() {
     try 0 status
     git stash -q
     try 0 status
-    has "$stderr" "NOTES.md has an older text, as Git has it: the file is left so"
+    has "$stderr" "NOTES.md has an older text, as Git has it: the file stays unchanged"
     try 0 track --json
     json '.data.files == [{file: "NOTES.md", pattern: false, held: true}]'
     try 0 prime
@@ -1142,4 +1142,23 @@ log_has() {
     eventually grep -q '| x | z | 5 |' FACTS.md
     kill "$watcher"
     grep -q 'recorded' watch.out
+}
+
+@test "track writes a deleted empty file again" {
+    : >empty.md
+    echo one >emptied.md
+    try 0 track empty.md emptied.md
+    : >emptied.md
+    try 0 status
+    rm empty.md emptied.md
+    try 0 track empty.md emptied.md
+    cmp empty.md /dev/null
+    cmp emptied.md /dev/null
+}
+
+@test "a missing directory: the error says what to do" {
+    run "$STRATA" append memory/today.md one
+    has "$output" "mkdir -p"
+    run "$STRATA" view add facts --file docs/api.md
+    has "$output" "mkdir -p"
 }

@@ -309,3 +309,48 @@ exchange() {
     done
     same "$(wc -l <b/file)" 10
 }
+
+@test "a pull of one branch over uncommitted lines brings no removed line back" {
+    for c in a b; do
+        records $c
+        "$STRATA" -C $c track file
+    done
+    "$STRATA" -C a append file $'a1\na2\na3\ngoes'
+    "$STRATA" -C b append file b1
+    exchange
+    sed -i s/goes/new/ a/file
+    git -C a commit -qam notes
+    push a
+    git -C b pull -q origin main
+    same "$(sort b/file | xargs)" "a1 a2 a3 b1 new one"
+}
+
+@test "a revert without records: the merge reports the lines that it leaves out" {
+    records b
+    commit b two
+    "$STRATA" -C b track file
+    sed -i /two/d b/file
+    "$STRATA" -C b status
+    git -C b commit -qam less
+    push b
+    git -C a pull -q
+    git -C a revert --no-edit HEAD
+    push a
+    commit b three
+    run git -C b pull -q --no-rebase --no-edit
+    has "$output" 'leaves out 1 line that an author removed: "two"'
+}
+
+@test "lines in Git's autostash do not count as removed" {
+    for c in a b; do
+        records $c
+        "$STRATA" -C $c track file
+    done
+    "$STRATA" -C b append file "a line of b, recorded"
+    echo "a line of b, not recorded" >>b/file
+    commit a "a line of a, recorded"
+    push a
+    git -C b pull -q origin main
+    exchange
+    same "$(grep -c 'a line' b/file)" 3
+}

@@ -1,20 +1,23 @@
 /*
- * tracked_list.c - which files of a work tree are tracked: by name, by pattern; and what each agent has
- * read of them.
+ * tracked_list.c - which files of a work tree are tracked: by name, by pattern; and what each agent
+ * has read of them.
  *
  * <home>/seen-<agent>, the marks of one agent, the oldest first:
- *   <what the file showed, see tracked.h> <path>
- * with a tab between them.
+ *   <content>:<base> <path>
+ * with a tab before the path. See file_list.h for the fields.
  */
 #include "lib/files/tracked.h"
 
 #include "core/ledger/glob.h"
 
+#include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* --- patterns --------------------------------------------------------------------------------- */
 
-/* The directory of a pattern; 0: none. */
+/* Finds the directory of a pattern, and returns its modification time; 0: it is missing. */
 static int64_t directory_ns(strata *s, const char *pattern, char out[ST_PATH_SIZE])
 {
     if (snprintf(out, ST_PATH_SIZE, "%s/%s", s->files->root, pattern) >= ST_PATH_SIZE)
@@ -52,7 +55,6 @@ static int match_one(void *arg, const char *name)
     return m->code;
 }
 
-/* Files that match by now are tracked from now on. */
 int st_pattern_update(strata *s, struct st_file_entry *e)
 {
     char dir[ST_PATH_SIZE];
@@ -79,7 +81,7 @@ static void seen_path(const struct st_files *f, const char *agent, char out[ST_P
     snprintf(out, ST_PATH_SIZE + 80, "%s/seen-%s", f->home, agent);
 }
 
-/* "<base> <path>" with a tab between them. */
+/* Splits a mark at its tab. */
 static bool split_mark(struct st_str line, struct st_str *base, struct st_str *path)
 {
     const char *tab = memchr(line.p, '\t', line.n);
@@ -90,7 +92,7 @@ static bool split_mark(struct st_str line, struct st_str *base, struct st_str *p
     return true;
 }
 
-/* Without its first lines, if it is over the limit: those are the oldest. */
+/* If the marks exceed the limit, drops the oldest. */
 static struct st_str newest_marks(struct st_str marks)
 {
     struct st_str line;
@@ -105,7 +107,8 @@ static struct st_str newest_marks(struct st_str marks)
     return marks;
 }
 
-/* Finds the mark of a path in an agent's file. `put` takes its place; "" removes it, NULL leaves it. */
+/* Finds the mark of a path in an agent's file. `put` takes its place; "" removes it, NULL leaves
+ * it. */
 static bool seen_change(strata *s, const char *path, const char *put, char base[ST_ID_SIZE])
 {
     char file[ST_PATH_SIZE + 80];
@@ -143,11 +146,18 @@ static bool seen_change(strata *s, const char *path, const char *put, char base[
     return found;
 }
 
-bool st_files_seen_get(strata *s, const char *path, char base[ST_ID_SIZE])
+bool st_files_seen_get(strata *s, const char *path, struct st_shown *out)
 {
-    struct st_shown marked;
-    return s->agent[0] != '\0' && seen_change(s, path, NULL, base) &&
-           st_shown_parse(base, &marked) && st_fork_keeps(&s->log, marked.at);
+    char mark[ST_ID_SIZE], *rest;
+    if (s->agent[0] == '\0' || !seen_change(s, path, NULL, mark))
+        return false;
+    struct st_file_entry seen = {.path = path, .content = strtoull(mark, &rest, 16)};
+    seen.base = rest + 1;
+    if (*rest != ':' || !st_shown_parse(seen.base, out) || !st_fork_keeps(&s->log, out->at))
+        return false;
+    /* A mark can outlive a restore, and then name a text that the agent never read. */
+    return out->at.writer.epoch == st_log_writer(&s->log).epoch ||
+           !st_document_base_moved(s, &seen);
 }
 
 void st_files_seen_drop(strata *s, const char *path)
@@ -188,20 +198,22 @@ int strata_file_take(strata *s, const char *given)
 
 int strata_file_seen(strata *s, const char *given)
 {
-    char before[ST_ID_SIZE];
+    char mark[ST_ID_SIZE] = "", stored[ST_ID_SIZE];
     struct st_file_entry *e;
     if (s->agent[0] == '\0')
-        return st_lib_fail(s, ST_USAGE, "who has read it? a mark needs an agent's name");
+        return st_lib_fail(s, ST_USAGE, "a mark needs an agent's name");
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
     code = tracked_entry(s, given, &e);
     if (code == STRATA_OK)
         code = st_document_update(s, e, ST_VIEW_DIRTY);
+    if (code == STRATA_OK && e->base[0] != '\0')
+        snprintf(mark, sizeof mark, "%" PRIx64 ":%s", e->content, e->base);
     if (code == STRATA_OK)
-        seen_change(s, e->path, e->base, before);
+        seen_change(s, e->path, mark, stored);
     if (code == STRATA_OK && e->base[0] != '\0' &&
-        (!seen_change(s, e->path, NULL, before) || strcmp(before, e->base) != 0))
+        (!seen_change(s, e->path, NULL, stored) || strcmp(stored, mark) != 0))
         code =
             st_lib_fail(s, ST_NO_SPACE, "cannot write the mark for %s; is the disk full?", e->path);
     return st_files_end(s, code);
@@ -242,6 +254,25 @@ static int track_pattern(strata *s, const char *pattern)
     return code;
 }
 
+/* A file that was always empty has no records. If it was tracked before, creates it again. */
+static int track_empty(strata *s, const char *relative, bool added)
+{
+    char path[ST_PATH_SIZE];
+    struct st_appending file;
+    struct st_fault fault;
+    int code = st_files_path(s, relative, path);
+    if (code != STRATA_OK || st_is_file(path))
+        return code;
+    if (added)
+        return st_lib_fail(s, ST_NOT_FOUND, "there is no file %s", relative);
+    if (!st_appending_open(&file, path, true)) {
+        st_fail_system(&fault, -errno, "cannot create %s", path);
+        return st_lib_fault(s, &fault);
+    }
+    st_fd_close(&file.fd);
+    return STRATA_OK;
+}
+
 static int track_file(strata *s, const char *given, char path[ST_PATH_SIZE])
 {
     int code = st_files_relative(s, given, path);
@@ -261,14 +292,8 @@ static int track_file(strata *s, const char *given, char path[ST_PATH_SIZE])
         return st_lib_no_memory(s);
     s->files->changed_set = s->files->changed_set || added;
     code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
-    if (code == STRATA_OK && e->content == 0) {
-        char full[ST_PATH_SIZE];
-        struct st_file_stamp stamp;
-        struct st_fault fault;
-        if (st_files_path(s, path, full) != STRATA_OK ||
-            st_file_stamp_get(full, &stamp, &fault) != ST_OK)
-            code = st_lib_fail(s, ST_NOT_FOUND, "there is no file %s", path);
-    }
+    if (code == STRATA_OK && e->content == 0)
+        code = track_empty(s, path, added);
     if (code != STRATA_OK && added)
         st_file_list_remove(&s->files->registry, e);
     return code;

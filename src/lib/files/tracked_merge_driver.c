@@ -1,7 +1,9 @@
 /*
- * tracked_merge_driver.c - Git merges two commits of a tracked file. Where the records of both are here, the text has what
- * both have, and is the result: nothing is decided twice. Else the merge is by lines, and keeps what both have
- * written; the next command takes it in. So a tracked file never stops a merge.
+ * tracked_merge_driver.c - merges two commits of a tracked file for Git.
+ *
+ * If this copy has the records of both, the shared text is the result, so nothing is decided twice.
+ * Otherwise a merge by lines keeps what both sides wrote, and the next command records it. So a
+ * tracked file never stops a merge.
  */
 #include "lib/files/tracked.h"
 
@@ -71,8 +73,7 @@ static bool sum_text(struct st_str text, struct sums *out)
     return out->list != NULL;
 }
 
-/* Whether the records have what one side made of the base: no line is new to them, and none that the side took out
- * is still there. */
+/* Whether the records cover one side's changes: they know all its lines, and all its removals. */
 static bool is_known(const struct sums *ever, const struct sums *now, struct st_str base,
                      struct st_str side)
 {
@@ -100,8 +101,8 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text)
     return known;
 }
 
-/* A merge that keeps both sides of an overlap repeats lines, and keeps some that one side removed. Appends it without
- * those. Only lines that no side has twice are judged. */
+/* A merge that keeps both sides of an overlap repeats lines, and keeps some that one side removed.
+ * Appends it without those. Only lines that no side has twice are judged. */
 static bool add_once(const struct sums sides[3], struct st_str text, struct st_buf *out)
 {
     struct st_str line;
@@ -146,6 +147,31 @@ static bool merge_lines(const struct st_str sides[3], struct st_buf *out)
     return good;
 }
 
+/* A side may add a line that the records have removed. Either the removal came later, or the commit
+ * restores the line and has no records. The texts do not show which, so a person has to check. */
+static void report_left_out(struct st_tracked *t, const struct st_str sides[3],
+                            const struct sums *now)
+{
+    struct sums base;
+    struct st_str line;
+    if (!sum_text(sides[0], &base))
+        return;
+    for (int i = 1; i < 3; i++) {
+        struct st_str first = {0};
+        size_t count = 0;
+        for (struct st_str rest = sides[i]; st_line_next(&rest, &line);)
+            if (line.n > 0 && !has_line(&base, line) && !has_line(now, line) && count++ == 0)
+                first = line;
+        if (count > 0)
+            st_lib_notice(t->s,
+                          "%s: the merge leaves out %zu %s that an author removed: \"%.*s\"; "
+                          "if a commit meant to restore that text, add it again",
+                          t->e->path, count, count == 1 ? "line" : "lines",
+                          first.n < 80 ? (int)first.n : 80, first.p);
+    }
+    free(base.list);
+}
+
 /* sides: base, ours, theirs, without their form. */
 static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *out)
 {
@@ -156,6 +182,8 @@ static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *ou
     bool good = !lines.failed && sum_runs(&t->text, &ever) && sum_text(st_buf_str(&lines), &now);
     bool known = good && is_known(&ever, &now, sides[0], sides[1]) &&
                  is_known(&ever, &now, sides[0], sides[2]);
+    if (known)
+        report_left_out(t, sides, &now);
     free(ever.list);
     free(now.list);
     if (good && !known) {
@@ -168,7 +196,8 @@ static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *ou
     return good ? STRATA_OK : st_lib_no_memory(t->s);
 }
 
-/* An edit that was committed before any command saw it gets its record now. The file is Git's, and stays as it is. */
+/* An edit that was committed before any command saw it gets its record now. The file is Git's, and
+ * stays as it is. */
 static void record_ours(strata *s, const char *path, struct st_str ours)
 {
     struct st_tracked t;
@@ -184,9 +213,10 @@ static void record_ours(strata *s, const char *path, struct st_str ours)
         st_buf_init(&file, st_alloc_libc());
         if (st_tracked_begin(s, &e, &t) == STRATA_OK &&
             st_file_get(t.path, ST_FILE_SIZE_MAX, &file, &stamp, &fault) == ST_OK &&
-            st_str_equal(st_buf_str(&file), ours) && st_tracked_read(&t) == STRATA_OK &&
+            st_str_equal(st_buf_str(&file), ours) && st_tracked_committed_here(&t) &&
+            st_tracked_read(&t) == STRATA_OK &&
             st_tracked_hold(&t, ours, &stamp, &held) == STRATA_OK && t.found && !held)
-            (void)st_tracked_take_in(&t, ours);
+            (void)st_tracked_record(&t, ours);
         st_document_release(&t.text);
         st_buf_release(&file);
     }
@@ -199,7 +229,7 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     struct st_tracked t;
     struct st_buf out, lines[3];
     struct st_str sides[3];
-    bool took;
+    bool received;
     *merged = NULL;
     int code = st_files_list(s);
     struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, path) : NULL;
@@ -207,7 +237,7 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
         code = st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
     if (code != STRATA_OK)
         return code;
-    (void)s->take_fetched(s, &took);
+    (void)s->take_fetched(s, &received);
     record_ours(s, path, (struct st_str){texts[1], sizes[1]});
     if ((e = st_files_entry(s, path)) == NULL) /* the list was read anew */
         return st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
@@ -220,8 +250,9 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     code = st_tracked_begin(s, e, &t);
     if (code == STRATA_OK)
         code = st_tracked_read(&t);
-    if (code == STRATA_OK)
-        code = st_tracked_ask(&t, sides[2]);
+    /* If Git rebases or applies a stash, the pulled commit is "ours". */
+    for (int i = 1; code == STRATA_OK && i < 3; i++)
+        code = st_tracked_ask(&t, sides[i]);
     if (code == STRATA_OK)
         code = merge(&t, sides, &out);
     st_document_release(&t.text);
