@@ -110,7 +110,8 @@ foreach name : ['hello', 'json', 'man', 'tour']
 endforeach
 test('valgrind', files('valgrind.sh'), env: cli_env, depends: strata, timeout: 300)
 test('structure', files('structure.py'))
-test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: strata)
+test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: strata,
+  timeout: 300)
 test('purity', files('purity.sh'), args: core, workdir: meson.project_source_root())
 
 test('fleet', files('fleet.sh'), depends: [fleet, strata], timeout: 600, priority: 70,

@@ -66,6 +66,8 @@ in_new_clone() {
     try 0 restored --by eve --reason snapshot --json
     json .data.here
     try 117 once --key unknown -- true
+    person 0 coordinator clear --by eve --evidence checked
+    try 0 once --key new -- true
 }
 
 @test "--git-records" {
