@@ -354,3 +354,16 @@ exchange() {
     exchange
     same "$(grep -c 'a line' b/file)" 3
 }
+
+@test "a merge with an autostash does not judge the stashed file" {
+    for c in a b; do
+        records $c
+        "$STRATA" -C $c track file
+        commit $c "committed by $c"
+    done
+    push a
+    "$STRATA" -C b append file later
+    run git -C b pull -q --no-rebase --no-edit
+    hasnt "$output" "as Git has it"
+    same "$(wc -l <b/file)" 4
+}

@@ -109,8 +109,8 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text);
 int st_tracked_hold(struct st_tracked *t, struct st_str file, const struct st_file_stamp *stamp,
                     bool *held);
 
-/* Whether HEAD last moved by `git commit`. After a pull or a reset, lines that the file lacks may
- * be in a stash: no author has removed them. */
+/* Whether HEAD last moved by `git commit`, and the merge has no autostash. Otherwise lines that the
+ * file lacks may be in a stash: no author has removed them. */
 bool st_tracked_committed_here(const struct st_tracked *t);
 /* If a pulled commit has unknown lines, fetches records from the remotes. A person must have agreed
  * that records travel with commits. */

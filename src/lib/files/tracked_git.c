@@ -217,7 +217,9 @@ bool st_tracked_committed_here(const struct st_tracked *t)
     char action[32];
     const char *const args[] = {
         "log", "--walk-reflogs", "-1", "--format=%<(8,trunc)%gs", "HEAD", "--", NULL};
-    return begin(&q, t) && st_git_line(&q.git, args, action, sizeof action) == ST_OK &&
+    const char *const stashed[] = {"rev-parse", "--verify", "--quiet", "MERGE_AUTOSTASH", NULL};
+    return begin(&q, t) && !succeeds(&q, stashed) &&
+           st_git_line(&q.git, args, action, sizeof action) == ST_OK &&
            strncmp(action, "commit", 6) == 0;
 }
 
