@@ -198,7 +198,7 @@ with_room() ( # KB, for any file
     try 0 import facts.jsonl
     same "$(strata status --json | jq .data.attributes)" 20000
     run -7 with_room 2000 import --format beads tasks.jsonl
-    has "$output" "only a part"
+    has "$output" "a part of the tasks"
 }
 
 @test "append without room in the file: the status is 7, and the line comes later, whole and once" {

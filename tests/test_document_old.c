@@ -527,7 +527,7 @@ static const char *mix_texts(const char *a, const char *b)
         if (n > sizeof texts[0] - 20)
             break;
         if (below(8) == 0)
-            n += (size_t)snprintf(out + n, 20, "%.*s\n", (int)below(3), "xyz" + below(3));
+            n += (size_t)snprintf(out + n, 20, "%.*s\n", (int)below(3), &"xyz"[below(3)]);
         if (end == NULL)
             continue;
         if (below(10) != 0) {

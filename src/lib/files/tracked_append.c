@@ -14,7 +14,7 @@ static int record(struct st_tracked *t, const struct st_line_id *last, struct st
 {
     struct st_file_ops ops = {0};
     struct st_buf place;
-    struct st_line_place end = {ST_SIDE_START};
+    struct st_line_place end = {.side = ST_SIDE_START};
     st_buf_init(&place, st_alloc_libc());
     if (last != NULL)
         end = (struct st_line_place){ST_SIDE_RIGHT, *last};

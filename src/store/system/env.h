@@ -25,8 +25,7 @@ enum {
     ST_OPEN_EXCLUSIVE = 4, /* with CREATE: fail with -EEXIST when present */
 };
 
-/* From map(): the file system may copy on write, so that a store may need room on the disk
- * (shared.h). */
+/* From map(): the file system may copy on write, so that a store may need room on the disk. */
 #define ST_MAP_COPIES 1
 
 struct st_file_info {
