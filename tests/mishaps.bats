@@ -37,6 +37,15 @@ restored_by() { # restored_by COMMAND
     try 0 doctor
 }
 
+@test "restored a second time: the error names the restore, not another copy" {
+    try 0 restored
+    cp -a .strata backup
+    pay 117
+    cp -a backup/. .strata/
+    pay 116
+    has "$stderr" "copied or restored, and"
+}
+
 @test "restored with cp -a" { restored_by 'cp -a backup/. .strata/'; }
 @test "restored with cp -r" { restored_by 'cp -r backup/. .strata/'; }
 @test "restored with tar" { restored_by 'tar -C backup -c . | tar -C .strata -x'; }

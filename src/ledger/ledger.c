@@ -233,7 +233,9 @@ enum st_code st_ledger_elsewhere(struct st_ledger *s)
                        "nothing was recorded; work there, or have a person take over there with "
                        "`strata coordinator move --accept` if that was not done yet");
     }
-    if (head.successor[0] == '\0' || strcmp(head.successor, head.place) == 0)
+    /* A place with our name is this copy, perhaps before a restore: the engine knows more. */
+    size_t name = strcspn(head.place, ":") + 1;
+    if (head.successor[0] == '\0' || strncmp(head.successor, head.place, name) == 0)
         return ST_OK;
     st_fail(&s->fault, ST_UNAVAILABLE,
             "this copy of the workspace does not decide: since generation %" PRIu64 " %s does",
