@@ -115,6 +115,7 @@ library_sources = files(
   'sync/publish_trees.c',
   'sync/push.c',
   'sync/refs.c',
+  'sync/stale_locks.c',
   'sync/sync.c',
   'lib/base/api_values.c',
   'lib/base/arguments.c',

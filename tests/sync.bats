@@ -1084,3 +1084,18 @@ EOF
     GIT_ASKPASS=/usr/bin/window PATH=$PWD/bin:$PATH sync a
     same "$(sort -u asked)" "askpass: ; helper: silent"
 }
+
+@test "locks that a killed git left on our references do not stop a sync; other locks stay" {
+    clones a b
+    for c in b a; do "$STRATA" -C $c fact set $c n 1 && sync $c; done
+    a=$("$STRATA" -C a status --json | jq -r .data.replica)
+    b=$("$STRATA" -C b status --json | jq -r .data.replica)
+    "$STRATA" -C b fact set b n 2 && sync b
+    "$STRATA" -C a fact set a n 2
+    touch {a/.git,hub}/refs/strata/"$a".lock a/.git/refs/strata-remote/origin/"$b".lock
+    touch a/.git/refs/heads/main.lock hub/refs/strata/"$b".lock
+    sync a
+    same "$("$STRATA" -C a fact get b n)" 2
+    same "$(git -C hub rev-parse "refs/strata/$a")" "$(git -C a rev-parse "refs/strata/$a")"
+    rm a/.git/refs/heads/main.lock hub/refs/strata/"$b".lock
+}

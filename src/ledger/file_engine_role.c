@@ -87,8 +87,7 @@ enum st_code st_role_check(struct st_order *o)
     }
     st_fail(&f->order.fault, ST_UNAVAILABLE,
             "this copy of the workspace does not decide: %s was copied or restored, and two copies "
-            "that "
-            "decide would let an operation run twice",
+            "that decide would let an operation run twice",
             f->log.dir);
     return st_hint(&f->order.fault,
                    "nothing was recorded; if the copy that decides is lost for ever, a person can "

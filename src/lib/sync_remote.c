@@ -361,6 +361,7 @@ static int run(struct round *r)
     if (ST_HAS(r->o, if_written) && r->o->if_written && st_sync_is_sent(&r->y, r->url))
         return STRATA_OK;
 #endif
+    st_sync_clear_locks(&r->y, r->url);
     bool again = true;
     for (int i = 0; again && i < ST_SYNC_ATTEMPTS; i++)
         code = exchange(r, &again);

@@ -120,6 +120,9 @@ void st_sync_end(struct st_sync *y);
 /* Selects the remote: a name in the clone, an address or a path. *url: where records would go.
  * ST_NOT_FOUND, ST_INVALID. */
 enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_REMOTE_SIZE]);
+/* Removes the locks that a killed git left on our references: in the clone, and at `url` if that is
+ * the absolute path of a bare repository. */
+void st_sync_clear_locks(struct st_sync *y, const char *url);
 
 /*
  * What a person has agreed to. <state>/sync/remotes has lines of <remote> <tab> <address>, followed
