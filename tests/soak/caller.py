@@ -14,6 +14,7 @@ from world import Copy, World
 FAILED, TIMEOUT, UNAVAILABLE, UNKNOWN = 1, 5, 6, 7
 NEEDS_DECIDER = ("once", "next", "done", "op")
 WAIT_S = 10  # how long a command waits for another process
+TOO_SLOW = (TIMEOUT, UNAVAILABLE, UNKNOWN)  # a lock that stays taken is "unavailable"
 SHIFTS_S = (3600, 40 * 86400, 3650 * 86400)
 CHANCES = {"kill": 0.1, "clock ahead": 0.02, "clock behind": 0.02, "no patience": 0.03, "": 0.83}
 
@@ -31,7 +32,7 @@ class Call:
 
 def is_explained(world: World, copy: Copy, verb: str, status: int, answer: Answer) -> bool:
     """Whether a trouble, or a slow machine, accounts for this refusal."""
-    if status in (TIMEOUT, UNKNOWN) and answer.ended - answer.began >= WAIT_S:
+    if status in TOO_SLOW and answer.ended - answer.began >= WAIT_S:
         return True
     if copy.full.since(answer.began):
         if "no_space" in answer.err or "No space left" in answer.err:
@@ -83,7 +84,7 @@ class Caller:
             extra["SOAK_CLOCK_S"] = str(sign * self.random.choice(SHIFTS_S))
         elif mishap == "no patience" and verb != "sync":
             command += ["--wait", "1ms"]
-            usual = (*usual, TIMEOUT, UNKNOWN)
+            usual = (*usual, *TOO_SLOW)
         if "SOAK_CLOCK_S" in extra or "SOAK_DISK" in extra:
             extra["LD_PRELOAD"] = str(world.preload)
         date = time.time()
