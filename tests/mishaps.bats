@@ -20,6 +20,31 @@ pay() { # pay STATUS [KEY]
 
 # --- backups ---
 
+# Both track notes.md, and leave a backup of the state in ../backup.
+in_synced_clone() {
+    cd "$BATS_TEST_TMPDIR"
+    git init -q --bare hub
+    git clone -q hub clone
+    cd clone
+    echo first >notes.md
+    try 0 init
+    try 0 track notes.md
+    try 0 sync origin --yes
+    cp -a .git/strata ../backup
+}
+
+in_clone_with_linked_tree() {
+    cd "$BATS_TEST_TMPDIR"
+    git init -q clone
+    cd clone
+    git -c user.name=t -c user.email=t@example.org commit -q --allow-empty -m first
+    git worktree add -q ../linked
+    echo first >notes.md
+    try 0 init
+    try 0 track notes.md
+    cp -a .git/strata ../backup
+}
+
 restored_by() { # restored_by COMMAND
     strata add early >/dev/null
     strata once --key first -- true
@@ -53,15 +78,7 @@ restored_by() { # restored_by COMMAND
 @test "restored with rsync in place" { restored_by 'rsync -aI --inplace --delete backup/ .strata/'; }
 
 @test "restored: the lines that it had published since the backup stay in the file once" {
-    cd "$BATS_TEST_TMPDIR"
-    git init -q --bare hub
-    git clone -q hub clone
-    cd clone
-    echo first >notes.md
-    try 0 init
-    try 0 track notes.md
-    try 0 sync origin --yes
-    cp -a .git/strata ../backup
+    in_synced_clone
     try 0 append notes.md published
     try 0 sync
     sleep 1.1 # then Strata notes that it knows the references; the note outlives the restore
@@ -236,15 +253,7 @@ with_room() ( # KB, for any file
 }
 
 @test "restored: an edit in a linked work tree removes no line that it never showed" {
-    cd "$BATS_TEST_TMPDIR"
-    git init -q clone
-    cd clone
-    git -c user.name=t -c user.email=t@example.org commit -q --allow-empty -m first
-    git worktree add -q ../linked
-    echo first >notes.md
-    try 0 init
-    try 0 track notes.md
-    cp -a .git/strata ../backup
+    in_clone_with_linked_tree
     (cd ../linked && strata track notes.md && strata append notes.md "line 1")
     cp -a ../backup/. .git/strata/
     try 0 append notes.md "line 2"
@@ -255,15 +264,7 @@ with_room() ( # KB, for any file
 }
 
 @test "restored: the rest of a published block is not added again" {
-    cd "$BATS_TEST_TMPDIR"
-    git init -q --bare hub
-    git clone -q hub clone
-    cd clone
-    echo first >notes.md
-    try 0 init
-    try 0 track notes.md
-    try 0 sync origin --yes
-    cp -a .git/strata ../backup
+    in_synced_clone
     try 0 append notes.md $'goes\nstays'
     try 0 sync
     sed -i /goes/d notes.md
@@ -274,15 +275,7 @@ with_room() ( # KB, for any file
 }
 
 @test "restored: an edit waits until the published records are received" {
-    cd "$BATS_TEST_TMPDIR"
-    git init -q --bare hub
-    git clone -q hub clone
-    cd clone
-    echo first >notes.md
-    try 0 init
-    try 0 track notes.md
-    try 0 sync origin --yes
-    cp -a .git/strata ../backup
+    in_synced_clone
     try 0 append notes.md second
     try 0 append notes.md third
     try 0 sync
@@ -294,15 +287,7 @@ with_room() ( # KB, for any file
 }
 
 @test "restored: a mark in a linked work tree removes no line that its agent never read" {
-    cd "$BATS_TEST_TMPDIR"
-    git init -q clone
-    cd clone
-    git -c user.name=t -c user.email=t@example.org commit -q --allow-empty -m first
-    git worktree add -q ../linked
-    echo first >notes.md
-    try 0 init
-    try 0 track notes.md
-    cp -a .git/strata ../backup
+    in_clone_with_linked_tree
     (cd ../linked && strata track notes.md && strata append notes.md "line 1" && strata track --seen notes.md)
     cp -a ../backup/. .git/strata/
     try 0 append notes.md "line 2"

@@ -220,7 +220,7 @@ static void test_many_lives_keep_no_files_open(void **state)
     strata_close(s);
 }
 
-/* Whoever may only read, after a start of the system, has the files alone. */
+/* After a restart, a process that may only read has no page, only the files. */
 static void test_read_only_behind_a_segment_that_was_only_begun(void **state)
 {
     (void)state;
