@@ -19,6 +19,7 @@ xxhash = dependency('libxxhash')
 subdir('src')
 
 install_headers('include/strata.h', 'include/strata_limits.h')
+install_subdir('include/strata', install_dir: get_option('includedir'))
 import('pkgconfig').generate(libstrata,
   name: 'strata',
   filebase: 'strata',

@@ -10,6 +10,7 @@ import sys
 
 SOURCES = pathlib.Path(__file__).resolve().parent.parent / "src" / "cli"
 FUNCTION = re.compile(r"^[a-z][^\n;={]*?\b(\w+)\([^;{]*?\)\n\{\n(.*?)^\}", re.M | re.S)
+TABLE = re.compile(r"_commands\[\] = \{\n(.*?)^\};", re.M | re.S)
 COMMAND = re.compile(r'^    \{"([a-z -]+)", ".*?\b(cmd_\w+), [A-Z0_| ]+\}', re.M | re.S)
 
 
@@ -26,19 +27,19 @@ def reached(bodies, start):
 
 def main():
     bodies = {}
-    for path in SOURCES.glob("*.c"):
+    for path in SOURCES.rglob("*.c"):
         for name, body in FUNCTION.findall(path.read_text(encoding="utf-8")):
             bodies[name] = bodies.get(name, "") + body  # static ones of one name: any of them
-    table = (SOURCES / "commands.c").read_text(encoding="utf-8")
-    repeated = set(re.findall(r"\[(OPT_\w+)\] = \{[^}]*, true\}", table))
-    commands = list(COMMAND.finditer(table))
+    table = "".join(path.read_text(encoding="utf-8") for path in SOURCES.rglob("*.c"))
+    repeated = set(re.findall(r"(opt_\w+) = \{[^}]*CLI_OPTION_REPEATS\}", table))
+    commands = [command for rows in TABLE.findall(table) for command in COMMAND.finditer(rows)]
     if len(commands) < 60:
-        sys.exit(f"only {len(commands)} commands found in commands.c")
+        sys.exit(f"only {len(commands)} commands found")
     dropped = 0
     for command in commands:
         text = reached(bodies, command[2])
-        for option in sorted(set(re.findall(r"ON\((OPT_\w+)\)", command[0]))):
-            wanted = "repeated" if option in repeated else "limit" if option == "OPT_LIMIT" else option
+        for option in sorted(set(re.findall(r"&(opt_\w+)", command[0]))):
+            wanted = "repeated" if option in repeated else "limit" if option == "opt_limit" else option
             if not re.search(rf"\b{wanted}\b", text):
                 print(f"strata {command[1]}: {option} is taken, and nothing looks at it")
                 dropped += 1

@@ -10,7 +10,8 @@ from pathlib import Path, PurePath
 
 # A folder may use itself and those before it. So no cycle can span two folders.
 ORDER = """core core/ledger store/system store/log store/index ledger markdown sync
-    lib/base lib/facts lib/ledger lib/tasks lib/files lib output formats mcp cli""".split()
+    lib/base lib/facts lib/ledger lib/tasks lib/files lib output formats mcp
+    cli/base cli/facts cli/ledger cli/tasks cli/files cli/agents cli""".split()
 # These reach a workspace through strata.h only.
 FRONT = ("output", "formats", "mcp", "cli")
 PRIVATE = ("store/log", "store/index", "ledger", "sync", "lib")
@@ -36,7 +37,7 @@ def wrong_use(path: str, name: str, other: str) -> str | None:
     here, there = folder(path), folder(other)
     if ORDER.index(there) > ORDER.index(here):
         return f"{here}/ uses {name} of {there}/, which comes after it: move one of the two, or pass a function"
-    if here in FRONT and there.startswith(PRIVATE) and not name.startswith("strata_"):
+    if here.startswith(FRONT) and there.startswith(PRIVATE) and not name.startswith("strata_"):
         return f"{name} is private to the library: use a function of strata.h"
     if name.endswith("_internal.h") and here.split("/")[0] != there.split("/")[0]:
         return f"{name} is private to its folder: declare what you need in a public header there"

@@ -6,7 +6,7 @@
  * The answer has a line "WORD<tab>DESCRIPTION" for each candidate, or the one line ":files" or
  * ":dirs".
  */
-#include "cli/cli.h"
+#include "cli/commands.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -48,7 +48,7 @@ static const struct {
              "complete -c strata -f -a '(__strata_complete)'\n"},
 };
 
-int cmd_completion(struct cli *c)
+static int cmd_completion(struct cli *c)
 {
     char shown[64];
     for (size_t i = 0; i < sizeof stubs / sizeof stubs[0]; i++)
@@ -86,8 +86,8 @@ static void offer_argument(const char *typed, const char *form)
 static void offer_commands(const char *typed, const char *prefix)
 {
     const char *last = "";
-    for (size_t i = 0; i < cli_command_count; i++) {
-        const struct cli_command *command = &cli_commands[i];
+    for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
+        const struct cli_command *command = at.command;
         if (cli_has(command, CLI_HIDDEN) || strncmp(command->name, prefix, strlen(prefix)) != 0)
             continue;
         const char *word = command->name + strlen(prefix);
@@ -98,14 +98,24 @@ static void offer_commands(const char *typed, const char *prefix)
     }
 }
 
-static void offer_options(const char *typed, const struct cli_command *command)
+static void offer_options_of(const char *typed, const struct cli_command *command,
+                             const struct cli_option *const *list)
 {
-    for (const struct cli_option *o = cli_options; o < cli_options + OPT_COUNT; o++)
-        if (!o->hidden && cli_option_find(command, o->name) == o)
+    for (; *list != NULL; list++) {
+        const struct cli_option *o = *list;
+        if (!(o->traits & CLI_OPTION_HIDDEN) && cli_option_find(command, o->name) == o)
             offer(typed, o->name, strlen(o->name), o->help);
+    }
 }
 
-int cmd_complete(struct cli *c)
+static void offer_options(const char *typed, const struct cli_command *command)
+{
+    offer_options_of(typed, command, cli_global_options);
+    if (command != NULL)
+        offer_options_of(typed, command, command->options);
+}
+
+static int cmd_complete(struct cli *c)
 {
     const char *typed = c->args[c->arg_count - 1];
     const struct cli_command *command = NULL;
@@ -138,3 +148,18 @@ int cmd_complete(struct cli *c)
         offer_argument(typed, command->arguments);
     return 0;
 }
+
+/* clang-format off */
+const struct cli_command cli_completion_commands[] = {
+    {"completion", "bash|zsh|fish", 1, 1, {NULL},
+     "print a completion script for a shell", NULL,
+     {{"source <(strata completion bash)", "in ~/.bashrc"},
+      {"strata completion fish > ~/.config/fish/completions/strata.fish", "for fish"}},
+     cmd_completion, CLI_READS},
+    {"__complete", "-- WORD ...", 1, 4096, {NULL},
+     "print the candidates for the last word", NULL,
+     {{"strata __complete -- fact s", "as the completion scripts call it"}},
+     cmd_complete, CLI_READS | CLI_HIDDEN},
+    {0},
+};
+/* clang-format on */

@@ -1,6 +1,6 @@
 /* cmd_doctor.c - `strata doctor`: check and repair. */
-#include "cli/cli.h"
-#include "cli/git_records_setup.h"
+#include "cli/base/cli.h"
+#include "cli/files/git_records_setup.h"
 
 #include <string.h>
 
@@ -69,9 +69,9 @@ static int repair_if_damaged(struct cli *c)
     return 0;
 }
 
-int cmd_doctor(struct cli *c)
+static int cmd_doctor(struct cli *c)
 {
-    bool fix = cli_given(c, OPT_FIX);
+    bool fix = cli_given(c, &opt_fix);
     struct examination x = {.c = c};
     int status = fix ? repair_if_damaged(c) : 0;
     if (status == 0)
@@ -96,3 +96,15 @@ int cmd_doctor(struct cli *c)
                      fix ? " by a person" : "; try: strata doctor --fix");
     return status;
 }
+
+/* clang-format off */
+const struct cli_command cli_doctor_commands[] = {
+    {"doctor", "", 0, 0, {&opt_fix},
+     "check the workspace, and repair it with --fix",
+     "Reads all logs and compares them with the index. If something needs repair, the exit status "
+     "is 1. --fix moves damaged parts aside, and never deletes them.",
+     {{"strata doctor", "check"}, {"strata doctor --fix", "check and repair"}},
+     cmd_doctor, 0},
+    {0},
+};
+/* clang-format on */

@@ -1,11 +1,19 @@
 /* cmd_export.c - `strata export`: the output file, and notes on what the format left out. */
-#include "cli/cli.h"
+#include "cli/base/cli.h"
 #include "formats/export.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
+
+static const struct cli_option opt_format_out = {
+    "--format", 0, "jsonl|csv|memory|dot|beads",
+    "format of the output; default: from the extension of --output, then jsonl", 0};
+static const struct cli_option opt_entity = {"--entity", 0, "ENTITY",
+                                             "only this entity, without counters", 0};
+static const struct cli_option opt_output = {
+    "--output", 'o', "FILE", "write to FILE; it is replaced only when the export is complete", 0};
 
 /* With keep, puts the file in its place: it is replaced only when everything is written. */
 static int target_close(struct cli *c, struct st_draft *o, bool keep)
@@ -22,8 +30,8 @@ static int target_close(struct cli *c, struct st_draft *o, bool keep)
 
 static enum import_format export_format(const struct cli *c)
 {
-    const char *name = c->options[OPT_FORMAT_OUT];
-    const char *output = c->options[OPT_OUTPUT];
+    const char *name = cli_value(c, &opt_format_out);
+    const char *output = cli_value(c, &opt_output);
     if (name != NULL)
         return import_format_of(name);
     if (output != NULL && out_ends_with(output, ".csv"))
@@ -59,7 +67,7 @@ static void export_notes(struct cli *c, const char *name, const struct export_co
 
 static bool wants_beads(const struct cli *c)
 {
-    return cli_given(c, OPT_FORMAT_OUT) && strcmp(c->options[OPT_FORMAT_OUT], "beads") == 0;
+    return cli_given(c, &opt_format_out) && strcmp(cli_value(c, &opt_format_out), "beads") == 0;
 }
 
 static int export_run(struct cli *c, enum import_format format, const strata_fact_query *query,
@@ -84,7 +92,7 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
         return status != 0 ? status : closed;
     export_notes(c, name, &counts);
     /* Scripts rely on it: beads has its summary also after `--output -`. */
-    const char *file = wants_beads(c) ? c->options[OPT_OUTPUT] : o->path;
+    const char *file = wants_beads(c) ? cli_value(c, &opt_output) : o->path;
     if (file == NULL || !c->json)
         return 0;
     return cli_json(c,
@@ -96,25 +104,37 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
                               (json_int_t)counts.files_left_out));
 }
 
-int cmd_export(struct cli *c)
+static int cmd_export(struct cli *c)
 {
     enum import_format format = export_format(c);
     if (format == IMPORT_UNKNOWN && !wants_beads(c))
         return cli_usage(c, "--format is jsonl, csv, memory, dot or beads, not %s",
-                         c->options[OPT_FORMAT_OUT]);
-    strata_fact_query query = {.size = sizeof query, .entity = c->options[OPT_ENTITY]};
+                         cli_value(c, &opt_format_out));
+    strata_fact_query query = {.size = sizeof query, .entity = cli_value(c, &opt_entity)};
     int status = 0;
     if (query.entity != NULL)
         status = cli_name_check(c, "entity", query.entity);
-    if (status == 0 && cli_given(c, OPT_AS_OF))
-        status = cli_time(c, "--as-of", c->options[OPT_AS_OF], true, &query.as_of_ms);
+    if (status == 0 && cli_given(c, &opt_as_of))
+        status = cli_time(c, "--as-of", cli_value(c, &opt_as_of), true, &query.as_of_ms);
     if (status == 0)
         status = cli_open(c);
     if (status != 0)
         return status;
     struct st_draft o = {.out = stdout};
-    const char *path = c->options[OPT_OUTPUT];
+    const char *path = cli_value(c, &opt_output);
     if (path != NULL && strcmp(path, "-") != 0 && !st_draft_open(&o, path, true))
         return cli_error(c, STRATA_IO, NULL, "%s: %s", path, strerror(errno));
     return export_run(c, format, &query, &o);
 }
+
+/* clang-format off */
+const struct cli_command cli_export_commands[] = {
+    {"export", "", 0, 0, {&opt_as_of, &opt_format_out, &opt_entity, &opt_output},
+     "print all facts, or all tasks, in a format for other programs", NULL,
+     {{"strata export > facts.jsonl", "all facts, one JSON object per line"},
+      {"strata export --format beads > issues.jsonl", "all tasks"},
+      {"strata export --format dot | dot -Tsvg > facts.svg", "a picture of the links"}},
+     cmd_export, CLI_READS},
+    {0},
+};
+/* clang-format on */

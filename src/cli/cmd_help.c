@@ -1,9 +1,14 @@
 /*
  * cmd_help.c - help texts from the table: short (-h), long with examples first (--help, help).
  */
-#include "cli/cli.h"
+#include "cli/commands.h"
 
 #include <string.h>
+
+static const struct cli_option opt_man = {"--man", 0, NULL, "print the man page (mdoc)",
+                                          CLI_OPTION_HIDDEN};
+static const struct cli_option opt_all_help = {"--all", 0, NULL,
+                                               "all commands, common options and exit statuses", 0};
 
 #define COLUMNS       78
 #define COMMAND_PAD   16
@@ -56,20 +61,20 @@ static void put_option(FILE *f, const struct cli_option *o)
 static void put_options(FILE *f, const struct cli_command *command)
 {
     const char *title = "\nOptions:\n";
-    for (size_t id = OPT_GLOBAL_COUNT; id < OPT_COUNT; id++) {
-        if ((command->options & CLI_SET(id)) == 0 || cli_options[id].hidden)
+    for (const struct cli_option *const *o = command->options; *o != NULL; o++) {
+        if ((*o)->traits & CLI_OPTION_HIDDEN)
             continue;
         (void)fputs(title, f);
         title = "";
-        put_option(f, &cli_options[id]);
+        put_option(f, *o);
     }
 }
 
 static void put_globals(FILE *f)
 {
     (void)fputs("\nOptions of all commands:\n", f);
-    for (size_t id = 0; id < OPT_GLOBAL_COUNT; id++)
-        put_option(f, &cli_options[id]);
+    for (const struct cli_option *const *o = cli_global_options; *o != NULL; o++)
+        put_option(f, *o);
 }
 
 static void put_examples(FILE *f, const struct cli_example *examples, size_t max)
@@ -84,8 +89,8 @@ static void put_examples(FILE *f, const struct cli_example *examples, size_t max
 static void put_commands(FILE *f, const char *group)
 {
     size_t n = group != NULL ? strlen(group) : 0;
-    for (size_t i = 0; i < cli_command_count; i++) {
-        const struct cli_command *command = &cli_commands[i];
+    for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
+        const struct cli_command *command = at.command;
         bool in_group = strncmp(command->name, group != NULL ? group : "", n) == 0 &&
                         (n == 0 || command->name[n] == ' ');
         if (in_group && !cli_has(command, CLI_HIDDEN))
@@ -172,9 +177,9 @@ int cmd_help(struct cli *c)
     char name[NAME_TEXT_MAX], shown[NAME_TEXT_MAX], hint[NAME_TEXT_MAX + 32];
 
     join(c, name, sizeof(name));
-    if (cli_given(c, OPT_MAN))
+    if (cli_given(c, &opt_man))
         return cli_man(c, c->arg_count > 0 ? name : "strata");
-    if (cli_given(c, OPT_ALL_HELP) && c->arg_count == 0) {
+    if (cli_given(c, &opt_all_help) && c->arg_count == 0) {
         help_all(stdout);
         return 0;
     }
@@ -195,3 +200,13 @@ int cmd_help(struct cli *c)
     return cli_error(c, STRATA_USAGE, hint, "there is no command `%s`",
                      out_clean(name, shown, sizeof(shown)));
 }
+
+/* clang-format off */
+const struct cli_command cli_help_commands[] = {
+    {"help", "[COMMAND]", 0, 2, {&opt_man, &opt_all_help},
+     "explain a command", NULL,
+     {{"strata help --all", "all commands"}, {"strata help fact set", "one command"}},
+     cmd_help, CLI_READS},
+    {0},
+};
+/* clang-format on */

@@ -4,13 +4,17 @@
  * An import reads and checks its whole input, asks the workspace what of it is there already, and
  * writes the rest (formats/import.h).
  */
-#include "cli/cli.h"
+#include "cli/base/cli.h"
 #include "formats/import.h"
 #include "formats/task_items.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+static const struct cli_option opt_format_in = {
+    "--format", 0, "jsonl|csv|memory|beads|queue",
+    "format of FILE; default: guessed from its name and content", 0};
 
 /* Progress is shown for more operations than this, at a terminal. */
 #define PROGRESS_OPS 10000
@@ -31,7 +35,7 @@ struct transfer {
 
 static int choose_format(struct transfer *t, const char *bytes, size_t n)
 {
-    const char *name = t->c->options[OPT_FORMAT_IN];
+    const char *name = cli_value(t->c, &opt_format_in);
     t->format = name != NULL ? import_format_of(name) : import_guess(t->file, bytes, n);
     if (name != NULL && (t->format == IMPORT_UNKNOWN || t->format == IMPORT_DOT))
         return cli_usage(t->c, "--format is jsonl, csv, memory, beads or queue, not %s", name);
@@ -72,7 +76,7 @@ static int parse(struct transfer *t, const char *bytes, size_t n)
 /* Formats of tasks; NULL: it is one of facts. */
 static const char *task_format(const struct cli *c)
 {
-    const char *name = c->options[OPT_FORMAT_IN], *file = c->args[0];
+    const char *name = cli_value(c, &opt_format_in), *file = c->args[0];
     if (name != NULL)
         return strcmp(name, "beads") == 0 ? "beads" : strcmp(name, "queue") == 0 ? "queue" : NULL;
     if (out_ends_with(file, ".md"))
@@ -193,7 +197,7 @@ static int report(struct transfer *t, bool dry_run)
 
 static int import_facts(struct transfer *t, const char *bytes, size_t n)
 {
-    bool dry_run = cli_given(t->c, OPT_DRY_RUN);
+    bool dry_run = cli_given(t->c, &opt_dry_run);
     int status = parse(t, bytes, n);
     if (status == 0)
         status = cli_open(t->c);
@@ -252,7 +256,7 @@ static size_t held_count(const struct task_items *t, const char **word)
 static int report_tasks(struct cli *c, const char *format, const struct task_items *items,
                         const strata_task_imported *r)
 {
-    bool dry_run = cli_given(c, OPT_DRY_RUN);
+    bool dry_run = cli_given(c, &opt_dry_run);
     tell_unread(c, items);
     if (r->unknown > 0)
         cli_note(c, "%llu links to unknown tasks were left out", (unsigned long long)r->unknown);
@@ -290,14 +294,14 @@ static int import_tasks(struct cli *c, const char *format, const char *bytes, si
     if (status == 0)
         status = cli_open(c);
     if (status == 0) {
-        code = strata_task_import(c->s, items.list, items.count, cli_given(c, OPT_DRY_RUN), &r);
+        code = strata_task_import(c->s, items.list, items.count, cli_given(c, &opt_dry_run), &r);
         status = code == STRATA_OK ? report_tasks(c, format, &items, &r) : cli_fail(c, code);
     }
     task_items_release(&items);
     return status;
 }
 
-int cmd_import(struct cli *c)
+static int cmd_import(struct cli *c)
 {
     bool standard = strcmp(c->args[0], "-") == 0;
     struct transfer t = {.c = c, .file = standard ? "standard input" : c->args[0]};
@@ -314,3 +318,19 @@ int cmd_import(struct cli *c)
     import_release(&t.im);
     return status;
 }
+
+/* clang-format off */
+const struct cli_command cli_import_commands[] = {
+    {"import", "FILE", 1, 1, {&opt_dry_run, &opt_format_in},
+     "import facts or tasks from a file",
+     "The whole file is checked before the first fact is written. Importing it again adds "
+     "nothing. `-` reads standard input.",
+     {{"strata import facts.jsonl", "facts that `strata export` wrote"},
+      {"strata import memory.json --format memory", "the store of the MCP memory server"},
+      {"strata import issues.jsonl --format beads", "tasks, with their dependencies"},
+      {"strata import QUEUE.md", "tasks: a list with boxes, or headings with a status"},
+      {"strata import facts.csv --dry-run", "only check"}},
+     cmd_import, 0},
+    {0},
+};
+/* clang-format on */

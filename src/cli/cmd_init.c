@@ -1,12 +1,24 @@
 /* cmd_init.c - init, uninit. */
-#include "cli/cli.h"
-#include "cli/client_setup.h"
-#include "cli/git_call.h"
-#include "cli/git_driver_setup.h"
-#include "cli/git_records_setup.h"
+#include "cli/agents/client_setup.h"
+#include "cli/base/cli.h"
+#include "cli/base/git_call.h"
+#include "cli/files/git_driver_setup.h"
+#include "cli/files/git_records_setup.h"
 
 #include <limits.h>
 #include <string.h>
+
+static const struct cli_option opt_name = {"--name", 0, "NAME",
+                                           "the name of this copy; default: the host's name", 0};
+static const struct cli_option opt_agents = {
+    "--agents", 0, NULL, "also set up Claude Code, Codex and OpenClaw: tools, skill, hooks", 0};
+static const struct cli_option opt_join = {"--join", 0, "REMOTE",
+                                           "join the workspace on this remote", 0};
+static const struct cli_option opt_new = {
+    "--new", 0, NULL, "create a new workspace; do not look for one on the remotes", 0};
+static const struct cli_option opt_git_merge = {
+    "--git-merge", 0, "PATTERN", "have Git merge files like '*.jsonl' with strata; may be repeated",
+    CLI_OPTION_REPEATS};
 
 /* A joining copy receives the records at once. It sends none until a person agrees. */
 static void receive_first(struct cli *c, const char *dir, const strata_init_result *joined)
@@ -37,7 +49,7 @@ static void receive_first(struct cli *c, const char *dir, const strata_init_resu
 static bool ask_git_records(const struct cli *c, const char *remote)
 {
     char name[512];
-    if (c->json || c->quiet || cli_given(c, OPT_YES) || !st_is_terminal(stdin) ||
+    if (c->json || c->quiet || cli_given(c, &opt_yes) || !st_is_terminal(stdin) ||
         !st_is_terminal(stderr))
         return false;
     (void)fprintf(
@@ -53,7 +65,7 @@ static int offer_git_records(struct cli *c, const char *dir, const strata_init_r
     char url[8];
     const char *remote = made->joined ? made->remote : "origin";
     const char *const ask[] = {"remote", "get-url", "--", remote, NULL};
-    bool given = cli_given(c, OPT_GIT_RECORDS);
+    bool given = cli_given(c, &opt_git_records);
     if (!given && !made->created)
         return 0;
     if (git_call(dir, ask, url, sizeof url) != 0)
@@ -88,22 +100,22 @@ static json_t *agents_json(const strata_init_result *made, const struct client_r
                      report->changes, "left", report->left, "missing", report->missing);
 }
 
-int cmd_init(struct cli *c)
+static int cmd_init(struct cli *c)
 {
     const char *dir = c->arg_count > 0 ? c->args[0] : c->dir != NULL ? c->dir : ".";
     strata_init_options options = {
         .size = sizeof(options),
         .state_dir = c->state_dir,
-        .name = c->options[OPT_NAME],
-        .dry_run = cli_given(c, OPT_DRY_RUN),
-        .join = c->options[OPT_JOIN],
-        .found = cli_given(c, OPT_NEW),
+        .name = cli_value(c, &opt_name),
+        .dry_run = cli_given(c, &opt_dry_run),
+        .join = cli_value(c, &opt_join),
+        .found = cli_given(c, &opt_new),
         .network_ms = c->wait_ms,
     };
     strata_init_result result = {0};
     strata_error error = {0};
 
-    const char *also = c->options[OPT_DIR];
+    const char *also = cli_value(c, &opt_dir);
     if (c->arg_count > 0 && also != NULL && strcmp(also, dir) != 0)
         return cli_usage(c, "give either DIR or --dir");
     if (options.join != NULL && options.found)
@@ -119,9 +131,9 @@ int cmd_init(struct cli *c)
     if (result.joined && !options.dry_run)
         receive_first(c, dir, &result);
     struct client_report report = {0};
-    if (cli_given(c, OPT_AGENTS))
+    if (cli_given(c, &opt_agents))
         status = client_setup_add(c, &result, dir, &report);
-    json_t *agents = c->json && cli_given(c, OPT_AGENTS) ? agents_json(&result, &report) : NULL;
+    json_t *agents = c->json && cli_given(c, &opt_agents) ? agents_json(&result, &report) : NULL;
     client_report_release(&report);
     if (status != 0) {
         json_decref(agents);
@@ -164,7 +176,7 @@ int cmd_init(struct cli *c)
         out_put_text(stdout, c->repeated[i], strlen(c->repeated[i]), 0);
         (void)fputs(" with strata (configuration and info/attributes of the clone)", stdout);
     }
-    bool agents_md = cli_given(c, OPT_AGENTS) && cli_given(c, OPT_AGENTS_MD);
+    bool agents_md = cli_given(c, &opt_agents) && cli_given(c, &opt_agents_md);
     (void)fputs(options.dry_run ? "\nnothing was done (--dry-run)\n"
                 : agents_md     ? "\nAGENTS.md has a block about it; no other file of "
                                   "yours was changed\n"
@@ -221,7 +233,7 @@ static void put_undone(const char *state_dir, const struct client_report *report
 }
 
 /* The answer has to tell where the data is, too, and that it stays. */
-int cmd_uninit(struct cli *c)
+static int cmd_uninit(struct cli *c)
 {
     struct client_report report = {0};
     struct kept_files kept = {0};
@@ -252,3 +264,44 @@ int cmd_uninit(struct cli *c)
     client_report_release(&report);
     return status;
 }
+
+/* clang-format off */
+const struct cli_command cli_init_commands[] = {
+    {"init", "[DIR]", 0, 1,
+     {&opt_name, &opt_dry_run, &opt_agents, &opt_agents_md, &opt_yes, &opt_join, &opt_new,
+      &opt_git_merge, &opt_git_records},
+     "set up a workspace, or say where it is",
+     "Creates the state directory. In a Git repository it is inside .git, so all work trees share "
+     "it and Git never tracks it. Elsewhere it is DIR/.strata. Your files stay unchanged. It is "
+     "safe to run init again.\n\n"
+     "If a remote of the clone already has a workspace (see `strata sync`), init joins it as "
+     "another copy and receives its records. If a remote cannot be reached, init creates "
+     "nothing.\n\n"
+     "--git-merge sets up `merge-driver` in the clone's configuration and in "
+     ".git/info/attributes. `strata uninit` undoes that.\n\n"
+     "--git-records sends the records to the joined remote, or to origin. All readers of that "
+     "remote can read them. From then on, records travel with commits, and Git's autostash is on "
+     "(see `strata help sync`). At a terminal, a new copy offers this.\n\n"
+     "--agents writes a plugin into the state directory, and registers Strata with `claude`, "
+     "`codex` and `openclaw`. It asks before it runs them. Without a terminal, or with --dry-run, "
+     "it prints the commands instead.",
+     {{"strata init", "in this directory"},
+      {"strata init --git-merge '*.jsonl'", "and merge trackers without loss"},
+      {"strata init --dry-run", "only say what would be made"},
+      {"strata init --name laptop ~/project", "in ~/project, with a name for this copy"},
+      {"strata init --agents", "also set up the agents' clients"}},
+     cmd_init, 0},
+    {"uninit", "", 0, 0, {&opt_yes},
+     "undo the set-up of clients and Git; keep the data",
+     "Undoes what init changed outside the state directory. Facts, history and all other data "
+     "stay, and `strata init` continues with them. Views and tracked files stay too; to end them, "
+     "use `strata view remove` and `strata untrack`.\n\n"
+     "It asks before it runs a client's program. Without your consent, it prints the commands "
+     "instead. If several of your workspaces share a client's entry, the entry stays until you "
+     "run uninit in the last one.",
+     {{"strata uninit", "undo the set-up"},
+      {"strata uninit --yes", "do not ask about each client"}},
+     cmd_uninit, 0},
+    {0},
+};
+/* clang-format on */

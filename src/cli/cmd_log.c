@@ -5,10 +5,19 @@
  * The log reads forward from a cursor only. Its last N lines are found by reading from ever
  * further before the end until N are there; N are kept in a ring.
  */
-#include "cli/task_events.h"
+#include "cli/ledger/cli_ledger.h"
+#include "cli/tasks/task_events.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+static const struct cli_option opt_follow = {"--follow", 'f', NULL,
+                                             "keep printing events as they arrive", 0};
+static const struct cli_option opt_since_cursor = {
+    "--since", 0, "CURSOR", "only events after this number, from the first column of `strata log`",
+    0};
+static const struct cli_option opt_ops = {
+    "--ops", 0, NULL, "show the ledger: each request with its agent, time, evidence and result", 0};
 
 #define EVENT_VALUE_MAX 200
 
@@ -107,7 +116,7 @@ static int visit_history(void *arg, const strata_event *e)
     return ferror(stdout) ? 1 : 0;
 }
 
-int cmd_history(struct cli *c)
+static int cmd_history(struct cli *c)
 {
     const char *attribute = c->arg_count > 1 ? c->args[1] : NULL;
     int status = cli_subject_check(c);
@@ -326,24 +335,24 @@ static int finish(struct log *l, int code, uint64_t next, bool since)
     return 0;
 }
 
-int cmd_log(struct cli *c)
+static int cmd_log(struct cli *c)
 {
     struct log l = {.c = c, .limit = c->limit};
-    bool since = cli_given(c, OPT_SINCE_CURSOR), follows = cli_given(c, OPT_FOLLOW);
+    bool since = cli_given(c, &opt_since_cursor), follows = cli_given(c, &opt_follow);
     uint64_t after = 0, next = 0;
     int code, status = 0;
 
     if (since)
-        status = cli_number(c, "--since", c->options[OPT_SINCE_CURSOR], INT64_MAX, &after);
+        status = cli_number(c, "--since", cli_value(c, &opt_since_cursor), INT64_MAX, &after);
     if (status == 0 && !since && l.limit > LAST_MAX)
         status = cli_error(c, STRATA_LIMIT, "--limit 0 prints all, --since goes on from a point",
                            "--limit is over %d", LAST_MAX);
     if (status == 0)
         status = cli_open(c);
-    if (status == 0 && cli_given(c, OPT_OPS))
+    if (status == 0 && cli_given(c, &opt_ops))
         status =
             follows ? cli_usage(c, "--ops has no --follow") : cli_log_ops(c, l.limit, since, after);
-    if (status != 0 || cli_given(c, OPT_OPS))
+    if (status != 0 || cli_given(c, &opt_ops))
         return status;
     if (c->json && !follows)
         l.list = json_array();
@@ -356,3 +365,26 @@ int cmd_log(struct cli *c)
         code = follow(&l, next);
     return finish(&l, code, next, since);
 }
+
+/* clang-format off */
+const struct cli_command cli_log_commands[] = {
+    {"history", "ENTITY [ATTRIBUTE]", 1, 2, {&opt_limit},
+     "list the writes to an entity or an attribute, newest first", NULL,
+     {{"strata history api port", "one attribute"}, {"strata history api", "one entity"}},
+     cmd_history, CLI_READS},
+    {"log", "", 0, 0, {&opt_limit, &opt_follow, &opt_since_cursor, &opt_ops},
+     "list events, in the order of their arrival on this copy",
+     "Prints the last events. With --since, it prints the first events after that point, so that "
+     "a program can continue where it stopped. One command's changes to a task form one line, "
+     "which counts once for --limit. With --json, each change counts. --follow --json prints one "
+     "JSON object per line.\n\n"
+     "--ops prints the ledger: the agents' requests, in the order that decides between them. `op "
+     "show`, `lock list` and `show` print the current state.",
+     {{"strata log", "the last 50"},
+      {"strata log --since 120", "what came after 120"},
+      {"strata log --follow --json", "a stream for programs"},
+      {"strata log --ops", "requests for operations, locks and claims"}},
+     cmd_log, CLI_READS},
+    {0},
+};
+/* clang-format on */

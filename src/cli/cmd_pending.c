@@ -4,10 +4,24 @@
  *
  * resolve looks its entry up first, so that the answer can name the fact and what was taken.
  */
-#include "cli/cmd_task.h"
+#include "cli/ledger/cli_ledger.h"
+#include "cli/tasks/cmd_task.h"
 #include "output/waiting.h"
 
 #include <string.h>
+
+static const struct cli_option opt_unseen = {
+    "--unseen", 0, NULL, "list values that an agent overwrote without reading them", 0};
+static const struct cli_option opt_take = {"--take", 0, "N|latest",
+                                           "keep the value with this number, or the latest", 0};
+static const struct cli_option opt_value = {"--value", 0, "V",
+                                            "write this value instead; accepts `-` and @FILE", 0};
+static const struct cli_option opt_seen = {"--seen", 0, NULL, "mark an overwritten value as seen",
+                                           0};
+static const struct cli_option opt_all_pending = {"--all", 0, NULL,
+                                                  "settle all conflicts; needs --take latest", 0};
+static const struct cli_option opt_under = {"--under", 0, "ENTITY",
+                                            "with --all: only the conflicts of this entity", 0};
 
 #define PENDING_VALUE_MAX 500
 
@@ -118,12 +132,12 @@ static int visit_any(void *arg, const strata_pending *p)
     return 1;
 }
 
-int cmd_pending(struct cli *c)
+static int cmd_pending(struct cli *c)
 {
     struct pending_list l = {.c = c, .operations = json_array(), .tasks = json_array()};
     struct waiting_visitors v = {visit_pending, visit_operation, visit_operation, visit_given_up,
                                  &l};
-    bool unseen = cli_given(c, OPT_UNSEEN), any = false;
+    bool unseen = cli_given(c, &opt_unseen), any = false;
     size_t limit = cli_list_limit(c);
     int code = unseen ? strata_pending_each(c->s, STRATA_PENDING_UNSEEN, limit, visit_pending, &l)
                       : waiting_each(c->s, limit, &v);
@@ -223,7 +237,7 @@ static int find_subject(struct cli *c, struct subject *s, int kind)
         return cli_fail(c, code);
     if (!s->found)
         return not_pending(c, s, kind);
-    if (c->options[OPT_TAKE] == NULL && !cli_given(c, OPT_VALUE) && !cli_given(c, OPT_SEEN))
+    if (cli_value(c, &opt_take) == NULL && !cli_given(c, &opt_value) && !cli_given(c, &opt_seen))
         return cli_usage(c, "give one of --take N, --take latest, --value V, --seen");
     if (s->number > s->count)
         return cli_error(c, STRATA_INVALID, "see: strata pending", "%s has only %zu values", s->id,
@@ -300,7 +314,7 @@ static int resolve_one(struct cli *c, strata_resolution *resolution)
 static int resolve_all(struct cli *c)
 {
     size_t count = 0;
-    const char *under = c->options[OPT_UNDER];
+    const char *under = cli_value(c, &opt_under);
     int status = under != NULL ? cli_name_check(c, "--under", under) : 0;
     if (status == 0)
         status = cli_open(c);
@@ -322,10 +336,10 @@ static int resolve_all(struct cli *c)
 /* What goes together; says what to give instead. */
 static int check_resolve(struct cli *c)
 {
-    const char *take = c->options[OPT_TAKE];
-    int ways = (take != NULL) + cli_given(c, OPT_VALUE) + cli_given(c, OPT_SEEN);
+    const char *take = cli_value(c, &opt_take);
+    int ways = (take != NULL) + cli_given(c, &opt_value) + cli_given(c, &opt_seen);
 
-    if (cli_given(c, OPT_ALL_PENDING)) {
+    if (cli_given(c, &opt_all_pending)) {
         if (c->arg_count > 0)
             return cli_usage(c, "give either ID or --all");
         if (ways != 1 || take == NULL || strcmp(take, "latest") != 0)
@@ -334,27 +348,27 @@ static int check_resolve(struct cli *c)
     }
     if (c->arg_count == 0)
         return cli_usage(c, "resolve needs an ID from `strata pending`, or --all --take latest");
-    if (cli_given(c, OPT_UNDER))
+    if (cli_given(c, &opt_under))
         return cli_usage(c, "--under goes with --all");
     /* An argument that is not an ID is reported first, see not_pending(). */
     if (ways != 1 && (ways > 1 || c->args[0][0] < '0' || c->args[0][0] > '9'))
         return cli_usage(c, "give one of --take N, --take latest, --value V, --seen");
-    if (cli_given(c, OPT_LINK) && !cli_given(c, OPT_VALUE))
+    if (cli_given(c, &opt_link) && !cli_given(c, &opt_value))
         return cli_usage(c, "--link goes with --value");
     return 0;
 }
 
-int cmd_resolve(struct cli *c)
+static int cmd_resolve(struct cli *c)
 {
     strata_resolution resolution = {.size = sizeof(resolution), .take = STRATA_TAKE_LATEST};
     struct cli_text value = {0};
-    const char *take = c->options[OPT_TAKE];
+    const char *take = cli_value(c, &opt_take);
     uint64_t number = 0;
     int status = check_resolve(c);
 
     if (status != 0)
         return status;
-    if (cli_given(c, OPT_ALL_PENDING))
+    if (cli_given(c, &opt_all_pending))
         return resolve_all(c);
     if (take != NULL && strcmp(take, "latest") != 0) {
         status = cli_number(c, "--take (a number or `latest`)", take, 1000000, &number);
@@ -362,16 +376,43 @@ int cmd_resolve(struct cli *c)
             status = cli_usage(c, "--take counts from 1");
         resolution.take = STRATA_TAKE_NUMBER;
         resolution.number = (size_t)number;
-    } else if (cli_given(c, OPT_VALUE)) {
-        status = cli_text_read(c, "--value", c->options[OPT_VALUE], STRATA_VALUE_SIZE_MAX, &value);
+    } else if (cli_given(c, &opt_value)) {
+        status =
+            cli_text_read(c, "--value", cli_value(c, &opt_value), STRATA_VALUE_SIZE_MAX, &value);
         resolution.take = STRATA_TAKE_VALUE;
         resolution.value = value.p;
         resolution.value_size = value.n;
-        resolution.link = cli_given(c, OPT_LINK);
+        resolution.link = cli_given(c, &opt_link);
     }
     if (status == 0)
         status = cli_open(c);
     if (status == 0)
-        status = cli_given(c, OPT_SEEN) ? resolve_seen(c) : resolve_one(c, &resolution);
+        status = cli_given(c, &opt_seen) ? resolve_seen(c) : resolve_one(c, &resolution);
     return status;
 }
+
+/* clang-format off */
+const struct cli_command cli_pending_commands[] = {
+    {"pending", "", 0, 0, {&opt_limit, &opt_unseen},
+     "list what waits for a decision",
+     "If two copies write an attribute at the same time, Strata keeps both values and shows one "
+     "of them. Each such conflict has an ID, and its values are numbered from 1. `strata resolve` "
+     "settles it.\n\n"
+     "The list also has operations that are in doubt or need approval, and tasks that have no "
+     "retries left. Notes name the commands that settle them.",
+     {{"strata pending", "values in conflict"},
+      {"strata pending --unseen", "values that were overwritten unread"}},
+     cmd_pending, CLI_READS | CLI_OPENS},
+    {"resolve", "[ID]", 0, 1,
+     {&opt_link, &opt_take, &opt_value, &opt_seen, &opt_all_pending, &opt_under},
+     "settle a pending conflict",
+     "ID comes from `strata pending`. The values that were not taken stay in the history.",
+     {{"strata resolve ID --take 2", "the second value"},
+      {"strata resolve ID --take latest", "the latest"},
+      {"strata resolve ID --value 9091", "another one"},
+      {"strata resolve ID --seen", "mark an overwritten value as seen"},
+      {"strata resolve --all --take latest --under api", "all conflicts of one entity"}},
+     cmd_resolve, 0},
+    {0},
+};
+/* clang-format on */

@@ -1,8 +1,11 @@
 /* cmd_status.c - the workspace as a whole: status, merge-state. */
-#include "cli/cli.h"
+#include "cli/base/cli.h"
 #include "output/waiting.h"
 
 #include <string.h>
+
+static const struct cli_option opt_adopt = {
+    "--adopt", 0, NULL, "receive the records even if they belong to another workspace", 0};
 
 /* --- status ----------------------------------------------------------------------------------- */
 
@@ -129,7 +132,7 @@ static int count_by_state(void *counts, const strata_operation *o)
     return 0;
 }
 
-int cmd_status(struct cli *c)
+static int cmd_status(struct cli *c)
 {
     strata_status st = {0};
     strata_task_totals tasks = {0};
@@ -158,10 +161,10 @@ int cmd_status(struct cli *c)
 
 /* --- merge-state ------------------------------------------------------------------------------ */
 
-int cmd_merge_state(struct cli *c)
+static int cmd_merge_state(struct cli *c)
 {
     strata_merge_result r = {0};
-    int code = strata_merge_state(c->s, c->args[0], cli_given(c, OPT_ADOPT), &r);
+    int code = strata_merge_state(c->s, c->args[0], cli_given(c, &opt_adopt), &r);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
@@ -180,3 +183,20 @@ int cmd_merge_state(struct cli *c)
                  (unsigned long long)r.waiting);
     return 0;
 }
+
+/* clang-format off */
+const struct cli_command cli_status_commands[] = {
+    {"status", "", 0, 0, {NULL},
+     "show an overview of the workspace", NULL,
+     {{"strata status", "for people"},
+      {"strata status --json", "for programs: .data.pending, .data.replica, ..."}},
+     cmd_status, CLI_READS | CLI_OPENS},
+    {"merge-state", "DIR", 1, 1, {&opt_adopt},
+     "receive the records of another copy of this workspace",
+     "DIR is the other copy's state directory, or a directory that contains it. Strata only reads "
+     "DIR. It is safe to run this again.",
+     {{"strata merge-state /mnt/usb/project", "from a copy on a USB stick"}},
+     cmd_merge_state, CLI_OPENS},
+    {0},
+};
+/* clang-format on */

@@ -2,11 +2,17 @@
  * cmd_sync.c - `strata sync`: exchange with other copies through a Git repository, once or again
  * and again.
  */
-#include "cli/cli.h"
-#include "cli/git_records_setup.h"
+#include "cli/base/cli.h"
+#include "cli/files/git_records_setup.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+static const struct cli_option opt_ledger = {
+    "--ledger", 0, NULL, "also send the ledger, which includes the results of operations", 0};
+static const struct cli_option opt_before_push = {
+    "--before-push", 0, NULL,
+    "for Git's pre-push hook: send new records within 20 s, and never fail", 0};
 
 /* Remotes that are synced when none is named: more than any clone has. */
 #define REMOTES_MAX 64
@@ -37,7 +43,7 @@ static int ask(void *arg, const strata_sync_offer *offer)
         return 0;
     (void)fprintf(stderr, "%llu %s of this copy", (unsigned long long)offer->records,
                   offer->records == 1 ? "record" : "records");
-    if (cli_given(y->c, OPT_LEDGER))
+    if (cli_given(y->c, &opt_ledger))
         (void)fprintf(stderr, ", and %llu %s of the ledger with the results of operations,",
                       (unsigned long long)offer->entries,
                       offer->entries == 1 ? "entry" : "entries");
@@ -85,7 +91,7 @@ static bool something(const strata_sync_result *r)
 static void put_result(struct syncing *y, const strata_sync_result *r)
 {
     out_put_text(stdout, r->remote, strlen(r->remote), 0);
-    if (cli_given(y->c, OPT_DRY_RUN))
+    if (cli_given(y->c, &opt_dry_run))
         (void)printf(": would send %llu %s; %llu %s published something new\n",
                      (unsigned long long)r->sent, r->sent == 1 ? "record" : "records",
                      (unsigned long long)r->changed, r->changed == 1 ? "copy has" : "copies have");
@@ -97,7 +103,7 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
                      r->pending_after > 0 ? " (strata pending)" : "");
     if (r->ledger_sent > 0)
         (void)printf("  the ledger: %s %llu %s\n",
-                     cli_given(y->c, OPT_DRY_RUN) ? "would send" : "sent",
+                     cli_given(y->c, &opt_dry_run) ? "would send" : "sent",
                      (unsigned long long)r->ledger_sent, r->ledger_sent == 1 ? "entry" : "entries");
     if (r->ledger_taken > 0)
         (void)printf("  the ledger: received %llu %s, to read\n",
@@ -136,9 +142,9 @@ static int git_records(struct syncing *y, const char *remote)
 {
     bool named = strpbrk(remote, ":/") == NULL; /* an address has no configuration */
     bool wanted =
-        cli_given(y->c, OPT_GIT_RECORDS) || (y->agreed && named && git_records_ask(remote));
+        cli_given(y->c, &opt_git_records) || (y->agreed && named && git_records_ask(remote));
     y->agreed = false;
-    if (!wanted || cli_given(y->c, OPT_DRY_RUN))
+    if (!wanted || cli_given(y->c, &opt_dry_run))
         return 0;
     const char *dir = y->c->dir != NULL ? y->c->dir : ".";
     return git_records_add(y->c, dir, remote);
@@ -150,13 +156,13 @@ static int sync_one(struct syncing *y, const char *remote)
         .size = sizeof options,
         .dir = y->c->dir,
         .remote = remote,
-        .dry_run = cli_given(y->c, OPT_DRY_RUN),
-        .agreed = cli_given(y->c, OPT_YES),
+        .dry_run = cli_given(y->c, &opt_dry_run),
+        .agreed = cli_given(y->c, &opt_yes),
         .network_ms = y->c->wait_ms,
         .ask = ask,
         .progress = progress,
         .arg = y,
-        .ledger = cli_given(y->c, OPT_LEDGER),
+        .ledger = cli_given(y->c, &opt_ledger),
     };
     strata_sync_result result;
     y->start_ms = st_clock_ms(ST_CLOCK_AWAKE);
@@ -236,17 +242,17 @@ static int before_push(struct cli *c)
     return 0;
 }
 
-int cmd_sync(struct cli *c)
+static int cmd_sync(struct cli *c)
 {
     uint64_t interval_ms = 0;
     int status = 0;
-    if (cli_given(c, OPT_BEFORE_PUSH))
+    if (cli_given(c, &opt_before_push))
         return before_push(c);
-    if (cli_given(c, OPT_WATCH))
-        status = cli_duration(c, "--watch", c->options[OPT_WATCH], &interval_ms);
-    if (status == 0 && cli_given(c, OPT_WATCH) && interval_ms < INTERVAL_MS_MIN)
+    if (cli_given(c, &opt_watch))
+        status = cli_duration(c, "--watch", cli_value(c, &opt_watch), &interval_ms);
+    if (status == 0 && cli_given(c, &opt_watch) && interval_ms < INTERVAL_MS_MIN)
         status = cli_usage(c, "--watch: at least %d s", INTERVAL_MS_MIN / 1000);
-    if (status == 0 && cli_given(c, OPT_WATCH) && cli_given(c, OPT_DRY_RUN))
+    if (status == 0 && cli_given(c, &opt_watch) && cli_given(c, &opt_dry_run))
         status = cli_usage(c, "give either --watch or --dry-run");
     if (status == 0)
         status = cli_open(c);
@@ -260,7 +266,7 @@ int cmd_sync(struct cli *c)
         y.results = c->json ? json_array() : NULL;
         status = sync_all(&y);
         if (c->json && json_array_size(y.results) > 0) {
-            int printed = cli_json(c, json_pack("{s:b,s:O}", "dry_run", cli_given(c, OPT_DRY_RUN),
+            int printed = cli_json(c, json_pack("{s:b,s:O}", "dry_run", cli_given(c, &opt_dry_run),
                                                 "remotes", y.results));
             status = status != 0 ? status : printed;
         }
@@ -270,3 +276,34 @@ int cmd_sync(struct cli *c)
         free(y.remotes[i]);
     return status;
 }
+
+/* clang-format off */
+const struct cli_command cli_sync_commands[] = {
+    {"sync", "[REMOTE]", 0, 1,
+     {&opt_dry_run, &opt_yes, &opt_watch, &opt_ledger, &opt_git_records, &opt_before_push},
+     "exchange records with other copies through a Git repository",
+     "REMOTE is a remote of the clone, or the address or path of a repository. A plain bare "
+     "repository is enough. Without REMOTE, Strata syncs with every remote that you agreed to "
+     "before. You can interrupt a sync at any time and run it again.\n\n"
+     "Each copy sends only its own records, on its own reference under refs/strata/. So all "
+     "copies must share at least one remote. Strata never pushes by force, and Git's branches, "
+     "index and work trees are not touched.\n\n"
+     "All readers of the remote can read the records. So the first sync with a remote asks for "
+     "your consent. Without a terminal, it needs --yes. The ledger holds claims and operations, "
+     "including their output. It is sent only after --ledger, which also asks once. Other copies "
+     "can then read the ledger, and continue it after `strata coordinator move`.\n\n"
+     "--git-records makes records travel with commits. `git fetch` then receives them from "
+     "REMOTE, and the clone's pre-push hook sends them before the commits. It also makes Git "
+     "merge tracked files with Strata, and turns on merge.autoStash and rebase.autoStash unless "
+     "you have set them. At a terminal, the first sync with a remote offers this. `strata uninit` "
+     "undoes it.\n\n"
+     "--wait limits the wait for each answer of the remote. The default is 10m.",
+     {{"strata sync origin", "asks only the first time"},
+      {"strata sync origin --git-records", "and from now on with each `git fetch` and `git push`"},
+      {"strata sync", "with all remotes that were agreed to"},
+      {"strata sync --watch 1m", "every minute, until it is interrupted"},
+      {"strata sync origin --dry-run", "show what would be sent, and whether there is news"}},
+     cmd_sync, 0},
+    {0},
+};
+/* clang-format on */

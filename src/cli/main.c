@@ -5,24 +5,24 @@
  * no time zone, no allocation for the command line. A signal ends the program as the shell
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
-#include "cli/child.h"
-#include "cli/cli.h"
+#include "cli/base/child.h"
+#include "cli/commands.h"
 
 #include <errno.h>
 #include <string.h>
 
 static int run(struct cli *c)
 {
-    if (cli_given(c, OPT_VERSION)) {
+    if (cli_given(c, &opt_version)) {
         if (c->json)
             return cli_json(c, json_pack("{s:s}", "version", strata_version()));
         (void)printf("strata %s\n", strata_version());
         return 0;
     }
-    if (cli_given(c, OPT_HELP) || cli_given(c, OPT_HELP_SHORT)) {
+    if (cli_given(c, &opt_help) || cli_given(c, &opt_help_short)) {
         if (c->command == NULL && c->arg_count > 0)
             return cmd_help(c);
-        if (cli_given(c, OPT_HELP))
+        if (cli_given(c, &opt_help))
             cli_help_long(stdout, c->command);
         else
             cli_help_short(stdout, c->command);
@@ -43,12 +43,11 @@ static int run(struct cli *c)
 /* It records nothing that its caller asked for: doing it again is harmless. */
 static bool only_reads(const struct cli *c)
 {
-    if (c->command == NULL || cli_given(c, OPT_HELP) || cli_given(c, OPT_HELP_SHORT))
+    if (c->command == NULL || cli_given(c, &opt_help) || cli_given(c, &opt_help_short))
         return true;
-    return cli_has(c->command, CLI_READS) ||
-           (c->command->run == cmd_inbox && !cli_given(c, OPT_ACK)) ||
-           (c->command->run == cmd_doctor && !cli_given(c, OPT_FIX)) ||
-           (c->command->run == cmd_count && c->arg_count < 2);
+    return cli_has(c->command, CLI_READS) || (cli_is(c, "inbox") && !cli_given(c, &opt_ack)) ||
+           (cli_is(c, "doctor") && !cli_given(c, &opt_fix)) ||
+           (cli_is(c, "count") && c->arg_count < 2);
 }
 
 /* What was printed has to have arrived, or a script goes on with half an answer. Where something
@@ -96,7 +95,7 @@ int main(int argc, char **argv)
 
     st_streams_open();
     int status = cli_parse(&c, argc, argv);
-    bool endless = cli_has(c.command, CLI_ENDLESS) || cli_given(&c, OPT_WATCH);
+    bool endless = cli_has(c.command, CLI_ENDLESS) || cli_given(&c, &opt_watch);
     /* The parent may have ignored SIGPIPE. If the reader leaves early, the process ends quietly,
      * unless it has to report a write. */
     st_end_on_closed_pipe(only_reads(&c) || endless);

@@ -2,7 +2,7 @@
  * man.c - man pages in mdoc(7) from the table: strata(1) and one page for each command, for the
  * build. `strata help --man fact set > strata-fact-set.1`
  */
-#include "cli/cli.h"
+#include "cli/commands.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -84,21 +84,13 @@ static void put_option(const struct cli_option *o)
     (void)puts(".");
 }
 
-static void put_options(cli_set set)
+static void put_options(const struct cli_option *const *list)
 {
     (void)puts(".Bl -tag -width Ds");
-    for (size_t id = 0; id < OPT_COUNT; id++)
-        if ((set & CLI_SET(id)) != 0 && !cli_options[id].hidden)
-            put_option(&cli_options[id]);
+    for (const struct cli_option *const *o = list; *o != NULL; o++)
+        if (!((*o)->traits & CLI_OPTION_HIDDEN))
+            put_option(*o);
     (void)puts(".El");
-}
-
-static bool visible(cli_set set)
-{
-    for (size_t id = 0; id < OPT_COUNT; id++)
-        if ((set & CLI_SET(id)) != 0 && !cli_options[id].hidden)
-            return true;
-    return false;
 }
 
 static void put_pairs(const struct cli_example *pairs, const char *macro)
@@ -162,7 +154,7 @@ static void page_of_command(const struct cli_command *command)
         put_text(command->summary + 1);
         (void)puts(".");
     }
-    if (visible(command->options)) {
+    if (command->options[0] != NULL) {
         (void)puts(".Pp\nThe options are:");
         put_options(command->options);
     }
@@ -178,8 +170,8 @@ static void put_references(void)
     const char *last = "";
     for (;;) {
         const char *next = NULL;
-        for (size_t i = 0; i < cli_command_count; i++) {
-            const struct cli_command *command = &cli_commands[i];
+        for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
+            const struct cli_command *command = at.command;
             if (!cli_has(command, CLI_HIDDEN) && strcmp(command->name, last) > 0 &&
                 (next == NULL || strcmp(command->name, next) < 0))
                 next = command->name;
@@ -200,8 +192,8 @@ static void page_of_program(void)
     (void)puts(".Sh SYNOPSIS\n.Nm\n.Ar command\n.Op Ar options\n.Op Ar arguments\n.Sh DESCRIPTION");
     put_paragraphs(cli_description);
     (void)puts(".Ss Commands\n.Bl -tag -width Ds");
-    for (size_t i = 0; i < cli_command_count; i++) {
-        const struct cli_command *command = &cli_commands[i];
+    for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
+        const struct cli_command *command = at.command;
         if (cli_has(command, CLI_HIDDEN))
             continue;
         (void)printf(".It Cm %s", command->name);
@@ -214,7 +206,7 @@ static void page_of_program(void)
         (void)puts(".");
     }
     (void)puts(".El\n.Ss Options of all commands");
-    put_options(CLI_SET(OPT_GLOBAL_COUNT) - 1);
+    put_options(cli_global_options);
     (void)puts(
         ".Ss Texts\nA value or a status is literal.\n.Cm @FILE\nreads it from a file and\n"
         ".Cm \\-\nfrom standard input, less one newline at the end;\n.Cm @@x\nmeans the text "

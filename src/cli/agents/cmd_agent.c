@@ -1,0 +1,130 @@
+/*
+ * cmd_agent.c - beat, and agent list, register, retire. A beat is not flushed: the next one repairs
+ * it.
+ */
+#include "cli/base/cli.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* --- beat, agent list ------------------------------------------------------------------------- */
+
+static int cmd_beat(struct cli *c)
+{
+    struct cli_text status_text = {0};
+    int status = 0;
+
+    if (c->arg_count > 0)
+        status = cli_text_read(c, "STATUS", c->args[0], STRATA_STATUS_SIZE_MAX, &status_text);
+    if (status == 0)
+        status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_beat(c->s, status_text.p);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, json_pack("{s:s,s:s?}", "agent", c->agent, "status", status_text.p));
+    if (!c->quiet) {
+        (void)printf("%s is alive%s", c->agent, status_text.n > 0 ? ": " : "");
+        out_put_text(stdout, status_text.p, status_text.n, 0);
+        (void)putchar('\n');
+    }
+    return 0;
+}
+
+static const char *agent_state(int state)
+{
+    return state == STRATA_AGENT_ALIVE ? "alive" : state == STRATA_AGENT_SILENT ? "silent" : "gone";
+}
+
+static int visit_agent(void *arg, const strata_agent *a)
+{
+    struct cli *c = arg;
+    char span[OUT_AGE_SIZE], since[OUT_AGE_SIZE];
+
+    c->listed++;
+    if (c->json) {
+        json_t *o = json_pack("{s:s,s:s,s:s,s:o,s:o,s:o,s:I,s:I,s:I}", "agent", a->agent, "replica",
+                              a->replica, "state", agent_state(a->state), "status",
+                              out_json_text(a->status, strlen(a->status)), "status_at",
+                              out_json_time(a->status_ms), "beat_at", out_json_time(a->beat_ms),
+                              "age_ms", (json_int_t)a->age_ms, "incarnation",
+                              (json_int_t)a->incarnation, "tasks", (json_int_t)a->tasks);
+        return cli_append(c->list, o);
+    }
+    out_span(a->age_ms, span);
+    (void)printf("%s%s", a->agent, a->replica[0] != '\0' ? " on " : "");
+    out_put_text(stdout, a->replica, strlen(a->replica), 0);
+    (void)printf(": %s, last seen %s ago", agent_state(a->state), span);
+    if (a->incarnation != 0)
+        (void)printf("; registered, incarnation %" PRIu64, a->incarnation);
+    if (a->tasks != 0)
+        (void)printf("; has %" PRIu64 " task%s", a->tasks, a->tasks == 1 ? "" : "s");
+    if (a->status[0] != '\0') {
+        cli_age(c, a->status_ms, since);
+        (void)fputs("; ", stdout);
+        out_put_text(stdout, a->status, strlen(a->status), 0);
+        (void)printf(" (said %s)", since);
+    }
+    (void)putchar('\n');
+    return ferror(stdout) ? 1 : 0;
+}
+
+static int cmd_agent_list(struct cli *c)
+{
+    int code = strata_agent_each(c->s, visit_agent, c);
+    return cli_listed(c, code == STRATA_NOT_FOUND ? STRATA_OK : code, "agents",
+                      "no agents yet; an agent announces itself with: strata beat");
+}
+
+/* --- register, retire ------------------------------------------------------------------------- */
+
+static int cmd_agent_register(struct cli *c)
+{
+    uint64_t incarnation;
+    int code = strata_agent_register(c->s, cli_given(c, &opt_force), &incarnation);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(
+            c, json_pack("{s:s,s:I}", "agent", c->agent, "incarnation", (json_int_t)incarnation));
+    (void)printf("%" PRIu64 "\n", incarnation);
+    cli_note(c, "export STRATA_INCARNATION=%" PRIu64, incarnation);
+    return 0;
+}
+
+static int cmd_agent_retire(struct cli *c)
+{
+    int code = strata_agent_retire(c->s);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    return c->json ? cli_json(c, json_pack("{s:s}", "agent", c->agent)) : 0;
+}
+
+/* clang-format off */
+const struct cli_command cli_agent_commands[] = {
+    {"beat", "[STATUS]", 0, 1, {NULL},
+     "report that this agent is alive, and what it does",
+     "Strata keeps only an agent's last heartbeat. If the status changes, the log records that "
+     "too.",
+     {{"strata beat \"reviewing #12\" --agent ann", "alive, and busy with this"},
+      {"strata beat --agent ann", "still alive, status unchanged"}},
+     cmd_beat, CLI_AGENT},
+    {"agent list", "", 0, 0, {NULL},
+     "list the agents, with their status and last sign of life",
+     "An agent is alive for 2 minutes after its last sign of life. Then it is silent. After an "
+     "hour it is gone.",
+     {{"strata agent list", "all agents"}},
+     cmd_agent_list, CLI_READS | CLI_OPENS},
+    {"agent register", "", 0, 0, {&opt_force}, "register this agent; prints its incarnation",
+     "Reserves the name until an hour after the agent's last command. The incarnation is a number "
+     "that identifies this start of the agent. Put it in STRATA_INCARNATION. If another process "
+     "then takes over the name with --force, Strata refuses the requests of the old one.",
+     {{"export STRATA_INCARNATION=$(strata agent register --agent ann)", "at the start"}},
+     cmd_agent_register, CLI_AGENT | CLI_OPENS},
+    {"agent retire", "", 0, 0, {NULL}, "end this agent's registration", NULL,
+     {{"strata agent retire --agent ann", "at the end"}}, cmd_agent_retire, CLI_AGENT | CLI_OPENS},
+    {0},
+};
+/* clang-format on */

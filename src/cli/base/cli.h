@@ -1,0 +1,251 @@
+/*
+ * cli.h - what the files of the program `strata` share.
+ *
+ * The program reaches the workspace only through include/strata.h. Each cmd_*.c file begins with
+ * its options and ends with the table of its commands. Parsing, help, completion, suggestions and
+ * man pages derive from these tables.
+ *
+ * A handler is `int cmd_noun_verb(struct cli *c)` and returns the exit status. Data goes to
+ * standard output, everything else to standard error, both through output.c: functions here that
+ * return `int` have already said what is wrong when they return anything but 0, and what they
+ * return is the exit status to leave with:
+ *
+ *     int status = cli_open(c);
+ *     if (status != 0)
+ *         return status;
+ *     int code = strata_counter_get(c->s, name, &total);
+ *     if (code != STRATA_OK)
+ *         return cli_fail(c, code);
+ *
+ * main() closes c->s, passes on notices and flushes standard output after the handler.
+ */
+#ifndef ST_CLI_H
+#define ST_CLI_H
+
+#include <jansson.h>
+#include <stdio.h>
+
+#include "output/json.h"
+#include "output/text.h"
+#include "store/system/this_process.h"
+#include "strata.h"
+
+/* Lines of a listing unless --limit says otherwise: about as many as an agent can use. */
+#define CLI_LIMIT_DEFAULT 50
+
+/* How much of a wrong argument an error repeats. */
+#define CLI_SHOWN_SIZE 96
+
+/* The most options that one command takes, beside the global ones. */
+#define CLI_OPTIONS_MAX 24
+
+/* How often all options that can be repeated may be given in one call. */
+#define CLI_REPEATS_MAX 256
+
+enum cli_option_trait {
+    CLI_OPTION_HIDDEN = 1,  /* not in help, man pages and suggestions */
+    CLI_OPTION_REPEATS = 2, /* may be given several times; one such option for each command */
+};
+
+struct cli_option {
+    const char *name; /* "--limit" */
+    char letter;      /* 'n' for -n; 0: none */
+    const char *arg;  /* "N", "a|b" (choices), NULL: takes none */
+    const char *help;
+    unsigned traits; /* enum cli_option_trait */
+};
+
+struct cli_given_option {
+    const struct cli_option *option;
+    const char *value; /* "" if it takes none */
+    uint64_t ms;       /* if it takes a DURATION */
+};
+
+struct cli;
+
+struct cli_example {
+    const char *command;
+    const char *what;
+};
+
+enum cli_trait {
+    CLI_OPENS = 1,    /* main() opens the workspace; other handlers check their arguments first */
+    CLI_AGENT = 2,    /* cli_open() fails if the agent has no name */
+    CLI_READS = 4,    /* records nothing that its caller asked for: a repeat is harmless */
+    CLI_WRAPS = 8,    /* exits with the status of the command that it runs */
+    CLI_ENDLESS = 16, /* runs for as long as its output has a reader */
+    CLI_HIDDEN = 32,  /* not in help, man pages and suggestions */
+};
+
+struct cli_command {
+    const char *name;      /* "fact set" */
+    const char *arguments; /* "ENTITY ATTRIBUTE VALUE"; "" when none */
+    unsigned args_min, args_max;
+    const struct cli_option *options[CLI_OPTIONS_MAX + 1]; /* beside the global ones; then NULL */
+    const char *summary;
+    const char *details; /* paragraphs, separated by an empty line; NULL: none */
+    struct cli_example examples[5];
+    int (*run)(struct cli *c);
+    unsigned traits; /* enum cli_trait */
+};
+
+static inline bool cli_has(const struct cli_command *command, enum cli_trait trait)
+{
+    return command != NULL && (command->traits & trait) != 0;
+}
+
+struct cli {
+    const struct cli_command *command; /* NULL until it is known */
+    char **args; /* positional arguments of the command, then NULL; borrowed */
+    size_t arg_count;
+    struct cli_given_option given[2 * CLI_OPTIONS_MAX]; /* global ones too; then an empty one */
+    const char *repeated[CLI_REPEATS_MAX]; /* of the option that can be repeated, all of them */
+    size_t repeat_count;
+    size_t limit; /* --limit or its default; 0: all, also if the command has no such option */
+
+    /* from the global options and the environment */
+    bool json, quiet, no_flush;
+    uint32_t wait_ms;      /* 0: the library's default */
+    const char *dir;       /* NULL: the current directory */
+    const char *state_dir; /* NULL: found from dir */
+    const char *agent;     /* set by cli_open(); NULL: none */
+    char agent_buffer[STRATA_AGENT_SIZE_MAX + 1];
+
+    /* the command's listing; see cli_list_next() */
+    json_t *list; /* with --json; main() owns it */
+    size_t listed;
+    bool more; /* than --limit */
+
+    json_t *texts;    /* owns what cli_text_read() has read */
+    strata *s;        /* set by cli_open() */
+    bool stdin_used;  /* some argument was `-` */
+    uint64_t now_ms;  /* see cli_now() */
+    int output_error; /* see cli_flush() */
+};
+
+/* --- shared_options.c ------------------------------------------------------------------------- */
+
+/* Valid with every command, before and after it; then NULL. */
+extern const struct cli_option *const cli_global_options[];
+extern const struct cli_option opt_agent, opt_dir, opt_state_dir, opt_json, opt_quiet, opt_no_flush,
+    opt_wait, opt_help_short, opt_help, opt_version;
+
+extern const struct cli_option opt_dry_run, opt_link, opt_as_of, opt_limit, opt_after, opt_fix,
+    opt_key, opt_class, opt_valid_for, opt_needs_approval, opt_evidence, opt_result, opt_reason,
+    opt_by, opt_ttl, opt_token, opt_force, opt_agents_md, opt_yes, opt_watch, opt_channel,
+    opt_for_agent, opt_parent, opt_data, opt_retry_in, opt_task_token, opt_checkpoint_data,
+    opt_term, opt_ack, opt_git_records;
+
+/* --- option_values.c -------------------------------------------------------------------------- */
+
+bool cli_is(const struct cli *c, const char *command);
+bool cli_given(const struct cli *c, const struct cli_option *option);
+/* NULL if the option was not given; "" if it takes no value. */
+const char *cli_value(const struct cli *c, const struct cli_option *option);
+uint64_t cli_ms(const struct cli *c, const struct cli_option *option, uint64_t default_ms);
+/* Refuses (usage) when an option is missing; `what` is its call. */
+int cli_need_option(struct cli *c, const struct cli_option *option, const char *what);
+
+/* A whole number from 0 to max, digits only. */
+int cli_number(struct cli *c, const char *what, const char *text, uint64_t max, uint64_t *out);
+/* "500ms", "10s", "5m", "2h", "7d", "1w"; a bare number means seconds. */
+int cli_duration(struct cli *c, const char *what, const char *text, uint64_t *ms);
+/* RFC 3339, a day (its first millisecond, UTC; its last with end_of_day) or an age ("2h"). */
+int cli_time(struct cli *c, const char *what, const char *text, bool end_of_day, uint64_t *ms);
+
+/* A text argument: the argument itself, or what `@FILE` or `-` (standard input) has in it, less
+ * one newline at the end; `@@x` is a literal `@x`. */
+struct cli_text {
+    const char *p; /* NUL-terminated; lives until the program ends */
+    size_t n;
+};
+
+/* `what` names the argument in errors, max is its limit in bytes. */
+int cli_text_read(struct cli *c, const char *what, const char *arg, size_t max,
+                  struct cli_text *out);
+/* The same for what a command printed: any bytes, and of more than max the first max. */
+int cli_output_read(struct cli *c, const char *what, const char *arg, size_t max,
+                    struct cli_text *out);
+/* Refuses a name argument (never read from a file) that is empty or too long. */
+int cli_name_check(struct cli *c, const char *what, const char *name);
+/* The same for the first arguments, ENTITY and, if it is there, ATTRIBUTE. */
+int cli_subject_check(struct cli *c);
+
+/* --- workspace.c ------------------------------------------------------------------------------ */
+
+/* Opens the workspace into c->s, with the agent that --agent, STRATA_AGENT or the work tree's name
+ * gives, and records the edits in the files of the work tree. */
+int cli_open(struct cli *c);
+/* Sets c->agent without opening the workspace. */
+int cli_find_agent(struct cli *c);
+
+/* After the command: rewrites the outdated files of the work tree. */
+void cli_update_files(struct cli *c);
+/* The options of cli_open(), for commands that open the workspace themselves. */
+strata_options cli_open_options(const struct cli *c);
+/* Fails (usage) when no agent is known. After cli_open(). */
+int cli_need_agent(struct cli *c);
+
+/* --- output.c --------------------------------------------------------------------------------- */
+
+/* Writes out what was printed. 0, or the errno value of the first error ever: then some of it is
+ * lost. */
+int cli_flush(struct cli *c);
+/* The error of the last call on c->s to standard error (JSON with --json); its exit status. */
+int cli_fail(struct cli *c, int code);
+/* As cli_fail(), for a call without a handle. */
+int cli_fail_with(struct cli *c, int code, const strata_error *error);
+/* For a write that succeeded, but whose result cannot be read. The exit status does not invite a
+ * retry. */
+int cli_recorded(struct cli *c);
+/* As cli_fail(), for a command of several records that can be repeated. `recorded`: how much it
+ * wrote. */
+int cli_fail_midway(struct cli *c, int code, size_t recorded);
+/* An error of the program's own. hint may be NULL. Returns the exit status of the code. */
+int cli_error(struct cli *c, int code, const char *hint, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+/* A wrong call (exit 2), with the hint `strata help COMMAND`. */
+int cli_usage(struct cli *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* `strata: note: ...` to standard error; not with --quiet. With --json as a JSON line. */
+void cli_note(struct cli *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* The same as `strata: warning: ...`, and --quiet does not silence it. */
+void cli_warn(struct cli *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Prints the library's notices, each once. */
+void cli_notices(struct cli *c);
+
+/* Prints {"schema_version":1,"data":DATA} and a newline. Takes data (always; NULL means that
+ * memory ran out). Returns an exit status. */
+int cli_json(struct cli *c, json_t *data);
+/* Counts one more entry of the listing. False: --limit is reached, and the visitor must stop. */
+bool cli_list_next(struct cli *c);
+/* How many entries to ask for: one more than --limit shows whether there are more. 0: all. */
+size_t cli_list_limit(const struct cli *c);
+/* Takes the entry. Returns what a visitor returns: 0 or STRATA_NO_MEMORY. */
+int cli_append(json_t *list, json_t *entry);
+/* Ends a listing that returned `code`. With --json prints c->list, as the member `key` unless that
+ * is NULL. Otherwise notes `none` if the listing was empty. */
+int cli_listed(struct cli *c, int code, const char *key, const char *none);
+/* One JSON value on a line of its own. Takes it. */
+int cli_json_line(struct cli *c, json_t *value);
+
+/* Ends a question on standard error with " [y/N] ", and reads the answer. */
+bool cli_confirm(void);
+uint64_t cli_now(struct cli *c); /* wall clock, read once a command */
+
+static inline void cli_age(struct cli *c, uint64_t ms, char out[OUT_AGE_SIZE])
+{
+    out_age(cli_now(c), ms, out);
+}
+
+static inline void cli_put_origin(struct cli *c, FILE *f, const char *agent, const char *replica,
+                                  uint64_t ms, bool where)
+{
+    out_put_origin(f, cli_now(c), agent, replica, ms, where);
+}
+
+static inline void cli_put_attribute(struct cli *c, FILE *f, const strata_attribute *a)
+{
+    out_put_attribute(f, cli_now(c), a);
+}
+
+#endif

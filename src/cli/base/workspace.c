@@ -1,0 +1,116 @@
+/* workspace.c - opening the workspace: the agent's name and the options. */
+#include "cli/base/cli.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* --- the agent's name ------------------------------------------------------------------------- */
+
+static bool agent_valid(const char *name)
+{
+    size_t n = strlen(name);
+    bool good = n > 0 && n <= STRATA_AGENT_SIZE_MAX && name[0] != '.' && name[0] != '-';
+    for (size_t i = 0; good && i < n; i++) {
+        char ch = name[i];
+        good = (ch >= 'a' && ch <= 'z') || (ch >= 'A' && ch <= 'Z') || (ch >= '0' && ch <= '9') ||
+               ch == '.' || ch == '_' || ch == '-';
+    }
+    return good;
+}
+
+/* The base name of the work tree around dir; of dir itself outside of any. */
+static void default_agent(struct cli *c)
+{
+    char path[STRATA_PATH_SIZE];
+    if (!strata_work_tree(c->dir, path))
+        return;
+    const char *base = strrchr(path, '/');
+    if (base == NULL || !agent_valid(base + 1))
+        return;
+    (void)snprintf(c->agent_buffer, sizeof(c->agent_buffer), "%s", base + 1);
+    c->agent = c->agent_buffer;
+}
+
+int cli_find_agent(struct cli *c)
+{
+    const char *name = cli_value(c, &opt_agent), *source = "--agent";
+    char shown[96];
+
+    if (name == NULL) {
+        name = getenv("STRATA_AGENT");
+        source = "STRATA_AGENT";
+        if (name == NULL || name[0] == '\0') {
+            default_agent(c);
+            return 0;
+        }
+    }
+    if (strlen(name) > STRATA_AGENT_SIZE_MAX)
+        return cli_error(c, STRATA_LIMIT, NULL, "%s is %zu bytes long; the limit is %d", source,
+                         strlen(name), STRATA_AGENT_SIZE_MAX);
+    if (!agent_valid(name))
+        return cli_error(
+            c, STRATA_INVALID, "letters, digits, dot, underscore and dash; no dot or dash in front",
+            "%s: `%s` is not a valid agent name", source, out_clean(name, shown, sizeof(shown)));
+    c->agent = name;
+    return 0;
+}
+
+/* Which start of the agent; what is not a number is as if it were not there. */
+static uint64_t incarnation(void)
+{
+    const char *text = getenv("STRATA_INCARNATION");
+    char *end;
+    if (text == NULL || text[0] < '0' || text[0] > '9')
+        return 0;
+    uint64_t value = strtoull(text, &end, 10);
+    return *end == '\0' && value <= STRATA_NUMBER_MAX ? value : 0;
+}
+
+strata_options cli_open_options(const struct cli *c)
+{
+    return (strata_options){
+        .size = sizeof(strata_options),
+        .state_dir = c->state_dir,
+        .agent = c->agent,
+        .program = "strata",
+        .incarnation = incarnation(),
+        .wait_ms = c->wait_ms,
+    };
+}
+
+/* An error in the files does not stop the command. */
+static void update_files(struct cli *c, unsigned flags)
+{
+    int code = strata_files_update(c->s, flags, NULL);
+    if (code != STRATA_OK)
+        cli_warn(c, "the files of the work tree were not updated: %s",
+                 strata_last_error(c->s)->message);
+}
+
+int cli_open(struct cli *c)
+{
+    int status = cli_find_agent(c);
+    if (status != 0)
+        return status;
+    strata_options options = cli_open_options(c);
+    strata_error error = {0};
+    int code = strata_open(c->dir, &options, &c->s, &error);
+    if (code != STRATA_OK)
+        return cli_fail_with(c, code, &error);
+    update_files(c, STRATA_FILES_EDITS);
+    return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;
+}
+
+void cli_update_files(struct cli *c)
+{
+    if (c->s != NULL)
+        update_files(c, 0);
+}
+
+int cli_need_agent(struct cli *c)
+{
+    if (c->agent != NULL)
+        return 0;
+    return cli_error(c, STRATA_USAGE, "give --agent NAME or set STRATA_AGENT",
+                     "the agent has no name: the directory's name is not a valid agent name");
+}

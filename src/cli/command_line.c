@@ -1,0 +1,299 @@
+/*
+ * command_line.c - finds the command, its options and its arguments.
+ *
+ * Options stand anywhere, `--` ends them, `--name=value` and `--name value` are the same. An
+ * argument that starts with a dash and a digit or a space is no option, so that `count builds -3`
+ * and `append MEMORY.md "- learned this"` work.
+ */
+#include "cli/commands.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static bool takes(const struct cli_command *command, const struct cli_option *option)
+{
+    return command != NULL && cli_option_find(command, option->name) == option;
+}
+
+static const struct cli_option *find_in(const struct cli_option *const *list, const char *arg)
+{
+    size_t n = strcspn(arg, "=");
+    for (; *list != NULL; list++) {
+        const struct cli_option *o = *list;
+        bool match = arg[1] == '-' ? strlen(o->name) == n && strncmp(arg, o->name, n) == 0
+                                   : o->letter != 0 && arg[1] == o->letter && arg[2] == '\0';
+        if (match)
+            return o;
+    }
+    return NULL;
+}
+
+const struct cli_option *cli_option_find(const struct cli_command *command, const char *arg)
+{
+    /* The command's own first: `add --agent ann` is about the task. */
+    const struct cli_option *own = command != NULL ? find_in(command->options, arg) : NULL;
+    return own != NULL ? own : find_in(cli_global_options, arg);
+}
+
+static void find_nearer(const struct cli_option *const *list, const char *name,
+                        const struct cli_option **found, unsigned *best)
+{
+    for (; *list != NULL; list++) {
+        const struct cli_option *o = *list;
+        if ((o->traits & CLI_OPTION_HIDDEN) || o->name[1] != '-')
+            continue;
+        unsigned distance = cli_edit_distance(name, o->name);
+        /* Less than half of the letters. */
+        if (distance < *best && distance * 2 < strlen(o->name) - 2) {
+            *best = distance;
+            *found = o;
+        }
+    }
+}
+
+/* The option most probably meant, or NULL. Before the command is known all options count. */
+static const struct cli_option *suggest_option(const struct cli *c, const char *name)
+{
+    const struct cli_option *found = NULL;
+    unsigned best = 4;
+
+    find_nearer(cli_global_options, name, &found, &best);
+    for (struct cli_command_cursor at = {0}; cli_command_next(&at);)
+        if (c->command == NULL || c->command == at.command)
+            find_nearer(at.command->options, name, &found, &best);
+    return found;
+}
+
+static int refuse_option(struct cli *c, const char *name)
+{
+    char shown[CLI_SHOWN_SIZE];
+    const struct cli_option *meant = suggest_option(c, name);
+
+    out_clean(name, shown, sizeof(shown));
+    if (meant != NULL && strcmp(meant->name, name) == 0)
+        return cli_usage(c, "put %s after the command", shown);
+    if (meant != NULL)
+        return cli_usage(c, "unknown option %s; did you mean %s?", shown, meant->name);
+    if (c->command == NULL)
+        return cli_usage(c, "unknown option %s", shown);
+    return cli_usage(c, "%s has no option %s; if a text starts with a dash, put -- before it",
+                     c->command->name, shown);
+}
+
+/* Finds the option of argv[*i], takes its argument, which may be argv[*i + 1]. */
+static int take_option(struct cli *c, int argc, char **argv, int *i)
+{
+    const char *arg = argv[*i], *equals = strchr(arg, '=');
+    bool is_long = arg[1] == '-';
+    size_t n = equals != NULL && is_long ? (size_t)(equals - arg) : strlen(arg);
+    char name[CLI_SHOWN_SIZE];
+    const struct cli_option *o = cli_option_find(c->command, arg);
+
+    if (o == NULL) {
+        (void)snprintf(name, sizeof(name), "%.*s", (int)(n < sizeof(name) ? n : sizeof(name)), arg);
+        return refuse_option(c, name);
+    }
+    struct cli_given_option *given = c->given;
+    while (given->option != NULL && given->option != o)
+        given++;
+    bool repeats = (o->traits & CLI_OPTION_REPEATS) != 0;
+    if (given->option == o && !repeats && o->arg != NULL && cli_option_find(NULL, arg) != o)
+        return cli_usage(c, "%s is given twice", o->name);
+    if (o->arg == NULL) {
+        if (is_long && equals != NULL)
+            return cli_usage(c, "%s takes no value", o->name);
+        given->value = "";
+    } else if (is_long && equals != NULL) {
+        given->value = equals + 1;
+    } else if (*i + 1 < argc) {
+        given->value = argv[++*i];
+    } else {
+        return cli_usage(c, "%s needs a value: %s %s", o->name, o->name, o->arg);
+    }
+    given->option = o;
+    if (repeats && c->repeat_count == CLI_REPEATS_MAX)
+        return cli_usage(c, "%s is given more than %d times", o->name, CLI_REPEATS_MAX);
+    if (repeats)
+        c->repeated[c->repeat_count++] = given->value;
+    return 0;
+}
+
+static int refuse_command(struct cli *c, const char *name)
+{
+    char shown[CLI_SHOWN_SIZE], hint[256];
+    const struct cli_command *command = cli_command_suggest(name);
+
+    out_clean(name, shown, sizeof(shown));
+    if (command != NULL)
+        (void)snprintf(hint, sizeof(hint), "did you mean `strata %s`? See: strata help",
+                       command->name);
+    else
+        (void)snprintf(hint, sizeof(hint), "all commands: strata help --all");
+    return cli_error(c, STRATA_USAGE, hint, "there is no command `%s`", shown);
+}
+
+/* Takes a word of the command. *word has the group's name until the command is known. */
+static int take_word(struct cli *c, const char **word, const char *arg)
+{
+    char name[CLI_SHOWN_SIZE];
+    int n;
+
+    if (*word == NULL) {
+        bool group = cli_group_known(arg);
+        c->command = group ? NULL : cli_command_find(arg);
+        if (c->command == NULL && !group)
+            return refuse_command(c, arg);
+        *word = arg;
+        return 0;
+    }
+    n = snprintf(name, sizeof(name), "%s %s", *word, arg);
+    c->command = n < (int)sizeof(name) ? cli_command_find(name) : NULL;
+    if (c->command == NULL)
+        /* A word that is a command of its own as well: `lock NAME -- ...`. */
+        c->command = cli_command_find(*word);
+    else
+        return 0;
+    if (c->command == NULL)
+        return refuse_command(c, name);
+    c->args[c->arg_count++] = (char *)(uintptr_t)arg;
+    return 0;
+}
+
+/* Where a text goes with a command whose arguments have none; NULL: it takes none. */
+static const char *text_option(const struct cli_command *command)
+{
+    static const struct cli_option *const texts[] = {&opt_checkpoint_data, &opt_result,
+                                                     &opt_reason};
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+        if (takes(command, texts[i]) && strcmp(command->arguments, "N") == 0)
+            return texts[i]->name;
+    return NULL;
+}
+
+static int check_count(struct cli *c)
+{
+    const struct cli_command *command = c->command;
+
+    if (c->arg_count < command->args_min)
+        return cli_usage(c, "%s needs %s%s", command->name, c->arg_count == 0 ? "" : "all of ",
+                         command->arguments);
+    if (c->arg_count > command->args_max) {
+        char shown[CLI_SHOWN_SIZE];
+        out_clean(c->args[command->args_max], shown, sizeof(shown));
+        if (command->args_max == 0)
+            return cli_usage(c, "%s takes no argument, but `%s` was given", command->name, shown);
+        if (text_option(command) != NULL)
+            return cli_usage(c, "too many arguments from `%s` on: strata %s N %s TEXT", shown,
+                             command->name, text_option(command));
+        return cli_usage(c,
+                         "too many arguments from `%s` on: strata %s %s; put quotes around a "
+                         "text with spaces",
+                         shown, command->name, command->arguments);
+    }
+    return 0;
+}
+
+static const char *from_environment(const char *given, const char *name)
+{
+    const char *value = given != NULL ? given : getenv(name);
+    return value != NULL && (given != NULL || value[0] != '\0') ? value : NULL;
+}
+
+/* Durations and --limit have one form in all commands. */
+static int take_numbers(struct cli *c)
+{
+    uint64_t limit = takes(c->command, &opt_limit) ? CLI_LIMIT_DEFAULT : 0;
+    int status = 0;
+    if (cli_given(c, &opt_limit))
+        status = cli_number(c, "--limit", cli_value(c, &opt_limit), 1000000000, &limit);
+    c->limit = (size_t)limit;
+    for (struct cli_given_option *given = c->given; given->option != NULL && status == 0; given++) {
+        const struct cli_option *o = given->option;
+        if (o->arg != NULL && strcmp(o->arg, "DURATION") == 0)
+            status = cli_duration(c, o->name, given->value, &given->ms);
+    }
+    return status;
+}
+
+static int take_globals(struct cli *c)
+{
+
+    c->quiet = cli_given(c, &opt_quiet);
+    c->no_flush = cli_given(c, &opt_no_flush);
+    c->dir = from_environment(cli_value(c, &opt_dir), "STRATA_DIR");
+    c->state_dir = from_environment(cli_value(c, &opt_state_dir), "STRATA_STATE_DIR");
+    if (c->dir != NULL && c->dir[0] == '\0')
+        return cli_usage(c, "--dir is empty");
+    if (c->state_dir != NULL && c->state_dir[0] == '\0')
+        return cli_usage(c, "--state-dir is empty");
+    if (cli_given(c, &opt_wait)) {
+        uint64_t ms = cli_ms(c, &opt_wait, 0);
+        /* 0 means "default" to the library; no process needs to wait over an hour for a lock */
+        c->wait_ms = ms == 0 ? 1 : ms > 3600000 ? 3600000 : (uint32_t)ms;
+    }
+    return 0;
+}
+
+/* Looked for first, so that a mistake before it is reported as JSON too. */
+static bool wants_json(int argc, char **argv)
+{
+    for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++)
+        if (strcmp(argv[i], "--json") == 0)
+            return true;
+    return false;
+}
+
+/* Neither `-` (standard input) nor `-1` (a number) nor `- learned this` (an item of a list). */
+static bool looks_like_option(const char *arg)
+{
+    return arg[0] == '-' && arg[1] != '\0' && arg[1] != ' ' && !(arg[1] >= '0' && arg[1] <= '9');
+}
+
+int cli_parse(struct cli *c, int argc, char **argv)
+{
+    const char *word = NULL;
+    bool options_end = false;
+    int status = 0;
+
+    c->args = argv; /* compacted in place: never more of them than were read */
+    c->json = wants_json(argc, argv);
+    for (int i = 1; i < argc; i++) {
+        const char *arg = argv[i];
+        bool is_option = !options_end && looks_like_option(arg);
+        if (is_option && strcmp(arg, "--") == 0) {
+            options_end = true;
+        } else if (is_option) {
+            /* `log --ops`: an option that is not global shows that no `verify` follows. */
+            if (c->command == NULL && word != NULL && cli_option_find(NULL, arg) == NULL)
+                c->command = cli_command_find(word);
+            status = take_option(c, argc, argv, &i);
+        } else if (c->command == NULL && !cli_given(c, &opt_help) &&
+                   !cli_given(c, &opt_help_short)) {
+            status = take_word(c, &word, arg);
+        } else {
+            c->args[c->arg_count++] = argv[i];
+        }
+        if (status != 0)
+            return status;
+    }
+    c->args[c->arg_count] = NULL;
+    c->json = cli_given(c, &opt_json);
+    if (cli_given(c, &opt_help) || cli_given(c, &opt_help_short) || cli_given(c, &opt_version)) {
+        if (c->command == NULL && word != NULL)
+            c->command = cli_command_find(word);
+        if (c->command == NULL && word != NULL)
+            c->args[c->arg_count++] = (char *)(uintptr_t)word; /* a group: help on it */
+        return 0;
+    }
+    if (c->command == NULL && word != NULL)
+        c->command = cli_command_find(word);
+    if (c->command == NULL && word != NULL)
+        return cli_error(c, STRATA_USAGE, "see: strata help --all",
+                         "`strata %s` needs one more word", word);
+    if (c->command == NULL)
+        return 0;
+    status = take_numbers(c);
+    if (status == 0)
+        status = take_globals(c);
+    return status != 0 ? status : check_count(c);
+}

@@ -1,0 +1,57 @@
+/* commands.h - finds, parses and explains commands. */
+#ifndef ST_COMMANDS_H
+#define ST_COMMANDS_H
+
+#include "cli/base/cli.h"
+
+/* --- command_tables.c ------------------------------------------------------------------------- */
+
+/* The tables of all cmd_*.c files, in the order of `strata help --all`; then NULL. */
+extern const struct cli_command *const cli_command_tables[];
+
+/* --- commands.c ------------------------------------------------------------------------------- */
+
+struct cli_command_cursor {
+    size_t table, row;
+    const struct cli_command *command;
+};
+/* Steps through all commands. Start with a zeroed cursor. */
+bool cli_command_next(struct cli_command_cursor *at);
+
+/* The commands of a normal day, for `strata --help`. Both lists end with NULL. */
+struct cli_group {
+    const char *title, *commands[5];
+};
+extern const struct cli_group cli_everyday[];
+
+/* Names with their meaning, for help and man pages; end with a NULL name. */
+extern const struct cli_example cli_statuses[];
+extern const struct cli_example cli_environment[];
+extern const struct cli_example cli_introduction[]; /* examples of the whole program */
+extern const char cli_description[];
+
+/* The command of that name or alias ("fact set", "fact rm"), or NULL. */
+const struct cli_command *cli_command_find(const char *name);
+/* Whether some commands are called "<word> ...". */
+bool cli_group_known(const char *word);
+/* The command most probably meant, or NULL when nothing is near. */
+const struct cli_command *cli_command_suggest(const char *name);
+/* Letters to change, insert, delete or swap to get from a to b (at most 64 bytes of each). */
+unsigned cli_edit_distance(const char *a, const char *b);
+
+/* --- command_line.c --------------------------------------------------------------------------- */
+
+/* The option that "-n", "--name" or "--name=value" means for a command (NULL: for all), or NULL. */
+const struct cli_option *cli_option_find(const struct cli_command *command, const char *arg);
+/* Fills c->command, args and options from the command line; reorders argv. Returns an exit
+ * status; says what is wrong. */
+int cli_parse(struct cli *c, int argc, char **argv);
+
+/* --- cmd_completion.c, man.c, cmd_help.c ------------------------------------------------------ */
+
+int cli_man(struct cli *c, const char *page);
+void cli_help_short(FILE *f, const struct cli_command *command); /* NULL: of the program */
+void cli_help_long(FILE *f, const struct cli_command *command);
+int cmd_help(struct cli *c);
+
+#endif

@@ -1,0 +1,247 @@
+/*
+ * cmd_fact_read.c - reading facts: get, list, search. Listings come in pages.
+ */
+#include "cli/base/cli.h"
+
+#include <string.h>
+
+static const struct cli_option opt_attribute = {"--attribute", 'a', "A", "only this attribute", 0};
+static const struct cli_option opt_author = {"--author", 0, "AGENT", "only what AGENT wrote", 0};
+static const struct cli_option opt_since = {
+    "--since", 0, "T",
+    "only writes at or after T: 2026-11-23, 2026-11-23T10:00:00Z, or an age such as 2h", 0};
+static const struct cli_option opt_until = {"--until", 0, "T", "only writes at or before T", 0};
+static const struct cli_option opt_all_absent = {"--all", 0, NULL,
+                                                 "include attributes that were unset", 0};
+
+/* A rival value in a note: enough to recognise it. */
+#define PENDING_VALUE_MAX 200
+
+/* --- get -------------------------------------------------------------------------------------- */
+
+static void tell_pending(struct cli *c, const strata_attribute *a)
+{
+    char value[PENDING_VALUE_MAX], age[OUT_AGE_SIZE];
+
+    for (size_t i = 0; i < a->count; i++) {
+        const strata_item *item = &a->items[i];
+        if (item->kind == STRATA_ITEM_MEMBER || item->shown || item == a->shown)
+            continue;
+        cli_age(c, item->time_ms, age);
+        bool absent = item->kind == STRATA_ITEM_ABSENT;
+        out_clean(absent ? "unset" : item->value, value, sizeof(value));
+        cli_note(c, "pending for %s %s: %s%s (%s on %s, %s)", a->entity, a->attribute,
+                 absent ? "" : "= ", value, item->agent[0] != '\0' ? item->agent : "unnamed",
+                 item->replica, age);
+    }
+    cli_note(c, "written in two places at once; to settle: strata pending");
+}
+
+static int cmd_fact_get(struct cli *c)
+{
+    strata_attribute a = {0};
+    uint64_t as_of = 0;
+    int status = cli_subject_check(c);
+
+    if (status == 0 && cli_given(c, &opt_as_of))
+        status = cli_time(c, "--as-of", cli_value(c, &opt_as_of), true, &as_of);
+    if (status == 0)
+        status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_fact_get(c->s, c->args[0], c->args[1], as_of, &a);
+    if (code == STRATA_NOT_FOUND)
+        return cli_error(c, code, a.pending ? "other values are pending: strata pending" : NULL,
+                         "%s %s has no value", c->args[0], c->args[1]);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, out_json_attribute(&a));
+    if (a.shown != NULL && a.shown->kind == STRATA_ITEM_VALUE) {
+        (void)fwrite(a.shown->value, 1, a.shown->value_size, stdout);
+        (void)putchar('\n');
+    }
+    for (size_t i = 0; i < a.count; i++) {
+        if (a.items[i].kind != STRATA_ITEM_MEMBER)
+            continue;
+        (void)fwrite(a.items[i].value, 1, a.items[i].value_size, stdout);
+        (void)putchar('\n');
+    }
+    if (a.pending)
+        tell_pending(c, &a);
+    return 0;
+}
+
+/* --- list, search ----------------------------------------------------------------------------- */
+
+/* A page of attributes: prints --limit of them and remembers the last, to say where to go on. */
+struct page {
+    struct cli *c;
+    char entity[STRATA_NAME_SIZE_MAX + 1], attribute[STRATA_NAME_SIZE_MAX + 1];
+};
+
+static int visit_attribute(void *arg, const strata_attribute *a)
+{
+    struct page *page = arg;
+
+    if (!cli_list_next(page->c))
+        return 1;
+    (void)snprintf(page->entity, sizeof(page->entity), "%s", a->entity);
+    (void)snprintf(page->attribute, sizeof(page->attribute), "%s", a->attribute);
+    if (!page->c->json) {
+        cli_put_attribute(page->c, stdout, a);
+        return ferror(stdout) ? 1 : 0;
+    }
+    return cli_append(page->c->list, out_json_attribute(a));
+}
+
+/* "entity/attribute": the last slash divides; a slash in an attribute is %2F, a percent %25. */
+static void cursor_text(const struct page *page, char out[4 * STRATA_NAME_SIZE_MAX + 2])
+{
+    size_t n = (size_t)snprintf(out, STRATA_NAME_SIZE_MAX + 2, "%s/", page->entity);
+    for (const char *p = page->attribute; *p != '\0'; p++) {
+        bool escape = *p == '/' || *p == '%';
+        if (escape)
+            n += (size_t)snprintf(out + n, 4, "%%%02X", (unsigned)*p);
+        else
+            out[n++] = *p;
+    }
+    out[n] = '\0';
+}
+
+static int cursor_parse(struct cli *c, const char *text, struct page *at)
+{
+    const char *slash = strrchr(text, '/');
+    size_t n = 0, m = 0;
+
+    if (slash == NULL || slash == text || slash[1] == '\0')
+        return cli_usage(c, "--after takes ENTITY/ATTRIBUTE, as an earlier page named it");
+    n = (size_t)(slash - text);
+    if (n > STRATA_NAME_SIZE_MAX || strlen(slash + 1) > 3 * STRATA_NAME_SIZE_MAX)
+        return cli_error(c, STRATA_LIMIT, NULL, "--after is longer than names can be");
+    memcpy(at->entity, text, n);
+    at->entity[n] = '\0';
+    for (const char *p = slash + 1; *p != '\0' && m < STRATA_NAME_SIZE_MAX; p++) {
+        bool slash_sign = strncmp(p, "%2F", 3) == 0, percent_sign = strncmp(p, "%25", 3) == 0;
+        at->attribute[m++] = slash_sign ? '/' : percent_sign ? '%' : *p;
+        p += slash_sign || percent_sign ? 2 : 0;
+    }
+    at->attribute[m] = '\0';
+    return 0;
+}
+
+static int print_page(struct cli *c, struct page *page, int code, const char *key)
+{
+    char next[4 * STRATA_NAME_SIZE_MAX + 2] = "";
+
+    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
+        return cli_fail(c, code);
+    bool pages = strcmp(key, "facts") == 0;
+    if (c->more && pages)
+        cursor_text(page, next);
+    if (c->json)
+        return cli_json(c, json_pack("{s:O,s:b,s:s?}", key, c->list, "more", c->more, "next",
+                                     next[0] != '\0' ? next : NULL));
+    if (c->more && pages)
+        cli_note(c, "there is more; continue with: --after '%s' (or --limit N)", next);
+    else if (c->more)
+        cli_note(c, "there is more; --limit N prints more");
+    else if (c->listed == 0)
+        cli_note(c, "nothing found");
+    return 0;
+}
+
+static int read_filters(struct cli *c, strata_fact_query *query)
+{
+    int status = 0;
+    query->attribute = cli_value(c, &opt_attribute);
+    query->agent = cli_value(c, &opt_author);
+    query->with_absent = cli_given(c, &opt_all_absent);
+    if (query->attribute != NULL)
+        status = cli_name_check(c, "--attribute", query->attribute);
+    if (status == 0 && cli_given(c, &opt_since))
+        status = cli_time(c, "--since", cli_value(c, &opt_since), false, &query->since_ms);
+    if (status == 0 && cli_given(c, &opt_until))
+        status = cli_time(c, "--until", cli_value(c, &opt_until), true, &query->until_ms);
+    if (status == 0 && cli_given(c, &opt_as_of))
+        status = cli_time(c, "--as-of", cli_value(c, &opt_as_of), true, &query->as_of_ms);
+    return status;
+}
+
+static int cmd_fact_list(struct cli *c)
+{
+    strata_fact_query query = {.size = sizeof(query)};
+    struct page page = {.c = c}, after = {0};
+    int status = c->arg_count > 0 ? cli_subject_check(c) : 0;
+
+    if (status == 0)
+        status = read_filters(c, &query);
+    if (status == 0 && cli_given(c, &opt_after)) {
+        status = cursor_parse(c, cli_value(c, &opt_after), &after);
+        query.after_entity = after.entity;
+        query.after_attribute = after.attribute;
+    }
+    if (status == 0)
+        status = cli_open(c);
+    if (status != 0)
+        return status;
+    query.entity = c->arg_count > 0 ? c->args[0] : NULL;
+    query.facts_only = true;
+    query.limit = cli_list_limit(c);
+    return print_page(c, &page, strata_fact_each(c->s, &query, visit_attribute, &page), "facts");
+}
+
+#define SEARCH_SIZE_MAX 4096
+
+static int cmd_search(struct cli *c)
+{
+    struct page page = {.c = c};
+    char words[SEARCH_SIZE_MAX];
+    size_t n = 0;
+
+    for (size_t i = 0; i < c->arg_count; i++) {
+        size_t size = strlen(c->args[i]);
+        if (n + size + 2 > sizeof(words))
+            return cli_error(c, STRATA_LIMIT, NULL, "WORDS is longer than the limit of %d bytes",
+                             SEARCH_SIZE_MAX - 2);
+        memcpy(words + n, c->args[i], size);
+        n += size;
+        words[n++] = ' ';
+    }
+    int status = cli_open(c);
+    if (status != 0)
+        return status;
+    words[n - 1] = '\0';
+    return print_page(
+        c, &page, strata_search(c->s, words, cli_list_limit(c), visit_attribute, &page), "matches");
+}
+
+/* clang-format off */
+const struct cli_command cli_fact_read_commands[] = {
+    {"fact get", "ENTITY ATTRIBUTE", 2, 2, {&opt_as_of},
+     "print a value, and nothing else",
+     "Prints only the value, or the members one per line. If another value was written at the "
+     "same time, a note on standard error names it. If there is no value, the exit status is 1.",
+     {{"strata fact get api port", "9090"},
+      {"strata fact get api port --as-of 2h", "what it was two hours ago"}},
+     cmd_fact_get, CLI_READS},
+    {"fact list", "[ENTITY]", 0, 1,
+     {&opt_attribute, &opt_author, &opt_since, &opt_until, &opt_as_of, &opt_limit, &opt_after,
+      &opt_all_absent},
+     "list facts",
+     "Tasks, messages and tracked files are stored as entities too. To list one, name it: `strata "
+     "fact list file:MEMORY.md`.",
+     {{"strata fact list", "all facts, the first 50"},
+      {"strata fact list api", "one entity"},
+      {"strata fact list --author ann --since 1d", "what ann wrote since yesterday"},
+      {"strata fact list --after api/port", "the next page"}},
+     cmd_fact_list, CLI_READS},
+    {"search", "WORDS", 1, 64, {&opt_limit},
+     "search the facts for words",
+     "Each word must occur in the entity's name, the attribute's name or the value. Matches of "
+     "whole words come first, then matches of prefixes.",
+     {{"strata search api port", "facts with both words"}},
+     cmd_search, CLI_READS},
+    {0},
+};
+/* clang-format on */

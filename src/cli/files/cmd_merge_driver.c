@@ -1,0 +1,469 @@
+/*
+ * cmd_merge_driver.c - merge-driver: what Git calls to merge one file. Needs no workspace; in one,
+ * what is listed is kept for `strata pending`, too (merge_conflicts.h).
+ *
+ * JSON Lines are merged here, by records. For other texts the answer is that of `git merge-file`
+ * where that is clean; where both sides changed the same lines, Markdown keeps both versions (a
+ * marker between them would be read as text by agents, and break a managed block), and every other
+ * text gets Git's markers.
+ *
+ * The result is written beside OURS and renamed: if the process is killed, OURS is unchanged.
+ */
+#include "cli/files/merge_conflicts.h"
+#include "markdown/line_merge.h"
+#include "store/system/file_replace.h"
+#include "store/system/process.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Bytes of a value in a line for people; --json and Git have it whole. */
+#define SHOWN_MAX 200
+/* Git's own default, and the longest that makes sense in a line. */
+#define MARKER_SIZE_DEFAULT 7
+#define MARKER_SIZE_MAX     1000
+
+static const char *const side_names[] = {"base", "ours", "theirs"};
+
+struct driver {
+    struct cli *c;
+    const char *files[ST_JSONL_SIDES]; /* base, ours, theirs; what is read */
+    const char *path;                  /* in the work tree; for people */
+    uint64_t marker_size;
+    struct st_buf text[ST_JSONL_SIDES], out;
+    struct st_draft draft;   /* of OURS */
+    json_t *merged, *listed; /* with --json */
+    size_t merged_count, listed_count;
+    struct merge_conflicts conflicts; /* where Git says which file it is */
+    size_t pending_count;             /* of these: kept for `strata pending` */
+    bool no_memory;
+};
+
+/* --- the report ------------------------------------------------------------------------------- */
+
+static const char *kind_name(enum st_jsonl_kind kind)
+{
+    static const char *const names[] = {
+        [ST_JSONL_ADDED] = "added",   [ST_JSONL_DELETED] = "deleted",
+        [ST_JSONL_TAKEN] = "taken",   [ST_JSONL_MERGED] = "merged",
+        [ST_JSONL_FIELD] = "field",   [ST_JSONL_WHOLE] = "record",
+        [ST_JSONL_KEPT] = "kept",     [ST_JSONL_DUPLICATE] = "duplicate",
+        [ST_JSONL_BROKEN] = "broken",
+    };
+    return names[kind];
+}
+
+/* A value as JSON; invalid JSON becomes a string. */
+static json_t *raw_json(struct st_str raw)
+{
+    json_t *value = raw.p != NULL ? json_loadb(raw.p, raw.n, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL)
+                                  : json_null();
+    return value != NULL ? value : out_json_text(raw.p, raw.n);
+}
+
+static void add_json(struct driver *d, bool listed, json_t *o)
+{
+    if (json_array_append_new(listed ? d->listed : d->merged, o) != 0)
+        d->no_memory = true;
+}
+
+static void note_json(struct driver *d, const struct st_jsonl_note *n)
+{
+    bool listed = st_jsonl_listed(n->kind);
+    json_t *o = json_pack("{s:s,s:o,s:s}", "what", kind_name(n->kind), "id", raw_json(n->id),
+                          "side", side_names[n->side]);
+    int bad = o == NULL;
+    if (!bad && n->line > 0)
+        bad |= json_object_set_new(o, "line", json_integer((json_int_t)n->line));
+    if (!bad && n->field.p != NULL)
+        bad |= json_object_set_new(o, "field", raw_json(n->field));
+    if (!bad && listed)
+        bad |= json_object_set_new(o, "shown", raw_json(n->shown));
+    if (!bad && n->fields.n > 0)
+        bad |= json_object_set_new(o, "fields", raw_json(n->fields));
+    if (!bad && (n->kind == ST_JSONL_FIELD || n->kind == ST_JSONL_WHOLE))
+        bad |= json_object_set_new(o, "other", raw_json(n->other));
+    if (bad)
+        d->no_memory = true;
+    else
+        add_json(d, listed, o);
+}
+
+static void put_raw(struct st_str raw)
+{
+    if (raw.p == NULL)
+        (void)fputs("nothing", stderr);
+    else
+        out_put_text(stderr, raw.p, raw.n, SHOWN_MAX);
+}
+
+static void begin_note(const struct driver *d)
+{
+    (void)fputs("strata: ", stderr);
+    out_put_text(stderr, d->path, strlen(d->path), 0);
+    (void)fputs(": ", stderr);
+}
+
+static void note_text(const struct driver *d, const struct st_jsonl_note *n)
+{
+    const char *side = side_names[n->side];
+    const char *other = side_names[ST_JSONL_OURS + ST_JSONL_THEIRS - n->side];
+    begin_note(d);
+    switch (n->kind) {
+    case ST_JSONL_KEPT:
+        put_raw(n->id);
+        (void)fprintf(stderr, ": deleted by %s, changed by %s", other, side);
+        if (n->fields.n > 0)
+            (void)fputs(": ", stderr);
+        out_put_text(stderr, n->fields.p != NULL ? n->fields.p : "", n->fields.n, SHOWN_MAX);
+        (void)fputs(": kept\n", stderr);
+        return;
+    case ST_JSONL_DUPLICATE:
+        (void)fprintf(stderr, "line %zu of %s: a second record with the id ", n->line, side);
+        put_raw(n->id);
+        (void)fputs(": kept\n", stderr);
+        return;
+    case ST_JSONL_BROKEN:
+        (void)fprintf(stderr, "line %zu of %s is not JSON, left as it is: ", n->line, side);
+        put_raw(n->shown);
+        (void)fputc('\n', stderr);
+        return;
+    default:
+        put_raw(n->id);
+        (void)fputc(' ', stderr);
+        put_raw(n->field.p != NULL ? n->field : ST_STR("(the whole record)"));
+        (void)fprintf(stderr, ": changed by both: %s: ", side);
+        put_raw(n->shown);
+        (void)fprintf(stderr, "; not taken, %s: ", other);
+        put_raw(n->other);
+        (void)fputc('\n', stderr);
+    }
+}
+
+static void visit_note(void *arg, const struct st_jsonl_note *n)
+{
+    struct driver *d = arg;
+    bool listed = st_jsonl_listed(n->kind);
+    ++*(listed ? &d->listed_count : &d->merged_count);
+    merge_conflicts_note(&d->conflicts, n);
+    if (d->c->json)
+        note_json(d, n);
+    else if (listed)
+        note_text(d, n);
+}
+
+static void visit_overlap(void *arg, size_t line, struct st_str base, struct st_str a,
+                          struct st_str b)
+{
+    struct driver *d = arg;
+    d->listed_count++;
+    merge_conflicts_overlap(&d->conflicts, line, a, b);
+    if (d->c->json) {
+        json_t *o = json_pack("{s:s,s:I,s:o,s:o,s:o}", "what", "overlap", "line", (json_int_t)line,
+                              "base", out_json_text(base.p != NULL ? base.p : "", base.n), "ours",
+                              out_json_text(a.p != NULL ? a.p : "", a.n), "theirs",
+                              out_json_text(b.p != NULL ? b.p : "", b.n));
+        add_json(d, true, o);
+        return;
+    }
+    begin_note(d);
+    (void)fprintf(stderr, "line %zu of ours: changed by both, kept both: ours: ", line);
+    put_raw(a);
+    (void)fputs("; theirs: ", stderr);
+    put_raw(b);
+    (void)fputc('\n', stderr);
+}
+
+/* The report of --json goes to standard error: standard output belongs to Git's user. */
+static int finish(struct driver *d, const char *format, bool merged)
+{
+    if (d->c->arg_count > 4)
+        d->pending_count = merge_conflicts_write(&d->conflicts, d->c, d->path);
+    if (!d->c->json) {
+        if (d->listed_count > 0 && !d->c->quiet)
+            (void)fprintf(stderr,
+                          "strata: %zu to look at; what was not taken is in the commits "
+                          "that were merged\n",
+                          d->listed_count);
+        if (d->pending_count > 0 && !d->c->quiet)
+            (void)fprintf(stderr, "strata: %zu of them: strata pending\n", d->pending_count);
+        return merged ? 0 : 1;
+    }
+    json_t *report = json_pack(
+        "{s:i,s:{s:o,s:s,s:b,s:I,s:I,s:I,s:O,s:O}}", "schema_version", 1, "data", "file",
+        out_json_text(d->path, strlen(d->path)), "format", format, "clean", merged, "merged_count",
+        (json_int_t)d->merged_count, "listed_count", (json_int_t)d->listed_count, "pending_count",
+        (json_int_t)d->pending_count, "merged", d->merged, "listed", d->listed);
+    if (report == NULL || d->no_memory) {
+        json_decref(report);
+        return cli_error(d->c, STRATA_NO_MEMORY, NULL, "out of memory; the file was merged");
+    }
+    (void)json_dumpf(report, stderr, JSON_COMPACT | JSON_PRESERVE_ORDER);
+    (void)fputc('\n', stderr);
+    json_decref(report);
+    return merged ? 0 : 1;
+}
+
+/* --- files ------------------------------------------------------------------------------------ */
+
+static int system_error(struct cli *c, const char *what, const char *file)
+{
+    int code = errno == ENOSPC || errno == EDQUOT ? STRATA_NO_SPACE : STRATA_IO;
+    (void)cli_error(c, code, NULL, "cannot %s %s: %s", what, file, strerror(errno));
+    return 1;
+}
+
+static int out_of_memory(struct cli *c)
+{
+    (void)cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory; the file is as it was");
+    return 1;
+}
+
+static int read_all(struct driver *d)
+{
+    for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++) {
+        char path[ST_PATH_SIZE];
+        struct st_fault fault;
+        if (!st_real_path(d->files[s], path))
+            return system_error(d->c, "open", d->files[s]);
+        enum st_code code = st_file_get(path, ST_JSONL_SIZE_MAX, &d->text[s], NULL, &fault);
+        if (code == ST_INVALID || code == ST_LIMIT) {
+            (void)cli_error(d->c, STRATA_LIMIT, NULL,
+                            "%s is not a file, or over the limit of %u bytes", d->files[s],
+                            ST_JSONL_SIZE_MAX);
+            return 1;
+        }
+        if (code != ST_OK)
+            return code == ST_NO_MEMORY ? out_of_memory(d->c)
+                                        : system_error(d->c, "read", d->files[s]);
+    }
+    return 0;
+}
+
+/* A new file beside OURS with this text and the mode of OURS. */
+static int write_beside(struct driver *d, struct st_str text)
+{
+    const char *ours = d->files[ST_JSONL_OURS];
+    return st_draft_write(&d->draft, ours, text, false) ? 0
+                                                        : system_error(d->c, "write beside", ours);
+}
+
+static int replace(struct driver *d)
+{
+    return st_draft_commit(&d->draft) ? 0 : system_error(d->c, "replace", d->draft.path);
+}
+
+static int write_out(struct driver *d)
+{
+    int status = write_beside(d, st_buf_str(&d->out));
+    return status != 0 ? status : replace(d);
+}
+
+/* --- merging ---------------------------------------------------------------------------------- */
+
+static int merge_jsonl(struct driver *d)
+{
+    struct st_str in[ST_JSONL_SIDES];
+    struct st_jsonl_fault fault;
+    for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++)
+        in[s] = st_buf_str(&d->text[s]);
+    enum st_code code = st_jsonl_merge(in, visit_note, d, &d->out, &fault);
+    if (code == ST_LIMIT) {
+        (void)cli_error(d->c, STRATA_LIMIT, "the file is as it was",
+                        "line %zu of %s is over the limit of %u bytes", fault.line,
+                        side_names[fault.side], ST_JSONL_LINE_MAX);
+        return 1;
+    }
+    if (code != ST_OK)
+        return out_of_memory(d->c);
+    int status = write_out(d);
+    return status != 0 ? status : finish(d, "jsonl", true);
+}
+
+/* `git merge-file` on the draft. Its exit status: conflicts, 0 for none, over 127 for an
+ * error; -1: there is no git. */
+static int run_merge_file(const struct driver *d)
+{
+    char marker[48];
+    (void)snprintf(marker, sizeof marker, "--marker-size=%llu", (unsigned long long)d->marker_size);
+    const char *argv[] = {"git",
+                          "merge-file",
+                          "--quiet",
+                          marker,
+                          "-L",
+                          "ours",
+                          "-L",
+                          "base",
+                          "-L",
+                          "theirs",
+                          "--",
+                          d->draft.beside,
+                          d->files[ST_JSONL_BASE],
+                          d->files[ST_JSONL_THEIRS],
+                          NULL};
+    return st_process_run(&(struct st_process){.argv = argv});
+}
+
+/* Markdown, and whatever has a managed block. */
+static bool keeps_both(const struct driver *d)
+{
+    static const char begin[] = "<!-- strata:begin ";
+    for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++)
+        if (d->text[s].n > 0 && memmem(d->text[s].p, d->text[s].n, begin, sizeof begin - 1) != NULL)
+            return true;
+    return out_ends_with(d->path, ".md") || out_ends_with(d->path, ".markdown") ||
+           out_ends_with(d->path, ".mdx");
+}
+
+static int merge_both(struct driver *d)
+{
+    enum st_code code = st_lines_merge_each(
+        st_buf_str(&d->text[ST_JSONL_BASE]), st_buf_str(&d->text[ST_JSONL_OURS]),
+        st_buf_str(&d->text[ST_JSONL_THEIRS]), ST_KEEP_BOTH, &d->out, visit_overlap, d);
+    if (code != ST_OK)
+        return out_of_memory(d->c);
+    int status = write_out(d);
+    return status != 0 ? status : finish(d, "text", true);
+}
+
+static void visit_view_overlap(void *arg, size_t line, const char *base, size_t base_size,
+                               const char *ours, size_t ours_size, const char *theirs,
+                               size_t theirs_size)
+{
+    visit_overlap(arg, line, (struct st_str){base, base_size}, (struct st_str){ours, ours_size},
+                  (struct st_str){theirs, theirs_size});
+}
+
+static bool has_view(const struct driver *d)
+{
+    for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++)
+        if (strata_has_view(d->text[s].p, d->text[s].n))
+            return true;
+    return false;
+}
+
+/* Merges a tracked file or a view with the help of the state, and sets *status. Returns false for
+ * any other file. Leaves the work tree alone, because Git is changing it. */
+static bool merge_by_state(struct driver *d, int *status)
+{
+    strata_options options = {.size = sizeof options, .program = "strata merge-driver"};
+    strata_error ignored;
+    strata *s = NULL;
+    const char *texts[ST_JSONL_SIDES];
+    size_t sizes[ST_JSONL_SIDES], size;
+    char *merged = NULL;
+    for (enum st_jsonl_side i = ST_JSONL_BASE; i < ST_JSONL_SIDES; i++) {
+        texts[i] = d->text[i].n > 0 ? d->text[i].p : "";
+        sizes[i] = d->text[i].n;
+    }
+    if (strata_open(d->c->dir, &options, &s, &ignored) != STRATA_OK)
+        s = NULL;
+    int code = STRATA_NOT_FOUND;
+    if (s != NULL && d->c->arg_count > 4)
+        code = strata_file_merge(s, d->path, texts, sizes, &merged, &size);
+    if (code != STRATA_OK && has_view(d))
+        code = strata_view_merge(s, texts, sizes, visit_view_overlap, d, &merged, &size);
+    for (const char *notice; s != NULL && (notice = strata_next_notice(s)) != NULL;)
+        cli_note(d->c, "%s", notice);
+    strata_close(s);
+    if (code == STRATA_OK)
+        st_buf_add(&d->out, merged, size);
+    free(merged);
+    if (code != STRATA_OK && code != STRATA_NO_MEMORY)
+        return false;
+    *status = code != STRATA_OK || d->out.failed ? out_of_memory(d->c) : write_out(d);
+    if (*status == 0)
+        *status = finish(d, "text", true);
+    return true;
+}
+
+static int merge_text(struct driver *d)
+{
+    int status;
+    if (merge_by_state(d, &status))
+        return status;
+    status = write_beside(d, st_buf_str(&d->text[ST_JSONL_OURS]));
+    if (status != 0)
+        return status;
+    int conflicts = run_merge_file(d);
+    if (conflicts > 0 && conflicts <= 127 && keeps_both(d)) {
+        st_draft_discard(&d->draft);
+        return merge_both(d);
+    }
+    if (conflicts < 0 || conflicts > 127) {
+        st_draft_discard(&d->draft);
+        (void)cli_error(d->c, STRATA_INVALID, "the file is as it was",
+                        conflicts < 0 ? "%s: git cannot be run"
+                                      : "%s cannot be merged by lines; is it a text?",
+                        d->path);
+        return 1;
+    }
+    d->listed_count = (size_t)conflicts;
+    status = replace(d);
+    return status != 0 ? status : finish(d, "text", conflicts == 0);
+}
+
+static bool is_jsonl(const struct driver *d)
+{
+    if (out_ends_with(d->path, ".jsonl") || out_ends_with(d->path, ".ndjson"))
+        return true;
+    const char *name = strrchr(d->path, '/');
+    if (strrchr(name != NULL ? name : d->path, '.') != NULL && d->path != d->files[ST_JSONL_OURS])
+        return false;
+    return st_jsonl_guess(st_buf_str(&d->text[ST_JSONL_OURS])) &&
+           st_jsonl_guess(st_buf_str(&d->text[ST_JSONL_THEIRS]));
+}
+
+static int cmd_merge_driver(struct cli *c)
+{
+    struct driver d = {
+        .c = c,
+        .files = {c->args[0], c->args[1], c->args[2]},
+        .path = c->arg_count > 4 ? c->args[4] : c->args[1],
+        .marker_size = MARKER_SIZE_DEFAULT,
+    };
+    if (c->arg_count > 3) {
+        int status = cli_number(c, "MARKER_SIZE", c->args[3], MARKER_SIZE_MAX, &d.marker_size);
+        if (status != 0)
+            return status;
+    }
+    if (c->json) {
+        d.merged = json_array();
+        d.listed = json_array();
+    }
+    st_buf_init(&d.out, st_alloc_libc());
+    for (int s = 0; s < ST_JSONL_SIDES; s++)
+        st_buf_init(&d.text[s], st_alloc_libc());
+    int status = read_all(&d);
+    if (status == 0)
+        status = is_jsonl(&d) ? merge_jsonl(&d) : merge_text(&d);
+    st_buf_release(&d.out);
+    for (int s = 0; s < ST_JSONL_SIDES; s++)
+        st_buf_release(&d.text[s]);
+    merge_conflicts_release(&d.conflicts);
+    json_decref(d.merged);
+    json_decref(d.listed);
+    return status;
+}
+
+/* clang-format off */
+const struct cli_command cli_merge_driver_commands[] = {
+    {"merge-driver", "BASE OURS THEIRS [MARKER_SIZE] [PATH]", 3, 5, {NULL},
+     "merge three versions of a file into OURS, for Git",
+     "Works outside a workspace too. The driver recognises JSON Lines by the extension of PATH or "
+     "by the content, and merges them by record and by field. It loses no addition or change. A "
+     "deleted record stays deleted, unless the other side changed it.\n\n"
+     "If both sides changed the same lines of Markdown, the driver keeps both versions, ours "
+     "first. Other text gets Git's conflict markers. If the state has seen both sides of a view, "
+     "the driver renders the view from the state. Otherwise it merges the view by lines.\n\n"
+     "Standard error lists what a person should review; with --json it lists everything that was "
+     "merged. If Git calls the driver in a workspace, conflicts also appear in `strata pending`. "
+     "The exit status is 0 if nothing is lost, and 1 if the merge failed.",
+     {{"strata merge-driver %O %A %B %L %P", "as Git calls it"},
+      {"strata merge-driver base.jsonl ours.jsonl theirs.jsonl",
+       "by hand; the result is in ours.jsonl"}},
+     cmd_merge_driver, 0},
+    {0},
+};
+/* clang-format on */

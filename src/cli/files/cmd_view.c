@@ -1,0 +1,158 @@
+/*
+ * cmd_view.c - views: blocks of Markdown made from the state; view add, remove, list, render.
+ */
+#include "cli/base/cli.h"
+
+#include <string.h>
+
+static const struct cli_option opt_file = {"--file", 'f', "FILE", "the file that contains the view",
+                                           0};
+static const struct cli_option opt_entity_view = {"--entity", 0, "ENTITY",
+                                                  "for a view of facts: only this entity", 0};
+static const struct cli_option opt_committed = {
+    "--committed", 0, NULL,
+    "the file is committed to Git: rewrite it only after edits and on `view render`", 0};
+
+static bool is_queue(const char *name)
+{
+    return strcmp(name, "queue") == 0;
+}
+
+static json_t *view_json(const strata_view *v)
+{
+    const char *subject = v->subject[0] != '\0' ? v->subject : NULL;
+    bool queue = is_queue(v->name);
+    return json_pack("{s:s,s:s?,s:s?,s:o,s:b}", "name", v->name, "entity", queue ? NULL : subject,
+                     "channel", queue ? subject : NULL, "file",
+                     out_json_text(v->path, strlen(v->path)), "committed", v->committed);
+}
+
+/* --entity, or of a queue --channel. */
+static int subject_of(struct cli *c, const char **subject)
+{
+    bool queue = is_queue(c->args[0]);
+    if (cli_given(c, queue ? &opt_entity_view : &opt_channel))
+        return cli_usage(c, queue ? "a queue takes --channel, not --entity"
+                                  : "only a queue takes --channel");
+    *subject = cli_value(c, queue ? &opt_channel : &opt_entity_view);
+    return 0;
+}
+
+static void put_view(const strata_view *v)
+{
+    (void)fputs(v->name, stdout);
+    if (v->subject[0] != '\0') {
+        (void)fputs(" of ", stdout);
+        out_put_name(stdout, v->subject);
+    }
+    (void)fputs(" in ", stdout);
+    out_put_text(stdout, v->path, strlen(v->path), 0);
+    (void)fputs(v->committed ? ", committed\n" : "\n", stdout);
+}
+
+static int cmd_view_add(struct cli *c)
+{
+    strata_view_options options = {
+        .size = sizeof(options),
+        .name = c->args[0],
+        .path = cli_value(c, &opt_file),
+        .committed = cli_given(c, &opt_committed),
+    };
+    strata_view v = {0};
+    int status = subject_of(c, &options.subject);
+    if (status == 0)
+        status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_view_add(c->s, &options, &v);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, view_json(&v));
+    if (c->quiet)
+        (void)printf("%s\n", v.path);
+    else
+        put_view(&v);
+    return 0;
+}
+
+static int cmd_view_remove(struct cli *c)
+{
+    const char *subject = NULL;
+    int status = subject_of(c, &subject);
+    if (status == 0)
+        status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_view_remove(c->s, c->args[0], subject, cli_value(c, &opt_file));
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, json_pack("{s:s,s:b}", "name", c->args[0], "removed", 1));
+    if (!c->quiet)
+        (void)printf("%s is no longer shown there; the state is as it was\n", c->args[0]);
+    return 0;
+}
+
+static int visit_view(void *arg, const strata_view *v)
+{
+    struct cli *c = arg;
+    c->listed++;
+    if (c->json)
+        return cli_append(c->list, view_json(v));
+    put_view(v);
+    return 0;
+}
+
+static int cmd_view_list(struct cli *c)
+{
+    int code = strata_view_each(c->s, visit_view, c);
+    return cli_listed(c, code, "views",
+                      "there are no views here; `strata view add heartbeat` makes one");
+}
+
+static int cmd_view_render(struct cli *c)
+{
+    strata_files_result r = {0};
+    int code = strata_files_update(c->s, STRATA_FILES_ALL | STRATA_FILES_RENDER, &r);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, json_pack("{s:I,s:I}", "taken_in", (json_int_t)r.taken_in, "written",
+                                     (json_int_t)r.written));
+    if (!c->quiet)
+        (void)printf("%zu %s recorded, %zu %s written\n", r.taken_in,
+                     r.taken_in == 1 ? "edit" : "edits", r.written,
+                     r.written == 1 ? "file" : "files");
+    return 0;
+}
+
+/* clang-format off */
+const struct cli_command cli_view_commands[] = {
+    {"view add", "heartbeat|facts|queue", 1, 1,
+     {&opt_channel, &opt_file, &opt_entity_view, &opt_committed},
+     "show a part of the state as Markdown, to read and to edit",
+     "heartbeat shows the agents' statuses in HEARTBEAT.md. facts shows a table in FACTS.md or, "
+     "with --entity, one entity in ENTITY.md. queue shows the tasks in QUEUE.md; --channel "
+     "selects one channel.\n\n"
+     "A view is a block between two comments. The rest of the file stays yours. You can change "
+     "the block with any editor. The next strata command in this work tree records the edit.",
+     {{"strata view add heartbeat --file AGENTS-STATUS.md", "the agents' statuses"},
+      {"strata view add facts", "all facts"},
+      {"strata view add facts --entity api --file docs/api.md", "a page for one entity"},
+      {"strata view add queue --channel docs", "tasks as a list with boxes"}},
+     cmd_view_add, 0},
+    {"view remove", "NAME", 1, 1, {&opt_channel, &opt_file, &opt_entity_view},
+     "remove a view from its file",
+     "Strata records any edits first. The data stays in the state. If the file contains nothing "
+     "else, it is deleted.",
+     {{"strata view remove heartbeat", "remove the block"}}, cmd_view_remove, 0},
+    {"view list", "", 0, 0, {NULL}, "list the views of this work tree", NULL,
+     {{"strata view list", "names and files"}}, cmd_view_list, CLI_READS | CLI_OPENS},
+    {"view render", "", 0, 0, {NULL}, "record all edits and write all views",
+     "Every command does this for the files that changed. This command reads every file, and also "
+     "writes the views that were added with --committed.",
+     {{"strata view render", "before a commit"}}, cmd_view_render, CLI_OPENS},
+    {0},
+};
+/* clang-format on */

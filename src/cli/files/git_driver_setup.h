@@ -1,0 +1,16 @@
+/* git_driver_setup.h - telling Git to merge files with `strata merge-driver`, and undoing that. */
+#ifndef ST_GIT_DRIVER_SETUP_H
+#define ST_GIT_DRIVER_SETUP_H
+
+#include "cli/base/cli.h"
+
+/* Whether git_driver_add() could be done. An exit status. */
+int git_driver_check(struct cli *c, const char *dir, const char *const *patterns, size_t count);
+/* For files of these patterns in the clone around dir. Doing it again is harmless. */
+int git_driver_add(struct cli *c, const char *dir, const char *const *patterns, size_t count);
+/* For the files that are tracked in the workspace, which is open. */
+int git_driver_tracked(struct cli *c, const char *dir);
+/* Both files are byte for byte as they were before. *removed: there was something. */
+int git_driver_remove(struct cli *c, const char *dir, bool *removed);
+
+#endif

@@ -1,0 +1,187 @@
+/* cmd_coordinator.c - which copy decides about once-only operations and locks, and moving that. */
+#include "cli/ledger/cli_ledger.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+static const struct cli_option opt_to = {"--to", 0, "DIR|PLACE", "the copy that will decide", 0};
+static const struct cli_option opt_accept = {
+    "--accept", 0, NULL, "take over the ledger that was sealed for this copy", 0};
+
+int cli_known_here(struct cli *c, bool only)
+{
+    strata_coordinator k = {0};
+    int code = strata_coordinator_here(c->s);
+    if (code == STRATA_OK)
+        return 0;
+    if (only || code != STRATA_UNAVAILABLE)
+        return cli_fail(c, code);
+    char why[sizeof strata_last_error(c->s)->message];
+    memcpy(why, strata_last_error(c->s)->message, sizeof why);
+    if (strata_coordinator_get(c->s, &k) == STRATA_OK && k.position > 0) {
+        cli_note(c, "this is what is known here, up to entry %" PRIu64 "; %s", k.position, why);
+        return 0;
+    }
+    code = strata_coordinator_here(c->s);
+    return code == STRATA_OK ? 0 : cli_fail(c, code);
+}
+
+static int cmd_coordinator_show(struct cli *c)
+{
+    strata_coordinator k;
+    int code = strata_coordinator_get(c->s, &k);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, json_pack("{s:b,s:I,s:I,s:s,s:b,s:b,s:s,s:s}", "here", (int)k.here,
+                                     "generation", (json_int_t)k.generation, "position",
+                                     (json_int_t)k.position, "head", k.head, "doubt", (int)k.doubt,
+                                     "sealed", (int)k.sealed, "successor", k.successor, "place",
+                                     k.place));
+    if (k.sealed)
+        (void)printf("no copy is known to decide: the ledger was sealed for %s\n",
+                     strcmp(k.successor, k.place) == 0 ? "this copy; accept it" : k.successor);
+    else
+        (void)puts(k.here ? "this copy decides" : "another copy decides");
+    (void)printf("generation %llu, %llu entries known here, head %s\nthis place: %s\n",
+                 (unsigned long long)k.generation, (unsigned long long)k.position, k.head, k.place);
+    if (k.doubt)
+        (void)puts("after a forced move: keys that are not known here are in doubt");
+    return 0;
+}
+
+static int move(struct cli *c, const char *person)
+{
+    const char *to = cli_value(c, &opt_to), *reason = cli_value(c, &opt_reason);
+    if (cli_given(c, &opt_force))
+        return strata_coordinator_force(c->s, person, reason);
+    if (cli_given(c, &opt_accept))
+        return strata_coordinator_accept(c->s, person);
+    return st_is_directory(to) ? strata_coordinator_hand_over(c->s, to, person, reason)
+                               : strata_coordinator_seal(c->s, to, person, reason);
+}
+
+static void said(struct cli *c)
+{
+    if (cli_given(c, &opt_force))
+        cli_note(
+            c,
+            "this copy decides from now on; unfinished operations and unknown keys are in doubt");
+    else if (cli_given(c, &opt_accept))
+        cli_note(c, "this copy decides from now on");
+    else if (st_is_directory(cli_value(c, &opt_to)))
+        cli_note(c, "the copy in %s decides from now on", cli_value(c, &opt_to));
+    else
+        cli_note(c,
+                 "the ledger is sealed; no copy decides until it has arrived at %s (`strata "
+                 "merge-state`, or `strata sync REMOTE --ledger` on both) and is accepted there "
+                 "(`strata coordinator move --accept`)",
+                 cli_value(c, &opt_to));
+}
+
+static int cmd_coordinator_move(struct cli *c)
+{
+    const char *person;
+    int status = cli_need_person(c, &person);
+    int ways = cli_given(c, &opt_to) + cli_given(c, &opt_accept) + cli_given(c, &opt_force);
+    if (status == 0 && ways != 1)
+        status = cli_usage(
+            c, "give one of --to DIR (a reachable copy), --to PLACE (an unreachable copy), "
+               "--accept (on that copy), --force (the deciding copy is lost for good)");
+    if (status == 0 && !cli_given(c, &opt_accept))
+        status = cli_need_option(c, &opt_reason, "--reason TEXT");
+    if (status == 0)
+        status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = move(c, person);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    said(c);
+    return 0;
+}
+
+static int cmd_coordinator_clear(struct cli *c)
+{
+    const char *person;
+    int status = cli_need_person(c, &person);
+    if (status == 0)
+        status = cli_need_option(c, &opt_evidence, "--evidence TEXT (how do you know it?)");
+    if (status != 0)
+        return status;
+    int code = strata_coordinator_clear(c->s, person, cli_value(c, &opt_evidence));
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    cli_note(c, "new keys run again; operations that are in doubt stay so");
+    return c->json ? cmd_coordinator_show(c) : 0;
+}
+
+/* A script may call it: it only adds doubt, and gives no copy a role that it did not have. */
+static int cmd_restored(struct cli *c)
+{
+    const char *by = cli_value(c, &opt_by), *reason = cli_value(c, &opt_reason);
+    int code = strata_restored(c->s, by != NULL ? by : c->agent,
+                               reason != NULL ? reason : "restored from a backup");
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    bool here = strata_coordinator_here(c->s) == STRATA_OK;
+    if (c->json)
+        return cli_json(c, json_pack("{s:b}", "here", (int)here));
+    if (c->quiet)
+        return 0;
+    (void)puts("this copy counts as restored; `strata sync` brings back what other copies have");
+    (void)puts(
+        here
+            ? "every once-only key that had not ended before the backup is in doubt, new keys too; "
+              "see `strata help coordinator clear`"
+            : "it does not decide about claims, locks and once-only operations; if no other copy "
+              "does, a person runs `strata coordinator move --force`");
+    return 0;
+}
+
+/* clang-format off */
+const struct cli_command cli_coordinator_commands[] = {
+    {"coordinator show", "", 0, 0, {NULL},
+     "show which copy decides about claims, locks and once-only operations",
+     NULL, {{"strata coordinator show", "here or elsewhere"}},
+     cmd_coordinator_show, CLI_READS | CLI_OPENS},
+    {"coordinator move", "", 0, 0, {&opt_reason, &opt_by, &opt_force, &opt_to, &opt_accept},
+     "let another copy decide (people only)",
+     "--to DIR hands over at once to the copy of this workspace in DIR.\n\n"
+     "If this machine cannot reach the other copy, take three steps. First, seal the ledger here "
+     "with --to PLACE; `strata coordinator show` on the other copy prints its place. Second, "
+     "transfer the ledger with `strata merge-state`, or with `strata sync REMOTE --ledger` on "
+     "both copies. Third, use --accept on the other copy. Until then, no copy decides.\n\n"
+     "Use --force only if the deciding copy is lost for good. This copy cannot know what ran "
+     "there last. So every unfinished operation and every unknown key is in doubt from then on, "
+     "and does not run. Locks and claims that only the lost copy knew may still be held: wait "
+     "until their terms end.",
+     {{"strata coordinator move --to ~/box/project --reason \"the laptop travels\"", "hand over"},
+      {"strata coordinator move --to box:5f3a9e10c2b84d67 --reason \"the laptop travels\"",
+       "seal, for a copy that is not reachable"},
+      {"strata coordinator move --accept", "on the other copy, once it has the ledger"},
+      {"strata coordinator move --force --reason \"the laptop was stolen\"",
+       "this copy decides from now on"}},
+     cmd_coordinator_move, 0},
+    {"coordinator clear", "", 0, 0, {&opt_evidence, &opt_by},
+     "let new keys run again after a forced move or a restore (people only)",
+     "After a forced move or a restore, every unknown key starts in doubt: it may have run in the "
+     "part of the ledger that is lost. This ends that. If an agent then asks for a key that only the "
+     "lost part knew, its command runs a second time. So let the agents repeat their unfinished work "
+     "first: its keys are then in doubt, and stay so until you settle them.",
+     {{"strata coordinator clear --evidence \"the bank shows no payment since the backup\"",
+       "after you have checked"}},
+     cmd_coordinator_clear, CLI_OPENS},
+    {"restored", "", 0, 0, {&opt_reason, &opt_by},
+     "declare that this machine was rolled back",
+     "Strata notices by itself when its files are restored with cp, rsync or tar. It cannot notice "
+     "when a whole machine or disk returns to a snapshot. Run this after such a rollback, before "
+     "any agent starts.\n\n"
+     "Tasks get numbers that no forgotten task had. If this copy decides, every operation that had "
+     "not ended, and every key that it does not know, is in doubt from then on, as after `strata "
+     "coordinator move --force`. A person ends that with `strata coordinator clear`.",
+     {{"strata restored --reason \"snapshot of Monday\"", "after a rollback"}},
+     cmd_restored, CLI_OPENS},
+    {0},
+};
+/* clang-format on */

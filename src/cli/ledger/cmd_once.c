@@ -1,0 +1,372 @@
+/*
+ * cmd_once.c - `strata once`: runs a command at most once across all agents and restarts, keeps
+ * what it printed, and gives that back to every later caller.
+ *
+ * What is kept (the operation's result) is one line and two texts:
+ *   strata-result 1 exit=N out=BYTES err=BYTES cut=0|1\n <standard output> <standard error>
+ *
+ * Exit: the command's own status, also for a repeat; Strata's are 110 plus the code.
+ */
+#include "cli/base/child.h"
+#include "cli/ledger/cli_ledger.h"
+#include "output/once_advice.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const struct cli_option opt_timeout = {
+    "--timeout", 0, "DURATION", "stop the command after this time; its outcome is then unknown", 0};
+static const struct cli_option opt_nothing_on = {"--nothing-happened-on", 0, "STATUS[,STATUS]",
+                                                 "exit statuses that mean that nothing happened",
+                                                 0};
+static const struct cli_option opt_check = {
+    "--check", 0, "COMMAND",
+    "with --class queryable: a shell command that exits with 0 if the action happened", 0};
+
+/* Interval between checks of another process's run. Milliseconds. */
+#define POLL_MS 50
+
+/* Statuses of --nothing-happened-on; one program has no more ways to say no. */
+#define NOTHING_MAX 16
+
+/* Time limit of a check command. Milliseconds. */
+#define CHECK_MS_MAX 60000
+
+struct once {
+    struct cli *c;
+    const char *key;
+    strata_op_request request;
+    char *parameters;
+    size_t parameters_size;
+    int class; /* as the ledger has it: from the first caller */
+    int nothing[NOTHING_MAX];
+    size_t nothing_count;
+};
+
+/* --- arguments -------------------------------------------------------------------------------- */
+
+static int read_nothing(struct once *o)
+{
+    const char *p = cli_value(o->c, &opt_nothing_on);
+    while (p != NULL && *p != '\0') {
+        char number[8];
+        size_t n = strcspn(p, ",");
+        uint64_t value;
+        if (n >= sizeof number || o->nothing_count == NOTHING_MAX)
+            return cli_usage(o->c,
+                             "--nothing-happened-on takes up to %d exit statuses, "
+                             "separated by commas",
+                             NOTHING_MAX);
+        memcpy(number, p, n);
+        number[n] = '\0';
+        int status = cli_number(o->c, "--nothing-happened-on", number, 255, &value);
+        if (status != 0)
+            return status;
+        if (value == 0)
+            return cli_usage(o->c, "exit status 0 means that it happened");
+        o->nothing[o->nothing_count++] = (int)value;
+        p += n;
+        p += *p == ',';
+    }
+    return 0;
+}
+
+/* The key is bound to the arguments, not to the directory. */
+static int read_parameters(struct once *o)
+{
+    size_t n = 1;
+    for (size_t i = 0; i < o->c->arg_count; i++)
+        n += strlen(o->c->args[i]) + 1;
+    o->parameters = malloc(n + 1);
+    if (o->parameters == NULL)
+        return cli_error(o->c, STRATA_NO_MEMORY, NULL, "out of memory");
+    for (size_t i = 0; i < o->c->arg_count; i++) {
+        size_t size = strlen(o->c->args[i]) + 1;
+        memcpy(o->parameters + o->parameters_size, o->c->args[i], size);
+        o->parameters_size += size;
+    }
+    return 0;
+}
+
+static int once_read(struct once *o)
+{
+    struct cli *c = o->c;
+    int status = cli_op_request(c, &o->request);
+    if (status == 0)
+        status = read_nothing(o);
+    if (status == 0)
+        status = read_parameters(o);
+    if (status != 0)
+        return status;
+    if (cli_given(c, &opt_check) && o->request.op_class != STRATA_QUERYABLE)
+        return cli_usage(c, "--check is for --class queryable");
+    o->key = cli_value(c, &opt_key);
+    o->request.parameters = o->parameters;
+    o->request.parameters_size = o->parameters_size;
+    int error = child_check(c->args[0]);
+    if (error != 0)
+        return cli_error(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
+                         strerror(error));
+    return 0;
+}
+
+/* --- the kept result -------------------------------------------------------------------------- */
+
+static char *result_make(const struct child *child, size_t *size)
+{
+    char head[96];
+    int n = snprintf(head, sizeof head, "strata-result 1 exit=%d out=%zu err=%zu cut=%d\n",
+                     child->status, child->out_size, child->err_size, child->cut);
+    *size = (size_t)n + child->out_size + child->err_size;
+    char *p = malloc(*size);
+    if (p == NULL)
+        return NULL;
+    memcpy(p, head, (size_t)n);
+    if (child->out_size > 0)
+        memcpy(p + n, child->out, child->out_size);
+    if (child->err_size > 0)
+        memcpy(p + n + child->out_size, child->err, child->err_size);
+    return p;
+}
+
+struct kept {
+    int exit, cut;
+    size_t out, err, head;
+};
+
+static bool result_parse(const strata_operation *o, struct kept *k)
+{
+    char head[96];
+    size_t n = o->result_size < sizeof head - 1 ? o->result_size : sizeof head - 1;
+    int end = 0;
+    if (n > 0)
+        memcpy(head, o->result, n);
+    head[n] = '\0';
+    if (sscanf(head, "strata-result 1 exit=%d out=%zu err=%zu cut=%d%n", &k->exit, &k->out, &k->err,
+               &k->cut, &end) != 4 ||
+        head[end] != '\n')
+        return false;
+    k->head = (size_t)end + 1;
+    size_t rest = o->result_size - k->head; /* sums of what was read could wrap around */
+    return k->out <= rest && k->err == rest - k->out && k->exit >= 0 && k->exit <= 255;
+}
+
+static int replay(struct once *o, const strata_operation *op)
+{
+    struct kept k;
+    char stamp[OUT_STAMP_SIZE];
+    out_stamp(op->ended_ms, stamp);
+    const char *holder = out_holder(op->holder);
+    if (!result_parse(op, &k)) {
+        cli_note(o->c, "not run again: %s was done %s (%s)%s%s; %s", o->key, stamp, holder,
+                 op->evidence[0] != '\0' ? ": " : "", op->evidence,
+                 op->result_size > 0 ? "this is its result" : "no output of it was kept");
+        fwrite(op->result, 1, op->result_size, stdout);
+        return 0;
+    }
+    cli_note(o->c, "not run again: %s ran %s (%s, exit %d); this is its output", o->key, stamp,
+             holder, k.exit);
+    const char *text = (const char *)op->result + k.head;
+    fwrite(text, 1, k.out, stdout);
+    (void)cli_flush(o->c);
+    fwrite(text + k.out, 1, k.err, stderr);
+    if (k.cut)
+        cli_note(o->c, "its output was longer than what is kept");
+    return k.exit;
+}
+
+/* --- running ---------------------------------------------------------------------------------- */
+
+static bool means_nothing(const struct once *o, int status)
+{
+    for (size_t i = 0; i < o->nothing_count; i++)
+        if (o->nothing[i] == status)
+            return true;
+    return false;
+}
+
+/* Of our own run, which has ended. */
+static int in_doubt(struct once *o, const char *why)
+{
+    bool repeatable = o->class == STRATA_IDEMPOTENT || o->class == STRATA_KEYED;
+    const char *next = repeatable ? "do not use another key; the next call with this one runs it "
+                                    "again, as its class allows"
+                                  : ONCE_ADVICE_IN_DOUBT;
+    return child_wrapped(cli_error(o->c, STRATA_OUTCOME_UNKNOWN, next, "%s: %s", o->key, why));
+}
+
+/* The command has ended, or never began. */
+static int finish(struct once *o, uint64_t token, int executor, const struct child *child)
+{
+    struct cli *c = o->c;
+    char proof[200];
+    int code;
+    if (!child->started) {
+        snprintf(proof, sizeof proof, "the command could not be executed: %s",
+                 strerror(child->error));
+        code = strata_op_refuse(c->s, o->key, token, proof, executor);
+        (void)cli_error(c, STRATA_USAGE, "nothing happened", "%s", proof);
+        return child_wrapped(code == STRATA_OK ? 2 : strata_code_exit(code));
+    }
+    if (child->timed_out) {
+        (void)strata_op_abandon(c->s, o->key, token, executor);
+        return in_doubt(o, "it was ended after its time-out; what it did until then is unknown");
+    }
+    if (child->signal != 0) {
+        snprintf(proof, sizeof proof,
+                 "it was killed (signal %d, %s); what it did until then is "
+                 "unknown",
+                 child->signal, strsignal(child->signal));
+        (void)strata_op_abandon(c->s, o->key, token, executor);
+        return in_doubt(o, proof);
+    }
+    if (means_nothing(o, child->status)) {
+        snprintf(proof, sizeof proof, "exit status %d", child->status);
+        code = strata_op_refuse(c->s, o->key, token, proof, executor);
+    } else {
+        size_t size;
+        char *result = result_make(child, &size);
+        if (result == NULL) {
+            st_fd_close(&executor);
+            return in_doubt(o, "it ran, but there was no memory to keep its result");
+        }
+        code = strata_op_report(c->s, o->key, token, result, size, executor);
+        free(result);
+    }
+    if (code == STRATA_OK)
+        return child->status;
+    (void)cli_fail(c, code);
+    return in_doubt(o, "it ran, but that could not be recorded");
+}
+
+static int run(struct once *o, uint64_t token, int executor)
+{
+    char key[300], fence[64];
+    snprintf(key, sizeof key, "STRATA_OP_KEY=%s", o->key);
+    snprintf(fence, sizeof fence, "STRATA_FENCE=%" PRIu64, token);
+    const char *const environment[] = {key, fence, NULL};
+    struct child child = {
+        .argv = o->c->args,
+        .environment = environment,
+        .inherit_fd = executor,
+        .timeout_ms = cli_ms(o->c, &opt_timeout, 0),
+        .keep = CHILD_KEEP_ONCE,
+    };
+    if (!child_run(&child))
+        child.error = errno;
+    if (child.output_error != 0)
+        o->c->output_error = child.output_error;
+    int status = finish(o, token, executor, &child);
+    child_release(&child);
+    return status;
+}
+
+/* --- the answers ------------------------------------------------------------------------------ */
+
+static int answered(struct once *o, const strata_op_answer *a)
+{
+    if (a->answer == STRATA_OP_REPLAY)
+        return replay(o, &a->operation);
+    struct once_advice advice = once_advice(o->key, a);
+    bool later = a->answer == STRATA_OP_BUSY || a->answer == STRATA_OP_APPROVAL;
+    int code = a->answer == STRATA_OP_DOUBT ? STRATA_OUTCOME_UNKNOWN
+               : later                      ? STRATA_TIMEOUT
+                                            : STRATA_CONFLICT;
+    return child_wrapped(cli_error(o->c, code, advice.next, "%s%s",
+                                   code == STRATA_CONFLICT ? "not run: " : "", advice.state));
+}
+
+/* Runs --check for an operation in doubt. True if the action happened, and that is recorded. */
+static bool checked(struct once *o)
+{
+    char *argv[] = {"/bin/sh", "-c", (char *)(uintptr_t)cli_value(o->c, &opt_check), NULL};
+    char key[300], text[400], evidence[400];
+    snprintf(key, sizeof key, "STRATA_OP_KEY=%s", o->key);
+    const char *const environment[] = {key, NULL};
+    struct child child = {.argv = argv,
+                          .environment = environment,
+                          .inherit_fd = -1,
+                          .timeout_ms = CHECK_MS_MAX,
+                          .keep = CHILD_KEEP_ONCE,
+                          .silent = true};
+    bool happened = child_run(&child) && child.started && !child.timed_out && child.signal == 0 &&
+                    child.status == 0;
+    if (happened) {
+        snprintf(text, sizeof text, "the check command ended with 0: %.300s", argv[2]);
+        out_clean(text, evidence, sizeof evidence);
+        happened =
+            strata_op_checked(o->c->s, o->key, evidence, child.out, child.out_size) == STRATA_OK;
+    }
+    child_release(&child);
+    return happened;
+}
+
+static int once_run(struct once *o)
+{
+    uint64_t start = st_clock_ms(ST_CLOCK_BOOT), wait_ms = cli_ms(o->c, &opt_wait, UINT64_MAX);
+    bool asked = !cli_given(o->c, &opt_check);
+    for (;;) {
+        strata_op_answer a;
+        int code = strata_op_begin(o->c->s, &o->request, &a);
+        if (code != STRATA_OK)
+            return child_wrapped(cli_fail(o->c, code));
+        o->class = a.operation.op_class;
+        if (a.answer == STRATA_OP_RUN)
+            return run(o, a.token, a.executor);
+        if (a.answer == STRATA_OP_DOUBT && !asked) {
+            asked = true;
+            if (checked(o))
+                continue;
+        }
+        if (a.answer != STRATA_OP_BUSY || st_clock_ms(ST_CLOCK_BOOT) - start >= wait_ms)
+            return answered(o, &a);
+        /* Only looking, until something changes: the ledger need not be written for that. */
+        strata_operation op;
+        do {
+            st_sleep_ms(POLL_MS);
+            code = strata_op_get(o->c->s, o->key, &op);
+        } while (code == STRATA_OK && st_clock_ms(ST_CLOCK_BOOT) - start < wait_ms &&
+                 (op.state == STRATA_OP_GRANTED || op.state == STRATA_OP_EXECUTING) && op.alive);
+    }
+}
+
+static int cmd_once(struct cli *c)
+{
+    struct once o = {.c = c};
+    int status = once_read(&o);
+    if (status == 0)
+        status = cli_open(c);
+    status = status == 0 ? once_run(&o) : child_wrapped(status);
+    free(o.parameters);
+    return status;
+}
+
+/* clang-format off */
+const struct cli_command cli_once_commands[] = {
+    {"once", "-- COMMAND [ARGUMENT ...]", 1, 4096,
+     {&opt_key, &opt_class, &opt_valid_for, &opt_timeout, &opt_needs_approval, &opt_nothing_on,
+      &opt_check},
+     "run a command at most once, across all agents and restarts",
+     "The first caller of a key runs the command. While it runs, other callers wait; --wait "
+     "limits that. As long as the result is kept, later callers get the same output and exit "
+     "status, byte for byte. Strata keeps up to 64,512 bytes each of standard output and standard "
+     "error. The command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
+     "If the process dies while the command runs, the outcome is unknown, and the operation is in "
+     "doubt. It does not run again until a person finds out what happened and runs `strata op "
+     "settle`.\n\n"
+     "With --class idempotent, or keyed within --valid-for, an operation in doubt runs again "
+     "without a person. With --class queryable, Strata runs the --check command. If the check "
+     "exits with 0, the action happened, and the check's output is the result. Only a person can "
+     "declare that nothing happened, because the effect may still arrive.\n\n"
+     "The exit status is the command's own. Strata's own statuses are 110 higher than usual: 113 "
+     "the key stands for another action, 115 timed out, 116 unavailable, 117 in doubt.",
+     {{"strata once --key deploy-42 -- ./deploy.sh staging", "deploys once"},
+      {"strata once --key mail-7 --nothing-happened-on 75 -- ./send-mail 7",
+       "exit 75 means that nothing was sent"},
+      {"strata once --key pay-9 --needs-approval -- ./pay 9", "a person approves first"}},
+     cmd_once, CLI_WRAPS},
+    {0},
+};
+/* clang-format on */

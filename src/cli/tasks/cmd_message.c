@@ -1,0 +1,211 @@
+/* cmd_message.c - messages between agents: send, inbox. */
+#include "cli/tasks/cmd_task.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static const struct cli_option opt_create = {"--create", 0, NULL,
+                                             "send even if the agent is unknown", 0};
+
+static int send(struct cli *c, const strata_message_new *m)
+{
+    char id[STRATA_TASK_SIZE];
+    int code = strata_message_post(c->s, m, id);
+    if (code == STRATA_NOT_FOUND)
+        return cli_error(
+            c, code,
+            "nothing was sent; `strata agent list` has the names, --create sends it anyway", "%s",
+            strata_last_error(c->s)->message);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, json_pack("{s:o,s:s}", "seq", task_json_name(id), "to", m->to));
+    (void)printf("%s\n", id);
+    return 0;
+}
+
+static int cmd_send(struct cli *c)
+{
+    struct cli_text text = {0}, data = {0};
+    int status = cli_text_read(c, "TEXT", c->args[1], STRATA_VALUE_SIZE_MAX, &text);
+    if (status == 0 && cli_given(c, &opt_data))
+        status = cli_text_read(c, "--data", cli_value(c, &opt_data), STRATA_VALUE_SIZE_MAX, &data);
+    if (status == 0)
+        status = cli_open(c);
+    if (status == 0)
+        status = send(c, &(strata_message_new){.size = sizeof(strata_message_new),
+                                               .to = c->args[0],
+                                               .text = text.p,
+                                               .text_size = text.n,
+                                               .data = data.p,
+                                               .data_size = data.n,
+                                               .create = cli_given(c, &opt_create)});
+    return status;
+}
+
+/* --- inbox ------------------------------------------------------------------------------------ */
+
+/* Messages that are printed and acknowledged together. After a kill, at most this many are shown
+ * again. */
+#define PIECE 20
+
+struct inbox {
+    struct cli *c;
+    json_t *json;
+    char (*ids)[STRATA_TASK_SIZE]; /* what is to be shown, the oldest first */
+    size_t count;
+    size_t shown, end; /* of the piece that is being shown */
+};
+
+static bool is_wanted(const struct cli *c, const char *id)
+{
+    for (size_t i = 0; i < c->arg_count; i++)
+        if (strcmp(c->args[i][0] == '#' ? c->args[i] + 1 : c->args[i], id) == 0)
+            return true;
+    return c->arg_count == 0;
+}
+
+static int find_message(void *arg, const strata_message *m)
+{
+    struct inbox *x = arg;
+    if (!is_wanted(x->c, m->id))
+        return 0;
+    void *grown = realloc(x->ids, (x->count + 1) * sizeof(*x->ids));
+    if (grown == NULL)
+        return STRATA_NO_MEMORY;
+    x->ids = grown;
+    (void)snprintf(x->ids[x->count++], STRATA_TASK_SIZE, "%s", m->id);
+    return 0;
+}
+
+/* Until there is a message, at most as long as --wait says. */
+static int find_messages(struct cli *c, struct inbox *x, size_t limit)
+{
+    uint64_t wait_ms = cli_ms(c, &opt_wait, 0), start = st_clock_ms(ST_CLOCK_BOOT), cursor;
+    for (;;) {
+        int code = strata_events_end(c->s, &cursor);
+        if (code == STRATA_OK)
+            code = strata_message_each(c->s, c->agent, limit, find_message, x);
+        if (code != STRATA_OK)
+            return cli_fail(c, code);
+        uint64_t waited = st_clock_ms(ST_CLOCK_BOOT) - start;
+        if (x->count > 0 || waited >= wait_ms)
+            break;
+        uint64_t step = wait_ms - waited < 1000 ? wait_ms - waited : 1000;
+        code = strata_events_wait(c->s, cursor, (uint32_t)step);
+        if (code != STRATA_OK)
+            return cli_fail(c, code);
+    }
+    if (x->count == 0 && wait_ms > 0)
+        return cli_error(c, STRATA_TIMEOUT, NULL, "timed out: no message for %s", c->agent);
+    if (x->count < c->arg_count)
+        return cli_error(
+            c, STRATA_NOT_FOUND, "nothing was acknowledged; `strata inbox` shows what waits",
+            "of the messages named, %zu of %zu wait for %s", x->count, c->arg_count, c->agent);
+    return 0;
+}
+
+static int put_message(struct inbox *x, const strata_message *m)
+{
+    if (x->c->json) {
+        json_t *o = json_pack("{s:o,s:s,s:o,s:o,s:o}", "seq", task_json_name(m->id), "from",
+                              m->from, "text", out_json_text(m->text, m->text_size), "data",
+                              m->data_size > 0 ? out_json_text(m->data, m->data_size) : json_null(),
+                              "time", out_json_time(m->time_ms));
+        return cli_append(x->json, o);
+    }
+    (void)printf("%s  ", m->id);
+    cli_put_origin(x->c, stdout, m->from, "", m->time_ms, false);
+    (void)fputs(": ", stdout);
+    out_put_text(stdout, m->text, m->text_size, 0);
+    if (m->data_size > 0)
+        (void)fputs("\ndata  ", stdout);
+    out_put_text(stdout, m->data, m->data_size, 0);
+    (void)putchar('\n');
+    return 0;
+}
+
+/* One that another process has acknowledged meanwhile is skipped. */
+static int visit_message(void *arg, const strata_message *m)
+{
+    struct inbox *x = arg;
+    size_t i = x->shown;
+    while (i < x->end && strcmp(x->ids[i], m->id) != 0)
+        i++;
+    if (i == x->end)
+        return 0;
+    x->shown = i + 1;
+    int code = put_message(x, m);
+    return code != 0 ? code : x->shown == x->end;
+}
+
+static int acknowledge(struct inbox *x, size_t from)
+{
+    const char *ids[STRATA_INBOX_MAX];
+    size_t count = 0;
+    for (size_t i = from; i < x->end && count < STRATA_INBOX_MAX; i++)
+        ids[count++] = x->ids[i];
+    return count > 0 ? strata_message_ack(x->c->s, ids, count) : STRATA_OK;
+}
+
+/* A message counts as read when it was written out. JSON is one line, of use only as a whole. */
+static int show(struct inbox *x)
+{
+    struct cli *c = x->c;
+    bool ack = cli_given(c, &opt_ack);
+    size_t piece = ack && !c->json ? PIECE : x->count;
+    int status = 0;
+    for (size_t from = 0; status == 0 && from < x->count; from = x->end) {
+        x->shown = from;
+        x->end = x->count - from < piece ? x->count : from + piece;
+        int code = strata_message_each(c->s, c->agent, 0, visit_message, x);
+#ifdef ST_DEFECT_READ_UNWRITTEN
+        if (ack)
+            (void)acknowledge(x, from);
+#endif
+        if (code == STRATA_OK && c->json)
+            status = cli_json(c, json_incref(x->json));
+        if (code == STRATA_OK && ack && cli_flush(c) != 0)
+            return status; /* main() reports it */
+        if (code == STRATA_OK && ack)
+            code = acknowledge(x, from);
+        if (code != STRATA_OK)
+            return cli_fail(c, code);
+    }
+    return status;
+}
+
+static int cmd_inbox(struct cli *c)
+{
+    struct inbox x = {.c = c};
+    /* The heartbeat makes this agent known, so that other agents can send it messages. */
+    if (!strata_is_read_only(c->s))
+        (void)strata_beat(c->s, NULL);
+    x.json = json_array();
+    int status = find_messages(c, &x, c->arg_count > 0 ? 0 : c->limit);
+    if (status == 0 && x.count > 0)
+        status = show(&x);
+    else if (status == 0 && c->json)
+        status = cli_json(c, json_incref(x.json));
+    if (status == 0 && x.count == 0)
+        cli_note(c, "no messages for %s", c->agent);
+    json_decref(x.json);
+    free(x.ids);
+    return status;
+}
+
+/* clang-format off */
+const struct cli_command cli_message_commands[] = {
+    {"send", "AGENT TEXT", 2, 2, {&opt_data, &opt_create}, "send a message to an agent",
+     "The message stays in the agent's inbox, on every copy, until the agent acknowledges it. An "
+     "inbox holds at most 1,000 messages.",
+     {{"strata send ann \"the API has changed, see 143\"", "prints its number"}}, cmd_send, 0},
+    {"inbox", "[N ...]", 0, 100, {&opt_limit, &opt_ack}, "read your messages",
+     "--ack acknowledges the messages that are shown. If you give numbers, only those messages "
+     "are shown.",
+     {{"strata inbox --agent ann --ack", "read and acknowledge"},
+      {"strata inbox --wait 60s", "wait for a message; exit 5 if none arrives"}},
+     cmd_inbox, CLI_AGENT | CLI_OPENS},
+    {0},
+};
+/* clang-format on */

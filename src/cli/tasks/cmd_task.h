@@ -1,0 +1,18 @@
+/*
+ * cmd_task.h - what the commands about tasks and messages share.
+ */
+#ifndef ST_CLI_CMD_TASK_H
+#define ST_CLI_CMD_TASK_H
+
+#include "cli/base/cli.h"
+
+/* A name as JSON: 143 as a number, what has a copy's name as a text. */
+json_t *task_json_name(const char *id);
+/* With `whole`, also what can be large. */
+json_t *task_json(const strata_task *t, bool whole);
+/* --token; 0 when not given. */
+int task_token(struct cli *c, uint64_t *token);
+/* `next`, with `end` (NULL: none) in the same step; prints what was taken. */
+int task_take_next(struct cli *c, const strata_task_end *end);
+
+#endif

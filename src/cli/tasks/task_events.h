@@ -1,0 +1,28 @@
+/*
+ * task_events.h - events of tasks and messages as what happened: "#12 done: it is up", one line for
+ * what one command wrote of one task.
+ */
+#ifndef ST_CLI_TASK_EVENTS_H
+#define ST_CLI_TASK_EVENTS_H
+
+#include "cli/base/cli.h"
+
+/* The line about one task, until an event of another command or task comes. */
+struct task_events {
+    char record[80], entity[STRATA_TASK_SIZE + 1];
+    strata_event last; /* its texts are not valid */
+    char agent[80], replica[80];
+    char *text; /* what happened; owned */
+    size_t size;
+    FILE *out; /* NULL: no line is open */
+};
+
+bool task_events_is(const strata_event *e);
+/* Whether the event continues the open line. */
+bool task_events_same(const struct task_events *t, const strata_event *e);
+/* Begins or goes on. False: out of memory. */
+bool task_events_add(struct task_events *t, const strata_event *e);
+/* Ends; the text is NULL or "" when there is nothing to tell. It is the caller's. */
+char *task_events_end(struct task_events *t);
+
+#endif
