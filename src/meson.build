@@ -78,6 +78,7 @@ library_sources = files(
   'store/index/index_history.c',
   'store/index/index_rows.c',
   'store/index/index_shm.c',
+  'store/index/index_sql.c',
   'store/index/row_cache.c',
   'ledger/deadlines.c',
   'ledger/engine_choice.c',

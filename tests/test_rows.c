@@ -62,7 +62,7 @@ static void rows_begin(void)
 static void check_totals(const struct st_index *x)
 {
     uint64_t attributes = 0, pending = 0, unseen = 0, digest[2] = {0, 0};
-    uint64_t said[2] = {x->position.digest[0], x->position.digest[1]};
+    uint64_t said[2] = {x->position.totals.digest[0], x->position.totals.digest[1]};
     st_rows_digest(x, said);
     for (const struct model_row *r = rows; r < rows + ROWS; r++) {
         struct st_str key = key_of(r), value = st_row_visible(key, value_of(r));
@@ -77,9 +77,9 @@ static void check_totals(const struct st_index *x)
         digest[0] += h.low64;
         digest[1] += h.high64;
     }
-    assert_int_equal(x->position.attributes, attributes);
-    assert_int_equal(x->position.pending, pending);
-    assert_int_equal(x->position.unseen, unseen);
+    assert_int_equal(x->position.totals.attributes, attributes);
+    assert_int_equal(x->position.totals.pending, pending);
+    assert_int_equal(x->position.totals.unseen, unseen);
     assert_memory_equal(said, digest, sizeof digest);
 }
 

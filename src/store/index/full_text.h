@@ -1,9 +1,7 @@
 /*
- * full_text.h - full text over the current state: SQLite's FTS5, in two further tables of
- * index-7.db, brought up to date when an agent searches and not before:
- *   fts(entity, attribute, value)   one row per attribute that has something to show
- *   fts_row(id, k BLOB)             row to register key
- * The position of the text index is a history entry number, row "search" of meta.
+ * full_text.h - full text over the current state, with SQLite's FTS5. The table fts(entity,
+ * attribute, value) has one row for each attribute, numbered by its newest history entry. A search
+ * brings it up to date.
  */
 #ifndef ST_FULL_TEXT_H
 #define ST_FULL_TEXT_H

@@ -62,8 +62,8 @@ static enum st_code open_tokenizer(struct text_query *q)
 {
     fts5_api *api = NULL;
     sqlite3_stmt *s = NULL;
-    if (sqlite3_prepare_v2(q->x->db, "SELECT fts5(?1)", -1, &s, NULL) != SQLITE_OK)
-        return st_index_sql_fail(q->x, "search");
+    if (sqlite3_prepare_v2(q->x->sql.db, "SELECT fts5(?1)", -1, &s, NULL) != SQLITE_OK)
+        return st_sql_fail(q->x, "search");
     sqlite3_bind_pointer(s, 1, &api, "fts5_api_ptr", NULL);
     sqlite3_step(s);
     sqlite3_finalize(s);
@@ -112,7 +112,7 @@ static enum st_code next_term(struct text_query *q, struct st_str from, struct s
             *term = (struct st_str){(const char *)sqlite3_column_text(q->next, 0),
                                     (size_t)sqlite3_column_bytes(q->next, 0)};
     } while (r == SQLITE_ROW && st_str_compare(*term, from) < 0);
-    return r == SQLITE_ROW || r == SQLITE_DONE ? ST_OK : st_index_sql_fail(q->x, "search");
+    return r == SQLITE_ROW || r == SQLITE_DONE ? ST_OK : st_sql_fail(q->x, "search");
 }
 
 static void add_phrase(struct text_query *q, struct st_str term)
@@ -182,10 +182,10 @@ enum st_code st_search_begun(struct st_index *x, const char *words, struct st_bu
 #endif
     st_buf_init(&q.before, x->alloc);
     st_buf_init(&q.last, x->alloc);
-    enum st_code code = st_index_run(x, terms, "search");
-    if (code == ST_OK && sqlite3_prepare_v2(x->db, "SELECT term FROM fts_terms WHERE term>=?1", -1,
-                                            &q.next, NULL) != SQLITE_OK)
-        code = st_index_sql_fail(x, "search");
+    enum st_code code = st_sql_run(x, terms, "search");
+    if (code == ST_OK && sqlite3_prepare_v2(x->sql.db, "SELECT term FROM fts_terms WHERE term>=?1",
+                                            -1, &q.next, NULL) != SQLITE_OK)
+        code = st_sql_fail(x, "search");
     if (code == ST_OK)
         code = open_tokenizer(&q);
     struct st_str word;

@@ -9,8 +9,10 @@
 /* If a commit leaves more pages in the WAL, we empty it. SQLite's own checkpoint is not enough. A
  * command often runs alone, and the first connection reads the whole WAL (5 microseconds a page)
  * without knowing which pages were already copied back. This size adds little to a command's start,
- * and lasts for about 15 writing commands. */
-#define WAL_PAGES_MAX 128
+ * and lasts for about 20 writing commands. */
+#define WAL_PAGES_MAX 64
+
+#define POSITION_KEY ST_STR("~p")
 
 /* --- the handle ------------------------------------------------------------------------------- */
 
@@ -50,14 +52,14 @@ void st_index_close(struct st_index *x)
     if (x->writing)
         (void)st_index_write_end(x, ST_UNAVAILABLE);
     st_index_forget(x);
-    st_index_database_close(x);
+    st_sql_close(&x->sql);
     if (x->history_reader_open)
         st_log_reader_close(&x->history_reader);
     st_record_scratch_release(&x->scratch);
     st_record_scratch_release(&x->read_scratch);
     st_buf_release(&x->value);
     free(x->writers);
-    free(x->tail);
+    free(x->previous);
     free(x);
 }
 
@@ -71,7 +73,6 @@ const struct st_fault *st_index_fault(const struct st_index *x)
 void st_index_forget(struct st_index *x)
 {
     st_rows_free(&x->rows);
-    st_history_forget(x);
     if (x->state_loaded)
         st_state_release(&x->state);
     x->state_loaded = false;
@@ -79,34 +80,31 @@ void st_index_forget(struct st_index *x)
         if (x->writers[i].reader_open)
             st_log_reader_close(&x->writers[i].reader);
     x->writer_count = 0;
-    x->writers_loaded = false;
     x->behind = false;
     x->loaded = false;
 }
 
 enum st_code st_index_position_load(struct st_index *x)
 {
-    sqlite3_stmt *s = st_index_sql(x, ST_SQL_META_GET);
-    if (s == NULL)
-        return x->fault.code;
+    sqlite3_stmt *s;
+    /* It always gives a row, so it can stay open; see read_begin(). */
+    enum st_code code =
+        st_sql_query(x, &s, "SELECT (SELECT v FROM kv WHERE k=?)", "b", POSITION_KEY);
     struct st_position p = {0};
-    int r = sqlite3_step(s);
-    if (r == SQLITE_ROW && sqlite3_column_bytes(s, 0) == (int)sizeof p)
-        memcpy(&p, sqlite3_column_blob(s, 0), sizeof p);
-    if (r != SQLITE_ROW)
-        return st_index_sql_fail(x, "read");
+    if (code == ST_OK && st_sql_column(s, 0).n == sizeof p)
+        memcpy(&p, st_sql_column(s, 0).p, sizeof p);
     if (!x->reading)
         sqlite3_reset(s);
-        /* If the rows in memory belong to another commit, or are ahead of the database, drop
-         * them. */
+    if (code != ST_OK)
+        return code;
 #ifdef ST_DEFECT_STALE_ROWS
     if (!x->loaded || x->behind)
 #else
+    /* If the rows in memory belong to another commit, or are ahead of the database, drop them. */
     if (!x->loaded || p.generation != x->position.generation || x->behind)
 #endif
         st_index_forget(x);
     x->position = p;
-    x->stored = p;
     x->loaded = true;
     return ST_OK;
 }
@@ -114,29 +112,24 @@ enum st_code st_index_position_load(struct st_index *x)
 /* If nothing was applied, the position stays, so other processes keep their rows in memory. */
 static enum st_code position_store(struct st_index *x)
 {
-    if (memcmp(&x->position, &x->stored, sizeof x->position) == 0)
+    if (!x->changed)
         return ST_OK;
-    sqlite3_stmt *s = st_index_sql(x, ST_SQL_META_PUT);
-    if (s == NULL)
-        return x->fault.code;
     x->position.generation++;
-    sqlite3_bind_blob(s, 1, &x->position, sizeof x->position, SQLITE_STATIC);
-    int r = sqlite3_step(s);
-    sqlite3_reset(s);
-    return r == SQLITE_DONE ? ST_OK : st_index_sql_fail(x, "write");
+    return st_rows_store(x, POSITION_KEY,
+                         (struct st_str){(const char *)&x->position, sizeof x->position});
 }
 
 enum st_code st_index_write_begin(struct st_index *x, uint64_t wait_ms)
 {
     enum st_code code = ST_OK;
-    if (!x->private) {
+    if (!x->sql.private) {
         code = st_log_take(x->log, ST_LOCK_INDEX, wait_ms);
         if (code != ST_OK) {
             x->fault = x->log->fault;
             return code;
         }
     }
-    code = st_index_run(x, "BEGIN IMMEDIATE", "write");
+    code = st_sql_run(x, "BEGIN IMMEDIATE", "write");
     x->writing = code == ST_OK;
     if (code == ST_OK)
         code = st_index_position_load(x);
@@ -149,9 +142,9 @@ static void checkpoint(struct st_index *x)
 {
     if (x->wal_pages <= WAL_PAGES_MAX)
         return;
-    sqlite3_busy_timeout(x->db, 0);
-    sqlite3_wal_checkpoint_v2(x->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
-    sqlite3_busy_timeout(x->db, ST_INDEX_WAIT_MS);
+    sqlite3_busy_timeout(x->sql.db, 0);
+    sqlite3_wal_checkpoint_v2(x->sql.db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
+    sqlite3_busy_timeout(x->sql.db, ST_INDEX_WAIT_MS);
     x->wal_pages = 0;
 }
 
@@ -160,30 +153,26 @@ enum st_code st_index_write_end(struct st_index *x, enum st_code code)
     if (x->writing && code == ST_OK) {
         if (x->state_loaded)
             code = st_state_save(&x->state);
+        x->changed |= x->rows.dirty_count > 0;
         if (code == ST_OK)
             code = st_rows_flush(x);
         if (code == ST_OK)
-            code = st_history_flush(x);
-        if (code == ST_OK)
-            code = st_index_writers_flush(x);
-        if (code == ST_OK)
             code = position_store(x);
         if (code == ST_OK)
-            code = st_index_run(x, "COMMIT", "write");
+            code = st_sql_run(x, "COMMIT", "write");
         if (code == ST_OK) {
             x->behind = false;
-            x->stored = x->position;
             checkpoint(x);
         }
     }
     if (x->writing && code != ST_OK) {
         struct st_fault keep = x->fault;
-        st_index_run(x, "ROLLBACK", "write");
+        st_sql_run(x, "ROLLBACK", "write");
         x->fault = keep;
         st_index_forget(x);
     }
-    x->writing = false;
-    if (!x->private)
+    x->writing = x->changed = false;
+    if (!x->sql.private)
         st_log_drop(x->log, ST_LOCK_INDEX);
     return code;
 }
@@ -194,31 +183,33 @@ enum st_code st_index_clear(struct st_index *x)
     uint64_t generation = x->position.generation;
     memset(&x->position, 0, sizeof x->position);
     x->position.generation = generation;
-    x->loaded = true;
-    return st_index_run(x,
-                        "DELETE FROM kv; DELETE FROM hist; DELETE FROM writers; DELETE FROM meta;"
-                        "DROP TABLE IF EXISTS fts; DROP TABLE IF EXISTS fts_row;",
-                        "empty");
+    x->loaded = x->changed = true;
+    return st_sql_run(x, "DELETE FROM kv; DROP TABLE IF EXISTS fts;", "empty");
 }
 
 /* --- results ---------------------------------------------------------------------------------- */
 
 struct st_dot st_index_applied(const struct st_index *x)
 {
-    const struct st_position *p = &x->position;
-    return (struct st_dot){{p->replica, p->epoch}, p->counter};
+    return x->position.last;
 }
 
 enum st_code st_index_tell_context(struct st_index *x)
 {
+    struct st_writer own = st_log_writer(x->log);
     enum st_code code = st_index_state_load(x);
-    const struct st_position *p = &x->position;
-    struct st_writer own = {p->replica, p->epoch};
+    if (code == ST_OK)
+        code = st_index_writers_load(x);
     const struct st_writer_state *w = code == ST_OK ? st_state_writer(&x->state, own) : NULL;
-    struct st_tail at = {
-        .counter = p->counter, .segment = p->segment, .offset = p->offset, .checksum = p->checksum};
-    if (w != NULL && st_writer_compare(own, st_log_writer(x->log)) == 0)
-        st_log_tell_context(x->log, &at, &w->seen);
+    for (size_t i = 0; w != NULL && w->counter > 0 && i < x->writer_count; i++) {
+        const struct st_writer_place *p = &x->writers[i].place;
+        struct st_tail at = {.counter = w->counter,
+                             .segment = p->segment,
+                             .offset = p->offset,
+                             .checksum = w->checksum};
+        if (st_writer_compare(p->writer, own) == 0)
+            st_log_tell_context(x->log, &at, &w->seen);
+    }
     return code;
 }
 
@@ -236,15 +227,8 @@ enum st_code st_index_state(struct st_index *x, const struct st_state **out)
 
 void st_index_totals(struct st_index *x, struct st_index_totals *out)
 {
-    *out = (struct st_index_totals){
-        .entries = x->position.entries,
-        .records = x->position.records,
-        .attributes = x->position.attributes,
-        .pending = x->position.pending,
-        .unseen = x->position.unseen,
-        .digest = {x->position.digest[0], x->position.digest[1]},
-        .behind = x->behind,
-        .private = x->private,
-    };
+    *out = x->position.totals;
+    out->behind = x->behind;
+    out->private = x->sql.private;
     st_rows_digest(x, out->digest);
 }

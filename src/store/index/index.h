@@ -2,14 +2,11 @@
  * index.h - the index: what the log means, kept in SQLite so that a command need not read the
  * log. A cache: it can be thrown away at any time and is rebuilt from the log.
  *
- * Tables of <state>/index-7.db (the number is the version of the rows; user_version has it, too):
- *   meta(k TEXT PRIMARY KEY, v BLOB)            one row "position": struct st_position
- *   kv(k BLOB PRIMARY KEY, v BLOB)              the rows of core/state.h; before each value 8
- *                                               bytes: the key's newest history entry or 0
- *   hist(chunk INTEGER PRIMARY KEY, data BLOB)  history entries, 126 to a chunk: every operation
- *                                               in the order in which this replica applied it
- *   writers(no INTEGER PRIMARY KEY, replica, epoch, segment, offset)
- *                                               numbers used in hist; how far each log was read
+ * The table kv(k, v) has the rows of core/state.h. A varint stands before each value: the key's
+ * newest history entry, or 0. The index's own rows are neighbours, so a commit writes few pages:
+ *   ~h NUMBER   a chunk of the history: every operation, in the order in which it was applied
+ *   ~p          struct st_position, without the varint
+ *   ~w NUMBER   a writer that the history names by this number, and how far its log was read
  *
  * The replica's own log is the order of everything: applying it means reading it from the
  * position on, and at a "seen" operation applying the named records of other writers first. So
@@ -72,10 +69,6 @@ void st_index_end(struct st_index *x);
 /* Applies what the log has now, under the index lock; no read is begun. ST_UNAVAILABLE: the lock
  * stayed taken for wait_ms. */
 enum st_code st_index_catch_up(struct st_index *x, uint64_t wait_ms);
-/* A write transaction. The end commits if `code` is ST_OK; it returns that, or its own failure.
- * ST_UNAVAILABLE: the index lock is taken. */
-enum st_code st_index_write_begin(struct st_index *x, uint64_t wait_ms);
-enum st_code st_index_write_end(struct st_index *x, enum st_code code);
 /* The last applied record of this copy's log. Within a read. */
 struct st_dot st_index_applied(const struct st_index *x);
 /* Gives the log the context of the state, so that the log need not read it. Within a read. */

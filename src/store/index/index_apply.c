@@ -7,11 +7,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-static enum st_code no_memory(struct st_index *x)
-{
-    return st_fail(&x->fault, ST_NO_MEMORY, "out of memory for the index");
-}
-
 /* The index does not fit its log. The empty message tells the caller so, which then rebuilds it. */
 static enum st_code misfit(struct st_index *x)
 {
@@ -19,8 +14,7 @@ static enum st_code misfit(struct st_index *x)
     return ST_DAMAGED;
 }
 
-/* --- what is known of the writers ----------------------------------------------------------------
- */
+/* --- what is known of the writers ------------------------------------------------------------- */
 
 enum st_code st_index_state_load(struct st_index *x)
 {
@@ -34,114 +28,66 @@ enum st_code st_index_state_load(struct st_index *x)
     return code;
 }
 
-static bool writer_add(struct st_index *x, struct st_writer w, uint64_t segment, uint64_t offset)
+static enum st_code writer_add(struct st_index *x, struct st_writer_place place)
 {
     if (!st_grow(&x->writers, &x->writer_cap, x->writer_count + 1, sizeof *x->writers))
-        return false;
-    x->writers[x->writer_count++] =
-        (struct st_index_writer){.writer = w, .segment = segment, .offset = offset};
-    return true;
-}
-
-/* The writer whose place the position holds; NULL: none yet. That place changes with every record.
- * So its row is written only if it has none, or when the position moves to another writer. */
-static struct st_index_writer *writer_of_position(struct st_index *x)
-{
-    struct st_writer w = {x->position.replica, x->position.epoch};
-    for (size_t i = x->writer_count; i > 0; i--)
-        if (st_writer_compare(x->writers[i - 1].writer, w) == 0)
-            return &x->writers[i - 1];
-    return NULL;
+        return st_index_no_memory(x);
+    x->writers[x->writer_count++] = (struct st_index_writer){.place = place};
+    return ST_OK;
 }
 
 enum st_code st_index_writers_load(struct st_index *x)
 {
-    if (x->writers_loaded)
-        return ST_OK;
-    sqlite3_stmt *s;
-    if (sqlite3_prepare_v2(x->db, "SELECT replica,epoch,segment,offset FROM writers ORDER BY no",
-                           -1, &s, NULL) != SQLITE_OK)
-        return st_index_sql_fail(x, "read");
-    bool ok = true;
-    while (ok && sqlite3_step(s) == SQLITE_ROW) {
-        struct st_writer w;
-        ok = sqlite3_column_bytes(s, 0) == 8 && sqlite3_column_bytes(s, 1) == 8;
-        if (!ok)
-            break;
-        memcpy(&w.replica, sqlite3_column_blob(s, 0), 8);
-        memcpy(&w.epoch, sqlite3_column_blob(s, 1), 8);
-        ok = writer_add(x, w, (uint64_t)sqlite3_column_int64(s, 2),
-                        (uint64_t)sqlite3_column_int64(s, 3));
-        if (ok)
-            x->writers[x->writer_count - 1].stored = true;
+    enum st_code code = ST_OK;
+    while (code == ST_OK && x->writer_count < x->position.writer_count) {
+        char key[ST_OWN_KEY_SIZE];
+        struct st_writer_place place;
+        struct st_str row = {0};
+        code = st_rows_value(x, st_own_key(key, 'w', x->writer_count + 1), &row);
+        if (row.n != sizeof place)
+            return code == ST_OK || code == ST_NOT_FOUND ? misfit(x) : code;
+        memcpy(&place, row.p, sizeof place);
+        code = writer_add(x, place);
     }
-    sqlite3_finalize(s);
-    if (!ok)
-        return misfit(x);
-    struct st_index_writer *own = writer_of_position(x);
-    if (own != NULL) {
-        own->segment = x->position.segment;
-        own->offset = x->position.offset;
-        own->dirty = true;
-    }
-    x->writers_loaded = true;
-    return ST_OK;
+    return code;
 }
 
-uint32_t st_index_writer_no(struct st_index *x, struct st_writer w)
+static enum st_code writer_store(struct st_index *x, uint32_t no)
 {
-    for (size_t i = x->writer_count; i > 0; i--)
-        if (st_writer_compare(x->writers[i - 1].writer, w) == 0)
-            return (uint32_t)i;
-    if (!writer_add(x, w, 0, 0))
-        return 0;
-    x->writers[x->writer_count - 1].dirty = true;
-    return (uint32_t)x->writer_count;
+    char key[ST_OWN_KEY_SIZE];
+    const struct st_writer_place *place = &x->writers[no - 1].place;
+    return x->kv.put(x, st_own_key(key, 'w', no),
+                     (struct st_str){(const char *)place, sizeof *place});
 }
 
-enum st_code st_index_writers_flush(struct st_index *x)
+/* A new writer gets the next number. */
+static enum st_code writer_no(struct st_index *x, struct st_writer w, uint32_t *no)
 {
-    const struct st_index_writer *own = writer_of_position(x);
-    for (size_t i = 0; i < x->writer_count; i++) {
-        struct st_index_writer *w = &x->writers[i];
-        if (!w->dirty || (w == own && w->stored))
-            continue;
-        sqlite3_stmt *s = st_index_sql(x, ST_SQL_WRITER_PUT);
-        if (s == NULL)
-            return x->fault.code;
-        sqlite3_bind_int64(s, 1, (sqlite3_int64)i + 1);
-        sqlite3_bind_blob(s, 2, &w->writer.replica, 8, SQLITE_STATIC);
-        sqlite3_bind_blob(s, 3, &w->writer.epoch, 8, SQLITE_STATIC);
-        sqlite3_bind_int64(s, 4, (sqlite3_int64)w->segment);
-        sqlite3_bind_int64(s, 5, (sqlite3_int64)w->offset);
-        int r = sqlite3_step(s);
-        sqlite3_reset(s);
-        if (r != SQLITE_DONE)
-            return st_index_sql_fail(x, "write");
-        w->dirty = w == own;
-        w->stored = true;
-    }
-    return ST_OK;
+    for (*no = (uint32_t)x->writer_count; *no > 0; --*no)
+        if (st_writer_compare(x->writers[*no - 1].place.writer, w) == 0)
+            return ST_OK;
+    enum st_code code = writer_add(x, (struct st_writer_place){.writer = w});
+    x->position.writer_count = *no = (uint32_t)x->writer_count;
+    return code == ST_OK ? writer_store(x, *no) : code;
 }
 
-/* --- comparing -----------------------------------------------------------------------------------
- */
+/* --- comparing -------------------------------------------------------------------------------- */
 
 enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail)
 {
     struct st_writer own = st_log_writer(x->log);
     const struct st_position *p = &x->position;
-    if (p->replica != own.replica || p->epoch != own.epoch) {
+    if (st_writer_compare(p->last.writer, own) != 0) {
         if (tail->counter > 0)
             return ST_UNAVAILABLE;
-        return p->records == 0 ? ST_OK : misfit(x);
+        return p->totals.records == 0 ? ST_OK : misfit(x);
     }
-    if (p->counter < tail->counter)
+    if (p->last.counter < tail->counter)
         return ST_UNAVAILABLE;
 #ifdef ST_DEFECT_INDEX_AHEAD
     return ST_OK;
 #else
-    if (p->counter == tail->counter)
+    if (p->last.counter == tail->counter)
         return p->checksum == tail->checksum ? ST_OK : misfit(x);
     /* Another process has appended and indexed since the tail was read - or the log lost its
      * tail. */
@@ -152,7 +98,7 @@ enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail)
         return code;
     }
     struct st_writer still = st_log_writer(x->log);
-    return still.epoch == own.epoch && p->counter > now.counter ? misfit(x) : ST_OK;
+    return still.epoch == own.epoch && p->last.counter > now.counter ? misfit(x) : ST_OK;
 #endif
 }
 
@@ -161,31 +107,29 @@ enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail)
 /* Whether the transaction has got large enough; `limit` UINT64_MAX: it never does. */
 static bool is_full(const struct st_index *x, uint64_t limit)
 {
-    return x->position.records >= limit ||
+    return x->position.totals.records >= limit ||
            (limit != UINT64_MAX && x->rows.dirty_count >= ST_INDEX_ROWS_MAX);
 }
 
-/* The reader of writer `no`, at its next record. */
-static enum st_code reader_of(struct st_index *x, uint32_t no, struct st_log_reader **out)
+/* Finds the writer's number, and puts its reader at its next record. */
+static enum st_code reader_of(struct st_index *x, struct st_writer writer, uint32_t *no)
 {
-    struct st_index_writer *w = &x->writers[no - 1];
-    *out = &w->reader;
+    enum st_code code = writer_no(x, writer, no);
+    if (code != ST_OK)
+        return code;
+    struct st_index_writer *w = &x->writers[*no - 1];
     if (w->reader_open)
         return ST_OK;
-    enum st_code code =
-        st_log_reader_open(&w->reader, x->log->env, x->alloc, x->log->dir, w->writer);
+    code = st_log_reader_open(&w->reader, x->log->env, x->alloc, x->log->dir, writer);
     if (code != ST_OK)
         return code;
     w->reader_open = true;
     w->reader.scratch = &x->scratch;
-    const struct st_writer_state *known = st_state_writer(&x->state, w->writer);
-    if (known == NULL || known->counter == 0)
-        return ST_OK;
-    if (w->segment != 0) {
-        st_log_reader_seek(&w->reader, w->segment, w->offset, known->counter, known->checksum);
-        return ST_OK;
-    }
-    return st_log_reader_find(&w->reader, known->counter + 1);
+    const struct st_writer_state *known = st_state_writer(&x->state, writer);
+    if (known != NULL && known->counter > 0)
+        st_log_reader_seek(&w->reader, w->place.segment, w->place.offset, known->counter,
+                           known->checksum);
+    return ST_OK;
 }
 
 /* How many operations are events. A version at the end is not one, because no agent did it. */
@@ -197,25 +141,23 @@ static size_t event_count(const struct st_record *r)
 static enum st_code apply_one(struct st_index *x, uint32_t no, const struct st_record *r)
 {
     struct st_index_writer *w = &x->writers[no - 1];
-    x->record_base = x->position.entries + 1;
-    enum st_code code =
-        st_history_push(x, no, w->reader.line_segment, w->reader.line_offset, event_count(r));
-    if (code != ST_OK)
-        return code;
+    if (!st_grow(&x->previous, &x->previous_cap, r->op_count + 1, sizeof *x->previous))
+        return st_index_no_memory(x);
+    memset(x->previous, 0, r->op_count * sizeof *x->previous);
     x->fault.code = ST_OK;
-    code = st_state_apply(&x->state, r);
+    enum st_code code = st_state_apply(&x->state, r);
     if (code == ST_OK && x->machine.apply != NULL)
-        code = x->machine.apply(x->machine.ctx, &x->kv, r, x->record_base);
+        code = x->machine.apply(x->machine.ctx, &x->kv, r, x->position.totals.entries + 1);
     if (code != ST_OK && x->fault.code == ST_OK)
         st_fail(&x->fault, code, "record %" PRIu64 " of %s cannot be applied (%s)", r->dot.counter,
                 w->reader.dir, st_code_name(code));
     if (code != ST_OK)
         return code;
-    x->position.records++;
-    w->segment = w->reader.segment;
-    w->offset = w->reader.offset;
-    w->dirty = true;
-    return ST_OK;
+    x->position.totals.records++;
+    w->place.segment = w->reader.segment;
+    w->place.offset = w->reader.offset;
+    code = writer_store(x, no);
+    return code == ST_OK ? st_history_push(x, no, event_count(r)) : code;
 }
 
 /* The next record of a writer; lent by the scratch and the reader. */
@@ -238,12 +180,10 @@ static enum st_code next_record(struct st_index *x, struct st_log_reader *r, str
 static enum st_code apply_writer(struct st_index *x, struct st_writer w, uint64_t counter,
                                  uint64_t limit, bool *progress)
 {
-    uint32_t no = st_index_writer_no(x, w);
-    if (no == 0)
-        return no_memory(x);
-    struct st_log_reader *r;
-    enum st_code code = reader_of(x, no, &r);
+    uint32_t no;
+    enum st_code code = reader_of(x, w, &no);
     while (code == ST_OK && st_vector_get(&x->state.applied, w) < counter && !is_full(x, limit)) {
+        struct st_log_reader *r = &x->writers[no - 1].reader;
         uint64_t segment = r->segment, offset = r->offset, before = r->counter;
         uint64_t checksum = r->checksum;
         struct st_record record;
@@ -312,13 +252,13 @@ static bool fits_first(struct st_index *x, const struct st_record *r)
     return x->state.applied.count == 0;
 }
 
-static enum st_code apply_own(struct st_index *x, struct st_log_reader *reader, uint32_t no,
-                              uint64_t limit, bool *applied)
+/* Applies the next record of this copy, unless what it has seen fills the transaction. */
+static enum st_code apply_own(struct st_index *x, uint32_t no, uint64_t limit)
 {
+    struct st_log_reader *reader = &x->writers[no - 1].reader;
     uint64_t segment = reader->segment, offset = reader->offset, before = reader->counter;
     uint64_t checksum = reader->checksum;
     struct st_record r;
-    *applied = false;
     enum st_code code = next_record(x, reader, &r);
     if (code != ST_OK)
         return code;
@@ -329,7 +269,8 @@ static enum st_code apply_own(struct st_index *x, struct st_log_reader *reader, 
         struct st_vector target;
         st_vector_init(&target, x->alloc);
         bool done = false;
-        code = st_vector_join(&target, seen) ? apply_seen(x, &target, limit, &done) : no_memory(x);
+        code = st_vector_join(&target, seen) ? apply_seen(x, &target, limit, &done)
+                                             : st_index_no_memory(x);
         st_vector_release(&target);
         /* The scratch was used meanwhile: read the record again, now or in the next batch. */
         reader = &x->writers[no - 1].reader;
@@ -341,13 +282,8 @@ static enum st_code apply_own(struct st_index *x, struct st_log_reader *reader, 
     if (code == ST_OK)
         code = apply_one(x, no, &r);
     if (code == ST_OK) {
-        x->position.replica = r.dot.writer.replica;
-        x->position.epoch = r.dot.writer.epoch;
-        x->position.counter = r.dot.counter;
+        x->position.last = r.dot;
         x->position.checksum = r.checksum;
-        x->position.segment = x->writers[no - 1].segment;
-        x->position.offset = x->writers[no - 1].offset;
-        *applied = true;
     }
     return code;
 }
@@ -362,24 +298,18 @@ enum st_code st_index_apply(struct st_index *x, const struct st_tail *tail, uint
     if (code != ST_OK)
         return code;
     struct st_writer own = st_log_writer(x->log);
-    uint32_t no = st_index_writer_no(x, own);
-    if (no == 0)
-        return no_memory(x);
-    struct st_log_reader *reader;
-    code = reader_of(x, no, &reader);
-    uint64_t end =
-        limit > UINT64_MAX - x->position.records ? UINT64_MAX : x->position.records + limit;
+    uint32_t no;
+    code = reader_of(x, own, &no);
+    uint64_t end = limit > UINT64_MAX - x->position.totals.records
+                       ? UINT64_MAX
+                       : x->position.totals.records + limit;
     while (code == ST_OK && !is_full(x, end)) {
         const struct st_writer_state *w = st_state_writer(&x->state, own);
         if (w != NULL && w->counter >= tail->counter) {
             *done = true;
             break;
         }
-        bool applied;
-        code = apply_own(x, reader, no, end, &applied);
-        reader = &x->writers[no - 1].reader;
-        if (!applied)
-            break;
+        code = apply_own(x, no, end);
     }
     return code;
 }

@@ -73,45 +73,33 @@ static bool recoverable(enum st_code code)
            code == ST_DAMAGED || code == ST_IO;
 }
 
-static enum st_code begin_once(struct st_index *x)
+/* Begins a read. If the database lacks records, writes them first. */
+static enum st_code begin_current(struct st_index *x, uint64_t wait_ms)
 {
     struct st_tail tail;
     enum st_code code = tail_of(x, &tail);
     if (code == ST_OK)
         code = read_begin(x);
-    if (code != ST_OK)
+    if (code != ST_OK || st_index_compare(x, &tail) == ST_OK)
         return code;
-    code = st_index_compare(x, &tail);
-    if (code == ST_OK)
-        return ST_OK;
     st_index_end(x);
-    code = catch_up_writing(x, &tail, ST_INDEX_WAIT_MS);
+    code = catch_up_writing(x, &tail, wait_ms);
+    return code == ST_OK ? read_begin(x) : code;
+}
+
+static enum st_code begin_in_memory(struct st_index *x)
+{
+    struct st_tail tail;
+    enum st_code code = tail_of(x, &tail);
     if (code == ST_OK)
-        return read_begin(x);
-    if (!recoverable(code))
-        return code;
-    code = read_begin(x);
+        code = read_begin(x);
     return code == ST_OK ? catch_up_alone(x, &tail) : code;
 }
 
-/* --- back to the file ------------------------------------------------------------------------- */
-
-/* As begin_once(), without waiting and without applying in memory. */
-static enum st_code begin_in_file(struct st_index *x)
+static enum st_code begin_once(struct st_index *x)
 {
-    struct st_tail tail;
-    enum st_code code = st_log_tail(x->log, &tail);
-    if (code == ST_OK)
-        code = st_index_open_shared(x);
-    if (code == ST_OK)
-        code = read_begin(x);
-    if (code == ST_OK)
-        code = st_index_compare(x, &tail);
-    if (code == ST_OK || !x->reading)
-        return code;
-    st_index_end(x);
-    code = catch_up_writing(x, &tail, 0);
-    return code == ST_OK ? read_begin(x) : code;
+    enum st_code code = begin_current(x, ST_INDEX_WAIT_MS);
+    return recoverable(code) ? begin_in_memory(x) : code;
 }
 
 /* Tries the file again. A handle may live for days (the MCP server), and its error may have passed:
@@ -119,19 +107,26 @@ static enum st_code begin_in_file(struct st_index *x)
  * changes. */
 static enum st_code rejoin(struct st_index *x)
 {
-    if (!x->private || x->left ||
-        st_index_now_ns(x) - x->private_ns < (uint64_t)ST_INDEX_RETRY_MS * 1000000)
+    if (!x->sql.private || x->left ||
+        x->log->env->boot_ns(x->log->env->ctx) - x->private_ns <
+            (uint64_t)ST_INDEX_RETRY_MS * 1000000)
         return ST_UNAVAILABLE;
-    struct st_index_aside memory;
-    st_index_set_aside(x, &memory);
-    enum st_code code = begin_in_file(x);
-    if (code != ST_OK) {
-        st_index_put_back(x, &memory);
-        x->private_ns = st_index_now_ns(x);
-        return code;
+    struct st_database memory = x->sql;
+    x->sql = (struct st_database){.db = NULL};
+    st_index_forget(x);
+    enum st_code code = st_index_open_shared(x);
+    if (code == ST_OK)
+        code = begin_current(x, 0);
+    if (code == ST_OK) {
+        st_sql_close(&memory);
+        return ST_OK;
     }
-    st_index_drop_aside(&memory);
-    return ST_OK;
+    st_index_end(x);
+    st_index_forget(x);
+    st_sql_close(&x->sql);
+    x->sql = memory;
+    x->private_ns = x->log->env->boot_ns(x->log->env->ctx);
+    return code;
 }
 
 enum st_code st_index_begin(struct st_index *x)
@@ -139,13 +134,13 @@ enum st_code st_index_begin(struct st_index *x)
     if (rejoin(x) == ST_OK)
         return ST_OK;
     enum st_code code = begin_once(x);
-    if (code != ST_OK && x->corrupt && !x->private) {
+    if (code != ST_OK && x->sql.corrupt && !x->sql.private) {
         st_index_end(x);
-        code = x->corrupt ? st_index_replace_corrupt(x) : ST_OK;
+        code = x->sql.corrupt ? st_index_replace_corrupt(x) : ST_OK;
         if (code == ST_OK)
             code = begin_once(x);
     }
-    if (code != ST_OK && recoverable(code) && !x->private) {
+    if (code != ST_OK && recoverable(code) && !x->sql.private) {
         /* The index file is unusable here, but the log can still be read. */
         st_index_end(x);
         st_index_forget(x);
@@ -160,13 +155,7 @@ enum st_code st_index_begin(struct st_index *x)
 
 enum st_code st_index_begin_alone(struct st_index *x)
 {
-    struct st_tail tail;
-    enum st_code code = tail_of(x, &tail);
-    if (code != ST_OK)
-        return code;
-    code = read_begin(x);
-    if (code == ST_OK)
-        code = catch_up_alone(x, &tail);
+    enum st_code code = begin_in_memory(x);
     if (code != ST_OK)
         st_index_end(x);
     return code;
@@ -174,13 +163,11 @@ enum st_code st_index_begin_alone(struct st_index *x)
 
 void st_index_end(struct st_index *x)
 {
-    if (x->reading)
-        for (int i = 0; i < ST_SQL_COUNT; i++)
-            if (x->sql[i] != NULL)
-                sqlite3_reset(x->sql[i]);
+    for (size_t i = 0; x->reading && x->sql.texts[i] != NULL; i++)
+        sqlite3_reset(x->sql.statements[i]);
     x->reading = false;
     /* Replace a damaged file for the next read. */
-    if (x->corrupt && !x->private && !x->log->read_only && !x->log->locked[ST_LOCK_APPEND])
+    if (x->sql.corrupt && !x->sql.private && !x->log->read_only && !x->log->locked[ST_LOCK_APPEND])
         st_index_replace_corrupt(x);
 }
 

@@ -1,211 +1,68 @@
 /*
  * index_history.c - every operation, in the order in which this copy applied it.
  *
- * 126 entries make a chunk, one row of the table hist. Every commit rewrites the last, unfinished
- * chunk. An entry is five varints: the distance to the previous entry of the same attribute (0:
- * none), the writer's number, the operation's number, the segment and the offset. The last two are
- * zigzag differences from the preceding entry in the chunk.
+ * CHUNK_ENTRIES entries make a chunk, which is one row. An entry is five varints: the previous entry
+ * of the same attribute (0: none), the writer's number, the operation's number, the segment and
+ * the offset.
  */
 #include "store/index/index_internal.h"
 
-#include <string.h>
+/* Each commit rewrites the last chunk, and each lookup reads a chunk: some 400 bytes. */
+#define CHUNK_ENTRIES 32
 
-/* --- chunks ----------------------------------------------------------------------------------- */
-
-static uint64_t zigzag(uint64_t to, uint64_t from)
+static struct st_str chunk_key(char key[ST_OWN_KEY_SIZE], uint64_t number)
 {
-    uint64_t d = to - from;
-    return d << 1 ^ (0 - (d >> 63));
+    return st_own_key(key, 'h', (number - 1) / CHUNK_ENTRIES);
 }
 
-static uint64_t unzigzag(uint64_t z, uint64_t from)
+static enum st_code cut_short(struct st_index *x)
 {
-    return from + (z >> 1 ^ (0 - (z & 1)));
+    return st_fail(&x->fault, ST_DAMAGED, "the history of the index is cut short");
 }
 
-/* The chunk whose first entry has the number `first`. */
-static void chunk_pack(struct st_buf *out, uint64_t first, const struct st_place *list,
-                       size_t count)
+enum st_code st_history_push(struct st_index *x, uint32_t writer_no, size_t ops)
 {
-    struct st_place before = {0};
-    for (size_t i = 0; i < count; i++) {
-        const struct st_place *e = &list[i];
-        st_buf_add_varint(out, e->previous == 0 ? 0 : first + i - e->previous);
-        st_buf_add_varint(out, e->writer_no);
-        st_buf_add_varint(out, e->op);
-        st_buf_add_varint(out, zigzag(e->segment, before.segment));
-        st_buf_add_varint(out, zigzag(e->offset, before.offset));
-        before = *e;
-    }
-}
-
-static bool take_u32(struct st_str *s, uint32_t *out)
-{
-    uint64_t n;
-    if (!st_take_varint(s, &n) || n > UINT32_MAX)
-        return false;
-    *out = (uint32_t)n;
-    return true;
-}
-
-/* Its first `count` entries. */
-static bool chunk_unpack(struct st_str data, uint64_t first, struct st_place *list, size_t count)
-{
-    struct st_place e = {0};
-    for (size_t i = 0; i < count; i++) {
-        uint64_t distance, segment, offset;
-        if (!st_take_varint(&data, &distance) || distance >= first + i ||
-            !take_u32(&data, &e.writer_no) || !take_u32(&data, &e.op) ||
-            !st_take_varint(&data, &segment) || !st_take_varint(&data, &offset))
-            return false;
-        e.previous = distance == 0 ? 0 : first + i - distance;
-        e.segment = unzigzag(segment, e.segment);
-        e.offset = unzigzag(offset, e.offset);
-        list[i] = e;
-    }
-    return true;
-}
-
-/* Reads the first `count` entries of a chunk. */
-static enum st_code chunk_read(struct st_index *x, uint64_t chunk, struct st_place *list,
-                               size_t count)
-{
-    sqlite3_stmt *s = st_index_sql(x, ST_SQL_CHUNK_GET);
-    if (s == NULL)
-        return x->fault.code;
-    sqlite3_bind_int64(s, 1, (sqlite3_int64)chunk);
-    int r = sqlite3_step(s);
+    const struct st_log_reader *at = &x->writers[writer_no - 1].reader;
     enum st_code code = ST_OK;
-    struct st_str data = {"", 0};
-    if (r == SQLITE_ROW)
-        data = (struct st_str){sqlite3_column_blob(s, 0), (size_t)sqlite3_column_bytes(s, 0)};
-    if (r != SQLITE_ROW && r != SQLITE_DONE)
-        code = st_index_sql_fail(x, "read");
-    else if (!chunk_unpack(data, chunk * ST_CHUNK_ENTRIES + 1, list, count))
-        code = st_fail(&x->fault, ST_DAMAGED, "the history of the index is cut short");
-    sqlite3_reset(s);
+    for (size_t op = 0; op < ops && code == ST_OK; op++) {
+        char bytes[ST_OWN_KEY_SIZE];
+        uint64_t number = ++x->position.totals.entries;
+        struct st_str key = chunk_key(bytes, number), chunk = {0};
+        if ((number - 1) % CHUNK_ENTRIES > 0 && (code = st_rows_value(x, key, &chunk)) != ST_OK)
+            return code == ST_NOT_FOUND ? cut_short(x) : code;
+        st_buf_reset(&x->value);
+        st_buf_add_str(&x->value, chunk);
+        st_buf_add_varint(&x->value, x->previous[op]);
+        st_buf_add_varint(&x->value, writer_no);
+        st_buf_add_varint(&x->value, op);
+        st_buf_add_varint(&x->value, at->line_segment);
+        st_buf_add_varint(&x->value, at->line_offset);
+        code = x->value.failed ? st_index_no_memory(x) : x->kv.put(x, key, st_buf_str(&x->value));
+    }
     return code;
 }
 
-static enum st_code chunk_write(struct st_index *x, uint64_t first, const struct st_place *list,
-                                size_t count)
-{
-    sqlite3_stmt *s = st_index_sql(x, ST_SQL_CHUNK_PUT);
-    if (s == NULL)
-        return x->fault.code;
-    st_buf_reset(&x->value);
-    chunk_pack(&x->value, first, list, count);
-    if (x->value.failed)
-        return st_fail(&x->fault, ST_NO_MEMORY, "out of memory for the index");
-    sqlite3_bind_int64(s, 1, (sqlite3_int64)((first - 1) / ST_CHUNK_ENTRIES));
-    sqlite3_bind_blob(s, 2, x->value.p, (int)x->value.n, SQLITE_STATIC);
-    int r = sqlite3_step(s);
-    sqlite3_reset(s);
-    return r == SQLITE_DONE ? ST_OK : st_index_sql_fail(x, "write");
-}
-
-/* --- the end ---------------------------------------------------------------------------------- */
-
-void st_history_forget(struct st_index *x)
-{
-    x->tail_count = 0;
-    x->tail_first = 0;
-}
-
-static enum st_code tail_grow(struct st_index *x, size_t count)
-{
-    return st_grow(&x->tail, &x->tail_cap, count, sizeof *x->tail)
-               ? ST_OK
-               : st_fail(&x->fault, ST_NO_MEMORY, "out of memory for the index");
-}
-
-/* Brings the unfinished chunk into the buffer. */
-static enum st_code tail_load(struct st_index *x)
-{
-    if (x->tail_first != 0)
-        return ST_OK;
-    uint64_t chunk = x->position.entries / ST_CHUNK_ENTRIES;
-    size_t want = x->position.entries % ST_CHUNK_ENTRIES;
-    enum st_code code = tail_grow(x, ST_CHUNK_ENTRIES);
-    if (code == ST_OK && want > 0)
-        code = chunk_read(x, chunk, x->tail, want);
-    if (code != ST_OK)
-        return code;
-    x->tail_first = chunk * ST_CHUNK_ENTRIES + 1;
-    x->tail_count = want;
-    return ST_OK;
-}
-
-enum st_code st_history_push(struct st_index *x, uint32_t writer_no, uint64_t segment,
-                             uint64_t offset, size_t ops)
-{
-    enum st_code code = tail_load(x);
-    if (code == ST_OK && x->writing && x->tail_count >= ST_TAIL_ENTRIES_MAX)
-        code = st_history_flush(x);
-    if (code == ST_OK)
-        code = tail_grow(x, x->tail_count + ops);
-    if (code != ST_OK)
-        return code;
-    for (size_t i = 0; i < ops; i++)
-        x->tail[x->tail_count++] = (struct st_place){0, writer_no, (uint32_t)i, segment, offset};
-    x->position.entries += ops;
-    return ST_OK;
-}
-
-void st_history_set_previous(struct st_index *x, uint64_t number, uint64_t previous)
-{
-    ST_ASSERT(number >= x->tail_first && number < x->tail_first + x->tail_count);
-    x->tail[number - x->tail_first].previous = previous;
-}
-
-enum st_code st_history_flush(struct st_index *x)
-{
-    if (x->tail_first == 0)
-        return ST_OK;
-    for (size_t written = 0; written < x->tail_count; written += ST_CHUNK_ENTRIES) {
-        size_t left = x->tail_count - written;
-        enum st_code code = chunk_write(x, x->tail_first + written, x->tail + written,
-                                        left < ST_CHUNK_ENTRIES ? left : ST_CHUNK_ENTRIES);
-        if (code != ST_OK)
-            return code;
-    }
-    /* Keep the unfinished chunk. */
-    size_t keep = x->tail_count % ST_CHUNK_ENTRIES, gone = x->tail_count - keep;
-    memmove(x->tail, x->tail + gone, keep * sizeof *x->tail);
-    x->tail_first += gone;
-    x->tail_count = keep;
-    return ST_OK;
-}
-
-/* --- looking up ------------------------------------------------------------------------------- */
-
 enum st_code st_index_entry(struct st_index *x, uint64_t number, struct st_index_entry *out)
 {
-    if (number == 0 || number > x->position.entries)
+    if (number == 0 || number > x->position.totals.entries)
         return ST_NOT_FOUND;
+    char key[ST_OWN_KEY_SIZE];
+    struct st_str chunk;
     enum st_code code = st_index_writers_load(x);
+    if (code == ST_OK)
+        code = st_rows_value(x, chunk_key(key, number), &chunk);
     if (code != ST_OK)
-        return code;
-    struct st_place e;
-    if (x->tail_first != 0 && number >= x->tail_first) {
-        e = x->tail[number - x->tail_first];
-    } else {
-        struct st_place list[ST_CHUNK_ENTRIES];
-        size_t at = (number - 1) % ST_CHUNK_ENTRIES;
-        code = chunk_read(x, (number - 1) / ST_CHUNK_ENTRIES, list, at + 1);
-        if (code != ST_OK)
-            return code;
-        e = list[at];
-    }
-    if (e.writer_no == 0 || e.writer_no > x->writer_count)
-        return st_fail(&x->fault, ST_DAMAGED, "the history of the index names an unknown writer");
-    *out = (struct st_index_entry){
-        .previous = e.previous,
-        .writer = x->writers[e.writer_no - 1].writer,
-        .op = e.op,
-        .segment = e.segment,
-        .offset = e.offset,
-    };
+        return code == ST_NOT_FOUND ? cut_short(x) : code;
+    uint64_t writer_no = 0, op = 0;
+    for (size_t i = 0; i <= (number - 1) % CHUNK_ENTRIES; i++)
+        if (!st_take_varint(&chunk, &out->previous) || !st_take_varint(&chunk, &writer_no) ||
+            !st_take_varint(&chunk, &op) || !st_take_varint(&chunk, &out->segment) ||
+            !st_take_varint(&chunk, &out->offset))
+            return cut_short(x);
+    if (writer_no == 0 || writer_no > x->writer_count || out->previous >= number)
+        return st_fail(&x->fault, ST_DAMAGED, "the history of the index has a wrong entry");
+    out->writer = x->writers[writer_no - 1].place.writer;
+    out->op = (uint32_t)op;
     return ST_OK;
 }
 

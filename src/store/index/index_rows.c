@@ -14,146 +14,117 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-/* Rows kept from one transaction to the next. About 50 MB at the worst typical size. */
+/* Rows that reads keep in memory. About 50 MB at the worst typical size. */
 #ifndef ST_ROWS_KEPT_MAX
 #define ST_ROWS_KEPT_MAX 100000
 #endif
 
-static void row_hash(struct st_str key, struct st_str value, uint64_t out[2])
+/* Adds the row's hash to the digest (sign 1), or takes it out (sign -1). */
+static void digest_add(uint64_t digest[2], const struct st_row *row, int sign)
 {
-    out[0] = out[1] = 0;
-    if (!st_key_visible(key))
+    if (!row->exists || !st_key_visible(row->key))
         return;
-    value = st_row_visible(key, value);
-    XXH128_hash_t h = XXH3_128bits_withSeed(value.p, value.n, XXH3_64bits(key.p, key.n));
-    out[0] = h.low64;
-    out[1] = h.high64;
-}
-
-static enum st_code no_memory(struct st_index *x)
-{
-    return st_fail(&x->fault, ST_NO_MEMORY, "out of memory for the index");
+    struct st_str value = st_row_visible(row->key, st_row_value(row));
+    XXH128_hash_t h = XXH3_128bits_withSeed(value.p, value.n, XXH3_64bits(row->key.p, row->key.n));
+    digest[0] += (uint64_t)sign * h.low64;
+    digest[1] += (uint64_t)sign * h.high64;
 }
 
 /* --- loading ---------------------------------------------------------------------------------- */
 
-/* Fills a new row from the database. */
-static enum st_code row_load(struct st_index *x, struct st_row *row)
+/* Splits the first column, a stored value, into its two parts. */
+static enum st_code stored_value(struct st_index *x, sqlite3_stmt *s, uint64_t *head,
+                                 struct st_str *value)
 {
-    struct st_str key = st_row_key(row), value = {"", 0};
-    sqlite3_stmt *s = st_index_sql(x, ST_SQL_GET);
-    if (s == NULL)
-        return x->fault.code;
-    sqlite3_bind_blob(s, 1, key.p, (int)key.n, SQLITE_STATIC);
-    int r = sqlite3_step(s);
-    enum st_code code = ST_OK;
-    if (r == SQLITE_ROW) {
-        const char *p = sqlite3_column_blob(s, 0);
-        size_t n = (size_t)sqlite3_column_bytes(s, 0);
-        if (n < sizeof row->head) {
-            code = st_fail(&x->fault, ST_DAMAGED, "a row of the index is too short");
-        } else {
-            memcpy(&row->head, p, sizeof row->head);
-            value = (struct st_str){p + sizeof row->head, n - sizeof row->head};
-            row->exists = row->stored = true;
-            row_hash(key, value, row->hash);
-        }
-    } else if (r != SQLITE_DONE) {
-        code = st_index_sql_fail(x, "read");
-    }
-    if (code == ST_OK && !st_row_set(&x->rows, row, value))
-        code = no_memory(x);
-    sqlite3_reset(s);
-    return code;
+    *value = st_sql_column(s, 0);
+    return st_take_varint(value, head)
+               ? ST_OK
+               : st_fail(&x->fault, ST_DAMAGED, "a row of the index is too short");
 }
 
-/* The row of a key, loaded if it is not in memory yet. */
-static enum st_code row_get(struct st_index *x, struct st_str key, bool to_write,
-                            struct st_row **out)
+static enum st_code row_load(struct st_index *x, struct st_str key, struct st_row **out)
 {
-    struct st_rows *rows = &x->rows;
-    bool is_new;
-    /* Never drop the rows before a write: its value may be lent from one. */
-    if (!to_write && rows->count >= ST_ROWS_KEPT_MAX && rows->dirty_count == 0)
-        st_rows_free(rows);
-    struct st_row *row = st_rows_get(rows, key, &is_new);
+    struct st_row *row = *out = st_rows_get(&x->rows, key);
     if (row == NULL)
-        return no_memory(x);
-    *out = row;
-    if (!is_new)
+        return st_index_no_memory(x);
+    if (row->loaded)
         return ST_OK;
-    enum st_code code = row_load(x, row);
-    if (code != ST_OK)
-        st_rows_take_back(rows);
+    sqlite3_stmt *s;
+    struct st_str value;
+    enum st_code code = st_sql_query(x, &s, "SELECT v FROM kv WHERE k=?", "b", row->key);
+    if (code == ST_OK)
+        code = stored_value(x, s, &row->head, &value);
+    if (code == ST_OK && !st_row_set(&x->rows, row, value))
+        code = st_index_no_memory(x);
+    sqlite3_reset(s);
+    row->loaded = code == ST_OK || code == ST_NOT_FOUND;
+    return row->loaded ? ST_OK : code;
+}
+
+/* For reads only: the value of a write may be lent from a row. */
+static void bound_memory(struct st_index *x)
+{
+    if (x->rows.count >= ST_ROWS_KEPT_MAX && x->rows.dirty_count == 0)
+        st_rows_free(&x->rows);
+}
+
+/* Until the flush, the position's digest lacks the changed rows. */
+static enum st_code row_change(struct st_index *x, struct st_str key, struct st_row **row)
+{
+    enum st_code code = row_load(x, key, row);
+    if (code == ST_OK && !(*row)->dirty) {
+        digest_add(x->position.totals.digest, *row, -1);
+        (*row)->dirty = true;
+        x->rows.dirty_count++;
+    }
     return code;
 }
 
 /* --- writing back ----------------------------------------------------------------------------- */
 
-static enum st_code row_store(struct st_index *x, struct st_row *row)
+enum st_code st_rows_store(struct st_index *x, struct st_str key, struct st_str stored)
 {
-    if (!row->exists && !row->stored)
-        return ST_OK;
-    sqlite3_stmt *s = st_index_sql(x, row->exists ? ST_SQL_PUT : ST_SQL_DEL);
-    if (s == NULL)
-        return x->fault.code;
-    sqlite3_bind_blob(s, 1, row->bytes, (int)row->key_size, SQLITE_STATIC);
-    if (row->exists) {
-        struct st_str value = st_row_value(row);
-        st_buf_reset(&x->value);
-        st_buf_add(&x->value, &row->head, sizeof row->head);
-        st_buf_add_str(&x->value, value);
-        if (x->value.failed)
-            return no_memory(x);
-        sqlite3_bind_blob(s, 2, x->value.p, (int)x->value.n, SQLITE_STATIC);
-    }
-    int r = sqlite3_step(s);
-    sqlite3_reset(s);
-    return r == SQLITE_DONE ? ST_OK : st_index_sql_fail(x, "write");
+    return st_sql_query(x, NULL, "INSERT INTO kv VALUES(?1,?2) ON CONFLICT(k) DO UPDATE SET v=?2",
+                        "bb", key, stored);
 }
 
-static void row_difference(const struct st_row *row, uint64_t digest[2])
+static enum st_code row_store(struct st_index *x, const struct st_row *row)
 {
-    uint64_t now[2] = {0, 0};
-    if (row->exists)
-        row_hash(st_row_key(row), st_row_value(row), now);
-    digest[0] += now[0] - row->hash[0];
-    digest[1] += now[1] - row->hash[1];
+    if (!row->exists)
+        return st_sql_query(x, NULL, "DELETE FROM kv WHERE k=?", "b", row->key);
+    st_buf_reset(&x->value);
+    st_buf_add_varint(&x->value, row->head);
+    st_buf_add_str(&x->value, st_row_value(row));
+    return x->value.failed ? st_index_no_memory(x)
+                           : st_rows_store(x, row->key, st_buf_str(&x->value));
 }
 
 void st_rows_digest(const struct st_index *x, uint64_t digest[2])
 {
-    for (size_t i = 0; i < x->rows.dirty_count; i++)
-        row_difference(&x->rows.list[x->rows.dirty[i]], digest);
+    for (const struct st_row *row = x->rows.first[0]; row != NULL && x->rows.dirty_count > 0;
+         row = row->next[0])
+        if (row->dirty)
+            digest_add(digest, row, 1);
 }
 
 enum st_code st_rows_flush(struct st_index *x)
 {
-    struct st_rows *rows = &x->rows;
-    if (!st_rows_sort(rows))
-        return no_memory(x);
-    for (size_t i = 0; i < rows->dirty_count; i++) {
-        struct st_row *row = &rows->list[rows->dirty[i]];
-        enum st_code code = row_store(x, row);
-        if (code != ST_OK)
-            return code;
-        row_difference(row, x->position.digest);
-        row->hash[0] = row->hash[1] = 0;
-        if (row->exists)
-            row_hash(st_row_key(row), st_row_value(row), row->hash);
-        row->stored = row->exists;
-    }
-    st_rows_written(rows);
-    return ST_OK;
+    enum st_code code = ST_OK;
+    st_rows_digest(x, x->position.totals.digest);
+    for (const struct st_row *row = x->rows.first[0]; row != NULL && code == ST_OK;
+         row = row->next[0])
+        if (row->dirty)
+            code = row_store(x, row);
+    st_rows_free(&x->rows);
+    return code;
 }
 
 /* --- the store interface ---------------------------------------------------------------------- */
 
-static enum st_code kv_get(void *ctx, struct st_str key, struct st_str *value)
+enum st_code st_rows_value(struct st_index *x, struct st_str key, struct st_str *value)
 {
-    struct st_index *x = ctx;
     struct st_row *row;
-    enum st_code code = row_get(x, key, false, &row);
+    enum st_code code = row_load(x, key, &row);
     if (code != ST_OK)
         return code;
     if (!row->exists)
@@ -162,52 +133,47 @@ static enum st_code kv_get(void *ctx, struct st_str key, struct st_str *value)
     return ST_OK;
 }
 
+static enum st_code kv_get(void *ctx, struct st_str key, struct st_str *value)
+{
+    bound_memory(ctx);
+    return st_rows_value(ctx, key, value);
+}
+
 static void count_rows(struct st_index *x, struct st_str key, int change)
 {
     /* Neither names nor values contain NUL: only a register key ends with two. */
     if (key.p[0] == 'f' && key.p[key.n - 1] == '\0' && key.p[key.n - 2] == '\0')
-        x->position.attributes += (uint64_t)(int64_t)change;
+        x->position.totals.attributes += (uint64_t)(int64_t)change;
     if (key.p[0] == 'p')
-        x->position.pending += (uint64_t)(int64_t)change;
+        x->position.totals.pending += (uint64_t)(int64_t)change;
     else if (key.p[0] == 'u')
-        x->position.unseen += (uint64_t)(int64_t)change;
+        x->position.totals.unseen += (uint64_t)(int64_t)change;
 }
 
 static enum st_code kv_put(void *ctx, struct st_str key, struct st_str value)
 {
     struct st_index *x = ctx;
     struct st_row *row;
-    enum st_code code = row_get(x, key, true, &row);
+    enum st_code code = row_change(x, key, &row);
     if (code != ST_OK)
         return code;
     if (!row->exists)
         count_rows(x, key, 1);
-    if (!st_row_set(&x->rows, row, value) || !st_rows_mark(&x->rows, row))
-        return no_memory(x);
-    row->exists = true;
-    return ST_OK;
+    return st_row_set(&x->rows, row, value) ? ST_OK : st_index_no_memory(x);
 }
 
 static enum st_code kv_del(void *ctx, struct st_str key)
 {
-    struct st_index *x = ctx;
     struct st_row *row;
-    enum st_code code = row_get(x, key, true, &row);
-    if (code != ST_OK || !(row->exists || row->stored))
+    enum st_code code = row_load(ctx, key, &row);
+    if (code != ST_OK || !row->exists)
         return code;
-    if (row->exists)
-        count_rows(x, key, -1);
+    code = row_change(ctx, key, &row);
+    count_rows(ctx, key, -1);
     row->exists = false;
-    row->value_size = 0;
     row->head = 0;
-    return st_rows_mark(&x->rows, row) ? ST_OK : no_memory(x);
+    return code;
 }
-
-/* The changed rows of a prefix, in order. */
-struct overlay {
-    uint32_t *rows;
-    size_t count, next;
-};
 
 /* Puts the first key after all keys with the prefix into `end`. Returns its size; 0: none. */
 static size_t prefix_end(struct st_str prefix, char *end)
@@ -223,79 +189,50 @@ static size_t prefix_end(struct st_str prefix, char *end)
 
 typedef enum st_code visit_fn(void *arg, struct st_str key, struct st_str value);
 
-/* Visits changed rows up to `limit` (all, when its p is NULL); *same: the last one is limit. */
-static enum st_code overlay_visit(struct st_index *x, struct overlay *o, struct st_str limit,
-                                  visit_fn *visit, void *arg, bool *same)
+/* Merges the changed rows into the stored ones. The range includes `from`, and not `end`. */
+static enum st_code scan_range(struct st_index *x, struct st_str from, struct st_str end,
+                               visit_fn *visit, void *arg)
 {
-    *same = false;
-    while (o->next < o->count && !*same) {
-        const struct st_row *row = &x->rows.list[o->rows[o->next]];
-        int order = limit.p != NULL ? st_str_compare(st_row_key(row), limit) : -1;
-        if (order > 0)
-            break;
-        o->next++;
-        *same = order == 0;
-        if (!row->exists)
-            continue;
-        enum st_code code = visit(arg, st_row_key(row), st_row_value(row));
-        if (code != ST_OK)
-            return code;
-    }
-    return ST_OK;
-}
-
-static enum st_code scan_rows(struct st_index *x, sqlite3_stmt *s, struct st_str after,
-                              struct overlay *o, visit_fn *visit, void *arg)
-{
-    int r;
-    bool same;
-    while ((r = sqlite3_step(s)) == SQLITE_ROW) {
-        struct st_str key = {sqlite3_column_blob(s, 0), (size_t)sqlite3_column_bytes(s, 0)};
-        struct st_str value = {sqlite3_column_blob(s, 1), (size_t)sqlite3_column_bytes(s, 1)};
-        if (value.n < sizeof(uint64_t))
-            return st_fail(&x->fault, ST_DAMAGED, "a row of the index is too short");
-        if (st_str_equal(key, after))
-            continue;
-        enum st_code code = overlay_visit(x, o, key, visit, arg, &same);
-        if (code == ST_OK && !same) {
-            value.p += sizeof(uint64_t);
-            value.n -= sizeof(uint64_t);
-            code = visit(arg, key, value);
+    const struct st_row *row = x->rows.dirty_count > 0 ? st_rows_from(&x->rows, from) : NULL;
+    sqlite3_stmt *s;
+    enum st_code code = ST_OK;
+    enum st_code stored =
+        st_sql_query(x, &s, "SELECT v,k FROM kv WHERE k>=? AND k<? ORDER BY k", "bb", from, end);
+    while (code == ST_OK && (stored == ST_OK || stored == ST_NOT_FOUND)) {
+        struct st_str key = stored == ST_OK ? st_sql_column(s, 1) : end, value;
+        int order = row != NULL ? st_str_compare(row->key, key) : 1;
+        uint64_t head;
+        if (order < 0) {
+            if (row->dirty && row->exists)
+                code = visit(arg, row->key, st_row_value(row));
+            row = row->next[0];
+        } else if (stored == ST_OK) {
+            bool replaced = order == 0 && row->dirty;
+            if (!replaced && (code = stored_value(x, s, &head, &value)) == ST_OK)
+                code = visit(arg, key, value);
+            if (code == ST_OK)
+                stored = st_sql_next(x, s);
+        } else {
+            code = ST_SCAN_STOP;
         }
-        if (code != ST_OK)
-            return code;
     }
-    if (r != SQLITE_DONE)
-        return st_index_sql_fail(x, "read");
-    return overlay_visit(x, o, (struct st_str){NULL, 0}, visit, arg, &same);
+    sqlite3_reset(s);
+    return code != ST_OK ? code : stored;
 }
 
 static enum st_code kv_scan(void *ctx, struct st_str prefix, struct st_str after, visit_fn *visit,
                             void *arg)
 {
-    struct st_index *x = ctx;
     ST_ASSERT(prefix.n > 0);
-    struct st_str from = st_str_compare(after, prefix) > 0 ? after : prefix;
-    char *bounds = malloc(prefix.n + from.n + 1);
+    bool resumes = st_str_compare(after, prefix) >= 0;
+    struct st_str from = resumes ? after : prefix;
+    /* A visitor may overwrite the caller's strings. The first key after `after` has one more NUL. */
+    char *bounds = calloc(prefix.n + from.n + 1, 1);
     if (bounds == NULL)
-        return no_memory(x);
-    size_t end_size = prefix_end(prefix, bounds);
-    char *start = bounds + prefix.n;
-    memcpy(start, from.p, from.n);
-    struct overlay o = {.next = 0};
-    enum st_code code =
-        st_rows_changed(&x->rows, prefix, after, &o.rows, &o.count) ? ST_OK : no_memory(x);
-    sqlite3_stmt *s = code == ST_OK ? st_index_sql(x, ST_SQL_SCAN) : NULL;
-    if (s != NULL) {
-        sqlite3_bind_blob(s, 1, start, (int)from.n, SQLITE_STATIC);
-        sqlite3_bind_blob(s, 2, bounds, (int)end_size, SQLITE_STATIC);
-        code = scan_rows(x, s, after, &o, visit, arg);
-        sqlite3_reset(s);
-        sqlite3_clear_bindings(s);
-    } else if (code == ST_OK) {
-        code = x->fault.code;
-    }
-    free(o.rows);
+        return st_index_no_memory(ctx);
+    struct st_str end = {bounds, prefix_end(prefix, bounds)};
+    from = (struct st_str){memcpy(bounds + prefix.n, from.p, from.n), from.n + resumes};
+    enum st_code code = scan_range(ctx, from, end, visit, arg);
     free(bounds);
     return code == ST_SCAN_STOP ? ST_OK : code;
 }
@@ -307,13 +244,12 @@ static enum st_code kv_touch(void *ctx, struct st_str key, const struct st_recor
     if (key.p[0] != 'f')
         return ST_OK;
     struct st_row *row;
-    enum st_code code = row_get(x, key, false, &row);
-    if (code != ST_OK)
-        return code;
-    uint64_t number = x->record_base + op;
-    st_history_set_previous(x, number, row->head);
-    row->head = number;
-    return st_rows_mark(&x->rows, row) ? ST_OK : no_memory(x);
+    enum st_code code = row_change(x, key, &row);
+    if (code == ST_OK) {
+        x->previous[op] = row->head;
+        row->head = x->position.totals.entries + 1 + op;
+    }
+    return code;
 }
 
 void st_rows_init(struct st_index *x)
@@ -331,7 +267,8 @@ void st_rows_init(struct st_index *x)
 enum st_code st_index_head(struct st_index *x, struct st_str key, uint64_t *number)
 {
     struct st_row *row;
-    enum st_code code = row_get(x, key, false, &row);
+    bound_memory(x);
+    enum st_code code = row_load(x, key, &row);
     *number = code == ST_OK ? row->head : 0;
     return code;
 }
