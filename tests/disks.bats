@@ -82,6 +82,8 @@ fill() {
     done
     cat /dev/zero >>"$disk/fill/0" 2>/dev/null || true
     sync -f "$disk"
+    # XFS still has some blocks for small writes.
+    dd if=/dev/zero of="$disk/fill/0" bs=4k oflag=append,sync conv=notrunc 2>/dev/null || true
 }
 
 make_room() {
