@@ -113,7 +113,6 @@ library_sources = files(
   'sync/publish.c',
   'sync/publish_heartbeats.c',
   'sync/publish_pieces.c',
-  'sync/publish_trees.c',
   'sync/push.c',
   'sync/refs.c',
   'sync/stale_locks.c',

@@ -104,7 +104,7 @@ snapshot() { # all that `uninit` has to put back
     same "$(git -C other for-each-ref refs/strata)" ""
 }
 
-@test "a remote that does not answer delays a push for a limited time, and it is told" {
+@test "a remote that does not answer delays a push for a limited time, with a notice" {
     records a
     "$STRATA" -C a fact set api port 8080 >/dev/null
     printf '#!/bin/sh\nsleep 60\n' >silent
@@ -144,7 +144,7 @@ snapshot() { # all that `uninit` has to put back
     done
 }
 
-@test "a hook that is not ours to change: the line to add is told, and doctor misses it until it is there" {
+@test "a hook that is not ours to change: Strata prints the line to add, and doctor misses it until it is there" {
     printf '#!/usr/bin/env python3\n' >hook
     mkdir -p a/.git/hooks
     install hook a/.git/hooks/pre-push

@@ -119,7 +119,7 @@ logs() {
     same "$output" "origin: nothing new here or there"
 }
 
-@test "two remotes: nobody passes on what another wrote; what has seen it waits, and that is told" {
+@test "two remotes: no copy passes on what another wrote; what has seen it waits, and sync says so" {
     clones a b
     git init -q --bare other
     sync b "$PWD/other" --yes
@@ -136,7 +136,7 @@ logs() {
     sync b origin
     sync c
     same "$(get c api port)" 2
-    # what git says is told on one line
+    # Git's message appears on one line
     mv hub gone
     try_in 6 a sync origin
     has "$stderr" "; fatal: "
@@ -231,7 +231,7 @@ logs() {
     same "$(git -C hub for-each-ref --format='%(refname)' | grep -cv '^refs/strata/')" 1
 }
 
-@test "nobody has agreed: nothing is sent, and the answer says how many records it would be" {
+@test "without consent nothing is sent, and the answer says how many records it would be" {
     clone a
     "$STRATA" init --name a a >/dev/null
     write a x 3
@@ -247,7 +247,7 @@ logs() {
     has "$output" "sent 1"
 }
 
-# answer STATUS TEXT ARGUMENT...: as a person at a terminal who types TEXT; both outputs in $output
+# answer STATUS TEXT ARGUMENT...: a person types TEXT at a terminal; both outputs in $output
 answer() {
     local expected=$1 text=$2 line
     shift 2
@@ -290,7 +290,7 @@ EOF
     chmod +x bin/git
 }
 
-@test "what takes long is told to a person, and to nobody else" {
+@test "only a terminal shows the progress of a long sync" {
     clones a
     write a x
     slow_git
@@ -322,7 +322,7 @@ EOF
 @test "never by force: what came to the own reference meanwhile is built upon" {
     clones a
     own=$(own_ref a)
-    # A git that somebody outruns right before the first push.
+    # Another copy pushes right before the first push.
     mkdir bin
     cat >bin/git <<EOF
 #!/bin/sh
@@ -527,7 +527,7 @@ put_back() { # put_back DIRECTORY OLD
     converge a b
     same "$(get b z n1)" 1
     no_counter_twice $(logs a b)
-    # Once more, and this time something is written before anybody is asked.
+    # Once more, and this time something is written before the next sync.
     cp -r a/.git older
     write a y 2
     sync a
@@ -655,7 +655,7 @@ same_ledger() {
     same "$(coordinator a '.position, .head')" "$(coordinator b '.position, .head')"
 }
 
-@test "the ledger stays here until somebody agrees; then others can read it, and only that" {
+@test "the ledger stays here until a person agrees; then others can read it, and only that" {
     clones a b
     export EFFECTS=$PWD/effects
     once a 0 k
@@ -745,7 +745,7 @@ same_ledger() {
     export EFFECTS=$BATS_TEST_TMPDIR/effects
     clones a
     once a 0 k
-    sync a # the ledger stays here, its head is told
+    sync a # the ledger stays here, its head is published
     cp -r a/.git/strata old
     once a 0 l
     sync a
@@ -941,7 +941,29 @@ meanwhile() {
     git -C a fsck --strict --connectivity-only >/dev/null 2>fsck.err || { cat fsck.err; return 1; }
 }
 
-# --- somebody hostile -----------------------------------------------------------------------------
+@test "a sync that does not get the lock leaves the files of the holder alone" {
+    clones a
+    mkdir a/.git/strata/sync/{in,out}
+    run flock a/.git/strata/sync.lock env STRATA_WAIT_MS=50 "$STRATA" -C a sync
+    [[ $output == *"is at work in this clone"* ]]
+    [ -d a/.git/strata/sync/in ]
+    [ -d a/.git/strata/sync/out ]
+}
+
+@test "a clone with a sparse or split index publishes, and its index stays as it is" {
+    clones a b
+    git -C a sparse-checkout set --cone --sparse-index docs
+    git -C a config core.splitIndex true
+    cp a/.git/index before
+    "$STRATA" -C a fact set api port 1
+    sync a
+    sync b
+    [ "$("$STRATA" -C b fact get api port)" = 1 ]
+    cmp before a/.git/index
+    [ -z "$(find a/.git -name 'sharedindex.*')" ]
+}
+
+# --- a hostile remote -----------------------------------------------------------------------------
 
 forge() { # forge REF MODE NAME FILE: adds an entry to the tree of a reference of the hub
     local tree commit
@@ -1058,7 +1080,7 @@ exchange_blob() {
     hasnt "$(git -C b config --get-all remote.origin.fetch)" strata
 }
 
-@test "what the server says when it refuses a push is told" {
+@test "a refused push shows the server's message" {
     clones a
     write a x
     printf '#!/bin/sh\necho "GH013: Repository rule violations found"\necho\necho "- it holds a secret, see https://example.org/help"\nexit 1\n' \

@@ -9,51 +9,30 @@
 void st_catalog_release(struct st_catalog *c)
 {
     free(c->pieces);
-    free(c->trees);
     memset(c, 0, sizeof *c);
 }
 
-bool st_catalog_add_piece(struct st_catalog *c, const struct st_piece *piece)
+enum st_code st_catalog_add(struct st_catalog *c, const struct st_piece *pieces, size_t count,
+                            struct st_fault *fault)
 {
-    if (!st_grow(&c->pieces, &c->piece_cap, c->piece_count + 1, sizeof *c->pieces))
-        return false;
-    c->pieces[c->piece_count++] = *piece;
-    return true;
+    if (!st_grow(&c->pieces, &c->piece_cap, c->piece_count + count, sizeof *c->pieces))
+        return st_fail(fault, ST_NO_MEMORY, "out of memory");
+    for (size_t i = 0; i < count; i++)
+        c->pieces[c->piece_count++] = pieces[i];
+    return ST_OK;
 }
 
-bool st_catalog_add_tree(struct st_catalog *c, const struct st_piece_tree *tree)
+int st_piece_compare(const void *a, const void *b)
 {
-    if (!st_grow(&c->trees, &c->tree_cap, c->tree_count + 1, sizeof *c->trees))
-        return false;
-    c->trees[c->tree_count++] = *tree;
-    return true;
-}
-
-static int compare_writers(enum st_log_kind ak, struct st_writer aw, enum st_log_kind bk,
-                           struct st_writer bw)
-{
-    return ak != bk ? (ak < bk ? -1 : 1) : st_writer_compare(aw, bw);
-}
-
-size_t st_catalog_find(const struct st_catalog *c, enum st_log_kind kind, struct st_writer w)
-{
-    size_t low = 0, high = c->piece_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        const struct st_piece *p = &c->pieces[middle];
-        if (compare_writers(p->kind, p->writer, kind, w) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    const struct st_piece *p = a, *q = b;
+    return p->kind != q->kind ? (int)p->kind - (int)q->kind
+                              : st_writer_compare(p->writer, q->writer);
 }
 
 size_t st_catalog_end(const struct st_catalog *c, size_t from)
 {
     size_t i = from;
-    while (i < c->piece_count && compare_writers(c->pieces[i].kind, c->pieces[i].writer,
-                                                 c->pieces[from].kind, c->pieces[from].writer) == 0)
+    while (i < c->piece_count && st_piece_compare(&c->pieces[i], &c->pieces[from]) == 0)
         i++;
     return i;
 }
@@ -66,89 +45,36 @@ bool st_catalog_has_ledger(const struct st_catalog *c)
 const struct st_piece *st_catalog_last(const struct st_catalog *c, enum st_log_kind kind,
                                        struct st_writer w)
 {
-    size_t from = st_catalog_find(c, kind, w), end = st_catalog_end(c, from);
-    bool found = end > from && c->pieces[from].kind == kind &&
-                 st_writer_compare(c->pieces[from].writer, w) == 0;
-    return found ? &c->pieces[end - 1] : NULL;
-}
-
-static int compare_trees(const struct st_piece_tree *t, enum st_log_kind kind, struct st_writer w,
-                         uint64_t segment)
-{
-    int order = compare_writers(t->kind, t->writer, kind, w);
-    return order != 0 ? order : t->segment < segment ? -1 : t->segment > segment;
-}
-
-const struct st_piece_tree *st_catalog_tree(const struct st_catalog *c, enum st_log_kind kind,
-                                            struct st_writer w, uint64_t segment)
-{
-    size_t low = 0, high = c->tree_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        int order = compare_trees(&c->trees[middle], kind, w, segment);
-        if (order == 0)
-            return &c->trees[middle];
-        if (order < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return NULL;
+    const struct st_piece key = {.kind = kind, .writer = w}, *any = NULL;
+    if (c->piece_count > 0)
+        any = bsearch(&key, c->pieces, c->piece_count, sizeof key, st_piece_compare);
+    return any != NULL ? &c->pieces[st_catalog_end(c, (size_t)(any - c->pieces)) - 1] : NULL;
 }
 
 /* --- names ------------------------------------------------------------------------------------ */
 
-static const char *const kind_prefix[] = {[ST_LOG_MAIN] = "log-", [ST_LOG_STRONG] = "strong-"};
-
-void st_piece_name(const struct st_piece *p, char out[ST_ENTRY_SIZE])
+void st_piece_path(const struct st_piece *p, char out[ST_ENTRY_SIZE])
 {
-    snprintf(out, ST_ENTRY_SIZE, "%016" PRIu64 "-%016" PRIu64 "-%016" PRIx64, p->first, p->last,
-             p->checksum);
+    snprintf(out, ST_ENTRY_SIZE,
+             "%s-%016" PRIx64 "-%016" PRIx64 "/%016" PRIu64 "/%016" PRIu64 "-%016" PRIu64
+             "-%016" PRIx64,
+             p->kind == ST_LOG_MAIN ? "log" : "strong", p->writer.replica, p->writer.epoch,
+             p->segment, p->first, p->last, p->checksum);
 }
 
-void st_segment_name(uint64_t segment, char out[ST_ENTRY_SIZE])
+/* Reads the path of a piece, or of a directory above one. Accepts only our own spelling. */
+static bool path_parse(const char *path, bool directory, struct st_piece *p)
 {
-    snprintf(out, ST_ENTRY_SIZE, "%016" PRIu64, segment);
-}
-
-void st_writer_name(enum st_log_kind kind, struct st_writer w, char out[ST_ENTRY_SIZE])
-{
-    snprintf(out, ST_ENTRY_SIZE, "%s%016" PRIx64 "-%016" PRIx64, kind_prefix[kind], w.replica,
-             w.epoch);
-}
-
-/* Exactly 16 decimal digits. */
-static bool take_decimal(const char **at, uint64_t *out)
-{
-    uint64_t value = 0;
-    for (int i = 0; i < 16; i++) {
-        char c = (*at)[i];
-        if (c < '0' || c > '9')
-            return false;
-        value = value * 10 + (uint64_t)(c - '0');
-    }
-    *at += 16;
-    *out = value;
-    return true;
-}
-
-static bool take_hex(const char **at, uint64_t *out)
-{
-    for (int i = 0; i < 16; i++)
-        if ((*at)[i] == '\0')
-            return false;
-    if (!st_parse_hex64(*at, out))
-        return false;
-    *at += 16;
-    return true;
-}
-
-static bool take_char(const char **at, char c)
-{
-    if (**at != c)
-        return false;
-    (*at)++;
-    return true;
+    char ours[ST_ENTRY_SIZE];
+    size_t n = strlen(path);
+    p->kind = strncmp(path, "strong-", 7) == 0 ? ST_LOG_STRONG : ST_LOG_MAIN;
+    int fields = sscanf(
+        path,
+        "%*[a-z]-%16" SCNx64 "-%16" SCNx64 "/%16" SCNu64 "/%16" SCNu64 "-%16" SCNu64 "-%16" SCNx64,
+        &p->writer.replica, &p->writer.epoch, &p->segment, &p->first, &p->last, &p->checksum);
+    st_piece_path(p, ours);
+    return (fields == 2 || p->segment > 0) && strncmp(ours, path, n) == 0 &&
+           ours[n] == (directory ? '/' : '\0');
 }
 
 /* --- the listing ------------------------------------------------------------------------------ */
@@ -156,7 +82,7 @@ static bool take_char(const char **at, char c)
 struct tree_listing {
     struct st_git *git;
     struct st_catalog *catalog;
-    const char *commit;
+    const char *directory; /* the last one so far */
 };
 
 static enum st_code refused(struct tree_listing *l, const char *path, const char *why)
@@ -210,10 +136,9 @@ static enum st_code piece_follows(struct tree_listing *l, const struct tree_entr
 {
     const struct st_catalog *c = l->catalog;
     const struct st_piece *before = c->piece_count > 0 ? &c->pieces[c->piece_count - 1] : NULL;
-    bool same = before != NULL && before->kind == p->kind &&
-                st_writer_compare(before->writer, p->writer) == 0;
-    if (before != NULL && !same &&
-        compare_writers(before->kind, before->writer, p->kind, p->writer) > 0)
+    int order = before != NULL ? st_piece_compare(before, p) : -1;
+    bool same = order == 0;
+    if (order > 0)
         return refused(l, e->path, "it is out of order, or there twice");
     if (p->first == 0 || p->last < p->first || p->size == 0)
         return refused(l, e->path, "no records");
@@ -238,37 +163,16 @@ static enum st_code take_entry(struct tree_listing *l, const struct tree_entry *
         return memcpy(l->catalog->board, e->id, strlen(e->id) + 1), ST_OK;
     if (of_a_later_version(at))
         return ST_OK;
-    p.kind = strncmp(at, "strong-", 7) == 0 ? ST_LOG_STRONG : ST_LOG_MAIN;
-    if (strncmp(at, kind_prefix[p.kind], strlen(kind_prefix[p.kind])) != 0)
+    if (!path_parse(at, e->directory, &p))
         return refused(l, at, "not a name that Strata uses");
-    at += strlen(kind_prefix[p.kind]);
-    bool good =
-        take_hex(&at, &p.writer.replica) && take_char(&at, '-') && take_hex(&at, &p.writer.epoch);
-    if (good && *at != '\0')
-        good = take_char(&at, '/') && take_decimal(&at, &p.segment) && p.segment > 0;
-    if (good && *at == '\0' && e->directory) {
-        struct st_piece_tree tree = {.kind = p.kind, .writer = p.writer, .segment = p.segment};
-        memcpy(tree.id, e->id, strlen(e->id) + 1);
-        const struct st_catalog *c = l->catalog;
-        if (c->tree_count > 0 &&
-            compare_trees(&c->trees[c->tree_count - 1], tree.kind, tree.writer, tree.segment) >= 0)
-            return refused(l, e->path, "it is out of order, or there twice");
-        return st_catalog_add_tree(l->catalog, &tree)
-                   ? ST_OK
-                   : st_fail(l->git->fault, ST_NO_MEMORY, "out of memory");
+    if (e->directory) {
+        bool ordered = strcmp(l->directory, at) < 0;
+        l->directory = at;
+        return ordered ? ST_OK : refused(l, at, "it is out of order, or there twice");
     }
-    good = good && !e->directory && take_char(&at, '/') && take_decimal(&at, &p.first) &&
-           take_char(&at, '-') && take_decimal(&at, &p.last) && take_char(&at, '-') &&
-           take_hex(&at, &p.checksum) && *at == '\0';
-    if (!good)
-        return refused(l, e->path, "not a name that Strata uses");
-    enum st_code code = piece_follows(l, e, &p);
-    if (code != ST_OK)
-        return code;
     memcpy(p.id, e->id, strlen(e->id) + 1);
-    return st_catalog_add_piece(l->catalog, &p)
-               ? ST_OK
-               : st_fail(l->git->fault, ST_NO_MEMORY, "out of memory");
+    enum st_code code = piece_follows(l, e, &p);
+    return code == ST_OK ? st_catalog_add(l->catalog, &p, 1, l->git->fault) : code;
 }
 
 static enum st_code take_listing(struct tree_listing *l, char *text, size_t n)
@@ -291,19 +195,15 @@ static enum st_code take_listing(struct tree_listing *l, char *text, size_t n)
 enum st_code st_catalog_read(struct st_git *g, const char *commit, struct st_catalog *out)
 {
     const char *const args[] = {"ls-tree", "-r", "-t", "-l", "-z", "--full-tree", commit, NULL};
-    struct st_buf text;
+    struct st_buf text = {.alloc = g->alloc};
     struct st_git_call call = {.args = args, .out = &text};
     memset(out, 0, sizeof *out);
-    st_buf_init(&text, g->alloc);
-    struct tree_listing l = {g, out, commit};
+    struct tree_listing l = {g, out, ""};
     enum st_code code = st_git_run(g, &call);
     if (code == ST_OK && call.status != 0)
         code = st_fail(g->fault, ST_NOT_FOUND, "its commit cannot be read: %s", call.message);
-    st_buf_add_char(&text, '\0');
-    if (code == ST_OK && text.failed)
-        code = st_fail(g->fault, ST_NO_MEMORY, "out of memory");
     if (code == ST_OK)
-        code = take_listing(&l, text.p, text.n - 1);
+        code = take_listing(&l, text.p, text.n);
     if (code == ST_OK && out->manifest[0] == '\0')
         code = st_fail(g->fault, ST_DAMAGED, "it has no entry `strata`");
     st_buf_release(&text);

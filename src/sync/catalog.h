@@ -47,19 +47,9 @@ struct st_piece {
     char id[ST_OBJECT_ID_SIZE];
 };
 
-/* The tree of a segment, or of a writer (segment 0). */
-struct st_piece_tree {
-    enum st_log_kind kind;
-    struct st_writer writer;
-    uint64_t segment;
-    char id[ST_OBJECT_ID_SIZE];
-};
-
 struct st_catalog {
     struct st_piece *pieces; /* of one writer together, in the order of their records */
     size_t piece_count, piece_cap;
-    struct st_piece_tree *trees;
-    size_t tree_count, tree_cap;
     char manifest[ST_OBJECT_ID_SIZE]; /* "": none */
     char board[ST_OBJECT_ID_SIZE];
 };
@@ -70,28 +60,22 @@ void st_catalog_release(struct st_catalog *c);
  * such commit, or it is not complete here. */
 enum st_code st_catalog_read(struct st_git *g, const char *commit, struct st_catalog *out);
 
-/* The index where a writer's pieces begin, or would begin; and the end of the pieces of one piece's
- * writer. */
-size_t st_catalog_find(const struct st_catalog *c, enum st_log_kind kind, struct st_writer w);
+/* Where the pieces end that have the writer of piece `from`. */
 size_t st_catalog_end(const struct st_catalog *c, size_t from);
 /* Whether the ledger is in it. */
 bool st_catalog_has_ledger(const struct st_catalog *c);
 /* The last piece of a writer, or NULL; lent. */
 const struct st_piece *st_catalog_last(const struct st_catalog *c, enum st_log_kind kind,
                                        struct st_writer w);
-/* The tree of a segment (0: of the writer), or NULL; lent. */
-const struct st_piece_tree *st_catalog_tree(const struct st_catalog *c, enum st_log_kind kind,
-                                            struct st_writer w, uint64_t segment);
-/* Both copy, and are called in the order of git: by kind, writer, segment, record. False: out of
- * memory. */
-bool st_catalog_add_piece(struct st_catalog *c, const struct st_piece *piece);
-bool st_catalog_add_tree(struct st_catalog *c, const struct st_piece_tree *tree);
+/* Appends copies of pieces. ST_NO_MEMORY. */
+enum st_code st_catalog_add(struct st_catalog *c, const struct st_piece *pieces, size_t count,
+                            struct st_fault *fault);
 
-/* Names of entries. */
-#define ST_ENTRY_SIZE 64
-void st_piece_name(const struct st_piece *p, char out[ST_ENTRY_SIZE]);
-void st_segment_name(uint64_t segment, char out[ST_ENTRY_SIZE]);
-void st_writer_name(enum st_log_kind kind, struct st_writer w, char out[ST_ENTRY_SIZE]);
+/* The order of two pieces by kind and writer, which is Git's order. */
+int st_piece_compare(const void *a, const void *b);
+/* The path of a piece in the tree. */
+#define ST_ENTRY_SIZE 128
+void st_piece_path(const struct st_piece *p, char out[ST_ENTRY_SIZE]);
 
 /* How far a replica's ledger goes (ledger/ledger.h). */
 struct st_published_head {

@@ -6,16 +6,17 @@
  * its own replica. An unusable reference is refused as a whole, with the reason; the others are
  * still received.
  */
-#include "sync/collection.h"
+#include "sync/sync_internal.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
-enum st_code st_collection_no_memory(struct st_collection *k)
-{
-    return st_fail(&k->y->fault, ST_NO_MEMORY, "out of memory");
-}
+struct st_collection {
+    struct st_sync *y;
+    struct st_vector context; /* what we have */
+    uint64_t tail;            /* of our current epoch */
+};
 
 /* --- one reference ---------------------------------------------------------------------------- */
 
@@ -27,22 +28,14 @@ enum st_code st_sync_blob(struct st_sync *y, const char *id, struct st_buf *out)
     if (code == ST_OK && out->n > ST_MANIFEST_SIZE_MAX)
         code = st_fail(&y->fault, ST_LIMIT, "it has an entry of %zu bytes; the limit is %u", out->n,
                        ST_MANIFEST_SIZE_MAX);
-    st_buf_add_char(out, '\0');
-    return code == ST_OK && out->failed ? st_fail(&y->fault, ST_NO_MEMORY, "out of memory") : code;
+    return code;
 }
 
-static enum st_code manifest_read(struct st_collection *k, struct st_remote_ref *ref,
+static enum st_code manifest_read(struct st_sync *y, struct st_remote_ref *ref,
                                   const struct st_catalog *c)
 {
-    struct st_sync *y = k->y;
-    struct st_buf text;
-    char known[ST_MANIFEST_TEXT_SIZE];
-    st_buf_init(&text, y->log->alloc);
-    enum st_code code = ST_OK;
-    if (st_sync_manifest_known(y, c->manifest, known))
-        st_buf_add(&text, known, strlen(known) + 1);
-    else
-        code = st_sync_blob(y, c->manifest, &text);
+    struct st_buf text = {.alloc = y->log->alloc};
+    enum st_code code = st_sync_blob(y, c->manifest, &text);
     if (code == ST_OK)
         code = st_manifest_parse(text.p, &ref->manifest);
     if (code == ST_VERSION)
@@ -53,11 +46,6 @@ static enum st_code manifest_read(struct st_collection *k, struct st_remote_ref 
         code = st_fail(&y->fault, ST_DAMAGED, "it says that it belongs to another copy");
     st_buf_release(&text);
     return code;
-}
-
-static uint64_t have(const struct st_collection *k, enum st_log_kind kind, struct st_writer w)
-{
-    return kind == ST_LOG_MAIN ? st_vector_get(&k->context, w) : 0;
 }
 
 /* Whether our log has a different record at the end of this piece. Then the state was rolled back,
@@ -85,7 +73,7 @@ static bool is_followed(const struct st_collection *k, const struct st_catalog *
         struct st_writer other = c->pieces[i].writer;
         if (c->pieces[i].kind == ST_LOG_MAIN && other.replica == w.replica &&
             st_epoch_ordinal(other.epoch) > st_epoch_ordinal(w.epoch) &&
-            have(k, ST_LOG_MAIN, other) > 0)
+            st_vector_get(&k->context, other) > 0)
             return true;
     }
     return false;
@@ -96,7 +84,7 @@ static bool is_followed(const struct st_collection *k, const struct st_catalog *
 static enum st_code is_own_life(struct st_collection *k, const struct st_catalog *c,
                                 const struct st_piece *last, bool *yes)
 {
-    uint64_t known = have(k, ST_LOG_MAIN, last->writer);
+    uint64_t known = st_vector_get(&k->context, last->writer);
     *yes = last->last > known;
 #ifdef ST_DEFECT_SYNC_OWN_UNCOMPARED
     *yes = *yes && st_writer_compare(last->writer, st_log_writer(k->y->log)) != 0;
@@ -107,59 +95,28 @@ static enum st_code is_own_life(struct st_collection *k, const struct st_catalog
     return is_other(k, last, yes);
 }
 
-/* A writer's first segment with new records; for our own log, its very first. 0: none. */
-static enum st_code first_wanted(struct st_collection *k, const struct st_catalog *c, size_t from,
-                                 size_t end, uint64_t *segment)
+/* Wants a writer's segments that have new records; of our own log, all or none. */
+static enum st_code want_writer(struct st_collection *k, struct st_remote_ref *ref,
+                                const struct st_catalog *c, size_t from, size_t end)
 {
     const struct st_piece *last = &c->pieces[end - 1];
-    uint64_t known = have(k, last->kind, last->writer);
-    *segment = 0;
-    if (last->kind == ST_LOG_MAIN && last->writer.replica == k->y->log->identity.replica) {
+    uint64_t known = st_vector_get(&k->context, last->writer);
+    if (last->writer.replica == k->y->log->identity.replica) {
         bool all = false;
         enum st_code code = is_own_life(k, c, last, &all);
-        *segment = all ? c->pieces[from].segment : 0;
-        return code;
+        if (code != ST_OK || !all)
+            return code;
+        known = 0;
     }
-    for (size_t i = from; *segment == 0 && i < end; i++)
-        if (c->pieces[i].last > known)
-            *segment = c->pieces[i].segment;
-    return ST_OK;
+    if (last->last <= known)
+        return ST_OK;
+    for (size_t i = from; i < end && c->pieces[i].first <= known + 1; i++)
+        if (c->pieces[i].first == c->pieces[i].segment)
+            from = i;
+    return st_catalog_add(&ref->wanted, &c->pieces[from], end - from, &k->y->fault);
 }
 
-static enum st_code want_writer(struct st_collection *k, size_t ref, const struct st_catalog *c,
-                                size_t from, size_t end)
-{
-    uint64_t segment = 0;
-    const struct st_piece *last = &c->pieces[end - 1];
-    for (size_t i = 0; i < k->laid_count; i++)
-        if (k->laid[i].kind == last->kind &&
-            st_writer_compare(k->laid[i].writer, last->writer) == 0)
-            return ST_OK; /* our own, from the remote and from here: one after the other */
-    enum st_code code = first_wanted(k, c, from, end, &segment);
-    if (code != ST_OK || segment == 0)
-        return code;
-    if (!st_grow(&k->laid, &k->laid_cap, k->laid_count + 1, sizeof *k->laid))
-        return st_collection_no_memory(k);
-    struct st_laid *laid = &k->laid[k->laid_count++];
-    *laid = (struct st_laid){.ref = ref,
-                             .kind = last->kind,
-                             .writer = last->writer,
-                             .first = segment,
-                             .last = last->last,
-                             .checksum = last->checksum};
-    for (size_t i = from; i < end; i++) {
-        if (c->pieces[i].segment == last->segment)
-            laid->size += c->pieces[i].size;
-        if (c->pieces[i].segment < segment)
-            continue;
-        if (!st_grow(&k->wanted, &k->wanted_cap, k->wanted_count + 1, sizeof *k->wanted))
-            return st_collection_no_memory(k);
-        k->wanted[k->wanted_count++] = (struct st_wanted){ref, c->pieces[i]};
-    }
-    return ST_OK;
-}
-
-static enum st_code want_all(struct st_collection *k, size_t ref, uint64_t replica,
+static enum st_code want_all(struct st_collection *k, struct st_remote_ref *ref,
                              const struct st_catalog *c)
 {
     enum st_code code = ST_OK;
@@ -168,7 +125,7 @@ static enum st_code want_all(struct st_collection *k, size_t ref, uint64_t repli
         if (c->pieces[from].kind != ST_LOG_MAIN)
             continue; /* st_sync_stage_ledger() */
 #ifndef ST_DEFECT_SYNC_SPEAKS_FOR_OTHERS
-        if (c->pieces[from].writer.replica != replica)
+        if (ref != &k->y->mine && c->pieces[from].writer.replica != ref->replica)
             return st_fail(&k->y->fault, ST_DAMAGED,
                            "it has records under the name of another copy (%016" PRIx64 ")",
                            c->pieces[from].writer.replica);
@@ -178,38 +135,24 @@ static enum st_code want_all(struct st_collection *k, size_t ref, uint64_t repli
     return code;
 }
 
-/* Drops what a refused reference wanted. */
-static void unwant(struct st_collection *k, size_t ref)
-{
-    while (k->wanted_count > 0 && k->wanted[k->wanted_count - 1].ref == ref)
-        k->wanted_count--;
-    while (k->laid_count > 0 && k->laid[k->laid_count - 1].ref == ref)
-        k->laid_count--;
-}
-
 static bool refusable(enum st_code code)
 {
     return code == ST_DAMAGED || code == ST_LIMIT || code == ST_VERSION || code == ST_NOT_FOUND;
 }
 
-static enum st_code look_at(struct st_collection *k, size_t i)
+static enum st_code look_at(struct st_collection *k, struct st_remote_ref *ref)
 {
     struct st_sync *y = k->y;
-    struct st_remote_ref *ref = &y->refs[i];
     struct st_catalog c;
     enum st_code code = st_catalog_read(&y->git, ref->fetched, &c);
     if (code == ST_OK)
-        code = manifest_read(k, ref, &c);
+        code = manifest_read(y, ref, &c);
     if (code == ST_OK)
-        code = want_all(k, i, ref->replica, &c);
+        code = want_all(k, ref, &c);
     ref->ledger = code == ST_OK && st_catalog_has_ledger(&c);
     memcpy(ref->board, c.board, sizeof ref->board);
-    if (refusable(code)) {
-        unwant(k, i);
-        code = st_sync_refuse(y, ref);
-    }
     st_catalog_release(&c);
-    return code;
+    return refusable(code) ? st_sync_refuse(y, ref) : code;
 }
 
 /* --- whose workspace -------------------------------------------------------------------------- */
@@ -287,31 +230,55 @@ enum st_code st_sync_has_end(struct st_log_reader *r, const struct st_piece *pie
 static enum st_code look_at_own(struct st_collection *k)
 {
     struct st_sync *y = k->y;
-    enum st_code code = ST_OK;
-    const char *commit = y->local;
     for (size_t i = 0; i < y->ref_count; i++)
         if (y->refs[i].own && y->remote_ahead && !y->refs[i].refused) {
             memcpy(y->remote_own, y->refs[i].fetched, sizeof y->remote_own);
-            commit = y->remote_own;
+            return st_catalog_read(&y->git, y->remote_own, &y->base);
         }
-    if (commit == y->local)
-        code = st_sync_base(y);
-    else
-        code = st_catalog_read(&y->git, commit, &y->base);
-    if (code != ST_OK || commit != y->local)
+    enum st_code code = st_sync_base(y);
+    if (code != ST_OK)
         return code;
     y->mine = (struct st_remote_ref){.own = true, .replica = y->log->identity.replica};
     memcpy(y->mine.fetched, y->local, sizeof y->local);
     if (y->base.manifest[0] != '\0')
-        code = manifest_read(k, &y->mine, &y->base);
+        code = manifest_read(y, &y->mine, &y->base);
     if ((refusable(code) || code == ST_IO) && !st_catalog_has_ledger(&y->base))
         code = ST_OK; /* it is said anew */
     y->mine.ledger = code == ST_OK && st_catalog_has_ledger(&y->base);
-    for (size_t from = 0, end; code == ST_OK && from < y->base.piece_count; from = end) {
-        end = st_catalog_end(&y->base, from);
-        if (y->base.pieces[from].kind == ST_LOG_MAIN)
-            code = want_writer(k, SIZE_MAX, &y->base, from, end);
-    }
+    return code == ST_OK ? want_all(k, &y->mine, &y->base) : code;
+}
+
+/* Lays out what we want of a reference. If anything is wrong with it, nothing of it stays. */
+static enum st_code lay_out(struct st_sync *y, const char *root, struct st_remote_ref *ref)
+{
+    if (ref->refused || ref->wanted.piece_count == 0)
+        return ST_OK;
+    if (!y->staged)
+        st_sync_say(y, "unpacking");
+    y->staged = true;
+    enum st_code code = st_layout_write(y, root, &ref->wanted);
+    st_point(y->log, "sync.laid-out");
+    if (code != ST_OK)
+        return code;
+#ifndef ST_DEFECT_SYNC_UNVERIFIED
+    code = st_layout_verify(y, root, &ref->wanted);
+#endif
+    if (code != ST_DAMAGED && code != ST_VERSION)
+        return code;
+    return ref != &y->mine ? st_sync_refuse(y, ref) : ST_OK;
+}
+
+/* Empties the stage, and makes <root>/log in it. */
+static enum st_code stage_begin(struct st_sync *y, const char *name, char root[ST_PATH_SIZE])
+{
+    char path[ST_PATH_SIZE];
+    enum st_code code = st_sync_directory(y, st_sync_stage_name(y), path);
+    if (code == ST_OK)
+        code = st_path(&y->fault, root, path, name, NULL);
+    if (code == ST_OK)
+        code = st_path(&y->fault, path, root, "log", NULL);
+    if (code == ST_OK && (!st_directory_make(root, 0777) || !st_directory_make(path, 0777)))
+        code = st_fail_system(&y->fault, -errno, "cannot create %s", path);
     return code;
 }
 
@@ -322,26 +289,19 @@ static enum st_code collect(struct st_collection *k)
     enum st_code code = st_sync_fetch(y);
     for (size_t i = 0; code == ST_OK && i < y->ref_count; i++)
         if (!y->refs[i].taken)
-            code = look_at(k, i);
+            code = look_at(k, &y->refs[i]);
     if (code == ST_OK)
         code = check_workspaces(k);
     if (code == ST_OK)
         code = look_at_own(k);
-    st_collection_leave_out_refused(k);
     if (code == ST_OK)
-        code = st_sync_directory(y, st_sync_stage_name(y), k->in);
+        code = stage_begin(y, "main", root);
+    for (size_t i = 0; code == ST_OK && i < y->ref_count; i++)
+        code = lay_out(y, root, &y->refs[i]);
     if (code == ST_OK)
-        code = st_collection_root(k, ST_LOG_MAIN, root);
-    if (code == ST_OK && k->wanted_count > 0) {
-        st_sync_say(y, "unpacking");
-        code = st_collection_lay_out(k);
-    }
-    st_point(y->log, "sync.laid-out");
-    if (code == ST_OK)
-        code = st_collection_verify(k);
+        code = lay_out(y, root, &y->mine);
     /* An empty replica may have a workspace to join, though there are no records yet. */
-    y->staged =
-        code == ST_OK && (k->wanted_count > 0 || y->workspace != y->log->identity.workspace);
+    y->staged = code == ST_OK && (y->staged || y->workspace != y->log->identity.workspace);
     st_point(y->log, "sync.verified");
     return code;
 }
@@ -360,8 +320,6 @@ enum st_code st_sync_collect(struct st_sync *y)
     if (code == ST_OK)
         code = collect(&k);
     st_vector_release(&k.context);
-    free(k.wanted);
-    free(k.laid);
     return code;
 }
 
@@ -372,28 +330,23 @@ enum st_code st_sync_stage(struct st_sync *y, char out[ST_PATH_SIZE])
 
 /* --- the ledger ------------------------------------------------------------------------------- */
 
-static enum st_code ledger_lay_out(struct st_collection *k, const struct st_remote_ref *ref,
-                                   const struct st_catalog *c)
+static enum st_code ledger_lay_out(struct st_sync *y, const struct st_remote_ref *ref,
+                                   struct st_catalog c)
 {
-    struct st_sync *y = k->y;
-    const struct st_piece *last = &c->pieces[c->piece_count - 1];
+    const struct st_piece *last = &c.pieces[c.piece_count - 1];
     char root[ST_PATH_SIZE];
-    enum st_code code = ST_OK;
-    for (size_t from = 0, end; code == ST_OK && from < c->piece_count; from = end) {
-        end = st_catalog_end(c, from);
-        if (c->pieces[from].kind != ST_LOG_STRONG)
-            continue;
-        if (c->pieces[from].writer.replica != last->writer.replica)
-            return st_fail(&y->fault, ST_DAMAGED, "it has several writers");
-        code = want_writer(k, SIZE_MAX, c, from, end);
+    while (c.pieces[0].kind != ST_LOG_STRONG) {
+        c.pieces++;
+        c.piece_count--;
     }
+    if (c.pieces[0].writer.replica != last->writer.replica)
+        return st_fail(&y->fault, ST_DAMAGED, "it has several writers");
+    enum st_code code = stage_begin(y, "strong", root);
     if (code == ST_OK)
-        code = st_collection_root(k, ST_LOG_STRONG, root);
-    if (code == ST_OK)
-        code = st_collection_lay_out(k);
+        code = st_layout_write(y, root, &c);
 #ifndef ST_DEFECT_SYNC_LEDGER_UNVERIFIED
-    for (size_t i = 0; code == ST_OK && i < k->laid_count; i++)
-        code = st_laid_verify(k, &k->laid[i]);
+    if (code == ST_OK)
+        code = st_layout_verify(y, root, &c);
 #endif
     struct st_identity whose = {.workspace = ref->manifest.workspace,
                                 .replica = last->writer.replica,
@@ -406,23 +359,16 @@ static enum st_code ledger_lay_out(struct st_collection *k, const struct st_remo
 enum st_code st_sync_stage_ledger(struct st_sync *y, const struct st_remote_ref *ref,
                                   char state_dir[ST_PATH_SIZE])
 {
-    struct st_collection k = {.y = y};
     struct st_catalog c;
-    st_vector_init(&k.context, y->log->alloc);
     st_sync_say(y, "unpacking the ledger");
     enum st_code code = st_catalog_read(&y->git, ref->fetched, &c);
     if (code == ST_OK && !st_catalog_has_ledger(&c))
         code = st_fail(&y->fault, ST_NOT_FOUND, "it is not there any more");
     if (code == ST_OK)
-        code = st_sync_directory(y, st_sync_stage_name(y), k.in);
+        code = st_sync_path(y, st_sync_stage_name(y), state_dir);
     if (code == ST_OK)
-        code = ledger_lay_out(&k, ref, &c);
-    if (code == ST_OK)
-        memcpy(state_dir, k.in, sizeof k.in);
+        code = ledger_lay_out(y, ref, c);
     st_point(y->log, "sync.ledger");
     st_catalog_release(&c);
-    st_vector_release(&k.context);
-    free(k.wanted);
-    free(k.laid);
     return code;
 }

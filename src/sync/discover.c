@@ -58,15 +58,11 @@ static enum st_code ask(struct st_sync *y, const char *remote, bool look_only, s
 static enum st_code ask_all(struct st_sync *y, bool look_only, struct st_found *out)
 {
     const char *const args[] = {"remote", NULL};
-    struct st_buf names;
-    st_buf_init(&names, y->log->alloc);
+    struct st_buf names = {.alloc = y->log->alloc};
     struct st_git_call call = {.args = args, .out = &names};
     enum st_code code = ask(y, y->git.dir, look_only, out);
     if (code == ST_OK)
         code = st_git_must(&y->git, &call);
-    st_buf_add_char(&names, '\0');
-    if (code == ST_OK && names.failed)
-        code = st_fail(&y->fault, ST_NO_MEMORY, "out of memory");
     char *rest = names.p, *name;
     while (code == ST_OK && out->workspace == 0 && (name = strsep(&rest, "\n")) != NULL)
         if (name[0] != '\0')

@@ -5,45 +5,38 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 /* Fetches the listed references that are neither here nor received. Uses no filter: a partial clone
  * would fetch each blob later, over its own connection. */
 static enum st_code fetch(struct st_sync *y)
 {
-    static const char *const options[] = {
-        "fetch",       "--quiet",   "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules",
-        "--no-filter", "--refmap=", "--"};
-    size_t n = sizeof options / sizeof options[0], wanted = 0;
-    const char **args = calloc(n + y->ref_count + 2, sizeof *args);
-    size_t size = strlen(y->space) + 64;
-    char *specs = calloc(y->ref_count + 1, size);
-    if (args == NULL || specs == NULL) {
-        free(args);
-        free(specs);
-        return st_fail(&y->fault, ST_NO_MEMORY, "out of memory");
-    }
-    memcpy(args, options, sizeof options);
-    args[n++] = y->remote;
+    const char *const args[] = {"fetch",
+                                "--quiet",
+                                "--no-tags",
+                                "--no-write-fetch-head",
+                                "--no-recurse-submodules",
+                                "--no-filter",
+                                "--refmap=",
+                                "--stdin",
+                                "--",
+                                y->remote,
+                                NULL};
+    struct st_buf specs = {.alloc = y->log->alloc};
     for (size_t i = 0; i < y->ref_count; i++) {
         const struct st_remote_ref *r = &y->refs[i];
-        if (r->taken || strcmp(r->fetched, r->id) == 0)
-            continue;
-        char *spec = specs + size * wanted++;
-        snprintf(spec, size, "+refs/strata/%016" PRIx64 ":%s%016" PRIx64, r->replica, y->space,
-                 r->replica);
-        args[n++] = spec;
+        char spec[ST_REMOTE_SIZE + 64];
+        snprintf(spec, sizeof spec, "+refs/strata/%016" PRIx64 ":%s%016" PRIx64 "\n", r->replica,
+                 y->space, r->replica);
+        if (!r->taken && strcmp(r->fetched, r->id) != 0)
+            st_buf_add_text(&specs, spec);
     }
-    struct st_git_call call = {.args = args, .network = true};
-    enum st_code code = ST_OK;
-    if (wanted > 0) {
-        st_sync_say(y, "fetching");
-        code = st_git_must(&y->git, &call);
-        st_point(y->log, "sync.fetched");
-    }
-    free(args);
-    free(specs);
-    return code == ST_OK && wanted > 0 ? st_sync_local_refs(y) : code;
+    if (specs.n == 0 && !specs.failed)
+        return ST_OK;
+    st_sync_say(y, "fetching");
+    enum st_code code =
+        st_sync_feed(y, (struct st_git_call){.args = args, .network = true}, &specs);
+    st_point(y->log, "sync.fetched");
+    return code == ST_OK ? st_sync_local_refs(y) : code;
 }
 
 /* --- references to nothing -------------------------------------------------------------------- */

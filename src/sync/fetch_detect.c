@@ -32,15 +32,6 @@ static bool add_file(struct ref_walk *w, const char *path)
     return f.is_directory;
 }
 
-static int add_entry(void *arg, const char *name);
-
-static void add_directory(struct ref_walk *w, const char *path)
-{
-    struct ref_walk inner = {w->env, w->mark, path};
-    if (add_file(w, path))
-        (void)w->env->list(w->env->ctx, path, add_entry, &inner);
-}
-
 /* References of replicas are what the directories hold; a remote's name may have a slash. */
 static int add_entry(void *arg, const char *name)
 {
@@ -49,8 +40,8 @@ static int add_entry(void *arg, const char *name)
     uint64_t replica;
     if (strlen(name) == 16 && st_parse_hex64(name, &replica))
         return 0;
-    if (snprintf(path, sizeof path, "%s/%s", w->dir, name) < (int)sizeof path)
-        add_directory(w, path);
+    if (snprintf(path, sizeof path, "%s/%s", w->dir, name) < (int)sizeof path && add_file(w, path))
+        (void)w->env->list(w->env->ctx, path, add_entry, &(struct ref_walk){w->env, w->mark, path});
     return 0;
 }
 

@@ -5,8 +5,8 @@
 #include <errno.h>
 #include <stdio.h>
 
-/* Arguments of one call: a fetch names every replica of a workspace. */
-#define ARGS_MAX 4352
+/* Arguments of one call: long lists go through standard input. */
+#define ARGS_MAX 64
 /* Between asking a process to end, so that it removes its locks, and ending it. Milliseconds. */
 #define GRACE_MS 2000
 
@@ -57,10 +57,8 @@ static const char *const environment[] = {
 struct git_output {
     struct st_git *git;
     struct st_git_call *call;
-    size_t read;
     enum st_code code; /* after a failure, further output is dropped */
-    char tail[2 * ST_GIT_MESSAGE_SIZE];
-    size_t tail_size;
+    struct st_buf *err;
 };
 
 void st_git_limit(struct st_git *g, uint64_t total_ms)
@@ -82,11 +80,14 @@ static uint64_t wait_of(const struct st_git *g, const struct st_git_call *call)
 }
 
 /* Options of every call: run no hooks, open no credential window, flush objects before their
- * reference, and wait briefly for a reference that another process has locked. */
+ * reference, wait briefly for a locked reference, and write an index as one plain file. */
 static const char *const settings[] = {"-c", "credential.interactive=false",
                                        "-c", "core.hooksPath=/dev/null",
                                        "-c", "core.fsync=committed,reference",
                                        "-c", "core.filesRefLockTimeout=1000",
+                                       "-c", "core.fsmonitor=",
+                                       "-c", "core.splitIndex=false",
+                                       "-c", "index.sparse=false",
                                        "-c", "core.quotePath=false"};
 
 static size_t arguments(const struct st_git *g, const struct st_git_call *call,
@@ -120,36 +121,22 @@ static enum st_code take_output(struct git_output *p, const char *bytes, size_t 
         return call->sink(call->arg, bytes, n);
     if (call->out == NULL)
         return ST_OK;
-    p->read += n;
-    if (p->read > ST_GIT_OUTPUT_MAX)
+    if (call->out->n + n > ST_GIT_OUTPUT_MAX)
         return st_fail(p->git->fault, ST_LIMIT, "git %s printed more than %u MB", call->args[0],
                        ST_GIT_OUTPUT_MAX >> 20);
     st_buf_add(call->out, bytes, n);
-    return call->out->failed ? st_fail(p->git->fault, ST_NO_MEMORY, "out of memory") : ST_OK;
-}
-
-static void take_message(struct git_output *p, const char *bytes, size_t n)
-{
-    if (p->call->err != NULL && p->call->err->n + n <= ST_GIT_OUTPUT_MAX)
-        st_buf_add(p->call->err, bytes, n);
-    size_t room = sizeof p->tail;
-    if (n > room) {
-        bytes += n - room;
-        n = room;
-    }
-    size_t keep = p->tail_size + n > room ? room - n : p->tail_size;
-    memmove(p->tail, p->tail + (p->tail_size - keep), keep);
-    memcpy(p->tail + keep, bytes, n);
-    p->tail_size = keep + n;
+    return ST_OK;
 }
 
 static void take(void *arg, int stream, struct st_str bytes)
 {
     struct git_output *p = arg;
+    if (p->err->n > ST_GIT_OUTPUT_MAX)
+        st_buf_reset(p->err); /* only the end matters */
     if (p->code == ST_OK && stream == 1)
         p->code = take_output(p, bytes.p, bytes.n);
     else if (p->code == ST_OK)
-        take_message(p, bytes.p, bytes.n);
+        st_buf_add_str(p->err, bytes);
 }
 
 /* Runs until Git ends, its output is refused, or the time is over. */
@@ -179,11 +166,10 @@ static void serve(struct st_process *git, struct git_output *p, uint64_t wait_ms
 /* The last lines of standard error as one line. */
 static void message_of(struct git_output *p)
 {
-    size_t start =
-        p->tail_size > ST_GIT_MESSAGE_SIZE - 1 ? p->tail_size - ST_GIT_MESSAGE_SIZE + 1 : 0;
+    size_t start = p->err->n > ST_GIT_MESSAGE_SIZE - 1 ? p->err->n - ST_GIT_MESSAGE_SIZE + 1 : 0;
     size_t n = 0;
-    for (size_t i = start; i < p->tail_size; i++) {
-        char c = p->tail[i];
+    for (size_t i = start; i < p->err->n; i++) {
+        char c = p->err->p[i];
         bool end = c == '\n' || c == '\r';
         if (n + 2 >= ST_GIT_MESSAGE_SIZE)
             break;
@@ -198,10 +184,18 @@ static void message_of(struct git_output *p)
     p->call->message[n] = '\0';
 }
 
+static bool terminate(struct st_buf *text)
+{
+    if (st_buf_reserve(text, 1))
+        text->p[text->n] = '\0';
+    return !text->failed;
+}
+
 enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
 {
     const char *argv[ARGS_MAX];
-    struct git_output p = {.git = g, .call = call};
+    struct st_buf err = {.alloc = g->alloc};
+    struct git_output p = {.git = g, .call = call, .err = call->err != NULL ? call->err : &err};
     if (arguments(g, call, argv) == 0)
         return st_fail(g->fault, ST_LIMIT, "git %s has more than %d arguments", call->args[0],
                        ARGS_MAX);
@@ -218,6 +212,9 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
         return cannot_start(g, errno);
     serve(&git, &p, wait_of(g, call));
     message_of(&p);
+    if (!terminate(p.err) || (call->out != NULL && !terminate(call->out)))
+        p.code = st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+    st_buf_release(&err);
     call->status = git.status;
     if (p.code == ST_OK && call->status == 127 && call->message[0] == '\0')
         return cannot_start(g, ENOENT);
@@ -229,25 +226,34 @@ enum st_code st_git_must(struct st_git *g, struct st_git_call *call)
     enum st_code code = st_git_run(g, call);
     if (code != ST_OK || call->status == 0)
         return code;
-    return st_fail(g->fault, call->network ? ST_UNAVAILABLE : ST_IO, "git %s failed: %s",
+    code = strstr(call->message, strerror(ENOSPC)) != NULL ? ST_NO_SPACE : ST_IO;
+    return st_fail(g->fault, call->network ? ST_UNAVAILABLE : code, "git %s failed: %s",
                    call->args[0], call->message[0] != '\0' ? call->message : "it does not say why");
+}
+
+enum st_code st_git_make(struct st_git *g, struct st_git_call call, char id[ST_OBJECT_ID_SIZE])
+{
+    struct st_buf text = {.alloc = g->alloc};
+    call.out = &text;
+    enum st_code code = st_git_must(g, &call);
+    if (code == ST_OK && (sscanf(text.p, "%64s", id) != 1 || !st_object_id_valid(id)))
+        code = st_fail(g->fault, ST_IO, "git %s did not print what it should", call.args[0]);
+    st_buf_release(&text);
+    return code;
 }
 
 enum st_code st_git_line(struct st_git *g, const char *const *args, char *out, size_t size)
 {
-    struct st_buf text;
+    struct st_buf text = {.alloc = g->alloc};
     struct st_git_call call = {.args = args, .out = &text};
-    st_buf_init(&text, g->alloc);
     enum st_code code = st_git_run(g, &call);
     size_t n = text.n;
     while (n > 0 && text.p[n - 1] == '\n')
         n--;
     if (code == ST_OK && (call.status != 0 || n == 0 || n >= size))
         code = ST_NOT_FOUND;
-    if (code == ST_OK) {
-        memcpy(out, text.p, n);
-        out[n] = '\0';
-    }
+    if (code == ST_OK)
+        snprintf(out, size, "%.*s", (int)n, text.p);
     st_buf_release(&text);
     return code;
 }

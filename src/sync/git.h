@@ -57,12 +57,14 @@ enum st_code st_git_init(struct st_git *g, const struct st_alloc *alloc, const c
 /* From now on, all calls over the network together have that long. */
 void st_git_limit(struct st_git *g, uint64_t total_ms);
 
-/* ST_OK when the process has ended by itself, with whatever status. ST_UNAVAILABLE: git could not
- * be started; ST_TIMEOUT; ST_LIMIT: it printed too much. */
+/* ST_OK when the process has ended by itself, with whatever status; `out` and `err` then have a NUL
+ * behind their bytes. ST_UNAVAILABLE: git could not be started; ST_TIMEOUT; ST_LIMIT: it printed too much. */
 enum st_code st_git_run(struct st_git *g, struct st_git_call *call);
-/* The same; a status other than 0 is ST_UNAVAILABLE for calls over the network, else ST_IO, with
- * what git said. */
+/* The same; a status other than 0 is ST_UNAVAILABLE for calls over the network, else ST_IO or
+ * ST_NO_SPACE, with what git said. */
 enum st_code st_git_must(struct st_git *g, struct st_git_call *call);
+/* The same for a call that makes an object, and prints its id. */
+enum st_code st_git_make(struct st_git *g, struct st_git_call call, char id[ST_OBJECT_ID_SIZE]);
 
 /* The one line (a hash, an address, ...) that a call prints. ST_NOT_FOUND: it failed, or printed
  * nothing. */

@@ -26,13 +26,15 @@ static void add_slot(void *arg, const struct st_slot *slot)
     st_buf_add(b->text, line, n);
 }
 
-void st_sync_board_text(struct st_sync *y, struct st_buf *out)
+enum st_code st_sync_board_make(struct st_sync *y, char id[ST_OBJECT_ID_SIZE])
 {
-    struct heartbeats b = {y->log->identity.replica, out};
+    struct st_buf text = {.alloc = y->log->alloc};
+    struct heartbeats b = {y->log->identity.replica, &text};
     struct st_fault fault;
     st_heartbeat_each(y->log->env, y->log->dir, add_slot, &b, &fault);
-    if (out->failed)
-        st_buf_reset(out);
+    enum st_code code = st_sync_blob_make(y, text.failed ? ST_STR("") : st_buf_str(&text), id);
+    st_buf_release(&text);
+    return code;
 }
 
 /* The agent's name, a space, its slot, a newline. */
@@ -57,10 +59,9 @@ void st_sync_take_board(struct st_sync *y)
 {
     for (size_t i = 0; i < y->ref_count; i++) {
         const struct st_remote_ref *ref = &y->refs[i];
-        struct st_buf text;
+        struct st_buf text = {.alloc = y->log->alloc};
         if (ref->refused || ref->own || ref->board[0] == '\0')
             continue;
-        st_buf_init(&text, y->log->alloc);
         if (st_sync_blob(y, ref->board, &text) == ST_OK)
             for (const char *at = text.p, *end; (end = strchr(at, '\n')) != NULL; at = end + 1)
                 take_line(y, ref, at, (size_t)(end - at) + 1);

@@ -40,8 +40,7 @@ static void add_said(struct st_buf *out, char *text)
 
 static enum st_code not_accepted(struct st_sync *y, const char *line, char *errors)
 {
-    struct st_buf said;
-    st_buf_init(&said, y->log->alloc);
+    struct st_buf said = {.alloc = y->log->alloc};
     add_said(&said, errors);
     bool says = !said.failed && said.p[0] != '\0';
     const char *why = strchr(line, '['); /* behind the references */
@@ -86,17 +85,11 @@ enum st_code st_sync_push(struct st_sync *y)
                                 "--no-signed", "--recurse-submodules=no",
                                 "--",          y->remote,
                                 spec,          NULL};
-    struct st_buf report, errors;
-    st_buf_init(&report, y->log->alloc);
-    st_buf_init(&errors, y->log->alloc);
+    struct st_buf report = {.alloc = y->log->alloc}, errors = {.alloc = y->log->alloc};
     struct st_git_call call = {.args = args, .out = &report, .err = &errors, .network = true};
     st_sync_say(y, "sending");
     enum st_code code = st_git_run(&y->git, &call);
     st_point(y->log, "sync.pushed");
-    st_buf_add_char(&report, '\0');
-    st_buf_add_char(&errors, '\0');
-    if (code == ST_OK && (report.failed || errors.failed))
-        code = st_fail(&y->fault, ST_NO_MEMORY, "out of memory");
     if (code == ST_OK && call.status != 0)
         code = push_refused(y, &call, report.p);
     st_buf_release(&report);

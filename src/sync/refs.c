@@ -30,31 +30,28 @@ static enum st_code add_ref(struct st_sync *y, const char *id, uint64_t replica)
     return ST_OK;
 }
 
-/* Lines of <id> <separator> <reference>; calls visit for each that is well-formed. */
-static enum st_code each_ref(struct st_sync *y, char *text, char separator,
-                             enum st_code (*visit)(struct st_sync *y, const char *id,
-                                                   const char *ref))
+/* The call prints lines of <id> <tab> <reference>. Visits each that is well-formed. */
+static enum st_code refs_read(struct st_sync *y, struct st_git_call call,
+                              enum st_code (*visit)(struct st_sync *y, const char *id,
+                                                    const char *ref))
 {
-    enum st_code code = ST_OK;
-    char *rest = text, *line;
+    struct st_buf text = {.alloc = y->log->alloc};
+    call.out = &text;
+    enum st_code code = st_git_must(&y->git, &call);
+    char *rest = text.p, *line;
     while (code == ST_OK && (line = strsep(&rest, "\n")) != NULL) {
-        char *ref = strchr(line, separator);
-        if (ref == NULL)
-            continue;
-        *ref++ = '\0';
-        if (st_object_id_valid(line))
-            code = visit(y, line, ref);
+        const char *id = strsep(&line, "\t");
+        if (line != NULL && st_object_id_valid(id))
+            code = visit(y, id, line);
     }
+    st_buf_release(&text);
     return code;
 }
 
 static enum st_code visit_remote(struct st_sync *y, const char *id, const char *ref)
 {
     uint64_t replica;
-    if (ref_replica(ref, ST_REF_PREFIX, &replica))
-        return add_ref(y, id, replica);
-    y->strange_refs += strncmp(ref, ST_REF_PREFIX, sizeof ST_REF_PREFIX - 1) == 0;
-    return ST_OK;
+    return ref_replica(ref, ST_REF_PREFIX, &replica) ? add_ref(y, id, replica) : ST_OK;
 }
 
 /* What was fetched may be newer than what was listed. */
@@ -71,30 +68,13 @@ static enum st_code visit_local(struct st_sync *y, const char *id, const char *r
     return ST_OK;
 }
 
-static enum st_code refs_read(struct st_sync *y, struct st_git_call *call, char separator,
-                              enum st_code (*visit)(struct st_sync *y, const char *id,
-                                                    const char *ref))
-{
-    struct st_buf text;
-    st_buf_init(&text, y->log->alloc);
-    call->out = &text;
-    enum st_code code = st_git_must(&y->git, call);
-    st_buf_add_char(&text, '\0');
-    if (code == ST_OK && text.failed)
-        code = st_fail(&y->fault, ST_NO_MEMORY, "out of memory");
-    if (code == ST_OK)
-        code = each_ref(y, text.p, separator, visit);
-    st_buf_release(&text);
-    return code;
-}
-
 enum st_code st_sync_local_refs(struct st_sync *y)
 {
-    const char *const args[] = {"for-each-ref", "--format=%(objectname) %(refname)", y->own_ref,
+    const char *const args[] = {"for-each-ref", "--format=%(objectname)\t%(refname)", y->own_ref,
                                 y->space, NULL};
     struct st_git_call call = {.args = args};
     y->local_value[0] = '\0';
-    enum st_code code = refs_read(y, &call, ' ', visit_local);
+    enum st_code code = refs_read(y, call, visit_local);
     memcpy(y->local, y->local_value, sizeof y->local);
     return code;
 }
@@ -114,7 +94,7 @@ enum st_code st_sync_list(struct st_sync *y)
     struct st_git_call call = {.args = args, .network = true};
     st_sync_forget(y);
     st_sync_say(y, "asking the remote");
-    enum st_code code = refs_read(y, &call, '\t', visit_remote);
+    enum st_code code = refs_read(y, call, visit_remote);
     if (code == ST_UNAVAILABLE)
         st_hint(&y->fault, "nothing was exchanged; check whether `git ls-remote %.200s` works here",
                 y->remote);
@@ -145,13 +125,13 @@ static enum st_code visit_fetched(struct st_sync *y, const char *id, const char 
 
 enum st_code st_sync_look_fetched(struct st_sync *y, const char *space)
 {
-    const char *const args[] = {"for-each-ref", "--format=%(objectname) %(refname)", space, NULL};
+    const char *const args[] = {"for-each-ref", "--format=%(objectname)\t%(refname)", space, NULL};
     struct st_git_call call = {.args = args};
     st_sync_forget(y);
     snprintf(y->space, sizeof y->space, "%s", space);
     snprintf(y->remote, sizeof y->remote, "%.*s", (int)(strlen(space) - sizeof ST_REMOTE_PREFIX),
              space + sizeof ST_REMOTE_PREFIX - 1);
-    enum st_code code = refs_read(y, &call, ' ', visit_fetched);
+    enum st_code code = refs_read(y, call, visit_fetched);
     if (code == ST_OK)
         code = st_sync_local_refs(y);
     return code == ST_OK ? compare(y) : code;
@@ -160,14 +140,12 @@ enum st_code st_sync_look_fetched(struct st_sync *y, const char *space)
 enum st_code st_sync_spaces(struct st_sync *y, struct st_buf *out)
 {
     const char *const args[] = {"for-each-ref", "--format=%(refname)", ST_REMOTE_PREFIX, NULL};
-    struct st_buf text;
-    st_buf_init(&text, y->log->alloc);
+    struct st_buf text = {.alloc = y->log->alloc};
     struct st_git_call call = {.args = args, .out = &text};
     enum st_code code = st_git_must(&y->git, &call);
-    st_buf_add_char(&text, '\0');
     char *rest = text.p, *line;
     size_t last = 0, last_size = 0; /* git sorts them: those of a remote are together */
-    while (code == ST_OK && !text.failed && (line = strsep(&rest, "\n")) != NULL) {
+    while (code == ST_OK && !out->failed && (line = strsep(&rest, "\n")) != NULL) {
         char *slash = strrchr(line, '/');
         size_t n = slash != NULL ? (size_t)(slash - line) + 1 : 0;
         if (n < sizeof ST_REMOTE_PREFIX || n >= ST_REMOTE_SIZE ||
@@ -180,7 +158,6 @@ enum st_code st_sync_spaces(struct st_sync *y, struct st_buf *out)
     }
     if (last_size == 0) /* an empty one, so that our own reference is looked at */
         st_buf_add_str(out, ST_STR(ST_REMOTE_PREFIX "none/\n"));
-    bool failed = text.failed || out->failed;
     st_buf_release(&text);
-    return code == ST_OK && failed ? st_fail(&y->fault, ST_NO_MEMORY, "out of memory") : code;
+    return code == ST_OK && out->failed ? st_fail(&y->fault, ST_NO_MEMORY, "out of memory") : code;
 }

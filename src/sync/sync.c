@@ -26,6 +26,15 @@ enum st_code st_sync_directory(struct st_sync *y, const char *name, char out[ST_
     return r < 0 ? st_fail_system(&y->fault, r, "cannot create %s", out) : ST_OK;
 }
 
+enum st_code st_sync_feed(struct st_sync *y, struct st_git_call call, struct st_buf *input)
+{
+    call.input = st_buf_str(input);
+    enum st_code code = input->failed ? st_fail(&y->fault, ST_NO_MEMORY, "out of memory")
+                                      : st_git_must(&y->git, &call);
+    st_buf_release(input);
+    return code;
+}
+
 void st_sync_say(struct st_sync *y, const char *step)
 {
     if (y->progress != NULL)
@@ -64,20 +73,10 @@ static enum st_code lock_take(struct st_sync *y)
     return r < 0 ? st_fail_system(&y->fault, r, "cannot lock %s", path) : ST_OK;
 }
 
-/* Git does its work in another directory than ours. */
-static enum st_code absolute(struct st_sync *y)
-{
-    char path[ST_PATH_SIZE];
-    if (!st_real_path(y->dir, path))
-        return st_fail_system(&y->fault, -errno, "cannot find %s", y->dir);
-    strcpy(y->dir, path);
-    return ST_OK;
-}
-
 enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *git_dir, bool here,
                            struct st_fault *fault)
 {
-    const struct st_env *env = log->env;
+    char dir[ST_PATH_SIZE];
     *y = (struct st_sync){.log = log, .lock_fd = -1, .here = here};
     enum st_code code = ST_OK;
     if (log->read_only) {
@@ -87,16 +86,14 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
     if (code == ST_OK)
         code = st_git_init(&y->git, log->alloc, git_dir, &y->fault);
     if (code == ST_OK)
-        code = st_path(&y->fault, y->dir, log->dir, "sync", NULL);
+        code = st_path(&y->fault, dir, log->dir, "sync", NULL);
     if (code == ST_OK)
         code = lock_take(y);
-    if (code == ST_OK) {
-        int r = env->mkdir(env->ctx, y->dir);
-        if (r < 0 && r != -EEXIST)
-            code = st_fail_system(&y->fault, r, "cannot create %s", y->dir);
+    /* Git runs in another directory, so it needs the full path. y->dir stays empty without the lock: st_sync_end() must not remove the files of the holder. */
+    if (code == ST_OK && (!st_directory_make(dir, 0777) || !st_real_path(dir, y->dir))) {
+        y->dir[0] = '\0';
+        code = st_fail_system(&y->fault, -errno, "cannot create %s", dir);
     }
-    if (code == ST_OK)
-        code = absolute(y);
     snprintf(y->own_ref, sizeof y->own_ref, ST_REF_PREFIX "%016" PRIx64, log->identity.replica);
     st_point(log, "sync.locked");
     if (code != ST_OK) {
@@ -108,6 +105,9 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
 
 void st_sync_forget(struct st_sync *y)
 {
+    for (size_t i = 0; i < y->ref_count; i++)
+        st_catalog_release(&y->refs[i].wanted);
+    st_catalog_release(&y->mine.wanted);
     free(y->refs);
     free(y->refusals);
     y->refs = NULL;
@@ -115,7 +115,6 @@ void st_sync_forget(struct st_sync *y)
     y->ref_count = y->refusal_count = 0;
     y->local[0] = y->local_value[0] = y->remote_own[0] = '\0';
     y->remote_ahead = y->own_refused = y->staged = false;
-    y->strange_refs = 0;
     y->mine = (struct st_remote_ref){0};
     st_catalog_release(&y->base);
 }
@@ -191,100 +190,65 @@ enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_R
 
 /* --- agreement -------------------------------------------------------------------------------- */
 
-static enum st_code remotes_read(struct st_log *log, struct st_buf *out, struct st_fault *fault)
-{
-    char path[ST_PATH_SIZE];
-    enum st_code code = st_path(fault, path, log->dir, "sync", "remotes");
-    char *text = code == ST_OK ? st_file_read(path, SIZE_MAX, NULL) : NULL;
-    st_buf_add_str(out, st_str_of(text));
-    free(text);
-    st_buf_add_char(out, '\0');
-    return code == ST_OK && out->failed ? st_fail(fault, ST_NO_MEMORY, "out of memory") : code;
-}
+#define CONSENT_SIZE (2 * ST_REMOTE_SIZE + 16)
 
-/* Copies the lines of `text` to *out, those of y->remote left out; *url: what stood there. */
-static void remotes_split(struct st_sync *y, char *text, struct st_buf *out, const char **url)
+static const char *consent_line(const struct st_sync *y, const char *url, enum st_sync_consent to,
+                                char out[CONSENT_SIZE])
 {
-    char *line;
-    *url = NULL;
-    while ((line = strsep(&text, "\n")) != NULL) {
-        char *tab = strchr(line, '\t');
-        if (tab == NULL)
-            continue;
-        *tab = '\0';
-        if (strcmp(line, y->remote) == 0) {
-            *url = tab + 1;
-            continue;
-        }
-        st_buf_add_text(out, line);
-        st_buf_add_char(out, '\t');
-        st_buf_add_text(out, tab + 1);
-        st_buf_add_char(out, '\n');
-    }
+    snprintf(out, CONSENT_SIZE, "%s\t%s%s", y->remote, url, to == ST_SYNC_LEDGER ? "\tledger" : "");
+    return out;
 }
-
-static const char ledger_mark[] = "\tledger";
 
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out)
 {
-    size_t n = strlen(url);
-    struct st_buf text, others;
-    const char *agreed = NULL;
-    st_buf_init(&text, y->log->alloc);
-    st_buf_init(&others, y->log->alloc);
-    enum st_code code = remotes_read(y->log, &text, &y->fault);
-    if (code == ST_OK)
-        remotes_split(y, text.p, &others, &agreed);
-    bool same = agreed != NULL && strncmp(agreed, url, n) == 0;
-    *out = same && agreed[n] == '\0'                      ? ST_SYNC_RECORDS
-           : same && strcmp(agreed + n, ledger_mark) == 0 ? ST_SYNC_LEDGER
-                                                          : ST_SYNC_NOTHING;
-    st_buf_release(&text);
-    st_buf_release(&others);
+    char path[ST_PATH_SIZE], line[CONSENT_SIZE];
+    enum st_code code = st_sync_path(y, "remotes", path);
+    *out = ST_SYNC_NOTHING;
+    for (enum st_sync_consent to = ST_SYNC_RECORDS; code == ST_OK && to <= ST_SYNC_LEDGER; to++)
+        if (st_file_has_line(path, consent_line(y, url, to, line)))
+            *out = to;
     return code;
 }
 
 enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_consent to)
 {
-    struct st_buf text, fresh;
-    const char *old;
-    char path[ST_PATH_SIZE];
-    st_buf_init(&text, y->log->alloc);
-    st_buf_init(&fresh, y->log->alloc);
-    enum st_code code = remotes_read(y->log, &text, &y->fault);
-    if (code == ST_OK)
-        remotes_split(y, text.p, &fresh, &old);
-    st_buf_add_text(&fresh, y->remote);
-    st_buf_add_char(&fresh, '\t');
-    st_buf_add_text(&fresh, url);
-    st_buf_add_text(&fresh, to == ST_SYNC_LEDGER ? ledger_mark : "");
+    char path[ST_PATH_SIZE], agreed[CONSENT_SIZE];
+    struct st_buf fresh = {.alloc = y->log->alloc};
+    enum st_code code = st_sync_path(y, "remotes", path);
+    if (code != ST_OK)
+        return code;
+    consent_line(y, url, to, agreed);
+    char *text = st_file_read(path, SIZE_MAX, NULL), *rest = text, *line;
+    while ((line = strsep(&rest, "\n")) != NULL) {
+        bool same_remote = strncmp(line, agreed, strlen(y->remote) + 1) == 0;
+        if (same_remote || strchr(line, '\t') == NULL)
+            continue;
+        st_buf_add_text(&fresh, line);
+        st_buf_add_char(&fresh, '\n');
+    }
+    st_buf_add_text(&fresh, agreed);
     st_buf_add_char(&fresh, '\n');
-    if (code == ST_OK && fresh.failed)
-        code = st_fail(&y->fault, ST_NO_MEMORY, "out of memory");
-    if (code == ST_OK)
-        code = st_sync_path(y, "remotes", path);
-    if (code == ST_OK)
-        code = st_file_put(y->log->env, path, st_buf_str(&fresh), false, &y->fault);
-    st_buf_release(&text);
+    code = fresh.failed ? st_fail(&y->fault, ST_NO_MEMORY, "out of memory")
+                        : st_file_put(y->log->env, path, st_buf_str(&fresh), false, &y->fault);
+    free(text);
     st_buf_release(&fresh);
     return code;
 }
 
 enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault)
 {
-    struct st_buf text;
-    st_buf_init(&text, log->alloc);
-    enum st_code code = remotes_read(log, &text, fault);
-    char *rest = text.p, *line;
-    while (code == ST_OK && (line = strsep(&rest, "\n")) != NULL) {
+    char path[ST_PATH_SIZE];
+    enum st_code code = st_path(fault, path, log->dir, "sync", "remotes");
+    char *text = code == ST_OK ? st_file_read(path, SIZE_MAX, NULL) : NULL, *rest = text, *line;
+    while ((line = strsep(&rest, "\n")) != NULL) {
         size_t n = strcspn(line, "\t");
         if (line[n] != '\t')
             continue;
         st_buf_add(out, line, n);
         st_buf_add_char(out, '\n');
     }
-    st_buf_release(&text);
-    return code == ST_OK && out->failed ? st_fail(fault, ST_NO_MEMORY, "out of memory") : code;
+    free(text);
+    return out->failed ? st_fail(fault, ST_NO_MEMORY, "out of memory") : code;
 }
 
 /* --- what was received ------------------------------------------------------------------------ */
@@ -304,15 +268,11 @@ enum st_code st_sync_taken_read(struct st_sync *y)
     char path[ST_PATH_SIZE];
     enum st_code code = taken_path(y, "", path);
     char *text = code == ST_OK ? st_file_read(path, SIZE_MAX, NULL) : NULL;
-    for (char *rest = text; rest != NULL && *rest != '\0';) {
-        const char *line = strsep(&rest, "\n");
-        for (size_t i = 0; i < y->ref_count; i++)
-            y->refs[i].taken = y->refs[i].taken || strcmp(y->refs[i].id, line) == 0;
+    for (size_t i = 0; i < y->ref_count; i++) {
+        struct st_remote_ref *r = &y->refs[i];
+        r->taken = r->own ? !y->remote_ahead : text != NULL && strstr(text, r->id) != NULL;
     }
     free(text);
-    for (size_t i = 0; i < y->ref_count; i++)
-        if (y->refs[i].own)
-            y->refs[i].taken = !y->remote_ahead;
     return code;
 }
 
@@ -334,29 +294,6 @@ enum st_code st_sync_taken(struct st_sync *y)
     int r = written ? y->log->env->rename(y->log->env->ctx, fresh, path) : -errno;
     st_buf_release(&ids);
     return r == 0 ? ST_OK : st_fail_system(&y->fault, r, "cannot write %s", path);
-}
-
-/* --- what was published ----------------------------------------------------------------------- */
-
-bool st_sync_manifest_known(struct st_sync *y, const char *id, char text[ST_MANIFEST_TEXT_SIZE])
-{
-    char path[ST_PATH_SIZE], have[ST_OBJECT_ID_SIZE + ST_MANIFEST_TEXT_SIZE] = "";
-    size_t n = strlen(id);
-    if (st_sync_path(y, "manifest", path) == ST_OK)
-        (void)st_file_head(path, have, sizeof have);
-    size_t got = strlen(have);
-    bool known = n > 0 && got > n + 1 && got - n - 1 < ST_MANIFEST_TEXT_SIZE &&
-                 strncmp(have, id, n) == 0 && have[n] == '\n' && have[got - 1] == '\n';
-    if (known)
-        memcpy(text, have + n + 1, got - n);
-    return known;
-}
-
-void st_sync_manifest_remember(struct st_sync *y, const char *id, const char *text)
-{
-    char path[ST_PATH_SIZE];
-    if (st_sync_path(y, "manifest", path) == ST_OK)
-        (void)st_file_print(path, ST_FILE_OVERWRITE, "%s\n%s", id, text);
 }
 
 /* --- refusals --------------------------------------------------------------------------------- */

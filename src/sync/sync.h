@@ -37,8 +37,7 @@
 
 #include "sync/catalog.h"
 
-/* Replicas that a remote may have: a few machines with some clones each are tens; a fetch names all
- * of them on its command line. */
+/* Replicas that a remote may have: a few machines with some clones each are tens. */
 #define ST_SYNC_REPLICAS_MAX 1024
 
 /* Addresses of remotes, and names of remotes. Bytes with the NUL. */
@@ -71,6 +70,7 @@ struct st_remote_ref {
     bool ledger;                   /* it has the ledger */
     char board[ST_OBJECT_ID_SIZE]; /* of its heartbeats; "": none, or already received */
     struct st_manifest manifest;
+    struct st_catalog wanted; /* its pieces that we lay out */
 };
 
 struct st_sync {
@@ -90,7 +90,6 @@ struct st_sync {
     /* what st_sync_look() found */
     struct st_remote_ref *refs;
     size_t ref_count;
-    uint64_t strange_refs;               /* of the remote, under refs/strata, but no replica's */
     char local_value[ST_OBJECT_ID_SIZE]; /* our own reference here; "": none */
     char local[ST_OBJECT_ID_SIZE];       /* the same; "" also when its commit is not readable */
     char remote_own[ST_OBJECT_ID_SIZE];  /* our own reference on the remote */

@@ -35,16 +35,43 @@ enum st_code st_sync_blob(struct st_sync *y, const char *id, struct st_buf *out)
 /* Whether a log has the record that a piece ends with; then the reader stands behind it. Errors are
  * in r->fault. */
 enum st_code st_sync_has_end(struct st_log_reader *r, const struct st_piece *piece, bool *yes);
-/* What is published of our heartbeats (publish_heartbeats.c). */
-void st_sync_board_text(struct st_sync *y, struct st_buf *out);
+/* st_git_must() with `input` as standard input. Releases the input. */
+enum st_code st_sync_feed(struct st_sync *y, struct st_git_call call, struct st_buf *input);
 /* Reads our own reference and those fetched from the remote, as they are here now. */
 enum st_code st_sync_local_refs(struct st_sync *y);
 /* Marks the references that were fully received before. */
 enum st_code st_sync_taken_read(struct st_sync *y);
 
-/* Gets the last published text of `strata`, if it is the blob `id`. This saves one call of Git when
- * nothing has changed. <state>/sync/manifest has <id> newline <text>; it may be missing or old. */
-bool st_sync_manifest_known(struct st_sync *y, const char *id, char text[ST_MANIFEST_TEXT_SIZE]);
-void st_sync_manifest_remember(struct st_sync *y, const char *id, const char *text);
+/* --- laying out ------------------------------------------------------------------------------- */
+
+/* Writes the pieces as logs under `root`, as in a state directory. Each writer must begin with a
+ * segment. ST_DAMAGED: a blob is not what it should be. */
+enum st_code st_layout_write(struct st_sync *y, const char *root, const struct st_catalog *c);
+/* Whether these logs are whole and end as they should. If not, removes them. ST_DAMAGED. */
+enum st_code st_layout_verify(struct st_sync *y, const char *root, const struct st_catalog *c);
+
+/* --- publishing ------------------------------------------------------------------------------- */
+
+struct st_publication {
+    struct st_sync *y;
+    struct st_catalog next; /* of the next commit */
+    bool changed;           /* its pieces differ from those of y->base */
+};
+
+/* One writer, up to where it is published. */
+struct st_target {
+    enum st_log_kind kind;
+    struct st_log *log;
+    struct st_writer writer;
+    uint64_t end;
+};
+
+/* Publishes a writer's new records after its `had` existing pieces. If our log differs from those:
+ * for the ledger, our log wins; for records, the publication wins (a new epoch has begun, or
+ * will). */
+enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *t, size_t had);
+enum st_code st_sync_blob_make(struct st_sync *y, struct st_str bytes, char id[ST_OBJECT_ID_SIZE]);
+/* Makes the blob of our heartbeats. */
+enum st_code st_sync_board_make(struct st_sync *y, char id[ST_OBJECT_ID_SIZE]);
 
 #endif

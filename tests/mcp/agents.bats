@@ -124,7 +124,7 @@ $(cd ../tree && pwd): claude plugin marketplace remove --scope local $market" ]
     [ "$(called | sed 's/.*: //')" = "codex mcp remove strata
 openclaw mcp unset strata" ]
     [ -z "$(find "$HOME" -type l -not -lname '*third*')" ]
-    # Nobody needs what could not be made.
+    # No client needs what could not be made.
     fake_client codex 'exit 1'
     strata init --agents --yes >/dev/null 2>&1
     [ "$(find "$HOME" -lname '*other*')" = "$HOME/.local/state/strata/openclaw/$(strata status --json | jq -r .data.replica)" ]
@@ -154,7 +154,7 @@ openclaw mcp unset strata" ]
     jq -e '.data.agents == null' <<<"$(strata init --json)"
 }
 
-@test "a client's own program that fails is told, and left to do; nothing of it is in our data" {
+@test "a client's own program that fails is reported, and left to do; nothing of it is in our data" {
     fake_client claude 'echo "no network" >&2; exit 3'
     fake_client openclaw
     run --separate-stderr strata init --agents --yes --json
@@ -166,7 +166,7 @@ openclaw mcp unset strata" ]
     # The other one was called, once, with its server as JSON.
     server=$(grep openclaw "$BATS_TEST_TMPDIR/called" | sed 's/.*openclaw mcp set strata //')
     jq -e '.command == "strata" and .args == ["mcp"]' <<<"$server" >/dev/null
-    # A program that is not found by its name is told.
+    # A program that is not found by its name is reported.
     rm "$BATS_TEST_TMPDIR/bin/strata"
     run "$STRATA" init --agents
     has "$output" '`strata` is not in PATH'
@@ -198,7 +198,7 @@ openclaw mcp unset strata" ]
         strata uninit >/dev/null
         cmp AGENTS.md before
     done
-    # Somebody else's, from another clone: it stays.
+    # Another person's, from another clone: it stays.
     strata init --agents --agents-md >/dev/null
     cp AGENTS.md block
     strata uninit >/dev/null
@@ -243,7 +243,7 @@ openclaw mcp unset strata" ]
     has "$output" "2 P2 other"
     has "$output" "In doubt means"
     [ "${#lines[@]}" -lt 40 ]
-    # In the words of who reads it: each command that is named is one, and so is each tool.
+    # In the reader's words: each command that is named is one, and so is each tool.
     for command in $(grep -o '`strata [a-z]*\( set\| list\)\?' <<<"$output" | sed 's/`strata //; s/ /-/' | sort -u); do
         strata help ${command/-/ } >/dev/null
     done
@@ -310,11 +310,11 @@ pre_edit() {
     cd ../../tree
     pre_edit ann "$PWD/src/a.c" 0
     has "$output" "bob has reserved src/** in another work tree"
-    # A file of another repository is nobody's business, whatever its path is.
+    # A file of another repository is ignored, whatever its path is.
     git init -q ../other
     pre_edit ann "$BATS_TEST_TMPDIR/other/src/a.c" 0
     [ "$output" = "" ]
-    # What is shared is refused to nobody.
+    # A shared reservation blocks no agent.
     cd ../work
     STRATA_AGENT=bob strata hook session-end <<<'{}'
     [ "$(strata reserve list)" = "" ]
@@ -335,7 +335,7 @@ pre_edit() {
     [ "$(cat MEMORY.md)" = "of ann
 first
 of bob" ]
-    # Who has read it all and takes a line out, means it.
+    # If an agent has read it all, it removes a line on purpose.
     strata hook post-read <<<"$tool"
     printf 'of ann\nfirst\n' >MEMORY.md
     strata hook post-edit <<<"$tool"

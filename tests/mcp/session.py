@@ -225,7 +225,7 @@ class Session(unittest.TestCase):
         told = s.text("fact_set", entity="api", attribute="port", value="7070", agent="bob")
         self.assertIn("replaced 9090, ann", told)
         self.assertIn("had not read", told)
-        # Somebody who never read is blind, not surprised; who has read is not told either.
+        # An agent gets no warning if it never read the fact, or has read its last value.
         self.assertNotIn("had not read", s.text("fact_set", entity="api", attribute="port", value="1", agent="cid"))
         s.text("fact_search", words="port", agent="bob")
         self.assertNotIn("had not read", s.text("fact_set", entity="api", attribute="port", value="2", agent="bob"))
@@ -330,7 +330,7 @@ class Session(unittest.TestCase):
         with self.assertRaises(subprocess.CalledProcessError) as refused:
             self.cli("reserve", "docs/a.md", agent="bob")
         self.assertIn("docs/*.md is reserved by ann", refused.exception.stderr)
-        # What is held by somebody else is not given back by us.
+        # The server does not give back what another agent holds.
         self.assertIn("do not hold", s.text("reserve", path="src/**", action="release"))
         self.assertIn("is free", s.text("reserve", path="docs/*.md", action="release"))
         self.assertIn("do not hold", s.text("reserve", path="docs/*.md", action="release"))
@@ -391,14 +391,14 @@ class Session(unittest.TestCase):
         again = s.tool("once_begin", key="k", what="mail", agent="bob")
         self.assertFalse(again["structuredContent"]["go"] or again["isError"])
         self.assertIn("sent to ann", again["content"][0]["text"])
-        # Who says it in other words must not be told to take another key.
+        # If an agent uses other words, the answer must not suggest another key.
         self.assertIn("in other words, do not run it: ask with the same words", s.text("once_begin", key="k", what="other"))
         self.assertTrue(s.tool("once_begin", key="twice", what="x")["structuredContent"]["go"])
         self.assertIn("you have begun twice", s.text("once_begin", key="twice", what="x"))
         approval = s.tool("once_begin", key="pay", what="x", needs_approval=True)
         self.assertFalse(approval["isError"] or approval["structuredContent"]["go"])
         self.assertIn("approve", approval["content"][0]["text"])
-        # Begun, and the server dies: nobody knows.
+        # Begun, and the server dies: the outcome is unknown.
         self.assertTrue(s.tool("once_begin", key="lost", what="x")["structuredContent"]["go"])
         s.process.kill()
         s.process.wait()
@@ -455,7 +455,7 @@ class Session(unittest.TestCase):
         self.assertIn("being run by ann", self.start(agent="bob").text("once_begin", key="k", what="mail"))
         self.assertIn("is done", s.text("once_report", key="k", outcome="done", result="sent"))
 
-    # Nothing that says no, or that nobody knows, may be taken for "do it again".
+    # No refusal and no unknown outcome may read as "do it again".
     def test_no_answer_invites_to_do_it_again(self):
         s, bob = self.start(), self.start(agent="bob")
         self.assertTrue(s.tool("once_begin", key="k", what="mail")["structuredContent"]["go"])
