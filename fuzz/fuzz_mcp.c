@@ -27,7 +27,7 @@ static const struct mcp_field input[] = {
     {0},
 };
 
-static enum mcp_progress echo(struct mcp_call *call)
+static int echo(struct mcp_call *call)
 {
     const char *text = mcp_text(call, "text");
     (void)fputs(text != NULL ? text : "nothing", mcp_say(call));
@@ -35,7 +35,7 @@ static enum mcp_progress echo(struct mcp_call *call)
     return MCP_DONE;
 }
 
-static enum mcp_progress wait_for_it(struct mcp_call *call)
+static int wait_for_it(struct mcp_call *call)
 {
     call->wait_ms = 500;
     return call->last ? echo(call) : MCP_WAIT;

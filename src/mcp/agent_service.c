@@ -178,11 +178,6 @@ static bool known(void *context, const char *uri)
     return name_in(uri, ENTITY, name) || name_in(uri, TASK, name);
 }
 
-static void look(void *context)
-{
-    (void)mcp_session_news(context);
-}
-
 static bool tasks_changed(const struct mcp_news *n)
 {
     bool task = n->all || n->ledger;
@@ -193,10 +188,8 @@ static bool tasks_changed(const struct mcp_news *n)
 
 static bool changed(void *context, const char *uri)
 {
-    const struct mcp_news *n = ((const struct mcp_session *)context)->news;
+    const struct mcp_news *n = &((const struct mcp_session *)context)->news;
     char name[MCP_URI_SIZE_MAX], task[MCP_URI_SIZE_MAX + 1] = "#";
-    if (n == NULL)
-        return false;
     if (strcmp(uri, resources[0].uri) == 0)
         return n->board || n->all;
     if (strcmp(uri, resources[1].uri) == 0)
@@ -231,8 +224,6 @@ static char *read_resource(void *context, const char *uri, const char **mime,
     strata_error error = {0};
     char *text = NULL;
     size_t size;
-    if (!known(context, uri))
-        return NULL;
     *mime = TEXT;
     struct mcp_agent *a = mcp_session_agent(context, NULL, 0, &error);
     struct out o = {.f = open_memstream(&text, &size)};
@@ -260,10 +251,10 @@ void mcp_agent_service(struct mcp_session *x, struct mcp_service *service)
         .repeated = true,
         .resources = resources,
         .templates = templates,
-        .open = mcp_call_agent,
+        .run = mcp_session_run,
         .read = read_resource,
         .known = known,
-        .look = look,
+        .look = mcp_session_look,
         .changed = changed,
         .tick = mcp_session_tick,
         .context = x,

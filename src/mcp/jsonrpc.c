@@ -161,9 +161,3 @@ void mcp_message_read(const char *bytes, size_t n, struct mcp_message *out)
         read_object(out);
 }
 _Static_assert(MCP_DEPTH_MAX == 64, "the message above names it");
-
-void mcp_message_release(struct mcp_message *m)
-{
-    json_decref(m->root);
-    *m = (struct mcp_message){0};
-}

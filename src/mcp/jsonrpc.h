@@ -58,8 +58,7 @@ struct mcp_message {
     const char *fault;
 };
 
-/* Always fills out; the bytes are borrowed. */
+/* Always fills out; the bytes are borrowed. The caller releases out->root. */
 void mcp_message_read(const char *bytes, size_t n, struct mcp_message *out);
-void mcp_message_release(struct mcp_message *m);
 
 #endif

@@ -1,8 +1,10 @@
 /* memory_read.c - the graph of the memory server, read from the facts. */
 #include "mcp/memory_service.h"
 
+#include <locale.h>
 #include <stdlib.h>
 #include <string.h>
+#include <wchar.h>
 #include <wctype.h>
 
 /* --- the whole -------------------------------------------------------------------------------- */
@@ -121,37 +123,97 @@ static wchar_t next_character(const unsigned char **p)
 }
 
 /* Texts come from jansson and from the store: both take valid UTF-8 only. Newly allocated. */
-static wchar_t *lower(locale_t locale, const char *text, size_t *size)
+static wchar_t *lower(locale_t locale, const char *text)
 {
     const unsigned char *p = (const unsigned char *)text;
     wchar_t *out = calloc(strlen(text) + 1, sizeof *out);
-    *size = 0;
-    while (out != NULL && *p != '\0') {
+    for (size_t i = 0; out != NULL && *p != '\0'; i++) {
         wchar_t w = next_character(&p);
         bool ascii = locale == (locale_t)0;
-        out[(*size)++] = (wchar_t)(ascii ? towlower((wint_t)w) : towlower_l((wint_t)w, locale));
+        out[i] = (wchar_t)(ascii ? towlower((wint_t)w) : towlower_l((wint_t)w, locale));
     }
     return out;
 }
 
-void memory_query_init(struct memory_query *q, const char *text)
-{
-    q->locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
-    q->needle = lower(q->locale, text, &q->size);
-}
+/* A text to look for, whatever its case. */
+struct memory_query {
+    wchar_t *needle;
+    locale_t locale;
+};
 
-bool memory_matches(const struct memory_query *q, const char *text)
+static bool memory_matches(const struct memory_query *q, const char *text)
 {
-    size_t size;
-    wchar_t *in = lower(q->locale, text, &size);
+    wchar_t *in = lower(q->locale, text);
     bool found = in != NULL && q->needle != NULL && wcsstr(in, q->needle) != NULL;
     free(in);
     return found;
 }
 
-void memory_query_release(struct memory_query *q)
+/* --- the tools -------------------------------------------------------------------------------- */
+
+/* Answers with the entities that `keep` accepts, and the relations that touch one of them. */
+static int answer_part(struct mcp_call *call, bool (*keep)(const json_t *entity, const void *arg),
+                       const void *arg)
 {
-    free(q->needle);
-    if (q->locale != (locale_t)0)
-        freelocale(q->locale);
+    size_t i;
+    json_t *o, *found = json_array(), *touching = json_array();
+    json_auto_t *whole = NULL, *set = json_object();
+    int code = memory_graph(call->agent->s, &whole);
+    json_array_foreach(json_object_get(whole, "entities"), i, o)
+    {
+        if (!keep(o, arg))
+            continue;
+        (void)json_array_append(found, o);
+        (void)json_object_set_new(set, memory_text(o, "name"), json_true());
+    }
+    json_array_foreach(json_object_get(whole, "relations"), i, o)
+    {
+        if (json_object_get(set, memory_text(o, "from")) != NULL ||
+            json_object_get(set, memory_text(o, "to")) != NULL)
+            (void)json_array_append(touching, o);
+    }
+    json_auto_t *part = json_pack("{s:o, s:o}", "entities", found, "relations", touching);
+    return code == STRATA_OK ? memory_answer(call, part, NULL) : code;
+}
+
+static bool keep_found(const json_t *entity, const void *arg)
+{
+    const struct memory_query *q = arg;
+    size_t i;
+    const json_t *text;
+    bool found = memory_matches(q, memory_text(entity, "name")) ||
+                 memory_matches(q, memory_text(entity, "entityType"));
+    json_array_foreach(json_object_get(entity, "observations"), i, text)
+    {
+        found = found || memory_matches(q, json_string_value(text));
+    }
+    return found;
+}
+
+static bool keep_named(const json_t *entity, const void *arg)
+{
+    return memory_is_named(arg, memory_text(entity, "name"));
+}
+
+int memory_read_graph(struct mcp_call *call)
+{
+    json_auto_t *whole = NULL;
+    int code = memory_graph(call->agent->s, &whole);
+    return code == STRATA_OK ? memory_answer(call, whole, NULL) : code;
+}
+
+int memory_search_nodes(struct mcp_call *call)
+{
+    struct memory_query q = {.locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0)};
+    q.needle = lower(q.locale, mcp_text(call, "query"));
+    int code = answer_part(call, keep_found, &q);
+    free(q.needle);
+    if (q.locale != (locale_t)0)
+        freelocale(q.locale);
+    return code;
+}
+
+int memory_open_nodes(struct mcp_call *call)
+{
+    return answer_part(call, keep_named, mcp_argument(call, "names"));
 }

@@ -8,8 +8,6 @@
  */
 #include "mcp/memory_service.h"
 
-#include "mcp/session.h"
-
 #include <string.h>
 
 /* --- arguments and results -------------------------------------------------------------------- */
@@ -88,46 +86,33 @@ static const struct mcp_field names[] = {
 
 /* --- answers ---------------------------------------------------------------------------------- */
 
-enum mcp_progress memory_answer(struct mcp_call *call, json_t *value, const char *member)
+int memory_answer(struct mcp_call *call, json_t *value, const char *member)
 {
     call->text = json_dumps(value, JSON_INDENT(2));
-    if (call->text == NULL) {
-        json_decref(value);
-        mcp_refuse(call, "out of memory");
-        return MCP_DONE;
-    }
+    if (call->text == NULL)
+        return mcp_refuse(call, "out of memory");
     call->text_size = strlen(call->text);
-    call->structured = member != NULL ? json_pack("{s:o}", member, value) : value;
+    call->structured = member != NULL ? json_pack("{s:O}", member, value) : json_incref(value);
     return MCP_DONE;
 }
 
-/* Imports the reference server's file. After a failure, each call retries and reports the error. */
-static bool import_once(struct mcp_session *x, strata *s, strata_error *error)
+/* mcp_session_agent(), and the import of the reference server's file. After a failure, each call retries and reports the error. */
+static struct mcp_agent *graph_agent(struct mcp_session *x, const char *name, strata_error *error)
 {
     const char *file = x->options->memory_file;
-    if (!x->imported && file != NULL && !strata_is_read_only(s) &&
-        memory_import(s, file, error) != STRATA_OK)
-        return false;
-    x->imported = true;
-    return true;
+    struct mcp_agent *a = mcp_session_agent(x, name, 0, error);
+    if (a != NULL && !x->imported)
+        x->imported = file == NULL || strata_is_read_only(a->s) ||
+                      memory_import(a->s, file, error) == STRATA_OK;
+    return x->imported ? a : NULL;
 }
 
-/* The default one. */
-static struct mcp_agent *graph_agent(struct mcp_session *x, strata_error *error)
-{
-    struct mcp_agent *a = mcp_session_agent(x, NULL, 0, error);
-    return a != NULL && import_once(x, a->s, error) ? a : NULL;
-}
-
-/* mcp_call_agent(), once the memory file was imported. NULL: the call was refused. */
-static struct mcp_agent *memory_agent(struct mcp_call *call)
+/* Runs a tool once the memory file is imported. */
+static int run(const struct mcp_tool *tool, struct mcp_call *call)
 {
     strata_error error = {0};
-    struct mcp_agent *a = mcp_call_agent(call);
-    if (a == NULL || import_once(call->context, a->s, &error))
-        return a;
-    mcp_call_error(call, &error);
-    return NULL;
+    struct mcp_agent *a = graph_agent(call->context, mcp_text(call, "agent"), &error);
+    return a != NULL ? mcp_session_run(tool, call) : mcp_call_error(call, &error);
 }
 
 bool memory_is_named(const json_t *list, const char *name)
@@ -140,86 +125,6 @@ bool memory_is_named(const json_t *list, const char *name)
             return true;
     }
     return false;
-}
-
-/* --- read ------------------------------------------------------------------------------------- */
-
-/* Keeps the entities that `keep` likes, and the relations that touch one of them. */
-static json_t *part_of(json_t *whole, bool (*keep)(const json_t *entity, const void *arg),
-                       const void *arg)
-{
-    size_t i;
-    json_t *o, *found = json_array(), *touching = json_array(), *set = json_object();
-    json_array_foreach(json_object_get(whole, "entities"), i, o)
-    {
-        if (!keep(o, arg))
-            continue;
-        (void)json_array_append(found, o);
-        (void)json_object_set_new(set, memory_text(o, "name"), json_true());
-    }
-    json_array_foreach(json_object_get(whole, "relations"), i, o)
-    {
-        if (json_object_get(set, memory_text(o, "from")) != NULL ||
-            json_object_get(set, memory_text(o, "to")) != NULL)
-            (void)json_array_append(touching, o);
-    }
-    json_decref(set);
-    json_decref(whole);
-    return json_pack("{s:o, s:o}", "entities", found, "relations", touching);
-}
-
-static json_t *whole_graph(struct mcp_call *call)
-{
-    struct mcp_agent *a = call->agent;
-    json_t *whole = NULL;
-    if (memory_graph(a->s, &whole) != STRATA_OK)
-        mcp_call_fail(call, a->s);
-    return whole;
-}
-
-static enum mcp_progress read_graph(struct mcp_call *call)
-{
-    json_t *whole = whole_graph(call);
-    return whole != NULL ? memory_answer(call, whole, NULL) : MCP_DONE;
-}
-
-static bool keep_found(const json_t *entity, const void *arg)
-{
-    const struct memory_query *q = arg;
-    size_t i;
-    const json_t *text;
-    bool found = memory_matches(q, memory_text(entity, "name")) ||
-                 memory_matches(q, memory_text(entity, "entityType"));
-    json_array_foreach(json_object_get(entity, "observations"), i, text)
-    {
-        found = found || memory_matches(q, json_string_value(text));
-    }
-    return found;
-}
-
-static enum mcp_progress search_nodes(struct mcp_call *call)
-{
-    struct memory_query q;
-    json_t *whole = whole_graph(call);
-    if (whole == NULL)
-        return MCP_DONE;
-    memory_query_init(&q, mcp_text(call, "query"));
-    json_t *found = part_of(whole, keep_found, &q);
-    memory_query_release(&q);
-    return memory_answer(call, found, NULL);
-}
-
-static bool keep_named(const json_t *entity, const void *arg)
-{
-    return memory_is_named(arg, memory_text(entity, "name"));
-}
-
-static enum mcp_progress open_nodes(struct mcp_call *call)
-{
-    json_t *whole = whole_graph(call);
-    return whole != NULL
-               ? memory_answer(call, part_of(whole, keep_named, memory_list(call, "names")), NULL)
-               : MCP_DONE;
 }
 
 /* --- the service ------------------------------------------------------------------------------ */
@@ -240,11 +145,11 @@ static const struct mcp_tool tools[] = {
     {"delete_relations", "Delete Relations", "Delete relations", relations, success,
      .destructive = true, .idempotent = true, .run = memory_delete_relations},
     {"read_graph", "Read Graph", "Read the whole knowledge graph", nothing, graph,
-     .read_only = true, .idempotent = true, .run = read_graph},
+     .read_only = true, .idempotent = true, .run = memory_read_graph},
     {"search_nodes", "Search Nodes", "Find entities by a part of their text, with their relations",
-     query, graph, .read_only = true, .idempotent = true, .run = search_nodes},
+     query, graph, .read_only = true, .idempotent = true, .run = memory_search_nodes},
     {"open_nodes", "Open Nodes", "Read entities by name, with their relations", names, graph,
-     .read_only = true, .idempotent = true, .run = open_nodes},
+     .read_only = true, .idempotent = true, .run = memory_open_nodes},
 };
 
 #define GRAPH_URI "memory://knowledge-graph"
@@ -261,15 +166,10 @@ static bool known(void *context, const char *uri)
     return strcmp(uri, GRAPH_URI) == 0;
 }
 
-static void look(void *context)
-{
-    (void)mcp_session_news(context);
-}
-
 static bool changed(void *context, const char *uri)
 {
     const struct mcp_session *x = context;
-    return known(context, uri) && x->news != NULL && x->news->any;
+    return known(context, uri) && x->news.any;
 }
 
 static char *read_resource(void *context, const char *uri, const char **mime,
@@ -277,9 +177,8 @@ static char *read_resource(void *context, const char *uri, const char **mime,
 {
     strata_error error = {0};
     json_t *whole = NULL;
-    if (!known(context, uri))
-        return NULL;
-    struct mcp_agent *a = graph_agent(context, &error);
+    (void)uri;
+    struct mcp_agent *a = graph_agent(context, NULL, &error);
     if (a != NULL && memory_graph(a->s, &whole) != STRATA_OK)
         error = *strata_last_error(a->s);
     char *text = json_dumps(whole, JSON_INDENT(2));
@@ -294,7 +193,7 @@ void mcp_memory_service(struct mcp_session *x, struct mcp_service *service)
 {
     strata_error error;
     /* Import before the first call. If that fails, the calls report the error. */
-    (void)graph_agent(x, &error);
+    (void)graph_agent(x, NULL, &error);
     *service = (struct mcp_service){
         .name = "strata-memory",
         .instructions =
@@ -304,10 +203,10 @@ void mcp_memory_service(struct mcp_session *x, struct mcp_service *service)
         .tool_count = sizeof tools / sizeof tools[0],
         .resources = resources,
         .templates = templates,
-        .open = memory_agent,
+        .run = run,
         .read = read_resource,
         .known = known,
-        .look = look,
+        .look = mcp_session_look,
         .changed = changed,
         .context = x,
     };

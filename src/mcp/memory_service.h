@@ -4,29 +4,20 @@
 #define ST_MCP_MEMORY_SERVICE_H
 
 #include <jansson.h>
-#include <locale.h>
-#include <wchar.h>
 
 #include "formats/import.h"
 #include "formats/knowledge_graph.h"
-#include "mcp/server.h"
+#include "mcp/session.h"
 
 /* --- memory_service.c ------------------------------------------------------------------------- */
 
 /* What the reference server keeps of an entity, and of a relation. */
 extern const struct mcp_field memory_entity_fields[], memory_relation_fields[];
 
-/* The result as its own text, too, as the reference server does. Takes the value, whose member (if
- * `member`) is the structured content. */
-enum mcp_progress memory_answer(struct mcp_call *call, json_t *value, const char *member);
+/* The result as its own text, too, as the reference server does. The value is borrowed. It is the structured content, or that `member` of it. */
+int memory_answer(struct mcp_call *call, json_t *value, const char *member);
 /* Whether a list of names has it. */
 bool memory_is_named(const json_t *list, const char *name);
-
-/* What a call names. */
-static inline const json_t *memory_list(const struct mcp_call *call, const char *name)
-{
-    return json_object_get(call->arguments, name);
-}
 
 static inline const char *memory_text(const json_t *o, const char *name)
 {
@@ -35,12 +26,12 @@ static inline const char *memory_text(const json_t *o, const char *name)
 
 /* --- memory_write.c --------------------------------------------------------------------------- */
 
-enum mcp_progress memory_create_entities(struct mcp_call *call);
-enum mcp_progress memory_create_relations(struct mcp_call *call);
-enum mcp_progress memory_add_observations(struct mcp_call *call);
-enum mcp_progress memory_delete_entities(struct mcp_call *call);
-enum mcp_progress memory_delete_observations(struct mcp_call *call);
-enum mcp_progress memory_delete_relations(struct mcp_call *call);
+int memory_create_entities(struct mcp_call *call);
+int memory_create_relations(struct mcp_call *call);
+int memory_add_observations(struct mcp_call *call);
+int memory_delete_entities(struct mcp_call *call);
+int memory_delete_observations(struct mcp_call *call);
+int memory_delete_relations(struct mcp_call *call);
 
 /* --- memory_read.c ---------------------------------------------------------------------------- */
 
@@ -52,15 +43,9 @@ int memory_has_entity(strata *s, const char *name, bool *yes);
 /* Whether the operation, an addition, would add nothing. */
 int memory_has(strata *s, const strata_op *op, bool *yes);
 
-/* A text to look for, whatever its case. */
-struct memory_query {
-    wchar_t *needle;
-    size_t size;
-    locale_t locale;
-};
-void memory_query_init(struct memory_query *q, const char *text);
-bool memory_matches(const struct memory_query *q, const char *text);
-void memory_query_release(struct memory_query *q);
+int memory_read_graph(struct mcp_call *call);
+int memory_search_nodes(struct mcp_call *call);
+int memory_open_nodes(struct mcp_call *call);
 
 /* --- memory_first_start.c --------------------------------------------------------------------- */
 

@@ -4,32 +4,9 @@
  */
 #include "mcp/memory_service.h"
 
-#include "mcp/session.h"
-
 #include <string.h>
 
 /* --- writing ---------------------------------------------------------------------------------- */
-
-static enum mcp_progress succeed(struct mcp_call *call, int code, strata *s, const char *message)
-{
-    if (code != STRATA_OK) {
-        mcp_call_fail(call, s);
-        return MCP_DONE;
-    }
-    (void)fputs(message, mcp_say(call));
-    call->structured = json_pack("{s:b, s:s}", "success", 1, "message", message);
-    return MCP_DONE;
-}
-
-/* Adds an operation to the list; false: the call was refused, which names the argument's place. */
-static bool plan(struct mcp_call *call, struct import *im, const char *list, size_t i,
-                 const strata_op *op)
-{
-    if (import_add(im, i + 1, op) == STRATA_OK)
-        return true;
-    mcp_refuse(call, "%s[%zu]: %s. Nothing was written.", list, i, im->error);
-    return false;
-}
 
 static strata_op observation_op(const char *entity, const json_t *text)
 {
@@ -60,30 +37,6 @@ static int write_all(strata *s, const struct import *im)
 
 /* --- create, add ------------------------------------------------------------------------------ */
 
-static bool plan_entity(struct mcp_call *call, struct import *im, size_t i, const json_t *entity)
-{
-    size_t k;
-    json_t *text;
-    char buffer[GRAPH_ENTITY_SIZE];
-    const json_t *type = json_object_get(entity, "entityType");
-    strata_op op = {
-        .kind = STRATA_SET,
-        .entity = graph_entity(memory_text(entity, "name"), buffer),
-        .attribute = GRAPH_TYPE,
-        .value = json_string_value(type),
-        .value_size = json_string_length(type),
-    };
-    if (!plan(call, im, "entities", i, &op))
-        return false;
-    json_array_foreach(json_object_get(entity, "observations"), k, text)
-    {
-        op = observation_op(op.entity, text);
-        if (!plan(call, im, "entities", i, &op))
-            return false;
-    }
-    return true;
-}
-
 /* Only what the reference server keeps of an entity or a relation: all of the fields are there. */
 static json_t *only(json_t *o, const struct mcp_field *fields)
 {
@@ -93,96 +46,79 @@ static json_t *only(json_t *o, const struct mcp_field *fields)
     return kept;
 }
 
-static enum mcp_progress finish(struct mcp_call *call, struct import *im, strata *s, bool planned,
-                                json_t *result, const char *member)
+static int plan_entity(struct mcp_call *call, struct import *im, json_t *entity, json_t *results)
 {
-    int code = planned ? write_all(s, im) : STRATA_OK;
-    import_release(im);
-    if (planned && code == STRATA_OK)
-        return memory_answer(call, result, member);
-    json_decref(result);
-    if (code != STRATA_OK)
-        mcp_call_fail(call, s);
-    return MCP_DONE;
-}
-
-/* One of the lists of the reference server: what of it is not there yet is written and given back.
- * `there` tells, or fails with a code. */
-static enum mcp_progress
-create(struct mcp_call *call, const char *list, const struct mcp_field *fields,
-       int (*there)(strata *s, const json_t *o, bool *yes),
-       bool (*add)(struct mcp_call *call, struct import *im, size_t i, const json_t *o))
-{
-    struct mcp_agent *a = call->agent;
-    struct import im;
-    size_t i;
-    json_t *o;
-    json_t *made = json_array();
-    bool planned = true;
-    import_init(&im);
-    json_array_foreach(memory_list(call, list), i, o)
-    {
-        bool is_there = false;
-        int code = there(a->s, o, &is_there);
-        if (code != STRATA_OK)
-            mcp_call_fail(call, a->s);
-        planned = code == STRATA_OK && (is_there || add(call, &im, i, o));
-        if (!planned)
-            break;
-#ifdef ST_DEFECT_MCP_ANSWERS_ALL
-        is_there = false;
+    char buffer[GRAPH_ENTITY_SIZE];
+    const char *name = memory_text(entity, "name");
+    const json_t *observations = json_object_get(entity, "observations");
+    bool is_there;
+    int code = memory_has_entity(call->agent->s, name, &is_there);
+#ifndef ST_DEFECT_MCP_ANSWERS_ALL
+    if (!is_there)
 #endif
-        if (!is_there)
-            (void)json_array_append_new(made, only(o, fields));
+        (void)json_array_append_new(results, only(entity, memory_entity_fields));
+    if (code != STRATA_OK || is_there)
+        return code;
+    strata_op op =
+        observation_op(graph_entity(name, buffer), json_object_get(entity, "entityType"));
+    op.kind = STRATA_SET;
+    op.attribute = GRAPH_TYPE;
+    code = import_add(im, 1, &op);
+    for (size_t i = 0; code == STRATA_OK && i < json_array_size(observations); i++) {
+        op = observation_op(op.entity, json_array_get(observations, i));
+        code = import_add(im, 1, &op);
     }
-    return finish(call, &im, a->s, planned, made, list);
+    return code;
 }
 
-static int entity_there(strata *s, const json_t *entity, bool *yes)
+/* Writes what is new in the argument `list`, and answers with it as `member`. `plan` adds the operations and the result of one item. */
+static int create(struct mcp_call *call, const char *list, const char *member,
+                  int (*plan)(struct mcp_call *call, struct import *im, json_t *item,
+                              json_t *results))
 {
-    return memory_has_entity(s, memory_text(entity, "name"), yes);
+    const json_t *items = mcp_argument(call, list);
+    json_auto_t *results = json_array();
+    struct import im;
+    int code = STRATA_OK;
+    import_init(&im);
+    for (size_t i = 0; code == STRATA_OK && i < json_array_size(items); i++) {
+        code = plan(call, &im, json_array_get(items, i), results);
+        if (im.error[0] != '\0')
+            code = mcp_refuse(call, "%s[%zu]: %s. Nothing was written.", list, i, im.error);
+    }
+    if (code == STRATA_OK)
+        code = write_all(call->agent->s, &im);
+    import_release(&im);
+    return code == STRATA_OK ? memory_answer(call, results, member) : code;
 }
 
-enum mcp_progress memory_create_entities(struct mcp_call *call)
+int memory_create_entities(struct mcp_call *call)
 {
-    return create(call, "entities", memory_entity_fields, entity_there, plan_entity);
+    return create(call, "entities", "entities", plan_entity);
 }
 
-/* Texts that an operation names. */
-struct names {
+static int plan_relation(struct mcp_call *call, struct import *im, json_t *r, json_t *results)
+{
     char from[GRAPH_ENTITY_SIZE], to[GRAPH_ENTITY_SIZE], attribute[GRAPH_ATTRIBUTE_SIZE];
-};
-
-static strata_op relation_op(const json_t *r, struct names *names)
-{
-    const char *to = graph_entity(memory_text(r, "to"), names->to);
-    return (strata_op){
+    strata_op op = {
         .kind = STRATA_ADD,
-        .entity = graph_entity(memory_text(r, "from"), names->from),
-        .attribute = graph_relation_attribute(memory_text(r, "relationType"), names->attribute),
-        .value = to,
-        .value_size = strlen(to),
+        .entity = graph_entity(memory_text(r, "from"), from),
+        .attribute = graph_relation_attribute(memory_text(r, "relationType"), attribute),
+        .value = graph_entity(memory_text(r, "to"), to),
         .link = true,
     };
+    op.value_size = strlen(op.value);
+    bool is_there;
+    int code = memory_has(call->agent->s, &op, &is_there);
+    if (code != STRATA_OK || is_there)
+        return code;
+    (void)json_array_append_new(results, only(r, memory_relation_fields));
+    return import_add(im, 1, &op);
 }
 
-static int relation_there(strata *s, const json_t *r, bool *yes)
+int memory_create_relations(struct mcp_call *call)
 {
-    struct names names;
-    strata_op op = relation_op(r, &names);
-    return memory_has(s, &op, yes);
-}
-
-static bool plan_relation(struct mcp_call *call, struct import *im, size_t i, const json_t *r)
-{
-    struct names names;
-    strata_op op = relation_op(r, &names);
-    return plan(call, im, "relations", i, &op);
-}
-
-enum mcp_progress memory_create_relations(struct mcp_call *call)
-{
-    return create(call, "relations", memory_relation_fields, relation_there, plan_relation);
+    return create(call, "relations", "relations", plan_relation);
 }
 
 /* Whether an earlier item of this call adds it. */
@@ -194,55 +130,32 @@ static bool is_planned(const struct import *im, size_t until, const strata_op *o
     return false;
 }
 
-static bool plan_addition(struct mcp_call *call, struct import *im, strata *s, size_t i,
-                          const json_t *addition, json_t *results)
+static int plan_addition(struct mcp_call *call, struct import *im, json_t *item, json_t *results)
 {
-    const char *name = memory_text(addition, "entityName");
+    const char *name = memory_text(item, "entityName");
     char entity[GRAPH_ENTITY_SIZE];
-    size_t k, earlier = im->count;
-    json_t *text, *news = json_array();
+    size_t earlier = im->count;
+    bool is_there;
+    int code = memory_has_entity(call->agent->s, name, &is_there);
+    if (code == STRATA_OK && !is_there)
+        return mcp_refuse(call, "Entity with name %s not found", name);
+    json_t *texts = json_object_get(item, "contents"), *news = json_array();
+    for (size_t i = 0; code == STRATA_OK && i < json_array_size(texts); i++) {
+        strata_op op = observation_op(graph_entity(name, entity), json_array_get(texts, i));
+        code = memory_has(call->agent->s, &op, &is_there);
+        if (code != STRATA_OK || is_there || is_planned(im, earlier, &op))
+            continue;
+        code = import_add(im, 1, &op);
+        (void)json_array_append(news, json_array_get(texts, i));
+    }
     (void)json_array_append_new(
         results, json_pack("{s:s, s:o}", "entityName", name, "addedObservations", news));
-    bool is_there = false;
-    int code = memory_has_entity(s, name, &is_there);
-    if (code == STRATA_OK && !is_there) {
-        mcp_refuse(call, "Entity with name %s not found", name);
-        return false;
-    }
-    json_array_foreach(json_object_get(addition, "contents"), k, text)
-    {
-        strata_op op = observation_op(graph_entity(name, entity), text);
-        if (code == STRATA_OK)
-            code = memory_has(s, &op, &is_there);
-        if (code != STRATA_OK)
-            break;
-        if (is_there || is_planned(im, earlier, &op))
-            continue;
-        if (!plan(call, im, "observations", i, &op))
-            return false;
-        (void)json_array_append(news, text);
-    }
-    if (code != STRATA_OK)
-        mcp_call_fail(call, s);
-    return code == STRATA_OK;
+    return code;
 }
 
-enum mcp_progress memory_add_observations(struct mcp_call *call)
+int memory_add_observations(struct mcp_call *call)
 {
-    struct mcp_agent *a = call->agent;
-    struct import im;
-    size_t i;
-    const json_t *addition;
-    json_t *results = json_array();
-    bool planned = true;
-    import_init(&im);
-    json_array_foreach(memory_list(call, "observations"), i, addition)
-    {
-        planned = plan_addition(call, &im, a->s, i, addition, results);
-        if (!planned)
-            break;
-    }
-    return finish(call, &im, a->s, planned, results, "results");
+    return create(call, "observations", "results", plan_addition);
 }
 
 /* --- delete ----------------------------------------------------------------------------------- */
@@ -277,7 +190,7 @@ static int visit_deletion(void *arg, const strata_attribute *a)
     return code;
 }
 
-static enum mcp_progress delete_all(struct mcp_call *call, struct deletion *d, const char *message)
+static int delete_all(struct mcp_call *call, struct deletion *d, const char *message)
 {
     strata_fact_query all = {.size = sizeof all};
     struct mcp_agent *a = call->agent;
@@ -286,7 +199,11 @@ static enum mcp_progress delete_all(struct mcp_call *call, struct deletion *d, c
     if (code == STRATA_OK)
         code = write_all(a->s, &d->im);
     import_release(&d->im);
-    return succeed(call, code, a->s, message);
+    if (code != STRATA_OK)
+        return code;
+    (void)fputs(message, mcp_say(call));
+    call->structured = json_pack("{s:b, s:s}", "success", 1, "message", message);
+    return MCP_DONE;
 }
 
 static bool hit_entity(const struct deletion *d, const strata_attribute *a, const strata_item *item)
@@ -295,9 +212,9 @@ static bool hit_entity(const struct deletion *d, const strata_attribute *a, cons
            (item->link && memory_is_named(d->list, graph_name(item->value)));
 }
 
-enum mcp_progress memory_delete_entities(struct mcp_call *call)
+int memory_delete_entities(struct mcp_call *call)
 {
-    struct deletion d = {.hit = hit_entity, .list = memory_list(call, "entityNames")};
+    struct deletion d = {.hit = hit_entity, .list = mcp_argument(call, "entityNames")};
     return delete_all(call, &d, "Entities deleted successfully");
 }
 
@@ -320,9 +237,9 @@ static bool hit_observation(const struct deletion *d, const strata_attribute *a,
     return hit;
 }
 
-enum mcp_progress memory_delete_observations(struct mcp_call *call)
+int memory_delete_observations(struct mcp_call *call)
 {
-    struct deletion d = {.hit = hit_observation, .list = memory_list(call, "deletions")};
+    struct deletion d = {.hit = hit_observation, .list = mcp_argument(call, "deletions")};
     return delete_all(call, &d, "Observations deleted successfully");
 }
 
@@ -342,8 +259,8 @@ static bool hit_relation(const struct deletion *d, const strata_attribute *a,
     return hit;
 }
 
-enum mcp_progress memory_delete_relations(struct mcp_call *call)
+int memory_delete_relations(struct mcp_call *call)
 {
-    struct deletion d = {.hit = hit_relation, .list = memory_list(call, "relations")};
+    struct deletion d = {.hit = hit_relation, .list = mcp_argument(call, "relations")};
     return delete_all(call, &d, "Relations deleted successfully");
 }

@@ -149,6 +149,6 @@ void mcp_session_goodbye(struct mcp_session *x)
         struct mcp_agent *a = &x->agents[i];
         if (a->run != 0)
             strata_run_end(a->s, a->run, a->run_fd);
-        a->run = 0;
+        strata_close(a->s);
     }
 }

@@ -1,6 +1,8 @@
 /* resources.c - resources: their lists, reading, and notifying subscribers of changes. */
 #include "mcp/server_internal.h"
 
+#include "output/json.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,33 +10,25 @@
 
 /* --- lists and reading ------------------------------------------------------------------------ */
 
-static json_t *resource_list(const struct mcp_resource *list, const char *uri)
+static void reply_list(struct mcp_server *v, const struct request *r,
+                       const struct mcp_resource *list, const char *list_key, const char *uri_key)
 {
     json_t *out = json_array();
-    int bad = 0;
     for (const struct mcp_resource *x = list; x->uri != NULL; x++)
-        bad |= json_array_append_new(out,
-                                     json_pack("{s:s, s:s, s:s, s:s}", uri, x->uri, "name", x->name,
-                                               "description", x->about, "mimeType", x->mime));
-    if (bad == 0)
-        return out;
-    json_decref(out);
-    return NULL;
+        out =
+            out_json_append(out, json_pack("{s:s, s:s, s:s, s:s}", uri_key, x->uri, "name", x->name,
+                                           "description", x->about, "mimeType", x->mime));
+    mcp_reply_cached(v, r, json_pack("{s:o}", list_key, out), MCP_STATIC_TTL_MS, true);
 }
 
 void mcp_resources_list(struct mcp_server *v, const struct request *r)
 {
-    mcp_reply_cached(v, r,
-                     json_pack("{s:o}", "resources", resource_list(v->service->resources, "uri")),
-                     MCP_STATIC_TTL_MS, true);
+    reply_list(v, r, v->service->resources, "resources", "uri");
 }
 
 void mcp_resources_templates(struct mcp_server *v, const struct request *r)
 {
-    mcp_reply_cached(v, r,
-                     json_pack("{s:o}", "resourceTemplates",
-                               resource_list(v->service->templates, "uriTemplate")),
-                     MCP_STATIC_TTL_MS, true);
+    reply_list(v, r, v->service->templates, "resourceTemplates", "uriTemplate");
 }
 
 void mcp_resources_read(struct mcp_server *v, const struct request *r)
@@ -43,7 +37,8 @@ void mcp_resources_read(struct mcp_server *v, const struct request *r)
     const char *mime = "text/plain", *uri = mcp_param(v, r, "uri");
     if (uri == NULL)
         return;
-    char *text = v->service->read(v->service->context, uri, &mime, message);
+    bool known = v->service->known(v->service->context, uri);
+    char *text = known ? v->service->read(v->service->context, uri, &mime, message) : NULL;
     if (text == NULL) {
         mcp_reply_error(v, r->id, r->stateless ? MCP_INVALID_PARAMS : MCP_RESOURCE_NOT_FOUND,
                         json_pack("{s:s}", "uri", uri), "%s: %s", uri, message);
@@ -67,7 +62,7 @@ static bool watch_add(struct mcp_server *v, json_t *id, const char *uri)
         return false;
     }
     /* What happened before is not news. */
-    if (v->watch_count == 0 && v->service->look != NULL)
+    if (v->watch_count == 0)
         v->service->look(v->service->context);
     v->watches[v->watch_count++] = (struct watch){.id = json_incref(id), .uri = copy};
     return true;
@@ -80,28 +75,19 @@ static void watch_drop(struct mcp_server *v, size_t i)
     v->watches[i] = v->watches[--v->watch_count];
 }
 
-static bool same_id(const json_t *a, const json_t *b)
-{
-    return a == NULL ? b == NULL : b != NULL && json_equal(a, b);
-}
-
 bool mcp_watch_known(const struct mcp_server *v, const json_t *id)
 {
     for (size_t i = 0; i < v->watch_count; i++)
-        if (same_id(v->watches[i].id, id))
+        if (json_equal(v->watches[i].id, id))
             return true;
     return false;
 }
 
-bool mcp_watch_cancel(struct mcp_server *v, const json_t *id)
+void mcp_watch_cancel(struct mcp_server *v, const json_t *id)
 {
-    bool found = false;
     for (size_t i = v->watch_count; i-- > 0;)
-        if (same_id(v->watches[i].id, id)) {
+        if (json_equal(v->watches[i].id, id))
             watch_drop(v, i);
-            found = true;
-        }
-    return found;
 }
 
 void mcp_resources_subscribe(struct mcp_server *v, const struct request *r)
@@ -138,27 +124,6 @@ static json_t *subscription_meta(json_t *id)
     return json_pack("{s:O}", META_SUBSCRIPTION, id);
 }
 
-/* The URIs of a filter that there can be, each watched; NULL: too many. */
-static json_t *listen_to(struct mcp_server *v, const struct request *r, const json_t *uris)
-{
-    json_t *honored = json_array();
-    size_t i;
-    const json_t *item;
-    json_array_foreach(uris, i, item)
-    {
-        const char *uri = json_string_value(item);
-        if (uri == NULL || v->service->known == NULL ||
-            !v->service->known(v->service->context, uri))
-            continue;
-        if (!watch_add(v, r->id, uri)) {
-            json_decref(honored);
-            return NULL;
-        }
-        (void)json_array_append_new(honored, json_string(uri));
-    }
-    return honored;
-}
-
 void mcp_listen(struct mcp_server *v, const struct request *r)
 {
     const json_t *filter = json_object_get(r->params, "notifications");
@@ -169,26 +134,29 @@ void mcp_listen(struct mcp_server *v, const struct request *r)
                         "an array");
         return;
     }
-    json_t *honored = listen_to(v, r, uris);
-    bool any = honored != NULL && json_array_size(honored) > 0;
-    if (honored == NULL || (!any && !watch_add(v, r->id, NULL))) {
-        json_decref(honored);
-        (void)mcp_watch_cancel(v, r->id);
+    json_auto_t *honored = json_array();
+    bool fits = honored != NULL;
+    for (size_t i = 0; fits && i < json_array_size(uris); i++) {
+        const char *uri = json_string_value(json_array_get(uris, i));
+        if (uri == NULL || !v->service->known(v->service->context, uri))
+            continue;
+        fits = watch_add(v, r->id, uri);
+        (void)json_array_append_new(honored, json_string(uri));
+    }
+    if (!fits || (json_array_size(honored) == 0 && !watch_add(v, r->id, NULL))) {
+        mcp_watch_cancel(v, r->id);
         mcp_reply_error(v, r->id, MCP_INVALID_PARAMS, NULL, "at most %d resources can be watched",
                         MCP_WATCHED_MAX);
         return;
     }
-    json_t *agreed = json_object();
-    if (uris != NULL)
-        (void)json_object_set(agreed, "resourceSubscriptions", honored);
-    json_decref(honored);
+    json_t *agreed = json_pack("{s:O*}", "resourceSubscriptions", uris != NULL ? honored : NULL);
     mcp_notify(v, "notifications/subscriptions/acknowledged",
                json_pack("{s:o, s:o}", "_meta", subscription_meta(r->id), "notifications", agreed));
 }
 
 void mcp_watch_tick(struct mcp_server *v, uint64_t now_ms)
 {
-    if (v->watch_count == 0 || now_ms - v->looked_ms < MCP_POLL_MS || v->service->look == NULL)
+    if (v->watch_count == 0 || now_ms - v->looked_ms < MCP_POLL_MS)
         return;
     v->looked_ms = now_ms;
     v->service->look(v->service->context);
@@ -216,7 +184,7 @@ void mcp_watch_end(struct mcp_server *v)
             continue;
         }
         (void)json_incref(id);
-        (void)mcp_watch_cancel(v, id);
+        mcp_watch_cancel(v, id);
         mcp_reply(v, id, true, json_pack("{s:o}", "_meta", subscription_meta(id)));
         json_decref(id);
     }

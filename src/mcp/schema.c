@@ -1,68 +1,53 @@
 /* schema.c - tables of fields: the JSON Schema of them, and the check of arguments. */
 #include "mcp/schema.h"
 
+#include "output/json.h"
 #include "output/text.h"
 
 #include <string.h>
 
 /* --- JSON Schema ------------------------------------------------------------------------------ */
 
-static const char *type_name(enum mcp_type type)
-{
-    static const char *const names[] = {
-        [MCP_STRING] = "string", [MCP_INTEGER] = "integer", [MCP_BOOLEAN] = "boolean",
-        [MCP_OBJECT] = "object", [MCP_ARRAY] = "array",
-    };
-    return names[type];
-}
+static const char *const type_names[] = {[MCP_STRING] = "string",
+                                         [MCP_INTEGER] = "integer",
+                                         [MCP_BOOLEAN] = "boolean",
+                                         [MCP_ARRAY] = "array"};
 
 static json_t *field_schema(const struct mcp_field *f)
 {
-    json_t *o = f->type == MCP_OBJECT && f->fields != NULL
-                    ? mcp_schema(f->fields)
-                    : json_pack("{s:s}", "type", type_name(f->type));
-    int bad = o == NULL;
-    if (!bad && f->type == MCP_ARRAY)
-        bad |= json_object_set_new(o, "items",
-                                   f->fields != NULL ? mcp_schema(f->fields)
-                                                     : json_pack("{s:s}", "type", "string"));
-    if (!bad && f->choices != NULL) {
+    json_t *o = json_pack("{s:s}", "type", type_names[f->type]);
+    if (f->type == MCP_ARRAY)
+        o = out_json_set(o, "items",
+                         f->fields != NULL ? mcp_schema(f->fields)
+                                           : json_pack("{s:s}", "type", "string"));
+    if (f->choices != NULL) {
         json_t *list = json_array();
         for (size_t i = 0; f->choices[i] != NULL; i++)
-            bad |= json_array_append_new(list, json_string(f->choices[i]));
-        bad |= json_object_set_new(o, "enum", list);
+            list = out_json_append(list, json_string(f->choices[i]));
+        o = out_json_set(o, "enum", list);
     }
-    if (!bad && f->max != 0) {
-        bad |= json_object_set_new(o, "minimum", json_integer(0));
-        bad |= json_object_set_new(o, "maximum", json_integer(f->max));
+    if (f->max != 0) {
+        o = out_json_set(o, "minimum", json_integer(0));
+        o = out_json_set(o, "maximum", json_integer(f->max));
     }
-    if (!bad && f->about != NULL)
-        bad |= json_object_set_new(o, "description", json_string(f->about));
-    if (bad == 0)
-        return o;
-    json_decref(o);
-    return NULL;
+    if (f->about != NULL)
+        o = out_json_set(o, "description", json_string(f->about));
+    return o;
 }
 
 json_t *mcp_schema(const struct mcp_field *fields)
 {
     json_t *properties = json_object(), *required = json_array();
-    int bad = 0;
     for (const struct mcp_field *f = fields; f->name != NULL; f++) {
-        bad |= json_object_set_new(properties, f->name, field_schema(f));
+        properties = out_json_set(properties, f->name, field_schema(f));
         if (!f->optional)
-            bad |= json_array_append_new(required, json_string(f->name));
+            required = out_json_append(required, json_string(f->name));
     }
-    if (json_array_size(required) == 0) {
-        json_decref(required);
-        required = NULL;
-    }
-    json_t *schema = json_pack("{s:s, s:o, s:o*}", "type", "object", "properties", properties,
+    json_t *schema = json_pack("{s:s, s:o, s:o}", "type", "object", "properties", properties,
                                "required", required);
-    if (bad == 0)
-        return schema;
-    json_decref(schema);
-    return NULL;
+    if (json_array_size(json_object_get(schema, "required")) == 0)
+        (void)json_object_del(schema, "required");
+    return schema;
 }
 
 /* --- the check -------------------------------------------------------------------------------- */
@@ -167,14 +152,9 @@ static bool check_field(const struct check *c, const struct field_path *p,
         return check_integer(c, p, f, v);
     case MCP_BOOLEAN:
         return json_is_boolean(v) || fail(c, p, "has to be true or false", "");
-    case MCP_ARRAY:
+    default:
         return check_array(c, p, f, v);
-    case MCP_OBJECT:
-        break;
     }
-    if (f->fields != NULL)
-        return check_object(c, p, f->fields, v);
-    return json_is_object(v) || fail(c, p, "has to be an object", "");
 }
 
 static bool check_unknown(const struct check *c, const struct field_path *outer,
@@ -220,13 +200,6 @@ static bool check_object(const struct check *c, const struct field_path *outer,
 
 /* --- numbers as strings ----------------------------------------------------------------------- */
 
-static json_t *digits(const json_t *number)
-{
-    char text[32];
-    (void)snprintf(text, sizeof text, "%lld", (long long)json_integer_value(number));
-    return json_string(text);
-}
-
 void mcp_soften(const struct mcp_field *fields, json_t *arguments)
 {
     size_t i;
@@ -234,13 +207,14 @@ void mcp_soften(const struct mcp_field *fields, json_t *arguments)
     for (const struct mcp_field *f = fields; f->name != NULL; f++) {
         json_t *v = json_object_get(arguments, f->name);
         if (f->type == MCP_STRING && json_is_integer(v))
-            (void)json_object_set_new(arguments, f->name, digits(v));
+            (void)json_object_set_new(arguments, f->name,
+                                      json_sprintf("%lld", json_integer_value(v)));
         if (f->type != MCP_ARRAY || f->fields != NULL)
             continue;
         json_array_foreach(v, i, item)
         {
             if (json_is_integer(item))
-                (void)json_array_set_new(v, i, digits(item));
+                (void)json_array_set_new(v, i, json_sprintf("%lld", json_integer_value(item)));
         }
     }
 }
@@ -249,8 +223,6 @@ bool mcp_check(const struct mcp_field *fields, const json_t *arguments, bool str
                char fault[MCP_FAULT_SIZE])
 {
     struct check c = {.strict = strict, .fault = fault};
-    json_t *none = arguments == NULL ? json_object() : NULL;
-    bool good = check_object(&c, NULL, fields, arguments != NULL ? arguments : none);
-    json_decref(none);
-    return good;
+    json_auto_t *none = json_object();
+    return check_object(&c, NULL, fields, arguments != NULL ? arguments : none);
 }

@@ -8,7 +8,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-enum mcp_type { MCP_STRING = 1, MCP_INTEGER, MCP_BOOLEAN, MCP_OBJECT, MCP_ARRAY };
+enum mcp_type { MCP_STRING = 1, MCP_INTEGER, MCP_BOOLEAN, MCP_ARRAY };
 
 /* One member of an object; a table of them ends with a NULL name. */
 struct mcp_field {
@@ -16,8 +16,7 @@ struct mcp_field {
     enum mcp_type type;
     bool optional;
     const char *about;              /* NULL: the name says it */
-    const struct mcp_field *fields; /* of an object; of the objects in an array. NULL: any object;
-                                       an array of strings */
+    const struct mcp_field *fields; /* of the objects in an array; NULL: strings */
     const char *const *choices;     /* of a string; ends with NULL */
     long long max;                  /* of an integer, from 0; 0: no bound */
 };

@@ -1,6 +1,7 @@
 /* server.c - the protocol: which revision a request speaks, and what its methods are. */
 #include "mcp/server_internal.h"
 
+#include "output/json.h"
 #include "output/text.h"
 #include "strata.h"
 
@@ -37,18 +38,11 @@ static json_t *server_info(const struct mcp_server *v)
 
 void mcp_reply(struct mcp_server *v, json_t *id, bool stateless, json_t *result)
 {
-    if (stateless && result != NULL) {
-        json_t *meta = json_object_get(result, "_meta");
-        int bad = json_object_set_new(result, "resultType", json_string("complete"));
-        if (meta == NULL) {
-            bad |= json_object_set_new(result, "_meta", json_object());
-            meta = json_object_get(result, "_meta");
-        }
-        bad |= json_object_set_new(meta, META_SERVER, server_info(v));
-        if (bad != 0) {
-            json_decref(result);
-            result = NULL;
-        }
+    if (stateless) {
+        json_t *meta = json_incref(json_object_get(result, "_meta"));
+        meta = out_json_set(meta != NULL ? meta : json_object(), META_SERVER, server_info(v));
+        result = out_json_set(result, "resultType", json_string("complete"));
+        result = out_json_set(result, "_meta", meta);
     }
     bool memory = result != NULL;
     json_t *reply = json_pack("{s:s, s:O, s:o}", "jsonrpc", "2.0", "id", id, "result", result);
@@ -61,12 +55,9 @@ _Static_assert(MCP_RESULT_SIZE_MAX >> 20 == 32, "the message above names it");
 void mcp_reply_cached(struct mcp_server *v, const struct request *r, json_t *result, int ttl_ms,
                       bool public)
 {
-    if (r->stateless && result != NULL &&
-        (json_object_set_new(result, "ttlMs", json_integer(ttl_ms)) |
-         json_object_set_new(result, "cacheScope", json_string(public ? "public" : "private"))) !=
-            0) {
-        json_decref(result);
-        result = NULL;
+    if (r->stateless) {
+        result = out_json_set(result, "ttlMs", json_integer(ttl_ms));
+        result = out_json_set(result, "cacheScope", json_string(public ? "public" : "private"));
     }
     mcp_reply(v, r->id, r->stateless, result);
 }
@@ -103,10 +94,8 @@ const char *mcp_param(struct mcp_server *v, const struct request *r, const char 
 
 /* --- methods ---------------------------------------------------------------------------------- */
 
-static json_t *capabilities(const struct mcp_server *v)
+static json_t *capabilities(void)
 {
-    if (v->service->read == NULL)
-        return json_pack("{s:{}}", "tools");
     return json_pack("{s:{}, s:{s:b}}", "tools", "resources", "subscribe", 1);
 }
 
@@ -123,7 +112,7 @@ static void initialize(struct mcp_server *v, const struct request *r)
         strcmp(asked, MCP_VERSION_2025_06) == 0 ? MCP_VERSION_2025_06 : MCP_VERSION_2025_11;
     mcp_reply(v, r->id, false,
               json_pack("{s:s, s:o, s:o, s:s}", "protocolVersion", v->version, "capabilities",
-                        capabilities(v), "serverInfo", server_info(v), "instructions",
+                        capabilities(), "serverInfo", server_info(v), "instructions",
                         v->service->instructions));
 }
 
@@ -136,7 +125,7 @@ static void discover(struct mcp_server *v, const struct request *r)
 {
     mcp_reply_cached(v, r,
                      json_pack("{s:[s], s:o, s:s}", "supportedVersions", MCP_VERSION_STATELESS,
-                               "capabilities", capabilities(v), "instructions",
+                               "capabilities", capabilities(), "instructions",
                                v->service->instructions),
                      MCP_STATIC_TTL_MS, true);
 }
@@ -146,30 +135,26 @@ enum { STATELESS = 1, SESSION = 2, BOTH = 3 };
 static const struct method {
     const char *name;
     int eras;
-    bool resources; /* only where there are some */
     void (*run)(struct mcp_server *v, const struct request *r);
 } methods[] = {
-    {"initialize", SESSION, false, initialize},
-    {"ping", SESSION, false, ping},
-    {"server/discover", STATELESS, false, discover},
-    {"tools/list", BOTH, false, mcp_tools_list},
-    {"tools/call", BOTH, false, mcp_tools_call},
-    {"resources/list", BOTH, true, mcp_resources_list},
-    {"resources/templates/list", BOTH, true, mcp_resources_templates},
-    {"resources/read", BOTH, true, mcp_resources_read},
-    {"resources/subscribe", SESSION, true, mcp_resources_subscribe},
-    {"resources/unsubscribe", SESSION, true, mcp_resources_unsubscribe},
-    {"subscriptions/listen", STATELESS, false, mcp_listen},
+    {"initialize", SESSION, initialize},
+    {"ping", SESSION, ping},
+    {"server/discover", STATELESS, discover},
+    {"tools/list", BOTH, mcp_tools_list},
+    {"tools/call", BOTH, mcp_tools_call},
+    {"resources/list", BOTH, mcp_resources_list},
+    {"resources/templates/list", BOTH, mcp_resources_templates},
+    {"resources/read", BOTH, mcp_resources_read},
+    {"resources/subscribe", SESSION, mcp_resources_subscribe},
+    {"resources/unsubscribe", SESSION, mcp_resources_unsubscribe},
+    {"subscriptions/listen", STATELESS, mcp_listen},
 };
 
-static const struct method *method_find(const struct mcp_server *v, const char *name, int era)
+static const struct method *method_find(const char *name, int era)
 {
     for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++)
-        if (strcmp(methods[i].name, name) == 0)
-            return (methods[i].eras & era) != 0 &&
-                           (!methods[i].resources || v->service->read != NULL)
-                       ? &methods[i]
-                       : NULL;
+        if (strcmp(methods[i].name, name) == 0 && (methods[i].eras & era) != 0)
+            return &methods[i];
     return NULL;
 }
 
@@ -203,7 +188,7 @@ static void handle_request(struct mcp_server *v, const struct mcp_message *m, ui
     r.stateless = json_object_get(meta, META_VERSION) != NULL || (v->version == NULL && !opens);
     if (r.stateless && !check_meta(v, &r, meta))
         return;
-    const struct method *method = method_find(v, m->method, r.stateless ? STATELESS : SESSION);
+    const struct method *method = method_find(m->method, r.stateless ? STATELESS : SESSION);
     if (method == NULL)
         mcp_reply_error(v, r.id, MCP_METHOD_NOT_FOUND, NULL, "unknown method: %s", m->method);
 #ifndef ST_DEFECT_MCP_ID_TWICE
@@ -221,7 +206,7 @@ static void handle_notification(struct mcp_server *v, const struct mcp_message *
         return;
     const json_t *id = json_object_get(m->params, "requestId");
     if (id != NULL && !mcp_calls_cancel(v, id))
-        (void)mcp_watch_cancel(v, id);
+        mcp_watch_cancel(v, id);
 }
 
 void mcp_server_line(struct mcp_server *v, const char *line, size_t n, uint64_t now_ms)
@@ -244,7 +229,7 @@ void mcp_server_line(struct mcp_server *v, const char *line, size_t n, uint64_t 
         handle_request(v, &m, now_ms);
     else if (m.kind == MCP_NOTIFICATION)
         handle_notification(v, &m);
-    mcp_message_release(&m);
+    json_decref(m.root);
 }
 
 /* --- life ------------------------------------------------------------------------------------- */

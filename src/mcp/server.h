@@ -29,7 +29,8 @@ struct mcp_agent;
 
 /* --- what is served --------------------------------------------------------------------------- */
 
-enum mcp_progress { MCP_DONE, MCP_WAIT };
+/* What a tool returns, besides the error codes of strata.h. MCP_DONE equals STRATA_OK. */
+enum { MCP_DONE, MCP_WAIT, MCP_REFUSED };
 
 struct mcp_tool {
     const char *name, *title, *about;
@@ -38,19 +39,19 @@ struct mcp_tool {
     /*
      * Puts the answer into the call with mcp_say() and mcp_refuse(), and its data into
      * call->structured. MCP_WAIT: nothing to answer yet; it is called again, until call->wait_ms
-     * has passed since call->started_ms. Not when call->last: then it has to answer.
+     * has passed since the request. Not when call->last: then it has to answer.
      */
-    enum mcp_progress (*run)(struct mcp_call *call);
+    int (*run)(struct mcp_call *call);
 };
 
 struct mcp_call {
     void *context;           /* of the service */
     const json_t *arguments; /* passed the check of the tool's input; NULL: none */
-    uint64_t now_ms, started_ms, wait_ms;
-    struct mcp_agent *agent; /* see `open` of the service */
+    uint64_t now_ms, wait_ms;
+    struct mcp_agent *agent; /* see `run` of the service */
     bool last;               /* time is up, or there is no place to wait */
 
-    json_t *structured; /* taken with the answer; stays NULL when the call is refused */
+    json_t *structured; /* taken with the answer; NULL: the text is all */
     bool is_error;
     FILE *out;  /* see mcp_say() */
     char *text; /* allocated; by mcp_say(), or put here whole */
@@ -59,10 +60,11 @@ struct mcp_call {
 
 /* Where the text of the answer goes. */
 FILE *mcp_say(struct mcp_call *call);
-/* The call cannot be done: the text says why, and what to do instead. */
-void mcp_refuse(struct mcp_call *call, const char *format, ...)
+/* The call cannot be done: the text says why, and what to do instead. Returns MCP_REFUSED. */
+int mcp_refuse(struct mcp_call *call, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* An argument, or NULL. */
+const json_t *mcp_argument(const struct mcp_call *call, const char *name);
 const char *mcp_text(const struct mcp_call *call, const char *name);
 
 struct mcp_resource {
@@ -77,9 +79,9 @@ struct mcp_service {
     bool repeated; /* the text stands in the structured content too, as "answer": clients show
                       either to the model */
     const struct mcp_resource *resources, *templates; /* each ends with a NULL uri */
-    /* Optional. Finds the agent of a call before its tool runs, or refuses the call. */
-    struct mcp_agent *(*open)(struct mcp_call *call);
-    /* The text of a resource, allocated; NULL with *message: why not. */
+    /* Optional. Finds the agent of a call, runs the tool, and explains an error code. */
+    int (*run)(const struct mcp_tool *tool, struct mcp_call *call);
+    /* The text of a known resource, allocated; NULL with *message: why not. */
     char *(*read)(void *context, const char *uri, const char **mime, char message[MCP_FAULT_SIZE]);
     bool (*known)(void *context, const char *uri); /* there can be such a resource */
     /* Looks for changes since the last look; then `changed` tells for one resource. */

@@ -68,7 +68,7 @@ void mcp_resources_subscribe(struct mcp_server *v, const struct request *r);
 void mcp_resources_unsubscribe(struct mcp_server *v, const struct request *r);
 void mcp_listen(struct mcp_server *v, const struct request *r);
 void mcp_watch_tick(struct mcp_server *v, uint64_t now_ms);
-bool mcp_watch_cancel(struct mcp_server *v, const json_t *id);
+void mcp_watch_cancel(struct mcp_server *v, const json_t *id);
 bool mcp_watch_known(const struct mcp_server *v, const json_t *id);
 /* Ends all; each subscriptions/listen gets its reply. */
 void mcp_watch_end(struct mcp_server *v);

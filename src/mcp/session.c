@@ -3,25 +3,7 @@
 
 #include "output/text.h"
 
-#include <stdlib.h>
 #include <string.h>
-
-void mcp_session_init(struct mcp_session *x, const struct mcp_options *options)
-{
-    *x = (struct mcp_session){.options = options};
-    (void)strata_work_tree(options->dir,
-                           x->tree); /* else there is no workspace: each call says so */
-}
-
-void mcp_session_close(struct mcp_session *x)
-{
-    mcp_session_goodbye(x);
-    for (size_t i = 0; i < x->agent_count; i++)
-        strata_close(x->agents[i].s);
-    x->agent_count = 0;
-    free(x->news);
-    x->news = NULL;
-}
 
 static bool holds(const struct mcp_session *x, const struct mcp_agent *a)
 {
@@ -128,28 +110,23 @@ static void hint_of(const strata_error *error, char out[600])
         (void)snprintf(out + n, 600 - n, " (on a command line; else ask the operator)");
 }
 
-void mcp_call_error(struct mcp_call *call, const strata_error *error)
+int mcp_call_error(struct mcp_call *call, const strata_error *error)
 {
     char message[600], hint[600];
     out_clean(error->message, message, sizeof message);
     hint_of(error, hint);
-    mcp_refuse(call, "%s%s%s", message[0] != '\0' ? message : strata_code_name(error->code),
-               hint[0] != '\0' ? "; " : "", hint);
+    return mcp_refuse(call, "%s%s%s", message[0] != '\0' ? message : strata_code_name(error->code),
+                      hint[0] != '\0' ? "; " : "", hint);
 }
 
-void mcp_call_fail(struct mcp_call *call, const strata *s)
-{
-    mcp_call_error(call, strata_last_error(s));
-}
-
-struct mcp_agent *mcp_call_agent(struct mcp_call *call)
+int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call)
 {
     strata_error error = {0};
-    struct mcp_agent *a =
-        mcp_session_agent(call->context, mcp_text(call, "agent"), call->now_ms, &error);
-    if (a == NULL)
-        mcp_call_error(call, &error);
-    return a;
+    call->agent = mcp_session_agent(call->context, mcp_text(call, "agent"), call->now_ms, &error);
+    if (call->agent == NULL)
+        return mcp_call_error(call, &error);
+    int code = tool->run(call);
+    return code < 0 ? mcp_call_error(call, strata_last_error(call->agent->s)) : code;
 }
 
 /* --- what happened ---------------------------------------------------------------------------- */
@@ -177,17 +154,17 @@ static int see_event(void *arg, const strata_event *e)
     return 0;
 }
 
-const struct mcp_news *mcp_session_news(struct mcp_session *x)
+void mcp_session_look(void *session)
 {
+    struct mcp_session *x = session;
     strata_error error;
     strata_coordinator coordinator = {0};
     struct mcp_agent *a = mcp_session_agent(x, NULL, 0, &error);
-    bool first = x->news == NULL;
-    if (first)
-        x->news = calloc(1, sizeof *x->news);
-    struct mcp_news *n = x->news;
-    if (a == NULL || n == NULL)
-        return NULL;
+    struct mcp_news *n = &x->news;
+    bool first = !x->looked;
+    x->looked = true;
+    if (a == NULL)
+        return;
     n->count = 0;
     n->any = n->board = n->all = n->ledger = false;
     /* At the first look everything is old. */
@@ -199,5 +176,4 @@ const struct mcp_news *mcp_session_news(struct mcp_session *x)
         n->ledger = coordinator.position != n->position && !first;
         n->position = coordinator.position;
     }
-    return n;
 }

@@ -28,6 +28,14 @@ struct mcp_held {
     int fd; /* of a once-only operation's executor; else -1 */
 };
 
+struct mcp_news {
+    char entities[MCP_NEWS_MAX][STRATA_NAME_SIZE_MAX + 1];
+    size_t count;
+    bool any, board, all; /* any: something happened; all: too much to tell what */
+    uint64_t position;    /* of the ledger */
+    bool ledger;          /* that moved */
+};
+
 struct mcp_session {
     const struct mcp_options *options;
     char tree[STRATA_PATH_SIZE]; /* root of the work tree, whose paths are reserved */
@@ -36,9 +44,10 @@ struct mcp_session {
     struct mcp_held held[MCP_HELD_MAX];
     size_t held_count;
     uint64_t beat_ms, renewed_ms;
-    uint64_t cursor;       /* events up to here were looked at; 0: none were yet */
-    struct mcp_news *news; /* what the last look found; NULL: nothing yet */
-    bool imported;         /* the memory file was, or there is none */
+    uint64_t cursor;      /* events up to here were looked at; 0: none were yet */
+    struct mcp_news news; /* what the last look found */
+    bool looked;
+    bool imported; /* the memory file was, or there is none */
 };
 
 /* Both fill the service, lent for the life of the session. Each call reports errors of the
@@ -49,18 +58,15 @@ void mcp_agent_service(struct mcp_session *x, struct mcp_service *service);
 /* The nine tools of the reference memory server; imports its file at the first start. */
 void mcp_memory_service(struct mcp_session *x, struct mcp_service *service);
 
-void mcp_session_init(struct mcp_session *x, const struct mcp_options *options);
-void mcp_session_close(struct mcp_session *x);
-
 /* The workspace of an agent (NULL or "": the default one); opened when it is first needed, lent
  * until the next call. NULL: *error says why. */
 struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uint64_t now_ms,
                                     strata_error *error);
-/* The same for the agent that the call names; NULL: the call was refused. */
-struct mcp_agent *mcp_call_agent(struct mcp_call *call);
-/* Refuses the call with the handle's last error. */
-void mcp_call_fail(struct mcp_call *call, const strata *s);
-void mcp_call_error(struct mcp_call *call, const strata_error *error);
+/* Runs a tool for the agent that the call names. An error code refuses the call with the handle's last error. */
+int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call);
+/* mcp_refuse() with an error of the library. */
+int mcp_call_error(struct mcp_call *call, const strata_error *error);
+
 /* --- what agents hold (renewals.c) ------------------------------------------------------------ */
 
 /* Reserves the paths, or (they are held already) restarts the term. */
@@ -83,22 +89,14 @@ void mcp_let_go(struct mcp_session *x, const struct mcp_agent *a, enum mcp_hold_
 bool mcp_agent_run(struct mcp_agent *a);
 /* Renewals and signs of life that are due. */
 void mcp_session_tick(void *session, uint64_t now_ms);
-/* The client has closed: gives back what is held. Once-only operations that were not reported are
+/* The client has closed: gives back what is held, and closes the workspaces. Once-only operations that were not reported are
  * in doubt from then on. */
 void mcp_session_goodbye(struct mcp_session *x);
 
 /* --- resources -------------------------------------------------------------------------------- */
 
-struct mcp_news {
-    char entities[MCP_NEWS_MAX][STRATA_NAME_SIZE_MAX + 1];
-    size_t count;
-    bool any, board, all; /* any: something happened; all: too much to tell what */
-    uint64_t position;    /* of the ledger */
-    bool ledger;          /* that moved */
-};
-
-/* Looks what happened since the last look. Lent; NULL: out of memory, or no workspace. */
-const struct mcp_news *mcp_session_news(struct mcp_session *x);
+/* Looks what happened since the last look. */
+void mcp_session_look(void *session);
 /* Whether an entity is among it. */
 bool mcp_news_has(const struct mcp_news *n, const char *entity);
 

@@ -91,7 +91,7 @@ static void put_written(FILE *f, const strata_op *op, const strata_written *w)
                     f);
 }
 
-static void put_conflict(struct mcp_call *call, strata *s, const strata_op *op)
+static int refuse_conflict(struct mcp_call *call, strata *s, const strata_op *op)
 {
     strata_attribute a = {0};
     FILE *f = mcp_say(call);
@@ -106,13 +106,12 @@ static void put_conflict(struct mcp_call *call, strata *s, const strata_op *op)
     } else {
         (void)fputs(" has no such value now", f);
     }
-    (void)fputs(". Decide with this in mind.", f);
-    call->is_error = true;
+    return mcp_refuse(call, ". Decide with this in mind.");
 }
 
-enum mcp_progress tool_fact_set(struct mcp_call *call)
+int tool_fact_set(struct mcp_call *call)
 {
-    const json_t *value = json_object_get(call->arguments, "value");
+    const json_t *value = mcp_argument(call, "value");
     const char *expected = mcp_text(call, "expect");
     strata_op op = {
         .kind = kind_of(mcp_text(call, "mode")),
@@ -120,32 +119,24 @@ enum mcp_progress tool_fact_set(struct mcp_call *call)
         .attribute = mcp_text(call, "attribute"),
         .value = json_string_value(value),
         .value_size = json_string_length(value),
-        .link = json_is_true(json_object_get(call->arguments, "link")),
+        .link = json_is_true(mcp_argument(call, "link")),
     };
     strata_expect expect = {.value = expected, .value_size = STRATA_NUL};
     strata_written written = {0};
-    if (op.kind != STRATA_UNSET && op.value == NULL) {
-        mcp_refuse(call, "fact_set: value is missing. Nothing was done.");
-        return MCP_DONE;
-    }
-    if (strata_entity_kind(op.entity) == STRATA_ENTITY_DOCUMENT) {
-        mcp_refuse(call,
-                   "fact_set: entities that begin with file: are tracked files: edit the file. "
-                   "Nothing was done.");
-        return MCP_DONE;
-    }
+    if (op.kind != STRATA_UNSET && op.value == NULL)
+        return mcp_refuse(call, "fact_set: value is missing. Nothing was done.");
+    if (strata_entity_kind(op.entity) == STRATA_ENTITY_DOCUMENT)
+        return mcp_refuse(
+            call, "fact_set: entities that begin with file: are tracked files: edit the file. "
+                  "Nothing was done.");
     struct mcp_agent *a = call->agent;
     int code =
         strata_write(a->s, &op, 1, STRATA_ANSWER, expected != NULL ? &expect : NULL, &written);
-    if (code == STRATA_CONFLICT && expected != NULL) {
-        put_conflict(call, a->s, &op);
-    } else if (code != STRATA_OK) {
-        mcp_call_fail(call, a->s);
-    } else {
+    if (code == STRATA_CONFLICT && expected != NULL)
+        return refuse_conflict(call, a->s, &op);
+    if (code == STRATA_OK)
         put_written(mcp_say(call), &op, &written);
-        call->structured = json_object();
-    }
-    return MCP_DONE;
+    return code;
 }
 
 /* --- fact_search ------------------------------------------------------------------------------ */
@@ -173,16 +164,14 @@ int tool_put_entity(FILE *f, strata *s, const char *entity)
     return strata_fact_each(s, &q, put_fact, &l);
 }
 
-enum mcp_progress tool_fact_search(struct mcp_call *call)
+int tool_fact_search(struct mcp_call *call)
 {
     const char *words = mcp_text(call, "words"), *entity = mcp_text(call, "entity");
     const char *attribute = mcp_text(call, "attribute");
-    json_int_t limit = json_integer_value(json_object_get(call->arguments, "limit"));
-    if (words != NULL && (entity != NULL || attribute != NULL)) {
-        mcp_refuse(call,
-                   "words are looked for in all facts: give either words, or entity and attribute");
-        return MCP_DONE;
-    }
+    json_int_t limit = json_integer_value(mcp_argument(call, "limit"));
+    if (words != NULL && (entity != NULL || attribute != NULL))
+        return mcp_refuse(
+            call, "words are looked for in all facts: give either words, or entity and attribute");
     struct mcp_agent *a = call->agent;
     size_t most = limit > 0 ? (size_t)limit : LIMIT_DEFAULT;
     struct fact_listing l = {
@@ -190,10 +179,8 @@ enum mcp_progress tool_fact_search(struct mcp_call *call)
     strata_fact_query q = {.size = sizeof q, .entity = entity, .attribute = attribute};
     int code = words != NULL ? strata_search(a->s, words, most, put_fact, &l)
                              : strata_fact_each(a->s, &q, put_fact, &l);
-    if (code != STRATA_OK && code != STRATA_NOT_FOUND) {
-        mcp_call_fail(call, a->s);
-        return MCP_DONE;
-    }
+    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
+        return code;
     if (l.count == 0)
         (void)fputs("No facts found. Try fewer words, or write it with fact_set.", l.f);
     else if (l.count == most)

@@ -52,34 +52,25 @@ static int inbox(struct mcp_call *call, struct mcp_agent *a, const json_t *read)
     return code;
 }
 
-enum mcp_progress tool_message(struct mcp_call *call)
+int tool_message(struct mcp_call *call)
 {
     const char *to = mcp_text(call, "to");
-    const json_t *text = json_object_get(call->arguments, "text");
+    const json_t *text = mcp_argument(call, "text");
     char id[STRATA_TASK_SIZE];
     struct mcp_agent *a = call->agent;
-    if ((to == NULL) != !json_is_string(text) || a->name[0] == '\0') {
-        mcp_refuse(call, a->name[0] == '\0'
-                             ? "message: give your name in the argument agent."
-                             : "message: to and text go together. Nothing was sent.");
-        return MCP_DONE;
-    }
-    int code;
-    if (to == NULL) {
-        code = inbox(call, a, json_object_get(call->arguments, "read"));
-    } else {
-        code = strata_message_send(a->s, to, json_string_value(text), json_string_length(text),
-                                   false, id);
-        if (code == STRATA_OK)
-            (void)fprintf(mcp_say(call), "Message %s waits for %s.", id, to);
-    }
+    if (a->name[0] == '\0')
+        return mcp_refuse(call, "message: give your name in the argument agent.");
+    if ((to != NULL) != json_is_string(text))
+        return mcp_refuse(call, "message: to and text go together. Nothing was sent.");
+    if (to == NULL)
+        return inbox(call, a, mcp_argument(call, "read"));
+    int code =
+        strata_message_send(a->s, to, json_string_value(text), json_string_length(text), false, id);
+    if (code == STRATA_NOT_FOUND) /* the library's hint is for a shell */
+        return mcp_refuse(
+            call, "message: unknown agent: %s. Nothing was sent. strata://board lists the agents.",
+            to);
     if (code == STRATA_OK)
-        call->structured = json_object();
-    else if (to != NULL && code == STRATA_NOT_FOUND) /* the library's hint is for a shell */
-        mcp_refuse(call,
-                   "message: unknown agent: %s. Nothing was sent. strata://board lists the agents.",
-                   to);
-    else
-        mcp_call_fail(call, a->s);
-    return MCP_DONE;
+        (void)fprintf(mcp_say(call), "Message %s waits for %s.", id, to);
+    return code;
 }

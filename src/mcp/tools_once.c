@@ -64,34 +64,32 @@ static void put_answer(FILE *f, const char *key, const strata_op_answer *x, bool
 
 /* The executor's descriptor stays open here until the report: if this server dies first, the
  * operation is in doubt at once. */
-enum mcp_progress tool_once_begin(struct mcp_call *call)
+int tool_once_begin(struct mcp_call *call)
 {
     const char *key = mcp_text(call, "key"), *what = mcp_text(call, "what");
     strata_op_answer answer;
     struct mcp_agent *a = call->agent;
-    if (!mcp_can_hold(call->context)) {
-        mcp_refuse(call,
-                   "once_begin: %d things are held already; report some first. Nothing was "
-                   "recorded.",
-                   MCP_HELD_MAX);
-        return MCP_DONE;
-    }
+    if (!mcp_can_hold(call->context))
+        return mcp_refuse(call,
+                          "once_begin: %d things are held already; report some first. Nothing was "
+                          "recorded.",
+                          MCP_HELD_MAX);
     strata_op_request request = {
         .size = sizeof request,
         .key = key,
         .parameters = what,
         .parameters_size = strlen(what),
         .op_class = class_of(mcp_text(call, "class")),
-        .needs_approval = json_is_true(json_object_get(call->arguments, "needs_approval")),
+        .needs_approval = json_is_true(mcp_argument(call, "needs_approval")),
     };
     int code = strata_op_begin(a->s, &request, &answer);
     if (code != STRATA_OK) {
-        mcp_call_fail(call, a->s);
+        mcp_call_error(call, strata_last_error(a->s));
         (void)fputs(code == STRATA_INVALID || code == STRATA_LIMIT
                         ? ". Do not do it before once_begin accepts it."
                         : ". Do not do it. once_begin with the same key reports its state later.",
                     mcp_say(call));
-        return MCP_DONE;
+        return MCP_REFUSED;
     }
     bool go = answer.answer == STRATA_OP_RUN;
 #ifdef ST_DEFECT_MCP_GO_IN_DOUBT
@@ -105,26 +103,23 @@ enum mcp_progress tool_once_begin(struct mcp_call *call)
     return MCP_DONE;
 }
 
-enum mcp_progress tool_once_report(struct mcp_call *call)
+int tool_once_report(struct mcp_call *call)
 {
     const char *key = mcp_text(call, "key"), *outcome = mcp_text(call, "outcome");
-    const json_t *result = json_object_get(call->arguments, "result");
+    const json_t *result = mcp_argument(call, "result");
     bool cut = json_string_length(result) > STRATA_RESULT_SIZE_MAX;
     struct mcp_agent *a = call->agent;
     uint64_t token = mcp_held(call->context, a, MCP_HOLD_ONCE, key);
-    if (token == 0) {
-        mcp_refuse(call,
-                   "once_report: %s was not begun here by you, or is reported already. once_begin "
-                   "with the same key reports its state.",
-                   key);
-        return MCP_DONE;
-    }
-    if (strcmp(outcome, "nothing_happened") == 0 && json_string_length(result) == 0) {
-        mcp_refuse(call,
-                   "once_report: say in result how you know that nothing happened. Nothing was "
-                   "recorded; if you do not know, report unknown.");
-        return MCP_DONE;
-    }
+    if (token == 0)
+        return mcp_refuse(
+            call,
+            "once_report: %s was not begun here by you, or is reported already. once_begin "
+            "with the same key reports its state.",
+            key);
+    if (strcmp(outcome, "nothing_happened") == 0 && json_string_length(result) == 0)
+        return mcp_refuse(
+            call, "once_report: say in result how you know that nothing happened. Nothing was "
+                  "recorded; if you do not know, report unknown.");
     int fd = mcp_take_fd(call->context, a, MCP_HOLD_ONCE, key), code;
     if (strcmp(outcome, "done") == 0)
         code = strata_op_report(a->s, key, token, json_string_value(result),
@@ -134,7 +129,7 @@ enum mcp_progress tool_once_report(struct mcp_call *call)
     else
         code = strata_op_refuse(a->s, key, token, json_string_value(result), fd);
     if (code != STRATA_OK)
-        mcp_call_fail(call, a->s);
+        mcp_call_error(call, strata_last_error(a->s));
 #ifdef ST_DEFECT_MCP_REPORT_ONCE
     if (false) {
 #else
@@ -143,11 +138,11 @@ enum mcp_progress tool_once_report(struct mcp_call *call)
         mcp_hold(call->context, a, MCP_HOLD_ONCE, key, token, fd);
         (void)fprintf(mcp_say(call),
                       ". It is still yours to report: do not do it again, only once_report.");
-        return MCP_DONE;
+        return MCP_REFUSED;
     }
     mcp_let_go(call->context, a, MCP_HOLD_ONCE, key);
     if (code != STRATA_OK)
-        return MCP_DONE;
+        return MCP_REFUSED;
     (void)fprintf(mcp_say(call),
                   strcmp(outcome, "done") == 0      ? "%s is done; later callers get the result."
                   : strcmp(outcome, "unknown") == 0 ? "%s is in doubt. Do not retry unless "
@@ -158,6 +153,5 @@ enum mcp_progress tool_once_report(struct mcp_call *call)
     if (cut && strcmp(outcome, "done") == 0)
         (void)fprintf(mcp_say(call), " Only the first %d bytes of it are kept.",
                       STRATA_RESULT_SIZE_MAX);
-    call->structured = json_object();
     return MCP_DONE;
 }

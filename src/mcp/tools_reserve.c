@@ -25,7 +25,7 @@ static const char *from_root(const char *path, const char *tree)
     return path;
 }
 
-static void release(struct mcp_call *call, struct mcp_agent *a, const char *path)
+static int release(struct mcp_call *call, struct mcp_agent *a, const char *path)
 {
     static const enum mcp_hold_kind kinds[] = {MCP_HOLD_PATHS, MCP_HOLD_SHARED_PATHS};
     struct mcp_session *x = call->context;
@@ -43,6 +43,7 @@ static void release(struct mcp_call *call, struct mcp_agent *a, const char *path
                   : lost > 0 ? "%s was not yours any more."
                              : "%s is free.",
                   path);
+    return MCP_DONE;
 }
 
 /* Others' reservations that are reported in one answer. */
@@ -76,15 +77,13 @@ static int put_other(void *arg, const strata_reservation *r)
     return ++o->count == OTHERS_SHOWN;
 }
 
-static void take(struct mcp_call *call, struct mcp_agent *a, const char *path, bool shared)
+static int take(struct mcp_call *call, struct mcp_agent *a, const char *path, bool shared)
 {
     struct mcp_session *x = call->context;
     uint64_t token;
     int code = mcp_reserve(x, a, path, shared, &token);
-    if (code != STRATA_OK && code != STRATA_TIMEOUT) {
-        mcp_call_fail(call, a->s);
-        return;
-    }
+    if (code != STRATA_OK && code != STRATA_TIMEOUT)
+        return code;
     struct others o = {.f = mcp_say(call),
                        .agent = a->name,
                        .here = code != STRATA_OK,
@@ -102,24 +101,21 @@ static void take(struct mcp_call *call, struct mcp_agent *a, const char *path, b
                     o.f);
     else if (o.count > 0)
         (void)fputs("\nIts files are not yours, but a merge of both may conflict.", o.f);
+    return MCP_DONE;
 }
 
-enum mcp_progress tool_reserve(struct mcp_call *call)
+int tool_reserve(struct mcp_call *call)
 {
     const struct mcp_session *x = call->context;
     const char *path = from_root(mcp_text(call, "path"), x->tree);
     const char *action = mcp_text(call, "action");
     struct mcp_agent *a = call->agent;
-    bool releases = action != NULL && strcmp(action, "release") == 0;
     if (a->name[0] == '\0')
-        mcp_refuse(call, "reserve: give your name in the argument agent.");
-    else if (releases)
-        release(call, a, path);
-    else if (mcp_can_hold(x))
-        take(call, a, path, json_is_true(json_object_get(call->arguments, "shared")));
-    else
-        mcp_refuse(call, "reserve: %d things are held already; release some first.", MCP_HELD_MAX);
-    if (!call->is_error)
-        call->structured = json_object();
-    return MCP_DONE;
+        return mcp_refuse(call, "reserve: give your name in the argument agent.");
+    if (action != NULL && strcmp(action, "release") == 0)
+        return release(call, a, path);
+    if (!mcp_can_hold(x))
+        return mcp_refuse(call, "reserve: %d things are held already; release some first.",
+                          MCP_HELD_MAX);
+    return take(call, a, path, json_is_true(mcp_argument(call, "shared")));
 }

@@ -50,31 +50,26 @@ const struct mcp_field next_output[] = {
     {0},
 };
 
-enum mcp_progress tool_prime(struct mcp_call *call)
+int tool_prime(struct mcp_call *call)
 {
     struct mcp_agent *a = call->agent;
     const char *agent = a->name[0] != '\0' ? a->name : NULL;
-    if (out_prime(mcp_say(call), a->s, agent, out_now_ms(), OUT_TOOLS) != STRATA_OK)
-        mcp_call_fail(call, a->s);
-    else
-        call->structured = json_object();
-    return MCP_DONE;
+    return out_prime(mcp_say(call), a->s, agent, out_now_ms(), OUT_TOOLS);
 }
 
 /* --- add -------------------------------------------------------------------------------------- */
 
-enum mcp_progress tool_add(struct mcp_call *call)
+int tool_add(struct mcp_call *call)
 {
     const char *after[STRATA_AFTER_MAX];
-    const json_t *list = json_object_get(call->arguments, "after");
-    const json_t *data = json_object_get(call->arguments, "data");
-    const json_t *priority = json_object_get(call->arguments, "priority");
+    const json_t *list = mcp_argument(call, "after");
+    const json_t *data = mcp_argument(call, "data");
+    const json_t *priority = mcp_argument(call, "priority");
     char id[STRATA_TASK_SIZE];
     bool existed = false;
-    if (json_array_size(list) > STRATA_AFTER_MAX) {
-        mcp_refuse(call, "add: after has more than %d tasks. Nothing was done.", STRATA_AFTER_MAX);
-        return MCP_DONE;
-    }
+    if (json_array_size(list) > STRATA_AFTER_MAX)
+        return mcp_refuse(call, "add: after has more than %d tasks. Nothing was done.",
+                          STRATA_AFTER_MAX);
     for (size_t i = 0; i < json_array_size(list); i++)
         after[i] = json_string_value(json_array_get(list, i));
     strata_task_new task = {
@@ -90,11 +85,9 @@ enum mcp_progress tool_add(struct mcp_call *call)
         .after = after,
         .after_count = json_array_size(list),
     };
-    struct mcp_agent *a = call->agent;
-    if (strata_task_add(a->s, &task, 0, id, &existed) != STRATA_OK) {
-        mcp_call_fail(call, a->s);
-        return MCP_DONE;
-    }
+    int code = strata_task_add(call->agent->s, &task, 0, id, &existed);
+    if (code != STRATA_OK)
+        return code;
     (void)fprintf(mcp_say(call),
                   existed ? "Task %s was added before." : "Task %s is added, for %s.", id,
                   task.agent != NULL ? task.agent : "any agent");
@@ -118,16 +111,14 @@ void tool_put_task(FILE *f, const strata_task *t)
 }
 
 /* A claim ends with this process, and is renewed while it lives (renewals.c). */
-enum mcp_progress tool_next(struct mcp_call *call)
+int tool_next(struct mcp_call *call)
 {
     strata_task_taken taken = {.token = 0};
     strata_task t;
     struct mcp_agent *a = call->agent;
-    if (a->name[0] == '\0') {
-        mcp_refuse(call, "next: give your name in the argument agent.");
-        return MCP_DONE;
-    }
-    call->wait_ms = (uint64_t)json_integer_value(json_object_get(call->arguments, "wait_ms"));
+    if (a->name[0] == '\0')
+        return mcp_refuse(call, "next: give your name in the argument agent.");
+    call->wait_ms = (uint64_t)json_integer_value(mcp_argument(call, "wait_ms"));
     strata_task_query q = {
         .size = sizeof q, .channel = mcp_text(call, "channel"), .agent = a->name};
 #ifdef ST_DEFECT_MCP_CLAIM_OUTLIVES
@@ -144,15 +135,14 @@ enum mcp_progress tool_next(struct mcp_call *call)
         char shown[600];
         (void)fprintf(mcp_say(call), "%s. To wait: wait_ms (at most %d). Or stop.",
                       out_clean(error.message, shown, sizeof shown), MCP_WAIT_MS_MAX);
-        call->structured = json_object();
         return MCP_DONE;
     }
     if (code == STRATA_OK && taken.token != 0)
         mcp_hold(call->context, a, MCP_HOLD_TASK, taken.id, taken.token, -1);
-    if (code != STRATA_OK || strata_task_get(a->s, taken.id, &t) != STRATA_OK) {
-        mcp_call_fail(call, a->s);
-        return MCP_DONE;
-    }
+    if (code == STRATA_OK)
+        code = strata_task_get(a->s, taken.id, &t);
+    if (code != STRATA_OK)
+        return code;
     tool_put_task(mcp_say(call), &t);
     (void)fprintf(
         mcp_say(call),
@@ -172,7 +162,7 @@ static int finish(struct mcp_call *call, struct mcp_agent *a, const char *id, ui
                   const char *state)
 {
     bool accepted = false;
-    const json_t *text = json_object_get(call->arguments, "text");
+    const json_t *text = mcp_argument(call, "text");
     strata_task_end end = {
         .size = sizeof end,
         .id = id,
@@ -193,7 +183,7 @@ static int finish(struct mcp_call *call, struct mcp_agent *a, const char *id, ui
 
 static int checkpoint(struct mcp_call *call, struct mcp_agent *a, const char *id, uint64_t token)
 {
-    const json_t *text = json_object_get(call->arguments, "text");
+    const json_t *text = mcp_argument(call, "text");
     int code = strata_task_checkpoint(a->s, id, token, json_string_value(text),
                                       json_string_length(text), MCP_TERM_MS);
     if (code == STRATA_OK)
@@ -202,16 +192,14 @@ static int checkpoint(struct mcp_call *call, struct mcp_agent *a, const char *id
     return code;
 }
 
-enum mcp_progress tool_update(struct mcp_call *call)
+int tool_update(struct mcp_call *call)
 {
     const char *id = bare(mcp_text(call, "id")), *action = mcp_text(call, "action");
     struct mcp_agent *a = call->agent;
     uint64_t token = mcp_held(call->context, a, MCP_HOLD_TASK, id);
     int code;
-    if (strcmp(action, "checkpoint") == 0 && mcp_text(call, "text") == NULL) {
-        mcp_refuse(call, "update: a checkpoint needs text. Nothing was done.");
-        return MCP_DONE;
-    }
+    if (strcmp(action, "checkpoint") == 0 && mcp_text(call, "text") == NULL)
+        return mcp_refuse(call, "update: a checkpoint needs text. Nothing was done.");
     if (strcmp(action, "checkpoint") == 0) {
         code = checkpoint(call, a, id, token);
     } else if (strcmp(action, "release") == 0) {
@@ -221,11 +209,7 @@ enum mcp_progress tool_update(struct mcp_call *call)
     } else {
         code = finish(call, a, id, token, strcmp(action, "fail") == 0 ? "failed" : action);
     }
-    if (code != STRATA_OK)
-        mcp_call_fail(call, a->s);
-    else
-        call->structured = json_object();
     if ((code == STRATA_OK || code == STRATA_CONFLICT) && strcmp(action, "checkpoint") != 0)
         mcp_let_go(call->context, a, MCP_HOLD_TASK, id);
-    return MCP_DONE;
+    return code;
 }

@@ -9,6 +9,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+json_t *out_json_append(json_t *array, json_t *item)
+{
+    if (json_array_append_new(array, item) == 0)
+        return array;
+    json_decref(array);
+    return NULL;
+}
+
+json_t *out_json_set(json_t *object, const char *key, json_t *value)
+{
+    if (json_object_set_new(object, key, value) == 0)
+        return object;
+    json_decref(object);
+    return NULL;
+}
+
 json_t *out_json_time(uint64_t ms)
 {
     char stamp[OUT_STAMP_SIZE];
@@ -24,11 +40,9 @@ json_t *out_json_text(const char *text, size_t n)
     if (value != NULL)
         return value;
     /* Not UTF-8: an argument in an error message. Spelled out, as for people. */
-    char clean[2048], *copy = malloc(n + 1);
+    char clean[2048], *copy = strndup(text, n);
     if (copy == NULL)
         return NULL;
-    memcpy(copy, text, n);
-    copy[n] = '\0';
     value = json_string(out_clean(copy, clean, sizeof(clean)));
     free(copy);
     return value;
@@ -54,10 +68,7 @@ json_t *out_json_attribute(const strata_attribute *a)
     const strata_item *shown = a->shown;
 
     for (size_t i = 0; i < a->count; i++)
-        if (json_array_append_new(items, out_json_item(&a->items[i])) != 0) {
-            json_decref(items);
-            return NULL;
-        }
+        items = out_json_append(items, out_json_item(&a->items[i]));
     bool has_value = shown != NULL && shown->kind == STRATA_ITEM_VALUE;
     json_t *value = has_value ? out_json_text(shown->value, shown->value_size) : json_null();
     return json_pack("{s:s,s:s,s:b,s:b,s:o,s:b,s:o}", "entity", a->entity, "attribute",
@@ -77,29 +88,24 @@ json_t *out_json_event(const strata_event *e)
     json_t *o = json_pack("{s:I,s:o,s:s,s:s,s:s,s:s}", "cursor", (json_int_t)e->cursor, "time",
                           out_json_time(e->time_ms), "kind", event_kind(e->kind), "agent", e->agent,
                           "replica", e->replica, "id", e->id);
-    int bad = o == NULL;
 
-    if (!bad && e->kind == STRATA_COUNT) {
-        bad |= json_object_set_new(o, "name", json_string(e->entity));
-        bad |= json_object_set_new(o, "delta", json_integer(e->delta));
-    } else if (!bad && e->entity[0] != '\0') {
-        bad |= json_object_set_new(o, "entity", json_string(e->entity));
-        bad |= json_object_set_new(o, "attribute", json_string(e->attribute));
+    if (e->kind == STRATA_COUNT) {
+        o = out_json_set(o, "name", json_string(e->entity));
+        o = out_json_set(o, "delta", json_integer(e->delta));
+    } else if (e->entity[0] != '\0') {
+        o = out_json_set(o, "entity", json_string(e->entity));
+        o = out_json_set(o, "attribute", json_string(e->attribute));
     }
-    if (!bad && e->kind == STRATA_BEAT)
-        bad |= json_object_set_new(o, "status", out_json_text(e->value, e->value_size));
+    if (e->kind == STRATA_BEAT)
+        o = out_json_set(o, "status", out_json_text(e->value, e->value_size));
     bool has_value = e->kind == STRATA_SET || e->kind == STRATA_ADD || e->kind == STRATA_REMOVE;
-    if (!bad && has_value) {
-        bad |= json_object_set_new(o, "value", out_json_text(e->value, e->value_size));
-        bad |= json_object_set_new(o, "link", json_boolean(e->link));
+    if (has_value) {
+        o = out_json_set(o, "value", out_json_text(e->value, e->value_size));
+        o = out_json_set(o, "link", json_boolean(e->link));
     }
-    if (!bad && e->changes != NULL)
-        bad |= json_object_set_new(o, "changes", out_json_text(e->changes, e->changes_size));
-    if (!bad && e->kind == STRATA_OP_OTHER && e->value_size > 0)
-        bad |= json_object_set_new(o, "operation", out_json_text(e->value, e->value_size));
-    if (bad && o != NULL) {
-        json_decref(o);
-        return NULL;
-    }
+    if (e->changes != NULL)
+        o = out_json_set(o, "changes", out_json_text(e->changes, e->changes_size));
+    if (e->kind == STRATA_OP_OTHER && e->value_size > 0)
+        o = out_json_set(o, "operation", out_json_text(e->value, e->value_size));
     return o;
 }

@@ -9,6 +9,10 @@
 
 #include "strata.h"
 
+/* Both take their arguments and return the first, extended. If one is NULL, so is the result. */
+json_t *out_json_append(json_t *array, json_t *item);
+json_t *out_json_set(json_t *object, const char *key, json_t *value);
+
 json_t *out_json_time(uint64_t ms);                /* RFC 3339, UTC, with milliseconds */
 json_t *out_json_text(const char *text, size_t n); /* lossy if it is not UTF-8 */
 json_t *out_json_item(const strata_item *item);

@@ -14,19 +14,19 @@ const char *strata_version(void)
 
 static const struct mcp_field none[] = {{0}};
 
-static enum mcp_progress simple_text(struct mcp_call *call)
+static int simple_text(struct mcp_call *call)
 {
     (void)fputs("This is a simple text response for testing.", mcp_say(call));
     return MCP_DONE;
 }
 
-static enum mcp_progress error_handling(struct mcp_call *call)
+static int error_handling(struct mcp_call *call)
 {
     mcp_refuse(call, "This tool intentionally returns an error for testing");
     return MCP_DONE;
 }
 
-static enum mcp_progress with_progress(struct mcp_call *call)
+static int with_progress(struct mcp_call *call)
 {
     call->wait_ms = 2000;
     if (!call->last)
