@@ -944,7 +944,7 @@ meanwhile() {
 @test "a sync that does not get the lock leaves the files of the holder alone" {
     clones a
     mkdir a/.git/strata/sync/{in,out}
-    run flock a/.git/strata/sync.lock env STRATA_WAIT_MS=50 "$STRATA" -C a sync
+    run flock a/.git/strata/sync.lock "$STRATA" -C a sync --wait 50ms
     [[ $output == *"is at work in this clone"* ]]
     [ -d a/.git/strata/sync/in ]
     [ -d a/.git/strata/sync/out ]

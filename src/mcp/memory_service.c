@@ -96,7 +96,8 @@ int memory_answer(struct mcp_call *call, json_t *value, const char *member)
     return MCP_DONE;
 }
 
-/* mcp_session_agent(), and the import of the reference server's file. After a failure, each call retries and reports the error. */
+/* mcp_session_agent(), and the import of the reference server's file. After a failure, each call
+ * retries and reports the error. */
 static struct mcp_agent *graph_agent(struct mcp_session *x, const char *name, strata_error *error)
 {
     const char *file = x->options->memory_file;

@@ -14,7 +14,8 @@
 /* What the reference server keeps of an entity, and of a relation. */
 extern const struct mcp_field memory_entity_fields[], memory_relation_fields[];
 
-/* The result as its own text, too, as the reference server does. The value is borrowed. It is the structured content, or that `member` of it. */
+/* The result as its own text, too, as the reference server does. The value is borrowed. It is the
+ * structured content, or that `member` of it. */
 int memory_answer(struct mcp_call *call, json_t *value, const char *member);
 /* Whether a list of names has it. */
 bool memory_is_named(const json_t *list, const char *name);

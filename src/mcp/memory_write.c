@@ -71,7 +71,8 @@ static int plan_entity(struct mcp_call *call, struct import *im, json_t *entity,
     return code;
 }
 
-/* Writes what is new in the argument `list`, and answers with it as `member`. `plan` adds the operations and the result of one item. */
+/* Writes what is new in the argument `list`, and answers with it as `member`. `plan` adds the
+ * operations and the result of one item. */
 static int create(struct mcp_call *call, const char *list, const char *member,
                   int (*plan)(struct mcp_call *call, struct import *im, json_t *item,
                               json_t *results))

@@ -62,7 +62,8 @@ void mcp_memory_service(struct mcp_session *x, struct mcp_service *service);
  * until the next call. NULL: *error says why. */
 struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uint64_t now_ms,
                                     strata_error *error);
-/* Runs a tool for the agent that the call names. An error code refuses the call with the handle's last error. */
+/* Runs a tool for the agent that the call names. An error code refuses the call with the handle's
+ * last error. */
 int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call);
 /* mcp_refuse() with an error of the library. */
 int mcp_call_error(struct mcp_call *call, const strata_error *error);
@@ -89,8 +90,8 @@ void mcp_let_go(struct mcp_session *x, const struct mcp_agent *a, enum mcp_hold_
 bool mcp_agent_run(struct mcp_agent *a);
 /* Renewals and signs of life that are due. */
 void mcp_session_tick(void *session, uint64_t now_ms);
-/* The client has closed: gives back what is held, and closes the workspaces. Once-only operations that were not reported are
- * in doubt from then on. */
+/* The client has closed: gives back what is held, and closes the workspaces. Once-only operations
+ * that were not reported are in doubt from then on. */
 void mcp_session_goodbye(struct mcp_session *x);
 
 /* --- resources -------------------------------------------------------------------------------- */

@@ -58,7 +58,8 @@ enum st_code st_git_init(struct st_git *g, const struct st_alloc *alloc, const c
 void st_git_limit(struct st_git *g, uint64_t total_ms);
 
 /* ST_OK when the process has ended by itself, with whatever status; `out` and `err` then have a NUL
- * behind their bytes. ST_UNAVAILABLE: git could not be started; ST_TIMEOUT; ST_LIMIT: it printed too much. */
+ * behind their bytes. ST_UNAVAILABLE: git could not be started; ST_TIMEOUT; ST_LIMIT: it printed
+ * too much. */
 enum st_code st_git_run(struct st_git *g, struct st_git_call *call);
 /* The same; a status other than 0 is ST_UNAVAILABLE for calls over the network, else ST_IO or
  * ST_NO_SPACE, with what git said. */

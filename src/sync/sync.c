@@ -89,7 +89,8 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
         code = st_path(&y->fault, dir, log->dir, "sync", NULL);
     if (code == ST_OK)
         code = lock_take(y);
-    /* Git runs in another directory, so it needs the full path. y->dir stays empty without the lock: st_sync_end() must not remove the files of the holder. */
+    /* Git runs in another directory, so it needs the full path. y->dir stays empty without the
+     * lock: st_sync_end() must not remove the files of the holder. */
     if (code == ST_OK && (!st_directory_make(dir, 0777) || !st_real_path(dir, y->dir))) {
         y->dir[0] = '\0';
         code = st_fail_system(&y->fault, -errno, "cannot create %s", dir);
