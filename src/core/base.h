@@ -27,6 +27,9 @@
             __builtin_trap();                                                                      \
     } while (0)
 
+/* Calls release(&variable) when the variable leaves its scope. Always initialise the variable. */
+#define ST_AUTO(release) __attribute__((cleanup(release)))
+
 /* Borrowed bytes. They are not NUL-terminated and may contain anything. */
 struct st_str {
     const char *p;
