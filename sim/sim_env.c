@@ -454,12 +454,21 @@ static int env_rename(void *ctx, const char *from, const char *to)
     return (int)leave(s, &t, SIM_RENAME, to, 0, 0, r);
 }
 
+static int name_remove(struct sim *s, const char *path, bool directory)
+{
+    struct trouble t = enter(s, SIM_UNLINK, path);
+    int r = failing(&t) != 0 ? -t.error : sim_name_unlink(s, machine_of(s), path, directory);
+    return (int)leave(s, &t, SIM_UNLINK, path, 0, 0, r);
+}
+
 static int env_unlink(void *ctx, const char *path)
 {
-    struct sim *s = ctx;
-    struct trouble t = enter(s, SIM_UNLINK, path);
-    int r = failing(&t) != 0 ? -t.error : sim_name_unlink(s, machine_of(s), path);
-    return (int)leave(s, &t, SIM_UNLINK, path, 0, 0, r);
+    return name_remove(ctx, path, false);
+}
+
+static int env_rmdir(void *ctx, const char *path)
+{
+    return name_remove(ctx, path, true);
 }
 
 static int env_mkdir(void *ctx, const char *path)
@@ -676,6 +685,7 @@ void sim_env_init(struct sim *s)
         .look = env_stat,
         .rename = env_rename,
         .unlink = env_unlink,
+        .rmdir = env_rmdir,
         .mkdir = env_mkdir,
         .sync_directory = env_sync_directory,
         .list = env_list,

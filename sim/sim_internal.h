@@ -218,7 +218,7 @@ struct sim_inode *sim_parent(struct sim *s, int machine, const char *path, const
 struct sim_inode *sim_entry_get(const struct sim_entries *e, const char *name);
 int sim_name_create(struct sim *s, int machine, const char *path, bool directory,
                     struct sim_inode **out);
-int sim_name_unlink(struct sim *s, int machine, const char *path);
+int sim_name_unlink(struct sim *s, int machine, const char *path, bool directory);
 int sim_name_rename(struct sim *s, int machine, const char *from, const char *to);
 int sim_name_sync(struct sim *s, int machine, const char *path);
 void sim_names_power_loss(struct sim *s, int machine, enum sim_loss loss);

@@ -140,15 +140,17 @@ int sim_name_create(struct sim *s, int machine, const char *path, bool directory
     return 0;
 }
 
-int sim_name_unlink(struct sim *s, int machine, const char *path)
+int sim_name_unlink(struct sim *s, int machine, const char *path, bool directory)
 {
     const char *name;
     struct sim_inode *parent = sim_parent(s, machine, path, &name);
     struct sim_inode *i = parent != NULL ? sim_entry_get(&parent->now, name) : NULL;
     if (i == NULL)
         return -ENOENT;
-    if (i->directory)
-        return -EISDIR;
+    if (i->directory != directory)
+        return directory ? -ENOTDIR : -EISDIR;
+    if (directory && i->now.n > 0)
+        return -ENOTEMPTY;
     i->links--;
     entry_set(&parent->now, name, NULL);
     struct sim_name_op *op = name_op_add(&s->machines[machine]);

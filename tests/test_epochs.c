@@ -34,12 +34,34 @@ static void test_at_the_limit_all_can_be_read(void **state)
     assert_int_equal(world_counted("a"), ST_EPOCHS_MAX);
 }
 
+static void stay_full(void)
+{
+    world_at_full_disk = stay_full;
+}
+
+static void test_a_full_disk_leaves_no_empty_epoch(void **state)
+{
+    (void)state;
+    size_t writers;
+    world_init("a");
+    strata *s = world_open("a", "ann");
+    world_set(s, "api", "port", "1");
+    strata_close(s);
+    world_boot = 1;
+    stay_full();
+    strata_close(world_open("a", "ann"));
+    world_at_full_disk = NULL;
+    world_records("a", &writers);
+    assert_int_equal(writers, 1);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
     const struct CMUnitTest tests[] = {
         TEST(test_restarts_without_a_write_use_no_epoch),
         TEST(test_at_the_limit_all_can_be_read),
+        TEST(test_a_full_disk_leaves_no_empty_epoch),
     };
     return cmocka_run_group_tests_name("epochs", tests, NULL, NULL);
 }

@@ -4,6 +4,7 @@
 
 #include "store/log/fork_repair.h"
 #include "store/log/log_internal.h"
+#include "store/system/arena.h"
 
 /* One log of the local branch. Its records after `keep`, up to `end`, move to the new epoch. */
 struct st_fork_cut {
@@ -20,16 +21,11 @@ struct st_fork {
     uint64_t low, high; /* both branches may have used the numbers low + 1 to high */
     bool trying;        /* nothing is written */
     /* the new epoch's log */
-    int fd;
     struct st_tail tail;
     struct st_vector context; /* of the tail, without the epoch itself */
     uint64_t records;         /* written again */
-    struct st_buf out;        /* not yet written to the file */
-    struct st_record_scratch scratch;
-    struct st_buf names;
-    struct st_vector *vectors; /* "seen" of the operations of one record */
-    size_t vector_count;
-    struct st_dot *dots; /* their "at" lists */
+    struct st_buf names;      /* the new names in one record */
+    struct st_arena lists;    /* its new vectors and dots */
 };
 
 enum st_code st_fork_no_memory(struct st_fork *m);

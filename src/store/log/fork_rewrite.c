@@ -3,11 +3,7 @@
 
 #include "core/document.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
-
-/* Bytes gathered before one write. */
-#define GATHER_SIZE (1024u * 1024)
 
 /* --- what moves ------------------------------------------------------------------------------- */
 
@@ -36,39 +32,35 @@ static struct st_dot dot_moved(const struct st_fork *m, struct st_dot d)
     return (struct st_dot){st_fork_writer(m), cut->to[d.counter - cut->keep - 1]};
 }
 
-/* Joins `in` into *out, without the records that move. */
-static bool vector_stays(const struct st_fork *m, const struct st_vector *in, struct st_vector *out)
+/* A context loses the records that move. In any other vector, each entry names one record (what a
+ * tracked file's version merged), and gets its new dot. False: out of memory. */
+static bool vector_move(struct st_fork *m, struct st_vector *v, bool is_context)
 {
-    bool ok = true;
-    for (size_t i = 0; ok && i < in->count; i++) {
-        struct st_vector_entry e = in->entries[i];
-        const struct st_fork_cut *cut = cut_of(m, e.writer, e.counter);
-        uint64_t stays = cut == NULL ? e.counter : cut->keep;
-        if (stays > 0)
-            ok = st_vector_raise(out, e.writer, stays);
+    struct st_vector moved = {.cap = v->count + 1}; /* so it never grows */
+    moved.entries = st_arena_take(&m->lists, moved.cap * sizeof *moved.entries);
+    bool ok = moved.entries != NULL;
+    for (size_t i = 0; ok && i < v->count; i++) {
+        struct st_dot d = {v->entries[i].writer, v->entries[i].counter};
+        const struct st_fork_cut *cut = cut_of(m, d.writer, d.counter);
+        if (cut != NULL)
+            d = is_context ? (struct st_dot){d.writer, cut->keep} : dot_moved(m, d);
+        if (d.counter > 0)
+            ok = st_vector_raise(&moved, d.writer, d.counter);
     }
+    *v = moved;
     return ok;
 }
 
-/* Joins `in`, whose entries name single records, into *out under their new dots. */
-static bool vector_moved(const struct st_fork *m, const struct st_vector *in, struct st_vector *out)
+/* Gives op->at its new dots, sorted and unique. False: out of memory. */
+static bool dots_move(struct st_fork *m, struct st_op *op)
 {
-    bool ok = true;
-    for (size_t i = 0; ok && i < in->count; i++) {
-        struct st_vector_entry e = in->entries[i];
-        struct st_dot d = dot_moved(m, (struct st_dot){e.writer, e.counter});
-        ok = st_vector_raise(out, d.writer, d.counter);
-    }
-    return ok;
-}
-
-/* Puts the new dots of op->at into `out`, sorted and unique. Returns their count. */
-static size_t dots_moved(const struct st_fork *m, const struct st_op *op, struct st_dot *out)
-{
+    struct st_dot *dots = st_arena_take(&m->lists, op->at_count * sizeof *dots);
     size_t count = 0;
-    for (size_t i = 0; i < op->at_count; i++)
-        count = st_dots_add(out, count, dot_moved(m, op->at[i]));
-    return count;
+    for (size_t i = 0; dots != NULL && i < op->at_count; i++)
+        count = st_dots_add(dots, count, dot_moved(m, op->at[i]));
+    op->at = dots;
+    op->at_count = count;
+    return dots != NULL;
 }
 
 /* Renames a task or message if both branches may have used its number. */
@@ -122,116 +114,54 @@ static void edit_move(struct st_fork *m, struct st_op *op)
 static enum st_code needs_published(struct st_fork *m, struct st_writer w, uint64_t from,
                                     uint64_t to)
 {
-    struct st_log *log = m->log;
-    struct st_log_reader r;
-    struct st_record_scratch scratch;
-    struct st_record record;
-    struct st_str line;
-    st_record_scratch_init(&scratch, log->alloc);
+    struct st_walk walk;
     bool needs = false;
-    enum st_code code = st_log_reader_open(&r, log->env, log->alloc, log->dir, w);
-    if (code == ST_OK)
-        code = st_log_reader_find(&r, from + 1);
-    while (code == ST_OK && !needs && r.counter < to) {
-        code = st_log_reader_next(&r, &line, &record);
-        if (code == ST_OK)
-            code = st_log_reader_decode(&r, line, &scratch, &record);
-        for (size_t i = 0; code == ST_OK && i < record.op_count; i++)
-            for (size_t n = 0; record.ops[i].kind == ST_OP_SEEN && n < record.ops[i].vector.count;
-                 n++) {
-                const struct st_vector_entry *e = &record.ops[i].vector.entries[n];
-                needs = needs || cut_of(m, e->writer, e->counter) != NULL;
-            }
-    }
-    if (code != ST_OK)
-        log->fault = r.fault;
-    st_log_reader_close(&r);
-    st_record_scratch_release(&scratch);
-    return code == ST_OK && needs ? ST_CONFLICT : code;
+    st_walk_open(&walk, m->log, m->log->dir, (struct st_dot){w, from + 1});
+    while (!needs && st_walk_next(&walk, to, ST_DECODE_WHOLE))
+        for (size_t i = 0; i < walk.record.op_count; i++) {
+            const struct st_op *op = &walk.record.ops[i];
+            for (size_t n = 0; op->kind == ST_OP_SEEN && n < op->vector.count; n++)
+                if (cut_of(m, op->vector.entries[n].writer, op->vector.entries[n].counter) != NULL)
+                    needs = true;
+        }
+    return st_walk_close(&walk, needs ? ST_CONFLICT : ST_OK);
 }
 
 /* --- the new epoch's log ---------------------------------------------------------------------- */
 
-static enum st_code gathered_write(struct st_fork *m, bool flush)
-{
-    const struct st_env *env = m->log->env;
-    int r = m->out.n == 0 || m->trying
-                ? 0
-                : st_write_all(env, m->fd, m->out.p, m->out.n, m->tail.offset - m->out.n);
-    if (r >= 0 && flush && m->fd >= 0)
-        r = env->fdatasync(env->ctx, m->fd);
-    st_buf_reset(&m->out);
-    return r < 0 ? st_fail_system(&m->log->fault, r, "cannot write a new epoch in %s", m->log->dir)
-                 : ST_OK;
-}
-
-static enum st_code segment_open(struct st_fork *m)
-{
-    const struct st_env *env = m->log->env;
-    char path[ST_PATH_SIZE];
-    enum st_code code = gathered_write(m, true);
-    m->tail.segment = m->tail.counter + 1;
-    m->tail.offset = 0;
-    if (code == ST_OK)
-        code =
-            st_segment_path(&m->log->fault, path, m->log->dir, st_fork_writer(m), m->tail.segment);
-    if (code != ST_OK || m->trying)
-        return code;
-    if (m->fd >= 0)
-        env->close(env->ctx, m->fd);
-    m->fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE | ST_OPEN_EXCLUSIVE);
-    return m->fd < 0 ? st_fail_system(&m->log->fault, m->fd, "cannot create %s", path) : ST_OK;
-}
-
 static enum st_code record_put(struct st_fork *m, struct st_record *r)
 {
-    const char *what = "";
-    r->dot = (struct st_dot){st_fork_writer(m), m->tail.counter + 1};
-    r->previous = m->tail.checksum;
-    enum st_code code = st_record_check(r, &what);
-    if (code != ST_OK)
-        return st_fail(&m->log->fault, code, "record %" PRIu64 " cannot be written again: %s",
-                       m->records + 1, what);
-    size_t start = m->out.n;
-    st_record_encode(r, &m->out);
-    if (m->out.failed)
-        return st_fork_no_memory(m);
-    uint64_t checksum = st_checksum(m->out.p + start, m->out.n - start);
-    st_record_seal(&m->out, checksum);
-    if (m->out.failed)
-        return st_fork_no_memory(m);
-    size_t size = m->out.n - start;
-    if (size > ST_LINE_SIZE_MAX)
-        return st_fail(&m->log->fault, ST_LIMIT, "a rewritten record would be %zu bytes long",
-                       size);
-    m->tail = (struct st_tail){r->dot.counter, m->tail.segment, m->tail.offset + size,
-                               checksum,       r->time.ms,      r->time.logical,
-                               r->number};
-    return m->out.n >= GATHER_SIZE ? gathered_write(m, false) : ST_OK;
+    struct st_log *log = m->log;
+    enum st_code code = st_line_encode(log, st_fork_writer(m), &m->tail, r);
+    if (code == ST_OK && !m->trying)
+        code = st_segment_write(log, st_buf_str(&log->line), m->tail.offset);
+    st_tail_after(&m->tail, r, m->tail.offset + log->line.n);
+    return code;
 }
 
 /* A segment begins with the whole context, if there is any. */
-static enum st_code context_put(struct st_fork *m)
+static enum st_code segment_begin(struct st_fork *m)
 {
     struct st_op op = {.kind = ST_OP_SEEN, .vector = m->context};
     struct st_record r = {.ops = &op,
                           .op_count = 1,
                           .number = m->tail.number,
                           .time = {m->tail.time_ms, (uint32_t)m->tail.time_logical}};
-    enum st_code code = segment_open(m);
+    enum st_code code = m->tail.counter > 0 && !m->trying ? st_segment_flush(m->log) : ST_OK;
+    m->tail.segment = m->tail.counter + 1;
+    m->tail.offset = 0;
+    if (code == ST_OK && !m->trying)
+        code = st_segment_open(m->log, st_fork_writer(m), m->tail.segment,
+                               ST_OPEN_CREATE | ST_OPEN_EXCLUSIVE);
     return code == ST_OK && m->context.count > 0 ? record_put(m, &r) : code;
 }
 
-/* Reduces a "seen" operation to the records that stay. Sets *news if it extends the context. */
-static enum st_code seen_moved(struct st_fork *m, const struct st_op *op, struct st_vector *out,
-                               bool *news)
+/* The dry run also checks the records that come into the context. */
+static enum st_code context_extend(struct st_fork *m, const struct st_vector *seen)
 {
-    if (!vector_stays(m, &op->vector, out))
-        return st_fork_no_memory(m);
-    *news = !st_vector_within(out, &m->context);
     enum st_code code = ST_OK;
-    for (size_t i = 0; m->trying && code == ST_OK && i < out->count; i++) {
-        struct st_vector_entry e = out->entries[i];
+    for (size_t i = 0; m->trying && code == ST_OK && i < seen->count; i++) {
+        struct st_vector_entry e = seen->entries[i];
         uint64_t known = st_vector_get(&m->context, e.writer);
 #ifdef ST_DEFECT_MEND_NEEDS_UNSEEN
         continue;
@@ -239,55 +169,28 @@ static enum st_code seen_moved(struct st_fork *m, const struct st_op *op, struct
         if (e.counter > known && e.writer.replica != m->next.replica)
             code = needs_published(m, e.writer, known, e.counter);
     }
-    return code != ST_OK || st_vector_join(&m->context, out) ? code : st_fork_no_memory(m);
-}
-
-/* Room for the vectors, dots and names of one record. */
-static enum st_code room_make(struct st_fork *m, const struct st_record *r)
-{
-    size_t dots = 1, names = 0;
-    for (size_t i = 0; i < m->vector_count; i++)
-        st_vector_release(&m->vectors[i]);
-    m->vector_count = 0;
-    for (size_t i = 0; i < r->op_count; i++) {
-        dots += r->ops[i].at_count;
-        names += 2 * (ST_NUMBERED_SIZE + r->ops[i].place.n + r->ops[i].cuts.n);
-    }
-    struct st_vector *more = realloc(m->vectors, (r->op_count + 1) * sizeof *more);
-    if (more == NULL)
-        return st_fork_no_memory(m);
-    m->vectors = more;
-    struct st_dot *more_dots = realloc(m->dots, dots * sizeof *more_dots);
-    if (more_dots == NULL)
-        return st_fork_no_memory(m);
-    m->dots = more_dots;
-    st_buf_reset(&m->names);
-    return st_buf_reserve(&m->names, names) ? ST_OK : st_fork_no_memory(m);
+    return code != ST_OK || st_vector_join(&m->context, seen) ? code : st_fork_no_memory(m);
 }
 
 /* Gives a record's references their new names, and drops a "seen" that adds nothing. */
 static enum st_code record_move(struct st_fork *m, struct st_record *r)
 {
-    enum st_code code = room_make(m, r);
-    struct st_dot *dots = m->dots;
-    size_t kept = 0;
+    size_t kept = 0, names_size = 0;
+    for (size_t i = 0; i < r->op_count; i++)
+        names_size += 2 * (ST_NUMBERED_SIZE + r->ops[i].place.n + r->ops[i].cuts.n);
+    st_arena_reset(&m->lists);
+    st_buf_reset(&m->names);
+    /* The names point into the buffer, so it must not grow. */
+    enum st_code code = st_buf_reserve(&m->names, names_size) ? ST_OK : st_fork_no_memory(m);
     for (size_t i = 0; code == ST_OK && i < r->op_count; i++) {
         struct st_op op = r->ops[i];
-        struct st_vector *v = &m->vectors[m->vector_count];
-        bool seen = op.kind == ST_OP_SEEN, says = true;
-        if (seen) {
-            st_vector_init(v, m->log->alloc);
-            m->vector_count++;
-            if (i == 0)
-                code = seen_moved(m, &op, v, &says);
-            else if (!vector_moved(m, &op.vector, v)) /* what a tracked file's version merged */
-                code = st_fork_no_memory(m);
-            op.vector = *v;
-        } else if (op.has_at && code == ST_OK) {
-            op.at_count = dots_moved(m, &op, dots);
-            op.at = dots;
-            dots += op.at_count;
-        }
+        bool seen = op.kind == ST_OP_SEEN, is_context = seen && i == 0;
+        if ((seen && !vector_move(m, &op.vector, is_context)) || (op.has_at && !dots_move(m, &op)))
+            return st_fork_no_memory(m);
+        if (is_context && st_vector_within(&op.vector, &m->context))
+            continue;
+        if (is_context)
+            code = context_extend(m, &op.vector);
         op.dot = dot_moved(m, op.dot);
         if (op.kind == ST_OP_EDIT)
             edit_move(m, &op);
@@ -295,8 +198,7 @@ static enum st_code record_move(struct st_fork *m, struct st_record *r)
             op.entity = name_moved(m, op.entity);
         if (op.value_kind == ST_VALUE_LINK)
             op.value = name_moved(m, op.value);
-        if (says)
-            r->ops[kept++] = op;
+        r->ops[kept++] = op;
     }
     r->op_count = kept;
     return code;
@@ -304,66 +206,41 @@ static enum st_code record_move(struct st_fork *m, struct st_record *r)
 
 static enum st_code log_rewrite(struct st_fork *m, struct st_fork_cut *cut)
 {
-    struct st_log_reader r;
-    struct st_record record;
-    struct st_str line;
     free(cut->to);
     cut->to = calloc(cut->end - cut->keep + 1, sizeof *cut->to);
     if (cut->to == NULL)
         return st_fork_no_memory(m);
-    enum st_code code =
-        st_log_reader_open(&r, m->log->env, m->log->alloc, m->log->dir, cut->writer);
-    if (code == ST_OK && cut->keep > 0)
-        code = st_log_reader_find(&r, cut->keep + 1);
-    while (code == ST_OK && r.counter < cut->end) {
-        code = st_log_reader_next(&r, &line, &record);
-        if (code == ST_OK)
-            code = st_log_reader_decode(&r, line, &m->scratch, &record);
-        if (code != ST_OK) {
-            m->log->fault = r.fault;
-            break;
-        }
-        code = record_move(m, &record);
-        if (code == ST_OK && record.op_count > 0 && m->tail.offset >= ST_SEGMENT_SIZE)
-            code = context_put(m);
-        if (code == ST_OK && record.op_count > 0) {
-            code = record_put(m, &record);
+    struct st_walk walk;
+    enum st_code code = ST_OK;
+    st_walk_open(&walk, m->log, m->log->dir, (struct st_dot){cut->writer, cut->keep + 1});
+    while (code == ST_OK && st_walk_next(&walk, cut->end, ST_DECODE_WHOLE)) {
+        code = record_move(m, &walk.record);
+        if (code == ST_OK && walk.record.op_count > 0 && m->tail.offset >= ST_SEGMENT_SIZE)
+            code = segment_begin(m);
+        if (code == ST_OK && walk.record.op_count > 0) {
+            code = record_put(m, &walk.record);
             m->records++;
         }
-        cut->to[r.counter - cut->keep - 1] = m->tail.counter;
+        cut->to[walk.tail.counter - cut->keep - 1] = m->tail.counter;
     }
-    st_log_reader_close(&r);
-    return code;
+    return st_walk_close(&walk, code);
 }
 
 /* Finds the last record that both branches share, and its context. */
 static enum st_code common_tail(struct st_fork *m)
 {
-    const struct st_fork_cut *cut = &m->cuts[0];
-    struct st_log_reader r;
-    struct st_record head = {0};
-    struct st_str line;
-    m->tail = (struct st_tail){0};
-    if (cut->keep == 0)
-        return ST_OK;
-    enum st_code code =
-        st_log_reader_open(&r, m->log->env, m->log->alloc, m->log->dir, cut->writer);
-    if (code == ST_OK)
-        code = st_log_reader_find(&r, cut->keep);
-    if (code == ST_OK)
-        code = st_log_reader_next(&r, &line, &head);
-    if (code != ST_OK)
-        m->log->fault = r.fault;
-    struct st_tail at = {.counter = cut->keep, .segment = r.line_segment};
-    st_log_reader_close(&r);
-    if (code == ST_OK)
-        code = st_context_read(m->log, cut->writer, NULL, &at, &m->context);
-    if (code == ST_OK && !st_vector_raise(&m->context, cut->writer, cut->keep))
-        code = st_fork_no_memory(m);
-    m->tail.time_ms = head.time.ms;
-    m->tail.time_logical = head.time.logical;
-    m->tail.number = head.number;
-    return code;
+    struct st_dot last = {m->cuts[0].writer, m->cuts[0].keep};
+    struct st_walk walk;
+    enum st_code code = ST_OK;
+    st_walk_open(&walk, m->log, m->log->dir, last);
+    if (st_walk_next(&walk, last.counter, ST_DECODE_HEAD)) {
+        code = st_context_read(m->log, last.writer, NULL, &walk.tail, &m->context);
+        if (code == ST_OK && !st_vector_raise(&m->context, last.writer, last.counter))
+            code = st_fork_no_memory(m);
+    }
+    m->tail = walk.tail; /* the time and the numbers continue */
+    m->tail.counter = m->tail.checksum = 0;
+    return st_walk_close(&walk, code);
 }
 
 enum st_code st_fork_rewrite(struct st_fork *m, bool trying)
@@ -371,11 +248,10 @@ enum st_code st_fork_rewrite(struct st_fork *m, bool trying)
     m->trying = trying;
     m->records = 0;
     st_vector_release(&m->context);
-    st_vector_init(&m->context, m->log->alloc);
     enum st_code code = common_tail(m);
     if (code == ST_OK)
-        code = context_put(m);
+        code = segment_begin(m);
     for (size_t i = 0; code == ST_OK && i < m->count; i++)
         code = log_rewrite(m, &m->cuts[i]);
-    return code == ST_OK ? gathered_write(m, true) : code;
+    return code == ST_OK && !trying ? st_segment_flush(m->log) : code;
 }

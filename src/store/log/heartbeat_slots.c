@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #define SLOT_SEAL_SIZE 17 /* checksum and newline */
 
@@ -29,35 +28,17 @@ bool st_slot_parse(const char *line, size_t n, struct st_slot *slot)
                   &slot->incarnation) == 3;
 }
 
-static bool slot_read(const struct st_env *env, int fd, struct st_slot *slot)
-{
-    char line[ST_SLOT_LINE_SIZE + 1];
-    ssize_t n = env->pread(env->ctx, fd, line, ST_SLOT_LINE_SIZE, 0);
-    if (n <= 0)
-        return false;
-    line[n] = '\0';
-    return st_slot_parse(line, (size_t)n, slot);
-}
-
 static enum st_code slot_open(struct st_log *log, const char *agent, int *fd)
 {
     const struct st_env *env = log->env;
-    char path[ST_PATH_SIZE], dir[ST_PATH_SIZE];
-    enum st_code code = st_path(&log->fault, path, log->dir, "board", agent);
-    if (code == ST_OK)
-        code = st_path(&log->fault, dir, log->dir, "board", NULL);
-    if (code != ST_OK)
-        return code;
-    *fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
-    if (*fd == -ENOENT) {
-        env->mkdir(env->ctx, dir);
-        *fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    struct st_pathname path = st_path_in(log->dir, "board/%s", agent);
+    int r = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (r == -ENOENT) {
+        env->mkdir(env->ctx, st_path_in(log->dir, "board").text);
+        r = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
     }
-    if (*fd >= 0)
-        return ST_OK;
-    code = st_fail_system(&log->fault, *fd, "cannot open %s", path);
-    *fd = -1;
-    return code;
+    *fd = r >= 0 ? r : -1;
+    return st_io(log, r, "open", path.text);
 }
 
 static bool later(const struct st_slot *a, const struct st_slot *b, uint64_t now_ms)
@@ -74,19 +55,16 @@ enum st_code st_heartbeat_beat(struct st_log *log, const struct st_slot *slot, i
         return st_fail(&log->fault, ST_INVALID, "'%s' is not an agent's name", slot->agent);
     if (log->read_only)
         return st_log_refuse(log);
-    if (*fd < 0) {
-        enum st_code code = slot_open(log, slot->agent, fd);
-        if (code != ST_OK)
-            return code;
-    }
+    if (*fd < 0 && slot_open(log, slot->agent, fd) != ST_OK)
+        return log->fault.code;
     struct st_slot there;
-    if (slot_read(env, *fd, &there) && later(&there, slot, env->wall_ms(env->ctx)))
+    char line[ST_SLOT_LINE_SIZE + 1] = "";
+    ssize_t n = env->pread(env->ctx, *fd, line, ST_SLOT_LINE_SIZE, 0);
+    if (n > 0 && st_slot_parse(line, (size_t)n, &there) &&
+        later(&there, slot, env->wall_ms(env->ctx)))
         return ST_OK;
-    char line[ST_SLOT_LINE_SIZE];
-    size_t n = st_slot_format(slot, line);
-    int r = st_write_all(env, *fd, line, n, 0);
-    return r < 0 ? st_fail_system(&log->fault, r, "cannot write the heartbeat of %s", slot->agent)
-                 : ST_OK;
+    int r = st_write_all(env, *fd, line, st_slot_format(slot, line), 0);
+    return st_io(log, r, "write the heartbeat of", slot->agent);
 }
 
 struct each {
@@ -100,18 +78,13 @@ static int each_file(void *arg, const char *name)
 {
     struct each *e = arg;
     struct st_slot slot;
-    struct st_fault fault;
-    char path[ST_PATH_SIZE];
-    if (st_agent_check(st_str_of(name)) != ST_OK ||
-        st_path(&fault, path, e->dir, "board", name) != ST_OK)
-        return 0;
-    int fd = e->env->open(e->env->ctx, path, ST_OPEN_READ);
-    if (fd < 0)
+    char line[ST_SLOT_LINE_SIZE + 1] = "";
+    if (st_agent_check(st_str_of(name)) != ST_OK)
         return 0;
     snprintf(slot.agent, sizeof slot.agent, "%s", name);
-    if (slot_read(e->env, fd, &slot))
+    int n = st_read_start(e->env, st_path_in(e->dir, "%s", name).text, line, ST_SLOT_LINE_SIZE);
+    if (n > 0 && st_slot_parse(line, (size_t)n, &slot))
         e->visit(e->arg, &slot);
-    e->env->close(e->env->ctx, fd);
     return 0;
 }
 
@@ -119,11 +92,7 @@ enum st_code st_heartbeat_each(const struct st_env *env, const char *state_dir,
                                void (*visit)(void *arg, const struct st_slot *slot), void *arg,
                                struct st_fault *fault)
 {
-    struct each e = {env, state_dir, visit, arg};
-    char path[ST_PATH_SIZE];
-    enum st_code code = st_path(fault, path, state_dir, "board", NULL);
-    if (code != ST_OK)
-        return code;
-    int r = env->list(env->ctx, path, each_file, &e);
-    return r < 0 && r != -ENOENT ? st_fail_system(fault, r, "cannot list %s", path) : ST_OK;
+    struct st_pathname dir = st_path_in(state_dir, "board");
+    int r = env->list(env->ctx, dir.text, each_file, &(struct each){env, dir.text, visit, arg});
+    return r < 0 && r != -ENOENT ? st_fail_system(fault, r, "cannot list %s", dir.text) : ST_OK;
 }

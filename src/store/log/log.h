@@ -11,7 +11,7 @@
  * Appending. Under the append lock, a process verifies the tail, takes the next counter, and
  * writes once. The page has two slots for the tail, so a process that is killed during an update
  * leaves the old one. The record that ends at the tail's offset must have the tail's checksum,
- * and only room (st_is_room()) may follow. Anything else means that a process died during its
+ * and only room (struct st_room) may follow. Anything else means that a process died during its
  * write, or before it updated the page. Then whole valid records are kept, and everything from
  * the first break goes to quarantine. Readers never cut.
  *
@@ -118,8 +118,7 @@ struct st_identity {
     /* Fingerprint of the directory `log` and of `page`. Only st_log_disown() replaces the page. */
     uint64_t inode, birth_ns, fs_id, page_inode, page_birth_ns;
     char name[64 + 1]; /* the replica's name for people, as an agent name */
-    char
-        reason[32]; /* why this epoch began: init, join, boot, copy, dead, doubt, repair, upgrade */
+    char reason[32];   /* for this epoch: init, join, boot, copy, dead, doubt, repair, upgrade */
     char number_suffix[ST_SUFFIX_SIZE_MAX + 1]; /* of numbers made here; "": the founding replica */
 };
 
@@ -128,6 +127,11 @@ struct st_context {
     struct st_writer writer;
     struct st_tail at; /* counter 0: nothing is known */
     struct st_vector seen;
+};
+
+/* The parts of the name of a witness (log_restored.c). Page 0: there is none. */
+struct st_witness {
+    uint64_t mark, page, self;
 };
 
 struct st_log {
@@ -148,9 +152,10 @@ struct st_log {
     uint32_t process_id; /* of the process that opened the log */
     uint64_t wait_ms;
     uint8_t boot_id[16]; /* of the running system */
-    /* The open segment of the current epoch. */
-    int fd;
-    uint64_t fd_segment, fd_epoch;
+    int fd;              /* the open segment; negative: none */
+    struct st_writer fd_writer;
+    uint64_t fd_segment;
+    struct st_witness witness; /* as last seen */
     struct st_buf line;        /* the record being written */
     struct st_buf names;       /* of its new numbers */
     struct st_context context; /* as last read, or as given by the caller */
@@ -173,7 +178,7 @@ enum st_code st_log_create(const struct st_env *env, const struct st_alloc *allo
 
 /* Writes an identity beside a copied log (`dir` has `log`), so that it can be opened read-only. */
 enum st_code st_log_describe(const struct st_env *env, const char *dir,
-                             const struct st_identity *identity, struct st_fault *fault);
+                             const struct st_identity *id, struct st_fault *fault);
 
 /*
  * Opens the log of a state directory. Begins a new epoch when one is due. With read_only, or
@@ -244,7 +249,6 @@ enum st_code st_log_set_workspace(struct st_log *log, uint64_t workspace);
 /* Reads the records of any one writer in order. Never changes anything. */
 struct st_log_reader {
     const struct st_env *env;
-    const struct st_alloc *alloc;
     char dir[ST_PATH_SIZE]; /* of the writer: <state>/log/<replica>-<epoch> */
     struct st_writer writer;
     int fd;
@@ -256,8 +260,8 @@ struct st_log_reader {
     bool one_segment;         /* stop at the end of the segment */
     /* Borrowed. If set, next() decodes whole records with it; otherwise only their heads. */
     struct st_record_scratch *scratch;
-    char *buf;
-    size_t start, end, cap, step;
+    struct st_buf buf;
+    size_t start, step; /* where the next record starts in buf; the size of the next read */
     uint64_t line_segment, line_offset; /* where the record returned last starts */
     struct st_fault fault;
 };

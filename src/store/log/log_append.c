@@ -1,123 +1,27 @@
 /* log_append.c - segments, and appending: take the next counter, write once. */
 #include "store/log/log_internal.h"
 
-#include <errno.h>
-#include <inttypes.h>
-#include <stdio.h>
-
-/* --- segments --------------------------------------------------------------------------------- */
-
-void st_segment_close(struct st_log *log)
-{
-    if (log->fd >= 0)
-        log->env->close(log->env->ctx, log->fd);
-    log->fd = -1;
-}
-
-enum st_code st_segment_open(struct st_log *log, uint64_t segment)
-{
-    const struct st_env *env = log->env;
-    if (log->fd >= 0 && log->fd_segment == segment && log->fd_epoch == log->identity.epoch)
-        return ST_OK;
-    st_segment_close(log);
-    char path[ST_PATH_SIZE];
-    enum st_code code = st_segment_path(&log->fault, path, log->dir, st_log_writer(log), segment);
-    if (code != ST_OK)
-        return code;
-    int fd = env->open(env->ctx, path, ST_OPEN_WRITE);
-    if (fd < 0) {
-        code = st_log_present(log, 0);
-        return code != ST_OK ? code : st_fail_system(&log->fault, fd, "cannot open %s", path);
-    }
-    log->fd = fd;
-    log->fd_segment = segment;
-    log->fd_epoch = log->identity.epoch;
-    /* If the state is replaced after this check, tail_verify() finds the file unlinked. */
-    code = st_log_present(log, 0);
-    if (code != ST_OK)
-        st_segment_close(log);
-    return code;
-}
-
-struct flush_work {
-    struct st_log *log;
-    struct st_writer w;
-};
-
-static int flush_segment(void *arg, const char *name)
-{
-    struct flush_work *f = arg;
-    const struct st_env *env = f->log->env;
-    char dir[ST_PATH_SIZE], path[ST_PATH_SIZE];
-    if (st_writer_path(&f->log->fault, dir, f->log->dir, f->w) != ST_OK ||
-        st_path(&f->log->fault, path, dir, name, NULL) != ST_OK)
-        return -ENAMETOOLONG;
-    int fd = env->open(env->ctx, path, ST_OPEN_WRITE);
-    if (fd < 0)
-        return fd;
-    int r = env->fdatasync(env->ctx, fd);
-    env->close(env->ctx, fd);
-    return r;
-}
-
-enum st_code st_writer_flush(struct st_log *log, struct st_writer w)
-{
-    struct flush_work f = {log, w};
-    char dir[ST_PATH_SIZE];
-    enum st_code code = st_writer_path(&log->fault, dir, log->dir, w);
-    if (code != ST_OK)
-        return code;
-    int r = log->env->list(log->env->ctx, dir, flush_segment, &f);
-    if (r >= 0)
-        r = log->env->sync_directory(log->env->ctx, dir);
-    return r < 0 ? st_fail_system(&log->fault, r, "cannot flush %s", dir) : ST_OK;
-}
-
 /* --- context ---------------------------------------------------------------------------------- */
-
-static bool join_seen(const struct st_record *r, struct st_vector *context)
-{
-    for (size_t i = 0; i < r->op_count; i++)
-        if (r->ops[i].kind == ST_OP_SEEN && !st_vector_join(context, &r->ops[i].vector))
-            return false;
-    return true;
-}
 
 enum st_code st_context_read(struct st_log *log, struct st_writer w, const struct st_tail *from,
                              const struct st_tail *tail, struct st_vector *context)
 {
     if (tail->segment == 0)
         return ST_OK;
-    struct st_log_reader r;
-    struct st_record_scratch scratch;
-    st_record_scratch_init(&scratch, log->alloc);
-    enum st_code code = st_log_reader_open(&r, log->env, log->alloc, log->dir, w);
-    if (from != NULL) {
-        st_log_reader_seek(&r, from->segment, from->offset, from->counter, from->checksum);
-    } else {
-        st_log_reader_seek(&r, tail->segment, 0, tail->segment - 1, 0);
-        r.checksum_known = false;
-    }
-    r.one_segment = true;
-    while (code == ST_OK && r.counter < tail->counter) {
-        struct st_str line;
-        struct st_record record;
-        code = st_log_reader_next(&r, &line, &record);
-        if (code == ST_OK && st_record_may_see(line)) {
-            code = st_log_reader_decode(&r, line, &scratch, &record);
-            if (code == ST_OK && !join_seen(&record, context))
-                code = st_fail(&r.fault, ST_LIMIT, "a context has more than %d writers",
+    struct st_walk walk;
+    enum st_code code = ST_OK;
+    st_walk_segment(&walk, log, w, from != NULL ? *from : st_tail_before(tail->segment));
+    while (code == ST_OK && st_walk_next(&walk, tail->counter, ST_DECODE_HEAD)) {
+        struct st_record r;
+        if (!st_record_may_see(walk.line))
+            continue;
+        walk.code = st_log_reader_decode(&walk.reader, walk.line, &walk.scratch, &r);
+        for (size_t i = 0; walk.code == ST_OK && i < r.op_count; i++)
+            if (r.ops[i].kind == ST_OP_SEEN && !st_vector_join(context, &r.ops[i].vector))
+                code = st_fail(&log->fault, ST_LIMIT, "a context has more than %d writers",
                                ST_WRITERS_MAX);
-        }
     }
-    if (code == ST_NOT_FOUND)
-        code =
-            st_fail(&r.fault, ST_DAMAGED, "%s ends before record %" PRIu64, r.dir, tail->counter);
-    if (code != ST_OK)
-        log->fault = r.fault;
-    st_log_reader_close(&r);
-    st_record_scratch_release(&scratch);
-    return code;
+    return st_walk_close(&walk, code);
 }
 
 /* --- appending -------------------------------------------------------------------------------- */
@@ -134,11 +38,8 @@ static enum st_code no_memory(struct st_log *log)
 
 enum st_code st_cannot_append(struct st_log *log, int negative_errno)
 {
-    st_fail_system(&log->fault, negative_errno,
-                   "nothing was recorded: cannot append to the log in %s", log->dir);
-    return log->fault.code == ST_NO_SPACE
-               ? st_hint(&log->fault, "free some disk space and try again")
-               : log->fault.code;
+    return st_fail_system(&log->fault, negative_errno,
+                          "nothing was recorded: cannot append to the log in %s", log->dir);
 }
 
 static struct st_str take_name(struct st_log *log, uint64_t number)
@@ -173,10 +74,12 @@ static enum st_code take_numbers(struct st_log *log, struct st_record *r, uint64
     return ST_OK;
 }
 
-/* Encodes the record into log->line, and sets its checksum. */
-static enum st_code encode(struct st_log *log, struct st_record *r)
+enum st_code st_line_encode(struct st_log *log, struct st_writer w, const struct st_tail *tail,
+                            struct st_record *r)
 {
     const char *what = "";
+    r->dot = (struct st_dot){w, tail->counter + 1};
+    r->previous = tail->checksum;
     enum st_code code = st_record_check(r, &what);
     if (code != ST_OK)
         return st_fail(&log->fault, code, "nothing was recorded: the %s %s", what,
@@ -192,27 +95,24 @@ static enum st_code encode(struct st_log *log, struct st_record *r)
 }
 
 /* Writes the record behind *tail and moves *tail. Only a record that was written gets a dot. */
-static enum st_code record_write(struct st_log *log, int fd, struct st_writer w,
-                                 struct st_tail *tail, struct st_record *record,
+static enum st_code record_write(struct st_log *log, struct st_tail *tail, struct st_record *record,
                                  struct st_hlc observed)
 {
     const struct st_env *env = log->env;
     uint64_t wall = env->wall_ms(env->ctx);
     struct st_hlc last = {tail->time_ms, (uint32_t)tail->time_logical};
     struct st_record r = *record;
-    r.dot = (struct st_dot){w, tail->counter + 1};
-    r.previous = tail->checksum;
     r.time = st_hlc_tick(st_hlc_observe(last, observed, wall), wall);
     enum st_code code = take_numbers(log, &r, tail->number);
     if (code == ST_OK)
-        code = encode(log, &r);
+        code = st_line_encode(log, log->fd_writer, tail, &r);
     if (code != ST_OK)
         return code;
     st_point(log, "append.before-write");
-    int e = st_write_all(env, fd, log->line.p, log->line.n, tail->offset);
+    int e = st_write_all(env, log->fd, log->line.p, log->line.n, tail->offset);
     if (e < 0) {
         /* If this fails too, the next process that takes the lock cuts what is left. */
-        env->ftruncate(env->ctx, fd, tail->offset);
+        env->ftruncate(env->ctx, log->fd, tail->offset);
         return st_cannot_append(log, e);
     }
     st_point(log, "append.written");
@@ -221,83 +121,39 @@ static enum st_code record_write(struct st_log *log, int fd, struct st_writer w,
     return ST_OK;
 }
 
-static enum st_code context_put(struct st_log *log, int fd, struct st_writer w,
-                                const struct st_vector *context, struct st_tail *tail)
+enum st_code st_context_write(struct st_log *log, const struct st_vector *context,
+                              struct st_tail *tail)
 {
     struct st_op op = {.kind = ST_OP_SEEN, .vector = *context};
     struct st_record r = {.ops = &op, .op_count = 1};
-    return record_write(log, fd, w, tail, &r, (struct st_hlc){0});
-}
-
-enum st_code st_segment_begin(struct st_log *log, struct st_writer w,
-                              const struct st_vector *context, const struct st_tail *last,
-                              struct st_tail *tail)
-{
-    const struct st_env *env = log->env;
-    char path[ST_PATH_SIZE], dir[ST_PATH_SIZE];
-    enum st_code code = st_segment_path(&log->fault, path, log->dir, w, 1);
-    if (code == ST_OK)
-        code = st_writer_path(&log->fault, dir, log->dir, w);
-    if (code != ST_OK)
-        return code;
-    int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE | ST_OPEN_EXCLUSIVE);
-    if (fd < 0)
-        return st_fail_system(&log->fault, fd, "cannot create %s", path);
-    *tail = (struct st_tail){.segment = 1,
-                             .time_ms = last->time_ms,
-                             .time_logical = last->time_logical,
-                             .number = last->number};
-    code = context_put(log, fd, w, context, tail);
-    int r = code == ST_OK ? env->fdatasync(env->ctx, fd) : 0;
-    if (code == ST_OK && r >= 0)
-        r = env->sync_directory(env->ctx, dir);
-    env->close(env->ctx, fd);
-    return r < 0 ? st_fail_system(&log->fault, r, "cannot flush %s", path) : code;
+    return record_write(log, tail, &r, (struct st_hlc){0});
 }
 
 /* Opens or creates the segment behind *tail as log->fd. */
 static enum st_code segment_create(struct st_log *log, struct st_tail *tail)
 {
-    const struct st_env *env = log->env;
-    struct st_writer w = st_log_writer(log);
-    char path[ST_PATH_SIZE], dir[ST_PATH_SIZE];
-    enum st_code code = st_segment_path(&log->fault, path, log->dir, w, tail->counter + 1);
+    enum st_code code = tail->segment == 0 ? st_writer_create(log, st_log_writer(log)) : ST_OK;
     if (code == ST_OK)
-        code = st_writer_path(&log->fault, dir, log->dir, w);
+        code = st_segment_open(log, st_log_writer(log), tail->counter + 1, ST_OPEN_CREATE);
     if (code != ST_OK)
-        return code;
-    st_segment_close(log);
-    int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
-    if (fd < 0)
-        return st_fail_system(&log->fault, fd, "nothing was recorded: cannot create %s", path);
-    log->fd = fd;
-    log->fd_segment = tail->counter + 1;
-    log->fd_epoch = w.epoch;
-    int r = env->sync_directory(env->ctx, dir);
-    if (r < 0) {
-        /* Without a durable name its records would not be durable: try again next time. */
-        st_segment_close(log);
-        return st_fail_system(&log->fault, r, "nothing was recorded: cannot flush %s", dir);
-    }
+        return log->fault.system != 0 ? st_cannot_append(log, -log->fault.system) : code;
     tail->segment = tail->counter + 1;
     tail->offset = 0;
     st_point(log, "segment.created");
     /* A process may have died at this point, with or without a record in the file. */
-    bool broken;
-    code = st_tail_scan(log, fd, w, tail, UINT64_MAX, &broken);
-    if (code == ST_OK && broken)
-        code = st_tail_cut(log, fd, tail);
-    return code;
+    return st_tail_recover(log, tail);
 }
 
-/* Makes the segment's final size durable. An earlier process may have cut it without a flush. */
+/* Makes the segment and its final size durable. An earlier process may have cut it without a flush. */
 static enum st_code segment_end(struct st_log *log, const struct st_tail *tail)
 {
+    enum st_code code = st_flush_all(log);
 #ifdef ST_DEFECT_ROOM_KEPT
-    return ST_OK;
+    return code;
 #endif
-    enum st_code code = st_tail_cut(log, log->fd, tail);
-    if (code == ST_OK && log->env->fdatasync(log->env->ctx, log->fd) < 0) {
+    if (code == ST_OK)
+        code = st_tail_cut(log, tail);
+    if (code == ST_OK && st_segment_flush(log) != ST_OK) {
         st_page_freeze(log, log->identity.epoch);
         code = st_flush_unknown(log);
     }
@@ -307,17 +163,14 @@ static enum st_code segment_end(struct st_log *log, const struct st_tail *tail)
 /* The tail's segment is full, or there is none yet: closes it and begins the next. */
 static enum st_code rotate(struct st_log *log, struct st_tail *tail)
 {
-    struct st_vector context;
-    st_vector_init(&context, log->alloc);
-    enum st_code code = tail->segment != 0 ? st_flush_all(log) : ST_OK;
-    if (code == ST_OK && tail->segment != 0)
-        code = segment_end(log, tail);
+    struct st_vector context = {.alloc = log->alloc};
+    enum st_code code = tail->segment != 0 ? segment_end(log, tail) : ST_OK;
     if (code == ST_OK)
         code = st_context_read(log, st_log_writer(log), NULL, tail, &context);
     if (code == ST_OK)
         code = segment_create(log, tail);
     if (code == ST_OK && tail->offset == 0 && context.count > 0)
-        code = context_put(log, log->fd, st_log_writer(log), &context, tail);
+        code = st_context_write(log, &context, tail);
     /* Wait for the segment's first record: a tail always names the checksum of a record. */
     if (code == ST_OK && tail->offset > 0)
         st_page_set_tail(log->page, tail);
@@ -328,14 +181,12 @@ static enum st_code rotate(struct st_log *log, struct st_tail *tail)
 enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail)
 {
     ST_ASSERT(log->locked[ST_LOCK_APPEND]);
-    st_page_tail(log->page, tail);
+    *tail = st_page_tail(log->page);
     enum st_code code = st_unused_end(log, tail);
-    if (code != ST_OK)
-        return code;
-    if (tail->segment == 0 || tail->offset >= ST_SEGMENT_SIZE)
+    if (code == ST_OK && tail->segment != 0)
+        code = st_segment_open(log, st_log_writer(log), tail->segment, 0);
+    if (code == ST_OK && (tail->segment == 0 || tail->offset >= ST_SEGMENT_SIZE))
         code = rotate(log, tail);
-    else
-        code = st_segment_open(log, tail->segment);
     if (code != ST_OUTCOME_UNKNOWN)
         return code;
     /* The flush of the full segment failed. That affects its records, but not the new one. */
@@ -348,7 +199,7 @@ enum st_code st_log_append(struct st_log *log, struct st_record *r, struct st_hl
     struct st_tail tail;
     enum st_code code = st_segment_ready(log, &tail);
     if (code == ST_OK)
-        code = record_write(log, log->fd, st_log_writer(log), &tail, r, observed);
+        code = record_write(log, &tail, r, observed);
     if (code != ST_OK)
         return code;
     st_page_set_tail(log->page, &tail);

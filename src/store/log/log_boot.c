@@ -41,10 +41,8 @@ static bool is_fresh(const struct st_log *log, const struct st_tail *tail)
 void st_unused_mark(struct st_log *log)
 {
     const struct st_env *env = log->env;
-    char path[ST_PATH_SIZE];
-    if (st_path(&log->fault, path, log->dir, "unused", NULL) != ST_OK)
-        return;
-    int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    int fd =
+        env->open(env->ctx, st_path_in(log->dir, "unused").text, ST_OPEN_WRITE | ST_OPEN_CREATE);
     if (fd >= 0)
         env->close(env->ctx, fd);
 }
@@ -52,24 +50,19 @@ void st_unused_mark(struct st_log *log)
 bool st_unused(struct st_log *log, const struct st_tail *tail)
 {
     struct st_file_info info;
-    char path[ST_PATH_SIZE];
-    return is_fresh(log, tail) && st_path(&log->fault, path, log->dir, "unused", NULL) == ST_OK &&
-           log->env->look(log->env->ctx, path, &info) >= 0;
+    return is_fresh(log, tail) &&
+           log->env->look(log->env->ctx, st_path_in(log->dir, "unused").text, &info) >= 0;
 }
 
 enum st_code st_unused_end(struct st_log *log, const struct st_tail *tail)
 {
     const struct st_env *env = log->env;
-    char path[ST_PATH_SIZE];
 #ifdef ST_DEFECT_USED_EPOCH_GOES_ON
     return ST_OK;
 #endif
     if (!is_fresh(log, tail))
         return ST_OK;
-    enum st_code code = st_path(&log->fault, path, log->dir, "unused", NULL);
-    if (code != ST_OK)
-        return code;
-    int r = env->unlink(env->ctx, path);
+    int r = env->unlink(env->ctx, st_path_in(log->dir, "unused").text);
     if (r >= 0 || r == -ENOENT)
         r = env->sync_directory(env->ctx, log->dir);
     return r < 0 ? st_cannot_append(log, r) : ST_OK;

@@ -24,233 +24,151 @@ enum st_code st_random_id(struct st_log *log, uint64_t *out)
     return ST_OK;
 }
 
-/* What the page says about the old log. */
-struct end {
-    uint64_t watermark; /* up to here it was on disk */
-    bool cut;           /* records above the watermark do not count */
-    bool copied;        /* the state was copied or restored, so the page is ignored */
-};
+enum st_code st_epoch_advance(struct st_log *log, uint64_t *epoch)
+{
+    uint64_t random = 0;
+    enum st_code code = st_random_id(log, &random);
+    *epoch = (st_epoch_ordinal(*epoch) + 1) << 48 | (random & 0xffffffffffffu);
+    return code;
+}
 
-struct settled {
-    struct st_tail tail;      /* of the old log */
+struct old_epoch {
+    bool copied;        /* the state was copied or restored, so the page is ignored */
+    uint64_t watermark; /* the page says that it was on disk up to here */
+    bool cut;           /* records above the watermark do not count */
+    struct st_tail tail;
     struct st_vector context; /* all that this replica has: the old log's context and itself */
 };
 
-/* The segment of writer w that holds `counter`, or would; 0 when there is none. */
-static enum st_code segment_of(struct st_log *log, struct st_writer w, uint64_t counter,
-                               uint64_t *segment)
+static enum st_code damaged(struct st_log *log, const struct st_tail *tail, uint64_t watermark)
 {
-    char path[ST_PATH_SIZE];
-    enum st_code code = st_writer_path(&log->fault, path, log->dir, w);
-    if (code != ST_OK)
-        return code;
-    return st_segment_find(log->env, path, counter, segment, &log->fault);
-}
-
-static enum st_code damaged(struct st_log *log, struct st_writer w, const struct st_tail *tail,
-                            uint64_t watermark)
-{
-    char path[ST_PATH_SIZE];
-    enum st_code code = st_segment_path(&log->fault, path, log->dir, w, tail->segment);
-    if (code != ST_OK)
-        return code;
     st_fail(&log->fault, ST_DAMAGED,
             "%s is damaged at byte %" PRIu64 ": record %" PRIu64 " cannot be read, though %" PRIu64
             " records were on disk",
-            path, tail->offset, tail->counter + 1, watermark);
+            st_segment_file(log->dir, st_log_writer(log), tail->segment).text, tail->offset,
+            tail->counter + 1, watermark);
     return st_hint(
         &log->fault,
         "nothing was changed; run `strata doctor`, and restore the file from a backup or "
         "another copy, or let `strata doctor --fix` move the damage aside");
 }
 
-/* Scans one segment of the old log, cuts what is broken, flushes what stays. *more: the next
- * segment follows without a gap. */
-static enum st_code settle_segment(struct st_log *log, struct st_writer w, const struct end *end,
-                                   struct st_tail *tail, bool *more)
+/* Scans one segment of the old log, cuts what is broken, flushes what stays. */
+static enum st_code settle_segment(struct st_log *log, const struct old_epoch *old,
+                                   struct st_tail *tail, bool *broken)
 {
-    uint64_t watermark = end->watermark;
     const struct st_env *env = log->env;
-    char path[ST_PATH_SIZE];
-    *more = false;
-    enum st_code code = st_segment_path(&log->fault, path, log->dir, w, tail->segment);
-    if (code != ST_OK)
-        return code;
-    int fd = env->open(env->ctx, path, ST_OPEN_WRITE);
-    if (fd == -ENOENT)
+    struct st_writer w = st_log_writer(log);
+    struct st_file_info info;
+    if (env->look(env->ctx, st_segment_file(log->dir, w, tail->segment).text, &info) == -ENOENT)
         return ST_OK;
-    if (fd < 0)
-        return st_fail_system(&log->fault, fd, "cannot open %s", path);
-    bool broken;
+    st_segment_close(log); /* an old descriptor would report a failed flush again */
+    enum st_code code = st_segment_open(log, w, tail->segment, 0);
     /* A frozen log ends at its watermark: what the page cache shows behind that may be lost on
      * disk. */
-    struct st_tail scan = *tail;
-    code = st_tail_scan(log, fd, w, &scan, end->cut ? watermark : UINT64_MAX, &broken);
-    if (code == ST_OK && scan.counter < watermark && broken && !log->repairing)
-        code = damaged(log, w, &scan, watermark);
-    if (code == ST_OK && (scan.counter >= watermark || log->repairing))
-        code = st_tail_cut(log, fd, &scan);
+    if (code == ST_OK)
+        code = st_tail_scan(log, tail, old->cut ? old->watermark : UINT64_MAX, broken);
+    if (code == ST_OK && (tail->counter >= old->watermark || log->repairing))
+        code = st_tail_cut(log, tail);
+    else if (code == ST_OK && *broken)
+        code = damaged(log, tail, old->watermark);
     /* What looks like another boot may be this one, seen from a sandbox. */
-    if (code == ST_OK && !end->copied && scan.counter > watermark)
-        code = st_write_again(log, fd, &scan, watermark);
-    if (code == ST_OK) {
-        int r = env->fdatasync(env->ctx, fd);
-        if (r < 0)
-            code = st_fail_system(&log->fault, r, "cannot flush %s", path);
-    }
-    env->close(env->ctx, fd);
-    if (code == ST_OK) {
-        *more = !broken && scan.counter > tail->counter;
-        *tail = scan;
-    }
-    return code;
+    if (code == ST_OK && !old->copied && tail->counter > old->watermark)
+        code = st_write_again(log, tail, old->watermark);
+    return code == ST_OK ? st_segment_flush(log) : code;
 }
 
-/*
- * Ends the old epoch for every process: flushes it if possible, then freezes the watermark. A
- * page from before a reboot only shows what was on disk. A copied page does not even show that.
- */
-static enum st_code freeze(struct st_log *log, bool copied, struct end *end)
+/* Ends the old epoch for every process: flushes it if possible, then freezes the watermark. A
+ * page from before a reboot only shows what was on disk. */
+static enum st_code freeze(struct st_log *log, struct old_epoch *old)
 {
-    *end = (struct end){.copied = copied};
-    if (!st_page_of_epoch(log) || copied)
+    if (!st_page_of_epoch(log))
         return ST_OK;
-    bool running = st_page_valid(log);
-    if (running && !st_page_frozen(log->page)) {
+    old->cut = st_page_valid(log);
+    if (old->cut && !st_page_frozen(log->page)) {
         enum st_code code = st_flush_all(log);
         if (code != ST_OK && code != ST_OUTCOME_UNKNOWN)
             return code;
     }
     st_page_freeze(log, log->identity.epoch);
     st_point(log, "epoch.frozen");
-    end->watermark = st_page_durable(log->page);
-    end->cut = running;
+    old->watermark = st_page_durable(log->page);
     return ST_OK;
 }
 
 /* The program that copied the state may not have flushed it. */
-static enum st_code flush_copy(struct st_log *log)
+static enum st_code flush_copied(struct st_log *log, struct st_writer w, void *arg)
 {
-    const struct st_env *env = log->env;
-    struct st_writer *writers = NULL;
-    size_t count = 0;
-    enum st_code code = st_log_writers(env, log->alloc, log->dir, &writers, &count);
-    if (code != ST_OK)
-        return st_fail(&log->fault, code, "cannot list the logs in %s", log->dir);
-    for (size_t i = 0; i < count && code == ST_OK; i++)
-        code = st_writer_flush(log, writers[i]);
-    if (writers != NULL)
-        log->alloc->resize(log->alloc->ctx, writers, 0);
-    return code;
+    (void)arg;
+    return st_writer_flush(log, w);
 }
 
-struct aside {
-    struct st_log *log;
-    struct st_writer w;
-    uint64_t counter;
-    enum st_code code;
-};
-
-static int move_aside(void *arg, const char *name)
+static enum st_code move_aside(struct st_log *log, const char *path, const void *arg)
 {
-    struct aside *a = arg;
-    char dir[ST_PATH_SIZE], from[ST_PATH_SIZE], to[ST_PATH_SIZE], aside[80];
-    if (strtoull(name, NULL, 10) <= a->counter)
-        return 0;
-    snprintf(aside, sizeof aside, "%016" PRIx64 "-%.40s", a->w.epoch, name);
-    a->code = st_writer_path(&a->log->fault, dir, a->log->dir, a->w);
-    if (a->code == ST_OK)
-        a->code = st_path(&a->log->fault, from, dir, name, NULL);
-    if (a->code == ST_OK)
-        a->code = st_path(&a->log->fault, to, a->log->dir, "quarantine", aside);
-    int r = a->code == ST_OK ? a->log->env->rename(a->log->env->ctx, from, to) : 0;
-    if (r < 0)
-        a->code = st_fail_system(&a->log->fault, r, "cannot move %s aside", from);
-    return a->code == ST_OK ? 0 : -EIO;
+    const struct st_dot *last = arg;
+    const char *name = strrchr(path, '/') + 1;
+    if (strtoull(name, NULL, 10) <= last->counter)
+        return ST_OK;
+    struct st_pathname to =
+        st_path_in(log->dir, "quarantine/%016" PRIx64 "-%.40s", last->writer.epoch, name);
+    return st_io(log, log->env->rename(log->env->ctx, path, to.text), "move aside", path);
 }
 
 enum st_code st_segments_aside(struct st_log *log, struct st_writer w, uint64_t counter)
 {
-    struct aside a = {log, w, counter, ST_OK};
-    char dir[ST_PATH_SIZE];
-    enum st_code code = st_writer_path(&log->fault, dir, log->dir, w);
-    if (code != ST_OK)
-        return code;
-    int r = log->env->list(log->env->ctx, dir, move_aside, &a);
-    if (a.code != ST_OK)
-        return a.code;
-    if (r >= 0)
-        r = log->env->sync_directory(log->env->ctx, dir);
-    return r < 0 && r != -ENOENT ? st_fail_system(&log->fault, r, "cannot list %s", dir) : ST_OK;
+    struct st_dot last = {w, counter};
+    return st_dir_change(log, st_writer_dir(log->dir, w).text, move_aside, &last);
 }
 
 /*
  * Gives the old log its final form. Verifies the records from the stored watermark on, moves
  * broken ones to quarantine, and flushes the rest.
  */
-static enum st_code settle(struct st_log *log, struct st_writer w, const struct end *old_end,
-                           struct settled *out)
+static enum st_code settle(struct st_log *log, struct old_epoch *old)
 {
-    uint64_t watermark = old_end->watermark;
-    uint64_t segment = 0;
+    struct st_writer w = st_log_writer(log);
+    uint64_t first = old->watermark > 0 && !log->repairing ? old->watermark : 1, segment = 0;
     enum st_code code =
-        segment_of(log, w, watermark > 0 && !log->repairing ? watermark : 1, &segment);
-    if (code != ST_OK)
-        return code;
-    struct st_tail tail = {.segment = segment, .counter = segment > 0 ? segment - 1 : 0};
-    bool more = segment > 0;
-    while (code == ST_OK && more) {
-        struct st_tail next = tail;
-        if (tail.counter >= segment) {
-            next.segment = tail.counter + 1;
-            next.offset = 0;
-        }
-        uint64_t before = tail.counter;
-        code = settle_segment(log, w, old_end, &next, &more);
-        if (code == ST_OK && next.counter > before)
-            tail = next;
+        st_segment_find(log->env, st_writer_dir(log->dir, w).text, first, &segment, &log->fault);
+    old->tail = st_tail_before(segment);
+    for (bool broken = false; code == ST_OK && segment > 0 && !broken;) {
+        struct st_tail next = st_tail_before(old->tail.counter + 1);
+        next.checksum = old->tail.checksum;
+        code = settle_segment(log, old, &next, &broken);
+        if (next.counter == old->tail.counter)
+            break;
+        old->tail = next;
     }
-    if (code != ST_OK)
-        return code;
-    if (tail.counter < watermark && !log->repairing)
-        return damaged(log, w, &tail, watermark);
+    uint64_t last = old->tail.counter;
+    if (code == ST_OK && last < old->watermark && !log->repairing)
+        return damaged(log, &old->tail, old->watermark);
     /* A restore leaves the segments that are newer than its backup. */
-    if (tail.counter < watermark || old_end->copied)
-        code = st_segments_aside(log, w, tail.counter);
-    if (code != ST_OK)
+    if (code == ST_OK && (last < old->watermark || old->copied))
+        code = st_segments_aside(log, w, last);
+    if (code != ST_OK || last == 0)
         return code;
-    out->tail = tail;
-    if (tail.counter > 0) {
-        code = st_context_read(log, w, NULL, &tail, &out->context);
-        if (code == ST_OK && !st_vector_raise(&out->context, w, tail.counter))
-            code = st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
-    }
+    code = st_context_read(log, w, NULL, &old->tail, &old->context);
+    if (code == ST_OK && !st_vector_raise(&old->context, w, last))
+        code = st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
     return code;
 }
 
 /* Writes and flushes the new epoch's first record, unless the context is empty. */
-static enum st_code first_record(struct st_log *log, const struct st_identity *id,
-                                 const struct settled *old, struct st_tail *tail)
+static enum st_code first_record(struct st_log *log, struct st_writer w,
+                                 const struct old_epoch *old, struct st_tail *tail)
 {
-    const struct st_env *env = log->env;
-    struct st_writer w = {id->replica, id->epoch};
-    char path[ST_PATH_SIZE], parent[ST_PATH_SIZE];
-    enum st_code code = st_writer_path(&log->fault, path, log->dir, w);
-    if (code == ST_OK)
-        code = st_path(&log->fault, parent, log->dir, "log", NULL);
-    if (code != ST_OK)
+    *tail = (struct st_tail){0};
+    enum st_code code = st_writer_create(log, w);
+    if (code != ST_OK || old->context.count == 0)
         return code;
-    int r = env->mkdir(env->ctx, path);
-    if (r < 0)
-        return st_fail_system(&log->fault, r, "cannot create %s", path);
-    memset(tail, 0, sizeof *tail);
-    if (old->context.count > 0) {
-        code = st_segment_begin(log, w, &old->context, &old->tail, tail);
-        if (code != ST_OK)
-            return code;
-    }
-    r = env->sync_directory(env->ctx, parent);
-    return r < 0 ? st_fail_system(&log->fault, r, "cannot flush %s", parent) : ST_OK;
+    *tail = (struct st_tail){.segment = 1,
+                             .time_ms = old->tail.time_ms,
+                             .time_logical = old->tail.time_logical,
+                             .number = old->tail.number};
+    code = st_segment_open(log, w, 1, ST_OPEN_CREATE | ST_OPEN_EXCLUSIVE);
+    if (code == ST_OK)
+        code = st_context_write(log, &old->context, tail);
+    return code == ST_OK ? st_segment_flush(log) : code;
 }
 
 void st_suffix_renew(struct st_identity *id)
@@ -274,15 +192,6 @@ static bool suffix_is_due(const char *reason)
 #endif
 }
 
-/* Records that a failed flush lost may have been read, and their numbers with them. */
-static uint64_t page_number(const struct st_log *log)
-{
-    struct st_tail tail = {0};
-    if (st_page_valid(log))
-        st_page_tail(log->page, &tail);
-    return tail.number;
-}
-
 #ifndef ST_EPOCHS_MAX /* a test has fewer */
 #define ST_EPOCHS_MAX ST_WRITERS_MAX
 #endif
@@ -299,35 +208,33 @@ enum st_code st_epochs_used_up(struct st_log *log)
 }
 
 /* Makes *id the identity of the next epoch, and writes its first record. */
-static enum st_code epoch_next(struct st_log *log, const char *reason, const struct settled *old,
+static enum st_code epoch_next(struct st_log *log, const char *reason, const struct old_epoch *old,
                                struct st_identity *id, struct st_tail *tail)
 {
-    uint64_t random;
     if (old->context.count >= ST_EPOCHS_MAX)
         return st_epochs_used_up(log);
-    enum st_code code = st_random_id(log, &random);
+    enum st_code code = st_epoch_advance(log, &id->epoch);
     if (code == ST_OK)
         code = st_fingerprint(log, id);
     if (code != ST_OK)
         return code;
-    id->epoch = (st_epoch_ordinal(id->epoch) + 1) << 48 | (random & 0xffffffffffffu);
     snprintf(id->reason, sizeof id->reason, "%s", reason);
     if (suffix_is_due(reason))
         st_suffix_renew(id);
-    return first_record(log, id, old, tail);
+    return first_record(log, (struct st_writer){id->replica, id->epoch}, old, tail);
 }
 
-static enum st_code epoch_end(struct st_log *log, bool copied, struct settled *old)
+static enum st_code epoch_end(struct st_log *log, struct old_epoch *old)
 {
-    struct end end;
-    enum st_code code = copied ? flush_copy(log) : ST_OK;
+    enum st_code code =
+        old->copied ? st_writers_each(log, log->dir, flush_copied, NULL) : freeze(log, old);
     if (code == ST_OK)
-        code = freeze(log, copied, &end);
-    if (code == ST_OK)
-        code = settle(log, st_log_writer(log), &end, old);
+        code = settle(log, old);
 #ifndef ST_DEFECT_NUMBERS_FROM_DISK
-    if (code == ST_OK && page_number(log) > old->tail.number)
-        old->tail.number = page_number(log);
+    /* Records that a failed flush lost may have been read, and their numbers with them. */
+    uint64_t number = st_page_valid(log) ? st_page_tail(log->page).number : 0;
+    if (number > old->tail.number)
+        old->tail.number = number;
 #endif
     return code;
 }
@@ -342,11 +249,10 @@ enum st_code st_epoch_begin(struct st_log *log, const char *reason)
     if (code != ST_OK || (resumed && !copied))
         return code;
     struct st_identity id = log->identity;
-    struct settled old = {0};
-    st_vector_init(&old.context, log->alloc);
+    struct old_epoch old = {.copied = copied, .context.alloc = log->alloc};
     st_point(log, "epoch.begin");
     if (id.epoch != 0)
-        code = epoch_end(log, copied, &old);
+        code = epoch_end(log, &old);
     struct st_tail tail = old.tail;
     if (code == ST_OK && !(booted && st_unused(log, &tail)))
         code = epoch_next(log, reason, &old, &id, &tail);
@@ -358,9 +264,15 @@ enum st_code st_epoch_begin(struct st_log *log, const char *reason)
     if (code == ST_OK)
         code = st_volume_store(log);
     st_point(log, "epoch.stored");
+    st_segment_close(log);
+    if (code == ST_NO_SPACE && id.epoch != log->identity.epoch && tail.counter == 0) {
+        /* Otherwise each attempt on a full disk would leave a directory. */
+        struct st_writer w = {id.replica, id.epoch};
+        log->env->unlink(log->env->ctx, st_segment_file(log->dir, w, 1).text);
+        log->env->rmdir(log->env->ctx, st_writer_dir(log->dir, w).text);
+    }
     if (code != ST_OK)
         return code;
-    st_segment_close(log);
     log->identity = id;
     if (booted)
         st_unused_mark(log);

@@ -46,7 +46,7 @@ static void publish(struct st_page *page, uint64_t epoch, uint64_t durable)
         ;
 }
 
-static void wake_all(struct st_log *log)
+void st_page_wake(struct st_log *log)
 {
     st_atomic_add(&log->page->wake, 1u);
     log->env->futex_wake_all(log->env->ctx, &log->page->wake);
@@ -58,13 +58,7 @@ void st_page_freeze(struct st_log *log, uint64_t epoch)
     uint64_t tag = st_mark(epoch, 0) >> 48, old = st_atomic_load(&page->durable);
     while (old >> 48 == tag && !st_atomic_replace(&page->durable, &old, old | ST_MARK_FROZEN))
         ;
-    wake_all(log);
-}
-
-/* Clears the mark of a flush, unless another flush has replaced it. */
-static void flushing_clear(struct st_page *page, uint64_t mark)
-{
-    st_atomic_replace(&page->flushing, &mark, (uint64_t)0);
+    st_page_wake(log);
 }
 
 enum st_code st_flush_unknown(struct st_log *log)
@@ -82,7 +76,7 @@ static enum st_code flush_to(struct st_log *log, uint64_t target)
 {
     const struct st_env *env = log->env;
     struct st_page *page = log->page;
-    uint64_t epoch = log->fd_epoch, mark = st_mark(epoch, target);
+    uint64_t epoch = log->fd_writer.epoch, mark = st_mark(epoch, target);
     st_atomic_store(&page->flushing, mark);
     st_point(log, "flush.marked");
 #ifdef ST_DEFECT_SKIP_FLUSH
@@ -101,50 +95,38 @@ static enum st_code flush_to(struct st_log *log, uint64_t target)
         publish(page, epoch, target);
     }
     st_point(log, "flush.published");
-    flushing_clear(page, mark);
+    st_atomic_replace(&page->flushing, &mark, (uint64_t)0); /* unless another flush has set it */
     return r < 0 ? st_flush_unknown(log) : ST_OK;
 }
 
-enum st_code st_write_again(struct st_log *log, int fd, const struct st_tail *tail,
-                            uint64_t durable)
+enum st_code st_write_again(struct st_log *log, const struct st_tail *tail, uint64_t durable)
 {
-    struct st_log_reader r;
-    enum st_code code = st_log_reader_open(&r, log->env, log->alloc, log->dir, st_log_writer(log));
-    st_log_reader_seek(&r, tail->segment, 0, tail->segment - 1, 0);
-    r.checksum_known = false;
-    r.one_segment = true;
-    while (code == ST_OK && r.counter < tail->counter) {
-        struct st_str line;
-        struct st_record head;
-        code = st_log_reader_next(&r, &line, &head);
-        if (code != ST_OK || r.counter <= durable)
-            continue;
-        int e = st_write_all(log->env, fd, line.p, line.n, r.line_offset);
-        if (e < 0)
-            code = st_fail_system(&r.fault, e, "cannot write to the log in %s", log->dir);
-    }
-    if (code != ST_OK)
-        st_fail(&log->fault, code == ST_NO_SPACE ? code : ST_IO,
-                "cannot write the end of the log in %s again", log->dir);
-    st_log_reader_close(&r);
-    return code == ST_OK ? ST_OK : log->fault.code;
+    struct st_walk walk;
+    enum st_code code = ST_OK;
+    st_walk_segment(&walk, log, log->fd_writer, st_tail_before(tail->segment));
+    while (code == ST_OK && st_walk_next(&walk, tail->counter, ST_DECODE_HEAD))
+        if (walk.tail.counter > durable)
+            code = st_segment_write(log, walk.line, walk.reader.line_offset);
+    if (st_walk_close(&walk, code) == ST_OK)
+        return ST_OK;
+    return st_fail(&log->fault, code == ST_NO_SPACE ? code : ST_IO,
+                   "cannot write the end of the log in %s again", log->dir);
 }
 
 /* Writes the records above the watermark again, in place, and flushes them. The caller holds the
  * append lock. It also holds the flush lock, unless the holder of that has stalled. */
 static enum st_code rescue(struct st_log *log)
 {
-    struct st_tail tail;
-    st_page_tail(log->page, &tail);
+    struct st_tail tail = st_page_tail(log->page);
     uint64_t durable = st_page_durable(log->page);
     if (tail.segment == 0 || durable >= tail.counter || st_page_frozen(log->page)) {
         st_atomic_store(&log->page->flushing, (uint64_t)0);
         return ST_OK;
     }
-    enum st_code code = st_segment_open(log, tail.segment);
+    enum st_code code = st_segment_open(log, st_log_writer(log), tail.segment, 0);
     if (code != ST_OK)
         return code;
-    if (st_write_again(log, log->fd, &tail, durable) == ST_OK)
+    if (st_write_again(log, &tail, durable) == ST_OK)
         return flush_to(log, tail.counter);
     /* The page cache has lost the records, so their outcome is unknown. */
     st_page_freeze(log, log->identity.epoch);
@@ -154,22 +136,16 @@ static enum st_code rescue(struct st_log *log)
 /* The flush lock is held. Sets *lost if a process died during its flush: a rescue is needed. */
 static enum st_code flush_once(struct st_log *log, bool *lost)
 {
-    struct st_tail tail;
-    st_page_tail(log->page, &tail);
-    *lost = false;
+    struct st_tail tail = st_page_tail(log->page);
     /* If the page still has our epoch, so has the tail: st_page_begin() sets the epoch first. */
-    if (!st_page_valid(log))
-        return ST_OK;
-#ifndef ST_DEFECT_LOST_FLUSHER
-    if (st_atomic_load(&log->page->flushing) != 0) {
-        *lost = true;
-        return ST_OK;
-    }
+    bool ours = st_page_valid(log);
+    *lost = ours && st_atomic_load(&log->page->flushing) != 0;
+#ifdef ST_DEFECT_LOST_FLUSHER
+    *lost = false;
 #endif
-    if (tail.segment == 0 || st_page_durable(log->page) >= tail.counter ||
-        st_page_frozen(log->page))
+    if (!ours || *lost || st_page_durable(log->page) >= tail.counter || st_page_frozen(log->page))
         return ST_OK;
-    enum st_code code = st_segment_open(log, tail.segment);
+    enum st_code code = st_segment_open(log, st_log_writer(log), tail.segment, 0);
     return code == ST_OK ? flush_to(log, tail.counter) : code;
 }
 
@@ -195,17 +171,13 @@ enum st_code st_flush_all(struct st_log *log)
     if (r < 0 && r != -EWOULDBLOCK)
         return st_fail_system(&log->fault, r, "cannot lock %s", log->dir);
     bool lost = true;
-    enum st_code code = ST_OK;
-    if (r >= 0)
-        code = flush_once(log, &lost);
+    enum st_code code = r >= 0 ? flush_once(log, &lost) : ST_OK;
     if (code == ST_OK && lost)
         code = rescue(log);
     if (r >= 0)
         flush_unlock(log);
-    wake_all(log);
-    struct st_tail tail;
-    st_page_tail(log->page, &tail);
-    if (code == ST_OK && st_page_durable(log->page) < tail.counter)
+    st_page_wake(log);
+    if (code == ST_OK && st_page_durable(log->page) < st_page_tail(log->page).counter)
         code = st_flush_unknown(log);
     return code;
 }
@@ -243,25 +215,11 @@ static bool flush_try(struct st_log *log, bool stalled)
         enum st_code code = flush_once(log, &lost);
         flush_unlock(log);
         if (code == ST_OK && !lost) {
-            wake_all(log);
+            st_page_wake(log);
             return true;
         }
     }
     return lost && help(log) == ST_OK;
-}
-
-/* One round of helping or sleeping. */
-static void wait_round(struct st_log *log, uint32_t seen_wake, bool stalled)
-{
-    const struct st_env *env = log->env;
-    if (flush_try(log, stalled))
-        return;
-    /* A flush may have woken this process without covering its record. Usually the same flusher
-     * soon covers it, but that process may have ended. So sleep only briefly if no flush is
-     * under way. */
-    bool flushing = st_atomic_load(&log->page->flushing) != 0;
-    env->futex_wait(env->ctx, &log->page->wake, seen_wake,
-                    flushing ? ST_SLEEP_NS_MAX : ST_SLEEP_NS_MAX / 20);
 }
 
 bool st_log_durable(const struct st_log *log, uint64_t epoch, uint64_t counter)
@@ -308,6 +266,13 @@ enum st_code st_log_wait_durable(struct st_log *log, uint64_t epoch, uint64_t co
         if (stalled || durable != watermark)
             moved = now;
         watermark = durable;
-        wait_round(log, wake, stalled);
+        if (flush_try(log, stalled))
+            continue;
+        /* A flush may have woken this process without covering its record. Usually the same flusher
+         * soon covers it, but that process may have ended. So sleep only briefly if no flush is
+         * under way. */
+        bool flushing = st_atomic_load(&log->page->flushing) != 0;
+        env->futex_wait(env->ctx, &log->page->wake, wake,
+                        flushing ? ST_SLEEP_NS_MAX : ST_SLEEP_NS_MAX / 20);
     }
 }

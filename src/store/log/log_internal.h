@@ -22,9 +22,37 @@
  * before the wake-up. Nanoseconds. */
 #define ST_SLEEP_NS_MAX 20000000ull
 
+/* --- log_files.c ------------------------------------------------------------------------------- */
+
+/* ST_LIMIT: the paths of this state's segments would be too long. */
+enum st_code st_state_path_check(struct st_fault *f, const char *dir);
+struct st_pathname st_writer_dir(const char *state_dir, struct st_writer w);
+struct st_pathname st_segment_file(const char *state_dir, struct st_writer w, uint64_t segment);
+/* If the result of a system call is negative, fails with "cannot <verb> <path>". */
+enum st_code st_io(struct st_log *log, int result, const char *verb, const char *path);
+
+enum st_code st_dir_create(struct st_log *log, const char *dir); /* unless it exists */
+enum st_code st_dir_flush(struct st_log *log, const char *dir);
+/* If the directory exists, acts on each of its files, and then flushes it. */
+typedef enum st_code st_file_action(struct st_log *log, const char *path, const void *arg);
+enum st_code st_dir_change(struct st_log *log, const char *dir, st_file_action *act,
+                           const void *arg);
+enum st_code st_writer_create(struct st_log *log, struct st_writer w); /* its directory, durably */
+enum st_code st_writer_flush(struct st_log *log, struct st_writer w);  /* all its segments */
+
+/* A handle has one segment open for writing, as log->fd. The functions below work on it. `flags` are
+ * added to ST_OPEN_WRITE. */
+enum st_code st_segment_open(struct st_log *log, struct st_writer w, uint64_t segment, int flags);
+enum st_code st_segment_io(struct st_log *log, int result, const char *verb); /* like st_io() */
+enum st_code st_segment_write(struct st_log *log, struct st_str bytes, uint64_t offset);
+enum st_code st_segment_flush(struct st_log *log);
+void st_segment_close(struct st_log *log);
+
 /* --- log_identity.c ---------------------------------------------------------------------------- */
 
-/* Reads `identity`; on ST_OK log->identity is set. */
+/* Reads the identity of any state. Sets *out only on success. */
+enum st_code st_identity_read(struct st_log *log, const char *dir, struct st_identity *out);
+/* Reads this state's into log->identity. */
 enum st_code st_identity_load(struct st_log *log);
 enum st_code st_identity_store(struct st_log *log, const struct st_identity *id);
 /* Fills in the fingerprint, which distinguishes a state directory from its copies. */
@@ -79,7 +107,7 @@ void st_page_begin(struct st_log *log, const struct st_tail *tail);
 /* Whether the page describes log->identity. A valid page is also of this boot. */
 bool st_page_of_epoch(const struct st_log *log);
 bool st_page_valid(const struct st_log *log);
-void st_page_tail(const struct st_page *page, struct st_tail *out);
+struct st_tail st_page_tail(const struct st_page *page);
 void st_page_set_tail(struct st_page *page, const struct st_tail *tail);
 
 #define ST_MARK_FROZEN  (UINT64_C(1) << 47)
@@ -100,6 +128,7 @@ static inline bool st_page_frozen(const struct st_page *page)
     return (st_atomic_load(&page->durable) & ST_MARK_FROZEN) != 0;
 }
 
+void st_page_wake(struct st_log *log);
 /* Freezes the watermark, if it is of this epoch, and wakes all that wait. */
 void st_page_freeze(struct st_log *log, uint64_t epoch);
 
@@ -107,6 +136,8 @@ void st_page_freeze(struct st_log *log, uint64_t epoch);
 
 /* Never gives 0. */
 enum st_code st_random_id(struct st_log *log, uint64_t *out);
+/* Replaces *epoch by a successor. */
+enum st_code st_epoch_advance(struct st_log *log, uint64_t *epoch);
 /* Why a new epoch is due, or NULL. */
 enum st_code st_epoch_due(struct st_log *log, const char **reason);
 /* The append lock is held: reloads the identity, begins a new epoch when one is due. */
@@ -126,6 +157,8 @@ enum st_code st_fork_resume(struct st_log *log, bool *resumed);
 
 /* --- log_tail.c --------------------------------------------------------------------------------- */
 
+/* Opens the file of a lock, unless it is open. */
+enum st_code st_lock_open(struct st_log *log, enum st_lock_kind kind);
 /* ST_READ_ONLY, and what an agent in a sandbox can do. */
 enum st_code st_log_refuse(struct st_log *log);
 
@@ -142,44 +175,34 @@ static inline void st_tail_after(struct st_tail *tail, const struct st_record *h
                              .number = head->number};
 }
 
-/*
- * Verifies a segment's records from *tail up to counter `last` or the end of the file, and moves
- * *tail past the last valid one. A checksum of 0 in *tail is not compared. Sets *broken if
- * anything except room follows. ST_VERSION: a newer Strata wrote a record, and the caller must
- * not cut it.
- */
-enum st_code st_tail_scan(struct st_log *log, int fd, struct st_writer w, struct st_tail *tail,
-                          uint64_t last, bool *broken);
+/* The place before a segment's first record. Its checksum is 0: not known. */
+static inline struct st_tail st_tail_before(uint64_t segment)
+{
+    return (struct st_tail){.segment = segment, .counter = segment > 0 ? segment - 1 : 0};
+}
+
+/* Verifies the open segment from *tail up to counter `last` or its end, and moves *tail past the last
+ * valid record. Sets *broken if anything except room follows. ST_VERSION: a newer Strata wrote a
+ * record, and the caller must not cut it. */
+enum st_code st_tail_scan(struct st_log *log, struct st_tail *tail, uint64_t last, bool *broken);
+/* Cuts the open segment at *tail. First copies the rest, except for room, durably to quarantine. */
+enum st_code st_tail_cut(struct st_log *log, const struct st_tail *tail);
+/* Keeps the whole records that a dead process left behind *tail, and cuts what is broken. */
+enum st_code st_tail_recover(struct st_log *log, struct st_tail *tail);
 /* The last whole record of the current epoch, without the page. */
 enum st_code st_tail_from_files(struct st_log *log, struct st_tail *out);
-/* Cuts the file at tail->offset. First copies the rest, except for room, durably to quarantine. */
-enum st_code st_tail_cut(struct st_log *log, int fd, const struct st_tail *tail);
-
-/* Version 0.1.0 left room behind the last record: empty lines, or zeros after a power failure. */
-static inline bool st_is_room(char c)
-{
-    return c == '\n' || c == '\0';
-}
 
 /* --- log_append.c ----------------------------------------------------------------------------- */
 
-/* Opens the segment of the tail as log->fd (no-op when it is open already). */
-enum st_code st_segment_open(struct st_log *log, uint64_t segment);
-void st_segment_close(struct st_log *log);
-
-/* Opens the next record's segment as log->fd, and sets *tail. The append lock is held. */
+/* Opens the next record's segment, and sets *tail. The append lock is held. */
 enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail);
 enum st_code st_cannot_append(struct st_log *log, int negative_errno);
-
-/* Creates and flushes writer w's first segment, with one record that holds the context, and sets
- * *tail. Time and numbers continue from *last. */
-enum st_code st_segment_begin(struct st_log *log, struct st_writer w,
-                              const struct st_vector *context, const struct st_tail *last,
+/* Makes *r writer w's record after *tail, and encodes it into log->line. */
+enum st_code st_line_encode(struct st_log *log, struct st_writer w, const struct st_tail *tail,
+                            struct st_record *r);
+/* Writes a record with this context to the open segment, and moves *tail. */
+enum st_code st_context_write(struct st_log *log, const struct st_vector *context,
                               struct st_tail *tail);
-
-/* Flushes all segments of a writer. */
-enum st_code st_writer_flush(struct st_log *log, struct st_writer w);
-
 /* Joins the context of writer w's log up to `tail` into *context. Reads the "seen" operations of
  * the tail's segment after `from`, or all of them if `from` is NULL. */
 enum st_code st_context_read(struct st_log *log, struct st_writer w, const struct st_tail *from,
@@ -190,10 +213,9 @@ enum st_code st_context_read(struct st_log *log, struct st_writer w, const struc
 /* The append lock is held: makes everything up to the tail durable. */
 enum st_code st_flush_all(struct st_log *log);
 
-/* Writes the records of the tail's segment above `durable` again, in place. After a failed flush the kernel
+/* Writes the records of the open segment above `durable` again, in place. After a failed flush the kernel
  * may show pages that it will never write. */
-enum st_code st_write_again(struct st_log *log, int fd, const struct st_tail *tail,
-                            uint64_t durable);
+enum st_code st_write_again(struct st_log *log, const struct st_tail *tail, uint64_t durable);
 
 /* Returns ST_OUTCOME_UNKNOWN for a failed flush, with advice. */
 enum st_code st_flush_unknown(struct st_log *log);
@@ -210,5 +232,43 @@ enum st_code st_log_reader_decode(struct st_log_reader *r, struct st_str line,
 /* The segment in a writer's directory that holds `counter`, or would; 0 when there is none. */
 enum st_code st_segment_find(const struct st_env *env, const char *dir, uint64_t counter,
                              uint64_t *segment, struct st_fault *fault);
+
+/* Version 0.1.0 left room behind the last record: empty lines, or zeros after a power failure. */
+struct st_room {
+    uint64_t begin, end;
+    int error; /* 0, or a negative errno value */
+};
+/* The room at the end of a file, at `offset` or later. It may be empty. */
+struct st_room st_room_find(const struct st_env *env, int fd, uint64_t offset);
+
+/* A pass over one writer's records. It stops at its first error, which closing reports. */
+struct st_walk {
+    struct st_log *log;
+    struct st_log_reader reader;
+    struct st_record_scratch scratch;
+    enum st_code code;
+    struct st_str line;      /* the current one; lent */
+    struct st_record record; /* lent */
+    struct st_tail tail;     /* behind that record */
+};
+enum st_decode { ST_DECODE_HEAD, ST_DECODE_WHOLE };
+
+/* Begins at record `first`. UINT64_MAX: at the last segment. */
+void st_walk_open(struct st_walk *walk, struct st_log *log, const char *state_dir,
+                  struct st_dot first);
+/* Begins behind `from`, and stays in that segment. */
+void st_walk_segment(struct st_walk *walk, struct st_log *log, struct st_writer w,
+                     struct st_tail from);
+/* False after record `last`, at the end of the log, and after an error. */
+bool st_walk_next(struct st_walk *walk, uint64_t last, enum st_decode decode);
+/* Returns the caller's `code` if that is an error, or else the walk's. A missing record is damage. */
+enum st_code st_walk_close(struct st_walk *walk, enum st_code code);
+/* The same, but a missing or damaged record only ends the log. */
+enum st_code st_walk_close_at_break(struct st_walk *walk, enum st_code code);
+
+/* Acts on each writer of a state, in order. */
+typedef enum st_code st_writer_action(struct st_log *log, struct st_writer w, void *arg);
+enum st_code st_writers_each(struct st_log *log, const char *state_dir, st_writer_action *act,
+                             void *arg);
 
 #endif

@@ -1,36 +1,12 @@
 /* log_open.c - opening, creating and repairing the log of this copy. */
 #include "store/log/log_internal.h"
 
-#include <errno.h>
 #include <stdio.h>
-
-static const char *const lock_files[ST_LOCK_KINDS] = {"append.lock", "flush.lock", "intake.lock",
-                                                      "index.lock"};
-
-static enum st_code locks_open(struct st_log *log)
-{
-    const struct st_env *env = log->env;
-    for (int i = 0; i < ST_LOCK_KINDS; i++) {
-        char path[ST_PATH_SIZE];
-        enum st_code code = st_path(&log->fault, path, log->dir, lock_files[i], NULL);
-        if (code != ST_OK)
-            return code;
-        int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
-        if (fd < 0)
-            return st_fail_system(&log->fault, fd, "cannot open %s", path);
-        log->lock_fds[i] = fd;
-    }
-    return ST_OK;
-}
 
 static enum st_code log_begin(struct st_log *log, const struct st_env *env,
                               const struct st_alloc *alloc, const char *dir, const char *what)
 {
-    memset(log, 0, sizeof *log);
-    log->env = env;
-    log->alloc = alloc;
-    log->fd = -1;
-    log->wait_ms = ST_WAIT_MS_DEFAULT;
+    *log = (struct st_log){.env = env, .alloc = alloc, .fd = -1, .wait_ms = ST_WAIT_MS_DEFAULT};
     log->process_id = env->process_id(env->ctx);
     for (int i = 0; i < ST_LOCK_KINDS; i++)
         log->lock_fds[i] = -1;
@@ -38,9 +14,8 @@ static enum st_code log_begin(struct st_log *log, const struct st_env *env,
     st_buf_init(&log->names, alloc);
     st_vector_init(&log->context.seen, alloc);
     snprintf(log->what, sizeof log->what, "%s", what);
-    if (strlen(dir) >= ST_PATH_SIZE)
-        return st_fail(&log->fault, ST_LIMIT, "the path of the state is over %d bytes",
-                       ST_PATH_SIZE - 1);
+    if (st_state_path_check(&log->fault, dir) != ST_OK)
+        return ST_LIMIT;
     strcpy(log->dir, dir);
     int r = env->boot_id(env->ctx, log->boot_id);
     if (r < 0) /* another boot, unless st_boot_recognize() knows better */
@@ -48,44 +23,39 @@ static enum st_code log_begin(struct st_log *log, const struct st_env *env,
     return r < 0 ? st_fail_system(&log->fault, r, "cannot get random numbers") : ST_OK;
 }
 
+/* Opens the locks and the page. Few commands need the receive lock, so st_log_take() opens that. */
+static enum st_code files_open(struct st_log *log)
+{
+    enum st_code code = ST_OK;
+    for (int i = 0; code == ST_OK && i < ST_LOCK_KINDS; i++)
+        if (i != ST_LOCK_RECEIVE)
+            code = st_lock_open(log, (enum st_lock_kind)i);
+    return code == ST_OK ? st_page_map(log) : code;
+}
+
 /* Takes the append lock of a log that is not open yet. */
 static enum st_code take_first(struct st_log *log)
 {
-    enum st_code code = locks_open(log);
-    if (code == ST_OK)
-        code = st_page_map(log);
+    enum st_code code = files_open(log);
     return code == ST_OK ? st_log_take(log, ST_LOCK_APPEND, log->wait_ms) : code;
-}
-
-static enum st_code page_remap(struct st_log *log)
-{
-    if (log->page != NULL)
-        log->env->unmap(log->env->ctx, log->page, sizeof *log->page);
-    log->page = NULL;
-    return st_page_map(log);
-}
-
-/* The append lock is held. After a restore the page is replaced, by this process or by the one before it. */
-static enum st_code check_first(struct st_log *log)
-{
-    enum st_code code = st_epoch_check(log);
-    if (code != ST_UNAVAILABLE)
-        return code;
-    code = page_remap(log);
-    return code == ST_OK ? st_epoch_check(log) : code;
 }
 
 static enum st_code open_writable(struct st_log *log)
 {
     const char *reason = NULL;
-    enum st_code code = locks_open(log);
-    if (code == ST_OK)
-        code = st_page_map(log);
+    enum st_code code = files_open(log);
     if (code != ST_OK || (st_epoch_due(log, &reason) == ST_OK && reason == NULL))
         return code;
     code = st_log_take(log, ST_LOCK_APPEND, log->wait_ms);
-    if (code == ST_OK)
-        code = check_first(log);
+    if (code != ST_OK)
+        return code;
+    code = st_epoch_check(log);
+    /* After a restore the page is replaced, by this process or by the one before it. */
+    if (code == ST_UNAVAILABLE) {
+        code = st_page_map(log);
+        if (code == ST_OK)
+            code = st_epoch_check(log);
+    }
     st_log_drop(log, ST_LOCK_APPEND);
     return code;
 }
@@ -96,19 +66,15 @@ enum st_code st_log_open(struct st_log *log, const struct st_env *env, const str
     enum st_code code = log_begin(log, env, alloc, dir, what);
     if (code == ST_OK)
         code = st_identity_load(log);
-    if (code == ST_OK && !read_only) {
-        code = open_writable(log);
-        log->full = code == ST_NO_SPACE; /* for a new epoch, which reads do not need */
-        if (log->full)
-            code = ST_READ_ONLY;
-        /* A sandbox that lets us only read: go on as a reader. */
-        read_only = code == ST_READ_ONLY;
-    }
-    if (read_only && (code == ST_OK || code == ST_READ_ONLY)) {
-        log->read_only = true;
-        code = page_remap(log);
-        st_boot_recognize(log);
-    }
+    if (code != ST_OK)
+        return code;
+    code = read_only ? ST_READ_ONLY : open_writable(log);
+    log->full = code == ST_NO_SPACE; /* for a new epoch, which reads do not need */
+    if (code != ST_READ_ONLY && !log->full)
+        return code;
+    log->read_only = true;
+    code = st_page_map(log);
+    st_boot_recognize(log);
     return code;
 }
 
@@ -118,10 +84,7 @@ void st_log_close(struct st_log *log)
         return;
     const struct st_env *env = log->env;
     for (int i = 0; i < ST_LOCK_KINDS; i++) {
-        if (log->locked[i])
-            st_log_drop(log, (enum st_lock_kind)i);
-    }
-    for (int i = 0; i < ST_LOCK_KINDS; i++) {
+        st_log_drop(log, (enum st_lock_kind)i);
         if (log->lock_fds[i] >= 0)
             env->close(env->ctx, log->lock_fds[i]);
     }
@@ -134,35 +97,13 @@ void st_log_close(struct st_log *log)
     memset(log, 0, sizeof *log);
 }
 
-static enum st_code make_directory(struct st_log *log, const char *name)
-{
-    char path[ST_PATH_SIZE];
-    enum st_code code = st_path(&log->fault, path, log->dir, name, NULL);
-    if (code != ST_OK)
-        return code;
-    int r = log->env->mkdir(log->env->ctx, path);
-    if (r < 0 && r != -EEXIST)
-        return st_fail_system(&log->fault, r, "cannot create %s", path);
-    return ST_OK;
-}
-
 /* Refuses records without an identity file: a new identity would hide them. */
-static enum st_code check_empty(struct st_log *log)
+static enum st_code check_empty(struct st_log *log, struct st_writer w, void *arg)
 {
-    struct st_writer *writers = NULL;
-    size_t count = 0;
+    (void)arg;
     uint64_t segment = 0;
-    enum st_code code = st_log_writers(log->env, log->alloc, log->dir, &writers, &count);
-    if (code != ST_OK)
-        return st_fail(&log->fault, code, "cannot list the logs in %s", log->dir);
-    for (size_t i = 0; i < count && code == ST_OK && segment == 0; i++) {
-        char dir[ST_PATH_SIZE];
-        code = st_writer_path(&log->fault, dir, log->dir, writers[i]);
-        if (code == ST_OK)
-            code = st_segment_find(log->env, dir, UINT64_MAX, &segment, &log->fault);
-    }
-    if (writers != NULL)
-        log->alloc->resize(log->alloc->ctx, writers, 0);
+    enum st_code code = st_segment_find(log->env, st_writer_dir(log->dir, w).text, UINT64_MAX,
+                                        &segment, &log->fault);
     if (code != ST_OK || segment == 0)
         return code;
     st_fail(&log->fault, ST_DAMAGED, "%s has records, and no file `identity`", log->dir);
@@ -179,7 +120,9 @@ static enum st_code create_locked(struct st_log *log, struct st_identity *identi
     if (code != ST_NO_WORKSPACE)
         return code;
     log->fault = (struct st_fault){.code = ST_OK};
-    code = check_empty(log);
+    code = st_writers_each(log, log->dir, check_empty, NULL);
+    if (code == ST_OK)
+        code = st_lock_open(log, ST_LOCK_RECEIVE);
     if (code != ST_OK)
         return code;
     log->identity = (struct st_identity){.workspace = identity->workspace};
@@ -204,9 +147,9 @@ enum st_code st_log_create(const struct st_env *env, const struct st_alloc *allo
     if (code == ST_OK && st_agent_check(st_str_of(identity->name)) != ST_OK)
         code = st_fail(&log.fault, ST_INVALID, "'%s' cannot be a replica's name", identity->name);
     if (code == ST_OK)
-        code = make_directory(&log, "log");
+        code = st_dir_create(&log, st_path_in(dir, "log").text);
     if (code == ST_OK)
-        code = make_directory(&log, "quarantine");
+        code = st_dir_create(&log, st_path_in(dir, "quarantine").text);
     if (code == ST_OK)
         code = take_first(&log);
     if (code == ST_OK)

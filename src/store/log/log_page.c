@@ -1,7 +1,7 @@
 /* log_page.c - the page that all processes of this copy share: tail, watermark, holders of locks. */
 #include "store/log/log_internal.h"
 
-#include <stdio.h>
+#include <errno.h>
 
 bool st_page_of_epoch(const struct st_log *log)
 {
@@ -15,16 +15,17 @@ bool st_page_valid(const struct st_log *log)
     return st_page_of_epoch(log) && memcmp(log->page->boot_id, log->boot_id, 16) == 0;
 }
 
-void st_page_tail(const struct st_page *page, struct st_tail *out)
+struct st_tail st_page_tail(const struct st_page *page)
 {
     /* The slot of an even count is not written before the count is odd, and the other way
      * round: an unchanged count means an unchanged slot. */
-    uint32_t before;
-    do {
-        before = st_atomic_load(&page->tail_changes);
-        memcpy(out, &page->tail[before % 2], sizeof *out);
+    for (;;) {
+        uint32_t before = st_atomic_load(&page->tail_changes);
+        struct st_tail tail = page->tail[before % 2];
         __atomic_thread_fence(__ATOMIC_SEQ_CST);
-    } while (st_atomic_load(&page->tail_changes) != before);
+        if (st_atomic_load(&page->tail_changes) == before)
+            return tail;
+    }
 }
 
 void st_page_set_tail(struct st_page *page, const struct st_tail *tail)
@@ -47,41 +48,44 @@ enum st_code st_log_no_space(struct st_log *log)
     return st_hint(&log->fault, "free some disk space and %s again", log->full ? "start" : "try");
 }
 
-enum st_code st_page_map(struct st_log *log)
+/* Returns the result of map(), or a negative errno value. */
+static int map_file(struct st_log *log, int fd)
 {
+    static const struct st_page empty;
     const struct st_env *env = log->env;
-    char path[ST_PATH_SIZE];
-    enum st_code code = st_path(&log->fault, path, log->dir, "page", NULL);
-    if (code != ST_OK)
-        return code;
-    int fd =
-        env->open(env->ctx, path, log->read_only ? ST_OPEN_READ : ST_OPEN_WRITE | ST_OPEN_CREATE);
-    if (fd < 0)
-        return log->read_only ? ST_OK : st_fail_system(&log->fault, fd, "cannot open %s", path);
-    struct st_file_info info;
-    int r = env->fstat(env->ctx, fd, &info);
-    /* Touching a mapping behind the end of the file would kill the process. */
-    if (r >= 0 && info.size < sizeof(struct st_page)) {
-        if (log->read_only) {
-            env->close(env->ctx, fd);
-            return ST_OK;
-        }
-        /* Write the bytes: on a full disk, a store into a hole also kills the process. */
-        static const struct st_page empty;
-        r = st_write_all(env, fd, (const char *)&empty + info.size, sizeof empty - info.size,
-                         info.size);
-    }
+    struct st_file_info info = {0};
     void *p = NULL;
+    int r = env->fstat(env->ctx, fd, &info);
+    /* Touching a mapping behind the end of the file would kill the process. Write the bytes: on a
+     * full disk, a store into a hole also kills it. */
+    if (r >= 0 && info.size < sizeof empty) {
+        const char *rest = (const char *)&empty + info.size;
+        r = log->read_only ? -EROFS
+                           : st_write_all(env, fd, rest, sizeof empty - info.size, info.size);
+    }
     if (r >= 0)
-        r = env->map(env->ctx, fd, sizeof(struct st_page), !log->read_only, &p);
-    env->close(env->ctx, fd);
-    if (r < 0)
-        return log->read_only ? ST_OK : st_fail_system(&log->fault, r, "cannot map %s", path);
+        r = env->map(env->ctx, fd, sizeof empty, !log->read_only, &p);
     log->page = p;
     log->copies_on_write = r == ST_MAP_COPIES;
     log->page_inode = info.inode;
     log->looked_ns = env->boot_ns(env->ctx);
-    return ST_OK;
+    return r;
+}
+
+enum st_code st_page_map(struct st_log *log)
+{
+    const struct st_env *env = log->env;
+    if (log->page != NULL)
+        env->unmap(env->ctx, log->page, sizeof *log->page);
+    log->page = NULL;
+    struct st_pathname path = st_path_in(log->dir, "page");
+    int flags = log->read_only ? ST_OPEN_READ : ST_OPEN_WRITE | ST_OPEN_CREATE;
+    int fd = env->open(env->ctx, path.text, flags);
+    if (fd < 0)
+        return log->read_only ? ST_OK : st_io(log, fd, "open", path.text);
+    int r = map_file(log, fd);
+    env->close(env->ctx, fd);
+    return log->read_only ? ST_OK : st_io(log, r, "map", path.text);
 }
 
 /* While magic is 0, no process trusts the page. A process that still waits for a record of the
@@ -107,21 +111,13 @@ void st_page_begin(struct st_log *log, const struct st_tail *tail)
     st_page_set_tail(page, tail);
     st_atomic_store(&page->durable, st_mark(log->identity.epoch, tail->counter));
     st_atomic_store(&page->magic, ST_PAGE_MAGIC);
-    st_atomic_add(&page->wake, 1u);
-    log->env->futex_wake_all(log->env->ctx, &page->wake);
+    st_page_wake(log);
 }
 
 uint64_t st_log_moves(const struct st_env *env, const char *dir)
 {
-    char path[ST_PATH_SIZE];
     struct st_page page;
-    if (snprintf(path, sizeof path, "%s/page", dir) >= (int)sizeof path)
-        return 0;
-    int fd = env->open(env->ctx, path, ST_OPEN_READ);
-    ssize_t n = fd >= 0 ? env->pread(env->ctx, fd, &page, sizeof page, 0) : -1;
-    if (fd >= 0)
-        env->close(env->ctx, fd);
-    if (n != (ssize_t)sizeof page)
+    if (st_read_start(env, st_path_in(dir, "page").text, &page, sizeof page) != (int)sizeof page)
         return 0;
     const uint64_t moves[] = {page.epoch, page.tail_changes};
     return st_checksum(moves, sizeof moves) | 1;

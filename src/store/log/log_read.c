@@ -18,14 +18,8 @@ enum st_code st_log_reader_open(struct st_log_reader *r, const struct st_env *en
                                 const struct st_alloc *alloc, const char *state_dir,
                                 struct st_writer writer)
 {
-    memset(r, 0, sizeof *r);
-    r->env = env;
-    r->alloc = alloc;
-    r->writer = writer;
-    r->fd = -1;
-    r->segment = 1;
-    r->step = READ_SIZE_MIN;
-    r->checksum_known = r->counter_known = true;
+    *r = (struct st_log_reader){.env = env, .writer = writer, .fd = -1, .buf.alloc = alloc};
+    st_log_reader_seek(r, 1, 0, 0, 0);
     return st_writer_path(&r->fault, r->dir, state_dir, writer);
 }
 
@@ -34,7 +28,7 @@ static void reader_file_close(struct st_log_reader *r)
     if (r->fd >= 0)
         r->env->close(r->env->ctx, r->fd);
     r->fd = -1;
-    r->start = r->end = 0;
+    r->start = r->buf.n = 0;
 }
 
 void st_log_reader_close(struct st_log_reader *r)
@@ -42,10 +36,7 @@ void st_log_reader_close(struct st_log_reader *r)
     if (r->env == NULL)
         return;
     reader_file_close(r);
-    if (r->buf != NULL)
-        r->alloc->resize(r->alloc->ctx, r->buf, 0);
-    r->buf = NULL;
-    r->cap = 0;
+    st_buf_release(&r->buf);
 }
 
 void st_log_reader_seek(struct st_log_reader *r, uint64_t segment, uint64_t offset,
@@ -53,7 +44,7 @@ void st_log_reader_seek(struct st_log_reader *r, uint64_t segment, uint64_t offs
 {
     if (segment != r->segment)
         reader_file_close(r);
-    r->start = r->end = 0;
+    r->start = r->buf.n = 0;
     r->step = READ_SIZE_MIN;
     r->segment = segment;
     r->offset = offset;
@@ -90,38 +81,33 @@ enum st_code st_segment_find(const struct st_env *env, const char *dir, uint64_t
 enum st_code st_log_reader_find(struct st_log_reader *r, uint64_t counter)
 {
     uint64_t segment = 0;
-    enum st_code found = st_segment_find(r->env, r->dir, counter, &segment, &r->fault);
-    if (found != ST_OK)
-        return found;
+    enum st_code code = st_segment_find(r->env, r->dir, counter, &segment, &r->fault);
+    if (code != ST_OK)
+        return code;
     if (segment == 0)
         return st_fail(&r->fault, ST_NOT_FOUND, "%s has no record %" PRIu64, r->dir, counter);
     st_log_reader_seek(r, segment, 0, segment - 1, 0);
     r->checksum_known = segment == 1;
-    if (counter == UINT64_MAX)
-        return ST_OK;
-    while (r->counter + 1 < counter) {
-        struct st_str line;
-        struct st_record head;
-        enum st_code code = st_log_reader_next(r, &line, &head);
-        if (code != ST_OK)
-            return code;
-    }
-    return ST_OK;
+    struct st_str line;
+    struct st_record head;
+    while (code == ST_OK && counter != UINT64_MAX && r->counter + 1 < counter)
+        code = st_log_reader_next(r, &line, &head);
+    return code;
 }
 
-static enum st_code reader_file_open(struct st_log_reader *r)
+/* Goes on in this segment. A failure changes nothing. */
+static enum st_code reader_file_open(struct st_log_reader *r, uint64_t segment, uint64_t offset)
 {
-    char name[32], path[ST_PATH_SIZE];
-    snprintf(name, sizeof name, "%016" PRIu64 ".jsonl", r->segment);
-    enum st_code code = st_path(&r->fault, path, r->dir, name, NULL);
-    if (code != ST_OK)
-        return code;
-    int fd = r->env->open(r->env->ctx, path, ST_OPEN_READ);
+    struct st_pathname path = st_path_in(r->dir, "%016" PRIu64 ".jsonl", segment);
+    int fd = r->env->open(r->env->ctx, path.text, ST_OPEN_READ);
     if (fd == -ENOENT)
         return ST_NOT_FOUND;
     if (fd < 0)
-        return st_fail_system(&r->fault, fd, "cannot open %s", path);
+        return st_fail_system(&r->fault, fd, "cannot open %s", path.text);
+    reader_file_close(r);
     r->fd = fd;
+    r->segment = segment;
+    r->offset = offset;
     return ST_OK;
 }
 
@@ -137,67 +123,39 @@ static enum st_code reader_damaged(struct st_log_reader *r, const char *why)
 static enum st_code reader_fill(struct st_log_reader *r)
 {
     if (r->start > 0) {
-        memmove(r->buf, r->buf + r->start, r->end - r->start);
-        r->end -= r->start;
+        memmove(r->buf.p, r->buf.p + r->start, r->buf.n - r->start);
+        r->buf.n -= r->start;
         r->start = 0;
     }
-    if (r->end > ST_LINE_SIZE_MAX)
+    if (r->buf.n > ST_LINE_SIZE_MAX)
         return reader_damaged(r, "a line is longer than any record");
     size_t want = r->step;
     r->step = want * 4 < READ_SIZE_MAX ? want * 4 : READ_SIZE_MAX;
-    if (r->cap - r->end < want) {
-        size_t cap = r->end + want;
-        char *p = r->alloc->resize(r->alloc->ctx, r->buf, cap);
-        if (p == NULL)
-            return st_fail(&r->fault, ST_NO_MEMORY, "out of memory");
-        r->buf = p;
-        r->cap = cap;
-    }
-    ssize_t n = r->env->pread(r->env->ctx, r->fd, r->buf + r->end, want, r->offset + r->end);
+    r->buf.failed = false;
+    if (!st_buf_reserve(&r->buf, want))
+        return st_fail(&r->fault, ST_NO_MEMORY, "out of memory");
+    ssize_t n = r->env->pread(r->env->ctx, r->fd, r->buf.p + r->buf.n, want, r->offset + r->buf.n);
     if (n < 0)
         return st_fail_system(&r->fault, (int)n, "cannot read %s", r->dir);
-    r->end += (size_t)n;
+    r->buf.n += (size_t)n;
     return n == 0 ? ST_NOT_FOUND : ST_OK;
 }
 
 /* At the end of a segment, moves to the next one, if there is one. */
 static enum st_code reader_advance(struct st_log_reader *r)
 {
-    bool partial = r->end > r->start;
+    bool partial = r->buf.n > r->start;
     /* An incomplete line may be cut and replaced before the next read. */
-    r->start = r->end = 0;
+    r->start = r->buf.n = 0;
     if (partial || r->one_segment || r->counter + 1 == r->segment)
         return ST_NOT_FOUND;
-    uint64_t segment = r->segment;
-    uint64_t offset = r->offset;
-    int fd = r->fd;
-    r->segment = r->counter + 1;
-    r->offset = 0;
-    enum st_code code = reader_file_open(r);
-    if (code != ST_OK) {
-        r->segment = segment;
-        r->offset = offset;
-        r->fd = fd;
-        return code;
-    }
-    r->env->close(r->env->ctx, fd);
-    return ST_OK;
+    return reader_file_open(r, r->counter + 1, 0);
 }
 
 enum st_code st_made_by_newer(struct st_fault *fault, const char *what, const char *path)
 {
     st_fail(fault, ST_VERSION, "%s was made by a newer Strata, update this one", what);
     return st_hint(fault, "nothing needs a repair; leave %s as it is", path);
-}
-
-/* Damage does not produce a correct checksum. So if such a line does not decode, a newer version wrote it. */
-static enum st_code reader_undecoded(struct st_log_reader *r, struct st_str line)
-{
-    uint64_t checksum;
-    if (!st_record_decode_seal(line, &checksum) ||
-        checksum != st_checksum(line.p, line.n - ST_SEAL_SIZE))
-        return reader_damaged(r, "not a record");
-    return st_made_by_newer(&r->fault, "a record", r->dir);
 }
 
 enum st_code st_log_reader_decode(struct st_log_reader *r, struct st_str line,
@@ -207,7 +165,14 @@ enum st_code st_log_reader_decode(struct st_log_reader *r, struct st_str line,
         scratch != NULL ? st_record_decode(line, scratch, out) : st_record_decode_head(line, out);
     if (code == ST_NO_MEMORY)
         return st_fail(&r->fault, code, "out of memory");
-    return code == ST_OK ? ST_OK : reader_undecoded(r, line);
+    if (code == ST_OK)
+        return ST_OK;
+    /* Damage does not produce a correct checksum. So if the line has one, a newer version wrote it. */
+    uint64_t checksum;
+    if (!st_record_decode_seal(line, &checksum) ||
+        checksum != st_checksum(line.p, line.n - ST_SEAL_SIZE))
+        return reader_damaged(r, "not a record");
+    return st_made_by_newer(&r->fault, "a record", r->dir);
 }
 
 static enum st_code reader_verify(struct st_log_reader *r, struct st_str line,
@@ -229,47 +194,47 @@ static enum st_code reader_verify(struct st_log_reader *r, struct st_str line,
     return ST_OK;
 }
 
-/* Bytes of room from `at` to the end of the file, as it is now; -1 if there is anything else. Drops what is in
- * the buffer. */
-static int64_t room_size(struct st_log_reader *r, uint64_t at)
+struct st_room st_room_find(const struct st_env *env, int fd, uint64_t offset)
 {
-    int64_t size = 0;
+    struct st_room room = {offset, offset, 0};
+    char buf[4096];
     ssize_t n;
-    r->start = r->end = 0;
-    while ((n = r->env->pread(r->env->ctx, r->fd, r->buf, r->cap, at + (uint64_t)size)) > 0) {
-        for (ssize_t i = 0; i < n; i++)
-            if (!st_is_room(r->buf[i]))
-                return -1;
-        size += n;
-    }
-    return n == 0 ? size : -1;
+    while ((n = env->pread(env->ctx, fd, buf, sizeof buf, room.end)) > 0)
+        for (ssize_t i = 0; i < n; i++, room.end++)
+            if (buf[i] != '\n' && buf[i] != '\0')
+                room.begin = room.end + 1;
+    /* A line's own newline is no room. */
+    if (room.begin > offset && room.begin < room.end)
+        room.begin++;
+    room.error = (int)n;
+    return room;
 }
 
-/* The buffer's first line was read twice, and is no record. It is room, which ends the segment;
+/* The next line was read twice, and is no record. It is room, which ends the segment;
  * or a record that a process is writing over room; or damage. */
 static enum st_code reader_no_record(struct st_log_reader *r, size_t line_size)
 {
+    uint64_t at = line_size == 1 ? r->offset : r->offset + line_size;
+    struct st_room room = st_room_find(r->env, r->fd, at);
+    bool only_room = room.error == 0 && room.begin == at;
     if (line_size == 1)
-        return room_size(r, r->offset) >= 0 ? reader_advance(r)
-                                            : reader_damaged(r, "an empty line");
+        return only_room ? reader_advance(r) : reader_damaged(r, "an empty line");
 #ifdef ST_DEFECT_ROOM_DAMAGES
     return ST_DAMAGED;
 #endif
-    return room_size(r, r->offset + line_size) > 0 ? ST_NOT_FOUND : ST_DAMAGED;
+    return only_room && room.end > at ? ST_NOT_FOUND : ST_DAMAGED;
 }
 
 enum st_code st_log_reader_next(struct st_log_reader *r, struct st_str *line,
                                 struct st_record *head)
 {
-    enum st_code code = ST_OK;
-    if (r->fd < 0)
-        code = reader_file_open(r);
+    enum st_code code = r->fd < 0 ? reader_file_open(r, r->segment, r->offset) : ST_OK;
     size_t searched = 0;
     bool again = false;
     while (code == ST_OK) {
-        size_t have = r->end - r->start;
+        size_t have = r->buf.n - r->start;
         char *newline =
-            have > searched ? memchr(r->buf + r->start + searched, '\n', have - searched) : NULL;
+            have > searched ? memchr(r->buf.p + r->start + searched, '\n', have - searched) : NULL;
         if (newline == NULL) {
             searched = have;
             code = reader_fill(r);
@@ -279,7 +244,7 @@ enum st_code st_log_reader_next(struct st_log_reader *r, struct st_str *line,
             }
             continue;
         }
-        *line = (struct st_str){r->buf + r->start, (size_t)(newline + 1 - r->buf) - r->start};
+        *line = (struct st_str){r->buf.p + r->start, (size_t)(newline + 1 - r->buf.p) - r->start};
         code = line->n == 1 ? ST_DAMAGED : reader_verify(r, *line, head);
         if (code == ST_OK) {
             r->line_segment = r->segment;
@@ -296,14 +261,10 @@ enum st_code st_log_reader_next(struct st_log_reader *r, struct st_str *line,
 #ifdef ST_DEFECT_ROOM_BELIEVED
         again = again || line->n == 1;
 #endif
-        if (again) {
-            code = reader_no_record(r, line->n);
-        } else {
-            /* What was room may be a record by now. */
-            code = ST_OK;
-            r->start = r->end = 0;
-            r->step = READ_SIZE_MIN;
-        }
+        /* Read it a second time: what was room may be a record by now. */
+        r->start = r->buf.n = 0;
+        r->step = READ_SIZE_MIN;
+        code = again ? reader_no_record(r, line->n) : ST_OK;
         again = !again;
         searched = 0;
     }
@@ -321,31 +282,70 @@ enum st_code st_log_reader_at(struct st_log_reader *r, uint64_t segment, uint64_
     return st_log_reader_next(r, line, &head);
 }
 
-/* --- which writers there are ------------------------------------------------------------------ */
+/* --- walks ------------------------------------------------------------------------------------ */
 
-struct writers {
-    const struct st_alloc *alloc;
-    struct st_writer *list;
-    size_t count, cap;
-};
+void st_walk_open(struct st_walk *walk, struct st_log *log, const char *state_dir,
+                  struct st_dot first)
+{
+    *walk = (struct st_walk){.log = log};
+    st_record_scratch_init(&walk->scratch, log->alloc);
+    walk->code = st_log_reader_open(&walk->reader, log->env, log->alloc, state_dir, first.writer);
+    if (walk->code == ST_OK && first.counter > 1)
+        walk->code = st_log_reader_find(&walk->reader, first.counter);
+}
+
+void st_walk_segment(struct st_walk *walk, struct st_log *log, struct st_writer w,
+                     struct st_tail from)
+{
+    st_walk_open(walk, log, log->dir, (struct st_dot){w, 1});
+    st_log_reader_seek(&walk->reader, from.segment, from.offset, from.counter, from.checksum);
+    walk->reader.checksum_known = from.checksum != 0;
+    walk->reader.one_segment = true;
+}
+
+bool st_walk_next(struct st_walk *walk, uint64_t last, enum st_decode decode)
+{
+    if (walk->code != ST_OK || walk->reader.counter >= last)
+        return false;
+    walk->reader.scratch = decode == ST_DECODE_WHOLE ? &walk->scratch : NULL;
+    walk->code = st_log_reader_next(&walk->reader, &walk->line, &walk->record);
+    if (walk->code != ST_OK)
+        return false;
+    walk->tail.segment = walk->reader.segment;
+    st_tail_after(&walk->tail, &walk->record, walk->reader.offset);
+    return true;
+}
+
+enum st_code st_walk_close(struct st_walk *walk, enum st_code code)
+{
+    struct st_log_reader *r = &walk->reader;
+    st_log_reader_close(r);
+    st_record_scratch_release(&walk->scratch);
+    if (code != ST_OK || walk->code == ST_OK)
+        return code;
+    if (walk->code == ST_NOT_FOUND)
+        st_fail(&r->fault, ST_DAMAGED, "%s ends before record %" PRIu64, r->dir, r->counter + 1);
+    walk->log->fault = r->fault;
+    return r->fault.code;
+}
+
+enum st_code st_walk_close_at_break(struct st_walk *walk, enum st_code code)
+{
+    if (walk->code == ST_NOT_FOUND || walk->code == ST_DAMAGED)
+        walk->code = ST_OK;
+    return st_walk_close(walk, code);
+}
+
+/* --- which writers there are ------------------------------------------------------------------ */
 
 static int add_writer(void *arg, const char *name)
 {
-    struct writers *w = arg;
-    struct st_writer one;
-    if (strlen(name) != 33 || name[16] != '-' || !st_parse_hex64(name, &one.replica) ||
-        !st_parse_hex64(name + 17, &one.epoch))
-        return 0;
-    if (w->count == w->cap) {
-        size_t cap = w->cap == 0 ? 16 : w->cap * 2;
-        void *p = w->alloc->resize(w->alloc->ctx, w->list, cap * sizeof *w->list);
-        if (p == NULL)
-            return -ENOMEM;
-        w->list = p;
-        w->cap = cap;
-    }
-    w->list[w->count++] = one;
-    return 0;
+    struct st_buf *list = arg;
+    struct st_writer w;
+    if (strlen(name) == 33 && name[16] == '-' && st_parse_hex64(name, &w.replica) &&
+        st_parse_hex64(name + 17, &w.epoch))
+        st_buf_add(list, &w, sizeof w);
+    return list->failed ? -ENOMEM : 0;
 }
 
 static int compare_writers(const void *a, const void *b)
@@ -356,21 +356,30 @@ static int compare_writers(const void *a, const void *b)
 enum st_code st_log_writers(const struct st_env *env, const struct st_alloc *alloc,
                             const char *state_dir, struct st_writer **out, size_t *count)
 {
-    char path[ST_PATH_SIZE];
-    struct st_fault fault;
-    enum st_code code = st_path(&fault, path, state_dir, "log", NULL);
-    if (code != ST_OK)
-        return code;
-    struct writers w = {.alloc = alloc};
-    int r = env->list(env->ctx, path, add_writer, &w);
+    struct st_buf list = {.alloc = alloc};
+    int r = env->list(env->ctx, st_path_in(state_dir, "log").text, add_writer, &list);
     if (r < 0) {
-        if (w.list != NULL)
-            alloc->resize(alloc->ctx, w.list, 0);
+        st_buf_release(&list);
         return r == -ENOENT ? ST_NOT_FOUND : r == -ENOMEM ? ST_NO_MEMORY : ST_IO;
     }
-    if (w.count > 1)
-        qsort(w.list, w.count, sizeof *w.list, compare_writers);
-    *out = w.list;
-    *count = w.count;
+    *out = (void *)list.p;
+    *count = list.n / sizeof **out;
+    if (*count > 1)
+        qsort(*out, *count, sizeof **out, compare_writers);
     return ST_OK;
+}
+
+enum st_code st_writers_each(struct st_log *log, const char *state_dir, st_writer_action *act,
+                             void *arg)
+{
+    struct st_writer *writers = NULL;
+    size_t count = 0;
+    enum st_code code = st_log_writers(log->env, log->alloc, state_dir, &writers, &count);
+    if (code != ST_OK)
+        return st_fail(&log->fault, code, "cannot list the logs in %s", state_dir);
+    for (size_t i = 0; i < count && code == ST_OK; i++)
+        code = act(log, writers[i], arg);
+    if (writers != NULL)
+        log->alloc->resize(log->alloc->ctx, writers, 0);
+    return code;
 }

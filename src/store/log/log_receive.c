@@ -2,7 +2,6 @@
 
 #include "store/log/log_internal.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,38 +12,33 @@
 /* One writer's records in this copy. */
 struct record_run {
     struct st_writer writer;
-    uint64_t named;   /* in our context before */
-    uint64_t end;     /* on our disk after copying */
-    bool leftover;    /* an earlier process copied some of the new records */
-    bool has_content; /* the new records hold more than "seen" and "version" */
+    uint64_t named;    /* in our context before */
+    uint64_t end;      /* on our disk after copying */
+    uint64_t checksum; /* of our last record before copying; 0: not known */
+    bool leftover;     /* an earlier process copied some of the new records */
+    bool has_content;  /* the new records hold more than "seen" and "version" */
 };
 
-/* A record with a "seen" operation: what it needs. */
+/* A record, and one dot that its "seen" operation names. */
 struct need {
     size_t run;
     uint64_t counter;
-    struct st_vector vector;
-};
-
-struct copier {
-    int fd;                   /* the local segment; -1: none */
-    uint64_t segment, offset; /* where buf starts */
-    struct st_buf buf;
+    struct st_dot seen;
 };
 
 struct receiving {
     struct st_log *log;
     const char *other;
-    bool published; /* `other` has the published form of our own log */
     struct st_vector context;
     struct record_run *runs;
     size_t run_count, run_cap;
     struct need *needs;
     size_t need_count, need_cap;
-    struct st_record_scratch scratch;
     struct st_hlc latest;
-    uint64_t number; /* the highest number in the received records */
-    struct copier copier;
+    uint64_t number;        /* the highest number in the received records */
+    bool copying;           /* into the open segment */
+    struct st_buf gathered; /* lines that are not written yet */
+    uint64_t offset;        /* where they end in the segment */
     struct st_received *out;
 };
 
@@ -53,111 +47,61 @@ static enum st_code no_memory(struct st_log *log)
     return st_fail(&log->fault, ST_NO_MEMORY, "out of memory; nothing was received");
 }
 
-/* --- copying -------------------------------------------------------------------------------------
- */
+/* --- copying ---------------------------------------------------------------------------------- */
 
-static enum st_code copier_write(struct receiving *k)
+static enum st_code copy_write(struct receiving *k)
 {
-    struct copier *c = &k->copier;
-    if (c->fd < 0 || c->buf.n == 0)
-        return ST_OK;
-    int r = st_write_all(k->log->env, c->fd, c->buf.p, c->buf.n, c->offset);
-    if (r < 0)
-        return st_fail_system(&k->log->fault, r, "cannot store another copy's records in %s",
-                              k->log->dir);
-    c->offset += c->buf.n;
-    st_buf_reset(&c->buf);
-    return ST_OK;
+    struct st_str lines = st_buf_str(&k->gathered);
+    st_buf_reset(&k->gathered);
+    return st_segment_write(k->log, lines, k->offset - lines.n);
 }
 
 /* Writes the rest, flushes, closes. */
-static enum st_code copier_end(struct receiving *k)
+static enum st_code copy_end(struct receiving *k)
 {
-    struct copier *c = &k->copier;
-    if (c->fd < 0)
+    if (!k->copying)
         return ST_OK;
-    enum st_code code = copier_write(k);
-#ifdef ST_DEFECT_NAME_BEFORE_FLUSH
-    int r = 0;
-#else
-    int r = code == ST_OK ? k->log->env->fdatasync(k->log->env->ctx, c->fd) : 0;
+    k->copying = false;
+    enum st_code code = copy_write(k);
+#ifndef ST_DEFECT_NAME_BEFORE_FLUSH
+    if (code == ST_OK)
+        code = st_segment_flush(k->log);
 #endif
-    k->log->env->close(k->log->env->ctx, c->fd);
-    c->fd = -1;
-    st_buf_reset(&c->buf);
-    return r < 0 ? st_fail_system(&k->log->fault, r, "cannot flush another copy's records in %s",
-                                  k->log->dir)
-                 : code;
+    st_segment_close(k->log);
+    return code;
 }
 
-static enum st_code copier_begin(struct receiving *k, struct st_writer w, uint64_t segment,
-                                 uint64_t offset)
+/* Opens the local segment for the reader's last line. */
+static enum st_code copy_begin(struct receiving *k, const struct st_log_reader *r)
 {
-    const struct st_env *env = k->log->env;
-    char dir[ST_PATH_SIZE], parent[ST_PATH_SIZE], path[ST_PATH_SIZE];
-    enum st_code code = st_writer_path(&k->log->fault, dir, k->log->dir, w);
+    struct st_log *log = k->log;
+    enum st_code code = copy_end(k);
+    k->offset = r->line_offset;
+    if (code == ST_OK && k->offset == 0)
+        code = st_writer_create(log, r->writer);
     if (code == ST_OK)
-        code = st_segment_path(&k->log->fault, path, k->log->dir, w, segment);
-    if (code == ST_OK)
-        code = st_path(&k->log->fault, parent, k->log->dir, "log", NULL);
-    if (code != ST_OK)
-        return code;
-    int r = env->mkdir(env->ctx, dir);
-    if (r >= 0 || r == -EEXIST)
-        r = offset == 0 ? env->sync_directory(env->ctx, parent) : 0;
-    int fd = r < 0 ? r : env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
-    if (fd < 0)
-        return st_fail_system(&k->log->fault, fd, "cannot create %s", path);
-    k->copier.fd = fd;
-    k->copier.segment = segment;
-    k->copier.offset = offset;
-    /* What an interrupted copy left behind does not verify. */
-    r = env->ftruncate(env->ctx, fd, offset);
-    if (r >= 0)
-        r = env->sync_directory(env->ctx, dir);
-    return r < 0 ? st_fail_system(&k->log->fault, r, "cannot create %s", path) : ST_OK;
+        code = st_segment_open(log, r->writer, r->line_segment, ST_OPEN_CREATE);
+    if (code == ST_OK) /* what an interrupted copy left behind does not verify */
+        code = st_segment_io(log, log->env->ftruncate(log->env->ctx, log->fd, k->offset), "cut");
+    k->copying = code == ST_OK;
+    return code;
 }
 
-static enum st_code copy_line(struct receiving *k, const struct st_log_reader *r,
-                              struct st_str line)
+static enum st_code copy_line(struct receiving *k, const struct st_walk *from)
 {
-    struct copier *c = &k->copier;
     enum st_code code = ST_OK;
-    if (c->fd >= 0 && c->segment != r->line_segment)
-        code = copier_end(k);
-    if (code == ST_OK && c->fd < 0)
-        code = copier_begin(k, r->writer, r->line_segment, r->line_offset);
-    if (code == ST_OK && c->buf.n >= COPY_SIZE)
-        code = copier_write(k);
+    if (!k->copying || k->log->fd_segment != from->tail.segment)
+        code = copy_begin(k, &from->reader);
+    else if (k->gathered.n >= COPY_SIZE)
+        code = copy_write(k);
     if (code != ST_OK)
         return code;
-    st_buf_add_str(&c->buf, line);
-    return c->buf.failed ? no_memory(k->log) : ST_OK;
+    st_buf_add_str(&k->gathered, from->line);
+    k->offset += from->line.n;
+    return k->gathered.failed ? no_memory(k->log) : ST_OK;
 }
 
 /* --- what a record needs ---------------------------------------------------------------------- */
-
-static enum st_code need_add(struct receiving *k, size_t run, const struct st_record *r)
-{
-    for (size_t i = 0; i < r->op_count; i++) {
-        if (r->ops[i].kind != ST_OP_SEEN) {
-#ifdef ST_DEFECT_VERSION_ANSWERED
-            k->runs[run].has_content = true;
-#endif
-            k->runs[run].has_content = k->runs[run].has_content || r->ops[i].kind != ST_OP_VERSION;
-            continue;
-        }
-        if (!st_grow(&k->needs, &k->need_cap, k->need_count + 1, sizeof *k->needs))
-            return no_memory(k->log);
-        struct need *n = &k->needs[k->need_count++];
-        n->run = run;
-        n->counter = r->dot.counter;
-        st_vector_init(&n->vector, k->log->alloc);
-        if (!st_vector_join(&n->vector, &r->ops[i].vector))
-            return no_memory(k->log);
-    }
-    return ST_OK;
-}
 
 static uint64_t end_of(const struct receiving *k, struct st_writer w)
 {
@@ -165,14 +109,6 @@ static uint64_t end_of(const struct receiving *k, struct st_writer w)
         if (st_writer_compare(k->runs[i].writer, w) == 0)
             return k->runs[i].end;
     return st_vector_get(&k->context, w);
-}
-
-static bool need_met(const struct receiving *k, const struct need *n)
-{
-    for (size_t i = 0; i < n->vector.count; i++)
-        if (end_of(k, n->vector.entries[i].writer) < n->vector.entries[i].counter)
-            return false;
-    return true;
 }
 
 /* Shortens the runs until each remaining record has its whole context here. */
@@ -187,7 +123,7 @@ static void close_causally(struct receiving *k)
         for (size_t i = 0; i < k->need_count; i++) {
             struct need *n = &k->needs[i];
             struct record_run *run = &k->runs[n->run];
-            if (n->counter <= run->end && !need_met(k, n)) {
+            if (n->counter <= run->end && end_of(k, n->seen.writer) < n->seen.counter) {
                 k->out->waiting += run->end - (n->counter - 1);
                 run->end = n->counter - 1;
                 changed = true;
@@ -198,118 +134,98 @@ static void close_causally(struct receiving *k)
 
 /* --- one writer ------------------------------------------------------------------------------- */
 
-static enum st_code note(struct receiving *k, size_t run, const struct st_record *head)
+static enum st_code note(struct receiving *k, size_t run, const struct st_record *r)
 {
-    if (st_hlc_compare(head->time, k->latest) > 0)
-        k->latest = head->time;
+    if (st_hlc_compare(r->time, k->latest) > 0)
+        k->latest = r->time;
 #ifndef ST_DEFECT_NUMBER_NOT_RAISED
-    if (head->number > k->number)
-        k->number = head->number;
+    if (r->number > k->number)
+        k->number = r->number;
 #endif
-    k->runs[run].end = head->dot.counter;
-    return need_add(k, run, head);
+    k->runs[run].end = r->dot.counter;
+    for (const struct st_op *op = r->ops; op < r->ops + r->op_count; op++) {
+#ifdef ST_DEFECT_VERSION_ANSWERED
+        k->runs[run].has_content |= op->kind != ST_OP_SEEN;
+#endif
+        k->runs[run].has_content |= op->kind != ST_OP_SEEN && op->kind != ST_OP_VERSION;
+        for (size_t i = 0; op->kind == ST_OP_SEEN && i < op->vector.count; i++) {
+            if (!st_grow(&k->needs, &k->need_cap, k->need_count + 1, sizeof *k->needs))
+                return no_memory(k->log);
+            struct st_dot seen = {op->vector.entries[i].writer, op->vector.entries[i].counter};
+            k->needs[k->need_count++] = (struct need){run, r->dot.counter, seen};
+        }
+    }
+    return ST_OK;
 }
 
-/* Scans this writer's local records. If *known is set, *checksum is that of the last one. */
-static enum st_code scan_ours(struct receiving *k, size_t run, uint64_t *checksum, bool *known)
+/* Scans this writer's local records that are not named yet. */
+static enum st_code scan_ours(struct receiving *k, size_t run)
 {
-    struct st_log_reader r;
-    struct st_str line;
-    struct st_record head;
     struct record_run *ours = &k->runs[run];
-    enum st_code code =
-        st_log_reader_open(&r, k->log->env, k->log->alloc, k->log->dir, ours->writer);
-    if (code == ST_OK && ours->named > 0)
-        code = st_log_reader_find(&r, ours->named + 1);
-    r.scratch = &k->scratch;
-    while (code == ST_OK && (code = st_log_reader_next(&r, &line, &head)) == ST_OK)
-        code = note(k, run, &head);
+    struct st_walk walk;
+    enum st_code code = ST_OK;
+    st_walk_open(&walk, k->log, k->log->dir, (struct st_dot){ours->writer, ours->named + 1});
+    if (walk.reader.counter < ours->named)
+        return st_walk_close(&walk, ST_OK);
+    while (code == ST_OK && st_walk_next(&walk, UINT64_MAX, ST_DECODE_WHOLE))
+        code = note(k, run, &walk.record);
     ours->leftover = ours->end > ours->named;
-    *checksum = r.checksum;
-    *known = r.checksum_known;
-    if (r.counter < ours->named && code != ST_VERSION)
-        code = st_fail(&r.fault, ST_DAMAGED, "%s ends before record %" PRIu64, r.dir, ours->named);
-    else if (code == ST_NOT_FOUND || code == ST_DAMAGED)
-        code = ST_OK; /* an interrupted copy: written again */
-    if (code != ST_OK)
-        k->log->fault = r.fault;
-    st_log_reader_close(&r);
-    return code;
-}
-
-static void forked(struct receiving *k, struct st_writer w)
-{
-    k->out->forks++;
-    snprintf(k->out->fork, sizeof k->out->fork, "%016" PRIx64 "-%016" PRIx64, w.replica, w.epoch);
+    ours->checksum = walk.reader.checksum;
+    return st_walk_close_at_break(&walk, code); /* an interrupted copy is written again */
 }
 
 /* Whether the last record read from the other copy differs from the local one with the same dot. */
 static bool differs(struct receiving *k, const struct st_log_reader *theirs)
 {
-    struct st_log_reader r;
-    struct st_str line;
-    struct st_record head;
+    struct st_walk ours;
     if (theirs->counter == 0 || !theirs->checksum_known)
         return false;
-    bool other = false;
-    enum st_code code =
-        st_log_reader_open(&r, k->log->env, k->log->alloc, k->log->dir, theirs->writer);
-    if (code == ST_OK)
-        code = st_log_reader_find(&r, theirs->counter);
-    if (code == ST_OK && st_log_reader_next(&r, &line, &head) == ST_OK)
-        other = head.checksum != theirs->checksum;
-    st_log_reader_close(&r);
-    return other;
+    st_walk_open(&ours, k->log, k->log->dir, (struct st_dot){theirs->writer, theirs->counter});
+    bool found = st_walk_next(&ours, UINT64_MAX, ST_DECODE_HEAD);
+    st_walk_close_at_break(&ours, ST_OK);
+    return found && ours.tail.checksum != theirs->checksum;
 }
 
-static enum st_code copy_theirs(struct receiving *k, size_t run, uint64_t checksum, bool known)
+static enum st_code copy_theirs(struct receiving *k, size_t run)
 {
-    struct st_log_reader r;
-    struct st_str line;
-    struct st_record head;
-    struct record_run *ours = &k->runs[run];
-    uint64_t here = ours->end;
-    enum st_code code = st_log_reader_open(&r, k->log->env, k->log->alloc, k->other, ours->writer);
-    if (code == ST_OK && here > 0)
-        code = st_log_reader_find(&r, here + 1);
-    if (code == ST_OK && known && here > 0 && r.counter == here && r.checksum_known &&
-        r.checksum != checksum) {
-        forked(k, ours->writer);
-        code = ST_NOT_FOUND;
-    } else if (code == ST_NOT_FOUND && differs(k, &r)) {
-        forked(k, ours->writer);
-    }
-    r.scratch = &k->scratch;
-    while (code == ST_OK && (code = st_log_reader_next(&r, &line, &head)) == ST_OK) {
-        if (known && head.dot.counter == here + 1 && head.previous != checksum) {
-            forked(k, ours->writer);
+    struct st_dot first = {k->runs[run].writer, k->runs[run].end + 1};
+    uint64_t checksum = k->runs[run].checksum;
+    struct st_walk walk;
+    enum st_code code = ST_OK;
+    st_walk_open(&walk, k->log, k->other, first);
+    bool forked = walk.code == ST_NOT_FOUND && differs(k, &walk.reader);
+    if (walk.code == ST_OK && checksum != 0 && walk.reader.checksum_known)
+        forked = walk.reader.checksum != checksum;
+    while (code == ST_OK && !forked && st_walk_next(&walk, UINT64_MAX, ST_DECODE_WHOLE)) {
+        forked =
+            checksum != 0 && walk.tail.counter == first.counter && walk.record.previous != checksum;
+        if (forked)
             break;
-        }
-        code = copy_line(k, &r, line);
+        code = copy_line(k, &walk);
         if (code == ST_OK)
-            code = note(k, run, &head);
+            code = note(k, run, &walk.record);
     }
-    if (code == ST_NOT_FOUND || code == ST_DAMAGED)
-        code = ST_OK; /* an append in progress, or damage: the whole records are copied */
-    else if (code != ST_OK && k->log->fault.code == ST_OK)
-        k->log->fault = r.fault;
-    st_log_reader_close(&r);
-    enum st_code end = copier_end(k);
-    return code == ST_OK ? end : code;
+    if (forked) {
+        k->out->forks++;
+        snprintf(k->out->fork, sizeof k->out->fork, "%016" PRIx64 "-%016" PRIx64,
+                 first.writer.replica, first.writer.epoch);
+    }
+    /* A break is an append in progress, or damage: the whole records before it are copied. */
+    return st_walk_close_at_break(&walk, code == ST_OK ? copy_end(k) : code);
 }
 
-static enum st_code receive_writer(struct receiving *k, struct st_writer w)
+static enum st_code receive_writer(struct st_log *log, struct st_writer w, void *arg)
 {
+    struct receiving *k = arg;
+    if (st_writer_compare(w, st_log_writer(log)) == 0)
+        return ST_OK;
     if (!st_grow(&k->runs, &k->run_cap, k->run_count + 1, sizeof *k->runs))
         return no_memory(k->log);
     size_t run = k->run_count++;
-    uint64_t named = st_vector_get(&k->context, w), checksum = 0;
+    uint64_t named = st_vector_get(&k->context, w);
     k->runs[run] = (struct record_run){.writer = w, .named = named, .end = named};
-    bool known = true;
-    enum st_code code = scan_ours(k, run, &checksum, &known);
-    if (code == ST_OK)
-        code = copy_theirs(k, run, checksum, known);
-    return code;
+    enum st_code code = scan_ours(k, run);
+    return code == ST_OK ? copy_theirs(k, run) : code;
 }
 
 /* --- the whole -------------------------------------------------------------------------------- */
@@ -318,29 +234,21 @@ static enum st_code receive_writer(struct receiving *k, struct st_writer w)
 static enum st_code own_found(struct receiving *k, bool *found)
 {
     struct st_tail tail;
-    struct st_log_reader r;
-    struct st_str line;
-    struct st_record head;
-    *found = false;
+    struct st_walk walk;
     enum st_code code = st_log_tail(k->log, &tail);
-    if (code == ST_OK)
-        code = st_log_reader_open(&r, k->log->env, k->log->alloc, k->other, st_log_writer(k->log));
     if (code != ST_OK)
         return code;
-    code = st_log_reader_find(&r, tail.counter + 1);
-    if (code == ST_OK)
-        code = st_log_reader_next(&r, &line, &head);
+    st_walk_open(&walk, k->log, k->other, (struct st_dot){st_log_writer(k->log), tail.counter + 1});
+    bool longer = st_walk_next(&walk, UINT64_MAX, ST_DECODE_HEAD);
+    st_walk_close_at_break(&walk, ST_OK);
 #ifndef ST_DEFECT_OWN_FORK_UNSEEN
-    *found = differs(k, &r);
+    *found = differs(k, &walk.reader);
 #endif
-    if (code == ST_OK) {
+    if (longer) {
         /* The other copy may have received a record that was appended here just now. */
         code = st_log_tail(k->log, &tail);
-        *found = *found || tail.counter < head.dot.counter;
-    } else {
-        code = ST_OK;
+        *found = *found || tail.counter < walk.tail.counter;
     }
-    st_log_reader_close(&r);
     return code;
 }
 
@@ -354,40 +262,29 @@ static bool worth_naming(const struct receiving *k)
     return false;
 }
 
-/* The process that copied them may have died before its flush. */
-static enum st_code flush_leftovers(struct receiving *k)
-{
-    enum st_code code = ST_OK;
-    for (size_t i = 0; i < k->run_count && code == ST_OK; i++)
-        if (k->runs[i].leftover)
-            code = st_writer_flush(k->log, k->runs[i].writer);
-    return code;
-}
-
 static enum st_code name_them(struct receiving *k)
 {
-    if (!worth_naming(k))
-        return ST_OK;
     struct st_op ops[2] = {{.kind = ST_OP_SEEN}}, *op = &ops[0];
     size_t count = 1;
     if (k->log->receive_op != NULL)
         ops[count++] = *k->log->receive_op;
     st_vector_init(&op->vector, k->log->alloc);
-    bool ok = true;
-    for (size_t i = 0; i < k->run_count && ok; i++) {
+    enum st_code code = ST_OK;
+    for (size_t i = 0; i < k->run_count && code == ST_OK; i++) {
         const struct record_run *run = &k->runs[i];
+        if (run->leftover) /* the process that copied them may have died before its flush */
+            code = st_writer_flush(k->log, run->writer);
         if (run->end <= run->named)
             continue;
         k->out->records += run->end - run->named;
         k->out->writers++;
-        ok = st_vector_raise(&op->vector, run->writer, run->end);
+        if (!st_vector_raise(&op->vector, run->writer, run->end))
+            code = st_fail(&k->log->fault, ST_LIMIT, "more than %d writers in one workspace",
+                           ST_WRITERS_MAX);
     }
-    enum st_code code = ok ? flush_leftovers(k)
-                           : st_fail(&k->log->fault, ST_LIMIT,
-                                     "more than %d writers in one workspace", ST_WRITERS_MAX);
-    if (code == ST_OK && op->vector.count > 0)
+    if (code == ST_OK)
         code = st_log_lock(k->log);
-    if (code == ST_OK && op->vector.count > 0) {
+    if (code == ST_OK) {
         struct st_record r = {.ops = ops, .op_count = count, .number = k->number};
         code = st_log_append(k->log, &r, k->latest);
         st_log_unlock(k->log);
@@ -400,35 +297,20 @@ static enum st_code name_them(struct receiving *k)
 
 static enum st_code receive_all(struct receiving *k)
 {
-    struct st_writer *writers = NULL;
-    size_t count = 0;
-    enum st_code code = st_log_writers(k->log->env, k->log->alloc, k->other, &writers, &count);
-    if (code != ST_OK)
-        return st_fail(&k->log->fault, code, "cannot list the logs in %s", k->other);
-    bool found = false;
-    if (k->published)
-        code = st_fork_repair(k->log, k->other, &k->out->mended);
-    if (code == ST_OK)
-        code = own_found(k, &found);
-    if (code == ST_OK && found) {
-        k->out->own_found = true;
+    enum st_code code = own_found(k, &k->out->own_found);
+    if (code == ST_OK && k->out->own_found)
         code = st_log_renew(k->log, "doubt");
-    }
+    /* The context includes our own records, which other copies may have seen. */
     if (code == ST_OK)
-        /* The context includes our own records, which other copies may have seen. */
         code = st_log_context(k->log, &k->context);
-    struct st_writer own = st_log_writer(k->log);
-    for (size_t i = 0; i < count && code == ST_OK; i++)
-        if (st_writer_compare(writers[i], own) != 0)
-            code = receive_writer(k, writers[i]);
-    free(writers);
-    if (code == ST_OK) {
+    if (code == ST_OK)
+        code = st_writers_each(k->log, k->other, receive_writer, k);
+    if (code != ST_OK)
+        return code;
 #ifndef ST_DEFECT_TAKE_UNCLOSED
-        close_causally(k);
+    close_causally(k);
 #endif
-        code = name_them(k);
-    }
-    return code;
+    return worth_naming(k) ? name_them(k) : ST_OK;
 }
 
 /* An empty replica joins the other copy's workspace. */
@@ -453,29 +335,24 @@ static enum st_code check_workspace(struct st_log *log, const char *other, uint6
 static enum st_code receive_logs(struct st_log *log, const char *dir, uint64_t workspace,
                                  bool adopt, bool published, struct st_received *out)
 {
-    struct receiving k = {
-        .log = log, .other = dir, .published = published, .copier.fd = -1, .out = out};
+    struct receiving k = {.log = log, .other = dir, .out = out};
     memset(out, 0, sizeof *out);
     log->fault.code = ST_OK;
     enum st_code code = st_log_take(log, ST_LOCK_RECEIVE, log->wait_ms);
     if (code != ST_OK)
         return code;
     st_vector_init(&k.context, log->alloc);
-    st_buf_init(&k.copier.buf, log->alloc);
-    st_record_scratch_init(&k.scratch, log->alloc);
+    st_buf_init(&k.gathered, log->alloc);
     code = check_workspace(log, dir, workspace, adopt, out);
+    if (code == ST_OK && published)
+        code = st_fork_repair(log, dir, &out->mended);
     if (code == ST_OK)
         code = receive_all(&k);
-    if (k.copier.fd >= 0)
-        log->env->close(log->env->ctx, k.copier.fd);
     st_log_drop(log, ST_LOCK_RECEIVE);
-    for (size_t i = 0; i < k.need_count; i++)
-        st_vector_release(&k.needs[i].vector);
     free(k.needs);
     free(k.runs);
     st_vector_release(&k.context);
-    st_buf_release(&k.copier.buf);
-    st_record_scratch_release(&k.scratch);
+    st_buf_release(&k.gathered);
     return code;
 }
 
@@ -488,21 +365,18 @@ enum st_code st_receive_published(struct st_log *log, const char *dir, uint64_t 
 enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool adopt,
                         struct st_received *out)
 {
-    struct st_log there = {.env = log->env};
+    struct st_identity there = {0};
     memset(out, 0, sizeof *out);
-    if (strlen(other_state_dir) >= ST_PATH_SIZE)
-        return st_fail(&log->fault, ST_LIMIT, "the path is over %d bytes", ST_PATH_SIZE - 1);
-    strcpy(there.dir, other_state_dir);
-    enum st_code code = st_identity_load(&there);
-    if (code != ST_OK) {
-        log->fault = there.fault;
+    enum st_code code = st_state_path_check(&log->fault, other_state_dir);
+    if (code == ST_OK)
+        code = st_identity_read(log, other_state_dir, &there);
+    if (code != ST_OK)
         return code;
-    }
     if (st_fork_under_way(log->env, other_state_dir)) {
         st_fail(&log->fault, ST_UNAVAILABLE, "a process died while it repaired the log of %s",
                 other_state_dir);
         return st_hint(&log->fault,
                        "nothing was received; any strata command there finishes the repair");
     }
-    return receive_logs(log, other_state_dir, there.identity.workspace, adopt, false, out);
+    return receive_logs(log, other_state_dir, there.workspace, adopt, false, out);
 }

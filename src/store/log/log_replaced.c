@@ -21,19 +21,16 @@ enum st_code st_log_present(struct st_log *log, uint64_t after_ns)
 {
     const struct st_env *env = log->env;
     struct st_file_info info;
-    char path[ST_PATH_SIZE];
     uint64_t now = env->boot_ns(env->ctx);
     if (log->page == NULL || now - log->looked_ns < after_ns)
         return ST_OK;
 #ifdef ST_DEFECT_REPLACED_UNSEEN
     return ST_OK;
 #endif
-    enum st_code code = st_path(&log->fault, path, log->dir, "page", NULL);
-    if (code != ST_OK)
-        return code;
-    int r = env->look(env->ctx, path, &info);
+    struct st_pathname path = st_path_in(log->dir, "page");
+    int r = env->look(env->ctx, path.text, &info);
     if (r < 0 && r != -ENOENT && r != -ENOTDIR)
-        return st_fail_system(&log->fault, r, "cannot look at %s", path);
+        return st_fail_system(&log->fault, r, "cannot look at %s", path.text);
     if (r < 0 || info.inode != log->page_inode)
         return st_log_replaced(log);
     log->looked_ns = now;

@@ -14,19 +14,13 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 
 #define NAME_LENGTH (3 * 16 + 2)
 
-struct witness {
-    uint64_t mark, page, self;
-};
-
 struct witness_search {
     struct st_log *log;
-    bool tidy;             /* remove the witnesses of other pages */
-    bool replaced;         /* a witness is not the file that got its name */
-    struct witness latest; /* page 0: there is none */
+    bool tidy;     /* remove the witnesses of other pages */
+    bool replaced; /* a witness is not the file that got its name */
 };
 
 static uint64_t file_hash(uint64_t inode, uint64_t birth_ns)
@@ -40,15 +34,10 @@ static uint64_t page_hash(const struct st_log *log)
     return file_hash(log->identity.page_inode, log->identity.page_birth_ns);
 }
 
-/* If w is NULL, gives the path of the directory. */
-static bool path_of(const struct st_log *log, const struct witness *w, char out[ST_PATH_SIZE])
+static struct st_pathname path_of(const struct st_log *log, struct st_witness w)
 {
-    struct st_fault ignored;
-    char name[NAME_LENGTH + 1];
-    if (w != NULL)
-        snprintf(name, sizeof name, "%016" PRIx64 "-%016" PRIx64 "-%016" PRIx64, w->mark, w->page,
-                 w->self);
-    return st_path(&ignored, out, log->dir, "witness", w != NULL ? name : NULL) == ST_OK;
+    return st_path_in(log->dir, "witness/%016" PRIx64 "-%016" PRIx64 "-%016" PRIx64, w.mark, w.page,
+                      w.self);
 }
 
 static int visit(void *arg, const char *name)
@@ -56,62 +45,65 @@ static int visit(void *arg, const char *name)
     struct witness_search *s = arg;
     const struct st_env *env = s->log->env;
     struct st_file_info info;
-    struct witness w;
-    char path[ST_PATH_SIZE];
+    struct st_witness w;
     if (strlen(name) != NAME_LENGTH || !st_parse_hex64(name, &w.mark) ||
-        !st_parse_hex64(name + 17, &w.page) || !st_parse_hex64(name + 34, &w.self) ||
-        !path_of(s->log, &w, path))
+        !st_parse_hex64(name + 17, &w.page) || !st_parse_hex64(name + 34, &w.self))
         return 0;
     if (w.page != page_hash(s->log)) {
         if (s->tidy)
-            env->unlink(env->ctx, path);
+            env->unlink(env->ctx, path_of(s->log, w).text);
         return 0;
     }
-    if (w.mark >= s->latest.mark)
-        s->latest = w;
-    if (!s->tidy && env->look(env->ctx, path, &info) >= 0 &&
+    if (w.mark >= s->log->witness.mark)
+        s->log->witness = w;
+    if (!s->tidy && env->look(env->ctx, path_of(s->log, w).text, &info) >= 0 &&
         file_hash(info.inode, info.birth_ns) != w.self)
         s->replaced = true;
     return 0;
 }
 
-/* 0, or a negative errno value. */
+/* Sets log->witness to the latest one. Returns 0, or a negative errno value. */
 static int search(struct witness_search *s)
 {
     const struct st_env *env = s->log->env;
-    char dir[ST_PATH_SIZE];
-    if (!path_of(s->log, NULL, dir))
-        return -ENAMETOOLONG;
-    int r = env->list(env->ctx, dir, visit, s);
-    return r == -ENOENT && s->tidy ? env->mkdir(env->ctx, dir) : r;
+    struct st_pathname dir = st_path_in(s->log->dir, "witness");
+    s->log->witness = (struct st_witness){0};
+    int r = env->list(env->ctx, dir.text, visit, s);
+    return r == -ENOENT && s->tidy ? env->mkdir(env->ctx, dir.text) : r;
 }
 
-static bool create(const struct st_env *env, const char *path, uint64_t *self)
+static bool move(struct st_log *log, struct st_witness from, uint64_t mark, uint64_t self)
 {
+    struct st_witness to = {mark, page_hash(log), self};
+    return log->env->rename(log->env->ctx, path_of(log, from).text, path_of(log, to).text) >= 0;
+}
+
+static void create(struct st_log *log, uint64_t mark)
+{
+    const struct st_env *env = log->env;
     struct st_file_info info;
-    int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    /* It has a name of its own, and of no page, until its inode is known. */
+    struct st_witness w = {.mark = mark, .self = log->process_id};
+    int fd = env->open(env->ctx, path_of(log, w).text, ST_OPEN_WRITE | ST_OPEN_CREATE);
     if (fd < 0)
-        return false;
+        return;
     env->close(env->ctx, fd);
-    if (env->look(env->ctx, path, &info) < 0)
-        return false;
-    *self = file_hash(info.inode, info.birth_ns);
-    return true;
+    if (env->look(env->ctx, path_of(log, w).text, &info) >= 0)
+        move(log, w, mark, file_hash(info.inode, info.birth_ns));
 }
 
 void st_witness_advance(struct st_log *log, uint64_t mark)
 {
-    struct witness_search s = {.log = log, .tidy = true};
-    char from[ST_PATH_SIZE], to[ST_PATH_SIZE];
-    if (search(&s) < 0 || s.latest.mark >= mark)
+    const struct st_witness *w = &log->witness;
+    /* Usually it still has the name that it had at the append. */
+    if (w->page == page_hash(log) && w->mark < mark && move(log, *w, mark, w->self))
         return;
-    struct witness next = {mark, page_hash(log), s.latest.self};
-    bool is_new = s.latest.page == 0;
-    if (is_new) /* a name of its own, and of no page, until its inode is known */
-        s.latest = (struct witness){.mark = mark, .self = log->process_id};
-    if (path_of(log, &s.latest, from) && (!is_new || create(log->env, from, &next.self)) &&
-        path_of(log, &next, to))
-        log->env->rename(log->env->ctx, from, to);
+    if (search(&(struct witness_search){.log = log, .tidy = true}) < 0 || w->mark >= mark)
+        return;
+    if (w->page == 0)
+        create(log, mark);
+    else
+        move(log, *w, mark, w->self);
 }
 
 enum st_code st_witness_check(struct st_log *log, bool *restored)
@@ -127,11 +119,11 @@ enum st_code st_witness_check(struct st_log *log, bool *restored)
         return st_fail_system(&log->fault, r, "cannot list %s/witness", log->dir);
     *restored = s.replaced;
     if (st_page_of_epoch(log))
-        st_page_tail(log->page, &tail);
-    if (*restored || s.latest.mark <= st_mark(log->identity.epoch, tail.counter))
+        tail = st_page_tail(log->page);
+    if (*restored || log->witness.mark <= st_mark(log->identity.epoch, tail.counter))
         return ST_OK;
     /* After a power failure the page may be behind the files. */
     enum st_code code = st_tail_from_files(log, &tail);
-    *restored = code == ST_OK && s.latest.mark > st_mark(log->identity.epoch, tail.counter);
+    *restored = code == ST_OK && log->witness.mark > st_mark(log->identity.epoch, tail.counter);
     return code;
 }

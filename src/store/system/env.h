@@ -57,6 +57,7 @@ struct st_env {
     int (*exchange)(void *ctx, const char *a, const char *b);
     int (*unlink)(void *ctx, const char *path);
     int (*mkdir)(void *ctx, const char *path); /* -EEXIST when present */
+    int (*rmdir)(void *ctx, const char *path); /* if it is empty */
     /* Makes creations, renames and removals in this directory durable. */
     int (*sync_directory)(void *ctx, const char *path);
     /* Calls visit for each entry except "." and "..", in no order, until it returns non-zero;

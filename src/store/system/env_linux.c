@@ -1,7 +1,6 @@
 /* env_linux.c - the operating system as struct st_env: Linux system calls. */
 #include "store/system/env.h"
 
-#include "store/system/env_linux_machine.h"
 #include "store/system/file_io.h"
 #include "store/system/group_access.h"
 
@@ -13,8 +12,10 @@
 #include <linux/magic.h>
 #include <sched.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/stat.h>
@@ -42,11 +43,7 @@ static int posix_open(void *ctx, const char *path, int flags)
         f |= O_CREAT;
     if ((flags & ST_OPEN_EXCLUSIVE) != 0)
         f |= O_EXCL;
-    int fd;
-    do
-        fd = open(path, f, 0666);
-    while (fd < 0 && errno == EINTR);
-    return result(fd);
+    return result((int)TEMP_FAILURE_RETRY(open(path, f, 0666)));
 }
 
 void st_file_create(const char *path)
@@ -63,20 +60,14 @@ static int posix_close(void *ctx, int fd)
 static ssize_t posix_pread(void *ctx, int fd, void *buf, size_t n, uint64_t offset)
 {
     (void)ctx;
-    ssize_t r;
-    do
-        r = pread(fd, buf, n, (off_t)offset);
-    while (r < 0 && errno == EINTR);
+    ssize_t r = TEMP_FAILURE_RETRY(pread(fd, buf, n, (off_t)offset));
     return r < 0 ? -errno : r;
 }
 
 static ssize_t posix_pwrite(void *ctx, int fd, const void *buf, size_t n, uint64_t offset)
 {
     (void)ctx;
-    ssize_t r;
-    do
-        r = pwrite(fd, buf, n, (off_t)offset);
-    while (r < 0 && errno == EINTR);
+    ssize_t r = TEMP_FAILURE_RETRY(pwrite(fd, buf, n, (off_t)offset));
     return r < 0 ? -errno : r;
 }
 
@@ -167,6 +158,12 @@ static int posix_mkdir(void *ctx, const char *path)
     if (r == 0)
         st_group_follow(path); /* the views of a linked work tree lie outside the state */
     return r;
+}
+
+static int posix_rmdir(void *ctx, const char *path)
+{
+    (void)ctx;
+    return result(rmdir(path));
 }
 
 static int posix_sync_directory(void *ctx, const char *path)
@@ -318,6 +315,109 @@ static uint32_t posix_process_id(void *ctx)
     return (uint32_t)getpid();
 }
 
+/* --- which boot and which disk this is -------------------------------------------------------- */
+
+/* Each answer of /proc is read once: a process ends with the boot, and only its children enter
+ * another time name space. */
+
+/* What this time name space adds to CLOCK_BOOTTIME; see time_namespaces(7). */
+static int64_t name_space_offset_us(void)
+{
+    static _Thread_local char text[128];
+    if (text[0] == '\0')
+        (void)st_file_head("/proc/self/timens_offsets", text, sizeof text);
+    char *at = strstr(text, "boottime");
+    if (at == NULL)
+        return 0;
+    int64_t seconds = strtoll(at + strlen("boottime"), &at, 10);
+    return seconds * 1000000 + strtoll(at, NULL, 10) / 1000;
+}
+
+static uint64_t posix_boot_time_us(void *ctx)
+{
+    (void)ctx;
+    /* A pause between the two readings makes their difference larger: the smallest is right. */
+    int64_t least = INT64_MAX;
+    for (int i = 0; i < 4; i++) {
+        int64_t up = st_clock_ns(ST_CLOCK_BOOT) / 1000;
+        int64_t at = st_clock_ns(ST_CLOCK_WALL) / 1000 - up;
+        least = at < least ? at : least;
+    }
+    least += name_space_offset_us();
+    /* A machine without a battery starts at the same moment of 1970 each time. */
+    return least > 1000000 ? (uint64_t)least : 0;
+}
+
+static int posix_boot_id(void *ctx, uint8_t out[16])
+{
+    (void)ctx;
+    static _Thread_local char text[64];
+    if (text[0] == '\0' && st_file_head("/proc/sys/kernel/random/boot_id", text, sizeof text) < 0)
+        return -errno;
+    const char *at = text;
+    for (int i = 0; i < 16; i++, at += 2) {
+        at += strspn(at, "-");
+        if (strspn(at, "0123456789abcdef") < 2)
+            return -EIO;
+        out[i] = (uint8_t)strtoul((char[]){at[0], at[1], '\0'}, NULL, 16);
+    }
+    return 0;
+}
+
+static uint64_t posix_clock_id(void *ctx)
+{
+    static _Thread_local uint64_t known;
+    if (known != 0)
+        return known;
+    uint64_t half[2] = {0, 0};
+    uint8_t boot[16];
+    if (posix_boot_id(ctx, boot) == 0)
+        memcpy(half, boot, sizeof half);
+    else
+        half[0] = posix_boot_time_us(ctx) / 1000000;
+    /* time_namespaces(7): CLOCK_BOOTTIME has an offset of its own in each. */
+    struct stat st;
+    uint64_t name_space = stat("/proc/self/ns/time", &st) == 0 ? st.st_ino : 0;
+    uint64_t id = half[0] ^ (half[1] * 0x9e3779b97f4a7c15u) ^ (name_space * 0xff51afd7ed558ccdu);
+    known = id != 0 ? id : 1;
+    return known;
+}
+
+/* Both requests are spelled out, because common system headers lack them. */
+static void volume_uuid(int fd, bool xfs, uint64_t out[2])
+{
+    struct {
+        uint8_t size, uuid[16];
+    } any = {0}; /* FS_IOC_GETFSUUID, since Linux 6.9 */
+    struct {
+        uint64_t before[8], uuid[2], after[4];
+    } geometry = {0}; /* XFS_IOC_FSGEOMETRY_V4 */
+    if (xfs && ioctl(fd, _IOR('X', 124, geometry), &geometry) == 0)
+        memcpy(out, geometry.uuid, sizeof geometry.uuid);
+    else if (ioctl(fd, _IOR(0x15, 0, any), &any) == 0)
+        memcpy(out, any.uuid, sizeof any.uuid);
+}
+
+static bool posix_volume_id(void *ctx, const char *dir, uint64_t *out)
+{
+    (void)ctx;
+    struct stat st;
+    struct statfs fs;
+    uint32_t id[2];
+    uint64_t uuid[2] = {0, 0};
+    int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd < 0)
+        return false;
+    if (fstat(fd, &st) == 0 && fstatfs(fd, &fs) == 0) {
+        memcpy(id, &fs.f_fsid, sizeof id);
+        if (id[0] == st.st_dev && id[1] == 0)
+            volume_uuid(fd, fs.f_type == XFS_SUPER_MAGIC, uuid);
+    }
+    close(fd);
+    *out = uuid[0] ^ uuid[1];
+    return *out != 0;
+}
+
 const struct st_env *st_env_posix(void)
 {
     static const struct st_env env = {
@@ -334,6 +434,7 @@ const struct st_env *st_env_posix(void)
         .exchange = posix_exchange,
         .unlink = posix_unlink,
         .mkdir = posix_mkdir,
+        .rmdir = posix_rmdir,
         .sync_directory = posix_sync_directory,
         .list = posix_list,
         .lock_try = posix_lock_try,
@@ -347,10 +448,10 @@ const struct st_env *st_env_posix(void)
         .boot_ns = posix_boot_ns,
         .sleep_ns = posix_sleep_ns,
         .random = posix_random,
-        .clock_id = st_machine_clock_id,
-        .boot_id = st_machine_boot_id,
-        .boot_time_us = st_machine_boot_time_us,
-        .volume_id = st_machine_volume_id,
+        .clock_id = posix_clock_id,
+        .boot_id = posix_boot_id,
+        .boot_time_us = posix_boot_time_us,
+        .volume_id = posix_volume_id,
         .process_id = posix_process_id,
     };
     return &env;

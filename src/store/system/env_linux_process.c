@@ -10,9 +10,7 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -57,10 +55,7 @@ enum told { TOLD_TIME, TOLD_OVER, TOLD_DEATH, TOLD_NOTHING };
 static enum told hear(uint64_t *until_ms)
 {
     uint64_t value;
-    ssize_t n = read(0, &value, sizeof value);
-    if (n < 0 && errno == EINTR)
-        return TOLD_NOTHING;
-    if (n != sizeof value)
+    if (TEMP_FAILURE_RETRY(read(0, &value, sizeof value)) != sizeof value)
         return TOLD_DEATH;
     if (value == OVER)
         return TOLD_OVER;
@@ -171,8 +166,7 @@ bool st_watchdog_start(struct st_watchdog *g, pid_t group)
 static void tell(struct st_watchdog *g, uint64_t value)
 {
     /* If the watchdog was killed, SIGPIPE is ignored, and the wrapper continues alone. */
-    while (write(g->fd, &value, sizeof value) < 0 && errno == EINTR)
-        ;
+    TEMP_FAILURE_RETRY(write(g->fd, &value, sizeof value));
 }
 
 void st_watchdog_extend(struct st_watchdog *g, uint64_t until_ms)
@@ -186,6 +180,5 @@ void st_watchdog_end(struct st_watchdog *g)
 {
     tell(g, OVER);
     close(g->fd);
-    while (waitpid(g->pid, NULL, 0) < 0 && errno == EINTR)
-        ;
+    TEMP_FAILURE_RETRY(waitpid(g->pid, NULL, 0));
 }

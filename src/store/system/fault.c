@@ -62,12 +62,11 @@ struct code_row {
     enum st_code code;
     const char *name;
     int exit_status;
-    enum st_error_class class;
     const char *text;
 };
 
 static const struct code_row rows[] = {
-#define ROW(name, value, json, exit, class, text) {ST_##name, json, exit, ST_CLASS_##class, text},
+#define ROW(name, value, json, exit, class, text) {ST_##name, json, exit, text},
     ST_ERRORS(ROW)
 #undef ROW
 };

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <ftw.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,7 +17,6 @@
 #include <unistd.h>
 
 #define XXH_INLINE_ALL
-#include <poll.h>
 #include <xxhash.h>
 
 enum st_code st_path(struct st_fault *f, char out[ST_PATH_SIZE], const char *dir, const char *a,
@@ -28,6 +28,27 @@ enum st_code st_path(struct st_fault *f, char out[ST_PATH_SIZE], const char *dir
         return st_fail(f, ST_LIMIT, "the path %.64s/... is longer than %d bytes", dir,
                        ST_PATH_SIZE - 1);
     return ST_OK;
+}
+
+struct st_pathname st_path_in(const char *dir, const char *format, ...)
+{
+    struct st_pathname path;
+    int n = snprintf(path.text, sizeof path.text, "%.*s/", ST_PATH_SIZE - 1, dir);
+    va_list args;
+    va_start(args, format);
+    vsnprintf(path.text + n, sizeof path.text - (size_t)n, format, args);
+    va_end(args);
+    return path;
+}
+
+int st_read_start(const struct st_env *env, const char *path, void *buf, size_t n)
+{
+    int fd = env->open(env->ctx, path, ST_OPEN_READ);
+    if (fd < 0)
+        return fd;
+    ssize_t r = env->pread(env->ctx, fd, buf, n, 0);
+    env->close(env->ctx, fd);
+    return (int)r;
 }
 
 int st_write_all(const struct st_env *env, int fd, const void *buf, size_t n, uint64_t offset)
@@ -103,9 +124,8 @@ bool st_fd_read(int fd, size_t max, struct st_buf *out)
 {
     while (st_buf_reserve(out, 4096)) {
         size_t room = out->cap - out->n;
-        ssize_t n = max > 0 ? read(fd, out->p + out->n, room < max ? room : max) : 0;
-        if (n < 0 && errno == EINTR)
-            continue;
+        ssize_t n =
+            max > 0 ? TEMP_FAILURE_RETRY(read(fd, out->p + out->n, room < max ? room : max)) : 0;
         if (n <= 0)
             return n == 0;
         out->n += (size_t)n;
@@ -277,15 +297,14 @@ struct st_tree_sum st_tree_measure(const char *dir, int depth)
     if (d == NULL)
         return sum;
     for (const struct dirent *e; (e = readdir(d)) != NULL;) {
-        char path[ST_PATH_SIZE];
         struct stat st;
         if (e->d_name[0] == '.' || fstatat(dirfd(d), e->d_name, &st, 0) < 0)
             continue;
         sum.count++;
         if (S_ISREG(st.st_mode))
             sum.size += (uint64_t)st.st_size;
-        else if (depth > 0 && snprintf(path, sizeof path, "%s/%s", dir, e->d_name) < ST_PATH_SIZE)
-            sum.size += st_tree_measure(path, depth - 1).size;
+        else if (depth > 0)
+            sum.size += st_tree_measure(st_path_in(dir, "%s", e->d_name).text, depth - 1).size;
     }
     closedir(d);
     return sum;

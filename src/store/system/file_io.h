@@ -12,6 +12,16 @@
 /* "<dir>/<a>[/<b>]" into out. ST_LIMIT when it does not fit. */
 enum st_code st_path(struct st_fault *f, char out[ST_PATH_SIZE], const char *dir, const char *a,
                      const char *b);
+
+/* A path as a value. If it was cut to fit, it is still too long for the system, which refuses it. */
+struct st_pathname {
+    char text[ST_PATH_SIZE + 1];
+};
+struct st_pathname st_path_in(const char *dir, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* Reads the start of a file. Returns the count of bytes, or a negative errno value. */
+int st_read_start(const struct st_env *env, const char *path, void *buf, size_t n);
 /* Writes all of it; a short write is an error (-ENOSPC, as that is what it means on Linux). */
 int st_write_all(const struct st_env *env, int fd, const void *buf, size_t n, uint64_t offset);
 /* Checksum of record bytes: XXH3-64. */

@@ -153,9 +153,8 @@ bool st_process_start(struct st_process *p)
         st_fd_close(&ends[i][THEIRS]);
     bool good = p->id > 0 && (p->kind != ST_PROCESS_COMMAND || command_begin(p, &ends[GO][OURS]));
     st_fd_close(&ends[GO][OURS]);
-    int report = good ? ends[REPORT][OURS] : -1;
-    while (report >= 0 && read(report, &p->error, sizeof p->error) < 0 && errno == EINTR)
-        ;
+    if (good && ends[REPORT][OURS] >= 0)
+        TEMP_FAILURE_RETRY(read(ends[REPORT][OURS], &p->error, sizeof p->error));
     st_fd_close(&ends[REPORT][OURS]);
     for (int i = IN; i <= ERR; i++) {
         p->fds[i] = ends[i][OURS];

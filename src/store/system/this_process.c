@@ -36,18 +36,16 @@ void st_host_name(char *out, size_t size)
  * failure. */
 void st_streams_open(void)
 {
-    int fd = open("/dev/null", O_RDWR);
-    while (fd >= 0 && fd <= STDERR_FILENO) {
+    int fd;
+    while ((fd = open("/dev/null", O_RDWR)) >= 0 && fd <= STDERR_FILENO) {
 #ifndef ST_DEFECT_CLOSED_OUTPUT_READS
         if (fd == STDOUT_FILENO) {
             close(fd);
             (void)open("/dev/null", O_RDONLY);
         }
 #endif
-        fd = open("/dev/null", O_RDWR);
     }
-    if (fd >= 0)
-        close(fd);
+    st_fd_close(&fd);
 }
 
 bool st_is_terminal(FILE *stream)
