@@ -2,7 +2,7 @@
  * fuzz_record.c - the decoder on arbitrary bytes. Of whatever it accepts it must hold that
  *   - it encodes to the same bytes: no second spelling;
  *   - it passes st_record_check(), so it could have been written;
- *   - jansson takes the line as well, so jq and everybody else can read the log;
+ *   - jansson takes the line as well, so jq and other tools can read the log;
  *   - the short way, st_record_decode_head(), says the same;
  *   - a "seen" operation is not overlooked by st_record_may_see().
  * Most mutations break the end of the line or its frame, which hides what is inside; so the
@@ -100,17 +100,8 @@ static void try_line(struct st_str line, struct st_record_scratch *scratch, stru
 
 static void try_parsers(struct st_str text, struct st_buf *again)
 {
-    struct st_vector v;
     struct st_dot d;
 
-    st_vector_init(&v, &heap);
-    st_buf_reset(again);
-    if (st_vector_parse(text, &v)) {
-        st_vector_add(again, &v);
-        if (!st_str_equal(st_buf_str(again), text))
-            abort();
-    }
-    st_vector_release(&v);
     st_buf_reset(again);
     if (st_dot_parse(text, &d)) {
         st_dot_add(again, d);

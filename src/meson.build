@@ -25,6 +25,7 @@ core_sources = files(
   'core/task.c',
   'core/task_apply.c',
   'core/version_rows.c',
+  'core/work.c',
   'core/ledger/claim_rules.c',
   'core/ledger/command.c',
   'core/ledger/command_codec.c',

@@ -805,21 +805,14 @@ static void test_dots_and_vectors_as_text(void **state)
         "{ \"" W1 "\":1}",
     };
     static const char *const bad_dots[] = {"", "-", DOT "x", DOT "-", "aa-1-1"};
-    struct st_vector v;
     struct st_dot d;
+    char line[512];
     size_t i;
 
-    (void)state;
-    st_vector_init(&v, &heap);
-    for (i = 0; i < sizeof(bad_vectors) / sizeof(bad_vectors[0]); i++)
-        assert_false(st_vector_parse(st_str_of(bad_vectors[i]), &v));
-    assert_int_equal(v.count, 0);
-    assert_true(st_vector_parse(ST_STR("{}"), &v));
-    assert_true(st_vector_parse(ST_STR(VECTOR), &v));
-    assert_true(st_vector_parse(ST_STR("{\"" W1 "\":5,\"" W2 "\":9}"), &v)); /* joins */
-    assert_int_equal(v.count, 2);
-    assert_true(v.entries[0].counter == 6 && v.entries[1].counter == 9);
-    st_vector_release(&v);
+    for (i = 0; i < sizeof(bad_vectors) / sizeof(bad_vectors[0]); i++) {
+        (void)snprintf(line, sizeof(line), OP("{\"op\":\"seen\",\"v\":%s}"), bad_vectors[i]);
+        assert_int_equal(decode_text(*state, line), ST_DAMAGED);
+    }
     for (i = 0; i < sizeof(bad_dots) / sizeof(bad_dots[0]); i++)
         assert_false(st_dot_parse(st_str_of(bad_dots[i]), &d));
     assert_true(st_dot_parse(ST_STR(DOT), &d));

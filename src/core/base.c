@@ -3,7 +3,8 @@
  */
 #include "core/base.h"
 
-#define BUF_CAP_MIN 64
+#define BUF_CAP_MIN   64
+#define ARRAY_CAP_MIN 8
 
 int st_str_compare(struct st_str a, struct st_str b)
 {
@@ -15,6 +16,48 @@ int st_str_compare(struct st_str a, struct st_str b)
     return (a.n > b.n) - (a.n < b.n);
 }
 
+struct st_str st_take_until(struct st_str *s, char separator)
+{
+    const char *end = s->n > 0 ? memchr(s->p, separator, s->n) : NULL;
+    struct st_str front = st_take_front(s, end != NULL ? (size_t)(end - s->p) : s->n);
+    st_take_front(s, end != NULL ? 1 : 0);
+    return front;
+}
+
+bool st_take_digits(struct st_str *s, uint64_t max, uint64_t *value)
+{
+    size_t i = 0;
+    for (*value = 0; i < s->n && s->p[i] >= '0' && s->p[i] <= '9' && *value <= max; i++)
+        *value = *value * 10 + (uint64_t)(s->p[i] - '0');
+    st_take_front(s, i);
+    return i > 0 && *value <= max;
+}
+
+bool st_take_decimal(struct st_str *s, uint64_t max, uint64_t *value)
+{
+    const char *start = s->p;
+    return st_take_digits(s, max, value) && (*start != '0' || s->p == start + 1);
+}
+
+void st_alloc_free(const struct st_alloc *alloc, void *p)
+{
+    if (p != NULL)
+        (void)alloc->resize(alloc->ctx, p, 0);
+}
+
+void *st_alloc_grow(const struct st_alloc *alloc, void *p, size_t *cap, size_t count, size_t size)
+{
+    if (count <= *cap)
+        return p;
+    size_t room = size == 1 ? BUF_CAP_MIN : ARRAY_CAP_MIN;
+    while (room < count)
+        room *= 2;
+    p = alloc->resize(alloc->ctx, p, room * size);
+    if (p != NULL)
+        *cap = room;
+    return p;
+}
+
 void st_buf_init(struct st_buf *b, const struct st_alloc *alloc)
 {
     *b = (struct st_buf){.alloc = alloc};
@@ -22,8 +65,7 @@ void st_buf_init(struct st_buf *b, const struct st_alloc *alloc)
 
 void st_buf_release(struct st_buf *b)
 {
-    if (b->p != NULL)
-        (void)b->alloc->resize(b->alloc->ctx, b->p, 0);
+    st_alloc_free(b->alloc, b->p);
     st_buf_init(b, b->alloc);
 }
 
@@ -35,26 +77,14 @@ void st_buf_reset(struct st_buf *b)
 
 bool st_buf_grow(struct st_buf *b, size_t more)
 {
-    size_t cap;
-    char *p;
+    char *p = NULL;
 
-    if (b->failed)
-        return false;
-    if (more > SIZE_MAX / 2 - b->n) {
-        b->failed = true;
-        return false;
-    }
-    cap = b->cap < BUF_CAP_MIN ? BUF_CAP_MIN : b->cap;
-    while (cap < b->n + more)
-        cap *= 2;
-    p = b->alloc->resize(b->alloc->ctx, b->p, cap);
-    if (p == NULL) {
-        b->failed = true;
-        return false;
-    }
-    b->p = p;
-    b->cap = cap;
-    return true;
+    if (!b->failed && more <= SIZE_MAX / 2 - b->n)
+        p = st_alloc_grow(b->alloc, b->p, &b->cap, b->n + more, 1);
+    b->failed = p == NULL;
+    if (p != NULL)
+        b->p = p;
+    return !b->failed;
 }
 
 void st_buf_add_str(struct st_buf *b, struct st_str s)
@@ -125,15 +155,9 @@ uint64_t st_get_u64(const char *at)
 
 void st_buf_add_varint(struct st_buf *b, uint64_t value)
 {
-    char bytes[10];
-    size_t n = 0;
-
-    while (value >= 0x80) {
-        bytes[n++] = (char)(value | 0x80);
-        value >>= 7;
-    }
-    bytes[n++] = (char)value;
-    st_buf_add(b, bytes, n);
+    for (; value >= 0x80; value >>= 7)
+        st_buf_add_char(b, (char)(value | 0x80));
+    st_buf_add_char(b, (char)value);
 }
 
 bool st_take_varint(struct st_str *s, uint64_t *value)
@@ -149,8 +173,7 @@ bool st_take_varint(struct st_str *s, uint64_t *value)
         result |= (uint64_t)(byte & 0x7f) << (7 * i);
         if (byte < 0x80) {
             *value = result;
-            s->p += i + 1;
-            s->n -= i + 1;
+            st_take_front(s, i + 1);
             return true;
         }
     }

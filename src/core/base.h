@@ -51,6 +51,32 @@ static inline bool st_str_equal(struct st_str a, struct st_str b)
 /* Bytewise order, the shorter first when one is a prefix of the other. */
 int st_str_compare(struct st_str a, struct st_str b);
 
+/* Parsing. Each st_take function takes something off the front of *s. This one needs n <= s->n. */
+static inline struct st_str st_take_front(struct st_str *s, size_t n)
+{
+    struct st_str front = {s->p, n};
+    if (n > 0)
+        *s = (struct st_str){s->p + n, s->n - n};
+    return front;
+}
+
+/* False if *s does not begin with the text. For a literal, this takes a few instructions. */
+static inline bool st_take_text(struct st_str *s, const char *text)
+{
+    size_t n = __builtin_strlen(text);
+    if (s->n < n || __builtin_memcmp(s->p, text, n) != 0)
+        return false;
+    st_take_front(s, n);
+    return true;
+}
+
+/* Returns the bytes before the first separator, or all bytes. Takes the separator too. */
+struct st_str st_take_until(struct st_str *s, char separator);
+/* One digit or more. False above `max`, which must be below 2^64 / 10. */
+bool st_take_digits(struct st_str *s, uint64_t max, uint64_t *value);
+/* The same, but false for leading zeros. */
+bool st_take_decimal(struct st_str *s, uint64_t max, uint64_t *value);
+
 /*
  * Where memory comes from. resize() works as realloc(3): p NULL allocates, size 0
  * frees and returns NULL; on failure it returns NULL and p stays valid.
@@ -59,6 +85,10 @@ struct st_alloc {
     void *(*resize)(void *ctx, void *p, size_t size);
     void *ctx;
 };
+
+void st_alloc_free(const struct st_alloc *alloc, void *p);
+/* Returns the array p with room for count > 0 elements. NULL: out of memory, and p stays valid. */
+void *st_alloc_grow(const struct st_alloc *alloc, void *p, size_t *cap, size_t count, size_t size);
 
 /*
  * A growing byte buffer. A failed allocation sets `failed` and turns every further

@@ -7,8 +7,6 @@
  */
 #include "core/clock.h"
 
-#define VECTOR_CAP_MIN 8
-
 int st_writer_compare(struct st_writer a, struct st_writer b)
 {
     if (a.replica != b.replica)
@@ -79,7 +77,7 @@ void st_vector_init(struct st_vector *v, const struct st_alloc *alloc)
 void st_vector_release(struct st_vector *v)
 {
     if (v->cap > 0)
-        (void)v->alloc->resize(v->alloc->ctx, v->entries, 0);
+        st_alloc_free(v->alloc, v->entries);
     st_vector_init(v, v->alloc);
 }
 
@@ -111,23 +109,13 @@ uint64_t st_vector_get(const struct st_vector *v, struct st_writer w)
 /* Makes room for `count` entries in all. */
 static bool vector_reserve(struct st_vector *v, size_t count)
 {
-    struct st_vector_entry *entries;
-    size_t cap;
-
     if (count > ST_WRITERS_MAX)
         return false;
-    if (count <= v->cap)
-        return true;
     ST_ASSERT(v->cap > 0 || v->count == 0);
-    cap = v->cap < VECTOR_CAP_MIN ? VECTOR_CAP_MIN : v->cap;
-    while (cap < count)
-        cap *= 2;
-    entries = v->alloc->resize(v->alloc->ctx, v->entries, cap * sizeof(*entries));
-    if (entries == NULL)
-        return false;
-    v->entries = entries;
-    v->cap = cap;
-    return true;
+    void *entries = st_alloc_grow(v->alloc, v->entries, &v->cap, count, sizeof *v->entries);
+    if (entries != NULL)
+        v->entries = entries;
+    return entries != NULL;
 }
 
 bool st_vector_raise(struct st_vector *v, struct st_writer w, uint64_t counter)

@@ -23,13 +23,10 @@ unsigned st_form_read(struct st_str text)
 {
     unsigned form = 0;
     while (text.n > 0) {
-        const char *end = memchr(text.p, ' ', text.n);
-        struct st_str word = {text.p, end != NULL ? (size_t)(end - text.p) : text.n};
+        struct st_str word = st_take_until(&text, ' ');
         for (size_t i = 0; i < sizeof forms / sizeof *forms; i++)
             if (st_str_equal(word, st_str_of(forms[i].name)))
                 form |= forms[i].bit;
-        text.p += word.n + (end != NULL);
-        text.n -= word.n + (end != NULL);
     }
     return form;
 }
@@ -50,12 +47,7 @@ static bool is_crlf(struct st_str text)
 
 unsigned st_form_take_off(struct st_str file, struct st_buf *lines)
 {
-    unsigned form = 0;
-    if (file.n >= 3 && memcmp(file.p, bom, 3) == 0) {
-        form |= ST_FORM_BOM;
-        file.p += 3;
-        file.n -= 3;
-    }
+    unsigned form = st_take_text(&file, bom) ? ST_FORM_BOM : 0;
     if (file.n > 0 && file.p[file.n - 1] != '\n')
         form |= ST_FORM_OPEN;
     if (!is_crlf(file)) {

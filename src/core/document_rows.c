@@ -54,49 +54,26 @@ void st_lines_add(struct st_buf *out, struct st_lines_id lines)
     st_buf_add_u64(out, lines.last);
 }
 
-static bool take_char(struct st_str *s, char c)
-{
-    if (s->n == 0 || s->p[0] != c)
-        return false;
-    s->p++;
-    s->n--;
-    return true;
-}
-
 /* Decimal without leading zeros. */
 static bool take_number(struct st_str *s, uint32_t *out)
 {
-    uint64_t n = 0;
-    size_t i = 0;
-    for (; i < s->n && s->p[i] >= '0' && s->p[i] <= '9' && n <= UINT32_MAX; i++)
-        n = n * 10 + (uint64_t)(s->p[i] - '0');
-    if (i == 0 || n > UINT32_MAX || (s->p[0] == '0' && i > 1))
-        return false;
+    uint64_t n;
+    bool good = st_take_decimal(s, UINT32_MAX, &n);
     *out = (uint32_t)n;
-    s->p += i;
-    s->n -= i;
-    return true;
+    return good;
 }
 
-/* The dot of the record ends at a period or a colon. */
 static bool take_run_id(struct st_str *s, struct st_run_id *out)
 {
     *out = (struct st_run_id){0};
-    size_t n = 0;
-    while (n < s->n && s->p[n] != '.' && s->p[n] != ':')
-        n++;
-    if (!st_dot_parse((struct st_str){s->p, n}, &out->dot))
+    if (!st_take_dot(s, &out->dot))
         return false;
-    s->p += n;
-    s->n -= n;
-    if (s->n == 0 || s->p[0] == ':')
-        return true;
-    return take_char(s, '.') && take_number(s, &out->op) && out->op > 0;
+    return !st_take_text(s, ".") || (take_number(s, &out->op) && out->op > 0);
 }
 
 static bool take_line(struct st_str *s, struct st_run_id *run, uint32_t *line)
 {
-    return take_run_id(s, run) && take_char(s, ':') && take_number(s, line);
+    return take_run_id(s, run) && st_take_text(s, ":") && take_number(s, line);
 }
 
 bool st_line_place_parse(struct st_str text, struct st_line_place *out)
@@ -112,28 +89,23 @@ bool st_line_place_parse(struct st_str text, struct st_line_place *out)
 
 bool st_run_id_parse(struct st_str text, struct st_run_id *out)
 {
-    return text.n > 0 && take_run_id(&text, out) && text.n == 0;
+    return take_run_id(&text, out) && text.n == 0;
 }
-
-static const char unaware[] = "~ ";
 
 bool st_lines_unaware(struct st_str text)
 {
-    return text.n >= 2 && memcmp(text.p, unaware, 2) == 0;
+    return st_take_text(&text, "~ ");
 }
 
 bool st_lines_take(struct st_str *text, struct st_lines_id *out)
 {
-    if (st_lines_unaware(*text)) {
-        text->p += 2;
-        text->n -= 2;
-    }
+    (void)st_take_text(text, "~ ");
     if (!take_line(text, &out->run, &out->first))
         return false;
     out->last = out->first;
-    if (take_char(text, '-') && (!take_number(text, &out->last) || out->last <= out->first))
+    if (st_take_text(text, "-") && (!take_number(text, &out->last) || out->last <= out->first))
         return false;
-    return text->n == 0 || (take_char(text, ' ') && text->n > 0);
+    return text->n == 0 || (st_take_text(text, " ") && text->n > 0);
 }
 
 enum st_code st_edit_check(const struct st_op *op, const char **what)
@@ -152,7 +124,7 @@ enum st_code st_edit_check(const struct st_op *op, const char **what)
     if (op->found.n > 0 && !st_run_id_parse(op->found, &found))
         return ST_INVALID;
     *what = "lines taken out";
-    if (cuts.n > 0 && memchr(cuts.p + 1, unaware[0], cuts.n - 1) != NULL)
+    if (cuts.n > 0 && memchr(cuts.p + 1, '~', cuts.n - 1) != NULL)
         return ST_INVALID;
     while (cuts.n > 0)
         if (!st_lines_take(&cuts, &lines))
@@ -279,15 +251,13 @@ void st_run_encode(struct st_buf *out, const struct st_run *r)
 bool st_run_decode(struct st_str whole, struct st_run *out)
 {
     struct st_str row, local;
-    if (!st_row_split(whole, &row, &local) || row.n == 0)
+    unsigned side;
+    if (!st_row_split(whole, &row, &local) || !st_row_take_byte(&row, UINT8_MAX, &side))
         return false;
-    unsigned side = (unsigned char)row.p[0];
     *out =
         (struct st_run){.id = out->id, .place.side = side & ~FOUND, .found = (side & FOUND) != 0};
     if (out->place.side > ST_SIDE_LEFT)
         return false;
-    row.p++;
-    row.n--;
     if (out->place.side != ST_SIDE_START &&
         (!take_row_id(&row, &out->place.line.run) || !st_row_take_u32(&row, &out->place.line.line)))
         return false;

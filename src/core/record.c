@@ -1,6 +1,6 @@
 /*
  * record.c - what a valid record is: names, values, and the whole. The encoder's callers check
- * with st_record_check() before; the decoder applies the same rules field by field, so whatever
+ * with st_record_check() before; the decoder applies the same rules to each operation, so whatever
  * decodes is valid.
  */
 #include "core/document.h"
@@ -55,37 +55,31 @@ enum st_code st_name_check(struct st_str name)
     return ST_OK;
 }
 
-static bool agent_char(char c)
+bool st_agent_chars(struct st_str s)
 {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-           c == '_' || c == '-';
+    for (size_t i = 0; i < s.n; i++) {
+        char c = s.p[i];
+        if (!((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+              c == '.' || c == '_' || c == '-'))
+            return false;
+    }
+    return true;
 }
 
 enum st_entity_kind st_entity_kind(struct st_str entity)
 {
-    static const char prefix[] = ST_DOCUMENT_PREFIX;
     if (entity.n >= 2 && entity.p[0] == '#' && entity.p[1] >= '0' && entity.p[1] <= '9')
         return ST_ENTITY_NUMBERED;
-    return entity.n >= sizeof(prefix) - 1 && memcmp(entity.p, prefix, sizeof(prefix) - 1) == 0
-               ? ST_ENTITY_DOCUMENT
-               : ST_ENTITY_FACT;
+    return st_take_text(&entity, ST_DOCUMENT_PREFIX) ? ST_ENTITY_DOCUMENT : ST_ENTITY_FACT;
 }
 
 enum st_code st_agent_check(struct st_str name)
 {
-    size_t i;
-
-    if (name.n == 0)
-        return ST_INVALID;
     if (name.n > ST_AGENT_SIZE_MAX)
         return ST_LIMIT;
-    if (name.p[0] == '.' || name.p[0] == '-')
+    if (name.n == 0 || name.p[0] == '.' || name.p[0] == '-')
         return ST_INVALID;
-    for (i = 0; i < name.n; i++) {
-        if (!agent_char(name.p[i]))
-            return ST_INVALID;
-    }
-    return ST_OK;
+    return st_agent_chars(name) ? ST_OK : ST_INVALID;
 }
 
 enum st_code st_value_check(struct st_str value)
@@ -120,7 +114,7 @@ static enum st_code blame(enum st_code code, const char *field, const char **wha
 
 static bool dot_valid(struct st_dot d)
 {
-    return st_writer_valid(d.writer) && st_counter_valid(d.counter);
+    return st_writer_valid(d.writer) && d.counter >= 1 && d.counter <= ST_U53_MAX;
 }
 
 static enum st_code vector_check(const struct st_vector *v)
@@ -132,7 +126,7 @@ static enum st_code vector_check(const struct st_vector *v)
     for (i = 0; i < v->count; i++) {
         const struct st_vector_entry *e = &v->entries[i];
 
-        if (!st_writer_valid(e->writer) || !st_counter_valid(e->counter))
+        if (!dot_valid((struct st_dot){e->writer, e->counter}))
             return ST_INVALID;
         if (i > 0 && st_writer_compare(e[-1].writer, e->writer) >= 0)
             return ST_INVALID;
@@ -176,9 +170,9 @@ static enum st_code attribute_op_check(const struct st_op *op, const char **what
     return code;
 }
 
-static enum st_code op_check(const struct st_op *op, const char **what)
+enum st_code st_op_check(const struct st_op *op, const char **what)
 {
-    const char *end;
+    struct st_str raw = op->raw;
 
     switch (op->kind) {
     case ST_OP_SET:
@@ -201,40 +195,31 @@ static enum st_code op_check(const struct st_op *op, const char **what)
     case ST_OP_EDIT:
         return st_edit_check(op, what);
     case ST_OP_UNKNOWN:
-        end = op->raw.n > 0 ? st_op_unknown_end(op->raw.p, op->raw.p + op->raw.n) : NULL;
-        return blame(end != NULL && end == op->raw.p + op->raw.n ? ST_OK : ST_INVALID, "operation",
+        return blame(st_take_unknown_op(&raw) && raw.n == 0 ? ST_OK : ST_INVALID, "operation",
                      what);
     default:
         return blame(ST_INVALID, "kind of operation", what);
     }
 }
 
-static enum st_code head_check(const struct st_record *r, const char **what)
+enum st_code st_record_check(const struct st_record *r, const char **what)
 {
     *what = "";
     if (!st_writer_valid(r->dot.writer))
         return blame(ST_INVALID, "writer", what);
-    if (!st_counter_valid(r->dot.counter))
+    if (!dot_valid(r->dot))
         return blame(ST_LIMIT, "counter", what);
     if (r->time.ms > ST_U53_MAX)
         return blame(ST_LIMIT, "time", what);
     if (r->number > ST_NUMBER_MAX)
         return blame(ST_LIMIT, "number", what);
-    return ST_OK;
-}
-
-enum st_code st_record_check(const struct st_record *r, const char **what)
-{
-    enum st_code code = head_check(r, what);
-    size_t i;
-
-    if (code == ST_OK && r->agent.n > 0)
-        code = blame(st_agent_check(r->agent), "agent", what);
-    if (code == ST_OK && r->op_count == 0)
+    if (r->op_count == 0)
         return blame(ST_INVALID, "number of operations", what);
-    if (code == ST_OK && r->op_count > ST_RECORD_OPS_MAX)
+    if (r->op_count > ST_RECORD_OPS_MAX)
         return blame(ST_LIMIT, "number of operations", what);
-    for (i = 0; code == ST_OK && i < r->op_count; i++)
-        code = op_check(&r->ops[i], what);
+
+    enum st_code code = r->agent.n > 0 ? blame(st_agent_check(r->agent), "agent", what) : ST_OK;
+    for (size_t i = 0; code == ST_OK && i < r->op_count; i++)
+        code = st_op_check(&r->ops[i], what);
     return code;
 }

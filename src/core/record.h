@@ -115,10 +115,7 @@ struct st_record {
  * same scratch. Unescaped strings point into the line itself.
  */
 struct st_record_scratch {
-    struct st_op *ops;
-    size_t ops_cap;
-    struct st_buf text;
-    const struct st_alloc *alloc;
+    struct st_buf ops, text;
 };
 
 void st_record_scratch_init(struct st_record_scratch *s, const struct st_alloc *alloc);
@@ -182,9 +179,6 @@ enum st_code st_status_check(struct st_str status);
 /* Text form of a dot and back; st_dot_parse wants exactly the canonical form. */
 void st_dot_add(struct st_buf *out, struct st_dot d);
 bool st_dot_parse(struct st_str text, struct st_dot *out);
-/* {"<32 hex>":n,..}; parse takes the canonical form only. *v is joined into, so init it first. */
-void st_vector_add(struct st_buf *out, const struct st_vector *v);
-bool st_vector_parse(struct st_str text, struct st_vector *v);
 
 /* Appends s as a JSON string with quotes, escaped as above. */
 void st_json_add_string(struct st_buf *out, struct st_str s);

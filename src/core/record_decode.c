@@ -1,9 +1,10 @@
 /*
- * record_decode.c - from a line to its record; dots and vectors from their text.
+ * record_decode.c - from a line to its record.
  *
  * The line may hold anything. There is no JSON parser here: the line is compared with the one
  * spelling that the encoder gives, from left to right, and refused at the first byte that
  * differs. So a line that decodes is the canonical one, without a look back at the bytes.
+ * The content of the fields then passes the checks of record.c.
  *
  * Memory: strings with escapes and the entries of vectors go into scratch->text, which gets room
  * for as many bytes as the line has before anything is put there, and so never moves while a
@@ -11,491 +12,309 @@
  * and k > 0 entries of 24 bytes, 7 for alignment included, are less than the 37 k + 1 bytes
  * that they are written with.
  */
-#include "core/document.h"
 #include "core/record_internal.h"
 
 #define OPS_CAP_MIN 8
 
-struct record_reader {
-    const char *p;
-    const char *end;      /* of what is to be read */
-    const char *readable; /* bytes up to here may be looked at: at least `end` */
-    struct st_record_scratch *scratch;
-    enum st_code code; /* why it failed */
-};
+/* --- fields ----------------------------------------------------------------------------------- */
 
-/* Everything that does not match is damage; limits and memory say so themselves. */
-static bool fail(struct record_reader *r, enum st_code code)
+static bool take_hex64(struct st_str *s, uint64_t *value)
 {
-    r->code = code == ST_INVALID ? ST_DAMAGED : code;
-    return false;
+    return s->n >= 16 && st_parse_hex64(st_take_front(s, 16).p, value);
 }
 
-static inline size_t left(const struct record_reader *r)
+static bool take_counter(struct st_str *s, uint64_t *counter)
 {
-    return (size_t)(r->end - r->p);
+    return st_take_decimal(s, ST_U53_MAX, counter) && *counter > 0;
 }
 
-/* A macro, so that the size is a constant and the comparison a few instructions. */
-#define TAKE(r, literal)                                                                           \
-    (left(r) >= sizeof(literal) - 1 &&                                                             \
-             __builtin_memcmp((r)->p, (literal), sizeof(literal) - 1) == 0                         \
-         ? ((r)->p += sizeof(literal) - 1, true)                                                   \
-         : false)
-
-static inline bool take_hex64(struct record_reader *r, uint64_t *value)
+static bool take_delta(struct st_str *s, int64_t *delta)
 {
-    if (left(r) < 16 || !st_parse_hex64(r->p, value))
-        return false;
-    r->p += 16;
-    return true;
-}
-
-/* Decimal without leading zeros, at most `max`, which is far below 2^64 / 10. */
-static inline bool take_number(struct record_reader *r, uint64_t max, uint64_t *value)
-{
-    const char *start = r->p;
-    uint64_t n = 0;
-
-    while (r->p < r->end && (uint8_t)(*r->p - '0') <= 9) {
-        n = n * 10 + (uint64_t)(*r->p++ - '0');
-        if (n > max)
-            return false;
-    }
-    *value = n;
-    return r->p > start && (*start != '0' || r->p - start == 1);
-}
-
-static bool take_writer(struct record_reader *r, bool dash, struct st_writer *w)
-{
-    return take_hex64(r, &w->replica) && (!dash || TAKE(r, "-")) && take_hex64(r, &w->epoch) &&
-           st_writer_valid(*w);
-}
-
-static bool take_dot(struct record_reader *r, struct st_dot *d)
-{
-    return take_writer(r, true, &d->writer) && TAKE(r, "-") &&
-           take_number(r, ST_U53_MAX, &d->counter) && d->counter > 0;
-}
-
-static bool take_entry(struct record_reader *r, struct st_vector_entry *e)
-{
-    return TAKE(r, "\"") && take_writer(r, false, &e->writer) && TAKE(r, "\":") &&
-           take_number(r, ST_U53_MAX, &e->counter) && e->counter > 0;
-}
-
-/* --- strings ---------------------------------------------------------------------------------- */
-
-/* The rest of a string at its first backslash, of which `start` is the beginning. Escapes other
- * than these stand for control characters that no field of a record may hold. */
-static bool take_escaped(struct record_reader *r, const char *start, struct st_str *out)
-{
-    struct st_buf *text = &r->scratch->text;
-    size_t before = text->n;
-
-    st_buf_add(text, start, (size_t)(r->p - start));
-    while (TAKE(r, "\\")) {
-        size_t run;
-
-        if (TAKE(r, "n"))
-            st_buf_add_char(text, '\n');
-        else if (TAKE(r, "\""))
-            st_buf_add_char(text, '"');
-        else if (TAKE(r, "\\"))
-            st_buf_add_char(text, '\\');
-        else if (TAKE(r, "t"))
-            st_buf_add_char(text, '\t');
-        else if (TAKE(r, "r"))
-            st_buf_add_char(text, '\r');
-        else
-            return false;
-        run = st_json_plain(r->p, left(r));
-        st_buf_add(text, r->p, run);
-        r->p += run;
-    }
-    *out = (struct st_str){text->p + before, text->n - before};
-    return TAKE(r, "\"");
-}
-
-/* Behind the opening quote, with the closing one. Not yet checked as UTF-8. */
-static inline bool take_string(struct record_reader *r, struct st_str *out)
-{
-    const char *start = r->p;
-
-    r->p += st_json_plain(start, (size_t)(r->readable - start));
-    if (r->p >= r->end)
-        return false;
-    if (*r->p == '\\')
-        return take_escaped(r, start, out);
-    *out = (struct st_str){start, (size_t)(r->p - start)};
-    return TAKE(r, "\"");
-}
-
-static bool take_checked(struct record_reader *r, enum st_code (*check)(struct st_str),
-                         struct st_str *out)
-{
-    enum st_code code;
-
-    if (!take_string(r, out))
-        return false;
-    code = check(*out);
-    return code == ST_OK || fail(r, code);
-}
-
-/* --- vectors ---------------------------------------------------------------------------------- */
-
-/* Into scratch->text, as a view: cap stays 0. */
-static bool take_vector(struct record_reader *r, struct st_vector *v)
-{
-    struct st_buf *text = &r->scratch->text;
-    size_t start = (text->n + 7) & ~(size_t)7;
-
-    *v = (struct st_vector){0};
-    if (!TAKE(r, "{"))
-        return false;
-    if (TAKE(r, "}"))
-        return true;
-    v->entries = (void *)(text->p + start);
-    do {
-        struct st_vector_entry e;
-
-        if (v->count == ST_WRITERS_MAX)
-            return fail(r, ST_LIMIT);
-        if (!take_entry(r, &e))
-            return false;
-        if (v->count > 0 && st_writer_compare(v->entries[v->count - 1].writer, e.writer) >= 0)
-            return false;
-        text->n = start + (v->count + 1) * sizeof(e);
-        ST_ASSERT(text->n <= text->cap);
-        v->entries[v->count++] = e;
-    } while (TAKE(r, ","));
-    return TAKE(r, "}");
-}
-
-/* Twice over the text: it is well-formed before v is touched. */
-bool st_vector_parse(struct st_str text, struct st_vector *v)
-{
-    struct st_vector_entry e, last = {0};
-    struct record_reader r = {0};
-    size_t count = 0;
-
-    if (text.n == 0)
-        return false;
-    r.p = text.p;
-    r.end = text.p + text.n;
-    if (!TAKE(&r, "{"))
-        return false;
-    if (!TAKE(&r, "}")) {
-        do {
-            if (!take_entry(&r, &e) || st_writer_compare(last.writer, e.writer) >= 0)
-                return false;
-            last = e;
-            count++;
-        } while (TAKE(&r, ","));
-        if (!TAKE(&r, "}"))
-            return false;
-    }
-    if (r.p != r.end || count > ST_WRITERS_MAX)
-        return false;
-    for (r.p = text.p; count > 0; count--) {
-        r.p++; /* the brace or a comma */
-        if (!take_entry(&r, &e) || !st_vector_raise(v, e.writer, e.counter))
-            return false;
-    }
-    return true;
-}
-
-bool st_dot_parse(struct st_str text, struct st_dot *out)
-{
-    struct record_reader r = {0};
-
-    if (text.n == 0)
-        return false;
-    r.p = text.p;
-    r.end = text.p + text.n;
-    return take_dot(&r, out) && r.p == r.end;
-}
-
-static bool take_dots(struct record_reader *r, const struct st_dot **out, size_t *count)
-{
-    struct st_buf *text = &r->scratch->text;
-    size_t start = (text->n + 7) & ~(size_t)7;
-    struct st_dot *list = (void *)(text->p + start);
-
-    *count = 0;
-    *out = NULL;
-    if (!TAKE(r, "["))
-        return false;
-    if (TAKE(r, "]"))
-        return true;
-    *out = list;
-    do {
-        struct st_dot d;
-
-        if (*count == ST_AT_MAX)
-            return fail(r, ST_LIMIT);
-        if (!TAKE(r, "\"") || !take_dot(r, &d) || !TAKE(r, "\""))
-            return false;
-        if (*count > 0 && st_dot_compare(list[*count - 1], d) >= 0)
-            return false;
-        text->n = start + (*count + 1) * sizeof d;
-        ST_ASSERT(text->n <= text->cap);
-        list[(*count)++] = d;
-    } while (TAKE(r, ","));
-    return TAKE(r, "]");
-}
-
-/* --- operations ------------------------------------------------------------------------------- */
-
-static bool take_attribute(struct record_reader *r, struct st_op *op)
-{
-    return TAKE(r, ",\"e\":\"") && take_checked(r, st_name_check, &op->entity) &&
-           TAKE(r, ",\"a\":\"") && take_checked(r, st_name_check, &op->attribute);
-}
-
-static bool take_value(struct record_reader *r, struct st_op *op)
-{
-    if (TAKE(r, ",\"v\":\""))
-        return take_checked(r, st_value_check, &op->value);
-    op->value_kind = ST_VALUE_LINK;
-    return TAKE(r, ",\"l\":\"") && take_checked(r, st_name_check, &op->value);
-}
-
-static bool take_at(struct record_reader *r, struct st_op *op)
-{
-    op->has_at = TAKE(r, ",\"at\":");
-    return !op->has_at || take_dots(r, &op->at, &op->at_count);
-}
-
-static bool take_read(struct record_reader *r, struct st_op *op)
-{
-    return !TAKE(r, ",\"read\":\"") || (take_dot(r, &op->dot) && TAKE(r, "\""));
-}
-
-static bool take_delta(struct record_reader *r, int64_t *delta)
-{
-    bool negative = TAKE(r, "-");
+    bool negative = st_take_text(s, "-");
     uint64_t amount;
 
-    if (!take_number(r, ST_U53_MAX, &amount) || (negative && amount == 0))
+    if (!st_take_decimal(s, ST_U53_MAX, &amount) || (negative && amount == 0))
         return false;
     *delta = negative ? -(int64_t)amount : (int64_t)amount;
     return true;
 }
 
-/* One that is there has something in it. */
-static bool take_filled(struct record_reader *r, struct st_str *out)
+bool st_take_dot(struct st_str *s, struct st_dot *d)
 {
-    return take_string(r, out) && out->n > 0;
+    return take_hex64(s, &d->writer.replica) && st_take_text(s, "-") &&
+           take_hex64(s, &d->writer.epoch) && st_take_text(s, "-") &&
+           take_counter(s, &d->counter) && st_writer_valid(d->writer);
 }
 
-static bool take_edit(struct record_reader *r, struct st_op *op)
+bool st_dot_parse(struct st_str text, struct st_dot *out)
 {
-    const char *what;
-    enum st_code code;
-
-    if (!TAKE(r, ",\"e\":\"") || !take_checked(r, st_name_check, &op->entity))
-        return false;
-    if (TAKE(r, ",\"at\":\"") &&
-        (!take_filled(r, &op->place) || (TAKE(r, ",\"id\":\"") && !take_filled(r, &op->found)) ||
-         !TAKE(r, ",\"v\":\"") || !take_string(r, &op->value)))
-        return false;
-    if (TAKE(r, ",\"cut\":\"") && !take_filled(r, &op->cuts))
-        return false;
-    if (TAKE(r, ",\"unseen\":\"") && (!take_dot(r, &op->dot) || !TAKE(r, "\"")))
-        return false;
-    code = st_edit_check(op, &what);
-    return code == ST_OK || fail(r, code);
+    return st_take_dot(&text, out) && text.n == 0;
 }
 
-/* Behind the name of the operation. */
-static bool take_fields(struct record_reader *r, struct st_op *op)
+static bool take_quoted_dot(struct st_str *s, struct st_dot *d)
+{
+    return st_take_text(s, "\"") && st_take_dot(s, d) && st_take_text(s, "\"");
+}
+
+/* Does not check UTF-8. Other escapes than these stand for control characters that no field of a
+ * record may hold. */
+static bool take_string(struct st_str *s, struct st_buf *text, struct st_str *out)
+{
+    static const char letters[] = "ntr\"\\", meanings[] = "\n\t\r\"\\";
+    size_t start = text->n;
+
+    if (!st_take_text(s, "\""))
+        return false;
+    *out = st_take_front(s, st_json_plain(s->p, s->n));
+    if (st_take_text(s, "\""))
+        return true;
+    st_buf_add_str(text, *out);
+    while (st_take_text(s, "\\") && s->n > 0) {
+        const char *letter = memchr(letters, *st_take_front(s, 1).p, sizeof letters - 1);
+        if (letter == NULL)
+            return false;
+        st_buf_add_char(text, meanings[letter - letters]);
+        st_buf_add_str(text, st_take_front(s, st_json_plain(s->p, s->n)));
+    }
+    *out = (struct st_str){text->p + start, text->n - start};
+    return st_take_text(s, "\"");
+}
+
+static bool take_field(struct st_str *s, const char *key, struct st_buf *text, struct st_str *out)
+{
+    return st_take_text(s, key) && take_string(s, text, out);
+}
+
+/* A field that the encoder leaves out if it is empty. */
+static bool take_optional(struct st_str *s, const char *key, struct st_buf *text,
+                          struct st_str *out)
+{
+    return !st_take_text(s, key) || (take_string(s, text, out) && out->n > 0);
+}
+
+/* Aligns the end of the buffer, and returns it. */
+static void *begin_array(struct st_buf *text)
+{
+    text->n = (text->n + 7) & ~(size_t)7;
+    return text->p + text->n;
+}
+
+/* Starts after the brace. The vector is a view of `text`: cap stays 0. */
+static bool take_vector(struct st_str *s, struct st_buf *text, struct st_vector *v)
+{
+    for (v->entries = begin_array(text); !st_take_text(s, "}"); v->count++) {
+        struct st_vector_entry e;
+
+        if (!st_take_text(s, v->count > 0 ? ",\"" : "\"") || !take_hex64(s, &e.writer.replica) ||
+            !take_hex64(s, &e.writer.epoch) || !st_take_text(s, "\":") ||
+            !take_counter(s, &e.counter))
+            return false;
+        st_buf_add(text, &e, sizeof e);
+    }
+    return true;
+}
+
+/* --- operations ------------------------------------------------------------------------------- */
+
+/* Starts after the bracket. */
+static bool take_at(struct st_str *s, struct st_buf *text, struct st_op *op)
+{
+    op->has_at = true;
+    for (op->at = begin_array(text); !st_take_text(s, "]"); op->at_count++) {
+        struct st_dot d;
+
+        if ((op->at_count > 0 && !st_take_text(s, ",")) || !take_quoted_dot(s, &d))
+            return false;
+        st_buf_add(text, &d, sizeof d);
+    }
+    return true;
+}
+
+static bool take_value(struct st_str *s, struct st_buf *text, struct st_op *op)
+{
+    if (st_take_text(s, ",\"v\":"))
+        return take_string(s, text, &op->value);
+    op->value_kind = ST_VALUE_LINK;
+    return take_field(s, ",\"l\":", text, &op->value);
+}
+
+static bool take_attribute_op(struct st_str *s, struct st_buf *text, struct st_op *op)
+{
+    if (!take_field(s, ",\"e\":", text, &op->entity) ||
+        !take_field(s, ",\"a\":", text, &op->attribute))
+        return false;
+    if (op->kind != ST_OP_UNSET && !take_value(s, text, op))
+        return false;
+    if (st_take_text(s, ",\"at\":[") && !take_at(s, text, op))
+        return false;
+    if ((op->kind == ST_OP_SET || op->kind == ST_OP_UNSET) && st_take_text(s, ",\"read\":"))
+        return take_quoted_dot(s, &op->dot);
+    return true;
+}
+
+static bool take_edit(struct st_str *s, struct st_buf *text, struct st_op *op)
+{
+    if (!take_field(s, ",\"e\":", text, &op->entity) ||
+        !take_optional(s, ",\"at\":", text, &op->place))
+        return false;
+    if (op->place.n > 0 && (!take_optional(s, ",\"id\":", text, &op->found) ||
+                            !take_field(s, ",\"v\":", text, &op->value)))
+        return false;
+    return take_optional(s, ",\"cut\":", text, &op->cuts) &&
+           (!st_take_text(s, ",\"unseen\":") || take_quoted_dot(s, &op->dot));
+}
+
+/* Starts after the name of the operation. */
+static bool take_fields(struct st_str *s, struct st_buf *text, struct st_op *op)
 {
     switch (op->kind) {
     case ST_OP_SET:
-        return take_attribute(r, op) && take_value(r, op) && take_at(r, op) && take_read(r, op);
     case ST_OP_UNSET:
-        return take_attribute(r, op) && take_at(r, op) && take_read(r, op);
     case ST_OP_ADD:
-        return take_attribute(r, op) && take_value(r, op);
     case ST_OP_REMOVE:
-        return take_attribute(r, op) && take_value(r, op) && take_at(r, op);
+        return take_attribute_op(s, text, op);
     case ST_OP_COUNT:
-        return TAKE(r, ",\"n\":\"") && take_checked(r, st_name_check, &op->entity) &&
-               TAKE(r, ",\"d\":") && take_delta(r, &op->delta);
+        return take_field(s, ",\"n\":", text, &op->entity) && st_take_text(s, ",\"d\":") &&
+               take_delta(s, &op->delta);
     case ST_OP_BEAT:
-        return TAKE(r, ",\"s\":\"") && take_checked(r, st_status_check, &op->value);
+        return take_field(s, ",\"s\":", text, &op->value);
     case ST_OP_SEEN:
-        return TAKE(r, ",\"v\":") && take_vector(r, &op->vector);
+        return st_take_text(s, ",\"v\":{") && take_vector(s, text, &op->vector);
     case ST_OP_ACK:
-        return TAKE(r, ",\"d\":\"") && take_dot(r, &op->dot) && TAKE(r, "\"");
+        return st_take_text(s, ",\"d\":") && take_quoted_dot(s, &op->dot);
     case ST_OP_VERSION:
-        return TAKE(r, ",\"v\":\"") && take_checked(r, st_agent_check, &op->value);
+        return take_field(s, ",\"v\":", text, &op->value);
     case ST_OP_EDIT:
-        return take_edit(r, op);
+        return take_edit(s, text, op);
     case ST_OP_UNKNOWN:
         break;
     }
     return false;
 }
 
-static bool take_op(struct record_reader *r, struct st_op *op)
+static enum st_code take_op(struct st_str *s, struct st_buf *text, struct st_op *op)
 {
-    const char *start = r->p, *end;
-    struct st_str name;
+    struct st_str start = *s;
+    const char *what;
 
-    *op = (struct st_op){0};
-    if (!TAKE(r, "{\"op\":\""))
-        return false;
-    name.p = r->p;
-    while (r->p < r->end && *r->p >= 'a' && *r->p <= 'z')
-        r->p++;
-    name.n = (size_t)(r->p - name.p);
-    if (TAKE(r, "\"")) {
-        op->kind = st_op_kind_of(name);
-        if (op->kind != ST_OP_UNKNOWN)
-            return take_fields(r, op) && TAKE(r, "}");
-    }
-    end = st_op_unknown_end(start, r->end);
-    if (end == NULL)
-        return false;
-    op->raw = (struct st_str){start, (size_t)(end - start)};
-    r->p = end;
-    return true;
+    if (st_take_text(s, "{\"op\":\""))
+        op->kind = st_op_kind_of(st_take_until(s, '"'));
+    if (op->kind != ST_OP_UNKNOWN)
+        return take_fields(s, text, op) && st_take_text(s, "}") ? st_op_check(op, &what)
+                                                                : ST_DAMAGED;
+    *s = start;
+    if (!st_take_unknown_op(s))
+        return ST_DAMAGED;
+    op->raw = (struct st_str){start.p, start.n - s->n};
+    return ST_OK;
 }
 
-static bool ops_grow(struct record_reader *r)
+static enum st_code take_ops(struct st_str *s, struct st_record_scratch *scratch,
+                             struct st_record *out)
 {
-    struct st_record_scratch *s = r->scratch;
-    size_t cap = s->ops_cap < OPS_CAP_MIN ? OPS_CAP_MIN : s->ops_cap * 2;
-    struct st_op *ops = s->alloc->resize(s->alloc->ctx, s->ops, cap * sizeof(*ops));
-
-    if (ops == NULL)
-        return fail(r, ST_NO_MEMORY);
-    s->ops = ops;
-    s->ops_cap = cap;
-    return true;
-}
-
-static bool take_ops(struct record_reader *r, struct st_record *out)
-{
-    size_t count = 0;
-
+    (void)st_buf_reserve(&scratch->ops, OPS_CAP_MIN * sizeof *out->ops);
     do {
-        if (count == ST_RECORD_OPS_MAX)
-            return fail(r, ST_LIMIT);
-        if (count == r->scratch->ops_cap && !ops_grow(r))
-            return false;
-        if (!take_op(r, &r->scratch->ops[count]))
-            return false;
-        count++;
-    } while (TAKE(r, ","));
-    out->ops = r->scratch->ops;
-    out->op_count = count;
-    return TAKE(r, "]");
+        struct st_op op = {0};
+
+        if (out->op_count++ == ST_RECORD_OPS_MAX)
+            return ST_LIMIT;
+        enum st_code code = take_op(s, &scratch->text, &op);
+        if (code != ST_OK)
+            return code;
+        st_buf_add(&scratch->ops, &op, sizeof op);
+    } while (st_take_text(s, ","));
+    if (scratch->ops.failed)
+        return ST_NO_MEMORY;
+    out->ops = (void *)scratch->ops.p;
+    return st_take_text(s, "]") && s->n == 0 ? ST_OK : ST_DAMAGED;
 }
 
 /* --- records ---------------------------------------------------------------------------------- */
 
-/* The end of the line first: with it in place, the rest is read up to r->end only. */
-static bool take_seal(struct record_reader *r, struct st_str line, uint64_t *checksum)
+bool st_record_decode_seal(struct st_str line, uint64_t *checksum)
 {
-    if (line.n > ST_LINE_SIZE_MAX)
-        return fail(r, ST_LIMIT);
-    if (line.n < ST_SEAL_SIZE)
+    if (line.n < ST_SEAL_SIZE || line.n > ST_LINE_SIZE_MAX)
         return false;
-    r->readable = line.p + line.n;
-    r->p = r->readable - ST_SEAL_SIZE;
-    r->end = r->readable;
-    if (!TAKE(r, ",\"x\":\"") || !take_hex64(r, checksum) || !TAKE(r, "\"}\n"))
-        return false;
-    r->p = line.p;
-    r->end = r->readable - ST_SEAL_SIZE;
-    return true;
+    st_take_front(&line, line.n - ST_SEAL_SIZE);
+    return st_take_text(&line, ",\"x\":\"") && take_hex64(&line, checksum) &&
+           st_take_text(&line, "\"}\n");
 }
 
-static bool take_head(struct record_reader *r, struct st_str line, struct st_record *out)
+/* Takes the fixed fields off both ends of a line. */
+static enum st_code take_head(struct st_str *s, struct st_record *out)
 {
     uint64_t logical;
 
     *out = (struct st_record){0};
-    if (!take_seal(r, line, &out->checksum))
-        return false;
-    if (!TAKE(r, "{\"r\":\"") || !take_hex64(r, &out->dot.writer.replica) ||
-        !TAKE(r, "\",\"e\":\"") || !take_hex64(r, &out->dot.writer.epoch) ||
-        !TAKE(r, "\",\"c\":") || !take_number(r, ST_U53_MAX, &out->dot.counter) ||
-        !TAKE(r, ",\"p\":\"") || !take_hex64(r, &out->previous) || !TAKE(r, "\",\"t\":[") ||
-        !take_number(r, ST_U53_MAX, &out->time.ms) || !TAKE(r, ",") ||
-        !take_number(r, UINT32_MAX, &logical) || !TAKE(r, "]"))
-        return false;
+    if (!st_record_decode_seal(*s, &out->checksum))
+        return s->n > ST_LINE_SIZE_MAX ? ST_LIMIT : ST_DAMAGED;
+    s->n -= ST_SEAL_SIZE;
+    if (!st_take_text(s, "{\"r\":\"") || !take_hex64(s, &out->dot.writer.replica) ||
+        !st_take_text(s, "\",\"e\":\"") || !take_hex64(s, &out->dot.writer.epoch) ||
+        !st_take_text(s, "\",\"c\":") || !take_counter(s, &out->dot.counter) ||
+        !st_take_text(s, ",\"p\":\"") || !take_hex64(s, &out->previous) ||
+        !st_take_text(s, "\",\"t\":[") || !st_take_decimal(s, ST_U53_MAX, &out->time.ms) ||
+        !st_take_text(s, ",") || !st_take_decimal(s, UINT32_MAX, &logical) || !st_take_text(s, "]"))
+        return ST_DAMAGED;
     out->time.logical = (uint32_t)logical;
-    if (TAKE(r, ",\"n\":") && (!take_number(r, ST_NUMBER_MAX, &out->number) || out->number == 0))
-        return false;
-    return st_writer_valid(out->dot.writer) && out->dot.counter > 0;
+    if (st_take_text(s, ",\"n\":") &&
+        (!st_take_decimal(s, ST_NUMBER_MAX, &out->number) || out->number == 0))
+        return ST_DAMAGED;
+    return st_writer_valid(out->dot.writer) ? ST_OK : ST_DAMAGED;
 }
 
-static bool take_record(struct record_reader *r, struct st_str line, struct st_record *out)
+enum st_code st_record_decode_head(struct st_str line, struct st_record *out)
 {
-    if (!take_head(r, line, out))
-        return false;
-    st_buf_reset(&r->scratch->text);
-    if (!st_buf_reserve(&r->scratch->text, line.n))
-        return fail(r, ST_NO_MEMORY);
-    if (TAKE(r, ",\"a\":\"") && !take_checked(r, st_agent_check, &out->agent))
-        return false;
-    if (TAKE(r, ",\"i\":\"") &&
-        !(take_hex64(r, &out->incarnation) && out->incarnation != 0 && TAKE(r, "\"")))
-        return false;
-    return TAKE(r, ",\"o\":[") && take_ops(r, out) && r->p == r->end;
+    return take_head(&line, out);
+}
+
+static enum st_code take_author(struct st_str *s, struct st_buf *text, struct st_record *out)
+{
+    if (!take_optional(s, ",\"a\":", text, &out->agent))
+        return ST_DAMAGED;
+    if (st_take_text(s, ",\"i\":\"") &&
+        !(take_hex64(s, &out->incarnation) && out->incarnation != 0 && st_take_text(s, "\"")))
+        return ST_DAMAGED;
+    return out->agent.n > 0 ? st_agent_check(out->agent) : ST_OK;
 }
 
 enum st_code st_record_decode(struct st_str line, struct st_record_scratch *scratch,
                               struct st_record *out)
 {
-    struct record_reader r = {.scratch = scratch, .code = ST_DAMAGED};
+    struct st_str rest = line;
+    enum st_code code = take_head(&rest, out);
 
-    return take_record(&r, line, out) ? ST_OK : r.code;
+    st_buf_reset(&scratch->ops);
+    st_buf_reset(&scratch->text);
+    if (code == ST_OK && !st_buf_reserve(&scratch->text, line.n))
+        return ST_NO_MEMORY;
+    if (code == ST_OK)
+        code = take_author(&rest, &scratch->text, out);
+    if (code == ST_OK)
+        code = st_take_text(&rest, ",\"o\":[") ? take_ops(&rest, scratch, out) : ST_DAMAGED;
+    ST_ASSERT(scratch->text.n <= line.n); /* so the text has not moved */
+    return code == ST_INVALID ? ST_DAMAGED : code;
 }
 
 /* Every operation begins with a brace, and few other things do. */
 bool st_record_may_see(struct st_str line)
 {
-    static const char mark[] = "{\"op\":\"seen\"";
-    const char *end = line.p + line.n, *p = line.p;
-
-    while (end - p > (ptrdiff_t)sizeof(mark) &&
-           (p = memchr(p, '{', (size_t)(end - p) - sizeof(mark))) != NULL) {
-        if (memcmp(p, mark, sizeof(mark) - 1) == 0)
+    while (line.n > 0) {
+        st_take_until(&line, '{');
+        if (st_take_text(&line, "\"op\":\"seen\","))
             return true;
-        p++;
     }
     return false;
 }
 
-enum st_code st_record_decode_head(struct st_str line, struct st_record *out)
-{
-    struct record_reader r = {.code = ST_DAMAGED};
-
-    return take_head(&r, line, out) ? ST_OK : r.code;
-}
-
-bool st_record_decode_seal(struct st_str line, uint64_t *checksum)
-{
-    struct record_reader r = {0};
-
-    return take_seal(&r, line, checksum);
-}
-
 void st_record_scratch_init(struct st_record_scratch *s, const struct st_alloc *alloc)
 {
-    *s = (struct st_record_scratch){.alloc = alloc};
+    st_buf_init(&s->ops, alloc);
     st_buf_init(&s->text, alloc);
 }
 
 void st_record_scratch_release(struct st_record_scratch *s)
 {
-    if (s->ops != NULL)
-        (void)s->alloc->resize(s->alloc->ctx, s->ops, 0);
+    st_buf_release(&s->ops);
     st_buf_release(&s->text);
-    st_record_scratch_init(s, s->alloc);
 }

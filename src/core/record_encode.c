@@ -46,7 +46,7 @@ void st_dot_add(struct st_buf *out, struct st_dot d)
     st_buf_add_u64(out, d.counter);
 }
 
-void st_vector_add(struct st_buf *out, const struct st_vector *v)
+static void add_vector(struct st_buf *out, const struct st_vector *v)
 {
     size_t i;
 
@@ -138,7 +138,7 @@ static void add_op(struct st_buf *out, const struct st_op *op)
         break;
     case ST_OP_SEEN:
         st_buf_add_text(out, ",\"v\":");
-        st_vector_add(out, &op->vector);
+        add_vector(out, &op->vector);
         break;
     case ST_OP_ACK:
         st_buf_add_text(out, ",\"d\":\"");

@@ -14,18 +14,18 @@ extern const char *const st_op_names[];
 /* ST_OP_UNKNOWN for any other name. */
 enum st_op_kind st_op_kind_of(struct st_str name);
 
-/* Returns the end of the unknown operation that starts at p, after its brace. Returns NULL if the
- * operation is malformed; see record_unknown.c. */
-const char *st_op_unknown_end(const char *p, const char *end);
+/* Each takes its subject off the front of *s. False if that is malformed. */
+bool st_take_unknown_op(struct st_str *s);
+bool st_take_dot(struct st_str *s, struct st_dot *d);
+
+/* The part of st_record_check() for one operation. */
+enum st_code st_op_check(const struct st_op *op, const char **what);
+/* Whether s has only the characters of an agent's name. */
+bool st_agent_chars(struct st_str s);
 
 static inline bool st_writer_valid(struct st_writer w)
 {
     return w.replica != 0 && w.epoch != 0;
-}
-
-static inline bool st_counter_valid(uint64_t counter)
-{
-    return counter >= 1 && counter <= ST_U53_MAX;
 }
 
 /* How many of the n bytes at p come before the first that a JSON string has to escape. */

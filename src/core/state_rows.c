@@ -161,9 +161,7 @@ bool st_row_take_u64(struct st_str *s, uint64_t *value)
 {
     if (s->n < 8)
         return false;
-    *value = st_get_u64(s->p);
-    s->p += 8;
-    s->n -= 8;
+    *value = st_get_u64(st_take_front(s, 8).p);
     return true;
 }
 
@@ -191,9 +189,7 @@ bool st_row_take_bytes(struct st_str *s, struct st_str *out)
     uint64_t size;
     if (!st_take_varint(s, &size) || size > s->n)
         return false;
-    *out = (struct st_str){s->p, (size_t)size};
-    s->p += size;
-    s->n -= (size_t)size;
+    *out = st_take_front(s, (size_t)size);
     return true;
 }
 
@@ -207,8 +203,7 @@ bool st_row_take_byte(struct st_str *s, unsigned max, unsigned *value)
     if (s->n == 0 || (unsigned char)s->p[0] > max)
         return false;
     *value = (unsigned char)s->p[0];
-    s->p++;
-    s->n--;
+    st_take_front(s, 1);
     return true;
 }
 
@@ -500,13 +495,9 @@ void st_key_status(struct st_buf *out, struct st_str agent)
 
 bool st_row_take_name(struct st_str *s, struct st_str *name)
 {
-    const char *end = s->n > 0 ? memchr(s->p, '\0', s->n) : NULL;
-    if (end == NULL)
-        return false;
-    *name = (struct st_str){s->p, (size_t)(end - s->p)};
-    s->n -= name->n + 1;
-    s->p += name->n + 1;
-    return true;
+    size_t size = s->n;
+    *name = st_take_until(s, '\0');
+    return name->n < size;
 }
 
 bool st_key_split(struct st_str key, struct st_str *entity, struct st_str *attribute)

@@ -11,37 +11,20 @@
 #include "core/state_internal.h"
 
 #include "core/date.h"
+#include "core/record_internal.h"
 
 /* --- names ------------------------------------------------------------------------------------ */
-
-static bool suffix_valid(struct st_str s)
-{
-    if (s.n == 0 || s.n > ST_SUFFIX_SIZE_MAX)
-        return false;
-    for (size_t i = 0; i < s.n; i++) {
-        char c = s.p[i];
-        if (!((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-              c == '.' || c == '_' || c == '-'))
-            return false;
-    }
-    return true;
-}
 
 bool st_task_id_parse(struct st_str entity, struct st_task_id *out)
 {
     *out = (struct st_task_id){.suffix = {"", 0}};
-    if (st_entity_kind(entity) != ST_ENTITY_NUMBERED || entity.p[1] == '0')
+    if (!st_take_text(&entity, "#") || !st_take_decimal(&entity, ST_NUMBER_MAX, &out->number) ||
+        out->number == 0)
         return false;
-    size_t i = 1;
-    for (; i < entity.n && entity.p[i] >= '0' && entity.p[i] <= '9'; i++) {
-        out->number = out->number * 10 + (uint64_t)(entity.p[i] - '0');
-        if (out->number > ST_NUMBER_MAX)
-            return false;
-    }
-    if (i == entity.n)
-        return true;
-    out->suffix = (struct st_str){entity.p + i + 1, entity.n - i - 1};
-    return entity.p[i] == '@' && suffix_valid(out->suffix);
+    if (!st_take_text(&entity, "@"))
+        return entity.n == 0;
+    out->suffix = entity;
+    return entity.n > 0 && entity.n <= ST_SUFFIX_SIZE_MAX && st_agent_chars(entity);
 }
 
 void st_task_id_add(struct st_buf *out, struct st_task_id id)
@@ -51,48 +34,32 @@ void st_task_id_add(struct st_buf *out, struct st_task_id id)
 
 /* --- times ------------------------------------------------------------------------------------ */
 
-static bool digits(struct st_str text, size_t at, size_t count, unsigned *out)
+/* Takes a separator, and a number of exactly `count` digits. */
+static bool take_part(struct st_str *s, const char *separator, size_t count, uint64_t max,
+                      uint64_t *out)
 {
-    *out = 0;
-    for (size_t i = at; i < at + count; i++) {
-        if (i >= text.n || text.p[i] < '0' || text.p[i] > '9')
-            return false;
-        *out = *out * 10 + (unsigned)(text.p[i] - '0');
-    }
-    return true;
+    size_t rest = s->n - strlen(separator) - count;
+    return s->n > 0 && st_take_text(s, separator) && st_take_digits(s, max, out) && s->n == rest;
 }
 
 bool st_time_parse(struct st_str t, uint64_t *ms)
 {
-    unsigned year, month, day, hour, minute, second, milli = 0;
-    static const char shape[] = "    -  -  T  :  :  ";
-    for (size_t i = 0; i < sizeof shape - 1; i++)
-        if (i >= t.n || (shape[i] != ' ' && t.p[i] != shape[i]))
-            return false;
-    if (!digits(t, 0, 4, &year) || !digits(t, 5, 2, &month) || !digits(t, 8, 2, &day) ||
-        !digits(t, 11, 2, &hour) || !digits(t, 14, 2, &minute) || !digits(t, 17, 2, &second))
+    uint64_t year, month, day, hour, minute, second, milli = 0;
+    if (!take_part(&t, "", 4, 9999, &year) || !take_part(&t, "-", 2, 12, &month) ||
+        !take_part(&t, "-", 2, 31, &day) || !take_part(&t, "T", 2, 23, &hour) ||
+        !take_part(&t, ":", 2, 59, &minute) || !take_part(&t, ":", 2, 60, &second))
         return false;
-    size_t end = sizeof shape - 1;
-    if (end < t.n && t.p[end] == '.') {
-        if (!digits(t, end + 1, 3, &milli))
-            return false;
-        end += 4;
-    }
-    if (end + 1 != t.n || t.p[end] != 'Z' || year < 1970 || month < 1 || month > 12 || day < 1 ||
-        day > 31 || hour > 23 || minute > 59 || second > 60)
+    if (t.n > 1 && !take_part(&t, ".", 3, 999, &milli))
         return false;
-    uint64_t days = (uint64_t)st_date_days((struct st_date){year, month, day});
+    if (!st_str_equal(t, ST_STR("Z")) || year < 1970 || month < 1 || day < 1)
+        return false;
+    struct st_date date = {(int64_t)year, (int64_t)month, (int64_t)day};
+    uint64_t days = (uint64_t)st_date_days(date);
     *ms = (((days * 24 + hour) * 60 + minute) * 60 + second) * 1000 + milli;
     return true;
 }
 
 /* --- keys ------------------------------------------------------------------------------------- */
-
-static void key_begin(struct st_buf *out, char kind)
-{
-    st_buf_add_char(out, 'q');
-    st_buf_add_char(out, kind);
-}
 
 static void add_id(struct st_buf *out, struct st_task_id id)
 {
@@ -102,26 +69,26 @@ static void add_id(struct st_buf *out, struct st_task_id id)
 
 void st_task_key(struct st_buf *out, struct st_task_id id)
 {
-    key_begin(out, 't');
+    st_buf_add_text(out, "qt");
     add_id(out, id);
 }
 
 void st_task_key_unfinished(struct st_buf *out, struct st_task_id id)
 {
-    key_begin(out, 'o');
+    st_buf_add_text(out, "qo");
     add_id(out, id);
 }
 
 void st_task_key_ready(struct st_buf *out, struct st_str channel, struct st_str agent)
 {
-    key_begin(out, 'r');
+    st_buf_add_text(out, "qr");
     st_row_add_name(out, channel);
     st_row_add_name(out, agent);
 }
 
 void st_task_key_dependents(struct st_buf *out, struct st_str target)
 {
-    key_begin(out, 'v');
+    st_buf_add_text(out, "qv");
     st_row_add_name(out, target);
 }
 
@@ -133,19 +100,19 @@ void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_t
 
 void st_task_key_keyed(struct st_buf *out, struct st_str key)
 {
-    key_begin(out, 'k');
+    st_buf_add_text(out, "qk");
     st_row_add_name(out, key);
 }
 
 void st_task_key_inbox(struct st_buf *out, struct st_str agent)
 {
-    key_begin(out, 'i');
+    st_buf_add_text(out, "qi");
     st_row_add_name(out, agent);
 }
 
 void st_task_key_inbox_count(struct st_buf *out, struct st_str agent)
 {
-    key_begin(out, 'I');
+    st_buf_add_text(out, "qI");
     st_row_add_name(out, agent);
 }
 
@@ -155,12 +122,13 @@ void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
     bool task = t->is_task && !t->is_message;
     if ((list == 'o' && task && !st_task_finished(t->state)) ||
         (list == 'f' && task && t->state == ST_TASK_FAILED) || (list == 'w' && t->reported)) {
-        key_begin(out, list);
+        st_buf_add_char(out, 'q');
+        st_buf_add_char(out, list);
     } else if (list == 'r' && st_task_ready(t) && t->not_before_ms == 0) {
         st_task_key_ready(out, t->channel, t->agent);
         st_buf_add_char(out, (char)t->priority);
     } else if (list == 'd' && st_task_ready(t) && t->not_before_ms != 0) {
-        key_begin(out, list);
+        st_buf_add_text(out, "qd");
         st_row_add_u64(out, t->not_before_ms);
     } else if (list == 'k' && t->is_task && t->key.n > 0) {
         st_task_key_keyed(out, t->key);
@@ -172,33 +140,26 @@ void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
     add_id(out, id);
 }
 
-static bool take_id(struct st_str *s, struct st_task_id *out)
-{
-    return st_row_take_u64(s, &out->number) && st_row_take_name(s, &out->suffix) && s->n == 0;
-}
-
 bool st_task_id_take(struct st_str key, size_t at, struct st_task_id *out)
 {
     struct st_str rest = {key.p + at, key.n - at};
-    return at <= key.n && take_id(&rest, out);
+    return at <= key.n && st_row_take_u64(&rest, &out->number) &&
+           st_row_take_name(&rest, &out->suffix) && rest.n == 0;
 }
 
 bool st_task_ready_split(struct st_str key, struct st_task_ready_key *out)
 {
-    struct st_str rest = {key.p + 2, key.n - 2};
-    if (key.n < 2 || !st_row_take_name(&rest, &out->channel) ||
-        !st_row_take_name(&rest, &out->agent) || rest.n == 0)
+    if (!st_take_text(&key, "qr") || !st_row_take_name(&key, &out->channel) ||
+        !st_row_take_name(&key, &out->agent) || key.n == 0)
         return false;
-    out->priority = (uint8_t)rest.p[0];
-    rest.p++;
-    rest.n--;
-    return take_id(&rest, &out->id);
+    out->priority = (uint8_t)key.p[0];
+    return st_task_id_take(key, 1, &out->id);
 }
 
 bool st_task_deferred_split(struct st_str key, uint64_t *not_before_ms, struct st_task_id *id)
 {
-    struct st_str rest = {key.p + 2, key.n - 2};
-    return key.n >= 2 && st_row_take_u64(&rest, not_before_ms) && take_id(&rest, id);
+    return st_take_text(&key, "qd") && st_row_take_u64(&key, not_before_ms) &&
+           st_task_id_take(key, 0, id);
 }
 
 /* --- values ----------------------------------------------------------------------------------- */
@@ -236,8 +197,7 @@ enum st_code st_task_decode(struct st_str row, struct st_task *out)
         .state = (enum st_task_state)row.p[1],
         .priority = (uint8_t)row.p[2],
     };
-    row.p += 3;
-    row.n -= 3;
+    st_take_front(&row, 3);
     return st_take_varint(&row, &out->waits) && st_take_varint(&row, &out->not_before_ms) &&
                    st_row_take_bytes(&row, &out->channel) && st_row_take_bytes(&row, &out->agent) &&
                    st_row_take_bytes(&row, &out->key) && st_row_take_bytes(&row, &out->to) &&

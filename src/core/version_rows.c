@@ -50,18 +50,10 @@ enum st_code st_version_read(const struct st_kv *kv, uint64_t replica, struct st
 /* Takes a number, and the period after it, off the front of the text. */
 static uint64_t take_number(struct st_str *s)
 {
-    uint64_t n = 0;
-    while (s->n > 0 && *s->p >= '0' && *s->p <= '9' && n < UINT32_MAX) {
-        n = n * 10 + (uint64_t)(*s->p - '0');
-        s->p++;
-        s->n--;
-    }
-    if (s->n > 0 && *s->p == '.') {
-        s->p++;
-        s->n--;
-    } else {
+    uint64_t n;
+    (void)st_take_digits(s, UINT32_MAX, &n);
+    if (!st_take_text(s, "."))
         s->n = 0;
-    }
     return n;
 }
 
