@@ -6,14 +6,7 @@
  * the first. So one pass over the tree needs only one cursor for each level.
  */
 #include "core/document_internal.h"
-
-/* --- memory ----------------------------------------------------------------------------------- */
-
-/* Uses the buffer as one array. Returns NULL when out of memory. */
-static void *take_array(struct st_buf *b, size_t count, size_t size)
-{
-    return st_buf_reserve(b, count * size) ? b->p : NULL;
-}
+#include "core/record_internal.h"
 
 void st_document_release(struct st_document *d)
 {
@@ -25,35 +18,19 @@ void st_document_release(struct st_document *d)
 
 /* --- reading the rows ------------------------------------------------------------------------- */
 
-static enum st_code collect(void *arg, struct st_str key, struct st_str value)
-{
-    struct st_document *d = arg;
-    struct st_run_id id;
-    if (!st_run_key_split(key, &id))
-        return ST_DAMAGED;
-    st_buf_add(&d->rows, &id, sizeof id);
-    uint64_t size = value.n;
-    st_buf_add(&d->rows, &size, sizeof size);
-    st_buf_add_str(&d->rows, value);
-    d->run_count++;
-    return d->rows.failed ? ST_NO_MEMORY : ST_OK;
-}
-
 static enum st_code decode(struct st_document *d)
 {
-    const char *p = d->rows.p;
-    for (size_t i = 0; i < d->run_count; i++) {
-        struct st_run *r = &d->runs[i];
-        uint64_t size;
-        memcpy(&r->id, p, sizeof r->id);
-        memcpy(&size, p + sizeof r->id, sizeof size);
-        p += sizeof r->id + sizeof size;
-        if (!st_run_decode((struct st_str){p, (size_t)size}, r) || r->line_count > r->text.n + 1)
+    struct st_str rows = st_buf_str(&d->rows), key, row;
+    while (st_row_list_take(&rows, &key, &row)) {
+        struct st_run r;
+        if (!st_run_key_split(key, &r.id) || !st_run_decode(row, &r) || r.line_count > r.text.n + 1)
             return ST_DAMAGED;
-        p += size;
-        d->line_count += r->line_count;
+        st_buf_add(&d->list, &r, sizeof r);
+        d->line_count += r.line_count;
     }
-    return ST_OK;
+    d->runs = (void *)d->list.p;
+    d->run_count = d->list.n / sizeof *d->runs;
+    return d->list.failed ? ST_NO_MEMORY : ST_OK;
 }
 
 /* Finds where each line begins, and which lines were gone after `edits` edits. */
@@ -247,12 +224,10 @@ void st_document_order(struct st_document *d)
 static enum st_code put_in_order(struct st_document *d)
 {
     size_t n = d->run_count;
-    d->spans = take_array(&d->order,
-                          d->line_count * sizeof *d->spans + n * sizeof(struct visit) +
-                              (2 * n + 1) * sizeof(uint32_t),
-                          1);
-    if (d->spans == NULL)
+    size_t tree_size = n * sizeof(struct visit) + (2 * n + 1) * sizeof(uint32_t);
+    if (!st_buf_reserve(&d->order, d->line_count * sizeof *d->spans + tree_size))
         return ST_NO_MEMORY;
+    d->spans = (void *)d->order.p;
     struct order o = order_of(d);
     find_parents(d);
     sort_runs(d, o.list, o.firsts, compare_edits);
@@ -271,9 +246,9 @@ static enum st_code put_in_order(struct st_document *d)
 static enum st_code split_lines(struct st_document *d)
 {
     size_t lines = d->line_count;
-    uint32_t *starts = take_array(&d->lines, (lines + d->run_count) * sizeof *starts + lines, 1);
-    if (starts == NULL)
+    if (!st_buf_reserve(&d->lines, (lines + d->run_count) * sizeof(uint32_t) + lines))
         return ST_NO_MEMORY;
+    uint32_t *starts = (void *)d->lines.p;
     unsigned char *states = (void *)(starts + lines + d->run_count);
     enum st_code code = ST_OK;
     for (size_t i = 0; code == ST_OK && i < d->run_count; i++) {
@@ -290,20 +265,15 @@ static enum st_code split_lines(struct st_document *d)
 enum st_code st_document_read(const struct st_kv *kv, struct st_str entity, uint64_t edits,
                               const struct st_alloc *alloc, struct st_document *out)
 {
-    struct st_buf prefix;
-    *out = (struct st_document){.edits = edits};
-    st_buf_init(&out->rows, alloc);
-    st_buf_init(&out->list, alloc);
-    st_buf_init(&out->lines, alloc);
-    st_buf_init(&out->order, alloc);
-    st_buf_init(&prefix, alloc);
-    st_run_prefix(&prefix, ST_ROW_RUN, entity);
-    enum st_code code = st_kv_each(kv, &prefix, collect, out);
+    struct st_buf empty = {.alloc = alloc}, prefix = empty;
+    *out = (struct st_document){
+        .edits = edits, .rows = empty, .list = empty, .lines = empty, .order = empty};
+    st_key_begin(&prefix, ST_ROW_RUN, entity);
+    enum st_code code = st_kv_each(kv, &prefix, st_row_list_add, &out->rows);
     st_buf_release(&prefix);
-    if (code != ST_OK || out->run_count == 0)
+    if (code != ST_OK || out->rows.n == 0)
         return code;
-    out->runs = take_array(&out->list, out->run_count, sizeof *out->runs);
-    code = out->runs != NULL ? decode(out) : ST_NO_MEMORY;
+    code = decode(out);
     if (code == ST_OK)
         code = split_lines(out);
     return code == ST_OK ? put_in_order(out) : code;
@@ -370,7 +340,8 @@ enum st_code st_document_edits(const struct st_kv *kv, struct st_str entity,
     struct st_attribute a;
     enum st_code code = st_rows_read(kv, entity, ST_STR(ST_DOCUMENT_TEXT), scratch, &a);
     bool found = code == ST_OK && a.count > 0;
-    *edits = found ? st_edits_parse(a.items[0].value) : 0;
+    struct st_str number = found ? a.items[0].value : ST_STR("0");
+    (void)st_take_digits(&number, ST_U53_MAX, edits);
     if (found && latest != NULL)
         *latest = (struct st_edit_origin){{a.items[0].dot, a.items[0].op}, a.items[0].time.ms};
     return code;
@@ -380,43 +351,35 @@ enum st_code st_document_edits(const struct st_kv *kv, struct st_str entity,
 static void add_marked(struct st_buf *out, char mark, struct st_str text, uint32_t first,
                        uint32_t last)
 {
-    for (uint32_t line = 0; line <= last; line++) {
-        const char *end = text.n > 0 ? memchr(text.p, '\n', text.n) : NULL;
-        size_t n = end != NULL ? (size_t)(end - text.p) : text.n;
-        if (line >= first) {
-            if (out->n > 0)
-                st_buf_add_char(out, '\n');
-            st_buf_add_char(out, mark);
-            st_buf_add(out, text.p, n);
-        }
-        if (end == NULL)
-            return;
-        text.p += n + 1;
-        text.n -= n + 1;
+    bool more = true;
+    for (uint32_t i = 0; more && i <= last; i++) {
+        size_t size = text.n;
+        struct st_str line = st_take_until(&text, '\n');
+        more = line.n < size;
+        if (i < first)
+            continue;
+        if (out->n > 0)
+            st_buf_add_char(out, '\n');
+        st_buf_add_char(out, mark);
+        st_buf_add_str(out, line);
     }
 }
 
 enum st_code st_edit_describe(const struct st_kv *kv, const struct st_op *op,
                               const struct st_alloc *alloc, struct st_buf *out)
 {
-    struct st_str cuts = op->cuts, row;
+    struct st_str cuts = op->cuts;
     struct st_lines_id lines;
-    struct st_run r = {.line_count = 0};
-    struct st_buf key;
-    enum st_code code = ST_OK;
-    st_buf_init(&key, alloc);
-    while (code == ST_OK && cuts.n > 0 && st_lines_take(&cuts, &lines)) {
-        st_buf_reset(&key);
-        st_run_key(&key, ST_ROW_RUN, op->entity, lines.run);
-        code = key.failed ? ST_NO_MEMORY : kv->get(kv->ctx, st_buf_str(&key), &row);
-        if (code == ST_OK && st_run_decode(row, &r))
+    struct st_run r;
+    struct st_work w;
+    st_work_begin(&w, kv, alloc);
+    while (st_lines_take(&cuts, &lines))
+        if (st_run_load(&w, op->entity, lines.run, &w.row, &r))
             add_marked(out, '-', r.text, lines.first, lines.last);
-        code = code == ST_NOT_FOUND ? ST_OK : code;
-    }
-    if (code == ST_OK && op->place.n > 0)
+    if (op->place.n > 0)
         add_marked(out, '+', op->value, 0, UINT32_MAX);
-    st_buf_release(&key);
-    return out->failed ? ST_NO_MEMORY : code;
+    st_work_note(&w, out->failed ? ST_NO_MEMORY : ST_OK);
+    return st_work_end(&w);
 }
 
 bool st_document_is_text(struct st_str entity, struct st_str attribute)

@@ -20,15 +20,14 @@ struct member {
 };
 
 struct cases {
-    const struct st_kv *kv;
+    struct st_work w;
     struct st_str entity;
-    struct st_buf runs;    /* ids of the runs with an 'o' row */
-    struct st_buf settled; /* ids of the runs that no longer need one */
-    struct st_buf lines;   /* the disputed lines: struct old */
-    struct st_buf rivals;  /* of the current run: struct taker */
-    struct st_buf key, row, other, third;
+    struct st_buf lines;  /* the disputed lines: struct old */
+    struct st_buf rivals; /* of the current run: struct taker */
+    struct st_buf row, other_row;
     struct member list[ST_RIVALS_MAX];
-    size_t count;
+    struct st_rival reported[ST_RIVALS_MAX];
+    size_t count; /* of the list */
     bool full;
 };
 
@@ -42,27 +41,6 @@ struct taker {
     size_t member;
 };
 
-static enum st_code collect_run(void *arg, struct st_str key, struct st_str value)
-{
-    struct cases *x = arg;
-    struct st_run_id id;
-    (void)value;
-    if (!st_run_key_split(key, &id))
-        return ST_DAMAGED;
-    st_buf_add(&x->runs, &id, sizeof id);
-    return x->runs.failed ? ST_NO_MEMORY : ST_OK;
-}
-
-static enum st_code read_run(struct cases *x, struct st_run_id id, struct st_buf *row,
-                             struct st_run *out, bool *found)
-{
-    st_buf_reset(&x->key);
-    st_run_key(&x->key, ST_ROW_RUN, x->entity, id);
-    enum st_code code = st_kv_get(x->kv, &x->key, row, found);
-    out->id = id;
-    return code != ST_OK || !*found || st_run_decode(st_buf_str(row), out) ? code : ST_DAMAGED;
-}
-
 /* --- what an operation left ------------------------------------------------------------------- */
 
 static bool has_lines(const struct st_run *r)
@@ -75,72 +53,53 @@ static bool has_lines(const struct st_run *r)
 
 /* Whether two runs are twins (document_twins.c). Their parents must be the same run, or twins
  * too. */
-static enum st_code are_twins(struct cases *x, struct st_run_id a, struct st_run_id b, bool *twins)
+static bool are_twins(struct cases *x, struct st_run_id a, struct st_run_id b)
 {
-    *twins = true;
-    while (*twins && st_run_id_compare(a, b) != 0) {
+    while (st_run_id_compare(a, b) != 0) {
         struct st_run r, other;
-        bool found, other_found = false;
-        enum st_code code = read_run(x, a, &x->other, &r, &found);
-        if (code == ST_OK)
-            code = read_run(x, b, &x->third, &other, &other_found);
-        if (code != ST_OK)
-            return code;
-        *twins = found && other_found && st_dot_compare(a.dot, b.dot) != 0 &&
-                 r.place.side == other.place.side && r.place.line.line == other.place.line.line &&
-                 st_str_equal(r.text, other.text);
+        if (!st_run_load(&x->w, x->entity, a, &x->row, &r) ||
+            !st_run_load(&x->w, x->entity, b, &x->other_row, &other))
+            return false;
+        if (st_dot_compare(a.dot, b.dot) == 0 || r.place.side != other.place.side ||
+            r.place.line.line != other.place.line.line || !st_str_equal(r.text, other.text))
+            return false;
         if (r.place.side == ST_SIDE_START)
             break;
         a = r.place.line.run;
         b = other.place.line.run;
     }
-    return ST_OK;
+    return true;
 }
 
-static enum st_code find_like(struct cases *x, size_t i)
+static bool left_same_text(struct cases *x, const struct member *a, const struct member *b)
 {
-    struct member *m = &x->list[i];
-    enum st_code code = ST_OK;
-    for (size_t j = 0; code == ST_OK && m->like == i && j < i; j++) {
-        const struct member *other = &x->list[j];
-        bool same = other->like == j && other->rival.changed == m->rival.changed;
-        if (same && m->rival.changed) {
-            same = other->size == m->size && other->place.side == m->place.side &&
-                   other->place.line.line == m->place.line.line;
-            if (same)
-                code = are_twins(x, m->rival.by, other->rival.by, &same);
-        }
-        if (code == ST_OK && same)
-            m->like = j;
-    }
-    return code;
+    if (!a->rival.changed || !b->rival.changed)
+        return a->rival.changed == b->rival.changed;
+    return a->size == b->size && a->place.side == b->place.side &&
+           a->place.line.line == b->place.line.line && are_twins(x, a->rival.by, b->rival.by);
 }
 
-/* Finds or adds the member for an operation. *member is NONE if all its lines are gone, or if the
+/* Finds or adds the member for an operation. Returns NONE if all its lines are gone, or if the
  * list is full. */
-static enum st_code member_of(struct cases *x, struct st_run_id by, size_t *member)
+static size_t member_of(struct cases *x, struct st_run_id by)
 {
-    struct st_run r;
-    bool changed;
-    for (*member = 0; *member < x->count; ++*member)
-        if (st_run_id_compare(x->list[*member].rival.by, by) == 0)
-            return ST_OK;
-    *member = NONE;
-    enum st_code code = read_run(x, by, &x->other, &r, &changed);
-    if (code != ST_OK || (changed && !has_lines(&r)))
-        return code;
+    struct st_run r = {0};
+    for (size_t i = 0; i < x->count; i++)
+        if (st_run_id_compare(x->list[i].rival.by, by) == 0)
+            return i;
+    bool changed = st_run_load(&x->w, x->entity, by, &x->row, &r);
+    if (changed && !has_lines(&r))
+        return NONE;
     if (x->count == ST_RIVALS_MAX) {
         x->full = true;
-        return ST_OK;
+        return NONE;
     }
     size_t i = x->count++;
-    x->list[i] = (struct member){.rival = {by, changed}, .like = i, .group = i};
-    if (changed) {
-        x->list[i].place = r.place;
-        x->list[i].size = r.text.n;
-    }
-    *member = i;
-    return find_like(x, i);
+    x->list[i] = (struct member){{by, changed}, r.place, r.text.n, .like = i, .group = i};
+    for (size_t j = 0; x->list[i].like == i && j < i; j++)
+        if (x->list[j].like == j && left_same_text(x, &x->list[i], &x->list[j]))
+            x->list[i].like = j;
+    return i;
 }
 
 /* --- operations that took out the same line --------------------------------------------------- */
@@ -169,29 +128,44 @@ static bool add_pair(struct cases *x, struct st_run_id run, const struct taker *
     return true;
 }
 
-static enum st_code find_rivals(struct cases *x, struct st_run_id run)
+/* Returns whether the run still needs its 'o' row. */
+static bool find_rivals(struct cases *x, struct st_run_id run)
 {
     struct st_run r;
-    bool found, any = false;
-    enum st_code code = read_run(x, run, &x->row, &r, &found);
+    struct taker t;
+    bool found = st_run_load(&x->w, x->entity, run, &x->w.row, &r), any = false;
     st_buf_reset(&x->rivals);
-    while (code == ST_OK && found && r.removals.n > 0) {
-        struct taker t;
-        if (!st_removal_take(&r.removals, &t.removal))
-            return ST_DAMAGED;
-        code = member_of(x, t.removal.run, &t.member);
-        if (code == ST_OK && t.member != NONE)
-            st_buf_add(&x->rivals, &t, sizeof t);
+    while (found && r.removals.n > 0 &&
+           st_work_expect(&x->w, st_removal_take(&r.removals, &t.removal))) {
+        t.member = member_of(x, t.removal.run);
+        if (t.member == NONE)
+            continue;
+        const struct taker *earlier = (void *)x->rivals.p;
+        for (size_t i = 0; i < x->rivals.n / sizeof t; i++)
+            any = add_pair(x, run, &t, &earlier[i]) || any;
+        st_buf_add(&x->rivals, &t, sizeof t);
     }
-    const struct taker *list = (void *)x->rivals.p;
-    size_t count = x->rivals.n / sizeof *list;
-    for (size_t i = 0; code == ST_OK && i < count; i++)
-        for (size_t j = 0; j < i; j++)
-            any = add_pair(x, run, &list[i], &list[j]) || any;
-    if (!any && !x->full)
-        st_buf_add(&x->settled, &run, sizeof run);
-    bool failed = x->lines.failed || x->rivals.failed || x->settled.failed;
-    return code == ST_OK && failed ? ST_NO_MEMORY : code;
+#ifdef ST_DEFECT_SETTLED_KEPT
+    return true;
+#endif
+    return any || x->full;
+}
+
+/* Needs a work that has begun. `tidy` deletes the 'o' rows that are not needed any more. */
+static void find_cases(struct cases *x, bool tidy)
+{
+    struct st_work *w = &x->w;
+    struct st_run_id run;
+    x->lines = x->rivals = x->row = x->other_row = (struct st_buf){.alloc = &w->alloc};
+    st_key_begin(st_work_key(w), ST_ROW_OVERLAP, x->entity);
+    struct st_str rows = st_work_list(w), key, value;
+    while (st_row_list_take(&rows, &key, &value) &&
+           st_work_expect(w, st_run_key_split(key, &run))) {
+        if (find_rivals(x, run) || !tidy)
+            continue;
+        st_buf_add_str(st_work_key(w), key);
+        st_work_mark(w, false);
+    }
 }
 
 /* --- reporting -------------------------------------------------------------------------------- */
@@ -199,175 +173,72 @@ static enum st_code find_rivals(struct cases *x, struct st_run_id run)
 /* Lists the rivals of a case, sorted. If several left the same text, only the first is listed. */
 static size_t list_rivals(const struct cases *x, size_t group, struct st_rival *out)
 {
-    size_t likes[ST_RIVALS_MAX], count = 0, kept = 0;
+    const struct st_rival *firsts[ST_RIVALS_MAX] = {0}; /* for each text */
+    size_t count = 0;
     for (size_t i = 0; i < x->count; i++) {
         const struct member *m = &x->list[i];
-        if (group_of(x, i) != group)
+        if (group_of(x, i) == group &&
+            (firsts[m->like] == NULL || st_run_id_compare(m->rival.by, firsts[m->like]->by) < 0))
+            firsts[m->like] = &m->rival;
+    }
+    for (size_t i = 0; i < x->count; i++) {
+        if (firsts[i] == NULL)
             continue;
         size_t at = count++;
-        for (; at > 0 && st_run_id_compare(out[at - 1].by, m->rival.by) > 0; at--) {
+        for (; at > 0 && st_run_id_compare(out[at - 1].by, firsts[i]->by) > 0; at--)
             out[at] = out[at - 1];
-            likes[at] = likes[at - 1];
-        }
-        out[at] = m->rival;
-        likes[at] = m->like;
+        out[at] = *firsts[i];
     }
-    for (size_t i = 0; i < count; i++) {
-        size_t j = 0;
-        while (j < kept && likes[j] != likes[i])
-            j++;
-        if (j < kept)
-            continue;
-        likes[kept] = likes[i];
-        out[kept++] = out[i];
-    }
-    return kept;
+    return count;
 }
 
-static enum st_code report_case(struct cases *x, size_t group,
-                                enum st_code (*visit)(void *arg, const struct st_case *c),
-                                void *arg)
+/* False unless this member is the first of an open case. The case is lent. */
+static bool case_of(struct cases *x, size_t group, struct st_case *out)
 {
-    struct st_rival rivals[ST_RIVALS_MAX];
-    size_t count = list_rivals(x, group, rivals);
+    struct st_buf name = {.alloc = &x->w.alloc}, lines = {.alloc = &x->w.alloc};
+    const struct old *old = (void *)x->lines.p;
+    size_t count = group_of(x, group) == group ? list_rivals(x, group, x->reported) : 0;
     if (count < 2)
-        return ST_OK;
-    st_buf_reset(&x->row);
-    st_buf_reset(&x->key);
-    st_buf_add_text(&x->key, ST_DOCUMENT_CASE);
-    st_run_id_add(&x->key, rivals[0].by);
-    for (size_t i = 0; i < x->lines.n / sizeof(struct old); i++) {
-        struct old old;
-        memcpy(&old, x->lines.p + i * sizeof old, sizeof old);
-        if (group_of(x, old.member) == group)
-            st_buf_add(&x->row, &old.lines, sizeof old.lines);
-    }
-    if (x->key.failed || x->row.failed)
-        return ST_NO_MEMORY;
-    struct st_case found = {st_buf_str(&x->key), rivals, count, (void *)x->row.p,
-                            x->row.n / sizeof(struct st_lines_id)};
-    return visit(arg, &found);
-}
-
-/* settled: gets the ids of runs whose 'o' row is not needed any more; may be NULL. */
-static enum st_code each_case(const struct st_kv *kv, struct st_str entity,
-                              const struct st_alloc *alloc, struct st_buf *settled,
-                              enum st_code (*visit)(void *arg, const struct st_case *c), void *arg)
-{
-    struct cases x = {.kv = kv, .entity = entity};
-    struct st_buf *const bufs[] = {&x.runs, &x.settled, &x.lines, &x.rivals,
-                                   &x.key,  &x.row,     &x.other, &x.third};
-    for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
-        st_buf_init(bufs[i], alloc);
-    st_run_prefix(&x.key, ST_ROW_OVERLAP, entity);
-    enum st_code code = st_kv_each(kv, &x.key, collect_run, &x);
-    for (size_t i = 0; code == ST_OK && i < x.runs.n; i += sizeof(struct st_run_id)) {
-        struct st_run_id run;
-        memcpy(&run, x.runs.p + i, sizeof run);
-        code = find_rivals(&x, run);
-    }
-    for (size_t i = 0; code == ST_OK && i < x.count; i++)
-        if (group_of(&x, i) == i)
-            code = report_case(&x, i, visit, arg);
-    if (settled != NULL)
-        st_buf_add(settled, x.settled.p, x.settled.n);
-    for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
-        st_buf_release(bufs[i]);
-    return code;
+        return false;
+    st_buf_add_text(&name, ST_DOCUMENT_CASE);
+    st_run_id_add(&name, x->reported[0].by);
+    for (size_t i = 0; i < x->lines.n / sizeof *old; i++)
+        if (group_of(x, old[i].member) == group)
+            st_buf_add(&lines, &old[i].lines, sizeof old->lines);
+    *out = (struct st_case){st_buf_str(&name), x->reported, count, (void *)lines.p,
+                            lines.n / sizeof old->lines};
+    return x->w.code == ST_OK;
 }
 
 enum st_code st_document_cases(const struct st_kv *kv, struct st_str entity,
                                const struct st_alloc *alloc,
                                enum st_code (*visit)(void *arg, const struct st_case *c), void *arg)
 {
-    return each_case(kv, entity, alloc, NULL, visit, arg);
+    struct cases x = {.entity = entity};
+    struct st_case open;
+    st_work_begin(&x.w, kv, alloc);
+    find_cases(&x, false);
+    for (size_t i = 0; i < x.count; i++)
+        if (case_of(&x, i, &open))
+            st_work_note(&x.w, visit(arg, &open));
+    return st_work_end(&x.w);
 }
 
-/* --- the 'p' rows ----------------------------------------------------------------------------- */
-
-/* Collects names, each after its length. */
-static enum st_code collect_pending(void *arg, struct st_str key, struct st_str value)
+void st_document_follow_cases(const struct st_change *c)
 {
-    struct st_buf *names = arg;
-    struct st_str entity, name;
-    (void)value;
-    if (!st_key_split(key, &entity, &name))
-        return ST_DAMAGED;
-    st_row_add_bytes(names, name);
-    return names->failed ? ST_NO_MEMORY : ST_OK;
-}
-
-static enum st_code collect_open(void *arg, const struct st_case *c)
-{
-    struct st_buf *names = arg;
-    st_row_add_bytes(names, c->name);
-    return names->failed ? ST_NO_MEMORY : ST_OK;
-}
-
-static bool has_name(struct st_str names, struct st_str name)
-{
-    struct st_str one;
-    while (st_row_take_bytes(&names, &one))
-        if (st_str_equal(one, name))
-            return true;
-    return false;
-}
-
-/* Puts or deletes the 'p' row of each name that is not in `except`. */
-static enum st_code change_rows(const struct st_change *c, struct st_str names,
-                                struct st_str except, bool put)
-{
-    const struct st_kv *kv = c->s->kv;
-    struct st_str name;
-    enum st_code code = ST_OK;
-    while (code == ST_OK && st_row_take_bytes(&names, &name)) {
-        if (has_name(except, name))
+    struct cases x = {.entity = c->op->entity};
+    struct st_case open;
+    st_work_begin(&x.w, c->w->kv, c->w->heap);
+    st_work_note(&x.w, c->w->code);
+    find_cases(&x, true);
+    st_key_begin(st_work_key(&x.w), 'p', x.entity);
+    st_buf_add_text(&x.w.key, ST_DOCUMENT_CASE);
+    st_work_delete_all(&x.w);
+    for (size_t i = 0; i < x.count; i++) {
+        if (!case_of(&x, i, &open))
             continue;
-        st_buf_reset(&c->s->key);
-        st_key_pending(&c->s->key, c->op->entity, name);
-        code = st_kv_mark(kv, &c->s->key, put);
+        st_key_pending(st_work_key(&x.w), x.entity, open.name);
+        st_work_mark(&x.w, true);
     }
-    return code;
-}
-
-/* Deletes the 'o' rows of these runs. */
-static enum st_code forget(const struct st_change *c, const struct st_buf *settled)
-{
-    const struct st_kv *kv = c->s->kv;
-    enum st_code code = settled->failed ? ST_NO_MEMORY : ST_OK;
-#ifdef ST_DEFECT_SETTLED_KEPT
-    return code;
-#endif
-    for (size_t i = 0; code == ST_OK && i < settled->n; i += sizeof(struct st_run_id)) {
-        struct st_run_id run;
-        memcpy(&run, settled->p + i, sizeof run);
-        st_buf_reset(&c->s->key);
-        st_run_key(&c->s->key, ST_ROW_OVERLAP, c->op->entity, run);
-        code = st_kv_mark(kv, &c->s->key, false);
-    }
-    return code;
-}
-
-enum st_code st_document_follow_cases(const struct st_change *c)
-{
-    struct st_state *s = c->s;
-    st_buf_reset(&s->rows); /* the cases that are open now */
-    st_buf_reset(&s->held); /* the cases that were open */
-    st_buf_reset(&s->value);
-    enum st_code code =
-        each_case(s->kv, c->op->entity, s->alloc, &s->value, collect_open, &s->rows);
-    if (code == ST_OK)
-        code = forget(c, &s->value);
-    st_buf_reset(&s->key);
-    st_key_pending(&s->key, c->op->entity, ST_STR(ST_DOCUMENT_CASE));
-    if (s->key.failed)
-        return ST_NO_MEMORY;
-    if (code == ST_OK) /* without the byte that ends a name */
-        code = s->kv->scan(s->kv->ctx, (struct st_str){s->key.p, s->key.n - 1},
-                           (struct st_str){NULL, 0}, collect_pending, &s->held);
-    if (code == ST_OK)
-        code = change_rows(c, st_buf_str(&s->held), st_buf_str(&s->rows), false);
-    if (code == ST_OK)
-        code = change_rows(c, st_buf_str(&s->rows), st_buf_str(&s->held), true);
-    return code;
+    st_work_note(c->w, st_work_end(&x.w));
 }

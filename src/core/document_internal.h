@@ -23,13 +23,14 @@ void st_cut_add(struct st_buf *out, const struct st_cut *cut);
 #define ST_ROW_OVERLAP  'o'
 #define ST_RUN_KEY_SIZE 32 /* of the name */
 void st_run_key(struct st_buf *out, char kind, struct st_str entity, struct st_run_id id);
-/* The prefix of all such rows of an entity. */
-void st_run_prefix(struct st_buf *out, char kind, struct st_str entity);
 bool st_run_key_split(struct st_str key, struct st_run_id *out);
 
 void st_run_encode(struct st_buf *out, const struct st_run *r);
 /* Decodes everything except for the id. Strings are lent by the row. */
 bool st_run_decode(struct st_str row, struct st_run *out);
+/* Reads a run into `row`, and leaves its key in the work. False if there is no such run. */
+bool st_run_load(struct st_work *w, struct st_str entity, struct st_run_id id, struct st_buf *row,
+                 struct st_run *out);
 
 /* Compares two runs at one place: the older is less. */
 int st_run_compare_age(const struct st_run *a, const struct st_run *b);
@@ -41,15 +42,12 @@ void st_document_find_twins(struct st_document *d, const uint32_t *list, uint32_
  * ST_NO_RUN if no twin shows it, or if `run` is not the first twin. */
 uint32_t st_twins_show(struct st_document *d, uint32_t run, uint32_t line);
 
-/* The value of the register row. */
-uint64_t st_edits_parse(struct st_str value);
-
-/* The two steps of an edit. The first counts the edit and updates the latest edit in the register
+/* The two steps of an edit. The first numbers the edit and updates the latest edit in the register
  * row. The second changes the runs. */
-enum st_code st_document_note(const struct st_change *c, uint64_t *edit);
-enum st_code st_document_change(const struct st_change *c, uint64_t edit);
+uint64_t st_document_note(const struct st_change *c);
+void st_document_change(const struct st_change *c, uint64_t edit);
 
 /* Updates the 'p' rows of a document. */
-enum st_code st_document_follow_cases(const struct st_change *c);
+void st_document_follow_cases(const struct st_change *c);
 
 #endif

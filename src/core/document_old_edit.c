@@ -24,7 +24,7 @@ static bool is_out(const struct st_old *v, unsigned state)
 /* Adds lines of the first parent to v->cuts, and marks them so that they are cut only once. */
 static void cut_lines(struct st_old *v, size_t from, size_t end)
 {
-    const struct st_old_line *lines = st_old_lines(&v->first);
+    const struct st_old_line *lines = v->first.lines;
     for (size_t i = from, next; i < end; i = next) {
         next = i + 1;
         if (!is_out(v, *st_old_state(v, lines[i])))
@@ -42,21 +42,12 @@ static void cut_lines(struct st_old *v, size_t from, size_t end)
 
 /* --- names ------------------------------------------------------------------------------------ */
 
-/* Names depend on this: it can never change. */
-static uint64_t mix(uint64_t h, struct st_str s)
-{
-    for (size_t i = 0; i < s.n; i++) {
-        h = (h ^ (unsigned char)s.p[i]) * UINT64_C(0x9e3779b97f4a7c15);
-        h ^= h >> 32;
-    }
-    return h;
-}
-
 /* The name of lines that were found in a file when it was tracked follows from them and their
  * place: copies that track the same text, neither knowing of the other, add the same lines. */
 static struct st_run_id name_found(struct st_str place, struct st_str text)
 {
-    struct st_writer writer = {mix(mix(1, place), text) | 1, mix(mix(2, place), text) | 1};
+    struct st_writer writer = {st_old_hash(st_old_hash(1, place), text) | 1,
+                               st_old_hash(st_old_hash(2, place), text) | 1};
     return (struct st_run_id){{writer, 1}, ST_RECORD_OPS_MAX};
 }
 
@@ -76,9 +67,9 @@ static void name_run(struct st_old *v, uint32_t number, struct st_op *op)
 /* --- operations ------------------------------------------------------------------------------- */
 
 /* Adds lines (none: from == end), and takes out what v->cuts names. */
-static enum st_code change(struct st_old *v, size_t from, size_t end)
+static void change(struct st_old *v, size_t from, size_t end)
 {
-    const struct st_str *lines = (void *)v->lines.p;
+    const struct st_str *lines = v->now.texts;
     uint32_t made = (uint32_t)(v->runs.n / sizeof(struct st_run_id));
     struct st_op op = {
         .kind = ST_OP_EDIT, .entity = v->c->op->entity, .cuts = st_buf_str(&v->cuts)};
@@ -91,14 +82,11 @@ static enum st_code change(struct st_old *v, size_t from, size_t end)
     c.op = &op;
     c.index = ST_RECORD_OPS_MAX + made;
     name_run(v, c.index, &op);
-    if (v->cuts.failed || v->place.failed || v->name.failed || v->runs.failed)
-        return ST_NO_MEMORY;
     for (size_t j = from; j < end; j++)
-        st_old_lines(&v->now)[j] =
+        v->now.lines[j] =
             (struct st_old_line){(uint32_t)v->d.run_count + made, (uint32_t)(j - from)};
-    enum st_code code = st_document_change(&c, v->edit);
+    st_document_change(&c, v->edit);
     st_buf_reset(&v->cuts);
-    return code;
 }
 
 /* How many lines make one run. */
@@ -123,27 +111,20 @@ static void hang_on_last(struct st_old *v, size_t line_count)
 
 /* Found lines hang one run on the other, so that each place has one name. Others all hang at the
  * same place; at the left of a line, what is added first stands next to it. */
-static enum st_code add_lines(struct st_old *v, size_t from, size_t end, bool left)
+static void add_lines(struct st_old *v, size_t from, size_t end, bool left)
 {
-    const struct st_str *lines = (void *)v->lines.p;
-    struct st_buf starts;
-    enum st_code code = ST_OK;
-    st_buf_init(&starts, v->c->s->alloc);
-    for (size_t j = from; j < end; j += run_length(lines + j, end - j))
-        st_buf_add(&starts, &j, sizeof j);
-    st_buf_add(&starts, &end, sizeof end);
-    const size_t *list = (void *)starts.p;
-    size_t runs = starts.n / sizeof end - 1;
-    if (starts.failed)
-        code = ST_NO_MEMORY;
-    for (size_t k = 0; code == ST_OK && k < runs; k++) {
+    size_t *starts = st_work_array(v->c->w, end - from + 1, sizeof *starts), runs = 0;
+    if (starts == NULL)
+        return;
+    for (size_t j = from; j < end; j += run_length(v->now.texts + j, end - j))
+        starts[runs++] = j;
+    starts[runs] = end;
+    for (size_t k = 0; k < runs; k++) {
         size_t number = left ? runs - 1 - k : k;
-        code = change(v, list[number], list[number + 1]);
+        change(v, starts[number], starts[number + 1]);
         if (v->found)
-            hang_on_last(v, list[number + 1] - list[number]);
+            hang_on_last(v, starts[number + 1] - starts[number]);
     }
-    st_buf_release(&starts);
-    return code;
 }
 
 static struct st_line_id id_of(const struct st_old *v, struct st_old_line line)
@@ -152,12 +133,11 @@ static struct st_line_id id_of(const struct st_old *v, struct st_old_line line)
 }
 
 /* New lines `from` to `end`. `next`: the line of the first parent that stood there; NULL: none. */
-static enum st_code insert(struct st_old *v, size_t from, size_t end,
-                           const struct st_old_line *next)
+static void insert(struct st_old *v, size_t from, size_t end, const struct st_old_line *next)
 {
-    const struct st_old_line *now = st_old_lines(&v->now);
+    const struct st_old_line *now = v->now.lines;
     struct st_line_id before, after;
-    if (next == NULL && end < st_old_now(v))
+    if (next == NULL && end < v->now.count)
         next = &now[end];
     if (from > 0)
         before = id_of(v, now[from - 1]);
@@ -167,29 +147,28 @@ static enum st_code insert(struct st_old *v, size_t from, size_t end,
         st_document_place(&v->d, from > 0 ? &before : NULL, next != NULL ? &after : NULL);
     st_buf_reset(&v->place);
     st_line_place_add(&v->place, place);
-    return add_lines(v, from, end, place.side == ST_SIDE_LEFT);
+    add_lines(v, from, end, place.side == ST_SIDE_LEFT);
 }
 
 /* Handles one gap between matched lines: lines i to i_end of the first parent became lines j to
  * j_end. */
-static enum st_code change_piece(struct st_old *v, size_t i, size_t i_end, size_t j, size_t j_end)
+static void change_piece(struct st_old *v, size_t i, size_t i_end, size_t j, size_t j_end)
 {
-    enum st_code code = ST_OK;
-    const struct st_old_line *next =
-        i < st_old_count(&v->first) ? &st_old_lines(&v->first)[i] : NULL;
+    const struct st_old_line *next = i < v->first.count ? &v->first.lines[i] : NULL;
     cut_lines(v, i, i_end);
-    while (code == ST_OK && j < j_end) {
+    while (j < j_end) {
         size_t end = st_old_new_end(v, j);
         if (end > j)
-            code = insert(v, j, end, next);
+            insert(v, j, end, next);
         next = NULL;
         j = end + 1;
     }
-    return code == ST_OK && v->cuts.n > 0 ? change(v, 0, 0) : code;
+    if (v->cuts.n > 0)
+        change(v, 0, 0);
 }
 
 /* Takes out the remaining lines, which belong to further parents. */
-static enum st_code cut_rest(struct st_old *v)
+static void cut_rest(struct st_old *v)
 {
     for (size_t i = 0; i < v->d.run_count; i++) {
         const struct st_run *r = &v->d.runs[i];
@@ -200,23 +179,23 @@ static enum st_code cut_rest(struct st_old *v)
                 st_lines_add(&v->cuts, (struct st_lines_id){r->id, first, line - 1});
         }
     }
-    return v->cuts.n > 0 ? change(v, 0, 0) : ST_OK;
+    if (v->cuts.n > 0)
+        change(v, 0, 0);
 }
 
-enum st_code st_old_edit(struct st_old *v)
+void st_old_edit(struct st_old *v)
 {
-    const uint32_t *match = (void *)v->first_match.p;
-    size_t i = 0, j = 0, count = st_old_now(v);
-    enum st_code code = ST_OK;
-    while (code == ST_OK && j <= count) {
-        size_t j_end = j, i_end = st_old_count(&v->first);
+    const uint32_t *match = v->first.match;
+    size_t i = 0, j = 0, count = v->now.count;
+    while (j <= count) {
+        size_t j_end = j, i_end = v->first.count;
         while (j_end < count && (!v->first.found || match[j_end] == ST_NO_OLD_LINE))
             j_end++;
         if (j_end < count)
             i_end = match[j_end];
-        code = change_piece(v, i, i_end, j, j_end);
+        change_piece(v, i, i_end, j, j_end);
         i = i_end + 1;
         j = j_end + 1;
     }
-    return code == ST_OK ? cut_rest(v) : code;
+    cut_rest(v);
 }

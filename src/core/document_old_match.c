@@ -9,30 +9,19 @@
 
 /* --- lines by their texts --------------------------------------------------------------------- */
 
-bool st_old_table_begin(struct st_old_table *t, size_t count, const struct st_alloc *alloc)
+bool st_old_table_begin(struct st_old_table *t, size_t count, struct st_work *w)
 {
-    size_t slots = 1;
-    while (slots < 2 * count)
-        slots *= 2;
-    st_buf_init(&t->room, alloc);
-    if (!st_buf_reserve(&t->room, slots * sizeof *t->slots + count * sizeof *t->next))
-        return false;
-    t->slots = (void *)t->room.p;
-    t->next = (void *)(t->room.p + slots * sizeof *t->slots);
-    return true;
+    t->slots = st_work_array(w, 4 * count + 1, sizeof *t->slots); /* a power of two >= 2 * count */
+    t->next = st_work_array(w, count, sizeof *t->next);
+    return w->code == ST_OK;
 }
 
 /* Only finds slots. The result of the comparison does not depend on this hash. */
-static uint64_t hash(struct st_str text)
+uint64_t st_old_hash(uint64_t h, struct st_str s)
 {
-    uint64_t h = text.n, part;
-    for (; text.n > 0; text.p += sizeof part, text.n -= sizeof part) {
-        part = 0;
-        memcpy(&part, text.p, text.n < sizeof part ? text.n : sizeof part);
-        h = (h ^ part) * UINT64_C(0x9e3779b97f4a7c15);
+    for (size_t i = 0; i < s.n; i++) {
+        h = (h ^ (unsigned char)s.p[i]) * UINT64_C(0x9e3779b97f4a7c15);
         h ^= h >> 32;
-        if (text.n <= sizeof part)
-            break;
     }
     return h;
 }
@@ -44,7 +33,7 @@ static struct st_str line_of(const struct st_old_table *t, uint32_t i)
 
 struct st_old_texts *st_old_table_find(const struct st_old_table *t, struct st_str text)
 {
-    uint64_t at = hash(text);
+    uint64_t at = st_old_hash(1, text);
     while (t->slots[at & t->mask].count > 0 &&
            !st_str_equal(line_of(t, t->slots[at & t->mask].first), text))
         at++;
@@ -148,23 +137,18 @@ static void close_gap(struct matching *m, struct gap g, unsigned depth)
     }
 }
 
-enum st_code st_old_match(const struct st_str *a, size_t a_count, const struct st_str *b,
-                          size_t b_count, uint32_t *match, const struct st_alloc *alloc)
+uint32_t *st_old_match(struct st_work *w, const struct st_old_version *a,
+                       const struct st_old_version *b)
 {
-    struct matching m = {.a = a, .b = b, .match = match};
-    struct st_buf room;
-    for (size_t j = 0; j < b_count; j++)
-        match[j] = ST_NO_OLD_LINE;
-    st_buf_init(&room, alloc);
-    bool good = st_old_table_begin(&m.lines, a_count + b_count, alloc) &&
-                st_buf_reserve(&room, 3 * a_count * sizeof *match + 1);
-    if (good) {
-        m.other = (void *)room.p;
-        m.before = m.other + a_count;
-        m.tops = m.before + a_count;
-        close_gap(&m, (struct gap){0, (uint32_t)a_count, 0, (uint32_t)b_count}, 0);
-    }
-    st_buf_release(&m.lines.room);
-    st_buf_release(&room);
-    return good ? ST_OK : ST_NO_MEMORY;
+    struct matching m = {.a = a->texts, .b = b->texts};
+    m.match = st_work_array(w, b->count, sizeof *m.match);
+    m.other = st_work_array(w, a->count, sizeof *m.other);
+    m.before = st_work_array(w, a->count, sizeof *m.before);
+    m.tops = st_work_array(w, a->count, sizeof *m.tops);
+    if (!st_old_table_begin(&m.lines, a->count + b->count, w))
+        return NULL;
+    for (size_t j = 0; j < b->count; j++)
+        m.match[j] = ST_NO_OLD_LINE;
+    close_gap(&m, (struct gap){0, (uint32_t)a->count, 0, (uint32_t)b->count}, 0);
+    return m.match;
 }

@@ -202,17 +202,9 @@ bool st_cuts_have(struct st_cuts cuts, uint32_t line, uint32_t *next)
 
 void st_run_key(struct st_buf *out, char kind, struct st_str entity, struct st_run_id id)
 {
-    st_run_prefix(out, kind, entity);
-    st_row_add_writer(out, id.dot.writer);
-    st_row_add_u64(out, id.dot.counter);
+    st_key_begin(out, kind, entity);
+    st_key_add_dot(out, id.dot);
     st_row_add_u64(out, id.op);
-}
-
-void st_run_prefix(struct st_buf *out, char kind, struct st_str entity)
-{
-    st_buf_add_char(out, kind);
-    st_buf_add_str(out, entity);
-    st_buf_add_char(out, '\0');
 }
 
 bool st_run_key_split(struct st_str key, struct st_run_id *out)
@@ -221,8 +213,7 @@ bool st_run_key_split(struct st_str key, struct st_run_id *out)
     if (key.n < ST_RUN_KEY_SIZE)
         return false;
     struct st_str id = {key.p + key.n - ST_RUN_KEY_SIZE, ST_RUN_KEY_SIZE};
-    bool good = st_row_take_writer(&id, &out->dot.writer) &&
-                st_row_take_u64(&id, &out->dot.counter) && st_row_take_u64(&id, &op);
+    bool good = st_key_take_dot(&id, &out->dot) && st_row_take_u64(&id, &op);
     out->op = (uint32_t)op;
     return good && op <= UINT32_MAX;
 }
@@ -268,4 +259,12 @@ bool st_run_decode(struct st_str whole, struct st_run *out)
     out->cuts.list = local;
     out->text = row;
     return out->line_count > 0;
+}
+
+bool st_run_load(struct st_work *w, struct st_str entity, struct st_run_id id, struct st_buf *row,
+                 struct st_run *out)
+{
+    out->id = id;
+    st_run_key(st_work_key(w), ST_ROW_RUN, entity, id);
+    return st_work_get(w, row) && st_work_expect(w, st_run_decode(st_buf_str(row), out));
 }

@@ -8,51 +8,6 @@
  */
 #include "core/state_internal.h"
 
-/* --- the store -------------------------------------------------------------------------------- */
-
-enum st_code st_kv_get(const struct st_kv *kv, const struct st_buf *key, struct st_buf *copy,
-                       bool *found)
-{
-    struct st_str value;
-    enum st_code code = key->failed ? ST_NO_MEMORY : kv->get(kv->ctx, st_buf_str(key), &value);
-    *found = code == ST_OK;
-    if (code != ST_OK)
-        return code == ST_NOT_FOUND ? ST_OK : code;
-    st_buf_reset(copy);
-    st_buf_add_str(copy, value);
-    return copy->failed ? ST_NO_MEMORY : ST_OK;
-}
-
-enum st_code st_kv_put(const struct st_kv *kv, const struct st_buf *key, const struct st_buf *value)
-{
-    if (key->failed || value->failed)
-        return ST_NO_MEMORY;
-    return kv->put(kv->ctx, st_buf_str(key), st_buf_str(value));
-}
-
-enum st_code st_kv_mark(const struct st_kv *kv, const struct st_buf *key, bool present)
-{
-    if (key->failed)
-        return ST_NO_MEMORY;
-    return present ? kv->put(kv->ctx, st_buf_str(key), ST_STR(""))
-                   : kv->del(kv->ctx, st_buf_str(key));
-}
-
-enum st_code st_kv_each(const struct st_kv *kv, const struct st_buf *prefix,
-                        enum st_code (*visit)(void *arg, struct st_str key, struct st_str value),
-                        void *arg)
-{
-    if (prefix->failed)
-        return ST_NO_MEMORY;
-    return kv->scan(kv->ctx, st_buf_str(prefix), (struct st_str){NULL, 0}, visit, arg);
-}
-
-enum st_code st_kv_touch(const struct st_change *c, struct st_str key)
-{
-    const struct st_kv *kv = c->s->kv;
-    return kv->touch != NULL ? kv->touch(kv->ctx, key, c->r, c->index) : ST_OK;
-}
-
 /* --- writers ---------------------------------------------------------------------------------- */
 
 /* Index of the first known writer that is not less than w. */
@@ -89,15 +44,11 @@ static enum st_code writer_make(struct st_state *s, struct st_writer w,
     if (!writer_at(s, at, w)) {
         if (s->writer_count == ST_WRITERS_MAX)
             return ST_LIMIT;
-        if (s->writer_count == s->writer_cap) {
-            size_t cap = s->writer_cap > 0 ? 2 * s->writer_cap : 4;
-            struct st_writer_state *p =
-                s->alloc->resize(s->alloc->ctx, s->writers, cap * sizeof(*p));
-            if (p == NULL)
-                return ST_NO_MEMORY;
-            s->writers = p;
-            s->writer_cap = cap;
-        }
+        void *p = st_alloc_grow(s->alloc, s->writers, &s->writer_cap, s->writer_count + 1,
+                                sizeof *s->writers);
+        if (p == NULL)
+            return ST_NO_MEMORY;
+        s->writers = p;
         memmove(&s->writers[at + 1], &s->writers[at],
                 (s->writer_count - at) * sizeof(s->writers[0]));
         s->writers[at] = (struct st_writer_state){.writer = w};
@@ -108,12 +59,18 @@ static enum st_code writer_make(struct st_state *s, struct st_writer w,
     return ST_OK;
 }
 
-static enum st_code decode_writer(struct st_str key, struct st_str row, struct st_writer_state *w)
+static enum st_code load_writer(void *arg, struct st_str key, struct st_str row)
 {
-    struct st_str rest = {key.p + 1, key.n - 1};
+    struct st_state *s = arg;
+    struct st_writer writer;
+    struct st_writer_state *w;
     uint64_t count;
-    if (!st_row_take_writer(&rest, &w->writer) || rest.n != 0 ||
-        !st_take_varint(&row, &w->counter) || w->counter == 0 ||
+    if (!st_take_text(&key, "w") || !st_row_take_writer(&key, &writer) || key.n != 0)
+        return ST_DAMAGED;
+    enum st_code code = writer_make(s, writer, &w);
+    if (code != ST_OK)
+        return code;
+    if (!st_take_varint(&row, &w->counter) || w->counter == 0 ||
         !st_row_take_u64(&row, &w->checksum) || !st_row_take_time(&row, &w->time) ||
         !st_take_varint(&row, &count) || count > ST_WRITERS_MAX)
         return ST_DAMAGED;
@@ -124,83 +81,50 @@ static enum st_code decode_writer(struct st_str key, struct st_str row, struct s
         if (!st_vector_raise(&w->seen, d.writer, d.counter))
             return ST_NO_MEMORY;
     }
+    if (!st_vector_raise(&s->applied, writer, w->counter))
+        return ST_NO_MEMORY;
     return row.n == 0 ? ST_OK : ST_DAMAGED;
-}
-
-static enum st_code visit_writer(void *arg, struct st_str key, struct st_str row)
-{
-    struct st_state *s = arg;
-    struct st_writer_state loaded = {.dirty = false};
-    struct st_writer_state *w;
-    st_vector_init(&loaded.seen, s->alloc);
-    enum st_code code = decode_writer(key, row, &loaded);
-    if (code == ST_OK)
-        code = writer_make(s, loaded.writer, &w);
-    if (code == ST_OK && !st_vector_raise(&s->applied, loaded.writer, loaded.counter))
-        code = ST_NO_MEMORY;
-    if (code != ST_OK) {
-        st_vector_release(&loaded.seen);
-        return code;
-    }
-    *w = loaded;
-    return ST_OK;
 }
 
 enum st_code st_state_init(struct st_state *s, const struct st_kv *kv, const struct st_alloc *alloc)
 {
     *s = (struct st_state){.kv = kv, .alloc = alloc};
     st_vector_init(&s->applied, alloc);
-    st_buf_init(&s->key, alloc);
-    st_buf_init(&s->value, alloc);
-    st_buf_init(&s->copy, alloc);
-    st_buf_init(&s->rows, alloc);
-    st_buf_init(&s->held, alloc);
-    st_task_site_init(&s->task, alloc);
-    return kv->scan(kv->ctx, ST_STR("w"), (struct st_str){NULL, 0}, visit_writer, s);
+    return kv->scan(kv->ctx, ST_STR("w"), (struct st_str){NULL, 0}, load_writer, s);
 }
 
 void st_state_release(struct st_state *s)
 {
     for (size_t i = 0; i < s->writer_count; i++)
         st_vector_release(&s->writers[i].seen);
-    if (s->writers != NULL)
-        (void)s->alloc->resize(s->alloc->ctx, s->writers, 0);
-    if (s->items != NULL)
-        (void)s->alloc->resize(s->alloc->ctx, s->items, 0);
+    st_alloc_free(s->alloc, s->writers);
     st_vector_release(&s->applied);
-    st_buf_release(&s->key);
-    st_buf_release(&s->value);
-    st_buf_release(&s->copy);
-    st_buf_release(&s->rows);
-    st_buf_release(&s->held);
-    st_task_site_release(&s->task);
     *s = (struct st_state){.kv = s->kv, .alloc = s->alloc};
 }
 
 enum st_code st_state_save(struct st_state *s)
 {
+    struct st_work work;
+    st_work_begin(&work, s->kv, s->alloc);
     for (size_t i = 0; i < s->writer_count; i++) {
         struct st_writer_state *w = &s->writers[i];
         if (!w->dirty)
             continue;
-        st_buf_reset(&s->key);
-        st_buf_add_char(&s->key, 'w');
-        st_row_add_writer(&s->key, w->writer);
-        st_buf_reset(&s->value);
-        st_buf_add_varint(&s->value, w->counter);
-        st_row_add_u64(&s->value, w->checksum);
-        st_row_add_time(&s->value, w->time);
-        st_buf_add_varint(&s->value, w->seen.count);
+        st_buf_add_char(st_work_key(&work), 'w');
+        st_row_add_writer(&work.key, w->writer);
+        struct st_buf *row = st_work_value(&work);
+        st_buf_add_varint(row, w->counter);
+        st_row_add_u64(row, w->checksum);
+        st_row_add_time(row, w->time);
+        st_buf_add_varint(row, w->seen.count);
         for (size_t j = 0; j < w->seen.count; j++) {
-            st_row_add_writer(&s->value, w->seen.entries[j].writer);
-            st_buf_add_varint(&s->value, w->seen.entries[j].counter);
+            st_row_add_writer(row, w->seen.entries[j].writer);
+            st_buf_add_varint(row, w->seen.entries[j].counter);
         }
-        enum st_code code = st_kv_put(s->kv, &s->key, &s->value);
-        if (code != ST_OK)
-            return code;
-        w->dirty = false;
+        st_work_put(&work);
+        w->dirty = work.code != ST_OK;
     }
-    return ST_OK;
+    return st_work_end(&work);
 }
 
 /* --- applying --------------------------------------------------------------------------------- */
@@ -241,33 +165,29 @@ static bool name_usable(struct st_str name)
  * NUL would make another key, so this refuses it too. */
 static enum st_code check_keys(const struct st_record *r)
 {
-    if (r->agent.n > ST_NAME_SIZE_MAX ||
-        (r->agent.n > 0 && memchr(r->agent.p, '\0', r->agent.n) != NULL))
-        return ST_INVALID;
     for (size_t i = 0; i < r->op_count; i++) {
         const struct st_op *op = &r->ops[i];
-        switch (op->kind) {
-        case ST_OP_SET:
-        case ST_OP_UNSET:
-        case ST_OP_ADD:
-        case ST_OP_REMOVE:
-            if (!name_usable(op->entity) || !name_usable(op->attribute))
-                return ST_INVALID;
-            break;
-        case ST_OP_COUNT:
-        case ST_OP_EDIT:
-            if (!name_usable(op->entity))
-                return ST_INVALID;
-            break;
-        case ST_OP_UNKNOWN:
-        case ST_OP_BEAT:
-        case ST_OP_SEEN:
-        case ST_OP_ACK:
-        case ST_OP_VERSION:
-            break;
-        }
+        bool has_attribute = op->kind == ST_OP_SET || op->kind == ST_OP_UNSET ||
+                             op->kind == ST_OP_ADD || op->kind == ST_OP_REMOVE;
+        bool has_entity = has_attribute || op->kind == ST_OP_COUNT || op->kind == ST_OP_EDIT;
+        if ((has_entity && !name_usable(op->entity)) ||
+            (has_attribute && !name_usable(op->attribute)))
+            return ST_INVALID;
     }
-    return ST_OK;
+    return r->agent.n == 0 || name_usable(r->agent) ? ST_OK : ST_INVALID;
+}
+
+bool st_change_knows(const struct st_change *c, struct st_dot d)
+{
+    bool own = st_writer_compare(d.writer, c->r->dot.writer) == 0 && d.counter < c->r->dot.counter;
+    return own || st_vector_has(c->seen, d);
+}
+
+void st_change_touch(const struct st_change *c)
+{
+    struct st_work *w = c->w;
+    if (w->code == ST_OK && w->kv->touch != NULL && !c->silent)
+        w->code = w->kv->touch(w->kv->ctx, st_buf_str(&w->key), c->r, c->index);
 }
 
 /* A sum that has reached its limit stays there: what was cut off is not known any more. */
@@ -283,151 +203,106 @@ static int64_t sum_add(int64_t sum, int64_t delta)
     return total < -ST_SUM_MAX ? -ST_SUM_MAX : total;
 }
 
-static enum st_code apply_count(const struct st_change *c)
+static void apply_count(const struct st_change *c)
 {
-    struct st_state *s = c->s;
+    struct st_work *w = c->w;
     int64_t sum = 0;
-    bool found;
-    st_buf_reset(&s->key);
-    st_key_counter(&s->key, c->op->entity);
-    size_t prefix = s->key.n;
-    st_row_add_writer(&s->key, c->r->dot.writer);
-    enum st_code code = st_kv_get(s->kv, &s->key, &s->copy, &found);
-    if (code != ST_OK)
-        return code;
-    if (found && !st_sum_decode(st_buf_str(&s->copy), &sum))
-        return ST_DAMAGED;
-    st_buf_reset(&s->value);
-    st_sum_encode(&s->value, sum_add(sum, c->op->delta));
-    code = st_kv_put(s->kv, &s->key, &s->value);
-    return code == ST_OK ? st_kv_touch(c, (struct st_str){s->key.p, prefix}) : code;
+    st_key_begin(st_work_key(w), 'c', c->op->entity);
+    st_row_add_writer(&w->key, c->r->dot.writer);
+    if (st_work_get(w, &w->row))
+        st_work_expect(w, st_sum_decode(st_buf_str(&w->row), &sum));
+    st_sum_encode(st_work_value(w), sum_add(sum, c->op->delta));
+    st_work_put(w);
+    st_key_begin(st_work_key(w), 'c', c->op->entity);
+    st_change_touch(c);
 }
 
-bool st_change_knows(const struct st_change *c, struct st_dot d)
+/* Merges a new status and the live statuses into `out`, sorted by dot. Drops those that the new
+ * one supersedes. Returns the latest. */
+static struct st_str statuses_merge(const struct st_change *c, struct st_str new,
+                                    struct st_str live, struct st_buf *out)
 {
-    bool own = st_writer_compare(d.writer, c->r->dot.writer) == 0 && d.counter < c->r->dot.counter;
-    return own || st_vector_has(c->seen, d);
-}
-
-/* Merges the new status (s->value) and the live statuses (s->copy) into s->rows, sorted by dot.
- * Drops those that the new one supersedes. *shown is the latest. */
-static enum st_code statuses_merge(const struct st_change *c, struct st_str *shown)
-{
-    struct st_state *s = c->s;
-    struct st_str rest = st_buf_str(&s->copy), one;
+    struct st_str shown = new, one;
     struct st_status_row row, latest = {.time = c->r->time, .dot = c->r->dot};
     bool added = false;
-    *shown = st_buf_str(&s->value);
-    st_buf_reset(&s->rows);
-    while (rest.n > 0) {
-        if (!st_row_take_bytes(&rest, &one) ||
-            st_status_decode(st_buf_str(&s->key), one, &row) != ST_OK)
-            return ST_DAMAGED;
+    while (live.n > 0 && st_work_expect(c->w, st_row_take_bytes(&live, &one) &&
+                                                  st_status_decode_value(one, &row))) {
         int place = st_dot_compare(row.dot, c->r->dot),
             order = st_hlc_compare(row.time, latest.time);
         if (place == 0 || st_change_knows(c, row.dot))
             continue;
         if (place > 0 && !added)
-            st_row_add_bytes(&s->rows, st_buf_str(&s->value));
+            st_row_add_bytes(out, new);
         added = place > 0;
-        st_row_add_bytes(&s->rows, one);
+        st_row_add_bytes(out, one);
         if (order > 0 || (order == 0 && st_dot_compare(row.dot, latest.dot) > 0)) {
             latest = row;
-            *shown = one;
+            shown = one;
         }
     }
     if (!added)
-        st_row_add_bytes(&s->rows, st_buf_str(&s->value));
-    return s->rows.failed ? ST_NO_MEMORY : ST_OK;
+        st_row_add_bytes(out, new);
+    return shown;
 }
 
-static enum st_code apply_beat(const struct st_change *c)
+static void apply_beat(const struct st_change *c)
 {
-    struct st_state *s = c->s;
-    struct st_str shown;
-    bool found;
-    st_buf_reset(&s->key);
-    st_buf_reset(&s->value);
-    st_buf_reset(&s->copy);
-    st_key_status(&s->key, c->r->agent);
-    st_status_encode(&s->value, c->r, c->op->value);
-    if (s->key.failed || s->value.failed)
-        return ST_NO_MEMORY;
-    st_buf_reset(&s->held); /* the key of the live statuses */
-    st_buf_add_char(&s->held, 's');
-    st_row_add_name(&s->held, c->r->agent);
-    enum st_code code = st_kv_get(s->kv, &s->held, &s->copy, &found);
-    if (code == ST_OK)
-        code = statuses_merge(c, &shown);
-    if (code == ST_OK)
-        code = st_kv_put(s->kv, &s->held, &s->rows);
-    if (code == ST_OK)
-        code = s->kv->put(s->kv->ctx, st_buf_str(&s->key), shown);
-    return code == ST_OK ? st_kv_touch(c, st_buf_str(&s->key)) : code;
-}
+    struct st_work *w = c->w;
+    struct st_buf new = {.alloc = &w->alloc};
+    st_status_encode(&new, c->r, c->op->value);
+    st_key_begin(st_work_key(w), 's', c->r->agent);
+    struct st_str live = st_work_get(w, &w->row) ? st_buf_str(&w->row) : ST_STR("");
+    struct st_str shown = statuses_merge(c, st_buf_str(&new), live, st_work_value(w));
+    st_work_put(w);
 
-static enum st_code visit_unseen(void *arg, struct st_str key, struct st_str value)
-{
-    struct st_state *s = arg;
-    (void)value;
-    st_buf_add_str(&s->rows, key);
-    return s->rows.failed ? ST_NO_MEMORY : ST_OK;
+    st_key_status(st_work_key(w), c->r->agent);
+    st_buf_add_str(st_work_value(w), shown);
+    st_work_put(w);
+    st_change_touch(c);
 }
 
 /* Only what the writer knew of can be acknowledged: the result then does not depend on the
  * order in which records arrive. */
-static enum st_code apply_ack(const struct st_change *c)
+static void apply_ack(const struct st_change *c)
 {
-    struct st_state *s = c->s;
-    struct st_dot d = c->op->dot;
-    if (d.counter == 0 || !st_change_knows(c, d))
-        return ST_OK;
-    st_buf_reset(&s->key);
-    st_unseen_key(&s->key, d, 0);
-    st_buf_reset(&s->rows);
-    if (s->key.failed)
-        return ST_NO_MEMORY;
-    size_t size = s->key.n; /* of every 'u' key */
-    enum st_code code = s->kv->scan(s->kv->ctx, (struct st_str){s->key.p, size - 4},
-                                    (struct st_str){NULL, 0}, visit_unseen, s);
-    if (code == ST_OK && s->rows.n % size != 0)
-        return ST_DAMAGED;
-    for (size_t at = 0; code == ST_OK && at < s->rows.n; at += size)
-        code = s->kv->del(s->kv->ctx, (struct st_str){s->rows.p + at, size});
-    return code;
+    if (c->op->dot.counter == 0 || !st_change_knows(c, c->op->dot))
+        return;
+    st_buf_add_char(st_work_key(c->w), 'u');
+    st_key_add_dot(&c->w->key, c->op->dot);
+    st_work_delete_all(c->w);
 }
 
-static enum st_code apply_attribute(const struct st_change *c)
-{
-    enum st_code code = st_task_before(c);
-    if (code == ST_OK)
-        code = st_attribute_apply(c);
-    return code == ST_OK ? st_task_after(c) : code;
-}
-
-static enum st_code apply_op(const struct st_change *c)
+static void apply_op(const struct st_change *c, struct st_task_site *task)
 {
     switch (c->op->kind) {
     case ST_OP_SET:
     case ST_OP_UNSET:
     case ST_OP_ADD:
     case ST_OP_REMOVE:
-        return st_document_is_old(c->op) ? st_document_old(c) : apply_attribute(c);
+        if (st_document_is_old(c->op))
+            st_document_old(c);
+        else
+            st_task_apply(c, task);
+        break;
     case ST_OP_COUNT:
-        return apply_count(c);
+        apply_count(c);
+        break;
     case ST_OP_BEAT:
-        return apply_beat(c);
+        apply_beat(c);
+        break;
     case ST_OP_ACK:
-        return apply_ack(c);
+        apply_ack(c);
+        break;
     case ST_OP_EDIT:
-        return st_document_edit(c);
+        st_document_edit(c);
+        break;
     case ST_OP_VERSION:
-        return st_version_apply(c);
+        st_version_apply(c);
+        break;
     case ST_OP_SEEN: /* before all others of the record */
     case ST_OP_UNKNOWN:
-        return ST_OK;
+        break;
     }
-    return ST_OK;
 }
 
 enum st_code st_state_apply(struct st_state *s, const struct st_record *r)
@@ -447,12 +322,15 @@ enum st_code st_state_apply(struct st_state *s, const struct st_record *r)
             return ST_NO_MEMORY;
     }
 #endif
-    for (size_t i = 0; i < r->op_count && code == ST_OK; i++) {
-        struct st_change c = {s, r, &r->ops[i], (uint32_t)i, &w->seen};
-        code = apply_op(&c);
+    struct st_task_site task = {0};
+    for (uint32_t i = 0; i < r->op_count && code == ST_OK; i++) {
+        struct st_work work;
+        st_work_begin(&work, s->kv, s->alloc);
+        apply_op(&(struct st_change){&work, r, &r->ops[i], i, &w->seen, .silent = false}, &task);
+        if (i + 1 == r->op_count)
+            st_task_close(&work, &task);
+        code = st_work_end(&work);
     }
-    if (code == ST_OK)
-        code = st_task_close(s);
     if (code != ST_OK)
         return code;
     if (!st_vector_raise(&s->applied, r->dot.writer, r->dot.counter))

@@ -100,24 +100,12 @@ struct st_writer_state {
     bool dirty;
 };
 
-/* Scratch: the task that the latest operations changed; see task_apply.c. */
-struct st_task_site {
-    struct st_str entity; /* borrowed from the record; p NULL: none */
-    unsigned changed;     /* one bit for each changed attribute */
-    int64_t waits;        /* what to add to the number of dependencies that are not settled */
-    struct st_buf key, old, row, list, value;
-};
-
 struct st_state {
     const struct st_kv *kv;          /* borrowed */
     const struct st_alloc *alloc;    /* borrowed */
     struct st_writer_state *writers; /* sorted by writer; loaded from 'w' rows */
     size_t writer_count, writer_cap;
-    struct st_vector applied;                   /* the counters of `writers` as a vector */
-    struct st_buf key, value, copy, rows, held; /* scratch */
-    struct st_item *items;                      /* scratch: the row being changed */
-    size_t items_cap;
-    struct st_task_site task;
+    struct st_vector applied; /* the counters of `writers` as a vector */
 };
 
 /* Reads the 'w' rows. ST_DAMAGED when a row is not well-formed. */
@@ -173,11 +161,15 @@ struct st_attribute {
     bool present; /* there is something to show: a shown value, or members */
 };
 
-struct st_read_scratch {
-    struct st_buf bytes, text;
-    struct st_item *items;
-    size_t items_cap;
+struct st_items {
+    struct st_item *p;
+    size_t n, cap;
     const struct st_alloc *alloc;
+};
+
+struct st_read_scratch {
+    struct st_buf key, rows, text;
+    struct st_items items;
 };
 
 /* The item to show is greater: the later one, or for times ("_at") the one with the greater
@@ -242,9 +234,7 @@ void st_key_register(struct st_buf *out, struct st_str entity, struct st_str att
 void st_key_member(struct st_buf *out, struct st_str entity, struct st_str attribute,
                    enum st_value_kind kind, struct st_str value);
 void st_key_attribute(struct st_buf *out, struct st_str entity, struct st_str attribute);
-void st_key_entity(struct st_buf *out, struct st_str entity);
 void st_key_pending(struct st_buf *out, struct st_str entity, struct st_str attribute);
-void st_key_counter(struct st_buf *out, struct st_str name);
 void st_key_status(struct st_buf *out, struct st_str agent);
 void st_unseen_key(struct st_buf *out, struct st_dot dot, uint32_t op);
 /* Splits a 'p' or 'f' key. */

@@ -5,18 +5,11 @@
 #ifndef ST_CORE_STATE_INTERNAL_H
 #define ST_CORE_STATE_INTERNAL_H
 
-#include "core/state_rows.h"
+#include "core/task.h"
+#include "core/work.h"
 
 /* Sums of one writer stay within +-ST_SUM_MAX; so does a total. */
 #define ST_SUM_MAX (INT64_C(1) << 62)
-
-/* A list of items in a borrowed array: the scratch of a state or of a reader. */
-struct st_items {
-    struct st_item **p;
-    size_t *cap;
-    size_t n;
-    const struct st_alloc *alloc;
-};
 
 /* Appends. ST_OK or ST_NO_MEMORY. */
 enum st_code st_items_push(struct st_items *list, const struct st_item *item);
@@ -36,6 +29,12 @@ enum st_code st_rows_read(const struct st_kv *kv, struct st_str entity, struct s
 
 /* --- encoding of rows; state_rows.c has the formats ------------------------------------------- */
 
+/* Parts of keys: the first byte with the first name, and a dot of 24 bytes. */
+void st_key_begin(struct st_buf *out, char kind, struct st_str name);
+void st_key_add_dot(struct st_buf *out, struct st_dot d);
+bool st_key_take_dot(struct st_str *s, struct st_dot *d);
+bool st_key_is_register(struct st_str key);
+
 /* Some rows begin with a visible part, which is the same on all copies that applied the same
  * records. The rest is local. Pass the result of st_row_begin() to st_row_end_visible(). */
 size_t st_row_begin(struct st_buf *out);
@@ -48,14 +47,12 @@ enum st_code st_register_decode(struct st_str row, struct st_items *list, uint64
 bool st_register_members(struct st_str row, uint64_t *members);
 void st_register_encode(struct st_buf *out, const struct st_item *items, size_t count,
                         uint64_t members);
-/* Splits the tail (kind, value) of a member row's key, after E 0 A 0. */
-bool st_member_split(struct st_str tail, enum st_value_kind *kind, struct st_str *value);
 /* Appends the live adds of one member; kind and value come from the key. */
-enum st_code st_member_decode(struct st_str row, enum st_value_kind kind, struct st_str value,
-                              struct st_items *list);
+enum st_code st_member_decode(struct st_str key, struct st_str row, struct st_items *list);
 void st_member_encode(struct st_buf *out, const struct st_item *items, size_t count);
 
 void st_status_encode(struct st_buf *out, const struct st_record *r, struct st_str status);
+bool st_status_decode_value(struct st_str value, struct st_status_row *out);
 /* The value of one 'u' row. */
 void st_unseen_encode(struct st_buf *out, const struct st_unseen_row *row);
 
@@ -66,37 +63,47 @@ bool st_sum_decode(struct st_str row, int64_t *sum);
 
 /* One operation of a record, on its way into the store. */
 struct st_change {
-    struct st_state *s;
+    struct st_work *w;
     const struct st_record *r;
     const struct st_op *op;
     uint32_t index;               /* of op within r */
     const struct st_vector *seen; /* of r's writer, r's own included */
+    bool silent;                  /* the history does not list it */
 };
 
 /* Whether the writer knew the record d when it wrote this record. */
 bool st_change_knows(const struct st_change *c, struct st_dot d);
+/* Adds the operation to the history of the work's key. */
+void st_change_touch(const struct st_change *c);
 
-/* set, unset, add, remove. */
-enum st_code st_attribute_apply(const struct st_change *c);
+/* A register row. Its memory belongs to the work. */
+struct st_register {
+    bool found;
+    struct st_items items;
+    uint64_t members; /* live member rows */
+};
+/* Leaves the key of the row in the work. */
+struct st_register st_register_load(struct st_work *w, struct st_str entity,
+                                    struct st_str attribute);
 
-/* edit. */
-enum st_code st_document_edit(const struct st_change *c);
+void st_attribute_apply(const struct st_change *c); /* set, unset, add, remove */
+void st_version_apply(const struct st_change *c);
+void st_document_edit(const struct st_change *c);
 /* The attributes that had the text of a tracked file in version 0.1.0, and what operations on them
  * mean. */
 bool st_document_is_old(const struct st_op *op);
-enum st_code st_document_old(const struct st_change *c);
+void st_document_old(const struct st_change *c);
 
-/* version. */
-enum st_code st_version_apply(const struct st_change *c);
+/* The task that the latest operations of a record changed; see task_apply.c. */
+struct st_task_site {
+    struct st_str entity; /* borrowed from the record; empty: none */
+    struct st_task_id id;
+    unsigned changed; /* one bit for each changed attribute */
+    int64_t waits;    /* what to add to the number of dependencies that are not settled */
+};
 
-/* Keep the rows of task.h up to date. Call them before and after each operation on an attribute,
- * and at the end of a record. */
-enum st_code st_task_before(const struct st_change *c);
-enum st_code st_task_after(const struct st_change *c);
-enum st_code st_task_close(struct st_state *s);
-void st_task_site_init(struct st_task_site *t, const struct st_alloc *alloc);
-void st_task_site_release(struct st_task_site *t);
-
-enum st_code st_kv_touch(const struct st_change *c, struct st_str key);
+/* st_attribute_apply(), with the rows of task.h. Close the site at the end of the record. */
+void st_task_apply(const struct st_change *c, struct st_task_site *site);
+void st_task_close(struct st_work *w, const struct st_task_site *site);
 
 #endif

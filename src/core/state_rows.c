@@ -27,21 +27,17 @@
 #define VISIBLE_HEAD  4 /* bytes before the visible part */
 #define TAIL_REGISTER 0 /* first byte of a key after E 0 A 0 */
 #define TAIL_MEMBER   1
+#define KEY_FRAME     4 /* bytes of a register's key beside its names */
 
 /* --- items ------------------------------------------------------------------------------------ */
 
 enum st_code st_items_push(struct st_items *list, const struct st_item *item)
 {
-    if (list->n == *list->cap) {
-        size_t cap = *list->cap > 0 ? 2 * *list->cap : 8;
-        struct st_item *p =
-            list->alloc->resize(list->alloc->ctx, *list->p, cap * sizeof(struct st_item));
-        if (p == NULL)
-            return ST_NO_MEMORY;
-        *list->p = p;
-        *list->cap = cap;
-    }
-    (*list->p)[list->n++] = *item;
+    void *p = st_alloc_grow(list->alloc, list->p, &list->cap, list->n + 1, sizeof *item);
+    if (p == NULL)
+        return ST_NO_MEMORY;
+    list->p = p;
+    list->p[list->n++] = *item;
     return ST_OK;
 }
 
@@ -294,7 +290,7 @@ static bool in_order(const struct st_items *list, size_t base, const struct st_i
     (void)list, (void)base, (void)item;
     return true;
 #else
-    return list->n == base || st_item_compare(&(*list->p)[list->n - 1], item) < 0;
+    return list->n == base || st_item_compare(&list->p[list->n - 1], item) < 0;
 #endif
 }
 
@@ -331,24 +327,19 @@ void st_member_encode(struct st_buf *out, const struct st_item *items, size_t co
         add_origin(out, &items[i]);
 }
 
-bool st_member_split(struct st_str tail, enum st_value_kind *kind, struct st_str *value)
+enum st_code st_member_decode(struct st_str key, struct st_str row, struct st_items *list)
 {
-    if (tail.n < 2 || tail.p[0] != TAIL_MEMBER || (unsigned char)tail.p[1] > ST_VALUE_LINK)
-        return false;
-    *kind = tail.p[1] == ST_VALUE_LINK ? ST_VALUE_LINK : ST_VALUE_TEXT;
-    *value = (struct st_str){tail.p + 2, tail.n - 2};
-    return true;
-}
-
-enum st_code st_member_decode(struct st_str row, enum st_value_kind kind, struct st_str value,
-                              struct st_items *list)
-{
+    struct st_str entity, attribute;
     uint64_t count;
+    if (!st_key_split(key, &entity, &attribute) || key.n <= entity.n + attribute.n + KEY_FRAME)
+        return ST_DAMAGED;
+    st_take_front(&key, entity.n + attribute.n + KEY_FRAME);
+    enum st_value_kind kind = (enum st_value_kind)st_take_front(&key, 1).p[0];
     if (!st_take_varint(&row, &count) || count == 0 || count > ST_SIBLINGS_MAX)
         return ST_DAMAGED;
     size_t base = list->n;
     for (uint64_t i = 0; i < count; i++) {
-        struct st_item item = {.kind = ST_ITEM_MEMBER, .value_kind = kind, .value = value};
+        struct st_item item = {.kind = ST_ITEM_MEMBER, .value_kind = kind, .value = key};
         if (!take_origin(&row, &item) || !in_order(list, base, &item))
             return ST_DAMAGED;
         if (st_items_push(list, &item) != ST_OK)
@@ -367,22 +358,23 @@ void st_status_encode(struct st_buf *out, const struct st_record *r, struct st_s
     st_row_add_bytes(out, status);
 }
 
+bool st_status_decode_value(struct st_str value, struct st_status_row *out)
+{
+    return st_row_take_dot(&value, &out->dot) && st_row_take_time(&value, &out->time) &&
+           st_take_varint(&value, &out->incarnation) && st_row_take_bytes(&value, &out->status) &&
+           value.n == 0;
+}
+
 enum st_code st_status_decode(struct st_str key, struct st_str value, struct st_status_row *out)
 {
-    if (key.n < 2 || key.p[0] != 'b' || key.p[key.n - 1] != '\0' ||
-        !st_row_take_dot(&value, &out->dot) || !st_row_take_time(&value, &out->time) ||
-        !st_take_varint(&value, &out->incarnation) || !st_row_take_bytes(&value, &out->status) ||
-        value.n != 0)
-        return ST_DAMAGED;
-    out->agent = (struct st_str){key.p + 1, key.n - 2};
-    return ST_OK;
+    bool named = st_take_text(&key, "b") && st_row_take_name(&key, &out->agent) && key.n == 0;
+    return named && st_status_decode_value(value, out) ? ST_OK : ST_DAMAGED;
 }
 
 void st_unseen_key(struct st_buf *out, struct st_dot dot, uint32_t op)
 {
     st_buf_add_char(out, 'u');
-    st_row_add_writer(out, dot.writer);
-    st_row_add_u64(out, dot.counter);
+    st_key_add_dot(out, dot);
     for (int i = 0; i < 4; i++)
         st_buf_add_char(out, (char)(unsigned char)(op >> (24 - 8 * i)));
 }
@@ -403,14 +395,11 @@ void st_unseen_encode(struct st_buf *out, const struct st_unseen_row *row)
 
 enum st_code st_unseen_decode(struct st_str key, struct st_str value, struct st_unseen_row *out)
 {
-    if (key.n != 1 + 24 + 4 || key.p[0] != 'u')
-        return ST_DAMAGED;
-    struct st_str rest = {key.p + 1, key.n - 1};
-    if (!st_row_take_writer(&rest, &out->dot.writer) || !st_row_take_u64(&rest, &out->dot.counter))
+    if (!st_take_text(&key, "u") || !st_key_take_dot(&key, &out->dot) || key.n != 4)
         return ST_DAMAGED;
     out->op = 0;
     for (size_t i = 0; i < 4; i++)
-        out->op = out->op << 8 | (unsigned char)rest.p[i];
+        out->op = out->op << 8 | (unsigned char)key.p[i];
 
     if (!st_row_take_bytes(&value, &out->entity) || !st_row_take_bytes(&value, &out->attribute) ||
         !st_row_take_bytes(&value, &out->agent) || !st_row_take_time(&value, &out->time) ||
@@ -447,15 +436,26 @@ void st_row_add_name(struct st_buf *out, struct st_str name)
     st_buf_add_char(out, '\0');
 }
 
-void st_key_entity(struct st_buf *out, struct st_str entity)
+void st_key_begin(struct st_buf *out, char kind, struct st_str name)
 {
-    st_buf_add_char(out, 'f');
-    st_row_add_name(out, entity);
+    st_buf_add_char(out, kind);
+    st_row_add_name(out, name);
+}
+
+void st_key_add_dot(struct st_buf *out, struct st_dot d)
+{
+    st_row_add_writer(out, d.writer);
+    st_row_add_u64(out, d.counter);
+}
+
+bool st_key_take_dot(struct st_str *s, struct st_dot *d)
+{
+    return st_row_take_writer(s, &d->writer) && st_row_take_u64(s, &d->counter);
 }
 
 void st_key_attribute(struct st_buf *out, struct st_str entity, struct st_str attribute)
 {
-    st_key_entity(out, entity);
+    st_key_begin(out, 'f', entity);
     st_row_add_name(out, attribute);
 }
 
@@ -476,21 +476,13 @@ void st_key_member(struct st_buf *out, struct st_str entity, struct st_str attri
 
 void st_key_pending(struct st_buf *out, struct st_str entity, struct st_str attribute)
 {
-    st_buf_add_char(out, 'p');
-    st_row_add_name(out, entity);
+    st_key_begin(out, 'p', entity);
     st_row_add_name(out, attribute);
-}
-
-void st_key_counter(struct st_buf *out, struct st_str name)
-{
-    st_buf_add_char(out, 'c');
-    st_row_add_name(out, name);
 }
 
 void st_key_status(struct st_buf *out, struct st_str agent)
 {
-    st_buf_add_char(out, 'b');
-    st_row_add_name(out, agent);
+    st_key_begin(out, 'b', agent);
 }
 
 bool st_row_take_name(struct st_str *s, struct st_str *name)
@@ -510,9 +502,15 @@ bool st_key_split(struct st_str key, struct st_str *entity, struct st_str *attri
         return false;
     if (key.p[0] == 'p')
         return rest.n == 0;
-    enum st_value_kind kind;
-    struct st_str value;
-    return (rest.n == 1 && rest.p[0] == TAIL_REGISTER) || st_member_split(rest, &kind, &value);
+    if (rest.n == 1)
+        return rest.p[0] == TAIL_REGISTER;
+    return rest.n > 1 && rest.p[0] == TAIL_MEMBER && (unsigned char)rest.p[1] <= ST_VALUE_LINK;
+}
+
+bool st_key_is_register(struct st_str key)
+{
+    struct st_str entity, attribute;
+    return st_key_split(key, &entity, &attribute) && key.n == entity.n + attribute.n + KEY_FRAME;
 }
 
 bool st_key_visible(struct st_str key)
@@ -522,11 +520,7 @@ bool st_key_visible(struct st_str key)
 
 struct st_str st_row_visible(struct st_str key, struct st_str value)
 {
-    struct st_str entity, attribute, visible, over;
-    if (key.n > 0 && key.p[0] == 'l')
-        return st_row_split(value, &visible, &over) ? visible : value;
-    if (key.n == 0 || key.p[0] != 'f' || !st_key_split(key, &entity, &attribute))
-        return value;
-    bool is_register = key.n == entity.n + attribute.n + 4;
-    return is_register && st_row_split(value, &visible, &over) ? visible : value;
+    struct st_str visible, local;
+    bool has_local = st_key_is_register(key) || st_take_text(&key, "l");
+    return has_local && st_row_split(value, &visible, &local) ? visible : value;
 }

@@ -8,275 +8,193 @@
  * waiting does not affect whether a task is settled.
  */
 #include "core/state_internal.h"
-#include "core/task.h"
 
-enum {
-    TITLE = 1 << 0,
-    STATE = 1 << 1,
-    CHANNEL = 1 << 2,
-    AGENT = 1 << 3,
-    PRIORITY = 1 << 4,
-    NOT_BEFORE = 1 << 5,
-    KEY = 1 << 6,
-    MESSAGE = 1 << 7,
-    TO = 1 << 8,
-    ACKNOWLEDGED = 1 << 9,
-    DEPENDS = 1 << 10,
-    REPORTED = 1 << 11,
+/* The attributes that the derived rows depend on. */
+enum field {
+    TITLE,
+    STATE,
+    CHANNEL,
+    AGENT,
+    PRIORITY,
+    NOT_BEFORE,
+    KEY,
+    MESSAGE,
+    TO,
+    ACKNOWLEDGED,
+    REPORTED,
+    DEPENDS,
+    NO_FIELD
 };
 
-static const struct {
-    const char *name;
-    unsigned bit;
-} attributes[] = {
-    {"title", TITLE},
-    {"state", STATE},
-    {"channel", CHANNEL},
-    {"agent", AGENT},
-    {"priority", PRIORITY},
-    {"not_before", NOT_BEFORE},
-    {"key", KEY},
-    {"message", MESSAGE},
-    {"to", TO},
-    {"acknowledged", ACKNOWLEDGED},
-    {"depends", DEPENDS},
-    {"reported", REPORTED},
+static const char *const field_names[NO_FIELD] = {
+    [TITLE] = "title",
+    [STATE] = "state",
+    [CHANNEL] = "channel",
+    [AGENT] = "agent",
+    [PRIORITY] = "priority",
+    [NOT_BEFORE] = "not_before",
+    [KEY] = "key",
+    [MESSAGE] = "message",
+    [TO] = "to",
+    [ACKNOWLEDGED] = "acknowledged",
+    [REPORTED] = "reported",
+    [DEPENDS] = "depends",
 };
 
-static unsigned attribute_bit(struct st_str name)
+static enum field field_of(struct st_str attribute)
 {
-    for (size_t i = 0; i < sizeof attributes / sizeof *attributes; i++)
-        if (st_str_equal(name, st_str_of(attributes[i].name)))
-            return attributes[i].bit;
-    return 0;
+    enum field field = TITLE;
+    while (field < NO_FIELD && !st_str_equal(attribute, st_str_of(field_names[field])))
+        field++;
+    return field;
 }
 
-void st_task_site_init(struct st_task_site *t, const struct st_alloc *alloc)
-{
-    *t = (struct st_task_site){.changed = 0};
-    struct st_buf *const bufs[] = {&t->key, &t->old, &t->row, &t->list, &t->value};
-    for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
-        st_buf_init(bufs[i], alloc);
-}
-
-void st_task_site_release(struct st_task_site *t)
-{
-    struct st_buf *const bufs[] = {&t->key, &t->old, &t->row, &t->list, &t->value};
-    for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
-        st_buf_release(bufs[i]);
-}
-
-/* --- small changes ---------------------------------------------------------------------------- */
+/* --- summaries, and the rows that follow them ------------------------------------------------- */
 
 /* Adds, moves or deletes the row of a task in one list, as its new summary requires. */
-static enum st_code move_row(struct st_state *s, char list, struct st_task_id id,
-                             const struct st_task *old, const struct st_task *new)
+static void list_follow(struct st_work *w, char list, struct st_task_id id,
+                        const struct st_task *old, const struct st_task *new)
 {
-    struct st_buf *key = &s->task.key;
-    st_buf_reset(key);
-    st_task_key_listed(key, list, old, id);
-    size_t split = key->n;
-    st_task_key_listed(key, list, new, id);
-    if (key->failed)
-        return ST_NO_MEMORY;
-    struct st_str from = {key->p, split}, to = {key->p + split, key->n - split};
-    if (st_str_equal(from, to))
-        return ST_OK;
-    enum st_code code = from.n > 0 ? s->kv->del(s->kv->ctx, from) : ST_OK;
-    if (code == ST_OK && to.n > 0)
-        code = s->kv->put(s->kv->ctx, to, (struct st_str){"", 0});
-    return code;
+    struct st_buf *from = st_work_key(w), *to = st_work_value(w);
+    st_task_key_listed(from, list, old, id);
+    st_task_key_listed(to, list, new, id);
+    if (st_str_equal(st_buf_str(from), st_buf_str(to)))
+        return;
+    if (from->n > 0)
+        st_work_mark(w, false);
+    st_buf_add_str(st_work_key(w), st_buf_str(to));
+    if (to->n > 0)
+        st_work_mark(w, true);
 }
 
-/* --- counts ----------------------------------------------------------------------------------- */
-
-static void count(uint64_t *total, bool was, bool is)
+/* Adds `step` to each total that counts t. */
+static void totals_add(struct st_task_totals *totals, const struct st_task *t, uint64_t step)
 {
-    *total += (uint64_t)is - (uint64_t)was;
+    totals->messages += st_task_in_inbox(t) ? step : 0;
+    if (!t->is_task || t->is_message)
+        return;
+    totals->tasks += step;
+    totals->unfinished += !st_task_finished(t->state) ? step : 0;
+    totals->ready += st_task_ready(t) ? step : 0;
+    totals->waiting += t->state == ST_TASK_OPEN && t->waits > 0 ? step : 0;
+    totals->deferred += st_task_ready(t) && t->not_before_ms != 0 ? step : 0;
+    totals->failed += t->state == ST_TASK_FAILED ? step : 0;
+    totals->cancelled += t->state == ST_TASK_CANCELLED ? step : 0;
 }
 
-static bool is_waiting(const struct st_task *t)
+static void totals_follow(struct st_work *w, const struct st_task *old, const struct st_task *new)
 {
-    return t->is_task && !t->is_message && t->state == ST_TASK_OPEN && t->waits > 0;
+    struct st_task_totals before;
+    if (w->code != ST_OK || !st_work_note(w, st_task_totals_read(w->kv, &before)))
+        return;
+    struct st_task_totals totals = before;
+    totals_add(&totals, old, (uint64_t)-1);
+    totals_add(&totals, new, 1);
+    if (memcmp(&totals, &before, sizeof totals) == 0)
+        return;
+    st_buf_add_text(st_work_key(w), "qn");
+    st_task_totals_encode(st_work_value(w), &totals);
+    st_work_put(w);
 }
 
-static bool is_deferred(const struct st_task *t)
+/* If t is in an inbox, adds `step` to the count of that inbox. */
+static void inbox_add(struct st_work *w, const struct st_task *t, uint64_t step)
 {
-    return st_task_ready(t) && t->not_before_ms != 0;
+    uint64_t count = 0;
+    if (!st_task_in_inbox(t))
+        return;
+    st_task_key_inbox_count(st_work_key(w), t->to);
+    if (st_work_get(w, &w->row)) {
+        struct st_str row = st_buf_str(&w->row);
+        st_work_expect(w, st_take_varint(&row, &count));
+    }
+    st_buf_add_varint(st_work_value(w), count + step);
+    if (count + step > 0)
+        st_work_put(w);
+    else
+        st_work_mark(w, false);
 }
 
-static enum st_code totals_follow(struct st_state *s, const struct st_task *old,
-                                  const struct st_task *new)
+/* The strings of the summary belong to the work. */
+static struct st_task summary_load(struct st_work *w, struct st_task_id id)
 {
-    struct st_task_totals t;
-    enum st_code code = st_task_totals_read(s->kv, &t);
-    if (code != ST_OK)
-        return code;
-    struct st_task_totals before = t;
-    bool was = old->is_task && !old->is_message, is = new->is_task && !new->is_message;
-    count(&t.tasks, was, is);
-    count(&t.unfinished, was && !st_task_finished(old->state), is && !st_task_finished(new->state));
-    count(&t.ready, st_task_ready(old), st_task_ready(new));
-    count(&t.messages, st_task_in_inbox(old), st_task_in_inbox(new));
-    count(&t.waiting, is_waiting(old), is_waiting(new));
-    count(&t.deferred, is_deferred(old), is_deferred(new));
-    count(&t.failed, was && old->state == ST_TASK_FAILED, is && new->state == ST_TASK_FAILED);
-    count(&t.cancelled, was && old->state == ST_TASK_CANCELLED,
-          is && new->state == ST_TASK_CANCELLED);
-    if (memcmp(&t, &before, sizeof t) == 0)
-        return ST_OK;
-    st_buf_reset(&s->task.key);
-    st_buf_add_text(&s->task.key, "qn");
-    st_buf_reset(&s->task.value);
-    st_task_totals_encode(&s->task.value, &t);
-    return st_kv_put(s->kv, &s->task.key, &s->task.value);
-}
-
-static enum st_code inbox_add(struct st_state *s, struct st_str agent, int step)
-{
-    struct st_str row;
-    uint64_t n = 0;
-    st_buf_reset(&s->task.key);
-    st_task_key_inbox_count(&s->task.key, agent);
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = s->kv->get(s->kv->ctx, st_buf_str(&s->task.key), &row);
-    if (code == ST_OK && !st_take_varint(&row, &n))
-        return ST_DAMAGED;
-    if (code != ST_OK && code != ST_NOT_FOUND)
-        return code;
-    n += (uint64_t)(int64_t)step;
-    st_buf_reset(&s->task.value);
-    st_buf_add_varint(&s->task.value, n);
-    return n == 0 ? s->kv->del(s->kv->ctx, st_buf_str(&s->task.key))
-                  : st_kv_put(s->kv, &s->task.key, &s->task.value);
-}
-
-static enum st_code inbox_follow(struct st_state *s, const struct st_task *old,
-                                 const struct st_task *new)
-{
-    bool was = st_task_in_inbox(old), is = st_task_in_inbox(new);
-    if (was == is && st_str_equal(old->to, new->to))
-        return ST_OK;
-    enum st_code code = was ? inbox_add(s, old->to, -1) : ST_OK;
-    return code == ST_OK && is ? inbox_add(s, new->to, 1) : code;
-}
-
-/* --- summaries -------------------------------------------------------------------------------- */
-
-/* Reads a summary into `copy`, from which its strings are lent. */
-static enum st_code summary_load(struct st_state *s, struct st_task_id id, struct st_buf *copy,
-                                 struct st_task *out)
-{
-    bool found;
-    st_buf_reset(&s->task.key);
-    st_task_key(&s->task.key, id);
-    enum st_code code = st_kv_get(s->kv, &s->task.key, copy, &found);
-    *out = (struct st_task){.priority = ST_PRIORITY_DEFAULT, .channel = ST_STR(ST_CHANNEL_DEFAULT)};
-    return code == ST_OK && found ? st_task_decode(st_buf_str(copy), out) : code;
+    struct st_task t = {.priority = ST_PRIORITY_DEFAULT, .channel = ST_STR(ST_CHANNEL_DEFAULT)};
+    struct st_buf row = {.alloc = &w->alloc};
+    st_task_key(st_work_key(w), id);
+    if (st_work_get(w, &row))
+        st_work_note(w, st_task_decode(st_buf_str(&row), &t));
+    return t;
 }
 
 /* Writes a summary, and updates the rows that derive from it. */
-static enum st_code summary_store(struct st_state *s, struct st_task_id id,
-                                  const struct st_task *old, const struct st_task *new)
+static void summary_store(struct st_work *w, struct st_task_id id, const struct st_task *old,
+                          const struct st_task *new)
 {
-    st_buf_reset(&s->task.key);
-    st_task_key(&s->task.key, id);
-    st_buf_reset(&s->task.value);
-    st_task_encode(&s->task.value, new);
-    enum st_code code = st_kv_put(s->kv, &s->task.key, &s->task.value);
-    for (const char *list = ST_TASK_LISTS; *list != '\0' && code == ST_OK; list++)
-        code = move_row(s, *list, id, old, new);
-    if (code == ST_OK)
-        code = totals_follow(s, old, new);
-    return code == ST_OK ? inbox_follow(s, old, new) : code;
+    st_task_key(st_work_key(w), id);
+    st_task_encode(st_work_value(w), new);
+    st_work_put(w);
+    for (const char *list = ST_TASK_LISTS; *list != '\0'; list++)
+        list_follow(w, *list, id, old, new);
+    totals_follow(w, old, new);
+    inbox_add(w, new, 1);
+    inbox_add(w, old, (uint64_t)-1);
 }
+
+/* --- dependencies ----------------------------------------------------------------------------- */
 
 static bool settled(const struct st_task *t)
 {
     return t->state == ST_TASK_DONE || t->state == ST_TASK_CANCELLED;
 }
 
-/* --- dependents ------------------------------------------------------------------------------- */
-
-static enum st_code collect_dependent(void *arg, struct st_str key, struct st_str value)
-{
-    struct st_state *s = arg;
-    (void)value;
-    st_buf_add_str(&s->task.list, (struct st_str){key.p + s->task.key.n, key.n - s->task.key.n});
-    return s->task.list.failed ? ST_NO_MEMORY : ST_OK;
-}
-
 /* Updates the dependents of a task that became settled or unsettled. */
-static enum st_code dependents_count(struct st_state *s, struct st_str target, bool now_settled)
+static void dependents_count(struct st_work *w, struct st_str target, bool now_settled)
 {
-    st_buf_reset(&s->task.key);
-    st_task_key_dependents(&s->task.key, target);
-    st_buf_reset(&s->task.list);
-    enum st_code code = st_kv_each(s->kv, &s->task.key, collect_dependent, s);
-    struct st_str rest = st_buf_str(&s->task.list);
-    while (code == ST_OK && rest.n > 0) {
-        struct st_task_id id;
-        struct st_task old, new;
-        if (!st_row_take_u64(&rest, &id.number) || !st_row_take_name(&rest, &id.suffix))
-            return ST_DAMAGED;
-        code = summary_load(s, id, &s->task.row, &old);
-        if (code != ST_OK)
-            return code;
-        new = old;
-        if (now_settled && new.waits == 0)
-            return ST_DAMAGED;
-        new.waits = now_settled ? new.waits - 1 : new.waits + 1;
+    st_task_key_dependents(st_work_key(w), target);
+    size_t prefix = w->key.n;
+    struct st_str rows = st_work_list(w), key, value;
+    struct st_task_id id;
+    while (st_row_list_take(&rows, &key, &value) &&
+           st_work_expect(w, st_task_id_take(key, prefix, &id))) {
+        struct st_task old = summary_load(w, id), new = old;
+        st_work_expect(w, !now_settled || old.waits > 0);
+        new.waits = now_settled ? old.waits - 1 : old.waits + 1;
 #ifdef ST_DEFECT_NOT_COUNTED_BACK
         new.waits = now_settled ? new.waits : old.waits;
 #endif
-        code = summary_store(s, id, &old, &new);
+        summary_store(w, id, &old, &new);
     }
-    return code;
 }
 
-/* --- dependencies ----------------------------------------------------------------------------- */
-
 /* Brings the row of one dependency, and the count, into line with the members. */
-static enum st_code dependency_follow(struct st_state *s, struct st_str entity,
-                                      struct st_str target)
+static void dependency_follow(struct st_work *w, struct st_task_site *site, struct st_str target)
 {
-    struct st_task_id id, on;
+    struct st_task_id on;
     struct st_task t = {.state = ST_TASK_OPEN};
-    bool was = false, is = false;
-    ST_ASSERT(st_task_id_parse(entity, &id));
-    st_buf_reset(&s->task.key);
-    st_key_member(&s->task.key, entity, ST_STR("depends"), ST_VALUE_LINK, target);
-    enum st_code code = st_kv_get(s->kv, &s->task.key, &s->task.row, &is);
-    st_buf_reset(&s->task.key);
-    st_task_key_dependent(&s->task.key, target, id);
-    if (code == ST_OK)
-        code = st_kv_get(s->kv, &s->task.key, &s->task.row, &was);
-    if (code != ST_OK || was == is)
-        return code;
-    code = st_kv_mark(s->kv, &s->task.key, is);
-    if (code == ST_OK && st_task_id_parse(target, &on))
-        code = summary_load(s, on, &s->task.row, &t);
+    st_key_member(st_work_key(w), site->entity, ST_STR("depends"), ST_VALUE_LINK, target);
+    bool depends = st_work_get(w, &w->row);
+    st_task_key_dependent(st_work_key(w), target, site->id);
+    if (st_work_get(w, &w->row) == depends)
+        return;
+    st_work_mark(w, depends);
+    if (st_task_id_parse(target, &on))
+        t = summary_load(w, on);
 #ifdef ST_DEFECT_SETTLED_COUNTS
     t.state = ST_TASK_OPEN;
 #endif
-    if (code == ST_OK && !settled(&t))
-        s->task.waits += is ? 1 : -1;
-    return code;
+    if (!settled(&t))
+        site->waits += depends ? 1 : -1;
 }
 
-static enum st_code collect_member(void *arg, struct st_str key, struct st_str value)
+/* A set or unset of `depends` may remove any link, so this lists the links first. */
+static void replace_dependencies(const struct st_change *c, struct st_task_site *site)
 {
-    struct st_state *s = arg;
-    enum st_value_kind kind;
-    struct st_str member;
-    (void)value;
-    if (!st_member_split((struct st_str){key.p + s->task.key.n - 1, key.n - (s->task.key.n - 1)},
-                         &kind, &member))
-        return ST_DAMAGED;
-    if (kind == ST_VALUE_LINK)
-        st_row_add_name(&s->task.list, member);
-    return s->task.list.failed ? ST_NO_MEMORY : ST_OK;
+    st_key_member(st_work_key(c->w), site->entity, ST_STR("depends"), ST_VALUE_LINK, ST_STR(""));
+    size_t prefix = c->w->key.n;
+    struct st_str rows = st_work_list(c->w), key, value;
+    st_attribute_apply(c);
+    while (st_row_list_take(&rows, &key, &value))
+        dependency_follow(c->w, site, (struct st_str){key.p + prefix, key.n - prefix});
 }
 
 /* --- closing ---------------------------------------------------------------------------------- */
@@ -292,32 +210,6 @@ bool st_task_state_better(const struct st_item *a, const struct st_item *b)
     return st_item_compare_shown(a, b, false) > 0;
 }
 
-/* The winning value of an attribute, or "". Lent by s->copy. */
-static enum st_code value_of(struct st_state *s, const char *attribute, bool is_state,
-                             struct st_str *out)
-{
-    bool found;
-    uint64_t members;
-    *out = (struct st_str){"", 0};
-    st_buf_reset(&s->task.key);
-    st_key_register(&s->task.key, s->task.entity, st_str_of(attribute));
-    enum st_code code = st_kv_get(s->kv, &s->task.key, &s->copy, &found);
-    if (code != ST_OK || !found)
-        return code;
-    struct st_items list = {&s->items, &s->items_cap, 0, s->alloc};
-    code = st_register_decode(st_buf_str(&s->copy), &list, &members);
-    const struct st_item *best = NULL;
-    for (size_t i = 0; i < list.n && code == ST_OK; i++) {
-        const struct st_item *item = &s->items[i];
-        if (best == NULL || (is_state ? st_task_state_better(item, best)
-                                      : st_item_compare_shown(item, best, false) > 0))
-            best = item;
-    }
-    if (best != NULL && best->kind == ST_ITEM_VALUE)
-        *out = best->value;
-    return code;
-}
-
 enum st_task_state st_task_state_of(struct st_str value)
 {
     if (value.n == 0 || st_str_equal(value, ST_STR("open")))
@@ -331,145 +223,86 @@ enum st_task_state st_task_state_of(struct st_str value)
     return ST_TASK_HELD;
 }
 
-/* Copies a name for use in keys. A value that is not a valid name counts as empty. */
-static struct st_str keep_name(struct st_buf *out, struct st_str value)
+/* If the field has changed, gives its winning value, or "". The value belongs to the work. */
+static bool changed(struct st_work *w, const struct st_task_site *site, enum field field,
+                    struct st_str *value)
 {
-    if (value.n > ST_NAME_SIZE_MAX || st_name_check(value) != ST_OK)
-        value.n = 0;
-    size_t before = out->n;
-    st_buf_add_str(out, value);
-    return (struct st_str){out->failed ? "" : out->p + before, out->failed ? 0 : value.n};
+    if ((site->changed & 1U << field) == 0)
+        return false;
+    struct st_items items = st_register_load(w, site->entity, st_str_of(field_names[field])).items;
+    const struct st_item *best = items.n > 0 ? &items.p[0] : NULL;
+    for (size_t i = 1; i < items.n; i++)
+        if (field == STATE ? st_task_state_better(&items.p[i], best)
+                           : st_item_compare_shown(&items.p[i], best, false) > 0)
+            best = &items.p[i];
+    *value = best != NULL && best->kind == ST_ITEM_VALUE ? best->value : ST_STR("");
+    return true;
 }
 
-static enum st_code field_follow(struct st_state *s, unsigned bit, const char *name,
-                                 struct st_task *t)
+/* For use in keys. A value that is not a valid name counts as empty. */
+static struct st_str name_of(struct st_str value)
+{
+    return st_name_check(value) == ST_OK ? value : ST_STR("");
+}
+
+static void fields_follow(struct st_work *w, const struct st_task_site *site, struct st_task *t)
 {
     struct st_str v;
-    enum st_code code = value_of(s, name, bit == STATE, &v);
-    if (code != ST_OK)
-        return code;
-    struct st_buf *kept = &s->task.list;
-    switch (bit) {
-    case TITLE:
+    if (changed(w, site, TITLE, &v))
         t->is_task = v.n > 0;
-        break;
-    case STATE:
+    if (changed(w, site, STATE, &v))
         t->state = st_task_state_of(v);
-        break;
-    case CHANNEL:
-        t->channel = keep_name(kept, v.n > 0 ? v : ST_STR(ST_CHANNEL_DEFAULT));
-        break;
-    case AGENT:
-        t->agent = keep_name(kept, v);
-        break;
-    case PRIORITY:
+    if (changed(w, site, CHANNEL, &v))
+        t->channel = v.n > 0 ? name_of(v) : ST_STR(ST_CHANNEL_DEFAULT);
+    if (changed(w, site, AGENT, &v))
+        t->agent = name_of(v);
+    if (changed(w, site, PRIORITY, &v))
         t->priority = v.n == 1 && v.p[0] >= '0' && v.p[0] <= '0' + ST_PRIORITY_MAX
                           ? (uint8_t)(v.p[0] - '0')
                           : ST_PRIORITY_DEFAULT;
-        break;
-    case NOT_BEFORE:
-        if (!st_time_parse(v, &t->not_before_ms))
-            t->not_before_ms = 0;
-        break;
-    case KEY:
-        t->key = keep_name(kept, v);
-        break;
-    case MESSAGE:
+    if (changed(w, site, NOT_BEFORE, &v) && !st_time_parse(v, &t->not_before_ms))
+        t->not_before_ms = 0;
+    if (changed(w, site, KEY, &v))
+        t->key = name_of(v);
+    if (changed(w, site, MESSAGE, &v))
         t->is_message = v.n > 0;
-        break;
-    case TO:
-        t->to = keep_name(kept, v);
-        break;
-    case ACKNOWLEDGED:
+    if (changed(w, site, TO, &v))
+        t->to = name_of(v);
+    if (changed(w, site, ACKNOWLEDGED, &v))
         t->acknowledged = v.n > 0;
-        break;
-    case REPORTED:
+    if (changed(w, site, REPORTED, &v))
         t->reported = v.n > 0;
-        break;
-    default:
-        break;
-    }
-    return kept->failed ? ST_NO_MEMORY : ST_OK;
+    t->waits += (uint64_t)site->waits;
 }
 
-enum st_code st_task_close(struct st_state *s)
+void st_task_close(struct st_work *w, const struct st_task_site *site)
 {
-    struct st_task_site *site = &s->task;
-    if (site->entity.p == NULL)
-        return ST_OK;
-    struct st_task_id id;
-    struct st_task old = {0}, new;
-    ST_ASSERT(st_task_id_parse(site->entity, &id));
-    enum st_code code = summary_load(s, id, &site->old, &old);
-    new = old;
-    st_buf_reset(&site->list);
-    /* Room for four names: what is lent must not move. */
-    if (!st_buf_reserve(&site->list, 4 * ST_NAME_SIZE_MAX))
-        return ST_NO_MEMORY;
-    for (size_t i = 0; i < sizeof attributes / sizeof *attributes && code == ST_OK; i++)
-        if ((site->changed & attributes[i].bit) != 0)
-            code = field_follow(s, attributes[i].bit, attributes[i].name, &new);
-    new.waits += (uint64_t)site->waits;
-    if (code == ST_OK)
-        code = summary_store(s, id, &old, &new);
-    struct st_str entity = site->entity;
-    site->entity.p = NULL;
-    site->changed = 0;
-    site->waits = 0;
-    bool turned = settled(&old) != settled(&new);
-    return code == ST_OK && turned ? dependents_count(s, entity, settled(&new)) : code;
+    if (site->entity.n == 0)
+        return;
+    struct st_task old = summary_load(w, site->id), new = old;
+    fields_follow(w, site, &new);
+    summary_store(w, site->id, &old, &new);
+    if (settled(&old) != settled(&new))
+        dependents_count(w, site->entity, settled(&new));
 }
 
 /* --- operations ------------------------------------------------------------------------------- */
 
-/* If the operation changes a task, makes that the current task. Otherwise *bit is 0. */
-static enum st_code site_open(const struct st_change *c, unsigned *bit)
+void st_task_apply(const struct st_change *c, struct st_task_site *site)
 {
-    struct st_state *s = c->s;
+    const struct st_op *op = c->op;
     struct st_task_id id;
-    *bit = st_task_id_parse(c->op->entity, &id) ? attribute_bit(c->op->attribute) : 0;
-    if (*bit == 0 || (s->task.entity.p != NULL && st_str_equal(s->task.entity, c->op->entity)))
-        return ST_OK;
-    enum st_code code = st_task_close(s);
-    s->task.entity = c->op->entity;
-    return code;
-}
-
-enum st_code st_task_before(const struct st_change *c)
-{
-    struct st_state *s = c->s;
-    bool whole = c->op->kind == ST_OP_SET || c->op->kind == ST_OP_UNSET;
-    unsigned bit;
-    enum st_code code = site_open(c, &bit);
-    if (code != ST_OK || bit != DEPENDS || !whole)
-        return code;
-    /* The operation may remove members, so list them first. */
-    st_buf_reset(&s->task.list);
-    st_buf_reset(&s->task.key);
-    st_key_register(&s->task.key, c->op->entity, c->op->attribute);
-    if (s->task.key.failed)
-        return ST_NO_MEMORY;
-    struct st_str key = st_buf_str(&s->task.key);
-    return s->kv->scan(s->kv->ctx, (struct st_str){key.p, key.n - 1}, key, collect_member, s);
-}
-
-enum st_code st_task_after(const struct st_change *c)
-{
-    struct st_state *s = c->s;
-    unsigned bit;
-    enum st_code code = site_open(c, &bit);
-    if (code != ST_OK)
-        return code;
-    s->task.changed |= bit;
-    if (bit != DEPENDS)
-        return ST_OK;
-    if (c->op->kind == ST_OP_ADD || c->op->kind == ST_OP_REMOVE)
-        return c->op->value_kind == ST_VALUE_LINK
-                   ? dependency_follow(s, c->op->entity, c->op->value)
-                   : ST_OK;
-    struct st_str rest = st_buf_str(&s->task.list);
-    struct st_str target;
-    while (code == ST_OK && st_row_take_name(&rest, &target))
-        code = dependency_follow(s, c->op->entity, target);
-    return code;
+    enum field field = st_task_id_parse(op->entity, &id) ? field_of(op->attribute) : NO_FIELD;
+    if (field != NO_FIELD && !st_str_equal(site->entity, op->entity)) {
+        st_task_close(c->w, site);
+        *site = (struct st_task_site){.entity = op->entity, .id = id};
+    }
+    site->changed |= 1U << field;
+    if (field == DEPENDS && (op->kind == ST_OP_SET || op->kind == ST_OP_UNSET)) {
+        replace_dependencies(c, site);
+        return;
+    }
+    st_attribute_apply(c);
+    if (field == DEPENDS && op->value_kind == ST_VALUE_LINK)
+        dependency_follow(c->w, site, op->value);
 }

@@ -5,30 +5,17 @@
 
 #define PLACE_SIZE 16 /* epoch, counter */
 
-static void add_key(struct st_buf *out, uint64_t replica)
+void st_version_apply(const struct st_change *c)
 {
-    st_buf_reset(out);
-    st_buf_add_char(out, 'v');
-    st_row_add_u64(out, replica);
-}
-
-enum st_code st_version_apply(const struct st_change *c)
-{
-    struct st_state *s = c->s;
-    bool found;
-    add_key(&s->key, c->r->dot.writer.replica);
-    st_buf_reset(&s->value);
-    st_row_add_u64(&s->value, c->r->dot.writer.epoch);
-    st_row_add_u64(&s->value, c->r->dot.counter);
-    st_buf_add_str(&s->value, c->op->value);
-    if (s->key.failed || s->value.failed)
-        return ST_NO_MEMORY;
-    enum st_code code = st_kv_get(s->kv, &s->key, &s->copy, &found);
-    if (code != ST_OK)
-        return code;
-    if (found && s->copy.n >= PLACE_SIZE && memcmp(s->copy.p, s->value.p, PLACE_SIZE) > 0)
-        return ST_OK;
-    return st_kv_put(s->kv, &s->key, &s->value);
+    struct st_work *w = c->w;
+    st_buf_add_char(st_work_key(w), 'v');
+    st_row_add_u64(&w->key, c->r->dot.writer.replica);
+    st_row_add_u64(st_work_value(w), c->r->dot.writer.epoch);
+    st_row_add_u64(&w->value, c->r->dot.counter);
+    st_buf_add_str(&w->value, c->op->value);
+    bool found = st_work_get(w, &w->row) && w->row.n >= PLACE_SIZE;
+    if (!found || memcmp(w->row.p, w->value.p, PLACE_SIZE) <= 0)
+        st_work_put(w);
 }
 
 enum st_code st_version_read(const struct st_kv *kv, uint64_t replica, struct st_str *version)
