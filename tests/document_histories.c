@@ -4,7 +4,7 @@
  *
  *   document_histories [HISTORIES [FIRST SEED]]
  *
- * In the end all copies have the same rows. Each line that was added, and not removed by an author who had it, is in
+ * In the end all copies have the same rows. Each line that was added, and not removed by an author that had it, is in
  * the text exactly once. The lines of every text that was ever shown stand in its order. Between two lines that one
  * author wrote together stands nothing whose author knew neither. Blocks with equal beginnings stay whole. A line
  * that an edit moves is a new line; it is left out where it would be another matter.
@@ -266,7 +266,7 @@ static void edit(struct copy *c)
     struct text *t = &c->file;
     uint32_t what = below(100);
     size_t at = below((uint32_t)t->count + 1), some = below(2) ? 1 : 1 + below(4);
-    /* Who changes a block that another removes leaves half of it; that is pending. So blocks are only added. */
+    /* A change beside a removal leaves half a block, which is pending. So blocks are only added. */
     if (blocks) {
         insert_new(t, below(2) ? at : t->count, some);
     } else if (what < 40) {

@@ -188,7 +188,7 @@ static bool has_record(const struct history *h, const struct rec *rec)
     return false;
 }
 
-/* Fills a vector with what the first `count` records cover, but for one replica. */
+/* Fills a vector with what the first `count` records cover, except for one replica. */
 static void cover(struct st_vector *v, struct st_vector_entry *entries, const struct history *h,
                   size_t count, unsigned except)
 {
@@ -335,7 +335,7 @@ static uint32_t step(uint32_t from, size_t move)
     return next == NOT_POSSIBLE ? NOT_POSSIBLE : next - 1;
 }
 
-/* `to` takes in what `from` has. Not possible when that is nothing that somebody wrote. */
+/* `to` receives the records of `from`. Not possible if they hold no new write. */
 static uint32_t take_in(uint32_t to, uint32_t from)
 {
     struct history h = histories[to];
@@ -371,7 +371,7 @@ struct state {
 
 static uint32_t reader;
 
-/* Whether the replica's last act was an intake that nobody else has seen. */
+/* Whether the replica's last act was to receive records, and no other replica has seen that. */
 static bool idle_intake(const struct state *st, unsigned i)
 {
     const struct history *h = &histories[st->replica[i]];

@@ -8,7 +8,7 @@
  * author would add at this place: so copies come to make the same change.
  *
  * The specification: an edit adds letters, and removes those that its author had. A letter is in the text exactly once
- * while one who added it is not overruled by one who had that. What was ever shown in one order stays so. What two
+ * until each add of it is removed by an author that had the add. What was ever shown in one order stays so. What two
  * authors removed, neither having the other's edit, is one case while it left different things.
  *
  *   explore_document [SCOPE]

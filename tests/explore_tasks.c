@@ -154,7 +154,7 @@ static void check_summary(struct rows *r, const char *entity, const struct want 
     st_buf_init(&key, &explore_alloc);
     enum st_code code = st_task_read(r->kv, st_str_of(entity), &key, &t);
     if ((code == ST_OK) != w->known)
-        explore_fail(r->h, "a task is known that nobody wrote to, or the other way round");
+        explore_fail(r->h, "the known tasks differ from the written tasks");
     if (!w->known)
         return;
     r->wanted++;

@@ -347,7 +347,7 @@ bool spec_counter(const struct spec *s, struct st_str name, int64_t *total)
     }
     if (at_limit != 0)
         all = at_limit > 0 ? LIMIT : -LIMIT;
-    else if (limited) /* limits on both sides: nobody knows the rest */
+    else if (limited) /* limits on both sides: the rest is unknown */
         all = all < 0 ? -LIMIT : LIMIT;
     *total = (int64_t)clamp(all);
     return any;

@@ -36,7 +36,7 @@ static uint64_t count_edits(struct replica *p)
     return edits;
 }
 
-/* An author who had the text after `had` edits makes this of it. */
+/* An author edits the text as it was after `had` edits. */
 static const struct rec *edit_from(struct replica *p, uint64_t had, const char *text, bool found)
 {
     struct st_file_ops *ops = &made[made_count++];
@@ -202,7 +202,7 @@ static void test_the_same_change(void **state)
     expect_text(C, "a\n");
 }
 
-/* Who knows of both changes, and takes the old line out once more, keeps both. */
+/* If an author knows both changes and takes the old line out again, both stay. */
 static void test_settled_by_the_old_line(void **state)
 {
     (void)state;

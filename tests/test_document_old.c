@@ -35,7 +35,7 @@ static const struct st_dot *keep(const struct st_dot *dots, size_t count)
     return kept + used - count;
 }
 
-/* A version that replaces `count` others. merged: one that it has all of but for overlaps, or NULL. */
+/* A version that replaces `count` others. merged: one that it includes except for overlaps, or NULL. */
 static struct st_dot write_version(struct replica *p, const char *text, const struct st_dot *dots,
                                    size_t count, const struct st_dot *merged)
 {
