@@ -7,7 +7,7 @@
  * labelled points. Memory accesses between two calls are not interleaved.
  *
  * A machine has a file system, a wall clock, a boot id and a boot clock. Time is virtual: it
- * moves a little with every call and jumps to the next deadline when everybody sleeps.
+ * moves a little with every call and jumps to the next deadline when all processes sleep.
  *
  * What a power loss leaves (SIM_LOSS_RANDOM; NONE keeps all that was written, ALL loses all that
  * was not flushed):
@@ -21,10 +21,10 @@
  * A flush covers what was written when it began; others may write while it runs.
  *
  * A failed flush is Linux's: the pages that could not be written are marked clean and lose their
- * claim to be written again (until somebody writes to the same 4096-byte page), the page cache
+ * claim to be written again (until a process writes to the same 4096-byte page), the page cache
  * keeps showing the new content (or, rarely, falls back to what is on disk), and the error is
  * reported once to each descriptor that was open, and to a descriptor opened later only if
- * nobody had seen it yet.
+ * no process had seen it yet.
  */
 #ifndef SIM_SIM_H
 #define SIM_SIM_H
@@ -113,8 +113,8 @@ void sim_free(struct sim *s);
 /* A new world in the same memory: cheaper than free and new. */
 void sim_reset(struct sim *s, uint64_t seed);
 
-/* The environment of whoever is running: the current process, or outside sim_run() the operator,
- * for whom nothing fails and nobody is scheduled. */
+/* The environment of the running code: the current process, or outside sim_run() the operator,
+ * whose calls never fail and never yield. */
 const struct st_env *sim_env(struct sim *s);
 /* Memory that goes away with its process. */
 const struct st_alloc *sim_alloc(struct sim *s);

@@ -271,7 +271,7 @@ static int open_now(struct sim *s, const char *path, int flags)
     }
     struct sim_fd *f = &p->fds[fd];
     *f = (struct sim_fd){.inode = i, .writable = (flags & ST_OPEN_WRITE) != 0};
-    /* errseq_sample() of the kernel: an error that nobody has seen is still to be told. */
+    /* errseq_sample() of the kernel: an error that no process has seen is still reported. */
     f->wb_sample = i->wb_seq > 0 && !i->wb_seen ? i->wb_seq - 1 : i->wb_seq;
     size_t n = strlen(path);
     snprintf(f->path, sizeof f->path, "%s",

@@ -27,7 +27,7 @@ struct sim_op {
     uint64_t offset;
     uint32_t n;
     bool truncate;
-    bool lost; /* a flush failed on it: nobody will write it unless its page gets dirty again */
+    bool lost; /* a flush failed on it: it is not written unless its page gets dirty again */
     uint64_t size_after;
     uint8_t *data;
 };

@@ -29,7 +29,7 @@ static void *main_fake;
 
 /* Calls of one sim_run() after which something is going in circles. */
 #define CALLS_MAX 4000000u
-/* After so many calls priorities are given up: somebody may be polling for one who never runs. */
+/* After so many calls priorities are given up: a process may be polling for one that never runs. */
 #define PRIORITY_CALLS_MAX 200000u
 
 /* Stacks are used again and again: mapping one costs more than a short run. */
@@ -280,7 +280,7 @@ static int pick(struct sim *s)
         return 0;
     if (count == 0) {
         if (next == UINT64_MAX)
-            sim_die(s, "everybody waits for ever");
+            sim_die(s, "all processes wait for ever");
         s->now_ns = next;
         return pick(s);
     }

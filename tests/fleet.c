@@ -6,7 +6,7 @@
  *   fleet [--processes N] [--seconds S] [--dir DIR] [--seed N]     the demo
  *   fleet --check SECONDS PROCESSES [--dir DIR] [--seed N]         the test
  *   fleet ... --invent                                             must fail: one write is claimed
- *                                                                  that nobody made
+ *                                                                  that no process made
  *
  * A quarter of the processes works on a second copy of the workspace (DIR/box beside DIR/here), as
  * on another machine; every second a courier takes the records across, both ways. In the demo the

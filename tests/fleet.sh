@@ -18,7 +18,7 @@ fail() {
     exit 1
 }
 
-# Can it fail at all? A write that nobody made must not be found.
+# Can it fail at all? A write that no process made must not be found.
 mkdir "$dir/invented"
 if "$FLEET" --check 1 2 --dir "$dir/invented" --invent >"$dir/invented.out" 2>&1; then
     fail "a lost write was not noticed"

@@ -63,7 +63,7 @@ static void table_grow(struct table *t)
     free(old.places);
 }
 
-/* Two operations of one id with different contents are a fault; so content is compared by whoever
+/* Two operations of one id with different contents are a fault; so content is compared by the call that
  * puts it in a second time. False then. */
 static bool table_put(struct table *t, uint64_t id, uint64_t content, uint32_t flags)
 {
@@ -229,7 +229,7 @@ static void judge_fact(struct look *l, const struct fleet_report *a, struct plac
         fleet_fault(r, "agent %u, remove %u is shown", a->writer + 1u, a->sequence);
 }
 
-/* A member may be gone only if somebody removed it: everything else that is set or unset is on
+/* A member may be gone only if a process removed it: everything else that is set or unset is on
  * other attributes. */
 static int visit_member(void *arg, const strata_event *e)
 {
@@ -238,7 +238,7 @@ static int visit_member(void *arg, const strata_event *e)
         return 0;
     uint64_t key = fleet_hash(fleet_hash(0, e->entity), e->value);
     if (l->removed.places == NULL || table_find(&l->removed, key)->flags == 0)
-        fleet_fault(l->r, "%s: '%s' is gone from %s, and nobody removed it", e->id, e->value,
+        fleet_fault(l->r, "%s: '%s' is gone from %s, and no process removed it", e->id, e->value,
                     e->entity);
     return 0;
 }
@@ -332,7 +332,7 @@ static void judge(struct look *l, const struct fleet_reports *reports, unsigned 
         l->r->unreported += l->ops.places[i].flags != 0 && (l->ops.places[i].flags & REPORTED) == 0;
     /* One record each, of at most two operations. */
     if (l->r->unreported > 2 * (uint64_t)kills)
-        fleet_fault(l->r, "%llu writes that nobody reported, with %u processes killed",
+        fleet_fault(l->r, "%llu writes that no process reported, with %u processes killed",
                     (unsigned long long)l->r->unreported, kills);
     judge_counters(l, acknowledged, kills);
 }

@@ -1,5 +1,5 @@
 /*
- * fleet_writer.c - one process of the fleet: sets that everybody sets, additions and removals,
+ * fleet_writer.c - one process of the fleet: sets that all processes set, additions and removals,
  * counters, heartbeats, as fast as they are acknowledged. The steps are the same whether they are
  * done on a workspace or on a plain JSON file.
  *

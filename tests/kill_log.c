@@ -299,7 +299,7 @@ static void slots_continue(struct driver *d, bool all, bool progress)
             if (__atomic_load_n(&shared->acks, __ATOMIC_SEQ_CST) == s->acks_then) {
                 if (now_ms() - s->stopped_at < 3000)
                     continue;
-                fail("index lock", "nobody could write while its holder was stopped");
+                fail("index lock", "no process could write while its holder was stopped");
             }
             d->progressed++;
         }
@@ -355,7 +355,7 @@ static uint64_t id_of(const struct st_record *r)
     uint64_t id;
     if (op->kind != ST_OP_SET || op->value.n < 17 || !st_parse_hex64(op->value.p, &id) ||
         !st_str_equal(op->value, (struct st_str){text, payload_make(id, text)}))
-        fail("log", "a record that nobody wrote");
+        fail("log", "a record that no process wrote");
     return id;
 }
 

@@ -59,7 +59,7 @@ static void act_write(struct actor *a, struct st_log *log)
     a->code = model_write(a->m, log, 40, true);
 }
 
-/* With the append lock, whoever else is at work. */
+/* With the append lock, even if other processes are at work. */
 static void act_append(struct actor *a, struct st_log *log)
 {
     a->code = model_write(a->m, log, 40, false);
@@ -102,7 +102,7 @@ static void one(struct model *m, struct actor *a, void (*act)(struct actor *a, s
 
 /* --- flush errors ----------------------------------------------------------------------------- */
 
-/* A failed flush: everybody who waits is told "unknown", the next append begins a new epoch. */
+/* A failed flush: each waiting process gets "unknown", the next append begins a new epoch. */
 static void case_failed_flush(struct model *m, uint64_t seed)
 {
     begin(m, "failed flush", seed);
@@ -120,7 +120,7 @@ static void case_failed_flush(struct model *m, uint64_t seed)
     one(m, &b, act_write);
     EXPECT(m, b.code == ST_OK && b.epoch != a[0].epoch);
     EXPECT(m, st_epoch_ordinal(b.epoch) > st_epoch_ordinal(a[0].epoch));
-    /* Somebody may have read what was lost: its numbers are used up. */
+    /* A process may have read what was lost: its numbers are used up. */
     for (size_t i = 0; i + 1 < m->count; i++)
         EXPECT(m, strcmp(m->attempts[i].name, m->attempts[m->count - 1].name) != 0);
     finish(m);
@@ -141,7 +141,7 @@ static void case_lost_flusher(struct model *m, uint64_t seed)
     }
     sim_run(m->sim);
     EXPECT(m, sim_counts(m->sim)->hits == 1);
-    /* Whoever was told OK is checked by the model after the power loss. */
+    /* The model checks each acknowledged write after the power loss. */
     sim_power_loss(m->sim, 0, SIM_LOSS_ALL);
     model_check(m, true);
     finish(m);
@@ -193,7 +193,7 @@ static void segment_path(struct model *m, char *out, size_t size)
     sim_alloc(m->sim)->resize(m->sim, w, 0);
 }
 
-/* A torn line above the watermark goes to quarantine, and its size is told. */
+/* A torn line above the watermark goes to quarantine, and its size is reported. */
 static void case_torn_tail(struct model *m, uint64_t seed)
 {
     begin(m, "torn tail", seed);
@@ -227,7 +227,7 @@ static void case_torn_tail(struct model *m, uint64_t seed)
     finish(m);
 }
 
-/* A whole record whose writer died before it could say so is taken over: somebody may have read
+/* A whole record whose writer died before it could say so is taken over: a process may have read
  * it, so its counter is gone. */
 static void case_adopted(struct model *m, uint64_t seed)
 {
@@ -377,7 +377,7 @@ static void act_write_impatient(struct actor *a, struct st_log *log)
     a->code = model_write(a->m, log, 40, true);
 }
 
-/* Stopped with the append lock: others are told who, and nothing is recorded; later they go on. */
+/* Stopped with the append lock: the error of others names the holder, and nothing is recorded; later they go on. */
 static void case_stopped_appender(struct model *m, uint64_t seed)
 {
     static const char *const points[] = {"append.locked", "append.verified", "append.before-write",
@@ -494,7 +494,7 @@ static enum st_code read_on(struct actor *a, struct st_log_reader *r, int count)
     return st_log_reader_next(r, &line, &head);
 }
 
-/* Over room lie: nothing; half a line, which is no damage; a record, for who has read the room before. */
+/* Over room lie: nothing; half a line, which is no damage; a record, for a reader that has read the room before. */
 static void act_room(struct actor *a, struct st_log *log)
 {
     struct model *m = a->m;
@@ -510,7 +510,7 @@ static void act_room(struct actor *a, struct st_log *log)
     EXPECT(m, read_on(a, &r, 0) == ST_NOT_FOUND);
     EXPECT(m, log->env->pwrite(log->env->ctx, log->fd, "\n\n\n\n\n", 5, tail.offset) == 5);
     EXPECT(m, read_on(a, &r, 0) == ST_NOT_FOUND);
-    /* Who reads up to a record has what was behind it in its buffer. */
+    /* A reader that stops at a record has what was behind it in its buffer. */
     struct st_str line;
     struct st_record head;
     EXPECT(m, model_write(m, log, 40, true) == ST_OK);
@@ -529,7 +529,7 @@ static void case_room(struct model *m, uint64_t seed)
     finish(m);
 }
 
-/* What somebody has written behind the room goes to quarantine, when the segment is full at the latest. */
+/* What a process has written behind the room goes to quarantine, when the segment is full at the latest. */
 static void act_room_foreign(struct actor *a, struct st_log *log)
 {
     struct model *m = a->m;

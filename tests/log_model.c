@@ -259,10 +259,10 @@ static void record_found(struct model *m, const struct st_record *r)
     if (op->kind == ST_OP_SEEN)
         return;
     if (op->kind != ST_OP_SET)
-        model_fail(m, "a record that nobody wrote: counter %" PRIu64, r->dot.counter);
+        model_fail(m, "a record that no process wrote: counter %" PRIu64, r->dot.counter);
     size_t number = strtoull(op->value.p, NULL, 10);
     if (number >= m->count)
-        model_fail(m, "a record that nobody wrote: %.20s", op->value.p);
+        model_fail(m, "a record that no process wrote: %.20s", op->value.p);
     struct attempt *a = &m->attempts[number];
     if (!st_str_equal(op->value, payload(number, a->size, text)))
         model_fail(m, "attempt %zu was changed", number);
@@ -341,7 +341,7 @@ static void check_writer(struct check *c, struct seen_writer *w)
         w->real |= r.ops[r.op_count - 1].kind != ST_OP_SEEN;
         record_found(m, &r);
     }
-    /* Before anybody has looked at the tail it may be torn. */
+    /* Before any process has looked at the tail it may be torn. */
     if (code != ST_NOT_FOUND && (c->settled || code != ST_DAMAGED))
         model_fail(m, "reading epoch %" PRIx64 " ends with %s: %s", w->writer.epoch,
                    st_code_name(code), reader.fault.message);

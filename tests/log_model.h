@@ -2,7 +2,7 @@
  * log_model.h - what the log kernel promises, as a model beside the simulated disk, and the
  * simulated processes that write. Shared by the log tests.
  *
- * Every record that anybody tries to append is an attempt with a payload of its own. Checked:
+ * Every record that a process tries to append is an attempt with a payload of its own. Checked:
  *   acknowledged   in the log exactly once, unchanged, at the dot that was given, for ever
  *   refused        ("nothing was recorded") never in the log
  *   unknown        may be there or not; settled at the first look after a power loss, for ever
@@ -22,7 +22,7 @@
 #define STATE_DIR "/state"
 
 enum attempt_state {
-    ATTEMPT_OPEN,    /* nobody has been told anything, or "outcome unknown" */
+    ATTEMPT_OPEN,    /* no answer yet, or "outcome unknown" */
     ATTEMPT_ACKED,   /* must be there */
     ATTEMPT_REFUSED, /* must not be there */
 };

@@ -33,7 +33,7 @@ teardown() {
     rm -rf "$place"
 }
 
-# The command as somebody who cannot write the state.
+# Runs the command as a user that cannot write the state.
 reader() {
     case $way in
     user) setpriv --reuid=65534 --regid=65534 --clear-groups "$@" ;;
@@ -110,7 +110,7 @@ with_and_without_index() {
     run --separate-stderr reader ../strata fact get api port
     [ "$status" -eq 0 ]
     [ "$output" = 7 ]
-    # Afterwards, for those who may, everything goes on.
+    # Afterwards, for users with write access, everything goes on.
     ../strata fact set api port 10
     [ "$(../strata fact get api port)" = 10 ]
 }

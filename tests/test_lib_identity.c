@@ -187,7 +187,7 @@ static size_t forks_told(const char *to, const char *from)
     return n;
 }
 
-/* The same, and it went on before it met anybody: what cannot be merged is at least told on both
+/* The same, and it went on before it met another copy: what cannot be merged is at least reported on both
  * sides, whichever log is longer, and no further number is given out twice. */
 static void test_two_lives_are_told(void **state)
 {
@@ -233,7 +233,7 @@ static void test_replaced_under_an_open_handle(void **state)
     world_dots_are_unique(both, 2);
 }
 
-/* Who has read only, or written before, while the state is removed and brought back, put aside for its copy, or
+/* A handle that has only read, or has written, while the state is removed and brought back, put aside for its copy, or
  * made anew. */
 static void test_replaced_under_a_handle(void **state)
 {
@@ -296,7 +296,7 @@ static void test_reboots(void **state)
     strata_close(s);
 }
 
-/* Copies taken while somebody writes: each has what was acknowledged before the copy began. */
+/* Copies taken while a process writes: each has what was acknowledged before the copy began. */
 static void test_copied_while_written(void **state)
 {
     (void)state;

@@ -148,7 +148,7 @@ static void test_both_lives_go_on(void **state)
     take_published();
     assert_int_equal(taken.mended.records, 0);
     set_by("a", "anna", "new", "1");
-    /* Who knew what was published takes in the rest. */
+    /* A copy that knew the published records receives the rest. */
     world_init("b");
     world_merge("b", "published");
     world_merge("b", "a");
@@ -158,7 +158,7 @@ static void test_both_lives_go_on(void **state)
     world_dots_are_unique(names, 3);
 }
 
-/* The life that forked saw reboots before anybody asked. */
+/* The local branch saw reboots before the next sync. */
 static void test_reboots_in_between(void **state)
 {
     (void)state;
@@ -262,8 +262,8 @@ static void test_bases_are_forgotten_by_append(void **state)
               "$new/*");
 }
 
-/* Somebody has taken in a record that needs what was published, and so has the state that was put
- * back: which of the two lives it has seen is not known any more. */
+/* A copy has received a record that needs what was published, and so has the state that was put
+ * back: which of the two branches it has seen is not known any more. */
 static void test_told_where_it_cannot_be_mended(void **state)
 {
     (void)state;
@@ -281,7 +281,7 @@ static void test_told_where_it_cannot_be_mended(void **state)
 }
 
 /* kill -9 at every change of the disk: what is there then goes on, and is there once, also for
- * somebody who looks right then. */
+ * a process that looks right then. */
 static void test_killed_at_every_step(void **state)
 {
     (void)state;

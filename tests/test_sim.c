@@ -149,7 +149,7 @@ static void flusher_main(struct sim *s, void *arg)
     f->result[0] = env->fdatasync(env->ctx, a);
     f->result[1] = env->fdatasync(env->ctx, a); /* told already */
     int late = file_open("/f", ST_OPEN_WRITE);
-    f->result[2] = env->fdatasync(env->ctx, late); /* opened after it was told to somebody */
+    f->result[2] = env->fdatasync(env->ctx, late); /* opened after it was reported */
     f->result[3] = env->fdatasync(env->ctx, b);    /* was open: told once */
     f->result[4] = env->fdatasync(env->ctx, b);
     close_fd(a);

@@ -34,7 +34,7 @@ other_time() {
     [ "$status" -eq 0 ]
 }
 
-@test "a full disk: nothing runs that cannot be recorded, no key is forgotten, nobody crashes" {
+@test "a full disk: nothing runs that cannot be recorded, no key is forgotten, no process crashes" {
     cat >full.sh <<'END'
 set -u
 mount -t tmpfs -o size=8m none "$1" && cd "$1" || exit 77
