@@ -844,10 +844,9 @@ static void ask_everything(uint32_t id)
         return;
     rows[id].asked = true;
     for (unsigned i = 0; i < command_count; i++) {
-        const char *what;
         if (i == c_grant || (i == c_other && !rows[id].known))
             continue; /* beyond the scope */
-        if (st_command_check(&commands[i], &what) == ST_OK)
+        if (st_command_check(&commands[i]) == ST_OK)
             (void)ask(id, i);
     }
 }

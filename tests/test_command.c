@@ -6,7 +6,7 @@
 #include "core/record.h"
 #include "ledger_world.h"
 
-static struct st_command_scratch scratch;
+static struct st_buf scratch;
 
 static bool same(const struct st_command *a, const struct st_command *b)
 {
@@ -185,31 +185,27 @@ static void test_what_is_refused(void **state)
     }
 }
 
-static void test_check_names_the_field(void **state)
+static void test_check_refuses_wrong_fields(void **state)
 {
     static char long_text[ST_EVIDENCE_SIZE_MAX + 1];
-    const char *what;
     struct st_command c = CMD(ST_CMD_START, K("x"), .shared = true);
     (void)state;
-    assert_int_equal(st_command_check(&c, &what), ST_INVALID);
-    assert_string_equal(what, "shared");
+    assert_int_equal(st_command_check(&c), ST_INVALID);
     c = CMD(ST_CMD_REFUSE, K("x"), .token = 1);
-    assert_int_equal(st_command_check(&c, &what), ST_INVALID);
-    assert_string_equal(what, "evidence");
+    assert_int_equal(st_command_check(&c), ST_INVALID);
     memset(long_text, 'a', sizeof(long_text));
     c.evidence = (struct st_str){long_text, sizeof(long_text)};
-    assert_int_equal(st_command_check(&c, &what), ST_LIMIT);
+    assert_int_equal(st_command_check(&c), ST_LIMIT);
     c.evidence.n--;
-    assert_int_equal(st_command_check(&c, &what), ST_OK);
+    assert_int_equal(st_command_check(&c), ST_OK);
     c.key = (struct st_str){long_text, ST_KEY_SIZE_MAX + 1};
-    assert_int_equal(st_command_check(&c, &what), ST_LIMIT);
+    assert_int_equal(st_command_check(&c), ST_LIMIT);
     c = CMD(ST_CMD_GENERATION, .successor = LIT("b"), .generation = ST_GENERATION_MAX + 1);
-    assert_int_equal(st_command_check(&c, &what), ST_LIMIT);
-    assert_string_equal(what, "generation");
+    assert_int_equal(st_command_check(&c), ST_LIMIT);
     c.kind = 0;
-    assert_int_equal(st_command_check(&c, &what), ST_INVALID);
+    assert_int_equal(st_command_check(&c), ST_INVALID);
     c.kind = (enum st_command_kind)99;
-    assert_int_equal(st_command_check(&c, &what), ST_INVALID);
+    assert_int_equal(st_command_check(&c), ST_INVALID);
 }
 
 /* One byte changed, removed, doubled; every cut. */
@@ -265,14 +261,14 @@ static void test_lack_of_memory(void **state)
 {
     struct budget none = {0};
     struct st_alloc alloc = {budget_resize, &none};
-    struct st_command_scratch own;
+    struct st_buf own;
     struct st_command c;
     struct st_buf out;
     (void)state;
-    st_command_scratch_init(&own, &alloc);
+    st_buf_init(&own, &alloc);
     assert_int_equal(st_command_decode(ST_STR("{\"op\":\"start\",\"k\":\"x\"}"), &own, &c),
                      ST_NO_MEMORY);
-    st_command_scratch_release(&own);
+    st_buf_release(&own);
     st_buf_init(&out, &alloc);
     c = CMD(ST_CMD_START, K("x"));
     assert_int_equal(st_command_encode(&c, &out), ST_NO_MEMORY);
@@ -286,12 +282,12 @@ int main(void)
         cmocka_unit_test(test_spelling),
         cmocka_unit_test(test_results_of_every_length),
         cmocka_unit_test(test_what_is_refused),
-        cmocka_unit_test(test_check_names_the_field),
+        cmocka_unit_test(test_check_refuses_wrong_fields),
         cmocka_unit_test(test_damaged_texts),
         cmocka_unit_test(test_lack_of_memory),
     };
-    st_command_scratch_init(&scratch, &heap);
+    st_buf_init(&scratch, &heap);
     int failed = cmocka_run_group_tests(tests, NULL, NULL);
-    st_command_scratch_release(&scratch);
+    st_buf_release(&scratch);
     return failed;
 }

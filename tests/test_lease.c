@@ -33,7 +33,7 @@ static void test_acquire_renew_release(void **state)
     ann.token = t;
     ann.deadline = later;
     EXPECT(DONE, w, ann);
-    assert_int_equal(read_lease(w, ST_LEASE_LOCK, "l").deadline.ns, 150);
+    assert_int_equal(read_lease(w, ST_LEASE_LOCK, "l").term.on[0].ns, 150);
     ann.incarnation = 2;
     EXPECT(HELD, w, ann);
     EXPECT(STALE, w, CMD(ST_CMD_LEASE_LAPSE, K("l"), .token = t, .deadline = d));
@@ -67,7 +67,7 @@ static void test_two_clocks_do_not_extend_in_turn(void **state)
     assert_false(read_lease(w, ST_LEASE_LOCK, "l").held);
     /* More reboots than are kept: the oldest clock goes. */
     t = give(w, c).token;
-    for (uint64_t clock = 2; clock <= ST_EARLIER_MAX + 2; clock++)
+    for (uint64_t clock = 2; clock <= ST_CLOCKS_MAX + 1; clock++)
         EXPECT(DONE, w, CMD(ST_CMD_LEASE_REARM, K("l"), .token = t, .deadline = {clock, 5, 5}));
     EXPECT(STALE, w, CMD(ST_CMD_LEASE_LAPSE, K("l"), .token = t, .deadline = {1, 10, 10}));
     EXPECT(DONE, w, CMD(ST_CMD_LEASE_LAPSE, K("l"), .token = t, .deadline = {2, 5, 5}));

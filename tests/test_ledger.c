@@ -332,13 +332,13 @@ static void test_a_lapse_of_a_renewed_deadline_is_stale(void **state)
     EXPECT(SAME, w, CMD(ST_CMD_REARM, K("x"), .token = r.token, .deadline = boot));
     EXPECT(SAME, w, CMD(ST_CMD_REARM, K("x"), .token = r.token, .deadline = later));
     struct st_operation o = read_operation(w, "x");
-    assert_int_equal(st_deadline_on(&o.deadline, o.earlier, 7).ns, 150);
-    assert_int_equal(st_deadline_on(&o.deadline, o.earlier, 8).ns, 20);
-    assert_int_equal(st_deadline_on(&o.deadline, o.earlier, 9).clock, 0);
+    assert_int_equal(st_deadline_on(&o.term, 7).ns, 150);
+    assert_int_equal(st_deadline_on(&o.term, 8).ns, 20);
+    assert_int_equal(st_deadline_on(&o.term, 9).clock, 0);
     EXPECT(DONE, w, CMD(ST_CMD_LAPSE, K("x"), .token = r.token, .deadline = later));
     /* Proposed again: its own deadline counts again. */
     o = read_operation(w, "x");
-    assert_int_equal(o.deadline.ns, 90);
+    assert_int_equal(o.term.on[0].ns, 90);
     EXPECT(STALE, w, CMD(ST_CMD_EXPIRE, K("x"), .deadline = p.deadline));
     EXPECT(STALE, w, CMD(ST_CMD_EXPIRE, K("x"), .token = r.token, .deadline = seen));
     EXPECT(DONE, w, CMD(ST_CMD_EXPIRE, K("x"), .token = r.token, .deadline = p.deadline));
@@ -421,7 +421,7 @@ static size_t count_in(struct ledger *w, enum st_operation_state state)
     return count;
 }
 
-static void test_prune_goes_in_steps_and_keeps_the_keys(void **state)
+static void test_prune_keeps_the_keys(void **state)
 {
     struct ledger *w = *state;
     char key[16];
@@ -434,10 +434,12 @@ static void test_prune_goes_in_steps_and_keeps_the_keys(void **state)
     }
     assert_int_equal(count_in(w, ST_OPERATION_PROPOSED), 500);
     assert_int_equal(count_in(w, ST_OPERATION_NONE), 1500);
-    EXPECT(SAME, w, CMD(ST_CMD_PRUNE, .limit_ms = 10));
-    struct st_command prune = CMD(ST_CMD_PRUNE, .limit_ms = 11);
-    assert_int_equal(give(w, prune).count, 1000);
-    EXPECT(SAME, w, prune);
+    EXPECT(REFUSED, w, CMD(ST_CMD_PRUNE, K("op-1"), .limit_ms = 10));
+    for (int i = 0; i < 1500; i++) {
+        snprintf(key, sizeof(key), "op-%d", i);
+        struct st_command prune = CMD(ST_CMD_PRUNE, .key = st_str_of(key), .limit_ms = 11);
+        assert_int_equal(give(w, prune).count, i % 3 != 0);
+    }
     assert_int_equal(count_in(w, ST_OPERATION_NONE), 500);
     assert_int_equal(count_in(w, ST_OPERATION_EXPIRED), 0);
     EXPECT(PRUNED, w, PROPOSE("op-1", NAKED));
@@ -518,7 +520,7 @@ static void test_lack_of_memory_is_told(void **state)
             CMD(ST_CMD_REPORT, K("x"), .token = 1, .result = LIT("out"), .time_ms = 1),
             CMD(ST_CMD_LEASE_ACQUIRE, K("l")),
             CMD(ST_CMD_RESERVE, K("a/*")),
-            CMD(ST_CMD_PRUNE, .limit_ms = 5)};
+            CMD(ST_CMD_PRUNE, K("x"), .limit_ms = 5)};
         st_memkv_init(&m, &alloc);
         st_rules_init(&l, &m.kv, &alloc);
         enum st_code code = st_rules_apply(&l, &p, &r);
@@ -572,7 +574,7 @@ int main(void)
         TEST(test_a_lapse_of_a_renewed_deadline_is_stale),
         TEST(test_a_planned_move),
         TEST(test_a_forced_move),
-        TEST(test_prune_goes_in_steps_and_keeps_the_keys),
+        TEST(test_prune_keeps_the_keys),
         TEST(test_cut_rows_are_damage),
         cmocka_unit_test(test_lack_of_memory_is_told),
         TEST(test_tokens_run_out_rather_than_repeat),

@@ -342,12 +342,12 @@ struct copy {
     struct st_claim_kept kept[8];
 };
 
-static int copy_one(void *arg, const char *name, const struct st_claim_kept *kept)
+static enum st_code copy_one(void *arg, struct st_str name, const struct st_claim_kept *kept)
 {
     struct copy *c = arg;
     assert_true(c->count < 8);
     assert_true(kept->position > c->last);
-    snprintf(c->names[c->count], sizeof c->names[0], "%s", name);
+    snprintf(c->names[c->count], sizeof c->names[0], "%.*s", (int)name.n, name.p);
     c->kept[c->count++] = *kept;
     c->last = kept->position;
     return 0;

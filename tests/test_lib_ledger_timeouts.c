@@ -11,7 +11,7 @@ static bool times_out(struct st_ledger *s)
     steps++;
     if (steps < first || steps > last)
         return false;
-    st_fail(&s->fault, ST_TIMEOUT, "the ledger timed out");
+    st_fail(s->fault, ST_TIMEOUT, "the ledger timed out");
     return true;
 }
 

@@ -702,16 +702,10 @@ static void test_many_decide_at_once(void **state)
 static void (*at_search)(strata *s, unsigned nth);
 static unsigned searches;
 
-int __real_st_claims_uncopied(strata *s,
-                              int (*visit)(void *, const char *, const struct st_claim_kept *),
-                              void *arg);
-int __wrap_st_claims_uncopied(strata *s,
-                              int (*visit)(void *, const char *, const struct st_claim_kept *),
-                              void *arg);
+int __real_st_claims_uncopied(strata *s, st_kept_visit *visit, void *arg);
+int __wrap_st_claims_uncopied(strata *s, st_kept_visit *visit, void *arg);
 
-int __wrap_st_claims_uncopied(strata *s,
-                              int (*visit)(void *, const char *, const struct st_claim_kept *),
-                              void *arg)
+int __wrap_st_claims_uncopied(strata *s, st_kept_visit *visit, void *arg)
 {
     if (at_search != NULL)
         at_search(s, ++searches);

@@ -627,6 +627,26 @@ static void test_a_claim_is_one_agents(void **state)
 }
 
 /* A namesake of an earlier life has no part in what the later one has. */
+static void test_a_checkpoint_is_no_retry(void **state)
+{
+    (void)state;
+    world_init("w");
+    strata *s = world_open("w", "ann");
+    strata_task_new task = {.size = sizeof task, .title = "work"};
+    strata_task_end retry = {.size = sizeof retry, .id = "1", .state = "retry"};
+    strata_task_taken taken;
+    strata_task t;
+    ok(s, strata_task_add(s, &task, 0, taken.id, NULL));
+    for (uint64_t retries = 1; retries <= 2; retries++) {
+        ok(s, strata_task_finish(s, &retry, NULL));
+        ok(s, strata_task_claim(s, "1", 0, 0, &taken));
+        ok(s, strata_task_checkpoint(s, "1", 0, "half", 4, 0));
+        ok(s, strata_task_get(s, "1", &t));
+        assert_int_equal(t.retries, retries);
+    }
+    strata_close(s);
+}
+
 static void test_incarnations(void **state)
 {
     (void)state;
@@ -1223,6 +1243,7 @@ int main(void)
         TEST(test_a_key_adds_once),
         TEST(test_order_of_what_is_ready),
         TEST(test_a_claim_is_one_agents),
+        TEST(test_a_checkpoint_is_no_retry),
         TEST(test_incarnations),
         TEST(test_a_crash_before_the_copy),
         TEST(test_reports_from_afar),

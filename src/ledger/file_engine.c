@@ -1,12 +1,8 @@
 /* file_engine.c - the file engine. See file_engine.h. */
 #include "ledger/file_engine.h"
 
-#include "store/log/log.h"
-
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 static enum st_code log_fault(struct st_file *f)
 {
@@ -301,7 +297,7 @@ static bool exists(const struct st_env *env, const char *dir, const char *name)
     struct st_file_info info;
     char path[ST_PATH_SIZE];
     return snprintf(path, sizeof path, "%s/%s", dir, name) < (int)sizeof path &&
-           env->stat(env->ctx, path, &info) >= 0;
+           env->look(env->ctx, path, &info) >= 0;
 }
 
 bool st_file_exists(const struct st_env *env, const char *dir)

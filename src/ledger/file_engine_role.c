@@ -6,11 +6,8 @@
  */
 #include "ledger/file_engine.h"
 
-#include "store/log/log.h"
-
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
 #define ROLE_SIZE 256
 
@@ -27,12 +24,6 @@ static size_t role_directory(const char *text)
 {
     const char *by = strstr(text, ",\"by\":");
     return by != NULL ? (size_t)(by - text) : 0;
-}
-
-static enum st_code role_path(struct st_file *f, char out[ST_PATH_SIZE])
-{
-    int n = snprintf(out, ST_PATH_SIZE, "%s/coordinator", f->log.dir);
-    return n < ST_PATH_SIZE ? ST_OK : st_fail(&f->order.fault, ST_LIMIT, "the path is too long");
 }
 
 static enum st_code role_write(struct st_file *f, const char *text, size_t n)
@@ -75,7 +66,7 @@ enum st_code st_role_check(struct st_order *o)
 {
     struct st_file *f = st_file_of(o);
     char have[ROLE_SIZE], path[ST_PATH_SIZE];
-    enum st_code code = role_path(f, path);
+    enum st_code code = st_path(&o->fault, path, f->log.dir, "coordinator", NULL);
     if (code != ST_OK || names_us(f, path, have))
         return code;
     if (strstr(have, "\"inode\":") == NULL) { /* this copy never had the role, or gave it up */

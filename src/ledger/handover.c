@@ -11,44 +11,34 @@
  */
 #include "ledger/ledger_internal.h"
 
-#include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
-static struct st_str no_agent = {"", 0};
-
-/* --- comparing -------------------------------------------------------------------------------- */
-
-static enum st_code chain_of(struct st_ledger *s, uint64_t position, struct st_chain *last,
-                             struct st_chain *at)
+/* Releases the engine's lock, and passes on the result of the work that was done under it. */
+static enum st_code release(struct st_ledger *s, enum st_code code)
 {
-    enum st_code code = st_ledger_begin(s);
-    if (code != ST_OK)
-        return code;
-    s->fault.code = ST_OK;
-    code = st_chain_read(s, last);
-    if (code == ST_OK)
-        code = st_chain_at(s, position < last->position ? position : last->position, at);
-    st_ledger_end(s);
-    if (code != ST_OK && s->fault.code == ST_OK)
-        st_fail(&s->fault, code, "the ledger cannot be read (%s)", st_code_name(code));
+    s->order->engine->release(s->order);
     return code;
 }
 
+/* --- comparing -------------------------------------------------------------------------------- */
+
 enum st_code st_ledger_compare(struct st_ledger *s, struct st_ledger *other, enum st_lineage *out)
 {
-    struct st_chain mine, theirs, mine_at, theirs_at;
-    enum st_code code = chain_of(s, 0, &mine, &mine_at);
-    if (code == ST_OK) {
-        code = chain_of(other, mine.position, &theirs, &theirs_at);
-        if (code != ST_OK)
-            s->fault = other->fault;
-    }
-    if (code == ST_OK)
-        code = chain_of(s, theirs_at.position, &mine, &mine_at);
+    struct st_ledger_head mine, theirs;
+    enum st_code code = st_ledger_head(s, &mine);
     if (code != ST_OK)
         return code;
-    if (memcmp(mine_at.head, theirs_at.head, sizeof mine_at.head) != 0)
+    /* Compare the heads at the end of the shorter ledger. */
+    code = st_ledger_head(other, &theirs);
+    if (code == ST_OK && theirs.position > mine.position)
+        code = st_ledger_head_at(other, mine.position, theirs.head);
+    if (code != ST_OK)
+        *s->fault = *other->fault;
+    else if (mine.position > theirs.position)
+        code = st_ledger_head_at(s, theirs.position, mine.head);
+    if (code != ST_OK)
+        return code;
+    if (strcmp(mine.head, theirs.head) != 0)
         *out = ST_LINEAGE_FORKED;
     else if (mine.position == theirs.position)
         *out = ST_LINEAGE_SAME;
@@ -73,7 +63,7 @@ static enum st_code follow_entry(void *arg, uint64_t position, const struct st_e
     enum st_code code = o->engine->append(o, e, &f->last);
     if (code == ST_OK)
         f->count++;
-    return code == ST_OK ? ST_OK : st_ledger_fail(f->s, code);
+    return code;
 }
 
 /* The caller holds the engine's lock. */
@@ -84,18 +74,14 @@ static enum st_code follow(struct st_ledger *s, struct st_ledger *other, uint64_
     enum st_code code = st_ledger_head(s, &here);
     if (code != ST_OK)
         return code;
-    s->fault.code = ST_OK;
     code = st_ledger_begin(other);
-    if (code == ST_OK) {
-        code = st_chain_each(other, here.position, follow_entry, &f);
-        st_ledger_end(other);
-    }
-    if (code != ST_OK && s->fault.code == ST_OK)
-        s->fault = other->fault;
-    if (f.last.number != 0 && s->order->engine->wait(s->order, f.last) != ST_OK && code == ST_OK)
-        code = st_ledger_fail(s, s->order->fault.code);
+    if (code == ST_OK)
+        code = st_ledger_end_with(other, st_chain_each(other, here.position, follow_entry, &f));
+    if (code != ST_OK && s->fault->code == ST_OK)
+        *s->fault = *other->fault;
     *count = f.count;
-    return code;
+    enum st_code flushed = f.count > 0 ? s->order->engine->wait(s->order, f.last) : ST_OK;
+    return flushed != ST_OK ? flushed : code;
 }
 
 /* This place decides, but the other ledger continues this one. Either a copy that had all entries
@@ -104,18 +90,11 @@ static enum st_code stand_down(struct st_ledger *s)
 {
     enum st_code code = s->order->engine->give_up(s->order);
     if (code != ST_OK)
-        return st_ledger_fail(s, code);
+        return code;
     return st_fail(
-        &s->fault, ST_DENIED,
+        s->fault, ST_DENIED,
         "the ledger of the other copy continues this one: the role was moved there by force, or "
         "this copy was put back to an earlier moment. This copy does not decide any more");
-}
-
-static enum st_code forked(struct st_ledger *s)
-{
-    return st_fail(&s->fault, ST_CONFLICT,
-                   "the ledgers of the two copies have grown apart after a forced move; no entry "
-                   "was received");
 }
 
 enum st_code st_ledger_follow(struct st_ledger *s, struct st_ledger *other, uint64_t *count)
@@ -124,37 +103,36 @@ enum st_code st_ledger_follow(struct st_ledger *s, struct st_ledger *other, uint
     *count = 0;
     enum st_code code = s->order->engine->hold(s->order);
     if (code != ST_OK)
-        return st_ledger_fail(s, code);
+        return code;
     code = st_ledger_compare(s, other, &lineage);
     if (code == ST_OK && lineage == ST_LINEAGE_BEHIND)
         code = st_ledger_here(s) ? stand_down(s) : follow(s, other, count);
     else if (code == ST_OK && lineage == ST_LINEAGE_FORKED)
-        code = forked(s);
-    s->order->engine->release(s->order);
-    return code;
+        code = st_fail(s->fault, ST_CONFLICT,
+                       "the ledgers of the two copies have grown apart after a forced move; "
+                       "no entry was received");
+    return release(s, code);
 }
 
 /* --- what was published ----------------------------------------------------------------------- */
 
-static enum st_code differs(struct st_ledger *s, uint64_t generation, uint64_t position,
-                            const char *head, bool *yes)
+static enum st_code hold_to(struct st_ledger *s, uint64_t generation, uint64_t position,
+                            const char *head, bool *doubted)
 {
     struct st_ledger_head now;
-    struct st_chain last, at;
-    char here[33];
-    *yes = position == 0;
-    enum st_code code = *yes ? ST_OK : st_ledger_head(s, &now);
-    if (*yes || code != ST_OK)
-        return code;
-    *yes = generation > now.generation || (generation == now.generation && position > now.position);
-    if (*yes || generation != now.generation)
+    if (!st_ledger_here(s))
         return ST_OK;
-    code = chain_of(s, position, &last, &at);
-    if (code != ST_OK)
+    enum st_code code = position != 0 ? st_ledger_head(s, &now) : ST_OK;
+    if (code != ST_OK || (position != 0 && generation < now.generation))
         return code;
-    snprintf(here, sizeof here, "%016" PRIx64 "%016" PRIx64, at.head[0], at.head[1]);
-    *yes = strcmp(here, head) != 0;
-    return ST_OK;
+    if (position != 0 && generation == now.generation && position <= now.position) {
+        code = st_ledger_head_at(s, position, now.head);
+        if (code != ST_OK || strcmp(now.head, head) == 0)
+            return code;
+    }
+    code = s->order->engine->give_up(s->order);
+    *doubted = code == ST_OK;
+    return code;
 }
 
 enum st_code st_ledger_hold_to(struct st_ledger *s, uint64_t generation, uint64_t position,
@@ -162,19 +140,7 @@ enum st_code st_ledger_hold_to(struct st_ledger *s, uint64_t generation, uint64_
 {
     *doubted = false;
     enum st_code code = s->order->engine->hold(s->order);
-    if (code != ST_OK)
-        return st_ledger_fail(s, code);
-    bool lacks = false;
-    if (st_ledger_here(s))
-        code = differs(s, generation, position, head, &lacks);
-    if (code == ST_OK && lacks) {
-        code = s->order->engine->give_up(s->order);
-        if (code != ST_OK)
-            code = st_ledger_fail(s, s->order->fault.code);
-        *doubted = code == ST_OK;
-    }
-    s->order->engine->release(s->order);
-    return code;
+    return code == ST_OK ? release(s, hold_to(s, generation, position, head, doubted)) : code;
 }
 
 /* --- moving ----------------------------------------------------------------------------------- */
@@ -182,9 +148,9 @@ enum st_code st_ledger_hold_to(struct st_ledger *s, uint64_t generation, uint64_
 static enum st_code decide_command(struct st_ledger *s, struct st_command *c, const char *what)
 {
     struct st_ledger_result result = {0};
-    enum st_code code = st_ledger_order(s, no_agent, 0, c, 1, &result);
+    enum st_code code = st_ledger_order(s, ST_STR(""), 0, c, 1, &result);
     if (code == ST_OK && result.verdict != ST_VERDICT_DONE)
-        code = st_fail(&s->fault, ST_CONFLICT, "the %s was refused (%s)", what,
+        code = st_fail(s->fault, ST_CONFLICT, "the %s was refused (%s)", what,
                        st_verdict_name(result.verdict));
     return code;
 }
@@ -201,14 +167,12 @@ static enum st_code seal(struct st_ledger *s, struct st_command *c)
     if (!same) {
         code = o->engine->decides(o);
         if (code != ST_OK)
-            return head.sealed ? st_ledger_elsewhere(s) : st_ledger_fail(s, code);
+            return head.sealed ? st_ledger_elsewhere(s) : code;
         if (st_str_equal(st_str_of(head.place), c->successor))
-            return st_fail(&s->fault, ST_EXISTS, "this copy decides already; nothing was changed");
+            return st_fail(s->fault, ST_EXISTS, "this copy decides already; nothing was changed");
         code = decide_command(s, c, "seal");
     }
-    if (code == ST_OK && o->engine->give_up(o) != ST_OK)
-        code = st_ledger_fail(s, o->fault.code);
-    return code;
+    return code == ST_OK ? o->engine->give_up(o) : code;
 }
 
 enum st_code st_ledger_seal(struct st_ledger *s, const char *successor, const char *person,
@@ -221,23 +185,19 @@ enum st_code st_ledger_seal(struct st_ledger *s, const char *successor, const ch
         .evidence = st_str_of(reason),
     };
     enum st_code code = s->order->engine->hold(s->order);
-    if (code != ST_OK)
-        return st_ledger_fail(s, code);
-    code = seal(s, &c);
-    s->order->engine->release(s->order);
-    return code;
+    return code == ST_OK ? release(s, seal(s, &c)) : code;
 }
 
 static enum st_code not_for_here(struct st_ledger *s, const struct st_ledger_head *head)
 {
     if (head->sealed) {
-        st_fail(&s->fault, ST_CONFLICT, "the ledger was sealed for %s; this is %s", head->successor,
+        st_fail(s->fault, ST_CONFLICT, "the ledger was sealed for %s; this is %s", head->successor,
                 head->place);
-        return st_hint(&s->fault, "nothing was changed; accept it there");
+        return st_hint(s->fault, "nothing was changed; accept it there");
     }
-    st_fail(&s->fault, ST_CONFLICT, "the ledger of this copy is not sealed");
+    st_fail(s->fault, ST_CONFLICT, "the ledger of this copy is not sealed");
     return st_hint(
-        &s->fault,
+        s->fault,
         "nothing was changed; first `strata coordinator move --to %s` at the "
         "copy that decides, then receive its ledger (`strata merge-state`, or `strata sync "
         "REMOTE --ledger` on both copies)",
@@ -254,7 +214,7 @@ static enum st_code take_over(struct st_ledger *s, const char *person, const cha
     if (code != ST_OK)
         return code;
     if (o->engine->decides(o) == ST_OK && !head.sealed)
-        return st_fail(&s->fault, ST_EXISTS, "this copy decides already; nothing was changed");
+        return st_fail(s->fault, ST_EXISTS, "this copy decides already; nothing was changed");
 #ifdef ST_DEFECT_ACCEPT_ANY
     if (!forced)
         snprintf(head.place, sizeof head.place, "%s", head.successor);
@@ -275,37 +235,25 @@ static enum st_code take_over(struct st_ledger *s, const char *person, const cha
         code = decide_command(s, &c, "move");
     }
     /* The role comes last, so that no other entry can precede the new generation. */
-    if (code == ST_OK && o->engine->take(o, person) != ST_OK)
-        code = st_ledger_fail(s, o->fault.code);
-    return code;
+    return code == ST_OK ? o->engine->take(o, person) : code;
 }
 
 enum st_code st_ledger_accept(struct st_ledger *s, const char *person)
 {
     enum st_code code = s->order->engine->hold(s->order);
-    if (code != ST_OK)
-        return st_ledger_fail(s, code);
-    code = take_over(s, person, NULL, false);
-    s->order->engine->release(s->order);
-    return code;
+    return code == ST_OK ? release(s, take_over(s, person, NULL, false)) : code;
 }
 
 enum st_code st_ledger_force(struct st_ledger *s, const char *person, const char *reason)
 {
     enum st_code code = s->order->engine->hold(s->order);
-    if (code != ST_OK)
-        return st_ledger_fail(s, code);
-    code = take_over(s, person, reason, true);
-    s->order->engine->release(s->order);
-    return code;
+    return code == ST_OK ? release(s, take_over(s, person, reason, true)) : code;
 }
 
 enum st_code st_ledger_resign(struct st_ledger *s, uint64_t workspace)
 {
     enum st_code code = s->order->engine->give_up(s->order);
-    if (code == ST_OK)
-        code = s->order->engine->join(s->order, workspace);
-    return code == ST_OK ? ST_OK : st_ledger_fail(s, code);
+    return code == ST_OK ? s->order->engine->join(s->order, workspace) : code;
 }
 
 enum st_code st_ledger_restored(struct st_ledger *s, const char *person, const char *reason)
@@ -314,14 +262,14 @@ enum st_code st_ledger_restored(struct st_ledger *s, const char *person, const c
     struct st_ledger_head head;
     enum st_code code = o->engine->hold(o);
     if (code != ST_OK)
-        return st_ledger_fail(s, code);
+        return code;
     code = st_ledger_head(s, &head);
     bool decided = code == ST_OK && !head.sealed && st_ledger_here(s);
-    if (code == ST_OK &&
-        ((decided && o->engine->give_up(o) != ST_OK) || o->engine->renew(o) != ST_OK))
-        code = st_ledger_fail(s, o->fault.code);
+    if (decided)
+        code = o->engine->give_up(o);
+    if (code == ST_OK)
+        code = o->engine->renew(o);
     if (code == ST_OK && decided)
         code = take_over(s, person, reason, true);
-    o->engine->release(o);
-    return code;
+    return release(s, code);
 }

@@ -10,8 +10,6 @@
  */
 #include "ledger/ledger_internal.h"
 
-#include <string.h>
-
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
@@ -20,69 +18,53 @@
 #define HEAD_ROW_SIZE 24
 #define STEP_ROW_SIZE 25
 
-static void key_of(struct st_ledger *s, uint64_t position)
+/* Position 0 names the row of the head, whose `number` is the last position. */
+struct row {
+    uint64_t number, head[2];
+    bool seals;
+};
+
+static struct st_str key_of(uint64_t position, char key[9])
 {
-    st_buf_reset(&s->key);
-    st_buf_add_char(&s->key, 'N');
-    if (position != 0)
-        st_row_add_u64(&s->key, position);
+    key[0] = 'N';
+    st_put_u64(key + 1, position);
+    return (struct st_str){key, position != 0 ? 9 : 1};
 }
 
-static enum st_code row_get(struct st_ledger *s, uint64_t position, struct st_str *value)
+static enum st_code row_get(struct st_ledger *s, uint64_t position, struct row *out)
 {
     const struct st_kv *kv = s->order->kv;
-    key_of(s, position);
-    return s->key.failed ? ST_NO_MEMORY : kv->get(kv->ctx, st_buf_str(&s->key), value);
+    char key[9];
+    struct st_str v;
+    enum st_code code = kv->get(kv->ctx, key_of(position, key), &v);
+    if (code != ST_OK)
+        return code;
+    if (v.n != (position != 0 ? STEP_ROW_SIZE : HEAD_ROW_SIZE))
+        return ST_DAMAGED;
+    *out = (struct row){st_get_u64(v.p),
+                        {st_get_u64(v.p + 8), st_get_u64(v.p + 16)},
+                        position != 0 && v.p[24] != 0};
+    return ST_OK;
 }
 
-static enum st_code row_put(struct st_ledger *s, uint64_t position)
+static enum st_code row_put(struct st_ledger *s, uint64_t position, struct row row)
 {
-    key_of(s, position);
-    return st_kv_put(s->order->kv, &s->key, &s->value);
+    const struct st_kv *kv = s->order->kv;
+    char key[9], v[STEP_ROW_SIZE];
+    st_put_u64(v, row.number);
+    st_put_u64(v + 8, row.head[0]);
+    st_put_u64(v + 16, row.head[1]);
+    v[24] = row.seals ? 1 : 0;
+    return kv->put(kv->ctx, key_of(position, key),
+                   (struct st_str){v, position != 0 ? STEP_ROW_SIZE : HEAD_ROW_SIZE});
 }
 
 enum st_code st_chain_read(struct st_ledger *s, struct st_chain *out)
 {
-    struct st_str value;
-    *out = (struct st_chain){0};
-    enum st_code code = row_get(s, 0, &value);
-    if (code == ST_NOT_FOUND)
-        return ST_OK;
-    if (code == ST_OK && value.n != HEAD_ROW_SIZE)
-        return ST_DAMAGED;
-    if (code == ST_OK)
-        *out = (struct st_chain){st_get_u64(value.p),
-                                 {st_get_u64(value.p + 8), st_get_u64(value.p + 16)}};
-    return code;
-}
-
-/* Where the entry at a position lies; the head before it. */
-struct step {
-    uint64_t place, head[2];
-    bool seals;
-};
-
-static enum st_code step_read(struct st_ledger *s, uint64_t position, struct step *out)
-{
-    struct st_str value;
-    enum st_code code = row_get(s, position, &value);
-    if (code == ST_OK && value.n != STEP_ROW_SIZE)
-        return ST_DAMAGED;
-    if (code == ST_OK)
-        *out = (struct step){st_get_u64(value.p),
-                             {st_get_u64(value.p + 8), st_get_u64(value.p + 16)},
-                             value.p[24] != 0};
-    return code;
-}
-
-static enum st_code step_write(struct st_ledger *s, uint64_t position, const struct step *step)
-{
-    st_buf_reset(&s->value);
-    st_row_add_u64(&s->value, step->place);
-    st_row_add_u64(&s->value, step->head[0]);
-    st_row_add_u64(&s->value, step->head[1]);
-    st_buf_add_char(&s->value, step->seals ? 1 : 0);
-    return row_put(s, position);
+    struct row row = {0};
+    enum st_code code = row_get(s, 0, &row);
+    *out = (struct st_chain){row.number, {row.head[0], row.head[1]}};
+    return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
 /* --- adding ----------------------------------------------------------------------------------- */
@@ -110,19 +92,14 @@ static void chain(struct st_chain *c, const struct st_entry *e)
 }
 
 enum st_code st_chain_add(struct st_ledger *s, struct st_chain *c, const struct st_entry *e,
-                          enum st_chain_mark mark)
+                          bool seals, bool goes_on)
 {
-    struct step step = {
-        .place = e->place, .head = {c->head[0], c->head[1]}, .seals = mark == ST_CHAIN_SEALS};
-    enum st_code code = ST_OK;
+    struct row step = {e->place, {c->head[0], c->head[1]}, seals};
     chain(c, e);
-    if (mark != ST_CHAIN_PLAIN || c->position % ST_CHAIN_STEP == 1)
-        code = step_write(s, c->position, &step);
-    st_buf_reset(&s->value);
-    st_row_add_u64(&s->value, c->position);
-    st_row_add_u64(&s->value, c->head[0]);
-    st_row_add_u64(&s->value, c->head[1]);
-    return code == ST_OK ? row_put(s, 0) : code;
+    enum st_code code = row_put(s, 0, (struct row){c->position, {c->head[0], c->head[1]}, false});
+    if (code == ST_OK && (seals || goes_on || c->position % ST_CHAIN_STEP == 1))
+        code = row_put(s, c->position, step);
+    return code;
 }
 
 /* --- walking ---------------------------------------------------------------------------------- */
@@ -139,7 +116,7 @@ struct walk {
 static enum st_code walk_entry(void *arg, const struct st_entry *e)
 {
     struct walk *w = arg;
-    struct step step;
+    struct row step;
     if (w->at.position == w->end)
         return ST_SCAN_STOP;
     chain(&w->at, e);
@@ -150,7 +127,7 @@ static enum st_code walk_entry(void *arg, const struct st_entry *e)
     for (size_t i = 0; i < e->count && code == ST_OK; i++)
         if (e->commands[i].n >= sizeof mark - 1 &&
             memcmp(e->commands[i].p, mark, sizeof mark - 1) == 0 &&
-            step_read(w->s, w->at.position, &step) == ST_OK)
+            row_get(w->s, w->at.position, &step) == ST_OK)
             w->sealed = step.seals;
     if (code == ST_SCAN_STOP)
         w->end = w->at.position;
@@ -161,20 +138,18 @@ static enum st_code walk_entry(void *arg, const struct st_entry *e)
 static enum st_code walk(struct walk *w)
 {
     struct st_order *o = w->s->order;
-    struct step step;
+    struct row step;
     uint64_t first = w->after / ST_CHAIN_STEP * ST_CHAIN_STEP + 1;
-    if (first > w->end)
-        first = w->end == 0 ? 1 : (w->end - 1) / ST_CHAIN_STEP * ST_CHAIN_STEP + 1;
     enum st_code code = ST_OK;
     while (code == ST_OK && w->at.position < w->end) {
-        code = step_read(w->s, first, &step);
+        code = row_get(w->s, first, &step);
         if (code != ST_OK)
             return code == ST_NOT_FOUND ? ST_DAMAGED : code;
         w->at = (struct st_chain){first - 1, {step.head[0], step.head[1]}};
         w->sealed = false;
-        code = o->engine->each(o, step.place, walk_entry, w);
+        code = o->engine->each(o, step.number, walk_entry, w);
         if (code == ST_OK && !w->sealed && w->at.position < w->end)
-            return st_fail(&w->s->fault, ST_DAMAGED, "the ledger ends at entry %llu of %llu",
+            return st_fail(w->s->fault, ST_DAMAGED, "the ledger ends at entry %llu of %llu",
                            (unsigned long long)w->at.position, (unsigned long long)w->end);
         first = w->at.position + 1; /* behind a seal */
     }

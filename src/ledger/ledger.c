@@ -1,65 +1,25 @@
 /* ledger.c - opening, submitting, applying, reading: the same for every engine. See ledger.h. */
 #include "ledger/ledger_internal.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
-
-enum st_code st_ledger_fail(struct st_ledger *s, enum st_code code)
-{
-    s->fault = s->order->fault;
-    s->fault.code = code;
-    return code;
-}
 
 /* --- applying --------------------------------------------------------------------------------- */
-
-struct applying {
-    const struct st_entry *entry;
-    struct st_chain chain; /* before the entry */
-    bool sealed;           /* before the entry */
-    bool seals, goes_on;   /* what the entry did */
-};
-
-static void complete(const struct applying *a, struct st_command *c)
-{
-    c->agent = a->entry->agent;
-    c->incarnation = a->entry->incarnation;
-    if (c->kind == ST_CMD_SEAL && c->position == 0)
-        c->position = a->chain.position + 1;
-}
-
-static enum st_code apply_command(struct st_ledger *s, struct applying *a, struct st_command *c,
-                                  struct st_ledger_result *result)
-{
-    struct st_due_subject subject;
-    complete(a, c);
-    enum st_code code = st_due_before(s, c, &subject);
-    if (code == ST_OK)
-        code = st_rules_apply(&s->rules, c, result);
-    if (code == ST_OK)
-        code = st_due_after(s, c, result, &subject);
-    bool done = code == ST_OK && result->verdict == ST_VERDICT_DONE;
-    a->seals = a->seals || (done && c->kind == ST_CMD_SEAL);
-    a->goes_on = a->goes_on || (done && c->kind == ST_CMD_GENERATION && a->sealed);
-    return code;
-}
 
 static enum st_code apply_entry(void *ctx, const struct st_entry *e,
                                 struct st_ledger_result *results)
 {
     struct st_ledger *s = ctx;
     struct st_head head;
-    struct applying a = {.entry = e};
+    struct st_chain chain;
+    bool seals = false, goes_on = false;
     s->rules.kv = s->order->kv;
-    enum st_code code = st_chain_read(s, &a.chain);
+    enum st_code code = st_chain_read(s, &chain);
     if (code == ST_OK)
         code = st_head_read(&s->rules, &head);
     if (code != ST_OK)
         return code;
-    a.sealed = head.sealed;
     st_rules_entry(&s->rules);
     for (size_t i = 0; i < e->count; i++) {
         struct st_command c;
@@ -67,19 +27,23 @@ static enum st_code apply_entry(void *ctx, const struct st_entry *e,
         code = st_command_decode(e->commands[i], &s->scratch, &c);
         if (code == ST_NOT_FOUND)
             continue; /* a command of a newer version: kept, not applied */
+        c.agent = e->agent;
+        c.incarnation = e->incarnation;
+        if (c.kind == ST_CMD_SEAL && c.position == 0)
+            c.position = chain.position + 1;
         if (code == ST_OK)
-            code = apply_command(s, &a, &c, &results[i]);
+            code = st_due_apply(s, &c, &results[i]);
         if (code != ST_OK)
             return code;
+        bool done = results[i].verdict == ST_VERDICT_DONE;
+        seals = seals || (done && c.kind == ST_CMD_SEAL);
+        goes_on = goes_on || (done && c.kind == ST_CMD_GENERATION && head.sealed);
     }
 #ifndef ST_DEFECT_BEHIND_SEAL
-    if (a.sealed && !a.goes_on)
+    if (head.sealed && !goes_on)
         return ST_OK; /* an entry after the seal is not part of the ledger */
 #endif
-    return st_chain_add(s, &a.chain, e,
-                        a.seals     ? ST_CHAIN_SEALS
-                        : a.goes_on ? ST_CHAIN_GOES_ON
-                                    : ST_CHAIN_PLAIN);
+    return st_chain_add(s, &chain, e, seals, goes_on);
 }
 
 /* --- opening ---------------------------------------------------------------------------------- */
@@ -94,16 +58,15 @@ enum st_code st_ledger_stand(struct st_ledger **out, struct st_order *order,
         return st_fail(fault, ST_NO_MEMORY, "out of memory");
     }
     s->order = order;
+    s->fault = &order->fault;
     s->env = env;
     if (run_dir != NULL)
         snprintf(s->run_dir, sizeof s->run_dir, "%s", run_dir);
     st_rules_init(&s->rules, order->kv, alloc);
-    st_command_scratch_init(&s->scratch, alloc);
-    st_command_scratch_init(&s->event_scratch, alloc);
-    for (size_t i = 0; i < ST_ENTRY_COMMANDS_MAX; i++)
-        st_buf_init(&s->raw[i], alloc);
+    st_buf_init(&s->scratch, alloc);
+    st_buf_init(&s->event_scratch, alloc);
+    st_buf_init(&s->raw, alloc);
     st_buf_init(&s->key, alloc);
-    st_buf_init(&s->value, alloc);
     st_buf_init(&s->names, alloc);
     order->machine = (struct st_order_machine){apply_entry, s};
     *out = s;
@@ -116,19 +79,17 @@ void st_ledger_close(struct st_ledger *s)
         return;
     s->order->engine->close(s->order);
     st_rules_release(&s->rules);
-    st_command_scratch_release(&s->scratch);
-    st_command_scratch_release(&s->event_scratch);
-    for (size_t i = 0; i < ST_ENTRY_COMMANDS_MAX; i++)
-        st_buf_release(&s->raw[i]);
+    st_buf_release(&s->scratch);
+    st_buf_release(&s->event_scratch);
+    st_buf_release(&s->raw);
     st_buf_release(&s->key);
-    st_buf_release(&s->value);
     st_buf_release(&s->names);
     free(s);
 }
 
 const struct st_fault *st_ledger_fault(const struct st_ledger *s)
 {
-    return &s->fault;
+    return s->fault;
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -144,33 +105,35 @@ static enum st_code durable(struct st_ledger *s, struct st_mark mark)
 #endif
 }
 
+static enum st_code begin(struct st_ledger *s, struct st_mark *at)
+{
+    s->fault->code = ST_OK;
+    enum st_code code = s->order->engine->begin(s->order, at);
+    s->rules.kv = s->order->kv;
+    return code;
+}
+
 enum st_code st_ledger_begin(struct st_ledger *s)
 {
-    struct st_order *o = s->order;
     struct st_mark at;
-    enum st_code code = o->engine->begin(o, &at);
+    enum st_code code = begin(s, &at);
     if (code != ST_OK)
-        return st_ledger_fail(s, code);
-    s->rules.kv = o->kv;
+        return code;
     /* The rows may reflect entries that are not flushed yet. */
     code = durable(s, at);
     if (code == ST_OK)
         return ST_OK;
-    o->engine->end(o);
+    st_ledger_end(s);
     if (code != ST_OUTCOME_UNKNOWN)
-        return st_ledger_fail(s, code);
-    st_fail(&s->fault, ST_TIMEOUT, "cannot read the ledger: its last entries are not on disk yet");
-    return st_hint(&s->fault, "try again; if this continues, check the disk");
+        return code;
+    st_fail(s->fault, ST_TIMEOUT, "cannot read the ledger: its last entries are not on disk yet");
+    return st_hint(s->fault, "try again; if this continues, check the disk");
 }
 
 enum st_code st_ledger_peek(struct st_ledger *s)
 {
     struct st_mark at;
-    enum st_code code = s->order->engine->begin(s->order, &at);
-    if (code != ST_OK)
-        return st_ledger_fail(s, code);
-    s->rules.kv = s->order->kv;
-    return ST_OK;
+    return begin(s, &at);
 }
 
 void st_ledger_end(struct st_ledger *s)
@@ -183,35 +146,47 @@ struct st_rules *st_ledger_rules(struct st_ledger *s)
     return &s->rules;
 }
 
-static enum st_code head_read(struct st_ledger *s, struct st_ledger_head *out)
+enum st_code st_ledger_end_with(struct st_ledger *s, enum st_code code)
 {
-    struct st_chain c;
-    struct st_head head;
-    enum st_code code = st_chain_read(s, &c);
-    if (code == ST_OK)
-        code = st_head_read(&s->rules, &head);
-    if (code != ST_OK)
-        return st_fail(&s->fault, code, "the ledger cannot be read");
-    out->position = c.position;
-    snprintf(out->head, sizeof out->head, "%016" PRIx64 "%016" PRIx64, c.head[0], c.head[1]);
-    out->generation = head.generation;
-    out->doubt = head.doubt != 0;
-    out->sealed = head.sealed;
-    ST_ASSERT(head.successor.n < sizeof out->successor);
-    if (head.successor.n > 0)
-        memcpy(out->successor, head.successor.p, head.successor.n);
-    return ST_OK;
+    st_ledger_end(s);
+    if (code != ST_OK && s->fault->code != code)
+        st_fail(s->fault, code, "the ledger cannot be read (%s)", st_code_name(code));
+    return code;
+}
+
+static void head_text(const struct st_chain *c, char out[ST_HEAD_SIZE])
+{
+    snprintf(out, ST_HEAD_SIZE, "%016" PRIx64 "%016" PRIx64, c->head[0], c->head[1]);
 }
 
 enum st_code st_ledger_head(struct st_ledger *s, struct st_ledger_head *out)
 {
+    struct st_chain c;
+    struct st_head head = {0};
     memset(out, 0, sizeof *out);
     s->order->engine->place(s->order, out->place);
     enum st_code code = st_ledger_begin(s);
     if (code != ST_OK)
         return code;
-    code = head_read(s, out);
-    st_ledger_end(s);
+    code = st_chain_read(s, &c);
+    if (code == ST_OK)
+        code = st_head_read(&s->rules, &head);
+    out->position = c.position;
+    head_text(&c, out->head);
+    out->generation = head.generation;
+    out->doubt = head.doubt != 0;
+    out->sealed = head.sealed;
+    memcpy(out->successor, head.successor, sizeof out->successor);
+    return st_ledger_end_with(s, code);
+}
+
+enum st_code st_ledger_head_at(struct st_ledger *s, uint64_t position, char out[ST_HEAD_SIZE])
+{
+    struct st_chain c = {0};
+    enum st_code code = st_ledger_begin(s);
+    if (code == ST_OK)
+        code = st_ledger_end_with(s, st_chain_at(s, position, &c));
+    head_text(&c, out);
     return code;
 }
 
@@ -225,11 +200,11 @@ enum st_code st_ledger_elsewhere(struct st_ledger *s)
         return code;
     if (head.sealed) {
         st_fail(
-            &s->fault, ST_UNAVAILABLE,
+            s->fault, ST_UNAVAILABLE,
             "this copy of the workspace does not decide: its ledger was sealed at entry %" PRIu64
             " and goes on in %s",
             head.position, head.successor);
-        return st_hint(&s->fault,
+        return st_hint(s->fault,
                        "nothing was recorded; work there, or have a person take over there with "
                        "`strata coordinator move --accept` if that was not done yet");
     }
@@ -237,11 +212,11 @@ enum st_code st_ledger_elsewhere(struct st_ledger *s)
     size_t name = strcspn(head.place, ":") + 1;
     if (head.successor[0] == '\0' || strncmp(head.successor, head.place, name) == 0)
         return ST_OK;
-    st_fail(&s->fault, ST_UNAVAILABLE,
+    st_fail(s->fault, ST_UNAVAILABLE,
             "this copy of the workspace does not decide: since generation %" PRIu64 " %s does",
             head.generation, head.successor);
-    return st_hint(&s->fault, "nothing was recorded; work there; if that copy is lost for ever, a "
-                              "person can run `strata coordinator move --force` here");
+    return st_hint(s->fault, "nothing was recorded; work there; if that copy is lost for ever, a "
+                             "person can run `strata coordinator move --force` here");
 }
 
 uint64_t st_ledger_workspace(const struct st_ledger *s)
@@ -260,8 +235,8 @@ enum st_code st_ledger_decides(struct st_ledger *s)
         return ST_OK;
     struct st_fault why = s->order->fault;
     if (st_ledger_elsewhere(s) != ST_UNAVAILABLE)
-        s->fault = why;
-    return s->fault.code;
+        *s->fault = why;
+    return s->fault->code;
 }
 
 static enum st_code encode(struct st_ledger *s, struct st_command *commands, size_t count,
@@ -269,16 +244,17 @@ static enum st_code encode(struct st_ledger *s, struct st_command *commands, siz
 {
     /* Stamp the time where the command enters the ledger: this time decides validity. */
     uint64_t now = s->order->engine->wall_ms(s->order);
+    st_buf_reset(&s->raw);
     for (size_t i = 0; i < count; i++) {
+        size_t before = s->raw.n;
         commands[i].time_ms = now;
-        st_buf_reset(&s->raw[i]);
-        enum st_code code = st_command_encode(&commands[i], &s->raw[i]);
-        if (code == ST_OK && s->raw[i].failed)
-            code = ST_NO_MEMORY;
+        enum st_code code = st_command_encode(&commands[i], &s->raw);
         if (code != ST_OK)
-            return st_fail(&s->fault, code, "not a valid command; nothing was recorded");
-        raw[i] = st_buf_str(&s->raw[i]);
+            return st_fail(s->fault, code, "not a valid command; nothing was recorded");
+        raw[i].n = s->raw.n - before;
     }
+    for (size_t i = 0; i < count; i++) /* the buffer no longer moves */
+        raw[i].p = i == 0 ? s->raw.p : raw[i - 1].p + raw[i - 1].n;
     return ST_OK;
 }
 
@@ -297,15 +273,15 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_str agent, uint64_t 
         .agent = agent, .incarnation = incarnation, .commands = raw, .count = count};
     code = o->engine->append(o, &e, &mark);
     if (code != ST_OK)
-        return st_ledger_fail(s, code);
+        return code;
     code = o->engine->answer(o, mark, results, count);
     if (code == ST_OK)
         code = durable(s, mark);
     if (code == ST_OK)
         return ST_OK;
     /* The entry is in the ledger, whatever failed afterwards. */
-    st_fail(&s->fault, ST_OUTCOME_UNKNOWN, "%s", o->fault.message);
-    return st_hint(&s->fault,
+    s->fault->code = ST_OUTCOME_UNKNOWN;
+    return st_hint(s->fault,
                    "it may have taken effect: look at `strata log --ops` before you repeat it");
 }
 
@@ -319,9 +295,15 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
     ST_ASSERT(count > 0 && count <= ST_ENTRY_COMMANDS_MAX);
     /* Check every time: the role may have moved since the ledger was opened. */
     enum st_code code = st_ledger_decides(s);
-    if (code != ST_OK)
-        return code;
-    code = st_due_collect(s, all, ST_ENTRY_COMMANDS_MAX - count, &due);
+    /* If the disk hangs, waiting for earlier entries gives a timeout instead of an unknown outcome.
+     * Before a task is taken or ended, the library has waited already. Such an entry can therefore
+     * share the flush of the earlier ones. */
+    const struct st_command *last = &commands[count - 1];
+    bool waited = last->alternative || last->kind == ST_CMD_CLAIM_FINISH;
+    if (code == ST_OK)
+        code = waited ? st_ledger_peek(s) : st_ledger_begin(s);
+    if (code == ST_OK)
+        code = st_ledger_end_with(s, st_due_collect(s, all, ST_ENTRY_COMMANDS_MAX - count, &due));
     if (code != ST_OK)
         return code;
     memcpy(all + due, commands, count * sizeof *commands);
@@ -339,25 +321,18 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
 enum st_code st_ledger_verify(struct st_ledger *s, struct st_ledger_head *out)
 {
     struct st_ledger_head rows;
-    struct st_chain at;
+    char head[ST_HEAD_SIZE] = "";
     enum st_code code = st_ledger_head(s, &rows);
-    if (code == ST_OK && s->order->engine->anew(s->order) != ST_OK)
-        code = st_ledger_fail(s, s->order->fault.code);
+    if (code == ST_OK)
+        code = s->order->engine->anew(s->order);
     if (code == ST_OK)
         code = st_ledger_head(s, out);
-    if (code == ST_OK)
-        code = st_ledger_begin(s);
-    if (code != ST_OK)
-        return code;
     /* The ledger may have grown meanwhile. */
-    char head[ST_HEAD_SIZE] = "";
-    code = st_chain_at(s, rows.position, &at);
-    if (code == ST_OK)
-        snprintf(head, sizeof head, "%016" PRIx64 "%016" PRIx64, at.head[0], at.head[1]);
-    st_ledger_end(s);
-    if (code == ST_OK && strcmp(head, rows.head) == 0)
-        return ST_OK;
-    return st_fail(&s->fault, ST_DAMAGED,
+    if (code == ST_OK && rows.position <= out->position)
+        code = st_ledger_head_at(s, rows.position, head);
+    if (code != ST_OK || strcmp(head, rows.head) == 0)
+        return code;
+    return st_fail(s->fault, ST_DAMAGED,
                    "the index has the head %s at entry %" PRIu64
                    ", but the ledger does not: the index belongs to another ledger",
                    rows.head, rows.position);
@@ -398,12 +373,5 @@ enum st_code st_ledger_events(struct st_ledger *s, uint64_t after, uint64_t limi
 {
     struct events v = {s, limit != 0 ? after + limit : UINT64_MAX, visit, arg};
     enum st_code code = st_ledger_begin(s);
-    if (code != ST_OK)
-        return code;
-    s->fault.code = ST_OK;
-    code = st_chain_each(s, after, visit_entry, &v);
-    st_ledger_end(s);
-    if (code != ST_OK && s->fault.code == ST_OK)
-        st_fail(&s->fault, code, "the ledger cannot be read (%s)", st_code_name(code));
-    return code;
+    return code == ST_OK ? st_ledger_end_with(s, st_chain_each(s, after, visit_entry, &v)) : code;
 }

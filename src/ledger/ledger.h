@@ -158,16 +158,13 @@ enum st_code st_ledger_restored(struct st_ledger *s, const char *person, const c
 
 /* `term_ns` from now on the clock of this place. */
 struct st_deadline st_ledger_deadline(struct st_ledger *s, uint64_t term_ns);
-enum st_deadline_state {
-    ST_DEADLINE_NONE,
-    ST_DEADLINE_AHEAD,
-    ST_DEADLINE_PASSED,
-    ST_DEADLINE_OTHER_CLOCK
+/* A term as this place sees it now. */
+struct st_term_now {
+    struct st_deadline deadline; /* the one on this clock, or else the newest */
+    enum { ST_TERM_NONE, ST_TERM_AHEAD, ST_TERM_PASSED, ST_TERM_OTHER_CLOCK } state;
+    uint64_t left_ms; /* on another clock: the whole term */
 };
-enum st_deadline_state st_ledger_deadline_state(struct st_ledger *s, const struct st_deadline *d);
-/* The deadline of a lease or an operation on this clock, or else the newest one. */
-struct st_deadline st_ledger_deadline_here(struct st_ledger *s, const struct st_deadline *newest,
-                                           const struct st_deadline *earlier);
+struct st_term_now st_ledger_term(struct st_ledger *s, const struct st_term *term);
 /* Whether a lease is held here and now: neither its term nor its run is over. */
 bool st_ledger_lease_holds(struct st_ledger *s, const struct st_lease *lease);
 /* Makes the command that must be recorded before another agent can have the lease: a lapse, or a

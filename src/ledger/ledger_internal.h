@@ -22,15 +22,17 @@ struct st_ledger {
     char run_dir[ST_PATH_SIZE]; /* "": none */
     bool swept;                 /* this handle has looked for abandoned run files */
     struct st_rules rules;
-    struct st_command_scratch scratch, event_scratch;
-    struct st_buf raw[ST_ENTRY_COMMANDS_MAX];
-    struct st_buf key, value; /* of our own rows */
-    struct st_buf names;      /* of what is due */
-    struct st_fault fault;
+    struct st_buf scratch, event_scratch; /* strings of decoded commands */
+    struct st_buf raw;                    /* the encoded commands of one entry */
+    struct st_buf key;                    /* of a deadline */
+    struct st_buf names;                  /* of what is due */
+    struct st_fault *fault;               /* the engine's */
 };
 
-/* Takes over the engine's fault. */
-enum st_code st_ledger_fail(struct st_ledger *s, enum st_code code);
+/* Ends a read. If it failed without a fault, sets one. */
+enum st_code st_ledger_end_with(struct st_ledger *s, enum st_code code);
+/* The head at a position. ST_NOT_FOUND: the ledger is shorter. */
+enum st_code st_ledger_head_at(struct st_ledger *s, uint64_t position, char out[ST_HEAD_SIZE]);
 /* Encodes and orders the commands, and waits. Does not check the role, and adds no expiries. */
 enum st_code st_ledger_order(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
                              struct st_command *commands, size_t count,
@@ -47,10 +49,9 @@ struct st_chain {
 };
 /* The last entry applied. */
 enum st_code st_chain_read(struct st_ledger *s, struct st_chain *out);
-enum st_chain_mark { ST_CHAIN_PLAIN, ST_CHAIN_SEALS, ST_CHAIN_GOES_ON };
-/* Adds an entry behind *c, and writes the rows. */
+/* Adds an entry behind *c, and writes the rows. `goes_on`: it continues after a seal. */
 enum st_code st_chain_add(struct st_ledger *s, struct st_chain *c, const struct st_entry *e,
-                          enum st_chain_mark mark);
+                          bool seals, bool goes_on);
 /* The head at a position that is here. Between begin and end. */
 enum st_code st_chain_at(struct st_ledger *s, uint64_t position, struct st_chain *out);
 /* Visits the entries after a position, except for late entries after a seal. Call it between begin
@@ -62,21 +63,11 @@ enum st_code st_chain_each(struct st_ledger *s, uint64_t after,
 
 /* --- deadlines.c ------------------------------------------------------------------------------ */
 
-/* The subject of a command, with its deadlines before the command is applied. */
-struct st_due_subject {
-    char kind; /* 0: none */
-    struct st_str name;
-    uint64_t token; /* reservations */
-    struct st_deadline deadlines[1 + ST_EARLIER_MAX];
-    size_t count;
-};
-enum st_code st_due_before(struct st_ledger *s, const struct st_command *c,
-                           struct st_due_subject *out);
-/* Updates the rows after the command was applied. */
-enum st_code st_due_after(struct st_ledger *s, const struct st_command *c,
-                          const struct st_ledger_result *result, struct st_due_subject *subject);
+/* st_rules_apply(), which also updates the rows of deadlines. */
+enum st_code st_due_apply(struct st_ledger *s, const struct st_command *c,
+                          struct st_ledger_result *result);
 /* What has expired by this place's clock, as commands (at most `max`). Their strings are lent until
- * the next call. */
+ * the next call. Between begin and end. */
 enum st_code st_due_collect(struct st_ledger *s, struct st_command *out, size_t max, size_t *count);
 
 #endif

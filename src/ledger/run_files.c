@@ -12,7 +12,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define NAME_SIZE 16
 
@@ -88,13 +87,13 @@ enum st_code st_ledger_run_begin(struct st_ledger *s, uint64_t *run, int *fd)
     for (int i = 0; i < NEW_TRIES && (*fd == -ENOENT || *fd == -EWOULDBLOCK); i++) {
         *run = run_number(s);
         if (*run == 0)
-            return st_fail(&s->fault, ST_IO, "no random numbers; nothing was recorded");
+            return st_fail(s->fault, ST_IO, "no random numbers; nothing was recorded");
         if (!run_path(s, *run, path))
-            return st_fail(&s->fault, ST_LIMIT, "the path is too long");
+            return st_fail(s->fault, ST_LIMIT, "the path is too long");
         *fd = run_lock(s, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
     }
     if (*fd < 0)
-        return st_fail_system(&s->fault, *fd, "cannot create %s", path);
+        return st_fail_system(s->fault, *fd, "cannot create %s", path);
     sweep(s, *run);
     return ST_OK;
 }

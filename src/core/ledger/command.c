@@ -1,29 +1,89 @@
 /*
- * command.c - what a valid command of the ledger is.
+ * command.c - checking, encoding and decoding commands. The format is in command.h.
  *
- * One table says which fields each kind has and which of them it must have; check, encoder and
- * decoder (command_codec.c) all follow it, so they cannot differ.
+ * One table describes the fields, another says which fields each kind has. Check, encoder and
+ * decoder all follow them, so they cannot differ.
  */
-#include "core/ledger/command_internal.h"
+#include "core/ledger/command.h"
+
 #include "core/ledger/glob.h"
 #include "core/record_internal.h"
 
-const char *const st_command_keys[F_COUNT] = {
-    ",\"t\":",  ",\"k\":",  ",\"n\":",  ",\"h\":", ",\"c\":",  ",\"v\":",  ",\"ap\":", ",\"oc\":",
-    ",\"l\":",  ",\"to\":", ",\"sh\":", ",\"q\":", ",\"ck\":", ",\"by\":", ",\"ev\":", ",\"li\":",
-    ",\"su\":", ",\"g\":",  ",\"p\":",  ",\"f\":", ",\"al\":", ",\"ru\":", ",\"d\":",  ",\"re\":",
-};
-/* For messages. */
-static const char *const field_names[F_COUNT] = {
-    "time",     "key",     "token",       "parameters", "class",     "validity",
-    "approval", "outcome", "lease",       "takeover",   "shared",    "quiescent",
-    "by check", "person",  "evidence",    "limit",      "successor", "generation",
-    "position", "forced",  "alternative", "run",        "deadline",  "result",
+/* In the order of the encoding. */
+enum field {
+    F_TIME,
+    F_KEY,
+    F_TOKEN,
+    F_PARAMETERS,
+    F_CLASS,
+    F_VALID,
+    F_APPROVAL,
+    F_OUTCOME,
+    F_LEASE,
+    F_TAKEOVER,
+    F_SHARED,
+    F_QUIESCENT,
+    F_CHECK,
+    F_PERSON,
+    F_EVIDENCE,
+    F_LIMIT,
+    F_SUCCESSOR,
+    F_GENERATION,
+    F_POSITION,
+    F_FORCED,
+    F_ALTERNATIVE,
+    F_RUN,
+    F_DEADLINE,
+    F_RESULT,
+    F_COUNT,
 };
 
-#define KEY BIT(F_KEY)
+#define WORDS_MAX 4
+static const char *const classes[WORDS_MAX] = {"naked", "keyed", "queryable", "idempotent"};
+static const char *const leases[WORDS_MAX] = {"lock", "claim", "agent", "path"};
+static const char *const outcomes[WORDS_MAX] = {"committed", "failed", "retry"};
 
-const struct st_command_kind_fields st_command_kinds[ST_COMMAND_KINDS] = {
+static const struct {
+    const char *key;
+    enum { NUMBER, FLAG, TEXT, WORD, BYTES, DEADLINE, HASH } type;
+    size_t offset;
+    const char *const *words; /* a WORD is an enum, written as one of these */
+} fields[F_COUNT] = {
+    [F_TIME] = {"t", NUMBER, offsetof(struct st_command, time_ms), NULL},
+    [F_KEY] = {"k", TEXT, offsetof(struct st_command, key), NULL},
+    [F_TOKEN] = {"n", NUMBER, offsetof(struct st_command, token), NULL},
+    [F_PARAMETERS] = {"h", HASH, offsetof(struct st_command, parameters), NULL},
+    [F_CLASS] = {"c", WORD, offsetof(struct st_command, class), classes},
+    [F_VALID] = {"v", NUMBER, offsetof(struct st_command, valid_until_ms), NULL},
+    [F_APPROVAL] = {"ap", FLAG, offsetof(struct st_command, needs_approval), NULL},
+    [F_OUTCOME] = {"oc", WORD, offsetof(struct st_command, outcome), outcomes},
+    [F_LEASE] = {"l", WORD, offsetof(struct st_command, lease), leases},
+    [F_TAKEOVER] = {"to", FLAG, offsetof(struct st_command, takeover), NULL},
+    [F_SHARED] = {"sh", FLAG, offsetof(struct st_command, shared), NULL},
+    [F_QUIESCENT] = {"q", FLAG, offsetof(struct st_command, quiescent), NULL},
+    [F_CHECK] = {"ck", FLAG, offsetof(struct st_command, by_check), NULL},
+    [F_PERSON] = {"by", TEXT, offsetof(struct st_command, person), NULL},
+    [F_EVIDENCE] = {"ev", TEXT, offsetof(struct st_command, evidence), NULL},
+    [F_LIMIT] = {"li", NUMBER, offsetof(struct st_command, limit_ms), NULL},
+    [F_SUCCESSOR] = {"su", TEXT, offsetof(struct st_command, successor), NULL},
+    [F_GENERATION] = {"g", NUMBER, offsetof(struct st_command, generation), NULL},
+    [F_POSITION] = {"p", NUMBER, offsetof(struct st_command, position), NULL},
+    [F_FORCED] = {"f", FLAG, offsetof(struct st_command, forced), NULL},
+    [F_ALTERNATIVE] = {"al", FLAG, offsetof(struct st_command, alternative), NULL},
+    [F_RUN] = {"ru", NUMBER, offsetof(struct st_command, run), NULL},
+    [F_DEADLINE] = {"d", DEADLINE, offsetof(struct st_command, deadline), NULL},
+    [F_RESULT] = {"re", BYTES, offsetof(struct st_command, result), NULL},
+};
+_Static_assert(sizeof(enum st_outcome) == sizeof(unsigned), "a WORD is accessed as unsigned");
+
+#define BIT(f) (1U << (f))
+#define KEY    BIT(F_KEY)
+
+/* The fields that each kind must have and may have. The time is always allowed. */
+static const struct {
+    const char *name;
+    uint32_t must, may;
+} kinds[] = {
     [ST_CMD_PROPOSE] = {"propose", KEY | BIT(F_PARAMETERS) | BIT(F_CLASS),
                         BIT(F_VALID) | BIT(F_APPROVAL) | BIT(F_DEADLINE)},
     [ST_CMD_APPROVE] = {"approve", KEY, BIT(F_PERSON) | BIT(F_EVIDENCE)},
@@ -64,198 +124,359 @@ const struct st_command_kind_fields st_command_kinds[ST_COMMAND_KINDS] = {
     [ST_CMD_CLAIM_COPIED] = {"claim-copied", BIT(F_POSITION), 0},
 };
 
-const char *const st_command_classes[ST_COMMAND_CLASSES] = {"\"naked\"", "\"keyed\"",
-                                                            "\"queryable\"", "\"idempotent\""};
-const char *const st_command_leases[ST_COMMAND_LEASES] = {"\"lock\"", "\"claim\"", "\"agent\"",
-                                                          "\"path\""};
-const char *const st_command_outcomes[ST_COMMAND_OUTCOMES] = {"\"committed\"", "\"failed\"",
-                                                              "\"retry\""};
+static bool kind_valid(enum st_command_kind k)
+{
+    return k >= ST_CMD_PROPOSE && (size_t)k < sizeof kinds / sizeof *kinds;
+}
 
 const char *st_command_name(enum st_command_kind k)
 {
-    return k >= ST_CMD_PROPOSE && (size_t)k < ST_COMMAND_KINDS ? st_command_kinds[k].name
-                                                               : "unknown";
+    return kind_valid(k) ? kinds[k].name : "unknown";
 }
 
-static bool kind_valid(enum st_command_kind k)
+static const char *word_of(const char *const *words, unsigned index)
 {
-    return k >= ST_CMD_PROPOSE && (size_t)k < ST_COMMAND_KINDS && st_command_kinds[k].name != NULL;
+    return index < WORDS_MAX ? words[index] : NULL;
 }
 
-/* --- fields by number ------------------------------------------------------------------------- */
-
-uint64_t *st_command_number(struct st_command *c, enum st_command_field f)
+static const void *value_of(const struct st_command *c, enum field f)
 {
-    switch (f) {
-    case F_TIME:
-        return &c->time_ms;
-    case F_TOKEN:
-        return &c->token;
-    case F_VALID:
-        return &c->valid_until_ms;
-    case F_LIMIT:
-        return &c->limit_ms;
-    case F_GENERATION:
-        return &c->generation;
-    case F_POSITION:
-        return &c->position;
-    case F_RUN:
-        return &c->run;
-    default:
-        return NULL;
-    }
+    return (const char *)c + fields[f].offset;
 }
 
-bool *st_command_flag(struct st_command *c, enum st_command_field f)
+static bool is_needed(const struct st_command *c, enum field f)
 {
-    switch (f) {
-    case F_APPROVAL:
-        return &c->needs_approval;
-    case F_TAKEOVER:
-        return &c->takeover;
-    case F_SHARED:
-        return &c->shared;
-    case F_QUIESCENT:
-        return &c->quiescent;
-    case F_CHECK:
-        return &c->by_check;
-    case F_FORCED:
-        return &c->forced;
-    case F_ALTERNATIVE:
-        return &c->alternative;
-    default:
-        return NULL;
-    }
+    return (kinds[c->kind].must & BIT(f)) != 0;
 }
 
-struct st_str *st_command_string(struct st_command *c, enum st_command_field f)
+static bool is_allowed(const struct st_command *c, enum field f)
 {
-    switch (f) {
-    case F_KEY:
-        return &c->key;
-    case F_PERSON:
-        return &c->person;
-    case F_EVIDENCE:
-        return &c->evidence;
-    case F_SUCCESSOR:
-        return &c->successor;
-    default:
-        return NULL;
-    }
+    return f == F_TIME || is_needed(c, f) || (kinds[c->kind].may & BIT(f)) != 0;
 }
 
-bool st_command_is_set(const struct st_command *command, enum st_command_field f)
+/* Zero is a valid word and a valid hash. Other fields are left out if they are zero or empty. */
+static bool is_written(const struct st_command *c, enum field f)
 {
-    struct st_command copy = *command;
-    struct st_command *c = &copy;
-    if (st_command_number(c, f) != NULL)
-        return *st_command_number(c, f) != 0;
-    if (st_command_flag(c, f) != NULL)
-        return *st_command_flag(c, f);
-    if (st_command_string(c, f) != NULL)
-        return st_command_string(c, f)->n != 0;
-    switch (f) {
-    case F_PARAMETERS:
-        return c->parameters[0] != 0 || c->parameters[1] != 0;
-    case F_CLASS:
-        return c->class != 0;
-    case F_OUTCOME:
-        return c->outcome != 0;
-    case F_LEASE:
-        return c->lease != 0;
-    case F_DEADLINE:
+    const void *value = value_of(c, f);
+    switch (fields[f].type) {
+    case NUMBER:
+        return *(const uint64_t *)value != 0;
+    case FLAG:
+        return *(const bool *)value;
+    case WORD:
+        return is_needed(c, f) || *(const unsigned *)value != 0;
+    case HASH:
+        return is_needed(c, f) || c->parameters[0] != 0 || c->parameters[1] != 0;
+    case DEADLINE:
         return c->deadline.clock != 0 || c->deadline.ns != 0 || c->deadline.term_ns != 0;
-    case F_RESULT:
-        return c->result.n != 0;
     default:
-        return false;
+        return ((const struct st_str *)value)->n != 0;
     }
 }
 
-bool st_command_is_always(enum st_command_field f)
+void st_command_words(const struct st_command *c, const char **class, const char **lease,
+                      const char **outcome)
 {
-    return f == F_PARAMETERS || f == F_CLASS || f == F_OUTCOME || f == F_LEASE;
+    *class = is_needed(c, F_CLASS) ? classes[c->class] : "";
+    *lease = is_needed(c, F_LEASE) ? leases[c->lease] : "";
+    *outcome = is_needed(c, F_OUTCOME) ? outcomes[c->outcome] : "";
 }
 
-/* --- what is valid ---------------------------------------------------------------------------- */
-
-static enum st_code text_check(struct st_str s, size_t size_max)
+enum st_lease_kind st_command_lease(const struct st_command *c)
 {
-    return s.n > size_max ? ST_LIMIT : st_value_check(s);
+    if (c->kind == ST_CMD_RESERVE || c->kind == ST_CMD_UNRESERVE)
+        return ST_LEASE_PATH;
+    if (st_command_is_kept(c))
+        return ST_LEASE_CLAIM;
+    return kind_valid(c->kind) && is_needed(c, F_LEASE) ? c->lease : ST_LEASE_NONE;
 }
+
+/* --- checking --------------------------------------------------------------------------------- */
 
 static enum st_code key_check(const struct st_command *c)
 {
-    bool path = c->kind == ST_CMD_RESERVE || c->kind == ST_CMD_UNRESERVE;
-    bool lease = (st_command_kinds[c->kind].must & BIT(F_LEASE)) != 0;
     enum st_code code = st_name_check(c->key);
     if (code != ST_OK)
         return code;
-    if (path || (lease && c->lease == ST_LEASE_PATH))
+    if (st_command_lease(c) == ST_LEASE_PATH)
         return st_glob_check(c->key);
-    return lease && c->lease == ST_LEASE_AGENT ? st_agent_check(c->key) : ST_OK;
+    return st_command_lease(c) == ST_LEASE_AGENT ? st_agent_check(c->key) : ST_OK;
 }
 
-static size_t result_size_max(const struct st_command *c)
+static enum st_code field_check(const struct st_command *c, enum field f)
 {
-    bool claim = c->kind == ST_CMD_CLAIM_CHECKPOINT || c->kind == ST_CMD_CLAIM_FINISH;
-    return claim ? ST_CLAIM_TEXT_SIZE_MAX : ST_RESULT_SIZE_MAX;
-}
-
-static enum st_code field_check(const struct st_command *command, enum st_command_field f)
-{
-    struct st_command copy = *command;
-    struct st_command *c = &copy;
-    if (st_command_number(c, f) != NULL && *st_command_number(c, f) > ST_U53_MAX)
-        return ST_LIMIT;
-    switch (f) {
-    case F_KEY:
-        return key_check(c);
-    case F_CLASS:
-        return (size_t)c->class < ST_COMMAND_CLASSES ? ST_OK : ST_INVALID;
-    case F_OUTCOME:
-        return (size_t)c->outcome < ST_COMMAND_OUTCOMES ? ST_OK : ST_INVALID;
-    case F_LEASE:
-        return (size_t)c->lease < ST_COMMAND_LEASES ? ST_OK : ST_INVALID;
-    case F_PERSON:
-    case F_SUCCESSOR:
-        return st_name_check(*st_command_string(c, f));
-    case F_EVIDENCE:
-        return text_check(c->evidence, ST_EVIDENCE_SIZE_MAX);
-    case F_GENERATION:
-        return c->generation <= ST_GENERATION_MAX ? ST_OK : ST_LIMIT;
-    case F_DEADLINE:
+    const void *value = value_of(c, f);
+    uint64_t number_max = f == F_GENERATION ? ST_GENERATION_MAX : ST_U53_MAX;
+    size_t result_max = st_command_is_kept(c) ? ST_CLAIM_TEXT_SIZE_MAX : ST_RESULT_SIZE_MAX;
+    if (!is_written(c, f))
+        return is_needed(c, f) ? ST_INVALID : ST_OK;
+    if (!is_allowed(c, f))
+        return ST_INVALID;
+    switch (fields[f].type) {
+    case NUMBER:
+        return *(const uint64_t *)value <= number_max ? ST_OK : ST_LIMIT;
+    case WORD:
+        return word_of(fields[f].words, *(const unsigned *)value) != NULL ? ST_OK : ST_INVALID;
+    case TEXT:
+        if (f == F_EVIDENCE)
+            return c->evidence.n <= ST_EVIDENCE_SIZE_MAX ? st_value_check(c->evidence) : ST_LIMIT;
+        return f == F_KEY ? key_check(c) : st_name_check(*(const struct st_str *)value);
+    case BYTES:
+        return c->result.n <= result_max ? ST_OK : ST_LIMIT;
+    case DEADLINE:
         return c->deadline.clock != 0 ? ST_OK : ST_INVALID;
-    case F_RESULT:
-        return c->result.n <= result_size_max(c) ? ST_OK : ST_LIMIT;
     default:
         return ST_OK;
     }
 }
 
-enum st_code st_command_check(const struct st_command *c, const char **what)
+enum st_code st_command_check(const struct st_command *c)
 {
-    *what = "kind";
-    if (!kind_valid(c->kind))
-        return ST_INVALID;
-    uint32_t must = st_command_kinds[c->kind].must,
-             may = st_command_kinds[c->kind].may | must | BIT(F_TIME);
-    for (enum st_command_field f = 0; f < F_COUNT; f++) {
-        enum st_code code = ST_OK;
-        *what = field_names[f];
-        bool set = st_command_is_set(c, f);
-        if (set && (may & BIT(f)) == 0)
-            return ST_INVALID;
-        if (!set && !st_command_is_always(f) && (must & BIT(f)) != 0)
-            return ST_INVALID;
-        if (set)
-            code = field_check(c, f);
-        if (code != ST_OK)
-            return code;
+    enum st_code code = kind_valid(c->kind) ? ST_OK : ST_INVALID;
+    for (enum field f = 0; f < F_COUNT && code == ST_OK; f++)
+        code = field_check(c, f);
+    return code == ST_OK && c->agent.n > 0 ? st_agent_check(c->agent) : code;
+}
+
+/* --- encoding --------------------------------------------------------------------------------- */
+
+static const char base64_digits[] =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
+static void add_base64(struct st_buf *out, struct st_str s)
+{
+    st_buf_add_char(out, '"');
+    for (size_t i = 0; i < s.n; i += 3) {
+        char quad[4] = {'=', '=', '=', '='};
+        uint32_t bits = (uint32_t)(uint8_t)s.p[i] << 16;
+        size_t left = s.n - i;
+        if (left > 1)
+            bits |= (uint32_t)(uint8_t)s.p[i + 1] << 8;
+        if (left > 2)
+            bits |= (uint8_t)s.p[i + 2];
+        for (size_t d = 0; d <= left && d < 4; d++)
+            quad[d] = base64_digits[bits >> (18 - 6 * d) & 63];
+        st_buf_add(out, quad, sizeof(quad));
     }
-    if (c->agent.n > 0) {
-        *what = "agent";
-        return st_agent_check(c->agent);
+    st_buf_add_char(out, '"');
+}
+
+static void add_deadline(struct st_buf *out, struct st_deadline d)
+{
+    st_buf_add_char(out, '"');
+    st_buf_add_hex64(out, d.clock);
+    st_buf_add_char(out, '-');
+    st_buf_add_hex64(out, d.ns);
+    st_buf_add_char(out, '-');
+    st_buf_add_hex64(out, d.term_ns);
+    st_buf_add_char(out, '"');
+}
+
+static void add_field(struct st_buf *out, const struct st_command *c, enum field f)
+{
+    const void *value = value_of(c, f);
+    st_buf_add_text(out, ",\"");
+    st_buf_add_text(out, fields[f].key);
+    st_buf_add_text(out, "\":");
+    switch (fields[f].type) {
+    case NUMBER:
+        st_buf_add_u64(out, *(const uint64_t *)value);
+        break;
+    case FLAG:
+        st_buf_add_text(out, "true");
+        break;
+    case TEXT:
+        st_json_add_string(out, *(const struct st_str *)value);
+        break;
+    case WORD:
+        st_json_add_string(out, st_str_of(word_of(fields[f].words, *(const unsigned *)value)));
+        break;
+    case BYTES:
+        add_base64(out, c->result);
+        break;
+    case DEADLINE:
+        add_deadline(out, c->deadline);
+        break;
+    case HASH:
+        st_buf_add_char(out, '"');
+        st_buf_add_hex64(out, c->parameters[0]);
+        st_buf_add_hex64(out, c->parameters[1]);
+        st_buf_add_char(out, '"');
     }
-    return ST_OK;
+}
+
+enum st_code st_command_encode(const struct st_command *c, struct st_buf *out)
+{
+    enum st_code code = st_command_check(c);
+    if (code != ST_OK)
+        return code;
+    st_buf_add_text(out, "{\"op\":\"");
+    st_buf_add_text(out, kinds[c->kind].name);
+    st_buf_add_char(out, '"');
+    for (enum field f = 0; f < F_COUNT; f++)
+        if (is_written(c, f))
+            add_field(out, c, f);
+    st_buf_add_char(out, '}');
+    return out->failed ? ST_NO_MEMORY : ST_OK;
+}
+
+/* --- decoding --------------------------------------------------------------------------------- */
+
+struct reader {
+    const char *p, *end;
+    struct st_buf *text; /* has room for the whole input: never moves */
+};
+
+static bool take(struct reader *r, const char *text)
+{
+    size_t n = strlen(text);
+    if ((size_t)(r->end - r->p) < n || memcmp(r->p, text, n) != 0)
+        return false;
+    r->p += n;
+    return true;
+}
+
+/* Refuses zero, which the encoder leaves out. */
+static bool take_number(struct reader *r, uint64_t *value)
+{
+    uint64_t n = 0;
+    if (r->p == r->end || *r->p == '0')
+        return false;
+    while (r->p < r->end && *r->p >= '0' && *r->p <= '9') {
+        n = n * 10 + (uint64_t)(*r->p++ - '0');
+        if (n > ST_U53_MAX)
+            return false;
+    }
+    *value = n;
+    return n > 0;
+}
+
+static bool take_hex64(struct reader *r, uint64_t *value)
+{
+    if (r->end - r->p < 16 || !st_parse_hex64(r->p, value))
+        return false;
+    r->p += 16;
+    return true;
+}
+
+/* Takes the word with its quotes, or nothing. */
+static bool take_quoted(struct reader *r, const char *word)
+{
+    const char *start = r->p;
+    if (take(r, "\"") && take(r, word) && take(r, "\""))
+        return true;
+    r->p = start;
+    return false;
+}
+
+static bool take_word(struct reader *r, const char *const *words, unsigned *index)
+{
+    for (*index = 0; *index < WORDS_MAX && words[*index] != NULL; ++*index)
+        if (take_quoted(r, words[*index]))
+            return true;
+    return false;
+}
+
+/* The escapes of valid texts; others stand for control characters that no field may hold. */
+static bool take_escape(struct reader *r)
+{
+    static const char letters[] = "\\\"ntr", meanings[] = "\\\"\n\t\r";
+    const char *letter = r->p < r->end ? memchr(letters, *r->p++, sizeof letters - 1) : NULL;
+    if (letter != NULL)
+        st_buf_add_char(r->text, meanings[letter - letters]);
+    return letter != NULL;
+}
+
+static bool take_string(struct reader *r, struct st_str *out)
+{
+    size_t before = r->text->n;
+    if (!take(r, "\""))
+        return false;
+    for (;;) {
+        size_t run = st_json_plain(r->p, (size_t)(r->end - r->p));
+        st_buf_add(r->text, r->p, run);
+        r->p += run;
+        if (take(r, "\""))
+            break;
+        if (!take(r, "\\") || !take_escape(r))
+            return false;
+    }
+    *out = (struct st_str){r->text->p + before, r->text->n - before};
+    return true;
+}
+
+static bool take_base64(struct reader *r, struct st_str *out)
+{
+    size_t before = r->text->n;
+    unsigned bits = 0, count = 0; /* the bits that do not fill a byte yet */
+    if (!take(r, "\""))
+        return false;
+    for (; r->p < r->end; r->p++) {
+        const char *digit = memchr(base64_digits, *r->p, sizeof base64_digits - 1);
+        if (digit == NULL)
+            break;
+        bits = bits << 6 | (unsigned)(digit - base64_digits);
+        count += 6;
+        if (count >= 8) {
+            count -= 8;
+            st_buf_add_char(r->text, (char)(uint8_t)(bits >> count));
+            bits &= (1U << count) - 1;
+        }
+    }
+    *out = (struct st_str){r->text->p + before, r->text->n - before};
+    static const char *const padding[] = {"", "=", "=="};
+    return bits == 0 && count < 6 && take(r, padding[count / 2]) && take(r, "\"");
+}
+
+static bool take_deadline(struct reader *r, struct st_deadline *d)
+{
+    return take(r, "\"") && take_hex64(r, &d->clock) && take(r, "-") && take_hex64(r, &d->ns) &&
+           take(r, "-") && take_hex64(r, &d->term_ns) && take(r, "\"");
+}
+
+static bool take_field(struct reader *r, struct st_command *c, enum field f)
+{
+    void *value = (char *)c + fields[f].offset;
+    switch (fields[f].type) {
+    case NUMBER:
+        return take_number(r, value);
+    case FLAG:
+        *(bool *)value = true;
+        return take(r, "true");
+    case TEXT:
+        return take_string(r, value);
+    case WORD:
+        return take_word(r, fields[f].words, value);
+    case BYTES:
+        return take_base64(r, value);
+    case DEADLINE:
+        return take_deadline(r, value);
+    default:
+        return take(r, "\"") && take_hex64(r, &c->parameters[0]) &&
+               take_hex64(r, &c->parameters[1]) && take(r, "\"");
+    }
+}
+
+enum st_code st_command_decode(struct st_str raw, struct st_buf *scratch, struct st_command *out)
+{
+    struct reader r = {raw.p, raw.p + raw.n, scratch};
+    *out = (struct st_command){.kind = ST_CMD_PROPOSE};
+    if (!take(&r, "{\"op\":"))
+        return ST_NOT_FOUND;
+    while (!take_quoted(&r, kinds[out->kind].name))
+        if (!kind_valid(++out->kind))
+            return ST_NOT_FOUND;
+    st_buf_reset(scratch);
+    if (!st_buf_reserve(scratch, raw.n))
+        return ST_NO_MEMORY;
+    for (enum field f = 0; f < F_COUNT; f++) {
+        const char *start = r.p;
+        bool there =
+            is_allowed(out, f) && take(&r, ",") && take_quoted(&r, fields[f].key) && take(&r, ":");
+        if (!there)
+            r.p = start;
+        if ((there && !take_field(&r, out, f)) || there != is_written(out, f))
+            return ST_DAMAGED;
+    }
+    return take(&r, "}") && r.p == r.end && st_command_check(out) == ST_OK ? ST_OK : ST_DAMAGED;
 }

@@ -10,40 +10,26 @@
 
 /* --- deadlines -------------------------------------------------------------------------------- */
 
-void st_deadline_set(struct st_deadline *newest, struct st_deadline *earlier, struct st_deadline d)
+struct st_deadline st_deadline_on(const struct st_term *t, uint64_t clock)
 {
-    *newest = d.clock != 0 ? d : (struct st_deadline){0};
-    memset(earlier, 0, ST_EARLIER_MAX * sizeof(*earlier));
-}
-
-struct st_deadline st_deadline_on(const struct st_deadline *newest,
-                                  const struct st_deadline *earlier, uint64_t clock)
-{
-    if (newest->clock == clock)
-        return *newest;
-    for (size_t i = 0; i < ST_EARLIER_MAX; i++) {
-        if (earlier[i].clock == clock)
-            return earlier[i];
-    }
+    for (size_t i = 0; i < ST_CLOCKS_MAX; i++)
+        if (t->on[i].clock == clock)
+            return t->on[i];
     return (struct st_deadline){0};
 }
 
-bool st_deadline_rearm(struct st_deadline *newest, struct st_deadline *earlier,
-                       struct st_deadline d)
+bool st_deadline_rearm(struct st_term *t, struct st_deadline d)
 {
-    if (newest->clock == 0 || st_deadline_on(newest, earlier, d.clock).clock != 0)
+    if (t->on[0].clock == 0 || st_deadline_on(t, d.clock).clock != 0)
         return false;
-    /* The newest of the earlier ones first; the oldest falls out. */
-    memmove(earlier + 1, earlier, (ST_EARLIER_MAX - 1) * sizeof(*earlier));
-    earlier[0] = *newest;
-    *newest = d;
+    memmove(t->on + 1, t->on, (ST_CLOCKS_MAX - 1) * sizeof *t->on);
+    t->on[0] = d;
     return true;
 }
 
-bool st_deadline_known(const struct st_deadline *newest, const struct st_deadline *earlier,
-                       struct st_deadline d)
+bool st_deadline_known(const struct st_term *t, struct st_deadline d)
 {
-    return d.clock == 0 || st_deadline_on(newest, earlier, d.clock).ns == d.ns;
+    return d.clock == 0 || st_deadline_on(t, d.clock).ns == d.ns;
 }
 
 /* --- leases ----------------------------------------------------------------------------------- */
@@ -54,14 +40,11 @@ static bool same_holder(const struct st_lease *lease, const struct st_command *c
 }
 
 /* A new token for a new holder. */
-static enum st_code give(struct st_rules *l, struct st_head *h, const struct st_command *c,
-                         struct st_lease *lease, struct st_ledger_result *out)
+static enum st_verdict give(struct st_head *h, const struct st_command *c, struct st_lease *lease)
 {
     uint64_t token = st_head_token(h);
-    if (token == 0) {
-        out->verdict = ST_VERDICT_INVALID;
-        return ST_OK;
-    }
+    if (token == 0)
+        return ST_VERDICT_INVALID;
     lease->token = token;
     lease->holder = lease->kind == ST_LEASE_AGENT ? lease->name : c->agent;
     lease->incarnation = lease->kind == ST_LEASE_AGENT ? token : c->incarnation;
@@ -71,62 +54,28 @@ static enum st_code give(struct st_rules *l, struct st_head *h, const struct st_
     lease->held = true;
     lease->shared = lease->kind == ST_LEASE_PATH && c->shared;
     lease->since_ms = c->time_ms;
-    st_deadline_set(&lease->deadline, lease->earlier, c->deadline);
-    out->verdict = ST_VERDICT_DONE;
-    out->token = token;
-    enum st_code code = st_lease_write(l, lease);
-    return code == ST_OK ? st_head_write(l, h) : code;
+    lease->term = (struct st_term){{c->deadline}};
+    return ST_VERDICT_DONE;
 }
 
-static enum st_code renew(struct st_rules *l, const struct st_command *c, struct st_lease *lease,
-                          struct st_ledger_result *out)
+static enum st_verdict renew(const struct st_command *c, struct st_lease *lease)
 {
-    if (!lease->held) {
-        out->verdict = ST_VERDICT_REFUSED;
-        return ST_OK;
-    }
-    st_deadline_set(&lease->deadline, lease->earlier, c->deadline);
-    out->verdict = ST_VERDICT_DONE;
-    return st_lease_write(l, lease);
+    lease->term = (struct st_term){{c->deadline}};
+    return lease->held ? ST_VERDICT_DONE : ST_VERDICT_REFUSED;
 }
 
-/* A holder that released a claim cannot finish it afterwards. */
-static void give_back(struct st_lease *lease, const struct st_command *c)
+/* A lapse or a release. A holder that released a claim cannot finish it afterwards. */
+static enum st_verdict end(const struct st_command *c, struct st_lease *lease)
 {
+    if (!lease->held)
+        return ST_VERDICT_SAME;
+    if (!st_deadline_known(&lease->term, c->deadline))
+        return ST_VERDICT_STALE;
     if (lease->kind == ST_LEASE_CLAIM && c->kind == ST_CMD_LEASE_RELEASE)
         lease->outcome = ST_CLAIM_RETRY;
-}
-
-static enum st_code end(struct st_rules *l, struct st_lease *lease, struct st_ledger_result *out)
-{
-    out->verdict = ST_VERDICT_DONE;
-    if (lease->kind == ST_LEASE_PATH)
-        return st_reservation_delete(l, lease->name, lease->token);
     lease->held = false;
-    st_deadline_set(&lease->deadline, lease->earlier, (struct st_deadline){0});
-    return st_lease_write(l, lease);
-}
-
-static enum st_code lapse(struct st_rules *l, const struct st_command *c, struct st_lease *lease,
-                          struct st_ledger_result *out)
-{
-    out->verdict = ST_VERDICT_SAME;
-    if (!lease->held)
-        return ST_OK;
-    out->verdict = ST_VERDICT_STALE;
-    if (!st_deadline_known(&lease->deadline, lease->earlier, c->deadline))
-        return ST_OK;
-    return end(l, lease, out);
-}
-
-static enum st_code rearm(struct st_rules *l, const struct st_command *c, struct st_lease *lease,
-                          struct st_ledger_result *out)
-{
-    out->verdict = ST_VERDICT_SAME;
-    if (!st_deadline_rearm(&lease->deadline, lease->earlier, c->deadline))
-        return ST_OK;
-    out->verdict = ST_VERDICT_DONE;
-    return st_lease_write(l, lease);
+    lease->term = (struct st_term){0};
+    return ST_VERDICT_DONE;
 }
 
 static bool token_matters(const struct st_command *c)
@@ -142,50 +91,46 @@ static bool token_matters(const struct st_command *c)
 }
 
 /* Renews, releases, lapses or rearms the lease, if the command has its token. */
-static enum st_code by_token(struct st_rules *l, const struct st_command *c, struct st_lease *lease,
-                             struct st_ledger_result *out)
+static enum st_verdict by_token(const struct st_command *c, struct st_lease *lease)
 {
-    out->token = lease->token;
-    if (token_matters(c) && c->token != lease->token) {
-        out->verdict = ST_VERDICT_STALE;
-        return ST_OK;
-    }
+    if (token_matters(c) && c->token != lease->token)
+        return ST_VERDICT_STALE;
     switch (c->kind) {
     case ST_CMD_LEASE_RENEW:
+    case ST_CMD_LEASE_ACQUIRE:
     case ST_CMD_RESERVE:
-        return renew(l, c, lease, out);
-    case ST_CMD_LEASE_LAPSE:
-        return lapse(l, c, lease, out);
+        return renew(c, lease);
     case ST_CMD_LEASE_REARM:
-        return rearm(l, c, lease, out);
-    default: /* release */
-        out->verdict = ST_VERDICT_SAME;
-        give_back(lease, c);
-        return lease->held ? end(l, lease, out) : ST_OK;
+        return st_deadline_rearm(&lease->term, c->deadline) ? ST_VERDICT_DONE : ST_VERDICT_SAME;
+    default:
+        return end(c, lease);
     }
 }
 
-static enum st_code acquire(struct st_rules *l, struct st_head *h, const struct st_command *c,
-                            struct st_lease *lease, struct st_ledger_result *out)
+static enum st_verdict acquire(const struct st_rules *l, struct st_head *h,
+                               const struct st_command *c, struct st_lease *lease)
 {
-    out->token = lease->token;
-    out->verdict = ST_VERDICT_SKIPPED;
     if (c->alternative && l->taken != 0)
-        return ST_OK;
-    out->verdict = ST_VERDICT_ENDED;
+        return ST_VERDICT_SKIPPED;
 #ifndef ST_DEFECT_CLAIM_DONE_TAKEN
     if (st_claim_is_over(lease->outcome))
-        return ST_OK;
+        return ST_VERDICT_ENDED;
 #endif
     if (!lease->held)
-        return give(l, h, c, lease, out);
+        return give(h, c, lease);
     /* An agent is its own holder: its incarnation is the token. */
     if (c->token == lease->token && (lease->kind == ST_LEASE_AGENT || same_holder(lease, c)))
-        return renew(l, c, lease, out);
-    if (lease->kind == ST_LEASE_AGENT && c->takeover)
-        return give(l, h, c, lease, out);
-    out->verdict = ST_VERDICT_HELD;
-    return ST_OK;
+        return renew(c, lease);
+    return lease->kind == ST_LEASE_AGENT && c->takeover ? give(h, c, lease) : ST_VERDICT_HELD;
+}
+
+/* The steps above change only a copy of the lease. It is stored if their verdict is DONE. */
+static enum st_code conclude(struct st_rules *l, enum st_verdict verdict,
+                             const struct st_lease *lease, struct st_ledger_result *out)
+{
+    out->verdict = verdict;
+    out->token = lease->token;
+    return verdict == ST_VERDICT_DONE ? st_lease_write(l, lease) : ST_OK;
 }
 
 /* --- reservations ----------------------------------------------------------------------------- */
@@ -219,48 +164,27 @@ static enum st_code reserve(struct st_rules *l, struct st_head *h, const struct 
     if (f.token != 0 || f.count >= ST_RESERVATIONS_MAX)
         return ST_OK;
     struct st_lease lease = {.kind = ST_LEASE_PATH, .name = c->key};
-    return give(l, h, c, &lease, out);
-}
-
-/* A pattern may have many reservations. The token names one, whose row is deleted when it ends. */
-static enum st_code apply_path(struct st_rules *l, struct st_head *h, const struct st_command *c,
-                               struct st_ledger_result *out)
-{
-    struct st_lease lease;
-    bool fresh = c->kind == ST_CMD_RESERVE || c->kind == ST_CMD_LEASE_ACQUIRE;
-    if (fresh && c->token == 0)
-        return reserve(l, h, c, out);
-    enum st_code code = st_reservation_read(l, c->key, c->token, &lease);
-    if (code == ST_NOT_FOUND) {
-        out->verdict = ST_VERDICT_STALE;
-        return ST_OK;
-    }
-    if (code != ST_OK)
-        return code;
-    if (c->kind == ST_CMD_LEASE_ACQUIRE)
-        return renew(l, c, &lease, out);
-    return by_token(l, c, &lease, out);
+    return conclude(l, give(h, c, &lease), &lease, out);
 }
 
 enum st_code st_lease_apply(struct st_rules *l, struct st_head *h, const struct st_command *c,
                             struct st_ledger_result *out)
 {
     struct st_lease lease;
-    bool path = c->kind == ST_CMD_RESERVE || c->kind == ST_CMD_UNRESERVE;
-    if (path || c->lease == ST_LEASE_PATH)
-        return apply_path(l, h, c, out);
-    bool claim = c->kind == ST_CMD_CLAIM_CHECKPOINT || c->kind == ST_CMD_CLAIM_FINISH ||
-                 c->kind == ST_CMD_CLAIM_REOPEN;
-    enum st_code code = st_lease_read(l, claim ? ST_LEASE_CLAIM : c->lease, c->key, &lease);
+    enum st_lease_kind kind = st_command_lease(c);
+    /* A pattern may have many reservations. The token names one; without it, a new one is meant. */
+    bool path = kind == ST_LEASE_PATH;
+    if (path && c->token == 0)
+        return reserve(l, h, c, out);
+    enum st_code code = path ? st_reservation_read(l, c->key, c->token, &lease)
+                             : st_lease_read(l, kind, c->key, &lease);
     if (code != ST_OK && code != ST_NOT_FOUND)
         return code;
-    if (claim)
-        return st_claim_apply(l, h, c, &lease, code == ST_OK, out);
-    if (c->kind == ST_CMD_LEASE_ACQUIRE)
-        return acquire(l, h, c, &lease, out);
-    if (code == ST_NOT_FOUND) {
-        out->verdict = ST_VERDICT_REFUSED; /* never given out */
-        return ST_OK;
-    }
-    return by_token(l, c, &lease, out);
+    if (!path && c->kind == ST_CMD_LEASE_ACQUIRE)
+        return conclude(l, acquire(l, h, c, &lease), &lease, out);
+    if (code == ST_NOT_FOUND)
+        return conclude(l, path ? ST_VERDICT_STALE : ST_VERDICT_REFUSED, &lease, out);
+    if (st_command_is_kept(c))
+        return st_claim_apply(l, h, c, &lease, out);
+    return conclude(l, by_token(c, &lease), &lease, out);
 }

@@ -48,21 +48,16 @@ static bool repeatable(const struct st_operation *o, const struct st_command *c)
             (o->valid_until_ms == 0 || c->time_ms < o->valid_until_ms));
 }
 
-static void no_deadline(struct st_operation *o)
-{
-    st_deadline_set(&o->deadline, o->earlier, (struct st_deadline){0});
-}
-
 static void to_proposed(struct st_operation *o)
 {
     o->state = ST_OPERATION_PROPOSED;
-    st_deadline_set(&o->deadline, o->earlier, o->expiry);
+    o->term = (struct st_term){{o->expiry}};
 }
 
 static void to_doubt(struct st_operation *o)
 {
     o->state = ST_OPERATION_IN_DOUBT;
-    no_deadline(o);
+    o->term = (struct st_term){0};
 }
 
 static void to_end(struct st_operation *o, enum st_operation_state state,
@@ -71,7 +66,7 @@ static void to_end(struct st_operation *o, enum st_operation_state state,
     o->state = state;
     o->open = 0;
     o->ended_ms = c->time_ms;
-    no_deadline(o);
+    o->term = (struct st_term){0};
 }
 
 /* Ends the operation. If an earlier start may still have its effect, puts it in doubt instead. */
@@ -168,7 +163,7 @@ static enum st_verdict on_expire(const struct st_command *c, struct st_operation
 #endif
     if (!waits)
         return ST_VERDICT_REFUSED;
-    if (!as_seen(o, c) || !st_deadline_known(&o->deadline, o->earlier, c->deadline))
+    if (!as_seen(o, c) || !st_deadline_known(&o->term, c->deadline))
         return ST_VERDICT_STALE;
     to_end_or_doubt(o, ST_OPERATION_EXPIRED, c);
     return ST_VERDICT_DONE;
@@ -199,7 +194,7 @@ static enum st_verdict on_grant(struct st_head *h, const struct st_command *c,
     o->holder = c->agent;
     o->incarnation = c->incarnation;
     o->run = c->run;
-    st_deadline_set(&o->deadline, o->earlier, c->deadline);
+    o->term = (struct st_term){{c->deadline}};
     return ST_VERDICT_DONE;
 }
 
@@ -229,7 +224,7 @@ static enum st_verdict on_renew(const struct st_command *c, struct st_operation 
         return ST_VERDICT_STALE;
     if (o->state != ST_OPERATION_GRANTED && o->state != ST_OPERATION_EXECUTING)
         return ST_VERDICT_REFUSED;
-    st_deadline_set(&o->deadline, o->earlier, c->deadline);
+    o->term = (struct st_term){{c->deadline}};
     return ST_VERDICT_DONE;
 }
 
@@ -237,8 +232,7 @@ static enum st_verdict on_rearm(const struct st_command *c, struct st_operation 
 {
     if (!as_seen(o, c))
         return ST_VERDICT_STALE;
-    return st_deadline_rearm(&o->deadline, o->earlier, c->deadline) ? ST_VERDICT_DONE
-                                                                    : ST_VERDICT_SAME;
+    return st_deadline_rearm(&o->term, c->deadline) ? ST_VERDICT_DONE : ST_VERDICT_SAME;
 }
 
 static enum st_verdict on_report(const struct st_command *c, struct st_operation *o)
@@ -292,7 +286,7 @@ static enum st_verdict on_lapse(const struct st_command *c, struct st_operation 
 #endif
     if (o->state != ST_OPERATION_GRANTED && o->state != ST_OPERATION_EXECUTING)
         return ST_VERDICT_REFUSED;
-    if (!st_deadline_known(&o->deadline, o->earlier, c->deadline))
+    if (!st_deadline_known(&o->term, c->deadline))
         return ST_VERDICT_STALE;
     if (o->state == ST_OPERATION_GRANTED)
         to_proposed(o);

@@ -38,17 +38,14 @@
  *                                    DOUBT and no longer approved when a start is open
  *   PROPOSED        grant            approved if approval is needed              GRANTED
  *   PROPOSED        expire           the token as it was seen                    EXPIRED, or IN
- *                                    DOUBT
- *                                                                                when a start is
- *                                                                                open
+ *                                    DOUBT when a start is open
  *   GRANTED         lapse            current                                     PROPOSED
  *   GRANTED         start            current; if an earlier start is open: idempotent, or keyed
  *                                    and still valid                             EXECUTING
  *   GRANTED, EXECUTING    renew      current                                     the same
  *   EXECUTING, IN DOUBT   report     current                                     COMMITTED
  *   EXECUTING       refuse           current; proof                              FAILED, or IN
- *                                    DOUBT
- *                                                                 when an earlier start is open
+ *                                    DOUBT when an earlier start is open
  *   EXECUTING       lapse            current                                     IN DOUBT
  *   IN DOUBT        reissue          idempotent, or keyed and the command's time is within its
  *                                    validity                                    PROPOSED
@@ -138,15 +135,13 @@
 #define ST_KEY_SIZE_MAX 255
 /* Evidence, proof, reasons: a paragraph. Bytes. */
 #define ST_EVIDENCE_SIZE_MAX 4096
-/* Deadlines on earlier clocks that a lease keeps beside its newest. After more reboots within one
- * term, the oldest is dropped; no process can read its clock any more. */
-#define ST_EARLIER_MAX 3
+/* Clocks on which one term has a deadline. After more reboots within the term, the oldest deadline
+ * is dropped; no process can read its clock any more. */
+#define ST_CLOCKS_MAX 4
 /* Reservations at one time: every new one is compared with all of them. */
 #define ST_RESERVATIONS_MAX 4096
 /* A checkpoint, or the result of a claim. It is copied into a value of layer 1. Bytes. */
 #define ST_CLAIM_TEXT_SIZE_MAX ST_VALUE_SIZE_MAX
-/* Operations that one prune command removes, so that its transaction stays short. */
-#define ST_PRUNE_MAX 1024
 /* Generations: tokens stay below 2^53, exact in every JSON reader. */
 #define ST_GENERATION_MAX    8191
 #define ST_TOKEN_NUMBER_BITS 40
@@ -168,6 +163,11 @@ struct st_deadline {
     uint64_t clock; /* which clock: boot id and time name space, hashed; 0: no deadline */
     uint64_t ns;    /* on that clock */
     uint64_t term_ns;
+};
+
+/* The newest deadline first, then those from before a rearm. Unused ones have clock 0. */
+struct st_term {
+    struct st_deadline on[ST_CLOCKS_MAX];
 };
 
 enum st_command_kind {
@@ -203,7 +203,7 @@ enum st_command_kind {
     ST_CMD_CLAIM_COPIED, /* the outbox up to `position` has been copied */
 };
 
-enum st_lease_kind { ST_LEASE_LOCK, ST_LEASE_CLAIM, ST_LEASE_AGENT, ST_LEASE_PATH };
+enum st_lease_kind { ST_LEASE_LOCK, ST_LEASE_CLAIM, ST_LEASE_AGENT, ST_LEASE_PATH, ST_LEASE_NONE };
 
 /* The outcome of a settled operation or a finished claim. For a claim, COMMITTED means done. */
 enum st_outcome { ST_OUTCOME_COMMITTED, ST_OUTCOME_FAILED, ST_OUTCOME_RETRY };
@@ -274,14 +274,13 @@ struct st_operation {
     uint64_t parameters[2];
     uint64_t valid_until_ms;
     bool needs_approval, approved;
-    uint64_t token;              /* of the last grant of this run; 0: none */
-    uint32_t attempts;           /* grants of this run */
-    uint32_t runs;               /* 1, more after `again` */
-    uint32_t open;               /* starts of this run that may have, or may yet have, an effect */
-    uint64_t generation;         /* in which it was last changed */
-    struct st_deadline expiry;   /* of the proposal */
-    struct st_deadline deadline; /* what counts now: PROPOSED: expiry; GRANTED, EXECUTING: lease */
-    struct st_deadline earlier[ST_EARLIER_MAX]; /* on other clocks, before rearm; clock 0: none */
+    uint64_t token;            /* of the last grant of this run; 0: none */
+    uint32_t attempts;         /* grants of this run */
+    uint32_t runs;             /* 1, more after `again` */
+    uint32_t open;             /* starts of this run that may have, or may yet have, an effect */
+    uint64_t generation;       /* in which it was last changed */
+    struct st_deadline expiry; /* of the proposal */
+    struct st_term term;       /* what counts now: PROPOSED: expiry; GRANTED, EXECUTING: lease */
     struct st_str holder;
     uint64_t incarnation, run;
     uint64_t proposed_ms, started_ms, ended_ms;
@@ -294,8 +293,7 @@ struct st_lease {
     uint64_t incarnation, token, run;
     bool held, shared;
     enum st_claim_outcome outcome; /* claims only */
-    struct st_deadline deadline;
-    struct st_deadline earlier[ST_EARLIER_MAX];
+    struct st_term term;
     uint64_t since_ms;
 };
 
@@ -316,8 +314,8 @@ struct st_head {
     uint64_t doubt; /* generation that began with a forced move and still has unknown keys in
                           doubt; 0: none */
     bool sealed;
-    struct st_str successor; /* sealed: the next place; else: the current one. Lent */
-    uint64_t position;       /* of the seal, or of the start of this generation */
+    char successor[ST_NAME_SIZE_MAX + 1]; /* sealed: the next place; else: the current one */
+    uint64_t position;                    /* of the seal, or of the start of this generation */
     uint64_t copies; /* the last number given out in the outbox; after a forced move above those of
                         every earlier generation */
 };
@@ -363,35 +361,33 @@ enum st_code st_rules_speaker_stale(struct st_rules *l, const struct st_command 
  * pruned. */
 enum st_code st_pruned_read(struct st_rules *l, struct st_str key, enum st_operation_state *state,
                             uint64_t *ended_ms);
+
+typedef enum st_code st_operation_visit(void *arg, const struct st_operation *o);
+typedef enum st_code st_lease_visit(void *arg, const struct st_lease *lease);
+typedef enum st_code st_kept_visit(void *arg, struct st_str name, const struct st_claim_kept *kept);
 /* Visits operations in one state (ST_OPERATION_NONE: all), after a key, in key order. */
 enum st_code st_operation_each(struct st_rules *l, enum st_operation_state state,
-                               struct st_str after,
-                               enum st_code (*visit)(void *arg, const struct st_operation *o),
-                               void *arg);
+                               struct st_str after, st_operation_visit *visit, void *arg);
 /* Visits the leases of one kind, including those that ended (`held` is false). */
-enum st_code st_lease_each(struct st_rules *l, enum st_lease_kind kind,
-                           enum st_code (*visit)(void *arg, const struct st_lease *o), void *arg);
+enum st_code st_lease_each(struct st_rules *l, enum st_lease_kind kind, st_lease_visit *visit,
+                           void *arg);
 
 /* The claims that an agent holds (holder empty: all that are held), in the order of names. */
-enum st_code st_claim_held_each(struct st_rules *l, struct st_str holder,
-                                enum st_code (*visit)(void *arg, const struct st_lease *o),
+enum st_code st_claim_held_each(struct st_rules *l, struct st_str holder, st_lease_visit *visit,
                                 void *arg);
 /* ST_NOT_FOUND: nothing was left. Lent until the next call on the store. */
 enum st_code st_claim_kept_read(struct st_rules *l, struct st_str name, struct st_claim_kept *out);
 /* Visits the outbox in order, after a position. The visitor may read the ledger. */
-enum st_code st_claim_uncopied_each(struct st_rules *l, uint64_t after,
-                                    enum st_code (*visit)(void *arg, struct st_str name,
-                                                          const struct st_claim_kept *kept),
+enum st_code st_claim_uncopied_each(struct st_rules *l, uint64_t after, st_kept_visit *visit,
                                     void *arg);
 
-/* The deadline that counts on this clock, or one with clock 0. `earlier` has ST_EARLIER_MAX. */
-struct st_deadline st_deadline_on(const struct st_deadline *newest,
-                                  const struct st_deadline *earlier, uint64_t clock);
+/* The deadline that counts on this clock, or one with clock 0. */
+struct st_deadline st_deadline_on(const struct st_term *t, uint64_t clock);
+bool st_operation_has_ended(const struct st_operation *o);
+enum st_claim_outcome st_claim_outcome_of(enum st_outcome o);
 
 const char *st_operation_state_name(enum st_operation_state s); /* "in_doubt" */
 const char *st_verdict_name(enum st_verdict v);
-const char *st_class_name(enum st_operation_class c);       /* "naked" */
-const char *st_lease_kind_name(enum st_lease_kind k);       /* "lock" */
 const char *st_claim_outcome_name(enum st_claim_outcome o); /* "done"; "" for none */
 
 #endif

@@ -2,7 +2,7 @@
 #ifndef ST_RULES_INTERNAL_H
 #define ST_RULES_INTERNAL_H
 
-#include "core/ledger/rules.h"
+#include "core/ledger/command.h"
 #include "core/state_rows.h"
 
 /* The next token; 0 when this generation has none left. */
@@ -10,8 +10,8 @@ uint64_t st_head_token(struct st_head *h);
 
 /* --- rows ------------------------------------------------------------------------------------- */
 
-/* h->successor may be lent by the store: it is encoded before the store is called. */
 enum st_code st_head_write(struct st_rules *l, const struct st_head *h);
+void st_head_set_successor(struct st_head *h, struct st_str name);
 
 /* Strings of `o` may be lent by the store: they are encoded before it is called. `was` is the
  * state in the index, NONE for a new row. */
@@ -21,8 +21,8 @@ enum st_code st_operation_write(struct st_rules *l, const struct st_operation *o
 enum st_code st_operation_prune(struct st_rules *l, struct st_str key,
                                 enum st_operation_state state, uint64_t ended_ms);
 
+/* Deletes the row of a reservation that is no longer held. */
 enum st_code st_lease_write(struct st_rules *l, const struct st_lease *lease);
-enum st_code st_reservation_delete(struct st_rules *l, struct st_str pattern, uint64_t token);
 
 /* Sets *found if the key was cleared in this generation. The person and the evidence are lent. */
 enum st_code st_clear_read(struct st_rules *l, struct st_str key, uint64_t generation, bool *found,
@@ -31,10 +31,9 @@ enum st_code st_clear_write(struct st_rules *l, struct st_str key, uint64_t gene
                             const struct st_command *c);
 enum st_code st_clear_delete(struct st_rules *l, struct st_str key);
 
+/* Writes the 'D' row, and moves the claim from position `was` (0: none) in the outbox. */
 enum st_code st_claim_kept_write(struct st_rules *l, struct st_str name,
-                                 const struct st_claim_kept *kept);
-/* Add a row to the outbox, and delete one. */
-enum st_code st_claim_note_write(struct st_rules *l, uint64_t position, struct st_str name);
+                                 const struct st_claim_kept *kept, uint64_t was);
 enum st_code st_claim_note_delete(struct st_rules *l, uint64_t position);
 
 /* Keys (lent by `out`) and values, for scans. */
@@ -46,13 +45,10 @@ bool st_lease_decode(struct st_str s, struct st_lease *out);
 
 /* --- deadlines -------------------------------------------------------------------------------- */
 
-void st_deadline_set(struct st_deadline *newest, struct st_deadline *earlier, struct st_deadline d);
 /* False if that clock already has a deadline, or if there is no deadline at all. */
-bool st_deadline_rearm(struct st_deadline *newest, struct st_deadline *earlier,
-                       struct st_deadline d);
+bool st_deadline_rearm(struct st_term *t, struct st_deadline d);
 /* Whether d is empty or one of the current deadlines. */
-bool st_deadline_known(const struct st_deadline *newest, const struct st_deadline *earlier,
-                       struct st_deadline d);
+bool st_deadline_known(const struct st_term *t, struct st_deadline d);
 
 /* --- steps ------------------------------------------------------------------------------------ */
 
@@ -60,16 +56,15 @@ bool st_deadline_known(const struct st_deadline *newest, const struct st_deadlin
  * the command may now be in *o. */
 enum st_verdict st_operation_step(struct st_head *h, const struct st_command *c,
                                   struct st_operation *o);
-bool st_operation_has_ended(const struct st_operation *o);
 /* Makes the operation for a propose of an unknown key. */
 void st_operation_new(const struct st_head *h, const struct st_command *c, bool in_doubt,
                       struct st_operation *o);
 /* Puts an operation in doubt after a forced move: the lost part may have started it. */
 void st_operation_doubt(const struct st_head *h, struct st_operation *o);
 
-/* Applies checkpoint, finish or reopen. `known` is false if the claim was never granted. */
+/* Applies checkpoint, finish or reopen. */
 enum st_code st_claim_apply(struct st_rules *l, struct st_head *h, const struct st_command *c,
-                            struct st_lease *lease, bool known, struct st_ledger_result *out);
+                            struct st_lease *lease, struct st_ledger_result *out);
 enum st_code st_claim_copied(struct st_rules *l, const struct st_head *h,
                              const struct st_command *c, struct st_ledger_result *out);
 

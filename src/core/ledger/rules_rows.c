@@ -46,34 +46,24 @@ static bool take_deadline(struct st_str *s, struct st_deadline *d)
            (d->clock == 0 || (st_row_take_u64(s, &d->ns) && st_row_take_u64(s, &d->term_ns)));
 }
 
-static void add_deadlines(struct st_buf *out, struct st_deadline newest,
-                          const struct st_deadline *earlier)
+static void add_term(struct st_buf *out, const struct st_term *t)
 {
     unsigned count = 0;
-    while (count < ST_EARLIER_MAX && earlier[count].clock != 0)
+    while (count < ST_CLOCKS_MAX && t->on[count].clock != 0)
         count++;
-    add_small(out, newest.clock != 0 ? 1 + count : 0);
-    if (newest.clock == 0)
-        return;
-    add_deadline(out, newest);
+    add_small(out, count);
     for (unsigned i = 0; i < count; i++)
-        add_deadline(out, earlier[i]);
+        add_deadline(out, t->on[i]);
 }
 
-static bool take_deadlines(struct st_str *s, struct st_deadline *newest,
-                           struct st_deadline *earlier)
+static bool take_term(struct st_str *s, struct st_term *t)
 {
     unsigned count;
-    *newest = (struct st_deadline){0};
-    memset(earlier, 0, ST_EARLIER_MAX * sizeof(*earlier));
-    if (!st_row_take_byte(s, 1 + ST_EARLIER_MAX, &count))
-        return false;
-    for (unsigned i = 0; i < count; i++) {
-        struct st_deadline *d = i == 0 ? newest : &earlier[i - 1];
-        if (!take_deadline(s, d) || d->clock == 0)
-            return false;
-    }
-    return true;
+    *t = (struct st_term){0};
+    bool valid = st_row_take_byte(s, ST_CLOCKS_MAX, &count);
+    for (unsigned i = 0; valid && i < count; i++)
+        valid = take_deadline(s, &t->on[i]) && t->on[i].clock != 0;
+    return valid;
 }
 
 /* One byte, a name, a NUL. */
@@ -131,14 +121,23 @@ static enum st_code row_del(struct st_rules *l)
 
 /* --- the head --------------------------------------------------------------------------------- */
 
+void st_head_set_successor(struct st_head *h, struct st_str name)
+{
+    ST_ASSERT(name.n < sizeof h->successor);
+    memcpy(h->successor, name.p, name.n);
+    h->successor[name.n] = '\0';
+}
+
 static bool head_decode(struct st_str s, struct st_head *h)
 {
+    struct st_str successor;
     unsigned flags;
     if (!st_row_take_byte(&s, FLAG_SEALED, &flags) || !st_take_varint(&s, &h->generation) ||
         !st_take_varint(&s, &h->number) || !st_take_varint(&s, &h->doubt) ||
         !st_take_varint(&s, &h->position) || !st_take_varint(&s, &h->copies) ||
-        !st_row_take_bytes(&s, &h->successor) || s.n != 0)
+        !st_row_take_bytes(&s, &successor) || successor.n > ST_NAME_SIZE_MAX || s.n != 0)
         return false;
+    st_head_set_successor(h, successor);
     h->sealed = flags != 0;
     return h->generation <= ST_GENERATION_MAX && h->doubt <= h->generation &&
            h->number >> ST_TOKEN_NUMBER_BITS == 0;
@@ -163,7 +162,7 @@ enum st_code st_head_write(struct st_rules *l, const struct st_head *h)
     st_buf_add_varint(&l->value, h->doubt);
     st_buf_add_varint(&l->value, h->position);
     st_buf_add_varint(&l->value, h->copies);
-    st_row_add_bytes(&l->value, h->successor);
+    st_row_add_bytes(&l->value, st_str_of(h->successor));
     st_buf_reset(&l->key);
     st_buf_add_char(&l->key, 'T');
     return row_put(l);
@@ -187,7 +186,7 @@ static void operation_encode(struct st_buf *out, const struct st_operation *o)
     st_buf_add_varint(out, o->open);
     st_buf_add_varint(out, o->generation);
     add_deadline(out, o->expiry);
-    add_deadlines(out, o->deadline, o->earlier);
+    add_term(out, &o->term);
     st_row_add_bytes(out, o->holder);
     st_buf_add_varint(out, o->incarnation);
     st_buf_add_varint(out, o->run);
@@ -209,7 +208,7 @@ bool st_operation_decode(struct st_str s, struct st_operation *o)
         !st_take_varint(&s, &o->valid_until_ms) || !st_take_varint(&s, &o->token) ||
         !st_row_take_u32(&s, &o->attempts) || !st_row_take_u32(&s, &o->runs) ||
         !st_row_take_u32(&s, &o->open) || !st_take_varint(&s, &o->generation) ||
-        !take_deadline(&s, &o->expiry) || !take_deadlines(&s, &o->deadline, o->earlier) ||
+        !take_deadline(&s, &o->expiry) || !take_term(&s, &o->term) ||
         !st_row_take_bytes(&s, &o->holder) || !st_take_varint(&s, &o->incarnation) ||
         !st_take_varint(&s, &o->run) || !st_take_varint(&s, &o->proposed_ms) ||
         !st_take_varint(&s, &o->started_ms) || !st_take_varint(&s, &o->ended_ms) ||
@@ -239,19 +238,17 @@ enum st_code st_operation_read(struct st_rules *l, struct st_str key, struct st_
 enum st_code st_operation_write(struct st_rules *l, const struct st_operation *o,
                                 enum st_operation_state was)
 {
-    enum st_code code = ST_OK;
     operation_encode(&l->value, o);
     key_of(&l->key, 'O', o->key);
-    code = row_put(l);
+    enum st_code code = row_put(l);
     if (code != ST_OK || o->state == was)
         return code;
     if (was != ST_OPERATION_NONE) {
         st_key_state(&l->key, was, o->key);
         code = row_del(l);
     }
-    st_buf_reset(&l->value);
     st_key_state(&l->key, o->state, o->key);
-    return code == ST_OK ? row_put(l) : code;
+    return code == ST_OK ? st_kv_mark(l->kv, &l->key, true) : code;
 }
 
 enum st_code st_operation_prune(struct st_rules *l, struct st_str key,
@@ -287,14 +284,6 @@ enum st_code st_pruned_read(struct st_rules *l, struct st_str key, enum st_opera
 
 /* --- leases ----------------------------------------------------------------------------------- */
 
-static void key_of_held(struct st_buf *out, struct st_str holder, struct st_str name)
-{
-    st_buf_reset(out);
-    st_buf_add_char(out, 'H');
-    st_row_add_name(out, holder);
-    st_row_add_name(out, name);
-}
-
 enum st_code st_lease_write(struct st_rules *l, const struct st_lease *lease)
 {
     struct st_buf *out = &l->value;
@@ -305,15 +294,15 @@ enum st_code st_lease_write(struct st_rules *l, const struct st_lease *lease)
     st_buf_add_varint(out, lease->incarnation);
     st_buf_add_varint(out, lease->run);
     st_buf_add_varint(out, lease->since_ms);
-    add_deadlines(out, lease->deadline, lease->earlier);
+    add_term(out, &lease->term);
     st_row_add_bytes(out, lease->holder);
     st_row_add_bytes(out, lease->reason);
     key_of_lease(&l->key, lease->kind, lease->name, lease->token);
     /* Build this key first: the strings of the lease are lent until the next call on the store. */
     bool claim = lease->kind == ST_LEASE_CLAIM, held = lease->held;
-    if (claim)
-        key_of_held(&l->list, lease->holder, lease->name);
-    enum st_code code = row_put(l);
+    key_of(&l->list, 'H', lease->holder);
+    st_row_add_name(&l->list, lease->name);
+    enum st_code code = lease->kind == ST_LEASE_PATH && !held ? row_del(l) : row_put(l);
     /* The holder changes only while the claim is free, so no 'H' row is left behind. */
     return code == ST_OK && claim ? st_kv_mark(l->kv, &l->list, held) : code;
 }
@@ -323,7 +312,7 @@ bool st_lease_decode(struct st_str s, struct st_lease *out)
     unsigned flags;
     if (!st_row_take_byte(&s, FLAGS_LEASE_MAX, &flags) || !st_take_varint(&s, &out->token) ||
         !st_take_varint(&s, &out->incarnation) || !st_take_varint(&s, &out->run) ||
-        !st_take_varint(&s, &out->since_ms) || !take_deadlines(&s, &out->deadline, out->earlier) ||
+        !st_take_varint(&s, &out->since_ms) || !take_term(&s, &out->term) ||
         !st_row_take_bytes(&s, &out->holder) || !st_row_take_bytes(&s, &out->reason) || s.n != 0)
         return false;
     out->held = (flags & FLAG_HELD) != 0;
@@ -359,16 +348,10 @@ enum st_code st_reservation_read(struct st_rules *l, struct st_str pattern, uint
     return lease_get(l, out);
 }
 
-enum st_code st_reservation_delete(struct st_rules *l, struct st_str pattern, uint64_t token)
-{
-    key_of_lease(&l->key, ST_LEASE_PATH, pattern, token);
-    return row_del(l);
-}
-
 /* --- claims ----------------------------------------------------------------------------------- */
 
 enum st_code st_claim_kept_write(struct st_rules *l, struct st_str name,
-                                 const struct st_claim_kept *kept)
+                                 const struct st_claim_kept *kept, uint64_t was)
 {
     struct st_buf *out = &l->value;
     st_buf_reset(out);
@@ -382,7 +365,16 @@ enum st_code st_claim_kept_write(struct st_rules *l, struct st_str name,
     st_row_add_bytes(out, kept->result);
     st_row_add_bytes(out, kept->checkpoint);
     key_of(&l->key, 'D', name);
-    return row_put(l);
+    enum st_code code = row_put(l);
+    if (code == ST_OK && was != 0)
+        code = st_claim_note_delete(l, was);
+#ifdef ST_DEFECT_CLAIM_OUTBOX_FORGOTTEN
+    return code;
+#endif
+    st_buf_reset(out);
+    st_row_add_bytes(out, name);
+    st_key_note(&l->key, kept->position);
+    return code == ST_OK ? row_put(l) : code;
 }
 
 static bool kept_decode(struct st_str s, struct st_claim_kept *out)
@@ -415,14 +407,6 @@ struct st_str st_key_note(struct st_buf *out, uint64_t position)
     st_buf_add_char(out, 'U');
     st_row_add_u64(out, position);
     return st_buf_str(out);
-}
-
-enum st_code st_claim_note_write(struct st_rules *l, uint64_t position, struct st_str name)
-{
-    st_buf_reset(&l->value);
-    st_row_add_bytes(&l->value, name);
-    st_key_note(&l->key, position);
-    return row_put(l);
 }
 
 enum st_code st_claim_note_delete(struct st_rules *l, uint64_t position)

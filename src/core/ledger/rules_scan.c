@@ -16,11 +16,6 @@ static bool key_name(struct st_str key, size_t head, size_t tail, struct st_str 
 /* Rows that are collected before one is visited: during a scan the store may not be read. Bytes. */
 #define BATCH_SIZE 4096
 
-struct batch {
-    struct st_buf rows; /* key, value; key, value; ... */
-    struct st_buf last; /* where to go on */
-};
-
 static enum st_code collect_row(void *arg, struct st_str key, struct st_str value)
 {
     struct st_buf *list = arg;
@@ -31,34 +26,32 @@ static enum st_code collect_row(void *arg, struct st_str key, struct st_str valu
     return list->n >= BATCH_SIZE ? ST_SCAN_STOP : ST_OK;
 }
 
-/* Calls visit(arg, key, value) for every row behind a prefix; visit may read the store. */
+/* Calls visit(arg, key, value) for every row behind a prefix; visit may use the store. */
 static enum st_code
 each_row(struct st_rules *l, struct st_str prefix, struct st_str after,
          enum st_code (*visit)(void *arg, struct st_str key, struct st_str value), void *arg)
 {
-    struct batch b;
+    struct st_buf rows, last; /* pairs of key and value; the key to go on from */
     enum st_code code = ST_OK;
-    st_buf_init(&b.rows, l->alloc);
-    st_buf_init(&b.last, l->alloc);
-    st_buf_add_str(&b.last, after);
-    while (code == ST_OK && !b.last.failed) {
+    st_buf_init(&rows, l->alloc);
+    st_buf_init(&last, l->alloc);
+    st_buf_add_str(&last, after);
+    for (bool more = true; more && code == ST_OK && !last.failed; more = rows.n >= BATCH_SIZE) {
         struct st_str rest, key, value;
-        st_buf_reset(&b.rows);
-        code = l->kv->scan(l->kv->ctx, prefix, st_buf_str(&b.last), collect_row, &b.rows);
-        if (code != ST_OK || b.rows.n == 0)
-            break;
-        rest = st_buf_str(&b.rows);
+        st_buf_reset(&rows);
+        code = l->kv->scan(l->kv->ctx, prefix, st_buf_str(&last), collect_row, &rows);
+        rest = st_buf_str(&rows);
         while (code == ST_OK && st_row_take_bytes(&rest, &key) &&
                st_row_take_bytes(&rest, &value)) {
-            st_buf_reset(&b.last);
-            st_buf_add_str(&b.last, key);
+            st_buf_reset(&last);
+            st_buf_add_str(&last, key);
             code = visit(arg, key, value);
         }
     }
-    if (b.last.failed)
+    if (last.failed)
         code = ST_NO_MEMORY;
-    st_buf_release(&b.rows);
-    st_buf_release(&b.last);
+    st_buf_release(&rows);
+    st_buf_release(&last);
     return code == ST_SCAN_STOP ? ST_OK : code;
 }
 
@@ -67,7 +60,7 @@ each_row(struct st_rules *l, struct st_str prefix, struct st_str after,
 struct state_visit {
     struct st_rules *l;
     enum st_operation_state state;
-    enum st_code (*visit)(void *arg, const struct st_operation *o);
+    st_operation_visit *visit;
     void *arg;
 };
 
@@ -93,19 +86,14 @@ static enum st_code visit_state(void *arg, struct st_str key, struct st_str valu
 }
 
 enum st_code st_operation_each(struct st_rules *l, enum st_operation_state state,
-                               struct st_str after,
-                               enum st_code (*visit)(void *arg, const struct st_operation *o),
-                               void *arg)
+                               struct st_str after, st_operation_visit *visit, void *arg)
 {
     struct state_visit v = {l, state, visit, arg};
     char prefix[] = {'Q', (char)state};
-    struct st_str from = {NULL, 0};
     bool all = state == ST_OPERATION_NONE;
-    if (after.n > 0 && all)
-        from = st_key_operation(&l->key, after);
-    else if (after.n > 0)
-        from = st_key_state(&l->key, state, after);
-    if (after.n > 0 && l->key.failed)
+    struct st_str from =
+        all ? st_key_operation(&l->key, after) : st_key_state(&l->key, state, after);
+    if (l->key.failed)
         return ST_NO_MEMORY;
     return all ? l->kv->scan(l->kv->ctx, ST_STR("O"), from, visit_operation, &v)
                : each_row(l, (struct st_str){prefix, 2}, from, visit_state, &v);
@@ -114,8 +102,9 @@ enum st_code st_operation_each(struct st_rules *l, enum st_operation_state state
 /* --- leases ----------------------------------------------------------------------------------- */
 
 struct lease_visit {
+    struct st_rules *l;
     enum st_lease_kind kind;
-    enum st_code (*visit)(void *arg, const struct st_lease *o);
+    st_lease_visit *visit;
     void *arg;
 };
 
@@ -129,28 +118,22 @@ static enum st_code visit_lease(void *arg, struct st_str key, struct st_str valu
     return v->visit(v->arg, &lease);
 }
 
-enum st_code st_lease_each(struct st_rules *l, enum st_lease_kind kind,
-                           enum st_code (*visit)(void *arg, const struct st_lease *o), void *arg)
+enum st_code st_lease_each(struct st_rules *l, enum st_lease_kind kind, st_lease_visit *visit,
+                           void *arg)
 {
-    struct lease_visit v = {kind, visit, arg};
+    struct lease_visit v = {l, kind, visit, arg};
     char prefix[] = {'L', (char)kind};
     struct st_str from = {prefix, 2};
     if (kind == ST_LEASE_PATH)
         from = ST_STR("P");
-    return l->kv->scan(l->kv->ctx, from, (struct st_str){NULL, 0}, visit_lease, &v);
+    return l->kv->scan(l->kv->ctx, from, ST_STR(""), visit_lease, &v);
 }
 
 /* --- claims ----------------------------------------------------------------------------------- */
 
-struct claim_visit {
-    struct st_rules *l;
-    enum st_code (*visit)(void *arg, const struct st_lease *o);
-    void *arg;
-};
-
 static enum st_code visit_held(void *arg, struct st_str key, struct st_str value)
 {
-    struct claim_visit *v = arg;
+    struct lease_visit *v = arg;
     struct st_lease lease;
     struct st_str holder, name;
     (void)value;
@@ -162,27 +145,24 @@ static enum st_code visit_held(void *arg, struct st_str key, struct st_str value
     return code == ST_OK ? v->visit(v->arg, &lease) : code;
 }
 
-enum st_code st_claim_held_each(struct st_rules *l, struct st_str holder,
-                                enum st_code (*visit)(void *arg, const struct st_lease *o),
+enum st_code st_claim_held_each(struct st_rules *l, struct st_str holder, st_lease_visit *visit,
                                 void *arg)
 {
-    struct claim_visit v = {l, visit, arg};
+    struct lease_visit v = {l, ST_LEASE_CLAIM, visit, arg};
     struct st_buf prefix;
     st_buf_init(&prefix, l->alloc);
     st_buf_add_char(&prefix, 'H');
-    st_buf_add_str(&prefix, holder);
     if (holder.n > 0)
-        st_buf_add_char(&prefix, '\0');
+        st_row_add_name(&prefix, holder);
     enum st_code code =
-        prefix.failed ? ST_NO_MEMORY
-                      : each_row(l, st_buf_str(&prefix), (struct st_str){NULL, 0}, visit_held, &v);
+        prefix.failed ? ST_NO_MEMORY : each_row(l, st_buf_str(&prefix), ST_STR(""), visit_held, &v);
     st_buf_release(&prefix);
     return code;
 }
 
 struct note_visit {
     struct st_rules *l;
-    enum st_code (*visit)(void *arg, struct st_str name, const struct st_claim_kept *kept);
+    st_kept_visit *visit;
     void *arg;
 };
 
@@ -200,17 +180,10 @@ static enum st_code visit_note(void *arg, struct st_str key, struct st_str value
     return code == ST_OK ? v->visit(v->arg, name, &kept) : code;
 }
 
-enum st_code st_claim_uncopied_each(struct st_rules *l, uint64_t after,
-                                    enum st_code (*visit)(void *arg, struct st_str name,
-                                                          const struct st_claim_kept *kept),
+enum st_code st_claim_uncopied_each(struct st_rules *l, uint64_t after, st_kept_visit *visit,
                                     void *arg)
 {
     struct note_visit v = {l, visit, arg};
-    struct st_str from = {NULL, 0};
-    if (after > 0) {
-        from = st_key_note(&l->key, after);
-        if (l->key.failed)
-            return ST_NO_MEMORY;
-    }
-    return each_row(l, ST_STR("U"), from, visit_note, &v);
+    struct st_str from = st_key_note(&l->key, after);
+    return l->key.failed ? ST_NO_MEMORY : each_row(l, ST_STR("U"), from, visit_note, &v);
 }

@@ -65,34 +65,17 @@ static void heard(struct agents *a, strata_agent *one, const struct st_lease *le
 {
     const struct st_env *env = a->s->log.env;
     uint64_t now = env->wall_ms(env->ctx), at = lease->since_ms;
-    struct st_deadline here =
-        st_ledger_deadline_here(a->s->ledger, &lease->deadline, lease->earlier);
-    bool timed = st_ledger_deadline_state(a->s->ledger, &here) == ST_DEADLINE_AHEAD;
-    uint64_t term = lease->deadline.term_ns / ST_NS_PER_MS;
-    uint64_t left = st_lib_deadline_left(a->s, &lease->deadline, lease->earlier);
-    if (timed && left > 0 && left <= term && now > term - left &&
+    struct st_term_now here = st_ledger_term(a->s->ledger, &lease->term);
+    uint64_t term = lease->term.on[0].term_ns / ST_NS_PER_MS, left = here.left_ms;
+    if (here.state == ST_TERM_AHEAD && left > 0 && left <= term && now > term - left &&
         st_time_is_later(now - (term - left), at, now))
         at = now - (term - left);
     if (one->beat_ms == 0 || st_time_is_later(at, one->beat_ms, now))
         one->beat_ms = at;
 }
 
-/* Only current registrations count. Lapsed ones are ignored. */
-static enum st_code add_registered(void *arg, const struct st_lease *lease)
-{
-    struct agents *a = arg;
-    if (!st_ledger_lease_holds(a->s->ledger, lease))
-        return ST_OK;
-    strata_agent *one = agent_of(a, lease->name);
-    if (one == NULL)
-        return ST_NO_MEMORY;
-    one->incarnation = lease->token;
-    heard(a, one, lease);
-    return ST_OK;
-}
-
-/* An agent with a task is at work, whatever else is known of it. */
-static enum st_code add_claimed(void *arg, const struct st_lease *lease)
+/* An agent with a current registration or claim is at work, whatever else is known of it. */
+static enum st_code add_holder(void *arg, const struct st_lease *lease)
 {
     struct agents *a = arg;
     if (lease->holder.n == 0 || !st_ledger_lease_holds(a->s->ledger, lease))
@@ -100,7 +83,10 @@ static enum st_code add_claimed(void *arg, const struct st_lease *lease)
     strata_agent *one = agent_of(a, lease->holder);
     if (one == NULL)
         return ST_NO_MEMORY;
-    one->tasks++;
+    if (lease->kind == ST_LEASE_AGENT)
+        one->incarnation = lease->token;
+    else
+        one->tasks++;
     heard(a, one, lease);
     return ST_OK;
 }
@@ -109,11 +95,9 @@ static enum st_code read_registry(strata *s, struct agents *a)
 {
     if (s->ledger == NULL || st_ledger_begin(s->ledger) != ST_OK)
         return ST_OK; /* this copy has no ledger: it knows of no registration */
-    enum st_code code =
-        st_lease_each(st_ledger_rules(s->ledger), ST_LEASE_AGENT, add_registered, a);
+    enum st_code code = st_lease_each(st_ledger_rules(s->ledger), ST_LEASE_AGENT, add_holder, a);
     if (code == ST_OK)
-        code = st_claim_held_each(st_ledger_rules(s->ledger), (struct st_str){NULL, 0}, add_claimed,
-                                  a);
+        code = st_claim_held_each(st_ledger_rules(s->ledger), ST_STR(""), add_holder, a);
     st_ledger_end(s->ledger);
     return code;
 }

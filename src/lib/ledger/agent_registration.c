@@ -5,49 +5,41 @@
  */
 #include "lib/ledger/claims.h"
 
-#include "lib/ledger/ledger_access.h"
-
 static int read_lease(strata *s, struct st_lease *lease)
 {
     if (s->agent[0] == '\0')
         return st_lib_fail(s, ST_USAGE, "the handle has no agent to register");
-    int code = st_lib_ledger_read(s);
-    if (code != STRATA_OK)
-        return code;
-    enum st_code got =
-        st_lease_read(st_ledger_rules(s->ledger), ST_LEASE_AGENT, st_str_of(s->agent), lease);
-    lease->name = lease->holder = st_str_of(s->agent); /* the names that were read are only lent */
-    return st_lib_ledger_end(s, got == ST_NOT_FOUND ? ST_OK : got);
+    int code = st_lib_ledger_open(s);
+    return code == STRATA_OK ? st_lib_lease_read(s, ST_LEASE_AGENT, s->agent, lease) : code;
 }
 
 int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation)
 {
     struct st_lease lease = {0};
-    struct st_command entry[2];
-    struct st_ledger_result results[2];
+    struct st_request r = {.count = 0};
     *incarnation = 0;
     int code = read_lease(s, &lease);
     if (code != STRATA_OK)
         return code;
-    size_t count = st_ledger_expire(s->ledger, &lease, &entry[0]) ? 1 : 0;
-    entry[count++] = (struct st_command){
+    st_request_expire(s, &r, &lease);
+    r.commands[r.count++] = (struct st_command){
         .kind = ST_CMD_LEASE_ACQUIRE,
         .lease = ST_LEASE_AGENT,
         .key = st_str_of(s->agent),
         .token = s->incarnation,
         .takeover = takeover,
-        .deadline = st_ledger_deadline(s->ledger, ST_CLAIM_TERM_MS * ST_NS_PER_MS),
+        .deadline = st_lib_deadline(s, ST_CLAIM_TERM_MS),
     };
-    code = st_lib_submit(s, entry, count, results);
+    code = st_request_submit(s, &r);
     if (code != STRATA_OK)
         return code;
-    if (results[count - 1].verdict != ST_VERDICT_DONE) {
+    if (r.last.verdict != ST_VERDICT_DONE) {
         st_lib_fail(s, ST_CONFLICT, "%s is registered already", s->agent);
         st_lib_hint(s, "take another name; if the earlier agent is gone for good, take its name "
                        "over (--force)");
         return ST_CONFLICT;
     }
-    s->incarnation = *incarnation = results[count - 1].token;
+    s->incarnation = *incarnation = r.last.token;
     st_leases_schedule(s, ST_CLAIM_TERM_MS);
     return STRATA_OK;
 }

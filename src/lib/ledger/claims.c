@@ -1,18 +1,87 @@
 /*
- * claims.c - taking and ending claims on tasks. Each answer costs one entry, which also holds the
+ * claims.c - reading, taking and ending claims. Each answer costs one entry, which also holds the
  * lapses that it depends on. See claims.h.
  */
-#include "lib/ledger/claims_read.h"
+#include "lib/ledger/claims.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-static struct st_command *add(struct st_claim_entry *e, enum st_command_kind kind, const char *name)
+/* --- reading ---------------------------------------------------------------------------------- */
+
+static struct st_claim claim_of(strata *s, const struct st_lease *from)
 {
-    ST_ASSERT(e->count < ST_ENTRY_COMMANDS_MAX);
-    struct st_command *c = &e->commands[e->count++];
-    *c = (struct st_command){.kind = kind, .key = st_str_of(name), .lease = ST_LEASE_CLAIM};
-    return c;
+    return (struct st_claim){
+        .name = from->name.p,
+        .holder = from->holder.p,
+        .token = from->token,
+        .incarnation = from->incarnation,
+        .held = st_ledger_lease_holds(s->ledger, from),
+        .outcome = from->outcome,
+        .left_ms = st_ledger_term(s->ledger, &from->term).left_ms,
+    };
+}
+
+int st_claims_look(strata *s, const char *name, struct st_claim *out)
+{
+    struct st_lease lease;
+    int code = st_lib_ledger_open_for(s, "claim's name", name);
+    if (code == STRATA_OK)
+        code = st_lib_lease_read(s, ST_LEASE_CLAIM, name, &lease);
+    if (code == STRATA_OK)
+        *out = claim_of(s, &lease);
+    return code;
+}
+
+int st_claims_kept(strata *s, const char *name, struct st_claim_kept *out)
+{
+    int code = st_lib_ledger_read(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_claim_kept_read(st_ledger_rules(s->ledger), st_str_of(name), out);
+    if (!st_lib_keep(s, &out->by) || !st_lib_keep(s, &out->result) ||
+        !st_lib_keep(s, &out->checkpoint))
+        got = ST_NO_MEMORY;
+    code = st_lib_ledger_end(s, got);
+    return got == ST_NOT_FOUND ? st_lib_fail(s, got, "%s has no checkpoint or outcome", name)
+                               : code;
+}
+
+uint64_t st_claims_moves(const strata *s)
+{
+    return st_ledger_moves(s->log.env, s->log.dir);
+}
+
+int st_claims_position(strata *s, const char *name, uint64_t *position)
+{
+    struct st_claim_kept kept = {.position = 0};
+    int code = st_lib_ledger_open(s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_code(s, st_ledger_peek(s->ledger));
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_claim_kept_read(st_ledger_rules(s->ledger), st_str_of(name), &kept);
+    *position = got == ST_OK ? kept.position : 0;
+    return st_lib_ledger_end(s, got == ST_NOT_FOUND ? ST_OK : got);
+}
+
+/* --- the outbox ------------------------------------------------------------------------------- */
+
+int st_claims_uncopied(strata *s, st_kept_visit *visit, void *arg)
+{
+    int code = st_lib_ledger_read(s);
+    if (code != STRATA_OK)
+        return code;
+    struct st_rules *rules = st_ledger_rules(s->ledger);
+    return st_lib_ledger_end(s, st_claim_uncopied_each(rules, s->claims_copied, visit, arg));
+}
+
+void st_claims_copied(strata *s, uint64_t position, size_t count, struct st_dot by)
+{
+    if (position > s->claims_copied)
+        s->claims_copied = position;
+    s->claims_unconfirmed += count;
+    s->claims_by = by;
 }
 
 /* If the records that copied claims are already durable, confirming them to the ledger is free. If
@@ -28,19 +97,27 @@ static bool copies_durable(strata *s)
            st_log_wait_durable(&s->log, d.writer.epoch, d.counter) == ST_OK;
 }
 
-/* An entry first confirms what was copied since the last one. */
-static void entry_begin(strata *s, struct st_claim_entry *e)
+/* Opens the ledger for an entry, which first confirms what was copied since the last one. */
+static int entry_begin(strata *s, const char *const *names, size_t count, uint64_t term_ms,
+                       struct st_request *e)
 {
-    e->count = 0;
-    if (s->claims_unconfirmed == 0 || !copies_durable(s))
-        return;
-    e->commands[e->count++] =
-        (struct st_command){.kind = ST_CMD_CLAIM_COPIED, .position = s->claims_copied};
+    int code = STRATA_OK;
+    *e = (struct st_request){.count = 0};
+    if (term_ms > ST_TERM_MS_MAX)
+        return st_lib_fail(s, ST_LIMIT, "a claim is for 30 days at most");
+    for (size_t i = 0; i < count && code == STRATA_OK; i++)
+        code = st_lib_name(s, "claim's name", names[i]);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_open_writable(s);
+    if (code == STRATA_OK && s->claims_unconfirmed > 0 && copies_durable(s))
+        st_request_add(
+            e, (struct st_command){.kind = ST_CMD_CLAIM_COPIED, .position = s->claims_copied});
+    return code;
 }
 
-static int entry_submit(strata *s, struct st_claim_entry *e)
+static int entry_submit(strata *s, struct st_request *e)
 {
-    int code = st_lib_submit(s, e->commands, e->count, e->results);
+    int code = st_request_submit(s, e);
     if (code == STRATA_OK && e->commands[0].kind == ST_CMD_CLAIM_COPIED)
         s->claims_unconfirmed = 0;
     return code;
@@ -48,26 +125,10 @@ static int entry_submit(strata *s, struct st_claim_entry *e)
 
 static struct st_deadline term(strata *s, uint64_t term_ms)
 {
-    return st_ledger_deadline(s->ledger,
-                              (term_ms != 0 ? term_ms : ST_CLAIM_TERM_MS) * ST_NS_PER_MS);
-}
-
-static int check_text(strata *s, const char *what, const char *text, size_t size)
-{
-    if (size > ST_CLAIM_TEXT_SIZE_MAX)
-        return st_lib_fail(s, ST_LIMIT, "the %s is %zu bytes long; the limit is %d", what, size,
-                           ST_CLAIM_TEXT_SIZE_MAX);
-    return size == 0 || st_value_check((struct st_str){text, size}) == ST_OK
-               ? STRATA_OK
-               : st_lib_fail(s, ST_INVALID, "the %s has control characters or invalid UTF-8", what);
+    return st_lib_deadline(s, term_ms != 0 ? term_ms : ST_CLAIM_TERM_MS);
 }
 
 /* --- refusals --------------------------------------------------------------------------------- */
-
-static const char *holder_name(const char *agent)
-{
-    return agent[0] != '\0' ? agent : "an unnamed agent";
-}
 
 /* The task's name as people write it. */
 static const char *id_of(const char *name)
@@ -81,12 +142,12 @@ static void say_taken(const struct st_claim *c, char *out, size_t size)
     const char *id = id_of(c->name);
     if (st_claim_is_over(c->outcome))
         snprintf(out, size, "%s is %s (%s)", id, st_claim_outcome_name(c->outcome),
-                 holder_name(c->holder));
+                 st_agent_shown(c->holder));
     else if (c->held && c->left_ms > 0)
         snprintf(out, size, "%s is claimed by %s, for another %" PRIu64 " s at most", id,
-                 holder_name(c->holder), (c->left_ms + 999) / 1000);
+                 st_agent_shown(c->holder), (c->left_ms + 999) / 1000);
     else if (c->held)
-        snprintf(out, size, "%s is claimed by %s", id, holder_name(c->holder));
+        snprintf(out, size, "%s is claimed by %s", id, st_agent_shown(c->holder));
     else
         snprintf(out, size, "%s is not claimed", id);
 }
@@ -100,7 +161,7 @@ static int refused(strata *s, const char *name, uint64_t token, const struct st_
         return STRATA_OK;
     if (r->verdict == ST_VERDICT_INVALID)
         return st_lib_fail(s, ST_INVALID, "%s: not a valid command", name);
-    int code = st_claim_read(s, name, &claim, NULL);
+    int code = st_claims_look(s, name, &claim);
     if (code != STRATA_OK)
         return code;
     if (claim.token == 0)
@@ -121,64 +182,47 @@ static int refused(strata *s, const char *name, uint64_t token, const struct st_
 
 /* --- taking ----------------------------------------------------------------------------------- */
 
-/* What is known of the names that are wanted. */
+static struct st_command acquire_of(strata *s, const char *name, uint64_t term_ms)
+{
+    return (struct st_command){.kind = ST_CMD_LEASE_ACQUIRE,
+                               .lease = ST_LEASE_CLAIM,
+                               .key = st_str_of(name),
+                               .deadline = term(s, term_ms)};
+}
+
 struct choice {
     const char *const *names;
     size_t count, wanted;
-    size_t free[ST_CLAIMS_MAX]; /* which are free, in order: the entry asks for these */
-    size_t free_count;
+    uint64_t term_ms, run;
+    size_t asked;               /* how many looked free */
     struct st_claim in_the_way; /* the first that is not free; name NULL: all are */
 };
 
-static enum st_code choose_one(strata *s, struct choice *x, size_t i, struct st_claim_entry *e)
+/* Adds to the entry the lapses that are due, and an acquire for each name that looks free. */
+static int choose(strata *s, struct choice *x, struct st_request *e)
 {
-    struct st_claim c;
-    enum st_code code = st_claim_look_one(s, x->names[i], &c, e);
-    if (code != ST_OK)
+    int code = st_lib_ledger_code(s, st_ledger_peek(s->ledger));
+    if (code != STRATA_OK)
         return code;
-    if (!c.held && !st_claim_is_over(c.outcome)) {
-        x->free[x->free_count++] = i;
-    } else if (x->in_the_way.name == NULL && (c.held || x->count == 1)) {
-        x->in_the_way = c;
+    for (size_t i = 0;
+         i < x->count && x->asked < x->wanted && e->count + 2 <= ST_ENTRY_COMMANDS_MAX; i++) {
+        struct st_lease lease;
+        enum st_code got = st_lib_lease_get(s, ST_LEASE_CLAIM, x->names[i], &lease);
+        if (got != ST_OK)
+            return st_lib_ledger_end(s, got);
+        struct st_claim c = claim_of(s, &lease);
+        st_request_expire(s, e, &lease);
+        if (!c.held && !st_claim_is_over(c.outcome)) {
+            struct st_command acquire = acquire_of(s, c.name, x->term_ms);
+            acquire.alternative = true;
+            acquire.run = x->run;
+            st_request_add(e, acquire);
+            x->asked++;
+        } else if (x->in_the_way.name == NULL && (c.held || x->count == 1)) {
+            x->in_the_way = c;
+        }
     }
-    return ST_OK;
-}
-
-static int choose(strata *s, struct choice *x, size_t wanted, struct st_claim_entry *e)
-{
-    if (st_ledger_peek(s->ledger) != ST_OK)
-        return st_lib_ledger_fault(s);
-    enum st_code code = ST_OK;
-    size_t room = ST_ENTRY_COMMANDS_MAX - ST_CLAIMS_MAX - 2;
-    for (size_t i = 0; i < x->count && code == ST_OK && x->free_count < wanted && e->count < room;
-         i++)
-        code = choose_one(s, x, i, e);
-    return st_lib_ledger_end(s, code);
-}
-
-static void ask(strata *s, struct choice *x, uint64_t term_ms, uint64_t run,
-                struct st_claim_entry *e)
-{
-    for (size_t k = 0; k < x->free_count; k++) {
-        struct st_command *c = add(e, ST_CMD_LEASE_ACQUIRE, x->names[x->free[k]]);
-        c->alternative = true;
-        c->run = run;
-        c->deadline = term(s, term_ms);
-    }
-}
-
-/* Finds the granted claim among the entry's commands from `first` on. */
-static void find_granted(const struct st_claim_entry *e, size_t first, const struct choice *x,
-                         struct st_claim *out)
-{
-    size_t i = 0;
-    while (i < x->free_count && e->results[first + i].verdict != ST_VERDICT_DONE)
-        i++;
-    if (i < x->free_count) {
-        out->name = x->names[x->free[i]];
-        out->token = e->results[first + i].token;
-        out->held = true;
-    }
+    return st_lib_ledger_end(s, ST_OK);
 }
 
 /* No task was free: the error names the first one that is in the way. */
@@ -199,160 +243,125 @@ static int none_free(strata *s, const struct choice *x)
     return st_lib_fail(s, ST_TIMEOUT, "none of %zu is free: %s", x->count, reason);
 }
 
-static int take(strata *s, struct choice *x, uint64_t term_ms, uint64_t run, struct st_claim *out)
-{
-    struct st_claim_entry e;
-    entry_begin(s, &e);
-    size_t confirmations = e.count;
-    int code = choose(s, x, x->wanted, &e);
-    if (code != STRATA_OK)
-        return code;
-    size_t first = e.count;
-    ask(s, x, term_ms, run, &e);
-    /* Submit even if no task is free: a term of another clock must restart, or it never ends. */
-    if (e.count > confirmations)
-        code = entry_submit(s, &e);
-    if (code != STRATA_OK)
-        return code;
-    find_granted(&e, first, x, out);
-    if (out->token != 0)
-        return STRATA_OK;
-    if (x->free_count > 0 && e.results[first].verdict == ST_VERDICT_STALE)
-        return st_lib_replaced(s);
-    out->outrun = x->free_count > 0;
-    if (x->count == 1 && out->outrun) {
-        x->free_count = 0;
-        (void)choose(s, x, 1, &e); /* only to name the agent that was faster */
-    }
-    out->none_free = true;
-    return none_free(s, x);
-}
-
 int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
                    uint64_t term_ms, uint64_t run, struct st_claim *out)
 {
-    struct choice x = {.names = names, .count = count, .wanted = wanted};
-    *out = (struct st_claim){.name = "", .holder = s->agent};
-    int code = STRATA_OK;
-    for (size_t i = 0; i < count && code == STRATA_OK; i++)
-        code = st_claim_name_check(s, names[i], term_ms);
+    struct choice x = {
+        .names = names, .count = count, .wanted = wanted, .term_ms = term_ms, .run = run};
+    struct st_request e;
+    *out = (struct st_claim){.name = "", .holder = s->agent, .incarnation = s->incarnation};
+    int code = entry_begin(s, names, count, term_ms, &e);
+    size_t confirmations = e.count;
     if (code == STRATA_OK)
-        code = st_lib_ledger_open_writable(s);
-    const struct st_env *env = s->log.env;
-    uint64_t asked_ns = env->boot_ns(env->ctx);
-    if (code == STRATA_OK)
-        code = take(s, &x, term_ms, run, out);
-    if (out->token == 0)
+        code = choose(s, &x, &e);
+    /* Submit even if no task is free: a term of another clock must restart, or it never ends. */
+    if (code == STRATA_OK && e.count > confirmations)
+        code = entry_submit(s, &e);
+    if (code != STRATA_OK)
         return code;
-    out->incarnation = s->incarnation;
-    out->run = run;
-    out->since_ms = env->wall_ms(env->ctx);
-    uint64_t term = term_ms != 0 ? term_ms : ST_CLAIM_TERM_MS;
-    uint64_t spent_ms = (env->boot_ns(env->ctx) - asked_ns) / ST_NS_PER_MS;
-    out->left_ms = spent_ms < term ? term - spent_ms : 0;
-    if (run == 0)
-        st_leases_schedule(s, term);
-    return code;
+    for (size_t i = 0; i < e.count; i++) {
+        const struct st_command *c = &e.commands[i];
+        if (c->alternative && e.results[i].verdict == ST_VERDICT_STALE)
+            return st_lib_replaced(s);
+        if (!c->alternative || e.results[i].verdict != ST_VERDICT_DONE)
+            continue;
+        out->name = c->key.p;
+        out->token = e.results[i].token;
+        out->held = true;
+        out->left_ms = st_ledger_term(s->ledger, &(struct st_term){{c->deadline}}).left_ms;
+        if (run == 0)
+            st_leases_schedule(s, c->deadline.term_ns / ST_NS_PER_MS);
+        return STRATA_OK;
+    }
+    out->none_free = true;
+    out->outrun = x.asked > 0;
+    x.asked = 0;
+    if (count == 1 && out->outrun)
+        (void)choose(s, &x, &e); /* only to name the agent that was faster */
+    return none_free(s, &x);
 }
 
 /* --- with a token ----------------------------------------------------------------------------- */
 
-static int with_token(strata *s, struct st_claim_entry *e, const char *name, uint64_t token)
+/* Ends the entry with this command on the claim, and submits it. */
+static int with_token(strata *s, struct st_request *e, const char *name, struct st_command c)
 {
+    c.key = st_str_of(name);
+    st_request_add(e, c);
     int code = entry_submit(s, e);
-    return code == STRATA_OK ? refused(s, name, token, &e->results[e->count - 1]) : code;
+    return code == STRATA_OK ? refused(s, name, c.token, &e->last) : code;
 }
 
-static int open_for(strata *s, const char *name, uint64_t term_ms, struct st_claim_entry *e)
+/* The same for a command that restarts the term, in an entry of its own. */
+static int with_term(strata *s, const char *name, struct st_command c, uint64_t term_ms)
 {
-    int code = st_claim_name_check(s, name, term_ms);
-    if (code == STRATA_OK)
-        code = st_lib_ledger_open_writable(s);
-    if (code == STRATA_OK)
-        entry_begin(s, e);
-    return code;
+    struct st_request e;
+    int code = entry_begin(s, &name, 1, term_ms, &e);
+    if (code != STRATA_OK)
+        return code;
+    c.deadline = term(s, term_ms);
+    return with_token(s, &e, name, c);
 }
 
 int st_claims_renew(strata *s, const char *name, uint64_t token, uint64_t term_ms)
 {
-    struct st_claim_entry e;
-    int code = open_for(s, name, term_ms, &e);
-    if (code != STRATA_OK)
-        return code;
-    struct st_command *c = add(&e, ST_CMD_LEASE_RENEW, name);
-    c->token = token;
-    c->deadline = term(s, term_ms);
-    return with_token(s, &e, name, token);
+    struct st_command c = {.kind = ST_CMD_LEASE_RENEW, .lease = ST_LEASE_CLAIM, .token = token};
+    return with_term(s, name, c, term_ms);
 }
 
 int st_claims_release(strata *s, const char *name, uint64_t token)
 {
-    struct st_claim_entry e;
-    int code = open_for(s, name, 0, &e);
-    if (code != STRATA_OK)
-        return code;
-    add(&e, ST_CMD_LEASE_RELEASE, name)->token = token;
-    return with_token(s, &e, name, token);
+    struct st_command c = {.kind = ST_CMD_LEASE_RELEASE, .lease = ST_LEASE_CLAIM, .token = token};
+    struct st_request e;
+    int code = entry_begin(s, &name, 1, 0, &e);
+    return code == STRATA_OK ? with_token(s, &e, name, c) : code;
 }
 
 int st_claims_checkpoint(strata *s, const char *name, uint64_t token, const char *text, size_t size,
                          uint64_t term_ms)
 {
-    struct st_claim_entry e;
-    int code = check_text(s, "checkpoint", text, size);
-    if (code == STRATA_OK)
-        code = open_for(s, name, term_ms, &e);
-    if (code != STRATA_OK)
-        return code;
-    struct st_command *c = add(&e, ST_CMD_CLAIM_CHECKPOINT, name);
-    c->lease = 0;
-    c->token = token;
-    c->deadline = term(s, term_ms);
-    c->result = (struct st_str){text, size};
-    return with_token(s, &e, name, token);
+    struct st_command c = {.kind = ST_CMD_CLAIM_CHECKPOINT, .token = token, .result = {text, size}};
+    int code = st_lib_value(s, "checkpoint", c.result);
+    return code == STRATA_OK ? with_term(s, name, c, term_ms) : code;
 }
 
 int st_claims_finish(strata *s, const struct st_claim_end *end)
 {
-    struct st_claim_entry e;
-    int code = check_text(s, "result", end->result, end->result_size);
+    struct st_command c = {.kind = ST_CMD_CLAIM_FINISH,
+                           .token = end->token,
+                           .outcome = end->outcome,
+                           .result = {end->result, end->result_size}};
+    struct st_request e;
+    struct st_lease lease;
+    int code = st_lib_value(s, "result", c.result);
     if (code == STRATA_OK)
-        code = open_for(s, end->name, 0, &e);
+        code = entry_begin(s, &end->name, 1, 0, &e);
+    if (code == STRATA_OK && c.token == 0)
+        code = st_lib_lease_read(s, ST_LEASE_CLAIM, end->name, &lease);
     if (code != STRATA_OK)
         return code;
-    if (end->token == 0) { /* an unclaimed task is claimed for its end, in the same entry */
-        struct st_claim claim;
-        code = st_claim_read(s, end->name, &claim, &e);
-        if (code != STRATA_OK)
-            return code;
-        add(&e, ST_CMD_LEASE_ACQUIRE, end->name)->deadline = term(s, 0);
+    if (c.token == 0) { /* an unclaimed task is claimed for its end, in the same entry */
+        st_request_expire(s, &e, &lease);
+        st_request_add(&e, acquire_of(s, end->name, 0));
     }
-    struct st_command *c = add(&e, ST_CMD_CLAIM_FINISH, end->name);
-    c->lease = 0;
-    c->token = end->token;
-    c->outcome = end->outcome;
-    c->result = (struct st_str){end->result, end->result_size};
-    return with_token(s, &e, end->name, end->token);
+    return with_token(s, &e, end->name, c);
 }
 
 int st_claims_reopen(strata *s, const char *name, const char *reason)
 {
-    struct st_claim_entry e;
-    struct st_claim claim;
+    struct st_command c = {.kind = ST_CMD_CLAIM_REOPEN, .evidence = st_str_of(reason)};
+    struct st_request e;
+    struct st_lease lease;
     int code = st_lib_text_check(s, "reason", reason, false);
     if (code == STRATA_OK)
-        code = open_for(s, name, 0, &e);
+        code = entry_begin(s, &name, 1, 0, &e);
     if (code == STRATA_OK)
-        code = st_claim_read(s, name, &claim, &e);
-    if (code != STRATA_OK)
+        code = st_lib_lease_read(s, ST_LEASE_CLAIM, name, &lease);
+    if (code != STRATA_OK || lease.token == 0) /* never claimed: free */
         return code;
-    if (claim.token == 0)
-        return STRATA_OK; /* never claimed: free */
-    struct st_command *c = add(&e, ST_CMD_CLAIM_REOPEN, name);
-    c->lease = 0;
-    c->token = claim.token;
-    c->evidence = st_str_of(reason);
-    return with_token(s, &e, name, claim.token);
+    st_request_expire(s, &e, &lease);
+    c.token = lease.token;
+    return with_token(s, &e, name, c);
 }
 
 /* --- runs ------------------------------------------------------------------------------------- */
@@ -362,7 +371,7 @@ int strata_run_begin(strata *s, uint64_t *run, int *fd)
     int code = st_lib_ledger_open_writable(s);
     if (code != STRATA_OK)
         return code;
-    return st_ledger_run_begin(s->ledger, run, fd) == ST_OK ? STRATA_OK : st_lib_ledger_fault(s);
+    return st_lib_ledger_code(s, st_ledger_run_begin(s->ledger, run, fd));
 }
 
 void strata_run_end(strata *s, uint64_t run, int fd)

@@ -23,9 +23,7 @@
 #ifndef ST_CLAIMS_H
 #define ST_CLAIMS_H
 
-#include "lib/base/handle.h"
-
-#include "core/ledger/rules.h"
+#include "lib/ledger/ledger_access.h"
 
 /* The most claims that one entry asks for. They fit into it together with the lapses. */
 #define ST_CLAIMS_MAX 16
@@ -35,12 +33,12 @@
 struct st_claim {
     const char *name, *holder; /* of the last grant; "" if there was none */
     uint64_t token;            /* of the last grant; 0: never given out */
-    uint64_t incarnation, run;
+    uint64_t incarnation;
     bool held;      /* its term lasts, and the process of its run lives */
     bool none_free; /* not taken, and no fault: every name is held or has ended */
     bool outrun;    /* not taken: a name looked free, but another agent was faster */
     enum st_claim_outcome outcome;
-    uint64_t since_ms, left_ms; /* left_ms: until it lapses */
+    uint64_t left_ms; /* until it lapses */
 };
 
 /* An end that is to be reported. */
@@ -66,9 +64,6 @@ int st_claims_take(strata *s, const char *const *names, size_t count, size_t wan
 uint64_t st_claims_moves(const strata *s);
 /* Reads a claim. Writes nothing. */
 int st_claims_look(strata *s, const char *name, struct st_claim *out);
-/* The claims of an agent (NULL: of all), by name. The visitor must not call the handle. */
-int st_claims_held_each(strata *s, const char *agent,
-                        int (*visit)(void *arg, const struct st_claim *c), void *arg);
 /* The checkpoint and the outcome that the claim's holders left. STRATA_NOT_FOUND: none. */
 int st_claims_kept(strata *s, const char *name, struct st_claim_kept *out);
 
@@ -85,11 +80,9 @@ int st_claims_finish(strata *s, const struct st_claim_end *end);
 /* Frees a claim that is done or failed. STRATA_CONFLICT: an agent holds it. */
 int st_claims_reopen(strata *s, const char *name, const char *reason);
 
-/* Claims whose 'kept' is not yet copied, in the order of kept->position; visit may return non-zero
- * to stop, and must not call the handle. */
-int st_claims_uncopied(strata *s,
-                       int (*visit)(void *arg, const char *name, const struct st_claim_kept *kept),
-                       void *arg);
+/* Visits the claims that are not yet copied, as st_claim_uncopied_each() does. The visitor must not
+ * call the handle. */
+int st_claims_uncopied(strata *s, st_kept_visit *visit, void *arg);
 /* Notes that records up to `by` have copied `count` more claims, up to `position`. This handle does
  * not list them again. Once the records are durable, its next entry confirms them. */
 void st_claims_copied(strata *s, uint64_t position, size_t count, struct st_dot by);

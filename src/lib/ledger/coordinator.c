@@ -7,32 +7,32 @@
 #include "core/ledger/command.h"
 
 #include <inttypes.h>
-
 #include <stdio.h>
 
-static void coordinator_of(strata *s, const struct st_ledger_head *head, strata_coordinator *out)
-{
-    out->here = st_ledger_here(s->ledger) && !head->sealed;
-    out->doubt = head->doubt;
-    out->generation = head->generation;
-    out->position = head->position;
-    out->sealed = head->sealed;
-    memcpy(out->head, head->head, sizeof out->head);
-    snprintf(out->successor, sizeof out->successor, "%s", head->successor);
-    snprintf(out->place, sizeof out->place, "%s", head->place);
-}
-
-int strata_coordinator_get(strata *s, strata_coordinator *out)
+static int coordinator_of(strata *s, bool verify, strata_coordinator *out)
 {
     struct st_ledger_head head;
     memset(out, 0, sizeof *out);
     int code = st_lib_ledger_open(s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_code(s, verify ? st_ledger_verify(s->ledger, &head)
+                                            : st_ledger_head(s->ledger, &head));
     if (code != STRATA_OK)
         return code;
-    if (st_ledger_head(s->ledger, &head) != ST_OK)
-        return st_lib_ledger_fault(s);
-    coordinator_of(s, &head, out);
+    out->here = st_ledger_here(s->ledger) && !head.sealed;
+    out->doubt = head.doubt;
+    out->generation = head.generation;
+    out->position = head.position;
+    out->sealed = head.sealed;
+    memcpy(out->head, head.head, sizeof out->head);
+    snprintf(out->successor, sizeof out->successor, "%s", head.successor);
+    snprintf(out->place, sizeof out->place, "%s", head.place);
     return STRATA_OK;
+}
+
+int strata_coordinator_get(strata *s, strata_coordinator *out)
+{
+    return coordinator_of(s, false, out);
 }
 
 int strata_coordinator_here(strata *s)
@@ -43,15 +43,7 @@ int strata_coordinator_here(strata *s)
 
 int strata_log_verify(strata *s, strata_coordinator *out)
 {
-    struct st_ledger_head head;
-    memset(out, 0, sizeof *out);
-    int code = st_lib_ledger_open(s);
-    if (code != STRATA_OK)
-        return code;
-    if (st_ledger_verify(s->ledger, &head) == ST_OK)
-        coordinator_of(s, &head, out);
-    else
-        code = st_lib_ledger_fault(s);
+    int code = coordinator_of(s, true, out);
     st_ledger_close(s->ledger);
     s->ledger = NULL;
     return code;
@@ -66,34 +58,6 @@ struct commands {
     int result;
 };
 
-static const char *outcome_of(const struct st_command *c)
-{
-    static const char *const names[] = {"committed", "failed", "retry"};
-    bool has = c->kind == ST_CMD_SETTLE || c->kind == ST_CMD_CLAIM_FINISH;
-    return has && (size_t)c->outcome < 3 ? names[c->outcome] : "";
-}
-
-static const char *lease_of(const struct st_command *c)
-{
-    switch (c->kind) {
-    case ST_CMD_LEASE_ACQUIRE:
-    case ST_CMD_LEASE_RENEW:
-    case ST_CMD_LEASE_RELEASE:
-    case ST_CMD_LEASE_LAPSE:
-    case ST_CMD_LEASE_REARM:
-        return st_lease_kind_name(c->lease);
-    default:
-        return "";
-    }
-}
-
-static bool is_reservation(const struct st_command *c)
-{
-    bool lease = c->kind >= ST_CMD_LEASE_ACQUIRE && c->kind <= ST_CMD_LEASE_LAPSE;
-    return c->kind == ST_CMD_RESERVE || c->kind == ST_CMD_UNRESERVE ||
-           ((lease || c->kind == ST_CMD_LEASE_REARM) && c->lease == ST_LEASE_PATH);
-}
-
 static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
 {
     struct commands *v = arg;
@@ -101,7 +65,7 @@ static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
     const struct st_command *c = e->command != NULL ? e->command : &unknown;
     struct st_arena *a = &v->s->arena;
     struct st_str key = c->key, tree = {NULL, 0};
-    if (is_reservation(c))
+    if (st_command_lease(c) == ST_LEASE_PATH)
         key = st_reservation_pattern(key, &tree);
     st_arena_reset(a);
     strata_command out = {
@@ -111,10 +75,7 @@ static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
         .command = e->command != NULL ? st_command_name(c->kind) : "",
         .key = st_arena_text(a, key),
         .tree = st_arena_text(a, tree),
-        .kind = lease_of(c),
-        .op_class = c->kind == ST_CMD_PROPOSE ? st_class_name(c->class) : "",
         .token = c->token,
-        .outcome = outcome_of(c),
         .person = st_arena_text(a, c->person),
         .evidence = st_arena_text(a, c->evidence),
         .successor = st_arena_text(a, c->successor),
@@ -126,6 +87,7 @@ static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
         .verdict =
             e->command != NULL && e->result != NULL ? st_verdict_name(e->result->verdict) : "",
     };
+    st_command_words(c, &out.op_class, &out.kind, &out.outcome);
     if (out.agent == NULL || out.key == NULL || out.person == NULL || out.evidence == NULL ||
         out.successor == NULL || out.tree == NULL)
         return ST_NO_MEMORY;
@@ -138,8 +100,8 @@ int strata_commands(strata *s, uint64_t after, uint64_t limit,
 {
     struct commands v = {s, visit, arg, 0};
     int code = st_lib_ledger_open(s);
-    if (code == STRATA_OK && st_ledger_events(s->ledger, after, limit, visit_command, &v) != ST_OK)
-        code = st_lib_ledger_fault(s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_code(s, st_ledger_events(s->ledger, after, limit, visit_command, &v));
     return v.result < 0 ? v.result : code;
 }
 
@@ -165,8 +127,8 @@ int strata_coordinator_force(strata *s, const char *person, const char *reason)
     int code = check_person(s, person, reason);
     if (code == STRATA_OK)
         code = s->log.read_only ? st_lib_ledger_open(s) : found_here(s);
-    if (code == STRATA_OK && st_ledger_force(s->ledger, person, reason) != ST_OK)
-        code = st_lib_ledger_fault(s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_code(s, st_ledger_force(s->ledger, person, reason));
     return code;
 }
 
@@ -181,8 +143,8 @@ int strata_restored(strata *s, const char *by, const char *reason)
     if (!st_ledger_exists(s->log.env, s->log.dir))
         return STRATA_OK;
     code = st_lib_ledger_open(s);
-    if (code == STRATA_OK && st_ledger_restored(s->ledger, by, reason) != ST_OK)
-        code = st_lib_ledger_fault(s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_code(s, st_ledger_restored(s->ledger, by, reason));
     return code;
 }
 
@@ -257,7 +219,7 @@ static int follow_forked(strata *s, struct st_ledger *other, bool joined)
     struct st_ledger_head mine, theirs;
     uint64_t count;
     if (st_ledger_head(s->ledger, &mine) != ST_OK)
-        return st_lib_ledger_fault(s);
+        return st_lib_fault(s, st_ledger_fault(s->ledger));
     if (st_ledger_head(other, &theirs) != ST_OK)
         return st_lib_fault(s, st_ledger_fault(other));
     if (!joined && theirs.generation <= mine.generation) {
@@ -268,8 +230,8 @@ static int follow_forked(strata *s, struct st_ledger *other, bool joined)
         return STRATA_OK;
     }
     int code = set_aside(s);
-    if (code == STRATA_OK && st_ledger_follow(s->ledger, other, &count) != ST_OK)
-        code = st_lib_ledger_fault(s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_code(s, st_ledger_follow(s->ledger, other, &count));
     return code;
 }
 
@@ -283,7 +245,7 @@ static int follow(strata *s, struct st_ledger *other, bool joined)
     }
     if (code == ST_CONFLICT)
         return follow_forked(s, other, joined);
-    return code == ST_OK ? STRATA_OK : st_lib_ledger_fault(s);
+    return st_lib_ledger_code(s, code);
 }
 
 /* Opens the ledger. If it was made before this copy joined another workspace, it now becomes a
@@ -291,15 +253,12 @@ static int follow(strata *s, struct st_ledger *other, bool joined)
 static int open_joined(strata *s, bool *joined)
 {
     struct st_fault fault = {0};
-    int code = STRATA_OK;
     if (s->ledger == NULL && other_open(s, s->log.dir, false, &s->ledger, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     if (st_ledger_workspace(s->ledger) == s->log.identity.workspace)
         return STRATA_OK;
     *joined = true;
-    if (st_ledger_resign(s->ledger, s->log.identity.workspace) != ST_OK)
-        code = st_lib_ledger_fault(s);
-    return code;
+    return st_lib_ledger_code(s, st_ledger_resign(s->ledger, s->log.identity.workspace));
 }
 
 void st_lib_ledger_merge(strata *s, const char *state_dir, bool joined)
@@ -371,8 +330,8 @@ int strata_coordinator_seal(strata *s, const char *place, const char *person, co
     }
     if (code == STRATA_OK)
         code = st_lib_ledger_open(s);
-    if (code == STRATA_OK && st_ledger_seal(s->ledger, place, person, reason) != ST_OK)
-        code = st_lib_ledger_fault(s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_code(s, st_ledger_seal(s->ledger, place, person, reason));
     return code;
 }
 
@@ -381,8 +340,8 @@ int strata_coordinator_accept(strata *s, const char *person)
     int code = st_lib_text_check(s, "name of the person", person, true);
     if (code == STRATA_OK)
         code = st_lib_ledger_open(s);
-    if (code == STRATA_OK && st_ledger_accept(s->ledger, person) != ST_OK)
-        code = st_lib_ledger_fault(s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_code(s, st_ledger_accept(s->ledger, person));
     return code;
 }
 
@@ -397,7 +356,7 @@ static int hand_over(strata *s, struct st_ledger *to, const char *person, const 
     if (code != ST_OK)
         return st_lib_fault(s, st_ledger_fault(to));
     if (st_ledger_seal(s->ledger, there.place, person, reason) != ST_OK)
-        return st_lib_ledger_fault(s);
+        return st_lib_fault(s, st_ledger_fault(s->ledger));
     code = st_ledger_follow(to, s->ledger, &count);
     if (code == ST_OK)
         code = st_ledger_accept(to, person);

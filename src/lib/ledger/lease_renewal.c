@@ -8,12 +8,9 @@
  */
 #include "lib/ledger/claims.h"
 
-#include "lib/ledger/ledger_access.h"
-
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 /* A term is extended this many times, so that some attempts may fail. */
 #define PARTS 6
@@ -82,88 +79,55 @@ void st_leases_schedule(strata *s, uint64_t term_ms)
     uint64_t at_ns = env->boot_ns(env->ctx) + term_ms / PARTS * ST_NS_PER_MS;
     if (note_read(s, &due_ns) && due_ns != 0 && due_ns < at_ns)
         at_ns = due_ns; /* of another claim */
-    note_write(s, at_ns);
+    else
+        note_write(s, at_ns);
     s->renewal_ns = at_ns;
 }
 
 /* --- extending -------------------------------------------------------------------------------- */
 
-struct renewals {
-    strata *s;
-    struct st_command *commands; /* renewals */
-    size_t count, cap;
-    uint64_t term_ns_min;
-};
-
-/* Borrows `key` until the renewals are submitted. */
-static enum st_code add_renewal(struct renewals *t, const struct st_lease *lease, const char *key,
-                                uint64_t term_ns)
+/* Adds the renewal of a lease, and keeps the shortest term in *term_ns_min. */
+static void add_renewal(strata *s, struct st_request *r, const struct st_lease *lease,
+                        uint64_t *term_ns_min)
 {
-    if (!st_grow(&t->commands, &t->cap, t->count + 1, sizeof *t->commands))
-        return ST_NO_MEMORY;
-    t->commands[t->count++] =
-        (struct st_command){.kind = ST_CMD_LEASE_RENEW,
-                            .lease = lease->kind,
-                            .key = st_str_of(key),
-                            .token = lease->token,
-                            .deadline = st_ledger_deadline(t->s->ledger, term_ns)};
-    if (term_ns < t->term_ns_min)
-        t->term_ns_min = term_ns;
-    return ST_OK;
-}
-
-static enum st_code visit_claim(void *arg, const struct st_lease *lease)
-{
-    struct renewals *t = arg;
-    strata *s = t->s;
-    struct st_deadline d = st_ledger_deadline_here(s->ledger, &lease->deadline, lease->earlier);
-    if (lease->run != 0 || lease->incarnation != s->incarnation ||
-        d.term_ns < TERM_MS_MIN * ST_NS_PER_MS)
-        return ST_OK;
-    const char *name = st_arena_text(&s->arena, lease->name);
-    return name != NULL ? add_renewal(t, lease, name, d.term_ns) : ST_NO_MEMORY;
-}
-
-/* The agent's registration is extended with its claims. */
-static enum st_code add_registration(struct renewals *t)
-{
-    strata *s = t->s;
-    struct st_lease lease;
-    enum st_code code =
-        st_lease_read(st_ledger_rules(s->ledger), ST_LEASE_AGENT, st_str_of(s->agent), &lease);
-    if (code != ST_OK || !lease.held || (s->incarnation != 0 && s->incarnation != lease.token))
-        return code == ST_NOT_FOUND ? ST_OK : code;
-    return add_renewal(t, &lease, s->agent, ST_CLAIM_TERM_MS * ST_NS_PER_MS);
-}
-
-static int submit(struct renewals *t)
-{
-    struct st_ledger_result results[ST_CLAIMS_MAX];
-    int code = STRATA_OK;
-    for (size_t at = 0; at < t->count && code == STRATA_OK; at += ST_CLAIMS_MAX) {
-        size_t left = t->count - at;
-        code = st_lib_submit(t->s, t->commands + at, left < ST_CLAIMS_MAX ? left : ST_CLAIMS_MAX,
-                             results);
-    }
-    return code;
+    uint64_t term_ns = st_ledger_term(s->ledger, &lease->term).deadline.term_ns;
+    if (lease->run != 0 || term_ns < TERM_MS_MIN * ST_NS_PER_MS)
+        return;
+    st_request_add(r, (struct st_command){.kind = ST_CMD_LEASE_RENEW,
+                                          .lease = lease->kind,
+                                          .key = lease->name,
+                                          .token = lease->token,
+                                          .deadline = st_ledger_deadline(s->ledger, term_ns)});
+    if (term_ns < *term_ns_min)
+        *term_ns_min = term_ns;
 }
 
 static void extend(strata *s)
 {
-    struct renewals t = {.s = s, .term_ns_min = UINT64_MAX};
-    if (st_lib_ledger_open(s) != STRATA_OK || st_ledger_begin(s->ledger) != ST_OK)
+    struct st_request r = {.count = 0};
+    struct st_leases *claims;
+    struct st_lease registration;
+    uint64_t term_ns_min = UINT64_MAX;
+    if (st_lib_leases(s, ST_LEASE_CLAIM, s->agent, &claims) != STRATA_OK ||
+        st_lib_lease_read(s, ST_LEASE_AGENT, s->agent, &registration) != STRATA_OK)
         return;
-    enum st_code code = add_registration(&t);
-    if (code == ST_OK)
-        code = st_claim_held_each(st_ledger_rules(s->ledger), st_str_of(s->agent), visit_claim, &t);
-    st_ledger_end(s->ledger);
-    if (code == ST_OK && t.count == 0)
+    if (registration.held && (s->incarnation == 0 || s->incarnation == registration.token))
+        add_renewal(s, &r, &registration, &term_ns_min);
+    for (; claims != NULL; claims = claims->next) {
+        if (claims->lease.incarnation == s->incarnation)
+            add_renewal(s, &r, &claims->lease, &term_ns_min);
+        if (r.count < ST_CLAIMS_MAX)
+            continue;
+        if (st_request_submit(s, &r) != STRATA_OK)
+            return;
+        r.count = 0;
+    }
+    if (term_ns_min == UINT64_MAX) {
         note_remove(s);
-    if (code == ST_OK && t.count > 0 && submit(&t) == STRATA_OK) {
-        s->renewal_ns = s->log.env->boot_ns(s->log.env->ctx) + t.term_ns_min / PARTS;
+    } else if (r.count == 0 || st_request_submit(s, &r) == STRATA_OK) {
+        s->renewal_ns = s->log.env->boot_ns(s->log.env->ctx) + term_ns_min / PARTS;
         note_write(s, s->renewal_ns);
     }
-    free(t.commands);
 }
 
 void st_leases_renew(strata *s)

@@ -1,9 +1,11 @@
 /* ledger_access.c - opening the ledger, reading it and submitting commands. */
 #include "lib/ledger/ledger_access.h"
 
-int st_lib_ledger_fault(strata *s)
+int st_lib_ledger_code(strata *s, enum st_code code)
 {
-    return st_lib_fault(s, st_ledger_fault(s->ledger));
+    if (code != ST_OK)
+        st_lib_fault(s, st_ledger_fault(s->ledger));
+    return code;
 }
 
 /* Whether the ledger belongs to this workspace. It may date from before this copy joined. If such a
@@ -58,7 +60,7 @@ int st_lib_ledger_read(strata *s)
 
 int st_lib_ledger_begin(strata *s)
 {
-    return st_ledger_begin(s->ledger) == ST_OK ? STRATA_OK : st_lib_ledger_fault(s);
+    return st_lib_ledger_code(s, st_ledger_begin(s->ledger));
 }
 
 int st_lib_ledger_end(strata *s, enum st_code got)
@@ -72,12 +74,12 @@ int st_lib_submit(strata *s, struct st_command *commands, size_t count,
 {
     enum st_code code =
         st_ledger_submit(s->ledger, st_str_of(s->agent), s->incarnation, commands, count, results);
-    return code == ST_OK ? STRATA_OK : st_lib_ledger_fault(s);
+    return st_lib_ledger_code(s, code);
 }
 
 int st_lib_decides(strata *s)
 {
-    return st_ledger_decides(s->ledger) == ST_OK ? STRATA_OK : st_lib_ledger_fault(s);
+    return st_lib_ledger_code(s, st_ledger_decides(s->ledger));
 }
 
 int st_lib_replaced(strata *s)
@@ -86,32 +88,6 @@ int st_lib_replaced(strata *s)
                 "another %s has been registered since; requests of this one are refused", s->agent);
     st_lib_hint(s, "stop: another agent now works under this name");
     return ST_CONFLICT;
-}
-
-uint64_t st_lib_deadline_left(strata *s, const struct st_deadline *newest,
-                              const struct st_deadline *earlier)
-{
-    const struct st_env *env = s->log.env;
-    struct st_deadline d = st_ledger_deadline_here(s->ledger, newest, earlier);
-    uint64_t now = env->boot_ns(env->ctx);
-    switch (st_ledger_deadline_state(s->ledger, &d)) {
-    case ST_DEADLINE_AHEAD: /* it may have passed since the check */
-        return d.ns > now ? (d.ns - now) / ST_NS_PER_MS : 0;
-    case ST_DEADLINE_OTHER_CLOCK:
-        return d.term_ns / ST_NS_PER_MS;
-    default:
-        return 0;
-    }
-}
-
-bool st_lib_alive(strata *s, uint64_t run, const struct st_deadline *newest,
-                  const struct st_deadline *earlier)
-{
-    if (run != 0)
-        return st_ledger_run_alive(s->ledger, run);
-    struct st_deadline d = st_ledger_deadline_here(s->ledger, newest, earlier);
-    enum st_deadline_state state = st_ledger_deadline_state(s->ledger, &d);
-    return state == ST_DEADLINE_AHEAD || state == ST_DEADLINE_OTHER_CLOCK;
 }
 
 int st_lib_text_check(strata *s, const char *what, const char *text, bool needed)
@@ -124,4 +100,93 @@ int st_lib_text_check(strata *s, const char *what, const char *text, bool needed
     return st_value_check(st_str_of(text)) == ST_OK
                ? STRATA_OK
                : st_lib_fail(s, ST_INVALID, "the %s has control characters or invalid UTF-8", what);
+}
+
+const char *st_agent_shown(const char *agent)
+{
+    return agent[0] != '\0' ? agent : "an unnamed agent";
+}
+
+/* --- leases ----------------------------------------------------------------------------------- */
+
+bool st_lib_keep(strata *s, struct st_str *text)
+{
+    text->p = st_arena_text(&s->arena, *text);
+    return text->p != NULL;
+}
+
+enum st_code st_lib_lease_get(strata *s, enum st_lease_kind kind, const char *name,
+                              struct st_lease *out)
+{
+    enum st_code code = st_lease_read(st_ledger_rules(s->ledger), kind, st_str_of(name), out);
+    if (code != ST_OK && code != ST_NOT_FOUND)
+        return code;
+    return st_lib_keep(s, &out->holder) ? ST_OK : ST_NO_MEMORY;
+}
+
+int st_lib_lease_read(strata *s, enum st_lease_kind kind, const char *name, struct st_lease *out)
+{
+    int code = st_lib_ledger_begin(s);
+    return code == STRATA_OK ? st_lib_ledger_end(s, st_lib_lease_get(s, kind, name, out)) : code;
+}
+
+struct lease_listing {
+    strata *s;
+    struct st_leases **end;
+};
+
+static enum st_code list_lease(void *arg, const struct st_lease *lease)
+{
+    struct lease_listing *l = arg;
+    if (!lease->held)
+        return ST_OK;
+    struct st_lease kept = *lease;
+    struct st_leases *one = st_arena_take(&l->s->arena, sizeof *one);
+    if (one == NULL || !st_lib_keep(l->s, &kept.name) || !st_lib_keep(l->s, &kept.holder) ||
+        !st_lib_keep(l->s, &kept.reason))
+        return ST_NO_MEMORY;
+    *one = (struct st_leases){kept, NULL};
+    *l->end = one;
+    l->end = &one->next;
+    return ST_OK;
+}
+
+int st_lib_leases(strata *s, enum st_lease_kind kind, const char *holder, struct st_leases **out)
+{
+    struct lease_listing l = {s, out};
+    *out = NULL;
+    int code = st_lib_ledger_read(s);
+    if (code != STRATA_OK)
+        return code;
+    struct st_rules *rules = st_ledger_rules(s->ledger);
+    if (kind == ST_LEASE_CLAIM)
+        return st_lib_ledger_end(s, st_claim_held_each(rules, st_str_of(holder), list_lease, &l));
+    return st_lib_ledger_end(s, st_lease_each(rules, kind, list_lease, &l));
+}
+
+/* --- requests --------------------------------------------------------------------------------- */
+
+void st_request_add(struct st_request *r, struct st_command c)
+{
+    ST_ASSERT(r->count < ST_ENTRY_COMMANDS_MAX);
+    r->commands[r->count++] = c;
+}
+
+void st_request_expire(strata *s, struct st_request *r, const struct st_lease *lease)
+{
+    struct st_command c;
+    if (st_ledger_expire(s->ledger, lease, &c))
+        st_request_add(r, c);
+}
+
+int st_request_submit(strata *s, struct st_request *r)
+{
+    int code = st_lib_submit(s, r->commands, r->count, r->results);
+    r->last = r->results[r->count - 1];
+    return code;
+}
+
+struct st_deadline st_lib_deadline(strata *s, uint64_t term_ms)
+{
+    return st_ledger_deadline(s->ledger, term_ms * ST_NS_PER_MS);
 }

@@ -14,8 +14,8 @@ int st_lib_ledger_open(strata *s);
 int st_lib_ledger_open_for(strata *s, const char *what, const char *name);
 /* The same, but STRATA_READ_ONLY if the handle cannot write. */
 int st_lib_ledger_open_writable(strata *s);
-/* Sets the handle's error from the ledger's last fault. */
-int st_lib_ledger_fault(strata *s);
+/* Passes on the result of a call of the ledger. Its fault becomes the handle's error. */
+int st_lib_ledger_code(strata *s, enum st_code code);
 /* st_ledger_submit() in the name of the handle's agent and incarnation. */
 int st_lib_submit(strata *s, struct st_command *commands, size_t count,
                   struct st_ledger_result *results);
@@ -31,14 +31,41 @@ int st_lib_replaced(strata *s);
 /* Checks evidence, a reason or a person's name. Errors call the text `what`. */
 int st_lib_text_check(strata *s, const char *what, const char *text, bool needed);
 
+/* The agent's name for a message. */
+const char *st_agent_shown(const char *agent);
+
+/* Copies a text into the arena, with a NUL behind it. False: out of memory. */
+bool st_lib_keep(strata *s, struct st_str *text);
+/* Reads a lease, within a read. An unknown one has token 0. Its holder is kept in the arena. */
+enum st_code st_lib_lease_get(strata *s, enum st_lease_kind kind, const char *name,
+                              struct st_lease *out);
+/* The same, with begin and end. */
+int st_lib_lease_read(strata *s, enum st_lease_kind kind, const char *name, struct st_lease *out);
+
+struct st_leases {
+    struct st_lease lease;
+    struct st_leases *next;
+};
+/* Opens the ledger, and lists its held leases of a kind, even those whose term is over. The list and
+ * its strings are kept in the arena. For claims, `holder` (may be NULL) selects one agent. */
+int st_lib_leases(strata *s, enum st_lease_kind kind, const char *holder, struct st_leases **out);
+
+/* An entry of the ledger that is being built. */
+struct st_request {
+    struct st_command commands[ST_ENTRY_COMMANDS_MAX];
+    struct st_ledger_result results[ST_ENTRY_COMMANDS_MAX];
+    size_t count;
+    struct st_ledger_result last; /* of the last command */
+};
+void st_request_add(struct st_request *r, struct st_command c);
+/* Adds the lapse or rearm that must precede a request for this lease, if there is one. */
+void st_request_expire(strata *s, struct st_request *r, const struct st_lease *lease);
+int st_request_submit(strata *s, struct st_request *r);
+/* The end of a term that begins now. */
+struct st_deadline st_lib_deadline(strata *s, uint64_t term_ms);
+
 /* Splits the ledger's name of a reservation into the pattern and *tree, the work tree's id. */
 struct st_str st_reservation_pattern(struct st_str name, struct st_str *tree);
-/* Milliseconds until the deadline; 0: there is none, or it has passed. */
-uint64_t st_lib_deadline_left(strata *s, const struct st_deadline *newest,
-                              const struct st_deadline *earlier);
-/* Whether an executor may still be at work: its run file is held; without one, its term lasts. */
-bool st_lib_alive(strata *s, uint64_t run, const struct st_deadline *newest,
-                  const struct st_deadline *earlier);
 /* Receives the ledger of another copy. A failure becomes a notice. `joined`: this copy was empty
  * before. */
 void st_lib_ledger_merge(strata *s, const char *state_dir, bool joined);

@@ -7,98 +7,61 @@
 /* How often a process polls a lock that another one holds. */
 #define LOCK_POLL_NS 10000000ull
 
-static bool lock_of(strata *s, const struct st_lease *from, strata_lock *out)
+/* Borrows the strings of the lease. */
+static strata_lock lock_of(strata *s, const struct st_lease *from)
 {
-    *out = (strata_lock){
-        .name = st_arena_text(&s->arena, from->name),
-        .holder = st_arena_text(&s->arena, from->holder),
+    return (strata_lock){
+        .name = from->name.p,
+        .holder = from->holder.p,
         .token = from->token,
         .held = st_ledger_lease_holds(s->ledger, from),
-        .left_ms = st_lib_deadline_left(s, &from->deadline, from->earlier),
+        .left_ms = st_ledger_term(s->ledger, &from->term).left_ms,
         .since_ms = from->since_ms,
     };
-    return out->name != NULL && out->holder != NULL;
 }
 
-/* Reads a lock. If *wanted is set, the command *first (may be NULL) must be recorded first. */
-static int lock_look(strata *s, const char *name, strata_lock *out, struct st_command *first,
-                     bool *wanted)
+/* Asks for the lock, unless *lease shows that another agent holds it. If its term is over, the same
+ * entry records the lapse. Sets *got and *lease if the lock was granted. */
+static int lock_ask(strata *s, struct st_lease *lease, uint64_t ttl_ms, uint64_t run, bool *got)
 {
-    struct st_lease lease;
-    memset(out, 0, sizeof *out);
-    if (st_ledger_begin(s->ledger) != ST_OK)
-        return st_lib_ledger_fault(s);
-    enum st_code code =
-        st_lease_read(st_ledger_rules(s->ledger), ST_LEASE_LOCK, st_str_of(name), &lease);
-    if (code == ST_OK || code == ST_NOT_FOUND)
-        code = lock_of(s, &lease, out) ? ST_OK : ST_NO_MEMORY;
-    if (code == ST_OK && first != NULL) {
-        *wanted = st_ledger_expire(s->ledger, &lease, first);
-        first->key = st_str_of(name); /* the lease's name is only lent */
-    }
-    return st_lib_ledger_end(s, code);
-}
-
-struct asking {
-    const char *name;
-    uint64_t ttl_ms, run;
-    strata_lock *out;
-    bool got;
-};
-
-/* Asks for the lock, after `first` if that is wanted. */
-static int lock_ask(strata *s, struct asking *a, const struct st_command *first, bool wanted)
-{
-    struct st_command entry[2];
-    struct st_ledger_result results[2];
-    size_t count = 0;
-    if (wanted)
-        entry[count++] = *first;
-    entry[count++] = (struct st_command){
-        .kind = ST_CMD_LEASE_ACQUIRE,
-        .key = st_str_of(a->name),
-        .lease = ST_LEASE_LOCK,
-        .run = a->run,
-        .deadline = st_ledger_deadline(s->ledger, a->ttl_ms * ST_NS_PER_MS),
-    };
-    int code = st_lib_submit(s, entry, count, results);
+    struct st_request r = {.count = 0};
+    struct st_command c = {.kind = ST_CMD_LEASE_ACQUIRE,
+                           .key = lease->name,
+                           .lease = ST_LEASE_LOCK,
+                           .run = run,
+                           .deadline = st_lib_deadline(s, ttl_ms)};
+    st_request_expire(s, &r, lease);
+    if (lease->held && r.count == 0)
+        return STRATA_OK;
+    st_request_add(&r, c);
+    int code = st_request_submit(s, &r);
     if (code != STRATA_OK)
         return code;
-    const struct st_ledger_result *last = &results[count - 1];
-    if (last->verdict == ST_VERDICT_STALE)
+    if (r.last.verdict == ST_VERDICT_STALE)
         return st_lib_replaced(s);
-    a->got = last->verdict == ST_VERDICT_DONE;
-    if (!a->got)
-        return STRATA_OK;
-    struct st_lease mine = {
-        .name = st_str_of(a->name),
-        .holder = st_str_of(s->agent),
-        .token = last->token,
-        .held = true,
-        .deadline = entry[count - 1].deadline,
-        .since_ms = s->log.env->wall_ms(s->log.env->ctx),
-    };
-    return lock_of(s, &mine, a->out) ? code : st_lib_no_memory(s);
+    *got = r.last.verdict == ST_VERDICT_DONE;
+    if (!*got)
+        return st_lib_lease_read(s, ST_LEASE_LOCK, c.key.p, lease);
+    *lease = (struct st_lease){.name = c.key,
+                               .holder = st_str_of(s->agent),
+                               .token = r.last.token,
+                               .held = true,
+                               .term = {{c.deadline}},
+                               .since_ms = s->log.env->wall_ms(s->log.env->ctx)};
+    return STRATA_OK;
 }
 
-/* Finds out why the lock is not available. If its term is over, one entry records the lapse and
- * asks for the lock. */
-static int lock_again(strata *s, struct asking *a)
+static int check_term(strata *s, uint64_t ttl_ms)
 {
-    struct st_command first;
-    bool wanted = false;
-    int code = lock_look(s, a->name, a->out, &first, &wanted);
-    if (code != STRATA_OK || (a->out->held && !wanted))
-        return code;
-    code = lock_ask(s, a, &first, wanted);
-    return code == STRATA_OK && !a->got ? lock_look(s, a->name, a->out, NULL, NULL) : code;
+    if (ttl_ms == 0 || ttl_ms > ST_TERM_MS_MAX)
+        return st_lib_fail(s, ST_LIMIT, "a lock is for 1 ms to 30 days, unless it is renewed");
+    return STRATA_OK;
 }
 
 static int timed_out(strata *s, const char *name, const strata_lock *l)
 {
     st_lib_fail(s, ST_TIMEOUT, "%s is held by %s for another %llu s at most", name,
-                l->holder != NULL && l->holder[0] != '\0' ? l->holder : "an unnamed agent",
-                (unsigned long long)((l->left_ms + 999) / 1000));
+                st_agent_shown(l->holder), (unsigned long long)((l->left_ms + 999) / 1000));
     st_lib_hint(s, "go on with other work, or wait for it: --wait 60s");
     return ST_TIMEOUT;
 }
@@ -107,26 +70,29 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
                         uint64_t run, strata_lock *out)
 {
     const struct st_env *env = s->log.env;
-    struct asking a = {.name = name, .ttl_ms = ttl_ms, .run = run, .out = out};
+    struct st_lease lease = {.name = st_str_of(name)}; /* usually it is free */
+    bool got = false;
     memset(out, 0, sizeof *out);
-    int code = st_lib_name(s, "lock's name", name);
-    if (code == STRATA_OK && (ttl_ms == 0 || ttl_ms > ST_TERM_MS_MAX))
-        code = st_lib_fail(s, ST_LIMIT, "a lock is for at most 30 days, unless it is renewed");
+    int code = check_term(s, ttl_ms);
     if (code == STRATA_OK)
-        code = st_lib_ledger_open(s);
+        code = st_lib_ledger_open_for(s, "lock's name", name);
     uint64_t start = env->boot_ns(env->ctx);
     if (code == STRATA_OK)
-        code = lock_ask(s, &a, NULL, false);
-    while (code == STRATA_OK && !a.got) {
-        code = lock_again(s, &a);
-        if (code != STRATA_OK || a.got)
-            return code;
-        if (env->boot_ns(env->ctx) - start >= wait_ms * ST_NS_PER_MS)
-            return timed_out(s, name, out);
+        code = lock_ask(s, &lease, ttl_ms, run, &got);
+    while (code == STRATA_OK && !got) {
+        code = lock_ask(s, &lease, ttl_ms, run, &got);
+        if (code != STRATA_OK || got || env->boot_ns(env->ctx) - start >= wait_ms * ST_NS_PER_MS)
+            break;
         env->sleep_ns(env->ctx, LOCK_POLL_NS);
         st_arena_reset(&s->arena);
+        code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);
     }
-    return code;
+    if (code != STRATA_OK)
+        return code;
+    if (!st_lib_keep(s, &lease.name))
+        return st_lib_no_memory(s);
+    *out = lock_of(s, &lease);
+    return got ? STRATA_OK : timed_out(s, name, out);
 }
 
 static int lock_command(strata *s, enum st_command_kind kind, const char *name, uint64_t token,
@@ -139,7 +105,7 @@ static int lock_command(strata *s, enum st_command_kind kind, const char *name, 
     struct st_command c = {
         .kind = kind, .key = st_str_of(name), .lease = ST_LEASE_LOCK, .token = token};
     if (kind == ST_CMD_LEASE_RENEW)
-        c.deadline = st_ledger_deadline(s->ledger, ttl_ms * ST_NS_PER_MS);
+        c.deadline = st_lib_deadline(s, ttl_ms);
     code = st_lib_submit(s, &c, 1, &result);
     if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE || result.verdict == ST_VERDICT_SAME)
         return code;
@@ -151,7 +117,8 @@ static int lock_command(strata *s, enum st_command_kind kind, const char *name, 
 
 int strata_lock_renew(strata *s, const char *name, uint64_t token, uint64_t ttl_ms)
 {
-    return lock_command(s, ST_CMD_LEASE_RENEW, name, token, ttl_ms);
+    int code = check_term(s, ttl_ms);
+    return code == STRATA_OK ? lock_command(s, ST_CMD_LEASE_RENEW, name, token, ttl_ms) : code;
 }
 
 int strata_lock_release(strata *s, const char *name, uint64_t token)
@@ -161,48 +128,31 @@ int strata_lock_release(strata *s, const char *name, uint64_t token)
 
 int strata_fence(strata *s, const char *name, uint64_t token)
 {
-    strata_lock lock;
+    struct st_lease lease;
     int code = st_lib_ledger_open_for(s, "lock's name", name);
     if (code == STRATA_OK)
         code = st_lib_decides(s); /* another copy's view of the ledger may be stale */
     if (code == STRATA_OK)
-        code = lock_look(s, name, &lock, NULL, NULL);
-    if (code != STRATA_OK || (lock.held && lock.token == token))
+        code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);
+    if (code != STRATA_OK)
         return code;
+    strata_lock lock = lock_of(s, &lease);
+    if (lock.held && lock.token == token)
+        return STRATA_OK;
     if (!lock.held)
         return st_lib_fail(s, ST_CONFLICT, "%s is not held", name);
     return st_lib_fail(s, ST_CONFLICT, "the current token of %s is %llu (%s)", name,
-                       (unsigned long long)lock.token,
-                       lock.holder[0] != '\0' ? lock.holder : "an unnamed agent");
-}
-
-struct locks {
-    strata *s;
-    int (*visit)(void *arg, const strata_lock *l);
-    void *arg;
-    int result;
-};
-
-static enum st_code visit_lock(void *arg, const struct st_lease *lease)
-{
-    struct locks *l = arg;
-    strata_lock out;
-    st_arena_reset(&l->s->arena);
-    if (!lock_of(l->s, lease, &out))
-        return ST_NO_MEMORY;
-    if (!out.held)
-        return ST_OK;
-    l->result = l->visit(l->arg, &out);
-    return l->result != 0 ? ST_SCAN_STOP : ST_OK;
+                       (unsigned long long)lock.token, st_agent_shown(lock.holder));
 }
 
 int strata_lock_each(strata *s, int (*visit)(void *arg, const strata_lock *l), void *arg)
 {
-    int code = st_lib_ledger_read(s);
-    if (code != STRATA_OK)
-        return code;
-    struct locks l = {s, visit, arg, 0};
-    code = st_lib_ledger_end(
-        s, st_lease_each(st_ledger_rules(s->ledger), ST_LEASE_LOCK, visit_lock, &l));
-    return code == STRATA_OK && l.result < 0 ? l.result : code;
+    struct st_leases *l;
+    int code = st_lib_leases(s, ST_LEASE_LOCK, NULL, &l);
+    for (; code == STRATA_OK && l != NULL; l = l->next) {
+        strata_lock lock = lock_of(s, &l->lease);
+        if (lock.held)
+            code = visit(arg, &lock);
+    }
+    return code < 0 ? code : STRATA_OK;
 }

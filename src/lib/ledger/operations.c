@@ -12,7 +12,7 @@
 
 /* --- beginning -------------------------------------------------------------------------------- */
 
-static int answer_of(const struct st_known_operation *known, enum st_verdict proposed)
+static int answer_of(const struct st_operation *known, enum st_verdict proposed)
 {
     if (proposed == ST_VERDICT_MISMATCH)
         return STRATA_OP_MISMATCH;
@@ -67,7 +67,7 @@ static int try_begin(strata *s, struct begin *b)
     entry[1] = (struct st_command){.kind = ST_CMD_GRANT, .key = entry[0].key, .run = b->run};
     entry[2] = (struct st_command){.kind = ST_CMD_START, .key = entry[0].key};
     if (b->term_ms != 0)
-        entry[1].deadline = st_ledger_deadline(s->ledger, b->term_ms * ST_NS_PER_MS);
+        entry[1].deadline = st_lib_deadline(s, b->term_ms);
     int code = st_lib_submit(s, entry, b->only_grant ? 2 : 3, b->results);
     /* The ledger grants a proposed operation also after a proposal with other parameters. */
     b->granted = code == STRATA_OK && b->results[0].verdict != ST_VERDICT_MISMATCH &&
@@ -77,27 +77,22 @@ static int try_begin(strata *s, struct begin *b)
 }
 
 /* Whether an operation in doubt may run again without a person's decision. */
-static bool may_reissue(const struct st_known_operation *known)
+static bool may_reissue(const struct st_operation *known, bool alive)
 {
-    return known->state == ST_OPERATION_IN_DOUBT && !known->alive &&
+    return known->state == ST_OPERATION_IN_DOUBT && !alive &&
            (known->class == ST_CLASS_IDEMPOTENT || known->class == ST_CLASS_KEYED);
 }
 
 /* The operation was not granted. Records the lapse of a dead executor, reissues an operation that
  * may be repeated, and then tries once more. */
 static int try_again(strata *s, struct begin *b, strata_operation *operation,
-                     struct st_known_operation *known)
+                     struct st_operation *known)
 {
     const char *key = b->request->key;
     struct st_ledger_result result;
-    int code = st_operation_look(s, key, operation, known);
-    bool changed = code == STRATA_OK && st_operation_orphaned(known);
-    if (changed) {
-        code = st_operation_bury(s, key, known);
-        if (code == STRATA_OK)
-            code = st_operation_look(s, key, operation, known);
-    }
-    if (code == STRATA_OK && may_reissue(known)) {
+    bool changed;
+    int code = st_operation_update(s, key, operation, known, &changed);
+    if (code == STRATA_OK && may_reissue(known, operation->alive)) {
         struct st_command c = {.kind = ST_CMD_REISSUE, .key = st_str_of(key)};
         changed = true;
         code = st_lib_submit(s, &c, 1, &result);
@@ -120,12 +115,9 @@ static int granted_operation(strata *s, const struct begin *b, strata_operation 
         .attempts = 1,
         .runs = 1,
         .holder = st_str_of(s->agent),
-        .run = b->run,
         .proposed_ms = b->now_ms,
         .started_ms = b->only_grant ? 0 : b->now_ms,
     };
-    if (b->term_ms != 0)
-        o.deadline = st_ledger_deadline(s->ledger, b->term_ms * ST_NS_PER_MS);
     return st_operation_for_caller(s, &o, true, out) /* the caller is alive */
                ? STRATA_OK
                : st_lib_no_memory(s);
@@ -133,7 +125,7 @@ static int granted_operation(strata *s, const struct begin *b, strata_operation 
 
 static int answer(strata *s, struct begin *b, strata_op_answer *out)
 {
-    struct st_known_operation known = {.state = ST_OPERATION_NONE};
+    struct st_operation known = {.state = ST_OPERATION_NONE};
     int code = try_begin(s, b);
     if (code != STRATA_OK)
         return code;
@@ -156,8 +148,9 @@ static int answer(strata *s, struct begin *b, strata_op_answer *out)
 
 static int begin_run(strata *s, struct begin *b, strata_op_answer *out)
 {
-    if (b->term_ms == 0 && st_ledger_run_begin(s->ledger, &b->run, &b->fd) != ST_OK)
-        return st_lib_ledger_fault(s);
+    enum st_code got = b->term_ms == 0 ? st_ledger_run_begin(s->ledger, &b->run, &b->fd) : ST_OK;
+    if (got != ST_OK)
+        return st_lib_ledger_code(s, got);
     int code = answer(s, b, out);
     if (code == STRATA_OK && b->granted) {
         out->token = b->results[1].token;
@@ -176,12 +169,13 @@ static int peek_key(strata *s, struct st_command propose, bool *known, bool *pru
     struct st_head head;
     struct st_operation o;
     bool stale = false;
-    if (st_ledger_peek(s->ledger) != ST_OK)
-        return st_lib_ledger_fault(s);
+    enum st_code got = st_ledger_peek(s->ledger);
+    if (got != ST_OK)
+        return st_lib_ledger_code(s, got);
     struct st_rules *ledger = st_ledger_rules(s->ledger);
     propose.agent = st_str_of(s->agent);
     propose.incarnation = s->incarnation;
-    enum st_code got = st_operation_read(ledger, propose.key, &o);
+    got = st_operation_read(ledger, propose.key, &o);
     *pruned = got == ST_NOT_FOUND;
     if (*pruned)
         got = st_pruned_read(ledger, propose.key, &o.state, &o.ended_ms);
@@ -194,7 +188,7 @@ static int peek_key(strata *s, struct st_command propose, bool *known, bool *pru
 }
 
 /* Whether asking for the operation could change it. */
-static bool needs_entry(const struct st_known_operation *known)
+static bool needs_entry(const struct st_operation *known, bool alive)
 {
     switch (known->state) {
     case ST_OPERATION_NONE:
@@ -203,9 +197,9 @@ static bool needs_entry(const struct st_known_operation *known)
         return !known->needs_approval || known->approved;
     case ST_OPERATION_GRANTED:
     case ST_OPERATION_EXECUTING: /* an entry restarts a term of another boot */
-        return !known->alive || known->run == 0;
+        return !alive || known->run == 0;
     default:
-        return may_reissue(known);
+        return may_reissue(known, alive);
     }
 }
 
@@ -215,7 +209,7 @@ static int answer_by_reading(strata *s, const struct begin *b, strata_op_answer 
                              bool *answered)
 {
     struct st_command propose = propose_of(b);
-    struct st_known_operation known;
+    struct st_operation known;
     bool is_known = false, pruned = false;
     int code = st_lib_decides(s);
     if (code == STRATA_OK)
@@ -230,7 +224,7 @@ static int answer_by_reading(strata *s, const struct begin *b, strata_op_answer 
         verdict = pruned ? ST_VERDICT_PRUNED : verdict;
     else if (memcmp(known.parameters, propose.parameters, sizeof known.parameters) != 0)
         verdict = ST_VERDICT_MISMATCH;
-    *answered = verdict != ST_VERDICT_SAME || !needs_entry(&known);
+    *answered = verdict != ST_VERDICT_SAME || !needs_entry(&known, out->operation.alive);
     if (*answered)
         out->answer = answer_of(&known, verdict);
     return STRATA_OK;
@@ -274,7 +268,7 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
 static void end_run(strata *s, const char *key, int executor)
 {
     strata_operation o;
-    struct st_known_operation known = {.run = s->op_run};
+    struct st_operation known = {.run = s->op_run};
     bool mine = s->op_run != 0 && executor == s->op_fd;
     st_fd_close(&executor);
     if (mine || st_operation_look(s, key, &o, &known) == STRATA_OK)
@@ -330,10 +324,9 @@ int strata_op_report(strata *s, const char *key, uint64_t token, const void *res
 
 int strata_op_refuse(strata *s, const char *key, uint64_t token, const char *proof, int executor)
 {
-    struct st_buf text;
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
     if (proof == NULL || proof[0] == '\0')
         return st_lib_fail(s, ST_USAGE, "the proof is missing");
-    st_buf_init(&text, st_alloc_libc());
     int code = st_lib_fit(s, "proof", st_str_of(proof), ST_EVIDENCE_SIZE_MAX, &text);
     struct st_command c = {.kind = ST_CMD_REFUSE,
                            .key = st_str_of(key),
@@ -341,7 +334,6 @@ int strata_op_refuse(strata *s, const char *key, uint64_t token, const char *pro
                            .evidence = st_buf_str(&text)};
     if (code == STRATA_OK)
         code = end_with(s, &c, executor);
-    st_buf_release(&text);
     return code;
 }
 
@@ -369,6 +361,6 @@ int strata_op_renew(strata *s, const char *key, uint64_t token, uint64_t term_ms
         return code;
     if (term_ms == 0 || token == 0)
         return st_lib_fail(s, ST_USAGE, "renew needs a term, and the token that begin gave out");
-    c.deadline = st_ledger_deadline(s->ledger, term_ms * ST_NS_PER_MS);
+    c.deadline = st_lib_deadline(s, term_ms);
     return end_with(s, &c, -1);
 }

@@ -46,9 +46,10 @@ static int by_person(strata *s, struct st_command *c, const char *what)
 
 /* Reads the operation to settle. If its executor is dead, records the lapse. */
 static int settle_prepare(strata *s, const char *key, size_t result_size,
-                          struct st_known_operation *known)
+                          struct st_operation *known)
 {
     strata_operation o;
+    bool lapsed;
     int code = st_lib_name(s, "key", key);
     if (code == STRATA_OK && result_size > ST_RESULT_SIZE_MAX)
         code = st_lib_fail(s, ST_LIMIT, "the result is %zu bytes long; the limit is %d",
@@ -56,12 +57,7 @@ static int settle_prepare(strata *s, const char *key, size_t result_size,
     if (code == STRATA_OK)
         code = st_lib_ledger_open(s);
     if (code == STRATA_OK)
-        code = st_operation_look(s, key, &o, known);
-    if (code == STRATA_OK && st_operation_orphaned(known)) {
-        code = st_operation_bury(s, key, known);
-        if (code == STRATA_OK)
-            code = st_operation_look(s, key, &o, known);
-    }
+        code = st_operation_update(s, key, &o, known, &lapsed);
     if (code != STRATA_OK)
         return code;
     if (known->state == ST_OPERATION_NONE)
@@ -80,7 +76,7 @@ static int settle_prepare(strata *s, const char *key, size_t result_size,
 int strata_op_checked(strata *s, const char *key, const char *evidence, const void *result,
                       size_t result_size)
 {
-    struct st_known_operation known;
+    struct st_operation known;
     struct st_ledger_result answer;
     int code = st_lib_text_check(s, "evidence", evidence, true);
     if (code == STRATA_OK)
@@ -111,7 +107,7 @@ int strata_op_checked(strata *s, const char *key, const char *evidence, const vo
 int strata_op_settle(strata *s, const char *key, int outcome, const char *person,
                      const char *evidence, const void *result, size_t result_size)
 {
-    struct st_known_operation known;
+    struct st_operation known;
     int code = settle_prepare(s, key, result_size, &known);
     if (code != STRATA_OK)
         return code;
@@ -165,9 +161,7 @@ struct prunable {
 static enum st_code visit_prunable(void *arg, const struct st_operation *o)
 {
     struct prunable *p = arg;
-    bool ended = o->state == ST_OPERATION_COMMITTED || o->state == ST_OPERATION_FAILED ||
-                 o->state == ST_OPERATION_EXPIRED;
-    if (!ended || o->ended_ms >= p->limit_ms)
+    if (!st_operation_has_ended(o) || o->ended_ms >= p->limit_ms)
         return ST_OK;
     const char *key = st_arena_text(&p->s->arena, o->key);
     if (key == NULL)
@@ -180,7 +174,7 @@ static enum st_code visit_prunable(void *arg, const struct st_operation *o)
 /* Collects the next keys after `after`. The read blocks no process, however long it takes. */
 static int look_prunable(strata *s, const char *after, struct prunable *p)
 {
-    int code = st_lib_ledger_begin(s);
+    int code = st_lib_ledger_read(s);
     if (code != STRATA_OK)
         return code;
     return st_lib_ledger_end(s, st_operation_each(st_ledger_rules(s->ledger), ST_OPERATION_NONE,
@@ -197,10 +191,9 @@ int strata_op_prune(strata *s, uint64_t older_than_ms, uint64_t *count)
     if (older_than_ms >= now)
         return st_lib_fail(s, ST_USAGE, "nothing is as old as that");
     p.limit_ms = now - older_than_ms;
-    int code = st_lib_ledger_open(s);
+    int code = STRATA_OK;
     while (code == STRATA_OK && p.count == PRUNE_MAX) {
         p.count = 0;
-        st_arena_reset(&s->arena);
         code = look_prunable(s, after, &p);
         if (code == STRATA_OK && p.count > 0)
             code = st_lib_submit(s, p.commands, p.count, results);

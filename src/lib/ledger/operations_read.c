@@ -6,17 +6,24 @@ const char *strata_op_state_name(int state)
     return st_operation_state_name((enum st_operation_state)state);
 }
 
+static bool has_executor(const struct st_operation *o)
+{
+    return o->state == ST_OPERATION_GRANTED || o->state == ST_OPERATION_EXECUTING;
+}
+
+/* Whether an executor may still be at work: its run file is held; without one, its term lasts. */
 static bool operation_alive(strata *s, const struct st_operation *o)
 {
-    bool running = o->state == ST_OPERATION_GRANTED || o->state == ST_OPERATION_EXECUTING;
-    return (running || (o->state == ST_OPERATION_IN_DOUBT && o->run != 0)) &&
-           st_lib_alive(s, o->run, &o->deadline, o->earlier);
+    if (o->run != 0)
+        return (has_executor(o) || o->state == ST_OPERATION_IN_DOUBT) &&
+               st_ledger_run_alive(s->ledger, o->run);
+    struct st_term_now term = st_ledger_term(s->ledger, &o->term);
+    return has_executor(o) && (term.state == ST_TERM_AHEAD || term.state == ST_TERM_OTHER_CLOCK);
 }
 
 bool st_operation_for_caller(strata *s, const struct st_operation *from, bool alive,
                              strata_operation *out)
 {
-    char *result = st_arena_take(&s->arena, from->result.n + 1);
     *out = (strata_operation){
         .key = st_arena_text(&s->arena, from->key),
         .state = (int)from->state,
@@ -31,87 +38,81 @@ bool st_operation_for_caller(strata *s, const struct st_operation *from, bool al
         .proposed_ms = from->proposed_ms,
         .started_ms = from->started_ms,
         .ended_ms = from->ended_ms,
-        .result = result,
+        .result = st_arena_text(&s->arena, from->result),
         .result_size = from->result.n,
         .evidence = st_arena_text(&s->arena, from->evidence),
         .person = st_arena_text(&s->arena, from->person),
     };
-    if (result == NULL || out->key == NULL || out->holder == NULL || out->evidence == NULL ||
-        out->person == NULL)
-        return false;
-    if (from->result.n > 0)
-        memcpy(result, from->result.p, from->result.n);
     /* The operation is in doubt, although no process has recorded that yet. */
     if (from->state == ST_OPERATION_EXECUTING && !out->alive)
         out->state = STRATA_OP_IN_DOUBT;
-    return true;
+    return out->result != NULL && out->key != NULL && out->holder != NULL &&
+           out->evidence != NULL && out->person != NULL;
 }
 
-static int look_once(strata *s, const char *key, strata_operation *out,
-                     struct st_known_operation *known)
+static int look_once(strata *s, const char *key, strata_operation *out, struct st_operation *known)
 {
-    struct st_operation o;
     memset(known, 0, sizeof *known);
     memset(out, 0, sizeof *out);
-    if (st_ledger_begin(s->ledger) != ST_OK)
-        return st_lib_ledger_fault(s);
-    enum st_code code = st_operation_read(st_ledger_rules(s->ledger), st_str_of(key), &o);
-    int result = STRATA_OK;
-    if (code == ST_OK) {
-        *known = (struct st_known_operation){
-            .state = o.state,
-            .token = o.token,
-            .run = o.run,
-            .parameters = {o.parameters[0], o.parameters[1]},
-            .deadline = st_ledger_deadline_here(s->ledger, &o.deadline, o.earlier),
-            .class = o.class,
-            .needs_approval = o.needs_approval,
-            .approved = o.approved};
-        if (!st_operation_for_caller(s, &o, operation_alive(s, &o), out))
-            result = st_lib_no_memory(s);
-        known->alive = out->alive;
-    } else if (code != ST_NOT_FOUND) {
-        result = st_lib_fail(s, code, "the ledger cannot be read");
-    }
-    st_ledger_end(s->ledger);
-    return result;
+    int code = st_lib_ledger_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_operation_read(st_ledger_rules(s->ledger), st_str_of(key), known);
+    if (got == ST_OK && !st_operation_for_caller(s, known, operation_alive(s, known), out))
+        got = ST_NO_MEMORY;
+    return st_lib_ledger_end(s, got == ST_NOT_FOUND ? ST_OK : got);
 }
 
 /* An executor may report and end between our read of the ledger and our look at it. So it has died
  * only if a later read still lacks its report. */
-int st_operation_look(strata *s, const char *key, strata_operation *out,
-                      struct st_known_operation *known)
+int st_operation_look(strata *s, const char *key, strata_operation *out, struct st_operation *known)
 {
     for (uint64_t gone = 0;; gone = known->token) {
         int code = look_once(s, key, out, known);
-        if (code != STRATA_OK || known->state != ST_OPERATION_EXECUTING || known->alive ||
+        if (code != STRATA_OK || known->state != ST_OPERATION_EXECUTING || out->alive ||
             known->token == gone)
             return code;
     }
+}
+
+int st_operation_update(strata *s, const char *key, strata_operation *out,
+                        struct st_operation *known, bool *lapsed)
+{
+    struct st_ledger_result result;
+    int code = st_operation_look(s, key, out, known);
+    *lapsed = code == STRATA_OK && has_executor(known) && !out->alive;
+    if (!*lapsed)
+        return code;
+    struct st_command c = {.kind = ST_CMD_LAPSE, .key = st_str_of(key), .token = known->token};
+    if (known->run == 0) /* a renewal that comes first makes the lapse stale */
+        c.deadline = st_ledger_term(s->ledger, &known->term).deadline;
+    code = st_lib_submit(s, &c, 1, &result);
+    if (code != STRATA_OK)
+        return code;
+    st_ledger_run_clear(s->ledger, known->run);
+    return st_operation_look(s, key, out, known);
 }
 
 int st_operation_unknown(strata *s, const char *key)
 {
     enum st_operation_state state;
     uint64_t ended_ms;
-    if (st_ledger_begin(s->ledger) != ST_OK)
-        return st_lib_ledger_fault(s);
-    enum st_code code =
-        st_pruned_read(st_ledger_rules(s->ledger), st_str_of(key), &state, &ended_ms);
-    st_ledger_end(s->ledger);
-    if (code == ST_OK)
+    int code = st_lib_ledger_begin(s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_end(
+            s, st_pruned_read(st_ledger_rules(s->ledger), st_str_of(key), &state, &ended_ms));
+    if (code == STRATA_OK)
         return st_lib_fail(s, ST_NOT_FOUND, "%s was known before (%s); its result was pruned", key,
                            st_operation_state_name(state));
-    if (code != ST_NOT_FOUND)
-        return st_lib_fail(s, code, "the ledger cannot be read");
-    int elsewhere = st_lib_decides(s);
-    return elsewhere == STRATA_OK ? st_lib_fail(s, ST_NOT_FOUND, "no operation has the key %s", key)
-                                  : elsewhere;
+    if (code == STRATA_NOT_FOUND)
+        code = st_lib_decides(s);
+    return code == STRATA_OK ? st_lib_fail(s, ST_NOT_FOUND, "no operation has the key %s", key)
+                             : code;
 }
 
 int strata_op_get(strata *s, const char *key, strata_operation *out)
 {
-    struct st_known_operation known;
+    struct st_operation known;
     int code = st_lib_ledger_open_for(s, "key", key);
     if (code == STRATA_OK)
         code = st_operation_look(s, key, out, &known);
@@ -140,7 +141,7 @@ static enum st_code note_gone(void *arg, const struct st_operation *o)
 
 static int find_gone(struct operation_listing *l, const char *after)
 {
-    int code = st_lib_ledger_begin(l->s);
+    int code = st_lib_ledger_read(l->s);
     if (code != STRATA_OK)
         return code;
     struct st_rules *ledger = st_ledger_rules(l->s->ledger);
@@ -176,9 +177,7 @@ int strata_op_each(strata *s, int state, const char *after, size_t limit,
 {
     struct operation_listing l = {s, state, limit, 0, visit, arg, 0, {0}};
     st_buf_init(&l.gone, st_alloc_libc());
-    int code = st_lib_ledger_open(s);
-    if (code == STRATA_OK)
-        code = find_gone(&l, after);
+    int code = find_gone(&l, after);
     if (code == STRATA_OK)
         code = st_lib_ledger_begin(s);
     if (code != STRATA_OK) {
@@ -196,24 +195,4 @@ int strata_op_each(strata *s, int state, const char *after, size_t limit,
     code = st_lib_ledger_end(s, got);
     st_buf_release(&l.gone);
     return code == STRATA_OK && l.result < 0 ? l.result : code;
-}
-
-/* --- executors that are gone ------------------------------------------------------------------ */
-
-int st_operation_bury(strata *s, const char *key, const struct st_known_operation *known)
-{
-    struct st_command c = {.kind = ST_CMD_LAPSE, .key = st_str_of(key), .token = known->token};
-    struct st_ledger_result result;
-    if (known->run == 0)
-        c.deadline = known->deadline; /* a renewal that comes first makes the lapse stale */
-    int code = st_lib_submit(s, &c, 1, &result);
-    if (code == STRATA_OK)
-        st_ledger_run_clear(s->ledger, known->run);
-    return code;
-}
-
-bool st_operation_orphaned(const struct st_known_operation *known)
-{
-    return (known->state == ST_OPERATION_GRANTED || known->state == ST_OPERATION_EXECUTING) &&
-           !known->alive;
 }

@@ -45,151 +45,92 @@ struct st_str st_reservation_pattern(struct st_str name, struct st_str *tree)
     return (struct st_str){name.p + TREE_SIZE, name.n - TREE_SIZE};
 }
 
-static bool reservation_of(strata *s, const struct st_lease *from, const char *tree,
-                           strata_reservation *out)
-{
-    struct st_str id, pattern = st_reservation_pattern(from->name, &id);
-    *out = (strata_reservation){
-        .pattern = st_arena_text(&s->arena, pattern),
-        .holder = st_arena_text(&s->arena, from->holder),
-        .reason = st_arena_text(&s->arena, from->reason),
-        .tree = st_arena_text(&s->arena, id),
-        .here = from->name.n > TREE_SIZE && memcmp(from->name.p, tree, TREE_SIZE) == 0,
-        .shared = from->shared,
-        .token = from->token,
-        .left_ms = st_lib_deadline_left(s, &from->deadline, from->earlier),
-        .since_ms = from->since_ms,
-    };
-    return out->pattern != NULL && out->holder != NULL && out->reason != NULL && out->tree != NULL;
-}
-
-/* --- reading ---------------------------------------------------------------------------------- */
-
-struct reservation_listing {
-    strata *s;
-    char tree[TREE_SIZE + 1];
-    struct st_str path, pattern;
-    int (*visit)(void *arg, const strata_reservation *r);
-    void *arg;
-    int result;
-};
-
-static enum st_code visit_reservation(void *arg, const struct st_lease *lease)
-{
-    struct reservation_listing *l = arg;
-    strata_reservation r;
-    st_arena_reset(&l->s->arena);
-    if (!reservation_of(l->s, lease, l->tree, &r))
-        return ST_NO_MEMORY;
-    if (!st_ledger_lease_holds(l->s->ledger, lease) ||
-        (l->path.n > 0 && !st_glob_match(st_str_of(r.pattern), l->path)) ||
-        (l->pattern.n > 0 && !st_glob_overlap(st_str_of(r.pattern), l->pattern)))
-        return ST_OK;
-    l->result = l->visit(l->arg, &r);
-    return l->result != 0 ? ST_SCAN_STOP : ST_OK;
-}
-
 int strata_reserve_each(strata *s, const char *tree, const char *path, const char *pattern,
                         int (*visit)(void *arg, const strata_reservation *r), void *arg)
 {
-    struct reservation_listing l = {
-        .s = s, .path = st_str_of(path), .pattern = st_str_of(pattern), .visit = visit, .arg = arg};
-    tree_id(tree, l.tree);
-    int code = st_lib_ledger_read(s);
+    char here[TREE_SIZE + 1];
+    struct st_leases *l;
+    tree_id(tree, here);
+    int code = st_lib_leases(s, ST_LEASE_PATH, NULL, &l);
+    for (; code == STRATA_OK && l != NULL; l = l->next) {
+        struct st_str id, reserved = st_reservation_pattern(l->lease.name, &id);
+        if (!st_ledger_lease_holds(s->ledger, &l->lease) ||
+            (st_str_of(path).n > 0 && !st_glob_match(reserved, st_str_of(path))) ||
+            (st_str_of(pattern).n > 0 && !st_glob_overlap(reserved, st_str_of(pattern))))
+            continue;
+        strata_reservation r = {
+            .pattern = reserved.p,
+            .holder = l->lease.holder.p,
+            .reason = l->lease.reason.p,
+            .tree = st_arena_text(&s->arena, id),
+            .here = strncmp(l->lease.name.p, here, TREE_SIZE) == 0,
+            .shared = l->lease.shared,
+            .token = l->lease.token,
+            .left_ms = st_ledger_term(s->ledger, &l->lease.term).left_ms,
+            .since_ms = l->lease.since_ms,
+        };
+        code = r.tree != NULL ? visit(arg, &r) : st_lib_no_memory(s);
+    }
+    return code < 0 ? code : STRATA_OK;
+}
+
+static int reserved_by(strata *s, uint64_t token)
+{
+    struct st_leases *l;
+    struct st_str tree;
+    int code = st_lib_leases(s, ST_LEASE_PATH, NULL, &l);
     if (code != STRATA_OK)
         return code;
-    code = st_lib_ledger_end(
-        s, st_lease_each(st_ledger_rules(s->ledger), ST_LEASE_PATH, visit_reservation, &l));
-    return code == STRATA_OK && l.result < 0 ? l.result : code;
-}
-
-/* --- reserving -------------------------------------------------------------------------------- */
-
-/* What is known of all reservations before one is asked for. */
-struct preparation {
-    strata *s;
-    struct st_str pattern;
-    bool shared;
-    uint64_t own; /* token of the agent's identical reservation; 0: none */
-    struct st_command commands[ST_ENTRY_COMMANDS_MAX];
-    size_t count;
-};
-
-static enum st_code prepare_one(void *arg, const struct st_lease *lease)
-{
-    struct preparation *p = arg;
-    strata *s = p->s;
-    struct st_command *c = &p->commands[p->count];
-    if (st_str_equal(lease->name, p->pattern) && lease->shared == p->shared &&
-        st_str_equal(lease->holder, st_str_of(s->agent)) && lease->incarnation == s->incarnation &&
-        st_ledger_lease_holds(s->ledger, lease))
-        p->own = lease->token;
-    if (p->count == ST_ENTRY_COMMANDS_MAX - 1 || !st_ledger_expire(s->ledger, lease, c))
-        return ST_OK;
-    c->key.p = st_arena_text(&s->arena, lease->name);
-    p->count++;
-    return c->key.p != NULL ? ST_OK : ST_NO_MEMORY;
-}
-
-struct in_the_way {
-    uint64_t token;
-    char message[400];
-};
-
-static int visit_in_the_way(void *arg, const strata_reservation *r)
-{
-    struct in_the_way *w = arg;
-    if (r->token != w->token)
-        return 0;
-    snprintf(w->message, sizeof w->message, "%.200s is reserved by %s%s%.100s", r->pattern,
-             r->holder[0] != '\0' ? r->holder : "an unnamed agent",
-             r->reason[0] != '\0' ? ": " : "", r->reason);
-    return 1;
-}
-
-static int reserved_by(strata *s, const char *tree, uint64_t token)
-{
-    struct in_the_way w = {.token = token, .message = "another agent has reserved a part of it"};
-    int code = strata_reserve_each(s, tree, NULL, NULL, visit_in_the_way, &w);
-    if (code != STRATA_OK)
-        return code;
-    st_lib_fail(s, ST_TIMEOUT, "%s", w.message);
+    while (l != NULL && l->lease.token != token)
+        l = l->next;
+    if (l == NULL)
+        st_lib_fail(s, ST_TIMEOUT, "another agent has reserved a part of it");
+    else
+        st_lib_fail(s, ST_TIMEOUT, "%.200s is reserved by %s%s%.100s",
+                    st_reservation_pattern(l->lease.name, &tree).p,
+                    st_agent_shown(l->lease.holder.p), l->lease.reason.n > 0 ? ": " : "",
+                    l->lease.reason.p);
     st_lib_hint(s, "work on something else, or ask its holder; nothing was reserved");
     return ST_TIMEOUT;
 }
 
 static int reserve(strata *s, const strata_reserve_request *r, const char *pattern, uint64_t *token)
 {
-    struct preparation p = {.s = s, .pattern = st_str_of(pattern), .shared = r->shared};
-    struct st_ledger_result results[ST_ENTRY_COMMANDS_MAX];
-    int code = st_lib_ledger_begin(s);
-    if (code == STRATA_OK)
-        code = st_lib_ledger_end(
-            s, st_lease_each(st_ledger_rules(s->ledger), ST_LEASE_PATH, prepare_one, &p));
+    struct st_request e = {.count = 0};
+    struct st_leases *l;
+    uint64_t own = 0; /* the token of the agent's identical reservation */
+    int code = st_lib_leases(s, ST_LEASE_PATH, NULL, &l);
     if (code != STRATA_OK)
         return code;
-    p.commands[p.count++] = (struct st_command){
+    for (; l != NULL; l = l->next) {
+        if (strcmp(l->lease.name.p, pattern) == 0 && l->lease.shared == r->shared &&
+            strcmp(l->lease.holder.p, s->agent) == 0 && l->lease.incarnation == s->incarnation &&
+            st_ledger_lease_holds(s->ledger, &l->lease))
+            own = l->lease.token;
+        if (e.count < ST_ENTRY_COMMANDS_MAX - 1)
+            st_request_expire(s, &e, &l->lease);
+    }
+    e.commands[e.count++] = (struct st_command){
         .kind = ST_CMD_RESERVE,
         .key = st_str_of(pattern),
-        .token = p.own,
-        .shared = p.own == 0 && r->shared,
-        .evidence = st_str_of(p.own == 0 ? r->reason : NULL),
-        .deadline = st_ledger_deadline(s->ledger, r->ttl_ms * ST_NS_PER_MS),
+        .token = own,
+        .shared = own == 0 && r->shared,
+        .evidence = st_str_of(own == 0 ? r->reason : NULL),
+        .deadline = st_lib_deadline(s, r->ttl_ms),
     };
-    code = st_lib_submit(s, p.commands, p.count, results);
+    code = st_request_submit(s, &e);
     if (code != STRATA_OK)
         return code;
-    struct st_ledger_result *last = &results[p.count - 1];
-    *token = last->token;
-    if (last->verdict == ST_VERDICT_DONE)
+    *token = e.last.token;
+    if (e.last.verdict == ST_VERDICT_DONE)
         return STRATA_OK;
-    if (last->verdict == ST_VERDICT_STALE)
+    if (e.last.verdict == ST_VERDICT_STALE)
         return st_lib_replaced(s);
-    if (last->verdict == ST_VERDICT_HELD)
-        return reserved_by(s, r->tree, last->token);
-    if (last->verdict == ST_VERDICT_INVALID)
+    if (e.last.verdict == ST_VERDICT_HELD)
+        return reserved_by(s, e.last.token);
+    if (e.last.verdict == ST_VERDICT_INVALID)
         return st_lib_fail(s, ST_LIMIT, "there are %d reservations already", ST_RESERVATIONS_MAX);
-    return st_lib_fail(s, ST_CONFLICT, "not reserved (%s)", st_verdict_name(last->verdict));
+    return st_lib_fail(s, ST_CONFLICT, "not reserved (%s)", st_verdict_name(e.last.verdict));
 }
 
 int strata_reserve(strata *s, const strata_reserve_request *request, uint64_t *token)
@@ -201,8 +142,6 @@ int strata_reserve(strata *s, const strata_reserve_request *request, uint64_t *t
         code = st_lib_fail(s, ST_LIMIT, "a reservation is for 1 ms to 30 days");
     if (code == STRATA_OK)
         code = st_lib_text_check(s, "reason", request->reason, false);
-    if (code == STRATA_OK)
-        code = st_lib_ledger_open(s);
     return code == STRATA_OK ? reserve(s, request, pattern, token) : code;
 }
 

@@ -3,7 +3,6 @@
 #include "lib/tasks/tasks.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 /* --- sending ---------------------------------------------------------------------------------- */
 
@@ -54,16 +53,14 @@ static int agent_known(strata *s, const char *agent, bool *known)
 static int check_room(strata *s, void *arg)
 {
     const char *to = arg;
-    struct st_buf key;
+    ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
     struct st_str row;
     uint64_t count = 0;
-    st_buf_init(&key, st_alloc_libc());
     st_task_key_inbox_count(&key, st_str_of(to));
     const struct st_kv *kv = st_index_kv(s->index);
     enum st_code code = key.failed ? ST_NO_MEMORY : kv->get(kv->ctx, st_buf_str(&key), &row);
     if (code == ST_OK && !st_take_varint(&row, &count))
         code = ST_DAMAGED;
-    st_buf_release(&key);
     if (code != ST_OK && code != ST_NOT_FOUND)
         return st_lib_index_fault(s, code);
     if (count < STRATA_INBOX_MAX)
@@ -100,17 +97,10 @@ int strata_message_post(strata *s, const strata_message_new *m, char id[STRATA_T
     int code = check_message(s, m->to, text, data, m->create);
     if (code != STRATA_OK)
         return code;
-    struct st_op ops[3] = {
-        {.kind = ST_OP_SET, .attribute = ST_STR("to"), .value = st_str_of(m->to)},
-        {.kind = ST_OP_SET, .attribute = ST_STR("message"), .value = text},
-        {.kind = ST_OP_SET, .attribute = ST_STR("data"), .value = data}};
-    for (size_t i = 0; i < 3; i++)
-        ops[i].new_entity = 1;
-    struct st_record r = {.agent = st_str_of(s->agent),
-                          .incarnation = s->incarnation,
-                          .ops = ops,
-                          .op_count = data.n > 0 ? 3 : 2,
-                          .new_count = 1};
+    struct st_op ops[] = {st_task_op(ST_OP_SET, NULL, "to", st_str_of(m->to)),
+                          st_task_op(ST_OP_SET, NULL, "message", text),
+                          st_task_op(ST_OP_SET, NULL, "data", data)};
+    struct st_record r = st_task_record(s, ops, data.n > 0 ? 3 : 2);
     code = st_lib_append(s, &r, check_room, (void *)(uintptr_t)m->to, 0);
     if (code != STRATA_OK)
         return code;
@@ -128,30 +118,11 @@ int strata_message_send(strata *s, const char *to, const char *text, size_t size
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-struct message_scan {
-    size_t prefix, limit, count;
-    struct st_buf names; /* entities, NUL-terminated */
-};
-
-static enum st_code visit_row(void *arg, struct st_str key, struct st_str value)
-{
-    struct message_scan *x = arg;
-    struct st_task_id id;
-    (void)value;
-    if (!st_task_id_take(key, x->prefix, &id))
-        return ST_DAMAGED;
-    st_task_id_add(&x->names, id);
-    st_buf_add_char(&x->names, '\0');
-    x->count++;
-    return x->names.failed                         ? ST_NO_MEMORY
-           : x->limit != 0 && x->count >= x->limit ? ST_SCAN_STOP
-                                                   : ST_OK;
-}
-
 static enum st_code message_of(strata *s, const char *entity, const char *agent,
                                strata_message *out)
 {
     struct st_attribute a;
+    struct st_str data;
     enum st_code code = st_attribute_read(st_index_kv(s->index), st_str_of(entity),
                                           ST_STR("message"), &s->read, &a);
     if (code != ST_OK)
@@ -166,75 +137,47 @@ static enum st_code message_of(strata *s, const char *entity, const char *agent,
         .text = st_arena_text(&s->arena, item->value),
         .text_size = item->value.n,
         .time_ms = item->time.ms,
-        .data = "",
     };
-    if (out->from == NULL || out->text == NULL)
-        return ST_NO_MEMORY;
-    code =
-        st_attribute_read(st_index_kv(s->index), st_str_of(entity), ST_STR("data"), &s->read, &a);
-    if (code != ST_OK || a.shown >= a.count)
-        return code == ST_NOT_FOUND ? ST_OK : code;
-    out->data = st_arena_text(&s->arena, a.items[a.shown].value);
-    out->data_size = a.items[a.shown].value.n;
-    return out->data != NULL ? ST_OK : ST_NO_MEMORY;
+    code = st_task_shown(s, entity, "data", &data, &a);
+    out->data = st_arena_text(&s->arena, data);
+    out->data_size = data.n;
+    return out->from != NULL && out->text != NULL && out->data != NULL ? code : ST_NO_MEMORY;
 }
 
 int strata_message_each(strata *s, const char *agent, size_t limit,
                         int (*visit)(void *arg, const strata_message *m), void *arg)
 {
-    struct message_scan x = {.limit = limit};
-    struct st_buf key;
-    int result = st_lib_begin(s), stop = 0;
-    if (result != STRATA_OK)
-        return result;
-    st_buf_init(&key, st_alloc_libc());
-    st_buf_init(&x.names, st_alloc_libc());
-    st_task_key_inbox(&key, st_str_of(agent));
-    x.prefix = key.n;
-    const struct st_kv *kv = st_index_kv(s->index);
-    enum st_code code =
-        key.failed ? ST_NO_MEMORY
-                   : kv->scan(kv->ctx, st_buf_str(&key), (struct st_str){"", 0}, visit_row, &x);
-    const char *p = x.names.p;
-    for (size_t i = 0; i < x.count && code == ST_OK && stop == 0; i++, p += strlen(p) + 1) {
+    char entity[ST_NUMBERED_SIZE + 1] = "";
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    for (size_t i = 0; code == STRATA_OK && (limit == 0 || i < limit); i++) {
         strata_message m;
+        enum st_code got = st_task_list_next(s, st_task_key_inbox, agent, entity);
+        if (got == ST_NOT_FOUND)
+            break;
         st_arena_reset(&s->arena);
-        code = message_of(s, p, agent, &m);
-        if (code == ST_OK)
-            stop = visit(arg, &m);
+        if (got == ST_OK)
+            got = message_of(s, entity, agent, &m);
+        code = got == ST_OK ? visit(arg, &m) : st_lib_index_fault(s, got);
     }
-    st_buf_release(&key);
-    st_buf_release(&x.names);
-    if (code != ST_OK)
-        result = st_lib_index_fault(s, code);
     st_lib_end(s);
-    return result == STRATA_OK && stop < 0 ? stop : result;
+    return code < 0 ? code : STRATA_OK;
 }
 
 /* --- acknowledging ---------------------------------------------------------------------------- */
 
-static int find_messages(strata *s, const char *const *ids, size_t count,
-                         char (*entities)[ST_NUMBERED_SIZE + 1])
+static int acknowledge(strata *s, const char *id, struct st_op *op)
 {
-    struct st_buf key;
-    int code = st_lib_begin(s);
+    struct st_task t;
+    char *entity = st_arena_take(&s->arena, ST_NUMBERED_SIZE + 1);
+    int code = entity != NULL ? st_number_find(s, id, entity) : st_lib_no_memory(s);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_summary(s, entity, &t));
     if (code != STRATA_OK)
         return code;
-    st_buf_init(&key, st_alloc_libc());
-    for (size_t i = 0; i < count && code == STRATA_OK; i++) {
-        struct st_task t = {.is_message = false};
-        code = st_number_find(s, ids[i], entities[i]);
-        if (code != STRATA_OK)
-            continue;
-        enum st_code got = st_task_read(st_index_kv(s->index), st_str_of(entities[i]), &key, &t);
-        if (got != ST_OK)
-            code = st_lib_index_fault(s, got);
-        else if (!t.is_message)
-            code = st_lib_fail(s, ST_NOT_FOUND, "%.90s is not a message", ids[i]);
-    }
-    st_buf_release(&key);
-    st_lib_end(s);
-    return code;
+    *op = st_task_op(ST_OP_SET, entity, "acknowledged", ST_STR("yes"));
+    return t.is_message ? STRATA_OK : st_lib_fail(s, ST_NOT_FOUND, "%.90s is not a message", id);
 }
 
 int strata_message_ack(strata *s, const char *const *ids, size_t count)
@@ -242,27 +185,15 @@ int strata_message_ack(strata *s, const char *const *ids, size_t count)
     if (count == 0 || count > ST_RECORD_OPS_MAX)
         return st_lib_fail(s, ST_LIMIT, "%zu messages at once; 1 to %d are possible", count,
                            ST_RECORD_OPS_MAX);
-    struct st_op *ops = calloc(count, sizeof *ops);
-    char(*entities)[ST_NUMBERED_SIZE + 1] = calloc(count, sizeof *entities);
-    if (ops == NULL || entities == NULL) {
-        free(ops);
-        free(entities);
-        return st_lib_no_memory(s);
-    }
-    int code = find_messages(s, ids, count, entities);
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    struct st_op *ops = st_arena_take(&s->arena, count * sizeof *ops);
     for (size_t i = 0; code == STRATA_OK && i < count; i++)
-        ops[i] = (struct st_op){.kind = ST_OP_SET,
-                                .entity = st_str_of(entities[i]),
-                                .attribute = ST_STR("acknowledged"),
-                                .value = ST_STR("yes")};
-    if (code == STRATA_OK) {
-        struct st_record r = {.agent = st_str_of(s->agent),
-                              .incarnation = s->incarnation,
-                              .ops = ops,
-                              .op_count = count};
-        code = st_lib_append(s, &r, NULL, NULL, 0);
-    }
-    free(ops);
-    free(entities);
-    return code;
+        code = ops != NULL ? acknowledge(s, ids[i], &ops[i]) : st_lib_no_memory(s);
+    st_lib_end(s);
+    if (code != STRATA_OK)
+        return code;
+    struct st_record r = st_task_record(s, ops, count);
+    return st_lib_append(s, &r, NULL, NULL, 0);
 }

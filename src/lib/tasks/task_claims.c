@@ -7,29 +7,16 @@
  */
 #include "lib/tasks/tasks.h"
 
-#include "lib/ledger/ledger_access.h"
-
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-static int read_task(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], strata_task *t)
-{
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-    code = st_task_find(s, id, entity);
-    enum st_code got = code == STRATA_OK ? st_task_fill(s, st_str_of(entity), t) : ST_OK;
-    st_lib_end(s);
-    return got == ST_OK ? code : st_lib_index_fault(s, got);
-}
-
-/* The same, with all that the ledger has accepted. */
+/* Reads a task, with all that the ledger has accepted. */
 static int read_settled(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1],
                         strata_task *t)
 {
     int code = st_task_settle(s);
-    return code == STRATA_OK ? read_task(s, id, entity, t) : code;
+    return code == STRATA_OK ? st_task_look(s, id, entity, t) : code;
 }
 
 static int finished_already(strata *s, const strata_task *t)
@@ -43,20 +30,6 @@ static int finished_already(strata *s, const strata_task *t)
 
 /* --- live claims ------------------------------------------------------------------------------ */
 
-static int visit_held(void *arg, const struct st_claim *c)
-{
-    struct st_held *h = arg;
-    struct st_held_one *list = realloc(h->list, (h->count + 1) * sizeof *list);
-    if (list == NULL)
-        return STRATA_NO_MEMORY;
-    h->list = list;
-    struct st_held_one *one = &list[h->count++];
-    *one = (struct st_held_one){.token = c->token, .left_ms = c->left_ms};
-    snprintf(one->entity, sizeof one->entity, "%s", c->name);
-    snprintf(one->holder, sizeof one->holder, "%s", c->holder);
-    return 0;
-}
-
 static int compare_held(const void *a, const void *b)
 {
     return strcmp(((const struct st_held_one *)a)->entity, ((const struct st_held_one *)b)->entity);
@@ -66,7 +39,20 @@ int st_task_held(strata *s)
 {
     strata_error kept = s->error;
     s->held.count = 0;
-    int code = st_claims_held_each(s, NULL, visit_held, &s->held);
+    size_t cap = 0;
+    struct st_leases *l;
+    int code = st_lib_leases(s, ST_LEASE_CLAIM, NULL, &l);
+    for (; l != NULL; l = l->next) {
+        if (!st_ledger_lease_holds(s->ledger, &l->lease))
+            continue;
+        if (!st_grow(&s->held.list, &cap, s->held.count + 1, sizeof *s->held.list))
+            return st_lib_no_memory(s);
+        struct st_held_one *one = &s->held.list[s->held.count++];
+        one->token = l->lease.token;
+        one->left_ms = st_ledger_term(s->ledger, &l->lease.term).left_ms;
+        snprintf(one->entity, sizeof one->entity, "%s", l->lease.name.p);
+        snprintf(one->holder, sizeof one->holder, "%s", l->lease.holder.p);
+    }
     if (s->held.count > 1)
         qsort(s->held.list, s->held.count, sizeof *s->held.list, compare_held);
     if (code != STRATA_UNAVAILABLE)
@@ -96,14 +82,15 @@ static int unclaimed_elsewhere(strata *s, const char *entity)
     return ST_UNAVAILABLE;
 }
 
-/* The claim that a command without a token means: the live one of this agent. */
-static int own_token(strata *s, const char *entity, uint64_t *token)
+/* The claim that a command without a token means: the live one of this agent. If the task is
+ * unclaimed and no claim is `needed`, *token stays 0. */
+static int own_token(strata *s, const char *entity, bool needed, uint64_t *token)
 {
     struct st_claim c;
     if (*token != 0)
         return STRATA_OK;
     int code = st_claims_look(s, entity, &c);
-    if (code != STRATA_OK)
+    if (code != STRATA_OK || (!c.held && !needed))
         return code;
     bool mine = c.held && strcmp(c.holder, s->agent) == 0 &&
                 (s->incarnation == 0 || c.incarnation == s->incarnation);
@@ -120,40 +107,6 @@ static int own_token(strata *s, const char *entity, uint64_t *token)
     st_lib_hint(s, c.held ? "nothing was recorded; go on with other work"
                           : "nothing was recorded; `strata claim N` takes it");
     return ST_CONFLICT;
-}
-
-/* --- writing to the channel ------------------------------------------------------------------- */
-
-/* Sets an attribute without the ledger, for an assigned task. */
-static int set_in_channel(strata *s, const char *entity, const char *attribute, struct st_str value)
-{
-    struct st_op op = {.kind = ST_OP_SET,
-                       .entity = st_str_of(entity),
-                       .attribute = st_str_of(attribute),
-                       .value = value};
-    struct st_record r = {
-        .agent = st_str_of(s->agent), .incarnation = s->incarnation, .ops = &op, .op_count = 1};
-    return st_lib_append(s, &r, NULL, NULL, 0);
-}
-
-/* Room for the time that precedes the reason of a retry. */
-#define RETRY_HEAD 24
-
-/* Copies the end, and makes its text fit for storing. Release `text`, also after a failure. */
-static int end_fit(strata *s, const strata_task_end *asked, strata_task_end *end,
-                   struct st_buf *text)
-{
-    bool done = strcmp(asked->state, "done") == 0, retry = strcmp(asked->state, "retry") == 0;
-    struct st_str v = st_lib_text(asked->text, asked->text_size);
-    st_buf_init(text, st_alloc_libc());
-    *end = *asked;
-    if (v.n == 0)
-        return STRATA_OK;
-    int code = st_lib_fit(s, done ? "result" : "reason", v,
-                          ST_VALUE_SIZE_MAX - (retry ? RETRY_HEAD : 0), text);
-    end->text = text->p;
-    end->text_size = text->n;
-    return code;
 }
 
 /* --- taking ----------------------------------------------------------------------------------- */
@@ -239,9 +192,9 @@ int strata_task_release(strata *s, const char *id, uint64_t token)
 {
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
-    int code = read_task(s, id, entity, &t);
+    int code = st_task_look(s, id, entity, &t);
     if (code == STRATA_OK)
-        code = own_token(s, entity, &token);
+        code = own_token(s, entity, true, &token);
     return code == STRATA_OK ? st_claims_release(s, entity, token) : code;
 }
 
@@ -250,7 +203,7 @@ int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_m
     char entity[ST_NUMBERED_SIZE + 1];
     if (snprintf(entity, sizeof entity, "#%s", id[0] == '#' ? id + 1 : id) >= (int)sizeof entity)
         return st_lib_fail(s, ST_INVALID, "'%.90s' is not the name of a task", id);
-    int code = own_token(s, entity, &token);
+    int code = own_token(s, entity, true, &token);
     return code == STRATA_OK ? st_claims_renew(s, entity, token, term_ms) : code;
 }
 
@@ -259,9 +212,9 @@ int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_m
 static int accepted_now(strata *s)
 {
 #ifdef ST_DEFECT_UNTOLD_IS_FAILURE
-    return st_task_settle(s);
+    return st_task_copy_all(s);
 #endif
-    (void)st_task_settle(s);
+    (void)st_task_copy_all(s);
     return STRATA_OK;
 }
 
@@ -278,9 +231,12 @@ int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char
         return code;
     if (t.finished)
         return finished_already(s, &t);
-    if (st_task_assigned(t.agent))
-        return set_in_channel(s, entity, "checkpoint", v);
-    code = own_token(s, entity, &token);
+    if (st_task_assigned(t.agent)) {
+        struct st_op op = st_task_op(ST_OP_SET, entity, "checkpoint", v);
+        struct st_record r = st_task_record(s, &op, 1);
+        return st_lib_append(s, &r, NULL, NULL, 0);
+    }
+    code = own_token(s, entity, true, &token);
     if (code == STRATA_OK)
         code = st_claims_checkpoint(s, entity, token, v.p, v.n, term_ms);
     return code == STRATA_OK ? accepted_now(s) : code;
@@ -288,100 +244,85 @@ int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char
 
 /* --- ending ----------------------------------------------------------------------------------- */
 
-static int end_in_channel(strata *s, const strata_task_end *end, const char *state)
+/* Room for the time that precedes the reason of a retry. */
+#define RETRY_HEAD 24
+
+/* Sets the state without the ledger. `text` (may be NULL) is the result or the reason. */
+static int set_state(strata *s, const char *id, const char *state, const char *text)
 {
     bool done = strcmp(state, "done") == 0;
     strata_task_change c = {.size = sizeof c,
                             .state = state,
-                            .result = done ? end->text : NULL,
-                            .result_size = end->text_size,
-                            .reason = done ? NULL : end->text,
+                            .result = done ? text : NULL,
+                            .result_size = STRATA_NUL,
+                            .reason = done ? NULL : text,
                             .priority = STRATA_PRIORITY_NONE,
                             .not_before_ms = UINT64_MAX};
-    return strata_task_update(s, end->id, &c, 0);
+    return strata_task_update(s, id, &c, 0);
 }
 
-/* If *token is 0, uses this agent's live claim. If the task is unclaimed, *token stays 0. */
-static int token_to_end(strata *s, const char *entity, uint64_t *token)
+static int finish_claimed(strata *s, struct st_claim_end *end, bool *accepted)
 {
-    struct st_claim c;
-    if (*token != 0)
-        return STRATA_OK;
-    int code = st_claims_look(s, entity, &c);
-    return code == STRATA_OK && c.held ? own_token(s, entity, token) : code;
-}
-
-static int finish_claimed(strata *s, const char *entity, const strata_task_end *asked,
-                          uint64_t retried, bool *accepted)
-{
-    struct st_task_ending e;
-    int code = st_task_ending_init(s, &e, entity, asked, retried);
-    if (code == STRATA_OK)
-        code = token_to_end(s, entity, &e.end.token);
+    int code = own_token(s, end->name, false, &end->token);
 #ifdef ST_DEFECT_END_WITHOUT_TOKEN
     if (code == STRATA_OK)
-        code = end_in_channel(s, asked, asked->state);
-#else
-    if (code == STRATA_OK)
-        code = st_claims_finish(s, &e.end);
+        return set_state(s, end->name, "done", end->result);
 #endif
-    if (code == STRATA_UNAVAILABLE) {
-        *accepted = false;
-        code = st_task_report(s, &e.end);
-    } else if (code == STRATA_OK) {
-        code = accepted_now(s);
-    }
-    st_task_ending_release(&e);
-    return code;
-}
-
-/* Ends an assigned task. It needs no claim, and so no ledger. */
-static int finish_assigned(strata *s, const char *entity, const strata_task_end *asked,
-                           uint64_t retried)
-{
-    struct st_task_ending e;
-    int code = st_task_ending_init(s, &e, entity, asked, retried);
     if (code == STRATA_OK)
-        code = e.end.outcome == ST_OUTCOME_RETRY
-                   ? st_task_write_retry(s, entity, retried, st_buf_str(&e.text))
-                   : end_in_channel(s, asked,
-                                    e.end.outcome == ST_OUTCOME_COMMITTED ? "done" : "failed");
-    st_task_ending_release(&e);
-    return code;
+        code = st_claims_finish(s, end);
+    if (code != STRATA_UNAVAILABLE)
+        return code == STRATA_OK ? accepted_now(s) : code;
+    if (accepted != NULL)
+        *accepted = false;
+    return st_task_report(s, end);
 }
 
-static int finish(strata *s, const strata_task_end *end, bool *accepted)
+/* `text` is that of the end, fit for storing, or NULL. */
+static int finish(strata *s, const strata_task_end *asked, const char *text, bool *accepted)
 {
+    ST_AUTO(st_buf_release) struct st_buf timed = {.alloc = st_alloc_libc()};
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
-    int code = read_settled(s, end->id, entity, &t);
+    bool done = strcmp(asked->state, "done") == 0, retry = strcmp(asked->state, "retry") == 0;
+    int code = read_settled(s, asked->id, entity, &t);
     if (code != STRATA_OK)
         return code;
-    if (t.finished && strcmp(end->state, "retry") == 0)
-        return finished_already(s, &t);
-    uint64_t retried = t.retries;
-    if (st_task_assigned(t.agent))
-        return finish_assigned(s, entity, end, retried);
-    if (!t.finished)
-        return finish_claimed(s, entity, end, retried, accepted);
-    /* Repeating the same end counts as accepted. */
-    bool same = end->token == 0 && strcmp(t.state, end->state) == 0;
-    return same ? end_in_channel(s, end, end->state) : finished_already(s, &t);
+    bool assigned = st_task_assigned(t.agent); /* it needs no claim, and so no ledger */
+    if (t.finished && (retry || !assigned)) {
+        /* Repeating the same end counts as accepted. */
+        bool same = asked->token == 0 && strcmp(t.state, asked->state) == 0;
+        return same ? set_state(s, entity, asked->state, text) : finished_already(s, &t);
+    }
+    struct st_claim_end end = {entity, asked->token,
+                               done ? ST_OUTCOME_COMMITTED : ST_OUTCOME_FAILED, text,
+                               st_str_of(text).n};
+    /* If no retry is left, a retry becomes a failure. */
+    if (!retry || t.retries + 1 >= STRATA_TASK_RETRIES)
+        return assigned ? set_state(s, entity, done ? "done" : "failed", text)
+                        : finish_claimed(s, &end, accepted);
+
+    uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
+    st_buf_add_u64(&timed, asked->retry_in_ms > 0 ? now_ms + asked->retry_in_ms : 0);
+    st_buf_add_char(&timed, '\n');
+    st_buf_add_str(&timed, st_str_of(text));
+    if (timed.failed)
+        return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
+    end = (struct st_claim_end){entity, asked->token, ST_OUTCOME_RETRY, timed.p, timed.n};
+    return assigned ? st_task_write_retry(s, entity, t.retries, st_buf_str(&timed))
+                    : finish_claimed(s, &end, accepted);
 }
 
-int strata_task_finish(strata *s, const strata_task_end *asked, bool *accepted)
+int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted)
 {
-    strata_task_end end;
-    struct st_buf text;
-    bool unused;
-    if (accepted == NULL)
-        accepted = &unused;
-    *accepted = true;
-    int code = end_fit(s, asked, &end, &text);
-    if (code == STRATA_OK)
-        code = finish(s, &end, accepted);
-    st_buf_release(&text);
-    return code;
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
+    const char *what = strcmp(end->state, "done") == 0 ? "result" : "reason";
+    size_t max = ST_VALUE_SIZE_MAX - (strcmp(end->state, "retry") == 0 ? RETRY_HEAD : 0);
+    int code = STRATA_OK;
+    if (accepted != NULL)
+        *accepted = true;
+    if (end->text != NULL)
+        code = st_lib_fit(s, what, st_lib_text(end->text, end->text_size), max, &text);
+    return code == STRATA_OK ? finish(s, end, text.p, accepted) : code;
 }
 
 int strata_task_reopen(strata *s, const char *id, const char *reason)
@@ -397,12 +338,8 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
         code = STRATA_OK; /* reopen it in the channel, which the deciding copy receives */
     if (code == STRATA_OK)
         code = st_task_settle(s);
-    strata_task_change c = {.size = sizeof c,
-                            .state = "open",
-                            .priority = STRATA_PRIORITY_NONE,
-                            .not_before_ms = UINT64_MAX};
     if (code == STRATA_OK)
-        code = strata_task_update(s, id, &c, 0);
+        code = set_state(s, id, "open", NULL);
     return accepted ? st_lib_after_write(s, code, "the task is open in the ledger",
                                          "`strata show N` shows whether it is still finished")
                     : code;

@@ -1,168 +1,305 @@
 /*
- * task_list.c - lists of tasks, and how many there are of each kind.
+ * task_list.c - lists of tasks: the ready ones, best first; others by number; and their counts.
+ *
+ * Each ready task has one row. The rows form one run for each channel and agent (core/task.h). A
+ * page merges the beginnings of the runs. Tasks with a not-before time have separate rows, sorted
+ * by time, which are read up to the present.
  */
-#include "lib/tasks/task_list.h"
 #include "lib/tasks/tasks.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
-/* Collects tasks by number. Filters on attributes apply later, so some may not be shown. */
-static enum st_code visit_summary(void *arg, struct st_str key, struct st_str value)
+/* A list by number collects so many tasks before it reads their attributes. */
+#define BATCH 256
+
+struct listed {
+    uint64_t number;
+    uint8_t priority;
+    bool assigned, elsewhere; /* for an agent@copy; and not the one of the query */
+    char entity[ST_NUMBERED_SIZE + 1];
+};
+
+struct listing {
+    strata *s;
+    strata_task_query q;
+    char on_this_copy[2 * ST_AGENT_SIZE_MAX + 2]; /* "ann@laptop" */
+    uint64_t now_ms;
+    struct listed *found;
+    size_t count, cap;
+    struct st_buf run;         /* the prefix of the run that is being read */
+    size_t run_start, run_max; /* where it begins in `found`; how many of a run are needed */
+    bool skip;                 /* the scan goes on after this run */
+    int (*visit)(void *arg, const strata_task *t);
+    void *arg;
+};
+
+strata_task_query st_task_query_whole(const strata_task_query *q)
 {
-    struct st_listing *l = arg;
+    strata_task_query whole = {.view = q->view};
+    memcpy(&whole, q, q->size < sizeof whole ? q->size : sizeof whole);
+    return whole;
+}
+
+static struct listing listing_of(strata *s, const strata_task_query *q)
+{
+    struct listing l = {.s = s, .q = st_task_query_whole(q), .run.alloc = st_alloc_libc()};
+    l.now_ms = s->log.env->wall_ms(s->log.env->ctx);
+    if (l.q.agent != NULL)
+        snprintf(l.on_this_copy, sizeof l.on_this_copy, "%.64s@%s", l.q.agent,
+                 s->log.identity.name);
+    return l;
+}
+
+static void listing_release(struct listing *l)
+{
+    free(l->found);
+    st_buf_release(&l->run);
+}
+
+static bool fits(const struct listing *l, struct st_str channel, struct st_str agent)
+{
+    if (l->q.channel != NULL && !st_str_equal(channel, st_str_of(l->q.channel)))
+        return false;
+    return l->q.agent == NULL || agent.n == 0 || st_str_equal(agent, st_str_of(l->q.agent)) ||
+           st_str_equal(agent, st_str_of(l->on_this_copy));
+}
+
+/* A list of ready tasks leaves out those that are claimed. */
+static enum st_code add(struct listing *l, struct st_task_id id, struct listed one)
+{
+    one.number = id.number;
+    st_task_id_text(id, one.entity);
+    if (l->q.view == STRATA_TASKS_READY && st_task_holder(l->s, st_str_of(one.entity)) != NULL)
+        return ST_OK;
+    if (!st_grow(&l->found, &l->cap, l->count + 1, sizeof *l->found))
+        return ST_NO_MEMORY;
+    l->found[l->count++] = one;
+    return ST_OK;
+}
+
+/* --- ready ------------------------------------------------------------------------------------ */
+
+static int compare_candidates(const void *a, const void *b)
+{
+    const struct listed *x = a, *y = b;
+    if (x->priority != y->priority)
+        return x->priority < y->priority ? -1 : 1;
+    if (x->number != y->number)
+        return x->number < y->number ? -1 : 1;
+    return strcmp(x->entity, y->entity);
+}
+
+static void note_agent(const struct listing *l, struct listed *c, struct st_str agent)
+{
+    c->assigned = memchr(agent.p, '@', agent.n) != NULL;
+    c->elsewhere = c->assigned && !st_str_equal(agent, st_str_of(l->on_this_copy));
+}
+
+static enum st_code visit_ready(void *arg, struct st_str key, struct st_str value)
+{
+    struct listing *l = arg;
+    struct st_task_ready_key k;
+    (void)value;
+    if (!st_task_ready_split(key, &k))
+        return ST_DAMAGED;
+    if (l->run.n == 0 || key.n < l->run.n || memcmp(key.p, l->run.p, l->run.n) != 0) {
+        st_buf_reset(&l->run);
+        st_task_key_ready(&l->run, k.channel, k.agent);
+        l->run_start = l->count;
+    }
+    if (l->run.failed)
+        return ST_NO_MEMORY;
+    struct listed one = {.priority = k.priority};
+    note_agent(l, &one, k.agent);
+    l->skip = !fits(l, k.channel, k.agent) || l->count - l->run_start == l->run_max;
+    return l->skip ? ST_SCAN_STOP : add(l, k.id, one);
+}
+
+/* Takes the beginning of each run that fits the query. */
+static enum st_code list_runs(struct listing *l)
+{
+    ST_AUTO(st_buf_release) struct st_buf after = {.alloc = st_alloc_libc()};
+    const struct st_kv *kv = st_index_kv(l->s->index);
+    while (!after.failed) {
+        l->skip = false;
+        enum st_code code = kv->scan(kv->ctx, ST_STR("qr"), st_buf_str(&after), visit_ready, l);
+        if (code != ST_OK || !l->skip)
+            return code;
+        st_buf_reset(&after);
+        st_buf_add_str(&after, st_buf_str(&l->run));
+        st_buf_add_text(&after, "\xff"); /* above every priority */
+    }
+    return ST_NO_MEMORY;
+}
+
+static enum st_code visit_due(void *arg, struct st_str key, struct st_str value)
+{
+    struct listing *l = arg;
+    struct st_task_id id;
+    uint64_t not_before_ms;
+    (void)value;
+    if (!st_task_deferred_split(key, &not_before_ms, &id))
+        return ST_DAMAGED;
+    return not_before_ms > l->now_ms ? ST_SCAN_STOP : add(l, id, (struct listed){0});
+}
+
+/* Collects the best ready tasks in order. max 0: all. */
+static enum st_code list_ready(struct listing *l, size_t max)
+{
+    const struct st_kv *kv = st_index_kv(l->s->index);
+    enum st_code code = kv->scan(kv->ctx, ST_STR("qd"), ST_STR(""), visit_due, l);
+    size_t due = l->count;
+    l->count = 0;
+    for (size_t i = 0; i < due && code == ST_OK; i++) { /* their rows have only time and ID */
+        struct st_task t;
+        code = st_task_summary(l->s, l->found[i].entity, &t);
+        if (code != ST_OK || !fits(l, t.channel, t.agent))
+            continue;
+        note_agent(l, &l->found[i], t.agent);
+        l->found[i].priority = t.priority;
+        l->found[l->count++] = l->found[i];
+    }
+    l->run_max = max != 0 ? max : SIZE_MAX;
+    if (code == ST_OK)
+        code = list_runs(l);
+    if (l->count > 1)
+        qsort(l->found, l->count, sizeof *l->found, compare_candidates);
+    if (l->count > l->run_max)
+        l->count = l->run_max;
+    return code;
+}
+
+enum st_code st_task_may_take(strata *s, const strata_task_query *q, const char *entity, bool *may)
+{
+    const struct listing l = listing_of(s, q);
+    struct st_task t;
+    enum st_code code = st_task_summary(s, entity, &t);
+    *may = code == ST_OK && st_task_ready(&t) && t.not_before_ms <= l.now_ms &&
+           fits(&l, t.channel, t.agent) && memchr(t.agent.p, '@', t.agent.n) == NULL;
+    return code;
+}
+
+/* The candidates are all assigned or all unassigned, like the first one. */
+static void choose_candidates(const struct listing *l, struct st_candidates *c)
+{
+    for (size_t i = 0; i < l->count && c->count < c->max; i++) {
+        const struct listed *one = &l->found[i];
+        if (one->elsewhere || (c->only_assigned && !one->assigned))
+            continue;
+        if (c->count == 0)
+            c->assigned = one->assigned;
+        if (one->assigned != c->assigned)
+            continue;
+        strcpy(c->entities[c->count++], one->entity);
+    }
+}
+
+int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidates *c)
+{
+    ST_AUTO(listing_release) struct listing l = listing_of(s, q);
+    s->held.count = 0; /* the ledger checks the claims later */
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_task_code(s, list_ready(&l, c->only_assigned ? 0 : c->max));
+    st_lib_end(s);
+    c->all = l.count < c->max;
+    choose_candidates(&l, c);
+    return code;
+}
+
+/* --- showing ---------------------------------------------------------------------------------- */
+
+static bool task_fits(const struct listing *l, const strata_task *t)
+{
+    if (l->q.parent != NULL && strcmp(t->parent, l->q.parent) != 0)
+        return false;
+    if (!fits(l, st_str_of(t->channel), st_str_of(t->agent)))
+        return false;
+    if (l->q.view == STRATA_TASKS_GIVEN_UP)
+        return t->retries + 1 >= STRATA_TASK_RETRIES;
+    return l->q.view != STRATA_TASKS_BLOCKED || (t->waits > 0 && strcmp(t->state, "waiting") == 0);
+}
+
+/* Visits what a scan with the result `got` has collected. A positive code means "enough". */
+static int show(struct listing *l, enum st_code got)
+{
+    int code = st_task_code(l->s, got);
+    for (size_t i = 0; i < l->count && code == STRATA_OK; i++) {
+        strata_task t;
+        st_arena_reset(&l->s->arena);
+        code = st_task_code(l->s, st_task_fill(l->s, st_str_of(l->found[i].entity), &t));
+        if (code != STRATA_OK || !task_fits(l, &t))
+            continue;
+        code = l->visit(l->arg, &t);
+        if (code == STRATA_OK && l->q.limit != 0 && --l->q.limit == 0)
+            return 1;
+    }
+    return code;
+}
+
+/* Collects tasks by number. Filters on attributes apply later, so some may not be shown. */
+static enum st_code visit_numbered(void *arg, struct st_str key, struct st_str value)
+{
+    struct listing *l = arg;
     struct st_task t;
     struct st_task_id id;
     if (!st_task_id_take(key, 2, &id))
         return ST_DAMAGED;
     if (key.p[1] == 't') {
         enum st_code code = st_task_decode(value, &t);
-        if (code != ST_OK)
+        if (code != ST_OK || !t.is_task || t.is_message || !fits(l, t.channel, t.agent) ||
+            (l->q.view == STRATA_TASKS_FINISHED && !st_task_finished(t.state)))
             return code;
-        bool fits = t.is_task && !t.is_message && st_listing_channel_fits(l, t.channel) &&
-                    st_listing_agent_fits(l, t.agent) &&
-                    (l->view != STRATA_TASKS_FINISHED || st_task_finished(t.state));
-        if (!fits)
-            return ST_OK;
     }
-    enum st_code code = st_listing_add(l, id, 0);
-    bool enough = l->limit != 0 && l->count >= l->limit;
-    return code == ST_OK && enough ? ST_SCAN_STOP : code;
+    return l->count == BATCH ? ST_SCAN_STOP : add(l, id, (struct listed){0});
 }
 
-struct task_walk {
-    int (*visit)(void *arg, const strata_task *t);
-    void *arg;
-    size_t shown;
-    int result;
-};
-
-static bool task_fits(const struct st_listing *l, const strata_task *t)
-{
-    if (l->parent != NULL && strcmp(t->parent, l->parent) != 0)
-        return false;
-    if (!st_listing_channel_fits(l, st_str_of(t->channel)) ||
-        !st_listing_agent_fits(l, st_str_of(t->agent)))
-        return false;
-    if (l->view == STRATA_TASKS_GIVEN_UP)
-        return t->retries + 1 >= STRATA_TASK_RETRIES;
-    return l->view != STRATA_TASKS_BLOCKED || (t->waits > 0 && strcmp(t->state, "waiting") == 0);
-}
-
-/* Shows what was gathered. */
-static enum st_code show(struct st_listing *l, struct task_walk *w)
-{
-    enum st_code code = ST_OK;
-    for (size_t i = 0; i < l->count && code == ST_OK && w->result == 0; i++) {
-        char entity[ST_NUMBERED_SIZE + 1];
-        strata_task t;
-        st_listed_entity(&l->found[i], entity);
-        st_arena_reset(&l->s->arena);
-        code = st_task_fill(l->s, st_str_of(entity), &t);
-        if (code != ST_OK || !task_fits(l, &t))
-            continue;
-        w->result = w->visit(w->arg, &t);
-        w->shown++;
-        if (l->limit != 0 && w->shown >= l->limit)
-            break;
-    }
-    return code;
-}
-
-/* Lists by number, in batches, until enough tasks have passed the filters on attributes. */
-static enum st_code list_by_number(struct st_listing *l, const char *after, struct task_walk *w)
+static int show_by_number(struct listing *l, const char *after)
 {
     const struct st_kv *kv = st_index_kv(l->s->index);
-    bool unfinished = l->view == STRATA_TASKS_UNFINISHED || l->view == STRATA_TASKS_BLOCKED;
-    struct st_str prefix = st_str_of(unfinished                         ? "qo"
-                                     : l->view == STRATA_TASKS_GIVEN_UP ? "qf"
-                                                                        : "qt");
-    struct st_buf key;
-    struct st_task_id id;
-    enum st_code code = ST_OK;
-    size_t limit = l->limit;
-    st_buf_init(&key, st_alloc_libc());
-    if (after[0] != '\0' && st_task_id_parse(st_str_of(after), &id))
-        st_task_key(&key, id);
-    while (code == ST_OK && w->result == 0 && (limit == 0 || w->shown < limit)) {
+    const char *rows = l->q.view == STRATA_TASKS_GIVEN_UP ? "qf" : "qt";
+    if (l->q.view == STRATA_TASKS_UNFINISHED || l->q.view == STRATA_TASKS_BLOCKED)
+        rows = "qo";
+    for (;; after = l->found[BATCH - 1].entity) {
+        ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
+        struct st_task_id id;
+        if (st_task_id_parse(st_str_of(after), &id))
+            st_task_key(&key, id);
+        if (key.failed)
+            return st_lib_no_memory(l->s);
         if (key.n > 0)
-            key.p[1] = prefix.p[1];
+            key.p[1] = rows[1];
         l->count = 0;
-        l->limit = limit == 0 ? 0 : limit < 256 ? 256 : limit;
-        code = kv->scan(kv->ctx, prefix, st_buf_str(&key), visit_summary, l);
-        bool last = l->limit == 0 || l->count < l->limit;
-        l->limit = limit;
-        if (code != ST_OK || l->count == 0)
-            break;
-        const struct st_listed *c = &l->found[l->count - 1];
-        st_buf_reset(&key);
-        st_task_key(&key, (struct st_task_id){c->number, st_str_of(c->suffix)});
-        code = key.failed ? ST_NO_MEMORY : show(l, w);
-        if (last)
-            break;
+        int code = show(l, kv->scan(kv->ctx, st_str_of(rows), st_buf_str(&key), visit_numbered, l));
+        if (code != STRATA_OK || l->count < BATCH)
+            return code;
     }
-    st_buf_release(&key);
-    return code;
-}
-
-strata_task_query st_task_query_whole(const strata_task_query *q)
-{
-    strata_task_query whole = {.size = sizeof whole, .view = q->view};
-    if (ST_HAS(q, channel))
-        whole.channel = q->channel;
-    if (ST_HAS(q, agent))
-        whole.agent = q->agent;
-    if (ST_HAS(q, parent))
-        whole.parent = q->parent;
-    if (ST_HAS(q, after))
-        whole.after = q->after;
-    if (ST_HAS(q, limit))
-        whole.limit = q->limit;
-    return whole;
-}
-
-static int find_named(strata *s, const strata_task_query *q, char parent[ST_NUMBERED_SIZE + 1],
-                      char after[ST_NUMBERED_SIZE + 1])
-{
-    int result = STRATA_OK;
-    parent[0] = after[0] = '\0';
-    if (q->parent != NULL)
-        result = st_task_find(s, q->parent, parent);
-    if (result == STRATA_OK && q->after != NULL)
-        result = st_number_find(s, q->after, after); /* a place in the order */
-    return result;
 }
 
 int strata_task_each(strata *s, const strata_task_query *q,
                      int (*visit)(void *arg, const strata_task *t), void *arg)
 {
-    struct st_listing l;
-    struct task_walk w = {.visit = visit, .arg = arg};
-    char parent[ST_NUMBERED_SIZE + 1], after[ST_NUMBERED_SIZE + 1];
-    const strata_task_query whole = st_task_query_whole(q);
-    st_listing_init(&l, s, &whole);
-    int result = st_task_begin(s);
-    if (result != STRATA_OK)
-        return result;
-    result = find_named(s, &whole, parent, after);
-    if (parent[0] != '\0')
-        l.parent = parent + 1;
-    enum st_code code = ST_OK;
-    if (result == STRATA_OK && l.view == STRATA_TASKS_READY) {
-        size_t limit = l.limit;
-        if (l.parent != NULL)
-            l.limit = 0; /* the parent is known only after reading each task */
-        code = st_listing_ready(&l);
-        l.limit = limit;
-        if (code == ST_OK)
-            code = show(&l, &w);
-    } else if (result == STRATA_OK) {
-        code = list_by_number(&l, after, &w);
+    ST_AUTO(listing_release) struct listing l = listing_of(s, q);
+    char parent[ST_NUMBERED_SIZE + 1], after[ST_NUMBERED_SIZE + 1] = "";
+    l.visit = visit;
+    l.arg = arg;
+    int code = st_task_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    if (l.q.parent != NULL) {
+        code = st_task_find(s, l.q.parent, parent);
+        l.q.parent = parent + 1;
     }
-    free(l.found);
-    if (code != ST_OK)
-        result = st_lib_index_fault(s, code);
+    if (code == STRATA_OK && l.q.after != NULL)
+        code = st_number_find(s, l.q.after, after); /* a place in the order */
+    if (code == STRATA_OK && l.q.view != STRATA_TASKS_READY)
+        code = show_by_number(&l, after);
+    else if (code == STRATA_OK) /* the parent is known only after reading each task */
+        code = show(&l, list_ready(&l, l.q.parent != NULL ? 0 : l.q.limit));
     st_lib_end(s);
-    return result == STRATA_OK && w.result < 0 ? w.result : result;
+    return code < 0 ? code : STRATA_OK;
 }
 
 /* --- counts ----------------------------------------------------------------------------------- */
@@ -170,19 +307,15 @@ int strata_task_each(strata *s, const strata_task_query *q,
 /* How many of the claimed ones would be ready otherwise. */
 static enum st_code count_claimed(strata *s, uint64_t *ready, uint64_t *deferred)
 {
-    struct st_buf key;
     enum st_code code = ST_OK;
-    *ready = *deferred = 0;
-    st_buf_init(&key, st_alloc_libc());
     for (size_t i = 0; code == ST_OK && i < s->held.count; i++) {
         struct st_task t;
-        code = st_task_read(st_index_kv(s->index), st_str_of(s->held.list[i].entity), &key, &t);
+        code = st_task_summary(s, s->held.list[i].entity, &t);
         *ready += code == ST_OK && st_task_ready(&t);
         *deferred += code == ST_OK && st_task_ready(&t) && t.not_before_ms != 0;
         if (code == ST_NOT_FOUND)
             code = ST_OK;
     }
-    st_buf_release(&key);
     return code;
 }
 
@@ -190,11 +323,11 @@ static enum st_code totals(strata *s, strata_task_totals *out)
 {
     const struct st_kv *kv = st_index_kv(s->index);
     struct st_task_totals t;
-    size_t due = 0;
+    ST_AUTO(listing_release) struct listing due = listing_of(s, &(strata_task_query){0});
     uint64_t claimed = 0, claimed_due = 0; /* those are not counted as due */
     enum st_code code = st_task_totals_read(kv, &t);
     if (code == ST_OK)
-        code = st_listing_due_count(s, &due);
+        code = kv->scan(kv->ctx, ST_STR("qd"), ST_STR(""), visit_due, &due);
     if (code == ST_OK)
         code = count_claimed(s, &claimed, &claimed_due);
     *out = (strata_task_totals){
@@ -203,7 +336,7 @@ static enum st_code totals(strata *s, strata_task_totals *out)
         .messages = t.messages,
         .ready = t.ready,
         .waiting = t.waiting,
-        .deferred = t.deferred - due - claimed_due,
+        .deferred = t.deferred - due.count - claimed_due,
         .held = t.unfinished - t.ready - t.waiting,
         .done = t.tasks - t.unfinished - t.failed - t.cancelled,
         .failed = t.failed,
@@ -221,9 +354,7 @@ int strata_task_totals_get(strata *s, strata_task_totals *out)
         result = st_lib_begin(s);
     if (result != STRATA_OK)
         return result;
-    enum st_code code = totals(s, out);
-    if (code != ST_OK)
-        result = st_lib_index_fault(s, code);
+    result = st_task_code(s, totals(s, out));
     st_lib_end(s);
     return result;
 }

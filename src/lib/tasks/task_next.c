@@ -6,8 +6,6 @@
  */
 #include "lib/tasks/tasks.h"
 
-#include "lib/ledger/ledger_access.h"
-
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -48,9 +46,9 @@ static int check_ready(strata *s, const strata_task_query *q, const char *entity
     enum st_code got = st_task_shown_number(s, entity, "copied", &known, NULL);
     *copied = known >= position;
     if (got == ST_OK && *copied)
-        got = st_task_may_take(s, q, st_str_of(entity), ready);
+        got = st_task_may_take(s, q, entity, ready);
     st_lib_end(s);
-    return got == ST_OK ? STRATA_OK : st_lib_index_fault(s, got);
+    return st_task_code(s, got);
 }
 
 /* Names the holders of the first three claims. *own: this agent's first task; NULL: none. */
@@ -80,9 +78,7 @@ static int nothing_ready(strata *s, const strata_task_query *q)
     char why[320], hint[200], rest[64] = "";
     const char *own;
     strata_task_totals t = {0};
-    int code = st_task_held(s);
-    if (code == STRATA_OK)
-        code = strata_task_totals_get(s, &t);
+    int code = strata_task_totals_get(s, &t); /* also reads s->held */
     if (code != STRATA_OK)
         return code;
     describe_holders(s, q, why, sizeof why, &own);

@@ -11,8 +11,6 @@
  */
 #include "lib/tasks/tasks.h"
 
-#include "lib/ledger/ledger_access.h"
-
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,9 +19,8 @@
 #define COPIES_MAX 256
 
 struct copy {
-    char entity[ST_NUMBERED_SIZE + 1];
-    char by[ST_AGENT_SIZE_MAX + 1];
-    struct st_claim_kept kept; /* result and checkpoint are in `texts` of the list */
+    const char *entity; /* all strings are in `texts` of the list */
+    struct st_claim_kept kept;
     /* What the channel says. */
     bool due, finished;
     uint64_t retries;
@@ -36,26 +33,21 @@ struct copies {
     struct st_dot seen; /* the last record that was read or written */
 };
 
-static int visit_uncopied(void *arg, const char *name, const struct st_claim_kept *kept)
+static enum st_code visit_uncopied(void *arg, struct st_str name, const struct st_claim_kept *from)
 {
     struct copies *c = arg;
     struct st_task_id id;
-    if (!st_task_id_parse(st_str_of(name), &id))
-        return 0;
-    if (c->count == COPIES_MAX)
-        return 1;
-    if (!st_grow(&c->list, &c->cap, c->count + 1, sizeof *c->list))
-        return STRATA_NO_MEMORY;
-    struct copy *one = &c->list[c->count];
-    *one = (struct copy){.kept = *kept};
-    snprintf(one->entity, sizeof one->entity, "%s", name);
-    snprintf(one->by, sizeof one->by, "%.*s", (int)kept->by.n, kept->by.p);
-    one->kept.result.p = st_arena_text(&c->texts, kept->result);
-    one->kept.checkpoint.p = st_arena_text(&c->texts, kept->checkpoint);
-    if (one->kept.result.p == NULL || one->kept.checkpoint.p == NULL)
-        return STRATA_NO_MEMORY;
-    c->count++;
-    return 0;
+    if (!st_task_id_parse(name, &id))
+        return ST_OK;
+    struct copy one = {.entity = st_arena_text(&c->texts, name), .kept = *from};
+    one.kept.by.p = st_arena_text(&c->texts, from->by);
+    one.kept.result.p = st_arena_text(&c->texts, from->result);
+    one.kept.checkpoint.p = st_arena_text(&c->texts, from->checkpoint);
+    if (one.entity == NULL || one.kept.by.p == NULL || one.kept.result.p == NULL ||
+        one.kept.checkpoint.p == NULL || !st_grow(&c->list, &c->cap, c->count + 1, sizeof *c->list))
+        return ST_NO_MEMORY;
+    c->list[c->count++] = one;
+    return c->count == COPIES_MAX ? ST_SCAN_STOP : ST_OK;
 }
 
 enum st_code st_task_shown(strata *s, const char *entity, const char *attribute, struct st_str *out,
@@ -115,7 +107,7 @@ static int look_at(strata *s, struct copy *c)
         code = is_finished(s, c->entity, copied, &c->finished);
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_RETRY)
         code = st_task_shown_number(s, c->entity, "retries", &c->retries, NULL);
-    return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
+    return st_task_code(s, code);
 }
 
 static int look_at_all(strata *s, struct copies *c, bool *any)
@@ -141,10 +133,7 @@ struct outcome_record {
 static struct st_op *add_op(struct outcome_record *t, const char *attribute, struct st_str value)
 {
     struct st_op *op = &t->ops[t->count++];
-    *op = (struct st_op){.kind = value.n > 0 ? ST_OP_SET : ST_OP_UNSET,
-                         .entity = st_str_of(t->entity),
-                         .attribute = st_str_of(attribute),
-                         .value = value};
+    *op = st_task_op(value.n > 0 ? ST_OP_SET : ST_OP_UNSET, t->entity, attribute, value);
     return op;
 }
 
@@ -185,7 +174,9 @@ static void add_copy(struct outcome_record *t, const struct copy *c)
         add_end(t, "state", st_str_of(st_claim_outcome_name(k->outcome)), c->finished);
         add_end(t, done ? "result" : "reason", k->result, c->finished);
     } else if (k->outcome == ST_CLAIM_RETRY) {
-        add_retry(t, c->retries, k->result);
+        /* A later holder's checkpoint comes with the old retry, which is counted already. */
+        if (k->checkpoint_token <= k->token)
+            add_retry(t, c->retries, k->result);
     } else if (k->token != 0) {
         add_op(t, "state", ST_STR("open"));
     }
@@ -197,7 +188,7 @@ static int append_copy(strata *s, const struct copy *c, struct st_dot *seen)
 {
     struct outcome_record t;
     add_copy(&t, c);
-    struct st_record r = {.agent = st_str_of(c->by), .ops = t.ops, .op_count = t.count};
+    struct st_record r = {.agent = c->kept.by, .ops = t.ops, .op_count = t.count};
     if (st_log_append(&s->log, &r, (struct st_hlc){0}) != ST_OK)
         return st_lib_fault(s, &s->log.fault);
     *seen = r.dot;
@@ -240,14 +231,11 @@ static int copy_list(strata *s, struct copies *c)
     return code;
 }
 
-static void copies_release(struct copies *c)
-{
-    st_arena_reset(&c->texts);
-    free(c->list);
-}
-
 int st_task_copy_all(strata *s)
 {
+#ifdef ST_DEFECT_NO_COPY
+    return st_lib_ledger_open(s);
+#endif
     for (;;) {
         struct copies c = {.count = 0};
         int code = st_claims_uncopied(s, visit_uncopied, &c);
@@ -256,46 +244,14 @@ int st_task_copy_all(strata *s)
         if (code == STRATA_OK && c.count > 0)
             st_claims_copied(s, c.list[c.count - 1].kept.position, c.count, c.seen);
         bool more = code == STRATA_OK && c.count == COPIES_MAX;
-        copies_release(&c);
+        st_arena_reset(&c.texts);
+        free(c.list);
         if (!more)
             return code;
     }
 }
 
 /* --- ends ------------------------------------------------------------------------------------- */
-
-int st_task_ending_init(strata *s, struct st_task_ending *e, const char *entity,
-                        const strata_task_end *asked, uint64_t retried)
-{
-    size_t size = st_lib_text(asked->text, asked->text_size).n;
-    bool retry = strcmp(asked->state, "retry") == 0 && retried + 1 < STRATA_TASK_RETRIES;
-    e->end = (struct st_claim_end){
-        .name = entity,
-        .token = asked->token,
-        .outcome = retry                               ? ST_OUTCOME_RETRY
-                   : strcmp(asked->state, "done") == 0 ? ST_OUTCOME_COMMITTED
-                                                       : ST_OUTCOME_FAILED,
-        .result = asked->text,
-        .result_size = size,
-    };
-    st_buf_init(&e->text, st_alloc_libc());
-    if (!retry)
-        return STRATA_OK;
-    uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
-    st_buf_add_u64(&e->text, asked->retry_in_ms > 0 ? now_ms + asked->retry_in_ms : 0);
-    st_buf_add_char(&e->text, '\n');
-    st_buf_add(&e->text, asked->text, size);
-    if (e->text.failed)
-        return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
-    e->end.result = e->text.p;
-    e->end.result_size = e->text.n;
-    return STRATA_OK;
-}
-
-void st_task_ending_release(struct st_task_ending *e)
-{
-    st_buf_release(&e->text);
-}
 
 void st_task_retry_parse(struct st_str text, uint64_t *not_before_ms, struct st_str *reason)
 {
@@ -314,10 +270,7 @@ int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct 
 {
     struct outcome_record t = {.entity = entity};
     add_retry(&t, retried, text);
-    struct st_record r = {.agent = st_str_of(s->agent),
-                          .incarnation = s->incarnation,
-                          .ops = t.ops,
-                          .op_count = t.count};
+    struct st_record r = st_task_record(s, t.ops, t.count);
     return st_lib_append(s, &r, NULL, NULL, 0);
 }
 
@@ -328,9 +281,6 @@ int st_task_settle(strata *s)
     if (s->log.read_only)
         return STRATA_OK;
     strata_error kept = s->error;
-#ifdef ST_DEFECT_NO_COPY
-    return STRATA_OK;
-#endif
     /* The order matters. If another process decides a report meanwhile, it removes the report only
      * after the end is in the ledger. So the second step finds that end. */
 #ifdef ST_DEFECT_ENDS_BEFORE_REPORTS

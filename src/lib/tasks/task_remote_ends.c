@@ -8,8 +8,6 @@
  */
 #include "lib/tasks/tasks.h"
 
-#include "lib/ledger/ledger_access.h"
-
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,7 +28,7 @@ static int reported(strata *s, const char *entity, struct st_str *out)
 {
     struct st_attribute a;
     enum st_code code = st_task_shown(s, entity, "reported", out, &a);
-    return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
+    return st_task_code(s, code);
 }
 
 /* --- reporting -------------------------------------------------------------------------------- */
@@ -69,8 +67,7 @@ static int check_report(strata *s, void *arg)
 
 int st_task_report(strata *s, const struct st_claim_end *end)
 {
-    struct st_buf text;
-    st_buf_init(&text, st_alloc_libc());
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
     st_buf_add_text(&text, words[end->outcome]);
     st_buf_add_char(&text, ' ');
     st_buf_add_u64(&text, end->token);
@@ -80,35 +77,17 @@ int st_task_report(strata *s, const struct st_claim_end *end)
     int code = st_lib_fit(s, "report", (struct st_str){end->result, end->result_size},
                           ST_VALUE_SIZE_MAX - text.n, &text);
     struct report x = {end->name, end->token, st_buf_str(&text)};
-    struct st_op op = {.kind = ST_OP_SET,
-                       .entity = st_str_of(end->name),
-                       .attribute = ST_STR("reported"),
-                       .value = x.text};
-    struct st_record r = {
-        .agent = st_str_of(s->agent), .incarnation = s->incarnation, .ops = &op, .op_count = 1};
+    struct st_op op = st_task_op(ST_OP_SET, end->name, "reported", x.text);
+    struct st_record r = st_task_record(s, &op, 1);
     if (code == STRATA_OK)
         code = st_lib_append(s, &r, check_report, &x, 0);
-    st_buf_release(&text);
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
 
 /* --- deciding --------------------------------------------------------------------------------- */
 
-struct reports {
-    char list[64][ST_NUMBERED_SIZE + 1];
-    size_t count;
-};
-
-static enum st_code visit_reported(void *arg, struct st_str key, struct st_str value)
-{
-    struct reports *r = arg;
-    struct st_task_id id;
-    (void)value;
-    if (!st_task_id_take(key, 2, &id))
-        return ST_DAMAGED;
-    st_task_id_text(id, r->list[r->count]);
-    return ++r->count == sizeof r->list / sizeof *r->list ? ST_SCAN_STOP : ST_OK;
-}
+/* The most reports that one call decides. */
+#define REPORTS_MAX 64
 
 /* Checks that the decided report is still the stored one. A newer report must stay. */
 static int check_decided(strata *s, void *arg)
@@ -121,12 +100,8 @@ static int check_decided(strata *s, void *arg)
 
 static int report_end(strata *s, struct report *x, const char *refusal)
 {
-    struct st_op ops[2] = {
-        {.kind = ST_OP_UNSET, .entity = st_str_of(x->entity), .attribute = ST_STR("reported")},
-        {.kind = ST_OP_SET,
-         .entity = st_str_of(x->entity),
-         .attribute = ST_STR("refused"),
-         .value = refusal != NULL ? st_str_of(refusal) : ST_STR("")}};
+    struct st_op ops[] = {st_task_op(ST_OP_UNSET, x->entity, "reported", st_str_of(NULL)),
+                          st_task_op(ST_OP_SET, x->entity, "refused", st_str_of(refusal))};
     struct st_record r = {
         .agent = st_str_of(s->agent), .ops = ops, .op_count = refusal != NULL ? 2 : 1};
     int code = st_lib_append(s, &r, check_decided, x, 0);
@@ -139,10 +114,8 @@ static bool is_kept(strata *s, const struct st_claim_end *end)
 {
     struct st_claim_kept kept;
     strata_error error = s->error;
-    enum st_claim_outcome outcome = end->outcome == ST_OUTCOME_COMMITTED ? ST_CLAIM_DONE
-                                    : end->outcome == ST_OUTCOME_FAILED  ? ST_CLAIM_FAILED
-                                                                         : ST_CLAIM_RETRY;
-    bool is = st_claims_kept(s, end->name, &kept) == STRATA_OK && kept.outcome == outcome &&
+    bool is = st_claims_kept(s, end->name, &kept) == STRATA_OK &&
+              kept.outcome == st_claim_outcome_of(end->outcome) &&
               (end->token == 0 || end->token == kept.token) &&
               st_str_equal(kept.result, (struct st_str){end->result, end->result_size});
     s->error = error;
@@ -184,24 +157,11 @@ static bool report_parse(const char *text, uint64_t retried, struct st_claim_end
     return i < sizeof words / sizeof *words;
 }
 
-static int retries_of(strata *s, const char *entity, uint64_t *out)
-{
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-    enum st_code got = st_task_shown_number(s, entity, "retries", out, NULL);
-    st_lib_end(s);
-    return got == ST_OK ? STRATA_OK : st_lib_index_fault(s, got);
-}
-
-static int decide(strata *s, const char *entity, const char *text)
+static int decide(strata *s, const char *entity, const char *text, uint64_t retried)
 {
     char agent[ST_AGENT_SIZE_MAX + 1] = "", own[ST_AGENT_SIZE_MAX + 1];
     struct st_claim_end end = {.name = entity};
-    uint64_t retried, incarnation = s->incarnation;
-    int code = retries_of(s, entity, &retried);
-    if (code != STRATA_OK)
-        return code;
+    uint64_t incarnation = s->incarnation;
     if (!report_parse(text, retried, &end, agent))
         return st_lib_fail(s, ST_CONFLICT, "the report cannot be read");
     /* Submit the end in the name of the agent that reported it. */
@@ -210,7 +170,7 @@ static int decide(strata *s, const char *entity, const char *text)
         strcpy(s->agent, agent);
         s->incarnation = 0;
     }
-    code = end.token != 0 ? st_claims_finish(s, &end) : report_unclaimed(s, &end);
+    int code = end.token != 0 ? st_claims_finish(s, &end) : report_unclaimed(s, &end);
 #ifndef ST_DEFECT_REPORT_DECIDED_TWICE
     if (code == STRATA_CONFLICT && is_kept(s, &end))
         code = STRATA_OK;
@@ -223,17 +183,20 @@ static int decide(strata *s, const char *entity, const char *text)
 static int decide_one(strata *s, const char *entity)
 {
     struct st_str v;
+    uint64_t retried;
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    code = reported(s, entity, &v);
+    code = st_task_code(s, st_task_shown_number(s, entity, "retries", &retried, NULL));
+    if (code == STRATA_OK)
+        code = reported(s, entity, &v);
     char *text = code == STRATA_OK ? strndup(v.p, v.n) : NULL;
     st_lib_end(s);
     if (text == NULL)
         return code != STRATA_OK ? code : st_lib_fail(s, ST_NO_MEMORY, "a report cannot be read");
     struct report x = {.entity = entity, .text = st_str_of(text)};
     if (text[0] != '\0') {
-        code = decide(s, entity, text);
+        code = decide(s, entity, text, retried);
         if (code == STRATA_OK || code == STRATA_CONFLICT) {
             char refusal[sizeof s->error.message];
             snprintf(refusal, sizeof refusal, "%s", s->error.message);
@@ -246,21 +209,21 @@ static int decide_one(strata *s, const char *entity)
 
 int st_task_reports_decide(strata *s)
 {
-    struct reports r = {.count = 0};
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-    const struct st_kv *kv = st_index_kv(s->index);
-    enum st_code got = kv->scan(kv->ctx, ST_STR("qw"), (struct st_str){"", 0}, visit_reported, &r);
-    st_lib_end(s);
-    if (got != ST_OK)
-        return st_lib_index_fault(s, got);
-    if (r.count == 0)
-        return STRATA_OK;
-    code = st_task_copy_all(s); /* brings the counts of retries up to date */
-    if (code == STRATA_OK && !st_ledger_here(s->ledger))
-        return STRATA_OK; /* another copy decides */
-    for (size_t i = 0; i < r.count && code == STRATA_OK; i++)
-        code = decide_one(s, r.list[i]);
+    char entity[ST_NUMBERED_SIZE + 1] = "";
+    int code = STRATA_OK;
+    for (int i = 0; i < REPORTS_MAX && code == STRATA_OK; i++) {
+        code = st_lib_begin(s);
+        if (code != STRATA_OK)
+            return code;
+        enum st_code got = st_task_list_next(s, st_buf_add_str, "qw", entity);
+        st_lib_end(s);
+        if (got != ST_OK)
+            return got == ST_NOT_FOUND ? STRATA_OK : st_lib_index_fault(s, got);
+        if (i == 0)
+            code = st_task_copy_all(s); /* brings the counts of retries up to date */
+        if (code != STRATA_OK || !st_ledger_here(s->ledger))
+            return code;
+        code = decide_one(s, entity);
+    }
     return code;
 }

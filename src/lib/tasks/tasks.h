@@ -23,6 +23,12 @@ struct st_candidates {
 };
 int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidates *c);
 
+/* An operation on a task or message. entity NULL: the record's first new number. */
+struct st_op st_task_op(enum st_op_kind kind, const char *entity, const char *attribute,
+                        struct st_str value);
+/* A record of the handle's agent. */
+struct st_record st_task_record(const strata *s, struct st_op *ops, size_t count);
+
 /* "#143@pi" */
 void st_task_id_text(struct st_task_id id, char out[ST_NUMBERED_SIZE + 1]);
 
@@ -55,18 +61,8 @@ void st_task_taken(const struct st_claim *c, strata_task_taken *out);
  * handle's error as it was, or STRATA_OUTCOME_UNKNOWN if the claim may still stand. */
 int st_task_give_back(strata *s, const char *entity, strata_task_taken *taken, int why);
 
-/* An end in the ledger's form. The text of a retry is "NOT_BEFORE_MS\nREASON"; the time 0 means at
- * once. */
-struct st_task_ending {
-    struct st_claim_end end; /* borrows from `text` or from the caller */
-    struct st_buf text;
-};
+/* The text of a retry is "NOT_BEFORE_MS\nREASON"; the time 0 means at once. */
 
-/* `retried`: the number of earlier retries. If none is left, a retry becomes a failure. Release *e
- * also after an error. */
-int st_task_ending_init(strata *s, struct st_task_ending *e, const char *entity,
-                        const strata_task_end *asked, uint64_t retried);
-void st_task_ending_release(struct st_task_ending *e);
 /* Records a retry in the channel, without the ledger. */
 int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct st_str text);
 /* Accepts any text. If it has no time, all of it is the reason. */
@@ -74,6 +70,21 @@ void st_task_retry_parse(struct st_str text, uint64_t *not_before_ms, struct st_
 
 /* --- finding and reading ---------------------------------------------------------------------- */
 
+/* The result of a read of the index as a code of the API. */
+static inline int st_task_code(strata *s, enum st_code got)
+{
+    if (got != ST_OK)
+        st_lib_index_fault(s, got);
+    return got;
+}
+/* Reads the summary of a task or message, as st_task_read() does. */
+enum st_code st_task_summary(strata *s, const char *entity, struct st_task *out);
+/* Finds the next task or message in the rows whose key is list(name) and an ID (core/task.h).
+ * `entity` is the previous one, or "". ST_NOT_FOUND: there are no more. */
+enum st_code st_task_list_next(strata *s, void (*list)(struct st_buf *, struct st_str),
+                               const char *name, char entity[ST_NUMBERED_SIZE + 1]);
+/* Finds and reads a task, in a read of its own. */
+int st_task_look(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], strata_task *out);
 /* Finds the task or message that a caller means; entity gets "#143". Within a read. */
 int st_number_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1]);
 /* The same, but refuses a message. */
@@ -89,8 +100,7 @@ int st_task_held(strata *s);
 /* NULL: the task is not claimed. */
 const struct st_held_one *st_task_holder(const strata *s, struct st_str entity);
 /* Whether the channel allows a claim on the task. Within a read. */
-enum st_code st_task_may_take(strata *s, const strata_task_query *q, struct st_str entity,
-                              bool *may);
+enum st_code st_task_may_take(strata *s, const strata_task_query *q, const char *entity, bool *may);
 /* Copies into the channels what the ledger has accepted, and decides about reports. */
 int st_task_settle(strata *s);
 /* Whether the name has the form agent@copy. */
