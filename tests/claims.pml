@@ -2,7 +2,7 @@
  * claims.pml - claims on one task and their outbox (docs/ledger.md) as a Promela model: written from the
  * table, not from the C code.
  *
- * Who has a token is known by the token alone, so agents are the choices that their tokens still have:
+ * A holder is known by the token alone, so agents are the choices that their tokens still have:
  * the answer to a grant arrives, or never; then come checkpoints, and one end: done, given back, released,
  * or none. What was sent arrives at any time and any number of times. One coordinator, whose steps are
  * atomic: each is what one flushed command does. Lapses are right or wrong, of any token, at any time. The
@@ -54,7 +54,7 @@ inline change()
 inline check()
 {
     assert(ends <= 1);                                    /* an outcome is accepted once */
-    assert(!held || outcome != done);                    /* what is done is nobody's */
+    assert(!held || outcome != done);                    /* what is done has no holder */
     assert(shown == changes || noted)                     /* what the channel lacks is in the outbox */
 }
 
@@ -126,7 +126,7 @@ active proctype coordinator()
                if
                :: outcome == done ->
                   ends++;
-                  assert(!ended[t]); /* who ended it cannot end it again */
+                  assert(!ended[t]); /* the same token cannot end it again */
                   ended[t] = true
                :: else
                fi;
@@ -136,7 +136,7 @@ active proctype coordinator()
            fi;
            t = 0
        }
-    :: atomic { /* checkpoint: of a claim that lapsed and that nobody took since: held again */
+    :: atomic { /* checkpoint: of a claim that lapsed and that no agent took since: held again */
            select(t : 1 .. TOKENS);
            if
            :: told[t] && CURRENT(t) && NO_OUTCOME && changes < CHANGES_MAX ->
@@ -171,7 +171,7 @@ active proctype coordinator()
            fi;
            t = 0
        }
-    :: atomic { /* reopen: done before, and nobody has it */
+    :: atomic { /* reopen: done before, and no agent has it */
            outcome == done && !held && last < TOKENS && changes < CHANGES_MAX ->
 #ifndef CLAIM_REOPEN_KEEPS_TOKEN
            last++;

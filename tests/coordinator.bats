@@ -42,7 +42,7 @@ same_log() { # DIR
         "$(cd "$1" && coordinator position head generation)" ]
 }
 
-@test "the log travels with a merge, as a read-only copy; who joins does not decide" {
+@test "the log travels with a merge, as a read-only copy; a copy that joins does not decide" {
     same_log ../box
     [ "$(coordinator here)" = true ]
     cd ../box
@@ -173,7 +173,7 @@ same_log() { # DIR
     same_log ../box
 }
 
-@test "log --ops: who, what, when, on what evidence" {
+@test "log --ops: agent, command, time and evidence" {
     try 117 once --key doubt -- sh -c 'kill -9 $$'
     person 0 op settle doubt --outcome committed --evidence "it is in the outbox" --by eve
     try 0 log --ops
@@ -195,7 +195,7 @@ same_log() { # DIR
     try 2 log --ops --follow
 }
 
-@test "log --ops: who was refused does not look like who got it" {
+@test "log --ops: a refusal does not look like a grant" {
     try 0 lock acquire db --ttl 60s
     try 5 --agent bob lock acquire db --ttl 60s
     once 0 k2

@@ -1,5 +1,5 @@
 #!/bin/sh
-# defects_engines.sh - every deliberate defect of the strong layer must be caught on the two engines. See
+# defects_engines.sh - every deliberate defect of the ledger must be caught on the two engines. See
 # defects.sh.
 . "$(dirname "$0")/defects.sh"
 defects_of src/ledger/*.c

@@ -1,5 +1,5 @@
 #!/bin/sh
-# defects_ledger.sh - are the explorations of the strong layer's machine able to fail? See defects.sh. A
+# defects_ledger.sh - are the explorations of the ledger's machine able to fail? See defects.sh. A
 # defect of operations must be refuted by explore_ledger, and with the verdict that is named here; one of
 # claims and leases by explore_claims. COPIES_BEHIND needs a forced move, which explore_claims leaves out.
 # (START_NOT_DURABLE is one of the world around the machine. The tests without a defect are tests of their

@@ -19,7 +19,7 @@
  *
  * Checked on every state and every answer:
  *
- *   (1) of a task at most one outcome is accepted between two reopenings, and nobody is given it
+ *   (1) of a task at most one outcome is accepted between two reopenings, and no agent gets it
  * then;
  *
  *   (2) at most one agent believes to hold the current token of a task;
@@ -32,7 +32,7 @@
  *   (5) a change that the channel does not show is in the outbox, once; the channel never goes
  * back;
  *
- *   (6) who gave back, or was given nothing, ends nothing; who ended a task does not end it again, after it
+ *   (6) an agent without a claim ends nothing; an agent does not end a task again, after it
  *   was reopened;
  *
  *   (7) the index of what is held names just that.
@@ -183,7 +183,7 @@ static void entries_build(void)
 #define SENT_RELEASE    32U
 #define SENT_NEXT       64U
 
-/* Who was given token i + 1. */
+/* The agent that got token i + 1. */
 struct sender {
     uint8_t given : 1, name : 1, believes : 1; /* believes: alive, knows, has not ended it */
     uint8_t ended : 1;                         /* its outcome was accepted */
@@ -457,7 +457,7 @@ static void carry_out(const struct world *from, const char *what, unsigned entry
         if (c->kind == ST_CMD_CLAIM_FINISH && c->outcome != ST_OUTCOME_RETRY) {
             struct sender *s = &w.senders[rows[from->rows].token[n] - 1];
             if (s->ended)
-                violation("6: who ended it ends it again");
+                violation("6: an agent ends it a second time");
             s->ended = true;
             w.accepted[n]++;
         }
@@ -466,7 +466,7 @@ static void carry_out(const struct world *from, const char *what, unsigned entry
         if (c->kind != ST_CMD_LEASE_ACQUIRE)
             continue;
         if (w.accepted[n] != 0)
-            violation("1: given to somebody after its outcome");
+            violation("1: granted after its outcome");
         w.senders[a.tokens[i] - 1] =
             (struct sender){.given = true, .name = n & 1, .believes = heard};
     }
@@ -557,7 +557,7 @@ static void step_copier(const struct world *from)
     reach(&w, "the copier dies", ENTRIES_MAX);
 }
 
-/* What nobody in this world would send any more is asked too: for the checks of the answer. */
+/* What no process in this world would send any more is asked too: for the checks of the answer. */
 static void ask_everything(uint32_t id)
 {
     if (rows[id].asked)
@@ -568,7 +568,7 @@ static void ask_everything(uint32_t id)
             for (unsigned o = 0; o < 3; o++)
                 (void)ask(id, e_finish[n][t][o]);
             (void)ask(id, e_checkpoint[n][t]);
-            (void)ask(id, e_renew[n][t]); /* of whoever it was */
+            (void)ask(id, e_renew[n][t]); /* of any holder */
             (void)ask(id, e_release[n][t]);
         }
     }

@@ -1,5 +1,5 @@
 /*
- * explore_ledger.c - bounded-exhaustive exploration of the strong layer's state machine.
+ * explore_ledger.c - bounded-exhaustive exploration of the ledger's state machine.
  *
  * One operation, three agents, up to four tokens. The machine is the production code: every
  * distinct pair of rows and command is given to st_rules_apply() (twice, to see that it is a
@@ -14,7 +14,7 @@
  *   - effects: a counter outside of the machine. An agent has its effect only after the answer to
  * its start. The service may refuse; a service with keys has one effect per key while it remembers;
  *   - lapses of any token at any time, right or wrong, early or late; expiry; reissue;
- *   - persons and check commands settle with evidence that is true when given; whoever claims
+ *   - persons and check commands settle with evidence that is true when given; one that claims
  *     quiescence is right; claims without quiescence, person or evidence are made too, and must be
  *     refused;
  *   - a forced move to any earlier copy of the rows (its own scope).
@@ -86,7 +86,7 @@ static unsigned c_propose, c_other, c_approve, c_approve_agent, c_reject, c_gran
     c_again_agent, c_prune, c_move, c_move_agent, c_clear, c_clear_agent;
 static unsigned c_start[VALUES_MAX][2], c_report[VALUES_MAX], c_refuse[VALUES_MAX],
     c_renew[VALUES_MAX], c_lapse[VALUES_MAX], c_expire[VALUES_MAX], c_reissue[2];
-/* settle by outcome: claims what is needed; not quiescent; nobody; check command. */
+/* settle by outcome: claims what is needed; not quiescent; no person; check command. */
 static unsigned c_settle[VALUES_MAX][3], c_settle_early[VALUES_MAX][3], c_settle_nobody[VALUES_MAX],
     c_settle_check[VALUES_MAX][3];
 
@@ -452,16 +452,16 @@ static void check_answer(const struct rows *r, const struct st_command *c, struc
     if (r->pruned && done && c->kind != ST_CMD_GENERATION)
         broken("6: a pruned key came back");
     if (done && after->pruned && !is_end(after->state))
-        broken("an operation is gone before anybody settled it");
+        broken("an operation is gone before it was settled");
     if (done && has_token(c) && c->token != values[r->token])
         broken("4: a command with another token than the current one is carried out");
     if (done && for_persons(c) && c->person.n == 0 &&
         !(c->by_check && now->class == ST_CLASS_QUERYABLE))
-        broken("7: settled by nobody");
+        broken("7: settled without a person");
     if (done && c->kind == ST_CMD_SETTLE &&
         (st_operation_read(l, c->key, &o) != ST_OK || !st_str_equal(o.evidence, c->evidence) ||
          !st_str_equal(o.person, c->person) || !st_str_equal(o.result, c->result)))
-        broken("7: a settlement that does not name who and why");
+        broken("7: a settlement that does not name a person and a reason");
     if (after->known && after->state == ST_OPERATION_COMMITTED && c->kind == ST_CMD_REPORT &&
         (st_operation_read(l, c->key, &o) != ST_OK ||
          (result->verdict != ST_VERDICT_REFUSED && result->verdict != ST_VERDICT_STALE &&
@@ -837,7 +837,7 @@ static void step_clear(const struct world *w)
         command_only(w, c_clear);
 }
 
-/* What nobody in this world would say, or not now, is asked too: for the checks of the answer. */
+/* What no process in this world would say, or not now, is asked too: for the checks of the answer. */
 static void ask_everything(uint32_t id)
 {
     if (rows[id].asked)

@@ -9,9 +9,9 @@
  * wrapper, the command, a grandchild that left the process group, everything), lets the rest come
  * to its end, and judges what was answered and what happened:
  *   - never more than one effect of a key; a command that ended with 0 had its effect
- *   - all who got a result got the same, byte for byte; none got one where another got "in doubt"
+ *   - all callers that got a result got the same, byte for byte; none got one where another got "in doubt"
  *   - a key that was begun is committed or in doubt; the next caller gets that result, or 117
- *   - a person can settle only when nothing of it runs: whoever registered is dead by then
+ *   - a person can settle only when nothing of it runs: every registered process is dead by then
  *   - what was settled as failed has no effect, then and at the end; as retry: exactly one
  * At times the index of the strong log is removed or filled with garbage between two rounds; in the
  * end, without an index, every key still has its result.
@@ -46,7 +46,7 @@ enum {
     LASTING,    /* DETACHED, and stays until it is killed; the most frequent */
     DIRECT,     /* the effect is its own */
     GRANDCHILD, /* in a session of its own; it is waited for */
-    DETACHED,   /* in a session of its own; nobody waits: exit status 7 */
+    DETACHED,   /* in a session of its own; no process waits: exit status 7 */
     MODES
 };
 
@@ -241,7 +241,7 @@ static void judge_answer(struct key *k, const struct answer *a)
     }
     if (a->status >= 98) {
         printf("exit %d: %s\n", a->status, a->err);
-        fail("an answer that nobody expected", k->name);
+        fail("an unexpected answer", k->name);
     }
     if (k->doubt)
         fail("a result after in doubt", k->name);
@@ -322,7 +322,7 @@ static void kill_wrapper(struct wrapper *w)
 static void kill_some(struct wrapper *wrappers, unsigned count)
 {
     switch (random_below(5)) {
-    case 0: /* nobody */
+    case 0: /* no process */
         break;
     case 1:
         for (unsigned i = 0; i < count; i++)

@@ -98,7 +98,7 @@ static uint64_t checkpoint_of(strata *s, const char *id)
     return t.checkpoint_size > 0 ? strtoull(t.checkpoint, NULL, 10) : 0;
 }
 
-/* False: the task is somebody else's. */
+/* False: the task belongs to another agent. */
 static bool do_task(strata *s, const strata_task_taken *t)
 {
     uint32_t task = (uint32_t)strtoul(t->id, NULL, 10);
@@ -171,7 +171,7 @@ struct slot {
 };
 
 static struct {
-    uint64_t token, checkpoint, ended; /* of the last who took it; token of the accepted end */
+    uint64_t token, checkpoint, ended; /* of the last holder; token of the accepted end */
 } tasks[TASKS_MAX + 1];
 
 static uint64_t taken, ended, refused, kept, killed, stopped;

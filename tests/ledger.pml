@@ -13,7 +13,7 @@
  * -DSETTLE_EARLY -DSTART_NOT_DURABLE -DREPORT_ANY_TOKEN -DEND_WITH_OPEN -DKEYED_FOREVER -DTOKEN_KEPT
  * -DSTART_ANY_TOKEN -DSTART_AGAIN -DREFUSE_ANY_TOKEN -DEXPIRE_STARTED -DUNAPPROVED -DPRUNE_IN_DOUBT
  *
- * Left out: what parameters, results, proofs and evidence say, and who says it (the exploration of the C
+ * Left out: what parameters, results, proofs and evidence say, and their authors (the exploration of the C
  * code looks at these); forced moves. A lapse here is one of the current token, right or wrong, at any time,
  * so one with a late token could do nothing more.
  */
@@ -322,7 +322,7 @@ active proctype coordinator()
 #else
            state == committed || state == failed || state == expired ->
 #endif
-           assert(state != doubt);                               /* nobody has settled it */
+           assert(state != doubt);                               /* it is not settled */
            state = pruned;
            token = 0
        }

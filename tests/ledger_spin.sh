@@ -1,5 +1,5 @@
 #!/bin/sh
-# ledger_spin.sh - the Promela models of the strong layer (ledger.pml: operations; claims.pml: claims):
+# ledger_spin.sh - the Promela models of the ledger (ledger.pml: operations; claims.pml: claims):
 # right variants hold on every state, each wrong one is caught. Needs spin; exit status 77 (skipped) without it.
 #
 # usage: tests/ledger_spin.sh [compiler]

@@ -99,7 +99,7 @@ EOF
     try 1 op show nobody
 }
 
-@test "the environment is the caller's but for key and token; a script without an interpreter's name runs" {
+@test "the environment is the caller's except for key and token; a script without an interpreter's name runs" {
     # shellcheck disable=SC2016
     printf 'echo "$KEPT $STRATA_OP_KEY"\ntr "\\0" "\\n" </proc/$$/environ | grep -c ^STRATA_OP_KEY=\n' >script
     chmod +x script
@@ -120,7 +120,7 @@ EOF
     ran 1
 }
 
-@test "a caller waits for the one who runs; --wait bounds that: 115" {
+@test "a caller waits for the executor; --wait bounds that: 115" {
     "$STRATA" once --key slow -- sh -c "$effect; sleep 1; echo done" >first 3>&- &
     eventually test -s "$EFFECTS"
     try 115 once --key slow --wait 100ms -- sh -c "$effect; sleep 1; echo done"
@@ -298,7 +298,7 @@ EOF
     has "$stderr" "the token is not the current one"
     has "$stderr" "do not make the call"
     state_is s in_doubt
-    # A person is asked; who comes late with the current token may still tell what happened.
+    # A person is asked; a late executor with the current token may still report what happened.
     try 0 pending
     has "$output" "s: in doubt"
     try 0 op report s --token "$((first - 1))" --result done
@@ -367,7 +367,7 @@ EOF
 
 # --- in doubt -------------------------------------------------------------------------------------
 
-@test "whoever ran it died: 117, and not run again, however often it is asked" {
+@test "the executor died: 117, and not run again, however often it is asked" {
     make_doubt deploy
     for n in 1 2 3; do
         try 117 once --key deploy -- sh -c "$effect; exec sleep 60"
@@ -397,7 +397,7 @@ EOF
     try 117 once --key k --timeout 200ms -- sh -c "$effect; sleep 20"
     state_is k in_doubt
     ran 1
-    # What may be run again without asking anybody is not called a matter for a person.
+    # What may be run again without a decision is not called a matter for a person.
     try 117 once --key i --class idempotent --timeout 200ms -- sleep 20
     has "$stderr" "the next call with this one runs it again"
     hasnt "$stderr" "do not retry"
@@ -479,7 +479,7 @@ END
     ran 1
 }
 
-@test "settled as retry: the next caller runs it; as failed: nobody" {
+@test "settled as retry: the next caller runs it; as failed: no caller does" {
     try 117 once --key a -- sh -c "[ -e fixed ] || kill -9 \$\$; $effect"
     try 117 once --key b -- sh -c "kill -9 \$\$; $effect"
     person 0 op settle a --outcome retry --evidence "the outbox is empty"
@@ -698,7 +698,7 @@ gone() { [ ! -e "/proc/$1" ] || grep -q 'State:.*Z' "/proc/$1/status"; }
 @test "a holder that was stopped: its command is ended before the term, then others have the lock" {
     locked 1s sh -c 'echo $$ >pid; exec sleep 300'
     kill -STOP $wrapper
-    for _ in {1..50}; do # nobody but its guardian can do that
+    for _ in {1..50}; do # only its guardian can do that
         gone "$(cat pid)" && break
         sleep 0.2
     done
@@ -854,7 +854,7 @@ worker() {
     json '.data.state == "done" and .data.result == "by bob"'
 }
 
-@test "a worker that was killed: its command is ended, and only then somebody else has the task" {
+@test "a worker that was killed: its command is ended, and only then another agent has the task" {
     "$STRATA" add "the task" >/dev/null
     "$STRATA" work --term 60s --wait 0s -- sh -c \
         'exec >out 2>&1; trap "until [ -e go ]; do sleep 0.05; done; echo tidy >end; exit" TERM

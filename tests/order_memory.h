@@ -1,7 +1,7 @@
 /*
  * order_memory.h - a second engine (src/ledger/engine.h), in memory, for the tests: a list of
  * entries and the ledger over memkv. Many handles, one for each thread, stand on one place. Entries
- * are durable only when somebody flushed: memory_crash() loses what was not, and all rows.
+ * are durable only after a flush: memory_crash() loses what was not, and all rows.
  */
 #ifndef ORDER_MEMORY_H
 #define ORDER_MEMORY_H
@@ -15,7 +15,7 @@ void memory_place_free(struct memory_place *p);
 struct st_order *memory_open(struct memory_place *p);
 /* Entries that are ordered. */
 size_t memory_entries(struct memory_place *p);
-/* The power fails: what was not flushed is gone. Nobody may be at work. */
+/* The power fails: what was not flushed is gone. No handle may be at work. */
 void memory_crash(struct memory_place *p);
 /* The rows are thrown away; they are made anew from the log. */
 void memory_forget(struct memory_place *p);

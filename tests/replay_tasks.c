@@ -1,6 +1,6 @@
 /*
  * replay_tasks.c - a week of a real fleet, through claims: every change of hands of its event log
- * is made with claim, renew, release and done, and held against a plain table of who has what.
+ * is made with claim, renew, release and done, and held against a plain table of holders.
  *
  *   replay_tasks [FILE]      the event log as JSON Lines; else that of ../shared/data, else skipped
  */
@@ -27,7 +27,7 @@ static size_t agent_count;
 
 static struct {
     char key[128], id[STRATA_TASK_SIZE];
-    size_t holder; /* agent + 1; 0: nobody */
+    size_t holder; /* agent + 1; 0: none */
     uint64_t token;
     bool done;
 } tasks[TASKS_MAX];
@@ -76,7 +76,7 @@ static size_t task_of(const char *key, strata *s)
     return task_count++;
 }
 
-/* Who takes it gets it exactly when nobody has it. */
+/* An agent gets the task exactly when it is free. */
 static void take(size_t task, size_t agent)
 {
     strata_task_taken t;
@@ -125,11 +125,11 @@ static void end(size_t task, size_t agent)
         return;
     if (tasks[task].holder == 0)
         take(task, agent);
-    /* Somebody else says so: not accepted. */
+    /* Another agent says so: not accepted. */
     strata_task_end e = {.size = sizeof e, .id = tasks[task].id, .state = "done"};
     strata *s = agents[agent].s;
     if (tasks[task].holder != agent + 1 && strata_task_finish(s, &e, NULL) != STRATA_CONFLICT)
-        fail("an end was accepted from who does not have it", tasks[task].key);
+        fail("an end was accepted without the claim", tasks[task].key);
     s = agents[tasks[task].holder - 1].s;
     e.token = tasks[task].token;
     if (strata_task_finish(s, &e, NULL) != STRATA_OK)
@@ -212,7 +212,7 @@ int main(int argc, char **argv)
     if (strata_task_each(agents[0].s, &q, visit, &checked) != STRATA_OK || checked != task_count)
         fail("list", "tasks are missing");
     printf("%zu events, %zu tasks, %zu agents: %" PRIu64 " claims, %" PRIu64
-           " refused as somebody had it, %" PRIu64 " renewed, %" PRIu64 " given back, %" PRIu64
+           " refused as it was held, %" PRIu64 " renewed, %" PRIu64 " given back, %" PRIu64
            " done\n",
            events, task_count, agent_count, claims, refused, renewed, released, done);
     for (size_t i = 0; i < agent_count; i++)

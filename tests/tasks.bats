@@ -141,7 +141,7 @@ second_copy() {
 
 @test "next: where others have all that is ready it waits, and does not look on and on" {
     add one
-    # whose process lives: its claim does not lapse, however often somebody asks
+    # whose process lives: its claim does not lapse, however often another agent asks
     "$STRATA" work --agent bob -- sh -c "echo >>$EFFECTS; exec sleep 60" 2>/dev/null 3>&- &
     worker=$!
     eventually ran 1
@@ -164,7 +164,7 @@ EOF
     wait $worker || true
 }
 
-@test "checkpoint, done: of the holder only; the token says who" {
+@test "checkpoint, done: of the holder only; the token names the holder" {
     add one two
     token=$(strata next --json | jq .data.token)
     echo half >half.txt
@@ -257,7 +257,7 @@ EOF
     same "$(field 1 state)" '"ready"'
 }
 
-@test "two copies: numbers apart, one cycle together, hand-offs and reports without who decides" {
+@test "two copies: numbers apart, one cycle together, hand-offs and reports without the copy that decides" {
     add one two
     second_copy
     id=$(strata -C ../there add "made there" --after 1)
@@ -287,7 +287,7 @@ EOF
     same "$(field 4 result)" '"by bob"'
 }
 
-@test "a report is judged by who has the task now, and by how often it was tried" {
+@test "a report is judged by the task's current holder, and by how often it was tried" {
     add one two
     second_copy
     strata -C ../there done 1 --agent bob --result "by bob" >/dev/null
@@ -388,7 +388,7 @@ END
     json '.data | length == 1 and .[0].seq == 1 and .[0].from == "ann" and .[0].text == "see 143"'
     strata send bob "and 144" >/dev/null
     try 0 inbox 1 --agent bob --ack
-    # Who took a task, or only wrote something, can be written to.
+    # An agent that took a task, or only wrote something, can be written to.
     add task
     try 1 send cid hello
     strata next --agent cid >/dev/null
@@ -449,7 +449,7 @@ END
     hasnt "$(cat followed)" '"title"'
 }
 
-@test "agent list shows who has a task, with or without a sign of life" {
+@test "agent list shows an agent with a task, with or without a sign of life" {
     add one two
     strata next --agent bob >/dev/null
     try 0 agent list
@@ -461,7 +461,7 @@ END
     same "$(strata agent list)" ""
 }
 
-@test "an import says what nobody will get: what a word holds" {
+@test "an import says what no agent will get: what a word holds" {
     cat >issues.jsonl <<'END'
 {"id":"a-1","title":"one","status":"in_progress"}
 {"id":"a-2","title":"two","status":"open"}

@@ -1,5 +1,5 @@
 /*
- * test_command.c - commands of the strong layer as JSON: exact spellings, there and back for every
+ * test_command.c - commands of the ledger as JSON: exact spellings, there and back for every
  * kind and field, what is refused, and thousands of damaged texts: whatever still decodes must
  * encode to the same bytes, and travel in a record.
  */

@@ -1,5 +1,5 @@
 /*
- * test_engines.c - the strong layer on two engines: the file engine, on real files with a clock that
+ * test_engines.c - the ledger on two engines: the file engine, on real files with a clock that
  * can be set, and one in memory. What holds for one has to hold for the other.
  */
 #include <setjmp.h>
@@ -209,7 +209,7 @@ static void same_head(struct st_ledger *a, struct st_ledger *b)
     assert_int_equal(x.generation, y.generation);
 }
 
-/* Somebody gives a command: what is due is written down. */
+/* A process submits a command: what is due is written down. */
 static void tick(struct st_ledger *s)
 {
     one(s, "tick",
@@ -345,7 +345,7 @@ static void seal_under_load(bool from_file, bool to_file)
     CODE(b, st_ledger_accept(b, "pat"), ST_CONFLICT);
     OK(a, st_ledger_seal(a, there.place, "pat", "the desk is sold"));
     __atomic_store_n(&old.sealed, true, __ATOMIC_SEQ_CST);
-    usleep(20000); /* nobody decides: all have to wait */
+    usleep(20000); /* no copy decides: all have to wait */
     OK(a, st_ledger_head(a, &sealed));
     assert_true(sealed.sealed);
     assert_string_equal(sealed.successor, there.place);
@@ -408,7 +408,7 @@ static void test_seal_file_to_file(void **state)
     seal_under_load(true, true);
 }
 
-/* A straggler that asked who decides just before the seal: its entry comes behind it, and the log
+/* A straggler that checked the role just before the seal: its entry comes behind it, and the log
  * goes on as if it were not there. */
 static void behind_the_seal(bool file)
 {
@@ -559,7 +559,7 @@ static void file_text(const char *path, char *text, size_t size, bool write)
     assert_int_equal(fclose(f), 0);
 }
 
-/* Whoever has read the file of the role goes on without reading it: not when another one takes its place, nor
+/* A process that has read the file of the role goes on without reading it: not when another one takes its place, nor
  * when it says something else, of the same size. */
 static void test_a_role_is_not_remembered(void **state)
 {
@@ -601,7 +601,7 @@ static void test_a_role_is_not_remembered(void **state)
     }
     file_text(path, text, 0, true);
     file_ns = S_NS;
-    /* The directory is put aside, and a copy comes in its place, which somebody is given the role of. */
+    /* The directory is put aside, and a copy comes in its place, and gets the role. */
     usleep(20000);
     assert_true(st_ledger_here(s));
     assert_true(st_ledger_here(s));
@@ -681,7 +681,7 @@ static void test_rows_are_a_cache(void **state)
     s = open_place(&p);
     OK(s, begin(s, "more", (struct st_deadline){0}, results));
     st_ledger_close(s);
-    s = open_place(&p); /* who comes next writes what its predecessor had in memory */
+    s = open_place(&p); /* the next process writes what its predecessor had in memory */
     OK(s, st_ledger_head(s, &after));
     st_ledger_close(s);
     snprintf(command, sizeof command,
@@ -757,7 +757,7 @@ static void test_answer_again(void **state)
 
 /* --- deadlines -------------------------------------------------------------------------------- */
 
-/* Nobody running for an hour: the first command of anybody, about anything, writes down what has
+/* No process runs for an hour: the first command, about anything, writes down what has
  * passed; what was renewed, or is ahead, stays. */
 static void deadlines(bool file)
 {
@@ -802,7 +802,7 @@ static void deadlines(bool file)
     struct st_command other = reserve;
     other.deadline = st_ledger_deadline(s, S_NS);
     assert_int_equal(one(s, "bob", other).verdict, ST_VERDICT_DONE);
-    /* A handle that stays open: its next command does it, whoever else looked meanwhile. */
+    /* A handle that stays open: its next command does it, even if others looked meanwhile. */
     acquire(s, "ann", "again", 30 * S_NS);
     set_clock(&p, 11, 3731 * S_NS);
     tick(s);
@@ -922,7 +922,7 @@ static void kill_in(struct st_ledger *s, bool appending)
     o->engine = whole;
 }
 
-/* Somebody looks for what has passed and is killed, before the look, or before what it found was
+/* A process looks for what has passed and is killed, before the look, or before what it found was
  * ordered; or cannot read. The next command of another handle finds it all the same. */
 static void look_lost(bool file)
 {
@@ -966,7 +966,7 @@ static void test_a_look_that_is_lost(void **state)
 
 /* --- executors --------------------------------------------------------------------------------- */
 
-/* What somebody else does at the worst moment; once. */
+/* What another process does at the worst moment; once. */
 static void (*before_lock)(int fd);
 static void (*before_unlink)(void);
 static uint64_t next_number; /* 0: random */
@@ -1049,8 +1049,7 @@ static void test_a_run_lives_in_its_descendants(void **state)
     assert_false(st_ledger_run_alive(b, run));
     st_ledger_close(a);
     assert_int_equal(run_files(&p), 1);
-    next_number =
-        0xdef5; /* who makes one of the same digit looks, and removes nothing that lives */
+    next_number = 0xdef5; /* a new run with the same digit removes nothing that lives */
     OK(b, st_ledger_run_begin(b, &run, &fd));
     assert_int_equal(run_files(&p), 2);
     st_ledger_run_end(b, run, fd);

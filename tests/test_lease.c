@@ -226,7 +226,7 @@ static enum st_verdict model_step(struct model *m, const struct st_command *c, b
     if (c->token != m->token[n])
         return ST_VERDICT_STALE;
     if (c->kind == ST_CMD_CLAIM_REOPEN) {
-        *grants = ended; /* a token, to nobody */
+        *grants = ended; /* a token without a holder */
         if (ended)
             m->outcome[n] = ST_CLAIM_NONE;
         return ended ? ST_VERDICT_DONE : ST_VERDICT_SAME;
@@ -291,7 +291,7 @@ static void random_send(struct model *m)
     struct st_command c = {.kind = kinds[pick(kind == ST_LEASE_CLAIM ? 8 : 4)],
                            .key = st_str_of(names[n]),
                            .agent = st_str_of(agents[a])};
-    /* A lapse is decided by whoever looked: it names the token that was current then. */
+    /* A lapse is decided by the process that looked: it names the token that was current then. */
     bool seen = c.kind == ST_CMD_LEASE_LAPSE || c.kind == ST_CMD_CLAIM_REOPEN;
     c.token = seen ? m->token[n] : m->own[a][n];
     if (c.kind < ST_CMD_CLAIM_CHECKPOINT)

@@ -1,5 +1,5 @@
 /*
- * test_ledger.c - operations of the strong layer: the table cell by cell, and what surrounds it:
+ * test_ledger.c - operations of the ledger: the table cell by cell, and what surrounds it:
  * approval, results, deadlines, prunes, moves, limits, damage, lack of memory. All interleavings
  * are explore_ledger.c's.
  */
@@ -74,7 +74,7 @@ static uint64_t bring(struct ledger *w, enum stage stage, struct st_command prop
 
 /*
  * One line per command, one letter per stage in the order above: what comes of it.
- *   . refused   s nothing to do   h held by somebody   m mismatch   p pruned   t stale   P persons
+ *   . refused   s nothing to do   h held by another   m mismatch   p pruned   t stale   P persons
  *   1 PROPOSED  2 GRANTED  3 EXECUTING  4 IN DOUBT  5 COMMITTED  6 FAILED  7 EXPIRED  0 gone
  */
 struct line {
@@ -497,7 +497,7 @@ static void test_cut_rows_are_damage(void **state)
             }
         }
         row->value_size = size;
-        assert_true(found >= size); /* somebody reads each row */
+        assert_true(found >= size); /* each row is read */
         damaged += found;
     }
     assert_true(damaged > 100);

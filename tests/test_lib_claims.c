@@ -187,7 +187,7 @@ static void test_a_term_ends_and_a_late_holder_may_still_finish(void **state)
     expect_code(a, st_claims_finish(a, &end), STRATA_CONFLICT);
     assert_true(says(a, "1 is claimed by bert"));
     assert_non_null(strstr(strata_last_error(a)->hint, "no longer yours"));
-    /* Nobody took this one since: a checkpoint has it again, and it is not lost. */
+    /* No agent took this one since: a checkpoint has it again, and it is not lost. */
     ok(a, st_claims_checkpoint(a, "#2", other, "more", 4, 0));
     assert_true(look(b, "#2").held);
     end = done("#2", other, "late, but the first");
@@ -305,8 +305,8 @@ static void test_a_dead_process_has_nothing(void **state)
     strata_close(b);
 }
 
-/* A claim with a run and a term ends with whichever ends first: who is stopped, and so neither dies
- * nor renews, does not keep a task for ever. One rule, whoever asks. */
+/* A claim with a run and a term ends with whichever ends first: a holder that is stopped, and so neither dies
+ * nor renews, does not keep a task for ever. The rule is the same for every caller. */
 static void test_a_term_ends_though_the_process_lives(void **state)
 {
     (void)state;

@@ -105,7 +105,7 @@ static void test_killed_at_every_step(void **state)
         strata_op_answer a = begin(s, "k", 0, false);
         if (ran)
             assert_int_equal(a.answer, STRATA_OP_DOUBT);
-        else /* not begun, or begun and nobody was told */
+        else /* not begun, or begun without an answer */
             assert_true(a.answer == STRATA_OP_RUN || a.answer == STRATA_OP_DOUBT);
         if (a.executor >= 0)
             close(a.executor);
@@ -147,7 +147,7 @@ static void test_a_term_decides_where_nobody_lives_on(void **state)
     strata_close(b);
 }
 
-/* Terms are on a clock that nobody sets. The wall clock is for people, for what a service keeps of a
+/* Terms are on a clock that cannot be set. The wall clock is for people, for what a service keeps of a
  * key, and for what is old enough to be pruned. */
 static void test_the_wall_clock_ends_no_term(void **state)
 {

@@ -1,4 +1,4 @@
-/* test_lib_task_ends.c - what becomes of a task while somebody else ends, gives back, reopens or
+/* test_lib_task_ends.c - what becomes of a task while another agent ends, gives back, reopens or
  * cancels it: the two logs of one copy, and reports from another. */
 #include "lib_world.h"
 
@@ -62,7 +62,7 @@ static int change(strata *s, const char *id, const char *state, const char *agen
     return strata_task_update(s, id, &c, 0);
 }
 
-static const strata_task_query anybody = {.size = sizeof(strata_task_query), .agent = "ann"};
+static const strata_task_query for_ann = {.size = sizeof(strata_task_query), .agent = "ann"};
 
 /* --- between the look and the claim ----------------------------------------------------------- */
 
@@ -142,7 +142,7 @@ static void test_next_looks_again(void **state)
         add(s, "three", NULL);
         ok(s, finish(s, "1", 0, "done", NULL));
         set_meanwhile(changes[i].id, changes[i].state, changes[i].agent);
-        ok(s, strata_task_next(s, &anybody, 0, 0, 0, NULL, &t));
+        ok(s, strata_task_next(s, &for_ann, 0, 0, 0, NULL, &t));
         assert_string_equal(t.id, "3");
         not_claimed("#2");
         strata_close(s);
@@ -159,14 +159,14 @@ static void test_going_on_sees_what_changed(void **state)
     strata_task_taken t, other;
     for (int i = 0; i < 9; i++)
         add(ann, "one of many", NULL);
-    ok(ann, strata_task_next(ann, &anybody, 0, 0, 0, NULL, &t));
+    ok(ann, strata_task_next(ann, &for_ann, 0, 0, 0, NULL, &t));
     assert_string_equal(t.id, "1");
     char id[STRATA_TASK_SIZE];
     strata_task_end end = end_of(id, 0, "done", NULL);
 #define GO_ON(want)                                                                                \
     snprintf(id, sizeof id, "%s", t.id);                                                           \
     end.token = t.token;                                                                           \
-    ok(ann, strata_task_next(ann, &anybody, 0, 0, 0, &end, &t));                                   \
+    ok(ann, strata_task_next(ann, &for_ann, 0, 0, 0, &end, &t));                                   \
     assert_true(t.ended);                                                                          \
     assert_string_equal(t.id, want)
     GO_ON("2");
@@ -189,7 +189,7 @@ static void test_going_on_sees_what_changed(void **state)
     /* What it has itself was cancelled: an end says so. */
     ok(bob, change(bob, "10", "cancelled", NULL));
     end = end_of("10", t.token, "done", NULL);
-    expect_code(ann, strata_task_next(ann, &anybody, 0, 0, 0, &end, &t), STRATA_CONFLICT);
+    expect_code(ann, strata_task_next(ann, &for_ann, 0, 0, 0, &end, &t), STRATA_CONFLICT);
 #undef GO_ON
     for (int i = 1; i <= 7; i++) {
         snprintf(id, sizeof id, "%d", i);
@@ -200,7 +200,7 @@ static void test_going_on_sees_what_changed(void **state)
     strata_close(bob);
 }
 
-/* Who cancels and who ends do not know of each other: both are kept, and pending. */
+/* A cancellation and an end are concurrent: both are kept, and pending. */
 static void test_cancelled_and_done_at_once(void **state)
 {
     (void)state;
@@ -245,7 +245,7 @@ static void test_a_late_retry_changes_nothing(void **state)
     strata_close(bob);
 }
 
-/* Its writer dies before the channel knows: it is not to be had before its time all the same. */
+/* Its writer dies before the channel knows: the task still waits for its time. */
 static void test_given_back_and_not_told(void **state)
 {
     (void)state;
@@ -264,7 +264,7 @@ static void test_given_back_and_not_told(void **state)
     ok(s, st_claims_finish(s, &end));
     strata_close(s);
     s = world_open("a", "ann");
-    expect_code(s, strata_task_next(s, &anybody, 0, 0, 0, NULL, &t), STRATA_TIMEOUT);
+    expect_code(s, strata_task_next(s, &for_ann, 0, 0, 0, NULL, &t), STRATA_TIMEOUT);
     strata_task got = get(s, "1");
     assert_string_equal(got.state, "deferred");
     assert_string_equal(got.reason, "no network");
@@ -283,12 +283,12 @@ static void test_the_end_comes_before_the_next(void **state)
     add(s, "two", NULL);
     uint64_t token = claim(s, "2");
     strata_task_end end = end_of("2", token + 9, "done", NULL);
-    expect_code(s, strata_task_next(s, &anybody, 0, 0, 0, &end, &t), STRATA_CONFLICT);
+    expect_code(s, strata_task_next(s, &for_ann, 0, 0, 0, &end, &t), STRATA_CONFLICT);
     assert_false(t.ended);
     not_claimed("#1");
     ok(s, change(s, "1", NULL, "ann@a"));
     end.token = token;
-    ok(s, strata_task_next(s, &anybody, 0, 0, 0, &end, &t));
+    ok(s, strata_task_next(s, &for_ann, 0, 0, 0, &end, &t));
     assert_string_equal(t.id, "1");
     assert_string_equal(get(s, "2").state, "done");
     strata_close(s);
@@ -302,10 +302,10 @@ static void test_next_gives_back(void **state)
     strata_task_taken t;
     add(s, "flaky", NULL);
     add(s, "other", NULL);
-    ok(s, strata_task_next(s, &anybody, 0, 0, 0, NULL, &t));
+    ok(s, strata_task_next(s, &for_ann, 0, 0, 0, NULL, &t));
     strata_task_end end = end_of("1", t.token, "retry", "no network");
     end.retry_in_ms = 60000;
-    ok(s, strata_task_next(s, &anybody, 0, 0, 0, &end, &t));
+    ok(s, strata_task_next(s, &for_ann, 0, 0, 0, &end, &t));
     assert_string_equal(t.id, "2");
     strata_task got = get(s, "1");
     assert_string_equal(got.state, "deferred");
@@ -313,10 +313,10 @@ static void test_next_gives_back(void **state)
     ok(s, finish(s, "2", t.token, "done", NULL));
     for (int i = 1; i < STRATA_TASK_RETRIES; i++) {
         world_clock_ms += 61000;
-        ok(s, strata_task_next(s, &anybody, 0, 0, 0, NULL, &t));
+        ok(s, strata_task_next(s, &for_ann, 0, 0, 0, NULL, &t));
         assert_string_equal(t.id, "1");
         end.token = t.token;
-        expect_code(s, strata_task_next(s, &anybody, 0, 0, 0, &end, &t), STRATA_TIMEOUT);
+        expect_code(s, strata_task_next(s, &for_ann, 0, 0, 0, &end, &t), STRATA_TIMEOUT);
     }
     got = get(s, "1");
     assert_string_equal(got.state, "failed");
@@ -374,18 +374,18 @@ static void test_next_ends_what_is_not_claimed(void **state)
     world_init("a");
     strata *s = world_open("a", "ann");
     strata_task_taken t;
-    add(s, "nobody's", NULL);
+    add(s, "unassigned", NULL);
     strata_task_new n = {
         .size = sizeof n, .title = "mine", .agent = "ann@a", .priority = STRATA_PRIORITY_NONE};
     char id[STRATA_TASK_SIZE];
     ok(s, strata_task_add(s, &n, 0, id, NULL));
     add(s, "next", "1");
     strata_task_end end = end_of("2", 0, "done", "by hand");
-    ok(s, strata_task_next(s, &anybody, 0, 0, 0, &end, &t));
+    ok(s, strata_task_next(s, &for_ann, 0, 0, 0, &end, &t));
     assert_string_equal(t.id, "1");
     ok(s, strata_task_release(s, "1", t.token));
     end = end_of("1", 0, "done", "by hand");
-    ok(s, strata_task_next(s, &anybody, 0, 0, 0, &end, &t));
+    ok(s, strata_task_next(s, &for_ann, 0, 0, 0, &end, &t));
     assert_string_equal(t.id, "3");
     assert_string_equal(get(s, "1").result, "by hand");
     assert_string_equal(get(s, "2").state, "done");
@@ -394,7 +394,7 @@ static void test_next_ends_what_is_not_claimed(void **state)
 
 /* --- long thoughts, late words ---------------------------------------------------------------- */
 
-/* An hour of renewals: nobody else can have it, until the process is gone. */
+/* An hour of renewals: no other agent can have it, until the process is gone. */
 static void test_an_hour_of_thought(void **state)
 {
     (void)state;
@@ -438,7 +438,7 @@ static void test_a_dead_namesake(void **state)
     for (int i = 0; i < 2; i++) {
         end.token = i == 0 ? old : 0; /* with its token, and by its name alone */
         expect_code(s[0], strata_task_finish(s[0], &end, NULL), STRATA_CONFLICT);
-        expect_code(s[0], strata_task_next(s[0], &anybody, 0, 0, 0, &end, &t), STRATA_CONFLICT);
+        expect_code(s[0], strata_task_next(s[0], &for_ann, 0, 0, 0, &end, &t), STRATA_CONFLICT);
         expect_code(s[0], strata_task_checkpoint(s[0], "1", end.token, "late", 4, 0),
                     STRATA_CONFLICT);
         expect_code(s[0], strata_task_release(s[0], "1", end.token), STRATA_CONFLICT);
@@ -461,7 +461,7 @@ static void checkpoint_and_end(void)
     ok(s, strata_task_claim(s, "1", 0, 0, &t));
     ok(s, strata_task_checkpoint(s, "1", t.token, "half", 4, 0));
     strata_task_end end = end_of("1", t.token, "done", "all");
-    ok(s, strata_task_next(s, &anybody, 0, 0, 0, &end, &t));
+    ok(s, strata_task_next(s, &for_ann, 0, 0, 0, &end, &t));
     FILE *f = fopen(world_path("answered"), "w");
     assert_non_null(f);
     fclose(f);
@@ -527,12 +527,12 @@ static void day_of_work(void)
     char id[STRATA_TASK_SIZE];
     add(s, "after it", "1");
     answered("add");
-    ok(s, strata_task_next(s, &anybody, 0, 0, 0, NULL, &t));
+    ok(s, strata_task_next(s, &for_ann, 0, 0, 0, NULL, &t));
     answered("took");
     ok(s, strata_task_checkpoint(s, "1", t.token, "half", 4, 0));
     answered("checkpoint");
     strata_task_end end = end_of("1", t.token, "done", "all");
-    ok(s, strata_task_next(s, &anybody, 0, 0, 0, &end, &t));
+    ok(s, strata_task_next(s, &for_ann, 0, 0, 0, &end, &t));
     answered("done");
     ok(s, strata_message_send(s, "bob", "look at 1", 9, true, id));
     answered("message");
@@ -607,7 +607,7 @@ static void report(const char *id, uint64_t token, const char *state, const char
     strata_close(b);
 }
 
-/* Whoever decided died between the ledger and the record. */
+/* The deciding process died between the ledger and the record. */
 static void test_what_was_accepted_is_not_refused(void **state)
 {
     (void)state;
@@ -814,7 +814,7 @@ static int report_again(strata *b, const char *id, uint64_t token, const char *s
     return strata_task_finish(b, &end, &accepted);
 }
 
-/* A second report would take the place of the first, and nobody would know: it is refused, unless it
+/* A second report would silently replace the first: it is refused, unless it
  * is of a later claim. */
 static void test_one_report_of_a_claim(void **state)
 {
@@ -828,7 +828,7 @@ static void test_one_report_of_a_claim(void **state)
     ok(b, report_again(b, "1", 0, "done", "from b")); /* the same is kept once */
     assert_true(world_records("b", NULL) == records);
     ok(b, report_again(b, "2", 3, "done", "of a claim that has lapsed"));
-    expect_code(b, report_again(b, "2", 0, "done", "of nobody's"), STRATA_CONFLICT);
+    expect_code(b, report_again(b, "2", 0, "done", "unclaimed"), STRATA_CONFLICT);
     ok(b, report_again(b, "2", 7, "failed", "of the next one"));
     strata_close(b);
     world_merge("a", "b");
@@ -1014,7 +1014,7 @@ static void test_a_long_output_ends_a_task(void **state)
             if (i == 0)
                 ok(s, strata_task_finish(s, &end, NULL));
             else
-                (void)strata_task_next(s, &anybody, 0, 0, 0, &end, &next);
+                (void)strata_task_next(s, &for_ann, 0, 0, 0, &end, &next);
             strata_task t = get(s, end.id);
             const char *kept = i == 0 ? t.result : t.reason;
             assert_true(strlen(kept) > 65000 && strlen(kept) <= 65536);

@@ -708,7 +708,7 @@ static void test_reports_from_afar(void **state)
     strata_task_taken t[4];
     add(a, "held", NULL);
     add(a, "lost", NULL);
-    add(a, "nobody's", NULL);
+    add(a, "unassigned", NULL);
     strata_task_new n = task_new("handed over");
     char id[STRATA_TASK_SIZE];
     n.agent = "bob@b";
@@ -727,7 +727,7 @@ static void test_reports_from_afar(void **state)
     assert_false(accepted);
     ok(b, finish(b, "3", 0, "unclaimed", &accepted));
     assert_false(accepted);
-    /* What is for bob on b needs nobody else. */
+    /* What is for bob on b needs no other copy. */
     ok(b, strata_task_next(b, &q, 0, 0, 0, NULL, &t[3]));
     assert_string_equal(t[3].id, "4");
     assert_int_equal(t[3].token, 0);
@@ -848,7 +848,7 @@ static void test_clock_jumps(void **state)
         assert_false(got.pending);
         snprintf(want, sizeof want, "%d", ++last);
         assert_string_equal(add(bob, "another", NULL), want);
-        /* Who comes anew sees the same. */
+        /* A new handle sees the same. */
         strata *anew = world_open("a", "cid");
         assert_string_equal(state_of(anew, "2"), "claimed");
         assert_string_equal(state_of(anew, "3"), "done");
@@ -912,7 +912,7 @@ static void test_messages(void **state)
     strata_close(a);
 }
 
-/* On a copy that does not decide, and knows nobody who does: tasks, messages, what is assigned. */
+/* On a copy that does not decide, and knows no copy that does: tasks, messages, what is assigned. */
 static void test_without_the_coordinator(void **state)
 {
     (void)state;
@@ -966,7 +966,7 @@ struct plain {
     size_t count;
 };
 
-/* Reads all tasks as they are told one by one; nothing derived is asked for. */
+/* Reads all tasks as they are reported one by one; nothing derived is asked for. */
 static int visit_plain(void *arg, const strata_attribute *a)
 {
     struct plain *p = arg;
@@ -1067,7 +1067,7 @@ static int visit_told(void *arg, const strata_event *e)
     if (strcmp(e->attribute, "title") == 0 && !was_made(t, e->entity))
         snprintf(t->made[t->count++], STRATA_TASK_SIZE, "%s", e->entity);
     if (!was_made(t, e->entity))
-        fail_msg("%s of %s is told before the task", e->attribute, e->entity);
+        fail_msg("%s of %s is reported before the task", e->attribute, e->entity);
     if (e->link && !was_made(t, e->value))
         fail_msg("%s names %s, which is not there yet", e->entity, e->value);
     return 0;
