@@ -1,7 +1,7 @@
 /* code_fences.c - see code_fences.h. */
 #include "markdown/code_fences.h"
 
-#include "markdown/view.h"
+#include "markdown/text_scan.h"
 
 #define FOLD '\x1f'
 

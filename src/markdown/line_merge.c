@@ -1,7 +1,9 @@
 /* line_merge.c - see line_merge.h. */
 #include "markdown/line_merge.h"
 
-#include "store/log/log.h"
+#include "markdown/text_map.h"
+#include "markdown/text_scan.h"
+#include "store/system/file_io.h"
 
 #include <stdlib.h>
 
@@ -10,6 +12,7 @@ struct text_line {
     uint64_t hash;
 };
 
+/* The lines of a text, or a range of them. */
 struct lines {
     struct text_line *list;
     size_t count;
@@ -17,17 +20,10 @@ struct lines {
 
 static bool split(struct st_str text, struct lines *out)
 {
-    size_t n = 0;
-    for (size_t i = 0; i < text.n; i++)
-        n += text.p[i] == '\n';
-    out->count = 0;
-    out->list = calloc(n + 1, sizeof *out->list);
-    while (out->list != NULL && text.n > 0) {
-        const char *end = memchr(text.p, '\n', text.n);
-        size_t size = end != NULL ? (size_t)(end - text.p) + 1 : text.n;
-        out->list[out->count++] = (struct text_line){{text.p, size}, st_checksum(text.p, size)};
-        text.p += size;
-        text.n -= size;
+    *out = (struct lines){calloc(st_line_count(text) + 1, sizeof *out->list), 0};
+    for (struct st_str line; out->list != NULL && st_line_next(&text, &line);) {
+        line.n = (size_t)(text.p - line.p);
+        out->list[out->count++] = (struct text_line){line, st_checksum(line.p, line.n)};
     }
     return out->list != NULL;
 }
@@ -74,7 +70,7 @@ static bool run_round(const struct text_line *a, size_t na, const struct text_li
 }
 
 /* Back from the end, round by round: the run of equal lines, then the step before it. */
-static void walk_back(int32_t *const *rounds, size_t d, size_t na, size_t nb, size_t b_from,
+static void walk_back(const int32_t *rounds, size_t d, size_t na, size_t nb, size_t b_from,
                       size_t *match)
 {
     int64_t x = (int64_t)na, y = (int64_t)nb;
@@ -82,7 +78,7 @@ static void walk_back(int32_t *const *rounds, size_t d, size_t na, size_t nb, si
         bool insert = false;
         int64_t start = 0;
         if (d > 0)
-            start = step(rounds[d - 1], (size_t)(x - y + (int64_t)d), d, &insert);
+            start = step(rounds + (d - 1) * (d - 1), (size_t)(x - y + (int64_t)d), d, &insert);
         while (x > start) {
             x--, y--;
             match[x] = b_from + (size_t)y;
@@ -107,23 +103,20 @@ static enum st_code search(const struct line_gap *g, bool *found)
 {
     const struct text_line *a = g->a + g->a_from, *b = g->b + g->b_from;
     size_t na = g->a_to - g->a_from, nb = g->b_to - g->b_from;
-    size_t limit = na + nb < ST_LINES_EDITS_MAX ? na + nb : ST_LINES_EDITS_MAX, d = 0;
-    int32_t **rounds = calloc(limit + 1, sizeof *rounds);
-    bool failed = rounds == NULL;
+    size_t limit = na + nb < ST_LINES_EDITS_MAX ? na + nb : ST_LINES_EDITS_MAX;
+    /* Round d has 2 d + 1 diagonals, so it starts at d squared. */
+    int32_t *rounds = malloc((limit + 1) * (limit + 1) * sizeof *rounds);
+    if (rounds == NULL)
+        return ST_NO_MEMORY;
     *found = false;
-    for (; !failed && d <= limit; d++) {
-        rounds[d] = malloc((2 * d + 1) * sizeof **rounds);
-        failed = rounds[d] == NULL;
-        *found = !failed && run_round(a, na, b, nb, d > 0 ? rounds[d - 1] : NULL, rounds[d], d);
+    for (size_t d = 0; !*found && d <= limit; d++) {
+        const int32_t *last = d > 0 ? rounds + (d - 1) * (d - 1) : NULL;
+        *found = run_round(a, na, b, nb, last, rounds + d * d, d);
         if (*found)
-            break;
+            walk_back(rounds, d, na, nb, g->b_from, g->match + g->a_from);
     }
-    if (*found)
-        walk_back(rounds, d, na, nb, g->b_from, g->match + g->a_from);
-    for (size_t i = 0; rounds != NULL && i <= limit; i++)
-        free(rounds[i]);
     free(rounds);
-    return failed ? ST_NO_MEMORY : ST_OK;
+    return ST_OK;
 }
 
 /* A line that each side of a gap has once. */
@@ -132,46 +125,24 @@ struct anchor {
     size_t before; /* the previous anchor in the longest chain so far */
 };
 
-struct line_place {
-    uint64_t hash;
-    size_t line;
-    bool in_b;
-};
-
-static int compare_places(const void *x, const void *y)
-{
-    const struct line_place *p = x, *q = y;
-    return p->hash != q->hash ? (p->hash < q->hash ? -1 : 1) : (int)p->in_b - (int)q->in_b;
-}
-
-static int compare_anchors(const void *x, const void *y)
-{
-    const struct anchor *p = x, *q = y;
-    return p->a < q->a ? -1 : p->a > q->a;
-}
-
 /* Lists the anchors in the order of a. Returns their number, or SIZE_MAX when out of memory. */
 static size_t find_anchors(const struct line_gap *g, struct anchor *out)
 {
-    size_t na = g->a_to - g->a_from, n = na + g->b_to - g->b_from, count = 0;
-    struct line_place *places = malloc(n * sizeof *places);
-    if (places == NULL)
-        return SIZE_MAX;
-    for (size_t i = 0; i < n; i++) {
-        size_t line = i < na ? g->a_from + i : g->b_from + i - na;
-        places[i] = (struct line_place){i < na ? g->a[line].hash : g->b[line].hash, line, i >= na};
+    enum { COUNT_IN_A, COUNT_IN_B, LINE_IN_B };
+    struct st_map map = {0};
+    size_t count = 0;
+    for (size_t i = g->a_from; i < g->a_to; i++)
+        ++*st_map_at(&map, COUNT_IN_A, g->a[i].text);
+    for (size_t i = g->b_from; i < g->b_to; i++) {
+        ++*st_map_at(&map, COUNT_IN_B, g->b[i].text);
+        *st_map_at(&map, LINE_IN_B, g->b[i].text) = i;
     }
-    qsort(places, n, sizeof *places, compare_places);
-    for (size_t i = 0, end; i < n; i = end) {
-        for (end = i + 1; end < n && places[end].hash == places[i].hash;)
-            end++;
-        if (end - i == 2 && !places[i].in_b && places[i + 1].in_b &&
-            same(&g->a[places[i].line], &g->b[places[i + 1].line]))
-            out[count++] = (struct anchor){places[i].line, places[i + 1].line, NONE};
+    for (size_t i = g->a_from; i < g->a_to; i++) {
+        struct st_str text = g->a[i].text;
+        if (st_map_get(&map, COUNT_IN_A, text) == 1 && st_map_get(&map, COUNT_IN_B, text) == 1)
+            out[count++] = (struct anchor){i, st_map_get(&map, LINE_IN_B, text), NONE};
     }
-    free(places);
-    qsort(out, count, sizeof *out, compare_anchors);
-    return count;
+    return st_map_release(&map) ? count : SIZE_MAX;
 }
 
 /* Matches the longest chain of anchors that are in the same order on both sides: patience sorting.
@@ -262,55 +233,39 @@ enum st_code st_lines_match(struct st_str a, struct st_str b, size_t **match)
 
 /* --- merging three ---------------------------------------------------------------------------- */
 
-struct span {
-    const struct lines *of;
-    size_t from, to;
-};
-
-static bool same_span(struct span x, struct span y)
+static struct lines range(struct lines of, size_t from, size_t to)
 {
-    if (x.to - x.from != y.to - y.from)
-        return false;
-    for (size_t i = 0; i < x.to - x.from; i++)
-        if (!same(&x.of->list[x.from + i], &y.of->list[y.from + i]))
-            return false;
-    return true;
+    return (struct lines){of.list + from, to - from};
 }
 
-static void emit(struct st_buf *out, struct span s)
+static struct st_str text_of(struct lines s)
 {
-    for (size_t i = s.from; i < s.to; i++) {
-        /* The previous line may lack its \n. */
-        if (out->n > 0 && out->p[out->n - 1] != '\n')
-            st_buf_add_char(out, '\n');
-        st_buf_add_str(out, s.of->list[i].text);
-    }
-}
-
-static struct st_str span_text(struct span s)
-{
-    if (s.from == s.to)
+    if (s.count == 0)
         return (struct st_str){0};
-    const char *start = s.of->list[s.from].text.p;
-    struct st_str last = s.of->list[s.to - 1].text;
-    return (struct st_str){start, (size_t)(last.p + last.n - start)};
+    struct st_str first = s.list[0].text, last = s.list[s.count - 1].text;
+    return (struct st_str){first.p, (size_t)(last.p + last.n - first.p)};
 }
 
-static void emit_both(struct st_buf *out, struct span a, struct span b)
+static void emit(struct st_buf *out, struct lines s)
 {
-    struct span head = {a.of, a.from, a.from}, tail = {a.of, a.to, a.to};
-    while (a.from < a.to && b.from < b.to && same(&a.of->list[a.from], &b.of->list[b.from])) {
-        head.to = ++a.from;
-        b.from++;
+    /* The previous line may lack its \n. */
+    if (s.count > 0 && out->n > 0 && out->p[out->n - 1] != '\n')
+        st_buf_add_char(out, '\n');
+    st_buf_add_str(out, text_of(s));
+}
+
+/* Appends a without the common end, then b without the common start. */
+static void emit_both(struct st_buf *out, struct lines a, struct lines b)
+{
+    size_t head = 0, a_to = a.count, b_to = b.count;
+    while (head < a_to && head < b_to && same(&a.list[head], &b.list[head]))
+        head++;
+    while (head < a_to && head < b_to && same(&a.list[a_to - 1], &b.list[b_to - 1])) {
+        a_to--;
+        b_to--;
     }
-    while (a.from < a.to && b.from < b.to && same(&a.of->list[a.to - 1], &b.of->list[b.to - 1])) {
-        tail.from = --a.to;
-        b.to--;
-    }
-    emit(out, head);
-    emit(out, a);
-    emit(out, b);
-    emit(out, tail);
+    emit(out, range(a, 0, a_to));
+    emit(out, range(b, head, b.count));
 }
 
 struct merging {
@@ -320,20 +275,21 @@ struct merging {
     void *arg;
 };
 
-static void merge_span(struct span base, struct span a, struct span b, const struct merging *m)
+static void merge_range(struct lines base, struct lines a, struct lines b, size_t a_from,
+                        const struct merging *m)
 {
-    if (same_span(base, a) || same_span(a, b)) {
+    if (st_str_equal(text_of(base), text_of(a)) || st_str_equal(text_of(a), text_of(b))) {
         emit(m->out, b);
-    } else if (same_span(base, b)) {
+    } else if (st_str_equal(text_of(base), text_of(b))) {
         emit(m->out, a);
-    } else if (base.from == base.to) {
+    } else if (base.count == 0) {
 #ifndef ST_DEFECT_LINES_ONE_ADDITION
         emit(m->out, a);
 #endif
         emit(m->out, b);
     } else {
 #ifndef ST_DEFECT_LINES_UNTOLD
-        m->visit(m->arg, a.from + 1, span_text(base), span_text(a), span_text(b));
+        m->visit(m->arg, a_from + 1, text_of(base), text_of(a), text_of(b));
 #endif
         if (m->prefer == ST_KEEP_BOTH)
             emit_both(m->out, a, b);
@@ -352,11 +308,10 @@ static void merge_all(const struct lines *base, const struct lines *a, const str
             end++;
         size_t to_a = end < base->count ? in_a[end] : a->count;
         size_t to_b = end < base->count ? in_b[end] : b->count;
-        merge_span((struct span){base, i, end}, (struct span){a, x, to_a},
-                   (struct span){b, y, to_b}, m);
+        merge_range(range(*base, i, end), range(*a, x, to_a), range(*b, y, to_b), x, m);
         if (end == base->count)
             return;
-        emit(m->out, (struct span){base, end, end + 1});
+        emit(m->out, range(*base, end, end + 1));
         i = end + 1;
         x = to_a + 1;
         y = to_b + 1;

@@ -1,9 +1,6 @@
 /* queue_rows.c - see queue_rows.h. */
 #include "markdown/queue_rows.h"
 
-#include "store/log/log.h"
-#include "store/system/alloc.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -20,154 +17,131 @@ const char st_queue_more_finished[] = "_Older ones: `strata list --all`._";
 
 /* --- one task --------------------------------------------------------------------------------- */
 
-void st_queue_reader_init(struct st_queue_reader *r, const struct st_view_source *src)
-{
-    *r = (struct st_queue_reader){.src = src};
-    st_read_scratch_init(&r->scratch, st_alloc_libc());
-    st_buf_init(&r->key, st_alloc_libc());
-    st_buf_init(&r->depends, st_alloc_libc());
-}
+struct queue_reader {
+    struct st_view_call *call;
+    struct st_rendering *dots;
+    struct st_queue_task *task;
+};
 
-void st_queue_reader_release(struct st_queue_reader *r)
-{
-    st_read_scratch_release(&r->scratch);
-    st_buf_release(&r->key);
-    st_buf_release(&r->depends);
-    st_arena_reset(&r->arena);
-}
-
-static struct st_str kept(struct st_queue_reader *r, struct st_str text)
-{
-    struct st_str copy = {st_arena_text(&r->arena, text), text.n};
-    r->failed = r->failed || copy.p == NULL;
-    return copy.p != NULL ? copy : (struct st_str){"", 0};
-}
-
-static void add_depends(struct st_queue_reader *r, const struct st_attribute *a)
+static struct st_str depends_of(struct st_view_call *c, const struct st_attribute *a)
 {
     struct st_task_id id;
+    st_buf_reset(&c->text);
     for (size_t i = 0; i < a->count; i++) {
         const struct st_item *item = &a->items[i];
         bool again =
             i > 0 && a->items[i - 1].kind == ST_ITEM_MEMBER && st_item_same(&a->items[i - 1], item);
         if (item->kind != ST_ITEM_MEMBER || again || !st_task_id_parse(item->value, &id))
             continue;
-        if (r->depends.n > 0)
-            st_buf_add_char(&r->depends, ',');
-        st_buf_add(&r->depends, item->value.p + 1, item->value.n - 1);
+        if (c->text.n > 0)
+            st_buf_add_char(&c->text, ',');
+        st_buf_add(&c->text, item->value.p + 1, item->value.n - 1);
     }
+    st_view_allocated(c, !c->text.failed);
+    return st_view_keep(c, st_buf_str(&c->text));
 }
 
 /* The attributes that a line can change. */
 static const char *const editable[] = {"title",    "state",      "agent",  "channel",
                                        "priority", "not_before", "parent", "depends"};
 
-static void add_dots(struct st_queue_reader *r, const struct st_attribute *a)
+static void add_dots(struct st_rendering *out, const struct st_attribute *a)
 {
     bool shown = false;
     for (size_t i = 0; !shown && i < sizeof editable / sizeof editable[0]; i++)
         shown = st_str_equal(a->attribute, st_str_of(editable[i]));
-    for (size_t i = 0; shown && r->out != NULL && i < a->count; i++)
-        st_rendering_add_dot(r->out, a->items[i].dot);
+    for (size_t i = 0; shown && out != NULL && i < a->count; i++)
+        st_rendering_add_dot(out, a->items[i].dot);
 }
 
 static enum st_code read_attribute(void *arg, const struct st_attribute *a)
 {
-    struct st_queue_reader *r = arg;
+    const struct queue_reader *r = arg;
+    struct st_queue_task *t = r->task;
     struct st_task_id id;
-    add_dots(r, a);
+    add_dots(r->dots, a);
 #define IS(text) st_str_equal(a->attribute, ST_STR(text))
     if (IS("depends"))
-        add_depends(r, a);
+        t->line.depends = depends_of(r->call, a);
     if (a->shown >= a->count || a->items[a->shown].kind != ST_ITEM_VALUE)
-        return r->failed ? ST_NO_MEMORY : ST_OK;
+        return ST_OK;
     struct st_str v = a->items[a->shown].value;
     if (IS("title"))
-        r->line.title = kept(r, v);
-    else if (IS("state") && r->summary.state == ST_TASK_HELD)
-        r->line.state = kept(r, v);
-    else if (IS("not_before") && r->summary.not_before_ms != 0)
-        r->line.not_before = kept(r, v);
+        t->line.title = st_view_keep(r->call, v);
+    else if (IS("state") && t->summary.state == ST_TASK_HELD)
+        t->line.state = st_view_keep(r->call, v);
+    else if (IS("not_before") && t->summary.not_before_ms != 0)
+        t->line.not_before = st_view_keep(r->call, v);
     else if (IS("parent") && st_task_id_parse(v, &id))
-        r->line.parent = kept(r, (struct st_str){v.p + 1, v.n - 1});
-    else if (IS("reported") && !st_task_finished(r->summary.state))
-        r->line.state = v.n > 0 && v.p[0] == 'f' ? ST_STR("failed?") : ST_STR("done?");
+        t->line.parent = st_view_keep(r->call, (struct st_str){v.p + 1, v.n - 1});
+    else if (IS("reported") && !t->finished)
+        t->line.state = v.n > 0 && v.p[0] == 'f' ? ST_STR("failed?") : ST_STR("done?");
     else if (IS("unlisted"))
-        r->unlisted = true;
+        t->unlisted = true;
 #undef IS
-    return r->failed ? ST_NO_MEMORY : ST_OK;
+    return ST_OK;
 }
 
-static bool own_key(struct st_str key)
+struct st_str st_queue_channel(const struct st_view_source *src)
 {
-    return key.n > sizeof ST_QUEUE_OWN_KEY - 1 &&
-           memcmp(key.p, ST_QUEUE_OWN_KEY, sizeof ST_QUEUE_OWN_KEY - 1) == 0;
+    return st_str_of(src->subject[0] != '\0' ? src->subject : ST_CHANNEL_DEFAULT);
 }
 
-static void fill_box(struct st_queue_reader *r, struct st_str entity)
+static void fill_box(struct st_view_call *c, struct st_queue_task *t, struct st_str entity)
 {
-    struct st_task_line *l = &r->line;
-    const char *holder = r->src->holder != NULL && !st_task_finished(r->summary.state)
-                             ? r->src->holder(r->src->holder_arg, entity)
-                             : NULL;
-    if (r->summary.state == ST_TASK_DONE || st_str_equal(l->state, ST_STR("done?")))
+    struct st_task_line *l = &t->line;
+    const char *holder =
+        c->src->holder != NULL && !t->finished ? c->src->holder(c->src->holder_arg, entity) : NULL;
+    if (t->summary.state == ST_TASK_DONE || st_str_equal(l->state, ST_STR("done?")))
         l->box = ST_BOX_DONE;
-    else if (r->summary.state == ST_TASK_FAILED || st_str_equal(l->state, ST_STR("failed?")))
+    else if (t->summary.state == ST_TASK_FAILED || st_str_equal(l->state, ST_STR("failed?")))
         l->box = ST_BOX_FAILED;
-    else if (r->summary.state == ST_TASK_CANCELLED)
+    else if (t->summary.state == ST_TASK_CANCELLED)
         l->box = ST_BOX_CANCELLED;
-    else if (holder != NULL || r->summary.state == ST_TASK_HELD)
+    else if (holder != NULL || t->summary.state == ST_TASK_HELD)
         l->box = ST_BOX_BUSY;
     if (holder != NULL && l->box == ST_BOX_BUSY)
-        l->claimed = kept(r, st_str_of(holder));
+        l->claimed = st_view_keep(c, st_str_of(holder));
     if (st_str_equal(l->state, ST_STR("in_progress")))
         l->state.n = 0; /* that is what the box says */
 }
 
-/* ST_NOT_FOUND: there is no such task. */
-enum st_code st_queue_task_read(struct st_queue_reader *r, struct st_str entity)
+bool st_queue_task_read(struct st_view_call *c, struct st_str entity, struct st_rendering *dots,
+                        struct st_queue_task *out)
 {
-    st_arena_reset(&r->arena);
-    st_buf_reset(&r->depends);
-    r->unlisted = false;
-    r->line = (struct st_task_line){.box = ST_BOX_OPEN, .priority = -1};
-    enum st_code code = st_task_read(r->src->kv, entity, &r->key, &r->summary);
-    if (code == ST_OK && (!r->summary.is_task || r->summary.is_message))
-        code = ST_NOT_FOUND;
-    if (code != ST_OK)
-        return code;
-    r->line.seq = kept(r, (struct st_str){entity.p + 1, entity.n - 1});
-    r->line.agent = kept(r, r->summary.agent);
-    if (!own_key(r->summary.key))
-        r->line.key = kept(r, r->summary.key);
-    bool usual =
-        st_str_equal(r->summary.channel, r->src->subject[0] != '\0' ? st_str_of(r->src->subject)
-                                                                    : ST_STR(ST_CHANNEL_DEFAULT));
-    if (!usual)
-        r->line.channel = kept(r, r->summary.channel);
-    if (r->summary.priority != ST_PRIORITY_DEFAULT)
-        r->line.priority = r->summary.priority;
-    code = st_attribute_each(r->src->kv, entity, (struct st_str){"", 0}, (struct st_str){"", 0},
-                             &r->scratch, read_attribute, r);
-    if (code != ST_OK)
-        return code;
-    fill_box(r, entity);
-    r->line.depends = st_buf_str(&r->depends);
-    return r->failed || r->depends.failed ? ST_NO_MEMORY : ST_OK;
+    struct queue_reader r = {c, dots, out};
+    struct st_task *t = &out->summary;
+    *out = (struct st_queue_task){.line = {.box = ST_BOX_OPEN, .priority = -1}};
+    enum st_code code = st_task_read(c->src->kv, entity, &c->text, t);
+    if (code == ST_NOT_FOUND || !st_view_check(c, code) || !t->is_task || t->is_message)
+        return false;
+    out->finished = st_task_finished(t->state);
+    out->line.seq = st_view_keep(c, st_text_from(entity, 1));
+    out->line.agent = st_view_keep(c, t->agent);
+    if (!st_text_starts(t->key, ST_QUEUE_OWN_KEY) || t->key.n == strlen(ST_QUEUE_OWN_KEY))
+        out->line.key = st_view_keep(c, t->key);
+    if (!st_str_equal(t->channel, st_queue_channel(c->src)))
+        out->line.channel = st_view_keep(c, t->channel);
+    if (t->priority != ST_PRIORITY_DEFAULT)
+        out->line.priority = t->priority;
+    code = st_attribute_each(c->src->kv, entity, ST_STR(""), ST_STR(""), &c->scratch,
+                             read_attribute, &r);
+    fill_box(c, out, entity);
+    return st_view_check(c, code);
 }
 
 /* --- choosing the tasks ----------------------------------------------------------------------- */
 
 struct id {
     uint64_t number;
-    char suffix[ST_SUFFIX_SIZE_MAX + 1];
+    char entity[ST_NUMBERED_SIZE + 1];
 };
 
 struct ids {
-    const struct st_view_source *src;
+    struct st_view_call call;
     struct id *list;
     size_t count, cap;
-    size_t page; /* the most ids that one scan adds; 0: no limit */
+    struct st_str stop; /* the key at which the last scan stopped; "": it reached the end */
 };
 
 static enum st_code ids_add(struct ids *x, struct st_task_id id)
@@ -176,19 +150,15 @@ static enum st_code ids_add(struct ids *x, struct st_task_id id)
         return ST_NO_MEMORY;
     struct id *one = &x->list[x->count++];
     one->number = id.number;
-    snprintf(one->suffix, sizeof one->suffix, "%.*s", (int)id.suffix.n, id.suffix.p);
+    snprintf(one->entity, sizeof one->entity, "#%llu%s%.*s", (unsigned long long)id.number,
+             id.suffix.n > 0 ? "@" : "", (int)id.suffix.n, id.suffix.p);
     return ST_OK;
-}
-
-static void entity_of(const struct id *id, char out[ST_NUMBERED_SIZE + 1])
-{
-    snprintf(out, ST_NUMBERED_SIZE + 1, "#%llu%s%s", (unsigned long long)id->number,
-             id->suffix[0] != '\0' ? "@" : "", id->suffix);
 }
 
 static bool channel_fits(const struct ids *x, const struct st_task *t)
 {
-    return x->src->subject[0] == '\0' || st_str_equal(t->channel, st_str_of(x->src->subject));
+    const char *subject = x->call.src->subject;
+    return subject[0] == '\0' || st_str_equal(t->channel, st_str_of(subject));
 }
 
 static enum st_code visit_open(void *arg, struct st_str key, struct st_str value)
@@ -199,56 +169,41 @@ static enum st_code visit_open(void *arg, struct st_str key, struct st_str value
     if (!st_task_id_take(key, 2, &id))
         return ST_DAMAGED;
     enum st_code code = ids_add(x, id);
-    return code == ST_OK && --x->page == 0 ? ST_SCAN_STOP : code;
+    if (x->count <= OPEN_MAX)
+        return code;
+    x->stop = st_view_keep(&x->call, key);
+    return ST_SCAN_STOP;
 }
 
 /* Drops the tasks of other channels, from index `first` on. */
-static enum st_code keep_fitting(struct ids *x, size_t first)
+static void keep_fitting(struct ids *x, size_t first)
 {
-    struct st_buf key;
-    enum st_code code = ST_OK;
+    struct st_view_call *c = &x->call;
     size_t to = first;
-    st_buf_init(&key, st_alloc_libc());
-    for (size_t i = first; code == ST_OK && i < x->count; i++) {
-        char entity[ST_NUMBERED_SIZE + 1];
+    for (size_t i = first; i < x->count; i++) {
         struct st_task t;
-        entity_of(&x->list[i], entity);
-        code = st_task_read(x->src->kv, st_str_of(entity), &key, &t);
-        if (code == ST_OK && channel_fits(x, &t))
+        enum st_code code = st_task_read(c->src->kv, st_str_of(x->list[i].entity), &c->text, &t);
+        if (st_view_check(c, code) && channel_fits(x, &t))
             x->list[to++] = x->list[i];
     }
     x->count = to;
-    st_buf_release(&key);
-    return code;
 }
 
-/* Lists the unfinished tasks by number. Sets *more if there are more than OPEN_MAX. */
-static enum st_code find_open(struct ids *x, bool *more)
+/* Lists the first OPEN_MAX unfinished tasks by number. Returns whether there are more. */
+static bool find_open(struct ids *x)
 {
-    const struct st_kv *kv = x->src->kv;
-    struct st_buf after;
-    enum st_code code = ST_OK;
-    bool last = false;
-    st_buf_init(&after, st_alloc_libc());
-    while (code == ST_OK && !last && x->count <= OPEN_MAX) {
-        size_t first = x->count, page = OPEN_MAX + 1 - first;
-        x->page = page;
-        code = kv->scan(kv->ctx, ST_STR("qo"), st_buf_str(&after), visit_open, x);
-        last = x->count < first + page;
-        if (code != ST_OK || x->count == first)
-            break;
-        const struct id *id = &x->list[x->count - 1];
-        st_buf_reset(&after);
-        st_task_key_unfinished(&after, (struct st_task_id){id->number, st_str_of(id->suffix)});
-        code = after.failed ? ST_NO_MEMORY : ST_OK;
-        if (code == ST_OK && x->src->subject[0] != '\0')
-            code = keep_fitting(x, first);
+    const struct st_kv *kv = x->call.src->kv;
+    for (struct st_str after = ST_STR(""); x->count <= OPEN_MAX; after = x->stop) {
+        size_t first = x->count;
+        x->stop = ST_STR("");
+        st_view_check(&x->call, kv->scan(kv->ctx, ST_STR("qo"), after, visit_open, x));
+        if (x->call.src->subject[0] != '\0')
+            keep_fitting(x, first);
+        if (x->stop.n == 0)
+            return false;
     }
-    st_buf_release(&after);
-    *more = x->count > OPEN_MAX;
-    if (*more)
-        x->count = OPEN_MAX;
-    return code;
+    x->count = OPEN_MAX;
+    return true;
 }
 
 static enum st_code visit_any(void *arg, struct st_str key, struct st_str value)
@@ -259,34 +214,30 @@ static enum st_code visit_any(void *arg, struct st_str key, struct st_str value)
     return ST_SCAN_STOP;
 }
 
-static enum st_code is_behind(const struct st_kv *kv, struct st_buf *key, uint64_t number, bool *is)
+/* Visits the summaries of the tasks and messages after this number. */
+static void scan_after(struct st_view_call *c, uint64_t number,
+                       enum st_code (*visit)(void *arg, struct st_str key, struct st_str value),
+                       void *arg)
 {
-    *is = false;
-    st_buf_reset(key);
-    st_task_key(key, (struct st_task_id){number, {"", 0}});
-    return key->failed ? ST_NO_MEMORY
-                       : kv->scan(kv->ctx, ST_STR("qt"), st_buf_str(key), visit_any, is);
+    const struct st_kv *kv = c->src->kv;
+    st_buf_reset(&c->text);
+    st_task_key(&c->text, (struct st_task_id){number, {"", 0}});
+    if (st_view_allocated(c, !c->text.failed))
+        st_view_check(c, kv->scan(kv->ctx, ST_STR("qt"), st_buf_str(&c->text), visit, arg));
 }
 
-/* The highest number that there is, or one less. */
-static enum st_code find_top(const struct st_kv *kv, struct st_buf *key, uint64_t *top)
+/* The lowest number that no task comes after. */
+static uint64_t find_top(struct st_view_call *c)
 {
-    uint64_t low = 0, high = 1;
-    bool is = true;
-    enum st_code code = ST_OK;
-    while (code == ST_OK && is && high < ST_NUMBER_MAX) {
-        code = is_behind(kv, key, high, &is);
-        low = is ? high : low;
-        high *= 2;
-    }
-    while (code == ST_OK && high - low > 1) {
+    uint64_t low = 0, high = ST_NUMBER_MAX;
+    while (high - low > 1) {
         uint64_t middle = low + (high - low) / 2;
-        code = is_behind(kv, key, middle, &is);
-        low = is ? middle : low;
-        high = is ? high : middle;
+        bool any = false;
+        scan_after(c, middle, visit_any, &any);
+        low = any ? middle : low;
+        high = any ? high : middle;
     }
-    *top = low + 1;
-    return code;
+    return high;
 }
 
 static enum st_code visit_finished(void *arg, struct st_str key, struct st_str value)
@@ -302,32 +253,22 @@ static enum st_code visit_finished(void *arg, struct st_str key, struct st_str v
 }
 
 /* Lists the last tasks that are done or failed. Searches a growing range below the highest
- * number. */
-static enum st_code find_finished(struct ids *x, bool *more)
+ * number. Returns whether there may be more. */
+static bool find_finished(struct ids *x)
 {
-    const struct st_kv *kv = x->src->kv;
-    struct st_buf key;
-    uint64_t top = 0, window = 2 * FINISHED_MAX;
+    uint64_t top = find_top(&x->call);
     size_t first = x->count;
-    st_buf_init(&key, st_alloc_libc());
-    enum st_code code = find_top(kv, &key, &top);
-    for (bool done = false; code == ST_OK && !done; window *= 4) {
-        uint64_t after = top > window ? top - window : 0;
+    for (uint64_t window = 2 * FINISHED_MAX;; window *= 4) {
         x->count = first;
-        st_buf_reset(&key);
-        st_task_key(&key, (struct st_task_id){after, {"", 0}});
-        code = key.failed ? ST_NO_MEMORY
-                          : kv->scan(kv->ctx, ST_STR("qt"), st_buf_str(&key), visit_finished, x);
-        done = after == 0 || x->count - first > FINISHED_MAX || window >= FINISHED_NUMBERS;
-        *more = x->count - first > FINISHED_MAX || after > 0;
+        scan_after(&x->call, top > window ? top - window : 0, visit_finished, x);
+        if (x->count - first > FINISHED_MAX)
+            break;
+        if (top <= window || window >= FINISHED_NUMBERS)
+            return top > window;
     }
-    st_buf_release(&key);
-    if (code == ST_OK && x->count - first > FINISHED_MAX) {
-        size_t over = x->count - first - FINISHED_MAX;
-        memmove(x->list + first, x->list + first + over, FINISHED_MAX * sizeof *x->list);
-        x->count -= over;
-    }
-    return code;
+    memmove(x->list + first, x->list + x->count - FINISHED_MAX, FINISHED_MAX * sizeof *x->list);
+    x->count = first + FINISHED_MAX;
+    return true;
 }
 
 static int compare_ids(const void *a, const void *b)
@@ -335,54 +276,36 @@ static int compare_ids(const void *a, const void *b)
     const struct id *x = a, *y = b;
     if (x->number != y->number)
         return x->number < y->number ? -1 : 1;
-    return strcmp(x->suffix, y->suffix);
+    return strcmp(x->entity, y->entity);
 }
 
 /* --- rendering -------------------------------------------------------------------------------- */
 
-static enum st_code render_one(struct st_queue_reader *r, const struct id *id)
+static void render_one(struct st_view_call *c, struct st_str entity, struct st_rendering *out)
 {
-    char entity[ST_NUMBERED_SIZE + 1];
-    size_t dots = r->out->dot_count;
-    entity_of(id, entity);
-    enum st_code code = st_queue_task_read(r, st_str_of(entity));
-    if (code == ST_NOT_FOUND ||
-        (code == ST_OK && r->unlisted && st_task_finished(r->summary.state))) {
-        r->out->dot_count = dots;
-        return ST_OK;
+    struct st_queue_task t;
+    size_t dot_count = out->dot_count;
+    if (!st_queue_task_read(c, entity, out, &t) || (t.finished && t.unlisted)) {
+        out->dot_count = dot_count;
+        return;
     }
-    if (code != ST_OK)
-        return code;
-    st_task_line_add(&r->out->text, &r->line);
-    st_rendering_end_line(r->out);
-    return r->out->failed ? ST_NO_MEMORY : ST_OK;
-}
-
-static void render_fixed(struct st_rendering *out, const char *line)
-{
-    st_buf_add_text(&out->text, line);
+    st_task_line_add(&out->text, &t.line);
     st_rendering_end_line(out);
 }
 
 enum st_code st_queue_render(const struct st_view_source *src, struct st_rendering *out)
 {
-    struct ids x = {.src = src};
-    struct st_queue_reader r;
-    bool open = false, finished = false;
-    st_queue_reader_init(&r, src);
-    r.out = out;
-    enum st_code code = find_open(&x, &open);
-    if (code == ST_OK)
-        code = find_finished(&x, &finished);
+    struct ids x = {.call = st_view_call_begin(src, NULL)};
+    bool more_open = find_open(&x);
+    if (find_finished(&x))
+        st_rendering_add_line(out, st_str_of(st_queue_more_finished));
     if (x.count > 1)
         qsort(x.list, x.count, sizeof *x.list, compare_ids);
-    if (code == ST_OK && finished)
-        render_fixed(out, st_queue_more_finished);
-    for (size_t i = 0; code == ST_OK && i < x.count; i++)
-        code = render_one(&r, &x.list[i]);
-    if (code == ST_OK && open)
-        render_fixed(out, st_queue_more_open);
-    st_queue_reader_release(&r);
+    for (size_t i = 0; x.call.code == ST_OK && i < x.count; i++)
+        render_one(&x.call, st_str_of(x.list[i].entity), out);
+    if (more_open)
+        st_rendering_add_line(out, st_str_of(st_queue_more_open));
     free(x.list);
-    return code == ST_OK && out->failed ? ST_NO_MEMORY : code;
+    st_view_allocated(&x.call, !out->failed);
+    return st_view_call_end(&x.call);
 }

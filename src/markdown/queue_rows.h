@@ -9,23 +9,19 @@
  * shown. */
 #define ST_QUEUE_OWN_KEY "line:"
 
-/* Reads the current state of a task as a line. */
-struct st_queue_reader {
-    const struct st_view_source *src;
-    struct st_read_scratch scratch;
-    struct st_buf key, depends;
-    struct st_arena arena; /* of the line's texts */
+/* The current state of a task. The texts of its line live as long as the call. */
+struct st_queue_task {
     struct st_task_line line;
-    struct st_task summary;   /* without its texts */
-    struct st_rendering *out; /* gets the dots; may be NULL */
-    bool unlisted, failed;
+    struct st_task summary; /* without its texts */
+    bool finished, unlisted;
 };
 
-void st_queue_reader_init(struct st_queue_reader *r, const struct st_view_source *src);
-void st_queue_reader_release(struct st_queue_reader *r);
-/* Sets r->line, r->summary and r->unlisted; their texts live until the next call. ST_NOT_FOUND:
- * there is no such task. */
-enum st_code st_queue_task_read(struct st_queue_reader *r, struct st_str entity);
+/* False if there is no such task, or after an error. If `dots` is not NULL, it gets the dots that
+ * the line shows. */
+bool st_queue_task_read(struct st_view_call *c, struct st_str entity, struct st_rendering *dots,
+                        struct st_queue_task *out);
+/* The channel of a task whose line has no channel mark. */
+struct st_str st_queue_channel(const struct st_view_source *src);
 
 /* The lines that stand for omitted tasks. */
 extern const char st_queue_more_open[], st_queue_more_finished[];
@@ -37,17 +33,22 @@ enum st_code st_queue_render(const struct st_view_source *src, struct st_renderi
 bool st_queue_is_number(struct st_str name);
 /* Parses and checks a line of the queue. The strings point into `line` and `text`. */
 bool st_queue_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out);
-
-/* --- words (queue_edits.c) -------------------------------------------------------------------- */
-
+/* "#12" for "12", and "" for "". It lives as long as the call. */
+struct st_str st_queue_entity(struct st_view_call *c, struct st_str number);
+/* Whether a list of `depends` has this name. */
+bool st_queue_lists(struct st_str list, struct st_str wanted);
+/* What a mark says of an attribute of a task. An empty value is an absence. */
+struct st_view_fact st_queue_fact(struct st_str entity, const char *attribute, struct st_str value);
 /* The state that the box and the state mark stand for. `before` is the line before the edit, or
  * NULL. */
 struct st_str st_queue_word_of(const struct st_task_line *t, const struct st_task_line *before);
 /* Returns "" if the line has no priority mark. */
 struct st_str st_queue_priority(const struct st_task_line *t);
 
-/* --- merging (queue_merge.c) ------------------------------------------------------------------ */
+/* --- queue_edits.c and queue_merge.c ---------------------------------------------------------- */
 
+enum st_code st_queue_apply(const struct st_view_source *src, const struct st_edits *edits,
+                            struct st_file_ops *out);
 enum st_code st_queue_knows(const struct st_view_source *src, struct st_str line,
                             struct st_str before, bool *known);
 

@@ -1,76 +1,43 @@
 #include "markdown/task_line.h"
 
-#include "markdown/view_block.h"
-
 /* --- marks ------------------------------------------------------------------------------------ */
 
-enum mark {
-    SEQ,
-    KEY,
-    DEPENDS,
-    AGENT,
-    PRIORITY,
-    CHANNEL,
-    PARENT,
-    NOT_BEFORE,
-    STATE,
-    CLAIMED,
-    MARKS
+/* In the order in which they are written. Each field is a string, except for the priority. */
+static const struct task_mark {
+    const char *start;
+    size_t field;
+} marks[] = {
+    {"[seq:", offsetof(struct st_task_line, seq)},
+    {"[key:", offsetof(struct st_task_line, key)},
+    {"[depends:", offsetof(struct st_task_line, depends)},
+    {"[agent:", offsetof(struct st_task_line, agent)},
+    {"[priority:", offsetof(struct st_task_line, priority)},
+    {"[channel:", offsetof(struct st_task_line, channel)},
+    {"[parent:", offsetof(struct st_task_line, parent)},
+    {"[not_before:", offsetof(struct st_task_line, not_before)},
+    {"[state:", offsetof(struct st_task_line, state)},
+    {"[claimed:", offsetof(struct st_task_line, claimed)},
+    {NULL, 0},
 };
 
-/* In the order in which they are written. */
-static const char *const names[MARKS] = {
-    [SEQ] = "seq",           [KEY] = "key",
-    [DEPENDS] = "depends",   [AGENT] = "agent",
-    [PRIORITY] = "priority", [CHANNEL] = "channel",
-    [PARENT] = "parent",     [NOT_BEFORE] = "not_before",
-    [STATE] = "state",       [CLAIMED] = "claimed",
-};
-
-static struct st_str *field(struct st_task_line *t, enum mark mark)
+/* NULL for the priority. */
+static struct st_str *field(struct st_task_line *t, const struct task_mark *mark)
 {
-    switch (mark) {
-    case SEQ:
-        return &t->seq;
-    case KEY:
-        return &t->key;
-    case DEPENDS:
-        return &t->depends;
-    case AGENT:
-        return &t->agent;
-    case CHANNEL:
-        return &t->channel;
-    case PARENT:
-        return &t->parent;
-    case NOT_BEFORE:
-        return &t->not_before;
-    case STATE:
-        return &t->state;
-    case CLAIMED:
-        return &t->claimed;
-    default:
-        return NULL;
-    }
+    void *at = (char *)t + mark->field;
+    return at != &t->priority ? at : NULL;
 }
 
-/* Returns the mark at the start of s, with its value and size. Returns MARKS if there is none. */
-static enum mark mark_at(struct st_str s, struct st_str *value, size_t *size)
+/* If *s starts with a mark, takes it off and sets *value. Otherwise returns NULL. */
+static const struct task_mark *take_mark(struct st_str *s, struct st_str *value)
 {
-    const char *colon = s.n > 1 && s.p[0] == '[' ? memchr(s.p, ':', s.n < 16 ? s.n : 16) : NULL;
-    if (colon == NULL)
-        return MARKS;
-    struct st_str name = {s.p + 1, (size_t)(colon - s.p) - 1};
-    for (int i = 0; i < MARKS; i++) {
-        if (!st_str_equal(name, st_str_of(names[i])))
-            continue;
-        const char *end = memchr(colon, ']', s.n - (size_t)(colon - s.p));
-        if (end == NULL)
-            return MARKS;
-        *value = st_line_trim((struct st_str){colon + 1, (size_t)(end - colon) - 1});
-        *size = (size_t)(end - s.p) + 1;
-        return (enum mark)i;
-    }
-    return MARKS;
+    if (s->n == 0 || s->p[0] != '[')
+        return NULL;
+    for (const struct task_mark *mark = marks; mark->start != NULL; mark++)
+        if (st_text_starts(*s, mark->start) && memchr(s->p, ']', s->n) != NULL) {
+            *value = st_line_trim(st_text_from(st_text_until(s, ']'), strlen(mark->start)));
+            return mark;
+        }
+    return NULL;
 }
 
 /* --- characters ------------------------------------------------------------------------------- */
@@ -107,13 +74,6 @@ static struct st_str add_decoded(struct st_buf *out, struct st_str s)
     return (struct st_str){out->p + start, out->n - start};
 }
 
-static void add_reference(struct st_buf *out, char c)
-{
-    st_buf_add_text(out, "&#");
-    st_buf_add_u64(out, (unsigned char)c);
-    st_buf_add_char(out, ';');
-}
-
 static bool must_refer(struct st_str s, size_t i, bool in_mark)
 {
     struct st_str rest = {s.p + i, s.n - i}, value;
@@ -125,15 +85,14 @@ static bool must_refer(struct st_str s, size_t i, bool in_mark)
         return reference(rest, &other, &size);
     if (in_mark)
         return c == ']';
-    return (c == '[' && mark_at(rest, &value, &size) != MARKS) ||
-           (c == '<' && rest.n >= 4 && memcmp(rest.p, "<!--", 4) == 0);
+    return take_mark(&rest, &value) != NULL || (c == '<' && st_text_starts(rest, "<!--"));
 }
 
 static void add_encoded(struct st_buf *out, struct st_str s, bool in_mark)
 {
     for (size_t i = 0; i < s.n; i++) {
         if (must_refer(s, i, in_mark))
-            add_reference(out, s.p[i]);
+            st_buf_printf(out, "&#%d;", s.p[i]);
         else
             st_buf_add_char(out, s.p[i]);
     }
@@ -141,144 +100,97 @@ static void add_encoded(struct st_buf *out, struct st_str s, bool in_mark)
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-static bool is_bullet(char c)
-{
-    return c == '-' || c == '*' || c == '+';
-}
-
 bool st_task_line_box(struct st_str line, char *box, struct st_str *rest)
 {
-    line = st_line_trim(line);
-    if (line.n < 2 || !is_bullet(line.p[0]) || line.p[1] != ' ')
-        return false;
-    line = st_line_trim((struct st_str){line.p + 2, line.n - 2});
-    if (line.n < 3 || line.p[0] != '[' || line.p[2] != ']' ||
+    static const char written[] = " xX~/>!-", meant[] = " xx~~~!-";
+    if (!st_line_bullet(line, "-*+", &line) || line.n < 3 || line.p[0] != '[' || line.p[2] != ']' ||
         (line.n > 3 && line.p[3] != ' ' && line.p[3] != '\t'))
         return false;
-    switch (line.p[1]) {
-    case ' ':
-        *box = ST_BOX_OPEN;
-        break;
-    case 'x':
-    case 'X':
-        *box = ST_BOX_DONE;
-        break;
-    case '~':
-    case '/':
-    case '>':
-        *box = ST_BOX_BUSY;
-        break;
-    case '!':
-        *box = ST_BOX_FAILED;
-        break;
-    case '-':
-        *box = ST_BOX_CANCELLED;
-        break;
-    default:
+    const char *found = memchr(written, line.p[1], sizeof written - 1);
+    if (found == NULL)
         return false;
-    }
-    *rest = st_line_trim((struct st_str){line.p + 3, line.n - 3});
+    *box = meant[found - written];
+    *rest = st_line_trim(st_text_from(line, 3));
     return true;
 }
 
-static bool take_priority(struct st_str value, int *out)
+const char *st_task_line_ending(const struct st_task_line *t)
 {
-    if (value.n == 2 && (value.p[0] == 'P' || value.p[0] == 'p'))
-        value = (struct st_str){value.p + 1, 1};
-    if (value.n != 1 || value.p[0] < '0' || value.p[0] > '4' || *out >= 0)
-        return false;
-    *out = value.p[0] - '0';
-    return true;
+    if (t->box == ST_BOX_DONE)
+        return "done";
+    if (t->box == ST_BOX_FAILED)
+        return "failed";
+    return t->box == ST_BOX_CANCELLED ? "cancelled" : NULL;
 }
 
-/* Leaves one space where a mark was. */
-static void close_gap(struct st_buf *title, struct st_str rest, size_t *i)
+int st_task_line_priority(struct st_str value)
 {
-    while (title->n > 0 && (title->p[title->n - 1] == ' ' || title->p[title->n - 1] == '\t'))
-        title->n--;
-    while (*i < rest.n && (rest.p[*i] == ' ' || rest.p[*i] == '\t'))
-        ++*i;
-    if (title->n > 0 && *i < rest.n)
-        st_buf_add_char(title, ' ');
+    if (!st_text_skip(&value, "P"))
+        st_text_skip(&value, "p");
+    return value.n == 1 && value.p[0] >= '0' && value.p[0] <= '4' ? value.p[0] - '0' : -1;
 }
 
 /* Stores the marks in *out, and appends the other text to the title. */
 static bool take_marks(struct st_str rest, struct st_buf *title, struct st_task_line *out)
 {
-    struct st_str value;
-    size_t size;
-    for (size_t i = 0; i < rest.n;) {
-        enum mark mark = mark_at((struct st_str){rest.p + i, rest.n - i}, &value, &size);
-        if (mark == MARKS) {
-            st_buf_add_char(title, rest.p[i++]);
+    while (rest.n > 0) {
+        struct st_str value;
+        const struct task_mark *mark = take_mark(&rest, &value);
+        if (mark == NULL) {
+            st_buf_add_char(title, rest.p[0]);
+            rest = st_text_from(rest, 1);
             continue;
         }
         struct st_str *to = field(out, mark);
-        if (mark == PRIORITY ? !take_priority(value, &out->priority) : value.n == 0 || to->n > 0)
-            return false;
-        if (to != NULL)
+        if (to != NULL && to->n == 0 && value.n > 0)
             *to = value;
-        i += size;
-        close_gap(title, rest, &i);
+        else if (to == NULL && out->priority < 0 && st_task_line_priority(value) >= 0)
+            out->priority = st_task_line_priority(value);
+        else
+            return false;
+        /* Leave one space where the mark was. The title never starts with a space. */
+        title->n = st_line_trim(st_buf_str(title)).n;
+        rest = st_line_trim(rest);
+        if (title->n > 0 && rest.n > 0)
+            st_buf_add_char(title, ' ');
     }
     return true;
 }
 
-bool st_task_title_parse(struct st_str rest, struct st_buf *text, struct st_task_line *out)
+bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out)
 {
     *out = (struct st_task_line){.box = ST_BOX_OPEN, .priority = -1};
     st_buf_reset(text);
     /* Decoding never lengthens a text, so with this room the lent strings do not move. */
-    if (!st_buf_reserve(text, 2 * rest.n + 1) || !take_marks(st_line_trim(rest), text, out))
+    if (!st_task_line_box(line, &out->box, &line) || !st_buf_reserve(text, 2 * line.n + 1) ||
+        !take_marks(line, text, out))
         return false;
     out->title = add_decoded(text, st_line_trim(st_buf_str(text)));
-    for (int i = 0; i < MARKS; i++) {
-        struct st_str *to = field(out, (enum mark)i);
+    for (const struct task_mark *mark = marks; mark->start != NULL; mark++) {
+        struct st_str *to = field(out, mark);
         if (to != NULL && to->n > 0)
             *to = add_decoded(text, *to);
     }
     return !text->failed;
 }
 
-bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out)
-{
-    char box;
-    struct st_str rest;
-    if (!st_task_line_box(line, &box, &rest) || !st_task_title_parse(rest, text, out))
-        return false;
-    out->box = box;
-    return true;
-}
-
-static struct st_str without_hash(struct st_str name)
-{
-    return name.n > 0 && name.p[0] == '#' ? (struct st_str){name.p + 1, name.n - 1} : name;
-}
-
 bool st_task_line_seq(struct st_str line, struct st_str *seq)
 {
     char box;
-    struct st_str rest;
-    size_t size;
-    if (!st_task_line_box(line, &box, &rest))
+    const char *mark =
+        st_task_line_box(line, &box, &line) ? memmem(line.p, line.n, "[seq:", 5) : NULL;
+    struct st_str rest = mark != NULL ? st_text_from(line, (size_t)(mark - line.p)) : ST_STR("");
+    if (take_mark(&rest, seq) == NULL)
         return false;
-    for (size_t i = 0; i < rest.n; i++)
-        if (mark_at((struct st_str){rest.p + i, rest.n - i}, seq, &size) == SEQ) {
-            *seq = without_hash(*seq);
-            return true;
-        }
-    return false;
+    st_text_skip(seq, "#");
+    return true;
 }
 
 bool st_task_line_next(struct st_str *list, struct st_str *name)
 {
     while (list->n > 0) {
-        const char *comma = memchr(list->p, ',', list->n);
-        size_t n = comma != NULL ? (size_t)(comma - list->p) : list->n;
-        *name = st_line_trim((struct st_str){list->p, n});
-        size_t used = n + (comma != NULL);
-        *list = (struct st_str){list->p + used, list->n - used};
-        *name = without_hash(*name);
+        *name = st_line_trim(st_text_until(list, ','));
+        st_text_skip(name, "#");
         if (name->n > 0 && !st_str_equal(*name, ST_STR("none")) &&
             !st_str_equal(*name, ST_STR("-")))
             return true;
@@ -295,14 +207,12 @@ void st_task_line_add(struct st_buf *out, const struct st_task_line *t)
     st_buf_add_text(out, "- [");
     st_buf_add_char(out, t->box);
     st_buf_add_text(out, "] ");
-    for (int i = 0; i < MARKS; i++) {
-        const struct st_str *from = field(&copy, (enum mark)i);
+    for (const struct task_mark *mark = marks; mark->start != NULL; mark++) {
+        const struct st_str *from = field(&copy, mark);
         struct st_str value = from != NULL ? *from : (struct st_str){priority, t->priority >= 0};
         if (value.n == 0)
             continue;
-        st_buf_add_char(out, '[');
-        st_buf_add_text(out, names[i]);
-        st_buf_add_char(out, ':');
+        st_buf_add_text(out, mark->start);
         add_encoded(out, value, true);
         st_buf_add_text(out, "] ");
     }

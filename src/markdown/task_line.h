@@ -19,8 +19,7 @@
 #ifndef ST_TASK_LINE_H
 #define ST_TASK_LINE_H
 
-#include "core/base.h"
-#include "store/system/alloc.h"
+#include "markdown/text_scan.h"
 
 enum st_task_box {
     ST_BOX_OPEN = ' ',
@@ -43,8 +42,10 @@ bool st_task_line_box(struct st_str line, char *box, struct st_str *rest);
 /* False if the line is not a task, or if its marks are malformed. Resets `text`, which lends the
  * decoded strings. Checks only the form, not values such as the names of agents. */
 bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out);
-/* The same for a title that has no box in front of it. */
-bool st_task_title_parse(struct st_str rest, struct st_buf *text, struct st_task_line *out);
+/* "0" to "4", or "P0" to "P4"; -1 for anything else. */
+int st_task_line_priority(struct st_str value);
+/* "done", "failed" or "cancelled"; NULL if the box does not end a task. */
+const char *st_task_line_ending(const struct st_task_line *t);
 
 /* The number in a line's mark, as it stands there, without a #. False: there is none. */
 bool st_task_line_seq(struct st_str line, struct st_str *seq);

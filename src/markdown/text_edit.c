@@ -132,9 +132,7 @@ static void add_keys(struct st_str text, struct st_buf *out)
 /* Pairs lines, and code blocks that are the same as a whole. */
 static enum st_code match_pieces(struct st_str before, struct st_str after, size_t **match)
 {
-    struct st_buf a, b;
-    st_buf_init(&a, st_alloc_libc());
-    st_buf_init(&b, st_alloc_libc());
+    struct st_buf a = st_buf_new(), b = st_buf_new();
     add_keys(before, &a);
     add_keys(after, &b);
     enum st_code code =
@@ -255,7 +253,7 @@ static bool add(struct finding *f, struct st_op *op)
     op->kind = ST_OP_EDIT;
     op->entity = f->entity;
     bool failed = f->place.failed || f->id.failed || f->cuts.failed;
-    return !failed && st_file_ops_add(f->out, (struct st_str){"", 0}, op, NULL, 0);
+    return !failed && st_file_ops_add(f->out, ST_STR(""), op, NULL, 0);
 }
 
 /* Returns f->cuts. Keeps its "~" only if other authors took out lines that this author still
@@ -426,10 +424,8 @@ static enum st_code find(struct finding f, struct st_str text)
 {
     const struct st_document *base = f.base;
     struct edit_side old = {0}, new = {0};
-    struct st_buf before;
-    struct st_buf *const bufs[] = {&before, &f.place, &f.id, &f.cuts};
-    for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
-        st_buf_init(bufs[i], st_alloc_libc());
+    struct st_buf before = st_buf_new();
+    f.place = f.id = f.cuts = st_buf_new();
     st_document_text(base, &before);
     enum st_code code =
         before.failed ? ST_NO_MEMORY : compare(st_buf_str(&before), text, &old, &new);
@@ -442,8 +438,10 @@ static enum st_code find(struct finding f, struct st_str text)
     free(f.ids);
     release(&old);
     release(&new);
-    for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
-        st_buf_release(bufs[i]);
+    st_buf_release(&before);
+    st_buf_release(&f.place);
+    st_buf_release(&f.id);
+    st_buf_release(&f.cuts);
     return code;
 }
 
@@ -456,10 +454,8 @@ enum st_code st_edit_find(const struct st_document *base, struct st_str entity, 
 enum st_code st_edit_find_standins(const struct st_document *base, struct st_str entity,
                                    struct st_str text, uint64_t finder, struct st_file_ops *out)
 {
-    return find(
-        (struct finding){
-            .base = base, .entity = entity, .found = true, .finder = finder, .out = out},
-        text);
+    struct finding f = {base, entity, .found = true, .finder = finder, .out = out};
+    return find(f, text);
 }
 
 /* --- later lines that the author already had -------------------------------------------------- */
@@ -483,12 +479,11 @@ static bool show_run(struct st_run *to, const struct st_run *now, const unsigned
 enum st_code st_edit_complete(struct st_document *base, const struct st_document *now,
                               struct st_str text, bool whole)
 {
-    struct st_buf lines;
+    struct st_buf lines = st_buf_new();
     size_t *match = NULL, n = 0;
     bool any = false;
     if (base->edits >= now->edits)
         return ST_OK;
-    st_buf_init(&lines, st_alloc_libc());
     st_document_text(now, &lines);
     enum st_code code =
         lines.failed ? ST_NO_MEMORY : st_lines_match(st_buf_str(&lines), text, &match);
@@ -557,8 +552,7 @@ static bool is_moved(const struct edit_side *old, struct st_str piece)
 enum st_code st_edit_leave_out(const struct st_document *base, struct st_buf *text)
 {
     struct edit_side old = {0}, new = {0};
-    struct st_buf lines;
-    st_buf_init(&lines, st_alloc_libc());
+    struct st_buf lines = st_buf_new();
     st_document_text(base, &lines);
     enum st_code code = lines.failed
                             ? ST_NO_MEMORY

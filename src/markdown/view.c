@@ -1,8 +1,7 @@
 /* view.c - what all views share: renderings, comparing lines with them, collecting operations. */
 #include "markdown/view.h"
 
-#include "store/log/log.h"
-#include "store/system/alloc.h"
+#include "store/system/file_io.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -26,14 +25,8 @@ const struct st_view *st_view_find(const char *name)
 
 static bool plain(const char *subject)
 {
-    size_t n = strlen(subject);
-    bool good = n <= 64;
-    for (size_t i = 0; good && i < n; i++) {
-        char c = subject[i];
-        good = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-               c == '.' || c == '_' || (c == '-' && i > 0 && subject[i - 1] != '-');
-    }
-    return good;
+    size_t n = strspn(subject, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
+    return subject[n] == '\0' && n <= 64 && subject[0] != '-' && strstr(subject, "--") == NULL;
 }
 
 void st_view_key(const struct st_view *view, const char *subject, char out[ST_BLOCK_KEY_SIZE])
@@ -57,8 +50,7 @@ void st_rendering_hash(const char *key, struct st_str text, char out[ST_BLOCK_HA
 
 void st_rendering_init(struct st_rendering *r)
 {
-    memset(r, 0, sizeof *r);
-    st_buf_init(&r->text, st_alloc_libc());
+    *r = (struct st_rendering){.text = st_buf_new()};
 }
 
 void st_rendering_release(struct st_rendering *r)
@@ -93,144 +85,92 @@ void st_rendering_end_line(struct st_rendering *r)
     r->failed = r->failed || r->text.failed;
 }
 
-struct st_str st_rendering_line(const struct st_rendering *r, size_t i)
+void st_rendering_add_line(struct st_rendering *r, struct st_str line)
 {
-    return (struct st_str){r->text.p + r->lines[i].offset, r->lines[i].size};
+    st_buf_add_str(&r->text, line);
+    st_rendering_end_line(r);
 }
 
 /* --- comparing -------------------------------------------------------------------------------- */
 
-struct id_place {
-    struct st_str id;
-    size_t edit; /* number of the edit plus one; 0: free */
-};
-
-/* The ids of a rendering, by open addressing. */
-struct id_table {
-    struct id_place *places;
-    size_t mask;
-};
-
-static struct id_place *id_find(const struct id_table *t, struct st_str id)
+/* Each line of the rendering counts as removed until it is found. `ids` gets the index of its edit
+ * plus one. */
+static void edits_begin(const struct st_view *view, const struct st_rendering *base,
+                        struct st_edits *e, struct st_map *ids)
 {
-    size_t i = (size_t)st_checksum(id.p, id.n) & t->mask;
-    while (t->places[i].edit != 0 && !st_str_equal(t->places[i].id, id))
-        i = (i + 1) & t->mask;
-    return &t->places[i];
-}
-
-static struct st_edit *edit_add(struct st_edits *e, enum st_edit_kind kind)
-{
-    if (!st_grow(&e->list, &e->cap, e->count + 1, sizeof *e->list))
-        return NULL;
-    e->list[e->count] = (struct st_edit){.kind = kind};
-    return &e->list[e->count++];
-}
-
-/* Each line of the rendering counts as removed until it is found. */
-static enum st_code edits_begin(const struct st_view *view, const struct st_rendering *base,
-                                struct st_edits *e, struct id_table *t)
-{
-    size_t size = 64;
-    while (base != NULL && size < base->line_count * 2)
-        size *= 2;
-    t->mask = size - 1;
-    t->places = calloc(size, sizeof *t->places);
-    if (t->places == NULL)
-        return ST_NO_MEMORY;
-    for (size_t i = 0; base != NULL && i < base->line_count; i++) {
-        struct st_str line = st_rendering_line(base, i), id;
-        if (!view->identify(line, &id))
+    for (size_t i = 0; i < base->line_count; i++) {
+        const struct st_render_line *l = &base->lines[i];
+        struct st_str line = {base->text.p + l->offset, l->size}, id;
+        if (!view->identify(line, &id) || st_map_get(ids, 0, id) != 0)
             continue;
-        struct id_place *place = id_find(t, id);
-        if (place->edit != 0)
-            continue;
-        struct st_edit *edit = edit_add(e, ST_EDIT_REMOVED);
-        if (edit == NULL)
-            return ST_NO_MEMORY;
-        edit->before = line;
-        edit->dots = base->dots != NULL ? base->dots + base->lines[i].dot_first : NULL;
-        edit->dot_count = base->lines[i].dot_count;
-        *place = (struct id_place){id, e->count};
+        const struct st_dot *dots = base->dots != NULL ? base->dots + l->dot_first : NULL;
+        e->list[e->count++] = (struct st_edit){ST_EDIT_REMOVED, line, {0}, dots, l->dot_count};
+        *st_map_at(ids, 0, id) = e->count;
     }
-    return ST_OK;
-}
-
-static enum st_code add_new(struct st_edits *e, struct st_str line)
-{
-    struct st_edit *edit = edit_add(e, ST_EDIT_ADDED);
-    if (edit == NULL)
-        return ST_NO_MEMORY;
-    edit->after = line;
-    return ST_OK;
 }
 
 /* A line that is not an item moves below the block, as ordinary text. */
-static enum st_code add_below(struct st_edits *e, struct st_str line)
+static void add_below(struct st_edits *e, struct st_str line)
 {
     st_buf_add_str(&e->below, line);
     st_buf_add_char(&e->below, '\n');
     e->below_count++;
-    return e->below.failed ? ST_NO_MEMORY : ST_OK;
 }
 
-static enum st_code look_at_id(const struct st_view *view, struct st_edits *e,
-                               const struct id_table *t, struct st_str line, struct st_str id)
+/* Handles a line whose id the rendering has. */
+static void look_at_known(const struct st_view *view, struct st_edits *e, struct st_edit *edit,
+                          struct st_str line)
 {
-    const struct id_place *place = id_find(t, id);
-    if (place->edit == 0) {
-        if (e->base_known && view->names_are_ids)
-            return add_new(e, line);
-        e->unknown++;
-        return ST_OK;
-    }
-    struct st_edit *edit = &e->list[place->edit - 1];
+    bool same = st_str_equal(line, edit->before);
     if (edit->kind != ST_EDIT_REMOVED) {
-        e->repeated += !st_str_equal(line, edit->before) && !st_str_equal(line, edit->after);
-        return ST_OK;
+        e->repeated += !same && !st_str_equal(line, edit->after);
+        return;
     }
-    edit->kind = st_str_equal(line, edit->before) ? ST_EDIT_KEPT : ST_EDIT_CHANGED;
-    edit->after = line;
-    if (edit->kind == ST_EDIT_KEPT || view->classify(line) != ST_LINE_OTHER)
-        return ST_OK;
     /* An edit that cannot be stored is kept as text, and the item stays unchanged. */
-    edit->kind = ST_EDIT_KEPT;
-    edit->after = edit->before;
-    return add_below(e, line);
+    bool changed = !same && view->classify(line) != ST_LINE_OTHER;
+    edit->kind = changed ? ST_EDIT_CHANGED : ST_EDIT_KEPT;
+    edit->after = changed ? line : edit->before;
+    if (!same && !changed)
+        add_below(e, line);
 }
 
-static enum st_code look_at(const struct st_view *view, struct st_edits *e,
-                            const struct id_table *t, struct st_str line)
+static void look_at(const struct st_view *view, struct st_edits *e, const struct st_map *ids,
+                    struct st_str line)
 {
     struct st_str id;
-    if (st_line_trim(line).n == 0 || st_line_is_conflict(line) ||
-        st_block_mark(line, NULL, NULL) != 0)
-        return ST_OK;
-    if (view->identify(line, &id))
-        return look_at_id(view, e, t, line, id);
+    bool has_id = view->identify(line, &id);
+    size_t number = has_id ? st_map_get(ids, 0, id) : 0;
+    if (number != 0) {
+        look_at_known(view, e, &e->list[number - 1], line);
+        return;
+    }
     enum st_line_class class = view->classify(line);
-    if (class == ST_LINE_NEW)
-        return add_new(e, line);
-    if (class == ST_LINE_FIXED)
-        return ST_OK;
-    return add_below(e, line);
+    if (has_id && !(e->base_known && view->names_are_ids))
+        e->unknown++;
+    else if (class == ST_LINE_NEW || (has_id && class == ST_LINE_ITEM))
+        e->list[e->count++] = (struct st_edit){.kind = ST_EDIT_ADDED, .after = line};
+    else if (class != ST_LINE_FIXED)
+        add_below(e, line);
 }
 
 enum st_code st_edits_find(const struct st_view *view, const struct st_rendering *base,
                            struct st_str body, struct st_edits *out)
 {
-    struct id_table t = {0};
-    memset(out, 0, sizeof *out);
-    out->base_known = base != NULL;
-    st_buf_init(&out->below, st_alloc_libc());
-    enum st_code code = edits_begin(view, base, out, &t);
-    struct st_str line;
-    while (code == ST_OK && st_line_next(&body, &line))
-        code = look_at(view, out, &t, line);
-    free(t.places);
+    struct st_map ids = {0};
+    size_t count_max = st_line_count(body) + (base != NULL ? base->line_count : 0);
+    *out = (struct st_edits){.base_known = base != NULL, .below = st_buf_new()};
+    out->list = calloc(count_max + 1, sizeof *out->list);
+    if (out->list == NULL)
+        return ST_NO_MEMORY;
+    if (base != NULL)
+        edits_begin(view, base, out, &ids);
+    for (struct st_str line; st_line_next(&body, &line);)
+        if (st_line_trim(line).n > 0 && !st_line_is_conflict(line) &&
+            st_block_mark(line, NULL, NULL) == ST_MARK_NONE)
+            look_at(view, out, &ids, line);
     for (size_t i = 0; i < out->count; i++)
         out->changes += out->list[i].kind != ST_EDIT_KEPT;
-    return code;
+    return st_map_release(&ids) && !out->below.failed ? ST_OK : ST_NO_MEMORY;
 }
 
 void st_edits_release(struct st_edits *e)

@@ -20,6 +20,7 @@
 
 #include "core/state.h"
 #include "markdown/task_line.h"
+#include "markdown/text_map.h"
 #include "markdown/view_block.h"
 #include "store/system/arena.h"
 #include "store/system/env.h"
@@ -63,7 +64,7 @@ void st_rendering_release(struct st_rendering *r);
 /* Ends the line that was appended to r->text since the last end; dots added since belong to it. */
 void st_rendering_end_line(struct st_rendering *r);
 void st_rendering_add_dot(struct st_rendering *r, struct st_dot dot);
-struct st_str st_rendering_line(const struct st_rendering *r, size_t i);
+void st_rendering_add_line(struct st_rendering *r, struct st_str line);
 
 /* --- edits ------------------------------------------------------------------------------------ */
 
@@ -79,7 +80,7 @@ struct st_edit {
 /* The lines of the rendering in its order, then the added ones. Fixed lines are left out. */
 struct st_edits {
     struct st_edit *list;
-    size_t count, cap;
+    size_t count;
     size_t changes;      /* edits other than ST_EDIT_KEPT */
     struct st_buf below; /* lines that are not items; they move below the block */
     size_t below_count;
@@ -128,7 +129,29 @@ void st_file_ops_release(struct st_file_ops *ops);
 bool st_file_ops_add(struct st_file_ops *ops, struct st_str agent, const struct st_op *op,
                      const struct st_dot *dots, size_t dot_count);
 
-/* --- writing facts (view_fact_edits.c) -------------------------------------------------------- */
+/* --- steps of a view (view_fact_edits.c) ------------------------------------------------------ */
+
+/* One call of a view: its working memory, and its first error. After an error the steps of the
+ * call may go on, but their results mean nothing. */
+struct st_view_call {
+    const struct st_view_source *src;
+    struct st_file_ops *out; /* NULL if the call only reads */
+    struct st_read_scratch scratch;
+    struct st_buf before, after; /* lend the strings of parsed lines */
+    struct st_buf text;          /* for use within one step */
+    struct st_arena arena;
+    enum st_code code;
+};
+
+struct st_view_call st_view_call_begin(const struct st_view_source *src, struct st_file_ops *out);
+/* Releases the memory, and returns the first error. */
+enum st_code st_view_call_end(struct st_view_call *c);
+/* Keeps the code if it is the first error. Returns whether there has been no error. */
+bool st_view_check(struct st_view_call *c, enum st_code code);
+/* The same for the outcome of an allocation. */
+bool st_view_allocated(struct st_view_call *c, bool allocated);
+/* Returns a copy that lives as long as the call. */
+struct st_str st_view_keep(struct st_view_call *c, struct st_str text);
 
 /* What a line says of an attribute. Strings are borrowed. */
 struct st_view_fact {
@@ -137,32 +160,21 @@ struct st_view_fact {
     bool link;
 };
 
-bool st_view_has_dot(const struct st_dot *dots, size_t count, struct st_dot dot);
-bool st_view_item_is(const struct st_item *item, const struct st_view_fact *f);
-/* Adds a set, unset, add or remove. All except for add supersede `dots`. False: out of memory. */
-bool st_view_op_add(struct st_file_ops *ops, enum st_op_kind kind, const struct st_view_fact *f,
-                    const struct st_dot *dots, size_t count);
-/* Sets the attribute, or unsets it for ST_ITEM_ABSENT. Supersedes `dots`, which showed `was`. Adds
- * nothing if the attribute has this value, or had it since the rendering: then the edit was
- * recorded before. */
-enum st_code st_view_register_write(const struct st_view_source *src, const struct st_view_fact *f,
-                                    const struct st_view_fact *was, const struct st_dot *dots,
-                                    size_t count, struct st_read_scratch *scratch,
-                                    struct st_file_ops *out);
-
+/* Adds the fact of a line without an id. It supersedes only absences. */
+void st_view_fact_add(struct st_view_call *c, const struct st_view_fact *f);
+/* Sets the attribute, or unsets it for ST_ITEM_ABSENT. Supersedes the edit's dots, which showed
+ * `was`. Adds nothing if the attribute has this value, or had it since the rendering: then the edit
+ * was recorded before. */
+void st_view_register_write(struct st_view_call *c, const struct st_view_fact *f,
+                            const struct st_view_fact *was, const struct st_edit *e);
 /* Removes the member that the edited line showed. A member that was added again since stays. */
-enum st_code st_view_member_remove(const struct st_view_source *src, const struct st_view_fact *f,
-                                   const struct st_edit *e, struct st_read_scratch *scratch,
-                                   struct st_file_ops *out);
-
-/* Whether a record wrote this fact after the rendering whose line has these dots. */
-bool st_view_written_since(const struct st_view_source *src, const struct st_view_fact *f,
-                           const struct st_dot *dots, size_t count);
-/* Whether a record ever wrote this fact. */
-enum st_code st_view_was_written(const struct st_view_source *src, const struct st_view_fact *f,
-                                 bool *was);
-/* Copies the wish with its strings. False: out of memory. */
-bool st_view_wish_add(struct st_file_ops *ops, const struct st_wish *wish);
+void st_view_member_remove(struct st_view_call *c, const struct st_view_fact *f,
+                           const struct st_edit *e);
+/* Whether a record wrote this fact after the edited line was rendered; if `e` is NULL, ever. */
+bool st_view_was_written(struct st_view_call *c, const struct st_view_fact *f,
+                         const struct st_edit *e);
+/* Copies the wish with its strings. */
+void st_view_wish_add(struct st_view_call *c, struct st_wish wish);
 
 /* --- the views -------------------------------------------------------------------------------- */
 

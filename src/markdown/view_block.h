@@ -15,7 +15,7 @@
 #ifndef ST_VIEW_BLOCK_H
 #define ST_VIEW_BLOCK_H
 
-#include "core/base.h"
+#include "markdown/text_scan.h"
 
 /* A view's name and, with a subject, a colon and the subject or its hash. Bytes with the NUL. */
 #define ST_BLOCK_KEY_SIZE 96
@@ -49,12 +49,6 @@ typedef enum st_line_class st_line_classify(struct st_str line);
 
 void st_blocks_find(struct st_str text, const char *key, st_line_classify *classify,
                     struct st_blocks *out);
-
-/* Without spaces and tabs at both ends. */
-struct st_str st_line_trim(struct st_str s);
-bool st_line_starts(struct st_str s, const char *text);
-/* Takes the next line off *rest; *line is without its end (\n or \r\n). False: no more. */
-bool st_line_next(struct st_str *rest, struct st_str *line);
 
 enum st_mark_kind { ST_MARK_NONE, ST_MARK_BEGIN, ST_MARK_END };
 /* Whether the line is a marker of this key (of any, when NULL); hash may be NULL. */

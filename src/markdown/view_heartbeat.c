@@ -13,9 +13,7 @@
 
 #include "core/date.h"
 #include "store/log/heartbeat_slots.h"
-#include "store/system/alloc.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -95,8 +93,7 @@ static enum st_code board_read(const struct st_view_source *src, struct board *b
 {
     struct st_fault fault;
     *b = (struct board){.now_ms = src->now_ms};
-    enum st_code code =
-        src->kv->scan(src->kv->ctx, ST_STR("b"), (struct st_str){"", 0}, add_status, b);
+    enum st_code code = src->kv->scan(src->kv->ctx, ST_STR("b"), ST_STR(""), add_status, b);
     if (code == ST_OK)
         code = st_heartbeat_each(src->env, src->state_dir, add_slot, b, &fault);
     if (code == ST_OK && b->failed)
@@ -108,42 +105,33 @@ static enum st_code board_read(const struct st_view_source *src, struct board *b
 
 /* --- rendering -------------------------------------------------------------------------------- */
 
+#define MINUTE_SIZE 48
+
 /* "2026-11-24T00:21Z": to the minute, UTC. */
-static void add_minute(struct st_buf *out, uint64_t ms)
+static const char *minute_of(uint64_t ms, char text[MINUTE_SIZE])
 {
     struct st_date d = st_date_of((int64_t)(ms / 86400000));
     unsigned minute = (unsigned)(ms / 60000 % 1440);
-    char text[48];
-    snprintf(text, sizeof text, "%04u-%02u-%02uT%02u:%02uZ", (unsigned)(d.year % 10000),
+    snprintf(text, MINUTE_SIZE, "%04u-%02u-%02uT%02u:%02uZ", (unsigned)(d.year % 10000),
              (unsigned)d.month, (unsigned)d.day, minute / 60, minute % 60);
-    st_buf_add_text(out, text);
+    return text;
 }
 
 static void render_row(const struct row *row, uint64_t now_ms, struct st_rendering *out)
 {
     struct st_buf *t = &out->text;
     bool gone = row->beat_ms + ST_SILENT_MS < now_ms;
-    st_buf_add_text(t, "- [agent:");
-    st_buf_add_text(t, row->agent);
-    st_buf_add_text(t, "]");
+    char time[MINUTE_SIZE];
+    st_buf_printf(t, "- [agent:%s]", row->agent);
     if (row->has_status) {
-        st_buf_add_char(t, ' ');
-        st_buf_add_text(t, row->status);
-    }
-    if (row->has_status || gone) {
-        st_buf_add_text(t, " (");
-        if (row->has_status) {
-            st_buf_add_text(t, "since ");
-            add_minute(t, row->status_ms);
-        }
-        if (gone) {
-            st_buf_add_text(t, row->has_status ? ", gone since " : "gone since ");
-            add_minute(t, row->beat_ms);
-        }
-        st_buf_add_char(t, ')');
-    }
-    if (row->has_status)
+        st_buf_printf(t, " %s (since %s", row->status, minute_of(row->status_ms, time));
         st_rendering_add_dot(out, row->dot);
+    }
+    if (gone)
+        st_buf_printf(t, "%sgone since %s", row->has_status ? ", " : " (",
+                      minute_of(row->beat_ms, time));
+    if (row->has_status || gone)
+        st_buf_add_char(t, ')');
     st_rendering_end_line(out);
 }
 
@@ -160,16 +148,6 @@ static enum st_code render(const struct st_view_source *src, struct st_rendering
 
 /* --- lines ------------------------------------------------------------------------------------ */
 
-/* What stands behind "- " or "* ". */
-static bool bullet(struct st_str line, struct st_str *rest)
-{
-    line = st_line_trim(line);
-    if (line.n < 2 || (line.p[0] != '-' && line.p[0] != '*') || line.p[1] != ' ')
-        return false;
-    *rest = st_line_trim((struct st_str){line.p + 2, line.n - 2});
-    return true;
-}
-
 /* Strips a suffix such as " (since 2026-11-24T00:21Z)", which is not part of the status. */
 static struct st_str without_times(struct st_str s)
 {
@@ -180,41 +158,35 @@ static struct st_str without_times(struct st_str s)
         open--;
     struct st_str inside = {s.p + open, s.n - open};
     bool ours =
-        open > 0 && (st_line_starts(inside, "since 2") || st_line_starts(inside, "gone since 2"));
+        open > 0 && (st_text_starts(inside, "since 2") || st_text_starts(inside, "gone since 2"));
     return ours ? st_line_trim((struct st_str){s.p, open - 1}) : s;
 }
 
-/* "[agent:ann] text", or "ann: text" */
-static bool parse(struct st_str line, struct st_str *agent, struct st_str *status, bool *tagged)
+/* "[agent:ann] text" is an item, and "ann: text" a new one. Does not check the status. */
+static enum st_line_class parse(struct st_str line, struct st_str *agent, struct st_str *status)
 {
-    struct st_str rest;
-    if (!bullet(line, &rest))
-        return false;
-    *tagged = st_line_starts(rest, "[agent:");
-    if (*tagged)
-        rest = (struct st_str){rest.p + 7, rest.n - 7};
-    const char *end = memchr(rest.p, *tagged ? ']' : ':', rest.n);
-    if (end == NULL)
-        return false;
-    *agent = (struct st_str){rest.p, (size_t)(end - rest.p)};
-    *status = without_times(st_line_trim((struct st_str){end + 1, rest.n - agent->n - 1}));
-    return st_agent_check(*agent) == ST_OK;
+    if (!st_line_bullet(line, "-*", &line))
+        return ST_LINE_OTHER;
+    bool tagged = st_text_skip(&line, "[agent:");
+    struct st_str rest = line;
+    *agent = st_text_until(&rest, tagged ? ']' : ':');
+    *status = without_times(st_line_trim(rest));
+    if (agent->n == line.n || st_agent_check(*agent) != ST_OK)
+        return ST_LINE_OTHER;
+    return tagged ? ST_LINE_ITEM : ST_LINE_NEW;
 }
 
 static bool identify(struct st_str line, struct st_str *id)
 {
     struct st_str status;
-    bool tagged;
-    return parse(line, id, &status, &tagged) && tagged;
+    return parse(line, id, &status) == ST_LINE_ITEM;
 }
 
 static enum st_line_class classify(struct st_str line)
 {
     struct st_str agent, status;
-    bool tagged;
-    if (!parse(line, &agent, &status, &tagged) || st_status_check(status) != ST_OK)
-        return ST_LINE_OTHER;
-    return tagged ? ST_LINE_ITEM : ST_LINE_NEW;
+    enum st_line_class class = parse(line, &agent, &status);
+    return class != ST_LINE_OTHER && st_status_check(status) == ST_OK ? class : ST_LINE_OTHER;
 }
 
 /* --- edits ------------------------------------------------------------------------------------ */
@@ -227,9 +199,14 @@ static bool add_beat(struct st_file_ops *out, struct st_str agent, struct st_str
 
 /* If the agent set a status after the rendering, that status stays. The edit is recorded for the
  * history, and then the newer status is recorded again. */
-static enum st_code write_status(const struct board *b, struct st_str agent, struct st_str status,
-                                 const struct st_edit *e, struct st_file_ops *out)
+static enum st_code apply_one(const struct board *b, const struct st_edit *e,
+                              struct st_file_ops *out)
 {
+    struct st_str agent, was = {0}, status = ST_STR("");
+    bool had = parse(e->before, &agent, &was) != ST_LINE_OTHER;
+    bool has = parse(e->after, &agent, &status) != ST_LINE_OTHER;
+    if (e->kind == ST_EDIT_KEPT || (!had && !has))
+        return ST_OK;
     const struct row *now = row_find(b, agent);
     struct st_str current = st_str_of(now != NULL ? now->status : "");
     if (now != NULL && now->has_status && st_str_equal(current, status))
@@ -238,28 +215,11 @@ static enum st_code write_status(const struct board *b, struct st_str agent, str
 #ifndef ST_DEFECT_VIEW_IGNORES_BASE
     newer = now != NULL && now->has_status &&
             (e->dot_count == 0 || st_dot_compare(now->dot, e->dots[0]) != 0);
-    struct st_str was_agent, was;
-    bool tagged;
-    if (newer && e->before.n > 0 && parse(e->before, &was_agent, &was, &tagged) &&
-        st_str_equal(was, current))
+    if (had && st_str_equal(was, current))
         newer = false; /* the same words again */
 #endif
     if (!add_beat(out, agent, status) || (newer && !add_beat(out, agent, current)))
         return ST_NO_MEMORY;
-    return ST_OK;
-}
-
-static enum st_code apply_one(const struct board *b, const struct st_edit *e,
-                              struct st_file_ops *out)
-{
-    struct st_str agent, status;
-    bool tagged;
-    if (e->kind == ST_EDIT_KEPT)
-        return ST_OK;
-    if (parse(e->after, &agent, &status, &tagged))
-        return write_status(b, agent, status, e, out);
-    if (parse(e->before, &agent, &status, &tagged))
-        return write_status(b, agent, ST_STR(""), e, out);
     return ST_OK;
 }
 
@@ -281,9 +241,8 @@ static enum st_code knows(const struct st_view_source *src, struct st_str line,
     (void)before;
     struct board b;
     struct st_str agent, status;
-    bool tagged;
     *known = false;
-    if (!parse(line, &agent, &status, &tagged))
+    if (parse(line, &agent, &status) == ST_LINE_OTHER)
         return ST_OK;
     enum st_code code = board_read(src, &b);
     const struct row *row = code == ST_OK ? row_find(&b, agent) : NULL;
@@ -291,13 +250,11 @@ static enum st_code knows(const struct st_view_source *src, struct st_str line,
     if (row != NULL && since == NULL) {
         *known = true; /* a sign of life */
     } else if (row != NULL && row->has_status) {
-        struct st_buf now;
-        st_buf_init(&now, st_alloc_libc());
-        add_minute(&now, row->status_ms);
+        char time[MINUTE_SIZE];
+        struct st_str now = st_str_of(minute_of(row->status_ms, time));
         size_t left = (size_t)(line.p + line.n - since) - 7;
         int order = memcmp(now.p, since + 7, left < now.n ? left : now.n);
         *known = order > 0 || (order == 0 && st_str_equal(status, st_str_of(row->status)));
-        st_buf_release(&now);
     }
     free(b.rows);
     return code;

@@ -22,8 +22,7 @@ struct st_view_line {
 struct st_view_lines {
     struct st_view_line *list;
     size_t count;
-    uint32_t *places; /* number in the list plus one; 0: free */
-    size_t mask;
+    struct st_map places; /* has_id and key to the index in the list plus one */
 };
 
 /* False: out of memory. Release *out in either case. */

@@ -13,14 +13,9 @@
  * A line without a seq stands for a missing line with the same title or key. So an author who
  * rewrites the list loses no task. Marks that such a line omits keep their values.
  */
-#include "markdown/queue_edits.h"
-
-#include "store/log/log.h"
+#include "markdown/queue_rows.h"
 
 #include <stdio.h>
-#include <stdlib.h>
-
-/* --- lines ------------------------------------------------------------------------------------ */
 
 bool st_queue_is_number(struct st_str name)
 {
@@ -56,140 +51,74 @@ static bool is_valid(const struct st_task_line *t)
 
 bool st_queue_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out)
 {
-    if (!st_task_line_parse(line, text, out) || !is_valid(out))
+    if (!st_task_line_parse(line, text, out))
         return false;
-    if (out->seq.n > 0 && out->seq.p[0] == '#')
-        out->seq = (struct st_str){out->seq.p + 1, out->seq.n - 1};
-    return true;
+    if (out->seq.n > 1)
+        st_text_skip(&out->seq, "#");
+    return is_valid(out);
 }
 
 static enum st_line_class classify(struct st_str line)
 {
-    struct st_buf text;
+    struct st_buf text = st_buf_new();
     struct st_task_line t;
     if (st_str_equal(line, st_str_of(st_queue_more_open)) ||
         st_str_equal(line, st_str_of(st_queue_more_finished)))
         return ST_LINE_FIXED;
-    st_buf_init(&text, st_alloc_libc());
     bool good = st_queue_line_parse(line, &text, &t);
     bool known = good && t.seq.n > 0;
     st_buf_release(&text);
     return known ? ST_LINE_ITEM : good ? ST_LINE_NEW : ST_LINE_OTHER;
 }
 
-/* --- lines written anew ----------------------------------------------------------------------- */
-
-static int compare_missing(const void *a, const void *b)
+struct st_str st_queue_entity(struct st_view_call *c, struct st_str number)
 {
-    const struct st_queue_missing *x = a, *y = b;
-    if (x->hash != y->hash)
-        return x->hash < y->hash ? -1 : 1;
-    return x->edit < y->edit ? -1 : x->edit > y->edit;
+    st_buf_reset(&c->text);
+    if (number.n > 0)
+        st_buf_printf(&c->text, "#%.*s", (int)number.n, number.p);
+    st_view_allocated(c, !c->text.failed);
+    return st_view_keep(c, st_buf_str(&c->text));
 }
 
-static uint64_t name_hash(char kind, struct st_str text)
+bool st_queue_lists(struct st_str list, struct st_str wanted)
 {
-    uint64_t parts[2] = {(uint64_t)kind, st_checksum(text.p, text.n)};
-    return st_checksum(parts, sizeof parts);
+    struct st_str name;
+    while (st_task_line_next(&list, &name))
+        if (st_str_equal(name, wanted))
+            return true;
+    return false;
 }
 
-static void add_missing(struct st_queue_applier *a, char kind, struct st_str text, size_t edit)
+struct st_view_fact st_queue_fact(struct st_str entity, const char *attribute, struct st_str value)
 {
-    if (text.n > 0)
-        a->missing[a->missing_count++] = (struct st_queue_missing){name_hash(kind, text), edit};
-}
-
-static enum st_code find_missing(struct st_queue_applier *a)
-{
-    const struct st_edits *e = a->edits;
-    struct st_task_line t;
-    a->missing = calloc(2 * e->count + 1, sizeof *a->missing);
-    a->found = calloc(e->count + 1, sizeof *a->found);
-    a->new_lines = calloc(e->count + 1, sizeof *a->new_lines);
-    if (a->missing == NULL || a->found == NULL || a->new_lines == NULL)
-        return ST_NO_MEMORY;
-    for (size_t i = 0; i < e->count; i++) {
-        if (e->list[i].kind != ST_EDIT_REMOVED ||
-            !st_queue_line_parse(e->list[i].before, &a->before, &t))
-            continue;
-        add_missing(a, 't', t.title, i);
-        add_missing(a, 'k', t.key, i);
+    struct st_view_fact f = {entity, st_str_of(attribute), value, ST_ITEM_ABSENT, false};
+    if (value.n > 0) {
+        f.kind = strcmp(attribute, "depends") == 0 ? ST_ITEM_MEMBER : ST_ITEM_VALUE;
+        f.link = f.kind == ST_ITEM_MEMBER || strcmp(attribute, "parent") == 0;
     }
-    if (a->missing_count > 1)
-        qsort(a->missing, a->missing_count, sizeof *a->missing, compare_missing);
-    return ST_OK;
+    return f;
 }
 
-/* The first line with this name that is missing and not yet found; SIZE_MAX: none. */
-static size_t missing_named(struct st_queue_applier *a, char kind, struct st_str text)
+struct st_str st_queue_word_of(const struct st_task_line *t, const struct st_task_line *before)
 {
-    uint64_t hash = name_hash(kind, text);
-    size_t low = 0, high = a->missing_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (a->missing[middle].hash < hash)
-            low = middle + 1;
-        else
-            high = middle;
+    if (st_task_line_ending(t) != NULL)
+        return st_str_of(st_task_line_ending(t));
+    if (t->box != ST_BOX_BUSY) {
+        bool new_mark =
+            t->state.n > 0 && (before == NULL || !st_str_equal(before->state, t->state));
+        return new_mark ? t->state : ST_STR("open");
     }
-    for (; low < a->missing_count && a->missing[low].hash == hash; low++) {
-        struct st_task_line t;
-        size_t i = a->missing[low].edit;
-        if (!a->found[i] && st_queue_line_parse(a->edits->list[i].before, &a->before, &t) &&
-            st_str_equal(kind == 't' ? t.title : t.key, text))
-            return i;
-    }
-    return SIZE_MAX;
+    if (t->state.n > 0)
+        return t->state;
+    if (before != NULL && before->box == ST_BOX_BUSY)
+        return st_queue_word_of(before, NULL);
+    return t->claimed.n > 0 ? ST_STR("open") : ST_STR("in_progress");
 }
 
-static enum st_code apply_new(struct st_queue_applier *a, const struct st_edit *e)
+struct st_str st_queue_priority(const struct st_task_line *t)
 {
-    struct st_task_line t;
-    if (!st_queue_line_parse(e->after, &a->after, &t))
-        return ST_OK;
-    size_t i = SIZE_MAX;
-#ifndef ST_DEFECT_QUEUE_ANEW
-    if (t.seq.n == 0 && t.key.n > 0)
-        i = missing_named(a, 'k', t.key);
-    else if (t.seq.n == 0)
-        i = missing_named(a, 't', t.title);
-#endif
-    if (i == SIZE_MAX)
-        return st_queue_apply_added(a, e->after);
-    a->found[i] = true;
-    a->loose = true;
-    enum st_code code = st_queue_apply_changed(a, &a->edits->list[i], e->after);
-    a->loose = false;
-    return code;
-}
-
-static enum st_code apply(const struct st_view_source *src, const struct st_edits *edits,
-                          struct st_file_ops *out)
-{
-    struct st_queue_applier a = {.src = src, .edits = edits, .out = out};
-    st_queue_reader_init(&a.now, src);
-    st_rendering_init(&a.dots);
-    st_buf_init(&a.before, st_alloc_libc());
-    st_buf_init(&a.after, st_alloc_libc());
-    enum st_code code = find_missing(&a);
-    for (size_t i = 0; code == ST_OK && i < edits->count; i++)
-        if (edits->list[i].kind == ST_EDIT_ADDED)
-            code = apply_new(&a, &edits->list[i]);
-    for (size_t i = 0; code == ST_OK && i < edits->count; i++) {
-        const struct st_edit *e = &edits->list[i];
-        if (e->kind == ST_EDIT_CHANGED)
-            code = st_queue_apply_changed(&a, e, e->after);
-        else if (e->kind == ST_EDIT_REMOVED && !a.found[i])
-            code = st_queue_apply_removed(&a, e);
-    }
-    st_queue_reader_release(&a.now);
-    st_rendering_release(&a.dots);
-    st_buf_release(&a.before);
-    st_buf_release(&a.after);
-    free(a.missing);
-    free(a.found);
-    free(a.new_lines);
-    return code;
+    static const char digits[] = "01234";
+    return t->priority < 0 ? ST_STR("") : (struct st_str){&digits[t->priority], 1};
 }
 
 static bool shows(const struct st_op *op)
@@ -207,6 +136,6 @@ const struct st_view st_view_queue = {
     .shows = shows,
     .identify = identify,
     .classify = classify,
-    .apply = apply,
+    .apply = st_queue_apply,
     .knows = st_queue_knows,
 };

@@ -1,8 +1,7 @@
 /* view_renderings.c - see view_renderings.h. */
 #include "markdown/view_renderings.h"
 
-#include "store/log/log.h"
-#include "store/system/alloc.h"
+#include "store/system/file_io.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>
@@ -96,12 +95,9 @@ static void add_dots(struct st_buf *out, const struct st_rendering *r)
 
 static void encode(const struct st_rendering *r, struct st_buf *out)
 {
-    struct st_buf dots;
-    st_buf_init(&dots, st_alloc_libc());
+    struct st_buf dots = st_buf_new();
     add_dots(&dots, r);
-    st_buf_add_text(out, magic);
-    st_buf_add_hex64(out, st_checksum(dots.p, dots.n));
-    st_buf_add_char(out, '\n');
+    st_buf_printf(out, "%s%016" PRIx64 "\n", magic, st_checksum(dots.p, dots.n));
     st_buf_add_str(out, st_buf_str(&dots));
     st_buf_add_char(out, '\n');
     st_buf_add_str(out, st_buf_str(&r->text));
@@ -113,11 +109,10 @@ enum st_code st_kept_save(const struct st_env *env, const char *dir, const char 
                           const struct st_rendering *r, struct st_fault *fault)
 {
     char hash[ST_BLOCK_HASH_SIZE], path[ST_PATH_SIZE];
-    struct st_buf text;
+    struct st_buf text = st_buf_new();
     st_rendering_hash(key, st_buf_str(&r->text), hash);
     if (!path_of(path, dir, hash))
         return st_fail(fault, ST_LIMIT, "the path of the state is too long");
-    st_buf_init(&text, st_alloc_libc());
     encode(r, &text);
     enum st_code code = text.failed
                             ? st_fail(fault, ST_NO_MEMORY, "out of memory")
@@ -135,27 +130,21 @@ enum st_code st_kept_save(const struct st_env *env, const char *dir, const char 
 
 /* --- loading ---------------------------------------------------------------------------------- */
 
-static bool take_dots(struct st_str line, struct st_rendering *r)
+/* If the first of the lines `dots` is about the line that the rendering gets next, takes it off and
+ * adds its dots. */
+static bool take_dots(struct st_str *dots, struct st_rendering *r)
 {
-    uint64_t number = 0;
-    size_t i = 0;
-    for (; i < line.n && line.p[i] >= '0' && line.p[i] <= '9' && number < SIZE_MAX / 16; i++)
-        number = number * 10 + (uint64_t)(line.p[i] - '0');
-    if (i == 0 || number >= r->line_count)
-        return false;
-    struct st_render_line *to = &r->lines[number];
-    to->dot_first = r->dot_count;
-    while (i < line.n) {
-        const char *p = line.p + i + 1, *space = memchr(p, ' ', (size_t)(line.p + line.n - p));
-        size_t n = space != NULL ? (size_t)(space - p) : (size_t)(line.p + line.n - p);
+    char number[24];
+    snprintf(number, sizeof number, "%zu ", r->line_count);
+    if (!st_text_skip(dots, number))
+        return true;
+    for (struct st_str line = st_text_until(dots, '\n'); line.n > 0;) {
         struct st_dot dot;
-        if (line.p[i] != ' ' || !st_dot_parse((struct st_str){p, n}, &dot))
+        if (!st_dot_parse(st_text_until(&line, ' '), &dot))
             return false;
         st_rendering_add_dot(r, dot);
-        i += 1 + n;
     }
-    to->dot_count = r->dot_count - to->dot_first;
-    return !r->failed;
+    return true;
 }
 
 static bool decode(struct st_str file, const char *key, const char *hash, struct st_rendering *r)
@@ -172,15 +161,13 @@ static bool decode(struct st_str file, const char *key, const char *hash, struct
     st_rendering_hash(key, rest, is);
     if (dots.n == 0 || strcmp(is, hash) != 0 || st_checksum(dots.p, dots.n - 1) != sum)
         return false;
-    while (st_line_next(&rest, &line)) {
-        st_buf_add_str(&r->text, line);
-        st_rendering_end_line(r);
-    }
     dots.n--;
-    while (st_line_next(&dots, &line))
-        if (!take_dots(line, r))
+    while (st_line_next(&rest, &line)) {
+        if (!take_dots(&dots, r))
             return false;
-    return !r->failed && !r->text.failed;
+        st_rendering_add_line(r, line);
+    }
+    return dots.n == 0 && !r->failed;
 }
 
 bool st_kept_has(const char *dir, const char *hash)
@@ -193,12 +180,11 @@ enum st_code st_kept_load(const char *dir, const char *key, const char *hash,
                           struct st_rendering *out)
 {
     char path[ST_PATH_SIZE];
-    struct st_buf text;
+    struct st_buf text = st_buf_new();
     struct st_fault fault;
     st_rendering_init(out);
     if (hash[0] == '\0' || !path_of(path, dir, hash))
         return ST_NOT_FOUND;
-    st_buf_init(&text, st_alloc_libc());
     enum st_code code = st_file_get(path, ST_KEPT_SIZE_MAX, &text, NULL, &fault);
     if (code == ST_OK && !decode(st_buf_str(&text), key, hash, out))
         code = ST_NOT_FOUND;

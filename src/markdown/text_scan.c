@@ -1,0 +1,103 @@
+/* text_scan.c - see text_scan.h. */
+#include "markdown/text_scan.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+struct st_buf st_buf_new(void)
+{
+    return (struct st_buf){.alloc = st_alloc_libc()};
+}
+
+void st_buf_printf(struct st_buf *b, const char *format, ...)
+{
+    for (size_t size = 0; st_buf_reserve(b, size + 1);) {
+        va_list args;
+        va_start(args, format);
+        size = (unsigned)vsnprintf(b->p + b->n, b->cap - b->n, format, args);
+        va_end(args);
+        if (size < b->cap - b->n) {
+            b->n += size;
+            return;
+        }
+    }
+}
+
+static bool is_one_of(char c, const char *characters)
+{
+    return c != '\0' && strchr(characters, c) != NULL;
+}
+
+struct st_str st_text_from(struct st_str s, size_t size)
+{
+    return size > 0 ? (struct st_str){s.p + size, s.n - size} : s;
+}
+
+bool st_text_starts(struct st_str s, const char *prefix)
+{
+    return st_text_skip(&s, prefix);
+}
+
+bool st_text_skip(struct st_str *s, const char *prefix)
+{
+    size_t size = strlen(prefix);
+    if (s->n < size || memcmp(s->p, prefix, size) != 0)
+        return false;
+    *s = st_text_from(*s, size);
+    return true;
+}
+
+struct st_str st_text_until(struct st_str *s, char separator)
+{
+    const char *end = s->n > 0 ? memchr(s->p, separator, s->n) : NULL;
+    struct st_str part = {s->p, end != NULL ? (size_t)(end - s->p) : s->n};
+    *s = st_text_from(*s, part.n + (end != NULL));
+    return part;
+}
+
+struct st_str st_text_trim(struct st_str s, const char *characters)
+{
+    while (s.n > 0 && is_one_of(s.p[0], characters))
+        s = st_text_from(s, 1);
+    while (s.n > 0 && is_one_of(s.p[s.n - 1], characters))
+        s.n--;
+    return s;
+}
+
+bool st_text_is_crlf(struct st_str s)
+{
+    const char *end = s.n > 0 ? memchr(s.p, '\n', s.n) : NULL;
+    return end != NULL && end > s.p && end[-1] == '\r';
+}
+
+bool st_line_next(struct st_str *rest, struct st_str *line)
+{
+    if (rest->n == 0)
+        return false;
+    *line = st_text_until(rest, '\n');
+    if (line->n > 0 && line->p[line->n - 1] == '\r')
+        line->n--;
+    return true;
+}
+
+size_t st_line_count(struct st_str text)
+{
+    size_t count = 0;
+    for (struct st_str line; st_line_next(&text, &line);)
+        count++;
+    return count;
+}
+
+struct st_str st_line_trim(struct st_str s)
+{
+    return st_text_trim(s, " \t");
+}
+
+bool st_line_bullet(struct st_str line, const char *bullets, struct st_str *rest)
+{
+    line = st_line_trim(line);
+    if (line.n < 2 || !is_one_of(line.p[0], bullets) || line.p[1] != ' ')
+        return false;
+    *rest = st_line_trim(st_text_from(line, 2));
+    return true;
+}

@@ -1,0 +1,32 @@
+/* text_scan.h - builds texts and takes them apart. A part points into its text. */
+#ifndef ST_TEXT_SCAN_H
+#define ST_TEXT_SCAN_H
+
+#include "store/system/alloc.h"
+
+/* An empty buffer that gets its memory from malloc(). */
+struct st_buf st_buf_new(void);
+void st_buf_printf(struct st_buf *b, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+/* The text without its first `size` bytes, which it must have. */
+struct st_str st_text_from(struct st_str s, size_t size);
+bool st_text_starts(struct st_str s, const char *prefix);
+/* If the text starts with the prefix, takes that off. */
+bool st_text_skip(struct st_str *s, const char *prefix);
+/* Takes off and returns what precedes the separator, or else all. Takes the separator off, too. */
+struct st_str st_text_until(struct st_str *s, char separator);
+/* Without these characters at both ends. */
+struct st_str st_text_trim(struct st_str s, const char *characters);
+/* Whether the first line ends with \r\n. */
+bool st_text_is_crlf(struct st_str s);
+
+/* Takes the next line off *rest; *line is without its end (\n or \r\n). False: no more. */
+bool st_line_next(struct st_str *rest, struct st_str *line);
+/* Counts a last line without \n, too. */
+size_t st_line_count(struct st_str text);
+/* Without spaces and tabs at both ends. */
+struct st_str st_line_trim(struct st_str s);
+/* Whether the line is a list item with one of these bullets. If so, sets *rest to its text. */
+bool st_line_bullet(struct st_str line, const char *bullets, struct st_str *rest);
+
+#endif
