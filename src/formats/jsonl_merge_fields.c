@@ -3,22 +3,24 @@
 
 #include "core/date.h"
 #include "formats/json_scan.h"
-#include "store/system/alloc.h"
+#include "markdown/text_map.h"
+#include "markdown/text_scan.h"
 
 #include <jansson.h>
 #include <stdlib.h>
 
 /* --- meaning ---------------------------------------------------------------------------------- */
 
-char *st_json_canonical(struct st_str text)
+struct st_str st_json_canonical(struct st_arena *arena, struct st_str text)
 {
     json_t *value =
         json_loadb(text.p, text.n, JSON_DECODE_ANY | JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, NULL);
-    char *out = value != NULL ? json_dumps(value, JSON_ENCODE_ANY | JSON_SORT_KEYS | JSON_COMPACT |
-                                                      JSON_REAL_PRECISION(17))
-                              : NULL;
+    char *dump = json_dumps(value, JSON_ENCODE_ANY | JSON_SORT_KEYS | JSON_COMPACT |
+                                       JSON_REAL_PRECISION(17));
+    const char *kept = dump != NULL ? st_arena_text(arena, st_str_of(dump)) : NULL;
     json_decref(value);
-    return out;
+    free(dump);
+    return kept != NULL ? st_str_of(kept) : text;
 }
 
 bool st_json_equal(struct st_str a, struct st_str b)
@@ -27,10 +29,9 @@ bool st_json_equal(struct st_str a, struct st_str b)
         return true;
     if (a.n == 0 || b.n == 0)
         return false;
-    char *x = st_json_canonical(a), *y = st_json_canonical(b);
-    bool equal = x != NULL && y != NULL && strcmp(x, y) == 0;
-    free(x);
-    free(y);
+    struct st_arena arena = {0};
+    bool equal = st_str_equal(st_json_canonical(&arena, a), st_json_canonical(&arena, b));
+    st_arena_reset(&arena);
     return equal;
 }
 
@@ -103,15 +104,13 @@ static bool compare_times(struct st_str a, struct st_str b, int *order)
 /* A member of an object or an element of an array. */
 struct part {
     struct st_str key, value;
-    struct st_str known_by; /* elements: what they are compared by */
-    char *owned;            /* memory of known_by, or NULL */
-    uint32_t group;         /* elements */
+    struct st_jsonl_tally *tally; /* of an element, and of those that mean the same */
 };
 
 struct parts {
     struct part *list;
     size_t count, cap;
-    struct part **sorted; /* by key */
+    struct st_map by_key; /* of members: the index in the list plus one */
     bool no_memory;
 };
 
@@ -129,113 +128,56 @@ static bool add_part(void *arg, struct st_str key, struct st_str value)
 
 static void parts_release(struct parts *p)
 {
-    for (size_t i = 0; i < p->count; i++)
-        free(p->list[i].owned);
     free(p->list);
-    free(p->sorted);
+    st_map_release(&p->by_key);
 }
 
-static int by_key(const void *a, const void *b)
+/* An absent text has no parts. False: the parts cannot be told apart, or memory ran out, which sets
+ * out->failed. */
+static bool read_parts(struct st_str text, struct parts *p, struct st_buf *out)
 {
-    const struct part *const *x = a, *const *y = b;
-    return st_str_compare((*x)->key, (*y)->key);
-}
-
-/* The fields of a record. ST_INVALID: they cannot be told apart. */
-static enum st_code read_fields(struct st_str record, struct parts *out)
-{
-    if (record.p == NULL)
-        return ST_OK;
-    if (record.n == 0 || !st_json_each(record, add_part, out))
-        return out->no_memory ? ST_NO_MEMORY : ST_INVALID;
-    out->sorted = malloc((out->count + 1) * sizeof(struct part *));
-    if (out->sorted == NULL)
-        return ST_NO_MEMORY;
-    for (size_t i = 0; i < out->count; i++)
-        out->sorted[i] = &out->list[i];
-    qsort(out->sorted, out->count, sizeof(struct part *), by_key);
-    for (size_t i = 1; i < out->count; i++)
-        if (st_str_equal(out->sorted[i - 1]->key, out->sorted[i]->key))
-            return ST_INVALID;
-    return ST_OK;
-}
-
-static const struct part *find(const struct parts *p, struct st_str key)
-{
-    struct part wanted = {.key = key}, *w = &wanted;
-    struct part **at =
-        p->count > 0 ? bsearch(&w, p->sorted, p->count, sizeof(struct part *), by_key) : NULL;
-    return at != NULL ? *at : NULL;
+    bool good = text.p == NULL || st_json_each(text, add_part, p);
+    for (size_t i = 0; good && i < p->count && p->list[i].key.n > 0; i++) {
+        *st_map_at(&p->by_key, 0, p->list[i].key) = i + 1;
+        good = p->by_key.count == i + 1;
+    }
+    out->failed = out->failed || p->no_memory || p->by_key.failed;
+    return good;
 }
 
 static struct st_str value_of(const struct parts *p, struct st_str key)
 {
-    const struct part *f = find(p, key);
-    return f != NULL ? f->value : (struct st_str){0};
+    size_t number = st_map_get(&p->by_key, 0, key);
+    return number != 0 ? p->list[number - 1].value : (struct st_str){0};
 }
 
 /* --- lists ------------------------------------------------------------------------------------ */
 
-static int by_known(const void *a, const void *b)
+bool st_jsonl_take(struct st_jsonl_tally *t, enum st_jsonl_side side)
 {
-    const struct part *const *x = a, *const *y = b;
-    return st_str_compare((*x)->known_by, (*y)->known_by);
+    uint32_t base = t->count[ST_JSONL_BASE], ours = t->count[ST_JSONL_OURS];
+    uint32_t theirs = t->count[ST_JSONL_THEIRS];
+    /* If both sides changed the count, the higher one wins. */
+    uint32_t wanted = ours == base || (theirs != base && theirs > ours) ? theirs : ours;
+    return t->passed[side]++ + (side == ST_JSONL_THEIRS ? ours : 0) < wanted;
 }
 
-static enum st_code read_elements(struct st_str list, struct parts *out)
+/* Equal elements of all sides get one of the tallies. False: out of memory. */
+static bool count_elements(struct parts sides[ST_JSONL_SIDES], struct st_jsonl_tally *tallies)
 {
-    if (list.p == NULL)
-        return ST_OK;
-    if (!st_json_each(list, add_part, out))
-        return out->no_memory ? ST_NO_MEMORY : ST_INVALID;
-    for (size_t i = 0; i < out->count; i++) {
-        struct part *e = &out->list[i];
-        e->owned = st_json_canonical(e->value);
-        e->known_by = e->owned != NULL ? st_str_of(e->owned) : e->value;
-    }
-    return ST_OK;
-}
-
-struct group {
-    size_t count[ST_JSONL_SIDES];
-    size_t left[ST_JSONL_SIDES]; /* still to be written from this side */
-};
-
-/* Equal elements of all sides get the number of one group. NULL: out of memory. */
-static struct group *group_elements(struct parts sides[ST_JSONL_SIDES])
-{
-    size_t n = 0, at = 0;
+    struct st_arena arena = {0};
+    struct st_map numbers = {0};
     for (int s = 0; s < ST_JSONL_SIDES; s++)
-        n += sides[s].count;
-    struct part **all = malloc((n + 1) * sizeof *all);
-    struct group *groups = calloc(n + 1, sizeof *groups);
-    if (all == NULL || groups == NULL) {
-        free(all);
-        free(groups);
-        return NULL;
-    }
-    for (int s = 0; s < ST_JSONL_SIDES; s++)
-        for (size_t i = 0; i < sides[s].count; i++)
-            all[at++] = &sides[s].list[i];
-    qsort(all, n, sizeof *all, by_known);
-    uint32_t group = 0;
-    for (size_t i = 0; i < n; i++) {
-        group += i > 0 && !st_str_equal(all[i - 1]->known_by, all[i]->known_by);
-        all[i]->group = group;
-    }
-    free(all);
-    for (int s = 0; s < ST_JSONL_SIDES; s++)
-        for (size_t i = 0; i < sides[s].count; i++)
-            groups[sides[s].list[i].group].count[s]++;
-    for (size_t i = 0; n > 0 && i <= group; i++) {
-        struct group *g = &groups[i];
-        size_t times = st_jsonl_times(g->count[ST_JSONL_BASE], g->count[ST_JSONL_OURS],
-                                      g->count[ST_JSONL_THEIRS]);
-        size_t ours = g->count[ST_JSONL_OURS];
-        g->left[ST_JSONL_OURS] = times < ours ? times : ours;
-        g->left[ST_JSONL_THEIRS] = times - g->left[ST_JSONL_OURS];
-    }
-    return groups;
+        for (size_t i = 0; i < sides[s].count; i++) {
+            struct part *e = &sides[s].list[i];
+            size_t *number = st_map_at(&numbers, 0, st_json_canonical(&arena, e->value));
+            if (*number == 0)
+                *number = numbers.count;
+            e->tally = &tallies[*number];
+            e->tally->count[s]++;
+        }
+    st_arena_reset(&arena);
+    return st_map_release(&numbers);
 }
 
 /* What stands between the first two values, as the writer of the file likes it. */
@@ -248,48 +190,22 @@ static struct st_str separator(const struct parts *p, bool object)
     return (struct st_str){from, (size_t)(to - from)};
 }
 
-static void put_elements(struct parts sides[ST_JSONL_SIDES], struct group *groups,
-                         struct st_buf *out)
+static void put_elements(struct parts sides[ST_JSONL_SIDES], struct st_buf *out)
 {
     struct st_str between =
         separator(&sides[sides[ST_JSONL_OURS].count > 1 ? ST_JSONL_OURS : ST_JSONL_THEIRS], false);
     bool first = true;
     st_buf_add_char(out, '[');
-    for (int s = ST_JSONL_OURS; s <= ST_JSONL_THEIRS; s++)
+    for (enum st_jsonl_side s = ST_JSONL_OURS; s <= ST_JSONL_THEIRS; s++)
         for (size_t i = 0; i < sides[s].count; i++) {
-            struct group *g = &groups[sides[s].list[i].group];
-            if (g->left[s] == 0)
+            if (!st_jsonl_take(sides[s].list[i].tally, s))
                 continue;
-            g->left[s]--;
             if (!first)
                 st_buf_add_str(out, between);
             st_buf_add_str(out, sides[s].list[i].value);
             first = false;
         }
     st_buf_add_char(out, ']');
-}
-
-/* ST_INVALID: one is no list, or cannot be read. */
-static enum st_code merge_lists(const struct st_str in[ST_JSONL_SIDES], struct st_buf *out)
-{
-    struct parts sides[ST_JSONL_SIDES] = {0};
-    enum st_code code = ST_OK;
-    for (int s = 0; s < ST_JSONL_SIDES; s++)
-        if (in[s].p != NULL && in[s].p[0] != '[' &&
-            !(s == ST_JSONL_BASE && st_str_equal(in[s], ST_STR("null"))))
-            return ST_INVALID;
-    for (int s = 0; code == ST_OK && s < ST_JSONL_SIDES; s++)
-        if (in[s].p != NULL && in[s].p[0] == '[')
-            code = read_elements(in[s], &sides[s]);
-    struct group *groups = code == ST_OK ? group_elements(sides) : NULL;
-    if (code == ST_OK && groups == NULL)
-        code = ST_NO_MEMORY;
-    if (code == ST_OK)
-        put_elements(sides, groups, out);
-    free(groups);
-    for (int s = 0; s < ST_JSONL_SIDES; s++)
-        parts_release(&sides[s]);
-    return code;
 }
 
 /* --- records ---------------------------------------------------------------------------------- */
@@ -301,7 +217,6 @@ struct field_merge {
     st_jsonl_visit *visit;
     void *arg;
     struct st_buf *out;
-    enum st_code code;
     bool first; /* no field was written yet */
 };
 
@@ -314,17 +229,6 @@ static bool key_is(struct st_str key, const char *name)
 static bool key_is_time(struct st_str key)
 {
     return key.n > 5 && memcmp(key.p + key.n - 4, "_at\"", 4) == 0;
-}
-
-static enum st_jsonl_side later_side(const struct parts sides[ST_JSONL_SIDES])
-{
-    struct st_str key = ST_STR("\"updated_at\"");
-    int order;
-    return compare_times(value_of(&sides[ST_JSONL_THEIRS], key),
-                         value_of(&sides[ST_JSONL_OURS], key), &order) &&
-                   order > 0
-               ? ST_JSONL_THEIRS
-               : ST_JSONL_OURS;
 }
 
 static void begin_field(struct field_merge *m, struct st_str key)
@@ -349,6 +253,31 @@ static void put_field(struct field_merge *m, struct st_str key, struct st_str va
     st_buf_add_str(m->out, value);
 }
 
+/* False: a side is no list, or cannot be read. The base may be absent or null. */
+static bool merge_lists(struct field_merge *m, struct st_str key,
+                        const struct st_str in[ST_JSONL_SIDES])
+{
+    struct parts sides[ST_JSONL_SIDES] = {0};
+    size_t count = 0;
+    bool good = true;
+    for (int s = 0; good && s < ST_JSONL_SIDES; s++) {
+        bool none = s == ST_JSONL_BASE && (in[s].p == NULL || st_str_equal(in[s], ST_STR("null")));
+        good = none || (st_text_starts(in[s], "[") && read_parts(in[s], &sides[s], m->out));
+        count += sides[s].count;
+    }
+    struct st_jsonl_tally *tallies = calloc(count + 1, sizeof *tallies);
+    if (good && tallies != NULL && count_elements(sides, tallies)) {
+        begin_field(m, key);
+        put_elements(sides, m->out);
+    } else if (good) {
+        m->out->failed = true;
+    }
+    free(tallies);
+    for (int s = 0; s < ST_JSONL_SIDES; s++)
+        parts_release(&sides[s]);
+    return good;
+}
+
 /* Both changed it, differently. */
 static void settle(struct field_merge *m, struct st_str key, const struct st_str in[ST_JSONL_SIDES])
 {
@@ -358,20 +287,8 @@ static void settle(struct field_merge *m, struct st_str key, const struct st_str
         put_field(m, key, in[order >= 0 ? ST_JSONL_OURS : ST_JSONL_THEIRS]);
         return;
     }
-    if (in[ST_JSONL_OURS].p != NULL && in[ST_JSONL_THEIRS].p != NULL) {
-        struct st_buf list;
-        st_buf_init(&list, m->out->alloc);
-        enum st_code code = merge_lists(in, &list);
-        if (code == ST_OK)
-            put_field(m, key, st_buf_str(&list));
-        if (list.failed)
-            code = ST_NO_MEMORY;
-        st_buf_release(&list);
-        if (code != ST_INVALID) {
-            m->code = code;
-            return;
-        }
-    }
+    if (merge_lists(m, key, in))
+        return;
 #ifdef ST_DEFECT_OURS_ALWAYS
     put_field(m, key, in[ST_JSONL_OURS]);
     return;
@@ -402,55 +319,47 @@ static void merge_field(struct field_merge *m, struct st_str key)
         settle(m, key, in);
 }
 
-/* The fields in the order of ours; one that ours has not comes behind the field that it is behind
- * in theirs. */
-static enum st_code merge_fields(struct field_merge *m, struct st_str ours_text)
+/* Merges their fields from index `from` up to the next one that ours has. */
+static void merge_their_fields(struct field_merge *m, size_t from)
 {
     const struct parts *ours = &m->sides[ST_JSONL_OURS], *theirs = &m->sides[ST_JSONL_THEIRS];
-    uint32_t *behind = calloc(ours->count + 2, sizeof *behind); /* first of theirs, from 1 */
-    uint32_t *next = calloc(theirs->count + 1, sizeof *next), at = 0, last = 0;
-    if (behind == NULL || next == NULL) {
-        free(behind);
-        free(next);
-        return ST_NO_MEMORY;
-    }
-    for (uint32_t i = 0; i < theirs->count; i++) {
-        const struct part *f = find(ours, theirs->list[i].key);
-        if (f != NULL) {
-            at = (uint32_t)(f - ours->list) + 1;
-            last = 0;
-            continue;
-        }
-        *(last > 0 ? &next[last - 1] : &behind[at]) = i + 1;
-        last = i + 1;
-    }
+    for (size_t i = from; i < theirs->count && value_of(ours, theirs->list[i].key).p == NULL; i++)
+        merge_field(m, theirs->list[i].key);
+}
+
+/* The fields in the order of ours; one that ours has not comes behind the field that it is behind
+ * in theirs. */
+static void merge_fields(struct field_merge *m, struct st_str ours_text)
+{
+    const struct parts *ours = &m->sides[ST_JSONL_OURS], *theirs = &m->sides[ST_JSONL_THEIRS];
+    struct st_str updated = ST_STR("\"updated_at\"");
+    int order;
+    bool dated = compare_times(value_of(theirs, updated), value_of(ours, updated), &order);
+    m->later = dated && order > 0 ? ST_JSONL_THEIRS : ST_JSONL_OURS;
     const char *head = ours->count > 0 ? ours->list[0].key.p : ours_text.p + 1;
     st_buf_add(m->out, ours_text.p, (size_t)(head - ours_text.p));
-    for (size_t i = 0; i <= ours->count; i++) {
-        if (i > 0)
-            merge_field(m, ours->list[i - 1].key);
-        for (uint32_t t = behind[i]; t > 0; t = next[t - 1])
-            merge_field(m, theirs->list[t - 1].key);
+    merge_their_fields(m, 0);
+    for (size_t i = 0; i < ours->count; i++) {
+        size_t in_theirs = st_map_get(&theirs->by_key, 0, ours->list[i].key);
+        merge_field(m, ours->list[i].key);
+        if (in_theirs != 0)
+            merge_their_fields(m, in_theirs);
     }
     const struct part *end = ours->list + ours->count - 1;
     const char *tail = ours->count > 0 ? end->value.p + end->value.n : head;
     st_buf_add(m->out, tail, (size_t)(ours_text.p + ours_text.n - tail));
-    free(behind);
-    free(next);
-    return m->code;
 }
 
-enum st_code st_jsonl_fields_merge(const struct st_str in[ST_JSONL_SIDES], struct st_str id,
-                                   st_jsonl_visit *visit, void *arg, struct st_buf *out)
+void st_jsonl_fields_merge(const struct st_str in[ST_JSONL_SIDES], struct st_str id,
+                           st_jsonl_visit *visit, void *arg, struct st_buf *out)
 {
     struct field_merge m = {.id = id, .visit = visit, .arg = arg, .out = out, .first = true};
-    enum st_code code = ST_OK;
-    for (int s = 0; code == ST_OK && s < ST_JSONL_SIDES; s++)
-        code = read_fields(in[s], &m.sides[s]);
-    if (code == ST_OK) {
-        m.later = later_side(m.sides);
-        code = merge_fields(&m, in[ST_JSONL_OURS]);
-    } else if (code == ST_INVALID) {
+    bool good = true;
+    for (int s = 0; good && s < ST_JSONL_SIDES; s++)
+        good = read_parts(in[s], &m.sides[s], out);
+    if (good) {
+        merge_fields(&m, in[ST_JSONL_OURS]);
+    } else {
         st_buf_add_str(out, in[ST_JSONL_OURS]);
         visit(arg, &(struct st_jsonl_note){
                        .kind = ST_JSONL_WHOLE,
@@ -459,21 +368,16 @@ enum st_code st_jsonl_fields_merge(const struct st_str in[ST_JSONL_SIDES], struc
                        .shown = in[ST_JSONL_OURS],
                        .other = in[ST_JSONL_THEIRS],
                    });
-        code = ST_OK;
     }
     for (int s = 0; s < ST_JSONL_SIDES; s++)
         parts_release(&m.sides[s]);
-    return code == ST_OK && out->failed ? ST_NO_MEMORY : code;
 }
 
 bool st_jsonl_fields_differ(struct st_str base, struct st_str changed, struct st_buf *out)
 {
     struct parts sides[2] = {0};
     bool more = true;
-    enum st_code code = read_fields(base, &sides[0]);
-    if (code == ST_OK)
-        code = read_fields(changed, &sides[1]);
-    if (code == ST_OK) {
+    if (read_parts(base, &sides[0], out) && read_parts(changed, &sides[1], out)) {
         more = false;
         st_buf_add_char(out, '[');
         for (int s = 1; s >= 0; s--)
