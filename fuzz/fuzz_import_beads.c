@@ -4,23 +4,10 @@
  */
 #include "fuzz_tasks.h"
 
-static const char *key_of(void *arg, const char *id)
-{
-    (void)arg;
-    return id;
-}
-
-static bool is_known(void *arg, const char *key)
-{
-    (void)arg;
-    (void)key;
-    return false;
-}
-
 /* Not what it waits for: that is the business of links, which are not here. */
 static void comes_back(const strata_task_item *item, json_t *o)
 {
-    const struct task_names names = {key_of, is_known, NULL};
+    const struct task_names names = {NULL, NULL};
     const char *state = item->state != NULL ? item->state : "ready";
     strata_task t = {
         .id = item->key,
@@ -48,22 +35,22 @@ static void comes_back(const strata_task_item *item, json_t *o)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
 {
-    struct task_items t;
+    struct import t;
     const char *p = (const char *)bytes;
-    if (fuzz_tasks(&t, task_beads_parse, bytes, n)) {
+    if (fuzz_tasks(&t, import_parse_beads, bytes, n)) {
         size_t item = 0;
-        for (size_t at = 0; at < n;) {
+        for (size_t at = n - import_text(p, n).n; at < n;) {
             const char *end = memchr(p + at, '\n', n - at);
             size_t size = end != NULL ? (size_t)(end - p) - at : n - at;
             json_t *o = json_loadb(p + at, size, JSON_REJECT_DUPLICATES, NULL);
             if (o != NULL)
-                comes_back(&t.list[item++], o);
+                comes_back(&t.tasks[item++], o);
             json_decref(o);
             at += size + 1;
         }
-        if (item != t.count)
+        if (item != t.task_count)
             abort();
     }
-    task_items_release(&t);
+    import_release(&t);
     return 0;
 }

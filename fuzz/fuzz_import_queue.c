@@ -31,10 +31,10 @@ static void line_comes_back(struct st_str line)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
 {
-    struct task_items t;
+    struct import t;
     const char *p = (const char *)bytes;
-    (void)fuzz_tasks(&t, task_queue_parse, bytes, n);
-    task_items_release(&t);
+    (void)fuzz_tasks(&t, import_parse_queue, bytes, n);
+    import_release(&t);
     for (size_t at = 0; at < n;) {
         const char *end = memchr(p + at, '\n', n - at);
         size_t size = end != NULL ? (size_t)(end - p) - at : n - at;

@@ -4,7 +4,7 @@
 #ifndef STRATA_FUZZ_TASKS_H
 #define STRATA_FUZZ_TASKS_H
 
-#include "formats/task_items.h"
+#include "formats/export.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -32,8 +32,8 @@ static inline void fuzz_item(const strata_task_item *item)
 }
 
 /* What is refused says why, and in which line. True: it was accepted. */
-static inline bool fuzz_tasks(struct task_items *t,
-                              int (*parse)(struct task_items *t, const char *bytes, size_t n),
+static inline bool fuzz_tasks(struct import *t,
+                              int (*parse)(struct import *t, const char *bytes, size_t n),
                               const uint8_t *bytes, size_t n)
 {
     size_t lines = 1;
@@ -45,8 +45,8 @@ static inline bool fuzz_tasks(struct task_items *t,
             abort();
         return false;
     }
-    for (size_t i = 0; i < t->count; i++)
-        fuzz_item(&t->list[i]);
+    for (size_t i = 0; i < t->task_count; i++)
+        fuzz_item(&t->tasks[i]);
     for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++)
         if (t->unread[i].from == 0 || t->unread[i].to < t->unread[i].from ||
             t->unread[i].to > lines)

@@ -9,7 +9,7 @@
  * parent-child is its parent, the others links of their own kind. Everything but id, title,
  * description and priority is kept as it is, so that it can be given back.
  */
-#include "formats/task_items.h"
+#include "formats/export.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,106 +33,80 @@ static bool is_blocking(const char *type)
     return strcmp(type, "blocks") == 0 || strcmp(type, "blocked-by") == 0;
 }
 
-static int read_links(struct task_items *t, size_t line, json_t *o, strata_task_item *item)
+static void read_links(struct import *im, json_t *list, strata_task_item *item)
 {
-    json_t *list = json_object_get(o, "dependencies");
     size_t count = json_array_size(list);
-    struct strata_task_link *links =
-        count > 0 ? task_items_memory(t, count * sizeof(*links)) : NULL;
-    if (count > 0 && links == NULL)
-        return task_items_fail(t, STRATA_NO_MEMORY, line, "out of memory");
+    struct strata_task_link *links = st_arena_take(&im->texts, count * sizeof *links);
+    if (!import_allocated(im, links != NULL))
+        return;
     item->links = links;
     for (size_t i = 0; i < count; i++) {
         json_t *one = json_array_get(list, i);
-        const char *type = text_field(one, "type"), *on = text_field(one, "depends_on_id");
-        if (type == NULL || type[0] == '\0' || on == NULL || on[0] == '\0')
-            return task_items_fail(t, STRATA_INVALID, line,
-                                   "a dependency needs \"type\" and \"depends_on_id\"");
-        char *key = task_items_text(t, on, strlen(on));
-        char *kind = is_blocking(type) ? task_items_text(t, "depends", 7)
-                                       : task_items_text(t, type, strlen(type));
-        if (key == NULL || kind == NULL)
-            return task_items_fail(t, STRATA_NO_MEMORY, line, "out of memory");
-        if (strcmp(type, "parent-child") == 0 && item->parent == NULL)
-            item->parent = key;
+        const char *type = import_keep(im, st_str_of(text_field(one, "type")));
+        const char *on = import_keep(im, st_str_of(text_field(one, "depends_on_id")));
+        if (type[0] == '\0' || on[0] == '\0')
+            import_fail(im, STRATA_INVALID, "a dependency needs \"type\" and \"depends_on_id\"");
+        else if (strcmp(type, "parent-child") == 0 && item->parent == NULL)
+            item->parent = on;
         else
-            links[item->link_count++] = (struct strata_task_link){kind, key};
+            links[item->link_count++] =
+                (struct strata_task_link){is_blocking(type) ? "depends" : type, on};
     }
-    return STRATA_OK;
 }
 
-static int read_rest(struct task_items *t, size_t line, json_t *o, strata_task_item *item)
+/* Moves a string out of the object. Returns NULL, and leaves the field, if it is empty or no
+ * string. */
+static const char *take_text(struct import *im, json_t *o, const char *name)
 {
-    (void)json_object_del(o, "id");
-    (void)json_object_del(o, "title");
-    if (item->data != NULL)
-        (void)json_object_del(o, "description");
-    if (item->priority != STRATA_PRIORITY_NONE)
-        (void)json_object_del(o, "priority");
-    char *rest = json_dumps(o, JSON_COMPACT | JSON_PRESERVE_ORDER);
-    if (rest == NULL)
-        return task_items_fail(t, STRATA_NO_MEMORY, line, "out of memory");
-    item->imported = task_items_text(t, rest, strlen(rest));
-    item->imported_size = strlen(rest);
-    free(rest);
-    return item->imported != NULL ? STRATA_OK
-                                  : task_items_fail(t, STRATA_NO_MEMORY, line, "out of memory");
+    struct st_str text = st_str_of(text_field(o, name));
+    if (text.n == 0)
+        return NULL;
+    const char *copy = import_keep(im, text);
+    (void)json_object_del(o, name);
+    return copy;
 }
 
-static int read_issue(struct task_items *t, size_t line, json_t *o)
+static void read_issue(struct import *im, json_t *o)
 {
-    const char *id = text_field(o, "id"), *title = text_field(o, "title");
+    strata_task_item item = {.priority = STRATA_PRIORITY_NONE};
     const char *status = text_field(o, "status");
-    json_t *description = json_object_get(o, "description");
     json_t *priority = json_object_get(o, "priority");
-    if (id == NULL || title == NULL || id[0] == '\0' || title[0] == '\0')
-        return task_items_fail(t, STRATA_INVALID, line, "an issue needs \"id\" and \"title\"");
-    strata_task_item *item = task_items_add(t);
-    if (item == NULL)
-        return task_items_fail(t, STRATA_NO_MEMORY, line, "out of memory");
-    item->key = task_items_text(t, id, strlen(id));
-    item->title = task_items_text(t, title, strlen(title));
-    const char *state = status != NULL ? state_of(status) : NULL;
-    item->state = state != NULL ? task_items_text(t, state, strlen(state)) : NULL;
-    if (json_is_string(description) && json_string_length(description) > 0) {
-        item->data_size = json_string_length(description);
-        item->data = task_items_text(t, json_string_value(description), item->data_size);
-    }
+    item.key = take_text(im, o, "id");
+    item.title = take_text(im, o, "title");
+    if (item.key == NULL || item.title == NULL)
+        import_fail(im, STRATA_INVALID, "an issue needs \"id\" and \"title\"");
+    item.state = status != NULL ? state_of(import_keep(im, st_str_of(status))) : NULL;
+    item.data = take_text(im, o, "description");
+    item.data_size = st_str_of(item.data).n;
+    if (item.data_size > STRATA_VALUE_SIZE_MAX)
+        import_fail(im, STRATA_LIMIT, "the description has more than %d bytes",
+                    STRATA_VALUE_SIZE_MAX);
     if (json_is_integer(priority) && json_integer_value(priority) >= 0 &&
-        json_integer_value(priority) <= 4)
-        item->priority = (int)json_integer_value(priority);
-    if (item->key == NULL || item->title == NULL)
-        return task_items_fail(t, STRATA_NO_MEMORY, line, "out of memory");
-    if (item->data_size > STRATA_VALUE_SIZE_MAX)
-        return task_items_fail(t, STRATA_LIMIT, line, "the description has more than %d bytes",
-                               STRATA_VALUE_SIZE_MAX);
-    int code = read_links(t, line, o, item);
-    return code == STRATA_OK ? read_rest(t, line, o, item) : code;
+        json_integer_value(priority) <= 4) {
+        item.priority = (int)json_integer_value(priority);
+        (void)json_object_del(o, "priority");
+    }
+    read_links(im, json_object_get(o, "dependencies"), &item);
+    char *rest = json_dumps(o, JSON_COMPACT | JSON_PRESERVE_ORDER);
+    import_allocated(im, rest != NULL);
+    item.imported = import_keep(im, st_str_of(rest));
+    item.imported_size = strlen(item.imported);
+    free(rest);
+    import_add_task(im, &item);
 }
 
-int task_beads_parse(struct task_items *t, const char *bytes, size_t n)
+int import_parse_beads(struct import *im, const char *bytes, size_t n)
 {
-    size_t line = 0;
-    int code = STRATA_OK;
-    for (size_t at = 0; at < n && code == STRATA_OK;) {
-        const char *end = memchr(bytes + at, '\n', n - at);
-        size_t size = end != NULL ? (size_t)(end - bytes) - at : n - at;
-        json_error_t e;
-        line++;
-        if (size > 0 && !(size == 1 && bytes[at] == '\r')) {
-            json_t *o = json_loadb(bytes + at, size, JSON_REJECT_DUPLICATES, &e);
-            code = json_is_object(o)
-                       ? read_issue(t, line, o)
-                       : task_items_fail(t, STRATA_INVALID, line, "not a JSON object: %s",
-                                         o == NULL ? e.text : "something else");
-            json_decref(o);
-        }
-        at += size + 1;
-    }
-    return code;
+    return import_lines(im, bytes, n, read_issue);
 }
 
 /* --- giving back ------------------------------------------------------------------------------ */
+
+static const char *key_of(const struct task_names *names, const char *id)
+{
+    const char *key = text_field(names->key_of_id, id);
+    return key != NULL ? key : id; /* not here: what waits for it has at least its name */
+}
 
 /* The status that it came with, if it still means what the task is; else ours. */
 static void put_status(json_t *o, const strata_task *t)
@@ -157,9 +131,9 @@ static bool still_linked(const strata_task *t, const struct task_names *names, c
                          const char *on, bool is_parent)
 {
     if (is_parent)
-        return t->parent[0] != '\0' && strcmp(names->key_of(names->arg, t->parent), on) == 0;
+        return t->parent[0] != '\0' && strcmp(key_of(names, t->parent), on) == 0;
     for (size_t i = 0; i < t->depends_count; i++)
-        if (strcmp(names->key_of(names->arg, t->depends[i]), on) == 0)
+        if (strcmp(key_of(names, t->depends[i]), on) == 0)
             return true;
     return !is_blocking(type);
 }
@@ -194,14 +168,14 @@ static void put_links(json_t *o, const strata_task *t, const char *key,
         bool is_parent = named && !had_parent && strcmp(type, "parent-child") == 0;
         had_parent = had_parent || is_parent;
         /* What is not here came with the issue, and stays with it. */
-        if (!named || !names->is_known(names->arg, on) ||
+        if (!named || json_object_get(names->keys, on) == NULL ||
             still_linked(t, names, type, on, is_parent))
             (void)json_array_append(kept, one);
     }
     for (size_t k = 0; k < t->depends_count; k++)
-        add_link(kept, key, names->key_of(names->arg, t->depends[k]), "blocks");
+        add_link(kept, key, key_of(names, t->depends[k]), "blocks");
     if (t->parent[0] != '\0')
-        add_link(kept, key, names->key_of(names->arg, t->parent), "parent-child");
+        add_link(kept, key, key_of(names, t->parent), "parent-child");
     if (json_array_size(kept) > 0 || json_is_array(list))
         (void)json_object_set(o, "dependencies", kept);
     json_decref(kept);
@@ -210,7 +184,7 @@ static void put_links(json_t *o, const strata_task *t, const char *key,
 json_t *task_beads_object(const strata_task *t, const struct task_names *names)
 {
     json_t *rest = t->imported_size > 0 ? json_loadb(t->imported, t->imported_size, 0, NULL) : NULL;
-    const char *key = names->key_of(names->arg, t->id);
+    const char *key = key_of(names, t->id);
     json_t *o = json_pack("{s:s,s:s}", "id", key, "title", t->title);
     if (o == NULL)
         return NULL;

@@ -7,8 +7,6 @@
 #include "formats/import.h"
 #include "output/text.h"
 
-#include <assert.h>
-#include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,11 +22,14 @@ void import_release(struct import *im)
     st_arena_reset(&im->texts);
     free(im->ops);
     free(im->lines);
+    free(im->tasks);
     import_init(im);
 }
 
-int import_fail(struct import *im, int code, size_t line, const char *format, ...)
+int import_fail(struct import *im, int code, const char *format, ...)
 {
+    if (im->code != STRATA_OK)
+        return im->code;
     va_list args;
     va_start(args, format);
     vsnprintf(im->error, sizeof im->error, format, args);
@@ -38,25 +39,22 @@ int import_fail(struct import *im, int code, size_t line, const char *format, ..
         if ((unsigned char)*p < 0x20 || (unsigned char)*p >= 0x7f)
             *p = '?';
     }
-    im->error_line = line;
+    im->error_line = im->line;
+    im->code = code;
     return code;
 }
 
-/* --- memory ----------------------------------------------------------------------------------- */
-
-static bool grow(struct import *im)
+bool import_allocated(struct import *im, bool allocated)
 {
-    size_t cap = im->cap == 0 ? 256 : im->cap * 2;
-    strata_op *ops = realloc(im->ops, cap * sizeof *ops);
-    if (ops == NULL)
-        return false;
-    im->ops = ops;
-    uint32_t *lines = realloc(im->lines, cap * sizeof *lines);
-    if (lines == NULL)
-        return false;
-    im->lines = lines;
-    im->cap = cap;
-    return true;
+    if (!allocated)
+        import_fail(im, STRATA_NO_MEMORY, "out of memory");
+    return allocated;
+}
+
+const char *import_keep(struct import *im, struct st_str text)
+{
+    const char *copy = st_arena_text(&im->texts, text);
+    return import_allocated(im, copy != NULL) ? copy : "";
 }
 
 /* --- checks ----------------------------------------------------------------------------------- */
@@ -79,44 +77,32 @@ static const char *text_fault(const char *text, size_t n, bool is_name)
     return NULL;
 }
 
-static int name_check(struct import *im, size_t line, const char *what, const char *text, size_t n)
+static void name_check(struct import *im, const char *what, struct st_str name)
 {
-    if (text == NULL || n == 0)
-        return import_fail(im, STRATA_INVALID, line, "the %s is empty", what);
-    if (n > STRATA_NAME_SIZE_MAX)
-        return import_fail(im, STRATA_LIMIT, line, "the %s has %zu bytes, more than %d", what, n,
-                           STRATA_NAME_SIZE_MAX);
-    const char *fault = text_fault(text, n, true);
-    if (fault != NULL)
-        return import_fail(im, STRATA_INVALID, line, "the %s %s", what, fault);
-    if (text[0] == ' ' || text[n - 1] == ' ')
-        return import_fail(im, STRATA_INVALID, line, "the %s begins or ends with a space", what);
-    return STRATA_OK;
+    const char *fault = text_fault(name.p, name.n, true);
+    if (name.n == 0)
+        import_fail(im, STRATA_INVALID, "the %s is empty", what);
+    else if (name.n > STRATA_NAME_SIZE_MAX)
+        import_fail(im, STRATA_LIMIT, "the %s has %zu bytes, more than %d", what, name.n,
+                    STRATA_NAME_SIZE_MAX);
+    else if (fault != NULL)
+        import_fail(im, STRATA_INVALID, "the %s %s", what, fault);
+    else if (name.p[0] == ' ' || name.p[name.n - 1] == ' ')
+        import_fail(im, STRATA_INVALID, "the %s begins or ends with a space", what);
 }
 
-static int value_check(struct import *im, size_t line, const strata_op *op)
+static void fact_check(struct import *im, const strata_op *op)
 {
-    if (op->link)
-        return name_check(im, line, "link's target", op->value, op->value_size);
-    if (op->value_size > STRATA_VALUE_SIZE_MAX)
-        return import_fail(im, STRATA_LIMIT, line, "the value of %s has %zu bytes, more than %d",
-                           op->attribute, op->value_size, STRATA_VALUE_SIZE_MAX);
     const char *fault = text_fault(op->value, op->value_size, false);
-    if (fault != NULL)
-        return import_fail(im, STRATA_INVALID, line, "the value of %s %s", op->attribute, fault);
-    return STRATA_OK;
-}
-
-static int op_check(struct import *im, size_t line, const strata_op *op)
-{
-    bool count = op->kind == STRATA_COUNT;
-    int rc = name_check(im, line, count ? "counter's name" : "entity's name", op->entity,
-                        op->entity != NULL ? strlen(op->entity) : 0);
-    if (rc != STRATA_OK || count)
-        return rc;
-    rc = name_check(im, line, "attribute's name", op->attribute,
-                    op->attribute != NULL ? strlen(op->attribute) : 0);
-    return rc != STRATA_OK ? rc : value_check(im, line, op);
+    name_check(im, "entity's name", st_str_of(op->entity));
+    name_check(im, "attribute's name", st_str_of(op->attribute));
+    if (op->link)
+        name_check(im, "link's target", (struct st_str){op->value, op->value_size});
+    else if (op->value_size > STRATA_VALUE_SIZE_MAX)
+        import_fail(im, STRATA_LIMIT, "the value of %s has %zu bytes, more than %d", op->attribute,
+                    op->value_size, STRATA_VALUE_SIZE_MAX);
+    else if (fault != NULL)
+        import_fail(im, STRATA_INVALID, "the value of %s %s", op->attribute, fault);
 }
 
 /* --- the list --------------------------------------------------------------------------------- */
@@ -126,112 +112,78 @@ static const char *name_copy(struct import *im, const char *previous, const char
 {
     if (previous != NULL && strcmp(previous, text) == 0)
         return previous;
-    return st_arena_text(&im->texts, st_str_of(text));
+    return import_keep(im, st_str_of(text));
 }
 
 int import_add(struct import *im, size_t line, const strata_op *op)
 {
-    int rc = op_check(im, line, op);
-    if (rc != STRATA_OK)
-        return rc;
+    im->line = line;
+    if (op->kind == STRATA_COUNT)
+        name_check(im, "counter's name", st_str_of(op->entity));
+    else
+        fact_check(im, op);
     if (im->count == IMPORT_OPS_MAX)
-        return import_fail(im, STRATA_LIMIT, line, "more than %zu facts in one input; split it",
-                           IMPORT_OPS_MAX);
-    if (im->count == im->cap && !grow(im))
-        return import_fail(im, STRATA_NO_MEMORY, line, "out of memory");
-    const strata_op *previous = im->count > 0 ? &im->ops[im->count - 1] : NULL;
-    strata_op copy = *op;
-    bool ok = true;
-    copy.entity = name_copy(im, previous != NULL ? previous->entity : NULL, op->entity);
-    if (op->kind == STRATA_COUNT) {
-        copy.attribute = NULL;
-        copy.value = NULL;
-        copy.value_size = 0;
-    } else {
-        copy.attribute =
-            name_copy(im, previous != NULL ? previous->attribute : NULL, op->attribute);
-        copy.value = st_arena_text(&im->texts, (struct st_str){op->value, op->value_size});
-        ok = copy.attribute != NULL && copy.value != NULL;
+        import_fail(im, STRATA_LIMIT, "more than %zu facts in one input; split it", IMPORT_OPS_MAX);
+    import_allocated(im, st_grow(&im->ops, &im->cap, im->count + 1, sizeof *im->ops));
+    import_allocated(im, st_grow(&im->lines, &im->line_cap, im->count + 1, sizeof *im->lines));
+    if (im->code != STRATA_OK)
+        return im->code;
+    ST_ASSERT(im->lines != NULL && im->ops != NULL);
+    strata_op copy = *op, previous = im->count > 0 ? im->ops[im->count - 1] : (strata_op){0};
+    copy.entity = name_copy(im, previous.entity, op->entity);
+    if (op->kind != STRATA_COUNT) {
+        copy.attribute = name_copy(im, previous.attribute, op->attribute);
+        copy.value = import_keep(im, (struct st_str){op->value, op->value_size});
     }
-    if (copy.entity == NULL || !ok)
-        return import_fail(im, STRATA_NO_MEMORY, line, "out of memory");
-    assert(im->lines != NULL && im->ops != NULL);
     im->lines[im->count] = (uint32_t)line;
     im->ops[im->count++] = copy;
-    return STRATA_OK;
+    return im->code;
+}
+
+void import_add_task(struct import *im, const strata_task_item *task)
+{
+    if (import_allocated(im, st_grow(&im->tasks, &im->task_cap, im->task_count + 1, sizeof *task)))
+        im->tasks[im->task_count++] = *task;
 }
 
 /* --- lines of JSON ---------------------------------------------------------------------------- */
 
-size_t import_bom(const char *bytes, size_t n)
+struct st_str import_text(const char *bytes, size_t n)
 {
-    return n >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-}
-
-static bool is_blank(const char *p, size_t n)
-{
-    for (size_t i = 0; i < n; i++) {
-        if (p[i] != ' ' && p[i] != '\t' && p[i] != '\r')
-            return false;
-    }
-    return true;
-}
-
-static int read_line(struct import *im, size_t line, const char *p, size_t n,
-                     int (*object)(struct import *im, size_t line, struct json_t *o))
-{
-    if (n > IMPORT_LINE_SIZE_MAX)
-        return import_fail(im, STRATA_LIMIT, line, "the line has %zu bytes, more than %zu", n,
-                           IMPORT_LINE_SIZE_MAX);
-    json_error_t error;
-    json_t *o = json_loadb(p, n, JSON_REJECT_DUPLICATES, &error);
-    if (o == NULL) {
-        if (json_error_code(&error) == json_error_out_of_memory)
-            return import_fail(im, STRATA_NO_MEMORY, line, "out of memory");
-        return import_fail(im, STRATA_INVALID, line, "not JSON: %s (byte %d of the line)",
-                           error.text, error.position);
-    }
-    int rc = json_is_object(o) ? object(im, line, o)
-                               : import_fail(im, STRATA_INVALID, line,
-                                             "not a JSON object; one is expected on "
-                                             "each line");
-    json_decref(o);
-    return rc;
+    struct st_str text = {bytes, n};
+    st_text_skip(&text, "\xef\xbb\xbf");
+    return text;
 }
 
 int import_lines(struct import *im, const char *bytes, size_t n,
-                 int (*object)(struct import *im, size_t line, struct json_t *o))
+                 void (*object)(struct import *im, json_t *o))
 {
-    if (n > IMPORT_SIZE_MAX)
-        return import_fail(im, STRATA_LIMIT, 0, "the input has more than %zu bytes; split it",
-                           IMPORT_SIZE_MAX);
-    size_t at = import_bom(bytes, n);
-    for (size_t line = 1; at < n; line++) {
-        const char *end = memchr(bytes + at, '\n', n - at);
-        size_t size = end != NULL ? (size_t)(end - (bytes + at)) : n - at;
-        if (!is_blank(bytes + at, size)) {
-            int rc = read_line(im, line, bytes + at, size, object);
-            if (rc != STRATA_OK)
-                return rc;
-        }
-        at += size + 1;
+    struct st_str rest = import_text(bytes, n), line;
+    for (im->line = 1; im->code == STRATA_OK && st_line_next(&rest, &line); im->line++) {
+        if (st_text_trim(line, " \t\r").n == 0)
+            continue;
+        if (line.n > IMPORT_LINE_SIZE_MAX)
+            return import_fail(im, STRATA_LIMIT, "the line has %zu bytes, more than %zu", line.n,
+                               IMPORT_LINE_SIZE_MAX);
+        json_error_t error;
+        json_auto_t *o = json_loadb(line.p, line.n, JSON_REJECT_DUPLICATES, &error);
+        if (json_is_object(o))
+            object(im, o);
+        else if (o != NULL)
+            import_fail(im, STRATA_INVALID, "not a JSON object; one is expected on each line");
+        else if (import_allocated(im, json_error_code(&error) != json_error_out_of_memory))
+            import_fail(im, STRATA_INVALID, "not JSON: %s (byte %d of the line)", error.text,
+                        error.position);
     }
-    return STRATA_OK;
+    return im->code;
 }
 
-int import_string(struct import *im, size_t line, struct json_t *o, const char *key,
-                  const char **text, size_t *size)
+const char *import_string(struct import *im, json_t *o, const char *key)
 {
-    *text = NULL;
-    *size = 0;
     const json_t *v = json_object_get(o, key);
-    if (v == NULL)
-        return STRATA_OK;
-    if (!json_is_string(v))
-        return import_fail(im, STRATA_INVALID, line, "\"%s\" has to be a string, in quotes", key);
-    *text = json_string_value(v);
-    *size = json_string_length(v);
-    return STRATA_OK;
+    if (v != NULL && !json_is_string(v))
+        import_fail(im, STRATA_INVALID, "\"%s\" has to be a string, in quotes", key);
+    return json_string_value(v);
 }
 
 /* --- formats ---------------------------------------------------------------------------------- */
@@ -254,9 +206,9 @@ enum import_format import_format_of(const char *name)
 
 /* Whether the first line is an object of the memory server. A line that does not parse is left to
  * the parser of our own format, which says what is wrong with it. */
-static enum import_format guess_json(const char *p, size_t n)
+static enum import_format guess_json(struct st_str line)
 {
-    json_t *o = n <= IMPORT_LINE_SIZE_MAX ? json_loadb(p, n, 0, NULL) : NULL;
+    json_t *o = line.n <= IMPORT_LINE_SIZE_MAX ? json_loadb(line.p, line.n, 0, NULL) : NULL;
     bool memory = json_object_get(o, "entityType") != NULL ||
                   json_object_get(o, "relationType") != NULL ||
                   json_object_get(o, "observations") != NULL;
@@ -266,28 +218,25 @@ static enum import_format guess_json(const char *p, size_t n)
 
 enum import_format import_guess(const char *name, const char *bytes, size_t n)
 {
-    size_t at = import_bom(bytes, n);
-    while (at < n && (is_blank(bytes + at, 1) || bytes[at] == '\n'))
-        at++;
-    if (at < n && bytes[at] == '{') {
-        const char *end = memchr(bytes + at, '\n', n - at);
-        return guess_json(bytes + at, end != NULL ? (size_t)(end - (bytes + at)) : n - at);
-    }
+    struct st_str text = st_text_trim(import_text(bytes, n), " \t\r\n");
+    if (st_text_starts(text, "{"))
+        return guess_json(st_text_until(&text, '\n'));
     if (name != NULL && out_ends_with(name, ".csv"))
         return IMPORT_CSV;
     if (name != NULL && (out_ends_with(name, ".jsonl") || out_ends_with(name, ".ndjson")))
         return IMPORT_JSONL;
     /* Nothing in it: every format agrees. */
-    if (at == n)
+    if (text.n == 0)
         return IMPORT_JSONL;
-    size_t left = n - at;
-    bool csv = (left > 7 && memcmp(bytes + at, "entity,", 7) == 0) ||
-               (left > 9 && memcmp(bytes + at, "\"entity\",", 9) == 0);
+    bool csv = st_text_starts(text, "entity,") || st_text_starts(text, "\"entity\",");
     return csv ? IMPORT_CSV : IMPORT_UNKNOWN;
 }
 
 int import_parse(struct import *im, enum import_format format, const char *bytes, size_t n)
 {
+    if (n > IMPORT_SIZE_MAX)
+        return import_fail(im, STRATA_LIMIT, "the input has more than %zu bytes; split it",
+                           IMPORT_SIZE_MAX);
     switch (format) {
     case IMPORT_JSONL:
         return import_parse_jsonl(im, bytes, n);
@@ -299,5 +248,5 @@ int import_parse(struct import *im, enum import_format format, const char *bytes
     case IMPORT_DOT:
         break;
     }
-    return import_fail(im, STRATA_INVALID, 0, "this format cannot be imported");
+    return import_fail(im, STRATA_INVALID, "this format cannot be imported");
 }

@@ -1,6 +1,6 @@
 /*
- * import.h - from the bytes of a file to a list of operations, and into a workspace. Pure except
- * for import_io.c: no files, no workspace.
+ * import.h - from the bytes of a file to a list of operations or tasks, and into a workspace. Pure
+ * except for import_io.c: no files, no workspace.
  *
  * Every parser reads the whole input, checks each operation against the limits of strata.h and
  * stops at the first thing that is wrong, naming its line. Only a list that was parsed to its end
@@ -11,8 +11,12 @@
 #ifndef ST_FORMATS_IMPORT_H
 #define ST_FORMATS_IMPORT_H
 
+#include "markdown/text_map.h"
+#include "markdown/text_scan.h"
 #include "store/system/arena.h"
 #include "strata.h"
+
+#include <jansson.h>
 
 /* One input file. A store of two million facts is smaller; more has to be split. Bytes. */
 #define IMPORT_SIZE_MAX ((size_t)256 * 1024 * 1024)
@@ -26,8 +30,14 @@
 #define IMPORT_RECORD_SIZE_MAX ((size_t)200 * 1024)
 /* Version of our own exchange format. */
 #define IMPORT_JSONL_VERSION 1
+/* This many unread places are reported one by one. */
+#define TASK_UNREAD_MAX 20
 
-struct json_t;
+/* Lines that look like tasks and were not read. */
+struct task_unread {
+    size_t from, to;
+    const char *why; /* static */
+};
 
 enum import_format {
     IMPORT_UNKNOWN = 0,
@@ -45,8 +55,14 @@ enum import_format {
 struct import {
     strata_op *ops;
     uint32_t *lines; /* where each operation stands, from 1 */
-    size_t count, cap;
+    size_t count, cap, line_cap;
+    strata_task_item *tasks;
+    size_t task_count, task_cap;
+    struct task_unread unread[TASK_UNREAD_MAX];
+    size_t unread_count; /* may be more than are kept */
     struct st_arena texts;
+    size_t line;       /* where the parser is */
+    int code;          /* of the first error; the parser stops at the end of that line */
     size_t error_line; /* 0: the error has no line */
     char error[320];   /* one line without control characters; "" when there is none */
 };
@@ -62,6 +78,8 @@ int import_parse_jsonl(struct import *im, const char *bytes, size_t n);
 int import_parse_csv(struct import *im, const char *bytes, size_t n);
 int import_parse_memory(struct import *im, const char *bytes, size_t n);
 int import_parse(struct import *im, enum import_format format, const char *bytes, size_t n);
+int import_parse_beads(struct import *im, const char *bytes, size_t n);
+int import_parse_queue(struct import *im, const char *bytes, size_t n);
 
 /* "jsonl", "csv", "memory", "dot"; static. */
 const char *import_format_name(enum import_format format);
@@ -71,19 +89,24 @@ enum import_format import_guess(const char *name, const char *bytes, size_t n);
 
 /* --- for the parsers -------------------------------------------------------------------------- */
 
-/* Checks one operation and appends a copy. */
+/* Checks one operation and appends a copy. Returns im->code. */
 int import_add(struct import *im, size_t line, const strata_op *op);
-/* Sets the error (printf-like); returns code. */
-int import_fail(struct import *im, int code, size_t line, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
+/* Appends a task whose strings the import owns. */
+void import_add_task(struct import *im, const strata_task_item *task);
+/* Sets the error at im->line, unless there is one already. Returns im->code. */
+int import_fail(struct import *im, int code, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* If `allocated` is false, fails with "out of memory". Returns `allocated`. */
+bool import_allocated(struct import *im, bool allocated);
+/* Returns a copy that the import owns; "" if that fails. */
+const char *import_keep(struct import *im, struct st_str text);
 /* Calls `object` for the JSON object of each line that is not blank. The object is borrowed. */
 int import_lines(struct import *im, const char *bytes, size_t n,
-                 int (*object)(struct import *im, size_t line, struct json_t *o));
-/* A member of a JSON object that has to be a string. *text stays NULL when it is absent. */
-int import_string(struct import *im, size_t line, struct json_t *o, const char *key,
-                  const char **text, size_t *size);
-/* Size of a UTF-8 byte order mark at the start, which some programs write: 3 or 0. */
-size_t import_bom(const char *bytes, size_t n);
+                 void (*object)(struct import *im, json_t *o));
+/* A member of a JSON object that has to be a string, which has no NUL. NULL if there is none. */
+const char *import_string(struct import *im, json_t *o, const char *key);
+/* The input without a UTF-8 byte order mark, which some programs write. */
+struct st_str import_text(const char *bytes, size_t n);
 
 /* --- what is still to be written (import_plan.c) ---------------------------------------------- */
 
@@ -93,21 +116,17 @@ enum import_state {
     IMPORT_REPEATED = 2, /* a later line of the same input makes it void, or says it again */
 };
 
-struct import_table {
-    uint32_t *slots; /* operation number + 1; 0: free */
-    size_t mask, count;
-};
-
 /*
  * Decides for each operation whether it still has to be written, so that a repeated import adds
  * nothing. Use: import_plan_init(), then import_plan_attribute() and import_plan_counter() for
- * what the workspace has (at least
- * of the entities and counters in the input), then import_plan_finish(). Counts are operations.
+ * what the workspace has (at least of the entities and counters in the input), then
+ * import_plan_finish(). Counts are operations.
  */
 struct import_plan {
     struct import *im; /* borrowed */
     unsigned char *state;
-    struct import_table entities, keys, members, counters;
+    struct st_map entities, attributes, members, counters;
+    uint32_t *sets;
     unsigned char *replaces; /* whether the workspace shows another value or members there */
     size_t write_count, there_count, repeated_count;
     size_t replace_count; /* of those to be written */

@@ -13,12 +13,12 @@ int import_read(struct import *im, const char *path, char **bytes, size_t *n)
 {
     *bytes = st_file_read(path, IMPORT_SIZE_MAX + 1, n);
     if (*bytes == NULL && errno == ENOMEM)
-        return import_fail(im, STRATA_NO_MEMORY, 0, "out of memory");
+        return import_fail(im, STRATA_NO_MEMORY, "out of memory");
     if (*bytes == NULL)
-        return import_fail(im, errno == ENOENT ? STRATA_NOT_FOUND : STRATA_IO, 0, "%s",
+        return import_fail(im, errno == ENOENT ? STRATA_NOT_FOUND : STRATA_IO, "%s",
                            strerror(errno));
     if (*n > IMPORT_SIZE_MAX)
-        return import_fail(im, STRATA_LIMIT, 0, "it has more than %zu MB; split it",
+        return import_fail(im, STRATA_LIMIT, "it has more than %zu MB; split it",
                            IMPORT_SIZE_MAX >> 20);
     return STRATA_OK;
 }
@@ -38,16 +38,12 @@ static int see_counter(void *arg, const char *name, int64_t total)
 
 static int see_facts(struct import_plan *p, strata *s)
 {
-    const struct import_table *entities = &p->entities;
+    const struct st_map *entities = &p->entities;
     strata_fact_query query = {.size = sizeof query};
-    if (entities->count == 0)
-        return STRATA_OK;
     if (entities->count > ENTITY_QUERIES_MAX)
         return strata_fact_each(s, &query, see_attribute, p);
-    for (size_t i = 0; i <= entities->mask; i++) {
-        if (entities->slots[i] == 0)
-            continue;
-        query.entity = p->im->ops[entities->slots[i] - 1].entity;
+    for (size_t i = 0; i < entities->count; i++) {
+        query.entity = entities->list[i].text.p;
         int code = strata_fact_each(s, &query, see_attribute, p);
         if (code != STRATA_OK && code != STRATA_NOT_FOUND)
             return code;

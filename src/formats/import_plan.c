@@ -6,7 +6,9 @@
  * against the workspace. If a value has to be set, the members that follow it in the input are
  * written too, even those that are there: setting a value clears them (core/state.h).
  *
- * The tables are open hash tables of operation numbers; the operations themselves are the keys.
+ * All numbers count from 1. `entities` numbers the entities. `attributes` numbers the attributes,
+ * each in the scope of its entity. For each of these numbers, `sets` has the operation that sets
+ * the attribute, or 0. `members` and `counters` lead to operations.
  */
 #include "formats/import.h"
 
@@ -14,119 +16,63 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum what { ENTITY, KEY, MEMBER, COUNTER };
-
-static uint64_t hash_bytes(uint64_t h, const char *p, size_t n)
+static size_t number_of(struct st_map *map, size_t scope, const char *name)
 {
-    for (size_t i = 0; i < n; i++)
-        h = (h ^ (unsigned char)p[i]) * 0x100000001b3u; /* FNV-1a */
-    return (h ^ 0xff) * 0x100000001b3u;
+    size_t *number = st_map_at(map, scope, st_str_of(name));
+    if (*number == 0)
+        *number = map->count;
+    return *number;
 }
 
-static uint64_t hash_op(const strata_op *op, enum what what)
+/* A link and a text with the same bytes are two members. */
+static size_t member_scope(size_t attribute, bool link)
 {
-    uint64_t h = hash_bytes(0xcbf29ce484222325u, op->entity, strlen(op->entity));
-    if (what == KEY || what == MEMBER)
-        h = hash_bytes(h, op->attribute, strlen(op->attribute));
-    if (what == MEMBER)
-        h = hash_bytes(h + op->link, op->value, op->value_size);
-    return h ^ (h >> 29);
+    return 2 * attribute + link;
 }
 
-static bool same_value(const strata_op *a, const strata_op *b)
-{
-    return a->link == b->link && a->value_size == b->value_size &&
-           (a->value_size == 0 || memcmp(a->value, b->value, a->value_size) == 0);
-}
-
-static bool same(const strata_op *a, const strata_op *b, enum what what)
-{
-    if (strcmp(a->entity, b->entity) != 0)
-        return false;
-    if (what == ENTITY || what == COUNTER)
-        return true;
-    return strcmp(a->attribute, b->attribute) == 0 && (what == KEY || same_value(a, b));
-}
-
-/* The slot of op, or the free one where it would go. */
-static uint32_t *find(const struct import_plan *p, const struct import_table *t,
-                      const strata_op *op, enum what what)
-{
-    size_t i = (size_t)hash_op(op, what) & t->mask;
-    while (t->slots[i] != 0 && !same(&p->im->ops[t->slots[i] - 1], op, what))
-        i = (i + 1) & t->mask;
-    return &t->slots[i];
-}
-
-/* Every table could take every operation, so that it is never more than half full. */
-static int table_init(struct import_table *t, size_t ops)
-{
-    size_t size = 16;
-    while (size < ops * 2)
-        size *= 2;
-    t->mask = size - 1;
-    t->count = 0;
-    t->slots = calloc(size, sizeof *t->slots);
-    return t->slots != NULL ? STRATA_OK : STRATA_NO_MEMORY;
-}
-
-static void table_put(struct import_table *t, uint32_t *slot, size_t op)
-{
-    t->count += *slot == 0;
-    *slot = (uint32_t)op + 1;
-}
-
-/* KEY slots hold the last set of the attribute if there is one, else its last add. */
 static enum import_state plan_fact(struct import_plan *p, size_t i)
 {
     const strata_op *op = &p->im->ops[i];
-    uint32_t *key = find(p, &p->keys, op, KEY);
-    if (*key != 0 && p->im->ops[*key - 1].kind == STRATA_SET)
+    size_t entity = number_of(&p->entities, 0, op->entity);
+    size_t attribute = number_of(&p->attributes, entity, op->attribute);
+    if (p->sets[attribute] != 0)
         return IMPORT_REPEATED;
     if (op->kind == STRATA_SET) {
-        table_put(&p->keys, key, i);
+        p->sets[attribute] = (uint32_t)i + 1;
         return IMPORT_WRITE;
     }
-    uint32_t *member = find(p, &p->members, op, MEMBER);
+    size_t *member =
+        st_map_at(&p->members, member_scope(attribute, op->link), st_str_of(op->value));
     if (*member != 0)
         return IMPORT_REPEATED;
-    table_put(&p->members, member, i);
-    if (*key == 0)
-        table_put(&p->keys, key, i);
+    *member = i + 1;
     return IMPORT_WRITE;
 }
 
 static enum import_state plan_counter(struct import_plan *p, size_t i)
 {
-    uint32_t *slot = find(p, &p->counters, &p->im->ops[i], COUNTER);
-    if (*slot != 0)
+    size_t *counter = st_map_at(&p->counters, 0, st_str_of(p->im->ops[i].entity));
+    if (*counter != 0)
         return IMPORT_REPEATED;
-    table_put(&p->counters, slot, i);
+    *counter = i + 1;
     /* Unless the workspace names another total, it is 0. */
     return p->im->ops[i].delta == 0 ? IMPORT_THERE : IMPORT_WRITE;
 }
 
 int import_plan_init(struct import_plan *p, struct import *im)
 {
-    memset(p, 0, sizeof *p);
-    p->im = im;
-    size_t n = im->count;
-    p->state = calloc(n + 1, 1);
-    p->replaces = calloc(n + 1, 1);
-    if (p->state == NULL || p->replaces == NULL || table_init(&p->entities, n) != STRATA_OK ||
-        table_init(&p->keys, n) != STRATA_OK || table_init(&p->members, n) != STRATA_OK ||
-        table_init(&p->counters, n) != STRATA_OK) {
-        import_plan_release(p);
+    *p = (struct import_plan){.im = im};
+    p->state = calloc(im->count + 1, 1);
+    p->replaces = calloc(im->count + 1, 1);
+    p->sets = calloc(im->count + 1, sizeof *p->sets);
+    if (p->state == NULL || p->replaces == NULL || p->sets == NULL)
         return STRATA_NO_MEMORY;
-    }
-    for (size_t i = n; i-- > 0;) {
+    for (size_t i = im->count; i-- > 0;) {
         bool count = im->ops[i].kind == STRATA_COUNT;
         p->state[i] = (unsigned char)(count ? plan_counter(p, i) : plan_fact(p, i));
-        if (!count) {
-            uint32_t *entity = find(p, &p->entities, &im->ops[i], ENTITY);
-            table_put(&p->entities, entity, i);
-        }
     }
+    if (p->entities.failed || p->attributes.failed || p->members.failed || p->counters.failed)
+        return STRATA_NO_MEMORY;
     return STRATA_OK;
 }
 
@@ -134,10 +80,11 @@ void import_plan_release(struct import_plan *p)
 {
     free(p->state);
     free(p->replaces);
-    free(p->entities.slots);
-    free(p->keys.slots);
-    free(p->members.slots);
-    free(p->counters.slots);
+    free(p->sets);
+    st_map_release(&p->entities);
+    st_map_release(&p->attributes);
+    st_map_release(&p->members);
+    st_map_release(&p->counters);
     memset(p, 0, sizeof *p);
 }
 
@@ -154,52 +101,40 @@ static void plan_set(struct import_plan *p, size_t i, const strata_attribute *a)
 
 void import_plan_attribute(struct import_plan *p, const strata_attribute *a)
 {
-    strata_op op = {.entity = a->entity, .attribute = a->attribute};
-    uint32_t key = *find(p, &p->keys, &op, KEY);
-    if (key == 0)
+    size_t entity = st_map_get(&p->entities, 0, st_str_of(a->entity));
+    size_t attribute = st_map_get(&p->attributes, entity, st_str_of(a->attribute));
+    size_t set = p->sets[attribute];
+    if (set != 0)
+        plan_set(p, set - 1, a);
+    if (attribute == 0 || (set != 0 && p->state[set - 1] == IMPORT_WRITE))
         return;
-    if (p->im->ops[key - 1].kind == STRATA_SET)
-        plan_set(p, key - 1, a);
     for (size_t i = 0; i < a->count; i++) {
-        if (a->items[i].kind != STRATA_ITEM_MEMBER)
-            continue;
-        op.link = a->items[i].link;
-        op.value = a->items[i].value;
-        op.value_size = a->items[i].value_size;
-        uint32_t member = *find(p, &p->members, &op, MEMBER);
-        if (member != 0)
+        const strata_item *item = &a->items[i];
+        size_t member = st_map_get(&p->members, member_scope(attribute, item->link),
+                                   (struct st_str){item->value, item->value_size});
+        if (member != 0 && item->kind == STRATA_ITEM_MEMBER)
             p->state[member - 1] = IMPORT_THERE;
     }
 }
 
 static int step_fail(struct import_plan *p, size_t i)
 {
-    return import_fail(p->im, STRATA_LIMIT, p->im->lines[i],
+    p->im->line = p->im->lines[i];
+    return import_fail(p->im, STRATA_LIMIT,
                        "the counter's total is more than %" PRId64 " away from the present one",
                        STRATA_DELTA_MAX);
 }
 
 int import_plan_counter(struct import_plan *p, const char *name, int64_t total)
 {
-    strata_op op = {.entity = name};
-    uint32_t slot = *find(p, &p->counters, &op, COUNTER);
-    if (slot == 0)
+    size_t number = st_map_get(&p->counters, 0, st_str_of(name));
+    if (number == 0)
         return STRATA_OK;
-    strata_op *count = &p->im->ops[slot - 1];
+    strata_op *count = &p->im->ops[number - 1];
     if (__builtin_sub_overflow(count->delta, total, &count->delta))
-        return step_fail(p, slot - 1);
-    p->state[slot - 1] = count->delta == 0 ? IMPORT_THERE : IMPORT_WRITE;
+        return step_fail(p, number - 1);
+    p->state[number - 1] = count->delta == 0 ? IMPORT_THERE : IMPORT_WRITE;
     return STRATA_OK;
-}
-
-/* A member that is there goes when the set before it is written. */
-static bool is_cleared(const struct import_plan *p, size_t i)
-{
-    const strata_op *op = &p->im->ops[i];
-    if (op->kind != STRATA_ADD || p->state[i] != IMPORT_THERE)
-        return false;
-    size_t key = *find(p, &p->keys, op, KEY) - 1;
-    return p->im->ops[key].kind == STRATA_SET && p->state[key] == IMPORT_WRITE;
 }
 
 int import_plan_finish(struct import_plan *p)
@@ -207,8 +142,6 @@ int import_plan_finish(struct import_plan *p)
     p->write_count = p->there_count = p->repeated_count = p->replace_count = 0;
     for (size_t i = 0; i < p->im->count; i++) {
         const strata_op *op = &p->im->ops[i];
-        if (is_cleared(p, i))
-            p->state[i] = IMPORT_WRITE;
         bool write = p->state[i] == IMPORT_WRITE;
         if (write && op->kind == STRATA_COUNT &&
             (op->delta > STRATA_DELTA_MAX || op->delta < -STRATA_DELTA_MAX))

@@ -10,30 +10,18 @@
  */
 #include "formats/markdown_tasks.h"
 
-#include <stdio.h>
-#include <string.h>
-
-static struct st_str trim(struct st_str s)
-{
-    while (s.n > 0 && strchr(" \t", s.p[0]) != NULL)
-        s = (struct st_str){s.p + 1, s.n - 1};
-    while (s.n > 0 && strchr(" \t", s.p[s.n - 1]) != NULL)
-        s.n--;
-    return s;
-}
-
 /* A cell that is all in stars or backquotes, without them. */
 static struct st_str plain(struct st_str s)
 {
     while (s.n >= 2 && s.p[0] == s.p[s.n - 1] && strchr("`*_", s.p[0]) != NULL)
         s = (struct st_str){s.p + 1, s.n - 2};
-    return trim(s);
+    return st_line_trim(s);
 }
 
 static size_t split(struct st_str line, struct st_str cells[TASK_COLUMNS_MAX])
 {
     size_t count = 0;
-    line = trim(line);
+    line = st_line_trim(line);
     line = (struct st_str){line.p + 1, line.n - 1};
     if (line.n > 0 && line.p[line.n - 1] == '|' && !(line.n > 1 && line.p[line.n - 2] == '\\'))
         line.n--;
@@ -41,7 +29,7 @@ static size_t split(struct st_str line, struct st_str cells[TASK_COLUMNS_MAX])
         if (i < line.n && (line.p[i] != '|' || (i > 0 && line.p[i - 1] == '\\')))
             continue;
         if (count < TASK_COLUMNS_MAX)
-            cells[count] = plain(trim((struct st_str){line.p + from, i - from}));
+            cells[count] = plain(st_line_trim((struct st_str){line.p + from, i - from}));
         count++;
         from = i + 1;
     }
@@ -50,57 +38,35 @@ static size_t split(struct st_str line, struct st_str cells[TASK_COLUMNS_MAX])
 
 static bool is_rule(struct st_str line)
 {
-    bool dash = false;
-    for (size_t i = 0; i < line.n; i++) {
-        if (line.p[i] == '\0' || strchr("|-: \t", line.p[i]) == NULL)
-            return false;
-        dash = dash || line.p[i] == '-';
-    }
-    return dash;
-}
-
-static bool one_of(struct st_str s, const char *const *words)
-{
-    for (; *words != NULL; words++)
-        if (s.n == strlen(*words) && task_queue_says(s, *words))
-            return true;
-    return false;
+    return st_text_trim(line, "|-: \t").n == 0 && memchr(line.p, '-', line.n) != NULL;
 }
 
 static enum task_column kind_of(struct st_str head)
 {
-    static const char *const titles[] = {"task",        "title", "item",    "name", "what",
-                                         "description", "todo",  "summary", NULL};
-    static const char *const states[] = {"status", "state", NULL};
-    static const char *const keys[] = {"id",    "key", "#",    "no",  "number", "order",
-                                       "issue", "pr",  "bead", "seq", NULL};
-    static const char *const fields[] = {"depends",  "depends on", "dependencies", "blocked by",
-                                         "after",    "agent",      "owner",        "assignee",
-                                         "priority", NULL};
-    return one_of(head, titles)   ? COLUMN_TITLE
-           : one_of(head, states) ? COLUMN_STATUS
-           : one_of(head, keys)   ? COLUMN_KEY
-           : one_of(head, fields) ? COLUMN_FIELD
-                                  : COLUMN_TEXT;
+    static const char *const names[] = {
+        [COLUMN_TITLE] = "task,title,item,name,what,description,todo,summary",
+        [COLUMN_STATUS] = "status,state",
+        [COLUMN_KEY] = "id,key,#,no,number,order,issue,pr,bead,seq",
+        [COLUMN_FIELD] =
+            "depends,depends on,dependencies,blocked by,after,agent,owner,assignee,priority",
+    };
+    for (enum task_column kind = COLUMN_TITLE; kind <= COLUMN_FIELD; kind++)
+        if (task_queue_says(head, names[kind], true))
+            return kind;
+    return COLUMN_TEXT;
 }
 
 static void read_head(struct task_table *t, struct st_str line)
 {
-    struct st_str cells[TASK_COLUMNS_MAX];
-    bool title = false, status = false, key = false;
-    t->columns = split(line, cells);
+    bool seen[COLUMN_FIELD + 1] = {false};
+    t->columns = split(line, t->head);
     for (size_t i = 0; i < t->columns; i++) {
-        enum task_column kind = kind_of(cells[i]);
-        /* The first of each counts. */
-        bool again = (kind == COLUMN_TITLE && title) || (kind == COLUMN_STATUS && status) ||
-                     (kind == COLUMN_KEY && key);
-        t->kind[i] = again ? COLUMN_TEXT : kind;
-        title = title || kind == COLUMN_TITLE;
-        status = status || kind == COLUMN_STATUS;
-        key = key || kind == COLUMN_KEY;
-        (void)snprintf(t->head[i], sizeof(t->head[i]), "%.*s", (int)cells[i].n, cells[i].p);
+        enum task_column kind = kind_of(t->head[i]);
+        /* Only the first title, status and key count. */
+        t->kind[i] = seen[kind] && kind != COLUMN_FIELD ? COLUMN_TEXT : kind;
+        seen[kind] = true;
     }
-    t->readable = title && status;
+    t->readable = seen[COLUMN_TITLE] && seen[COLUMN_STATUS];
 }
 
 /* `\|` */
@@ -113,17 +79,16 @@ static struct st_str unescaped(struct st_buf *text, struct st_str cell)
     return (struct st_str){text->p + start, text->n - start};
 }
 
-static int read_row(struct task_queue *q, struct st_str line)
+static void read_row(struct task_queue *q, struct st_str line)
 {
     const struct task_table *t = &q->table;
-    struct st_str cells[TASK_COLUMNS_MAX], data;
+    struct st_str cells[TASK_COLUMNS_MAX];
     struct st_task_line task = {.box = ST_BOX_OPEN, .priority = -1};
     const char *state = "open";
-    strata_task_item *item;
     size_t count = split(line, cells);
     st_buf_reset(&q->text);
-    if (!st_buf_reserve(&q->text, 2 * line.n + 70 * TASK_COLUMNS_MAX))
-        return task_items_fail(q->t, STRATA_NO_MEMORY, q->line, "out of memory");
+    if (!import_allocated(q->im, st_buf_reserve(&q->text, line.n)))
+        return;
     for (size_t i = 0; i < count && i < t->columns; i++) {
         if (t->kind[i] == COLUMN_TITLE)
             task.title = unescaped(&q->text, cells[i]);
@@ -132,44 +97,39 @@ static int read_row(struct task_queue *q, struct st_str line)
         else if (t->kind[i] == COLUMN_KEY)
             task.key = unescaped(&q->text, cells[i]);
     }
-    int code = task_queue_add(q, &task, state, &item);
-    size_t start = q->text.n;
-    for (size_t i = 0; code == STRATA_OK && item != NULL && i < count && i < t->columns; i++) {
-        bool taken = false;
+    if (task.title.n == 0)
+        return;
+    strata_task_item item = task_queue_item(q->im, &task, state);
+    st_buf_reset(&q->text);
+    for (size_t i = 0; i < count && i < t->columns; i++) {
+        bool text = t->kind[i] == COLUMN_TEXT;
         if (t->kind[i] == COLUMN_FIELD)
-            code = task_queue_field(q, item, st_str_of(t->head[i]), cells[i], &taken);
-        bool text = t->kind[i] == COLUMN_TEXT || (t->kind[i] == COLUMN_FIELD && !taken);
+            text = !task_queue_field(q->im, &item, t->head[i], cells[i]);
         if (!text || cells[i].n == 0)
             continue;
-        if (q->text.n > start)
+        if (q->text.n > 0)
             st_buf_add_char(&q->text, '\n');
-        st_buf_add_text(&q->text, t->head[i]);
+        st_buf_add_str(&q->text, task_queue_cut(t->head[i], TASK_HEAD_SIZE_MAX));
         st_buf_add_text(&q->text, ": ");
         (void)unescaped(&q->text, cells[i]);
     }
-    data = (struct st_str){q->text.p + start, q->text.n - start};
-    if (code == STRATA_OK && item != NULL && data.n > 0) {
-        item->data = task_items_text(q->t, data.p, data.n);
-        item->data_size = data.n;
-        q->failed = q->failed || item->data == NULL;
-    }
-    return code == STRATA_OK && (q->failed || q->text.failed)
-               ? task_items_fail(q->t, STRATA_NO_MEMORY, q->line, "out of memory")
-               : code;
+    task_queue_data(q->im, &item, &q->text);
+    import_add_task(q->im, &item);
 }
 
-int task_table_line(struct task_queue *q, struct st_str line)
+void task_table_line(struct task_queue *q, struct st_str line)
 {
     struct task_table *t = &q->table;
     if (t->from == 0) {
-        t->from = q->line;
+        t->from = q->im->line;
         t->lines = 0;
         read_head(t, line);
     }
     t->lines++;
     if (t->lines == 2 && !is_rule(line))
         t->readable = false; /* no table at all */
-    return t->lines > 2 && t->readable ? read_row(q, line) : STRATA_OK;
+    if (t->lines > 2 && t->readable)
+        read_row(q, line);
 }
 
 void task_table_end(struct task_queue *q)
