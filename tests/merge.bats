@@ -70,7 +70,7 @@ pending() { # pending FILTER
     "$STRATA" pending --json | jq -er ".data.pending | $1"
 }
 
-@test "what a merge has listed is pending in a workspace, until somebody settles it; the file stays" {
+@test "what a merge has listed is pending in a workspace, until a person settles it; the file stays" {
     repository
     git commit -qam ours
     git merge -q side 2>err

@@ -60,7 +60,7 @@ two_tasks() {
     same "$(block)" "- [x] [seq:1] build backend
 - [ ] [seq:2] [depends:1] [agent:cid] [priority:0] build the frontend
 - [ ] [seq:3] [depends:2] [agent:bob] write docs"
-    # the end is in the ledger, by whoever edits here: it is accepted once
+    # the end is in the ledger, in the name of the agent that edits here: it is accepted once
     try 0 log --ops --json
     json '[.data.commands[] | select(.command == "claim-finish" and .key == "#1")] | length == 1 and .[0].agent == "work"'
     # nothing is taken in twice
@@ -81,7 +81,7 @@ two_tasks() {
     json '.data[1].state == "blocked" and .data[2].state == "waiting"'
 }
 
-@test "a queue: what somebody has claimed is his; a box checked by another is put back" {
+@test "a queue: if another agent checks the box of a claimed task, the box is put back" {
     two_tasks
     strata claim 1 --agent bob >/dev/null
     has "$(block)" "- [~] [seq:1] [claimed:bob] build backend"
@@ -155,7 +155,7 @@ two_tasks() {
     json '[.data[].state] == ["done", "ready", "ready", "waiting", "ready", "ready"]'
 }
 
-@test "a queue: a cycle, an id of another line, a name that nobody knows are told, and the text is kept" {
+@test "a queue: a cycle, an id of another line, and an unknown name are reported, and the text is kept" {
     two_tasks
     sed -i 's/\[seq:1\]/[seq:1] [depends:2]/; $ i - [ ] [seq:2] again\n- [ ] [seq:9@pi-3f9a2c] elsewhere\n- [ ] last [depends:nobody]' QUEUE.md
     try 0 list --all --json
@@ -185,7 +185,7 @@ two_tasks() {
     json '[.data[].title] == ["build backend", "build frontend", "new one"]'
     hasnt "$(cat QUEUE.md)" "<<<<<<<"
     hasnt "$(cat QUEUE.md)" ">>>>>>>"
-    # nobody knows what its author was shown
+    # the rendering that its author saw is unknown
     rm -r .git/strata/views/kept
     sed -i '/seq:2/d; /strata:end/i - [ ] one more' QUEUE.md
     try 0 list --all --json
@@ -331,7 +331,7 @@ ann on desk: api port = 1"
 
 # --- reading a list of others ------------------------------------------------------------------------
 
-@test "import of a QUEUE.md: boxes under headings, headings with a status, tables; what was not read is told" {
+@test "import of a QUEUE.md: boxes under headings, headings with a status, tables; what was not read is reported" {
     cat >TODO.md <<'END'
 # Queue
 
@@ -382,7 +382,7 @@ END
     sed -i 's/^- \[ \] plain text/- [x] plain text/' TODO.md
     try 0 import TODO.md --json
     json '.data | .added == 0 and .changed == 1 and .same == 7'
-    # names that are there twice are told apart
+    # a repeated name gets a number
     printf -- '- [ ] tests\n- [ ] tests\n' >twice.md
     try 0 import twice.md --json
     json '.data.added == 2'
@@ -396,4 +396,41 @@ END
     printf -- '- [ ] good\n- [ ] bad [priority:9]\n' >bad.md
     try 2 import bad.md
     has "$stderr" "bad.md, line 2"
+}
+
+@test "a queue: a number may have a #, and an unreadable new line with a number is kept" {
+    two_tasks
+    sed -i '$ i - [ ] [seq:#7] with a hash\n- [ ] [seq:8] [priority:9] too urgent' QUEUE.md
+    try 0 list --json
+    json '.data | length == 3 and .[2].title == "with a hash"'
+    same "$(tail -n 1 QUEUE.md)" "- [ ] [seq:8] [priority:9] too urgent"
+}
+
+@test "a queue: a finished task that left the list comes back by its key, with nothing pending" {
+    strata add release --key rel >/dev/null
+    strata done 1 >/dev/null
+    strata view add queue >/dev/null
+    sed -i '/release/d' QUEUE.md
+    strata view render >/dev/null
+    sed -i '$ i - [x] [key:rel] release' QUEUE.md
+    strata view render >/dev/null
+    same "$(block)" "- [x] [seq:1] [key:rel] release"
+    hasnt "$(strata pending --json)" unlisted
+}
+
+@test "import of a QUEUE.md: long names are cut between characters" {
+    local long
+    long=$(printf 'ä%.0s' {1..120})
+    printf '%s\n' "- [ ] a$long" "- [ ] a$long" >twice.md
+    printf '%s\n' "| Task | Status | $long |" "|-|-|-|" "| one | open | x |" >table.md
+    try 0 import twice.md --json
+    json '.data.added == 2'
+    try 0 import table.md --json
+    json '.data.added == 1'
+}
+
+@test "import of beads: a byte order mark and blank lines are skipped" {
+    printf '\xef\xbb\xbf{"id":"a-1","title":"one"}\n \t\n' >issues.jsonl
+    try 0 import issues.jsonl --json
+    json '.data.added == 1'
 }

@@ -87,7 +87,7 @@ def line_of(key, item, seq=None, numbers=None):
 
 
 def edit_in_place(body, items, numbers):
-    """what somebody does who changes only the lines that are to be changed"""
+    """Edits only the lines that have to change."""
     lines, there = [], set()
     for line in body:
         box, marks, title = entry_of(line)

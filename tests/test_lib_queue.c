@@ -80,7 +80,7 @@ static size_t writes_of(strata *s, const char *entity, const char *attribute)
 
 /* --- kill -9 ---------------------------------------------------------------------------------- */
 
-/* A number that was taken by who died stays unused. */
+/* If a process takes a number and dies, the number stays unused. */
 static void killed_list(strata *s)
 {
     struct listed l = list_of(s);

@@ -80,7 +80,7 @@ END
     [ "$("$STRATA" export | jq 'select(.counter == "n").total')" -eq 12 ]
 }
 
-@test "a replaced value is told, and stays in the history" {
+@test "a replaced value is reported, and stays in the history" {
     "$STRATA" fact set a b old
     echo '{"entity":"a","attribute":"b","value":"new"}' >in.jsonl
     run "$STRATA" import --dry-run in.jsonl
