@@ -29,7 +29,7 @@
 #define ROW_KEY_FIXED (1 + 8 + 8 + 1 + 8)
 
 /* The operation or lease that a deadline belongs to. */
-struct subject {
+struct due_subject {
     char kind;
     struct st_str name;
     uint64_t reservation; /* its token, or 0 */
@@ -42,7 +42,7 @@ struct subject {
 /* --- rows ------------------------------------------------------------------------------------- */
 
 /* Puts or deletes the row of a deadline. */
-static enum st_code row_mark(struct st_ledger *s, const struct subject *of,
+static enum st_code row_mark(struct st_ledger *s, const struct due_subject *of,
                              const struct st_deadline *d, bool present)
 {
     st_buf_reset(&s->key);
@@ -60,13 +60,13 @@ static struct st_deadline row_deadline(struct st_str key)
     return (struct st_deadline){.clock = st_get_u64(key.p + 1), .ns = st_get_u64(key.p + 9)};
 }
 
-static enum st_lease_kind lease_kind(const struct subject *of)
+static enum st_lease_kind lease_kind(const struct due_subject *of)
 {
     return (enum st_lease_kind)(of->kind - '0');
 }
 
 /* A subject that does not exist has no deadlines. */
-static enum st_code subject_read(struct st_ledger *s, struct subject *of)
+static enum st_code subject_read(struct st_ledger *s, struct due_subject *of)
 {
     enum st_code code;
     if (of->kind == 'o') {
@@ -88,7 +88,7 @@ static enum st_code subject_read(struct st_ledger *s, struct subject *of)
 }
 
 /* Whether d is a deadline, but not one of this subject. */
-static bool lacks(const struct subject *of, const struct st_deadline *d)
+static bool lacks(const struct due_subject *of, const struct st_deadline *d)
 {
     struct st_deadline own = st_deadline_on(&of->term, d->clock);
     return d->clock != 0 && (own.clock == 0 || own.ns != d->ns);
@@ -98,10 +98,10 @@ enum st_code st_due_apply(struct st_ledger *s, const struct st_command *c,
                           struct st_ledger_result *result)
 {
     enum st_lease_kind lease = st_command_lease(c);
-    struct subject before = {.kind = (char)(lease == ST_LEASE_NONE ? 'o' : '0' + lease),
-                             .name = c->key,
-                             .reservation = lease == ST_LEASE_PATH ? c->token : 0};
-    struct subject now = before;
+    struct due_subject before = {.kind = (char)(lease == ST_LEASE_NONE ? 'o' : '0' + lease),
+                                 .name = c->key,
+                                 .reservation = lease == ST_LEASE_PATH ? c->token : 0};
+    struct due_subject now = before;
     enum st_code code = subject_read(s, &before);
     if (code == ST_OK)
         code = st_rules_apply(&s->rules, c, result);
@@ -165,7 +165,7 @@ static enum st_code look(const struct st_kv *kv, struct look *l)
 }
 
 /* Makes the command that the row of a deadline calls for. False if none is needed. */
-static bool command_for(struct st_ledger *s, const struct look *l, const struct subject *of,
+static bool command_for(struct st_ledger *s, const struct look *l, const struct due_subject *of,
                         struct st_deadline d, struct st_command *out)
 {
     bool operation = of->kind == 'o', counts = !lacks(of, &d);
@@ -208,9 +208,9 @@ enum st_code st_due_collect(struct st_ledger *s, struct st_command *out, size_t 
     struct st_str rest = st_buf_str(&s->names), key;
     while (code == ST_OK && *count < max && *count < EXPIRIES_MAX &&
            st_row_take_bytes(&rest, &key)) {
-        struct subject of = {.kind = key.p[17],
-                             .reservation = st_get_u64(key.p + 18),
-                             .name = {key.p + ROW_KEY_FIXED, key.n - ROW_KEY_FIXED}};
+        struct due_subject of = {.kind = key.p[17],
+                                 .reservation = st_get_u64(key.p + 18),
+                                 .name = {key.p + ROW_KEY_FIXED, key.n - ROW_KEY_FIXED}};
         code = subject_read(s, &of);
         if (code == ST_OK && command_for(s, &l, &of, row_deadline(key), &out[*count]))
             ++*count;

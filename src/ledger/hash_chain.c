@@ -19,7 +19,7 @@
 #define STEP_ROW_SIZE 25
 
 /* Position 0 names the row of the head, whose `number` is the last position. */
-struct row {
+struct chain_row {
     uint64_t number, head[2];
     bool seals;
 };
@@ -31,7 +31,7 @@ static struct st_str key_of(uint64_t position, char key[9])
     return (struct st_str){key, position != 0 ? 9 : 1};
 }
 
-static enum st_code row_get(struct st_ledger *s, uint64_t position, struct row *out)
+static enum st_code row_get(struct st_ledger *s, uint64_t position, struct chain_row *out)
 {
     const struct st_kv *kv = s->order->kv;
     char key[9];
@@ -41,13 +41,13 @@ static enum st_code row_get(struct st_ledger *s, uint64_t position, struct row *
         return code;
     if (v.n != (position != 0 ? STEP_ROW_SIZE : HEAD_ROW_SIZE))
         return ST_DAMAGED;
-    *out = (struct row){st_get_u64(v.p),
-                        {st_get_u64(v.p + 8), st_get_u64(v.p + 16)},
-                        position != 0 && v.p[24] != 0};
+    *out = (struct chain_row){st_get_u64(v.p),
+                              {st_get_u64(v.p + 8), st_get_u64(v.p + 16)},
+                              position != 0 && v.p[24] != 0};
     return ST_OK;
 }
 
-static enum st_code row_put(struct st_ledger *s, uint64_t position, struct row row)
+static enum st_code row_put(struct st_ledger *s, uint64_t position, struct chain_row row)
 {
     const struct st_kv *kv = s->order->kv;
     char key[9], v[STEP_ROW_SIZE];
@@ -61,7 +61,7 @@ static enum st_code row_put(struct st_ledger *s, uint64_t position, struct row r
 
 enum st_code st_chain_read(struct st_ledger *s, struct st_chain *out)
 {
-    struct row row = {0};
+    struct chain_row row = {0};
     enum st_code code = row_get(s, 0, &row);
     *out = (struct st_chain){row.number, {row.head[0], row.head[1]}};
     return code == ST_NOT_FOUND ? ST_OK : code;
@@ -94,9 +94,10 @@ static void chain(struct st_chain *c, const struct st_entry *e)
 enum st_code st_chain_add(struct st_ledger *s, struct st_chain *c, const struct st_entry *e,
                           bool seals, bool goes_on)
 {
-    struct row step = {e->place, {c->head[0], c->head[1]}, seals};
+    struct chain_row step = {e->place, {c->head[0], c->head[1]}, seals};
     chain(c, e);
-    enum st_code code = row_put(s, 0, (struct row){c->position, {c->head[0], c->head[1]}, false});
+    enum st_code code =
+        row_put(s, 0, (struct chain_row){c->position, {c->head[0], c->head[1]}, false});
     if (code == ST_OK && (seals || goes_on || c->position % ST_CHAIN_STEP == 1))
         code = row_put(s, c->position, step);
     return code;
@@ -116,7 +117,7 @@ struct walk {
 static enum st_code walk_entry(void *arg, const struct st_entry *e)
 {
     struct walk *w = arg;
-    struct row step;
+    struct chain_row step;
     if (w->at.position == w->end)
         return ST_SCAN_STOP;
     chain(&w->at, e);
@@ -138,7 +139,7 @@ static enum st_code walk_entry(void *arg, const struct st_entry *e)
 static enum st_code walk(struct walk *w)
 {
     struct st_order *o = w->s->order;
-    struct row step;
+    struct chain_row step;
     uint64_t first = w->after / ST_CHAIN_STEP * ST_CHAIN_STEP + 1;
     enum st_code code = ST_OK;
     while (code == ST_OK && w->at.position < w->end) {

@@ -15,22 +15,22 @@
 #define BYTE_BASE 0xdc00U
 
 /* A plain character is a set of one, and `?` is the negation of the empty set. */
-struct part {
+struct glob_part {
     struct st_str text; /* the component, or the members of the set */
     bool star, negated;
 };
 
-struct parts {
-    struct part p[PARTS_MAX];
+struct glob_parts {
+    struct glob_part p[PARTS_MAX];
     size_t n;
 };
 
 struct level {
-    bool (*take_part)(struct st_str *pattern, struct part *out); /* false: malformed */
+    bool (*take_part)(struct st_str *pattern, struct glob_part *out); /* false: malformed */
     struct st_str (*take_unit)(struct st_str *text);
-    bool (*matches)(const struct part *p, struct st_str unit);
+    bool (*matches)(const struct glob_part *p, struct st_str unit);
     /* Whether some unit matches both. Here a star stands for any one unit. */
-    bool (*meet)(const struct part *a, const struct part *b);
+    bool (*meet)(const struct glob_part *a, const struct glob_part *b);
 };
 
 static struct st_str take_bytes(struct st_str *s, size_t n)
@@ -48,7 +48,7 @@ static bool take_if(struct st_str *s, char c)
 /* --- both levels ------------------------------------------------------------------------------ */
 
 /* The pattern has passed st_glob_check(). */
-static void parse(const struct level *level, struct st_str pattern, struct parts *out)
+static void parse(const struct level *level, struct st_str pattern, struct glob_parts *out)
 {
     for (out->n = 0; pattern.n > 0; out->n++) {
         ST_ASSERT(out->n < PARTS_MAX);
@@ -60,7 +60,7 @@ static void parse(const struct level *level, struct st_str pattern, struct parts
 static bool match(const struct level *level, struct st_str pattern, struct st_str text)
 {
     bool at[PARTS_MAX + 1] = {true}; /* at[i]: the text so far matches the first i parts */
-    struct parts x;
+    struct glob_parts x;
     parse(level, pattern, &x);
     for (size_t i = 0; i < x.n && x.p[i].star; i++)
         at[i + 1] = true;
@@ -79,7 +79,7 @@ static bool match(const struct level *level, struct st_str pattern, struct st_st
 
 /* Cell (i, j) says whether one pattern from part i on and the other from part j on can match the
  * same text. a and b are these parts, NULL at the end. `here` is the cell, `below` is (i + 1, j). */
-static bool cell(const struct level *level, const struct part *a, const struct part *b,
+static bool cell(const struct level *level, const struct glob_part *a, const struct glob_part *b,
                  const bool *here, const bool *below)
 {
     if ((a != NULL && a->star && below[0]) || (b != NULL && b->star && here[1]))
@@ -93,7 +93,7 @@ static bool cell(const struct level *level, const struct part *a, const struct p
 static bool overlap(const struct level *level, struct st_str a, struct st_str b)
 {
     bool rows[2][PARTS_MAX + 1] = {{false}};
-    struct parts x, y;
+    struct glob_parts x, y;
     parse(level, a, &x);
     parse(level, b, &y);
     for (size_t i = x.n + 1; i-- > 0;) {
@@ -147,10 +147,10 @@ static bool take_range(struct st_str *set, uint32_t *low, uint32_t *high)
     return !range || (take_member(set, high) && *low <= *high);
 }
 
-static bool take_set(struct st_str *s, struct part *out)
+static bool take_set(struct st_str *s, struct glob_part *out)
 {
     uint32_t low, high;
-    *out = (struct part){.star = take_if(s, '*'), .negated = true};
+    *out = (struct glob_part){.star = take_if(s, '*'), .negated = true};
     if (out->star)
         return !take_if(s, '*');
     if (take_if(s, '?'))
@@ -166,7 +166,7 @@ static bool take_set(struct st_str *s, struct part *out)
     return valid && (!brackets || take_if(s, ']'));
 }
 
-static bool set_has(const struct part *set, uint32_t c)
+static bool set_has(const struct glob_part *set, uint32_t c)
 {
     uint32_t low, high;
     for (struct st_str rest = set->text; take_range(&rest, &low, &high);)
@@ -175,19 +175,19 @@ static bool set_has(const struct part *set, uint32_t c)
     return set->negated;
 }
 
-static bool set_matches(const struct part *set, struct st_str character)
+static bool set_matches(const struct glob_part *set, struct st_str character)
 {
     return set_has(set, code_point(character));
 }
 
-static bool both_have(const struct part *a, const struct part *b, uint32_t c)
+static bool both_have(const struct glob_part *a, const struct glob_part *b, uint32_t c)
 {
     bool usable = c >= 1 && c <= CHAR_MAX_VALUE && c != '/' && (c < 0xd800 || c > 0xdfff);
     return usable && set_has(a, c) && set_has(b, c);
 }
 
 /* Tries the start of each range of a, and the character after its end. */
-static bool edges_common(const struct part *a, const struct part *b)
+static bool edges_common(const struct glob_part *a, const struct glob_part *b)
 {
     uint32_t low, high;
     for (struct st_str rest = a->text; take_range(&rest, &low, &high);)
@@ -198,7 +198,7 @@ static bool edges_common(const struct part *a, const struct part *b)
 
 /* What both sets have is a union of intervals. Each begins where a range begins, or behind
  * something excluded. */
-static bool sets_meet(const struct part *a, const struct part *b)
+static bool sets_meet(const struct glob_part *a, const struct glob_part *b)
 {
     return edges_common(a, b) || edges_common(b, a) || both_have(a, b, 1) ||
            both_have(a, b, '/' + 1) || both_have(a, b, 0xe000);
@@ -217,24 +217,24 @@ static struct st_str take_name(struct st_str *s)
     return name;
 }
 
-static bool take_component(struct st_str *s, struct part *out)
+static bool take_component(struct st_str *s, struct glob_part *out)
 {
     static const char *const dots[] = {".", "\\.", "..", "\\..", ".\\.", "\\.\\."};
-    *out = (struct part){.text = take_name(s)};
+    *out = (struct glob_part){.text = take_name(s)};
     if (st_str_equal(out->text, ST_STR("**")))
-        *out = (struct part){.text = ST_STR("*"), .star = true};
+        *out = (struct glob_part){.text = ST_STR("*"), .star = true};
     for (size_t i = 0; i < sizeof dots / sizeof *dots; i++)
         if (st_str_equal(out->text, st_str_of(dots[i])))
             return false;
     return true;
 }
 
-static bool component_matches(const struct part *p, struct st_str name)
+static bool component_matches(const struct glob_part *p, struct st_str name)
 {
     return match(&characters, p->text, name);
 }
 
-static bool components_meet(const struct part *a, const struct part *b)
+static bool components_meet(const struct glob_part *a, const struct glob_part *b)
 {
     return overlap(&characters, a->text, b->text);
 }
@@ -258,7 +258,7 @@ enum st_code st_glob_check(struct st_str pattern)
         return code;
     bool valid = is_path(pattern);
     while (valid && pattern.n > 0) {
-        struct part component, set;
+        struct glob_part component, set;
         valid = take_component(&pattern, &component);
         while (valid && component.text.n > 0)
             valid = take_set(&component.text, &set);

@@ -20,7 +20,7 @@ struct listed {
     char entity[ST_NUMBERED_SIZE + 1];
 };
 
-struct listing {
+struct task_listing {
     strata *s;
     strata_task_query q;
     char on_this_copy[2 * ST_AGENT_SIZE_MAX + 2]; /* "ann@laptop" */
@@ -41,9 +41,9 @@ strata_task_query st_task_query_whole(const strata_task_query *q)
     return whole;
 }
 
-static struct listing listing_of(strata *s, const strata_task_query *q)
+static struct task_listing listing_of(strata *s, const strata_task_query *q)
 {
-    struct listing l = {.s = s, .q = st_task_query_whole(q), .run.alloc = st_alloc_libc()};
+    struct task_listing l = {.s = s, .q = st_task_query_whole(q), .run.alloc = st_alloc_libc()};
     l.now_ms = s->log.env->wall_ms(s->log.env->ctx);
     if (l.q.agent != NULL)
         snprintf(l.on_this_copy, sizeof l.on_this_copy, "%.64s@%s", l.q.agent,
@@ -51,13 +51,13 @@ static struct listing listing_of(strata *s, const strata_task_query *q)
     return l;
 }
 
-static void listing_release(struct listing *l)
+static void listing_release(struct task_listing *l)
 {
     free(l->found);
     st_buf_release(&l->run);
 }
 
-static bool fits(const struct listing *l, struct st_str channel, struct st_str agent)
+static bool fits(const struct task_listing *l, struct st_str channel, struct st_str agent)
 {
     if (l->q.channel != NULL && !st_str_equal(channel, st_str_of(l->q.channel)))
         return false;
@@ -66,7 +66,7 @@ static bool fits(const struct listing *l, struct st_str channel, struct st_str a
 }
 
 /* A list of ready tasks leaves out those that are claimed. */
-static enum st_code add(struct listing *l, struct st_task_id id, struct listed one)
+static enum st_code add(struct task_listing *l, struct st_task_id id, struct listed one)
 {
     one.number = id.number;
     st_task_id_text(id, one.entity);
@@ -90,7 +90,7 @@ static int compare_candidates(const void *a, const void *b)
     return strcmp(x->entity, y->entity);
 }
 
-static void note_agent(const struct listing *l, struct listed *c, struct st_str agent)
+static void note_agent(const struct task_listing *l, struct listed *c, struct st_str agent)
 {
     c->assigned = memchr(agent.p, '@', agent.n) != NULL;
     c->elsewhere = c->assigned && !st_str_equal(agent, st_str_of(l->on_this_copy));
@@ -98,7 +98,7 @@ static void note_agent(const struct listing *l, struct listed *c, struct st_str 
 
 static enum st_code visit_ready(void *arg, struct st_str key, struct st_str value)
 {
-    struct listing *l = arg;
+    struct task_listing *l = arg;
     struct st_task_ready_key k;
     (void)value;
     if (!st_task_ready_split(key, &k))
@@ -117,7 +117,7 @@ static enum st_code visit_ready(void *arg, struct st_str key, struct st_str valu
 }
 
 /* Takes the beginning of each run that fits the query. */
-static enum st_code list_runs(struct listing *l)
+static enum st_code list_runs(struct task_listing *l)
 {
     ST_AUTO(st_buf_release) struct st_buf after = {.alloc = st_alloc_libc()};
     const struct st_kv *kv = st_index_kv(l->s->index);
@@ -135,7 +135,7 @@ static enum st_code list_runs(struct listing *l)
 
 static enum st_code visit_due(void *arg, struct st_str key, struct st_str value)
 {
-    struct listing *l = arg;
+    struct task_listing *l = arg;
     struct st_task_id id;
     uint64_t not_before_ms;
     (void)value;
@@ -145,7 +145,7 @@ static enum st_code visit_due(void *arg, struct st_str key, struct st_str value)
 }
 
 /* Collects the best ready tasks in order. max 0: all. */
-static enum st_code list_ready(struct listing *l, size_t max)
+static enum st_code list_ready(struct task_listing *l, size_t max)
 {
     const struct st_kv *kv = st_index_kv(l->s->index);
     enum st_code code = kv->scan(kv->ctx, ST_STR("qd"), ST_STR(""), visit_due, l);
@@ -172,7 +172,7 @@ static enum st_code list_ready(struct listing *l, size_t max)
 
 enum st_code st_task_may_take(strata *s, const strata_task_query *q, const char *entity, bool *may)
 {
-    const struct listing l = listing_of(s, q);
+    const struct task_listing l = listing_of(s, q);
     struct st_task t;
     enum st_code code = st_task_summary(s, entity, &t);
     *may = code == ST_OK && st_task_ready(&t) && t.not_before_ms <= l.now_ms &&
@@ -181,7 +181,7 @@ enum st_code st_task_may_take(strata *s, const strata_task_query *q, const char 
 }
 
 /* The candidates are all assigned or all unassigned, like the first one. */
-static void choose_candidates(const struct listing *l, struct st_candidates *c)
+static void choose_candidates(const struct task_listing *l, struct st_candidates *c)
 {
     for (size_t i = 0; i < l->count && c->count < c->max; i++) {
         const struct listed *one = &l->found[i];
@@ -197,7 +197,7 @@ static void choose_candidates(const struct listing *l, struct st_candidates *c)
 
 int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidates *c)
 {
-    ST_AUTO(listing_release) struct listing l = listing_of(s, q);
+    ST_AUTO(listing_release) struct task_listing l = listing_of(s, q);
     s->held.count = 0; /* the ledger checks the claims later */
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -211,7 +211,7 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
 
 /* --- showing ---------------------------------------------------------------------------------- */
 
-static bool task_fits(const struct listing *l, const strata_task *t)
+static bool task_fits(const struct task_listing *l, const strata_task *t)
 {
     if (l->q.parent != NULL && strcmp(t->parent, l->q.parent) != 0)
         return false;
@@ -223,7 +223,7 @@ static bool task_fits(const struct listing *l, const strata_task *t)
 }
 
 /* Visits what a scan with the result `got` has collected. A positive code means "enough". */
-static int show(struct listing *l, enum st_code got)
+static int show(struct task_listing *l, enum st_code got)
 {
     int code = st_task_code(l->s, got);
     for (size_t i = 0; i < l->count && code == STRATA_OK; i++) {
@@ -242,7 +242,7 @@ static int show(struct listing *l, enum st_code got)
 /* Collects tasks by number. Filters on attributes apply later, so some may not be shown. */
 static enum st_code visit_numbered(void *arg, struct st_str key, struct st_str value)
 {
-    struct listing *l = arg;
+    struct task_listing *l = arg;
     struct st_task t;
     struct st_task_id id;
     if (!st_task_id_take(key, 2, &id))
@@ -256,7 +256,7 @@ static enum st_code visit_numbered(void *arg, struct st_str key, struct st_str v
     return l->count == BATCH ? ST_SCAN_STOP : add(l, id, (struct listed){0});
 }
 
-static int show_by_number(struct listing *l, const char *after)
+static int show_by_number(struct task_listing *l, const char *after)
 {
     const struct st_kv *kv = st_index_kv(l->s->index);
     const char *rows = l->q.view == STRATA_TASKS_GIVEN_UP ? "qf" : "qt";
@@ -281,7 +281,7 @@ static int show_by_number(struct listing *l, const char *after)
 int strata_task_each(strata *s, const strata_task_query *q,
                      int (*visit)(void *arg, const strata_task *t), void *arg)
 {
-    ST_AUTO(listing_release) struct listing l = listing_of(s, q);
+    ST_AUTO(listing_release) struct task_listing l = listing_of(s, q);
     char parent[ST_NUMBERED_SIZE + 1], after[ST_NUMBERED_SIZE + 1] = "";
     l.visit = visit;
     l.arg = arg;
@@ -323,7 +323,7 @@ static enum st_code totals(strata *s, strata_task_totals *out)
 {
     const struct st_kv *kv = st_index_kv(s->index);
     struct st_task_totals t;
-    ST_AUTO(listing_release) struct listing due = listing_of(s, &(strata_task_query){0});
+    ST_AUTO(listing_release) struct task_listing due = listing_of(s, &(strata_task_query){0});
     uint64_t claimed = 0, claimed_due = 0; /* those are not counted as due */
     enum st_code code = st_task_totals_read(kv, &t);
     if (code == ST_OK)

@@ -126,7 +126,7 @@ static void draft_not_before(struct draft *d, uint64_t ms)
 
 /* --- adding ----------------------------------------------------------------------------------- */
 
-struct keyed {
+struct key_search {
     const char *key;
     char entity[ST_NUMBERED_SIZE + 1];
 };
@@ -134,7 +134,7 @@ struct keyed {
 /* Runs under the append lock: if two processes add the same key, the second finds the first. */
 static int check_key(strata *s, void *arg)
 {
-    struct keyed *k = arg;
+    struct key_search *k = arg;
     enum st_code code = st_task_keyed(s, k->key, k->entity);
     if (code == ST_NOT_FOUND)
         return STRATA_OK;
@@ -171,7 +171,7 @@ static int add_drafted(strata *s, struct draft *d, const strata_task_new *t, uns
                        char id[STRATA_TASK_SIZE], bool *existed)
 {
     struct st_record r = st_task_record(s, d->ops, d->count);
-    struct keyed a = {.key = t->key};
+    struct key_search a = {.key = t->key};
     bool keyed = a.key != NULL && a.key[0] != '\0';
 #ifdef ST_DEFECT_ADD_UNFLUSHED
     flags |= STRATA_NO_FLUSH;
