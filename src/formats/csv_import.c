@@ -58,7 +58,7 @@ static void read_quoted(struct csv *c)
     while (c->im->code == STRATA_OK) {
         if (c->rest.n == 0)
             refuse(c, first, "a quoted field begins here and never ends");
-        else if (st_text_skip(&c->rest, "\"") && !st_text_starts(c->rest, "\""))
+        else if (st_take_text(&c->rest, "\"") && !st_text_starts(c->rest, "\""))
             break;
         else
             take_byte(c);
@@ -82,7 +82,7 @@ static void read_plain(struct csv *c)
 /* Reads the next row into fields. False at the end of the input, or after an error. */
 static bool read_row(struct csv *c)
 {
-    while (st_text_skip(&c->rest, "\n") || st_text_skip(&c->rest, "\r\n"))
+    while (st_take_text(&c->rest, "\n") || st_take_text(&c->rest, "\r\n"))
         c->line++;
     if (c->rest.n == 0)
         return false;
@@ -90,12 +90,12 @@ static bool read_row(struct csv *c)
     st_buf_reset(&c->text);
     for (c->count = 0; c->count < COLUMNS;) {
         c->starts[c->count++] = c->text.n;
-        if (st_text_skip(&c->rest, "\""))
+        if (st_take_text(&c->rest, "\""))
             read_quoted(c);
         else
             read_plain(c);
         st_buf_add_char(&c->text, '\0');
-        if (!st_text_skip(&c->rest, ","))
+        if (!st_take_text(&c->rest, ","))
             return import_allocated(c->im, !c->text.failed) && c->im->code == STRATA_OK;
     }
     import_fail(c->im, STRATA_INVALID, "more than %d fields", COLUMNS);

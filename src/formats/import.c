@@ -151,7 +151,7 @@ void import_add_task(struct import *im, const strata_task_item *task)
 struct st_str import_text(const char *bytes, size_t n)
 {
     struct st_str text = {bytes, n};
-    st_text_skip(&text, "\xef\xbb\xbf");
+    st_take_text(&text, "\xef\xbb\xbf");
     return text;
 }
 
@@ -220,7 +220,7 @@ enum import_format import_guess(const char *name, const char *bytes, size_t n)
 {
     struct st_str text = st_text_trim(import_text(bytes, n), " \t\r\n");
     if (st_text_starts(text, "{"))
-        return guess_json(st_text_until(&text, '\n'));
+        return guess_json(st_take_until(&text, '\n'));
     if (name != NULL && out_ends_with(name, ".csv"))
         return IMPORT_CSV;
     if (name != NULL && (out_ends_with(name, ".jsonl") || out_ends_with(name, ".ndjson")))

@@ -23,7 +23,7 @@
 bool task_queue_says(struct st_str s, const char *words, bool whole)
 {
     for (struct st_str rest = st_str_of(words); rest.n > 0;) {
-        struct st_str word = st_text_until(&rest, ',');
+        struct st_str word = st_take_until(&rest, ',');
         if (s.n >= word.n && strncasecmp(s.p, word.p, word.n) == 0 &&
             (s.n == word.n || (!whole && !isalnum((unsigned char)s.p[word.n]))))
             return true;

@@ -34,7 +34,7 @@ static const struct task_mark *take_mark(struct st_str *s, struct st_str *value)
         return NULL;
     for (const struct task_mark *mark = marks; mark->start != NULL; mark++)
         if (st_text_starts(*s, mark->start) && memchr(s->p, ']', s->n) != NULL) {
-            *value = st_line_trim(st_text_from(st_text_until(s, ']'), strlen(mark->start)));
+            *value = st_line_trim(st_text_from(st_take_until(s, ']'), strlen(mark->start)));
             return mark;
         }
     return NULL;
@@ -125,8 +125,8 @@ const char *st_task_line_ending(const struct st_task_line *t)
 
 int st_task_line_priority(struct st_str value)
 {
-    if (!st_text_skip(&value, "P"))
-        st_text_skip(&value, "p");
+    if (!st_take_text(&value, "P"))
+        st_take_text(&value, "p");
     return value.n == 1 && value.p[0] >= '0' && value.p[0] <= '4' ? value.p[0] - '0' : -1;
 }
 
@@ -182,15 +182,15 @@ bool st_task_line_seq(struct st_str line, struct st_str *seq)
     struct st_str rest = mark != NULL ? st_text_from(line, (size_t)(mark - line.p)) : ST_STR("");
     if (take_mark(&rest, seq) == NULL)
         return false;
-    st_text_skip(seq, "#");
+    st_take_text(seq, "#");
     return true;
 }
 
 bool st_task_line_next(struct st_str *list, struct st_str *name)
 {
     while (list->n > 0) {
-        *name = st_line_trim(st_text_until(list, ','));
-        st_text_skip(name, "#");
+        *name = st_line_trim(st_take_until(list, ','));
+        st_take_text(name, "#");
         if (name->n > 0 && !st_str_equal(*name, ST_STR("none")) &&
             !st_str_equal(*name, ST_STR("-")))
             return true;

@@ -35,24 +35,7 @@ struct st_str st_text_from(struct st_str s, size_t size)
 
 bool st_text_starts(struct st_str s, const char *prefix)
 {
-    return st_text_skip(&s, prefix);
-}
-
-bool st_text_skip(struct st_str *s, const char *prefix)
-{
-    size_t size = strlen(prefix);
-    if (s->n < size || memcmp(s->p, prefix, size) != 0)
-        return false;
-    *s = st_text_from(*s, size);
-    return true;
-}
-
-struct st_str st_text_until(struct st_str *s, char separator)
-{
-    const char *end = s->n > 0 ? memchr(s->p, separator, s->n) : NULL;
-    struct st_str part = {s->p, end != NULL ? (size_t)(end - s->p) : s->n};
-    *s = st_text_from(*s, part.n + (end != NULL));
-    return part;
+    return st_take_text(&s, prefix);
 }
 
 struct st_str st_text_trim(struct st_str s, const char *characters)
@@ -74,7 +57,7 @@ bool st_line_next(struct st_str *rest, struct st_str *line)
 {
     if (rest->n == 0)
         return false;
-    *line = st_text_until(rest, '\n');
+    *line = st_take_until(rest, '\n');
     if (line->n > 0 && line->p[line->n - 1] == '\r')
         line->n--;
     return true;

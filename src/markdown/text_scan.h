@@ -11,10 +11,6 @@ void st_buf_printf(struct st_buf *b, const char *format, ...) __attribute__((for
 /* The text without its first `size` bytes, which it must have. */
 struct st_str st_text_from(struct st_str s, size_t size);
 bool st_text_starts(struct st_str s, const char *prefix);
-/* If the text starts with the prefix, takes that off. */
-bool st_text_skip(struct st_str *s, const char *prefix);
-/* Takes off and returns what precedes the separator, or else all. Takes the separator off, too. */
-struct st_str st_text_until(struct st_str *s, char separator);
 /* Without these characters at both ends. */
 struct st_str st_text_trim(struct st_str s, const char *characters);
 /* Whether the first line ends with \r\n. */

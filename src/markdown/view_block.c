@@ -9,15 +9,15 @@ static const char explanation[] = " edit the lines; the next strata command take
 enum st_mark_kind st_block_mark(struct st_str line, const char *key, char hash[ST_BLOCK_HASH_SIZE])
 {
     line = st_line_trim(line);
-    bool begin = st_text_skip(&line, begin_text);
-    if (!begin && !st_text_skip(&line, end_text))
+    bool begin = st_take_text(&line, begin_text);
+    if (!begin && !st_take_text(&line, end_text))
         return ST_MARK_NONE;
-    struct st_str word = st_text_until(&line, ' ');
+    struct st_str word = st_take_until(&line, ' ');
     if (word.n == 0 || (key != NULL && !st_str_equal(word, st_str_of(key))))
         return ST_MARK_NONE;
     if (begin && hash != NULL) {
         uint64_t value;
-        word = st_text_until(&line, ' ');
+        word = st_take_until(&line, ' ');
         bool valid = word.n == 16 && st_parse_hex64(word.p, &value);
         snprintf(hash, ST_BLOCK_HASH_SIZE, "%.16s", valid ? word.p : "");
     }
@@ -27,9 +27,9 @@ enum st_mark_kind st_block_mark(struct st_str line, const char *key, char hash[S
 bool st_block_mark_key(struct st_str line, char key[ST_BLOCK_KEY_SIZE])
 {
     line = st_line_trim(line);
-    if (!st_text_skip(&line, begin_text))
+    if (!st_take_text(&line, begin_text))
         return false;
-    struct st_str word = st_text_until(&line, ' ');
+    struct st_str word = st_take_until(&line, ' ');
     if (word.n == 0 || word.n >= ST_BLOCK_KEY_SIZE || memchr(word.p, 0, word.n) != NULL)
         return false;
     memcpy(key, word.p, word.n);
@@ -39,7 +39,7 @@ bool st_block_mark_key(struct st_str line, char key[ST_BLOCK_KEY_SIZE])
 
 bool st_line_is_conflict(struct st_str line)
 {
-    struct st_str word = st_text_until(&line, ' ');
+    struct st_str word = st_take_until(&line, ' ');
     return st_str_equal(word, ST_STR("<<<<<<<")) || st_str_equal(word, ST_STR("|||||||")) ||
            st_str_equal(word, ST_STR("=======")) || st_str_equal(word, ST_STR(">>>>>>>"));
 }

@@ -115,9 +115,9 @@ static const char *const heads[] = {"| entity | attribute | value |", "|---|---|
 static bool identify(struct st_str line, struct st_str *id)
 {
     struct st_str cells[CELLS_MAX], tail;
-    if (split_row(line, cells, &tail) == 0 || !st_text_skip(&tail, "<!-- "))
+    if (split_row(line, cells, &tail) == 0 || !st_take_text(&tail, "<!-- "))
         return false;
-    *id = st_text_until(&tail, ' ');
+    *id = st_take_until(&tail, ' ');
     return id->n == ID_SIZE && st_text_trim(*id, "0123456789abcdef").n == 0 && tail.n >= 3 &&
            memcmp(tail.p + tail.n - 3, "-->", 3) == 0;
 }
@@ -133,7 +133,7 @@ static void decode_value(struct st_str cell, struct st_view_fact *f, struct st_b
         f->kind = ST_ITEM_MEMBER;
         cell = st_line_trim((struct st_str){cell.p + 1, cell.n - 1});
     }
-    f->link = st_text_skip(&cell, "-> ");
+    f->link = st_take_text(&cell, "-> ");
     f->value = add_decoded(out, st_line_trim(cell));
 }
 

@@ -167,9 +167,9 @@ static enum st_line_class parse(struct st_str line, struct st_str *agent, struct
 {
     if (!st_line_bullet(line, "-*", &line))
         return ST_LINE_OTHER;
-    bool tagged = st_text_skip(&line, "[agent:");
+    bool tagged = st_take_text(&line, "[agent:");
     struct st_str rest = line;
-    *agent = st_text_until(&rest, tagged ? ']' : ':');
+    *agent = st_take_until(&rest, tagged ? ']' : ':');
     *status = without_times(st_line_trim(rest));
     if (agent->n == line.n || st_agent_check(*agent) != ST_OK)
         return ST_LINE_OTHER;

@@ -54,7 +54,7 @@ bool st_queue_line_parse(struct st_str line, struct st_buf *text, struct st_task
     if (!st_task_line_parse(line, text, out))
         return false;
     if (out->seq.n > 1)
-        st_text_skip(&out->seq, "#");
+        st_take_text(&out->seq, "#");
     return is_valid(out);
 }
 

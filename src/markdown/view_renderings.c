@@ -136,11 +136,11 @@ static bool take_dots(struct st_str *dots, struct st_rendering *r)
 {
     char number[24];
     snprintf(number, sizeof number, "%zu ", r->line_count);
-    if (!st_text_skip(dots, number))
+    if (!st_take_text(dots, number))
         return true;
-    for (struct st_str line = st_text_until(dots, '\n'); line.n > 0;) {
+    for (struct st_str line = st_take_until(dots, '\n'); line.n > 0;) {
         struct st_dot dot;
-        if (!st_dot_parse(st_text_until(&line, ' '), &dot))
+        if (!st_dot_parse(st_take_until(&line, ' '), &dot))
             return false;
         st_rendering_add_dot(r, dot);
     }
