@@ -102,13 +102,13 @@ static bool compare_times(struct st_str a, struct st_str b, int *order)
 /* --- parts ------------------------------------------------------------------------------------ */
 
 /* A member of an object or an element of an array. */
-struct part {
+struct json_part {
     struct st_str key, value;
     struct st_jsonl_tally *tally; /* of an element, and of those that mean the same */
 };
 
-struct parts {
-    struct part *list;
+struct json_parts {
+    struct json_part *list;
     size_t count, cap;
     struct st_map by_key; /* of members: the index in the list plus one */
     bool no_memory;
@@ -116,17 +116,17 @@ struct parts {
 
 static bool add_part(void *arg, struct st_str key, struct st_str value)
 {
-    struct parts *p = arg;
+    struct json_parts *p = arg;
     if (p->count == ST_JSONL_PARTS_MAX || memchr(key.p, '\\', key.n) != NULL)
         return false;
     p->no_memory = !st_grow(&p->list, &p->cap, p->count + 1, sizeof *p->list);
     if (p->no_memory)
         return false;
-    p->list[p->count++] = (struct part){.key = key, .value = value};
+    p->list[p->count++] = (struct json_part){.key = key, .value = value};
     return true;
 }
 
-static void parts_release(struct parts *p)
+static void parts_release(struct json_parts *p)
 {
     free(p->list);
     st_map_release(&p->by_key);
@@ -134,7 +134,7 @@ static void parts_release(struct parts *p)
 
 /* An absent text has no parts. False: the parts cannot be told apart, or memory ran out, which sets
  * out->failed. */
-static bool read_parts(struct st_str text, struct parts *p, struct st_buf *out)
+static bool read_parts(struct st_str text, struct json_parts *p, struct st_buf *out)
 {
     bool good = text.p == NULL || st_json_each(text, add_part, p);
     for (size_t i = 0; good && i < p->count && p->list[i].key.n > 0; i++) {
@@ -145,7 +145,7 @@ static bool read_parts(struct st_str text, struct parts *p, struct st_buf *out)
     return good;
 }
 
-static struct st_str value_of(const struct parts *p, struct st_str key)
+static struct st_str value_of(const struct json_parts *p, struct st_str key)
 {
     size_t number = st_map_get(&p->by_key, 0, key);
     return number != 0 ? p->list[number - 1].value : (struct st_str){0};
@@ -163,13 +163,13 @@ bool st_jsonl_take(struct st_jsonl_tally *t, enum st_jsonl_side side)
 }
 
 /* Equal elements of all sides get one of the tallies. False: out of memory. */
-static bool count_elements(struct parts sides[ST_JSONL_SIDES], struct st_jsonl_tally *tallies)
+static bool count_elements(struct json_parts sides[ST_JSONL_SIDES], struct st_jsonl_tally *tallies)
 {
     struct st_arena arena = {0};
     struct st_map numbers = {0};
     for (int s = 0; s < ST_JSONL_SIDES; s++)
         for (size_t i = 0; i < sides[s].count; i++) {
-            struct part *e = &sides[s].list[i];
+            struct json_part *e = &sides[s].list[i];
             size_t *number = st_map_at(&numbers, 0, st_json_canonical(&arena, e->value));
             if (*number == 0)
                 *number = numbers.count;
@@ -181,7 +181,7 @@ static bool count_elements(struct parts sides[ST_JSONL_SIDES], struct st_jsonl_t
 }
 
 /* What stands between the first two values, as the writer of the file likes it. */
-static struct st_str separator(const struct parts *p, bool object)
+static struct st_str separator(const struct json_parts *p, bool object)
 {
     if (p->count < 2)
         return ST_STR(",");
@@ -190,7 +190,7 @@ static struct st_str separator(const struct parts *p, bool object)
     return (struct st_str){from, (size_t)(to - from)};
 }
 
-static void put_elements(struct parts sides[ST_JSONL_SIDES], struct st_buf *out)
+static void put_elements(struct json_parts sides[ST_JSONL_SIDES], struct st_buf *out)
 {
     struct st_str between =
         separator(&sides[sides[ST_JSONL_OURS].count > 1 ? ST_JSONL_OURS : ST_JSONL_THEIRS], false);
@@ -211,7 +211,7 @@ static void put_elements(struct parts sides[ST_JSONL_SIDES], struct st_buf *out)
 /* --- records ---------------------------------------------------------------------------------- */
 
 struct field_merge {
-    struct parts sides[ST_JSONL_SIDES];
+    struct json_parts sides[ST_JSONL_SIDES];
     enum st_jsonl_side later;
     struct st_str id;
     st_jsonl_visit *visit;
@@ -233,12 +233,12 @@ static bool key_is_time(struct st_str key)
 
 static void begin_field(struct field_merge *m, struct st_str key)
 {
-    const struct parts *style = &m->sides[ST_JSONL_OURS];
+    const struct json_parts *style = &m->sides[ST_JSONL_OURS];
     if (!m->first)
         st_buf_add_str(m->out, separator(style, true));
     m->first = false;
     st_buf_add_str(m->out, key);
-    const struct part *f = style->list;
+    const struct json_part *f = style->list;
     if (style->count > 0)
         st_buf_add(m->out, f->key.p + f->key.n, (size_t)(f->value.p - f->key.p) - f->key.n);
     else
@@ -257,7 +257,7 @@ static void put_field(struct field_merge *m, struct st_str key, struct st_str va
 static bool merge_lists(struct field_merge *m, struct st_str key,
                         const struct st_str in[ST_JSONL_SIDES])
 {
-    struct parts sides[ST_JSONL_SIDES] = {0};
+    struct json_parts sides[ST_JSONL_SIDES] = {0};
     size_t count = 0;
     bool good = true;
     for (int s = 0; good && s < ST_JSONL_SIDES; s++) {
@@ -322,7 +322,7 @@ static void merge_field(struct field_merge *m, struct st_str key)
 /* Merges their fields from index `from` up to the next one that ours has. */
 static void merge_their_fields(struct field_merge *m, size_t from)
 {
-    const struct parts *ours = &m->sides[ST_JSONL_OURS], *theirs = &m->sides[ST_JSONL_THEIRS];
+    const struct json_parts *ours = &m->sides[ST_JSONL_OURS], *theirs = &m->sides[ST_JSONL_THEIRS];
     for (size_t i = from; i < theirs->count && value_of(ours, theirs->list[i].key).p == NULL; i++)
         merge_field(m, theirs->list[i].key);
 }
@@ -331,7 +331,7 @@ static void merge_their_fields(struct field_merge *m, size_t from)
  * in theirs. */
 static void merge_fields(struct field_merge *m, struct st_str ours_text)
 {
-    const struct parts *ours = &m->sides[ST_JSONL_OURS], *theirs = &m->sides[ST_JSONL_THEIRS];
+    const struct json_parts *ours = &m->sides[ST_JSONL_OURS], *theirs = &m->sides[ST_JSONL_THEIRS];
     struct st_str updated = ST_STR("\"updated_at\"");
     int order;
     bool dated = compare_times(value_of(theirs, updated), value_of(ours, updated), &order);
@@ -345,7 +345,7 @@ static void merge_fields(struct field_merge *m, struct st_str ours_text)
         if (in_theirs != 0)
             merge_their_fields(m, in_theirs);
     }
-    const struct part *end = ours->list + ours->count - 1;
+    const struct json_part *end = ours->list + ours->count - 1;
     const char *tail = ours->count > 0 ? end->value.p + end->value.n : head;
     st_buf_add(m->out, tail, (size_t)(ours_text.p + ours_text.n - tail));
 }
@@ -375,7 +375,7 @@ void st_jsonl_fields_merge(const struct st_str in[ST_JSONL_SIDES], struct st_str
 
 bool st_jsonl_fields_differ(struct st_str base, struct st_str changed, struct st_buf *out)
 {
-    struct parts sides[2] = {0};
+    struct json_parts sides[2] = {0};
     bool more = true;
     if (read_parts(base, &sides[0], out) && read_parts(changed, &sides[1], out)) {
         more = false;

@@ -16,14 +16,14 @@ static bool exists(struct st_view_call *c, struct st_str number)
            st_task_read(c->src->kv, st_queue_entity(c, number), &c->text, &t) == ST_OK;
 }
 
-struct keyed {
+struct queue_keyed {
     size_t prefix;
     struct st_buf entity;
 };
 
 static enum st_code visit_keyed(void *arg, struct st_str key, struct st_str value)
 {
-    struct keyed *k = arg;
+    struct queue_keyed *k = arg;
     struct st_task_id id;
     (void)value;
     if (!st_task_id_take(key, k->prefix, &id))
@@ -38,7 +38,7 @@ static struct st_str keyed(struct st_view_call *c, struct st_str key)
     const struct st_kv *kv = c->src->kv;
     st_buf_reset(&c->text);
     st_task_key_keyed(&c->text, key);
-    struct keyed k = {c->text.n, st_buf_new()};
+    struct queue_keyed k = {c->text.n, st_buf_new()};
     if (st_view_allocated(c, !c->text.failed))
         st_view_check(c, kv->scan(kv->ctx, st_buf_str(&c->text), ST_STR(""), visit_keyed, &k));
     struct st_str entity = st_view_keep(c, st_buf_str(&k.entity));

@@ -17,7 +17,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-struct row {
+struct board_row {
     char agent[ST_AGENT_SIZE_MAX + 1];
     char status[ST_STATUS_SIZE_MAX + 1];
     struct st_dot dot;
@@ -26,13 +26,13 @@ struct row {
 };
 
 struct board {
-    struct row *rows;
+    struct board_row *rows;
     size_t count, cap;
     uint64_t now_ms;
     bool failed;
 };
 
-static struct row *row_find(const struct board *b, struct st_str agent)
+static struct board_row *row_find(const struct board *b, struct st_str agent)
 {
     for (size_t i = 0; i < b->count; i++)
         if (st_str_equal(agent, st_str_of(b->rows[i].agent)))
@@ -41,16 +41,16 @@ static struct row *row_find(const struct board *b, struct st_str agent)
 }
 
 /* The row of the agent, made if need be. NULL: out of memory. */
-static struct row *row_of(struct board *b, struct st_str agent)
+static struct board_row *row_of(struct board *b, struct st_str agent)
 {
-    struct row *found = row_find(b, agent);
+    struct board_row *found = row_find(b, agent);
     if (found != NULL)
         return found;
     if (!st_grow(&b->rows, &b->cap, b->count + 1, sizeof *b->rows)) {
         b->failed = true;
         return NULL;
     }
-    struct row *row = &b->rows[b->count++];
+    struct board_row *row = &b->rows[b->count++];
     memset(row, 0, sizeof *row);
     memcpy(row->agent, agent.p, agent.n);
     return row;
@@ -64,7 +64,7 @@ static enum st_code add_status(void *arg, struct st_str key, struct st_str value
         return code;
     if (st_agent_check(status.agent) != ST_OK)
         return ST_OK; /* a status without an agent has no line */
-    struct row *row = row_of(arg, status.agent);
+    struct board_row *row = row_of(arg, status.agent);
     if (row == NULL)
         return ST_NO_MEMORY;
     memcpy(row->status, status.status.p, status.status.n);
@@ -78,7 +78,7 @@ static enum st_code add_status(void *arg, struct st_str key, struct st_str value
 static void add_slot(void *arg, const struct st_slot *slot)
 {
     struct board *b = arg;
-    struct row *row = row_of(b, st_str_of(slot->agent));
+    struct board_row *row = row_of(b, st_str_of(slot->agent));
     if (row != NULL &&
         (row->beat_ms == 0 || st_time_is_later(slot->time_ms, row->beat_ms, b->now_ms)))
         row->beat_ms = slot->time_ms;
@@ -86,7 +86,7 @@ static void add_slot(void *arg, const struct st_slot *slot)
 
 static int compare_rows(const void *a, const void *b)
 {
-    return strcmp(((const struct row *)a)->agent, ((const struct row *)b)->agent);
+    return strcmp(((const struct board_row *)a)->agent, ((const struct board_row *)b)->agent);
 }
 
 static enum st_code board_read(const struct st_view_source *src, struct board *b)
@@ -117,7 +117,7 @@ static const char *minute_of(uint64_t ms, char text[MINUTE_SIZE])
     return text;
 }
 
-static void render_row(const struct row *row, uint64_t now_ms, struct st_rendering *out)
+static void render_row(const struct board_row *row, uint64_t now_ms, struct st_rendering *out)
 {
     struct st_buf *t = &out->text;
     bool gone = row->beat_ms + ST_SILENT_MS < now_ms;
@@ -207,7 +207,7 @@ static enum st_code apply_one(const struct board *b, const struct st_edit *e,
     bool has = parse(e->after, &agent, &status) != ST_LINE_OTHER;
     if (e->kind == ST_EDIT_KEPT || (!had && !has))
         return ST_OK;
-    const struct row *now = row_find(b, agent);
+    const struct board_row *now = row_find(b, agent);
     struct st_str current = st_str_of(now != NULL ? now->status : "");
     if (now != NULL && now->has_status && st_str_equal(current, status))
         return ST_OK;
@@ -245,7 +245,7 @@ static enum st_code knows(const struct st_view_source *src, struct st_str line,
     if (parse(line, &agent, &status) == ST_LINE_OTHER)
         return ST_OK;
     enum st_code code = board_read(src, &b);
-    const struct row *row = code == ST_OK ? row_find(&b, agent) : NULL;
+    const struct board_row *row = code == ST_OK ? row_find(&b, agent) : NULL;
     const char *since = memmem(line.p, line.n, "(since ", 7);
     if (row != NULL && since == NULL) {
         *known = true; /* a sign of life */
