@@ -341,13 +341,12 @@ static void test_watch_ten_thousand_files(void **state)
 {
     (void)state;
     bool all;
-    struct st_file_list r;
+    struct st_file_list r = {0};
     struct st_fault fault;
     char name[64], line[32];
     world_init("a");
     world_run("cd a && for d in $(seq 0 99); do mkdir d$d; done");
     world_run("mkdir -p a/.strata/views");
-    st_file_list_init(&r);
     for (int i = 0; i < ST_FILES_MAX; i++) {
         snprintf(name, sizeof name, "a/d%d/f%d.md", i % 100, i);
         int n = snprintf(line, sizeof line, "file %d\n", i);

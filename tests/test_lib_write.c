@@ -2,6 +2,8 @@
  * writes, counters, settling, all with real processes. */
 #include "lib_world.h"
 
+#include "lib/base/handle.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -429,6 +431,55 @@ static void test_record_that_is_too_long(void **state)
     strata_close(s);
 }
 
+static strata *late_writer;
+static unsigned sleeps;
+
+static int unlock_and_write(void *ctx, int fd)
+{
+    int result = st_env_posix()->unlock(ctx, fd);
+    strata_op op = {.kind = STRATA_COUNT, .entity = "late", .delta = 1};
+    ok(late_writer, strata_write(late_writer, &op, 1, 0, NULL, NULL));
+    return result;
+}
+
+static void counted_sleep(void *ctx, uint64_t ns)
+{
+    sleeps++;
+    st_env_posix()->sleep_ns(ctx, ns);
+}
+
+/* The record comes just after the waiting process has updated the index. */
+static void test_wait_sees_a_record_between_its_reads(void **state)
+{
+    (void)state;
+    uint64_t cursor;
+    strata_op op = {.kind = STRATA_COUNT, .entity = "early", .delta = 1};
+    world_init("a");
+    strata *s = world_open("a", "ann");
+    late_writer = world_open("a", "bob");
+    ok(s, strata_events_end(s, &cursor));
+    ok(s, strata_write(s, &op, 1, 0, NULL, NULL));
+    struct st_env env = *s->log.env;
+    env.unlock = unlock_and_write;
+    env.sleep_ns = counted_sleep;
+    s->log.env = &env;
+    ok(s, strata_events_wait(s, cursor + 1, 2000));
+    assert_in_range(sleeps, 0, 1);
+    s->log.env = st_env_posix();
+    strata_close(s);
+    strata_close(late_writer);
+}
+
+/* The caller need not ask for the error. */
+static void test_open_fails_without_an_error_struct(void **state)
+{
+    (void)state;
+    strata *s;
+    assert_int_equal(strata_open(world_path("missing"), NULL, &s, NULL), STRATA_INVALID);
+    strata_init_result result;
+    assert_int_equal(strata_init(world_path("missing"), NULL, &result, NULL), STRATA_INVALID);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
@@ -445,6 +496,8 @@ int main(void)
         TEST(test_counters_and_members_of_many),
         TEST(test_a_conflict_is_settled_once),
         TEST(test_record_that_is_too_long),
+        TEST(test_wait_sees_a_record_between_its_reads),
+        TEST(test_open_fails_without_an_error_struct),
     };
     return cmocka_run_group_tests_name("lib write", tests, NULL, NULL);
 }

@@ -33,15 +33,10 @@ report(struct doctor *d, int severity, const char *path, bool fixed, const char 
         d->result = d->visit(d->arg, &f);
 }
 
-/* The counter of the last record that this copy has received from a writer, or written itself. */
-static uint64_t named_of(const struct st_state *state, struct st_writer w)
+static void check_writer(struct doctor *d, const struct st_state *state, struct st_writer w)
 {
     const struct st_writer_state *known = st_state_writer(state, w);
-    return known != NULL ? known->counter : 0;
-}
-
-static void check_writer(struct doctor *d, struct st_writer w, uint64_t named)
-{
+    uint64_t named = known != NULL ? known->counter : 0; /* received here, or written here */
     struct st_log_reader r;
     struct st_str line;
     struct st_record head;
@@ -77,28 +72,19 @@ static void check_logs(struct doctor *d)
     if (code == ST_VERSION)
         d->result = code;
     enum st_code got = code == STRATA_OK ? st_index_state(d->s->index, &state) : ST_OK;
+    if (got != ST_OK)
+        (void)st_lib_end_with(d->s, got);
     if (code != STRATA_OK || got != ST_OK) {
-        report(d, 2, d->s->log.dir, false, "the state cannot be read: %s",
-               strata_last_error(d->s)->message);
-        st_lib_end(d->s);
+        report(d, 2, d->s->log.dir, false, "the state cannot be read: %s", d->s->error.message);
         return;
     }
     got = st_log_writers(d->s->log.env, d->s->log.alloc, d->s->log.dir, &writers, &count);
     if (got != ST_OK)
         report(d, 2, d->s->log.dir, false, "the logs cannot be listed: %s", st_code_text(got));
     for (size_t i = 0; i < count; i++)
-        check_writer(d, writers[i], named_of(state, writers[i]));
+        check_writer(d, state, writers[i]);
     st_lib_end(d->s);
     free(writers);
-}
-
-static bool totals_now(struct doctor *d, struct st_index_totals *t)
-{
-    if (st_lib_begin(d->s) != STRATA_OK)
-        return false;
-    st_index_totals(d->s->index, t);
-    st_lib_end(d->s);
-    return true;
 }
 
 /* A second index, built from the logs alone, must reach the same digest. */
@@ -120,7 +106,7 @@ static void check_index(struct doctor *d)
         st_index_totals(fresh, &should);
     st_index_close(fresh);
     st_log_close(&log);
-    if (code != ST_OK || !totals_now(d, &have)) {
+    if (code != ST_OK || st_lib_totals(d->s, &have) != STRATA_OK) {
         report(d, 2, d->s->log.dir, false, "the index cannot be compared with the logs: %s",
                st_code_text(code));
         return;
@@ -131,9 +117,7 @@ static void check_index(struct doctor *d)
         return;
     }
     bool same = have.digest[0] == should.digest[0] && have.digest[1] == should.digest[1];
-    bool fixed = false;
-    if (!same && d->fix)
-        fixed = st_index_rebuild(d->s->index) == ST_OK;
+    bool fixed = !same && d->fix && st_index_rebuild(d->s->index) == ST_OK;
     if (same)
         report(d, 0, d->s->log.dir, false, "the index agrees with the logs (%" PRIu64 " records)",
                should.records);
@@ -144,9 +128,8 @@ static void check_index(struct doctor *d)
 
 static void check_quarantine(struct doctor *d)
 {
-    char path[ST_PATH_SIZE + 16];
-    snprintf(path, sizeof path, "%s/quarantine", d->s->log.dir);
-    size_t count = st_tree_measure(path, 0).count;
+    char path[ST_PATH_SIZE];
+    size_t count = st_tree_measure(st_lib_path(path, d->s->log.dir, "quarantine"), 0).count;
     if (count > 0)
         report(d, 1, path, false, "%zu torn tails are in quarantine; they were never acknowledged",
                count);
@@ -214,8 +197,6 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
     check_ledger(&d);
     if (d.result < 0)
         return d.result;
-    if (!d.bad)
-        return STRATA_OK;
-    st_lib_fail(s, ST_DAMAGED, "something has to be repaired, see above");
-    return ST_DAMAGED;
+    return d.bad ? st_lib_fail(s, ST_DAMAGED, "something has to be repaired, see above")
+                 : STRATA_OK;
 }

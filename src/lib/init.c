@@ -30,12 +30,10 @@ static void default_name(char out[ST_AGENT_SIZE_MAX + 1])
 /* Git must not track the state, even if `git init` comes later. */
 static void ignore_in_git(const char *state)
 {
-    char path[ST_PATH_SIZE + 16];
-    size_t n = strlen(state);
-    if (n < 8 || strcmp(state + n - 8, "/.strata") != 0)
-        return;
-    snprintf(path, sizeof path, "%s/.gitignore", state);
-    (void)st_file_write(path, ST_FILE_NEW, ST_STR("*\n"));
+    char path[ST_PATH_SIZE];
+    const char *name = strrchr(state, '/');
+    if (name != NULL && strcmp(name, "/.strata") == 0)
+        (void)st_file_write(st_lib_path(path, state, ".gitignore"), ST_FILE_NEW, ST_STR("*\n"));
 }
 
 /* Longest wait for another process that makes the same workspace. Milliseconds. */
@@ -54,11 +52,9 @@ static enum st_code init_lock(const char *state, int *fd, struct st_fault *fault
     if (*fd < 0)
         return st_fail_system(fault, *fd, "cannot create %s", path);
     for (int waited_ms = 0; env->lock_try(env->ctx, *fd) < 0; waited_ms += 10) {
-        if (waited_ms >= INIT_WAIT_MS) {
-            st_fd_close(fd);
+        if (waited_ms >= INIT_WAIT_MS)
             return st_fail(fault, ST_TIMEOUT, "another process has been making %s for %d s", state,
                            INIT_WAIT_MS / 1000);
-        }
         env->sleep_ns(env->ctx, 10000000);
     }
     return ST_OK;
@@ -76,9 +72,10 @@ static void make_index(const char *state)
     st_log_close(&log);
 }
 
-static enum st_code init_locked(const char *state, const char *name, uint64_t workspace,
-                                strata_init_result *result, struct st_fault *fault)
+static enum st_code init_locked(uint64_t workspace, strata_init_result *result,
+                                struct st_fault *fault)
 {
+    const char *state = result->state_dir, *name = result->name;
     struct st_identity id = {.workspace = workspace};
     snprintf(id.name, sizeof id.name, "%s", name);
     if (workspace != 0)
@@ -98,21 +95,6 @@ static enum st_code init_locked(const char *state, const char *name, uint64_t wo
         ignore_in_git(state);
     }
     return code == ST_EXISTS ? ST_OK : code;
-}
-
-static enum st_code init_state(const char *state, const char *name, uint64_t workspace,
-                               strata_init_result *result, struct st_fault *fault)
-{
-    char identity[ST_PATH_SIZE + 16];
-    int fd = -1;
-    enum st_code code = init_lock(state, &fd, fault);
-    if (code != ST_OK)
-        return code;
-    snprintf(identity, sizeof identity, "%s/identity", state);
-    if (!st_exists(identity))
-        code = init_locked(state, name, workspace, result, fault);
-    st_fd_close(&fd);
-    return code;
 }
 
 static enum st_code init_report(const char *state, strata_init_result *result,
@@ -170,46 +152,51 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
     return ST_OK;
 }
 
+static enum st_code init_state(const char *dir, const strata_init_options *options, bool dry,
+                               strata_init_result *result, struct st_fault *fault)
+{
+    uint64_t workspace;
+    int fd = -1;
+    enum st_code code = init_discover(dir, options, dry, result, &workspace, fault);
+    if (code != ST_OK)
+        return code;
+    if (dry) { /* what a real run would do */
+        result->created = true;
+        result->joined = workspace != 0;
+        return ST_OK;
+    }
+    code = init_lock(result->state_dir, &fd, fault);
+    if (code == ST_OK && !st_is_state(result->state_dir))
+        code = init_locked(workspace, result, fault);
+    st_fd_close(&fd);
+    return code == ST_OK ? init_report(result->state_dir, result, fault) : code;
+}
+
 int strata_init(const char *dir, const strata_init_options *options, strata_init_result *result,
                 strata_error *error)
 {
-    struct st_fault fault = {0};
-    char name[ST_AGENT_SIZE_MAX + 1];
-    memset(result, 0, sizeof *result);
-    default_name(name);
+    struct st_fault fault = {0}, warning = {0};
     enum st_code code = ST_OK;
-    if (ST_HAS(options, name) && options->name != NULL) {
-        if (st_agent_check(st_str_of(options->name)) != ST_OK)
-            code = st_fail(&fault, ST_INVALID, "'%.80s' cannot be a copy's name", options->name);
-        else
-            strcpy(name, options->name);
-    }
+    dir = dir != NULL ? dir : ".";
+    memset(result, 0, sizeof *result);
+    if (!ST_HAS(options, name) || options->name == NULL)
+        default_name(result->name);
+    else if (st_agent_check(st_str_of(options->name)) == ST_OK)
+        strcpy(result->name, options->name);
+    else
+        code = st_fail(&fault, ST_INVALID, "'%.80s' cannot be a copy's name", options->name);
     if (code == ST_OK && ST_HAS(options, state_dir) && options->state_dir != NULL)
         code = st_lib_state_of(NULL, options->state_dir, result->state_dir, &fault);
     else if (code == ST_OK)
-        code = st_find_state(dir != NULL ? dir : ".", true, result->state_dir, &fault);
+        code = st_find_state(dir, true, result->state_dir, &fault);
+    if (code != ST_OK)
+        return st_lib_error_of(error, &fault);
     bool dry = ST_HAS(options, dry_run) && options->dry_run;
-    char identity[ST_PATH_SIZE + 16];
-    snprintf(identity, sizeof identity, "%s/identity", result->state_dir);
-    bool exists = code == ST_OK && st_exists(identity);
-    uint64_t workspace = 0;
-    struct st_fault warning = {0};
-    if (code == ST_OK && st_mount_judge(result->state_dir, !dry, &warning) == ST_MOUNT_UNFIT &&
-        !exists)
+    bool exists = st_is_state(result->state_dir);
+    if (st_mount_judge(result->state_dir, !dry, &warning) == ST_MOUNT_UNFIT && !exists)
         return st_lib_error_of(error, &warning);
-    if (code == ST_OK && !exists)
-        code = init_discover(dir != NULL ? dir : ".", options, dry, result, &workspace, &fault);
-    if (code == ST_OK && !dry && !exists)
-        code = init_state(result->state_dir, name, workspace, result, &fault);
-    snprintf(result->name, sizeof result->name, "%s", name);
-    if (code == ST_OK && (exists || !dry))
-        code = init_report(result->state_dir, result, &fault);
-    if (dry && !exists) { /* what a real run would do */
-        result->created = true;
-        result->joined = workspace != 0;
-    }
+    code = exists ? init_report(result->state_dir, result, &fault)
+                  : init_state(dir, options, dry, result, &fault);
     warning.code = ST_OK;
-    if (code == ST_OK && error == NULL)
-        return STRATA_OK;
     return st_lib_error_of(error, code == ST_OK ? &warning : &fault);
 }

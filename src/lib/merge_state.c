@@ -3,7 +3,6 @@
 
 #include "lib/ledger/ledger_access.h"
 #include "store/log/heartbeat_slots.h"
-#include "store/log/log_receive.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -18,11 +17,26 @@ static void take_slot(void *arg, const struct st_slot *slot)
         s->log.env->close(s->log.env->ctx, fd);
 }
 
-void st_lib_keep_waiting(strata *s, uint64_t waiting)
+int st_lib_received(strata *s, enum st_code code, const struct st_received *in)
 {
-    char path[ST_PATH_SIZE + 16];
-    snprintf(path, sizeof path, "%s/waiting", s->log.dir);
-    (void)st_file_print(path, ST_FILE_OVERWRITE, "%" PRIu64 "\n", waiting);
+    char path[ST_PATH_SIZE];
+    if (s->log.receive_op != NULL && in->records > 0)
+        st_version_announced(s);
+    s->log.receive_op = NULL;
+    st_lib_log_notices(s);
+    if (code != ST_OK)
+        return st_lib_fault(s, &s->log.fault);
+    st_lib_path(path, s->log.dir, "waiting");
+    (void)st_file_print(path, ST_FILE_OVERWRITE, "%" PRIu64 "\n", in->waiting);
+    snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
+    if (in->joined)
+        st_lib_notice(s, "this copy was empty and has joined workspace %s", s->workspace_id);
+    if (in->forks > 0)
+        st_lib_notice(s,
+                      "%s exists here and there with different records under the same numbers; the "
+                      "records there were not received",
+                      in->fork);
+    return STRATA_OK;
 }
 
 int st_lib_pending(strata *s, uint64_t *count)
@@ -33,9 +47,7 @@ int st_lib_pending(strata *s, uint64_t *count)
     struct st_index_totals t;
     st_index_totals(s->index, &t);
     *count = t.pending;
-    enum st_code got = st_index_tell_context(s->index);
-    st_lib_end(s);
-    return got == ST_OK ? STRATA_OK : st_lib_index_fault(s, got);
+    return st_lib_end_with(s, st_index_tell_context(s->index));
 }
 
 /* Each workspace has its own task 1. A merge would make one task of the two. */
@@ -56,26 +68,20 @@ static int check_numbers(strata *s, const char *other)
     st_lib_fail(s, ST_CONFLICT,
                 "both workspaces have tasks or messages: 1 here and 1 in %s are not the same",
                 other);
-    st_lib_hint(s, "nothing was received; to bring the tasks over under new numbers, run `strata "
-                   "export --format beads` there and `strata import --format beads` here");
-    return ST_CONFLICT;
+    return st_lib_hint(
+        s, "nothing was received; to bring the tasks over under new numbers, run `strata "
+           "export --format beads` there and `strata import --format beads` here");
 }
 
 int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_result *out)
 {
-    char other[ST_PATH_SIZE];
+    char other[ST_PATH_SIZE], mine[ST_PATH_SIZE], theirs[ST_PATH_SIZE];
     struct st_fault fault;
     struct st_received in;
     memset(out, 0, sizeof *out);
     if (st_find_state(dir, false, other, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
-    struct st_file_info a, b;
-    char mine[ST_PATH_SIZE + 8], theirs[ST_PATH_SIZE + 8];
-    snprintf(mine, sizeof mine, "%s/log", s->log.dir);
-    snprintf(theirs, sizeof theirs, "%s/log", other);
-    if (s->log.env->stat(s->log.env->ctx, mine, &a) >= 0 &&
-        s->log.env->stat(s->log.env->ctx, theirs, &b) >= 0 && a.inode == b.inode &&
-        a.fs_id == b.fs_id)
+    if (st_is_same_file(st_lib_path(mine, s->log.dir, "log"), st_lib_path(theirs, other, "log")))
         return st_lib_fail(s, ST_INVALID, "%s is this workspace itself", other);
     int code = adopt ? check_numbers(s, other) : STRATA_OK;
     if (code == STRATA_OK)
@@ -83,27 +89,16 @@ int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_resu
     if (code != STRATA_OK)
         return code;
     s->log.receive_op = st_version_due(s);
-    enum st_code got = st_receive(&s->log, other, adopt, &in);
-    st_version_taken(s, &in);
-    st_lib_log_notices(s);
-    if (got != ST_OK)
-        return st_lib_fault(s, &s->log.fault);
+    code = st_lib_received(s, st_receive(&s->log, other, adopt, &in), &in);
+    if (code != STRATA_OK)
+        return code;
     if (in.own_found)
         st_lib_ledger_hold_to(s, 0, 0, "");
     st_lib_ledger_merge(s, other, in.joined);
     st_lib_take_names(s, other);
     st_heartbeat_each(s->log.env, other, take_slot, s, &fault);
-    st_lib_keep_waiting(s, in.waiting);
     out->records = in.records;
     out->writers = in.writers;
     out->waiting = in.waiting;
-    snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
-    if (in.forks > 0)
-        st_lib_notice(s,
-                      "%s exists here and there with different records under the same numbers; the "
-                      "records there were not received",
-                      in.fork);
-    if (in.joined)
-        st_lib_notice(s, "this copy was empty and has joined workspace %s", s->workspace_id);
     return st_lib_pending(s, &out->pending_after);
 }

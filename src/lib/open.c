@@ -2,7 +2,6 @@
 #include "lib/workspace.h"
 
 #include "ledger/ledger.h"
-#include "lib/facts/facts.h"
 #include "lib/files/files.h"
 #include "lib/ledger/claims.h"
 
@@ -35,8 +34,11 @@ enum st_code st_lib_state_of(const char *dir, const char *state_dir, char out[ST
     return st_find_state(start_of(dir), false, out, fault);
 }
 
-static enum st_code options_apply(strata *s, const strata_options *o, struct st_fault *fault)
+static enum st_code open_state(strata *s, const char *dir, const strata_options *o,
+                               struct st_fault *fault)
 {
+    char state[ST_PATH_SIZE], what[128];
+    const char *program = ST_HAS(o, program) && o->program != NULL ? o->program : "strata";
     if (ST_HAS(o, agent) && o->agent != NULL) {
         if (st_agent_check(st_str_of(o->agent)) != ST_OK) {
             st_fail(fault, ST_INVALID, "'%.80s' is not an agent's name", o->agent);
@@ -49,17 +51,8 @@ static enum st_code options_apply(strata *s, const strata_options *o, struct st_
     }
     if (ST_HAS(o, incarnation))
         s->incarnation = o->incarnation;
-    return ST_OK;
-}
-
-static enum st_code open_state(strata *s, const char *dir, const strata_options *o,
-                               struct st_fault *fault)
-{
-    char state[ST_PATH_SIZE], what[128];
-    const char *program = ST_HAS(o, program) && o->program != NULL ? o->program : "strata";
-    enum st_code code = options_apply(s, o, fault);
-    if (code == ST_OK)
-        code = st_lib_state_of(dir, ST_HAS(o, state_dir) ? o->state_dir : NULL, state, fault);
+    enum st_code code =
+        st_lib_state_of(dir, ST_HAS(o, state_dir) ? o->state_dir : NULL, state, fault);
     if (code != ST_OK)
         return code;
     snprintf(what, sizeof what, "%s%s%s", program, s->agent[0] != '\0' ? ", " : "", s->agent);
@@ -116,8 +109,7 @@ void strata_close(strata *s)
     st_files_close(s);
     st_ledger_close(s->ledger);
     st_index_close(s->index);
-    if (s->log.env != NULL)
-        st_marks_release(s);
+    st_fd_close(&s->marks_fd);
     st_fd_close(&s->slot_fd);
     st_log_close(&s->log);
     st_read_scratch_release(&s->read);

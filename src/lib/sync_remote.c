@@ -2,7 +2,6 @@
 #include "lib/ledger/ledger_access.h"
 
 #include "lib/workspace.h"
-#include "store/log/log_receive.h"
 #include "sync/sync.h"
 
 #include <inttypes.h>
@@ -29,27 +28,15 @@ static int sync_fault(struct round *r)
  */
 static bool repository_of(const strata *s, const char *dir, char out[ST_PATH_SIZE])
 {
-    char head[ST_PATH_SIZE + 8];
+    char head[ST_PATH_SIZE];
     snprintf(out, ST_PATH_SIZE, "%s", s->log.dir);
     char *slash = strrchr(out, '/');
     if (slash != NULL && strcmp(slash, "/strata") == 0) {
         *slash = '\0';
-        snprintf(head, sizeof head, "%s/HEAD", out);
-        if (st_exists(head))
+        if (st_exists(st_lib_path(head, out, "HEAD")))
             return true;
     }
     return st_find_repository(dir != NULL && dir[0] != '\0' ? dir : ".", out);
-}
-
-static int find_repository(strata *s, const char *dir, char out[ST_PATH_SIZE])
-{
-    if (repository_of(s, dir, out))
-        return STRATA_OK;
-    st_lib_fail(s, ST_UNAVAILABLE, "this workspace is not in a Git repository");
-    st_lib_hint(
-        s,
-        "`strata sync` exchanges records through Git; without Git, use `strata merge-state DIR`");
-    return ST_UNAVAILABLE;
 }
 
 /* --- the ledger ------------------------------------------------------------------------------- */
@@ -59,14 +46,15 @@ static bool ledger_wanted(const struct round *r)
     return ST_HAS(r->o, ledger) && r->o->ledger;
 }
 
-/* The head of the ledger, as this copy knows it. False: it has no entry. */
-static bool ledger_head(strata *s, struct st_ledger_head *head)
+/* The head of the ledger, as this copy knows it. Position 0: it has no entry. */
+static struct st_ledger_head ledger_head(strata *s)
 {
+    struct st_ledger_head head;
     strata_error error = s->error;
     bool known = st_ledger_exists(s->log.env, s->log.dir) && st_lib_ledger_open(s) == STRATA_OK &&
-                 st_ledger_head(s->ledger, head) == ST_OK && head->position > 0;
+                 st_ledger_head(s->ledger, &head) == ST_OK;
     s->error = error;
-    return known;
+    return known ? head : (struct st_ledger_head){0};
 }
 
 static void ledger_close(struct round *r)
@@ -100,10 +88,10 @@ static bool publishes_head(strata *s, const struct st_sync *y, const struct st_l
 /* Chooses what to publish of the ledger: the head, and with `log` also the entries. */
 static enum st_code ledger_offer(struct round *r, bool log)
 {
-    struct st_ledger_head head;
     ledger_close(r);
+    struct st_ledger_head head = ledger_head(r->s);
     r->y.ledger_head = (struct st_published_head){0};
-    if (!ledger_head(r->s, &head) || !publishes_head(r->s, &r->y, &head) || r->ledger_own)
+    if (head.position == 0 || !publishes_head(r->s, &r->y, &head) || r->ledger_own)
         return ST_OK;
     r->y.ledger_head.generation = head.generation;
     r->y.ledger_head.position = head.position;
@@ -116,8 +104,6 @@ static enum st_code ledger_offer(struct round *r, bool log)
 static void ledger_take(struct round *r, const struct st_remote_ref *ref, bool joined)
 {
     char state_dir[ST_PATH_SIZE];
-    struct st_ledger_head before = {0}, after = {0};
-    (void)ledger_head(r->s, &before);
     if (st_sync_stage_ledger(&r->y, ref, state_dir) != ST_OK) {
         st_lib_notice(r->s, "the ledger of %s was not received: %s", ref->manifest.name,
                       r->y.fault.message);
@@ -126,8 +112,6 @@ static void ledger_take(struct round *r, const struct st_remote_ref *ref, bool j
     strata_error error = r->s->error;
     st_lib_ledger_take(r->s, state_dir, joined);
     r->s->error = error;
-    if (ledger_head(r->s, &after) && after.position > before.position)
-        r->out->ledger_taken += after.position - before.position;
 }
 
 static bool ledger_after(const struct st_published_head *l, uint64_t generation, uint64_t position)
@@ -149,23 +133,22 @@ static struct st_remote_ref *ledger_further(struct st_remote_ref *ref, struct st
 /* Receives the most advanced ledger first. The others then have nothing new, or have diverged. */
 static void ledgers_take(struct round *r, bool joined)
 {
-    struct st_remote_ref *best;
-    do {
-        struct st_ledger_head known = {0};
-        (void)ledger_head(r->s, &known);
-        best = ledger_further(&r->y.mine, NULL, &known);
+    for (;;) {
+        struct st_ledger_head before = ledger_head(r->s);
+        struct st_remote_ref *best = ledger_further(&r->y.mine, NULL, &before);
         for (size_t i = 0; i < r->y.ref_count; i++)
-            best = ledger_further(&r->y.refs[i], best, &known);
+            best = ledger_further(&r->y.refs[i], best, &before);
         if (best == NULL)
             return;
         ledger_take(r, best, joined);
         best->ledger = joined = false; /* once is enough */
-        known = (struct st_ledger_head){0};
-        (void)ledger_head(r->s, &known);
-        bool behind = ledger_after(&best->manifest.ledger, known.generation, known.position);
+        struct st_ledger_head after = ledger_head(r->s);
+        if (after.position > before.position)
+            r->out->ledger_taken += after.position - before.position;
+        bool behind = ledger_after(&best->manifest.ledger, after.generation, after.position);
         r->ledger_behind = r->ledger_behind || behind;
         r->ledger_own = r->ledger_own || (behind && best->own);
-    } while (true);
+    }
 }
 
 /* This copy must still have all that it published of its ledger. Every publication names the
@@ -199,9 +182,9 @@ static int no_consent(struct round *r, const strata_sync_offer *offer)
                 "syncing with %.200s needs consent: %llu records of this copy%s would become "
                 "readable at %.200s",
                 r->y.remote, (unsigned long long)offer->records, ledger, r->url);
-    st_lib_hint(r->s, "nothing was sent; to agree, a person runs `strata sync` with this remote in "
-                      "a terminal, or with --yes");
-    return ST_DENIED;
+    return st_lib_hint(
+        r->s, "nothing was sent; to agree, a person runs `strata sync` with this remote in "
+              "a terminal, or with --yes");
 }
 
 static int agree(struct round *r)
@@ -251,15 +234,9 @@ static int receive(struct round *r)
             return sync_fault(r);
         s->log.receive_op = st_version_due(s);
         enum st_code code = st_receive_published(&s->log, stage, r->y.workspace, &in);
-        st_version_taken(s, &in);
         report_repair(s, &in.mended);
-        st_lib_log_notices(s);
-        if (code != ST_OK)
-            return st_lib_fault(s, &s->log.fault);
-        st_lib_keep_waiting(s, in.waiting);
-        snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
-        if (in.joined)
-            st_lib_notice(s, "this copy was empty and has joined workspace %s", s->workspace_id);
+        if (st_lib_received(s, code, &in) != STRATA_OK)
+            return s->error.code;
     }
     for (size_t i = 0; i < r->y.ref_count; i++)
         if (r->y.refs[i].manifest.name[0] != '\0' && !r->y.refs[i].refused)
@@ -267,11 +244,6 @@ static int receive(struct round *r)
     st_sync_take_board(&r->y);
     r->out->taken += in.records;
     r->out->waiting = in.waiting;
-    if (in.forks > 0)
-        st_lib_notice(s,
-                      "%s exists here and there with different records under the same numbers; the "
-                      "records there were not received",
-                      in.fork);
     ledger_hold_to(r, in.own_found || in.mended.records > 0);
     ledgers_take(r, in.joined);
     /* If something still waits, the next sync looks at it again. */
@@ -287,11 +259,11 @@ static int refused(struct round *r)
     const struct st_refusal *one = &r->y.refusals[0];
     st_lib_fail(r->s, ST_DAMAGED, "%.40s of %.100s cannot be used: %.300s", one->ref, r->y.remote,
                 one->why);
-    st_lib_hint(r->s, r->y.own_refused ? "it differs from what this copy sent; while it is there, "
-                                         "this copy can send nothing; a person has to look at it"
-                                       : "this reference was skipped, and all others were "
-                                         "received; a person has to look at it");
-    return ST_DAMAGED;
+    return st_lib_hint(r->s, r->y.own_refused
+                                 ? "it differs from what this copy sent; while it is there, "
+                                   "this copy can send nothing; a person has to look at it"
+                                 : "this reference was skipped, and all others were "
+                                   "received; a person has to look at it");
 }
 
 static int dry_run(struct round *r)
@@ -368,8 +340,7 @@ static int run(struct round *r)
     if (again) {
         st_lib_fail(r->s, ST_UNAVAILABLE, "a copy of this clone was faster %d times",
                     ST_SYNC_ATTEMPTS);
-        st_lib_hint(r->s, "nothing is lost; try again");
-        return ST_UNAVAILABLE;
+        return st_lib_hint(r->s, "nothing is lost; try again");
     }
     return code;
 }
@@ -403,10 +374,13 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     if (!ST_HAS(options, arg) || options->remote == NULL)
         return st_lib_fail(s, ST_USAGE, "no remote is given");
     int code = st_lib_pending(s, &out->pending_before);
-    if (code == STRATA_OK)
-        code = find_repository(s, options->dir, repository);
     if (code != STRATA_OK)
         return code;
+    if (!repository_of(s, options->dir, repository)) {
+        st_lib_fail(s, ST_UNAVAILABLE, "this workspace is not in a Git repository");
+        return st_lib_hint(s, "`strata sync` exchanges records through Git; without Git, use "
+                              "`strata merge-state DIR`");
+    }
     if (st_sync_begin(&r.y, &s->log, repository, false, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     r.y.git.network_ms = options->network_ms;
@@ -449,9 +423,8 @@ static int take_space(struct round *r, const char *space)
 
 static int take_spaces(struct round *r)
 {
-    struct st_buf spaces;
+    ST_AUTO(st_buf_release) struct st_buf spaces = st_lib_buf();
     uint64_t pending;
-    st_buf_init(&spaces, r->s->log.alloc);
     enum st_code code = st_sync_spaces(&r->y, &spaces);
     st_buf_add_char(&spaces, '\0');
     int result = code == ST_OK ? st_lib_pending(r->s, &pending) : sync_fault(r);
@@ -459,7 +432,6 @@ static int take_spaces(struct round *r)
     while (result == STRATA_OK && (space = strsep(&rest, "\n")) != NULL)
         if (space[0] != '\0')
             result = take_space(r, space);
-    st_buf_release(&spaces);
     return result;
 }
 
@@ -491,9 +463,8 @@ int st_sync_take_fetched(strata *s, bool *took)
 
 int strata_sync_remotes(strata *s, int (*visit)(void *arg, const char *remote), void *arg)
 {
-    struct st_buf list;
+    ST_AUTO(st_buf_release) struct st_buf list = st_lib_buf();
     struct st_fault fault;
-    st_buf_init(&list, s->log.alloc);
     enum st_code code = st_sync_remotes(&s->log, &list, &fault);
     st_buf_add_char(&list, '\0');
     if (code == ST_OK && list.failed)
@@ -503,6 +474,5 @@ int strata_sync_remotes(strata *s, int (*visit)(void *arg, const char *remote), 
     while (code == ST_OK && result == 0 && (line = strsep(&rest, "\n")) != NULL)
         if (line[0] != '\0')
             result = visit(arg, line);
-    st_buf_release(&list);
     return code == ST_OK ? (result < 0 ? result : STRATA_OK) : st_lib_fault(s, &fault);
 }

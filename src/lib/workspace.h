@@ -3,13 +3,15 @@
 #define ST_WORKSPACE_H
 
 #include "lib/base/handle.h"
+#include "store/log/log_receive.h"
 
 /* The state directory: `state_dir` if given, else the one of `dir`. */
 enum st_code st_lib_state_of(const char *dir, const char *state_dir, char out[ST_PATH_SIZE],
                              struct st_fault *fault);
 
-/* Remembers how many records of other copies wait. */
-void st_lib_keep_waiting(strata *s, uint64_t waiting);
+/* Call it after receiving records with log.receive_op set; `code` is the result. Reports what
+ * happened, and remembers how many records of other copies wait. */
+int st_lib_received(strata *s, enum st_code code, const struct st_received *in);
 /* Counts the conflicts. Call it before receiving records: it also gives the log its context. */
 int st_lib_pending(strata *s, uint64_t *count);
 

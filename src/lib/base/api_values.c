@@ -2,7 +2,16 @@
 #include "lib/base/handle.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
+
+int strata_entity_kind(const char *entity)
+{
+    _Static_assert((int)ST_ENTITY_NUMBERED == STRATA_ENTITY_NUMBERED &&
+                       (int)ST_ENTITY_DOCUMENT == STRATA_ENTITY_DOCUMENT,
+                   "both lists agree");
+    return (int)st_entity_kind(st_str_of(entity));
+}
 
 void st_id_format(struct st_dot dot, uint32_t op, char out[ST_ID_SIZE])
 {
@@ -10,6 +19,27 @@ void st_id_format(struct st_dot dot, uint32_t op, char out[ST_ID_SIZE])
                      dot.writer.epoch, dot.counter);
     if (op > 0)
         snprintf(out + n, ST_ID_SIZE - (size_t)n, ".%" PRIu32, op);
+}
+
+void st_lib_print(struct st_buf *out, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    size_t size = (size_t)vsnprintf(NULL, 0, format, args);
+    va_end(args);
+    va_start(args, format);
+    if (st_buf_reserve(out, size + 1))
+        out->n += (size_t)vsnprintf(out->p + out->n, size + 1, format, args);
+    va_end(args);
+}
+
+enum st_code st_lib_lend(strata *s, enum st_code code, struct st_buf *from, const char **text,
+                         size_t *size)
+{
+    *text = from->failed ? NULL : st_arena_text(&s->arena, st_buf_str(from));
+    *size = from->n;
+    st_buf_release(from);
+    return code == ST_OK && *text == NULL ? ST_NO_MEMORY : code;
 }
 
 bool st_lib_item(strata *s, const struct st_item *from, strata_item *out)
@@ -42,10 +72,7 @@ bool st_lib_attribute(strata *s, const struct st_attribute *from, strata_attribu
     for (size_t i = 0; i < from->count; i++) {
         const struct st_item *item = &from->items[i];
         /* The user sees several live adds of one member as one member: the latest. */
-        if (item->kind == ST_ITEM_MEMBER && i + 1 < from->count &&
-            from->items[i + 1].kind == ST_ITEM_MEMBER &&
-            from->items[i + 1].value_kind == item->value_kind &&
-            st_str_equal(from->items[i + 1].value, item->value))
+        if (item->kind == ST_ITEM_MEMBER && i + 1 < from->count && st_item_same(item, item + 1))
             continue;
         if (!st_lib_item(s, item, &items[out->count]))
             return false;

@@ -6,27 +6,10 @@
 #include <stdio.h>
 
 /* The public list of codes is a copy. Both lists must agree. */
-#define SAME(name, public_name) _Static_assert((int)ST_##name == (int)(public_name), #name)
-SAME(OK, STRATA_OK);
-SAME(USAGE, STRATA_USAGE);
-SAME(INVALID, STRATA_INVALID);
-SAME(LIMIT, STRATA_LIMIT);
-SAME(NOT_FOUND, STRATA_NOT_FOUND);
-SAME(CONFLICT, STRATA_CONFLICT);
-SAME(DENIED, STRATA_DENIED);
-SAME(NO_WORKSPACE, STRATA_NO_WORKSPACE);
-SAME(EXISTS, STRATA_EXISTS);
-SAME(TIMEOUT, STRATA_TIMEOUT);
-SAME(UNAVAILABLE, STRATA_UNAVAILABLE);
-SAME(READ_ONLY, STRATA_READ_ONLY);
-SAME(NO_SPACE, STRATA_NO_SPACE);
-SAME(OUTCOME_UNKNOWN, STRATA_OUTCOME_UNKNOWN);
-SAME(IO, STRATA_IO);
-SAME(DAMAGED, STRATA_DAMAGED);
-SAME(VERSION, STRATA_VERSION_NEWER);
-SAME(NO_MEMORY, STRATA_NO_MEMORY);
-SAME(INTERRUPTED, STRATA_INTERRUPTED);
-SAME(INTERNAL, STRATA_INTERNAL);
+#undef STRATA_VERSION /* the only code whose public name differs */
+#define STRATA_VERSION         STRATA_VERSION_NEWER
+#define SAME(name, value, ...) _Static_assert(STRATA_##name == (value), #name);
+ST_ERRORS(SAME)
 
 const char *strata_code_name(int code)
 {
@@ -37,9 +20,6 @@ int strata_code_exit(int code)
 {
     return st_code_exit((enum st_code)code);
 }
-
-/* --- errors ------------------------------------------------------------------------------------
- */
 
 void st_lib_error_set(strata *s, enum st_code code, const char *format, ...)
 {
@@ -53,6 +33,8 @@ void st_lib_error_set(strata *s, enum st_code code, const char *format, ...)
 
 int st_lib_error_of(strata_error *error, const struct st_fault *fault)
 {
+    if (error == NULL)
+        return fault->code;
     error->code = fault->code;
     snprintf(error->message, sizeof error->message, "%s", fault->message);
     snprintf(error->hint, sizeof error->hint, "%s", fault->hint);
@@ -64,9 +46,17 @@ int st_lib_fault(strata *s, const struct st_fault *fault)
     return st_lib_error_of(&s->error, fault);
 }
 
-void st_lib_hint(strata *s, const char *hint)
+int st_lib_hint(strata *s, const char *hint)
 {
     snprintf(s->error.hint, sizeof s->error.hint, "%s", hint);
+    return s->error.code;
+}
+
+int st_lib_fail_system(strata *s, int negative_errno, const char *verb, const char *path)
+{
+    struct st_fault fault;
+    st_fail_system(&fault, negative_errno, "cannot %s %s", verb, path);
+    return st_lib_fault(s, &fault);
 }
 
 int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint)
@@ -76,8 +66,7 @@ int st_lib_after_write(strata *s, int code, const char *recorded, const char *hi
         return code;
     st_lib_fail(s, ST_OUTCOME_UNKNOWN, "%s, but a later step failed (%s)", recorded,
                 strata_code_name(code));
-    st_lib_hint(s, hint);
-    return STRATA_OUTCOME_UNKNOWN;
+    return st_lib_hint(s, hint);
 }
 
 const strata_error *strata_last_error(const strata *s)

@@ -9,7 +9,6 @@
 #include "sync/git.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -19,6 +18,23 @@ static bool join(char out[ST_PATH_SIZE], const char *a, const char *b)
     int n = b[0] == '/' ? snprintf(out, ST_PATH_SIZE, "%s", b)
                         : snprintf(out, ST_PATH_SIZE, "%s/%s", strcmp(a, "/") == 0 ? "" : a, b);
     return n > 0 && n < ST_PATH_SIZE;
+}
+
+const char *st_lib_path(char out[ST_PATH_SIZE], const char *dir, const char *name)
+{
+    if (!join(out, dir, name))
+        out[0] = '\0';
+    return out;
+}
+
+/* Cuts the last name off a real path. False: it is the root. */
+static bool go_up(char *path)
+{
+    char *slash = strrchr(path, '/');
+    if (strcmp(path, "/") == 0 || slash == NULL)
+        return false;
+    slash[slash == path ? 1 : 0] = '\0';
+    return true;
 }
 
 /* The first line of a small file without its newline. */
@@ -35,9 +51,7 @@ static bool read_line(const char *path, char out[ST_PATH_SIZE])
 static bool common_dir(const char *git_dir, char out[ST_PATH_SIZE])
 {
     char path[ST_PATH_SIZE], line[ST_PATH_SIZE], joined[ST_PATH_SIZE];
-    if (!join(path, git_dir, "commondir"))
-        return false;
-    if (!read_line(path, line))
+    if (!read_line(st_lib_path(path, git_dir, "commondir"), line))
         return snprintf(out, ST_PATH_SIZE, "%s", git_dir) < ST_PATH_SIZE;
     return join(joined, git_dir, line) && st_real_path(joined, out);
 }
@@ -54,12 +68,10 @@ static bool is_git_dir(const char *dir)
 static bool own_git_dir(const char *dir, char out[ST_PATH_SIZE])
 {
     static const char prefix[] = "gitdir: ";
-    char path[ST_PATH_SIZE], line[ST_PATH_SIZE];
-    if (!join(path, dir, ".git"))
-        return false;
-    if (st_is_directory(path))
-        return snprintf(out, ST_PATH_SIZE, "%s", path) < ST_PATH_SIZE;
-    return st_is_file(path) && read_line(path, line) &&
+    char line[ST_PATH_SIZE];
+    if (st_is_directory(st_lib_path(out, dir, ".git")))
+        return true;
+    return st_is_file(out) && read_line(out, line) &&
            strncmp(line, prefix, sizeof prefix - 1) == 0 &&
            join(out, dir, line + sizeof prefix - 1);
 }
@@ -72,47 +84,31 @@ static bool git_dir_of(const char *dir, char out[ST_PATH_SIZE])
     return is_git_dir(dir) && snprintf(out, ST_PATH_SIZE, "%s", dir) < ST_PATH_SIZE;
 }
 
-static bool has_state(const char *state)
+bool st_is_state(const char *dir)
 {
     char path[ST_PATH_SIZE];
-    return join(path, state, "identity") && st_is_file(path);
-}
-
-/* Looks in one directory. *candidate: where the state would be, if this is a repository. */
-static bool look_in(const char *dir, char candidate[ST_PATH_SIZE], bool *repository)
-{
-    char git[ST_PATH_SIZE];
-    *repository = false;
-    if (join(candidate, dir, ".strata") && has_state(candidate))
-        return true;
-    /* The directory is a state directory itself. */
-    if (has_state(dir) && snprintf(candidate, ST_PATH_SIZE, "%s", dir) < ST_PATH_SIZE)
-        return true;
-    *repository = git_dir_of(dir, git) && join(candidate, git, "strata");
-    return *repository && has_state(candidate);
+    return st_is_file(st_lib_path(path, dir, "identity"));
 }
 
 enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE],
                            struct st_fault *fault)
 {
-    char at[PATH_MAX], candidate[ST_PATH_SIZE];
-    if (!st_real_path(dir, at))
+    char start[ST_PATH_SIZE], at[ST_PATH_SIZE], git[ST_PATH_SIZE];
+    bool repository;
+    if (!st_real_path(dir, start))
         return st_fail(fault, ST_INVALID, "cannot open the directory '%s': %s", dir,
                        strerror(errno));
-    char start[PATH_MAX];
-    strcpy(start, at);
-    for (;;) {
-        bool repository;
-        bool found = look_in(at, candidate, &repository);
-        if (found || (repository && for_init)) {
-            strcpy(out, candidate);
+    strcpy(at, start);
+    do {
+        if (join(out, at, ".strata") && st_is_state(out))
             return ST_OK;
-        }
-        char *slash = strrchr(at, '/');
-        if (repository || strcmp(at, "/") == 0 || slash == NULL)
-            break;
-        slash[slash == at ? 1 : 0] = '\0';
-    }
+        strcpy(out, at); /* the directory may be a state itself */
+        if (st_is_state(out))
+            return ST_OK;
+        repository = git_dir_of(at, git) && join(out, git, "strata");
+        if (repository && (for_init || st_is_state(out)))
+            return ST_OK;
+    } while (!repository && go_up(at));
     if (for_init)
         return join(out, start, ".strata")
                    ? ST_OK
@@ -123,17 +119,23 @@ enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE
 
 /* --- the work tree ---------------------------------------------------------------------------- */
 
-/* If `state` is the usual state of the work tree `at`: where that tree's list of files is. */
-static bool usual_home(const char *at, const char *state, char home[ST_PATH_SIZE])
+/* Equal paths need no system call. */
+static bool is_same(const char *a, const char *b)
 {
-    char path[ST_PATH_SIZE], own[ST_PATH_SIZE], common[ST_PATH_SIZE], theirs[ST_PATH_SIZE];
-    if (join(path, at, ".strata") && st_is_same_file(path, state))
+    return strcmp(a, b) == 0 || st_is_same_file(a, b);
+}
+
+/* If `state` is the usual state of the work tree `at`: where that tree's list of files is. `git`
+ * is the tree's own Git directory, or NULL. */
+static bool usual_home(const char *at, const char *git, const char *state, char home[ST_PATH_SIZE])
+{
+    char path[ST_PATH_SIZE], common[ST_PATH_SIZE];
+    if (is_same(st_lib_path(path, at, ".strata"), state))
         return join(home, state, "views");
-    if (!own_git_dir(at, own) || !common_dir(own, common) || !join(theirs, common, "strata") ||
-        !st_is_same_file(theirs, state))
+    if (git == NULL || !common_dir(git, common) ||
+        !is_same(st_lib_path(path, common, "strata"), state))
         return false;
-    return st_is_same_file(own, common) ? join(home, state, "views")
-                                        : join(home, own, "strata-views");
+    return is_same(git, common) ? join(home, state, "views") : join(home, git, "strata-views");
 }
 
 /* The same for a state elsewhere: one list for each directory that uses it. */
@@ -143,38 +145,30 @@ static bool other_home(const char *at, const char *state, char home[ST_PATH_SIZE
                     (unsigned long long)st_checksum(at, strlen(at))) < ST_PATH_SIZE;
 }
 
-enum st_code st_find_tree(const char *dir, const char *state, char root[ST_PATH_SIZE],
-                          char home[ST_PATH_SIZE])
+bool st_find_tree(const char *dir, const char *state, char root[ST_PATH_SIZE],
+                  char home[ST_PATH_SIZE])
 {
-    char at[PATH_MAX], git[ST_PATH_SIZE];
-    if (!st_real_path(dir, at))
-        return ST_NOT_FOUND;
-    for (;;) {
-        bool tree = own_git_dir(at, git);
-        if (!tree && is_git_dir(at))
-            return ST_NOT_FOUND;
-        if (usual_home(at, state, home))
-            return snprintf(root, ST_PATH_SIZE, "%s", at) < ST_PATH_SIZE ? ST_OK : ST_LIMIT;
-        if (tree || (other_home(at, state, home) && st_is_directory(home)))
-            break;
-        char *slash = strrchr(at, '/');
-        if (slash == NULL || strcmp(at, "/") == 0) {
-            if (!st_real_path(dir, at))
-                return ST_NOT_FOUND;
-            break;
-        }
-        slash[slash == at ? 1 : 0] = '\0';
-    }
+    char git[ST_PATH_SIZE];
+    bool found;
+    strcpy(root, dir);
+    do {
+        bool tree = own_git_dir(root, git);
+        if (!tree && is_git_dir(root))
+            return false;
+        if (usual_home(root, tree ? git : NULL, state, home))
+            return true;
+        found = tree || (other_home(root, state, home) && st_is_directory(home));
+    } while (!found && go_up(root));
+    if (!found)
+        strcpy(root, dir);
     /* A state that is not the usual one of any directory above. Inside a state there is no tree. */
-    if (has_state(at) || !other_home(at, state, home))
-        return ST_NOT_FOUND;
-    return snprintf(root, ST_PATH_SIZE, "%s", at) < ST_PATH_SIZE ? ST_OK : ST_LIMIT;
+    return !st_is_state(root) && other_home(root, state, home);
 }
 
-bool st_find_index(const char *root, char out[ST_PATH_SIZE])
+bool st_find_git_file(const char *root, const char *name, char out[ST_PATH_SIZE])
 {
     char own[ST_PATH_SIZE];
-    return own_git_dir(root, own) && join(out, own, "index");
+    return own_git_dir(root, own) && join(out, own, name);
 }
 
 bool st_find_exclude(const char *root, char out[ST_PATH_SIZE])
@@ -188,15 +182,12 @@ bool st_find_exclude(const char *root, char out[ST_PATH_SIZE])
 
 bool st_find_repository(const char *dir, char out[ST_PATH_SIZE])
 {
-    char at[PATH_MAX];
+    char at[ST_PATH_SIZE];
     if (!st_real_path(dir, at))
         return false;
-    while (!git_dir_of(at, out)) {
-        char *slash = strrchr(at, '/');
-        if (strcmp(at, "/") == 0 || slash == NULL)
+    while (!git_dir_of(at, out))
+        if (!go_up(at))
             return false;
-        slash[slash == at ? 1 : 0] = '\0';
-    }
     return true;
 }
 
@@ -220,7 +211,7 @@ static mode_t shared_bits(const char *value)
 struct st_group st_find_group(const char *state)
 {
     static const char *const args[] = {"config", "core.sharedRepository", NULL};
-    char up[ST_PATH_SIZE], parent[PATH_MAX], value[32];
+    char up[ST_PATH_SIZE], parent[ST_PATH_SIZE], value[32];
     struct st_git git;
     struct st_fault ignored;
     struct st_group own = st_group_of(state), around = st_group_around(state);

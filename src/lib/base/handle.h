@@ -14,7 +14,6 @@
 #define ST_HAS(o, field)                                                                           \
     ((o) != NULL && (o)->size >= offsetof(__typeof__(*(o)), field) + sizeof((o)->field))
 
-struct st_received;
 struct st_ledger;
 struct st_files;
 
@@ -83,22 +82,33 @@ static inline int st_lib_no_memory(strata *s)
 /* For a step that follows a write. A code that says "nothing was recorded" becomes
  * STRATA_OUTCOME_UNKNOWN; the message begins with `recorded`. Other codes pass. */
 int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint);
-void st_lib_hint(strata *s, const char *hint);
+/* Adds a hint to the error that was just set. */
+int st_lib_hint(strata *s, const char *hint);
+/* "cannot <verb> <path>", with the code and text of a negative errno value. */
+int st_lib_fail_system(strata *s, int negative_errno, const char *verb, const char *path);
 void st_lib_notice(strata *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Notices about what the log did when it was opened or locked. */
 void st_lib_log_notices(strata *s);
 
+static inline struct st_buf st_lib_buf(void)
+{
+    return (struct st_buf){.alloc = st_alloc_libc()};
+}
+
 /* --- find_workspace.c ------------------------------------------------------------------------- */
 
+/* Returns `out`, filled with <dir>/<name>. If that is too long, it is "", which names no file. */
+const char *st_lib_path(char out[ST_PATH_SIZE], const char *dir, const char *name);
+bool st_is_state(const char *dir);
 /* Where the state of dir is, or (for_init) would be. ST_NO_WORKSPACE, ST_LIMIT, ST_INVALID. */
 enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE],
                            struct st_fault *fault);
-/* The work tree that dir is in, and where the list of its views and tracked files is (it need not
- * exist). ST_NOT_FOUND: there is none, as in a bare repository. */
-enum st_code st_find_tree(const char *dir, const char *state, char root[ST_PATH_SIZE],
-                          char home[ST_PATH_SIZE]);
-/* The index of Git for a work tree. False: there is no Git. */
-bool st_find_index(const char *root, char out[ST_PATH_SIZE]);
+/* The work tree that the real path `dir` is in, and where the list of its views and tracked files
+ * is (it need not exist). False: there is none, as in a bare repository. */
+bool st_find_tree(const char *dir, const char *state, char root[ST_PATH_SIZE],
+                  char home[ST_PATH_SIZE]);
+/* A file in the Git directory of a work tree. False: there is no Git. */
+bool st_find_git_file(const char *root, const char *name, char out[ST_PATH_SIZE]);
 /* info/exclude of the work tree's clone. False: there is no Git. */
 bool st_find_exclude(const char *root, char out[ST_PATH_SIZE]);
 
@@ -115,13 +125,12 @@ struct st_group st_find_group(const char *state);
 
 /* The operation that announces our version, if the next record needs it; else NULL. */
 const struct st_op *st_version_due(strata *s);
-/* Call it after receiving records with that operation as log.receive_op. */
-void st_version_taken(strata *s, const struct st_received *in);
-/* Writes a record, with that operation if it is due. If `locked`, the caller holds the append
- * lock. */
-enum st_code st_version_write(strata *s, struct st_record *r, bool locked, bool flush);
-/* Which version a copy runs; lent by the arena. Within a read. */
-enum st_code st_version_of(strata *s, uint64_t replica, const char **version);
+/* Notes that a record of this epoch has that operation. */
+void st_version_announced(strata *s);
+/* Appends a record, with that operation if it is due. Needs the append lock. */
+enum st_code st_version_append(strata *s, struct st_record *r);
+/* All copies that have written a record; lent by the arena. Within a read. */
+enum st_code st_lib_replicas(strata *s, const strata_replica_info **out, size_t *count);
 /* How many copies run a version before `since` ("0.2.0"), and their names with commas between them,
  * lent by the arena. Such a copy does not apply operations that are new since then. Within a
  * read. */
@@ -131,6 +140,13 @@ int st_old_copies(strata *s, const char *since, const char **names, size_t *coun
 
 #define ST_ID_SIZE 80
 void st_id_format(struct st_dot dot, uint32_t op, char out[ST_ID_SIZE]);
+/* Appends to a buffer, as printf(3) formats. */
+void st_lib_print(struct st_buf *out, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Moves a buffer's text into the arena, and releases the buffer. Returns `code`, the result of
+ * filling the buffer, or ST_NO_MEMORY. */
+enum st_code st_lib_lend(strata *s, enum st_code code, struct st_buf *from, const char **text,
+                         size_t *size);
 /* Fills an attribute of the API from one of the core. False: out of memory. */
 bool st_lib_attribute(strata *s, const struct st_attribute *from, strata_attribute *out);
 bool st_lib_item(strata *s, const struct st_item *from, strata_item *out);
@@ -140,6 +156,12 @@ bool st_lib_item(strata *s, const struct st_item *from, strata_item *out);
 /* Opens the index if needed, resets the arena and begins a read. */
 int st_lib_begin(strata *s);
 void st_lib_end(strata *s);
+/* Ends a read whose result was `code`, and sets the error if it failed. */
+int st_lib_end_with(strata *s, enum st_code code);
+/* The same after a listing. A negative result of the caller's visitor is passed on. */
+int st_lib_end_visit(strata *s, enum st_code code, int result);
+/* A whole read, only for the totals. */
+int st_lib_totals(strata *s, struct st_index_totals *out);
 int st_lib_index_fault(strata *s, enum st_code code);
 /* A text that the caller gave with its size or with STRATA_NUL. NULL is the empty text. */
 struct st_str st_lib_text(const char *text, size_t size);
@@ -152,6 +174,8 @@ int st_lib_fit(strata *s, const char *what, struct st_str text, size_t max, stru
 
 /* --- writing.c -------------------------------------------------------------------------------- */
 
+/* A record of the handle's agent. It borrows the operations. */
+struct st_record st_lib_record(const strata *s, struct st_op *ops, size_t count);
 /* Checks the state, which cannot change before the write. Only STRATA_OK allows the write. */
 typedef int st_lib_check(strata *s, void *arg);
 /* Appends a record if `check` (may be NULL) agrees. Without STRATA_NO_FLUSH, waits until it is

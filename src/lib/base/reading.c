@@ -12,8 +12,7 @@ int st_lib_index_fault(strata *s, enum st_code code)
 static int lib_open_index(strata *s)
 {
     struct st_fault fault;
-    enum st_code code = s->index == NULL ? st_index_open(&s->index, &s->log, &fault) : ST_OK;
-    if (code != ST_OK)
+    if (s->index == NULL && st_index_open(&s->index, &s->log, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     return STRATA_OK;
 }
@@ -32,6 +31,28 @@ int st_lib_begin(strata *s)
 void st_lib_end(strata *s)
 {
     st_index_end(s->index);
+}
+
+int st_lib_end_with(strata *s, enum st_code code)
+{
+    int result = code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
+    st_lib_end(s);
+    return result;
+}
+
+int st_lib_end_visit(strata *s, enum st_code code, int result)
+{
+    int ended = st_lib_end_with(s, code);
+    return ended == STRATA_OK && result < 0 ? result : ended;
+}
+
+int st_lib_totals(strata *s, struct st_index_totals *out)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    st_index_totals(s->index, out);
+    return st_lib_end_with(s, ST_OK);
 }
 
 int strata_idle(strata *s)

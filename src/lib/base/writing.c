@@ -12,20 +12,10 @@ static int check_locked(strata *s, st_lib_check *check, void *arg)
     return result;
 }
 
-static int append_checked(strata *s, struct st_record *r, st_lib_check *check, void *arg)
+struct st_record st_lib_record(const strata *s, struct st_op *ops, size_t count)
 {
-    /* Do most of the catching up before taking the lock. */
-    int result = st_lib_begin(s);
-    if (result != STRATA_OK)
-        return result;
-    st_lib_end(s);
-    if (st_log_lock(&s->log) != ST_OK)
-        return st_lib_fault(s, &s->log.fault);
-    result = check_locked(s, check, arg);
-    if (result == STRATA_OK && st_version_write(s, r, true, false) != ST_OK)
-        result = st_lib_fault(s, &s->log.fault);
-    st_log_unlock(&s->log);
-    return result;
+    return (struct st_record){
+        .agent = st_str_of(s->agent), .incarnation = s->incarnation, .ops = ops, .op_count = count};
 }
 
 int st_lib_wait(strata *s, const struct st_record *r)
@@ -37,14 +27,21 @@ int st_lib_wait(strata *s, const struct st_record *r)
 
 int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags)
 {
-    bool flush = (flags & STRATA_NO_FLUSH) == 0;
-    int code = STRATA_OK;
-    if (check != NULL)
-        code = append_checked(s, r, check, arg);
-    else if (st_version_write(s, r, false, flush) != ST_OK)
+    struct st_index_totals totals;
+    /* The index does most of its catching up before the lock is taken. */
+    int code = check != NULL ? st_lib_totals(s, &totals) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+    if (st_log_lock(&s->log) == ST_OK) {
+        code = check != NULL ? check_locked(s, check, arg) : STRATA_OK;
+        if (code == STRATA_OK && st_version_append(s, r) != ST_OK)
+            code = st_lib_fault(s, &s->log.fault);
+        st_log_unlock(&s->log);
+    } else {
         code = st_lib_fault(s, &s->log.fault);
+    }
     st_lib_log_notices(s);
-    return code == STRATA_OK && check != NULL && flush ? st_lib_wait(s, r) : code;
+    return code == STRATA_OK && (flags & STRATA_NO_FLUSH) == 0 ? st_lib_wait(s, r) : code;
 }
 
 int strata_check(strata *s)

@@ -6,11 +6,6 @@
 /* --- checking ------------------------------------------------------------------------------------
  */
 
-static bool has_value(int kind)
-{
-    return kind == STRATA_SET || kind == STRATA_ADD || kind == STRATA_REMOVE;
-}
-
 static int convert_op(strata *s, const strata_op *from, struct st_op *to)
 {
     static const enum st_op_kind kinds[] = {
@@ -23,25 +18,23 @@ static int convert_op(strata *s, const strata_op *from, struct st_op *to)
     int code = st_lib_name(s, count ? "counter's name" : "entity", from->entity);
     if (code == STRATA_OK && !count)
         code = st_lib_name(s, "attribute", from->attribute);
-    if (code == STRATA_OK && !count &&
-        st_entity_kind(st_str_of(from->entity)) == ST_ENTITY_NUMBERED)
-        code =
-            st_lib_fail(s, ST_DENIED, "%s is a task or a message: it cannot be written as a fact",
-                        from->entity);
+    if (code != STRATA_OK)
+        return code;
+    if (!count && strata_entity_kind(from->entity) == STRATA_ENTITY_NUMBERED)
+        return st_lib_fail(s, ST_DENIED,
+                           "%s is a task or a message: it cannot be written as a fact",
+                           from->entity);
+    if (count && (from->delta > STRATA_DELTA_MAX || from->delta < -STRATA_DELTA_MAX))
+        return st_lib_fail(s, ST_LIMIT, "a counter changes by at most %lld at a time",
+                           (long long)STRATA_DELTA_MAX);
     *to = (struct st_op){
         .kind = kinds[from->kind],
+        .entity = st_str_of(from->entity),
+        .attribute = st_str_of(count ? NULL : from->attribute),
         .value_kind = from->link ? ST_VALUE_LINK : ST_VALUE_TEXT,
         .delta = from->delta,
     };
-    if (code != STRATA_OK)
-        return code;
-    to->entity = st_str_of(from->entity);
-    if (!count)
-        to->attribute = st_str_of(from->attribute);
-    else if (from->delta > STRATA_DELTA_MAX || from->delta < -STRATA_DELTA_MAX)
-        code = st_lib_fail(s, ST_LIMIT, "a counter changes by at most %lld at a time",
-                           (long long)STRATA_DELTA_MAX);
-    if (has_value(from->kind)) {
+    if (!count && from->kind != STRATA_UNSET) {
         to->value = st_lib_text(from->value, from->value_size);
         code = st_lib_value(s, "value", to->value);
         if (code == STRATA_OK && from->link && st_name_check(to->value) != ST_OK)
@@ -55,35 +48,6 @@ static int convert_op(strata *s, const strata_op *from, struct st_op *to)
 
 /* --- conditional writes ----------------------------------------------------------------------- */
 
-static bool is_expected(const struct st_attribute *a, const strata_expect *e)
-{
-    if (a->pending)
-        return false;
-    if (e->absent)
-        return !a->present;
-    return a->present && a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE &&
-           st_str_equal(a->items[a->shown].value, st_lib_text(e->value, e->value_size));
-}
-
-static int unexpected(strata *s, const strata_op *op, const struct st_attribute *a)
-{
-    const char *hint = "nothing was recorded; read the value again, then decide";
-    if (a->pending)
-        st_lib_fail(s, ST_CONFLICT, "%s %s has several unsettled values", op->entity,
-                    op->attribute);
-    else if (!a->present)
-        st_lib_fail(s, ST_CONFLICT, "%s %s has no value", op->entity, op->attribute);
-    else if (a->shown >= a->count)
-        st_lib_fail(s, ST_CONFLICT, "%s %s is a set of values", op->entity, op->attribute);
-    else
-        st_lib_fail(s, ST_CONFLICT, "%s %s is '%.*s'%s%.*s", op->entity, op->attribute,
-                    (int)(a->items[a->shown].value.n < 200 ? a->items[a->shown].value.n : 200),
-                    a->items[a->shown].value.p, a->items[a->shown].agent.n > 0 ? ", set by " : "",
-                    (int)a->items[a->shown].agent.n, a->items[a->shown].agent.p);
-    st_lib_hint(s, hint);
-    return ST_CONFLICT;
-}
-
 struct expectation {
     const strata_op *op;
     const strata_expect *expect;
@@ -92,143 +56,111 @@ struct expectation {
 static int check_expected(strata *s, void *arg)
 {
     const struct expectation *x = arg;
+    const char *entity = x->op->entity, *attribute = x->op->attribute;
+    const strata_expect *e = x->expect;
     struct st_attribute a;
-    enum st_code code = st_attribute_read(st_index_kv(s->index), st_str_of(x->op->entity),
-                                          st_str_of(x->op->attribute), &s->read, &a);
+    enum st_code code = st_fact_read(s, entity, attribute, &a);
     if (code != ST_OK)
         return st_lib_index_fault(s, code);
-    return is_expected(&a, x->expect) ? STRATA_OK : unexpected(s, x->op, &a);
+    const struct st_item *shown = a.shown < a.count ? &a.items[a.shown] : NULL;
+    bool expected = e->absent
+                        ? !a.present
+                        : shown != NULL && shown->kind == ST_ITEM_VALUE &&
+                              st_str_equal(shown->value, st_lib_text(e->value, e->value_size));
+    if (a.pending)
+        st_lib_fail(s, ST_CONFLICT, "%s %s has several unsettled values", entity, attribute);
+    else if (expected)
+        return STRATA_OK;
+    else if (!a.present)
+        st_lib_fail(s, ST_CONFLICT, "%s %s has no value", entity, attribute);
+    else if (shown == NULL)
+        st_lib_fail(s, ST_CONFLICT, "%s %s is a set of values", entity, attribute);
+    else
+        st_lib_fail(s, ST_CONFLICT, "%s %s is '%.*s'%s%.*s", entity, attribute,
+                    (int)(shown->value.n < 200 ? shown->value.n : 200), shown->value.p,
+                    shown->agent.n > 0 ? ", set by " : "", (int)shown->agent.n, shown->agent.p);
+    return st_lib_hint(s, "nothing was recorded; read the value again, then decide");
 }
 
 /* --- the answer ------------------------------------------------------------------------------- */
 
-static int fill_replaced(strata *s, const struct st_op *op, const struct st_item *mine,
-                         strata_written *w)
+static bool is_about_member(const struct st_op *op)
 {
-    w->replaced_count = mine->over_count;
-    if (mine->over_count == 0)
-        return STRATA_OK;
-    uint64_t number;
-    strata_event e;
-    struct st_dot over = mine->over;
-    uint32_t over_op = mine->over_op;
-    enum st_code code = st_history_find(s, op->entity, op->attribute, over, over_op, &number);
-    if (code == ST_OK)
-        code = st_history_event(s, number, &e);
-    if (code != ST_OK)
-        return st_lib_index_fault(s, code);
-    w->replaced = st_item_of_event(&e);
-    return STRATA_OK;
-}
-
-/* Another write has already replaced this one. So the history says what this one replaced. */
-static int fill_replaced_before(strata *s, const struct st_op *op, struct st_dot dot, uint32_t i,
-                                strata_written *w)
-{
-    uint64_t number;
-    strata_attribute before;
-    enum st_code code = st_history_find(s, op->entity, op->attribute, dot, i, &number);
-    if (code == ST_OK)
-        code = st_history_before(s, number, &before);
-    if (code != ST_OK)
-        return st_lib_index_fault(s, code);
-    w->replaced_count = (uint32_t)before.count;
-    if (before.count > 0)
-        w->replaced = before.items[0];
-    return STRATA_OK;
-}
-
-static enum st_code found_one(void *arg, struct st_str key, struct st_str value)
-{
-    (void)key, (void)value;
-    *(bool *)arg = true;
-    return ST_SCAN_STOP;
+    return op->kind == ST_OP_ADD || op->kind == ST_OP_REMOVE;
 }
 
 static enum st_code is_unseen(strata *s, struct st_dot dot, uint32_t op, bool *out)
 {
-    struct st_buf key;
-    st_buf_init(&key, st_alloc_libc());
-    st_unseen_key(&key, dot, op);
-    *out = false;
     const struct st_kv *kv = st_index_kv(s->index);
-    enum st_code code =
-        key.failed ? ST_NO_MEMORY
-                   : kv->scan(kv->ctx, st_buf_str(&key), (struct st_str){"", 0}, found_one, out);
-    st_buf_release(&key);
+    ST_AUTO(st_buf_release) struct st_buf key = st_lib_buf();
+    struct st_str value;
+    st_unseen_key(&key, dot, op);
+    enum st_code code = key.failed ? ST_NO_MEMORY : kv->get(kv->ctx, st_buf_str(&key), &value);
+    *out = code == ST_OK;
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+/* Whether an add or a remove changes anything, judged by the state before the write. */
+static enum st_code answer_before(strata *s, const struct st_op *op, strata_written *w)
+{
+    struct st_item member = {
+        .kind = ST_ITEM_MEMBER, .value_kind = op->value_kind, .value = op->value};
+    struct st_attribute a;
+    bool there = false;
+    enum st_code code = st_fact_read(s, op->entity.p, op->attribute.p, &a);
+    for (size_t k = 0; code == ST_OK && k < a.count; k++)
+        there = there || st_item_same(&a.items[k], &member);
+    w->changed = op->kind == ST_OP_ADD ? !there : there;
     return code;
 }
 
-static int answer_op(strata *s, const struct st_record *r, size_t i, strata_written *w)
+/* The total of a counter, or what a set or an unset replaced. */
+static enum st_code answer_after(strata *s, const struct st_record *r, uint32_t i,
+                                 strata_written *w)
 {
     const struct st_op *op = &r->ops[i];
-    const struct st_kv *kv = st_index_kv(s->index);
-    if (op->kind == ST_OP_COUNT) {
-        bool exists;
-        enum st_code code = st_counter_read(kv, op->entity, &w->total, &exists);
-        return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
-    }
     struct st_attribute a;
-    enum st_code code = st_attribute_read(kv, op->entity, op->attribute, &s->read, &a);
-    if (code != ST_OK)
-        return st_lib_index_fault(s, code);
+    bool exists;
+    if (op->kind == ST_OP_COUNT)
+        return st_counter_read(st_index_kv(s->index), op->entity, &w->total, &exists);
     w->changed = true;
-    code = is_unseen(s, r->dot, (uint32_t)i, &w->unseen);
+    enum st_code code = is_unseen(s, r->dot, i, &w->unseen);
+    if (code == ST_OK)
+        code = st_fact_read(s, op->entity.p, op->attribute.p, &a);
     if (code != ST_OK)
-        return st_lib_index_fault(s, code);
+        return code;
     for (size_t k = 0; k < a.count; k++) {
-        const struct st_item mine = a.items[k];
-        if (st_dot_compare(mine.dot, r->dot) != 0 || mine.op != i || mine.kind == ST_ITEM_MEMBER)
+        const struct st_item *mine = &a.items[k];
+        if (st_dot_compare(mine->dot, r->dot) != 0 || mine->op != i)
             continue;
-        return fill_replaced(s, op, &mine, w);
+        if (mine->over_count > 0)
+            code = st_history_item(s, op->entity, op->attribute, mine->over, mine->over_op,
+                                   &w->replaced);
+        w->replaced_count = code == ST_OK ? mine->over_count : 0;
+        return code;
     }
-    if (op->kind == ST_OP_SET || op->kind == ST_OP_UNSET)
-        return fill_replaced_before(s, op, r->dot, (uint32_t)i, w);
-    return STRATA_OK;
+    /* Another write has already replaced this one. So the history says what this one replaced. */
+    strata_attribute before;
+    code = st_history_before(s, r, i, &before);
+    if (code == ST_OK && before.count > 0) {
+        w->replaced_count = (uint32_t)before.count;
+        w->replaced = before.items[0];
+    }
+    return code;
 }
 
-static int answer(strata *s, const struct st_record *r, strata_written *written)
+/* Fills the answers that are due before the write, or those after it. */
+static int answer(strata *s, const struct st_record *r, bool before, strata_written *written)
 {
+    enum st_code got = ST_OK;
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    for (size_t i = 0; i < r->op_count && code == STRATA_OK; i++)
-        code = answer_op(s, r, i, &written[i]);
-    st_lib_end(s);
-    return code;
-}
-
-/* Whether add and remove change anything, judged by the state before the write. */
-static int look_before(strata *s, const struct st_record *r, strata_written *written)
-{
-    bool any = false;
-    for (size_t i = 0; i < r->op_count; i++)
-        any = any || r->ops[i].kind == ST_OP_ADD || r->ops[i].kind == ST_OP_REMOVE;
-    if (!any)
-        return STRATA_OK;
-    int result = st_lib_begin(s);
-    if (result != STRATA_OK)
-        return result;
-    for (size_t i = 0; i < r->op_count; i++) {
-        const struct st_op *op = &r->ops[i];
-        if (op->kind != ST_OP_ADD && op->kind != ST_OP_REMOVE)
-            continue;
-        struct st_attribute a;
-        enum st_code code =
-            st_attribute_read(st_index_kv(s->index), op->entity, op->attribute, &s->read, &a);
-        if (code != ST_OK) {
-            result = st_lib_index_fault(s, code);
-            break;
-        }
-        bool there = false;
-        for (size_t k = 0; k < a.count; k++)
-            there = there ||
-                    (a.items[k].kind == ST_ITEM_MEMBER && a.items[k].value_kind == op->value_kind &&
-                     st_str_equal(a.items[k].value, op->value));
-        written[i].changed = op->kind == ST_OP_ADD ? !there : there;
-    }
-    st_lib_end(s);
-    return result;
+    for (uint32_t i = 0; got == ST_OK && i < r->op_count; i++)
+        if (is_about_member(&r->ops[i]) == before)
+            got = before ? answer_before(s, &r->ops[i], &written[i])
+                         : answer_after(s, r, i, &written[i]);
+    return st_lib_end_with(s, got);
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */
@@ -251,26 +183,20 @@ static int write_record(strata *s, const strata_op *ops, struct st_record *r, un
 {
     bool want = written != NULL && (flags & STRATA_ANSWER) != 0;
     struct expectation x = {ops, expect};
-    int code = want ? look_before(s, r, written) : STRATA_OK;
+    size_t members = 0;
+    for (size_t i = 0; i < r->op_count; i++)
+        members += is_about_member(&r->ops[i]);
+    int code = want && members > 0 ? answer(s, r, true, written) : STRATA_OK;
     if (code == STRATA_OK)
         code = st_lib_append(s, r, expect != NULL ? check_expected : NULL, &x, flags);
     if (r->dot.counter != 0) /* it is in the log, whether on disk or not */
         note_own(s, ops, r, written);
-    if (code != STRATA_OK || !want)
+    if (code != STRATA_OK || !want || members == r->op_count)
         return code;
-    bool *changed = malloc(r->op_count);
-    if (changed == NULL)
-        return STRATA_OK;
-    for (size_t i = 0; i < r->op_count; i++)
-        changed[i] = written[i].changed;
     /* The write is kept whatever happens to the answer. */
-    if (answer(s, r, written) != STRATA_OK)
+    if (answer(s, r, false, written) != STRATA_OK)
         st_lib_notice(s, "the write is kept, but what it replaced could not be read: %s",
                       s->error.message);
-    for (size_t i = 0; i < r->op_count; i++)
-        if (r->ops[i].kind == ST_OP_ADD || r->ops[i].kind == ST_OP_REMOVE)
-            written[i].changed = changed[i];
-    free(changed);
     return STRATA_OK;
 }
 
@@ -284,22 +210,15 @@ int strata_write(strata *s, const strata_op *ops, size_t count, unsigned flags,
         return st_lib_fail(s, ST_USAGE, "only a single set or unset can expect a value");
     if (written != NULL)
         memset(written, 0, count * sizeof *written);
-    struct st_op one = {0}, *list = count == 1 ? &one : calloc(count, sizeof *list);
+    struct st_op *list = calloc(count, sizeof *list);
     if (list == NULL)
         return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
     int code = STRATA_OK;
     for (size_t i = 0; i < count && code == STRATA_OK; i++)
         code = convert_op(s, &ops[i], &list[i]);
-    if (code == STRATA_OK) {
-        struct st_record r = {
-            .agent = st_str_of(s->agent),
-            .incarnation = s->incarnation,
-            .ops = list,
-            .op_count = count,
-        };
+    struct st_record r = st_lib_record(s, list, count);
+    if (code == STRATA_OK)
         code = write_record(s, ops, &r, flags, expect, written);
-    }
-    if (list != &one)
-        free(list);
+    free(list);
     return code;
 }

@@ -7,23 +7,35 @@
 /* What the agent last read or wrote of an attribute; counter 0: nothing. */
 void st_mark_get(strata *s, const char *entity, const char *attribute, struct st_dot *dot);
 void st_mark_set(strata *s, const char *entity, const char *attribute, struct st_dot dot);
-/* The agent was shown this attribute. */
-void st_mark_read(strata *s, const strata_attribute *a, const struct st_attribute *from);
 
-/* Closes the file of the marks. */
-void st_marks_release(strata *s);
+/* --- within a read ---------------------------------------------------------------------------- */
 
-/* Finds the operation (dot, op) among the newest operations of an attribute; *number its entry. */
+enum st_code st_fact_read(strata *s, const char *entity, const char *attribute,
+                          struct st_attribute *out);
+/* The same for the caller of the API: notes that the agent has read it. */
+enum st_code st_fact_show(strata *s, const char *entity, const char *attribute,
+                          strata_attribute *out);
+
+/* One operation of the history. The record is lent until the next one is read. */
+struct st_past_op {
+    uint64_t number;
+    struct st_index_entry entry;
+    struct st_record record;
+    uint64_t newer_count; /* st_history_find(): later operations on the attribute */
+};
+
+#define ST_ANY_OP UINT32_MAX
+/* Searches the operations on an attribute for (dot, op), from the newest. ST_NOT_FOUND. */
 enum st_code st_history_find(strata *s, struct st_str entity, struct st_str attribute,
-                             struct st_dot dot, uint32_t op, uint64_t *number);
-/* Fills an event from entry `number`. */
-enum st_code st_history_event(strata *s, uint64_t number, strata_event *out);
-/* The value, member or absence that an event wrote. It borrows the strings of the event. */
-strata_item st_item_of_event(const strata_event *e);
+                             struct st_dot dot, uint32_t op, struct st_past_op *out);
+/* The value, member or absence that this operation wrote. */
+enum st_code st_history_item(strata *s, struct st_str entity, struct st_str attribute,
+                             struct st_dot dot, uint32_t op, strata_item *out);
 /* The attribute as it was: the latest value or absence and the members at that time. */
 enum st_code st_history_as_of(strata *s, const char *entity, const char *attribute,
                               uint64_t as_of_ms, strata_attribute *out);
-/* The attribute as the writer of entry `number` saw it just before that entry; without names. */
-enum st_code st_history_before(strata *s, uint64_t number, strata_attribute *out);
+/* The attribute as the writer of a record saw it just before operation `op`; without names. */
+enum st_code st_history_before(strata *s, const struct st_record *r, uint32_t op,
+                               strata_attribute *out);
 
 #endif

@@ -8,8 +8,7 @@ static int record_status(strata *s, const char *status)
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    struct st_buf key;
-    st_buf_init(&key, st_alloc_libc());
+    ST_AUTO(st_buf_release) struct st_buf key = st_lib_buf();
     st_key_status(&key, st_str_of(s->agent));
     const struct st_kv *kv = st_index_kv(s->index);
     struct st_str value;
@@ -17,12 +16,10 @@ static int record_status(strata *s, const char *status)
     bool same = !key.failed && kv->get(kv->ctx, st_buf_str(&key), &value) == ST_OK &&
                 st_status_decode(st_buf_str(&key), value, &row) == ST_OK &&
                 st_str_equal(row.status, st_str_of(status)) && row.incarnation == s->incarnation;
-    st_buf_release(&key);
     st_lib_end(s);
     if (!same) {
         struct st_op op = {.kind = ST_OP_BEAT, .value = st_str_of(status)};
-        struct st_record r = {
-            .agent = st_str_of(s->agent), .incarnation = s->incarnation, .ops = &op, .op_count = 1};
+        struct st_record r = st_lib_record(s, &op, 1);
         code = st_lib_append(s, &r, NULL, NULL, STRATA_NO_FLUSH);
     }
     if (code == STRATA_OK)

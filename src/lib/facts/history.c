@@ -17,201 +17,179 @@ static const int public_kinds[] = {
     [ST_OP_VERSION] = STRATA_OP_OTHER,
 };
 
-static enum st_code entry_record(strata *s, uint64_t number, struct st_index_entry *entry,
-                                 struct st_record *r)
+static enum st_code read_op(strata *s, uint64_t number, struct st_past_op *out)
 {
-    enum st_code code = st_index_entry(s->index, number, entry);
-    return code == ST_OK ? st_index_record(s->index, entry, r) : code;
+    out->number = number;
+    enum st_code code = st_index_entry(s->index, number, &out->entry);
+    return code == ST_OK ? st_index_record(s->index, &out->entry, &out->record) : code;
 }
 
-static enum st_code event_of(strata *s, uint64_t number, const struct st_index_entry *entry,
-                             const struct st_record *r, strata_event *out)
+static enum st_code event_of(strata *s, const struct st_past_op *past, strata_event *out)
 {
-    const struct st_op *op = &r->ops[entry->op];
+    const struct st_record *r = &past->record;
+    const struct st_op *op = &r->ops[past->entry.op];
     struct st_str value = op->kind == ST_OP_UNKNOWN ? op->raw : op->value;
     char ack[ST_ID_SIZE];
-    struct st_buf lines;
-    st_buf_init(&lines, st_alloc_libc());
     if (op->kind == ST_OP_ACK) {
         st_id_format(op->dot, 0, ack);
         value = st_str_of(ack);
     } else if (op->kind == ST_OP_EDIT) {
-        enum st_code code = st_edit_describe(st_index_kv(s->index), op, st_alloc_libc(), &lines);
-        if (code != ST_OK) {
-            st_buf_release(&lines);
-            return code;
-        }
+        value = ST_STR("");
     }
     *out = (strata_event){
-        .cursor = number,
+        .cursor = past->number,
         .time_ms = r->time.ms,
         .agent = st_arena_text(&s->arena, r->agent),
         .replica = st_lib_replica_name(s, r->dot.writer.replica),
         .kind = public_kinds[op->kind],
         .entity = st_arena_text(&s->arena, op->entity),
-        .attribute = st_arena_text(&s->arena, op->kind == ST_OP_EDIT ? ST_STR(ST_DOCUMENT_TEXT)
-                                                                     : op->attribute),
+        .attribute = st_arena_text(&s->arena, op->attribute),
         .value = st_arena_text(&s->arena, value),
         .value_size = value.n,
         .link = op->value_kind == ST_VALUE_LINK,
         .delta = op->delta,
-        .first = entry->previous == 0,
+        .first = past->entry.previous == 0,
     };
-    if (op->kind == ST_OP_EDIT) {
-        out->value = "";
-        out->value_size = 0;
-        out->changes = st_arena_text(&s->arena, st_buf_str(&lines));
-        out->changes_size = lines.n;
-    }
-    st_buf_release(&lines);
-    st_id_format(r->dot, entry->op, out->id);
-    bool ok = (op->kind != ST_OP_EDIT || out->changes != NULL) && out->agent != NULL &&
-              out->entity != NULL && out->attribute != NULL && out->value != NULL;
-    return ok ? ST_OK : ST_NO_MEMORY;
+    st_id_format(r->dot, past->entry.op, out->id);
+    if (out->agent == NULL || out->entity == NULL || out->attribute == NULL || out->value == NULL)
+        return ST_NO_MEMORY;
+    if (op->kind != ST_OP_EDIT)
+        return ST_OK;
+    struct st_buf lines = st_lib_buf();
+    out->attribute = ST_DOCUMENT_TEXT;
+    enum st_code code = st_edit_describe(st_index_kv(s->index), op, st_alloc_libc(), &lines);
+    return st_lib_lend(s, code, &lines, &out->changes, &out->changes_size);
 }
 
-enum st_code st_history_event(strata *s, uint64_t number, strata_event *out)
+static enum st_code item_of(strata *s, const struct st_past_op *past, strata_item *out)
 {
-    struct st_index_entry entry;
-    struct st_record r;
-    enum st_code code = entry_record(s, number, &entry, &r);
-    return code == ST_OK ? event_of(s, number, &entry, &r, out) : code;
+    const struct st_op *op = &past->record.ops[past->entry.op];
+    struct st_item item = {.kind = op->kind == ST_OP_UNSET ? ST_ITEM_ABSENT : ST_ITEM_VALUE,
+                           .value_kind = op->value_kind,
+                           .value = op->kind == ST_OP_EDIT ? ST_STR("") : op->value,
+                           .dot = past->record.dot,
+                           .op = past->entry.op,
+                           .time = past->record.time,
+                           .agent = past->record.agent};
+    if (op->kind == ST_OP_ADD)
+        item.kind = ST_ITEM_MEMBER;
+    return st_lib_item(s, &item, out) ? ST_OK : ST_NO_MEMORY;
+}
+
+/* The content of a tracked file after so many edits; lent. */
+static enum st_code text_after(strata *s, const char *entity, uint64_t edits, const char **out,
+                               size_t *size)
+{
+    struct st_buf text = st_lib_buf();
+    enum st_code code =
+        st_document_file(st_index_kv(s->index), st_str_of(entity), edits, st_alloc_libc(), &text);
+    return st_lib_lend(s, code, &text, out, size);
 }
 
 static enum st_code newest(strata *s, struct st_str entity, struct st_str attribute,
                            uint64_t *number)
 {
-    struct st_buf key;
-    st_buf_init(&key, st_alloc_libc());
+    ST_AUTO(st_buf_release) struct st_buf key = st_lib_buf();
     st_key_register(&key, entity, attribute);
-    enum st_code code =
-        key.failed ? ST_NO_MEMORY : st_index_head(s->index, st_buf_str(&key), number);
-    st_buf_release(&key);
-    return code;
+    return key.failed ? ST_NO_MEMORY : st_index_head(s->index, st_buf_str(&key), number);
 }
 
 enum st_code st_history_find(strata *s, struct st_str entity, struct st_str attribute,
-                             struct st_dot dot, uint32_t op, uint64_t *number)
+                             struct st_dot dot, uint32_t op, struct st_past_op *out)
 {
-    enum st_code code = newest(s, entity, attribute, number);
-    while (code == ST_OK && *number != 0) {
-        struct st_index_entry entry;
-        struct st_record r;
-        code = entry_record(s, *number, &entry, &r);
-        if (code == ST_OK && entry.op == op && st_dot_compare(r.dot, dot) == 0)
+    enum st_code code = newest(s, entity, attribute, &out->entry.previous);
+    for (out->newer_count = 0; code == ST_OK && out->entry.previous != 0; out->newer_count++) {
+        code = read_op(s, out->entry.previous, out);
+        if (code == ST_OK && (op == ST_ANY_OP || out->entry.op == op) &&
+            st_dot_compare(out->record.dot, dot) == 0)
             return ST_OK;
-        *number = entry.previous;
     }
     return code == ST_OK ? ST_NOT_FOUND : code;
 }
 
+enum st_code st_history_item(strata *s, struct st_str entity, struct st_str attribute,
+                             struct st_dot dot, uint32_t op, strata_item *out)
+{
+    struct st_past_op past;
+    enum st_code code = st_history_find(s, entity, attribute, dot, op, &past);
+    return code == ST_OK ? item_of(s, &past, out) : code;
+}
+
 /* --- as it was -------------------------------------------------------------------------------- */
 
-strata_item st_item_of_event(const strata_event *e)
-{
-    strata_item item = {
-        .kind = e->kind == STRATA_UNSET ? STRATA_ITEM_ABSENT
-                : e->kind == STRATA_ADD ? STRATA_ITEM_MEMBER
-                                        : STRATA_ITEM_VALUE,
-        .link = e->link,
-        .value = e->value,
-        .value_size = e->value_size,
-        .time_ms = e->time_ms,
-        .agent = e->agent,
-        .replica = e->replica,
-    };
-    memcpy(item.id, e->id, sizeof item.id);
-    return item;
-}
+/* An operation that was read for a replay. */
+struct change {
+    enum st_op_kind kind;
+    strata_item item;
+    const struct change *later;
+};
 
-static void add_item(strata_item *items, size_t *count, const strata_event *e)
-{
-    strata_item item = st_item_of_event(e);
-    item.shown = e->kind != STRATA_UNSET;
-    items[(*count)++] = item;
-}
-
-static void drop_member(strata_item *items, size_t *count, const strata_event *e)
+/* Returns how many items remain. */
+static size_t drop_member(strata_item *items, size_t count, const strata_item *member)
 {
     size_t kept = 0;
-    for (size_t i = 0; i < *count; i++) {
-        const strata_item *m = &items[i];
-        bool same = m->link == e->link && m->value_size == e->value_size &&
-                    memcmp(m->value, e->value, e->value_size) == 0;
-        if (!same)
+    for (size_t i = 0; i < count; i++)
+        if (items[i].link != member->link || strcmp(items[i].value, member->value) != 0)
             items[kept++] = items[i];
-    }
-    *count = kept;
+    return kept;
 }
 
-/* Whether this operation replaced all that its writer knew of the attribute. */
-static bool replaces_all(const struct st_record *r, uint32_t op, const struct st_writer *by)
+/* Applies the changes from the oldest, and returns the number of items. If copies wrote values
+ * concurrently, the later one counts, because it was shown then. */
+static size_t replay(const struct change *c, strata_item *items)
 {
-    return st_writer_compare(r->dot.writer, *by) == 0 &&
-           (r->ops[op].kind == ST_OP_SET || r->ops[op].kind == ST_OP_UNSET);
-}
-
-/* The numbers of an attribute's entries up to as_of_ms, from `number` backwards. If `by` is not
- * NULL, the list ends at the entry in which that writer replaced all values. */
-static enum st_code entries_until(strata *s, uint64_t number, uint64_t as_of_ms,
-                                  const struct st_writer *by, uint64_t **out, size_t *count)
-{
-    size_t cap = 0;
-    enum st_code code = ST_OK;
-    bool enough = false;
-    *out = NULL;
-    *count = 0;
-    while (code == ST_OK && number != 0 && !enough) {
-        struct st_index_entry entry;
-        struct st_record r;
-        code = entry_record(s, number, &entry, &r);
-        if (code != ST_OK)
-            break;
-        if (r.time.ms <= as_of_ms) {
-            if (!st_grow(out, &cap, *count + 1, sizeof **out))
-                return ST_NO_MEMORY;
-            (*out)[(*count)++] = number;
-        }
-        enough = by != NULL && replaces_all(&r, entry.op, by);
-        number = entry.previous;
-    }
-    return code;
-}
-
-/* If copies wrote values concurrently, the later one counts, because it was shown then. */
-static enum st_code replay(strata *s, const uint64_t *numbers, size_t n, strata_attribute *out)
-{
-    strata_item *items = st_arena_take(&s->arena, (n + 1) * sizeof *items);
-    if (items == NULL)
-        return ST_NO_MEMORY;
     size_t count = 0;
-    bool single = false;
-    for (size_t i = n; i > 0; i--) {
-        strata_event e;
-        enum st_code code = st_history_event(s, numbers[i - 1], &e);
+    for (; c != NULL; c = c->later) {
+        bool single = count == 1 && items[0].kind != STRATA_ITEM_MEMBER;
+        if (c->kind == ST_OP_SET || c->kind == ST_OP_UNSET) {
+            if (single && items[0].time_ms > c->item.time_ms &&
+                strcmp(items[0].replica, c->item.replica) != 0)
+                continue;
+            items[0] = c->item;
+            count = 1;
+        } else if (c->kind == ST_OP_ADD) {
+            bool absent = single && items[0].kind == STRATA_ITEM_ABSENT;
+            count = absent ? 0 : drop_member(items, count, &c->item);
+            items[count++] = c->item;
+        } else if (c->kind == ST_OP_REMOVE) {
+            count = drop_member(items, count, &c->item);
+        }
+    }
+    return count;
+}
+
+/* The items of an attribute after entry `number`, without changes later than as_of_ms. If `by` is
+ * not NULL, reads back only to where that writer replaced all that it knew. */
+static enum st_code items_after(strata *s, uint64_t number, uint64_t as_of_ms,
+                                const struct st_writer *by, strata_attribute *out)
+{
+    const struct change *oldest = NULL;
+    size_t count = 0;
+    for (struct st_past_op past; number != 0; number = past.entry.previous) {
+        enum st_code code = read_op(s, number, &past);
         if (code != ST_OK)
             return code;
-        if (e.kind == STRATA_SET || e.kind == STRATA_UNSET) {
-            if (single && count == 1 && items[0].time_ms > e.time_ms &&
-                strcmp(items[0].replica, e.replica) != 0)
-                continue;
-            count = 0;
-            single = true;
-            add_item(items, &count, &e);
-        } else if (e.kind == STRATA_ADD) {
-            if (single && count == 1 && items[0].kind == STRATA_ITEM_ABSENT)
-                count = 0;
-            single = false;
-            drop_member(items, &count, &e);
-            add_item(items, &count, &e);
-        } else if (e.kind == STRATA_REMOVE) {
-            drop_member(items, &count, &e);
-        }
+        if (past.record.time.ms > as_of_ms)
+            continue;
+        struct change *c = st_arena_take(&s->arena, sizeof *c);
+        if (c == NULL || item_of(s, &past, &c->item) != ST_OK)
+            return ST_NO_MEMORY;
+        c->kind = past.record.ops[past.entry.op].kind;
+        c->item.shown = c->kind != ST_OP_UNSET;
+        c->later = oldest;
+        oldest = c;
+        count++;
+        if (by != NULL && st_writer_compare(past.record.dot.writer, *by) == 0 &&
+            (c->kind == ST_OP_SET || c->kind == ST_OP_UNSET))
+            break;
     }
+    strata_item *items = st_arena_take(&s->arena, (count + 1) * sizeof *items);
+    if (items == NULL)
+        return ST_NO_MEMORY;
     out->items = items;
-    out->count = count;
-    out->present = count > 0 && items[0].kind != STRATA_ITEM_ABSENT;
-    if (count == 1 && items[0].kind == STRATA_ITEM_VALUE)
+    out->count = replay(oldest, items);
+    out->present = out->count > 0 && items[0].kind != STRATA_ITEM_ABSENT;
+    if (out->count == 1 && items[0].kind == STRATA_ITEM_VALUE)
         out->shown = &items[0];
     return ST_OK;
 }
@@ -219,49 +197,30 @@ static enum st_code replay(strata *s, const uint64_t *numbers, size_t n, strata_
 /* The text of a tracked file after the last edit up to as_of_ms. */
 static enum st_code text_as_of(strata *s, uint64_t number, uint64_t as_of_ms, strata_attribute *out)
 {
-    const struct st_kv *kv = st_index_kv(s->index);
-    struct st_str entity = st_str_of(out->entity);
-    struct st_index_entry entry;
-    struct st_record r;
-    struct st_buf text;
+    struct st_past_op past;
     uint64_t edits;
-    enum st_code code = st_document_edits(kv, entity, &s->read, &edits, NULL);
-    while (code == ST_OK && number != 0) {
-        code = entry_record(s, number, &entry, &r);
-        if (code == ST_OK && r.time.ms <= as_of_ms)
+    enum st_code code =
+        st_document_edits(st_index_kv(s->index), st_str_of(out->entity), &s->read, &edits, NULL);
+    for (; code == ST_OK && number != 0; number = past.entry.previous, edits--) {
+        code = read_op(s, number, &past);
+        if (code != ST_OK || past.record.time.ms <= as_of_ms)
             break;
-        number = entry.previous;
-        edits--;
     }
     if (code != ST_OK || number == 0)
         return code;
     strata_item *item = st_arena_take(&s->arena, sizeof *item);
-    st_buf_init(&text, st_alloc_libc());
-    if (item != NULL)
-        *item = (strata_item){.time_ms = r.time.ms,
-                              .agent = st_arena_text(&s->arena, r.agent),
-                              .replica = st_lib_replica_name(s, r.dot.writer.replica),
-                              .shown = true};
-    code =
-        item != NULL ? st_document_file(kv, entity, edits, st_alloc_libc(), &text) : ST_NO_MEMORY;
-    if (code == ST_OK) {
-        st_id_format(r.dot, entry.op, item->id);
-        item->value = st_arena_text(&s->arena, st_buf_str(&text));
-        item->value_size = text.n;
-        out->items = out->shown = item;
-        out->count = 1;
-        out->present = true;
-        code = item->value != NULL && item->agent != NULL ? ST_OK : ST_NO_MEMORY;
-    }
-    st_buf_release(&text);
-    return code;
+    if (item == NULL || item_of(s, &past, item) != ST_OK)
+        return ST_NO_MEMORY;
+    item->kind = STRATA_ITEM_VALUE;
+    out->items = out->shown = item;
+    out->count = 1;
+    out->present = item->shown = true;
+    return text_after(s, out->entity, edits, &item->value, &item->value_size);
 }
 
 enum st_code st_history_as_of(strata *s, const char *entity, const char *attribute,
                               uint64_t as_of_ms, strata_attribute *out)
 {
-    uint64_t *numbers = NULL;
-    size_t n = 0;
     *out = (strata_attribute){
         .entity = st_arena_text(&s->arena, st_str_of(entity)),
         .attribute = st_arena_text(&s->arena, st_str_of(attribute)),
@@ -272,140 +231,93 @@ enum st_code st_history_as_of(strata *s, const char *entity, const char *attribu
     enum st_code code = newest(s, st_str_of(entity), st_str_of(attribute), &number);
     if (code == ST_OK && st_document_is_text(st_str_of(entity), st_str_of(attribute)))
         return text_as_of(s, number, as_of_ms, out);
-    if (code == ST_OK)
-        code = entries_until(s, number, as_of_ms, NULL, &numbers, &n);
-    if (code == ST_OK)
-        code = replay(s, numbers, n, out);
-    free(numbers);
-    return code;
+    return code == ST_OK ? items_after(s, number, as_of_ms, NULL, out) : code;
 }
 
-enum st_code st_history_before(strata *s, uint64_t number, strata_attribute *out)
+enum st_code st_history_before(strata *s, const struct st_record *r, uint32_t op,
+                               strata_attribute *out)
 {
-    uint64_t *numbers = NULL;
-    size_t n = 0;
-    struct st_index_entry entry;
-    struct st_record r;
+    struct st_past_op past;
     *out = (strata_attribute){.entity = "", .attribute = ""};
-    enum st_code code = entry_record(s, number, &entry, &r);
-    struct st_writer by = r.dot.writer;
-    if (code == ST_OK)
-        code = entries_until(s, entry.previous, UINT64_MAX, &by, &numbers, &n);
-    if (code == ST_OK)
-        code = replay(s, numbers, n, out);
-    free(numbers);
-    return code;
+    enum st_code code =
+        st_history_find(s, r->ops[op].entity, r->ops[op].attribute, r->dot, op, &past);
+    return code == ST_OK ? items_after(s, past.entry.previous, UINT64_MAX, &r->dot.writer, out)
+                         : code;
 }
 
 /* --- history ---------------------------------------------------------------------------------- */
 
-/* One attribute's chain, being walked from its newest entry back. */
+/* One attribute's entries, being walked from the newest back. */
 struct chain {
+    struct st_str attribute; /* lent by the arena, until the first visit */
     uint64_t number;
-    uint64_t edits; /* a tracked file's number of edits after this entry; else 0 */
+    uint64_t edits; /* a tracked file's number of edits after this entry */
 };
 
 struct chains {
     strata *s;
     struct chain *list;
     size_t count, cap;
-    struct st_buf names; /* entity NUL attribute NUL */
-    /* What is live, as (dot, operation). */
-    struct live {
-        struct st_dot dot;
-        uint32_t op;
-    } * live;
+    struct st_run_id *live; /* the operations that are not superseded */
     size_t live_count, live_cap;
 };
 
 static enum st_code collect(void *arg, const struct st_attribute *a)
 {
     struct chains *c = arg;
-    st_buf_add(&c->names, a->entity.p, a->entity.n);
-    st_buf_add_char(&c->names, '\0');
-    st_buf_add(&c->names, a->attribute.p, a->attribute.n);
-    st_buf_add_char(&c->names, '\0');
-    if (!st_grow(&c->live, &c->live_cap, c->live_count + a->count, sizeof *c->live))
+    const char *name = st_arena_text(&c->s->arena, a->attribute);
+    if (name == NULL || !st_grow(&c->list, &c->cap, c->count + 1, sizeof *c->list) ||
+        !st_grow(&c->live, &c->live_cap, c->live_count + a->count, sizeof *c->live))
         return ST_NO_MEMORY;
+    c->list[c->count++] = (struct chain){.attribute = st_str_of(name)};
     for (size_t i = 0; i < a->count; i++)
-        c->live[c->live_count++] = (struct live){a->items[i].dot, a->items[i].op};
-    return c->names.failed ? ST_NO_MEMORY : ST_OK;
-}
-
-static enum st_code chains_begin(struct chains *c)
-{
-    const char *p = c->names.p, *end = c->names.p + c->names.n;
-    while (p != NULL && p < end) {
-        const char *entity = p, *attribute = p + strlen(p) + 1;
-        p = attribute + strlen(attribute) + 1;
-        if (!st_grow(&c->list, &c->cap, c->count + 1, sizeof *c->list))
-            return ST_NO_MEMORY;
-        struct chain *next = &c->list[c->count++];
-        *next = (struct chain){0};
-        enum st_code code = newest(c->s, st_str_of(entity), st_str_of(attribute), &next->number);
-        if (code == ST_OK && st_document_is_text(st_str_of(entity), st_str_of(attribute)))
-            code = st_document_edits(st_index_kv(c->s->index), st_str_of(entity), &c->s->read,
-                                     &next->edits, NULL);
-        if (code != ST_OK)
-            return code;
-    }
+        c->live[c->live_count++] = (struct st_run_id){a->items[i].dot, a->items[i].op};
     return ST_OK;
 }
 
-/* An edit of a tracked file is shown as the text that it led to. */
-static enum st_code add_text(strata *s, const struct chain *at, strata_event *e)
+static enum st_code chains_begin(struct chains *c, struct st_str entity, const char *attribute)
 {
-    struct st_buf text;
-    st_buf_init(&text, st_alloc_libc());
-    enum st_code code = st_document_file(st_index_kv(s->index), st_str_of(e->entity), at->edits,
-                                         st_alloc_libc(), &text);
-    e->kind = STRATA_SET;
-    e->value = st_arena_text(&s->arena, st_buf_str(&text));
-    e->value_size = text.n;
-    st_buf_release(&text);
-    return code == ST_OK && e->value == NULL ? ST_NO_MEMORY : code;
-}
-
-static bool is_live(const struct chains *c, struct st_dot dot, uint32_t op)
-{
-    for (size_t i = 0; i < c->live_count; i++)
-        if (c->live[i].op == op && st_dot_compare(c->live[i].dot, dot) == 0)
-            return true;
-    return false;
-}
-
-static enum st_code chains_visit(struct chains *c, size_t limit,
-                                 int (*visit)(void *arg, const strata_event *e), void *arg,
-                                 int *result)
-{
-    for (size_t n = 0; limit == 0 || n < limit; n++) {
-        struct chain *best = NULL;
-        for (size_t i = 0; i < c->count; i++)
-            if (c->list[i].number != 0 && (best == NULL || c->list[i].number > best->number))
-                best = &c->list[i];
-        if (best == NULL)
-            return ST_OK;
-        struct st_index_entry entry;
-        struct st_record r;
-        strata_event e;
-        st_arena_reset(&c->s->arena);
-        enum st_code code = entry_record(c->s, best->number, &entry, &r);
-        if (code == ST_OK)
-            code = event_of(c->s, best->number, &entry, &r, &e);
-        if (code != ST_OK)
-            return code;
-        if (e.kind == STRATA_EDIT)
-            code = add_text(c->s, best, &e);
-        if (code != ST_OK)
-            return code;
-        e.current = is_live(c, r.dot, entry.op);
-        best->number = entry.previous;
-        best->edits--;
-        *result = visit(arg, &e);
-        if (*result != 0)
-            return ST_OK;
+    const struct st_kv *kv = st_index_kv(c->s->index);
+    struct st_attribute a;
+    enum st_code code = attribute != NULL ? st_fact_read(c->s, entity.p, attribute, &a)
+                                          : st_attribute_each(kv, entity, ST_STR(""), ST_STR(""),
+                                                              &c->s->read, collect, c);
+    if (code == ST_OK && attribute != NULL)
+        code = collect(c, &a);
+    for (size_t i = 0; code == ST_OK && i < c->count; i++) {
+        code = newest(c->s, entity, c->list[i].attribute, &c->list[i].number);
+        if (code == ST_OK && st_document_is_text(entity, c->list[i].attribute))
+            code = st_document_edits(kv, entity, &c->s->read, &c->list[i].edits, NULL);
     }
-    return ST_OK;
+    return code;
+}
+
+/* Takes the newest event off the chains. ST_SCAN_STOP: none is left. */
+static enum st_code chains_next(struct chains *c, strata_event *e)
+{
+    struct chain *best = NULL;
+    struct st_past_op past;
+    for (size_t i = 0; i < c->count; i++)
+        if (c->list[i].number != 0 && (best == NULL || c->list[i].number > best->number))
+            best = &c->list[i];
+    if (best == NULL)
+        return ST_SCAN_STOP;
+    st_arena_reset(&c->s->arena);
+    enum st_code code = read_op(c->s, best->number, &past);
+    if (code == ST_OK)
+        code = event_of(c->s, &past, e);
+    if (code != ST_OK)
+        return code;
+    if (e->kind == STRATA_EDIT) { /* shown as the text that it led to */
+        e->kind = STRATA_SET;
+        code = text_after(c->s, e->entity, best->edits, &e->value, &e->value_size);
+    }
+    struct st_run_id id = {past.record.dot, past.entry.op};
+    for (size_t i = 0; !e->current && i < c->live_count; i++)
+        e->current = st_run_id_compare(c->live[i], id) == 0;
+    best->number = past.entry.previous;
+    best->edits--;
+    return code;
 }
 
 int strata_history(strata *s, const char *entity, const char *attribute, size_t limit,
@@ -419,30 +331,17 @@ int strata_history(strata *s, const char *entity, const char *attribute, size_t 
     if (code != STRATA_OK)
         return code;
     struct chains c = {.s = s};
-    st_buf_init(&c.names, st_alloc_libc());
-    enum st_code got;
     int result = 0;
-    const struct st_kv *kv = st_index_kv(s->index);
-    if (attribute != NULL) {
-        struct st_attribute a;
-        got = st_attribute_read(kv, st_str_of(entity), st_str_of(attribute), &s->read, &a);
+    enum st_code got = chains_begin(&c, st_str_of(entity), attribute);
+    for (size_t n = 0; got == ST_OK && result == 0 && (limit == 0 || n < limit); n++) {
+        strata_event e;
+        got = chains_next(&c, &e);
         if (got == ST_OK)
-            got = collect(&c, &a);
-    } else {
-        got = st_attribute_each(kv, st_str_of(entity), (struct st_str){"", 0},
-                                (struct st_str){"", 0}, &s->read, collect, &c);
+            result = visit(arg, &e);
     }
-    if (got == ST_OK)
-        got = chains_begin(&c);
-    if (got == ST_OK)
-        got = chains_visit(&c, limit, visit, arg, &result);
-    if (got != ST_OK)
-        code = st_lib_index_fault(s, got);
-    st_lib_end(s);
     free(c.list);
     free(c.live);
-    st_buf_release(&c.names);
-    return code == STRATA_OK && result < 0 ? result : code;
+    return st_lib_end_visit(s, got == ST_SCAN_STOP ? ST_OK : got, result);
 }
 
 /* --- events ----------------------------------------------------------------------------------- */
@@ -456,34 +355,28 @@ int strata_events(strata *s, uint64_t after, size_t limit, uint64_t *next,
         return code;
     struct st_index_totals totals;
     st_index_totals(s->index, &totals);
-    enum st_code got = ST_OK;
-    for (size_t n = 0; got == ST_OK && result == 0 && *next < totals.entries; n++) {
-        if (limit != 0 && n == limit)
-            break;
+    for (; result == 0 && *next < totals.entries && (limit == 0 || *next - after < limit);
+         ++*next) {
+        struct st_past_op past;
         strata_event e;
         st_arena_reset(&s->arena);
-        got = st_history_event(s, *next + 1, &e);
+        enum st_code got = read_op(s, *next + 1, &past);
+        if (got == ST_OK)
+            got = event_of(s, &past, &e);
         if (got != ST_OK)
-            break;
+            return st_lib_end_with(s, got);
         result = visit(arg, &e);
-        (*next)++;
     }
-    if (got != ST_OK)
-        code = st_lib_index_fault(s, got);
-    st_lib_end(s);
-    return code == STRATA_OK && result < 0 ? result : code;
+    return st_lib_end_visit(s, ST_OK, result);
 }
 
 int strata_events_end(strata *s, uint64_t *cursor)
 {
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
     struct st_index_totals totals;
-    st_index_totals(s->index, &totals);
-    *cursor = totals.entries;
-    st_lib_end(s);
-    return STRATA_OK;
+    int code = st_lib_totals(s, &totals);
+    if (code == STRATA_OK)
+        *cursor = totals.entries;
+    return code;
 }
 
 /* How often a waiting process polls: too fast for a person to notice, and still cheap. */

@@ -24,12 +24,9 @@ struct read_mark {
 static uint64_t hash_of(const char *entity, const char *attribute)
 {
     char key[2 * ST_NAME_SIZE_MAX + 2];
-    size_t n = strlen(entity), m = strlen(attribute);
-    ST_ASSERT(n <= ST_NAME_SIZE_MAX && m <= ST_NAME_SIZE_MAX);
-    memcpy(key, entity, n + 1);
-    key[n] = '\n';
-    memcpy(key + n + 1, attribute, m + 1);
-    uint64_t hash = st_checksum(key, n + 1 + m);
+    size_t n = (size_t)snprintf(key, sizeof key, "%s\n%s", entity, attribute);
+    ST_ASSERT(n < sizeof key);
+    uint64_t hash = st_checksum(key, n);
     return hash != 0 ? hash : 1;
 }
 
@@ -40,12 +37,11 @@ static bool marks_open(strata *s)
         return false;
     if (s->marks_fd >= 0)
         return true;
-    char path[ST_PATH_SIZE + 80];
-    snprintf(path, sizeof path, "%s/reads", s->log.dir);
-    if (!st_directory_make(path, 0777))
-        return false;
+    char dir[ST_PATH_SIZE], path[ST_PATH_SIZE + 80];
     snprintf(path, sizeof path, "%s/reads/%s", s->log.dir, s->agent);
     s->marks_fd = s->log.env->open(s->log.env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (s->marks_fd < 0 && st_directory_make(st_lib_path(dir, s->log.dir, "reads"), 0777))
+        s->marks_fd = s->log.env->open(s->log.env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
     return s->marks_fd >= 0;
 }
 
@@ -100,15 +96,4 @@ void st_mark_set(strata *s, const char *entity, const char *attribute, struct st
     uint64_t at = ((hash % SETS) * WAYS + chosen) * sizeof p;
     (void)s->log.env->pwrite(s->log.env->ctx, s->marks_fd, &p, sizeof p,
                              at); /* a mark may be lost */
-}
-
-void st_marks_release(strata *s)
-{
-    st_fd_close(&s->marks_fd);
-}
-
-void st_mark_read(strata *s, const strata_attribute *a, const struct st_attribute *from)
-{
-    if (from->shown < from->count)
-        st_mark_set(s, a->entity, a->attribute, from->items[from->shown].dot);
 }

@@ -11,16 +11,11 @@ static enum st_code visit_found(strata *s, const struct st_buf *found,
     while (p != NULL && p < end && *result == 0) {
         const char *entity = p, *attribute = p + strlen(p) + 1;
         p = attribute + strlen(attribute) + 1;
-        struct st_attribute a;
         strata_attribute out;
         st_arena_reset(&s->arena);
-        enum st_code code = st_attribute_read(st_index_kv(s->index), st_str_of(entity),
-                                              st_str_of(attribute), &s->read, &a);
-        if (code == ST_OK && !st_lib_attribute(s, &a, &out))
-            code = ST_NO_MEMORY;
+        enum st_code code = st_fact_show(s, entity, attribute, &out);
         if (code != ST_OK)
             return code;
-        st_mark_read(s, &out, &a);
         *result = visit(arg, &out);
     }
     return ST_OK;
@@ -47,8 +42,7 @@ int strata_search(strata *s, const char *words, size_t limit,
     code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    struct st_buf found;
-    st_buf_init(&found, st_alloc_libc());
+    ST_AUTO(st_buf_release) struct st_buf found = st_lib_buf();
     bool more;
     got = st_search(s->index, words, limit, &found, &more);
     if (more)
@@ -58,11 +52,5 @@ int strata_search(strata *s, const char *words, size_t limit,
                       ST_SEARCH_TERMS_MAX);
     if (got == ST_OK)
         got = visit_found(s, &found, visit, arg, &result);
-    st_buf_release(&found);
-    if (got != ST_OK)
-        code = st_lib_index_fault(s, got);
-    st_lib_end(s);
-    if (code == STRATA_NOT_FOUND)
-        code = STRATA_OK;
-    return code == STRATA_OK && result < 0 ? result : code;
+    return st_lib_end_visit(s, got == ST_NOT_FOUND ? ST_OK : got, result);
 }

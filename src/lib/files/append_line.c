@@ -4,41 +4,28 @@
 #include "lib/files/files.h"
 
 #include "markdown/line_merge.h"
-#include "store/log/log.h"
 
 #include <errno.h>
-#include <stdio.h>
 
-/* One write(2) at the end, flushed. *again: the file was replaced meanwhile. */
-static enum st_code append_once(strata *s, const char *path, struct st_str text, bool *again,
-                                struct st_fault *fault)
+/* One write(2) at the end, flushed. Repeats it if another process replaced the file meanwhile. */
+static int append_plain(strata *s, const char *relative, const char *path, struct st_str text)
 {
-    struct st_appending file;
-    struct st_buf line = {.alloc = st_alloc_libc()};
-    if (!st_appending_open(&file, path, true))
-        return st_fail_system(fault, -errno, "cannot open %s", path);
-    st_line_append(&line, file.last, text);
-    st_point(&s->log, "append.opened");
-    enum st_code code = ST_OK;
-    if (line.failed)
-        code = st_fail(fault, ST_NO_MEMORY, "out of memory");
-    else if (!st_appending_write(&file, path, st_buf_str(&line)))
-        code = st_fail_system(fault, -errno, "cannot append to %s", path);
-    *again = file.replaced;
-    st_fd_close(&file.fd);
-    st_buf_release(&line);
-    return code;
-}
-
-static int append_plain(strata *s, const char *relative, const char *path, struct st_str line)
-{
-    struct st_fault fault;
-    bool again = true;
-    for (int i = 0; again && i < ST_FILES_TRIES; i++)
-        if (append_once(s, path, line, &again, &fault) != ST_OK)
-            return st_lib_fault(s, &fault);
+    struct st_appending file = {.replaced = true};
+    for (int i = 0; file.replaced && i < ST_FILES_TRIES; i++) {
+        ST_AUTO(st_buf_release) struct st_buf line = st_lib_buf();
+        if (!st_appending_open(&file, path, true))
+            return st_lib_fail_system(s, -errno, "open", path);
+        st_line_append(&line, file.last, text);
+        st_point(&s->log, "append.opened");
+        int code = line.failed ? st_lib_no_memory(s) : STRATA_OK;
+        if (code == STRATA_OK && !st_appending_write(&file, path, st_buf_str(&line)))
+            code = st_lib_fail_system(s, -errno, "append to", path);
+        st_fd_close(&file.fd);
+        if (code != STRATA_OK)
+            return code;
+    }
     s->files->recorded = true;
-    if (!again)
+    if (!file.replaced)
         return STRATA_OK;
     return st_lib_fail(s, ST_OUTCOME_UNKNOWN,
                        "%s was replaced by another process each time: the line may not be in it",

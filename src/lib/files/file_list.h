@@ -68,7 +68,6 @@ struct st_file_list {
     struct st_arena arena;
 };
 
-void st_file_list_init(struct st_file_list *r);
 void st_file_list_release(struct st_file_list *r);
 /* Adds the entries stored in `path`. ST_OK, ST_NOT_FOUND, ST_DAMAGED, ST_VERSION, ... After an
  * error, the list is empty. */
@@ -79,8 +78,6 @@ enum st_code st_file_list_save(const struct st_file_list *r, const struct st_env
 /* Strings are copied. NULL: out of memory. */
 struct st_file_entry *st_file_list_add(struct st_file_list *r, const struct st_file_entry *entry);
 void st_file_list_remove(struct st_file_list *r, struct st_file_entry *entry);
-/* Copies a string for an entry; NULL: out of memory. */
-const char *st_file_list_text(struct st_file_list *r, const char *text);
 
 /* Whether the stamp proves that the file is unchanged since it was last read. */
 bool st_entry_unchanged(const struct st_file_entry *e, const struct st_file_stamp *now);

@@ -4,7 +4,6 @@
 #include "lib/files/tracked.h"
 
 #include "lib/ledger/claims.h"
-#include "store/log/log.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -13,41 +12,31 @@
 
 /* --- finding ---------------------------------------------------------------------------------- */
 
-static void name_author(struct st_files *f)
-{
-    const char *base = strrchr(f->root, '/');
-    base = base != NULL ? base + 1 : f->root;
-    if (st_agent_check(st_str_of(base)) == ST_OK)
-        snprintf(f->agent, sizeof f->agent, "%.*s", ST_AGENT_SIZE_MAX, base);
-}
-
-int st_files_find(strata *s)
+bool st_files_find(strata *s)
 {
     if (s->files != NULL)
-        return STRATA_OK;
+        return true;
     struct st_files *f = s->dir != NULL ? calloc(1, sizeof *f) : NULL;
-    if (f == NULL)
-        return ST_NOT_FOUND;
-    f->lock_fd = -1;
-    st_file_list_init(&f->registry);
-    bool fits = st_find_tree(s->dir, s->log.dir, f->root, f->home) == ST_OK &&
+    bool fits = f != NULL && st_find_tree(s->dir, s->log.dir, f->root, f->home) &&
                 snprintf(f->lists[0], ST_PATH_SIZE, "%s/files", f->home) < ST_PATH_SIZE &&
                 snprintf(f->lists[1], ST_PATH_SIZE, "%s/tracked", f->home) < ST_PATH_SIZE &&
                 snprintf(f->kept, ST_PATH_SIZE, "%s/views/kept", s->log.dir) < ST_PATH_SIZE;
     if (!fits) {
         free(f);
-        return ST_NOT_FOUND;
+        return false;
     }
-    name_author(f);
+    const char *name = strrchr(f->root, '/') + 1;
+    if (st_agent_check(st_str_of(name)) == ST_OK)
+        strcpy(f->agent, name);
+    f->lock_fd = f->watch.fd = -1;
     s->files = f;
-    return STRATA_OK;
+    return true;
 }
 
 static int st_files_no_tree(strata *s)
 {
     st_lib_fail(s, ST_NOT_FOUND, "there is no work tree here: views and tracked files need one");
-    st_lib_hint(s, "run it in a work tree, or name one with --dir");
-    return ST_NOT_FOUND;
+    return st_lib_hint(s, "run it in a work tree, or name one with --dir");
 }
 
 void st_files_close(strata *s)
@@ -55,7 +44,7 @@ void st_files_close(strata *s)
     if (s->files == NULL)
         return;
     st_file_list_release(&s->files->registry);
-    st_watch_close(s->files->watch);
+    st_fd_close(&s->files->watch.fd);
     st_fd_close(&s->files->lock_fd);
     free(s->files);
     s->files = NULL;
@@ -76,8 +65,10 @@ static enum st_code stamp_lists(const struct st_files *f, struct st_file_stamp s
     return found ? ST_OK : ST_NOT_FOUND;
 }
 
-int st_files_load(strata *s)
+int st_files_list(strata *s)
 {
+    if (!st_files_find(s))
+        return st_files_no_tree(s);
     struct st_files *f = s->files;
     struct st_file_stamp stamps[2];
     struct st_fault fault;
@@ -90,21 +81,11 @@ int st_files_load(strata *s)
     for (int i = 0; code == ST_OK && i < 2; i++)
         if (stamps[i].inode != 0)
             code = st_file_list_load(&f->registry, f->lists[i], &fault);
-    if (code != ST_OK) {
-        st_file_list_release(&f->registry);
-        return code == ST_NOT_FOUND ? ST_NOT_FOUND : st_lib_fault(s, &fault);
-    }
+    if (code != ST_OK)
+        return code == ST_NOT_FOUND ? STRATA_OK : st_lib_fault(s, &fault);
     memcpy(f->stamps, stamps, sizeof stamps);
     f->loaded = true;
     return STRATA_OK;
-}
-
-int st_files_list(strata *s)
-{
-    if (st_files_find(s) != STRATA_OK)
-        return st_files_no_tree(s);
-    int code = st_files_load(s);
-    return code == ST_NOT_FOUND ? STRATA_OK : code;
 }
 
 /* Most work trees track no file, and need no second list. */
@@ -166,8 +147,8 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
         *slash = '\0';
         if (!st_real_path(slash == full ? "/" : full, real)) {
             st_lib_fail(s, ST_INVALID, "cannot find the directory of '%.200s'", given);
-            st_lib_hint(s, "create the directory with `mkdir -p`, then run the command again");
-            return ST_INVALID;
+            return st_lib_hint(s,
+                               "create the directory with `mkdir -p`, then run the command again");
         }
         size_t used = strlen(real);
         if (used + strlen(name) + 2 > sizeof real || name[0] == '\0')
@@ -204,12 +185,18 @@ struct st_file_entry *st_files_entry(strata *s, const char *path)
     return NULL;
 }
 
-int st_files_room(strata *s)
+struct st_file_entry *st_files_add(strata *s, const struct st_file_entry *entry)
 {
-    if (s->files->registry.count < ST_FILES_MAX)
-        return STRATA_OK;
-    return st_lib_fail(s, ST_LIMIT, "there are %d views and tracked files here; that is the limit",
-                       ST_FILES_MAX);
+    if (s->files->registry.count >= ST_FILES_MAX) {
+        st_lib_fail(s, ST_LIMIT, "there are %d views and tracked files here; that is the limit",
+                    ST_FILES_MAX);
+        return NULL;
+    }
+    struct st_file_entry *e = st_file_list_add(&s->files->registry, entry);
+    if (e == NULL)
+        st_lib_no_memory(s);
+    s->files->changed_set = true;
+    return e;
 }
 
 /* --- writing records -------------------------------------------------------------------------- */
@@ -221,16 +208,6 @@ int st_files_room(strata *s)
 static size_t op_weight(const struct st_op *op)
 {
     return OP_SIZE + op->entity.n + op->attribute.n + op->value.n + op->at_count * 56;
-}
-
-static int append(strata *s, struct st_str agent, struct st_op *ops, size_t count,
-                  struct st_record *last)
-{
-    struct st_record r = {.agent = agent, .ops = ops, .op_count = count};
-    enum st_code code = st_version_write(s, &r, false, false);
-    st_lib_log_notices(s);
-    *last = r;
-    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
 }
 
 int st_files_write(strata *s, const struct st_file_ops *ops)
@@ -250,14 +227,13 @@ int st_files_write(strata *s, const struct st_file_ops *ops)
                 break;
             batch[n++] = o->op;
         }
-        code = append(s, agent.n > 0 ? agent : st_str_of(s->files->agent), batch, n, &last);
+        last = (struct st_record){
+            .agent = agent.n > 0 ? agent : st_str_of(s->files->agent), .ops = batch, .op_count = n};
+        code = st_lib_append(s, &last, NULL, NULL, STRATA_NO_FLUSH);
         s->files->recorded = s->files->recorded || code == STRATA_OK;
     }
     free(batch);
-    if (code == STRATA_OK && last.op_count > 0 &&
-        st_log_wait_durable(&s->log, last.dot.writer.epoch, last.dot.counter) != ST_OK)
-        code = st_lib_fault(s, &s->log.fault);
-    return code;
+    return code == STRATA_OK && ops->count > 0 ? st_lib_wait(s, &last) : code;
 }
 
 /* --- the lock --------------------------------------------------------------------------------- */
@@ -265,38 +241,27 @@ int st_files_write(strata *s, const struct st_file_ops *ops)
 int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms)
 {
     const struct st_env *env = s->log.env;
-    struct st_fault fault;
-    if (*fd < 0)
-        *fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
-    if (*fd < 0) {
-        st_fail_system(&fault, *fd, "cannot open %s", path);
-        *fd = -1;
-        return st_lib_fault(s, &fault);
-    }
+    int opened = *fd >= 0 ? *fd : env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (opened < 0)
+        return st_lib_fail_system(s, opened, "open", path);
+    *fd = opened;
     uint64_t until = env->boot_ns(env->ctx) + wait_ms * ST_NS_PER_MS;
     int r;
     while ((r = env->lock_try(env->ctx, *fd)) == -EWOULDBLOCK && env->boot_ns(env->ctx) < until)
         env->sleep_ns(env->ctx, ST_NS_PER_MS);
     if (r == -EWOULDBLOCK) {
         st_lib_fail(s, ST_TIMEOUT, "another process works on the files of %s", s->files->root);
-        st_lib_hint(s, "try again; if it keeps failing, check whether that process is stopped");
-        return ST_TIMEOUT;
+        return st_lib_hint(s,
+                           "try again; if it keeps failing, check whether that process is stopped");
     }
-    if (r < 0) {
-        st_fail_system(&fault, r, "cannot lock %s", path);
-        return st_lib_fault(s, &fault);
-    }
-    return STRATA_OK;
+    return r < 0 ? st_lib_fail_system(s, r, "lock", path) : STRATA_OK;
 }
 
 /* STRATA_TIMEOUT: another process holds the lock. */
 static int files_lock(strata *s, uint64_t wait_ms)
 {
-    char path[ST_PATH_SIZE + 8];
-    snprintf(path, sizeof path, "%s/lock", s->files->home);
-    int code = st_files_lock(s, path, &s->files->lock_fd, wait_ms);
-    s->files->busy = code == ST_TIMEOUT;
-    return code;
+    char path[ST_PATH_SIZE];
+    return st_files_lock(s, st_lib_path(path, s->files->home, "lock"), &s->files->lock_fd, wait_ms);
 }
 
 static void files_unlock(strata *s)
@@ -325,45 +290,49 @@ static void forget_moved_bases(strata *s)
     }
 }
 
-int st_files_begin(strata *s)
+/* The first steps under the lock. */
+static int load_and_recover(strata *s)
 {
-    const struct st_env *env = s->log.env;
-    if (s->log.read_only)
-        return st_lib_fail(s, ST_READ_ONLY, "the state in %s is read-only here", s->log.dir);
-    if (st_files_find(s) != STRATA_OK)
-        return st_files_no_tree(s);
-    char views[ST_PATH_SIZE];
-    if (snprintf(views, sizeof views, "%s/views", s->log.dir) < (int)sizeof views)
-        env->mkdir(env->ctx, views);
-    env->mkdir(env->ctx, s->files->home);
-    int code = files_lock(s, s->log.wait_ms);
+    int code = st_files_list(s);
     if (code != STRATA_OK)
         return code;
-    code = st_files_load(s);
-    if (code == ST_NOT_FOUND)
-        code = STRATA_OK;
-    if (code == STRATA_OK)
-        forget_moved_bases(s);
-    if (code == STRATA_OK)
-        code = st_files_recover(s);
+    forget_moved_bases(s);
+    return st_files_recover(s);
+}
+
+static int begin(strata *s, bool in_turn)
+{
+    const struct st_env *env = s->log.env;
+    char path[ST_PATH_SIZE];
+    int64_t released_ns;
+    int code;
+    if (s->log.read_only)
+        return st_lib_fail(s, ST_READ_ONLY, "the state in %s is read-only here", s->log.dir);
+    if (!st_files_find(s))
+        return st_files_no_tree(s);
+    env->mkdir(env->ctx, st_lib_path(path, s->log.dir, "views"));
+    env->mkdir(env->ctx, s->files->home);
+    do {
+        released_ns = st_file_mtime_ns(st_lib_path(path, s->files->home, "lock"));
+        code = files_lock(s, s->log.wait_ms);
+    } while (in_turn && code == ST_TIMEOUT && st_file_mtime_ns(path) != released_ns);
+    if (code != STRATA_OK)
+        return code;
+    code = load_and_recover(s);
     if (code != STRATA_OK)
         files_unlock(s);
     s->files->recorded = false;
     return code;
 }
 
+int st_files_begin(strata *s)
+{
+    return begin(s, false);
+}
+
 int st_files_begin_in_turn(strata *s)
 {
-    char path[ST_PATH_SIZE + 8];
-    if (st_files_find(s) != STRATA_OK)
-        return st_files_begin(s);
-    snprintf(path, sizeof path, "%s/lock", s->files->home);
-    for (;;) {
-        int64_t released_ns = st_file_mtime_ns(path);
-        int code = st_files_begin(s);
-        if (code != ST_TIMEOUT || !s->files->busy || st_file_mtime_ns(path) == released_ns)
-            return code;
-    }
+    return begin(s, true);
 }
 
 /* Whether the same call may succeed later. */
@@ -389,11 +358,6 @@ int st_files_end(strata *s, int code)
 }
 
 /* --- updating --------------------------------------------------------------------------------- */
-
-static uint64_t wall_ms(strata *s)
-{
-    return s->log.env->wall_ms(s->log.env->ctx);
-}
 
 /* Whether the log has changed since the views were last rendered. */
 static bool state_moved(strata *s, const struct st_file_list *r, struct st_tail *tail)
@@ -424,13 +388,6 @@ static uint64_t beside_of(strata *s, const struct st_file_list *r)
            (st_files_show(r, true) ? st_claims_moves(s) : 0);
 }
 
-static bool beside_moved(strata *s, const struct st_file_list *r)
-{
-    uint64_t beside = beside_of(s, r), now = wall_ms(s);
-    return beside != 0 &&
-           (beside != r->beside || now < r->checked_ms || now - r->checked_ms > ST_FILES_BOARD_MS);
-}
-
 static bool entry_dirty(strata *s, const struct st_file_entry *e)
 {
     char path[ST_PATH_SIZE];
@@ -447,28 +404,25 @@ static bool entry_dirty(strata *s, const struct st_file_entry *e)
 
 struct work {
     unsigned flags;
-    bool moved, dirty;
-    bool log_only; /* only the log has changed */
+    bool moved;    /* what the files show may have changed */
+    bool log_only; /* and only new records can be the cause */
     struct st_tail tail;
     uint64_t beside;
     uint64_t now_ms;
 };
 
 /* What there is to do. Without the lock this is a guess. */
-static void look(strata *s, unsigned flags, struct work *w)
+static struct work look(strata *s, unsigned flags)
 {
-    struct st_file_list *r = &s->files->registry;
-    *w = (struct work){.flags = flags, .beside = beside_of(s, r), .now_ms = wall_ms(s)};
-    bool edits_only = (flags & STRATA_FILES_EDITS) != 0;
-    bool log_moved = state_moved(s, r, &w->tail);
-    bool other = beside_moved(s, r) || (flags & STRATA_FILES_RENDER) != 0;
-    w->moved = log_moved || other;
-    w->log_only = log_moved && !other;
-    if (edits_only)
-        w->moved = false;
-    w->dirty = (flags & STRATA_FILES_ALL) != 0;
-    for (size_t i = 0; !w->dirty && i < r->count; i++)
-        w->dirty = entry_dirty(s, &r->list[i]);
+    const struct st_file_list *r = &s->files->registry;
+    uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
+    struct work w = {.flags = flags, .beside = beside_of(s, r), .now_ms = now};
+    bool aged = now < r->checked_ms || now - r->checked_ms > ST_FILES_BOARD_MS;
+    bool beside_moved = w.beside != 0 && (w.beside != r->beside || aged);
+    bool log_moved = state_moved(s, r, &w.tail);
+    w.log_only = !beside_moved && (flags & STRATA_FILES_RENDER) == 0;
+    w.moved = (log_moved || !w.log_only) && (flags & STRATA_FILES_EDITS) == 0;
+    return w;
 }
 
 static unsigned why_of(strata *s, const struct work *w, const struct st_file_entry *e)
@@ -485,19 +439,13 @@ static unsigned why_of(strata *s, const struct work *w, const struct st_file_ent
 
 static int entry_update(strata *s, struct st_file_entry *e, unsigned why)
 {
-    switch (e->kind) {
-    case ST_ENTRY_VIEW:
-        return st_view_update(s, e, why);
-    case ST_ENTRY_FILE:
-        return st_document_update(s, e, why);
-    case ST_ENTRY_GLOB:
+    if (e->kind == ST_ENTRY_GLOB)
         return st_pattern_update(s, e);
-    }
-    return STRATA_OK;
+    return e->kind == ST_ENTRY_VIEW ? st_view_update(s, e, why) : st_document_update(s, e, why);
 }
 
 /* If one file fails, reports that and continues with the others. */
-static int update_entries(strata *s, const struct work *w)
+static void update_entries(strata *s, const struct work *w)
 {
     struct st_file_list *r = &s->files->registry;
     bool later = false; /* the next command has to try again */
@@ -517,57 +465,52 @@ static int update_entries(strata *s, const struct work *w)
         r->checked_ms = w->now_ms;
         s->files->changed = true;
     }
-    return STRATA_OK;
 }
 
 static int update_once(strata *s, unsigned flags, bool *again)
 {
-    struct work w;
-    bool received = false;
+    const struct st_file_list *r = &s->files->registry;
+    bool received, dirty = (flags & STRATA_FILES_ALL) != 0;
     *again = false;
-    int code = st_files_load(s);
-    if (code != STRATA_OK)
-        return code == ST_NOT_FOUND ? STRATA_OK : code;
-    look(s, flags, &w);
-    if (!w.moved && !w.dirty)
+    int code = st_files_list(s);
+    if (code != STRATA_OK || !s->files->loaded)
+        return code;
+    for (size_t i = 0; !dirty && i < r->count; i++)
+        dirty = entry_dirty(s, &r->list[i]);
+    if (!dirty && !look(s, flags).moved)
         return STRATA_OK;
     /* Receive first, so that lines which Git has put into a tracked file are known. */
-    if (w.dirty && has_tracked(s->files) && s->take_fetched(s, &received) != STRATA_OK)
+    if (dirty && has_tracked(s->files) && s->take_fetched(s, &received) != STRATA_OK)
         st_lib_notice(s, "cannot receive the records that `git fetch` brought: %s",
                       s->error.message);
     code = files_lock(s, ST_FILES_WAIT_MS);
     if (code != STRATA_OK)
         return code == ST_TIMEOUT ? STRATA_OK : code;
-    code = st_files_load(s);
-    if (code == STRATA_OK) {
-        forget_moved_bases(s);
-        code = st_files_recover(s);
+    code = load_and_recover(s);
+    if (code == STRATA_OK && s->files->loaded) {
+        struct work w = look(s, flags);
+        update_entries(s, &w);
     }
-    if (code == STRATA_OK) {
-        look(s, flags, &w);
-        code = update_entries(s, &w);
-    }
-    code = st_files_end(s, code == ST_NOT_FOUND ? STRATA_OK : code);
+    code = st_files_end(s, code);
     struct st_tail tail;
-    *again = code == STRATA_OK && (flags & STRATA_FILES_EDITS) == 0 &&
-             state_moved(s, &s->files->registry, &tail);
+    *again = code == STRATA_OK && (flags & STRATA_FILES_EDITS) == 0 && state_moved(s, r, &tail);
     return code;
 }
 
 int strata_files_update(strata *s, unsigned flags, strata_files_result *result)
 {
-    strata_files_result ignored = {0};
     if (result != NULL)
         memset(result, 0, sizeof *result);
-    if (s->log.read_only || st_files_find(s) != STRATA_OK)
+    if (s->log.read_only || !st_files_find(s))
         return STRATA_OK;
-    s->files->result = result != NULL ? result : &ignored;
+    s->files->result = (strata_files_result){0};
     int code = STRATA_OK;
     bool again = true;
     for (int i = 0; code == STRATA_OK && again && i < 4; i++) {
         code = update_once(s, flags, &again);
         flags &= ~(unsigned)(STRATA_FILES_ALL | STRATA_FILES_RENDER);
     }
-    s->files->result = NULL;
+    if (result != NULL)
+        *result = s->files->result;
     return code;
 }

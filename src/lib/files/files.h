@@ -27,8 +27,15 @@
 /* How often to rewrite a file that other processes keep changing. Then the next command tries. */
 #define ST_FILES_TRIES 8
 
-struct st_shown;
-struct st_watch;
+struct st_shown; /* tracked.h */
+
+/* What strata_files_wait() watches. */
+struct st_watch {
+    int fd;                        /* -1 before the first call */
+    struct st_file_stamp lists[2]; /* of the lists that the watches are for */
+    uint64_t writer_epoch;
+    bool blind; /* some directory is not watched */
+};
 
 struct st_files {
     char root[ST_PATH_SIZE];           /* of the work tree */
@@ -40,11 +47,10 @@ struct st_files {
     struct st_file_stamp
         stamps[2]; /* of the lists that `registry` was read from; 0: there was none */
     int lock_fd;
-    bool busy;                         /* at the last try, another process had the lock */
     bool loaded, changed, changed_set; /* changed_set: entries came or went */
     bool recorded;                     /* this call has written a record, or appended to a file */
-    strata_files_result *result;
-    struct st_watch *watch; /* NULL until strata_files_wait() */
+    strata_files_result result;        /* of the current strata_files_update() */
+    struct st_watch watch;
 };
 
 /* --- view_staleness.c ------------------------------------------------------------------------- */
@@ -54,11 +60,10 @@ bool st_files_moved(strata *s, const struct st_file_entry *e, const struct st_ta
 
 /* --- files.c ---------------------------------------------------------------------------------- */
 
-/* Finds the work tree: s->files. STRATA_NOT_FOUND, without an error: there is none. */
-int st_files_find(strata *s);
-/* Reads the list unless it is the one that was read last. ST_NOT_FOUND: there is none. */
-int st_files_load(strata *s);
-/* Calls both, and sets the error. A missing list counts as empty. */
+/* Finds the work tree: s->files. False: there is none. */
+bool st_files_find(strata *s);
+void st_files_close(strata *s);
+/* Finds the work tree, and reads its list if that has changed. A missing list counts as empty. */
 int st_files_list(strata *s);
 
 /* Takes the lock, loads the list, and recovers from an interrupted write. After STRATA_OK, call
@@ -73,8 +78,8 @@ int st_files_begin_in_turn(strata *s);
 int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE]);
 /* The view or tracked file with this path; NULL. */
 struct st_file_entry *st_files_entry(strata *s, const char *path);
-/* STRATA_LIMIT: the list is full. */
-int st_files_room(strata *s);
+/* Adds a copy of the entry to the list. NULL: the list is full, see the error. */
+struct st_file_entry *st_files_add(strata *s, const struct st_file_entry *entry);
 /* Locks a file. If *fd is -1, opens or creates it first. close(2) or unlock releases it.
  * STRATA_TIMEOUT: another process holds the lock. */
 int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms);
@@ -94,12 +99,14 @@ int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, 
 
 /* --- files_write.c ---------------------------------------------------------------------------- */
 
+/* Replaces *text with the content of a file. `stamp` may be NULL. STRATA_NOT_FOUND. */
+int st_files_read(strata *s, const char *path, struct st_buf *text, struct st_file_stamp *stamp);
 /* Cleans up after a process that died while it replaced a file. Needs the lock. */
 int st_files_recover(strata *s);
 
 /*
  * Replaces a file. `made_from` is the text that `text` was made from. ST_OK, or ST_CONFLICT:
- * another process wrote in between; `text` is in the file, and what was displaced is appended to
+ * another process wrote in between; `text` is in the file, and what was displaced is in
  * *displaced. The entry's content and stamp are set to what was written.
  */
 int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struct st_str text,
@@ -125,7 +132,8 @@ bool st_pattern_moved(strata *s, const struct st_file_entry *e);
 /* Which text the handle's agent has marked as read. A mark is valid for one edit: drop it when the
  * file shows that edit. False: there is no valid mark. */
 bool st_files_seen_get(strata *s, const char *path, struct st_shown *out);
-void st_files_seen_drop(strata *s, const char *path);
+/* An empty mark drops the old one. False: it could not be written. */
+bool st_files_seen_set(strata *s, const char *path, const char *mark);
 
 /* --- tracked.c -------------------------------------------------------------------------------- */
 
@@ -143,10 +151,11 @@ int st_document_append(strata *s, struct st_file_entry *e, struct st_str text);
 /* As st_view_absorb(). */
 int st_document_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now);
 
+/* Whether Git has this file of the work tree in its index (runs git). */
+bool st_git_has(strata *s, const char *path);
+
 /* --- git_exclude.c ---------------------------------------------------------------------------- */
 
-/* Whether Git has this file of the work tree in its index (runs git). */
-bool st_git_has(const char *root, const char *path);
 /* Adds the file to Git's ignored files, or removes it. Does nothing outside a clone. */
 void st_git_ignore(strata *s, const char *path, bool ignored);
 
@@ -162,13 +171,10 @@ int st_view_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, str
 struct st_view_source st_view_source(strata *s, const char *subject);
 /* Begins a read of what the view shows. */
 int st_view_begin(strata *s, const struct st_view *view);
+/* Turns edits of a view into operations. */
+int st_view_apply(strata *s, const struct st_view *view, const char *subject,
+                  const struct st_edits *edits, struct st_file_ops *ops);
 /* Records any edit, then removes the block from its file. */
 int st_view_take_out(strata *s, struct st_file_entry *e);
-
-/* --- watch.c ---------------------------------------------------------------------------------- */
-
-void st_watch_close(struct st_watch *w);
-
-void st_files_close(strata *s);
 
 #endif

@@ -7,8 +7,6 @@
  */
 #include "lib/files/files.h"
 
-#include "store/log/log.h"
-
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -22,9 +20,12 @@ void st_files_looked(strata *s, struct st_file_entry *e, const struct st_file_st
     s->files->changed = true;
 }
 
-static void journal_path(const struct st_files *f, char out[ST_PATH_SIZE + 16])
+int st_files_read(strata *s, const char *path, struct st_buf *text, struct st_file_stamp *stamp)
 {
-    snprintf(out, ST_PATH_SIZE + 16, "%s/writing", f->home);
+    struct st_fault fault;
+    st_buf_reset(text);
+    enum st_code code = st_file_get(path, ST_FILE_SIZE_MAX, text, stamp, &fault);
+    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
 }
 
 /* A displaced text stays in `.<name>.strata-old` until it is recorded. */
@@ -37,8 +38,8 @@ static enum st_code journal_write(strata *s, const struct st_file_entry *e,
                                   const struct st_replace *r, struct st_str text,
                                   struct st_str made_from, struct st_fault *fault)
 {
-    char path[ST_PATH_SIZE + 16], line[ST_PATH_SIZE + 128];
-    journal_path(s->files, path);
+    char path[ST_PATH_SIZE], line[ST_PATH_SIZE + 128];
+    st_lib_path(path, s->files->home, "writing");
     int n =
         snprintf(line, sizeof line, "%s\t%" PRIu64 "\t%016" PRIx64 "\t%016" PRIx64 "\n", e->path,
                  r->new_inode, st_checksum(text.p, text.n), st_checksum(made_from.p, made_from.n));
@@ -48,12 +49,11 @@ static enum st_code journal_write(strata *s, const struct st_file_entry *e,
 static void journal_end(strata *s, const char *beside)
 {
     const struct st_env *env = s->log.env;
-    char path[ST_PATH_SIZE + 16], old[ST_PATH_SIZE];
+    char path[ST_PATH_SIZE], old[ST_PATH_SIZE];
     old_path(beside, old);
     env->unlink(env->ctx, beside);
     env->unlink(env->ctx, old);
-    journal_path(s->files, path);
-    env->unlink(env->ctx, path);
+    env->unlink(env->ctx, st_lib_path(path, s->files->home, "writing"));
 }
 
 /* Reads the displaced text. If it has an edit, keeps it under old_path(). */
@@ -61,18 +61,13 @@ static int look_at_displaced(strata *s, const struct st_replace *r, struct st_st
                              struct st_buf *displaced)
 {
     const struct st_env *env = s->log.env;
-    struct st_fault fault;
     char old[ST_PATH_SIZE];
-    if (!r->existed)
-        return made_from.n == 0 ? STRATA_OK : ST_NOT_FOUND;
-    size_t start = displaced->n;
     st_file_await_writers(env, r->beside);
-    enum st_code code = st_file_get(r->beside, ST_FILE_SIZE_MAX, displaced, NULL, &fault);
-    if (code != ST_OK)
-        return st_lib_fault(s, &fault);
-    struct st_str is = {displaced->p + start, displaced->n - start};
+    int code = st_files_read(s, r->beside, displaced, NULL);
+    if (code != STRATA_OK)
+        return code;
 #ifndef ST_DEFECT_DISPLACED_UNSEEN
-    if (!st_str_equal(is, made_from)) {
+    if (!st_str_equal(st_buf_str(displaced), made_from)) {
         old_path(r->beside, old);
         env->rename(env->ctx, r->beside, old);
         return ST_CONFLICT;
@@ -95,7 +90,7 @@ int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struc
         code = st_replace_exchange(s->log.env, path, &r, &fault);
     if (code != ST_OK)
         return st_lib_fault(s, &fault);
-    int result = look_at_displaced(s, &r, made_from, displaced);
+    int result = r.existed ? look_at_displaced(s, &r, made_from, displaced) : ST_NOT_FOUND;
     if (result == ST_NOT_FOUND)
         result = STRATA_OK; /* it was removed meanwhile, and is there again */
     e->looked_ns = 0;
@@ -104,8 +99,7 @@ int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struc
     s->files->changed = true;
     if (result == STRATA_OK)
         journal_end(s, r.beside);
-    if (s->files->result != NULL)
-        s->files->result->written++;
+    s->files->result.written++;
     return result;
 }
 
@@ -117,12 +111,11 @@ int st_files_take_away(strata *s, struct st_file_entry *e, const char *path,
     struct st_fault fault;
     if (!st_replace_beside(path, r.beside))
         return st_lib_fail(s, ST_LIMIT, "the name of %s is too long", path);
-    enum st_code code = journal_write(s, e, &r, (struct st_str){"", 0}, made_from, &fault);
-    int moved = code == ST_OK ? env->rename(env->ctx, path, r.beside) : 0;
-    if (moved < 0 && moved != -ENOENT)
-        code = st_fail_system(&fault, moved, "cannot remove %s", path);
-    if (code != ST_OK)
+    if (journal_write(s, e, &r, ST_STR(""), made_from, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
+    int moved = env->rename(env->ctx, path, r.beside);
+    if (moved < 0 && moved != -ENOENT)
+        return st_lib_fail_system(s, moved, "remove", path);
     int result = moved == 0 ? look_at_displaced(s, &r, made_from, displaced) : STRATA_OK;
     if (result == STRATA_OK)
         journal_end(s, r.beside);
@@ -158,60 +151,48 @@ struct journal {
 
 static bool journal_read(strata *s, struct journal *j)
 {
-    char path[ST_PATH_SIZE + 16];
-    struct st_buf text;
-    struct st_fault fault;
-    bool good = false;
-    journal_path(s->files, path);
-    st_buf_init(&text, st_alloc_libc());
-    if (st_file_get(path, sizeof j->path, &text, NULL, &fault) == ST_OK) {
-        st_buf_add_char(&text, '\0');
-        good = !text.failed && sscanf(text.p, "%4095[^\t]\t%" SCNu64 "\t%" SCNx64 "\t%" SCNx64,
-                                      j->path, &j->inode, &j->text, &j->made_from) == 4;
-        if (!good)
-            s->log.env->unlink(s->log.env->ctx, path);
-    }
-    st_buf_release(&text);
-    return good;
+    char path[ST_PATH_SIZE], line[sizeof j->path];
+    if (st_file_head(st_lib_path(path, s->files->home, "writing"), line, sizeof line) < 0)
+        return false;
+    if (sscanf(line, "%4095[^\t]\t%" SCNu64 "\t%" SCNx64 "\t%" SCNx64, j->path, &j->inode, &j->text,
+               &j->made_from) == 4)
+        return true;
+    s->log.env->unlink(s->log.env->ctx, path);
+    return false;
 }
 
 /* Treats a displaced, unread text as if it had just been found in the file. */
 static int absorb(strata *s, const struct journal *j, const char *path, struct st_str unseen)
 {
-    struct st_buf now;
-    struct st_fault fault;
+    ST_AUTO(st_buf_release) struct st_buf now = st_lib_buf();
     struct st_file_entry *e = st_files_entry(s, j->path);
-    st_buf_init(&now, st_alloc_libc());
-    enum st_code code = st_file_get(path, ST_FILE_SIZE_MAX, &now, NULL, &fault);
+    int result = st_files_read(s, path, &now, NULL);
     uint64_t sum = st_checksum(now.p, now.n);
-    int result = STRATA_OK;
-    if (code == ST_OK && e != NULL && (sum == j->text || sum == j->made_from))
+    if (result == STRATA_OK && e != NULL && (sum == j->text || sum == j->made_from))
         result = e->kind == ST_ENTRY_VIEW ? st_view_absorb(s, e, unseen, st_buf_str(&now))
                                           : st_document_absorb(s, e, unseen, st_buf_str(&now));
     else
         result = st_files_put_aside(
             s, path, unseen,
             "a process died while it wrote the file, and the file has changed since");
-    st_buf_release(&now);
     return result;
 }
 
 /* Recovers the displaced text in `name`. If that fails, the text and the journal stay. */
 static int recover_one(strata *s, const struct journal *j, const char *path, const char *name)
 {
-    struct st_buf text;
-    struct st_fault fault;
-    st_buf_init(&text, st_alloc_libc());
-    enum st_code code = st_file_get(name, ST_FILE_SIZE_MAX, &text, NULL, &fault);
-    int result = STRATA_OK;
-    if (code == ST_OK && st_checksum(text.p, text.n) != j->made_from)
+    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
+#ifdef ST_DEFECT_RECOVER_FORGETS
+    return STRATA_OK;
+#endif
+    int result = st_files_read(s, name, &text, NULL);
+    if (result == STRATA_NOT_FOUND)
+        result = STRATA_OK;
+    else if (result == STRATA_OK && st_checksum(text.p, text.n) != j->made_from)
         result = absorb(s, j, path, st_buf_str(&text));
-    else if (code != ST_OK && code != ST_NOT_FOUND)
-        result = st_lib_fault(s, &fault);
     if (result != STRATA_OK)
         st_lib_hint(s, "a file whose name ends in .strata-old or .strata-new has an unrecorded "
                        "text; a person has to check it");
-    st_buf_release(&text);
     return result;
 }
 
@@ -230,18 +211,10 @@ int st_files_recover(strata *s)
         !st_replace_beside(path, beside))
         return STRATA_OK;
     old_path(beside, old);
-    const char *names[] = {old, beside};
-    int result = STRATA_OK;
-    for (size_t i = 0; i < 2 && result == STRATA_OK; i++) {
-        bool ours =
-            i == 1 && st_file_stamp_get(beside, &stamp, &fault) == ST_OK && stamp.inode == j.inode;
-#ifndef ST_DEFECT_RECOVER_FORGETS
-        if (!ours)
-            result = recover_one(s, &j, path, names[i]);
-#else
-        (void)ours, (void)names, (void)recover_one;
-#endif
-    }
+    int result = recover_one(s, &j, path, old);
+    bool ours = st_file_stamp_get(beside, &stamp, &fault) == ST_OK && stamp.inode == j.inode;
+    if (result == STRATA_OK && !ours)
+        result = recover_one(s, &j, path, beside);
     if (result == STRATA_OK)
         journal_end(s, beside);
     return result;

@@ -22,7 +22,11 @@ struct st_tracked {
     strata *s;
     struct st_file_entry *e;
     char entity[ST_NAME_SIZE_MAX + 1];
-    char path[ST_PATH_SIZE]; /* of the file */
+    char path[ST_PATH_SIZE]; /* of the file; set before the file is touched */
+    struct st_buf file;      /* its content, as last read or written */
+    struct st_file_stamp stamp;
+    struct st_file_ops ops; /* not written yet */
+    bool failed;            /* memory ran out while they were collected */
     const char *author;
     struct st_dot unseen; /* added lines that the author may have removed unseen */
     bool marked;          /* an edit was recorded against the agent's mark */
@@ -33,10 +37,15 @@ struct st_tracked {
     struct st_shown now;
 };
 
-/* Begins without reading the text. */
-int st_tracked_begin(strata *s, struct st_file_entry *e, struct st_tracked *t);
-/* Gets the current number of edits and the form, without reading lines. */
-int st_tracked_look(strata *s, const char *entity, struct st_shown *out);
+/* Reads nothing yet. */
+struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e);
+void st_tracked_end(struct st_tracked *t);
+/* Sets t->now, without reading lines. */
+int st_tracked_look(struct st_tracked *t);
+/* Whether the list says that the file shows t->now. */
+bool st_tracked_is_current(const struct st_tracked *t);
+/* Reads the file. True if it has the content that the list notes. */
+bool st_tracked_is_as_left(struct st_tracked *t);
 /* Reads the text. */
 int st_tracked_read(struct st_tracked *t);
 /* Records an edit, and writes the file. `restore`: also writes a missing or held file. `take`: even
@@ -44,9 +53,10 @@ int st_tracked_read(struct st_tracked *t);
 int st_tracked_update(struct st_tracked *t, bool restore, bool take);
 /* The text after so many edits. Release it in any case. */
 int st_tracked_read_at(struct st_tracked *t, uint64_t edits, struct st_document *out);
-/* Appends the text to `out`, in the given form. */
-int st_tracked_file(struct st_tracked *t, const struct st_document *text, unsigned form,
-                    struct st_buf *out);
+/* Appends the text after so many edits to `out`, in the given form. */
+int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out);
+/* The place behind the last line of the text. */
+struct st_line_place st_tracked_last(const struct st_tracked *t);
 /* Notes that the file shows this text. `last`: its last line, or NULL. */
 int st_tracked_shows(struct st_tracked *t, const struct st_shown *shown,
                      const struct st_line_id *last);
@@ -62,12 +72,14 @@ int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
 int st_tracked_receive_restored(struct st_tracked *t);
 /* Records the changes in `file` as an edit. */
 int st_tracked_record(struct st_tracked *t, struct st_str file);
-/* Writes operations. The text has to be read anew then. */
-int st_tracked_write(struct st_tracked *t, const struct st_file_ops *ops);
-/* Writes the operations, if there are any, and reads the text again. */
-int st_tracked_apply(struct st_tracked *t, const struct st_file_ops *ops);
-/* Adds the operation that gives the file another form. */
-bool st_tracked_reform(struct st_tracked *t, unsigned form, struct st_file_ops *ops);
+/* Collects an operation of the author on the file. `op` points into `text`. */
+void st_tracked_add(struct st_tracked *t, struct st_op op, const struct st_buf *text);
+/* Collects the operation that gives the file another form. */
+void st_tracked_reform(struct st_tracked *t, unsigned form);
+/* Writes the collected operations. The text has to be read anew then. */
+int st_tracked_write(struct st_tracked *t);
+/* Writes them, if there are any, and reads the text again. */
+int st_tracked_apply(struct st_tracked *t);
 
 /* --- tracked_join.c --------------------------------------------------------------------------- */
 
@@ -93,9 +105,10 @@ bool st_is_case(struct st_str entity, struct st_str attribute);
 /* Each author's text; lent. ST_NOT_FOUND: the case is settled. */
 enum st_code st_case_items(strata *s, struct st_str entity, struct st_str name,
                            const strata_item **items, size_t *count);
-/* Adds the operation that keeps the chosen text. If `text` is not NULL, it replaces all of them. */
+/* Makes the operation that keeps the chosen text; lent. If `chosen` is the number of texts, `text`
+ * replaces them all. */
 enum st_code st_case_settle(strata *s, struct st_str entity, struct st_str name, size_t chosen,
-                            const struct st_str *text, struct st_file_ops *ops);
+                            struct st_str text, struct st_op *op);
 
 /* --- tracked_merge_driver.c ------------------------------------------------------------------- */
 
@@ -104,10 +117,8 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text);
 
 /* --- tracked_git.c ---------------------------------------------------------------------------- */
 
-/* If Git has put the text there and it is not an edit, holds the file. `stamp` belongs to
- * `file`. */
-int st_tracked_hold(struct st_tracked *t, struct st_str file, const struct st_file_stamp *stamp,
-                    bool *held);
+/* If Git has put t->file there and it is not an edit, holds the file. */
+int st_tracked_hold(struct st_tracked *t, bool *held);
 
 /* Whether HEAD last moved by `git commit`, and the merge has no autostash. Otherwise lines that the
  * file lacks may be in a stash: no author has removed them. */

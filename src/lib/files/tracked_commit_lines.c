@@ -101,22 +101,17 @@ static bool is_written_into(const struct st_document *d, const struct text_piece
 }
 
 /* Removes a piece, with the empty lines in front of it, and with those that end its run. */
-static bool take_out(struct st_tracked *t, const struct text_piece *p, struct st_file_ops *ops)
+static void take_out(struct st_tracked *t, const struct text_piece *p)
 {
     struct st_lines_id lines = {p->run->id, p->first, p->run->line_count - 1};
-    struct st_buf cuts;
+    ST_AUTO(st_buf_release) struct st_buf cuts = st_lib_buf();
     while (lines.first > 0 && st_run_line(p->run, lines.first - 1).n == 0)
         lines.first--;
     for (uint32_t k = p->first + p->count; k <= lines.last; k++)
         if (st_run_line(p->run, k).n > 0)
             lines.last = p->first + p->count - 1;
-    st_buf_init(&cuts, st_alloc_libc());
     st_lines_add(&cuts, lines);
-    struct st_op op = {
-        .kind = ST_OP_EDIT, .entity = st_str_of(t->entity), .cuts = st_buf_str(&cuts)};
-    bool good = !cuts.failed && st_file_ops_add(ops, st_str_of(t->author), &op, NULL, 0);
-    st_buf_release(&cuts);
-    return good;
+    st_tracked_add(t, (struct st_op){.kind = ST_OP_EDIT, .cuts = st_buf_str(&cuts)}, &cuts);
 }
 
 /* Once, when the original is new to the file. */
@@ -140,8 +135,7 @@ static bool is_standin(const struct st_tracked *t, const struct st_run *r)
 }
 
 /* Pairs stand-ins and originals among pieces with the same text. */
-static bool pair(struct st_tracked *t, struct text_piece *same, size_t count,
-                 struct st_file_ops *ops)
+static void pair(struct st_tracked *t, struct text_piece *same, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         size_t k = is_standin(t, same[i].run) ? i + 1 : count;
@@ -157,34 +151,29 @@ static bool pair(struct st_tracked *t, struct text_piece *same, size_t count,
                 continue;
             if (gone > 0 || is_written_into(&t->text, p))
                 report_block(t, &same[k]);
-            else if (!take_out(t, p, ops))
-                return false;
+            else
+                take_out(t, p);
         } else if (!same[i].paired && gone_before(&same[i], UINT64_MAX) > 0) {
             break; /* what follows may be this piece, moved: other copies rely on it */
         }
     }
-    return true;
 }
 
 int st_tracked_drop_standins(struct st_tracked *t)
 {
-    struct st_file_ops ops = {0};
     bool any = false;
     for (size_t i = 0; !any && i < t->text.run_count; i++)
         any = is_standin(t, &t->text.runs[i]);
     if (!any)
         return STRATA_OK;
     struct pieces all = pieces_of(&t->text);
-    bool good = all.list != NULL;
-    for (size_t i = 0, end = 0; good && i < all.count; i = end) {
+    if (all.list == NULL)
+        return st_lib_no_memory(t->s);
+    for (size_t i = 0, end = 0; i < all.count; i = end) {
         while (end < all.count && st_str_equal(all.list[i].text, all.list[end].text))
             end++;
-        good = pair(t, all.list + i, end - i, &ops);
+        pair(t, all.list + i, end - i);
     }
     free(all.list);
-    int code = good ? STRATA_OK : st_lib_no_memory(t->s);
-    if (code == STRATA_OK)
-        code = st_tracked_apply(t, &ops);
-    st_file_ops_release(&ops);
-    return code;
+    return st_tracked_apply(t);
 }

@@ -4,7 +4,7 @@
  */
 #include "lib/files/tracked.h"
 
-#include "markdown/text_edit.h"
+#include "lib/facts/facts.h"
 
 bool st_is_case(struct st_str entity, struct st_str attribute)
 {
@@ -50,43 +50,15 @@ static enum st_code find_case(strata *s, struct st_str entity, struct st_str nam
     return x.found.name.n > 0 ? ST_OK : ST_NOT_FOUND;
 }
 
-/* Only the record has the author and time of a removal. */
-static enum st_code find_origin(strata *s, struct st_str entity, struct st_dot dot,
-                                strata_item *out)
-{
-    struct st_buf key;
-    uint64_t number = 0;
-    st_buf_init(&key, st_alloc_libc());
-    st_key_register(&key, entity, ST_STR(ST_DOCUMENT_TEXT));
-    enum st_code code =
-        key.failed ? ST_NO_MEMORY : st_index_head(s->index, st_buf_str(&key), &number);
-    st_buf_release(&key);
-    while (code == ST_OK && number != 0) {
-        struct st_index_entry entry;
-        struct st_record r;
-        code = st_index_entry(s->index, number, &entry);
-        if (code == ST_OK)
-            code = st_index_record(s->index, &entry, &r);
-        if (code == ST_OK && st_dot_compare(r.dot, dot) == 0) {
-            out->time_ms = r.time.ms;
-            out->agent = st_arena_text(&s->arena, r.agent);
-            return out->agent != NULL ? ST_OK : ST_NO_MEMORY;
-        }
-        number = entry.previous;
-    }
-    return code;
-}
-
 /* What one rival made of the lines. */
 static enum st_code read_side(strata *s, struct st_str entity, const struct st_case *c, size_t i,
                               struct st_buf *out, bool *restored)
 {
-    struct st_document d;
+    ST_AUTO(st_document_release) struct st_document d = {0};
     enum st_code code =
         st_document_read(st_index_kv(s->index), entity, UINT64_MAX, st_alloc_libc(), &d);
     if (code == ST_OK)
         st_case_side(&d, c, i, out, restored);
-    st_document_release(&d);
     return code == ST_OK && out->failed ? ST_NO_MEMORY : code;
 }
 
@@ -94,21 +66,25 @@ static enum st_code fill_item(strata *s, struct st_str entity, const struct st_c
                               strata_item *out)
 {
     const struct st_rival *rival = &c->rivals[i];
-    struct st_buf text;
+    struct st_buf text = st_lib_buf();
     bool restored;
-    st_buf_init(&text, st_alloc_libc());
     *out = (strata_item){.agent = "",
                          .replica = st_lib_replica_name(s, rival->by.dot.writer.replica),
                          .shown = rival->changed};
     st_id_format(rival->by.dot, rival->by.op, out->id);
     enum st_code code = read_side(s, entity, c, i, &text, &restored);
-    if (code == ST_OK)
-        code = find_origin(s, entity, rival->by.dot, out);
     out->kind = text.n > 0 ? STRATA_ITEM_VALUE : STRATA_ITEM_ABSENT;
-    out->value = st_arena_text(&s->arena, st_buf_str(&text));
-    out->value_size = text.n;
-    st_buf_release(&text);
-    return code == ST_OK && out->value == NULL ? ST_NO_MEMORY : code;
+    code = st_lib_lend(s, code, &text, &out->value, &out->value_size);
+    /* Only the record has the author and time of a removal. Found lines name no record. */
+    struct st_past_op past;
+    if (code == ST_OK)
+        code =
+            st_history_find(s, entity, ST_STR(ST_DOCUMENT_TEXT), rival->by.dot, ST_ANY_OP, &past);
+    if (code != ST_OK)
+        return code == ST_NOT_FOUND ? ST_OK : code;
+    out->time_ms = past.record.time.ms;
+    out->agent = st_arena_text(&s->arena, past.record.agent);
+    return out->agent != NULL ? ST_OK : ST_NO_MEMORY;
 }
 
 enum st_code st_case_items(strata *s, struct st_str entity, struct st_str name,
@@ -128,72 +104,46 @@ enum st_code st_case_items(strata *s, struct st_str entity, struct st_str name,
 
 /* --- settling --------------------------------------------------------------------------------- */
 
-struct settling {
-    struct st_document d;
-    struct st_buf cuts, place, text;
-    struct st_line_id first; /* of the removed lines */
-    bool any;
-};
-
-/* Removes the remaining lines of a rival. */
-static void cut_rival(struct settling *x, const struct st_rival *rival)
+/* Removes the remaining lines of a rival. `place` gets the place before the first removed line. */
+static void cut_rival(const struct st_document *d, const struct st_rival *rival,
+                      struct st_buf *cuts, struct st_buf *place)
 {
-    const struct st_run *r = rival->changed ? st_document_run(&x->d, rival->by) : NULL;
+    const struct st_run *r = rival->changed ? st_document_run(d, rival->by) : NULL;
     for (uint32_t k = 0; r != NULL && k < r->line_count; k++) {
         if (r->states[k] == ST_LINE_GONE)
             continue;
-        st_document_twins(&x->d, &(struct st_lines_id){r->id, k, k}, &x->cuts);
-        if (!x->any)
-            x->first = (struct st_line_id){r->id, k};
-        x->any = true;
+        st_document_twins(d, &(struct st_lines_id){r->id, k, k}, cuts);
+        if (place->n == 0)
+            st_line_place_add(place, (struct st_line_place){ST_SIDE_LEFT, {r->id, k}});
     }
 }
 
 /* Keeps the chosen lines. If the other authors removed more than the chosen one did, writes the
  * chosen text again, like a text that a person gives. */
-static enum st_code settle(strata *s, struct st_str entity, const struct st_case *c, size_t chosen,
-                           const struct st_str *text, struct settling *x)
-{
-    bool anew = text != NULL;
-    enum st_code code = ST_OK;
-    if (text != NULL)
-        st_buf_add_str(&x->text, *text);
-    else
-        code = read_side(s, entity, c, chosen, &x->text, &anew);
-    for (size_t i = 0; i < c->rival_count; i++)
-        if (i != chosen || anew)
-            cut_rival(x, &c->rivals[i]);
-    /* A second removal, by an author who has seen both sides, ends the case. */
-    for (size_t i = 0; i < c->line_count; i++)
-        st_lines_add(&x->cuts, c->lines[i]);
-    if (anew && x->any && x->text.n > 0)
-        st_line_place_add(&x->place, (struct st_line_place){ST_SIDE_LEFT, x->first});
-    bool failed = x->cuts.failed || x->place.failed || x->text.failed;
-    return code == ST_OK && failed ? ST_NO_MEMORY : code;
-}
-
 enum st_code st_case_settle(strata *s, struct st_str entity, struct st_str name, size_t chosen,
-                            const struct st_str *text, struct st_file_ops *ops)
+                            struct st_str text, struct st_op *op)
 {
-    struct settling x = {.any = false};
+    struct st_buf cuts = st_lib_buf(), place = st_lib_buf(), side = st_lib_buf();
+    ST_AUTO(st_document_release) struct st_document d = {0};
     struct st_case c;
-    struct st_buf *const bufs[] = {&x.cuts, &x.place, &x.text};
-    for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
-        st_buf_init(bufs[i], st_alloc_libc());
+    bool anew = true;
     enum st_code code = find_case(s, entity, name, &c);
-    if (code == ST_OK)
-        code = st_document_read(st_index_kv(s->index), entity, UINT64_MAX, st_alloc_libc(), &x.d);
-    if (code == ST_OK)
-        code = settle(s, entity, &c, chosen, text, &x);
-    struct st_op op = {.kind = ST_OP_EDIT, .entity = entity, .cuts = st_buf_str(&x.cuts)};
-    if (x.place.n > 0) {
-        op.place = st_buf_str(&x.place);
-        op.value = st_buf_str(&x.text);
+    if (code == ST_OK && chosen < c.rival_count) {
+        code = read_side(s, entity, &c, chosen, &side, &anew);
+        code = st_lib_lend(s, code, &side, &text.p, &text.n);
     }
-    if (code == ST_OK && !st_file_ops_add(ops, st_str_of(s->agent), &op, NULL, 0))
-        code = ST_NO_MEMORY;
-    for (size_t i = 0; i < sizeof bufs / sizeof *bufs; i++)
-        st_buf_release(bufs[i]);
-    st_document_release(&x.d);
-    return code;
+    if (code == ST_OK)
+        code = st_document_read(st_index_kv(s->index), entity, UINT64_MAX, st_alloc_libc(), &d);
+    for (size_t i = 0; code == ST_OK && i < c.rival_count; i++)
+        if (i != chosen || anew)
+            cut_rival(&d, &c.rivals[i], &cuts, &place);
+    /* A second removal, by an author who has seen both sides, ends the case. */
+    for (size_t i = 0; code == ST_OK && i < c.line_count; i++)
+        st_lines_add(&cuts, c.lines[i]);
+    if (!anew || text.n == 0)
+        st_buf_reset(&place);
+    *op = (struct st_op){
+        .kind = ST_OP_EDIT, .entity = entity, .value = place.n > 0 ? text : ST_STR("")};
+    code = st_lib_lend(s, code, &cuts, &op->cuts.p, &op->cuts.n);
+    return st_lib_lend(s, code, &place, &op->place.p, &op->place.n);
 }

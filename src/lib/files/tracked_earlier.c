@@ -8,8 +8,6 @@
  */
 #include "lib/files/tracked.h"
 
-#include "markdown/text_edit.h"
-
 #include <stdlib.h>
 
 static uint64_t sum_of(struct st_str text)
@@ -50,35 +48,19 @@ static uint64_t *changes_of(const struct st_document *d, uint64_t edits)
     return changes;
 }
 
-static int is_text_after(struct st_tracked *t, uint64_t edits, struct st_str text, bool *same)
-{
-    struct st_document d;
-    struct st_buf was;
-    st_buf_init(&was, st_alloc_libc());
-    int code = st_tracked_read_at(t, edits, &d);
-    if (code == STRATA_OK) {
-        st_document_text(&d, &was);
-        *same = st_str_equal(st_buf_str(&was), text);
-        code = was.failed ? st_lib_no_memory(t->s) : STRATA_OK;
-    }
-    st_document_release(&d);
-    st_buf_release(&was);
-    return code;
-}
-
 int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
 {
     uint64_t *changes = changes_of(&t->text, t->now.edits), sum = 0, wanted = sum_of(text);
-    bool same = false;
     int code = changes != NULL ? STRATA_OK : st_lib_no_memory(t->s);
     *edits = 0;
     for (uint64_t i = 1; code == STRATA_OK && i <= t->now.edits; i++)
         sum += changes[i];
-    for (uint64_t i = t->now.edits; code == STRATA_OK && !same && i > 0; i--) {
-        if (sum == wanted)
-            code = is_text_after(t, i, text, &same);
-        if (same)
-            *edits = i;
+    for (uint64_t i = t->now.edits; code == STRATA_OK && *edits == 0 && i > 0; i--) {
+        if (sum == wanted) {
+            ST_AUTO(st_buf_release) struct st_buf was = st_lib_buf();
+            code = st_tracked_file_at(t, i, 0, &was);
+            *edits = st_str_equal(st_buf_str(&was), text) ? i : 0;
+        }
         sum -= changes[i];
     }
     free(changes);

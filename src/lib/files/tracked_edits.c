@@ -10,7 +10,6 @@
 #include "markdown/line_merge.h"
 #include "markdown/text_edit.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 /* An author may not have read a line that another agent added within this time. */
@@ -45,18 +44,21 @@ int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-bool st_tracked_reform(struct st_tracked *t, unsigned form, struct st_file_ops *ops)
+void st_tracked_add(struct st_tracked *t, struct st_op op, const struct st_buf *text)
 {
-    struct st_buf text;
-    st_buf_init(&text, st_alloc_libc());
+    op.entity = st_str_of(t->entity);
+    if (text->failed || !st_file_ops_add(&t->ops, st_str_of(t->author), &op, NULL, 0))
+        t->failed = true;
+}
+
+void st_tracked_reform(struct st_tracked *t, unsigned form)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
     st_form_write(form, &text);
     struct st_op op = {.kind = form != 0 ? ST_OP_SET : ST_OP_UNSET,
-                       .entity = st_str_of(t->entity),
                        .attribute = ST_STR(ST_DOCUMENT_FORM),
                        .value = st_buf_str(&text)};
-    bool good = !text.failed && st_file_ops_add(ops, st_str_of(t->author), &op, NULL, 0);
-    st_buf_release(&text);
-    return good;
+    st_tracked_add(t, op, &text);
 }
 
 /* A copy that runs version 0.1.0 keeps edits, but does not show them, and cannot say so. */
@@ -64,9 +66,9 @@ static void name_old_copies(struct st_tracked *t)
 {
     const char *names;
     size_t count = 0;
-    char mark[ST_PATH_SIZE + 32];
+    char mark[ST_PATH_SIZE];
     struct st_fault fault;
-    snprintf(mark, sizeof mark, "%s/old-copies-named", t->s->files->home);
+    st_lib_path(mark, t->s->files->home, "old-copies-named");
     int64_t ago_ms = (st_clock_ns(ST_CLOCK_WALL) - st_file_mtime_ns(mark)) / 1000000;
     if ((t->now.edits > 0 && ago_ms >= 0 && ago_ms < QUIET_MS) || st_lib_begin(t->s) != STRATA_OK)
         return;
@@ -81,21 +83,22 @@ static void name_old_copies(struct st_tracked *t)
     st_lib_end(t->s);
 }
 
-int st_tracked_write(struct st_tracked *t, const struct st_file_ops *ops)
+int st_tracked_write(struct st_tracked *t)
 {
-    int code = st_files_write(t->s, ops);
-    if (code == STRATA_OK && t->s->files->result != NULL)
-        t->s->files->result->taken_in++;
-    if (code == STRATA_OK)
+    int code = t->failed ? st_lib_no_memory(t->s) : st_files_write(t->s, &t->ops);
+    st_file_ops_release(&t->ops);
+    if (code == STRATA_OK) {
+        t->s->files->result.taken_in++;
         name_old_copies(t);
+    }
     return code;
 }
 
-int st_tracked_apply(struct st_tracked *t, const struct st_file_ops *ops)
+int st_tracked_apply(struct st_tracked *t)
 {
-    if (ops->count == 0)
+    if (t->ops.count == 0 && !t->failed)
         return STRATA_OK;
-    int code = st_tracked_write(t, ops);
+    int code = st_tracked_write(t);
     return code == STRATA_OK ? st_tracked_read(t) : code;
 }
 
@@ -122,17 +125,15 @@ struct old_line {
 static struct old_line *old_lines(const struct st_document *base, const size_t *match,
                                   size_t *count)
 {
-    struct old_line *list;
-    *count = 0;
-    for (size_t i = 0; i < base->span_count; i++)
-        *count += base->spans[i].count;
-    list = malloc((*count + 1) * sizeof *list);
-    for (size_t i = 0, n = 0; list != NULL && i < base->span_count; i++)
+    struct old_line *list = calloc(base->line_count + 1, sizeof *list);
+    size_t n = 0;
+    for (size_t i = 0; list != NULL && i < base->span_count; i++)
         for (uint32_t k = 0; k < base->spans[i].count; k++, n++) {
             const struct st_run *r = &base->runs[base->spans[i].run];
             list[n] = (struct old_line){r, st_run_line(r, base->spans[i].first + k),
                                         match[n] != ST_NO_LINE};
         }
+    *count = n;
     return list;
 }
 
@@ -199,9 +200,8 @@ static bool only_adds(const struct old_line *list, size_t count, struct st_str t
  */
 static int written_from_older(struct st_tracked *t, struct st_document *base, struct st_str text)
 {
-    struct st_buf before;
+    ST_AUTO(st_buf_release) struct st_buf before = st_lib_buf();
     size_t *match = NULL, count;
-    st_buf_init(&before, st_alloc_libc());
     st_document_text(base, &before);
     enum st_code got =
         before.failed ? ST_NO_MEMORY : st_lines_match(st_buf_str(&before), text, &match);
@@ -225,7 +225,6 @@ static int written_from_older(struct st_tracked *t, struct st_document *base, st
     }
     free(list);
     free(match);
-    st_buf_release(&before);
     return code;
 }
 
@@ -249,13 +248,12 @@ static int complete_restored(struct st_tracked *t, struct st_document *base, str
         st_edit_complete(base, &t->text, text, false) == ST_OK ? STRATA_OK : st_lib_no_memory(t->s);
     for (size_t i = 0; code == STRATA_OK && i < t->text.run_count; i++) {
         const struct st_run *r = &t->text.runs[i];
-        struct st_document then;
+        ST_AUTO(st_document_release) struct st_document then = {0};
         if (r->edit <= base->edits || !has_removed_line(r, text))
             continue;
         code = st_tracked_read_at(t, r->edit, &then);
         if (code == STRATA_OK && st_edit_complete(base, &then, text, false) != ST_OK)
             code = st_lib_no_memory(t->s);
-        st_document_release(&then);
     }
     return code;
 }
@@ -295,30 +293,28 @@ static int read_base(struct st_tracked *t, const struct st_shown *shown, bool kn
 static int write_changes(struct st_tracked *t, const struct st_document *base, struct st_str text,
                          bool found, unsigned had, unsigned form)
 {
-    struct st_file_ops ops = {0};
+    struct st_file_ops *ops = &t->ops;
     struct st_str entity = st_str_of(t->entity);
     enum st_code got =
         t->merged && t->now.edits > 0
-            ? st_edit_find_standins(base, entity, text, st_log_writer(&t->s->log).replica, &ops)
-            : st_edit_find(base, entity, text, found, &ops);
-    bool good = got == ST_OK && (form == had || st_tracked_reform(t, form, &ops));
-    int code = good ? STRATA_OK : st_lib_no_memory(t->s);
-    for (size_t i = 0; i < ops.count; i++) {
-        ops.list[i].agent = st_str_of(t->author);
-        if (ops.list[i].op.cuts.n > 0)
-            ops.list[i].op.dot = t->unseen;
+            ? st_edit_find_standins(base, entity, text, st_log_writer(&t->s->log).replica, ops)
+            : st_edit_find(base, entity, text, found, ops);
+    t->failed = got != ST_OK;
+    if (form != had)
+        st_tracked_reform(t, form);
+    for (size_t i = 0; i < ops->count; i++) {
+        ops->list[i].agent = st_str_of(t->author);
+        if (ops->list[i].op.cuts.n > 0)
+            ops->list[i].op.dot = t->unseen;
     }
-    if (code == STRATA_OK)
-        code = st_tracked_apply(t, &ops);
-    st_file_ops_release(&ops);
-    return code;
+    return st_tracked_apply(t);
 }
 
 int st_tracked_record(struct st_tracked *t, struct st_str file)
 {
     struct st_shown shown;
-    struct st_document base = {0};
-    struct st_buf text;
+    ST_AUTO(st_document_release) struct st_document base = {0};
+    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
     int code = st_tracked_check(t, t->e->path, file);
     if (code != STRATA_OK)
         return code;
@@ -327,7 +323,6 @@ int st_tracked_record(struct st_tracked *t, struct st_str file)
     if (marked)
         t->author = t->s->agent;
     bool known = marked || st_tracked_base(t, &shown), held = t->e->held;
-    st_buf_init(&text, st_alloc_libc());
     unsigned form = st_form_take_off(file, &text);
     if (!marked)
         code = st_tracked_ask(t, st_buf_str(&text));
@@ -349,7 +344,5 @@ int st_tracked_record(struct st_tracked *t, struct st_str file)
                       "%s was made from a text of another commit: its extra lines are shared now, "
                       "and the lines that it lacked are back",
                       t->e->path);
-    st_document_release(&base);
-    st_buf_release(&text);
     return code;
 }

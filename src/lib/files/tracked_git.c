@@ -32,12 +32,12 @@ struct question {
     char spec[ST_PATH_SIZE + 16]; /* the same, as a literal pathspec */
 };
 
-static bool begin(struct question *q, const struct st_tracked *t)
+static bool begin(struct question *q, strata *s, const char *path)
 {
-    char dir[ST_PATH_SIZE + 8];
-    q->path = t->e->path;
-    snprintf(q->spec, sizeof q->spec, ":(literal,top)%s", q->path);
-    snprintf(dir, sizeof dir, "%s/.git", t->s->files->root);
+    char dir[ST_PATH_SIZE];
+    q->path = path;
+    snprintf(q->spec, sizeof q->spec, ":(literal,top)%s", path);
+    st_lib_path(dir, s->files->root, ".git");
     return st_git_init(&q->git, st_alloc_libc(), dir, &q->fault) == ST_OK;
 }
 
@@ -47,11 +47,19 @@ static bool succeeds(struct question *q, const char *const *args)
     return st_git_run(&q->git, &call) == ST_OK && call.status == 0;
 }
 
+bool st_git_has(strata *s, const char *path)
+{
+    struct question q;
+    const char *const args[] = {"ls-files", "--error-unmatch", "--", q.spec, NULL};
+    return begin(&q, s, path) && succeeds(&q, args);
+}
+
 /* If the index is older than the file, Git has not seen the file, and need not be asked. */
-static bool index_is_newer(const struct st_tracked *t, const struct st_file_stamp *stamp)
+static bool index_is_newer(const struct st_tracked *t)
 {
     char index[ST_PATH_SIZE];
-    return st_find_index(t->s->files->root, index) && st_file_mtime_ns(index) >= stamp->mtime_ns;
+    return st_find_git_file(t->s->files->root, "index", index) &&
+           st_file_mtime_ns(index) >= t->stamp.mtime_ns;
 }
 
 static bool is_as_committed(struct question *q)
@@ -74,29 +82,23 @@ static bool has_marker(struct st_str text)
 
 static bool is_unmerged(struct question *q)
 {
-    struct st_buf out;
+    char stages[4 * ST_PATH_SIZE]; /* up to three lines, each with the quoted path */
     const char *const args[] = {"ls-files", "--unmerged", "--", q->spec, NULL};
-    struct st_git_call call = {.args = args, .out = &out};
-    st_buf_init(&out, st_alloc_libc());
-    bool unmerged = st_git_run(&q->git, &call) == ST_OK && call.status == 0 && out.n > 0;
-    st_buf_release(&out);
-    return unmerged;
+    return st_git_line(&q->git, args, stages, sizeof stages) == ST_OK;
 }
 
 /* The object that a text of this file is, or would be, in Git. */
 static bool object_of(struct question *q, struct st_str text, char id[ST_OBJECT_ID_SIZE])
 {
     char path[ST_PATH_SIZE + 16];
-    struct st_buf out;
+    ST_AUTO(st_buf_release) struct st_buf out = st_lib_buf();
     snprintf(path, sizeof path, "--path=%s", q->path);
     const char *const args[] = {"hash-object", "--stdin", path, NULL};
     struct st_git_call call = {.args = args, .input = text, .out = &out};
-    st_buf_init(&out, st_alloc_libc());
     bool good = st_git_run(&q->git, &call) == ST_OK && call.status == 0 && out.n > 0 &&
                 out.n <= ST_OBJECT_ID_SIZE;
     if (good)
         snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)out.n - 1, out.p);
-    st_buf_release(&out);
     return good && st_object_id_valid(id);
 }
 
@@ -141,48 +143,39 @@ static int hold(struct st_tracked *t, uint64_t known)
     t->e->held = true;
     t->e->base = "";
     t->s->files->changed = true;
-    return known != 0 ? st_tracked_shows(t, &shown, NULL) : STRATA_OK;
-}
-
-static void report(struct st_tracked *t, bool known)
-{
     const char *path = t->e->path;
     st_lib_notice(t->s,
                   "%s has %s, as Git has it: the file stays unchanged, and no shared line is "
                   "removed; `strata track %s` writes the shared text, `strata track --take %s` "
                   "shares this one instead",
-                  path, known ? "an older text" : "a text of another commit", path, path);
+                  path, known != 0 ? "an older text" : "a text of another commit", path, path);
+    return known != 0 ? st_tracked_shows(t, &shown, NULL) : STRATA_OK;
 }
 
 /* The text that the file showed before, and when it got it. */
 static int read_shown(struct st_tracked *t, struct st_buf *out, uint64_t *time_ms)
 {
     struct st_shown shown;
-    struct st_document d;
     if (!st_tracked_base(t, &shown))
         shown = t->now;
-    int code = st_tracked_read_at(t, shown.edits, &d);
-    if (code == STRATA_OK)
-        code = st_tracked_file(t, &d, shown.form, out);
     *time_ms = 0;
-    for (size_t i = 0; i < d.run_count; i++)
-        if (d.runs[i].edit <= shown.edits && d.runs[i].time.ms > *time_ms)
-            *time_ms = d.runs[i].time.ms;
-    st_document_release(&d);
-    return code;
+    for (size_t i = 0; i < t->text.run_count; i++)
+        if (t->text.runs[i].edit <= shown.edits && t->text.runs[i].time.ms > *time_ms)
+            *time_ms = t->text.runs[i].time.ms;
+    return st_tracked_file_at(t, shown.edits, shown.form, out);
 }
 
-int st_tracked_hold(struct st_tracked *t, struct st_str file, const struct st_file_stamp *stamp,
-                    bool *held)
+int st_tracked_hold(struct st_tracked *t, bool *held)
 {
+    struct st_str file = st_buf_str(&t->file);
     struct question q;
-    struct st_buf was, lines;
+    ST_AUTO(st_buf_release) struct st_buf was = st_lib_buf(), lines = st_lib_buf();
     uint64_t known = 0, time_ms;
     *held = false;
 #ifdef ST_DEFECT_GIT_EDITS
     return STRATA_OK;
 #endif
-    if (t->now.edits == 0 || !begin(&q, t))
+    if (t->now.edits == 0 || !begin(&q, t->s, t->e->path))
         return STRATA_OK;
     if (has_marker(file) && is_unmerged(&q)) {
         *held = t->e->held = true;
@@ -191,24 +184,16 @@ int st_tracked_hold(struct st_tracked *t, struct st_str file, const struct st_fi
             t->e->path);
         return STRATA_OK;
     }
-    if (!index_is_newer(t, stamp) || !is_as_committed(&q))
+    if (!index_is_newer(t) || !is_as_committed(&q))
         return STRATA_OK;
     t->found = true;
-    st_buf_init(&was, st_alloc_libc());
-    st_buf_init(&lines, st_alloc_libc());
     (void)st_form_take_off(file, &lines);
     int code = read_shown(t, &was, &time_ms);
     if (code == STRATA_OK && !st_str_equal(st_buf_str(&was), file)) {
         code = st_tracked_find(t, st_buf_str(&lines), &known);
         *held = code == STRATA_OK && is_no_edit(&q, st_buf_str(&was), time_ms, known != 0);
     }
-    st_buf_release(&was);
-    st_buf_release(&lines);
-    if (code == STRATA_OK && *held) {
-        code = hold(t, known);
-        report(t, known != 0);
-    }
-    return code;
+    return *held ? hold(t, known) : code;
 }
 
 bool st_tracked_committed_here(const struct st_tracked *t)
@@ -218,7 +203,7 @@ bool st_tracked_committed_here(const struct st_tracked *t)
     const char *const args[] = {
         "log", "--walk-reflogs", "-1", "--format=%<(8,trunc)%gs", "HEAD", "--", NULL};
     const char *const stashed[] = {"rev-parse", "--verify", "--quiet", "MERGE_AUTOSTASH", NULL};
-    return begin(&q, t) && !succeeds(&q, stashed) &&
+    return begin(&q, t->s, t->e->path) && !succeeds(&q, stashed) &&
            st_git_line(&q.git, args, action, sizeof action) == ST_OK &&
            strncmp(action, "commit", 6) == 0;
 }
@@ -231,12 +216,9 @@ bool st_tracked_committed_here(const struct st_tracked *t)
 /* Whether Git has fetched something since the file was looked at. */
 static bool has_fetched(const struct st_tracked *t)
 {
-    char path[ST_PATH_SIZE + 16];
-    if (!st_find_index(t->s->files->root, path))
-        return false;
-    char *name = strrchr(path, '/') + 1;
-    snprintf(name, sizeof path - (size_t)(name - path), "FETCH_HEAD");
-    return st_file_mtime_ns(path) + ST_STAMP_GRAIN_NS > t->e->looked_ns;
+    char path[ST_PATH_SIZE];
+    return st_find_git_file(t->s->files->root, "FETCH_HEAD", path) &&
+           st_file_mtime_ns(path) + ST_STAMP_GRAIN_NS > t->e->looked_ns;
 }
 
 static void fetch_records(struct question *q, const char *remote)
@@ -262,27 +244,19 @@ static void fetch_records(struct question *q, const char *remote)
 
 int st_tracked_ask(struct st_tracked *t, struct st_str text)
 {
-    char path[ST_PATH_SIZE + 16];
+    char path[ST_PATH_SIZE], remotes[ST_PATH_SIZE + 2];
     struct question q;
-    struct st_buf remotes;
-    struct st_fault fault;
-    struct st_str rest, line;
     bool received = false;
-    snprintf(path, sizeof path, "%s/git-records", t->s->log.dir);
     t->merged = t->found || has_fetched(t);
     if (!t->merged || st_tracked_knows(t, text))
         return STRATA_OK;
-    st_buf_init(&remotes, st_alloc_libc());
-    if (st_file_get(path, ST_PATH_SIZE, &remotes, NULL, &fault) == ST_OK && begin(&q, t)) {
-        st_git_limit(&q.git, ASK_MS);
-        rest = st_buf_str(&remotes);
-        while (st_line_next(&rest, &line)) {
-            char remote[ST_PATH_SIZE];
-            snprintf(remote, sizeof remote, "%.*s", (int)line.n, line.p);
-            fetch_records(&q, remote);
-        }
-        (void)t->s->take_fetched(t->s, &received);
-    }
-    st_buf_release(&remotes);
+    ssize_t size =
+        st_file_head(st_lib_path(path, t->s->log.dir, "git-records"), remotes, sizeof remotes);
+    if (size < 0 || size > ST_PATH_SIZE || !begin(&q, t->s, t->e->path))
+        return STRATA_OK;
+    st_git_limit(&q.git, ASK_MS);
+    for (char *rest = remotes; rest != NULL && *rest != '\0';)
+        fetch_records(&q, strsep(&rest, "\n"));
+    (void)t->s->take_fetched(t->s, &received);
     return received ? st_tracked_read(t) : STRATA_OK;
 }

@@ -26,12 +26,11 @@ static enum st_code join(const struct st_document *d, struct st_buf *out)
     enum st_code code = ST_OK;
     size_t i = 0, overlaps;
     while (code == ST_OK && i < d->span_count) {
-        struct st_buf next, common, both;
+        ST_AUTO(st_buf_release) struct st_buf next = st_lib_buf();
+        ST_AUTO(st_buf_release) struct st_buf common = st_lib_buf();
+        ST_AUTO(st_buf_release) struct st_buf both = st_lib_buf();
         bool found = d->runs[d->spans[i].root].found && out->n > 0;
-        st_buf_init(&next, st_alloc_libc());
-        st_buf_init(&common, st_alloc_libc());
-        st_buf_init(&both, st_alloc_libc());
-        add_tree(d, &i, &next);
+        add_tree(d, &i, found ? &next : out);
         if (found) {
             code = st_lines_common(st_buf_str(out), st_buf_str(&next), &common);
             if (code == ST_OK)
@@ -39,12 +38,7 @@ static enum st_code join(const struct st_document *d, struct st_buf *out)
                                       ST_KEEP_BOTH, &both, &overlaps);
             st_buf_reset(out);
             st_buf_add_str(out, st_buf_str(&both));
-        } else {
-            st_buf_add_str(out, st_buf_str(&next));
         }
-        st_buf_release(&next);
-        st_buf_release(&common);
-        st_buf_release(&both);
     }
     return code == ST_OK && out->failed ? ST_NO_MEMORY : code;
 }
@@ -60,18 +54,12 @@ static bool has_several(const struct st_document *d)
 
 int st_tracked_join(struct st_tracked *t)
 {
-    struct st_buf text;
-    struct st_file_ops ops = {0};
+    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
     if (!has_several(&t->text))
         return STRATA_OK;
-    st_buf_init(&text, st_alloc_libc());
     enum st_code got = join(&t->text, &text);
     if (got == ST_OK)
-        got = st_edit_find(&t->text, st_str_of(t->entity), st_buf_str(&text), true, &ops);
-    int code = got == ST_OK ? STRATA_OK : st_lib_no_memory(t->s);
-    if (code == STRATA_OK)
-        code = st_tracked_apply(t, &ops);
-    st_file_ops_release(&ops);
-    st_buf_release(&text);
-    return code;
+        got = st_edit_find(&t->text, st_str_of(t->entity), st_buf_str(&text), true, &t->ops);
+    t->failed = got != ST_OK;
+    return st_tracked_apply(t);
 }

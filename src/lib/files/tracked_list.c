@@ -46,12 +46,7 @@ static int match_one(void *arg, const char *name)
         st_file_stamp_get(path, &stamp, &fault) != ST_OK)
         return 0;
     struct st_file_entry entry = {.kind = ST_ENTRY_FILE, .path = relative};
-    m->code = st_files_room(m->s);
-    if (m->code != STRATA_OK)
-        return m->code;
-    struct st_file_entry *e = st_file_list_add(&m->s->files->registry, &entry);
-    m->s->files->changed_set = true;
-    m->code = e == NULL ? st_lib_no_memory(m->s) : STRATA_OK;
+    m->code = st_files_add(m->s, &entry) != NULL ? STRATA_OK : m->s->error.code;
     return m->code;
 }
 
@@ -76,22 +71,6 @@ bool st_pattern_moved(strata *s, const struct st_file_entry *e)
 
 /* --- what an agent has read ------------------------------------------------------------------- */
 
-static void seen_path(const struct st_files *f, const char *agent, char out[ST_PATH_SIZE + 80])
-{
-    snprintf(out, ST_PATH_SIZE + 80, "%s/seen-%s", f->home, agent);
-}
-
-/* Splits a mark at its tab. */
-static bool split_mark(struct st_str line, struct st_str *base, struct st_str *path)
-{
-    const char *tab = memchr(line.p, '\t', line.n);
-    if (tab == NULL)
-        return false;
-    *base = (struct st_str){line.p, (size_t)(tab - line.p)};
-    *path = (struct st_str){tab + 1, line.n - base->n - 1};
-    return true;
-}
-
 /* If the marks exceed the limit, drops the oldest. */
 static struct st_str newest_marks(struct st_str marks)
 {
@@ -107,50 +86,45 @@ static struct st_str newest_marks(struct st_str marks)
     return marks;
 }
 
-/* Finds the mark of a path in an agent's file. `put` takes its place; "" removes it, NULL leaves
- * it. */
-static bool seen_change(strata *s, const char *path, const char *put, char base[ST_ID_SIZE])
+/* Reads the agent's marks. Copies the mark of a path to `mark` ("": none), and appends all other
+ * lines to `others` unless that is NULL. */
+static void marks_read(strata *s, const char *path, char file[ST_PATH_SIZE + 80],
+                       char mark[ST_ID_SIZE], struct st_buf *others)
 {
-    char file[ST_PATH_SIZE + 80];
-    struct st_buf text, out;
+    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
     struct st_fault fault;
-    struct st_str rest, line, has, of;
-    bool found = false;
-    seen_path(s->files, s->agent, file);
-    st_buf_init(&text, st_alloc_libc());
-    st_buf_init(&out, st_alloc_libc());
+    snprintf(file, ST_PATH_SIZE + 80, "%s/seen-%s", s->files->home, s->agent);
     (void)st_file_get(file, ST_SEEN_SIZE_MAX, &text, NULL, &fault);
-    rest = st_buf_str(&text);
-    while (st_line_next(&rest, &line)) {
-        if (!split_mark(line, &has, &of))
-            continue;
-        if (!st_str_equal(of, st_str_of(path))) {
-            st_buf_add_str(&out, line);
-            st_buf_add_char(&out, '\n');
-        } else if (has.n < ST_ID_SIZE) {
-            memcpy(base, has.p, has.n);
-            base[has.n] = '\0';
-            found = true;
-        }
+    st_buf_add_char(&text, '\0');
+    mark[0] = '\0';
+    for (char *rest = text.failed ? NULL : text.p; rest != NULL;) {
+        char *of = strsep(&rest, "\n"), *has = strsep(&of, "\t");
+        if (of != NULL && strcmp(of, path) == 0)
+            strcpy(mark, strlen(has) < ST_ID_SIZE ? has : "");
+        else if (of != NULL && others != NULL)
+            st_lib_print(others, "%s\t%s\n", has, of);
     }
-    if (put != NULL && put[0] != '\0') {
-        st_buf_add_text(&out, put);
-        st_buf_add_char(&out, '\t');
-        st_buf_add_text(&out, path);
-        st_buf_add_char(&out, '\n');
-    }
-    if (put != NULL && !out.failed)
-        st_file_put(s->log.env, file, newest_marks(st_buf_str(&out)), false, &fault);
-    st_buf_release(&text);
-    st_buf_release(&out);
-    return found;
+}
+
+bool st_files_seen_set(strata *s, const char *path, const char *mark)
+{
+    char file[ST_PATH_SIZE + 80], old[ST_ID_SIZE];
+    ST_AUTO(st_buf_release) struct st_buf out = st_lib_buf();
+    struct st_fault fault;
+    marks_read(s, path, file, old, &out);
+    if (mark[0] != '\0')
+        st_lib_print(&out, "%s\t%s\n", mark, path);
+    bool written = !out.failed && st_file_put(s->log.env, file, newest_marks(st_buf_str(&out)),
+                                              false, &fault) == ST_OK;
+    return written || strcmp(old, mark) == 0;
 }
 
 bool st_files_seen_get(strata *s, const char *path, struct st_shown *out)
 {
-    char mark[ST_ID_SIZE], *rest;
-    if (s->agent[0] == '\0' || !seen_change(s, path, NULL, mark))
+    char file[ST_PATH_SIZE + 80], mark[ST_ID_SIZE], *rest;
+    if (s->agent[0] == '\0')
         return false;
+    marks_read(s, path, file, mark, NULL);
     struct st_file_entry seen = {.path = path, .content = strtoull(mark, &rest, 16)};
     seen.base = rest + 1;
     if (*rest != ':' || !st_shown_parse(seen.base, out) || !st_fork_keeps(&s->log, out->at))
@@ -158,12 +132,6 @@ bool st_files_seen_get(strata *s, const char *path, struct st_shown *out)
     /* A mark can outlive a restore, and then name a text that the agent never read. */
     return out->at.writer.epoch == st_log_writer(&s->log).epoch ||
            !st_document_base_moved(s, &seen);
-}
-
-void st_files_seen_drop(strata *s, const char *path)
-{
-    char base[ST_ID_SIZE];
-    (void)seen_change(s, path, "", base);
 }
 
 static int not_tracked(strata *s, const char *path)
@@ -198,7 +166,7 @@ int strata_file_take(strata *s, const char *given)
 
 int strata_file_seen(strata *s, const char *given)
 {
-    char mark[ST_ID_SIZE] = "", stored[ST_ID_SIZE];
+    char mark[ST_ID_SIZE] = "";
     struct st_file_entry *e;
     if (s->agent[0] == '\0')
         return st_lib_fail(s, ST_USAGE, "a mark needs an agent's name");
@@ -210,10 +178,7 @@ int strata_file_seen(strata *s, const char *given)
         code = st_document_update(s, e, ST_VIEW_DIRTY);
     if (code == STRATA_OK && e->base[0] != '\0')
         snprintf(mark, sizeof mark, "%" PRIx64 ":%s", e->content, e->base);
-    if (code == STRATA_OK)
-        seen_change(s, e->path, mark, stored);
-    if (code == STRATA_OK && e->base[0] != '\0' &&
-        (!seen_change(s, e->path, NULL, stored) || strcmp(stored, mark) != 0))
+    if (code == STRATA_OK && !st_files_seen_set(s, e->path, mark) && mark[0] != '\0')
         code =
             st_lib_fail(s, ST_NO_SPACE, "cannot write the mark for %s; is the disk full?", e->path);
     return st_files_end(s, code);
@@ -259,22 +224,20 @@ static int track_empty(strata *s, const char *relative, bool added)
 {
     char path[ST_PATH_SIZE];
     struct st_appending file;
-    struct st_fault fault;
     int code = st_files_path(s, relative, path);
     if (code != STRATA_OK || st_is_file(path))
         return code;
     if (added)
         return st_lib_fail(s, ST_NOT_FOUND, "there is no file %s", relative);
-    if (!st_appending_open(&file, path, true)) {
-        st_fail_system(&fault, -errno, "cannot create %s", path);
-        return st_lib_fault(s, &fault);
-    }
+    if (!st_appending_open(&file, path, true))
+        return st_lib_fail_system(s, -errno, "create", path);
     st_fd_close(&file.fd);
     return STRATA_OK;
 }
 
-static int track_file(strata *s, const char *given, char path[ST_PATH_SIZE])
+static int track_file(strata *s, const char *given)
 {
+    char path[ST_PATH_SIZE];
     int code = st_files_relative(s, given, path);
     struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, path) : NULL;
     if (code != STRATA_OK)
@@ -282,15 +245,10 @@ static int track_file(strata *s, const char *given, char path[ST_PATH_SIZE])
     if (e != NULL && e->kind != ST_ENTRY_FILE)
         return st_lib_fail(s, ST_EXISTS, "%s has a view in it; it cannot be tracked as well", path);
     bool added = e == NULL;
-    struct st_file_entry entry = {.kind = ST_ENTRY_FILE, .path = path};
-    code = added ? st_files_room(s) : STRATA_OK;
-    if (code != STRATA_OK)
-        return code;
     if (added)
-        e = st_file_list_add(&s->files->registry, &entry);
+        e = st_files_add(s, &(struct st_file_entry){.kind = ST_ENTRY_FILE, .path = path});
     if (e == NULL)
-        return st_lib_no_memory(s);
-    s->files->changed_set = s->files->changed_set || added;
+        return s->error.code;
     code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
     if (code == STRATA_OK && e->content == 0)
         code = track_empty(s, path, added);
@@ -301,12 +259,10 @@ static int track_file(strata *s, const char *given, char path[ST_PATH_SIZE])
 
 int strata_track(strata *s, const char *given)
 {
-    char path[ST_PATH_SIZE];
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
-    code = is_pattern(given) ? track_pattern(s, given) : track_file(s, given, path);
-    return st_files_end(s, code);
+    return st_files_end(s, is_pattern(given) ? track_pattern(s, given) : track_file(s, given));
 }
 
 int strata_untrack(strata *s, const char *given)
@@ -333,16 +289,14 @@ int strata_untrack(strata *s, const char *given)
 
 int strata_file_each(strata *s, int (*visit)(void *arg, const strata_tracked *file), void *arg)
 {
-    if (st_files_find(s) != STRATA_OK)
+    if (!st_files_find(s))
         return STRATA_OK;
-    int code = st_files_load(s), result = 0;
+    int code = st_files_list(s), result = 0;
     for (size_t i = 0; code == STRATA_OK && result == 0 && i < s->files->registry.count; i++) {
         const struct st_file_entry *e = &s->files->registry.list[i];
         strata_tracked file = {e->path, e->kind == ST_ENTRY_GLOB, e->held};
         if (e->kind != ST_ENTRY_VIEW)
             result = visit(arg, &file);
     }
-    if (code == ST_NOT_FOUND)
-        code = STRATA_OK;
     return code == STRATA_OK && result < 0 ? result : code;
 }

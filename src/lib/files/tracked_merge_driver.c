@@ -123,10 +123,9 @@ static bool add_once(const struct sums sides[3], struct st_str text, struct st_b
 /* Without the records. Code blocks stay whole. */
 static bool merge_lines(const struct st_str sides[3], struct st_buf *out)
 {
-    struct st_buf folded[3], all;
+    struct st_buf folded[3], all = st_lib_buf();
     struct sums sums[3] = {0};
     bool good = true;
-    st_buf_init(&all, st_alloc_libc());
     for (int i = 0; i < 3; i++) {
         st_buf_init(&folded[i], st_alloc_libc());
         st_buf_add_str(&folded[i], sides[i]);
@@ -175,9 +174,8 @@ static void report_left_out(struct st_tracked *t, const struct st_str sides[3],
 /* sides: base, ours, theirs, without their form. */
 static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *out)
 {
-    struct st_buf lines;
+    ST_AUTO(st_buf_release) struct st_buf lines = st_lib_buf();
     struct sums ever = {0}, now = {0};
-    st_buf_init(&lines, st_alloc_libc());
     st_document_text(&t->text, &lines);
     bool good = !lines.failed && sum_runs(&t->text, &ever) && sum_text(st_buf_str(&lines), &now);
     bool known = good && is_known(&ever, &now, sides[0], sides[1]) &&
@@ -191,8 +189,8 @@ static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *ou
         good = merge_lines(sides, &lines);
     }
     st_form_put_on(st_buf_str(&lines), t->now.form, out);
+    st_buf_reserve(out, 1); /* the caller of the API gets memory even for an empty text */
     good = good && !lines.failed && !out->failed;
-    st_buf_release(&lines);
     return good ? STRATA_OK : st_lib_no_memory(t->s);
 }
 
@@ -200,25 +198,19 @@ static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *ou
  * stays as it is. */
 static void record_ours(strata *s, const char *path, struct st_str ours)
 {
-    struct st_tracked t;
-    struct st_buf file;
-    struct st_file_stamp stamp;
-    struct st_fault fault;
     bool held;
     if (st_files_begin(s) != STRATA_OK)
         return;
     const struct st_file_entry *listed = st_files_entry(s, path);
     if (listed != NULL && !listed->held && listed->content != st_checksum(ours.p, ours.n)) {
         struct st_file_entry e = *listed; /* the list stays, too */
-        st_buf_init(&file, st_alloc_libc());
-        if (st_tracked_begin(s, &e, &t) == STRATA_OK &&
-            st_file_get(t.path, ST_FILE_SIZE_MAX, &file, &stamp, &fault) == ST_OK &&
-            st_str_equal(st_buf_str(&file), ours) && st_tracked_committed_here(&t) &&
-            st_tracked_read(&t) == STRATA_OK &&
-            st_tracked_hold(&t, ours, &stamp, &held) == STRATA_OK && t.found && !held)
+        ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &e);
+        if (st_files_path(s, path, t.path) == STRATA_OK &&
+            st_files_read(s, t.path, &t.file, &t.stamp) == STRATA_OK &&
+            st_str_equal(st_buf_str(&t.file), ours) && st_tracked_committed_here(&t) &&
+            st_tracked_read(&t) == STRATA_OK && st_tracked_hold(&t, &held) == STRATA_OK &&
+            t.found && !held)
             (void)st_tracked_record(&t, ours);
-        st_document_release(&t.text);
-        st_buf_release(&file);
     }
     (void)st_files_end(s, STRATA_OK);
 }
@@ -226,8 +218,7 @@ static void record_ours(strata *s, const char *path, struct st_str ours)
 int strata_file_merge(strata *s, const char *path, const char *const texts[3],
                       const size_t sizes[3], char **merged, size_t *size)
 {
-    struct st_tracked t;
-    struct st_buf out, lines[3];
+    struct st_buf out = st_lib_buf(), lines[3];
     struct st_str sides[3];
     bool received;
     *merged = NULL;
@@ -246,23 +237,18 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
         (void)st_form_take_off((struct st_str){texts[i], sizes[i]}, &lines[i]);
         sides[i] = st_buf_str(&lines[i]);
     }
-    st_buf_init(&out, st_alloc_libc());
-    code = st_tracked_begin(s, e, &t);
-    if (code == STRATA_OK)
-        code = st_tracked_read(&t);
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    code = st_tracked_read(&t);
     /* If Git rebases or applies a stash, the pulled commit is "ours". */
     for (int i = 1; code == STRATA_OK && i < 3; i++)
         code = st_tracked_ask(&t, sides[i]);
     if (code == STRATA_OK)
         code = merge(&t, sides, &out);
-    st_document_release(&t.text);
     for (int i = 0; i < 3; i++)
         st_buf_release(&lines[i]);
-    if (code == STRATA_OK && (*merged = malloc(out.n + 1)) == NULL)
-        code = st_lib_no_memory(s);
-    if (code == STRATA_OK && out.n > 0)
-        memcpy(*merged, out.p, out.n);
+    if (code != STRATA_OK)
+        st_buf_release(&out);
+    *merged = out.p;
     *size = out.n;
-    st_buf_release(&out);
     return code;
 }

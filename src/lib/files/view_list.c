@@ -41,28 +41,29 @@ static bool has_instructions(struct st_str text)
 
 static int check_instructions(strata *s, const char *path, const char *relative)
 {
-    struct st_buf text;
-    struct st_fault fault;
+    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
     const char *base = strrchr(relative, '/');
     if (strcasecmp(base != NULL ? base + 1 : relative, "HEARTBEAT.md") != 0)
         return STRATA_OK;
-    st_buf_init(&text, st_alloc_libc());
-    bool busy = st_file_get(path, ST_FILE_SIZE_MAX, &text, NULL, &fault) == ST_OK &&
-                has_instructions(st_buf_str(&text));
-    st_buf_release(&text);
+    bool busy =
+        st_files_read(s, path, &text, NULL) == STRATA_OK && has_instructions(st_buf_str(&text));
     if (!busy)
         return STRATA_OK;
     st_lib_fail(s, ST_CONFLICT,
                 "%s has instructions that agents follow; a board in it would be "
                 "read as one of them",
                 relative);
-    st_lib_hint(s, "nothing was changed; use: strata view add heartbeat --file AGENTS-STATUS.md");
-    return ST_CONFLICT;
+    return st_lib_hint(
+        s, "nothing was changed; use: strata view add heartbeat --file AGENTS-STATUS.md");
 }
 
-static void fill_view(const struct st_file_entry *e, strata_view *out)
+static bool is_missing(strata *s, const char *relative)
 {
-    *out = (strata_view){e->name, e->subject, e->path, e->committed};
+    char path[ST_PATH_SIZE];
+    struct st_file_stamp stamp;
+    struct st_fault fault;
+    return st_files_path(s, relative, path) == STRATA_OK &&
+           st_file_stamp_get(path, &stamp, &fault) == ST_NOT_FOUND;
 }
 
 static int usual_file(strata *s, const struct st_view *view, const char *subject,
@@ -82,7 +83,6 @@ static int usual_file(strata *s, const struct st_view *view, const char *subject
 static int add_locked(strata *s, const struct st_view *view, const strata_view_options *o,
                       const char *subject, strata_view *out)
 {
-    struct st_files *f = s->files;
     char usual[ST_PATH_SIZE], relative[ST_PATH_SIZE], path[ST_PATH_SIZE];
     const char *given = ST_HAS(o, path) ? o->path : NULL;
     int code = given == NULL ? usual_file(s, view, subject, usual) : STRATA_OK;
@@ -94,9 +94,6 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
         return code;
     if (view_find(s, view->name, subject, relative) != NULL)
         return st_lib_fail(s, ST_EXISTS, "%s has this view already", relative);
-    code = st_files_room(s);
-    if (code != STRATA_OK)
-        return code;
     code = given == NULL && view == &st_view_heartbeat ? check_instructions(s, path, relative)
                                                        : STRATA_OK;
     if (code != STRATA_OK)
@@ -108,26 +105,23 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
         .path = relative,
         .committed = ST_HAS(o, committed) && o->committed,
     };
-    struct st_file_stamp stamp;
-    struct st_fault fault;
-    bool existed = st_file_stamp_get(path, &stamp, &fault) != ST_NOT_FOUND;
-    if (existed && !entry.committed && st_git_has(f->root, relative)) {
+    bool existed = !is_missing(s, relative);
+    if (existed && !entry.committed && st_git_has(s, relative)) {
         entry.committed = true;
         st_lib_notice(s, "Git has %s: it is written after edits, and by `strata view render`",
                       relative);
     }
-    struct st_file_entry *e = st_file_list_add(&f->registry, &entry);
+    struct st_file_entry *e = st_files_add(s, &entry);
     if (e == NULL)
-        return st_lib_no_memory(s);
-    f->changed_set = true;
+        return s->error.code;
     code = st_view_update(s, e, ST_VIEW_DIRTY | ST_VIEW_STALE | ST_VIEW_FORCE);
     if (code != STRATA_OK) {
-        st_file_list_remove(&f->registry, e);
+        st_file_list_remove(&s->files->registry, e);
         return code;
     }
     if (!existed && !e->committed)
         st_git_ignore(s, relative, true);
-    fill_view(e, out);
+    *out = (strata_view){e->name, e->subject, e->path, e->committed};
     return STRATA_OK;
 }
 
@@ -136,8 +130,7 @@ int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
     const struct st_view *view = o->name != NULL ? st_view_find(o->name) : NULL;
     if (view == NULL) {
         st_lib_fail(s, ST_INVALID, "there is no view '%.40s'", o->name != NULL ? o->name : "");
-        st_lib_hint(s, "views are: heartbeat, facts, queue");
-        return ST_INVALID;
+        return st_lib_hint(s, "views are: heartbeat, facts, queue");
     }
     const char *subject = ST_HAS(o, subject) && o->subject != NULL ? o->subject : "";
     if (subject[0] != '\0' && !view->takes_subject)
@@ -149,15 +142,6 @@ int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
         return code;
     code = add_locked(s, view, o, subject, out);
     return st_files_end(s, code);
-}
-
-static bool is_missing(strata *s, const char *relative)
-{
-    char path[ST_PATH_SIZE];
-    struct st_file_stamp stamp;
-    struct st_fault fault;
-    return st_files_path(s, relative, path) == STRATA_OK &&
-           st_file_stamp_get(path, &stamp, &fault) == ST_NOT_FOUND;
 }
 
 int strata_view_remove(strata *s, const char *name, const char *subject, const char *path)
@@ -186,17 +170,13 @@ int strata_view_remove(strata *s, const char *name, const char *subject, const c
 
 int strata_view_each(strata *s, int (*visit)(void *arg, const strata_view *v), void *arg)
 {
-    if (st_files_find(s) != STRATA_OK)
+    if (!st_files_find(s))
         return STRATA_OK;
-    int code = st_files_load(s), result = 0;
+    int code = st_files_list(s), result = 0;
     for (size_t i = 0; code == STRATA_OK && result == 0 && i < s->files->registry.count; i++) {
-        strata_view v;
-        if (s->files->registry.list[i].kind != ST_ENTRY_VIEW)
-            continue;
-        fill_view(&s->files->registry.list[i], &v);
-        result = visit(arg, &v);
+        const struct st_file_entry *e = &s->files->registry.list[i];
+        if (e->kind == ST_ENTRY_VIEW)
+            result = visit(arg, &(strata_view){e->name, e->subject, e->path, e->committed});
     }
-    if (code == ST_NOT_FOUND)
-        code = STRATA_OK;
     return code == STRATA_OK && result < 0 ? result : code;
 }

@@ -30,7 +30,7 @@ enum { BASE, OURS, THEIRS, SIDES };
 struct face {
     struct st_str body;
     char hash[ST_BLOCK_HASH_SIZE];
-    bool there, whole;
+    bool there;
     bool pure;                 /* as it was rendered */
     bool kept;                 /* and that rendering is known here */
     struct st_rendering shown; /* when kept */
@@ -122,61 +122,54 @@ static struct st_str body_of(struct st_str text, const struct st_block_piece *p)
 /* Lines end in \n in a rendering, whatever they end in here. */
 static bool is_rendering(const char *key, const struct face *f)
 {
-    struct st_buf text;
+    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
     struct st_str rest = f->body, line;
     char hash[ST_BLOCK_HASH_SIZE];
-    st_buf_init(&text, st_alloc_libc());
     while (st_line_next(&rest, &line)) {
         st_buf_add_str(&text, line);
         st_buf_add_char(&text, '\n');
     }
     st_rendering_hash(key, st_buf_str(&text), hash);
-    bool is = !text.failed && strcmp(hash, f->hash) == 0;
-    st_buf_release(&text);
-    return is;
+    return !text.failed && strcmp(hash, f->hash) == 0;
 }
 
-static void face_find(struct block *b, struct st_str text, struct face *f, struct st_blocks *blocks)
+/* False: the block is damaged. */
+static bool face_find(struct block *b, struct st_str text, struct face *f)
 {
-    const struct view_merge *m = b->m;
-    *f = (struct face){.body = {"", 0}};
-    st_rendering_init(&f->shown);
-    st_blocks_find(text, b->key, b->view->classify, blocks);
-    f->there = blocks->count > 0;
-    f->whole = blocks->count == 1 && !blocks->damaged;
-    if (!f->whole)
-        return;
-    memcpy(f->hash, blocks->pieces[0].hash, sizeof f->hash);
-    f->body = body_of(text, &blocks->pieces[0]);
+    const strata *s = b->m->s;
+    struct st_blocks blocks;
+    st_blocks_find(text, b->key, b->view->classify, &blocks);
+    *f = (struct face){.body = {"", 0}, .there = blocks.count > 0};
+    if (blocks.count != 1 || blocks.damaged)
+        return !f->there;
+    memcpy(f->hash, blocks.pieces[0].hash, sizeof f->hash);
+    f->body = body_of(text, &blocks.pieces[0]);
     f->pure = is_rendering(b->key, f);
-    if (m->s != NULL) {
-        st_rendering_release(&f->shown);
-        f->kept = st_kept_load(m->s->files->kept, b->key, f->hash, &f->shown) == ST_OK;
-    }
+    f->kept = s != NULL && st_kept_load(s->files->kept, b->key, f->hash, &f->shown) == ST_OK;
+    return true;
+}
+
+/* Replaces the block in a text. */
+static void put(const struct block *b, const struct st_blocks *at, struct st_str body,
+                struct st_buf *text)
+{
+    struct st_buf out = st_lib_buf();
+    st_block_put(st_buf_str(text), at, b->key, b->hash, body, st_buf_str(&b->below), &out);
+    st_buf_release(text);
+    *text = out;
 }
 
 /* Folds a block in all texts that have it. False: it is damaged somewhere, and stays text. */
 static bool fold(struct block *b)
 {
-    struct view_merge *m = b->m;
-    struct st_blocks blocks[SIDES];
-    for (int i = 0; i < SIDES; i++) {
-        face_find(b, m->text[i], &b->face[i], &blocks[i]);
-        if (b->face[i].there && !b->face[i].whole)
+    struct st_blocks blocks;
+    for (int i = 0; i < SIDES; i++)
+        if (!face_find(b, b->m->text[i], &b->face[i]))
             return false;
-    }
     for (int i = 0; i < SIDES; i++) {
-        struct st_buf out;
-        struct st_str folded = st_buf_str(&m->folded[i]);
-        st_buf_init(&out, st_alloc_libc());
-        st_blocks_find(folded, b->key, b->view->classify, &blocks[i]);
-        struct st_str mark = b->face[i].pure ? (struct st_str){"", 0} : ST_STR("edited\n");
+        st_blocks_find(st_buf_str(&b->m->folded[i]), b->key, b->view->classify, &blocks);
         if (b->face[i].there)
-            st_block_put(folded, &blocks[i], b->key, "", mark, (struct st_str){"", 0}, &out);
-        else
-            st_buf_add_str(&out, folded);
-        st_buf_release(&m->folded[i]);
-        m->folded[i] = out;
+            put(b, &blocks, st_str_of(b->face[i].pure ? "" : "edited\n"), &b->m->folded[i]);
     }
     return true;
 }
@@ -223,27 +216,26 @@ static bool comes_back(const struct view_look *l, struct st_str line)
 
 /* Whether this copy's state covers all that the side shows, and all that it removed. Within a
  * read. */
-static enum st_code look_through(const struct view_look *l, const struct face *f, bool *is)
+static bool is_covered(const struct view_look *l, const struct face *f)
 {
     struct st_view_source source = st_view_source(l->b->m->s, l->b->subject);
     const struct st_view *view = l->b->view;
-    struct st_str rest = f->body, line;
-    enum st_code code = ST_OK;
-    *is = f->pure;
-    while (code == ST_OK && *is && st_line_next(&rest, &line)) {
-        *is = line_in(l, &l->shown, line) != NULL;
-        const struct st_view_line *was = *is ? NULL : st_view_lines_find(&l->before, view, line);
-        if (!*is && view->knows != NULL)
-            code = view->knows(&source, line, was != NULL ? was->text : (struct st_str){"", 0}, is);
+    bool is = f->pure;
+    for (struct st_str rest = f->body, line; is && st_line_next(&rest, &line);) {
+        if (line_in(l, &l->shown, line) != NULL)
+            continue;
+        const struct st_view_line *was = st_view_lines_find(&l->before, view, line);
+        is = false;
+        if (view->knows == NULL ||
+            view->knows(&source, line, was != NULL ? was->text : ST_STR(""), &is) != ST_OK)
+            return false;
     }
-    rest = l->b->face[BASE].body;
-    while (code == ST_OK && *is && st_line_next(&rest, &line))
-        *is = !comes_back(l, line);
-    return code;
+    for (struct st_str rest = l->b->face[BASE].body, line; is && st_line_next(&rest, &line);)
+        is = !comes_back(l, line);
+    return is;
 }
 
-static enum st_code seen(const struct block *b, const struct face *f,
-                         const struct st_rendering *now, bool *is)
+static bool is_seen(const struct block *b, const struct face *f, const struct st_rendering *now)
 {
     struct view_look l = {.b = b, .now = now};
     const struct face *base = &b->face[BASE];
@@ -251,77 +243,51 @@ static enum st_code seen(const struct block *b, const struct face *f,
     bool good = st_view_lines_init(b->view, f->body, &l.side) &&
                 st_view_lines_init(b->view, st_buf_str(&now->text), &l.shown) &&
                 st_view_lines_init(b->view, was, &l.base) &&
-                st_view_lines_init(b->view, base->body, &l.before);
-    enum st_code code = good ? look_through(&l, f, is) : ST_NO_MEMORY;
+                st_view_lines_init(b->view, base->body, &l.before) && is_covered(&l, f);
     st_view_lines_release(&l.side);
     st_view_lines_release(&l.shown);
     st_view_lines_release(&l.base);
     st_view_lines_release(&l.before);
-    return code;
+    return good;
 }
 
 /* --- from the state --------------------------------------------------------------------------- */
 
-static enum st_code render(struct block *b, struct st_rendering *out)
+/* Records the edits of a side. False: some cannot be recorded. */
+static bool record_edits(struct block *b, struct face *f)
 {
-    struct st_view_source source = st_view_source(b->m->s, b->subject);
-    st_rendering_release(out);
-    st_rendering_init(out);
-    return b->view->render(&source, out);
-}
-
-/* Records the edits of a side. *is false: some cannot be recorded. */
-static int record_edits(struct block *b, struct face *f, bool *is)
-{
-    strata *s = b->m->s;
-    struct st_edits edits;
-    struct st_file_ops ops = {0};
-    struct st_view_source source;
-    enum st_code code = st_edits_find(b->view, &f->shown, f->body, &edits);
-    *is = code == ST_OK && edits.unknown + edits.repeated == 0;
-    int result = code == ST_OK ? STRATA_OK : st_lib_no_memory(s);
+    ST_AUTO(st_edits_release) struct st_edits edits = {0};
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    bool good = st_edits_find(b->view, &f->shown, f->body, &edits) == ST_OK &&
+                edits.unknown + edits.repeated == 0;
     memcpy(edits.base, f->hash, sizeof f->hash);
-    if (*is && edits.changes > 0) {
-        result = st_view_begin(s, b->view);
-        if (result == STRATA_OK) {
-            source = st_view_source(b->m->s, b->subject);
-            code = b->view->apply(&source, &edits, &ops);
-            st_lib_end(s);
-            /* Changes to tasks are left for the next command. */
-            *is = code == ST_OK && ops.wish_count + ops.unknown == 0;
-        }
-        if (result == STRATA_OK && *is && ops.count > 0)
-            result = st_files_write(s, &ops);
-    }
-    if (*is)
+    /* Changes to tasks are left for the next command. */
+    if (good && edits.changes > 0)
+        good = st_view_apply(b->m->s, b->view, b->subject, &edits, &ops) == STRATA_OK &&
+               ops.wish_count + ops.unknown == 0 && st_files_write(b->m->s, &ops) == STRATA_OK;
+    if (good)
         st_buf_add_str(&b->below, st_buf_str(&edits.below));
-    st_edits_release(&edits);
-    st_file_ops_release(&ops);
-    return result;
+    return good;
 }
 
 /* Whether all that both sides show was in the state; then b->body is what it shows now. */
 static bool from_state(struct block *b)
 {
     strata *s = b->m->s;
-    struct st_rendering now;
+    ST_AUTO(st_rendering_release) struct st_rendering now = {0};
     struct st_fault fault;
     bool is = s != NULL && b->subject != NULL;
     st_rendering_init(&now);
-    for (int i = OURS; is && i < SIDES; i++) {
-        struct face *f = &b->face[i];
-        if (f->kept && !f->pure)
-            is = record_edits(b, f, &is) == STRATA_OK && is;
-    }
-    if (is && st_view_begin(s, b->view) == STRATA_OK) {
-        enum st_code code = render(b, &now);
-        for (int i = OURS; code == ST_OK && is && i < SIDES; i++)
-            if (!b->face[i].kept)
-                code = seen(b, &b->face[i], &now, &is);
+    for (int i = OURS; is && i < SIDES; i++)
+        if (b->face[i].kept && !b->face[i].pure)
+            is = record_edits(b, &b->face[i]);
+    is = is && st_view_begin(s, b->view) == STRATA_OK;
+    if (is) {
+        struct st_view_source source = st_view_source(s, b->subject);
+        is = b->view->render(&source, &now) == ST_OK;
+        for (int i = OURS; is && i < SIDES; i++)
+            is = b->face[i].kept || is_seen(b, &b->face[i], &now);
         st_lib_end(s);
-        is = is && code == ST_OK;
-    } else {
-        is = false;
     }
 #ifdef ST_DEFECT_MERGE_TRUSTS_STATE
     is = s != NULL && b->subject != NULL;
@@ -334,7 +300,6 @@ static bool from_state(struct block *b)
         st_buf_add_str(&b->body, st_buf_str(&now.text));
         st_rendering_hash(b->key, st_buf_str(&now.text), b->hash);
     }
-    st_rendering_release(&now);
     return is;
 }
 
@@ -373,14 +338,6 @@ static struct st_str common_base(const struct block *b)
                           : base->body;
 }
 
-static enum st_code by_lines(struct block *b)
-{
-    const struct face *ours = &b->face[OURS], *theirs = &b->face[THEIRS];
-    bool one = of_one_rendering(b);
-    memcpy(b->hash, one ? ours->hash : "merged", one ? sizeof b->hash : sizeof "merged");
-    return st_view_merge_lines(b->view, common_base(b), ours->body, theirs->body, &b->body);
-}
-
 static enum st_code block_merge(struct block *b)
 {
     const struct face *one = one_side(b);
@@ -391,26 +348,23 @@ static enum st_code block_merge(struct block *b)
     }
     if (!of_one_rendering(b) && from_state(b))
         return ST_OK;
-    return by_lines(b);
+    const struct face *ours = &b->face[OURS], *theirs = &b->face[THEIRS];
+    memcpy(b->hash, ours->hash, sizeof b->hash);
+    if (!of_one_rendering(b))
+        strcpy(b->hash, "merged");
+    return st_view_merge_lines(b->view, common_base(b), ours->body, theirs->body, &b->body);
 }
 
 /* Puts the block where its markers are. */
 static enum st_code unfold(struct block *b, struct st_buf *text)
 {
     struct st_blocks blocks;
-    struct st_buf out;
     st_blocks_find(st_buf_str(text), b->key, b->view->classify, &blocks);
     if (blocks.count == 0)
         return ST_OK; /* it was removed */
     enum st_code code = block_merge(b);
-    if (code != ST_OK)
-        return code;
-    st_buf_init(&out, st_alloc_libc());
-    st_block_put(st_buf_str(text), &blocks, b->key, b->hash, st_buf_str(&b->body),
-                 st_buf_str(&b->below), &out);
-    st_buf_release(text);
-    *text = out;
-    return out.failed || b->body.failed || b->below.failed ? ST_NO_MEMORY : ST_OK;
+    put(b, &blocks, st_buf_str(&b->body), text);
+    return text->failed || b->body.failed || b->below.failed ? ST_NO_MEMORY : code;
 }
 
 /* --- the text --------------------------------------------------------------------------------- */
@@ -441,8 +395,7 @@ static enum st_code merge_texts(struct view_merge *m, struct st_buf *out)
         struct block *b = &blocks[i];
         *b = (struct block){.m = m, .key = m->keys[i], .view = view_of(m->keys[i])};
         b->subject = subject_of(m, b->view, b->key);
-        st_buf_init(&b->body, st_alloc_libc());
-        st_buf_init(&b->below, st_alloc_libc());
+        b->body = b->below = st_lib_buf();
         folded[i] = fold(b);
     }
     enum st_code code =
@@ -454,28 +407,25 @@ static enum st_code merge_texts(struct view_merge *m, struct st_buf *out)
         block_release(&blocks[i]);
     }
     free(blocks);
+    st_buf_add_char(out, '\0');
     return out->failed ? ST_NO_MEMORY : code;
 }
 
 bool strata_has_view(const char *text, size_t size)
 {
-    struct st_str rest = {text, size}, line;
-    char key[ST_BLOCK_KEY_SIZE];
-    while (st_line_next(&rest, &line))
-        if (st_block_mark_key(line, key) && view_of(key) != NULL)
-            return true;
-    return false;
+    struct view_merge m = {0};
+    keys_find(&m, (struct st_str){text, size});
+    return m.key_count > 0;
 }
 
 int strata_view_merge(strata *s, const char *const texts[3], const size_t sizes[3],
                       strata_overlap_visit *overlap, void *arg, char **merged, size_t *size)
 {
     struct view_merge m = {.overlap = overlap, .arg = arg};
-    struct st_buf out;
+    struct st_buf out = st_lib_buf();
     /* If the state is unavailable, merge without it: the result is still correct. */
     if (s != NULL && st_files_begin(s) == STRATA_OK)
         m.s = s;
-    st_buf_init(&out, st_alloc_libc());
     for (int i = 0; i < SIDES; i++) {
         m.text[i] = (struct st_str){texts[i], sizes[i]};
         st_buf_init(&m.folded[i], st_alloc_libc());
@@ -486,9 +436,6 @@ int strata_view_merge(strata *s, const char *const texts[3], const size_t sizes[
         st_buf_release(&m.folded[i]);
     if (m.s != NULL)
         (void)st_files_end(s, STRATA_OK);
-    st_buf_add_char(&out, '\0');
-    if (code == ST_OK && out.failed)
-        code = ST_NO_MEMORY;
     if (code != ST_OK) {
         st_buf_release(&out);
         return code;

@@ -8,28 +8,12 @@
  */
 #include "lib/files/files.h"
 
-#include "store/log/log.h"
-
 #include <stdlib.h>
 
 /* The most records to check. A command usually writes one. */
 #define RECORDS_MAX 64
 /* And their bytes, from the end of the log. */
 #define LOOK_SIZE (64u * 1024)
-
-#define ALL UINT64_MAX
-
-static uint64_t shown_by(const struct st_op *op)
-{
-    uint64_t views = 0;
-    const struct st_view *v;
-    if (op->kind == ST_OP_SEEN || op->kind == ST_OP_UNKNOWN)
-        return ALL;
-    for (size_t i = 0; (v = st_view_at(i)) != NULL; i++)
-        if (v->shows(op))
-            views |= UINT64_C(1) << i;
-    return views;
-}
 
 /* The end of the tail's segment, up to `size` bytes. */
 static size_t read_end(strata *s, const struct st_tail *tail, char *buf, size_t size)
@@ -60,50 +44,44 @@ static bool last_line(struct st_str *text, struct st_str *line)
     return true;
 }
 
-/* Which views (bit i: st_view_at(i)) the records after `counter` can have changed; all when it is
- * not known. */
-static uint64_t moved_since(strata *s, uint64_t counter, const struct st_tail *tail)
+/* Whether the records after `counter` can have changed a view; true if that is not known. */
+static bool moved_since(strata *s, const struct st_view *view, uint64_t counter,
+                        const struct st_tail *tail)
 {
     struct st_record_scratch scratch;
     char *buf = NULL;
-    uint64_t views = 0, count = tail->counter - counter;
+    bool moved = false;
 #ifdef ST_DEFECT_MOVED_NEVER
-    return 0;
+    return false;
 #endif
-    if (tail->counter < counter || count > RECORDS_MAX || tail->segment > counter + 1 ||
-        (buf = malloc(LOOK_SIZE)) == NULL)
-        return ALL;
+    if (tail->counter < counter || tail->counter - counter > RECORDS_MAX ||
+        tail->segment > counter + 1 || (buf = malloc(LOOK_SIZE)) == NULL)
+        return true;
     struct st_str text = {buf, read_end(s, tail, buf, LOOK_SIZE)}, line;
     st_record_scratch_init(&scratch, st_alloc_libc());
-    for (uint64_t i = 0; i < count && views != ALL; i++) {
-        struct st_record record = {0};
-        if (!last_line(&text, &line) || st_record_decode(line, &scratch, &record) != ST_OK ||
-            record.dot.counter != tail->counter - i) {
-            views = ALL;
-            break;
-        }
-        for (size_t k = 0; k < record.op_count && views != ALL; k++)
-            views |= shown_by(&record.ops[k]);
+    for (uint64_t at = tail->counter; !moved && at > counter; at--) {
+        struct st_record r = {0};
+        moved = !last_line(&text, &line) || st_record_decode(line, &scratch, &r) != ST_OK ||
+                r.dot.counter != at;
+        for (size_t k = 0; !moved && k < r.op_count; k++)
+            moved = r.ops[k].kind == ST_OP_SEEN || r.ops[k].kind == ST_OP_UNKNOWN ||
+                    view->shows(&r.ops[k]);
     }
     st_record_scratch_release(&scratch);
     free(buf);
-    return views;
+    return moved;
 }
 
 bool st_files_moved(strata *s, const struct st_file_entry *e, const struct st_tail *tail)
 {
     const struct st_file_list *r = &s->files->registry;
     uint64_t epoch = st_log_writer(&s->log).epoch, counter = r->epoch == epoch ? r->counter : 0;
-    const struct st_view *v;
     if (e->kind != ST_ENTRY_VIEW)
         return true; /* tracked files have their own check */
     if (e->shown_epoch == epoch && e->shown_counter > counter)
         counter = e->shown_counter;
     else if (r->epoch != epoch)
         return true;
-    uint64_t views = moved_since(s, counter, tail);
-    for (size_t i = 0; (v = st_view_at(i)) != NULL; i++)
-        if (strcmp(v->name, e->name) == 0)
-            return (views >> i & 1) != 0;
-    return true;
+    const struct st_view *view = st_view_find(e->name);
+    return view == NULL || moved_since(s, view, counter, tail);
 }

@@ -2,12 +2,10 @@
  * view_tasks.c - applies the task changes in an edited view, as the commands would. Their author is
  * the work tree's agent.
  */
-#include "lib/facts/facts.h"
 #include "lib/files/files.h"
 #include "lib/tasks/tasks.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 struct task_edits {
     strata *s;
@@ -60,20 +58,12 @@ static const char *link_name(struct task_edits *w, struct st_arena *arena, struc
                                                          : text;
 }
 
-static size_t count_names(struct st_str list)
-{
-    struct st_str name;
-    size_t n = 0;
-    while (st_task_line_next(&list, &name))
-        n++;
-    return n;
-}
-
 static bool fill_links(struct task_edits *w, struct st_arena *arena,
                        const struct st_task_line *line, strata_task_item *item)
 {
     struct st_str list = line->depends, name;
-    struct strata_task_link *links = st_arena_take(arena, (count_names(list) + 1) * sizeof *links);
+    /* A name and its separator take two bytes at least. */
+    struct strata_task_link *links = st_arena_take(arena, (list.n / 2 + 1) * sizeof *links);
     bool good = links != NULL;
     item->links = links;
     while (good && st_task_line_next(&list, &name)) {
@@ -117,7 +107,7 @@ static int add_tasks(struct task_edits *w, size_t count)
 {
     strata *s = w->s;
     struct st_arena arena = {NULL};
-    strata_task_item *items = calloc(count + 1, sizeof *items);
+    strata_task_item *items = st_arena_take(&arena, count * sizeof *items);
     strata_task_imported imported = {0};
     size_t n = 0;
     int code = items != NULL ? st_lib_begin(s) : st_lib_fail(s, ST_NO_MEMORY, "out of memory");
@@ -126,9 +116,7 @@ static int add_tasks(struct task_edits *w, size_t count)
         if (is_new(&w->ops->wishes[i]))
             good = fill_item(w, &arena, &w->ops->wishes[i], &items[n++]);
     if (code == STRATA_OK)
-        st_lib_end(s);
-    if (code == STRATA_OK && !good)
-        code = st_lib_fail(s, ST_NO_MEMORY, "out of memory");
+        code = st_lib_end_with(s, good ? ST_OK : ST_NO_MEMORY);
     if (code == STRATA_OK)
         code = strata_task_import(s, items, count, false, &imported);
     if (imported.unknown > 0) {
@@ -137,7 +125,6 @@ static int add_tasks(struct task_edits *w, size_t count)
                       (unsigned long long)imported.unknown, imported.unknown == 1 ? "" : "s",
                       imported.unknown == 1 ? "is" : "are");
     }
-    free(items);
     st_arena_reset(&arena);
     return refusal(w, code, "");
 }
@@ -176,9 +163,8 @@ static int cancel(struct task_edits *w, const char *entity)
     const struct st_held_one *held = st_task_holder(w->s, st_str_of(entity));
     if (held == NULL || strcmp(held->holder, w->s->agent) == 0)
         return update_state(w->s, entity + 1, "cancelled");
-    st_lib_fail(w->s, ST_CONFLICT, "claimed by %s, so not cancelled; `strata cancel` does it",
-                held->holder);
-    return ST_CONFLICT;
+    return st_lib_fail(w->s, ST_CONFLICT,
+                       "claimed by %s, so not cancelled; `strata cancel` does it", held->holder);
 }
 
 static int set_state(struct task_edits *w, const char *entity, const char *word)
@@ -226,13 +212,13 @@ int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, 
     char agent[sizeof s->agent];
     uint64_t incarnation = s->incarnation;
     memcpy(agent, s->agent, sizeof agent);
-    st_marks_release(s); /* they are the agent's */
+    st_fd_close(&s->marks_fd); /* each agent has its own read marks */
     if (s->files->agent[0] != '\0') {
         snprintf(s->agent, sizeof s->agent, "%s", s->files->agent);
         s->incarnation = 0;
     }
     int code = carry_out(&w);
-    st_marks_release(s);
+    st_fd_close(&s->marks_fd);
     memcpy(s->agent, agent, sizeof agent);
     s->incarnation = incarnation;
     *refused = w.refused;

@@ -23,12 +23,17 @@ struct job {
     char hash[ST_BLOCK_HASH_SIZE];
     bool missing;                        /* there was no file */
     uint64_t shown_epoch, shown_counter; /* what `now` was rendered from */
+    struct st_buf text;                  /* what a step records */
+    struct st_blocks blocks;             /* where the view is in it */
+    struct st_buf below;                 /* its lines that do not belong to the view */
+    struct st_buf file; /* the content of the file; `text`, unless that was displaced */
+    struct st_buf next; /* what the step writes */
 };
 
 static int job_begin(strata *s, struct st_file_entry *e, unsigned why, struct job *j)
 {
     *j = (struct job){.s = s, .e = e, .why = why, .view = st_view_find(e->name)};
-    st_rendering_init(&j->now);
+    j->text = j->below = j->file = j->next = st_lib_buf();
     if (j->view == NULL)
         return st_lib_fail(s, ST_VERSION, "the view %s needs a newer version", e->name);
     st_view_key(j->view, e->subject, j->key);
@@ -38,6 +43,10 @@ static int job_begin(strata *s, struct st_file_entry *e, unsigned why, struct jo
 static void job_end(struct job *j)
 {
     st_rendering_release(&j->now);
+    st_buf_release(&j->text);
+    st_buf_release(&j->below);
+    st_buf_release(&j->file);
+    st_buf_release(&j->next);
 }
 
 static const char *holder(void *arg, struct st_str entity)
@@ -82,19 +91,16 @@ static int render(struct job *j)
     st_rendering_release(&j->now);
     st_rendering_init(&j->now);
     struct st_view_source source = st_view_source(j->s, j->e->subject);
-    enum st_code got = j->view->render(&source, &j->now);
-    st_lib_end(j->s);
-    if (got != ST_OK)
-        return got == ST_NO_MEMORY ? st_lib_no_memory(j->s) : st_lib_index_fault(j->s, got);
+    code = st_lib_end_with(j->s, j->view->render(&source, &j->now));
     st_rendering_hash(j->key, st_buf_str(&j->now.text), j->hash);
-    return STRATA_OK;
+    return code;
 }
 
 /* --- recording -------------------------------------------------------------------------------- */
 
 /* If a part of the edit was not recorded, also saves the text. */
-static int report(struct job *j, const struct st_edits *e, const struct st_blocks *b,
-                  const struct st_file_ops *ops, size_t refused, struct st_str text)
+static int report(struct job *j, const struct st_edits *e, const struct st_file_ops *ops,
+                  size_t refused)
 {
     strata *s = j->s;
     size_t lines = 0;
@@ -108,7 +114,7 @@ static int report(struct job *j, const struct st_edits *e, const struct st_block
                       e->below_count, e->below_count == 1 ? "line is" : "lines are", j->view->name,
                       e->below_count == 1 ? "stands" : "stand");
     const char *why = NULL;
-    if (b->damaged)
+    if (j->blocks.damaged)
         why = "the block was damaged: new lines were recorded, other changes were not";
     else if (!e->base_known && e->unknown > 0)
         why = "it is not known what its author was shown: new lines were recorded, other changes "
@@ -118,106 +124,80 @@ static int report(struct job *j, const struct st_edits *e, const struct st_block
     else if (e->unknown + e->repeated + ops->unknown > 0)
         why = "lines with the id of another or an unknown item were not recorded; a new line is "
               "written without an id";
-    return why != NULL ? st_files_put_aside(s, j->path, text, why) : STRATA_OK;
+    return why != NULL ? st_files_put_aside(s, j->path, st_buf_str(&j->text), why) : STRATA_OK;
 }
 
-static int apply(struct job *j, const struct st_edits *edits, struct st_file_ops *ops)
+int st_view_apply(strata *s, const struct st_view *view, const char *subject,
+                  const struct st_edits *edits, struct st_file_ops *ops)
 {
-    int code = st_view_begin(j->s, j->view);
+    int code = st_view_begin(s, view);
     if (code != STRATA_OK)
         return code;
-    struct st_view_source source = st_view_source(j->s, j->e->subject);
-    enum st_code got = j->view->apply(&source, edits, ops);
-    st_lib_end(j->s);
-    if (got == ST_INVALID || got == ST_LIMIT)
-        return st_lib_fail(j->s, got,
+    struct st_view_source source = st_view_source(s, subject);
+    code = st_lib_end_with(s, view->apply(&source, edits, ops));
+    if (code == STRATA_INVALID || code == STRATA_LIMIT)
+        return st_lib_fail(s, code,
                            "a line of the view %s has a text that is not allowed or too long; "
                            "nothing of the edit was recorded",
-                           j->view->name);
-    if (got != ST_OK)
-        return got == ST_NO_MEMORY ? st_lib_no_memory(j->s) : st_lib_index_fault(j->s, got);
-    return STRATA_OK;
+                           view->name);
+    return code;
 }
 
-/* All lines of all pieces; the markers among them are skipped later. */
-static bool body_of(struct st_str text, const struct st_blocks *b, struct st_buf *body)
-{
-    for (size_t i = 0; i < b->count; i++) {
-        st_buf_add(body, text.p + b->pieces[i].start, b->pieces[i].end - b->pieces[i].start);
-        st_buf_add_char(body, '\n');
-    }
-    return !body->failed;
-}
-
-/* Records the edits in the text. Appends lines that do not belong to the view to `below`. */
-static int record_edits(struct job *j, struct st_str text, const struct st_blocks *b,
-                        struct st_buf *below)
+/* Finds the block in j->text, records its edits, and fills j->below. */
+static int record_edits(struct job *j)
 {
     strata *s = j->s;
-    struct st_rendering base;
-    struct st_edits edits;
-    struct st_buf body;
-    struct st_file_ops ops = {0};
+    const struct st_blocks *b = &j->blocks;
+    ST_AUTO(st_rendering_release) struct st_rendering base = {0};
+    ST_AUTO(st_edits_release) struct st_edits edits = {0};
+    ST_AUTO(st_buf_release) struct st_buf body = st_lib_buf();
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     size_t refused = 0;
+    st_buf_reset(&j->below);
+    st_blocks_find(st_buf_str(&j->text), j->key, j->view->classify, &j->blocks);
+    if (b->count == 0)
+        return STRATA_OK;
     const char *hash = b->count == 1 && !b->damaged ? b->pieces[0].hash : "";
     bool known = st_kept_load(s->files->kept, j->key, hash, &base) == ST_OK;
-    st_buf_init(&body, st_alloc_libc());
-    if (!body_of(text, b, &body))
-        return st_lib_no_memory(s);
+    for (size_t i = 0; i < b->count; i++) { /* with the markers, which are skipped later */
+        st_buf_add(&body, j->text.p + b->pieces[i].start, b->pieces[i].end - b->pieces[i].start);
+        st_buf_add_char(&body, '\n');
+    }
     enum st_code found = st_edits_find(j->view, known ? &base : NULL, st_buf_str(&body), &edits);
-    int code = found == ST_OK ? STRATA_OK : st_lib_no_memory(s);
-    memcpy(edits.base, known ? hash : "", known ? sizeof edits.base : 1);
+    int code = found == ST_OK && !body.failed ? STRATA_OK : st_lib_no_memory(s);
+    strcpy(edits.base, known ? hash : "");
     if (code == STRATA_OK && edits.changes > 0)
-        code = apply(j, &edits, &ops);
+        code = st_view_apply(s, j->view, j->e->subject, &edits, &ops);
     if (code == STRATA_OK && ops.count > 0)
         code = st_files_write(s, &ops);
     if (code == STRATA_OK && ops.wish_count > 0)
         code = st_files_wishes(s, j->e->path, &ops, &refused);
     if (code == STRATA_OK) {
-        st_buf_add_str(below, st_buf_str(&edits.below));
-        code = report(j, &edits, b, &ops, refused, text);
-        if (s->files->result != NULL)
-            s->files->result->taken_in += ops.count + ops.wish_count > 0 ? edits.changes : 0;
+        st_buf_add_str(&j->below, st_buf_str(&edits.below));
+        code = report(j, &edits, &ops, refused);
+        s->files->result.taken_in += ops.count + ops.wish_count > 0 ? edits.changes : 0;
         if (edits.changes + edits.below_count + edits.unknown + edits.repeated > 0 || b->damaged)
             j->why |= ST_VIEW_FORCE; /* an edited view is written even if it is committed */
     }
-    st_edits_release(&edits);
-    st_file_ops_release(&ops);
-    st_rendering_release(&base);
-    st_buf_release(&body);
     return code;
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-/* The text with the block as it should be now. */
-static int compose(struct job *j, struct st_str text, struct st_buf *out)
+/* Sets j->next to the text with this content in its block. */
+static int compose(struct job *j, const char *hash, struct st_str body)
 {
-    struct st_blocks b;
-    struct st_buf below;
-    st_blocks_find(text, j->key, j->view->classify, &b);
-    st_buf_init(&below, st_alloc_libc());
-    int code = b.count > 0 ? record_edits(j, text, &b, &below) : STRATA_OK;
-    if (code == STRATA_OK && b.count == 0 && j->e->rendering[0] != '\0' && !j->missing)
-        st_lib_notice(j->s,
-                      "%s: the block of the view %s was gone and is there again; `strata view "
-                      "remove %s` ends it",
-                      j->e->path, j->view->name, j->view->name);
-    if (code == STRATA_OK)
-        code = render(j);
-    if (code == STRATA_OK)
-        st_block_put(text, &b, j->key, j->hash, st_buf_str(&j->now.text), st_buf_str(&below), out);
-    if (code == STRATA_OK && out->failed)
-        code = st_lib_no_memory(j->s);
-    st_buf_release(&below);
-    return code;
+    st_buf_reset(&j->next);
+    st_block_put(st_buf_str(&j->text), &j->blocks, j->key, hash, body, st_buf_str(&j->below),
+                 &j->next);
+    return j->next.failed || j->below.failed ? st_lib_no_memory(j->s) : STRATA_OK;
 }
 
-/* Whether the file may stay as it is. A change of the state alone does not rewrite a committed
- * file. */
-static bool leave_alone(const struct job *j, const struct st_blocks *b)
+static int copy(struct job *j, struct st_buf *to, struct st_str from)
 {
-    return j->e->committed && (j->why & ST_VIEW_FORCE) == 0 && b->count == 1 && !b->damaged;
+    st_buf_reset(to);
+    st_buf_add_str(to, from);
+    return to->failed ? st_lib_no_memory(j->s) : STRATA_OK;
 }
 
 static int keep_rendering(struct job *j)
@@ -240,237 +220,175 @@ static int adopt_rendering(struct job *j)
     return st_kept_has(s->files->kept, j->hash) ? STRATA_OK : keep_rendering(j);
 }
 
-/*
- * Repeats the step until the file is current. `text` is the text to record, and `made_from` the
- * file's content. They differ only during recovery.
- */
-static int step_until_done(struct job *j, struct st_buf *text, struct st_buf *made_from)
+/* ST_CONFLICT: j->text is now the displaced text. */
+static int step(struct job *j)
 {
-    strata *s = j->s;
+    int code = record_edits(j);
+    if (j->blocks.count == 0 && j->e->rendering[0] != '\0' && !j->missing)
+        st_lib_notice(j->s,
+                      "%s: the block of the view %s was gone and is there again; `strata view "
+                      "remove %s` ends it",
+                      j->e->path, j->view->name, j->view->name);
+    if (code == STRATA_OK)
+        code = render(j);
+    if (code == STRATA_OK)
+        code = compose(j, j->hash, st_buf_str(&j->now.text));
+    if (code != STRATA_OK)
+        return code;
+    struct st_str next = st_buf_str(&j->next), file = st_buf_str(&j->file);
+    if (st_str_equal(next, file))
+        return adopt_rendering(j);
+    /* A change of the state alone does not rewrite a committed file. */
+    if (j->e->committed && (j->why & ST_VIEW_FORCE) == 0 && j->blocks.count == 1)
+        return STRATA_OK;
+    code = keep_rendering(j);
+    if (code == STRATA_OK)
+        code = st_files_replace(j->s, j->e, j->path, next, file, &j->text);
+    if (code == STRATA_OK)
+        memcpy(j->e->rendering, j->hash, sizeof j->hash);
+    return code;
+}
+
+static int step_until_done(struct job *j)
+{
     int code = STRATA_OK;
-    bool done = false;
-    for (int i = 0; code == STRATA_OK && !done && i < ST_FILES_TRIES; i++) {
-        struct st_buf next, displaced;
-        struct st_blocks b;
-        st_buf_init(&next, st_alloc_libc());
-        st_buf_init(&displaced, st_alloc_libc());
-        code = compose(j, st_buf_str(text), &next);
-        st_blocks_find(st_buf_str(text), j->key, j->view->classify, &b);
-        bool same = st_str_equal(st_buf_str(&next), st_buf_str(made_from));
-        done = code == STRATA_OK && (leave_alone(j, &b) || same);
-        if (done && same)
-            code = adopt_rendering(j);
-        if (code == STRATA_OK && !done) {
-            code = keep_rendering(j);
-            if (code == STRATA_OK)
-                code = st_files_replace(s, j->e, j->path, st_buf_str(&next), st_buf_str(made_from),
-                                        &displaced);
-            done = code == STRATA_OK;
-            if (done)
-                memcpy(j->e->rendering, j->hash, sizeof j->hash);
-        }
-        if (code == ST_CONFLICT) {
-            /* The first displaced text has everything outside the block. The author of a later one
-             * may not have seen the previous one. */
-            struct st_buf merged;
+    for (int i = 0; code == STRATA_OK && i < ST_FILES_TRIES; i++) {
+        code = step(j);
+        if (code != ST_CONFLICT)
+            return code;
+        /* The first displaced text has everything outside the block. The author of a later one may
+         * not have seen the previous one. */
+        if (i > 0) {
+            ST_AUTO(st_buf_release) struct st_buf displaced = j->text;
             size_t overlaps;
-            st_buf_init(&merged, st_alloc_libc());
-            if (i == 0)
-                st_buf_add_str(&merged, st_buf_str(&displaced));
-            else if (st_lines_merge(st_buf_str(made_from), st_buf_str(&next),
-                                    st_buf_str(&displaced), ST_PREFER_B, &merged,
-                                    &overlaps) != ST_OK)
-                merged.failed = true;
-            st_buf_release(text);
-            *text = merged;
-            struct st_buf swap = *made_from;
-            *made_from = next;
-            next = swap;
-            j->missing = false;
-            code = text->failed ? st_lib_no_memory(s) : STRATA_OK;
+            j->text = st_lib_buf();
+            code = st_lines_merge(st_buf_str(&j->file), st_buf_str(&j->next),
+                                  st_buf_str(&displaced), ST_PREFER_B, &j->text, &overlaps);
+            if (code != ST_OK || j->text.failed)
+                return st_lib_no_memory(j->s);
         }
-        st_buf_release(&next);
-        st_buf_release(&displaced);
+        j->missing = false;
+        code = copy(j, &j->file, st_buf_str(&j->next));
     }
     return code;
 }
 
-static int read_file(struct job *j, struct st_buf *text, struct st_file_stamp *stamp)
+static int read_file(struct job *j, struct st_file_stamp *stamp)
 {
-    struct st_fault fault;
     st_file_await_writers(j->s->log.env, j->path);
-    enum st_code code = st_file_get(j->path, ST_FILE_SIZE_MAX, text, stamp, &fault);
-    j->missing = code == ST_NOT_FOUND;
-    return code == ST_OK || j->missing ? STRATA_OK : st_lib_fault(j->s, &fault);
-}
-
-/* Whether the file is unchanged since it was last recorded. Its times cannot prove that within one
- * clock tick of a write, and so never right after our own. */
-static bool is_as_looked_at(const struct job *j, struct st_str text)
-{
-    return !j->missing && j->e->looked_ns != 0 && st_checksum(text.p, text.n) == j->e->content;
+    int code = st_files_read(j->s, j->path, &j->file, stamp);
+    j->missing = code == STRATA_NOT_FOUND;
+    return code == STRATA_OK || j->missing ? copy(j, &j->text, st_buf_str(&j->file)) : code;
 }
 
 /* Reads the file, records its edits, and writes it if necessary. */
-static int update_file(struct job *j, bool stale)
+static int update_file(struct job *j)
 {
-    struct st_buf text, made_from;
-    struct st_file_stamp stamp = {0};
-    st_buf_init(&text, st_alloc_libc());
-    st_buf_init(&made_from, st_alloc_libc());
-    int code = read_file(j, &text, &stamp);
-    if (code == STRATA_OK && j->missing && j->e->content != 0)
+    struct st_file_stamp stamp;
+    int code = read_file(j, &stamp);
+    if (code != STRATA_OK)
+        return code;
+    /* Times cannot prove this within one clock tick of a write, and so never right after our own. */
+    bool unchanged =
+        !j->missing && j->e->looked_ns != 0 && st_checksum(j->file.p, j->file.n) == j->e->content;
+    if (!j->missing)
+        st_files_looked(j->s, j->e, &stamp, st_buf_str(&j->file));
+    else if (j->e->content != 0)
         st_lib_notice(j->s, "%s was missing and is there again; `strata view remove %s` ends it",
                       j->e->path, j->view->name);
-    bool done = code == STRATA_OK && !stale && is_as_looked_at(j, st_buf_str(&text));
-    if (code == STRATA_OK && !j->missing)
-        st_files_looked(j->s, j->e, &stamp, st_buf_str(&text));
-    if (code == STRATA_OK && !done) {
-        st_buf_add_str(&made_from, st_buf_str(&text));
-        code = made_from.failed ? st_lib_no_memory(j->s) : step_until_done(j, &text, &made_from);
-        if (code != STRATA_OK)
-            j->e->looked_ns = 0; /* the edit is not recorded: read the file again next time */
-    }
-    st_buf_release(&text);
-    st_buf_release(&made_from);
+    if (!unchanged || j->why != ST_VIEW_DIRTY)
+        code = step_until_done(j);
+    if (code != STRATA_OK)
+        j->e->looked_ns = 0; /* the edit is not recorded: read the file again next time */
     return code;
 }
 
 int st_view_update(strata *s, struct st_file_entry *e, unsigned why)
 {
-    struct job j;
+    ST_AUTO(job_end) struct job j;
     int code = job_begin(s, e, why, &j);
     bool needed = (why & (ST_VIEW_DIRTY | ST_VIEW_FORCE)) != 0;
     if (code == STRATA_OK && !needed) {
         code = render(&j);
-        needed = code == STRATA_OK && strcmp(j.hash, e->rendering) != 0;
-        /* The saved rendering is gone, and the next edit needs it as its base. */
-        if (code == STRATA_OK && !needed && !st_kept_has(s->files->kept, j.hash))
-            code = keep_rendering(&j);
+        needed = strcmp(j.hash, e->rendering) != 0;
     }
-    if (code == STRATA_OK && needed)
-        code = update_file(&j, why != ST_VIEW_DIRTY);
+    if (code == STRATA_OK)
+        code = needed ? update_file(&j) : adopt_rendering(&j);
     if (code == STRATA_OK && j.shown_epoch != 0) {
         e->shown_epoch = j.shown_epoch;
         e->shown_counter = j.shown_counter;
     }
-    job_end(&j);
     return code;
 }
 
 int st_view_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now)
 {
-    struct job j;
-    struct st_buf text, made_from;
+    ST_AUTO(job_end) struct job j;
     int code = job_begin(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE, &j);
-    st_buf_init(&text, st_alloc_libc());
-    st_buf_init(&made_from, st_alloc_libc());
-    st_buf_add_str(&text, unseen);
-    st_buf_add_str(&made_from, now);
+    st_buf_add_str(&j.text, unseen);
+    st_buf_add_str(&j.file, now);
     if (code == STRATA_OK)
-        code = text.failed || made_from.failed ? st_lib_no_memory(s)
-                                               : step_until_done(&j, &text, &made_from);
-    st_buf_release(&text);
-    st_buf_release(&made_from);
-    job_end(&j);
+        code = j.text.failed || j.file.failed ? st_lib_no_memory(s) : step_until_done(&j);
     return code;
 }
 
 /* --- removing a view -------------------------------------------------------------------------- */
 
-static bool is_space(char c)
-{
-    return c == ' ' || c == '\t' || c == '\r' || c == '\n';
-}
-
 static bool only_space(struct st_str s)
 {
     for (size_t i = 0; i < s.n; i++)
-        if (!is_space(s.p[i]))
+        if (s.p[i] != ' ' && s.p[i] != '\t' && s.p[i] != '\r' && s.p[i] != '\n')
             return false;
     return true;
 }
 
-/* Records the block's edits, and gets the text without the block. */
-static int cut_out(struct job *j, struct st_buf *text, struct st_buf *out)
+/* Records the block's edits, and takes the block out of j->text. */
+static int cut_out(struct job *j)
 {
-    struct st_blocks b;
-    struct st_buf below, with;
-    st_blocks_find(st_buf_str(text), j->key, j->view->classify, &b);
-    if (b.count == 0) {
-        st_buf_add_str(out, st_buf_str(text));
-        return out->failed ? st_lib_no_memory(j->s) : STRATA_OK;
-    }
-    st_buf_init(&below, st_alloc_libc());
-    st_buf_init(&with, st_alloc_libc());
-    int code = record_edits(j, st_buf_str(text), &b, &below);
-    if (code == STRATA_OK) {
-        st_block_put(st_buf_str(text), &b, j->key, "", (struct st_str){"", 0}, st_buf_str(&below),
-                     &with);
-        st_blocks_find(st_buf_str(&with), j->key, j->view->classify, &b);
-        st_block_cut(st_buf_str(&with), &b, out);
-        code = with.failed || out->failed ? st_lib_no_memory(j->s) : STRATA_OK;
-    }
-    st_buf_release(&below);
-    st_buf_release(&with);
-    return code;
+    int code = record_edits(j);
+    if (code != STRATA_OK || j->blocks.count == 0)
+        return code;
+    code = compose(j, "", ST_STR(""));
+    st_blocks_find(st_buf_str(&j->next), j->key, j->view->classify, &j->blocks);
+    st_buf_reset(&j->text);
+    st_block_cut(st_buf_str(&j->next), &j->blocks, &j->text);
+    return j->text.failed ? st_lib_no_memory(j->s) : code;
 }
 
-/* Writes the text. If there is none, removes the file. */
-static int put_or_take_away(struct job *j, struct st_str next, struct st_str made_from,
-                            struct st_buf *displaced)
+/* Writes j->next. If it is empty, removes the file. ST_CONFLICT: as in step(). */
+static int put_or_take_away(struct job *j)
 {
-    if (!only_space(next))
-        return st_files_replace(j->s, j->e, j->path, next, made_from, displaced);
-#ifndef ST_DEFECT_REMOVES_UNSEEN
-    return st_files_take_away(j->s, j->e, j->path, made_from, displaced);
-#else
+    struct st_str file = st_buf_str(&j->file);
+    if (j->next.n > 0)
+        return st_files_replace(j->s, j->e, j->path, st_buf_str(&j->next), file, &j->text);
+#ifdef ST_DEFECT_REMOVES_UNSEEN
     j->s->log.env->unlink(j->s->log.env->ctx, j->path);
     return STRATA_OK;
 #endif
+    return st_files_take_away(j->s, j->e, j->path, file, &j->text);
 }
 
 /* Repeats until no other process writes in between. */
-static int take_out(struct job *j, struct st_buf *text)
+static int take_out(struct job *j)
 {
-    struct st_buf made_from, next, displaced;
     int code = ST_CONFLICT;
-    st_buf_init(&made_from, st_alloc_libc());
-    st_buf_init(&next, st_alloc_libc());
-    st_buf_init(&displaced, st_alloc_libc());
-    st_buf_add_str(&made_from, st_buf_str(text));
     for (int i = 0; code == ST_CONFLICT && i < ST_FILES_TRIES; i++) {
-        st_buf_reset(&next);
-        st_buf_reset(&displaced);
-        code = cut_out(j, text, &next);
-        if (code == STRATA_OK && i == 0 && st_str_equal(st_buf_str(&next), st_buf_str(text)))
-            break; /* there is no block */
+        code = i == 0 ? read_file(j, NULL) : copy(j, &j->file, st_buf_str(&j->next));
         if (code == STRATA_OK)
-            code = put_or_take_away(j, st_buf_str(&next), st_buf_str(&made_from), &displaced);
-        st_buf_reset(text);
-        st_buf_add_str(text, st_buf_str(&displaced));
-        st_buf_reset(&made_from);
-        if (!only_space(st_buf_str(&next)))
-            st_buf_add_str(&made_from, st_buf_str(&next));
+            code = cut_out(j);
+        if (code != STRATA_OK || (i == 0 && j->blocks.count == 0))
+            break;
+        struct st_str rest = st_buf_str(&j->text);
+        code = copy(j, &j->next, only_space(rest) ? ST_STR("") : rest);
+        if (code == STRATA_OK)
+            code = put_or_take_away(j);
     }
-    st_buf_release(&made_from);
-    st_buf_release(&next);
-    st_buf_release(&displaced);
     return code;
 }
 
 int st_view_take_out(strata *s, struct st_file_entry *e)
 {
-    struct job j;
-    struct st_buf text;
-    struct st_file_stamp stamp;
+    ST_AUTO(job_end) struct job j;
     int code = job_begin(s, e, ST_VIEW_DIRTY, &j);
-    st_buf_init(&text, st_alloc_libc());
-    if (code == STRATA_OK)
-        code = read_file(&j, &text, &stamp);
-    if (code == STRATA_OK && !j.missing)
-        code = take_out(&j, &text);
-    st_buf_release(&text);
-    job_end(&j);
-    return code;
+    return code == STRATA_OK ? take_out(&j) : code;
 }

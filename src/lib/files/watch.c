@@ -14,7 +14,6 @@
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 /* An editor writes, renames and touches within this time: one look is enough. Milliseconds. */
 #define SETTLE_MS 50
@@ -22,18 +21,10 @@
  * this often. Milliseconds. */
 #define POLL_MS 2000
 
-struct st_watch {
-    int fd;
-    struct st_file_stamp lists[2]; /* of the lists that the watches are for */
-    uint64_t writer_epoch;
-    bool armed;
-    bool blind; /* some directory is not watched */
-};
-
 /* False: there is no such directory. A symbolic link does not count: its target is not ours. */
 static bool add(strata *s, const char *dir, enum st_file_events events)
 {
-    struct st_watch *w = s->files->watch;
+    struct st_watch *w = &s->files->watch;
     if (st_file_events_add(w->fd, dir, events))
         return true;
     if (errno != ENOENT && errno != ENOTDIR) {
@@ -66,7 +57,7 @@ static void add_entry(strata *s, const struct st_file_entry *e)
 
 static void arm(strata *s)
 {
-    struct st_watch *w = s->files->watch;
+    struct st_watch *w = &s->files->watch;
     char path[ST_PATH_SIZE + 64];
     struct st_writer writer = st_log_writer(&s->log);
     for (size_t i = 0; i < s->files->registry.count; i++)
@@ -80,30 +71,13 @@ static void arm(strata *s)
         add(s, path, ST_EVENTS_GROWTH);
     memcpy(w->lists, s->files->stamps, sizeof w->lists);
     w->writer_epoch = writer.epoch;
-    w->armed = true;
-}
-
-static int watch_open(strata *s)
-{
-    struct st_files *f = s->files;
-    f->watch = calloc(1, sizeof *f->watch);
-    if (f->watch == NULL)
-        return st_lib_no_memory(s);
-    f->watch->fd = st_file_events_open();
-    if (f->watch->fd >= 0)
-        return STRATA_OK;
-    free(f->watch);
-    f->watch = NULL;
-    return st_lib_fail(s, ST_UNAVAILABLE,
-                       "cannot watch files: the limit of the system is reached "
-                       "(fs.inotify.max_user_instances)");
 }
 
 /* Renews all watches before the files are checked, so that each later change raises an event. Drops
  * the old ones, because a watch follows a directory that moves. */
 static void rearm(strata *s)
 {
-    struct st_watch *w = s->files->watch;
+    struct st_watch *w = &s->files->watch;
     int old = w->fd, fd = st_file_events_open();
     if (fd >= 0)
         w->fd = fd;
@@ -116,21 +90,24 @@ int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
 {
     *all = false;
     int code = st_files_list(s);
-    struct st_files *f = s->files;
-    if (code == STRATA_OK && f->watch == NULL)
-        code = watch_open(s);
     if (code != STRATA_OK)
         return code;
-    struct st_watch *w = f->watch;
-    bool armed = w->armed;
-    if (!armed || !st_file_stamp_equal(&w->lists[0], &f->stamps[0]) ||
-        !st_file_stamp_equal(&w->lists[1], &f->stamps[1]) ||
-        w->writer_epoch != st_log_writer(&s->log).epoch)
+    struct st_files *f = s->files;
+    struct st_watch *w = &f->watch;
+    if (w->fd < 0) {
+        w->fd = st_file_events_open();
+        if (w->fd < 0)
+            return st_lib_fail(s, ST_UNAVAILABLE,
+                               "cannot watch files: the limit of the system is reached "
+                               "(fs.inotify.max_user_instances)");
         arm(s);
-    if (!armed) {
         *all = true; /* what happened before is not known */
         return STRATA_OK;
     }
+    if (!st_file_stamp_equal(&w->lists[0], &f->stamps[0]) ||
+        !st_file_stamp_equal(&w->lists[1], &f->stamps[1]) ||
+        w->writer_epoch != st_log_writer(&s->log).epoch)
+        arm(s);
     int timeout = wait_ms > INT_MAX ? INT_MAX : (int)wait_ms;
     if (w->blind && timeout > POLL_MS)
         timeout = POLL_MS;
@@ -145,12 +122,4 @@ int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
     if (moved || *all)
         rearm(s);
     return STRATA_OK;
-}
-
-void st_watch_close(struct st_watch *w)
-{
-    if (w == NULL)
-        return;
-    st_fd_close(&w->fd);
-    free(w);
 }
