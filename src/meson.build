@@ -121,7 +121,6 @@ library_sources = files(
   'sync/sync.c',
   'lib/base/api_values.c',
   'lib/base/arguments.c',
-  'lib/base/entity_kind.c',
   'lib/base/errors.c',
   'lib/base/find_workspace.c',
   'lib/base/output_as_text.c',

@@ -387,11 +387,12 @@ int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms)
     const struct st_env *env = s->log.env;
     uint64_t start = env->boot_ns(env->ctx);
     uint64_t cursor;
-    int code = strata_events_end(s, &cursor);
     struct st_tail first, now;
+    /* The tail is read first: a record that the cursor misses then changes it. */
+    enum st_code got = st_log_tail(&s->log, &first);
+    int code = strata_events_end(s, &cursor);
     if (code != STRATA_OK || cursor > after)
         return code;
-    enum st_code got = st_log_tail(&s->log, &first);
     while (got == ST_OK && env->boot_ns(env->ctx) - start < (uint64_t)wait_ms * 1000000) {
         env->sleep_ns(env->ctx, POLL_NS);
         got = st_log_tail(&s->log, &now);
