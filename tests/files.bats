@@ -413,7 +413,7 @@ no_marker() {
 
 # --- files that belong to the user --------------------------------------------------------------------
 
-@test "an AGENTS.md that is a link, no file, or no text is left as it is, and the user is told" {
+@test "an AGENTS.md that is a link, no file, or no text is left as it is, with a notice" {
     echo mine >../target
     ln -s ../target AGENTS.md
     try 1 init --agents --agents-md
@@ -707,7 +707,7 @@ exchange() {
     (cd ../other && "$STRATA" status) >/dev/null
     exchange
     cmp MEMORY.md ../other/MEMORY.md
-    # what does not overlap is in, whoever wrote it
+    # what does not overlap is in, from every author
     same "$(tr '\n' ' ' <MEMORY.md)" "1 there here three 4 "
     try 0 pending
     has "$output" "there"
@@ -842,7 +842,7 @@ died_replacing() {
     same "$(strata pending --unseen --json | jq '.data.pending | length')" 1
 }
 
-# what everybody has read of NOTES.md, whatever this work tree has
+# the shared text of NOTES.md, whatever this work tree has
 shared() {
     strata fact get file:NOTES.md text | xargs
 }
@@ -896,7 +896,7 @@ shared() {
     same "$(git status --porcelain)" ""
     (cd ../second && git commit -q --allow-empty -m more && git rebase -q main && "$STRATA" status >/dev/null 2>&1)
     same "$(shared)" "$all"
-    # a merge that stops: its markers are nobody's text
+    # a merge that stops: its markers are not recorded
     try 0 track NOTES.md
     git commit -qam "with it"
     (cd ../second && "$STRATA" untrack NOTES.md >/dev/null && printf 'zero\n1\n' >NOTES.md && git commit -qam zero)

@@ -35,9 +35,9 @@ void world_forget_writes(void);
 uint64_t world_dirty(void);
 
 /*
- * Power. From world_power_watch() on it is noted, for the state of one replica and whoever writes it,
+ * Power. From world_power_watch() on it is noted, for the state of one replica and all its writers,
  * what has been flushed: contents of files at each fdatasync, names at each sync_directory. What
- * world_power_fail() leaves is that and nothing else, but for what is rebuilt (index, shared pages):
+ * world_power_fail() leaves is that and nothing else, except what is rebuilt (index, shared pages):
  * that stays, or with lose_index goes. Another boot follows.
  */
 void world_power_watch(const char *name);

@@ -176,7 +176,7 @@ static void test_tracked_apart_with_different_texts(void **state)
     assert_int_equal(pending_of("a"), 0);
 }
 
-/* One copy goes on with the version that the other merged, but for an overlap, into its own: the overlap
+/* One copy goes on with the version that the other merged, except for an overlap, into its own: the overlap
  * stays open, what is new comes in. */
 static void test_the_other_side_goes_on(void **state)
 {
@@ -251,7 +251,7 @@ static void look_into_the_log(const char *path)
     strata_close(s);
 }
 
-/* Whoever writes the file meanwhile: the line is a version before the file has it. */
+/* Another process may write meanwhile: the line is recorded before the file has it. */
 static void test_append_is_recorded_first(void **state)
 {
     (void)state;
@@ -273,7 +273,7 @@ static void test_append_is_recorded_first(void **state)
 
 #define GIT "cd a && git -c user.name=a -c user.email=a@b "
 
-/* Commits what the file has. At a moment long past: not by somebody who knew what the document has now. */
+/* Commits the file with an old date, so its author cannot have known the current text. */
 static void commit_old(void)
 {
     world_run(GIT "add " FILE_NAME);
@@ -382,7 +382,7 @@ static void test_git_takes_an_unknown_text(void **state)
 }
 
 /* An edit that was committed before any command saw it, on the text that the document has, committed
- * or not; a revert of it; what somebody else has committed on top. */
+ * or not; a revert of it; what another author has committed on top. */
 static void test_git_takes_what_was_edited(void **state)
 {
     (void)state;

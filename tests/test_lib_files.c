@@ -1,4 +1,4 @@
-/* test_lib_files.c - the files of a work tree: what an agent has read, views that go while somebody
+/* test_lib_files.c - the files of a work tree: what an agent has read, views that go while a process
  * writes, work trees that share a file of Git's, watching. */
 #include "file_tools.h"
 
@@ -386,7 +386,7 @@ static void test_watch_links_that_lead_out(void **state)
     watched(s, false);
     while (strata_files_wait(s, 200, &all) == STRATA_OK)
         files_update(s, 0);
-    file_put_text(world_path("outside/N.md"), "of somebody else\n");
+    file_put_text(world_path("outside/N.md"), "of another user\n");
     expect_code(s, strata_files_wait(s, 300, &all), STRATA_TIMEOUT);
     files_update(s, STRATA_FILES_ALL);
     assert_int_equal(world_notices(s, "a symbolic link leads from"), 1);
@@ -397,7 +397,7 @@ static void test_watch_links_that_lead_out(void **state)
         "rm a/sub/notes && mkdir a/sub/notes && ln -s ../../../outside/N.md a/sub/notes/N.md");
     watched(s, false);
     world_shows(s, "file:sub/notes/N.md", "text", "one\n");
-    file_must_have(world_path("outside/N.md"), "of somebody else\n");
+    file_must_have(world_path("outside/N.md"), "of another user\n");
     strata_close(s);
 }
 

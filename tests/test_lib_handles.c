@@ -99,7 +99,7 @@ static void test_all_handles_show_the_same(void **state)
     }
 }
 
-/* Who reads one entity right after what touches it, and nothing else did. */
+/* A handle reads one entity right after what touches it, and nothing else did. */
 static void test_what_touches_the_entity_is_seen(void **state)
 {
     (void)state;

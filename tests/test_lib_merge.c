@@ -429,7 +429,7 @@ static void test_ring(void **state)
 #define HOUR_MS (3600 * (int64_t)1000)
 
 /* A value that was seen can be replaced, and the replacement is what is shown, whatever the clock
- * of the one who made it says. */
+ * of its author says. */
 static void test_clocks_set_back_and_forward(void **state)
 {
     (void)state;

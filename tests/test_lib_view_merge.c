@@ -90,7 +90,7 @@ static int note_task(void *arg, const strata_task *t)
     return 1;
 }
 
-/* What anybody may do anywhere: no claims, no ends. */
+/* What any agent may do on any copy: no claims, no ends. */
 static void task_step(strata *s)
 {
     static const char *const titles[] = {"build", "test", "ship"};
@@ -264,7 +264,7 @@ static void is_repaired(const struct kind *k, const char *at, char *const text[3
     free(repaired);
 }
 
-/* Whoever merges: ours, theirs, or a third copy that has never rendered anything. */
+/* Any copy may merge: ours, theirs, or a third copy that has never rendered anything. */
 static void equals_the_merged_logs(const struct kind *k, unsigned rounds)
 {
     for (unsigned round = 0; round < rounds; round++) {
@@ -273,7 +273,7 @@ static void equals_the_merged_logs(const struct kind *k, unsigned rounds)
         seed = round + 1;
         const char *rendered = diverge(k, text);
         if (strcmp(text[1], text[0]) == 0 || strcmp(text[2], text[0]) == 0) {
-            drop(text); /* Git takes the other side, and asks nobody */
+            drop(text); /* Git takes the other side, and runs no driver */
             continue;
         }
         const char *at = places[round % 3];
@@ -369,7 +369,7 @@ static void test_board_without_logs(void **state)
     nothing_is_lost(&board, rounds_of(6));
 }
 
-/* --- edits that nobody has taken in ------------------------------------------------------------- */
+/* --- edits that no copy has recorded ------------------------------------------------------------ */
 
 static void replace_line(char **text, const char *from, const char *to)
 {

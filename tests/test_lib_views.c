@@ -42,7 +42,7 @@ static strata *table(void)
     return s;
 }
 
-/* --- somebody writes in between ------------------------------------------------------------------
+/* --- a process writes in between -----------------------------------------------------------------
  */
 
 static int interruptions;
@@ -292,7 +292,7 @@ static void test_unknown_rendering(void **state)
     world_shows(s, "x", "z", "1");
     world_shows(s, "n", "e", "w");
     file_must_have(facts(), "| z | 1 |");
-    /* The text is not lost, and the user is told where it is. */
+    /* The text is not lost, and a notice says where it is. */
     assert_int_equal(world_notices(s, "other changes were not"), 1);
     assert_int_equal(files_count(world_file("a", "views/aside"), "FACTS.md"), 1);
     world_run("grep -q 'lost?' a/.strata/views/aside/*");
@@ -600,7 +600,7 @@ static void test_many_processes(void **state)
     strata *s = table();
     strata_close(s);
     world_processes(8, edit_and_update, NULL);
-    /* Who came last has written what all wrote, though some left it to another. */
+    /* The last process has rendered all writes, though some processes left that to others. */
     for (int i = 0; i < 8; i++) {
         char row[32];
         snprintf(row, sizeof row, "| p%d | 11 |", i);

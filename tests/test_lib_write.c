@@ -291,8 +291,8 @@ static int compare_ids(const void *a, const void *b)
     return strcmp(a, b);
 }
 
-/* Never in silence: every value but the last is told to the one who replaced it, and to nobody
- * else, even when that one was itself replaced before it could look. */
+/* Each value except the last appears in one answer only: that of the write that replaced it.
+ * This holds even if that write was itself replaced before it could look. */
 static void test_every_replacement_is_told(void **state)
 {
     (void)state;
@@ -363,7 +363,7 @@ static int settle(void *arg, size_t i)
     return code != STRATA_OK && code != STRATA_NOT_FOUND;
 }
 
-/* Who comes second must not replace what the first has settled. */
+/* The second process must not replace what the first has settled. */
 static void test_a_conflict_is_settled_once(void **state)
 {
     (void)state;
