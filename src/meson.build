@@ -240,6 +240,7 @@ program_sources = files(
   'cli/base/output.c',
   'cli/base/shared_options.c',
   'cli/base/user_file.c',
+  'cli/base/words.c',
   'cli/base/workspace.c',
   'cli/facts/cmd_count.c',
   'cli/facts/cmd_fact_read.c',

@@ -102,7 +102,7 @@ two_copies() {
     same "$stderr" ""
 }
 
-@test "a write over what the agent has not read is told on standard error" {
+@test "a write over what the agent has not read causes a warning" {
     strata fact set api port 1 >/dev/null
     strata fact get api port --agent bob >/dev/null
     strata fact set api port 2 >/dev/null
@@ -268,7 +268,7 @@ line 2" >/dev/null
     try 0 history api --json
     json '.data.events | map(.kind) == ["unset", "set", "set"]'
     json '.data.events | map(.current) == [true, false, false]'
-    try 0 history nobody
+    try 0 history unknown
     same "$output" ""
 }
 
@@ -326,14 +326,14 @@ line 2" >/dev/null
 }
 
 @test "the agent is --agent, else STRATA_AGENT, else the directory's name" {
-    who() { strata history api port --json | jq -r '.data.events[0].agent'; }
+    author() { strata history api port --json | jq -r '.data.events[0].agent'; }
     strata fact set api port 1 --agent cleo >/dev/null
-    same "$(who)" cleo
+    same "$(author)" cleo
     strata fact set api port 2 >/dev/null
-    same "$(who)" ann
+    same "$(author)" ann
     mkdir below
     (cd below && STRATA_AGENT='' strata fact set api port 3 >/dev/null)
-    same "$(who)" work
+    same "$(author)" work
     try 2 fact set api port 4 --agent "a b"
     has "$stderr" "not a valid agent name"
     try 2 fact set api port 4 --agent ../x
@@ -610,7 +610,7 @@ conflict() {
     same "$(strata pending)" "nothing is pending"
 }
 
-@test "status names a copy whose clock is ahead; what it wrote can be replaced, also by who is an hour behind" {
+@test "status names a copy whose clock is ahead; what it wrote can be replaced, also by a copy that is an hour behind" {
     two_copies
     echo 86400 >ahead
     STRATA_CLOCK_AHEAD=$PWD/ahead "$STRATA_MORTAL" --dir a fact set api port 1 >/dev/null
@@ -980,4 +980,16 @@ conflict() {
 @test "init --agents-md without --agents does not claim to have written AGENTS.md" {
     try 0 init --agents-md
     hasnt "$output" AGENTS.md
+}
+
+@test "an error spells out the control characters of an argument" {
+    try 2 op list --state $'\e[2J'
+    [[ $stderr == *'\x1b[2J'* ]]
+}
+
+@test "of several wrong arguments, only the first is reported, and nothing is written" {
+    try 2 add @missing --priority 9 --not-before never --json
+    same "$(jq -r '.error.message[:5]' <<<"$stderr")" TITLE
+    try 0 list --json
+    json '.data == []'
 }

@@ -91,7 +91,7 @@ result() {
 
 # --- an answer that cannot be written -----------------------------------------------------------------
 
-# lost STATUS HOW ARGUMENT...: nobody gets its standard output; what it says is in $stderr
+# lost STATUS HOW ARGUMENT...: its standard output has no reader; its errors are in $stderr
 lost() {
     local expected=$1 how=$2
     shift 2

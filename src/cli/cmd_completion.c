@@ -50,14 +50,13 @@ static const struct {
 
 static int cmd_completion(struct cli *c)
 {
-    char shown[64];
     for (size_t i = 0; i < sizeof stubs / sizeof stubs[0]; i++)
         if (strcmp(c->args[0], stubs[i].shell) == 0) {
             (void)fputs(stubs[i].stub, stdout);
             return 0;
         }
     return cli_usage(c, "completion knows bash, zsh and fish, not `%s`",
-                     out_clean(c->args[0], shown, sizeof shown));
+                     cli_shown(c->args[0]).text);
 }
 
 /* Prints the first n bytes of word, if they begin with what was typed. */

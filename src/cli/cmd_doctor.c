@@ -2,8 +2,6 @@
 #include "cli/base/cli.h"
 #include "cli/files/git_records_setup.h"
 
-#include <string.h>
-
 struct examination {
     struct cli *c;
     unsigned bad;
@@ -11,31 +9,20 @@ struct examination {
 
 static int visit_finding(void *arg, const strata_finding *f)
 {
+    static const char *const severities[] = {"ok", "note", "broken"};
     struct examination *x = arg;
-    const char *word = f->fixed           ? "fixed"
-                       : f->severity == 0 ? "ok"
-                       : f->severity == 1 ? "note"
-                                          : "broken";
-    x->bad += f->severity >= 2 && !f->fixed;
+    const char *severity = severities[f->severity < 2 ? f->severity : 2];
     const char *path = f->path != NULL ? f->path : "";
-    if (x->c->json) {
-        json_t *o = json_pack("{s:s,s:o,s:o,s:b}", "severity",
-                              f->severity == 0   ? "ok"
-                              : f->severity == 1 ? "note"
-                                                 : "broken",
-                              "what", out_json_text(f->what, strlen(f->what)), "path",
-                              out_json_text(path, strlen(path)), "fixed", f->fixed);
-        return cli_append(x->c->list, o);
-    }
+    x->bad += f->severity >= 2 && !f->fixed;
+    if (x->c->json)
+        return cli_append(x->c->list, json_pack("{s:s,s:o,s:o,s:b}", "severity", severity, "what",
+                                                cli_string(f->what), "path", cli_string(path),
+                                                "fixed", f->fixed));
     if (x->c->quiet && f->severity == 0)
         return 0;
-    (void)printf("%-7s", word);
-    out_put_text(stdout, f->what, strlen(f->what), 0);
-    if (path[0] != '\0') {
-        (void)fputs(" (", stdout);
-        out_put_text(stdout, path, strlen(path), 0);
-        (void)putchar(')');
-    }
+    cli_put("%-7s%s", f->fixed ? "fixed" : severity, f->what);
+    if (path[0] != '\0')
+        cli_put(" (%s)", path);
     (void)putchar('\n');
     return 0;
 }
@@ -79,14 +66,12 @@ static int cmd_doctor(struct cli *c)
     if (status != 0)
         return status;
     int code = strata_doctor(c->s, fix, visit_finding, &x);
-    if (code == STRATA_OK || code == STRATA_DAMAGED)
-        git_records_check(c->dir != NULL ? c->dir : ".", strata_state_dir(c->s), visit_missing, &x);
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(c, code);
+    git_records_check(c, visit_missing, &x);
     status = strata_code_exit(code);
     if (c->json) {
-        int printed =
-            cli_json(c, json_pack("{s:b,s:O}", "healthy", code == STRATA_OK, "findings", c->list));
+        int printed = cli_pack(c, "{s:b,s:O}", "healthy", code == STRATA_OK, "findings", c->list);
         return printed != 0 ? printed : status;
     }
     if (code == STRATA_OK)

@@ -15,17 +15,10 @@ static const struct cli_option opt_entity = {"--entity", 0, "ENTITY",
 static const struct cli_option opt_output = {
     "--output", 'o', "FILE", "write to FILE; it is replaced only when the export is complete", 0};
 
-/* With keep, puts the file in its place: it is replaced only when everything is written. */
-static int target_close(struct cli *c, struct st_draft *o, bool keep)
+static int not_written(struct cli *c, const struct st_draft *o)
 {
-    if (o->path == NULL)
-        return 0;
-    if (!keep)
-        st_draft_discard(o);
-    else if (!st_draft_close(o, true) || !st_draft_commit(o))
-        return cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s", o->path,
-                         strerror(errno));
-    return 0;
+    return cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s",
+                     o->path != NULL ? o->path : "standard output", strerror(errno));
 }
 
 static enum import_format export_format(const struct cli *c)
@@ -81,27 +74,27 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
                               : export_write(c->s, format, query, o->out, &counts);
     int status = 0;
     if (ferror(o->out))
-        status = cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s",
-                           o->path != NULL ? o->path : "standard output", strerror(errno));
+        status = not_written(c, o);
     else if (code != STRATA_OK)
         status = cli_fail(c, code);
     else if (entity != NULL && counts.lines == 0)
         status = cli_error(c, STRATA_NOT_FOUND, NULL, "nothing is known of %s", entity);
-    int closed = target_close(c, o, status == 0);
-    if (status != 0 || closed != 0)
-        return status != 0 ? status : closed;
+    if (o->path != NULL && status != 0)
+        st_draft_discard(o);
+    else if (o->path != NULL && (!st_draft_close(o, true) || !st_draft_commit(o)))
+        status = not_written(c, o);
+    if (status != 0)
+        return status;
     export_notes(c, name, &counts);
     /* Scripts rely on it: beads has its summary also after `--output -`. */
     const char *file = wants_beads(c) ? cli_value(c, &opt_output) : o->path;
     if (file == NULL || !c->json)
         return 0;
-    return cli_json(c,
-                    json_pack("{s:s, s:s, s:I, s:I, s:I, s:I, s:I, s:I}", "file", file, "format",
-                              name, "lines", (json_int_t)counts.lines, "pending",
-                              (json_int_t)counts.pending, "left_out", (json_int_t)counts.left_out,
-                              "reshaped", (json_int_t)counts.reshaped, "tasks_left_out",
-                              (json_int_t)counts.tasks_left_out, "files_left_out",
-                              (json_int_t)counts.files_left_out));
+    return cli_pack(
+        c, "{s:s, s:s, s:I, s:I, s:I, s:I, s:I, s:I}", "file", file, "format", name, "lines",
+        (json_int_t)counts.lines, "pending", (json_int_t)counts.pending, "left_out",
+        (json_int_t)counts.left_out, "reshaped", (json_int_t)counts.reshaped, "tasks_left_out",
+        (json_int_t)counts.tasks_left_out, "files_left_out", (json_int_t)counts.files_left_out);
 }
 
 static int cmd_export(struct cli *c)
@@ -111,15 +104,10 @@ static int cmd_export(struct cli *c)
         return cli_usage(c, "--format is jsonl, csv, memory, dot or beads, not %s",
                          cli_value(c, &opt_format_out));
     strata_fact_query query = {.size = sizeof query, .entity = cli_value(c, &opt_entity)};
-    int status = 0;
-    if (query.entity != NULL)
-        status = cli_name_check(c, "entity", query.entity);
-    if (status == 0 && cli_given(c, &opt_as_of))
-        status = cli_time(c, "--as-of", cli_value(c, &opt_as_of), true, &query.as_of_ms);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    cli_name_check(c, "entity", query.entity);
+    query.as_of_ms = cli_time(c, &opt_as_of, true);
+    if (cli_open(c) != 0)
+        return c->status;
     struct st_draft o = {.out = stdout};
     const char *path = cli_value(c, &opt_output);
     if (path != NULL && strcmp(path, "-") != 0 && !st_draft_open(&o, path, true))

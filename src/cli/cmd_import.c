@@ -33,19 +33,6 @@ struct transfer {
 
 /* --- reading the file ------------------------------------------------------------------------- */
 
-static int choose_format(struct transfer *t, const char *bytes, size_t n)
-{
-    const char *name = cli_value(t->c, &opt_format_in);
-    t->format = name != NULL ? import_format_of(name) : import_guess(t->file, bytes, n);
-    if (name != NULL && (t->format == IMPORT_UNKNOWN || t->format == IMPORT_DOT))
-        return cli_usage(t->c, "--format is jsonl, csv, memory, beads or queue, not %s", name);
-    if (t->format == IMPORT_UNKNOWN)
-        return cli_usage(
-            t->c, "%s: cannot tell its format; give --format jsonl, csv, memory, beads or queue",
-            t->file);
-    return 0;
-}
-
 /* Whether the first line is an issue of the tracker beads. */
 static bool looks_like_beads(const char *bytes, size_t n)
 {
@@ -57,9 +44,14 @@ static bool looks_like_beads(const char *bytes, size_t n)
 
 static int parse(struct transfer *t, const char *bytes, size_t n)
 {
-    int status = choose_format(t, bytes, n);
-    if (status != 0)
-        return status;
+    const char *name = cli_value(t->c, &opt_format_in);
+    t->format = name != NULL ? import_format_of(name) : import_guess(t->file, bytes, n);
+    if (name != NULL && (t->format == IMPORT_UNKNOWN || t->format == IMPORT_DOT))
+        return cli_usage(t->c, "--format is jsonl, csv, memory, beads or queue, not %s", name);
+    if (t->format == IMPORT_UNKNOWN)
+        return cli_usage(
+            t->c, "%s: cannot tell its format; give --format jsonl, csv, memory, beads or queue",
+            t->file);
     int code = import_parse(&t->im, t->format, bytes, n);
     if (code == STRATA_OK)
         return 0;
@@ -159,14 +151,13 @@ static void tell_dry_run(struct transfer *t)
 
 static int report_json(struct transfer *t, bool dry_run)
 {
-    json_t *data = json_pack(
-        "{s:s, s:s, s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:I}", "file", t->c->args[0], "format",
+    return cli_pack(
+        t->c, "{s:s, s:s, s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:I}", "file", t->c->args[0], "format",
         import_format_name(t->format), "dry_run", dry_run, "operations", (json_int_t)t->im.count,
         "written", (json_int_t)(dry_run ? t->plan.write_count : t->writer.written), "already_there",
         (json_int_t)t->plan.there_count, "repeated", (json_int_t)t->plan.repeated_count, "replaced",
         (json_int_t)t->replaced, "overwritten_unseen", (json_int_t)t->unseen, "records",
         (json_int_t)t->writer.records);
-    return cli_json(t->c, data);
 }
 
 static int report(struct transfer *t, bool dry_run)
@@ -182,8 +173,8 @@ static int report(struct transfer *t, bool dry_run)
         return report_json(t, dry_run);
     if (t->c->quiet)
         return 0;
-    printf("%s: %zu %s%s", import_format_name(t->format), p->write_count,
-           p->write_count == 1 ? "operation" : "operations",
+    printf("%s: %s%s", import_format_name(t->format),
+           cli_count(p->write_count, "operation", "operations").text,
            dry_run ? " would be written" : " written");
     if (p->there_count > 0)
         printf(", %zu skipped: there already", p->there_count);
@@ -218,9 +209,9 @@ static json_t *unread_json(const struct task_items *t)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++)
-        (void)json_array_append_new(
-            list, json_pack("{s:I,s:I,s:s}", "from", (json_int_t)t->unread[i].from, "to",
-                            (json_int_t)t->unread[i].to, "why", t->unread[i].why));
+        (void)cli_append(list,
+                         json_pack("{s:I,s:I,s:s}", "from", (json_int_t)t->unread[i].from, "to",
+                                   (json_int_t)t->unread[i].to, "why", t->unread[i].why));
     return list;
 }
 
@@ -268,17 +259,13 @@ static int report_tasks(struct cli *c, const char *format, const struct task_ite
                  "shows them, `strata update N --state open` frees one",
                  held, word);
     if (c->json)
-        return cli_json(c, json_pack("{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "file",
-                                     c->args[0], "format", format, "dry_run", dry_run, "added",
-                                     (json_int_t)r->added, "changed", (json_int_t)r->changed,
-                                     "same", (json_int_t)r->same, "held", (json_int_t)held,
-                                     "unknown", (json_int_t)r->unknown, "records",
-                                     (json_int_t)r->records, "unread", unread_json(items)));
-    if (!c->quiet)
-        (void)printf("%s: %llu tasks %s, %llu changed, %llu as before\n", format,
-                     (unsigned long long)r->added, dry_run ? "would be added" : "added",
-                     (unsigned long long)r->changed, (unsigned long long)r->same);
-    return 0;
+        return cli_pack(c, "{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "file", c->args[0],
+                        "format", format, "dry_run", dry_run, "added", (json_int_t)r->added,
+                        "changed", (json_int_t)r->changed, "same", (json_int_t)r->same, "held",
+                        (json_int_t)held, "unknown", (json_int_t)r->unknown, "records",
+                        (json_int_t)r->records, "unread", unread_json(items));
+    return cli_done(c, NULL, "%s: %" PRIu64 " tasks %s, %" PRIu64 " changed, %" PRIu64 " as before",
+                    format, r->added, dry_run ? "would be added" : "added", r->changed, r->same);
 }
 
 static int import_tasks(struct cli *c, const char *format, const char *bytes, size_t n)
@@ -287,12 +274,10 @@ static int import_tasks(struct cli *c, const char *format, const char *bytes, si
     strata_task_imported r;
     int code = strcmp(format, "beads") == 0 ? task_beads_parse(&items, bytes, n)
                                             : task_queue_parse(&items, bytes, n);
-    int status = 0;
     if (code != STRATA_OK)
-        status = cli_error(c, code, "nothing was written", "%s, line %zu (read as %s): %s",
-                           c->args[0], items.error_line, format, items.error);
-    if (status == 0)
-        status = cli_open(c);
+        cli_refuse(c, code, "nothing was written", "%s, line %zu (read as %s): %s", c->args[0],
+                   items.error_line, format, items.error);
+    int status = cli_open(c);
     if (status == 0) {
         code = strata_task_import(c->s, items.list, items.count, cli_given(c, &opt_dry_run), &r);
         status = code == STRATA_OK ? report_tasks(c, format, &items, &r) : cli_fail(c, code);

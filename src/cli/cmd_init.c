@@ -5,7 +5,6 @@
 #include "cli/files/git_driver_setup.h"
 #include "cli/files/git_records_setup.h"
 
-#include <limits.h>
 #include <string.h>
 
 static const struct cli_option opt_name = {"--name", 0, "NAME",
@@ -21,19 +20,19 @@ static const struct cli_option opt_git_merge = {
     CLI_OPTION_REPEATS};
 
 /* A joining copy receives the records at once. It sends none until a person agrees. */
-static void receive_first(struct cli *c, const char *dir, const strata_init_result *joined)
+static void receive_first(struct cli *c, const strata_init_result *joined)
 {
     strata_options open = {
         .size = sizeof open, .state_dir = joined->state_dir, .program = "strata init"};
     strata_sync_options options = {.size = sizeof options,
-                                   .dir = dir,
+                                   .dir = c->dir,
                                    .remote = joined->remote,
                                    .take_only = true,
                                    .network_ms = c->wait_ms};
     strata_sync_result result;
     strata_error error = {0};
     strata *s = NULL;
-    int code = strata_open(dir, &open, &s, &error);
+    int code = strata_open(c->dir, &open, &s, &error);
     if (code == STRATA_OK) {
         code = strata_sync(s, &options, &result);
         error = *strata_last_error(s);
@@ -48,27 +47,24 @@ static void receive_first(struct cli *c, const char *dir, const strata_init_resu
 
 static bool ask_git_records(const struct cli *c, const char *remote)
 {
-    char name[512];
     if (c->json || c->quiet || cli_given(c, &opt_yes) || !st_is_terminal(stdin) ||
         !st_is_terminal(stderr))
         return false;
     (void)fprintf(
         stderr,
         "Records can travel with commits. Then all readers of %s can read them, from now on.\n",
-        out_clean(remote, name, sizeof name));
+        cli_shown(remote).text);
     return git_records_ask(remote);
 }
 
 /* The hook sends only to a remote that a sync has agreed to, so one sync comes first. */
-static int offer_git_records(struct cli *c, const char *dir, const strata_init_result *made)
+static int offer_git_records(struct cli *c, const strata_init_result *made)
 {
-    char url[8];
     const char *remote = made->joined ? made->remote : "origin";
-    const char *const ask[] = {"remote", "get-url", "--", remote, NULL};
     bool given = cli_given(c, &opt_git_records);
     if (!given && !made->created)
         return 0;
-    if (git_call(dir, ask, url, sizeof url) != 0)
+    if (git_call(c, "remote", "get-url", "--", remote, NULL) == NULL)
         return given ? cli_error(c, STRATA_INVALID, "name one: `strata sync REMOTE --git-records`",
                                  "the workspace is set up, but %s is not a remote of this clone",
                                  remote)
@@ -76,33 +72,62 @@ static int offer_git_records(struct cli *c, const char *dir, const strata_init_r
     if (!given && !ask_git_records(c, remote))
         return 0;
     strata_sync_options options = {.size = sizeof options,
-                                   .dir = dir,
+                                   .dir = c->dir,
                                    .remote = remote,
                                    .agreed = true,
                                    .network_ms = c->wait_ms};
     strata_sync_result result;
-    c->dir = dir;
     int status = cli_open(c);
     if (status != 0)
         return status;
     int code = strata_sync(c->s, &options, &result);
-    status = code == STRATA_OK ? git_records_add(c, dir, remote) : cli_fail(c, code);
+    status = code == STRATA_OK ? git_records_add(c, remote) : cli_fail(c, code);
     if (status == 0)
         cli_note(c, "records travel with the commits of %s; `strata uninit` ends that", remote);
     return status;
 }
 
-static json_t *agents_json(const strata_init_result *made, const struct client_report *report)
+static int init_json(struct cli *c, const strata_init_result *made,
+                     const struct client_report *report)
 {
-    char plugin[PATH_MAX + 8];
-    (void)snprintf(plugin, sizeof plugin, "%s/plugin", made->state_dir);
-    return json_pack("{s:o,s:O,s:O,s:O}", "plugin", out_json_text(plugin, strlen(plugin)), "wired",
-                     report->changes, "left", report->left, "missing", report->missing);
+    json_t *agents = NULL;
+    if (cli_given(c, &opt_agents))
+        agents = json_pack("{s:o,s:O,s:O,s:O}", "plugin",
+                           cli_string(cli_format(c, "%s/plugin", made->state_dir)), "wired",
+                           report->changes, "left", report->left, "missing", report->missing);
+    for (size_t i = 0; i < c->repeat_count; i++)
+        (void)cli_append(c->list, cli_string(c->repeated[i]));
+    return cli_pack(c, "{s:o,s:s,s:s,s:s,s:b,s:b,s:b,s:O,s:o?}", "state_dir",
+                    cli_string(made->state_dir), "workspace", made->workspace, "replica",
+                    made->replica, "name", made->name, "created", made->created, "joined",
+                    made->joined, "dry_run", cli_given(c, &opt_dry_run), "git_merge", c->list,
+                    "agents", agents);
+}
+
+static void put_init(struct cli *c, const strata_init_result *made, bool dry_run)
+{
+    if (!made->created)
+        cli_line("the workspace is there already: %s", made->state_dir);
+    else if (dry_run)
+        cli_line("would %s workspace, with its state in %s", made->joined ? "join the" : "make a",
+                 made->state_dir);
+    else
+        cli_line("%s workspace; its state is in %s", made->joined ? "joined the" : "made a",
+                 made->state_dir);
+    for (size_t i = 0; i < c->repeat_count; i++)
+        cli_line("Git %s merge %s with strata (configuration and info/attributes of the clone)",
+                 dry_run ? "would" : "will", c->repeated[i]);
+    if (dry_run)
+        cli_line("nothing was done (--dry-run)");
+    else if (cli_given(c, &opt_agents) && cli_given(c, &opt_agents_md))
+        cli_line("AGENTS.md has a block about it; no other file of yours was changed");
+    else
+        cli_line("no file of yours was changed");
 }
 
 static int cmd_init(struct cli *c)
 {
-    const char *dir = c->arg_count > 0 ? c->args[0] : c->dir != NULL ? c->dir : ".";
+    c->dir = c->arg_count > 0 ? c->args[0] : cli_dir(c);
     strata_init_options options = {
         .size = sizeof(options),
         .state_dir = c->state_dir,
@@ -116,72 +141,37 @@ static int cmd_init(struct cli *c)
     strata_error error = {0};
 
     const char *also = cli_value(c, &opt_dir);
-    if (c->arg_count > 0 && also != NULL && strcmp(also, dir) != 0)
+    if (c->arg_count > 0 && also != NULL && strcmp(also, c->dir) != 0)
         return cli_usage(c, "give either DIR or --dir");
     if (options.join != NULL && options.found)
         return cli_usage(c, "give either --join or --new");
-    int status = c->repeat_count > 0 ? git_driver_check(c, dir, c->repeated, c->repeat_count) : 0;
-    if (status != 0)
-        return status;
-    int code = strata_init(dir, &options, &result, &error);
+    if (c->repeat_count > 0 && git_driver_check(c) != 0)
+        return c->status;
+    int code = strata_init(c->dir, &options, &result, &error);
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
     if (error.message[0] != '\0')
         cli_warn(c, "%s; %s", error.message, error.hint);
     if (result.joined && !options.dry_run)
-        receive_first(c, dir, &result);
+        receive_first(c, &result);
     struct client_report report = {0};
-    if (cli_given(c, &opt_agents))
-        status = client_setup_add(c, &result, dir, &report);
-    json_t *agents = c->json && cli_given(c, &opt_agents) ? agents_json(&result, &report) : NULL;
-    client_report_release(&report);
-    if (status != 0) {
-        json_decref(agents);
+    int status = cli_given(c, &opt_agents) ? client_setup_add(c, &result, &report) : 0;
+    if (status != 0)
         return status;
-    }
     if (options.name != NULL && !result.created && strcmp(options.name, result.name) != 0)
         cli_note(c, "it keeps its name %s", result.name);
     if (c->repeat_count > 0 && !options.dry_run)
-        status = git_driver_add(c, dir, c->repeated, c->repeat_count);
+        status = git_driver_add(c);
     if (status == 0 && !options.dry_run)
-        status = offer_git_records(c, dir, &result);
-    if (status != 0) {
-        json_decref(agents);
+        status = offer_git_records(c, &result);
+    if (status != 0)
         return status;
-    }
-    json_t *merged = c->json ? json_array() : NULL;
-    for (size_t i = 0; c->json && i < c->repeat_count; i++)
-        (void)json_array_append_new(merged, out_json_text(c->repeated[i], strlen(c->repeated[i])));
     if (c->json)
-        return cli_json(c, json_pack("{s:o,s:s,s:s,s:s,s:b,s:b,s:b,s:o,s:o?}", "state_dir",
-                                     out_json_text(result.state_dir, strlen(result.state_dir)),
-                                     "workspace", result.workspace, "replica", result.replica,
-                                     "name", result.name, "created", result.created, "joined",
-                                     result.joined, "dry_run", options.dry_run, "git_merge", merged,
-                                     "agents", agents));
-    if (c->quiet) {
-        (void)printf("%s\n", result.replica);
-        return 0;
-    }
-    const char *what = !result.created ? "the workspace is there already: "
-                       : options.dry_run
-                           ? (result.joined ? "would join the workspace, with its state in "
-                                            : "would make a workspace, with its state in ")
-                           : (result.joined ? "joined the workspace; its state is in "
-                                            : "made a workspace; its state is in ");
-    (void)fputs(what, stdout);
-    out_put_text(stdout, result.state_dir, strlen(result.state_dir), 0);
-    for (size_t i = 0; i < c->repeat_count; i++) {
-        (void)printf("\nGit %s merge ", options.dry_run ? "would" : "will");
-        out_put_text(stdout, c->repeated[i], strlen(c->repeated[i]), 0);
-        (void)fputs(" with strata (configuration and info/attributes of the clone)", stdout);
-    }
-    bool agents_md = cli_given(c, &opt_agents) && cli_given(c, &opt_agents_md);
-    (void)fputs(options.dry_run ? "\nnothing was done (--dry-run)\n"
-                : agents_md     ? "\nAGENTS.md has a block about it; no other file of "
-                                  "yours was changed\n"
-                                : "\nno file of yours was changed\n",
-                stdout);
+        return init_json(c, &result, &report);
+    if (c->quiet)
+        (void)puts(result.replica);
+    else
+        put_init(c, &result, options.dry_run);
     return 0;
 }
 
@@ -227,9 +217,7 @@ static void put_undone(const char *state_dir, const struct client_report *report
         (void)fputs("nothing was set up outside the state directory, so there is nothing to undo\n",
                     stdout);
     put_kept_files(kept);
-    (void)fputs("your data stays in ", stdout);
-    out_put_text(stdout, state_dir, strlen(state_dir), 0);
-    (void)fputs("; `strata init` continues with it\n", stdout);
+    cli_line("your data stays in %s; `strata init` continues with it", state_dir);
 }
 
 /* The answer has to tell where the data is, too, and that it stays. */
@@ -238,31 +226,27 @@ static int cmd_uninit(struct cli *c)
     struct client_report report = {0};
     struct kept_files kept = {0};
     bool removed = false, records = false;
-    int status = cli_open(c);
+    const char *state_dir = strata_state_dir(c->s);
+    int status = git_driver_remove(c, &removed);
     if (status == 0)
-        status = git_driver_remove(c, c->dir != NULL ? c->dir : ".", &removed);
+        status = git_records_remove(c, &records);
     if (status == 0)
-        status = git_records_remove(c, c->dir != NULL ? c->dir : ".", &records);
+        status = client_setup_remove(c, state_dir, &report);
     if (status != 0)
         return status;
-    const char *state_dir = strata_state_dir(c->s);
-    status = client_setup_remove(c, state_dir, &report);
-    if (status == 0 && removed)
-        (void)json_array_append_new(report.changes, json_string("git-merge"));
-    if (status == 0 && records)
-        (void)json_array_append_new(report.changes, json_string("git-records"));
-    if (status == 0 && strata_view_each(c->s, count_view, &kept) == STRATA_OK)
+    if (removed)
+        (void)cli_append(report.changes, json_string("git-merge"));
+    if (records)
+        (void)cli_append(report.changes, json_string("git-records"));
+    if (strata_view_each(c->s, count_view, &kept) == STRATA_OK)
         (void)strata_file_each(c->s, count_tracked, &kept);
-    if (status == 0 && c->json)
-        status = cli_json(c, json_pack("{s:o,s:O,s:O,s:O,s:b,s:I,s:I}", "state_dir",
-                                       out_json_text(state_dir, strlen(state_dir)), "unwired",
-                                       report.changes, "left", report.left, "shared", report.shared,
-                                       "data_kept", 1, "views", (json_int_t)kept.views, "tracked",
-                                       (json_int_t)kept.tracked));
-    else if (status == 0)
-        put_undone(state_dir, &report, &kept);
-    client_report_release(&report);
-    return status;
+    if (c->json)
+        return cli_pack(c, "{s:o,s:O,s:O,s:O,s:b,s:I,s:I}", "state_dir", cli_string(state_dir),
+                        "unwired", report.changes, "left", report.left, "shared", report.shared,
+                        "data_kept", 1, "views", (json_int_t)kept.views, "tracked",
+                        (json_int_t)kept.tracked);
+    put_undone(state_dir, &report, &kept);
+    return 0;
 }
 
 /* clang-format off */
@@ -301,7 +285,7 @@ const struct cli_command cli_init_commands[] = {
      "run uninit in the last one.",
      {{"strata uninit", "undo the set-up"},
       {"strata uninit --yes", "do not ask about each client"}},
-     cmd_uninit, 0},
+     cmd_uninit, CLI_OPENS},
     {0},
 };
 /* clang-format on */

@@ -50,38 +50,27 @@ static json_t *pending_json(const strata_pending *p)
                      p->entity, "attribute", p->attribute, "items", items);
 }
 
-static void put_value(const strata_item *item)
+static void put_entry(const strata_pending *p)
 {
-    if (item->kind == STRATA_ITEM_ABSENT) {
-        (void)fputs("no value (unset)", stdout);
-        return;
-    }
-    if (item->link)
-        (void)fputs("-> ", stdout);
-    out_put_text(stdout, item->value, item->value_size, PENDING_VALUE_MAX);
-}
-
-static void put_entry(struct cli *c, const strata_pending *p)
-{
-    (void)printf("%s: ", p->id);
-    out_put_name(stdout, p->entity);
-    (void)putchar(' ');
-    out_put_name(stdout, p->attribute);
-    if (p->kind == STRATA_PENDING_CONFLICT)
-        (void)printf(" was written in %zu places at once\n", p->count);
+    bool conflict = p->kind == STRATA_PENDING_CONFLICT;
+    cli_put("%s: %s %s", p->id, cli_name(p->entity).text, cli_name(p->attribute).text);
+    if (conflict)
+        cli_line(" was written in %zu places at once", p->count);
     else
-        (void)fputs(" was overwritten by an agent that had not read it\n", stdout);
+        cli_line(" was overwritten by an agent that had not read it");
     for (size_t i = 0; i < p->count; i++) {
         const strata_item *item = &p->items[i];
-        if (p->kind == STRATA_PENDING_CONFLICT)
-            (void)printf("  %zu) ", i + 1);
+        if (conflict)
+            cli_put("  %zu) ", i + 1);
         else
-            (void)fputs(i == 0 ? "  was " : "  now ", stdout);
-        put_value(item);
-        (void)fputs(" (", stdout);
-        cli_put_origin(c, stdout, item->agent, item->replica, item->time_ms, true);
-        bool shown = p->kind == STRATA_PENDING_CONFLICT && item->shown;
-        (void)fputs(shown ? ", shown meanwhile)\n" : ")\n", stdout);
+            cli_put(i == 0 ? "  was " : "  now ");
+        if (item->kind == STRATA_ITEM_ABSENT)
+            cli_put("no value (unset)");
+        else
+            cli_put("%s%s", item->link ? "-> " : "",
+                    cli_cut(item->value, item->value_size, PENDING_VALUE_MAX).text);
+        cli_line(" (%s%s)", cli_origin(item->agent, item->replica, item->time_ms).text,
+                 conflict && item->shown ? ", shown meanwhile" : "");
     }
 }
 
@@ -92,8 +81,8 @@ static int visit_pending(void *arg, const strata_pending *p)
         return 1;
     if (c->json)
         return cli_append(c->list, pending_json(p));
-    put_entry(c, p);
-    return ferror(stdout) ? 1 : 0;
+    put_entry(p);
+    return 0;
 }
 
 static int visit_operation(void *arg, const strata_operation *o)
@@ -103,7 +92,7 @@ static int visit_operation(void *arg, const strata_operation *o)
     l->to_approve += o->state == STRATA_OP_PROPOSED;
     if (l->c->json)
         return cli_append(l->operations, cli_json_operation(o));
-    cli_put_operation(l->c, o);
+    cli_put_operation(o);
     return 0;
 }
 
@@ -116,12 +105,10 @@ static int visit_given_up(void *arg, const strata_task *t)
     }
     if (l->c->json)
         return cli_append(l->tasks, task_json(t, true));
-    (void)printf("%s: failed %d times%s", t->id, STRATA_TASK_RETRIES,
-                 t->reason[0] != '\0' ? ": " : "");
-    out_put_text(stdout, t->reason, strlen(t->reason), 200);
-    (void)fputs("  (", stdout);
-    out_put_text(stdout, t->title, strlen(t->title), 120);
-    (void)fputs(")\n", stdout);
+    cli_line("%s: failed %d times%s%s  (%s)", t->id, STRATA_TASK_RETRIES,
+             t->reason[0] != '\0' ? ": " : "",
+             cli_cut(t->reason, strlen(t->reason), CLI_VALUE_SHOWN).text,
+             cli_cut(t->title, strlen(t->title), 120).text);
     return ferror(stdout) ? 1 : 0;
 }
 
@@ -134,7 +121,7 @@ static int visit_any(void *arg, const strata_pending *p)
 
 static int cmd_pending(struct cli *c)
 {
-    struct pending_list l = {.c = c, .operations = json_array(), .tasks = json_array()};
+    struct pending_list l = {.c = c, .operations = cli_array(c), .tasks = cli_array(c)};
     struct waiting_visitors v = {visit_pending, visit_operation, visit_operation, visit_given_up,
                                  &l};
     bool unseen = cli_given(c, &opt_unseen), any = false;
@@ -142,10 +129,8 @@ static int cmd_pending(struct cli *c)
     int code = unseen ? strata_pending_each(c->s, STRATA_PENDING_UNSEEN, limit, visit_pending, &l)
                       : waiting_each(c->s, limit, &v);
     if (code == STRATA_OK && c->json)
-        return cli_json(c, json_pack("{s:O,s:b,s:o,s:o}", "pending", c->list, "more", c->more,
-                                     "operations", l.operations, "tasks", l.tasks));
-    json_decref(l.operations);
-    json_decref(l.tasks);
+        return cli_pack(c, "{s:O,s:b,s:O,s:O}", "pending", c->list, "more", c->more, "operations",
+                        l.operations, "tasks", l.tasks);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (l.in_doubt > 0)
@@ -208,26 +193,26 @@ static int visit_subject(void *arg, const strata_pending *p)
 /* Reports an unknown ID. If it names a failed task, the hint names the commands for that. */
 static int not_pending(struct cli *c, const struct subject *s, int kind)
 {
-    char shown[96], hint[STRATA_TASK_SIZE * 2 + 120];
     const char *see =
         kind == STRATA_PENDING_UNSEEN ? "see: strata pending --unseen" : "see: strata pending";
     strata_task t;
     bool is_task =
         s->id[0] >= '0' && s->id[0] <= '9' && strata_task_get(c->s, s->id, &t) == STRATA_OK;
-    out_clean(s->id, shown, sizeof(shown));
     if (!is_task)
         return cli_error(c, STRATA_NOT_FOUND, see,
-                         "%s is not pending; perhaps it has been settled already", shown);
+                         "%s is not pending; perhaps it has been settled already",
+                         cli_shown(s->id).text);
     if (strcmp(t.state, "failed") != 0)
         return cli_error(c, STRATA_INVALID, "see: strata pending, and strata show N",
-                         "%s is a task, and %s; its pending values have their own IDs", shown,
+                         "%s is a task, and %s; its pending values have their own IDs", s->id,
                          t.state);
-    (void)snprintf(hint, sizeof(hint),
+    const char *hint =
+        cli_format(c,
                    "strata update %s --reopen tries it again; strata cancel %s cancels it and "
                    "unblocks the tasks that wait for it",
                    t.id, t.id);
     return cli_error(c, STRATA_INVALID, hint, "%s is a task that has failed: nothing to resolve",
-                     shown);
+                     s->id);
 }
 
 static int find_subject(struct cli *c, struct subject *s, int kind)
@@ -245,44 +230,6 @@ static int find_subject(struct cli *c, struct subject *s, int kind)
     return 0;
 }
 
-static int put_settled(struct cli *c, const struct subject *s, const strata_written *w)
-{
-    if (c->json)
-        return cli_json(c, json_pack("{s:s,s:s,s:s,s:o,s:s,s:o}", "settled", s->id, "entity",
-                                     s->entity, "attribute", s->attribute, "value",
-                                     out_json_text(s->value, strlen(s->value)), "id", w->id, "time",
-                                     out_json_time(w->time_ms)));
-    if (c->quiet) {
-        (void)printf("%s\n", w->id);
-        return 0;
-    }
-    out_put_name(stdout, s->entity);
-    (void)putchar(' ');
-    out_put_name(stdout, s->attribute);
-    (void)printf(" = %s (settled; the other values stay in the history)\n", s->value);
-    return 0;
-}
-
-static int resolve_seen(struct cli *c)
-{
-    struct subject s = {.id = c->args[0]};
-    strata_written written = {0};
-    int status = find_subject(c, &s, STRATA_PENDING_UNSEEN);
-    if (status != 0)
-        return status;
-    int code = strata_resolve(c->s, s.id, NULL, &written);
-    if (code != STRATA_OK)
-        return cli_fail(c, code);
-    if (c->json)
-        return cli_json(c, json_pack("{s:s,s:s,s:s,s:s}", "seen", s.id, "entity", s.entity,
-                                     "attribute", s.attribute, "id", written.id));
-    if (c->quiet)
-        (void)printf("%s\n", written.id);
-    else
-        (void)printf("noted: %s has been looked at\n", s.id);
-    return 0;
-}
-
 /* A merge has written the file, and settling writes nothing but the state. */
 static void note_merged(struct cli *c, const struct subject *s)
 {
@@ -292,21 +239,32 @@ static void note_merged(struct cli *c, const struct subject *s)
         cli_note(c, "the file is as the merge left it; to change its text, edit it");
 }
 
-static int resolve_one(struct cli *c, strata_resolution *resolution)
+static int resolve_one(struct cli *c, const strata_resolution *resolution)
 {
-    struct subject s = {.id = c->args[0]};
-    strata_written written = {0};
+    struct subject s = {.id = c->args[0], .number = resolution->number};
+    strata_written w = {0};
+    bool seen = cli_given(c, &opt_seen);
 
-    s.number = resolution->take == STRATA_TAKE_NUMBER ? resolution->number : 0;
-    int status = find_subject(c, &s, STRATA_PENDING_CONFLICT);
+    int status = find_subject(c, &s, seen ? STRATA_PENDING_UNSEEN : STRATA_PENDING_CONFLICT);
     if (status != 0)
         return status;
-    int code = strata_resolve(c->s, s.id, resolution, &written);
+    int code = strata_resolve(c->s, s.id, seen ? NULL : resolution, &w);
     if (code != STRATA_OK)
         return cli_fail(c, code);
+    if (seen && c->json)
+        return cli_pack(c, "{s:s,s:s,s:s,s:s}", "seen", s.id, "entity", s.entity, "attribute",
+                        s.attribute, "id", w.id);
+    if (seen)
+        return cli_done(c, w.id, "noted: %s has been looked at", s.id);
     if (resolution->take == STRATA_TAKE_VALUE)
         out_clean(resolution->value, s.value, sizeof(s.value));
-    status = put_settled(c, &s, &written);
+    if (c->json)
+        status = cli_pack(c, "{s:s,s:s,s:s,s:s,s:s,s:o}", "settled", s.id, "entity", s.entity,
+                          "attribute", s.attribute, "value", s.value, "id", w.id, "time",
+                          out_json_time(w.time_ms));
+    else
+        status = cli_done(c, w.id, "%s %s = %s (settled; the other values stay in the history)",
+                          cli_name(s.entity).text, cli_name(s.attribute).text, s.value);
     note_merged(c, &s);
     return status;
 }
@@ -314,23 +272,13 @@ static int resolve_one(struct cli *c, strata_resolution *resolution)
 static int resolve_all(struct cli *c)
 {
     size_t count = 0;
-    const char *under = cli_value(c, &opt_under);
-    int status = under != NULL ? cli_name_check(c, "--under", under) : 0;
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
-    int code = strata_resolve_all(c->s, under, &count);
+    int code = strata_resolve_all(c->s, cli_value(c, &opt_under), &count);
     if (code != STRATA_OK)
         return cli_fail_midway(c, code, count);
     if (c->json)
-        return cli_json(c, json_pack("{s:I}", "count", (json_int_t)count));
-    if (c->quiet)
-        (void)printf("%zu\n", count);
-    else
-        (void)printf("settled %zu by the latest value; the other values stay in the history\n",
-                     count);
-    return 0;
+        return cli_pack(c, "{s:I}", "count", (json_int_t)count);
+    return cli_done(c, cli_format(c, "%zu", count),
+                    "settled %zu by the latest value; the other values stay in the history", count);
 }
 
 /* What goes together; says what to give instead. */
@@ -361,34 +309,25 @@ static int check_resolve(struct cli *c)
 static int cmd_resolve(struct cli *c)
 {
     strata_resolution resolution = {.size = sizeof(resolution), .take = STRATA_TAKE_LATEST};
-    struct cli_text value = {0};
     const char *take = cli_value(c, &opt_take);
-    uint64_t number = 0;
-    int status = check_resolve(c);
 
-    if (status != 0)
-        return status;
-    if (cli_given(c, &opt_all_pending))
-        return resolve_all(c);
+    check_resolve(c);
+    cli_name_check(c, "--under", cli_value(c, &opt_under));
     if (take != NULL && strcmp(take, "latest") != 0) {
-        status = cli_number(c, "--take (a number or `latest`)", take, 1000000, &number);
-        if (status == 0 && number == 0)
-            status = cli_usage(c, "--take counts from 1");
         resolution.take = STRATA_TAKE_NUMBER;
-        resolution.number = (size_t)number;
+        resolution.number = (size_t)cli_number(c, "--take (a number or `latest`)", take, 1000000);
+        if (resolution.number == 0)
+            cli_usage(c, "--take counts from 1");
     } else if (cli_given(c, &opt_value)) {
-        status =
-            cli_text_read(c, "--value", cli_value(c, &opt_value), STRATA_VALUE_SIZE_MAX, &value);
+        struct st_str value = cli_text_option(c, &opt_value);
         resolution.take = STRATA_TAKE_VALUE;
         resolution.value = value.p;
         resolution.value_size = value.n;
         resolution.link = cli_given(c, &opt_link);
     }
-    if (status == 0)
-        status = cli_open(c);
-    if (status == 0)
-        status = cli_given(c, &opt_seen) ? resolve_seen(c) : resolve_one(c, &resolution);
-    return status;
+    if (cli_open(c) != 0)
+        return c->status;
+    return cli_given(c, &opt_all_pending) ? resolve_all(c) : resolve_one(c, &resolution);
 }
 
 /* clang-format off */

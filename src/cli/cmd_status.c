@@ -2,6 +2,7 @@
 #include "cli/base/cli.h"
 #include "output/waiting.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 static const struct cli_option opt_adopt = {
@@ -49,78 +50,61 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
                               r->self, "records", (json_int_t)r->records, "last_at",
                               out_json_time(r->last_ms), "ahead_ms", (json_int_t)r->ahead_ms,
                               "version", r->version);
-        (void)json_array_append_new(replicas, o);
+        (void)cli_append(replicas, o);
     }
-    json_t *data = json_pack(
-        "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:I,s:I,s:s?,s:o}",
+    return cli_pack(
+        c, "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:I,s:I,s:s?,s:o}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
-        out_json_text(st->state_dir, strlen(st->state_dir)), "epoch", (int)st->epoch, "digest",
-        st->digest, "records", (json_int_t)st->records, "attributes", (json_int_t)st->attributes,
-        "pending", (json_int_t)st->pending, "unseen", (json_int_t)st->unseen, "waiting",
+        cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
+        (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
+        (json_int_t)st->pending, "unseen", (json_int_t)st->unseen, "waiting",
         (json_int_t)st->waiting, "quarantined_bytes", (json_int_t)st->quarantined, "log_bytes",
         (json_int_t)st->log_size, "replicas", replicas, "read_only", st->read_only, "index_behind",
         st->index_behind, "operations_in_doubt", (json_int_t)in_doubt, "operations_to_approve",
         (json_int_t)approval, "agent", c->agent, "tasks", totals_json(tasks));
-    return cli_json(c, data);
 }
 
-static void put_size(uint64_t bytes)
+static const char *size_text(struct cli *c, uint64_t bytes)
 {
     if (bytes < 10000)
-        (void)printf("%llu bytes", (unsigned long long)bytes);
-    else if (bytes < 10000000)
-        (void)printf("%llu kB", (unsigned long long)(bytes / 1000));
-    else
-        (void)printf("%llu MB", (unsigned long long)(bytes / 1000000));
+        return cli_format(c, "%" PRIu64 " bytes", bytes);
+    if (bytes < 10000000)
+        return cli_format(c, "%" PRIu64 " kB", bytes / 1000);
+    return cli_format(c, "%" PRIu64 " MB", bytes / 1000000);
 }
 
-static void put_replica(struct cli *c, const strata_replica_info *r)
+static void put_replica(const strata_replica_info *r)
 {
-    char age[OUT_AGE_SIZE];
-
-    (void)fputs("copy       ", stdout);
-    out_put_text(stdout, r->name[0] != '\0' ? r->name : r->id,
-                 strlen(r->name[0] != '\0' ? r->name : r->id), 0);
-    (void)printf(" (%s%s): %llu records", r->id, r->self ? ", this one" : "",
-                 (unsigned long long)r->records);
-    if (r->last_ms != 0) {
-        cli_age(c, r->last_ms, age);
-        (void)printf(", last %s", age);
-    }
+    cli_put("copy       %s (%s%s): %" PRIu64 " records", r->name[0] != '\0' ? r->name : r->id,
+            r->id, r->self ? ", this one" : "", r->records);
+    if (r->last_ms != 0)
+        cli_put(", last %s", cli_age(r->last_ms).text);
     if (strcmp(r->version, strata_version()) != 0)
-        (void)printf("; it runs Strata %s, this one %s", r->version, strata_version());
-    if (r->ahead_ms > 0) {
-        out_span((uint64_t)r->ahead_ms, age);
-        (void)printf("; its clock is %s ahead of this one", age);
-    }
+        cli_put("; it runs Strata %s, this one %s", r->version, strata_version());
+    if (r->ahead_ms > 0)
+        cli_put("; its clock is %s ahead of this one", cli_span((uint64_t)r->ahead_ms).text);
     (void)putchar('\n');
 }
 
 static void status_text(struct cli *c, const strata_status *st, const strata_task_totals *tasks)
 {
-    (void)printf("workspace  %s\nstate      ", st->workspace);
-    out_put_text(stdout, st->state_dir, strlen(st->state_dir), 0);
-    (void)printf("%s\nagent      %s\n", st->read_only ? " (read-only here)" : "",
-                 c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
+    cli_line("workspace  %s", st->workspace);
+    cli_line("state      %s%s", st->state_dir, st->read_only ? " (read-only here)" : "");
+    cli_line("agent      %s", c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
     (void)printf("attributes %llu\n", (unsigned long long)st->attributes);
     (void)printf("pending    %llu%s\n", (unsigned long long)st->pending,
                  st->pending > 0 ? " (strata pending)" : "");
     (void)printf("unseen     %llu%s\n", (unsigned long long)st->unseen,
                  st->unseen > 0 ? " (strata pending --unseen)" : "");
     put_totals(tasks);
-    (void)printf("records    %llu, ", (unsigned long long)st->records);
-    put_size(st->log_size);
-    (void)putchar('\n');
+    cli_line("records    %" PRIu64 ", %s", st->records, size_text(c, st->log_size));
     if (st->waiting > 0)
         (void)printf("waiting    %llu records of other copies, for earlier ones that are missing\n",
                      (unsigned long long)st->waiting);
-    if (st->quarantined > 0) {
-        (void)fputs("moved away ", stdout);
-        put_size(st->quarantined);
-        (void)fputs(" of damaged log (strata doctor)\n", stdout);
-    }
+    if (st->quarantined > 0)
+        cli_line("moved away %s of damaged log (strata doctor)", size_text(c, st->quarantined));
     for (size_t i = 0; i < st->replica_count; i++)
-        put_replica(c, &st->replicas[i]);
+        put_replica(&st->replicas[i]);
     (void)printf("checksum   %s (equal on copies that show the same)\n", st->digest);
     if (st->index_behind)
         cli_note(c, "the index is in use; this answer came from the log");
@@ -168,16 +152,15 @@ static int cmd_merge_state(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(
-            c, json_pack("{s:I,s:I,s:I,s:I,s:I}", "records", (json_int_t)r.records, "writers",
-                         (json_int_t)r.writers, "waiting", (json_int_t)r.waiting, "pending_before",
-                         (json_int_t)r.pending_before, "pending", (json_int_t)r.pending_after));
+        return cli_pack(c, "{s:I,s:I,s:I,s:I,s:I}", "records", (json_int_t)r.records, "writers",
+                        (json_int_t)r.writers, "waiting", (json_int_t)r.waiting, "pending_before",
+                        (json_int_t)r.pending_before, "pending", (json_int_t)r.pending_after);
     if (r.records == 0)
         (void)puts("nothing new there");
     else
-        (void)printf("received %llu %s; %llu pending%s\n", (unsigned long long)r.records,
-                     r.records == 1 ? "record" : "records", (unsigned long long)r.pending_after,
-                     r.pending_after > 0 ? " (strata pending)" : "");
+        cli_line("received %s; %" PRIu64 " pending%s",
+                 cli_count(r.records, "record", "records").text, r.pending_after,
+                 r.pending_after > 0 ? " (strata pending)" : "");
     if (r.waiting > 0)
         cli_note(c, "%llu records wait for earlier ones that the copy does not have",
                  (unsigned long long)r.waiting);

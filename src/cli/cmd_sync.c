@@ -5,7 +5,6 @@
 #include "cli/base/cli.h"
 #include "cli/files/git_records_setup.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 static const struct cli_option opt_ledger = {
@@ -27,9 +26,9 @@ struct syncing {
     struct cli *c;
     char *remotes[REMOTES_MAX];
     size_t count;
-    json_t *results; /* an object for each remote; NULL: for people */
     bool watching, progress;
-    bool agreed; /* a person has said yes to the remote just now */
+    bool repeating; /* a round of --watch has succeeded, with its set-up of Git */
+    bool agreed;    /* a person has said yes to the remote just now */
     uint64_t start_ms;
 };
 
@@ -41,12 +40,10 @@ static int ask(void *arg, const strata_sync_offer *offer)
     char url[512];
     if (!st_is_terminal(stdin) || !st_is_terminal(stderr))
         return 0;
-    (void)fprintf(stderr, "%llu %s of this copy", (unsigned long long)offer->records,
-                  offer->records == 1 ? "record" : "records");
+    (void)fprintf(stderr, "%s of this copy", cli_count(offer->records, "record", "records").text);
     if (cli_given(y->c, &opt_ledger))
-        (void)fprintf(stderr, ", and %llu %s of the ledger with the results of operations,",
-                      (unsigned long long)offer->entries,
-                      offer->entries == 1 ? "entry" : "entries");
+        (void)fprintf(stderr, ", and %s of the ledger with the results of operations,",
+                      cli_count(offer->entries, "entry", "entries").text);
     (void)fprintf(stderr, " would become readable at\n  %s\n",
                   out_clean(offer->url, url, sizeof url));
     (void)fprintf(stderr,
@@ -70,14 +67,11 @@ static json_t *result_json(const strata_sync_result *r)
 {
     json_t *refused = json_array();
     for (size_t i = 0; i < r->refused_count; i++)
-        (void)json_array_append_new(
-            refused, json_pack("{s:o,s:o}", "ref",
-                               out_json_text(r->refused[i].ref, strlen(r->refused[i].ref)), "why",
-                               out_json_text(r->refused[i].why, strlen(r->refused[i].why))));
+        (void)cli_append(refused, json_pack("{s:o,s:o}", "ref", cli_string(r->refused[i].ref),
+                                            "why", cli_string(r->refused[i].why)));
     return json_pack(
-        "{s:o,s:o,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "remote",
-        out_json_text(r->remote, strlen(r->remote)), "url", out_json_text(r->url, strlen(r->url)),
-        "sent", (json_int_t)r->sent, "taken", (json_int_t)r->taken, "changed",
+        "{s:o,s:o,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "remote", cli_string(r->remote), "url",
+        cli_string(r->url), "sent", (json_int_t)r->sent, "taken", (json_int_t)r->taken, "changed",
         (json_int_t)r->changed, "waiting", (json_int_t)r->waiting, "ledger_sent",
         (json_int_t)r->ledger_sent, "ledger_taken", (json_int_t)r->ledger_taken, "pending_before",
         (json_int_t)r->pending_before, "pending", (json_int_t)r->pending_after, "refused", refused);
@@ -92,9 +86,9 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
 {
     out_put_text(stdout, r->remote, strlen(r->remote), 0);
     if (cli_given(y->c, &opt_dry_run))
-        (void)printf(": would send %llu %s; %llu %s published something new\n",
-                     (unsigned long long)r->sent, r->sent == 1 ? "record" : "records",
-                     (unsigned long long)r->changed, r->changed == 1 ? "copy has" : "copies have");
+        (void)printf(": would send %s; %s published something new\n",
+                     cli_count(r->sent, "record", "records").text,
+                     cli_count(r->changed, "copy has", "copies have").text);
     else if (!something(r))
         (void)puts(": nothing new here or there");
     else
@@ -102,25 +96,16 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
                      (unsigned long long)r->taken, (unsigned long long)r->pending_after,
                      r->pending_after > 0 ? " (strata pending)" : "");
     if (r->ledger_sent > 0)
-        (void)printf("  the ledger: %s %llu %s\n",
-                     cli_given(y->c, &opt_dry_run) ? "would send" : "sent",
-                     (unsigned long long)r->ledger_sent, r->ledger_sent == 1 ? "entry" : "entries");
+        (void)printf("  the ledger: %s %s\n", cli_given(y->c, &opt_dry_run) ? "would send" : "sent",
+                     cli_count(r->ledger_sent, "entry", "entries").text);
     if (r->ledger_taken > 0)
-        (void)printf("  the ledger: received %llu %s, to read\n",
-                     (unsigned long long)r->ledger_taken,
-                     r->ledger_taken == 1 ? "entry" : "entries");
+        (void)printf("  the ledger: received %s, to read\n",
+                     cli_count(r->ledger_taken, "entry", "entries").text);
     if (r->waiting > 0)
         cli_note(y->c,
                  "%llu records wait for earlier ones from a copy that still has to sync with this "
                  "remote",
                  (unsigned long long)r->waiting);
-}
-
-/* The first refusal is the error that follows. */
-static void warn_refused(struct syncing *y, const strata_sync_result *r)
-{
-    for (size_t i = 1; i < r->refused_count; i++)
-        cli_warn(y->c, "%s cannot be used: %s", r->refused[i].ref, r->refused[i].why);
 }
 
 static void tell(struct syncing *y, const strata_sync_result *r)
@@ -129,8 +114,8 @@ static void tell(struct syncing *y, const strata_sync_result *r)
         return;
     if (y->watching && y->c->json)
         (void)cli_json_line(y->c, result_json(r));
-    else if (y->results != NULL)
-        (void)json_array_append_new(y->results, result_json(r));
+    else if (y->c->json)
+        (void)cli_append(y->c->list, result_json(r));
     else if (!y->c->quiet)
         put_result(y, r);
     (void)fflush(stdout);
@@ -144,10 +129,9 @@ static int git_records(struct syncing *y, const char *remote)
     bool wanted =
         cli_given(y->c, &opt_git_records) || (y->agreed && named && git_records_ask(remote));
     y->agreed = false;
-    if (!wanted || cli_given(y->c, &opt_dry_run))
+    if (!wanted || y->repeating || cli_given(y->c, &opt_dry_run))
         return 0;
-    const char *dir = y->c->dir != NULL ? y->c->dir : ".";
-    return git_records_add(y->c, dir, remote);
+    return git_records_add(y->c, remote);
 }
 
 static int sync_one(struct syncing *y, const char *remote)
@@ -171,7 +155,8 @@ static int sync_one(struct syncing *y, const char *remote)
         return cli_fail(y->c, code);
     if (code == STRATA_OK || result.refused_count > 0)
         tell(y, &result);
-    warn_refused(y, &result);
+    for (size_t i = 1; i < result.refused_count; i++) /* the first is the error below */
+        cli_warn(y->c, "%s cannot be used: %s", result.refused[i].ref, result.refused[i].why);
     return code == STRATA_OK ? git_records(y, remote) : cli_fail(y->c, code);
 }
 
@@ -199,6 +184,7 @@ static int watch(struct syncing *y, uint64_t interval_ms)
         int status = sync_all(y);
         if (!worth_trying_again(status))
             return status;
+        y->repeating |= status == 0;
         cli_notices(y->c);
         st_sleep_ms(interval_ms);
     }
@@ -209,19 +195,7 @@ static int add_remote(void *arg, const char *remote)
     struct syncing *y = arg;
     if (y->count == REMOTES_MAX)
         return STRATA_LIMIT;
-    y->remotes[y->count] = strdup(remote);
-    return y->remotes[y->count++] != NULL ? 0 : STRATA_NO_MEMORY;
-}
-
-static int find_remotes(struct syncing *y)
-{
-    int code = y->c->arg_count > 0 ? add_remote(y, y->c->args[0])
-                                   : strata_sync_remotes(y->c->s, add_remote, y);
-    if (code != STRATA_OK)
-        return cli_fail(y->c, code);
-    if (y->count == 0)
-        return cli_usage(y->c,
-                         "no remote has been agreed to yet: name one, as in `strata sync origin`");
+    y->remotes[y->count++] = cli_format(y->c, "%s", remote);
     return 0;
 }
 
@@ -234,7 +208,7 @@ static int before_push(struct cli *c)
                                    .if_written = true,
                                    .total_ms = BEFORE_PUSH_MS};
     strata_sync_result result;
-    if (cli_open(c) != 0 || !git_records_wanted(strata_state_dir(c->s), options.remote))
+    if (cli_open(c) != 0 || !git_records_wanted(c, options.remote))
         return 0;
     if (strata_sync(c->s, &options, &result) != STRATA_OK)
         cli_warn(c, "the commits go without their records: %s; `strata sync %s` sends those",
@@ -244,37 +218,30 @@ static int before_push(struct cli *c)
 
 static int cmd_sync(struct cli *c)
 {
-    uint64_t interval_ms = 0;
-    int status = 0;
     if (cli_given(c, &opt_before_push))
         return before_push(c);
-    if (cli_given(c, &opt_watch))
-        status = cli_duration(c, "--watch", cli_value(c, &opt_watch), &interval_ms);
-    if (status == 0 && cli_given(c, &opt_watch) && interval_ms < INTERVAL_MS_MIN)
-        status = cli_usage(c, "--watch: at least %d s", INTERVAL_MS_MIN / 1000);
-    if (status == 0 && cli_given(c, &opt_watch) && cli_given(c, &opt_dry_run))
-        status = cli_usage(c, "give either --watch or --dry-run");
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    uint64_t interval_ms = cli_duration(c, "--watch", cli_value(c, &opt_watch));
+    if (cli_given(c, &opt_watch) && interval_ms < INTERVAL_MS_MIN)
+        cli_usage(c, "--watch: at least %d s", INTERVAL_MS_MIN / 1000);
+    if (cli_given(c, &opt_watch) && cli_given(c, &opt_dry_run))
+        cli_usage(c, "give either --watch or --dry-run");
+    if (cli_open(c) != 0)
+        return c->status;
     struct syncing y = {.c = c, .progress = !c->quiet && !c->json && st_is_terminal(stderr)};
-    status = find_remotes(&y);
-    if (status == 0 && interval_ms != 0)
-        status = watch(&y, interval_ms);
-    else if (status == 0) {
-        y.results = c->json ? json_array() : NULL;
-        status = sync_all(&y);
-        if (c->json && json_array_size(y.results) > 0) {
-            int printed = cli_json(c, json_pack("{s:b,s:O}", "dry_run", cli_given(c, &opt_dry_run),
-                                                "remotes", y.results));
-            status = status != 0 ? status : printed;
-        }
-        json_decref(y.results);
-    }
-    for (size_t i = 0; i < y.count; i++)
-        free(y.remotes[i]);
-    return status;
+    int code =
+        c->arg_count > 0 ? add_remote(&y, c->args[0]) : strata_sync_remotes(c->s, add_remote, &y);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (y.count == 0)
+        return cli_usage(c,
+                         "no remote has been agreed to yet: name one, as in `strata sync origin`");
+    if (interval_ms != 0)
+        return watch(&y, interval_ms);
+    int status = sync_all(&y), printed = 0;
+    if (json_array_size(c->list) > 0)
+        printed =
+            cli_pack(c, "{s:b,s:O}", "dry_run", cli_given(c, &opt_dry_run), "remotes", c->list);
+    return status != 0 ? status : printed;
 }
 
 /* clang-format off */

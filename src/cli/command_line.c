@@ -64,20 +64,20 @@ static const struct cli_option *suggest_option(const struct cli *c, const char *
     return found;
 }
 
-static int refuse_option(struct cli *c, const char *name)
+static int refuse_option(struct cli *c, const char *arg)
 {
-    char shown[CLI_SHOWN_SIZE];
+    const char *name = cli_format(c, "%.*s", (int)strcspn(arg, arg[1] == '-' ? "=" : ""), arg);
     const struct cli_option *meant = suggest_option(c, name);
+    struct cli_words shown = cli_shown(name);
 
-    out_clean(name, shown, sizeof(shown));
     if (meant != NULL && strcmp(meant->name, name) == 0)
-        return cli_usage(c, "put %s after the command", shown);
+        return cli_usage(c, "put %s after the command", shown.text);
     if (meant != NULL)
-        return cli_usage(c, "unknown option %s; did you mean %s?", shown, meant->name);
+        return cli_usage(c, "unknown option %s; did you mean %s?", shown.text, meant->name);
     if (c->command == NULL)
-        return cli_usage(c, "unknown option %s", shown);
+        return cli_usage(c, "unknown option %s", shown.text);
     return cli_usage(c, "%s has no option %s; if a text starts with a dash, put -- before it",
-                     c->command->name, shown);
+                     c->command->name, shown.text);
 }
 
 /* Finds the option of argv[*i], takes its argument, which may be argv[*i + 1]. */
@@ -85,14 +85,10 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
 {
     const char *arg = argv[*i], *equals = strchr(arg, '=');
     bool is_long = arg[1] == '-';
-    size_t n = equals != NULL && is_long ? (size_t)(equals - arg) : strlen(arg);
-    char name[CLI_SHOWN_SIZE];
     const struct cli_option *o = cli_option_find(c->command, arg);
 
-    if (o == NULL) {
-        (void)snprintf(name, sizeof(name), "%.*s", (int)(n < sizeof(name) ? n : sizeof(name)), arg);
-        return refuse_option(c, name);
-    }
+    if (o == NULL)
+        return refuse_option(c, arg);
     struct cli_given_option *given = c->given;
     while (given->option != NULL && given->option != o)
         given++;
@@ -120,43 +116,29 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
 
 static int refuse_command(struct cli *c, const char *name)
 {
-    char shown[CLI_SHOWN_SIZE], hint[256];
     const struct cli_command *command = cli_command_suggest(name);
+    const char *hint = "all commands: strata help --all";
 
-    out_clean(name, shown, sizeof(shown));
     if (command != NULL)
-        (void)snprintf(hint, sizeof(hint), "did you mean `strata %s`? See: strata help",
-                       command->name);
-    else
-        (void)snprintf(hint, sizeof(hint), "all commands: strata help --all");
-    return cli_error(c, STRATA_USAGE, hint, "there is no command `%s`", shown);
+        hint = cli_format(c, "did you mean `strata %s`? See: strata help", command->name);
+    return cli_refuse(c, STRATA_USAGE, hint, "there is no command `%s`", cli_shown(name).text);
 }
 
 /* Takes a word of the command. *word has the group's name until the command is known. */
-static int take_word(struct cli *c, const char **word, const char *arg)
+static int take_word(struct cli *c, char **word, char *arg)
 {
-    char name[CLI_SHOWN_SIZE];
-    int n;
-
-    if (*word == NULL) {
-        bool group = cli_group_known(arg);
-        c->command = group ? NULL : cli_command_find(arg);
-        if (c->command == NULL && !group)
-            return refuse_command(c, arg);
+    if (*word == NULL && cli_group_known(arg)) {
         *word = arg;
         return 0;
     }
-    n = snprintf(name, sizeof(name), "%s %s", *word, arg);
-    c->command = n < (int)sizeof(name) ? cli_command_find(name) : NULL;
-    if (c->command == NULL)
+    const char *name = *word != NULL ? cli_format(c, "%s %s", *word, arg) : arg;
+    c->command = cli_command_find(name);
+    if (c->command == NULL && *word != NULL) {
         /* A word that is a command of its own as well: `lock NAME -- ...`. */
         c->command = cli_command_find(*word);
-    else
-        return 0;
-    if (c->command == NULL)
-        return refuse_command(c, name);
-    c->args[c->arg_count++] = (char *)(uintptr_t)arg;
-    return 0;
+        c->args[c->arg_count++] = arg;
+    }
+    return c->command != NULL ? 0 : refuse_command(c, name);
 }
 
 /* Where a text goes with a command whose arguments have none; NULL: it takes none. */
@@ -178,17 +160,17 @@ static int check_count(struct cli *c)
         return cli_usage(c, "%s needs %s%s", command->name, c->arg_count == 0 ? "" : "all of ",
                          command->arguments);
     if (c->arg_count > command->args_max) {
-        char shown[CLI_SHOWN_SIZE];
-        out_clean(c->args[command->args_max], shown, sizeof(shown));
+        struct cli_words shown = cli_shown(c->args[command->args_max]);
         if (command->args_max == 0)
-            return cli_usage(c, "%s takes no argument, but `%s` was given", command->name, shown);
+            return cli_usage(c, "%s takes no argument, but `%s` was given", command->name,
+                             shown.text);
         if (text_option(command) != NULL)
-            return cli_usage(c, "too many arguments from `%s` on: strata %s N %s TEXT", shown,
+            return cli_usage(c, "too many arguments from `%s` on: strata %s N %s TEXT", shown.text,
                              command->name, text_option(command));
         return cli_usage(c,
                          "too many arguments from `%s` on: strata %s %s; put quotes around a "
                          "text with spaces",
-                         shown, command->name, command->arguments);
+                         shown.text, command->name, command->arguments);
     }
     return 0;
 }
@@ -200,38 +182,33 @@ static const char *from_environment(const char *given, const char *name)
 }
 
 /* Durations and --limit have one form in all commands. */
-static int take_numbers(struct cli *c)
+static void take_numbers(struct cli *c)
 {
-    uint64_t limit = takes(c->command, &opt_limit) ? CLI_LIMIT_DEFAULT : 0;
-    int status = 0;
+    c->limit = takes(c->command, &opt_limit) ? CLI_LIMIT_DEFAULT : 0;
     if (cli_given(c, &opt_limit))
-        status = cli_number(c, "--limit", cli_value(c, &opt_limit), 1000000000, &limit);
-    c->limit = (size_t)limit;
-    for (struct cli_given_option *given = c->given; given->option != NULL && status == 0; given++) {
+        c->limit = (size_t)cli_number(c, "--limit", cli_value(c, &opt_limit), 1000000000);
+    for (struct cli_given_option *given = c->given; given->option != NULL; given++) {
         const struct cli_option *o = given->option;
         if (o->arg != NULL && strcmp(o->arg, "DURATION") == 0)
-            status = cli_duration(c, o->name, given->value, &given->ms);
+            given->ms = cli_duration(c, o->name, given->value);
     }
-    return status;
 }
 
-static int take_globals(struct cli *c)
+static void take_globals(struct cli *c)
 {
-
     c->quiet = cli_given(c, &opt_quiet);
     c->no_flush = cli_given(c, &opt_no_flush);
     c->dir = from_environment(cli_value(c, &opt_dir), "STRATA_DIR");
     c->state_dir = from_environment(cli_value(c, &opt_state_dir), "STRATA_STATE_DIR");
     if (c->dir != NULL && c->dir[0] == '\0')
-        return cli_usage(c, "--dir is empty");
+        cli_usage(c, "--dir is empty");
     if (c->state_dir != NULL && c->state_dir[0] == '\0')
-        return cli_usage(c, "--state-dir is empty");
+        cli_usage(c, "--state-dir is empty");
     if (cli_given(c, &opt_wait)) {
         uint64_t ms = cli_ms(c, &opt_wait, 0);
         /* 0 means "default" to the library; no process needs to wait over an hour for a lock */
         c->wait_ms = ms == 0 ? 1 : ms > 3600000 ? 3600000 : (uint32_t)ms;
     }
-    return 0;
 }
 
 /* Looked for first, so that a mistake before it is reported as JSON too. */
@@ -251,14 +228,14 @@ static bool looks_like_option(const char *arg)
 
 int cli_parse(struct cli *c, int argc, char **argv)
 {
-    const char *word = NULL;
+    char *word = NULL;
     bool options_end = false;
     int status = 0;
 
-    c->args = argv; /* compacted in place: never more of them than were read */
+    c->args = (const char **)argv; /* compacted in place: never more of them than were read */
     c->json = wants_json(argc, argv);
     for (int i = 1; i < argc; i++) {
-        const char *arg = argv[i];
+        char *arg = argv[i];
         bool is_option = !options_end && looks_like_option(arg);
         if (is_option && strcmp(arg, "--") == 0) {
             options_end = true;
@@ -267,8 +244,7 @@ int cli_parse(struct cli *c, int argc, char **argv)
             if (c->command == NULL && word != NULL && cli_option_find(NULL, arg) == NULL)
                 c->command = cli_command_find(word);
             status = take_option(c, argc, argv, &i);
-        } else if (c->command == NULL && !cli_given(c, &opt_help) &&
-                   !cli_given(c, &opt_help_short)) {
+        } else if (c->command == NULL && !cli_wants_help(c)) {
             status = take_word(c, &word, arg);
         } else {
             c->args[c->arg_count++] = argv[i];
@@ -278,22 +254,18 @@ int cli_parse(struct cli *c, int argc, char **argv)
     }
     c->args[c->arg_count] = NULL;
     c->json = cli_given(c, &opt_json);
-    if (cli_given(c, &opt_help) || cli_given(c, &opt_help_short) || cli_given(c, &opt_version)) {
-        if (c->command == NULL && word != NULL)
-            c->command = cli_command_find(word);
-        if (c->command == NULL && word != NULL)
-            c->args[c->arg_count++] = (char *)(uintptr_t)word; /* a group: help on it */
-        return 0;
-    }
     if (c->command == NULL && word != NULL)
         c->command = cli_command_find(word);
-    if (c->command == NULL && word != NULL)
-        return cli_error(c, STRATA_USAGE, "see: strata help --all",
-                         "`strata %s` needs one more word", word);
-    if (c->command == NULL)
+    bool runs = !cli_wants_help(c) && !cli_given(c, &opt_version);
+    if (c->command == NULL && word != NULL) {
+        if (runs)
+            return cli_error(c, STRATA_USAGE, "see: strata help --all",
+                             "`strata %s` needs one more word", word);
+        c->args[c->arg_count++] = word; /* a group: help on it */
+    }
+    if (c->command == NULL || !runs)
         return 0;
-    status = take_numbers(c);
-    if (status == 0)
-        status = take_globals(c);
-    return status != 0 ? status : check_count(c);
+    take_numbers(c);
+    take_globals(c);
+    return c->status != 0 ? c->status : check_count(c);
 }

@@ -2,16 +2,7 @@
 #include "cli/commands.h"
 
 #include <string.h>
-
-const struct cli_group cli_everyday[] = {
-    {"Start", {"init", "prime"}},
-    {"Tasks", {"add", "next", "done"}},
-    {"Facts and messages", {"fact set", "fact get", "send", "inbox"}},
-    {"Files", {"track"}},
-    {"Once and locks", {"once", "lock"}},
-    {"Operator", {"status", "pending", "sync"}},
-    {NULL, {NULL}},
-};
+#include <sys/param.h>
 
 const struct cli_example cli_statuses[] = {
     {"0", "done"},
@@ -133,30 +124,21 @@ bool cli_group_known(const char *word)
 unsigned cli_edit_distance(const char *a, const char *b)
 {
     size_t n = strnlen(a, DISTANCE_SIZE_MAX), m = strnlen(b, DISTANCE_SIZE_MAX);
-    unsigned rows[3][DISTANCE_SIZE_MAX + 1];
-    unsigned *before = rows[0], *above = rows[1], *row = rows[2];
+    unsigned d[DISTANCE_SIZE_MAX + 1][DISTANCE_SIZE_MAX + 1]; /* by the lengths of the prefixes */
 
     for (size_t j = 0; j <= m; j++)
-        above[j] = (unsigned)j;
+        d[0][j] = (unsigned)j;
     for (size_t i = 1; i <= n; i++) {
-        row[0] = (unsigned)i;
+        d[i][0] = (unsigned)i;
         for (size_t j = 1; j <= m; j++) {
-            unsigned best = above[j - 1] + (a[i - 1] != b[j - 1]);
-            if (above[j] + 1 < best)
-                best = above[j] + 1;
-            if (row[j - 1] + 1 < best)
-                best = row[j - 1] + 1;
+            unsigned changed = d[i - 1][j - 1] + (a[i - 1] != b[j - 1]);
+            d[i][j] = MIN(changed, MIN(d[i - 1][j], d[i][j - 1]) + 1);
             bool swapped = i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1];
-            if (swapped && before[j - 2] + 1 < best)
-                best = before[j - 2] + 1;
-            row[j] = best;
+            if (swapped)
+                d[i][j] = MIN(d[i][j], d[i - 2][j - 2] + 1);
         }
-        unsigned *free_row = before;
-        before = above;
-        above = row;
-        row = free_row;
     }
-    return above[m];
+    return d[n][m];
 }
 
 /* Near enough to be meant: one letter in three may be wrong. */

@@ -18,12 +18,6 @@ struct cli_command_cursor {
 /* Steps through all commands. Start with a zeroed cursor. */
 bool cli_command_next(struct cli_command_cursor *at);
 
-/* The commands of a normal day, for `strata --help`. Both lists end with NULL. */
-struct cli_group {
-    const char *title, *commands[5];
-};
-extern const struct cli_group cli_everyday[];
-
 /* Names with their meaning, for help and man pages; end with a NULL name. */
 extern const struct cli_example cli_statuses[];
 extern const struct cli_example cli_environment[];
@@ -47,11 +41,11 @@ const struct cli_option *cli_option_find(const struct cli_command *command, cons
  * status; says what is wrong. */
 int cli_parse(struct cli *c, int argc, char **argv);
 
-/* --- cmd_completion.c, man.c, cmd_help.c ------------------------------------------------------ */
+/* --- man.c, cmd_help.c ------------------------------------------------------------------------ */
 
 int cli_man(struct cli *c, const char *page);
-void cli_help_short(FILE *f, const struct cli_command *command); /* NULL: of the program */
-void cli_help_long(FILE *f, const struct cli_command *command);
-int cmd_help(struct cli *c);
+void cli_help_everyday(FILE *f);
+bool cli_wants_help(const struct cli *c);
+int cli_help(struct cli *c); /* answers -h and --help */
 
 #endif

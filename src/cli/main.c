@@ -2,10 +2,9 @@
  * main.c - the program `strata`: parse, run the handler, leave.
  *
  * Agents call it thousands of times a day, so nothing is set up before it is needed: no locale,
- * no time zone, no allocation for the command line. A signal ends the program as the shell
+ * no time zone. A signal ends the program as the shell
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
-#include "cli/base/child.h"
 #include "cli/commands.h"
 
 #include <errno.h>
@@ -15,27 +14,20 @@ static int run(struct cli *c)
 {
     if (cli_given(c, &opt_version)) {
         if (c->json)
-            return cli_json(c, json_pack("{s:s}", "version", strata_version()));
+            return cli_pack(c, "{s:s}", "version", strata_version());
         (void)printf("strata %s\n", strata_version());
         return 0;
     }
-    if (cli_given(c, &opt_help) || cli_given(c, &opt_help_short)) {
-        if (c->command == NULL && c->arg_count > 0)
-            return cmd_help(c);
-        if (cli_given(c, &opt_help))
-            cli_help_long(stdout, c->command);
-        else
-            cli_help_short(stdout, c->command);
-        return 0;
-    }
+    if (cli_wants_help(c))
+        return cli_help(c);
     if (c->command == NULL && c->json)
         return cli_usage(c, "a command is missing");
     if (c->command == NULL) {
-        cli_help_short(stderr, NULL);
+        cli_help_everyday(stderr);
         return strata_code_exit(STRATA_USAGE);
     }
-    c->texts = json_array();
-    c->list = c->json ? json_array() : NULL;
+    c->arrays = json_array();
+    c->list = cli_array(c);
     int status = cli_has(c->command, CLI_OPENS) ? cli_open(c) : 0;
     return status == 0 ? c->command->run(c) : status;
 }
@@ -43,7 +35,7 @@ static int run(struct cli *c)
 /* It records nothing that its caller asked for: doing it again is harmless. */
 static bool only_reads(const struct cli *c)
 {
-    if (c->command == NULL || cli_given(c, &opt_help) || cli_given(c, &opt_help_short))
+    if (c->command == NULL || cli_wants_help(c))
         return true;
     return cli_has(c->command, CLI_READS) || (cli_is(c, "inbox") && !cli_given(c, &opt_ack)) ||
            (cli_is(c, "doctor") && !cli_given(c, &opt_fix)) ||
@@ -68,8 +60,6 @@ static int finish_output(struct cli *c, int status)
     int exit_status = cli_error(
         c, code, only_reads(c) ? "" : "what it has recorded is kept: look before you do it again",
         "cannot write the answer: %s", strerror(error));
-    if (wraps)
-        exit_status = child_wrapped(exit_status);
     return status != 0 ? status : exit_status;
 }
 
@@ -79,14 +69,12 @@ static int give_up(void *arg)
 {
     struct cli *c = arg;
     bool records = !only_reads(c);
-    int status = cli_error(
+    return cli_error(
         c, records ? STRATA_OUTCOME_UNKNOWN : STRATA_IO,
         records ? "free some disk space; `strata log` shows what this command recorded"
                 : "free some disk space and try again",
         "cannot use the shared memory of the state: the disk is full or fails, or a file was cut "
         "short");
-    (void)cli_flush(c);
-    return cli_has(c->command, CLI_WRAPS) ? child_wrapped(status) : status;
 }
 
 int main(int argc, char **argv)
@@ -102,14 +90,11 @@ int main(int argc, char **argv)
     st_on_map_fault(give_up, &c);
     if (status == 0)
         status = run(&c);
-    else if (cli_has(c.command, CLI_WRAPS))
-        status = child_wrapped(status);
     status = finish_output(&c, status);
     cli_update_files(&c);
     cli_notices(&c);
-    json_decref(c.list);
-    json_decref(c.texts);
-    if (c.s != NULL)
-        strata_close(c.s);
+    json_decref(c.arrays);
+    st_arena_reset(&c.texts);
+    strata_close(c.s);
     return status;
 }

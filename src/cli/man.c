@@ -65,6 +65,16 @@ static void put_macro_words(const char *text)
     }
 }
 
+/* Ends the line of an .It, and explains the item. */
+static void put_item_end(const char *arguments, const char *about)
+{
+    (void)fputs(arguments[0] != '\0' ? " Ar " : "", stdout);
+    put_macro_words(arguments);
+    (void)putchar('\n');
+    put_text(about);
+    (void)puts(".");
+}
+
 static void put_option(const struct cli_option *o)
 {
     (void)fputs(".It ", stdout);
@@ -75,13 +85,7 @@ static void put_option(const struct cli_option *o)
             (void)printf("Fl %c , ", o->letter);
         (void)printf("Fl Fl %s", o->name + 2);
     }
-    if (o->arg != NULL) {
-        (void)fputs(" Ar ", stdout);
-        put_macro_words(o->arg);
-    }
-    (void)putchar('\n');
-    put_text(o->help);
-    (void)puts(".");
+    put_item_end(o->arg != NULL ? o->arg : "", o->help);
 }
 
 static void put_options(const struct cli_option *const *list)
@@ -97,9 +101,8 @@ static void put_pairs(const struct cli_example *pairs, const char *macro)
 {
     (void)puts(".Bl -tag -width Ds");
     for (; pairs->command != NULL; pairs++) {
-        (void)printf(".It %s %s\n", macro, pairs->command);
-        put_text(pairs->what);
-        (void)puts(".");
+        (void)printf(".It %s %s", macro, pairs->command);
+        put_item_end("", pairs->what);
     }
     (void)puts(".El");
 }
@@ -108,8 +111,7 @@ static void put_examples(const struct cli_example *examples, size_t max)
 {
     (void)puts(".Sh EXAMPLES");
     for (size_t i = 0; i < max && examples[i].command != NULL; i++) {
-        char first[2] = {(char)toupper((unsigned char)examples[i].what[0]), '\0'};
-        put_text(first);
+        (void)putchar(toupper((unsigned char)examples[i].what[0]));
         put_text(examples[i].what + 1);
         (void)puts(":\n.Bd -literal -offset indent");
         put_text(examples[i].command);
@@ -123,22 +125,18 @@ static void put_page_name(const char *name, bool upper)
         (void)putchar(*p == ' ' ? '-' : upper ? toupper((unsigned char)*p) : *p);
 }
 
-static void put_head(const char *page, const char *title, const char *summary)
+static void put_head(const char *title, const char *summary)
 {
     (void)printf(".Dd %s\n.Dt ", PAGE_DATE);
-    put_page_name(page, true);
+    put_page_name(title, true);
     (void)printf(" 1\n.Os Strata %s\n.Sh NAME\n.Nm \"%s\"\n.Nd ", strata_version(), title);
     put_macro_words(summary);
     (void)putchar('\n');
 }
 
-static void page_of_command(const struct cli_command *command)
+static void page_of_command(struct cli *c, const struct cli_command *command)
 {
-    char page[96], title[96];
-
-    (void)snprintf(page, sizeof(page), "strata-%s", command->name);
-    (void)snprintf(title, sizeof(title), "strata %s", command->name);
-    put_head(page, title, command->summary);
+    put_head(cli_format(c, "strata %s", command->name), command->summary);
     (void)puts(".Sh SYNOPSIS\n.Nm\n.Op Ar options");
     if (command->arguments[0] != '\0') {
         (void)fputs(".Ar ", stdout);
@@ -149,8 +147,7 @@ static void page_of_command(const struct cli_command *command)
     if (command->details != NULL) {
         put_paragraphs(command->details);
     } else {
-        char first[2] = {(char)toupper((unsigned char)command->summary[0]), '\0'};
-        put_text(first);
+        (void)putchar(toupper((unsigned char)command->summary[0]));
         put_text(command->summary + 1);
         (void)puts(".");
     }
@@ -188,7 +185,7 @@ static void put_references(void)
 
 static void page_of_program(void)
 {
-    put_head("strata", "strata", "coordination for agents that share a workspace");
+    put_head("strata", "coordination for agents that share a workspace");
     (void)puts(".Sh SYNOPSIS\n.Nm\n.Ar command\n.Op Ar options\n.Op Ar arguments\n.Sh DESCRIPTION");
     put_paragraphs(cli_description);
     (void)puts(".Ss Commands\n.Bl -tag -width Ds");
@@ -197,13 +194,7 @@ static void page_of_program(void)
         if (cli_has(command, CLI_HIDDEN))
             continue;
         (void)printf(".It Cm %s", command->name);
-        if (command->arguments[0] != '\0') {
-            (void)fputs(" Ar ", stdout);
-            put_macro_words(command->arguments);
-        }
-        (void)putchar('\n');
-        put_text(command->summary);
-        (void)puts(".");
+        put_item_end(command->arguments, command->summary);
     }
     (void)puts(".El\n.Ss Options of all commands");
     put_options(cli_global_options);
@@ -222,16 +213,12 @@ static void page_of_program(void)
 int cli_man(struct cli *c, const char *page)
 {
     const struct cli_command *command = cli_command_find(page);
-    char shown[96];
 
-    if (command != NULL) {
-        page_of_command(command);
-        return 0;
-    }
-    if (strcmp(page, "strata") == 0) {
+    if (command != NULL)
+        page_of_command(c, command);
+    else if (strcmp(page, "strata") == 0)
         page_of_program();
-        return 0;
-    }
-    return cli_error(c, STRATA_USAGE, NULL, "there is no man page `%s`",
-                     out_clean(page, shown, sizeof(shown)));
+    else
+        return cli_error(c, STRATA_USAGE, NULL, "there is no man page `%s`", cli_shown(page).text);
+    return 0;
 }

@@ -6,10 +6,6 @@
 
 #include "cli/base/user_file.h"
 
-#include <errno.h>
-#include <limits.h>
-#include <string.h>
-
 static const char claude_json[] = "{\"name\":\"strata\",\"version\":\"" STRATA_VERSION
                                   "\",\"description\":\"Shared memory, tasks "
                                   "and once-only actions of the agents on one workspace\","
@@ -64,35 +60,27 @@ static const struct {
 
 int client_plugin_write(struct cli *c, const char *state_dir, const char *market)
 {
-    char path[PATH_MAX], text[2048];
     for (size_t i = 0; i < sizeof plugin / sizeof plugin[0]; i++) {
-        (void)snprintf(path, sizeof path, "%s%s", state_dir, plugin[i].path);
-        int n = plugin[i].text == marketplace_json
-                    ? snprintf(text, sizeof text, marketplace_json, market)
-                    : snprintf(text, sizeof text, "%s", plugin[i].text);
-        if (n >= (int)sizeof text || !st_directory_make_above(path, 0777) ||
-            !user_file_replace(path, text, (size_t)n))
-            return cli_error(c, STRATA_IO, NULL, "cannot write %s: %s", path, strerror(errno));
+        const char *path = cli_format(c, "%s%s", state_dir, plugin[i].path), *text = plugin[i].text;
+        if (text == marketplace_json)
+            text = cli_format(c, marketplace_json, market);
+        if (!st_directory_make_above(path, 0777) || !user_file_replace(path, text))
+            return cli_cannot_write(c, path);
     }
     return 0;
 }
 
-void client_plugin_remove(const char *state_dir, json_t *list)
+void client_plugin_remove(struct cli *c, const char *state_dir, json_t *list)
 {
     static const char *const directories[] = {
         "/plugin/.claude-plugin", "/plugin/.codex-plugin", "/plugin/hooks",
         "/plugin/skills/strata",  "/plugin/skills",        "/plugin",
     };
-    char path[PATH_MAX];
     bool any = false;
-    for (size_t i = 0; i < sizeof plugin / sizeof plugin[0]; i++) {
-        (void)snprintf(path, sizeof path, "%s%s", state_dir, plugin[i].path);
-        any = st_file_remove(path) || any;
-    }
-    for (size_t i = 0; i < sizeof directories / sizeof directories[0]; i++) {
-        (void)snprintf(path, sizeof path, "%s%s", state_dir, directories[i]);
-        st_directory_remove(path);
-    }
+    for (size_t i = 0; i < sizeof plugin / sizeof plugin[0]; i++)
+        any |= st_file_remove(cli_format(c, "%s%s", state_dir, plugin[i].path));
+    for (size_t i = 0; i < sizeof directories / sizeof directories[0]; i++)
+        st_directory_remove(cli_format(c, "%s%s", state_dir, directories[i]));
     if (any)
-        (void)json_array_append_new(list, json_string("plugin"));
+        (void)cli_append(list, json_string("plugin"));
 }

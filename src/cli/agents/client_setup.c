@@ -5,33 +5,26 @@
 #include "cli/base/user_file.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* --- what was changed outside ----------------------------------------------------------------- */
 
-static void changes_path(const char *state_dir, char out[PATH_MAX])
+static const char *changes_path(struct cli *c, const char *state_dir)
 {
-    if (snprintf(out, PATH_MAX, "%s/wired", state_dir) >= PATH_MAX)
-        out[0] = '\0'; /* names no file */
+    return cli_format(c, "%s/wired", state_dir);
 }
 
-static bool is_set_up(const char *state_dir, const char *what)
+static bool is_set_up(struct cli *c, const char *state_dir, const char *what)
 {
-    char path[PATH_MAX];
-    changes_path(state_dir, path);
-    return st_file_has_line(path, what);
+    return st_file_has_line(changes_path(c, state_dir), what);
 }
 
 static int note_change(struct cli *c, const char *state_dir, const char *what)
 {
-    char path[PATH_MAX];
-    changes_path(state_dir, path);
-    if (is_set_up(state_dir, what))
-        return 0;
-    bool good = st_file_print(path, ST_FILE_APPEND, "%s\n", what);
-    return good ? 0 : cli_error(c, STRATA_IO, NULL, "cannot write %s", path);
+    const char *path = changes_path(c, state_dir);
+    bool good = st_file_has_line(path, what) || st_file_print(path, ST_FILE_APPEND, "%s\n", what);
+    return good ? 0 : cli_cannot_write(c, path);
 }
 
 /* --- the clients' own programs ---------------------------------------------------------------- */
@@ -66,51 +59,35 @@ static const struct client {
      {{"openclaw", "mcp", "unset", "strata"}}},
 };
 
-/* One command, filled in. */
-struct words {
-    char *argv[WORDS_MAX + 1];
-    char plugin[PATH_MAX + sizeof "/plugin"], id[CLIENT_MARKET_SIZE + sizeof "strata@"];
-    char market[CLIENT_MARKET_SIZE];
-};
-
-static void fill_in(struct words *w, const char *const *from, const char *state_dir,
-                    const char *market)
+static const char *fill_in(struct cli *c, const char *word, const char *state_dir,
+                           const char *market)
 {
-    (void)snprintf(w->plugin, sizeof w->plugin, "%s/plugin", state_dir);
-    (void)snprintf(w->market, sizeof w->market, "%s", market);
-    (void)snprintf(w->id, sizeof w->id, "strata@%s", market);
-    size_t i = 0;
-    for (; i < WORDS_MAX && from[i] != NULL; i++)
-        w->argv[i] = strcmp(from[i], PLUGIN_DIR) == 0  ? w->plugin
-                     : strcmp(from[i], MARKET) == 0    ? w->market
-                     : strcmp(from[i], PLUGIN_ID) == 0 ? w->id
-                                                       : (char *)(uintptr_t)from[i];
-    w->argv[i] = NULL;
+    if (strcmp(word, PLUGIN_DIR) == 0)
+        return cli_format(c, "%s/plugin", state_dir);
+    if (strcmp(word, PLUGIN_ID) == 0)
+        return cli_format(c, "strata@%s", market);
+    return strcmp(word, MARKET) == 0 ? market : word;
 }
 
-/* As it is typed in a shell; to be freed. */
-static char *command_text(const struct words *w)
+/* As it is typed in a shell. */
+static const char *command_text(struct cli *c, const char *const *argv)
 {
     static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
                                 "%+,-./:=@_";
-    char *text = NULL;
-    size_t size = 0;
-    FILE *f = open_memstream(&text, &size);
-    for (size_t i = 0; f != NULL && w->argv[i] != NULL; i++) {
-        const char *p = w->argv[i];
-        bool quoted = p[0] == '\0' || p[strspn(p, plain)] != '\0';
-        (void)fputs(i > 0 ? quoted ? " '" : " " : "", f);
-        for (; *p != '\0'; p++)
-            (void)fputs(*p == '\'' ? "'\\''" : (char[]){*p, '\0'}, f);
-        (void)fputs(quoted ? "'" : "", f);
+    const char *text = argv[0];
+    for (size_t i = 1; argv[i] != NULL; i++) {
+        char *rest = cli_format(c, "%s", argv[i]);
+        const char *quote = rest[0] == '\0' || rest[strspn(rest, plain)] != '\0' ? "'" : "";
+        const char *word = strsep(&rest, "'");
+        while (rest != NULL)
+            word = cli_format(c, "%s'\\''%s", word, strsep(&rest, "'"));
+        text = cli_format(c, "%s %s%s%s", text, quote, word, quote);
     }
-    if (f != NULL)
-        (void)fclose(f);
     return text;
 }
 
 /* Without a terminal, or with --json or --quiet, only --yes gives consent. */
-static bool ask(struct cli *c, char *const *commands, size_t count)
+static bool ask(struct cli *c, const char *const *commands, size_t count)
 {
     if (cli_given(c, &opt_yes))
         return true;
@@ -126,73 +103,59 @@ static bool ask(struct cli *c, char *const *commands, size_t count)
  * with much else to do. */
 #define CLIENT_MS 300000
 
-/* The last line that a program said. */
-static void last_line(const char *text, size_t size, char out[200])
+/* The last line that a program printed. */
+static struct cli_words last_line(const struct st_buf *text)
 {
-    while (size > 0 && (text[size - 1] == '\n' || text[size - 1] == ' '))
-        size--;
-    const char *begin = size > 0 ? memrchr(text, '\n', size) : NULL;
-    begin = begin != NULL ? begin + 1 : text;
-    (void)snprintf(out, 200, "%.*s", (int)(size - (size_t)(begin - text)), size > 0 ? begin : "");
+    size_t end = text->n;
+    while (end > 0 && (text->p[end - 1] == '\n' || text->p[end - 1] == ' '))
+        end--;
+    const char *begin = end > 0 ? memrchr(text->p, '\n', end) : NULL;
+    begin = begin != NULL ? begin + 1 : text->p;
+    return cli_cut(begin, end - (size_t)(begin - text->p), CLI_VALUE_SHOWN);
 }
 
-static bool run(struct cli *c, struct words *w, const char *dir)
+static bool run(struct cli *c, const char *const *argv, const char *dir)
 {
-    static const char *const none[] = {NULL};
-    char said[200], shown[600];
     struct child child = {
-        .argv = w->argv,
-        .environment = none,
-        .dir = dir,
-        .inherit_fd = -1,
+        .process = {.argv = argv, .dir = dir},
         .timeout_ms = CLIENT_MS,
         .keep = CHILD_KEEP_ONCE,
         .silent = true, /* our standard output is data */
     };
-    bool good = child_run(&child) && child.started && child.status == 0 && !child.timed_out;
-    last_line(child.err_size > 0 ? child.err : child.out,
-              child.err_size > 0 ? child.err_size : child.out_size, said);
-    if (!good && child.timed_out)
-        cli_warn(c, "%s did not end within %d s", w->argv[0], CLIENT_MS / 1000);
+    bool good = child_run(c, &child);
+    if (child.timed_out)
+        cli_warn(c, "%s did not end within %d s", argv[0], CLIENT_MS / 1000);
     else if (!good)
-        cli_warn(c, "%s ended with status %d: %s", w->argv[0], child.status,
-                 out_clean(said, shown, sizeof shown));
+        cli_warn(c, "%s ended with status %d: %s", argv[0], child.process.status,
+                 last_line(child.err.n > 0 ? &child.err : &child.out).text);
     child_release(&child);
     return good;
 }
 
 static void add_text(json_t *list, const char *text)
 {
-    (void)json_array_append_new(list, out_json_text(text, strlen(text)));
+    (void)cli_append(list, cli_string(text));
 }
 
 /* Whether all of a client's commands were run: asks, and says what is left to do. */
 static bool run_all(struct cli *c, const char *const from[2][WORDS_MAX], const char *state_dir,
                     const char *market, const char *dir, struct client_report *report)
 {
-    struct words list[2];
-    char *texts[2];
+    const char *argv[2][WORDS_MAX + 1] = {0}, *texts[2];
     size_t count = 0, done = 0;
     bool dry = cli_given(c, &opt_dry_run);
     for (; count < 2 && from[count][0] != NULL; count++) {
-        fill_in(&list[count], from[count], state_dir, market);
-        texts[count] = command_text(&list[count]);
-        if (texts[count] == NULL) { /* out of memory */
-            while (count > 0)
-                free(texts[--count]);
-            return false;
-        }
+        for (size_t i = 0; i < WORDS_MAX && from[count][i] != NULL; i++)
+            argv[count][i] = fill_in(c, from[count][i], state_dir, market);
+        texts[count] = command_text(c, argv[count]);
     }
     if (!dry && ask(c, texts, count))
-        while (done < count && run(c, &list[done], dir))
+        while (done < count && run(c, argv[done], dir))
             done++;
-    for (size_t i = 0; i < count; i++) {
-        if (i >= done) {
-            add_text(report->left, texts[i]);
-            if (!c->json && !c->quiet)
-                (void)printf("%s: %s\n", dry ? "would ask to run" : "left to do", texts[i]);
-        }
-        free(texts[i]);
+    for (size_t i = done; i < count; i++) {
+        add_text(report->left, texts[i]);
+        if (!c->json && !c->quiet)
+            (void)printf("%s: %s\n", dry ? "would ask to run" : "left to do", texts[i]);
     }
     return done == count;
 }
@@ -203,26 +166,25 @@ static bool run_add_commands(struct cli *c, const strata_init_result *made,
                              struct client_report *report)
 {
     bool user = !client->local && !cli_given(c, &opt_dry_run);
-    if (user && !client_shared_add(client->name, made->replica, made->state_dir))
+    if (user && !client_shared_add(c, client->name, made))
         cli_warn(c, "cannot record that this workspace needs %s's entry: %s", client->name,
                  strerror(errno));
     bool good = run_all(c, client->add, made->state_dir, market, tree, report);
     if (user && !good)
-        client_shared_remove(client->name, made->state_dir);
+        client_shared_remove(c, client->name, made->state_dir);
     return good;
 }
 
 static int add_client(struct cli *c, const strata_init_result *made, const struct client *client,
                       const char *market, const char *tree, struct client_report *report)
 {
-    char what[PATH_MAX + 128];
-    (void)snprintf(what, sizeof what, client->local ? "client %s %s %s" : "client %s", client->name,
-                   market, tree);
-    if (is_set_up(made->state_dir, what)) {
+    const char *what =
+        cli_format(c, client->local ? "client %s %s %s" : "client %s", client->name, market, tree);
+    if (is_set_up(c, made->state_dir, what)) {
         add_text(report->changes, what);
         return 0;
     }
-    if (child_check(client->name) != 0) {
+    if (child_check(c, client->name) != 0) {
         add_text(report->missing, client->name);
         return 0;
     }
@@ -271,37 +233,28 @@ static bool cut_block(char *text, enum block_kind *kind)
     return true;
 }
 
-static int add_agents_md(struct cli *c, const char *state_dir, const char *dir,
-                         struct client_report *report)
+static int add_agents_md(struct cli *c, const char *state_dir, struct client_report *report)
 {
-    char path[PATH_MAX], what[PATH_MAX + 8];
-    if (!st_real_path(dir, path) || strlen(path) + sizeof "/AGENTS.md" > sizeof path)
-        return cli_error(c, STRATA_IO, NULL, "%s: %s", dir, strerror(errno));
-    strcat(path, "/AGENTS.md");
-    char *text = user_file_read(path);
-    size_t n = text != NULL ? strlen(text) : 0;
-    char *all = text != NULL ? malloc(n + 512) : NULL;
-    bool there = false;
-    int status = 0;
-    if (all == NULL) {
-        status = cli_error(c, STRATA_IO, "it was not touched; a symbolic link is not followed",
-                           "%s cannot be changed: %s", path, strerror(errno));
-    } else {
-        enum block_kind kind;
-        there = find_block(text, &kind) != NULL;
-        bool ended = n == 0 || text[n - 1] == '\n';
-        kind = !ended ? BLOCK_UNENDED : n == 0 && st_exists(path) ? BLOCK_IN_EMPTY : BLOCK_PLAIN;
-        int size = snprintf(all, n + 512, "%s%s%s%s%s%s", text, ended ? "" : "\n",
-                            n > 0 ? "\n" : "", block_begins[kind], block_text, block_end);
-        if (!there && !user_file_replace(path, all, (size_t)size))
-            status = cli_error(c, STRATA_IO, NULL, "cannot write %s: %s", path, strerror(errno));
+    char dir[ST_PATH_SIZE];
+    if (!st_real_path(cli_dir(c), dir))
+        return cli_error(c, STRATA_IO, NULL, "%s: %s", cli_dir(c), strerror(errno));
+    const char *path = cli_format(c, "%s/AGENTS.md", dir), *what = cli_format(c, "file %s", path);
+    char *text = user_file_read(c, path);
+    if (text == NULL)
+        return cli_error(c, STRATA_IO, "it was not touched; a symbolic link is not followed",
+                         "%s cannot be changed: %s", path, strerror(errno));
+    enum block_kind kind;
+    if (find_block(text, &kind) == NULL) {
+        bool empty = text[0] == '\0', ended = empty || out_ends_with(text, "\n");
+        kind = !ended ? BLOCK_UNENDED : empty && st_exists(path) ? BLOCK_IN_EMPTY : BLOCK_PLAIN;
+        text = cli_format(c, "%s%s%s%s%s%s", text, ended ? "" : "\n", empty ? "" : "\n",
+                          block_begins[kind], block_text, block_end);
+        if (!user_file_replace(path, text))
+            return cli_cannot_write(c, path);
+    } else if (!is_set_up(c, state_dir, what)) {
+        /* A block that this copy did not add may be committed, so uninit must not remove it. */
+        return 0;
     }
-    free(all);
-    free(text);
-    (void)snprintf(what, sizeof what, "file %s", path);
-    /* A block that this copy did not add may be committed, so uninit must not remove it. */
-    if (status != 0 || (there && !is_set_up(state_dir, what)))
-        return status;
     add_text(report->changes, what);
     return note_change(c, state_dir, what);
 }
@@ -309,33 +262,23 @@ static int add_agents_md(struct cli *c, const char *state_dir, const char *dir,
 /* True when our block is not in it any more. */
 static bool remove_block(struct cli *c, const char *path)
 {
-    char *text = user_file_read(path);
+    char *text = user_file_read(c, path);
     bool good = text != NULL;
     enum block_kind kind;
     if (good && cut_block(text, &kind)) {
         bool made_by_us = text[0] == '\0' && kind != BLOCK_IN_EMPTY;
-        good = made_by_us ? st_file_remove(path) : user_file_replace(path, text, strlen(text));
+        good = made_by_us ? st_file_remove(path) : user_file_replace(path, text);
     }
     if (!good)
         cli_note(c, "%s was left as it is: it cannot be changed: %s", path, strerror(errno));
-    free(text);
     return good;
 }
 
 /* --- both ways -------------------------------------------------------------------------------- */
 
-static void report_init(struct client_report *report)
+static void report_init(struct cli *c, struct client_report *report)
 {
-    *report = (struct client_report){json_array(), json_array(), json_array(), json_array()};
-}
-
-void client_report_release(struct client_report *report)
-{
-    json_decref(report->changes);
-    json_decref(report->left);
-    json_decref(report->shared);
-    json_decref(report->missing);
-    *report = (struct client_report){0};
+    *report = (struct client_report){cli_array(c), cli_array(c), cli_array(c), cli_array(c)};
 }
 
 static void put_setup(struct cli *c, const char *state_dir, const struct client_report *report)
@@ -343,59 +286,40 @@ static void put_setup(struct cli *c, const char *state_dir, const struct client_
     const bool dry = cli_given(c, &opt_dry_run);
     for (size_t i = 0; i < json_array_size(report->missing); i++)
         (void)printf("not found: %s\n", json_string_value(json_array_get(report->missing, i)));
-    (void)fputs(
-        dry ? "would write the plugin for Claude Code, Codex and OpenClaw (tools, skill, hooks): "
-            : "plugin for Claude Code, Codex and OpenClaw (tools, skill, hooks): ",
-        stdout);
-    out_put_text(stdout, state_dir, strlen(state_dir), 0);
-    (void)fputs(
-        "/plugin\nagents in a sandbox write through the MCP tools; for the command line, let "
-        "it write to ",
-        stdout);
-    out_put_text(stdout, state_dir, strlen(state_dir), 0);
-    (void)putchar('\n');
+    cli_line("%splugin for Claude Code, Codex and OpenClaw (tools, skill, hooks): %s/plugin",
+             dry ? "would write the " : "", state_dir);
+    cli_line(
+        "agents in a sandbox write through the MCP tools; for the command line, let it write to %s",
+        state_dir);
 }
 
-int client_setup_add(struct cli *c, const strata_init_result *made, const char *dir,
-                     struct client_report *report)
+int client_setup_add(struct cli *c, const strata_init_result *made, struct client_report *report)
 {
-    char market[CLIENT_MARKET_SIZE], tree[STRATA_PATH_SIZE];
+    char tree[STRATA_PATH_SIZE];
     const bool dry = cli_given(c, &opt_dry_run);
-    report_init(report);
+    report_init(c, report);
     /* Claude Code needs a distinct name for each workspace. A dry run may have no id yet. */
-    (void)snprintf(market, sizeof market, "strata-%.8s",
-                   made->replica[0] != '\0' ? made->replica : "XXXXXXXX");
-    if (!strata_work_tree(dir, tree))
-        return cli_error(c, STRATA_IO, NULL, "%s: %s", dir, strerror(errno));
-    if (child_check("strata") != 0)
+    const char *market =
+        cli_format(c, "strata-%.8s", made->replica[0] != '\0' ? made->replica : "XXXXXXXX");
+    if (!strata_work_tree(cli_dir(c), tree))
+        return cli_error(c, STRATA_IO, NULL, "%s: %s", cli_dir(c), strerror(errno));
+    if (child_check(c, "strata") != 0)
         cli_warn(c, "`strata` is not in PATH: clients start it by that name");
     int status = dry ? 0 : client_plugin_write(c, made->state_dir, market);
     for (size_t i = 0; status == 0 && i < sizeof clients / sizeof clients[0]; i++)
         status = add_client(c, made, &clients[i], market, tree, report);
     if (status == 0 && cli_given(c, &opt_agents_md) && !dry)
-        status = add_agents_md(c, made->state_dir, dir, report);
+        status = add_agents_md(c, made->state_dir, report);
     if (status == 0 && !c->json && !c->quiet)
         put_setup(c, made->state_dir, report);
     return status;
-}
-
-/* Whether the client's entry can be removed. If another workspace needs it, a note says so. */
-static bool is_last_user(struct cli *c, const struct client *client, const char *state_dir)
-{
-    char other[PATH_MAX], shown[600];
-    client_shared_remove(client->name, state_dir);
-    if (!client_shared_other(client->name, state_dir, other))
-        return true;
-    cli_note(c, "%s keeps its entry: another workspace needs it (%s)", client->name,
-             out_clean(other, shown, sizeof shown));
-    return false;
 }
 
 /* "NAME" or "NAME MARKET TREE", of the line `what`. */
 static bool remove_client(struct cli *c, const char *state_dir, const char *line,
                           struct client_report *report)
 {
-    char name[32], market[CLIENT_MARKET_SIZE] = "";
+    char name[32], market[24] = "";
     const char *what = line + strlen("client ");
     int end = 0, words = sscanf(what, "%31s %23s %n", name, market, &end);
     const char *tree = words == 2 ? what + end : NULL;
@@ -405,7 +329,9 @@ static bool remove_client(struct cli *c, const char *state_dir, const char *line
             client = &clients[i];
     if (client == NULL)
         return false;
-    if (tree == NULL && !is_last_user(c, client, state_dir)) {
+    const char *other = tree == NULL ? client_shared_remove(c, name, state_dir) : NULL;
+    if (other != NULL) {
+        cli_note(c, "%s keeps its entry: another workspace needs it (%s)", name, other);
         add_text(report->shared, line);
         return true;
     }
@@ -416,7 +342,6 @@ static bool remove_client(struct cli *c, const char *state_dir, const char *line
     add_text(report->changes, line);
     return true;
 }
-_Static_assert(CLIENT_MARKET_SIZE == 24, "the format above names it");
 
 static bool undo_change(struct cli *c, const char *state_dir, const char *line,
                         struct client_report *report)
@@ -431,26 +356,23 @@ static bool undo_change(struct cli *c, const char *state_dir, const char *line,
 
 int client_setup_remove(struct cli *c, const char *state_dir, struct client_report *report)
 {
-    char path[PATH_MAX], kept[8 * PATH_MAX] = "";
+    const char *path = changes_path(c, state_dir), *kept = "";
     bool plugin_used = false;
-    report_init(report);
-    changes_path(state_dir, path);
+    report_init(c, report);
     char *text = st_file_read(path, SIZE_MAX, NULL);
     for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
         if (line[0] == '\0' || undo_change(c, state_dir, line, report))
             continue;
         bool client = strncmp(line, "client ", 7) == 0;
         plugin_used = plugin_used || (client && strchr(line + 7, ' ') != NULL);
-        size_t n = strlen(kept);
-        if (n + strlen(line) + 2 <= sizeof kept)
-            strcat(strcpy(kept + n, line), "\n");
+        kept = cli_format(c, "%s%s\n", kept, line);
     }
     free(text);
     if (!plugin_used)
-        client_plugin_remove(state_dir, report->changes);
+        client_plugin_remove(c, state_dir, report->changes);
     if (kept[0] == '\0')
         (void)st_file_remove(path);
-    else if (!user_file_replace(path, kept, strlen(kept)))
-        return cli_error(c, STRATA_IO, NULL, "cannot write %s: %s", path, strerror(errno));
+    else if (!user_file_replace(path, kept))
+        return cli_cannot_write(c, path);
     return 0;
 }

@@ -12,36 +12,28 @@
 
 #include "cli/base/cli.h"
 
-#include <limits.h>
-
-/* The name under which Claude Code finds the plugin of one workspace: "strata-" and 8 digits. */
-#define CLIENT_MARKET_SIZE 24
-
-/* The result: arrays of texts. */
+/* The result: arrays of texts, from cli_array(). */
 struct client_report {
     json_t *changes; /* lines of <state>/wired; of `uninit`: what was undone */
     json_t *left;    /* commands that are left to do (--dry-run: that would be asked for) */
     json_t *shared;  /* lines that other workspaces have, too: the client keeps its entry */
     json_t *missing; /* clients that are not installed */
 };
-void client_report_release(struct client_report *report);
 
-/* Writes the plugin, asks before it calls a client's own program, says what is left to do. `dir`:
- * in the work tree. With --dry-run only says so. *report is to be released, whatever the status. */
-int client_setup_add(struct cli *c, const strata_init_result *made, const char *dir,
-                     struct client_report *report);
+/* Writes the plugin, asks before it calls a client's own program, says what is left to do. With
+ * --dry-run only says so. */
+int client_setup_add(struct cli *c, const strata_init_result *made, struct client_report *report);
 /* Undoes client_setup_add(). */
 int client_setup_remove(struct cli *c, const char *state_dir, struct client_report *report);
 
 /* client_plugin.c */
 int client_plugin_write(struct cli *c, const char *state_dir, const char *market);
-void client_plugin_remove(const char *state_dir, json_t *list);
+void client_plugin_remove(struct cli *c, const char *state_dir, json_t *list);
 
 /* client_shared.c: which workspaces of this user need a client's shared entry. */
 /* False with errno. */
-bool client_shared_add(const char *client, const char *replica, const char *state_dir);
-void client_shared_remove(const char *client, const char *state_dir);
-/* Whether a workspace other than state_dir needs it, and which. */
-bool client_shared_other(const char *client, const char *state_dir, char other[PATH_MAX]);
+bool client_shared_add(struct cli *c, const char *client, const strata_init_result *made);
+/* Takes this workspace off the list. Returns the state directory of another one, or NULL. */
+const char *client_shared_remove(struct cli *c, const char *client, const char *state_dir);
 
 #endif

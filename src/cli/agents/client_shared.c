@@ -12,66 +12,52 @@
 #include <stdlib.h>
 #include <string.h>
 
-static bool directory_of(const char *client, char out[PATH_MAX])
+static const char *directory_of(struct cli *c, const char *client)
 {
     const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
-    int n = state != NULL && state[0] == '/'
-                ? snprintf(out, PATH_MAX, "%s/strata/%s", state, client)
-            : home != NULL && home[0] == '/'
-                ? snprintf(out, PATH_MAX, "%s/.local/state/strata/%s", home, client)
-                : -1;
-    errno = n < 0 ? ENOENT : ENAMETOOLONG;
-    return n > 0 && n < PATH_MAX;
+    if (state != NULL && state[0] == '/')
+        return cli_format(c, "%s/strata/%s", state, client);
+    if (home != NULL && home[0] == '/')
+        return cli_format(c, "%s/.local/state/strata/%s", home, client);
+    errno = ENOENT;
+    return NULL;
 }
 
-bool client_shared_add(const char *client, const char *replica, const char *state_dir)
+bool client_shared_add(struct cli *c, const char *client, const strata_init_result *made)
 {
-    char dir[PATH_MAX], path[PATH_MAX];
-    if (!directory_of(client, dir))
+    const char *dir = directory_of(c, client);
+    if (dir == NULL)
         return false;
-    if (snprintf(path, sizeof path, "%s/%s", dir, replica) >= (int)sizeof path) {
-        errno = ENAMETOOLONG;
-        return false;
-    }
+    const char *path = cli_format(c, "%s/%s", dir, made->replica);
     (void)st_file_remove(path); /* of a workspace that was moved */
-    return st_directory_make_above(path, 0700) && st_link_make(path, state_dir);
+    return st_directory_make_above(path, 0700) && st_link_make(path, made->state_dir);
 }
 
 struct link_search {
-    const char *dir, *state_dir;
-    bool others;
-    char *link, *target;
+    struct cli *c;
+    const char *dir, *state_dir, *other;
 };
 
-static int is_wanted(void *arg, const char *name)
+static int visit_link(void *arg, const char *name)
 {
-    const struct link_search *s = arg;
-    if (snprintf(s->link, PATH_MAX, "%s/%s", s->dir, name) >= PATH_MAX ||
-        !st_link_read(s->link, s->target))
+    struct link_search *s = arg;
+    char target[ST_PATH_SIZE], *link = cli_format(s->c, "%s/%s", s->dir, name);
+    if (!st_link_read(link, target))
         return 0;
-    bool own = strcmp(s->target, s->state_dir) == 0;
-    return s->others ? !own && st_exists(s->target) : own;
+    if (strcmp(target, s->state_dir) == 0)
+        (void)st_file_remove(link);
+    else if (st_exists(target))
+        s->other = cli_format(s->c, "%s", target);
+    return 0;
 }
 
-/* The first link that leads to state_dir, or (others) to another state directory that there is. */
-static bool find(const char *client, const char *state_dir, bool others, char link[PATH_MAX],
-                 char target[PATH_MAX])
+const char *client_shared_remove(struct cli *c, const char *client, const char *state_dir)
 {
-    char dir[PATH_MAX];
-    struct link_search s = {dir, state_dir, others, link, target};
-    return directory_of(client, dir) && st_env_posix()->list(NULL, dir, is_wanted, &s) > 0;
-}
-
-void client_shared_remove(const char *client, const char *state_dir)
-{
-    char link[PATH_MAX], target[PATH_MAX];
-    while (find(client, state_dir, false, link, target))
-        if (!st_file_remove(link))
-            break;
-}
-
-bool client_shared_other(const char *client, const char *state_dir, char other[PATH_MAX])
-{
-    char link[PATH_MAX];
-    return find(client, state_dir, true, link, other);
+    struct link_search s = {c, directory_of(c, client), state_dir, NULL};
+    /* Look again after our link is gone: of two concurrent calls, one must find no other. */
+    for (int pass = 0; pass < 2 && s.dir != NULL; pass++) {
+        s.other = NULL;
+        (void)st_env_posix()->list(NULL, s.dir, visit_link, &s);
+    }
+    return s.other;
 }

@@ -5,32 +5,22 @@
 #include "cli/base/cli.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 /* --- beat, agent list ------------------------------------------------------------------------- */
 
 static int cmd_beat(struct cli *c)
 {
-    struct cli_text status_text = {0};
-    int status = 0;
-
-    if (c->arg_count > 0)
-        status = cli_text_read(c, "STATUS", c->args[0], STRATA_STATUS_SIZE_MAX, &status_text);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    struct st_str status_text = cli_text(c, "STATUS", c->args[0], STRATA_STATUS_SIZE_MAX);
+    if (cli_open(c) != 0)
+        return c->status;
     int code = strata_beat(c->s, status_text.p);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(c, json_pack("{s:s,s:s?}", "agent", c->agent, "status", status_text.p));
-    if (!c->quiet) {
-        (void)printf("%s is alive%s", c->agent, status_text.n > 0 ? ": " : "");
-        out_put_text(stdout, status_text.p, status_text.n, 0);
-        (void)putchar('\n');
-    }
-    return 0;
+        return cli_pack(c, "{s:s,s:s?}", "agent", c->agent, "status", status_text.p);
+    if (status_text.n == 0)
+        return cli_done(c, NULL, "%s is alive", c->agent);
+    return cli_done(c, NULL, "%s is alive: %s", c->agent, status_text.p);
 }
 
 static const char *agent_state(int state)
@@ -41,32 +31,25 @@ static const char *agent_state(int state)
 static int visit_agent(void *arg, const strata_agent *a)
 {
     struct cli *c = arg;
-    char span[OUT_AGE_SIZE], since[OUT_AGE_SIZE];
 
     c->listed++;
     if (c->json) {
-        json_t *o = json_pack("{s:s,s:s,s:s,s:o,s:o,s:o,s:I,s:I,s:I}", "agent", a->agent, "replica",
-                              a->replica, "state", agent_state(a->state), "status",
-                              out_json_text(a->status, strlen(a->status)), "status_at",
-                              out_json_time(a->status_ms), "beat_at", out_json_time(a->beat_ms),
-                              "age_ms", (json_int_t)a->age_ms, "incarnation",
-                              (json_int_t)a->incarnation, "tasks", (json_int_t)a->tasks);
+        json_t *o =
+            json_pack("{s:s,s:s,s:s,s:o,s:o,s:o,s:I,s:I,s:I}", "agent", a->agent, "replica",
+                      a->replica, "state", agent_state(a->state), "status", cli_string(a->status),
+                      "status_at", out_json_time(a->status_ms), "beat_at",
+                      out_json_time(a->beat_ms), "age_ms", (json_int_t)a->age_ms, "incarnation",
+                      (json_int_t)a->incarnation, "tasks", (json_int_t)a->tasks);
         return cli_append(c->list, o);
     }
-    out_span(a->age_ms, span);
-    (void)printf("%s%s", a->agent, a->replica[0] != '\0' ? " on " : "");
-    out_put_text(stdout, a->replica, strlen(a->replica), 0);
-    (void)printf(": %s, last seen %s ago", agent_state(a->state), span);
+    cli_put("%s%s%s: %s, last seen %s ago", a->agent, a->replica[0] != '\0' ? " on " : "",
+            a->replica, agent_state(a->state), cli_span(a->age_ms).text);
     if (a->incarnation != 0)
         (void)printf("; registered, incarnation %" PRIu64, a->incarnation);
     if (a->tasks != 0)
         (void)printf("; has %" PRIu64 " task%s", a->tasks, a->tasks == 1 ? "" : "s");
-    if (a->status[0] != '\0') {
-        cli_age(c, a->status_ms, since);
-        (void)fputs("; ", stdout);
-        out_put_text(stdout, a->status, strlen(a->status), 0);
-        (void)printf(" (said %s)", since);
-    }
+    if (a->status[0] != '\0')
+        cli_put("; %s (said %s)", a->status, cli_age(a->status_ms).text);
     (void)putchar('\n');
     return ferror(stdout) ? 1 : 0;
 }
@@ -87,8 +70,7 @@ static int cmd_agent_register(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(
-            c, json_pack("{s:s,s:I}", "agent", c->agent, "incarnation", (json_int_t)incarnation));
+        return cli_pack(c, "{s:s,s:I}", "agent", c->agent, "incarnation", (json_int_t)incarnation);
     (void)printf("%" PRIu64 "\n", incarnation);
     cli_note(c, "export STRATA_INCARNATION=%" PRIu64, incarnation);
     return 0;
@@ -99,7 +81,7 @@ static int cmd_agent_retire(struct cli *c)
     int code = strata_agent_retire(c->s);
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    return c->json ? cli_json(c, json_pack("{s:s}", "agent", c->agent)) : 0;
+    return c->json ? cli_pack(c, "{s:s}", "agent", c->agent) : 0;
 }
 
 /* clang-format off */

@@ -53,7 +53,7 @@ static int session_start(struct cli *c, const json_t *input)
     tell_environment(c);
     if (c->agent != NULL && !strata_is_read_only(c->s))
         (void)strata_beat(c->s, NULL);
-    (void)out_prime(stdout, c->s, c->agent, cli_now(c), OUT_TOOLS);
+    (void)out_prime(stdout, c->s, c->agent, out_now_ms(), OUT_TOOLS);
     return 0;
 }
 
@@ -124,39 +124,26 @@ static int post_edit(struct cli *c, const json_t *input)
     return post_read(c, input);
 }
 
-/* Reservations that are released in one batch. */
-#define OWN_MAX 16
-
-struct holdings {
-    const char *agent;
-    char patterns[OWN_MAX][STRATA_NAME_SIZE_MAX + 1];
-    uint64_t tokens[OWN_MAX];
-    size_t count;
-};
-
 static int collect_own(void *arg, const strata_reservation *r)
 {
-    struct holdings *h = arg;
-    if (!r->here || strcmp(r->holder, h->agent) != 0)
+    struct cli *c = arg;
+    if (!r->here || strcmp(r->holder, c->agent) != 0)
         return 0;
-    (void)snprintf(h->patterns[h->count], sizeof h->patterns[0], "%s", r->pattern);
-    h->tokens[h->count++] = r->token;
-    return h->count == OWN_MAX;
+    return cli_append(c->list, json_pack("[s,I]", r->pattern, (json_int_t)r->token));
 }
 
 static int session_end(struct cli *c, const json_t *input)
 {
     (void)input;
     char tree[STRATA_PATH_SIZE];
-    struct holdings h = {.agent = c->agent};
-    bool good = c->agent != NULL && strata_work_tree(c->dir, tree);
-    do {
-        h.count = 0;
-        good = good && strata_reserve_each(c->s, tree, NULL, NULL, collect_own, &h) == STRATA_OK;
-        for (size_t i = 0; i < h.count; i++)
-            good =
-                strata_reserve_release(c->s, tree, h.patterns[i], h.tokens[i]) == STRATA_OK && good;
-    } while (good && h.count == OWN_MAX);
+    const char *pattern;
+    json_int_t token;
+    if (c->agent == NULL || !strata_work_tree(c->dir, tree))
+        return 0;
+    (void)strata_reserve_each(c->s, tree, NULL, NULL, collect_own, c);
+    for (size_t i = 0; json_unpack(json_array_get(c->list, i), "[s,I]", &pattern, &token) == 0; i++)
+        if (strata_reserve_release(c->s, tree, pattern, (uint64_t)token) == STRATA_TIMEOUT)
+            break;
     return 0;
 }
 
@@ -168,23 +155,20 @@ static const struct {
     {"post-edit", post_edit},         {"session-end", session_end},
 };
 
-/* In the current directory, or where the client's session began: an agent goes elsewhere at
- * times. */
-static bool open_for_hook(struct cli *c, strata_options *options)
+static bool open_for_hook(struct cli *c, const char *dir)
 {
-    const char *dirs[] = {c->dir, c->dir == NULL ? getenv("CLAUDE_PROJECT_DIR") : NULL};
-    for (size_t i = 0; i < 2; i++) {
-        strata_error error;
-        if (i > 0 && (dirs[i] == NULL || dirs[i][0] == '\0'))
-            return false;
-        c->dir = dirs[i];
-        if (cli_find_agent(c) != 0)
-            return false;
-        options->agent = c->agent;
-        if (strata_open(c->dir, options, &c->s, &error) == STRATA_OK)
-            return true;
-    }
-    return false;
+    strata_error error;
+    c->dir = dir;
+    if (cli_find_agent(c) != 0)
+        return false;
+    strata_options options = {
+        .size = sizeof options,
+        .state_dir = c->state_dir,
+        .agent = c->agent,
+        .program = "strata hook",
+        .wait_ms = c->wait_ms != 0 ? c->wait_ms : HOOK_WAIT_MS,
+    };
+    return strata_open(dir, &options, &c->s, &error) == STRATA_OK;
 }
 
 static int cmd_hook(struct cli *c)
@@ -197,13 +181,11 @@ static int cmd_hook(struct cli *c)
         return cli_error(c, STRATA_NOT_FOUND, "see: strata help hook",
                          "NAME is session-start, pre-edit, post-read, post-edit or session-end");
     json_t *input = read_input();
-    strata_options options = {
-        .size = sizeof options,
-        .state_dir = c->state_dir,
-        .program = "strata hook",
-        .wait_ms = c->wait_ms != 0 ? c->wait_ms : HOOK_WAIT_MS,
-    };
-    bool open = open_for_hook(c, &options);
+    /* An agent may have left the directory where the client's session began. */
+    const char *project = getenv("CLAUDE_PROJECT_DIR");
+    bool open = open_for_hook(c, c->dir);
+    if (!open && c->dir == NULL && project != NULL && project[0] != '\0')
+        open = open_for_hook(c, project);
     /* Where there is no workspace there is nothing to say. */
     int status = open ? hooks[i].run(c, input) : 0;
     json_decref(input);

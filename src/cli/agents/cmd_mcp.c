@@ -11,23 +11,20 @@ static const struct cli_option opt_memory = {
     "--memory", 0, NULL, "replace the MCP memory server: serve its nine tools", 0};
 
 /* The memory server's store is where its file is, whatever directory a client starts in. */
-static int memory_place(struct cli *c, const char *file, char dir[PATH_MAX])
+static int memory_place(struct cli *c, const char *file)
 {
-    char copy[PATH_MAX];
     if (file == NULL || c->dir != NULL || c->state_dir != NULL)
         return 0;
-    if (strlen(file) >= sizeof copy)
-        return cli_error(c, STRATA_LIMIT, NULL, "MEMORY_FILE_PATH is over %zu bytes long",
-                         sizeof copy - 1);
-    (void)snprintf(copy, sizeof copy, "%s", file);
-    (void)snprintf(dir, PATH_MAX, "%s", dirname(copy));
-    c->dir = dir;
+    if (strlen(file) >= PATH_MAX)
+        return cli_error(c, STRATA_LIMIT, NULL, "MEMORY_FILE_PATH is over %d bytes long",
+                         PATH_MAX - 1);
+    c->dir = dirname(cli_format(c, "%s", file));
     strata_init_options options = {.size = sizeof options};
     strata_init_result result = {0};
     strata_error error = {0};
-    int code = strata_init(dir, &options, &result, &error);
+    int code = strata_init(c->dir, &options, &result, &error);
     if (code != STRATA_OK)
-        return cli_error(c, code, error.hint, "%s", error.message);
+        return cli_fail_with(c, code, &error);
     if (result.created)
         cli_note(c, "made a workspace; its state is in %s", result.state_dir);
     return 0;
@@ -35,14 +32,13 @@ static int memory_place(struct cli *c, const char *file, char dir[PATH_MAX])
 
 static int cmd_mcp(struct cli *c)
 {
-    char dir[PATH_MAX];
     bool memory = cli_given(c, &opt_memory);
     const char *file = memory ? getenv("MEMORY_FILE_PATH") : NULL;
     if (file != NULL && file[0] == '\0')
         file = NULL;
     int status = cli_find_agent(c);
     if (status == 0)
-        status = memory_place(c, file, dir);
+        status = memory_place(c, file);
     if (status != 0)
         return status;
     struct mcp_options options = {
@@ -55,7 +51,7 @@ static int cmd_mcp(struct cli *c)
     };
     strata_error error;
     int code = mcp_serve(&options, &error);
-    return code == STRATA_OK ? 0 : cli_error(c, code, error.hint, "%s", error.message);
+    return code == STRATA_OK ? 0 : cli_fail_with(c, code, &error);
 }
 
 /* clang-format off */

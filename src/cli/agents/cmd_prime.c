@@ -8,19 +8,16 @@ static int cmd_prime(struct cli *c)
 {
     char *text = NULL;
     size_t size = 0;
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
     /* Where the commands cannot write, the tools of the session can. */
     enum out_interface interface = strata_is_read_only(c->s) ? OUT_TOOLS : OUT_COMMANDS;
     FILE *f = c->json ? open_memstream(&text, &size) : stdout;
-    int code = f != NULL ? out_prime(f, c->s, c->agent, cli_now(c), interface) : STRATA_NO_MEMORY;
+    int code = f != NULL ? out_prime(f, c->s, c->agent, out_now_ms(), interface) : STRATA_NO_MEMORY;
     if (c->json && f != NULL)
         (void)fclose(f);
-    status = code != STRATA_OK ? cli_fail(c, code)
-             : c->json         ? cli_json(c, json_pack("{s:s?,s:o}", "agent", c->agent, "text",
-                                                       out_json_text(text, size)))
-                               : 0;
+    int status =
+        code != STRATA_OK ? cli_fail(c, code)
+        : c->json ? cli_pack(c, "{s:s?,s:o}", "agent", c->agent, "text", out_json_text(text, size))
+                  : 0;
     free(text);
     return status;
 }
@@ -32,7 +29,7 @@ const struct cli_command cli_prime_commands[] = {
      "Prints, in Markdown, the agent's unfinished task with its last checkpoint, its messages, "
      "the ready tasks, what is pending, and the rules of the workspace.",
      {{"strata prime --agent ann", "for ann"}},
-     cmd_prime, CLI_READS},
+     cmd_prime, CLI_READS | CLI_OPENS},
     {0},
 };
 /* clang-format on */

@@ -1,39 +1,45 @@
 #include "cli/base/child.h"
 
-#include "store/system/file_io.h"
-#include "store/system/process.h"
+#include "store/system/alloc.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 /* Interval between checks of the clock while a child runs. Milliseconds. */
 #define LOOK_MS 20
 
-uint64_t child_term_end(uint64_t asked_ms, uint64_t term_ms)
+struct child_term child_term_begin(uint64_t term_ms, uint64_t left_ms)
 {
-    return asked_ms + term_ms - term_ms / 10;
+    return (struct child_term){term_ms, st_clock_ms(ST_CLOCK_BOOT) + left_ms - term_ms / 10, false};
 }
 
-int child_check(const char *program)
+void child_term_renewed(struct child_term *term, int code, uint64_t asked_ms)
+{
+    if (code == STRATA_OK)
+        term->until_ms = asked_ms + term->ms - term->ms / 10;
+    term->lost |= code == STRATA_CONFLICT || st_clock_ms(ST_CLOCK_BOOT) >= term->until_ms;
+}
+
+int child_refuse(struct cli *c, const char *program, int error)
+{
+    if (error != 0)
+        cli_refuse(c, STRATA_USAGE, NULL, "cannot run %s: %s", program, strerror(error));
+    return c->status;
+}
+
+int child_check(struct cli *c, const char *program)
 {
     if (strchr(program, '/') != NULL)
         return st_is_executable(program) ? 0 : errno;
     const char *path = getenv("PATH");
     int error = ENOENT;
-    for (const char *p = path != NULL ? path : "/usr/bin:/bin"; *p != '\0';) {
-        size_t n = strcspn(p, ":");
-        char full[4096];
-        int size = n > 0 ? snprintf(full, sizeof full, "%.*s/%s", (int)n, p, program)
-                         : snprintf(full, sizeof full, "./%s", program);
-        if (size > 0 && size < (int)sizeof full) {
-            if (st_is_executable(full))
-                return 0;
-            if (errno == EACCES)
-                error = EACCES;
-        }
-        p += n;
-        p += *p == ':';
+    for (char *rest = cli_format(c, "%s", path != NULL ? path : "/usr/bin:/bin");
+         rest != NULL && *rest != '\0';) {
+        const char *dir = strsep(&rest, ":");
+        if (st_is_executable(cli_format(c, "%s/%s", dir[0] != '\0' ? dir : ".", program)))
+            return 0;
+        if (errno == EACCES)
+            error = EACCES;
     }
     return error;
 }
@@ -48,28 +54,12 @@ static uint64_t term_grace(uint64_t term_ms)
 static void take(void *arg, int stream, struct st_str bytes)
 {
     struct child *c = arg;
-    char **kept = stream == 1 ? &c->out : &c->err;
-    size_t *size = stream == 1 ? &c->out_size : &c->err_size;
+    struct st_buf *kept = stream == 1 ? &c->out : &c->err;
     if (!c->silent && !st_fd_write(stream, bytes) && stream == 1)
         c->output_error = errno;
-    size_t room = c->keep - *size, n = bytes.n < room ? bytes.n : room;
-    char *p = n > 0 ? realloc(*kept, *size + n) : NULL;
-    c->cut = c->cut || n < bytes.n || p == NULL;
-    if (p == NULL)
-        return;
-    memcpy(p + *size, bytes.p, n);
-    *kept = p;
-    *size += n;
-}
-
-static void ask_to_end(const struct st_process *p, uint64_t *asked_ms, uint64_t now)
-{
-    if (*asked_ms == 0) {
-        *asked_ms = now;
-        st_process_stop(p, false);
-    } else if (now - *asked_ms >= ST_COMMAND_GRACE_MS) {
-        st_process_stop(p, true);
-    }
+    size_t room = c->keep - kept->n;
+    st_buf_add(kept, bytes.p, bytes.n < room ? bytes.n : room);
+    c->cut |= bytes.n > room || kept->failed;
 }
 
 static void supervise(struct child *c, struct st_process *p)
@@ -78,52 +68,51 @@ static void supervise(struct child *c, struct st_process *p)
     do {
         st_process_step(p, LOOK_MS);
         uint64_t now = st_clock_ms(ST_CLOCK_BOOT);
-        if (c->timeout_ms != 0 && now - start >= c->timeout_ms) {
-            c->timed_out = true;
-            ask_to_end(p, &asked_ms, now);
-        }
-        if (c->tick != NULL && !c->ended_by_tick && now >= next_tick) {
+        c->timed_out = c->timeout_ms != 0 && now - start >= c->timeout_ms;
+        if (c->tick != NULL && asked_ms == 0 && now >= next_tick) {
             next_tick = now + c->tick_ms;
-            c->ended_by_tick = c->tick(c->tick_arg) != 0;
+            c->tick(c->tick_arg);
         }
-        if (c->until_ms != NULL)
-            st_watchdog_extend(p->watchdog, *c->until_ms);
-        if (c->ended_by_tick)
-            ask_to_end(p, &asked_ms, now);
+        if (c->term != NULL)
+            st_watchdog_extend(p->watchdog, c->term->until_ms);
+        if (asked_ms == 0 && (c->timed_out || (c->term != NULL && c->term->lost))) {
+            asked_ms = now;
+            st_process_stop(p, false);
+        } else if (asked_ms != 0 && now - asked_ms >= ST_COMMAND_GRACE_MS) {
+            st_process_stop(p, true);
+        }
     } while (!st_process_ended(p));
 }
 
-bool child_run(struct child *c)
+bool child_run(struct cli *c, struct child *child)
 {
-    struct st_watchdog watchdog = {.grace_ms = term_grace(c->term_ms)};
-    struct st_process p = {
-        .kind = ST_PROCESS_COMMAND,
-        .argv = (const char *const *)c->argv,
-        .environment = {c->environment},
-        .dir = c->dir,
-        .inherit_fd = c->inherit_fd,
-        .take = c->keep > 0 ? take : NULL,
-        .arg = c,
-    };
-    if (c->until_ms != NULL) {
-        watchdog.until_ms = *c->until_ms;
-        p.watchdog = &watchdog;
+    struct st_watchdog watchdog = {0};
+    struct st_process *p = &child->process;
+    p->kind = ST_PROCESS_COMMAND;
+    p->take = child->keep > 0 ? take : NULL;
+    p->arg = child;
+    child->out = child->err = (struct st_buf){.alloc = st_alloc_libc()};
+    if (child->term != NULL) {
+        watchdog.grace_ms = term_grace(child->term->ms);
+        watchdog.until_ms = child->term->until_ms;
+        p->watchdog = &watchdog;
     }
-    if (!st_process_start(&p))
-        return false;
-    supervise(c, &p);
-    st_process_finish(&p);
-    c->started = p.error == 0;
-    c->error = p.error;
-    c->forwarded = p.forwarded;
-    c->status = p.status;
-    c->signal = p.signal;
-    return true;
+    if (st_process_start(p)) {
+        supervise(child, p);
+        st_process_finish(p);
+    } else {
+        p->error = errno;
+    }
+    p->watchdog = NULL;
+    if (child->term != NULL)
+        child->term->lost |= st_clock_ms(ST_CLOCK_BOOT) >= child->term->until_ms;
+    if (child->output_error != 0)
+        c->output_error = child->output_error;
+    return p->error == 0 && p->status == 0 && !child->timed_out;
 }
 
 void child_release(struct child *c)
 {
-    free(c->out);
-    free(c->err);
-    c->out = c->err = NULL;
+    st_buf_release(&c->out);
+    st_buf_release(&c->err);
 }

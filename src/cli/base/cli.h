@@ -8,14 +8,14 @@
  * A handler is `int cmd_noun_verb(struct cli *c)` and returns the exit status. Data goes to
  * standard output, everything else to standard error, both through output.c: functions here that
  * return `int` have already said what is wrong when they return anything but 0, and what they
- * return is the exit status to leave with:
+ * return is the exit status to leave with.
  *
- *     int status = cli_open(c);
- *     if (status != 0)
- *         return status;
- *     int code = strata_counter_get(c->s, name, &total);
- *     if (code != STRATA_OK)
- *         return cli_fail(c, code);
+ * A handler reads all of its arguments, and then checks once. The first wrong argument sets
+ * c->status, later ones are not reported, and cli_open() fails:
+ *
+ *     uint64_t token = cli_number(c, "TOKEN", c->args[1], STRATA_NUMBER_MAX);
+ *     if (cli_open(c) != 0)
+ *         return c->status;
  *
  * main() closes c->s, passes on notices and flushes standard output after the handler.
  */
@@ -25,8 +25,10 @@
 #include <jansson.h>
 #include <stdio.h>
 
+#include "cli/base/words.h"
 #include "output/json.h"
 #include "output/text.h"
+#include "store/system/arena.h"
 #include "store/system/this_process.h"
 #include "strata.h"
 
@@ -72,7 +74,7 @@ enum cli_trait {
     CLI_OPENS = 1,    /* main() opens the workspace; other handlers check their arguments first */
     CLI_AGENT = 2,    /* cli_open() fails if the agent has no name */
     CLI_READS = 4,    /* records nothing that its caller asked for: a repeat is harmless */
-    CLI_WRAPS = 8,    /* exits with the status of the command that it runs */
+    CLI_WRAPS = 8,    /* passes a command's status on; its own statuses are 110 higher */
     CLI_ENDLESS = 16, /* runs for as long as its output has a reader */
     CLI_HIDDEN = 32,  /* not in help, man pages and suggestions */
 };
@@ -96,7 +98,7 @@ static inline bool cli_has(const struct cli_command *command, enum cli_trait tra
 
 struct cli {
     const struct cli_command *command; /* NULL until it is known */
-    char **args; /* positional arguments of the command, then NULL; borrowed */
+    const char **args; /* positional arguments of the command, then NULL; borrowed */
     size_t arg_count;
     struct cli_given_option given[2 * CLI_OPTIONS_MAX]; /* global ones too; then an empty one */
     const char *repeated[CLI_REPEATS_MAX]; /* of the option that can be repeated, all of them */
@@ -109,18 +111,18 @@ struct cli {
     const char *dir;       /* NULL: the current directory */
     const char *state_dir; /* NULL: found from dir */
     const char *agent;     /* set by cli_open(); NULL: none */
-    char agent_buffer[STRATA_AGENT_SIZE_MAX + 1];
 
     /* the command's listing; see cli_list_next() */
-    json_t *list; /* with --json; main() owns it */
+    json_t *list; /* for --json */
     size_t listed;
     bool more; /* than --limit */
 
-    json_t *texts;    /* owns what cli_text_read() has read */
-    strata *s;        /* set by cli_open() */
-    bool stdin_used;  /* some argument was `-` */
-    uint64_t now_ms;  /* see cli_now() */
-    int output_error; /* see cli_flush() */
+    int status;            /* of the first wrong argument, or of cli_open() */
+    struct st_arena texts; /* see cli_format() */
+    json_t *arrays;        /* see cli_array() */
+    strata *s;             /* set by cli_open() */
+    bool stdin_used;       /* some argument was `-` */
+    int output_error;      /* see cli_flush() */
 };
 
 /* --- shared_options.c ------------------------------------------------------------------------- */
@@ -143,33 +145,30 @@ bool cli_given(const struct cli *c, const struct cli_option *option);
 /* NULL if the option was not given; "" if it takes no value. */
 const char *cli_value(const struct cli *c, const struct cli_option *option);
 uint64_t cli_ms(const struct cli *c, const struct cli_option *option, uint64_t default_ms);
-/* Refuses (usage) when an option is missing; `what` is its call. */
-int cli_need_option(struct cli *c, const struct cli_option *option, const char *what);
+/* The index of the value among the option's choices ("a|b|c"); -1: it is none of them. */
+int cli_choice(const struct cli *c, const struct cli_option *option, int default_index);
+/* The value of a required option. `what` names it in the error. */
+const char *cli_need_option(struct cli *c, const struct cli_option *option, const char *what);
+
+/* The following readers return zero if the argument is NULL or the option is missing. */
 
 /* A whole number from 0 to max, digits only. */
-int cli_number(struct cli *c, const char *what, const char *text, uint64_t max, uint64_t *out);
-/* "500ms", "10s", "5m", "2h", "7d", "1w"; a bare number means seconds. */
-int cli_duration(struct cli *c, const char *what, const char *text, uint64_t *ms);
+uint64_t cli_number(struct cli *c, const char *what, const char *text, uint64_t max);
+/* "500ms", "10s", "5m", "2h", "7d", "1w"; a bare number means seconds. Milliseconds. */
+uint64_t cli_duration(struct cli *c, const char *what, const char *text);
 /* RFC 3339, a day (its first millisecond, UTC; its last with end_of_day) or an age ("2h"). */
-int cli_time(struct cli *c, const char *what, const char *text, bool end_of_day, uint64_t *ms);
-
-/* A text argument: the argument itself, or what `@FILE` or `-` (standard input) has in it, less
- * one newline at the end; `@@x` is a literal `@x`. */
-struct cli_text {
-    const char *p; /* NUL-terminated; lives until the program ends */
-    size_t n;
-};
-
-/* `what` names the argument in errors, max is its limit in bytes. */
-int cli_text_read(struct cli *c, const char *what, const char *arg, size_t max,
-                  struct cli_text *out);
+uint64_t cli_time(struct cli *c, const struct cli_option *option, bool end_of_day);
+/* The argument itself, or the content of `@FILE` or `-` (standard input) less one final newline.
+ * `@@x` is a literal `@x`. The text has a NUL behind it, and lives until the program ends. */
+struct st_str cli_text(struct cli *c, const char *what, const char *arg, size_t max);
+/* The same for an option, with the limit of a value. */
+struct st_str cli_text_option(struct cli *c, const struct cli_option *option);
 /* The same for what a command printed: any bytes, and of more than max the first max. */
-int cli_output_read(struct cli *c, const char *what, const char *arg, size_t max,
-                    struct cli_text *out);
-/* Refuses a name argument (never read from a file) that is empty or too long. */
-int cli_name_check(struct cli *c, const char *what, const char *name);
-/* The same for the first arguments, ENTITY and, if it is there, ATTRIBUTE. */
-int cli_subject_check(struct cli *c);
+struct st_str cli_output_option(struct cli *c, const struct cli_option *option, size_t max);
+/* Refuses a name (never read from a file) that is empty or too long. */
+void cli_name_check(struct cli *c, const char *what, const char *name);
+/* The same for the first arguments, ENTITY and ATTRIBUTE, if they are there. */
+void cli_subject_check(struct cli *c);
 
 /* --- workspace.c ------------------------------------------------------------------------------ */
 
@@ -178,6 +177,7 @@ int cli_subject_check(struct cli *c);
 int cli_open(struct cli *c);
 /* Sets c->agent without opening the workspace. */
 int cli_find_agent(struct cli *c);
+const char *cli_dir(const struct cli *c); /* c->dir, or "." */
 
 /* After the command: rewrites the outdated files of the work tree. */
 void cli_update_files(struct cli *c);
@@ -188,6 +188,12 @@ int cli_need_agent(struct cli *c);
 
 /* --- output.c --------------------------------------------------------------------------------- */
 
+/* These results live until the program ends, so do not make them in an endless loop. */
+char *cli_format(struct cli *c, const char *format, ...) CLI_PRINTF(2); /* never NULL */
+json_t *cli_array(struct cli *c);
+
+/* The exit status for a code of strata.h; see CLI_WRAPS. */
+int cli_exit(const struct cli *c, int code);
 /* Writes out what was printed. 0, or the errno value of the first error ever: then some of it is
  * lost. */
 int cli_flush(struct cli *c);
@@ -202,21 +208,31 @@ int cli_recorded(struct cli *c);
  * wrote. */
 int cli_fail_midway(struct cli *c, int code, size_t recorded);
 /* An error of the program's own. hint may be NULL. Returns the exit status of the code. */
-int cli_error(struct cli *c, int code, const char *hint, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
-/* A wrong call (exit 2), with the hint `strata help COMMAND`. */
-int cli_usage(struct cli *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
+int cli_error(struct cli *c, int code, const char *hint, const char *format, ...) CLI_PRINTF(4);
+/* "cannot write PATH", with the reason in errno. */
+int cli_cannot_write(struct cli *c, const char *path);
+/* As cli_error(), for a wrong argument: reports only the first, and sets c->status. */
+int cli_refuse(struct cli *c, int code, const char *hint, const char *format, ...) CLI_PRINTF(4);
+/* The same for a wrong call (exit 2), with the hint `strata help COMMAND`. */
+int cli_usage(struct cli *c, const char *format, ...) CLI_PRINTF(2);
 /* `strata: note: ...` to standard error; not with --quiet. With --json as a JSON line. */
-void cli_note(struct cli *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void cli_note(struct cli *c, const char *format, ...) CLI_PRINTF(2);
 /* The same as `strata: warning: ...`, and --quiet does not silence it. */
-void cli_warn(struct cli *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void cli_warn(struct cli *c, const char *format, ...) CLI_PRINTF(2);
 /* Prints the library's notices, each once. */
 void cli_notices(struct cli *c);
 
 /* Prints {"schema_version":1,"data":DATA} and a newline. Takes data (always; NULL means that
  * memory ran out). Returns an exit status. */
 int cli_json(struct cli *c, json_t *data);
-/* Counts one more entry of the listing. False: --limit is reached, and the visitor must stop. */
+/* The same, with the arguments of json_pack(). */
+int cli_pack(struct cli *c, const char *format, ...);
+/* Takes an object and returns it with the members that json_pack() makes. NULL: out of memory. */
+json_t *cli_with(json_t *object, const char *format, ...);
+json_t *cli_string(const char *text); /* lossy if it is not UTF-8 */
+/* Ends a command with a line for people; with --quiet, prints only `id`, if any. Returns 0. */
+int cli_done(struct cli *c, const char *id, const char *format, ...) CLI_PRINTF(3);
+/* Counts one more entry of the listing. False: --limit is reached, or the output fails. */
 bool cli_list_next(struct cli *c);
 /* How many entries to ask for: one more than --limit shows whether there are more. 0: all. */
 size_t cli_list_limit(const struct cli *c);
@@ -230,22 +246,5 @@ int cli_json_line(struct cli *c, json_t *value);
 
 /* Ends a question on standard error with " [y/N] ", and reads the answer. */
 bool cli_confirm(void);
-uint64_t cli_now(struct cli *c); /* wall clock, read once a command */
-
-static inline void cli_age(struct cli *c, uint64_t ms, char out[OUT_AGE_SIZE])
-{
-    out_age(cli_now(c), ms, out);
-}
-
-static inline void cli_put_origin(struct cli *c, FILE *f, const char *agent, const char *replica,
-                                  uint64_t ms, bool where)
-{
-    out_put_origin(f, cli_now(c), agent, replica, ms, where);
-}
-
-static inline void cli_put_attribute(struct cli *c, FILE *f, const strata_attribute *a)
-{
-    out_put_attribute(f, cli_now(c), a);
-}
 
 #endif

@@ -3,7 +3,6 @@
 
 #include "store/system/alloc.h"
 #include "store/system/process.h"
-#include "store/system/this_process.h"
 
 static void take(void *text, int stream, struct st_str bytes)
 {
@@ -11,28 +10,31 @@ static void take(void *text, int stream, struct st_str bytes)
         st_buf_add_str(text, bytes);
 }
 
-int git_call(const char *dir, const char *const arguments[], char *out, size_t size)
+const char *git_call(struct cli *c, ...)
 {
-    /* Of the repository at `dir`, not of the one whose hook may have called us. */
+    /* Of the repository in cli_dir(), not of the one whose hook may have called us. */
     static const char *const elsewhere[] = {"GIT_DIR",        "GIT_WORK_TREE", "GIT_INDEX_FILE",
                                             "GIT_COMMON_DIR", "GIT_PREFIX",    NULL};
-    const char *argv[16] = {"git", "-C", dir};
-    for (size_t i = 0; arguments[i] != NULL && 3 + i < 15; i++)
-        argv[3 + i] = arguments[i];
+    const char *argv[16] = {"git", "-C", cli_dir(c)};
+    va_list args;
+    va_start(args, c);
+    for (size_t i = 3; (argv[i] = va_arg(args, const char *)) != NULL; i++)
+        ST_ASSERT(i + 1 < sizeof argv / sizeof argv[0]);
+    va_end(args);
     struct st_buf text = {.alloc = st_alloc_libc()};
     struct st_process git = {.argv = argv, .environment = {elsewhere}, .take = take, .arg = &text};
     int status = st_process_run(&git);
     st_buf_add_char(&text, '\0');
-    const char *line = text.failed ? "" : text.p;
-    if (out != NULL)
-        (void)snprintf(out, size, "%.*s", (int)strcspn(line, "\n"), line);
-    if (text.failed || git.signal != 0)
-        status = -1;
+    const char *line = NULL;
+    if (status == 0 && !text.failed)
+        line = cli_format(c, "%.*s", (int)strcspn(text.p, "\n"), text.p);
     st_buf_release(&text);
-    return status;
+    return line;
 }
 
-bool git_program(char out[PATH_MAX])
+const char *git_program(struct cli *c)
 {
-    return st_program_path(out) && strpbrk(out, "'%") == NULL;
+    char path[ST_PATH_SIZE];
+    return st_program_path(path) && strpbrk(path, "'%") == NULL ? cli_format(c, "'%s'", path)
+                                                                : NULL;
 }

@@ -3,15 +3,13 @@
 #ifndef ST_CLI_GIT_CALL_H
 #define ST_CLI_GIT_CALL_H
 
-#include <limits.h>
-#include <stdbool.h>
-#include <stddef.h>
+#include "cli/base/cli.h"
 
-/* Runs `git -C DIR ARGUMENTS`; the first line of its output goes to out. Its exit status, -1 when
- * it cannot be run. */
-int git_call(const char *dir, const char *const arguments[], char *out, size_t size);
+/* Runs git in cli_dir(). Returns the first line of its output (see cli_format()), or NULL if it
+ * fails. The arguments end with NULL. */
+const char *git_call(struct cli *c, ...) __attribute__((sentinel));
 
-/* The path of this program, which Git's shell can be given in single quotes. False: it cannot. */
-bool git_program(char out[PATH_MAX]);
+/* The path of this program, quoted for Git's shell. NULL: it cannot be quoted. */
+const char *git_program(struct cli *c);
 
 #endif

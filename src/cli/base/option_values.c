@@ -1,7 +1,9 @@
 /* option_values.c - reads the values of options and arguments: numbers, times and texts. */
 #include "cli/base/cli.h"
 
+#include <ctype.h>
 #include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -37,28 +39,38 @@ uint64_t cli_ms(const struct cli *c, const struct cli_option *option, uint64_t d
     return given != NULL ? given->ms : default_ms;
 }
 
-int cli_need_option(struct cli *c, const struct cli_option *option, const char *what)
+int cli_choice(const struct cli *c, const struct cli_option *option, int default_index)
 {
-    return cli_given(c, option) ? 0 : cli_usage(c, "%s is missing", what);
+    const char *value = cli_value(c, option), *p = option->arg;
+    if (value == NULL)
+        return default_index;
+    for (int index = 0; *p != '\0'; index++) {
+        size_t n = strcspn(p, "|");
+        if (strlen(value) == n && strncmp(value, p, n) == 0)
+            return index;
+        p += n + (p[n] == '|');
+    }
+    return -1;
 }
 
-int cli_number(struct cli *c, const char *what, const char *text, uint64_t max, uint64_t *out)
+const char *cli_need_option(struct cli *c, const struct cli_option *option, const char *what)
 {
-    char shown[CLI_SHOWN_SIZE];
-    uint64_t n = 0;
-    const char *p = text;
+    if (!cli_given(c, option))
+        cli_usage(c, "%s is missing", what);
+    return cli_value(c, option);
+}
 
-    for (; *p >= '0' && *p <= '9'; p++) {
-        uint64_t digit = (uint64_t)(*p - '0');
-        if (digit > max || n > (max - digit) / 10)
-            return cli_usage(c, "%s is at most %llu", what, (unsigned long long)max);
-        n = n * 10 + digit;
-    }
-    if (p == text || *p != '\0')
-        return cli_usage(c, "%s takes a whole number, not `%s`", what,
-                         out_clean(text, shown, sizeof(shown)));
-    *out = n;
-    return 0;
+uint64_t cli_number(struct cli *c, const char *what, const char *text, uint64_t max)
+{
+    if (text == NULL)
+        return 0;
+    char *end;
+    uint64_t n = strtoull(text, &end, 10);
+    if (!isdigit((unsigned char)text[0]) || *end != '\0')
+        cli_usage(c, "%s takes a whole number, not `%s`", what, cli_shown(text).text);
+    else if (n > max)
+        cli_usage(c, "%s is at most %" PRIu64, what, max);
+    return c->status == 0 ? n : 0;
 }
 
 /* The whole of text as a span. False if it is none, or longer than 100 years. */
@@ -69,15 +81,11 @@ static bool parse_span(const char *text, uint64_t *ms)
         uint64_t ms;
     } units[] = {{"ms", 1},      {"", 1000},     {"s", 1000},     {"m", 60000},
                  {"min", 60000}, {"h", 3600000}, {"d", 86400000}, {"w", 604800000}};
-    uint64_t n = 0;
-    const char *p = text;
+    char *p;
+    uint64_t n = strtoull(text, &p, 10);
 
-    for (; *p >= '0' && *p <= '9'; p++) {
-        if (n > 4000000000000)
-            return false;
-        n = n * 10 + (uint64_t)(*p - '0');
-    }
-    for (size_t i = 0; p != text && i < sizeof(units) / sizeof(units[0]); i++) {
+    for (size_t i = 0; isdigit((unsigned char)text[0]) && i < sizeof(units) / sizeof(units[0]);
+         i++) {
         if (strcmp(p, units[i].unit) != 0)
             continue;
         *ms = n * units[i].ms;
@@ -86,13 +94,13 @@ static bool parse_span(const char *text, uint64_t *ms)
     return false;
 }
 
-int cli_duration(struct cli *c, const char *what, const char *text, uint64_t *ms)
+uint64_t cli_duration(struct cli *c, const char *what, const char *text)
 {
-    char shown[CLI_SHOWN_SIZE];
-    if (parse_span(text, ms))
-        return 0;
-    return cli_usage(c, "%s takes a duration such as 500ms, 10s, 5m or 2h, not `%s`", what,
-                     out_clean(text, shown, sizeof(shown)));
+    uint64_t ms = 0;
+    if (text != NULL && !parse_span(text, &ms))
+        cli_usage(c, "%s takes a duration such as 500ms, 10s, 5m or 2h, not `%s`", what,
+                  cli_shown(text).text);
+    return ms;
 }
 
 /* strptime(3), but only the exact form: no spaces, no missing zeros. Moves *p behind it. */
@@ -149,100 +157,86 @@ static bool parse_zone(const char **p, int64_t *ms)
     return true;
 }
 
-int cli_time(struct cli *c, const char *what, const char *text, bool end_of_day, uint64_t *ms)
+static bool parse_time(const char *p, bool end_of_day, int64_t *ms)
 {
-    char shown[CLI_SHOWN_SIZE];
-    const char *p = text;
+    if (!parse_day(&p, ms))
+        return false;
+    if (*p != '\0')
+        return strchr("Tt ", *p++) != NULL && parse_clock(&p, ms) && parse_zone(&p, ms) &&
+               *p == '\0';
+    *ms += end_of_day ? 86400000 - 1 : 0;
+    return true;
+}
+
+uint64_t cli_time(struct cli *c, const struct cli_option *option, bool end_of_day)
+{
+    const char *text = cli_value(c, option);
     int64_t at = 0;
     uint64_t span;
-    bool good = false;
 
-    if (parse_span(text, &span)) {
-        uint64_t now = cli_now(c);
-        *ms = span < now ? now - span : 1;
+    if (text == NULL)
         return 0;
-    }
-    if (parse_day(&p, &at)) {
-        if (*p == '\0' && end_of_day)
-            at += 86400000 - 1;
-        if (*p == '\0')
-            good = true;
-        else if (*p == 'T' || *p == 't' || *p == ' ')
-            good = (p++, parse_clock(&p, &at)) && parse_zone(&p, &at) && *p == '\0';
-    }
-    if (!good || at < 0)
-        return cli_usage(c,
-                         "%s takes a time such as 2026-11-23, 2026-11-23T10:00:00Z or 2h (ago), "
-                         "not `%s`",
-                         what, out_clean(text, shown, sizeof(shown)));
-    *ms = at == 0 ? 1 : (uint64_t)at; /* 0 means "no bound" to the library */
-    return 0;
+    if (parse_span(text, &span))
+        at = (int64_t)out_now_ms() - (int64_t)span;
+    else if (!parse_time(text, end_of_day, &at) || at < 0)
+        cli_usage(c,
+                  "%s takes a time such as 2026-11-23, 2026-11-23T10:00:00Z or 2h (ago), not `%s`",
+                  option->name, cli_shown(text).text);
+    return at > 0 ? (uint64_t)at : 1; /* 0 means "no bound" to the library */
 }
 
 /* --- texts ------------------------------------------------------------------------------------ */
 
-int cli_name_check(struct cli *c, const char *what, const char *name)
+void cli_name_check(struct cli *c, const char *what, const char *name)
 {
-    size_t n = strlen(name);
-    if (n == 0)
-        return cli_error(c, STRATA_INVALID, NULL, "%s is empty", what);
-    if (n > STRATA_NAME_SIZE_MAX)
-        return cli_error(c, STRATA_LIMIT, "put the text into the value, with a short name",
-                         "%s is %zu bytes long; the limit is %d", what, n, STRATA_NAME_SIZE_MAX);
-    return 0;
+    if (name != NULL && name[0] == '\0')
+        cli_refuse(c, STRATA_INVALID, NULL, "%s is empty", what);
+    if (name != NULL && strlen(name) > STRATA_NAME_SIZE_MAX)
+        cli_refuse(c, STRATA_LIMIT, "put the text into the value, with a short name",
+                   "%s is %zu bytes long; the limit is %d", what, strlen(name),
+                   STRATA_NAME_SIZE_MAX);
 }
 
-int cli_subject_check(struct cli *c)
+void cli_subject_check(struct cli *c)
 {
-    int status = cli_name_check(c, "ENTITY", c->args[0]);
-    if (status == 0 && c->arg_count > 1)
-        status = cli_name_check(c, "ATTRIBUTE", c->args[1]);
-    return status;
+    cli_name_check(c, "ENTITY", c->args[0]);
+    if (c->arg_count > 1)
+        cli_name_check(c, "ATTRIBUTE", c->args[1]);
 }
 
-/* The bytes of a file or of standard input. */
-static int read_source(struct cli *c, const char *what, const char *arg, size_t max,
-                       const char *shown, struct cli_text *out)
+static struct cli_words source_name(const char *arg)
 {
-    bool is_stdin = strcmp(arg, "-") == 0;
+    return cli_shown(arg[0] == '-' ? "standard input" : arg + 1);
+}
+
+/* Any bytes; of more than max, a few more than that. */
+static struct st_str read_bytes(struct cli *c, const char *what, const char *arg, size_t max)
+{
+    struct st_str text = {0};
+    bool is_stdin = arg != NULL && strcmp(arg, "-") == 0;
 
     if (is_stdin && c->stdin_used)
-        return cli_usage(c, "only one argument can be `-` (standard input)");
+        cli_usage(c, "only one argument can be `-` (standard input)");
+    if (arg == NULL || c->status != 0)
+        return text;
+    if (strncmp(arg, "@@", 2) == 0)
+        return st_str_of(arg + 1);
+    if (!is_stdin && (arg[0] != '@' || arg[1] == '\0'))
+        return st_str_of(arg);
     c->stdin_used |= is_stdin;
     /* Two bytes more: one for a newline at the end, one to know that the text is too long. */
-    char *bytes = st_file_read(is_stdin ? NULL : arg + 1, max + 2, &out->n);
-    if (bytes == NULL)
-        return cli_error(c, errno == ENOMEM ? STRATA_NO_MEMORY : STRATA_INVALID,
-                         is_stdin ? NULL
-                                  : "@ reads a file; a text that starts with @ is written with @@",
-                         "%s: cannot read %s: %s", what, shown, strerror(errno));
-    if (out->n > 0 && bytes[out->n - 1] == '\n' && out->n <= max + 1)
-        out->n--;
-    json_t *text = json_stringn_nocheck(bytes, out->n);
-    free(bytes);
-    if (cli_append(c->texts, text) != 0)
-        return cli_error(c, STRATA_NO_MEMORY, NULL, "out of memory");
-    out->p = json_string_value(text);
-    return 0;
-}
-
-/* Any bytes; of more than max, a few more than that. `shown` names where they are from. */
-static int read_bytes(struct cli *c, const char *what, const char *arg, size_t max,
-                      char shown[CLI_SHOWN_SIZE], struct cli_text *out)
-{
-    bool is_source = strcmp(arg, "-") == 0 || (arg[0] == '@' && arg[1] != '@' && arg[1] != '\0');
-
-    *out = (struct cli_text){0};
-    if (!is_source) {
-        out->p = arg[0] == '@' && arg[1] == '@' ? arg + 1 : arg;
-        out->n = strlen(out->p);
-        return 0;
+    char *bytes = st_file_read(is_stdin ? NULL : arg + 1, max + 2, &text.n);
+    if (bytes != NULL) {
+        if (text.n > 0 && bytes[text.n - 1] == '\n' && text.n <= max + 1)
+            text.n--;
+        text.p = st_arena_text(&c->texts, (struct st_str){bytes, text.n});
     }
-    if (arg[0] == '-')
-        (void)snprintf(shown, CLI_SHOWN_SIZE, "standard input");
-    else
-        out_clean(arg + 1, shown, CLI_SHOWN_SIZE);
-    return read_source(c, what, arg, max, shown, out);
+    if (text.p == NULL)
+        cli_refuse(c, errno == ENOMEM ? STRATA_NO_MEMORY : STRATA_INVALID,
+                   is_stdin ? NULL : "@ reads a file; a text that starts with @ is written with @@",
+                   "%s: cannot read %s: %s", what, source_name(arg).text, strerror(errno));
+    free(bytes);
+    return text;
 }
 
 /* Reads the rest of standard input, so that SIGPIPE does not kill the writing process. */
@@ -255,30 +249,29 @@ static void drain_input(void)
     while (n > 0 || (n < 0 && errno == EINTR));
 }
 
-int cli_output_read(struct cli *c, const char *what, const char *arg, size_t max,
-                    struct cli_text *out)
+struct st_str cli_output_option(struct cli *c, const struct cli_option *option, size_t max)
 {
-    char shown[CLI_SHOWN_SIZE];
-    int status = read_bytes(c, what, arg, max, shown, out);
-    if (status == 0 && strcmp(arg, "-") == 0)
+    struct st_str text = read_bytes(c, option->name, cli_value(c, option), max);
+    if (c->stdin_used && c->status == 0)
         drain_input();
-    if (out->n > max)
-        out->n = max;
-    return status;
+    if (text.n > max)
+        text.n = max;
+    return text;
 }
 
-int cli_text_read(struct cli *c, const char *what, const char *arg, size_t max,
-                  struct cli_text *out)
+struct st_str cli_text(struct cli *c, const char *what, const char *arg, size_t max)
 {
-    char shown[CLI_SHOWN_SIZE] = "";
-    int status = read_bytes(c, what, arg, max, shown, out);
-    if (status == 0 && out->n > max)
-        status = cli_error(c, STRATA_LIMIT, "keep the text in a file and its name in the value",
-                           "%s is longer than the limit of %zu bytes", what, max);
-    const char *nul = status == 0 ? memchr(out->p, '\0', out->n) : NULL;
-    if (nul != NULL)
-        status = cli_error(c, STRATA_INVALID, "values are text",
-                           "%s from %s has a NUL byte at offset %zu", what, shown,
-                           (size_t)(nul - out->p));
-    return status;
+    struct st_str text = read_bytes(c, what, arg, max);
+    if (text.n > max)
+        cli_refuse(c, STRATA_LIMIT, "keep the text in a file and its name in the value",
+                   "%s is longer than the limit of %zu bytes", what, max);
+    if (text.p != NULL && strlen(text.p) < text.n)
+        cli_refuse(c, STRATA_INVALID, "values are text", "%s from %s has a NUL byte at offset %zu",
+                   what, source_name(arg).text, strlen(text.p));
+    return text;
+}
+
+struct st_str cli_text_option(struct cli *c, const struct cli_option *option)
+{
+    return cli_text(c, option->name, cli_value(c, option), STRATA_VALUE_SIZE_MAX);
 }

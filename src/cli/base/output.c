@@ -7,8 +7,31 @@
 #include "cli/base/cli.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <string.h>
+
+#define WRAPPED_STATUS_BASE 110
+#define MESSAGE_SIZE        1024
+
+char *cli_format(struct cli *c, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    size_t size = (size_t)vsnprintf(NULL, 0, format, args) + 1;
+    va_end(args);
+    char *text = st_arena_take(&c->texts, size);
+    cli_need_memory(text != NULL);
+    va_start(args, format);
+    (void)vsnprintf(text, size, format, args);
+    va_end(args);
+    return text;
+}
+
+json_t *cli_array(struct cli *c)
+{
+    json_t *array = json_array();
+    cli_need_memory(cli_append(c->arrays, array) == 0);
+    return array;
+}
 
 /* --- errors and notes ------------------------------------------------------------------------- */
 
@@ -20,30 +43,40 @@ int cli_flush(struct cli *c)
     return c->output_error;
 }
 
-static void print_error(struct cli *c, int code, const char *message, const char *hint)
+int cli_exit(const struct cli *c, int code)
 {
-    if (c->json) {
-        json_t *e =
-            json_pack("{s:i,s:{s:s,s:o,s:o}}", "schema_version", 1, "error", "code",
-                      strata_code_name(code), "message", out_json_text(message, strlen(message)),
-                      "hint", out_json_text(hint, strlen(hint)));
-        if (e != NULL)
-            (void)json_dumpf(e, stderr, JSON_COMPACT | JSON_ENSURE_ASCII);
-        (void)fputc('\n', stderr);
-        json_decref(e);
-        return;
-    }
-    (void)fprintf(stderr, "strata: %s\n", message);
-    if (hint[0] != '\0')
-        (void)fprintf(stderr, "hint: %s\n", hint);
+    return strata_code_exit(code) + (cli_has(c->command, CLI_WRAPS) ? WRAPPED_STATUS_BASE : 0);
+}
+
+/* Takes the value. */
+static void put_json_message(const char *kind, json_t *value)
+{
+    json_t *line = json_pack("{s:i,s:o}", "schema_version", 1, kind, value);
+    (void)json_dumpf(line, stderr, JSON_COMPACT | JSON_ENSURE_ASCII);
+    (void)fputc('\n', stderr);
+    json_decref(line);
+}
+
+static int print_error(struct cli *c, int code, const char *raw_hint, const char *format,
+                       va_list args)
+{
+    char raw[MESSAGE_SIZE], message[MESSAGE_SIZE], hint[MESSAGE_SIZE];
+
+    (void)cli_flush(c);
+    (void)vsnprintf(raw, sizeof raw, format, args);
+    out_clean(raw[0] != '\0' ? raw : strata_code_name(code), message, sizeof message);
+    out_clean(raw_hint != NULL ? raw_hint : "", hint, sizeof hint);
+    if (c->json)
+        put_json_message("error", json_pack("{s:s,s:s,s:s}", "code", strata_code_name(code),
+                                            "message", message, "hint", hint));
+    else
+        (void)fprintf(stderr, "strata: %s%s%s\n", message, hint[0] != '\0' ? "\nhint: " : "", hint);
+    return cli_exit(c, code);
 }
 
 int cli_fail_with(struct cli *c, int code, const strata_error *error)
 {
-    char message[1024], hint[1024];
-    out_clean(error->message, message, sizeof(message));
-    out_clean(error->hint, hint, sizeof(hint));
-    return cli_error(c, code, hint, "%s", message[0] != '\0' ? message : strata_code_name(code));
+    return cli_error(c, code, error->hint, "%s", error->message);
 }
 
 int cli_fail(struct cli *c, int code)
@@ -54,10 +87,8 @@ int cli_fail(struct cli *c, int code)
 
 int cli_recorded(struct cli *c)
 {
-    char message[1024];
-    out_clean(strata_last_error(c->s)->message, message, sizeof(message));
     return cli_error(c, STRATA_OUTCOME_UNKNOWN, "check the state before you do it again",
-                     "it is recorded, but cannot be shown: %s", message);
+                     "it is recorded, but cannot be shown: %s", strata_last_error(c->s)->message);
 }
 
 int cli_fail_midway(struct cli *c, int code, size_t recorded)
@@ -68,51 +99,54 @@ int cli_fail_midway(struct cli *c, int code, size_t recorded)
                      "only a part was recorded (%s)", strata_code_name(code));
 }
 
+int cli_cannot_write(struct cli *c, const char *path)
+{
+    return cli_error(c, STRATA_IO, NULL, "cannot write %s: %s", path, strerror(errno));
+}
+
 int cli_error(struct cli *c, int code, const char *hint, const char *format, ...)
 {
-    char message[1024];
     va_list args;
-
-    (void)cli_flush(c);
     va_start(args, format);
-    (void)vsnprintf(message, sizeof(message), format, args);
+    int status = print_error(c, code, hint, format, args);
     va_end(args);
-    print_error(c, code, message, hint != NULL ? hint : "");
-    return strata_code_exit(code);
+    return status;
+}
+
+int cli_refuse(struct cli *c, int code, const char *hint, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    if (c->status == 0)
+        c->status = print_error(c, code, hint, format, args);
+    va_end(args);
+    return c->status;
 }
 
 int cli_usage(struct cli *c, const char *format, ...)
 {
-    char message[1024], hint[128];
-    va_list args;
-
-    va_start(args, format);
-    (void)vsnprintf(message, sizeof(message), format, args);
-    va_end(args);
+    const char *hint = "see: strata help";
     if (c->command != NULL)
-        (void)snprintf(hint, sizeof(hint), "see: strata help %s", c->command->name);
-    else
-        (void)snprintf(hint, sizeof(hint), "see: strata help");
-    print_error(c, STRATA_USAGE, message, hint);
-    return strata_code_exit(STRATA_USAGE);
+        hint = cli_format(c, "%s %s", hint, c->command->name);
+    va_list args;
+    va_start(args, format);
+    if (c->status == 0)
+        c->status = print_error(c, STRATA_USAGE, hint, format, args);
+    va_end(args);
+    return c->status;
 }
 
 static void tell(struct cli *c, const char *kind, const char *format, va_list args)
 {
-    char raw[1024], message[1024];
+    char raw[MESSAGE_SIZE], message[MESSAGE_SIZE];
 
     (void)cli_flush(c); /* the answer first: it must arrive even if stderr has no reader */
     (void)vsnprintf(raw, sizeof(raw), format, args);
     out_clean(raw, message, sizeof(message));
-    if (!c->json) {
+    if (c->json)
+        put_json_message(kind, json_string(message));
+    else
         (void)fprintf(stderr, "strata: %s: %s\n", kind, message);
-        return;
-    }
-    json_t *line = json_pack("{s:i,s:s}", "schema_version", 1, kind, message);
-    if (line != NULL)
-        (void)json_dumpf(line, stderr, JSON_COMPACT | JSON_ENSURE_ASCII);
-    (void)fputc('\n', stderr);
-    json_decref(line);
 }
 
 void cli_note(struct cli *c, const char *format, ...)
@@ -164,11 +198,51 @@ int cli_json(struct cli *c, json_t *data)
     return cli_json_line(c, json_pack("{s:i,s:o}", "schema_version", 1, "data", data));
 }
 
+int cli_pack(struct cli *c, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    json_t *data = json_vpack_ex(NULL, 0, format, args);
+    va_end(args);
+    return cli_json(c, data);
+}
+
+json_t *cli_with(json_t *object, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    json_t *members = json_vpack_ex(NULL, 0, format, args);
+    va_end(args);
+    if (json_object_update_new(object, members) == 0)
+        return object;
+    json_decref(object);
+    return NULL;
+}
+
+json_t *cli_string(const char *text)
+{
+    return out_json_text(text, strlen(text));
+}
+
+int cli_done(struct cli *c, const char *id, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    if (!c->quiet) {
+        cli_vput(format, args);
+        (void)putchar('\n');
+    } else if (id != NULL) {
+        (void)puts(id);
+    }
+    va_end(args);
+    return 0;
+}
+
 bool cli_list_next(struct cli *c)
 {
     c->more = c->limit != 0 && c->listed == c->limit;
     c->listed += !c->more;
-    return !c->more;
+    return !c->more && !ferror(stdout);
 }
 
 size_t cli_list_limit(const struct cli *c)
@@ -190,15 +264,6 @@ int cli_listed(struct cli *c, int code, const char *key, const char *none)
     if (c->listed == 0)
         cli_note(c, "%s", none);
     return 0;
-}
-
-/* --- time ------------------------------------------------------------------------------------- */
-
-uint64_t cli_now(struct cli *c)
-{
-    if (c->now_ms == 0)
-        c->now_ms = out_now_ms();
-    return c->now_ms;
 }
 
 bool cli_confirm(void)

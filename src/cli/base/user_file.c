@@ -6,16 +6,16 @@
 
 #include <errno.h>
 
-char *user_file_read(const char *path)
+char *user_file_read(struct cli *c, const char *path)
 {
     struct st_buf text = {.alloc = st_alloc_libc()};
     struct st_fault fault;
     enum st_code code = st_file_get(path, USER_FILE_SIZE_MAX, &text, NULL, &fault);
     if (code == ST_NOT_FOUND)
-        return errno == ENOENT ? strdup("") : NULL;
+        return errno == ENOENT ? cli_format(c, "%s", "") : NULL;
     st_buf_add_char(&text, '\0');
-    if (code == ST_OK && !text.failed && strlen(text.p) == text.n - 1)
-        return text.p;
+    bool good = code == ST_OK && !text.failed && strlen(text.p) == text.n - 1;
+    char *copy = good ? cli_format(c, "%s", text.p) : NULL;
     int error = text.failed          ? ENOMEM
                 : code == ST_OK      ? EINVAL
                 : code == ST_LIMIT   ? EFBIG
@@ -23,11 +23,11 @@ char *user_file_read(const char *path)
                                      : fault.system;
     st_buf_release(&text);
     errno = error;
-    return NULL;
+    return copy;
 }
 
-bool user_file_replace(const char *path, const char *text, size_t n)
+bool user_file_replace(const char *path, const char *text)
 {
     struct st_draft draft;
-    return st_draft_write(&draft, path, (struct st_str){text, n}, true) && st_draft_commit(&draft);
+    return st_draft_write(&draft, path, st_str_of(text), true) && st_draft_commit(&draft);
 }

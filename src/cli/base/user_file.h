@@ -6,18 +6,17 @@
 #ifndef ST_CLI_USER_FILE_H
 #define ST_CLI_USER_FILE_H
 
-#include <stdbool.h>
-#include <stddef.h>
+#include "cli/base/cli.h"
 
 /* Such files have a page or two. Bytes. */
 #define USER_FILE_SIZE_MAX (1024 * 1024)
 
-/* The text with a NUL behind it, to be freed; "" when there is no file. NULL with errno: it cannot
+/* The text (see cli_format()); "" when there is no file. NULL with errno: it cannot
  * be read; ELOOP: it is a symbolic link; EFBIG: too long; EISDIR: no regular file; EINVAL: it has a
  * NUL, so is no text. */
-char *user_file_read(const char *path);
+char *user_file_read(struct cli *c, const char *path);
 
 /* Flushed, with the mode of the file that it replaces. False with errno: that file is as it was. */
-bool user_file_replace(const char *path, const char *text, size_t n);
+bool user_file_replace(const char *path, const char *text);
 
 #endif

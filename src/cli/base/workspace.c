@@ -8,14 +8,8 @@
 
 static bool agent_valid(const char *name)
 {
-    size_t n = strlen(name);
-    bool good = n > 0 && n <= STRATA_AGENT_SIZE_MAX && name[0] != '.' && name[0] != '-';
-    for (size_t i = 0; good && i < n; i++) {
-        char ch = name[i];
-        good = (ch >= 'a' && ch <= 'z') || (ch >= 'A' && ch <= 'Z') || (ch >= '0' && ch <= '9') ||
-               ch == '.' || ch == '_' || ch == '-';
-    }
-    return good;
+    size_t n = strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-");
+    return n > 0 && name[n] == '\0' && n <= STRATA_AGENT_SIZE_MAX && strchr(".-", name[0]) == NULL;
 }
 
 /* The base name of the work tree around dir; of dir itself outside of any. */
@@ -25,16 +19,13 @@ static void default_agent(struct cli *c)
     if (!strata_work_tree(c->dir, path))
         return;
     const char *base = strrchr(path, '/');
-    if (base == NULL || !agent_valid(base + 1))
-        return;
-    (void)snprintf(c->agent_buffer, sizeof(c->agent_buffer), "%s", base + 1);
-    c->agent = c->agent_buffer;
+    if (base != NULL && agent_valid(base + 1))
+        c->agent = cli_format(c, "%s", base + 1);
 }
 
 int cli_find_agent(struct cli *c)
 {
     const char *name = cli_value(c, &opt_agent), *source = "--agent";
-    char shown[96];
 
     if (name == NULL) {
         name = getenv("STRATA_AGENT");
@@ -45,12 +36,12 @@ int cli_find_agent(struct cli *c)
         }
     }
     if (strlen(name) > STRATA_AGENT_SIZE_MAX)
-        return cli_error(c, STRATA_LIMIT, NULL, "%s is %zu bytes long; the limit is %d", source,
-                         strlen(name), STRATA_AGENT_SIZE_MAX);
+        return cli_refuse(c, STRATA_LIMIT, NULL, "%s is %zu bytes long; the limit is %d", source,
+                          strlen(name), STRATA_AGENT_SIZE_MAX);
     if (!agent_valid(name))
-        return cli_error(
-            c, STRATA_INVALID, "letters, digits, dot, underscore and dash; no dot or dash in front",
-            "%s: `%s` is not a valid agent name", source, out_clean(name, shown, sizeof(shown)));
+        return cli_refuse(c, STRATA_INVALID,
+                          "letters, digits, dot, underscore and dash; no dot or dash in front",
+                          "%s: `%s` is not a valid agent name", source, cli_shown(name).text);
     c->agent = name;
     return 0;
 }
@@ -87,16 +78,20 @@ static void update_files(struct cli *c, unsigned flags)
                  strata_last_error(c->s)->message);
 }
 
+const char *cli_dir(const struct cli *c)
+{
+    return c->dir != NULL ? c->dir : ".";
+}
+
 int cli_open(struct cli *c)
 {
-    int status = cli_find_agent(c);
-    if (status != 0)
-        return status;
+    if (c->status != 0 || cli_find_agent(c) != 0)
+        return c->status;
     strata_options options = cli_open_options(c);
     strata_error error = {0};
     int code = strata_open(c->dir, &options, &c->s, &error);
     if (code != STRATA_OK)
-        return cli_fail_with(c, code, &error);
+        return cli_refuse(c, code, error.hint, "%s", error.message);
     update_files(c, STRATA_FILES_EDITS);
     return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;
 }
@@ -111,6 +106,6 @@ int cli_need_agent(struct cli *c)
 {
     if (c->agent != NULL)
         return 0;
-    return cli_error(c, STRATA_USAGE, "give --agent NAME or set STRATA_AGENT",
-                     "the agent has no name: the directory's name is not a valid agent name");
+    return cli_refuse(c, STRATA_USAGE, "give --agent NAME or set STRATA_AGENT",
+                      "the agent has no name: the directory's name is not a valid agent name");
 }

@@ -1,18 +1,18 @@
 /* cmd_count.c - `strata count`. It does not wait for the disk. */
 #include "cli/base/cli.h"
 
-/* "+5", "-3". The sign has to be there: `count builds 5` could mean "set it to 5". */
-static int read_delta(struct cli *c, const char *text, int64_t *delta)
-{
-    uint64_t n;
-    char shown[64];
+#include <inttypes.h>
 
-    out_clean(text, shown, sizeof(shown));
-    if (text[0] != '+' && text[0] != '-')
-        return cli_usage(c, "write +N or -N, not `%s`: a counter is changed, never set", shown);
-    int status = cli_number(c, "N", text + 1, STRATA_DELTA_MAX, &n);
-    *delta = text[0] == '+' ? (int64_t)n : -(int64_t)n;
-    return status;
+/* "+5", "-3". The sign has to be there: `count builds 5` could mean "set it to 5". */
+static int64_t read_delta(struct cli *c, const char *text)
+{
+    if (text[0] != '+' && text[0] != '-') {
+        cli_usage(c, "write +N or -N, not `%s`: a counter is changed, never set",
+                  cli_shown(text).text);
+        return 0;
+    }
+    int64_t n = (int64_t)cli_number(c, "N", text + 1, STRATA_DELTA_MAX);
+    return text[0] == '+' ? n : -n;
 }
 
 static int visit_counter(void *arg, const char *name, int64_t total)
@@ -20,8 +20,7 @@ static int visit_counter(void *arg, const char *name, int64_t total)
     json_t *totals = arg;
     if (totals != NULL)
         return json_object_set_new(totals, name, json_integer(total)) == 0 ? 0 : STRATA_NO_MEMORY;
-    out_put_name(stdout, name);
-    (void)printf(" = %lld\n", (long long)total);
+    cli_line("%s = %" PRId64, cli_name(name).text, total);
     return ferror(stdout) ? 1 : 0;
 }
 
@@ -33,29 +32,24 @@ static int list_counters(struct cli *c)
         json_decref(totals);
         return cli_fail(c, code);
     }
-    return c->json ? cli_json(c, json_pack("{s:o}", "counters", totals)) : 0;
+    return c->json ? cli_pack(c, "{s:o}", "counters", totals) : 0;
 }
 
 static int print_total(struct cli *c, int64_t total, const char *id)
 {
     if (c->json)
-        return cli_json(c, json_pack("{s:s,s:I,s:s?}", "name", c->args[0], "total",
-                                     (json_int_t)total, "id", id));
+        return cli_pack(c, "{s:s,s:I,s:s?}", "name", c->args[0], "total", (json_int_t)total, "id",
+                        id);
     (void)printf("%lld\n", (long long)total);
     return 0;
 }
 
 static int cmd_count(struct cli *c)
 {
-    int64_t value = 0;
-    int status = c->arg_count > 0 ? cli_name_check(c, "NAME", c->args[0]) : 0;
-
-    if (status == 0 && c->arg_count > 1)
-        status = read_delta(c, c->args[1], &value);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    cli_name_check(c, "NAME", c->args[0]);
+    int64_t value = c->arg_count > 1 ? read_delta(c, c->args[1]) : 0;
+    if (cli_open(c) != 0)
+        return c->status;
     if (c->arg_count == 0)
         return list_counters(c);
     if (c->arg_count > 1) {

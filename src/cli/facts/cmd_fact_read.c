@@ -14,25 +14,19 @@ static const struct cli_option opt_until = {"--until", 0, "T", "only writes at o
 static const struct cli_option opt_all_absent = {"--all", 0, NULL,
                                                  "include attributes that were unset", 0};
 
-/* A rival value in a note: enough to recognise it. */
-#define PENDING_VALUE_MAX 200
-
 /* --- get -------------------------------------------------------------------------------------- */
 
 static void tell_pending(struct cli *c, const strata_attribute *a)
 {
-    char value[PENDING_VALUE_MAX], age[OUT_AGE_SIZE];
-
     for (size_t i = 0; i < a->count; i++) {
         const strata_item *item = &a->items[i];
         if (item->kind == STRATA_ITEM_MEMBER || item->shown || item == a->shown)
             continue;
-        cli_age(c, item->time_ms, age);
         bool absent = item->kind == STRATA_ITEM_ABSENT;
-        out_clean(absent ? "unset" : item->value, value, sizeof(value));
-        cli_note(c, "pending for %s %s: %s%s (%s on %s, %s)", a->entity, a->attribute,
-                 absent ? "" : "= ", value, item->agent[0] != '\0' ? item->agent : "unnamed",
-                 item->replica, age);
+        cli_note(c, "pending for %s %s: %s%s (%s)", a->entity, a->attribute,
+                 absent ? "unset" : "= ",
+                 cli_cut(item->value, item->value_size, CLI_VALUE_SHOWN).text,
+                 cli_origin(item->agent, item->replica, item->time_ms).text);
     }
     cli_note(c, "written in two places at once; to settle: strata pending");
 }
@@ -40,15 +34,10 @@ static void tell_pending(struct cli *c, const strata_attribute *a)
 static int cmd_fact_get(struct cli *c)
 {
     strata_attribute a = {0};
-    uint64_t as_of = 0;
-    int status = cli_subject_check(c);
-
-    if (status == 0 && cli_given(c, &opt_as_of))
-        status = cli_time(c, "--as-of", cli_value(c, &opt_as_of), true, &as_of);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    cli_subject_check(c);
+    uint64_t as_of = cli_time(c, &opt_as_of, true);
+    if (cli_open(c) != 0)
+        return c->status;
     int code = strata_fact_get(c->s, c->args[0], c->args[1], as_of, &a);
     if (code == STRATA_NOT_FOUND)
         return cli_error(c, code, a.pending ? "other values are pending: strata pending" : NULL,
@@ -88,11 +77,10 @@ static int visit_attribute(void *arg, const strata_attribute *a)
         return 1;
     (void)snprintf(page->entity, sizeof(page->entity), "%s", a->entity);
     (void)snprintf(page->attribute, sizeof(page->attribute), "%s", a->attribute);
-    if (!page->c->json) {
-        cli_put_attribute(page->c, stdout, a);
-        return ferror(stdout) ? 1 : 0;
-    }
-    return cli_append(page->c->list, out_json_attribute(a));
+    if (page->c->json)
+        return cli_append(page->c->list, out_json_attribute(a));
+    out_put_attribute(stdout, out_now_ms(), a);
+    return 0;
 }
 
 /* "entity/attribute": the last slash divides; a slash in an attribute is %2F, a percent %25. */
@@ -109,25 +97,27 @@ static void cursor_text(const struct page *page, char out[4 * STRATA_NAME_SIZE_M
     out[n] = '\0';
 }
 
-static int cursor_parse(struct cli *c, const char *text, struct page *at)
+static void cursor_parse(struct cli *c, const char *text, strata_fact_query *query)
 {
-    const char *slash = strrchr(text, '/');
-    size_t n = 0, m = 0;
+    char *entity = cli_format(c, "%s", text), *slash = strrchr(entity, '/');
 
-    if (slash == NULL || slash == text || slash[1] == '\0')
-        return cli_usage(c, "--after takes ENTITY/ATTRIBUTE, as an earlier page named it");
-    n = (size_t)(slash - text);
-    if (n > STRATA_NAME_SIZE_MAX || strlen(slash + 1) > 3 * STRATA_NAME_SIZE_MAX)
-        return cli_error(c, STRATA_LIMIT, NULL, "--after is longer than names can be");
-    memcpy(at->entity, text, n);
-    at->entity[n] = '\0';
-    for (const char *p = slash + 1; *p != '\0' && m < STRATA_NAME_SIZE_MAX; p++) {
+    if (slash == NULL || slash == entity || slash[1] == '\0') {
+        cli_usage(c, "--after takes ENTITY/ATTRIBUTE, as an earlier page named it");
+        return;
+    }
+    *slash = '\0';
+    char *attribute = slash + 1;
+    if (strlen(entity) > STRATA_NAME_SIZE_MAX || strlen(attribute) > 3 * STRATA_NAME_SIZE_MAX)
+        cli_refuse(c, STRATA_LIMIT, NULL, "--after is longer than names can be");
+    size_t n = 0;
+    for (const char *p = attribute; *p != '\0' && n < STRATA_NAME_SIZE_MAX; p++) {
         bool slash_sign = strncmp(p, "%2F", 3) == 0, percent_sign = strncmp(p, "%25", 3) == 0;
-        at->attribute[m++] = slash_sign ? '/' : percent_sign ? '%' : *p;
+        attribute[n++] = slash_sign ? '/' : *p;
         p += slash_sign || percent_sign ? 2 : 0;
     }
-    at->attribute[m] = '\0';
-    return 0;
+    attribute[n] = '\0';
+    query->after_entity = entity;
+    query->after_attribute = attribute;
 }
 
 static int print_page(struct cli *c, struct page *page, int code, const char *key)
@@ -140,8 +130,8 @@ static int print_page(struct cli *c, struct page *page, int code, const char *ke
     if (c->more && pages)
         cursor_text(page, next);
     if (c->json)
-        return cli_json(c, json_pack("{s:O,s:b,s:s?}", key, c->list, "more", c->more, "next",
-                                     next[0] != '\0' ? next : NULL));
+        return cli_pack(c, "{s:O,s:b,s:s?}", key, c->list, "more", c->more, "next",
+                        next[0] != '\0' ? next : NULL);
     if (c->more && pages)
         cli_note(c, "there is more; continue with: --after '%s' (or --limit N)", next);
     else if (c->more)
@@ -151,67 +141,43 @@ static int print_page(struct cli *c, struct page *page, int code, const char *ke
     return 0;
 }
 
-static int read_filters(struct cli *c, strata_fact_query *query)
-{
-    int status = 0;
-    query->attribute = cli_value(c, &opt_attribute);
-    query->agent = cli_value(c, &opt_author);
-    query->with_absent = cli_given(c, &opt_all_absent);
-    if (query->attribute != NULL)
-        status = cli_name_check(c, "--attribute", query->attribute);
-    if (status == 0 && cli_given(c, &opt_since))
-        status = cli_time(c, "--since", cli_value(c, &opt_since), false, &query->since_ms);
-    if (status == 0 && cli_given(c, &opt_until))
-        status = cli_time(c, "--until", cli_value(c, &opt_until), true, &query->until_ms);
-    if (status == 0 && cli_given(c, &opt_as_of))
-        status = cli_time(c, "--as-of", cli_value(c, &opt_as_of), true, &query->as_of_ms);
-    return status;
-}
-
 static int cmd_fact_list(struct cli *c)
 {
-    strata_fact_query query = {.size = sizeof(query)};
-    struct page page = {.c = c}, after = {0};
-    int status = c->arg_count > 0 ? cli_subject_check(c) : 0;
+    struct page page = {.c = c};
+    strata_fact_query query = {.size = sizeof(query),
+                               .entity = c->args[0],
+                               .attribute = cli_value(c, &opt_attribute),
+                               .agent = cli_value(c, &opt_author),
+                               .with_absent = cli_given(c, &opt_all_absent),
+                               .facts_only = true,
+                               .limit = cli_list_limit(c)};
 
-    if (status == 0)
-        status = read_filters(c, &query);
-    if (status == 0 && cli_given(c, &opt_after)) {
-        status = cursor_parse(c, cli_value(c, &opt_after), &after);
-        query.after_entity = after.entity;
-        query.after_attribute = after.attribute;
-    }
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
-    query.entity = c->arg_count > 0 ? c->args[0] : NULL;
-    query.facts_only = true;
-    query.limit = cli_list_limit(c);
+    cli_subject_check(c);
+    cli_name_check(c, "--attribute", query.attribute);
+    query.since_ms = cli_time(c, &opt_since, false);
+    query.until_ms = cli_time(c, &opt_until, true);
+    query.as_of_ms = cli_time(c, &opt_as_of, true);
+    if (cli_given(c, &opt_after))
+        cursor_parse(c, cli_value(c, &opt_after), &query);
+    if (cli_open(c) != 0)
+        return c->status;
     return print_page(c, &page, strata_fact_each(c->s, &query, visit_attribute, &page), "facts");
 }
 
-#define SEARCH_SIZE_MAX 4096
+#define SEARCH_SIZE_MAX 4094
 
 static int cmd_search(struct cli *c)
 {
     struct page page = {.c = c};
-    char words[SEARCH_SIZE_MAX];
-    size_t n = 0;
+    const char *words = c->args[0];
 
-    for (size_t i = 0; i < c->arg_count; i++) {
-        size_t size = strlen(c->args[i]);
-        if (n + size + 2 > sizeof(words))
-            return cli_error(c, STRATA_LIMIT, NULL, "WORDS is longer than the limit of %d bytes",
-                             SEARCH_SIZE_MAX - 2);
-        memcpy(words + n, c->args[i], size);
-        n += size;
-        words[n++] = ' ';
-    }
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
-    words[n - 1] = '\0';
+    for (size_t i = 1; i < c->arg_count && strlen(words) <= SEARCH_SIZE_MAX; i++)
+        words = cli_format(c, "%s %s", words, c->args[i]);
+    if (strlen(words) > SEARCH_SIZE_MAX)
+        cli_refuse(c, STRATA_LIMIT, NULL, "WORDS is longer than the limit of %d bytes",
+                   SEARCH_SIZE_MAX);
+    if (cli_open(c) != 0)
+        return c->status;
     return print_page(
         c, &page, strata_search(c->s, words, cli_list_limit(c), visit_attribute, &page), "matches");
 }

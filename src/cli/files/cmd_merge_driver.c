@@ -15,11 +15,10 @@
 #include "store/system/process.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* Bytes of a value in a line for people; --json and Git have it whole. */
-#define SHOWN_MAX 200
 /* Git's own default, and the longest that makes sense in a line. */
 #define MARKER_SIZE_DEFAULT 7
 #define MARKER_SIZE_MAX     1000
@@ -73,36 +72,28 @@ static void note_json(struct driver *d, const struct st_jsonl_note *n)
     bool listed = st_jsonl_listed(n->kind);
     json_t *o = json_pack("{s:s,s:o,s:s}", "what", kind_name(n->kind), "id", raw_json(n->id),
                           "side", side_names[n->side]);
-    int bad = o == NULL;
-    if (!bad && n->line > 0)
-        bad |= json_object_set_new(o, "line", json_integer((json_int_t)n->line));
-    if (!bad && n->field.p != NULL)
-        bad |= json_object_set_new(o, "field", raw_json(n->field));
-    if (!bad && listed)
-        bad |= json_object_set_new(o, "shown", raw_json(n->shown));
-    if (!bad && n->fields.n > 0)
-        bad |= json_object_set_new(o, "fields", raw_json(n->fields));
-    if (!bad && (n->kind == ST_JSONL_FIELD || n->kind == ST_JSONL_WHOLE))
-        bad |= json_object_set_new(o, "other", raw_json(n->other));
-    if (bad)
-        d->no_memory = true;
-    else
-        add_json(d, listed, o);
+    if (n->line > 0)
+        o = cli_with(o, "{s:I}", "line", (json_int_t)n->line);
+    if (n->field.p != NULL)
+        o = cli_with(o, "{s:o}", "field", raw_json(n->field));
+    if (listed)
+        o = cli_with(o, "{s:o}", "shown", raw_json(n->shown));
+    if (n->fields.n > 0)
+        o = cli_with(o, "{s:o}", "fields", raw_json(n->fields));
+    if (n->kind == ST_JSONL_FIELD || n->kind == ST_JSONL_WHOLE)
+        o = cli_with(o, "{s:o}", "other", raw_json(n->other));
+    add_json(d, listed, o);
 }
 
-static void put_raw(struct st_str raw)
+/* For people; --json and Git have the whole value. */
+static struct cli_words shown(struct st_str raw)
 {
-    if (raw.p == NULL)
-        (void)fputs("nothing", stderr);
-    else
-        out_put_text(stderr, raw.p, raw.n, SHOWN_MAX);
+    return raw.p != NULL ? cli_cut(raw.p, raw.n, CLI_VALUE_SHOWN) : (struct cli_words){"nothing"};
 }
 
 static void begin_note(const struct driver *d)
 {
-    (void)fputs("strata: ", stderr);
-    out_put_text(stderr, d->path, strlen(d->path), 0);
-    (void)fputs(": ", stderr);
+    (void)fprintf(stderr, "strata: %s: ", cli_cut(d->path, strlen(d->path), CLI_CUT_MAX).text);
 }
 
 static void note_text(const struct driver *d, const struct st_jsonl_note *n)
@@ -110,35 +101,21 @@ static void note_text(const struct driver *d, const struct st_jsonl_note *n)
     const char *side = side_names[n->side];
     const char *other = side_names[ST_JSONL_OURS + ST_JSONL_THEIRS - n->side];
     begin_note(d);
-    switch (n->kind) {
-    case ST_JSONL_KEPT:
-        put_raw(n->id);
-        (void)fprintf(stderr, ": deleted by %s, changed by %s", other, side);
-        if (n->fields.n > 0)
-            (void)fputs(": ", stderr);
-        out_put_text(stderr, n->fields.p != NULL ? n->fields.p : "", n->fields.n, SHOWN_MAX);
-        (void)fputs(": kept\n", stderr);
-        return;
-    case ST_JSONL_DUPLICATE:
-        (void)fprintf(stderr, "line %zu of %s: a second record with the id ", n->line, side);
-        put_raw(n->id);
-        (void)fputs(": kept\n", stderr);
-        return;
-    case ST_JSONL_BROKEN:
-        (void)fprintf(stderr, "line %zu of %s is not JSON, left as it is: ", n->line, side);
-        put_raw(n->shown);
-        (void)fputc('\n', stderr);
-        return;
-    default:
-        put_raw(n->id);
-        (void)fputc(' ', stderr);
-        put_raw(n->field.p != NULL ? n->field : ST_STR("(the whole record)"));
-        (void)fprintf(stderr, ": changed by both: %s: ", side);
-        put_raw(n->shown);
-        (void)fprintf(stderr, "; not taken, %s: ", other);
-        put_raw(n->other);
-        (void)fputc('\n', stderr);
-    }
+    if (n->kind == ST_JSONL_KEPT)
+        (void)fprintf(stderr, "%s: deleted by %s, changed by %s%s%s: kept\n", shown(n->id).text,
+                      other, side, n->fields.n > 0 ? ": " : "",
+                      cli_cut(n->fields.p, n->fields.n, CLI_VALUE_SHOWN).text);
+    else if (n->kind == ST_JSONL_DUPLICATE)
+        (void)fprintf(stderr, "line %zu of %s: a second record with the id %s: kept\n", n->line,
+                      side, shown(n->id).text);
+    else if (n->kind == ST_JSONL_BROKEN)
+        (void)fprintf(stderr, "line %zu of %s is not JSON, left as it is: %s\n", n->line, side,
+                      shown(n->shown).text);
+    else
+        (void)fprintf(stderr, "%s %s: changed by both: %s: %s; not taken, %s: %s\n",
+                      shown(n->id).text,
+                      shown(n->field.p != NULL ? n->field : ST_STR("(the whole record)")).text,
+                      side, shown(n->shown).text, other, shown(n->other).text);
 }
 
 static void visit_note(void *arg, const struct st_jsonl_note *n)
@@ -168,18 +145,15 @@ static void visit_overlap(void *arg, size_t line, struct st_str base, struct st_
         return;
     }
     begin_note(d);
-    (void)fprintf(stderr, "line %zu of ours: changed by both, kept both: ours: ", line);
-    put_raw(a);
-    (void)fputs("; theirs: ", stderr);
-    put_raw(b);
-    (void)fputc('\n', stderr);
+    (void)fprintf(stderr, "line %zu of ours: changed by both, kept both: ours: %s; theirs: %s\n",
+                  line, shown(a).text, shown(b).text);
 }
 
 /* The report of --json goes to standard error: standard output belongs to Git's user. */
 static int finish(struct driver *d, const char *format, bool merged)
 {
     if (d->c->arg_count > 4)
-        d->pending_count = merge_conflicts_write(&d->conflicts, d->c, d->path);
+        d->pending_count = merge_conflicts_write(&d->conflicts, d->path);
     if (!d->c->json) {
         if (d->listed_count > 0 && !d->c->quiet)
             (void)fprintf(stderr,
@@ -192,7 +166,7 @@ static int finish(struct driver *d, const char *format, bool merged)
     }
     json_t *report = json_pack(
         "{s:i,s:{s:o,s:s,s:b,s:I,s:I,s:I,s:O,s:O}}", "schema_version", 1, "data", "file",
-        out_json_text(d->path, strlen(d->path)), "format", format, "clean", merged, "merged_count",
+        cli_string(d->path), "format", format, "clean", merged, "merged_count",
         (json_int_t)d->merged_count, "listed_count", (json_int_t)d->listed_count, "pending_count",
         (json_int_t)d->pending_count, "merged", d->merged, "listed", d->listed);
     if (report == NULL || d->no_memory) {
@@ -249,15 +223,18 @@ static int write_beside(struct driver *d, struct st_str text)
                                                         : system_error(d->c, "write beside", ours);
 }
 
-static int replace(struct driver *d)
+/* Puts the draft in the place of OURS, and reports. */
+static int replace(struct driver *d, const char *format, bool merged)
 {
-    return st_draft_commit(&d->draft) ? 0 : system_error(d->c, "replace", d->draft.path);
+    return st_draft_commit(&d->draft) ? finish(d, format, merged)
+                                      : system_error(d->c, "replace", d->draft.path);
 }
 
-static int write_out(struct driver *d)
+/* Ends a merge whose result is d->out, unless memory ran out. */
+static int write_out(struct driver *d, const char *format, bool complete)
 {
-    int status = write_beside(d, st_buf_str(&d->out));
-    return status != 0 ? status : replace(d);
+    int status = complete ? write_beside(d, st_buf_str(&d->out)) : out_of_memory(d->c);
+    return status != 0 ? status : replace(d, format, true);
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */
@@ -275,18 +252,14 @@ static int merge_jsonl(struct driver *d)
                         side_names[fault.side], ST_JSONL_LINE_MAX);
         return 1;
     }
-    if (code != ST_OK)
-        return out_of_memory(d->c);
-    int status = write_out(d);
-    return status != 0 ? status : finish(d, "jsonl", true);
+    return write_out(d, "jsonl", code == ST_OK);
 }
 
 /* `git merge-file` on the draft. Its exit status: conflicts, 0 for none, over 127 for an
  * error; -1: there is no git. */
 static int run_merge_file(const struct driver *d)
 {
-    char marker[48];
-    (void)snprintf(marker, sizeof marker, "--marker-size=%llu", (unsigned long long)d->marker_size);
+    const char *marker = cli_format(d->c, "--marker-size=%" PRIu64, d->marker_size);
     const char *argv[] = {"git",
                           "merge-file",
                           "--quiet",
@@ -321,10 +294,7 @@ static int merge_both(struct driver *d)
     enum st_code code = st_lines_merge_each(
         st_buf_str(&d->text[ST_JSONL_BASE]), st_buf_str(&d->text[ST_JSONL_OURS]),
         st_buf_str(&d->text[ST_JSONL_THEIRS]), ST_KEEP_BOTH, &d->out, visit_overlap, d);
-    if (code != ST_OK)
-        return out_of_memory(d->c);
-    int status = write_out(d);
-    return status != 0 ? status : finish(d, "text", true);
+    return write_out(d, "text", code == ST_OK);
 }
 
 static void visit_view_overlap(void *arg, size_t line, const char *base, size_t base_size,
@@ -372,9 +342,7 @@ static bool merge_by_state(struct driver *d, int *status)
     free(merged);
     if (code != STRATA_OK && code != STRATA_NO_MEMORY)
         return false;
-    *status = code != STRATA_OK || d->out.failed ? out_of_memory(d->c) : write_out(d);
-    if (*status == 0)
-        *status = finish(d, "text", true);
+    *status = write_out(d, "text", code == STRATA_OK && !d->out.failed);
     return true;
 }
 
@@ -400,8 +368,7 @@ static int merge_text(struct driver *d)
         return 1;
     }
     d->listed_count = (size_t)conflicts;
-    status = replace(d);
-    return status != 0 ? status : finish(d, "text", conflicts == 0);
+    return replace(d, "text", conflicts == 0);
 }
 
 static bool is_jsonl(const struct driver *d)
@@ -422,16 +389,14 @@ static int cmd_merge_driver(struct cli *c)
         .files = {c->args[0], c->args[1], c->args[2]},
         .path = c->arg_count > 4 ? c->args[4] : c->args[1],
         .marker_size = MARKER_SIZE_DEFAULT,
+        .merged = cli_array(c),
+        .listed = cli_array(c),
+        .conflicts = {.c = c},
     };
-    if (c->arg_count > 3) {
-        int status = cli_number(c, "MARKER_SIZE", c->args[3], MARKER_SIZE_MAX, &d.marker_size);
-        if (status != 0)
-            return status;
-    }
-    if (c->json) {
-        d.merged = json_array();
-        d.listed = json_array();
-    }
+    if (c->arg_count > 3)
+        d.marker_size = cli_number(c, "MARKER_SIZE", c->args[3], MARKER_SIZE_MAX);
+    if (c->status != 0)
+        return c->status;
     st_buf_init(&d.out, st_alloc_libc());
     for (int s = 0; s < ST_JSONL_SIDES; s++)
         st_buf_init(&d.text[s], st_alloc_libc());
@@ -441,9 +406,6 @@ static int cmd_merge_driver(struct cli *c)
     st_buf_release(&d.out);
     for (int s = 0; s < ST_JSONL_SIDES; s++)
         st_buf_release(&d.text[s]);
-    merge_conflicts_release(&d.conflicts);
-    json_decref(d.merged);
-    json_decref(d.listed);
     return status;
 }
 

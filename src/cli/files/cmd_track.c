@@ -5,69 +5,37 @@
 #include "cli/files/git_driver_setup.h"
 #include "cli/files/git_records_setup.h"
 
-#include <string.h>
-
 static const struct cli_option opt_seen_file = {
     "--seen", 0, NULL, "the agent has read FILE: merge its next edit against the current text", 0};
 static const struct cli_option opt_take_file = {
     "--take", 0, NULL,
     "record the text of FILE as the next version, without a merge; missing lines are removed", 0};
 
-struct file_list {
-    json_t *list;
-    size_t count;
-};
-
 static int visit_file(void *arg, const strata_tracked *file)
 {
-    struct file_list *l = arg;
-    const char *path = file->path;
-    l->count++;
-    if (l->list != NULL)
-        return cli_append(l->list,
-                          json_pack("{s:o,s:b,s:b}", "file", out_json_text(path, strlen(path)),
-                                    "pattern", file->pattern, "held", file->held));
-    out_put_text(stdout, path, strlen(path), 0);
-    (void)fputs(file->pattern ? " (and what matches later)\n"
-                : file->held  ? " (as Git has put it there, until it is edited)\n"
-                              : "\n",
-                stdout);
-    return 0;
-}
-
-static int list_files(struct cli *c)
-{
-    struct file_list l = {.list = c->json ? json_array() : NULL};
-    int code = strata_file_each(c->s, visit_file, &l);
-    if (code != STRATA_OK) {
-        json_decref(l.list);
-        return cli_fail(c, code);
-    }
+    struct cli *c = arg;
+    c->listed++;
     if (c->json)
-        return cli_json(c, json_pack("{s:o}", "files", l.list));
-    if (l.count == 0)
-        cli_note(c, "no file is tracked here; `strata track MEMORY.md` tracks one");
+        return cli_append(c->list, json_pack("{s:o,s:b,s:b}", "file", cli_string(file->path),
+                                             "pattern", file->pattern, "held", file->held));
+    const char *held = file->held ? " (as Git has put it there, until it is edited)" : "";
+    cli_line("%s%s", file->path, file->pattern ? " (and what matches later)" : held);
     return 0;
 }
 
 /* Calls fn for every FILE; the first that fails ends it. */
 static int each_file(struct cli *c, int (*fn)(strata *s, const char *path), const char *did)
 {
-    json_t *files = c->json ? json_array() : NULL;
     for (size_t i = 0; i < c->arg_count; i++) {
         int code = fn(c->s, c->args[i]);
-        if (code != STRATA_OK) {
-            json_decref(files);
+        if (code != STRATA_OK)
             return cli_fail(c, code);
-        }
-        if (files != NULL)
-            (void)json_array_append_new(files, out_json_text(c->args[i], strlen(c->args[i])));
-        else if (!c->quiet) {
-            out_put_text(stdout, c->args[i], strlen(c->args[i]), 0);
-            (void)printf(" %s\n", did);
-        }
+        if (c->json)
+            (void)cli_append(c->list, cli_string(c->args[i]));
+        else if (!c->quiet)
+            cli_line("%s %s", c->args[i], did);
     }
-    return c->json ? cli_json(c, json_pack("{s:o}", "files", files)) : 0;
+    return c->json ? cli_pack(c, "{s:O}", "files", c->list) : 0;
 }
 
 static int cmd_track(struct cli *c)
@@ -81,7 +49,8 @@ static int cmd_track(struct cli *c)
     if (status != 0)
         return status;
     if (c->arg_count == 0)
-        return list_files(c);
+        return cli_listed(c, strata_file_each(c->s, visit_file, c), "files",
+                          "no file is tracked here; `strata track MEMORY.md` tracks one");
     if (seen)
         return each_file(c, strata_file_seen, "is marked as read");
     if (take)
@@ -89,36 +58,28 @@ static int cmd_track(struct cli *c)
     status = each_file(c, strata_track, "is tracked");
     /* Where a person has agreed that records travel with commits, Git merges the file with us,
      * too. */
-    if (status == 0 && git_records_wanted(strata_state_dir(c->s), NULL))
-        status = git_driver_tracked(c, c->dir != NULL ? c->dir : ".");
+    if (status == 0 && git_records_wanted(c, NULL))
+        status = git_driver_tracked(c);
     return status;
 }
 
 static int cmd_untrack(struct cli *c)
 {
-    int status = cli_open(c);
-    return status != 0 ? status
-                       : each_file(c, strata_untrack, "is no longer tracked; its text stays");
+    return each_file(c, strata_untrack, "is no longer tracked; its text stays");
 }
 
 static int cmd_append(struct cli *c)
 {
-    struct cli_text text = {0};
-    int status = cli_text_read(c, "TEXT", c->args[1], STRATA_VALUE_SIZE_MAX, &text);
-    if (status == 0)
-        status = cli_open(c);
-    if (status == 0) {
-        int code = strata_append(c->s, c->args[0], text.p, text.n);
-        if (code != STRATA_OK)
-            status = cli_fail(c, code);
-        else if (c->json)
-            status = cli_json(c, json_pack("{s:o,s:I}", "file",
-                                           out_json_text(c->args[0], strlen(c->args[0])), "bytes",
-                                           (json_int_t)text.n));
-        else if (!c->quiet)
-            (void)printf("appended to %s\n", c->args[0]);
-    }
-    return status;
+    struct st_str text = cli_text(c, "TEXT", c->args[1], STRATA_VALUE_SIZE_MAX);
+    if (cli_open(c) != 0)
+        return c->status;
+    int code = strata_append(c->s, c->args[0], text.p, text.n);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:o,s:I}", "file", cli_string(c->args[0]), "bytes",
+                        (json_int_t)text.n);
+    return cli_done(c, NULL, "appended to %s", c->args[0]);
 }
 
 /* clang-format off */
@@ -139,7 +100,7 @@ const struct cli_command cli_track_commands[] = {
      cmd_track, 0},
     {"untrack", "FILE ...", 1, 1024, {NULL}, "stop tracking a file",
      "The file stays as it is, and so does its history.",
-     {{"strata untrack MEMORY.md", "make it an ordinary file again"}}, cmd_untrack, 0},
+     {{"strata untrack MEMORY.md", "make it an ordinary file again"}}, cmd_untrack, CLI_OPENS},
     {"append", "FILE TEXT", 2, 2, {NULL}, "append a line to a file",
      "Appends the text in one write. Once the command has answered, the text is on disk. Many "
      "processes can append at once. The file need not be tracked.",

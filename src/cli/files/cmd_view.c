@@ -23,31 +23,24 @@ static json_t *view_json(const strata_view *v)
     const char *subject = v->subject[0] != '\0' ? v->subject : NULL;
     bool queue = is_queue(v->name);
     return json_pack("{s:s,s:s?,s:s?,s:o,s:b}", "name", v->name, "entity", queue ? NULL : subject,
-                     "channel", queue ? subject : NULL, "file",
-                     out_json_text(v->path, strlen(v->path)), "committed", v->committed);
+                     "channel", queue ? subject : NULL, "file", cli_string(v->path), "committed",
+                     v->committed);
 }
 
 /* --entity, or of a queue --channel. */
-static int subject_of(struct cli *c, const char **subject)
+static const char *subject_of(struct cli *c)
 {
     bool queue = is_queue(c->args[0]);
     if (cli_given(c, queue ? &opt_entity_view : &opt_channel))
-        return cli_usage(c, queue ? "a queue takes --channel, not --entity"
-                                  : "only a queue takes --channel");
-    *subject = cli_value(c, queue ? &opt_channel : &opt_entity_view);
-    return 0;
+        cli_usage(c,
+                  queue ? "a queue takes --channel, not --entity" : "only a queue takes --channel");
+    return cli_value(c, queue ? &opt_channel : &opt_entity_view);
 }
 
 static void put_view(const strata_view *v)
 {
-    (void)fputs(v->name, stdout);
-    if (v->subject[0] != '\0') {
-        (void)fputs(" of ", stdout);
-        out_put_name(stdout, v->subject);
-    }
-    (void)fputs(" in ", stdout);
-    out_put_text(stdout, v->path, strlen(v->path), 0);
-    (void)fputs(v->committed ? ", committed\n" : "\n", stdout);
+    cli_line("%s%s%s in %s%s", v->name, v->subject[0] != '\0' ? " of " : "",
+             cli_name(v->subject).text, v->path, v->committed ? ", committed" : "");
 }
 
 static int cmd_view_add(struct cli *c)
@@ -55,15 +48,13 @@ static int cmd_view_add(struct cli *c)
     strata_view_options options = {
         .size = sizeof(options),
         .name = c->args[0],
+        .subject = subject_of(c),
         .path = cli_value(c, &opt_file),
         .committed = cli_given(c, &opt_committed),
     };
     strata_view v = {0};
-    int status = subject_of(c, &options.subject);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    if (cli_open(c) != 0)
+        return c->status;
     int code = strata_view_add(c->s, &options, &v);
     if (code != STRATA_OK)
         return cli_fail(c, code);
@@ -78,20 +69,15 @@ static int cmd_view_add(struct cli *c)
 
 static int cmd_view_remove(struct cli *c)
 {
-    const char *subject = NULL;
-    int status = subject_of(c, &subject);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    const char *subject = subject_of(c);
+    if (cli_open(c) != 0)
+        return c->status;
     int code = strata_view_remove(c->s, c->args[0], subject, cli_value(c, &opt_file));
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(c, json_pack("{s:s,s:b}", "name", c->args[0], "removed", 1));
-    if (!c->quiet)
-        (void)printf("%s is no longer shown there; the state is as it was\n", c->args[0]);
-    return 0;
+        return cli_pack(c, "{s:s,s:b}", "name", c->args[0], "removed", 1);
+    return cli_done(c, NULL, "%s is no longer shown there; the state is as it was", c->args[0]);
 }
 
 static int visit_view(void *arg, const strata_view *v)
@@ -118,13 +104,10 @@ static int cmd_view_render(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(c, json_pack("{s:I,s:I}", "taken_in", (json_int_t)r.taken_in, "written",
-                                     (json_int_t)r.written));
-    if (!c->quiet)
-        (void)printf("%zu %s recorded, %zu %s written\n", r.taken_in,
-                     r.taken_in == 1 ? "edit" : "edits", r.written,
-                     r.written == 1 ? "file" : "files");
-    return 0;
+        return cli_pack(c, "{s:I,s:I}", "taken_in", (json_int_t)r.taken_in, "written",
+                        (json_int_t)r.written);
+    return cli_done(c, NULL, "%s recorded, %s written", cli_count(r.taken_in, "edit", "edits").text,
+                    cli_count(r.written, "file", "files").text);
 }
 
 /* clang-format off */

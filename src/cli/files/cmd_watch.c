@@ -11,8 +11,7 @@ static int report(struct cli *c, const strata_files_result *r)
     char stamp[OUT_STAMP_SIZE];
     if (r->taken_in == 0 && r->written == 0)
         return 0;
-    c->now_ms = 0;
-    out_stamp(cli_now(c), stamp);
+    out_stamp(out_now_ms(), stamp);
     if (c->json)
         return cli_json_line(c,
                              json_pack("{s:s,s:I,s:I}", "time", stamp, "taken_in",

@@ -5,12 +5,12 @@
 #include "cli/base/cli.h"
 
 /* Whether git_driver_add() could be done. An exit status. */
-int git_driver_check(struct cli *c, const char *dir, const char *const *patterns, size_t count);
-/* For files of these patterns in the clone around dir. Doing it again is harmless. */
-int git_driver_add(struct cli *c, const char *dir, const char *const *patterns, size_t count);
+int git_driver_check(struct cli *c);
+/* For files of the patterns in c->repeated. Doing it again is harmless. */
+int git_driver_add(struct cli *c);
 /* For the files that are tracked in the workspace, which is open. */
-int git_driver_tracked(struct cli *c, const char *dir);
+int git_driver_tracked(struct cli *c);
 /* Both files are byte for byte as they were before. *removed: there was something. */
-int git_driver_remove(struct cli *c, const char *dir, bool *removed);
+int git_driver_remove(struct cli *c, bool *removed);
 
 #endif

@@ -6,7 +6,6 @@
 #include "cli/files/git_driver_setup.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Our lines in the hook. How they begin says whether the file was there before. */
@@ -18,105 +17,68 @@ static const char shell_line[] = "#!/bin/sh\n";
 /* What all forms of the call have. */
 static const char call_mark[] = "--before-push";
 
-#define LINE_SIZE (PATH_MAX + 80)
-
 /* --- the remotes ------------------------------------------------------------------------------ */
 
-static char *remotes_read(const char *state_dir, char path[PATH_MAX])
+static const char *remotes_path(struct cli *c)
 {
-    (void)snprintf(path, PATH_MAX, "%s/git-records", state_dir);
-    return user_file_read(path);
+    return cli_format(c, "%s/git-records", strata_state_dir(c->s));
 }
 
-bool git_records_wanted(const char *state_dir, const char *remote)
+bool git_records_wanted(struct cli *c, const char *remote)
 {
-    char path[PATH_MAX], *text = remotes_read(state_dir, path), *rest = text, *line;
-    bool found = false;
-    while (!found && (line = strsep(&rest, "\n")) != NULL)
-        found = line[0] != '\0' && (remote == NULL || strcmp(line, remote) == 0);
-    free(text);
-    return found;
-}
-
-static int remotes_add(struct cli *c, const char *state_dir, const char *remote)
-{
-    char path[PATH_MAX];
-    if (git_records_wanted(state_dir, remote))
-        return 0;
-    (void)snprintf(path, sizeof path, "%s/git-records", state_dir);
-    bool good = st_file_print(path, ST_FILE_APPEND, "%s\n", remote);
-    return good ? 0 : cli_error(c, STRATA_IO, NULL, "cannot write %s: %s", path, strerror(errno));
+    for (char *rest = user_file_read(c, remotes_path(c)), *line;
+         (line = strsep(&rest, "\n")) != NULL;)
+        if (line[0] != '\0' && (remote == NULL || strcmp(line, remote) == 0))
+            return true;
+    return false;
 }
 
 /* --- what git fetch gets ---------------------------------------------------------------------- */
 
-struct refspec {
-    char key[600], value[600];
-};
-
-static bool refspec_of(const char *remote, struct refspec *out)
+static const char *refspec_of(struct cli *c, const char *remote)
 {
-    int key = snprintf(out->key, sizeof out->key, "remote.%s.fetch", remote);
-    int value =
-        snprintf(out->value, sizeof out->value, "+refs/strata/*:refs/strata-remote/%s/*", remote);
-    return key < (int)sizeof out->key && value < (int)sizeof out->value;
+    return cli_format(c, "+refs/strata/*:refs/strata-remote/%s/*", remote);
 }
 
-static bool refspec_there(const char *dir, const struct refspec *r)
+static bool refspec_there(struct cli *c, const char *remote)
 {
-    const char *const ask[] = {"config", "--local", "--fixed-value", "--get-all", r->key,
-                               r->value, NULL};
-    return git_call(dir, ask, NULL, 0) == 0;
+    return git_call(c, "config", "--local", "--fixed-value", "--get-all",
+                    cli_format(c, "remote.%s.fetch", remote), refspec_of(c, remote), NULL) != NULL;
 }
 
 /* If a remote has no refspec, adding only ours would stop Git from fetching its branches. */
-static int refspec_add(struct cli *c, const char *dir, const char *remote)
+static int refspec_add(struct cli *c, const char *remote)
 {
-    struct refspec r;
-    char first[8];
-    if (!refspec_of(remote, &r))
-        return cli_error(c, STRATA_LIMIT, NULL, "the name of the remote is too long");
-    const char *const others[] = {"config", "--local", "--get-all", r.key, NULL};
-    const char *const add[] = {"config", "--local", "--add", r.key, r.value, NULL};
-    if (refspec_there(dir, &r))
+    const char *key = cli_format(c, "remote.%s.fetch", remote);
+    const char *filter = cli_format(c, "remote.%s.partialclonefilter", remote);
+    if (refspec_there(c, remote))
         return 0;
-    char filter[620];
-    (void)snprintf(filter, sizeof filter, "remote.%s.partialclonefilter", remote);
-    const char *const partial[] = {"config", "--get", filter, NULL};
-    if (git_call(dir, partial, first, sizeof first) == 0) {
+    if (git_call(c, "config", "--get", filter, NULL) != NULL)
         cli_warn(
             c,
             "`git fetch` of a partial clone leaves the records out: they come with `strata sync`");
-        return 0;
-    }
-    if (git_call(dir, others, first, sizeof first) != 0) {
+    else if (git_call(c, "config", "--local", "--get-all", key, NULL) == NULL)
         cli_warn(
             c,
             "`git fetch` has no list of what to get from %s: the records come with `strata sync`",
             remote);
-        return 0;
-    }
-    return git_call(dir, add, NULL, 0) == 0
-               ? 0
-               : cli_error(c, STRATA_IO, NULL, "--git-records: cannot change Git's configuration");
+    else if (git_call(c, "config", "--local", "--add", key, refspec_of(c, remote), NULL) == NULL)
+        return cli_error(c, STRATA_IO, NULL, "--git-records: cannot change Git's configuration");
+    return 0;
 }
 
 /* From whatever the remote is called now. */
-static bool refspec_remove(const char *dir, const char *remote, bool *removed)
+static bool refspec_remove(struct cli *c, const char *remote, bool *removed)
 {
-    struct refspec r;
-    const char *const find[] = {"config",        "--local",
-                                "--fixed-value", "--name-only",
-                                "--get-regexp",  "^remote\\..*\\.fetch$",
-                                r.value,         NULL};
-    const char *const forget[] = {"config", "--local", "--fixed-value", "--unset-all", r.key,
-                                  r.value,  NULL};
-    bool good = refspec_of(remote, &r);
-    while (good && git_call(dir, find, r.key, sizeof r.key) == 0) {
-        good = git_call(dir, forget, NULL, 0) == 0;
-        *removed = *removed || good;
+    const char *key, *value = refspec_of(c, remote);
+    while ((key = git_call(c, "config", "--local", "--fixed-value", "--name-only", "--get-regexp",
+                           "^remote\\..*\\.fetch$", value, NULL)) != NULL) {
+        if (git_call(c, "config", "--local", "--fixed-value", "--unset-all", key, value, NULL) ==
+            NULL)
+            return false;
+        *removed = true;
     }
-    return good;
+    return true;
 }
 
 /* --- local changes ---------------------------------------------------------------------------- */
@@ -127,37 +89,30 @@ static bool refspec_remove(const char *dir, const char *remote, bool *removed)
 static const char *const stash_keys[] = {"merge.autoStash", "rebase.autoStash"};
 #define STASH_VALUE "ON"
 
-static void stash_set(const char *dir, bool on)
+static void stash_set(struct cli *c, bool on)
 {
     for (size_t i = 0; i < sizeof stash_keys / sizeof *stash_keys; i++) {
-        const char *const ask[] = {"config", "--get", stash_keys[i], NULL};
-        const char *const set[] = {"config", "--local", stash_keys[i], STASH_VALUE, NULL};
-        const char *const unset[] = {
-            "config", "--local", "--fixed-value", "--unset", stash_keys[i], STASH_VALUE, NULL};
-        if (!on || git_call(dir, ask, NULL, 0) != 0) /* a person's own setting stays */
-            (void)git_call(dir, on ? set : unset, NULL, 0);
+        const char *key = stash_keys[i];
+        if (!on)
+            git_call(c, "config", "--local", "--fixed-value", "--unset", key, STASH_VALUE, NULL);
+        else if (git_call(c, "config", "--get", key, NULL) == NULL) /* a person's setting stays */
+            git_call(c, "config", "--local", key, STASH_VALUE, NULL);
     }
 }
 
 /* --- the hook --------------------------------------------------------------------------------- */
 
-/* <hooks>/pre-push, and whether that is the clone's own directory of hooks. */
-static bool hook_path(const char *dir, char out[PATH_MAX], bool *own)
+static bool has_own_hooks(struct cli *c)
 {
-    char hooks[PATH_MAX], other[16];
-    const char *const where[] = {"rev-parse", "--path-format=absolute", "--git-path", "hooks",
-                                 NULL};
-    const char *const elsewhere[] = {"config", "--get", "core.hooksPath", NULL};
-    *own = git_call(dir, elsewhere, other, sizeof other) != 0;
-    return git_call(dir, where, hooks, sizeof hooks) == 0 &&
-           snprintf(out, PATH_MAX, "%s/pre-push", hooks) < PATH_MAX;
+    return git_call(c, "config", "--get", "core.hooksPath", NULL) == NULL;
 }
 
-static bool call_line(char out[LINE_SIZE])
+/* A path from the directory of hooks; NULL if Git fails. */
+static const char *hook_path(struct cli *c, const char *name)
 {
-    char self[PATH_MAX];
-    return git_program(self) && snprintf(out, LINE_SIZE, "'%s' sync \"$1\" %s </dev/null || :\n",
-                                         self, call_mark) < LINE_SIZE;
+    const char *hooks =
+        git_call(c, "rev-parse", "--path-format=absolute", "--git-path", "hooks", NULL);
+    return hooks != NULL ? cli_format(c, "%s/%s", hooks, name) : NULL;
 }
 
 /* Whether the first line hands the file to a shell that reads our lines. */
@@ -180,93 +135,71 @@ static bool is_shell_script(const char *text)
     return false;
 }
 
-static void hook_by_hand(struct cli *c, const char *path, const char *why, const char *line)
-{
-    char shown[PATH_MAX];
-    cli_warn(c, "%s was not changed: %s. To send records before commits, add to that hook: %.*s",
-             out_clean(path, shown, sizeof shown), why, (int)strcspn(line, "\n"), line);
-}
-
 /* Our lines stand first: a hook may end early, and it needs its standard input. */
-static bool hook_write(const char *path, const char *text, const char *line)
+static bool hook_write(struct cli *c, const char *path, const char *text, const char *line)
 {
     bool fresh = text[0] == '\0';
     const char *head = fresh ? shell_line : text;
-    size_t first = strcspn(head, "\n") + 1, size = strlen(text) + LINE_SIZE + 256;
-    char *all = malloc(size);
-    if (all == NULL)
-        return false;
-    int n = snprintf(all, size, "%.*s%s%s%s%s", (int)first, head,
-                     fresh ? begin_mark_new : begin_mark, line, end_mark, head + first);
-    bool good = user_file_replace(path, all, (size_t)n) && (!fresh || st_file_set_mode(path, 0755));
-    free(all);
-    return good;
+    int first = (int)strcspn(head, "\n") + 1;
+    const char *all = cli_format(c, "%.*s%s%s\n%s%s", first, head,
+                                 fresh ? begin_mark_new : begin_mark, line, end_mark, head + first);
+    return user_file_replace(path, all) && (!fresh || st_file_set_mode(path, 0755));
 }
 
-static int hook_add(struct cli *c, const char *dir)
+static int hook_add(struct cli *c)
 {
-    char path[PATH_MAX], line[LINE_SIZE];
-    bool own;
-    if (!hook_path(dir, path, &own) || !call_line(line))
+    const char *path = hook_path(c, "pre-push"), *program = git_program(c), *why;
+    if (path == NULL || program == NULL)
         return cli_error(c, STRATA_INVALID, NULL, "--git-records: Git could not call this program");
+    const char *line = cli_format(c, "%s sync \"$1\" %s </dev/null || :", program, call_mark);
+    bool own = has_own_hooks(c);
     if (own)
         (void)st_directory_make_above(path, 0777);
-    char *text = user_file_read(path);
-    bool there = text != NULL && strstr(text, call_mark) != NULL;
-    const char *why = there          ? NULL
-                      : !own         ? "core.hooksPath names a directory that other programs manage"
-                      : text == NULL ? strerror(errno)
-                      : text[0] == '\0' && st_exists(path)         ? "it is empty"
-                      : text[0] != '\0' && !is_shell_script(text)  ? "it is not a shell script"
-                      : text[0] != '\0' && !st_is_executable(path) ? "it cannot be executed"
-                                                                   : NULL;
-    int status = 0;
-    if (why != NULL)
-        hook_by_hand(c, path, why, line);
-    else if (text != NULL && !there && !hook_write(path, text, line))
-        status = cli_error(c, STRATA_IO, NULL, "cannot write %s: %s", path, strerror(errno));
-    free(text);
-    return status;
+    const char *text = user_file_read(c, path);
+    if (text != NULL && strstr(text, call_mark) != NULL)
+        return 0;
+    if (!own)
+        why = "core.hooksPath names a directory that other programs manage";
+    else if (text == NULL)
+        why = strerror(errno);
+    else if (st_exists(path) && !is_shell_script(text))
+        why = text[0] == '\0' ? "it is empty" : "it is not a shell script";
+    else if (st_exists(path) && !st_is_executable(path))
+        why = "it cannot be executed";
+    else
+        return hook_write(c, path, text, line) ? 0 : cli_cannot_write(c, path);
+    cli_warn(c, "%s was not changed: %s. To send records before commits, add to that hook: %s",
+             path, why, line);
+    return 0;
 }
 
 /* Takes our lines out; a file that has nothing else goes, if it came with them. */
-static bool hook_remove(const char *dir, bool *removed)
+static bool hook_remove(struct cli *c, bool *removed)
 {
-    char path[PATH_MAX];
-    bool own;
-    char *text = hook_path(dir, path, &own) ? user_file_read(path) : NULL;
-    char *begin = text != NULL ? strstr(text, begin_mark) : NULL;
-    bool fresh = text != NULL && begin == NULL;
-    if (fresh)
-        begin = strstr(text, begin_mark_new);
+    const char *path = hook_path(c, "pre-push");
+    char *text = path != NULL ? user_file_read(c, path) : NULL;
+    if (text == NULL)
+        return true;
+    bool fresh = strstr(text, begin_mark) == NULL;
+    char *begin = strstr(text, fresh ? begin_mark_new : begin_mark);
     char *end = begin != NULL ? strstr(begin, end_mark) : NULL;
-    bool good = true;
-    if (end != NULL) {
-        end += sizeof end_mark - 1;
-        memmove(begin, end, strlen(end) + 1);
-        good = fresh && strcmp(text, shell_line) == 0 ? st_file_remove(path)
-                                                      : user_file_replace(path, text, strlen(text));
-        *removed = *removed || good;
-    }
-    free(text);
-    return good;
+    if (end == NULL)
+        return true;
+    end += sizeof end_mark - 1;
+    memmove(begin, end, strlen(end) + 1);
+    *removed = true;
+    return fresh && strcmp(text, shell_line) == 0 ? st_file_remove(path)
+                                                  : user_file_replace(path, text);
 }
 
-/* The hook that Git runs, or the one that it hands on to: husky keeps that one directory above. */
-static bool hook_there(const char *dir)
+/* Whether the hook calls Strata. */
+static bool hook_there(struct cli *c, const char *name)
 {
-    char path[PATH_MAX], above[PATH_MAX + 16];
-    bool own, there = false;
-    if (!hook_path(dir, path, &own))
+    const char *path = hook_path(c, name);
+    if (path == NULL)
         return true; /* unknown, so do not warn */
-    (void)snprintf(above, sizeof above, "%.*s/../pre-push", (int)(strrchr(path, '/') - path), path);
-    const char *const files[] = {path, above};
-    for (int i = 0; i < (own ? 1 : 2); i++) {
-        char *text = user_file_read(files[i]);
-        there = there || (text != NULL && strstr(text, call_mark) != NULL);
-        free(text);
-    }
-    return there;
+    const char *text = user_file_read(c, path);
+    return text != NULL && strstr(text, call_mark) != NULL;
 }
 
 /* --- both ------------------------------------------------------------------------------------- */
@@ -274,72 +207,59 @@ static bool hook_there(const char *dir)
 /* Records that travel with commits change the clone, so that is a question of its own. */
 bool git_records_ask(const char *remote)
 {
-    char name[512];
     (void)fprintf(stderr,
                   "Shall `git fetch` bring the records of %s, too, `git push` send yours before "
                   "the commits, `git pull` carry local changes along (autostash), and Git merge "
                   "tracked files with strata?\nThat changes the configuration of this clone and "
                   "its pre-push hook; `strata uninit` undoes it.",
-                  out_clean(remote, name, sizeof name));
+                  cli_shown(remote).text);
     return cli_confirm();
 }
 
-int git_records_add(struct cli *c, const char *dir, const char *remote)
+int git_records_add(struct cli *c, const char *remote)
 {
-    char url[8];
-    const char *const ask[] = {"remote", "get-url", "--", remote, NULL};
-    if (git_call(dir, ask, url, sizeof url) != 0)
+    if (git_call(c, "remote", "get-url", "--", remote, NULL) == NULL)
         return cli_error(c, STRATA_INVALID, "`git remote add` gives an address a name",
                          "--git-records: %s is not a remote of this clone", remote);
-    int status = remotes_add(c, strata_state_dir(c->s), remote);
+    const char *path = remotes_path(c);
+    if (!git_records_wanted(c, remote) && !st_file_print(path, ST_FILE_APPEND, "%s\n", remote))
+        return cli_cannot_write(c, path);
+    int status = refspec_add(c, remote);
     if (status == 0)
-        status = refspec_add(c, dir, remote);
+        status = hook_add(c);
     if (status == 0)
-        status = hook_add(c, dir);
-    if (status == 0)
-        stash_set(dir, true);
-    return status == 0 ? git_driver_tracked(c, dir) : status;
+        stash_set(c, true);
+    return status == 0 ? git_driver_tracked(c) : status;
 }
 
-int git_records_remove(struct cli *c, const char *dir, bool *removed)
+int git_records_remove(struct cli *c, bool *removed)
 {
-    char path[PATH_MAX], *text = remotes_read(strata_state_dir(c->s), path), *rest = text, *remote;
+    const char *path = remotes_path(c), *remote;
     bool good = true;
     *removed = false;
-    while (good && (remote = strsep(&rest, "\n")) != NULL)
-        good = remote[0] == '\0' || refspec_remove(dir, remote, removed);
-    if (text != NULL && text[0] != '\0') {
-        stash_set(dir, false);
-        good = hook_remove(dir, removed) && good;
+    for (char *rest = user_file_read(c, path); good && (remote = strsep(&rest, "\n")) != NULL;)
+        good = remote[0] == '\0' || refspec_remove(c, remote, removed);
+    if (git_records_wanted(c, NULL)) {
+        stash_set(c, false);
+        good = hook_remove(c, removed) && good;
     }
-    free(text);
-    if (good && !st_file_remove(path) && errno != ENOENT)
-        good = false;
-    return good ? 0
-                : cli_error(c, STRATA_IO, NULL, "cannot undo --git-records: %s", strerror(errno));
+    if (good && (st_file_remove(path) || errno == ENOENT))
+        return 0;
+    return cli_error(c, STRATA_IO, NULL, "cannot undo --git-records: %s", strerror(errno));
 }
 
-void git_records_check(const char *dir, const char *state_dir,
-                       void (*tell)(void *arg, const char *what), void *arg)
+void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what), void *arg)
 {
-    char path[PATH_MAX], what[PATH_MAX], *text = remotes_read(state_dir, path), *rest = text,
-                                         *remote;
-    bool any = false;
-    while ((remote = strsep(&rest, "\n")) != NULL) {
-        struct refspec r;
-        if (remote[0] == '\0')
-            continue;
-        any = true;
-        if (!refspec_of(remote, &r) || refspec_there(dir, &r))
-            continue;
-        (void)snprintf(
-            what, sizeof what,
-            "`git fetch` does not bring the records of %s any more: `strata sync %s --git-records`",
-            remote, remote);
-        tell(arg, what);
-    }
-    free(text);
-    if (any && !hook_there(dir))
+    char *rest = user_file_read(c, remotes_path(c)), *remote;
+    while ((remote = strsep(&rest, "\n")) != NULL)
+        if (remote[0] != '\0' && !refspec_there(c, remote))
+            tell(arg, cli_format(c,
+                                 "`git fetch` does not bring the records of %s any more: `strata "
+                                 "sync %s --git-records`",
+                                 remote, remote));
+    /* The hook that Git runs may hand on to another: husky keeps that one directory above. */
+    if (git_records_wanted(c, NULL) && !hook_there(c, "pre-push") &&
+        (has_own_hooks(c) || !hook_there(c, "../pre-push")))
         tell(arg, "`git push` does not send the records first, as its pre-push hook does not call "
                   "strata: `strata sync REMOTE --git-records`");
 }

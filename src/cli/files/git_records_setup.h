@@ -14,14 +14,13 @@
 /* Asks the person at the terminal. */
 bool git_records_ask(const char *remote);
 /* Git merges tracked files with strata then, too.
- * An exit status. What a person has to do by hand is a warning. `dir`: in the repository. */
-int git_records_add(struct cli *c, const char *dir, const char *remote);
+ * An exit status. What a person has to do by hand is a warning. */
+int git_records_add(struct cli *c, const char *remote);
 /* Undoes the changes to the refspec, the hook and autostash. */
-int git_records_remove(struct cli *c, const char *dir, bool *removed);
+int git_records_remove(struct cli *c, bool *removed);
 /* Whether a person has agreed to it for this remote; NULL: for any. */
-bool git_records_wanted(const char *state_dir, const char *remote);
+bool git_records_wanted(struct cli *c, const char *remote);
 /* Reports each missing part of the set-up. */
-void git_records_check(const char *dir, const char *state_dir,
-                       void (*tell)(void *arg, const char *what), void *arg);
+void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what), void *arg);
 
 #endif

@@ -1,22 +1,10 @@
 /* merge_conflicts.c - see merge_conflicts.h. */
 #include "cli/files/merge_conflicts.h"
-#include "store/system/alloc.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* The longest wait for a lock; short, because Git waits for the driver. Milliseconds. */
 #define WAIT_MS 2000
-
-static void add(struct merge_conflicts *k, char *place, struct st_str taken, struct st_str other)
-{
-    if (place == NULL || k->count == MERGE_CONFLICTS_MAX ||
-        !st_grow(&k->list, &k->cap, k->count + 1, sizeof(*k->list))) {
-        free(place);
-        return;
-    }
-    k->list[k->count++] = (strata_merge_conflict){place, {taken.p, taken.n}, {other.p, other.n}};
-}
 
 /* A JSON string as it reads, if that is simple. */
 static struct st_str plain(struct st_str json)
@@ -25,41 +13,35 @@ static struct st_str plain(struct st_str json)
     return simple ? (struct st_str){json.p + 1, json.n - 2} : json;
 }
 
-static char *place_of(struct st_str id, struct st_str field)
+static void add(struct merge_conflicts *k, const char *place, struct st_str taken,
+                struct st_str other)
 {
-    char *place = malloc(id.n + field.n + 3);
-    if (place != NULL)
-        (void)snprintf(place, id.n + field.n + 3, "%.*s%s%.*s", (int)id.n, id.p,
-                       field.n > 0 ? ": " : "", (int)field.n, field.n > 0 ? field.p : "");
-    return place;
+    if (k->count < MERGE_CONFLICTS_MAX)
+        k->list[k->count++] =
+            (strata_merge_conflict){place, {taken.p, taken.n}, {other.p, other.n}};
 }
 
 void merge_conflicts_note(struct merge_conflicts *k, const struct st_jsonl_note *n)
 {
     bool kept = n->kind == ST_JSONL_KEPT && !n->said_nothing;
-    if (n->kind == ST_JSONL_FIELD || n->kind == ST_JSONL_WHOLE || kept)
-        add(k, place_of(plain(n->id), n->field.p != NULL ? plain(n->field) : (struct st_str){0}),
-            n->shown, kept ? (struct st_str){0} : n->other);
+    if (n->kind != ST_JSONL_FIELD && n->kind != ST_JSONL_WHOLE && !kept)
+        return;
+    struct st_str id = plain(n->id), field = plain(n->field);
+    const char *place = cli_format(k->c, "%.*s", (int)id.n, id.p);
+    if (field.n > 0)
+        place = cli_format(k->c, "%s: %.*s", place, (int)field.n, field.p);
+    add(k, place, n->shown, kept ? (struct st_str){0} : n->other);
 }
 
 void merge_conflicts_overlap(struct merge_conflicts *k, size_t line, struct st_str ours,
                              struct st_str theirs)
 {
-    char *place = malloc(32);
-    if (place != NULL)
-        (void)snprintf(place, 32, "line %zu", line);
-    add(k, place, ours, theirs);
+    add(k, cli_format(k->c, "line %zu", line), ours, theirs);
 }
 
-static void not_kept(struct cli *c, const strata_error *error)
+size_t merge_conflicts_write(struct merge_conflicts *k, const char *path)
 {
-    char message[512];
-    cli_warn(c, "cannot record the conflicts for `strata pending`: %s",
-             out_clean(error->message, message, sizeof(message)));
-}
-
-size_t merge_conflicts_write(struct merge_conflicts *k, struct cli *c, const char *path)
-{
+    struct cli *c = k->c;
     strata_error error = {0};
     strata *s = NULL;
     size_t kept = 0;
@@ -75,18 +57,10 @@ size_t merge_conflicts_write(struct merge_conflicts *k, struct cli *c, const cha
         return 0;
     if (code == STRATA_OK) {
         code = strata_merge_keep(s, path, k->list, k->count, &kept);
-        if (code != STRATA_OK)
-            error = *strata_last_error(s);
+        error = *strata_last_error(s);
     }
     if (code != STRATA_OK)
-        not_kept(c, &error);
+        cli_warn(c, "cannot record the conflicts for `strata pending`: %s", error.message);
     strata_close(s);
     return kept;
-}
-
-void merge_conflicts_release(struct merge_conflicts *k)
-{
-    for (size_t i = 0; i < k->count; i++)
-        free((char *)(uintptr_t)k->list[i].place);
-    free(k->list);
 }

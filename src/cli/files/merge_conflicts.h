@@ -10,8 +10,9 @@
 #define MERGE_CONFLICTS_MAX 1000
 
 struct merge_conflicts {
-    strata_merge_conflict *list; /* places are owned, values borrowed from what is merged */
-    size_t count, cap;
+    struct cli *c;
+    strata_merge_conflict list[MERGE_CONFLICTS_MAX]; /* values are borrowed from what is merged */
+    size_t count;
 };
 
 /* A field or a record that both changed, or that one deleted; the rest of the kinds is skipped:
@@ -21,7 +22,6 @@ void merge_conflicts_note(struct merge_conflicts *k, const struct st_jsonl_note 
 void merge_conflicts_overlap(struct merge_conflicts *k, size_t line, struct st_str ours,
                              struct st_str theirs);
 /* Records the conflicts and returns their number; 0 outside a workspace. Errors are warnings. */
-size_t merge_conflicts_write(struct merge_conflicts *k, struct cli *c, const char *path);
-void merge_conflicts_release(struct merge_conflicts *k);
+size_t merge_conflicts_write(struct merge_conflicts *k, const char *path);
 
 #endif

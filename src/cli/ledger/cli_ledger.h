@@ -5,14 +5,14 @@
 #include "cli/base/cli.h"
 
 /* What `once` and `op begin` share: --key, --class, --valid-for, --needs-approval. */
-int cli_op_request(struct cli *c, strata_op_request *r);
+strata_op_request cli_op_request(struct cli *c);
 /* --token. `list`: the command that shows the token; NULL: none. */
-int cli_token(struct cli *c, const char *list, uint64_t *token);
+uint64_t cli_token(struct cli *c, const char *list);
 /* --result of an operation; a long result is cut, with a warning. */
-int cli_result(struct cli *c, struct cli_text *out);
+struct st_str cli_result(struct cli *c);
 json_t *cli_json_operation(const strata_operation *o);
 /* One line about an operation. */
-void cli_put_operation(struct cli *c, const strata_operation *o);
+void cli_put_operation(const strata_operation *o);
 /* Ends a command about a lock or reservation. With --json, prints the first argument as the member
  * `what`, the token and `held`. */
 int cli_held(struct cli *c, int code, const char *what, uint64_t token, bool held);
@@ -21,8 +21,8 @@ bool cli_is_refused(const struct cli *c, const strata_reservation *r);
 /* Warns if the reservation belongs to another work tree. */
 void cli_warn_elsewhere(struct cli *c, const strata_reservation *r);
 /* Refuses (exit 4) where the environment says that an agent is calling, or without a terminal; else
- * *name is --by, or the user's name. */
-int cli_need_person(struct cli *c, const char **name);
+ * returns --by, or the user's name. */
+const char *cli_need_person(struct cli *c);
 /* For commands that read the ledger. If another copy decides, notes that the data may be old. Fails
  * as unavailable instead if this copy has no ledger, or if `only` current data will do. */
 int cli_known_here(struct cli *c, bool only);

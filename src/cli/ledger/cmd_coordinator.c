@@ -16,14 +16,11 @@ int cli_known_here(struct cli *c, bool only)
         return 0;
     if (only || code != STRATA_UNAVAILABLE)
         return cli_fail(c, code);
-    char why[sizeof strata_last_error(c->s)->message];
-    memcpy(why, strata_last_error(c->s)->message, sizeof why);
-    if (strata_coordinator_get(c->s, &k) == STRATA_OK && k.position > 0) {
-        cli_note(c, "this is what is known here, up to entry %" PRIu64 "; %s", k.position, why);
-        return 0;
-    }
-    code = strata_coordinator_here(c->s);
-    return code == STRATA_OK ? 0 : cli_fail(c, code);
+    strata_error why = *strata_last_error(c->s);
+    if (strata_coordinator_get(c->s, &k) != STRATA_OK || k.position == 0)
+        return cli_fail_with(c, code, &why);
+    cli_note(c, "this is what is known here, up to entry %" PRIu64 "; %s", k.position, why.message);
+    return 0;
 }
 
 static int cmd_coordinator_show(struct cli *c)
@@ -33,11 +30,10 @@ static int cmd_coordinator_show(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(c, json_pack("{s:b,s:I,s:I,s:s,s:b,s:b,s:s,s:s}", "here", (int)k.here,
-                                     "generation", (json_int_t)k.generation, "position",
-                                     (json_int_t)k.position, "head", k.head, "doubt", (int)k.doubt,
-                                     "sealed", (int)k.sealed, "successor", k.successor, "place",
-                                     k.place));
+        return cli_pack(c, "{s:b,s:I,s:I,s:s,s:b,s:b,s:s,s:s}", "here", k.here, "generation",
+                        (json_int_t)k.generation, "position", (json_int_t)k.position, "head",
+                        k.head, "doubt", k.doubt, "sealed", k.sealed, "successor", k.successor,
+                        "place", k.place);
     if (k.sealed)
         (void)printf("no copy is known to decide: the ledger was sealed for %s\n",
                      strcmp(k.successor, k.place) == 0 ? "this copy; accept it" : k.successor);
@@ -50,65 +46,48 @@ static int cmd_coordinator_show(struct cli *c)
     return 0;
 }
 
-static int move(struct cli *c, const char *person)
+static int moved(struct cli *c, int code, const char *note)
 {
-    const char *to = cli_value(c, &opt_to), *reason = cli_value(c, &opt_reason);
-    if (cli_given(c, &opt_force))
-        return strata_coordinator_force(c->s, person, reason);
-    if (cli_given(c, &opt_accept))
-        return strata_coordinator_accept(c->s, person);
-    return st_is_directory(to) ? strata_coordinator_hand_over(c->s, to, person, reason)
-                               : strata_coordinator_seal(c->s, to, person, reason);
-}
-
-static void said(struct cli *c)
-{
-    if (cli_given(c, &opt_force))
-        cli_note(
-            c,
-            "this copy decides from now on; unfinished operations and unknown keys are in doubt");
-    else if (cli_given(c, &opt_accept))
-        cli_note(c, "this copy decides from now on");
-    else if (st_is_directory(cli_value(c, &opt_to)))
-        cli_note(c, "the copy in %s decides from now on", cli_value(c, &opt_to));
-    else
-        cli_note(c,
-                 "the ledger is sealed; no copy decides until it has arrived at %s (`strata "
-                 "merge-state`, or `strata sync REMOTE --ledger` on both) and is accepted there "
-                 "(`strata coordinator move --accept`)",
-                 cli_value(c, &opt_to));
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    cli_note(c, "%s", note);
+    return 0;
 }
 
 static int cmd_coordinator_move(struct cli *c)
 {
-    const char *person;
-    int status = cli_need_person(c, &person);
-    int ways = cli_given(c, &opt_to) + cli_given(c, &opt_accept) + cli_given(c, &opt_force);
-    if (status == 0 && ways != 1)
-        status = cli_usage(
-            c, "give one of --to DIR (a reachable copy), --to PLACE (an unreachable copy), "
-               "--accept (on that copy), --force (the deciding copy is lost for good)");
-    if (status == 0 && !cli_given(c, &opt_accept))
-        status = cli_need_option(c, &opt_reason, "--reason TEXT");
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
-    int code = move(c, person);
-    if (code != STRATA_OK)
-        return cli_fail(c, code);
-    said(c);
-    return 0;
+    const char *person = cli_need_person(c);
+    const char *to = cli_value(c, &opt_to), *reason = cli_value(c, &opt_reason);
+    if (cli_given(c, &opt_to) + cli_given(c, &opt_accept) + cli_given(c, &opt_force) != 1)
+        cli_usage(c, "give one of --to DIR (a reachable copy), --to PLACE (an unreachable copy), "
+                     "--accept (on that copy), --force (the deciding copy is lost for good)");
+    if (!cli_given(c, &opt_accept))
+        cli_need_option(c, &opt_reason, "--reason TEXT");
+    if (cli_open(c) != 0)
+        return c->status;
+    if (cli_given(c, &opt_force))
+        return moved(
+            c, strata_coordinator_force(c->s, person, reason),
+            "this copy decides from now on; unfinished operations and unknown keys are in doubt");
+    if (cli_given(c, &opt_accept))
+        return moved(c, strata_coordinator_accept(c->s, person), "this copy decides from now on");
+    if (st_is_directory(to))
+        return moved(c, strata_coordinator_hand_over(c->s, to, person, reason),
+                     cli_format(c, "the copy in %s decides from now on", to));
+    return moved(c, strata_coordinator_seal(c->s, to, person, reason),
+                 cli_format(c,
+                            "the ledger is sealed; no copy decides until it has arrived at %s "
+                            "(`strata merge-state`, or `strata sync REMOTE --ledger` on both) and "
+                            "is accepted there (`strata coordinator move --accept`)",
+                            to));
 }
 
 static int cmd_coordinator_clear(struct cli *c)
 {
-    const char *person;
-    int status = cli_need_person(c, &person);
-    if (status == 0)
-        status = cli_need_option(c, &opt_evidence, "--evidence TEXT (how do you know it?)");
-    if (status != 0)
-        return status;
+    const char *person = cli_need_person(c);
+    cli_need_option(c, &opt_evidence, "--evidence TEXT (how do you know it?)");
+    if (c->status != 0)
+        return c->status;
     int code = strata_coordinator_clear(c->s, person, cli_value(c, &opt_evidence));
     if (code != STRATA_OK)
         return cli_fail(c, code);
@@ -126,7 +105,7 @@ static int cmd_restored(struct cli *c)
         return cli_fail(c, code);
     bool here = strata_coordinator_here(c->s) == STRATA_OK;
     if (c->json)
-        return cli_json(c, json_pack("{s:b}", "here", (int)here));
+        return cli_pack(c, "{s:b}", "here", (int)here);
     if (c->quiet)
         return 0;
     (void)puts("this copy counts as restored; `strata sync` brings back what other copies have");

@@ -5,155 +5,103 @@
 #include "cli/base/child.h"
 #include "cli/ledger/cli_ledger.h"
 
-#include <errno.h>
 #include <inttypes.h>
-#include <string.h>
 
 #define TTL_MS_DEFAULT 30000
 
-static int read_ttl(struct cli *c, uint64_t default_ms, uint64_t *ttl_ms)
+static uint64_t read_ttl(struct cli *c, uint64_t default_ms)
 {
-    *ttl_ms = cli_ms(c, &opt_ttl, default_ms);
-    if (*ttl_ms < 100)
-        return cli_usage(c, "--ttl is at least 100ms: a shorter term ends before its renewal");
-    return 0;
+    uint64_t ttl_ms = cli_ms(c, &opt_ttl, default_ms);
+    if (ttl_ms < 100)
+        cli_usage(c, "--ttl is at least 100ms: a shorter term ends before its renewal");
+    return ttl_ms;
 }
 
-static json_t *lock_json(struct cli *c, const strata_lock *l)
+static json_t *lock_json(const strata_lock *l)
 {
     return json_pack("{s:s,s:s,s:I,s:b,s:o}", "name", l->name, "holder", l->holder, "token",
-                     (json_int_t)l->token, "held", (int)l->held, "until",
-                     out_json_time(cli_now(c) + l->left_ms));
-}
-
-static void put_lock(const strata_lock *l)
-{
-    char left[OUT_AGE_SIZE];
-    out_span(l->left_ms, left);
-    out_put_name(stdout, l->name);
-    (void)printf(": held by %s, token %" PRIu64 ", for another %s\n", out_holder(l->holder),
-                 l->token, left);
+                     (json_int_t)l->token, "held", l->held, "until",
+                     out_json_time(out_now_ms() + l->left_ms));
 }
 
 /* --- lock NAME -- COMMAND --------------------------------------------------------------------- */
 
 struct holding {
     struct cli *c;
-    const char *name;
-    uint64_t token, ttl_ms;
-    uint64_t until_ms; /* child_term_end() of the last renewal */
-    bool lost;
+    uint64_t token;
+    struct child_term term;
 };
 
-/* A renewal that cannot be made now is tried again, as long as the term lasts. Whether it can or
- * not, the watchdog ends the command in time. */
-static int renew(void *arg)
+static void renew(void *arg)
 {
     struct holding *h = arg;
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
-    int code = strata_lock_renew(h->c->s, h->name, h->token, h->ttl_ms);
-    if (code == STRATA_OK)
-        h->until_ms = child_term_end(asked_ms, h->ttl_ms);
-    h->lost = code == STRATA_CONFLICT || st_clock_ms(ST_CLOCK_BOOT) >= h->until_ms;
-    return h->lost;
+    int code = strata_lock_renew(h->c->s, h->c->args[0], h->token, h->term.ms);
+    child_term_renewed(&h->term, code, asked_ms);
 }
 
 /* `run_fd`: as long as a descendant has it, and the term lasts, no other process gets the lock. */
-static int run_locked(struct holding *h, int run_fd)
+static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, int run_fd)
 {
-    struct cli *c = h->c;
-    char fence[64];
-    snprintf(fence, sizeof fence, "STRATA_FENCE=%" PRIu64, h->token);
-    const char *const environment[] = {fence, NULL};
+    struct holding h = {c, lock->token, child_term_begin(ttl_ms, lock->left_ms)};
+    const char *const environment[] = {cli_format(c, "STRATA_FENCE=%" PRIu64, h.token), NULL};
     struct child child = {
-        .argv = c->args + 1,
-        .environment = environment,
-        .inherit_fd = run_fd,
-        .until_ms = &h->until_ms,
-        .term_ms = h->ttl_ms,
+        .process = {.argv = c->args + 1, .environment = {environment}, .inherit_fd = run_fd},
+        .term = &h.term,
         .tick = renew,
-        .tick_arg = h,
-        .tick_ms = h->ttl_ms / 4,
+        .tick_arg = &h,
+        .tick_ms = ttl_ms / 4,
     };
-    bool ran = child_run(&child);
-    int error = errno;
-    h->lost = h->lost || st_clock_ms(ST_CLOCK_BOOT) >= h->until_ms;
-    if (!h->lost)
-        (void)strata_lock_release(c->s, h->name, h->token);
-    if (!ran || !child.started)
-        return child_wrapped(cli_error(c, STRATA_USAGE, NULL, "cannot run %s: %s", c->args[1],
-                                       strerror(ran ? child.error : error)));
-    if (h->lost)
-        return child_wrapped(cli_error(c, STRATA_CONFLICT,
-                                       "the process was delayed, and could not renew the lock in "
-                                       "time; run it again if it is still wanted",
-                                       "the lock %s was lost, the command was ended", h->name));
-    return child.status;
-}
-
-static int lock_and_run(struct cli *c, uint64_t ttl_ms)
-{
-    strata_lock lock;
-    uint64_t run = 0;
-    int run_fd = -1;
-    int code = strata_run_begin(c->s, &run, &run_fd);
-    if (code == STRATA_OK)
-        code = strata_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, &opt_wait, 0), run, &lock);
-    int status;
-    if (code == STRATA_OK) {
-        struct holding h = {
-            .c = c,
-            .name = c->args[0],
-            .token = lock.token,
-            .ttl_ms = ttl_ms,
-            .until_ms =
-                child_term_end(st_clock_ms(ST_CLOCK_BOOT) - (ttl_ms - lock.left_ms), ttl_ms),
-        };
-        status = run_locked(&h, run_fd);
-    } else {
-        status = child_wrapped(cli_fail(c, code));
-    }
-    if (run_fd >= 0)
-        strata_run_end(c->s, run, run_fd);
-    return status;
+    child_run(c, &child);
+    if (!h.term.lost)
+        (void)strata_lock_release(c->s, c->args[0], h.token);
+    if (child_refuse(c, c->args[1], child.process.error) != 0)
+        return c->status;
+    if (h.term.lost)
+        return cli_error(c, STRATA_CONFLICT,
+                         "the process was delayed, and could not renew the lock in time; run it "
+                         "again if it is still wanted",
+                         "the lock %s was lost, the command was ended", c->args[0]);
+    return child.process.status;
 }
 
 static int cmd_lock(struct cli *c)
 {
-    uint64_t ttl_ms = 0;
-    int status = read_ttl(c, TTL_MS_DEFAULT, &ttl_ms);
-    if (status == 0 && c->arg_count < 2)
-        status = cli_usage(c, "which command? strata lock NAME -- COMMAND");
-    int error = status == 0 ? child_check(c->args[1]) : 0;
-    if (error != 0)
-        status = cli_error(c, STRATA_USAGE, NULL, "cannot run %s: %s", c->args[1], strerror(error));
-    if (status == 0)
-        status = cli_open(c);
-    return status == 0 ? lock_and_run(c, ttl_ms) : child_wrapped(status);
+    uint64_t ttl_ms = read_ttl(c, TTL_MS_DEFAULT), run = 0;
+    if (c->arg_count < 2)
+        return cli_usage(c, "which command? strata lock NAME -- COMMAND");
+    child_refuse(c, c->args[1], child_check(c, c->args[1]));
+    if (cli_open(c) != 0)
+        return c->status;
+    strata_lock lock;
+    int run_fd = -1;
+    int code = strata_run_begin(c->s, &run, &run_fd);
+    if (code == STRATA_OK)
+        code = strata_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, &opt_wait, 0), run, &lock);
+    int status = code == STRATA_OK ? run_locked(c, &lock, ttl_ms, run_fd) : cli_fail(c, code);
+    if (run_fd >= 0)
+        strata_run_end(c->s, run, run_fd);
+    return status;
 }
 
 /* --- plumbing --------------------------------------------------------------------------------- */
 
 static int cmd_lock_acquire(struct cli *c)
 {
-    uint64_t ttl_ms = 0;
+    uint64_t ttl_ms = read_ttl(c, 3600ull * 1000);
     strata_lock lock;
-    int status = read_ttl(c, 3600ull * 1000, &ttl_ms);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    if (cli_open(c) != 0)
+        return c->status;
     int code = strata_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, &opt_wait, 0), 0, &lock);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(c, lock_json(c, &lock));
+        return cli_json(c, lock_json(&lock));
     (void)printf("%" PRIu64 "\n", lock.token);
     return 0;
 }
 
 struct renewed {
-    struct cli *c;
     uint64_t token;
     json_t *lock;
 };
@@ -162,38 +110,31 @@ static int find_renewed(void *arg, const strata_lock *l)
 {
     struct renewed *r = arg;
     if (l->token == r->token)
-        r->lock = lock_json(r->c, l);
+        r->lock = lock_json(l);
     return r->lock != NULL;
 }
 
 static int cmd_lock_renew(struct cli *c)
 {
-    uint64_t ttl_ms = 0, token = 0;
-    int status = read_ttl(c, 3600ull * 1000, &ttl_ms);
-    if (status == 0)
-        status = cli_token(c, "strata lock list", &token);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    uint64_t ttl_ms = read_ttl(c, 3600ull * 1000);
+    uint64_t token = cli_token(c, "strata lock list");
+    if (cli_open(c) != 0)
+        return c->status;
     int code = strata_lock_renew(c->s, c->args[0], token, ttl_ms);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (!c->json)
         return 0;
-    struct renewed r = {.c = c, .token = token};
+    struct renewed r = {.token = token};
     code = strata_lock_each(c->s, find_renewed, &r);
     return code == STRATA_OK && r.lock != NULL ? cli_json(c, r.lock) : cli_recorded(c);
 }
 
 static int cmd_lock_release(struct cli *c)
 {
-    uint64_t token;
-    int status = cli_token(c, "strata lock list", &token);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    uint64_t token = cli_token(c, "strata lock list");
+    if (cli_open(c) != 0)
+        return c->status;
     return cli_held(c, strata_lock_release(c->s, c->args[0], token), "name", token, false);
 }
 
@@ -202,8 +143,9 @@ static int visit_lock(void *arg, const strata_lock *l)
     struct cli *c = arg;
     c->listed++;
     if (c->json)
-        return cli_append(c->list, lock_json(c, l));
-    put_lock(l);
+        return cli_append(c->list, lock_json(l));
+    cli_line("%s: held by %s, token %" PRIu64 ", for another %s", cli_name(l->name).text,
+             out_holder(l->holder), l->token, cli_span(l->left_ms).text);
     return 0;
 }
 

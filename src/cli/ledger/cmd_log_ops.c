@@ -50,7 +50,6 @@ static const char *words_of(const char *command)
 
 struct ops {
     struct cli *c;
-    json_t *list;
     uint64_t last, wanted; /* positions: of the last command; of the last that was an alternative */
     size_t count;
 };
@@ -63,8 +62,8 @@ static json_t *command_json(const strata_command *k)
         k->command, "key", k->key, "kind", k->kind, "class", k->op_class, "token",
         (json_int_t)k->token, "outcome", k->outcome, "person", k->person, "evidence", k->evidence,
         "successor", k->successor, "generation", (json_int_t)k->generation, "forced",
-        (int)k->forced, "by_check", (int)k->by_check, "alternative", (int)k->alternative,
-        "result_bytes", (json_int_t)k->result_size, "tree", k->tree, "verdict", k->verdict);
+        (int)k->forced, "by_check", k->by_check, "alternative", k->alternative, "result_bytes",
+        (json_int_t)k->result_size, "tree", k->tree, "verdict", k->verdict);
 }
 
 /* Of a claim: what happened to the task. */
@@ -104,43 +103,35 @@ static const char *verdict_words(const strata_command *k)
  * done" */
 static void put_command(const strata_command *k, bool or_else)
 {
-    char stamp[OUT_STAMP_SIZE];
-    out_stamp(k->time_ms, stamp);
-    (void)printf("%llu %.19sZ %s: %s", (unsigned long long)k->position, stamp,
-                 k->agent[0] != '\0'    ? k->agent
-                 : k->person[0] != '\0' ? k->person
-                                        : "strata",
-                 or_else ? "or else for" : words_of(k->command));
+    cli_put("%llu %.19sZ %s: %s", (unsigned long long)k->position, cli_stamp(k->time_ms).text,
+            k->agent[0] != '\0'    ? k->agent
+            : k->person[0] != '\0' ? k->person
+                                   : "strata",
+            or_else ? "or else for" : words_of(k->command));
     if (k->kind[0] != '\0')
-        (void)printf(" %s", k->kind);
-    if (k->key[0] != '\0') {
-        (void)putchar(' ');
-        out_put_name(stdout, k->key);
-    }
+        cli_put(" %s", k->kind);
+    if (k->key[0] != '\0')
+        cli_put(" %s", cli_name(k->key).text);
     if (k->tree[0] != '\0')
-        (void)printf(" (work tree %s)", k->tree);
+        cli_put(" (work tree %s)", k->tree);
     if (k->successor[0] != '\0')
-        (void)printf(" %s", k->successor);
+        cli_put(" %s", k->successor);
     if (k->generation != 0)
-        (void)printf(", generation %llu", (unsigned long long)k->generation);
+        cli_put(", generation %llu", (unsigned long long)k->generation);
     if (k->forced)
         (void)fputs(", by force", stdout);
     if (k->outcome[0] != '\0')
-        (void)printf(" as %s", outcome_of(k));
+        cli_put(" as %s", outcome_of(k));
     if (k->token != 0)
-        (void)printf(" (token %llu)", (unsigned long long)k->token);
+        cli_put(" (token %llu)", (unsigned long long)k->token);
     if (k->by_check)
         (void)fputs("; by its check command", stdout);
-    if (k->person[0] != '\0') {
-        (void)fputs("; by ", stdout);
-        out_put_text(stdout, k->person, strlen(k->person), 0);
-    }
-    if (k->evidence[0] != '\0') {
-        (void)fputs(": ", stdout);
-        out_put_text(stdout, k->evidence, strlen(k->evidence), EVIDENCE_MAX);
-    }
+    if (k->person[0] != '\0')
+        cli_put("; by %s", k->person);
+    if (k->evidence[0] != '\0')
+        cli_put(": %s", cli_cut(k->evidence, strlen(k->evidence), EVIDENCE_MAX).text);
     if (k->verdict[0] != '\0')
-        (void)printf(" -> %s", verdict_words(k));
+        cli_put(" -> %s", verdict_words(k));
     (void)putchar('\n');
 }
 
@@ -149,8 +140,8 @@ static int visit_command(void *arg, const strata_command *k)
     struct ops *o = arg;
     o->last = k->position;
     o->count++;
-    if (o->list != NULL)
-        return cli_append(o->list, command_json(k));
+    if (o->c->json)
+        return cli_append(o->c->list, command_json(k));
     put_command(k, k->alternative && o->wanted == k->position);
     if (k->alternative)
         o->wanted = k->position;
@@ -167,17 +158,13 @@ int cli_log_ops(struct cli *c, size_t limit, bool since, uint64_t after)
     if (!since)
         after = limit != 0 && k.position > limit ? k.position - limit : 0;
     o.last = after;
-    if (c->json)
-        o.list = json_array();
     code = strata_commands(c->s, after, limit, visit_command, &o);
-    if (code != STRATA_OK) {
-        json_decref(o.list);
+    if (code != STRATA_OK)
         return cli_fail(c, code);
-    }
     bool more = since ? o.last < k.position : after > 0;
     if (c->json)
-        return cli_json(c, json_pack("{s:o,s:b,s:I}", "commands", o.list, "more", (int)more, "next",
-                                     (json_int_t)o.last));
+        return cli_pack(c, "{s:O,s:b,s:I}", "commands", c->list, "more", (int)more, "next",
+                        (json_int_t)o.last);
     if (more && since)
         cli_note(c, "there is more; continue with: strata log --ops --since %llu",
                  (unsigned long long)o.last);
@@ -195,9 +182,8 @@ static int cmd_log_verify(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(c, json_pack("{s:I,s:s,s:I,s:b}", "position", (json_int_t)k.position,
-                                     "head", k.head, "generation", (json_int_t)k.generation,
-                                     "sealed", (int)k.sealed));
+        return cli_pack(c, "{s:I,s:s,s:I,s:b}", "position", (json_int_t)k.position, "head", k.head,
+                        "generation", (json_int_t)k.generation, "sealed", k.sealed);
     (void)printf("%llu entries, all links hold, head %s\n", (unsigned long long)k.position, k.head);
     return 0;
 }

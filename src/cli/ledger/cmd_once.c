@@ -10,10 +10,9 @@
 #include "cli/base/child.h"
 #include "cli/ledger/cli_ledger.h"
 #include "output/once_advice.h"
+#include "store/system/alloc.h"
 
-#include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 static const struct cli_option opt_timeout = {
@@ -38,97 +37,36 @@ struct once {
     struct cli *c;
     const char *key;
     strata_op_request request;
-    char *parameters;
-    size_t parameters_size;
-    int class; /* as the ledger has it: from the first caller */
-    int nothing[NOTHING_MAX];
-    size_t nothing_count;
+    int class;               /* as the ledger has it: from the first caller */
+    bool means_nothing[256]; /* by exit status */
 };
 
 /* --- arguments -------------------------------------------------------------------------------- */
 
-static int read_nothing(struct once *o)
+static void read_nothing(struct once *o, char *list)
 {
-    const char *p = cli_value(o->c, &opt_nothing_on);
-    while (p != NULL && *p != '\0') {
-        char number[8];
-        size_t n = strcspn(p, ",");
-        uint64_t value;
-        if (n >= sizeof number || o->nothing_count == NOTHING_MAX)
-            return cli_usage(o->c,
-                             "--nothing-happened-on takes up to %d exit statuses, "
-                             "separated by commas",
-                             NOTHING_MAX);
-        memcpy(number, p, n);
-        number[n] = '\0';
-        int status = cli_number(o->c, "--nothing-happened-on", number, 255, &value);
-        if (status != 0)
-            return status;
-        if (value == 0)
-            return cli_usage(o->c, "exit status 0 means that it happened");
-        o->nothing[o->nothing_count++] = (int)value;
-        p += n;
-        p += *p == ',';
+    for (int count = 0; list != NULL && *list != '\0'; count++) {
+        if (count == NOTHING_MAX)
+            cli_usage(o->c,
+                      "--nothing-happened-on takes up to %d exit statuses, separated by commas",
+                      NOTHING_MAX);
+        o->means_nothing[cli_number(o->c, opt_nothing_on.name, strsep(&list, ","), 255)] = true;
     }
-    return 0;
-}
-
-/* The key is bound to the arguments, not to the directory. */
-static int read_parameters(struct once *o)
-{
-    size_t n = 1;
-    for (size_t i = 0; i < o->c->arg_count; i++)
-        n += strlen(o->c->args[i]) + 1;
-    o->parameters = malloc(n + 1);
-    if (o->parameters == NULL)
-        return cli_error(o->c, STRATA_NO_MEMORY, NULL, "out of memory");
-    for (size_t i = 0; i < o->c->arg_count; i++) {
-        size_t size = strlen(o->c->args[i]) + 1;
-        memcpy(o->parameters + o->parameters_size, o->c->args[i], size);
-        o->parameters_size += size;
-    }
-    return 0;
-}
-
-static int once_read(struct once *o)
-{
-    struct cli *c = o->c;
-    int status = cli_op_request(c, &o->request);
-    if (status == 0)
-        status = read_nothing(o);
-    if (status == 0)
-        status = read_parameters(o);
-    if (status != 0)
-        return status;
-    if (cli_given(c, &opt_check) && o->request.op_class != STRATA_QUERYABLE)
-        return cli_usage(c, "--check is for --class queryable");
-    o->key = cli_value(c, &opt_key);
-    o->request.parameters = o->parameters;
-    o->request.parameters_size = o->parameters_size;
-    int error = child_check(c->args[0]);
-    if (error != 0)
-        return cli_error(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
-                         strerror(error));
-    return 0;
+    if (o->means_nothing[0])
+        cli_usage(o->c, "exit status 0 means that it happened");
 }
 
 /* --- the kept result -------------------------------------------------------------------------- */
 
-static char *result_make(const struct child *child, size_t *size)
+static struct st_buf result_make(struct cli *c, const struct child *child)
 {
-    char head[96];
-    int n = snprintf(head, sizeof head, "strata-result 1 exit=%d out=%zu err=%zu cut=%d\n",
-                     child->status, child->out_size, child->err_size, child->cut);
-    *size = (size_t)n + child->out_size + child->err_size;
-    char *p = malloc(*size);
-    if (p == NULL)
-        return NULL;
-    memcpy(p, head, (size_t)n);
-    if (child->out_size > 0)
-        memcpy(p + n, child->out, child->out_size);
-    if (child->err_size > 0)
-        memcpy(p + n + child->out_size, child->err, child->err_size);
-    return p;
+    struct st_buf result = {.alloc = st_alloc_libc()};
+    st_buf_add_text(&result,
+                    cli_format(c, "strata-result 1 exit=%d out=%zu err=%zu cut=%d\n",
+                               child->process.status, child->out.n, child->err.n, child->cut));
+    st_buf_add(&result, child->out.p, child->out.n);
+    st_buf_add(&result, child->err.p, child->err.n);
+    return result;
 }
 
 struct kept {
@@ -179,14 +117,6 @@ static int replay(struct once *o, const strata_operation *op)
 
 /* --- running ---------------------------------------------------------------------------------- */
 
-static bool means_nothing(const struct once *o, int status)
-{
-    for (size_t i = 0; i < o->nothing_count; i++)
-        if (o->nothing[i] == status)
-            return true;
-    return false;
-}
-
 /* Of our own run, which has ended. */
 static int in_doubt(struct once *o, const char *why)
 {
@@ -194,70 +124,57 @@ static int in_doubt(struct once *o, const char *why)
     const char *next = repeatable ? "do not use another key; the next call with this one runs it "
                                     "again, as its class allows"
                                   : ONCE_ADVICE_IN_DOUBT;
-    return child_wrapped(cli_error(o->c, STRATA_OUTCOME_UNKNOWN, next, "%s: %s", o->key, why));
+    return cli_error(o->c, STRATA_OUTCOME_UNKNOWN, next, "%s: %s", o->key, why);
 }
 
 /* The command has ended, or never began. */
 static int finish(struct once *o, uint64_t token, int executor, const struct child *child)
 {
     struct cli *c = o->c;
-    char proof[200];
+    const struct st_process *p = &child->process;
     int code;
-    if (!child->started) {
-        snprintf(proof, sizeof proof, "the command could not be executed: %s",
-                 strerror(child->error));
+    if (p->error != 0) {
+        char *proof = cli_format(c, "the command could not be executed: %s", strerror(p->error));
         code = strata_op_refuse(c->s, o->key, token, proof, executor);
-        (void)cli_error(c, STRATA_USAGE, "nothing happened", "%s", proof);
-        return child_wrapped(code == STRATA_OK ? 2 : strata_code_exit(code));
+        int status = cli_error(c, STRATA_USAGE, "nothing happened", "%s", proof);
+        return code == STRATA_OK ? status : cli_exit(c, code);
     }
-    if (child->timed_out) {
+    if (child->timed_out || p->signal != 0) {
+        const char *how = child->timed_out ? "ended after its time-out"
+                                           : cli_format(c, "killed (signal %d, %s)", p->signal,
+                                                        strsignal(p->signal));
         (void)strata_op_abandon(c->s, o->key, token, executor);
-        return in_doubt(o, "it was ended after its time-out; what it did until then is unknown");
+        return in_doubt(o, cli_format(c, "it was %s; what it did until then is unknown", how));
     }
-    if (child->signal != 0) {
-        snprintf(proof, sizeof proof,
-                 "it was killed (signal %d, %s); what it did until then is "
-                 "unknown",
-                 child->signal, strsignal(child->signal));
-        (void)strata_op_abandon(c->s, o->key, token, executor);
-        return in_doubt(o, proof);
-    }
-    if (means_nothing(o, child->status)) {
-        snprintf(proof, sizeof proof, "exit status %d", child->status);
-        code = strata_op_refuse(c->s, o->key, token, proof, executor);
+    if (o->means_nothing[(uint8_t)p->status]) {
+        code = strata_op_refuse(c->s, o->key, token, cli_format(c, "exit status %d", p->status),
+                                executor);
     } else {
-        size_t size;
-        char *result = result_make(child, &size);
-        if (result == NULL) {
+        struct st_buf result = result_make(c, child);
+        if (result.failed) {
+            st_buf_release(&result);
             st_fd_close(&executor);
             return in_doubt(o, "it ran, but there was no memory to keep its result");
         }
-        code = strata_op_report(c->s, o->key, token, result, size, executor);
-        free(result);
+        code = strata_op_report(c->s, o->key, token, result.p, result.n, executor);
+        st_buf_release(&result);
     }
     if (code == STRATA_OK)
-        return child->status;
+        return p->status;
     (void)cli_fail(c, code);
     return in_doubt(o, "it ran, but that could not be recorded");
 }
 
 static int run(struct once *o, uint64_t token, int executor)
 {
-    char key[300], fence[64];
-    snprintf(key, sizeof key, "STRATA_OP_KEY=%s", o->key);
-    snprintf(fence, sizeof fence, "STRATA_FENCE=%" PRIu64, token);
-    const char *const environment[] = {key, fence, NULL};
+    const char *const environment[] = {cli_format(o->c, "STRATA_OP_KEY=%s", o->key),
+                                       cli_format(o->c, "STRATA_FENCE=%" PRIu64, token), NULL};
     struct child child = {
-        .argv = o->c->args,
-        .environment = environment,
-        .inherit_fd = executor,
+        .process = {.argv = o->c->args, .environment = {environment}, .inherit_fd = executor},
         .timeout_ms = cli_ms(o->c, &opt_timeout, 0),
         .keep = CHILD_KEEP_ONCE,
     };
-    if (!child_run(&child))
-        child.error = errno;
-    if (child.output_error != 0)
-        o->c->output_error = child.output_error;
+    child_run(o->c, &child);
     int status = finish(o, token, executor, &child);
     child_release(&child);
     return status;
@@ -274,31 +191,25 @@ static int answered(struct once *o, const strata_op_answer *a)
     int code = a->answer == STRATA_OP_DOUBT ? STRATA_OUTCOME_UNKNOWN
                : later                      ? STRATA_TIMEOUT
                                             : STRATA_CONFLICT;
-    return child_wrapped(cli_error(o->c, code, advice.next, "%s%s",
-                                   code == STRATA_CONFLICT ? "not run: " : "", advice.state));
+    return cli_error(o->c, code, advice.next, "%s%s", code == STRATA_CONFLICT ? "not run: " : "",
+                     advice.state);
 }
 
 /* Runs --check for an operation in doubt. True if the action happened, and that is recorded. */
 static bool checked(struct once *o)
 {
-    char *argv[] = {"/bin/sh", "-c", (char *)(uintptr_t)cli_value(o->c, &opt_check), NULL};
-    char key[300], text[400], evidence[400];
-    snprintf(key, sizeof key, "STRATA_OP_KEY=%s", o->key);
-    const char *const environment[] = {key, NULL};
-    struct child child = {.argv = argv,
-                          .environment = environment,
-                          .inherit_fd = -1,
+    const char *const argv[] = {"/bin/sh", "-c", cli_value(o->c, &opt_check), NULL};
+    const char *const environment[] = {cli_format(o->c, "STRATA_OP_KEY=%s", o->key), NULL};
+    struct child child = {.process = {.argv = argv, .environment = {environment}},
                           .timeout_ms = CHECK_MS_MAX,
                           .keep = CHILD_KEEP_ONCE,
                           .silent = true};
-    bool happened = child_run(&child) && child.started && !child.timed_out && child.signal == 0 &&
-                    child.status == 0;
-    if (happened) {
-        snprintf(text, sizeof text, "the check command ended with 0: %.300s", argv[2]);
-        out_clean(text, evidence, sizeof evidence);
-        happened =
-            strata_op_checked(o->c->s, o->key, evidence, child.out, child.out_size) == STRATA_OK;
-    }
+    char evidence[400];
+    out_clean(cli_format(o->c, "the check command ended with 0: %.300s", argv[2]), evidence,
+              sizeof evidence);
+    bool happened =
+        child_run(o->c, &child) &&
+        strata_op_checked(o->c->s, o->key, evidence, child.out.p, child.out.n) == STRATA_OK;
     child_release(&child);
     return happened;
 }
@@ -311,7 +222,7 @@ static int once_run(struct once *o)
         strata_op_answer a;
         int code = strata_op_begin(o->c->s, &o->request, &a);
         if (code != STRATA_OK)
-            return child_wrapped(cli_fail(o->c, code));
+            return cli_fail(o->c, code);
         o->class = a.operation.op_class;
         if (a.answer == STRATA_OP_RUN)
             return run(o, a.token, a.executor);
@@ -334,12 +245,25 @@ static int once_run(struct once *o)
 
 static int cmd_once(struct cli *c)
 {
-    struct once o = {.c = c};
-    int status = once_read(&o);
-    if (status == 0)
-        status = cli_open(c);
-    status = status == 0 ? once_run(&o) : child_wrapped(status);
-    free(o.parameters);
+    struct once o = {.c = c, .key = cli_value(c, &opt_key), .request = cli_op_request(c)};
+    if (cli_given(c, &opt_nothing_on))
+        read_nothing(&o, cli_format(c, "%s", cli_value(c, &opt_nothing_on)));
+    if (cli_given(c, &opt_check) && o.request.op_class != STRATA_QUERYABLE)
+        cli_usage(c, "--check is for --class queryable");
+    int error = child_check(c, c->args[0]);
+    if (error != 0)
+        cli_refuse(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
+                   strerror(error));
+    if (cli_open(c) != 0)
+        return c->status;
+    /* The key is bound to the arguments, not to the directory. */
+    struct st_buf parameters = {.alloc = st_alloc_libc()};
+    for (size_t i = 0; i < c->arg_count; i++)
+        st_buf_add(&parameters, c->args[i], strlen(c->args[i]) + 1);
+    o.request.parameters = parameters.p;
+    o.request.parameters_size = parameters.n;
+    int status = parameters.failed ? cli_fail(c, STRATA_NO_MEMORY) : once_run(&o);
+    st_buf_release(&parameters);
     return status;
 }
 

@@ -6,7 +6,6 @@
 #include "output/once_advice.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 static const struct cli_option opt_state = {
     "--state", 0, "proposed|granted|executing|committed|failed|expired|in_doubt",
@@ -37,51 +36,36 @@ static json_t *json_base64(const unsigned char *p, size_t n)
     return value;
 }
 
-/* Adds the result as text. If it is not UTF-8, the text is lossy, and Base64 has the bytes. */
-static void add_result(json_t *j, const strata_operation *o)
-{
-    bool has = o->state == STRATA_OP_COMMITTED;
-    json_t *text = has ? json_stringn(o->result, o->result_size) : json_null();
-    (void)json_object_set_new(j, "result_base64",
-                              text == NULL ? json_base64(o->result, o->result_size) : json_null());
-    (void)json_object_set_new(j, "result",
-                              text != NULL ? text : out_json_text(o->result, o->result_size));
-}
-
 json_t *cli_json_operation(const strata_operation *o)
 {
-    json_t *j = json_pack(
-        "{s:s,s:s,s:s,s:I,s:i,s:i,s:s,s:b,s:b,s:b,s:o,s:o,s:o,s:s,s:s}", "key", o->key, "state",
-        strata_op_state_name(o->state), "class", once_classes[o->op_class & 3], "token",
-        (json_int_t)o->token, "attempts", (int)o->attempts, "runs", (int)o->runs, "holder",
-        o->holder, "needs_approval", (int)o->needs_approval, "approved", (int)o->approved, "alive",
-        (int)o->alive, "proposed_at", out_json_time(o->proposed_ms), "started_at",
-        o->started_ms != 0 ? out_json_time(o->started_ms) : json_null(), "ended_at",
-        o->ended_ms != 0 ? out_json_time(o->ended_ms) : json_null(), "evidence", o->evidence,
-        "person", o->person);
-    if (j != NULL)
-        add_result(j, o);
-    return j;
+    json_t *j =
+        json_pack("{s:s,s:s,s:s,s:I,s:i,s:i,s:s,s:b,s:b,s:b,s:o,s:o,s:o,s:s,s:s}", "key", o->key,
+                  "state", strata_op_state_name(o->state), "class", once_classes[o->op_class & 3],
+                  "token", (json_int_t)o->token, "attempts", (int)o->attempts, "runs", (int)o->runs,
+                  "holder", o->holder, "needs_approval", o->needs_approval, "approved", o->approved,
+                  "alive", (int)o->alive, "proposed_at", out_json_time(o->proposed_ms),
+                  "started_at", out_json_time(o->started_ms), "ended_at",
+                  out_json_time(o->ended_ms), "evidence", o->evidence, "person", o->person);
+    /* If the result is not UTF-8, the text is lossy, and Base64 has the bytes. */
+    json_t *text =
+        o->state == STRATA_OP_COMMITTED ? json_stringn(o->result, o->result_size) : json_null();
+    return cli_with(j, "{s:o,s:o}", "result_base64",
+                    text == NULL ? json_base64(o->result, o->result_size) : json_null(), "result",
+                    text != NULL ? text : out_json_text(o->result, o->result_size));
 }
 
-void cli_put_operation(struct cli *c, const strata_operation *o)
+void cli_put_operation(const strata_operation *o)
 {
     uint64_t since = o->ended_ms != 0     ? o->ended_ms
                      : o->started_ms != 0 ? o->started_ms
                                           : o->proposed_ms;
-    char age[OUT_AGE_SIZE];
-    cli_age(c, since, age);
-    out_put_name(stdout, o->key);
-    (void)printf(": %s",
-                 o->state == STRATA_OP_IN_DOUBT ? "in doubt" : strata_op_state_name(o->state));
+    cli_put("%s: %s", cli_name(o->key).text,
+            o->state == STRATA_OP_IN_DOUBT ? "in doubt" : strata_op_state_name(o->state));
     if (o->state == STRATA_OP_PROPOSED && o->needs_approval && !o->approved)
         (void)fputs(", waits for approval", stdout);
     else if (o->state == STRATA_OP_PROPOSED && o->approved)
         (void)fputs(", approved", stdout);
-    if (o->holder[0] != '\0')
-        (void)printf(" (%s, %s)", o->holder, age);
-    else
-        (void)printf(" (%s)", age);
+    cli_put(" (%s%s%s)", o->holder, o->holder[0] != '\0' ? ", " : "", cli_age(since).text);
     if (o->state == STRATA_OP_IN_DOUBT && o->alive)
         (void)fputs("; one of its processes still runs", stdout);
     (void)putchar('\n');
@@ -93,35 +77,26 @@ static int visit_operation(void *arg, const strata_operation *o)
 {
     struct cli *c = arg;
     if (!cli_list_next(c)) {
-        cli_note(c, "there are more: --limit N, or --after KEY");
+        if (c->more)
+            cli_note(c, "there are more: --limit N, or --after KEY");
         return 1;
     }
     if (c->json)
         return cli_append(c->list, cli_json_operation(o));
-    cli_put_operation(c, o);
-    return 0;
-}
-
-static int read_state(struct cli *c, int *state)
-{
-    const char *text = cli_value(c, &opt_state);
-    *state = STRATA_OP_UNKNOWN;
-    for (int i = STRATA_OP_PROPOSED; text != NULL && i <= STRATA_OP_IN_DOUBT; i++)
-        if (strcmp(text, strata_op_state_name(i)) == 0)
-            *state = i;
-    if (text != NULL && *state == STRATA_OP_UNKNOWN)
-        return cli_usage(c,
-                         "--state is proposed, granted, executing, committed, failed, expired or "
-                         "in_doubt, not `%s`",
-                         text);
+    cli_put_operation(o);
     return 0;
 }
 
 static int cmd_op_list(struct cli *c)
 {
-    int state, status = read_state(c, &state);
-    if (status == 0)
-        status = cli_open(c);
+    int choice = cli_choice(c, &opt_state, 0);
+    if (choice < 0)
+        cli_usage(c,
+                  "--state is proposed, granted, executing, committed, failed, expired or "
+                  "in_doubt, not `%s`",
+                  cli_value(c, &opt_state));
+    int state = cli_given(c, &opt_state) ? STRATA_OP_PROPOSED + choice : STRATA_OP_UNKNOWN;
+    int status = cli_open(c);
     if (status == 0)
         status = cli_known_here(c, false);
     if (status != 0)
@@ -130,13 +105,13 @@ static int cmd_op_list(struct cli *c)
     return cli_listed(c, code, NULL, "no operations");
 }
 
-static void put_in_full(struct cli *c, const strata_operation *o)
+static void put_in_full(const strata_operation *o)
 {
-    cli_put_operation(c, o);
+    cli_put_operation(o);
     (void)printf("class %s, token %llu, attempts %u, runs %u\n", once_classes[o->op_class & 3],
                  (unsigned long long)o->token, o->attempts, o->runs);
     if (o->evidence[0] != '\0')
-        (void)printf("%s%s%s\n", o->person, o->person[0] != '\0' ? ": " : "", o->evidence);
+        cli_line("%s%s%s", o->person, o->person[0] != '\0' ? ": " : "", o->evidence);
     if (o->result_size > 0) {
         fwrite(o->result, 1, o->result_size, stdout);
         if (((const char *)o->result)[o->result_size - 1] != '\n')
@@ -147,18 +122,17 @@ static void put_in_full(struct cli *c, const strata_operation *o)
 static int cmd_op_show(struct cli *c)
 {
     strata_operation o;
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
+    int status = 0;
     int code = strata_op_get(c->s, c->args[0], &o);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
         status = cli_json(c, cli_json_operation(&o));
     else
-        put_in_full(c, &o);
+        put_in_full(&o);
     return status == 0 ? cli_known_here(c, false) : status;
 }
+
 /* --- persons ---------------------------------------------------------------------------------- */
 
 /* Variables that reveal an agent. They prevent mistakes, and are not a security barrier. */
@@ -174,33 +148,33 @@ static const char *listed_by(const struct cli *c)
     return cli_is(c, "op again") ? "strata op list" : "strata pending";
 }
 
-int cli_need_person(struct cli *c, const char **name)
+const char *cli_need_person(struct cli *c)
 {
-    char hint[120];
-    snprintf(hint, sizeof hint,
-             "nothing was changed; it is listed by `%s`, where a person finds it", listed_by(c));
+    const char *hint = cli_format(
+        c, "nothing was changed; it is listed by `%s`, where a person finds it", listed_by(c));
     for (size_t i = 0; i < sizeof agent_marks / sizeof agent_marks[0]; i++)
         if (getenv(agent_marks[i]) != NULL)
-            return cli_error(c, STRATA_DENIED, hint,
-                             "this is for a person: %s says that an agent is calling",
-                             agent_marks[i]);
+            cli_refuse(c, STRATA_DENIED, hint,
+                       "this is for a person: %s says that an agent is calling", agent_marks[i]);
     if (!st_is_terminal(stdin) && !st_is_terminal(stderr))
-        return cli_error(c, STRATA_DENIED, hint, "this is for a person at a terminal");
-    *name = cli_value(c, &opt_by) != NULL ? cli_value(c, &opt_by) : st_user_name();
-    return *name != NULL ? 0 : cli_usage(c, "give your name with --by NAME");
+        cli_refuse(c, STRATA_DENIED, hint, "this is for a person at a terminal");
+    const char *name = cli_value(c, &opt_by) != NULL ? cli_value(c, &opt_by) : st_user_name();
+    if (name == NULL)
+        cli_usage(c, "give your name with --by NAME");
+    return name;
 }
 
-static int said(struct cli *c, int code, const char *key)
+static int said(struct cli *c, int code)
 {
     strata_operation o;
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    if (strata_op_get(c->s, key, &o) != STRATA_OK)
+    if (strata_op_get(c->s, c->args[0], &o) != STRATA_OK)
         return cli_recorded(c);
     if (c->json)
         return cli_json(c, cli_json_operation(&o));
     if (!c->quiet)
-        cli_put_operation(c, &o);
+        cli_put_operation(&o);
     if (o.state == STRATA_OP_PROPOSED)
         cli_note(c, "it has not run yet: the next caller of the key runs it");
     return 0;
@@ -208,66 +182,32 @@ static int said(struct cli *c, int code, const char *key)
 
 static int cmd_op_settle(struct cli *c)
 {
-    static const char *const names[] = {"committed", "failed", "retry"};
-    const char *person, *text = cli_value(c, &opt_outcome);
-    int outcome = -1, status = cli_need_person(c, &person);
-    for (int i = 0; text != NULL && i < 3; i++)
-        if (strcmp(text, names[i]) == 0)
-            outcome = i;
-    if (status == 0 && outcome < 0)
-        status = cli_usage(c, "--outcome is committed (it happened), failed (it did not) or retry "
-                              "(it did not, and should run again)");
-    if (status == 0)
-        status = cli_need_option(c, &opt_evidence, "--evidence TEXT (how do you know it?)");
-    struct cli_text result = {0};
-    if (status == 0)
-        status = cli_result(c, &result);
-    if (status == 0)
-        status = cli_open(c);
-    if (status == 0)
-        status = said(c,
-                      strata_op_settle(c->s, c->args[0], outcome, person,
-                                       cli_value(c, &opt_evidence), result.p, result.n),
-                      c->args[0]);
-    return status;
+    const char *person = cli_need_person(c);
+    int outcome = cli_choice(c, &opt_outcome, -1);
+    if (outcome < 0)
+        cli_usage(c, "--outcome is committed (it happened), failed (it did not) or retry "
+                     "(it did not, and should run again)");
+    const char *evidence =
+        cli_need_option(c, &opt_evidence, "--evidence TEXT (how do you know it?)");
+    struct st_str result = cli_result(c);
+    if (cli_open(c) != 0)
+        return c->status;
+    return said(c,
+                strata_op_settle(c->s, c->args[0], outcome, person, evidence, result.p, result.n));
 }
 
-static int decide(struct cli *c, bool approve)
+/* approve, reject and again */
+static int cmd_op_decide(struct cli *c)
 {
-    const char *person = NULL;
-    int status = cli_need_person(c, &person);
-    if (status == 0 && !approve)
-        status = cli_need_option(c, &opt_reason, "--reason TEXT");
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
-    const char *reason = cli_given(c, &opt_reason) ? cli_value(c, &opt_reason) : "";
-    return said(c, strata_op_decide(c->s, c->args[0], approve, person, reason), c->args[0]);
-}
-
-static int cmd_op_approve(struct cli *c)
-{
-    return decide(c, true);
-}
-
-static int cmd_op_reject(struct cli *c)
-{
-    return decide(c, false);
-}
-
-static int cmd_op_again(struct cli *c)
-{
-    const char *person = NULL;
-    int status = cli_need_person(c, &person);
-    if (status == 0)
-        status = cli_need_option(c, &opt_reason, "--reason TEXT");
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
-    return said(c, strata_op_again(c->s, c->args[0], person, cli_value(c, &opt_reason)),
-                c->args[0]);
+    bool approve = cli_is(c, "op approve");
+    const char *person = cli_need_person(c), *reason = "";
+    if (!approve || cli_given(c, &opt_reason))
+        reason = cli_need_option(c, &opt_reason, "--reason TEXT");
+    if (cli_open(c) != 0)
+        return c->status;
+    if (cli_is(c, "op again"))
+        return said(c, strata_op_again(c->s, c->args[0], person, reason));
+    return said(c, strata_op_decide(c->s, c->args[0], approve, person, reason));
 }
 
 /* clang-format off */
@@ -279,7 +219,7 @@ const struct cli_command cli_op_commands[] = {
     {"op show", "KEY", 1, 1, {NULL}, "show one operation, with its result", NULL,
      {{"strata op show deploy-42 --json",
        "for scripts: data.state, data.token, data.attempts, data.result"}},
-     cmd_op_show, CLI_READS},
+     cmd_op_show, CLI_READS | CLI_OPENS},
     {"op settle", "KEY", 1, 1, {&opt_outcome, &opt_evidence, &opt_result, &opt_by},
      "record the outcome of an operation in doubt (people only)",
      "Strata refuses while a process of the operation still runs. It also refuses without a "
@@ -292,15 +232,15 @@ const struct cli_command cli_op_commands[] = {
      cmd_op_settle, 0},
     {"op approve", "KEY", 1, 1, {&opt_reason, &opt_by},
      "approve an operation (people only)",
-     NULL, {{"strata op approve pay-9", "the next caller runs it"}}, cmd_op_approve, 0},
+     NULL, {{"strata op approve pay-9", "the next caller runs it"}}, cmd_op_decide, 0},
     {"op reject", "KEY", 1, 1, {&opt_reason, &opt_by},
      "reject an operation (people only)",
      NULL, {{"strata op reject pay-9 --reason \"wrong account\"", "it is never run"}},
-     cmd_op_reject, 0},
+     cmd_op_decide, 0},
     {"op again", "KEY", 1, 1, {&opt_reason, &opt_by},
      "let an ended operation run once more (people only)", NULL,
      {{"strata op again deploy-42 --reason \"rolled back by hand\"", "the next caller runs it"}},
-     cmd_op_again, 0},
+     cmd_op_decide, 0},
     {0},
 };
 /* clang-format on */

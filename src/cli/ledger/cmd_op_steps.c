@@ -6,7 +6,6 @@
 #include "output/once_advice.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 static const struct cli_option opt_params = {
     "--params", 0, "TEXT",
@@ -19,52 +18,49 @@ static const struct cli_option opt_older_than = {
 #define PARAMS_SIZE_MAX (1024 * 1024)
 #define TERM_MS_DEFAULT (3600ull * 1000)
 
-int cli_op_request(struct cli *c, strata_op_request *r)
+strata_op_request cli_op_request(struct cli *c)
 {
-    const char *class = cli_given(c, &opt_class) ? cli_value(c, &opt_class) : "naked";
-    *r = (strata_op_request){
-        .size = sizeof *r,
+    strata_op_request r = {
+        .size = sizeof r,
         .key = cli_value(c, &opt_key),
+        .op_class = cli_choice(c, &opt_class, STRATA_NAKED),
         .valid_for_ms = cli_ms(c, &opt_valid_for, 0),
         .needs_approval = cli_given(c, &opt_needs_approval),
     };
-    while (once_classes[r->op_class] != NULL && strcmp(once_classes[r->op_class], class) != 0)
-        r->op_class++;
-    if (once_classes[r->op_class] == NULL)
-        return cli_usage(c, "--class is naked, keyed, queryable or idempotent, not `%s`", class);
-    if (r->key == NULL)
-        return cli_usage(c, "--key names what must not happen twice");
-    if (cli_given(c, &opt_valid_for) && r->op_class != STRATA_KEYED)
-        return cli_usage(c, "--valid-for is for --class keyed");
-    return 0;
+    if (r.op_class < 0)
+        cli_usage(c, "--class is naked, keyed, queryable or idempotent, not `%s`",
+                  cli_value(c, &opt_class));
+    if (r.key == NULL)
+        cli_usage(c, "--key names what must not happen twice");
+    if (cli_given(c, &opt_valid_for) && r.op_class != STRATA_KEYED)
+        cli_usage(c, "--valid-for is for --class keyed");
+    return r;
 }
 
-int cli_token(struct cli *c, const char *list, uint64_t *token)
+uint64_t cli_token(struct cli *c, const char *list)
 {
     if (!cli_given(c, &opt_token))
-        return cli_usage(
-            c, "--token N is missing: the number that the acquiring command printed%s%s%s",
-            list != NULL ? " (`" : "", list != NULL ? list : "", list != NULL ? "` shows it)" : "");
-    return cli_number(c, "--token", cli_value(c, &opt_token), STRATA_NUMBER_MAX, token);
+        cli_usage(c, "--token N is missing: the number that the acquiring command printed%s",
+                  list != NULL ? cli_format(c, " (`%s` shows it)", list) : "");
+    return cli_number(c, "--token", cli_value(c, &opt_token), STRATA_NUMBER_MAX);
 }
 
-int cli_result(struct cli *c, struct cli_text *out)
+struct st_str cli_result(struct cli *c)
 {
-    if (!cli_given(c, &opt_result))
-        return 0;
-    int status =
-        cli_output_read(c, "--result", cli_value(c, &opt_result), STRATA_RESULT_SIZE_MAX + 1, out);
-    if (status == 0 && out->n > STRATA_RESULT_SIZE_MAX) {
-        out->n = STRATA_RESULT_SIZE_MAX;
+    struct st_str result = cli_output_option(c, &opt_result, STRATA_RESULT_SIZE_MAX + 1);
+    if (result.n > STRATA_RESULT_SIZE_MAX) {
+        result.n = STRATA_RESULT_SIZE_MAX;
         cli_warn(c, "the result is too long: its first %d bytes are kept", STRATA_RESULT_SIZE_MAX);
     }
-    return status;
+    return result;
 }
 
-static int read_term(struct cli *c, uint64_t *ms)
+static uint64_t read_term(struct cli *c)
 {
-    *ms = cli_ms(c, &opt_term, TERM_MS_DEFAULT);
-    return *ms == 0 ? cli_usage(c, "--term must be greater than 0") : 0;
+    uint64_t ms = cli_ms(c, &opt_term, TERM_MS_DEFAULT);
+    if (ms == 0)
+        cli_usage(c, "--term must be greater than 0");
+    return ms;
 }
 
 /* --- begin ------------------------------------------------------------------------------------ */
@@ -86,8 +82,8 @@ static int print_answer(struct cli *c, const char *key, const strata_op_answer *
         json_t *operation = a->operation.state == STRATA_OP_UNKNOWN
                                 ? json_null()
                                 : cli_json_operation(&a->operation);
-        int status = cli_json(c, json_pack("{s:s,s:I,s:o}", "answer", answers[a->answer].name,
-                                           "token", (json_int_t)a->token, "operation", operation));
+        int status = cli_pack(c, "{s:s,s:I,s:o}", "answer", answers[a->answer].name, "token",
+                              (json_int_t)a->token, "operation", operation);
         return status != 0 ? status : answers[a->answer].exit;
     }
     if (a->answer == STRATA_OP_RUN) {
@@ -103,25 +99,17 @@ static int print_answer(struct cli *c, const char *key, const strata_op_answer *
 
 static int cmd_op_begin(struct cli *c)
 {
-    struct cli_text params = {0};
-    strata_op_request r;
-    int status = cli_op_request(c, &r);
-    if (status == 0)
-        status = read_term(c, &r.term_ms);
-    if (status == 0 && cli_given(c, &opt_params))
-        status =
-            cli_text_read(c, "parameters", cli_value(c, &opt_params), PARAMS_SIZE_MAX, &params);
-    if (status == 0)
-        status = cli_open(c);
-    if (status == 0) {
-        strata_op_answer a;
-        r.only_grant = true;
-        r.parameters = params.p != NULL ? params.p : "";
-        r.parameters_size = params.n;
-        int code = strata_op_begin(c->s, &r, &a);
-        status = code == STRATA_OK ? print_answer(c, r.key, &a) : cli_fail(c, code);
-    }
-    return status;
+    strata_op_request r = cli_op_request(c);
+    r.term_ms = read_term(c);
+    struct st_str params = cli_text(c, "parameters", cli_value(c, &opt_params), PARAMS_SIZE_MAX);
+    if (cli_open(c) != 0)
+        return c->status;
+    strata_op_answer a;
+    r.only_grant = true;
+    r.parameters = params.p != NULL ? params.p : "";
+    r.parameters_size = params.n;
+    int code = strata_op_begin(c->s, &r, &a);
+    return code == STRATA_OK ? print_answer(c, r.key, &a) : cli_fail(c, code);
 }
 
 /* --- with the token --------------------------------------------------------------------------- */
@@ -136,51 +124,39 @@ static int said(struct cli *c, int code)
     return c->json ? cli_json(c, cli_json_operation(&o)) : 0;
 }
 
-static int open_with_token(struct cli *c, uint64_t *token)
-{
-    int status = cli_token(c, NULL, token);
-    return status == 0 ? cli_open(c) : status;
-}
-
 static int cmd_op_start(struct cli *c)
 {
-    uint64_t token = 0;
-    int status = open_with_token(c, &token);
-    return status == 0 ? said(c, strata_op_start(c->s, c->args[0], token)) : status;
+    uint64_t token = cli_token(c, NULL);
+    if (cli_open(c) != 0)
+        return c->status;
+    return said(c, strata_op_start(c->s, c->args[0], token));
 }
 
 static int cmd_op_renew(struct cli *c)
 {
-    uint64_t token = 0, term_ms = 0;
-    int status = read_term(c, &term_ms);
-    if (status == 0)
-        status = open_with_token(c, &token);
-    return status == 0 ? said(c, strata_op_renew(c->s, c->args[0], token, term_ms)) : status;
+    uint64_t term_ms = read_term(c), token = cli_token(c, NULL);
+    if (cli_open(c) != 0)
+        return c->status;
+    return said(c, strata_op_renew(c->s, c->args[0], token, term_ms));
 }
 
 static int cmd_op_report(struct cli *c)
 {
-    uint64_t token = 0;
-    struct cli_text result = {0};
-    int status = cli_result(c, &result);
-    if (status == 0)
-        status = open_with_token(c, &token);
-    if (status == 0)
-        status = said(c, strata_op_report(c->s, c->args[0], token, result.p, result.n, -1));
-    return status;
+    struct st_str result = cli_result(c);
+    uint64_t token = cli_token(c, NULL);
+    if (cli_open(c) != 0)
+        return c->status;
+    return said(c, strata_op_report(c->s, c->args[0], token, result.p, result.n, -1));
 }
 
 static int cmd_op_refuse(struct cli *c)
 {
-    uint64_t token = 0;
-    int status = cli_given(c, &opt_evidence)
-                     ? 0
-                     : cli_usage(c, "--evidence TEXT: how do you know that nothing happened?");
-    if (status == 0)
-        status = open_with_token(c, &token);
-    return status == 0
-               ? said(c, strata_op_refuse(c->s, c->args[0], token, cli_value(c, &opt_evidence), -1))
-               : status;
+    if (!cli_given(c, &opt_evidence))
+        cli_usage(c, "--evidence TEXT: how do you know that nothing happened?");
+    uint64_t token = cli_token(c, NULL);
+    if (cli_open(c) != 0)
+        return c->status;
+    return said(c, strata_op_refuse(c->s, c->args[0], token, cli_value(c, &opt_evidence), -1));
 }
 
 /* --- prune ------------------------------------------------------------------------------------ */
@@ -190,17 +166,14 @@ static int cmd_op_prune(struct cli *c)
     uint64_t count;
     if (!cli_given(c, &opt_older_than))
         return cli_usage(c, "--older-than DURATION is missing; newer results stay");
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
+    if (cli_open(c) != 0)
+        return c->status;
     int code = strata_op_prune(c->s, cli_ms(c, &opt_older_than, 0), &count);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(c, json_pack("{s:I}", "pruned", (json_int_t)count));
-    if (!c->quiet)
-        (void)printf("%" PRIu64 " results forgotten; their keys stay known\n", count);
-    return 0;
+        return cli_pack(c, "{s:I}", "pruned", (json_int_t)count);
+    return cli_done(c, NULL, "%" PRIu64 " results forgotten; their keys stay known", count);
 }
 
 /* clang-format off */

@@ -12,12 +12,13 @@ static const struct cli_option opt_shared = {
 #define TERM_MS_DEFAULT (3600ull * 1000)
 
 /* The root of the work tree here. */
-static int find_tree(struct cli *c, char out[STRATA_PATH_SIZE])
+static const char *find_tree(struct cli *c)
 {
-    return strata_work_tree(c->dir, out)
-               ? 0
-               : cli_error(c, STRATA_NOT_FOUND, NULL, "there is no directory %s",
-                           c->dir != NULL ? c->dir : ".");
+    char tree[STRATA_PATH_SIZE];
+    if (strata_work_tree(c->dir, tree))
+        return cli_format(c, "%s", tree);
+    cli_refuse(c, STRATA_NOT_FOUND, NULL, "there is no directory %s", cli_dir(c));
+    return NULL;
 }
 
 bool cli_is_refused(const struct cli *c, const strata_reservation *r)
@@ -25,28 +26,21 @@ bool cli_is_refused(const struct cli *c, const strata_reservation *r)
     return r->here && !r->shared && (c->agent == NULL || strcmp(r->holder, c->agent) != 0);
 }
 
-static json_t *reservation_json(struct cli *c, const strata_reservation *r)
+static json_t *reservation_json(const strata_reservation *r)
 {
     return json_pack("{s:s,s:s,s:s,s:I,s:b,s:b,s:s,s:o}", "pattern", r->pattern, "holder",
                      r->holder, "reason", r->reason, "token", (json_int_t)r->token, "shared",
-                     (int)r->shared, "here", (int)r->here, "tree", r->tree, "until",
-                     out_json_time(cli_now(c) + r->left_ms));
+                     (int)r->shared, "here", r->here, "tree", r->tree, "until",
+                     out_json_time(out_now_ms() + r->left_ms));
 }
 
 static void put_reservation(const strata_reservation *r)
 {
-    char left[OUT_AGE_SIZE];
-    out_span(r->left_ms, left);
-    out_put_text(stdout, r->pattern, strlen(r->pattern), 0);
-    (void)printf(": %s%s, token %" PRIu64 ", for another %s", out_holder(r->holder),
-                 r->shared ? ", shared" : "", r->token, left);
+    cli_put("%s: %s%s, token %" PRIu64 ", for another %s", r->pattern, out_holder(r->holder),
+            r->shared ? ", shared" : "", r->token, cli_span(r->left_ms).text);
     if (!r->here)
-        (void)fputs(", in another work tree", stdout);
-    if (r->reason[0] != '\0') {
-        (void)fputs(": ", stdout);
-        out_put_text(stdout, r->reason, strlen(r->reason), 0);
-    }
-    (void)putchar('\n');
+        cli_put(", in another work tree");
+    cli_line("%s%s", r->reason[0] != '\0' ? ": " : "", r->reason);
 }
 
 /* --- reserve ---------------------------------------------------------------------------------- */
@@ -68,25 +62,21 @@ static int visit_elsewhere(void *arg, const strata_reservation *r)
 
 static int cmd_reserve(struct cli *c)
 {
-    char tree[STRATA_PATH_SIZE];
     uint64_t token;
-    strata_reserve_request r = {.size = sizeof r, .ttl_ms = cli_ms(c, &opt_ttl, TERM_MS_DEFAULT)};
-    int status = find_tree(c, tree);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
-    r.tree = tree;
-    r.pattern = c->args[0];
-    r.reason = cli_value(c, &opt_reason);
-    r.shared = cli_given(c, &opt_shared);
+    strata_reserve_request r = {.size = sizeof r,
+                                .tree = find_tree(c),
+                                .pattern = c->args[0],
+                                .reason = cli_value(c, &opt_reason),
+                                .shared = cli_given(c, &opt_shared),
+                                .ttl_ms = cli_ms(c, &opt_ttl, TERM_MS_DEFAULT)};
+    if (cli_open(c) != 0)
+        return c->status;
     int code = strata_reserve(c->s, &r, &token);
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    (void)strata_reserve_each(c->s, tree, NULL, r.pattern, visit_elsewhere, c);
+    (void)strata_reserve_each(c->s, r.tree, NULL, r.pattern, visit_elsewhere, c);
     if (c->json)
-        return cli_json(c,
-                        json_pack("{s:s,s:I}", "pattern", r.pattern, "token", (json_int_t)token));
+        return cli_pack(c, "{s:s,s:I}", "pattern", r.pattern, "token", (json_int_t)token);
     (void)printf("%" PRIu64 "\n", token);
     return 0;
 }
@@ -102,52 +92,33 @@ static int visit(void *arg, const strata_reservation *r)
     l->c->listed++;
     l->others = l->others || cli_is_refused(l->c, r);
     if (l->c->json)
-        return cli_append(l->c->list, reservation_json(l->c, r));
+        return cli_append(l->c->list, reservation_json(r));
     put_reservation(r);
     return 0;
 }
 
-static int list(struct cli *c, const char *path, bool *others)
+/* With a path, this is `reserve check`. */
+static int cmd_reserve_list(struct cli *c)
 {
-    char tree[STRATA_PATH_SIZE];
+    const char *tree = find_tree(c), *path = c->args[0];
     struct listing l = {.c = c};
-    int status = find_tree(c, tree);
-    if (status == 0)
-        status = cli_open(c);
+    int status = cli_open(c);
     if (status == 0) /* only the copy that decides knows whether a path is free */
         status = cli_known_here(c, path != NULL);
     if (status != 0)
         return status;
     int code = strata_reserve_each(c->s, tree, path, NULL, visit, &l);
-    *others = l.others;
-    return cli_listed(c, code, NULL,
-                      path != NULL ? "no agent has reserved it" : "nothing is reserved");
-}
-
-static int cmd_reserve_check(struct cli *c)
-{
-    bool others = false;
-    int status = list(c, c->args[0], &others);
-    return status == 0 && others ? strata_code_exit(STRATA_CONFLICT) : status;
-}
-
-static int cmd_reserve_list(struct cli *c)
-{
-    bool others;
-    return list(c, NULL, &others);
+    status = cli_listed(c, code, NULL,
+                        path != NULL ? "no agent has reserved it" : "nothing is reserved");
+    return status == 0 && path != NULL && l.others ? cli_exit(c, STRATA_CONFLICT) : status;
 }
 
 static int cmd_reserve_release(struct cli *c)
 {
-    char tree[STRATA_PATH_SIZE];
-    uint64_t token;
-    int status = cli_token(c, "strata reserve list", &token);
-    if (status == 0)
-        status = find_tree(c, tree);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    uint64_t token = cli_token(c, "strata reserve list");
+    const char *tree = find_tree(c);
+    if (cli_open(c) != 0)
+        return c->status;
     return cli_held(c, strata_reserve_release(c->s, tree, c->args[0], token), "pattern", token,
                     false);
 }
@@ -156,8 +127,8 @@ int cli_held(struct cli *c, int code, const char *what, uint64_t token, bool hel
 {
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    return c->json ? cli_json(c, json_pack("{s:s,s:I,s:b}", what, c->args[0], "token",
-                                           (json_int_t)token, "held", (int)held))
+    return c->json ? cli_pack(c, "{s:s,s:I,s:b}", what, c->args[0], "token", (json_int_t)token,
+                              "held", (int)held)
                    : 0;
 }
 
@@ -165,12 +136,9 @@ int cli_held(struct cli *c, int code, const char *what, uint64_t token, bool hel
 
 static int cmd_fence(struct cli *c)
 {
-    uint64_t token;
-    int status = cli_number(c, "TOKEN", c->args[1], STRATA_NUMBER_MAX, &token);
-    if (status == 0)
-        status = cli_open(c);
-    if (status != 0)
-        return status;
+    uint64_t token = cli_number(c, "TOKEN", c->args[1], STRATA_NUMBER_MAX);
+    if (cli_open(c) != 0)
+        return c->status;
     return cli_held(c, strata_fence(c->s, c->args[0], token), "name", token, true);
 }
 
@@ -195,7 +163,7 @@ const struct cli_command cli_reserve_commands[] = {
     {"reserve check", "PATH", 1, 1, {NULL}, "show the reservations of a path",
      "If another agent has an exclusive reservation of the path in this work tree, the exit "
      "status is 3.",
-     {{"strata reserve check src/main.c", "before you write"}}, cmd_reserve_check, CLI_READS},
+     {{"strata reserve check src/main.c", "before you write"}}, cmd_reserve_list, CLI_READS},
     {"reserve list", "", 0, 0, {NULL}, "list the reservations", NULL,
      {{"strata reserve list", "all work trees"}}, cmd_reserve_list, CLI_READS},
     {"reserve release", "PATTERN", 1, 1, {&opt_token}, "give reserved paths back", NULL,

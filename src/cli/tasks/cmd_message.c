@@ -1,5 +1,6 @@
 /* cmd_message.c - messages between agents: send, inbox. */
 #include "cli/tasks/cmd_task.h"
+#include "store/system/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,10 +8,21 @@
 static const struct cli_option opt_create = {"--create", 0, NULL,
                                              "send even if the agent is unknown", 0};
 
-static int send(struct cli *c, const strata_message_new *m)
+static int cmd_send(struct cli *c)
 {
+    struct st_str text = cli_text(c, "TEXT", c->args[1], STRATA_VALUE_SIZE_MAX);
+    struct st_str data = cli_text_option(c, &opt_data);
+    if (cli_open(c) != 0)
+        return c->status;
+    strata_message_new m = {.size = sizeof m,
+                            .to = c->args[0],
+                            .text = text.p,
+                            .text_size = text.n,
+                            .data = data.p,
+                            .data_size = data.n,
+                            .create = cli_given(c, &opt_create)};
     char id[STRATA_TASK_SIZE];
-    int code = strata_message_post(c->s, m, id);
+    int code = strata_message_post(c->s, &m, id);
     if (code == STRATA_NOT_FOUND)
         return cli_error(
             c, code,
@@ -19,28 +31,9 @@ static int send(struct cli *c, const strata_message_new *m)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_json(c, json_pack("{s:o,s:s}", "seq", task_json_name(id), "to", m->to));
+        return cli_pack(c, "{s:o,s:s}", "seq", task_json_name(id), "to", m.to);
     (void)printf("%s\n", id);
     return 0;
-}
-
-static int cmd_send(struct cli *c)
-{
-    struct cli_text text = {0}, data = {0};
-    int status = cli_text_read(c, "TEXT", c->args[1], STRATA_VALUE_SIZE_MAX, &text);
-    if (status == 0 && cli_given(c, &opt_data))
-        status = cli_text_read(c, "--data", cli_value(c, &opt_data), STRATA_VALUE_SIZE_MAX, &data);
-    if (status == 0)
-        status = cli_open(c);
-    if (status == 0)
-        status = send(c, &(strata_message_new){.size = sizeof(strata_message_new),
-                                               .to = c->args[0],
-                                               .text = text.p,
-                                               .text_size = text.n,
-                                               .data = data.p,
-                                               .data_size = data.n,
-                                               .create = cli_given(c, &opt_create)});
-    return status;
 }
 
 /* --- inbox ------------------------------------------------------------------------------------ */
@@ -51,9 +44,8 @@ static int cmd_send(struct cli *c)
 
 struct inbox {
     struct cli *c;
-    json_t *json;
-    char (*ids)[STRATA_TASK_SIZE]; /* what is to be shown, the oldest first */
-    size_t count;
+    const char **ids; /* what is to be shown, the oldest first */
+    size_t count, cap;
     size_t shown, end; /* of the piece that is being shown */
 };
 
@@ -70,11 +62,9 @@ static int find_message(void *arg, const strata_message *m)
     struct inbox *x = arg;
     if (!is_wanted(x->c, m->id))
         return 0;
-    void *grown = realloc(x->ids, (x->count + 1) * sizeof(*x->ids));
-    if (grown == NULL)
+    if (!st_grow(&x->ids, &x->cap, x->count + 1, sizeof *x->ids))
         return STRATA_NO_MEMORY;
-    x->ids = grown;
-    (void)snprintf(x->ids[x->count++], STRATA_TASK_SIZE, "%s", m->id);
+    x->ids[x->count++] = cli_format(x->c, "%s", m->id);
     return 0;
 }
 
@@ -112,11 +102,9 @@ static int put_message(struct inbox *x, const strata_message *m)
                               m->from, "text", out_json_text(m->text, m->text_size), "data",
                               m->data_size > 0 ? out_json_text(m->data, m->data_size) : json_null(),
                               "time", out_json_time(m->time_ms));
-        return cli_append(x->json, o);
+        return cli_append(x->c->list, o);
     }
-    (void)printf("%s  ", m->id);
-    cli_put_origin(x->c, stdout, m->from, "", m->time_ms, false);
-    (void)fputs(": ", stdout);
+    cli_put("%s  %s: ", m->id, cli_origin(m->from, "", m->time_ms).text);
     out_put_text(stdout, m->text, m->text_size, 0);
     if (m->data_size > 0)
         (void)fputs("\ndata  ", stdout);
@@ -141,11 +129,8 @@ static int visit_message(void *arg, const strata_message *m)
 
 static int acknowledge(struct inbox *x, size_t from)
 {
-    const char *ids[STRATA_INBOX_MAX];
-    size_t count = 0;
-    for (size_t i = from; i < x->end && count < STRATA_INBOX_MAX; i++)
-        ids[count++] = x->ids[i];
-    return count > 0 ? strata_message_ack(x->c->s, ids, count) : STRATA_OK;
+    size_t count = x->end - from < STRATA_INBOX_MAX ? x->end - from : STRATA_INBOX_MAX;
+    return strata_message_ack(x->c->s, x->ids + from, count);
 }
 
 /* A message counts as read when it was written out. JSON is one line, of use only as a whole. */
@@ -164,7 +149,7 @@ static int show(struct inbox *x)
             (void)acknowledge(x, from);
 #endif
         if (code == STRATA_OK && c->json)
-            status = cli_json(c, json_incref(x->json));
+            status = cli_json(c, json_incref(x->c->list));
         if (code == STRATA_OK && ack && cli_flush(c) != 0)
             return status; /* main() reports it */
         if (code == STRATA_OK && ack)
@@ -181,15 +166,13 @@ static int cmd_inbox(struct cli *c)
     /* The heartbeat makes this agent known, so that other agents can send it messages. */
     if (!strata_is_read_only(c->s))
         (void)strata_beat(c->s, NULL);
-    x.json = json_array();
     int status = find_messages(c, &x, c->arg_count > 0 ? 0 : c->limit);
     if (status == 0 && x.count > 0)
         status = show(&x);
     else if (status == 0 && c->json)
-        status = cli_json(c, json_incref(x.json));
+        status = cli_json(c, json_incref(c->list));
     if (status == 0 && x.count == 0)
         cli_note(c, "no messages for %s", c->agent);
-    json_decref(x.json);
     free(x.ids);
     return status;
 }

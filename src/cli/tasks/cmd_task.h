@@ -11,7 +11,9 @@ json_t *task_json_name(const char *id);
 /* With `whole`, also what can be large. */
 json_t *task_json(const strata_task *t, bool whole);
 /* --token; 0 when not given. */
-int task_token(struct cli *c, uint64_t *token);
+uint64_t task_token(struct cli *c);
+/* A line such as "data       TEXT", unless the text is empty. */
+void task_put_field(const char *name, const char *text, size_t size);
 /* `next`, with `end` (NULL: none) in the same step; prints what was taken. */
 int task_take_next(struct cli *c, const strata_task_end *end);
 

@@ -1,6 +1,5 @@
 /* cmd_task_list.c - reading tasks: ready, list, show. */
 #include "cli/tasks/cmd_task.h"
-#include "store/system/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -34,7 +33,7 @@ static json_t *depends_json(const strata_task *t)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < t->depends_count; i++)
-        (void)json_array_append_new(list, task_json_name(t->depends[i]));
+        (void)cli_append(list, task_json_name(t->depends[i]));
     return list;
 }
 
@@ -46,22 +45,18 @@ static json_t *text_or_null(const char *text, size_t size)
 json_t *task_json(const strata_task *t, bool whole)
 {
     json_t *o = json_pack("{s:o,s:o,s:s,s:i,s:o,s:I,s:s,s:s,s:o,s:s,s:o,s:s,s:o,s:b,s:s}", "seq",
-                          task_json_name(t->id), "title", out_json_text(t->title, strlen(t->title)),
-                          "state", t->state, "priority", t->priority, "depends", depends_json(t),
-                          "waits", (json_int_t)t->waits, "channel", t->channel, "agent", t->agent,
-                          "parent", task_json_name(t->parent), "key", t->key, "not_before",
+                          task_json_name(t->id), "title", cli_string(t->title), "state", t->state,
+                          "priority", t->priority, "depends", depends_json(t), "waits",
+                          (json_int_t)t->waits, "channel", t->channel, "agent", t->agent, "parent",
+                          task_json_name(t->parent), "key", t->key, "not_before",
                           out_json_time(t->not_before_ms), "author", t->author, "created_at",
                           out_json_time(t->created_ms), "pending", t->pending, "holder", t->holder);
-    if (o == NULL || !whole)
+    if (!whole)
         return o;
-    int bad = json_object_set_new(o, "data", text_or_null(t->data, t->data_size));
-    bad |= json_object_set_new(o, "checkpoint", text_or_null(t->checkpoint, t->checkpoint_size));
-    bad |= json_object_set_new(o, "result", text_or_null(t->result, t->result_size));
-    bad |= json_object_set_new(o, "reason", text_or_null(t->reason, strlen(t->reason)));
-    if (bad == 0)
-        return o;
-    json_decref(o);
-    return NULL;
+    return cli_with(o, "{s:o,s:o,s:o,s:o}", "data", text_or_null(t->data, t->data_size),
+                    "checkpoint", text_or_null(t->checkpoint, t->checkpoint_size), "result",
+                    text_or_null(t->result, t->result_size), "reason",
+                    text_or_null(t->reason, strlen(t->reason)));
 }
 
 /* --- lines ------------------------------------------------------------------------------------ */
@@ -70,25 +65,19 @@ static void put_task(FILE *f, const strata_task *t)
 {
     (void)fprintf(f, "%s  P%d  %s  ", t->id, t->priority, t->state);
     out_put_text(f, t->title, strlen(t->title), 120);
-    const char *between = "  (";
-    if (strcmp(t->channel, "default") != 0) {
-        (void)fputs("  (channel ", f);
-        out_put_text(f, t->channel, strlen(t->channel), 0);
-        between = ", ";
+    const char *const notes[][2] = {
+        {"channel", strcmp(t->channel, "default") != 0 ? t->channel : ""},
+        {"claimed by", t->holder},
+        {"for", t->agent}};
+    bool any = false;
+    for (size_t i = 0; i < sizeof notes / sizeof notes[0]; i++) {
+        if (notes[i][1][0] == '\0')
+            continue;
+        (void)fprintf(f, "%s%s ", any ? ", " : "  (", notes[i][0]);
+        out_put_text(f, notes[i][1], strlen(notes[i][1]), 0);
+        any = true;
     }
-    if (t->holder[0] != '\0') {
-        (void)fprintf(f, "%sclaimed by ", between);
-        out_put_text(f, t->holder, strlen(t->holder), 0);
-        between = ", ";
-    }
-    if (t->agent[0] != '\0') {
-        (void)fprintf(f, "%sfor ", between);
-        out_put_text(f, t->agent, strlen(t->agent), 0);
-        between = ", ";
-    }
-    (void)fputs(between[0] == ',' ? ")" : "", f);
-    if (t->pending)
-        (void)fputs("  [pending]", f);
+    (void)fprintf(f, "%s%s\n", any ? ")" : "", t->pending ? "  [pending]" : "");
 }
 
 /* --- lists ------------------------------------------------------------------------------------ */
@@ -101,8 +90,7 @@ static int visit_listed(void *arg, const strata_task *t)
     if (c->json)
         return cli_append(c->list, task_json(t, false));
     put_task(stdout, t);
-    (void)putchar('\n');
-    return ferror(stdout) ? 1 : 0;
+    return 0;
 }
 
 static strata_task_query query_of(const struct cli *c, int view)
@@ -156,7 +144,7 @@ static int visit_waited_for(void *arg, const strata_task *t)
 
 static int show_blocked(struct cli *c, const char *id)
 {
-    struct waits w = {.c = c, .json = c->json ? json_array() : NULL};
+    struct waits w = {.c = c, .json = c->json ? cli_array(c) : NULL};
     const char *cycle = "";
     strata_task t;
     int code = strata_task_get(c->s, id, &t);
@@ -165,7 +153,7 @@ static int show_blocked(struct cli *c, const char *id)
     json_t *o = c->json ? task_json(&t, false) : NULL;
     if (!c->json) {
         put_task(stdout, &t);
-        (void)fputs("\n    waits for ", stdout);
+        (void)fputs("    waits for ", stdout);
     }
     code = strata_task_waits_for(c->s, id, 0, visit_waited_for, &w);
     if (code == STRATA_OK)
@@ -174,11 +162,9 @@ static int show_blocked(struct cli *c, const char *id)
         code = STRATA_OK; /* too large to look through */
     if (code != STRATA_OK)
         return code;
-    if (c->json) {
-        (void)json_object_set_new(o, "waits_for", w.json);
-        (void)json_object_set_new(o, "cycle", cycle[0] != '\0' ? json_string(cycle) : json_null());
-        return cli_append(c->list, o);
-    }
+    if (c->json)
+        return cli_append(c->list, cli_with(o, "{s:O,s:o}", "waits_for", w.json, "cycle",
+                                            text_or_null(cycle, strlen(cycle))));
     if (w.count > WAITS_NAMED_MAX)
         (void)printf(" and %zu more", w.count - WAITS_NAMED_MAX);
     (void)putchar('\n');
@@ -196,103 +182,66 @@ static int collect_id(void *ids, const strata_task *t)
 static int list_blocked(struct cli *c)
 {
     strata_task_query q = query_of(c, STRATA_TASKS_BLOCKED);
-    json_t *ids = json_array();
+    json_t *ids = cli_array(c);
     int code = strata_task_each(c->s, &q, collect_id, ids);
     for (size_t i = 0; i < json_array_size(ids) && code == STRATA_OK && cli_list_next(c); i++)
         code = show_blocked(c, json_string_value(json_array_get(ids, i)));
-    json_decref(ids);
     return list_end(c, code, "nothing waits for anything");
 }
 
 /* --- tree and graph --------------------------------------------------------------------------- */
 
-struct branch {
-    char id[STRATA_TASK_SIZE], parent[STRATA_TASK_SIZE];
-    char *line;
-    bool shown;
-};
-
+/* Both are objects, by the id of a task. */
 struct tree {
-    struct cli *c;
-    struct branch *list;
-    size_t count, cap;
+    json_t *lines; /* its line; null once it is shown */
+    json_t *parts; /* the ids of its parts; under "", the tasks without a parent */
 };
 
 static int visit_branch(void *arg, const strata_task *t)
 {
     struct tree *tree = arg;
-    if (!st_grow(&tree->list, &tree->cap, tree->count + 1, sizeof(*tree->list)))
-        return STRATA_NO_MEMORY;
-    struct branch *b = &tree->list[tree->count];
-    *b = (struct branch){.shown = false};
-    (void)snprintf(b->id, sizeof(b->id), "%s", t->id);
-    (void)snprintf(b->parent, sizeof(b->parent), "%s", t->parent);
+    char *line;
     size_t size;
-    FILE *f = open_memstream(&b->line, &size);
+    FILE *f = open_memstream(&line, &size);
     if (f == NULL)
         return STRATA_NO_MEMORY;
-    tree->count++;
     put_task(f, t);
-    (void)fputc('\n', f);
-    return fclose(f) == 0 ? 0 : STRATA_NO_MEMORY;
-}
-
-static int compare_parents(const void *a, const void *b)
-{
-    const struct branch *x = a, *y = b;
-    int order = strcmp(x->parent, y->parent);
-    return order != 0 ? order : strverscmp(x->id, y->id);
-}
-
-/* The first part of a task in the sorted list. */
-static size_t first_part(const struct tree *t, const char *parent)
-{
-    size_t low = 0, high = t->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (strcmp(t->list[middle].parent, parent) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    bool kept =
+        fclose(f) == 0 && json_object_set_new(tree->lines, t->id, json_string_nocheck(line)) == 0;
+    free(line);
+    if (json_object_get(tree->parts, t->parent) == NULL)
+        (void)json_object_set_new(tree->parts, t->parent, json_array());
+    return kept ? collect_id(json_object_get(tree->parts, t->parent), t) : STRATA_NO_MEMORY;
 }
 
 /* A task that is part of itself, by way of others, is shown once. */
-static void put_branch(struct tree *t, struct branch *b, int depth)
+static void put_parts(struct tree *t, const char *parent, int depth)
 {
-    if (b->shown)
-        return;
-    b->shown = true;
-    (void)printf("%*s%s", depth * 2, "", b->line);
-    for (size_t i = first_part(t, b->id); i < t->count && strcmp(t->list[i].parent, b->id) == 0;
-         i++)
-        put_branch(t, &t->list[i], depth < 20 ? depth + 1 : depth);
-}
-
-static bool is_listed(const struct tree *t, const char *id)
-{
-    for (size_t i = 0; i < t->count; i++)
-        if (strcmp(t->list[i].id, id) == 0)
-            return true;
-    return false;
+    const json_t *parts = json_object_get(t->parts, parent);
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        const char *id = json_string_value(json_array_get(parts, i));
+        const char *line = json_string_value(json_object_get(t->lines, id));
+        if (line == NULL)
+            continue;
+        (void)printf("%*s%s", depth * 2, "", line);
+        (void)json_object_set_new(t->lines, id, json_null());
+        put_parts(t, id, depth < 20 ? depth + 1 : depth);
+    }
 }
 
 static int list_tree(struct cli *c, strata_task_query *q)
 {
-    struct tree t = {.c = c};
+    struct tree t = {json_object(), json_pack("{s:[]}", "")};
     q->limit = TREE_TASKS_MAX;
     int code = strata_task_each(c->s, q, visit_branch, &t);
-    if (t.count > 1)
-        qsort(t.list, t.count, sizeof(*t.list), compare_parents);
-    for (size_t i = 0; i < t.count && code == STRATA_OK; i++)
-        if (t.list[i].parent[0] == '\0' || !is_listed(&t, t.list[i].parent))
-            put_branch(&t, &t.list[i], 0);
-    for (size_t i = 0; i < t.count && code == STRATA_OK; i++)
-        put_branch(&t, &t.list[i], 0);
-    for (size_t i = 0; i < t.count; i++)
-        free(t.list[i].line);
-    free(t.list);
+    /* First the tasks whose parent is not listed. Only cycles remain for the second pass. */
+    for (int pass = 0; pass < 2 && code == STRATA_OK; pass++)
+        for (void *at = json_object_iter(t.parts); at != NULL;
+             at = json_object_iter_next(t.parts, at))
+            if (pass == 1 || json_object_get(t.lines, json_object_iter_key(at)) == NULL)
+                put_parts(&t, json_object_iter_key(at), 0);
+    json_decref(t.lines);
+    json_decref(t.parts);
     return code == STRATA_OK ? 0 : cli_fail(c, code);
 }
 
@@ -333,9 +282,8 @@ static int cmd_list(struct cli *c)
         return cli_usage(c, "--tree and --dot are for people; --json has `parent` and `depends`");
     if (cli_given(c, &opt_all_tasks))
         q.view = STRATA_TASKS_ALL;
-    int status = cli_open(c);
-    if (status != 0)
-        return status;
+    if (cli_open(c) != 0)
+        return c->status;
     if (cli_given(c, &opt_blocked))
         return list_blocked(c);
     if (tree || dot)
@@ -345,12 +293,7 @@ static int cmd_list(struct cli *c)
 
 /* --- show ------------------------------------------------------------------------------------- */
 
-static int visit_history(void *arg, const strata_event *e)
-{
-    return cli_append(arg, out_json_event(e));
-}
-
-static void put_field(const char *name, const char *text, size_t size)
+void task_put_field(const char *name, const char *text, size_t size)
 {
     if (size == 0)
         return;
@@ -359,73 +302,55 @@ static void put_field(const char *name, const char *text, size_t size)
     (void)putchar('\n');
 }
 
-static void show_text(struct cli *c, const strata_task *t)
+static void show_text(const strata_task *t)
 {
-    char stamp[OUT_STAMP_SIZE];
     put_task(stdout, t);
-    (void)putchar('\n');
-    (void)fputs("added      ", stdout);
-    cli_put_origin(c, stdout, t->author, "", t->created_ms, false);
-    (void)putchar('\n');
-    put_field("key", t->key, strlen(t->key));
-    put_field("part of", t->parent, strlen(t->parent));
-    if (t->not_before_ms != 0) {
-        out_stamp(t->not_before_ms, stamp);
-        put_field("not before", stamp, strlen(stamp));
-    }
-    put_field("data", t->data, t->data_size);
-    put_field("checkpoint", t->checkpoint, t->checkpoint_size);
-    put_field("result", t->result, t->result_size);
-    put_field("reason", t->reason, strlen(t->reason));
-    if (t->depends_count > 0)
-        (void)fputs("after      ", stdout);
+    cli_line("added      %s", cli_origin(t->author, "", t->created_ms).text);
+    task_put_field("key", t->key, strlen(t->key));
+    task_put_field("part of", t->parent, strlen(t->parent));
+    if (t->not_before_ms != 0)
+        cli_line("not before %s", cli_stamp(t->not_before_ms).text);
+    task_put_field("data", t->data, t->data_size);
+    task_put_field("checkpoint", t->checkpoint, t->checkpoint_size);
+    task_put_field("result", t->result, t->result_size);
+    task_put_field("reason", t->reason, strlen(t->reason));
     for (size_t i = 0; i < t->depends_count; i++)
-        (void)printf("%s%s", i > 0 ? ", " : "", t->depends[i]);
+        (void)printf("%s%s", i > 0 ? ", " : "after      ", t->depends[i]);
     (void)fputs(t->depends_count > 0 ? "\n" : "", stdout);
 }
 
-static int put_history(void *arg, const strata_event *e)
+static int visit_history(void *arg, const strata_event *e)
 {
     struct cli *c = arg;
-    if (e->attribute[0] == '\0')
-        return 0;
-    (void)fputs("    ", stdout);
-    out_put_text(stdout, e->attribute, strlen(e->attribute), 0);
-    (void)fputs(e->kind == STRATA_UNSET    ? " unset"
-                : e->kind == STRATA_ADD    ? " + "
-                : e->kind == STRATA_REMOVE ? " - "
-                                           : " = ",
-                stdout);
-    out_put_text(stdout, e->value, e->value_size, 100);
-    (void)fputs("  (", stdout);
-    cli_put_origin(c, stdout, e->agent, e->replica, e->time_ms, true);
-    (void)fputs(")\n", stdout);
+    if (c->json)
+        return cli_append(c->list, out_json_event(e));
+    const char *verb = e->kind == STRATA_UNSET    ? " unset"
+                       : e->kind == STRATA_ADD    ? " + "
+                       : e->kind == STRATA_REMOVE ? " - "
+                                                  : " = ";
+    if (e->attribute[0] != '\0')
+        cli_line("    %s%s%s  (%s)", e->attribute, verb, cli_cut(e->value, e->value_size, 100).text,
+                 cli_origin(e->agent, e->replica, e->time_ms).text);
     return 0;
 }
 
 static int cmd_show(struct cli *c)
 {
     strata_task t;
-    char entity[STRATA_TASK_SIZE + 1];
     int code = strata_task_get(c->s, c->args[0], &t);
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    (void)snprintf(entity, sizeof(entity), "#%s", t.id);
+    json_t *o = c->json ? task_json(&t, true) : NULL;
     if (!c->json) {
-        show_text(c, &t);
+        show_text(&t);
         (void)puts("history, newest first");
-        code = strata_history(c->s, entity, NULL, CLI_LIMIT_DEFAULT, put_history, c);
-        return code == STRATA_OK ? 0 : cli_fail(c, code);
     }
-    json_t *o = task_json(&t, true), *history = json_array();
-    code = strata_history(c->s, entity, NULL, CLI_LIMIT_DEFAULT, visit_history, history);
-    if (code != STRATA_OK) {
-        json_decref(o);
-        json_decref(history);
-        return cli_fail(c, code);
-    }
-    (void)json_object_set_new(o, "history", history);
-    return cli_json(c, o);
+    code =
+        strata_history(c->s, cli_format(c, "#%s", t.id), NULL, CLI_LIMIT_DEFAULT, visit_history, c);
+    if (code == STRATA_OK)
+        return c->json ? cli_json(c, cli_with(o, "{s:O}", "history", c->list)) : 0;
+    json_decref(o);
+    return cli_fail(c, code);
 }
 
 /* clang-format off */

@@ -31,27 +31,14 @@ static void on_signal(int number)
 
 struct worker {
     struct cli *c;
-    strata_task_query query;
-    uint64_t term_ms, retry_in_ms, wait_ms, limit;
-    bool retries, waits_for_ever;
     uint64_t run;
     int run_fd;
     char checkpoint[64];         /* path of the file */
     struct st_file_stamp stored; /* of that file, when it was stored last */
     strata_task_taken task;
-    uint64_t until_ms; /* child_term_end() of its last renewal */
-    bool lost;
+    struct child_term term; /* of the task's claim; an assigned task has no token and no term */
     uint64_t worked, failed;
 };
-
-/* The answer to a renewal. One that cannot be made now is tried again, as long as the term lasts.
- */
-static void renewed(struct worker *w, int code, uint64_t asked_ms)
-{
-    if (code == STRATA_OK)
-        w->until_ms = child_term_end(asked_ms, w->term_ms);
-    w->lost = w->lost || code == STRATA_CONFLICT || st_clock_ms(ST_CLOCK_BOOT) >= w->until_ms;
-}
 
 /* --- checkpoints ------------------------------------------------------------------------------ */
 
@@ -66,9 +53,9 @@ static void store_checkpoint(struct worker *w)
     if (text == NULL)
         return;
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
-    int code = strata_task_checkpoint(w->c->s, w->task.id, w->task.token, text, n, w->term_ms);
-    if (w->task.token != 0) /* an assigned task has no term */
-        renewed(w, code, asked_ms);
+    int code = strata_task_checkpoint(w->c->s, w->task.id, w->task.token, text, n, w->term.ms);
+    if (w->task.token != 0)
+        child_term_renewed(&w->term, code, asked_ms);
     if (code != STRATA_OK && code != STRATA_CONFLICT)
         cli_warn(w->c, "the checkpoint of %s was not kept: %s", w->task.id,
                  strata_last_error(w->c->s)->message);
@@ -78,15 +65,15 @@ static void store_checkpoint(struct worker *w)
 
 /* --- one task --------------------------------------------------------------------------------- */
 
-static int tick(void *arg)
+static void tick(void *arg)
 {
     struct worker *w = arg;
     store_checkpoint(w);
-    if (w->task.token == 0 || w->lost)
-        return w->lost;
+    if (w->task.token == 0 || w->term.lost)
+        return;
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
-    renewed(w, strata_task_renew(w->c->s, w->task.id, w->task.token, w->term_ms), asked_ms);
-    return w->lost;
+    int code = strata_task_renew(w->c->s, w->task.id, w->task.token, w->term.ms);
+    child_term_renewed(&w->term, code, asked_ms);
 }
 
 /* The task as JSON, as the command's standard input. */
@@ -106,19 +93,19 @@ static int give_input(struct worker *w, const strata_task *t)
 static int finish(struct worker *w, struct child *child)
 {
     char reason[64];
-    bool accepted, done = child->status == 0;
+    bool accepted, done = child->process.status == 0;
     strata_task_end end = {.size = sizeof(end),
                            .id = w->task.id,
                            .token = w->task.token,
-                           .retry_in_ms = w->retry_in_ms,
-                           .state = done         ? "done"
-                                    : w->retries ? "retry"
-                                                 : "failed"};
+                           .retry_in_ms = cli_ms(w->c, &opt_retry_in, 0),
+                           .state = done                             ? "done"
+                                    : cli_given(w->c, &opt_retry_in) ? "retry"
+                                                                     : "failed"};
     (void)snprintf(reason, sizeof(reason),
-                   child->signal != 0 ? "ended by signal %d" : "exit status %d",
-                   child->signal != 0 ? child->signal : child->status);
-    end.text = done ? child->out : reason;
-    end.text_size = done ? child->out_size : strlen(reason);
+                   child->process.signal != 0 ? "ended by signal %d" : "exit status %d",
+                   child->process.signal != 0 ? child->process.signal : child->process.status);
+    end.text = done ? child->out.p : reason;
+    end.text_size = done ? child->out.n : strlen(reason);
     while (done && end.text_size > 0 && end.text[end.text_size - 1] == '\n')
         end.text_size--;
     int code = strata_task_finish(w->c->s, &end, &accepted);
@@ -132,7 +119,24 @@ static int finish(struct worker *w, struct child *child)
     return code == STRATA_OK ? 0 : cli_fail(w->c, code);
 }
 
-static int run_command(struct worker *w, const strata_task *t, struct child *child)
+/* Finishes the task, or gives it back, after its command has ended. */
+static int conclude(struct worker *w, struct child *child)
+{
+    const struct st_process *p = &child->process;
+    if (p->error == 0 && !w->term.lost)
+        store_checkpoint(w);
+    if (p->error == 0 && w->term.lost) {
+        cli_warn(w->c, "%s was lost: its claim could not be renewed in time; the command was ended",
+                 w->task.id);
+        return 0;
+    }
+    if (p->error == 0 && (end_asked == 0 || p->status == 0))
+        return finish(w, child);
+    (void)strata_task_release(w->c->s, w->task.id, w->task.token);
+    return child_refuse(w->c, p->argv[0], p->error);
+}
+
+static int do_task(struct worker *w, const strata_task *t)
 {
     char id[128], title[4200], fence[64], file[96];
     (void)snprintf(id, sizeof(id), "STRATA_TASK=%s", t->id);
@@ -146,48 +150,18 @@ static int run_command(struct worker *w, const strata_task *t, struct child *chi
     int status = give_input(w, t);
     if (status != 0)
         return status;
-    child->environment = environment;
-    bool ran = child_run(child);
-    child->environment = NULL;
-    int error = ran ? child->error : errno;
-    if (child->output_error != 0)
-        w->c->output_error = child->output_error;
-    if (child->forwarded != 0)
-        end_asked = child->forwarded;
+    struct child child = {
+        .process = {.argv = w->c->args, .environment = {environment}, .inherit_fd = w->run_fd},
+        .term = w->task.token != 0 ? &w->term : NULL,
+        .tick = tick,
+        .tick_arg = w,
+        .tick_ms = w->term.ms / 5,
+        .keep = STRATA_VALUE_SIZE_MAX + 1};
+    child_run(w->c, &child);
+    if (child.process.forwarded != 0)
+        end_asked = child.process.forwarded;
     st_on_end_signals(on_signal);
-    if (ran && child->started)
-        return 0;
-    (void)strata_task_release(w->c->s, w->task.id, w->task.token);
-    return cli_error(w->c, STRATA_USAGE, NULL, "cannot run %s: %s", child->argv[0],
-                     strerror(error));
-}
-
-static int do_task(struct worker *w)
-{
-    strata_task t;
-    struct child child = {.argv = w->c->args,
-                          .inherit_fd = w->run_fd,
-                          .until_ms = w->task.token != 0 ? &w->until_ms : NULL,
-                          .term_ms = w->term_ms,
-                          .tick = tick,
-                          .tick_arg = w,
-                          .tick_ms = w->term_ms / 5,
-                          .keep = STRATA_VALUE_SIZE_MAX + 1};
-    w->lost = false;
-    int code = strata_task_get(w->c->s, w->task.id, &t);
-    if (code != STRATA_OK)
-        return cli_fail(w->c, code);
-    int status = run_command(w, &t, &child);
-    w->lost = w->lost || st_clock_ms(ST_CLOCK_BOOT) >= w->until_ms;
-    if (status == 0 && !w->lost)
-        store_checkpoint(w);
-    if (status == 0 && w->lost)
-        cli_warn(w->c, "%s was lost: its claim could not be renewed in time; the command was ended",
-                 w->task.id);
-    else if (status == 0 && end_asked != 0 && child.status != 0)
-        (void)strata_task_release(w->c->s, w->task.id, w->task.token);
-    else if (status == 0)
-        status = finish(w, &child);
+    status = conclude(w, &child);
     child_release(&child);
     return status;
 }
@@ -197,80 +171,56 @@ static int do_task(struct worker *w)
 /* STRATA_TIMEOUT: nothing was ready for as long as one is willing to wait. */
 static int take(struct worker *w)
 {
-    for (uint64_t waited = 0;;) {
-        uint64_t left = w->waits_for_ever ? WAIT_STEP_MS : w->wait_ms - waited;
+    strata_task_query query = {
+        .size = sizeof query, .channel = cli_value(w->c, &opt_channel), .agent = w->c->agent};
+    for (uint64_t left = cli_ms(w->c, &opt_wait, UINT64_MAX);;) {
         uint64_t step = left < WAIT_STEP_MS ? left : WAIT_STEP_MS;
-        int code = strata_task_next(w->c->s, &w->query, step, w->term_ms, w->run, NULL, &w->task);
-        w->until_ms =
-            w->task.token != 0
-                ? child_term_end(st_clock_ms(ST_CLOCK_BOOT) + w->task.left_ms - w->term_ms,
-                                 w->term_ms)
-                : UINT64_MAX; /* an assigned task has no term */
-        waited += step;
-        if (code != STRATA_TIMEOUT || end_asked != 0 ||
-            (!w->waits_for_ever && waited >= w->wait_ms))
+        int code = strata_task_next(w->c->s, &query, step, w->term.ms, w->run, NULL, &w->task);
+        w->term = child_term_begin(w->term.ms, w->task.left_ms);
+        left -= step;
+        if (code != STRATA_TIMEOUT || end_asked != 0 || left == 0)
             return code;
     }
 }
 
-static int work(struct worker *w)
+static int work(struct worker *w, uint64_t limit)
 {
     int status = 0;
-    while (status == 0 && end_asked == 0 && (w->limit == 0 || w->worked < w->limit)) {
+    (void)strata_beat(w->c->s, NULL);
+    st_on_end_signals(on_signal);
+    while (status == 0 && end_asked == 0 && (limit == 0 || w->worked < limit)) {
+        strata_task t;
         int code = take(w);
         if (code == STRATA_TIMEOUT)
             break;
-        if (code != STRATA_OK)
-            return cli_fail(w->c, code);
-        status = do_task(w);
+        if (code == STRATA_OK)
+            code = strata_task_get(w->c->s, w->task.id, &t);
+        status = code == STRATA_OK ? do_task(w, &t) : cli_fail(w->c, code);
     }
+    if (!w->c->json)
+        cli_note(w->c, "%" PRIu64 " tasks, %" PRIu64 " of them failed", w->worked, w->failed);
     return status;
-}
-
-static int read_options(struct cli *c, struct worker *w)
-{
-    w->term_ms = cli_ms(c, &opt_term, TERM_MS_DEFAULT);
-    w->retry_in_ms = cli_ms(c, &opt_retry_in, 0);
-    w->wait_ms = cli_ms(c, &opt_wait, 0);
-    w->waits_for_ever = !cli_given(c, &opt_wait);
-    w->retries = cli_given(c, &opt_retry_in);
-    if (w->term_ms < 500)
-        return cli_usage(c, "--term is at least 500ms: a shorter one ends before its renewal");
-    if (cli_given(c, &opt_tasks_max))
-        return cli_number(c, "--limit", cli_value(c, &opt_tasks_max), 1000000000, &w->limit);
-    return 0;
 }
 
 static int cmd_work(struct cli *c)
 {
     struct worker w = {.c = c, .run_fd = -1, .checkpoint = "/tmp/strata-work-XXXXXX"};
-    int status = read_options(c, &w);
-    int error = status == 0 ? child_check(c->args[0]) : 0;
-    if (error != 0)
-        status = cli_error(c, STRATA_USAGE, NULL, "cannot run %s: %s", c->args[0], strerror(error));
-    if (status == 0)
-        status = cli_open(c);
-    bool created = status == 0 && st_file_temporary(w.checkpoint);
-    if (status == 0 && !created)
-        status = cli_error(c, STRATA_IO, NULL, "%s: %s", w.checkpoint, strerror(errno));
-    if (status == 0) {
-        int code = strata_run_begin(c->s, &w.run, &w.run_fd);
-        status = code == STRATA_OK || code == STRATA_UNAVAILABLE ? 0 : cli_fail(c, code);
-    }
-    if (status == 0) {
-        w.query = (strata_task_query){
-            .size = sizeof(w.query), .channel = cli_value(c, &opt_channel), .agent = c->agent};
-        (void)strata_beat(c->s, NULL);
-        st_on_end_signals(on_signal);
-        status = work(&w);
-        if (!c->quiet && !c->json)
-            cli_note(c, "%" PRIu64 " tasks, %" PRIu64 " of them failed", w.worked, w.failed);
-    }
+    w.term.ms = cli_ms(c, &opt_term, TERM_MS_DEFAULT);
+    if (w.term.ms < 500)
+        cli_usage(c, "--term is at least 500ms: a shorter one ends before its renewal");
+    uint64_t limit = cli_number(c, "--limit", cli_value(c, &opt_tasks_max), 1000000000);
+    child_refuse(c, c->args[0], child_check(c, c->args[0]));
+    if (cli_open(c) != 0)
+        return c->status;
+    if (!st_file_temporary(w.checkpoint))
+        return cli_cannot_write(c, w.checkpoint);
+    int code = strata_run_begin(c->s, &w.run, &w.run_fd);
+    int status =
+        code == STRATA_OK || code == STRATA_UNAVAILABLE ? work(&w, limit) : cli_fail(c, code);
     if (w.run_fd >= 0)
         strata_run_end(c->s, w.run, w.run_fd);
-    if (created)
-        st_file_remove(w.checkpoint);
-    return child_wrapped(status);
+    st_file_remove(w.checkpoint);
+    return status;
 }
 
 /* clang-format off */

@@ -1,9 +1,8 @@
 #include "cli/tasks/task_events.h"
+#include "store/system/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-#define VALUE_MAX 200
 
 bool task_events_is(const strata_event *e)
 {
@@ -13,18 +12,11 @@ bool task_events_is(const strata_event *e)
            strlen(e->entity) < STRATA_TASK_SIZE;
 }
 
-/* The part of an id that all operations of one record share. */
-static void record_of(const char *id, char out[80])
-{
-    const char *dot = strchr(id, '.');
-    (void)snprintf(out, 80, "%.*s", dot != NULL ? (int)(dot - id) : 79, id);
-}
-
+/* Up to its dot, an id is the same for all operations of one record. */
 bool task_events_same(const struct task_events *t, const strata_event *e)
 {
-    char record[80];
-    record_of(e->id, record);
-    return t->out != NULL && strcmp(t->record, record) == 0 && strcmp(t->entity, e->entity) == 0;
+    struct st_str record = {e->id, strcspn(e->id, ".")};
+    return st_str_equal(st_str_of(t->record), record) && strcmp(t->entity, e->entity) == 0;
 }
 
 /* The words for an attribute that was set, and for one that was unset. */
@@ -64,11 +56,6 @@ static const struct phrase *phrase_of(const char *attribute)
     return NULL;
 }
 
-static void put_value(FILE *out, const strata_event *e)
-{
-    out_put_text(out, e->value, e->value_size, VALUE_MAX);
-}
-
 static bool is_value(const strata_event *e, const char *word)
 {
     return e->value_size == strlen(word) && memcmp(e->value, word, e->value_size) == 0;
@@ -81,78 +68,51 @@ static bool is_key_of_line(const strata_event *e)
            memcmp(e->value, STRATA_KEY_OF_LINE, n) == 0;
 }
 
-static void put_state(FILE *out, const strata_event *e)
-{
-    if (e->kind == STRATA_UNSET || is_value(e, "open")) {
-        (void)fputs("opened again", out);
-        return;
-    }
-    bool ends = is_value(e, "done") || is_value(e, "failed") || is_value(e, "cancelled");
-    if (!ends)
-        (void)fputs("held: ", out);
-    put_value(out, e);
-}
-
-static void put_phrase(struct task_events *t, const strata_event *e, bool first)
+static void put_phrase(struct st_buf *out, const strata_event *e)
 {
     const struct phrase *p = phrase_of(e->attribute);
     bool gone = e->kind == STRATA_UNSET || e->kind == STRATA_REMOVE;
+    bool with_value = e->kind != STRATA_UNSET;
     bool because = strcmp(e->attribute, "result") == 0 || strcmp(e->attribute, "reason") == 0;
-    if (p != NULL && p->set == NULL)
+    bool explains = because && !gone && out->n > 0; /* "done: it is up" */
+    if ((p != NULL && p->set == NULL) || is_key_of_line(e))
         return;
-    if (is_key_of_line(e))
-        return;
-    if (because && !gone && !first) {
-        (void)fputs(": ", t->out); /* "done: it is up" */
-        put_value(t->out, e);
-        return;
-    }
-    (void)fputs(first ? "" : ", ", t->out);
+    if (out->n > 0)
+        st_buf_add_text(out, explains ? ": " : ", ");
     if (e->first && strcmp(e->attribute, "title") == 0) {
-        (void)fputs("added: ", t->out);
-        put_value(t->out, e);
+        st_buf_add_text(out, "added: ");
     } else if (strcmp(e->attribute, "state") == 0) {
-        put_state(t->out, e);
-    } else if (p == NULL) {
-        (void)fputs(gone ? "without " : "", t->out);
-        out_put_name(t->out, e->attribute);
-        (void)fputs(e->kind == STRATA_UNSET ? "" : " ", t->out);
-        if (e->kind != STRATA_UNSET)
-            put_value(t->out, e);
-    } else {
-        (void)fputs(gone ? p->unset : p->set, t->out);
-        if (p->value && e->kind != STRATA_UNSET)
-            put_value(t->out, e);
+        with_value = with_value && !is_value(e, "open");
+        if (!is_value(e, "done") && !is_value(e, "failed") && !is_value(e, "cancelled"))
+            st_buf_add_text(out, with_value ? "held: " : "opened again");
+    } else if (p != NULL) {
+        st_buf_add_text(out, gone ? p->unset : p->set);
+        with_value = with_value && p->value;
+    } else if (!explains) {
+        st_buf_add_text(out, gone ? "without " : "");
+        st_buf_add_text(out, cli_name(e->attribute).text);
+        st_buf_add_text(out, with_value ? " " : "");
     }
+    if (with_value)
+        st_buf_add_text(out, cli_cut(e->value, e->value_size, CLI_VALUE_SHOWN).text);
 }
 
 bool task_events_add(struct task_events *t, const strata_event *e)
 {
-    if (t->out == NULL) {
-        t->text = NULL;
-        t->out = open_memstream(&t->text, &t->size);
-        if (t->out == NULL)
-            return false;
-        record_of(e->id, t->record);
+    if (t->record[0] == '\0') {
+        st_buf_init(&t->text, st_alloc_libc());
+        (void)snprintf(t->record, sizeof(t->record), "%.*s", (int)strcspn(e->id, "."), e->id);
         (void)snprintf(t->entity, sizeof(t->entity), "%s", e->entity);
         (void)snprintf(t->agent, sizeof(t->agent), "%s", e->agent);
         (void)snprintf(t->replica, sizeof(t->replica), "%s", e->replica);
     }
-    put_phrase(t, e, ftell(t->out) == 0);
+    put_phrase(&t->text, e);
     t->last = *e;
-    return !ferror(t->out);
+    return !t->text.failed;
 }
 
-char *task_events_end(struct task_events *t)
+void task_events_end(struct task_events *t)
 {
-    if (t->out == NULL)
-        return NULL;
-    bool good = fclose(t->out) == 0;
-    t->out = NULL;
-    char *text = t->text;
-    t->text = NULL;
-    if (good)
-        return text;
-    free(text);
-    return NULL;
+    free(t->text.p);
+    *t = (struct task_events){0};
 }

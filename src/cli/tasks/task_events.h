@@ -9,12 +9,10 @@
 
 /* The line about one task, until an event of another command or task comes. */
 struct task_events {
-    char record[80], entity[STRATA_TASK_SIZE + 1];
-    strata_event last; /* its texts are not valid */
+    char record[80], entity[STRATA_TASK_SIZE + 1]; /* empty: no line is open */
+    strata_event last;                             /* its texts are not valid */
     char agent[80], replica[80];
-    char *text; /* what happened; owned */
-    size_t size;
-    FILE *out; /* NULL: no line is open */
+    struct st_buf text; /* what happened; empty: nothing to tell */
 };
 
 bool task_events_is(const strata_event *e);
@@ -22,7 +20,6 @@ bool task_events_is(const strata_event *e);
 bool task_events_same(const struct task_events *t, const strata_event *e);
 /* Begins or goes on. False: out of memory. */
 bool task_events_add(struct task_events *t, const strata_event *e);
-/* Ends; the text is NULL or "" when there is nothing to tell. It is the caller's. */
-char *task_events_end(struct task_events *t);
+void task_events_end(struct task_events *t);
 
 #endif

@@ -1,0 +1,124 @@
+/* words.c - see words.h. */
+#include "cli/base/cli.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+_Static_assert(STRATA_NAME_SIZE_MAX <= CLI_CUT_MAX, "a name fits struct cli_words");
+
+void cli_need_memory(bool allocated)
+{
+    if (allocated)
+        return;
+    (void)fputs("strata: out of memory\n", stderr);
+    abort();
+}
+
+static FILE *stream_into(struct cli_words *words)
+{
+    FILE *f = fmemopen(words->text, sizeof words->text, "w");
+    cli_need_memory(f != NULL);
+    words->text[0] = '\0';
+    return f;
+}
+
+struct cli_words cli_name(const char *name)
+{
+    struct cli_words words;
+    FILE *f = stream_into(&words);
+    out_put_name(f, name);
+    (void)fclose(f);
+    return words;
+}
+
+struct cli_words cli_cut(const char *text, size_t size, size_t max)
+{
+    struct cli_words words;
+    FILE *f = stream_into(&words);
+    out_put_text(f, text, size, max);
+    (void)fclose(f);
+    return words;
+}
+
+struct cli_words cli_origin(const char *agent, const char *replica, uint64_t ms)
+{
+    struct cli_words words;
+    FILE *f = stream_into(&words);
+    out_put_origin(f, out_now_ms(), agent, replica, ms, true);
+    (void)fclose(f);
+    return words;
+}
+
+struct cli_words cli_shown(const char *argument)
+{
+    struct cli_words words;
+    out_clean(argument, words.text, CLI_SHOWN_SIZE);
+    return words;
+}
+
+struct cli_words cli_count(uint64_t n, const char *one, const char *many)
+{
+    struct cli_words words;
+    (void)snprintf(words.text, sizeof words.text, "%" PRIu64 " %s", n, n == 1 ? one : many);
+    return words;
+}
+
+struct cli_words cli_span(uint64_t ms)
+{
+    struct cli_words words;
+    out_span(ms, words.text);
+    return words;
+}
+
+struct cli_words cli_age(uint64_t ms)
+{
+    struct cli_words words;
+    out_age(out_now_ms(), ms, words.text);
+    return words;
+}
+
+struct cli_words cli_stamp(uint64_t ms)
+{
+    struct cli_words words;
+    out_stamp(ms, words.text);
+    return words;
+}
+
+void cli_vput(const char *format, va_list args)
+{
+    char *text;
+    int size = vasprintf(&text, format, args);
+    cli_need_memory(size >= 0);
+    out_put_text(stdout, text, (size_t)size, 0);
+    free(text);
+}
+
+void cli_put(const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    cli_vput(format, args);
+    va_end(args);
+}
+
+void cli_line(const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    cli_vput(format, args);
+    va_end(args);
+    (void)putchar('\n');
+}
+
+void cli_put_change(const strata_op *op)
+{
+    static const char *const verbs[] = {[STRATA_SET] = "=",
+                                        [STRATA_UNSET] = "unset",
+                                        [STRATA_ADD] = "has",
+                                        [STRATA_REMOVE] = "no longer has"};
+    (void)printf("%s %s %s", cli_name(op->entity).text, cli_name(op->attribute).text,
+                 verbs[op->kind]);
+    if (op->kind != STRATA_UNSET)
+        (void)printf(" %s%s", op->link ? "-> " : "",
+                     cli_cut(op->value, op->value_size, CLI_VALUE_SHOWN).text);
+}
