@@ -6,7 +6,6 @@
  */
 #include "cli/base/cli.h"
 #include "formats/import.h"
-#include "formats/task_items.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -205,7 +204,7 @@ static int import_facts(struct transfer *t, const char *bytes, size_t n)
 
 /* --- tasks ------------------------------------------------------------------------------------ */
 
-static json_t *unread_json(const struct task_items *t)
+static json_t *unread_json(const struct import *t)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++)
@@ -215,7 +214,7 @@ static json_t *unread_json(const struct task_items *t)
     return list;
 }
 
-static void tell_unread(struct cli *c, const struct task_items *t)
+static void tell_unread(struct cli *c, const struct import *t)
 {
     for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++) {
         const struct task_unread *u = &t->unread[i];
@@ -230,11 +229,11 @@ static void tell_unread(struct cli *c, const struct task_items *t)
 }
 
 /* A word such as in_progress holds a task here as it did there; its agent is unknown. */
-static size_t held_count(const struct task_items *t, const char **word)
+static size_t held_count(const struct import *t, const char **word)
 {
     size_t count = 0;
-    for (size_t i = 0; i < t->count; i++) {
-        const char *state = t->list[i].state;
+    for (size_t i = 0; i < t->task_count; i++) {
+        const char *state = t->tasks[i].state;
         if (state == NULL || strcmp(state, "done") == 0 || strcmp(state, "cancelled") == 0 ||
             strcmp(state, "failed") == 0 || strcmp(state, "open") == 0)
             continue;
@@ -244,7 +243,7 @@ static size_t held_count(const struct task_items *t, const char **word)
     return count;
 }
 
-static int report_tasks(struct cli *c, const char *format, const struct task_items *items,
+static int report_tasks(struct cli *c, const char *format, const struct import *items,
                         const strata_task_imported *r)
 {
     bool dry_run = cli_given(c, &opt_dry_run);
@@ -270,19 +269,20 @@ static int report_tasks(struct cli *c, const char *format, const struct task_ite
 
 static int import_tasks(struct cli *c, const char *format, const char *bytes, size_t n)
 {
-    struct task_items items = {.count = 0};
+    struct import items = {.count = 0};
     strata_task_imported r;
-    int code = strcmp(format, "beads") == 0 ? task_beads_parse(&items, bytes, n)
-                                            : task_queue_parse(&items, bytes, n);
+    int code = strcmp(format, "beads") == 0 ? import_parse_beads(&items, bytes, n)
+                                            : import_parse_queue(&items, bytes, n);
     if (code != STRATA_OK)
         cli_refuse(c, code, "nothing was written", "%s, line %zu (read as %s): %s", c->args[0],
                    items.error_line, format, items.error);
     int status = cli_open(c);
     if (status == 0) {
-        code = strata_task_import(c->s, items.list, items.count, cli_given(c, &opt_dry_run), &r);
+        code =
+            strata_task_import(c->s, items.tasks, items.task_count, cli_given(c, &opt_dry_run), &r);
         status = code == STRATA_OK ? report_tasks(c, format, &items, &r) : cli_fail(c, code);
     }
-    task_items_release(&items);
+    import_release(&items);
     return status;
 }
 

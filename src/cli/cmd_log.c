@@ -71,7 +71,8 @@ static int visit_history(void *arg, const strata_event *e)
     if (!cli_list_next(c))
         return 1;
     if (c->json)
-        return cli_append(c->list, cli_with(out_json_event(e), "{s:b}", "current", e->current));
+        return cli_append(c->list,
+                          out_json_set(out_json_event(e), "current", json_boolean(e->current)));
     put_event(e);
     cli_line(" (%s%s)", cli_origin(e->agent, e->replica, e->time_ms).text,
              e->current ? ", current" : "");

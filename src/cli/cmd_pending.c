@@ -38,12 +38,9 @@ static json_t *pending_json(const strata_pending *p)
     json_t *items = json_array();
     for (size_t i = 0; i < p->count; i++) {
         json_t *item = out_json_item(&p->items[i]);
-        if (p->kind == STRATA_PENDING_CONFLICT && item != NULL)
-            (void)json_object_set_new(item, "number", json_integer((json_int_t)i + 1));
-        if (json_array_append_new(items, item) != 0) {
-            json_decref(items);
-            return NULL;
-        }
+        if (p->kind == STRATA_PENDING_CONFLICT)
+            item = out_json_set(item, "number", json_integer((json_int_t)i + 1));
+        items = out_json_append(items, item);
     }
     return json_pack("{s:s,s:s,s:s,s:s,s:o}", "id", p->id, "kind",
                      p->kind == STRATA_PENDING_CONFLICT ? "conflict" : "unseen", "entity",

@@ -227,8 +227,6 @@ void cli_notices(struct cli *c);
 int cli_json(struct cli *c, json_t *data);
 /* The same, with the arguments of json_pack(). */
 int cli_pack(struct cli *c, const char *format, ...);
-/* Takes an object and returns it with the members that json_pack() makes. NULL: out of memory. */
-json_t *cli_with(json_t *object, const char *format, ...);
 json_t *cli_string(const char *text); /* lossy if it is not UTF-8 */
 /* Ends a command with a line for people; with --quiet, prints only `id`, if any. Returns 0. */
 int cli_done(struct cli *c, const char *id, const char *format, ...) CLI_PRINTF(3);

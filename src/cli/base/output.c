@@ -207,18 +207,6 @@ int cli_pack(struct cli *c, const char *format, ...)
     return cli_json(c, data);
 }
 
-json_t *cli_with(json_t *object, const char *format, ...)
-{
-    va_list args;
-    va_start(args, format);
-    json_t *members = json_vpack_ex(NULL, 0, format, args);
-    va_end(args);
-    if (json_object_update_new(object, members) == 0)
-        return object;
-    json_decref(object);
-    return NULL;
-}
-
 json_t *cli_string(const char *text)
 {
     return out_json_text(text, strlen(text));

@@ -26,12 +26,13 @@ static json_t *written_json(const strata_op *op, const strata_written *w)
                           op->entity, "attribute", op->attribute, "id", w->id, "time",
                           out_json_time(w->time_ms), "replaced_count", (int)w->replaced_count,
                           "unseen", w->unseen, "changed", w->changed);
-    if (op->kind != STRATA_UNSET)
-        o = cli_with(o, "{s:o,s:b}", "value", out_json_text(op->value, op->value_size), "link",
-                     op->link);
+    if (op->kind != STRATA_UNSET) {
+        o = out_json_set(o, "value", out_json_text(op->value, op->value_size));
+        o = out_json_set(o, "link", json_boolean(op->link));
+    }
     if (op->kind == STRATA_SET || op->kind == STRATA_UNSET)
-        o = cli_with(o, "{s:o}", "replaced",
-                     w->replaced_count > 0 ? out_json_item(&w->replaced) : json_null());
+        o = out_json_set(o, "replaced",
+                         w->replaced_count > 0 ? out_json_item(&w->replaced) : json_null());
     return o;
 }
 

@@ -73,15 +73,15 @@ static void note_json(struct driver *d, const struct st_jsonl_note *n)
     json_t *o = json_pack("{s:s,s:o,s:s}", "what", kind_name(n->kind), "id", raw_json(n->id),
                           "side", side_names[n->side]);
     if (n->line > 0)
-        o = cli_with(o, "{s:I}", "line", (json_int_t)n->line);
+        o = out_json_set(o, "line", json_integer((json_int_t)n->line));
     if (n->field.p != NULL)
-        o = cli_with(o, "{s:o}", "field", raw_json(n->field));
+        o = out_json_set(o, "field", raw_json(n->field));
     if (listed)
-        o = cli_with(o, "{s:o}", "shown", raw_json(n->shown));
+        o = out_json_set(o, "shown", raw_json(n->shown));
     if (n->fields.n > 0)
-        o = cli_with(o, "{s:o}", "fields", raw_json(n->fields));
+        o = out_json_set(o, "fields", raw_json(n->fields));
     if (n->kind == ST_JSONL_FIELD || n->kind == ST_JSONL_WHOLE)
-        o = cli_with(o, "{s:o}", "other", raw_json(n->other));
+        o = out_json_set(o, "other", raw_json(n->other));
     add_json(d, listed, o);
 }
 

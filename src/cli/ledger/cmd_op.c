@@ -49,9 +49,10 @@ json_t *cli_json_operation(const strata_operation *o)
     /* If the result is not UTF-8, the text is lossy, and Base64 has the bytes. */
     json_t *text =
         o->state == STRATA_OP_COMMITTED ? json_stringn(o->result, o->result_size) : json_null();
-    return cli_with(j, "{s:o,s:o}", "result_base64",
-                    text == NULL ? json_base64(o->result, o->result_size) : json_null(), "result",
-                    text != NULL ? text : out_json_text(o->result, o->result_size));
+    j = out_json_set(j, "result_base64",
+                     text == NULL ? json_base64(o->result, o->result_size) : json_null());
+    return out_json_set(j, "result",
+                        text != NULL ? text : out_json_text(o->result, o->result_size));
 }
 
 void cli_put_operation(const strata_operation *o)

@@ -16,12 +16,14 @@ static int print_taken(struct cli *c, const strata_task_taken *taken)
     if (strata_task_get(c->s, taken->id, &t) != STRATA_OK)
         return cli_recorded(c);
     if (c->json) {
-        json_t *o = cli_with(task_json(&t, true), "{s:n,s:n}", "token", "lease_until");
-        if (taken->token != 0)
-            o = cli_with(o, "{s:I,s:o}", "token", (json_int_t)taken->token, "lease_until",
-                         out_json_time(out_now_ms() + taken->left_ms));
+        bool claimed = taken->token != 0;
+        json_t *o = task_json(&t, true);
+        o = out_json_set(o, "token",
+                         claimed ? json_integer((json_int_t)taken->token) : json_null());
+        o = out_json_set(o, "lease_until",
+                         out_json_time(claimed ? out_now_ms() + taken->left_ms : 0));
         if (t.agent[0] == '\0' && c->agent != NULL)
-            o = cli_with(o, "{s:s}", "agent", c->agent);
+            o = out_json_set(o, "agent", json_string(c->agent));
         return cli_json(c, o);
     }
     cli_done(c, t.id, "%s  P%d  %s", t.id, t.priority, t.title);

@@ -203,7 +203,7 @@ static int finish_task(struct cli *c, const strata_task_end *end)
     if (strata_task_get(c->s, c->args[0], &t) != STRATA_OK)
         return cli_recorded(c);
     if (c->json)
-        return cli_json(c, cli_with(task_json(&t, false), "{s:b}", "accepted", accepted));
+        return cli_json(c, out_json_set(task_json(&t, false), "accepted", json_boolean(accepted)));
     if (!accepted)
         cli_note(c, "another copy decides: the report is kept, and accepted there if the claim "
                     "still holds");

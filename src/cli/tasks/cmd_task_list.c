@@ -53,10 +53,10 @@ json_t *task_json(const strata_task *t, bool whole)
                           out_json_time(t->created_ms), "pending", t->pending, "holder", t->holder);
     if (!whole)
         return o;
-    return cli_with(o, "{s:o,s:o,s:o,s:o}", "data", text_or_null(t->data, t->data_size),
-                    "checkpoint", text_or_null(t->checkpoint, t->checkpoint_size), "result",
-                    text_or_null(t->result, t->result_size), "reason",
-                    text_or_null(t->reason, strlen(t->reason)));
+    o = out_json_set(o, "data", text_or_null(t->data, t->data_size));
+    o = out_json_set(o, "checkpoint", text_or_null(t->checkpoint, t->checkpoint_size));
+    o = out_json_set(o, "result", text_or_null(t->result, t->result_size));
+    return out_json_set(o, "reason", text_or_null(t->reason, strlen(t->reason)));
 }
 
 /* --- lines ------------------------------------------------------------------------------------ */
@@ -162,9 +162,10 @@ static int show_blocked(struct cli *c, const char *id)
         code = STRATA_OK; /* too large to look through */
     if (code != STRATA_OK)
         return code;
-    if (c->json)
-        return cli_append(c->list, cli_with(o, "{s:O,s:o}", "waits_for", w.json, "cycle",
-                                            text_or_null(cycle, strlen(cycle))));
+    if (c->json) {
+        o = out_json_set(o, "waits_for", json_incref(w.json));
+        return cli_append(c->list, out_json_set(o, "cycle", text_or_null(cycle, strlen(cycle))));
+    }
     if (w.count > WAITS_NAMED_MAX)
         (void)printf(" and %zu more", w.count - WAITS_NAMED_MAX);
     (void)putchar('\n');
@@ -348,7 +349,7 @@ static int cmd_show(struct cli *c)
     code =
         strata_history(c->s, cli_format(c, "#%s", t.id), NULL, CLI_LIMIT_DEFAULT, visit_history, c);
     if (code == STRATA_OK)
-        return c->json ? cli_json(c, cli_with(o, "{s:O}", "history", c->list)) : 0;
+        return c->json ? cli_json(c, out_json_set(o, "history", json_incref(c->list))) : 0;
     json_decref(o);
     return cli_fail(c, code);
 }
