@@ -128,11 +128,11 @@ static void check_index(struct doctor *d)
 
 static void check_quarantine(struct doctor *d)
 {
-    char path[ST_PATH_SIZE];
-    size_t count = st_tree_measure(st_lib_path(path, d->s->log.dir, "quarantine"), 0).count;
+    struct st_pathname path = st_path_in(d->s->log.dir, "quarantine");
+    size_t count = st_tree_measure(path.text, 0).count;
     if (count > 0)
-        report(d, 1, path, false, "%zu torn tails are in quarantine; they were never acknowledged",
-               count);
+        report(d, 1, path.text, false,
+               "%zu torn tails are in quarantine; they were never acknowledged", count);
 }
 
 static void check_clocks(struct doctor *d)

@@ -30,10 +30,9 @@ static void default_name(char out[ST_AGENT_SIZE_MAX + 1])
 /* Git must not track the state, even if `git init` comes later. */
 static void ignore_in_git(const char *state)
 {
-    char path[ST_PATH_SIZE];
     const char *name = strrchr(state, '/');
     if (name != NULL && strcmp(name, "/.strata") == 0)
-        (void)st_file_write(st_lib_path(path, state, ".gitignore"), ST_FILE_NEW, ST_STR("*\n"));
+        (void)st_file_write(st_path_in(state, ".gitignore").text, ST_FILE_NEW, ST_STR("*\n"));
 }
 
 /* Longest wait for another process that makes the same workspace. Milliseconds. */

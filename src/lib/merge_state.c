@@ -19,15 +19,14 @@ static void take_slot(void *arg, const struct st_slot *slot)
 
 int st_lib_received(strata *s, enum st_code code, const struct st_received *in)
 {
-    char path[ST_PATH_SIZE];
     if (s->log.receive_op != NULL && in->records > 0)
         st_version_announced(s);
     s->log.receive_op = NULL;
     st_lib_log_notices(s);
     if (code != ST_OK)
         return st_lib_fault(s, &s->log.fault);
-    st_lib_path(path, s->log.dir, "waiting");
-    (void)st_file_print(path, ST_FILE_OVERWRITE, "%" PRIu64 "\n", in->waiting);
+    struct st_pathname path = st_path_in(s->log.dir, "waiting");
+    (void)st_file_print(path.text, ST_FILE_OVERWRITE, "%" PRIu64 "\n", in->waiting);
     snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
     if (in->joined)
         st_lib_notice(s, "this copy was empty and has joined workspace %s", s->workspace_id);
@@ -75,13 +74,13 @@ static int check_numbers(strata *s, const char *other)
 
 int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_result *out)
 {
-    char other[ST_PATH_SIZE], mine[ST_PATH_SIZE], theirs[ST_PATH_SIZE];
+    char other[ST_PATH_SIZE];
     struct st_fault fault;
     struct st_received in;
     memset(out, 0, sizeof *out);
     if (st_find_state(dir, false, other, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
-    if (st_is_same_file(st_lib_path(mine, s->log.dir, "log"), st_lib_path(theirs, other, "log")))
+    if (st_is_same_file(st_path_in(s->log.dir, "log").text, st_path_in(other, "log").text))
         return st_lib_fail(s, ST_INVALID, "%s is this workspace itself", other);
     int code = adopt ? check_numbers(s, other) : STRATA_OK;
     if (code == STRATA_OK)

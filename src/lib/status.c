@@ -11,7 +11,7 @@ int strata_status_get(strata *s, strata_status *out)
     if (code != STRATA_OK)
         return code;
     struct st_index_totals t;
-    char path[ST_PATH_SIZE], waiting[32];
+    char waiting[32];
     st_index_totals(s->index, &t);
     *out = (strata_status){
         .workspace = s->workspace_id,
@@ -29,9 +29,9 @@ int strata_status_get(strata *s, strata_status *out)
     code = st_lib_end_with(s, st_lib_replicas(s, &out->replicas, &out->replica_count));
     snprintf(out->digest, sizeof out->digest, "%016" PRIx64 "%016" PRIx64, t.digest[1],
              t.digest[0]);
-    (void)st_file_head(st_lib_path(path, s->log.dir, "waiting"), waiting, sizeof waiting);
+    (void)st_file_head(st_path_in(s->log.dir, "waiting").text, waiting, sizeof waiting);
     out->waiting = strtoull(waiting, NULL, 10);
-    out->quarantined = st_tree_measure(st_lib_path(path, s->log.dir, "quarantine"), 0).size;
-    out->log_size = st_tree_measure(st_lib_path(path, s->log.dir, "log"), 1).size;
+    out->quarantined = st_tree_measure(st_path_in(s->log.dir, "quarantine").text, 0).size;
+    out->log_size = st_tree_measure(st_path_in(s->log.dir, "log").text, 1).size;
     return code;
 }

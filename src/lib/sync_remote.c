@@ -28,12 +28,11 @@ static int sync_fault(struct round *r)
  */
 static bool repository_of(const strata *s, const char *dir, char out[ST_PATH_SIZE])
 {
-    char head[ST_PATH_SIZE];
     snprintf(out, ST_PATH_SIZE, "%s", s->log.dir);
     char *slash = strrchr(out, '/');
     if (slash != NULL && strcmp(slash, "/strata") == 0) {
         *slash = '\0';
-        if (st_exists(st_lib_path(head, out, "HEAD")))
+        if (st_exists(st_path_in(out, "HEAD").text))
             return true;
     }
     return st_find_repository(dir != NULL && dir[0] != '\0' ? dir : ".", out);
@@ -423,7 +422,7 @@ static int take_space(struct round *r, const char *space)
 
 static int take_spaces(struct round *r)
 {
-    ST_AUTO(st_buf_release) struct st_buf spaces = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf spaces = st_buf_new();
     uint64_t pending;
     enum st_code code = st_sync_spaces(&r->y, &spaces);
     st_buf_add_char(&spaces, '\0');
@@ -463,7 +462,7 @@ int st_sync_take_fetched(strata *s, bool *took)
 
 int strata_sync_remotes(strata *s, int (*visit)(void *arg, const char *remote), void *arg)
 {
-    ST_AUTO(st_buf_release) struct st_buf list = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
     struct st_fault fault;
     enum st_code code = st_sync_remotes(&s->log, &list, &fault);
     st_buf_add_char(&list, '\0');

@@ -2,7 +2,6 @@
 #include "lib/base/handle.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 
 int strata_entity_kind(const char *entity)
@@ -19,18 +18,6 @@ void st_id_format(struct st_dot dot, uint32_t op, char out[ST_ID_SIZE])
                      dot.writer.epoch, dot.counter);
     if (op > 0)
         snprintf(out + n, ST_ID_SIZE - (size_t)n, ".%" PRIu32, op);
-}
-
-void st_lib_print(struct st_buf *out, const char *format, ...)
-{
-    va_list args;
-    va_start(args, format);
-    size_t size = (size_t)vsnprintf(NULL, 0, format, args);
-    va_end(args);
-    va_start(args, format);
-    if (st_buf_reserve(out, size + 1))
-        out->n += (size_t)vsnprintf(out->p + out->n, size + 1, format, args);
-    va_end(args);
 }
 
 enum st_code st_lib_lend(strata *s, enum st_code code, struct st_buf *from, const char **text,

@@ -20,13 +20,6 @@ static bool join(char out[ST_PATH_SIZE], const char *a, const char *b)
     return n > 0 && n < ST_PATH_SIZE;
 }
 
-const char *st_lib_path(char out[ST_PATH_SIZE], const char *dir, const char *name)
-{
-    if (!join(out, dir, name))
-        out[0] = '\0';
-    return out;
-}
-
 /* Cuts the last name off a real path. False: it is the root. */
 static bool go_up(char *path)
 {
@@ -50,8 +43,8 @@ static bool read_line(const char *path, char out[ST_PATH_SIZE])
  * commondir there names the one that all work trees share. */
 static bool common_dir(const char *git_dir, char out[ST_PATH_SIZE])
 {
-    char path[ST_PATH_SIZE], line[ST_PATH_SIZE], joined[ST_PATH_SIZE];
-    if (!read_line(st_lib_path(path, git_dir, "commondir"), line))
+    char line[ST_PATH_SIZE], joined[ST_PATH_SIZE];
+    if (!read_line(st_path_in(git_dir, "commondir").text, line))
         return snprintf(out, ST_PATH_SIZE, "%s", git_dir) < ST_PATH_SIZE;
     return join(joined, git_dir, line) && st_real_path(joined, out);
 }
@@ -69,7 +62,9 @@ static bool own_git_dir(const char *dir, char out[ST_PATH_SIZE])
 {
     static const char prefix[] = "gitdir: ";
     char line[ST_PATH_SIZE];
-    if (st_is_directory(st_lib_path(out, dir, ".git")))
+    if (!join(out, dir, ".git"))
+        return false;
+    if (st_is_directory(out))
         return true;
     return st_is_file(out) && read_line(out, line) &&
            strncmp(line, prefix, sizeof prefix - 1) == 0 &&
@@ -86,8 +81,7 @@ static bool git_dir_of(const char *dir, char out[ST_PATH_SIZE])
 
 bool st_is_state(const char *dir)
 {
-    char path[ST_PATH_SIZE];
-    return st_is_file(st_lib_path(path, dir, "identity"));
+    return st_is_file(st_path_in(dir, "identity").text);
 }
 
 enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE],
@@ -129,11 +123,11 @@ static bool is_same(const char *a, const char *b)
  * is the tree's own Git directory, or NULL. */
 static bool usual_home(const char *at, const char *git, const char *state, char home[ST_PATH_SIZE])
 {
-    char path[ST_PATH_SIZE], common[ST_PATH_SIZE];
-    if (is_same(st_lib_path(path, at, ".strata"), state))
+    char common[ST_PATH_SIZE];
+    if (is_same(st_path_in(at, ".strata").text, state))
         return join(home, state, "views");
     if (git == NULL || !common_dir(git, common) ||
-        !is_same(st_lib_path(path, common, "strata"), state))
+        !is_same(st_path_in(common, "strata").text, state))
         return false;
     return is_same(git, common) ? join(home, state, "views") : join(home, git, "strata-views");
 }

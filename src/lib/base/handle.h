@@ -4,6 +4,7 @@
 #define ST_HANDLE_H
 
 #include "core/task.h"
+#include "markdown/text_scan.h"
 #include "store/index/index.h"
 #include "store/log/log.h"
 #include "store/system/arena.h"
@@ -90,15 +91,8 @@ void st_lib_notice(strata *s, const char *format, ...) __attribute__((format(pri
 /* Notices about what the log did when it was opened or locked. */
 void st_lib_log_notices(strata *s);
 
-static inline struct st_buf st_lib_buf(void)
-{
-    return (struct st_buf){.alloc = st_alloc_libc()};
-}
-
 /* --- find_workspace.c ------------------------------------------------------------------------- */
 
-/* Returns `out`, filled with <dir>/<name>. If that is too long, it is "", which names no file. */
-const char *st_lib_path(char out[ST_PATH_SIZE], const char *dir, const char *name);
 bool st_is_state(const char *dir);
 /* Where the state of dir is, or (for_init) would be. ST_NO_WORKSPACE, ST_LIMIT, ST_INVALID. */
 enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE],
@@ -140,9 +134,6 @@ int st_old_copies(strata *s, const char *since, const char **names, size_t *coun
 
 #define ST_ID_SIZE 80
 void st_id_format(struct st_dot dot, uint32_t op, char out[ST_ID_SIZE]);
-/* Appends to a buffer, as printf(3) formats. */
-void st_lib_print(struct st_buf *out, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
 /* Moves a buffer's text into the arena, and releases the buffer. Returns `code`, the result of
  * filling the buffer, or ST_NO_MEMORY. */
 enum st_code st_lib_lend(strata *s, enum st_code code, struct st_buf *from, const char **text,

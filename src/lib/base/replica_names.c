@@ -2,16 +2,13 @@
  * <state>/names has lines of <16 hex> <name>. It is appended to and may lose a line. */
 #include "lib/base/handle.h"
 
-#include "markdown/view_block.h"
-
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 static char *read_names(const char *state_dir)
 {
-    char path[ST_PATH_SIZE];
-    char *text = st_file_read(st_lib_path(path, state_dir, "names"), SIZE_MAX, NULL);
+    char *text = st_file_read(st_path_in(state_dir, "names").text, SIZE_MAX, NULL);
     return text != NULL ? text : strdup("");
 }
 
@@ -53,12 +50,12 @@ const char *st_lib_replica_name(strata *s, uint64_t replica)
 
 void st_lib_add_name(strata *s, uint64_t replica, const char *name)
 {
-    char known[ST_AGENT_SIZE_MAX + 1], path[ST_PATH_SIZE];
+    char known[ST_AGENT_SIZE_MAX + 1];
     if (replica == s->log.identity.replica || find_name(s, replica, known) ||
         st_agent_check(st_str_of(name)) != ST_OK)
         return;
-    st_lib_path(path, s->log.dir, "names");
-    (void)st_file_print(path, ST_FILE_APPEND, "%016" PRIx64 " %s\n", replica, name);
+    struct st_pathname path = st_path_in(s->log.dir, "names");
+    (void)st_file_print(path.text, ST_FILE_APPEND, "%016" PRIx64 " %s\n", replica, name);
     free(s->names);
     s->names = NULL;
 }

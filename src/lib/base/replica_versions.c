@@ -22,7 +22,7 @@ static const struct st_op ours = {.kind = ST_OP_VERSION,
 
 const struct st_op *st_version_due(strata *s)
 {
-    char path[ST_PATH_SIZE], should[LINE_SIZE], is[LINE_SIZE];
+    char should[LINE_SIZE], is[LINE_SIZE];
     uint64_t epoch = s->log.identity.epoch;
 #ifdef ST_DEFECT_VERSION_REPEATED
     return &ours;
@@ -30,7 +30,7 @@ const struct st_op *st_version_due(strata *s)
     if (s->version_announced == epoch)
         return NULL;
     snprintf(should, sizeof should, LINE_FORMAT, epoch);
-    (void)st_file_head(st_lib_path(path, s->log.dir, "version"), is, sizeof is);
+    (void)st_file_head(st_path_in(s->log.dir, "version").text, is, sizeof is);
     if (strcmp(is, should) != 0)
         return &ours;
     s->version_announced = epoch;
@@ -39,10 +39,9 @@ const struct st_op *st_version_due(strata *s)
 
 void st_version_announced(strata *s)
 {
-    char path[ST_PATH_SIZE];
     s->version_announced = s->log.identity.epoch;
-    st_lib_path(path, s->log.dir, "version");
-    (void)st_file_print(path, ST_FILE_OVERWRITE, LINE_FORMAT, s->version_announced);
+    struct st_pathname path = st_path_in(s->log.dir, "version");
+    (void)st_file_print(path.text, ST_FILE_OVERWRITE, LINE_FORMAT, s->version_announced);
 }
 
 enum st_code st_version_append(strata *s, struct st_record *r)
@@ -112,7 +111,7 @@ int st_old_copies(strata *s, const char *since, const char **names, size_t *coun
 {
     const strata_replica_info *copies;
     size_t copy_count, size;
-    struct st_buf list = st_lib_buf();
+    struct st_buf list = st_buf_new();
     uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
     *count = 0;
     enum st_code code = st_lib_replicas(s, &copies, &copy_count);

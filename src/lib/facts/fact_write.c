@@ -92,7 +92,7 @@ static bool is_about_member(const struct st_op *op)
 static enum st_code is_unseen(strata *s, struct st_dot dot, uint32_t op, bool *out)
 {
     const struct st_kv *kv = st_index_kv(s->index);
-    ST_AUTO(st_buf_release) struct st_buf key = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
     struct st_str value;
     st_unseen_key(&key, dot, op);
     enum st_code code = key.failed ? ST_NO_MEMORY : kv->get(kv->ctx, st_buf_str(&key), &value);

@@ -8,7 +8,7 @@ static int record_status(strata *s, const char *status)
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    ST_AUTO(st_buf_release) struct st_buf key = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
     st_key_status(&key, st_str_of(s->agent));
     const struct st_kv *kv = st_index_kv(s->index);
     struct st_str value;

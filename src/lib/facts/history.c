@@ -55,7 +55,7 @@ static enum st_code event_of(strata *s, const struct st_past_op *past, strata_ev
         return ST_NO_MEMORY;
     if (op->kind != ST_OP_EDIT)
         return ST_OK;
-    struct st_buf lines = st_lib_buf();
+    struct st_buf lines = st_buf_new();
     out->attribute = ST_DOCUMENT_TEXT;
     enum st_code code = st_edit_describe(st_index_kv(s->index), op, st_alloc_libc(), &lines);
     return st_lib_lend(s, code, &lines, &out->changes, &out->changes_size);
@@ -80,7 +80,7 @@ static enum st_code item_of(strata *s, const struct st_past_op *past, strata_ite
 static enum st_code text_after(strata *s, const char *entity, uint64_t edits, const char **out,
                                size_t *size)
 {
-    struct st_buf text = st_lib_buf();
+    struct st_buf text = st_buf_new();
     enum st_code code =
         st_document_file(st_index_kv(s->index), st_str_of(entity), edits, st_alloc_libc(), &text);
     return st_lib_lend(s, code, &text, out, size);
@@ -89,7 +89,7 @@ static enum st_code text_after(strata *s, const char *entity, uint64_t edits, co
 static enum st_code newest(strata *s, struct st_str entity, struct st_str attribute,
                            uint64_t *number)
 {
-    ST_AUTO(st_buf_release) struct st_buf key = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
     st_key_register(&key, entity, attribute);
     return key.failed ? ST_NO_MEMORY : st_index_head(s->index, st_buf_str(&key), number);
 }

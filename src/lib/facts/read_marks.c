@@ -37,10 +37,10 @@ static bool marks_open(strata *s)
         return false;
     if (s->marks_fd >= 0)
         return true;
-    char dir[ST_PATH_SIZE], path[ST_PATH_SIZE + 80];
+    char path[ST_PATH_SIZE + 80];
     snprintf(path, sizeof path, "%s/reads/%s", s->log.dir, s->agent);
     s->marks_fd = s->log.env->open(s->log.env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
-    if (s->marks_fd < 0 && st_directory_make(st_lib_path(dir, s->log.dir, "reads"), 0777))
+    if (s->marks_fd < 0 && st_directory_make(st_path_in(s->log.dir, "reads").text, 0777))
         s->marks_fd = s->log.env->open(s->log.env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
     return s->marks_fd >= 0;
 }

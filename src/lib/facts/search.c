@@ -42,7 +42,7 @@ int strata_search(strata *s, const char *words, size_t limit,
     code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    ST_AUTO(st_buf_release) struct st_buf found = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
     bool more;
     got = st_search(s->index, words, limit, &found, &more);
     if (more)

@@ -12,7 +12,7 @@ static int append_plain(strata *s, const char *relative, const char *path, struc
 {
     struct st_appending file = {.replaced = true};
     for (int i = 0; file.replaced && i < ST_FILES_TRIES; i++) {
-        ST_AUTO(st_buf_release) struct st_buf line = st_lib_buf();
+        ST_AUTO(st_buf_release) struct st_buf line = st_buf_new();
         if (!st_appending_open(&file, path, true))
             return st_lib_fail_system(s, -errno, "open", path);
         st_line_append(&line, file.last, text);

@@ -1,7 +1,7 @@
 /* file_list.c - see file_list.h. */
 #include "lib/files/file_list.h"
 
-#include "lib/base/handle.h"
+#include "store/system/alloc.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -116,7 +116,7 @@ static enum st_code parse(struct st_file_list *r, char *text, const char *path,
 
 enum st_code st_file_list_load(struct st_file_list *r, const char *path, struct st_fault *fault)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     enum st_code code = st_file_get(path, REGISTRY_SIZE_MAX, &text, NULL, fault);
     st_buf_add_char(&text, '\0');
     if (code == ST_OK && text.failed)
@@ -133,34 +133,34 @@ enum st_code st_file_list_load(struct st_file_list *r, const char *path, struct 
 static void add_entry(struct st_buf *out, const struct st_file_entry *e)
 {
     if (e->kind == ST_ENTRY_GLOB) {
-        st_lib_print(out, "glob\t%" PRId64 "\t%s\n", e->looked_ns, e->path);
+        st_buf_printf(out, "glob\t%" PRId64 "\t%s\n", e->looked_ns, e->path);
         return;
     }
     if (e->kind == ST_ENTRY_VIEW)
-        st_lib_print(out, "view\t%s\t%s\t%s\t%s", e->name, e->subject,
-                     e->committed ? "committed" : "", e->rendering);
+        st_buf_printf(out, "view\t%s\t%s\t%s\t%s", e->name, e->subject,
+                      e->committed ? "committed" : "", e->rendering);
     else
-        st_lib_print(out, "%s\t%s\t%s", e->held ? "held" : "file", e->base, e->last);
-    st_lib_print(out, "\t%016" PRIx64 "\t%" PRIu64 " %" PRIu64, e->content, e->stamp.size,
-                 e->stamp.inode);
-    st_lib_print(out, " %" PRId64 " %" PRId64 " %" PRId64 "\t%s\n", e->stamp.mtime_ns,
-                 e->stamp.ctime_ns, e->looked_ns, e->path);
+        st_buf_printf(out, "%s\t%s\t%s", e->held ? "held" : "file", e->base, e->last);
+    st_buf_printf(out, "\t%016" PRIx64 "\t%" PRIu64 " %" PRIu64, e->content, e->stamp.size,
+                  e->stamp.inode);
+    st_buf_printf(out, " %" PRId64 " %" PRId64 " %" PRId64 "\t%s\n", e->stamp.mtime_ns,
+                  e->stamp.ctime_ns, e->looked_ns, e->path);
 }
 
 enum st_code st_file_list_save(const struct st_file_list *r, const struct st_env *env,
                                const char *path, bool views, bool flush, struct st_fault *fault)
 {
-    ST_AUTO(st_buf_release) struct st_buf out = st_lib_buf();
-    st_lib_print(&out,
-                 "strata-files 1\nstate\t%016" PRIx64 "\t%" PRIu64 "\t%" PRIu64 "\t%" PRIu64 "\n",
-                 r->epoch, r->counter, r->beside, r->checked_ms);
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
+    st_buf_printf(&out,
+                  "strata-files 1\nstate\t%016" PRIx64 "\t%" PRIu64 "\t%" PRIu64 "\t%" PRIu64 "\n",
+                  r->epoch, r->counter, r->beside, r->checked_ms);
     size_t count = 0;
     for (size_t i = 0; i < r->count; i++)
         if ((r->list[i].kind == ST_ENTRY_VIEW) == views) {
             add_entry(&out, &r->list[i]);
             count++;
         }
-    st_lib_print(&out, "end\t%zu\n", count + 1);
+    st_buf_printf(&out, "end\t%zu\n", count + 1);
     return out.failed ? st_fail(fault, ST_NO_MEMORY, "out of memory")
                       : st_file_put(env, path, st_buf_str(&out), flush, fault);
 }

@@ -260,8 +260,7 @@ int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms)
 /* STRATA_TIMEOUT: another process holds the lock. */
 static int files_lock(strata *s, uint64_t wait_ms)
 {
-    char path[ST_PATH_SIZE];
-    return st_files_lock(s, st_lib_path(path, s->files->home, "lock"), &s->files->lock_fd, wait_ms);
+    return st_files_lock(s, st_path_in(s->files->home, "lock").text, &s->files->lock_fd, wait_ms);
 }
 
 static void files_unlock(strata *s)
@@ -303,19 +302,19 @@ static int load_and_recover(strata *s)
 static int begin(strata *s, bool in_turn)
 {
     const struct st_env *env = s->log.env;
-    char path[ST_PATH_SIZE];
     int64_t released_ns;
     int code;
     if (s->log.read_only)
         return st_lib_fail(s, ST_READ_ONLY, "the state in %s is read-only here", s->log.dir);
     if (!st_files_find(s))
         return st_files_no_tree(s);
-    env->mkdir(env->ctx, st_lib_path(path, s->log.dir, "views"));
+    env->mkdir(env->ctx, st_path_in(s->log.dir, "views").text);
     env->mkdir(env->ctx, s->files->home);
+    struct st_pathname path = st_path_in(s->files->home, "lock");
     do {
-        released_ns = st_file_mtime_ns(st_lib_path(path, s->files->home, "lock"));
+        released_ns = st_file_mtime_ns(path.text);
         code = files_lock(s, s->log.wait_ms);
-    } while (in_turn && code == ST_TIMEOUT && st_file_mtime_ns(path) != released_ns);
+    } while (in_turn && code == ST_TIMEOUT && st_file_mtime_ns(path.text) != released_ns);
     if (code != STRATA_OK)
         return code;
     code = load_and_recover(s);

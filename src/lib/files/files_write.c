@@ -38,22 +38,22 @@ static enum st_code journal_write(strata *s, const struct st_file_entry *e,
                                   const struct st_replace *r, struct st_str text,
                                   struct st_str made_from, struct st_fault *fault)
 {
-    char path[ST_PATH_SIZE], line[ST_PATH_SIZE + 128];
-    st_lib_path(path, s->files->home, "writing");
+    char line[ST_PATH_SIZE + 128];
+    struct st_pathname path = st_path_in(s->files->home, "writing");
     int n =
         snprintf(line, sizeof line, "%s\t%" PRIu64 "\t%016" PRIx64 "\t%016" PRIx64 "\n", e->path,
                  r->new_inode, st_checksum(text.p, text.n), st_checksum(made_from.p, made_from.n));
-    return st_file_put(s->log.env, path, (struct st_str){line, (size_t)n}, false, fault);
+    return st_file_put(s->log.env, path.text, (struct st_str){line, (size_t)n}, false, fault);
 }
 
 static void journal_end(strata *s, const char *beside)
 {
     const struct st_env *env = s->log.env;
-    char path[ST_PATH_SIZE], old[ST_PATH_SIZE];
+    char old[ST_PATH_SIZE];
     old_path(beside, old);
     env->unlink(env->ctx, beside);
     env->unlink(env->ctx, old);
-    env->unlink(env->ctx, st_lib_path(path, s->files->home, "writing"));
+    env->unlink(env->ctx, st_path_in(s->files->home, "writing").text);
 }
 
 /* Reads the displaced text. If it has an edit, keeps it under old_path(). */
@@ -151,20 +151,21 @@ struct journal {
 
 static bool journal_read(strata *s, struct journal *j)
 {
-    char path[ST_PATH_SIZE], line[sizeof j->path];
-    if (st_file_head(st_lib_path(path, s->files->home, "writing"), line, sizeof line) < 0)
+    char line[sizeof j->path];
+    struct st_pathname path = st_path_in(s->files->home, "writing");
+    if (st_file_head(path.text, line, sizeof line) < 0)
         return false;
     if (sscanf(line, "%4095[^\t]\t%" SCNu64 "\t%" SCNx64 "\t%" SCNx64, j->path, &j->inode, &j->text,
                &j->made_from) == 4)
         return true;
-    s->log.env->unlink(s->log.env->ctx, path);
+    s->log.env->unlink(s->log.env->ctx, path.text);
     return false;
 }
 
 /* Treats a displaced, unread text as if it had just been found in the file. */
 static int absorb(strata *s, const struct journal *j, const char *path, struct st_str unseen)
 {
-    ST_AUTO(st_buf_release) struct st_buf now = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf now = st_buf_new();
     struct st_file_entry *e = st_files_entry(s, j->path);
     int result = st_files_read(s, path, &now, NULL);
     uint64_t sum = st_checksum(now.p, now.n);
@@ -181,7 +182,7 @@ static int absorb(strata *s, const struct journal *j, const char *path, struct s
 /* Recovers the displaced text in `name`. If that fails, the text and the journal stay. */
 static int recover_one(strata *s, const struct journal *j, const char *path, const char *name)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
 #ifdef ST_DEFECT_RECOVER_FORGETS
     return STRATA_OK;
 #endif

@@ -29,7 +29,7 @@ static void add_pattern(struct st_buf *out, const char *path)
 /* Writes the text to `out`, with the pattern only if `ignored`. False: nothing to change. */
 static bool rewrite(struct st_str text, struct st_str pattern, bool ignored, struct st_buf *out)
 {
-    ST_AUTO(st_buf_release) struct st_buf ours = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf ours = st_buf_new();
     struct st_str line;
     bool inside = false, there = false;
     while (st_line_next(&text, &line)) {
@@ -46,9 +46,9 @@ static bool rewrite(struct st_str text, struct st_str pattern, bool ignored, str
         st_buf_add_char(inside ? &ours : out, '\n');
     }
     if (ignored)
-        st_lib_print(&ours, "%.*s\n", (int)pattern.n, pattern.p);
+        st_buf_printf(&ours, "%.*s\n", (int)pattern.n, pattern.p);
     if (ours.n > 0)
-        st_lib_print(out, "%s\n%.*s%s\n", begin_line, (int)ours.n, ours.p, end_line);
+        st_buf_printf(out, "%s\n%.*s%s\n", begin_line, (int)ours.n, ours.p, end_line);
     return !ours.failed && !out->failed && there != ignored;
 }
 
@@ -56,9 +56,9 @@ static bool rewrite(struct st_str text, struct st_str pattern, bool ignored, str
 static int change(strata *s, const char *file, const char *path, bool ignored)
 {
     struct st_fault fault;
-    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
-    ST_AUTO(st_buf_release) struct st_buf out = st_lib_buf();
-    ST_AUTO(st_buf_release) struct st_buf pattern = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf pattern = st_buf_new();
     add_pattern(&pattern, path);
     enum st_code code = st_file_get(file, EXCLUDE_SIZE_MAX, &text, NULL, &fault);
     if ((code == ST_OK || code == ST_NOT_FOUND) && !pattern.failed &&
@@ -69,13 +69,12 @@ static int change(strata *s, const char *file, const char *path, bool ignored)
 
 void st_git_ignore(strata *s, const char *path, bool ignored)
 {
-    char file[ST_PATH_SIZE], lock[ST_PATH_SIZE];
+    char file[ST_PATH_SIZE];
     int fd = -1, code = STRATA_OK;
     if (!st_find_exclude(s->files->root, file))
         return;
-    st_lib_path(lock, s->log.dir, "views/exclude.lock");
 #ifndef ST_DEFECT_EXCLUDE_UNLOCKED
-    code = st_files_lock(s, lock, &fd, s->log.wait_ms);
+    code = st_files_lock(s, st_path_in(s->log.dir, "views/exclude.lock").text, &fd, s->log.wait_ms);
 #endif
     if (code != STRATA_OK || change(s, file, path, ignored) != STRATA_OK)
         st_lib_notice(s, "Git does not ignore %s: %s", path, s->error.message);

@@ -32,8 +32,8 @@ int st_tracked_shows(struct st_tracked *t, const struct st_shown *shown,
                      const struct st_line_id *last)
 {
     struct st_file_list *r = &t->s->files->registry;
-    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
-    st_lib_print(&text, "%" PRIu64 ":%u:", shown->edits, shown->form);
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_buf_printf(&text, "%" PRIu64 ":%u:", shown->edits, shown->form);
     st_dot_add(&text, shown->at);
     const char *base = text.failed ? NULL : st_arena_text(&r->arena, st_buf_str(&text));
     st_buf_reset(&text);
@@ -110,7 +110,7 @@ int st_tracked_read(struct st_tracked *t)
 static int file_of(struct st_tracked *t, const struct st_document *text, unsigned form,
                    struct st_buf *out)
 {
-    ST_AUTO(st_buf_release) struct st_buf lines = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
     st_document_text(text, &lines);
     st_form_put_on(st_buf_str(&lines), form, out);
     bool failed = lines.failed || out->failed;
@@ -157,7 +157,7 @@ static int write_file(struct st_tracked *t, bool missing)
     int code = STRATA_OK;
     bool done = false;
     for (int i = 0; code == STRATA_OK && !done && i < ST_FILES_TRIES; i++) {
-        struct st_buf next = st_lib_buf(), displaced = st_lib_buf();
+        struct st_buf next = st_buf_new(), displaced = st_buf_new();
         struct st_str had = st_buf_str(&t->file);
         struct st_shown shown = t->now;
         code = file_of(t, &t->text, t->now.form, &next);
@@ -183,7 +183,7 @@ static int write_file(struct st_tracked *t, bool missing)
 
 struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e)
 {
-    struct st_tracked t = {.s = s, .e = e, .author = s->files->agent, .file = st_lib_buf()};
+    struct st_tracked t = {.s = s, .e = e, .author = s->files->agent, .file = st_buf_new()};
     snprintf(t.entity, sizeof t.entity, ST_DOCUMENT_PREFIX "%s", e->path);
     return t;
 }

@@ -9,7 +9,7 @@
 
 static int record(struct st_tracked *t, struct st_line_place end, struct st_str lines)
 {
-    ST_AUTO(st_buf_release) struct st_buf place = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf place = st_buf_new();
     st_line_place_add(&place, end);
     if (t->s->agent[0] != '\0')
         t->author = t->s->agent;
@@ -97,7 +97,7 @@ static int append(struct st_tracked *t, struct st_str lines)
 int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
-    ST_AUTO(st_buf_release) struct st_buf lines = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
     struct st_str line;
     while (st_line_next(&text, &line)) {
         st_buf_add_str(&lines, line);

@@ -104,7 +104,7 @@ static bool is_written_into(const struct st_document *d, const struct text_piece
 static void take_out(struct st_tracked *t, const struct text_piece *p)
 {
     struct st_lines_id lines = {p->run->id, p->first, p->run->line_count - 1};
-    ST_AUTO(st_buf_release) struct st_buf cuts = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf cuts = st_buf_new();
     while (lines.first > 0 && st_run_line(p->run, lines.first - 1).n == 0)
         lines.first--;
     for (uint32_t k = p->first + p->count; k <= lines.last; k++)

@@ -66,7 +66,7 @@ static enum st_code fill_item(strata *s, struct st_str entity, const struct st_c
                               strata_item *out)
 {
     const struct st_rival *rival = &c->rivals[i];
-    struct st_buf text = st_lib_buf();
+    struct st_buf text = st_buf_new();
     bool restored;
     *out = (strata_item){.agent = "",
                          .replica = st_lib_replica_name(s, rival->by.dot.writer.replica),
@@ -123,7 +123,7 @@ static void cut_rival(const struct st_document *d, const struct st_rival *rival,
 enum st_code st_case_settle(strata *s, struct st_str entity, struct st_str name, size_t chosen,
                             struct st_str text, struct st_op *op)
 {
-    struct st_buf cuts = st_lib_buf(), place = st_lib_buf(), side = st_lib_buf();
+    struct st_buf cuts = st_buf_new(), place = st_buf_new(), side = st_buf_new();
     ST_AUTO(st_document_release) struct st_document d = {0};
     struct st_case c;
     bool anew = true;

@@ -57,7 +57,7 @@ int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
         sum += changes[i];
     for (uint64_t i = t->now.edits; code == STRATA_OK && *edits == 0 && i > 0; i--) {
         if (sum == wanted) {
-            ST_AUTO(st_buf_release) struct st_buf was = st_lib_buf();
+            ST_AUTO(st_buf_release) struct st_buf was = st_buf_new();
             code = st_tracked_file_at(t, i, 0, &was);
             *edits = st_str_equal(st_buf_str(&was), text) ? i : 0;
         }

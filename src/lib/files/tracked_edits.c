@@ -53,7 +53,7 @@ void st_tracked_add(struct st_tracked *t, struct st_op op, const struct st_buf *
 
 void st_tracked_reform(struct st_tracked *t, unsigned form)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     st_form_write(form, &text);
     struct st_op op = {.kind = form != 0 ? ST_OP_SET : ST_OP_UNSET,
                        .attribute = ST_STR(ST_DOCUMENT_FORM),
@@ -66,15 +66,14 @@ static void name_old_copies(struct st_tracked *t)
 {
     const char *names;
     size_t count = 0;
-    char mark[ST_PATH_SIZE];
     struct st_fault fault;
-    st_lib_path(mark, t->s->files->home, "old-copies-named");
-    int64_t ago_ms = (st_clock_ns(ST_CLOCK_WALL) - st_file_mtime_ns(mark)) / 1000000;
+    struct st_pathname mark = st_path_in(t->s->files->home, "old-copies-named");
+    int64_t ago_ms = (st_clock_ns(ST_CLOCK_WALL) - st_file_mtime_ns(mark.text)) / 1000000;
     if ((t->now.edits > 0 && ago_ms >= 0 && ago_ms < QUIET_MS) || st_lib_begin(t->s) != STRATA_OK)
         return;
     int code = st_old_copies(t->s, "0.2.0", &names, &count);
     if (code == STRATA_OK && count > 0) {
-        (void)st_file_put(t->s->log.env, mark, st_str_of(names), false, &fault);
+        (void)st_file_put(t->s->log.env, mark.text, st_str_of(names), false, &fault);
         st_lib_notice(t->s, "%s %s %s an older Strata: update %s, until then %s see edits of %s",
                       count == 1 ? "copy" : "the copies", names, count == 1 ? "runs" : "run",
                       count == 1 ? "it" : "them", count == 1 ? "it does not" : "they do not",
@@ -200,7 +199,7 @@ static bool only_adds(const struct old_line *list, size_t count, struct st_str t
  */
 static int written_from_older(struct st_tracked *t, struct st_document *base, struct st_str text)
 {
-    ST_AUTO(st_buf_release) struct st_buf before = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
     size_t *match = NULL, count;
     st_document_text(base, &before);
     enum st_code got =
@@ -314,7 +313,7 @@ int st_tracked_record(struct st_tracked *t, struct st_str file)
 {
     struct st_shown shown;
     ST_AUTO(st_document_release) struct st_document base = {0};
-    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     int code = st_tracked_check(t, t->e->path, file);
     if (code != STRATA_OK)
         return code;

@@ -34,11 +34,10 @@ struct question {
 
 static bool begin(struct question *q, strata *s, const char *path)
 {
-    char dir[ST_PATH_SIZE];
     q->path = path;
     snprintf(q->spec, sizeof q->spec, ":(literal,top)%s", path);
-    st_lib_path(dir, s->files->root, ".git");
-    return st_git_init(&q->git, st_alloc_libc(), dir, &q->fault) == ST_OK;
+    struct st_pathname dir = st_path_in(s->files->root, ".git");
+    return st_git_init(&q->git, st_alloc_libc(), dir.text, &q->fault) == ST_OK;
 }
 
 static bool succeeds(struct question *q, const char *const *args)
@@ -91,7 +90,7 @@ static bool is_unmerged(struct question *q)
 static bool object_of(struct question *q, struct st_str text, char id[ST_OBJECT_ID_SIZE])
 {
     char path[ST_PATH_SIZE + 16];
-    ST_AUTO(st_buf_release) struct st_buf out = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
     snprintf(path, sizeof path, "--path=%s", q->path);
     const char *const args[] = {"hash-object", "--stdin", path, NULL};
     struct st_git_call call = {.args = args, .input = text, .out = &out};
@@ -169,7 +168,7 @@ int st_tracked_hold(struct st_tracked *t, bool *held)
 {
     struct st_str file = st_buf_str(&t->file);
     struct question q;
-    ST_AUTO(st_buf_release) struct st_buf was = st_lib_buf(), lines = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf was = st_buf_new(), lines = st_buf_new();
     uint64_t known = 0, time_ms;
     *held = false;
 #ifdef ST_DEFECT_GIT_EDITS
@@ -244,14 +243,14 @@ static void fetch_records(struct question *q, const char *remote)
 
 int st_tracked_ask(struct st_tracked *t, struct st_str text)
 {
-    char path[ST_PATH_SIZE], remotes[ST_PATH_SIZE + 2];
+    char remotes[ST_PATH_SIZE + 2];
     struct question q;
     bool received = false;
     t->merged = t->found || has_fetched(t);
     if (!t->merged || st_tracked_knows(t, text))
         return STRATA_OK;
     ssize_t size =
-        st_file_head(st_lib_path(path, t->s->log.dir, "git-records"), remotes, sizeof remotes);
+        st_file_head(st_path_in(t->s->log.dir, "git-records").text, remotes, sizeof remotes);
     if (size < 0 || size > ST_PATH_SIZE || !begin(&q, t->s, t->e->path))
         return STRATA_OK;
     st_git_limit(&q.git, ASK_MS);

@@ -26,9 +26,9 @@ static enum st_code join(const struct st_document *d, struct st_buf *out)
     enum st_code code = ST_OK;
     size_t i = 0, overlaps;
     while (code == ST_OK && i < d->span_count) {
-        ST_AUTO(st_buf_release) struct st_buf next = st_lib_buf();
-        ST_AUTO(st_buf_release) struct st_buf common = st_lib_buf();
-        ST_AUTO(st_buf_release) struct st_buf both = st_lib_buf();
+        ST_AUTO(st_buf_release) struct st_buf next = st_buf_new();
+        ST_AUTO(st_buf_release) struct st_buf common = st_buf_new();
+        ST_AUTO(st_buf_release) struct st_buf both = st_buf_new();
         bool found = d->runs[d->spans[i].root].found && out->n > 0;
         add_tree(d, &i, found ? &next : out);
         if (found) {
@@ -54,7 +54,7 @@ static bool has_several(const struct st_document *d)
 
 int st_tracked_join(struct st_tracked *t)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     if (!has_several(&t->text))
         return STRATA_OK;
     enum st_code got = join(&t->text, &text);

@@ -91,7 +91,7 @@ static struct st_str newest_marks(struct st_str marks)
 static void marks_read(strata *s, const char *path, char file[ST_PATH_SIZE + 80],
                        char mark[ST_ID_SIZE], struct st_buf *others)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_fault fault;
     snprintf(file, ST_PATH_SIZE + 80, "%s/seen-%s", s->files->home, s->agent);
     (void)st_file_get(file, ST_SEEN_SIZE_MAX, &text, NULL, &fault);
@@ -102,18 +102,18 @@ static void marks_read(strata *s, const char *path, char file[ST_PATH_SIZE + 80]
         if (of != NULL && strcmp(of, path) == 0)
             strcpy(mark, strlen(has) < ST_ID_SIZE ? has : "");
         else if (of != NULL && others != NULL)
-            st_lib_print(others, "%s\t%s\n", has, of);
+            st_buf_printf(others, "%s\t%s\n", has, of);
     }
 }
 
 bool st_files_seen_set(strata *s, const char *path, const char *mark)
 {
     char file[ST_PATH_SIZE + 80], old[ST_ID_SIZE];
-    ST_AUTO(st_buf_release) struct st_buf out = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
     struct st_fault fault;
     marks_read(s, path, file, old, &out);
     if (mark[0] != '\0')
-        st_lib_print(&out, "%s\t%s\n", mark, path);
+        st_buf_printf(&out, "%s\t%s\n", mark, path);
     bool written = !out.failed && st_file_put(s->log.env, file, newest_marks(st_buf_str(&out)),
                                               false, &fault) == ST_OK;
     return written || strcmp(old, mark) == 0;

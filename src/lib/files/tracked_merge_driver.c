@@ -123,7 +123,7 @@ static bool add_once(const struct sums sides[3], struct st_str text, struct st_b
 /* Without the records. Code blocks stay whole. */
 static bool merge_lines(const struct st_str sides[3], struct st_buf *out)
 {
-    struct st_buf folded[3], all = st_lib_buf();
+    struct st_buf folded[3], all = st_buf_new();
     struct sums sums[3] = {0};
     bool good = true;
     for (int i = 0; i < 3; i++) {
@@ -174,7 +174,7 @@ static void report_left_out(struct st_tracked *t, const struct st_str sides[3],
 /* sides: base, ours, theirs, without their form. */
 static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *out)
 {
-    ST_AUTO(st_buf_release) struct st_buf lines = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
     struct sums ever = {0}, now = {0};
     st_document_text(&t->text, &lines);
     bool good = !lines.failed && sum_runs(&t->text, &ever) && sum_text(st_buf_str(&lines), &now);
@@ -218,7 +218,7 @@ static void record_ours(strata *s, const char *path, struct st_str ours)
 int strata_file_merge(strata *s, const char *path, const char *const texts[3],
                       const size_t sizes[3], char **merged, size_t *size)
 {
-    struct st_buf out = st_lib_buf(), lines[3];
+    struct st_buf out = st_buf_new(), lines[3];
     struct st_str sides[3];
     bool received;
     *merged = NULL;

@@ -41,7 +41,7 @@ static bool has_instructions(struct st_str text)
 
 static int check_instructions(strata *s, const char *path, const char *relative)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     const char *base = strrchr(relative, '/');
     if (strcasecmp(base != NULL ? base + 1 : relative, "HEARTBEAT.md") != 0)
         return STRATA_OK;

@@ -122,7 +122,7 @@ static struct st_str body_of(struct st_str text, const struct st_block_piece *p)
 /* Lines end in \n in a rendering, whatever they end in here. */
 static bool is_rendering(const char *key, const struct face *f)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_str rest = f->body, line;
     char hash[ST_BLOCK_HASH_SIZE];
     while (st_line_next(&rest, &line)) {
@@ -153,7 +153,7 @@ static bool face_find(struct block *b, struct st_str text, struct face *f)
 static void put(const struct block *b, const struct st_blocks *at, struct st_str body,
                 struct st_buf *text)
 {
-    struct st_buf out = st_lib_buf();
+    struct st_buf out = st_buf_new();
     st_block_put(st_buf_str(text), at, b->key, b->hash, body, st_buf_str(&b->below), &out);
     st_buf_release(text);
     *text = out;
@@ -395,7 +395,7 @@ static enum st_code merge_texts(struct view_merge *m, struct st_buf *out)
         struct block *b = &blocks[i];
         *b = (struct block){.m = m, .key = m->keys[i], .view = view_of(m->keys[i])};
         b->subject = subject_of(m, b->view, b->key);
-        b->body = b->below = st_lib_buf();
+        b->body = b->below = st_buf_new();
         folded[i] = fold(b);
     }
     enum st_code code =
@@ -422,7 +422,7 @@ int strata_view_merge(strata *s, const char *const texts[3], const size_t sizes[
                       strata_overlap_visit *overlap, void *arg, char **merged, size_t *size)
 {
     struct view_merge m = {.overlap = overlap, .arg = arg};
-    struct st_buf out = st_lib_buf();
+    struct st_buf out = st_buf_new();
     /* If the state is unavailable, merge without it: the result is still correct. */
     if (s != NULL && st_files_begin(s) == STRATA_OK)
         m.s = s;

@@ -33,7 +33,7 @@ struct job {
 static int job_begin(strata *s, struct st_file_entry *e, unsigned why, struct job *j)
 {
     *j = (struct job){.s = s, .e = e, .why = why, .view = st_view_find(e->name)};
-    j->text = j->below = j->file = j->next = st_lib_buf();
+    j->text = j->below = j->file = j->next = st_buf_new();
     if (j->view == NULL)
         return st_lib_fail(s, ST_VERSION, "the view %s needs a newer version", e->name);
     st_view_key(j->view, e->subject, j->key);
@@ -150,7 +150,7 @@ static int record_edits(struct job *j)
     const struct st_blocks *b = &j->blocks;
     ST_AUTO(st_rendering_release) struct st_rendering base = {0};
     ST_AUTO(st_edits_release) struct st_edits edits = {0};
-    ST_AUTO(st_buf_release) struct st_buf body = st_lib_buf();
+    ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     size_t refused = 0;
     st_buf_reset(&j->below);
@@ -261,7 +261,7 @@ static int step_until_done(struct job *j)
         if (i > 0) {
             ST_AUTO(st_buf_release) struct st_buf displaced = j->text;
             size_t overlaps;
-            j->text = st_lib_buf();
+            j->text = st_buf_new();
             code = st_lines_merge(st_buf_str(&j->file), st_buf_str(&j->next),
                                   st_buf_str(&displaced), ST_PREFER_B, &j->text, &overlaps);
             if (code != ST_OK || j->text.failed)
