@@ -245,3 +245,11 @@ test('document-merges', executable('document_merges', 'document_merges.c',
 test('test_document', executable('test_document', 'test_document.c', state_world,
     include_directories: [inc, test_inc], dependencies: [cmocka, xxhash],
     link_with: [memory_core, libstrata]), timeout: 120)
+
+subdir('sessions')
+subdir('plans')
+subdir('evidence')
+subdir('operator')
+subdir('markdown')
+subdir('formats')
+subdir('serve')
