@@ -24,6 +24,7 @@ core_sources = files(
   'core/state_rows.c',
   'core/task.c',
   'core/task_apply.c',
+  'core/text_form.c',
   'core/version_rows.c',
   'core/work.c',
   'core/ledger/claim_rules.c',
