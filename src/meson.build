@@ -162,6 +162,7 @@ library_sources = files(
   'lib/ledger/agent_registration.c',
   'lib/ledger/claims.c',
   'lib/ledger/coordinator.c',
+  'lib/ledger/holdings.c',
   'lib/ledger/lease_renewal.c',
   'lib/ledger/ledger_access.c',
   'lib/ledger/locks.c',

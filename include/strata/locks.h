@@ -63,4 +63,22 @@ int strata_reserve_release(strata *s, const char *tree, const char *pattern, uin
 int strata_reserve_each(strata *s, const char *tree, const char *path, const char *pattern,
                         int (*visit)(void *arg, const strata_reservation *r), void *arg);
 
+/* --- all that an agent holds ------------------------------------------------------------------ */
+
+enum { STRATA_HOLDS_PATHS = 1, STRATA_HOLDS_LOCKS = 2 };
+
+typedef struct strata_holding {
+    unsigned kind;             /* one of STRATA_HOLDS_... */
+    const char *name, *holder; /* lent; the name of a reservation is its pattern */
+    bool running;              /* a lock that ends with its command */
+    uint64_t token, since_ms;
+} strata_holding;
+
+/* Visits what an agent (NULL: any) holds in all work trees. kinds: a sum of STRATA_HOLDS_... */
+int strata_holding_each(strata *s, const char *agent, unsigned kinds,
+                        int (*visit)(void *arg, const strata_holding *h), void *arg);
+/* Releases and counts them, except for `running` locks. If there are none, it writes nothing and
+ * does not wait for the disk. */
+int strata_holdings_release(strata *s, const char *agent, unsigned kinds, size_t *count);
+
 #endif
