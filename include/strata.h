@@ -37,6 +37,7 @@ extern "C" {
 #include "strata/agents.h"
 #include "strata/workspace.h"
 #include "strata/tasks.h"
+#include "strata/plans.h"
 #include "strata/files.h"
 #include "strata/operations.h"
 #include "strata/locks.h"

@@ -193,6 +193,7 @@ program_sources = files(
   'output/json.c',
   'output/once_advice.c',
   'output/prime.c',
+  'output/task_json.c',
   'output/text.c',
   'output/waiting.c',
   'formats/beads.c',

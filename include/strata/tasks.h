@@ -15,6 +15,19 @@
 /* The prefix of keys that Strata makes for new lines of a list. They are not for people. */
 #define STRATA_KEY_OF_LINE "line:"
 
+/* A task follows its own rules, then those of its groups, its channel and the workspace. 0 means
+ * that a rule is not set. In a change, 0 keeps a rule, and STRATA_RULE_REMOVE removes it. */
+typedef struct strata_rules {
+    uint64_t review;     /* STRATA_YES: finished work waits until it is accepted; STRATA_NO */
+    uint64_t term_ms;    /* how long a claim lasts without a sign of work; default: 10 minutes */
+    uint64_t timeout_ms; /* how long one attempt may take */
+    uint64_t attempts;   /* default: STRATA_TASK_RETRIES */
+    uint64_t at_once;    /* the most claims within this group, channel or workspace */
+} strata_rules;
+
+enum { STRATA_YES = 1, STRATA_NO = 2 };
+#define STRATA_RULE_REMOVE UINT64_MAX
+
 typedef struct strata_task_new {
     size_t size;
     const char *title;
@@ -25,6 +38,8 @@ typedef struct strata_task_new {
     size_t data_size;
     const char *const *after; /* the tasks that it waits for */
     size_t after_count;       /* at most 1,000 */
+    strata_rules rules;
+    bool group; /* no agent gets it; it is done when its parts are done */
 } strata_task_new;
 
 #define STRATA_PRIORITY_NONE (-1)
@@ -47,8 +62,9 @@ typedef struct strata_task {
     size_t data_size, checkpoint_size, result_size;
     const char *const *depends; /* names */
     size_t depends_count;
-    uint64_t waits;         /* how many of them are not settled */
+    uint64_t waits;         /* how many of them are not settled; also counts parts and groups */
     bool finished, pending; /* pending: one of its fields has a conflict */
+    bool group, in_review;  /* in_review: its work waits to be accepted; the state is "review" */
     const char *imported;   /* fields of another tracker, as JSON (see strata_task_import) */
     size_t imported_size;
     const char *holder;      /* the agent that has claimed it */
@@ -65,7 +81,15 @@ enum strata_task_view {
     STRATA_TASKS_BLOCKED,    /* wait for something */
     STRATA_TASKS_FINISHED,
     STRATA_TASKS_ALL,
-    STRATA_TASKS_GIVEN_UP, /* failed after STRATA_TASK_RETRIES times: a person decides */
+    STRATA_TASKS_GIVEN_UP, /* failed in its last attempt: a person decides */
+    STRATA_TASKS_FAILED,
+    STRATA_TASKS_IN_REVIEW,
+    STRATA_TASKS_CLAIMED,
+};
+
+enum {
+    STRATA_QUERY_ONE = 1,     /* take no task while the agent holds one that it can work on */
+    STRATA_QUERY_REVIEWS = 2, /* see strata_wait() */
 };
 
 typedef struct strata_task_query {
@@ -76,6 +100,7 @@ typedef struct strata_task_query {
     const char *parent;  /* NULL: all */
     const char *after;   /* by number: go on after this one */
     size_t limit;        /* 0: no limit */
+    unsigned flags;      /* STRATA_QUERY_... */
 } strata_task_query;
 
 int strata_task_each(strata *s, const strata_task_query *query,
@@ -95,6 +120,9 @@ typedef struct strata_task_change {
     size_t result_size, data_size, checkpoint_size;
     int priority;
     uint64_t not_before_ms;
+    strata_rules rules;
+    int group;       /* STRATA_YES, STRATA_NO; 0 keeps it */
+    bool unfinished; /* the state "open" only ends a hold, and does not reopen the task */
 } strata_task_change;
 
 /* A finished task can be reopened, and a failed one cancelled. The same end again succeeds, and
@@ -131,6 +159,7 @@ typedef struct strata_task_end {
                 * byte that is not text as \x and two hex digits. */
     size_t text_size;
     uint64_t retry_in_ms; /* "retry": not ready before */
+    const char *commit;   /* "done": a revision of Git; NULL: HEAD, if there is one; "": none */
 } strata_task_end;
 
 /* After this many retries, a task has failed. */
@@ -138,7 +167,7 @@ typedef struct strata_task_end {
 
 /* Ends the task in `end` (NULL: none), then claims the best ready task of the query. It ignores
  * the query's view, limit and after.
- * term_ms 0: an hour, which the agent's calls extend. run: 0, or from strata_run_begin(). With a
+ * term_ms 0: as the rules say. run: 0, or from strata_run_begin(). With a
  * run, the claim also ends with the process, and the process must renew it.
  * STRATA_TIMEOUT: no task was free within wait_ms; the message says why.
  * STRATA_UNAVAILABLE: another copy decides, or a read timed out.
@@ -150,6 +179,7 @@ int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
                       strata_task_taken *out);
 /* STRATA_CONFLICT: the token is not current; the message names the holder. */
 int strata_task_release(strata *s, const char *id, uint64_t token);
+/* term_ms 0: the term that the claim has. */
 int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_ms);
 /* Also renews the claim. */
 int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char *text, size_t size,
@@ -205,6 +235,8 @@ typedef struct strata_message {
     uint64_t time_ms;
     const char *data; /* "" when there is none */
     size_t data_size;
+    bool question;
+    const char *answers; /* the message that it answers, or "" */
 } strata_message;
 
 /* The message stays in the agent's inbox, on every copy, until it is acknowledged.
@@ -217,9 +249,15 @@ typedef struct strata_message_new {
     const char *text, *data; /* up to 65,536 bytes each; data may be NULL */
     size_t text_size, data_size;
     bool create;
+    const char *answers; /* a message; then `to` may be NULL, for its sender */
+    bool question;       /* the sender waits for an answer */
 } strata_message_new;
 /* The same with data for the agent's program beside the text. */
 int strata_message_post(strata *s, const strata_message_new *message, char id[STRATA_TASK_SIZE]);
+/* Sends a copy to every other agent that is not gone, and ignores message->to. A notice names each
+ * inbox that is full. STRATA_NOT_FOUND: no agent got it. */
+int strata_message_post_all(strata *s, const strata_message_new *message,
+                            void (*sent)(void *arg, const char *to, const char *id), void *arg);
 /* The inbox of an agent, the oldest first. */
 int strata_message_each(strata *s, const char *agent, size_t limit,
                         int (*visit)(void *arg, const strata_message *m), void *arg);

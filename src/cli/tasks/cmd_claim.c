@@ -17,7 +17,7 @@ static int print_taken(struct cli *c, const strata_task_taken *taken)
         return cli_recorded(c);
     if (c->json) {
         bool claimed = taken->token != 0;
-        json_t *o = task_json(&t, true);
+        json_t *o = out_json_task(&t, true);
         o = out_json_set(o, "token",
                          claimed ? json_integer((json_int_t)taken->token) : json_null());
         o = out_json_set(o, "lease_until",
@@ -78,7 +78,7 @@ static int answer(struct cli *c, int code, const char *what)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_pack(c, "{s:o}", "seq", task_json_name(c->args[0]));
+        return cli_pack(c, "{s:o}", "seq", out_json_task_name(c->args[0]));
     return cli_done(c, NULL, "%s: %s", c->args[0], what);
 }
 

@@ -31,7 +31,7 @@ static int cmd_send(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_pack(c, "{s:o,s:s}", "seq", task_json_name(id), "to", m.to);
+        return cli_pack(c, "{s:o,s:s}", "seq", out_json_task_name(id), "to", m.to);
     (void)printf("%s\n", id);
     return 0;
 }
@@ -98,7 +98,7 @@ static int find_messages(struct cli *c, struct inbox *x, size_t limit)
 static int put_message(struct inbox *x, const strata_message *m)
 {
     if (x->c->json) {
-        json_t *o = json_pack("{s:o,s:s,s:o,s:o,s:o}", "seq", task_json_name(m->id), "from",
+        json_t *o = json_pack("{s:o,s:s,s:o,s:o,s:o}", "seq", out_json_task_name(m->id), "from",
                               m->from, "text", out_json_text(m->text, m->text_size), "data",
                               m->data_size > 0 ? out_json_text(m->data, m->data_size) : json_null(),
                               "time", out_json_time(m->time_ms));

@@ -95,7 +95,7 @@ static int cmd_add(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_pack(c, "{s:o,s:b}", "seq", task_json_name(id), "existed", existed);
+        return cli_pack(c, "{s:o,s:b}", "seq", out_json_task_name(id), "existed", existed);
     (void)puts(id);
     if (existed)
         cli_note(c, "the key %s was there already", task.key);
@@ -129,7 +129,7 @@ static int change_task(struct cli *c, const strata_task_change *change, const ch
     if (strata_task_get(c->s, c->args[0], &t) != STRATA_OK)
         return cli_recorded(c);
     if (c->json)
-        return cli_json(c, task_json(&t, false));
+        return cli_json(c, out_json_task(&t, false));
     return said != NULL ? cli_done(c, t.id, "%s %s", t.id, said) : say_state(c, &t, t.state);
 }
 
@@ -203,7 +203,8 @@ static int finish_task(struct cli *c, const strata_task_end *end)
     if (strata_task_get(c->s, c->args[0], &t) != STRATA_OK)
         return cli_recorded(c);
     if (c->json)
-        return cli_json(c, out_json_set(task_json(&t, false), "accepted", json_boolean(accepted)));
+        return cli_json(c,
+                        out_json_set(out_json_task(&t, false), "accepted", json_boolean(accepted)));
     if (!accepted)
         cli_note(c, "another copy decides: the report is kept, and accepted there if the claim "
                     "still holds");
@@ -275,8 +276,8 @@ static int cmd_dep(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_pack(c, "{s:o,s:o,s:b}", "seq", task_json_name(c->args[0]), "on",
-                        task_json_name(c->args[1]), "changed", changed);
+        return cli_pack(c, "{s:o,s:o,s:b}", "seq", out_json_task_name(c->args[0]), "on",
+                        out_json_task_name(c->args[1]), "changed", changed);
     return cli_done(c, NULL, "%s %s %s%s", c->args[0], remove ? "no longer waits for" : "waits for",
                     c->args[1], changed ? "" : " (as before)");
 }

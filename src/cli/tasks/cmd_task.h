@@ -5,11 +5,10 @@
 #define ST_CLI_CMD_TASK_H
 
 #include "cli/base/cli.h"
+#include "output/tasks.h"
 
-/* A name as JSON: 143 as a number, what has a copy's name as a text. */
-json_t *task_json_name(const char *id);
-/* With `whole`, also what can be large. */
-json_t *task_json(const strata_task *t, bool whole);
+#define task_json_name out_json_task_name
+#define task_json      out_json_task
 /* --token; 0 when not given. */
 uint64_t task_token(struct cli *c);
 /* A line such as "data       TEXT", unless the text is empty. */

@@ -17,48 +17,6 @@ static const struct cli_option opt_all_tasks = {"--all", 0, NULL, "include finis
 /* Tasks of one tree or one graph: what a person can look at, several times over. */
 #define TREE_TASKS_MAX 100000
 
-/* --- JSON ------------------------------------------------------------------------------------- */
-
-json_t *task_json_name(const char *id)
-{
-    if (id[0] == '\0')
-        return json_null();
-    if (id[0] == '#')
-        id++;
-    bool plain = strspn(id, "0123456789") == strlen(id);
-    return plain ? json_integer(strtoll(id, NULL, 10)) : json_string(id);
-}
-
-static json_t *depends_json(const strata_task *t)
-{
-    json_t *list = json_array();
-    for (size_t i = 0; i < t->depends_count; i++)
-        (void)cli_append(list, task_json_name(t->depends[i]));
-    return list;
-}
-
-static json_t *text_or_null(const char *text, size_t size)
-{
-    return size > 0 ? out_json_text(text, size) : json_null();
-}
-
-json_t *task_json(const strata_task *t, bool whole)
-{
-    json_t *o = json_pack("{s:o,s:o,s:s,s:i,s:o,s:I,s:s,s:s,s:o,s:s,s:o,s:s,s:o,s:b,s:s}", "seq",
-                          task_json_name(t->id), "title", cli_string(t->title), "state", t->state,
-                          "priority", t->priority, "depends", depends_json(t), "waits",
-                          (json_int_t)t->waits, "channel", t->channel, "agent", t->agent, "parent",
-                          task_json_name(t->parent), "key", t->key, "not_before",
-                          out_json_time(t->not_before_ms), "author", t->author, "created_at",
-                          out_json_time(t->created_ms), "pending", t->pending, "holder", t->holder);
-    if (!whole)
-        return o;
-    o = out_json_set(o, "data", text_or_null(t->data, t->data_size));
-    o = out_json_set(o, "checkpoint", text_or_null(t->checkpoint, t->checkpoint_size));
-    o = out_json_set(o, "result", text_or_null(t->result, t->result_size));
-    return out_json_set(o, "reason", text_or_null(t->reason, strlen(t->reason)));
-}
-
 /* --- lines ------------------------------------------------------------------------------------ */
 
 static void put_task(FILE *f, const strata_task *t)
@@ -88,7 +46,7 @@ static int visit_listed(void *arg, const strata_task *t)
     if (!cli_list_next(c))
         return 1;
     if (c->json)
-        return cli_append(c->list, task_json(t, false));
+        return cli_append(c->list, out_json_task(t, false));
     put_task(stdout, t);
     return 0;
 }
@@ -133,7 +91,7 @@ static int visit_waited_for(void *arg, const strata_task *t)
     struct waits *w = arg;
     w->count++;
     if (w->c->json) {
-        json_t *o = json_pack("{s:o,s:s,s:s}", "seq", task_json_name(t->id), "state", t->state,
+        json_t *o = json_pack("{s:o,s:s,s:s}", "seq", out_json_task_name(t->id), "state", t->state,
                               "title", t->title);
         return cli_append(w->json, o);
     }
@@ -150,7 +108,7 @@ static int show_blocked(struct cli *c, const char *id)
     int code = strata_task_get(c->s, id, &t);
     if (code != STRATA_OK)
         return code;
-    json_t *o = c->json ? task_json(&t, false) : NULL;
+    json_t *o = c->json ? out_json_task(&t, false) : NULL;
     if (!c->json) {
         put_task(stdout, &t);
         (void)fputs("    waits for ", stdout);
@@ -164,7 +122,8 @@ static int show_blocked(struct cli *c, const char *id)
         return code;
     if (c->json) {
         o = out_json_set(o, "waits_for", json_incref(w.json));
-        return cli_append(c->list, out_json_set(o, "cycle", text_or_null(cycle, strlen(cycle))));
+        return cli_append(
+            c->list, out_json_set(o, "cycle", cycle[0] != '\0' ? json_string(cycle) : json_null()));
     }
     if (w.count > WAITS_NAMED_MAX)
         (void)printf(" and %zu more", w.count - WAITS_NAMED_MAX);
@@ -341,7 +300,7 @@ static int cmd_show(struct cli *c)
     int code = strata_task_get(c->s, c->args[0], &t);
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    json_t *o = c->json ? task_json(&t, true) : NULL;
+    json_t *o = c->json ? out_json_task(&t, true) : NULL;
     if (!c->json) {
         show_text(&t);
         (void)puts("history, newest first");
