@@ -28,6 +28,11 @@ soak:
 	$(MAKE) all
 	python3 -B tests/soak $(BUILD)/strata $(SECONDS:%=--seconds %) $(SEED:%=--seed %)
 
+screenshots:
+	./scripts/deps.sh check
+	$(MAKE) all
+	STRATA=$(BUILD)/strata tests/serve/node.sh screenshots $(BUILD)/screenshots
+
 bench: all
 	bench/speeds.py $(BUILD)/strata $(if $(DATA),--data $(DATA))
 

@@ -1,37 +1,98 @@
 project('strata', 'c',
-  version: '0.2.0',
+  version: '0.3.0',
   license: 'Apache-2.0',
   meson_version: '>=1.0.0',
   default_options: ['c_std=gnu17', 'warning_level=2', 'buildtype=release', 'b_ndebug=false'])
 
 cc = meson.get_compiler('c')
-add_project_arguments(cc.get_supported_arguments([
+add_project_arguments('-D_GNU_SOURCE', '-fno-strict-aliasing',
   '-Wconversion', '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wvla',
-  '-Wimplicit-fallthrough', '-Wundef', '-fno-strict-aliasing', '-D_GNU_SOURCE',
-]), language: 'c')
+  '-Wimplicit-fallthrough', '-Wundef', language: 'c')
+
+macos = host_machine.system() == 'darwin'
+portable = macos or get_option('portable')
+if portable
+  add_project_arguments('-DST_PORTABLE', '-include', meson.current_source_dir() / 'src/store/system/gnu_strings.h',
+    language: 'c')
+endif
+linking = get_option('linking')
 
 inc = include_directories('include', 'src')
 
 sqlite = dependency('sqlite3')
 jansson = dependency('jansson')
-xxhash = dependency('libxxhash')
+md4c = dependency('md4c')
+utf8proc = dependency('libutf8proc')
+xxhash = dependency('libxxhash') # src/ needs only its header
+library_dependencies = [sqlite, md4c, utf8proc]
+foreach library : library_dependencies + [xxhash]
+  add_project_dependencies(library.partial_dependency(compile_args: true), language: 'c')
+endforeach
 
 subdir('src')
 
+# --- the library
+
+if linking != 'static'
+  exports = meson.current_source_dir() / 'packaging/libstrata.map'
+  shared_library('strata', link_whole: libstrata, dependencies: library_dependencies,
+    version: meson.project_version(), soversion: '0', # the compatibility promise keeps the soname
+    link_args: macos ? '-Wl,-exported_symbol,_strata_*' : '-Wl,--version-script=' + exports,
+    link_depends: exports, install: true)
+endif
 install_headers('include/strata.h', 'include/strata_limits.h')
 install_subdir('include/strata', install_dir: get_option('includedir'))
 import('pkgconfig').generate(libstrata,
   name: 'strata',
   filebase: 'strata',
-  description: 'Coordination for fleets of agents that share a workspace',
-  libraries: [sqlite, xxhash])
+  description: 'Coordination for fleets of agents that share a workspace')
+strata_dep = declare_dependency(link_with: libstrata, include_directories: 'include')
+meson.override_dependency('strata', strata_dep)
+
+# --- the program
+
+program_dependencies = [jansson, sqlite]
+program_link_args = []
+if linking == 'mixed' and not macos
+  # Loading a shared library costs a command up to a tenth of its time.
+  program_dependencies = []
+  foreach name, shared : {'jansson': jansson, 'sqlite3': sqlite, 'md4c': md4c, 'utf8proc': utf8proc}
+    archive = cc.find_library(name, static: true, required: false)
+    program_dependencies += archive.found() ? [archive, shared.partial_dependency(compile_args: true)] : shared
+  endforeach
+  program_dependencies += cc.find_library('m')
+elif linking == 'static' and not macos
+  # The last three would break the front. It does not define them, so a use does not link.
+  foreach name : ['malloc', 'calloc', 'realloc', 'free', 'memcpy', 'pthread_create', 'aligned_alloc', 'malloc_usable_size']
+    program_link_args += '-Wl,--wrap=' + name
+  endforeach
+  program_dependencies += declare_dependency(link_with:
+    static_library('musl_front', 'src/store/system/musl_front.c', c_args: ['-DST_MUSL_FRONT', '-O2']))
+endif
+
+build_info = configuration_data()
+build_info.set_quoted('BUILD_INFO',
+  '{"system":"@0@","processor":"@1@","linking":"@2@","calls":"@3@","libraries":{"md4c":"@4@","xxhash":"@5@"}}'.format(
+    macos ? 'macos' : host_machine.system(), host_machine.cpu_family().replace('aarch64', 'arm64'), linking,
+    portable ? 'portable' : 'linux', md4c.version(), xxhash.version()))
+configure_file(output: 'build_info.h', configuration: build_info)
 
 strata = executable('strata', program_sources,
   include_directories: inc,
-  dependencies: [jansson, sqlite],
+  dependencies: program_dependencies,
   link_with: libstrata,
+  link_args: program_link_args,
   install: true)
-meson.add_install_script('scripts/install-man.sh', strata.full_path(), get_option('mandir'))
+meson.override_find_program('strata', strata)
+if meson.can_run_host_binaries()
+  meson.add_install_script('scripts/install-docs.sh', strata, get_option('mandir'), get_option('datadir'))
+endif
+
+microhttpd = dependency('libmicrohttpd', required: get_option('serve'))
+curl = dependency('libcurl', required: false)
+if microhttpd.found() and import('fs').exists('src/serve/meson.build')
+  subdir('src/serve')
+endif
 
 fleet = executable('fleet', 'tests/fleet.c', 'tests/fleet_verify.c', 'tests/fleet_writer.c',
   include_directories: inc,
@@ -39,6 +100,6 @@ fleet = executable('fleet', 'tests/fleet.c', 'tests/fleet_verify.c', 'tests/flee
   link_with: libstrata,
   build_by_default: false)
 
-if get_option('lab')
+if get_option('lab') and not meson.is_subproject()
   subdir('tests')
 endif

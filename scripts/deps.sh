@@ -7,11 +7,12 @@
 #   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
 set -eu
 
-build="gcc meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev"
+build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev
+       libmd4c-dev libutf8proc-dev libmicrohttpd-dev libcurl4-openssl-dev python3-xstatic-dagre node-diff"
 check="libcmocka-dev bats mandoc jq valgrind clang
        python3 spin bubblewrap zsh fish mount
-       rsync xfsprogs btrfs-progs bindfs"
-style="clang-format clang-tidy shellcheck mypy pyflakes3 jq"
+       rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm curl git procps"
+style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
 
 case ${1:-build} in
 build) wanted=$build ;;
@@ -30,8 +31,13 @@ fi
 
 installed() {
     [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ] && return 0
-    # In newer releases another package provides it.
-    [ "$1" = pkg-config ] && command -v pkg-config >/dev/null
+    # Other packages provide these too.
+    case $1 in
+    pkg-config | npm) command -v "$1" ;;
+    nodejs) command -v node ;;
+    libcurl4-openssl-dev) command -v curl-config ;;
+    *) false ;;
+    esac >/dev/null
 }
 
 # Says what an administrator has to do.

@@ -14,7 +14,8 @@ flags="-std=gnu17 -g -O1 -fsanitize=fuzzer,address,undefined -fno-sanitize-recov
 
 mkdir -p "$dir/objects"
 # shellcheck disable=SC2016 # the inner shell expands them
-find src tests/memkv.c -name '*.c' ! -path 'src/cli/*' -print0 | flags=$flags dir=$dir xargs -0 -P "$(nproc)" -n 1 \
+find src tests/memkv.c -name '*.c' ! -path 'src/cli/*' ! -path 'src/serve/*' -print0 |
+    flags=$flags dir=$dir xargs -0 -P "$(nproc)" -n 1 \
     sh -c '${CLANG:-clang} $flags -c "$1" -o "$dir/objects/${1##*/}.o"' -
 rm -f "$dir/all.a"
 ar rcs "$dir/all.a" "$dir"/objects/*.o
@@ -25,7 +26,7 @@ for target in "$@"; do
     sources=
     [ "$target" != merge_lines ] || sources="-DST_LINES_EDITS_MAX=12 src/markdown/line_merge.c"
     # shellcheck disable=SC2086 # lists of words
-    ${CLANG:-clang} $flags "fuzz/fuzz_$target.c" $sources "$dir/all.a" -ljansson -lsqlite3 -lxxhash -o "$dir/fuzz_$target"
+    ${CLANG:-clang} $flags "fuzz/fuzz_$target.c" $sources "$dir/all.a" -ljansson -lsqlite3 -lxxhash -lmd4c -lutf8proc -o "$dir/fuzz_$target"
     mkdir -p "$dir/corpus/$target"
     if "$dir/fuzz_$target" -max_total_time="$seconds" -max_len=8192 -timeout=10 \
         -print_final_stats=1 -artifact_prefix="$dir/$target-" "$dir/corpus/$target" \

@@ -23,7 +23,7 @@ trap 'rm -rf "$dir"' EXIT INT TERM
 flags="-std=gnu17 -O1 -w -D_GNU_SOURCE -fno-strict-aliasing -Iinclude -Isrc -I. -Itests"
 ldflags=
 at_once=1 # defects that are tried at one time: more where the tests mostly wait
-libs="-lcmocka -lsqlite3 -lxxhash"
+libs="-lcmocka -lsqlite3 -lxxhash -lmd4c -lutf8proc"
 archives=
 
 # defects_of FILE...: $defects is what these files know, or what was asked for

@@ -11,14 +11,15 @@ from pathlib import Path
 
 SYSTEM = "src/store/system/"
 # What any file may use. No function here opens a file, so a stream is a standard one, memory, or one from SYSTEM.
-PURE = r"""mem(chr|rchr|cmp|cpy|pcpy|mem|move|set) bcmp str\w+ stpcpy (m|c|re)alloc free qsort(_r)? bsearch l*abs
+PURE = r"""mem(chr|rchr|cmp|cpy|mem|move|set) bcmp str(?!chrnul)\w+ stpcpy (m|c|re)alloc free qsort bsearch l*abs
     v?(f|s|sn|as)?printf sscanf f?puts f?putc putchar fwrite fgets fflush fclose ferror ftell fileno std(in|out|err)
     open_memstream fmemopen getenv errno_location abort assert_fail ctype_\w+ is(alnum|alpha|x?digit|space|lower|upper)
     tow?(lower|upper)(_l)? wcs\w+ (new|free)locale gmtime_r timegm dirname pthread_mutex_(un)?lock
     json_(?!(load|dump)(_file|fd))\w+ sqlite3_\w+ XXH\w+
+    MHD_\w+ curl_\w+ hton[ls] md_parse utf8proc_\w+ jansson_version_str
     GLOBAL_OFFSET_TABLE_ stack_chk_\w+ (a|ub|t)san_\w+ (start|stop)_asan_\w+ gcov_\w+ aarch64_\w+ \w+[dt]i[234]"""
 LINUX = r"""(inotify|pidfd|timerfd|epoll|memfd)_\w+ eventfd signalfd prctl syscall statx f?statfs renameat2 \w+xattr
-    close_range getrandom madvise fallocate"""
+    pipe2 ppoll accept4 fdatasync mempcpy strchrnul reallocarray qsort_r close_range getrandom madvise fallocate"""
 LINUX_TEXT = r'"/proc/|<linux/|\bF_SETLEASE\b|\bCLOCK_BOOTTIME[,)]'
 HEADERS = {
     "env.h": r"clock_\w+ time gettimeofday \w*sleep \w*rand\w* getentropy",

@@ -282,6 +282,9 @@ static strata *watching(void)
 static void test_watch_overflow(void **state)
 {
     (void)state;
+#ifdef ST_PORTABLE
+    skip(); /* polling has no queue */
+#endif
     unsigned limit = 0;
     strata *s = watching();
     FILE *f = fopen("/proc/sys/fs/inotify/max_queued_events", "re");

@@ -6,18 +6,15 @@
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
 #include "cli/commands.h"
+#include "cli/version.h"
 
 #include <errno.h>
 #include <string.h>
 
 static int run(struct cli *c)
 {
-    if (cli_given(c, &opt_version)) {
-        if (c->json)
-            return cli_pack(c, "{s:s}", "version", strata_version());
-        (void)printf("strata %s\n", strata_version());
-        return 0;
-    }
+    if (cli_given(c, &opt_version))
+        return cli_version(c);
     if (cli_wants_help(c))
         return cli_help(c);
     if (c->command == NULL && c->json)

@@ -129,7 +129,9 @@ static void put_head(const char *title, const char *summary)
 {
     (void)printf(".Dd %s\n.Dt ", PAGE_DATE);
     put_page_name(title, true);
-    (void)printf(" 1\n.Os Strata %s\n.Sh NAME\n.Nm \"%s\"\n.Nd ", strata_version(), title);
+    (void)printf(" 1\n.Os Strata %s\n.Sh NAME\n.Nm ", strata_version());
+    put_page_name(title, false);
+    (void)fputs("\n.Nd ", stdout);
     put_macro_words(summary);
     (void)putchar('\n');
 }
@@ -137,7 +139,7 @@ static void put_head(const char *title, const char *summary)
 static void page_of_command(struct cli *c, const struct cli_command *command)
 {
     put_head(cli_format(c, "strata %s", command->name), command->summary);
-    (void)puts(".Sh SYNOPSIS\n.Nm\n.Op Ar options");
+    (void)printf(".Sh SYNOPSIS\n.Nm strata\n.Cm %s\n.Op Ar options\n", command->name);
     if (command->arguments[0] != '\0') {
         (void)fputs(".Ar ", stdout);
         put_macro_words(command->arguments);

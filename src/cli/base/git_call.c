@@ -35,6 +35,7 @@ const char *git_call(struct cli *c, ...)
 const char *git_program(struct cli *c)
 {
     char path[ST_PATH_SIZE];
-    return st_program_path(path) && strpbrk(path, "'%") == NULL ? cli_format(c, "'%s'", path)
-                                                                : NULL;
+    return st_program_lasting_path(path) && strpbrk(path, "'%") == NULL
+               ? cli_format(c, "'%s'", path)
+               : NULL;
 }

@@ -1,7 +1,7 @@
 /*
  * env.h - the operating system: files, locks, shared memory, clocks, random numbers.
  *
- * Only this folder calls the system, and only its files env_linux*.c know Linux;
+ * Only this folder calls the system, and only the files in os_internal.h know which one;
  * tests/system_calls.py checks both. The logs go through this table, so that a simulator (sim/) can
  * stand behind it, interleave processes, lose unflushed pages and fail any call. What needs no
  * simulation is a plain function: see file_io.h, process.h and this_process.h.
@@ -79,10 +79,10 @@ struct st_env {
     void (*futex_wait)(void *ctx, uint32_t *word, uint32_t expected, uint64_t timeout_ns);
     void (*futex_wake_all)(void *ctx, uint32_t *word);
 
-    uint64_t (*wall_ms)(void *ctx);           /* CLOCK_REALTIME */
-    uint64_t (*boot_ns)(void *ctx);           /* CLOCK_BOOTTIME: counts suspend */
-    void (*sleep_ns)(void *ctx, uint64_t ns); /* 0: gives way to others */
-    int (*random)(void *ctx, void *buf, size_t n);
+    uint64_t (*wall_ms)(void *ctx);                /* CLOCK_REALTIME */
+    uint64_t (*boot_ns)(void *ctx);                /* CLOCK_BOOTTIME: counts suspend */
+    void (*sleep_ns)(void *ctx, uint64_t ns);      /* 0: gives way to others */
+    int (*random)(void *ctx, void *buf, size_t n); /* at most 256 bytes */
     /* Identifies the clock of boot_ns. Differs after a boot, and between time name spaces. */
     uint64_t (*clock_id)(void *ctx);
     int (*boot_id)(void *ctx, uint8_t out[16]); /* another value after every boot */

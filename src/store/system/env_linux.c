@@ -1,114 +1,63 @@
-/* env_linux.c - the operating system as struct st_env: Linux system calls. */
-#include "store/system/env.h"
+/* env_linux.c - the calls of Linux that macOS has in another form. See os_internal.h. */
+#ifdef __linux__
+#include "store/system/os_internal.h"
+#include "store/system/this_process.h"
 
-#include "store/system/file_io.h"
-#include "store/system/group_access.h"
-
-#include <dirent.h>
-#include <errno.h>
+#include <endian.h>
 #include <fcntl.h>
-#include <limits.h>
-#include <linux/futex.h>
 #include <linux/magic.h>
-#include <sched.h>
-#include <stdio.h>
+#include <linux/posix_acl.h>
+#include <linux/posix_acl_xattr.h>
 #include <stdlib.h>
-#include <string.h>
-#include <sys/file.h>
+#include <sys/auxv.h>
 #include <sys/ioctl.h>
-#include <sys/mman.h>
-#include <sys/random.h>
-#include <sys/stat.h>
+#include <sys/prctl.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
-#include <time.h>
+#include <sys/sysmacros.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
-#define NS_PER_S 1000000000u
-
-#ifndef MADV_POPULATE_WRITE
-#define MADV_POPULATE_WRITE 23
+#define DEFAULT_ACL "system.posix_acl_default"
+#ifndef RENAME_EXCHANGE
+#define RENAME_EXCHANGE 2 /* musl lacks it */
 #endif
 
-static int result(int r)
+/* --- files ------------------------------------------------------------------------------------ */
+
+int st_os_flush(int fd, bool all)
 {
-    return r < 0 ? -errno : r;
+    return all ? fsync(fd) : fdatasync(fd);
 }
 
-static int posix_open(void *ctx, const char *path, int flags)
+int st_os_exchange(const char *a, const char *b)
 {
-    (void)ctx;
-    int f = O_CLOEXEC | ((flags & ST_OPEN_WRITE) != 0 ? O_RDWR : O_RDONLY);
-    if ((flags & ST_OPEN_CREATE) != 0)
-        f |= O_CREAT;
-    if ((flags & ST_OPEN_EXCLUSIVE) != 0)
-        f |= O_EXCL;
-    return result((int)TEMP_FAILURE_RETRY(open(path, f, 0666)));
+    return (int)syscall(SYS_renameat2, AT_FDCWD, a, AT_FDCWD, b, RENAME_EXCHANGE);
 }
 
-void st_file_create(const char *path)
+int st_os_look(const char *path, struct st_file_info *out)
 {
-    (void)mknod(path, S_IFREG | 0666, 0);
-}
-
-static int posix_close(void *ctx, int fd)
-{
-    (void)ctx;
-    return result(close(fd));
-}
-
-static ssize_t posix_pread(void *ctx, int fd, void *buf, size_t n, uint64_t offset)
-{
-    (void)ctx;
-    ssize_t r = TEMP_FAILURE_RETRY(pread(fd, buf, n, (off_t)offset));
-    return r < 0 ? -errno : r;
-}
-
-static ssize_t posix_pwrite(void *ctx, int fd, const void *buf, size_t n, uint64_t offset)
-{
-    (void)ctx;
-    ssize_t r = TEMP_FAILURE_RETRY(pwrite(fd, buf, n, (off_t)offset));
-    return r < 0 ? -errno : r;
-}
-
-static int posix_fdatasync(void *ctx, int fd)
-{
-    (void)ctx;
-    /* Not repeated after EINTR: a flush that reports an error may have consumed it. */
-    return result(fdatasync(fd));
-}
-
-static int posix_ftruncate(void *ctx, int fd, uint64_t size)
-{
-    (void)ctx;
-    return result(ftruncate(fd, (off_t)size));
-}
-
-static int posix_look(void *ctx, const char *path, struct st_file_info *out)
-{
-    (void)ctx;
     struct statx sx;
     if (statx(AT_FDCWD, path, 0, STATX_BASIC_STATS | STATX_BTIME, &sx) < 0)
-        return -errno;
+        return -1;
     *out = (struct st_file_info){
         .size = sx.stx_size,
         .inode = sx.stx_ino,
         .is_directory = S_ISDIR(sx.stx_mode),
-        .changed_ns = (uint64_t)sx.stx_ctime.tv_sec * NS_PER_S + sx.stx_ctime.tv_nsec,
+        .changed_ns = (uint64_t)sx.stx_ctime.tv_sec * ST_NS_PER_S + sx.stx_ctime.tv_nsec,
     };
     if ((sx.stx_mask & STATX_BTIME) != 0)
-        out->birth_ns = (uint64_t)sx.stx_btime.tv_sec * NS_PER_S + sx.stx_btime.tv_nsec;
+        out->birth_ns = (uint64_t)sx.stx_btime.tv_sec * ST_NS_PER_S + sx.stx_btime.tv_nsec;
     return 0;
 }
 
 /* Omits the times. If a process asks for them, the next write also stores its time on disk (Linux
  * 6.13, multigrain timestamps). That adds a write to the flush of a segment that has room. */
-static int posix_fstat(void *ctx, int fd, struct st_file_info *out)
+int st_os_fstat(int fd, struct st_file_info *out)
 {
-    (void)ctx;
     struct statx sx;
     if (statx(fd, "", AT_EMPTY_PATH, STATX_TYPE | STATX_NLINK | STATX_INO | STATX_SIZE, &sx) < 0)
-        return -errno;
+        return -1;
     *out = (struct st_file_info){
         .size = sx.stx_size,
         .inode = sx.stx_ino,
@@ -118,269 +67,29 @@ static int posix_fstat(void *ctx, int fd, struct st_file_info *out)
     return 0;
 }
 
-static int posix_stat(void *ctx, const char *path, struct st_file_info *out)
+/* An ACL that is there already stays: it may be an administrator's. */
+bool st_os_passes_on(int fd, mode_t bits, bool fix)
 {
-    int r = posix_look(ctx, path, out);
-    if (r < 0)
-        return r;
+    const struct {
+        struct posix_acl_xattr_header header;
+        struct posix_acl_xattr_entry entries[3];
+    } acl = {{htole32(POSIX_ACL_XATTR_VERSION)},
+             {{htole16(ACL_USER_OBJ), htole16(7), 0},
+              {htole16(ACL_GROUP_OBJ), htole16(bits >> 3 & 7), 0},
+              {htole16(ACL_OTHER), htole16(bits & 7), 0}}};
+    return fgetxattr(fd, DEFAULT_ACL, NULL, 0) > 0 ||
+           (fix && fsetxattr(fd, DEFAULT_ACL, &acl, sizeof acl, 0) == 0);
+}
+
+/* --- file systems ----------------------------------------------------------------------------- */
+
+int st_os_fs_id(const char *path, uint32_t out[2])
+{
     struct statfs fs;
     if (statfs(path, &fs) < 0)
-        return -errno;
-    uint32_t id[2];
-    _Static_assert(sizeof fs.f_fsid == sizeof id, "fsid is two words");
-    memcpy(id, &fs.f_fsid, sizeof id);
-    out->fs_id = (uint64_t)id[0] << 32 | id[1];
+        return -1;
+    memcpy(out, &fs.f_fsid, 2 * sizeof *out);
     return 0;
-}
-
-static int posix_rename(void *ctx, const char *from, const char *to)
-{
-    (void)ctx;
-    return result(rename(from, to));
-}
-
-static int posix_exchange(void *ctx, const char *a, const char *b)
-{
-    (void)ctx;
-    return result(renameat2(AT_FDCWD, a, AT_FDCWD, b, RENAME_EXCHANGE));
-}
-
-static int posix_unlink(void *ctx, const char *path)
-{
-    (void)ctx;
-    return result(unlink(path));
-}
-
-static int posix_mkdir(void *ctx, const char *path)
-{
-    (void)ctx;
-    int r = result(mkdir(path, 0777));
-    if (r == 0)
-        st_group_follow(path); /* the views of a linked work tree lie outside the state */
-    return r;
-}
-
-static int posix_rmdir(void *ctx, const char *path)
-{
-    (void)ctx;
-    return result(rmdir(path));
-}
-
-static int posix_sync_directory(void *ctx, const char *path)
-{
-    (void)ctx;
-    int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0)
-        return -errno;
-    int r = result(fsync(fd));
-    close(fd);
-    return r;
-}
-
-static int posix_list(void *ctx, const char *path, int (*visit)(void *arg, const char *name),
-                      void *arg)
-{
-    (void)ctx;
-    DIR *d = opendir(path);
-    if (d == NULL)
-        return -errno;
-    int r = 0;
-    struct dirent *e;
-    errno = 0;
-    while (r == 0 && (e = readdir(d)) != NULL) {
-        if (strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0)
-            r = visit(arg, e->d_name);
-        errno = 0;
-    }
-    if (r == 0 && errno != 0)
-        r = -errno;
-    closedir(d);
-    return r;
-}
-
-static int posix_lock_try(void *ctx, int fd)
-{
-    (void)ctx;
-    return result(flock(fd, LOCK_EX | LOCK_NB));
-}
-
-static int posix_unlock(void *ctx, int fd)
-{
-    (void)ctx;
-    return result(flock(fd, LOCK_UN));
-}
-
-static int posix_map(void *ctx, int fd, size_t size, bool writable, void **out)
-{
-    (void)ctx;
-    int protection = writable ? PROT_READ | PROT_WRITE : PROT_READ;
-    void *p = mmap(NULL, size, protection, MAP_SHARED, fd, 0);
-    if (p == MAP_FAILED)
-        return -errno;
-    *out = p;
-    struct statfs fs;
-    bool in_place =
-        fstatfs(fd, &fs) == 0 && (fs.f_type == EXT4_SUPER_MAGIC || fs.f_type == TMPFS_MAGIC);
-    return in_place ? 0 : ST_MAP_COPIES;
-}
-
-/* Linux before 5.14 cannot tell, and answers EINVAL. */
-static int posix_map_prepare(void *ctx, void *p, size_t size)
-{
-    (void)ctx;
-    size_t before = (uintptr_t)p % (size_t)sysconf(_SC_PAGESIZE);
-    int r = result(madvise((char *)p - before, before + size, MADV_POPULATE_WRITE));
-    return r == -EFAULT ? -ENOSPC : 0;
-}
-
-static void posix_unmap(void *ctx, void *p, size_t size)
-{
-    (void)ctx;
-    munmap(p, size);
-}
-
-static struct timespec timespec_of(uint64_t ns)
-{
-    return (struct timespec){.tv_sec = (time_t)(ns / NS_PER_S), .tv_nsec = (long)(ns % NS_PER_S)};
-}
-
-static void posix_futex_wait(void *ctx, uint32_t *word, uint32_t expected, uint64_t timeout_ns)
-{
-    (void)ctx;
-    struct timespec t = timespec_of(timeout_ns);
-    syscall(SYS_futex, word, FUTEX_WAIT, expected, &t, NULL, 0);
-}
-
-static void posix_futex_wake_all(void *ctx, uint32_t *word)
-{
-    (void)ctx;
-    syscall(SYS_futex, word, FUTEX_WAKE, INT_MAX, NULL, NULL, 0);
-}
-
-int64_t st_clock_ns(enum st_clock_kind clock)
-{
-    static const clockid_t ids[] = {CLOCK_REALTIME, CLOCK_BOOTTIME, CLOCK_MONOTONIC};
-    struct timespec t;
-    clock_gettime(ids[clock], &t);
-    return (int64_t)t.tv_sec * NS_PER_S + t.tv_nsec;
-}
-
-uint64_t st_clock_ms(enum st_clock_kind clock)
-{
-#ifdef ST_DEFECT_WRAPPER_CLOCK_STOPS
-    clock = clock == ST_CLOCK_BOOT ? ST_CLOCK_AWAKE : clock;
-#endif
-    return (uint64_t)st_clock_ns(clock) / ST_NS_PER_MS;
-}
-
-void st_sleep_ms(uint64_t ms)
-{
-    nanosleep(&(struct timespec){(time_t)(ms / 1000), (long)(ms % 1000) * 1000000}, NULL);
-}
-
-static uint64_t posix_wall_ms(void *ctx)
-{
-    (void)ctx;
-    return st_clock_ms(ST_CLOCK_WALL);
-}
-
-static uint64_t posix_boot_ns(void *ctx)
-{
-    (void)ctx;
-#ifdef ST_DEFECT_CLOCK_STOPS
-    return (uint64_t)st_clock_ns(ST_CLOCK_AWAKE);
-#endif
-    return (uint64_t)st_clock_ns(ST_CLOCK_BOOT);
-}
-
-static void posix_sleep_ns(void *ctx, uint64_t ns)
-{
-    (void)ctx;
-    struct timespec t = timespec_of(ns);
-    if (ns == 0)
-        sched_yield();
-    else
-        nanosleep(&t, NULL);
-}
-
-static int posix_random(void *ctx, void *buf, size_t n)
-{
-    (void)ctx;
-    return getrandom(buf, n, 0) == (ssize_t)n ? 0 : -EIO;
-}
-
-static uint32_t posix_process_id(void *ctx)
-{
-    (void)ctx;
-    return (uint32_t)getpid();
-}
-
-/* --- which boot and which disk this is -------------------------------------------------------- */
-
-/* Each answer of /proc is read once: a process ends with the boot, and only its children enter
- * another time name space. */
-
-/* What this time name space adds to CLOCK_BOOTTIME; see time_namespaces(7). */
-static int64_t name_space_offset_us(void)
-{
-    static _Thread_local char text[128];
-    if (text[0] == '\0')
-        (void)st_file_head("/proc/self/timens_offsets", text, sizeof text);
-    char *at = strstr(text, "boottime");
-    if (at == NULL)
-        return 0;
-    int64_t seconds = strtoll(at + strlen("boottime"), &at, 10);
-    return seconds * 1000000 + strtoll(at, NULL, 10) / 1000;
-}
-
-static uint64_t posix_boot_time_us(void *ctx)
-{
-    (void)ctx;
-    /* A pause between the two readings makes their difference larger: the smallest is right. */
-    int64_t least = INT64_MAX;
-    for (int i = 0; i < 4; i++) {
-        int64_t up = st_clock_ns(ST_CLOCK_BOOT) / 1000;
-        int64_t at = st_clock_ns(ST_CLOCK_WALL) / 1000 - up;
-        least = at < least ? at : least;
-    }
-    least += name_space_offset_us();
-    /* A machine without a battery starts at the same moment of 1970 each time. */
-    return least > 1000000 ? (uint64_t)least : 0;
-}
-
-static int posix_boot_id(void *ctx, uint8_t out[16])
-{
-    (void)ctx;
-    static _Thread_local char text[64];
-    if (text[0] == '\0' && st_file_head("/proc/sys/kernel/random/boot_id", text, sizeof text) < 0)
-        return -errno;
-    const char *at = text;
-    for (int i = 0; i < 16; i++, at += 2) {
-        at += strspn(at, "-");
-        if (strspn(at, "0123456789abcdef") < 2)
-            return -EIO;
-        out[i] = (uint8_t)strtoul((char[]){at[0], at[1], '\0'}, NULL, 16);
-    }
-    return 0;
-}
-
-static uint64_t posix_clock_id(void *ctx)
-{
-    static _Thread_local uint64_t known;
-    if (known != 0)
-        return known;
-    uint64_t half[2] = {0, 0};
-    uint8_t boot[16];
-    if (posix_boot_id(ctx, boot) == 0)
-        memcpy(half, boot, sizeof half);
-    else
-        half[0] = posix_boot_time_us(ctx) / 1000000;
-    /* time_namespaces(7): CLOCK_BOOTTIME has an offset of its own in each. */
-    struct stat st;
-    uint64_t name_space = stat("/proc/self/ns/time", &st) == 0 ? st.st_ino : 0;
-    uint64_t id = half[0] ^ (half[1] * 0x9e3779b97f4a7c15u) ^ (name_space * 0xff51afd7ed558ccdu);
-    known = id != 0 ? id : 1;
-    return known;
 }
 
 /* Both requests are spelled out, because common system headers lack them. */
@@ -392,67 +101,140 @@ static void volume_uuid(int fd, bool xfs, uint64_t out[2])
     struct {
         uint64_t before[8], uuid[2], after[4];
     } geometry = {0}; /* XFS_IOC_FSGEOMETRY_V4 */
-    if (xfs && ioctl(fd, _IOR('X', 124, geometry), &geometry) == 0)
+    if (xfs && syscall(SYS_ioctl, fd, _IOR('X', 124, geometry), &geometry) == 0)
         memcpy(out, geometry.uuid, sizeof geometry.uuid);
-    else if (ioctl(fd, _IOR(0x15, 0, any), &any) == 0)
+    else if (syscall(SYS_ioctl, fd, _IOR(0x15, 0, any), &any) == 0)
         memcpy(out, any.uuid, sizeof any.uuid);
 }
 
-static bool posix_volume_id(void *ctx, const char *dir, uint64_t *out)
+void st_os_volume_uuid(const char *dir, uint64_t out[2])
 {
-    (void)ctx;
     struct stat st;
     struct statfs fs;
     uint32_t id[2];
-    uint64_t uuid[2] = {0, 0};
     int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd < 0)
-        return false;
-    if (fstat(fd, &st) == 0 && fstatfs(fd, &fs) == 0) {
+    if (fd >= 0 && fstat(fd, &st) == 0 && fstatfs(fd, &fs) == 0) {
         memcpy(id, &fs.f_fsid, sizeof id);
         if (id[0] == st.st_dev && id[1] == 0)
-            volume_uuid(fd, fs.f_type == XFS_SUPER_MAGIC, uuid);
+            volume_uuid(fd, fs.f_type == XFS_SUPER_MAGIC, out);
     }
-    close(fd);
-    *out = uuid[0] ^ uuid[1];
-    return *out != 0;
+    st_fd_close(&fd);
 }
 
-const struct st_env *st_env_posix(void)
+#define FUSE_TYPE 0x65735546
+
+/* By f_type of statfs(2). Sandboxes also show disks of their own as 9p. */
+static const struct kind {
+    const char *name;
+    uint32_t type;
+    bool network;
+} kinds[] = {
+    {"NFS", 0x6969, true},         {"SMB", 0x517b, true},
+    {"SMB", 0xff534d42, true},     {"SMB", 0xfe534d42, true},
+    {"Ceph", 0x00c36400, true},    {"AFS", 0x5346414f, true},
+    {"AFS", 0x6b414653, true},     {"Coda", 0x73757245, true},
+    {"Lustre", 0x0bd00bd0, true},  {"GPFS", 0x47504653, true},
+    {"GFS2", 0x01161970, true},    {"OCFS2", 0x7461636f, true},
+    {"9p", 0x01021997, false},     {"vboxsf", 0x786f4256, false},
+    {"prl_fs", 0x7c7c6673, false}, {"fakeowner", 0x6a656a63, false},
+    {"FUSE", FUSE_TYPE, false},
+};
+
+static const struct kind *kind_of(const char *dir)
 {
-    static const struct st_env env = {
-        .open = posix_open,
-        .close = posix_close,
-        .pread = posix_pread,
-        .pwrite = posix_pwrite,
-        .fdatasync = posix_fdatasync,
-        .ftruncate = posix_ftruncate,
-        .fstat = posix_fstat,
-        .stat = posix_stat,
-        .look = posix_look,
-        .rename = posix_rename,
-        .exchange = posix_exchange,
-        .unlink = posix_unlink,
-        .mkdir = posix_mkdir,
-        .rmdir = posix_rmdir,
-        .sync_directory = posix_sync_directory,
-        .list = posix_list,
-        .lock_try = posix_lock_try,
-        .unlock = posix_unlock,
-        .map = posix_map,
-        .map_prepare = posix_map_prepare,
-        .unmap = posix_unmap,
-        .futex_wait = posix_futex_wait,
-        .futex_wake_all = posix_futex_wake_all,
-        .wall_ms = posix_wall_ms,
-        .boot_ns = posix_boot_ns,
-        .sleep_ns = posix_sleep_ns,
-        .random = posix_random,
-        .clock_id = posix_clock_id,
-        .boot_id = posix_boot_id,
-        .boot_time_us = posix_boot_time_us,
-        .volume_id = posix_volume_id,
-        .process_id = posix_process_id,
-    };
-    return &env;
+    struct statfs fs;
+    if (statfs(dir, &fs) < 0)
+        return NULL;
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++)
+        if (kinds[i].type == (uint32_t)fs.f_type)
+            return &kinds[i];
+    return NULL;
 }
+
+/* All FUSE mounts have one f_type; the table of mounts names the program. Without it `name`
+ * stays. */
+static void fuse_name(const char *dir, char *name, size_t name_size)
+{
+    struct stat st;
+    FILE *f = stat(dir, &st) == 0 ? fopen("/proc/self/mountinfo", "re") : NULL;
+    if (f == NULL)
+        return;
+    char device[32], *line = NULL;
+    size_t size = 0;
+    snprintf(device, sizeof device, " %u:%u /", major(st.st_dev), minor(st.st_dev));
+    while (getline(&line, &size, f) > 0) {
+        const char *type = strstr(line, " - ");
+        if (type != NULL && strstr(line, device) != NULL)
+            snprintf(name, name_size, "%.*s", (int)strcspn(type + 3, " "), type + 3);
+    }
+    free(line);
+    fclose(f);
+}
+
+static bool is_network_fuse(const char *name)
+{
+    static const char *const names[] = {"fuse.sshfs",   "fuse.rclone",    "fuse.s3fs",
+                                        "fuse.gcsfuse", "fuse.glusterfs", "fuse.ceph-fuse",
+                                        "fuse.juicefs", "fuse.gvfsd-fuse"};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+        if (strcmp(name, names[i]) == 0)
+            return true;
+    return false;
+}
+
+enum st_mount st_os_mount(const char *dir, char *name, size_t size)
+{
+    const struct kind *kind = kind_of(dir);
+    if (kind == NULL)
+        return ST_MOUNT_FIT;
+    snprintf(name, size, "%s", kind->name);
+    if (kind->type == FUSE_TYPE)
+        fuse_name(dir, name, size);
+    return kind->network || is_network_fuse(name) ? ST_MOUNT_UNFIT : ST_MOUNT_UNSURE;
+}
+
+/* --- clocks, the boot and this process -------------------------------------------------------- */
+
+clockid_t st_os_clock(enum st_clock_kind clock)
+{
+    static const clockid_t ids[] = {CLOCK_REALTIME, CLOCK_BOOTTIME, CLOCK_MONOTONIC};
+    return ids[clock];
+}
+
+uint64_t st_os_clock_space(void)
+{
+    struct stat st;
+    return stat("/proc/self/ns/time", &st) == 0 ? st.st_ino : 0;
+}
+
+/* What this time name space adds to CLOCK_BOOTTIME; see time_namespaces(7). */
+int64_t st_os_clock_offset_us(void)
+{
+    static _Thread_local char text[128];
+    if (text[0] == '\0')
+        (void)st_file_head("/proc/self/timens_offsets", text, sizeof text);
+    char *at = strstr(text, "boottime");
+    if (at == NULL)
+        return 0;
+    int64_t seconds = strtoll(at + strlen("boottime"), &at, 10);
+    return seconds * 1000000 + strtoll(at, NULL, 10) / 1000;
+}
+
+int st_os_boot_uuid(char *text, size_t size)
+{
+    return (int)st_file_head("/proc/sys/kernel/random/boot_id", text, size);
+}
+
+void st_os_process_name(const char *name)
+{
+    prctl(PR_SET_NAME, name);
+}
+
+/* Without /proc, it takes the path that started the program. */
+bool st_program_path(char out[ST_PATH_SIZE])
+{
+    return st_link_read("/proc/self/exe", out) ||
+           st_real_path((const char *)getauxval(AT_EXECFN), out);
+}
+
+#endif

@@ -1,22 +1,54 @@
-/* env_linux_events.c - what other programs do to files: inotify(7) and file leases. */
+/*
+ * env_linux_events.c - the calls that macOS lacks. Most of them wait for an event where
+ * env_portable.c has to poll. See os_internal.h.
+ */
+#ifndef ST_PORTABLE
 #include "store/system/file_events.h"
-#include "store/system/file_replace.h"
+#include "store/system/os_internal.h"
 
-#include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
+#include <limits.h>
+#include <linux/futex.h>
+#include <linux/magic.h>
+#include <stdlib.h>
 #include <sys/inotify.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/statfs.h>
+#include <sys/syscall.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
+
+#ifndef MADV_POPULATE_WRITE
+#define MADV_POPULATE_WRITE 23
+#endif
+
+/* --- what other programs do to files ---------------------------------------------------------- */
 
 #define NAMES  (IN_MOVED_TO | IN_MOVED_FROM | IN_CREATE | IN_DELETE | IN_MASK_ADD)
 #define ALWAYS (IN_ONLYDIR | IN_DONT_FOLLOW | IN_DELETE_SELF | IN_MOVE_SELF)
 
-int st_file_events_open(void)
+bool st_file_watch_open(struct st_file_watch *w)
 {
-    return inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+    *w = (struct st_file_watch){.fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC)};
+    w->open = w->fd >= 0;
+    return w->open;
 }
 
-bool st_file_events_add(int fd, const char *dir, enum st_file_events events)
+void st_file_watch_close(struct st_file_watch *w)
+{
+    if (w->open)
+        close(w->fd);
+    w->open = false;
+}
+
+int st_file_watch_wait(struct st_file_watch *w, int ms)
+{
+    return st_fd_wait(w->fd, ms);
+}
+
+bool st_file_watch_add(struct st_file_watch *w, const char *dir, enum st_file_events events)
 {
     static const uint32_t masks[] = {
         [ST_EVENTS_NAMES] = NAMES,
@@ -24,15 +56,15 @@ bool st_file_events_add(int fd, const char *dir, enum st_file_events events)
         [ST_EVENTS_REPLACED] = IN_MOVED_TO,
         [ST_EVENTS_GROWTH] = IN_MODIFY | IN_CREATE,
     };
-    return inotify_add_watch(fd, dir, masks[events] | ALWAYS) >= 0;
+    return inotify_add_watch(w->fd, dir, masks[events] | ALWAYS) >= 0;
 }
 
-void st_file_events_drain(int fd, bool *lost, bool *moved)
+void st_file_watch_drain(struct st_file_watch *w, bool *lost, bool *moved)
 {
     char buf[16384] __attribute__((aligned(__alignof__(struct inotify_event))));
     ssize_t n;
     *lost = *moved = false;
-    while ((n = read(fd, buf, sizeof buf)) > 0)
+    while ((n = read(w->fd, buf, sizeof buf)) > 0)
         for (char *p = buf; p < buf + n;) {
             const struct inotify_event *e = (const struct inotify_event *)(void *)p;
 #ifndef ST_DEFECT_WATCH_OVERFLOW
@@ -48,7 +80,7 @@ void st_file_events_drain(int fd, bool *lost, bool *moved)
 
 /* The kernel refuses a read lease while a process has the file open for writing. If a writer
  * arrives while we hold the lease, we get a signal that is ignored. */
-static bool is_being_written(const char *path)
+bool st_os_is_being_written(const char *path)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
     if (fd < 0)
@@ -61,13 +93,90 @@ static bool is_being_written(const char *path)
     return written;
 }
 
-void st_file_await_writers(const struct st_env *env, const char *path)
+/* --- descriptors and processes ---------------------------------------------------------------- */
+
+void st_file_create(const char *path)
 {
-#ifndef ST_DEFECT_WRITERS_UNSEEN
-    uint64_t until_ns = env->boot_ns(env->ctx) + ST_WRITER_WAIT_MS * UINT64_C(1000000);
-    while (is_being_written(path) && env->boot_ns(env->ctx) < until_ns)
-        env->sleep_ns(env->ctx, 2000000);
-#else
-    (void)env, (void)path, (void)is_being_written;
-#endif
+    (void)mknod(path, S_IFREG | 0666, 0);
 }
+
+int st_os_pipe(int fds[2])
+{
+    return pipe2(fds, O_CLOEXEC);
+}
+
+int st_os_socket_pair(int fds[2])
+{
+    return socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds);
+}
+
+int st_os_nameless_file(void)
+{
+    return memfd_create("strata", MFD_CLOEXEC);
+}
+
+int st_os_process_fd(pid_t id)
+{
+    return (int)syscall(SYS_pidfd_open, id, 0);
+}
+
+static void end_with_parent(void)
+{
+    prctl(PR_SET_PDEATHSIG, SIGTERM);
+}
+
+void (*const st_os_end_with_parent)(void) = end_with_parent;
+
+int st_os_poll(struct pollfd *fds, nfds_t count, int ms, const sigset_t *blocked)
+{
+    struct timespec limit = st_timespec_of((unsigned)ms * ST_NS_PER_MS);
+    return ppoll(fds, count, ms >= 0 ? &limit : NULL, blocked);
+}
+
+/* Uses a timer, because poll() does not count the time of a suspend. */
+bool st_os_wait_until(int fd, enum st_clock_kind clock, uint64_t until_ms)
+{
+    static _Thread_local int timer = -1;
+    if (timer < 0)
+        timer = timerfd_create(st_os_clock(clock), TFD_CLOEXEC);
+    struct pollfd polls[2] = {{.fd = fd, .events = POLLIN}, {.fd = timer, .events = POLLIN}};
+    struct itimerspec at = {.it_value = {.tv_sec = (time_t)(until_ms / 1000),
+                                         .tv_nsec = (long)(until_ms % 1000) * 1000000}};
+    uint64_t now = st_clock_ms(clock), left = until_ms > now ? until_ms - now : 0;
+    (void)timerfd_settime(timer, TFD_TIMER_ABSTIME, &at, NULL);
+    return poll(polls, 2, left < INT_MAX ? (int)left : INT_MAX) > 0 && polls[0].revents != 0;
+}
+
+/* --- shared memory ---------------------------------------------------------------------------- */
+
+int st_os_map_kind(int fd)
+{
+    struct statfs fs;
+    bool in_place =
+        fstatfs(fd, &fs) == 0 && (fs.f_type == EXT4_SUPER_MAGIC || fs.f_type == TMPFS_MAGIC);
+    return in_place ? 0 : ST_MAP_COPIES;
+}
+
+/* Linux before 5.14 cannot tell, and answers EINVAL. */
+int st_os_map_prepare(void *ctx, void *p, size_t size)
+{
+    (void)ctx;
+    size_t before = (uintptr_t)p % (size_t)sysconf(_SC_PAGESIZE);
+    int r = madvise((char *)p - before, before + size, MADV_POPULATE_WRITE);
+    return r < 0 && errno == EFAULT ? -ENOSPC : 0;
+}
+
+void st_os_futex_wait(void *ctx, uint32_t *word, uint32_t expected, uint64_t timeout_ns)
+{
+    (void)ctx;
+    struct timespec t = st_timespec_of(timeout_ns);
+    syscall(SYS_futex, word, FUTEX_WAIT, expected, &t, NULL, 0);
+}
+
+void st_os_futex_wake_all(void *ctx, uint32_t *word)
+{
+    (void)ctx;
+    syscall(SYS_futex, word, FUTEX_WAKE, INT_MAX, NULL, NULL, 0);
+}
+
+#endif

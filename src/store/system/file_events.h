@@ -11,11 +11,26 @@ enum st_file_events {
     ST_EVENTS_GROWTH,   /* a file is created or written */
 };
 
-/* Returns a descriptor that events make readable, or -1. */
-int st_file_events_open(void);
+/* All zero: closed. */
+struct st_file_watch {
+    bool open;
+    /* private */
+    int fd;                       /* if the kernel reports events */
+    struct st_polled_dir *polled; /* otherwise */
+};
+
+bool st_file_watch_open(struct st_file_watch *w);
+void st_file_watch_close(struct st_file_watch *w);
 /* Follows no symbolic link. */
-bool st_file_events_add(int fd, const char *dir, enum st_file_events events);
+bool st_file_watch_add(struct st_file_watch *w, const char *dir, enum st_file_events events);
+/* 1: there are events; 0: `ms` have passed (-1: no limit); -1: a signal came. */
+int st_file_watch_wait(struct st_file_watch *w, int ms);
 /* Reads what is there. *lost: events were lost; *moved: a directory came or went. */
-void st_file_events_drain(int fd, bool *lost, bool *moved);
+void st_file_watch_drain(struct st_file_watch *w, bool *lost, bool *moved);
+
+/* The same by descriptor, on Linux only. */
+#define st_file_events_open() ({ struct st_file_watch one; st_file_watch_open(&one); one.fd; })
+#define st_file_events_add(of, ...) st_file_watch_add(&(struct st_file_watch){.fd = (of)}, __VA_ARGS__)
+#define st_file_events_drain(of, ...) st_file_watch_drain(&(struct st_file_watch){.fd = (of)}, __VA_ARGS__)
 
 #endif

@@ -2,6 +2,7 @@
 #include "store/system/file_io.h"
 
 #include "store/system/alloc.h"
+#include "store/system/os_internal.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -124,8 +125,7 @@ bool st_fd_read(int fd, size_t max, struct st_buf *out)
 {
     while (st_buf_reserve(out, 4096)) {
         size_t room = out->cap - out->n;
-        ssize_t n =
-            max > 0 ? TEMP_FAILURE_RETRY(read(fd, out->p + out->n, room < max ? room : max)) : 0;
+        ssize_t n = max > 0 ? ST_RETRY(read(fd, out->p + out->n, room < max ? room : max)) : 0;
         if (n <= 0)
             return n == 0;
         out->n += (size_t)n;
@@ -204,7 +204,8 @@ bool st_file_write(const char *path, int how, struct st_str text)
     int fd = open(path, flags, 0666);
     if (fd < 0)
         return false;
-    bool good = st_fd_write(fd, text) && ((how & ST_FILE_FLUSH) == 0 || fdatasync(fd) == 0);
+    bool good =
+        st_fd_write(fd, text) && ((how & ST_FILE_FLUSH) == 0 || st_os_flush(fd, false) == 0);
     return close(fd) == 0 && good;
 }
 

@@ -2,6 +2,7 @@
 #include "store/system/file_replace.h"
 
 #include "store/system/group_access.h"
+#include "store/system/os_internal.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -9,15 +10,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define NS_PER_S 1000000000
-
 static struct st_file_stamp stamp_of(const struct stat *st)
 {
     return (struct st_file_stamp){
         .size = (uint64_t)st->st_size,
         .inode = st->st_ino,
-        .mtime_ns = (int64_t)st->st_mtim.tv_sec * NS_PER_S + st->st_mtim.tv_nsec,
-        .ctime_ns = (int64_t)st->st_ctim.tv_sec * NS_PER_S + st->st_ctim.tv_nsec,
+        .mtime_ns = st_timespec_ns(st->st_mtim),
+        .ctime_ns = st_timespec_ns(st->st_ctim),
     };
 }
 
@@ -57,6 +56,17 @@ bool st_file_stamp_equal(const struct st_file_stamp *a, const struct st_file_sta
 {
     return a->size == b->size && a->inode == b->inode && a->mtime_ns == b->mtime_ns &&
            a->ctime_ns == b->ctime_ns;
+}
+
+void st_file_await_writers(const struct st_env *env, const char *path)
+{
+#ifndef ST_DEFECT_WRITERS_UNSEEN
+    uint64_t until_ns = env->boot_ns(env->ctx) + ST_WRITER_WAIT_MS * UINT64_C(1000000);
+    while (st_os_is_being_written(path) && env->boot_ns(env->ctx) < until_ns)
+        env->sleep_ns(env->ctx, 2000000);
+#else
+    (void)env, (void)path;
+#endif
 }
 
 enum st_code st_file_get(const char *path, size_t max, struct st_buf *out,
@@ -228,7 +238,7 @@ static int draft_create(struct st_draft *d)
 {
     struct stat st;
     unsigned number;
-    if (getentropy(&number, sizeof number) < 0)
+    if (st_env_posix()->random(NULL, &number, sizeof number) < 0)
         return -1;
     if (snprintf(d->beside, sizeof d->beside, "%s.strata-%08x", d->path, number) >= ST_PATH_SIZE) {
         errno = ENAMETOOLONG;
@@ -258,7 +268,7 @@ bool st_draft_open(struct st_draft *d, const char *path, bool through)
 bool st_draft_close(struct st_draft *d, bool flush)
 {
     bool good = fflush(d->out) == 0 && !ferror(d->out) &&
-                (!flush || d->beside[0] == '\0' || fsync(fileno(d->out)) == 0);
+                (!flush || d->beside[0] == '\0' || st_os_flush(fileno(d->out), true) == 0);
     good = fclose(d->out) == 0 && good;
     d->out = NULL;
     if (!good)
@@ -317,7 +327,7 @@ bool st_appending_write(struct st_appending *a, const char *path, struct st_str 
     struct stat st;
     ssize_t n = write(a->fd, text.p, text.n);
     bool cut = n >= 0 && (size_t)n < text.n;
-    if (n < 0 || cut || fdatasync(a->fd) < 0) {
+    if (n < 0 || cut || st_os_flush(a->fd, false) < 0) {
         int error = cut ? ENOSPC : errno;
         if (n > 0 && lseek(a->fd, 0, SEEK_END) == (off_t)a->size + n)
             (void)!ftruncate(a->fd, (off_t)a->size);

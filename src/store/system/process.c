@@ -2,6 +2,7 @@
 #include "store/system/process.h"
 
 #include "store/system/file_io.h"
+#include "store/system/os_internal.h"
 #include "store/system/this_process.h"
 
 #include <errno.h>
@@ -22,6 +23,8 @@
 enum { IN, OUT, ERR, REPORT, GO, CHANNELS };
 enum { OURS, THEIRS };
 enum { END = 3 }; /* in st_process.fds */
+
+extern char **environ; /* NOLINT(readability-redundant-declaration): macOS declares none */
 
 static volatile sig_atomic_t forwarded, command_group;
 
@@ -73,14 +76,13 @@ static const char **environment_of(const char *const *const changes[2])
 /* Sockets where we write: a process that has ended then raises no SIGPIPE. */
 static bool channels_open(const struct st_process *p, int ends[CHANNELS][2])
 {
-    const int type = SOCK_STREAM | SOCK_CLOEXEC;
-    if (p->take != NULL && (pipe2(ends[OUT], O_CLOEXEC) < 0 || pipe2(ends[ERR], O_CLOEXEC) < 0))
+    if (p->take != NULL && (st_os_pipe(ends[OUT]) < 0 || st_os_pipe(ends[ERR]) < 0))
         return false;
-    if (p->watchdog != NULL && socketpair(AF_UNIX, type, 0, ends[GO]) < 0)
+    if (p->watchdog != NULL && st_os_socket_pair(ends[GO]) < 0)
         return false;
     if (p->kind == ST_PROCESS_DETACHED)
-        return socketpair(AF_UNIX, type, 0, ends[IN]) == 0;
-    return pipe2(ends[REPORT], O_CLOEXEC) == 0;
+        return st_os_socket_pair(ends[IN]) == 0 && fcntl(ends[IN][OURS], F_SETFL, O_NONBLOCK) == 0;
+    return st_os_pipe(ends[REPORT]) == 0;
 }
 
 /* In the child: only what may be called between fork and exec. */
@@ -96,7 +98,8 @@ static void become(const struct st_process *p, const char **env, int ends[CHANNE
         sigemptyset(&none);
         sigprocmask(SIG_SETMASK, &none, NULL);
         setsid();
-        st_process_end_with_parent();
+        if (st_os_end_with_parent != NULL)
+            st_os_end_with_parent();
         if (getppid() != parent)
             _exit(127);
     } else if (p->kind == ST_PROCESS_COMMAND) {
@@ -154,14 +157,17 @@ bool st_process_start(struct st_process *p)
     bool good = p->id > 0 && (p->kind != ST_PROCESS_COMMAND || command_begin(p, &ends[GO][OURS]));
     st_fd_close(&ends[GO][OURS]);
     if (good && ends[REPORT][OURS] >= 0)
-        TEMP_FAILURE_RETRY(read(ends[REPORT][OURS], &p->error, sizeof p->error));
+        ST_RETRY(read(ends[REPORT][OURS], &p->error, sizeof p->error));
     st_fd_close(&ends[REPORT][OURS]);
     for (int i = IN; i <= ERR; i++) {
         p->fds[i] = ends[i][OURS];
         if (!good)
             st_fd_close(&p->fds[i]);
     }
-    p->fds[END] = good ? st_process_end_fd(p->id) : -1;
+    p->orphan_guard = (struct st_watchdog){.until_ms = INT64_MAX};
+    if (good && p->kind == ST_PROCESS_DETACHED && st_os_end_with_parent == NULL)
+        (void)st_watchdog_start(&p->orphan_guard, p->id);
+    p->fds[END] = good ? st_os_process_fd(p->id) : -1;
     return good;
 }
 
@@ -169,8 +175,7 @@ bool st_process_start(struct st_process *p)
 
 static void feed(struct st_process *p)
 {
-    ssize_t n =
-        p->input.n > 0 ? send(p->fds[IN], p->input.p, p->input.n, MSG_NOSIGNAL | MSG_DONTWAIT) : 0;
+    ssize_t n = p->input.n > 0 ? send(p->fds[IN], p->input.p, p->input.n, MSG_NOSIGNAL) : 0;
     if (n > 0)
         p->input = (struct st_str){p->input.p + n, p->input.n - (size_t)n};
     /* If it wants no more, its status says why. */
@@ -247,6 +252,8 @@ void st_process_finish(struct st_process *p)
         st_fd_close(&p->fds[i]);
     if (p->watchdog != NULL)
         st_watchdog_end(p->watchdog);
+    if (p->orphan_guard.pid > 0)
+        st_watchdog_end(&p->orphan_guard);
     if (p->kind == ST_PROCESS_COMMAND) {
         command_group = 0;
         st_on_end_signals(NULL);
@@ -261,4 +268,9 @@ int st_process_run(struct st_process *p)
         return -1;
     st_process_finish(p);
     return p->error == 0 ? p->status : -1;
+}
+
+void st_process_replace(const char *const *argv)
+{
+    execvp(argv[0], (char *const *)(uintptr_t)argv);
 }

@@ -37,7 +37,8 @@ struct st_process {
     /* private */
     pid_t id;
     bool ended;
-    int fds[4]; /* our ends of its three streams, and st_process_end_fd(); -1: closed */
+    int fds[4]; /* our ends of its three streams, and st_os_process_fd(); -1: closed */
+    struct st_watchdog orphan_guard; /* ends a detached process if we die, unless the kernel does */
 };
 
 /* False with errno: there is no new process. */
@@ -51,11 +52,7 @@ void st_process_stop(const struct st_process *p, bool force);
 void st_process_finish(struct st_process *p);
 /* Starts and finishes. Returns the status, or -1 if the program could not be run. */
 int st_process_run(struct st_process *p);
-
-/* --- what each system has to provide ---------------------------------------------------------- */
-
-/* A descriptor that becomes readable when the process ends; -1 if the kernel has none. */
-int st_process_end_fd(pid_t id);
-void st_process_end_with_parent(void);
+/* Runs a program in place of this one. Returns only if that fails, with errno. */
+void st_process_replace(const char *const *argv);
 
 #endif

@@ -1,12 +1,15 @@
 /* this_process.c - see this_process.h. */
 #include "store/system/this_process.h"
 
+#include "store/system/os_internal.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
 #include <pwd.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 /* The process may hold a lock, so this is well below the 10 s that others wait for one. Seconds. */
@@ -17,10 +20,29 @@ static const int end_signals[] = {SIGINT, SIGTERM, SIGHUP};
 #define END_SIGNALS (sizeof end_signals / sizeof end_signals[0])
 static sigset_t blocked_in_wait;
 
+bool st_program_lasting_path(char out[ST_PATH_SIZE])
+{
+    if (!st_program_path(out))
+        return false;
+    for (const char *list = getenv("PATH"); list != NULL && *list != '\0'; list += *list == ':') {
+        char dir[ST_PATH_SIZE], real[ST_PATH_SIZE];
+        size_t n = strcspn(list, ":");
+        snprintf(dir, sizeof dir, "%.*s", (int)n, list);
+        list += n;
+        if (!st_real_path(dir, real))
+            continue;
+        struct st_pathname link = st_path_in(real, "%s", strrchr(out, '/') + 1);
+        if (st_is_same_file(link.text, out))
+            return snprintf(out, ST_PATH_SIZE, "%s", link.text) < ST_PATH_SIZE;
+    }
+    return true;
+}
+
+/* A static program knows only the users of /etc/passwd. */
 const char *st_user_name(void)
 {
     const struct passwd *user = getpwuid(getuid());
-    return user != NULL ? user->pw_name : NULL;
+    return user != NULL ? user->pw_name : getenv("LOGNAME");
 }
 
 void st_host_name(char *out, size_t size)
@@ -58,12 +80,21 @@ ssize_t st_input_read(void *out, size_t size)
     return read(STDIN_FILENO, out, size);
 }
 
+bool st_input_replace(const char *line)
+{
+    int fd = st_os_nameless_file();
+    bool good = fd >= 0 && dprintf(fd, "%s\n", line) >= 0 && lseek(fd, 0, SEEK_SET) == 0 &&
+                dup2(fd, STDIN_FILENO) >= 0;
+    st_fd_close(&fd);
+    return good;
+}
+
 /* Without blocking, and without changing the mode of a descriptor that others may share: if
  * poll() reports room, PIPE_BUF bytes fit. */
 ssize_t st_output_try(const char *p, size_t n)
 {
     struct pollfd fd = {.fd = STDOUT_FILENO, .events = POLLOUT};
-    if (poll(&fd, 1, 0) <= 0 || (fd.revents & POLLOUT) == 0) {
+    if (st_os_poll(&fd, 1, 0, NULL) <= 0 || (fd.revents & POLLOUT) == 0) {
         errno = (fd.revents & (POLLERR | POLLNVAL)) != 0 ? EPIPE : EAGAIN;
         return -1;
     }
@@ -72,13 +103,12 @@ ssize_t st_output_try(const char *p, size_t n)
 
 int st_streams_wait(bool reads, bool writes, int ms)
 {
-    struct timespec limit = {ms / 1000, ms % 1000 * 1000000L};
     struct pollfd fds[2] = {
         {.fd = reads ? STDIN_FILENO : -1, .events = POLLIN},
         /* Also without anything to write: a closed pipe is reported in any case. */
         {.fd = STDOUT_FILENO, .events = (short)(writes ? POLLOUT : 0)},
     };
-    if (ppoll(fds, 2, ms >= 0 ? &limit : NULL, &blocked_in_wait) < 0)
+    if (st_os_poll(fds, 2, ms, &blocked_in_wait) < 0)
         return -1;
     bool gone = (fds[1].revents & (POLLERR | POLLHUP | POLLNVAL)) != 0;
     return (fds[0].revents != 0 ? ST_INPUT_READY : 0) | (gone ? ST_OUTPUT_GONE : 0);

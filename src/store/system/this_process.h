@@ -6,7 +6,9 @@
 
 #include <stdio.h>
 
-bool st_program_path(char out[ST_PATH_SIZE]);
+bool st_program_path(char out[ST_PATH_SIZE]); /* without symbolic links */
+/* For configuration files: prefers a link on PATH. Homebrew removes the file itself at an update. */
+bool st_program_lasting_path(char out[ST_PATH_SIZE]);
 const char *st_user_name(void); /* lent; NULL: unknown */
 void st_host_name(char *out, size_t size);
 

@@ -1,20 +1,12 @@
-/*
- * env_linux_process.c - the watchdog, and the parts of process.h and this_process.h that need
- * Linux.
- */
-#include "store/system/process.h"
+/* watchdog.c - see watchdog.h. */
+#include "store/system/watchdog.h"
+
+#include "store/system/os_internal.h"
 #include "store/system/this_process.h"
 
-#include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
-#include <poll.h>
-#include <signal.h>
-#include <stdio.h>
-#include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/syscall.h>
-#include <sys/timerfd.h>
+#include <stdlib.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -24,29 +16,8 @@
 /* How often to check whether a process group has ended. Milliseconds. */
 #define LOOK_MS 10
 
-int st_process_end_fd(pid_t id)
-{
-    return (int)syscall(SYS_pidfd_open, id, 0);
-}
-
-void st_process_end_with_parent(void)
-{
-    prctl(PR_SET_PDEATHSIG, SIGTERM);
-}
-
-bool st_program_path(char out[ST_PATH_SIZE])
-{
-    return st_link_read("/proc/self/exe", out);
-}
-
-bool st_input_replace(const char *line)
-{
-    int fd = memfd_create("input", MFD_CLOEXEC);
-    bool good = fd >= 0 && dprintf(fd, "%s\n", line) >= 0 && lseek(fd, 0, SEEK_SET) == 0 &&
-                dup2(fd, STDIN_FILENO) >= 0;
-    st_fd_close(&fd);
-    return good;
-}
+/* The highest descriptor, if the system does not list them. Its limit may be a billion. */
+#define FD_GUESS 16384
 
 /* --- the watchdog's side: descriptor 0 comes from the wrapper --------------------------------- */
 
@@ -55,28 +26,12 @@ enum told { TOLD_TIME, TOLD_OVER, TOLD_DEATH, TOLD_NOTHING };
 static enum told hear(uint64_t *until_ms)
 {
     uint64_t value;
-    if (TEMP_FAILURE_RETRY(read(0, &value, sizeof value)) != sizeof value)
+    if (ST_RETRY(read(0, &value, sizeof value)) != sizeof value)
         return TOLD_DEATH;
     if (value == OVER)
         return TOLD_OVER;
     *until_ms = value;
     return TOLD_TIME;
-}
-
-/* Waits for a message from the wrapper, or for the deadline. Uses a timer, because poll() does not
- * count the time of a suspend. */
-static enum told await(int timer, uint64_t *until_ms)
-{
-    struct pollfd polls[2] = {{.fd = 0, .events = POLLIN}, {.fd = timer, .events = POLLIN}};
-    struct itimerspec at = {.it_value = {.tv_sec = (time_t)(*until_ms / 1000),
-                                         .tv_nsec = (long)(*until_ms % 1000) * 1000000}};
-    uint64_t now = st_clock_ms(ST_CLOCK_BOOT);
-    if (now >= *until_ms)
-        return TOLD_NOTHING;
-    uint64_t left = *until_ms - now;
-    (void)timerfd_settime(timer, TFD_TIMER_ABSTIME, &at, NULL);
-    int ready = poll(polls, 2, left < INT_MAX ? (int)left : INT_MAX);
-    return ready > 0 && polls[0].revents != 0 ? hear(until_ms) : TOLD_NOTHING;
 }
 
 static bool lives(pid_t group)
@@ -106,9 +61,9 @@ static void end_group(pid_t group, uint64_t kill_ms, bool orphan)
 static void watch(pid_t group, uint64_t until_ms, uint64_t grace_ms)
 {
 #ifdef ST_DEFECT_GUARD_TIMER_STOPS
-    int timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+    const enum st_clock_kind clock = ST_CLOCK_AWAKE;
 #else
-    int timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
+    const enum st_clock_kind clock = ST_CLOCK_BOOT;
 #endif
     enum told told = TOLD_NOTHING;
 #ifdef ST_DEFECT_GUARD_NONE
@@ -122,7 +77,7 @@ static void watch(pid_t group, uint64_t until_ms, uint64_t grace_ms)
 #else
     while (told != TOLD_DEATH && st_clock_ms(ST_CLOCK_BOOT) < until_ms) {
 #endif
-        told = await(timer, &until_ms);
+        told = st_os_wait_until(0, clock, until_ms) ? hear(&until_ms) : TOLD_NOTHING;
         if (told == TOLD_OVER)
             return;
     }
@@ -131,15 +86,33 @@ static void watch(pid_t group, uint64_t until_ms, uint64_t grace_ms)
               told == TOLD_DEATH);
 }
 
+static int note_highest(void *arg, const char *name)
+{
+    long fd = strtol(name, NULL, 10), *highest = arg;
+    *highest = fd > *highest ? fd : *highest;
+    return 0;
+}
+
+/* macOS and Linux before 5.9 lack close_range(2). */
+static void close_others(void)
+{
+    long highest = 0;
+    if (st_env_posix()->list(NULL, "/dev/fd", note_highest, &highest) < 0)
+        highest = FD_GUESS;
+    for (int fd = STDERR_FILENO + 1; fd <= highest; fd++)
+        close(fd);
+}
+
 static void become(int from, pid_t group, uint64_t until_ms, uint64_t grace_ms)
 {
     st_on_end_signals(NULL);
     setsid();
-    prctl(PR_SET_NAME, "strata-guardian");
+    st_os_process_name("strata-guardian");
     /* Close all of the wrapper's files, including its output and run file. */
     int null = open("/dev/null", O_RDWR);
-    if (dup2(from, 0) < 0 || dup2(null, 1) < 0 || dup2(null, 2) < 0 || close_range(3, ~0U, 0) < 0)
+    if (dup2(from, 0) < 0 || dup2(null, 1) < 0 || dup2(null, 2) < 0)
         _exit(1);
+    close_others();
     watch(group, until_ms, grace_ms);
     _exit(0);
 }
@@ -149,7 +122,7 @@ static void become(int from, pid_t group, uint64_t until_ms, uint64_t grace_ms)
 bool st_watchdog_start(struct st_watchdog *g, pid_t group)
 {
     int fds[2];
-    if (pipe2(fds, O_CLOEXEC) < 0)
+    if (st_os_socket_pair(fds) < 0)
         return false;
     g->pid = fork();
     if (g->pid == 0) {
@@ -165,8 +138,8 @@ bool st_watchdog_start(struct st_watchdog *g, pid_t group)
 
 static void tell(struct st_watchdog *g, uint64_t value)
 {
-    /* If the watchdog was killed, SIGPIPE is ignored, and the wrapper continues alone. */
-    TEMP_FAILURE_RETRY(write(g->fd, &value, sizeof value));
+    /* If the watchdog was killed, the wrapper continues alone. */
+    ST_RETRY(send(g->fd, &value, sizeof value, MSG_NOSIGNAL));
 }
 
 void st_watchdog_extend(struct st_watchdog *g, uint64_t until_ms)
@@ -180,5 +153,5 @@ void st_watchdog_end(struct st_watchdog *g)
 {
     tell(g, OVER);
     close(g->fd);
-    TEMP_FAILURE_RETRY(waitpid(g->pid, NULL, 0));
+    ST_RETRY(waitpid(g->pid, NULL, 0));
 }

@@ -1,20 +1,16 @@
-/* env_linux_group.c - see group_access.h. */
+/* group_access.c - see group_access.h. */
 #include "store/system/group_access.h"
 
+#include "store/system/os_internal.h"
+
 #include <dirent.h>
-#include <endian.h>
 #include <fcntl.h>
 #include <libgen.h>
 #include <limits.h>
-#include <linux/posix_acl.h>
-#include <linux/posix_acl_xattr.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/xattr.h>
 #include <unistd.h>
-
-#define DEFAULT_ACL "system.posix_acl_default"
 
 struct st_group st_group_of(const char *dir)
 {
@@ -30,20 +26,6 @@ struct st_group st_group_around(const char *path)
     char copy[PATH_MAX];
     snprintf(copy, sizeof copy, "%s", path);
     return st_group_of(dirname(copy));
-}
-
-/* An ACL that is there already stays: it may be an administrator's. */
-static bool passes_on(int fd, mode_t bits, bool fix)
-{
-    const struct {
-        struct posix_acl_xattr_header header;
-        struct posix_acl_xattr_entry entries[3];
-    } acl = {{htole32(POSIX_ACL_XATTR_VERSION)},
-             {{htole16(ACL_USER_OBJ), htole16(7), 0},
-              {htole16(ACL_GROUP_OBJ), htole16(bits >> 3 & 7), 0},
-              {htole16(ACL_OTHER), htole16(bits & 7), 0}}};
-    return fgetxattr(fd, DEFAULT_ACL, NULL, 0) > 0 ||
-           (fix && fsetxattr(fd, DEFAULT_ACL, &acl, sizeof acl, 0) == 0);
 }
 
 /* By name: to open and close a database would release SQLite's locks on it. */
@@ -76,7 +58,7 @@ static size_t closed_at(int at, const char *name, struct st_group group, bool fi
         close(fd);
         return 1;
     }
-    if (!passes_on(fd, group.bits | (st.st_mode & 005), fix))
+    if (!st_os_passes_on(fd, group.bits | (st.st_mode & 005), fix))
         count = 1;
     for (const struct dirent *e; below && (e = readdir(dir)) != NULL;)
         if (strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0)

@@ -1,0 +1,23 @@
+#!/bin/sh
+# build.sh - configures a build directory for one platform of a release, and builds the programs.
+#
+#   packaging/build.sh PLATFORM DIR [MESON ARGUMENTS]
+#
+# With OPTIMIZATION=0 it is several times faster. That is enough to see whether the programs link.
+set -eu
+# shellcheck source=packaging/common.sh
+. "$(dirname "$0")/common.sh"
+
+platform=${1:?platform} dir=${2:?build directory} level=${OPTIMIZATION:-2}
+shift 2
+libraries=$("$packaging/libraries.sh" "$platform" "$level")
+unset CFLAGS CPPFLAGS LDFLAGS PKG_CONFIG_PATH
+mkdir -p "$dir"
+if [ ! -f "$dir/build.ninja" ]; then
+    # The bytes must not depend on where the sources are.
+    quietly meson setup "$dir" "$root" --cross-file "$libraries/cross.ini" -Dlab=false -Dwerror=true \
+        "-Doptimization=$level" "-Dc_args=-ffile-prefix-map=$(realpath --relative-to="$dir" "$root")/=" "$@"
+elif [ $# -gt 0 ]; then
+    quietly meson configure "$dir" "$@"
+fi
+quietly ninja -C "$dir" -j "$(nproc)" -k 0 --quiet

@@ -1,0 +1,48 @@
+# shellcheck shell=sh disable=SC2034 # the scripts use the variables
+# common.sh - what the scripts of a release share. A script outside this folder sets $root first.
+
+root=${root:-$(cd "$(dirname "$0")/.." && pwd)}
+packaging=$root/packaging
+version=$(sed -n "s/^  version: '\(.*\)',/\1/p" "$root/meson.build")
+cache=${STRATA_DIST_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/strata-dist}
+export LC_ALL=C.UTF-8 TZ=UTC
+umask 022
+
+die() {
+    echo "${0##*/}: $*" >&2
+    exit 1
+}
+
+digest() {
+    sha256sum | cut -c 1-12
+}
+
+# cached NAME FUNCTION [ARGUMENT...]: prints a directory of the cache. Unless it is complete,
+# `FUNCTION DIRECTORY ARGUMENT...` fills it first.
+cached() (
+    set -e
+    entry=$cache/$1 fill=$2
+    shift 2
+    mkdir -p "$cache"
+    exec 9>"$entry.lock"
+    flock 9
+    if [ ! -e "$entry/.complete" ]; then
+        rm -rf --one-file-system "$entry"
+        mkdir "$entry"
+        "$fill" "$entry" "$@" >&2
+        touch "$entry/.complete"
+    fi
+    echo "$entry"
+)
+
+# quietly COMMAND...: shows its output only if it fails
+quietly() {
+    said=$("$@" 2>&1) || die "$1 failed: $(printf '\n%s\n' "$said" | tail -n 60)"
+}
+
+# The address of the Debian archive that apt uses on this machine.
+debian_archive() {
+    # shellcheck disable=SC2016 # apt expands it
+    apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n '1s|/$||p' | grep . ||
+        die "apt knows no Debian archive: run \`apt-get update\` on Debian"
+}

@@ -1,0 +1,101 @@
+#!/bin/sh
+# libraries.sh - prints a directory with a compiler for one platform, the static libraries that Strata
+# needs there, and Meson's cross file. It builds what the cache lacks.
+#
+#   packaging/libraries.sh PLATFORM [OPTIMIZATION]     linux-x86_64, linux-arm64, macos-x86_64, macos-arm64; 2
+set -eu
+# shellcheck source=packaging/common.sh
+. "$(dirname "$0")/common.sh"
+
+platform=${1:?platform}
+level=${2:-2}
+cpu=$(echo "${platform#*-}" | sed s/arm64/aarch64/)
+case $platform in
+linux-x86_64 | linux-arm64) system=linux target=$cpu-linux-musl ;;
+macos-x86_64 | macos-arm64) system=darwin target=$cpu-macos.12.0 ;;
+*) die "unknown platform: $platform" ;;
+esac
+zig=$("$packaging/fetch.sh" zig)/bin/zig
+
+defines() { # PREFIX NAME...
+    start=$1
+    shift
+    printf -- " -D$start%s" "$@"
+}
+
+# library NAME VERSION FLAGS SOURCE...: NAME is that of pkg-config. zig keeps the objects in its own cache.
+library() {
+    name=$1 short=${1#lib} flags=$3
+    printf 'Name: %s\nDescription: %s\nVersion: %s\nCflags: -isystem %s\nLibs: -L%s -l%s\n' \
+        "$name" "$name" "$2" "$out/include" "$out/lib" "$short" >"$out/lib/$name.pc"
+    shift 3
+    for source; do
+        # shellcheck disable=SC2086 # a list of words
+        "$out/cc" "-O$level" -w -DNDEBUG "-ffile-prefix-map=$cache=" $flags -c "$source" -o "$out/${source##*/}.o"
+    done
+    "$zig" ar rcs "$out/lib/lib$short.a" "$out"/*.o
+    rm "$out"/*.o
+}
+
+amalgamate() { # DIR
+    quietly make -C "$1" -f "$src/Makefile.linux-gcc" "TOP=$src" sqlite3.c
+}
+
+# A command lives for a millisecond, so memory that SQLite sets up in advance only costs page faults.
+sqlite() {
+    whole=$(cached "${src##*/}-whole" amalgamate)
+    cp "$whole/sqlite3.h" "$out/include"
+    case $system in
+    linux) own=-DHAVE_FDATASYNC ;;
+    darwin) own=$(defines SQLITE_ DEFAULT_CKPTFULLFSYNC ENABLE_LOCKING_STYLE=0 WITHOUT_ZONEMALLOC) ;;
+    esac
+    library sqlite3 "$1" "$own
+        $(defines SQLITE_ ENABLE_FTS5 THREADSAFE=2 MAX_WORKER_THREADS=0 DEFAULT_MEMSTATUS=0 DEFAULT_PCACHE_INITSZ=0)
+        $(defines SQLITE_OMIT_ LOOKASIDE LOAD_EXTENSION DEPRECATED SHARED_CACHE JSON UTF16 DESERIALIZE)" "$whole/sqlite3.c"
+}
+
+jansson() {
+    cp "$src/src/jansson.h" "$out/include"
+    sed 's/@json_inline@/inline/; s/@json_have[a-z_]*@/1/' "$src/src/jansson_config.h.in" >"$out/include/jansson_config.h"
+    : >"$out/include/jansson_private_config.h"
+    library jansson "$1" "-I$out/include -DUSE_URANDOM
+        $(defines HAVE_ STDINT_H UNISTD_H FCNTL_H SYS_TIME_H ATOMIC_BUILTINS GETPID GETTIMEOFDAY)" "$src"/src/*.c
+}
+
+xxhash() {
+    cp "$src/xxhash.h" "$out/include"
+    library libxxhash "$1" "" "$src/xxhash.c"
+}
+
+md4c() {
+    cp "$src/src/md4c.h" "$out/include"
+    library md4c "$1" "" "$src/src/md4c.c"
+}
+
+utf8proc() {
+    cp "$src/utf8proc.h" "$out/include"
+    library libutf8proc "$1" -DUTF8PROC_STATIC "$src/utf8proc.c"
+}
+
+cmocka() {
+    cp "$src/include/cmocka.h" "$out/include"
+    library cmocka "$1" "-I$src/include -D_GNU_SOURCE
+        $(defines HAVE_ SIGNAL_H INTTYPES_H STRINGS_H SIGLONGJMP STRSIGNAL GCC_THREAD_LOCAL_STORAGE)" "$src/src/cmocka.c"
+}
+
+# The directory keeps its name when a recipe changes, so that build directories stay valid.
+out=$cache/$platform-O$level
+build() {
+    rm -rf "$out" "$out"-*/.complete
+    mkdir -p "$out/include" "$out/lib"
+    sed "s|@ZIG@|$zig|; s|@TARGET@|$target|; s|@CACHE@|$cache/zig-cache|g" "$packaging/zig-cc.sh" >"$out/cc"
+    chmod +x "$out/cc"
+    sed "s|@ZIG@|$zig|; s|@DIR@|$out|; s|@SYSTEM@|$system|; s|@CPU@|$cpu|" "$packaging/cross.ini" >"$out/cross.ini"
+    for recipe in sqlite jansson xxhash md4c utf8proc cmocka; do
+        src=$("$packaging/fetch.sh" $recipe)
+        $recipe "$(sed -n "s/^debian $recipe .*_\(.*\)\.orig.*/\1/p" "$packaging/pins.txt")"
+    done
+}
+
+cached "$platform-O$level-$(cd "$packaging" && cat libraries.sh zig-cc.sh cross.ini pins.txt | digest)" build >/dev/null
+echo "$out"

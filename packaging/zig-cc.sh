@@ -1,0 +1,23 @@
+#!/bin/sh
+# zig-cc.sh - `zig cc` for one target, as Meson 1.0 expects a compiler. libraries.sh fills in the names.
+export ZIG_GLOBAL_CACHE_DIR='@CACHE@' ZIG_LOCAL_CACHE_DIR='@CACHE@'
+target=@TARGET@
+
+# zig builds the C library again for each mode of linking, so there is only one.
+mode="-O2 -s"
+for argument; do
+    shift
+    case $target:$argument in
+    *linux*:-Wl,--version) exec echo 'LLD 18 (compatible with GNU linkers)' ;;
+    *:-Wl,--version) echo 'ld: unknown option: --version' >&2 && exit 1 ;;
+    *:-Wl,-v) exec echo 'PROJECT:ld64-711' >&2 ;;
+    *:-Wl,--wrap=*) argument=$(echo "$argument" | sed 's/--wrap=/-wrap,/g') ;;
+    *:-Wl,-O1) continue ;;
+    *:-c | *:-E) mode=-s ;;
+    esac
+    set -- "$@" "$argument"
+done
+# With optimization, zig would turn off assertions and the stack protector.
+# shellcheck disable=SC2086 # a list of words
+exec '@ZIG@' cc -target $target -UNDEBUG -fstack-protector-strong -fno-sanitize=undefined \
+    -ffunction-sections -fdata-sections -Werror=unguarded-availability "$@" $mode

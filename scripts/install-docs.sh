@@ -1,0 +1,40 @@
+#!/bin/sh
+# install-docs.sh - writes the man pages and the shells' completions, which the program makes itself.
+# Under `meson install`, it lists them for `make uninstall`.
+#
+#   scripts/install-docs.sh STRATA MANDIR DATADIR
+set -eu
+
+place() {
+    case $1 in
+    /*) echo "${DESTDIR:-}$1" ;;
+    *) echo "${MESON_INSTALL_DESTDIR_PREFIX:?}/$1" ;;
+    esac
+}
+
+strata=${1:?the program}
+man=$(place "${2:?directory of the man pages}")/man1
+data=$(place "${3:?directory of shared data}")
+list=/dev/null
+[ -z "${MESON_BUILD_ROOT:-}" ] || list=$MESON_BUILD_ROOT/installed-docs.txt
+umask 022
+: >"$list"
+
+write() { # FILE ARGUMENT...
+    file=$1
+    shift
+    [ -d "${file%/*}" ] || mkdir -p "${file%/*}"
+    "$strata" "$@" >"$file"
+    echo "$file" >>"$list"
+}
+
+write "$data/bash-completion/completions/strata" completion bash
+write "$data/zsh/site-functions/_strata" completion zsh
+write "$data/fish/vendor_completions.d/strata.fish" completion fish
+write "$man/strata.1" help --man strata
+# The list of commands in strata(1): ".It Cm fact set Ar ENTITY ATTRIBUTE VALUE"
+sed -n 's/^\.It Cm //p' "$man/strata.1" | sed 's/ Ar .*//; s/ *$//' | sort -u |
+    while read -r command; do
+        # shellcheck disable=SC2086 # a command of one or two words
+        write "$man/strata-$(echo "$command" | tr ' ' -).1" help --man $command
+    done
