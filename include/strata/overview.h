@@ -1,0 +1,39 @@
+/* overview.h - the board of tasks, and the past of a tracked file. Include it through strata.h. */
+#ifndef STRATA_OVERVIEW_H
+#define STRATA_OVERVIEW_H
+
+enum strata_column {
+    STRATA_COLUMN_WAITING, /* for another task, or for a time */
+    STRATA_COLUMN_READY,
+    STRATA_COLUMN_CLAIMED,
+    STRATA_COLUMN_STOPPED, /* failed, in review, or held by another word */
+    STRATA_COLUMN_CLOSED,  /* done or cancelled */
+    STRATA_COLUMNS
+};
+
+/* Counts the tasks of each column, and visits its first `limit` (0: all): by priority and number,
+ * but closed ones from the highest number. `text` (NULL: any) has to occur in the number, title,
+ * state, agent or holder. */
+int strata_task_board(strata *s, const char *text, size_t limit, uint64_t counts[STRATA_COLUMNS],
+                      int (*visit)(void *arg, int column, const strata_task *t), void *arg);
+
+/* Visits a task, what it waits for and what waits for it, the nearest first. Leaves out what is
+ * done or cancelled. `steps` is negative for the tasks that come before it. */
+int strata_task_chain(strata *s, const char *id,
+                      int (*visit)(void *arg, int steps, const strata_task *t), void *arg);
+
+/* A line of a tracked file, without its end; lent while it is visited. */
+typedef struct strata_line {
+    const char *text;
+    size_t size;
+    const char *agent;
+    uint64_t time_ms;
+} strata_line;
+
+/* Visits the lines of a tracked file as it was at that time (0: now). */
+int strata_file_lines(strata *s, const char *path, uint64_t as_of_ms,
+                      int (*visit)(void *arg, const strata_line *line), void *arg);
+/* Records an edit that brings back the lines of that time, and writes the file. */
+int strata_file_revert(strata *s, const char *path, uint64_t as_of_ms, bool *changed);
+
+#endif
