@@ -28,7 +28,7 @@ bool st_files_find(strata *s)
     const char *name = strrchr(f->root, '/') + 1;
     if (st_agent_check(st_str_of(name)) == ST_OK)
         strcpy(f->agent, name);
-    f->lock_fd = f->watch.fd = -1;
+    f->lock_fd = -1;
     s->files = f;
     return true;
 }
@@ -44,7 +44,7 @@ void st_files_close(strata *s)
     if (s->files == NULL)
         return;
     st_file_list_release(&s->files->registry);
-    st_fd_close(&s->files->watch.fd);
+    st_file_watch_close(&s->files->watch.events);
     st_fd_close(&s->files->lock_fd);
     free(s->files);
     s->files = NULL;

@@ -12,6 +12,7 @@
 #include "lib/files/file_list.h"
 #include "markdown/view.h"
 #include "store/log/fork_repair.h"
+#include "store/system/file_events.h"
 
 /* How long a command waits for the lock before it leaves the work to the holder. Milliseconds: ten
  * times what a view of 1,000 lines takes. */
@@ -31,7 +32,7 @@ struct st_shown; /* tracked.h */
 
 /* What strata_files_wait() watches. */
 struct st_watch {
-    int fd;                        /* -1 before the first call */
+    struct st_file_watch events;   /* closed before the first call */
     struct st_file_stamp lists[2]; /* of the lists that the watches are for */
     uint64_t writer_epoch;
     bool blind; /* some directory is not watched */

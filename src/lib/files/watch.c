@@ -9,7 +9,6 @@
  * the watches need renewing, and whether events were lost.
  */
 #include "lib/files/files.h"
-#include "store/system/file_events.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -25,7 +24,7 @@
 static bool add(strata *s, const char *dir, enum st_file_events events)
 {
     struct st_watch *w = &s->files->watch;
-    if (st_file_events_add(w->fd, dir, events))
+    if (st_file_watch_add(&w->events, dir, events))
         return true;
     if (errno != ENOENT && errno != ENOTDIR) {
         if (!w->blind)
@@ -78,12 +77,12 @@ static void arm(strata *s)
 static void rearm(strata *s)
 {
     struct st_watch *w = &s->files->watch;
-    int old = w->fd, fd = st_file_events_open();
-    if (fd >= 0)
-        w->fd = fd;
+    struct st_file_watch fresh;
+    if (st_file_watch_open(&fresh)) {
+        st_file_watch_close(&w->events);
+        w->events = fresh;
+    }
     arm(s);
-    if (fd >= 0)
-        st_fd_close(&old);
 }
 
 int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
@@ -94,9 +93,8 @@ int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
         return code;
     struct st_files *f = s->files;
     struct st_watch *w = &f->watch;
-    if (w->fd < 0) {
-        w->fd = st_file_events_open();
-        if (w->fd < 0)
+    if (!w->events.open) {
+        if (!st_file_watch_open(&w->events))
             return st_lib_fail(s, ST_UNAVAILABLE,
                                "cannot watch files: the limit of the system is reached "
                                "(fs.inotify.max_user_instances)");
@@ -111,14 +109,14 @@ int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
     int timeout = wait_ms > INT_MAX ? INT_MAX : (int)wait_ms;
     if (w->blind && timeout > POLL_MS)
         timeout = POLL_MS;
-    int r = st_fd_wait(w->fd, timeout);
+    int r = st_file_watch_wait(&w->events, timeout);
     if (r < 0 && errno == EINTR)
         return st_lib_fail(s, ST_INTERRUPTED, "interrupted");
     if (r == 0)
         return w->blind ? STRATA_OK : ST_TIMEOUT;
     s->log.env->sleep_ns(s->log.env->ctx, SETTLE_MS * 1000000ull);
     bool moved;
-    st_file_events_drain(w->fd, all, &moved);
+    st_file_watch_drain(&w->events, all, &moved);
     if (moved || *all)
         rearm(s);
     return STRATA_OK;
