@@ -10,6 +10,7 @@ program_alone() {
     *) STRATA=$PWD/${STRATA:?path of the program} ;;
     esac
     unset STRATA_DIR STRATA_STATE_DIR STRATA_AGENT GIT_DIR GIT_WORK_TREE CLAUDE_ENV_FILE
+    unset "${!CLAUDE@}" "${!CODEX_@}" "${!COPILOT_@}" "${!GEMINI_@}" "${!OPENCODE@}" "${!CURSOR_@}" "${!STRATA_OPEN@}"
 }
 
 # the rest of most setups: a workspace of its own, to be in; with `git`, in a repository

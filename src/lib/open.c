@@ -3,7 +3,7 @@
 
 #include "ledger/ledger.h"
 #include "lib/files/files.h"
-#include "lib/ledger/claims.h"
+#include "lib/ledger/agent_presence.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -86,7 +86,7 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
     st_lib_log_notices(s);
     snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
     snprintf(s->replica_id, sizeof s->replica_id, "%016" PRIx64, s->log.identity.replica);
-    st_leases_renew(s);
+    st_presence_arrive(s, NULL);
     *out = s;
     return ST_OK;
 }
@@ -106,6 +106,7 @@ void strata_close(strata *s)
 {
     if (s == NULL)
         return;
+    st_presence_leave(s);
     st_files_close(s);
     st_ledger_close(s->ledger);
     st_index_close(s->index);

@@ -42,8 +42,8 @@ static int visit_agent(void *arg, const strata_agent *a)
                       (json_int_t)a->incarnation, "tasks", (json_int_t)a->tasks);
         return cli_append(c->list, o);
     }
-    cli_put("%s%s%s: %s, last seen %s ago", a->agent, a->replica[0] != '\0' ? " on " : "",
-            a->replica, agent_state(a->state), cli_span(a->age_ms).text);
+    cli_put("%s%s%s: %s, %s", a->agent, a->replica[0] != '\0' ? " on " : "", a->replica,
+            agent_state(a->state), a->presence.text);
     if (a->incarnation != 0)
         (void)printf("; registered, incarnation %" PRIu64, a->incarnation);
     if (a->tasks != 0)

@@ -96,6 +96,13 @@ static inline bool cli_has(const struct cli_command *command, enum cli_trait tra
     return command != NULL && (command->traits & trait) != 0;
 }
 
+enum cli_named_by {
+    CLI_NAMED_BY_DIRECTORY,
+    CLI_NAMED_BY_SESSION,
+    CLI_NAMED_BY_VARIABLE,
+    CLI_NAMED_BY_OPTION,
+};
+
 struct cli {
     const struct cli_command *command; /* NULL until it is known */
     const char **args; /* positional arguments of the command, then NULL; borrowed */
@@ -111,6 +118,8 @@ struct cli {
     const char *dir;       /* NULL: the current directory */
     const char *state_dir; /* NULL: found from dir */
     const char *agent;     /* set by cli_open(); NULL: none */
+    enum cli_named_by named_by;
+    strata_session session;
 
     /* the command's listing; see cli_list_next() */
     json_t *list; /* for --json */
@@ -172,11 +181,14 @@ void cli_subject_check(struct cli *c);
 
 /* --- workspace.c ------------------------------------------------------------------------------ */
 
-/* Opens the workspace into c->s, with the agent that --agent, STRATA_AGENT or the work tree's name
- * gives, and records the edits in the files of the work tree. */
+/* Opens the workspace into c->s, with the agent that --agent, STRATA_AGENT, the session or the
+ * work tree's name gives, and records the edits in the files of the work tree. */
 int cli_open(struct cli *c);
-/* Sets c->agent without opening the workspace. */
+/* Sets c->named_by. Sets c->agent too, unless the session gives the name. */
 int cli_find_agent(struct cli *c);
+/* strata_open() after cli_find_agent(). Joins the session. Returns a code, and reports no error. */
+int cli_open_as_agent(struct cli *c, const strata_options *options, strata **s,
+                      strata_error *error);
 const char *cli_dir(const struct cli *c); /* c->dir, or "." */
 
 /* After the command: rewrites the outdated files of the work tree. */

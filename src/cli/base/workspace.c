@@ -23,14 +23,32 @@ static void default_agent(struct cli *c)
         c->agent = cli_format(c, "%s", base + 1);
 }
 
+/* A hook exports the session's name in two variables. A client that the session starts inherits
+ * them, and still needs a name of its own. */
+static bool is_from_hook(const char *name)
+{
+    const char *exported = getenv("STRATA_SESSION_AGENT");
+    return exported != NULL && strcmp(exported, name) == 0;
+}
+
 int cli_find_agent(struct cli *c)
 {
     const char *name = cli_value(c, &opt_agent), *source = "--agent";
 
+    c->named_by = CLI_NAMED_BY_OPTION;
     if (name == NULL) {
         name = getenv("STRATA_AGENT");
         source = "STRATA_AGENT";
-        if (name == NULL || name[0] == '\0') {
+        c->named_by = CLI_NAMED_BY_VARIABLE;
+        bool unset = name == NULL || name[0] == '\0';
+        c->session.size = sizeof c->session;
+        if ((unset || is_from_hook(name)) && strata_session_find(&c->session)) {
+            c->named_by = CLI_NAMED_BY_SESSION;
+            c->agent = NULL;
+            return 0;
+        }
+        if (unset) {
+            c->named_by = CLI_NAMED_BY_DIRECTORY;
             default_agent(c);
             return 0;
         }
@@ -83,13 +101,26 @@ const char *cli_dir(const struct cli *c)
     return c->dir != NULL ? c->dir : ".";
 }
 
+int cli_open_as_agent(struct cli *c, const strata_options *options, strata **s, strata_error *error)
+{
+    int code = strata_open(c->dir, options, s, error);
+    if (code != STRATA_OK || c->named_by != CLI_NAMED_BY_SESSION)
+        return code;
+    /* If the name cannot be stored, the commands that need none still work. */
+    if (strata_session_join(*s, &c->session) == STRATA_OK)
+        c->agent = cli_format(c, "%s", strata_agent_name(*s));
+    else if (!strata_is_read_only(*s))
+        cli_warn(c, "%s", strata_last_error(*s)->message);
+    return STRATA_OK;
+}
+
 int cli_open(struct cli *c)
 {
     if (c->status != 0 || cli_find_agent(c) != 0)
         return c->status;
     strata_options options = cli_open_options(c);
     strata_error error = {0};
-    int code = strata_open(c->dir, &options, &c->s, &error);
+    int code = cli_open_as_agent(c, &options, &c->s, &error);
     if (code != STRATA_OK)
         return cli_refuse(c, code, error.hint, "%s", error.message);
     update_files(c, STRATA_FILES_EDITS);
@@ -106,6 +137,10 @@ int cli_need_agent(struct cli *c)
 {
     if (c->agent != NULL)
         return 0;
+    if (c->named_by == CLI_NAMED_BY_SESSION)
+        return cli_refuse(
+            c, STRATA_READ_ONLY, "nothing was recorded; use the MCP tools of this session",
+            "this session has no name yet, and cannot write to %s", strata_state_dir(c->s));
     return cli_refuse(c, STRATA_USAGE, "give --agent NAME or set STRATA_AGENT",
                       "the agent has no name: the directory's name is not a valid agent name");
 }

@@ -52,7 +52,7 @@ size_t merge_conflicts_write(struct merge_conflicts *k, const char *path)
                               .agent = c->agent,
                               .program = "strata merge-driver",
                               .wait_ms = WAIT_MS};
-    int code = strata_open(c->dir, &options, &s, &error);
+    int code = cli_open_as_agent(c, &options, &s, &error);
     if (code == STRATA_NO_WORKSPACE)
         return 0;
     if (code == STRATA_OK) {

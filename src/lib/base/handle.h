@@ -38,6 +38,8 @@ struct strata {
     struct st_index *index;   /* NULL until something is read */
     char agent[ST_AGENT_SIZE_MAX + 1];
     uint64_t incarnation;
+    uint64_t signed_ms; /* its last sign of life */
+    bool waits;         /* that sign announced a wait */
     strata_error error;
     char notices[ST_NOTICES_MAX][256];
     size_t notice_count, notice_next;

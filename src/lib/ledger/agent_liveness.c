@@ -1,9 +1,10 @@
 /*
  * agent_liveness.c - the list of agents, and which of them count as alive, silent or gone.
- * Statuses, heartbeats, registrations and claims are the signs of life.
+ * An agent is listed if it is a session, waits, holds something, or has sent a heartbeat.
  */
 #include "lib/ledger/ledger_access.h"
 
+#include "lib/ledger/agent_presence.h"
 #include "store/log/heartbeat_slots.h"
 
 #include <stdlib.h>
@@ -74,7 +75,7 @@ static void heard(struct agents *a, strata_agent *one, const struct st_lease *le
         one->beat_ms = at;
 }
 
-/* An agent with a current registration or claim is at work, whatever else is known of it. */
+/* An agent with a current registration, claim or reservation is at work, whatever else is known of it. */
 static enum st_code add_holder(void *arg, const struct st_lease *lease)
 {
     struct agents *a = arg;
@@ -85,7 +86,7 @@ static enum st_code add_holder(void *arg, const struct st_lease *lease)
         return ST_NO_MEMORY;
     if (lease->kind == ST_LEASE_AGENT)
         one->incarnation = lease->token;
-    else
+    else if (lease->kind == ST_LEASE_CLAIM)
         one->tasks++;
     heard(a, one, lease);
     return ST_OK;
@@ -98,8 +99,19 @@ static enum st_code read_registry(strata *s, struct agents *a)
     enum st_code code = st_lease_each(st_ledger_rules(s->ledger), ST_LEASE_AGENT, add_holder, a);
     if (code == ST_OK)
         code = st_claim_held_each(st_ledger_rules(s->ledger), ST_STR(""), add_holder, a);
+    if (code == ST_OK)
+        code = st_lease_each(st_ledger_rules(s->ledger), ST_LEASE_PATH, add_holder, a);
     st_ledger_end(s->ledger);
     return code;
+}
+
+static int add_present(void *arg, const char *name)
+{
+    struct agents *a = arg;
+    if (st_presence_client(a->s, name).session != 0 ||
+        strata_agent_presence(a->s, name).state == STRATA_PRESENCE_WAITING)
+        (void)agent_of(a, st_str_of(name));
+    return 0;
 }
 
 static int compare_agents(const void *x, const void *y)
@@ -107,10 +119,18 @@ static int compare_agents(const void *x, const void *y)
     return strcmp(((const strata_agent *)x)->agent, ((const strata_agent *)y)->agent);
 }
 
-static void judge(strata_agent *one, uint64_t now)
+static void judge(strata *s, strata_agent *one, uint64_t now)
 {
+    one->presence = strata_agent_presence(s, one->agent);
+    uint64_t sign_ms = one->presence.since_ms;
+    bool ended = one->presence.state == STRATA_PRESENCE_ENDED;
+    if (sign_ms != 0 && (one->beat_ms == 0 || st_time_is_later(sign_ms, one->beat_ms, now)))
+        one->beat_ms = sign_ms;
+    if (!ended && one->presence.state != STRATA_PRESENCE_WAITING)
+        one->presence = st_presence_of_sign(one->beat_ms, now);
     one->age_ms = now > one->beat_ms ? now - one->beat_ms : 0;
-    one->state = one->age_ms <= ST_ALIVE_MS    ? STRATA_AGENT_ALIVE
+    one->state = ended                         ? STRATA_AGENT_GONE
+                 : one->age_ms <= ST_ALIVE_MS  ? STRATA_AGENT_ALIVE
                  : one->age_ms <= ST_SILENT_MS ? STRATA_AGENT_SILENT
                                                : STRATA_AGENT_GONE;
 }
@@ -133,12 +153,13 @@ int strata_agent_each(strata *s, int (*visit)(void *arg, const strata_agent *a),
         code = st_lib_fault(s, &fault);
     if (code == STRATA_OK && read_registry(s, &a) != ST_OK)
         code = st_lib_fail(s, ST_DAMAGED, "the registry cannot be read");
+    (void)s->log.env->list(s->log.env->ctx, st_path_in(s->log.dir, "agents").text, add_present, &a);
     if (code == STRATA_OK && a.failed)
         code = st_lib_no_memory(s);
     if (a.count > 1)
         qsort(a.list, a.count, sizeof *a.list, compare_agents);
     for (size_t i = 0; code == STRATA_OK && result == 0 && i < a.count; i++) {
-        judge(&a.list[i], s->log.env->wall_ms(s->log.env->ctx));
+        judge(s, &a.list[i], s->log.env->wall_ms(s->log.env->ctx));
         result = visit(arg, &a.list[i]);
     }
     free(a.list);

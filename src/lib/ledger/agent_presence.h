@@ -1,0 +1,27 @@
+/* agent_presence.h - what this copy has measured about each agent. */
+#ifndef ST_AGENT_PRESENCE_H
+#define ST_AGENT_PRESENCE_H
+
+#include "lib/base/handle.h"
+#include "store/system/other_process.h"
+
+struct st_client {
+    struct st_process_name process;
+    uint64_t session;  /* its key; 0: the agent is no session */
+    uint64_t ended_ms; /* when the client reported the end; 0: it has not */
+    uint64_t checksum;
+};
+
+/* Opens <state>/<folder>/<name> for writing, and creates both if necessary. Negative: errno. */
+int st_agent_file_open(strata *s, const char *folder, const char *name, int flags);
+
+/* The handle's agent begins a command. `client`: what the caller knows of it, or NULL. */
+void st_presence_arrive(strata *s, const struct st_client *client);
+/* Ends the wait that this handle has announced. */
+void st_presence_leave(strata *s);
+struct st_client st_presence_client(strata *s, const char *agent);
+void st_presence_set_client(strata *s, const char *agent, struct st_client client);
+/* The presence of an agent whose last sign of life is all that is known. */
+strata_presence st_presence_of_sign(uint64_t sign_ms, uint64_t now_ms);
+
+#endif

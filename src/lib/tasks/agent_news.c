@@ -1,0 +1,91 @@
+/*
+ * agent_news.c - messages and ready tasks that an agent has not been told of.
+ *
+ * <state>/told-messages/<agent> and <state>/told-tasks/<agent> list the ids that it has been told
+ * of and that still wait, each between two newlines. The file's lock lets one process tell. If the
+ * file is lost, the agent is told again.
+ */
+#include "lib/ledger/agent_presence.h"
+
+#include "store/system/alloc.h"
+
+#include <stdio.h>
+
+/* The ready tasks that one piece of news stands for. If an agent leaves so many, one more is no news. */
+#define TASKS_MAX 100
+
+struct told_ids {
+    strata *s;
+    const char *folder, *agent;
+    int fd; /* -1 until something waits */
+    struct st_buf before, now;
+    size_t room; /* for further news */
+    const strata_news *news;
+};
+
+static bool told_open(struct told_ids *t)
+{
+    const struct st_env *env = t->s->log.env;
+    int fd = st_agent_file_open(t->s, t->folder, t->agent, 0);
+    t->fd = fd >= 0 ? fd : -1;
+    if (fd >= 0 && (env->lock_try(env->ctx, fd) < 0 || !st_fd_read(fd, SIZE_MAX, &t->before)))
+        st_fd_close(&t->fd);
+    return t->fd >= 0;
+}
+
+/* Whether to tell of this id now. */
+static bool tell(struct told_ids *t, const char *id)
+{
+    char line[STRATA_TASK_SIZE + 2];
+    if (t->fd < 0 && !told_open(t))
+        return false;
+    snprintf(line, sizeof line, "\n%s\n", id);
+    bool old = t->before.n > 0 && memmem(t->before.p, t->before.n, line, strlen(line)) != NULL;
+    bool fresh = !old && t->room > 0;
+    if (old || fresh)
+        st_buf_add_text(&t->now, line);
+    t->room -= fresh;
+    return fresh;
+}
+
+static int told_close(struct told_ids *t, int code)
+{
+    struct st_pathname path = st_path_in(t->s->log.dir, "%s/%s", t->folder, t->agent);
+    if (code == STRATA_OK && !st_str_equal(st_buf_str(&t->before), st_buf_str(&t->now)))
+        (void)st_file_write(path.text, ST_FILE_OVERWRITE, st_buf_str(&t->now));
+    st_fd_close(&t->fd);
+    st_buf_release(&t->before);
+    st_buf_release(&t->now);
+    return code;
+}
+
+static int see_message(void *arg, const strata_message *m)
+{
+    struct told_ids *t = arg;
+    if (tell(t, m->id))
+        t->news->message(t->news->arg, m);
+    return 0;
+}
+
+static int see_task(void *arg, const strata_task *task)
+{
+    struct told_ids *t = arg;
+    if (tell(t, task->id) && t->room == TASKS_MAX - 1)
+        t->news->task(t->news->arg, task);
+    return 0;
+}
+
+int strata_agent_news(strata *s, const char *agent, const strata_news *news)
+{
+    const struct st_buf empty = {.alloc = st_alloc_libc()};
+    if (st_agent_check(st_str_of(agent)) != ST_OK)
+        return st_lib_fail(s, ST_INVALID, "news need an agent's name");
+    struct told_ids t = {s, "told-messages", agent, -1, empty, empty, news->messages_max, news};
+    int code = told_close(&t, strata_message_each(s, agent, 0, see_message, &t));
+    if (code != STRATA_OK || news->task == NULL)
+        return code;
+    strata_task_query ready = {.size = sizeof ready, .agent = agent, .limit = TASKS_MAX};
+    t = (struct told_ids){s, "told-tasks", agent, -1, empty, empty, TASKS_MAX, news};
+    /* Also if nothing is ready: a task that comes back later is news again. */
+    return told_close(&t, told_open(&t) ? strata_task_each(s, &ready, see_task, &t) : STRATA_OK);
+}
