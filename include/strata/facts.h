@@ -156,7 +156,8 @@ int strata_events_end(strata *s, uint64_t *cursor);
 /* Sleeps until there is probably something after the cursor, at most wait_ms. */
 int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms);
 
-/* Full-text search over entities, attributes and current values (all words must occur). */
+/* Full-text search over entities, attributes and current values (all words must occur). It finds a
+ * message only if the handle's agent is its sender or recipient. */
 int strata_search(strata *s, const char *words, size_t limit,
                   int (*visit)(void *arg, const strata_attribute *a), void *arg);
 
@@ -191,6 +192,12 @@ typedef struct strata_resolution {
  * overwrite, a NULL resolution acknowledges it. STRATA_NOT_FOUND: no such item. */
 int strata_resolve(strata *s, const char *id, const strata_resolution *resolution,
                    strata_written *written);
+/* For a conflict that is no longer pending: the cursor of the last event that wrote its place.
+ * STRATA_NOT_FOUND: none of the recent events did. */
+int strata_pending_settled(strata *s, const char *id, uint64_t *cursor);
+/* Lets one process at a time check a case and answer it. Close *fd to let the next one in.
+ * STRATA_TIMEOUT: another process kept its turn for wait_ms. */
+int strata_answer_turn(strata *s, uint32_t wait_ms, int *fd);
 /* Settles the conflicts of an entity (NULL: all) by their latest values. *count: how many. */
 int strata_resolve_all(strata *s, const char *entity, size_t *count);
 

@@ -3,6 +3,7 @@
 #include "lib/facts/facts.h"
 #include "lib/files/tracked.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -20,12 +21,16 @@ static struct st_str key_of(const struct pending_row *row)
     return (struct st_str){row->key, row->key_size};
 }
 
+static void id_of(char letter, struct st_str key, char id[ST_ID_SIZE])
+{
+    snprintf(id, ST_ID_SIZE, "%c%08" PRIx32, letter, (uint32_t)st_checksum(key.p, key.n));
+}
+
 static enum st_code take_row(void *arg, struct st_str key, struct st_str value)
 {
     struct pending_row *row = arg;
     (void)value;
-    snprintf(row->id, sizeof row->id, "%c%08" PRIx32, row->unseen ? 'u' : 'c',
-             (uint32_t)st_checksum(key.p, key.n));
+id_of(row->unseen ? 'u' : 'c', key, row->id);
     if (row->wanted != NULL && strcmp(row->id, row->wanted) != 0)
         return ST_OK;
     if (key.n > sizeof row->key)
@@ -254,4 +259,98 @@ int strata_resolve_all(strata *s, const char *entity, size_t *count)
         else if (code != STRATA_NOT_FOUND) /* which means that another process was faster */
             return code;
     }
+}
+
+/* --- answers at the same time ----------------------------------------------------------------- */
+
+/* An id is a hash, so only a search finds its events. This many take well under a second. */
+#define SETTLED_EVENTS_MAX 50000
+/* An answer takes a few flushes. */
+#define TURN_POLL_MS 5
+
+/* Whether a conflict of this operation has the id. An overlap is named after one of its edits. */
+static bool has_id(const struct st_past_op *past, const char *wanted)
+{
+    ST_AUTO(st_buf_release) struct st_buf name = st_buf_new(), key = st_buf_new();
+    const struct st_op *op = &past->record.ops[past->entry.op];
+    char id[ST_ID_SIZE];
+    st_buf_add_text(&name, ST_DOCUMENT_CASE);
+    st_run_id_add(&name, (struct st_run_id){past->record.dot, past->entry.op});
+    st_key_pending(&key, op->entity, op->kind == ST_OP_EDIT ? st_buf_str(&name) : op->attribute);
+    id_of('c', st_buf_str(&key), id);
+    return strcmp(id, wanted) == 0;
+}
+
+static bool share_lines(struct st_str cuts, struct st_str other_cuts)
+{
+    struct st_lines_id a, b;
+    while (st_lines_take(&cuts, &a))
+        for (struct st_str rest = other_cuts; st_lines_take(&rest, &b);)
+            if (st_run_id_compare(a.run, b.run) == 0 && a.first <= b.last && b.first <= a.last)
+                return true;
+    return false;
+}
+
+/* Goes from one edit of an overlap to the newest edit that removed its old or its new lines. */
+static enum st_code find_settling_edit(strata *s, uint64_t newest, struct st_past_op *past)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    st_buf_add_str(&lines, past->record.ops[past->entry.op].cuts);
+    st_lines_add(&lines, (struct st_lines_id){{past->record.dot, past->entry.op}, 0, 0});
+    for (uint64_t rival = past->number; newest > rival; newest--) {
+        enum st_code code = st_history_read(s, newest, past);
+        if (code != ST_OK || share_lines(past->record.ops[past->entry.op].cuts, st_buf_str(&lines)))
+            return code;
+    }
+    return ST_NOT_FOUND;
+}
+
+static enum st_code find_settling(strata *s, const char *id, struct st_past_op *past)
+{
+    struct st_index_totals t;
+    st_index_totals(s->index, &t);
+    for (uint64_t n = 0; n < t.entries && n < SETTLED_EVENTS_MAX; n++) {
+        enum st_code code = st_history_read(s, t.entries - n, past);
+        if (code != ST_OK)
+            return code;
+        if (has_id(past, id))
+            return past->record.ops[past->entry.op].kind == ST_OP_EDIT
+                       ? find_settling_edit(s, t.entries, past) : ST_OK;
+    }
+    return ST_NOT_FOUND;
+}
+
+int strata_pending_settled(strata *s, const char *id, uint64_t *cursor)
+{
+    struct st_past_op past = {0};
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = find_settling(s, id, &past);
+    *cursor = past.number;
+    if (got != ST_NOT_FOUND)
+        return st_lib_end_with(s, got);
+    st_lib_end(s);
+    return st_lib_fail(s, ST_NOT_FOUND, "no recent conflict had the id '%.40s'", id);
+}
+
+int strata_answer_turn(strata *s, uint32_t wait_ms, int *fd)
+{
+    const struct st_env *env = s->log.env;
+    struct st_pathname path = st_path_in(s->log.dir, "answer.lock");
+    *fd = -1;
+    int opened = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE), result;
+    if (opened < 0)
+        return st_lib_fail_system(s, opened, "open", path.text);
+    for (uint64_t ms = 0; (result = env->lock_try(env->ctx, opened)) == -EWOULDBLOCK && ms < wait_ms;
+         ms += TURN_POLL_MS)
+        env->sleep_ns(env->ctx, TURN_POLL_MS * 1000000ull);
+    if (result == 0) {
+        *fd = opened;
+        return STRATA_OK;
+    }
+    env->close(env->ctx, opened);
+    return result == -EWOULDBLOCK
+               ? st_lib_fail(s, ST_TIMEOUT, "another process is still answering a case; try again")
+               : st_lib_fail_system(s, result, "lock", path.text);
 }

@@ -4,6 +4,7 @@
  */
 #include "output/json.h"
 
+#include "core/task.h"
 #include "output/text.h"
 
 #include <stdlib.h>
@@ -23,6 +24,28 @@ json_t *out_json_set(json_t *object, const char *key, json_t *value)
         return object;
     json_decref(object);
     return NULL;
+}
+
+const char *out_json_get(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text != NULL ? text : "";
+}
+
+uint64_t out_json_get_ms(const json_t *object, const char *key)
+{
+    uint64_t ms;
+    return st_time_parse(st_str_of(out_json_get(object, key)), &ms) ? ms : 0;
+}
+
+json_t *out_json_line(const char *format, ...)
+{
+    char raw[2048], clean[sizeof raw];
+    va_list args;
+    va_start(args, format);
+    (void)vsnprintf(raw, sizeof raw, format, args);
+    va_end(args);
+    return json_string(out_clean(raw, clean, sizeof clean));
 }
 
 json_t *out_json_time(uint64_t ms)

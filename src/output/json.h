@@ -13,6 +13,12 @@
 json_t *out_json_append(json_t *array, json_t *item);
 json_t *out_json_set(json_t *object, const char *key, json_t *value);
 
+/* Both read a member. If it is missing, they give "" and 0. The text is lent. */
+const char *out_json_get(const json_t *object, const char *key);
+uint64_t out_json_get_ms(const json_t *object, const char *key);
+
+/* One line for people, with control characters spelled out. */
+json_t *out_json_line(const char *format, ...) __attribute__((format(printf, 1, 2)));
 json_t *out_json_time(uint64_t ms);                /* RFC 3339, UTC, with milliseconds */
 json_t *out_json_text(const char *text, size_t n); /* lossy if it is not UTF-8 */
 json_t *out_json_item(const strata_item *item);

@@ -139,6 +139,13 @@ const char *out_clean(const char *text, char *out, size_t size)
     return out;
 }
 
+struct out_excerpt out_excerpt(const char *text)
+{
+    struct out_excerpt excerpt;
+    out_clean(text, excerpt.text, sizeof excerpt.text);
+    return excerpt;
+}
+
 void out_put_name(FILE *f, const char *name)
 {
     bool quote = strpbrk(name, " \"'`=()[]{}<>|;&$#*?!\\~") != NULL;

@@ -41,6 +41,12 @@ static inline const char *out_holder(const char *name)
     return name != NULL && name[0] != '\0' ? name : "an unnamed agent";
 }
 
+/* Enough of a text to recognise it, on one line. As a result, it lives until the statement ends. */
+struct out_excerpt {
+    char text[204];
+};
+struct out_excerpt out_excerpt(const char *text);
+
 /* A copy of text for a message: valid UTF-8, no control characters, cut to fit. Returns out. */
 const char *out_clean(const char *text, char *out, size_t size);
 

@@ -6,16 +6,12 @@
  * further before the end until N are there. A last pass prints them.
  */
 #include "cli/ledger/cli_ledger.h"
-#include "cli/tasks/task_events.h"
+#include "cli/operator/cli_operator.h"
+#include "output/task_events.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-static const struct cli_option opt_follow = {"--follow", 'f', NULL,
-                                             "keep printing events as they arrive", 0};
-static const struct cli_option opt_since_cursor = {
-    "--since", 0, "CURSOR", "only events after this number, from the first column of `strata log`",
-    0};
 static const struct cli_option opt_ops = {
     "--ops", 0, NULL, "show the ledger: each request with its agent, time, evidence and result", 0};
 
@@ -235,6 +231,9 @@ static int finish(struct log *l, int code, uint64_t next, bool since)
 
 static int cmd_log(struct cli *c)
 {
+    if (cli_wants_timeline(c))
+        return cli_given(c, &opt_ops) ? cli_usage(c, "--ops has no filters; try --kind operation")
+                                      : cli_timeline(c);
     struct log l = {.c = c};
     bool since = cli_given(c, &opt_since_cursor), follows = cli_given(c, &opt_follow);
     uint64_t after = cli_number(c, "--since", cli_value(c, &opt_since_cursor), INT64_MAX);
@@ -261,15 +260,21 @@ const struct cli_command cli_log_commands[] = {
      "list the writes to an entity or an attribute, newest first", NULL,
      {{"strata history api port", "one attribute"}, {"strata history api", "one entity"}},
      cmd_history, CLI_READS},
-    {"log", "", 0, 0, {&opt_limit, &opt_follow, &opt_since_cursor, &opt_ops},
-     "list events, in the order of their arrival on this copy",
-     "Prints the last events. With --since, it prints the first events after that point, so that "
+    {"log", "", 0, 0,
+     {&opt_limit, &opt_follow, &opt_timeline, &opt_log_by, &opt_log_task, &opt_log_file,
+      &opt_log_key, &opt_log_kind, &opt_since_cursor, &opt_log_until, &opt_log_before, &opt_ops},
+     "list what happened; with --all, everything in one timeline",
+     "--all prints tasks, messages, facts, files, claims, locks, reservations and operations in "
+     "one list, in local time. Each filter implies --all.\n\n"
+     "Otherwise, it prints the last events in the order of their arrival on this copy. "
+     "With --since NUMBER, it prints the first events after that point, so that "
      "a program can continue where it stopped. One command's changes to a task form one line, "
      "which counts once for --limit. With --json, each change counts. --follow --json prints one "
      "JSON object per line.\n\n"
      "--ops prints the ledger: the agents' requests, in the order that decides between them. `op "
      "show`, `lock list` and `show` print the current state.",
-     {{"strata log", "the last 50"},
+     {{"strata log --all", "the last 50 things that happened"},
+      {"strata log --by bob --since 1h", "what bob did in the last hour"},
       {"strata log --since 120", "what came after 120"},
       {"strata log --follow --json", "a stream for programs"},
       {"strata log --ops", "requests for operations, locks and claims"}},

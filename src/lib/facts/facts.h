@@ -24,6 +24,8 @@ struct st_past_op {
     uint64_t newer_count; /* st_history_find(): later operations on the attribute */
 };
 
+enum st_code st_history_read(strata *s, uint64_t number, struct st_past_op *out);
+
 #define ST_ANY_OP UINT32_MAX
 /* Searches the operations on an attribute for (dot, op), from the newest. ST_NOT_FOUND. */
 enum st_code st_history_find(strata *s, struct st_str entity, struct st_str attribute,

@@ -17,7 +17,7 @@ static const int public_kinds[] = {
     [ST_OP_VERSION] = STRATA_OP_OTHER,
 };
 
-static enum st_code read_op(strata *s, uint64_t number, struct st_past_op *out)
+enum st_code st_history_read(strata *s, uint64_t number, struct st_past_op *out)
 {
     out->number = number;
     enum st_code code = st_index_entry(s->index, number, &out->entry);
@@ -99,7 +99,7 @@ enum st_code st_history_find(strata *s, struct st_str entity, struct st_str attr
 {
     enum st_code code = newest(s, entity, attribute, &out->entry.previous);
     for (out->newer_count = 0; code == ST_OK && out->entry.previous != 0; out->newer_count++) {
-        code = read_op(s, out->entry.previous, out);
+        code = st_history_read(s, out->entry.previous, out);
         if (code == ST_OK && (op == ST_ANY_OP || out->entry.op == op) &&
             st_dot_compare(out->record.dot, dot) == 0)
             return ST_OK;
@@ -166,7 +166,7 @@ static enum st_code items_after(strata *s, uint64_t number, uint64_t as_of_ms,
     const struct change *oldest = NULL;
     size_t count = 0;
     for (struct st_past_op past; number != 0; number = past.entry.previous) {
-        enum st_code code = read_op(s, number, &past);
+        enum st_code code = st_history_read(s, number, &past);
         if (code != ST_OK)
             return code;
         if (past.record.time.ms > as_of_ms)
@@ -202,7 +202,7 @@ static enum st_code text_as_of(strata *s, uint64_t number, uint64_t as_of_ms, st
     enum st_code code =
         st_document_edits(st_index_kv(s->index), st_str_of(out->entity), &s->read, &edits, NULL);
     for (; code == ST_OK && number != 0; number = past.entry.previous, edits--) {
-        code = read_op(s, number, &past);
+        code = st_history_read(s, number, &past);
         if (code != ST_OK || past.record.time.ms <= as_of_ms)
             break;
     }
@@ -303,7 +303,7 @@ static enum st_code chains_next(struct chains *c, strata_event *e)
     if (best == NULL)
         return ST_SCAN_STOP;
     st_arena_reset(&c->s->arena);
-    enum st_code code = read_op(c->s, best->number, &past);
+    enum st_code code = st_history_read(c->s, best->number, &past);
     if (code == ST_OK)
         code = event_of(c->s, &past, e);
     if (code != ST_OK)
@@ -360,7 +360,7 @@ int strata_events(strata *s, uint64_t after, size_t limit, uint64_t *next,
         struct st_past_op past;
         strata_event e;
         st_arena_reset(&s->arena);
-        enum st_code got = read_op(s, *next + 1, &past);
+        enum st_code got = st_history_read(s, *next + 1, &past);
         if (got == ST_OK)
             got = event_of(s, &past, &e);
         if (got != ST_OK)

@@ -3,6 +3,44 @@
 
 #include "store/index/full_text.h"
 
+/* A message is for its recipient and its sender. */
+static bool is_for_others(strata *s, const char *entity)
+{
+    struct st_attribute to;
+#ifdef ST_DEFECT_SEARCH_ALL_MESSAGES
+    return false;
+#endif
+    if (strata_entity_kind(entity) != STRATA_ENTITY_NUMBERED ||
+        st_fact_read(s, entity, "to", &to) != ST_OK || to.shown >= to.count)
+        return false;
+    const struct st_item *item = &to.items[to.shown];
+    struct st_str agent = st_str_of(s->agent);
+    return !st_str_equal(item->value, agent) && !st_str_equal(item->agent, agent);
+}
+
+/* As st_search(), without the messages of others. If they fill the page, it asks for more. */
+static enum st_code search_own(strata *s, const char *words, size_t limit, struct st_buf *out,
+                               bool *more)
+{
+    for (size_t asked = limit;; asked *= 4) {
+        ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
+        size_t count = 0, kept = 0;
+        enum st_code code = st_search(s->index, words, asked, &found, more);
+        st_buf_reset(out);
+        for (size_t at = 0; code == ST_OK && at < found.n && (limit == 0 || kept < limit); count++) {
+            size_t size = strlen(found.p + at) + 1;
+            size += strlen(found.p + at + size) + 1;
+            if (!is_for_others(s, found.p + at)) {
+                st_buf_add(out, found.p + at, size);
+                kept++;
+            }
+            at += size;
+        }
+        if (code != ST_OK || kept >= limit || count < asked)
+            return out->failed ? ST_NO_MEMORY : code;
+    }
+}
+
 static enum st_code visit_found(strata *s, const struct st_buf *found,
                                 int (*visit)(void *arg, const strata_attribute *a), void *arg,
                                 int *result)
@@ -44,7 +82,7 @@ int strata_search(strata *s, const char *words, size_t limit,
         return code;
     ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
     bool more;
-    got = st_search(s->index, words, limit, &found, &more);
+    got = search_own(s, words, limit, &found, &more);
     if (more)
         st_lib_notice(s,
                       "too many words begin like that: only the first %d were searched for; type "

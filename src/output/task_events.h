@@ -2,10 +2,11 @@
  * task_events.h - events of tasks and messages as what happened: "#12 done: it is up", one line for
  * what one command wrote of one task.
  */
-#ifndef ST_CLI_TASK_EVENTS_H
-#define ST_CLI_TASK_EVENTS_H
+#ifndef ST_OUTPUT_TASK_EVENTS_H
+#define ST_OUTPUT_TASK_EVENTS_H
 
-#include "cli/base/cli.h"
+#include "core/base.h"
+#include "strata.h"
 
 /* The line about one task, until an event of another command or task comes. */
 struct task_events {
@@ -13,6 +14,10 @@ struct task_events {
     strata_event last;                             /* its texts are not valid */
     char agent[80], replica[80];
     struct st_buf text; /* what happened; empty: nothing to tell */
+    /* The same in two parts: one verb (NULL: none fits), and the rest. */
+    const char *action;
+    struct st_buf detail;
+    bool is_message;
 };
 
 bool task_events_is(const strata_event *e);

@@ -1,4 +1,7 @@
-#include "cli/tasks/task_events.h"
+/* task_events.c - see task_events.h. */
+#include "output/task_events.h"
+
+#include "output/text.h"
 #include "store/system/alloc.h"
 
 #include <stdlib.h>
@@ -44,6 +47,15 @@ static const struct phrase phrases[] = {
     {"to", "to ", "without a recipient", true},
     {"acknowledged", "read", "not read", false},
     {"beads", "with other fields of its tracker", "without the fields of its tracker", false},
+    {"comment", "comment: ", "without the comment ", true},
+    {"group", "a group", "not a group", false},
+    {"question", "a question", "not a question", false},
+    {"submitted", NULL, NULL, false},
+    {"left", NULL, NULL, false},
+    {"complete", NULL, NULL, false},
+    {"place", NULL, NULL, false},
+    {"ahead", NULL, NULL, false},
+    {"deadline", NULL, NULL, false},
     {"copied", NULL, NULL, false}, /* between the two logs, and nothing that happened */
     {"imported", NULL, NULL, false},
 };
@@ -90,29 +102,87 @@ static void put_phrase(struct st_buf *out, const strata_event *e)
         with_value = with_value && p->value;
     } else if (!explains) {
         st_buf_add_text(out, gone ? "without " : "");
-        st_buf_add_text(out, cli_name(e->attribute).text);
+        st_buf_add_text(out, out_excerpt(e->attribute).text);
         st_buf_add_text(out, with_value ? " " : "");
     }
     if (with_value)
-        st_buf_add_text(out, cli_cut(e->value, e->value_size, CLI_VALUE_SHOWN).text);
+        st_buf_add_text(out, out_excerpt(e->value).text);
+}
+
+/* The writes that give a line its verb. Of several, the first in this table counts. */
+static const struct verb {
+    const char *attribute, *value; /* value NULL: any */
+    const char *action;
+    enum { SAYS_ALL, WITH_VALUE, WITH_PHRASE } detail;
+} verbs[] = {
+    {"title", NULL, "added", WITH_VALUE},
+    {"message", NULL, "sent", WITH_VALUE},
+    {"acknowledged", NULL, "read", SAYS_ALL},
+    {"accepted", NULL, "accepted", SAYS_ALL},
+    {"rejected", NULL, "rejected", SAYS_ALL},
+    {"state", "done", "done", SAYS_ALL},
+    {"state", "failed", "failed", SAYS_ALL},
+    {"state", "cancelled", "cancelled", SAYS_ALL},
+    {"state", "review", "submitted for review", SAYS_ALL},
+    {"state", "open", "reopened", SAYS_ALL},
+    {"state", NULL, "held", WITH_VALUE},
+    {"retries", NULL, "given back for a retry", SAYS_ALL},
+    {"agent", NULL, "assigned", WITH_PHRASE},
+    {"comment", NULL, "commented on", WITH_VALUE},
+    {"checkpoint", NULL, "advanced", WITH_PHRASE},
+    {"result", NULL, "changed", WITH_VALUE},
+    {"reason", NULL, "changed", WITH_VALUE},
+};
+
+/* Also updates the verb of the line. */
+static const struct verb *take_verb(struct task_events *t, const strata_event *e)
+{
+    bool outranked = false;
+    if (e->kind == STRATA_UNSET || e->kind == STRATA_REMOVE ||
+        (strcmp(e->attribute, "title") == 0 && !e->first))
+        return NULL;
+    for (const struct verb *v = verbs; v < verbs + sizeof verbs / sizeof verbs[0]; v++) {
+        outranked = outranked || v->action == t->action;
+        if (strcmp(v->attribute, e->attribute) != 0 || (v->value != NULL && !is_value(e, v->value)))
+            continue;
+        t->action = outranked ? t->action : v->action;
+        return v;
+    }
+    return NULL;
+}
+
+static void put_detail(struct task_events *t, const strata_event *e)
+{
+    const struct verb *v = take_verb(t, e);
+    if (v != NULL && v->detail == WITH_VALUE) {
+        st_buf_add_text(&t->detail, t->detail.n > 0 ? ", " : "");
+        st_buf_add_text(&t->detail, out_excerpt(e->value).text);
+    } else if (v != NULL ? v->detail == WITH_PHRASE : e->kind != STRATA_UNSET || !e->first) {
+        put_phrase(&t->detail, e);
+    }
+    if (strcmp(e->attribute, "message") == 0 || strcmp(e->attribute, "acknowledged") == 0)
+        t->is_message = true;
 }
 
 bool task_events_add(struct task_events *t, const strata_event *e)
 {
     if (t->record[0] == '\0') {
         st_buf_init(&t->text, st_alloc_libc());
+st_buf_init(&t->detail, st_alloc_libc());
         (void)snprintf(t->record, sizeof(t->record), "%.*s", (int)strcspn(e->id, "."), e->id);
         (void)snprintf(t->entity, sizeof(t->entity), "%s", e->entity);
         (void)snprintf(t->agent, sizeof(t->agent), "%s", e->agent);
         (void)snprintf(t->replica, sizeof(t->replica), "%s", e->replica);
     }
     put_phrase(&t->text, e);
+put_detail(t, e);
     t->last = *e;
-    return !t->text.failed;
+    return !t->text.failed && !t->detail.failed;
 }
 
 void task_events_end(struct task_events *t)
 {
     free(t->text.p);
+free(t->detail.p);
     *t = (struct task_events){0};
 }

@@ -1,0 +1,146 @@
+/* timeline_entry.c - see timeline_entry.h. Every text is "SUBJECT ACTION by AGENT: DETAIL". */
+#include "output/timeline_entry.h"
+
+#include "output/text.h"
+
+#include <inttypes.h>
+
+struct sentence {
+    const char *kind, *name, *action, *detail;
+    const char *member; /* the member of the entry that gets the name; NULL: none */
+    const char *id, *agent, *replica;
+    uint64_t time_ms;
+    bool passive; /* it happened by itself; the agent only noticed it */
+};
+
+static json_t *entry_of(struct sentence x)
+{
+    const char *agent = x.passive ? "" : x.agent;
+    json_t *text =
+        out_json_line("%s %s%s%s%s%s%s%s", x.kind, x.name, x.name[0] != '\0' ? " " : "", x.action,
+                      agent[0] != '\0' ? " by " : "", agent, x.detail[0] != '\0' ? ": " : "", x.detail);
+    json_t *entry = json_pack("{s:s,s:o,s:s,s:s,s:s,s:s,s:o}", "id", x.id, "time",
+                              out_json_time(x.time_ms), "kind", x.kind, "action", x.action, "agent",
+                              agent, "replica", x.replica, "text", text);
+    return x.member != NULL ? out_json_set(entry, x.member, json_string(x.name)) : entry;
+}
+
+/* --- records ---------------------------------------------------------------------------------- */
+
+static const struct {
+    const char *kind, *action;
+} event_words[] = {
+    [STRATA_SET] = {"fact", "set"},       [STRATA_UNSET] = {"fact", "unset"},
+    [STRATA_ADD] = {"fact", "extended"},  [STRATA_REMOVE] = {"fact", "reduced"},
+    [STRATA_COUNT] = {"fact", "counted"}, [STRATA_BEAT] = {"agent", "status set"},
+    [STRATA_SEEN] = {"copy", "updated"},  [STRATA_ACK] = {"fact", "overwrite acknowledged"},
+    [STRATA_EDIT] = {"file", "edited"},
+};
+
+json_t *out_entry_of_event(const strata_event *e)
+{
+    if (e->kind == STRATA_OP_OTHER)
+        return json_null();
+    char name[2 * STRATA_NAME_SIZE_MAX + 2];
+    struct out_excerpt detail = out_excerpt(e->changes != NULL ? e->changes : e->value);
+    struct sentence x = {event_words[e->kind].kind, name, event_words[e->kind].action, detail.text,
+        .id = e->id, .agent = e->agent, .replica = e->replica, .time_ms = e->time_ms};
+    (void)snprintf(name, sizeof name, "%s%s%s", e->entity, e->attribute[0] != '\0' ? " " : "",
+                   e->attribute);
+    if (e->kind == STRATA_COUNT) {
+        (void)snprintf(detail.text, sizeof detail.text, "%+" PRId64, e->delta);
+    } else if (e->kind == STRATA_SEEN) {
+        x.name = e->replica;
+        x.detail = "it received records";
+    } else if (strata_entity_kind(e->entity) == STRATA_ENTITY_DOCUMENT) {
+        x.kind = x.member = "file";
+        x.name = strchr(e->entity, ':') + 1;
+    }
+    if (e->entity[0] == '\0')
+        return entry_of(x);
+    return out_json_set(out_json_set(entry_of(x), "entity", json_string(e->entity)), "attribute",
+                        json_string(e->attribute));
+}
+
+json_t *out_entry_of_task(const struct task_events *t)
+{
+    if (t->text.n == 0)
+        return json_null();
+    json_auto_t *detail = out_json_text(t->detail.n > 0 ? t->detail.p : "", t->detail.n);
+    if (detail == NULL)
+        return NULL;
+    const char *kind = t->is_message ? "message" : "task";
+    return entry_of((struct sentence){kind, t->entity + 1, t->action != NULL ? t->action : "changed",
+        json_string_value(detail), .member = kind, .id = t->last.id, .agent = t->agent,
+        .replica = t->replica, .time_ms = t->last.time_ms});
+}
+
+/* --- the ledger ------------------------------------------------------------------------------- */
+
+/* Renewals are left out. So are the outcomes of tasks, because records repeat them. */
+static const struct command_words {
+    const char *command, *lease, *kind, *member, *action;
+} command_words[] = {
+    {"propose", "", "operation", "key", "proposed"},
+    {"approve", "", "operation", "key", "approved"},
+    {"reject", "", "operation", "key", "rejected"},
+    {"start", "", "operation", "key", "started"},
+    {"report", "", "operation", "key", "committed"},
+    {"refuse", "", "operation", "key", "ended without effect"},
+    {"lapse", "", "operation", "key", "ended without a report"},
+    {"expire", "", "operation", "key", "expired"},
+    {"reissue", "", "operation", "key", "reissued"},
+    {"settle", "", "operation", "key", "settled"},
+    {"again", "", "operation", "key", "allowed again"},
+    {"prune", "", "operation", "key", "pruned"},
+    {"lease-acquire", "claim", "task", "task", "claimed"},
+    {"lease-release", "claim", "task", "task", "released"},
+    {"lease-lapse", "claim", "task", "task", "lost its holder"},
+    {"lease-acquire", "lock", "lock", "key", "taken"},
+    {"lease-release", "lock", "lock", "key", "released"},
+    {"lease-lapse", "lock", "lock", "key", "lost its holder"},
+    {"lease-acquire", "agent", "agent", "key", "registered"},
+    {"lease-release", "agent", "agent", "key", "retired"},
+    {"reserve", "", "reservation", "file", "made"},
+    {"unreserve", "", "reservation", "file", "released"},
+    {"lease-lapse", "path", "reservation", "file", "expired"},
+    {"seal", "", "copy", NULL, "named as the next coordinator"},
+    {"generation", "", "copy", NULL, "made the coordinator"},
+    {"clear", "", "copy", NULL, "cleared of its doubt about unknown keys"},
+};
+
+static const struct command_words *words_of(const strata_command *k)
+{
+    for (size_t i = 0; i < sizeof command_words / sizeof command_words[0]; i++) {
+        const struct command_words *w = &command_words[i];
+        if (strcmp(w->command, k->command) == 0 &&
+            (w->lease[0] == '\0' || strcmp(w->lease, k->kind) == 0))
+            return w;
+    }
+    return NULL;
+}
+
+static const char *outcome_words(const char *outcome)
+{
+    return strcmp(outcome, "committed") == 0 ? "it happened; "
+           : strcmp(outcome, "failed") == 0  ? "it did not happen; "
+           : strcmp(outcome, "retry") == 0   ? "it may run again; "
+                                             : "";
+}
+
+json_t *out_entry_of_command(const strata_command *k)
+{
+    const struct command_words *w = words_of(k);
+    if (w == NULL || strcmp(k->verdict, "done") != 0)
+        return json_null();
+    char id[STRATA_NAME_SIZE_MAX + 64], detail[sizeof(struct out_excerpt) + 32];
+    bool numbered = strcmp(w->kind, "task") == 0 && k->key[0] == '#';
+    (void)snprintf(id, sizeof id, "%" PRIu64 ":%s:%s", k->position, k->command, k->key);
+    (void)snprintf(detail, sizeof detail, "%s%s", outcome_words(k->outcome),
+                   out_excerpt(k->evidence).text);
+    return entry_of((struct sentence){
+        w->kind, w->member != NULL ? k->key + numbered : k->successor, w->action, detail,
+        .member = w->member, .id = id, .agent = k->person[0] != '\0' ? k->person : k->agent,
+        .replica = "", .time_ms = k->time_ms,
+        .passive = out_ends_with(k->command, "lapse") || strcmp(k->command, "expire") == 0});
+}

@@ -1,0 +1,13 @@
+/* timeline_entry.h - what a record or a command of the ledger means, as an entry of the timeline.
+ * Each entry is a new reference, or NULL if memory ran out. JSON null means "nothing to tell". */
+#ifndef ST_OUTPUT_TIMELINE_ENTRY_H
+#define ST_OUTPUT_TIMELINE_ENTRY_H
+
+#include "output/json.h"
+#include "output/task_events.h"
+
+json_t *out_entry_of_event(const strata_event *e);
+json_t *out_entry_of_task(const struct task_events *t);
+json_t *out_entry_of_command(const strata_command *k);
+
+#endif

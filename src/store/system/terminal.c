@@ -1,0 +1,105 @@
+/* terminal.c - see terminal.h. The sequences are those of xterm, which today's terminals share. */
+#include "store/system/terminal.h"
+
+#include "store/system/file_io.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <sys/ioctl.h>
+#include <sys/select.h>
+#include <termios.h>
+#include <time.h>
+#include <unistd.h>
+
+/* The second screen, no cursor, no wrapping, and marks around pasted text. */
+#define ENTER "\033[?1049h\033[?25l\033[?7l\033[?2004h"
+#define LEAVE "\033[0m\033[?2004l\033[?7h\033[?25h\033[?1049l"
+
+static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGABRT, SIGSEGV, SIGTSTP, SIGWINCH};
+#define SIGNAL_COUNT (sizeof signals / sizeof signals[0])
+
+static struct sigaction earlier[SIGNAL_COUNT];
+static struct termios usual, single_keys;
+static volatile sig_atomic_t must_redraw;
+
+static void set_mode(const struct termios *mode, const char *sequence)
+{
+    (void)tcsetattr(STDIN_FILENO, TCSANOW, mode);
+    (void)st_fd_write(STDOUT_FILENO, st_str_of(sequence));
+}
+
+/* Lets the signal take its usual effect on a restored terminal. Only a suspension comes back. */
+static void on_signal(int number)
+{
+    struct sigaction ours, plain = {.sa_handler = SIG_DFL};
+    int error = errno;
+    must_redraw = 1;
+    if (number == SIGWINCH)
+        return;
+#ifndef ST_DEFECT_TERMINAL_NOT_RESTORED
+    set_mode(&usual, LEAVE);
+#endif
+    sigaction(number, &plain, &ours);
+    (void)raise(number);
+    sigaction(number, &ours, NULL);
+    set_mode(&single_keys, ENTER);
+    errno = error;
+}
+
+bool st_terminal_enter(void)
+{
+    struct sigaction action = {.sa_handler = on_signal, .sa_flags = SA_NODEFER | SA_RESTART};
+    if (!isatty(STDOUT_FILENO) || tcgetattr(STDIN_FILENO, &usual) != 0)
+        return false;
+    single_keys = usual;
+    single_keys.c_lflag &= ~(tcflag_t)(ICANON | ECHO | IEXTEN);
+    single_keys.c_cc[VMIN] = 1;
+    single_keys.c_cc[VTIME] = 0;
+    for (size_t i = 0; i < SIGNAL_COUNT; i++)
+        sigaction(signals[i], &action, &earlier[i]);
+    set_mode(&single_keys, ENTER);
+    return true;
+}
+
+void st_terminal_leave(void)
+{
+    set_mode(&usual, LEAVE);
+    for (size_t i = 0; i < SIGNAL_COUNT; i++)
+        sigaction(signals[i], &earlier[i], NULL);
+}
+
+void st_terminal_size(int *rows, int *columns)
+{
+    struct winsize size = {0};
+    (void)ioctl(STDOUT_FILENO, TIOCGWINSZ, &size);
+    *rows = size.ws_row > 0 ? size.ws_row : 24;
+    *columns = size.ws_col > 0 ? size.ws_col : 80;
+}
+
+/* Not poll(): on macOS, it fails on terminals. */
+int st_terminal_read(int ms)
+{
+    struct timeval wait = {ms / 1000, (suseconds_t)(ms % 1000) * 1000};
+    unsigned char byte;
+    fd_set input;
+    FD_ZERO(&input);
+    FD_SET(STDIN_FILENO, &input);
+    int ready = must_redraw ? 0 : select(STDIN_FILENO + 1, &input, NULL, NULL, &wait);
+    if (must_redraw) {
+        must_redraw = 0;
+        return ST_TERMINAL_REDRAW;
+    }
+    if (ready == 0 || (ready < 0 && errno == EINTR))
+        return ST_TERMINAL_IDLE;
+    return ready > 0 && read(STDIN_FILENO, &byte, 1) == 1 ? byte : ST_TERMINAL_GONE;
+}
+
+struct st_local_time st_local_time(uint64_t ms)
+{
+    struct st_local_time out = {""};
+    time_t seconds = (time_t)(ms / 1000);
+    struct tm parts;
+    if (localtime_r(&seconds, &parts) != NULL)
+        (void)strftime(out.text, sizeof out.text, "%Y-%m-%d %H:%M:%S", &parts);
+    return out;
+}

@@ -1,0 +1,22 @@
+/* terminal.h - the whole screen of the terminal on standard input and output, and local time. */
+#ifndef ST_TERMINAL_H
+#define ST_TERMINAL_H
+
+#include "core/base.h"
+
+/* Switches to the second screen, and reads single keys. The terminal is restored by
+ * st_terminal_leave(), by each signal that ends the process, and while the process is suspended. */
+bool st_terminal_enter(void);
+void st_terminal_leave(void);
+void st_terminal_size(int *rows, int *columns);
+
+enum { ST_TERMINAL_IDLE = -1, ST_TERMINAL_REDRAW = -2, ST_TERMINAL_GONE = -3 };
+/* Waits at most `ms` for a byte. REDRAW: the size has changed, or the process has resumed. */
+int st_terminal_read(int ms);
+
+struct st_local_time {
+    char text[32]; /* "2026-11-23 23:51:32" */
+};
+struct st_local_time st_local_time(uint64_t ms);
+
+#endif
