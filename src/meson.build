@@ -29,6 +29,7 @@ core_sources = files(
   'core/work.c',
   'core/ledger/claim_rules.c',
   'core/ledger/command.c',
+  'core/ledger/description.c',
   'core/ledger/glob.c',
   'core/ledger/lease_rules.c',
   'core/ledger/operation_rules.c',
@@ -175,11 +176,13 @@ library_sources = files(
   'lib/ledger/claims.c',
   'lib/ledger/coordinator.c',
   'lib/ledger/holdings.c',
+  'lib/ledger/kept_output.c',
   'lib/ledger/lease_renewal.c',
   'lib/ledger/ledger_access.c',
   'lib/ledger/locks.c',
   'lib/ledger/operations.c',
   'lib/ledger/operations_decide.c',
+  'lib/ledger/operations_describe.c',
   'lib/ledger/operations_read.c',
   'lib/ledger/reservations.c',
   'lib/tasks/agent_news.c',
@@ -203,6 +206,7 @@ library_sources = files(
 )
 
 program_sources = files(
+  'output/evidence.c',
   'output/json.c',
   'output/once_advice.c',
   'output/prime.c',
@@ -277,6 +281,7 @@ program_sources = files(
   'cli/ledger/cmd_once.c',
   'cli/ledger/cmd_op.c',
   'cli/ledger/cmd_op_steps.c',
+  'cli/ledger/cmd_output.c',
   'cli/ledger/cmd_reserve.c',
   'cli/operator/cmd_log.c',
   'cli/operator/cmd_pending.c',

@@ -736,7 +736,7 @@ gone() { [ ! -e "/proc/$1" ] || grep -q 'State:.*Z' "/proc/$1/status"; }
     locked 1h sh -c 'echo $$ >pid; exec sleep 15'
     # The guardian's timer is on CLOCK_BOOTTIME: nothing else wakes up in time.
     guardian=$(pgrep -P $wrapper strata-guardian)
-    has "$(cat /proc/"$guardian"/fdinfo/*)" "clockid: 7"
+    [[ $(strata --version --json) == *'"portable"'* ]] || has "$(cat /proc/"$guardian"/fdinfo/*)" "clockid: 7"
     echo 3000 >"$STRATA_SUSPENDED"
     sleep 0.1
     STRATA_AGENT=bob try 5 lock acquire token

@@ -97,6 +97,10 @@ static enum st_code memory_append(struct st_order *o, const struct st_entry *e,
 {
     struct memory_place *p = place_of(o);
     pthread_mutex_lock(&p->lock);
+    if (e->after != NULL && e->after->number != p->count) {
+        pthread_mutex_unlock(&p->lock);
+        return st_fail(&o->fault, ST_CONFLICT, "another entry came first");
+    }
     if (p->count == p->cap) {
         p->cap = p->cap == 0 ? 1024 : p->cap * 2;
         p->entries = realloc(p->entries, p->cap * sizeof *p->entries);

@@ -56,7 +56,14 @@ typedef struct strata_op_request {
     uint64_t term_ms; /* 0: the caller holds `executor` until it reports. Else it may exit, and
                        * counts as alive for this long after each call */
     bool only_grant;  /* do not start it yet: strata_op_start() before the call is made */
+    /* For strata_op_describe(); each may be NULL. Without a command, none of them is recorded. */
+    const char *command; /* the action, for people; "": it is private */
+    const char *directory;
+    const char *task; /* NULL: the task that the agent claimed last and still holds */
 } strata_op_request;
+
+/* What the ledger keeps of a command: more than a person reads before a decision. Bytes. */
+#define STRATA_OP_COMMAND_SIZE_MAX 16384
 
 enum {
     STRATA_OP_RUN = 1,  /* do it now, with the token */
@@ -95,6 +102,11 @@ int strata_op_refuse(strata *s, const char *key, uint64_t token, const char *pro
 /* The outcome is not known and will not be: the operation is in doubt from now on. */
 int strata_op_abandon(strata *s, const char *key, uint64_t token, int executor);
 
+/* If the last run ended with strata_op_refuse(), lets strata_op_begin() start a new run. That run
+ * needs its own approval. STRATA_CONFLICT: it ended in another way or before the coordinator moved,
+ * or another caller was faster. */
+int strata_op_retry(strata *s, const char *key);
+
 /* STRATA_NOT_FOUND. An operation whose process has died shows as in doubt. */
 int strata_op_get(strata *s, const char *key, strata_operation *out);
 int strata_op_each(strata *s, int state, const char *after, size_t limit,
@@ -115,6 +127,42 @@ int strata_op_checked(strata *s, const char *key, const char *evidence, const vo
 /* Forgets the results of operations that ended more than older_than_ms ago. Their keys stay
  * known, so they do not run again. *count: how many. */
 int strata_op_prune(strata *s, uint64_t older_than_ms, uint64_t *count);
+
+/* --- evidence --------------------------------------------------------------------------------- */
+
+/* From the request of the last run or, before any, the first request. Unknown texts are "". */
+typedef struct strata_op_description {
+    const char *command, *directory, *task, *agent;
+} strata_op_description;
+
+/* Lends *out. */
+int strata_op_describe(strata *s, const char *key, const strata_op_description **out);
+/* Here and below, a task's name is its strata_task.id. */
+int strata_op_each_of_task(strata *s, const char *task,
+                           int (*visit)(void *arg, const strata_operation *o), void *arg);
+
+/* The kept end of a command's output: about a thousand lines. Bytes. */
+#define STRATA_OUTPUT_SIZE_MAX 65536
+/* A copy keeps at most so many outputs of successes, and as many others: 200 MB at worst. */
+#define STRATA_OUTPUTS_MAX 1000
+
+enum { STRATA_OUTPUT_OPERATION, STRATA_OUTPUT_TASK };
+
+typedef struct strata_output {
+    const char *text; /* any bytes; lent */
+    size_t size;
+    uint64_t total; /* bytes that were printed; 0: this copy has none */
+} strata_output;
+
+/* `name` is a key or a task. The command may still run. */
+int strata_output_read(strata *s, int kind, const char *name, strata_output *out);
+
+/* Keeps the output of one run, behind that of earlier runs that did not succeed. A full disk only
+ * causes a notice. Without memory the writer is NULL, which the other calls ignore. */
+typedef struct strata_output_writer strata_output_writer;
+strata_output_writer *strata_output_begin(strata *s, int kind, const char *name);
+void strata_output_add(strata_output_writer *w, const void *bytes, size_t size);
+void strata_output_end(strata_output_writer *w, bool succeeded); /* frees it */
 
 /* --- the coordinator -------------------------------------------------------------------------- */
 

@@ -34,6 +34,7 @@ extern const struct cli_command cli_watch_commands[];
 extern const struct cli_command cli_sync_commands[];
 extern const struct cli_command cli_completion_commands[];
 extern const struct cli_command cli_help_commands[];
+extern const struct cli_command cli_output_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -70,6 +71,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_sync_commands,
     cli_completion_commands,
     cli_help_commands,
+    cli_output_commands,
     NULL,
 };
 /* clang-format on */

@@ -12,7 +12,7 @@
  *     directory, an elected leader, a lease in etcd. Called before every submit.
  *   - append: orders an entry; a crash may still lose it. ST_OUTCOME_UNKNOWN, ST_TIMEOUT: it may be
  *     ordered all the same (a leader that lost its office, a connection that broke). Every other
- *     code: it is not, and never will be.
+ *     code: it is not, and never will be. ST_CONFLICT: the tail is not the entry's `after`.
  *   - wait: waits until the marked entry is durable. ST_OUTCOME_UNKNOWN, ST_TIMEOUT.
  *   - answer: waits until the entry is applied, and returns the results of its commands. They may
  *     leave the process only after wait().
@@ -48,6 +48,11 @@
  * NUL. */
 #define ST_PLACE_SIZE 96
 
+/* Names an entry. Number 0 means none. */
+struct st_mark {
+    uint64_t epoch, number;
+};
+
 struct st_entry {
     struct st_str agent;
     uint64_t incarnation;
@@ -56,11 +61,7 @@ struct st_entry {
     uint64_t place;                /* its position in the engine, for each(); never 0 */
     /* The result of each command, set by each(). NULL if the engine no longer has them. */
     const struct st_ledger_result *results;
-};
-
-/* Names an entry while a process waits for it. Number 0 means none. */
-struct st_mark {
-    uint64_t epoch, number;
+    const struct st_mark *after; /* for append(): the required tail; NULL: any */
 };
 
 struct st_order_machine {

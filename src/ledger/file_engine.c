@@ -101,6 +101,28 @@ static enum st_code apply_record(void *ctx, const struct st_kv *kv, const struct
 
 /* --- ordering --------------------------------------------------------------------------------- */
 
+static enum st_code file_tail(struct st_order *o, struct st_mark *out)
+{
+    struct st_file *f = st_file_of(o);
+    struct st_tail tail;
+    if (st_log_tail(&f->log, &tail) != ST_OK)
+        return log_fault(f);
+    *out = (struct st_mark){st_log_writer(&f->log).epoch, tail.counter};
+    return ST_OK;
+}
+
+/* Needs the append lock. */
+static enum st_code check_tail(struct st_order *o, struct st_mark required)
+{
+    struct st_mark tail = {0};
+    enum st_code code = file_tail(o, &tail);
+#ifndef ST_DEFECT_APPEND_AFTER_ANY
+    if (code == ST_OK && (tail.epoch != required.epoch || tail.number != required.number))
+        return st_fail(&o->fault, ST_CONFLICT, "another entry came first");
+#endif
+    return code;
+}
+
 static enum st_code file_append(struct st_order *o, const struct st_entry *e, struct st_mark *mark)
 {
     struct st_file *f = st_file_of(o);
@@ -110,10 +132,14 @@ static enum st_code file_append(struct st_order *o, const struct st_entry *e, st
         ops[i] = (struct st_op){.kind = ST_OP_UNKNOWN, .raw = e->commands[i]};
     struct st_record r = {
         .agent = e->agent, .incarnation = e->incarnation, .ops = ops, .op_count = e->count};
-    if (st_log_write(&f->log, &r, false) != ST_OK)
+    if (st_log_lock(&f->log) != ST_OK)
         return log_fault(f);
+    enum st_code code = e->after != NULL ? check_tail(o, *e->after) : ST_OK;
+    if (code == ST_OK && st_log_append(&f->log, &r, (struct st_hlc){0}) != ST_OK)
+        code = log_fault(f);
+    st_log_unlock(&f->log);
     *mark = mark_of(&r);
-    return ST_OK;
+    return code;
 }
 
 static enum st_code file_wait(struct st_order *o, struct st_mark mark)
@@ -122,16 +148,6 @@ static enum st_code file_wait(struct st_order *o, struct st_mark mark)
     if (mark.number == 0)
         return ST_OK;
     return st_log_wait_durable(&f->log, mark.epoch, mark.number) == ST_OK ? ST_OK : log_fault(f);
-}
-
-static enum st_code file_tail(struct st_order *o, struct st_mark *out)
-{
-    struct st_file *f = st_file_of(o);
-    struct st_tail tail;
-    if (st_log_tail(&f->log, &tail) != ST_OK)
-        return log_fault(f);
-    *out = (struct st_mark){st_log_writer(&f->log).epoch, tail.counter};
-    return ST_OK;
 }
 
 /* --- answers ---------------------------------------------------------------------------------- */

@@ -148,7 +148,7 @@ enum st_code st_ledger_hold_to(struct st_ledger *s, uint64_t generation, uint64_
 static enum st_code decide_command(struct st_ledger *s, struct st_command *c, const char *what)
 {
     struct st_ledger_result result = {0};
-    enum st_code code = st_ledger_order(s, ST_STR(""), 0, c, 1, &result);
+    enum st_code code = st_ledger_order(s, (struct st_entry){.agent = ST_STR("")}, c, 1, &result);
     if (code == ST_OK && result.verdict != ST_VERDICT_DONE)
         code = st_fail(s->fault, ST_CONFLICT, "the %s was refused (%s)", what,
                        st_verdict_name(result.verdict));

@@ -258,9 +258,8 @@ static enum st_code encode(struct st_ledger *s, struct st_command *commands, siz
     return ST_OK;
 }
 
-enum st_code st_ledger_order(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
-                             struct st_command *commands, size_t count,
-                             struct st_ledger_result *results)
+enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_command *commands,
+                             size_t count, struct st_ledger_result *results)
 {
     struct st_order *o = s->order;
     struct st_str raw[ST_ENTRY_COMMANDS_MAX];
@@ -269,8 +268,8 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_str agent, uint64_t 
     enum st_code code = encode(s, commands, count, raw);
     if (code != ST_OK)
         return code;
-    struct st_entry e = {
-        .agent = agent, .incarnation = incarnation, .commands = raw, .count = count};
+    e.commands = raw;
+    e.count = count;
     code = o->engine->append(o, &e, &mark);
     if (code != ST_OK)
         return code;
@@ -307,13 +306,41 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
     if (code != ST_OK)
         return code;
     memcpy(all + due, commands, count * sizeof *commands);
-    code = st_ledger_order(s, agent, incarnation, all, due + count, verdicts);
+    struct st_entry e = {.agent = agent, .incarnation = incarnation};
+    code = st_ledger_order(s, e, all, due + count, verdicts);
     if (code != ST_OK)
         return code;
     memcpy(results, verdicts + due, count * sizeof *results);
     if (results[0].verdict == ST_VERDICT_SEALED && st_ledger_elsewhere(s) == ST_UNAVAILABLE)
         return ST_UNAVAILABLE;
     return ST_OK;
+}
+
+/* A try fails only if another entry arrives during its short read. */
+#define CONDITION_TRIES 1000
+
+enum st_code st_ledger_submit_if(struct st_ledger *s, st_ledger_condition *condition, void *arg,
+                                 struct st_command *c, struct st_ledger_result *result)
+{
+    struct st_mark tail;
+    struct st_entry e = {.agent = c->agent, .incarnation = c->incarnation, .after = &tail};
+    *result = (struct st_ledger_result){.verdict = ST_VERDICT_REFUSED};
+    for (int i = 0; i < CONDITION_TRIES; i++) {
+        bool holds = false;
+        enum st_code code = st_ledger_decides(s);
+        if (code == ST_OK)
+            code = s->order->engine->tail(s->order, &tail); /* the read includes it */
+        if (code == ST_OK)
+            code = st_ledger_peek(s);
+        if (code == ST_OK)
+            code = st_ledger_end_with(s, condition(arg, &s->rules, &holds));
+        if (code == ST_OK && holds)
+            code = st_ledger_order(s, e, c, 1, result);
+        if (code != ST_CONFLICT)
+            return code;
+    }
+    st_fail(s->fault, ST_TIMEOUT, "the ledger is too busy; nothing was recorded");
+    return st_hint(s->fault, "try again");
 }
 
 /* --- verifying and listing -------------------------------------------------------------------- */

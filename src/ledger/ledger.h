@@ -77,6 +77,13 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
                               struct st_command *commands, size_t count,
                               struct st_ledger_result *results);
 
+typedef enum st_code st_ledger_condition(void *arg, struct st_rules *rules, bool *holds);
+/* Submits one command in the name of its agent, if the condition holds right before it. Otherwise
+ * nothing is recorded, and the verdict is REFUSED. This adds a guard without a new rule, so that
+ * earlier versions reach the same state. */
+enum st_code st_ledger_submit_if(struct st_ledger *s, st_ledger_condition *condition, void *arg,
+                                 struct st_command *c, struct st_ledger_result *result);
+
 /* Begins a read of the state after everything ordered before the call, all of it durable. */
 enum st_code st_ledger_begin(struct st_ledger *s);
 /* Like st_ledger_begin(), but does not wait for durability. Use it only to choose which commands to

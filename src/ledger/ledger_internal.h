@@ -33,10 +33,10 @@ struct st_ledger {
 enum st_code st_ledger_end_with(struct st_ledger *s, enum st_code code);
 /* The head at a position. ST_NOT_FOUND: the ledger is shorter. */
 enum st_code st_ledger_head_at(struct st_ledger *s, uint64_t position, char out[ST_HEAD_SIZE]);
-/* Encodes and orders the commands, and waits. Does not check the role, and adds no expiries. */
-enum st_code st_ledger_order(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
-                             struct st_command *commands, size_t count,
-                             struct st_ledger_result *results);
+/* Encodes and orders the commands as the entry `e`, and waits.
+ * Does not check the role, and adds no expiries. */
+enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_command *commands,
+                             size_t count, struct st_ledger_result *results);
 /* If the ledger names another place, returns ST_UNAVAILABLE with a fault that names it. Else
  * ST_OK. */
 enum st_code st_ledger_elsewhere(struct st_ledger *s);

@@ -79,6 +79,7 @@ int tool_once_begin(struct mcp_call *call)
         .key = key,
         .parameters = what,
         .parameters_size = strlen(what),
+        .command = what,
         .op_class = class_of(mcp_text(call, "class")),
         .needs_approval = json_is_true(mcp_argument(call, "needs_approval")),
     };

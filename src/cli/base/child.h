@@ -37,6 +37,7 @@ struct child {
     bool silent; /* with keep: do not pass it on */
     /* Bytes to keep of standard output, and of standard error; 0: both go straight through. */
     size_t keep;
+    strata_output_writer *output; /* with keep: gets both streams; may be NULL */
     /* out */
     bool timed_out;
     struct st_buf out, err;

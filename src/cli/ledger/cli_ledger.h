@@ -3,14 +3,21 @@
 #define ST_CLI_LEDGER_H
 
 #include "cli/base/cli.h"
+#include "output/evidence.h"
 
-/* What `once` and `op begin` share: --key, --class, --valid-for, --needs-approval. */
-strata_op_request cli_op_request(struct cli *c);
+/* What `once` and `op begin` share: --key, --class, --valid-for, --needs-approval, --private.
+ * `command` describes the action. */
+strata_op_request cli_op_request(struct cli *c, const char *command);
+extern const struct cli_option opt_private;
 /* --token. `list`: the command that shows the token; NULL: none. */
 uint64_t cli_token(struct cli *c, const char *list);
 /* --result of an operation; a long result is cut, with a warning. */
 struct st_str cli_result(struct cli *c);
-json_t *cli_json_operation(const strata_operation *o);
+#define cli_json_operation out_json_operation
+/* Prints the data, or the error if `code` is not STRATA_OK. Takes the data. */
+int cli_json_or_fail(struct cli *c, int code, json_t *data);
+/* Prints lines that a command wrote, with control characters spelled out. */
+void cli_put_output(struct st_str text);
 /* One line about an operation. */
 void cli_put_operation(const strata_operation *o);
 /* Ends a command about a lock or reservation. With --json, prints the first argument as the member
@@ -20,6 +27,8 @@ int cli_held(struct cli *c, int code, const char *what, uint64_t token, bool hel
 bool cli_is_refused(const struct cli *c, const strata_reservation *r);
 /* Warns if the reservation belongs to another work tree. */
 void cli_warn_elsewhere(struct cli *c, const strata_reservation *r);
+/* Whether cli_need_person() would accept the caller. */
+bool cli_is_person(void);
 /* Refuses (exit 4) where the environment says that an agent is calling, or without a terminal; else
  * returns --by, or the user's name. */
 const char *cli_need_person(struct cli *c);

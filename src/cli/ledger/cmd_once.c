@@ -12,6 +12,7 @@
 #include "output/once_advice.h"
 #include "store/system/alloc.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -23,6 +24,17 @@ static const struct cli_option opt_nothing_on = {"--nothing-happened-on", 0, "ST
 static const struct cli_option opt_check = {
     "--check", 0, "COMMAND",
     "with --class queryable: a shell command that exits with 0 if the action happened", 0};
+
+static const struct cli_option opt_retries = {
+    "--retry", 0, "N", "run it again if nothing happened, up to N more times in this call", 0};
+static const struct cli_option opt_retry_pause = {
+    "--retry-in", 0, "DURATION", "the pause before the first retry (default: 1s)", 0};
+
+/* With the default pauses, this many retries take most of a day. */
+#define RETRIES_MAX      1000
+#define PAUSE_MS_DEFAULT 1000
+/* Pauses double until they reach this: a service that is back should not wait much longer. */
+#define PAUSE_MS_LONG 60000
 
 /* Interval between checks of another process's run. Milliseconds. */
 #define POLL_MS 50
@@ -39,6 +51,7 @@ struct once {
     strata_op_request request;
     int class;               /* as the ledger has it: from the first caller */
     bool means_nothing[256]; /* by exit status */
+    bool refused;            /* our last run ended with such a status, and that is recorded */
 };
 
 /* --- arguments -------------------------------------------------------------------------------- */
@@ -54,6 +67,24 @@ static void read_nothing(struct once *o, char *list)
     }
     if (o->means_nothing[0])
         cli_usage(o->c, "exit status 0 means that it happened");
+}
+
+/* The command as a person would type it in a shell. */
+static const char *command_text(struct cli *c)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
+    for (size_t i = 0; i < c->arg_count; i++) {
+        const char *word = c->args[i];
+        bool plain = word[0] != '\0';
+        for (const char *p = word; *p != '\0'; p++)
+            plain = plain && (isalnum((unsigned char)*p) || strchr("_-./:@%+=,", *p) != NULL);
+        st_buf_add_text(&text, plain ? " " : " '");
+        for (; *word != '\0'; word++)
+            st_buf_add_str(&text, *word == '\'' ? ST_STR("'\\''") : (struct st_str){word, 1});
+        st_buf_add_text(&text, plain ? "" : "'");
+    }
+    cli_need_memory(!text.failed);
+    return cli_format(c, "%.*s", (int)text.n - 1, text.p + 1);
 }
 
 /* --- the kept result -------------------------------------------------------------------------- */
@@ -149,6 +180,7 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
     if (o->means_nothing[(uint8_t)p->status]) {
         code = strata_op_refuse(c->s, o->key, token, cli_format(c, "exit status %d", p->status),
                                 executor);
+        o->refused = code == STRATA_OK && p->forwarded == 0;
     } else {
         struct st_buf result = result_make(c, child);
         if (result.failed) {
@@ -173,8 +205,10 @@ static int run(struct once *o, uint64_t token, int executor)
         .process = {.argv = o->c->args, .environment = {environment}, .inherit_fd = executor},
         .timeout_ms = cli_ms(o->c, &opt_timeout, 0),
         .keep = CHILD_KEEP_ONCE,
+        .output = strata_output_begin(o->c->s, STRATA_OUTPUT_OPERATION, o->key),
     };
-    child_run(o->c, &child);
+    bool succeeded = child_run(o->c, &child);
+    strata_output_end(child.output, succeeded);
     int status = finish(o, token, executor, &child);
     child_release(&child);
     return status;
@@ -187,6 +221,11 @@ static int answered(struct once *o, const strata_op_answer *a)
     if (a->answer == STRATA_OP_REPLAY)
         return replay(o, &a->operation);
     struct once_advice advice = once_advice(o->key, a);
+    if (a->answer == STRATA_OP_ENDED && cli_given(o->c, &opt_nothing_on) &&
+        !cli_given(o->c, &opt_retries))
+        advice.next =
+            cli_format(o->c, "if the command itself said so, --retry 3 runs it again; otherwise %s",
+                       advice.next);
     bool later = a->answer == STRATA_OP_BUSY || a->answer == STRATA_OP_APPROVAL;
     int code = a->answer == STRATA_OP_DOUBT ? STRATA_OUTCOME_UNKNOWN
                : later                      ? STRATA_TIMEOUT
@@ -217,8 +256,8 @@ static bool checked(struct once *o)
 static int once_run(struct once *o)
 {
     uint64_t start = st_clock_ms(ST_CLOCK_BOOT), wait_ms = cli_ms(o->c, &opt_wait, UINT64_MAX);
-    bool asked = !cli_given(o->c, &opt_check);
-    for (;;) {
+    bool asked = !cli_given(o->c, &opt_check), may_retry = cli_given(o->c, &opt_retries);
+    for (uint32_t retried_run = 0;;) {
         strata_op_answer a;
         int code = strata_op_begin(o->c->s, &o->request, &a);
         if (code != STRATA_OK)
@@ -226,6 +265,13 @@ static int once_run(struct once *o)
         o->class = a.operation.op_class;
         if (a.answer == STRATA_OP_RUN)
             return run(o, a.token, a.executor);
+        if (a.answer == STRATA_OP_ENDED && may_retry && a.operation.runs != retried_run) {
+            retried_run = a.operation.runs;
+            code = strata_op_retry(o->c->s, o->key);
+            if (code != STRATA_OK && code != STRATA_CONFLICT)
+                return cli_fail(o->c, code);
+            continue;
+        }
         if (a.answer == STRATA_OP_DOUBT && !asked) {
             asked = true;
             if (checked(o))
@@ -243,9 +289,31 @@ static int once_run(struct once *o)
     }
 }
 
+static int once_with_retries(struct once *o, uint64_t retries)
+{
+    uint64_t pause_ms = cli_ms(o->c, &opt_retry_pause, PAUSE_MS_DEFAULT);
+    for (uint64_t retry = 1;; retry++) {
+        o->refused = false;
+        int status = once_run(o);
+        if (!o->refused || retry > retries)
+            return status;
+        cli_note(o->c, "nothing happened (exit status %d); retry %" PRIu64 " of %" PRIu64 " in %s",
+                 status, retry, retries, cli_span(pause_ms).text);
+        st_sleep_ms(pause_ms);
+        pause_ms *= pause_ms < PAUSE_MS_LONG ? 2 : 1;
+    }
+}
+
 static int cmd_once(struct cli *c)
 {
-    struct once o = {.c = c, .key = cli_value(c, &opt_key), .request = cli_op_request(c)};
+    struct once o = {
+        .c = c, .key = cli_value(c, &opt_key), .request = cli_op_request(c, command_text(c))};
+    uint64_t retries = cli_number(c, "--retry", cli_value(c, &opt_retries), RETRIES_MAX);
+    if (cli_given(c, &opt_retries) && !cli_given(c, &opt_nothing_on))
+        cli_usage(c,
+                  "--retry needs --nothing-happened-on: which exit status makes a new run safe?");
+    if (cli_given(c, &opt_retry_pause) && !cli_given(c, &opt_retries))
+        cli_usage(c, "--retry-in is for --retry");
     if (cli_given(c, &opt_nothing_on))
         read_nothing(&o, cli_format(c, "%s", cli_value(c, &opt_nothing_on)));
     if (cli_given(c, &opt_check) && o.request.op_class != STRATA_QUERYABLE)
@@ -262,7 +330,7 @@ static int cmd_once(struct cli *c)
         st_buf_add(&parameters, c->args[i], strlen(c->args[i]) + 1);
     o.request.parameters = parameters.p;
     o.request.parameters_size = parameters.n;
-    int status = parameters.failed ? cli_fail(c, STRATA_NO_MEMORY) : once_run(&o);
+    int status = parameters.failed ? cli_fail(c, STRATA_NO_MEMORY) : once_with_retries(&o, retries);
     st_buf_release(&parameters);
     return status;
 }
@@ -271,12 +339,18 @@ static int cmd_once(struct cli *c)
 const struct cli_command cli_once_commands[] = {
     {"once", "-- COMMAND [ARGUMENT ...]", 1, 4096,
      {&opt_key, &opt_class, &opt_valid_for, &opt_timeout, &opt_needs_approval, &opt_nothing_on,
-      &opt_check},
+      &opt_retries, &opt_retry_pause, &opt_check, &opt_private},
      "run a command at most once, across all agents and restarts",
      "The first caller of a key runs the command. While it runs, other callers wait; --wait "
      "limits that. As long as the result is kept, later callers get the same output and exit "
      "status, byte for byte. Strata keeps up to 64,512 bytes each of standard output and standard "
      "error. The command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
+     "`strata op show` has the command and its last output. The command goes into the ledger, and "
+     "from there to other copies; --private leaves it out.\n\n"
+     "If a run exits with a status of --nothing-happened-on, --retry starts a new run under the "
+     "same key. The pauses double, up to about a minute. The earlier run may be that of an "
+     "earlier call: then --retry 0 runs it one more time. What a person rejected stays rejected, "
+     "and each run needs its own approval.\n\n"
      "If the process dies while the command runs, the outcome is unknown, and the operation is in "
      "doubt. It does not run again until a person finds out what happened and runs `strata op "
      "settle`.\n\n"
@@ -287,8 +361,8 @@ const struct cli_command cli_once_commands[] = {
      "The exit status is the command's own. Strata's own statuses are 110 higher than usual: 113 "
      "the key stands for another action, 115 timed out, 116 unavailable, 117 in doubt.",
      {{"strata once --key deploy-42 -- ./deploy.sh staging", "deploys once"},
-      {"strata once --key mail-7 --nothing-happened-on 75 -- ./send-mail 7",
-       "exit 75 means that nothing was sent"},
+      {"strata once --key mail-7 --nothing-happened-on 75 --retry 3 -- ./send-mail 7",
+       "exit 75 means that nothing was sent: try again"},
       {"strata once --key pay-9 --needs-approval -- ./pay 9", "a person approves first"}},
      cmd_once, CLI_WRAPS},
     {0},

@@ -10,49 +10,23 @@
 static const struct cli_option opt_state = {
     "--state", 0, "proposed|granted|executing|committed|failed|expired|in_doubt",
     "only operations in this state", 0};
+static const struct cli_option opt_of_task = {"--task", 0, "TASK",
+                                              "only the operations of this task", 0};
 static const struct cli_option opt_outcome = {
     "--outcome", 0, "committed|failed|retry",
     "committed: it happened; failed: it did not; retry: it did not, and should run again", 0};
 
+/* Lines of output in `op show`: with the rest, they fit a screen. */
+#define LINES_SHOWN 15
+
 /* --- printing --------------------------------------------------------------------------------- */
 
-/* Bytes that are no text, exactly (RFC 4648). */
-static json_t *json_base64(const unsigned char *p, size_t n)
+int cli_json_or_fail(struct cli *c, int code, json_t *data)
 {
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    char *text = malloc((n + 2) / 3 * 4 + 1);
-    size_t size = 0;
-    for (size_t i = 0; text != NULL && i < n; i += 3) {
-        size_t left = n - i;
-        unsigned three = (unsigned)p[i] << 16 | (left > 1 ? (unsigned)p[i + 1] << 8 : 0) |
-                         (left > 2 ? p[i + 2] : 0);
-        text[size++] = digits[three >> 18];
-        text[size++] = digits[three >> 12 & 63];
-        text[size++] = left > 1 ? digits[three >> 6 & 63] : '=';
-        text[size++] = left > 2 ? digits[three & 63] : '=';
-    }
-    json_t *value = text != NULL ? json_stringn(text, size) : NULL;
-    free(text);
-    return value;
-}
-
-json_t *cli_json_operation(const strata_operation *o)
-{
-    json_t *j =
-        json_pack("{s:s,s:s,s:s,s:I,s:i,s:i,s:s,s:b,s:b,s:b,s:o,s:o,s:o,s:s,s:s}", "key", o->key,
-                  "state", strata_op_state_name(o->state), "class", once_classes[o->op_class & 3],
-                  "token", (json_int_t)o->token, "attempts", (int)o->attempts, "runs", (int)o->runs,
-                  "holder", o->holder, "needs_approval", o->needs_approval, "approved", o->approved,
-                  "alive", (int)o->alive, "proposed_at", out_json_time(o->proposed_ms),
-                  "started_at", out_json_time(o->started_ms), "ended_at",
-                  out_json_time(o->ended_ms), "evidence", o->evidence, "person", o->person);
-    /* If the result is not UTF-8, the text is lossy, and Base64 has the bytes. */
-    json_t *text =
-        o->state == STRATA_OP_COMMITTED ? json_stringn(o->result, o->result_size) : json_null();
-    j = out_json_set(j, "result_base64",
-                     text == NULL ? json_base64(o->result, o->result_size) : json_null());
-    return out_json_set(j, "result",
-                        text != NULL ? text : out_json_text(o->result, o->result_size));
+    if (code == STRATA_OK)
+        return cli_json(c, data);
+    json_decref(data);
+    return cli_fail(c, code);
 }
 
 void cli_put_operation(const strata_operation *o)
@@ -83,9 +57,26 @@ static int visit_operation(void *arg, const strata_operation *o)
         return 1;
     }
     if (c->json)
-        return cli_append(c->list, cli_json_operation(o));
+        return cli_append(c->list, out_json_operation(o));
     cli_put_operation(o);
     return 0;
+}
+
+static int visit_of_task(void *arg, const strata_operation *o)
+{
+    const char *state = cli_value(arg, &opt_state), *after = cli_value(arg, &opt_after);
+    bool wanted = (state == NULL || strcmp(state, strata_op_state_name(o->state)) == 0) &&
+                  (after == NULL || strcmp(o->key, after) > 0);
+    return wanted ? visit_operation(arg, o) : 0;
+}
+
+static int list_of_task(struct cli *c)
+{
+    strata_task t;
+    int code = strata_task_get(c->s, cli_value(c, &opt_of_task), &t);
+    return code == STRATA_OK
+               ? strata_op_each_of_task(c->s, cli_format(c, "%s", t.id), visit_of_task, c)
+               : code;
 }
 
 static int cmd_op_list(struct cli *c)
@@ -102,13 +93,39 @@ static int cmd_op_list(struct cli *c)
         status = cli_known_here(c, false);
     if (status != 0)
         return status;
-    int code = strata_op_each(c->s, state, cli_value(c, &opt_after), 0, visit_operation, c);
+    int code = cli_given(c, &opt_of_task)
+                   ? list_of_task(c)
+                   : strata_op_each(c->s, state, cli_value(c, &opt_after), 0, visit_operation, c);
+    for (size_t i = 0; code == STRATA_OK && i < json_array_size(c->list); i++)
+        code = out_add_description(c->s, json_array_get(c->list, i));
     return cli_listed(c, code, NULL, "no operations");
 }
 
-static void put_in_full(const strata_operation *o)
+static void put_member(const json_t *object, const char *key, const char *label)
+{
+    const json_t *text = json_object_get(object, key);
+    if (json_string_length(text) > 0)
+        cli_line("%s: %s", label, json_string_value(text));
+}
+
+static void put_last_lines(const json_t *output)
+{
+    const char *text = json_string_value(output);
+    size_t size = json_string_length(output), start = size;
+    for (int lines = 0; start > 0 && (text[start - 1] != '\n' || lines++ < LINES_SHOWN);)
+        start--;
+    if (size > 0)
+        cli_line("its last output%s:", start > 0 ? " (`strata op output` has more)" : "");
+    cli_put_output((struct st_str){text + start, size - start});
+}
+
+static void put_in_full(const strata_operation *o, const json_t *evidence)
 {
     cli_put_operation(o);
+    put_member(evidence, "command", "command");
+    put_member(evidence, "directory", "directory");
+    put_member(evidence, "task", "task");
+    put_member(evidence, "asked_by", "asked by");
     (void)printf("class %s, token %llu, attempts %u, runs %u\n", once_classes[o->op_class & 3],
                  (unsigned long long)o->token, o->attempts, o->runs);
     if (o->evidence[0] != '\0')
@@ -117,6 +134,8 @@ static void put_in_full(const strata_operation *o)
         fwrite(o->result, 1, o->result_size, stdout);
         if (((const char *)o->result)[o->result_size - 1] != '\n')
             (void)putchar('\n');
+    } else {
+        put_last_lines(json_object_get(evidence, "output"));
     }
 }
 
@@ -124,13 +143,21 @@ static int cmd_op_show(struct cli *c)
 {
     strata_operation o;
     int status = 0;
-    int code = strata_op_get(c->s, c->args[0], &o);
+    json_auto_t *evidence = json_pack("{s:o}", "key", cli_string(c->args[0]));
+    int code = out_add_description(c->s, evidence);
+    if (code == STRATA_OK)
+        code = out_add_output(c->s, STRATA_OUTPUT_OPERATION, c->args[0], evidence);
+    if (code == STRATA_OK)
+        code = strata_op_get(c->s, c->args[0], &o);
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    if (c->json)
-        status = cli_json(c, cli_json_operation(&o));
-    else
-        put_in_full(&o);
+    if (c->json) {
+        json_t *data = out_json_operation(&o);
+        status = cli_json_or_fail(
+            c, json_object_update(data, evidence) == 0 ? STRATA_OK : STRATA_NO_MEMORY, data);
+    } else {
+        put_in_full(&o, evidence);
+    }
     return status == 0 ? cli_known_here(c, false) : status;
 }
 
@@ -140,6 +167,19 @@ static int cmd_op_show(struct cli *c)
 static const char *const agent_marks[] = {"STRATA_AGENT",           "CLAUDECODE",
                                           "CLAUDE_CODE_ENTRYPOINT", "CODEX_SANDBOX",
                                           "OPENCLAW_AGENT",         "OPENCLAW_SESSION"};
+
+static const char *agent_mark(void)
+{
+    for (size_t i = 0; i < sizeof agent_marks / sizeof agent_marks[0]; i++)
+        if (getenv(agent_marks[i]) != NULL)
+            return agent_marks[i];
+    return NULL;
+}
+
+bool cli_is_person(void)
+{
+    return agent_mark() == NULL && (st_is_terminal(stdin) || st_is_terminal(stderr));
+}
 
 /* Where a person finds what an agent may not decide. */
 static const char *listed_by(const struct cli *c)
@@ -153,11 +193,10 @@ const char *cli_need_person(struct cli *c)
 {
     const char *hint = cli_format(
         c, "nothing was changed; it is listed by `%s`, where a person finds it", listed_by(c));
-    for (size_t i = 0; i < sizeof agent_marks / sizeof agent_marks[0]; i++)
-        if (getenv(agent_marks[i]) != NULL)
-            cli_refuse(c, STRATA_DENIED, hint,
-                       "this is for a person: %s says that an agent is calling", agent_marks[i]);
-    if (!st_is_terminal(stdin) && !st_is_terminal(stderr))
+    if (agent_mark() != NULL)
+        cli_refuse(c, STRATA_DENIED, hint, "this is for a person: %s says that an agent is calling",
+                   agent_mark());
+    if (!cli_is_person())
         cli_refuse(c, STRATA_DENIED, hint, "this is for a person at a terminal");
     const char *name = cli_value(c, &opt_by) != NULL ? cli_value(c, &opt_by) : st_user_name();
     if (name == NULL)
@@ -173,7 +212,7 @@ static int said(struct cli *c, int code)
     if (strata_op_get(c->s, c->args[0], &o) != STRATA_OK)
         return cli_recorded(c);
     if (c->json)
-        return cli_json(c, cli_json_operation(&o));
+        return cli_json(c, out_json_operation(&o));
     if (!c->quiet)
         cli_put_operation(&o);
     if (o.state == STRATA_OP_PROPOSED)
@@ -213,11 +252,11 @@ static int cmd_op_decide(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_op_commands[] = {
-    {"op list", "", 0, 0, {&opt_limit, &opt_after, &opt_state},
+    {"op list", "", 0, 0, {&opt_limit, &opt_after, &opt_state, &opt_of_task},
      "list the once-only operations", NULL,
      {{"strata op list --state in_doubt", "what waits for a person"}},
      cmd_op_list, CLI_READS},
-    {"op show", "KEY", 1, 1, {NULL}, "show one operation, with its result", NULL,
+    {"op show", "KEY", 1, 1, {NULL}, "show one operation, with its command and result", NULL,
      {{"strata op show deploy-42 --json",
        "for scripts: data.state, data.token, data.attempts, data.result"}},
      cmd_op_show, CLI_READS | CLI_OPENS},

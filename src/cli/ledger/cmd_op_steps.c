@@ -6,7 +6,11 @@
 #include "output/once_advice.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
+const struct cli_option opt_private = {
+    "--private", 0, NULL, "record only a hash of the action, for example if it contains a secret",
+    0};
 static const struct cli_option opt_params = {
     "--params", 0, "TEXT",
     "the parameters of the action; the same key with other parameters is refused; accepts `-` "
@@ -18,14 +22,18 @@ static const struct cli_option opt_older_than = {
 #define PARAMS_SIZE_MAX (1024 * 1024)
 #define TERM_MS_DEFAULT (3600ull * 1000)
 
-strata_op_request cli_op_request(struct cli *c)
+strata_op_request cli_op_request(struct cli *c, const char *command)
 {
+    char here[STRATA_PATH_SIZE];
     strata_op_request r = {
         .size = sizeof r,
         .key = cli_value(c, &opt_key),
         .op_class = cli_choice(c, &opt_class, STRATA_NAKED),
         .valid_for_ms = cli_ms(c, &opt_valid_for, 0),
         .needs_approval = cli_given(c, &opt_needs_approval),
+        .command = cli_given(c, &opt_private) ? "" : command,
+        .directory = st_real_path(".", here) ? cli_format(c, "%s", here) : NULL,
+        .task = getenv("STRATA_TASK"),
     };
     if (r.op_class < 0)
         cli_usage(c, "--class is naked, keyed, queryable or idempotent, not `%s`",
@@ -81,7 +89,7 @@ static int print_answer(struct cli *c, const char *key, const strata_op_answer *
     if (c->json) {
         json_t *operation = a->operation.state == STRATA_OP_UNKNOWN
                                 ? json_null()
-                                : cli_json_operation(&a->operation);
+                                : out_json_operation(&a->operation);
         int status = cli_pack(c, "{s:s,s:I,s:o}", "answer", answers[a->answer].name, "token",
                               (json_int_t)a->token, "operation", operation);
         return status != 0 ? status : answers[a->answer].exit;
@@ -99,9 +107,9 @@ static int print_answer(struct cli *c, const char *key, const strata_op_answer *
 
 static int cmd_op_begin(struct cli *c)
 {
-    strata_op_request r = cli_op_request(c);
-    r.term_ms = read_term(c);
     struct st_str params = cli_text(c, "parameters", cli_value(c, &opt_params), PARAMS_SIZE_MAX);
+    strata_op_request r = cli_op_request(c, params.p != NULL ? params.p : "");
+    r.term_ms = read_term(c);
     if (cli_open(c) != 0)
         return c->status;
     strata_op_answer a;
@@ -121,7 +129,7 @@ static int said(struct cli *c, int code)
         return cli_fail(c, code);
     if (c->json && strata_op_get(c->s, c->args[0], &o) != STRATA_OK)
         return cli_recorded(c);
-    return c->json ? cli_json(c, cli_json_operation(&o)) : 0;
+    return c->json ? cli_json(c, out_json_operation(&o)) : 0;
 }
 
 static int cmd_op_start(struct cli *c)
@@ -179,7 +187,8 @@ static int cmd_op_prune(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_op_steps_commands[] = {
     {"op begin", "", 0, 0,
-     {&opt_key, &opt_class, &opt_valid_for, &opt_needs_approval, &opt_params, &opt_term},
+     {&opt_key, &opt_class, &opt_valid_for, &opt_needs_approval, &opt_params, &opt_term,
+      &opt_private},
      "ask for the right to make a call that must not happen twice",
      "For programs that make the call themselves. `op begin` prints a token. Run `op start` just "
      "before the call. Then run `op report` with the result, or `op refuse` if you are certain "

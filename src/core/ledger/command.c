@@ -34,6 +34,7 @@ enum field {
     F_ALTERNATIVE,
     F_RUN,
     F_DEADLINE,
+    F_TASK,
     F_RESULT,
     F_COUNT,
 };
@@ -72,6 +73,7 @@ static const struct {
     [F_ALTERNATIVE] = {"al", FLAG, offsetof(struct st_command, alternative), NULL},
     [F_RUN] = {"ru", NUMBER, offsetof(struct st_command, run), NULL},
     [F_DEADLINE] = {"d", DEADLINE, offsetof(struct st_command, deadline), NULL},
+    [F_TASK] = {"ta", TEXT, offsetof(struct st_command, task), NULL},
     [F_RESULT] = {"re", BYTES, offsetof(struct st_command, result), NULL},
 };
 _Static_assert(sizeof(enum st_outcome) == sizeof(unsigned), "a WORD is accessed as unsigned");
@@ -122,6 +124,8 @@ static const struct {
     [ST_CMD_CLAIM_FINISH] = {"claim-finish", KEY | BIT(F_OUTCOME), BIT(F_TOKEN) | BIT(F_RESULT)},
     [ST_CMD_CLAIM_REOPEN] = {"claim-reopen", KEY, BIT(F_TOKEN) | BIT(F_EVIDENCE)},
     [ST_CMD_CLAIM_COPIED] = {"claim-copied", BIT(F_POSITION), 0},
+    [ST_CMD_DESCRIBE] = {"describe", KEY | BIT(F_PARAMETERS),
+                         BIT(F_EVIDENCE) | BIT(F_TASK) | BIT(F_RESULT)},
 };
 
 static bool kind_valid(enum st_command_kind k)

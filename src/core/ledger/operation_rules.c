@@ -20,6 +20,19 @@ bool st_operation_has_ended(const struct st_operation *o)
            o->state == ST_OPERATION_EXPIRED;
 }
 
+bool st_operation_may_retry(const struct st_head *h, const struct st_operation *o)
+{
+#ifdef ST_DEFECT_RETRY_REJECTED
+    if (o->state == ST_OPERATION_FAILED)
+        return true;
+#endif
+#ifndef ST_DEFECT_RETRY_AFTER_MOVE
+    if (o->generation != h->generation)
+        return false; /* the earlier coordinator may have run it again */
+#endif
+    return o->refused;
+}
+
 /* For commands of an executor, which always has a token. */
 static bool current(const struct st_operation *o, const struct st_command *c)
 {
@@ -275,6 +288,7 @@ static enum st_verdict on_refuse(const struct st_command *c, struct st_operation
 #endif
     o->result = c->result;
     to_end_or_doubt(o, ST_OPERATION_FAILED, c);
+    o->refused = o->state == ST_OPERATION_FAILED;
     return ST_VERDICT_DONE;
 }
 
@@ -359,6 +373,9 @@ static enum st_verdict on_again(const struct st_head *h, const struct st_command
     o->runs++;
 #ifndef ST_DEFECT_AGAIN_KEEPS_TOKEN
     o->token = 0; /* a late report of the ended run is not one of this run */
+#endif
+#ifndef ST_DEFECT_RETRY_FOR_EVER
+    o->refused = false;
 #endif
     o->attempts = 0;
     o->open = 0;

@@ -4,6 +4,7 @@
  *
  * Invariant: a command whose verdict is not DONE leaves every row as it is.
  */
+#include "core/ledger/description.h"
 #include "core/ledger/rules_internal.h"
 
 void st_rules_init(struct st_rules *l, const struct st_kv *kv, const struct st_alloc *alloc)
@@ -166,7 +167,8 @@ static enum st_code prune(struct st_rules *l, const struct st_command *c,
     out->verdict = ST_VERDICT_DONE;
     out->state = ST_OPERATION_NONE;
     out->count = 1;
-    return st_operation_prune(l, c->key, o.state, o.ended_ms);
+    code = st_operation_prune(l, c->key, o.state, o.ended_ms);
+    return code == ST_OK ? st_description_remove(l, c->key) : code;
 }
 
 /* --- moves ------------------------------------------------------------------------------------ */
@@ -245,6 +247,8 @@ static enum st_code dispatch(struct st_rules *l, struct st_head *h, const struct
         return generation(l, h, c, out);
     case ST_CMD_PRUNE:
         return prune(l, c, out);
+    case ST_CMD_DESCRIBE:
+        return st_description_apply(l, c, out);
     case ST_CMD_CLEAR:
         return c->key.n == 0 ? clear_unknown(l, h, c, out) : apply_operation(l, h, c, out);
     case ST_CMD_CLAIM_COPIED:

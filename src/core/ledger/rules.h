@@ -201,6 +201,7 @@ enum st_command_kind {
     ST_CMD_CLAIM_FINISH,
     ST_CMD_CLAIM_REOPEN,
     ST_CMD_CLAIM_COPIED, /* the outbox up to `position` has been copied */
+    ST_CMD_DESCRIBE,     /* description.h; `result` is the command, `evidence` the directory */
 };
 
 enum st_lease_kind { ST_LEASE_LOCK, ST_LEASE_CLAIM, ST_LEASE_AGENT, ST_LEASE_PATH, ST_LEASE_NONE };
@@ -238,6 +239,7 @@ struct st_command {
     struct st_str result;   /* opaque bytes */
     struct st_str evidence; /* evidence, proof, reason */
     struct st_str person;   /* the person who settles or approves; may be empty */
+    struct st_str task;     /* describe */
     enum st_outcome outcome;
     bool quiescent; /* settle, clear: the proposer has shown that nothing runs any more */
     bool by_check;  /* settle: by the check command of a queryable operation */
@@ -274,6 +276,7 @@ struct st_operation {
     uint64_t parameters[2];
     uint64_t valid_until_ms;
     bool needs_approval, approved;
+    bool refused;              /* FAILED, because its executor said that nothing happened */
     uint64_t token;            /* of the last grant of this run; 0: none */
     uint32_t attempts;         /* grants of this run */
     uint32_t runs;             /* 1, more after `again` */
@@ -384,6 +387,9 @@ enum st_code st_claim_uncopied_each(struct st_rules *l, uint64_t after, st_kept_
 /* The deadline that counts on this clock, or one with clock 0. */
 struct st_deadline st_deadline_on(const struct st_term *t, uint64_t clock);
 bool st_operation_has_ended(const struct st_operation *o);
+/* Whether Strata may submit `again` without a person. `again` has no token, so no other entry may come
+ * between this answer and the command (st_ledger_submit_if). */
+bool st_operation_may_retry(const struct st_head *h, const struct st_operation *o);
 enum st_claim_outcome st_claim_outcome_of(enum st_outcome o);
 
 const char *st_operation_state_name(enum st_operation_state s); /* "in_doubt" */

@@ -16,6 +16,7 @@
 
 #define FLAG_NEEDS_APPROVAL 1U
 #define FLAG_APPROVED       2U
+#define FLAG_REFUSED        4U
 #define FLAG_HELD           1U
 #define FLAG_SHARED         2U
 #define OUTCOME_SHIFT       2
@@ -175,8 +176,8 @@ static void operation_encode(struct st_buf *out, const struct st_operation *o)
     st_buf_reset(out);
     add_small(out, o->state);
     add_small(out, o->class);
-    add_small(out,
-              (o->needs_approval ? FLAG_NEEDS_APPROVAL : 0) | (o->approved ? FLAG_APPROVED : 0));
+    add_small(out, (o->needs_approval ? FLAG_NEEDS_APPROVAL : 0) |
+                       (o->approved ? FLAG_APPROVED : 0) | (o->refused ? FLAG_REFUSED : 0));
     st_row_add_u64(out, o->parameters[0]);
     st_row_add_u64(out, o->parameters[1]);
     st_buf_add_varint(out, o->valid_until_ms);
@@ -203,7 +204,7 @@ bool st_operation_decode(struct st_str s, struct st_operation *o)
     unsigned state, class, flags;
     if (!st_row_take_byte(&s, ST_OPERATION_IN_DOUBT, &state) || state == ST_OPERATION_NONE ||
         !st_row_take_byte(&s, ST_CLASS_IDEMPOTENT, &class) ||
-        !st_row_take_byte(&s, FLAG_NEEDS_APPROVAL | FLAG_APPROVED, &flags) ||
+        !st_row_take_byte(&s, FLAG_NEEDS_APPROVAL | FLAG_APPROVED | FLAG_REFUSED, &flags) ||
         !st_row_take_u64(&s, &o->parameters[0]) || !st_row_take_u64(&s, &o->parameters[1]) ||
         !st_take_varint(&s, &o->valid_until_ms) || !st_take_varint(&s, &o->token) ||
         !st_row_take_u32(&s, &o->attempts) || !st_row_take_u32(&s, &o->runs) ||
@@ -218,6 +219,7 @@ bool st_operation_decode(struct st_str s, struct st_operation *o)
     o->state = (enum st_operation_state)state;
     o->class = (enum st_operation_class) class;
     o->needs_approval = (flags & FLAG_NEEDS_APPROVAL) != 0;
+    o->refused = (flags & FLAG_REFUSED) != 0;
     o->approved = (flags & FLAG_APPROVED) != 0;
     return true;
 }

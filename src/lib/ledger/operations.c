@@ -40,7 +40,10 @@ struct begin {
     bool only_grant;
     uint64_t run; /* 0: it has a term instead */
     int fd;       /* of the run file; -1: none */
-    struct st_ledger_result results[3];
+    bool described;
+    struct st_str command;
+    char task[STRATA_TASK_SIZE];
+    struct st_ledger_result results[4];
     bool granted;
 };
 
@@ -63,12 +66,16 @@ static struct st_command propose_of(const struct begin *b)
 static int try_begin(strata *s, struct begin *b)
 {
     b->now_ms = s->log.env->wall_ms(s->log.env->ctx);
-    struct st_command entry[3] = {propose_of(b)};
+    struct st_command entry[4] = {propose_of(b)};
     entry[1] = (struct st_command){.kind = ST_CMD_GRANT, .key = entry[0].key, .run = b->run};
     entry[2] = (struct st_command){.kind = ST_CMD_START, .key = entry[0].key};
     if (b->term_ms != 0)
         entry[1].deadline = st_lib_deadline(s, b->term_ms);
-    int code = st_lib_submit(s, entry, b->only_grant ? 2 : 3, b->results);
+    size_t count = b->only_grant ? 2 : 3;
+    if (b->described)
+        entry[count++] =
+            st_operation_description(entry, b->command, b->request->directory, b->task);
+    int code = st_lib_submit(s, entry, count, b->results);
     /* The ledger grants a proposed operation also after a proposal with other parameters. */
     b->granted = code == STRATA_OK && b->results[0].verdict != ST_VERDICT_MISMATCH &&
                  b->results[1].verdict == ST_VERDICT_DONE &&
@@ -163,8 +170,9 @@ static int begin_run(strata *s, struct begin *b, strata_op_answer *out)
 }
 
 /* Whether the ledger knows the key, or has pruned it, and would hear this agent. It waits for no
- * flush, so that a new key loses no time. */
-static int peek_key(strata *s, struct st_command propose, bool *known, bool *pruned)
+ * flush, so that a new key loses no time. The same read finds the task. */
+static int peek_key(strata *s, struct begin *b, struct st_command propose, bool *known,
+                    bool *pruned)
 {
     struct st_head head;
     struct st_operation o;
@@ -184,7 +192,9 @@ static int peek_key(strata *s, struct st_command propose, bool *known, bool *pru
     if (got == ST_OK)
         got = st_head_read(ledger, &head);
     *known = got == ST_OK && !stale && !head.sealed;
-    return st_lib_ledger_end(s, got == ST_NOT_FOUND ? ST_OK : got);
+    if (got == ST_OK || got == ST_NOT_FOUND)
+        got = b->described ? st_operation_task(s, b->request->task, b->task) : ST_OK;
+    return st_lib_ledger_end(s, got);
 }
 
 /* Whether asking for the operation could change it. */
@@ -205,15 +215,14 @@ static bool needs_entry(const struct st_operation *known, bool alive)
 
 /* Answers a request that changes nothing, without an entry. That is linearizable: on the copy that
  * decides, a read sees every entry that was ordered before it, and only durable ones. */
-static int answer_by_reading(strata *s, const struct begin *b, strata_op_answer *out,
-                             bool *answered)
+static int answer_by_reading(strata *s, struct begin *b, strata_op_answer *out, bool *answered)
 {
     struct st_command propose = propose_of(b);
     struct st_operation known;
     bool is_known = false, pruned = false;
     int code = st_lib_decides(s);
     if (code == STRATA_OK)
-        code = peek_key(s, propose, &is_known, &pruned);
+        code = peek_key(s, b, propose, &is_known, &pruned);
     if (code != STRATA_OK || !is_known)
         return code;
     code = st_operation_look(s, b->request->key, &out->operation, &known);
@@ -254,11 +263,19 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
         .request = request,
         .term_ms = ST_HAS(request, term_ms) ? request->term_ms : 0,
         .only_grant = ST_HAS(request, only_grant) && request->only_grant,
+        .described = ST_HAS(request, task) && request->command != NULL,
         .fd = -1,
     };
     bool answered = false;
     code = answer_by_reading(s, &b, out, &answered);
-    return code != STRATA_OK || answered ? code : begin_run(s, &b, out);
+    if (code != STRATA_OK || answered)
+        return code;
+    ST_AUTO(st_buf_release) struct st_buf command = st_buf_new();
+    if (b.described)
+        code = st_lib_fit(s, "description for people", st_str_of(request->command),
+                          STRATA_OP_COMMAND_SIZE_MAX, &command);
+    b.command = st_buf_str(&command);
+    return code == STRATA_OK ? begin_run(s, &b, out) : code;
 }
 
 /* --- ending ----------------------------------------------------------------------------------- */

@@ -19,4 +19,11 @@ bool st_operation_for_caller(strata *s, const struct st_operation *from, bool al
  * key is unknown. */
 int st_operation_unknown(strata *s, const char *key);
 
+/* Within a read: the given task if that is a valid name, else that of the agent's newest claim, or "". */
+enum st_code st_operation_task(strata *s, const char *given, char task[STRATA_TASK_SIZE]);
+/* The command that describes a proposal. It borrows the texts. */
+struct st_command st_operation_description(const struct st_command *propose, struct st_str command,
+                                           const char *directory, const char *task);
+void st_operation_output_remove(const strata *s, const char *key);
+
 #endif

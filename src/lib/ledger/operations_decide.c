@@ -1,6 +1,6 @@
 /*
  * operations_decide.c - decisions about once-only operations, by a person or by the check of a
- * queryable operation; and pruning results.
+ * queryable operation; retries; and pruning results.
  */
 #include "lib/ledger/operations.h"
 
@@ -146,6 +146,40 @@ int strata_op_again(strata *s, const char *key, const char *person, const char *
     return by_person(s, &c, "run again");
 }
 
+/* --- retrying --------------------------------------------------------------------------------- */
+
+static enum st_code may_retry(void *arg, struct st_rules *rules, bool *holds)
+{
+    const struct st_command *again = arg;
+    struct st_head head;
+    struct st_operation o;
+    enum st_code code = st_head_read(rules, &head);
+    if (code == ST_OK)
+        code = st_operation_read(rules, again->key, &o);
+    *holds = code == ST_OK && st_operation_may_retry(&head, &o);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+int strata_op_retry(strata *s, const char *key)
+{
+    struct st_ledger_result result;
+    struct st_command c = {.kind = ST_CMD_AGAIN,
+                           .key = st_str_of(key),
+                           .person = ST_STR("strata once"),
+                           .evidence = ST_STR("a retry after a run without effect"),
+                           .agent = st_str_of(s->agent),
+                           .incarnation = s->incarnation};
+    int code = st_lib_name(s, "key", key);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_open_writable(s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_code(s, st_ledger_submit_if(s->ledger, may_retry, &c, &c, &result));
+    if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE)
+        return code;
+    return st_lib_fail(s, ST_CONFLICT, "%s: its last run did not say here that nothing happened",
+                       key);
+}
+
 /* --- pruning ---------------------------------------------------------------------------------- */
 
 /* The most keys that one entry prunes. */
@@ -197,8 +231,12 @@ int strata_op_prune(strata *s, uint64_t older_than_ms, uint64_t *count)
         code = look_prunable(s, after, &p);
         if (code == STRATA_OK && p.count > 0)
             code = st_lib_submit(s, p.commands, p.count, results);
-        for (size_t i = 0; i < p.count && code == STRATA_OK; i++)
-            *count += results[i].verdict == ST_VERDICT_DONE;
+        for (size_t i = 0; i < p.count && code == STRATA_OK; i++) {
+            if (results[i].verdict != ST_VERDICT_DONE)
+                continue;
+            st_operation_output_remove(s, p.commands[i].key.p);
+            ++*count;
+        }
         if (p.count > 0)
             snprintf(after, sizeof after, "%s", p.commands[p.count - 1].key.p);
     }

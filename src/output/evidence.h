@@ -1,0 +1,17 @@
+/* evidence.h - operations and kept output as JSON (docs/json.md). */
+#ifndef ST_OUTPUT_EVIDENCE_H
+#define ST_OUTPUT_EVIDENCE_H
+
+#include "output/json.h"
+
+/* Does not call the handle, so it suits a visitor. NULL: out of memory. */
+json_t *out_json_operation(const strata_operation *o);
+
+/* Both add members to an object, and return a code of strata.h. */
+
+/* To an operation: command, directory, task, asked_by. */
+int out_add_description(strata *s, json_t *operation);
+/* output, output_cut. A byte that is not text becomes U+FFFD. kind: STRATA_OUTPUT_... */
+int out_add_output(strata *s, int kind, const char *name, json_t *object);
+
+#endif
