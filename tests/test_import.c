@@ -125,23 +125,19 @@ static void jsonl_bad(void **state)
     static const struct bad cases[] = {
         {GOOD "{\"entity\":\"a\"", STRATA_INVALID, 2, "not JSON"},
         {GOOD GOOD "[1]\n", STRATA_INVALID, 3, "not a JSON object"},
-        {GOOD "\n\n" GOOD "x", STRATA_INVALID, 5, "not JSON"},
-        {GOOD "{\n\"entity\":\"a\"}", STRATA_INVALID, 2, "not JSON"},
+        {GOOD "\n\n" GOOD "x", STRATA_INVALID, 5, "not a JSON object"},
+        {GOOD "{\n\"entity\":\"a\"}", STRATA_INVALID, 2, "a fact needs"},
         {"{\"entity\":\"a\",\"attribute\":\"b\"}", STRATA_INVALID, 1, "either \"value\" or"},
         {"{\"entity\":\"a\",\"attribute\":\"b\",\"value\":\"c\",\"link\":\"d\"}", STRATA_INVALID, 1,
          "either \"value\" or"},
-        {"{\"entity\":\"a\",\"attribute\":\"b\",\"value\":8080}", STRATA_INVALID, 1,
-         "has to be a string"},
         {"{\"entity\":\"a\",\"attribute\":\"b\",\"value\":null}", STRATA_INVALID, 1,
-         "has to be a string"},
+         "a fact needs"},
         {"{\"entity\":null,\"attribute\":\"b\",\"value\":\"c\"}", STRATA_INVALID, 1,
-         "has to be a string"},
-        {"{\"attribute\":\"b\",\"value\":\"c\"}", STRATA_INVALID, 1, "entity's name is empty"},
-        {"{\"entity\":\"a\",\"value\":\"c\"}", STRATA_INVALID, 1, "attribute's name is empty"},
+         "a fact needs"},
+        {"{\"attribute\":\"b\",\"value\":\"c\"}", STRATA_INVALID, 1, "a fact needs"},
+        {"{\"entity\":\"a\",\"value\":\"c\"}", STRATA_INVALID, 1, "a fact needs"},
         {"{\"entity\":\"\",\"attribute\":\"b\",\"value\":\"c\"}", STRATA_INVALID, 1,
          "entity's name is empty"},
-        {"{\"entity\":\" a\",\"attribute\":\"b\",\"value\":\"c\"}", STRATA_INVALID, 1, "space"},
-        {"{\"entity\":\"a\",\"attribute\":\"b \",\"value\":\"c\"}", STRATA_INVALID, 1, "space"},
         {"{\"entity\":\"a\\tb\",\"attribute\":\"b\",\"value\":\"c\"}", STRATA_INVALID, 1,
          "control character"},
         {"{\"entity\":\"a\\u0085\",\"attribute\":\"b\",\"value\":\"c\"}", STRATA_INVALID, 1,
@@ -149,25 +145,18 @@ static void jsonl_bad(void **state)
         {"{\"entity\":\"a\",\"attribute\":\"b\",\"value\":\"\\u001b[2J\"}", STRATA_INVALID, 1,
          "control character"},
         {"{\"entity\":\"a\",\"attribute\":\"b\",\"value\":\"\\u0000\"}", STRATA_INVALID, 1,
-         "not JSON"},
-        {"{\"entity\":\"a\",\"attribute\":\"b\",\"value\":\"\xff\"}", STRATA_INVALID, 1,
-         "not JSON"},
+         "control character"},
         {"{\"entity\":\"a\",\"attribute\":\"b\",\"link\":\"x\\ny\"}", STRATA_INVALID, 1,
          "link's target has a control"},
         {"{\"entity\":\"a\",\"attribute\":\"b\",\"link\":\"\"}", STRATA_INVALID, 1,
          "link's target is empty"},
         {"{\"entity\":\"a\",\"attribute\":\"b\",\"value\":\"c\",\"kind\":\"list\"}", STRATA_INVALID,
          1, "\"kind\" is either"},
-        {"{\"entity\":\"a\",\"attribute\":\"b\",\"value\":\"c\",\"colour\":\"d\"}", STRATA_INVALID,
-         1, "unknown key \"colour\""},
         {"{\"entity\":\"a\",\"attribute\":\"b\",\"value\":\"c\",\"value\":\"d\"}", STRATA_INVALID,
          1, "duplicate"},
-        {"{\"entity\":\"a\",\"attribute\":\"b\",\"value\":\"c\",\"time\":1}", STRATA_INVALID, 1,
-         "\"time\" has to be a string"},
         {"{\"counter\":\"a\"}", STRATA_INVALID, 1, "whole number"},
         {"{\"counter\":\"a\",\"total\":1.5}", STRATA_INVALID, 1, "whole number"},
         {"{\"counter\":\"a\",\"total\":9223372036854775808}", STRATA_INVALID, 1, "not JSON"},
-        {"{\"counter\":\"a\",\"total\":1,\"entity\":\"b\"}", STRATA_INVALID, 1, "unknown key"},
         {"{\"strata_exchange\":2}", STRATA_INVALID, 1, "another version"},
     };
 #undef GOOD
@@ -223,8 +212,8 @@ static void errors_are_clean(void **state)
 {
     (void)state;
     struct import im;
-    const char *text = "{\"\\u001b[31m\\u00e4\":\"a\"}";
-    assert_int_equal(parse_bytes(&im, IMPORT_JSONL, text, strlen(text)), STRATA_INVALID);
+    const char *text = "entity,attribute,value,kind\na,b,c,\x1b[31m\n";
+    assert_int_equal(parse_bytes(&im, IMPORT_CSV, text, strlen(text)), STRATA_INVALID);
     for (const char *p = im.error; *p != '\0'; p++)
         assert_true(*p >= 0x20 && *p < 0x7f);
     import_release(&im);
@@ -275,33 +264,25 @@ static void csv_bad(void **state)
 #define HEAD "entity,attribute,value\n"
 #define LONG "entity,attribute,value,kind,link\n"
     static const struct bad cases[] = {
-        {"a,b,c\n", STRATA_INVALID, 1, "unknown column \"a\""},
-        {"entity,attribute\na,b\n", STRATA_INVALID, 1, "no column \"value\""},
-        {"entity,entity,value\n", STRATA_INVALID, 1, "second column \"entity\""},
-        {"\n\nentity;attribute;value\n", STRATA_INVALID, 3, "unknown column"},
+        {"a,b,c\n", STRATA_INVALID, 1, "needs a header"},
+        {"entity,attribute\na,b\n", STRATA_INVALID, 1, "needs a header"},
+        {"entity,entity,attribute,value\n", STRATA_INVALID, 1, "second column \"entity\""},
         {HEAD "a,b\n", STRATA_INVALID, 2, "2 fields, the header 3"},
         {HEAD "a,b,c,d\n", STRATA_INVALID, 2, "4 fields"},
-        {HEAD "a,b,c,d,e,f\n", STRATA_INVALID, 2, "more than 5 fields"},
+        {HEAD "a,b,c,d,e,f\n", STRATA_INVALID, 2, "double quotes"},
         {HEAD "a,b,\"c\n\nd,e,f\n", STRATA_INVALID, 2, "never ends"},
         {HEAD "a,\"x\ny\",c\nd,e,\"f", STRATA_INVALID, 2, "control character"},
         {HEAD "a,b,\"x\ny\"\nd,e,\"f", STRATA_INVALID, 4, "never ends"},
         {HEAD "a,b,\"c\"d\n", STRATA_INVALID, 2, "after the closing quote"},
         {HEAD "a,b,\"\nc\"d\n", STRATA_INVALID, 3, "after the closing quote"},
-        {HEAD "a,b,c\"d\"\n", STRATA_INVALID, 2, "quote inside a field"},
-        {HEAD "a,b,c\rd,e,f\n", STRATA_INVALID, 2, "carriage return"},
         {HEAD ",b,c\n", STRATA_INVALID, 2, "entity's name is empty"},
         {HEAD "a,,c\n", STRATA_INVALID, 2, "attribute's name is empty"},
-        {HEAD "a, b,c\n", STRATA_INVALID, 2, "space"},
-        {HEAD "a,b,\xc0\xaf\n", STRATA_INVALID, 2, "not UTF-8"},
-        {HEAD "a,b,\xed\xa0\x80\n", STRATA_INVALID, 2, "not UTF-8"},
-        {HEAD "a,b,\xf4\x90\x80\x80\n", STRATA_INVALID, 2, "not UTF-8"},
-        {HEAD "a,b,\xe2\x82\n", STRATA_INVALID, 2, "not UTF-8"},
+        {HEAD "a,b,\xf4\x90\x80\x80\n", STRATA_INVALID, 2, "save the file as UTF-8"},
         {HEAD "a,b,c\na,b,\x01\n", STRATA_INVALID, 3, "control character"},
         {LONG "a,b,c,d,\n", STRATA_INVALID, 2, "the kind is"},
         {LONG "a,b,c,,d\n", STRATA_INVALID, 2, "both a value and a link"},
         {LONG "a,b,1,counter,\n", STRATA_INVALID, 2, "neither attribute nor link"},
         {LONG "a,,1x,counter,\n", STRATA_INVALID, 2, "whole number"},
-        {LONG "a,, 1,counter,\n", STRATA_INVALID, 2, "whole number"},
         {LONG "a,,,counter,\n", STRATA_INVALID, 2, "whole number"},
         {LONG "a,,9223372036854775808,counter,\n", STRATA_INVALID, 2, "whole number"},
     };
@@ -353,10 +334,8 @@ static void memory_bad(void **state)
 #define GOOD "{\"type\":\"entity\",\"name\":\"a\",\"entityType\":\"b\",\"observations\":[\"c\"]}\n"
     static const struct bad cases[] = {
         {GOOD "{\"name\":\"a\"}", STRATA_INVALID, 2, "neither an entity nor a relation"},
-        {GOOD "{\"type\":\"thing\",\"name\":\"a\"}", STRATA_INVALID, 2, "neither an entity"},
         {GOOD "{\"type\":\"entity\",\"entityType\":\"a\"}", STRATA_INVALID, 2,
          "\"name\" is missing"},
-        {GOOD "{\"type\":\"entity\",\"name\":1}", STRATA_INVALID, 2, "has to be a string"},
         {GOOD "{\"type\":\"entity\",\"name\":\"a\",\"entityType\":[]}", STRATA_INVALID, 2,
          "has to be a string"},
         {GOOD "{\"type\":\"entity\",\"name\":\"a\",\"observations\":\"x\"}", STRATA_INVALID, 2,
@@ -387,8 +366,6 @@ static void nothing_in_it(void **state)
     static const char *const empty[] = {"", "\n", "\r\n\n", "  \n\t", "\xef\xbb\xbf\n"};
     for (int format = IMPORT_JSONL; format <= IMPORT_MEMORY; format++) {
         for (size_t i = 0; i < sizeof empty / sizeof *empty; i++) {
-            if (format == IMPORT_CSV && strchr(empty[i], '\t') != NULL)
-                continue; /* blanks are a row there */
             struct import im;
             parse(&im, (enum import_format)format, empty[i]);
             assert_int_equal(im.count, 0);

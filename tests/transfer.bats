@@ -306,13 +306,6 @@ END
     try 1 --dir ../other fact get api host
 }
 
-@test "a beads file with another name: the hint names the format" {
-    echo '{"id":"bd-1","title":"build"}' >tracker.jsonl
-    try 2 import tracker.jsonl
-    has "$stderr" "--format beads"
-    try 0 import tracker.jsonl --format beads
-}
-
 @test "a task import that fails midway names the cause" {
     jq -nc 'range(3000) | {id: "bd-\(.)", title: "t", description: ("x" * 2000)}' >issues.jsonl
     run bash -c 'trap "" XFSZ; ulimit -f 3000; exec "$STRATA" import issues.jsonl'

@@ -58,20 +58,15 @@ static void export_notes(struct cli *c, const char *name, const struct export_co
                  name, counts->reshaped);
 }
 
-static bool wants_beads(const struct cli *c)
-{
-    return cli_given(c, &opt_format_out) && strcmp(cli_value(c, &opt_format_out), "beads") == 0;
-}
-
 static int export_run(struct cli *c, enum import_format format, const strata_fact_query *query,
                       struct st_draft *o)
 {
     const char *entity = query->entity;
-    const char *name = wants_beads(c) ? "beads" : import_format_name(format);
+    const char *name = import_format_name(format);
     struct export_counts counts = {0};
     errno = 0;
-    int code = wants_beads(c) ? export_beads(c->s, o->out, &counts)
-                              : export_write(c->s, format, query, o->out, &counts);
+    int code = format == IMPORT_BEADS ? export_beads(c->s, o->out, &counts)
+                                      : export_write(c->s, format, query, o->out, &counts);
     int status = 0;
     if (ferror(o->out))
         status = not_written(c, o);
@@ -87,7 +82,7 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
         return status;
     export_notes(c, name, &counts);
     /* Scripts rely on it: beads has its summary also after `--output -`. */
-    const char *file = wants_beads(c) ? cli_value(c, &opt_output) : o->path;
+    const char *file = format == IMPORT_BEADS ? cli_value(c, &opt_output) : o->path;
     if (file == NULL || !c->json)
         return 0;
     return cli_pack(
@@ -100,7 +95,7 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
 static int cmd_export(struct cli *c)
 {
     enum import_format format = export_format(c);
-    if (format == IMPORT_UNKNOWN && !wants_beads(c))
+    if (format == IMPORT_UNKNOWN || format == IMPORT_QUEUE)
         return cli_usage(c, "--format is jsonl, csv, memory, dot or beads, not %s",
                          cli_value(c, &opt_format_out));
     strata_fact_query query = {.size = sizeof query, .entity = cli_value(c, &opt_entity)};

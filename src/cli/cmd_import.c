@@ -14,6 +14,8 @@
 static const struct cli_option opt_format_in = {
     "--format", 0, "jsonl|csv|memory|beads|queue",
     "format of FILE; default: guessed from its name and content", 0};
+static const struct cli_option opt_skip_broken = {
+    "--skip-broken", 0, NULL, "leave out the records that have an error, and list them", 0};
 
 /* Progress is shown for more operations than this, at a terminal. */
 #define PROGRESS_OPS 10000
@@ -32,18 +34,24 @@ struct transfer {
 
 /* --- reading the file ------------------------------------------------------------------------- */
 
-/* Whether the first line is an issue of the tracker beads. */
-static bool looks_like_beads(const char *bytes, size_t n)
+static const char *parse_hint(struct transfer *t, const char *bytes, size_t n)
 {
-    json_t *first = json_loadb(bytes, n, JSON_DISABLE_EOF_CHECK, NULL);
-    bool issue = json_object_get(first, "id") != NULL && json_object_get(first, "title") != NULL;
-    json_decref(first);
-    return issue;
+    enum import_format fits = import_guess(t->file, bytes, n);
+    ST_AUTO(import_release) struct import trial = {.count = 0};
+    if (fits != IMPORT_UNKNOWN && fits != t->format &&
+        import_parse(&trial, fits, bytes, n) == STRATA_OK)
+        return cli_format(t->c, "nothing was written; this is %s: use --format %s",
+                          import_format_what(fits), import_format_name(fits));
+    if (t->im.record_failed && !t->im.skip_broken)
+        return "nothing was written; correct the line, or add --skip-broken to import the rest";
+    return "nothing was written; `strata help import` describes the formats";
 }
 
 static int parse(struct transfer *t, const char *bytes, size_t n)
 {
-    const char *name = cli_value(t->c, &opt_format_in);
+    const char *name = cli_value(t->c, &opt_format_in), *packed = import_packed_advice(bytes, n);
+    if (packed != NULL)
+        return cli_error(t->c, STRATA_INVALID, "nothing was written", "%s: %s", t->file, packed);
     t->format = name != NULL ? import_format_of(name) : import_guess(t->file, bytes, n);
     if (name != NULL && (t->format == IMPORT_UNKNOWN || t->format == IMPORT_DOT))
         return cli_usage(t->c, "--format is jsonl, csv, memory, beads or queue, not %s", name);
@@ -51,29 +59,48 @@ static int parse(struct transfer *t, const char *bytes, size_t n)
         return cli_usage(
             t->c, "%s: cannot tell its format; give --format jsonl, csv, memory, beads or queue",
             t->file);
+    t->im.skip_broken = cli_given(t->c, &opt_skip_broken);
     int code = import_parse(&t->im, t->format, bytes, n);
     if (code == STRATA_OK)
         return 0;
-    const char *hint =
-        looks_like_beads(bytes, n)
-            ? "nothing was written; to import these issues as tasks, use --format beads"
-            : "nothing was written";
     if (t->im.error_line == 0)
-        return cli_error(t->c, code, hint, "%s: %s", t->file, t->im.error);
-    return cli_error(t->c, code, hint, "%s, line %zu (read as %s): %s", t->file, t->im.error_line,
-                     import_format_name(t->format), t->im.error);
+        return cli_error(t->c, code, "nothing was written", "%s: %s", t->file, t->im.error);
+    return cli_error(t->c, code, parse_hint(t, bytes, n), "%s, line %zu (read as %s): %s", t->file,
+                     t->im.error_line, import_format_name(t->format), t->im.error);
 }
 
-/* Formats of tasks; NULL: it is one of facts. */
-static const char *task_format(const struct cli *c)
+static json_t *unread_json(const struct import *t)
 {
-    const char *name = cli_value(c, &opt_format_in), *file = c->args[0];
-    if (name != NULL)
-        return strcmp(name, "beads") == 0 ? "beads" : strcmp(name, "queue") == 0 ? "queue" : NULL;
-    if (out_ends_with(file, ".md"))
-        return "queue";
-    return out_ends_with(file, "issues.jsonl") || out_ends_with(file, "beads.jsonl") ? "beads"
-                                                                                     : NULL;
+    json_t *list = json_array();
+    for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++)
+        (void)cli_append(list,
+                         json_pack("{s:I,s:I,s:s}", "from", (json_int_t)t->unread[i].from, "to",
+                                   (json_int_t)t->unread[i].to, "why", t->unread[i].why));
+    return list;
+}
+
+static void tell_reading(const struct transfer *t)
+{
+    const struct import *im = &t->im;
+    for (const struct task_unread *u = im->notes; u < im->notes + im->note_count; u++) {
+        if (u->from == 0)
+            cli_note(t->c, "%s: %s", t->file, u->why);
+        else
+            cli_note(t->c, "%s, line %zu: %s", t->file, u->from, u->why);
+    }
+    for (size_t i = 0; i < im->unread_count && i < TASK_UNREAD_MAX; i++) {
+        const struct task_unread *u = &im->unread[i];
+        if (u->from == u->to)
+            cli_note(t->c, "%s, line %zu was not read: %s", t->file, u->from, u->why);
+        else
+            cli_note(t->c, "%s, lines %zu to %zu were not read: %s", t->file, u->from, u->to,
+                     u->why);
+    }
+    if (im->unread_count > TASK_UNREAD_MAX)
+        cli_note(t->c, "%zu more places were not read", im->unread_count - TASK_UNREAD_MAX);
+    if (im->count + im->task_count == 0)
+        cli_note(t->c, "%s has nothing to import; `strata help import` describes the formats",
+                 t->file);
 }
 
 /* --- what is there already -------------------------------------------------------------------- */
@@ -150,13 +177,14 @@ static void tell_dry_run(struct transfer *t)
 
 static int report_json(struct transfer *t, bool dry_run)
 {
-    return cli_pack(
-        t->c, "{s:s, s:s, s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:I}", "file", t->c->args[0], "format",
-        import_format_name(t->format), "dry_run", dry_run, "operations", (json_int_t)t->im.count,
-        "written", (json_int_t)(dry_run ? t->plan.write_count : t->writer.written), "already_there",
-        (json_int_t)t->plan.there_count, "repeated", (json_int_t)t->plan.repeated_count, "replaced",
-        (json_int_t)t->replaced, "overwritten_unseen", (json_int_t)t->unseen, "records",
-        (json_int_t)t->writer.records);
+    return cli_pack(t->c, "{s:s, s:s, s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:o}", "file",
+                    t->c->args[0], "format", import_format_name(t->format), "dry_run", dry_run,
+                    "operations", (json_int_t)t->im.count, "written",
+                    (json_int_t)(dry_run ? t->plan.write_count : t->writer.written),
+                    "already_there", (json_int_t)t->plan.there_count, "repeated",
+                    (json_int_t)t->plan.repeated_count, "replaced", (json_int_t)t->replaced,
+                    "overwritten_unseen", (json_int_t)t->unseen, "records",
+                    (json_int_t)t->writer.records, "unread", unread_json(&t->im));
 }
 
 static int report(struct transfer *t, bool dry_run)
@@ -185,14 +213,10 @@ static int report(struct transfer *t, bool dry_run)
     return 0;
 }
 
-static int import_facts(struct transfer *t, const char *bytes, size_t n)
+static int import_facts(struct transfer *t)
 {
     bool dry_run = cli_given(t->c, &opt_dry_run);
-    int status = parse(t, bytes, n);
-    if (status == 0)
-        status = cli_open(t->c);
-    if (status == 0)
-        status = make_plan(t);
+    int status = make_plan(t);
     if (status != 0)
         return status;
     if (dry_run)
@@ -203,30 +227,6 @@ static int import_facts(struct transfer *t, const char *bytes, size_t n)
 }
 
 /* --- tasks ------------------------------------------------------------------------------------ */
-
-static json_t *unread_json(const struct import *t)
-{
-    json_t *list = json_array();
-    for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++)
-        (void)cli_append(list,
-                         json_pack("{s:I,s:I,s:s}", "from", (json_int_t)t->unread[i].from, "to",
-                                   (json_int_t)t->unread[i].to, "why", t->unread[i].why));
-    return list;
-}
-
-static void tell_unread(struct cli *c, const struct import *t)
-{
-    for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++) {
-        const struct task_unread *u = &t->unread[i];
-        if (u->from == u->to)
-            cli_note(c, "%s, line %zu was not read: %s", c->args[0], u->from, u->why);
-        else
-            cli_note(c, "%s, lines %zu to %zu were not read: %s", c->args[0], u->from, u->to,
-                     u->why);
-    }
-    if (t->unread_count > TASK_UNREAD_MAX)
-        cli_note(c, "%zu more places were not read", t->unread_count - TASK_UNREAD_MAX);
-}
 
 /* A word such as in_progress holds a task here as it did there; its agent is unknown. */
 static size_t held_count(const struct import *t, const char **word)
@@ -247,7 +247,6 @@ static int report_tasks(struct cli *c, const char *format, const struct import *
                         const strata_task_imported *r)
 {
     bool dry_run = cli_given(c, &opt_dry_run);
-    tell_unread(c, items);
     if (r->unknown > 0)
         cli_note(c, "%llu links to unknown tasks were left out", (unsigned long long)r->unknown);
     const char *word = "";
@@ -263,42 +262,44 @@ static int report_tasks(struct cli *c, const char *format, const struct import *
                         "changed", (json_int_t)r->changed, "same", (json_int_t)r->same, "held",
                         (json_int_t)held, "unknown", (json_int_t)r->unknown, "records",
                         (json_int_t)r->records, "unread", unread_json(items));
-    return cli_done(c, NULL, "%s: %" PRIu64 " tasks %s, %" PRIu64 " changed, %" PRIu64 " as before",
-                    format, r->added, dry_run ? "would be added" : "added", r->changed, r->same);
+    return cli_done(
+        c, NULL, "%s: %" PRIu64 " tasks %s, %" PRIu64 " changed, %" PRIu64 " as before (%zu read)",
+        format, r->added, dry_run ? "would be added" : "added", r->changed, r->same,
+        items->task_count);
 }
 
-static int import_tasks(struct cli *c, const char *format, const char *bytes, size_t n)
+static int import_tasks(struct transfer *t)
 {
-    struct import items = {.count = 0};
+    struct cli *c = t->c;
     strata_task_imported r;
-    int code = strcmp(format, "beads") == 0 ? import_parse_beads(&items, bytes, n)
-                                            : import_parse_queue(&items, bytes, n);
-    if (code != STRATA_OK)
-        cli_refuse(c, code, "nothing was written", "%s, line %zu (read as %s): %s", c->args[0],
-                   items.error_line, format, items.error);
-    int status = cli_open(c);
-    if (status == 0) {
-        code =
-            strata_task_import(c->s, items.tasks, items.task_count, cli_given(c, &opt_dry_run), &r);
-        status = code == STRATA_OK ? report_tasks(c, format, &items, &r) : cli_fail(c, code);
-    }
-    import_release(&items);
-    return status;
+    int code =
+        strata_task_import(c->s, t->im.tasks, t->im.task_count, cli_given(c, &opt_dry_run), &r);
+    if (code == STRATA_OK)
+        return report_tasks(c, import_format_name(t->format), &t->im, &r);
+    const strata_error *e = strata_last_error(c->s);
+    if (code == STRATA_CONFLICT || code == STRATA_INVALID)
+        return cli_error(c, code, e->hint, "%s: %s", t->file, e->message);
+    return cli_fail(c, code);
 }
 
 static int cmd_import(struct cli *c)
 {
     bool standard = strcmp(c->args[0], "-") == 0;
     struct transfer t = {.c = c, .file = standard ? "standard input" : c->args[0]};
-    const char *tasks = task_format(c);
     char *bytes;
     size_t n;
-    int status, code = import_read(&t.im, standard ? NULL : t.file, &bytes, &n);
-    if (code != STRATA_OK)
-        status = cli_error(c, code, "nothing was written", "%s: %s", t.file, t.im.error);
-    else
-        status = tasks != NULL ? import_tasks(c, tasks, bytes, n) : import_facts(&t, bytes, n);
+    int code = import_read(&t.im, standard ? NULL : t.file, &bytes, &n);
+    int status = code == STRATA_OK
+                     ? parse(&t, bytes, n)
+                     : cli_error(c, code, "nothing was written", "%s: %s", t.file, t.im.error);
     free(bytes);
+    if (status == 0)
+        status = cli_open(c);
+    if (status == 0) {
+        bool tasks = t.format == IMPORT_BEADS || t.format == IMPORT_QUEUE;
+        tell_reading(&t);
+        status = tasks ? import_tasks(&t) : import_facts(&t);
+    }
     import_plan_release(&t.plan);
     import_release(&t.im);
     return status;
@@ -306,13 +307,16 @@ static int cmd_import(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_import_commands[] = {
-    {"import", "FILE", 1, 1, {&opt_dry_run, &opt_format_in},
+    {"import", "FILE", 1, 1, {&opt_dry_run, &opt_format_in, &opt_skip_broken},
      "import facts or tasks from a file",
      "The whole file is checked before the first fact is written. Importing it again adds "
-     "nothing. `-` reads standard input.",
+     "nothing. `-` reads standard input. Strata recognises the encoding, and these formats:\n\n"
+     "csv: a table with the columns entity, attribute and value, separated by commas, semicolons "
+     "or tabs. jsonl: JSON objects with the same keys. memory: the entities and relations of an "
+     "MCP memory server. beads: issues with an id and a title. queue: tasks in Markdown.",
      {{"strata import facts.jsonl", "facts that `strata export` wrote"},
-      {"strata import memory.json --format memory", "the store of the MCP memory server"},
-      {"strata import issues.jsonl --format beads", "tasks, with their dependencies"},
+      {"strata import memory.json", "the store of the MCP memory server"},
+      {"strata import issues.jsonl", "the issues of beads, with their dependencies"},
       {"strata import QUEUE.md", "tasks: a list with boxes, or headings with a status"},
       {"strata import facts.csv --dry-run", "only check"}},
      cmd_import, 0},

@@ -97,7 +97,7 @@ static void read_issue(struct import *im, json_t *o)
 
 int import_parse_beads(struct import *im, const char *bytes, size_t n)
 {
-    return import_lines(im, bytes, n, read_issue);
+    return import_records(im, (struct st_str){bytes, n}, read_issue);
 }
 
 /* --- giving back ------------------------------------------------------------------------------ */

@@ -7,6 +7,7 @@
 #include "formats/import.h"
 #include "output/text.h"
 
+#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,19 +27,23 @@ void import_release(struct import *im)
     import_init(im);
 }
 
+/* A message may quote the input, and a terminal or an agent will read it. */
+__attribute__((format(printf, 3, 0))) static void format_clean(char *out, size_t size,
+                                                               const char *format, va_list args)
+{
+    char text[512];
+    vsnprintf(text, sizeof text, format, args);
+    out_clean(text, out, size);
+}
+
 int import_fail(struct import *im, int code, const char *format, ...)
 {
     if (im->code != STRATA_OK)
         return im->code;
     va_list args;
     va_start(args, format);
-    vsnprintf(im->error, sizeof im->error, format, args);
+    format_clean(im->error, sizeof im->error, format, args);
     va_end(args);
-    /* The text may quote the input, and a terminal or an agent will read it. */
-    for (char *p = im->error; *p != '\0'; p++) {
-        if ((unsigned char)*p < 0x20 || (unsigned char)*p >= 0x7f)
-            *p = '?';
-    }
     im->error_line = im->line;
     im->code = code;
     return code;
@@ -55,6 +60,49 @@ const char *import_keep(struct import *im, struct st_str text)
 {
     const char *copy = st_arena_text(&im->texts, text);
     return import_allocated(im, copy != NULL) ? copy : "";
+}
+
+void import_unread(struct import *im, size_t from, size_t to, const char *why, ...)
+{
+    char text[sizeof im->error];
+    va_list args;
+    if (im->unread_count++ >= TASK_UNREAD_MAX)
+        return;
+    va_start(args, why);
+    format_clean(text, sizeof text, why, args);
+    va_end(args);
+    im->unread[im->unread_count - 1] =
+        (struct task_unread){from, to, import_keep(im, st_str_of(text))};
+}
+
+void import_note(struct import *im, const char *format, ...)
+{
+    char text[sizeof im->error];
+    va_list args;
+    if (im->note_count == TASK_UNREAD_MAX)
+        return;
+    va_start(args, format);
+    format_clean(text, sizeof text, format, args);
+    va_end(args);
+    for (size_t i = 0; i < im->note_count; i++)
+        if (strcmp(im->notes[i].why, text) == 0)
+            return;
+    im->notes[im->note_count++] =
+        (struct task_unread){im->line, im->line, import_keep(im, st_str_of(text))};
+}
+
+void import_record_end(struct import *im)
+{
+    im->record_failed = im->code == STRATA_INVALID || im->code == STRATA_DENIED ||
+                        (im->code == STRATA_LIMIT && im->count < IMPORT_OPS_MAX);
+    if (im->record_failed && im->skip_broken) {
+        import_unread(im, im->error_line, im->error_line, "%s", im->error);
+        im->code = STRATA_OK;
+        im->error[0] = '\0';
+        im->count = im->whole_count;
+        im->broken_count++;
+    }
+    im->whole_count = im->count;
 }
 
 /* --- checks ----------------------------------------------------------------------------------- */
@@ -87,166 +135,115 @@ static void name_check(struct import *im, const char *what, struct st_str name)
                     STRATA_NAME_SIZE_MAX);
     else if (fault != NULL)
         import_fail(im, STRATA_INVALID, "the %s %s", what, fault);
-    else if (name.p[0] == ' ' || name.p[name.n - 1] == ' ')
-        import_fail(im, STRATA_INVALID, "the %s begins or ends with a space", what);
 }
 
-static void fact_check(struct import *im, const strata_op *op)
+static void value_check(struct import *im, const char *what, struct st_str value)
 {
-    const char *fault = text_fault(op->value, op->value_size, false);
-    name_check(im, "entity's name", st_str_of(op->entity));
-    name_check(im, "attribute's name", st_str_of(op->attribute));
-    if (op->link)
-        name_check(im, "link's target", (struct st_str){op->value, op->value_size});
-    else if (op->value_size > STRATA_VALUE_SIZE_MAX)
-        import_fail(im, STRATA_LIMIT, "the value of %s has %zu bytes, more than %d", op->attribute,
-                    op->value_size, STRATA_VALUE_SIZE_MAX);
+    const char *fault = text_fault(value.p, value.n, false);
+    if (value.n > STRATA_VALUE_SIZE_MAX)
+        import_fail(im, STRATA_LIMIT, "the %s has %zu bytes, more than %d", what, value.n,
+                    STRATA_VALUE_SIZE_MAX);
     else if (fault != NULL)
-        import_fail(im, STRATA_INVALID, "the value of %s %s", op->attribute, fault);
+        import_fail(im, STRATA_INVALID, "the %s %s", what, fault);
+}
+
+void import_check_task(struct import *im, const strata_task_item *t)
+{
+    const char *const names[][2] = {
+        {"id", t->key}, {"status", t->state}, {"agent", t->agent}, {"channel", t->channel}};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (names[i][1] != NULL)
+            name_check(im, names[i][0], st_str_of(names[i][1]));
+    for (size_t i = 0; i < t->link_count; i++)
+        name_check(im, "type of a dependency", st_str_of(t->links[i].kind));
+    value_check(im, "title", st_str_of(t->title));
+    value_check(im, "description", (struct st_str){t->data, t->data_size});
+    value_check(im, "rest of the issue", (struct st_str){t->imported, t->imported_size});
 }
 
 /* --- the list --------------------------------------------------------------------------------- */
 
 /* Inputs are mostly sorted by entity: a name that the previous operation has is not copied. */
-static const char *name_copy(struct import *im, const char *previous, const char *text)
+static const char *name_copy(struct import *im, const char *what, const char *previous,
+                             const char *text)
 {
-    if (previous != NULL && strcmp(previous, text) == 0)
+    struct st_str name = st_text_trim(st_str_of(text), " ");
+    if (previous != NULL && st_str_equal(st_str_of(previous), name))
         return previous;
-    return import_keep(im, st_str_of(text));
+    name_check(im, what, name);
+    return import_keep(im, name);
+}
+
+static void fact_copy(struct import *im, strata_op *op)
+{
+    strata_op previous = im->count > 0 ? im->ops[im->count - 1] : (strata_op){0};
+    struct st_str value = {op->value, op->value_size};
+    op->entity = name_copy(im, "entity's name", previous.entity, op->entity);
+    op->attribute = name_copy(im, "attribute's name", previous.attribute, op->attribute);
+    op->value = op->link ? name_copy(im, "link's target", NULL, value.p) : import_keep(im, value);
+    op->value_size = strlen(op->value);
+    value_check(im, "value", value);
+    if (strata_entity_kind(op->entity) != STRATA_ENTITY_FACT)
+        import_fail(
+            im, STRATA_DENIED,
+            "%.100s names a task, a message or a tracked file; give the entity another name",
+            op->entity);
+}
+
+static bool add_line(struct import *im, size_t index)
+{
+    if (!import_allocated(im, st_grow(&im->lines, &im->line_cap, index + 1, sizeof *im->lines)))
+        return false;
+    im->lines[index] = (uint32_t)im->line;
+    return true;
 }
 
 int import_add(struct import *im, size_t line, const strata_op *op)
 {
+    strata_op copy = *op;
     im->line = line;
     if (op->kind == STRATA_COUNT)
-        name_check(im, "counter's name", st_str_of(op->entity));
+        copy.entity = name_copy(im, "counter's name", NULL, op->entity);
     else
-        fact_check(im, op);
+        fact_copy(im, &copy);
     if (im->count == IMPORT_OPS_MAX)
         import_fail(im, STRATA_LIMIT, "more than %zu facts in one input; split it", IMPORT_OPS_MAX);
-    import_allocated(im, st_grow(&im->ops, &im->cap, im->count + 1, sizeof *im->ops));
-    import_allocated(im, st_grow(&im->lines, &im->line_cap, im->count + 1, sizeof *im->lines));
-    if (im->code != STRATA_OK)
-        return im->code;
-    ST_ASSERT(im->lines != NULL && im->ops != NULL);
-    strata_op copy = *op, previous = im->count > 0 ? im->ops[im->count - 1] : (strata_op){0};
-    copy.entity = name_copy(im, previous.entity, op->entity);
-    if (op->kind != STRATA_COUNT) {
-        copy.attribute = name_copy(im, previous.attribute, op->attribute);
-        copy.value = import_keep(im, (struct st_str){op->value, op->value_size});
-    }
-    im->lines[im->count] = (uint32_t)line;
-    im->ops[im->count++] = copy;
+    if (im->code == STRATA_OK && add_line(im, im->count) &&
+        import_allocated(im, st_grow(&im->ops, &im->cap, im->count + 1, sizeof *im->ops)))
+        im->ops[im->count++] = copy;
     return im->code;
 }
 
 void import_add_task(struct import *im, const strata_task_item *task)
 {
-    if (import_allocated(im, st_grow(&im->tasks, &im->task_cap, im->task_count + 1, sizeof *task)))
+    if (add_line(im, im->task_count) &&
+        import_allocated(im, st_grow(&im->tasks, &im->task_cap, im->task_count + 1, sizeof *task)))
         im->tasks[im->task_count++] = *task;
 }
 
-/* --- lines of JSON ---------------------------------------------------------------------------- */
+/* --- words and numbers ------------------------------------------------------------------------ */
+
+bool import_is_word(const char *text, const char *word)
+{
+    struct st_str s = st_line_trim(st_str_of(text));
+    return text != NULL && s.n == strlen(word) && strncasecmp(s.p, word, s.n) == 0;
+}
+
+bool import_whole_number(const char *text, int64_t *out)
+{
+    char *end;
+    errno = 0;
+    *out = strtoll(text, &end, 10);
+    if (end == text || errno != 0)
+        return false;
+    size_t zeros = *end == '.' || *end == ',' ? strspn(end + 1, "0") : 0;
+    end += zeros == 1 || zeros == 2 ? zeros + 1 : 0;
+    return end[strspn(end, " ")] == '\0';
+}
 
 struct st_str import_text(const char *bytes, size_t n)
 {
     struct st_str text = {bytes, n};
     st_take_text(&text, "\xef\xbb\xbf");
     return text;
-}
-
-int import_lines(struct import *im, const char *bytes, size_t n,
-                 void (*object)(struct import *im, json_t *o))
-{
-    struct st_str rest = import_text(bytes, n), line;
-    for (im->line = 1; im->code == STRATA_OK && st_line_next(&rest, &line); im->line++) {
-        if (st_text_trim(line, " \t\r").n == 0)
-            continue;
-        if (line.n > IMPORT_LINE_SIZE_MAX)
-            return import_fail(im, STRATA_LIMIT, "the line has %zu bytes, more than %zu", line.n,
-                               IMPORT_LINE_SIZE_MAX);
-        json_error_t error;
-        json_auto_t *o = json_loadb(line.p, line.n, JSON_REJECT_DUPLICATES, &error);
-        if (json_is_object(o))
-            object(im, o);
-        else if (o != NULL)
-            import_fail(im, STRATA_INVALID, "not a JSON object; one is expected on each line");
-        else if (import_allocated(im, json_error_code(&error) != json_error_out_of_memory))
-            import_fail(im, STRATA_INVALID, "not JSON: %s (byte %d of the line)", error.text,
-                        error.position);
-    }
-    return im->code;
-}
-
-const char *import_string(struct import *im, json_t *o, const char *key)
-{
-    const json_t *v = json_object_get(o, key);
-    if (v != NULL && !json_is_string(v))
-        import_fail(im, STRATA_INVALID, "\"%s\" has to be a string, in quotes", key);
-    return json_string_value(v);
-}
-
-/* --- formats ---------------------------------------------------------------------------------- */
-
-static const char *const format_names[] = {"unknown", "jsonl", "csv", "memory", "dot"};
-
-const char *import_format_name(enum import_format format)
-{
-    return format_names[format];
-}
-
-enum import_format import_format_of(const char *name)
-{
-    for (int i = IMPORT_JSONL; i <= IMPORT_DOT; i++) {
-        if (strcmp(name, format_names[i]) == 0)
-            return (enum import_format)i;
-    }
-    return IMPORT_UNKNOWN;
-}
-
-/* Whether the first line is an object of the memory server. A line that does not parse is left to
- * the parser of our own format, which says what is wrong with it. */
-static enum import_format guess_json(struct st_str line)
-{
-    json_t *o = line.n <= IMPORT_LINE_SIZE_MAX ? json_loadb(line.p, line.n, 0, NULL) : NULL;
-    bool memory = json_object_get(o, "entityType") != NULL ||
-                  json_object_get(o, "relationType") != NULL ||
-                  json_object_get(o, "observations") != NULL;
-    json_decref(o);
-    return memory ? IMPORT_MEMORY : IMPORT_JSONL;
-}
-
-enum import_format import_guess(const char *name, const char *bytes, size_t n)
-{
-    struct st_str text = st_text_trim(import_text(bytes, n), " \t\r\n");
-    if (st_text_starts(text, "{"))
-        return guess_json(st_take_until(&text, '\n'));
-    if (name != NULL && out_ends_with(name, ".csv"))
-        return IMPORT_CSV;
-    if (name != NULL && (out_ends_with(name, ".jsonl") || out_ends_with(name, ".ndjson")))
-        return IMPORT_JSONL;
-    /* Nothing in it: every format agrees. */
-    if (text.n == 0)
-        return IMPORT_JSONL;
-    bool csv = st_text_starts(text, "entity,") || st_text_starts(text, "\"entity\",");
-    return csv ? IMPORT_CSV : IMPORT_UNKNOWN;
-}
-
-int import_parse(struct import *im, enum import_format format, const char *bytes, size_t n)
-{
-    if (n > IMPORT_SIZE_MAX)
-        return import_fail(im, STRATA_LIMIT, "the input has more than %zu bytes; split it",
-                           IMPORT_SIZE_MAX);
-    switch (format) {
-    case IMPORT_JSONL:
-        return import_parse_jsonl(im, bytes, n);
-    case IMPORT_CSV:
-        return import_parse_csv(im, bytes, n);
-    case IMPORT_MEMORY:
-        return import_parse_memory(im, bytes, n);
-    case IMPORT_UNKNOWN:
-    case IMPORT_DOT:
-        break;
-    }
-    return import_fail(im, STRATA_INVALID, "this format cannot be imported");
 }

@@ -4,7 +4,8 @@
  *
  * Every parser reads the whole input, checks each operation against the limits of strata.h and
  * stops at the first thing that is wrong, naming its line. Only a list that was parsed to its end
- * may be written: that is what makes an import all or nothing as far as its input goes.
+ * may be written: that is what makes an import all or nothing as far as its input goes. With
+ * `skip_broken`, an error costs only its record, which is listed as unread.
  *
  * The formats are described in docs/exchange.md.
  */
@@ -30,13 +31,17 @@
 #define IMPORT_RECORD_SIZE_MAX ((size_t)200 * 1024)
 /* Version of our own exchange format. */
 #define IMPORT_JSONL_VERSION 1
-/* This many unread places are reported one by one. */
+/* This many unread places, and this many notes, are reported one by one. */
 #define TASK_UNREAD_MAX 20
 
-/* Lines that look like tasks and were not read. */
+#define IMPORT_NOT_TEXT                                                                            \
+    "this line is not text in UTF-8, UTF-16 or Windows-1252, or has a NUL byte; save the file as " \
+    "UTF-8"
+
+/* Lines of the input, and why they were not read, or how they were read. */
 struct task_unread {
-    size_t from, to;
-    const char *why; /* static */
+    size_t from, to; /* 0: the whole file */
+    const char *why; /* lives as long as the import */
 };
 
 enum import_format {
@@ -44,7 +49,9 @@ enum import_format {
     IMPORT_JSONL,
     IMPORT_CSV,
     IMPORT_MEMORY,
-    IMPORT_DOT, /* export only */
+    IMPORT_BEADS,
+    IMPORT_QUEUE, /* import only */
+    IMPORT_DOT,   /* export only */
 };
 
 /*
@@ -53,13 +60,20 @@ enum import_format {
  * the import, NUL-terminated, and live until import_release().
  */
 struct import {
+    bool skip_broken; /* the caller may set it */
+    enum import_format format;
     strata_op *ops;
-    uint32_t *lines; /* where each operation stands, from 1 */
+    uint32_t *lines; /* where each operation or task stands, from 1; an import has only one kind */
     size_t count, cap, line_cap;
+    size_t whole_count;  /* operations of the records before the current one */
+    size_t broken_count; /* records that were skipped */
+    bool record_failed;  /* `skip_broken` would get past the error */
     strata_task_item *tasks;
     size_t task_count, task_cap;
     struct task_unread unread[TASK_UNREAD_MAX];
     size_t unread_count; /* may be more than are kept */
+    struct task_unread notes[TASK_UNREAD_MAX];
+    size_t note_count;
     struct st_arena texts;
     size_t line;       /* where the parser is */
     int code;          /* of the first error; the parser stops at the end of that line */
@@ -74,24 +88,30 @@ void import_release(struct import *im);
  * STRATA_OK, or STRATA_INVALID, STRATA_LIMIT, STRATA_NO_MEMORY with error and error_line set and
  * the list in no useful state. Empty input is fine: nothing to do. The bytes are borrowed.
  */
-int import_parse_jsonl(struct import *im, const char *bytes, size_t n);
-int import_parse_csv(struct import *im, const char *bytes, size_t n);
-int import_parse_memory(struct import *im, const char *bytes, size_t n);
 int import_parse(struct import *im, enum import_format format, const char *bytes, size_t n);
-int import_parse_beads(struct import *im, const char *bytes, size_t n);
-int import_parse_queue(struct import *im, const char *bytes, size_t n);
 
-/* "jsonl", "csv", "memory", "dot"; static. */
-const char *import_format_name(enum import_format format);
+const char *import_format_name(enum import_format format); /* "beads"; static */
+const char *import_format_what(enum import_format format); /* "a beads file"; static */
 enum import_format import_format_of(const char *name);
-/* From the first line and the file name (NULL: none). IMPORT_UNKNOWN when neither tells. */
+/* From the content and the file's name (NULL: none). IMPORT_UNKNOWN when neither tells. */
 enum import_format import_guess(const char *name, const char *bytes, size_t n);
+/* If the bytes are a workbook, an archive or a database: how to get a text from it. Else NULL. */
+const char *import_packed_advice(const char *bytes, size_t n);
 
-/* --- for the parsers -------------------------------------------------------------------------- */
+/* --- the parsers, which get decoded text, and their helpers ----------------------------------- */
 
-/* Checks one operation and appends a copy. Returns im->code. */
+int import_parse_jsonl(struct import *im, const char *text, size_t n);
+int import_parse_csv(struct import *im, const char *text, size_t n);
+int import_parse_memory(struct import *im, const char *text, size_t n);
+int import_parse_beads(struct import *im, const char *text, size_t n);
+int import_parse_queue(struct import *im, const char *bytes, size_t n);
+bool import_has_csv_header(struct st_str text);
+
+/* Checks one operation and appends a copy, without spaces around its names. Returns im->code. */
 int import_add(struct import *im, size_t line, const strata_op *op);
-/* Appends a task whose strings the import owns. */
+/* Fails if the library would refuse a field of the task. */
+void import_check_task(struct import *im, const strata_task_item *task);
+/* Appends the task of im->line, whose strings the import owns. */
 void import_add_task(struct import *im, const strata_task_item *task);
 /* Sets the error at im->line, unless there is one already. Returns im->code. */
 int import_fail(struct import *im, int code, const char *format, ...)
@@ -100,11 +120,27 @@ int import_fail(struct import *im, int code, const char *format, ...)
 bool import_allocated(struct import *im, bool allocated);
 /* Returns a copy that the import owns; "" if that fails. */
 const char *import_keep(struct import *im, struct st_str text);
-/* Calls `object` for the JSON object of each line that is not blank. The object is borrowed. */
-int import_lines(struct import *im, const char *bytes, size_t n,
-                 void (*object)(struct import *im, json_t *o));
-/* A member of a JSON object that has to be a string, which has no NUL. NULL if there is none. */
+/* Lists lines that were not read. */
+void import_unread(struct import *im, size_t from, size_t to, const char *why, ...)
+    __attribute__((format(printf, 4, 5)));
+/* Notes how im->line was read, unless an earlier line has the same note. */
+void import_note(struct import *im, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Ends a record. With `skip_broken`, drops its operations if it failed, and clears the error. */
+void import_record_end(struct import *im);
+/* Ignores letter case, and spaces around the text, which may be NULL. */
+bool import_is_word(const char *text, const char *word);
+/* "12", "-12", "12.0", "12,00". Three zeros could mean thousands, and are refused. */
+bool import_whole_number(const char *text, int64_t *out);
+
+/* Visits each record of a JSON text (json_records.c). The object is borrowed. */
+typedef void import_visit(struct import *im, json_t *o);
+int import_records(struct import *im, struct st_str text, import_visit *visit);
+/* Finds the key in any letter case. NULL if the member is missing or null. */
+json_t *import_member(json_t *o, const char *key);
+/* The same for a string, a whole number or a Boolean, as text. Any other value is an error. */
 const char *import_string(struct import *im, json_t *o, const char *key);
+/* 12, 12.0 or "12". */
+bool import_integer(const json_t *v, int64_t *out);
 /* The input without a UTF-8 byte order mark, which some programs write. */
 struct st_str import_text(const char *bytes, size_t n);
 

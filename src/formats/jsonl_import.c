@@ -5,8 +5,8 @@
  *   {"counter":NAME,"total":N}
  *   {"strata_exchange":1}
  *
- * "time" and "agent" may stand in a fact or a counter and are not kept. Any other key is refused:
- * to pass over what a newer version means by it would lose it in silence.
+ * "time" and "agent" may stand in a fact or a counter and are not kept. A note names any other
+ * key.
  */
 #include "formats/import.h"
 
@@ -17,13 +17,11 @@ static void keys_check(struct import *im, json_t *o, const char *const *known)
     json_object_foreach(o, key, value)
     {
         size_t i = 0;
-        while (known[i] != NULL && strcmp(known[i], key) != 0)
+        while (known[i] != NULL && !import_is_word(key, known[i]))
             i++;
         if (known[i] == NULL)
-            import_fail(im, STRATA_INVALID, "unknown key \"%.100s\"", key);
+            import_note(im, "the key \"%.100s\" is left out", key);
     }
-    (void)import_string(im, o, "time");
-    (void)import_string(im, o, "agent");
 }
 
 static void read_counter(struct import *im, json_t *o)
@@ -31,10 +29,8 @@ static void read_counter(struct import *im, json_t *o)
     static const char *const known[] = {"counter", "total", "time", "agent", NULL};
     keys_check(im, o, known);
     strata_op op = {.kind = STRATA_COUNT, .entity = import_string(im, o, "counter")};
-    const json_t *total = json_object_get(o, "total");
-    if (!json_is_integer(total))
+    if (!import_integer(import_member(o, "total"), &op.delta))
         import_fail(im, STRATA_INVALID, "\"total\" has to be a whole number");
-    op.delta = json_integer_value(total);
     import_add(im, im->line, &op);
 }
 
@@ -46,15 +42,16 @@ static void read_fact(struct import *im, json_t *o)
     strata_op op = {.kind = STRATA_SET, .entity = import_string(im, o, "entity")};
     op.attribute = import_string(im, o, "attribute");
     const char *value = import_string(im, o, "value"), *link = import_string(im, o, "link");
-    if ((value != NULL) == (link != NULL))
-        import_fail(im, STRATA_INVALID, "a fact needs either \"value\" or \"link\"");
+    if (op.entity == NULL || op.attribute == NULL || (value != NULL) == (link != NULL))
+        import_fail(im, STRATA_INVALID,
+                    "a fact needs \"entity\", \"attribute\", and either \"value\" or \"link\"");
     op.link = link != NULL;
     op.value = op.link ? link : value;
     op.value_size = st_str_of(op.value).n;
     const char *kind = import_string(im, o, "kind");
-    if (kind != NULL && strcmp(kind, "member") == 0)
+    if (import_is_word(kind, "member"))
         op.kind = STRATA_ADD;
-    else if (kind != NULL && strcmp(kind, "value") != 0)
+    else if (kind != NULL && !import_is_word(kind, "value"))
         import_fail(im, STRATA_INVALID, "\"kind\" is either \"value\" or \"member\"");
     import_add(im, im->line, &op);
 }
@@ -62,7 +59,7 @@ static void read_fact(struct import *im, json_t *o)
 static void read_object(struct import *im, json_t *o)
 {
     const json_t *version = json_object_get(o, "strata_exchange");
-    if (version == NULL && json_object_get(o, "counter") != NULL)
+    if (version == NULL && import_member(o, "counter") != NULL)
         read_counter(im, o);
     else if (version == NULL)
         read_fact(im, o);
@@ -72,7 +69,7 @@ static void read_object(struct import *im, json_t *o)
                     IMPORT_JSONL_VERSION);
 }
 
-int import_parse_jsonl(struct import *im, const char *bytes, size_t n)
+int import_parse_jsonl(struct import *im, const char *text, size_t n)
 {
-    return import_lines(im, bytes, n, read_object);
+    return import_records(im, (struct st_str){text, n}, read_object);
 }

@@ -7,30 +7,30 @@
  *   {"type":"relation","from":F,"to":G,"relationType":R}
  *       add F R, a link to G
  *
- * Relatives write "_type" for "type", and an observation as an object with its "text" or "content"
- * beside a time. Other keys are skipped: they are not facts.
+ * Relatives write "_type" or nothing for "type", and an observation as an object with its "text" or
+ * "content" beside a time. Other keys are skipped: they are not facts.
  */
 #include "formats/import.h"
 #include "formats/knowledge_graph.h"
 
-/* "entity" or "relation", or NULL. */
-static const char *kind_of(const json_t *o)
+static bool has_type(json_t *o, const char *type)
 {
-    static const char *const keys[] = {"type", "_type"};
-    for (size_t i = 0; i < 2; i++) {
-        const char *text = json_string_value(json_object_get(o, keys[i]));
-        if (text != NULL && (strcmp(text, "entity") == 0 || strcmp(text, "relation") == 0))
-            return text;
-    }
-    return NULL;
+    return import_is_word(json_string_value(import_member(o, "type")), type) ||
+           import_is_word(json_string_value(import_member(o, "_type")), type);
 }
 
-static const char *need_string(struct import *im, json_t *o, const char *key)
+/* Servers that are written in Python spell their keys with an underscore. */
+static const char *either_key(json_t *o, const char *key, const char *other)
+{
+    return import_member(o, key) == NULL && import_member(o, other) != NULL ? other : key;
+}
+
+static const char *need_name(struct import *im, json_t *o, const char *key)
 {
     const char *text = import_string(im, o, key);
     if (text == NULL)
         import_fail(im, STRATA_INVALID, "\"%s\" is missing", key);
-    return text != NULL ? text : "";
+    return import_keep(im, st_text_trim(st_str_of(text), " "));
 }
 
 static void add(struct import *im, strata_op op, const char *attribute, const char *value)
@@ -51,9 +51,9 @@ static const char *observation_text(const json_t *v)
 static void read_entity(struct import *im, json_t *o)
 {
     char buffer[GRAPH_ENTITY_SIZE];
-    const char *entity = graph_entity(need_string(im, o, "name"), buffer);
-    const char *type = import_string(im, o, "entityType");
-    json_t *list = json_object_get(o, "observations");
+    const char *entity = graph_entity(need_name(im, o, "name"), buffer);
+    const char *type = import_string(im, o, either_key(o, "entityType", "entity_type"));
+    json_t *list = import_member(o, "observations");
     if (list != NULL && !json_is_array(list))
         import_fail(im, STRATA_INVALID, "\"observations\" has to be an array");
     /* An empty type says nothing, unless it is all that there is to say. */
@@ -71,25 +71,30 @@ static void read_entity(struct import *im, json_t *o)
 static void read_relation(struct import *im, json_t *o)
 {
     char entity[GRAPH_ENTITY_SIZE], other[GRAPH_ENTITY_SIZE], attribute[GRAPH_ATTRIBUTE_SIZE];
-    const char *from = graph_entity(need_string(im, o, "from"), entity);
-    const char *to = graph_entity(need_string(im, o, "to"), other);
-    const char *type = graph_relation_attribute(need_string(im, o, "relationType"), attribute);
+    const char *from = graph_entity(need_name(im, o, either_key(o, "from", "source")), entity);
+    const char *to = graph_entity(need_name(im, o, either_key(o, "to", "target")), other);
+    const char *key = either_key(o, "relationType", "relation_type");
+    const char *type = graph_relation_attribute(need_name(im, o, key), attribute);
     add(im, (strata_op){.kind = STRATA_ADD, .entity = from, .link = true}, type, to);
 }
 
 static void read_object(struct import *im, json_t *o)
 {
-    const char *kind = kind_of(o);
-    if (kind == NULL)
-        import_fail(im, STRATA_INVALID,
-                    "neither an entity nor a relation (\"type\" is missing or unknown)");
-    else if (strcmp(kind, "entity") == 0)
-        read_entity(im, o);
-    else
+    bool relates = import_member(o, either_key(o, "relationType", "relation_type")) != NULL;
+    bool describes = import_member(o, either_key(o, "entityType", "observations")) != NULL;
+    if (has_type(o, "relation") || (relates && !has_type(o, "entity")))
         read_relation(im, o);
+    else if (has_type(o, "entity") || describes)
+        read_entity(im, o);
+    else if (import_member(o, either_key(o, "type", "_type")) != NULL)
+        import_unread(im, im->line, im->line, "its type is neither entity nor relation");
+    else
+        import_fail(im, STRATA_INVALID,
+                    "neither an entity nor a relation; expected \"name\" with \"entityType\", or "
+                    "\"from\", \"to\" and \"relationType\"");
 }
 
-int import_parse_memory(struct import *im, const char *bytes, size_t n)
+int import_parse_memory(struct import *im, const char *text, size_t n)
 {
-    return import_lines(im, bytes, n, read_object);
+    return import_records(im, (struct st_str){text, n}, read_object);
 }

@@ -35,27 +35,38 @@ static int write_import(strata *s, struct import *im, strata_error *error)
     return code;
 }
 
+/* A broken line must not take all other memories away. But if nothing else is there, the file is
+ * probably the wrong one, and must not count as imported. */
+static int import_bytes(strata *s, const char *file, struct st_str bytes, strata_error *error)
+{
+    ST_AUTO(import_release) struct import im = {.skip_broken = true};
+    int code = import_parse(&im, IMPORT_MEMORY, bytes.p, bytes.n);
+    if (code != STRATA_OK)
+        return fail(error, code, "%s: %s; nothing was imported", file, im.error);
+    if (im.count == 0 && im.broken_count > 0)
+        return fail(error, STRATA_INVALID, "%s, line %zu: %s; nothing was imported", file,
+                    im.unread[0].from, im.unread[0].why);
+    for (size_t i = 0; i < im.unread_count && i < TASK_UNREAD_MAX; i++)
+        fprintf(stderr, "strata: %s, line %zu was not read: %s\n", file, im.unread[i].from,
+                im.unread[i].why);
+    if (im.broken_count > 0)
+        fprintf(stderr,
+                "strata: broken lines: %zu; `strata import` reads them once they are right\n",
+                im.broken_count);
+    return write_import(s, &im, error);
+}
+
 static int import_file(strata *s, const char *file, strata_error *error)
 {
     char *bytes;
     size_t n = 0;
-    struct import im;
-    import_init(&im);
+    struct import im = {.count = 0};
     if (!st_is_file(file) && st_exists(file)) /* a pipe would block the server */
         return fail(error, STRATA_INVALID, "%s: not a file", file);
     int code = import_read(&im, file, &bytes, &n);
-    if (code != STRATA_OK) {
-        (void)fail(error, code, "%s: %s", file, im.error);
-    } else {
-        code = import_parse_memory(&im, bytes, n);
-        if (code != STRATA_OK)
-            (void)fail(error, code, "%s, line %zu: %s; nothing was imported", file, im.error_line,
-                       im.error);
-        else
-            code = write_import(s, &im, error);
-    }
+    code = code == STRATA_OK ? import_bytes(s, file, (struct st_str){bytes, n}, error)
+                             : fail(error, code, "%s: %s", file, im.error);
     free(bytes);
-    import_release(&im);
     return code;
 }
 

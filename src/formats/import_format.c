@@ -1,0 +1,167 @@
+/* import_format.c - decodes an input, recognises its format, and calls the parser. */
+#include "formats/import.h"
+
+#include "core/text_form.h"
+#include "output/text.h"
+
+#include <stdlib.h>
+
+static const struct {
+    const char *name, *what;
+    int (*parse)(struct import *im, const char *text, size_t n);
+} formats[] = {
+    [IMPORT_UNKNOWN] = {"unknown", "", NULL},
+    [IMPORT_JSONL] = {"jsonl", "a file of facts in JSON", import_parse_jsonl},
+    [IMPORT_CSV] = {"csv", "a table of facts", import_parse_csv},
+    [IMPORT_MEMORY] = {"memory", "the file of a memory server", import_parse_memory},
+    [IMPORT_BEADS] = {"beads", "a beads file", import_parse_beads},
+    [IMPORT_QUEUE] = {"queue", "a task list in Markdown", import_parse_queue},
+    [IMPORT_DOT] = {"dot", "", NULL},
+};
+
+const char *import_format_name(enum import_format format)
+{
+    return formats[format].name;
+}
+
+const char *import_format_what(enum import_format format)
+{
+    return formats[format].what;
+}
+
+enum import_format import_format_of(const char *name)
+{
+    for (enum import_format f = IMPORT_JSONL; f <= IMPORT_DOT; f++)
+        if (strcmp(name, formats[f].name) == 0)
+            return f;
+    return IMPORT_UNKNOWN;
+}
+
+/* --- decoding --------------------------------------------------------------------------------- */
+
+/* Data that was copied from a chat has a code fence around it. The line numbers stay. */
+static struct st_str without_fence(struct st_str text)
+{
+    struct st_str all = st_text_trim(text, " \t\r\n");
+    if (!st_text_starts(text, "```") || all.n < 7 || memcmp(all.p + all.n - 4, "\n```", 4) != 0)
+        return text;
+    all.n -= 3;
+    return st_text_from(all, st_take_until(&text, '\n').n);
+}
+
+/* CRLF stays, because a quoted field of a table may hold it as a part of its value. */
+static struct st_str decode_data(struct st_str bytes, struct st_text_form *form,
+                                 struct st_buf *store)
+{
+    struct st_str text = st_text_to_utf8(bytes, form, store);
+    return without_fence(form->ending == ST_ENDING_CR ? st_text_decode(bytes, form, store) : text);
+}
+
+/* --- recognising ------------------------------------------------------------------------------ */
+
+/* Stops at the first record that only one format has. */
+static void recognise_record(struct import *im, json_t *o)
+{
+    if (import_member(o, "entityType") != NULL || import_member(o, "relationType") != NULL ||
+        import_member(o, "observations") != NULL)
+        im->format = IMPORT_MEMORY;
+    else if (import_member(o, "attribute") != NULL || import_member(o, "counter") != NULL)
+        im->format = IMPORT_JSONL;
+    else if (import_member(o, "id") != NULL && import_member(o, "title") != NULL)
+        im->format = IMPORT_BEADS;
+    if (im->format != IMPORT_UNKNOWN)
+        im->code = STRATA_INTERRUPTED;
+}
+
+static bool has_checkbox(struct st_str text)
+{
+    for (struct st_str line, item; st_line_next(&text, &line);)
+        if (st_line_bullet(st_line_trim(line), "-*+", &item) &&
+            (st_text_starts(item, "[ ]") || st_text_starts(item, "[x]")))
+            return true;
+    return false;
+}
+
+static enum import_format by_content(struct st_str text)
+{
+    if (import_has_csv_header(text))
+        return IMPORT_CSV;
+    if (has_checkbox(text))
+        return IMPORT_QUEUE;
+    ST_AUTO(import_release) struct import im = {.skip_broken = true};
+    (void)import_records(&im, text, recognise_record);
+    return im.format;
+}
+
+static enum import_format by_name(const char *name)
+{
+    static const struct {
+        const char *ending;
+        enum import_format format;
+    } names[] = {{".md", IMPORT_QUEUE},          {".markdown", IMPORT_QUEUE},
+                 {"issues.jsonl", IMPORT_BEADS}, {"beads.jsonl", IMPORT_BEADS},
+                 {".csv", IMPORT_CSV},           {".tsv", IMPORT_CSV},
+                 {".jsonl", IMPORT_JSONL},       {".ndjson", IMPORT_JSONL}};
+    for (size_t i = 0; name != NULL && i < sizeof names / sizeof *names; i++)
+        if (out_ends_with(name, names[i].ending))
+            return names[i].format;
+    return IMPORT_UNKNOWN;
+}
+
+enum import_format import_guess(const char *name, const char *bytes, size_t n)
+{
+    enum import_format named = by_name(name);
+    if (named == IMPORT_QUEUE) /* Markdown may quote any of the others */
+        return named;
+    ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
+    struct st_text_form form;
+    struct st_str text = decode_data((struct st_str){bytes, n}, &form, &store);
+    enum import_format found = by_content(text);
+    /* A cell of another table may hold a checkbox. */
+    if (found != IMPORT_UNKNOWN && (found != IMPORT_QUEUE || named == IMPORT_UNKNOWN))
+        return found;
+    text = st_text_trim(text, " \t\r\n");
+    bool json = text.n == 0 || text.p[0] == '{' || st_str_equal(text, ST_STR("[]"));
+    return named == IMPORT_UNKNOWN && json ? IMPORT_JSONL : named;
+}
+
+const char *import_packed_advice(const char *bytes, size_t n)
+{
+    struct st_str s = {bytes, n};
+    if (st_text_starts(s, "PK\3\4") || st_text_starts(s, "\xd0\xcf\x11\xe0"))
+        return "this is a workbook or an archive, not a text; save the table as CSV";
+    if (st_text_starts(s, "\x1f\x8b"))
+        return "this file is compressed; run `gzip -dc FILE | strata import -`";
+    if (st_text_starts(s, "SQLite format 3"))
+        return "this is a database; for that of beads, run `bd export | strata import -`";
+    return NULL;
+}
+
+/* --- parsing ---------------------------------------------------------------------------------- */
+
+int import_parse(struct import *im, enum import_format format, const char *bytes, size_t n)
+{
+    if (n > IMPORT_SIZE_MAX)
+        return import_fail(im, STRATA_LIMIT, "the input has more than %zu bytes; split it",
+                           IMPORT_SIZE_MAX);
+    ST_ASSERT(formats[format].parse != NULL);
+    ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
+    struct st_text_form form;
+    struct st_str text = {bytes, n};
+    bool markdown = format == IMPORT_QUEUE;
+    text = markdown ? st_text_decode(text, &form, &store) : decode_data(text, &form, &store);
+    im->format = format;
+    im->line = form.bad_line;
+    if (form.encoding == ST_WINDOWS_1252)
+        import_note(im, "it is not UTF-8, and was read as Windows-1252");
+    /* The other parsers find such lines themselves, and can skip them. */
+    if (form.bad_line != 0 && (markdown || !im->skip_broken))
+        return import_fail(im, STRATA_INVALID, IMPORT_NOT_TEXT);
+    if (import_allocated(im, !store.failed))
+        formats[format].parse(im, text.p, text.n);
+    for (size_t i = 0; markdown && i < im->task_count; i++) {
+        im->line = im->lines[i];
+        import_check_task(im, &im->tasks[i]);
+    }
+    return im->code;
+}
