@@ -88,11 +88,16 @@ if meson.can_run_host_binaries()
   meson.add_install_script('scripts/install-docs.sh', strata, get_option('mandir'), get_option('datadir'))
 endif
 
+programs = [strata]
 microhttpd = dependency('libmicrohttpd', required: get_option('serve'))
 curl = dependency('libcurl', required: false)
 if microhttpd.found() and import('fs').exists('src/serve/meson.build')
   subdir('src/serve')
+  if is_variable('strata_serve') and not is_disabler(strata_serve)
+    programs += strata_serve
+  endif
 endif
+alias_target('programs', programs)
 
 fleet = executable('fleet', 'tests/fleet.c', 'tests/fleet_verify.c', 'tests/fleet_writer.c',
   include_directories: inc,

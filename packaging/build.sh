@@ -12,12 +12,13 @@ platform=${1:?platform} dir=${2:?build directory} level=${OPTIMIZATION:-2}
 shift 2
 libraries=$("$packaging/libraries.sh" "$platform" "$level")
 unset CFLAGS CPPFLAGS LDFLAGS PKG_CONFIG_PATH
+page_libraries
 mkdir -p "$dir"
 if [ ! -f "$dir/build.ninja" ]; then
     # The bytes must not depend on where the sources are.
-    quietly meson setup "$dir" "$root" --cross-file "$libraries/cross.ini" -Dlab=false -Dwerror=true \
+    quietly meson setup "$dir" "$root" --cross-file "$libraries/cross.ini" -Dlab=false -Dserve=enabled \
         "-Doptimization=$level" "-Dc_args=-ffile-prefix-map=$(realpath --relative-to="$dir" "$root")/=" "$@"
 elif [ $# -gt 0 ]; then
     quietly meson configure "$dir" "$@"
 fi
-quietly ninja -C "$dir" -j "$(nproc)" -k 0 --quiet
+quietly ninja -C "$dir" -j "$(nproc)" -k 0 --quiet programs

@@ -46,3 +46,21 @@ debian_archive() {
     apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n '1s|/$||p' | grep . ||
         die "apt knows no Debian archive: run \`apt-get update\` on Debian"
 }
+
+# The JavaScript that strata-serve embeds, in the versions of its lock file.
+page_libraries() {
+    page=$root/src/serve
+    [ -n "$(find "$page/node_modules" -prune -newer "$page/package-lock.json" 2>/dev/null)" ] ||
+        quietly npm ci --prefix "$page" --ignore-scripts --no-audit --no-fund
+}
+
+# The time of every file in a release.
+release_time() {
+    echo "${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct)}"
+}
+
+# pack FILE DIRECTORY NAME: the directory under that name, with the same bytes each time
+pack() {
+    tar -cf "$1" --use-compress-program='gzip -9n' --format=ustar --sort=name --mtime="@$(release_time)" \
+        --owner=0 --group=0 --numeric-owner --mode=u+rw,go=rX --transform="s|^\\.|$3|" -C "$2" .
+}

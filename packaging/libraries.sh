@@ -77,6 +77,27 @@ utf8proc() {
     library libutf8proc "$1" -DUTF8PROC_STATIC "$src/utf8proc.c"
 }
 
+# Without TLS, its licence allows static linking. Its configure script would take minutes with zig.
+microhttpd() {
+    cp "$src/src/include/microhttpd.h" "$out/include"
+    : >"$out/include/MHD_config.h"
+    case $system in
+    linux) own="-DLINUX $(defines HAVE_ ACCEPT4 PIPE2_FUNC SOCK_NONBLOCK LISTEN_SHUTDOWN)" ;;
+    darwin) own=$(defines HAVE_STRUCT_SOCKADDR_ SA_LEN IN_SIN_LEN IN6_SIN6_LEN STORAGE_SS_LEN) ;;
+    esac
+    # shellcheck disable=SC2046 # a list of words
+    library libmicrohttpd "$1" "$own -I$out/include -I$src/src/include -D_GNU_SOURCE -DBUILDING_MHD_LIB -DCOOKIE_SUPPORT
+        $(defines _MHD_ ITC_PIPE NORETURN=_Noreturn static_inline=static)
+        $(defines MHD_ USE_POSIX_THREADS USE_GETSOCKNAME USE_SYS_TSEARCH NO_THREAD_NAMES SYS_FD_SETSIZE_=1024)
+        $(defines SIZEOF_ INT=4 UNSIGNED_INT=4 INT64_T=8 UINT64_T=8 SIZE_T=8 UNSIGNED_LONG_LONG=8 STRUCT_TIMEVAL_TV_SEC=8)
+        $(defines HAVE_ ARPA_INET_H FCNTL_H INTTYPES_H LIMITS_H NETDB_H NETINET_IN_H NETINET_TCP_H POLL_H PTHREAD_H)
+        $(defines HAVE_ SIGNAL_H STDBOOL_H STDDEF_H STDLIB_H STRING_H TIME_H UNISTD_H)
+        $(defines HAVE_SYS_ IOCTL_H MMAN_H SELECT_H SOCKET_H STAT_H TIME_H TYPES_H)
+        $(defines HAVE_ CALLOC CLOCK_GETTIME GMTIME_R INET6 MESSAGES POLL PREAD PTHREAD_SIGMASK SENDMSG SNPRINTF SYSCONF)" \
+        $(printf "$src/src/microhttpd/%s.c " connection daemon internal memorypool reason_phrase response \
+            mhd_compat mhd_itc mhd_mono_clock mhd_panic mhd_send mhd_sockets mhd_str mhd_threads)
+}
+
 cmocka() {
     cp "$src/include/cmocka.h" "$out/include"
     library cmocka "$1" "-I$src/include -D_GNU_SOURCE
@@ -89,9 +110,10 @@ build() {
     rm -rf "$out" "$out"-*/.complete
     mkdir -p "$out/include" "$out/lib"
     sed "s|@ZIG@|$zig|; s|@TARGET@|$target|; s|@CACHE@|$cache/zig-cache|g" "$packaging/zig-cc.sh" >"$out/cc"
+    echo '<?xml version="1.0" encoding="UTF-8"?><plist version="1.0"><dict/></plist>' >"$out/cc.plist"
     chmod +x "$out/cc"
     sed "s|@ZIG@|$zig|; s|@DIR@|$out|; s|@SYSTEM@|$system|; s|@CPU@|$cpu|" "$packaging/cross.ini" >"$out/cross.ini"
-    for recipe in sqlite jansson xxhash md4c utf8proc cmocka; do
+    for recipe in sqlite jansson xxhash md4c utf8proc microhttpd cmocka; do
         src=$("$packaging/fetch.sh" $recipe)
         $recipe "$(sed -n "s/^debian $recipe .*_\(.*\)\.orig.*/\1/p" "$packaging/pins.txt")"
     done

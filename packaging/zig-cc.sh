@@ -17,6 +17,8 @@ for argument; do
     esac
     set -- "$@" "$argument"
 done
+# For Intel, zig signs a program only if it has entitlements. The list is empty.
+case $target:$mode in x86_64-macos*:-O2*) set -- "$@" --entitlements "$0.plist" ;; esac
 # With optimization, zig would turn off assertions and the stack protector.
 # shellcheck disable=SC2086 # a list of words
 exec '@ZIG@' cc -target $target -UNDEBUG -fstack-protector-strong -fno-sanitize=undefined \

@@ -1,0 +1,70 @@
+#!/bin/sh
+# dist.sh - `make dist`: all files of a release. See docs/release.md.
+#
+#   packaging/dist.sh WORK OUT [quick]     WORK holds the build directories
+#
+# `quick` is for CI: it does not optimize for macOS, and leaves out Linux on arm64 and Debian.
+# RELEASE_URL is where the files will be published. Without it, install.sh and the formula look beside themselves.
+set -eu
+# shellcheck source=packaging/common.sh
+. "$(dirname "$0")/common.sh"
+
+work=$(realpath -m "${1:?directory for the builds}") out=$(realpath -m "${2:?directory for the release}") quick=${3:-}
+platforms="linux-x86_64 macos-arm64 macos-x86_64"
+[ -n "$quick" ] || platforms="$platforms linux-arm64"
+
+licences() {
+    for file in jansson/LICENSE xxhash/LICENSE md4c/LICENSE.md utf8proc/LICENSE.md microhttpd/COPYING \
+        microhttpd/doc/ecos.texi zig/lib/zig/libc/musl/COPYRIGHT; do
+        printf '==== %s\n\n' "${file##*/libc/}"
+        cat "$("$packaging/fetch.sh" "${file%%/*}")/${file#*/}"
+    done
+    for file in "$root"/src/serve/node_modules/*/LICENSE; do
+        printf '==== %s\n\n' "${file##*/node_modules/}"
+        cat "$file"
+    done
+    printf '==== SQLite is in the public domain. The unchanged sources, in the pool of Debian:\n\n'
+    awk '$1 == "debian" && $2 != "cmocka" { print $3 }' "$packaging/pins.txt"
+}
+
+# What all platforms have in common.
+shared_files() { # DIR
+    DESTDIR='' "$root/scripts/install-docs.sh" "$work/linux-x86_64/strata" "$1/man" "$1"
+    install -D -m 644 -t "$1/doc/strata" "$root/LICENSE" "$root/README.md"
+    install -D -m 644 -t "$1/doc/strata/docs" "$root"/docs/*.md
+    licences >"$1/doc/strata/THIRD-PARTY"
+}
+
+# Replaces @VERSION@, @URL@ and the checksums, such as @linux-arm64@.
+fill() { # TEMPLATE URL
+    script="s|@VERSION@|$version|g; s|@URL@|$2|g"
+    for platform in $platforms; do
+        script="$script; s|@$platform@|$(sha256sum <"$out/strata-$version-$platform.tar.gz" | cut -c 1-64)|"
+    done
+    sed "$script" "$packaging/$1" >"$out/$1"
+}
+
+for platform in $platforms; do
+    echo "building for $platform"
+    case $quick:$platform in
+    quick:macos-*) level=0 dir=$work/$platform-quick ;;
+    *) level=2 dir=$work/$platform ;;
+    esac
+    OPTIMIZATION=$level "$packaging/build.sh" "$platform" "$dir"
+    [ "$platform" != linux-x86_64 ] || rm -rf "$work/trees"
+    install -D -t "$work/trees/$platform/bin" "$dir/strata" "$dir/src/serve/strata-serve"
+done
+
+mkdir -p "$out"
+rm -f "$out"/strata-*.tar.gz "$out"/strata-coord-*.tgz "$out"/*strata*.deb "$out/SHA256SUMS"
+shared_files "$work/trees/share"
+for platform in $platforms; do
+    cp -R "$work/trees/share" "$work/trees/$platform"
+    pack "$out/strata-$version-$platform.tar.gz" "$work/trees/$platform" "strata-$version"
+done
+fill install.sh "${RELEASE_URL:-}"
+fill strata.rb "${RELEASE_URL:-"file://#{__dir__}"}"
+"$packaging/npm.sh" "$work/trees" "$out"
+[ -n "$quick" ] || "$packaging/debian.sh" "$work/debian" "$out"
+cd "$out"
+sha256sum install.sh -- *strata* | tee SHA256SUMS
