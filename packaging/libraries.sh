@@ -31,7 +31,7 @@ library() {
     shift 3
     for source; do
         # shellcheck disable=SC2086 # a list of words
-        "$out/cc" "-O$level" -w -DNDEBUG "-ffile-prefix-map=$cache=" $flags -c "$source" -o "$out/${source##*/}.o"
+        "$out/cc" "-O$level" -w -DNDEBUG -U_DEBUG "-ffile-prefix-map=$cache=" $flags -c "$source" -o "$out/${source##*/}.o"
     done
     "$zig" ar rcs "$out/lib/lib$short.a" "$out"/*.o
     rm "$out"/*.o

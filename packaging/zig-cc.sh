@@ -13,7 +13,7 @@ for argument; do
     *:-Wl,-v) exec echo 'PROJECT:ld64-711' >&2 ;;
     *:-Wl,--wrap=*) argument=$(echo "$argument" | sed 's/--wrap=/-wrap,/g') ;;
     *:-Wl,-O1) continue ;;
-    *:-c | *:-E) mode=-s ;;
+    *:-c | *:-E | *:--version | *:-*print-*) mode=-s ;;
     esac
     set -- "$@" "$argument"
 done

@@ -28,9 +28,4 @@ int st_file_watch_wait(struct st_file_watch *w, int ms);
 /* Reads what is there. *lost: events were lost; *moved: a directory came or went. */
 void st_file_watch_drain(struct st_file_watch *w, bool *lost, bool *moved);
 
-/* The same by descriptor, on Linux only. */
-#define st_file_events_open() ({ struct st_file_watch one; st_file_watch_open(&one); one.fd; })
-#define st_file_events_add(of, ...) st_file_watch_add(&(struct st_file_watch){.fd = (of)}, __VA_ARGS__)
-#define st_file_events_drain(of, ...) st_file_watch_drain(&(struct st_file_watch){.fd = (of)}, __VA_ARGS__)
-
 #endif
