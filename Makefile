@@ -2,7 +2,8 @@
 BUILD ?= build
 MESON_ARGS ?=
 
-.PHONY: all demo check judges soak bench asan tidy fuzz format lint install clean
+.PHONY: all demo check check-all check-dist dist judges soak screenshots bench asan tidy fuzz format lint install \
+    uninstall clean
 
 all:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
@@ -15,6 +16,24 @@ check:
 	./scripts/deps.sh check
 	$(MAKE) all
 	meson test -C $(BUILD) --print-errorlogs
+
+# Also on the portable and the static build, and the files of a release. The deliberate defects are left out
+# there: their programs are built with the flags of the usual build.
+check-all: check check-dist
+	$(MAKE) all BUILD=$(BUILD)-portable MESON_ARGS=-Dportable=true
+	meson test -C $(BUILD)-portable --print-errorlogs --no-suite defects
+	packaging/build.sh linux-x86_64 $(BUILD)-dist/linux-x86_64 -Dlab=true
+	PKG_CONFIG_LIBDIR=$$(packaging/libraries.sh linux-x86_64)/lib \
+	    meson test -C $(BUILD)-dist/linux-x86_64 --print-errorlogs --no-suite defects
+
+# See docs/release.md.
+dist:
+	./scripts/deps.sh dist
+	packaging/dist.sh $(BUILD)-dist dist
+
+check-dist: dist
+	./scripts/deps.sh check-dist
+	DIST=dist DIST_BUILD=$(BUILD)-dist bats tests/release/dist.bats tests/release/systems.bats
 
 # Claude Code, Codex and OpenClaw themselves connect; 1.5 GB of packages from npm, kept in the build
 # directory. No part of `make check`.
@@ -64,6 +83,11 @@ lint:
 
 install: all
 	meson install -C $(BUILD)
+	@[ -n "$$DESTDIR" ] || ldconfig 2>/dev/null || true
+
+uninstall:
+	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
+	ninja -C $(BUILD) remove
 
 clean:
-	rm -rf $(BUILD) $(BUILD)-asan $(BUILD)-fuzz $(BUILD)-ci-*
+	rm -rf $(BUILD) $(BUILD)-asan $(BUILD)-fuzz $(BUILD)-ci-* $(BUILD)-portable $(BUILD)-dist dist

@@ -33,9 +33,10 @@ subdir('src')
 
 # --- the library
 
+installed_libraries = [libstrata]
 if linking != 'static'
   exports = meson.current_source_dir() / 'packaging/libstrata.map'
-  shared_library('strata', link_whole: libstrata, dependencies: library_dependencies,
+  installed_libraries += shared_library('strata', link_whole: libstrata, dependencies: library_dependencies,
     version: meson.project_version(), soversion: '0', # the compatibility promise keeps the soname
     link_args: macos ? '-Wl,-exported_symbol,_strata_*' : '-Wl,--version-script=' + exports,
     link_depends: exports, install: true)
@@ -87,6 +88,12 @@ meson.override_find_program('strata', strata)
 if meson.can_run_host_binaries()
   meson.add_install_script('scripts/install-docs.sh', strata, get_option('mandir'), get_option('datadir'))
 endif
+
+directories = []
+foreach name : ['bindir', 'libdir', 'includedir', 'mandir', 'datadir']
+  directories += get_option('prefix') / get_option(name)
+endforeach
+run_target('remove', command: [files('scripts/uninstall.sh'), directories])
 
 programs = [strata]
 microhttpd = dependency('libmicrohttpd', required: get_option('serve'))

@@ -9,7 +9,7 @@ export LC_ALL=C.UTF-8 TZ=UTC
 umask 022
 
 die() {
-    echo "${0##*/}: $*" >&2
+    printf '%s\n' "${0##*/}: $*" >&2
     exit 1
 }
 

@@ -3,6 +3,20 @@
 export ZIG_GLOBAL_CACHE_DIR='@CACHE@' ZIG_LOCAL_CACHE_DIR='@CACHE@'
 target=@TARGET@
 
+# For Intel, zig signs only a program with entitlements, and `zig cc` takes none. Ours are an empty list.
+link_signed() {
+    before=
+    for argument; do
+        shift
+        case $before:$argument in
+        -o:*) set -- "$@" "-femit-bin=$argument" --name "${argument##*/}" ;;
+        *.[oa] | *:-[lL]*) set -- "$@" "$argument" ;;
+        esac
+        before=$argument
+    done
+    exec '@ZIG@' build-exe -target $target -OReleaseFast -fstrip -dead_strip -lc --entitlements "$0.plist" "$@"
+}
+
 # zig builds the C library again for each mode of linking, so there is only one.
 mode="-O2 -s"
 for argument; do
@@ -17,8 +31,7 @@ for argument; do
     esac
     set -- "$@" "$argument"
 done
-# For Intel, zig signs a program only if it has entitlements. The list is empty.
-case $target:$mode in x86_64-macos*:-O2*) set -- "$@" --entitlements "$0.plist" ;; esac
+case $target:$mode:" $* " in x86_64-macos*:-O2*:*'.o '*) link_signed "$@" ;; esac
 # With optimization, zig would turn off assertions and the stack protector.
 # shellcheck disable=SC2086 # a list of words
 exec '@ZIG@' cc -target $target -UNDEBUG -fstack-protector-strong -fno-sanitize=undefined \

@@ -10,8 +10,8 @@ processes=${1:-8}
 seconds=${2:-5}
 build=${BUILD:-build}
 dir=$build/demo
-sample=$(find "${STRATA_SHARED:-../shared}/data/knowledge-graph" -name '*.jsonl' -printf '%s %p\n' 2>/dev/null |
-    sort -rn | head -n 1 | cut -d ' ' -f 2-)
+sample=$(find "${STRATA_SHARED:-../shared}/data/knowledge-graph" -name '*.jsonl' -exec ls -S {} + 2>/dev/null |
+    head -n 1)
 
 ./scripts/deps.sh build
 if ! { ./scripts/setup.sh "$build" && ninja -C "$build" strata fleet; } >"$build.log" 2>&1; then

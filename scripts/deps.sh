@@ -5,27 +5,32 @@
 #   scripts/deps.sh build    what the program and the demo need
 #   scripts/deps.sh check    the tests too
 #   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
+#   scripts/deps.sh dist     what `make dist` needs, except micromamba; check-dist: its tests too
 set -eu
 
 build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev
        libmd4c-dev libutf8proc-dev libmicrohttpd-dev libcurl4-openssl-dev python3-xstatic-dagre node-diff"
-check="libcmocka-dev bats mandoc jq valgrind clang
+check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-dev
        python3 spin bubblewrap zsh fish mount
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm curl git procps"
 style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
+dist="make git tcl jq nodejs npm dpkg-dev xz-utils"
+check_dist="bats curl debootstrap lintian busybox-static qemu-user ruby"
 
 case ${1:-build} in
 build) wanted=$build ;;
 check) wanted="$build $check" ;;
 style) wanted=$style ;;
+dist) wanted="$build $dist" ;;
+check-dist) wanted=$check_dist ;;
 *)
-    echo "usage: scripts/deps.sh build|check|style" >&2
+    echo "usage: scripts/deps.sh build|check|style|dist|check-dist" >&2
     exit 2
     ;;
 esac
 
 if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
-    echo "deps.sh: this is no Debian; please see to it that these are there: $wanted"
+    echo "deps.sh: this is not Debian; install the counterparts of these packages: $wanted"
     exit 0
 fi
 
@@ -72,7 +77,3 @@ install_missing() { # install_missing PACKAGES
 }
 
 install_missing "$wanted"
-# Each version of clang has its own runtime for sanitizers and fuzzers.
-if [ "${1:-}" = check ]; then
-    install_missing "libclang-rt-$(clang -dumpversion | cut -d. -f1)-dev"
-fi

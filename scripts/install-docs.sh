@@ -1,6 +1,5 @@
 #!/bin/sh
 # install-docs.sh - writes the man pages and the shells' completions, which the program makes itself.
-# Under `meson install`, it lists them for `make uninstall`.
 #
 #   scripts/install-docs.sh STRATA MANDIR DATADIR
 set -eu
@@ -15,17 +14,13 @@ place() {
 strata=${1:?the program}
 man=$(place "${2:?directory of the man pages}")/man1
 data=$(place "${3:?directory of shared data}")
-list=/dev/null
-[ -z "${MESON_BUILD_ROOT:-}" ] || list=$MESON_BUILD_ROOT/installed-docs.txt
 umask 022
-: >"$list"
 
 write() { # FILE ARGUMENT...
     file=$1
     shift
     [ -d "${file%/*}" ] || mkdir -p "${file%/*}"
     "$strata" "$@" >"$file"
-    echo "$file" >>"$list"
 }
 
 write "$data/bash-completion/completions/strata" completion bash

@@ -4,6 +4,7 @@
 #include "lib/files/tracked.h"
 
 #include "lib/ledger/claims.h"
+#include "store/system/path_names.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -122,11 +123,18 @@ int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE])
         return st_lib_fail(s, ST_LIMIT, "the path of %s is too long", relative);
     snprintf(parent, sizeof parent, "%s", out);
     *strrchr(parent, '/') = '\0';
-    if (st_real_path(parent, real) && strcmp(real, parent) != 0)
+    if (st_real_path(parent, real) && !st_path_same(f->root, real, parent))
         return st_lib_fail(s, ST_INVALID,
                            "a symbolic link leads from %s to %s; the file was not touched", parent,
                            real);
     return STRATA_OK;
+}
+
+static bool is_private(const char *root, const char *path)
+{
+    char first[ST_PATH_SIZE];
+    snprintf(first, sizeof first, "%.*s", (int)strcspn(path, "/"), path);
+    return st_path_same(root, first, ".git") || st_path_same(root, first, ".strata");
 }
 
 int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
@@ -161,8 +169,7 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
     if (strncmp(real, f->root, root) != 0 || real[root] != '/')
         return st_lib_fail(s, ST_DENIED, "'%.200s' is outside of the work tree %s", given, f->root);
     const char *path = real + root + 1;
-    if (strncmp(path, ".git/", 5) == 0 || strncmp(path, ".strata/", 8) == 0 ||
-        strcmp(path, ".git") == 0)
+    if (is_private(f->root, path))
         return st_lib_fail(s, ST_DENIED, "'%.200s' belongs to Git or Strata", given);
     if (strlen(path) > ST_FILE_PATH_MAX)
         return st_lib_fail(s, ST_LIMIT, "the path '%.80s' is over %d bytes", path,
@@ -172,14 +179,15 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
                            "the path '%.200s' has control characters, invalid UTF-8, or a space at "
                            "an end",
                            path);
-    snprintf(out, ST_PATH_SIZE, "%s", path);
+    const struct st_file_entry *known = st_files_entry(s, path); /* perhaps in another spelling */
+    snprintf(out, ST_PATH_SIZE, "%s", known != NULL ? known->path : path);
     return STRATA_OK;
 }
 
 struct st_file_entry *st_files_entry(strata *s, const char *path)
 {
     for (size_t i = 0; i < s->files->registry.count; i++)
-        if (strcmp(s->files->registry.list[i].path, path) == 0 &&
+        if (st_path_same(s->files->root, s->files->registry.list[i].path, path) &&
             s->files->registry.list[i].kind != ST_ENTRY_GLOB)
             return &s->files->registry.list[i];
     return NULL;
@@ -192,7 +200,10 @@ struct st_file_entry *st_files_add(strata *s, const struct st_file_entry *entry)
                     ST_FILES_MAX);
         return NULL;
     }
-    struct st_file_entry *e = st_file_list_add(&s->files->registry, entry);
+    struct st_pathname path = st_path_composed(s->files->root, entry->path);
+    struct st_file_entry composed = *entry;
+    composed.path = path.text;
+    struct st_file_entry *e = st_file_list_add(&s->files->registry, &composed);
     if (e == NULL)
         st_lib_no_memory(s);
     s->files->changed_set = true;

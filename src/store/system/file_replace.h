@@ -95,7 +95,8 @@ void st_draft_discard(struct st_draft *d);
 /* One write at the end of a file that other programs write too. The caller closes `fd`. */
 struct st_appending {
     int fd;
-    uint64_t size, inode, device;
+    uint64_t size, inode;
+    dev_t device;
     char last;     /* byte of the file; a newline if it is empty */
     bool replaced; /* after the write, the path led to another file */
 };

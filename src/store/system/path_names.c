@@ -82,3 +82,10 @@ bool st_path_same(const char *root, const char *a, const char *b)
            strcmp(folded(a, ALL_SPELLINGS).text, folded(b, ALL_SPELLINGS).text) == 0 &&
            strcmp(st_path_key(root, a).text, st_path_key(root, b).text) == 0;
 }
+
+struct st_pathname st_path_composed(const char *root, const char *path)
+{
+    struct st_pathname composed = folded(path, UTF8PROC_COMPOSE);
+    bool finds = st_path_same(root, path, composed.text) && st_exists(st_path_in(root, "%s", composed.text).text);
+    return finds ? composed : folded(path, 0);
+}

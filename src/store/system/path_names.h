@@ -15,5 +15,8 @@ bool st_path_same(const char *root, const char *a, const char *b);
 /* One spelling for all paths that are the same: composed, and in lower case if the file system ignores
  * case. Elsewhere, and if it is not UTF-8, `path` itself. It suits glob patterns too. */
 struct st_pathname st_path_key(const char *root, const char *path);
+/* `path` below `root` with `é` as one character, if that spelling finds the file too. Git does the
+ * same on macOS, so that copies on Linux agree on the name. */
+struct st_pathname st_path_composed(const char *root, const char *path);
 
 #endif

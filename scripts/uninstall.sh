@@ -1,0 +1,17 @@
+#!/bin/sh
+# uninstall.sh - `make uninstall`: removes what this version or an earlier one installed. Workspaces stay.
+#
+#   scripts/uninstall.sh BINDIR LIBDIR INCLUDEDIR MANDIR DATADIR      all below DESTDIR
+set -eu
+
+top=${DESTDIR:-}
+bin=$top$1 lib=$top$2 include=$top$3 man=$top$4 data=$top$5
+rm -f "$bin/strata" "$bin/strata-serve" "$lib"/libstrata.* "$lib/pkgconfig/strata.pc" \
+    "$include/strata.h" "$include/strata_limits.h" "$include"/strata/*.h \
+    "$data/bash-completion/completions/strata" "$data/zsh/site-functions/_strata" \
+    "$data/fish/vendor_completions.d/strata.fish"
+[ ! -d "$include/strata" ] || rmdir "$include/strata"
+grep -ls '^\.Os Strata' "$man"/man1/strata*.1 | while read -r page; do
+    rm "$page"
+done
+echo "removed Strata from $bin; your workspaces keep their data"
