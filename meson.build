@@ -86,7 +86,7 @@ strata = executable('strata', program_sources,
   install: true)
 meson.override_find_program('strata', strata)
 if meson.can_run_host_binaries()
-  meson.add_install_script('scripts/install-docs.sh', strata, get_option('mandir'), get_option('datadir'))
+  meson.add_install_script('scripts/install-docs.sh', strata.full_path(), get_option('mandir'), get_option('datadir'))
 endif
 
 directories = []
@@ -98,6 +98,9 @@ run_target('remove', command: [files('scripts/uninstall.sh'), directories])
 programs = [strata]
 microhttpd = dependency('libmicrohttpd', required: get_option('serve'))
 curl = dependency('libcurl', required: false)
+if curl.found()
+  curl = declare_dependency(dependencies: curl, compile_args: '-DHAVE_LIBCURL')
+endif
 if microhttpd.found() and import('fs').exists('src/serve/meson.build')
   subdir('src/serve')
   if is_variable('strata_serve') and not is_disabler(strata_serve)

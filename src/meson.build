@@ -65,7 +65,6 @@ library_sources = files(
   'store/system/env_linux_events.c',
   'store/system/env_linux_others.c',
   'store/system/env_macos.c',
-  'store/system/env_macos_others.c',
   'store/system/env_portable.c',
   'store/system/env_posix.c',
   'store/system/fault.c',

@@ -43,7 +43,7 @@ ignoring_case() {
     try 0 track NOTES.MD
     try 0 track
     same "$output" Notes.md
-    echo two >>notes.md
+    try 0 append notes.md two
     try 0 fact get file:Notes.md text
     same "$output" $'one\ntwo'
     try 0 untrack notes.MD
@@ -95,7 +95,7 @@ ignoring_case() {
     try 0 add first
     try 0 next
     try 0 once --key mail -- true
-    try 0 sync
+    try 0 sync origin
     mkdir -p .git/strata/quarantine .git/strata/views/aside
     before=$(strata doctor 2>&1 | tr -d 0-9; strata pending; strata track)
     find .git/strata notes -type d | while read -r dir; do
@@ -127,6 +127,6 @@ ignoring_case() {
     mkdir -p ../bin ../cellar/1
     cp "$STRATA" ../cellar/1/strata
     ln -s ../cellar/1/strata ../bin
-    PATH=$BATS_TEST_TMPDIR/bin:$PATH command strata init --git-merge
+    PATH=$BATS_TEST_TMPDIR/bin:$PATH command strata init --git-merge '*.md'
     has "$(git config --get-regexp '^merge\..*driver')" "/bin/strata' merge-driver"
 }

@@ -179,7 +179,7 @@ static void feed(struct st_process *p)
     if (n > 0)
         p->input = (struct st_str){p->input.p + n, p->input.n - (size_t)n};
     /* If it wants no more, its status says why. */
-    if (p->input.n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR))
+    if ((p->input.n == 0 && !p->keep_input) || (n < 0 && errno != EAGAIN && errno != EINTR))
         st_fd_close(&p->fds[IN]);
 }
 
@@ -219,6 +219,8 @@ void st_process_step(struct st_process *p, int ms)
     struct pollfd polls[END + 1];
     for (int i = IN; i <= END; i++)
         polls[i] = (struct pollfd){.fd = p->fds[i], .events = i == IN ? POLLOUT : POLLIN};
+    if (p->keep_input && p->input.n == 0)
+        polls[IN].fd = -1;
     poll(polls, END + 1, p->fds[END] >= 0 ? ms : LOOK_MS);
     if (polls[IN].revents != 0)
         feed(p);
@@ -229,8 +231,13 @@ void st_process_step(struct st_process *p, int ms)
 
 void st_process_stop(const struct st_process *p, bool force)
 {
-    if (!p->ended)
+    if (!p->ended || p->kind == ST_PROCESS_COMMAND)
         kill(-p->id, force ? SIGKILL : SIGTERM);
+}
+
+bool st_process_group_lives(const struct st_process *p)
+{
+    return kill(-p->id, 0) == 0;
 }
 
 /* What is in the pipe, and no more: a descendant may go on filling it. */
@@ -244,6 +251,7 @@ static void drain(struct st_process *p, int stream)
 
 void st_process_finish(struct st_process *p)
 {
+    p->keep_input = false;
     while (!st_process_ended(p))
         st_process_step(p, -1);
     drain(p, OUT);

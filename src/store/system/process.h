@@ -23,6 +23,7 @@ struct st_process {
     const char *const *environment[2]; /* up to two lists: NAME=VALUE sets, NAME removes */
     const char *dir;                   /* NULL: here */
     struct st_str input;
+    bool keep_input; /* its input stays open after `input`, until st_process_finish() */
     int inherit_fd; /* if above 0, it stays open in the program */
     /* Gets standard output (stream 1) and error (2) as they come. NULL: the program writes to
      * ours. */
@@ -48,6 +49,8 @@ void st_process_step(struct st_process *p, int ms);
 bool st_process_ended(struct st_process *p);
 /* Asks its process group to end, or kills it. Not for ST_PROCESS_PLAIN. */
 void st_process_stop(const struct st_process *p, bool force);
+/* Whether its process group still has a member, even after its own end. */
+bool st_process_group_lives(const struct st_process *p);
 /* Waits for its end and releases it. Does not wait for descendants that keep its streams open. */
 void st_process_finish(struct st_process *p);
 /* Starts and finishes. Returns the status, or -1 if the program could not be run. */
