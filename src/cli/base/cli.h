@@ -121,6 +121,10 @@ struct cli {
     enum cli_named_by named_by;
     strata_session session;
 
+    /* set for a request of the page; see cmd_page_request.c */
+    const char *person; /* has shown the page's key, and needs no terminal */
+    bool literal;       /* `-` and @FILE are plain texts */
+
     /* the command's listing; see cli_list_next() */
     json_t *list; /* for --json */
     size_t listed;
@@ -182,7 +186,7 @@ void cli_subject_check(struct cli *c);
 /* --- workspace.c ------------------------------------------------------------------------------ */
 
 /* Opens the workspace into c->s, with the agent that --agent, STRATA_AGENT, the session or the
- * work tree's name gives, and records the edits in the files of the work tree. */
+ * work tree's name gives, and records the edits in the files of the work tree. Keeps an open c->s. */
 int cli_open(struct cli *c);
 /* Sets c->named_by. Sets c->agent too, unless the session gives the name. */
 int cli_find_agent(struct cli *c);

@@ -219,6 +219,8 @@ static struct st_str read_bytes(struct cli *c, const char *what, const char *arg
         cli_usage(c, "only one argument can be `-` (standard input)");
     if (arg == NULL || c->status != 0)
         return text;
+    if (c->literal)
+        return st_str_of(arg);
     if (strncmp(arg, "@@", 2) == 0)
         return st_str_of(arg + 1);
     if (!is_stdin && (arg[0] != '@' || arg[1] == '\0'))

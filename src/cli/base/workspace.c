@@ -116,7 +116,7 @@ int cli_open_as_agent(struct cli *c, const strata_options *options, strata **s, 
 
 int cli_open(struct cli *c)
 {
-    if (c->status != 0 || cli_find_agent(c) != 0)
+    if (c->status != 0 || c->s != NULL || cli_find_agent(c) != 0)
         return c->status;
     strata_options options = cli_open_options(c);
     strata_error error = {0};
