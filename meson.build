@@ -116,5 +116,5 @@ fleet = executable('fleet', 'tests/fleet.c', 'tests/fleet_verify.c', 'tests/flee
   build_by_default: false)
 
 if get_option('lab') and not meson.is_subproject()
-  subdir('tests')
+  subdir(macos ? 'tests/macos' : 'tests')
 endif

@@ -99,6 +99,7 @@ microhttpd() {
 }
 
 cmocka() {
+    [ "$platform" = linux-x86_64 ] || return 0 # the tests run only there
     cp "$src/include/cmocka.h" "$out/include"
     library cmocka "$1" "-I$src/include -D_GNU_SOURCE
         $(defines HAVE_ SIGNAL_H INTTYPES_H STRINGS_H SIGLONGJMP STRSIGNAL GCC_THREAD_LOCAL_STORAGE)" "$src/src/cmocka.c"

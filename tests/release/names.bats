@@ -16,6 +16,10 @@ teardown() {
 }
 
 ignoring_case() {
+    if [ "$(uname)" = Darwin ]; then
+        in_workspace git
+        return
+    fi
     command -v mount.exfat-fuse >/dev/null || skip "NOTICE: exfat-fuse is not installed"
     mkdir work
     truncate -s 16M image
@@ -47,7 +51,7 @@ ignoring_case() {
     try 0 fact get file:Notes.md text
     same "$output" $'one\ntwo'
     try 0 untrack notes.MD
-    run ! strata track .GIT
+    run ! strata track "$(find .GIT -type f | head -n 1)"
     has "$output" "belongs to Git"
 }
 
@@ -95,7 +99,7 @@ ignoring_case() {
     try 0 add first
     try 0 next
     try 0 once --key mail -- true
-    try 0 sync origin
+    try 0 sync origin --yes
     mkdir -p .git/strata/quarantine .git/strata/views/aside
     before=$(strata doctor 2>&1 | tr -d 0-9; strata pending; strata track)
     find .git/strata notes -type d | while read -r dir; do

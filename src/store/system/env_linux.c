@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <sys/auxv.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
@@ -19,6 +20,9 @@
 #include <unistd.h>
 
 #define DEFAULT_ACL "system.posix_acl_default"
+#ifndef MADV_POPULATE_WRITE
+#define MADV_POPULATE_WRITE 23
+#endif
 #ifndef RENAME_EXCHANGE
 #define RENAME_EXCHANGE 2 /* musl lacks it */
 #endif
@@ -79,6 +83,23 @@ bool st_os_passes_on(int fd, mode_t bits, bool fix)
               {htole16(ACL_OTHER), htole16(bits & 7), 0}}};
     return fgetxattr(fd, DEFAULT_ACL, NULL, 0) > 0 ||
            (fix && fsetxattr(fd, DEFAULT_ACL, &acl, sizeof acl, 0) == 0);
+}
+
+int st_os_map_kind(int fd)
+{
+    struct statfs fs;
+    bool in_place =
+        fstatfs(fd, &fs) == 0 && (fs.f_type == EXT4_SUPER_MAGIC || fs.f_type == TMPFS_MAGIC);
+    return in_place ? 0 : ST_MAP_COPIES;
+}
+
+/* Linux before 5.14 cannot tell, and answers EINVAL. */
+int st_os_map_prepare(void *ctx, void *p, size_t size)
+{
+    (void)ctx;
+    size_t before = (uintptr_t)p % (size_t)sysconf(_SC_PAGESIZE);
+    int r = madvise((char *)p - before, before + size, MADV_POPULATE_WRITE);
+    return r < 0 && errno == EFAULT ? -ENOSPC : 0;
 }
 
 /* --- file systems ----------------------------------------------------------------------------- */

@@ -9,20 +9,14 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/futex.h>
-#include <linux/magic.h>
 #include <stdlib.h>
 #include <sys/inotify.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
-
-#ifndef MADV_POPULATE_WRITE
-#define MADV_POPULATE_WRITE 23
-#endif
 
 /* --- what other programs do to files ---------------------------------------------------------- */
 
@@ -148,23 +142,6 @@ bool st_os_wait_until(int fd, enum st_clock_kind clock, uint64_t until_ms)
 }
 
 /* --- shared memory ---------------------------------------------------------------------------- */
-
-int st_os_map_kind(int fd)
-{
-    struct statfs fs;
-    bool in_place =
-        fstatfs(fd, &fs) == 0 && (fs.f_type == EXT4_SUPER_MAGIC || fs.f_type == TMPFS_MAGIC);
-    return in_place ? 0 : ST_MAP_COPIES;
-}
-
-/* Linux before 5.14 cannot tell, and answers EINVAL. */
-int st_os_map_prepare(void *ctx, void *p, size_t size)
-{
-    (void)ctx;
-    size_t before = (uintptr_t)p % (size_t)sysconf(_SC_PAGESIZE);
-    int r = madvise((char *)p - before, before + size, MADV_POPULATE_WRITE);
-    return r < 0 && errno == EFAULT ? -ENOSPC : 0;
-}
 
 void st_os_futex_wait(void *ctx, uint32_t *word, uint32_t expected, uint64_t timeout_ns)
 {

@@ -72,6 +72,19 @@ bool st_os_passes_on(int fd, mode_t bits, bool fix)
     return false;
 }
 
+/* There is no way to ask for room before a store. st_on_map_fault() handles a full disk. */
+int st_os_map_kind(int fd)
+{
+    (void)fd;
+    return 0;
+}
+
+int st_os_map_prepare(void *ctx, void *p, size_t size)
+{
+    (void)ctx, (void)p, (void)size;
+    return 0;
+}
+
 /* --- file systems ----------------------------------------------------------------------------- */
 
 /* <sys/mount.h>, f_fsid: "file system id". It may change at a restart; then the UUID decides. */

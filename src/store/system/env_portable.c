@@ -231,19 +231,6 @@ bool st_os_wait_until(int fd, enum st_clock_kind clock, uint64_t until_ms)
 
 /* --- shared memory ---------------------------------------------------------------------------- */
 
-/* There is no way to ask for room before a store. st_on_map_fault() handles a full disk. */
-int st_os_map_kind(int fd)
-{
-    (void)fd;
-    return 0;
-}
-
-int st_os_map_prepare(void *ctx, void *p, size_t size)
-{
-    (void)ctx, (void)p, (void)size;
-    return 0;
-}
-
 void st_os_futex_wait(void *ctx, uint32_t *word, uint32_t expected, uint64_t timeout_ns)
 {
     (void)ctx;

@@ -55,6 +55,8 @@ int st_os_exchange(const char *a, const char *b);
 /* These serve the members of struct st_env with the same names. */
 int st_os_look(const char *path, struct st_file_info *out);
 int st_os_fstat(int fd, struct st_file_info *out);
+int st_os_map_kind(int fd); /* the result of map() */
+int st_os_map_prepare(void *ctx, void *p, size_t size);
 int st_os_fs_id(const char *path, uint32_t out[2]);
 void st_os_volume_uuid(const char *dir, uint64_t out[2]); /* leaves `out` if there is none */
 
@@ -89,9 +91,7 @@ bool st_os_is_being_written(const char *path);
 /* In a child: asks for SIGTERM when its parent dies. NULL: the parent has to start a watchdog. */
 extern void (*const st_os_end_with_parent)(void);
 
-/* Members of struct st_env, and the result of its map(). */
-int st_os_map_kind(int fd);
-int st_os_map_prepare(void *ctx, void *p, size_t size);
+/* Members of struct st_env. */
 void st_os_futex_wait(void *ctx, uint32_t *word, uint32_t expected, uint64_t timeout_ns);
 void st_os_futex_wake_all(void *ctx, uint32_t *word);
 
