@@ -13,6 +13,9 @@ at_once=2
 leads_to() {
     case $1 in
     NAKED_RETRY | FENCED_RETRY | START_NOT_DURABLE) echo -1 naked ;;
+    RETRY_FOR_EVER | RETRY_LATE) echo -1 naked-retry ;;
+    RETRY_AFTER_MOVE) echo -1 naked-retry-forced ;;
+    RETRY_REJECTED) echo naked-retry ;;
     KEYED_FOREVER) echo -1 keyed ;;
     REPORT_ANY_TOKEN | AGAIN_KEEPS_TOKEN) echo -2 naked-forced ;;
     SETTLE_EARLY | EXPIRE_STARTED | REFUSE_ANY_TOKEN) echo -3 naked ;;

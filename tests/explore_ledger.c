@@ -17,6 +17,7 @@
  *   - persons and check commands settle with evidence that is true when given; one that claims
  *     quiescence is right; claims without quiescence, person or evidence are made too, and must be
  *     refused;
+ *   - a retry without a person, whenever st_operation_may_retry() allows it (its own scopes);
  *   - a forced move to any earlier copy of the rows (its own scope).
  *
  * Left out by symmetry: a grant goes to the lowest idle agent (the machine only keeps the name). An
@@ -53,22 +54,25 @@ struct scope {
     const char *name;
     enum st_operation_class class;
     unsigned tokens;
-    bool again, approval, prune, forced;
+    bool again, approval, prune, forced, retry;
 };
 
 static const struct scope scopes[] = {
-    {"naked", ST_CLASS_NAKED, 4, false, false, false, false},
-    {"queryable", ST_CLASS_QUERYABLE, 4, false, false, false, false},
-    {"keyed", ST_CLASS_KEYED, 4, false, false, false, false},
-    {"idempotent", ST_CLASS_IDEMPOTENT, 4, false, false, false, false},
-    {"naked-again", ST_CLASS_NAKED, 4, true, true, true, false},
-    {"queryable-again", ST_CLASS_QUERYABLE, 4, true, true, true, false},
-    {"idempotent-again", ST_CLASS_IDEMPOTENT, 3, true, true, true, false},
-    {"naked-forced", ST_CLASS_NAKED, 3, true, false, false, true},
-    {"keyed-forced", ST_CLASS_KEYED, 3, false, false, false, true},
-    {"idempotent-forced", ST_CLASS_IDEMPOTENT, 3, false, false, false, true},
+    {"naked", ST_CLASS_NAKED, .tokens = 4},
+    {"queryable", ST_CLASS_QUERYABLE, .tokens = 4},
+    {"keyed", ST_CLASS_KEYED, .tokens = 4},
+    {"idempotent", ST_CLASS_IDEMPOTENT, .tokens = 4},
+    {"naked-again", ST_CLASS_NAKED, 4, .again = true, .approval = true, .prune = true},
+    {"queryable-again", ST_CLASS_QUERYABLE, 4, .again = true, .approval = true, .prune = true},
+    {"idempotent-again", ST_CLASS_IDEMPOTENT, 3, .again = true, .approval = true, .prune = true},
+    {"naked-forced", ST_CLASS_NAKED, 3, .again = true, .forced = true},
+    {"keyed-forced", ST_CLASS_KEYED, 3, .forced = true},
+    {"idempotent-forced", ST_CLASS_IDEMPOTENT, 3, .forced = true},
+    {"naked-retry", ST_CLASS_NAKED, 4, .retry = true, .approval = true, .prune = true},
+    {"keyed-retry", ST_CLASS_KEYED, 3, .retry = true},
+    {"naked-retry-forced", ST_CLASS_NAKED, 3, .retry = true, .forced = true},
     /* The largest comes last: a defect is caught before. */
-    {"keyed-again", ST_CLASS_KEYED, 4, true, true, true, false},
+    {"keyed-again", ST_CLASS_KEYED, 4, .again = true, .approval = true, .prune = true},
 };
 
 static const struct scope *now;
@@ -83,7 +87,7 @@ static uint64_t values[VALUES_MAX];
 
 /* Indexes into commands[]; those with [v] per token value, [late] by time of day. */
 static unsigned c_propose, c_other, c_approve, c_approve_agent, c_reject, c_grant, c_again,
-    c_again_agent, c_prune, c_move, c_move_agent, c_clear, c_clear_agent;
+    c_again_agent, c_prune, c_move, c_move_agent, c_clear, c_clear_agent, c_clear_all;
 static unsigned c_start[VALUES_MAX][2], c_report[VALUES_MAX], c_refuse[VALUES_MAX],
     c_renew[VALUES_MAX], c_lapse[VALUES_MAX], c_expire[VALUES_MAX], c_reissue[2];
 /* settle by outcome: claims what is needed; not quiescent; no person; check command. */
@@ -163,6 +167,8 @@ static void commands_build(void)
     c_move_agent = command_add((struct st_command){
         .kind = ST_CMD_GENERATION, .generation = 2, .forced = true, .successor = ST_STR("box")});
     c_clear = command_add(KEYED(ST_CMD_CLEAR, PERSON, EVIDENCE, .quiescent = true));
+    c_clear_all =
+        command_add((struct st_command){.kind = ST_CMD_CLEAR, PERSON, EVIDENCE, .quiescent = true});
     c_clear_agent = command_add(KEYED(ST_CMD_CLEAR, EVIDENCE, .quiescent = true));
     for (unsigned v = 0; v < VALUES_MAX; v++) {
         uint64_t generation = v == 0 ? 0 : v <= TOKENS_MAX ? 1 : 2;
@@ -212,6 +218,7 @@ struct world {
     bool expired;           /* the service has forgotten its keys */
     bool copied, moved;
     bool lost_runs;
+    bool retry_sent; /* its condition held earlier; only with a defect */
 };
 
 struct node {
@@ -232,7 +239,7 @@ struct rows {
     char *bytes;
     size_t size;
     uint8_t state; /* of the operation; of the pruned one */
-    bool pruned, known, asked;
+    bool pruned, known, asked, may_retry;
     bool approved, doubt; /* of the operation; a forced move left unknown keys in doubt */
     uint8_t token, runs, open;
     uint64_t number; /* of the last token given out */
@@ -289,6 +296,7 @@ static void rows_describe(struct st_memkv *m, struct rows *r)
         r->token = (uint8_t)value_index(o.token);
         r->runs = (uint8_t)o.runs;
         r->open = (uint8_t)o.open;
+        r->may_retry = st_operation_may_retry(&head, &o);
         r->approved = o.approved;
         if (r->token == VALUES_MAX)
             violation("a token out of nowhere");
@@ -434,6 +442,10 @@ static void check_answer(const struct rows *r, const struct st_command *c, struc
         broken("refused, and yet changed");
     if (done)
         check_transition(r, c, after);
+    if (!r->may_retry && after->may_retry && c->kind != ST_CMD_REFUSE)
+        broken("a retry is allowed without a refusal by the executor");
+    if (done && c->kind == ST_CMD_REFUSE && after->may_retry != is_end(after->state))
+        broken("a retry is not allowed after a clean refusal, or is allowed in doubt");
     if (done && c->kind == ST_CMD_GRANT && result->token <= r->number)
         broken("5: a token that is not new");
     if (done && c->kind == ST_CMD_GRANT && now->approval && !r->approved)
@@ -444,7 +456,7 @@ static void check_answer(const struct rows *r, const struct st_command *c, struc
         (st_operation_read(l, c->key, &o) != ST_OK || !st_str_equal(o.evidence, c->evidence)))
         broken("7: a refusal whose proof is not kept");
     if (is_end(r->state) && c->kind != ST_CMD_AGAIN && c->kind != ST_CMD_PRUNE && after != r &&
-        c->kind != ST_CMD_GENERATION)
+        c->key.n > 0)
         broken("6: an end does not absorb");
     if (r->known && c->kind == ST_CMD_PROPOSE &&
         result->verdict != (c->parameters[1] == 2 ? ST_VERDICT_SAME : ST_VERDICT_MISMATCH))
@@ -596,7 +608,9 @@ static void check_world(const struct world *w)
             broken("1: a second effect");
         check_fate(w, run, w->fate[run]);
     }
-    check_fate(w, w->run, rows[w->rows].state);
+    /* After a forced move, a failure may be that of an earlier run than the effect. */
+    if (!now->retry || !w->moved || rows[w->rows].may_retry)
+        check_fate(w, w->run, rows[w->rows].state);
     check_senders(w);
 }
 
@@ -787,6 +801,21 @@ static void step_again(const struct world *from)
     reach(&w, c_again);
 }
 
+/* No person asks for another effect, so all runs count as one: w.run stays 0. Each retry uses up a
+ * token. The check and the command are one step, as in st_ledger_submit_if(). */
+static void step_retry(const struct world *from)
+{
+    struct world w = *from;
+#ifdef ST_DEFECT_RETRY_LATE
+    w.retry_sent |= rows[w.rows].may_retry;
+#endif
+    if ((rows[w.rows].may_retry || w.retry_sent) && rows[w.rows].runs <= now->tokens)
+        command_only(&w, c_again);
+    /* The claim of `coordinator clear` is about unknown keys, so it is true of a known one. */
+    if (rows[w.rows].known)
+        command_only(from, c_clear_all);
+}
+
 /* A run that the copy does not know becomes part of the doubt about the last one that it knows: its
  * effects are among those to settle, and a person had asked for one more. */
 static void fold_run(struct world *w, unsigned run)
@@ -820,7 +849,7 @@ static void step_move(const struct world *from)
     w.copied = true;
     w.copy = 0;
     /* What the copy did not know is not promised any more; it is in doubt. */
-    w.run = rows[w.rows].known ? (uint8_t)(rows[w.rows].runs - 1) : 0;
+    w.run = rows[w.rows].known && !now->retry ? (uint8_t)(rows[w.rows].runs - 1) : 0;
     w.run_moved = w.run;
     for (unsigned run = w.run; run < RUNS_MAX; run++)
         w.fate[run] = 0;
@@ -868,6 +897,8 @@ static void step_world(const struct world *w)
     command_only(w, c_reissue[w->expired]);
     step_settle(w);
     step_again(w);
+    if (now->retry)
+        step_retry(w);
     if (now->prune)
         command_only(w, c_prune);
     if (now->forced) {

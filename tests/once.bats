@@ -919,7 +919,7 @@ worker() {
     for bad in /etc ../x 'a//b' 'src/**x' ''; do try 2 reserve "$bad"; done
     try 2 reserve "$(printf 'k%.0s' {1..238})"
     try 0 reserve "$(printf 'k%.0s' {1..237})"
-    try 2 reserve release 'src/**'
+    try 3 reserve release 'src/**'
 }
 
 @test "a reservation ends with its term" {
@@ -944,7 +944,7 @@ worker() {
     STRATA_AGENT=bob try 0 reserve check src/main.c
     has "$output" "in another work tree"
     STRATA_AGENT=cem try 5 reserve src/x.c
-    cd ../repo/ && mkdir deep && cd deep
+    cd ../repo/ && mkdir deep src && cd deep
     STRATA_AGENT=cem try 5 reserve src/x.c # the same work tree from below its root
 }
 

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "ledger/ledger.h"
+#include "ledger/ledger_internal.h"
 #include "order_memory.h"
 #include "store/index/index.h"
 
@@ -1118,6 +1118,63 @@ static void test_a_run_is_found_by_its_name(void **state)
     assert_int_equal(run_files(&p), 0);
 }
 
+/* --- conditions ------------------------------------------------------------------------------- */
+
+struct rival {
+    struct st_ledger *ledger;
+    const char *takes; /* a lock, between the first check and its entry */
+    int checks;
+    const struct st_order_engine *engine;
+};
+static struct rival rival;
+
+static enum st_code append_after_rival(struct st_order *o, const struct st_entry *e,
+                                       struct st_mark *mark)
+{
+    o->engine = rival.engine;
+    acquire(rival.ledger, "bob", rival.takes, 1000 * S_NS);
+    return o->engine->append(o, e, mark);
+}
+
+static enum st_code gate_is_free(void *arg, struct st_rules *rules, bool *holds)
+{
+    struct st_lease gate;
+    (void)arg;
+    rival.checks++;
+    *holds = st_lease_read(rules, ST_LEASE_LOCK, ST_STR("gate"), &gate) == ST_NOT_FOUND;
+    return ST_OK;
+}
+
+static bool passes_gate(struct st_ledger *s, const char *rival_takes)
+{
+    struct st_command c = {.kind = ST_CMD_PROPOSE, KEY(rival_takes)};
+    struct st_ledger_result result;
+    struct st_order_engine engine = *s->order->engine;
+    rival = (struct rival){rival.ledger, rival_takes, 0, s->order->engine};
+    engine.append = append_after_rival;
+    s->order->engine = &engine;
+    OK(s, st_ledger_submit_if(s, gate_is_free, NULL, &c, &result));
+    s->order->engine = rival.engine;
+    assert_int_equal(rival.checks, 2);
+    return state_of(s, rival_takes) == ST_OPERATION_PROPOSED;
+}
+
+static void test_a_condition_holds_right_before_its_entry(void **state)
+{
+    (void)state;
+    for (int file = 0; file < 2; file++) {
+        struct place p;
+        place_new(&p, "desk", file, true);
+        struct st_ledger *s = open_place(&p);
+        rival.ledger = open_place(&p);
+        assert_true(passes_gate(s, "unrelated"));
+        assert_false(passes_gate(s, "gate"));
+        st_ledger_close(rival.ledger);
+        st_ledger_close(s);
+        place_free(&p);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -1127,6 +1184,7 @@ int main(void)
         TEST(test_seal_file_to_file),
         TEST(test_behind_the_seal),
         TEST(test_forced),
+        TEST(test_a_condition_holds_right_before_its_entry),
         TEST(test_stands_down),
         TEST(test_a_role_on_a_full_disk),
         TEST(test_a_role_is_not_remembered),

@@ -45,6 +45,13 @@ bool strata_work_tree(const char *dir, char tree[STRATA_PATH_SIZE]);
 bool strata_work_tree_of(const char *file, char tree[STRATA_PATH_SIZE],
                          char path[STRATA_PATH_SIZE]);
 
+/* Turns a path, absolute or relative to dir (NULL: the current directory), into one from the root of
+ * dir's work tree. It need not exist. A directory ends with a slash, and the root is "".
+ * With `pattern`, the result is a pattern, which for a directory covers its contents.
+ * STRATA_INVALID: the path is outside of the work tree. */
+int strata_reserve_resolve(strata *s, const char *dir, const char *given, bool pattern,
+                           char out[STRATA_PATH_SIZE]);
+
 typedef struct strata_reserve_request {
     size_t size;
     const char *tree;    /* path of the work tree's root; its files are not those of another */
@@ -57,9 +64,15 @@ typedef struct strata_reserve_request {
 /* Reserves the paths for the handle's agent. A repeat renews the term.
  * STRATA_TIMEOUT: another agent has some of them in this work tree; the message names it. */
 int strata_reserve(strata *s, const strata_reserve_request *request, uint64_t *token);
-/* STRATA_CONFLICT: there is none with this token. */
+/* The same for all of these patterns or none, in place of the request's. Sets a token for each. */
+int strata_reserve_all(strata *s, const strata_reserve_request *request,
+                       const char *const *patterns, size_t count, uint64_t *tokens);
+/* STRATA_CONFLICT: there is none with this token.
+ * Token 0 releases the agent's own reservations of the pattern, and those below it. If there are
+ * none: STRATA_CONFLICT if another reservation overlaps it, else STRATA_NOT_FOUND. */
 int strata_reserve_release(strata *s, const char *tree, const char *pattern, uint64_t token);
-/* Visits all reservations, those that cover `path`, or those that overlap `pattern`. */
+/* Visits all reservations, those that cover `path`, or those that overlap `pattern`. If the client
+ * of a holder has ended, its reservations no longer count. */
 int strata_reserve_each(strata *s, const char *tree, const char *path, const char *pattern,
                         int (*visit)(void *arg, const strata_reservation *r), void *arg);
 
@@ -74,7 +87,8 @@ typedef struct strata_holding {
     uint64_t token, since_ms;
 } strata_holding;
 
-/* Visits what an agent (NULL: any) holds in all work trees. kinds: a sum of STRATA_HOLDS_... */
+/* Visits what an agent (NULL: any) holds in all work trees. kinds: a sum of STRATA_HOLDS_...
+ * This includes what an agent has left whose client has ended. */
 int strata_holding_each(strata *s, const char *agent, unsigned kinds,
                         int (*visit)(void *arg, const strata_holding *h), void *arg);
 /* Releases and counts them, except for `running` locks. If there are none, it writes nothing and

@@ -7,42 +7,22 @@
 
 static const char *const reserve_actions[] = {"take", "release", NULL};
 const struct mcp_field reserve_input[] = {
-    {"path", MCP_STRING, .about = "or a pattern: src/**"},
+    {"path", MCP_STRING, .about = "file, directory or glob"},
     {"action", MCP_STRING, .optional = true, .choices = reserve_actions, .about = "default: take"},
     {"shared", MCP_BOOLEAN, .optional = true, .about = "others may have it too, as shared"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
 
-/* As it is called from the root of the work tree. */
-static const char *from_root(const char *path, const char *tree)
-{
-    size_t n = strlen(tree);
-    if (strncmp(path, tree, n) == 0 && path[n] == '/')
-        return path + n + 1;
-    while (strncmp(path, "./", 2) == 0)
-        path += 2;
-    return path;
-}
-
 static int release(struct mcp_call *call, struct mcp_agent *a, const char *path)
 {
-    static const enum mcp_hold_kind kinds[] = {MCP_HOLD_PATHS, MCP_HOLD_SHARED_PATHS};
     struct mcp_session *x = call->context;
-    size_t held = 0, lost = 0;
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-        uint64_t token = mcp_held(x, a, kinds[i], path);
-        if (token == 0)
-            continue;
-        held++;
-        lost += strata_reserve_release(a->s, x->tree, path, token) != STRATA_OK;
-        mcp_let_go(x, a, kinds[i], path);
-    }
-    (void)fprintf(mcp_say(call),
-                  held == 0  ? "You do not hold %s."
-                  : lost > 0 ? "%s was not yours any more."
-                             : "%s is free.",
-                  path);
+    int code = strata_reserve_release(a->s, x->tree, path, 0);
+    if (code != STRATA_OK && code != STRATA_CONFLICT && code != STRATA_NOT_FOUND)
+        return code;
+    mcp_let_go(x, a, MCP_HOLD_PATHS, path);
+    mcp_let_go(x, a, MCP_HOLD_SHARED_PATHS, path);
+    (void)fprintf(mcp_say(call), code == STRATA_OK ? "%s is free." : "You do not hold %s.", path);
     return MCP_DONE;
 }
 
@@ -91,7 +71,7 @@ static int take(struct mcp_call *call, struct mcp_agent *a, const char *path, bo
                        .more = code == STRATA_OK};
     if (code == STRATA_OK) {
         mcp_hold(x, a, shared ? MCP_HOLD_SHARED_PATHS : MCP_HOLD_PATHS, path, token, -1);
-        (void)fprintf(o.f, "%s is yours until you release it or this session ends.", path);
+        (void)fprintf(o.f, "%s is yours until you release it, or your task or session ends.", path);
     }
     (void)strata_reserve_each(a->s, x->tree, NULL, path, put_other, &o);
     if (code == STRATA_TIMEOUT)
@@ -107,11 +87,14 @@ static int take(struct mcp_call *call, struct mcp_agent *a, const char *path, bo
 int tool_reserve(struct mcp_call *call)
 {
     const struct mcp_session *x = call->context;
-    const char *path = from_root(mcp_text(call, "path"), x->tree);
+    char path[STRATA_PATH_SIZE];
     const char *action = mcp_text(call, "action");
     struct mcp_agent *a = call->agent;
     if (a->name[0] == '\0')
         return mcp_refuse(call, "reserve: give your name in the argument agent.");
+    int code = strata_reserve_resolve(a->s, x->tree, mcp_text(call, "path"), true, path);
+    if (code != STRATA_OK)
+        return code;
     if (action != NULL && strcmp(action, "release") == 0)
         return release(call, a, path);
     if (!mcp_can_hold(x))

@@ -1,1 +1,6 @@
-# One line per test.
+# Reservations, the evidence of commands, retries, and stopping a worker's command.
+foreach name : ['reservations', 'evidence', 'retry']
+  test(name, bats, args: files(name + '.bats'), env: cli_env, depends: strata, timeout: 300)
+endforeach
+test('compat-v3-evidence', bats, args: files('../compat/v3-evidence.bats'), env: cli_env,
+  depends: strata, suite: 'compat', timeout: 600)

@@ -63,26 +63,47 @@ static void take(void *arg, int stream, struct st_str bytes)
     c->cut |= bytes.n > room || kept->failed;
 }
 
-static void supervise(struct child *c, struct st_process *p)
+static bool must_stop(const struct child *c, bool ended)
+{
+    return c->stop || c->timed_out || (c->term != NULL && c->term->lost) ||
+           (ended && c->failure_stops && c->process.status != 0);
+}
+
+static bool leaves_processes(const struct st_process *p)
+{
+#ifdef ST_DEFECT_STOP_LEAVES_GROUP
+    return false;
+#endif
+    return st_process_group_lives(p);
+}
+
+/* Returns when the child has ended. After a stop, so has its process group. */
+static void supervise(strata *s, struct child *c, struct st_process *p)
 {
     uint64_t start = st_clock_ms(ST_CLOCK_BOOT), next_tick = start + c->tick_ms, asked_ms = 0;
-    do {
+    bool ended = false, killed = false;
+    while (!ended || (asked_ms != 0 && !killed && leaves_processes(p))) {
+        if (ended)
+            st_sleep_ms(LOOK_MS); /* the step no longer waits */
         st_process_step(p, LOOK_MS);
+        ended = st_process_ended(p);
         uint64_t now = st_clock_ms(ST_CLOCK_BOOT);
         c->timed_out = c->timeout_ms != 0 && now - start >= c->timeout_ms;
-        if (c->tick != NULL && asked_ms == 0 && now >= next_tick) {
+        if (c->tick != NULL && now >= next_tick && !must_stop(c, false)) {
             next_tick = now + c->tick_ms;
             c->tick(c->tick_arg);
         }
         if (c->term != NULL)
             st_watchdog_extend(p->watchdog, c->term->until_ms);
-        if (asked_ms == 0 && (c->timed_out || (c->term != NULL && c->term->lost))) {
+        if (asked_ms == 0 && must_stop(c, ended)) {
             asked_ms = now;
             st_process_stop(p, false);
         } else if (asked_ms != 0 && now - asked_ms >= ST_COMMAND_GRACE_MS) {
+            killed = true;
             st_process_stop(p, true);
         }
-    } while (!st_process_ended(p));
+        strata_agent_sign(s, NULL);
+    }
 }
 
 bool child_run(struct cli *c, struct child *child)
@@ -99,7 +120,7 @@ bool child_run(struct cli *c, struct child *child)
         p->watchdog = &watchdog;
     }
     if (st_process_start(p)) {
-        supervise(child, p);
+        supervise(c->s, child, p);
         st_process_finish(p);
     } else {
         p->error = errno;

@@ -34,7 +34,9 @@ struct child {
     void (*tick)(void *arg);   /* called about every tick_ms while the child runs; may be NULL */
     void *tick_arg;
     uint64_t tick_ms;
-    bool silent; /* with keep: do not pass it on */
+    bool stop;          /* tick() may set it: ends the process group */
+    bool failure_stops; /* if the child fails, ends the rest of its process group */
+    bool silent;        /* with keep: do not pass it on */
     /* Bytes to keep of standard output, and of standard error; 0: both go straight through. */
     size_t keep;
     strata_output_writer *output; /* with keep: gets both streams; may be NULL */

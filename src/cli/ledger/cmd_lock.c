@@ -7,6 +7,9 @@
 
 #include <inttypes.h>
 
+static const struct cli_option opt_force_unlock = {
+    "--force", 0, NULL, "also if another agent or a running command holds it", 0};
+
 #define TTL_MS_DEFAULT 30000
 
 static uint64_t read_ttl(struct cli *c, uint64_t default_ms)
@@ -138,6 +141,57 @@ static int cmd_lock_release(struct cli *c)
     return cli_held(c, strata_lock_release(c->s, c->args[0], token), "name", token, false);
 }
 
+struct unlocking {
+    struct cli *c;
+    strata_holding lock; /* token 0: it is not held */
+};
+
+static int find_lock(void *arg, const strata_holding *h)
+{
+    struct unlocking *u = arg;
+    if (strcmp(h->name, u->c->args[0]) != 0)
+        return 0;
+    u->lock = *h;
+    u->lock.holder = cli_format(u->c, "%s", h->holder);
+    return 1;
+}
+
+/* Without --force, an agent releases only its own lock, or that of an agent that has ended. */
+static int check_unlock(struct cli *c, const strata_holding *lock)
+{
+    if (lock->running)
+        return cli_error(c, STRATA_CONFLICT, "the lock ends with that command",
+                         "%s is held by a command of %s, which still runs", c->args[0],
+                         out_holder(lock->holder));
+    strata_presence holder = strata_agent_presence(c->s, lock->holder);
+    if (strcmp(lock->holder, c->agent != NULL ? c->agent : "") == 0 ||
+        holder.state == STRATA_PRESENCE_ENDED)
+        return 0;
+    return cli_error(c, STRATA_CONFLICT,
+                     "ask its holder; if that is gone, see `strata help unlock`",
+                     "%s is held by %s (%s)", c->args[0], out_holder(lock->holder), holder.text);
+}
+
+static int cmd_unlock(struct cli *c)
+{
+    struct unlocking u = {.c = c};
+    if (cli_given(c, &opt_token))
+        return cmd_lock_release(c);
+    int status = cli_open(c) != 0 ? c->status : cli_known_here(c, true);
+    if (status != 0)
+        return status;
+    int code = strata_holding_each(c->s, NULL, STRATA_HOLDS_LOCKS, find_lock, &u);
+    bool held = code == STRATA_OK && u.lock.token != 0;
+    if (held && !cli_given(c, &opt_force_unlock) && (status = check_unlock(c, &u.lock)) != 0)
+        return status;
+    if (held)
+        code = strata_lock_release(c->s, c->args[0], u.lock.token);
+    if (code != STRATA_OK || c->json)
+        return cli_held(c, code, "name", u.lock.token, false);
+    return cli_done(c, NULL, "%s %s", cli_name(c->args[0]).text,
+                    held ? "is free" : "was not locked; for files, use `strata reserve release`");
+}
+
 static int visit_lock(void *arg, const strata_lock *l)
 {
     struct cli *c = arg;
@@ -185,6 +239,11 @@ const struct cli_command cli_lock_commands[] = {
     {"lock list", "", 0, 0, {NULL},
      "list the locks, with their holders and remaining terms", NULL,
      {{"strata lock list", "all locks"}}, cmd_lock_list, CLI_READS | CLI_OPENS},
+    {"unlock", "NAME", 1, 1, {&opt_force_unlock, &opt_token}, "give a lock back, without its token",
+     "This releases your own lock, or that of an agent whose client has ended. For other locks, "
+     "the exit status is 3. After --force, a command that runs under the lock goes on until its "
+     "next renewal, and is then stopped.",
+     {{"strata unlock deploy", "done"}}, cmd_unlock, 0},
     {0},
 };
 /* clang-format on */

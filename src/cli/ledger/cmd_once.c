@@ -253,6 +253,15 @@ static bool checked(struct once *o)
     return happened;
 }
 
+/* Waiting is a sign of life. */
+static void pause_for(const struct once *o, uint64_t ms)
+{
+    for (uint64_t waited = 0; waited < ms; waited += POLL_MS) {
+        strata_agent_sign(o->c->s, "once");
+        st_sleep_ms(POLL_MS);
+    }
+}
+
 static int once_run(struct once *o)
 {
     uint64_t start = st_clock_ms(ST_CLOCK_BOOT), wait_ms = cli_ms(o->c, &opt_wait, UINT64_MAX);
@@ -282,7 +291,7 @@ static int once_run(struct once *o)
         /* Only looking, until something changes: the ledger need not be written for that. */
         strata_operation op;
         do {
-            st_sleep_ms(POLL_MS);
+            pause_for(o, POLL_MS);
             code = strata_op_get(o->c->s, o->key, &op);
         } while (code == STRATA_OK && st_clock_ms(ST_CLOCK_BOOT) - start < wait_ms &&
                  (op.state == STRATA_OP_GRANTED || op.state == STRATA_OP_EXECUTING) && op.alive);
@@ -299,7 +308,7 @@ static int once_with_retries(struct once *o, uint64_t retries)
             return status;
         cli_note(o->c, "nothing happened (exit status %d); retry %" PRIu64 " of %" PRIu64 " in %s",
                  status, retry, retries, cli_span(pause_ms).text);
-        st_sleep_ms(pause_ms);
+        pause_for(o, pause_ms);
         pause_ms *= pause_ms < PAUSE_MS_LONG ? 2 : 1;
     }
 }

@@ -5,7 +5,11 @@ void cli_put_output(struct st_str text)
 {
     while (text.n > 0) {
         struct st_str line = st_take_until(&text, '\n');
-        out_put_text(stdout, line.p, line.n, 0);
+        while (line.n > 0) {
+            struct st_str column = st_take_until(&line, '\t');
+            out_put_text(stdout, column.p, column.n, 0);
+            (void)fputs(line.n > 0 ? "\t" : "", stdout);
+        }
         (void)putchar('\n');
     }
 }
