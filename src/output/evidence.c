@@ -7,9 +7,9 @@
 
 #include <stdlib.h>
 
-/* Bytes that are no text, exactly (RFC 4648). */
-static json_t *json_base64(const unsigned char *p, size_t n)
+json_t *out_json_base64(const void *bytes, size_t n)
 {
+    const unsigned char *p = bytes;
     static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     char *text = malloc((n + 2) / 3 * 4 + 1);
     size_t size = 0;
@@ -41,7 +41,7 @@ json_t *out_json_operation(const strata_operation *o)
     json_t *text =
         o->state == STRATA_OP_COMMITTED ? json_stringn(o->result, o->result_size) : json_null();
     j = out_json_set(j, "result_base64",
-                     text == NULL ? json_base64(o->result, o->result_size) : json_null());
+                     text == NULL ? out_json_base64(o->result, o->result_size) : json_null());
     return out_json_set(j, "result",
                         text != NULL ? text : out_json_text(o->result, o->result_size));
 }

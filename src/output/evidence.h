@@ -4,6 +4,7 @@
 
 #include "output/json.h"
 
+json_t *out_json_base64(const void *bytes, size_t n); /* RFC 4648 */
 /* Does not call the handle, so it suits a visitor. NULL: out of memory. */
 json_t *out_json_operation(const strata_operation *o);
 

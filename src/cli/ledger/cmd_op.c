@@ -191,6 +191,8 @@ static const char *listed_by(const struct cli *c)
 
 const char *cli_need_person(struct cli *c)
 {
+    if (c->person != NULL)
+        return c->person;
     const char *hint = cli_format(
         c, "nothing was changed; it is listed by `%s`, where a person finds it", listed_by(c));
     if (agent_mark() != NULL)
