@@ -381,6 +381,8 @@ static enum st_code visit_entry(void *arg, uint64_t position, const struct st_en
         code = st_command_decode(e->commands[i], &v->s->event_scratch, &c);
         if (code != ST_OK && code != ST_NOT_FOUND)
             return code;
+        if (code == ST_OK && c.kind == ST_CMD_DESCRIBE)
+            continue;
         struct st_ledger_event event = {
             .position = position,
             .agent = e->agent,

@@ -123,7 +123,7 @@ struct st_ledger_event {
     const struct st_ledger_result *result; /* NULL: the result is no longer known */
 };
 /* Visits the commands of the entries after a position, in order, at most `limit` entries (0: all).
- * `visit` returns ST_SCAN_STOP to end it early. */
+ * `visit` returns ST_SCAN_STOP to end it early. A description is no event, and is left out. */
 enum st_code st_ledger_events(struct st_ledger *s, uint64_t after, uint64_t limit,
                               enum st_code (*visit)(void *arg, const struct st_ledger_event *e),
                               void *arg);

@@ -174,14 +174,16 @@ static int add_reserve(strata *s, const strata_reserve_request *r, const char *p
     for (; l != NULL; l = l->next) {
         struct st_lease *held = &l->lease;
         bool own = strcmp(held->holder.p, s->agent) == 0;
-        if (held->held && !own && !(held->shared && r->shared) && overlap(held->name, c.key)) {
-            if (!is_abandoned(s, held))
-                return reserved_by(s, ST_TIMEOUT, held);
+        bool blocks =
+            held->held && !own && !(held->shared && r->shared) && overlap(held->name, c.key);
+        if (blocks && is_abandoned(s, held)) {
             held->held = false;
             list->commands[list->count++] = (struct st_command){.kind = ST_CMD_LEASE_LAPSE,
                                                                 .key = held->name,
                                                                 .lease = ST_LEASE_PATH,
                                                                 .token = held->token};
+        } else if (blocks && !st_glob_overlap(held->name, c.key)) {
+            return reserved_by(s, ST_TIMEOUT, held); /* the ledger refuses all other overlaps */
         }
         if (held->held && own && held->incarnation == s->incarnation && held->shared == r->shared &&
             st_str_equal(held->name, c.key))
@@ -297,9 +299,11 @@ int strata_reserve_release(strata *s, const char *tree, const char *pattern, uin
         else if (overlap(l->lease.name, st_str_of(name.text)) && lasts(s, &l->lease))
             other = &l->lease;
     }
+    if (token != 0 && list.count == 0) /* the ledger records the refusal */
+        list.commands[list.count++] = (struct st_command){
+            .kind = ST_CMD_UNRESERVE, .key = st_str_of(name.text), .token = token};
     code = list_submit(s, &list);
-    if (code == STRATA_OK && token != 0 &&
-        (list.count == 0 || list.results[0].verdict != ST_VERDICT_DONE))
+    if (code == STRATA_OK && token != 0 && list.results[0].verdict != ST_VERDICT_DONE)
         return st_lib_fail(s, ST_CONFLICT, "%s is not reserved with token %" PRIu64, pattern,
                            token);
     return list.count > 0 ? code : not_released(s, pattern, other);
