@@ -32,7 +32,7 @@ typedef struct strata_commit {
 typedef struct strata_task_details {
     size_t size; /* set by the caller */
     strata_task task;
-    strata_rules rules;         /* those that apply; at_once is the task's own */
+    strata_rules rules;         /* those that apply; at_once is the nearest limit */
     uint64_t parts, open_parts; /* open: neither done nor cancelled */
     uint64_t place;             /* orders the tasks of one priority, the lowest first */
     const char *commit, *branch;
@@ -59,6 +59,8 @@ int strata_task_describe(strata *s, const char *id, unsigned flags, strata_task_
 /* Visits the unfinished tasks that wait for this one, also through others, the nearest first. */
 int strata_task_dependents(strata *s, const char *id, int (*visit)(void *arg, const strata_task *t),
                            void *arg);
+/* Among the tasks that wait for nothing, finds the one that most others wait for. *count 0: none. */
+int strata_task_bottleneck(strata *s, strata_task *out, uint64_t *count);
 
 /* --- changing the plan ------------------------------------------------------------------------ */
 

@@ -106,7 +106,8 @@ typedef struct strata_task_query {
 int strata_task_each(strata *s, const strata_task_query *query,
                      int (*visit)(void *arg, const strata_task *t), void *arg);
 
-/* Visits at most `limit` open dependencies. One that has not arrived has the state "unknown". */
+/* Visits at most `limit` tasks that it waits for: open dependencies, groups that hold it up, and the
+ * open parts of a group. One that has not arrived has the state "unknown". */
 int strata_task_waits_for(strata *s, const char *id, size_t limit,
                           int (*visit)(void *arg, const strata_task *t), void *arg);
 
@@ -162,7 +163,7 @@ typedef struct strata_task_end {
     const char *commit;   /* "done": a revision of Git; NULL: HEAD, if there is one; "": none */
 } strata_task_end;
 
-/* After this many retries, a task has failed. */
+/* Unless a rule says otherwise, a task has failed after this many attempts. */
 #define STRATA_TASK_RETRIES 5
 
 /* Ends the task in `end` (NULL: none), then claims the best ready task of the query. It ignores
@@ -194,6 +195,9 @@ int strata_task_reopen(strata *s, const char *id, const char *reason);
 int strata_run_begin(strata *s, uint64_t *run, int *fd);
 void strata_run_end(strata *s, uint64_t run, int fd);
 
+/* A link of this kind makes the item a group. Its key is the item's own. */
+#define STRATA_LINK_GROUP "strata:group"
+
 /* A task of another tracker. */
 typedef struct strata_task_item {
     const char *key; /* its name there: a second import finds it by that */
@@ -212,7 +216,7 @@ typedef struct strata_task_item {
         const char *key;  /* or "#143": a task that is there */
     } * links;
     size_t link_count;
-    const char *not_before; /* RFC 3339, UTC; NULL: none */
+    const char *not_before; /* RFC 3339, UTC; NULL: none; "" also clears that of a known task */
 } strata_task_item;
 
 typedef struct strata_task_imported {

@@ -35,6 +35,7 @@ extern const struct cli_command cli_sync_commands[];
 extern const struct cli_command cli_completion_commands[];
 extern const struct cli_command cli_help_commands[];
 extern const struct cli_command cli_output_commands[];
+extern const struct cli_command cli_plan_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -72,6 +73,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_completion_commands,
     cli_help_commands,
     cli_output_commands,
+    cli_plan_commands,
     NULL,
 };
 /* clang-format on */

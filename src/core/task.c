@@ -2,8 +2,7 @@
  * task.c - names of tasks and messages, and the bytes of their rows (task.h).
  *
  * Values (v: varint, bytes: v length and that many bytes):
- *   summary  byte flags (1 task, 2 message, 4 acknowledged, 8 reported), byte state, byte priority,
- *            v waits, v not_before, bytes channel, bytes agent, bytes key, bytes to
+ *   summary  byte state, byte priority, v flags, v numbers, bytes texts; see the tables below
  *   totals   v tasks, v unfinished, v ready, v messages, v waiting, v deferred, v failed, v
  *            cancelled
  */
@@ -116,22 +115,58 @@ void st_task_key_inbox_count(struct st_buf *out, struct st_str agent)
     st_row_add_name(out, agent);
 }
 
+void st_task_key_parts(struct st_buf *out, struct st_str parent)
+{
+    st_buf_add_text(out, "qp");
+    st_row_add_name(out, parent);
+}
+
+uint64_t st_task_place(const struct st_task *t, struct st_task_id id)
+{
+    /* Leave room in front of task 1, and stay below ST_NUMBER_MAX. */
+    const uint64_t front = UINT64_C(1) << 20, number_max = UINT64_C(1) << 35;
+    if (t->place != 0)
+        return t->place;
+    return (front + (id.number < number_max ? id.number : number_max)) * ST_PLACE_STEP;
+}
+
+/* For the lists whose keys have only the ID. */
+static bool is_in_list(char list, const struct st_task *t)
+{
+    switch (list) {
+    case 'o':
+        return !st_task_finished(t->state);
+    case 'f':
+        return t->state == ST_TASK_FAILED;
+    case 'a':
+        return st_task_in_review(t);
+    case 'l':
+        return t->is_group && t->limited && !st_task_finished(t->state);
+    case 'c':
+        return st_task_group_due(t) || (t->timed && t->state == ST_TASK_OPEN);
+    default:
+        return false;
+    }
+}
+
 void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
                         struct st_task_id id)
 {
     bool task = t->is_task && !t->is_message;
-    if ((list == 'o' && task && !st_task_finished(t->state)) ||
-        (list == 'f' && task && t->state == ST_TASK_FAILED) || (list == 'w' && t->reported)) {
+    if ((task && is_in_list(list, t)) || (list == 'w' && t->reported)) {
         st_buf_add_char(out, 'q');
         st_buf_add_char(out, list);
-    } else if (list == 'r' && st_task_ready(t) && t->not_before_ms == 0) {
+    } else if (list == 'r' && st_task_ready(t) && st_task_not_before(t) == 0) {
         st_task_key_ready(out, t->channel, t->agent);
         st_buf_add_char(out, (char)t->priority);
-    } else if (list == 'd' && st_task_ready(t) && t->not_before_ms != 0) {
+        st_row_add_u64(out, st_task_place(t, id));
+    } else if (list == 'd' && st_task_ready(t) && st_task_not_before(t) != 0) {
         st_buf_add_text(out, "qd");
-        st_row_add_u64(out, t->not_before_ms);
+        st_row_add_u64(out, st_task_not_before(t));
     } else if (list == 'k' && t->is_task && t->key.n > 0) {
         st_task_key_keyed(out, t->key);
+    } else if (list == 'p' && t->parent.n > 0) {
+        st_task_key_parts(out, t->parent);
     } else if (list == 'i' && st_task_in_inbox(t)) {
         st_task_key_inbox(out, t->to);
     } else {
@@ -152,8 +187,8 @@ bool st_task_ready_split(struct st_str key, struct st_task_ready_key *out)
     if (!st_take_text(&key, "qr") || !st_row_take_name(&key, &out->channel) ||
         !st_row_take_name(&key, &out->agent) || key.n == 0)
         return false;
-    out->priority = (uint8_t)key.p[0];
-    return st_task_id_take(key, 1, &out->id);
+    out->priority = (uint8_t)st_take_front(&key, 1).p[0];
+    return st_row_take_u64(&key, &out->place) && st_task_id_take(key, 0, &out->id);
 }
 
 bool st_task_deferred_split(struct st_str key, uint64_t *not_before_ms, struct st_task_id *id)
@@ -164,46 +199,58 @@ bool st_task_deferred_split(struct st_str key, uint64_t *not_before_ms, struct s
 
 /* --- values ----------------------------------------------------------------------------------- */
 
-#define FLAG_TASK         1u
-#define FLAG_MESSAGE      2u
-#define FLAG_ACKNOWLEDGED 4u
-#define FLAG_REPORTED     8u
+/* The fields of a summary, in the order of their bits and bytes. */
+#define FLAGS(t)                                                                                   \
+    {                                                                                              \
+        &(t)->is_task, &(t)->is_message, &(t)->acknowledged, &(t)->reported, &(t)->is_group,       \
+            &(t)->complete, &(t)->limited, &(t)->timed, &(t)->submitted, &(t)->says_review,        \
+            &(t)->held_up, NULL                                                                    \
+    }
+#define NUMBERS(t)                                                                                 \
+    {                                                                                              \
+        &(t)->waits, &(t)->parts, &(t)->open_parts, &(t)->place, &(t)->not_before_ms,              \
+            &(t)->groups_not_before_ms, NULL                                                       \
+    }
+#define TEXTS(t)                                                                                   \
+    {                                                                                              \
+        &(t)->channel, &(t)->agent, &(t)->key, &(t)->to, &(t)->parent, NULL                        \
+    }
 
 void st_task_encode(struct st_buf *out, const struct st_task *t)
 {
-    unsigned flags = (t->is_task ? FLAG_TASK : 0) | (t->is_message ? FLAG_MESSAGE : 0) |
-                     (t->acknowledged ? FLAG_ACKNOWLEDGED : 0) | (t->reported ? FLAG_REPORTED : 0);
-    st_buf_add_char(out, (char)flags);
+    const bool *flags[] = FLAGS(t);
+    const uint64_t *numbers[] = NUMBERS(t);
+    const struct st_str *texts[] = TEXTS(t);
+    uint64_t bits = 0;
+    for (size_t i = 0; flags[i] != NULL; i++)
+        bits |= (uint64_t)*flags[i] << i;
     st_buf_add_char(out, (char)t->state);
     st_buf_add_char(out, (char)t->priority);
-    st_buf_add_varint(out, t->waits);
-    st_buf_add_varint(out, t->not_before_ms);
-    st_row_add_bytes(out, t->channel);
-    st_row_add_bytes(out, t->agent);
-    st_row_add_bytes(out, t->key);
-    st_row_add_bytes(out, t->to);
+    st_buf_add_varint(out, bits);
+    for (size_t i = 0; numbers[i] != NULL; i++)
+        st_buf_add_varint(out, *numbers[i]);
+    for (size_t i = 0; texts[i] != NULL; i++)
+        st_row_add_bytes(out, *texts[i]);
 }
 
 enum st_code st_task_decode(struct st_str row, struct st_task *out)
 {
-    if (row.n < 3 || (unsigned char)row.p[1] > ST_TASK_CANCELLED ||
-        (unsigned char)row.p[2] > ST_PRIORITY_MAX)
+    bool *flags[] = FLAGS(out);
+    uint64_t *numbers[] = NUMBERS(out), bits = 0;
+    struct st_str *texts[] = TEXTS(out);
+    unsigned state, priority;
+    if (!st_row_take_byte(&row, ST_TASK_CANCELLED, &state) ||
+        !st_row_take_byte(&row, ST_PRIORITY_MAX, &priority))
         return ST_DAMAGED;
-    *out = (struct st_task){
-        .is_task = ((unsigned char)row.p[0] & FLAG_TASK) != 0,
-        .is_message = ((unsigned char)row.p[0] & FLAG_MESSAGE) != 0,
-        .acknowledged = ((unsigned char)row.p[0] & FLAG_ACKNOWLEDGED) != 0,
-        .reported = ((unsigned char)row.p[0] & FLAG_REPORTED) != 0,
-        .state = (enum st_task_state)row.p[1],
-        .priority = (uint8_t)row.p[2],
-    };
-    st_take_front(&row, 3);
-    return st_take_varint(&row, &out->waits) && st_take_varint(&row, &out->not_before_ms) &&
-                   st_row_take_bytes(&row, &out->channel) && st_row_take_bytes(&row, &out->agent) &&
-                   st_row_take_bytes(&row, &out->key) && st_row_take_bytes(&row, &out->to) &&
-                   row.n == 0
-               ? ST_OK
-               : ST_DAMAGED;
+    *out = (struct st_task){.state = (enum st_task_state)state, .priority = (uint8_t)priority};
+    bool valid = st_take_varint(&row, &bits);
+    for (size_t i = 0; flags[i] != NULL; i++)
+        *flags[i] = (bits >> i & 1) != 0;
+    for (size_t i = 0; valid && numbers[i] != NULL; i++)
+        valid = st_take_varint(&row, numbers[i]);
+    for (size_t i = 0; valid && texts[i] != NULL; i++)
+        valid = st_row_take_bytes(&row, texts[i]);
+    return valid && row.n == 0 ? ST_OK : ST_DAMAGED;
 }
 
 void st_task_totals_encode(struct st_buf *out, const struct st_task_totals *t)

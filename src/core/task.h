@@ -13,7 +13,12 @@
  *   key          chosen by its author, to prevent a duplicate
  *   message, to  a message and its recipient; `acknowledged`: the message was read
  *   reported     an outcome that an agent reported on a copy that does not decide
- *   parent, data, result, reason, checkpoint, retries, ...  no meaning here
+ *   place        a number that orders it within its priority; none: by the task's number
+ *   parent       the task that it is a part of
+ *   group        no agent gets it; `complete`: a record has noted that all its parts are settled
+ *   at_once      a group's limit on claims         deadline  the running attempt has a time limit
+ *   submitted    with the state "review": this agent's work waits to be accepted
+ *   data, result, reason, checkpoint, retries, ...  no meaning here
  *
  * The derived rows follow these rules. If some live values of `state` are finished, the latest of
  * them is the state of the task; only a write that supersedes it reopens the task. Otherwise the
@@ -22,11 +27,15 @@
  * message, is open, and all its dependencies are settled. The reader compares not_before with the
  * clock.
  *
+ * The groups around a task are its parent, that one's parent and so on, as long as they are groups.
+ * Such a group holds the task up if it is on hold, failed or cancelled, or has a dependency that is
+ * not settled. Its not_before applies to the task too.
+ *
  * Rows (all begin with 'q'; not visible state: no part of the digest). An ID is the number, 8
  * bytes big-endian, the suffix, and a NUL byte, so that IDs sort by number:
  *   't' ID                              the summary of one task or message
  *   'o' ID                              tasks that are not finished
- *   'r' channel 0 agent 0 priority ID   ready, without not_before
+ *   'r' channel 0 agent 0 priority, u64 place, ID     ready, without not_before
  *   'd' u64 not_before, ID              ready, with it (ms)
  *   'v' target entity 0 ID              ID depends on the target
  *   'k' key 0 ID                        tasks with this key
@@ -34,6 +43,10 @@
  *   'I' agent 0                         varint: how many
  *   'f' ID                              tasks that have failed
  *   'w' ID                              has a report that is not yet accepted or refused
+ *   'p' parent entity 0 ID              ID is a part of the parent
+ *   'a' ID                              in review
+ *   'l' ID                              unfinished groups with at_once
+ *   'c' ID                              needs a record: it has a deadline, or `complete` is outdated
  *   'n'                                 struct st_task_totals
  * Finishing a task costs in proportion to what depends on it, a new dependency is one row and one
  * count; no change reads more than it changes.
@@ -73,19 +86,63 @@ bool st_task_state_better(const struct st_item *a, const struct st_item *b);
 #define ST_PRIORITY_DEFAULT 2
 #define ST_CHANNEL_DEFAULT  "default"
 
+/* The groups around a task that count. Plans are far flatter, and a cycle of parents ends here. */
+#define ST_GROUP_DEPTH_MAX 16
+
 struct st_task {
     bool is_task, is_message, acknowledged, reported;
+    bool is_group, complete, limited, timed, submitted, says_review;
+    bool held_up; /* by a group around it */
     enum st_task_state state;
     uint8_t priority;
-    uint64_t waits; /* dependencies that are not settled */
-    uint64_t not_before_ms;
-    struct st_str channel, agent, key, to; /* lent by the row; "" when there is none */
+    uint64_t waits;             /* dependencies that are not settled */
+    uint64_t parts, open_parts; /* open: not settled */
+    uint64_t place, not_before_ms, groups_not_before_ms;
+    struct st_str channel, agent, key, to, parent; /* lent by the row; "" when there is none */
 };
+
+static inline bool st_task_settled(const struct st_task *t)
+{
+    return t->state == ST_TASK_DONE || t->state == ST_TASK_CANCELLED;
+}
+
+/* All that it waits for. An open group without open parts waits for one. */
+static inline uint64_t st_task_waits(const struct st_task *t)
+{
+    uint64_t parts = t->open_parts > 0 ? t->open_parts : t->state == ST_TASK_OPEN;
+    return t->waits + t->held_up + (t->is_group ? parts : 0);
+}
 
 static inline bool st_task_ready(const struct st_task *t)
 {
-    return t->is_task && !t->is_message && t->state == ST_TASK_OPEN && t->waits == 0;
+    return t->is_task && !t->is_message && t->state == ST_TASK_OPEN && st_task_waits(t) == 0;
 }
+
+static inline bool st_task_holds_up_parts(const struct st_task *t)
+{
+    return t->is_group && (t->state == ST_TASK_OPEN ? t->waits > 0 : t->state != ST_TASK_DONE);
+}
+
+/* Whether a record has to finish the group, or to open it again. */
+static inline bool st_task_group_due(const struct st_task *t)
+{
+    bool over = t->state == ST_TASK_OPEN && t->parts > 0 && t->open_parts == 0 && t->waits == 0;
+    return t->is_group && (t->complete ? t->open_parts > 0 : over);
+}
+
+static inline bool st_task_in_review(const struct st_task *t)
+{
+    return t->says_review && t->submitted;
+}
+
+static inline uint64_t st_task_not_before(const struct st_task *t)
+{
+    return t->not_before_ms > t->groups_not_before_ms ? t->not_before_ms : t->groups_not_before_ms;
+}
+
+/* The distance between the places of two tasks that follow each other, and were never moved. */
+#define ST_PLACE_STEP (UINT64_C(1) << 16)
+uint64_t st_task_place(const struct st_task *t, struct st_task_id id);
 
 static inline bool st_task_in_inbox(const struct st_task *t)
 {
@@ -112,6 +169,7 @@ enum st_code st_task_totals_read(const struct st_kv *kv, struct st_task_totals *
 void st_task_key(struct st_buf *out, struct st_task_id id); /* 't' ID */
 void st_task_key_ready(struct st_buf *out, struct st_str channel, struct st_str agent);
 void st_task_key_dependents(struct st_buf *out, struct st_str target);
+void st_task_key_parts(struct st_buf *out, struct st_str parent);
 void st_task_key_keyed(struct st_buf *out, struct st_str key);
 void st_task_key_inbox(struct st_buf *out, struct st_str agent);
 void st_task_key_inbox_count(struct st_buf *out, struct st_str agent);
@@ -121,6 +179,7 @@ bool st_task_id_take(struct st_str key, size_t at, struct st_task_id *out);
 struct st_task_ready_key {
     struct st_str channel, agent;
     uint8_t priority;
+    uint64_t place;
     struct st_task_id id;
 };
 bool st_task_ready_split(struct st_str key, struct st_task_ready_key *out);
@@ -131,7 +190,7 @@ void st_task_key_unfinished(struct st_buf *out, struct st_task_id id);
 void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_task_id id);
 
 /* The kinds of rows that list a task, depending on its summary. */
-#define ST_TASK_LISTS "ordfkiw"
+#define ST_TASK_LISTS "ordfkiwpalc"
 /* Appends the key of the task in one of these lists. Appends nothing if the task is not in it. */
 void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
                         struct st_task_id id);

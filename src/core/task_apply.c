@@ -4,8 +4,9 @@
  * A record's operations on one task are adjacent. Each of them only notes which attribute changed,
  * and updates the rows of dependencies. When another task follows, or the record ends, the task is
  * closed: its summary is updated, and its rows in the lists move accordingly. If that settles or
- * unsettles the task, the counts of its dependents change. The change spreads no further, because
- * waiting does not affect whether a task is settled.
+ * unsettles the task, the counts of its dependents and its parent change. A group passes on to its
+ * parts whether it holds them up. The change spreads no further, because waiting does not affect
+ * whether a task is settled.
  */
 #include "core/state_internal.h"
 
@@ -23,6 +24,13 @@ enum field {
     ACKNOWLEDGED,
     REPORTED,
     DEPENDS,
+    PARENT,
+    GROUP,
+    COMPLETE,
+    AT_ONCE,
+    DEADLINE,
+    SUBMITTED,
+    PLACE,
     NO_FIELD
 };
 
@@ -39,6 +47,13 @@ static const char *const field_names[NO_FIELD] = {
     [ACKNOWLEDGED] = "acknowledged",
     [REPORTED] = "reported",
     [DEPENDS] = "depends",
+    [PARENT] = "parent",
+    [GROUP] = "group",
+    [COMPLETE] = "complete",
+    [AT_ONCE] = "at_once",
+    [DEADLINE] = "deadline",
+    [SUBMITTED] = "submitted",
+    [PLACE] = "place",
 };
 
 static enum field field_of(struct st_str attribute)
@@ -76,8 +91,8 @@ static void totals_add(struct st_task_totals *totals, const struct st_task *t, u
     totals->tasks += step;
     totals->unfinished += !st_task_finished(t->state) ? step : 0;
     totals->ready += st_task_ready(t) ? step : 0;
-    totals->waiting += t->state == ST_TASK_OPEN && t->waits > 0 ? step : 0;
-    totals->deferred += st_task_ready(t) && t->not_before_ms != 0 ? step : 0;
+    totals->waiting += t->state == ST_TASK_OPEN && !st_task_ready(t) ? step : 0;
+    totals->deferred += st_task_ready(t) && st_task_not_before(t) != 0 ? step : 0;
     totals->failed += t->state == ST_TASK_FAILED ? step : 0;
     totals->cancelled += t->state == ST_TASK_CANCELLED ? step : 0;
 }
@@ -140,12 +155,75 @@ static void summary_store(struct st_work *w, struct st_task_id id, const struct 
     inbox_add(w, old, (uint64_t)-1);
 }
 
-/* --- dependencies ----------------------------------------------------------------------------- */
+/* --- groups ----------------------------------------------------------------------------------- */
 
-static bool settled(const struct st_task *t)
+/* Adds `step` to each count of t's parent that includes t. */
+static void parts_add(struct st_work *w, const struct st_task *t, uint64_t step)
 {
-    return t->state == ST_TASK_DONE || t->state == ST_TASK_CANCELLED;
+    struct st_task_id id;
+    if (!st_task_id_parse(t->parent, &id))
+        return;
+    struct st_task old = summary_load(w, id), new = old;
+    new.parts += step;
+    new.open_parts += st_task_settled(t) ? 0 : step;
+    summary_store(w, id, &old, &new);
 }
+
+/* Reads only what the groups say themselves, so that a cycle of them cannot hold itself up. */
+static void groups_ask(struct st_work *w, struct st_task *t)
+{
+    struct st_task group = *t;
+    struct st_task_id id;
+    t->held_up = false;
+    t->groups_not_before_ms = 0;
+    for (int depth = 0; depth < ST_GROUP_DEPTH_MAX && st_task_id_parse(group.parent, &id);
+         depth++) {
+        group = summary_load(w, id);
+        if (!group.is_group)
+            return;
+#ifndef ST_DEFECT_GROUP_HOLDS_NOTHING
+        t->held_up = t->held_up || st_task_holds_up_parts(&group);
+#endif
+        if (group.not_before_ms > t->groups_not_before_ms)
+            t->groups_not_before_ms = group.not_before_ms;
+    }
+}
+
+/* Brings a task and its parts into line with the groups around them. */
+static void groups_follow(struct st_work *w, struct st_task_id id, int depth)
+{
+    struct st_task old = summary_load(w, id), new = old;
+    groups_ask(w, &new);
+    if (new.held_up != old.held_up || new.groups_not_before_ms != old.groups_not_before_ms)
+        summary_store(w, id, &old, &new);
+    if (new.parts == 0 || depth == ST_GROUP_DEPTH_MAX || (depth > 0 && !new.is_group))
+        return;
+    st_task_id_add(st_work_value(w), id);
+    st_task_key_parts(st_work_key(w), st_buf_str(&w->value));
+    size_t prefix = w->key.n;
+    struct st_str rows = st_work_list(w), key, value;
+    while (st_row_list_take(&rows, &key, &value) &&
+           st_work_expect(w, st_task_id_take(key, prefix, &id)))
+        groups_follow(w, id, depth + 1);
+}
+
+/* Stores a summary, and passes the change on to the task's parent and parts. */
+static void summary_change(struct st_work *w, struct st_task_id id, const struct st_task *old,
+                           const struct st_task *new)
+{
+    bool moved = !st_str_equal(old->parent, new->parent);
+    summary_store(w, id, old, new);
+    if (moved || st_task_settled(old) != st_task_settled(new)) {
+        parts_add(w, new, 1);
+        parts_add(w, old, (uint64_t)-1);
+    }
+    if (moved || old->is_group != new->is_group ||
+        st_task_holds_up_parts(old) != st_task_holds_up_parts(new) ||
+        (new->is_group && old->not_before_ms != new->not_before_ms))
+        groups_follow(w, id, 0);
+}
+
+/* --- dependencies ----------------------------------------------------------------------------- */
 
 /* Updates the dependents of a task that became settled or unsettled. */
 static void dependents_count(struct st_work *w, struct st_str target, bool now_settled)
@@ -162,7 +240,7 @@ static void dependents_count(struct st_work *w, struct st_str target, bool now_s
 #ifdef ST_DEFECT_NOT_COUNTED_BACK
         new.waits = now_settled ? new.waits : old.waits;
 #endif
-        summary_store(w, id, &old, &new);
+        summary_change(w, id, &old, &new);
     }
 }
 
@@ -182,7 +260,7 @@ static void dependency_follow(struct st_work *w, struct st_task_site *site, stru
 #ifdef ST_DEFECT_SETTLED_COUNTS
     t.state = ST_TASK_OPEN;
 #endif
-    if (!settled(&t))
+    if (!st_task_settled(&t))
         site->waits += depends ? 1 : -1;
 }
 
@@ -247,11 +325,19 @@ static struct st_str name_of(struct st_str value)
 
 static void fields_follow(struct st_work *w, const struct st_task_site *site, struct st_task *t)
 {
+    bool *const present[NO_FIELD] = {
+        [TITLE] = &t->is_task,     [MESSAGE] = &t->is_message, [ACKNOWLEDGED] = &t->acknowledged,
+        [REPORTED] = &t->reported, [GROUP] = &t->is_group,     [COMPLETE] = &t->complete,
+        [AT_ONCE] = &t->limited,   [DEADLINE] = &t->timed,     [SUBMITTED] = &t->submitted};
+    struct st_task_id id;
     struct st_str v;
-    if (changed(w, site, TITLE, &v))
-        t->is_task = v.n > 0;
-    if (changed(w, site, STATE, &v))
+    for (enum field field = TITLE; field < NO_FIELD; field++)
+        if (present[field] != NULL && changed(w, site, field, &v))
+            *present[field] = v.n > 0;
+    if (changed(w, site, STATE, &v)) {
         t->state = st_task_state_of(v);
+        t->says_review = st_str_equal(v, ST_STR("review"));
+    }
     if (changed(w, site, CHANNEL, &v))
         t->channel = v.n > 0 ? name_of(v) : ST_STR(ST_CHANNEL_DEFAULT);
     if (changed(w, site, AGENT, &v))
@@ -260,18 +346,16 @@ static void fields_follow(struct st_work *w, const struct st_task_site *site, st
         t->priority = v.n == 1 && v.p[0] >= '0' && v.p[0] <= '0' + ST_PRIORITY_MAX
                           ? (uint8_t)(v.p[0] - '0')
                           : ST_PRIORITY_DEFAULT;
+    if (changed(w, site, PLACE, &v) && !st_take_digits(&v, ST_NUMBER_MAX, &t->place))
+        t->place = 0;
     if (changed(w, site, NOT_BEFORE, &v) && !st_time_parse(v, &t->not_before_ms))
         t->not_before_ms = 0;
     if (changed(w, site, KEY, &v))
         t->key = name_of(v);
-    if (changed(w, site, MESSAGE, &v))
-        t->is_message = v.n > 0;
     if (changed(w, site, TO, &v))
         t->to = name_of(v);
-    if (changed(w, site, ACKNOWLEDGED, &v))
-        t->acknowledged = v.n > 0;
-    if (changed(w, site, REPORTED, &v))
-        t->reported = v.n > 0;
+    if (changed(w, site, PARENT, &v))
+        t->parent = st_task_id_parse(v, &id) ? v : ST_STR("");
     t->waits += (uint64_t)site->waits;
 }
 
@@ -281,9 +365,9 @@ void st_task_close(struct st_work *w, const struct st_task_site *site)
         return;
     struct st_task old = summary_load(w, site->id), new = old;
     fields_follow(w, site, &new);
-    summary_store(w, site->id, &old, &new);
-    if (settled(&old) != settled(&new))
-        dependents_count(w, site->entity, settled(&new));
+    summary_change(w, site->id, &old, &new);
+    if (st_task_settled(&old) != st_task_settled(&new))
+        dependents_count(w, site->entity, st_task_settled(&new));
 }
 
 /* --- operations ------------------------------------------------------------------------------- */

@@ -12,18 +12,22 @@ int tool_fact_search(struct mcp_call *call);
 int tool_put_entity(FILE *f, strata *s, const char *entity);
 
 /* tools_task.c */
-extern const struct mcp_field prime_input[], add_input[], next_input[], update_input[];
+extern const struct mcp_field prime_input[], add_input[], next_input[], update_input[],
+    plan_input[];
 extern const struct mcp_field answer_output[], id_output[], next_output[];
 int tool_prime(struct mcp_call *call);
 int tool_add(struct mcp_call *call);
 int tool_next(struct mcp_call *call);
 int tool_update(struct mcp_call *call);
+int tool_plan(struct mcp_call *call);
 /* One task, whole. */
 void tool_put_task(FILE *f, const strata_task *t);
 
 /* tools_message.c, tools_once.c, tools_reserve.c */
 extern const struct mcp_field message_input[], once_begin_input[], once_begin_output[];
 extern const struct mcp_field once_report_input[], reserve_input[];
+/* Acknowledges the messages in `read` (may be NULL), and answers with the rest. */
+int tool_inbox(struct mcp_call *call, const json_t *read);
 int tool_message(struct mcp_call *call);
 int tool_once_begin(struct mcp_call *call);
 int tool_once_report(struct mcp_call *call);

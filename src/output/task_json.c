@@ -86,14 +86,17 @@ void out_commit_command(const strata_commit *c, char out[OUT_COMMAND_SIZE])
                    c->fetched ? "" : "git fetch --all && ", c->id);
 }
 
+json_t *out_json_comment(const strata_comment *c)
+{
+    return json_pack("{s:s,s:s,s:o}", "author", c->author, "text", c->text, "time",
+                     out_json_time(c->time_ms));
+}
+
 json_t *out_json_task_details(const strata_task_details *d)
 {
     json_t *comments = json_array(), *missing = json_array(), *o = out_json_task(&d->task, true);
-    for (size_t i = 0; i < d->comment_count; i++) {
-        const strata_comment *c = &d->comments[i];
-        comments = out_json_append(comments, json_pack("{s:s,s:s,s:o}", "author", c->author, "text",
-                                                       c->text, "time", out_json_time(c->time_ms)));
-    }
+    for (size_t i = 0; i < d->comment_count; i++)
+        comments = out_json_append(comments, out_json_comment(&d->comments[i]));
     for (size_t i = 0; i < d->missing_count; i++) {
         const strata_commit *c = &d->missing[i];
         char command[OUT_COMMAND_SIZE];

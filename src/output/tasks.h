@@ -13,7 +13,28 @@ json_t *out_json_task_details(const strata_task_details *d);
 /* The answer to a change: the task, and what is ready now. */
 json_t *out_json_task_changed(const strata_task_details *d);
 json_t *out_json_rules(const strata_rules *r);
+json_t *out_json_comment(const strata_comment *c);
 json_t *out_json_message(const strata_message *m);
+
+/* The state, as it follows "is". */
+static inline struct out_excerpt out_task_state(const strata_task *t)
+{
+    return out_excerpt(t->in_review ? "in review" : t->state);
+}
+/* A line such as "data       TEXT", unless the text is empty. */
+void out_put_field(FILE *f, const char *name, const char *text, size_t size);
+/* "review, 3 attempts". False: no rule is set, and nothing was printed. */
+bool out_put_rules(FILE *f, const char *before, const strata_rules *r);
+/* What a worker has to know beside the task: rules, comments, what its last holder left, and missing
+ * commits. With `all`, no comment is left out. */
+void out_put_briefing(FILE *f, const strata_task_details *d, bool all);
+/* "14 is ready now; group 3 is done"; "" if the change had no effects. */
+struct out_sentence {
+    char text[600];
+};
+struct out_sentence out_effects(const strata_task_details *d);
+/* ". 2 blocks the most (7 tasks): ..."; "" if no task blocks another. */
+struct out_sentence out_bottleneck(strata *s);
 
 /* The shell command that brings the commit into the work tree. */
 #define OUT_COMMAND_SIZE 64

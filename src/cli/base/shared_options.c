@@ -70,12 +70,12 @@ const struct cli_option opt_channel = {"--channel", 'c', "NAME",
                                        "the channel, a separate queue of tasks", 0};
 const struct cli_option opt_for_agent = {
     "--agent", 0, "AGENT", "for this agent, or for AGENT@COPY on one copy; default: any agent", 0};
-const struct cli_option opt_parent = {
-    "--parent", 0, "N", "part of task N; this does not affect when a task is ready", 0};
+const struct cli_option opt_parent = {"--parent", 0, "N", "part of task or group N", 0};
 const struct cli_option opt_data = {"--data", 0, "TEXT", "attached data; accepts `-` and @FILE", 0};
-const struct cli_option opt_retry_in = {
-    "--retry-in", 0, "DURATION",
-    "allow another attempt after this time; after five attempts the task has failed", 0};
+const struct cli_option opt_retry_in = {"--retry-in", 0, "DURATION",
+                                        "allow another attempt after this time; after five "
+                                        "attempts, or its --attempts, the task has failed",
+                                        0};
 const struct cli_option opt_task_token = {
     "--token", 0, "N", "the token of the claim; default: your current claim on the task", 0};
 const struct cli_option opt_checkpoint_data = {
@@ -83,7 +83,8 @@ const struct cli_option opt_checkpoint_data = {
     0};
 const struct cli_option opt_term = {
     "--term", 0, "DURATION",
-    "how long it lasts without a sign of life; default: 1h, for `work` 30s", 0};
+    "how long it lasts without a sign of work; default: 10m or as the rules say, for `work` 30s",
+    0};
 const struct cli_option opt_ack = {
     "--ack", 0, NULL, "mark the messages as read, so that they are not shown again", 0};
 const struct cli_option opt_git_records = {

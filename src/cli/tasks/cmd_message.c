@@ -1,4 +1,4 @@
-/* cmd_message.c - messages between agents: send, inbox. */
+/* cmd_message.c - messages between agents: send, reply, inbox. */
 #include "cli/tasks/cmd_task.h"
 #include "store/system/alloc.h"
 
@@ -8,22 +8,55 @@
 static const struct cli_option opt_create = {"--create", 0, NULL,
                                              "send even if the agent is unknown", 0};
 
+static const struct cli_option opt_all_agents = {
+    "--all", 0, NULL, "instead of AGENT: to every other agent that is not gone", 0};
+static const struct cli_option opt_question = {"--question", 0, NULL,
+                                               "ask the agent to answer, with `strata reply`", 0};
+
+static json_t *sent_json(const char *to, const char *id)
+{
+    return json_pack("{s:o,s:s}", "seq", out_json_task_name(id), "to", to);
+}
+
+static void say_sent(void *arg, const char *to, const char *id)
+{
+    struct cli *c = arg;
+    if (c->json) {
+        cli_need_memory(cli_append(c->list, sent_json(to, id)) == 0);
+        return;
+    }
+    (void)puts(id);
+    cli_note(c, "message %s waits for %s%s", id, to,
+             cli_given(c, &opt_question) ? "; `strata wait` returns the answer" : "");
+}
+
+/* The text is the last argument. */
+static strata_message_new read_message(struct cli *c)
+{
+    struct st_str text = cli_text(c, "TEXT", c->args[c->arg_count - 1], STRATA_VALUE_SIZE_MAX);
+    struct st_str data = cli_text_option(c, &opt_data);
+    return (strata_message_new){.size = sizeof(strata_message_new),
+                                .text = text.p,
+                                .text_size = text.n,
+                                .data = data.p,
+                                .data_size = data.n,
+                                .create = cli_given(c, &opt_create),
+                                .question = cli_given(c, &opt_question)};
+}
+
 static int cmd_send(struct cli *c)
 {
-    struct st_str text = cli_text(c, "TEXT", c->args[1], STRATA_VALUE_SIZE_MAX);
-    struct st_str data = cli_text_option(c, &opt_data);
+    char id[STRATA_TASK_SIZE];
+    bool all = cli_given(c, &opt_all_agents);
+    if (c->arg_count != (all ? 1 : 2))
+        return cli_usage(c, "send needs AGENT TEXT, or --all TEXT");
+    strata_message_new m = read_message(c);
+    m.to = c->args[0];
     if (cli_open(c) != 0)
         return c->status;
-    strata_message_new m = {.size = sizeof m,
-                            .to = c->args[0],
-                            .text = text.p,
-                            .text_size = text.n,
-                            .data = data.p,
-                            .data_size = data.n,
-                            .create = cli_given(c, &opt_create)};
-    char id[STRATA_TASK_SIZE];
-    int code = strata_message_post(c->s, &m, id);
-    if (code == STRATA_NOT_FOUND)
+    int code =
+        all ? strata_message_post_all(c->s, &m, say_sent, c) : strata_message_post(c->s, &m, id);
+    if (code == STRATA_NOT_FOUND && !all)
         return cli_error(
             c, code,
             "nothing was sent; `strata agent list` has the names, --create sends it anyway", "%s",
@@ -31,9 +64,26 @@ static int cmd_send(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_pack(c, "{s:o,s:s}", "seq", out_json_task_name(id), "to", m.to);
-    (void)printf("%s\n", id);
+        return cli_json(c, all ? json_incref(c->list) : sent_json(m.to, id));
+    if (!all)
+        say_sent(c, m.to, id);
     return 0;
+}
+
+static int cmd_reply(struct cli *c)
+{
+    char id[STRATA_TASK_SIZE];
+    strata_message_new m = read_message(c);
+    m.answers = c->args[0];
+    if (cli_open(c) != 0)
+        return c->status;
+    int code = strata_message_post(c->s, &m, id);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:o,s:o}", "seq", out_json_task_name(id), "answers",
+                        out_json_task_name(m.answers));
+    return cli_done(c, id, "message %s answers %s", id, m.answers);
 }
 
 /* --- inbox ------------------------------------------------------------------------------------ */
@@ -41,6 +91,8 @@ static int cmd_send(struct cli *c)
 /* Messages that are printed and acknowledged together. After a kill, at most this many are shown
  * again. */
 #define PIECE 20
+/* A waiting agent gives a sign this often, which keeps its claims. */
+#define SIGN_MS (TASK_TERM_MS_MIN / 2)
 
 struct inbox {
     struct cli *c;
@@ -81,7 +133,8 @@ static int find_messages(struct cli *c, struct inbox *x, size_t limit)
         uint64_t waited = st_clock_ms(ST_CLOCK_BOOT) - start;
         if (x->count > 0 || waited >= wait_ms)
             break;
-        uint64_t step = wait_ms - waited < 1000 ? wait_ms - waited : 1000;
+        uint64_t step = wait_ms - waited < SIGN_MS ? wait_ms - waited : SIGN_MS;
+        strata_agent_sign(c->s, "inbox");
         code = strata_events_wait(c->s, cursor, (uint32_t)step);
         if (code != STRATA_OK)
             return cli_fail(c, code);
@@ -95,22 +148,17 @@ static int find_messages(struct cli *c, struct inbox *x, size_t limit)
     return 0;
 }
 
-static int put_message(struct inbox *x, const strata_message *m)
+void task_put_message(const strata_message *m)
 {
-    if (x->c->json) {
-        json_t *o = json_pack("{s:o,s:s,s:o,s:o,s:o}", "seq", out_json_task_name(m->id), "from",
-                              m->from, "text", out_json_text(m->text, m->text_size), "data",
-                              m->data_size > 0 ? out_json_text(m->data, m->data_size) : json_null(),
-                              "time", out_json_time(m->time_ms));
-        return cli_append(x->c->list, o);
-    }
-    cli_put("%s  %s: ", m->id, cli_origin(m->from, "", m->time_ms).text);
+    cli_put("%s  %s%s%s: ", m->id, cli_origin(m->from, "", m->time_ms).text,
+            m->answers[0] != '\0' ? ", in answer to " : "", m->answers);
     out_put_text(stdout, m->text, m->text_size, 0);
     if (m->data_size > 0)
         (void)fputs("\ndata  ", stdout);
     out_put_text(stdout, m->data, m->data_size, 0);
     (void)putchar('\n');
-    return 0;
+    if (m->question)
+        cli_line("to answer: strata reply %s \"...\"", m->id);
 }
 
 /* One that another process has acknowledged meanwhile is skipped. */
@@ -123,7 +171,9 @@ static int visit_message(void *arg, const strata_message *m)
     if (i == x->end)
         return 0;
     x->shown = i + 1;
-    int code = put_message(x, m);
+    int code = x->c->json ? cli_append(x->c->list, out_json_message(m)) : 0;
+    if (!x->c->json)
+        task_put_message(m);
     return code != 0 ? code : x->shown == x->end;
 }
 
@@ -179,10 +229,17 @@ static int cmd_inbox(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_message_commands[] = {
-    {"send", "AGENT TEXT", 2, 2, {&opt_data, &opt_create}, "send a message to an agent",
+    {"send", "AGENT TEXT", 1, 2, {&opt_data, &opt_create, &opt_all_agents, &opt_question},
+     "send a message to an agent",
      "The message stays in the agent's inbox, on every copy, until the agent acknowledges it. An "
      "inbox holds at most 1,000 messages.",
-     {{"strata send ann \"the API has changed, see 143\"", "prints its number"}}, cmd_send, 0},
+     {{"strata send ann \"the API has changed, see 143\"", "prints its number"},
+      {"strata send --all \"main is broken\"", "each agent gets its own message"},
+      {"strata send ann \"which port?\" --question", "`strata wait` returns the answer"}},
+     cmd_send, 0},
+    {"reply", "N TEXT", 2, 2, {&opt_data, &opt_question}, "answer a message",
+     "The answer goes to the sender of message N, which then counts as read.",
+     {{"strata reply 17 \"port 9090\"", "answer message 17"}}, cmd_reply, 0},
     {"inbox", "[N ...]", 0, 100, {&opt_limit, &opt_ack}, "read your messages",
      "--ack acknowledges the messages that are shown. If you give numbers, only those messages "
      "are shown.",

@@ -1,6 +1,7 @@
-/* cmd_task_list.c - reading tasks: ready, list, show. */
+/* cmd_task_list.c - reading tasks: ready, list, blocked, show. */
 #include "cli/tasks/cmd_task.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,6 +11,8 @@ static const struct cli_option opt_blocked = {"--blocked", 0, NULL,
 static const struct cli_option opt_tree = {"--tree", 0, NULL, "show each task below its parent", 0};
 static const struct cli_option opt_dot = {"--dot", 0, NULL,
                                           "print the dependencies as a graph for Graphviz", 0};
+static const struct cli_option opt_in_review = {"--review", 0, NULL,
+                                                "list the work that waits for a review", 0};
 static const struct cli_option opt_all_tasks = {"--all", 0, NULL, "include finished tasks", 0};
 
 /* What a task waits for that is named in a line. */
@@ -35,7 +38,8 @@ static void put_task(FILE *f, const strata_task *t)
         out_put_text(f, notes[i][1], strlen(notes[i][1]), 0);
         any = true;
     }
-    (void)fprintf(f, "%s%s\n", any ? ")" : "", t->pending ? "  [pending]" : "");
+    (void)fprintf(f, "%s%s%s\n", any ? ")" : "", t->group ? "  [group]" : "",
+                  t->pending ? "  [pending]" : "");
 }
 
 /* --- lists ------------------------------------------------------------------------------------ */
@@ -57,7 +61,7 @@ static strata_task_query query_of(const struct cli *c, int view)
         .size = sizeof(strata_task_query),
         .view = view,
         .channel = cli_value(c, &opt_channel),
-        .agent = cli_value(c, &opt_for_agent),
+        .agent = task_assignee(c),
         .parent = cli_value(c, &opt_parent),
         .after = cli_value(c, &opt_after_task),
         .limit = cli_list_limit(c),
@@ -125,6 +129,8 @@ static int show_blocked(struct cli *c, const char *id)
         return cli_append(
             c->list, out_json_set(o, "cycle", cycle[0] != '\0' ? json_string(cycle) : json_null()));
     }
+    if (w.count == 0)
+        cli_put("a part: strata add TITLE --parent %s", id);
     if (w.count > WAITS_NAMED_MAX)
         (void)printf(" and %zu more", w.count - WAITS_NAMED_MAX);
     (void)putchar('\n');
@@ -242,41 +248,45 @@ static int cmd_list(struct cli *c)
         return cli_usage(c, "--tree and --dot are for people; --json has `parent` and `depends`");
     if (cli_given(c, &opt_all_tasks))
         q.view = STRATA_TASKS_ALL;
+    if (cli_given(c, &opt_in_review))
+        q.view = STRATA_TASKS_IN_REVIEW;
     if (cli_open(c) != 0)
         return c->status;
     if (cli_given(c, &opt_blocked))
         return list_blocked(c);
     if (tree || dot)
         return tree ? list_tree(c, &q) : list_dot(c, &q);
-    return list_end(c, strata_task_each(c->s, &q, visit_listed, c), "there are no tasks");
+    return list_end(c, strata_task_each(c->s, &q, visit_listed, c),
+                    q.view == STRATA_TASKS_IN_REVIEW ? "no task is in review"
+                                                     : "there are no tasks");
 }
 
 /* --- show ------------------------------------------------------------------------------------- */
 
-void task_put_field(const char *name, const char *text, size_t size)
+static void show_text(const strata_task_details *d)
 {
-    if (size == 0)
-        return;
-    (void)printf("%-11s", name);
-    out_put_text(stdout, text, size, 0);
-    (void)putchar('\n');
-}
-
-static void show_text(const strata_task *t)
-{
+    const strata_task *t = &d->task;
     put_task(stdout, t);
     cli_line("added      %s", cli_origin(t->author, "", t->created_ms).text);
-    task_put_field("key", t->key, strlen(t->key));
-    task_put_field("part of", t->parent, strlen(t->parent));
+    out_put_field(stdout, "key", t->key, strlen(t->key));
+    out_put_field(stdout, "part of", t->parent, strlen(t->parent));
     if (t->not_before_ms != 0)
         cli_line("not before %s", cli_stamp(t->not_before_ms).text);
-    task_put_field("data", t->data, t->data_size);
-    task_put_field("checkpoint", t->checkpoint, t->checkpoint_size);
-    task_put_field("result", t->result, t->result_size);
-    task_put_field("reason", t->reason, strlen(t->reason));
+    out_put_field(stdout, "data", t->data, t->data_size);
+    out_put_field(stdout, "checkpoint", t->checkpoint, t->checkpoint_size);
+    out_put_field(stdout, "result", t->result, t->result_size);
+    out_put_field(stdout, "reason", t->reason, strlen(t->reason));
     for (size_t i = 0; i < t->depends_count; i++)
         (void)printf("%s%s", i > 0 ? ", " : "after      ", t->depends[i]);
     (void)fputs(t->depends_count > 0 ? "\n" : "", stdout);
+    if (d->parts > 0)
+        cli_line("parts      %" PRIu64 ", of which %" PRIu64 " open", d->parts, d->open_parts);
+    if (d->commit[0] != '\0')
+        cli_line("commit     %s%s%s", d->commit, d->branch[0] != '\0' ? " on " : "", d->branch);
+    out_put_field(stdout, "work of", d->submitted_by, strlen(d->submitted_by));
+    if (d->accepted_by[0] != '\0')
+        cli_line("accepted   by %s", d->accepted_by);
+    out_put_briefing(stdout, d, true);
 }
 
 static int visit_history(void *arg, const strata_event *e)
@@ -296,17 +306,17 @@ static int visit_history(void *arg, const strata_event *e)
 
 static int cmd_show(struct cli *c)
 {
-    strata_task t;
-    int code = strata_task_get(c->s, c->args[0], &t);
+    strata_task_details d = {.size = sizeof d};
+    int code = strata_task_describe(c->s, c->args[0], STRATA_DETAILS_CODE, &d);
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    json_t *o = c->json ? out_json_task(&t, true) : NULL;
+    json_t *o = c->json ? out_json_task_details(&d) : NULL;
     if (!c->json) {
-        show_text(&t);
+        show_text(&d);
         (void)puts("history, newest first");
     }
-    code =
-        strata_history(c->s, cli_format(c, "#%s", t.id), NULL, CLI_LIMIT_DEFAULT, visit_history, c);
+    code = strata_history(c->s, cli_format(c, "#%s", d.task.id), NULL, CLI_LIMIT_DEFAULT,
+                          visit_history, c);
     if (code == STRATA_OK)
         return c->json ? cli_json(c, out_json_set(o, "history", json_incref(c->list))) : 0;
     json_decref(o);
@@ -315,15 +325,15 @@ static int cmd_show(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_task_list_commands[] = {
-    {"ready", "", 0, 0, {&opt_limit, &opt_channel, &opt_for_agent, &opt_parent},
+    {"ready", "", 0, 0, {&opt_limit, &opt_channel, &opt_for, &opt_for_agent, &opt_parent},
      "list the tasks that can start now, most urgent first",
-     "Lists the open tasks that wait for nothing, by priority and then by number.",
+     "Lists the open tasks that wait for nothing, in the order in which agents get them.",
      {{"strata ready", "the first 50"},
       {"strata ready --agent ann --limit 1", "the task that ann would get next"}},
      cmd_ready, CLI_READS | CLI_OPENS},
     {"list", "", 0, 0,
      {&opt_limit, &opt_channel, &opt_for_agent, &opt_parent, &opt_after_task, &opt_blocked,
-      &opt_tree, &opt_dot, &opt_all_tasks},
+      &opt_tree, &opt_dot, &opt_all_tasks, &opt_in_review, &opt_for},
      "list the unfinished tasks, by number",
      "--blocked shows what each waiting task waits for. It also shows cycles, which can arise "
      "when two copies add dependencies.",
@@ -332,6 +342,9 @@ const struct cli_command cli_task_list_commands[] = {
       {"strata list --tree --all", "all tasks with their parts"},
       {"strata list --dot | dot -Tsvg > tasks.svg", "a picture"}},
      cmd_list, CLI_READS},
+    {"blocked", "", 0, 0, {&opt_limit, &opt_channel, &opt_for, &opt_parent},
+     "list the waiting tasks, and what each waits for", "The same as `list --blocked`.",
+     {{"strata blocked", "which task waits for which"}}, list_blocked, CLI_READS | CLI_OPENS},
     {"show", "N", 1, 1, {NULL}, "show one task, with its history", NULL,
      {{"strata show 143", "for people"}, {"strata show 143 --json", "for programs"}},
      cmd_show, CLI_READS | CLI_OPENS},

@@ -9,17 +9,45 @@
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-static struct st_claim claim_of(strata *s, const struct st_lease *from)
+static bool client_ended(strata *s, const struct st_lease *lease)
 {
-    return (struct st_claim){
-        .name = from->name.p,
-        .holder = from->holder.p,
-        .token = from->token,
-        .incarnation = from->incarnation,
-        .held = st_ledger_lease_holds(s->ledger, from),
-        .outcome = from->outcome,
-        .left_ms = st_ledger_term(s->ledger, &from->term).left_ms,
+#ifdef ST_DEFECT_GONE_AGENT_HOLDS
+    return false;
+#endif
+    return lease->run == 0 && strcmp(lease->holder.p, s->agent) != 0 &&
+           strata_agent_presence(s, lease->holder.p).state == STRATA_PRESENCE_ENDED;
+}
+
+bool st_claims_holds(strata *s, const struct st_lease *lease)
+{
+    return st_ledger_lease_holds(s->ledger, lease) && !client_ended(s, lease);
+}
+
+/* Within a read. */
+static enum st_code claim_get(strata *s, const char *name, struct st_lease *lease,
+                              struct st_claim *out)
+{
+    struct st_claim_kept kept;
+    enum st_code code = st_lib_lease_get(s, ST_LEASE_CLAIM, name, lease);
+    if (code != ST_OK)
+        return code;
+    struct st_term_now now = st_ledger_term(s->ledger, &lease->term);
+    *out = (struct st_claim){
+        .name = name,
+        .holder = lease->holder.p,
+        .token = lease->token,
+        .incarnation = lease->incarnation,
+        .held = st_claims_holds(s, lease),
+        .outcome = lease->outcome,
+        .left_ms = now.left_ms,
+        .term_ms = now.deadline.term_ns / ST_NS_PER_MS,
+        .run = lease->run,
     };
+    if (out->held || out->token == 0 || out->outcome != ST_CLAIM_NONE)
+        return ST_OK;
+    code = st_claim_kept_read(st_ledger_rules(s->ledger), lease->name, &kept);
+    out->lapsed = kept.token != lease->token; /* else a reopening took that token */
+    return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
 int st_claims_look(strata *s, const char *name, struct st_claim *out)
@@ -27,10 +55,8 @@ int st_claims_look(strata *s, const char *name, struct st_claim *out)
     struct st_lease lease;
     int code = st_lib_ledger_open_for(s, "claim's name", name);
     if (code == STRATA_OK)
-        code = st_lib_lease_read(s, ST_LEASE_CLAIM, name, &lease);
-    if (code == STRATA_OK)
-        *out = claim_of(s, &lease);
-    return code;
+        code = st_lib_ledger_begin(s);
+    return code == STRATA_OK ? st_lib_ledger_end(s, claim_get(s, name, &lease, out)) : code;
 }
 
 int st_claims_kept(strata *s, const char *name, struct st_claim_kept *out)
@@ -125,7 +151,37 @@ static int entry_submit(strata *s, struct st_request *e)
 
 static struct st_deadline term(strata *s, uint64_t term_ms)
 {
-    return st_lib_deadline(s, term_ms != 0 ? term_ms : ST_CLAIM_TERM_MS);
+    return st_lib_deadline(s, term_ms != 0 ? term_ms : ST_TASK_TERM_MS);
+}
+
+/* --- lapses ----------------------------------------------------------------------------------- */
+
+/* Adds what must precede a request for this claim. Unless it `stays`, that is its lapse. */
+static void add_expiry(strata *s, struct st_request *e, const struct st_lease *lease, bool stays)
+{
+    size_t before = e->count;
+    st_request_expire(s, e, lease);
+    if (stays || !lease->held ||
+        (e->count > before && e->commands[before].kind == ST_CMD_LEASE_LAPSE))
+        return;
+    e->count = before;
+    st_request_add(e, (struct st_command){.kind = ST_CMD_LEASE_LAPSE,
+                                          .lease = ST_LEASE_CLAIM,
+                                          .key = lease->name,
+                                          .token = lease->token});
+}
+
+int st_claims_standing(strata *s, struct st_leases **out)
+{
+    struct st_request e = {.count = 0};
+    int code = st_lib_leases(s, ST_LEASE_CLAIM, NULL, out);
+    for (const struct st_leases *l = *out; l != NULL && e.count < ST_ENTRY_COMMANDS_MAX;
+         l = l->next)
+        add_expiry(s, &e, &l->lease, st_claims_holds(s, &l->lease));
+    if (code != STRATA_OK || e.count == 0)
+        return code;
+    code = st_request_submit(s, &e);
+    return code == STRATA_OK ? st_lib_leases(s, ST_LEASE_CLAIM, NULL, out) : code;
 }
 
 /* --- refusals --------------------------------------------------------------------------------- */
@@ -196,7 +252,23 @@ struct choice {
     uint64_t term_ms, run;
     size_t asked;               /* how many looked free */
     struct st_claim in_the_way; /* the first that is not free; name NULL: all are */
+    bool take_over;
+    const char *ended;
+    struct st_claim_lost lost[ST_ENTRY_COMMANDS_MAX]; /* for each acquire of the entry */
 };
+
+static struct st_claim_lost loss_of(strata *s, const struct st_lease *lease,
+                                    const struct st_claim *c)
+{
+    struct st_claim_lost lost = {.why = NULL};
+    if (c->held || c->lapsed)
+        snprintf(lost.holder, sizeof lost.holder, "%s", c->holder);
+    if (c->lapsed && lease->run != 0)
+        lost.why = "its process ended or stood still";
+    else if (c->lapsed)
+        lost.why = client_ended(s, lease) ? "its client ended" : "no sign of work for a whole term";
+    return lost;
+}
 
 /* Adds to the entry the lapses that are due, and an acquire for each name that looks free. */
 static int choose(strata *s, struct choice *x, struct st_request *e)
@@ -207,12 +279,16 @@ static int choose(strata *s, struct choice *x, struct st_request *e)
     for (size_t i = 0;
          i < x->count && x->asked < x->wanted && e->count + 2 <= ST_ENTRY_COMMANDS_MAX; i++) {
         struct st_lease lease;
-        enum st_code got = st_lib_lease_get(s, ST_LEASE_CLAIM, x->names[i], &lease);
+        struct st_claim c;
+        enum st_code got = claim_get(s, x->names[i], &lease, &c);
         if (got != ST_OK)
             return st_lib_ledger_end(s, got);
-        struct st_claim c = claim_of(s, &lease);
-        st_request_expire(s, e, &lease);
-        if (!c.held && !st_claim_is_over(c.outcome)) {
+        bool stays = c.held && !x->take_over, over = st_claim_is_over(c.outcome);
+        add_expiry(s, e, &lease, stays);
+        if (over && x->ended == NULL)
+            x->ended = c.name;
+        if (!stays && !over) {
+            x->lost[e->count] = loss_of(s, &lease, &c);
             struct st_command acquire = acquire_of(s, c.name, x->term_ms);
             acquire.alternative = true;
             acquire.run = x->run;
@@ -243,17 +319,14 @@ static int none_free(strata *s, const struct choice *x)
     return st_lib_fail(s, ST_TIMEOUT, "none of %zu is free: %s", x->count, reason);
 }
 
-int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
-                   uint64_t term_ms, uint64_t run, struct st_claim *out)
+static int take(strata *s, struct choice *x, struct st_claim *out)
 {
-    struct choice x = {
-        .names = names, .count = count, .wanted = wanted, .term_ms = term_ms, .run = run};
     struct st_request e;
     *out = (struct st_claim){.name = "", .holder = s->agent, .incarnation = s->incarnation};
-    int code = entry_begin(s, names, count, term_ms, &e);
+    int code = entry_begin(s, x->names, x->count, x->term_ms, &e);
     size_t confirmations = e.count;
     if (code == STRATA_OK)
-        code = choose(s, &x, &e);
+        code = choose(s, x, &e);
     /* Submit even if no task is free: a term of another clock must restart, or it never ends. */
     if (code == STRATA_OK && e.count > confirmations)
         code = entry_submit(s, &e);
@@ -269,16 +342,36 @@ int st_claims_take(strata *s, const char *const *names, size_t count, size_t wan
         out->token = e.results[i].token;
         out->held = true;
         out->left_ms = st_ledger_term(s->ledger, &(struct st_term){{c->deadline}}).left_ms;
-        if (run == 0)
-            st_leases_schedule(s, c->deadline.term_ns / ST_NS_PER_MS);
+        out->term_ms = c->deadline.term_ns / ST_NS_PER_MS;
+        out->run = x->run;
+        out->lost = x->lost[i];
+        st_leases_schedule(s, x->run == 0 ? out->term_ms : 0);
         return STRATA_OK;
     }
     out->none_free = true;
-    out->outrun = x.asked > 0;
-    x.asked = 0;
-    if (count == 1 && out->outrun)
-        (void)choose(s, &x, &e); /* only to name the agent that was faster */
-    return none_free(s, &x);
+    out->outrun = x->asked > 0;
+    out->ended = x->ended;
+    x->asked = 0;
+    x->take_over = false;
+    if (x->count == 1 && out->outrun)
+        (void)choose(s, x, &e); /* only to name the agent that was faster */
+    return none_free(s, x);
+}
+
+int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
+                   uint64_t term_ms, uint64_t run, struct st_claim *out)
+{
+    struct choice x = {
+        .names = names, .count = count, .wanted = wanted, .term_ms = term_ms, .run = run};
+    return take(s, &x, out);
+}
+
+int st_claims_take_over(strata *s, const char *name, uint64_t term_ms, uint64_t run,
+                        struct st_claim *out)
+{
+    struct choice x = {
+        .names = &name, .count = 1, .wanted = 1, .term_ms = term_ms, .run = run, .take_over = true};
+    return take(s, &x, out);
 }
 
 /* --- with a token ----------------------------------------------------------------------------- */
@@ -292,14 +385,16 @@ static int with_token(strata *s, struct st_request *e, const char *name, struct 
     return code == STRATA_OK ? refused(s, name, c.token, &e->last) : code;
 }
 
-/* The same for a command that restarts the term, in an entry of its own. */
+/* The same in an entry of its own, which may restart the term. */
 static int with_term(strata *s, const char *name, struct st_command c, uint64_t term_ms)
 {
     struct st_request e;
-    int code = entry_begin(s, &name, 1, term_ms, &e);
+    bool restarts = term_ms != ST_TERM_UNTOUCHED;
+    int code = entry_begin(s, &name, 1, restarts ? term_ms : 0, &e);
     if (code != STRATA_OK)
         return code;
-    c.deadline = term(s, term_ms);
+    if (restarts)
+        c.deadline = term(s, term_ms);
     return with_token(s, &e, name, c);
 }
 
@@ -312,9 +407,13 @@ int st_claims_renew(strata *s, const char *name, uint64_t token, uint64_t term_m
 int st_claims_release(strata *s, const char *name, uint64_t token)
 {
     struct st_command c = {.kind = ST_CMD_LEASE_RELEASE, .lease = ST_LEASE_CLAIM, .token = token};
-    struct st_request e;
-    int code = entry_begin(s, &name, 1, 0, &e);
-    return code == STRATA_OK ? with_token(s, &e, name, c) : code;
+    return with_term(s, name, c, ST_TERM_UNTOUCHED);
+}
+
+int st_claims_reopen_at(strata *s, const char *name, uint64_t token)
+{
+    struct st_command c = {.kind = ST_CMD_CLAIM_REOPEN, .token = token};
+    return with_term(s, name, c, ST_TERM_UNTOUCHED);
 }
 
 int st_claims_checkpoint(strata *s, const char *name, uint64_t token, const char *text, size_t size,
@@ -341,7 +440,7 @@ int st_claims_finish(strata *s, const struct st_claim_end *end)
     if (code != STRATA_OK)
         return code;
     if (c.token == 0) { /* an unclaimed task is claimed for its end, in the same entry */
-        st_request_expire(s, &e, &lease);
+        add_expiry(s, &e, &lease, st_claims_holds(s, &lease));
         st_request_add(&e, acquire_of(s, end->name, 0));
     }
     return with_token(s, &e, end->name, c);
@@ -359,7 +458,7 @@ int st_claims_reopen(strata *s, const char *name, const char *reason)
         code = st_lib_lease_read(s, ST_LEASE_CLAIM, name, &lease);
     if (code != STRATA_OK || lease.token == 0) /* never claimed: free */
         return code;
-    st_request_expire(s, &e, &lease);
+    add_expiry(s, &e, &lease, st_claims_holds(s, &lease));
     c.token = lease.token;
     return with_token(s, &e, name, c);
 }

@@ -12,10 +12,10 @@
  * copying twice is harmless. Third, it calls st_claims_copied(). That costs nothing, because the
  * confirmation joins a later entry.
  *
- * Terms. If a short-lived command takes a claim, the claim lasts an hour (ST_CLAIM_TERM_MS). Any
- * command of that agent extends it, as strata_open() calls st_leases_renew(). A long-lived process
- * takes short terms and renews them. It may also lock a run file (strata_run_begin): if it dies,
- * its claims are free at once. A claim ends with its run or its term, whichever ends first.
+ * Terms. Any command of an agent restarts the terms of its claims, as strata_open() calls
+ * st_leases_renew(). A long-lived process may lock a run file (strata_run_begin) and renew its claims
+ * itself. A claim ends with its term. It ends earlier with its run or, without one, with the client of
+ * its agent.
  *
  * Functions return STRATA_OK, or a code with its message in the handle. Returned strings are lent
  * until the next call on the handle.
@@ -27,7 +27,9 @@
 
 /* The most claims that one entry asks for. They fit into it together with the lapses. */
 #define ST_CLAIMS_MAX 16
-/* Agents think for minutes; a dead one's task must not wait for days. */
+/* An agent may think or run tests for minutes, but the others wait for a dead agent's task. */
+#define ST_TASK_TERM_MS (10ull * 60 * 1000)
+/* The term of the claim on an agent's name, for which no other agent waits. */
 #define ST_CLAIM_TERM_MS (60ull * 60 * 1000)
 
 struct st_claim {
@@ -39,6 +41,14 @@ struct st_claim {
     bool outrun;    /* not taken: a name looked free, but another agent was faster */
     enum st_claim_outcome outcome;
     uint64_t left_ms; /* until it lapses */
+    uint64_t term_ms, run;
+    bool lapsed; /* not held, but its holder has neither ended nor released it */
+    /* Only from taking. */
+    const char *ended; /* not taken: the first name that has an outcome, or NULL */
+    struct st_claim_lost {
+        char holder[ST_AGENT_SIZE_MAX + 1]; /* "": no agent lost the claim */
+        const char *why;                    /* static; NULL: it was taken over */
+    } lost;
 };
 
 /* An end that is to be reported. */
@@ -54,10 +64,18 @@ struct st_claim_end {
  * Takes the first free one of the names, which stand in order of preference, as one entry with one
  * flush. The entry asks for up to `wanted` free ones (at most ST_CLAIMS_MAX), as other processes
  * may be faster. STRATA_TIMEOUT: none is free; STRATA_CONFLICT: the only name given is done or
- * failed. term_ms 0: ST_CLAIM_TERM_MS. run: from strata_run_begin(), or 0.
+ * failed. term_ms 0: ST_TASK_TERM_MS. run: from strata_run_begin(), or 0.
  */
 int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
                    uint64_t term_ms, uint64_t run, struct st_claim *out);
+
+/* Ends the current claim and takes the next, in one entry. */
+int st_claims_take_over(strata *s, const char *name, uint64_t term_ms, uint64_t run,
+                        struct st_claim *out);
+/* Whether the claim is held here and now. */
+bool st_claims_holds(strata *s, const struct st_lease *lease);
+/* Records the lapses that are due. Then lists the claims that the ledger counts as held. */
+int st_claims_standing(strata *s, struct st_leases **out);
 
 /* A number that changes whenever a claim may have changed; 0: no change since the system started.
  * Does not open the ledger. */
@@ -73,12 +91,16 @@ int st_claims_position(strata *s, const char *name, uint64_t *position);
 /* STRATA_CONFLICT, with the reason: the token is not the current one, or it has an outcome. */
 int st_claims_renew(strata *s, const char *name, uint64_t token, uint64_t term_ms);
 int st_claims_release(strata *s, const char *name, uint64_t token);
-/* Stores the text (UTF-8, at most ST_CLAIM_TEXT_SIZE_MAX bytes) and restarts the term. */
+/* Stores the text (UTF-8, at most ST_CLAIM_TEXT_SIZE_MAX bytes) and restarts the term, also of
+ * a claim that has lapsed. */
+#define ST_TERM_UNTOUCHED UINT64_MAX
 int st_claims_checkpoint(strata *s, const char *name, uint64_t token, const char *text, size_t size,
                          uint64_t term_ms);
 int st_claims_finish(strata *s, const struct st_claim_end *end);
 /* Frees a claim that is done or failed. STRATA_CONFLICT: an agent holds it. */
 int st_claims_reopen(strata *s, const char *name, const char *reason);
+/* The same, but only if this is still its token. */
+int st_claims_reopen_at(strata *s, const char *name, uint64_t token);
 
 /* Visits the claims that are not yet copied, as st_claim_uncopied_each() does. The visitor must not
  * call the handle. */
@@ -91,7 +113,9 @@ void st_claims_copied(strata *s, uint64_t position, size_t count, struct st_dot 
  * only reads the clock, and the first time one small file. A failure is harmless. */
 void st_leases_renew(strata *s);
 
-/* Schedules that renewal, after the agent took a claim with this term. */
+/* Schedules that renewal, after the agent took a claim with this term (0: it needs no renewal). */
 void st_leases_schedule(strata *s, uint64_t term_ms);
+/* The directory in which an agent last took or extended a claim. False: it is unknown. */
+bool st_leases_directory(strata *s, const char *agent, char out[ST_PATH_SIZE]);
 
 #endif

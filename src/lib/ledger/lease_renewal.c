@@ -1,8 +1,9 @@
 /*
  * lease_renewal.c - every command of an agent extends its claims and its registration.
  *
- * <state>/strong/claims/<agent> exists while the agent has, or lately had, claims with a term:
+ * <state>/strong/claims/<agent> exists once the agent has had a claim:
  *   <clock, 16 hex> <when the next extension is due on that clock, ns, 16 hex>\n
+ *   <the directory in which it works>\n
  * The file is only a hint. If it is lost, the terms are not extended, and the claims lapse. If it
  * is stale, a process reads the ledger once in vain.
  */
@@ -14,74 +15,64 @@
 
 /* A term is extended this many times, so that some attempts may fail. */
 #define PARTS 6
-/* A handle without claims reads the file again after this time, because another process of the
- * agent may have taken one. It is far below the shortest time until a first extension. */
+/* A handle reads the file again after this time, because another process of the agent may have
+ * taken a claim. It is below the time until the first extension of a usual term. */
 #define LOOK_NS (60ull * 1000 * 1000 * 1000)
-/* If a term is shorter, the process that took the claim renews it. */
-#define TERM_MS_MIN (10ull * 60 * 1000)
 
-#define NOTE_SIZE 34
-
-static bool note_path(strata *s, char out[ST_PATH_SIZE])
-{
-    return snprintf(out, ST_PATH_SIZE, "%s/strong/claims/%s", s->log.dir, s->agent) < ST_PATH_SIZE;
-}
+#define NEVER           UINT64_MAX
+#define FIRST_LINE_SIZE 34
 
 static void note_write(strata *s, uint64_t due_ns)
 {
     const struct st_env *env = s->log.env;
-    char path[ST_PATH_SIZE], text[NOTE_SIZE + 1];
-    if (!note_path(s, path))
-        return;
-    snprintf(text, sizeof text, "%016" PRIx64 " %016" PRIx64 "\n", env->clock_id(env->ctx), due_ns);
-    int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    struct st_pathname path = st_path_in(s->log.dir, "strong/claims/%s", s->agent);
+    char text[FIRST_LINE_SIZE + ST_PATH_SIZE + 1];
+    snprintf(text, sizeof text, "%016" PRIx64 " %016" PRIx64 "\n%s\n", env->clock_id(env->ctx),
+             due_ns, s->dir != NULL ? s->dir : "");
+    int fd = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
     if (fd == -ENOENT) {
-        char dir[ST_PATH_SIZE];
-        snprintf(dir, sizeof dir, "%.*s", (int)(strlen(path) - strlen(s->agent) - 1), path);
-        (void)env->mkdir(env->ctx, dir);
-        fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+        (void)env->mkdir(env->ctx, st_path_in(s->log.dir, "strong/claims").text);
+        fd = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
     }
     if (fd < 0)
         return;
-    (void)env->pwrite(env->ctx, fd, text, NOTE_SIZE, 0);
+    (void)env->pwrite(env->ctx, fd, text, strlen(text), 0);
     env->close(env->ctx, fd);
 }
 
-/* False: the agent has no claims with a term. A note from another clock is due at once. */
-static bool note_read(strata *s, uint64_t *due_ns)
+/* Returns when the next extension is due. A note from another clock is due at once. */
+static uint64_t note_read(strata *s, const char *agent, char dir[ST_PATH_SIZE])
 {
     const struct st_env *env = s->log.env;
-    char path[ST_PATH_SIZE], text[NOTE_SIZE + 1] = "";
-    uint64_t clock;
-    *due_ns = 0;
-    ssize_t n = note_path(s, path) ? st_file_head(path, text, sizeof text) : -1;
-    if (n < 0)
-        return false;
-    if (n == NOTE_SIZE && st_parse_hex64(text, &clock) && st_parse_hex64(text + 17, due_ns) &&
-        clock != env->clock_id(env->ctx))
-        *due_ns = 0;
-    return true;
+    char text[FIRST_LINE_SIZE + ST_PATH_SIZE];
+    uint64_t clock, due_ns;
+    dir[0] = '\0';
+    ssize_t n =
+        st_file_head(st_path_in(s->log.dir, "strong/claims/%s", agent).text, text, sizeof text);
+    if (n < FIRST_LINE_SIZE || !st_parse_hex64(text, &clock) || !st_parse_hex64(text + 17, &due_ns))
+        return n < 0 ? NEVER : 0;
+    const char *line = text + FIRST_LINE_SIZE;
+    snprintf(dir, ST_PATH_SIZE, "%.*s", (int)strcspn(line, "\n"), line);
+    return due_ns == NEVER || clock == env->clock_id(env->ctx) ? due_ns : 0;
 }
 
-static void note_remove(strata *s)
+bool st_leases_directory(strata *s, const char *agent, char out[ST_PATH_SIZE])
 {
-    char path[ST_PATH_SIZE];
-    if (note_path(s, path))
-        (void)s->log.env->unlink(s->log.env->ctx, path);
+    (void)note_read(s, agent, out);
+    return out[0] != '\0';
 }
 
 void st_leases_schedule(strata *s, uint64_t term_ms)
 {
     const struct st_env *env = s->log.env;
-    uint64_t due_ns;
-    if (s->agent[0] == '\0' || term_ms < TERM_MS_MIN)
+    char dir[ST_PATH_SIZE];
+    if (s->agent[0] == '\0')
         return;
-    uint64_t at_ns = env->boot_ns(env->ctx) + term_ms / PARTS * ST_NS_PER_MS;
-    if (note_read(s, &due_ns) && due_ns != 0 && due_ns < at_ns)
-        at_ns = due_ns; /* of another claim */
-    else
-        note_write(s, at_ns);
-    s->renewal_ns = at_ns;
+    uint64_t at_ns = term_ms != 0 ? env->boot_ns(env->ctx) + term_ms * ST_NS_PER_MS / PARTS : NEVER;
+    uint64_t due_ns = note_read(s, s->agent, dir); /* of another claim */
+    if (at_ns < due_ns || (s->dir != NULL && strcmp(dir, s->dir) != 0))
+        note_write(s, at_ns < due_ns ? at_ns : due_ns);
+    s->renewal_ns = 0;
 }
 
 /* --- extending -------------------------------------------------------------------------------- */
@@ -91,7 +82,7 @@ static void add_renewal(strata *s, struct st_request *r, const struct st_lease *
                         uint64_t *term_ns_min)
 {
     uint64_t term_ns = st_ledger_term(s->ledger, &lease->term).deadline.term_ns;
-    if (lease->run != 0 || term_ns < TERM_MS_MIN * ST_NS_PER_MS)
+    if (lease->run != 0 || term_ns == 0)
         return;
     st_request_add(r, (struct st_command){.kind = ST_CMD_LEASE_RENEW,
                                           .lease = lease->kind,
@@ -123,7 +114,7 @@ static void extend(strata *s)
         r.count = 0;
     }
     if (term_ns_min == UINT64_MAX) {
-        note_remove(s);
+        note_write(s, NEVER);
     } else if (r.count == 0 || st_request_submit(s, &r) == STRATA_OK) {
         s->renewal_ns = s->log.env->boot_ns(s->log.env->ctx) + term_ns_min / PARTS;
         note_write(s, s->renewal_ns);
@@ -133,14 +124,14 @@ static void extend(strata *s)
 void st_leases_renew(strata *s)
 {
     const struct st_env *env = s->log.env;
-    uint64_t now = env->boot_ns(env->ctx), due_ns;
+    uint64_t now = env->boot_ns(env->ctx);
+    char dir[ST_PATH_SIZE];
     if (s->agent[0] == '\0' || s->log.read_only || now < s->renewal_ns)
         return;
     s->renewal_ns = now + LOOK_NS; /* also if the renewal fails */
-    if (!note_read(s, &due_ns))
-        return;
+    uint64_t due_ns = note_read(s, s->agent, dir);
     if (now < due_ns) {
-        s->renewal_ns = due_ns;
+        s->renewal_ns = due_ns < s->renewal_ns ? due_ns : s->renewal_ns;
         return;
     }
     strata_error kept = s->error;

@@ -18,6 +18,14 @@ static int visit_agent(void *arg, const strata_agent *a)
     return l->found;
 }
 
+static int visit_holding(void *arg, const strata_holding *h)
+{
+    struct looked_for *l = arg;
+    (void)h;
+    l->found = true;
+    return 1;
+}
+
 static int visit_author(void *arg, const strata_event *e)
 {
     struct looked_for *l = arg;
@@ -28,8 +36,8 @@ static int visit_author(void *arg, const strata_event *e)
 /* If an agent wrote none of this many events, and left no other sign, it may be gone for good. */
 #define LOOK_BACK 10000
 
-/* An agent is known if it has shown a sign of life, read something here, taken a task, or lately
- * written something on any copy. */
+/* An agent is known if it is in the list of agents or holds something. So is one that has read
+ * something here, taken a task, or lately written something on any copy. */
 static int agent_known(strata *s, const char *agent, bool *known)
 {
     static const char *const notes[] = {"reads", "strong/claims"};
@@ -37,6 +45,9 @@ static int agent_known(strata *s, const char *agent, bool *known)
     struct looked_for l = {agent, false};
     uint64_t end = 0, next;
     int code = strata_agent_each(s, visit_agent, &l);
+    if (code == STRATA_OK && !l.found) /* this copy may have no ledger */
+        (void)strata_holding_each(s, agent, STRATA_HOLDS_PATHS | STRATA_HOLDS_LOCKS, visit_holding,
+                                  &l);
     for (size_t i = 0; i < sizeof notes / sizeof *notes && !l.found; i++) {
         snprintf(path, sizeof path, "%s/%s/%s", s->log.dir, notes[i], agent);
         l.found = st_exists(path);
@@ -90,22 +101,146 @@ static int check_message(strata *s, const char *to, struct st_str text, struct s
     return ST_NOT_FOUND;
 }
 
+static strata_message_new message_whole(const strata_message_new *m)
+{
+    strata_message_new whole = {0};
+    size_t first_size = offsetof(strata_message_new, answers); /* of the struct's first version */
+    memcpy(&whole, m, m->size >= sizeof whole ? sizeof whole : first_size);
+    whole.size = sizeof whole;
+    return whole;
+}
+
+/* The message that a new one answers. */
+struct answered {
+    char entity[ST_NUMBERED_SIZE + 1], from[ST_AGENT_SIZE_MAX + 1];
+    bool unread; /* it is in the inbox of the handle's agent */
+};
+
+static int find_answered(strata *s, const char *id, struct answered *out)
+{
+    struct st_attribute a;
+    struct st_str text;
+    struct st_task t;
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_number_find(s, id, out->entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_shown(s, out->entity, "message", &text, &a));
+    if (code == STRATA_NOT_FOUND || (code == STRATA_OK && text.n == 0))
+        code = st_lib_fail(s, ST_NOT_FOUND, "%.90s is not a message", id);
+    if (code == STRATA_OK) {
+        struct st_str from = a.items[a.shown].agent;
+        snprintf(out->from, sizeof out->from, "%.*s", (int)from.n, from.p);
+        out->unread = st_task_summary(s, out->entity, &t) == ST_OK && st_task_in_inbox(&t) &&
+                      st_str_equal(t.to, st_str_of(s->agent));
+    }
+    st_lib_end(s);
+    return code;
+}
+
+static int post(strata *s, strata_message_new m, char id[STRATA_TASK_SIZE])
+{
+    struct st_str text = st_lib_text(m.text, m.text_size), data = st_lib_text(m.data, m.data_size);
+    struct answered answered = {.from = ""};
+    int code = m.answers != NULL ? find_answered(s, m.answers, &answered) : STRATA_OK;
+    const char *to = m.to != NULL ? m.to : answered.from;
+    if (code == STRATA_OK)
+        code = check_message(s, to, text, data, m.create || m.to == NULL);
+    if (code != STRATA_OK)
+        return code;
+    struct st_op ops[6] = {st_task_op(ST_OP_SET, NULL, "to", st_str_of(to)),
+                           st_task_op(ST_OP_SET, NULL, "message", text)};
+    struct st_record r = st_task_record(s, ops, 2);
+    if (data.n > 0)
+        ops[r.op_count++] = st_task_op(ST_OP_SET, NULL, "data", data);
+    if (m.question)
+        ops[r.op_count++] = st_task_op(ST_OP_SET, NULL, "question", ST_STR("yes"));
+    if (m.answers != NULL) {
+        ops[r.op_count] = st_task_op(ST_OP_SET, NULL, "answers", st_str_of(answered.entity));
+        ops[r.op_count++].value_kind = ST_VALUE_LINK;
+    }
+    if (answered.unread)
+        ops[r.op_count++] = st_task_op(ST_OP_SET, answered.entity, "acknowledged", ST_STR("yes"));
+    code = st_lib_append(s, &r, check_room, (void *)(uintptr_t)to, 0);
+    if (code == STRATA_OK)
+        snprintf(id, STRATA_TASK_SIZE, "%.*s", (int)ops[0].entity.n - 1, ops[0].entity.p + 1);
+    return code;
+}
+
 int strata_message_post(strata *s, const strata_message_new *m, char id[STRATA_TASK_SIZE])
 {
-    struct st_str text = st_lib_text(m->text, m->text_size),
-                  data = st_lib_text(m->data, m->data_size);
-    int code = check_message(s, m->to, text, data, m->create);
-    if (code != STRATA_OK)
-        return code;
-    struct st_op ops[] = {st_task_op(ST_OP_SET, NULL, "to", st_str_of(m->to)),
-                          st_task_op(ST_OP_SET, NULL, "message", text),
-                          st_task_op(ST_OP_SET, NULL, "data", data)};
-    struct st_record r = st_task_record(s, ops, data.n > 0 ? 3 : 2);
-    code = st_lib_append(s, &r, check_room, (void *)(uintptr_t)m->to, 0);
-    if (code != STRATA_OK)
-        return code;
-    snprintf(id, STRATA_TASK_SIZE, "%.*s", (int)ops[0].entity.n - 1, ops[0].entity.p + 1);
-    return STRATA_OK;
+    return post(s, message_whole(m), id);
+}
+
+struct recipients {
+    strata *s;
+    struct st_buf names; /* each between two NUL bytes */
+};
+
+static void add_recipient(struct recipients *r, const char *name)
+{
+    size_t start = r->names.n - 1, size = strlen(name) + 1;
+    st_buf_add(&r->names, name, size);
+    if (!r->names.failed && memmem(r->names.p, start + 1, r->names.p + start, size + 1) != NULL)
+        r->names.n -= size;
+}
+
+static int add_listed(void *r, const strata_agent *a)
+{
+    if (a->state != STRATA_AGENT_GONE)
+        add_recipient(r, a->agent);
+    return 0;
+}
+
+/* An agent between two tasks may not be in the list of agents. */
+static int add_seen(void *arg, const char *name)
+{
+    struct recipients *r = arg;
+    strata_presence p = strata_agent_presence(r->s, name);
+    if (p.state != STRATA_PRESENCE_ENDED &&
+        p.since_ms + ST_SILENT_MS > r->s->log.env->wall_ms(r->s->log.env->ctx))
+        add_recipient(r, name);
+    return 0;
+}
+
+/* Each name in *names has a NUL behind it. The first one is empty. */
+static int list_recipients(strata *s, struct st_buf *names)
+{
+    struct recipients r = {s, *names};
+    st_buf_add_char(&r.names, '\0');
+    int code = strata_agent_each(s, add_listed, &r);
+    (void)s->log.env->list(s->log.env->ctx, st_path_in(s->log.dir, "agents").text, add_seen, &r);
+    *names = r.names;
+    return names->failed ? st_lib_no_memory(s) : code;
+}
+
+int strata_message_post_all(strata *s, const strata_message_new *message,
+                            void (*sent)(void *arg, const char *to, const char *id), void *arg)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    strata_message_new m = message_whole(message);
+    char id[STRATA_TASK_SIZE] = "";
+    m.create = true;
+    int code = list_recipients(s, &names);
+    for (struct st_str rest = st_buf_str(&names); rest.n > 0 && code == STRATA_OK;) {
+        m.to = st_take_until(&rest, '\0').p;
+        if (m.to[0] == '\0' || strcmp(m.to, s->agent) == 0)
+            continue;
+        code = post(s, m, id);
+        if (code == STRATA_OK)
+            sent(arg, m.to, id);
+        if (code == STRATA_LIMIT) {
+            st_lib_notice(s, "not sent: %s", s->error.message);
+            code = STRATA_OK;
+        }
+    }
+    if (id[0] != '\0')
+        return st_lib_after_write(s, code, "some agents got the message",
+                                  "send it to the others by name");
+    return code == STRATA_OK
+               ? st_lib_fail(s, ST_NOT_FOUND, "no other agent is there to get the message")
+               : code;
 }
 
 int strata_message_send(strata *s, const char *to, const char *text, size_t size, bool create,
@@ -141,6 +276,12 @@ static enum st_code message_of(strata *s, const char *entity, const char *agent,
     code = st_task_shown(s, entity, "data", &data, &a);
     out->data = st_arena_text(&s->arena, data);
     out->data_size = data.n;
+    if (code == ST_OK)
+        code = st_task_shown(s, entity, "question", &data, &a);
+    out->question = data.n > 0;
+    if (code == ST_OK)
+        code = st_task_shown(s, entity, "answers", &data, &a);
+    out->answers = st_task_name(s, data);
     return out->from != NULL && out->text != NULL && out->data != NULL ? code : ST_NO_MEMORY;
 }
 

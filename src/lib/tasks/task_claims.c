@@ -1,9 +1,9 @@
 /*
- * task_claims.c - claiming a given task, reporting on it, ending it.
+ * task_claims.c - claiming a given task, and keeping it.
  *
  * The ledger first accepts a claim, a checkpoint or an end (claims.h). Then task_outcomes.c copies
  * the result into the channel. A task for `agent@copy` belongs to that agent on that copy, without
- * a claim. If another copy decides, the channel keeps an end as `reported`.
+ * a claim.
  */
 #include "lib/tasks/tasks.h"
 
@@ -11,20 +11,42 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Reads a task, with all that the ledger has accepted. */
-static int read_settled(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1],
-                        strata_task *t)
+int st_task_now(strata *s, const char *id, struct st_task_now *out)
 {
+    struct st_str ahead = {0};
+    struct st_attribute a;
     int code = st_task_settle(s);
-    return code == STRATA_OK ? st_task_look(s, id, entity, t) : code;
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_task_find(s, id, out->entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_fill(s, st_str_of(out->entity), &out->t));
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_rules(s, out->entity, &out->rules));
+    if (code == STRATA_OK && out->t.waits > 0)
+        code = st_task_code(s, st_task_shown(s, out->entity, "ahead", &ahead, &a));
+    out->ahead = ahead.n > 0;
+    st_lib_end(s);
+    return code;
 }
 
-static int finished_already(strata *s, const strata_task *t)
+int st_task_over(strata *s, const strata_task *t)
 {
-    st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.*s", t->id, t->state,
-                t->result_size > 0 ? ": " : "", (int)(t->result_size < 200 ? t->result_size : 200),
-                t->result);
-    st_lib_hint(s, "nothing was recorded; go on with other work");
+    const char *text = t->in_review || strcmp(t->state, "done") == 0 ? t->result : t->reason;
+    st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.200s", t->id,
+                t->in_review ? "in review" : t->state, text[0] != '\0' ? ": " : "", text);
+    st_lib_hint(s, t->in_review ? "nothing was recorded; another agent or a person decides, with "
+                                  "`strata accept` or `strata reject`"
+                                : "nothing was recorded; go on with other work");
+    return ST_CONFLICT;
+}
+
+int st_task_refuse_group(strata *s, const char *id)
+{
+    st_lib_fail(s, ST_CONFLICT, "%s is a group: it is done when its parts are done", id);
+    st_lib_hint(s, "nothing was recorded; `strata list --parent N` shows its parts");
     return ST_CONFLICT;
 }
 
@@ -43,7 +65,7 @@ int st_task_held(strata *s)
     struct st_leases *l;
     int code = st_lib_leases(s, ST_LEASE_CLAIM, NULL, &l);
     for (; l != NULL; l = l->next) {
-        if (!st_ledger_lease_holds(s->ledger, &l->lease))
+        if (!st_claims_holds(s, &l->lease))
             continue;
         if (!st_grow(&s->held.list, &cap, s->held.count + 1, sizeof *s->held.list))
             return st_lib_no_memory(s);
@@ -82,22 +104,22 @@ static int unclaimed_elsewhere(strata *s, const char *entity)
     return ST_UNAVAILABLE;
 }
 
-/* The claim that a command without a token means: the live one of this agent. If the task is
- * unclaimed and no claim is `needed`, *token stays 0. */
-static int own_token(strata *s, const char *entity, bool needed, uint64_t *token)
+int st_task_own_token(strata *s, const char *entity, bool needed, uint64_t *token)
 {
     struct st_claim c;
     if (*token != 0)
         return STRATA_OK;
     int code = st_claims_look(s, entity, &c);
-    if (code != STRATA_OK || (!c.held && !needed))
+    if (code != STRATA_OK)
         return code;
-    bool mine = c.held && strcmp(c.holder, s->agent) == 0 &&
+    bool mine = (c.held || (c.lapsed && c.run == 0)) && strcmp(c.holder, s->agent) == 0 &&
                 (s->incarnation == 0 || c.incarnation == s->incarnation);
     if (mine) {
         *token = c.token;
         return STRATA_OK;
     }
+    if (!c.held && !needed)
+        return STRATA_OK;
     if (!c.held && st_lib_decides(s) == STRATA_UNAVAILABLE)
         return unclaimed_elsewhere(s, entity);
     if (c.held)
@@ -111,91 +133,112 @@ static int own_token(strata *s, const char *entity, bool needed, uint64_t *token
 
 /* --- taking ----------------------------------------------------------------------------------- */
 
-void st_task_taken(const struct st_claim *c, strata_task_taken *out)
-{
-    snprintf(out->id, sizeof out->id, "%s", c->name + 1);
-    out->token = c->token;
-    out->left_ms = c->left_ms;
-}
-
-int st_task_give_back(strata *s, const char *entity, strata_task_taken *taken, int why)
-{
-    strata_error kept = s->error;
-    int code = st_claims_release(s, entity, taken->token);
-    *taken = (strata_task_taken){.ended = taken->ended};
-    /* A conflict: the term is over already, and another agent has the task. */
-    if (code == STRATA_OK || code == STRATA_CONFLICT) {
-        s->error = kept;
-        return why;
-    }
-    st_lib_fail(s, ST_OUTCOME_UNKNOWN,
-                "%s was claimed for you, but could be neither confirmed nor given back (%s)",
-                entity + 1, strata_code_name(code));
-    st_lib_hint(s, "do not work on it yet: `strata release N` gives it back");
-    return STRATA_OUTCOME_UNKNOWN;
-}
-
 /* Fails if the task is available to no agent. */
-static int check_open(strata *s, const strata_task *t)
+static int read_open(strata *s, const char *id, unsigned flags, struct st_task_now *now)
 {
-    if (t->finished)
-        return finished_already(s, t);
-    if (t->waits > 0) {
-        st_lib_fail(s, ST_CONFLICT, "%s waits for %" PRIu64 " other task%s", t->id, t->waits,
-                    t->waits == 1 ? "" : "s");
-        st_lib_hint(s, "nothing was recorded; `strata list --blocked` shows what it waits for");
-        return ST_CONFLICT;
-    }
-    return STRATA_OK;
+    const strata_task *t = &now->t;
+    int code = st_task_now(s, id, now);
+    if (code != STRATA_OK)
+        return code;
+    if (t->finished || t->in_review)
+        return st_task_over(s, t);
+    if (t->group)
+        return st_task_refuse_group(s, t->id);
+    if (t->waits == 0 || (flags & STRATA_CLAIM_AHEAD))
+        return STRATA_OK;
+    st_lib_fail(s, ST_CONFLICT, "%s waits for %" PRIu64 " other task%s", t->id, t->waits,
+                t->waits == 1 ? "" : "s");
+    st_lib_hint(s, "nothing was recorded; `strata blocked` shows what it waits for, and `strata "
+                   "claim N --ahead` lets you work ahead");
+    return ST_CONFLICT;
+}
+
+/* Adds to a refusal what is known about the holder. */
+static void describe_holder(strata *s, const char *entity)
+{
+    strata_error refusal = s->error;
+    struct st_claim c;
+    if (st_claims_look(s, entity, &c) == STRATA_OK && c.held && strcmp(c.holder, s->agent) != 0)
+        snprintf(
+            refusal.hint, sizeof refusal.hint,
+            "%s: %s. If that agent will not finish the task, use `strata claim %s --take-over`",
+            st_agent_shown(c.holder), strata_agent_presence(s, c.holder).text, entity + 1);
+    s->error = refusal;
+}
+
+static int ask_ledger(strata *s, const char *entity, unsigned flags, uint64_t term_ms, uint64_t run,
+                      struct st_claim *out)
+{
+    bool opened = false;
+    int code = (flags & STRATA_CLAIM_TAKE_OVER)
+                   ? st_claims_take_over(s, entity, term_ms, run, out)
+                   : st_claims_take(s, &entity, 1, 1, term_ms, run, out);
+    if (out->ended != NULL && st_task_follow_reopening(s, entity, &opened) == STRATA_OK && opened)
+        code = st_claims_take(s, &entity, 1, 1, term_ms, run, out);
+    if (code == STRATA_TIMEOUT && out->none_free)
+        describe_holder(s, entity);
+    return code;
+}
+
+/* A task for `agent@copy` is taken without a claim. */
+static bool take_without_claim(const struct st_task_now *now, strata_task_taken *out)
+{
+    if (st_task_assigned(now->t.agent))
+        snprintf(out->id, sizeof out->id, "%s", now->entity + 1);
+    return out->id[0] != '\0';
+}
+
+int strata_task_claim_as(strata *s, const char *id, unsigned flags, uint64_t term_ms, uint64_t run,
+                         strata_task_taken *out)
+{
+    struct st_grant g = {.asked_ms = term_ms};
+    struct st_task_now now;
+    *out = (strata_task_taken){.token = 0};
+    int code = read_open(s, id, flags, &now);
+    if (code != STRATA_OK || take_without_claim(&now, out))
+        return code;
+    code =
+        ask_ledger(s, now.entity, flags, term_ms != 0 ? term_ms : now.rules.term_ms, run, &g.claim);
+    if (code != STRATA_OK)
+        return code;
+#ifndef ST_DEFECT_CLAIM_UNCHECKED
+    /* The task may have changed between the read and the claim. */
+    code = read_open(s, id, flags, &now);
+    if (code != STRATA_OK || take_without_claim(&now, out))
+        return st_grant_give_back(s, &g, code);
+#endif
+    g.ahead = now.t.waits > 0;
+    code = st_lib_begin(s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(s, st_grant_read(s, &g));
+    code = code == STRATA_OK ? st_grant_keep(s, &g, out) : st_grant_give_back(s, &g, code);
+    return code == ST_GRANT_REFUSED ? s->error.code : code;
 }
 
 int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
                       strata_task_taken *out)
 {
-    char entity[ST_NUMBERED_SIZE + 1];
-    strata_task t;
-    struct st_claim c;
-    *out = (strata_task_taken){.token = 0};
-    int code = read_settled(s, id, entity, &t);
-    if (code == STRATA_OK)
-        code = check_open(s, &t);
-    if (code != STRATA_OK)
-        return code;
-    if (st_task_assigned(t.agent)) {
-        snprintf(out->id, sizeof out->id, "%s", entity + 1);
-        return STRATA_OK;
-    }
-    const char *const names[] = {entity};
-    code = st_claims_take(s, names, 1, 1, term_ms, run, &c);
-    if (code != STRATA_OK)
-        return code;
-    st_task_taken(&c, out);
-#ifdef ST_DEFECT_CLAIM_UNCHECKED
-    return STRATA_OK;
-#endif
-    /* The task may have changed between the read and the claim. */
-    code = read_settled(s, id, entity, &t);
-    if (code == STRATA_OK)
-        code = check_open(s, &t);
-    bool assigned = code == STRATA_OK && st_task_assigned(t.agent);
-    if (code == STRATA_OK && !assigned)
-        return STRATA_OK;
-    code = st_task_give_back(s, entity, out, code);
-    if (assigned)
-        snprintf(out->id, sizeof out->id, "%s", entity + 1);
-    return code;
+    return strata_task_claim_as(s, id, 0, term_ms, run, out);
 }
 
 /* --- with a claim ----------------------------------------------------------------------------- */
 
-int strata_task_release(strata *s, const char *id, uint64_t token)
+/* Completes the token and the term of a command from the claim. A lapsed claim has no term left, and
+ * gets `usual_ms`. */
+static int own_claim(strata *s, const char *entity, uint64_t *token, uint64_t *term_ms,
+                     uint64_t usual_ms)
 {
-    char entity[ST_NUMBERED_SIZE + 1];
-    strata_task t;
-    int code = st_task_look(s, id, entity, &t);
-    if (code == STRATA_OK)
-        code = own_token(s, entity, true, &token);
-    return code == STRATA_OK ? st_claims_release(s, entity, token) : code;
+    struct st_claim c;
+    int code = st_task_own_token(s, entity, true, token);
+    if (code != STRATA_OK || *term_ms != 0)
+        return code;
+    code = st_claims_look(s, entity, &c);
+    if (code != STRATA_OK)
+        return code;
+    *term_ms = c.term_ms != 0 ? c.term_ms : usual_ms != 0 ? usual_ms : ST_TASK_TERM_MS;
+    if (c.run == 0)
+        st_leases_schedule(s, *term_ms);
+    return STRATA_OK;
 }
 
 int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_ms)
@@ -203,144 +246,66 @@ int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_m
     char entity[ST_NUMBERED_SIZE + 1];
     if (snprintf(entity, sizeof entity, "#%s", id[0] == '#' ? id + 1 : id) >= (int)sizeof entity)
         return st_lib_fail(s, ST_INVALID, "'%.90s' is not the name of a task", id);
-    int code = own_token(s, entity, true, &token);
+    int code = own_claim(s, entity, &token, &term_ms, 0);
     return code == STRATA_OK ? st_claims_renew(s, entity, token, term_ms) : code;
 }
 
-/* The ledger has accepted the command, so it is recorded. If copying it into the channel fails now,
- * the next command that reads tasks does it. */
-static int accepted_now(strata *s)
+int strata_task_check(strata *s, const char *id, uint64_t token)
 {
-#ifdef ST_DEFECT_UNTOLD_IS_FAILURE
-    return st_task_copy_all(s);
+    char reason[200];
+    struct st_task_now now;
+    struct st_claim c;
+    int code = st_task_now(s, id, &now);
+    if (code != STRATA_OK)
+        return code;
+    snprintf(reason, sizeof reason, "%s%s", now.t.reason[0] != '\0' ? ": " : "", now.t.reason);
+    if (now.t.finished || now.t.in_review)
+        return st_lib_fail(s, ST_CONFLICT, "%s is %s%s", now.t.id,
+                           now.t.in_review ? "in review" : now.t.state, reason);
+    code = token != 0 ? st_claims_look(s, now.entity, &c) : STRATA_OK;
+    if (code != STRATA_OK || token == 0 || (c.held && c.token == token))
+        return code;
+    if (c.held)
+        return st_lib_fail(s, ST_CONFLICT, "%s is now claimed by %s", now.entity + 1,
+                           st_agent_shown(c.holder));
+    return st_lib_fail(s, ST_CONFLICT, "the claim on %s has ended%s", now.entity + 1, reason);
+}
+
+/* A checkpoint revives a lapsed claim. Under a limit, only a new claim may do that. */
+static int checkpoint_claimed(strata *s, const struct st_task_now *now, uint64_t token,
+                              struct st_str text, uint64_t term_ms)
+{
+    bool limited = now->rules.at_once != 0 || now->rules.timeout_ms != 0;
+#ifdef ST_DEFECT_LIMITED_CLAIM_REVIVED
+    limited = false;
 #endif
-    (void)st_task_copy_all(s);
-    return STRATA_OK;
+    int code = own_claim(s, now->entity, &token, &term_ms, now->rules.term_ms);
+    if (code == STRATA_OK)
+        code = st_claims_checkpoint(s, now->entity, token, text.p, text.n,
+                                    limited ? ST_TERM_UNTOUCHED : term_ms);
+    if (code != STRATA_OK)
+        return code;
+    if (limited && st_claims_renew(s, now->entity, token, term_ms) == STRATA_CONFLICT)
+        st_lib_notice(s, "your claim on %s has lapsed: claim the task again before you go on",
+                      now->entity + 1);
+    return st_task_accepted(s);
 }
 
 int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char *text, size_t size,
                            uint64_t term_ms)
 {
-    char entity[ST_NUMBERED_SIZE + 1];
-    strata_task t;
+    struct st_task_now now;
     struct st_str v = st_lib_text(text, size);
     int code = st_lib_value(s, "checkpoint", v);
     if (code == STRATA_OK)
-        code = read_settled(s, id, entity, &t);
+        code = st_task_now(s, id, &now);
     if (code != STRATA_OK)
         return code;
-    if (t.finished)
-        return finished_already(s, &t);
-    if (st_task_assigned(t.agent)) {
-        struct st_op op = st_task_op(ST_OP_SET, entity, "checkpoint", v);
-        struct st_record r = st_task_record(s, &op, 1);
-        return st_lib_append(s, &r, NULL, NULL, 0);
-    }
-    code = own_token(s, entity, true, &token);
-    if (code == STRATA_OK)
-        code = st_claims_checkpoint(s, entity, token, v.p, v.n, term_ms);
-    return code == STRATA_OK ? accepted_now(s) : code;
-}
-
-/* --- ending ----------------------------------------------------------------------------------- */
-
-/* Room for the time that precedes the reason of a retry. */
-#define RETRY_HEAD 24
-
-/* Sets the state without the ledger. `text` (may be NULL) is the result or the reason. */
-static int set_state(strata *s, const char *id, const char *state, const char *text)
-{
-    bool done = strcmp(state, "done") == 0;
-    strata_task_change c = {.size = sizeof c,
-                            .state = state,
-                            .result = done ? text : NULL,
-                            .result_size = STRATA_NUL,
-                            .reason = done ? NULL : text,
-                            .priority = STRATA_PRIORITY_NONE,
-                            .not_before_ms = UINT64_MAX};
-    return strata_task_update(s, id, &c, 0);
-}
-
-static int finish_claimed(strata *s, struct st_claim_end *end, bool *accepted)
-{
-    int code = own_token(s, end->name, false, &end->token);
-#ifdef ST_DEFECT_END_WITHOUT_TOKEN
-    if (code == STRATA_OK)
-        return set_state(s, end->name, "done", end->result);
-#endif
-    if (code == STRATA_OK)
-        code = st_claims_finish(s, end);
-    if (code != STRATA_UNAVAILABLE)
-        return code == STRATA_OK ? accepted_now(s) : code;
-    if (accepted != NULL)
-        *accepted = false;
-    return st_task_report(s, end);
-}
-
-/* `text` is that of the end, fit for storing, or NULL. */
-static int finish(strata *s, const strata_task_end *asked, const char *text, bool *accepted)
-{
-    ST_AUTO(st_buf_release) struct st_buf timed = {.alloc = st_alloc_libc()};
-    char entity[ST_NUMBERED_SIZE + 1];
-    strata_task t;
-    bool done = strcmp(asked->state, "done") == 0, retry = strcmp(asked->state, "retry") == 0;
-    int code = read_settled(s, asked->id, entity, &t);
-    if (code != STRATA_OK)
-        return code;
-    bool assigned = st_task_assigned(t.agent); /* it needs no claim, and so no ledger */
-    if (t.finished && (retry || !assigned)) {
-        /* Repeating the same end counts as accepted. */
-        bool same = asked->token == 0 && strcmp(t.state, asked->state) == 0;
-        return same ? set_state(s, entity, asked->state, text) : finished_already(s, &t);
-    }
-    struct st_claim_end end = {entity, asked->token,
-                               done ? ST_OUTCOME_COMMITTED : ST_OUTCOME_FAILED, text,
-                               st_str_of(text).n};
-    /* If no retry is left, a retry becomes a failure. */
-    if (!retry || t.retries + 1 >= STRATA_TASK_RETRIES)
-        return assigned ? set_state(s, entity, done ? "done" : "failed", text)
-                        : finish_claimed(s, &end, accepted);
-
-    uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
-    st_buf_add_u64(&timed, asked->retry_in_ms > 0 ? now_ms + asked->retry_in_ms : 0);
-    st_buf_add_char(&timed, '\n');
-    st_buf_add_str(&timed, st_str_of(text));
-    if (timed.failed)
-        return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
-    end = (struct st_claim_end){entity, asked->token, ST_OUTCOME_RETRY, timed.p, timed.n};
-    return assigned ? st_task_write_retry(s, entity, t.retries, st_buf_str(&timed))
-                    : finish_claimed(s, &end, accepted);
-}
-
-int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted)
-{
-    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
-    const char *what = strcmp(end->state, "done") == 0 ? "result" : "reason";
-    size_t max = ST_VALUE_SIZE_MAX - (strcmp(end->state, "retry") == 0 ? RETRY_HEAD : 0);
-    int code = STRATA_OK;
-    if (accepted != NULL)
-        *accepted = true;
-    if (end->text != NULL)
-        code = st_lib_fit(s, what, st_lib_text(end->text, end->text_size), max, &text);
-    return code == STRATA_OK ? finish(s, end, text.p, accepted) : code;
-}
-
-int strata_task_reopen(strata *s, const char *id, const char *reason)
-{
-    char entity[ST_NUMBERED_SIZE + 1];
-    strata_task t;
-    int code = read_settled(s, id, entity, &t);
-    if (code != STRATA_OK)
-        return code;
-    code = st_claims_reopen(s, entity, reason);
-    bool accepted = code == STRATA_OK;
-    if (code == STRATA_UNAVAILABLE)
-        code = STRATA_OK; /* reopen it in the channel, which the deciding copy receives */
-    if (code == STRATA_OK)
-        code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = set_state(s, id, "open", NULL);
-    return accepted ? st_lib_after_write(s, code, "the task is open in the ledger",
-                                         "`strata show N` shows whether it is still finished")
-                    : code;
+    if (now.t.finished || now.t.in_review)
+        return st_task_explain_loss(s, now.entity, st_task_over(s, &now.t));
+    if (!st_task_assigned(now.t.agent))
+        return st_task_explain_loss(s, now.entity, checkpoint_claimed(s, &now, token, v, term_ms));
+    struct st_op op = st_task_op(ST_OP_SET, now.entity, "checkpoint", v);
+    struct st_record r = st_task_record(s, &op, 1);
+    return st_lib_append(s, &r, NULL, NULL, 0);
 }

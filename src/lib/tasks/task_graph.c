@@ -1,48 +1,129 @@
-/* task_graph.c - what waits for what: paths and cycles along the dependencies. */
+/*
+ * task_graph.c - what waits for what.
+ *
+ * The start of a task waits for the end of its dependencies, and for the start of its group. Its end
+ * waits for its start. The end of a group also waits for the end of its parts.
+ */
 #include "lib/tasks/tasks.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 /* The most tasks that one search visits, in about a second. More would hold up every writer. */
 #define SEEN_MAX 200000
 
-#define BUCKETS (SEEN_MAX / 8)
+enum st_code st_task_groups(strata *s, const char *entity, struct st_groups *out)
+{
+    struct st_task t;
+    enum st_code code = st_task_summary(s, entity, &t);
+    for (out->count = 0; code == ST_OK && t.parent.n > 0 && out->count < ST_GROUP_DEPTH_MAX;
+         out->count++) {
+        char *parent = out->entities[out->count];
+        snprintf(parent, sizeof *out->entities, "%.*s", (int)t.parent.n, t.parent.p);
+        code = st_task_summary(s, parent, &t);
+        if (!t.is_group)
+            break;
+    }
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+/* --- searching -------------------------------------------------------------------------------- */
 
 struct node {
     const char *name;
+    bool end;   /* the search came to the task's end, not to its start */
+    bool again; /* it came to the other of the two before */
     size_t depth;
-    const struct node *before; /* the task that waits for it */
+    const struct node *before;
     struct node *next, *in_bucket;
 };
 
 /* A search from one task, breadth first, so that the first path found is the shortest. */
 struct search {
+    strata *s;
     struct st_arena arena;
-    struct node **end; /* of the queue */
-    size_t count;
-    struct node *buckets[BUCKETS];
+    struct node *first, *last, **buckets;
+    size_t count, bucket_count;
+    struct st_moment goal;    /* entity NULL: none */
+    const struct node *found; /* leads to the goal */
 };
 
-/* Adds a task to the queue unless it was seen. */
-static enum st_code see(struct search *x, struct st_str name, const struct node *before)
+static void search_release(struct search *x)
 {
-    struct node **bucket = &x->buckets[st_checksum(name.p, name.n) % BUCKETS];
-    for (const struct node *n = *bucket; n != NULL; n = n->in_bucket)
-        if (st_str_equal(st_str_of(n->name), name))
+    st_arena_reset(&x->arena);
+    free(x->buckets);
+}
+
+static struct node **bucket_of(const struct search *x, struct st_str name)
+{
+    return &x->buckets[st_checksum(name.p, name.n) % x->bucket_count];
+}
+
+static bool more_buckets(struct search *x)
+{
+    free(x->buckets);
+    x->bucket_count = 4 * x->count + 16;
+    x->buckets = calloc(x->bucket_count, sizeof(struct node *));
+    for (struct node *n = x->first; n != NULL && x->buckets != NULL; n = n->next) {
+        struct node **bucket = bucket_of(x, st_str_of(n->name));
+        n->in_bucket = *bucket;
+        *bucket = n;
+    }
+    return x->buckets != NULL;
+}
+
+/* Adds the start or end of a task to the queue unless it was seen. */
+static enum st_code see(struct search *x, struct st_str name, bool end, const struct node *before)
+{
+    bool again = false;
+    if (x->found == NULL && st_str_equal(name, st_str_of(x->goal.entity)) && (end || !x->goal.end))
+        x->found = before;
+    if (x->count == x->bucket_count && !more_buckets(x))
+        return ST_NO_MEMORY;
+    struct node **bucket = bucket_of(x, name);
+    for (const struct node *n = *bucket; n != NULL; n = n->in_bucket) {
+        bool same = st_str_equal(st_str_of(n->name), name);
+        if (same && n->end == end)
             return ST_OK;
+        again = again || same;
+    }
     if (x->count++ == SEEN_MAX)
         return ST_LIMIT;
     struct node *n = st_arena_take(&x->arena, sizeof *n);
-    if (n == NULL)
+    const char *text = st_arena_text(&x->arena, name);
+    if (n == NULL || text == NULL)
         return ST_NO_MEMORY;
-    *n = (struct node){.name = st_arena_text(&x->arena, name),
+    *n = (struct node){.name = text,
+                       .end = end,
+                       .again = again,
                        .depth = before != NULL ? before->depth + 1 : 0,
                        .before = before,
                        .in_bucket = *bucket};
-    *bucket = *x->end = n;
-    x->end = &n->next;
-    return n->name != NULL ? ST_OK : ST_NO_MEMORY;
+    *(x->last != NULL ? &x->last->next : &x->first) = n;
+    *bucket = x->last = n;
+    return ST_OK;
 }
+
+/* Sees the parts or the dependents of a task. */
+static enum st_code see_list(struct search *x, void (*list)(struct st_buf *, struct st_str),
+                             bool end, const struct node *of)
+{
+    char entity[ST_NUMBERED_SIZE + 1] = "";
+    enum st_code code = ST_OK;
+    while (code == ST_OK && (code = st_task_list_next(x->s, list, of->name, entity)) == ST_OK)
+        code = see(x, st_str_of(entity), end, of);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+static enum st_code see_group(struct search *x, bool end, const struct node *of)
+{
+    struct st_groups groups;
+    enum st_code code = st_task_groups(x->s, of->name, &groups);
+    return code == ST_OK && groups.count > 0 ? see(x, st_str_of(groups.entities[0]), end, of)
+                                             : code;
+}
+
+/* --- cycles ----------------------------------------------------------------------------------- */
 
 /* A long path is shown as its beginning, its end, and the number of tasks between them. The user
  * needs to see where the cycle closes. */
@@ -72,35 +153,54 @@ static const char *path_text(strata *s, const struct node *end, struct st_str la
     return text.failed ? NULL : st_arena_text(&s->arena, st_buf_str(&text));
 }
 
-enum st_code st_task_path(strata *s, struct st_str from, struct st_str to, const char **path)
+static enum st_code see_awaited(struct search *x, const struct node *at)
 {
-    struct node *at = NULL;
-    struct search *x = calloc(1, sizeof *x);
-    if (x == NULL)
-        return ST_NO_MEMORY;
-    x->end = &at;
-    enum st_code code = see(x, from, NULL);
-    const struct node *found = NULL;
-    for (; code == ST_OK && at != NULL && found == NULL; at = at->next) {
-        struct st_attribute a;
-        code = st_attribute_read(st_index_kv(s->index), st_str_of(at->name), ST_STR("depends"),
-                                 &s->read, &a);
-        for (size_t i = 0; code == ST_OK && i < a.count && found == NULL; i++) {
-            if (a.items[i].kind != ST_ITEM_MEMBER || a.items[i].value_kind != ST_VALUE_LINK)
-                continue;
-            if (st_str_equal(a.items[i].value, to))
-                found = at;
-            else
-                code = see(x, a.items[i].value, at);
-        }
-    }
-    if (found != NULL) {
-        *path = path_text(s, found, to);
-        code = *path != NULL ? ST_OK : ST_NO_MEMORY;
-    }
-    st_arena_reset(&x->arena);
-    free(x);
-    return code == ST_OK && found == NULL ? ST_NOT_FOUND : code;
+    struct st_attribute a;
+    struct st_str unused;
+    struct st_task t;
+    enum st_code code = st_task_summary(x->s, at->name, &t);
+    if (code != ST_OK)
+        return code == ST_NOT_FOUND ? ST_OK : code;
+    code = st_task_shown(x->s, at->name, "depends", &unused, &a);
+    for (size_t i = 0; code == ST_OK && i < a.count; i++)
+        if (a.items[i].kind == ST_ITEM_MEMBER && a.items[i].value_kind == ST_VALUE_LINK)
+            code = see(x, a.items[i].value, true, at);
+    if (code == ST_OK && t.parent.n > 0)
+        code = see_group(x, false, at);
+    return code == ST_OK && t.is_group && at->end ? see_list(x, st_task_key_parts, true, at) : code;
+}
+
+/* If `from` waits for `to`, *path gets the names on the way. ST_NOT_FOUND: it does not. ST_LIMIT: too
+ * many to search. */
+static enum st_code find_path(strata *s, struct st_moment from, struct st_moment to,
+                              const char **path)
+{
+    ST_AUTO(search_release) struct search x = {.s = s, .goal = to};
+    enum st_code code = see(&x, st_str_of(from.entity), from.end, NULL);
+    for (const struct node *at = x.first; code == ST_OK && at != NULL && x.found == NULL;
+         at = at->next)
+        code = see_awaited(&x, at);
+    if (x.found == NULL)
+        return code == ST_OK ? ST_NOT_FOUND : code;
+    *path = path_text(s, x.found, st_str_of(to.entity));
+    return *path != NULL ? ST_OK : ST_NO_MEMORY;
+}
+
+int st_task_may_precede(strata *s, struct st_moment first, struct st_moment then)
+{
+    const char *path = first.entity + 1;
+    enum st_code code =
+        strcmp(first.entity, then.entity) == 0 ? ST_OK : find_path(s, first, then, &path);
+    if (code == ST_NOT_FOUND)
+        return STRATA_OK;
+    if (code == ST_LIMIT)
+        return st_lib_fail(s, code, "too many dependencies to see whether this is a cycle");
+    if (code != ST_OK)
+        return st_lib_index_fault(s, code);
+    st_lib_fail(s, ST_CONFLICT, "that would be a cycle: %s -> %.400s", then.entity + 1, path);
+    st_lib_hint(s, then.end ? "nothing was recorded; a group waits for its parts"
+                            : "nothing was recorded");
+    return ST_CONFLICT;
 }
 
 int strata_task_cycle(strata *s, const char *id, const char **cycle)
@@ -112,7 +212,8 @@ int strata_task_cycle(strata *s, const char *id, const char **cycle)
         return result;
     result = st_task_find(s, id, entity);
     if (result == STRATA_OK) {
-        enum st_code code = st_task_path(s, st_str_of(entity), st_str_of(entity), cycle);
+        enum st_code code = find_path(s, (struct st_moment){entity, false},
+                                      (struct st_moment){entity, false}, cycle);
         if (code == ST_LIMIT)
             result = st_lib_fail(s, code, "too many dependencies to look for a cycle");
         else if (code != ST_OK && code != ST_NOT_FOUND)
@@ -120,4 +221,139 @@ int strata_task_cycle(strata *s, const char *id, const char **cycle)
     }
     st_lib_end(s);
     return result;
+}
+
+/* --- what waits for a task -------------------------------------------------------------------- */
+
+/* Sees what waits for the node. Without `ends`, only what waits for its start. */
+static enum st_code see_waiting(struct search *x, const struct node *at, const struct st_task *t,
+                                bool ends)
+{
+    enum st_code code = ends ? see_list(x, st_task_key_dependents, false, at) : ST_OK;
+    if (code == ST_OK && ends && t->parent.n > 0)
+        code = see_group(x, true, at);
+    return code == ST_OK && t->is_group && !at->end ? see_list(x, st_task_key_parts, false, at)
+                                                    : code;
+}
+
+struct dependents {
+    int (*visit)(void *arg, const strata_task *t); /* NULL: only count them */
+    void *arg;
+    int stop;
+    uint64_t count;
+};
+
+static enum st_code each_dependent(strata *s, const char *entity, struct dependents *d)
+{
+    ST_AUTO(search_release) struct search x = {.s = s};
+    struct st_task t;
+    strata_task whole;
+    enum st_code code = st_task_summary(s, entity, &t);
+    if (code == ST_OK && !st_task_settled(&t))
+        code = see(&x, st_str_of(entity), !st_task_holds_up_parts(&t), NULL);
+    for (const struct node *at = x.first; code == ST_OK && at != NULL && d->stop == 0;
+         at = at->next) {
+        code = st_task_summary(s, at->name, &t);
+        if (code != ST_OK || (at != x.first && st_task_finished(t.state)))
+            continue;
+        code = see_waiting(&x, at, &t, true);
+        if (code != ST_OK || at == x.first || at->again)
+            continue;
+        d->count++;
+        if (d->visit == NULL)
+            continue;
+        st_arena_reset(&s->arena);
+        code = st_task_fill(s, st_str_of(at->name), &whole);
+        d->stop = code == ST_OK ? d->visit(d->arg, &whole) : 0;
+    }
+    return code == ST_LIMIT ? ST_OK : code;
+}
+
+int strata_task_dependents(strata *s, const char *id, int (*visit)(void *arg, const strata_task *t),
+                           void *arg)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    struct dependents d = {.visit = visit, .arg = arg};
+    int code = st_task_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_task_find(s, id, entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, each_dependent(s, entity, &d));
+    st_lib_end(s);
+    return code == STRATA_OK && d.stop < 0 ? d.stop : code;
+}
+
+/* The search for a bottleneck only improves a message, so it ends after this many tasks. */
+#define BOTTLENECK_STEPS_MAX 20000
+
+struct bottleneck {
+    char entity[ST_NUMBERED_SIZE + 1];
+    uint64_t count, steps;
+};
+
+static enum st_code weigh(strata *s, const char *entity, struct bottleneck *b)
+{
+    struct dependents d = {0};
+    struct st_task t;
+    enum st_code code = st_task_summary(s, entity, &t);
+    bool waits = t.waits > 0 || t.held_up || (t.is_group && t.open_parts > 0);
+    if (code == ST_OK && (t.state != ST_TASK_OPEN || !waits))
+        code = each_dependent(s, entity, &d);
+    b->steps += 1 + d.count;
+    if (d.count > b->count) {
+        b->count = d.count;
+        snprintf(b->entity, sizeof b->entity, "%s", entity);
+    }
+    return code;
+}
+
+static enum st_code weigh_list(strata *s, const char *list, struct bottleneck *b)
+{
+    char entity[ST_NUMBERED_SIZE + 1] = "";
+    enum st_code code = ST_OK;
+    for (b->steps = 0; code == ST_OK && b->steps < BOTTLENECK_STEPS_MAX &&
+                       (code = st_task_list_next(s, st_buf_add_str, list, entity)) == ST_OK;)
+        code = weigh(s, entity, b);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+int strata_task_bottleneck(strata *s, strata_task *out, uint64_t *count)
+{
+    struct bottleneck b = {.count = 0};
+    struct st_task_totals totals;
+    *count = 0;
+    int code = st_task_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_task_totals_read(st_index_kv(s->index), &totals);
+    if (got == ST_OK && totals.waiting > 0)
+        got = weigh_list(s, "qf", &b);
+    if (got == ST_OK && totals.waiting > 0)
+        got = weigh_list(s, "qo", &b);
+    if (got == ST_OK && b.count > 0)
+        got = st_task_fill(s, st_str_of(b.entity), out);
+    *count = b.count;
+    return st_lib_end_with(s, got);
+}
+
+enum st_code st_task_effects(strata *s, const char *entity, strata_task_details *d)
+{
+    ST_AUTO(search_release) struct search x = {.s = s};
+    uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
+    strata_task *list = st_arena_take(&s->arena, STRATA_DETAILS_LISTED_MAX * sizeof *list);
+    enum st_code code = list != NULL ? see(&x, st_str_of(entity), false, NULL) : ST_NO_MEMORY;
+    d->effects = list;
+    for (const struct node *at = x.first;
+         code == ST_OK && at != NULL && d->effect_count < STRATA_DETAILS_LISTED_MAX;
+         at = at->next) {
+        struct st_task t;
+        code = st_task_summary(s, at->name, &t);
+        bool counts = at->end ? t.complete : st_task_ready(&t) && st_task_not_before(&t) <= now_ms;
+        if (code == ST_OK)
+            code = see_waiting(&x, at, &t, st_task_settled(&t) && (at == x.first || counts));
+        if (code == ST_OK && counts && at != x.first)
+            code = st_task_fill(s, st_str_of(at->name), &list[d->effect_count++]);
+    }
+    return code == ST_LIMIT ? ST_OK : code;
 }

@@ -14,7 +14,7 @@
 #define BATCH 256
 
 struct listed {
-    uint64_t number;
+    uint64_t number, place;
     uint8_t priority;
     bool assigned, elsewhere; /* for an agent@copy; and not the one of the query */
     char entity[ST_NUMBERED_SIZE + 1];
@@ -85,6 +85,8 @@ static int compare_candidates(const void *a, const void *b)
     const struct listed *x = a, *y = b;
     if (x->priority != y->priority)
         return x->priority < y->priority ? -1 : 1;
+    if (x->place != y->place)
+        return x->place < y->place ? -1 : 1;
     if (x->number != y->number)
         return x->number < y->number ? -1 : 1;
     return strcmp(x->entity, y->entity);
@@ -110,7 +112,7 @@ static enum st_code visit_ready(void *arg, struct st_str key, struct st_str valu
     }
     if (l->run.failed)
         return ST_NO_MEMORY;
-    struct listed one = {.priority = k.priority};
+    struct listed one = {.priority = k.priority, .place = k.place};
     note_agent(l, &one, k.agent);
     l->skip = !fits(l, k.channel, k.agent) || l->count - l->run_start == l->run_max;
     return l->skip ? ST_SCAN_STOP : add(l, k.id, one);
@@ -158,6 +160,7 @@ static enum st_code list_ready(struct task_listing *l, size_t max)
             continue;
         note_agent(l, &l->found[i], t.agent);
         l->found[i].priority = t.priority;
+        l->found[i].place = st_task_place(&t, (struct st_task_id){.number = l->found[i].number});
         l->found[l->count++] = l->found[i];
     }
     l->run_max = max != 0 ? max : SIZE_MAX;
@@ -175,7 +178,7 @@ enum st_code st_task_may_take(strata *s, const strata_task_query *q, const char 
     const struct task_listing l = listing_of(s, q);
     struct st_task t;
     enum st_code code = st_task_summary(s, entity, &t);
-    *may = code == ST_OK && st_task_ready(&t) && t.not_before_ms <= l.now_ms &&
+    *may = code == ST_OK && st_task_ready(&t) && st_task_not_before(&t) <= l.now_ms &&
            fits(&l, t.channel, t.agent) && memchr(t.agent.p, '@', t.agent.n) == NULL;
     return code;
 }
@@ -195,6 +198,23 @@ static void choose_candidates(const struct task_listing *l, struct st_candidates
     }
 }
 
+static enum st_code note_rule(void *ruled, const struct st_attribute *a)
+{
+    *(bool *)ruled = a->present;
+    return a->present ? ST_SCAN_STOP : ST_OK;
+}
+
+static enum st_code find_rules(strata *s, bool *ruled)
+{
+    char group[ST_NUMBERED_SIZE + 1] = "";
+    enum st_code code = st_task_list_next(s, st_buf_add_str, "ql", group);
+    *ruled = code == ST_OK;
+    if (code != ST_NOT_FOUND)
+        return code;
+    return st_attribute_each(st_index_kv(s->index), ST_STR(ST_RULES_ENTITY), ST_STR(""), ST_STR(""),
+                             &s->read, note_rule, ruled);
+}
+
 int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidates *c)
 {
     ST_AUTO(listing_release) struct task_listing l = listing_of(s, q);
@@ -203,6 +223,8 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
     if (code != STRATA_OK)
         return code;
     code = st_task_code(s, list_ready(&l, c->only_assigned ? 0 : c->max));
+    if (code == STRATA_OK)
+        code = st_task_code(s, find_rules(s, &c->ruled));
     st_lib_end(s);
     c->all = l.count < c->max;
     choose_candidates(&l, c);
@@ -211,14 +233,16 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
 
 /* --- showing ---------------------------------------------------------------------------------- */
 
-static bool task_fits(const struct task_listing *l, const strata_task *t)
+static bool task_fits(const struct task_listing *l, const char *entity, const strata_task *t)
 {
+    strata_rules rules;
     if (l->q.parent != NULL && strcmp(t->parent, l->q.parent) != 0)
         return false;
     if (!fits(l, st_str_of(t->channel), st_str_of(t->agent)))
         return false;
     if (l->q.view == STRATA_TASKS_GIVEN_UP)
-        return t->retries + 1 >= STRATA_TASK_RETRIES;
+        return st_task_rules(l->s, entity, &rules) == ST_OK &&
+               st_task_last_attempt(&rules, t->retries);
     return l->q.view != STRATA_TASKS_BLOCKED || (t->waits > 0 && strcmp(t->state, "waiting") == 0);
 }
 
@@ -230,7 +254,7 @@ static int show(struct task_listing *l, enum st_code got)
         strata_task t;
         st_arena_reset(&l->s->arena);
         code = st_task_code(l->s, st_task_fill(l->s, st_str_of(l->found[i].entity), &t));
-        if (code != STRATA_OK || !task_fits(l, &t))
+        if (code != STRATA_OK || !task_fits(l, l->found[i].entity, &t))
             continue;
         code = l->visit(l->arg, &t);
         if (code == STRATA_OK && l->q.limit != 0 && --l->q.limit == 0)
@@ -256,12 +280,36 @@ static enum st_code visit_numbered(void *arg, struct st_str key, struct st_str v
     return l->count == BATCH ? ST_SCAN_STOP : add(l, id, (struct listed){0});
 }
 
+static enum st_code list_claimed(struct task_listing *l, const char *after)
+{
+    enum st_code code = ST_OK;
+    struct st_task_id id, start;
+    struct st_task t;
+    (void)st_task_id_parse(st_str_of(after), &start);
+    for (size_t i = 0; i < l->s->held.count && code == ST_OK; i++) {
+        const char *entity = l->s->held.list[i].entity;
+        if (st_task_id_parse(st_str_of(entity), &id) && id.number > start.number &&
+            st_task_summary(l->s, entity, &t) == ST_OK && !st_task_finished(t.state))
+            code = add(l, id, (struct listed){0});
+    }
+    if (l->count > 1)
+        qsort(l->found, l->count, sizeof *l->found, compare_candidates);
+    return code;
+}
+
+static const char *rows_of(int view)
+{
+    if (view == STRATA_TASKS_UNFINISHED || view == STRATA_TASKS_BLOCKED)
+        return "qo";
+    if (view == STRATA_TASKS_GIVEN_UP || view == STRATA_TASKS_FAILED)
+        return "qf";
+    return view == STRATA_TASKS_IN_REVIEW ? "qa" : "qt";
+}
+
 static int show_by_number(struct task_listing *l, const char *after)
 {
     const struct st_kv *kv = st_index_kv(l->s->index);
-    const char *rows = l->q.view == STRATA_TASKS_GIVEN_UP ? "qf" : "qt";
-    if (l->q.view == STRATA_TASKS_UNFINISHED || l->q.view == STRATA_TASKS_BLOCKED)
-        rows = "qo";
+    const char *rows = rows_of(l->q.view);
     for (;; after = l->found[BATCH - 1].entity) {
         ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
         struct st_task_id id;
@@ -294,7 +342,9 @@ int strata_task_each(strata *s, const strata_task_query *q,
     }
     if (code == STRATA_OK && l.q.after != NULL)
         code = st_number_find(s, l.q.after, after); /* a place in the order */
-    if (code == STRATA_OK && l.q.view != STRATA_TASKS_READY)
+    if (code == STRATA_OK && l.q.view == STRATA_TASKS_CLAIMED)
+        code = show(&l, list_claimed(&l, after));
+    else if (code == STRATA_OK && l.q.view != STRATA_TASKS_READY)
         code = show_by_number(&l, after);
     else if (code == STRATA_OK) /* the parent is known only after reading each task */
         code = show(&l, list_ready(&l, l.q.parent != NULL ? 0 : l.q.limit));
@@ -312,7 +362,7 @@ static enum st_code count_claimed(strata *s, uint64_t *ready, uint64_t *deferred
         struct st_task t;
         code = st_task_summary(s, s->held.list[i].entity, &t);
         *ready += code == ST_OK && st_task_ready(&t);
-        *deferred += code == ST_OK && st_task_ready(&t) && t.not_before_ms != 0;
+        *deferred += code == ST_OK && st_task_ready(&t) && st_task_not_before(&t) != 0;
         if (code == ST_NOT_FOUND)
             code = ST_OK;
     }

@@ -1,5 +1,5 @@
 /*
- * task_next.c - taking the best task that is ready.
+ * task_next.c - taking the best task that is ready, and waiting for one or for other news.
  *
  * A process finds candidates in the channel, and claims one in the ledger. The task may change in
  * between, so the process checks it again.
@@ -25,14 +25,16 @@
  * for an empty list. */
 enum { NONE_FREE = 1, TRY_AGAIN };
 
-/* A worker that waits looks again after this at the latest: claims lapse without a record. */
-#define LOOK_AGAIN_MS 1000
+/* A worker that waits looks again after this at the latest: claims lapse without a record. It is
+ * well below the shortest term that a command accepts, a second. */
+#define LOOK_AGAIN_MS 500
 
 /* Between the look and the claim, the task may have been finished, given a dependency, deferred or
  * assigned. *copied: the channel has all that earlier holders left; if not, *ready is false. */
-static int check_ready(strata *s, const strata_task_query *q, const char *entity, bool *copied,
+static int check_ready(strata *s, const strata_task_query *q, struct st_grant *g, bool *copied,
                        bool *ready)
 {
+    const char *entity = g->claim.name;
     uint64_t position = 0, known = 0;
 #ifdef ST_DEFECT_CLAIM_UNCHECKED
     *copied = *ready = true;
@@ -47,6 +49,8 @@ static int check_ready(strata *s, const strata_task_query *q, const char *entity
     *copied = known >= position;
     if (got == ST_OK && *copied)
         got = st_task_may_take(s, q, entity, ready);
+    if (got == ST_OK && *ready)
+        got = st_grant_read(s, g);
     st_lib_end(s);
     return st_task_code(s, got);
 }
@@ -73,7 +77,7 @@ static void describe_holders(const strata *s, const strata_task_query *q, char *
 }
 
 /* Puts the reason into the handle's error, and returns NONE_FREE. */
-static int nothing_ready(strata *s, const strata_task_query *q)
+static int nothing_ready(strata *s, const strata_task_query *q, const char *limit)
 {
     char why[320], hint[200], rest[64] = "";
     const char *own;
@@ -86,8 +90,8 @@ static int nothing_ready(strata *s, const strata_task_query *q)
     if (waiting > 0)
         snprintf(rest, sizeof rest, "; %" PRIu64 " more %s or %s held", waiting,
                  waiting == 1 ? "waits" : "wait", waiting == 1 ? "is" : "are");
-    st_lib_fail(s, ST_TIMEOUT, "nothing ready%s%s: %s%s", q->channel != NULL ? " in " : "",
-                q->channel != NULL ? q->channel : "",
+    st_lib_fail(s, ST_TIMEOUT, "nothing ready%s%s: %s%s%s%s", q->channel != NULL ? " in " : "",
+                q->channel != NULL ? q->channel : "", limit, limit[0] != '\0' ? "; " : "",
                 why[0] != '\0' ? why
                 : waiting > 0  ? "no task is claimed"
                                : "there is no open task",
@@ -100,7 +104,7 @@ static int nothing_ready(strata *s, const strata_task_query *q)
             own, own);
     else
         snprintf(hint, sizeof hint,
-                 "`strata list` shows what is held, `strata list --blocked` what waits for what");
+                 "`strata list` shows what is held, `strata blocked` what waits for what");
     st_lib_hint(s, hint);
     return NONE_FREE;
 }
@@ -111,9 +115,11 @@ struct taking {
     const strata_task_query *q;
     uint64_t term_ms, run;
     strata_task_taken *out;
-    size_t window;  /* how many of the best tasks it looks at */
-    bool elsewhere; /* another copy decides */
-    bool looked;    /* an earlier try found no free task */
+    size_t window;   /* how many of the best tasks it looks at */
+    bool elsewhere;  /* another copy decides */
+    bool looked;     /* an earlier try found no free task */
+    char limit[160]; /* the limit on claims that was in the way; "": none */
+    int *news;       /* only for strata_wait() */
 };
 
 /* Another copy decides, but a task assigned to this agent on this copy is still available. */
@@ -132,44 +138,66 @@ static int take_assigned(struct taking *t)
     return STRATA_UNAVAILABLE;
 }
 
-/* Keeps the claim if its task is still ready. */
-static int keep_taken(struct taking *t, const struct st_claim *c)
+/* Keeps the claim if its task is still ready, and its rules allow that. */
+static int keep_taken(struct taking *t, struct st_grant *g)
 {
     bool copied = false, ready = false;
-    st_task_taken(c, t->out);
-    int code = check_ready(t->s, t->q, c->name, &copied, &ready);
+    int code = check_ready(t->s, t->q, g, &copied, &ready);
     if (code == STRATA_OK && !copied) {
         code = st_task_settle(t->s);
         if (code == STRATA_OK)
-            code = check_ready(t->s, t->q, c->name, &copied, &ready);
+            code = check_ready(t->s, t->q, g, &copied, &ready);
     }
-    if (code == STRATA_OK && ready)
-        return STRATA_OK;
-    return st_task_give_back(t->s, c->name, t->out, code == STRATA_OK ? TRY_AGAIN : code);
+    if (code != STRATA_OK || !ready)
+        return st_grant_give_back(t->s, g, code == STRATA_OK ? TRY_AGAIN : code);
+    code = st_grant_keep(t->s, g, t->out);
+    return code == ST_GRANT_REFUSED ? TRY_AGAIN : code;
 }
 
-static int ask_for(struct taking *t, const struct st_candidates *c, const char **names)
+/* Drops the candidates that a limit has no room for, and takes the term of the best. This only saves
+ * entries: st_grant_keep() decides. */
+static int foresee_rules(struct taking *t, struct st_candidates *c, uint64_t *term_ms)
 {
-    struct st_claim claim;
+    size_t before = c->count;
+    strata_rules rules = {0};
+    int code = st_limits_filter(t->s, c->entities, &c->count, UINT64_MAX, 0);
+    snprintf(t->limit, sizeof t->limit, "%.150s", c->count < before ? t->s->error.message : "");
+    if (code != STRATA_OK || c->count == 0 || *term_ms != 0)
+        return code;
+    code = st_lib_begin(t->s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(t->s, st_task_rules(t->s, c->entities[0], &rules));
+    *term_ms = rules.term_ms;
+    return code;
+}
+
+static int ask_for(struct taking *t, struct st_candidates *c, const char **names)
+{
+    struct st_grant g = {.asked_ms = t->term_ms};
+    uint64_t term_ms = t->term_ms;
+    int code = c->ruled ? foresee_rules(t, c, &term_ms) : STRATA_OK;
     for (size_t i = 0; i < c->count; i++)
         names[i] = c->entities[i];
-    int code = st_claims_take(t->s, names, c->count, t->looked ? ST_CLAIMS_MAX : ASKED_FIRST,
-                              t->term_ms, t->run, &claim);
     if (code == STRATA_OK)
-        return keep_taken(t, &claim);
-    if (!claim.none_free)
+        code = st_claims_take(t->s, names, c->count, t->looked ? ST_CLAIMS_MAX : ASKED_FIRST,
+                              term_ms, t->run, &g.claim);
+    if (code == STRATA_OK)
+        return keep_taken(t, &g);
+    if (!g.claim.none_free)
         return code == STRATA_UNAVAILABLE ? take_assigned(t) : code;
     /* If all are held, only time helps. But an end that the channel lacks may make others ready: so
- * try once more, and again if the only candidate has ended (STRATA_CONFLICT). */
-    bool widen = !c->all && t->window < WINDOW_MAX;
-    bool again = claim.outrun || widen || !t->looked || code == STRATA_CONFLICT;
+     * try once more, and again if the only candidate has ended (STRATA_CONFLICT). */
+    bool widen = !c->all && t->window < WINDOW_MAX, opened = false;
+    bool again = g.claim.outrun || widen || !t->looked || code == STRATA_CONFLICT;
     t->looked = true;
     if (widen)
         t->window *= 2;
     code = st_task_settle(t->s);
+    if (code == STRATA_OK && g.claim.ended != NULL)
+        code = st_task_follow_reopening(t->s, g.claim.ended, &opened);
     if (code != STRATA_OK)
         return code;
-    return again ? TRY_AGAIN : NONE_FREE;
+    return again || opened ? TRY_AGAIN : NONE_FREE;
 }
 
 static int try_next(struct taking *t)
@@ -189,37 +217,154 @@ static int try_next(struct taking *t)
     return code;
 }
 
-/* Until something happens, or a second has passed: claims lapse without a record. */
-static int wait_for_more(strata *s, uint64_t left_ms)
+/* --- waiting ---------------------------------------------------------------------------------- */
+
+/* The agent's own tasks that it could work on now; "" if there is none. */
+struct own_tasks {
+    char any[STRATA_TASK_SIZE], ahead[STRATA_TASK_SIZE];
+};
+
+static int find_own(struct taking *t, struct own_tasks *out)
 {
-    uint64_t cursor;
-    int code = strata_events_end(s, &cursor);
-    return code == STRATA_OK
-               ? strata_events_wait(s, cursor,
-                                    (uint32_t)(left_ms < LOOK_AGAIN_MS ? left_ms : LOOK_AGAIN_MS))
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    const strata_task_query q = {.size = sizeof q, .channel = t->q->channel};
+    struct st_leases *l;
+    int code = st_lib_leases(t->s, ST_LEASE_CLAIM, t->s->agent, &l);
+    for (; l != NULL; l = l->next)
+        if (st_claims_holds(t->s, &l->lease))
+            st_buf_add(&names, l->lease.name.p, l->lease.name.n + 1);
+    if (code != STRATA_OK || names.n == 0 || (code = st_lib_begin(t->s)) != STRATA_OK)
+        return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
+    for (struct st_str rest = st_buf_str(&names), ahead; rest.n > 0;) {
+        const char *entity = st_take_until(&rest, '\0').p;
+        struct st_attribute a;
+        bool ready;
+        if (st_task_may_take(t->s, &q, entity, &ready) != ST_OK || !ready)
+            continue;
+        snprintf(out->any, sizeof out->any, "%s", entity + 1);
+        if (st_task_shown(t->s, entity, "ahead", &ahead, &a) == ST_OK && ahead.n > 0)
+            snprintf(out->ahead, sizeof out->ahead, "%s", entity);
+    }
+    return st_lib_end_with(t->s, ST_OK);
+}
+
+static int has_a_task(strata *s, const char *id)
+{
+    char hint[400];
+    st_lib_fail(s, ST_TIMEOUT, "one task at a time: %s is claimed by %s (you)", id, s->agent);
+    snprintf(hint, sizeof hint,
+             "go on with %s (`strata show %s`), finish it (`strata done`) or give it back (`strata "
+             "release`); --more takes another",
+             id, id);
+    st_lib_hint(s, hint);
+    return NONE_FREE;
+}
+
+static int found(struct taking *t, int news, const char *entity)
+{
+    *t->news = news;
+    snprintf(t->out->id, sizeof t->out->id, "%s", entity + 1);
+    return STRATA_OK;
+}
+
+/* The first message in the inbox, or the first review of another agent's work. */
+static int find_news(struct taking *t, int news)
+{
+    char entity[ST_NUMBERED_SIZE + 1] = "";
+    struct st_str own = st_str_of(t->s->agent), by = own;
+    struct st_attribute a;
+    enum st_code got = ST_OK;
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+    if (news == STRATA_NEWS_MESSAGE)
+        got = st_task_list_next(t->s, st_task_key_inbox, own.p, entity);
+    while (news == STRATA_NEWS_REVIEW && got == ST_OK && st_str_equal(by, own) &&
+           (got = st_task_list_next(t->s, st_buf_add_str, "qa", entity)) == ST_OK)
+        got = st_task_shown(t->s, entity, "submitted", &by, &a);
+    st_lib_end(t->s);
+    if (got == ST_OK)
+        return found(t, news, entity);
+    return got == ST_NOT_FOUND ? NONE_FREE : st_task_code(t->s, got);
+}
+
+static int look_once(struct taking *t, struct own_tasks *own)
+{
+    bool one = (t->q->flags & STRATA_QUERY_ONE) != 0 && t->s->agent[0] != '\0';
+    int code = t->news != NULL ? find_news(t, STRATA_NEWS_MESSAGE) : NONE_FREE;
+    if (code != NONE_FREE || ((one || t->news != NULL) && (code = find_own(t, own)) != STRATA_OK))
+        return code;
+    if (t->news != NULL && own->ahead[0] != '\0') { /* without the mark, it is news only once */
+        code = st_task_note(t->s, own->ahead, "ahead", ST_STR(""));
+        return code == STRATA_OK ? found(t, STRATA_NEWS_HAND_IN, own->ahead) : code;
+    }
+    if (t->news != NULL && (t->q->flags & STRATA_QUERY_REVIEWS) &&
+        (code = find_news(t, STRATA_NEWS_REVIEW)) != NONE_FREE)
+        return code;
+    if (!one)
+        own->any[0] = '\0';
+    code = own->any[0] == '\0' ? TRY_AGAIN : NONE_FREE;
+    for (int tries = 0; code == TRY_AGAIN && tries < TRIES_MAX; tries++)
+        code = try_next(t);
+    /* Messages arrive even if another copy decides. */
+    return code == TRY_AGAIN || (code == STRATA_UNAVAILABLE && t->elsewhere && t->news != NULL)
+               ? NONE_FREE
                : code;
+}
+
+/* Until something happens after the cursor. Waiting counts as work, and keeps the agent's claims. */
+static int wait_for_more(struct taking *t, uint64_t cursor, uint64_t left_ms)
+{
+    strata_agent_sign(t->s, t->news != NULL ? "wait" : "next");
+    int code = strata_events_wait(t->s, cursor,
+                                  (uint32_t)(left_ms < LOOK_AGAIN_MS ? left_ms : LOOK_AGAIN_MS));
+    /* A process may have died between an end and its copy. */
+    return code == STRATA_OK ? st_task_settle(t->s) : code;
 }
 
 static int take_next(struct taking *t, uint64_t wait_ms)
 {
     const struct st_env *env = t->s->log.env;
-    uint64_t start = env->boot_ns(env->ctx);
+    uint64_t start = env->boot_ns(env->ctx), cursor = 0;
     int code = STRATA_OK;
     while (code == STRATA_OK) {
-        code = try_next(t);
-        for (int tries = 1; code == TRY_AGAIN && tries < TRIES_MAX; tries++)
-            code = try_next(t);
-        if (code != NONE_FREE && code != TRY_AGAIN)
-            return code;
-        uint64_t spent = (env->boot_ns(env->ctx) - start) / 1000000;
-        if (spent >= wait_ms)
-            return nothing_ready(t->s, t->q);
-        code = wait_for_more(t->s, wait_ms - spent);
-        /* A process may have died between an end and its copy. */
+        struct own_tasks own = {"", ""};
+        code = wait_ms > 0 ? strata_events_end(t->s, &cursor) : STRATA_OK;
         if (code == STRATA_OK)
-            code = st_task_settle(t->s);
+            code = look_once(t, &own);
+        if (code != NONE_FREE)
+            return code;
+        uint64_t spent = (env->boot_ns(env->ctx) - start) / ST_NS_PER_MS;
+        if (own.any[0] != '\0' && (t->news == NULL || spent >= wait_ms))
+            return has_a_task(t->s, own.any);
+        if (spent >= wait_ms)
+            return nothing_ready(t->s, t->q, t->limit);
+        code = wait_for_more(t, cursor, wait_ms - spent);
     }
     return code;
+}
+
+int strata_wait(strata *s, const strata_task_query *query, uint64_t wait_ms, uint64_t term_ms,
+                uint64_t run, int *news, strata_task_taken *out)
+{
+    const strata_task_query whole = st_task_query_whole(query);
+    struct taking t = {.s = s,
+                       .q = &whole,
+                       .term_ms = term_ms,
+                       .run = run,
+                       .out = out,
+                       .window = WINDOW_MIN,
+                       .news = news};
+    *out = (strata_task_taken){.token = 0};
+    *news = STRATA_NEWS_TASK;
+    if (s->agent[0] == '\0')
+        return st_lib_fail(s, ST_USAGE, "waiting needs an agent's name");
+    int code = st_task_settle(s);
+    if (code == STRATA_OK)
+        code = take_next(&t, wait_ms);
+    if (code == STRATA_TIMEOUT) /* callers would take it for "no news" */
+        code = s->error.code = STRATA_UNAVAILABLE;
+    return code == NONE_FREE ? STRATA_TIMEOUT : code;
 }
 
 int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_t term_ms,

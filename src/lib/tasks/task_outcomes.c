@@ -22,7 +22,8 @@ struct copy {
     const char *entity; /* all strings are in `texts` of the list */
     struct st_claim_kept kept;
     /* What the channel says. */
-    bool due, finished;
+    bool due, finished, open, is_part;
+    strata_rules rules;
     uint64_t retries;
 };
 
@@ -96,17 +97,24 @@ static enum st_code is_finished(strata *s, const char *entity, struct st_dot cop
     return code;
 }
 
-/* What the channel knows of it: c->due, c->finished, c->retries. */
+/* Reads what the channel says. */
 static int look_at(strata *s, struct copy *c)
 {
     uint64_t position;
     struct st_dot copied;
+    struct st_task t;
     enum st_code code = st_task_shown_number(s, c->entity, "copied", &position, &copied);
     c->due = position < c->kept.position;
     if (code == ST_OK && c->due)
         code = is_finished(s, c->entity, copied, &c->finished);
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_RETRY)
         code = st_task_shown_number(s, c->entity, "retries", &c->retries, NULL);
+    if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_DONE)
+        code = st_task_rules(s, c->entity, &c->rules);
+    if (code == ST_OK && c->due && st_task_summary(s, c->entity, &t) == ST_OK) {
+        c->open = t.state == ST_TASK_OPEN;
+        c->is_part = t.parent.n > 0;
+    }
     return st_task_code(s, code);
 }
 
@@ -171,13 +179,21 @@ static void add_copy(struct outcome_record *t, const struct copy *c)
     add_op(t, "copied", st_str_of(t->position));
     if (st_claim_is_over(k->outcome)) {
         bool done = k->outcome == ST_CLAIM_DONE;
-        add_end(t, "state", st_str_of(st_claim_outcome_name(k->outcome)), c->finished);
+        bool review = done && c->rules.review == STRATA_YES && !c->finished;
+#ifdef ST_DEFECT_REVIEW_SKIPPED
+        review = false;
+#endif
+        add_end(t, "state", st_str_of(review ? "review" : st_claim_outcome_name(k->outcome)),
+                c->finished);
+        if (review)
+            add_op(t, "submitted", st_task_submitter(k->by.p));
         add_end(t, done ? "result" : "reason", k->result, c->finished);
     } else if (k->outcome == ST_CLAIM_RETRY) {
         /* A later holder's checkpoint comes with the old retry, which is counted already. */
         if (k->checkpoint_token <= k->token)
             add_retry(t, c->retries, k->result);
-    } else if (k->token != 0) {
+    } else if (k->token > k->checkpoint_token && !c->open) {
+        /* A later checkpoint comes with the old reopening, which must not be repeated. */
         add_op(t, "state", ST_STR("open"));
     }
     if (k->checkpoint_token != 0)
@@ -243,12 +259,28 @@ int st_task_copy_all(strata *s)
             code = copy_list(s, &c);
         if (code == STRATA_OK && c.count > 0)
             st_claims_copied(s, c.list[c.count - 1].kept.position, c.count, c.seen);
+        bool parts = false;
+        for (size_t i = 0; i < c.count; i++)
+            parts = parts || (c.list[i].is_part && c.list[i].kept.outcome == ST_CLAIM_DONE);
+        if (code == STRATA_OK && parts)
+            code = st_task_upkeep(s);
         bool more = code == STRATA_OK && c.count == COPIES_MAX;
         st_arena_reset(&c.texts);
         free(c.list);
         if (!more)
             return code;
     }
+}
+
+/* The ledger has accepted the command, so it is recorded. If copying it into the channel fails now,
+ * the next command that reads tasks does it. */
+int st_task_accepted(strata *s)
+{
+#ifdef ST_DEFECT_UNTOLD_IS_FAILURE
+    return st_task_copy_all(s);
+#endif
+    (void)st_task_copy_all(s);
+    return STRATA_OK;
 }
 
 /* --- ends ------------------------------------------------------------------------------------- */
@@ -276,8 +308,21 @@ int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct 
 
 /* --- settling --------------------------------------------------------------------------------- */
 
+/* Usually both lists are empty, so one read looks at them together. */
+static int find_due(strata *s, bool *reports, bool *upkeep)
+{
+    char reported[ST_NUMBERED_SIZE + 1] = "", due[ST_NUMBERED_SIZE + 1] = "";
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    *reports = st_task_list_next(s, st_buf_add_str, "qw", reported) != ST_NOT_FOUND;
+    *upkeep = st_task_list_next(s, st_buf_add_str, "qc", due) != ST_NOT_FOUND;
+    return st_lib_end_with(s, ST_OK);
+}
+
 int st_task_settle(strata *s)
 {
+    bool reports = false, upkeep = false;
     if (s->log.read_only)
         return STRATA_OK;
     strata_error kept = s->error;
@@ -288,12 +333,15 @@ int st_task_settle(strata *s)
     if (code == STRATA_OK)
         code = st_task_reports_decide(s);
 #else
-    int code = st_task_reports_decide(s);
+    int code = find_due(s, &reports, &upkeep);
+    if (code == STRATA_OK && reports)
+        code = st_task_reports_decide(s);
     if (code == STRATA_OK)
         code = st_task_copy_all(s);
 #endif
-    if (code != STRATA_UNAVAILABLE)
-        return code;
-    s->error = kept; /* another copy decides: nothing to do here */
-    return STRATA_OK;
+    if (code == STRATA_UNAVAILABLE) {
+        s->error = kept; /* another copy decides */
+        code = STRATA_OK;
+    }
+    return code == STRATA_OK && upkeep ? st_task_upkeep(s) : code;
 }

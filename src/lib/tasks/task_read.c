@@ -250,9 +250,9 @@ static const char *state_word(strata *s, const struct st_task *t, const strata_t
         return out->state;
     if (out->token != 0)
         return "claimed";
-    if (t->waits > 0)
+    if (out->waits > 0)
         return "waiting";
-    return t->not_before_ms > now ? "deferred" : "ready";
+    return st_task_not_before(t) > now ? "deferred" : "ready";
 }
 
 enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
@@ -281,7 +281,9 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
         out->key = text_of(&f, t.key);
         out->priority = t.priority;
         out->not_before_ms = t.not_before_ms;
-        out->waits = t.waits;
+        out->waits = st_task_waits(&t);
+        out->group = t.is_group;
+        out->in_review = st_task_in_review(&t);
         out->finished = st_task_finished(t.state);
         const struct st_held_one *held = st_task_holder(s, entity);
         if (held != NULL) {
@@ -328,36 +330,66 @@ int strata_task_get(strata *s, const char *id, strata_task *out)
 
 /* --- what a task waits for -------------------------------------------------------------------- */
 
+struct awaited {
+    strata *s;
+    size_t left;
+    int (*visit)(void *arg, const strata_task *t);
+    void *arg;
+};
+
+/* A positive code means "enough". */
+static int visit_unsettled(struct awaited *w, const char *entity)
+{
+    strata_task on;
+    enum st_code got = st_task_fill(w->s, st_str_of(entity), &on);
+    if (got == ST_NOT_FOUND) {
+        on.id = entity + 1;
+        on.state = "unknown";
+    } else if (got != ST_OK || strcmp(on.state, "done") == 0 ||
+               strcmp(on.state, "cancelled") == 0) {
+        return st_task_code(w->s, got);
+    }
+    int code = w->visit(w->arg, &on);
+    return code == STRATA_OK ? --w->left == 0 : code;
+}
+
+static int visit_awaited(struct awaited *w, const char *entity)
+{
+    char other[ST_NUMBERED_SIZE + 1];
+    struct st_groups groups = {.count = 0};
+    struct st_task group;
+    strata_task t;
+    int code = st_task_code(w->s, st_task_fill(w->s, st_str_of(entity), &t));
+    for (size_t i = 0; code == STRATA_OK && i < t.depends_count; i++) {
+        snprintf(other, sizeof other, "#%s", t.depends[i]);
+        code = visit_unsettled(w, other);
+    }
+    if (code == STRATA_OK)
+        code = st_task_code(w->s, st_task_groups(w->s, entity, &groups));
+    for (size_t i = 0; code == STRATA_OK && i < groups.count; i++)
+        if (st_task_summary(w->s, groups.entities[i], &group) == ST_OK &&
+            st_task_holds_up_parts(&group))
+            code = visit_unsettled(w, groups.entities[i]);
+    for (other[0] = '\0'; code == STRATA_OK && t.group;) {
+        enum st_code got = st_task_list_next(w->s, st_task_key_parts, entity, other);
+        if (got == ST_NOT_FOUND)
+            break;
+        code = got == ST_OK ? visit_unsettled(w, other) : st_task_code(w->s, got);
+    }
+    return code;
+}
+
 int strata_task_waits_for(strata *s, const char *id, size_t limit,
                           int (*visit)(void *arg, const strata_task *t), void *arg)
 {
     char entity[ST_NUMBERED_SIZE + 1];
-    strata_task t;
-    int stop = 0;
-    int result = st_task_begin(s);
-    if (result != STRATA_OK)
-        return result;
-    result = st_task_find(s, id, entity);
-    enum st_code code = result == STRATA_OK ? st_task_fill(s, st_str_of(entity), &t) : ST_OK;
-    size_t count = 0;
-    for (size_t i = 0; result == STRATA_OK && code == ST_OK && stop == 0 && i < t.depends_count &&
-                       (limit == 0 || count < limit);
-         i++) {
-        strata_task on;
-        snprintf(entity, sizeof entity, "#%s", t.depends[i]);
-        code = st_task_fill(s, st_str_of(entity), &on);
-        if (code == ST_NOT_FOUND) {
-            on.id = t.depends[i];
-            on.state = "unknown";
-            code = ST_OK;
-        }
-        if (code != ST_OK || strcmp(on.state, "done") == 0 || strcmp(on.state, "cancelled") == 0)
-            continue;
-        stop = visit(arg, &on);
-        count++;
-    }
-    if (code != ST_OK)
-        result = st_lib_index_fault(s, code);
+    struct awaited w = {s, limit != 0 ? limit : SIZE_MAX, visit, arg};
+    int code = st_task_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_task_find(s, id, entity);
+    if (code == STRATA_OK)
+        code = visit_awaited(&w, entity);
     st_lib_end(s);
-    return result == STRATA_OK && stop < 0 ? stop : result;
+    return code < 0 ? code : STRATA_OK;
 }

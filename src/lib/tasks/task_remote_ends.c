@@ -135,7 +135,7 @@ static int report_unclaimed(strata *s, const struct st_claim_end *end)
 }
 
 /* *out borrows from `text`. */
-static bool report_parse(const char *text, uint64_t retried, struct st_claim_end *out,
+static bool report_parse(const char *text, bool last, struct st_claim_end *out,
                          char agent[ST_AGENT_SIZE_MAX + 1])
 {
     char word[16];
@@ -148,7 +148,7 @@ static bool report_parse(const char *text, uint64_t retried, struct st_claim_end
     out->outcome = (enum st_outcome)i;
     struct st_str reason = st_str_of(rest + 1);
     uint64_t unused;
-    if (out->outcome == ST_OUTCOME_RETRY && retried + 1 >= STRATA_TASK_RETRIES) {
+    if (out->outcome == ST_OUTCOME_RETRY && last) {
         st_task_retry_parse(reason, &unused, &reason);
         out->outcome = ST_OUTCOME_FAILED;
     }
@@ -157,12 +157,12 @@ static bool report_parse(const char *text, uint64_t retried, struct st_claim_end
     return i < sizeof words / sizeof *words;
 }
 
-static int decide(strata *s, const char *entity, const char *text, uint64_t retried)
+static int decide(strata *s, const char *entity, const char *text, bool last)
 {
     char agent[ST_AGENT_SIZE_MAX + 1] = "", own[ST_AGENT_SIZE_MAX + 1];
     struct st_claim_end end = {.name = entity};
     uint64_t incarnation = s->incarnation;
-    if (!report_parse(text, retried, &end, agent))
+    if (!report_parse(text, last, &end, agent))
         return st_lib_fail(s, ST_CONFLICT, "the report cannot be read");
     /* Submit the end in the name of the agent that reported it. */
     strcpy(own, s->agent);
@@ -184,10 +184,13 @@ static int decide_one(strata *s, const char *entity)
 {
     struct st_str v;
     uint64_t retried;
+    strata_rules rules;
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
     code = st_task_code(s, st_task_shown_number(s, entity, "retries", &retried, NULL));
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_rules(s, entity, &rules));
     if (code == STRATA_OK)
         code = reported(s, entity, &v);
     char *text = code == STRATA_OK ? strndup(v.p, v.n) : NULL;
@@ -196,7 +199,7 @@ static int decide_one(strata *s, const char *entity)
         return code != STRATA_OK ? code : st_lib_fail(s, ST_NO_MEMORY, "a report cannot be read");
     struct report x = {.entity = entity, .text = st_str_of(text)};
     if (text[0] != '\0') {
-        code = decide(s, entity, text, retried);
+        code = decide(s, entity, text, st_task_last_attempt(&rules, retried));
         if (code == STRATA_OK || code == STRATA_CONFLICT) {
             char refusal[sizeof s->error.message];
             snprintf(refusal, sizeof refusal, "%s", s->error.message);

@@ -27,6 +27,16 @@ struct st_record st_task_record(const strata *s, struct st_op *ops, size_t count
                               .new_count = ops[0].new_entity};
 }
 
+int st_task_note(strata *s, const char *entity, const char *attribute, struct st_str value)
+{
+    struct st_op op = st_task_op(value.n > 0 ? ST_OP_SET : ST_OP_UNSET, entity, attribute, value);
+    struct st_record r = st_lib_record(s, &op, 1);
+    return st_lib_append(s, &r, NULL, NULL, STRATA_NO_FLUSH);
+}
+
+/* The most operations of a new or changed task, without its dependencies. */
+#define FIELDS_MAX 24
+
 struct draft {
     strata *s;
     struct st_op *ops;
@@ -34,6 +44,7 @@ struct draft {
     const char *entity; /* NULL: the record's first new number */
     int code;
     char not_before[ST_TIME_SIZE];
+    struct st_rule_texts rules;
 };
 
 static struct st_op *draft_op(struct draft *d, enum st_op_kind kind, const char *attribute)
@@ -124,6 +135,26 @@ static void draft_not_before(struct draft *d, uint64_t ms)
     draft_set(d, "not_before", d->not_before, STRATA_NUL);
 }
 
+static void draft_rules(struct draft *d, const strata_rules *rules, bool group)
+{
+    if (d->code == STRATA_OK && !group && rules->at_once != 0 &&
+        rules->at_once != STRATA_RULE_REMOVE) {
+        d->code = st_lib_fail(d->s, ST_USAGE,
+                              "only a group or a channel can limit how many tasks run at once");
+        st_lib_hint(d->s, "add --group, or use `strata rules --channel NAME --at-once N`");
+    }
+    if (d->code == STRATA_OK)
+        d->code = st_rules_spell(d->s, rules, &d->rules);
+    for (size_t i = 0; i < ST_RULE_COUNT; i++)
+        draft_set(d, d->rules.attributes[i], d->rules.values[i], STRATA_NUL);
+}
+
+static bool is_group(strata *s, const char *entity)
+{
+    struct st_task t;
+    return st_task_summary(s, entity, &t) == ST_OK && t.is_group;
+}
+
 /* --- adding ----------------------------------------------------------------------------------- */
 
 struct key_search {
@@ -150,6 +181,8 @@ static void draft_task(struct draft *d, const strata_task_new *t)
     draft_priority(d, t->priority);
     draft_not_before(d, t->not_before_ms);
     draft_set(d, "data", t->data, t->data_size);
+    draft_set(d, "group", t->group ? "yes" : NULL, STRATA_NUL);
+    draft_rules(d, &t->rules, t->group);
 }
 
 /* Finds the tasks that the new one refers to. `entities` gets the dependencies, then the parent. */
@@ -163,6 +196,9 @@ static int find_references(strata *s, const strata_task_new *t, size_t count,
         code = st_task_find(s, t->after[i], entities[i]);
     if (code == STRATA_OK && t->parent != NULL)
         code = st_task_find(s, t->parent, entities[count]);
+    for (size_t i = 0; i < count && code == STRATA_OK && is_group(s, entities[count]); i++)
+        code = st_task_may_precede(s, (struct st_moment){entities[i], true},
+                                   (struct st_moment){entities[count], true});
     st_lib_end(s);
     return code;
 }
@@ -195,7 +231,7 @@ int strata_task_add(strata *s, const strata_task_new *t, unsigned flags, char id
     if (existed == NULL)
         existed = &unused;
     *existed = false;
-    if (t->title == NULL || t->title[0] == '\0')
+    if (st_task_blank(t->title))
         return st_lib_fail(s, ST_INVALID, "the title is empty");
     if (count > STRATA_AFTER_MAX)
         return st_lib_fail(s, ST_LIMIT, "%zu dependencies; the limit for a new task is %d", count,
@@ -203,7 +239,7 @@ int strata_task_add(strata *s, const strata_task_new *t, unsigned flags, char id
     bool refers = count > 0 || t->parent != NULL;
     struct draft d = {.s = s};
     char(*entities)[ST_NUMBERED_SIZE + 1] = calloc(count + 1, sizeof *entities);
-    d.ops = calloc(count + 16, sizeof *d.ops);
+    d.ops = calloc(count + FIELDS_MAX, sizeof *d.ops);
     if (entities == NULL || d.ops == NULL)
         d.code = st_lib_no_memory(s);
     if (d.code == STRATA_OK && refers)
@@ -230,7 +266,45 @@ struct changing {
     struct st_record *r;
 };
 
-/* A finished task stays finished unless it is reopened. Reopening resets its retries. */
+/* Reopening resets the retries. */
+static int check_opening(struct changing *x, const strata_task *t)
+{
+    static const char *const open_states[] = {"ready", "waiting", "deferred", "claimed"};
+    bool open = false;
+    if (t->result_size > 0)
+        draft_op(x->d, ST_OP_UNSET, "result");
+    if (t->reason[0] != '\0')
+        draft_op(x->d, ST_OP_UNSET, "reason");
+    if (t->retries > 0)
+        draft_op(x->d, ST_OP_UNSET, "retries");
+    x->r->op_count = x->d->count;
+    /* If the change only opens a task that is open, without a conflict, write nothing. */
+    for (size_t i = 0; i < sizeof open_states / sizeof *open_states && !t->pending; i++)
+        open = open || strcmp(t->state, open_states[i]) == 0;
+    return open && x->d->count == 1 ? STRATA_EXISTS : STRATA_OK;
+}
+
+/* A group is not done before its parts, and work that needs a review not before that. */
+static int check_done(strata *s, struct changing *x)
+{
+    strata_rules rules;
+    struct st_task t;
+    int code = st_task_code(s, st_task_summary(s, x->d->entity, &t));
+    if (code == STRATA_OK && t.is_group && t.open_parts > 0)
+        return st_task_refuse_group(s, x->d->entity + 1);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_rules(s, x->d->entity, &rules));
+    if (code != STRATA_OK || rules.review != STRATA_YES)
+        return code;
+    for (size_t i = 0; i < x->d->count; i++)
+        if (st_str_equal(x->d->ops[i].attribute, ST_STR("state")))
+            x->d->ops[i].value = ST_STR("review");
+    draft_op(x->d, ST_OP_SET, "submitted")->value = st_task_submitter(s->agent);
+    x->r->op_count = x->d->count;
+    return STRATA_OK;
+}
+
+/* A finished task stays finished unless it is reopened. */
 static int check_change(strata *s, void *arg)
 {
     struct changing *x = arg;
@@ -240,24 +314,12 @@ static int check_change(strata *s, void *arg)
     enum st_code code = st_task_fill(s, st_str_of(x->d->entity), &t);
     if (code != ST_OK)
         return st_lib_index_fault(s, code);
-    if (strcmp(c->state, "open") == 0) {
-        size_t given = x->d->count;
-        if (t.result_size > 0)
-            draft_op(x->d, ST_OP_UNSET, "result");
-        if (t.reason[0] != '\0')
-            draft_op(x->d, ST_OP_UNSET, "reason");
-        if (t.retries > 0)
-            draft_op(x->d, ST_OP_UNSET, "retries");
-        x->r->op_count = x->d->count;
-        /* If the change only opens a task that is open, without a conflict, write nothing. */
-        static const char *const open_states[] = {"ready", "waiting", "deferred", "claimed"};
-        bool open = false;
-        for (size_t i = 0; i < sizeof open_states / sizeof *open_states && !t.pending; i++)
-            open = open || strcmp(t.state, open_states[i]) == 0;
-        return open && given == 1 && x->d->count == 1 ? STRATA_EXISTS : STRATA_OK;
-    }
+    if (strcmp(c->state, "open") == 0 && !(c->unfinished && (t.finished || t.in_review)))
+        return check_opening(x, &t);
+    if (t.in_review && strcmp(c->state, "cancelled") != 0)
+        return st_task_over(s, &t);
     if (!t.finished)
-        return STRATA_OK;
+        return strcmp(c->state, "done") == 0 ? check_done(s, x) : STRATA_OK;
     /* A failed task can be cancelled. Then the tasks that wait for it go on. */
     if (strcmp(t.state, "failed") == 0 && strcmp(c->state, "cancelled") == 0)
         return STRATA_OK;
@@ -269,7 +331,7 @@ static int check_change(strata *s, void *arg)
     st_lib_fail(s, ST_CONFLICT, "%s is %s already%s%.*s", t.id, t.state,
                 t.result_size > 0 ? ": " : "", (int)(t.result_size < 200 ? t.result_size : 200),
                 t.result);
-    st_lib_hint(s, "nothing was recorded; `strata update N --reopen` opens it again");
+    st_lib_hint(s, "nothing was recorded; `strata reopen N` opens it again");
     return ST_CONFLICT;
 }
 
@@ -287,14 +349,28 @@ static void draft_change(struct draft *d, const strata_task_change *c)
         draft_set(d, "checkpoint", c->checkpoint, c->checkpoint_size);
     draft_priority(d, c->priority);
     draft_not_before(d, c->not_before_ms);
+    if (c->group != 0)
+        draft_set(d, "group", c->group == STRATA_YES ? "yes" : "", STRATA_NUL);
+}
+
+static int find_parent(strata *s, const char *id, const char *part,
+                       char parent[ST_NUMBERED_SIZE + 1])
+{
+    int code = st_task_find(s, id, parent);
+    if (code != STRATA_OK || !is_group(s, parent))
+        return code;
+    code = st_task_may_precede(s, (struct st_moment){part, true}, (struct st_moment){parent, true});
+    return code == STRATA_OK ? st_task_may_precede(s, (struct st_moment){parent, false},
+                                                   (struct st_moment){part, false})
+                             : code;
 }
 
 static int update(strata *s, const char *id, const strata_task_change *c, unsigned flags)
 {
     char entity[ST_NUMBERED_SIZE + 1], parent[ST_NUMBERED_SIZE + 1] = "";
-    struct st_op ops[16];
+    struct st_op ops[FIELDS_MAX];
     struct draft d = {.s = s, .ops = ops, .entity = entity};
-    if (c->title != NULL && c->title[0] == '\0')
+    if (c->title != NULL && st_task_blank(c->title))
         return st_lib_fail(s, ST_INVALID, "the title is empty");
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -302,11 +378,14 @@ static int update(strata *s, const char *id, const strata_task_change *c, unsign
     code = st_task_find(s, id, entity);
     bool moves = c->parent != NULL;
     if (code == STRATA_OK && moves && c->parent[0] != '\0')
-        code = st_task_find(s, c->parent, parent);
+        code = find_parent(s, c->parent, entity, parent);
+    bool group =
+        code == STRATA_OK && (c->group != 0 ? c->group == STRATA_YES : is_group(s, entity));
     st_lib_end(s);
     if (code != STRATA_OK)
         return code;
     draft_change(&d, c);
+    draft_rules(&d, &c->rules, group);
     if (d.code == STRATA_OK && moves && parent[0] != '\0')
         draft_link(&d, ST_OP_SET, "parent", parent);
     else if (d.code == STRATA_OK && moves)
@@ -319,14 +398,14 @@ static int update(strata *s, const char *id, const strata_task_change *c, unsign
     struct changing x = {c, &d, &r};
     bool judged = c->state != NULL;
     code = st_lib_append(s, &r, judged ? check_change : NULL, &x, flags);
+    for (size_t i = 0; i < d.count && code == STRATA_OK; i++)
+        st_mark_set(s, entity, ops[i].attribute.p, r.dot);
     if (code == STRATA_EXISTS)
-        return strata_flush(s); /* the task is already in that state */
-    if (code != STRATA_OK)
+        code = strata_flush(s); /* the task is already in that state */
+    if (code != STRATA_OK || !group || !judged || strcmp(c->state, "cancelled") != 0)
         return code;
-    for (size_t i = 0; i < d.count; i++)
-        if (ops[i].kind == ST_OP_SET || ops[i].kind == ST_OP_UNSET)
-            st_mark_set(s, entity, ops[i].attribute.p, r.dot);
-    return STRATA_OK;
+    return st_lib_after_write(s, st_task_cancel_parts(s, entity), "the group is cancelled",
+                              "cancel it again, for the rest of its parts");
 }
 
 int strata_task_update(strata *s, const char *id, const strata_task_change *c, unsigned flags)
@@ -349,22 +428,6 @@ int strata_task_update(strata *s, const char *id, const strata_task_change *c, u
 
 /* --- dependencies ----------------------------------------------------------------------------- */
 
-static int would_be_cycle(strata *s, const struct st_op *op)
-{
-    const char *path;
-    enum st_code code = st_task_path(s, op->value, op->entity, &path);
-    if (code == ST_NOT_FOUND)
-        return STRATA_OK;
-    if (code == ST_LIMIT)
-        return st_lib_fail(s, code, "too many dependencies to see whether this is a cycle");
-    if (code != ST_OK)
-        return st_lib_index_fault(s, code);
-    st_lib_fail(s, ST_CONFLICT, "that would be a cycle: %s -> %.400s", st_task_name(s, op->entity),
-                path);
-    st_lib_hint(s, "nothing was recorded");
-    return ST_CONFLICT;
-}
-
 static int check_link(strata *s, void *arg)
 {
     const struct st_op *op = arg;
@@ -380,7 +443,8 @@ static int check_link(strata *s, void *arg)
         return STRATA_EXISTS;
 #ifndef ST_DEFECT_CYCLE_UNSEEN
     if (op->kind == ST_OP_ADD)
-        return would_be_cycle(s, op);
+        return st_task_may_precede(s, (struct st_moment){op->value.p, true},
+                                   (struct st_moment){op->entity.p, false});
 #endif
     return STRATA_OK;
 }

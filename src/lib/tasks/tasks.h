@@ -20,6 +20,7 @@ struct st_candidates {
     bool all;           /* there are no more than these */
     bool assigned;      /* the first is for the agent on this copy, and needs no claim */
     bool only_assigned; /* input: list only such tasks */
+    bool ruled;         /* a limit or a rule of the workspace may apply to them */
 };
 int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidates *c);
 
@@ -28,6 +29,11 @@ struct st_op st_task_op(enum st_op_kind kind, const char *entity, const char *at
                         struct st_str value);
 /* A record of the handle's agent. */
 struct st_record st_task_record(const strata *s, struct st_op *ops, size_t count);
+
+/* Sets an attribute, or removes it if the value is empty. Does not wait for the disk. */
+int st_task_note(strata *s, const char *entity, const char *attribute, struct st_str value);
+/* Sets the state without the ledger. `text` (may be NULL) is the result or the reason. */
+int st_task_set_state(strata *s, const char *id, const char *state, const char *text);
 
 /* "#143@pi" */
 void st_task_id_text(struct st_task_id id, char out[ST_NUMBERED_SIZE + 1]);
@@ -39,6 +45,8 @@ int st_task_begin(strata *s);
 
 /* Copies all that the ledger has accepted, and the channels lack. */
 int st_task_copy_all(strata *s);
+/* The same after a command that the ledger has accepted. It never fails. */
+int st_task_accepted(strata *s);
 /* Within a read: the shown value, and what is live beside it in s->read. "" when there is none. */
 enum st_code st_task_shown(strata *s, const char *entity, const char *attribute, struct st_str *out,
                            struct st_attribute *a);
@@ -56,10 +64,45 @@ int st_task_reports_decide(strata *s);
 
 /* --- taking and ending ------------------------------------------------------------------------ */
 
-void st_task_taken(const struct st_claim *c, strata_task_taken *out);
-/* Gives back a claim that was just granted, and clears it in *taken. Returns `why`, with the
- * handle's error as it was, or STRATA_OUTCOME_UNKNOWN if the claim may still stand. */
-int st_task_give_back(strata *s, const char *entity, strata_task_taken *taken, int why);
+/* Reads a task and its rules, with all that the ledger has accepted. */
+struct st_task_now {
+    char entity[ST_NUMBERED_SIZE + 1];
+    strata_task t; /* its strings are lent until the next read */
+    strata_rules rules;
+    bool ahead; /* it waits, and an agent has claimed it to work ahead */
+};
+int st_task_now(strata *s, const char *id, struct st_task_now *out);
+/* Refuses a command, because the task is finished or in review. */
+int st_task_over(strata *s, const strata_task *t);
+/* Refuses to claim or finish a group. */
+int st_task_refuse_group(strata *s, const char *id);
+/* The claim that a command without a token means: that of this agent, even if it has lapsed. If the
+ * task is unclaimed and no claim is `needed`, *token stays 0. */
+int st_task_own_token(strata *s, const char *entity, bool needed, uint64_t *token);
+/* Ends an attempt that did not succeed. If a rule grants more attempts, the task is ready again. */
+int st_task_attempt_failed(strata *s, const char *entity, uint64_t token, const char *reason);
+/* If the channel has opened a task that is finished in the ledger, opens it there too. */
+int st_task_follow_reopening(strata *s, const char *entity, bool *opened);
+
+/* A claim that the ledger has just granted. */
+struct st_grant {
+    struct st_claim claim;
+    uint64_t asked_ms; /* the term that the caller asked for; 0: none */
+    bool ahead;        /* the task waits */
+    /* From st_grant_read(). */
+    strata_rules rules;
+    uint64_t retries;
+    bool left, was_ahead;
+};
+/* Within a read. */
+enum st_code st_grant_read(strata *s, struct st_grant *g);
+/* Applies the rules, and fills *out. After an error the claim is given back. ST_GRANT_REFUSED: a
+ * limit forbids it; the handle's error says which. */
+#define ST_GRANT_REFUSED 9
+int st_grant_keep(strata *s, struct st_grant *g, strata_task_taken *out);
+/* Returns `why`, with the handle's error as it was, or STRATA_OUTCOME_UNKNOWN if the claim may
+ * still stand. */
+int st_grant_give_back(strata *s, const struct st_grant *g, int why);
 
 /* The text of a retry is "NOT_BEFORE_MS\nREASON"; the time 0 means at once. */
 
@@ -103,14 +146,94 @@ const struct st_held_one *st_task_holder(const strata *s, struct st_str entity);
 enum st_code st_task_may_take(strata *s, const strata_task_query *q, const char *entity, bool *may);
 /* Copies into the channels what the ledger has accepted, and decides about reports. */
 int st_task_settle(strata *s);
+static inline bool st_task_blank(const char *text)
+{
+    return text == NULL || text[strspn(text, " \t\r\n")] == '\0';
+}
 /* Whether the name has the form agent@copy. */
 static inline bool st_task_assigned(const char *agent)
 {
     return strchr(agent, '@') != NULL;
 }
 
-/* If dependencies lead from `from` to `to`, *path gets the names on the way. ST_NOT_FOUND: they do
- * not. ST_LIMIT: too many to search. */
-enum st_code st_task_path(strata *s, struct st_str from, struct st_str to, const char **path);
+/* --- task_graph.c ----------------------------------------------------------------------------- */
+
+/* The groups around a task, the nearest first. Within a read. */
+struct st_groups {
+    size_t count;
+    char entities[ST_GROUP_DEPTH_MAX][ST_NUMBERED_SIZE + 1];
+};
+enum st_code st_task_groups(strata *s, const char *entity, struct st_groups *out);
+
+/* The start or the end of a task. */
+struct st_moment {
+    const char *entity;
+    bool end;
+};
+/* STRATA_CONFLICT, with the cycle, if `first` already waits for `then`. Within a read. */
+int st_task_may_precede(strata *s, struct st_moment first, struct st_moment then);
+/* Fills d->effects. Within a read. */
+enum st_code st_task_effects(strata *s, const char *entity, strata_task_details *d);
+
+/* --- task_rules.c, task_limits.c -------------------------------------------------------------- */
+
+/* The entity whose facts are the rules of the workspace and its channels. */
+#define ST_RULES_ENTITY "strata:rules"
+#define ST_RULE_COUNT   5
+
+/* The rules that apply to a task. at_once is the nearest limit. Within a read. */
+enum st_code st_task_rules(strata *s, const char *entity, strata_rules *out);
+static inline bool st_task_last_attempt(const strata_rules *r, uint64_t retries)
+{
+    return retries + 1 >= (r->attempts != 0 ? r->attempts : STRATA_TASK_RETRIES);
+}
+/* Checks a change of rules, and spells it: NULL keeps an attribute, and "" removes it. */
+struct st_rule_texts {
+    const char *attributes[ST_RULE_COUNT], *values[ST_RULE_COUNT];
+    char digits[ST_RULE_COUNT][24];
+};
+int st_rules_spell(strata *s, const strata_rules *change, struct st_rule_texts *out);
+
+/* Removes from a list the tasks that a limit on claims has no room for. If it removes one, the
+ * handle's error says why. It counts the claims whose token is below `token`, and `spare` more. */
+int st_limits_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *count,
+                     uint64_t token, uint64_t spare);
+
+/* --- task_upkeep.c ---------------------------------------------------------------------------- */
+
+/* Finishes and reopens groups, and ends the attempts that have run out of time. */
+int st_task_upkeep(strata *s);
+int st_task_cancel_parts(strata *s, const char *group);
+/* The value of `submitted` for an agent, which may have no name. */
+static inline struct st_str st_task_submitter(const char *agent)
+{
+    return st_str_of(agent[0] != '\0' ? agent : "-");
+}
+
+/* --- task_handover.c -------------------------------------------------------------------------- */
+
+/* Notes what an agent leaves to the next holder, and releases its reservations for the task.
+ * why NULL: it gave the task back; then there is a note only if it may leave files. */
+int st_task_leave(strata *s, const char *entity, const char *agent, const char *why);
+/* Reads that note into d->left_... Within a read. */
+enum st_code st_task_left(strata *s, const char *entity, strata_task_details *d);
+/* Reserves those paths for the handle's agent, as far as they are free. */
+void st_task_inherit_paths(strata *s, const char *entity);
+/* Releases an agent's reservations, except those that another of its tasks may need. Appends their
+ * patterns to `paths` (may be NULL). */
+int st_task_release_paths(strata *s, const char *entity, const char *agent, struct st_buf *paths);
+/* Why the handle's agent lost the task, lent; NULL if it did not. */
+const char *st_task_loss(strata *s, const char *entity);
+/* Passes on `code`. If it is a refusal for an agent that lost the task, the error explains that. */
+int st_task_explain_loss(strata *s, const char *entity, int code);
+
+/* --- task_code.c ------------------------------------------------------------------------------ */
+
+/* Records the commit of a task, unless the task is over. revision: see strata_task_end. */
+int st_task_record_commit(strata *s, const char *entity, const char *revision);
+/* Within a read: fills d->commit and d->branch. With `missing`, lists the commits that the work tree may lack. */
+enum st_code st_task_commits(strata *s, const char *entity, bool missing, strata_task_details *d);
+/* After that read: asks Git which of them it lacks, and what is uncommitted in d->left_tree. */
+void st_task_ask_git(strata *s, strata_task_details *d);
 
 #endif

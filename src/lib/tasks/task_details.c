@@ -1,0 +1,90 @@
+/* task_details.c - all that is known about one task, from one read. */
+#include "lib/tasks/tasks.h"
+
+#include <stdlib.h>
+
+static int compare_by_time(const void *a, const void *b)
+{
+    return st_hlc_compare(((const struct st_item *)a)->time, ((const struct st_item *)b)->time);
+}
+
+static enum st_code read_comments(strata *s, const char *entity, strata_task_details *d)
+{
+    struct st_attribute a;
+    struct st_str unused;
+    enum st_code code = st_task_shown(s, entity, "comment", &unused, &a);
+    if (code != ST_OK || a.count == 0)
+        return code;
+    strata_comment *list = st_arena_take(&s->arena, a.count * sizeof *list);
+    struct st_item *items = st_arena_take(&s->arena, a.count * sizeof *items);
+    if (list == NULL || items == NULL)
+        return ST_NO_MEMORY;
+    qsort(memcpy(items, a.items, a.count * sizeof *items), a.count, sizeof *items, compare_by_time);
+    d->comments = list;
+    for (struct st_item *item = items; item < items + a.count; item++) {
+        if (!st_lib_keep(s, &item->agent) || !st_lib_keep(s, &item->value))
+            return ST_NO_MEMORY;
+        if (item->kind == ST_ITEM_MEMBER)
+            list[d->comment_count++] =
+                (strata_comment){item->agent.p, item->value.p, item->time.ms};
+    }
+    return ST_OK;
+}
+
+static enum st_code read_review(strata *s, const char *entity, strata_task_details *d)
+{
+    struct st_attribute a;
+    struct st_str v;
+    enum st_code code = st_task_shown(s, entity, "submitted", &v, &a);
+    if (code != ST_OK || v.n == 0)
+        return code;
+    d->submitted_ms = a.items[a.shown].time.ms;
+    if (!st_str_equal(v, st_task_submitter("")))
+        d->submitted_by = st_arena_text(&s->arena, v);
+    code = st_task_shown(s, entity, "accepted", &v, &a);
+    if (d->task.finished)
+        d->accepted_by = st_arena_text(&s->arena, v);
+    return d->submitted_by != NULL && d->accepted_by != NULL ? code : ST_NO_MEMORY;
+}
+
+static enum st_code read_details(strata *s, const char *entity, unsigned flags,
+                                 strata_task_details *d)
+{
+    struct st_task_id id;
+    struct st_task t;
+    enum st_code code = st_task_summary(s, entity, &t);
+    d->parts = t.parts;
+    d->open_parts = t.open_parts;
+    d->place = st_task_id_parse(st_str_of(entity), &id) ? st_task_place(&t, id) : 0;
+    if (code == ST_OK)
+        code = st_task_fill(s, st_str_of(entity), &d->task);
+    if (code == ST_OK)
+        code = st_task_rules(s, entity, &d->rules);
+    if (code == ST_OK)
+        code = read_comments(s, entity, d);
+    if (code == ST_OK && t.submitted)
+        code = read_review(s, entity, d);
+    if (code == ST_OK)
+        code = st_task_left(s, entity, d);
+    if (code == ST_OK)
+        code = st_task_commits(s, entity, (flags & STRATA_DETAILS_CODE) != 0, d);
+    return code == ST_OK && (flags & STRATA_DETAILS_EFFECTS) ? st_task_effects(s, entity, d) : code;
+}
+
+int strata_task_describe(strata *s, const char *id, unsigned flags, strata_task_details *out)
+{
+    strata_task_details d = {
+        .size = out->size, .submitted_by = "", .accepted_by = "", .uncommitted = ""};
+    char entity[ST_NUMBERED_SIZE + 1];
+    int code = st_task_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_task_find(s, id, entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, read_details(s, entity, flags, &d));
+    st_lib_end(s);
+    if (code == STRATA_OK && (flags & STRATA_DETAILS_CODE))
+        st_task_ask_git(s, &d);
+    memcpy(out, &d, d.size < sizeof d ? d.size : sizeof d);
+    return code;
+}

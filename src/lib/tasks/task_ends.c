@@ -1,0 +1,215 @@
+/*
+ * task_ends.c - ending a task, and opening it again.
+ *
+ * The ledger accepts the end, and task_outcomes.c copies it into the channel. If another copy
+ * decides, the channel keeps the end as `reported`. A group and a task for `agent@copy` have no claim,
+ * and end in the channel alone.
+ */
+#include "lib/tasks/tasks.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* Room for the time that precedes the reason of a retry. */
+#define RETRY_HEAD 24
+
+int st_task_set_state(strata *s, const char *id, const char *state, const char *text)
+{
+    bool done = strcmp(state, "done") == 0;
+    strata_task_change c = {.size = sizeof c,
+                            .state = state,
+                            .result = done ? text : NULL,
+                            .result_size = STRATA_NUL,
+                            .reason = done ? NULL : text,
+                            .priority = STRATA_PRIORITY_NONE,
+                            .not_before_ms = UINT64_MAX};
+    return strata_task_update(s, id, &c, 0);
+}
+
+/* --- ending ----------------------------------------------------------------------------------- */
+
+/* The commit comes first, because the end lets other agents start. A holder that has lost the task
+ * must not record one. */
+static int record_commit(strata *s, const struct st_claim_end *end, const strata_task_end *asked)
+{
+    struct st_claim c;
+    if (end->outcome != ST_OUTCOME_COMMITTED ||
+        (asked->token != 0 && st_claims_look(s, end->name, &c) == STRATA_OK &&
+         (c.token != end->token || c.outcome != ST_CLAIM_NONE) && st_ledger_here(s->ledger)))
+        return STRATA_OK;
+    return st_task_record_commit(s, end->name, ST_HAS(asked, commit) ? asked->commit : NULL);
+}
+
+static int finish_claimed(strata *s, struct st_claim_end *end, const strata_task_end *asked,
+                          bool *accepted)
+{
+    int code = st_task_own_token(s, end->name, false, &end->token);
+#ifdef ST_DEFECT_END_WITHOUT_TOKEN
+    if (code == STRATA_OK)
+        return st_task_set_state(s, end->name, "done", end->result);
+#endif
+    if (code == STRATA_OK || code == STRATA_UNAVAILABLE)
+        code = record_commit(s, end, asked);
+    if (code == STRATA_OK)
+        code = st_claims_finish(s, end);
+    if (code == STRATA_OK && end->token != 0 &&
+        st_task_release_paths(s, end->name, s->agent, NULL) != STRATA_OK)
+        st_lib_notice(s, "your reservations were not released: %s", s->error.message);
+    if (code != STRATA_UNAVAILABLE)
+        return code == STRATA_OK ? st_task_accepted(s) : code;
+    *accepted = false;
+    return st_task_report(s, end);
+}
+
+static int finish_unclaimed(strata *s, const struct st_task_now *now,
+                            const struct st_claim_end *end, const strata_task_end *asked)
+{
+    if (end->outcome == ST_OUTCOME_RETRY)
+        return st_task_write_retry(s, end->name, now->t.retries,
+                                   (struct st_str){end->result, end->result_size});
+    int code = now->t.group ? STRATA_OK : record_commit(s, end, asked);
+    if (code == STRATA_OK)
+        code = st_task_set_state(
+            s, end->name, end->outcome == ST_OUTCOME_COMMITTED ? "done" : "failed", end->result);
+    if (code == STRATA_OK && !now->t.group) /* this fails if another copy decides */
+        (void)st_task_release_paths(s, end->name, s->agent, NULL);
+    return code;
+}
+
+/* Repeating the same end counts as accepted, but not for an agent that has lost the task. */
+static int finish_again(strata *s, const struct st_task_now *now, const strata_task_end *asked,
+                        const char *text)
+{
+    const strata_task *t = &now->t;
+    bool same = asked->token == 0 && strcmp(t->in_review ? "done" : t->state, asked->state) == 0;
+    if (t->in_review && text != NULL && strcmp(text, t->result) != 0)
+        same = false;
+    int code = st_task_over(s, t);
+    if (!same || st_task_loss(s, now->entity) != NULL)
+        return code;
+    return t->in_review ? STRATA_OK : st_task_set_state(s, now->entity, asked->state, text);
+}
+
+static int still_waits(strata *s, const strata_task *t)
+{
+    st_lib_fail(s, ST_CONFLICT, "not accepted yet: %s still waits for %" PRIu64 " other task%s",
+                t->id, t->waits, t->waits == 1 ? "" : "s");
+    st_lib_hint(s, "nothing was recorded; save a checkpoint. `strata wait` keeps your claim, and "
+                   "tells you when to hand the task in");
+    return STRATA_CONFLICT;
+}
+
+/* `text` is that of the end, fit for storing, or NULL. */
+static int finish(strata *s, const struct st_task_now *now, const strata_task_end *asked,
+                  const char *text, bool *accepted)
+{
+    ST_AUTO(st_buf_release) struct st_buf timed = st_buf_new();
+    const strata_task *t = &now->t;
+    bool done = strcmp(asked->state, "done") == 0, retry = strcmp(asked->state, "retry") == 0;
+    bool unclaimed = t->group || st_task_assigned(t->agent);
+    if (t->in_review || (t->finished && (retry || !unclaimed)))
+        return finish_again(s, now, asked, text);
+#ifndef ST_DEFECT_AHEAD_DONE_EARLY
+    if (done && now->ahead)
+        return still_waits(s, t);
+#endif
+    struct st_claim_end end = {now->entity, asked->token,
+                               done ? ST_OUTCOME_COMMITTED : ST_OUTCOME_FAILED, text,
+                               st_str_of(text).n};
+    if (retry && !st_task_last_attempt(&now->rules, t->retries)) {
+        uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
+        st_buf_add_u64(&timed, asked->retry_in_ms > 0 ? now_ms + asked->retry_in_ms : 0);
+        st_buf_add_char(&timed, '\n');
+        st_buf_add_str(&timed, st_str_of(text));
+        end = (struct st_claim_end){now->entity, asked->token, ST_OUTCOME_RETRY, timed.p, timed.n};
+    }
+    if (timed.failed)
+        return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
+    return unclaimed ? finish_unclaimed(s, now, &end, asked)
+                     : finish_claimed(s, &end, asked, accepted);
+}
+
+int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    const char *what = strcmp(end->state, "done") == 0 ? "result" : "reason";
+    size_t max = ST_VALUE_SIZE_MAX - (strcmp(end->state, "retry") == 0 ? RETRY_HEAD : 0);
+    struct st_task_now now;
+    int code = STRATA_OK;
+    bool here = true;
+    if (end->text != NULL)
+        code = st_lib_fit(s, what, st_lib_text(end->text, end->text_size), max, &text);
+    if (code == STRATA_OK)
+        code = st_task_now(s, end->id, &now);
+    if (code == STRATA_OK)
+        code = st_task_explain_loss(s, now.entity, finish(s, &now, end, text.p, &here));
+    if (accepted != NULL)
+        *accepted = here;
+    return code;
+}
+
+int st_task_attempt_failed(strata *s, const char *entity, uint64_t token, const char *reason)
+{
+    struct st_claim_end end = {entity, token, ST_OUTCOME_FAILED, reason, strlen(reason)};
+    strata_rules rules;
+    uint64_t retries = 0;
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_task_rules(s, entity, &rules);
+    code = st_lib_end_with(
+        s, got == ST_OK ? st_task_shown_number(s, entity, "retries", &retries, NULL) : got);
+    if (rules.attempts != 0 && !st_task_last_attempt(&rules, retries))
+        end.outcome = ST_OUTCOME_RETRY;
+    if (code == STRATA_OK)
+        code = st_claims_finish(s, &end);
+    return code == STRATA_OK ? st_task_accepted(s) : code;
+}
+
+/* --- reopening -------------------------------------------------------------------------------- */
+
+/* The token is read first. So if the task ends once more meanwhile, the ledger refuses. */
+int st_task_follow_reopening(strata *s, const char *entity, bool *opened)
+{
+    uint64_t position = 0, copied = 0;
+    struct st_claim c;
+    struct st_task t;
+    *opened = false;
+    int code = st_claims_look(s, entity, &c);
+    if (code != STRATA_OK || !st_claim_is_over(c.outcome))
+        return code;
+    code = st_claims_position(s, entity, &position);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_task_summary(s, entity, &t);
+    code = st_lib_end_with(
+        s, got == ST_OK ? st_task_shown_number(s, entity, "copied", &copied, NULL) : got);
+    if (code != STRATA_OK || copied != position || t.state != ST_TASK_OPEN)
+        return code;
+    code = st_claims_reopen_at(s, entity, c.token);
+    *opened = code == STRATA_OK;
+    return code == STRATA_OK || code == STRATA_CONFLICT ? st_task_accepted(s) : code;
+}
+
+int strata_task_reopen(strata *s, const char *id, const char *reason)
+{
+    struct st_task_now now;
+    int code = st_task_now(s, id, &now);
+    if (code != STRATA_OK)
+        return code;
+    if (strcmp(now.t.state, "cancelled") == 0) /* a cancellation leaves the claim as it is */
+        (void)strata_task_free(s, now.entity);
+    code = st_claims_reopen(s, now.entity, reason);
+    bool accepted = code == STRATA_OK;
+    if (code == STRATA_UNAVAILABLE)
+        code = STRATA_OK; /* reopen it in the channel, which the deciding copy receives */
+    if (code == STRATA_OK)
+        code = st_task_settle(s);
+    if (code == STRATA_OK)
+        code = st_task_set_state(s, id, "open", NULL);
+    return accepted ? st_lib_after_write(s, code, "the task is open in the ledger",
+                                         "`strata show N` shows whether it is still finished")
+                    : code;
+}

@@ -1,0 +1,120 @@
+/*
+ * task_review.c - comments and reviews.
+ *
+ * For the ledger, work in review is done. Only the channel says "review" (task_outcomes.c), and a
+ * decision is a record of the channel. So of two decisions on one copy, the first wins.
+ */
+#include "lib/tasks/tasks.h"
+
+#include <stdio.h>
+
+static int check_comment(strata *s, const char *what, const char *text)
+{
+    if (st_task_blank(text))
+        return st_lib_fail(s, ST_INVALID, "the %s is empty", what);
+    return st_lib_value(s, what, st_str_of(text));
+}
+
+/* The task has the text already, so a full inbox is no error. */
+static void tell(strata *s, const char *agent, const char *lead, const char *entity,
+                 const char *text)
+{
+    ST_AUTO(st_buf_release) struct st_buf message = st_buf_new();
+    char id[STRATA_TASK_SIZE];
+    if (st_agent_check(st_str_of(agent)) != ST_OK || strcmp(agent, s->agent) == 0)
+        return;
+    st_buf_printf(&message, "%s task %s: %s", lead, entity + 1, text);
+    if (strata_message_send(s, agent, message.p, message.n, true, id) != STRATA_OK)
+        st_lib_notice(s, "%s was not told: %s", agent, s->error.message);
+}
+
+int strata_task_comment(strata *s, const char *id, const char *text)
+{
+    char entity[ST_NUMBERED_SIZE + 1], holder[ST_AGENT_SIZE_MAX + 1];
+    strata_task t;
+    int code = check_comment(s, "comment", text);
+    if (code == STRATA_OK)
+        code = strata_task_get(s, id, &t);
+    if (code != STRATA_OK)
+        return code;
+    snprintf(entity, sizeof entity, "#%s", t.id);
+    snprintf(holder, sizeof holder, "%s", t.holder);
+    struct st_op op = st_task_op(ST_OP_ADD, entity, "comment", st_str_of(text));
+    struct st_record r = st_lib_record(s, &op, 1);
+    code = st_lib_append(s, &r, NULL, NULL, 0);
+    if (code == STRATA_OK)
+        tell(s, holder, "On", entity, text);
+    return code;
+}
+
+struct review {
+    const char *entity;
+    bool agent_accepts;
+    char submitter[ST_AGENT_SIZE_MAX + 1];
+};
+
+static int check_review(strata *s, void *arg)
+{
+    struct review *r = arg;
+    struct st_attribute a;
+    struct st_str by;
+    strata_task t;
+    int code = st_task_code(s, st_task_fill(s, st_str_of(r->entity), &t));
+    const char *decision = t.finished ? "accepted" : "rejected";
+    if (code == STRATA_OK)
+        code = st_task_code(
+            s, st_task_shown(s, r->entity, t.in_review ? "submitted" : decision, &by, &a));
+    if (code != STRATA_OK)
+        return code;
+    snprintf(r->submitter, sizeof r->submitter, "%.*s", (int)by.n, by.p);
+    if (!t.in_review) {
+        if (by.n > 0)
+            st_lib_fail(s, ST_CONFLICT, "%s is not in review: %.*s has %s it", t.id, (int)by.n,
+                        by.p, decision);
+        else
+            st_lib_fail(s, ST_CONFLICT, "%s is not in review", t.id);
+        st_lib_hint(s, "nothing was recorded; `strata list --review` shows what is");
+        return STRATA_CONFLICT;
+    }
+#ifndef ST_DEFECT_OWN_REVIEW
+    if (r->agent_accepts && strcmp(r->submitter, s->agent) == 0) {
+        st_lib_fail(s, ST_DENIED, "%s is your own work", t.id);
+        st_lib_hint(s, "nothing was recorded; another agent or a person has to accept it");
+        return STRATA_DENIED;
+    }
+#endif
+    return STRATA_OK;
+}
+
+int strata_task_review(strata *s, const char *id, bool accept, const char *person, const char *text)
+{
+    struct st_task_now now;
+    struct review review = {.entity = now.entity, .agent_accepts = accept && person == NULL};
+    bool comments = !accept || !st_task_blank(text), opened;
+    int code = comments ? check_comment(s, "reason", text) : STRATA_OK;
+    if (code == STRATA_OK && person != NULL)
+        code = st_lib_name(s, "person's name", person);
+    if (code == STRATA_OK)
+        code = st_task_now(s, id, &now);
+    if (code != STRATA_OK)
+        return code;
+    struct st_op ops[] = {
+        st_task_op(ST_OP_SET, now.entity, "state", st_str_of(accept ? "done" : "open")),
+        st_task_op(ST_OP_SET, now.entity, accept ? "accepted" : "rejected",
+                   st_task_submitter(person != NULL ? person : s->agent)),
+        st_task_op(ST_OP_ADD, now.entity, "comment", st_str_of(text)),
+        st_task_op(ST_OP_UNSET, now.entity, "submitted", st_str_of(NULL)),
+        st_task_op(ST_OP_UNSET, now.entity, "result", st_str_of(NULL)),
+    };
+    struct st_record r = st_lib_record(s, ops, accept ? 2U + comments : sizeof ops / sizeof *ops);
+    code = st_lib_append(s, &r, check_review, &review, 0);
+    if (code != STRATA_OK)
+        return code;
+    /* If these steps fail, a later command takes them. */
+    if (!accept) {
+        (void)st_task_follow_reopening(s, now.entity, &opened);
+        tell(s, review.submitter, "I reject your work on", now.entity, text);
+    }
+    (void)st_task_upkeep(s);
+    return STRATA_OK;
+}

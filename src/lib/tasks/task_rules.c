@@ -1,0 +1,179 @@
+/*
+ * task_rules.c - the rules for tasks: reviews, terms and limits.
+ *
+ * The rules of a task or group are its attributes. Those of the workspace are the same attributes of
+ * ST_RULES_ENTITY. For a channel, a space and its name follow: "at_once deploy".
+ */
+#include "lib/tasks/tasks.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* More attempts or claims than this are no limit. */
+#define COUNT_MAX 1000000
+
+static const struct rule {
+    const char *attribute;
+    size_t offset;
+    uint64_t max;
+    const char *range;
+} rules[ST_RULE_COUNT] = {
+    {"review", offsetof(strata_rules, review), STRATA_NO, "review is yes or no"},
+    {"term_ms", offsetof(strata_rules, term_ms), ST_TERM_MS_MAX, "a term is 30 days at most"},
+    {"timeout_ms", offsetof(strata_rules, timeout_ms), ST_TERM_MS_MAX,
+     "a timeout is 30 days at most"},
+    {"attempts", offsetof(strata_rules, attempts), COUNT_MAX,
+     "a task has a million attempts at most"},
+    {"at_once", offsetof(strata_rules, at_once), COUNT_MAX, "a limit is a million tasks at most"},
+};
+#define REVIEW 0
+
+static uint64_t *field(strata_rules *r, size_t rule)
+{
+    return (uint64_t *)(void *)((char *)r + rules[rule].offset);
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+/* 0 for anything that is not a valid value. */
+static uint64_t value_of(size_t rule, const struct st_attribute *a)
+{
+    uint64_t n;
+    if (a->shown >= a->count || a->items[a->shown].kind != ST_ITEM_VALUE)
+        return 0;
+    struct st_str v = a->items[a->shown].value;
+    if (rule == REVIEW)
+        return st_str_equal(v, ST_STR("yes")) ? STRATA_YES : STRATA_NO;
+    return st_take_digits(&v, rules[rule].max, &n) && v.n == 0 ? n : 0;
+}
+
+struct rule_reading {
+    struct st_str channel;
+    strata_rules found;
+};
+
+/* A channel's rule sorts after that of the workspace, and so replaces it. */
+static enum st_code read_rule(void *arg, const struct st_attribute *a)
+{
+    struct rule_reading *r = arg;
+    struct st_str channel = a->attribute, name = st_take_until(&channel, ' ');
+    for (size_t i = 0; i < ST_RULE_COUNT && (channel.n == 0 || st_str_equal(channel, r->channel));
+         i++)
+        if (st_str_equal(name, st_str_of(rules[i].attribute)) && value_of(i, a) != 0)
+            *field(&r->found, i) = value_of(i, a);
+    return ST_OK;
+}
+
+static enum st_code read_rules(strata *s, const char *entity, struct rule_reading *r)
+{
+    return st_attribute_each(st_index_kv(s->index), st_str_of(entity), ST_STR(""), ST_STR(""),
+                             &s->read, read_rule, r);
+}
+
+/* The review of a group concerns the group as a whole. So groups neither inherit that rule nor pass
+ * it on. */
+enum st_code st_task_rules(strata *s, const char *entity, strata_rules *out)
+{
+    char channel[ST_NAME_SIZE_MAX + 1];
+    struct st_groups groups = {.count = 0};
+    struct st_task t;
+    *out = (strata_rules){0};
+    enum st_code code = st_task_summary(s, entity, &t);
+    if (code != ST_OK)
+        return code == ST_NOT_FOUND ? ST_OK : code;
+    snprintf(channel, sizeof channel, "%.*s", (int)t.channel.n, t.channel.p);
+    struct rule_reading r = {.channel = st_str_of(channel)};
+    code = read_rules(s, ST_RULES_ENTITY, &r);
+    uint64_t review = t.is_group ? 0 : r.found.review;
+    if (code == ST_OK && t.parent.n > 0)
+        code = st_task_groups(s, entity, &groups);
+    for (size_t i = groups.count; code == ST_OK && i-- > 0;)
+        code = read_rules(s, groups.entities[i], &r);
+    r.found.review = review;
+    if (code == ST_OK)
+        code = read_rules(s, entity, &r);
+    *out = r.found;
+    return code;
+}
+
+struct rule_listing {
+    strata *s;
+    struct rule_reading *channels;
+    size_t count, cap;
+};
+
+static enum st_code list_rule(void *arg, const struct st_attribute *a)
+{
+    struct rule_listing *l = arg;
+    struct st_str channel = a->attribute;
+    size_t i = 0;
+    (void)st_take_until(&channel, ' ');
+    if (!a->present)
+        return ST_OK;
+    while (i < l->count && !st_str_equal(l->channels[i].channel, channel))
+        i++;
+    if (!st_lib_keep(l->s, &channel) || !st_grow(&l->channels, &l->cap, i + 1, sizeof *l->channels))
+        return ST_NO_MEMORY;
+    if (i == l->count)
+        l->channels[l->count++] = (struct rule_reading){.channel = channel};
+    return read_rule(&l->channels[i], a);
+}
+
+int strata_rules_each(strata *s,
+                      int (*visit)(void *arg, const char *channel, const strata_rules *r),
+                      void *arg)
+{
+    struct rule_listing l = {.s = s};
+    int code = st_lib_begin(s);
+    if (code == STRATA_OK)
+        code =
+            st_lib_end_with(s, st_attribute_each(st_index_kv(s->index), ST_STR(ST_RULES_ENTITY),
+                                                 ST_STR(""), ST_STR(""), &s->read, list_rule, &l));
+    for (size_t i = 0; i < l.count && code == STRATA_OK; i++)
+        code = visit(arg, l.channels[i].channel.p, &l.channels[i].found);
+    free(l.channels);
+    return code < 0 ? code : STRATA_OK;
+}
+
+/* --- writing ---------------------------------------------------------------------------------- */
+
+int st_rules_spell(strata *s, const strata_rules *change, struct st_rule_texts *out)
+{
+    strata_rules r = *change;
+    for (size_t i = 0; i < ST_RULE_COUNT; i++) {
+        uint64_t value = *field(&r, i);
+        out->attributes[i] = rules[i].attribute;
+        out->values[i] = value != 0 ? "" : NULL;
+        if (value == 0 || value == STRATA_RULE_REMOVE)
+            continue;
+        if (value > rules[i].max)
+            return st_lib_fail(s, ST_LIMIT, "%s", rules[i].range);
+        snprintf(out->digits[i], sizeof out->digits[i], "%" PRIu64, value);
+        const char *word = value == STRATA_YES ? "yes" : "no";
+        out->values[i] = i == REVIEW ? word : out->digits[i];
+    }
+    return STRATA_OK;
+}
+
+int strata_rules_set(strata *s, const char *channel, const strata_rules *change)
+{
+    char names[ST_RULE_COUNT][ST_NAME_SIZE_MAX + 16];
+    struct st_op ops[ST_RULE_COUNT];
+    struct st_rule_texts texts;
+    struct st_record r = st_lib_record(s, ops, 0);
+    int code = channel != NULL ? st_lib_name(s, "channel", channel) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_rules_spell(s, change, &texts);
+    for (size_t i = 0; i < ST_RULE_COUNT && code == STRATA_OK; i++) {
+        struct st_str value = st_str_of(texts.values[i]);
+        if (value.p == NULL)
+            continue;
+        snprintf(names[i], sizeof names[i], "%s%s%s", texts.attributes[i],
+                 channel != NULL ? " " : "", channel != NULL ? channel : "");
+        code = st_lib_name(s, "rule with its channel", names[i]);
+        ops[r.op_count++] =
+            st_task_op(value.n > 0 ? ST_OP_SET : ST_OP_UNSET, ST_RULES_ENTITY, names[i], value);
+    }
+    return code == STRATA_OK && r.op_count > 0 ? st_lib_append(s, &r, NULL, NULL, 0) : code;
+}

@@ -1,0 +1,161 @@
+/*
+ * task_upkeep.c - the records that no agent asks for: a group ends with its parts, and an attempt
+ * ends with its time. There is no daemon, so each process that reads tasks writes what is due.
+ *
+ * The attribute `deadline` is "WALL_MS TOKEN", and concerns only the claim with that token.
+ */
+#include "lib/tasks/tasks.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* --- groups ----------------------------------------------------------------------------------- */
+
+struct group_step {
+    const char *entity;
+    struct st_op ops[3];
+    struct st_record record;
+};
+
+static void step_add(struct group_step *g, const char *attribute, const char *value)
+{
+    g->ops[g->record.op_count++] =
+        st_task_op(value != NULL ? ST_OP_SET : ST_OP_UNSET, g->entity, attribute, st_str_of(value));
+}
+
+/* Makes the record under the append lock, because another process may be faster. */
+static int plan_group_step(strata *s, void *arg)
+{
+    struct group_step *g = arg;
+    strata_rules rules;
+    struct st_task t;
+    int code = st_task_code(s, st_task_summary(s, g->entity, &t));
+    if (code != STRATA_OK || !st_task_group_due(&t))
+        return code != STRATA_OK ? code : STRATA_EXISTS;
+    code = st_task_code(s, st_task_rules(s, g->entity, &rules));
+    bool review = rules.review == STRATA_YES;
+    step_add(g, "complete", t.complete ? NULL : "yes");
+    if (!t.complete)
+        step_add(g, "state", review ? "review" : "done");
+    else if (t.state == ST_TASK_DONE || st_task_in_review(&t))
+        step_add(g, "state", "open");
+    if (!t.complete && review)
+        step_add(g, "submitted", st_task_submitter("").p);
+    return code;
+}
+
+static int follow_parts(strata *s, const char *entity)
+{
+    struct group_step g = {.entity = entity, .record = st_lib_record(s, g.ops, 0)};
+    int code = st_lib_append(s, &g.record, plan_group_step, &g, STRATA_NO_FLUSH);
+    return code == STRATA_EXISTS ? STRATA_OK : code;
+}
+
+/* Reads the summary of the next task in a list. At the end, `entity` is empty. */
+static int read_next(strata *s, void (*list)(struct st_buf *, struct st_str), const char *name,
+                     char entity[ST_NUMBERED_SIZE + 1], struct st_task *t)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_task_list_next(s, list, name, entity);
+    if (got == ST_OK)
+        got = st_task_summary(s, entity, t);
+    return st_lib_end_with(s, entity[0] == '\0' && got == ST_NOT_FOUND ? ST_OK : got);
+}
+
+int st_task_cancel_parts(strata *s, const char *group)
+{
+    char part[ST_NUMBERED_SIZE + 1] = "", reason[ST_NUMBERED_SIZE + 32];
+    struct st_task t = {0};
+    int code;
+    snprintf(reason, sizeof reason, "its group %s was cancelled", group + 1);
+    while ((code = read_next(s, st_task_key_parts, group, part, &t)) == STRATA_OK &&
+           part[0] != '\0') {
+        if (!st_task_settled(&t))
+            code = st_task_set_state(s, part, "cancelled", reason);
+        if (code != STRATA_OK && code != STRATA_CONFLICT)
+            break;
+    }
+    return code;
+}
+
+/* --- time limits ------------------------------------------------------------------------------ */
+
+struct deadline {
+    const char *entity;
+    uint64_t at_ms, token;
+};
+
+static enum st_code deadline_read(strata *s, struct deadline *d)
+{
+    struct st_attribute a;
+    struct st_str v;
+    enum st_code code = st_task_shown(s, d->entity, "deadline", &v, &a);
+    if (!st_take_digits(&v, ST_NUMBER_MAX, &d->at_ms) || !st_take_text(&v, " ") ||
+        !st_take_digits(&v, ST_NUMBER_MAX, &d->token))
+        d->at_ms = d->token = 0;
+    return code;
+}
+
+/* The deadline of a later attempt must stay. */
+static int check_same_deadline(strata *s, void *arg)
+{
+    const struct deadline *was = arg;
+    struct deadline now = {.entity = was->entity};
+    int code = st_task_code(s, deadline_read(s, &now));
+    return code != STRATA_OK || now.token == was->token ? code : STRATA_CONFLICT;
+}
+
+static int follow_deadline(strata *s, const char *entity)
+{
+    struct deadline d = {.entity = entity};
+    char holder[ST_AGENT_SIZE_MAX + 1];
+    struct st_claim claim;
+    int code = st_lib_begin(s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(s, deadline_read(s, &d));
+    if (code != STRATA_OK || s->log.env->wall_ms(s->log.env->ctx) < d.at_ms)
+        return code;
+    code = st_claims_look(s, entity, &claim);
+    if (code == STRATA_OK)
+        code = st_lib_decides(s);
+    if (code == STRATA_OK && claim.held && claim.token == d.token) {
+        snprintf(holder, sizeof holder, "%s", claim.holder);
+        (void)st_task_leave(s, entity, holder, "timed out");
+        code = st_task_attempt_failed(s, entity, d.token, "timed out");
+    }
+    struct st_op op = st_task_op(ST_OP_UNSET, entity, "deadline", st_str_of(NULL));
+    struct st_record r = st_lib_record(s, &op, 1);
+    if (code == STRATA_OK)
+        code = st_lib_append(s, &r, check_same_deadline, &d, STRATA_NO_FLUSH);
+    return code == STRATA_CONFLICT || code == STRATA_UNAVAILABLE ? STRATA_OK : code;
+}
+
+/* --- all that is due -------------------------------------------------------------------------- */
+
+static int upkeep_pass(strata *s, bool *again)
+{
+    char entity[ST_NUMBERED_SIZE + 1] = "";
+    struct st_task t = {0};
+    int code;
+    *again = false;
+    while ((code = read_next(s, st_buf_add_str, "qc", entity, &t)) == STRATA_OK &&
+           entity[0] != '\0') {
+        bool group = st_task_group_due(&t);
+        *again = *again || group; /* the group around it may be next */
+        code = group ? follow_parts(s, entity) : follow_deadline(s, entity);
+        if (code != STRATA_OK)
+            break;
+    }
+    return code;
+}
+
+int st_task_upkeep(strata *s)
+{
+    int code = STRATA_OK;
+    bool again = true;
+    for (int pass = 0; pass < ST_GROUP_DEPTH_MAX && again && code == STRATA_OK; pass++)
+        code = upkeep_pass(s, &again);
+    return code;
+}

@@ -1,0 +1,141 @@
+/* task_text.c - what people and agents read about a task. */
+#include "output/tasks.h"
+
+#include <inttypes.h>
+
+/* A briefing has to fit into an agent's context; `show` and --json have more. */
+#define COMMENTS_SHOWN     10
+#define COMMENT_SIZE_SHOWN 2000
+#define PATHS_SHOWN        20
+#define READY_SHOWN        10
+
+void out_put_field(FILE *f, const char *name, const char *text, size_t size)
+{
+    if (size == 0)
+        return;
+    (void)fprintf(f, "%-10s ", name);
+    out_put_text(f, text, size, 0);
+    (void)fputc('\n', f);
+}
+
+bool out_put_rules(FILE *f, const char *before, const strata_rules *r)
+{
+    const uint64_t values[] = {r->review, r->term_ms, r->timeout_ms, r->attempts, r->at_once};
+    static const char *const names[] = {"review", "term", "timeout", "attempts", "at once"};
+    char words[sizeof names / sizeof *names][OUT_AGE_SIZE];
+    bool any = false;
+    (void)snprintf(words[0], OUT_AGE_SIZE, "%s", r->review == STRATA_YES ? "yes" : "no");
+    out_span(r->term_ms, words[1]);
+    out_span(r->timeout_ms, words[2]);
+    (void)snprintf(words[3], OUT_AGE_SIZE, "%" PRIu64, r->attempts);
+    (void)snprintf(words[4], OUT_AGE_SIZE, "%" PRIu64, r->at_once);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (values[i] != 0)
+            (void)fprintf(f, "%s%s: %s", any ? ", " : before, names[i], words[i]);
+        any = any || values[i] != 0;
+    }
+    (void)fputs(any ? "\n" : "", f);
+    return any;
+}
+
+static void put_comments(FILE *f, const strata_task_details *d, bool all)
+{
+    size_t first =
+        all || d->comment_count <= COMMENTS_SHOWN ? 0 : d->comment_count - COMMENTS_SHOWN;
+    if (first > 0)
+        (void)fprintf(f, "comments   %zu earlier ones: strata comment %s\n", first, d->task.id);
+    for (size_t i = first; i < d->comment_count; i++) {
+        const strata_comment *c = &d->comments[i];
+        (void)fputs("comment    ", f);
+        out_put_origin(f, out_now_ms(), c->author, "", c->time_ms, false);
+        (void)fputs(": \"", f);
+        out_put_text(f, c->text, strlen(c->text), all ? 0 : COMMENT_SIZE_SHOWN);
+        (void)fputs("\"\n", f);
+    }
+}
+
+static void put_paths(FILE *f, const char *lines)
+{
+    for (int i = 0; i < PATHS_SHOWN && *lines != '\0'; i++) {
+        size_t n = strcspn(lines, "\n");
+        out_put_field(f, "", lines, n);
+        lines += n + (lines[n] != '\0');
+    }
+    if (*lines != '\0')
+        out_put_field(f, "", "and more", strlen("and more"));
+}
+
+static void put_left(FILE *f, const strata_task_details *d)
+{
+    (void)fprintf(f, "left by    %s: \"%s\"\n", out_excerpt(d->left_by).text,
+                  out_excerpt(d->left_why).text);
+    if (d->left_paths[0] != '\0')
+        (void)fputs("reserved   these paths go with the task:\n", f);
+    put_paths(f, d->left_paths);
+    if (d->uncommitted[0] != '\0')
+        (void)fprintf(f, "changes    uncommitted in %s, where other agents may work too:\n",
+                      out_excerpt(d->left_tree).text);
+    put_paths(f, d->uncommitted);
+}
+
+void out_put_briefing(FILE *f, const strata_task_details *d, bool all)
+{
+    (void)out_put_rules(f, "rules      ", &d->rules);
+    put_comments(f, d, all);
+    if (d->left_by[0] != '\0' && !d->task.finished)
+        put_left(f, d);
+    for (size_t i = 0; i < d->missing_count; i++) {
+        const strata_commit *c = &d->missing[i];
+        char command[OUT_COMMAND_SIZE];
+        out_commit_command(c, command);
+        (void)fprintf(
+            f, "missing    this work tree lacks the commit of task %s%s%s; to get it: %s\n",
+            c->task, c->branch[0] != '\0' ? " on " : "", out_excerpt(c->branch).text, command);
+    }
+}
+
+#define APPEND(sentence, ...)                                                                      \
+    (void)snprintf((sentence).text + strlen((sentence).text),                                      \
+                   sizeof(sentence).text - strlen((sentence).text), __VA_ARGS__)
+
+struct out_sentence out_effects(const strata_task_details *d)
+{
+    struct out_sentence out = {""};
+    size_t ready = 0;
+    for (size_t i = 0; i < d->effect_count; i++)
+        if (!d->effects[i].group && ++ready <= READY_SHOWN)
+            APPEND(out, "%s%s", ready > 1 ? ", " : "", d->effects[i].id);
+    if (ready > 0)
+        APPEND(out, "%s %s ready now", ready > READY_SHOWN ? " and more" : "",
+               ready > 1 ? "are" : "is");
+    for (size_t i = 0; i < d->effect_count; i++) {
+        const strata_task *t = &d->effects[i];
+        if (t->group)
+            APPEND(out, "%sgroup %s is %s", out.text[0] != '\0' ? "; " : "", t->id,
+                   out_task_state(t).text);
+    }
+    return out;
+}
+
+struct out_sentence out_bottleneck(strata *s)
+{
+    struct out_sentence out = {""};
+    uint64_t count;
+    strata_task t;
+    if (strata_task_bottleneck(s, &t, &count) != STRATA_OK || count == 0)
+        return out;
+    APPEND(out, ". Task %s blocks the most (%" PRIu64 " task%s): it is %s", t.id, count,
+           count == 1 ? "" : "s",
+           t.group && t.waits > 0 && strcmp(t.state, "waiting") == 0 ? "a group without open parts"
+                                                                     : out_task_state(&t).text);
+    if (strcmp(t.state, "claimed") == 0)
+        APPEND(out, " by %s (%s)", out_holder(t.holder), strata_agent_presence(s, t.holder).text);
+    else if (t.in_review)
+        APPEND(out, ", until an agent or a person accepts it");
+    else if (t.finished)
+        APPEND(out, ", until it is reopened or cancelled");
+    else if (t.agent[0] != '\0')
+        APPEND(out, ", for %s (%s)", out_excerpt(t.agent).text,
+               strata_agent_presence(s, t.agent).text);
+    return out;
+}
