@@ -146,6 +146,17 @@ struct out_excerpt out_excerpt(const char *text)
     return excerpt;
 }
 
+void out_add_shell_word(struct st_buf *out, const char *word)
+{
+    size_t plain =
+        strspn(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789%+,-./:@_");
+    const char *quote = plain > 0 && word[plain] == '\0' ? "" : "'";
+    st_buf_add_text(out, quote);
+    for (; *word != '\0'; word++)
+        st_buf_add_str(out, *word == '\'' ? ST_STR("'\\''") : (struct st_str){word, 1});
+    st_buf_add_text(out, quote);
+}
+
 void out_put_name(FILE *f, const char *name)
 {
     bool quote = strpbrk(name, " \"'`=()[]{}<>|;&$#*?!\\~") != NULL;

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "core/base.h"
 #include "strata.h"
 
 uint64_t out_now_ms(void); /* wall clock */
@@ -40,6 +41,9 @@ static inline const char *out_holder(const char *name)
 {
     return name != NULL && name[0] != '\0' ? name : "an unnamed agent";
 }
+
+/* Appends a word so that a shell reads it back unchanged. */
+void out_add_shell_word(struct st_buf *out, const char *word);
 
 /* Enough of a text to recognise it, on one line. As a result, it lives until the statement ends. */
 struct out_excerpt {

@@ -1,5 +1,154 @@
-/* waiting.c - see waiting.h. */
-#include "output/waiting.h"
+/* waiting.c - orders the cases, and finds out how one was settled. */
+#include "output/case.h"
+#include "output/text.h"
+#include "output/timeline.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* Held-up tasks that a case names; it counts all of them. */
+#define HELD_UP_NAMED 20
+
+/* An operation holds up its caller, even without a task. */
+static bool is_blocking(const struct out_case *c)
+{
+    return c->held_up_count > 0 || c->kind == OUT_DOUBT || c->kind == OUT_APPROVAL;
+}
+
+static int compare_cases(const void *a, const void *b)
+{
+    const struct out_case *x = a, *y = b;
+    size_t x_weight = x->held_up_count + is_blocking(x);
+    size_t y_weight = y->held_up_count + is_blocking(y);
+    if (x_weight != y_weight)
+        return x_weight > y_weight ? -1 : 1;
+    if (x->since_ms != y->since_ms)
+        return x->since_ms < y->since_ms ? -1 : 1;
+    return strcmp(out_json_get(x->json, "id"), out_json_get(y->json, "id"));
+}
+
+/* Keeps only the first of the tasks, because many cases may hold up the same long chain. */
+static int weigh(strata *s, struct out_case *c)
+{
+    int code = out_case_weigh(s, c);
+    json_t *tasks = json_array();
+    for (void *at = json_object_iter(c->held_up);
+         at != NULL && json_array_size(tasks) < HELD_UP_NAMED;
+         at = json_object_iter_next(c->held_up, at))
+        tasks = out_json_append(tasks, json_pack("{s:s,s:O}", "id", json_object_iter_key(at),
+                                                 "title", json_object_iter_value(at)));
+    c->held_up_count = json_object_size(c->held_up);
+    json_decrefp(&c->held_up);
+    out_case_set(c, c->json, "blocking", json_boolean(is_blocking(c)));
+    out_case_set(c, c->json, "holds_up",
+                 json_pack("{s:I,s:o}", "count", (json_int_t)c->held_up_count, "tasks", tasks));
+    return code;
+}
+
+static int describe(strata *s, struct out_case *c)
+{
+    int code = out_case_describe(s, c);
+    out_case_set(c, c->json, "evidence", json_incref(c->evidence));
+    out_case_set(c, c->json, "answers", json_incref(c->answers));
+    return c->failed ? STRATA_NO_MEMORY : code;
+}
+
+static json_t *page_of(const struct out_cases *all, size_t shown)
+{
+    json_int_t count[OUT_CASE_KINDS] = {0};
+    json_t *cases = json_array(), *counts = json_object();
+    for (size_t i = 0; i < all->count; i++) {
+        count[all->list[i].kind]++;
+        if (i < shown)
+            cases = out_json_append(cases, json_incref(all->list[i].json));
+    }
+    for (int kind = 0; kind < OUT_CASE_KINDS; kind++)
+        counts = out_json_set(counts, out_case_kinds[kind], json_integer(count[kind]));
+    return json_pack("{s:o,s:b,s:I,s:o}", "cases", cases, "more", shown < all->count, "total",
+                     (json_int_t)all->count, "counts", counts);
+}
+
+int out_waiting(strata *s, const struct out_waiting_query *query, json_t **out)
+{
+    struct out_cases all = {.s = s, .query = query};
+    int code = out_cases_find(&all);
+    size_t shown = query->limit != 0 && query->limit < all.count ? query->limit : all.count;
+    for (size_t i = 0; i < all.count && code == STRATA_OK && !query->brief; i++)
+        code = weigh(s, &all.list[i]);
+    if (all.count > 1)
+        qsort(all.list, all.count, sizeof *all.list, compare_cases);
+    for (size_t i = 0; i < shown && code == STRATA_OK && !query->brief; i++)
+        code = describe(s, &all.list[i]);
+    *out = code == STRATA_OK ? page_of(&all, shown) : NULL;
+    out_cases_release(&all);
+    return code == STRATA_OK && *out == NULL ? STRATA_NO_MEMORY : code;
+}
+
+/* --- settled cases ---------------------------------------------------------------------------- */
+
+/* The actions of the timeline that end a case. */
+static const char *const endings[OUT_CASE_KINDS][6] = {
+    [OUT_DOUBT] = {"settled", "committed", "reissued"},
+    [OUT_APPROVAL] = {"approved", "rejected", "expired"},
+    [OUT_FAILED] = {"reopened", "cancelled"},
+    [OUT_REVIEW] = {"accepted", "rejected", "cancelled", "failed", "reopened"},
+    [OUT_SILENT] = {"awaited", "left"},
+};
+
+static bool ends_case(const json_t *entry, enum out_case_kind kind, const char *subject)
+{
+    if (kind == OUT_SILENT && strcmp(out_json_get(entry, "holder"), subject) != 0)
+        return false;
+    for (const char *const *action = endings[kind]; *action != NULL; action++)
+        if (strcmp(*action, out_json_get(entry, "action")) == 0)
+            return true;
+    return false;
+}
+
+static int conflict_settled(strata *s, const char *id, json_t **out)
+{
+    char before[32], after[32];
+    uint64_t cursor;
+    json_auto_t *page = NULL;
+    int code = strata_pending_settled(s, id, &cursor);
+    if (code != STRATA_OK)
+        return code;
+    (void)snprintf(before, sizeof before, "%" PRIu64 "_0", cursor);
+    (void)snprintf(after, sizeof after, "%" PRIu64 "_0", cursor - 1);
+    code = out_timeline(s, &(struct out_timeline_query){.before = before, .after = after}, &page);
+    *out = json_incref(json_array_get(json_object_get(page, "entries"), 0));
+    return code;
+}
+
+static int first_ending(strata *s, enum out_case_kind kind, const char *subject, uint64_t since_ms,
+                        json_t **out)
+{
+    struct out_timeline_query q = {
+        .since_ms = since_ms,
+        .task = kind == OUT_FAILED || kind == OUT_REVIEW ? subject : NULL,
+        .key = kind == OUT_DOUBT || kind == OUT_APPROVAL ? subject : NULL,
+        .kind = kind == OUT_FAILED || kind == OUT_REVIEW ? "task" : NULL,
+    };
+    json_auto_t *page = NULL;
+    int code = out_timeline(s, &q, &page);
+    const json_t *entries = json_object_get(page, "entries");
+    for (size_t i = 0; i < json_array_size(entries) && *out == NULL; i++)
+        if (ends_case(json_array_get(entries, i), kind, subject))
+            *out = json_incref(json_array_get(entries, i));
+    return code;
+}
+
+int out_case_settled(strata *s, const char *id, json_t **out)
+{
+    enum out_case_kind kind;
+    char subject[STRATA_NAME_SIZE_MAX + 1];
+    uint64_t since_ms;
+    *out = NULL;
+    int code = out_case_id_split(id, &kind, subject, &since_ms)
+                   ? first_ending(s, kind, subject, since_ms, out)
+                   : conflict_settled(s, id, out);
+    return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+}
 
 static int visit_proposed(void *arg, const strata_operation *o)
 {

@@ -1,9 +1,59 @@
-/* waiting.h - what waits for a person: the source of `pending`, `status`, `prime` and
- * strata://pending. */
+/*
+ * waiting.h - the one list of what waits for a person. `pending`, `status`, `prime`, `top`,
+ * `notify`, the page and strata://pending read it. docs/operator.md describes a case's fields.
+ *
+ * Cases are derived from the state, never stored. A conflict has the id of strata_pending. Other
+ * ids are KIND:SUBJECT:TIME, so a task that fails again is a new case.
+ */
 #ifndef ST_OUTPUT_WAITING_H
 #define ST_OUTPUT_WAITING_H
 
-#include "strata.h"
+#include "output/json.h"
+
+enum out_case_kind {
+    OUT_CONFLICT,
+    OUT_OVERLAP,
+    OUT_DOUBT,
+    OUT_APPROVAL,
+    OUT_FAILED,
+    OUT_REVIEW,
+    OUT_SILENT,
+    OUT_REMOVAL,
+    OUT_CASE_KINDS
+};
+extern const char *const out_case_kinds[OUT_CASE_KINDS]; /* "conflict", ... */
+
+struct out_waiting_query {
+    unsigned kinds; /* 1 << OUT_DOUBT | ...; 0: all */
+    const char *id; /* only this case; NULL: all */
+    size_t limit;   /* 0: all */
+    bool brief;     /* skips the costly parts: held-up tasks, evidence and answers */
+};
+
+/* Sets *out to a new {"cases", "more", "total", "counts"}, the most blocking and oldest case first.
+ * Returns a code of strata.h. */
+int out_waiting(strata *s, const struct out_waiting_query *query, json_t **out);
+
+/* For a case that is no longer open: sets *out to the timeline entry that settled it, or NULL. */
+int out_case_settled(strata *s, const char *id, json_t **out);
+
+/* A case for people, with its answers. Shows at most `lines_max` lines of each text (0: all). */
+void out_put_case(FILE *f, const json_t *one, size_t lines_max);
+/* The same without the title and the answers. */
+void out_put_evidence(FILE *f, const json_t *one, size_t lines_max);
+
+/* --- parts of cases --------------------------------------------------------------------------- */
+
+/* Its attributes are agents. Each value is the time until which a person waits for that agent. */
+#define OUT_AWAITED "strata:awaited"
+
+/* Sets *out to a new object with {"agent", "tasks", "locks", "reservations"} for each holder. */
+int out_holders(strata *s, json_t **out);
+json_t *out_json_pending(const strata_pending *p);
+/* One of its items, with its origin. Ends the line. */
+void out_put_candidate(FILE *f, const json_t *item, bool whole);
+/* "strata" and these arguments, quoted for a shell. */
+json_t *out_json_command(const json_t *argv);
 
 /* One visitor for each kind, called in this order; NULL skips the kind. A visitor that returns 1
  * ends only its kind. */

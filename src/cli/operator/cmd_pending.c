@@ -4,8 +4,9 @@
  *
  * resolve looks its entry up first, so that the answer can name the fact and what was taken.
  */
-#include "cli/ledger/cli_ledger.h"
-#include "cli/tasks/cmd_task.h"
+#include "cli/operator/cli_operator.h"
+#include "output/evidence.h"
+#include "output/tasks.h"
 #include "output/waiting.h"
 
 #include <string.h>
@@ -23,136 +24,121 @@ static const struct cli_option opt_all_pending = {"--all", 0, NULL,
 static const struct cli_option opt_under = {"--under", 0, "ENTITY",
                                             "with --all: only the conflicts of this entity", 0};
 
-#define PENDING_VALUE_MAX 500
+/* Lines of each text in the list; `pending ID` shows all. */
+#define LINES_LISTED 8
 
 /* --- pending ---------------------------------------------------------------------------------- */
 
-struct pending_list {
-    struct cli *c;
-    json_t *operations, *tasks;
-    size_t in_doubt, to_approve, given_up;
-};
-
-static json_t *pending_json(const strata_pending *p)
-{
-    json_t *items = json_array();
-    for (size_t i = 0; i < p->count; i++) {
-        json_t *item = out_json_item(&p->items[i]);
-        if (p->kind == STRATA_PENDING_CONFLICT)
-            item = out_json_set(item, "number", json_integer((json_int_t)i + 1));
-        items = out_json_append(items, item);
-    }
-    return json_pack("{s:s,s:s,s:s,s:s,s:o}", "id", p->id, "kind",
-                     p->kind == STRATA_PENDING_CONFLICT ? "conflict" : "unseen", "entity",
-                     p->entity, "attribute", p->attribute, "items", items);
-}
-
-static void put_entry(const strata_pending *p)
-{
-    bool conflict = p->kind == STRATA_PENDING_CONFLICT;
-    cli_put("%s: %s %s", p->id, cli_name(p->entity).text, cli_name(p->attribute).text);
-    if (conflict)
-        cli_line(" was written in %zu places at once", p->count);
-    else
-        cli_line(" was overwritten by an agent that had not read it");
-    for (size_t i = 0; i < p->count; i++) {
-        const strata_item *item = &p->items[i];
-        if (conflict)
-            cli_put("  %zu) ", i + 1);
-        else
-            cli_put(i == 0 ? "  was " : "  now ");
-        if (item->kind == STRATA_ITEM_ABSENT)
-            cli_put("no value (unset)");
-        else
-            cli_put("%s%s", item->link ? "-> " : "",
-                    cli_cut(item->value, item->value_size, PENDING_VALUE_MAX).text);
-        cli_line(" (%s%s)", cli_origin(item->agent, item->replica, item->time_ms).text,
-                 conflict && item->shown ? ", shown meanwhile" : "");
-    }
-}
-
 static int visit_pending(void *arg, const strata_pending *p)
 {
-    struct cli *c = ((struct pending_list *)arg)->c;
-    if (!cli_list_next(c))
-        return 1;
+    struct cli *c = arg;
+    return cli_list_next(c) ? cli_append(c->list, out_json_pending(p)) : 1;
+}
+
+static int list_unseen(struct cli *c)
+{
+    int code =
+        strata_pending_each(c->s, STRATA_PENDING_UNSEEN, cli_list_limit(c), visit_pending, c);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
     if (c->json)
-        return cli_append(c->list, pending_json(p));
-    put_entry(p);
-    return 0;
-}
-
-static int visit_operation(void *arg, const strata_operation *o)
-{
-    struct pending_list *l = arg;
-    l->in_doubt += o->state == STRATA_OP_IN_DOUBT;
-    l->to_approve += o->state == STRATA_OP_PROPOSED;
-    if (l->c->json)
-        return cli_append(l->operations, cli_json_operation(o));
-    cli_put_operation(o);
-    return 0;
-}
-
-static int visit_given_up(void *arg, const strata_task *t)
-{
-    struct pending_list *l = arg;
-    if (++l->given_up == cli_list_limit(l->c)) {
-        cli_note(l->c, "more tasks have failed too often; --limit 0 shows all");
-        return 1;
+        return cli_pack(c, "{s:O,s:b,s:[],s:[]}", "pending", c->list, "more", c->more, "operations",
+                        "tasks");
+    for (size_t i = 0; i < c->listed; i++) {
+        const json_t *p = json_array_get(c->list, i);
+        cli_line("%s: %s %s was overwritten by an agent that had not read it",
+                 out_json_get(p, "id"), cli_name(out_json_get(p, "entity")).text,
+                 cli_name(out_json_get(p, "attribute")).text);
+        for (size_t k = 0; k < 2; k++) {
+            cli_put(k == 0 ? "  was " : "  now ");
+            out_put_candidate(stdout, json_array_get(json_object_get(p, "items"), k), false);
+        }
     }
-    if (l->c->json)
-        return cli_append(l->tasks, task_json(t, true));
-    cli_line("%s: failed %d times%s%s  (%s)", t->id, STRATA_TASK_RETRIES,
-             t->reason[0] != '\0' ? ": " : "",
-             cli_cut(t->reason, strlen(t->reason), CLI_VALUE_SHOWN).text,
-             cli_cut(t->title, strlen(t->title), 120).text);
-    return ferror(stdout) ? 1 : 0;
+    if (c->listed == 0)
+        (void)puts("nothing was overwritten unseen");
+    else
+        cli_note(c, "when you have looked at one: strata resolve ID --seen");
+    if (c->more)
+        cli_note(c, "there is more; --limit N prints more, --limit 0 all");
+    return 0;
 }
 
-static int visit_any(void *arg, const strata_pending *p)
+static int visit_operation(void *list, const strata_operation *o)
 {
-    (void)p;
-    *(bool *)arg = true;
-    return 1;
+    bool waits = o->state == STRATA_OP_IN_DOUBT || (o->needs_approval && !o->approved);
+    return waits ? cli_append(list, out_json_operation(o)) : 0;
+}
+
+static int visit_task(void *list, const strata_task *t)
+{
+    return cli_append(list, out_json_task(t, true));
+}
+
+/* Scripts know three lists from before there were cases, each with its own order and limit. */
+static int print_with_lists(struct cli *c, json_t *page)
+{
+    json_t *operations = cli_array(c), *tasks = cli_array(c);
+    strata_task_query q = {.size = sizeof q, .view = STRATA_TASKS_GIVEN_UP, .limit = c->limit};
+    int code = strata_op_each(c->s, STRATA_OP_IN_DOUBT, NULL, 0, visit_operation, operations);
+    if (code == STRATA_OK)
+        code = strata_op_each(c->s, STRATA_OP_PROPOSED, NULL, 0, visit_operation, operations);
+    if (code == STRATA_OK || code == STRATA_UNAVAILABLE)
+        code = strata_task_each(c->s, &q, visit_task, tasks);
+    if (code == STRATA_OK)
+        code =
+            strata_pending_each(c->s, STRATA_PENDING_CONFLICT, cli_list_limit(c), visit_pending, c);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    json_t *data = json_pack("{s:O,s:b,s:O,s:O}", "pending", c->list, "more", c->more, "operations",
+                             operations, "tasks", tasks);
+    cli_need_memory(json_object_update_missing(data, page) == 0);
+    return cli_json(c, data);
+}
+
+static int show_case(struct cli *c, json_t *one)
+{
+    json_auto_t *settled = NULL;
+    int code = one == NULL ? out_case_settled(c->s, c->args[0], &settled) : STRATA_OK;
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:O?,s:O?}", "case", one, "settled", settled);
+    if (one != NULL)
+        out_put_case(stdout, one, 0);
+    else if (settled != NULL)
+        cli_line("settled %s: %s", cli_age(out_json_get_ms(settled, "time")).text,
+                 out_json_get(settled, "text"));
+    else
+        return cli_error(c, STRATA_NOT_FOUND, "see: strata pending", "%s is not pending",
+                         cli_shown(c->args[0]).text);
+    return 0;
 }
 
 static int cmd_pending(struct cli *c)
 {
-    struct pending_list l = {.c = c, .operations = cli_array(c), .tasks = cli_array(c)};
-    struct waiting_visitors v = {visit_pending, visit_operation, visit_operation, visit_given_up,
-                                 &l};
-    bool unseen = cli_given(c, &opt_unseen), any = false;
-    size_t limit = cli_list_limit(c);
-    int code = unseen ? strata_pending_each(c->s, STRATA_PENDING_UNSEEN, limit, visit_pending, &l)
-                      : waiting_each(c->s, limit, &v);
-    if (code == STRATA_OK && c->json)
-        return cli_pack(c, "{s:O,s:b,s:O,s:O}", "pending", c->list, "more", c->more, "operations",
-                        l.operations, "tasks", l.tasks);
+    json_auto_t *page = NULL;
+    if (cli_given(c, &opt_unseen))
+        return c->arg_count > 0 ? cli_usage(c, "--unseen takes no ID") : list_unseen(c);
+    int code =
+        out_waiting(c->s, &(struct out_waiting_query){.id = c->args[0], .limit = c->limit}, &page);
+    const json_t *cases = json_object_get(page, "cases");
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    if (l.in_doubt > 0)
-        cli_note(c, "a person finds out what happened, and says so: strata op settle KEY --outcome "
-                    "committed|failed|retry --evidence TEXT");
-    if (l.to_approve > 0)
-        cli_note(c,
-                 "a person decides: strata op approve KEY, or strata op reject KEY --reason TEXT");
-    if (l.given_up > 0)
-        cli_note(c, "a person decides: strata update N --reopen tries again, strata cancel N "
-                    "cancels it and unblocks the tasks that wait for it");
-    if (c->listed == 0 && l.in_doubt + l.to_approve + l.given_up > 0)
-        return 0;
-    if (c->listed == 0)
-        (void)puts(unseen ? "nothing was overwritten unseen" : "nothing is pending");
-    else
-        cli_note(c, unseen ? "when you have looked at one: strata resolve ID --seen"
-                           : "to settle one: strata resolve ID --take N (or latest, or --value V)");
-    if (c->more)
-        cli_note(c, "there is more; --limit N prints more, --limit 0 all");
-    if (!unseen && !c->quiet) {
-        (void)strata_pending_each(c->s, STRATA_PENDING_UNSEEN, 1, visit_any, &any);
-        if (any)
-            cli_note(c, "some values were overwritten unseen: strata pending --unseen");
+    if (c->arg_count > 0)
+        return show_case(c, json_array_get(cases, 0));
+    if (c->json)
+        return print_with_lists(c, page);
+    for (size_t i = 0; i < json_array_size(cases); i++) {
+        (void)fputs(i > 0 ? "\n" : "", stdout);
+        out_put_case(stdout, json_array_get(cases, i), LINES_LISTED);
     }
+    if (json_array_size(cases) == 0)
+        (void)puts("nothing is pending");
+    if (json_is_true(json_object_get(page, "more")))
+        cli_note(c, "there is more; --limit N prints more, --limit 0 all");
+    (void)strata_pending_each(c->s, STRATA_PENDING_UNSEEN, 1, visit_pending, c);
+    if (c->listed > 0)
+        cli_note(c, "some values were overwritten unseen: strata pending --unseen");
     return 0;
 }
 
@@ -188,17 +174,16 @@ static int visit_subject(void *arg, const strata_pending *p)
 }
 
 /* Reports an unknown ID. If it names a failed task, the hint names the commands for that. */
-static int not_pending(struct cli *c, const struct subject *s, int kind)
+static int not_pending(struct cli *c, const struct subject *s)
 {
-    const char *see =
-        kind == STRATA_PENDING_UNSEEN ? "see: strata pending --unseen" : "see: strata pending";
     strata_task t;
     bool is_task =
         s->id[0] >= '0' && s->id[0] <= '9' && strata_task_get(c->s, s->id, &t) == STRATA_OK;
+    if (strchr(s->id, ':') != NULL)
+        return cli_error(c, STRATA_NOT_FOUND, "`strata pending` shows the commands that answer it",
+                         "%s is not a conflict", cli_shown(s->id).text);
     if (!is_task)
-        return cli_error(c, STRATA_NOT_FOUND, see,
-                         "%s is not pending; perhaps it has been settled already",
-                         cli_shown(s->id).text);
+        return cli_case_gone(c, s->id, STRATA_NOT_FOUND);
     if (strcmp(t.state, "failed") != 0)
         return cli_error(c, STRATA_INVALID, "see: strata pending, and strata show N",
                          "%s is a task, and %s; its pending values have their own IDs", s->id,
@@ -218,7 +203,7 @@ static int find_subject(struct cli *c, struct subject *s, int kind)
     if (code != STRATA_OK && code != STRATA_NOT_FOUND)
         return cli_fail(c, code);
     if (!s->found)
-        return not_pending(c, s, kind);
+        return not_pending(c, s);
     if (cli_value(c, &opt_take) == NULL && !cli_given(c, &opt_value) && !cli_given(c, &opt_seen))
         return cli_usage(c, "give one of --take N, --take latest, --value V, --seen");
     if (s->number > s->count)
@@ -246,6 +231,8 @@ static int resolve_one(struct cli *c, const strata_resolution *resolution)
     if (status != 0)
         return status;
     int code = strata_resolve(c->s, s.id, seen ? NULL : resolution, &w);
+    if (code == STRATA_NOT_FOUND)
+        return cli_case_gone(c, s.id, code);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (seen && c->json)
@@ -329,14 +316,16 @@ static int cmd_resolve(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_pending_commands[] = {
-    {"pending", "", 0, 0, {&opt_limit, &opt_unseen},
-     "list what waits for a decision",
-     "If two copies write an attribute at the same time, Strata keeps both values and shows one "
-     "of them. Each such conflict has an ID, and its values are numbered from 1. `strata resolve` "
-     "settles it.\n\n"
-     "The list also has operations that are in doubt or need approval, and tasks that have no "
-     "retries left. Notes name the commands that settle them.",
-     {{"strata pending", "values in conflict"},
+    {"pending", "[ID]", 0, 1, {&opt_limit, &opt_unseen},
+     "list what waits for a person, with the answers",
+     "Lists conflicts, overlaps in files, missing lines, operations in doubt, approvals, failed "
+     "tasks, reviews, and silent agents that hold work. The case that holds up the most tasks "
+     "comes first. With an ID, it prints all evidence of one case, or how it was settled.\n\n"
+     "Each answer is a command to copy; replace TEXT and NAME in it. With --case ID, a command "
+     "runs only while that case is open. If another answer was faster, the error names that "
+     "answer, and the exit status is 3.",
+     {{"strata pending", "all cases"},
+      {"strata pending ID", "one case"},
       {"strata pending --unseen", "values that were overwritten unread"}},
      cmd_pending, CLI_READS | CLI_OPENS},
     {"resolve", "[ID]", 0, 1,

@@ -41,8 +41,9 @@ static void put_totals(const strata_task_totals *t)
 }
 
 static int status_json(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
-                       size_t in_doubt, size_t approval)
+                       json_t *waiting)
 {
+    json_t *counts = json_object_get(waiting, "counts");
     json_t *replicas = json_array();
     for (size_t i = 0; i < st->replica_count; i++) {
         const strata_replica_info *r = &st->replicas[i];
@@ -53,15 +54,18 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         (void)cli_append(replicas, o);
     }
     return cli_pack(
-        c, "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:I,s:I,s:s?,s:o}",
+        c,
+        "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
+        "O}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
         cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
         (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
         (json_int_t)st->pending, "unseen", (json_int_t)st->unseen, "waiting",
         (json_int_t)st->waiting, "quarantined_bytes", (json_int_t)st->quarantined, "log_bytes",
         (json_int_t)st->log_size, "replicas", replicas, "read_only", st->read_only, "index_behind",
-        st->index_behind, "operations_in_doubt", (json_int_t)in_doubt, "operations_to_approve",
-        (json_int_t)approval, "agent", c->agent, "tasks", totals_json(tasks));
+        st->index_behind, "operations_in_doubt", json_object_get(counts, "doubt"),
+        "operations_to_approve", json_object_get(counts, "approval"), "agent", c->agent, "tasks",
+        totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts);
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -86,14 +90,35 @@ static void put_replica(const strata_replica_info *r)
     (void)putchar('\n');
 }
 
-static void status_text(struct cli *c, const strata_status *st, const strata_task_totals *tasks)
+/* "pending    3 (strata pending): 1 in doubt, 2 failed" */
+static void put_waiting(const json_t *waiting)
+{
+    static const char *const words[OUT_CASE_KINDS] = {
+        [OUT_CONFLICT] = "in conflict", [OUT_OVERLAP] = "overlapping",
+        [OUT_DOUBT] = "in doubt",       [OUT_APPROVAL] = "to approve",
+        [OUT_FAILED] = "failed",        [OUT_REVIEW] = "to review",
+        [OUT_SILENT] = "silent",        [OUT_REMOVAL] = "with missing lines"};
+    const json_t *counts = json_object_get(waiting, "counts");
+    const char *before = " (strata pending): ";
+    cli_put("pending    %lld", json_integer_value(json_object_get(waiting, "total")));
+    for (int kind = 0; kind < OUT_CASE_KINDS; kind++) {
+        json_int_t count = json_integer_value(json_object_get(counts, out_case_kinds[kind]));
+        if (count == 0)
+            continue;
+        cli_put("%s%lld %s", before, count, words[kind]);
+        before = ", ";
+    }
+    (void)putchar('\n');
+}
+
+static void status_text(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
+                        const json_t *waiting)
 {
     cli_line("workspace  %s", st->workspace);
     cli_line("state      %s%s", st->state_dir, st->read_only ? " (read-only here)" : "");
     cli_line("agent      %s", c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
     (void)printf("attributes %llu\n", (unsigned long long)st->attributes);
-    (void)printf("pending    %llu%s\n", (unsigned long long)st->pending,
-                 st->pending > 0 ? " (strata pending)" : "");
+    put_waiting(waiting);
     (void)printf("unseen     %llu%s\n", (unsigned long long)st->unseen,
                  st->unseen > 0 ? " (strata pending --unseen)" : "");
     put_totals(tasks);
@@ -110,21 +135,12 @@ static void status_text(struct cli *c, const strata_status *st, const strata_tas
         cli_note(c, "the index is in use; this answer came from the log");
 }
 
-static int count_by_state(void *counts, const strata_operation *o)
-{
-    ((size_t *)counts)[o->state]++;
-    return 0;
-}
-
 static int cmd_status(struct cli *c)
 {
     strata_status st = {0};
     strata_task_totals tasks = {0};
-    size_t counts[STRATA_OP_IN_DOUBT + 1] = {0};
-    struct waiting_visitors v = {
-        .in_doubt = count_by_state, .to_approve = count_by_state, .arg = counts};
-    int code = waiting_each(c->s, 0, &v);
-    size_t in_doubt = counts[STRATA_OP_IN_DOUBT], approval = counts[STRATA_OP_PROPOSED];
+    json_auto_t *waiting = NULL;
+    int code = out_waiting(c->s, &(struct out_waiting_query){.limit = 1, .brief = true}, &waiting);
     if (code == STRATA_OK)
         code = strata_task_totals_get(c->s, &tasks);
     if (code == STRATA_OK)
@@ -132,14 +148,8 @@ static int cmd_status(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return status_json(c, &st, &tasks, in_doubt, approval);
-    status_text(c, &st, &tasks);
-    if (in_doubt > 0)
-        (void)printf(
-            "in doubt   %zu once-only operations: a person settles them (strata pending)\n",
-            in_doubt);
-    if (approval > 0)
-        (void)printf("to approve %zu once-only operations (strata pending)\n", approval);
+        return status_json(c, &st, &tasks, waiting);
+    status_text(c, &st, &tasks, waiting);
     return 0;
 }
 

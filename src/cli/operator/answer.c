@@ -1,0 +1,57 @@
+/*
+ * answer.c - `--case ID`: runs a command only while that case is open.
+ *
+ * Two answers can both be valid commands: a reopened task can still be cancelled. So answers take
+ * turns, and each one checks its case first. A command without --case takes no turn.
+ */
+#include "cli/operator/cli_operator.h"
+#include "output/waiting.h"
+
+const struct cli_option opt_case = {"--case", 0, "ID",
+                                    "run only if this case of `strata pending` is still open", 0};
+
+#define TURN_WAIT_MS 10000 /* the default of --wait */
+
+int cli_case_gone(struct cli *c, const char *id, int code)
+{
+    json_auto_t *entry = NULL;
+    const char *hint = "nothing was changed; see: strata pending";
+    if (out_case_settled(c->s, id, &entry) != STRATA_OK || entry == NULL)
+        return cli_error(c, code, hint, "%s is not pending; perhaps it is settled already",
+                         cli_shown(id).text);
+    return cli_error(c, code, hint, "%s is not pending; it is settled already: %s (%s)",
+                     cli_shown(id).text, out_json_get(entry, "text"),
+                     cli_age(out_json_get_ms(entry, "time")).text);
+}
+
+static int check_case(struct cli *c, const char *id, int *turn)
+{
+    json_auto_t *open = NULL;
+    int code = strata_answer_turn(c->s, c->wait_ms != 0 ? c->wait_ms : TURN_WAIT_MS, turn);
+    if (code == STRATA_OK)
+        code = out_waiting(c->s, &(struct out_waiting_query){.id = id, .brief = true}, &open);
+#ifdef ST_DEFECT_ANSWERS_AT_ONCE
+    st_fd_close(turn);
+#endif
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    return json_array_size(json_object_get(open, "cases")) > 0
+               ? 0
+               : cli_case_gone(c, id, STRATA_CONFLICT);
+}
+
+int cli_take_turn(struct cli *c, int *turn)
+{
+    if (!cli_given(c, &opt_case))
+        return 0;
+    strata_options options = cli_open_options(c);
+    strata_error error;
+    int code = strata_open(c->dir, &options, &c->s, &error);
+    if (code != STRATA_OK)
+        return cli_fail_with(c, code, &error);
+    int status = check_case(c, cli_value(c, &opt_case), turn);
+    cli_notices(c);
+    strata_close(c->s); /* the command opens its own handle */
+    c->s = NULL;
+    return status;
+}

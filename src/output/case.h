@@ -1,0 +1,61 @@
+/* case.h - one case of waiting.h while it is built. waiting_kinds.c knows what each kind means. */
+#ifndef ST_OUTPUT_CASE_H
+#define ST_OUTPUT_CASE_H
+
+#include "output/waiting.h"
+
+struct out_case {
+    enum out_case_kind kind;
+    json_t *json;        /* the brief members, until the case is described */
+    const char *subject; /* lent by `json` */
+    uint64_t since_ms;
+    json_t *evidence, *answers;
+    json_t *held_up; /* the titles of the tasks, by their ids */
+    size_t held_up_count;
+    bool failed; /* memory ran out; as with st_buf, the caller checks it once */
+};
+
+struct out_cases {
+    strata *s;
+    const struct out_waiting_query *query;
+    struct out_case *list;
+    size_t count, cap;
+};
+
+/* --- waiting_kinds.c: three steps, each more costly. They return a code of strata.h. ----------- */
+
+int out_cases_find(struct out_cases *all);
+int out_case_weigh(strata *s, struct out_case *c); /* fills held_up */
+int out_case_describe(strata *s, struct out_case *c);
+
+/* --- case.c ----------------------------------------------------------------------------------- */
+
+bool out_cases_want(const struct out_cases *all, enum out_case_kind kind);
+/* Adds a case if the query wants it. Takes title and evidence. id NULL: KIND:SUBJECT:TIME. */
+int out_cases_add(struct out_cases *all, enum out_case_kind kind, const char *id,
+                  const char *subject, uint64_t since_ms, json_t *title, json_t *evidence);
+void out_cases_release(struct out_cases *all);
+/* False: the id is not KIND:SUBJECT:TIME. */
+bool out_case_id_split(const char *id, enum out_case_kind *kind,
+                       char subject[STRATA_NAME_SIZE_MAX + 1], uint64_t *since_ms);
+
+/* Takes the value. */
+void out_case_set(struct out_case *c, json_t *object, const char *key, json_t *value);
+/* Adds a text to what people see of the evidence, unless it is empty. */
+void out_case_show(struct out_case *c, const char *label, const char *text);
+
+/* The subject of the case goes between the command and its options. */
+struct out_call {
+    const char *command[3], *options[5];
+};
+struct out_answer {
+    const char *name, *label;
+    struct out_call call;
+    const char *input; /* the question, if the last option stands for what the person types */
+    bool reads_files;  /* that option reads @FILE and `-` */
+    struct out_call undo;
+};
+/* The list ends with a NULL name. */
+void out_case_offer(struct out_case *c, const struct out_answer *answers);
+
+#endif
