@@ -216,6 +216,7 @@ library_sources = files(
 )
 
 program_sources = files(
+  'output/case.c',
   'output/evidence.c',
   'output/json.c',
   'output/once_advice.c',
@@ -227,6 +228,8 @@ program_sources = files(
   'output/timeline.c',
   'output/timeline_entry.c',
   'output/waiting.c',
+  'output/waiting_kinds.c',
+  'output/waiting_text.c',
   'formats/beads.c',
   'formats/beads_export.c',
   'formats/csv_import.c',
@@ -296,6 +299,8 @@ program_sources = files(
   'cli/ledger/cmd_op_steps.c',
   'cli/ledger/cmd_output.c',
   'cli/ledger/cmd_reserve.c',
+  'cli/operator/answer.c',
+  'cli/operator/cmd_await.c',
   'cli/operator/cmd_log.c',
   'cli/operator/cmd_pending.c',
   'cli/operator/cmd_status.c',

@@ -132,6 +132,9 @@ static int help_long(const struct cli_command *command)
     put_examples(command->examples, sizeof(command->examples) / sizeof(command->examples[0]));
     (void)putchar('\n');
     put_usage(command);
+    for (const struct cli_alias *a = cli_aliases; a->alias != NULL; a++)
+        if (strcmp(a->name, command->name) == 0)
+            (void)printf(" also: strata %s\n", a->alias);
     if (command->details != NULL) {
         (void)putchar('\n');
         put_wrapped(command->details, 0);
@@ -160,11 +163,7 @@ static int cmd_help(struct cli *c)
         put_commands(cli_format(c, "%s ", name));
         (void)printf("\nmore: strata help %s COMMAND\n", name);
     } else {
-        command = cli_command_suggest(name);
-        const char *hint = command != NULL
-                               ? cli_format(c, "did you mean: strata help %s", command->name)
-                               : "all commands: strata help --all";
-        return cli_error(c, STRATA_USAGE, hint, "there is no command `%s`", cli_shown(name).text);
+        return cli_refuse_command(c, name);
     }
     return 0;
 }

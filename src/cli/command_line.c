@@ -6,6 +6,7 @@
  * and `append MEMORY.md "- learned this"` work.
  */
 #include "cli/commands.h"
+#include "cli/operator/cli_operator.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +33,8 @@ const struct cli_option *cli_option_find(const struct cli_command *command, cons
 {
     /* The command's own first: `add --agent ann` is about the task. */
     const struct cli_option *own = command != NULL ? find_in(command->options, arg) : NULL;
+    if (own == NULL && command != NULL)
+        own = find_in((const struct cli_option *const[]){&opt_case, NULL}, arg);
     return own != NULL ? own : find_in(cli_global_options, arg);
 }
 
@@ -64,12 +67,26 @@ static const struct cli_option *suggest_option(const struct cli *c, const char *
     return found;
 }
 
+/* If the word is a habit from another program, says what to type instead, and returns true. */
+static bool refuse_habit(struct cli *c, const char *word)
+{
+    const char *typed = c->command != NULL ? cli_format(c, "%s %s", c->command->name, word) : word;
+    const char *meant = cli_habit(typed);
+    if (takes(c->command, &opt_limit) && word[0] == '-' && word[1] >= '0' && word[1] <= '9')
+        meant = cli_format(c, "%s --limit %s", c->command->name, word + 1);
+    if (meant != NULL)
+        cli_usage(c, "there is no `%s`; did you mean `strata %s`?", cli_shown(typed).text, meant);
+    return meant != NULL;
+}
+
 static int refuse_option(struct cli *c, const char *arg)
 {
     const char *name = cli_format(c, "%.*s", (int)strcspn(arg, arg[1] == '-' ? "=" : ""), arg);
     const struct cli_option *meant = suggest_option(c, name);
     struct cli_words shown = cli_shown(name);
 
+    if (refuse_habit(c, name))
+        return c->status;
     if (meant != NULL && strcmp(meant->name, name) == 0)
         return cli_usage(c, "put %s after the command", shown.text);
     if (meant != NULL)
@@ -114,20 +131,10 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
     return 0;
 }
 
-static int refuse_command(struct cli *c, const char *name)
-{
-    const struct cli_command *command = cli_command_suggest(name);
-    const char *hint = "all commands: strata help --all";
-
-    if (command != NULL)
-        hint = cli_format(c, "did you mean `strata %s`? See: strata help", command->name);
-    return cli_refuse(c, STRATA_USAGE, hint, "there is no command `%s`", cli_shown(name).text);
-}
-
 /* Takes a word of the command. *word has the group's name until the command is known. */
 static int take_word(struct cli *c, char **word, char *arg)
 {
-    if (*word == NULL && cli_group_known(arg)) {
+    if (*word == NULL && (cli_group_known(arg) || cli_begins_with_noun(arg))) {
         *word = arg;
         return 0;
     }
@@ -138,7 +145,7 @@ static int take_word(struct cli *c, char **word, char *arg)
         c->command = cli_command_find(*word);
         c->args[c->arg_count++] = arg;
     }
-    return c->command != NULL ? 0 : refuse_command(c, name);
+    return c->command != NULL ? 0 : cli_refuse_command(c, name);
 }
 
 /* Where a text goes with a command whose arguments have none; NULL: it takes none. */
@@ -155,7 +162,10 @@ static const char *text_option(const struct cli_command *command)
 static int check_count(struct cli *c)
 {
     const struct cli_command *command = c->command;
+    bool fits = c->arg_count >= command->args_min && c->arg_count <= command->args_max;
 
+    if (!fits && c->arg_count > 0 && refuse_habit(c, c->args[0]))
+        return c->status;
     if (c->arg_count < command->args_min)
         return cli_usage(c, "%s needs %s%s", command->name, c->arg_count == 0 ? "" : "all of ",
                          command->arguments);

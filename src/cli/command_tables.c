@@ -36,6 +36,7 @@ extern const struct cli_command cli_completion_commands[];
 extern const struct cli_command cli_help_commands[];
 extern const struct cli_command cli_output_commands[];
 extern const struct cli_command cli_plan_commands[];
+extern const struct cli_command cli_await_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -74,6 +75,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_help_commands,
     cli_output_commands,
     cli_plan_commands,
+    cli_await_commands,
     NULL,
 };
 /* clang-format on */

@@ -1,8 +1,7 @@
-/* commands.c - finds a command by its name or alias, and suggests one for a wrong name. */
+/* commands.c - finds a command by its name or alias. */
 #include "cli/commands.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 const struct cli_example cli_statuses[] = {
     {"0", "done"},
@@ -23,7 +22,7 @@ const struct cli_example cli_environment[] = {
     {"STRATA_INCARNATION", "the number that `strata agent register` printed"},
     {"STRATA_DIR", "use the workspace of this directory, like --dir"},
     {"STRATA_STATE_DIR", "the state directory, like --state-dir"},
-    {"NO_COLOR", "has no effect: no colors are printed"},
+    {"NO_COLOR", "`strata top` uses no colors; other commands never do"},
     {NULL, NULL},
 };
 
@@ -44,10 +43,7 @@ const struct cli_example cli_introduction[] = {
     {NULL, NULL},
 };
 
-/* Words people use for the same thing. The right side is a command of the table. */
-static const struct {
-    const char *alias, *name;
-} aliases[] = {
+const struct cli_alias cli_aliases[] = {
     {"fact rm", "fact remove"},
     {"fact ls", "fact list"},
     {"fact show", "fact list"},
@@ -68,19 +64,25 @@ static const struct {
     {"close", "done"},
     {"tasks", "list"},
     {"message", "send"},
-};
-
-/* Words from other programs and the MCP tools. They are only suggested, never run. */
-static const struct {
-    const char *word, *name;
-} meant[] = {
-    {"new", "add"},         {"task", "list"},         {"todo", "list"},
-    {"blocked", "list"},    {"complete", "done"},     {"finish", "done"},
-    {"start", "claim"},     {"take", "next"},         {"edit", "update"},
-    {"reopen", "update"},   {"remember", "fact set"}, {"memory", "fact list"},
-    {"read", "inbox"},      {"messages", "inbox"},    {"fact_search", "search"},
-    {"once_begin", "once"}, {"once_report", "once"},  {"unlock", "lock release"},
-    {"undo", "history"},    {"whoami", "status"},
+    {"edit", "update"},
+    {"start", "claim"},
+    {"retry", "reopen"},
+    {"ls", "list"},
+    {"get", "fact get"},
+    {"set", "fact set"},
+    {"unset", "fact unset"},
+    {"logs", "log"},
+    {"ps", "agent list"},
+    {"who", "agent list"},
+    {"op ls", "op list"},
+    {"ops", "op list"},
+    {"locks", "lock list"},
+    {"view ls", "view list"},
+    {"dep rm", "dep remove"},
+    {"task view", "show"},
+    {"task get", "show"},
+    {"issue view", "show"},
+    {NULL, NULL},
 };
 
 bool cli_command_next(struct cli_command_cursor *at)
@@ -101,13 +103,30 @@ static const struct cli_command *find_exact(const char *name)
     return NULL;
 }
 
-const struct cli_command *cli_command_find(const char *name)
+static const struct cli_command *find_with_aliases(const char *name)
 {
     const struct cli_command *command = find_exact(name);
-    for (size_t i = 0; command == NULL && i < sizeof(aliases) / sizeof(aliases[0]); i++)
-        if (strcmp(aliases[i].alias, name) == 0)
-            command = find_exact(aliases[i].name);
+    for (const struct cli_alias *a = cli_aliases; command == NULL && a->alias != NULL; a++)
+        if (strcmp(a->alias, name) == 0)
+            command = find_exact(a->name);
     return command;
+}
+
+bool cli_begins_with_noun(const char *name)
+{
+    struct st_str word = {name, strcspn(name, " ")};
+    return st_str_equal(word, ST_STR("task")) || st_str_equal(word, ST_STR("issue"));
+}
+
+const struct cli_command *cli_command_find(const char *name)
+{
+    const struct cli_command *command = find_with_aliases(name);
+    const char *verb = strchr(name, ' ');
+    if (command != NULL || verb == NULL || !cli_begins_with_noun(name))
+        return command;
+    command = find_with_aliases(verb + 1);
+    /* `task set` is not `fact set`. */
+    return command != NULL && strchr(command->name, ' ') == NULL ? command : NULL;
 }
 
 bool cli_group_known(const char *word)
@@ -117,60 +136,4 @@ bool cli_group_known(const char *word)
         if (strncmp(at.command->name, word, n) == 0 && at.command->name[n] == ' ')
             return true;
     return false;
-}
-
-#define DISTANCE_SIZE_MAX 64
-
-unsigned cli_edit_distance(const char *a, const char *b)
-{
-    size_t n = strnlen(a, DISTANCE_SIZE_MAX), m = strnlen(b, DISTANCE_SIZE_MAX);
-    unsigned d[DISTANCE_SIZE_MAX + 1][DISTANCE_SIZE_MAX + 1]; /* by the lengths of the prefixes */
-
-    for (size_t j = 0; j <= m; j++)
-        d[0][j] = (unsigned)j;
-    for (size_t i = 1; i <= n; i++) {
-        d[i][0] = (unsigned)i;
-        for (size_t j = 1; j <= m; j++) {
-            unsigned changed = d[i - 1][j - 1] + (a[i - 1] != b[j - 1]);
-            d[i][j] = MIN(changed, MIN(d[i - 1][j], d[i][j - 1]) + 1);
-            bool swapped = i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1];
-            if (swapped)
-                d[i][j] = MIN(d[i][j], d[i - 2][j - 2] + 1);
-        }
-    }
-    return d[n][m];
-}
-
-/* Near enough to be meant: one letter in three may be wrong. */
-static bool near(const char *a, const char *b, unsigned *best)
-{
-    unsigned distance = cli_edit_distance(a, b);
-    if (distance >= *best || distance * 3 > strlen(b) + 1)
-        return false;
-    *best = distance;
-    return true;
-}
-
-const struct cli_command *cli_command_suggest(const char *name)
-{
-    const struct cli_command *found = NULL;
-    unsigned best = DISTANCE_SIZE_MAX;
-
-    for (size_t i = 0; i < sizeof(meant) / sizeof(meant[0]); i++)
-        if (strcmp(meant[i].word, name) == 0)
-            return find_exact(meant[i].name);
-    for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
-        const struct cli_command *command = at.command;
-        const char *verb = strchr(command->name, ' ');
-        if (cli_has(command, CLI_HIDDEN))
-            continue;
-        if (near(name, command->name, &best) || (verb != NULL && near(name, verb + 1, &best)))
-            found = command;
-    }
-    for (size_t i = 0; i < sizeof(aliases) / sizeof(aliases[0]); i++) {
-        const char *verb = strchr(aliases[i].alias, ' ');
-        if (near(name, aliases[i].alias, &best) || (verb != NULL && near(name, verb + 1, &best)))
-            found = find_exact(aliases[i].name);
-    }
-    return found;
 }

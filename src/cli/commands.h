@@ -24,12 +24,24 @@ extern const struct cli_example cli_environment[];
 extern const struct cli_example cli_introduction[]; /* examples of the whole program */
 extern const char cli_description[];
 
+/* Other names that run a command; they end with NULL. */
+extern const struct cli_alias {
+    const char *alias, *name;
+} cli_aliases[];
+
+/* People put "task" or "issue" before the commands for tasks, which have no group. */
+bool cli_begins_with_noun(const char *name);
 /* The command of that name or alias ("fact set", "fact rm"), or NULL. */
 const struct cli_command *cli_command_find(const char *name);
 /* Whether some commands are called "<word> ...". */
 bool cli_group_known(const char *word);
-/* The command most probably meant, or NULL when nothing is near. */
-const struct cli_command *cli_command_suggest(const char *name);
+
+/* --- suggestions.c ---------------------------------------------------------------------------- */
+
+/* What to type in place of a known habit ("log --author"), or NULL. */
+const char *cli_habit(const char *typed);
+/* Reports an unknown command, with the one that was most probably meant. */
+int cli_refuse_command(struct cli *c, const char *name);
 /* Letters to change, insert, delete or swap to get from a to b (at most 64 bytes of each). */
 unsigned cli_edit_distance(const char *a, const char *b);
 

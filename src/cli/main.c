@@ -6,6 +6,7 @@
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
 #include "cli/commands.h"
+#include "cli/operator/cli_operator.h"
 #include "cli/version.h"
 
 #include <errno.h>
@@ -25,7 +26,10 @@ static int run(struct cli *c)
     }
     c->arrays = json_array();
     c->list = cli_array(c);
-    int status = cli_has(c->command, CLI_OPENS) ? cli_open(c) : 0;
+    ST_AUTO(st_fd_close) int turn = -1;
+    int status = cli_take_turn(c, &turn);
+    if (status == 0 && cli_has(c->command, CLI_OPENS))
+        status = cli_open(c);
     return status == 0 ? c->command->run(c) : status;
 }
 

@@ -15,7 +15,8 @@
 #define ENTER "\033[?1049h\033[?25l\033[?7l\033[?2004h"
 #define LEAVE "\033[0m\033[?2004l\033[?7h\033[?25h\033[?1049l"
 
-static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGABRT, SIGSEGV, SIGTSTP, SIGWINCH};
+static const int signals[] = {SIGINT,  SIGTERM, SIGHUP,  SIGQUIT,
+                              SIGABRT, SIGSEGV, SIGTSTP, SIGWINCH};
 #define SIGNAL_COUNT (sizeof signals / sizeof signals[0])
 
 static struct sigaction earlier[SIGNAL_COUNT];
@@ -68,7 +69,7 @@ void st_terminal_leave(void)
         sigaction(signals[i], &earlier[i], NULL);
 }
 
-void st_terminal_size(int *rows, int *columns)
+void st_terminal_size(size_t *rows, size_t *columns)
 {
     struct winsize size = {0};
     (void)ioctl(STDOUT_FILENO, TIOCGWINSZ, &size);

@@ -8,7 +8,7 @@
  * st_terminal_leave(), by each signal that ends the process, and while the process is suspended. */
 bool st_terminal_enter(void);
 void st_terminal_leave(void);
-void st_terminal_size(int *rows, int *columns);
+void st_terminal_size(size_t *rows, size_t *columns);
 
 enum { ST_TERMINAL_IDLE = -1, ST_TERMINAL_REDRAW = -2, ST_TERMINAL_GONE = -3 };
 /* Waits at most `ms` for a byte. REDRAW: the size has changed, or the process has resumed. */

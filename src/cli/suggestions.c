@@ -1,0 +1,143 @@
+/* suggestions.c - what a person probably meant by a wrong command. A suggestion is never run. */
+#include "cli/commands.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+/* Habits from other programs and the MCP tools: commands, or a command and its next word or option. */
+/* clang-format off */
+static const struct {
+    const char *typed, *meant;
+} habits[] = {
+    {"new", "add"},
+    {"add --title", "add TITLE"},
+    {"add -t|add --type|add -l|add --label", "add TITLE --channel NAME"},
+    {"add -d|add --description|add -b|add --body", "add TITLE --data TEXT"},
+    {"add -a|add --assignee", "add TITLE --for NAME"},
+    {"add --deps|add --depends-on", "add TITLE --after N"},
+    {"epic create|epic add", "add TITLE --group"},
+    {"task|issue|todo|epic", "list"},
+    {"all|list -a|list -s|list --status|list --state", "list --all"},
+    {"list --assignee", "list --for NAME"},
+    {"list -L", "list --limit N"},
+    {"view|inspect|describe|comments|dep tree|dep list", "show N"},
+    {"update -s|update --status", "update N --state WORD"},
+    {"update -a|update --assignee", "update N --for NAME"},
+    {"label|tag", "update N --channel NAME"},
+    {"defer|snooze", "update N --not-before T"},
+    {"comment -b|comment --body|comment -m|note", "comment N TEXT"},
+    {"take", "next"},
+    {"checkout|switch|update --claim", "claim N"},
+    {"stash|save", "checkpoint N --data TEXT"},
+    {"stop|unclaim", "release N"},
+    {"complete|finish|commit", "done"},
+    {"done -m|done -r|done --reason|done --comment", "done N --result TEXT"},
+    {"rm|delete|remove|kill", "cancel N"},
+    {"restart|rerun", "reopen N"},
+    {"review", "list --review"},
+    {"remember", "fact set"},
+    {"memory", "fact list"},
+    {"grep|find|fact_search", "search WORDS"},
+    {"blame|undo", "history ENTITY"},
+    {"read|messages|mail", "inbox"},
+    {"broadcast", "send --all TEXT"},
+    {"run|exec|once_begin|once_report", "once"},
+    {"lock ls", "lock list"},
+    {"diff|events|activity|timeline|log --oneline", "log --all"},
+    {"log --author", "log --by NAME"},
+    {"stats|info|status -s|status --short", "status"},
+    {"auth", "whoami"},
+    {"browse|web|ui|dashboard", "serve --open"},
+    {"pull|push|fetch", "sync"},
+    {"clone|install|setup", "init"},
+    {"onboard", "prime"},
+    {"check|clean|fsck", "doctor"},
+    {"quickstart|man", "help"},
+    {"version|-v", "--version"},
+};
+/* clang-format on */
+
+const char *cli_habit(const char *typed)
+{
+    for (size_t i = 0; i < sizeof habits / sizeof habits[0]; i++) {
+        for (const char *p = habits[i].typed; *p != '\0'; p += *p == '|') {
+            struct st_str one = {p, strcspn(p, "|")};
+            if (st_str_equal(one, st_str_of(typed)))
+                return habits[i].meant;
+            p += one.n;
+        }
+    }
+    return NULL;
+}
+
+#define DISTANCE_SIZE_MAX 64
+
+unsigned cli_edit_distance(const char *a, const char *b)
+{
+    size_t n = strnlen(a, DISTANCE_SIZE_MAX), m = strnlen(b, DISTANCE_SIZE_MAX);
+    unsigned d[DISTANCE_SIZE_MAX + 1][DISTANCE_SIZE_MAX + 1]; /* by the lengths of the prefixes */
+
+    for (size_t j = 0; j <= m; j++)
+        d[0][j] = (unsigned)j;
+    for (size_t i = 1; i <= n; i++) {
+        d[i][0] = (unsigned)i;
+        for (size_t j = 1; j <= m; j++) {
+            unsigned changed = d[i - 1][j - 1] + (a[i - 1] != b[j - 1]);
+            d[i][j] = MIN(changed, MIN(d[i - 1][j], d[i][j - 1]) + 1);
+            bool swapped = i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1];
+            if (swapped)
+                d[i][j] = MIN(d[i][j], d[i - 2][j - 2] + 1);
+        }
+    }
+    return d[n][m];
+}
+
+struct nearest {
+    const char *typed, *found;
+    unsigned cost;
+};
+
+/* One letter in three may be wrong, and three letters may begin a longer word. At the same
+ * distance, a command's own name wins over its other spellings. */
+static void compare(struct nearest *n, const char *spelling, const char *command)
+{
+    size_t size = strlen(n->typed);
+    bool begins = size >= 3 && size < strlen(spelling) && strncmp(n->typed, spelling, size) == 0;
+    unsigned distance = begins ? 1 : cli_edit_distance(n->typed, spelling);
+    unsigned cost = 2 * distance + (spelling != command);
+    if (cost < n->cost && distance * 3 <= strlen(spelling) + 1)
+        *n = (struct nearest){n->typed, command, cost};
+}
+
+static const char *suggest(const char *name)
+{
+    struct nearest n = {name, NULL, 6}; /* at most two wrong letters */
+    char first[DISTANCE_SIZE_MAX];
+    if (cli_habit(name) != NULL)
+        return cli_habit(name);
+    for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
+        const char *command = at.command->name, *verb = strchr(command, ' ');
+        if (cli_has(at.command, CLI_HIDDEN))
+            continue;
+        compare(&n, command, command);
+        if (verb != NULL)
+            compare(&n, verb + 1, command);
+    }
+    (void)snprintf(first, sizeof first, "%.*s", (int)strcspn(name, " "), name);
+    if (n.found == NULL && cli_habit(first) != NULL)
+        return cli_habit(first);
+    for (const struct cli_alias *a = cli_aliases; a->alias != NULL; a++)
+        compare(&n, a->alias, a->name);
+    return n.found;
+}
+
+int cli_refuse_command(struct cli *c, const char *name)
+{
+    const char *meant = suggest(name), *hint = "all commands: strata help --all";
+    const char *group = cli_format(c, "%.*s", (int)strcspn(name, " "), name);
+    if (meant != NULL)
+        hint = cli_format(c, "did you mean `strata %s`? See: strata help", meant);
+    else if (cli_group_known(group))
+        hint = cli_format(c, "see: strata help %s", group);
+    return cli_refuse(c, STRATA_USAGE, hint, "there is no command `%s`", cli_shown(name).text);
+}
