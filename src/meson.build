@@ -324,6 +324,7 @@ program_sources = files(
   'cli/commands.c',
   'cli/main.c',
   'cli/man.c',
+  'cli/suggestions.c',
   'cli/version.c',
 )
 

@@ -151,10 +151,25 @@ static const struct verb *take_verb(struct task_events *t, const strata_event *e
     return NULL;
 }
 
+/* The value is "AGENT\nWHY\n...". If that agent gave the task back, the ledger tells it. */
+static void put_left(struct task_events *t, const strata_event *e)
+{
+    struct st_str rest = {e->value, e->value_size}, agent = st_take_until(&rest, '\n');
+    if (agent.n == 0 || st_str_equal(agent, st_str_of(e->agent)))
+        return;
+    (void)snprintf(t->holder, sizeof t->holder, "%.*s", (int)agent.n, agent.p);
+    t->action = "taken away";
+    st_buf_add_str(&t->detail, agent);
+    st_buf_add_text(&t->detail, " held it; ");
+    st_buf_add_str(&t->detail, st_take_until(&rest, '\n'));
+}
+
 static void put_detail(struct task_events *t, const strata_event *e)
 {
     const struct verb *v = take_verb(t, e);
-    if (v != NULL && v->detail == WITH_VALUE) {
+    if (strcmp(e->attribute, "left") == 0) {
+        put_left(t, e);
+    } else if (v != NULL && v->detail == WITH_VALUE) {
         st_buf_add_text(&t->detail, t->detail.n > 0 ? ", " : "");
         st_buf_add_text(&t->detail, out_excerpt(e->value).text);
     } else if (v != NULL ? v->detail == WITH_PHRASE : e->kind != STRATA_UNSET || !e->first) {
@@ -168,14 +183,14 @@ bool task_events_add(struct task_events *t, const strata_event *e)
 {
     if (t->record[0] == '\0') {
         st_buf_init(&t->text, st_alloc_libc());
-st_buf_init(&t->detail, st_alloc_libc());
+        st_buf_init(&t->detail, st_alloc_libc());
         (void)snprintf(t->record, sizeof(t->record), "%.*s", (int)strcspn(e->id, "."), e->id);
         (void)snprintf(t->entity, sizeof(t->entity), "%s", e->entity);
         (void)snprintf(t->agent, sizeof(t->agent), "%s", e->agent);
         (void)snprintf(t->replica, sizeof(t->replica), "%s", e->replica);
     }
     put_phrase(&t->text, e);
-put_detail(t, e);
+    put_detail(t, e);
     t->last = *e;
     return !t->text.failed && !t->detail.failed;
 }
@@ -183,6 +198,6 @@ put_detail(t, e);
 void task_events_end(struct task_events *t)
 {
     free(t->text.p);
-free(t->detail.p);
+    free(t->detail.p);
     *t = (struct task_events){0};
 }

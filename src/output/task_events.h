@@ -18,6 +18,7 @@ struct task_events {
     const char *action;
     struct st_buf detail;
     bool is_message;
+    char holder[80]; /* the agent that lost the task to this command */
 };
 
 bool task_events_is(const strata_event *e);

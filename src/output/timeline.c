@@ -40,7 +40,8 @@ struct timeline {
     struct source sources[SOURCES];
     struct task_events task;
     char task_id[STRATA_TASK_SIZE]; /* of the query, in its usual spelling */
-    char own[80]; /* how the ids of this copy's records begin */
+    json_t *task_keys;              /* its operations, as the names of members */
+    char own[80];                   /* how the ids of this copy's records begin */
 };
 
 static bool has(const json_t *entry, const char *member, const char *wanted)
@@ -76,7 +77,8 @@ static void end_source(struct source *from)
 static int push_event(struct timeline *t, const strata_event *e, json_t *entry)
 {
     bool own = strncmp(e->id, t->own, strlen(t->own)) == 0;
-    return push(&t->sources[RECORDS], (struct item){entry, e->cursor, e->time_ms, own ? e->time_ms : 0});
+    return push(&t->sources[RECORDS],
+                (struct item){entry, e->cursor, e->time_ms, own ? e->time_ms : 0});
 }
 
 static int end_task(struct timeline *t)
@@ -191,12 +193,20 @@ static bool touches(const json_t *entry, const char *wanted)
                                st_glob_match(st_str_of(file), st_str_of(wanted)));
 }
 
-static bool fits(const struct out_timeline_query *q, const struct item *item)
+static bool is_of_task(const struct timeline *t, const json_t *entry)
 {
+    return has(entry, "task", t->q->task) ||
+           (has(entry, "kind", "operation") &&
+            json_object_get(t->task_keys, out_json_get(entry, "key")) != NULL);
+}
+
+static bool fits(const struct timeline *t, const struct item *item)
+{
+    const struct out_timeline_query *q = t->q;
     const json_t *e = item->entry;
     return !json_is_null(e) && item->time_ms >= q->since_ms &&
            (q->until_ms == 0 || item->time_ms <= q->until_ms) && has(e, "agent", q->by) &&
-           has(e, "task", q->task) && has(e, "key", q->key) && has(e, "kind", q->kind) &&
+           is_of_task(t, e) && has(e, "key", q->key) && has(e, "kind", q->kind) &&
            (q->file == NULL || touches(e, q->file));
 }
 
@@ -234,9 +244,10 @@ static int collect(struct timeline *t, json_t *page, bool *more)
         *more = full || (q->scan_max != 0 && passed >= q->scan_max);
         if (*more)
             return STRATA_OK;
-        for (uint64_t place = place_of(from); from->count > 0 && place_of(from) == place; pop(from)) {
+        for (uint64_t place = place_of(from); from->count > 0 && place_of(from) == place;
+             pop(from)) {
             const struct item *item = &from->items[from->count - 1];
-            if (fits(q, item) && json_array_append(page, item->entry) != 0)
+            if (fits(t, item) && json_array_append(page, item->entry) != 0)
                 return STRATA_NO_MEMORY;
             at_origin = q->task != NULL && has(item->entry, "task", q->task) &&
                         has(item->entry, "action", "added");
@@ -282,7 +293,8 @@ static int note_own(void *arg, const strata_event *e)
 
 static int begin(struct timeline *t)
 {
-    uint64_t before[SOURCES] = {UINT64_MAX, UINT64_MAX}, after[SOURCES] = {0}, end[SOURCES] = {0}, next;
+    uint64_t before[SOURCES] = {UINT64_MAX, UINT64_MAX}, after[SOURCES] = {0}, end[SOURCES] = {0},
+             next;
     strata_coordinator ledger = {0};
     if (!parse_cursor(t->q->before, before) || !parse_cursor(t->q->after, after))
         return STRATA_USAGE;
@@ -297,14 +309,22 @@ static int begin(struct timeline *t)
     return code;
 }
 
+static int note_key(void *keys, const strata_operation *o)
+{
+    return json_object_set_new(keys, o->key, json_true()) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
 static int find_task(struct timeline *t, const char **id)
 {
     strata_task task;
     int code = strata_task_get(t->s, *id, &task);
-    if (code == STRATA_OK)
-        (void)snprintf(t->task_id, sizeof t->task_id, "%s", task.id);
+    if (code != STRATA_OK)
+        return code;
+    (void)snprintf(t->task_id, sizeof t->task_id, "%s", task.id);
     *id = t->task_id;
-    return code;
+    t->task_keys = json_object();
+    code = strata_op_each_of_task(t->s, *id, note_key, t->task_keys);
+    return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
 }
 
 static json_t *reversed(const json_t *list)
@@ -317,18 +337,19 @@ static json_t *reversed(const json_t *list)
 
 int out_timeline(strata *s, const struct out_timeline_query *query, json_t **out)
 {
-struct out_timeline_query q = *query;
+    struct out_timeline_query q = *query;
     struct timeline t = {.s = s, .q = &q};
     bool more = false;
     int code = q.task != NULL ? find_task(&t, &q.task) : STRATA_OK;
-if (code == STRATA_OK)
-code = begin(&t);
+    if (code == STRATA_OK)
+        code = begin(&t);
     json_auto_t *page = json_array(), *next = cursor_of(&t);
     if (code == STRATA_OK)
         code = collect(&t, page, &more);
     *out = code != STRATA_OK ? NULL
-               : json_pack("{s:o,s:b,s:o,s:O}", "entries", reversed(page), "more", more, "older",
-                           cursor_of(&t), "next", next);
+                             : json_pack("{s:o,s:b,s:o,s:O}", "entries", reversed(page), "more",
+                                         more, "older", cursor_of(&t), "next", next);
+    json_decref(t.task_keys);
     task_events_end(&t.task);
     for (int i = 0; i < SOURCES; i++) {
         end_source(&t.sources[i]);

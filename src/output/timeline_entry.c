@@ -2,6 +2,7 @@
 #include "output/timeline_entry.h"
 
 #include "output/text.h"
+#include "output/waiting.h"
 
 #include <inttypes.h>
 
@@ -9,6 +10,7 @@ struct sentence {
     const char *kind, *name, *action, *detail;
     const char *member; /* the member of the entry that gets the name; NULL: none */
     const char *id, *agent, *replica;
+    const char *holder; /* the agent whose work it concerns; NULL: none */
     uint64_t time_ms;
     bool passive; /* it happened by itself; the agent only noticed it */
 };
@@ -16,12 +18,14 @@ struct sentence {
 static json_t *entry_of(struct sentence x)
 {
     const char *agent = x.passive ? "" : x.agent;
-    json_t *text =
-        out_json_line("%s %s%s%s%s%s%s%s", x.kind, x.name, x.name[0] != '\0' ? " " : "", x.action,
-                      agent[0] != '\0' ? " by " : "", agent, x.detail[0] != '\0' ? ": " : "", x.detail);
+    json_t *text = out_json_line("%s %s%s%s%s%s%s%s", x.kind, x.name, x.name[0] != '\0' ? " " : "",
+                                 x.action, agent[0] != '\0' ? " by " : "", agent,
+                                 x.detail[0] != '\0' ? ": " : "", x.detail);
     json_t *entry = json_pack("{s:s,s:o,s:s,s:s,s:s,s:s,s:o}", "id", x.id, "time",
                               out_json_time(x.time_ms), "kind", x.kind, "action", x.action, "agent",
                               agent, "replica", x.replica, "text", text);
+    if (x.holder != NULL && x.holder[0] != '\0')
+        entry = out_json_set(entry, "holder", json_string(x.holder));
     return x.member != NULL ? out_json_set(entry, x.member, json_string(x.name)) : entry;
 }
 
@@ -43,8 +47,14 @@ json_t *out_entry_of_event(const strata_event *e)
         return json_null();
     char name[2 * STRATA_NAME_SIZE_MAX + 2];
     struct out_excerpt detail = out_excerpt(e->changes != NULL ? e->changes : e->value);
-    struct sentence x = {event_words[e->kind].kind, name, event_words[e->kind].action, detail.text,
-        .id = e->id, .agent = e->agent, .replica = e->replica, .time_ms = e->time_ms};
+    struct sentence x = {event_words[e->kind].kind,
+                         name,
+                         event_words[e->kind].action,
+                         detail.text,
+                         .id = e->id,
+                         .agent = e->agent,
+                         .replica = e->replica,
+                         .time_ms = e->time_ms};
     (void)snprintf(name, sizeof name, "%s%s%s", e->entity, e->attribute[0] != '\0' ? " " : "",
                    e->attribute);
     if (e->kind == STRATA_COUNT) {
@@ -52,6 +62,11 @@ json_t *out_entry_of_event(const strata_event *e)
     } else if (e->kind == STRATA_SEEN) {
         x.name = e->replica;
         x.detail = "it received records";
+    } else if (e->kind == STRATA_SET && strcmp(e->entity, OUT_AWAITED) == 0) {
+        x.kind = "agent";
+        x.name = x.holder = e->attribute;
+        x.action = "awaited";
+        (void)snprintf(detail.text, sizeof detail.text, "until %.24s", e->value);
     } else if (strata_entity_kind(e->entity) == STRATA_ENTITY_DOCUMENT) {
         x.kind = x.member = "file";
         x.name = strchr(e->entity, ':') + 1;
@@ -64,14 +79,15 @@ json_t *out_entry_of_event(const strata_event *e)
 
 json_t *out_entry_of_task(const struct task_events *t)
 {
-    if (t->text.n == 0)
+    if (t->action == NULL && t->detail.n == 0)
         return json_null();
     json_auto_t *detail = out_json_text(t->detail.n > 0 ? t->detail.p : "", t->detail.n);
     if (detail == NULL)
         return NULL;
     const char *kind = t->is_message ? "message" : "task";
-    return entry_of((struct sentence){kind, t->entity + 1, t->action != NULL ? t->action : "changed",
-        json_string_value(detail), .member = kind, .id = t->last.id, .agent = t->agent,
+    return entry_of((struct sentence){
+        kind, t->entity + 1, t->action != NULL ? t->action : "changed", json_string_value(detail),
+        .member = kind, .holder = t->holder, .id = t->last.id, .agent = t->agent,
         .replica = t->replica, .time_ms = t->last.time_ms});
 }
 

@@ -92,7 +92,7 @@ static const char *const endings[OUT_CASE_KINDS][6] = {
     [OUT_APPROVAL] = {"approved", "rejected", "expired"},
     [OUT_FAILED] = {"reopened", "cancelled"},
     [OUT_REVIEW] = {"accepted", "rejected", "cancelled", "failed", "reopened"},
-    [OUT_SILENT] = {"awaited", "left"},
+    [OUT_SILENT] = {"awaited", "taken away"},
 };
 
 static bool ends_case(const json_t *entry, enum out_case_kind kind, const char *subject)
