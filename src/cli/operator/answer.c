@@ -44,6 +44,8 @@ int cli_take_turn(struct cli *c, int *turn)
 {
     if (!cli_given(c, &opt_case))
         return 0;
+    if (c->s != NULL)
+        return check_case(c, cli_value(c, &opt_case), turn);
     strata_options options = cli_open_options(c);
     strata_error error;
     int code = strata_open(c->dir, &options, &c->s, &error);
