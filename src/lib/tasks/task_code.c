@@ -108,11 +108,11 @@ static int check_not_over(strata *s, void *arg)
                                                                                      : code;
 }
 
-int st_task_record_commit(strata *s, const char *entity, const char *revision)
+int st_task_record_commit(strata *s, const char *entity, const char *dir, const char *revision)
 {
     struct git_tree t;
     char text[sizeof t.head + sizeof t.branch];
-    bool in_git = tree_open(s->dir, &t);
+    bool in_git = tree_open(dir, &t);
     if (revision == NULL && in_git)
         read_head(&t);
     if (revision == NULL && t.head[0] == '\0')
@@ -251,28 +251,38 @@ static void drop_present(struct git_tree *t, strata_task_details *d)
 
 /* A record names the tree, and a repository's configuration can run programs. So git looks only at
  * the work trees of our own repository. */
-static void list_uncommitted(strata *s, const struct git_tree *ours, strata_task_details *d)
+bool st_task_tree_is_ours(const strata *s, const char *dir)
+{
+    char theirs[ST_PATH_SIZE], ours[ST_PATH_SIZE];
+#ifdef ST_DEFECT_FOREIGN_TREE_READ
+    return true;
+#endif
+    return dir[0] == '/' && s->dir != NULL && st_find_repository(dir, theirs) &&
+           st_find_repository(s->dir, ours) && st_is_same_file(theirs, ours);
+}
+
+const char *st_task_uncommitted(strata *s, const char *dir)
 {
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
     const char *const args[] = {"status", "--porcelain", "--ignore-submodules=dirty", NULL};
     struct st_git_call call = {.args = args, .out = &out};
+    char real[ST_PATH_SIZE];
     struct git_tree t;
-    if (!tree_open(d->left_tree, &t) || !st_is_directory(d->left_tree) ||
-        !st_is_same_file(t.common, ours->common) || st_git_must(&t.git, &call) != ST_OK)
-        return;
+    if (dir[0] != '/' || !st_real_path(dir, real) || !tree_open(real, &t) ||
+        !st_task_tree_is_ours(s, t.root) || st_git_must(&t.git, &call) != ST_OK)
+        return "";
     struct st_str rest = st_buf_str(&out);
     for (int i = 0; i < STRATA_DETAILS_LISTED_MAX; i++)
         (void)st_take_until(&rest, '\n');
     const char *lines = st_arena_text(&s->arena, (struct st_str){out.p, out.n - rest.n});
-    d->uncommitted = lines != NULL ? lines : "";
+    return lines != NULL ? lines : "";
 }
 
 void st_task_ask_git(strata *s, strata_task_details *d)
 {
     struct git_tree t;
-    if ((d->missing_count == 0 && d->left_tree[0] == '\0') || !tree_open(s->dir, &t))
-        return;
-    drop_present(&t, d);
+    if (d->missing_count > 0 && tree_open(s->dir, &t))
+        drop_present(&t, d);
     if (!d->task.finished)
-        list_uncommitted(s, &t, d);
+        d->uncommitted = st_task_uncommitted(s, d->left_tree);
 }

@@ -37,7 +37,8 @@ static int record_commit(strata *s, const struct st_claim_end *end, const strata
         (asked->token != 0 && st_claims_look(s, end->name, &c) == STRATA_OK &&
          (c.token != end->token || c.outcome != ST_CLAIM_NONE) && st_ledger_here(s->ledger)))
         return STRATA_OK;
-    return st_task_record_commit(s, end->name, ST_HAS(asked, commit) ? asked->commit : NULL);
+    return st_task_record_commit(s, end->name, s->dir,
+                                 ST_HAS(asked, commit) ? asked->commit : NULL);
 }
 
 static int finish_claimed(strata *s, struct st_claim_end *end, const strata_task_end *asked,

@@ -83,8 +83,11 @@ int st_task_leave(strata *s, const char *entity, const char *agent, const char *
     st_buf_printf(&text, "%s\n%s\n%s", agent, why != NULL ? why : "given back", known ? tree : "");
     size_t before_paths = text.n;
     int code = st_task_release_paths(s, entity, agent, &text);
-    bool leaves_work = text.n > before_paths || (known && st_find_repository(tree, dir));
-    if (code != STRATA_OK || (why == NULL && !leaves_work))
+    if (code == STRATA_OK && known && st_task_tree_is_ours(s, tree))
+        code = st_task_record_commit(s, entity, tree, NULL);
+    bool noted =
+        why != NULL || text.n > before_paths || (known && st_task_uncommitted(s, tree)[0] != '\0');
+    if (code != STRATA_OK || !noted)
         return code;
     return text.failed ? st_lib_no_memory(s) : st_task_note(s, entity, "left", st_buf_str(&text));
 }

@@ -213,7 +213,7 @@ static inline struct st_str st_task_submitter(const char *agent)
 /* --- task_handover.c -------------------------------------------------------------------------- */
 
 /* Notes what an agent leaves to the next holder, and releases its reservations for the task.
- * why NULL: it gave the task back; then there is a note only if it may leave files. */
+ * why NULL: it gave the task back; then there is a note only if it leaves files. */
 int st_task_leave(strata *s, const char *entity, const char *agent, const char *why);
 /* Reads that note into d->left_... Within a read. */
 enum st_code st_task_left(strata *s, const char *entity, strata_task_details *d);
@@ -229,8 +229,13 @@ int st_task_explain_loss(strata *s, const char *entity, int code);
 
 /* --- task_code.c ------------------------------------------------------------------------------ */
 
-/* Records the commit of a task, unless the task is over. revision: see strata_task_end. */
-int st_task_record_commit(strata *s, const char *entity, const char *revision);
+/* Records a commit of the work tree around `dir`, unless the task is over. revision: see
+ * strata_task_end. */
+int st_task_record_commit(strata *s, const char *entity, const char *dir, const char *revision);
+/* Whether `dir` belongs to the repository that the handle was opened in. */
+bool st_task_tree_is_ours(const strata *s, const char *dir);
+/* The uncommitted changes of such a work tree, lent; "" if none are known. Runs git. */
+const char *st_task_uncommitted(strata *s, const char *dir);
 /* Within a read: fills d->commit and d->branch. With `missing`, lists the commits that the work tree may lack. */
 enum st_code st_task_commits(strata *s, const char *entity, bool missing, strata_task_details *d);
 /* After that read: asks Git which of them it lacks, and what is uncommitted in d->left_tree. */
