@@ -41,6 +41,7 @@ extern "C" {
 #include "strata/files.h"
 #include "strata/operations.h"
 #include "strata/locks.h"
+#include "strata/overview.h"
 /* clang-format on */
 
 #ifdef __cplusplus

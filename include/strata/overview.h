@@ -11,7 +11,7 @@ enum strata_column {
     STRATA_COLUMNS
 };
 
-/* Counts the tasks of each column, and visits its first `limit` (0: all): by priority and number,
+/* Counts the tasks of each column, and visits its first `limit` (0: all): by priority and place,
  * but closed ones from the highest number. `text` (NULL: any) has to occur in the number, title,
  * state, agent or holder. */
 int strata_task_board(strata *s, const char *text, size_t limit, uint64_t counts[STRATA_COLUMNS],

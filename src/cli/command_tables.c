@@ -37,6 +37,10 @@ extern const struct cli_command cli_help_commands[];
 extern const struct cli_command cli_output_commands[];
 extern const struct cli_command cli_plan_commands[];
 extern const struct cli_command cli_await_commands[];
+extern const struct cli_command cli_page_request_commands[];
+extern const struct cli_command cli_serve_commands[];
+extern const struct cli_command cli_blame_commands[];
+extern const struct cli_command cli_board_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -76,6 +80,10 @@ const struct cli_command *const cli_command_tables[] = {
     cli_output_commands,
     cli_plan_commands,
     cli_await_commands,
+    cli_page_request_commands,
+    cli_serve_commands,
+    cli_blame_commands,
+    cli_board_commands,
     NULL,
 };
 /* clang-format on */

@@ -37,6 +37,9 @@ struct st_tracked {
     struct st_shown now;
 };
 
+/* The entry of a file that has to be tracked. */
+int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e);
+
 /* Reads nothing yet. */
 struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e);
 void st_tracked_end(struct st_tracked *t);

@@ -141,8 +141,7 @@ static int not_tracked(strata *s, const char *path)
     return ST_NOT_FOUND;
 }
 
-/* The entry of a file that has to be tracked. */
-static int tracked_entry(strata *s, const char *given, struct st_file_entry **e)
+int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e)
 {
     char path[ST_PATH_SIZE];
     int code = st_files_relative(s, given, path);
@@ -158,7 +157,7 @@ int strata_file_take(strata *s, const char *given)
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
-    code = tracked_entry(s, given, &e);
+    code = st_tracked_entry(s, given, &e);
     if (code == STRATA_OK)
         code = st_document_take(s, e);
     return st_files_end(s, code);
@@ -173,7 +172,7 @@ int strata_file_seen(strata *s, const char *given)
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
-    code = tracked_entry(s, given, &e);
+    code = st_tracked_entry(s, given, &e);
     if (code == STRATA_OK)
         code = st_document_update(s, e, ST_VIEW_DIRTY);
     if (code == STRATA_OK && e->base[0] != '\0')

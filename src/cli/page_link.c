@@ -1,0 +1,37 @@
+/* page_link.c - see page_link.h. */
+#include "cli/page_link.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+bool page_link_read(const char *state_dir, struct page_link *out)
+{
+    char real[ST_PATH_SIZE], line[2 * PAGE_KEY_SIZE];
+    const char *state = getenv("XDG_STATE_HOME");
+    bool is_set = state != NULL && state[0] == '/';
+    const char *base = is_set ? state : getenv("HOME");
+    *out = (struct page_link){0};
+    if (base == NULL || base[0] != '/' || !st_real_path(state_dir, real))
+        return false;
+    out->dir = st_path_in(base, "%sstrata/serve/%016" PRIx64, is_set ? "" : ".local/state/",
+                          st_checksum(real, strlen(real)));
+    (void)st_file_head(st_path_in(out->dir.text, "link").text, line, sizeof line);
+    struct st_str rest = st_str_of(line);
+    uint64_t port;
+    if (!st_take_decimal(&rest, UINT16_MAX, &port) || !st_take_text(&rest, " ") ||
+        strspn(rest.p, "0123456789abcdef") != PAGE_KEY_SIZE)
+        return false;
+    out->port = (uint16_t)port;
+    memcpy(out->key, rest.p, PAGE_KEY_SIZE);
+    return true;
+}
+
+bool page_key_matches(const char *given, const char *key, size_t size)
+{
+    if (given == NULL || strlen(given) != size)
+        return false;
+    int difference = 0;
+    for (size_t i = 0; i < size; i++)
+        difference |= given[i] ^ key[i];
+    return difference == 0;
+}

@@ -1,0 +1,70 @@
+# strata-serve, with the page in it. docs/page.md describes both.
+fs = import('fs')
+
+page_files = files(
+  'page/actions.js',
+  'page/agents.js',
+  'page/answers.js',
+  'page/base.css',
+  'page/connection.js',
+  'page/dom.js',
+  'page/evidence.js',
+  'page/facts.js',
+  'page/fields.js',
+  'page/files.js',
+  'page/graph.js',
+  'page/icon.svg',
+  'page/icons.js',
+  'page/index.html',
+  'page/keys.js',
+  'page/main.js',
+  'page/needs.js',
+  'page/parts.css',
+  'page/parts.js',
+  'page/routes.js',
+  'page/sections.css',
+  'page/store.js',
+  'page/task_forms.js',
+  'page/task_sheet.js',
+  'page/tasks.js',
+  'page/timeline.js',
+  'page/workspace.js',
+)
+
+# Each library comes from `npm ci` in this folder, or else from Debian's package.
+page_libraries = {
+  'dagre/dist/dagre.min.js': '/usr/lib/python3/dist-packages/xstatic/pkg/dagre/data/dagre.min.js',
+  'diff/dist/diff.js': '/usr/share/nodejs/diff/dist/diff.js',
+}
+foreach name, packaged : page_libraries
+  path = fs.exists('node_modules' / name) ? 'node_modules' / name : packaged
+  if not fs.exists(path)
+    advice = f'strata-serve needs @name@: run `scripts/deps.sh` or `npm ci --prefix src/serve`'
+    assert(not get_option('serve').enabled(), advice)
+    warning(advice)
+    subdir_done()
+  endif
+  page_files += files(path)
+endforeach
+
+embedded_page = custom_target(input: page_files, output: 'embedded_page.c',
+  command: [find_program('embed.py'), '@OUTPUT@', '@INPUT@'])
+
+serve_sources = files(
+  '../cli/page_link.c',
+  'api.c',
+  'event_stream.c',
+  'http_access.c',
+  'http_replies.c',
+  'http_routes.c',
+  'metrics.c',
+  'run_commands.c',
+  'serve_main.c',
+  'state_changes.c',
+)
+
+strata_serve = executable('strata-serve', serve_sources, embedded_page,
+  include_directories: inc,
+  dependencies: [jansson, microhttpd],
+  link_with: libstrata,
+  install: true)

@@ -1,0 +1,76 @@
+// The answers to a case. Their commands come from `strata pending`; the page only fills in texts.
+
+import { button } from './actions.js';
+import { h } from './dom.js';
+import { bound, discard, draft, field } from './fields.js';
+import { text } from './parts.js';
+
+/** The editor of an overlap begins with all versions in it.
+ * @param {Case} one */
+const firstText = one =>
+  one.kind === 'overlap' ? (one.evidence.items ?? []).flatMap(item => item.value ?? []).join('\n') : '';
+
+/** @param {Answer} answer @param {string} typed @returns {Word[]} */
+function wordsOf({ argv, input }, typed) {
+  return argv.map((word, index) => {
+    if (index !== input?.index || !typed) return word;
+    return input.reads_files ? { text: typed } : typed;
+  });
+}
+
+/** A long text, or one that several answers need, has a field above the buttons.
+ * @param {Case} one */
+function sharedLabel(one) {
+  const labels = one.answers.flatMap(answer => answer.input?.label ?? []);
+  return labels.find((label, index) => ['overlap', 'review'].includes(one.kind) || labels.indexOf(label) < index);
+}
+
+/** @param {Case} one @param {Answer} answer @param {number} index */
+function labelOf(one, answer, index) {
+  const item = one.kind !== 'removal' && one.evidence.items?.[index];
+  if (item && item.agent) return h('span', {}, 'Take ', text(item.agent), '’s');
+  return one.kind === 'overlap' && answer.input ? 'Save this text' : answer.label;
+}
+
+const sharedIsFilled = () =>
+  /** @type {HTMLTextAreaElement} */ (document.querySelector('article textarea')).reportValidity();
+
+/** @param {Case} one @param {boolean} disabled @param {() => void} answered */
+export function answers(one, disabled, answered) {
+  const form = draft(one.id);
+  const shared = sharedLabel(one);
+
+  function done() {
+    discard(one.id);
+    answered();
+  }
+
+  /** @param {Answer} answer @param {number} index */
+  function choice(answer, index) {
+    const label = answer.input?.label ?? '';
+    const words = wordsOf(answer, form[label] ?? firstText(one));
+    const input =
+      label &&
+      label !== shared &&
+      h('input', {
+        ...bound(form, label),
+        'aria-label': label,
+        placeholder: label,
+        required: true,
+        list: answer.name === 'give' && 'agent-names',
+      });
+    return button(
+      [h('kbd', { 'aria-hidden': true }, index + 1), labelOf(one, answer, index)],
+      { place: 'case', words, undo: answer.undo?.argv, done },
+      { id: `answer-${answer.name}`, input, disabled, allowed: label === shared ? sharedIsFilled : undefined },
+    );
+  }
+
+  return h(
+    'div.decide',
+    {},
+    shared && field(shared, h('textarea', { ...bound(form, shared, firstText(one)), required: true })),
+    one.answers.map(choice),
+    one.kind === 'doubt' && h('p.soft', {}, 'You cannot take this answer back: agents act on it at once.'),
+  );
+}

@@ -1,0 +1,86 @@
+// What a person needs to see to answer a case.
+
+import { h } from './dom.js';
+import { block, capital, details, failure, group, sheet, taskLink, terminal, text, time } from './parts.js';
+import { read } from './store.js';
+import { historyOf } from './timeline.js';
+
+/** The time of a comparison grows with the square of the size. Characters of both texts. */
+const COMPARED_MAX = 3000;
+/** A value up to this length is shown large. */
+const SHORT_MAX = 24;
+
+/** Marks the words that the other version lacks.
+ * @param {string} version @param {string} other @returns {View} */
+function marked(version, other) {
+  if (version.length <= SHORT_MAX || version.length + other.length > COMPARED_MAX) return version;
+  return Diff.diffWordsWithSpace(other, version).map(
+    part => !part.removed && (part.added ? h('mark', {}, part.value) : part.value),
+  );
+}
+
+/** @param {Item[]} items */
+function versions(items) {
+  const short = items.every(item => (item.value ?? '').length <= SHORT_MAX);
+  return h(
+    'div.versions',
+    { class: short && 'short' },
+    items.map((item, index) =>
+      h(
+        'div',
+        {},
+        h(
+          'p',
+          {},
+          h('b', {}, `${index + 1}. `, text(item.agent)),
+          ' on ',
+          text(item.replica),
+          h('span.soft', {}, ' · ', time(item.time)),
+        ),
+        item.value === null
+          ? h('p.soft', {}, 'Removed it')
+          : block(marked(item.value, items[index === 0 ? 1 : 0]?.value ?? '')),
+      ),
+    ),
+  );
+}
+
+/** @param {Operation} one @param {string | undefined} output */
+function operation(one, output) {
+  return [
+    terminal(one.command, output),
+    details([
+      ['Command', !one.command && 'It was not recorded.'],
+      ['Process', one.alive && h('b', {}, 'One of its processes still runs.')],
+      ['Asked', [one.asked_by && [text(one.asked_by), ', '], time(one.proposed_at)]],
+      ['Started', one.started_at && [one.holder && [text(one.holder), ', '], time(one.started_at)]],
+      ['Directory', one.directory && text(one.directory)],
+      ['Task', one.task && taskLink({ seq: one.task })],
+      ['Evidence', one.evidence && block(one.evidence)],
+    ]),
+  ];
+}
+
+/** @param {Case} one */
+export function evidence(one) {
+  const { items, output, shown } = one.evidence;
+  if (items && one.kind !== 'removal') return versions(items);
+  if (one.evidence.operation) return operation(one.evidence.operation, output);
+  return [
+    terminal('', output),
+    details(shown.filter(row => row.text !== output).map(row => [capital(row.label), block(row.text)])),
+  ];
+}
+
+/** @param {string} key */
+export function operationSheet(key) {
+  const { data, error } = read('op show', ['--', key]);
+  return sheet(
+    ['Operation', data && ` · ${data.state.replace('_', ' ')}`],
+    text(key),
+    failure(error),
+    data && operation(data, data.output),
+    group('History'),
+    historyOf(`--key=${key}`),
+  );
+}

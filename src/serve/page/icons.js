@@ -1,0 +1,34 @@
+// One shape for each state and each kind of case, so that none depends on its colour.
+
+import { h } from './dom.js';
+
+const RING = 'M8 2.5a5.5 5.5 0 1 0 0 11a5.5 5.5 0 1 0 0-11';
+
+const SHAPES = new Map(
+  Object.entries({
+    ready: RING,
+    waiting: RING,
+    claimed: `${RING}M8 5v6a3 3 0 0 0 0-6zM9.5 6v4`,
+    deferred: `${RING}M8 5v3.2l2 1.3`,
+    held: `${RING}M6.5 6v4M9.5 6v4`,
+    done: `${RING}M5.5 8.2l1.8 1.8 3.3-3.8`,
+    failed: `${RING}M6 6l4 4M10 6l-4 4`,
+    cancelled: `${RING}M4.2 11.8l7.6-7.6`,
+    doubt: 'M5.3 5.6a2.7 2.7 0 1 1 4 2.4c-.9.5-1.3 1-1.3 2M8 12.6v.1',
+    approval: 'M2 3.5h12v9H2zM4.5 6.2l2 1.8-2 1.8M8.5 10h3',
+    review:
+      'M1.5 8S4 3.8 8 3.8 14.5 8 14.5 8 12 12.2 8 12.2 1.5 8 1.5 8zM8 6.3a1.7 1.7 0 1 0 0 3.4a1.7 1.7 0 1 0 0-3.4',
+    silent: 'M1.5 8h2l1.5-4 2 8L8.5 8h1M11.5 8h.1M14 8h.1',
+    conflict: 'M3 6h10M3 10h10M10.5 3l-5 10',
+    overlap: 'M2.5 2.5H10V10H2.5zM6 6h7.5v7.5H6z',
+    scheme: `${RING}M8 2.5v11M10 4v8M12 6v4`,
+    strata: 'M2 4h12M2 8h8M2 12h11',
+  }),
+);
+
+/** @param {string} name Any other word holds a task. @param {string} [label] For screen readers. */
+export function icon(name, label) {
+  const shape = SHAPES.has(name) ? name : 'held';
+  const meaning = label ? { role: 'img', 'aria-label': label } : { 'aria-hidden': true };
+  return h('svg.icon', { viewBox: '0 0 16 16', 'data-shape': shape, ...meaning }, h('path', { d: SHAPES.get(shape) }));
+}

@@ -1,0 +1,72 @@
+// The keyboard. `strata top` has the same keys for the same answers.
+
+import { undo } from './actions.js';
+import { find, h } from './dom.js';
+import { stepCase } from './needs.js';
+import { details, sheet } from './parts.js';
+import { update } from './store.js';
+import { taskView } from './tasks.js';
+
+/** @param {string} id */
+export function goTo(id) {
+  find(`#${id}`)?.scrollIntoView();
+  find(`#${id}`)?.focus({ preventScroll: true });
+}
+
+function copyCommand() {
+  (find('.action:focus-within .command') ?? find('article .command'))?.click();
+}
+
+/** @param {string} number */
+function goToAnswer(number) {
+  const form = `article form:nth-of-type(${number})`;
+  (find(`${form} input`) ?? find(`${form} .answer`))?.focus();
+}
+
+/** @type {[key: string, meaning: string, run: () => unknown][]} */
+const KEYS = [
+  ['j', 'Next case', () => stepCase(1)],
+  ['k', 'Previous case', () => stepCase(-1)],
+  ['e', 'Write the evidence or the text; Esc leaves the field', () => find('article :is(textarea, input)')?.focus()],
+  ['c', 'Copy the command of the answer', copyCommand],
+  ['u', 'Undo the last answer, if a command can do that', undo],
+  ['n', 'Needs you', () => goTo('needs')],
+  ['a', 'Agents', () => goTo('agents')],
+  ['t', 'Tasks', () => goTo('tasks')],
+  ['l', 'Timeline', () => goTo('timeline')],
+  ['f', 'Facts and files', () => goTo('facts')],
+  ['g', 'Board or graph', () => update(taskView, { asGraph: !taskView.asGraph })],
+  ['/', 'Find a task', () => find('#tasks input')?.focus()],
+  ['?', 'These keys', () => location.assign('#keys')],
+];
+
+const areOn = () => localStorage.getItem('keys') !== 'off';
+
+export function keysSheet() {
+  const toggle = h('input', {
+    type: 'checkbox',
+    checked: areOn(),
+    onchange: () => localStorage.setItem('keys', areOn() ? 'off' : 'on'),
+  });
+  return sheet(
+    'Help',
+    'Keys',
+    details([
+      ['1 to 9', 'Go to an answer; Enter gives it'],
+      ['Alt ↑ ↓', 'Move a ready task'],
+    ]),
+    details(KEYS.map(([key, meaning]) => [key, meaning])),
+    h('label.name', {}, toggle, 'Single keys work on this page'),
+  );
+}
+
+/** @param {KeyboardEvent} event */
+export function onKey(event) {
+  const typing = find(':is(input, textarea, select):focus');
+  if (find('dialog[open]')) return;
+  if (event.key === 'Escape') typing?.blur();
+  if (typing || !areOn() || event.ctrlKey || event.metaKey || event.altKey) return;
+  const run = /^[1-9]$/.test(event.key) ? () => goToAnswer(event.key) : KEYS.find(([key]) => key === event.key)?.[2];
+  if (run) event.preventDefault();
+  run?.();
+}

@@ -1,0 +1,69 @@
+// The part of the address after # names a subject: "#task=12". Some subjects open in the dialog,
+// and stay in the address. For the others, the page goes to a section.
+
+import { forget } from './actions.js';
+import { h } from './dom.js';
+import { operationSheet } from './evidence.js';
+import { factSheet } from './facts.js';
+import { showFile } from './files.js';
+import { goTo, keysSheet } from './keys.js';
+import { showCase } from './needs.js';
+import { draw } from './store.js';
+import { addSheet } from './task_forms.js';
+import { taskSheet } from './task_sheet.js';
+import { showChain } from './tasks.js';
+import { filterTimeline } from './timeline.js';
+
+/** @type {Map<string, (name: string, detail: string) => View>} */
+const SHEETS = new Map(
+  Object.entries({ task: taskSheet, add: addSheet, fact: factSheet, operation: operationSheet, keys: keysSheet }),
+);
+
+/** @type {Map<string, {section: string, show: (name: string) => void}>} */
+const JUMPS = new Map([
+  ['case', { section: 'needs', show: showCase }],
+  ['chain', { section: 'tasks', show: showChain }],
+  ['file', { section: 'file', show: showFile }],
+  ['agent', { section: 'timeline', show: by => filterTimeline({ by }) }],
+  ['path', { section: 'timeline', show: file => filterTimeline({ file }) }],
+  ['lock', { section: 'timeline', show: key => filterTimeline({ key }) }],
+]);
+
+function subject() {
+  const [kind = '', name = '', , detail = ''] = [...new URLSearchParams(location.hash.slice(1))].flat();
+  return { kind, name, detail };
+}
+
+function clearAddress() {
+  history.replaceState(null, '', '/');
+  draw();
+}
+
+export function dialog() {
+  const { kind, name, detail } = subject();
+  return h(
+    'dialog',
+    {
+      'aria-labelledby': 'sheet-title',
+      onclose: event => event.target.open || clearAddress(),
+      onmousedown(event) {
+        if (event.target === event.currentTarget) event.target.close();
+      },
+    },
+    h('div', { key: location.hash }, SHEETS.get(kind)?.(name, detail)),
+  );
+}
+
+export function followAddress() {
+  const { kind, name } = subject();
+  const box = document.querySelector('dialog');
+  const jump = JUMPS.get(kind);
+  forget('sheet');
+  draw();
+  if (!SHEETS.has(kind)) box?.close();
+  else if (!box?.open) box?.showModal();
+  if (!jump) return;
+  jump.show(name);
+  clearAddress();
+  goTo(jump.section);
+}

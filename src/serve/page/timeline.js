@@ -1,0 +1,95 @@
+// "Timeline": what `strata log --all` prints, the newest first.
+
+import { command } from './actions.js';
+import { h } from './dom.js';
+import { bound, search, select } from './fields.js';
+import { capital, failure, group, href, more, phone, section, text, time } from './parts.js';
+import { read, update } from './store.js';
+
+const KINDS = ['task', 'message', 'fact', 'file', 'operation', 'lock', 'reservation', 'agent', 'copy'];
+const TIMES = [
+  ['', 'Any time'],
+  ['10m', 'Last 10 min'],
+  ['1h', 'Last hour'],
+  ['1d', 'Last day'],
+  ['7d', 'Last week'],
+];
+const MESSAGES_SEARCHED = 500;
+const NO_FILTER = { by: '', task: '', file: '', key: '', kind: '', since: '' };
+
+/** The fields have the names of their options. */
+const filter = { ...NO_FILTER };
+const lengths = { timeline: phone.matches ? 10 : 22, sheet: 30 };
+
+/** @param {Partial<typeof filter>} only */
+export const filterTimeline = only => update(filter, { ...NO_FILTER, ...only });
+
+/** @param {Entry} entry @returns {Record<string, string>} */
+function subjectOf({ kind, task, message, file, entity, attribute, key, agent }) {
+  if (message) return { fact: `#${message}`, attribute: 'message' };
+  if (task && kind === 'task') return { task };
+  if (file) return kind === 'file' ? { file } : { path: file };
+  if (entity && attribute) return { fact: entity, attribute };
+  if (key && kind === 'operation') return { operation: key };
+  return key && kind === 'lock' ? { lock: key } : { agent };
+}
+
+/** @param {Entry} entry */
+function line(entry) {
+  const [what, ...detail] = entry.text.split(': ');
+  return h(
+    'li',
+    { key: entry.id, class: entry.action === 'failed' && 'bad' },
+    time(entry.time),
+    h(
+      'a.clamp',
+      { href: href(subjectOf(entry)) },
+      text(capital(what)),
+      detail.length > 0 && h('span.detail', {}, ' · ', text(detail.join(': '))),
+    ),
+  );
+}
+
+/** @param {string[]} words @param {keyof lengths} place @param {string} slot */
+function entries(words, place, slot) {
+  const { data, error } = read('log --all', [...words, `--limit=${lengths[place]}`], slot);
+  return (
+    failure(error) ??
+    (data && [
+      h('ol.entries', {}, data.entries.map(line).reverse()),
+      data.entries.length === 0 &&
+        h('p.soft', {}, words.length > 0 ? 'No entry matches.' : 'Nothing has happened yet.'),
+      data.more && more('Earlier', () => update(lengths, { [place]: lengths[place] * 2 })),
+    ])
+  );
+}
+
+/** @param {string} option A filter, such as "--task=12". */
+export const historyOf = option => entries([option], 'sheet', option);
+
+/** The messages that name a task, as "#12" or "task 12".
+ * @param {WholeTask} task */
+export function messagesAbout(task) {
+  const { data } = read('log --all', ['--kind=message', `--limit=${MESSAGES_SEARCHED}`]);
+  const about =
+    data?.entries.filter(entry => entry.text.match(/(?<=#|task )\d+(@[\w-]+)?/gi)?.includes(String(task.seq))) ?? [];
+  return about.length > 0 && [group('Messages', about.length), h('ol.entries', {}, about.map(line).reverse())];
+}
+
+export function timelineSection() {
+  const words = Object.entries(filter).flatMap(([name, value]) => (value.trim() ? `--${name}=${value.trim()}` : []));
+  return section(
+    { id: 'timeline', title: 'Timeline', note: command(['log', '--all', ...words]) },
+    h(
+      'div.filters',
+      {},
+      search('Agent', { ...bound(filter, 'by'), list: 'agent-names' }),
+      search('Task', bound(filter, 'task')),
+      search('File', bound(filter, 'file')),
+      select('Kind', bound(filter, 'kind'), [['', 'Any kind'], ...KINDS.map(kind => [kind, capital(kind)])]),
+      select('Time', bound(filter, 'since'), TIMES),
+      words.length > 0 && h('button.link', { onclick: () => filterTimeline({}) }, 'Clear'),
+    ),
+    entries(words, 'timeline', 'timeline'),
+  );
+}

@@ -1,0 +1,177 @@
+// The data that the page reads (docs/json.md), and the libraries that it uses.
+
+/** What a view returns. Texts always become text nodes. */
+type View = Tag | string | number | false | null | undefined | View[];
+interface Tag {
+  name: string;
+  props: Props;
+  children: View[];
+}
+interface Props {
+  [handler: `on${string}`]: ((event: any) => unknown) | undefined;
+  [attribute: string]: unknown;
+}
+
+/** A word of a command. On the command line, `@FILE` and `-` have a meaning in a `text`. */
+type Word = string | { text: string };
+interface Failure {
+  code: string;
+  message: string;
+  hint: string;
+}
+interface Reply<Data> {
+  data?: Data;
+  error?: Failure;
+}
+
+type TaskId = number | string;
+interface Task {
+  seq: TaskId;
+  title: string;
+  state: string;
+  priority: number;
+  depends: TaskId[];
+  waits: number;
+  agent: string;
+  holder: string;
+  not_before: string | null;
+  parent: TaskId | null;
+  group: boolean;
+}
+interface WholeTask extends Task {
+  data: string | null;
+  checkpoint: string | null;
+  result: string | null;
+  reason: string | null;
+  commit: string;
+  branch: string;
+  comments: { author: string; text: string; time: string }[];
+  left: { by: string; reserved: string[]; uncommitted: string[] } | null;
+}
+type Column = 'waiting' | 'ready' | 'claimed' | 'stopped' | 'closed';
+
+interface Item {
+  value: string | null;
+  agent: string;
+  replica: string;
+  time: string;
+  shown: boolean;
+}
+interface Fact {
+  entity: string;
+  attribute: string;
+  pending: boolean;
+  items: Item[];
+}
+interface Change {
+  id: string;
+  kind: string;
+  value?: string;
+  link?: boolean;
+  agent: string;
+  time: string;
+  current: boolean;
+}
+interface Line {
+  text: string;
+  agent: string;
+  time: string;
+}
+interface Entry {
+  id: string;
+  time: string;
+  kind: string;
+  action: string;
+  agent: string;
+  text: string;
+  task?: string;
+  message?: string;
+  file?: string;
+  entity?: string;
+  attribute?: string;
+  key?: string;
+}
+interface Agent {
+  agent: string;
+  replica: string;
+  state: string;
+  status: string;
+  status_at: string | null;
+  tasks: number;
+  presence: string;
+  presence_text: string;
+}
+interface Operation {
+  key: string;
+  state: string;
+  holder: string;
+  asked_by: string;
+  command: string;
+  directory: string;
+  task: TaskId | null;
+  alive: boolean;
+  output?: string;
+  evidence: string;
+  person: string;
+  proposed_at: string;
+  started_at: string | null;
+}
+
+interface Answer {
+  name: string;
+  label: string;
+  argv: string[];
+  input: { index: number; label: string; placeholder: string; reads_files: boolean } | null;
+  undo: { argv: string[] } | null;
+}
+interface Case {
+  id: string;
+  kind: string;
+  subject: string;
+  title: string;
+  since: string;
+  blocking: boolean;
+  meanwhile: string;
+  holds_up: { count: number; tasks: { id: TaskId; title: string }[] };
+  evidence: { items?: Item[]; operation?: Operation; output?: string; shown: { label: string; text: string }[] };
+  answers: Answer[];
+}
+
+/** The data of each command that the page reads. */
+interface Reads {
+  status: { name: string; read_only: boolean; index_behind: boolean };
+  pending: { cases: Case[]; total: number; case?: Case | null; settled?: Entry | null };
+  'agent list': { agents: Agent[] };
+  'lock list': { name: string; holder: string; held: boolean }[];
+  'reserve list': { pattern: string; holder: string }[];
+  board: Record<Column, { count: number; tasks: Task[] }>;
+  chain: { tasks: (Task & { steps: number })[]; more: boolean };
+  show: WholeTask;
+  output: { output: string };
+  'op list': Operation[];
+  'op show': Operation;
+  'log --all': { entries: Entry[]; more: boolean; next: string };
+  'fact list': { facts: Fact[]; more: boolean };
+  search: { matches: Fact[]; more: boolean };
+  history: { events: Change[]; more: boolean };
+  track: { files: { file: string; pattern: boolean }[] };
+  blame: { lines: Line[]; more: boolean };
+}
+
+declare const Diff: {
+  diffWordsWithSpace(from: string, to: string): { value: string; added?: boolean; removed?: boolean }[];
+};
+
+interface Point {
+  x: number;
+  y: number;
+}
+interface Layout {
+  setGraph(options: object): void;
+  setNode(id: string, size: { width: number; height: number }): void;
+  setEdge(from: string, to: string, label: object): void;
+  graph(): { width: number; height: number };
+  node(id: string): Point;
+  edge(from: string, to: string): { points: Point[] };
+}
+declare const dagre: { graphlib: { Graph: new () => Layout }; layout(graph: Layout): void };

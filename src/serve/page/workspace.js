@@ -1,0 +1,35 @@
+// The reads that several sections share.
+
+import { read } from './store.js';
+
+/** How much of each list the page asks for. The board has room for the claims of a large fleet. */
+export const limits = { cases: 30, board: 60 };
+
+export const pending = () => read('pending', [`--limit=${limits.cases}`], 'cases');
+export const cases = () => pending().data?.cases ?? [];
+export const agents = () => read('agent list').data?.agents ?? [];
+export const board = () => read('board', [`--limit=${limits.board}`], 'board');
+
+/** @param {string} agent */
+export const reservedBy = agent =>
+  (read('reserve list').data ?? []).filter(one => one.holder === agent).map(one => one.pattern);
+
+/** Tasks that are neither done nor cancelled. */
+export function openCount() {
+  const columns = board().data;
+  return columns ? columns.waiting.count + columns.ready.count + columns.claimed.count + columns.stopped.count : 0;
+}
+
+/** The task that a case is about, or the first one that it holds up.
+ * @param {Case} one */
+export const taskOf = one =>
+  String(['failed', 'review'].includes(one.kind) ? one.subject : (one.holds_up.tasks[0]?.id ?? ''));
+
+/** The case that is about this task.
+ * @param {Task} task */
+export const caseAt = task => cases().find(one => taskOf(one) === String(task.seq));
+
+/** A case that holds this task up.
+ * @param {Task} task */
+export const caseBefore = task =>
+  cases().find(one => one.holds_up.tasks.some(held => String(held.id) === String(task.seq)));

@@ -1,0 +1,153 @@
+// Each answer of "Needs you", given in the browser and checked on the command line.
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { newPage, visit } from './browser.js';
+import { approval, conflict, doubt, failed, overlap, review, silent, track } from './cases.js';
+import { click, page, press, scene, sees } from './scene.js';
+import { eventually, STRATA } from './world.js';
+
+/** @param {string} title @param {string | RegExp} evidence @param {string | RegExp} label @param {string} [typed] */
+async function answer(title, evidence, label, typed) {
+  await click('.case-row', title);
+  await sees('article', evidence);
+  if (typed) await page.fill('article :is(textarea, input)', typed);
+  await press(label);
+  await page.locator('.case-row', { hasText: title }).waitFor({ state: 'detached' });
+}
+
+export function values() {
+  scene('a conflict: take one value, or type a third', async w => {
+    for (const name of ['port', 'owner']) conflict(w, 'api', name, '8080', '9090');
+    await answer('api port', /theo on build-box · .*\d:\d\d9090/, 'theo’s');
+    await answer('api owner', '8080', 'Write another', "@it's");
+    await sees('.outcome', String.raw`--value '@@it'\''s'`);
+    const [{ value, agent }] = w.read('fact', 'get', 'api', 'port').items;
+    assert.deepEqual([value, agent, w.read('fact', 'get', 'api', 'owner').value], ['9090', 'pat', "@it's"]);
+  });
+
+  scene('an overlap: take one version, or edit the result', async w => {
+    for (const file of ['a.md', 'b.md']) {
+      track(w, file, 'top\nstaging is emptied on Monday\nend\n');
+      overlap(w, file, 'Monday', 'Friday', 'Sunday');
+    }
+    await sees('article mark', /^Friday$/);
+    await answer('a.md', 'Sunday', 'finn’s');
+    await answer('b.md', 'Friday', 'Save this text', '- one\n- two');
+    assert.deepEqual(
+      [w.text('a.md'), w.text('b.md')],
+      ['top\nstaging is emptied on Friday\nend\n', 'top\n- one\n- two\nend\n'],
+    );
+  });
+}
+
+export function operations() {
+  scene('a doubt: each outcome, and only with evidence', async w => {
+    for (const key of ['paid', 'lost', 'again']) doubt(w, key);
+    await click('.answer', 'It happened');
+    await page.locator('textarea:focus:invalid').waitFor();
+    await answer('paid', './refund 2291 --amount 312.40', 'It happened', 'the bank lists it');
+    await answer('lost', 'sending the refund', /It did not$/, 'not listed');
+    await answer('again', 'juno', 'run it again', 'not listed');
+    const { state, person, evidence } = w.read('op', 'show', 'paid');
+    assert.deepEqual([state, person, evidence], ['committed', 'pat', 'the bank lists it']);
+    assert.deepEqual(
+      ['lost', 'again'].map(key => w.read('op', 'show', key).state),
+      ['failed', 'proposed'],
+    );
+  });
+
+  scene('an approval: approve and undo by keyboard; reject; type the copied command', async w => {
+    for (const key of ['first', 'second', 'third']) approval(w, key);
+    await sees('.case-row', 'third');
+    for (const key of ['j', 'j', 'k', '1', 'Enter']) await page.keyboard.press(key);
+    await sees('.outcome', 'strata op approve second');
+    assert.deepEqual(
+      ['first', 'second', 'third'].map(key => w.read('op', 'show', key).approved),
+      [false, true, false],
+    );
+    await page.keyboard.press('u');
+    await eventually(() => assert.equal(w.read('op', 'show', 'second').state, 'failed'));
+    await answer('third', "./sql 'DROP TABLE legacy_fares'", 'Reject', 'too early');
+    assert.equal(w.read('op', 'show', 'third').evidence, 'too early');
+    await page.keyboard.press('c');
+    await sees('.command', 'copied');
+    w.type(await page.evaluate(() => navigator.clipboard.readText()));
+    await sees('.settled', 'operation first approved');
+  });
+}
+
+export function tasks() {
+  scene('a failed task: retry, give away, cancel', async w => {
+    const ids = ['lint', 'build', 'pack'].map(title => failed(w, title));
+    w.add('ship', '--after', ids[2]);
+    await eventually(async () => assert.match(await page.innerText('.case-row'), /pack.*holds up 1 task/s));
+    await answer('lint', '2 of 31 checks failed', 'Try again');
+    await answer('build', 'otto', 'Give to', 'lena');
+    await answer('pack', 'ship', 'Cancel');
+    assert.deepEqual(
+      ids.map(id => w.read('show', id)).map(task => `${task.state} ${task.agent}`),
+      ['ready ', 'ready lena', 'cancelled '],
+    );
+  });
+
+  scene('a review and a silent agent, on a phone', async w => {
+    await page.setViewportSize({ width: 390, height: 800 });
+    const ids = [review(w, 'good'), review(w, 'poor'), silent(w, 'ravi', 'invoices'), silent(w, 'sam', 'taxes')];
+    await answer('good', 'three dashboards', 'Accept');
+    await answer('poor', 'lena', 'Send back', 'add a test');
+    await answer('ravi', 'the layout is done', 'Release');
+    await answer('sam', 'taxes', 'Keep waiting');
+    assert.deepEqual(
+      ids.map(id => w.read('show', id).state),
+      ['done', 'ready', 'ready', 'claimed'],
+    );
+    assert.deepEqual([w.read('show', ids[0]).accepted_by, w.read('pending').total], ['pat', 0]);
+  });
+}
+
+/** Two pages press their buttons. Their requests are held until an agent runs its command too.
+ * @param {import('./world.js').World} w @param {(typeof page)[]} pages @param {string[]} labels @param {string[]} words */
+async function race(w, pages, labels, words) {
+  /** @type {import('playwright-core').Route[]} */
+  const held = [];
+  for (const [index, one] of pages.entries()) {
+    await one.route('**/api/run', route => held.push(route));
+    await click('.answer', labels[index], one);
+  }
+  await eventually(() => assert.equal(held.length, 2));
+  const responses = pages.map(async one => (await one.waitForResponse('**/api/run')).ok());
+  await Promise.all(held.map(route => route.continue()));
+  const agent = once(execFile(STRATA, ['--agent', 'bob', ...words], w.options), 'exit').then(
+    ([status]) => status === 0,
+  );
+  const won = await Promise.all([...responses, agent]);
+  assert.equal(won.filter(Boolean).length, 1);
+  for (const [index, one] of pages.entries()) {
+    await one.unroute('**/api/run');
+    if (won[index]) continue;
+    await sees('.settled', won[2] ? /too late.* by bob/ : /too late.* by pat/, one);
+    await click('.more', 'Next', one);
+  }
+  return won.indexOf(true);
+}
+
+export function races() {
+  scene('two pages and an agent answer at once: one wins, and the others see how', async w => {
+    const pages = [page, await newPage()];
+    await visit(pages[1], w);
+    conflict(w, 'api', 'port', '0', '1');
+    const winner = await race(
+      w,
+      pages,
+      ['finn’s', 'theo’s'],
+      ['resolve', w.read('pending').cases[0].id, '--value', '2'],
+    );
+    assert.equal(w.read('fact', 'get', 'api', 'port').value, String(winner));
+    const id = failed(w, 'build');
+    const next = await race(w, pages, ['Cancel', 'Try again'], w.read('pending').cases[0].answers[0].argv);
+    assert.equal(w.read('show', id).state, next === 0 ? 'cancelled' : 'ready');
+    await pages[1].close();
+  });
+}

@@ -1,0 +1,12 @@
+// The page in Chromium.
+
+import { after, describe } from 'node:test';
+import { browser } from './browser.js';
+import * as mishaps from './mishaps.js';
+import * as needsYou from './needs_you.js';
+import * as sections from './sections.js';
+
+describe('the page', () => {
+  after(() => browser.close());
+  for (const addTests of Object.values({ ...needsYou, ...sections, ...mishaps })) addTests();
+});

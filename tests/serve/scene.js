@@ -1,0 +1,43 @@
+// What the tests in the browser share: one page, and for each test a new workspace.
+
+import assert from 'node:assert/strict';
+import { faults, newPage, visit } from './browser.js';
+import { test, World } from './world.js';
+
+export const page = await newPage();
+
+/** @param {string} name @param {(w: World) => Promise<void>} steps */
+export function scene(name, steps, make = () => new World()) {
+  test(name, async () => {
+    const w = make();
+    await w.serve();
+    try {
+      await page.setViewportSize({ width: 1440, height: 900 });
+      await visit(page, w);
+      await steps(w);
+    } catch (error) {
+      console.log((await page.innerText('body')).slice(0, 3000), faults);
+      throw error;
+    } finally {
+      await page.goto('about:blank');
+      await w.stop();
+    }
+    assert.deepEqual(faults.splice(0), []);
+  });
+}
+
+/** @param {string} selector @param {string | RegExp} hasText */
+export const sees = (selector, hasText, on = page) => on.locator(selector, { hasText }).first().waitFor();
+
+/** @param {string} selector @param {string | RegExp} hasText */
+export const click = (selector, hasText, on = page) => on.locator(selector, { hasText }).first().click();
+
+/** Presses a button, and waits until its command has succeeded.
+ * @param {string | RegExp} label */
+export async function press(label, within = 'body') {
+  const [response] = await Promise.all([
+    page.waitForResponse('**/api/run'),
+    click(`${within} :is(.answer, .more)`, label),
+  ]);
+  assert.equal(response.status(), 200, await response.text());
+}

@@ -1,0 +1,157 @@
+// Agents, tasks, the timeline, facts and files.
+
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import axe from 'axe-core';
+import { track } from './cases.js';
+import { click, page, press, scene, sees } from './scene.js';
+import { story } from './story.js';
+import { eventually } from './world.js';
+
+/** @param {string} name */
+const field = name => page.locator('dialog').getByLabel(name);
+
+async function assertAccessible() {
+  await page.evaluate(axe.source);
+  const { violations } = await page.evaluate(() =>
+    axe.run({ runOnly: ['wcag2a', 'wcag2aa'], resultTypes: ['violations'], preload: false }),
+  );
+  assert.deepEqual(
+    violations.map(one => `${one.id}: ${one.nodes[0].html}`),
+    [],
+  );
+}
+
+async function filterTimeline() {
+  const entries = page.locator('#timeline li');
+  for (const [label, value, each] of [
+    ['Agent', 'ravi', 'by ravi'],
+    ['Task', '4', 'Task 4 |refund|#4'],
+    ['File', 'MEMORY.md', 'MEMORY'],
+    ['Kind', 'lock', 'Lock staging'],
+    ['Time', '10m', 'just now'],
+  ]) {
+    const input = page.locator('#timeline').getByLabel(label);
+    await (['Kind', 'Time'].includes(label) ? input.selectOption(value) : input.fill(value));
+    await eventually(async () =>
+      assert.deepEqual(
+        new Set((await entries.allInnerTexts()).map(line => RegExp(each).test(line))),
+        new Set([true]),
+        label,
+      ),
+    );
+    await click('#timeline button', 'Clear');
+  }
+}
+
+export function fleet() {
+  scene(
+    'a fleet: its agents, a task, the timeline; contrast and labels',
+    async w => {
+      await sees('#agents li:first-child', /ravi.*no sign for \d+ min.*Invoices/);
+      await sees(
+        '#agents li',
+        /juno.*booking 2291 · for \d+ min.*holds payments\/refund.py.*waits for you: refund-2291/,
+      );
+      await sees('#agents li', /finn.*lock staging/);
+      await sees('#waiting li', /End-to-end.*waits for you/);
+      for (const colorScheme of /** @type {const} */ (['dark', 'light'])) {
+        await page.emulateMedia({ colorScheme });
+        await assertAccessible();
+      }
+      w.add('just now');
+      await filterTimeline();
+      await click('#timeline a', 'refund-2291');
+      await sees('dialog', 'POST /v1/refunds');
+      await click('dialog a', '#4');
+      for (const part of [
+        'partial ones are next',
+        'payments/refund.py',
+        'refund-2291 in doubt',
+        'get a credit',
+        'staging is mine',
+        'claimed by juno',
+      ])
+        await sees('dialog', part);
+      await assertAccessible();
+    },
+    story,
+  );
+}
+
+export function planning() {
+  scene('tasks: add, edit, assign, comment, cancel, reorder', async w => {
+    for (const title of ['one', 'two', 'three']) w.add(title);
+    await click('a', 'Add a task');
+    await field('Title').fill('--four');
+    await field('After').fill('#1, 2');
+    await press('Add', 'dialog');
+    await page.keyboard.press('Escape');
+    await click('#waiting a', '--four');
+    await field('Title').fill('last');
+    await field('For').fill('bob');
+    w.as('bob', 'update', '4', '--priority', '1');
+    await press('Save');
+    await field('Your comment').fill('not needed');
+    await press('Comment');
+    await press('Cancel the task');
+    const { title, agent, priority, depends, state, comments } = w.read('show', '4');
+    assert.deepEqual(
+      [title, agent, priority, depends, state, comments[0].author],
+      ['last', 'bob', 1, [1, 2], 'cancelled', 'pat'],
+    );
+    await page.keyboard.press('Escape');
+    await page.dragAndDrop('#ready li:last-child', '#ready li:first-child');
+    await sees('#ready', /three.*one.*two/);
+    await page.press('#ready a', 'Alt+ArrowDown');
+    await sees('#ready', /one.*three.*two/);
+    await sees(':focus', 'three');
+    assert.match(w.attempt('ann', 'ready').stdout, /one.*three.*two/s);
+  });
+
+  scene('the graph of 1,000 tasks shows one chain, without finished tasks', async w => {
+    const lines = Array.from({ length: 1000 }, (_, n) =>
+      JSON.stringify({
+        id: `t-${n}`,
+        title: `step ${n}.`,
+        status: n < 3 ? 'closed' : 'open',
+        dependencies: n > 0 ? [{ issue_id: `t-${n}`, depends_on_id: `t-${(n - 1) >> 1}`, type: 'blocks' }] : [],
+      }),
+    );
+    writeFileSync(`${w.dir}/plan.jsonl`, lines.join('\n'));
+    w.as('ann', 'import', '--format', 'beads', 'plan.jsonl');
+    await sees('#tasks', '997 to do, 3 finished');
+    await page.keyboard.press('g');
+    await sees('#tasks', 'The nearest 60 tasks');
+    await page.getByLabel('Find a task').fill('step 511.');
+    await sees('.node[aria-current]', 'step 511.');
+    assert.deepEqual(
+      await page.locator('.node .clamp').allInnerTexts(),
+      [511, 255, 127, 63, 31, 15, 7, 3].map(n => `step ${n}.`),
+    );
+    await click('.node', 'step 255.');
+    await sees('.node', 'step 512.');
+  });
+}
+
+export function past() {
+  scene('facts and files: search, history, authors, restore', async w => {
+    for (const port of ['8080', '9090']) w.as('bob', 'fact', 'set', 'api', 'port', port);
+    w.as('bob', 'fact', 'set', 'api', 'host', 'ferry');
+    track(w, 'MEMORY.md', 'top\n');
+    w.edit('bob', 'MEMORY.md', 'top\nright\n');
+    w.edit('eve', 'MEMORY.md', 'top\nwrong\n');
+    await page.getByLabel('Search').fill('9090');
+    await click('.facts li:only-child', '9090');
+    await press('Restore', 'dialog');
+    assert.equal(w.read('fact', 'get', 'api', 'port').value, '8080');
+    await page.keyboard.press('Escape');
+    await sees('.blame li', /eve.*wrong/);
+    await click('button', 'Older texts');
+    await page.getByLabel('Version').selectOption({ index: 2 });
+    await sees('.blame li', /bob.*right/);
+    await press('Restore this text');
+    assert.equal(w.text('MEMORY.md'), 'top\nright\n');
+    await sees('.blame li', /pat.*right/);
+  });
+}

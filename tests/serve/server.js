@@ -1,0 +1,186 @@
+// strata-serve as tools and people use it, without a browser. It needs nothing from npm.
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { rmSync, statSync } from 'node:fs';
+import { request } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { after, describe } from 'node:test';
+import { approval, conflict } from './cases.js';
+import { eventually, STRATA, test, World } from './world.js';
+
+const w = new World();
+conflict(w, 'api', 'port', '1', '2');
+approval(w, 'drop');
+const task = w.add('first');
+await w.serve();
+
+const keyed = () => ({ Authorization: `Bearer ${w.key}` });
+const approve = ['op', 'approve', 'drop'];
+
+/** @param {string} path @param {Record<string, string>} headers @param {unknown} [body]
+ * @returns {Promise<import('node:http').IncomingMessage>} */
+async function send(path, headers, body) {
+  const sent = request(w.origin + path, { method: body === undefined ? 'GET' : 'POST', headers, agent: false });
+  return (await once(sent.end(typeof body === 'string' ? body : JSON.stringify(body)), 'response'))[0];
+}
+
+/** @param {number} status @param {string} path @param {Record<string, string>} headers @param {unknown} [body] */
+async function expect(status, path, headers = keyed(), body) {
+  const response = await send(path, headers, body);
+  const answer = await text(response);
+  assert.equal(response.statusCode, status, `${path} ${JSON.stringify([headers, body])}: ${answer}`);
+  return answer;
+}
+
+/** @param {Record<string, string>} headers */
+async function listen(headers, query = '') {
+  const stream = { response: await send(`/events${query}`, { ...keyed(), ...headers }), text: '' };
+  stream.response.on('data', piece => (stream.text += piece)).on('error', () => {});
+  return stream;
+}
+
+describe('strata serve', () => {
+  after(() => w.stop());
+
+  test('shows the key only to a person, and keeps it out of the workspace', () => {
+    assert.match(w.key, /^[0-9a-f]{64}$/);
+    assert.deepEqual(w.read('serve'), { url: `${w.origin}/`, port: Number(new URL(w.origin).port), started: false });
+    assert.doesNotMatch(w.type('export STRATA_AGENT=bob; strata serve'), /key=/);
+    const files = spawnSync('grep', ['-rl', w.key, w.home], w.options).stdout;
+    assert.match(files, /^\S+\/\.local\/state\/strata\/serve\/\w+\/link\n$/);
+    assert.equal(statSync(files.replace('/link\n', '')).mode & 0o077, 0);
+  });
+
+  test('refuses data and actions without the key', async () => {
+    for (const headers of [
+      { Accept: '*/*' },
+      { Authorization: 'Bearer ' },
+      { Authorization: `Bearer ${'0'.repeat(64)}` },
+    ].map(Object)) {
+      await expect(401, '/api/status', headers);
+      await expect(401, '/events', headers);
+      await expect(401, '/api/read', headers, [['status']]);
+      await expect(401, '/api/run', headers, approve);
+    }
+    assert.equal((await send('/?key=wrong', {})).resume().headers['set-cookie'], undefined);
+    const input = JSON.stringify({ commands: [approve], person: 'bob', key: '0'.repeat(64) });
+    assert.equal(spawnSync(STRATA, ['page-request'], { ...w.options, input }).status, 4);
+    assert.equal(w.read('op', 'show', 'drop').approved, false);
+  });
+
+  test('lets the cookie alone read, but not act', async () => {
+    const { headers } = (await send(`/?key=${w.key}`, {})).resume();
+    const cookie = String(headers['set-cookie']);
+    assert.match(cookie, /HttpOnly; SameSite=Strict/);
+    assert.match(String(headers['content-security-policy']), /^default-src 'none'; script-src 'self';/);
+    await expect(200, '/api/status', { Cookie: cookie.split(';')[0] });
+    await expect(401, '/api/run', { Cookie: cookie.split(';')[0] }, approve);
+  });
+
+  test('refuses other hosts and origins, but accepts a forwarded port', async () => {
+    for (const Host of ['shop.example', 'localhost.example', '127.0.0.1:80x']) await expect(403, '/metrics', { Host });
+    for (const Origin of ['http://shop.example', 'http://127.0.0.1:1', 'null'])
+      await expect(403, '/api/run', { ...keyed(), Origin }, approve);
+    await expect(403, '/api/status', { ...keyed(), 'Sec-Fetch-Site': 'same-site' });
+    await expect(200, '/api/status', { ...keyed(), Host: 'localhost:9', Origin: 'http://localhost:9' });
+  });
+
+  test('offers only its commands, in this workspace, under the name of the person', async () => {
+    for (const path of ['add/second', 'count/builds/1', 'log?follow', `status?dir=${w.otherCopy}`, 'status?help'])
+      await expect(403, `/api/${path}`);
+    for (const words of [
+      ['once', '--key', 'k', '--', 'true'],
+      ['cancel', task, '--agent', 'bob'],
+      [...approve, '--by', 'bob'],
+    ]) {
+      await expect(403, '/api/run', keyed(), words);
+    }
+    await expect(200, '/api/run', keyed(), ['fact', 'set', 'team', 'lead', '@ann']);
+    const [{ value, agent }] = w.read('fact', 'get', 'team', 'lead').items;
+    assert.deepEqual([value, agent], ['@ann', 'pat']);
+  });
+
+  test('answers /api with the bytes of --json', async () => {
+    for (const [path, line] of [
+      [`show/${task}`, `show ${task}`],
+      ['list?all&limit=1', 'list --all --limit 1'],
+      ['history?arg=api&arg=port', 'history api port'],
+      ['pending', 'pending'],
+    ]) {
+      assert.equal(await expect(200, `/api/${path}`), w.attempt('ann', '--json', ...line.split(' ')).stdout);
+    }
+    assert.equal(await expect(404, '/api/show/99'), w.attempt('ann', '--json', 'show', '99').stderr.trim());
+    const [missing, found] = JSON.parse(
+      await expect(200, '/api/read', keyed(), [
+        ['show', '99'],
+        ['show', task],
+      ]),
+    );
+    assert.deepEqual([missing.error.code, found.data.title], ['not_found', 'first']);
+  });
+
+  test('answers malformed and large requests with an error', async () => {
+    for (const body of ['', '{', '{}', '[]', '[1]', '["add","\\u0000"]', Array(99).fill('add')])
+      await expect(400, '/api/run', keyed(), body);
+    await expect(400, '/api/read', keyed(), Array(33).fill(['status']));
+    await expect(400, '/api/show/%ff');
+    await expect(404, '/nothing.js');
+    await expect(405, '/metrics', keyed(), '');
+    await expect(413, '/api/run', { ...keyed(), 'Content-Length': '600000' }, '');
+    await assert.rejects(send('/api/run', { ...keyed(), 'Transfer-Encoding': 'chunked' }, ' '.repeat(600000)));
+  });
+
+  test('counts in /metrics', async () => {
+    const metrics = await expect(200, '/metrics', {});
+    assert.match(metrics, /^(# HELP .+\n# TYPE \w+ gauge\n(strata_\w+(\{\w+="\w+"\})? \d+\n)+){6}$/);
+    for (const line of [
+      'cases{kind="conflict"} 1',
+      'cases{kind="approval"} 1',
+      'tasks{state="ready"} 1',
+      `records ${w.read('status').records}`,
+    ]) {
+      assert.ok(metrics.includes(`\nstrata_${line}\n`), line);
+    }
+  });
+
+  test('streams each entry once, and goes on after a break', async () => {
+    const first = await listen({});
+    w.add('heard');
+    await eventually(() => assert.match(first.text, /event: entry\ndata: .*heard.*\n\nid: /));
+    first.response.destroy();
+    w.as('bob', 'claim', task);
+    const second = await listen({ 'Last-Event-ID': first.text.match(/(?<=^id: ).*/gm)?.pop() ?? '' });
+    await eventually(() => assert.match(second.text, /claimed by bob/));
+    assert.doesNotMatch(second.text, /heard/);
+  });
+
+  test('limits streams and the rate; a stranger does not lock the person out', async () => {
+    const streams = await Promise.all(Array.from({ length: 33 }, () => listen({}, '?entries=no')));
+    assert.ok(streams.some(stream => stream.response.statusCode === 503));
+    await eventually(async () => {
+      const responses = await Promise.all(Array.from({ length: 60 }, () => send('/icon.svg', {})));
+      assert.ok(responses.map(response => response.resume().statusCode).includes(429));
+    });
+    await expect(200, '/api/status');
+  });
+
+  test('keeps its link over a restart, unless a person asks for a new key', async () => {
+    const [link, old] = [w.link, keyed()];
+    assert.match(w.type('strata serve --new-key'), /stop it first/);
+    await w.stop();
+    await w.serve();
+    assert.equal(w.link, link);
+    await w.stop();
+    await w.serve('--new-key');
+    await expect(401, '/api/status', old);
+    await expect(200, '/api/status');
+  });
+
+  test('says so if the workspace is gone', async () => {
+    rmSync(`${w.dir}/.strata`, { recursive: true });
+    assert.match(await expect(500, '/api/status'), /no_workspace/);
+    await expect(503, '/metrics');
+  });
+});

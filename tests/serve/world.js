@@ -1,0 +1,148 @@
+// A workspace with a second copy, a home directory and a server, all made by real commands.
+
+import assert from 'node:assert/strict';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+
+export const STRATA = resolve(process.env.STRATA ?? 'build/strata');
+export const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 30000);
+
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'page-')));
+const preload = join(root, 'preload.so');
+/** @type {import('node:child_process').ChildProcess[]} */
+const servers = [];
+
+execFileSync('cc', ['-shared', '-fPIC', '-o', preload, fileURLToPath(new URL('../soak/preload.c', import.meta.url))]);
+process.on('SIGTERM', () => process.exit(1));
+process.on('exit', () => {
+  servers.forEach(server => server.kill('SIGKILL'));
+  rmSync(root, { recursive: true, force: true, maxRetries: 5 });
+});
+
+/** A test. TEST=WORDS runs only those that have these words in their name.
+ * @param {string} name @param {() => void | Promise<void>} steps */
+export const test = (name, steps) => it(name, { skip: !name.includes(process.env.TEST ?? '') }, steps);
+
+/** Repeats a check until it no longer throws.
+ * @param {() => unknown} check */
+export async function eventually(check) {
+  for (const until = Date.now() + PATIENCE_MS; ; await sleep(50)) {
+    try {
+      return await check();
+    } catch (error) {
+      if (Date.now() > until) throw error;
+    }
+  }
+}
+
+export class World {
+  home = mkdtempSync(join(root, 'w'));
+  dir = join(this.home, 'ferry');
+  otherCopy = join(this.home, 'other');
+  /** Commands run this far in the past. */
+  minutesAgo = 0;
+  /** It shifts the clock, and fills the disk. */
+  preload = preload;
+  link = '';
+  origin = '';
+  key = '';
+  /** @type {import('node:child_process').ChildProcess | undefined} */
+  server;
+
+  constructor(minutesAgo = 0) {
+    this.minutesAgo = minutesAgo;
+    mkdirSync(this.dir);
+    this.as('ann', 'init', '--new', '--name', 'laptop');
+  }
+
+  get options() {
+    const env = {
+      PATH: `${this.home}/bin:${process.env.PATH}`,
+      HOME: this.home,
+      LD_PRELOAD: this.preload,
+      ASAN_OPTIONS: 'verify_asan_link_order=0',
+      SOAK_DISK: this.home,
+      SOAK_CLOCK_S: String(Math.round(-60 * this.minutesAgo)),
+    };
+    return { cwd: this.dir, env, encoding: /** @type {const} */ ('utf8'), maxBuffer: 1 << 26 };
+  }
+
+  /** Runs a command that may fail.
+   * @param {string} agent @param {string[]} words */
+  attempt(agent, ...words) {
+    return spawnSync(STRATA, ['--agent', agent, ...words], this.options);
+  }
+
+  /** Returns the data of a command that has to succeed.
+   * @param {string} agent @param {string[]} words @returns {any} */
+  as(agent, ...words) {
+    const { status, stdout, stderr } = this.attempt(agent, '--json', '--no-flush', ...words);
+    assert.equal(status, 0, `strata ${words.join(' ').slice(0, 200)}: ${stderr}`);
+    return JSON.parse(stdout).data;
+  }
+
+  /** @param {string[]} words */
+  read(...words) {
+    return this.as('ann', ...words);
+  }
+
+  /** @param {string[]} words Returns the number of the new task. */
+  add(...words) {
+    return String(this.as('ann', 'add', ...words).seq);
+  }
+
+  /** Types a line at a terminal, and returns all that it prints.
+   * @param {string} line */
+  type(line) {
+    return spawnSync('script', ['-qec', `strata() { '${STRATA}' "$@"; }; ${line}`, '/dev/null'], this.options).stdout;
+  }
+
+  /** @param {string} name */
+  text(name) {
+    return readFileSync(join(this.dir, name), 'utf8');
+  }
+
+  /** @param {string} agent @param {string} name @param {string} text */
+  edit(agent, name, text) {
+    this.as(agent, 'track', '--seen', name);
+    writeFileSync(join(this.dir, name), text);
+    this.as(agent, 'status');
+  }
+
+  /** Runs the steps on a second copy that knows the state so far. Returns what brings their records.
+   * @param {() => void} steps */
+  elsewhere(steps) {
+    const here = this.dir;
+    this.dir = this.otherCopy;
+    if (mkdirSync(this.dir, { recursive: true })) this.as('theo', 'init', '--new', '--name', 'build-box');
+    this.as('theo', 'merge-state', '--adopt', here);
+    steps();
+    this.dir = here;
+    return () => this.as('ann', 'merge-state', this.otherCopy);
+  }
+
+  /** Starts the server without a terminal. A person then asks for the link.
+   * @param {string[]} words */
+  async serve(...words) {
+    const port = this.link ? [] : ['--port', '0'];
+    const server = spawn(STRATA, ['serve', '-q', '--by', 'pat', ...port, ...words], {
+      ...this.options,
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    servers.push((this.server = server));
+    await once(server.stdout, 'data');
+    this.link = this.type('strata serve -q').trim();
+    this.origin = new URL(this.link).origin;
+    this.key = new URL(this.link).searchParams.get('key') ?? '';
+  }
+
+  async stop() {
+    if (this.server?.kill('SIGKILL')) await once(this.server, 'exit');
+  }
+}
