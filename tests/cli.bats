@@ -563,7 +563,7 @@ conflict() {
     try 0 pending
     has "$output" "api port was written in 2 places at once"
     has "$output" "9090 (bob on b"
-    has "$stderr" "strata resolve ID --take N"
+    has "$output" "Take 2: strata resolve c"
     try 0 pending --json
     json '.data.pending | length == 1 and .[0].kind == "conflict" and (.[0].items | length == 2)'
     id=$(jq -r '.data.pending[0].id' <<<"$output")
@@ -753,7 +753,7 @@ conflict() {
     has "$stderr" 'did you mean `strata status`'
     try 2 fact st
     has "$stderr" 'did you mean `strata fact set`'
-    try 2 set a b c
+    try 2 sett a b c
     has "$stderr" 'did you mean `strata fact set`'
     try 2 status --jsn
     has "$stderr" "did you mean --json?"
@@ -761,7 +761,7 @@ conflict() {
     try 2 fact set a b c --expct 1
     has "$stderr" "did you mean --expect?"
     # Words of other programs and of the tools of the MCP server; no near word that means something else.
-    for words in "task:list" "new:add" "start:claim" "complete:done" "once_begin:once" "remember:fact set"; do
+    for words in "task:list" "new:add" "checkout:claim" "complete:done" "once_begin:once" "remember:fact set"; do
         try 2 "${words%%:*}" x
         has "$stderr" "did you mean \`strata ${words#*:}\`"
     done

@@ -42,7 +42,6 @@ static const struct {
     {"read|messages|mail", "inbox"},
     {"broadcast", "send --all TEXT"},
     {"run|exec|once_begin|once_report", "once"},
-    {"lock ls", "lock list"},
     {"diff|events|activity|timeline|log --oneline", "log --all"},
     {"log --author", "log --by NAME"},
     {"stats|info|status -s|status --short", "status"},

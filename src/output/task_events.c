@@ -80,13 +80,17 @@ static bool is_key_of_line(const strata_event *e)
            memcmp(e->value, STRATA_KEY_OF_LINE, n) == 0;
 }
 
+static bool is_explanation(const strata_event *e)
+{
+    return strcmp(e->attribute, "result") == 0 || strcmp(e->attribute, "reason") == 0;
+}
+
 static void put_phrase(struct st_buf *out, const strata_event *e)
 {
     const struct phrase *p = phrase_of(e->attribute);
     bool gone = e->kind == STRATA_UNSET || e->kind == STRATA_REMOVE;
     bool with_value = e->kind != STRATA_UNSET;
-    bool because = strcmp(e->attribute, "result") == 0 || strcmp(e->attribute, "reason") == 0;
-    bool explains = because && !gone && out->n > 0; /* "done: it is up" */
+    bool explains = is_explanation(e) && !gone && out->n > 0; /* "done: it is up" */
     if ((p != NULL && p->set == NULL) || is_key_of_line(e))
         return;
     if (out->n > 0)
@@ -129,7 +133,7 @@ static const struct verb {
     {"retries", NULL, "given back for a retry", SAYS_ALL},
     {"agent", NULL, "assigned", WITH_PHRASE},
     {"comment", NULL, "commented on", WITH_VALUE},
-    {"checkpoint", NULL, "advanced", WITH_PHRASE},
+    {"checkpoint", NULL, "checkpointed", WITH_VALUE},
     {"result", NULL, "changed", WITH_VALUE},
     {"reason", NULL, "changed", WITH_VALUE},
 };
@@ -166,13 +170,15 @@ static void put_left(struct task_events *t, const strata_event *e)
 
 static void put_detail(struct task_events *t, const strata_event *e)
 {
+    if (e->repeats || (e->kind == STRATA_UNSET && (e->first || is_explanation(e))))
+        return;
     const struct verb *v = take_verb(t, e);
     if (strcmp(e->attribute, "left") == 0) {
         put_left(t, e);
     } else if (v != NULL && v->detail == WITH_VALUE) {
         st_buf_add_text(&t->detail, t->detail.n > 0 ? ", " : "");
         st_buf_add_text(&t->detail, out_excerpt(e->value).text);
-    } else if (v != NULL ? v->detail == WITH_PHRASE : e->kind != STRATA_UNSET || !e->first) {
+    } else if (v == NULL || v->detail == WITH_PHRASE) {
         put_phrase(&t->detail, e);
     }
     if (strcmp(e->attribute, "message") == 0 || strcmp(e->attribute, "acknowledged") == 0)

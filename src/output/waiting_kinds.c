@@ -186,7 +186,11 @@ static const struct out_answer failed_answers[] = {
 };
 static const struct out_answer review_answers[] = {
     {"accept", "Accept", {{"accept"}, {0}}, .undo = {{"reopen"}, {0}}},
-    {"reject", "Send back", {{"reject"}, {"--reason", "TEXT"}}, .input = "What has to change?"},
+    {"reject",
+     "Send back",
+     {{"reject"}, {"--reason", "TEXT"}},
+     .input = "What has to change?",
+     .reads_files = true},
     {0},
 };
 

@@ -156,8 +156,8 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     give 0 "$(command_of wait)"
     give 3 "$late"
     has "$output" "agent bob awaited by eve"
-    try 0 show 1 --json
-    json '.data.holder == "bob" and .data.left_ms > 20 * 60000'
+    run strata claim 1
+    [[ $output =~ bob.*(2[5-9]|30)\ min ]]
     strata agent await bob --term 0s
     late=$(command_of wait)
     give 0 "$(command_of release)"

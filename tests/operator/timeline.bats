@@ -59,11 +59,11 @@ task 1 done by bob: it is up"
     strata cancel 1 --agent eve
     same "$(told | cut -d: -f1 | grep -v released)" "task 1 added by ann
 task 1 claimed by ann
-task 1 advanced by ann
+task 1 checkpointed by ann
 task 1 failed by ann
 task 1 reopened by eve
 task 1 claimed by bob
-task 1 advanced by bob
+task 1 checkpointed by bob
 task 1 cancelled by eve"
 }
 
@@ -120,7 +120,9 @@ with open(sys.argv[1], "r+b") as f:
 }
 
 @test "records of another copy stand where they arrived" {
-    cp -r . ../other
+    mkdir ../other
+    strata -C ../other init --new
+    strata -C ../other merge-state "$PWD"
     strata -C ../other fact set early a 1
     strata fact set mine a 1
     strata lock git -- true

@@ -3,17 +3,22 @@
 #include "output/timeline.h"
 #include "store/system/terminal.h"
 
-const struct cli_option opt_follow = {"--follow", 'f', NULL, "keep printing events as they arrive", 0};
+const struct cli_option opt_follow = {"--follow", 'f', NULL, "keep printing events as they arrive",
+                                      0};
 const struct cli_option opt_since_cursor = {"--since", 0, "T",
-    "only after this time (1h, 2026-11-23), or after this number from the first column of `strata log`", 0};
+                                            "only after this time (1h, 2026-11-23), or after this "
+                                            "number from the first column of `strata log`",
+                                            0};
 const struct cli_option opt_timeline = {"--all", 0, NULL, "show everything in one timeline", 0};
 const struct cli_option opt_log_by = {"--by", 0, "NAME", "only what this agent or person did", 0};
 const struct cli_option opt_log_task = {"--task", 0, "N", "only this task and its operations", 0};
-const struct cli_option opt_log_file = {"--file", 0, "FILE", "only edits and reservations of this file or directory", 0};
+const struct cli_option opt_log_file = {"--file", 0, "FILE",
+                                        "only edits and reservations of this file or directory", 0};
 const struct cli_option opt_log_key = {"--key", 0, "KEY", "only this operation or lock", 0};
 const struct cli_option opt_log_kind = {"--kind", 0, OUT_TIMELINE_KINDS, "only this kind", 0};
 const struct cli_option opt_log_until = {"--until", 0, "T", "only up to this time", 0};
-const struct cli_option opt_log_before = {"--before", 0, "CURSOR", "the page before an earlier one, which names the cursor", 0};
+const struct cli_option opt_log_before = {
+    "--before", 0, "CURSOR", "the page before an earlier one, which names the cursor", 0};
 
 /* The ledger wakes no reader, so --follow asks it this often. */
 #define FOLLOW_MS 250
@@ -25,8 +30,9 @@ static bool is_number(const char *text)
 
 bool cli_wants_timeline(const struct cli *c)
 {
-    static const struct cli_option *const options[] = {&opt_timeline, &opt_log_by, &opt_log_task,
-        &opt_log_file, &opt_log_key, &opt_log_kind, &opt_log_until, &opt_log_before};
+    static const struct cli_option *const options[] = {
+        &opt_timeline, &opt_log_by,   &opt_log_task,  &opt_log_file,
+        &opt_log_key,  &opt_log_kind, &opt_log_until, &opt_log_before};
     for (size_t i = 0; i < sizeof options / sizeof options[0]; i++)
         if (cli_given(c, options[i]))
             return true;
@@ -36,11 +42,13 @@ bool cli_wants_timeline(const struct cli *c)
 /* The path from the top of the work tree. */
 static const char *file_filter(struct cli *c)
 {
-    char tree[STRATA_PATH_SIZE], path[STRATA_PATH_SIZE];
+    char tree[STRATA_PATH_SIZE], path[STRATA_PATH_SIZE], real[ST_PATH_SIZE];
     const char *file = cli_value(c, &opt_log_file);
     if (file == NULL)
         return NULL;
     const char *whole = file[0] == '/' ? file : cli_format(c, "%s/%s", cli_dir(c), file);
+    if (st_is_directory(whole) && st_real_path(whole, real) && strata_work_tree(real, tree))
+        return cli_format(c, "%s", real + strlen(tree) + (real[strlen(tree)] == '/'));
     return strata_work_tree_of(whole, tree, path) ? cli_format(c, "%s", path) : file;
 }
 
@@ -64,7 +72,8 @@ static struct out_timeline_query read_query(struct cli *c)
     else
         q.since_ms = cli_time(c, &opt_since_cursor, false);
     if (q.before != NULL && !out_timeline_is_cursor(q.before))
-        cli_usage(c, "--before takes the cursor of a page, such as 120_34; for a time, use --until");
+        cli_usage(c,
+                  "--before takes the cursor of a page, such as 120_34; for a time, use --until");
     if (cli_choice(c, &opt_log_kind, 0) < 0)
         cli_usage(c, "--kind is one of " OUT_TIMELINE_KINDS);
     if (cli_given(c, &opt_follow) && (q.before != NULL || q.until_ms != 0))
@@ -80,7 +89,8 @@ static void put_entries(struct cli *c, const json_t *page)
         if (c->json)
             (void)cli_json_line(c, json_incref(e));
         else
-            cli_line("%s  %s", st_local_time(out_json_get_ms(e, "time")).text, out_json_get(e, "text"));
+            cli_line("%s  %s", st_local_time(out_json_get_ms(e, "time")).text,
+                     out_json_get(e, "text"));
     }
 }
 

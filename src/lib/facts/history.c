@@ -346,6 +346,20 @@ int strata_history(strata *s, const char *entity, const char *attribute, size_t 
 
 /* --- events ----------------------------------------------------------------------------------- */
 
+/* A record that copies an outcome from the ledger also repeats the last checkpoint and state. */
+static enum st_code note_repeat(strata *s, const struct st_index_entry *entry, strata_event *e)
+{
+    struct st_past_op before;
+    if (e->first || e->kind != STRATA_SET ||
+        strata_entity_kind(e->entity) != STRATA_ENTITY_NUMBERED ||
+        (strcmp(e->attribute, "state") != 0 && strcmp(e->attribute, "checkpoint") != 0))
+        return ST_OK;
+    enum st_code code = st_history_read(s, entry->previous, &before);
+    e->repeats = code == ST_OK && before.entry.writer.replica == entry->writer.replica &&
+                 st_str_equal(before.record.ops[before.entry.op].value, st_str_of(e->value));
+    return code;
+}
+
 int strata_events(strata *s, uint64_t after, size_t limit, uint64_t *next,
                   int (*visit)(void *arg, const strata_event *e), void *arg)
 {
@@ -363,6 +377,8 @@ int strata_events(strata *s, uint64_t after, size_t limit, uint64_t *next,
         enum st_code got = st_history_read(s, *next + 1, &past);
         if (got == ST_OK)
             got = event_of(s, &past, &e);
+        if (got == ST_OK)
+            got = note_repeat(s, &past.entry, &e);
         if (got != ST_OK)
             return st_lib_end_with(s, got);
         result = visit(arg, &e);
