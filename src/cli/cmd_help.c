@@ -115,7 +115,7 @@ void cli_help_everyday(FILE *f)
         {"Facts and messages", {"fact set", "fact get", "send", "inbox"}},
         {"Files", {"track"}},
         {"Once and locks", {"once", "lock"}},
-        {"Operator", {"status", "pending", "sync"}},
+        {"Operator", {"status", "pending", "top", "sync"}},
     };
     (void)fputs("usage: strata COMMAND [options] [arguments]\n", f);
     for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {

@@ -41,6 +41,7 @@ extern const struct cli_command cli_page_request_commands[];
 extern const struct cli_command cli_serve_commands[];
 extern const struct cli_command cli_blame_commands[];
 extern const struct cli_command cli_board_commands[];
+extern const struct cli_command cli_top_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -84,6 +85,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_serve_commands,
     cli_blame_commands,
     cli_board_commands,
+    cli_top_commands,
     NULL,
 };
 /* clang-format on */

@@ -20,6 +20,10 @@ give() { # STATUS COMMAND: as the person eve
     eval "person $1 --agent eve ${2#strata}"
 }
 
+has_case() {
+    [ "$(first .id)" != null ]
+}
+
 another_copy() {
     cp -r . ../other
     strata -C ../other beat --agent bob
@@ -109,6 +113,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
         has "$output" "holds up: 1 (mail)"
         has "$(strata pending "$(first .id)")" $'| 1\n'
         late=$(command_of failed)
+        give 2 "$late" # without its evidence
         give 0 "$(command_of $outcome | sed s/TEXT/outbox/)"
         give 3 "$late"
         [[ $output == *"a:$outcome settled by "*"; outbox"* ]]
@@ -135,7 +140,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
         has "$(strata status)" "1 to review"
         has "$(strata pending)" "result: it is up"
         late=$(command_of accept)
-        give 0 "$(command_of $answer)"
+        give 0 "$(command_of $answer | sed s/TEXT/slow/)"
         give 3 "$late"
         has "$output" "task 1 ${answer}ed by eve"
     done
@@ -157,8 +162,9 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     give 3 "$late"
     has "$output" "agent bob awaited by eve"
     run strata claim 1
-    [[ $output =~ bob.*(2[5-9]|30)\ min ]]
-    strata agent await bob --term 0s
+    [[ $output =~ bob.*1[5-8][0-9][0-9]\ s ]]
+    strata agent await bob --term 1s
+    eventually has_case
     late=$(command_of wait)
     give 0 "$(command_of release)"
     give 3 "$late"

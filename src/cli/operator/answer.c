@@ -24,6 +24,15 @@ int cli_case_gone(struct cli *c, const char *id, int code)
                      cli_age(out_json_get_ms(entry, "time")).text);
 }
 
+/* An answer may be final, so it must not run as it was copied. */
+static int check_placeholders(struct cli *c)
+{
+    for (const struct cli_given_option *g = c->given; g->option != NULL; g++)
+        if (strcmp(g->value, "TEXT") == 0 || strcmp(g->value, "NAME") == 0)
+            return cli_usage(c, "replace %s after %s with your answer", g->value, g->option->name);
+    return 0;
+}
+
 static int check_case(struct cli *c, const char *id, int *turn)
 {
     json_auto_t *open = NULL;
@@ -36,7 +45,7 @@ static int check_case(struct cli *c, const char *id, int *turn)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     return json_array_size(json_object_get(open, "cases")) > 0
-               ? 0
+               ? check_placeholders(c)
                : cli_case_gone(c, id, STRATA_CONFLICT);
 }
 
