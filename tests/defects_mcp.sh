@@ -1,8 +1,8 @@
 #!/bin/sh
-# defects_mcp.sh - every deliberate defect of the MCP server must be caught by a test of
-# tests/mcp/session.py. See defects.sh.
+# defects_mcp.sh - every deliberate defect of the MCP server and of sessions must be caught by a test of
+# tests/mcp/session.py or tests/sessions/sessions.py. See defects.sh.
 . "$(dirname "$0")/defects.sh"
-defects_of src/mcp/*.c
+defects_of src/mcp/*.c src/lib/ledger/agent_*.c src/output/prime.c src/store/system/other_process.c
 program
 
 # Only the one is run that has to notice it. (Without a defect they are a test of their own.)
@@ -23,10 +23,21 @@ caught_by() {
     MCP_IMPORT_AGAIN) test=the_memory_file_is_taken_in_once ;;
     MCP_ANSWERS_PILE_UP) test=what_a_client_does_not_read_is_bounded ;;
     MCP_ANSWERS_ALL) test=what_is_there_is_not_made_again ;;
+    SESSION_JUDGED_FROM_SANDBOX)
+        bwrap --dev-bind / / --unshare-pid --proc /proc true || { echo "not tried: no name spaces here" && return; }
+        test=a_sandbox_does_not_judge
+        ;;
+    SESSION_SANDBOX_IS_CLIENT) test=a_sandbox_is_not_the_client ;;
+    SESSION_KEEPS_DEAD_CLIENT) test=an_agent_that_acts_again_is_not_gone ;;
+    SESSION_QUOTE_ESCAPES) test=texts_of_others_are_quoted_and_short ;;
     *) return ;;
     esac
     link strata "$1"
-    STRATA=$dir/strata timeout 100 tests/mcp/session.py "Session.test_$test" >"$dir/out" 2>&1 || status=$?
+    case $1 in
+    SESSION_*) script=tests/sessions/sessions.py ;;
+    *) script=tests/mcp/session.py ;;
+    esac
+    STRATA=$dir/strata timeout 100 "$script" -k "*.test_$test" >"$dir/out" 2>&1 || status=$?
     sed -n 's/^\(FAIL\|ERROR\): test_\([a-z_]*\).*/\2/p' "$dir/out" | sort -u
 }
 

@@ -22,8 +22,12 @@ typedef struct strata_presence {
 strata_presence strata_agent_presence(strata *s, const char *agent);
 
 /* A sign of life of the handle's agent, which extends its claims. strata_open() gives one too.
- * waits_in: the command that waits, or NULL. While it waits, call this every few seconds. */
+ * waits_in: the command that waits, or NULL. While it waits, call this every few seconds.
+ * The handle may be NULL. */
 void strata_agent_sign(strata *s, const char *waits_in);
+
+/* Whether another named agent has worked on this copy within the last hour, and has not ended. */
+bool strata_agent_has_company(strata *s);
 
 /* --- sessions --------------------------------------------------------------------------------- */
 
@@ -42,8 +46,8 @@ bool strata_session_find(strata_session *session);
 /* If the handle has no agent, it takes the session's name, such as claude-2. Without id and process,
  * it takes an unused name. If the handle has an agent, that agent now ends with the session. */
 int strata_session_join(strata *s, const strata_session *session);
-/* The session of the handle's agent has ended, and so have its sub-agents. */
-void strata_session_end(strata *s);
+/* If the handle's agent has joined this session, the agent and its sub-agents have ended. */
+void strata_session_end(strata *s, const strata_session *session);
 /* Lent for the life of the handle; NULL: it has no agent. */
 const char *strata_agent_name(const strata *s);
 

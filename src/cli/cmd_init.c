@@ -10,7 +10,7 @@
 static const struct cli_option opt_name = {"--name", 0, "NAME",
                                            "the name of this copy; default: the host's name", 0};
 static const struct cli_option opt_agents = {
-    "--agents", 0, NULL, "also set up Claude Code, Codex and OpenClaw: tools, skill, hooks", 0};
+    "--agents", 0, NULL, "also set up the agents' clients: tools, skill, hooks", 0};
 static const struct cli_option opt_join = {"--join", 0, "REMOTE",
                                            "join the workspace on this remote", 0};
 static const struct cli_option opt_new = {
@@ -92,9 +92,10 @@ static int init_json(struct cli *c, const strata_init_result *made,
 {
     json_t *agents = NULL;
     if (cli_given(c, &opt_agents))
-        agents = json_pack("{s:o,s:O,s:O,s:O}", "plugin",
+        agents = json_pack("{s:o,s:O,s:O,s:O,s:O}", "plugin",
                            cli_string(cli_format(c, "%s/plugin", made->state_dir)), "wired",
-                           report->changes, "left", report->left, "missing", report->missing);
+                           report->changes, "left", report->left, "missing", report->missing,
+                           "checks", report->checks);
     for (size_t i = 0; i < c->repeat_count; i++)
         (void)cli_append(c->list, cli_string(c->repeated[i]));
     return cli_pack(c, "{s:o,s:s,s:s,s:s,s:b,s:b,s:b,s:O,s:o?}", "state_dir",
@@ -104,7 +105,8 @@ static int init_json(struct cli *c, const strata_init_result *made,
                     "agents", agents);
 }
 
-static void put_init(struct cli *c, const strata_init_result *made, bool dry_run)
+static void put_init(struct cli *c, const strata_init_result *made, bool dry_run,
+                     bool clients_set_up)
 {
     if (!made->created)
         cli_line("the workspace is there already: %s", made->state_dir);
@@ -120,8 +122,8 @@ static void put_init(struct cli *c, const strata_init_result *made, bool dry_run
     if (dry_run)
         cli_line("nothing was done (--dry-run)");
     else if (cli_given(c, &opt_agents) && cli_given(c, &opt_agents_md))
-        cli_line("AGENTS.md has a block about it; no other file of yours was changed");
-    else
+        cli_line("AGENTS.md has a block about it; no other tracked file was changed");
+    else if (!clients_set_up)
         cli_line("no file of yours was changed");
 }
 
@@ -145,13 +147,20 @@ static int cmd_init(struct cli *c)
         return cli_usage(c, "give either DIR or --dir");
     if (options.join != NULL && options.found)
         return cli_usage(c, "give either --join or --new");
+    if (cli_given(c, &opt_wake) + cli_given(c, &opt_no_wake) > cli_given(c, &opt_agents))
+        return cli_usage(c, "give --agents, and either --wake or --no-wake");
     if (c->repeat_count > 0 && git_driver_check(c) != 0)
         return c->status;
+    char before[STRATA_PATH_SIZE] = "", after[STRATA_PATH_SIZE];
+    (void)strata_work_tree(c->dir, before);
     int code = strata_init(c->dir, &options, &result, &error);
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
     if (error.message[0] != '\0')
         cli_warn(c, "%s; %s", error.message, error.hint);
+    if (strata_work_tree(c->dir, after) && strcmp(before, after) != 0)
+        cli_warn(c, "this repository now has its own workspace, and no longer uses that of %s",
+                 before);
     if (result.joined && !options.dry_run)
         receive_first(c, &result);
     struct client_report report = {0};
@@ -171,7 +180,7 @@ static int cmd_init(struct cli *c)
     if (c->quiet)
         (void)puts(result.replica);
     else
-        put_init(c, &result, options.dry_run);
+        put_init(c, &result, options.dry_run, json_array_size(report.changes) > 0);
     return 0;
 }
 
@@ -253,7 +262,7 @@ static int cmd_uninit(struct cli *c)
 const struct cli_command cli_init_commands[] = {
     {"init", "[DIR]", 0, 1,
      {&opt_name, &opt_dry_run, &opt_agents, &opt_agents_md, &opt_yes, &opt_join, &opt_new,
-      &opt_git_merge, &opt_git_records},
+      &opt_git_merge, &opt_git_records, &opt_wake, &opt_no_wake},
      "set up a workspace, or say where it is",
      "Creates the state directory. In a Git repository it is inside .git, so all work trees share "
      "it and Git never tracks it. Elsewhere it is DIR/.strata. Your files stay unchanged. It is "
@@ -266,9 +275,10 @@ const struct cli_command cli_init_commands[] = {
      "--git-records sends the records to the joined remote, or to origin. All readers of that "
      "remote can read them. From then on, records travel with commits, and Git's autostash is on "
      "(see `strata help sync`). At a terminal, a new copy offers this.\n\n"
-     "--agents writes a plugin into the state directory, and registers Strata with `claude`, "
-     "`codex` and `openclaw`. It asks before it runs them. Without a terminal, or with --dry-run, "
-     "it prints the commands instead.",
+     "--agents sets up each client that is installed: Claude Code, Codex, Copilot, Cursor, Gemini, "
+     "OpenClaw and opencode. It asks before each change. Without a terminal, or with --dry-run, "
+     "it prints what is left to do. At the end, it asks each client whether Strata is live. --yes "
+     "agrees to all but waking, which needs --wake.",
      {{"strata init", "in this directory"},
       {"strata init --git-merge '*.jsonl'", "and merge trackers without loss"},
       {"strata init --dry-run", "only say what would be made"},

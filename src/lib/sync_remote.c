@@ -35,7 +35,9 @@ static bool repository_of(const strata *s, const char *dir, char out[ST_PATH_SIZ
         if (st_exists(st_path_in(out, "HEAD").text))
             return true;
     }
-    return st_find_repository(dir != NULL && dir[0] != '\0' ? dir : ".", out);
+    char tree[STRATA_PATH_SIZE]; /* never a nested repository, which has other remotes */
+    return strata_work_tree(dir != NULL && dir[0] != '\0' ? dir : ".", tree) &&
+           st_find_repository(tree, out);
 }
 
 /* --- the ledger ------------------------------------------------------------------------------- */

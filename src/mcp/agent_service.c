@@ -1,7 +1,7 @@
 /* agent_service.c - `strata mcp`: the tools and resources of agents that work together. */
 #include "mcp/tools.h"
 
-#include "output/text.h"
+#include "output/tasks.h"
 #include "output/waiting.h"
 
 #include <stdlib.h>
@@ -17,6 +17,8 @@ static const struct mcp_tool tools[] = {
      .run = tool_next},
     {"update", NULL, "Your task: save a checkpoint, end it, give it back", update_input,
      answer_output, .run = tool_update},
+    {"plan", NULL, "Any task: comment, review its work, pass it on, reopen, cancel", plan_input,
+     answer_output, .run = tool_plan},
     {"fact_set", NULL, "Remember a fact for all agents; tells what it replaced", fact_set_input,
      answer_output, .idempotent = true, .run = tool_fact_set},
     {"fact_search", NULL, "Find facts by words, or read an entity", fact_search_input,
@@ -49,95 +51,64 @@ static const struct mcp_resource templates[] = {
 
 /* Entries of one kind in a resource. */
 #define LISTED_MAX 100
-
-struct out {
-    FILE *f;
-    size_t count;
-};
+/* Lines of each text in a case that waits for a person. */
+#define CASE_LINES_MAX 5
 
 static int put_agent(void *arg, const strata_agent *a)
 {
-    struct out *o = arg;
-    char span[OUT_AGE_SIZE];
-    out_span(a->age_ms, span);
-    (void)fprintf(o->f, "%s%s%s, last seen %s ago", a->agent, a->replica[0] != '\0' ? " on " : "",
-                  a->replica, span);
+    FILE *f = arg;
+    (void)fprintf(f, "%s%s%s, %s", a->agent, a->replica[0] != '\0' ? " on " : "", a->replica,
+                  a->presence.text);
     if (a->tasks != 0)
-        (void)fprintf(o->f, ", has %llu task%s", (unsigned long long)a->tasks,
+        (void)fprintf(f, ", has %llu task%s", (unsigned long long)a->tasks,
                       a->tasks == 1 ? "" : "s");
     if (a->status[0] != '\0') {
-        (void)fputs(": ", o->f);
-        out_put_text(o->f, a->status, strlen(a->status), 0);
+        (void)fputs(": ", f);
+        out_put_text(f, a->status, strlen(a->status), 0);
     }
-    (void)fputc('\n', o->f);
+    (void)fputc('\n', f);
     return 0;
 }
 
 static int put_task(void *arg, const strata_task *t)
 {
-    struct out *o = arg;
-    (void)fprintf(o->f, "%s P%d ", t->id, t->priority);
-    out_put_text(o->f, t->title, strlen(t->title), 0);
-    (void)fputc('\n', o->f);
+    FILE *f = arg;
+    (void)fprintf(f, "%s P%d ", t->id, t->priority);
+    out_put_text(f, t->title, strlen(t->title), 0);
+    (void)fputc('\n', f);
     return 0;
 }
 
-static int put_pending(void *arg, const strata_pending *p)
+static int read_pending(FILE *f, strata *s)
 {
-    struct out *o = arg;
-    (void)fprintf(o->f, "%s: ", p->id);
-    out_put_name(o->f, p->entity);
-    (void)fputc(' ', o->f);
-    out_put_name(o->f, p->attribute);
-    (void)fputs(" was written in two places at once:", o->f);
-    for (size_t i = 0; i < p->count; i++) {
-        (void)fprintf(o->f, " %zu) ", i + 1);
-        out_put_text(o->f, p->items[i].value, p->items[i].value_size, 200);
-    }
-    (void)fputc('\n', o->f);
-    return 0;
+    json_t *waiting = NULL, *one;
+    size_t i;
+    int code = out_waiting(s, &(struct out_waiting_query){.limit = LISTED_MAX}, &waiting);
+    json_array_foreach(json_object_get(waiting, "cases"), i, one)
+        out_put_case(f, one, CASE_LINES_MAX);
+    json_decref(waiting);
+    return code;
 }
 
-static int put_operation(void *arg, const strata_operation *op)
+static int read_task(FILE *f, strata *s, const char *id)
 {
-    struct out *o = arg;
-    out_put_name(o->f, op->key);
-    (void)fprintf(o->f, " is %s\n",
-                  op->state == STRATA_OP_IN_DOUBT ? "in doubt" : "waiting to be approved");
-    return ++o->count % LISTED_MAX == 0;
-}
-
-static int put_given_up(void *arg, const strata_task *t)
-{
-    struct out *o = arg;
-    (void)fprintf(o->f, "Task %s failed %d times: ", t->id, STRATA_TASK_RETRIES);
-    out_put_text(o->f, t->reason, strlen(t->reason), 200);
-    (void)fputs(" (", o->f);
-    out_put_text(o->f, t->title, strlen(t->title), 120);
-    (void)fprintf(o->f,
-                  "); a person tries it again (strata update %s --reopen) or gives it up (strata "
-                  "cancel %s)\n",
-                  t->id, t->id);
-    return 0;
-}
-
-static int read_task(struct out *o, strata *s, const char *id)
-{
-    strata_task t;
-    int code = strata_task_get(s, id, &t);
+    strata_task_details details = {.size = sizeof details};
+    int code = strata_task_describe(s, id, 0, &details);
     if (code != STRATA_OK)
         return code;
-    tool_put_task(o->f, &t);
+    const strata_task t = details.task;
+    tool_put_task(f, &t);
     if (t.holder[0] != '\0')
-        (void)fprintf(o->f, "Claimed by: %s\n", t.holder);
+        (void)fprintf(f, "Claimed by: %s\n", t.holder);
     for (size_t i = 0; i < t.depends_count; i++)
-        (void)fprintf(o->f, "%s%s%s", i == 0 ? "After: " : ", ", t.depends[i],
+        (void)fprintf(f, "%s%s%s", i == 0 ? "After: " : ", ", t.depends[i],
                       i + 1 == t.depends_count ? "\n" : "");
     if (t.reason[0] != '\0') {
-        (void)fputs("Reason: ", o->f);
-        out_put_text(o->f, t.reason, strlen(t.reason), 0);
-        (void)fputc('\n', o->f);
+        (void)fputs("Reason: ", f);
+        out_put_text(f, t.reason, strlen(t.reason), 0);
+        (void)fputc('\n', f);
     }
+    out_put_briefing(f, &details, true);
     return STRATA_OK;
 }
 
@@ -201,20 +172,19 @@ static bool changed(void *context, const char *uri)
     return name_in(uri, TASK, task + 1) && (n->ledger || mcp_news_has(n, task));
 }
 
-static int read_into(struct out *o, strata *s, const char *agent, const char *uri)
+static int read_into(FILE *f, strata *s, const char *agent, const char *uri)
 {
     char name[MCP_URI_SIZE_MAX];
     strata_task_query ready = {
         .size = sizeof ready, .view = STRATA_TASKS_READY, .agent = agent, .limit = LISTED_MAX};
-    struct waiting_visitors waiting = {put_pending, put_operation, put_operation, put_given_up, o};
     if (strcmp(uri, resources[0].uri) == 0)
-        return strata_agent_each(s, put_agent, o);
+        return strata_agent_each(s, put_agent, f);
     if (strcmp(uri, resources[1].uri) == 0)
-        return strata_task_each(s, &ready, put_task, o);
+        return strata_task_each(s, &ready, put_task, f);
     if (strcmp(uri, resources[2].uri) == 0)
-        return waiting_each(s, LISTED_MAX, &waiting);
-    return name_in(uri, ENTITY, name) ? tool_put_entity(o->f, s, name)
-           : name_in(uri, TASK, name) ? read_task(o, s, name)
+        return read_pending(f, s);
+    return name_in(uri, ENTITY, name) ? tool_put_entity(f, s, name)
+           : name_in(uri, TASK, name) ? read_task(f, s, name)
                                       : STRATA_NOT_FOUND;
 }
 
@@ -226,12 +196,12 @@ static char *read_resource(void *context, const char *uri, const char **mime,
     size_t size;
     *mime = TEXT;
     struct mcp_agent *a = mcp_session_agent(context, NULL, 0, &error);
-    struct out o = {.f = open_memstream(&text, &size)};
-    if (a != NULL && o.f != NULL &&
-        read_into(&o, a->s, a->name[0] != '\0' ? a->name : NULL, uri) != STRATA_OK)
+    FILE *f = open_memstream(&text, &size);
+    if (a != NULL && f != NULL &&
+        read_into(f, a->s, a->name[0] != '\0' ? a->name : NULL, uri) != STRATA_OK)
         error = *strata_last_error(a->s);
-    if (o.f != NULL)
-        (void)fclose(o.f);
+    if (f != NULL)
+        (void)fclose(f);
     if (error.code == 0)
         return text;
     (void)snprintf(message, MCP_FAULT_SIZE, "%s", error.message);

@@ -9,7 +9,7 @@
 
 struct mcp_options {
     const char *dir, *state_dir; /* as for strata_open(); NULL: found */
-    const char *agent;           /* for calls that name no agent; NULL: none */
+    const char *agent;           /* for calls that name no agent; NULL: the caller's session */
     uint32_t wait_ms;            /* longest wait for another process, and for the client to read; 0:
                                     the defaults */
     bool memory;                 /* the nine tools of the reference memory server */

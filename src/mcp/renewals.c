@@ -1,6 +1,7 @@
 /*
  * renewals.c - what agents hold through this server: claims on tasks, reservations, once-only
- * operations. It is renewed while the process lives, and given back when the client closes; what
+ * operations. A claim is renewed while its agent works, a reservation while the process
+ * lives. All is given back when the client closes; what
  * the process cannot give back because it was killed is free when its run file is (claims) or
  * lapses.
  */
@@ -91,11 +92,22 @@ int mcp_reserve(struct mcp_session *x, struct mcp_agent *a, const char *pattern,
     return strata_reserve(a->s, &r, token);
 }
 
+static int find_token(void *arg, const strata_reservation *r)
+{
+    uint64_t *missing = arg;
+    if (r->token == *missing)
+        *missing = 0;
+    return *missing == 0;
+}
+
 /* Reserving again renews; where that gives another token, the old one was taken back or had lapsed.
  */
 static int renew_paths(struct mcp_session *x, const struct mcp_held *h)
 {
-    uint64_t token;
+    uint64_t token, missing = h->token;
+    if (strata_reserve_each(h->agent->s, x->tree, NULL, NULL, find_token, &missing) == STRATA_OK &&
+        missing != 0)
+        return STRATA_CONFLICT;
     int code = mcp_reserve(x, h->agent, h->name, h->kind == MCP_HOLD_SHARED_PATHS, &token);
     if (code != STRATA_OK || token == h->token)
         return code == STRATA_TIMEOUT ? STRATA_CONFLICT : code;
@@ -103,32 +115,51 @@ static int renew_paths(struct mcp_session *x, const struct mcp_held *h)
     return STRATA_CONFLICT;
 }
 
-/* Whether it is lost. Where the coordinator cannot be reached for a moment, it is not. */
-static bool renew(struct mcp_session *x, const struct mcp_held *h)
+/* The sign may also come from a hook or a command of the agent. */
+static int renew_task(struct mcp_held *h, uint64_t now_ms)
 {
-    int code = STRATA_OK;
-    if (h->kind == MCP_HOLD_TASK)
-        code = strata_task_renew(h->agent->s, h->name, h->token, MCP_TERM_MS);
-    else if (h->kind != MCP_HOLD_ONCE)
-        code = renew_paths(x, h);
-    return code == STRATA_CONFLICT || code == STRATA_NOT_FOUND;
+    strata *s = h->agent->s;
+    strata_task t;
+    uint64_t sign_ms =
+        now_ms < h->due_ms ? h->sign_ms : strata_agent_presence(s, h->agent->name).since_ms;
+    if (sign_ms == h->sign_ms)
+        return STRATA_OK;
+    /* At the first look, the claim is new. */
+    int code = h->due_ms != 0 ? strata_task_renew(s, h->name, h->token, 0) : STRATA_OK;
+    if (code == STRATA_OK && strata_task_get(s, h->name, &t) == STRATA_OK) {
+        h->sign_ms = sign_ms;
+        h->due_ms = now_ms + t.left_ms / (MCP_TERM_MS / MCP_RENEW_MS);
+    }
+    return code;
+}
+
+/* Other copies see only heartbeats. */
+static void beat_if_working(const struct mcp_agent *a, uint64_t since_ms)
+{
+    if (a->name[0] != '\0' && a->used_ms > since_ms && !strata_is_read_only(a->s))
+        (void)strata_beat(a->s, NULL);
 }
 
 void mcp_session_tick(void *session, uint64_t now_ms)
 {
     struct mcp_session *x = session;
     if (now_ms - x->beat_ms >= MCP_BEAT_MS) {
-        x->beat_ms = now_ms;
         for (size_t i = 0; i < x->agent_count; i++)
-            if (x->agents[i].name[0] != '\0' && !strata_is_read_only(x->agents[i].s))
-                (void)strata_beat(x->agents[i].s, NULL);
+            beat_if_working(&x->agents[i], x->beat_ms);
+        x->beat_ms = now_ms;
     }
-    if (now_ms - x->renewed_ms < MCP_RENEW_MS)
-        return;
-    x->renewed_ms = now_ms;
-    for (size_t i = x->held_count; i-- > 0;)
-        if (renew(x, &x->held[i]))
-            drop(x, &x->held[i]);
+    bool paths_due = now_ms - x->renewed_ms >= MCP_RENEW_MS;
+    if (paths_due)
+        x->renewed_ms = now_ms;
+    for (size_t i = x->held_count; i-- > 0;) {
+        struct mcp_held *h = &x->held[i];
+        int code = h->kind == MCP_HOLD_TASK                ? renew_task(h, now_ms)
+                   : h->kind != MCP_HOLD_ONCE && paths_due ? renew_paths(x, h)
+                                                           : STRATA_OK;
+        /* If the coordinator cannot be reached for a moment, nothing is lost. */
+        if (code == STRATA_CONFLICT || code == STRATA_NOT_FOUND)
+            drop(x, h);
+    }
 }
 
 void mcp_session_goodbye(struct mcp_session *x)

@@ -101,6 +101,7 @@ static json_t *capabilities(void)
 
 static void initialize(struct mcp_server *v, const struct request *r)
 {
+    static const char *const earlier[] = {"2025-06-18", "2025-03-26", "2024-11-05"};
     const char *asked = mcp_param(v, r, "protocolVersion");
     if (asked == NULL)
         return;
@@ -108,8 +109,10 @@ static void initialize(struct mcp_server *v, const struct request *r)
         mcp_reply_error(v, r->id, MCP_INVALID_REQUEST, NULL, "initialized already");
         return;
     }
-    v->version =
-        strcmp(asked, MCP_VERSION_2025_06) == 0 ? MCP_VERSION_2025_06 : MCP_VERSION_2025_11;
+    v->version = MCP_VERSION_2025_11;
+    for (size_t i = 0; i < sizeof earlier / sizeof *earlier; i++)
+        if (strcmp(asked, earlier[i]) == 0)
+            v->version = earlier[i];
     mcp_reply(v, r->id, false,
               json_pack("{s:s, s:o, s:o, s:s}", "protocolVersion", v->version, "capabilities",
                         capabilities(), "serverInfo", server_info(v), "instructions",

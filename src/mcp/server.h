@@ -1,10 +1,10 @@
 /*
- * server.h - the protocol, in three revisions at once (docs/mcp.md). No I/O and no clock: lines and
+ * server.h - the protocol, in all revisions at once (docs/mcp.md). No I/O and no clock: lines and
  * the time come in as arguments, what goes out goes through `send`.
  *
  *   2026-07-28               stateless: each request names its version and the client's
  *                            capabilities in _meta; server/discover, subscriptions/listen
- *   2025-11-25, 2025-06-18   `initialize` first; resources/subscribe
+ *   2025-11-25 and earlier   `initialize` first; resources/subscribe
  *
  * A request that names its version in _meta is served by the first, whatever came before it.
  */
@@ -21,7 +21,6 @@
 
 #define MCP_VERSION_STATELESS "2026-07-28"
 #define MCP_VERSION_2025_11   "2025-11-25"
-#define MCP_VERSION_2025_06   "2025-06-18"
 
 struct mcp_server;
 struct mcp_call;
@@ -47,6 +46,7 @@ struct mcp_tool {
 struct mcp_call {
     void *context;           /* of the service */
     const json_t *arguments; /* passed the check of the tool's input; NULL: none */
+    const json_t *meta;      /* its _meta; NULL: none */
     uint64_t now_ms, wait_ms;
     struct mcp_agent *agent; /* see `run` of the service */
     bool last;               /* time is up, or there is no place to wait */

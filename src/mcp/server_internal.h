@@ -13,7 +13,7 @@ struct request {
 
 /* A call that waits. */
 struct waiting {
-    json_t *id, *arguments, *token; /* owned; token: of progress, or NULL */
+    json_t *id, *arguments, *meta, *token; /* owned; token: of progress, or NULL */
     const struct mcp_tool *tool;
     bool stateless;
     uint64_t started_ms, wait_ms, progress_ms;

@@ -68,6 +68,9 @@
  * Milliseconds. */
 #define MCP_BEAT_MS 30000
 
+/* How long the name of a session is kept: no new session calls a tool sooner. Milliseconds. */
+#define MCP_CALLER_MS 1000
+
 /* Entities that changed between two looks; with more of them everything counts as changed. */
 #define MCP_NEWS_MAX 256
 

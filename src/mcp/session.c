@@ -1,7 +1,9 @@
 /* session.c - the open workspaces of the agents that a client speaks for. */
 #include "mcp/session.h"
 
+#include "output/prime.h"
 #include "output/text.h"
+#include "store/system/file_io.h"
 
 #include <string.h>
 
@@ -47,14 +49,15 @@ struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uin
                                     strata_error *error)
 {
     if (name == NULL || name[0] == '\0')
-        name = x->options->agent != NULL ? x->options->agent : "";
+        name = x->options->agent != NULL ? x->options->agent : x->caller;
     for (size_t i = 0; i < x->agent_count; i++)
 #ifdef ST_DEFECT_MCP_ONE_READER
         if (true) {
 #else
         if (strcmp(x->agents[i].name, name) == 0) {
 #endif
-            x->agents[i].used_ms = now_ms;
+            if (now_ms != 0)
+                x->agents[i].used_ms = now_ms;
             return &x->agents[i];
         }
     strata *s;
@@ -77,56 +80,122 @@ struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uin
     return a;
 }
 
-/* Replacements for the commands in the library's hints, for agents that use tools. */
+/* What an agent with tools has in place of a command. The first row whose words fit counts. */
 static const struct {
-    const char *command, *here;
-} in_hints[] = {
-    {"`strata list --blocked`", "strata://task/N"},
-    {"`strata list`", "the resource strata://tasks/ready"},
-    {"`strata claim N` takes it", "the tool next takes tasks"},
-    {"`strata agent list`", "the resource strata://board lists the agents"},
-    {"`strata pending`", "the resource strata://pending"},
+    const char *words, *here;
+} counterparts[] = {
+    {"list --blocked", "the resource strata://task/N"},
+    {"show", "the resource strata://task/N"},
+    {"list", "the resource strata://tasks/ready"},
+    {"agent list", "the resource strata://board"},
+    {"pending", "the resource strata://pending"},
+    {"claim", "the tool next"},
+    {"next", "the tool next"},
+    {"inbox", "the tool message"},
+    {"send", "the tool message"},
 };
 
-static void hint_of(const strata_error *error, char out[600])
+/* `command` follows "`strata ". NULL: it has no counterpart, or an option that would be lost. */
+static const char *counterpart_of(const char *command)
 {
-    /* The library's hint recommends the MCP tools, which this agent already uses. */
-    bool said = strstr(error->message, "nothing was recorded") != NULL;
-    if (error->code == STRATA_READ_ONLY)
-        (void)snprintf(out, 600,
-                       "%sask the operator to start this server where the state can be written",
-                       said ? "" : "nothing was recorded; ");
-    else
-        out_clean(error->hint, out, 600);
-    for (size_t i = 0; i < sizeof in_hints / sizeof in_hints[0]; i++) {
-        char *at = strstr(out, in_hints[i].command), rest[600];
-        if (at == NULL)
-            continue;
-        (void)snprintf(rest, sizeof rest, "%s", at + strlen(in_hints[i].command));
-        (void)snprintf(at, 600 - (size_t)(at - out), "%s%s", in_hints[i].here, rest);
+    for (size_t i = 0; i < sizeof counterparts / sizeof counterparts[0]; i++) {
+        struct st_str rest = {command, strcspn(command, "`")};
+        if (st_take_text(&rest, counterparts[i].words) && (rest.n == 0 || rest.p[0] == ' ') &&
+            memmem(rest.p, rest.n, " --", 3) == NULL)
+            return counterparts[i].here;
     }
-    size_t n = strlen(out);
-    if (strstr(out, "`strata ") != NULL)
-        (void)snprintf(out + n, 600 - n, " (on a command line; else ask the operator)");
+    return NULL;
+}
+
+static void put_hint(FILE *f, const char *hint)
+{
+    static const char begin[] = "`strata ";
+    bool commands = false;
+    for (const char *at, *end;
+         (at = strstr(hint, begin)) != NULL && (end = strchr(at + 1, '`')) != NULL;
+         hint = end + 1) {
+        const char *here = counterpart_of(at + strlen(begin));
+        (void)fprintf(f, "%.*s%s", (int)((here != NULL ? at : end + 1) - hint), hint,
+                      here != NULL ? here : "");
+        commands = commands || here == NULL;
+    }
+    (void)fprintf(f, "%s%s", hint, commands ? " (on a command line; else ask the operator)" : "");
 }
 
 int mcp_call_error(struct mcp_call *call, const strata_error *error)
 {
     char message[600], hint[600];
     out_clean(error->message, message, sizeof message);
-    hint_of(error, hint);
-    return mcp_refuse(call, "%s%s%s", message[0] != '\0' ? message : strata_code_name(error->code),
-                      hint[0] != '\0' ? "; " : "", hint);
+    out_clean(error->hint, hint, sizeof hint);
+    /* The library's hint recommends the MCP tools, which this agent already uses. */
+    if (error->code == STRATA_READ_ONLY)
+        (void)snprintf(hint, sizeof hint,
+                       "%sask the operator to start this server where the state can be written",
+                       strstr(message, "nothing was recorded") != NULL ? ""
+                                                                       : "nothing was recorded; ");
+    mcp_refuse(call, "%s%s", message[0] != '\0' ? message : strata_code_name(error->code),
+               hint[0] != '\0' ? "; " : "");
+    put_hint(mcp_say(call), hint);
+    return MCP_REFUSED;
+}
+
+/* Codex names the session in each call. Other clients show in the environment, or not at all: then
+ * the connection is the session. */
+static strata_session session_of(const json_t *meta)
+{
+    const char *thread = json_string_value(json_object_get(meta, "threadId"));
+    const char *id = json_string_value(json_object_get(meta, "sessionId"));
+    strata_session session = {.size = sizeof session};
+    if (thread != NULL)
+        session =
+            (strata_session){sizeof session, "codex", id != NULL ? id : thread, .sub = thread};
+    if (!strata_session_find(&session)) {
+        session.client = OUT_CLIENT_MCP;
+        session.process = st_env_posix()->process_id(NULL);
+    }
+    return session;
+}
+
+/* Sets x->caller. The session behind a connection can change, so the name is looked up again. */
+static void name_caller(struct mcp_session *x, const struct mcp_call *call)
+{
+    const json_t *thread = json_object_get(call->meta, "threadId");
+    uint64_t key = st_checksum(json_string_value(thread), json_string_length(thread));
+    strata_error error;
+    strata *s;
+    if (x->options->agent != NULL || x->options->memory ||
+        (key == x->caller_key && call->now_ms < x->caller_until_ms) ||
+        open_agent(x, "", &s, &error) != STRATA_OK)
+        return;
+    strata_session session = session_of(call->meta);
+    bool named = strata_session_join(s, &session) == STRATA_OK;
+    (void)snprintf(x->caller, sizeof x->caller, "%s", named ? strata_agent_name(s) : "");
+    x->caller_key = key;
+    x->caller_until_ms = call->now_ms + MCP_CALLER_MS;
+    strata_close(s);
 }
 
 int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call)
 {
+    struct mcp_session *x = call->context;
     strata_error error = {0};
-    call->agent = mcp_session_agent(call->context, mcp_text(call, "agent"), call->now_ms, &error);
+    const char *name = mcp_text(call, "agent");
+    if (name == NULL || name[0] == '\0')
+        name_caller(x, call);
+    call->agent = mcp_session_agent(x, name, call->now_ms, &error);
     if (call->agent == NULL)
         return mcp_call_error(call, &error);
+    strata *s = call->agent->s;
     int code = tool->run(call);
-    return code < 0 ? mcp_call_error(call, strata_last_error(call->agent->s)) : code;
+    if (code < 0)
+        code = mcp_call_error(call, strata_last_error(s));
+    if (x->options->memory)
+        return code;
+    strata_agent_sign(s, code == MCP_WAIT ? tool->name : NULL);
+    /* These two tools show the messages themselves. */
+    if (code != MCP_WAIT && strcmp(tool->name, "prime") != 0 && strcmp(tool->name, "message") != 0)
+        out_new_messages(mcp_say(call), s, OUT_TOOLS);
+    return code;
 }
 
 /* --- what happened ---------------------------------------------------------------------------- */

@@ -25,7 +25,8 @@ struct mcp_held {
     struct mcp_agent *agent;
     char name[STRATA_NAME_SIZE_MAX + 1]; /* task, pattern of paths, key */
     uint64_t token;
-    int fd; /* of a once-only operation's executor; else -1 */
+    int fd;                   /* of a once-only operation's executor; else -1 */
+    uint64_t sign_ms, due_ms; /* of a task: the sign that renewed it last, and the next renewal */
 };
 
 struct mcp_news {
@@ -38,7 +39,9 @@ struct mcp_news {
 
 struct mcp_session {
     const struct mcp_options *options;
-    char tree[STRATA_PATH_SIZE]; /* root of the work tree, whose paths are reserved */
+    char tree[STRATA_PATH_SIZE];            /* root of the work tree, whose paths are reserved */
+    char caller[STRATA_AGENT_SIZE_MAX + 1]; /* of the last call that named no agent; "": none */
+    uint64_t caller_key, caller_until_ms;
     struct mcp_agent agents[MCP_AGENTS_MAX];
     size_t agent_count;
     struct mcp_held held[MCP_HELD_MAX];

@@ -88,6 +88,7 @@ static void waiting_release(struct waiting *w)
 {
     json_decref(w->id);
     json_decref(w->arguments);
+    json_decref(w->meta);
     json_decref(w->token);
 }
 
@@ -98,6 +99,7 @@ static bool attempt(struct mcp_server *v, struct waiting *w, uint64_t now_ms, bo
     struct mcp_call call = {
         .context = v->service->context,
         .arguments = w->arguments,
+        .meta = w->meta,
         .now_ms = now_ms,
         .wait_ms = w->wait_ms,
         .last = last,
@@ -134,6 +136,7 @@ void mcp_tools_call(struct mcp_server *v, const struct request *r)
     struct waiting w = {
         .id = json_incref(r->id),
         .arguments = json_incref(json_object_get(r->params, "arguments")),
+        .meta = json_incref(json_object_get(r->params, "_meta")),
         .token = json_is_string(token) || json_is_integer(token) ? json_incref(token) : NULL,
         .tool = tool,
         .stateless = r->stateless,

@@ -1,4 +1,4 @@
-/* prime.h - what an agent has to know when it starts, in Markdown: `strata prime` and the tool. */
+/* prime.h - what Strata tells an agent by itself: at its start, and while it works. */
 #ifndef ST_OUTPUT_PRIME_H
 #define ST_OUTPUT_PRIME_H
 
@@ -6,10 +6,20 @@
 
 #include "strata.h"
 
+/* The clients of names that a shell cannot find by itself: from `prime`, and of an MCP connection. */
+#define OUT_CLIENT_PLAIN "agent"
+#define OUT_CLIENT_MCP   "mcp"
+
 /* Whether the rules name MCP tools or commands. An agent usually knows only one kind. */
 enum out_interface { OUT_TOOLS, OUT_COMMANDS };
 
 /* A code of strata.h. The agent may be NULL. */
 int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_interface interface);
+/* The rules for a directory that several agents share. */
+const char *out_company_rules(enum out_interface interface);
+/* The messages that the handle's agent has not been told of, each after a newline. */
+void out_new_messages(FILE *f, strata *s, enum out_interface interface);
+/* Text that Strata did not write: in quotes, on one line, and cut after about `max` bytes. */
+void out_put_quoted(FILE *f, const char *text, size_t max);
 
 #endif

@@ -14,7 +14,7 @@ setup() {
     export PATH=$BATS_TEST_TMPDIR/bin:/usr/bin:/bin
     ln -s "$STRATA" "$BATS_TEST_TMPDIR/bin/strata"
     export HOME=$BATS_TEST_TMPDIR/home
-    unset XDG_STATE_HOME CLAUDE_PROJECT_DIR
+    unset XDG_STATE_HOME XDG_CONFIG_HOME
     mkdir "$HOME"
     cd "$BATS_TEST_TMPDIR/work"
     git init -q .
@@ -29,7 +29,8 @@ fake_client() {
     chmod +x "$BATS_TEST_TMPDIR/bin/$1"
 }
 
-called() { cat "$BATS_TEST_TMPDIR/called"; }
+# the calls that change something
+called() { grep -vE 'mcp list|mcp probe|inspect|app-server' "$BATS_TEST_TMPDIR/called" || true; }
 
 @test "init --agents writes one plugin, changes no tracked file, and is undone" {
     run strata init --agents
@@ -110,7 +111,7 @@ $(cd ../tree && pwd): claude plugin marketplace remove --scope local $market" ]
     (cd ../third && strata init --agents --yes >/dev/null 2>&1)
     : >"$BATS_TEST_TMPDIR/called"
     run --separate-stderr strata uninit --yes --json
-    jq -e '.data | .shared == ["client codex", "client openclaw"] and .unwired == ["plugin"] and .left == []' <<<"$output"
+    jq -e '.data | .shared == ["client " + ("codex", "codex-hooks", "openclaw", "openclaw-plugin")] and .unwired == ["plugin"] and .left == []' <<<"$output"
     [ ! -e .git/strata/wired ]
     # A workspace that is gone needs nothing.
     rm -rf ../third
@@ -120,14 +121,15 @@ $(cd ../tree && pwd): claude plugin marketplace remove --scope local $market" ]
     [ "$(called)" = "" ]
     # What could not be done is still ours to do.
     run --separate-stderr strata uninit --yes --json
-    jq -e '.data | .shared == [] and .unwired == ["client codex", "client openclaw"]' <<<"$output"
+    jq -e '.data | .shared == [] and .unwired == ["client " + ("codex", "codex-hooks", "openclaw", "openclaw-plugin")]' <<<"$output"
     [ "$(called | sed 's/.*: //')" = "codex mcp remove strata
-openclaw mcp unset strata" ]
+openclaw mcp unset strata
+openclaw plugins uninstall strata --force" ]
     [ -z "$(find "$HOME" -type l -not -lname '*third*')" ]
     # No client needs what could not be made.
     fake_client codex 'exit 1'
     strata init --agents --yes >/dev/null 2>&1
-    [ "$(find "$HOME" -lname '*other*')" = "$HOME/.local/state/strata/openclaw/$(strata status --json | jq -r .data.replica)" ]
+    [ "$(find "$HOME" -lname '*other*' -not -path '*-plugin/*')" = "$HOME/.local/state/strata/openclaw/$(strata status --json | jq -r .data.replica)" ]
 }
 
 @test "init --agents --json lists what was wired and what is left; --dry-run changes nothing" {
@@ -136,7 +138,7 @@ openclaw mcp unset strata" ]
     git init -q "../it's new"
     cd "../it's new"
     run --separate-stderr strata init --agents --dry-run --json
-    jq -e '.data.agents | .wired == [] and .missing == ["openclaw"] and (.left | length) == 3' <<<"$output"
+    jq -e '.data.agents | .wired == [] and .missing[0] == "openclaw" and (.left | length) == 5' <<<"$output"
     # As one types it in a shell.
     eval "set -- $(jq -r '.data.agents.left[0]' <<<"$output")"
     [ "$1 $7" = "claude $PWD/.git/strata/plugin" ]
@@ -145,12 +147,12 @@ openclaw mcp unset strata" ]
     [ ! -e "$BATS_TEST_TMPDIR/called" ]
     [ -z "$(find "$HOME" -type l)" ]
     run --separate-stderr strata init --agents --yes --json
-    jq -e '.data.agents | .wired == ["client codex"] and .missing == ["openclaw"] and
+    jq -e '.data.agents | .wired == ["client codex", "client codex-hooks"] and .missing[0] == "openclaw" and
         (.left | length == 2 and all(startswith("claude plugin"))) and (.plugin | endswith("/.git/strata/plugin"))' <<<"$output"
     [ -e "$(jq -r .data.agents.plugin <<<"$output")/.mcp.json" ]
     # The second time, too.
     run --separate-stderr strata init --agents --json
-    jq -e '.data.agents | .wired == ["client codex"] and (.left | length) == 2' <<<"$output"
+    jq -e '.data.agents | .wired == ["client codex", "client codex-hooks"] and (.left | length) == 3' <<<"$output"
     jq -e '.data.agents == null' <<<"$(strata init --json)"
 }
 
@@ -164,7 +166,7 @@ openclaw mcp unset strata" ]
     run strata init --agents --yes
     has "$output" "left to do: claude plugin marketplace add"
     # The other one was called, once, with its server as JSON.
-    server=$(grep openclaw "$BATS_TEST_TMPDIR/called" | sed 's/.*openclaw mcp set strata //')
+    server=$(grep 'openclaw mcp set' "$BATS_TEST_TMPDIR/called" | sed 's/.*openclaw mcp set strata //')
     jq -e '.command == "strata" and .args == ["mcp"]' <<<"$server" >/dev/null
     # A program that is not found by its name is reported.
     rm "$BATS_TEST_TMPDIR/bin/strata"
@@ -237,11 +239,10 @@ openclaw mcp unset strata" ]
     run strata prime
     [ "$status" -eq 0 ]
     has "$output" "you are ann"
-    has "$output" "task 1: build frontend"
-    has "$output" "last checkpoint: half way"
+    has "$output" 'task 1: "build frontend" by ann'
+    has "$output" 'checkpoint "half way"'
     has "$output" "from bob"
-    has "$output" "2 P2 other"
-    has "$output" "In doubt means"
+    has "$output" 'task 2: "other"'
     [ "${#lines[@]}" -lt 40 ]
     # In the reader's words: each command that is named is one, and so is each tool.
     for command in $(grep -o '`strata [a-z]*\( set\| list\)\?' <<<"$output" | sed 's/`strata //; s/ /-/' | sort -u); do
@@ -265,7 +266,7 @@ openclaw mcp unset strata" ]
     STRATA_AGENT=bob strata reserve src/a.c >/dev/null
     run strata hook pre-edit <<<"$edit"
     [ "$status" -eq 2 ]
-    has "$output" "src/a.c is reserved by bob"
+    has "$output" '"src/a.c" is reserved by bob'
     # A hook that there is not, as of a newer plugin, does not stand in an edit's way.
     run strata hook pre-think <<<"$edit"
     [ "$status" -eq 1 ]
@@ -297,7 +298,7 @@ pre_edit() {
     for file in "$PWD/src/a.c" "$PWD/src/deep/down.c" "$PWD/src/../src/a.c" src/a.c "$PWD/../link/src/a.c"; do
         mkdir -p src
         pre_edit ann "$file" 2
-        has "$output" "src/** is reserved by bob: renaming"
+        has "$output" 'as "src/**", with the reason "renaming"'
         pre_edit bob "$file" 0
     done
     pre_edit ann "$PWD/docs/a.md" 0
@@ -309,7 +310,7 @@ pre_edit() {
     # Another work tree has other files: a warning.
     cd ../../tree
     pre_edit ann "$PWD/src/a.c" 0
-    has "$output" "bob has reserved src/** in another work tree"
+    has "$output" "in another work tree"
     # A file of another repository is ignored, whatever its path is.
     git init -q ../other
     pre_edit ann "$BATS_TEST_TMPDIR/other/src/a.c" 0

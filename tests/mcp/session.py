@@ -157,7 +157,8 @@ class Session(unittest.TestCase):
 
     def test_the_revisions_with_a_handshake(self):
         for asked, agreed in (("2025-06-18", "2025-06-18"), ("2025-11-25", "2025-11-25"),
-                              ("2024-11-05", "2025-11-25"), ("9999-01-01", "2025-11-25")):
+                              ("2025-03-26", "2025-03-26"), ("2024-11-05", "2024-11-05"),
+                              ("9999-01-01", "2025-11-25")):
             s = self.start()
             self.assertEqual(s.request("ping", meta=None)["result"], {})
             result = s.request("initialize", {"protocolVersion": asked, "capabilities": {},
@@ -279,28 +280,29 @@ class Session(unittest.TestCase):
         self.assertIn("build", self.start(agent="bob").text("next"))
 
     @unittest.skipUnless("STRATA_MORTAL" in os.environ, "no program with another clock")
-    def test_what_is_held_is_renewed_and_its_agent_shows_signs_of_life(self):
+    def test_only_work_renews_a_task(self):
         passed = os.environ["STRATA_PASSED"] = os.path.join(self.place.name, "passed")
         self.addCleanup(os.environ.pop, "STRATA_PASSED")
         s = self.start(program=os.environ["STRATA_MORTAL"])
         s.tool("add", title="build")
         self.assertIn("build", s.text("next"))
         self.assertIn("is yours", s.text("reserve", path="src/**"))
-        beat = json.loads(self.cli("agent", "list", "--json"))["data"]["agents"][0]["beat_at"]
 
         # Neither is for longer than ten minutes; asking for the list of tools is no sign of the agent.
         for minutes in range(2, 22, 2):
             with open(passed + ".new", "w", encoding="ascii") as f:
                 f.write(str(minutes * 60 + minutes))
             os.replace(passed + ".new", passed)  # an empty file would set the clock back
+            if minutes <= 6:
+                self.cli("whoami", agent="ann", program=os.environ["STRATA_MORTAL"])
             for _ in range(2):
                 s.request("tools/list")
         commands = json.loads(self.cli("log", "--ops", "--json", "--limit", "0"))["data"]["commands"]
-        self.assertEqual([c["key"] for c in commands if c["command"] == "lease-renew"], ["#1"] * 10)
+        self.assertEqual([c["key"] for c in commands if c["command"] == "lease-renew"], ["#1"] * 3)
         self.assertEqual(len([c for c in commands if c["command"] == "reserve" and c["token"] != 0]), 10)
         self.assertNotIn("lease-lapse", [c["command"] for c in commands])
         later = self.cli("agent", "list", "--json", program=os.environ["STRATA_MORTAL"])  # on the same clock
-        self.assertGreater(json.loads(later)["data"]["agents"][0]["beat_at"], beat)
+        self.assertEqual(json.loads(later)["data"]["agents"][0]["presence_text"], "no sign for 14 min")
 
     def test_who_holds_something_is_not_forgotten_for_another(self):
         s = self.start()
@@ -479,7 +481,7 @@ class Session(unittest.TestCase):
         for text in told:
             self.assertNotIn("`strata", text)
         self.assertIn("strata://tasks/ready", told[0])
-        self.assertIn("next takes tasks", told[2])
+        self.assertIn("the tool next", told[2])
         self.assertIn("for any agent", s.text("add", title="x", agent="bob"))
         self.assertIn("for bob", s.text("add", title="x", **{"for": "bob"}))
 
@@ -811,7 +813,7 @@ class Session(unittest.TestCase):
         file = os.path.join(self.place.name, "memory.jsonl")
         line = '{"type":"entity","name":"%s","entityType":"t","observations":[]}\n'
         with open(file, "w", encoding="utf-8") as f:
-            f.write(line % "good" + line % "bad ")
+            f.write(line % "good" + line % ("bad" * 30000))
         s = self.start("--memory", memory_file=file)
         for tool, arguments in (("read_graph", {}), ("create_entities", {"entities": []})):
             result = s.tool(tool, **arguments)

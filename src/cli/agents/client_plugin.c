@@ -14,25 +14,12 @@ static const char codex_json[] =
     "{\"name\":\"strata\",\"version\":\"" STRATA_VERSION
     "\",\"description\":\"Shared memory, tasks "
     "and once-only actions of the agents on one workspace\",\"skills\":\"./skills/\","
-    "\"mcpServers\":\"./.mcp.json\"}\n";
+    "\"mcpServers\":\"./.mcp.json\",\"hooks\":{}}\n"; /* else Codex runs Claude Code's hooks too */
 static const char marketplace_json[] =
     "{\"name\":\"%s\",\"description\":\"Strata of one workspace\",\"owner\":{\"name\":\"strata\"},"
     "\"plugins\":[{\"name\":\"strata\",\"source\":\"./\"}]}\n";
-static const char mcp_json[] =
-    "{\"mcpServers\":{\"strata\":{\"command\":\"strata\",\"args\":[\"mcp\"]}}}\n";
-static const char hooks_json[] =
-    "{\"hooks\":{"
-    "\"SessionStart\":[{\"hooks\":[{\"type\":\"command\",\"command\":\"strata hook session-start\","
-    "\"timeout\":10}]}],"
-    "\"PreToolUse\":[{\"matcher\":\"Edit|Write|MultiEdit|NotebookEdit\",\"hooks\":[{\"type\":"
-    "\"command\",\"command\":\"strata hook pre-edit\",\"timeout\":5}]}],"
-    "\"PostToolUse\":[{\"matcher\":\"Read\",\"hooks\":[{\"type\":\"command\",\"command\":"
-    "\"strata hook "
-    "post-read\",\"timeout\":5}]},{\"matcher\":\"Edit|Write|MultiEdit|NotebookEdit\",\"hooks\":[{"
-    "\"type\":"
-    "\"command\",\"command\":\"strata hook post-edit\",\"timeout\":5}]}],"
-    "\"SessionEnd\":[{\"hooks\":[{\"type\":\"command\",\"command\":\"strata hook session-end\","
-    "\"timeout\":5}]}]}}\n";
+static const char mcp_json[] = "{\"mcpServers\":{\"strata\":{\"command\":\"strata\",\"args\":["
+                               "\"mcp\"],\"alwaysLoad\":true}}}\n";
 static const char skill_md[] =
     "---\n"
     "name: strata\n"
@@ -54,7 +41,7 @@ static const struct {
     {"/plugin/.claude-plugin/marketplace.json", marketplace_json},
     {"/plugin/.codex-plugin/plugin.json", codex_json},
     {"/plugin/.mcp.json", mcp_json},
-    {"/plugin/hooks/hooks.json", hooks_json},
+    {"/plugin/hooks/hooks.json", claude_hooks},
     {"/plugin/skills/strata/SKILL.md", skill_md},
 };
 

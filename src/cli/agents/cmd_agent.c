@@ -6,6 +6,9 @@
 
 #include <inttypes.h>
 
+/* Sessions come and go all day. The text leaves out those that ended before this. Milliseconds. */
+#define ENDED_SHOWN_MS 3600000
+
 /* --- beat, agent list ------------------------------------------------------------------------- */
 
 static int cmd_beat(struct cli *c)
@@ -30,16 +33,20 @@ static const char *agent_state(int state)
 
 static int visit_agent(void *arg, const strata_agent *a)
 {
+    static const char *const presences[] = {"silent", "active", "waiting", "silent", "ended"};
     struct cli *c = arg;
 
+    if (a->presence.state == STRATA_PRESENCE_ENDED && a->age_ms > ENDED_SHOWN_MS && !c->json)
+        return 0;
     c->listed++;
     if (c->json) {
-        json_t *o =
-            json_pack("{s:s,s:s,s:s,s:o,s:o,s:o,s:I,s:I,s:I}", "agent", a->agent, "replica",
-                      a->replica, "state", agent_state(a->state), "status", cli_string(a->status),
-                      "status_at", out_json_time(a->status_ms), "beat_at",
-                      out_json_time(a->beat_ms), "age_ms", (json_int_t)a->age_ms, "incarnation",
-                      (json_int_t)a->incarnation, "tasks", (json_int_t)a->tasks);
+        json_t *o = json_pack(
+            "{s:s,s:s,s:s,s:o,s:o,s:o,s:I,s:I,s:I,s:s,s:s,s:o}", "agent", a->agent, "replica",
+            a->replica, "state", agent_state(a->state), "status", cli_string(a->status),
+            "status_at", out_json_time(a->status_ms), "beat_at", out_json_time(a->beat_ms),
+            "age_ms", (json_int_t)a->age_ms, "incarnation", (json_int_t)a->incarnation, "tasks",
+            (json_int_t)a->tasks, "presence", presences[a->presence.state], "presence_text",
+            a->presence.text, "presence_at", out_json_time(a->presence.since_ms));
         return cli_append(c->list, o);
     }
     cli_put("%s%s%s: %s, %s", a->agent, a->replica[0] != '\0' ? " on " : "", a->replica,
@@ -96,7 +103,8 @@ const struct cli_command cli_agent_commands[] = {
     {"agent list", "", 0, 0, {NULL},
      "list the agents, with their status and last sign of life",
      "An agent is alive for 2 minutes after its last sign of life. Then it is silent. After an "
-     "hour it is gone.",
+     "hour it is gone. Each command and tool call is a sign of life, and so is waiting. If an "
+     "agent's client ends, the agent is gone at once. An hour later, only --json lists it.",
      {{"strata agent list", "all agents"}},
      cmd_agent_list, CLI_READS | CLI_OPENS},
     {"agent register", "", 0, 0, {&opt_force}, "register this agent; prints its incarnation",

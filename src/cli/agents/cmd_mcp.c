@@ -36,7 +36,10 @@ static int cmd_mcp(struct cli *c)
     const char *file = memory ? getenv("MEMORY_FILE_PATH") : NULL;
     if (file != NULL && file[0] == '\0')
         file = NULL;
+    /* The memory server has no sessions. */
+    c->session.client = memory ? "memory" : NULL;
     int status = cli_find_agent(c);
+    bool named = memory || c->named_by != CLI_NAMED_BY_DIRECTORY;
     if (status == 0)
         status = memory_place(c, file);
     if (status != 0)
@@ -44,7 +47,7 @@ static int cmd_mcp(struct cli *c)
     struct mcp_options options = {
         .dir = c->dir,
         .state_dir = c->state_dir,
-        .agent = c->agent,
+        .agent = named ? c->agent : NULL,
         .wait_ms = c->wait_ms,
         .memory = memory,
         .memory_file = file,
@@ -59,7 +62,7 @@ const struct cli_command cli_mcp_commands[] = {
     {"mcp", "", 0, 0, {&opt_memory},
      "run the Model Context Protocol server on standard input and output",
      "A client starts one server for each agent. Any number of servers can share a workspace. The "
-     "server supports the protocol revisions 2026-07-28, 2025-11-25 and 2025-06-18. It exits when "
+     "server supports the protocol revisions from 2024-11-05 to 2026-07-28. It exits when "
      "the client closes the connection.\n\n"
      "With --memory, it replaces the reference memory server, with the same tools, arguments and "
      "results. If MEMORY_FILE_PATH names a file, the server imports it at the first start, and "

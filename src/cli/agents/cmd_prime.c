@@ -1,35 +1,74 @@
-/* cmd_prime.c - `strata prime`; output/prime.c has the text. */
+/* cmd_prime.c - prime and whoami; output/prime.c has the text of prime. */
 #include "cli/base/cli.h"
 #include "output/prime.h"
 
 #include <stdlib.h>
 
+/* The work tree's name is that of every caller without one. So this caller gets an unused name. */
+static int open_with_own_name(struct cli *c)
+{
+    strata_error error;
+    if (cli_find_agent(c) != 0 || c->named_by != CLI_NAMED_BY_DIRECTORY)
+        return cli_open(c);
+    c->agent = NULL;
+    c->named_by = CLI_NAMED_BY_SESSION;
+    c->session.client = OUT_CLIENT_PLAIN;
+    strata_options options = cli_open_options(c);
+    int code = cli_open_as_agent(c, &options, &c->s, &error);
+    if (code != STRATA_OK)
+        return cli_fail_with(c, code, &error);
+    (void)strata_files_update(c->s, STRATA_FILES_EDITS, NULL);
+    return 0;
+}
+
 static int cmd_prime(struct cli *c)
 {
     char *text = NULL;
     size_t size = 0;
+    int status = open_with_own_name(c);
+    if (status != 0)
+        return status;
     /* Where the commands cannot write, the tools of the session can. */
     enum out_interface interface = strata_is_read_only(c->s) ? OUT_TOOLS : OUT_COMMANDS;
     FILE *f = c->json ? open_memstream(&text, &size) : stdout;
     int code = f != NULL ? out_prime(f, c->s, c->agent, out_now_ms(), interface) : STRATA_NO_MEMORY;
     if (c->json && f != NULL)
         (void)fclose(f);
-    int status =
-        code != STRATA_OK ? cli_fail(c, code)
-        : c->json ? cli_pack(c, "{s:s?,s:o}", "agent", c->agent, "text", out_json_text(text, size))
-                  : 0;
+    status = code != STRATA_OK ? cli_fail(c, code)
+             : c->json
+                 ? cli_pack(c, "{s:s?,s:o}", "agent", c->agent, "text", out_json_text(text, size))
+                 : 0;
     free(text);
     return status;
+}
+
+static int cmd_whoami(struct cli *c)
+{
+    static const char *const sources[] = {"directory", "session", "STRATA_AGENT", "--agent"};
+    if (c->json)
+        return cli_pack(c, "{s:s,s:s,s:s?}", "agent", c->agent, "source", sources[c->named_by],
+                        "client", c->session.client);
+    (void)puts(c->agent);
+    if (c->named_by == CLI_NAMED_BY_DIRECTORY)
+        cli_note(c, "this is the work tree's name, which all callers without a name share; `strata "
+                    "prime` gives an agent its own");
+    return 0;
 }
 
 /* clang-format off */
 const struct cli_command cli_prime_commands[] = {
     {"prime", "", 0, 0, {NULL},
      "print what an agent needs to know when it starts",
-     "Prints, in Markdown, the agent's unfinished task with its last checkpoint, its messages, "
-     "the ready tasks, what is pending, and the rules of the workspace.",
-     {{"strata prime --agent ann", "for ann"}},
-     cmd_prime, CLI_READS | CLI_OPENS},
+     "Prints the agent's name, its unfinished task with the last checkpoint, its messages, the "
+     "ready tasks, and the rules that apply. If the caller has no name, prime gives it an unused "
+     "one, and says what to put before each command.",
+     {{"strata prime", "for this session"}, {"strata prime --agent ann", "for ann"}},
+     cmd_prime, CLI_READS},
+    {"whoami", "", 0, 0, {NULL}, "print the name under which this caller acts",
+     "The name comes from --agent, else from STRATA_AGENT, else from the session of the agent's "
+     "client (claude-2), else from the work tree.",
+     {{"strata whoami", "only the name"}, {"strata whoami --json", "also where it comes from"}},
+     cmd_whoami, CLI_READS | CLI_AGENT | CLI_OPENS},
     {0},
 };
 /* clang-format on */

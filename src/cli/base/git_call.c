@@ -15,7 +15,10 @@ const char *git_call(struct cli *c, ...)
     /* Of the repository in cli_dir(), not of the one whose hook may have called us. */
     static const char *const elsewhere[] = {"GIT_DIR",        "GIT_WORK_TREE", "GIT_INDEX_FILE",
                                             "GIT_COMMON_DIR", "GIT_PREFIX",    NULL};
-    const char *argv[16] = {"git", "-C", cli_dir(c)};
+    /* From a nested repository, that of the workspace around it. init makes a workspace right here. */
+    char tree[STRATA_PATH_SIZE];
+    bool outer = !cli_is(c, "init") && strata_work_tree(cli_dir(c), tree);
+    const char *argv[16] = {"git", "-C", outer ? tree : cli_dir(c)};
     va_list args;
     va_start(args, c);
     for (size_t i = 3; (argv[i] = va_arg(args, const char *)) != NULL; i++)

@@ -84,6 +84,25 @@ bool st_is_state(const char *dir)
     return st_is_file(st_path_in(dir, "identity").text);
 }
 
+static bool has_state(const char *dir, char state[ST_PATH_SIZE])
+{
+    char git[ST_PATH_SIZE];
+    return (join(state, dir, ".strata") && st_is_state(state)) ||
+           (git_dir_of(dir, git) && join(state, git, "strata") && st_is_state(state));
+}
+
+bool st_find_outer(const char *repository, char root[ST_PATH_SIZE], char state[ST_PATH_SIZE])
+{
+    const char *home = getenv("HOME");
+    if (has_state(repository, state))
+        return false;
+    strcpy(root, repository);
+    while (go_up(root))
+        if (has_state(root, state))
+            return home == NULL || !st_is_same_file(root, home);
+    return false;
+}
+
 enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE],
                            struct st_fault *fault)
 {
@@ -103,6 +122,8 @@ enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE
         if (repository && (for_init || st_is_state(out)))
             return ST_OK;
     } while (!repository && go_up(at));
+    if (repository && st_find_outer(at, git, out))
+        return ST_OK;
     if (for_init)
         return join(out, start, ".strata")
                    ? ST_OK
@@ -142,7 +163,7 @@ static bool other_home(const char *at, const char *state, char home[ST_PATH_SIZE
 bool st_find_tree(const char *dir, const char *state, char root[ST_PATH_SIZE],
                   char home[ST_PATH_SIZE])
 {
-    char git[ST_PATH_SIZE];
+    char git[ST_PATH_SIZE], outer[ST_PATH_SIZE];
     bool found;
     strcpy(root, dir);
     do {
@@ -151,7 +172,8 @@ bool st_find_tree(const char *dir, const char *state, char root[ST_PATH_SIZE],
             return false;
         if (usual_home(root, tree ? git : NULL, state, home))
             return true;
-        found = tree || (other_home(root, state, home) && st_is_directory(home));
+        bool nested = tree && st_find_outer(root, outer, home) && is_same(home, state);
+        found = (tree && !nested) || (other_home(root, state, home) && st_is_directory(home));
     } while (!found && go_up(root));
     if (!found)
         strcpy(root, dir);

@@ -99,6 +99,9 @@ bool st_is_state(const char *dir);
 /* Where the state of dir is, or (for_init) would be. ST_NO_WORKSPACE, ST_LIMIT, ST_INVALID. */
 enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE],
                            struct st_fault *fault);
+/* If a repository has no state, as is usual for a submodule: the workspace around it. A workspace in
+ * the home directory does not count, because it would take in all projects of the user. */
+bool st_find_outer(const char *repository, char root[ST_PATH_SIZE], char state[ST_PATH_SIZE]);
 /* The work tree that the real path `dir` is in, and where the list of its views and tracked files
  * is (it need not exist). False: there is none, as in a bare repository. */
 bool st_find_tree(const char *dir, const char *state, char root[ST_PATH_SIZE],

@@ -1,6 +1,5 @@
 /* work_tree.c - work trees: their roots, and what a path is called from there. */
-#include "store/system/file_io.h"
-#include "strata.h"
+#include "lib/base/handle.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -24,7 +23,10 @@ bool strata_work_tree(const char *dir, char tree[STRATA_PATH_SIZE])
     for (size_t n = strlen(tree); n > 0; n--) {
         bool whole = tree[n] == '\0' || tree[n] == '/';
         if (whole && is_root(tree, n)) {
+            char outer[ST_PATH_SIZE], state[ST_PATH_SIZE];
             tree[n] = '\0';
+            if (st_find_outer(tree, outer, state))
+                strcpy(tree, outer);
             break;
         }
     }

@@ -88,7 +88,11 @@ static enum st_code add_holder(void *arg, const struct st_lease *lease)
         one->incarnation = lease->token;
     else if (lease->kind == ST_LEASE_CLAIM)
         one->tasks++;
-    heard(a, one, lease);
+    /* A server renews a reservation even while its agent is idle. */
+    if (lease->kind != ST_LEASE_PATH)
+        heard(a, one, lease);
+    else if (one->beat_ms == 0)
+        one->beat_ms = lease->since_ms;
     return ST_OK;
 }
 

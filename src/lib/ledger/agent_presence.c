@@ -129,6 +129,8 @@ static void write_sign(strata *s, const char *waits_in)
 
 void strata_agent_sign(strata *s, const char *waits_in)
 {
+    if (s == NULL)
+        return;
     if (s->waits != (waits_in != NULL) || now_of(s) - s->signed_ms >= SIGN_MS)
         write_sign(s, waits_in);
     st_leases_renew(s);
@@ -185,4 +187,27 @@ strata_presence strata_agent_presence(strata *s, const char *agent)
                  file.wait.command);
     }
     return p;
+}
+
+struct company {
+    strata *s;
+    const char *unnamed; /* persons and scripts act under the name of the work tree */
+};
+
+static int is_company(void *arg, const char *agent)
+{
+    const struct company *c = arg;
+    if (strcmp(agent, c->s->agent) == 0 || strcmp(agent, c->unnamed) == 0)
+        return 0;
+    strata_presence p = strata_agent_presence(c->s, agent);
+    return p.state != STRATA_PRESENCE_ENDED && p.since_ms + ST_SILENT_MS > now_of(c->s);
+}
+
+bool strata_agent_has_company(strata *s)
+{
+    char tree[STRATA_PATH_SIZE];
+    const char *slash = strata_work_tree(s->dir, tree) ? strrchr(tree, '/') : NULL;
+    struct company c = {s, slash != NULL ? slash + 1 : ""};
+    return s->log.env->list(s->log.env->ctx, st_path_in(s->log.dir, "agents").text, is_company,
+                            &c) > 0;
 }

@@ -72,13 +72,11 @@ static bool name_write(const strata *s, uint64_t key, const char *name)
 
 static int forget_agent(void *arg, const char *agent)
 {
-    static const char *const folders[] = {"told-messages", "told-tasks", "reads", "agents"};
+    static const char *const folders[] = {"told-messages", "told-tasks", "alone",
+                                          "idle",          "reads",      "agents"};
     strata *s = arg;
-    struct st_file_info info;
-    const struct st_env *env = s->log.env;
-    /* The file's own time, because a name may never have been used. */
-    if (env->look(env->ctx, st_path_in(s->log.dir, "agents/%s", agent).text, &info) == 0 &&
-        info.changed_ns / ST_NS_PER_MS + FORGET_MS < env->wall_ms(env->ctx))
+    uint64_t since_ms = strata_agent_presence(s, agent).since_ms; /* 0: the name is brand new */
+    if (since_ms != 0 && since_ms + FORGET_MS < s->log.env->wall_ms(s->log.env->ctx))
         for (size_t i = 0; i < sizeof folders / sizeof *folders; i++)
             (void)st_file_remove(st_path_in(s->log.dir, "%s/%s", folders[i], agent).text);
     return 0;
@@ -181,8 +179,7 @@ static int become(strata *s, const strata_session *x, const struct st_client *cl
         return st_lib_fail_system(s, result, "store the name of this session in", s->log.dir);
     strcpy(s->agent, name);
     s->renewal_ns = 0;
-    if (client->session != 0)
-        st_presence_arrive(s, client);
+    st_presence_arrive(s, client);
     return STRATA_OK;
 }
 
@@ -232,9 +229,12 @@ static int end_if_ours(void *arg, const char *agent)
     return 0;
 }
 
-void strata_session_end(strata *s)
+void strata_session_end(strata *s, const strata_session *x)
 {
-    each_file(s, "agents", end_if_ours);
+    uint64_t key = client_of(x).session;
+    if (key != 0 &&
+        st_presence_client(s, s->agent).session == (is_sub(x) ? key_with(key, x->sub) : key))
+        each_file(s, "agents", end_if_ours);
 }
 
 const char *strata_agent_name(const strata *s)

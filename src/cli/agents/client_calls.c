@@ -1,0 +1,100 @@
+/* client_calls.c - runs the clients' own programs, and asks them whether the set-up is live. */
+#include "cli/agents/client_setup.h"
+
+#include "cli/base/child.h"
+
+#include <stdlib.h>
+
+struct client_command client_command(const struct client_place *at, const char *words)
+{
+    struct client_command command = {0};
+    char *rest = cli_format(at->c, "%s", words);
+    for (size_t i = 0; rest != NULL; i++) {
+        ST_ASSERT(i < CLIENT_WORDS_MAX);
+        command.argv[i] = client_expand(at, strsep(&rest, " "));
+    }
+    return command;
+}
+
+const char *client_command_text(struct cli *c, const char *const *argv)
+{
+    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
+                                "%+,-./:=@_";
+    const char *text = argv[0];
+    for (size_t i = 1; argv[i] != NULL; i++) {
+        char *rest = cli_format(c, "%s", argv[i]);
+        const char *quote = rest[0] == '\0' || rest[strspn(rest, plain)] != '\0' ? "'" : "";
+        const char *word = strsep(&rest, "'");
+        while (rest != NULL)
+            word = cli_format(c, "%s'\\''%s", word, strsep(&rest, "'"));
+        text = cli_format(c, "%s %s%s%s", text, quote, word, quote);
+    }
+    return text;
+}
+
+/* The last line that a program printed. */
+static struct cli_words last_line(const struct st_buf *text)
+{
+    size_t end = text->n;
+    while (end > 0 && (text->p[end - 1] == '\n' || text->p[end - 1] == ' '))
+        end--;
+    const char *begin = end > 0 ? memrchr(text->p, '\n', end) : NULL;
+    begin = begin != NULL ? begin + 1 : text->p;
+    return cli_cut(begin, end - (size_t)(begin - text->p), CLI_VALUE_SHOWN);
+}
+
+char *client_run(struct cli *c, const char *const *argv, const char *dir)
+{
+    struct child child = {
+        .process = {.argv = argv, .dir = dir},
+        .timeout_ms = CLIENT_CALL_MS,
+        .keep = CHILD_KEEP_ONCE,
+        .silent = true, /* our standard output is data */
+    };
+    bool good = child_run(c, &child);
+    if (child.timed_out)
+        cli_warn(c, "%s did not end within %d s", argv[0], CLIENT_CALL_MS / 1000);
+    else if (!good)
+        cli_warn(c, "%s ended with status %d: %s", argv[0], child.process.status,
+                 last_line(child.err.n > 0 ? &child.err : &child.out).text);
+    st_buf_add_str(&child.out, st_buf_str(&child.err));
+    char *text = cli_format(c, "%.*s", (int)child.out.n, child.out.n > 0 ? child.out.p : "");
+    child_release(&child);
+    return good ? text : NULL;
+}
+
+/* Claude Code trusts a folder if a person has trusted it or one above it. */
+const char *claude_check_trust(const struct client_place *at, const struct client_part *part)
+{
+    (void)part;
+    char *text = st_file_read(client_expand(at, "<claude>/.claude.json"), SIZE_MAX, NULL);
+    char *dir = cli_format(at->c, "%s/", at->tree), *slash;
+    json_t *settings = json_loads(text, JSON_ALLOW_NUL, NULL);
+    int trusted = 0;
+    while (!trusted && (slash = strrchr(dir, '/')) != NULL) {
+        *slash = '\0';
+        (void)json_unpack(settings, "{s:{s:{s:b}}}", "projects", dir, "hasTrustDialogAccepted",
+                          &trusted);
+    }
+    json_decref(settings);
+    free(text);
+    return trusted
+               ? NULL
+               : "start `claude` in this folder, and answer Yes when it asks whether you trust it";
+}
+
+const char *client_check(const struct client_place *at, const struct client_part *part)
+{
+    const char *lack = part->check != NULL ? part->check(at, part) : NULL;
+    if (lack != NULL || part->probe == NULL)
+        return lack;
+    struct client_command probe = client_command(at, part->probe);
+    bool only_ours = strstr(part->probe, "strata") != NULL;
+    for (char *rest = client_run(at->c, probe.argv, at->tree), *line;
+         (line = strsep(&rest, "\n")) != NULL;)
+        if ((only_ours || strstr(line, "strata") != NULL) && strstr(line, part->live) != NULL)
+            return NULL;
+    return cli_format(at->c, "`%s` does not show Strata as working; %s", part->probe,
+                      part->asks_trust ? "start the client in this folder, and trust the folder"
+                                       : "run it to see why");
+}

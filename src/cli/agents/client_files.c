@@ -1,0 +1,97 @@
+/* client_files.c - Strata's files among a client's settings, and its entries in the client's files. */
+#include "cli/agents/client_setup.h"
+
+#include "cli/base/user_file.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+static size_t index_in(const json_t *array, const json_t *value)
+{
+    size_t i = 0;
+    while (i < json_array_size(array) && !json_equal(json_array_get(array, i), value))
+        i++;
+    return i;
+}
+
+/* A person may have configured the server differently. That entry stays as it is. */
+static bool is_whole(const char *key)
+{
+    return strcmp(key, "strata") == 0;
+}
+
+/* False: the settings have another shape. */
+static bool add_entries(json_t *settings, json_t *ours)
+{
+    const char *key;
+    json_t *value;
+    size_t i;
+    bool good = json_typeof(settings) == json_typeof(ours);
+    json_array_foreach(ours, i,
+                       value) if (good && index_in(settings, value) == json_array_size(settings))
+        good = json_array_append(settings, value) == 0;
+    json_object_foreach(ours, key, value)
+    {
+        json_t *there = json_object_get(settings, key);
+        good = good && (there == NULL ? json_object_set(settings, key, value) == 0
+                                      : is_whole(key) || add_entries(there, value));
+    }
+    return good;
+}
+
+static void remove_entries(json_t *settings, json_t *ours)
+{
+    const char *key;
+    json_t *value;
+    size_t i;
+    json_array_foreach(ours, i, value)(void) json_array_remove(settings, index_in(settings, value));
+    json_object_foreach(ours, key, value)
+    {
+        json_t *there = json_object_get(settings, key);
+        if (json_equal(there, value))
+            (void)json_object_del(settings, key);
+        else if (!is_whole(key))
+            remove_entries(there, value);
+    }
+}
+
+static bool save(struct cli *c, const char *path, const char *text)
+{
+    bool good = text != NULL ? st_directory_make_above(path, 0777) && user_file_replace(path, text)
+                             : st_file_remove(path) || errno == ENOENT;
+    if (!good)
+        cli_warn(c, "cannot change %s: %s", path, strerror(errno));
+    return good;
+}
+
+static bool merge(struct cli *c, const char *path, const char *entries, bool add)
+{
+    char real[ST_PATH_SIZE];
+    bool linked = st_is_link(path) && st_real_path(path, real); /* into a person's dotfiles */
+    const char *file = linked ? real : path, *old = user_file_read(c, file);
+    json_t *ours = json_loads(entries, 0, NULL);
+    json_t *settings = json_loads(old != NULL && old[0] == '\0' ? "{}" : old, 0, NULL);
+    bool good = ours != NULL && json_is_object(settings) && (!add || add_entries(settings, ours));
+    if (good && !add)
+        remove_entries(settings, ours);
+    char *text = good ? json_dumps(settings, JSON_INDENT(2) | JSON_REAL_PRECISION(15)) : NULL;
+    if (text == NULL)
+        cli_warn(c, "%s was not changed: Strata edits only readable JSON without comments", path);
+    bool keep = linked || json_object_size(settings) > 0;
+    good = text != NULL && save(c, file, keep ? cli_format(c, "%s\n", text) : NULL);
+    free(text);
+    json_decref(settings);
+    json_decref(ours);
+    return good;
+}
+
+bool client_files_change(const struct client_place *at, const struct client_part *part, bool add)
+{
+    bool good = true;
+    for (const struct client_file *f = part->files; good && f->path != NULL; f++) {
+        const char *path = client_expand(at, f->path);
+        good =
+            f->merged ? merge(at->c, path, f->text, add) : save(at->c, path, add ? f->text : NULL);
+    }
+    return good;
+}

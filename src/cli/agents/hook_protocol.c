@@ -1,0 +1,140 @@
+/*
+ * hook_protocol.c - how the clients spell a hook's input and its answer. Claude Code, Codex, Gemini
+ * and Strata's own plugins agree on most of it. Copilot has other names.
+ */
+#include "cli/agents/hook.h"
+
+#include <stdlib.h>
+
+/* What a client tells a hook: the text of an edit may be in it. Bytes. */
+#define HOOK_INPUT_MAX (4 * 1024 * 1024)
+/* A client may keep its end open. Milliseconds between two pieces of its input. */
+#define HOOK_INPUT_MS 2000
+
+/* One object; its end is enough, as not every client closes its end. NULL: there is none. */
+static json_t *read_input(void)
+{
+    char *text = malloc(HOOK_INPUT_MAX);
+    json_t *o = NULL;
+    size_t n = 0;
+    ssize_t got = text != NULL && !st_is_terminal(stdin);
+    while (o == NULL && got > 0 && n < HOOK_INPUT_MAX &&
+           st_fd_wait(fileno(stdin), HOOK_INPUT_MS) > 0) {
+        got = st_input_read(text + n, HOOK_INPUT_MAX - n);
+        n += got > 0 ? (size_t)got : 0;
+        size_t end = n;
+        while (end > 0 && strchr(" \t\r\n", text[end - 1]) != NULL)
+            end--;
+        if (end > 0 && text[end - 1] == '}')
+            o = json_loadb(text, end, 0, NULL);
+    }
+    free(text);
+    return o;
+}
+
+bool hook_is(const struct hook *h, const char *client)
+{
+    return strcmp(h->client, client) == 0;
+}
+
+/* The first member with one of these names that is a text and not empty, or NULL. */
+static const char *member(const json_t *object, const char *names)
+{
+    for (struct st_str rest = st_str_of(names); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, ' ');
+        const json_t *value = json_object_getn(object, name.p, name.n);
+        if (json_string_length(value) > 0)
+            return json_string_value(value);
+    }
+    return NULL;
+}
+
+static enum hook_tool tool_of(const char *name)
+{
+    static const char *const names[] = {
+        [HOOK_READS] = "Read read read_file view",
+        [HOOK_EDITS] = "Edit Write MultiEdit NotebookEdit apply_patch edit write create write_file "
+                       "replace",
+        [HOOK_SHELL] = "Bash bash",
+        [HOOK_STRATA] = "mcp__plugin_strata_strata__ mcp__strata__ strata- strata_", /* prefixes */
+    };
+    for (enum hook_tool tool = HOOK_READS; name != NULL && tool <= HOOK_STRATA; tool++)
+        for (struct st_str rest = st_str_of(names[tool]); rest.n > 0;) {
+            struct st_str one = st_take_until(&rest, ' ');
+            if (strncmp(name, one.p, one.n) == 0 && (tool == HOOK_STRATA || name[one.n] == '\0'))
+                return tool;
+        }
+    return HOOK_OTHER;
+}
+
+void hook_read(struct hook *h)
+{
+    h->input = read_input();
+    json_t *given = json_object_get(h->input, hook_is(h, "copilot") ? "toolArgs" : "tool_input");
+    h->arguments = json_loads(json_string_value(given), 0, NULL);
+    if (h->arguments == NULL)
+        h->arguments = json_incref(given);
+    if (h->tool == HOOK_OTHER)
+        h->tool = tool_of(member(h->input, "tool_name toolName"));
+    h->c->session = (strata_session){
+        .size = sizeof h->c->session,
+        .client = h->client,
+        .id = member(h->input, "session_id sessionId"),
+        .sub = member(h->input, "agent_id agentId"),
+        .current = true,
+    };
+}
+
+static void visit_path(struct hook *h, struct st_str path,
+                       void (*visit)(struct hook *h, const char *file))
+{
+    const char *cwd = member(h->input, "cwd");
+    bool relative = cwd != NULL && path.p[0] != '/';
+    visit(h, cli_format(h->c, "%s%s%.*s", relative ? cwd : "", relative ? "/" : "", (int)path.n,
+                        path.p));
+}
+
+void hook_each_file(struct hook *h, void (*visit)(struct hook *h, const char *file))
+{
+    const char *file = member(h->arguments, "file_path notebook_path filePath path");
+    const char *patch = json_is_string(h->arguments) ? json_string_value(h->arguments)
+                                                     : member(h->arguments, "command patchText input");
+    if (file != NULL)
+        visit_path(h, st_str_of(file), visit);
+    for (struct st_str rest = st_str_of(patch); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        if (st_take_text(&line, "*** Add File: ") || st_take_text(&line, "*** Update File: ") ||
+            st_take_text(&line, "*** Delete File: ") || st_take_text(&line, "*** Move to: "))
+            visit_path(h, st_take_until(&line, '\r'), visit);
+    }
+}
+
+static json_t *answer_of(const struct hook *h, const char *event, const char *text)
+{
+    const char *context = text[0] != '\0' ? text : NULL, *named = member(h->input, "hook_event_name");
+    json_t *arguments = h->rewritten ? h->arguments : NULL;
+    if (h->verdict == HOOK_CONTINUES)
+        return json_pack("{s:s,s:s}", "decision", "block", "reason", text);
+    if (h->verdict == HOOK_REFUSES)
+        return json_pack("{s:s,s:s}", "permissionDecision", "deny", "permissionDecisionReason", text);
+    if (hook_is(h, "copilot"))
+        return json_pack("{s:s*,s:O*}", "additionalContext", context, "modifiedArgs", arguments);
+    /* No permissionDecision: "allow" would skip the person's approval. */
+    return json_pack("{s:{s:s,s:s*,s:O*}}", "hookSpecificOutput", "hookEventName",
+                     named != NULL ? named : event, "additionalContext", context, "updatedInput",
+                     arguments);
+}
+
+int hook_answer(struct hook *h, const char *event, const char *text)
+{
+    text += strspn(text, "\n");
+    if (h->verdict == HOOK_WAKES || (h->verdict == HOOK_REFUSES && !hook_is(h, "copilot"))) {
+        (void)fputs(text, stderr);
+        return HOOK_INTERRUPTS;
+    }
+    if (h->verdict == HOOK_STARTS && hook_is(h, "claude") && h->parent == NULL)
+        (void)fputs(text, stdout); /* as scripts know it from earlier releases */
+    else if (text[0] != '\0' || h->rewritten)
+        (void)cli_json_line(h->c, answer_of(h, event, text));
+    return 0;
+}

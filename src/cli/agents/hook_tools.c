@@ -1,0 +1,132 @@
+/* hook_tools.c - before and after an agent's tool call: reservations, names, edits and messages. */
+#include "cli/agents/hook.h"
+
+#include "output/prime.h"
+#include "store/system/alloc.h"
+
+/* Of a path, a pattern or a reason. Bytes. */
+#define QUOTED_MAX 200
+
+struct edit {
+    struct hook *h;
+    const char *path;
+    bool in_our_tree, warns;
+};
+
+/* A sub-agent may edit what its parent has reserved for the work. */
+static bool is_ours(const struct hook *h, const char *holder)
+{
+    return (h->c->agent != NULL && strcmp(holder, h->c->agent) == 0) ||
+           (h->parent != NULL && strcmp(holder, h->parent) == 0);
+}
+
+static int look_at_reservation(void *arg, const strata_reservation *r)
+{
+    struct edit *e = arg;
+    FILE *f = e->h->say;
+    bool refuses = r->here && !r->shared;
+    /* A file in another work tree may not belong to this workspace. */
+    if (is_ours(e->h, r->holder) || (!r->here && !e->in_our_tree) || refuses == e->warns)
+        return 0;
+    strata_presence holder = strata_agent_presence(e->h->c->s, r->holder);
+    (void)fputs("Strata: ", f);
+    out_put_quoted(f, e->path, QUOTED_MAX);
+    (void)fprintf(f, " is reserved by %s (%s) as ", out_holder(r->holder), holder.text);
+    out_put_quoted(f, r->pattern, QUOTED_MAX);
+    if (r->reason[0] != '\0') {
+        (void)fputs(", with the reason ", f);
+        out_put_quoted(f, r->reason, QUOTED_MAX);
+    }
+    if (refuses) {
+        e->h->verdict = HOOK_REFUSES;
+        (void)fprintf(f,
+                      ", for %s at most. Nothing was changed. Work on something else, or ask: "
+                      "strata send %s TEXT\n",
+                      cli_span(r->left_ms).text, r->holder[0] != '\0' ? r->holder : "AGENT");
+    } else {
+        (void)fputs(
+            r->here ? ". The reservation is shared: you may edit, but keep that agent's changes.\n"
+                    : ", in another work tree. You may edit, but a merge may conflict.\n",
+            f);
+    }
+    return 1;
+}
+
+static void check_file(struct hook *h, const char *file, bool warns)
+{
+    char tree[STRATA_PATH_SIZE], here[STRATA_PATH_SIZE], path[STRATA_PATH_SIZE];
+    if (!strata_work_tree_of(file, tree, path))
+        return;
+    struct edit e = {h, path, strata_work_tree(h->c->dir, here) && strcmp(here, tree) == 0, warns};
+    (void)strata_reserve_each(h->c->s, tree, path, NULL, look_at_reservation, &e);
+}
+
+static void refuse_if_reserved(struct hook *h, const char *file)
+{
+    check_file(h, file, false);
+}
+
+static void warn_if_reserved(struct hook *h, const char *file)
+{
+    check_file(h, file, true);
+}
+
+/* The shell of a sub-agent has the variables of its parent. */
+static void name_in_command(struct hook *h)
+{
+    const char *command = json_string_value(json_object_get(h->arguments, "command"));
+    ST_AUTO(st_buf_release) struct st_buf named = {.alloc = st_alloc_libc()};
+    if (command == NULL)
+        return;
+    shell_name_agent(&named, command, h->c->agent);
+    h->rewritten =
+        !named.failed && named.n != strlen(command) &&
+        json_object_set_new(h->arguments, "command", json_stringn(named.p, named.n)) == 0;
+}
+
+/* Sub-agents and later sessions share an MCP server. Only Codex tells it which of them calls. */
+static void name_in_arguments(struct hook *h)
+{
+    h->rewritten = json_string_length(json_object_get(h->arguments, "agent")) == 0 &&
+                   json_object_set_new(h->arguments, "agent", json_string(h->c->agent)) == 0;
+}
+
+void hook_pre_tool(struct hook *h)
+{
+    if (h->tool == HOOK_EDITS)
+        hook_each_file(h, refuse_if_reserved);
+    if (h->tool == HOOK_EDITS && h->verdict != HOOK_REFUSES)
+        hook_each_file(h, warn_if_reserved);
+    if (h->c->agent == NULL)
+        return;
+    if (h->tool == HOOK_STRATA && !hook_is(h, "codex") && h->c->named_by == CLI_NAMED_BY_SESSION)
+        name_in_arguments(h);
+    if (h->tool == HOOK_SHELL && h->parent != NULL &&
+        (hook_is(h, "claude") || hook_is(h, "copilot")))
+        name_in_command(h);
+}
+
+/* For a tracked file: the agent's next edit is merged against what it has read now. */
+static void note_seen(struct hook *h, const char *file)
+{
+    (void)strata_file_seen(h->c->s, file);
+}
+
+void hook_post_tool(struct hook *h)
+{
+    strata *s = h->c->s;
+    if (h->c->agent == NULL || strata_is_read_only(s))
+        return;
+    if (h->tool == HOOK_EDITS) {
+        if (h->parent == NULL)
+            (void)strata_beat(s, NULL);
+        /* Records the edit as this agent's, before another agent's command finds it. */
+        (void)strata_files_update(s, 0, NULL);
+        if (hook_is(h, "gemini")) /* it takes no context before a tool call */
+            hook_each_file(h, warn_if_reserved);
+    }
+    if (h->tool == HOOK_EDITS || h->tool == HOOK_READS)
+        hook_each_file(h, note_seen);
+    hook_agent_works(h);
+    out_new_messages(h->say, s, OUT_COMMANDS);
+}

@@ -1,0 +1,75 @@
+"""A model on loopback that says what a test tells it to. It speaks the APIs of Anthropic, OpenAI and Google."""
+import json
+import queue
+import threading
+import uuid
+from collections.abc import Iterator
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any
+
+Json = dict[str, Any]
+Move = tuple[str, Json | str] | None  # a tool call, or the end of the turn
+
+
+def anthropic(move: Move, ident: str) -> Iterator[Json]:
+    usage = {"input_tokens": 1, "output_tokens": 1}
+    yield {"type": "message_start", "message": {"id": "msg_" + ident, "type": "message", "role": "assistant",
+                                                "model": "mock", "content": [], "usage": usage}}
+    block: Json = {"type": "text", "text": ""}
+    delta = {"type": "text_delta", "text": "ok"}
+    if move:
+        block = {"type": "tool_use", "id": "toolu_" + ident, "name": move[0], "input": {}}
+        delta = {"type": "input_json_delta", "partial_json": json.dumps(move[1])}
+    yield {"type": "content_block_start", "index": 0, "content_block": block}
+    yield {"type": "content_block_delta", "index": 0, "delta": delta}
+    yield {"type": "content_block_stop", "index": 0}
+    yield {"type": "message_delta", "delta": {"stop_reason": "tool_use" if move else "end_turn"}, "usage": usage}
+    yield {"type": "message_stop"}
+
+
+def openai(move: Move, ident: str) -> Iterator[Json]:
+    item: Json = {"type": "message", "role": "assistant", "content": [{"type": "output_text", "text": "ok"}]}
+    if move and isinstance(move[1], str):
+        item = {"type": "custom_tool_call", "call_id": ident, "name": move[0], "input": move[1]}
+    elif move:
+        space, _, name = move[0].rpartition(".")
+        item = {"type": "function_call", "call_id": ident, "namespace": space or None, "name": name,
+                "arguments": json.dumps(move[1])}
+    yield {"type": "response.created", "response": {"id": ident}}
+    yield {"type": "response.output_item.done", "item": item}
+    yield {"type": "response.completed", "response": {"id": ident}}
+
+
+def google(move: Move, ident: str) -> Iterator[Json]:
+    part: Json = {"functionCall": {"name": move[0], "args": move[1]}} if move else {"text": "ok"}
+    yield {"responseId": ident, "candidates": [{"content": {"role": "model", "parts": [part]}, "finishReason": "STOP"}]}
+
+
+class Handler(BaseHTTPRequestHandler):
+    server: "Model"
+
+    def do_POST(self) -> None:
+        request = json.loads(self.rfile.read(int(self.headers["content-length"])))
+        move = None
+        if request.get("tools") and "count" not in self.path:  # clients also ask for titles and sizes
+            self.server.requests.put(request)
+            move = self.server.moves.get()
+        api = anthropic if "/messages" in self.path else openai if "/responses" in self.path else google
+        self.send_response(200)
+        self.send_header("content-type", "text/event-stream")
+        self.end_headers()
+        for event in api(move, uuid.uuid4().hex):
+            kind = f"event: {event['type']}\n" if "type" in event else ""
+            self.wfile.write(f"{kind}data: {json.dumps(event)}\n\n".encode())
+
+    def log_message(self, *_: Any) -> None:
+        pass
+
+
+class Model(ThreadingHTTPServer):
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.requests: queue.Queue[Json] = queue.Queue()
+        self.moves: queue.Queue[Move] = queue.Queue()
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        threading.Thread(target=self.serve_forever, daemon=True).start()
