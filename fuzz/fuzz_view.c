@@ -9,37 +9,32 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 
-static const struct st_rendering *made_of(const struct st_view *view, struct st_str body,
-                                          struct st_rendering *r)
-{
-    struct st_str line;
-    st_rendering_init(r);
-    while (st_line_next(&body, &line))
-        if (view->classify(line) == ST_LINE_ITEM) {
-            st_buf_add_str(&r->text, line);
-            st_rendering_end_line(r);
-        }
-    return r;
-}
-
-/* Against the rendering that has just its items, the lines of a body are kept. */
+/* Without a rendering, nothing is changed or removed. And if the items of a text are taken as its
+ * rendering, none of them is missing. */
 static void look_at(const struct st_view *view, struct st_str body)
 {
-    struct st_rendering base;
-    struct st_edits edits;
-    if (st_edits_find(view, made_of(view, body, &base), body, &edits) != ST_OK)
+    ST_AUTO(st_rendering_release) struct st_rendering base = {.text = st_buf_new()};
+    ST_AUTO(st_edits_release) struct st_edits first = {0};
+    ST_AUTO(st_edits_release) struct st_edits again = {0};
+    struct st_view_text in = {.subject = body.n % 2 ? "" : "api", .inside = body, .shown = &base};
+    size_t from, to;
+    if (st_edits_find(view, &in, &first) != ST_OK)
         abort();
-    for (size_t i = 0; i < edits.count; i++)
-        if (edits.list[i].kind == ST_EDIT_REMOVED)
+    for (size_t i = 0; i < first.count; i++)
+        if (first.list[i].kind != ST_EDIT_ADDED)
             abort();
-    st_edits_release(&edits);
-    if (st_edits_find(view, NULL, body, &edits) != ST_OK)
+    for (struct st_str rest = st_buf_str(&first.lines), line, id; st_line_next(&rest, &line);)
+        if (view->identify(line, &id))
+            st_rendering_add_line(&base, line);
+    in.exact = true;
+    if (st_edits_find(view, &in, &again) != ST_OK || again.held_count > 0)
         abort();
-    for (size_t i = 0; i < edits.count; i++)
-        if (edits.list[i].kind != ST_EDIT_ADDED)
+    for (size_t i = 0; i < again.count; i++)
+        if (again.list[i].kind == ST_EDIT_REMOVED)
             abort();
-    st_edits_release(&edits);
-    st_rendering_release(&base);
+    if (st_view_locate(view, &in, &from, &to) &&
+        (from == 0 || from > to || to > st_line_count(body)))
+        abort();
 }
 
 static void put(struct st_str text, const struct st_view *view, const struct st_blocks *b)
@@ -72,7 +67,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
                 (k > 0 && b.pieces[k].start < b.pieces[k - 1].end))
                 abort();
         put(text, view, &b);
-        look_at(view, text);
+        ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
+        st_blocks_inside(text, &(struct st_blocks){.pieces = {{0, n, ""}}, .count = 1}, &body);
+        look_at(view, st_buf_str(&body));
     }
     return 0;
 }

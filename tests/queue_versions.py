@@ -9,6 +9,7 @@ anew without numbers. facts: the same items as a generic list, a row for each th
 ../shared/data (or $STRATA_SHARED/data) it is skipped (exit 77)."""
 
 import glob
+import json
 import os
 import re
 import subprocess
@@ -49,7 +50,15 @@ class Workspace:
         done = subprocess.run([STRATA, *arguments], cwd=self.directory, capture_output=True, text=True)
         if done.returncode != 0:
             sys.exit(f"strata {arguments}: exit {done.returncode}: {done.stderr}")
-        return done.stderr
+        return done
+
+    def record(self):
+        """Records the edit, and confirms it if many lines went at once. Returns the notes."""
+        notes = self.run("view", "render").stderr
+        if "went missing" in notes:
+            (case,) = json.loads(self.run("pending", "--json").stdout)["data"]["pending"]
+            self.run("resolve", case["id"], "--take", "1")
+        return notes
 
     def read(self):
         """the lines before the block, in it, and behind it"""
@@ -112,7 +121,7 @@ def queue(directory, versions):
         else:
             body = [line_of(key, item) for key, item in items.items()]
         w.write(head, body, tail)
-        notes = w.run("view", "render")
+        notes = w.record()
         shown = {}
         _, body, tail = w.read()
         entries = [entry_of(line) for line in body]
@@ -167,7 +176,7 @@ def facts(directory, versions):
             else:
                 kept.append("| " + " | ".join(row) + " |")
         w.write(head, kept, tail)
-        w.run("view", "render")
+        w.record()
         _, body, _ = w.read()
         shown = [row_of(line) for line in body[2:]]
         if sorted(shown) != sorted(rows):

@@ -30,6 +30,11 @@ int strata_view_add(strata *s, const strata_view_options *options, strata_view *
 int strata_view_remove(strata *s, const char *name, const char *subject, const char *path);
 int strata_view_each(strata *s, int (*visit)(void *arg, const strata_view *v), void *arg);
 
+/* If an edit would remove many things, Strata removes nothing, and records a conflict instead. Its
+ * entity is "file:<path>", and its attribute is "12 facts, <id>" with this mark. To remove them,
+ * pass strata_resolve() the value that begins with "remove them". The other one is "keep them". */
+#define STRATA_MISSING_MARK " (missing)"
+
 /* Whether a text has a view in it. */
 bool strata_has_view(const char *text, size_t size);
 

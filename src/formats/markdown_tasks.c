@@ -1,318 +1,326 @@
 /*
- * markdown_tasks.c - task lists in Markdown, as people and agents keep them:
+ * markdown_tasks.c - imports the tasks that markdown/task_list.h finds in a plan.
  *
- *   - [ ] title            an item with a box and marks, as in markdown/task_line.h
- *   ## title               a heading with a line `- Status: ...` below it, and more such lines
- *   | Task | Status |      a table with these two columns at least (markdown_table.c)
- *
- * An item is known by its [key:..], else by its [seq:..], else by a name in front of its title, as
- * in `PR-12: title`, else by its title; others wait for it by that name. An open box below a
- * heading that says how things stand there ("In Progress", "Blocked") is held by that. What is said
- * of a heading's item beside status, dependencies, agent and priority is its data. Blocks that are
- * Strata's own, and code, are skipped. What looks like tasks and cannot be read is noted with its
- * lines.
+ * A second import finds a task by its key: its id or [key:..], else its [seq:..], else a name such
+ * as `PR-12:` before its title, else its title. Labels such as "T001" and "2.1" recur in every plan,
+ * so they are no keys. They name a task only within its file.
  */
-#include "formats/markdown_tasks.h"
+#include "formats/import.h"
+
+#include "markdown/code_fences.h"
+#include "markdown/task_list.h"
+#include "markdown/view_block.h"
 
 #include <ctype.h>
-#include <stdio.h>
-#include <string.h>
+#include <stdlib.h>
 
-/* --- words ------------------------------------------------------------------------------------ */
+/* What the import knows of a listed task. */
+struct planned {
+    strata_task_item item; /* without a key, the task is left out */
+    struct st_str label, depends, parent;
+    struct st_buf links; /* of struct strata_task_link */
+};
 
-bool task_queue_says(struct st_str s, const char *words, bool whole)
-{
-    for (struct st_str rest = st_str_of(words); rest.n > 0;) {
-        struct st_str word = st_take_until(&rest, ',');
-        if (s.n >= word.n && strncasecmp(s.p, word.p, word.n) == 0 &&
-            (s.n == word.n || (!whole && !isalnum((unsigned char)s.p[word.n]))))
-            return true;
-    }
-    return false;
-}
-
-const char *task_queue_state(struct st_str status)
-{
-    static const struct {
-        const char *state, *words;
-    } states[] = {
-        {"open", "todo,to do,open,ready,pending,queued,backlog,new,[ ]"},
-        {"done", "done,complete,completed,closed,merged,finished,[x]"},
-        {"cancelled", "cancelled,canceled,dropped"},
-        {"failed", "failed"},
-        {"in_progress", "doing,in progress,in_progress,in-progress,wip,active"},
-        {"blocked", "blocked"},
-    };
-    status = st_text_trim(status, " \t*`_");
-    for (size_t i = 0; i < sizeof states / sizeof *states; i++)
-        if (task_queue_says(status, states[i].words, false))
-            return states[i].state;
-    return status.n == 0 ? "open" : "held";
-}
-
-/* --- items ------------------------------------------------------------------------------------ */
-
-/* "PR-12: title": its name. */
-static struct st_str leading_name(struct st_str title)
-{
-    size_t n = 0;
-    bool dash = false, digit = false;
-    while (n < title.n &&
-           (isalnum((unsigned char)title.p[n]) || strchr("-_.", title.p[n]) != NULL) &&
-           title.p[n] != '\0') {
-        dash = dash || title.p[n] == '-';
-        digit = digit || isdigit((unsigned char)title.p[n]);
-        n++;
-    }
-    bool is =
-        dash && digit && n < title.n && title.p[n] == ':' && isalpha((unsigned char)title.p[0]);
-    return (struct st_str){title.p, is ? n : 0};
-}
-
-struct st_str task_queue_cut(struct st_str s, size_t size)
-{
-    if (s.n <= size)
-        return s;
-    while (size > 0 && ((unsigned char)s.p[size] & 0xc0) == 0x80)
-        size--;
-    return (struct st_str){s.p, size};
-}
+struct plan {
+    struct import *im;
+    struct st_md md;
+    struct st_task_list list;
+    struct planned *tasks; /* as in the list */
+    struct st_map names;   /* in the scope of a section, or 0 for the file: a task, from 1 */
+    struct st_map keys;    /* how often each has occurred */
+};
 
 static const char *keep_some(struct import *im, struct st_str s)
 {
     return s.n > 0 ? import_keep(im, s) : NULL;
 }
 
-static void keep_links(struct import *im, strata_task_item *item, struct st_str list)
+/* --- names ------------------------------------------------------------------------------------ */
+
+static struct st_str lowered(struct plan *p, struct st_str name)
 {
-    struct st_str rest = list, name;
-    size_t count = 0;
-    while (st_task_line_next(&rest, &name))
-        count++;
-    struct strata_task_link *links = st_arena_take(&im->texts, count * sizeof *links);
-    import_allocated(im, links != NULL);
-    item->links = links;
-    item->link_count = 0;
-    while (links != NULL && st_task_line_next(&list, &name)) {
-        struct st_str id = leading_name(name); /* "PR-1: what it is called" */
-        links[item->link_count++] =
-            (struct strata_task_link){"depends", import_keep(im, id.n > 0 ? id : name)};
+    struct st_buf out = st_buf_new();
+    st_take_text(&name, "#");
+    for (size_t i = 0; i < name.n; i++)
+        st_buf_add_char(&out, (char)tolower((unsigned char)name.p[i]));
+    return st_md_keep(&p->md, &out);
+}
+
+/* The first task with a name keeps it. */
+static void name_task(struct plan *p, size_t i, struct st_str name)
+{
+    const size_t scopes[] = {0, p->list.tasks[i].section};
+    name = name.n > 0 ? lowered(p, name) : name;
+    for (size_t k = 0; name.n > 0 && k < 2; k++) {
+        size_t *task = st_map_at(&p->names, scopes[k], name);
+        *task = *task != 0 ? *task : i + 1;
     }
 }
 
-strata_task_item task_queue_item(struct import *im, const struct st_task_line *line,
-                                 const char *state)
+/* "2" for "2.1"; otherwise "". */
+static struct st_str outer_label(struct st_str label)
 {
-    struct st_str key = line->key.n > 0 ? line->key : line->seq;
-    if (key.n == 0)
-        key = leading_name(line->title);
-    key = task_queue_cut(key.n > 0 ? key : line->title, STRATA_NAME_SIZE_MAX);
-    strata_task_item item = {
-        .key = import_keep(im, st_line_trim(key)),
-        .title = import_keep(im, line->title),
-        .state = strcmp(state, "open") == 0 ? NULL : state,
-        .agent = keep_some(im, line->agent),
-        .channel = keep_some(im, line->channel),
-        .parent = keep_some(im, line->parent),
-        .not_before = keep_some(im, line->not_before),
-        .priority = line->priority >= 0 ? line->priority : STRATA_PRIORITY_NONE,
-    };
-    keep_links(im, &item, line->depends);
-    return item;
+    while (label.n > 0 && label.p[--label.n] != '.')
+        ;
+    return label;
 }
 
-void task_queue_data(struct import *im, strata_task_item *item, struct st_buf *data)
+/* The task that task i means by this name: one of its own section or table, else any. */
+static struct planned *named(struct plan *p, size_t i, struct st_str name)
 {
-    import_allocated(im, !data->failed);
-    item->data = keep_some(im, st_buf_str(data));
-    item->data_size = data->n;
-    st_buf_reset(data);
-}
-
-/* --- boxes ------------------------------------------------------------------------------------ */
-
-static void read_box(struct task_queue *q, struct st_str line)
-{
-    struct st_task_line t;
-    if (!st_task_line_parse(line, &q->text, &t)) {
-        import_fail(q->im, STRATA_INVALID, "a mark in brackets is repeated or invalid");
-        return;
-    }
-    const char *state = t.box == ST_BOX_BUSY ? "in_progress" : q->section;
-    if (st_task_line_ending(&t) != NULL)
-        state = st_task_line_ending(&t);
-    else if (t.state.n > 0)
-        state = import_keep(q->im, t.state);
-    strata_task_item item = task_queue_item(q->im, &t, state);
-    if (t.title.n > 0)
-        import_add_task(q->im, &item);
-}
-
-/* "- [?] title": a box, but not one that is known. */
-static bool strange_box(struct st_str line)
-{
-    line = st_line_trim(line);
-    return line.n > 6 && strchr("-*+", line.p[0]) != NULL && memcmp(line.p + 1, " [", 2) == 0 &&
-           line.p[4] == ']' && line.p[5] == ' ';
-}
-
-/* --- headings --------------------------------------------------------------------------------- */
-
-/* "- **Name:** value", "Name: value" */
-static bool field_of(struct st_str line, struct st_str *name, struct st_str *value)
-{
-    line = st_line_trim(line);
-    (void)st_line_bullet(line, "-*+", &line);
-    const char *colon = line.n > 0 ? memchr(line.p, ':', line.n < 40 ? line.n : 40) : NULL;
-    if (colon == NULL)
-        return false;
-    *name = st_text_trim((struct st_str){line.p, (size_t)(colon - line.p)}, " *`_");
-    *value =
-        st_text_trim((struct st_str){colon + 1, line.n - (size_t)(colon - line.p) - 1}, " \t*`_");
-    return name->n > 0;
-}
-
-static void end_section(struct task_queue *q)
-{
-    if (q->item != 0)
-        task_queue_data(q->im, &q->im->tasks[q->item - 1], &q->data);
-    q->item = 0;
-}
-
-static void read_heading(struct task_queue *q, struct st_str line)
-{
-    end_section(q);
-    q->heading = st_text_trim(line, "# \t");
-    const char *state = task_queue_state(q->heading);
-    q->section = task_queue_says(st_str_of(state), "in_progress,blocked", true) ? state : "open";
-}
-
-static void add_data(struct task_queue *q, struct st_str line)
-{
-    if (q->data.n > 0)
-        st_buf_add_char(&q->data, '\n');
-    st_buf_add_str(&q->data, line);
-    if (q->data.n > STRATA_VALUE_SIZE_MAX)
-        import_fail(q->im, STRATA_LIMIT, "more than %d bytes of one task", STRATA_VALUE_SIZE_MAX);
-}
-
-bool task_queue_field(struct import *im, strata_task_item *item, struct st_str name,
-                      struct st_str value)
-{
-    if (task_queue_says(name, "depends,dependencies,blocked by,after", false)) {
-        keep_links(im, item, value);
-    } else if (task_queue_says(name, "agent,owner,assignee", false)) {
-        if (!task_queue_says(value, "none", false) && !st_str_equal(value, ST_STR("-")))
-            item->agent = keep_some(im, value);
-    } else if (task_queue_says(name, "priority", false) && st_task_line_priority(value) >= 0) {
-        item->priority = st_task_line_priority(value);
-    } else {
-        return false;
-    }
-    return true;
-}
-
-/* A line below a heading. The status makes the heading a task, and later lines belong to it. */
-static void read_below(struct task_queue *q, struct st_str line)
-{
-    struct st_str name = {"", 0}, value = {"", 0};
-    bool field = field_of(line, &name, &value);
-    if (q->item != 0) {
-        bool taken = field && task_queue_field(q->im, &q->im->tasks[q->item - 1], name, value);
-        if (!taken && st_line_trim(line).n > 0)
-            add_data(q, line);
-    } else if (field && q->heading.n > 0 && task_queue_says(name, "status", false)) {
-        struct st_task_line t = {.box = ST_BOX_OPEN, .priority = -1, .title = q->heading};
-        strata_task_item item = task_queue_item(q->im, &t, task_queue_state(value));
-        import_add_task(q->im, &item);
-        q->item = q->im->task_count;
-    }
-}
-
-/* --- lines ------------------------------------------------------------------------------------ */
-
-void task_queue_note(struct task_queue *q, size_t from, size_t to, const char *why)
-{
-    if (q->im->unread_count < TASK_UNREAD_MAX)
-        q->im->unread[q->im->unread_count] = (struct task_unread){from, to, why};
-    q->im->unread_count++;
-}
-
-/* Whether the line is of a block that Strata wrote, or of code. */
-static bool passed_over(struct task_queue *q, struct st_str line)
-{
-    bool fence = st_text_starts(line, "```") || st_text_starts(line, "~~~");
-    if (st_text_starts(line, "<!-- strata:begin ")) {
-        q->own = true;
-        task_queue_note(q, q->im->line, q->im->line,
-                        "a view of Strata: its lines are tasks already");
-    }
-    bool over = q->own || q->code || fence;
-    if (st_text_starts(line, "<!-- strata:end "))
-        q->own = false;
-    if (fence && !q->own)
-        q->code = !q->code;
-    return over;
-}
-
-static void read_line(struct task_queue *q, struct st_str line)
-{
-    struct st_str rest = st_line_trim(line);
-    char box;
-    if (passed_over(q, rest)) {
-        if (q->item != 0 && !q->own)
-            add_data(q, line);
-        return;
-    }
-    if (st_text_starts(rest, "|")) {
-        task_table_line(q, line);
-        return;
-    }
-    task_table_end(q);
-    /* A list below an item that a heading made is its own text. */
-    if (st_text_starts(line, "#"))
-        read_heading(q, line);
-    else if (q->item == 0 && st_task_line_box(line, &box, &rest))
-        read_box(q, line);
-    else if (q->item == 0 && strange_box(line))
-        task_queue_note(q, q->im->line, q->im->line, "a box that is not known");
-    else
-        read_below(q, line);
+    name = lowered(p, name);
+    size_t task = st_map_get(&p->names, p->list.tasks[i].section, name);
+    task = task != 0 ? task : st_map_get(&p->names, 0, name);
+    return task != 0 ? &p->tasks[task - 1] : NULL;
 }
 
 /* The second "tests" is known as "tests #2". */
-static void tell_apart(struct import *im)
+static const char *unique_key(struct plan *p, struct st_str key)
 {
-    struct st_map counts = {0};
-    for (size_t i = 0; i < im->task_count; i++) {
-        struct st_str key = st_str_of(im->tasks[i].key);
-        size_t count = ++*st_map_at(&counts, 0, key);
-        if (count == 1)
-            continue;
-        char text[STRATA_NAME_SIZE_MAX + 1];
-        key = st_line_trim(task_queue_cut(key, 230));
-        (void)snprintf(text, sizeof text, "%.*s #%zu", (int)key.n, key.p, count);
-        im->tasks[i].key = import_keep(im, st_str_of(text));
+    struct st_buf out = st_buf_new();
+    key = st_text_cut(key, STRATA_NAME_SIZE_MAX);
+    for (size_t i = 0; i < key.n; i++)
+        st_buf_add(&out, iscntrl((unsigned char)key.p[i]) ? " " : &key.p[i], 1);
+    key = st_line_trim(st_md_keep(&p->md, &out));
+    size_t count = ++*st_map_at(&p->keys, 0, key);
+    if (count == 1 || key.n == 0)
+        return keep_some(p->im, key);
+    key = st_line_trim(st_text_cut(key, 230));
+    out = st_buf_new();
+    st_buf_printf(&out, "%.*s #%zu", (int)key.n, key.p, count);
+    return import_keep(p->im, st_md_keep(&p->md, &out));
+}
+
+/* --- tasks ------------------------------------------------------------------------------------ */
+
+/* The number of "3. [ ] title"; otherwise "". */
+static struct st_str list_number(const struct st_md_line *l)
+{
+    return st_word_label((struct st_str){l->source.p, (size_t)(l->text.p - l->source.p)});
+}
+
+static struct st_str state_of(struct plan *p, size_t i, const struct st_task_line *line)
+{
+    const struct st_listed *t = &p->list.tasks[i];
+    const struct st_md_line *l = &p->md.lines[t->first];
+    struct st_str title = line->title, number = st_take_until(&title, ' ');
+    bool numbered = list_number(l).n > 0 || (st_text_trim(number, "0123456789.").n == 0 &&
+                                             st_text_find(number, ".") != NULL);
+    /* In a numbered plan, [-] marks the step that is under way. */
+    if (numbered && st_text_starts(st_text_trim(l->text, "\\"), "[-]"))
+        return ST_STR("in_progress");
+    if (st_task_line_ending(line) != NULL)
+        return st_str_of(st_task_line_ending(line));
+    if (line->state.n > 0 || line->box == ST_BOX_BUSY)
+        return line->state.n > 0 ? line->state : ST_STR("in_progress");
+    if (st_text_starts(line->title, "~~") && line->title.p[line->title.n - 1] == '~')
+        return ST_STR("cancelled");
+    struct st_str section = st_word_state(&p->md, t->heading);
+    bool holds = t->fields[ST_FIELD_STATUS].n == 0 &&
+                 st_word_in(section, "in_progress,blocked,on_hold,deferred");
+    return holds ? section : ST_STR("");
+}
+
+/* Gives the task its key and its names. In task-master's files, subtask 1 of task 2 is 2.1. */
+static void identify(struct plan *p, size_t i, const struct st_task_line *line)
+{
+    const struct st_listed *t = &p->list.tasks[i];
+    struct planned *task = &p->tasks[i];
+    struct st_str words = st_md_words(&p->md, line->title);
+    struct st_str key = line->key.n > 0 ? line->key : line->seq;
+    key = key.n > 0 ? key : st_task_line_name(line->title);
+    task->item.key = unique_key(p, key.n > 0 ? key : line->title);
+    if (task->item.key == NULL)
+        return;
+    task->label = key.n > 0 ? lowered(p, key) : st_word_label(words);
+    if (task->label.n == 0)
+        task->label = list_number(&p->md.lines[t->first]);
+    if (t->parent != 0 && key.n == 0 && task->label.n > 0 && p->tasks[t->parent - 1].label.n > 0 &&
+        p->list.tasks[t->parent - 1].parent == 0 && st_text_trim(task->label, "0123456789").n == 0)
+        task->label = st_md_join(&p->md, p->tasks[t->parent - 1].label, ".", task->label);
+    name_task(p, i, task->label);
+    name_task(p, i, line->seq);
+    name_task(p, i, words);
+}
+
+static void read_task(struct plan *p, size_t i)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    const struct st_listed *t = &p->list.tasks[i];
+    struct import *im = p->im;
+    struct st_task_line line;
+    im->line = p->md.lines[t->first].number;
+    if (!st_task_line_marks(st_md_typed(&p->md, t->fields[ST_FIELD_TITLE]), &text, &line))
+        import_fail(im, STRATA_INVALID, "a mark in brackets is repeated or invalid");
+    if (t->notes.n > STRATA_VALUE_SIZE_MAX || line.title.n > STRATA_VALUE_SIZE_MAX)
+        import_fail(im, STRATA_LIMIT, "more than %d bytes of one task", STRATA_VALUE_SIZE_MAX);
+    st_listed_fill(&p->md, t, &line);
+    struct st_str label = st_word_label(t->heading); /* "## P1" is a priority, "## 1" is none */
+    if (line.priority < 0 && (label.n == 0 || !isdigit((unsigned char)label.p[0])))
+        line.priority = st_word_priority(t->heading);
+    p->tasks[i] = (struct planned){
+        .item = {.title = import_keep(im, line.title),
+                 .state = keep_some(im, state_of(p, i, &line)),
+                 .agent = keep_some(im, line.agent),
+                 .channel = keep_some(im, line.channel),
+                 .not_before = keep_some(im, line.not_before),
+                 .priority = line.priority >= 0 ? line.priority : STRATA_PRIORITY_NONE},
+        .depends = st_str_of(keep_some(im, line.depends)),
+        .parent = st_str_of(keep_some(im, line.parent)),
+        .links = st_buf_new(),
+    };
+    if (line.title.n > 0)
+        identify(p, i, &line);
+    if (p->tasks[i].item.key == NULL)
+        p->list.left_out[t->first] = "a task without a title";
+}
+
+/* --- links ------------------------------------------------------------------------------------ */
+
+static void add_link(struct planned *from, const char *key)
+{
+    st_buf_add(&from->links, &(struct strata_task_link){"depends", key}, sizeof *from->item.links);
+}
+
+/* Among the subtasks of 2, "1" means 2.1 if that comes earlier. */
+static struct planned *dependency(struct plan *p, size_t i, struct st_str name)
+{
+    struct st_str outer = outer_label(p->tasks[i].label);
+    struct planned *sibling =
+        outer.n > 0 ? named(p, i, st_md_join(&p->md, outer, ".", name)) : NULL;
+    return sibling != NULL && sibling < &p->tasks[i] ? sibling : named(p, i, name);
+}
+
+/* Returns whether all the names are in this file. Others may be keys in the workspace. */
+static bool link_names(struct plan *p, size_t i, struct st_str names, bool blocks)
+{
+    bool all = true;
+    for (struct st_str name; st_task_line_next(&names, &name);) {
+        struct planned *other = dependency(p, i, name);
+        all = all && other != NULL;
+        if (other != NULL)
+            add_link(blocks ? other : &p->tasks[i], (blocks ? &p->tasks[i] : other)->item.key);
+        else if (!blocks)
+            add_link(&p->tasks[i], import_keep(p->im, st_text_cut(name, STRATA_NAME_SIZE_MAX)));
     }
-    import_allocated(im, st_map_release(&counts));
+    return all;
+}
+
+/* "Requires: a fast disk" may name no task at all, so the notes keep what is not found. */
+static void link_field(struct plan *p, size_t i, enum st_task_field field)
+{
+    struct st_listed *t = &p->list.tasks[i];
+    struct st_str text = t->fields[field];
+    bool blocks = field == ST_FIELD_BLOCKS, whole = true;
+    for (struct st_str rest = text, name; whole && st_task_line_next(&rest, &name);)
+        whole = named(p, i, name) != NULL;
+    if (link_names(p, i, whole ? text : st_word_names(&p->md, text), blocks))
+        return;
+    p->list.left_out[t->end - 1] = "a dependency names no task of this file; Strata looks for that "
+                                   "key in the workspace";
+    if (t->notes.n + text.n + 16 < STRATA_VALUE_SIZE_MAX)
+        st_buf_printf(&t->notes, "%s%s: %.*s", t->notes.n > 0 ? "\n" : "",
+                      blocks ? "Blocks" : "Depends on", (int)text.n, text.p);
+}
+
+static void link_task(struct plan *p, size_t i)
+{
+    struct planned *task = &p->tasks[i];
+    size_t around = p->list.tasks[i].parent;
+    struct st_str name = task->parent.n > 0 ? task->parent : outer_label(task->label);
+    const struct planned *parent =
+        around != 0 && task->parent.n == 0 ? &p->tasks[around - 1] : named(p, i, name);
+    task->item.parent = parent != NULL && parent != task ? parent->item.key : task->parent.p;
+    link_names(p, i, task->depends, false);
+    link_field(p, i, ST_FIELD_DEPENDS);
+    link_field(p, i, ST_FIELD_BLOCKS);
+}
+
+static void add_task(struct plan *p, size_t i)
+{
+    struct planned *task = &p->tasks[i];
+    const struct st_listed *t = &p->list.tasks[i];
+    void *links = st_arena_take(&p->im->texts, task->links.n + 1);
+    p->im->line = p->md.lines[t->first].number;
+    if (!import_allocated(p->im, links != NULL && !task->links.failed && !t->notes.failed))
+        return;
+    if (links != NULL && task->links.n > 0)
+        task->item.links = memcpy(links, task->links.p, task->links.n);
+    task->item.link_count = task->links.n / sizeof *task->item.links;
+    task->item.data = keep_some(p->im, st_buf_str(&t->notes));
+    task->item.data_size = t->notes.n;
+    import_add_task(p->im, &task->item);
+}
+
+/* --- the file --------------------------------------------------------------------------------- */
+
+/* Reports adjacent lines with one reason together. */
+static void report_left_out(struct plan *p)
+{
+    const struct st_md_line *lines = p->md.lines;
+    for (size_t i = 0, end; i < p->md.count; i = end) {
+        const char *why = p->list.left_out[i];
+        for (end = i + 1; why != NULL && end < p->md.count && p->list.left_out[end] == why;)
+            end++;
+        if (st_block_mark(lines[i].source, NULL, NULL) == ST_MARK_BEGIN)
+            why = "a view of Strata: its lines are tasks already";
+        if (why != NULL)
+            import_unread(p->im, lines[i].number, lines[end - 1].number, "%s", why);
+    }
+}
+
+/* A comment or a code block without an end hides the rest of the file. */
+static void find_open_end(struct plan *p)
+{
+    const struct st_md_line *lines = p->md.lines;
+    for (size_t i = p->md.count; i-- > 0;) {
+        bool open = lines[i].kind == ST_MD_COMMENT
+                        ? st_text_find(lines[i].text, "-->") == NULL
+                        : lines[i].kind == ST_MD_CODE && !st_is_fence(lines[i].text);
+        if (!open)
+            break;
+        p->list.left_out[i] = "a comment or a block of code has no end";
+    }
+}
+
+static void read_plan(struct plan *p)
+{
+    for (size_t i = 0; p->im->code == STRATA_OK && i < p->list.count; i++)
+        read_task(p, i);
+    for (size_t i = 0; p->im->code == STRATA_OK && i < p->list.count; i++)
+        if (p->tasks[i].item.key != NULL)
+            link_task(p, i);
+    for (size_t i = 0; i < p->list.count; i++) {
+        if (p->im->code == STRATA_OK && p->tasks[i].item.key != NULL)
+            add_task(p, i);
+        free(p->tasks[i].links.p);
+    }
+    find_open_end(p);
+    report_left_out(p);
 }
 
 int import_parse_queue(struct import *im, const char *bytes, size_t n)
 {
-    struct task_queue q = {.im = im, .section = "open", .text = st_buf_new(), .data = st_buf_new()};
-    struct st_str rest = import_text(bytes, n), line;
-    for (im->line = 1; im->code == STRATA_OK && st_line_next(&rest, &line); im->line++) {
-        if (memchr(line.p, '\0', line.n) != NULL)
-            import_fail(im, STRATA_INVALID, "a NUL byte");
-        else if (line.n > STRATA_VALUE_SIZE_MAX)
-            import_fail(im, STRATA_LIMIT, "a line has more than %d bytes", STRATA_VALUE_SIZE_MAX);
-        else
-            read_line(&q, line);
-    }
-    task_table_end(&q);
-    end_section(&q);
-    tell_apart(im);
-    st_buf_release(&q.text);
-    st_buf_release(&q.data);
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct plan p = {.im = im};
+    const char *nul = n > 0 ? memchr(bytes, '\0', n) : NULL;
+    im->line = nul != NULL ? st_line_count((struct st_str){bytes, (size_t)(nul - bytes) + 1}) : 1;
+    if (nul != NULL)
+        return import_fail(im, STRATA_INVALID, "a NUL byte");
+    st_blocks_outside((struct st_str){bytes, n}, &text);
+    /* If the first line is indented, the whole plan is, and it is no code. */
+    struct st_str start = st_text_trim(st_buf_str(&text), "\n");
+    st_md_read(&p.md, st_buf_str(&text),
+               !st_text_starts(start, " ") && !st_text_starts(start, "\t"));
+    st_task_list_read(&p.list, &p.md, false);
+    p.tasks = calloc(p.list.count + 1, sizeof *p.tasks);
+    if (p.tasks != NULL && !p.md.failed)
+        read_plan(&p);
+    import_allocated(im, p.tasks != NULL && !p.md.failed && !text.failed);
+    import_allocated(im, st_map_release(&p.names));
+    import_allocated(im, st_map_release(&p.keys));
+    free(p.tasks);
+    st_task_list_release(&p.list);
+    st_md_release(&p.md);
     return im->code;
 }

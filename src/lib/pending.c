@@ -30,7 +30,7 @@ static enum st_code take_row(void *arg, struct st_str key, struct st_str value)
 {
     struct pending_row *row = arg;
     (void)value;
-id_of(row->unseen ? 'u' : 'c', key, row->id);
+    id_of(row->unseen ? 'u' : 'c', key, row->id);
     if (row->wanted != NULL && strcmp(row->id, row->wanted) != 0)
         return ST_OK;
     if (key.n > sizeof row->key)
@@ -218,6 +218,25 @@ static int settle(strata *s, void *arg)
     return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
 }
 
+/* The case of lines that are missing from a view has an effect. That comes first, so the case stays
+ * open if it fails. */
+static int act_on(strata *s, struct settlement x)
+{
+    char entity[ST_NAME_SIZE_MAX + 1], attribute[ST_NAME_SIZE_MAX + 1], chosen[32];
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = settle(s, &x);
+    bool sets = code == STRATA_OK && x.op.kind == ST_OP_SET;
+    if (sets) {
+        snprintf(entity, sizeof entity, "%.*s", (int)x.op.entity.n, x.op.entity.p);
+        snprintf(attribute, sizeof attribute, "%.*s", (int)x.op.attribute.n, x.op.attribute.p);
+        snprintf(chosen, sizeof chosen, "%.*s", (int)x.op.value.n, x.op.value.p);
+    }
+    st_lib_end(s);
+    return sets ? st_view_missing_settle(s, entity, attribute, st_str_of(chosen)) : code;
+}
+
 int strata_resolve(strata *s, const char *id, const strata_resolution *resolution,
                    strata_written *written)
 {
@@ -230,7 +249,9 @@ int strata_resolve(strata *s, const char *id, const strata_resolution *resolutio
         return st_lib_fail(s, ST_USAGE,
                            "a conflict is settled by a number, the latest, or a value");
     struct st_record r = st_lib_record(s, &x.op, 1);
-    int code = st_lib_append(s, &r, settle, &x, 0);
+    int code = act_on(s, x);
+    if (code == STRATA_OK)
+        code = st_lib_append(s, &r, settle, &x, 0);
     if (code == STRATA_OK && written != NULL) {
         st_id_format(r.dot, 0, written->id);
         written->time_ms = r.time.ms;
@@ -315,7 +336,8 @@ static enum st_code find_settling(strata *s, const char *id, struct st_past_op *
             return code;
         if (has_id(past, id))
             return past->record.ops[past->entry.op].kind == ST_OP_EDIT
-                       ? find_settling_edit(s, t.entries, past) : ST_OK;
+                       ? find_settling_edit(s, t.entries, past)
+                       : ST_OK;
     }
     return ST_NOT_FOUND;
 }
@@ -342,7 +364,8 @@ int strata_answer_turn(strata *s, uint32_t wait_ms, int *fd)
     int opened = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE), result;
     if (opened < 0)
         return st_lib_fail_system(s, opened, "open", path.text);
-    for (uint64_t ms = 0; (result = env->lock_try(env->ctx, opened)) == -EWOULDBLOCK && ms < wait_ms;
+    for (uint64_t ms = 0;
+         (result = env->lock_try(env->ctx, opened)) == -EWOULDBLOCK && ms < wait_ms;
          ms += TURN_POLL_MS)
         env->sleep_ns(env->ctx, TURN_POLL_MS * 1000000ull);
     if (result == 0) {

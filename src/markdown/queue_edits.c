@@ -5,7 +5,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 /* --- names ------------------------------------------------------------------------------------ */
 
@@ -146,7 +145,7 @@ static void write_state(const struct queue_edit *q, struct st_str is)
 static void apply_changed(struct st_view_call *c, const struct st_edit *e,
                           const struct st_task_line *after)
 {
-    struct queue_edit q = {.call = c, .edit = e, .loose = e->kind == ST_EDIT_REMOVED};
+    struct queue_edit q = {.call = c, .edit = e};
     if (!st_queue_line_parse(e->before, &c->before, &q.before))
         return;
     q.entity = st_queue_entity(c, q.before.seq);
@@ -224,11 +223,12 @@ static bool line_key(struct st_view_call *c, const struct st_edits *edits, struc
 }
 
 /* Handles a line that belongs to no rendered line. `t` is what it says. */
-static void apply_added(struct st_view_call *c, const struct st_edits *edits, struct st_str line,
-                        size_t equal_count, const struct st_task_line *t)
+static void apply_added(struct st_view_call *c, const struct st_edits *edits,
+                        const struct st_edit *e, size_t equal_count, const struct st_task_line *t)
 {
     char key[32];
-    struct st_wish w = {.kind = ST_WISH_ADD, .value = st_queue_word_of(t, NULL), .line = *t};
+    struct st_wish w = {
+        .kind = ST_WISH_ADD, .value = st_queue_word_of(t, NULL), .line = *t, .data = e->notes};
     bool invented = t->seq.n > 0 && c->src->founding && memchr(t->seq.p, '@', t->seq.n) == NULL;
     if (t->seq.n > 0 && (!invented || exists(c, t->seq))) {
         c->out->unknown++;
@@ -238,10 +238,11 @@ static void apply_added(struct st_view_call *c, const struct st_edits *edits, st
     if (entity.n > 0) {
         if (edits->base_known) /* without the rendering, existing tasks stay unchanged */
             apply_again(c, t, entity);
+        c->out->unknown += e->notes.n > 0;
         return;
     }
     if (t->key.n == 0) {
-        bool there = line_key(c, edits, line, equal_count, key);
+        bool there = line_key(c, edits, e->after, equal_count, key);
         if (there && t->seq.n == 0)
             return;
         w.line.key = st_str_of(key);
@@ -252,79 +253,21 @@ static void apply_added(struct st_view_call *c, const struct st_edits *edits, st
     st_view_wish_add(c, w);
 }
 
-/* --- lines written anew ----------------------------------------------------------------------- */
-
-enum { BY_TITLE, BY_KEY };
-
-/* The missing lines with one title, and those with one key, form a chain. A map leads from the name
- * to the start of its chain. Lines are numbered from 1; 0 ends a chain. */
-struct missing_line {
-    size_t next[2];
-    bool found; /* a line without a seq stands for it */
-};
-
-static void chain_missing(struct st_view_call *c, const struct st_edits *edits,
-                          struct st_map *starts, struct missing_line *missing)
-{
-    for (size_t number = edits->count; number > 0; number--) {
-        const struct st_edit *e = &edits->list[number - 1];
-        struct st_task_line t;
-        if (e->kind != ST_EDIT_REMOVED || !st_queue_line_parse(e->before, &c->before, &t))
-            continue;
-        for (size_t by = BY_TITLE; by <= BY_KEY; by++) {
-            size_t *start = st_map_at(starts, by, st_view_keep(c, by == BY_KEY ? t.key : t.title));
-            missing[number].next[by] = *start;
-            *start = number;
-        }
-    }
-}
-
-/* The number of the first missing line that the new line can stand for; 0: there is none. */
-static size_t find_missing(const struct st_map *starts, const struct missing_line *missing,
-                           const struct st_task_line *t)
-{
-#ifdef ST_DEFECT_QUEUE_ANEW
-    return 0;
-#endif
-    size_t by = t->key.n > 0 ? BY_KEY : BY_TITLE;
-    size_t number = st_map_get(starts, by, by == BY_KEY ? t->key : t->title);
-    while (number != 0 && missing[number].found)
-        number = missing[number].next[by];
-    return number;
-}
-
 enum st_code st_queue_apply(const struct st_view_source *src, const struct st_edits *edits,
                             struct st_file_ops *out)
 {
-    struct missing_line *missing = calloc(edits->count + 1, sizeof *missing);
-    if (missing == NULL)
-        return ST_NO_MEMORY;
     struct st_view_call c = st_view_call_begin(src, out);
-    struct st_map starts = {0}, counts = {0};
+    struct st_map counts = {0};
     struct st_task_line t;
-    chain_missing(&c, edits, &starts, missing);
     for (size_t i = 0; c.code == ST_OK && i < edits->count; i++) {
         const struct st_edit *e = &edits->list[i];
-        if (e->kind != ST_EDIT_ADDED || !st_queue_line_parse(e->after, &c.after, &t))
-            continue;
-        size_t number = t.seq.n == 0 ? find_missing(&starts, missing, &t) : 0;
-        if (number != 0) {
-            missing[number].found = true;
-            apply_changed(&c, &edits->list[number - 1], &t);
-        } else {
-            size_t equal_count = (*st_map_at(&counts, 0, e->after))++;
-            apply_added(&c, edits, e->after, equal_count, &t);
-        }
-    }
-    for (size_t i = 0; c.code == ST_OK && i < edits->count; i++) {
-        const struct st_edit *e = &edits->list[i];
-        if (e->kind == ST_EDIT_CHANGED && st_queue_line_parse(e->after, &c.after, &t))
-            apply_changed(&c, e, &t);
-        else if (e->kind == ST_EDIT_REMOVED && !missing[i + 1].found)
+        if (e->kind == ST_EDIT_REMOVED)
             apply_changed(&c, e, NULL);
+        else if (e->kind == ST_EDIT_CHANGED && st_queue_line_parse(e->after, &c.after, &t))
+            apply_changed(&c, e, &t);
+        else if (e->kind == ST_EDIT_ADDED && st_queue_line_parse(e->after, &c.after, &t))
+            apply_added(&c, edits, e, (*st_map_at(&counts, 0, e->after))++, &t);
     }
-    st_view_allocated(&c, st_map_release(&starts));
     st_view_allocated(&c, st_map_release(&counts));
-    free(missing);
     return st_view_call_end(&c);
 }

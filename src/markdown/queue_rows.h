@@ -31,6 +31,8 @@ enum st_code st_queue_render(const struct st_view_source *src, struct st_renderi
 
 /* "12", "12@pi-3f9a2c". */
 bool st_queue_is_number(struct st_str name);
+/* Whether the values of a line are allowed. Takes a # off its number. */
+bool st_queue_line_check(struct st_task_line *t);
 /* Parses and checks a line of the queue. The strings point into `line` and `text`. */
 bool st_queue_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out);
 /* "#12" for "12", and "" for "". It lives as long as the call. */

@@ -1,5 +1,9 @@
 #include "markdown/task_line.h"
 
+#include "markdown/task_words.h"
+
+#include <ctype.h>
+
 /* --- marks ------------------------------------------------------------------------------------ */
 
 /* In the order in which they are written. Each field is a string, except for the priority. */
@@ -100,18 +104,16 @@ static void add_encoded(struct st_buf *out, struct st_str s, bool in_mark)
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-bool st_task_line_box(struct st_str line, char *box, struct st_str *rest)
+void st_task_line_set_state(struct st_task_line *t, struct st_str state)
 {
-    static const char written[] = " xX~/>!-", meant[] = " xx~~~!-";
-    if (!st_line_bullet(line, "-*+", &line) || line.n < 3 || line.p[0] != '[' || line.p[2] != ']' ||
-        (line.n > 3 && line.p[3] != ' ' && line.p[3] != '\t'))
-        return false;
-    const char *found = memchr(written, line.p[1], sizeof written - 1);
-    if (found == NULL)
-        return false;
-    *box = meant[found - written];
-    *rest = st_line_trim(st_text_from(line, 3));
-    return true;
+    static const char *const states[] = {"open", "done", "in_progress", "failed", "cancelled"};
+    static const char boxes[] = " x~!-~";
+    size_t i = 0;
+    while (i < 5 && !st_str_equal(state, st_str_of(states[i])))
+        i++;
+    t->box = boxes[i];
+    if (i == 5)
+        t->state = state;
 }
 
 const char *st_task_line_ending(const struct st_task_line *t)
@@ -123,11 +125,12 @@ const char *st_task_line_ending(const struct st_task_line *t)
     return t->box == ST_BOX_CANCELLED ? "cancelled" : NULL;
 }
 
-int st_task_line_priority(struct st_str value)
+struct st_str st_task_line_name(struct st_str title)
 {
-    if (!st_take_text(&value, "P"))
-        st_take_text(&value, "p");
-    return value.n == 1 && value.p[0] >= '0' && value.p[0] <= '4' ? value.p[0] - '0' : -1;
+    struct st_str name = st_word_label(title);
+    bool is = name.n > 0 && name.p == title.p && isalpha((unsigned char)name.p[0]) &&
+              st_text_find(name, "-") != NULL && st_text_starts(st_text_from(title, name.n), ":");
+    return is ? name : ST_STR("");
 }
 
 /* Stores the marks in *out, and appends the other text to the title. */
@@ -144,8 +147,8 @@ static bool take_marks(struct st_str rest, struct st_buf *title, struct st_task_
         struct st_str *to = field(out, mark);
         if (to != NULL && to->n == 0 && value.n > 0)
             *to = value;
-        else if (to == NULL && out->priority < 0 && st_task_line_priority(value) >= 0)
-            out->priority = st_task_line_priority(value);
+        else if (to == NULL && out->priority < 0 && st_word_priority(value) >= 0)
+            out->priority = st_word_priority(value);
         else
             return false;
         /* Leave one space where the mark was. The title never starts with a space. */
@@ -157,13 +160,12 @@ static bool take_marks(struct st_str rest, struct st_buf *title, struct st_task_
     return true;
 }
 
-bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out)
+bool st_task_line_marks(struct st_str rest, struct st_buf *text, struct st_task_line *out)
 {
     *out = (struct st_task_line){.box = ST_BOX_OPEN, .priority = -1};
     st_buf_reset(text);
     /* Decoding never lengthens a text, so with this room the lent strings do not move. */
-    if (!st_task_line_box(line, &out->box, &line) || !st_buf_reserve(text, 2 * line.n + 1) ||
-        !take_marks(line, text, out))
+    if (!st_buf_reserve(text, 2 * rest.n + 1) || !take_marks(st_line_trim(rest), text, out))
         return false;
     out->title = add_decoded(text, st_line_trim(st_buf_str(text)));
     for (const struct task_mark *mark = marks; mark->start != NULL; mark++) {
@@ -174,15 +176,23 @@ bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_
     return !text->failed;
 }
 
+bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out)
+{
+    const char *state;
+    if (!st_md_take_marker(&line) || st_word_take_box(&line, &state) != ST_KNOWN_BOX ||
+        !st_task_line_marks(line, text, out))
+        return false;
+    st_task_line_set_state(out, st_str_of(state));
+    return true;
+}
+
 bool st_task_line_seq(struct st_str line, struct st_str *seq)
 {
-    char box;
-    const char *mark =
-        st_task_line_box(line, &box, &line) ? memmem(line.p, line.n, "[seq:", 5) : NULL;
+    const char *mark = st_text_find(line, "[seq:");
     struct st_str rest = mark != NULL ? st_text_from(line, (size_t)(mark - line.p)) : ST_STR("");
     if (take_mark(&rest, seq) == NULL)
         return false;
-    st_take_text(seq, "#");
+    *seq = st_text_trim(*seq, "#\\");
     return true;
 }
 

@@ -8,7 +8,7 @@
  *
  *   seq         the task's number: its id        key         another name for the task
  *   depends     numbers or keys, with commas     agent       the assignee
- *   priority    0 to 4, or P0 to P4              channel     its queue
+ *   priority    0 to 4, P1, high, ...            channel     its queue
  *   parent      a number or key                  not_before  RFC 3339, UTC
  *   state       the word that holds it           claimed     the holder; read-only
  *
@@ -37,13 +37,15 @@ struct st_task_line {
     int priority; /* -1: no such mark */
 };
 
-/* Whether the line is a box behind a bullet (-, * or +); *rest is what follows it. */
-bool st_task_line_box(struct st_str line, char *box, struct st_str *rest);
 /* False if the line is not a task, or if its marks are malformed. Resets `text`, which lends the
  * decoded strings. Checks only the form, not values such as the names of agents. */
 bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out);
-/* "0" to "4", or "P0" to "P4"; -1 for anything else. */
-int st_task_line_priority(struct st_str value);
+/* The same for the text behind the box. */
+bool st_task_line_marks(struct st_str rest, struct st_buf *text, struct st_task_line *out);
+/* Sets the box for a state. If no box says it, also sets the state mark, which borrows it. */
+void st_task_line_set_state(struct st_task_line *t, struct st_str state);
+/* The name in "PR-12: title"; otherwise "". */
+struct st_str st_task_line_name(struct st_str title);
 /* "done", "failed" or "cancelled"; NULL if the box does not end a task. */
 const char *st_task_line_ending(const struct st_task_line *t);
 

@@ -38,6 +38,25 @@ bool st_text_starts(struct st_str s, const char *prefix)
     return st_take_text(&s, prefix);
 }
 
+const char *st_text_find(struct st_str s, const char *wanted)
+{
+    return s.n > 0 ? memmem(s.p, s.n, wanted, strlen(wanted)) : NULL;
+}
+
+struct st_str st_text_cut(struct st_str s, size_t size)
+{
+    if (s.n <= size)
+        return s;
+    while (size > 0 && ((unsigned char)s.p[size] & 0xc0) == 0x80)
+        size--;
+    return (struct st_str){s.p, size};
+}
+
+struct st_str st_text_through(struct st_str first, struct st_str last)
+{
+    return (struct st_str){first.p, (size_t)(last.p - first.p) + last.n};
+}
+
 struct st_str st_text_trim(struct st_str s, const char *characters)
 {
     while (s.n > 0 && is_one_of(s.p[0], characters))

@@ -11,6 +11,12 @@ void st_buf_printf(struct st_buf *b, const char *format, ...) __attribute__((for
 /* The text without its first `size` bytes, which it must have. */
 struct st_str st_text_from(struct st_str s, size_t size);
 bool st_text_starts(struct st_str s, const char *prefix);
+/* The first place of `wanted`; NULL. */
+const char *st_text_find(struct st_str s, const char *wanted);
+/* At most `size` bytes, cut between two characters. */
+struct st_str st_text_cut(struct st_str s, size_t size);
+/* From the start of one part of a text to the end of a later part. */
+struct st_str st_text_through(struct st_str first, struct st_str last);
 /* Without these characters at both ends. */
 struct st_str st_text_trim(struct st_str s, const char *characters);
 /* Whether the first line ends with \r\n. */

@@ -1,4 +1,4 @@
-/* view.c - what all views share: renderings, comparing lines with them, collecting operations. */
+/* view.c - what all views share: their names, renderings, and collecting operations. */
 #include "markdown/view.h"
 
 #include "store/system/file_io.h"
@@ -89,95 +89,6 @@ void st_rendering_add_line(struct st_rendering *r, struct st_str line)
 {
     st_buf_add_str(&r->text, line);
     st_rendering_end_line(r);
-}
-
-/* --- comparing -------------------------------------------------------------------------------- */
-
-/* Each line of the rendering counts as removed until it is found. `ids` gets the index of its edit
- * plus one. */
-static void edits_begin(const struct st_view *view, const struct st_rendering *base,
-                        struct st_edits *e, struct st_map *ids)
-{
-    for (size_t i = 0; i < base->line_count; i++) {
-        const struct st_render_line *l = &base->lines[i];
-        struct st_str line = {base->text.p + l->offset, l->size}, id;
-        if (!view->identify(line, &id) || st_map_get(ids, 0, id) != 0)
-            continue;
-        const struct st_dot *dots = base->dots != NULL ? base->dots + l->dot_first : NULL;
-        e->list[e->count++] = (struct st_edit){ST_EDIT_REMOVED, line, {0}, dots, l->dot_count};
-        *st_map_at(ids, 0, id) = e->count;
-    }
-}
-
-/* A line that is not an item moves below the block, as ordinary text. */
-static void add_below(struct st_edits *e, struct st_str line)
-{
-    st_buf_add_str(&e->below, line);
-    st_buf_add_char(&e->below, '\n');
-    e->below_count++;
-}
-
-/* Handles a line whose id the rendering has. */
-static void look_at_known(const struct st_view *view, struct st_edits *e, struct st_edit *edit,
-                          struct st_str line)
-{
-    bool same = st_str_equal(line, edit->before);
-    if (edit->kind != ST_EDIT_REMOVED) {
-        e->repeated += !same && !st_str_equal(line, edit->after);
-        return;
-    }
-    /* An edit that cannot be stored is kept as text, and the item stays unchanged. */
-    bool changed = !same && view->classify(line) != ST_LINE_OTHER;
-    edit->kind = changed ? ST_EDIT_CHANGED : ST_EDIT_KEPT;
-    edit->after = changed ? line : edit->before;
-    if (!same && !changed)
-        add_below(e, line);
-}
-
-static void look_at(const struct st_view *view, struct st_edits *e, const struct st_map *ids,
-                    struct st_str line)
-{
-    struct st_str id;
-    bool has_id = view->identify(line, &id);
-    size_t number = has_id ? st_map_get(ids, 0, id) : 0;
-    if (number != 0) {
-        look_at_known(view, e, &e->list[number - 1], line);
-        return;
-    }
-    enum st_line_class class = view->classify(line);
-    if (has_id && !(e->base_known && view->names_are_ids))
-        e->unknown++;
-    else if (class == ST_LINE_NEW || (has_id && class == ST_LINE_ITEM))
-        e->list[e->count++] = (struct st_edit){.kind = ST_EDIT_ADDED, .after = line};
-    else if (class != ST_LINE_FIXED)
-        add_below(e, line);
-}
-
-enum st_code st_edits_find(const struct st_view *view, const struct st_rendering *base,
-                           struct st_str body, struct st_edits *out)
-{
-    struct st_map ids = {0};
-    size_t count_max = st_line_count(body) + (base != NULL ? base->line_count : 0);
-    *out = (struct st_edits){.base_known = base != NULL, .below = st_buf_new()};
-    out->list = calloc(count_max + 1, sizeof *out->list);
-    if (out->list == NULL)
-        return ST_NO_MEMORY;
-    if (base != NULL)
-        edits_begin(view, base, out, &ids);
-    for (struct st_str line; st_line_next(&body, &line);)
-        if (st_line_trim(line).n > 0 && !st_line_is_conflict(line) &&
-            st_block_mark(line, NULL, NULL) == ST_MARK_NONE)
-            look_at(view, out, &ids, line);
-    for (size_t i = 0; i < out->count; i++)
-        out->changes += out->list[i].kind != ST_EDIT_KEPT;
-    return st_map_release(&ids) && !out->below.failed ? ST_OK : ST_NO_MEMORY;
-}
-
-void st_edits_release(struct st_edits *e)
-{
-    st_buf_release(&e->below);
-    free(e->list);
-    memset(e, 0, sizeof *e);
 }
 
 /* --- operations ------------------------------------------------------------------------------- */

@@ -4,8 +4,10 @@
  * A view is one small module (view_*.c) with a table of functions:
  *   render    rows of the state to lines; each line of an item carries the item's id, and names the
  *             dots of what it shows
+ *   syntax    reads an edited block in any spelling (view_reading.h); the functions below get lines
+ *             in the form that Strata writes
  *   identify  the id in a line
- *   classify  what a line is, for damaged blocks and for new lines
+ *   classify  what a line is, to find the extent of a damaged block
  *   apply     edits (lines kept, changed, removed, added against a known rendering) to operations
  *
  * An edit supersedes exactly what its author was shown: operations carry `at`, the dots of the line
@@ -19,6 +21,7 @@
 #define ST_VIEW_H
 
 #include "core/state.h"
+#include "markdown/markdown.h"
 #include "markdown/task_line.h"
 #include "markdown/text_map.h"
 #include "markdown/view_block.h"
@@ -75,6 +78,18 @@ struct st_edit {
     struct st_str before, after; /* lines; before is empty with ADDED, after with REMOVED */
     const struct st_dot *dots;   /* of `before` */
     size_t dot_count;
+    struct st_str notes; /* ADDED: the text below a new task */
+    struct st_str held;  /* KEPT: if the line is missing and a person must decide, what it said */
+};
+
+/* An edit removes at most this many things. A person deletes a few lines; an accident, many. */
+#define ST_REMOVALS_MAX 3
+/* This many lines that were not understood are reported one by one: a command has few notices. */
+#define ST_EDITS_NAMED_MAX 3
+
+struct st_unread {
+    uint32_t line;
+    const char *why; /* static */
 };
 
 /* The lines of the rendering in its order, then the added ones. Fixed lines are left out. */
@@ -84,18 +99,39 @@ struct st_edits {
     size_t changes;      /* edits other than ST_EDIT_KEPT */
     struct st_buf below; /* lines that are not items; they move below the block */
     size_t below_count;
-    size_t repeated; /* lines with an id that another line has already */
-    size_t unknown;  /* lines with an id that the rendering does not have */
+    struct st_unread unread[ST_EDITS_NAMED_MAX]; /* the first of them */
+    size_t stay_count;  /* missing lines that other text of the file keeps */
+    uint32_t stay_line; /* of that text, for the first one */
+    size_t held_count;
+    struct st_buf lines; /* the block in Strata's form, unless it is the rendering itself */
+    struct st_md md;     /* has the strings */
+    size_t repeated;     /* lines with an id that another line has already */
+    size_t unknown;      /* lines with an id that the rendering does not have */
     bool base_known;
     char base[ST_BLOCK_HASH_SIZE]; /* the rendering's name, or ""; the caller fills it in */
 };
 
 struct st_view;
+struct st_view_syntax;
 
-/* Compares the lines between the markers with `base`, the rendering that they came from. If `base`
- * is NULL, only new lines count. *out borrows texts from both. May give ST_NO_MEMORY. */
-enum st_code st_edits_find(const struct st_view *view, const struct st_rendering *base,
-                           struct st_str body, struct st_edits *out);
+/* A view in a file. Both texts have the line numbers of the file. */
+struct st_view_text {
+    const char *subject;
+    struct st_str inside, outside; /* see st_blocks_inside() and st_blocks_outside() */
+    const struct st_rendering *shown;
+    bool exact;    /* the author edited `shown`; otherwise it only tells which lines are new */
+    bool unmarked; /* the markers were lost, so a person decides about every removal */
+};
+
+/* Compares a block with a rendering. *out borrows texts from both. May give ST_NO_MEMORY. */
+enum st_code st_edits_find(const struct st_view *view, const struct st_view_text *in,
+                           struct st_edits *out);
+/* Whether the block says anything else than the rendering. */
+bool st_edits_any(const struct st_edits *e);
+/* Finds a block without markers in in->inside: adjacent items, with at least half of the rendered
+ * ones among them. Sets the numbers of its first and last line. */
+bool st_view_locate(const struct st_view *view, const struct st_view_text *in, size_t *first,
+                    size_t *last);
 void st_edits_release(struct st_edits *e);
 
 /* Operations of one or more records. Strings live in the arena. */
@@ -113,6 +149,7 @@ struct st_wish {
     struct st_str entity;     /* depend, state: the task; add: set if it already exists */
     struct st_str value;      /* depend: on which number or key; state: a word */
     struct st_task_line line; /* add: the key names the task; seq is the author's label */
+    struct st_str data;       /* add */
 };
 
 struct st_file_ops {
@@ -185,6 +222,8 @@ struct st_view {
     bool names_are_ids; /* an author chooses the id of a new item: an unknown one is an addition */
     bool shows_board;   /* renders heartbeats: changes with time, not with records alone */
     bool shows_claims;  /* wants `holder` */
+    const char *things[2]; /* what one line shows, and what several do */
+    const struct st_view_syntax *syntax;
     bool (*shows)(const struct st_op *op); /* whether op can change the view */
     enum st_code (*render)(const struct st_view_source *source, struct st_rendering *out);
     bool (*identify)(struct st_str line, struct st_str *id);

@@ -72,7 +72,12 @@ static size_t own_end(struct st_str text, struct st_str rest, const char *key,
     struct st_str ahead = rest, line;
     while (st_line_next(&ahead, &line)) {
         enum st_mark_kind mark = st_block_mark(line, key, NULL);
-        if (mark == ST_MARK_NONE && !st_line_is_conflict(line) && classify(line) == ST_LINE_OTHER)
+        bool own = mark != ST_MARK_NONE || st_line_is_conflict(line);
+        enum st_line_class class = own ? ST_LINE_FIXED : classify(line);
+        if (st_line_trim(line).n == 0)
+            continue;
+        /* Formatters add blank lines. But a new item behind one may be the author's own text. */
+        if (class == ST_LINE_OTHER || (class == ST_LINE_NEW && line.p != rest.p))
             break;
         rest = ahead;
         struct st_str next;
@@ -94,7 +99,9 @@ void st_blocks_find(struct st_str text, const char *key, st_line_classify *class
         enum st_mark_kind mark = st_block_mark(line, key, piece.hash);
         if (mark == ST_MARK_NONE) {
             enum st_line_class class = classify(line);
-            if (class != ST_LINE_ITEM && class != ST_LINE_FIXED && !st_line_is_conflict(line))
+            bool gap = own_from < start && st_line_trim(line).n == 0;
+            if (class != ST_LINE_ITEM && class != ST_LINE_FIXED && !st_line_is_conflict(line) &&
+                !gap)
                 own_from = at(text, rest);
             continue;
         }
@@ -110,6 +117,30 @@ void st_blocks_find(struct st_str text, const char *key, st_line_classify *class
             out->pieces[out->count++] = piece;
         rest = st_text_from(text, piece.end);
         own_from = piece.end;
+    }
+}
+
+void st_blocks_inside(struct st_str text, const struct st_blocks *blocks, struct st_buf *out)
+{
+    struct st_str rest = text, line;
+    for (size_t i = 0; i < blocks->count && st_line_next(&rest, &line);) {
+        if (at(text, rest) > blocks->pieces[i].start && !st_line_is_conflict(line) &&
+            st_block_mark(line, NULL, NULL) == ST_MARK_NONE)
+            st_buf_add_str(out, line);
+        st_buf_add_char(out, '\n');
+        i += at(text, rest) >= blocks->pieces[i].end;
+    }
+}
+
+void st_blocks_outside(struct st_str text, struct st_buf *out)
+{
+    bool inside = false;
+    for (struct st_str line; st_line_next(&text, &line);) {
+        enum st_mark_kind mark = st_block_mark(line, NULL, NULL);
+        if (mark != ST_MARK_NONE || !inside)
+            st_buf_add_str(out, line);
+        st_buf_add_char(out, '\n');
+        inside = mark == ST_MARK_NONE ? inside : mark == ST_MARK_BEGIN;
     }
 }
 
@@ -151,8 +182,10 @@ void st_block_put(struct st_str text, const struct st_blocks *blocks, const char
     add_rest(out, text, blocks);
 }
 
-void st_block_cut(struct st_str text, const struct st_blocks *blocks, struct st_buf *out)
+void st_block_cut(struct st_str text, const struct st_blocks *blocks, struct st_str below,
+                  struct st_buf *out)
 {
     st_buf_add(out, text.p, blocks->count > 0 ? blocks->pieces[0].start : text.n);
+    add_lines(out, below, blocks->crlf);
     add_rest(out, text, blocks);
 }

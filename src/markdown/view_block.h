@@ -50,6 +50,12 @@ typedef enum st_line_class st_line_classify(struct st_str line);
 void st_blocks_find(struct st_str text, const char *key, st_line_classify *classify,
                     struct st_blocks *out);
 
+/* Appends the text with only the lines within the blocks. The others become empty, and so do all
+ * markers. Lines end in \n. */
+void st_blocks_inside(struct st_str text, const struct st_blocks *blocks, struct st_buf *out);
+/* The opposite, for the blocks of all views. The markers stay. */
+void st_blocks_outside(struct st_str text, struct st_buf *out);
+
 enum st_mark_kind { ST_MARK_NONE, ST_MARK_BEGIN, ST_MARK_END };
 /* Whether the line is a marker of this key (of any, when NULL); hash may be NULL. */
 enum st_mark_kind st_block_mark(struct st_str line, const char *key, char hash[ST_BLOCK_HASH_SIZE]);
@@ -66,7 +72,8 @@ bool st_line_is_conflict(struct st_str line);
  */
 void st_block_put(struct st_str text, const struct st_blocks *blocks, const char *key,
                   const char *hash, struct st_str body, struct st_str below, struct st_buf *out);
-/* Appends `text` without its blocks, to remove a view from a file. */
-void st_block_cut(struct st_str text, const struct st_blocks *blocks, struct st_buf *out);
+/* Appends `text` with `below` in place of its blocks, to remove a view from a file. */
+void st_block_cut(struct st_str text, const struct st_blocks *blocks, struct st_str below,
+                  struct st_buf *out);
 
 #endif

@@ -173,8 +173,8 @@ void st_view_wish_add(struct st_view_call *c, struct st_wish wish)
     struct st_file_ops *ops = c->out;
     struct st_task_line *l = &wish.line;
     struct st_str *const texts[] = {
-        &wish.entity, &wish.value, &l->title,  &l->seq,        &l->key,   &l->depends,
-        &l->agent,    &l->channel, &l->parent, &l->not_before, &l->state, &l->claimed,
+        &wish.entity, &wish.value, &l->title,      &l->seq,   &l->key,     &l->depends, &l->agent,
+        &l->channel,  &l->parent,  &l->not_before, &l->state, &l->claimed, &wish.data,
     };
     bool good = st_grow(&ops->wishes, &ops->wish_cap, ops->wish_count + 1, sizeof wish);
     for (size_t i = 0; good && i < sizeof texts / sizeof texts[0]; i++) {

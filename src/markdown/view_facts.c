@@ -20,7 +20,7 @@
  * Tasks and documents, whose entities begin with # and a digit or with file:, have views of their
  * own.
  */
-#include "markdown/view.h"
+#include "markdown/view_reading.h"
 
 #include "store/system/file_io.h"
 
@@ -32,7 +32,7 @@
 /* A backslash and a letter stand for the character with the same index. */
 static const char letters[] = "\\|nrts<-+", characters[] = "\\|\n\r\t <-+";
 
-static void add_cell(struct st_buf *out, struct st_str s)
+void st_facts_add_cell(struct st_buf *out, struct st_str s)
 {
     size_t end = s.n;
     while (end > 0 && s.p[end - 1] == ' ')
@@ -63,7 +63,7 @@ static void add_value_cell(struct st_buf *out, const struct st_view_fact *f)
              (f->kind != ST_ITEM_MEMBER &&
               (st_text_starts(f->value, "+ ") || st_str_equal(f->value, ST_STR("+")))))
         st_buf_add_char(out, '\\');
-    add_cell(out, f->value);
+    st_facts_add_cell(out, f->value);
 }
 
 static struct st_str add_decoded(struct st_buf *out, struct st_str cell)
@@ -78,48 +78,15 @@ static struct st_str add_decoded(struct st_buf *out, struct st_str cell)
     return st_text_from(st_buf_str(out), start);
 }
 
-#define CELLS_MAX 4
-
-/* The cells of a row, trimmed; *tail is what stands behind the last bar. */
-static size_t split_row(struct st_str line, struct st_str cells[CELLS_MAX], struct st_str *tail)
-{
-    line = st_line_trim(line);
-    size_t count = 0, from = 1;
-    *tail = ST_STR("");
-    if (line.n == 0 || line.p[0] != '|')
-        return 0;
-    for (size_t i = 1; i < line.n; i++) {
-        if (line.p[i] == '\\') {
-            i++;
-            continue;
-        }
-        if (line.p[i] != '|')
-            continue;
-        if (count < CELLS_MAX)
-            cells[count] = st_line_trim((struct st_str){line.p + from, i - from});
-        count++;
-        from = i + 1;
-    }
-    *tail = st_line_trim((struct st_str){line.p + from, line.n - from});
-    return count;
-}
-
 /* --- lines ------------------------------------------------------------------------------------ */
 
-#define ID_SIZE 12
+const char *const st_facts_heads[] = {"| entity | attribute | value |", "|---|---|---|",
+                                      "| attribute | value |", "|---|---|"};
 
-static const char *const heads[] = {"| entity | attribute | value |", "|---|---|---|",
-                                    "| attribute | value |", "|---|---|"};
-
-/* "| ... | <!-- 0c41d9e2b771 pending -->" */
 static bool identify(struct st_str line, struct st_str *id)
 {
-    struct st_str cells[CELLS_MAX], tail;
-    if (split_row(line, cells, &tail) == 0 || !st_take_text(&tail, "<!-- "))
-        return false;
-    *id = st_take_until(&tail, ' ');
-    return id->n == ID_SIZE && st_text_trim(*id, "0123456789abcdef").n == 0 && tail.n >= 3 &&
-           memcmp(tail.p + tail.n - 3, "-->", 3) == 0;
+    struct st_str comment;
+    return st_facts_row_id(line, id, &comment);
 }
 
 static void decode_value(struct st_str cell, struct st_view_fact *f, struct st_buf *out)
@@ -137,41 +104,54 @@ static void decode_value(struct st_str cell, struct st_view_fact *f, struct st_b
     f->value = add_decoded(out, st_line_trim(cell));
 }
 
-/* Parses a row of three cells, or of two cells with `subject` as the entity. If the subject is
- * empty, a row of two cells is checked only for its form. Strings are lent by `text`. */
-static bool parse(struct st_str line, const char *subject, struct st_buf *text,
-                  struct st_view_fact *f)
+/* Decodes three cells, or two cells with `subject` as the entity. Strings are lent by `text`. */
+static bool decode(const struct st_str *cells, size_t n, const char *subject, struct st_buf *text,
+                   struct st_view_fact *f)
 {
-    struct st_str cells[CELLS_MAX], tail;
-    size_t n = split_row(line, cells, &tail);
-    *f = (struct st_view_fact){.entity = st_str_of(subject[0] != '\0' ? subject : "x")};
+    *f = (struct st_view_fact){.entity = st_str_of(subject)};
     st_buf_reset(text);
     /* Decoding never lengthens a text, so with this room the lent strings do not move. */
-    if ((n != 2 && n != 3) || !st_buf_reserve(text, line.n))
+    if ((n != 2 && n != 3) || !st_buf_reserve(text, cells[0].n + cells[1].n + cells[n - 1].n))
         return false;
     if (n == 3)
         f->entity = add_decoded(text, cells[0]);
     f->attribute = add_decoded(text, cells[n - 2]);
     decode_value(cells[n - 1], f, text);
-    return st_entity_kind(f->entity) == ST_ENTITY_FACT && st_name_check(f->entity) == ST_OK &&
+    return st_name_check(f->entity) == ST_OK && st_entity_kind(f->entity) == ST_ENTITY_FACT &&
            st_name_check(f->attribute) == ST_OK &&
            (f->link ? st_name_check(f->value) : st_value_check(f->value)) == ST_OK;
 }
 
-static enum st_line_class classify(struct st_str line)
+/* Parses a row in Strata's form. */
+static bool parse(struct st_str line, const char *subject, struct st_buf *text,
+                  struct st_view_fact *f)
 {
-    struct st_str id;
-    struct st_buf text = st_buf_new();
+    struct st_str cells[5], id;
+    size_t count = st_md_cells(line, cells, 5);
+    return decode(cells, count - identify(line, &id), subject, text, f);
+}
+
+static void add_row(struct st_buf *out, const struct st_view_fact *f, const char *subject)
+{
+    st_buf_add_text(out, "| ");
+    if (!st_str_equal(f->entity, st_str_of(subject))) {
+        st_facts_add_cell(out, f->entity);
+        st_buf_add_text(out, " | ");
+    }
+    st_facts_add_cell(out, f->attribute);
+    st_buf_add_text(out, " | ");
+    add_value_cell(out, f);
+    st_buf_add_text(out, " |");
+}
+
+bool st_facts_add_row(struct st_buf *out, const struct st_str cells[3], const char *subject)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_view_fact f;
-    line = st_line_trim(line);
-    for (size_t i = 0; i < sizeof heads / sizeof heads[0]; i++)
-        if (st_str_equal(line, st_str_of(heads[i])))
-            return ST_LINE_FIXED;
-    bool good = parse(line, "", &text, &f);
-    st_buf_release(&text);
-    if (!good)
-        return ST_LINE_OTHER;
-    return identify(line, &id) ? ST_LINE_ITEM : ST_LINE_NEW;
+    bool valid = decode(cells, 3, subject, &text, &f);
+    if (valid)
+        add_row(out, &f, subject);
+    return valid;
 }
 
 /* --- rendering -------------------------------------------------------------------------------- */
@@ -207,15 +187,8 @@ static void render_line(struct renderer *r, const struct st_attribute *a, size_t
     struct st_view_fact f = {a->entity, a->attribute, item->value, item->kind,
                              item->value_kind == ST_VALUE_LINK};
     struct st_buf *t = &r->out->text;
-    st_buf_add_text(t, "| ");
-    if (r->call.src->subject[0] == '\0') {
-        add_cell(t, f.entity);
-        st_buf_add_text(t, " | ");
-    }
-    add_cell(t, f.attribute);
-    st_buf_add_text(t, " | ");
-    add_value_cell(t, &f);
-    st_buf_add_text(t, " | <!-- ");
+    add_row(t, &f, r->call.src->subject);
+    st_buf_add_text(t, " <!-- ");
     add_id(r, &f, i != a->shown ? &item->dot : NULL);
     st_buf_add_text(t, pending ? " pending -->" : " -->");
     st_rendering_end_line(r->out);
@@ -271,7 +244,7 @@ static enum st_code render_attribute(void *arg, const struct st_attribute *a)
 static enum st_code render(const struct st_view_source *src, struct st_rendering *out)
 {
     struct renderer r = {st_view_call_begin(src, NULL), out};
-    const char *const *head = src->subject[0] == '\0' ? heads : heads + 2;
+    const char *const *head = src->subject[0] == '\0' ? st_facts_heads : st_facts_heads + 2;
     st_rendering_add_line(out, st_str_of(head[0]));
     st_rendering_add_line(out, st_str_of(head[1]));
     st_view_check(&r.call, st_attribute_each(src->kv, st_str_of(src->subject), ST_STR(""),
@@ -287,7 +260,7 @@ static enum st_code knows(const struct st_view_source *src, struct st_str line,
     (void)before; /* a line says one thing */
     struct st_view_call c = st_view_call_begin(src, NULL);
     struct st_view_fact f;
-    *known = classify(line) == ST_LINE_FIXED ||
+    *known = st_facts_classify(line) == ST_LINE_FIXED ||
              (parse(line, src->subject, &c.after, &f) && st_view_was_written(&c, &f, NULL));
     return st_view_call_end(&c);
 }
@@ -374,10 +347,12 @@ const struct st_view st_view_facts = {
     .name = "facts",
     .file = "FACTS.md",
     .takes_subject = true,
+    .things = {"fact", "facts"},
+    .syntax = &st_facts_syntax,
     .render = render,
     .shows = shows,
     .identify = identify,
-    .classify = classify,
+    .classify = st_facts_classify,
     .apply = apply,
     .knows = knows,
 };

@@ -9,7 +9,7 @@
  * `- bob: building`. A changed text is a new status of that agent, a removed line an empty status;
  * agents with an empty status are not listed.
  */
-#include "markdown/view.h"
+#include "markdown/view_reading.h"
 
 #include "core/date.h"
 #include "store/log/heartbeat_slots.h"
@@ -162,10 +162,10 @@ static struct st_str without_times(struct st_str s)
     return ours ? st_line_trim((struct st_str){s.p, open - 1}) : s;
 }
 
-/* "[agent:ann] text" is an item, and "ann: text" a new one. Does not check the status. */
-static enum st_line_class parse(struct st_str line, struct st_str *agent, struct st_str *status)
+enum st_line_class st_board_line_parse(struct st_str line, struct st_str *agent,
+                                       struct st_str *status)
 {
-    if (!st_line_bullet(line, "-*", &line))
+    if (!st_md_take_marker(&line))
         return ST_LINE_OTHER;
     bool tagged = st_take_text(&line, "[agent:");
     struct st_str rest = line;
@@ -179,13 +179,13 @@ static enum st_line_class parse(struct st_str line, struct st_str *agent, struct
 static bool identify(struct st_str line, struct st_str *id)
 {
     struct st_str status;
-    return parse(line, id, &status) == ST_LINE_ITEM;
+    return st_board_line_parse(line, id, &status) == ST_LINE_ITEM;
 }
 
 static enum st_line_class classify(struct st_str line)
 {
     struct st_str agent, status;
-    enum st_line_class class = parse(line, &agent, &status);
+    enum st_line_class class = st_board_line_parse(line, &agent, &status);
     return class != ST_LINE_OTHER && st_status_check(status) == ST_OK ? class : ST_LINE_OTHER;
 }
 
@@ -203,8 +203,8 @@ static enum st_code apply_one(const struct board *b, const struct st_edit *e,
                               struct st_file_ops *out)
 {
     struct st_str agent, was = {0}, status = ST_STR("");
-    bool had = parse(e->before, &agent, &was) != ST_LINE_OTHER;
-    bool has = parse(e->after, &agent, &status) != ST_LINE_OTHER;
+    bool had = st_board_line_parse(e->before, &agent, &was) != ST_LINE_OTHER;
+    bool has = st_board_line_parse(e->after, &agent, &status) != ST_LINE_OTHER;
     if (e->kind == ST_EDIT_KEPT || (!had && !has))
         return ST_OK;
     const struct board_row *now = row_find(b, agent);
@@ -242,7 +242,7 @@ static enum st_code knows(const struct st_view_source *src, struct st_str line,
     struct board b;
     struct st_str agent, status;
     *known = false;
-    if (parse(line, &agent, &status) == ST_LINE_OTHER)
+    if (st_board_line_parse(line, &agent, &status) == ST_LINE_OTHER)
         return ST_OK;
     enum st_code code = board_read(src, &b);
     const struct board_row *row = code == ST_OK ? row_find(&b, agent) : NULL;
@@ -270,6 +270,8 @@ const struct st_view st_view_heartbeat = {
     .file = "HEARTBEAT.md",
     .names_are_ids = true,
     .shows_board = true,
+    .things = {"status", "statuses"},
+    .syntax = &st_board_syntax,
     .render = render,
     .shows = shows,
     .identify = identify,

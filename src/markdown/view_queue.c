@@ -14,6 +14,7 @@
  * rewrites the list loses no task. Marks that such a line omits keep their values.
  */
 #include "markdown/queue_rows.h"
+#include "markdown/view_reading.h"
 
 #include <stdio.h>
 
@@ -36,9 +37,11 @@ static bool name_or_none(struct st_str name)
     return name.n == 0 || st_name_check(name) == ST_OK;
 }
 
-static bool is_valid(const struct st_task_line *t)
+bool st_queue_line_check(struct st_task_line *t)
 {
     uint64_t ms;
+    if (t->seq.n > 1)
+        st_take_text(&t->seq, "#");
     struct st_str list = t->depends, name;
     bool valid = t->title.n > 0 && st_value_check(t->title) == ST_OK && name_or_none(t->key) &&
                  name_or_none(t->agent) && name_or_none(t->channel) && name_or_none(t->parent) &&
@@ -51,11 +54,7 @@ static bool is_valid(const struct st_task_line *t)
 
 bool st_queue_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out)
 {
-    if (!st_task_line_parse(line, text, out))
-        return false;
-    if (out->seq.n > 1)
-        st_take_text(&out->seq, "#");
-    return is_valid(out);
+    return st_task_line_parse(line, text, out) && st_queue_line_check(out);
 }
 
 static enum st_line_class classify(struct st_str line)
@@ -132,6 +131,8 @@ const struct st_view st_view_queue = {
     .takes_subject = true,
     .names_are_ids = true,
     .shows_claims = true,
+    .things = {"task", "tasks"},
+    .syntax = &st_queue_syntax,
     .render = st_queue_render,
     .shows = shows,
     .identify = identify,

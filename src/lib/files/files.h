@@ -160,6 +160,14 @@ bool st_git_has(strata *s, const char *path);
 /* Adds the file to Git's ignored files, or removes it. Does nothing outside a clone. */
 void st_git_ignore(strata *s, const char *path, bool ignored);
 
+/* --- view_missing.c --------------------------------------------------------------------------- */
+
+/* Makes one pending case of the removals that an edit holds back. */
+int st_view_missing_ask(strata *s, const struct st_file_entry *e, const struct st_edits *edits);
+/* If this conflict is such a case, does what the chosen value says. It can be repeated. */
+int st_view_missing_settle(strata *s, const char *entity, const char *attribute,
+                           struct st_str chosen);
+
 /* --- views.c ---------------------------------------------------------------------------------- */
 
 enum { ST_VIEW_DIRTY = 1, ST_VIEW_STALE = 2, ST_VIEW_FORCE = 4 };

@@ -9,6 +9,8 @@
  *   the state has seen all they show  what the state shows now; edits are recorded first
  *   anything else                     their lines, merged by id, of an unknown rendering
  *
+ * Each side is first read as an edit, and written in Strata's form. So a formatter changes nothing.
+ *
  * The state has seen what a side shows when that was rendered here; or when every line of it is
  * known here, and what the side no longer has is not here either.
  */
@@ -28,12 +30,15 @@ enum { BASE, OURS, THEIRS, SIDES };
 
 /* One block on one side. */
 struct face {
-    struct st_str body;
+    struct st_str source; /* what stands between its markers */
+    struct st_str body;   /* what that says, in Strata's form */
+    struct st_buf inside, outside;
+    struct st_edits edits;
     char hash[ST_BLOCK_HASH_SIZE];
     bool there;
     bool pure;                 /* as it was rendered */
     bool kept;                 /* and that rendering is known here */
-    struct st_rendering shown; /* when kept */
+    struct st_rendering shown; /* when kept; else the best guess, without dots */
 };
 
 struct view_merge {
@@ -119,18 +124,11 @@ static struct st_str body_of(struct st_str text, const struct st_block_piece *p)
     return body;
 }
 
-/* Lines end in \n in a rendering, whatever they end in here. */
 static bool is_rendering(const char *key, const struct face *f)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    struct st_str rest = f->body, line;
     char hash[ST_BLOCK_HASH_SIZE];
-    while (st_line_next(&rest, &line)) {
-        st_buf_add_str(&text, line);
-        st_buf_add_char(&text, '\n');
-    }
-    st_rendering_hash(key, st_buf_str(&text), hash);
-    return !text.failed && strcmp(hash, f->hash) == 0;
+    st_rendering_hash(key, f->body, hash);
+    return strcmp(hash, f->hash) == 0;
 }
 
 /* False: the block is damaged. */
@@ -140,12 +138,56 @@ static bool face_find(struct block *b, struct st_str text, struct face *f)
     struct st_blocks blocks;
     st_blocks_find(text, b->key, b->view->classify, &blocks);
     *f = (struct face){.body = {"", 0}, .there = blocks.count > 0};
+    f->inside = f->outside = st_buf_new();
     if (blocks.count != 1 || blocks.damaged)
         return !f->there;
     memcpy(f->hash, blocks.pieces[0].hash, sizeof f->hash);
-    f->body = body_of(text, &blocks.pieces[0]);
+    f->body = f->source = body_of(text, &blocks.pieces[0]);
+    st_blocks_inside(text, &blocks, &f->inside);
+    st_blocks_outside(text, &f->outside);
     f->pure = is_rendering(b->key, f);
     f->kept = s != NULL && st_kept_load(s->files->kept, b->key, f->hash, &f->shown) == ST_OK;
+    return true;
+}
+
+/* If the rendering of a side is not kept here, another side may have it. Else the base is the
+ * nearest one. Returns whether it is that very rendering. */
+static bool guess_rendering(const struct block *b, struct face *f)
+{
+    struct st_str text = f != &b->face[BASE] ? b->face[BASE].body : ST_STR(""), line;
+    bool exact = false;
+    for (int i = 0; i < SIDES && !exact; i++) {
+        exact = b->face[i].pure && strcmp(b->face[i].hash, f->hash) == 0;
+        text = exact ? b->face[i].body : text;
+    }
+    st_rendering_release(&f->shown);
+    st_rendering_init(&f->shown);
+    while (st_line_next(&text, &line))
+        st_rendering_add_line(&f->shown, line);
+    return exact;
+}
+
+/* Sets the body of an edited side to what it says. False: out of memory. */
+static bool face_read(const struct block *b, struct face *f)
+{
+#ifdef ST_DEFECT_MERGE_COMPARES_BYTES
+    return true;
+#endif
+    if (!f->there || f->pure)
+        return true;
+    struct st_view_text in = {
+        .subject = b->subject != NULL ? b->subject : b->key,
+        .inside = st_buf_str(&f->inside),
+        .outside = st_buf_str(&f->outside),
+        .shown = &f->shown,
+        .exact = f->kept || guess_rendering(b, f),
+    };
+    if (f->inside.failed || f->outside.failed || f->shown.failed ||
+        st_edits_find(b->view, &in, &f->edits) != ST_OK)
+        return false;
+    memcpy(f->edits.base, f->hash, sizeof f->hash);
+    f->body = st_buf_str(in.exact && !st_edits_any(&f->edits) ? &f->shown.text : &f->edits.lines);
+    f->pure = f->edits.below_count == 0 && is_rendering(b->key, f);
     return true;
 }
 
@@ -165,6 +207,9 @@ static bool fold(struct block *b)
     struct st_blocks blocks;
     for (int i = 0; i < SIDES; i++)
         if (!face_find(b, b->m->text[i], &b->face[i]))
+            return false;
+    for (int i = 0; i < SIDES; i++)
+        if (!face_read(b, &b->face[i]))
             return false;
     for (int i = 0; i < SIDES; i++) {
         st_blocks_find(st_buf_str(&b->m->folded[i]), b->key, b->view->classify, &blocks);
@@ -253,21 +298,14 @@ static bool is_seen(const struct block *b, const struct face *f, const struct st
 
 /* --- from the state --------------------------------------------------------------------------- */
 
-/* Records the edits of a side. False: some cannot be recorded. */
-static bool record_edits(struct block *b, struct face *f)
+/* Records the edits of a side. False: some cannot be recorded. Changes to tasks and questions to a
+ * person are left for the next command. */
+static bool record_edits(const struct block *b, const struct st_edits *edits)
 {
-    ST_AUTO(st_edits_release) struct st_edits edits = {0};
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
-    bool good = st_edits_find(b->view, &f->shown, f->body, &edits) == ST_OK &&
-                edits.unknown + edits.repeated == 0;
-    memcpy(edits.base, f->hash, sizeof f->hash);
-    /* Changes to tasks are left for the next command. */
-    if (good && edits.changes > 0)
-        good = st_view_apply(b->m->s, b->view, b->subject, &edits, &ops) == STRATA_OK &&
-               ops.wish_count + ops.unknown == 0 && st_files_write(b->m->s, &ops) == STRATA_OK;
-    if (good)
-        st_buf_add_str(&b->below, st_buf_str(&edits.below));
-    return good;
+    return edits->unknown + edits->repeated + edits->held_count == 0 &&
+           st_view_apply(b->m->s, b->view, b->subject, edits, &ops) == STRATA_OK &&
+           ops.wish_count + ops.unknown == 0 && st_files_write(b->m->s, &ops) == STRATA_OK;
 }
 
 /* Whether all that both sides show was in the state; then b->body is what it shows now. */
@@ -280,7 +318,7 @@ static bool from_state(struct block *b)
     st_rendering_init(&now);
     for (int i = OURS; is && i < SIDES; i++)
         if (b->face[i].kept && !b->face[i].pure)
-            is = record_edits(b, &b->face[i]);
+            is = record_edits(b, &b->face[i].edits);
     is = is && st_view_begin(s, b->view) == STRATA_OK;
     if (is) {
         struct st_view_source source = st_view_source(s, b->subject);
@@ -307,7 +345,8 @@ static bool from_state(struct block *b)
 
 static bool same_face(const struct face *a, const struct face *b)
 {
-    return a->there == b->there && strcmp(a->hash, b->hash) == 0 && st_str_equal(a->body, b->body);
+    return a->there == b->there && strcmp(a->hash, b->hash) == 0 &&
+           ((a->pure && b->pure) || st_str_equal(a->source, b->source));
 }
 
 /* The one side that counts; NULL: both do. */
@@ -338,14 +377,28 @@ static struct st_str common_base(const struct block *b)
                           : base->body;
 }
 
+/* The text of both sides that is no line of the view goes below the block. */
+static void keep_other_text(struct block *b)
+{
+    for (int i = OURS; i < SIDES; i++) {
+        const struct st_edits *e = &b->face[i].edits;
+        if (!st_str_equal(st_buf_str(&b->below), st_buf_str(&e->below)))
+            st_buf_add_str(&b->below, st_buf_str(&e->below));
+        for (size_t k = 0; k < e->count; k++)
+            if (e->list[k].notes.n > 0)
+                st_buf_printf(&b->below, "%s\n", e->list[k].notes.p);
+    }
+}
+
 static enum st_code block_merge(struct block *b)
 {
     const struct face *one = one_side(b);
     if (one != NULL) {
-        st_buf_add_str(&b->body, one->body);
+        st_buf_add_str(&b->body, one->source);
         memcpy(b->hash, one->hash, sizeof b->hash);
         return ST_OK;
     }
+    keep_other_text(b);
     if (!of_one_rendering(b) && from_state(b))
         return ST_OK;
     const struct face *ours = &b->face[OURS], *theirs = &b->face[THEIRS];
@@ -377,8 +430,12 @@ static void visit(void *arg, size_t line, struct st_str base, struct st_str a, s
 
 static void block_release(struct block *b)
 {
-    for (int i = 0; i < SIDES; i++)
+    for (int i = 0; i < SIDES; i++) {
         st_rendering_release(&b->face[i].shown);
+        st_edits_release(&b->face[i].edits);
+        st_buf_release(&b->face[i].inside);
+        st_buf_release(&b->face[i].outside);
+    }
     st_buf_release(&b->body);
     st_buf_release(&b->below);
 }

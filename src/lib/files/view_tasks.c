@@ -93,6 +93,8 @@ static bool fill_item(struct task_edits *w, struct st_arena *arena, const struct
         .agent = text_or_null(line->agent),
         .channel = text_or_null(line->channel),
         .priority = line->priority >= 0 ? line->priority : STRATA_PRIORITY_NONE,
+        .data = text_or_null(x->data),
+        .data_size = x->data.n,
         .not_before = text_or_null(line->not_before),
     };
     return fill_links(w, arena, line, item);

@@ -7,6 +7,7 @@
  */
 #include "lib/files/files.h"
 
+#include "core/text_form.h"
 #include "lib/tasks/tasks.h"
 #include "markdown/line_merge.h"
 #include "markdown/view_renderings.h"
@@ -24,16 +25,19 @@ struct job {
     bool missing;                        /* there was no file */
     uint64_t shown_epoch, shown_counter; /* what `now` was rendered from */
     struct st_buf text;                  /* what a step records */
-    struct st_blocks blocks;             /* where the view is in it */
-    struct st_buf below;                 /* its lines that do not belong to the view */
-    struct st_buf file; /* the content of the file; `text`, unless that was displaced */
-    struct st_buf next; /* what the step writes */
+    struct st_text_form form;            /* how it was saved */
+    struct st_buf decoded;
+    struct st_str utf8;      /* the text; points into `text` or `decoded` */
+    struct st_blocks blocks; /* where the view is in `utf8` */
+    struct st_buf below;     /* its lines that do not belong to the view */
+    struct st_buf file;      /* the content of the file; `text`, unless that was displaced */
+    struct st_buf next;      /* what the step writes */
 };
 
 static int job_begin(strata *s, struct st_file_entry *e, unsigned why, struct job *j)
 {
     *j = (struct job){.s = s, .e = e, .why = why, .view = st_view_find(e->name)};
-    j->text = j->below = j->file = j->next = st_buf_new();
+    j->text = j->decoded = j->below = j->file = j->next = st_buf_new();
     if (j->view == NULL)
         return st_lib_fail(s, ST_VERSION, "the view %s needs a newer version", e->name);
     st_view_key(j->view, e->subject, j->key);
@@ -44,6 +48,7 @@ static void job_end(struct job *j)
 {
     st_rendering_release(&j->now);
     st_buf_release(&j->text);
+    st_buf_release(&j->decoded);
     st_buf_release(&j->below);
     st_buf_release(&j->file);
     st_buf_release(&j->next);
@@ -98,21 +103,31 @@ static int render(struct job *j)
 
 /* --- recording -------------------------------------------------------------------------------- */
 
+static void report_lines(struct job *j, const struct st_edits *e)
+{
+    for (size_t i = 0; i < e->below_count && i < ST_EDITS_NAMED_MAX; i++)
+        st_lib_notice(j->s, "%s, line %u was not read: %s", j->e->path, e->unread[i].line,
+                      e->unread[i].why);
+    if (e->below_count > 0)
+        st_lib_notice(j->s, "%s: %zu unread %s of the view now %s below its block", j->e->path,
+                      e->below_count, e->below_count == 1 ? "part" : "parts",
+                      e->below_count == 1 ? "stands" : "stand");
+    if (e->stay_count > 0)
+        st_lib_notice(
+            j->s, "%s: Strata kept %zu missing %s, because other text (line %u) may stand for %s",
+            j->e->path, e->stay_count, j->view->things[e->stay_count > 1], e->stay_line,
+            e->stay_count > 1 ? "them" : "it");
+}
+
 /* If a part of the edit was not recorded, also saves the text. */
 static int report(struct job *j, const struct st_edits *e, const struct st_file_ops *ops,
                   size_t refused)
 {
     strata *s = j->s;
-    size_t lines = 0;
-    for (size_t i = 0; i < e->count; i++)
-        lines += e->list[i].kind != ST_EDIT_KEPT;
     if (ops->count + ops->wish_count > 0)
-        st_lib_notice(s, "%s: %zu edited %s recorded", j->e->path, lines,
-                      lines == 1 ? "line was" : "lines were");
-    if (e->below_count > 0)
-        st_lib_notice(s, "%s: %zu %s no line of the view %s and now %s below its block", j->e->path,
-                      e->below_count, e->below_count == 1 ? "line is" : "lines are", j->view->name,
-                      e->below_count == 1 ? "stands" : "stand");
+        st_lib_notice(s, "%s: %zu edited %s recorded", j->e->path, e->changes,
+                      e->changes == 1 ? "line was" : "lines were");
+    report_lines(j, e);
     const char *why = NULL;
     if (j->blocks.damaged)
         why = "the block was damaged: new lines were recorded, other changes were not";
@@ -143,54 +158,105 @@ int st_view_apply(strata *s, const struct st_view *view, const char *subject,
     return code;
 }
 
-/* Finds the block in j->text, records its edits, and fills j->below. */
-static int record_edits(struct job *j)
+/* Line endings stay as they are, because the text around the block may mix them. Only a text whose
+ * lines end in CR needs others. */
+static void decode(struct job *j)
 {
-    strata *s = j->s;
-    const struct st_blocks *b = &j->blocks;
-    ST_AUTO(st_rendering_release) struct st_rendering base = {0};
-    ST_AUTO(st_edits_release) struct st_edits edits = {0};
-    ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
-    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
-    size_t refused = 0;
-    st_buf_reset(&j->below);
-    st_blocks_find(st_buf_str(&j->text), j->key, j->view->classify, &j->blocks);
-    if (b->count == 0)
-        return STRATA_OK;
-    const char *hash = b->count == 1 && !b->damaged ? b->pieces[0].hash : "";
-    bool known = st_kept_load(s->files->kept, j->key, hash, &base) == ST_OK;
-    for (size_t i = 0; i < b->count; i++) { /* with the markers, which are skipped later */
-        st_buf_add(&body, j->text.p + b->pieces[i].start, b->pieces[i].end - b->pieces[i].start);
-        st_buf_add_char(&body, '\n');
+    j->utf8 = st_text_to_utf8(st_buf_str(&j->text), &j->form, &j->decoded);
+    if (j->form.ending == ST_ENDING_CR)
+        j->utf8 = st_text_decode(st_buf_str(&j->text), &j->form, &j->decoded);
+    else
+        j->form.ending = ST_ENDING_LF;
+}
+
+/* A tool that strips comments takes the markers away. Then the block is where its lines are. */
+static void find_unmarked(struct job *j, struct st_view_text *in)
+{
+    struct st_str rest = j->utf8, line;
+    size_t first, last;
+    in->inside = in->outside;
+    in->unmarked = in->exact && st_view_locate(j->view, in, &first, &last);
+    for (size_t number = 1; in->unmarked && number <= last && st_line_next(&rest, &line);
+         number++) {
+        if (number == first)
+            j->blocks.pieces[j->blocks.count++].start = (size_t)(line.p - j->utf8.p);
+        j->blocks.pieces[0].end = j->utf8.n - rest.n;
     }
-    enum st_code found = st_edits_find(j->view, known ? &base : NULL, st_buf_str(&body), &edits);
-    int code = found == ST_OK && !body.failed ? STRATA_OK : st_lib_no_memory(s);
-    strcpy(edits.base, known ? hash : "");
-    if (code == STRATA_OK && edits.changes > 0)
-        code = st_view_apply(s, j->view, j->e->subject, &edits, &ops);
+}
+
+static int record(struct job *j, const struct st_edits *edits)
+{
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    strata *s = j->s;
+    size_t refused = 0;
+    int code = edits->held_count > 0 ? st_view_missing_ask(s, j->e, edits) : STRATA_OK;
+    if (code == STRATA_OK && edits->changes > 0)
+        code = st_view_apply(s, j->view, j->e->subject, edits, &ops);
     if (code == STRATA_OK && ops.count > 0)
         code = st_files_write(s, &ops);
     if (code == STRATA_OK && ops.wish_count > 0)
         code = st_files_wishes(s, j->e->path, &ops, &refused);
-    if (code == STRATA_OK) {
-        st_buf_add_str(&j->below, st_buf_str(&edits.below));
-        code = report(j, &edits, &ops, refused);
-        s->files->result.taken_in += ops.count + ops.wish_count > 0 ? edits.changes : 0;
-        if (edits.changes + edits.below_count + edits.unknown + edits.repeated > 0 || b->damaged)
-            j->why |= ST_VIEW_FORCE; /* an edited view is written even if it is committed */
-    }
-    return code;
+    if (code != STRATA_OK)
+        return code;
+    st_buf_add_str(&j->below, st_buf_str(&edits->below));
+    s->files->result.taken_in += ops.count + ops.wish_count > 0 ? edits->changes : 0;
+    return report(j, edits, &ops, refused);
+}
+
+/* Finds the block in j->text, records its edits, and fills j->below. */
+static int record_edits(struct job *j)
+{
+    const struct st_blocks *b = &j->blocks;
+    ST_AUTO(st_rendering_release) struct st_rendering base = {0};
+    ST_AUTO(st_edits_release) struct st_edits edits = {0};
+    ST_AUTO(st_buf_release) struct st_buf inside = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf outside = st_buf_new();
+    st_buf_reset(&j->below);
+    decode(j);
+    st_blocks_find(j->utf8, j->key, j->view->classify, &j->blocks);
+    st_blocks_outside(j->utf8, &outside);
+    const char *hash = b->count == 0 ? j->e->rendering : b->damaged ? "" : b->pieces[0].hash;
+    bool known = st_kept_load(j->s->files->kept, j->key, hash, &base) == ST_OK;
+    struct st_view_text in = {.subject = j->e->subject,
+                              .outside = st_buf_str(&outside),
+                              .shown = known ? &base : &j->now,
+                              .exact = known};
+    if (b->count == 0)
+        find_unmarked(j, &in);
+    st_blocks_inside(j->utf8, b, &inside);
+    in.inside = st_buf_str(&inside);
+    if (j->decoded.failed || inside.failed || outside.failed)
+        return st_lib_no_memory(j->s);
+    int code = known || b->count == 0 ? STRATA_OK : render(j);
+    if (code != STRATA_OK || b->count == 0)
+        return code;
+    if (st_edits_find(j->view, &in, &edits) != ST_OK)
+        return st_lib_no_memory(j->s);
+    strcpy(edits.base, known ? hash : "");
+    if (st_edits_any(&edits) || b->damaged || in.unmarked)
+        j->why |= ST_VIEW_FORCE; /* an edited view is written even if it is committed */
+    return record(j, &edits);
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-/* Sets j->next to the text with this content in its block. */
-static int compose(struct job *j, const char *hash, struct st_str body)
+/* Sets j->next to the text, saved as the file was. Mere white space becomes nothing. */
+static int encode(struct job *j, const struct st_buf *text)
 {
     st_buf_reset(&j->next);
-    st_block_put(st_buf_str(&j->text), &j->blocks, j->key, hash, body, st_buf_str(&j->below),
-                 &j->next);
-    return j->next.failed || j->below.failed ? st_lib_no_memory(j->s) : STRATA_OK;
+    j->form.open_end = text->n > 0 && text->p[text->n - 1] != '\n';
+    if (st_text_trim(st_buf_str(text), " \t\r\n").n > 0)
+        st_text_encode(st_buf_str(text), &j->form, &j->next);
+    return text->failed || j->next.failed || j->below.failed ? st_lib_no_memory(j->s) : STRATA_OK;
+}
+
+/* Sets j->next to the text with the current rendering in its block. */
+static int compose(struct job *j)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_block_put(j->utf8, &j->blocks, j->key, j->hash, st_buf_str(&j->now.text),
+                 st_buf_str(&j->below), &text);
+    return encode(j, &text);
 }
 
 static int copy(struct job *j, struct st_buf *to, struct st_str from)
@@ -232,7 +298,7 @@ static int step(struct job *j)
     if (code == STRATA_OK)
         code = render(j);
     if (code == STRATA_OK)
-        code = compose(j, j->hash, st_buf_str(&j->now.text));
+        code = compose(j);
     if (code != STRATA_OK)
         return code;
     struct st_str next = st_buf_str(&j->next), file = st_buf_str(&j->file);
@@ -334,25 +400,13 @@ int st_view_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, str
 
 /* --- removing a view -------------------------------------------------------------------------- */
 
-static bool only_space(struct st_str s)
-{
-    for (size_t i = 0; i < s.n; i++)
-        if (s.p[i] != ' ' && s.p[i] != '\t' && s.p[i] != '\r' && s.p[i] != '\n')
-            return false;
-    return true;
-}
-
-/* Records the block's edits, and takes the block out of j->text. */
+/* Records the block's edits, and sets j->next to the text without the block. */
 static int cut_out(struct job *j)
 {
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     int code = record_edits(j);
-    if (code != STRATA_OK || j->blocks.count == 0)
-        return code;
-    code = compose(j, "", ST_STR(""));
-    st_blocks_find(st_buf_str(&j->next), j->key, j->view->classify, &j->blocks);
-    st_buf_reset(&j->text);
-    st_block_cut(st_buf_str(&j->next), &j->blocks, &j->text);
-    return j->text.failed ? st_lib_no_memory(j->s) : code;
+    st_block_cut(j->utf8, &j->blocks, st_buf_str(&j->below), &text);
+    return code == STRATA_OK ? encode(j, &text) : code;
 }
 
 /* Writes j->next. If it is empty, removes the file. ST_CONFLICT: as in step(). */
@@ -378,10 +432,7 @@ static int take_out(struct job *j)
             code = cut_out(j);
         if (code != STRATA_OK || (i == 0 && j->blocks.count == 0))
             break;
-        struct st_str rest = st_buf_str(&j->text);
-        code = copy(j, &j->next, only_space(rest) ? ST_STR("") : rest);
-        if (code == STRATA_OK)
-            code = put_or_take_away(j);
+        code = put_or_take_away(j);
     }
     return code;
 }

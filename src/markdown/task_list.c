@@ -1,0 +1,395 @@
+/* task_list.c - see task_list.h. */
+#include "markdown/task_list.h"
+
+#include <stdlib.h>
+
+/* The colon of a field stands within this many bytes. */
+#define FIELD_NAME_SIZE_MAX 40
+/* Each addition to a list of dependencies copies it. Beyond this, they go into the notes. Bytes. */
+#define ADDED_NAMES_SIZE_MAX 1024
+
+struct st_listed *st_task_list_add(struct st_task_list *list, size_t first)
+{
+    if (!st_grow(&list->tasks, &list->cap, list->count + 1, sizeof *list->tasks)) {
+        list->md->failed = true;
+        return NULL;
+    }
+    list->tasks[list->count] = (struct st_listed){
+        .first = first, .title_end = first + 1, .end = first + 1, .notes = st_buf_new()};
+    return &list->tasks[list->count++];
+}
+
+void st_task_list_release(struct st_task_list *list)
+{
+    for (size_t i = 0; i < list->count; i++)
+        st_buf_release(&list->tasks[i].notes);
+    free(list->tasks);
+    free((void *)list->left_out);
+    *list = (struct st_task_list){0};
+}
+
+/* --- fields ----------------------------------------------------------------------------------- */
+
+/* "**Name:** value", "_Name: value_", "Depends on #3". */
+static enum st_task_field field_of(struct st_str text, struct st_str *value)
+{
+    struct st_str start = st_text_cut(text, FIELD_NAME_SIZE_MAX);
+    const char *end = st_text_find(start, ":");
+    struct st_str name = end != NULL ? st_take_until(&start, ':') : st_text_cut(text, 11);
+    if (end == NULL && !st_word_in(name, "depends on ,blocked by "))
+        return ST_FIELD_NONE;
+    enum st_task_field field = st_word_field(name, false);
+    *value = st_text_from(text, name.n + (end != NULL));
+    (void)(st_take_text(value, "**") || st_take_text(value, "__"));
+    *value = st_md_trim(*value);
+    return field;
+}
+
+static enum st_task_field field_in(const struct st_md_line *l, struct st_str *value)
+{
+    return l->kind <= ST_MD_HEADING ? field_of(l->text, value) : ST_FIELD_NONE;
+}
+
+bool st_listed_set(struct st_md *md, struct st_listed *task, enum st_task_field field,
+                   struct st_str value)
+{
+    struct st_str *to = &task->fields[field];
+    bool adds = field >= ST_FIELD_DEPENDS && to->n < ADDED_NAMES_SIZE_MAX;
+    if (field == ST_FIELD_NONE || (to->n > 0 && !adds))
+        return false;
+    if (field != ST_FIELD_TITLE)
+        value = st_text_trim(st_md_words(md, value), "*_ ");
+    if (field > ST_FIELD_STATUS && st_word_is_none(value) && st_word_priority(value) < 0)
+        return true;
+    if (field == ST_FIELD_PRIORITY && st_word_priority(value) < 0)
+        return false;
+    *to = to->n > 0 ? st_md_join(md, *to, ",", value) : value;
+    return true;
+}
+
+/* "title (depends on T1, T2)", "[P1] title", "title (high priority)". The title keeps them. */
+static void read_remarks(struct st_md *md, struct st_listed *task)
+{
+    for (struct st_str rest = task->fields[ST_FIELD_TITLE]; rest.n > 0;) {
+        char open = *st_take_front(&rest, 1).p;
+        if (open != '(' && open != '[')
+            continue;
+        struct st_str remark = st_take_until(&rest, open == '(' ? ')' : ']'), value = remark;
+        enum st_task_field field = open == '(' ? field_of(remark, &value) : ST_FIELD_NONE;
+        if (field != ST_FIELD_NONE)
+            st_listed_set(md, task, field, value);
+        else if (st_take_text(&remark, "after ") && st_word_label(remark).n > 0)
+            st_listed_set(md, task, ST_FIELD_DEPENDS, remark);
+        else if (st_text_trim(remark, "0123456789,.# ").n > 0)
+            st_listed_set(md, task, ST_FIELD_PRIORITY, remark);
+    }
+}
+
+void st_listed_fill(struct st_md *md, const struct st_listed *task, struct st_task_line *line)
+{
+    const struct st_str *fields = task->fields;
+    struct st_str state = st_str_of(task->box != NULL ? task->box : "open");
+    if (fields[ST_FIELD_STATUS].n > 0 && st_word_in(state, "open,in_progress"))
+        state = st_word_state(md, fields[ST_FIELD_STATUS]);
+    st_task_line_set_state(line, state);
+    if (fields[ST_FIELD_KEY].n > 0 && line->key.n == 0)
+        line->key = fields[ST_FIELD_KEY];
+    if (fields[ST_FIELD_AGENT].n > 0)
+        line->agent = st_text_trim(fields[ST_FIELD_AGENT], "@");
+    if (fields[ST_FIELD_PARENT].n > 0)
+        line->parent = st_text_trim(fields[ST_FIELD_PARENT], "#");
+    if (fields[ST_FIELD_PRIORITY].n > 0)
+        line->priority = st_word_priority(fields[ST_FIELD_PRIORITY]);
+}
+
+/* --- where the reader is ---------------------------------------------------------------------- */
+
+struct reader {
+    struct st_task_list *list;
+    struct st_md *md;
+    bool view;
+    size_t open;    /* the innermost task that takes text, from 1; 0: none */
+    size_t section; /* the line of the last heading, from 1 */
+    struct st_str heading;
+    bool records; /* task-master's form: "# Task ID: 1" begins a task, and headings are fields */
+};
+
+static struct st_listed *open_task(const struct reader *r)
+{
+    return r->open != 0 ? &r->list->tasks[r->open - 1] : NULL;
+}
+
+static const struct st_md_line *open_line(const struct reader *r)
+{
+    return r->open != 0 ? &r->md->lines[open_task(r)->first] : NULL;
+}
+
+static bool in_item(const struct reader *r)
+{
+    return r->open != 0 && open_line(r)->kind != ST_MD_HEADING;
+}
+
+/* Ends the tasks that do not contain this line. */
+static void close_tasks(struct reader *r, const struct st_md_line *l, bool headings)
+{
+    uint32_t depth = l->depth - (l->kind == ST_MD_ITEM);
+    while (in_item(r) && l->kind != ST_MD_MORE && (depth == 0 || depth < open_line(r)->depth))
+        r->open = open_task(r)->parent;
+    while (headings && r->open != 0 && l->level <= open_line(r)->level)
+        r->open = open_task(r)->parent;
+}
+
+static struct st_listed *begin_task(struct reader *r, size_t first, const char *box)
+{
+    struct st_listed *task = st_task_list_add(r->list, first);
+    if (task != NULL) {
+        task->parent = r->open;
+        task->section = r->section;
+        task->heading = r->heading;
+        task->box = box;
+        r->open = r->list->count;
+    }
+    return task;
+}
+
+/* Notes keep their blank lines, and their indentation relative to their first line. */
+static void add_note(struct reader *r, size_t i)
+{
+    struct st_listed *task = open_task(r);
+    const struct st_md_line *lines = r->md->lines;
+    struct st_str text = lines[i].source;
+    if (task->notes.n == 0)
+        task->notes_first = i;
+    else
+        st_buf_add_text(&task->notes, lines[i].number > lines[i - 1].number + 1 ? "\n\n" : "\n");
+    for (struct st_str first = lines[task->notes_first].source; st_take_text(&first, " ");)
+        if (!st_take_text(&text, " "))
+            break;
+    st_buf_add_str(&task->notes, text);
+    r->md->failed = r->md->failed || task->notes.failed;
+}
+
+/* --- items ------------------------------------------------------------------------------------ */
+
+static enum st_box_found box_of(const struct st_md_line *l)
+{
+    struct st_str text = l->text;
+    const char *state;
+    enum st_box_found found = l->kind <= ST_MD_MORE ? st_word_take_box(&text, &state) : ST_NO_BOX;
+    bool bare = found == ST_KNOWN_BOX && l->source.p[0] == '[';
+    return l->kind == ST_MD_ITEM || bare ? found : ST_NO_BOX;
+}
+
+/* The index behind the lines that continue this one. In a view, a formatter may have wrapped a
+ * title before "state: ...", so there such a line continues it too. */
+static size_t wrapped_end(const struct reader *r, size_t i)
+{
+    const struct st_md_line *lines = r->md->lines;
+    struct st_str value;
+    for (i++; i < r->md->count && lines[i].kind == ST_MD_MORE; i++)
+        if (box_of(&lines[i]) != ST_NO_BOX ||
+            (!r->view &&
+             (field_in(&lines[i], &value) != ST_FIELD_NONE || st_text_starts(lines[i].text, "</"))))
+            break;
+    return i;
+}
+
+static size_t read_item(struct reader *r, size_t i, const char *box)
+{
+    size_t end = wrapped_end(r, i);
+    struct st_str title = st_md_unwrapped(r->md, i, end);
+    while (r->md->lines[i].kind != ST_MD_ITEM && in_item(r))
+        r->open = open_task(r)->parent;
+    st_word_take_box(&title, &box);
+    /* A comment may begin in the title, and end in a later line. */
+    const char *comment = r->view ? NULL : st_text_find(title, "<!--");
+    if (comment != NULL && st_text_find(title, "-->") == NULL && end < r->md->count &&
+        r->md->lines[end].kind == ST_MD_COMMENT)
+        title.n = (size_t)(comment - title.p);
+    struct st_listed *task = begin_task(r, i, box);
+    if (task != NULL) {
+        task->fields[ST_FIELD_TITLE] = title;
+        task->title_end = task->end = end;
+    }
+    return end;
+}
+
+/* Dependencies may be wrapped, or stand in a list below "Depends on:". Returns the next line. */
+static size_t read_more_names(struct reader *r, size_t i, enum st_task_field field, bool listed)
+{
+    const struct st_md_line *lines = r->md->lines;
+    uint32_t depth = lines[i].depth + listed;
+    for (i++; i < r->md->count && lines[i].depth == depth; i++) {
+        bool more = listed ? lines[i].kind == ST_MD_ITEM && box_of(&lines[i]) == ST_NO_BOX
+                           : lines[i].kind == ST_MD_MORE && st_word_label(lines[i].text).n > 0;
+        if (!more || !st_listed_set(r->md, open_task(r), field, lines[i].text))
+            break;
+    }
+    return i;
+}
+
+/* A field stands directly below its task. Deeper in the notes, "ID: 7" means something else. */
+static size_t read_below(struct reader *r, size_t i)
+{
+    struct st_listed *task = open_task(r);
+    const struct st_md_line *l = &r->md->lines[i];
+    struct st_str value = {0};
+    enum st_task_field field = field_in(l, &value);
+    bool direct = l->depth <= open_line(r)->depth + 1 && r->section <= task->first + 1;
+    if (direct && st_listed_set(r->md, task, field, value))
+        return task->end =
+                   field >= ST_FIELD_DEPENDS ? read_more_names(r, i, field, value.n == 0) : i + 1;
+    if (r->view || (l->kind != ST_MD_COMMENT && (l->kind != ST_MD_RULE || l->depth > 0)))
+        add_note(r, i);
+    return i + 1;
+}
+
+/* --- headings --------------------------------------------------------------------------------- */
+
+/* Whether a status stands below the heading, and belongs to no box. */
+static bool has_status(const struct st_md *md, size_t heading)
+{
+    struct st_str value;
+    bool in_box = false;
+    for (size_t i = heading + 1; i < md->count && md->lines[i].kind != ST_MD_HEADING; i++) {
+        const struct st_md_line *l = &md->lines[i];
+        if (l->depth == (l->kind == ST_MD_ITEM))
+            in_box = box_of(l) != ST_NO_BOX;
+        if (!in_box && l->depth <= 1 && field_in(l, &value) == ST_FIELD_STATUS)
+            return true;
+    }
+    return false;
+}
+
+/* The first heading is the title of the document if tasks follow, and none of them is its equal. */
+static bool is_document_title(const struct reader *r, size_t heading)
+{
+    const struct st_md_line *lines = r->md->lines;
+    bool tasks = false;
+    if (r->section != 0 ||
+        (lines[heading].level > 1 && st_task_line_name(lines[heading].text).n > 0))
+        return false;
+    for (size_t i = heading + 1; i < r->md->count; i++) {
+        bool task = lines[i].kind == ST_MD_HEADING && has_status(r->md, i);
+        if (task && lines[i].level <= lines[heading].level)
+            return false;
+        tasks = tasks || task || box_of(&lines[i]) == ST_KNOWN_BOX || lines[i].kind == ST_MD_HEAD;
+    }
+    return tasks;
+}
+
+/* "[x] title", or task-master's "title [done]". NULL if there is no box. */
+static const char *take_heading_box(const struct reader *r, struct st_str *title)
+{
+    const char *state = NULL;
+    size_t at = title->n;
+    if (st_text_starts(st_text_trim(*title, "\\"), "["))
+        st_word_take_box(title, &state);
+    while (r->records && state == NULL && at > 0 && title->p[--at] != '[')
+        ;
+    struct st_str box = st_text_from(*title, state == NULL ? at : title->n);
+    if (at > 0 && st_word_take_box(&box, &state) == ST_KNOWN_BOX && box.n == 0)
+        title->n = at;
+    return state;
+}
+
+static size_t read_heading(struct reader *r, size_t i)
+{
+    const struct st_md_line *l = &r->md->lines[i];
+    struct st_str title = l->text, key = {0};
+    bool record = field_in(l, &key) == ST_FIELD_KEY;
+    const char *box = take_heading_box(r, &title);
+    bool is_task = record || box != NULL || (has_status(r->md, i) && !is_document_title(r, i));
+    r->records = r->records || record;
+    if (!is_task && r->records && r->open != 0)
+        return read_below(r, i);
+    close_tasks(r, l, true);
+    struct st_listed *task = is_task ? begin_task(r, i, box) : NULL;
+    if (task != NULL)
+        st_listed_set(r->md, task, record ? ST_FIELD_KEY : ST_FIELD_TITLE, record ? key : title);
+    else if (r->open != 0)
+        add_note(r, i);
+    r->section = i + 1;
+    r->heading = is_task ? ST_STR("") : st_text_cut(st_md_words(r->md, title), 80);
+    return i + 1;
+}
+
+/* --- lines ------------------------------------------------------------------------------------ */
+
+/* The boxes right below "## PR-7: title" are a checklist of that task, and signs below any task
+ * are remarks. */
+static bool is_checklist(const struct reader *r, const struct st_md_line *l)
+{
+    if (r->open == 0 || r->view)
+        return false;
+    const struct st_listed *task = open_task(r);
+    return !st_text_starts(st_text_trim(l->text, "\\"), "[") ||
+           (r->section == task->first + 1 &&
+            (r->records || st_task_line_name(task->fields[ST_FIELD_TITLE]).n > 0));
+}
+
+/* Why a line of a plan that belongs to no task is reported. NULL: it does not look like a task. */
+static const char *reason_for(const struct st_md_line *l)
+{
+    struct st_str text = l->text;
+    const char *state;
+    if (l->kind == ST_MD_INDENTED && st_md_take_marker(&text) &&
+        st_word_take_box(&text, &state) == ST_KNOWN_BOX)
+        return "its indentation makes it code; indent it by less than four spaces";
+    if (l->kind <= ST_MD_MORE && st_text_starts(text, "|"))
+        return "a table needs a line such as |---|---| below its head";
+    if (l->depth > 0 && l->kind <= ST_MD_MORE && field_in(l, &text) == ST_FIELD_NONE)
+        return "a list without boxes; a task begins with `- [ ]`";
+    return NULL;
+}
+
+/* Returns the index of the next line to read. */
+static size_t read_line(struct reader *r, size_t i)
+{
+    const struct st_md_line *l = &r->md->lines[i];
+    close_tasks(r, l, false);
+    enum st_box_found box = is_checklist(r, l) ? ST_NO_BOX : box_of(l);
+    bool plan = !r->view && !in_item(r);
+    if (box == ST_KNOWN_BOX)
+        return read_item(r, i, NULL);
+    if (plan && l->kind == ST_MD_HEADING)
+        return read_heading(r, i);
+    if (plan && l->kind == ST_MD_HEAD && !r->records)
+        return st_task_table_read(r->list, i);
+    if (box == ST_UNKNOWN_BOX)
+        r->list->left_out[i] = "a box that is not known";
+    if (r->open != 0 && (!r->view || box == ST_NO_BOX))
+        return read_below(r, i);
+    if (box == ST_UNKNOWN_BOX)
+        return i + 1;
+    /* Below "## To do" or "## Done", an item needs no box. */
+    if (l->kind == ST_MD_ITEM && l->depth == 1 && st_word_known_state(r->heading) != NULL &&
+        !st_word_is_none(l->text))
+        return read_item(r, i, st_word_known_state(r->heading));
+    r->list->left_out[i] = r->view ? "expected `- [ ] title`" : reason_for(l);
+    return i + 1;
+}
+
+/* The index behind the front matter: the settings between two "---" at the start of a file. */
+static size_t front_matter_end(const struct st_md *md)
+{
+    for (size_t i = 1; i < md->count && st_str_equal(md->lines[0].source, ST_STR("---")); i++) {
+        if (box_of(&md->lines[i]) != ST_NO_BOX || md->lines[i].source.p[0] == '#')
+            break;
+        if (st_str_equal(md->lines[i].source, ST_STR("---")))
+            return i + 1;
+    }
+    return 0;
+}
+
+void st_task_list_read(struct st_task_list *list, struct st_md *md, bool view)
+{
+    struct reader r = {.list = list, .md = md, .view = view};
+    *list = (struct st_task_list){.md = md};
+    list->left_out = (const char **)calloc(md->count + 1, sizeof *list->left_out);
+    md->failed = md->failed || list->left_out == NULL;
+    for (size_t i = view ? 0 : front_matter_end(md); !md->failed && i < md->count;)
+        i = read_line(&r, i);
+    for (size_t i = 0; !view && i < list->count; i++)
+        read_remarks(md, &list->tasks[i]);
+}
