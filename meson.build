@@ -101,9 +101,9 @@ curl = dependency('libcurl', required: false)
 if curl.found()
   curl = declare_dependency(dependencies: curl, compile_args: '-DHAVE_LIBCURL')
 endif
-if microhttpd.found() and import('fs').exists('src/serve/meson.build')
+if microhttpd.found()
   subdir('src/serve')
-  if is_variable('strata_serve') and not is_disabler(strata_serve)
+  if is_variable('strata_serve')
     programs += strata_serve
   endif
 endif

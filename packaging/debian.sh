@@ -14,10 +14,18 @@ lib=lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)
 SOURCE_DATE_EPOCH=$(release_time)
 export SOURCE_DATE_EPOCH
 
+# Its soname differs between Debian 12 and 13, so Meson gets to see only the archive.
+static_utf8proc() { # DIR
+    mkdir -p "$1"
+    sed "s|^Libs:.*|Libs: /usr/$lib/libutf8proc.a|" "/usr/$lib/pkgconfig/libutf8proc.pc" >"$1/libutf8proc.pc"
+}
+
 compile() {
     page_libraries
+    static_utf8proc "$build/static"
     [ -f "$build/build.ninja" ] || quietly env CC=gcc meson setup "$build" "$root" --prefix=/usr "--libdir=$lib" \
-        -Dlab=false -Dlinking=shared -Dserve=enabled -Doptimization=2 -Db_pie=true '-Dc_link_args=-Wl,-z,relro,-z,now' \
+        "--pkg-config-path=$build/static" -Dlab=false -Dlinking=shared -Dserve=enabled \
+        -Doptimization=2 -Db_pie=true '-Dc_link_args=-Wl,-z,relro,-z,now' \
         "-Dc_args=-fstack-protector-strong -D_FORTIFY_SOURCE=2 -ffile-prefix-map=$(realpath -m --relative-to="$build" "$root")/="
     quietly ninja -C "$build" -j "$(nproc)"
     rm -rf "$stage"
@@ -51,7 +59,8 @@ documents() { # DIR
         echo "Copyright $(date -d "@$SOURCE_DATE_EPOCH" +%Y) the Strata authors"
         echo "Strata has the Apache License 2.0: see /usr/share/common-licenses/Apache-2.0."
         printf '\nIt includes code under these licences:\n\n'
-        cat "$("$packaging/fetch.sh" xxhash)/LICENSE" "$root"/src/serve/node_modules/*/LICENSE | tr -d '\r'
+        cat "$("$packaging/fetch.sh" xxhash)/LICENSE" "$("$packaging/fetch.sh" utf8proc)/LICENSE.md" \
+            "$root"/src/serve/node_modules/*/LICENSE | tr -d '\r'
     } >"$1/copyright"
     printf 'strata (%s) unstable; urgency=medium\n\n  * Release %s.\n\n -- %s  %s\n' "$version" "$version" \
         "$maintainer" "$(date -R -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$1/changelog.gz"

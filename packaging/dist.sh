@@ -64,7 +64,7 @@ for platform in $platforms; do
 done
 fill install.sh "${RELEASE_URL:-}"
 fill strata.rb "${RELEASE_URL:-"file://#{__dir__}"}"
-"$packaging/npm.sh" "$work/trees" "$out"
+"$packaging/npm.sh" "$work/trees" "$out" "$work/registry"
 [ -n "$quick" ] || "$packaging/debian.sh" "$work/debian" "$out"
 cd "$out"
 sha256sum install.sh -- *strata* | tee SHA256SUMS

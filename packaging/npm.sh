@@ -2,7 +2,10 @@
 # npm.sh - the npm packages. Each platform's package is complete, and has no script or dependency. The package
 # strata-coord depends on all of them, so that npm picks one.
 #
-#   packaging/npm.sh TREES OUT      TREES has share/ and a directory for each platform, as dist.sh leaves it
+#   packaging/npm.sh TREES OUT REGISTRY
+#
+# That one goes to the directory REGISTRY: it is safe only where the project owns the names.
+# TREES has share/ and a directory for each platform, as dist.sh leaves it
 set -eu
 # shellcheck source=packaging/common.sh
 . "$(dirname "$0")/common.sh"
@@ -28,4 +31,7 @@ done
 install -D "$packaging/npm-launcher.sh" "$trees/npm/bin/strata"
 cp -R "$trees/share" "$trees/npm"
 cp "$packaging/npm-link.sh" "$trees/npm/link.sh"
+out=${3:?directory for the main package}
+rm -f "$out"/$main-*.tgz
+mkdir -p "$out"
 package "$trees/npm" $main "scripts: {postinstall: \"sh link.sh\"}, optionalDependencies: {${all%,}}"

@@ -7,20 +7,18 @@ teardown() {
 }
 
 start_registry() {
-    "$BATS_TEST_DIRNAME/registry.py" "$DIST" >address 2>requests 3>&- &
+    mkdir served
+    ln -s "$DIST"/* "$DIST_BUILD"/registry/* served
+    "$BATS_TEST_DIRNAME/registry.py" served >address 2>requests 3>&- &
     server=$!
     eventually test -s address
     address=$(cat address)
 }
 
-nothing_is_left() {
-    same "$(find "$prefix" ! -type d)" ""
-}
-
 @test "each file has its checksum, and each archive has man pages and completions" {
     cd "$DIST"
     same "$(sha256sum -c SHA256SUMS | grep -c OK)" "$(find . -type f ! -name SHA256SUMS | wc -l)"
-    for archive in *gz; do
+    for archive in *gz "$DIST_BUILD"/registry/*; do
         list=$(tar -tf "$archive")
         for name in bin/strata man1/strata-add.1 completions/strata /_strata strata.fish THIRD-PARTY; do
             has "$list" $name
@@ -62,7 +60,7 @@ nothing_is_left() {
     echo share/man/man1/strata-gone.1 | tee -a "$prefix/share/strata/files" >"$prefix/share/man/man1/strata-gone.1"
     try 0 once --key update -- sh "$DIST/install.sh" "$prefix"
     sh "$prefix/share/strata/uninstall.sh"
-    nothing_is_left
+    same "$(find "$prefix" ! -type d)" ""
     [ -s .strata/identity ]
 }
 
