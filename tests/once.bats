@@ -300,7 +300,7 @@ EOF
     state_is s in_doubt
     # A person is asked; a late executor with the current token may still report what happened.
     try 0 pending
-    has "$output" "s: in doubt"
+    has "$output" "s is in doubt"
     try 0 op report s --token "$((first - 1))" --result done
     state_is s committed
 }
@@ -309,9 +309,9 @@ EOF
     make_doubt d
     try 115 once --key p --needs-approval -- true
     try 0 pending
-    has "$output" "d: in doubt"
-    has "$output" "p: proposed, waits for approval"
-    has "$stderr" "strata op settle KEY"
+    has "$output" "operation d is in doubt"
+    has "$output" "operation p waits for approval"
+    has "$output" "strata op settle d"
     try 0 pending --json
     json '.data.operations | map(.key) == ["d", "p"]'
     try 4 op approve p
@@ -988,8 +988,8 @@ worker() {
     make_doubt d
     try 115 once --key p --needs-approval -- true
     try 0 status
-    has "$output" "in doubt   1"
-    has "$output" "to approve 1"
+    has "$output" "1 in doubt"
+    has "$output" "1 to approve"
     try 0 status --json
     json '.data.operations_in_doubt == 1 and .data.operations_to_approve == 1'
 }

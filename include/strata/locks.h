@@ -67,7 +67,7 @@ int strata_reserve(strata *s, const strata_reserve_request *request, uint64_t *t
 /* The same for all of these patterns or none, in place of the request's. Sets a token for each. */
 int strata_reserve_all(strata *s, const strata_reserve_request *request,
                        const char *const *patterns, size_t count, uint64_t *tokens);
-/* STRATA_CONFLICT: there is none with this token.
+/* STRATA_CONFLICT: there is none with this token, unless strata_holdings_release() ended it.
  * Token 0 releases the agent's own reservations of the pattern, and those below it. If there are
  * none: STRATA_CONFLICT if another reservation overlaps it, else STRATA_NOT_FOUND. */
 int strata_reserve_release(strata *s, const char *tree, const char *pattern, uint64_t token);

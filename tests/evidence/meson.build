@@ -2,5 +2,7 @@
 foreach name : ['reservations', 'evidence', 'retry']
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: strata, timeout: 300)
 endforeach
+test('work', bats, args: files('work.bats'), env: cli_env, depends: [strata, strata_mortal],
+  timeout: 300)
 test('compat-v3-evidence', bats, args: files('../compat/v3-evidence.bats'), env: cli_env,
   depends: strata, suite: 'compat', timeout: 600)

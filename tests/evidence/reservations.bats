@@ -95,6 +95,15 @@ reserved() {
     try 2 reserve release
 }
 
+@test "done releases the reservations, and a script can still release them afterwards" {
+    strata add one && strata claim 1
+    token=$(strata reserve src)
+    strata done 1
+    try 0 reserve src --agent bob
+    try 0 reserve release src --token "$token"
+    reserved 'src/**'
+}
+
 @test "what an agent holds is free once its client has ended" {
     env -u STRATA_AGENT bash -c 'export CLAUDE_CODE_SESSION_ID=one CLAUDE_PID=$$
         "$0" reserve src && "$0" lock acquire git && touch held; kill -9 $$' "$STRATA" || test -e held

@@ -89,7 +89,8 @@ static void supervise(strata *s, struct child *c, struct st_process *p)
         ended = st_process_ended(p);
         uint64_t now = st_clock_ms(ST_CLOCK_BOOT);
         c->timed_out = c->timeout_ms != 0 && now - start >= c->timeout_ms;
-        if (c->tick != NULL && now >= next_tick && !must_stop(c, false)) {
+        if (c->tick != NULL && now >= next_tick && (!ended || asked_ms != 0) &&
+            !must_stop(c, false)) {
             next_tick = now + c->tick_ms;
             c->tick(c->tick_arg);
         }

@@ -13,7 +13,6 @@ extern const struct cli_option opt_private;
 uint64_t cli_token(struct cli *c, const char *list);
 /* --result of an operation; a long result is cut, with a warning. */
 struct st_str cli_result(struct cli *c);
-#define cli_json_operation out_json_operation
 /* Prints the data, or the error if `code` is not STRATA_OK. Takes the data. */
 int cli_json_or_fail(struct cli *c, int code, json_t *data);
 /* Prints lines that a command wrote, with control characters spelled out. */

@@ -72,7 +72,8 @@ static int cmd_lock(struct cli *c)
 {
     uint64_t ttl_ms = read_ttl(c, TTL_MS_DEFAULT), run = 0;
     if (c->arg_count < 2)
-        return cli_usage(c, "which command? strata lock NAME -- COMMAND");
+        return cli_usage(
+            c, "which command? strata lock NAME -- COMMAND; or did you mean `strata lock list`?");
     child_refuse(c, c->args[1], child_check(c, c->args[1]));
     if (cli_open(c) != 0)
         return c->status;

@@ -12,7 +12,6 @@
 #include "output/once_advice.h"
 #include "store/system/alloc.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -74,14 +73,8 @@ static const char *command_text(struct cli *c)
 {
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
     for (size_t i = 0; i < c->arg_count; i++) {
-        const char *word = c->args[i];
-        bool plain = word[0] != '\0';
-        for (const char *p = word; *p != '\0'; p++)
-            plain = plain && (isalnum((unsigned char)*p) || strchr("_-./:@%+=,", *p) != NULL);
-        st_buf_add_text(&text, plain ? " " : " '");
-        for (; *word != '\0'; word++)
-            st_buf_add_str(&text, *word == '\'' ? ST_STR("'\\''") : (struct st_str){word, 1});
-        st_buf_add_text(&text, plain ? "" : "'");
+        st_buf_add_char(&text, ' ');
+        out_add_shell_word(&text, c->args[i]);
     }
     cli_need_memory(!text.failed);
     return cli_format(c, "%.*s", (int)text.n - 1, text.p + 1);

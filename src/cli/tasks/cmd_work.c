@@ -7,7 +7,8 @@
  * term could not be renewed, is ended before the term is (watchdog.h).
  */
 #include "cli/base/child.h"
-#include "cli/tasks/cmd_task.h"
+#include "cli/tasks/work_directory.h"
+#include "output/tasks.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>
@@ -21,6 +22,11 @@ static const struct cli_option opt_tasks_max = {"--limit", 'n', "N", "stop after
 #define TERM_MS_DEFAULT 30000
 /* How long one look for work waits before signals are looked at. */
 #define WAIT_STEP_MS 1000
+/* How soon the worker notices that its task was cancelled, or has timed out. */
+#define CHECK_MS 500
+/* How long a worker that has a task waits for a slow disk. After that, a person should look. */
+#define PATIENCE_MS      (10ull * 60 * 1000)
+#define PATIENCE_STEP_MS 200
 
 static volatile sig_atomic_t end_asked;
 
@@ -33,12 +39,32 @@ struct worker {
     struct cli *c;
     uint64_t run;
     int run_fd;
-    char checkpoint[64];         /* path of the file */
+    const char *checkpoint;      /* path of the file */
     struct st_file_stamp stored; /* of that file, when it was stored last */
     strata_task_taken task;
     struct child_term term; /* of the task's claim; an assigned task has no token and no term */
+    uint64_t renewed_ms;
+    bool retries;       /* a failure gives the task back */
+    struct child child; /* the command */
+    strata_error why;   /* if child.stop is set */
+    bool warned;        /* of a slow ledger */
     uint64_t worked, failed;
 };
+
+/* Whether to repeat a call that waited too long for the disk or a lock. If so, pauses first. */
+static bool try_again(struct worker *w, int code, uint64_t since_ms, uint64_t patience_ms)
+{
+    strata_error error = *strata_last_error(w->c->s);
+    bool slow = code == STRATA_TIMEOUT || code == STRATA_OUTCOME_UNKNOWN ||
+                (code == STRATA_UNAVAILABLE && strata_coordinator_here(w->c->s) == STRATA_OK);
+    bool again = slow && end_asked == 0 && st_clock_ms(ST_CLOCK_AWAKE) - since_ms < patience_ms;
+    if (again && !w->warned)
+        cli_warn(w->c, "%s; the worker keeps trying", error.message);
+    w->warned = again;
+    if (again)
+        st_sleep_ms(PATIENCE_STEP_MS);
+    return again;
+}
 
 /* --- checkpoints ------------------------------------------------------------------------------ */
 
@@ -65,9 +91,25 @@ static void store_checkpoint(struct worker *w)
 
 /* --- one task --------------------------------------------------------------------------------- */
 
+/* A command may hand in its task itself. It can then go on until the next renewal. */
+static bool is_called_off(struct worker *w)
+{
+    strata_task t;
+    if (strata_task_check(w->c->s, w->task.id, w->task.token) != STRATA_CONFLICT)
+        return false;
+    w->why = *strata_last_error(w->c->s);
+    return strata_task_get(w->c->s, w->task.id, &t) != STRATA_OK ||
+           (strcmp(t.state, "done") != 0 && strcmp(t.state, "review") != 0);
+}
+
 static void tick(void *arg)
 {
     struct worker *w = arg;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    w->child.stop = (w->task.token == 0 || now_ms < w->term.until_ms) && is_called_off(w);
+    if (w->child.stop || now_ms - w->renewed_ms < w->term.ms / 6)
+        return;
+    w->renewed_ms = now_ms;
     store_checkpoint(w);
     if (w->task.token == 0 || w->term.lost)
         return;
@@ -77,9 +119,9 @@ static void tick(void *arg)
 }
 
 /* The task as JSON, as the command's standard input. */
-static int give_input(struct worker *w, const strata_task *t)
+static int give_input(struct worker *w, const strata_task_details *d)
 {
-    json_t *o = task_json(t, true);
+    json_t *o = out_json_task_details(d);
     char *text = o != NULL ? json_dumps(o, JSON_COMPACT | JSON_PRESERVE_ORDER) : NULL;
     json_decref(o);
     bool bad = text == NULL || !st_input_replace(text);
@@ -98,9 +140,9 @@ static int finish(struct worker *w, struct child *child)
                            .id = w->task.id,
                            .token = w->task.token,
                            .retry_in_ms = cli_ms(w->c, &opt_retry_in, 0),
-                           .state = done                             ? "done"
-                                    : cli_given(w->c, &opt_retry_in) ? "retry"
-                                                                     : "failed"};
+                           .state = done         ? "done"
+                                    : w->retries ? "retry"
+                                                 : "failed"};
     (void)snprintf(reason, sizeof(reason),
                    child->process.signal != 0 ? "ended by signal %d" : "exit status %d",
                    child->process.signal != 0 ? child->process.signal : child->process.status);
@@ -108,7 +150,11 @@ static int finish(struct worker *w, struct child *child)
     end.text_size = done ? child->out.n : strlen(reason);
     while (done && end.text_size > 0 && end.text[end.text_size - 1] == '\n')
         end.text_size--;
-    int code = strata_task_finish(w->c->s, &end, &accepted);
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    int code;
+    do
+        code = strata_task_finish(w->c->s, &end, &accepted);
+    while (try_again(w, code, since_ms, PATIENCE_MS));
     cli_notices(w->c);
     w->worked++;
     w->failed += !done;
@@ -123,6 +169,12 @@ static int finish(struct worker *w, struct child *child)
 static int conclude(struct worker *w, struct child *child)
 {
     const struct st_process *p = &child->process;
+    if (child->stop) {
+        cli_warn(w->c, "%s; the command was stopped", w->why.message);
+        w->worked++;
+        w->failed++;
+        return 0;
+    }
     if (p->error == 0 && !w->term.lost)
         store_checkpoint(w);
     if (p->error == 0 && w->term.lost) {
@@ -136,34 +188,56 @@ static int conclude(struct worker *w, struct child *child)
     return child_refuse(w->c, p->argv[0], p->error);
 }
 
-static int do_task(struct worker *w, const strata_task *t)
+static int run_command(struct worker *w, const char *task_title)
 {
-    char id[128], title[4200], fence[64], file[96];
-    (void)snprintf(id, sizeof(id), "STRATA_TASK=%s", t->id);
-    (void)snprintf(title, sizeof(title), "STRATA_TASK_TITLE=%.4096s", t->title);
+    char agent[128], id[128], title[4200], fence[64], file[ST_PATH_SIZE + 32];
+    (void)snprintf(agent, sizeof(agent), "STRATA_AGENT=%s", w->c->agent);
+    (void)snprintf(id, sizeof(id), "STRATA_TASK=%s", w->task.id);
+    (void)snprintf(title, sizeof(title), "STRATA_TASK_TITLE=%.4096s", task_title);
     (void)snprintf(fence, sizeof(fence), "STRATA_FENCE=%" PRIu64, w->task.token);
     (void)snprintf(file, sizeof(file), "STRATA_CHECKPOINT=%s", w->checkpoint);
-    const char *const environment[] = {id, title, fence, file, NULL};
-    (void)st_file_write(w->checkpoint, ST_FILE_OVERWRITE,
-                        (struct st_str){t->checkpoint, t->checkpoint_size});
-    w->stored = st_file_stamp_follow(w->checkpoint);
-    int status = give_input(w, t);
-    if (status != 0)
-        return status;
-    struct child child = {
+    const char *const environment[] = {agent, id, title, fence, file, NULL};
+    w->child = (struct child){
         .process = {.argv = w->c->args, .environment = {environment}, .inherit_fd = w->run_fd},
         .term = w->task.token != 0 ? &w->term : NULL,
         .tick = tick,
         .tick_arg = w,
-        .tick_ms = w->term.ms / 5,
-        .keep = STRATA_VALUE_SIZE_MAX + 1};
-    child_run(w->c, &child);
-    if (child.process.forwarded != 0)
-        end_asked = child.process.forwarded;
+        .tick_ms = w->term.ms / 5 < CHECK_MS ? w->term.ms / 5 : CHECK_MS,
+        .failure_stops = true,
+        .keep = STRATA_VALUE_SIZE_MAX + 1,
+        .output = strata_output_begin(w->c->s, STRATA_OUTPUT_TASK, w->task.id),
+    };
+    bool succeeded = child_run(w->c, &w->child);
+    if (w->child.process.forwarded != 0)
+        end_asked = w->child.process.forwarded;
     st_on_end_signals(on_signal);
-    status = conclude(w, &child);
-    child_release(&child);
+    strata_output_end(w->child.output, succeeded && !w->child.stop);
+    int status = conclude(w, &w->child);
+    child_release(&w->child);
+    w->child = (struct child){0};
     return status;
+}
+
+static int do_task(struct worker *w)
+{
+    strata_task_details d = {.size = sizeof d};
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    int code;
+    do
+        code = strata_task_describe(w->c->s, w->task.id, STRATA_DETAILS_CODE, &d);
+    while (try_again(w, code, since_ms, PATIENCE_MS));
+    if (code != STRATA_OK)
+        return cli_fail(w->c, code);
+    if (w->task.token != 0 && st_clock_ms(ST_CLOCK_BOOT) >= w->term.until_ms) {
+        cli_warn(w->c, "%s was lost: its term ended before the command could start", w->task.id);
+        return 0;
+    }
+    w->retries = cli_given(w->c, &opt_retry_in) || d.rules.attempts != 0;
+    (void)st_file_write(w->checkpoint, ST_FILE_OVERWRITE,
+                        (struct st_str){d.task.checkpoint, d.task.checkpoint_size});
+    w->stored = st_file_stamp_follow(w->checkpoint);
+    int status = give_input(w, &d);
+    return status != 0 ? status : run_command(w, d.task.title);
 }
 
 /* --- the loop --------------------------------------------------------------------------------- */
@@ -173,10 +247,14 @@ static int take(struct worker *w)
 {
     strata_task_query query = {
         .size = sizeof query, .channel = cli_value(w->c, &opt_channel), .agent = w->c->agent};
-    for (uint64_t left = cli_ms(w->c, &opt_wait, UINT64_MAX);;) {
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE), wait_ms = cli_ms(w->c, &opt_wait, UINT64_MAX);
+    for (uint64_t left = wait_ms;;) {
         uint64_t step = left < WAIT_STEP_MS ? left : WAIT_STEP_MS;
         int code = strata_task_next(w->c->s, &query, step, w->term.ms, w->run, NULL, &w->task);
         w->term = child_term_begin(w->term.ms, w->task.left_ms);
+        w->renewed_ms = st_clock_ms(ST_CLOCK_BOOT);
+        if (code != STRATA_TIMEOUT && try_again(w, code, since_ms, wait_ms))
+            continue;
         left -= step;
         if (code != STRATA_TIMEOUT || end_asked != 0 || left == 0)
             return code;
@@ -185,18 +263,20 @@ static int take(struct worker *w)
 
 static int work(struct worker *w, uint64_t limit)
 {
+    struct work_directory directory;
+    if (!work_directory_make(&directory, strata_state_dir(w->c->s)))
+        return cli_cannot_write(w->c, strata_state_dir(w->c->s));
+    w->checkpoint = cli_format(w->c, "%s/checkpoint", directory.path.text);
     int status = 0;
     (void)strata_beat(w->c->s, NULL);
     st_on_end_signals(on_signal);
     while (status == 0 && end_asked == 0 && (limit == 0 || w->worked < limit)) {
-        strata_task t;
         int code = take(w);
         if (code == STRATA_TIMEOUT)
             break;
-        if (code == STRATA_OK)
-            code = strata_task_get(w->c->s, w->task.id, &t);
-        status = code == STRATA_OK ? do_task(w, &t) : cli_fail(w->c, code);
+        status = code == STRATA_OK ? do_task(w) : cli_fail(w->c, code);
     }
+    work_directory_remove(&directory);
     if (!w->c->json)
         cli_note(w->c, "%" PRIu64 " tasks, %" PRIu64 " of them failed", w->worked, w->failed);
     return status;
@@ -204,7 +284,7 @@ static int work(struct worker *w, uint64_t limit)
 
 static int cmd_work(struct cli *c)
 {
-    struct worker w = {.c = c, .run_fd = -1, .checkpoint = "/tmp/strata-work-XXXXXX"};
+    struct worker w = {.c = c, .run_fd = -1};
     w.term.ms = cli_ms(c, &opt_term, TERM_MS_DEFAULT);
     if (w.term.ms < 500)
         cli_usage(c, "--term is at least 500ms: a shorter one ends before its renewal");
@@ -212,14 +292,11 @@ static int cmd_work(struct cli *c)
     child_refuse(c, c->args[0], child_check(c, c->args[0]));
     if (cli_open(c) != 0)
         return c->status;
-    if (!st_file_temporary(w.checkpoint))
-        return cli_cannot_write(c, w.checkpoint);
     int code = strata_run_begin(c->s, &w.run, &w.run_fd);
     int status =
         code == STRATA_OK || code == STRATA_UNAVAILABLE ? work(&w, limit) : cli_fail(c, code);
     if (w.run_fd >= 0)
         strata_run_end(c->s, w.run, w.run_fd);
-    st_file_remove(w.checkpoint);
     return status;
 }
 
@@ -228,11 +305,15 @@ const struct cli_command cli_work_commands[] = {
     {"work", "-- COMMAND [ARGUMENT ...]", 1, 4096,
      {&opt_channel, &opt_retry_in, &opt_term, &opt_tasks_max},
      "take tasks, and run a command for each",
-     "The command gets the task as JSON on standard input. Its environment has STRATA_TASK, "
-     "STRATA_TASK_TITLE and STRATA_FENCE (the claim's token). STRATA_CHECKPOINT names a file with "
+     "The command gets the task as JSON on standard input. Its environment has STRATA_AGENT, "
+     "STRATA_TASK, STRATA_TASK_TITLE and STRATA_FENCE (the claim's token). "
+     "STRATA_CHECKPOINT names a file with "
      "the last checkpoint. What the command writes there becomes the new checkpoint.\n\n"
      "If the command exits with 0, the task is done, and the output is its result. Any other "
-     "status fails the task or, with --retry-in, gives it back.\n\n"
+     "status fails the task or, with --retry-in or attempts left, gives it back. "
+     "`strata output TASK` shows what the command printed last.\n\n"
+     "If the task is cancelled, fails, times out or is taken over, the command's process group "
+     "gets SIGTERM, and SIGKILL after 5 seconds.\n\n"
      "The worker renews the claim while the command runs, and the claim ends with the worker. If "
      "a renewal comes too late, the command is stopped. On SIGTERM, the worker forwards the "
      "signal and gives the task back.\n\n"

@@ -186,5 +186,7 @@ enum st_code st_lease_apply(struct st_rules *l, struct st_head *h, const struct 
         return conclude(l, path ? ST_VERDICT_STALE : ST_VERDICT_REFUSED, &lease, out);
     if (st_command_is_kept(c))
         return st_claim_apply(l, h, c, &lease, out);
-    return conclude(l, by_token(c, &lease), &lease, out);
+    code = conclude(l, by_token(c, &lease), &lease, out);
+    bool freed = path && c->kind == ST_CMD_LEASE_RELEASE && out->verdict == ST_VERDICT_DONE;
+    return code == ST_OK && freed ? st_reservation_mark_freed(l, c->token) : code;
 }

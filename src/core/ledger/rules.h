@@ -14,6 +14,7 @@
  *   'Q' state key 0  index of operations by state (one byte); empty value
  *   'L' kind name 0  one lease; stays when the lease ends: its token is the last one given
  *   'P' pattern 0 token   one reservation; goes when it ends
+ *   'F' token        a reservation that ended by lease-release, not by unreserve; empty value
  *   'H' holder 0 name 0   a claim that is held; empty value
  *   'D' name 0       what the holders of a claim left: last checkpoint, outcome, result
  *   'U' position     outbox: the name of a claim whose 'D' row was changed and is not yet copied
@@ -357,6 +358,8 @@ enum st_code st_lease_read(struct st_rules *l, enum st_lease_kind kind, struct s
 /* A lease of kind path. */
 enum st_code st_reservation_read(struct st_rules *l, struct st_str pattern, uint64_t token,
                                  struct st_lease *out);
+/* ST_OK if the reservation ended by lease-release, else ST_NOT_FOUND. */
+enum st_code st_reservation_freed(struct st_rules *l, uint64_t token);
 enum st_code st_head_read(struct st_rules *l, struct st_head *out);
 /* Whether the command would be refused because its agent has registered again since. */
 enum st_code st_rules_speaker_stale(struct st_rules *l, const struct st_command *c, bool *stale);

@@ -23,6 +23,7 @@ enum st_code st_operation_prune(struct st_rules *l, struct st_str key,
 
 /* Deletes the row of a reservation that is no longer held. */
 enum st_code st_lease_write(struct st_rules *l, const struct st_lease *lease);
+enum st_code st_reservation_mark_freed(struct st_rules *l, uint64_t token);
 
 /* Sets *found if the key was cleared in this generation. The person and the evidence are lent. */
 enum st_code st_clear_read(struct st_rules *l, struct st_str key, uint64_t generation, bool *found,

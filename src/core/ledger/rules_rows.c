@@ -350,6 +350,26 @@ enum st_code st_reservation_read(struct st_rules *l, struct st_str pattern, uint
     return lease_get(l, out);
 }
 
+static struct st_buf *key_of_freed(struct st_buf *out, uint64_t token)
+{
+    st_buf_reset(out);
+    st_buf_add_char(out, 'F');
+    st_row_add_u64(out, token);
+    return out;
+}
+
+enum st_code st_reservation_mark_freed(struct st_rules *l, uint64_t token)
+{
+    return st_kv_mark(l->kv, key_of_freed(&l->key, token), true);
+}
+
+enum st_code st_reservation_freed(struct st_rules *l, uint64_t token)
+{
+    struct st_str value;
+    key_of_freed(&l->key, token);
+    return row_get(l, &value);
+}
+
 /* --- claims ----------------------------------------------------------------------------------- */
 
 enum st_code st_claim_kept_write(struct st_rules *l, struct st_str name,

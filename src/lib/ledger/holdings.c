@@ -1,5 +1,5 @@
 /* holdings.c - the reservations and locks of one agent: listing them, and releasing them all. */
-#include "lib/ledger/holdings.h"
+#include "lib/ledger/ledger_access.h"
 
 /* --- listing ---------------------------------------------------------------------------------- */
 
@@ -45,7 +45,6 @@ struct releases {
     strata *s;
     struct st_str agent;
     struct st_request *request;
-    size_t count_max;
 };
 
 static enum st_code add_release(void *arg, const struct st_lease *lease)
@@ -53,10 +52,11 @@ static enum st_code add_release(void *arg, const struct st_lease *lease)
     struct releases *r = arg;
     if (!lease->held || lease->run != 0 || !st_str_equal(lease->holder, r->agent))
         return ST_OK;
-    if (r->request->count >= r->count_max)
+    if (r->request->count == ST_ENTRY_COMMANDS_MAX)
         return ST_SCAN_STOP;
     struct st_command c = {
-        .kind = lease->kind == ST_LEASE_PATH ? ST_CMD_UNRESERVE : ST_CMD_LEASE_RELEASE,
+        .kind = ST_CMD_LEASE_RELEASE,
+        .lease = lease->kind,
         .key = lease->name,
         .token = lease->token,
     };
@@ -66,10 +66,10 @@ static enum st_code add_release(void *arg, const struct st_lease *lease)
     return ST_OK;
 }
 
-enum st_code st_request_releases(strata *s, struct st_request *request, const char *agent,
-                                 unsigned kinds, size_t count_max)
+static enum st_code add_releases(strata *s, struct st_request *request, const char *agent,
+                                 unsigned kinds)
 {
-    struct releases r = {s, st_str_of(agent), request, count_max};
+    struct releases r = {s, st_str_of(agent), request};
     struct st_rules *rules = st_ledger_rules(s->ledger);
     enum st_code code = ST_OK;
     if (kinds & STRATA_HOLDS_PATHS)
@@ -90,8 +90,7 @@ int strata_holdings_release(strata *s, const char *agent, unsigned kinds, size_t
         if (code == STRATA_OK)
             code = st_lib_ledger_code(s, st_ledger_peek(s->ledger));
         if (code == STRATA_OK)
-            code = st_lib_ledger_end(
-                s, st_request_releases(s, &r, agent, kinds, ST_ENTRY_COMMANDS_MAX));
+            code = st_lib_ledger_end(s, add_releases(s, &r, agent, kinds));
         if (code == STRATA_OK && r.count > 0)
             code = st_request_submit(s, &r);
         for (size_t i = 0; code == STRATA_OK && i < r.count; i++)

@@ -277,6 +277,14 @@ static int not_released(strata *s, const char *pattern, const struct st_lease *o
     return ST_CONFLICT;
 }
 
+/* A script may release a reservation after `done` has released it. That is no error. */
+static bool was_freed(strata *s, uint64_t token)
+{
+    return st_lib_ledger_begin(s) == STRATA_OK &&
+           st_lib_ledger_end(s, st_reservation_freed(st_ledger_rules(s->ledger), token)) ==
+               STRATA_OK;
+}
+
 int strata_reserve_release(strata *s, const char *tree, const char *pattern, uint64_t token)
 {
     struct st_leases *l;
@@ -303,7 +311,8 @@ int strata_reserve_release(strata *s, const char *tree, const char *pattern, uin
         list.commands[list.count++] = (struct st_command){
             .kind = ST_CMD_UNRESERVE, .key = st_str_of(name.text), .token = token};
     code = list_submit(s, &list);
-    if (code == STRATA_OK && token != 0 && list.results[0].verdict != ST_VERDICT_DONE)
+    if (code == STRATA_OK && token != 0 && list.results[0].verdict != ST_VERDICT_DONE &&
+        !was_freed(s, token))
         return st_lib_fail(s, ST_CONFLICT, "%s is not reserved with token %" PRIu64, pattern,
                            token);
     return list.count > 0 ? code : not_released(s, pattern, other);
