@@ -2,6 +2,8 @@
  * cmd_serve.c - `strata serve`: takes the lock and the port, prints the link, and then becomes the
  * program strata-serve. So only that program links a library for HTTP.
  */
+#include "cli/cmd_serve.h"
+
 #include "cli/ledger/cli_ledger.h"
 #include "cli/page_link.h"
 #include "store/system/file_replace.h"
@@ -20,7 +22,7 @@ static const struct cli_option opt_new_key = {"--new-key", 0, NULL,
 #define FIRST_PORT 7420
 
 /* Beside this program when installed, and below it in a build directory. */
-static const char *find_server(struct cli *c, const char *program)
+const char *cli_find_server(struct cli *c, const char *program)
 {
     static const char *const places[] = {"", "src/serve/"};
     int dir_size = (int)(strrchr(program, '/') - program);
@@ -98,7 +100,8 @@ static int save_link(struct cli *c, struct page_link *link, uint16_t port)
         (void)snprintf(link->key + 2 * i, 3, "%02x", random[i]);
     link->port = port;
     struct st_str line = st_str_of(cli_format(c, "%u %s\n", port, link->key));
-    enum st_code code = st_file_put(env, st_path_in(link->dir.text, "link").text, line, true, &fault);
+    enum st_code code =
+        st_file_put(env, st_path_in(link->dir.text, "link").text, line, true, &fault);
     return code == ST_OK ? 0 : cli_refuse(c, code, NULL, "%s", fault.message);
 }
 
@@ -120,7 +123,7 @@ static int become_server(struct cli *c, struct page_link *link, int lock, uint16
     if (!st_program_path(program) || !strata_work_tree(c->dir, tree) ||
         !st_real_path(strata_state_dir(c->s), state))
         return cli_error(c, STRATA_IO, NULL, "cannot find this program or the work tree");
-    const char *server = find_server(c, program);
+    const char *server = cli_find_server(c, program);
     int listener = server != NULL ? take_port(c, &port) : -1;
     if (listener < 0 || save_link(c, link, port) != 0)
         return c->status;

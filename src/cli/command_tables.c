@@ -42,6 +42,7 @@ extern const struct cli_command cli_serve_commands[];
 extern const struct cli_command cli_blame_commands[];
 extern const struct cli_command cli_board_commands[];
 extern const struct cli_command cli_top_commands[];
+extern const struct cli_command cli_notify_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -86,6 +87,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_blame_commands,
     cli_board_commands,
     cli_top_commands,
+    cli_notify_commands,
     NULL,
 };
 /* clang-format on */

@@ -51,20 +51,26 @@ embedded_page = custom_target(input: page_files, output: 'embedded_page.c',
   command: [find_program('embed.py'), '@OUTPUT@', '@INPUT@'])
 
 serve_sources = files(
-  '../cli/page_link.c',
   'api.c',
   'event_stream.c',
   'http_access.c',
   'http_replies.c',
   'http_routes.c',
   'metrics.c',
+  'notify_main.c',
+  'notify_post.c',
+  'notify_progress.c',
+  'notify_send.c',
   'run_commands.c',
   'serve_main.c',
   'state_changes.c',
 )
 
+# The linker takes from this archive only what the server uses.
+strata_parts = static_library('strata_parts', objects: strata.extract_all_objects(recursive: false))
+
 strata_serve = executable('strata-serve', serve_sources, embedded_page,
   include_directories: inc,
-  dependencies: [jansson, microhttpd],
-  link_with: libstrata,
+  dependencies: [jansson, microhttpd, curl],
+  link_with: [strata_parts, libstrata],
   install: true)

@@ -4,6 +4,7 @@
  */
 #include "serve/serve.h"
 
+#include "serve/notify.h"
 #include "store/system/listener.h"
 #include "store/system/this_process.h"
 
@@ -22,6 +23,9 @@ int main(int argc, char **argv)
 {
     static struct serve server;
     struct st_file_watch watch = {0};
+    int status;
+    if (notify_main(argc, argv, &status))
+        return status;
     int listener = argc == ARG_COUNT ? adopt(argv[ARG_LISTENER]) : -1;
     if (listener < 0 || adopt(argv[ARG_LOCK]) < 0 ||
         !page_link_read(argv[ARG_STATE_DIR], &server.link)) {
@@ -39,6 +43,7 @@ int main(int argc, char **argv)
         return strata_code_exit(STRATA_IO);
     }
     for (;;) {
+        notify_step(argv[0], server.tree, server.state_dir, &server.link);
         serve_await_change(&watch, server.state_dir);
         serve_wake_streams(&server);
         st_sleep_ms(SERVE_PAUSE_MS);

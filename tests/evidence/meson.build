@@ -6,3 +6,10 @@ test('work', bats, args: files('work.bats'), env: cli_env, depends: [strata, str
   timeout: 300)
 test('compat-v3-evidence', bats, args: files('../compat/v3-evidence.bats'), env: cli_env,
   depends: strata, suite: 'compat', timeout: 600)
+
+if is_variable('strata_serve')
+  test('notify', bats, args: files('notify.bats'), env: cli_env, depends: [strata, strata_serve],
+    timeout: 600)
+  test('compat-v3-notify', bats, args: files('../compat/v3-notify.bats'), env: cli_env,
+    depends: [strata, strata_serve], suite: 'compat', timeout: 120)
+endif

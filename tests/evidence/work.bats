@@ -17,8 +17,8 @@ teardown() {
 descendant='echo started; sleep 300 & echo $! >pid'
 stubborn="trap '' TERM; $descendant; trap - TERM"
 
-start_worker() {
-    "$STRATA" work -n 1 -- sh -c "$1" 2>log 3>&- &
+start_worker() { # start_worker SCRIPT [OPTION...]
+    "$STRATA" work -n 1 "${@:2}" -- sh -c "$1" 2>log 3>&- &
     worker=$!
     eventually test -s pid
 }
@@ -94,10 +94,12 @@ ended_as() {
 
 @test "workers outlast a disk that hangs, with a task and without one" {
     strata add one && strata add two
-    start_worker 'echo $$ >pid; until [ -s slow ]; do sleep 0.05; done; echo result'
+    start_worker 'echo $$ >pid; until [ -s slow ]; do sleep 0.05; done; echo result' --wait 1s --term 5m
     : >slow
     STRATA_SLOW_DISK=slow "$STRATA_MORTAL" once --key slow -- true 3>&- &
     eventually test -s slow
+    # Without this lock, a waiting process would take over the flush.
+    flock .strata/strong/append.lock sh -c 'while [ -e slow ]; do sleep 0.1; done' 3>&- &
     "$STRATA" work -n 1 --agent bob -- echo result 2>>log2 3>&- &
     worker="$worker $!"
     for _ in {1..600}; do

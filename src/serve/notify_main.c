@@ -1,0 +1,164 @@
+/* notify_main.c - the sender's process: finds the events that each target wants. */
+#include "output/text.h"
+#include "output/waiting.h"
+#include "serve/notify.h"
+#include "store/system/process.h"
+#include "store/system/this_process.h"
+
+#include <signal.h>
+#include <stdlib.h>
+
+#define SENDER "--notify"
+
+/* The sender polls, because an agent's silence or death writes nothing. After a look it rests this
+ * many times as long, within these bounds. */
+#define REST_FACTOR  100
+#define REST_MS_MIN  1000
+#define REST_MS_MAX  15000
+#define REST_STEP_MS 250
+
+static volatile sig_atomic_t ending;
+
+/* The sender finishes its event first. Otherwise the next sender would repeat it. */
+static void end_soon(int number)
+{
+    ending = number;
+}
+
+/* --- events ----------------------------------------------------------------------------------- */
+
+static int add_event(json_t *events, const char *id, json_t *event)
+{
+    return json_object_set(events, id, event) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+static int add_if_done(strata *s, const char *word, json_t *events)
+{
+    strata_task t;
+    int code = strata_task_get(s, notify_task(word), &t);
+    if (code != STRATA_OK || strcmp(t.state, "done") != 0)
+        return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+    json_auto_t *event = notify_event(
+        "done", t.id, out_json_line("task %s is done: %s", t.id, out_excerpt(t.title).text));
+    event = out_json_set(event, "id", json_string(word));
+    return add_event(events, word, event);
+}
+
+/* Sets the target's member "events". */
+static int select_events(strata *s, json_t *target, const json_t *cases)
+{
+    const json_t *on = json_object_get(target, "on");
+    json_t *events = json_object();
+    unsigned kinds = 0;
+    int code = json_object_set_new(target, "events", events) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+    for (size_t i = 0; code == STRATA_OK && i < json_array_size(on); i++) {
+        const char *word = json_string_value(json_array_get(on, i));
+        kinds |= notify_kinds(word);
+        if (notify_task(word) != NULL)
+            code = add_if_done(s, word, events);
+    }
+    for (size_t i = 0; code == STRATA_OK && i < json_array_size(cases); i++) {
+        json_t *one = json_array_get(cases, i);
+        if ((kinds & notify_kinds(out_json_get(one, "kind"))) == 0)
+            continue;
+        /* A new conflict may have the id of an earlier one. */
+        json_auto_t *id =
+            json_sprintf("%s@%s", out_json_get(one, "id"), out_json_get(one, "since"));
+        code = add_event(events, json_string_value(id), one);
+    }
+    return code;
+}
+
+/* Opens the workspace each time, and so follows a restore. */
+static bool find_events(const struct notifier *n, const json_t *targets)
+{
+    static int last_code;
+    strata_options options = {
+        .size = sizeof options, .state_dir = n->state_dir, .program = "strata serve"};
+    strata_error error;
+    strata *s = NULL;
+    json_auto_t *waiting = NULL;
+    int code = strata_open(n->tree, &options, &s, &error);
+    if (code == STRATA_OK) {
+        code = out_waiting(s, &(struct out_waiting_query){.brief = true}, &waiting);
+        for (size_t i = 0; code == STRATA_OK && i < json_array_size(targets); i++)
+            code = select_events(s, json_array_get(targets, i), json_object_get(waiting, "cases"));
+        error = *strata_last_error(s);
+        strata_close(s);
+    }
+    if (code != STRATA_OK && code != last_code)
+        (void)fprintf(stderr, "strata: warning: cannot look for events: %s\n", error.message);
+    last_code = code;
+    return code == STRATA_OK;
+}
+
+/* --- the process ------------------------------------------------------------------------------ */
+
+/* Sends at most one event to each target, and rests. False: there are no targets. */
+static bool send_round(const struct notifier *n)
+{
+    uint64_t start_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    json_auto_t *targets = notify_targets(&n->link);
+    if (json_array_size(targets) == 0)
+        return false;
+    bool found = find_events(n, targets);
+    uint64_t rest_ms = (st_clock_ms(ST_CLOCK_AWAKE) - start_ms) * REST_FACTOR;
+    for (size_t i = 0; found && !ending && i < json_array_size(targets); i++) {
+        const json_t *target = json_array_get(targets, i);
+        if (notify_advance(n, target, json_object_get(target, "events")))
+            rest_ms = 0; /* more may wait */
+    }
+    for (uint64_t ms = 0; !ending && ms < REST_MS_MAX && (ms < REST_MS_MIN || ms < rest_ms);
+         ms += REST_STEP_MS)
+        st_sleep_ms(REST_STEP_MS);
+    return true;
+}
+
+static bool send_all(const struct notifier *n)
+{
+    bool locked = st_file_lock(notify_path(&n->link, "sender").text) >= 0;
+    st_on_end_signals(end_soon);
+    while (locked && !ending && send_round(n))
+        continue;
+    return locked;
+}
+
+static bool send_test(const struct notifier *n, const char *number)
+{
+    struct notify_error error = {"it was removed"};
+    json_auto_t *target =
+        notify_read(notify_file(&n->link, strtoll(number, NULL, 10), "target").text);
+    json_auto_t *event = notify_event("test", "", json_string("this is a test of `strata notify`"));
+    bool sent = target != NULL && notify_send(n, target, event, &error);
+    if (!sent)
+        (void)fputs(error.text, stderr);
+    return sent;
+}
+
+bool notify_main(int argc, char **argv, int *status)
+{
+    bool test = argc == 5 && strcmp(argv[1], NOTIFY_TEST) == 0;
+    if (!test && (argc != 4 || strcmp(argv[1], SENDER) != 0))
+        return false;
+    struct notifier n = {.tree = argv[2], .state_dir = argv[3]};
+    (void)page_link_read(n.state_dir, &n.link);
+    st_end_on_closed_pipe(false);
+    *status = n.link.dir.text[0] != '\0' && (test ? send_test(&n, argv[4]) : send_all(&n)) ? 0 : 1;
+    return true;
+}
+
+void notify_step(const char *program, const char *tree, const char *state_dir,
+                 const struct page_link *link)
+{
+    static struct st_process sender;
+    static bool started;
+    if (started && !st_process_ended(&sender))
+        return;
+    if (started)
+        st_process_finish(&sender);
+    json_auto_t *targets = notify_targets(link);
+    const char *const argv[] = {program, SENDER, tree, state_dir, NULL};
+    sender = (struct st_process){.kind = ST_PROCESS_DETACHED, .argv = argv};
+    started = json_array_size(targets) > 0 && st_process_start(&sender);
+    sender.argv = NULL;
+}

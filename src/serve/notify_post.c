@@ -1,0 +1,69 @@
+/*
+ * notify_post.c - one HTTP post, which follows no redirection. A static program cannot keep its TLS
+ * up to date, so a build without libcurl runs the program curl.
+ */
+#include "serve/notify.h"
+
+#define USER_AGENT "strata/" STRATA_VERSION
+
+#ifdef HAVE_LIBCURL
+#include <curl/curl.h>
+
+static size_t discard(void *bytes, size_t size, size_t count, void *arg)
+{
+    (void)bytes, (void)arg;
+    return size * count;
+}
+
+bool notify_post(const char *url, const char *header, const char *body, struct notify_error *error)
+{
+    CURL *curl = curl_easy_init();
+    struct curl_slist *headers = curl_slist_append(NULL, header);
+    CURLcode code = CURLE_OUT_OF_MEMORY;
+    long status = 0;
+    if (curl != NULL && headers != NULL) {
+        curl_easy_setopt(curl, CURLOPT_URL, url);
+        curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
+        curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body);
+        curl_easy_setopt(curl, CURLOPT_USERAGENT, USER_AGENT);
+        curl_easy_setopt(curl, CURLOPT_TIMEOUT, (long)NOTIFY_SECONDS_MAX);
+        curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, discard);
+        code = curl_easy_perform(curl);
+        curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    }
+    curl_slist_free_all(headers);
+    curl_easy_cleanup(curl);
+    if (status != 0)
+        (void)snprintf(error->text, sizeof error->text, "the server answered with %ld", status);
+    else
+        (void)snprintf(error->text, sizeof error->text, "%s", curl_easy_strerror(code));
+    return status / 100 == 2;
+}
+
+#else
+#include "store/system/alloc.h"
+
+static void add_option(struct st_buf *config, const char *name, const char *value)
+{
+    st_buf_add_text(config, name);
+    st_buf_add_text(config, " = \"");
+    for (const char *p = value; *p != '\0'; p++) {
+        st_buf_add_text(config, *p == '"' || *p == '\\' ? "\\" : "");
+        st_buf_add_char(config, *p);
+    }
+    st_buf_add_text(config, "\"\n");
+}
+
+/* The address goes through standard input, because other users can read arguments. */
+bool notify_post(const char *url, const char *header, const char *body, struct notify_error *error)
+{
+    static const char *const argv[] = {"env", "curl", "-q", "-fsSgL", "--max-redirs",
+                                       "0",   "-K",   "-",  NULL};
+    ST_AUTO(st_buf_release) struct st_buf config = {.alloc = st_alloc_libc()};
+    add_option(&config, "url", url);
+    add_option(&config, "header", header);
+    add_option(&config, "user-agent", USER_AGENT);
+    add_option(&config, "data-raw", body);
+    return !config.failed && notify_run(argv, st_buf_str(&config), error);
+}
+#endif
