@@ -51,11 +51,15 @@ reserved() {
     try 0 reserve check src/i/page.tsx --agent bob
 }
 
-@test "a file of a nested repository has one reservation, from inside and outside" {
+@test "a file of a nested repository or work tree has one reservation, from inside and outside" {
     git init -q vendor
-    try 0 reserve vendor/lib.c
-    try 5 -C vendor --state-dir "$PWD/.git/strata" reserve lib.c --agent bob
-    try 0 reserve release vendor/lib.c
+    git -c user.name=t -c user.email=t@t commit -q --allow-empty -m first
+    git worktree add -q second
+    for nested in vendor second; do
+        try 0 reserve $nested/lib.c
+        try 5 -C $nested reserve lib.c --agent bob
+        try 0 reserve release $nested/lib.c
+    done
     reserved ''
 }
 

@@ -14,17 +14,18 @@
 
 /* --- names ------------------------------------------------------------------------------------ */
 
-/* The ledger's name of a path or pattern. A path within a nested repository belongs to that one, so
+/* The ledger's name of a path or pattern. A path within a nested work tree belongs to that one, so
  * that it has one name wherever the agent is. */
 static struct st_pathname ledger_name(const char *tree, const char *path)
 {
     struct st_pathname root;
-    char id[TREE_SIZE];
+    char id[TREE_SIZE], own[STRATA_PATH_SIZE];
     const char *rest = path != NULL ? path : "";
     snprintf(root.text, sizeof root.text, "%s", tree != NULL ? tree : "");
     for (const char *p = rest; tree != NULL && (p = strchr(p, '/')) != NULL; p++) {
         struct st_pathname dir = st_path_in(tree, "%.*s", (int)(p - path), path);
-        if (st_exists(st_path_in(dir.text, ".git").text)) {
+        if (st_exists(st_path_in(dir.text, ".git").text) && strata_work_tree(dir.text, own) &&
+            strcmp(own, dir.text) == 0) {
             root = dir;
             rest = p + 1;
         }
