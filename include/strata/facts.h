@@ -157,10 +157,12 @@ int strata_events_end(strata *s, uint64_t *cursor);
 /* Sleeps until there is probably something after the cursor, at most wait_ms. */
 int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms);
 
-/* Full-text search over entities, attributes and current values (all words must occur). It finds a
- * message only if the handle's agent is its sender or recipient. */
+/* Full-text search over entities, attributes and current values (all words must occur). */
 int strata_search(strata *s, const char *words, size_t limit,
                   int (*visit)(void *arg, const strata_attribute *a), void *arg);
+/* The same, but it finds a message only if `agent` (NULL: any) is its sender or recipient. */
+int strata_search_for(strata *s, const char *agent, const char *words, size_t limit,
+                      int (*visit)(void *arg, const strata_attribute *a), void *arg);
 
 /* --- what waits for a decision ---------------------------------------------------------------- */
 

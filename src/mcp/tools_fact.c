@@ -177,8 +177,9 @@ int tool_fact_search(struct mcp_call *call)
     struct fact_listing l = {
         .f = mcp_say(call), .most = most, .facts = words == NULL && entity == NULL};
     strata_fact_query q = {.size = sizeof q, .entity = entity, .attribute = attribute};
-    int code = words != NULL ? strata_search(a->s, words, most, put_fact, &l)
-                             : strata_fact_each(a->s, &q, put_fact, &l);
+    int code = words != NULL
+                   ? strata_search_for(a->s, strata_agent_name(a->s), words, most, put_fact, &l)
+                   : strata_fact_each(a->s, &q, put_fact, &l);
     if (code != STRATA_OK && code != STRATA_NOT_FOUND)
         return code;
     if (l.count == 0)

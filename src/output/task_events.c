@@ -18,8 +18,9 @@ bool task_events_is(const strata_event *e)
 /* Up to its dot, an id is the same for all operations of one record. */
 bool task_events_same(const struct task_events *t, const strata_event *e)
 {
-    struct st_str record = {e->id, strcspn(e->id, ".")};
-    return st_str_equal(st_str_of(t->record), record) && strcmp(t->entity, e->entity) == 0;
+    size_t n = strcspn(e->id, ".");
+    return strlen(t->record) == n && memcmp(t->record, e->id, n) == 0 &&
+           strcmp(t->entity, e->entity) == 0;
 }
 
 /* The words for an attribute that was set, and for one that was unset. */

@@ -119,6 +119,7 @@ static const struct command_words {
     {"lease-release", "agent", "agent", "key", "retired"},
     {"reserve", "", "reservation", "file", "made"},
     {"unreserve", "", "reservation", "file", "released"},
+    {"lease-release", "path", "reservation", "file", "released"},
     {"lease-lapse", "path", "reservation", "file", "expired"},
     {"seal", "", "copy", NULL, "named as the next coordinator"},
     {"generation", "", "copy", NULL, "made the coordinator"},

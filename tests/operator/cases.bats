@@ -218,6 +218,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     for n in 1 2 3 4 5; do strata send bob "salad $n" --data salad; done
     has "$(strata search salad)" "salad 1"
     has "$(strata search salad --agent bob)" "salad 1"
+    has "$(env -i "$STRATA" search salad)" "salad 1" # a person
     hasnt "$(strata search salad --agent cid)" "#"
     has "$(strata search salad --agent cid --limit 1)" "lunch place"
 }

@@ -4,33 +4,33 @@
 #include "store/index/full_text.h"
 
 /* A message is for its recipient and its sender. */
-static bool is_for_others(strata *s, const char *entity)
+static bool is_for_others(strata *s, struct st_str agent, const char *entity)
 {
     struct st_attribute to;
 #ifdef ST_DEFECT_SEARCH_ALL_MESSAGES
     return false;
 #endif
-    if (strata_entity_kind(entity) != STRATA_ENTITY_NUMBERED ||
+    if (agent.n == 0 || strata_entity_kind(entity) != STRATA_ENTITY_NUMBERED ||
         st_fact_read(s, entity, "to", &to) != ST_OK || to.shown >= to.count)
         return false;
     const struct st_item *item = &to.items[to.shown];
-    struct st_str agent = st_str_of(s->agent);
     return !st_str_equal(item->value, agent) && !st_str_equal(item->agent, agent);
 }
 
 /* As st_search(), without the messages of others. If they fill the page, it asks for more. */
-static enum st_code search_own(strata *s, const char *words, size_t limit, struct st_buf *out,
-                               bool *more)
+static enum st_code search_own(strata *s, struct st_str agent, const char *words, size_t limit,
+                               struct st_buf *out, bool *more)
 {
     for (size_t asked = limit;; asked *= 4) {
         ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
         size_t count = 0, kept = 0;
         enum st_code code = st_search(s->index, words, asked, &found, more);
         st_buf_reset(out);
-        for (size_t at = 0; code == ST_OK && at < found.n && (limit == 0 || kept < limit); count++) {
+        for (size_t at = 0; code == ST_OK && at < found.n && (limit == 0 || kept < limit);
+             count++) {
             size_t size = strlen(found.p + at) + 1;
             size += strlen(found.p + at + size) + 1;
-            if (!is_for_others(s, found.p + at)) {
+            if (!is_for_others(s, agent, found.p + at)) {
                 st_buf_add(out, found.p + at, size);
                 kept++;
             }
@@ -59,8 +59,8 @@ static enum st_code visit_found(strata *s, const struct st_buf *found,
     return ST_OK;
 }
 
-int strata_search(strata *s, const char *words, size_t limit,
-                  int (*visit)(void *arg, const strata_attribute *a), void *arg)
+int strata_search_for(strata *s, const char *agent, const char *words, size_t limit,
+                      int (*visit)(void *arg, const strata_attribute *a), void *arg)
 {
     int code = st_lib_begin(s), result = 0;
     if (code != STRATA_OK)
@@ -82,7 +82,7 @@ int strata_search(strata *s, const char *words, size_t limit,
         return code;
     ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
     bool more;
-    got = search_own(s, words, limit, &found, &more);
+    got = search_own(s, st_str_of(agent), words, limit, &found, &more);
     if (more)
         st_lib_notice(s,
                       "too many words begin like that: only the first %d were searched for; type "
@@ -91,4 +91,10 @@ int strata_search(strata *s, const char *words, size_t limit,
     if (got == ST_OK)
         got = visit_found(s, &found, visit, arg, &result);
     return st_lib_end_visit(s, got == ST_NOT_FOUND ? ST_OK : got, result);
+}
+
+int strata_search(strata *s, const char *words, size_t limit,
+                  int (*visit)(void *arg, const strata_attribute *a), void *arg)
+{
+    return strata_search_for(s, NULL, words, limit, visit, arg);
 }
