@@ -26,7 +26,11 @@ caught_by() {
         set -- "$1" tests/explore_tasks.c
     fi
     link "$explore" "$@" tests/spec.c tests/explore_check.c tests/explore.c
-    if fails "$explore" 300; then
+    case $1 in
+    GROUP_*) set -- 'a group' ;; # these histories come last
+    *) set -- ;;
+    esac
+    if fails "$explore" 300 "$@"; then
         echo "$explore ($(sed -n 's/^MISMATCH in //p' "$dir/out"))"
     fi
 }

@@ -9,6 +9,9 @@
  *     released, or done and take the next in one entry; they crash at every point. What was sent
  *     may arrive at any later time, any number of times;
  *   - lapses of any token at any time, right or wrong; reopenings with any token;
+ *   - in the scope with a limit of one task at once: agents take tasks over; an agent that got a
+ *     task counts the held claims with a lower token at any later time, and works only if there
+ *     is none (src/lib/tasks/task_limits.c);
  *   - a copier takes the lock, reads the outbox, writes each record into the channel, says how far
  *     it came; it crashes at every point, and what it said may arrive late, again, or never.
  *
@@ -35,7 +38,9 @@
  *   (6) an agent without a claim ends nothing; an agent does not end a task again, after it
  *   was reopened;
  *
- *   (7) the index of what is held names just that.
+ *   (7) the index of what is held names just that;
+ *
+ *   (8) under the limit, at most one agent works on a claim that is held.
  *
  * Exit status 1 and a trace at the first violation.
  */
@@ -61,10 +66,12 @@ static const struct scope {
     unsigned names, tokens, copies;
     bool checkpoints, copier;
     unsigned ends; /* of SENT_DONE ... */
+    bool limit;
 } scopes[] = {
-    {"one-task", 1, 4, 5, true, true, 0x7c},
-    {"two-tasks", 2, 4, COPIES_MAX, false, false, 0x7c},
-    {"two-tasks-copied", 2, 2, 3, true, true, 0x5c},
+    {"one-task", 1, 4, 5, true, true, 0x7c, false},
+    {"two-tasks", 2, 4, COPIES_MAX, false, false, 0x7c, false},
+    {"two-tasks-copied", 2, 2, 3, true, true, 0x5c, false},
+    {"limit", 2, 4, 2, true, false, 0x24, true},
 };
 
 static const struct scope *now;
@@ -81,7 +88,7 @@ struct entry {
 
 static struct entry entries[ENTRIES_MAX];
 static unsigned entry_count;
-static unsigned e_take, e_take_one[NAMES];
+static unsigned e_take, e_take_one[NAMES], e_take_over[NAMES][TOKENS + 1];
 static unsigned e_checkpoint[NAMES][TOKENS + 1], e_renew[NAMES][TOKENS + 1],
     e_finish[NAMES][TOKENS + 1][3], e_release[NAMES][TOKENS + 1], e_next[NAMES][TOKENS + 1],
     e_lapse[NAMES][TOKENS + 1], e_reopen[NAMES][TOKENS + 1], e_copied[COPIES_MAX + 1];
@@ -123,7 +130,11 @@ static void put_claim(enum st_command_kind kind, unsigned n, uint64_t token, uns
 {
     struct st_command c = {
         .kind = kind, .key = name_of(n), .token = token, .agent = ST_STR("agent")};
-    if (kind == ST_CMD_CLAIM_CHECKPOINT)
+    bool revives = !now->limit;
+#ifdef ST_DEFECT_LIMITED_CLAIM_REVIVED
+    revives = true;
+#endif
+    if (kind == ST_CMD_CLAIM_CHECKPOINT && revives)
         c.deadline = term;
     if (kind == ST_CMD_CLAIM_FINISH) {
         c.outcome = (enum st_outcome)outcome;
@@ -156,6 +167,9 @@ static void entries_build(void)
             e_release[n][t] = end_entry();
             put_lease(ST_CMD_LEASE_LAPSE, n, t);
             e_lapse[n][t] = end_entry();
+            put_lease(ST_CMD_LEASE_LAPSE, n, t);
+            put_acquire(n);
+            e_take_over[n][t] = end_entry();
             put_claim(ST_CMD_CLAIM_REOPEN, n, t, 0);
             e_reopen[n][t] = end_entry();
             for (unsigned o = 0; o < 3; o++) {
@@ -187,6 +201,7 @@ static void entries_build(void)
 struct sender {
     uint8_t given : 1, name : 1, believes : 1; /* believes: alive, knows, has not ended it */
     uint8_t ended : 1;                         /* its outcome was accepted */
+    uint8_t works : 1;                         /* it has found room within the limit */
     uint8_t sent;
 };
 
@@ -309,7 +324,9 @@ static void check_answer(const struct rows *r, const struct entry *e, const stru
             continue;
         bool ended_here = e->count > 1 && i > 0 && e->commands[0].kind == ST_CMD_CLAIM_FINISH &&
                           number_of(e->commands[0].key) == n && a->verdicts[0] == ST_VERDICT_DONE;
-        bool free = !r->held[n] && r->outcome[n] != ST_CLAIM_DONE &&
+        bool taken_over =
+            e->commands[0].kind == ST_CMD_LEASE_LAPSE && e->commands[0].token == r->token[n];
+        bool free = (!r->held[n] || taken_over) && r->outcome[n] != ST_CLAIM_DONE &&
                     r->outcome[n] != ST_CLAIM_FAILED && !ended_here;
         if (done != (free && !given))
             violation("4: not the first free one");
@@ -390,6 +407,11 @@ static _Noreturn void violation(const char *what)
 static void check_world(const struct world *w)
 {
     const struct rows *r = &rows[w->rows];
+    unsigned working = 0;
+    for (unsigned n = 0; n < NAMES; n++)
+        working += r->held[n] && w->senders[r->token[n] - 1].works;
+    if (working > 1)
+        violation("8: more tasks at once than the limit allows");
     for (unsigned n = 0; n < NAMES; n++) {
         unsigned believers = 0;
         for (unsigned i = 0; i < TOKENS; i++)
@@ -491,11 +513,24 @@ static void step_send(const struct world *from, unsigned i, unsigned what, bool 
     reach(&w, end ? "an end is sent" : "a message is sent", ENTRIES_MAX);
 }
 
+static void step_count(const struct world *from, unsigned i)
+{
+    const struct rows *r = &rows[from->rows];
+    struct world w = *from;
+    for (unsigned n = 0; n < NAMES; n++)
+        if (r->held[n] && r->token[n] < i + 1)
+            return;
+    w.senders[i].works = true;
+    reach(&w, "an agent finds room", ENTRIES_MAX);
+}
+
 static void step_sender(const struct world *w, unsigned i)
 {
     unsigned n = w->senders[i].name, sent = w->senders[i].sent;
     uint64_t t = i + 1;
     if (w->senders[i].believes) {
+        if (now->limit)
+            step_count(w, i);
         if (now->checkpoints)
             step_send(w, i, SENT_CHECKPOINT, false);
         for (unsigned end = SENT_DONE; end <= SENT_NEXT; end <<= 1)
@@ -583,6 +618,8 @@ static void step_world(const struct world *w)
         step_take(w, e_take_one[n]);
         for (unsigned t = 1; t <= TOKENS; t++) {
             carry_out(w, "decided", e_lapse[n][t], false);
+            if (now->limit)
+                step_take(w, e_take_over[n][t]);
             if (rows[w->rows].last < now->tokens)
                 carry_out(w, "decided", e_reopen[n][t], false);
         }

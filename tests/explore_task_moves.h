@@ -12,7 +12,8 @@ static const struct {
     {"#1", "title"},        {"#1", "state"},   {"#1", "depends"},    {"#2", "title"},
     {"#2", "state"},        {"#2", "depends"}, {"#1", "message"},    {"#1", "to"},
     {"#1", "acknowledged"}, {"#1", "channel"}, {"#1", "not_before"}, {"#1", "key"},
-    {"#1", "priority"},
+    {"#1", "priority"},     {"#1", "group"},   {"#2", "group"},      {"#1", "parent"},
+    {"#2", "parent"},
 };
 
 #define NAMES (sizeof(attribute_names) / sizeof(attribute_names[0]))
@@ -64,6 +65,21 @@ static const struct composition compositions[] = {
         {"ann", {UNSET("#1", "not_before"), SET("#1", "key", "k")}},
         {"ann", {SET("#1", "key", "l"), SET("#1", "priority", "none")}},
         {"ann", {UNSET("#1", "title")}},
+    }},
+    {"a group", 3, 2, 7, {
+        {"ann", {SET("#1", "group", "yes"), SET("#2", "title", "t"), SET("#2", "parent", "#1")}},
+        {"ann", {SET("#1", "title", "t"), SET("#2", "state", "done")}},
+        {"ann", {SET("#1", "state", "blocked")}},
+        {"ann", {WAIT("#1", "#2")}},
+        {"ann", {SET("#1", "not_before", "2026-11-26T00:00:00Z")}},
+        {"ann", {UNSET("#1", "group")}},
+        {"ann", {UNSET("#2", "parent")}},
+    }},
+    {"groups within each other", 4, 1, 4, {
+        {"ann", {SET("#1", "group", "yes"), SET("#2", "title", "t"), SET("#2", "parent", "#1")}},
+        {"ann", {SET("#2", "group", "yes"), SET("#1", "title", "t"), SET("#1", "parent", "#2")}},
+        {"ann", {SET("#1", "state", "blocked")}},
+        {"ann", {SET("#1", "state", "open")}},
     }},
     {"a message", 4, 2, 5, {
         {"ann", {SET("#1", "message", "m"), SET("#1", "to", "bob")}},

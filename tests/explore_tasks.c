@@ -13,11 +13,11 @@ static const char *const tasks[] = {"#1", "#2"};
 
 /* A task as it has to be. */
 struct want {
-    bool known, is_task, is_message, acknowledged;
+    bool known, is_task, is_message, acknowledged, is_group, held_up;
     enum st_task_state state;
     char priority;
-    uint64_t waits, not_before_ms;
-    struct st_str channel, key, to;
+    uint64_t waits, not_before_ms, parts, open_parts;
+    struct st_str channel, key, to, parent;
 };
 
 static struct st_str shown(const struct spec *spec, const char *entity, const char *name)
@@ -111,6 +111,30 @@ static struct want want_of(const struct spec *spec, const char *entity)
     size_t count = dependencies(spec, entity, on);
     for (size_t i = 0; i < count; i++)
         w.waits += !settled(spec, on[i]);
+    w.is_group = shown(spec, entity, "group").n > 0;
+    w.parent = shown(spec, entity, "parent");
+    return w;
+}
+
+/* Adds to task i what follows from its parts and from the groups around it. */
+static struct want among_others(const struct want own[TASKS], size_t i)
+{
+    struct want w = own[i];
+    const struct want *group = &own[i];
+    for (size_t k = 0; k < TASKS; k++) {
+        bool part = is(own[k].parent, tasks[i]);
+        w.parts += part;
+        w.open_parts += part && own[k].state != ST_TASK_DONE && own[k].state != ST_TASK_CANCELLED;
+    }
+    for (size_t depth = 0; depth < TASKS && group->parent.n > 0; depth++) {
+        group = &own[is(group->parent, tasks[1])];
+        if (!group->is_group)
+            break;
+        if (group->state != ST_TASK_DONE && (group->state != ST_TASK_OPEN || group->waits > 0))
+            w.held_up = true;
+        if (group->not_before_ms != 0)
+            w.not_before_ms = group->not_before_ms;
+    }
     return w;
 }
 
@@ -160,8 +184,9 @@ static void check_summary(struct rows *r, const char *entity, const struct want 
     r->wanted++;
     if (t.is_task != w->is_task || t.is_message != w->is_message ||
         t.acknowledged != w->acknowledged || t.state != w->state ||
-        t.priority != (uint8_t)w->priority || t.waits != w->waits ||
-        t.not_before_ms != w->not_before_ms || !st_str_equal(t.channel, w->channel) ||
+        t.priority != (uint8_t)w->priority || t.waits != w->waits || t.held_up != w->held_up ||
+        t.parts != w->parts || t.open_parts != w->open_parts ||
+        st_task_not_before(&t) != w->not_before_ms || !st_str_equal(t.channel, w->channel) ||
         !st_str_equal(t.key, w->key) || !st_str_equal(t.to, w->to)) {
         explore_fail_head(r->h, "the summary of a task is wrong");
         printf("%s: task %d/%d state %d/%d waits %llu/%llu (expected/actual)\n", entity, w->is_task,
@@ -173,7 +198,8 @@ static void check_summary(struct rows *r, const char *entity, const struct want 
 
 static bool is_ready(const struct want *w)
 {
-    return w->is_task && !w->is_message && w->state == ST_TASK_OPEN && w->waits == 0;
+    return w->is_task && !w->is_message && w->state == ST_TASK_OPEN && w->waits == 0 &&
+           !w->is_group && !w->held_up;
 }
 
 static void want_rows(struct rows *r, const struct spec *spec, const char *entity,
@@ -185,7 +211,7 @@ static void want_rows(struct rows *r, const struct spec *spec, const char *entit
     bool task = w->is_task && !w->is_message, unfinished = task && w->state < ST_TASK_DONE;
     totals->tasks += task;
     totals->unfinished += unfinished;
-    totals->waiting += task && w->state == ST_TASK_OPEN && w->waits > 0;
+    totals->waiting += task && w->state == ST_TASK_OPEN && !is_ready(w);
     totals->failed += task && w->state == ST_TASK_FAILED;
     totals->cancelled += task && w->state == ST_TASK_CANCELLED;
     if (unfinished) {
@@ -208,6 +234,7 @@ static void want_rows(struct rows *r, const struct spec *spec, const char *entit
             add_name(&key, w->channel);
             add_name(&key, ST_STR(""));
             st_buf_add_char(&key, w->priority);
+            add_number(&key, ((1 << 20) + strtoull(entity + 1, NULL, 10)) << 16);
         }
         add_id(&key, entity);
         want_row(r, &key, "a ready task is not listed where it should be");
@@ -237,6 +264,24 @@ static void want_rows(struct rows *r, const struct spec *spec, const char *entit
     }
 }
 
+static void want_group_rows(struct rows *r, const char *entity, const struct want *w)
+{
+    struct st_buf key;
+    st_buf_init(&key, &explore_alloc);
+    if (w->parent.n > 0) {
+        st_buf_add_text(&key, "qp");
+        add_name(&key, w->parent);
+        add_id(&key, entity);
+        want_row(r, &key, "a part is not listed");
+    }
+    if (w->is_task && w->is_group && w->state == ST_TASK_OPEN && w->waits == 0 && w->parts > 0 &&
+        w->open_parts == 0) {
+        st_buf_add_text(&key, "qc");
+        add_id(&key, entity);
+        want_row(r, &key, "a group whose parts are done is not listed");
+    }
+}
+
 static enum st_code count_row(void *arg, struct st_str key, struct st_str value)
 {
     (void)key, (void)value;
@@ -248,10 +293,12 @@ void explore_check_tasks(const struct history *h, const struct spec *spec, const
 {
     struct rows r = {.h = h, .kv = kv};
     struct st_task_totals want = {0}, got;
+    const struct want own[TASKS] = {want_of(spec, tasks[0]), want_of(spec, tasks[1])};
     for (size_t i = 0; i < TASKS; i++) {
-        struct want w = want_of(spec, tasks[i]);
+        struct want w = among_others(own, i);
         check_summary(&r, tasks[i], &w);
         want_rows(&r, spec, tasks[i], &w, &want);
+        want_group_rows(&r, tasks[i], &w);
     }
     if (st_task_totals_read(kv, &got) != ST_OK || memcmp(&got, &want, sizeof got) != 0)
         explore_fail(h, "the totals are wrong");

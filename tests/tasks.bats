@@ -227,7 +227,7 @@ EOF
     try 0 pending
     same "$output" "nothing is pending"
     strata done 1 >/dev/null
-    strata update 1 --state open >/dev/null
+    strata reopen 1 >/dev/null
     try 0 next --json
     json '.data.seq == 1'
     strata release 1 >/dev/null

@@ -15,7 +15,7 @@
 static uint64_t claim(strata *s, const char *name)
 {
     struct st_claim c;
-    ok(s, st_claims_take(s, &name, 1, 1, 0, 0, &c));
+    ok(s, st_claims_take(s, &name, 1, 1, HOUR, 0, &c));
     assert_true(c.token != 0);
     assert_string_equal(c.name, name);
     return c.token;

@@ -353,16 +353,30 @@ static void draft_change(struct draft *d, const strata_task_change *c)
         draft_set(d, "group", c->group == STRATA_YES ? "yes" : "", STRATA_NUL);
 }
 
+/* Refuses a part that would make a cycle with its group. */
+static int check_part(strata *s, const char *part, const char *group)
+{
+    int code =
+        st_task_may_precede(s, (struct st_moment){part, true}, (struct st_moment){group, true});
+    return code == STRATA_OK ? st_task_may_precede(s, (struct st_moment){group, false},
+                                                   (struct st_moment){part, false})
+                             : code;
+}
+
 static int find_parent(strata *s, const char *id, const char *part,
                        char parent[ST_NUMBERED_SIZE + 1])
 {
     int code = st_task_find(s, id, parent);
-    if (code != STRATA_OK || !is_group(s, parent))
-        return code;
-    code = st_task_may_precede(s, (struct st_moment){part, true}, (struct st_moment){parent, true});
-    return code == STRATA_OK ? st_task_may_precede(s, (struct st_moment){parent, false},
-                                                   (struct st_moment){part, false})
-                             : code;
+    return code == STRATA_OK && is_group(s, parent) ? check_part(s, part, parent) : code;
+}
+
+static int check_new_group(strata *s, const char *group)
+{
+    char part[ST_NUMBERED_SIZE + 1] = "";
+    int code = STRATA_OK;
+    while (code == STRATA_OK && st_task_list_next(s, st_task_key_parts, group, part) == ST_OK)
+        code = check_part(s, part, group);
+    return code;
 }
 
 static int update(strata *s, const char *id, const strata_task_change *c, unsigned flags)
@@ -379,6 +393,8 @@ static int update(strata *s, const char *id, const strata_task_change *c, unsign
     bool moves = c->parent != NULL;
     if (code == STRATA_OK && moves && c->parent[0] != '\0')
         code = find_parent(s, c->parent, entity, parent);
+    if (code == STRATA_OK && c->group == STRATA_YES)
+        code = check_new_group(s, entity);
     bool group =
         code == STRATA_OK && (c->group != 0 ? c->group == STRATA_YES : is_group(s, entity));
     st_lib_end(s);
