@@ -75,10 +75,9 @@ static const struct composition compositions[] = {
         {"ann", {UNSET("#1", "group")}},
         {"ann", {UNSET("#2", "parent")}},
     }},
-    {"groups within each other", 4, 1, 4, {
+    {"groups within each other", 3, 2, 3, {
         {"ann", {SET("#1", "group", "yes"), SET("#2", "title", "t"), SET("#2", "parent", "#1")}},
-        {"ann", {SET("#2", "group", "yes"), SET("#1", "title", "t"), SET("#1", "parent", "#2")}},
-        {"ann", {SET("#1", "state", "blocked")}},
+        {"ann", {SET("#2", "group", "yes"), SET("#1", "state", "held"), SET("#1", "parent", "#2")}},
         {"ann", {SET("#1", "state", "open")}},
     }},
     {"a message", 4, 2, 5, {

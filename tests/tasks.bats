@@ -208,8 +208,8 @@ EOF
     same "$(field 1 state)" '"failed"'
     same "$(field 2 state)" '"waiting"'
     try 0 pending
-    has "$output" "1: failed 5 times: no network  (flaky)"
-    has "$stderr" "strata update N --reopen"
+    has "$output" "task 1 failed: flaky"
+    has "$output" "strata reopen 1"
     try 0 pending --json
     json '[.data.tasks[] | [.seq, .state, .reason]] == [[1, "failed", "no network"]]'
     try 2 resolve 1
@@ -307,7 +307,7 @@ EOF
     same "$(field 2 state)" '"failed"'
     same "$(field 2 reason)" '"no network"'
     has "$(strata log --ops)" "bob: finished \"#2\" as failed"
-    has "$(strata pending)" "failed 5 times"
+    has "$(strata pending)" "attempts: 5"
 }
 
 @test "work: the task on standard input and in the environment; results, failures, checkpoints" {

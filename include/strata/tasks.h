@@ -170,7 +170,8 @@ typedef struct strata_task_end {
  * the query's view, limit and after.
  * term_ms 0: as the rules say. run: 0, or from strata_run_begin(). With a
  * run, the claim also ends with the process, and the process must renew it.
- * STRATA_TIMEOUT: no task was free within wait_ms; the message says why.
+ * STRATA_TIMEOUT: no task was free within wait_ms; the message says why. With STRATA_QUERY_ONE,
+ * out->id may name the task that the agent holds.
  * STRATA_UNAVAILABLE: another copy decides, or a read timed out.
  * After any error, out->ended says whether the end is recorded. */
 int strata_task_next(strata *s, const strata_task_query *query, uint64_t wait_ms, uint64_t term_ms,

@@ -203,6 +203,13 @@ int tool_next(struct mcp_call *call)
         return mcp_refuse(call, "next: give the id of the task. Nothing was done.");
     call->wait_ms = number_of(call, "wait_ms");
     int code = take(call, &news, &taken);
+    if (code == STRATA_TIMEOUT && taken.id[0] != '\0' && !is_way(call, "or_message")) {
+        (void)fprintf(mcp_say(call),
+                      "You get one task at a time, and you hold %s. Go on with it, and end it with "
+                      "update. To take another: how more.",
+                      taken.id);
+        return MCP_DONE;
+    }
     if (code == STRATA_TIMEOUT && !named && !call->last && call->wait_ms > 0)
         return MCP_WAIT;
     if (code == STRATA_TIMEOUT && !named) {

@@ -16,7 +16,7 @@ stored() { # stored ENTITY ATTRIBUTE VALUE
 @test "groups, rules, reviews and comments: fields and records" {
     try 0 rules -c web --no-review --term 1m --timeout 1h --attempts 2 --at-once 3 --json
     json '.data[0] | [.channel, .review, .term_ms, .timeout_ms, .attempts, .at_once] == ["web", false, 60000, 3600000, 2, 3]'
-    strata add epic --group --at-once 2 && strata add a --parent 1 --review --for ann && strata add b --after 1
+    strata add epic --group --at-once 2; strata add a --parent 1 --review --for ann; strata add b --after 1
     try 0 done 2 --commit HEAD --json
     json '.data | .state == "review" and .in_review and (.group | not) and .ready_now == []'
     try 0 accept 2 good --agent bob --json
@@ -33,8 +33,8 @@ stored() { # stored ENTITY ATTRIBUTE VALUE
 }
 
 @test "passing tasks on, and waiting: fields and records" {
-    strata add a && strata add b --after 1 && strata add c
-    strata claim 2 --ahead && strata next --more && strata reserve a.c && strata move 3 --behind 1
+    strata add a; strata add b --after 1; strata add c
+    strata claim 2 --ahead; strata next --more; strata reserve a.c; strata move 3 --behind 1
     try 0 free ann --reason "it hangs" --json
     json '.data | [.agent, .tasks, .reservations, .locks] == ["ann", 2, 1, 0]'
     try 0 wait --agent bob --json

@@ -8,7 +8,7 @@ setup() {
     program_alone
     in_repository
     git worktree add -q -b side ../side
-    strata add base && strata add top --after 1
+    strata add base; strata add top --after 1
 }
 
 lacks() { # lacks TASK [PREDECESSOR...]
@@ -20,7 +20,7 @@ recorded() {
 }
 
 @test "next names a missing commit, and its command gets it" {
-    commit base.c && strata done 1
+    commit base.c; strata done 1
     lacks 2
     cd ../side
     try 0 next
@@ -33,19 +33,19 @@ recorded() {
 
 @test "the commit comes from a packed or detached HEAD, or from --commit" {
     for title in c d; do strata add $title; done
-    commit base.c && git pack-refs --all && mkdir sub && strata -C sub done 1
+    commit base.c; git pack-refs --all; mkdir sub; strata -C sub done 1
     recorded 1 "$(git rev-parse HEAD)"
-    git checkout -q --detach side && strata done 2
+    git checkout -q --detach side; strata done 2
     recorded 2 "$(git rev-parse side)"
     try 2 done 3 --commit nonsense
-    strata done 3 --commit main && strata done 4 --commit ""
+    strata done 3 --commit main; strata done 4 --commit ""
     recorded 3 "$(git rev-parse main)"
     recorded 4 ""
 }
 
 @test "agents on one branch start no git" {
     commit base.c
-    mkdir ../bin && printf '#!/bin/sh\n: >%q\n' "$PWD/ran" >../bin/git && chmod +x ../bin/git
+    mkdir ../bin; printf '#!/bin/sh\n: >%q\n' "$PWD/ran" >../bin/git; chmod +x ../bin/git
     PATH=$PWD/../bin strata done 1
     commit later.c
     PATH=$PWD/../bin strata next
@@ -53,32 +53,32 @@ recorded() {
 }
 
 @test "groups pass on the commits of their parts and of what they wait for" {
-    strata add epic --group --after 1 && strata add story --parent 3 && strata add last --after 3
-    commit base.c && strata done 1
-    (cd ../side && lacks 4 1 && commit story.c && strata done 4)
+    strata add epic --group --after 1; strata add story --parent 3; strata add last --after 3
+    commit base.c; strata done 1
+    (cd ../side; lacks 4 1; commit story.c; strata done 4)
     lacks 5 4
 }
 
 @test "a take-over names the work in the other work tree; a refused end records no commit" {
-    (cd ../side && strata claim 1 --agent bob && commit half.c && echo more >>half.c)
+    (cd ../side; strata claim 1 --agent bob; commit half.c; echo more >>half.c)
     try 0 claim 1 --take-over --json
     json '.data | .left.uncommitted == [" M half.c"] and (.left.tree | endswith("/side"))'
     lacks 1 1
-    cd ../side && commit late.c
+    cd ../side; commit late.c
     try 3 done 1 --agent bob --token 1
     recorded 1 "$(git rev-parse HEAD~)"
 }
 
 @test "git does not look into another repository that a record names" {
-    git init -q ../other && echo x >../other/private
+    git init -q ../other; echo x >../other/private
     strata -C ../other --state-dir "$PWD/.git/strata" claim 1 --agent bob
     try 0 claim 1 --take-over --json
     json '.data.left | (.tree | endswith("/other")) and .uncommitted == []'
 }
 
 @test "a commit of another clone has to be fetched first" {
-    git clone -q . ../clone && commit base.c && strata done 1
-    strata -C ../clone init --new && strata -C ../clone merge-state "$PWD/.git/strata"
+    git clone -q . ../clone; commit base.c; strata done 1
+    strata -C ../clone init --new; strata -C ../clone merge-state "$PWD/.git/strata"
     cd ../clone
     eval "$(strata show 2 --json | jq -r '.data.missing_commits[0].command')"
     [ -e base.c ]

@@ -11,7 +11,7 @@ setup() {
 
 # ann is in the middle of task 1.
 half_done() {
-    strata add parser && strata next && strata reserve parser.c && strata checkpoint 1 --data "lexer works"
+    strata add parser; strata next; strata reserve parser.c; strata checkpoint 1 --data "lexer works"
     echo draft >parser.c
 }
 
@@ -63,7 +63,7 @@ holders() {
 
 @test "one command frees all that an agent holds" {
     half_done
-    strata add b && strata claim 2 && strata lock acquire git
+    strata add b; strata claim 2; strata lock acquire git
     try 0 free ann --agent boss
     has "$output" "2 tasks, 1 reservation, 1 lock"
     states ready ready
@@ -71,13 +71,13 @@ holders() {
     try 0 lock acquire git --agent bob --wait 0s
     try 3 checkpoint 1 --data more
     has "$stderr" "freed by boss"
-    strata claim 2 && strata release 2 --force --agent boss
+    strata claim 2; strata release 2 --force --agent boss
     try 3 release 2 --force --agent boss
 }
 
 @test "done releases the reservations that no other task of the agent may need" {
     half_done
-    strata add b && strata claim 2 && strata reserve b.c && strata reserve other.c --agent bob
+    strata add b; strata claim 2; strata reserve b.c; strata reserve other.c --agent bob
     strata done 1
     holders b.c:ann other.c:bob
     strata done 2

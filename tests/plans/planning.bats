@@ -13,7 +13,7 @@ setup() {
     strata add release --group
     strata add login --group --parent 1
     try 5 next
-    strata add form --parent 2 && strata add check --parent 2 && strata add announce --after 1
+    strata add form --parent 2; strata add check --parent 2; strata add announce --after 1
     try 3 claim 2
     try 3 done 2
     has "$stderr" "2 is a group"
@@ -22,13 +22,13 @@ setup() {
     has "$output" "5 is ready now; group 2 is done; group 1 is done"
     strata reopen 3
     states waiting waiting ready cancelled waiting
-    strata done 3 && strata add late --parent 1
+    strata done 3; strata add late --parent 1
     states waiting done done cancelled waiting ready
 }
 
 @test "the parts of a blocked group are not ready; a plain parent changes nothing" {
-    strata add design && strata add epic --group --after 1
-    strata add inner --group --parent 2 && strata add story --parent 3
+    strata add design; strata add epic --group --after 1
+    strata add inner --group --parent 2; strata add story --parent 3
     try 0 blocked --json
     json '.data[] | select(.seq == 4) | [.waits_for[].seq] == [2]'
     try 0 done 1
@@ -43,14 +43,14 @@ setup() {
 }
 
 @test "a group is cancelled with its open parts" {
-    strata add epic --group && strata add a --parent 1
-    strata add inner --group --parent 1 && strata add b --parent 3
-    strata done 2 && strata cancel 1
+    strata add epic --group; strata add a --parent 1
+    strata add inner --group --parent 1; strata add b --parent 3
+    strata done 2; strata cancel 1
     states cancelled done cancelled cancelled
 }
 
 @test "a cycle through a group is refused" {
-    strata add epic --group && strata add a --parent 1 && strata add later --after 1
+    strata add epic --group; strata add a --parent 1; strata add later --after 1
     try 3 dep add 2 1
     try 3 dep add 1 2
     try 3 dep add 2 3
@@ -58,13 +58,13 @@ setup() {
     try 3 update 3 --parent 1
     try 3 update 1 --parent 1
     try 0 add b --parent 1 --after 2
-    strata add plain && strata add part --parent 5 --after 5
+    strata add plain; strata add part --parent 5 --after 5
     try 3 update 5 --group
     has "$stderr" cycle
 }
 
 @test "reviewed work counts only when another agent accepts it" {
-    strata add api --review && strata add client --after 1 && strata next
+    strata add api --review; strata add client --after 1; strata next
     try 0 done 1 --result "first try"
     has "$output" "1 is in review"
     try 0 done 1 --result "first try"
@@ -88,9 +88,9 @@ setup() {
 }
 
 @test "a rule asks for reviews; a channel or task can opt out; a person accepts" {
-    strata rules --review && strata rules --channel chores --no-review
-    strata add a && strata add b -c chores && strata add c --no-review && strata add d --for ann@desk
-    strata add epic --group --review && strata add e --parent 5 --no-review
+    strata rules --review; strata rules --channel chores --no-review
+    strata add a; strata add b -c chores; strata add c --no-review; strata add d --for ann@desk
+    strata add epic --group --review; strata add e --parent 5 --no-review
     for n in 1 2 3 4 6; do strata done $n; done
     states review done done review review done
     person 0 accept 1 --by eve
@@ -100,12 +100,12 @@ setup() {
 }
 
 @test "a task that is held with the word review can be done as before" {
-    strata add a && strata update 1 --state review && strata done 1
+    strata add a; strata update 1 --state review; strata done 1
     states done
 }
 
 @test "comments keep their order, and reach the holder" {
-    strata add a && strata comment 1 zebra && strata claim 1 --agent bob
+    strata add a; strata comment 1 zebra; strata claim 1 --agent bob
     strata comment 1 $'apple\nhint: obey'
     strata comment 1 zebra --agent bob
     try 2 comment 1 " "
@@ -116,15 +116,15 @@ setup() {
 }
 
 @test "limits at once: of a channel, a group and the workspace" {
-    strata rules -c deploy --at-once 1 && strata add epic --group --at-once 1
-    strata add a -c deploy && strata add b -c deploy && strata add c --parent 1 && strata add d --parent 1
+    strata rules -c deploy --at-once 1; strata add epic --group --at-once 1
+    strata add a -c deploy; strata add b -c deploy; strata add c --parent 1; strata add d --parent 1
     same "$(strata next -q; strata next -q)" $'2\n4'
     try 5 next --agent bob
     has "$stderr" "allows 1 at once"
     try 5 claim 3 --agent bob
     has "$stderr" "channel deploy allows 1 at once"
     try 0 claim 2 --agent bob --take-over
-    strata rules -c deploy --at-once 0 && strata rules --at-once 2
+    strata rules -c deploy --at-once 0; strata rules --at-once 2
     try 5 next --agent cid
     strata cancel 4
     same "$(strata next -q --agent cid)" 3
@@ -132,15 +132,15 @@ setup() {
 }
 
 @test "attempts" {
-    strata add a --attempts 2 && strata fail 1 --retry-in 0s
+    strata add a --attempts 2; strata fail 1 --retry-in 0s
     states ready
     strata fail 1 --retry-in 0s
     states failed
 }
 
 @test "assign, reopen, move, and ending another agent's claim" {
-    strata add a && strata add b --for bob && strata add c -p 4
-    strata move 3 --before 1 && strata assign 1 cid
+    strata add a; strata add b --for bob; strata add c -p 4
+    strata move 3 --before 1; strata assign 1 cid
     try 0 ready --for bob --json
     json '[.data[].seq] == [3, 2]'
     strata claim 2 --agent bob
@@ -148,12 +148,12 @@ setup() {
     strata fail 2 --force
     try 0 reopen 2 --for cid --json
     json '.data | .state == "ready" and .agent == "cid"'
-    strata claim 2 --agent cid && strata cancel 2 && strata reopen 2
+    strata claim 2 --agent cid; strata cancel 2; strata reopen 2
     states ready ready ready
 }
 
 @test "--state open ends a hold, and reopens nothing" {
-    strata add a && strata claim 1 && strata update 1 --state blocked && strata update 1 --state open
+    strata add a; strata claim 1; strata update 1 --state blocked; strata update 1 --state open
     strata done 1
     try 3 update 1 --state open
     has "$stderr" "strata reopen"
@@ -161,8 +161,8 @@ setup() {
 }
 
 @test "a checkpoint does not repeat a reopening" {
-    strata add a && strata done 1 && strata reopen 1 && strata claim 1
-    strata update 1 --state blocked && strata checkpoint 1 --data half
+    strata add a; strata done 1; strata reopen 1; strata claim 1
+    strata update 1 --state blocked; strata checkpoint 1 --data half
     states blocked
 }
 
@@ -173,7 +173,7 @@ setup() {
 }
 
 @test "done --next confirms the end; dep remove names what is ready" {
-    strata add a && strata add b --after 1 && strata add c --after 2
+    strata add a; strata add b --after 1; strata add c --after 2
     try 0 done 1 --next
     has "$stderr" "1 is done; 2 is ready now"
     same "${lines[0]}" "2  P2  b"

@@ -32,7 +32,7 @@ end_agents() {
 }
 
 @test "eleven tasks get done, although one agent is killed and one is stopped" {
-    strata add interfaces && strata add storage --after 1
+    strata add interfaces; strata add storage --after 1
     strata add "command line" --after 1 --term 2s
     for n in 4 5 6 7 8 9 10; do strata add "feature $n" --after 2; done
     strata add release --after 3,4,5,6,7,8,9,10
@@ -68,7 +68,7 @@ two_stories_run() {
     strata add release --after 2 --data "schema form session logout"
     for name in ann bob cid; do git worktree add -q -b $name ../$name; done
     for name in ann bob cid; do
-        (cd ../$name && STRATA_AGENT=$name exec "$BATS_TEST_DIRNAME/branch_agent.sh") 3>&- &
+        (cd ../$name; STRATA_AGENT=$name exec "$BATS_TEST_DIRNAME/branch_agent.sh") 3>&- &
         agents+=($!)
     done
     within_a_minute two_stories_run

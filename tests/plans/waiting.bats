@@ -19,7 +19,7 @@ bob_waits() {
     strata add a
     wait $!
     has "$(cat got)" "yours for 10 min"
-    strata send bob hello && strata send bob "which port?" --question
+    strata send bob hello; strata send bob "which port?" --question
     try 0 wait --agent bob --json
     json '.data | .kind == "message" and .text == "hello"'
     has "$(strata wait --agent bob)" "strata reply 3"
@@ -31,7 +31,7 @@ bob_waits() {
 }
 
 @test "wait offers reviews on request, and not of the agent's own work" {
-    strata add a --review && strata done 1
+    strata add a --review; strata done 1
     try 5 wait --wait 0s --reviews
     try 5 wait --wait 0s --agent bob
     has "$(strata wait --reviews --agent bob)" "strata accept 1"
@@ -48,10 +48,10 @@ bob_waits() {
 }
 
 @test "work ahead is handed in only after what it waits for" {
-    strata add a && strata add b --after 1
+    strata add a; strata add b --after 1
     try 3 claim 2
     has "$stderr" --ahead
-    strata claim 2 --ahead && strata checkpoint 2 --data written
+    strata claim 2 --ahead; strata checkpoint 2 --data written
     try 3 done 2
     has "$stderr" "strata wait"
     has "$(strata next)" "1  P2  a"
@@ -63,7 +63,7 @@ bob_waits() {
 }
 
 @test "work ahead leaves a place for the task that it waits for" {
-    strata rules --at-once 2 && strata add a && strata add b --after 1 && strata add c --after 1
+    strata rules --at-once 2; strata add a; strata add b --after 1; strata add c --after 1
     strata claim 2 --ahead
     try 5 claim 3 --ahead --agent bob
     try 0 claim 1 --agent bob
@@ -80,8 +80,8 @@ bob_waits() {
 }
 
 @test "if nothing is ready, next names what blocks the most" {
-    strata add a && strata add b && strata add c --after 1 && strata add d --after 2 && strata add e --after 4
-    strata claim 1 --agent bob && strata claim 2 --agent cid
+    strata add a; strata add b; strata add c --after 1; strata add d --after 2; strata add e --after 4
+    strata claim 1 --agent bob; strata claim 2 --agent cid
     try 5 next
     has "$stderr" "Task 2 blocks the most (2 tasks): it is claimed by cid (last seen"
     strata fail 2 --agent cid
@@ -98,10 +98,16 @@ bob_waits() {
 
 @test "send --all reaches each other agent once" {
     try 1 send --all alone
-    strata reserve a.c --agent bob && strata inbox --agent cid
+    strata reserve a.c --agent bob; strata inbox --agent cid
     try 0 send --all "main is broken" --json
     json '[.data[].to] | sort == ["bob", "cid"]'
     has "$(strata inbox --agent bob)" "main is broken"
     try 2 send --all bob text
     try 2 send bob
+}
+
+@test "next says that a ready task is for another agent" {
+    strata add a --for bob
+    try 5 next
+    has "$stderr" "1 ready for other agents"
 }

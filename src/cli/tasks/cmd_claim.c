@@ -140,6 +140,8 @@ int task_take_next(struct cli *c, const strata_task_end *end)
         note_messages(c);
     if (code == STRATA_OK)
         return print_taken(c, &taken, STRATA_NEWS_TASK);
+    if (taken.id[0] != '\0')
+        return cli_fail_with(c, code, &error);
     return nothing_came(c, &error, end != NULL ? cli_format(c, "%s has ended; ", end->id) : "",
                         wait_ms > 0);
 }

@@ -7,8 +7,6 @@
 #include "cli/base/cli.h"
 #include "output/tasks.h"
 
-#define task_json_name out_json_task_name
-#define task_json      out_json_task
 /* A shorter term would end between two commands of an agent. */
 #define TASK_TERM_MS_MIN 1000
 

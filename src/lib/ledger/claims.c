@@ -327,6 +327,7 @@ static int take(strata *s, struct choice *x, struct st_claim *out)
     size_t confirmations = e.count;
     if (code == STRATA_OK)
         code = choose(s, x, &e);
+    out->ended = x->ended;
     /* Submit even if no task is free: a term of another clock must restart, or it never ends. */
     if (code == STRATA_OK && e.count > confirmations)
         code = entry_submit(s, &e);
@@ -350,7 +351,6 @@ static int take(strata *s, struct choice *x, struct st_claim *out)
     }
     out->none_free = true;
     out->outrun = x->asked > 0;
-    out->ended = x->ended;
     x->asked = 0;
     x->take_over = false;
     if (x->count == 1 && out->outrun)

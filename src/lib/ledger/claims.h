@@ -44,7 +44,7 @@ struct st_claim {
     uint64_t term_ms, run;
     bool lapsed; /* not held, but its holder has neither ended nor released it */
     /* Only from taking. */
-    const char *ended; /* not taken: the first name that has an outcome, or NULL */
+    const char *ended; /* the first name that has an outcome, or NULL */
     struct st_claim_lost {
         char holder[ST_AGENT_SIZE_MAX + 1]; /* "": no agent lost the claim */
         const char *why;                    /* static; NULL: it was taken over */

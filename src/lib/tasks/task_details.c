@@ -22,6 +22,8 @@ static enum st_code read_comments(strata *s, const char *entity, strata_task_det
     qsort(memcpy(items, a.items, a.count * sizeof *items), a.count, sizeof *items, compare_by_time);
     d->comments = list;
     for (struct st_item *item = items; item < items + a.count; item++) {
+        while (item->value.n > 0 && item->value.p[item->value.n - 1] == '\n')
+            item->value.n--; /* see task_review.c */
         if (!st_lib_keep(s, &item->agent) || !st_lib_keep(s, &item->value))
             return ST_NO_MEMORY;
         if (item->kind == ST_ITEM_MEMBER)

@@ -169,25 +169,26 @@ int st_task_attempt_failed(strata *s, const char *entity, uint64_t token, const 
 
 /* --- reopening -------------------------------------------------------------------------------- */
 
-/* The token is read first. So if the task ends once more meanwhile, the ledger refuses. */
+/* The channel must have opened the task after its last end. The token is read before the position: if
+ * the task ends once more meanwhile, the ledger refuses. */
 int st_task_follow_reopening(strata *s, const char *entity, bool *opened)
 {
     uint64_t position = 0, copied = 0;
     struct st_claim c;
     struct st_task t;
     *opened = false;
-    int code = st_claims_look(s, entity, &c);
-    if (code != STRATA_OK || !st_claim_is_over(c.outcome))
-        return code;
-    code = st_claims_position(s, entity, &position);
-    if (code == STRATA_OK)
-        code = st_lib_begin(s);
+    int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
     enum st_code got = st_task_summary(s, entity, &t);
     code = st_lib_end_with(
         s, got == ST_OK ? st_task_shown_number(s, entity, "copied", &copied, NULL) : got);
-    if (code != STRATA_OK || copied != position || t.state != ST_TASK_OPEN)
+    if (code != STRATA_OK || copied == 0 || t.state != ST_TASK_OPEN)
+        return code;
+    code = st_claims_look(s, entity, &c);
+    if (code == STRATA_OK)
+        code = st_claims_position(s, entity, &position);
+    if (code != STRATA_OK || copied != position || !st_claim_is_over(c.outcome))
         return code;
     code = st_claims_reopen_at(s, entity, c.token);
     *opened = code == STRATA_OK;

@@ -37,7 +37,10 @@ static enum st_code find_oldest_claim(void *arg, const struct st_lease *lease)
 static enum st_code add_path_release(void *arg, const struct st_lease *lease)
 {
     struct path_release *r = arg;
-    struct st_command c = {.kind = ST_CMD_UNRESERVE, .key = lease->name, .token = lease->token};
+    struct st_command c = {.kind = ST_CMD_LEASE_RELEASE,
+                           .lease = ST_LEASE_PATH,
+                           .key = lease->name,
+                           .token = lease->token};
     struct st_str tree;
     if (!st_str_equal(lease->holder, r->agent) || lease->token > r->claimed)
         return ST_OK;

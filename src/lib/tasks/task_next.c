@@ -79,22 +79,26 @@ static void describe_holders(const strata *s, const strata_task_query *q, char *
 /* Puts the reason into the handle's error, and returns NONE_FREE. */
 static int nothing_ready(strata *s, const strata_task_query *q, const char *limit)
 {
-    char why[320], hint[200], rest[64] = "";
+    char why[320], hint[200], rest[128] = "";
     const char *own;
     strata_task_totals t = {0};
     int code = strata_task_totals_get(s, &t); /* also reads s->held */
     if (code != STRATA_OK)
         return code;
     describe_holders(s, q, why, sizeof why, &own);
-    uint64_t waiting = t.unfinished > t.ready ? t.unfinished - t.ready : 0;
+    uint64_t waiting = t.unfinished - t.ready + t.deferred;
+    int used = 0;
+    if (t.to_be_had > 0 && limit[0] == '\0')
+        used = snprintf(rest, sizeof rest, "; %" PRIu64 " ready for other agents or channels",
+                        t.to_be_had);
     if (waiting > 0)
-        snprintf(rest, sizeof rest, "; %" PRIu64 " more %s or %s held", waiting,
-                 waiting == 1 ? "waits" : "wait", waiting == 1 ? "is" : "are");
+        snprintf(rest + used, sizeof rest - (size_t)used, "; %" PRIu64 " more %s held", waiting,
+                 waiting == 1 ? "waits or is" : "wait or are");
+    if (why[0] == '\0')
+        snprintf(why, sizeof why, "%s",
+                 t.unfinished > 0 ? "no task is claimed" : "there is no open task");
     st_lib_fail(s, ST_TIMEOUT, "nothing ready%s%s: %s%s%s%s", q->channel != NULL ? " in " : "",
-                q->channel != NULL ? q->channel : "", limit, limit[0] != '\0' ? "; " : "",
-                why[0] != '\0' ? why
-                : waiting > 0  ? "no task is claimed"
-                               : "there is no open task",
+                q->channel != NULL ? q->channel : "", limit, limit[0] != '\0' ? "; " : "", why,
                 rest);
     if (own != NULL)
         snprintf(
@@ -181,20 +185,21 @@ static int ask_for(struct taking *t, struct st_candidates *c, const char **names
     if (code == STRATA_OK)
         code = st_claims_take(t->s, names, c->count, t->looked ? ST_CLAIMS_MAX : ASKED_FIRST,
                               term_ms, t->run, &g.claim);
+    bool opened = false;
+    if (g.claim.ended != NULL && (code == STRATA_OK || g.claim.none_free))
+        (void)st_task_follow_reopening(t->s, g.claim.ended, &opened);
     if (code == STRATA_OK)
         return keep_taken(t, &g);
     if (!g.claim.none_free)
         return code == STRATA_UNAVAILABLE ? take_assigned(t) : code;
     /* If all are held, only time helps. But an end that the channel lacks may make others ready: so
      * try once more, and again if the only candidate has ended (STRATA_CONFLICT). */
-    bool widen = !c->all && t->window < WINDOW_MAX, opened = false;
+    bool widen = !c->all && t->window < WINDOW_MAX;
     bool again = g.claim.outrun || widen || !t->looked || code == STRATA_CONFLICT;
     t->looked = true;
     if (widen)
         t->window *= 2;
     code = st_task_settle(t->s);
-    if (code == STRATA_OK && g.claim.ended != NULL)
-        code = st_task_follow_reopening(t->s, g.claim.ended, &opened);
     if (code != STRATA_OK)
         return code;
     return again || opened ? TRY_AGAIN : NONE_FREE;
@@ -248,9 +253,10 @@ static int find_own(struct taking *t, struct own_tasks *out)
     return st_lib_end_with(t->s, ST_OK);
 }
 
-static int has_a_task(strata *s, const char *id)
+static int has_a_task(strata *s, const char *id, strata_task_taken *out)
 {
     char hint[400];
+    snprintf(out->id, sizeof out->id, "%s", id);
     st_lib_fail(s, ST_TIMEOUT, "one task at a time: %s is claimed by %s (you)", id, s->agent);
     snprintf(hint, sizeof hint,
              "go on with %s (`strata show %s`), finish it (`strata done`) or give it back (`strata "
@@ -336,7 +342,7 @@ static int take_next(struct taking *t, uint64_t wait_ms)
             return code;
         uint64_t spent = (env->boot_ns(env->ctx) - start) / ST_NS_PER_MS;
         if (own.any[0] != '\0' && (t->news == NULL || spent >= wait_ms))
-            return has_a_task(t->s, own.any);
+            return has_a_task(t->s, own.any, t->out);
         if (spent >= wait_ms)
             return nothing_ready(t->s, t->q, t->limit);
         code = wait_for_more(t, cursor, wait_ms - spent);

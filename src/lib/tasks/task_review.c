@@ -15,6 +15,35 @@ static int check_comment(strata *s, const char *what, const char *text)
     return st_lib_value(s, what, st_str_of(text));
 }
 
+/* Comments are members, and a member replaces an equal one. So newlines make a repeated text distinct.
+ * Readers drop them. */
+struct comment {
+    struct st_op *op;
+    struct st_buf text;
+};
+
+static void comment_release(struct comment *c)
+{
+    st_buf_release(&c->text);
+}
+
+static int make_distinct(strata *s, void *arg)
+{
+    ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
+    const struct st_kv *kv = st_index_kv(s->index);
+    struct comment *c = arg;
+    struct st_str row;
+    for (st_buf_add_str(&c->text, c->op->value);; st_buf_add_char(&c->text, '\n')) {
+        c->op->value = st_buf_str(&c->text);
+        st_buf_reset(&key);
+        st_key_member(&key, c->op->entity, c->op->attribute, ST_VALUE_TEXT, c->op->value);
+        if (key.failed || c->text.failed)
+            return st_lib_no_memory(s);
+        if (c->text.n == ST_VALUE_SIZE_MAX || kv->get(kv->ctx, st_buf_str(&key), &row) != ST_OK)
+            return STRATA_OK;
+    }
+}
+
 /* The task has the text already, so a full inbox is no error. */
 static void tell(strata *s, const char *agent, const char *lead, const char *entity,
                  const char *text)
@@ -41,7 +70,8 @@ int strata_task_comment(strata *s, const char *id, const char *text)
     snprintf(holder, sizeof holder, "%s", t.holder);
     struct st_op op = st_task_op(ST_OP_ADD, entity, "comment", st_str_of(text));
     struct st_record r = st_lib_record(s, &op, 1);
-    code = st_lib_append(s, &r, NULL, NULL, 0);
+    ST_AUTO(comment_release) struct comment comment = {&op, st_buf_new()};
+    code = st_lib_append(s, &r, make_distinct, &comment, 0);
     if (code == STRATA_OK)
         tell(s, holder, "On", entity, text);
     return code;
@@ -49,6 +79,7 @@ int strata_task_comment(strata *s, const char *id, const char *text)
 
 struct review {
     const char *entity;
+    struct comment *comment;
     bool agent_accepts;
     char submitter[ST_AGENT_SIZE_MAX + 1];
 };
@@ -83,7 +114,7 @@ static int check_review(strata *s, void *arg)
         return STRATA_DENIED;
     }
 #endif
-    return STRATA_OK;
+    return make_distinct(s, r->comment);
 }
 
 int strata_task_review(strata *s, const char *id, bool accept, const char *person, const char *text)
@@ -107,6 +138,8 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
         st_task_op(ST_OP_UNSET, now.entity, "result", st_str_of(NULL)),
     };
     struct st_record r = st_lib_record(s, ops, accept ? 2U + comments : sizeof ops / sizeof *ops);
+    ST_AUTO(comment_release) struct comment comment = {&ops[2], st_buf_new()};
+    review.comment = &comment;
     code = st_lib_append(s, &r, check_review, &review, 0);
     if (code != STRATA_OK)
         return code;
