@@ -38,6 +38,7 @@ export function doubt(w, key, output = 'sending the refund') {
 
 /** @param {World} w @param {string} key */
 export function approval(w, key, statement = 'DROP TABLE legacy_fares') {
+  writeFileSync(join(w.dir, 'sql'), '#!/bin/sh\n', { mode: 0o755 });
   w.attempt('mira', 'once', '--key', key, '--needs-approval', '--', './sql', statement);
 }
 
@@ -58,8 +59,8 @@ export function review(w, title, result = 'three dashboards are up') {
 
 /** @param {World} w @param {string} agent @param {string} title */
 export function silent(w, agent, title) {
-  const id = w.add(title);
   w.minutesAgo += 8;
+  const id = w.add(title);
   w.as(agent, 'claim', id, '--term', '2h');
   w.as(agent, 'checkpoint', id, '--data', 'the layout is done, taxes are not');
   w.minutesAgo -= 8;

@@ -21,7 +21,7 @@ export function values() {
   scene('a conflict: take one value, or type a third', async w => {
     for (const name of ['port', 'owner']) conflict(w, 'api', name, '8080', '9090');
     await answer('api port', /theo on build-box · .*\d:\d\d9090/, 'theo’s');
-    await answer('api owner', '8080', 'Write another', "@it's");
+    await answer('api owner', '8080', 'Write', "@it's");
     await sees('.outcome', String.raw`--value '@@it'\''s'`);
     const [{ value, agent }] = w.read('fact', 'get', 'api', 'port').items;
     assert.deepEqual([value, agent, w.read('fact', 'get', 'api', 'owner').value], ['9090', 'pat', "@it's"]);

@@ -67,9 +67,10 @@ export function story() {
     ),
   );
   plan(w, roots);
+  w.minutesAgo = 36;
   silent(w, 'ravi', 'Invoices for freight customers');
   Object.entries(WORK).forEach(([agent, [, status]], index) => {
-    w.minutesAgo -= 3;
+    w.minutesAgo -= 2;
     w.as(agent, 'claim', roots[index], '--term', '2h');
     w.as(agent, 'beat', status);
   });

@@ -14,11 +14,14 @@ export const STRATA = resolve(process.env.STRATA ?? 'build/strata');
 export const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 30000);
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'page-')));
-const preload = join(root, 'preload.so');
+const preloads = ['clock.c', '../soak/preload.c'].map((source, index) => {
+  const library = join(root, `${index}.so`);
+  execFileSync('cc', ['-shared', '-fPIC', '-o', library, fileURLToPath(new URL(source, import.meta.url))]);
+  return library;
+});
 /** @type {import('node:child_process').ChildProcess[]} */
 const servers = [];
 
-execFileSync('cc', ['-shared', '-fPIC', '-o', preload, fileURLToPath(new URL('../soak/preload.c', import.meta.url))]);
 process.on('SIGTERM', () => process.exit(1));
 process.on('exit', () => {
   servers.forEach(server => server.kill('SIGKILL'));
@@ -48,7 +51,7 @@ export class World {
   /** Commands run this far in the past. */
   minutesAgo = 0;
   /** It shifts the clock, and fills the disk. */
-  preload = preload;
+  preload = preloads.join(' ');
   link = '';
   origin = '';
   key = '';
@@ -68,7 +71,7 @@ export class World {
       LD_PRELOAD: this.preload,
       ASAN_OPTIONS: 'verify_asan_link_order=0',
       SOAK_DISK: this.home,
-      SOAK_CLOCK_S: String(Math.round(-60 * this.minutesAgo)),
+      PAGE_AGO_S: String(60 * this.minutesAgo),
     };
     return { cwd: this.dir, env, encoding: /** @type {const} */ ('utf8'), maxBuffer: 1 << 26 };
   }

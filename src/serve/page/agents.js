@@ -21,7 +21,7 @@ const caseOf = ({ agent }) =>
 const rank = one => [isStuck(one), caseOf(one), one.tasks > 0, !isQuiet(one), true].findIndex(Boolean);
 
 /** @param {Agent} one */
-function holdings({ agent, tasks }) {
+function holdings({ agent, tasks, claimed_at, status }) {
   const claimed =
     board()
       .data?.claimed.tasks.filter(task => task.holder === agent)
@@ -30,6 +30,7 @@ function holdings({ agent, tasks }) {
   const things = [...locks.map(lock => `lock ${lock.name}`), ...reservedBy(agent)];
   return [
     claimed.map(({ seq, title }) => h('p', {}, taskLink({ seq, title }))),
+    !status && claimed_at && h('p.soft', {}, `claimed ${age(claimed_at)} ago`),
     tasks > claimed.length && h('p.soft', {}, `${tasks} claimed in all`),
     things.length > 0 &&
       h(
@@ -73,7 +74,9 @@ export function agentsSection() {
     { id: 'agents', title: 'Agents', note },
     failure(error),
     h('ul', {}, (state.all ? sorted : sorted.slice(0, AGENTS_SHOWN)).map(row)),
-    data && sorted.length === 0 && h('p.soft', {}, 'An agent appears here once it starts a session or claims a task.'),
+    data &&
+      sorted.length === 0 &&
+      h('p.soft', {}, 'None is at work. An agent appears here once it starts a session or claims a task.'),
     rest > 0 && more(state.all ? 'Fewer' : `${rest} more`, () => update(state, { all: !state.all })),
     h(
       'datalist',

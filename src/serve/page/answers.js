@@ -5,6 +5,14 @@ import { h } from './dom.js';
 import { bound, discard, draft, field } from './fields.js';
 import { text } from './parts.js';
 
+/** Where a button needs other words than a terminal. @type {Record<string, string>} */
+const LABELS = {
+  'overlap value': 'Save this text',
+  'conflict value': 'Write',
+  'failed give': 'Give to',
+  'failed cancel': 'Cancel the task',
+};
+
 /** The editor of an overlap begins with all versions in it.
  * @param {Case} one */
 const firstText = one =>
@@ -29,7 +37,7 @@ function sharedLabel(one) {
 function labelOf(one, answer, index) {
   const item = one.kind !== 'removal' && one.evidence.items?.[index];
   if (item && item.agent) return h('span', {}, 'Take ', text(item.agent), '’s');
-  return one.kind === 'overlap' && answer.input ? 'Save this text' : answer.label;
+  return LABELS[`${one.kind} ${answer.name}`] ?? answer.label;
 }
 
 const sharedIsFilled = () =>

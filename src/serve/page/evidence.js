@@ -1,7 +1,8 @@
 // What a person needs to see to answer a case.
 
+import { server } from './connection.js';
 import { h } from './dom.js';
-import { block, capital, details, failure, group, sheet, taskLink, terminal, text, time } from './parts.js';
+import { block, capital, details, failure, group, href, sheet, terminal, text, time } from './parts.js';
 import { read } from './store.js';
 import { historyOf } from './timeline.js';
 
@@ -14,9 +15,11 @@ const SHORT_MAX = 24;
  * @param {string} version @param {string} other @returns {View} */
 function marked(version, other) {
   if (version.length <= SHORT_MAX || version.length + other.length > COMPARED_MAX) return version;
-  return Diff.diffWordsWithSpace(other, version).map(
-    part => !part.removed && (part.added ? h('mark', {}, part.value) : part.value),
-  );
+  const parts = Diff.diffWordsWithSpace(other, version).filter(part => !part.removed);
+  return parts.map(({ added, value }, index) => {
+    const joins = value === ' ' && parts[index - 1]?.added && parts[index + 1]?.added;
+    return added || joins ? h('mark', {}, value) : value;
+  });
 }
 
 /** @param {Item[]} items */
@@ -54,8 +57,11 @@ function operation(one, output) {
       ['Process', one.alive && h('b', {}, 'One of its processes still runs.')],
       ['Asked', [one.asked_by && [text(one.asked_by), ', '], time(one.proposed_at)]],
       ['Started', one.started_at && [one.holder && [text(one.holder), ', '], time(one.started_at)]],
-      ['Directory', one.directory && text(one.directory)],
-      ['Task', one.task && taskLink({ seq: one.task })],
+      [
+        'Directory',
+        one.directory && (one.directory === server.tree ? 'the top of this work tree' : text(one.directory)),
+      ],
+      ['Task', one.task && h('a.link', { href: href({ task: String(one.task) }) }, `#${one.task}`)],
       ['Evidence', one.evidence && block(one.evidence)],
     ]),
   ];
@@ -69,6 +75,7 @@ export function evidence(one) {
   return [
     terminal('', output),
     details(shown.filter(row => row.text !== output).map(row => [capital(row.label), block(row.text)])),
+    one.evidence.task && h('a.link', { href: href({ task: one.subject }) }, 'The task and its history'),
   ];
 }
 

@@ -3,12 +3,11 @@
 import { button, outcome, withArguments } from './actions.js';
 import { h } from './dom.js';
 import { select } from './fields.js';
-import { clock, failure, more, text, time } from './parts.js';
+import { block, clock, failure, more, text, time } from './parts.js';
 import { read, update } from './store.js';
 
 const FIRST_VIEW = { asOf: '', lines: 30, edits: 0 };
 const EDITS_LISTED = 20;
-const LINE_SHOWN_MAX = 2000;
 const state = { file: '', ...FIRST_VIEW };
 
 /** @param {string} file */
@@ -17,12 +16,11 @@ export const showFile = file => update(state, { file, ...FIRST_VIEW });
 /** @param {Line} line @param {number} index @param {Line[]} lines */
 function row(line, index, lines) {
   const continues = lines[index - 1]?.agent === line.agent && lines[index - 1].time === line.time;
-  const shown = text(line.text, LINE_SHOWN_MAX);
   return h(
     'li',
     {},
     h('span.soft.cut', {}, !continues && [text(line.agent), ' ', time(line.time)]),
-    h('span', {}, line.time === state.asOf ? h('mark', {}, shown) : shown),
+    block(line.time === state.asOf ? h('mark', {}, line.text) : line.text),
   );
 }
 

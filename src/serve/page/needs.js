@@ -5,9 +5,9 @@ import { answers } from './answers.js';
 import { find, h } from './dom.js';
 import { evidence } from './evidence.js';
 import { icon } from './icons.js';
-import { age, capital, count, failure, group, href, more, phone, section, taskLink, text, time } from './parts.js';
+import { age, count, failure, group, href, more, phone, section, taskLink, text, time } from './parts.js';
 import { draw, read, update } from './store.js';
-import { agents, cases, limits, pending, taskOf } from './workspace.js';
+import { cases, limits, pending, taskOf, titleOf } from './workspace.js';
 
 /** A double click must not answer the next case too. */
 const GUARD_MS = 700;
@@ -34,24 +34,24 @@ const state = {
   answered: undefined,
   /** The id that a link asks for. */
   linked: '',
-  guarded: false,
+  /** While this timer runs, no answer counts. */
+  guarded: 0,
 };
 
 /** The id of a conflict comes back with the next conflict of that value.
  * @param {Case} one @param {Case | undefined} other */
 const same = (one, other) => one.id === other?.id && one.since === other.since;
 
-/** @param {Case} one */
-function titleOf({ kind, subject, title }) {
-  if (kind === 'doubt') return `Did ${subject} happen?`;
-  if (kind === 'approval') return `May ${subject} run?`;
-  return ['failed', 'review', 'silent'].includes(kind) ? capital(title) : title;
-}
-
 const unanswered = () => cases().filter(one => !same(one, state.answered));
+
+function guard() {
+  clearTimeout(state.guarded);
+  state.guarded = setTimeout(() => update(state, { guarded: 0 }), GUARD_MS);
+}
 
 /** @param {Case | undefined} one */
 function choose(one) {
+  if (phone.matches || !one) guard(); // buttons may appear under the pointer
   if (refusalAt('case')) forget('case');
   update(state, { open: one });
   find('.case-row[aria-expanded=true]')?.focus();
@@ -70,8 +70,8 @@ export function stepCase(by) {
 /** @param {Case} one */
 function moveOn(one) {
   const index = cases().findIndex(other => same(other, one));
-  Object.assign(state, { answered: one, frozen: undefined, guarded: true });
-  setTimeout(() => update(state, { guarded: false }), GUARD_MS);
+  Object.assign(state, { answered: one, frozen: undefined });
+  guard();
   choose(phone.matches ? undefined : unanswered()[index]);
 }
 
@@ -136,7 +136,9 @@ function article(one) {
     ),
     heldUp(one),
     evidence(one),
-    gone ? settled(one, fate.settled) : [answers(one, state.guarded, () => moveOn(one)), failure(refusalAt('case'))],
+    gone
+      ? settled(one, fate.settled)
+      : [answers(one, state.guarded !== 0, () => moveOn(one)), failure(refusalAt('case'))],
   );
 }
 
@@ -165,18 +167,17 @@ function row(one) {
 }
 
 function calm() {
-  const [title, advice, words] =
-    agents().length > 0
-      ? [
-          'Nothing waits for you.',
-          'The title of this tab counts new cases. To hear of them elsewhere:',
-          ['help', 'notify'],
-        ]
-      : [
-          'No agent works here yet.',
-          'Conflicts, doubts, approvals and failures will appear here. To connect your agents:',
-          ['init', '--agents'],
-        ];
+  const [title, advice, words] = read('agent list').data?.agents.length
+    ? [
+        'Nothing waits for you.',
+        'The title of this tab counts new cases. To hear of them elsewhere:',
+        ['help', 'notify'],
+      ]
+    : [
+        'No agent works here yet.',
+        'Conflicts, doubts, approvals and failures will appear here. To connect your agents:',
+        ['init', '--agents'],
+      ];
   return h('div.calm', {}, h('b', {}, title), h('p.soft', {}, advice), command(words));
 }
 

@@ -35,6 +35,7 @@ function subject() {
 }
 
 function clearAddress() {
+  forget('sheet');
   history.replaceState(null, '', '/');
   draw();
 }

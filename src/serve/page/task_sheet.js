@@ -8,7 +8,7 @@ import { block, details, failure, group, href, sheet, taskLink, terminal, text, 
 import { read } from './store.js';
 import { taskActions } from './task_forms.js';
 import { historyOf, messagesAbout } from './timeline.js';
-import { caseAt, caseBefore, reservedBy } from './workspace.js';
+import { caseAt, caseBefore, reservedBy, titleOf } from './workspace.js';
 
 /** @param {View[]} items */
 const lines = items => items.map(item => h('p', {}, item));
@@ -50,11 +50,18 @@ function comments(task) {
   const subject = `comment ${task.seq}`;
   const form = draft(subject);
   const words = ['comment', ...withArguments([String(task.seq), { text: form.text || 'TEXT' }])];
-  const input = h('input', { ...bound(form, 'text'), 'aria-label': 'Your comment', required: true });
+  const input = h('textarea', {
+    ...bound(form, 'text'),
+    form: 'comment',
+    placeholder: 'Your comment',
+    'aria-label': 'Your comment',
+    required: true,
+  });
   return [
     group('Comments', task.comments.length),
     task.comments.map(one => h('div', {}, h('p.soft', {}, text(one.author), ', ', time(one.time)), block(one.text))),
-    button('Comment', { place: 'sheet', words, done: () => discard(subject) }, { input }),
+    input,
+    button('Comment', { place: 'sheet', words, done: () => discard(subject) }, { id: 'comment' }),
   ];
 }
 
@@ -71,7 +78,7 @@ export function taskSheet(id) {
         'a.notice.warn',
         { href: href({ case: waits.id }) },
         icon(waits.kind),
-        h('span', {}, 'Waits for you: ', text(waits.title)),
+        h('span', {}, 'Waits for you: ', text(titleOf(waits))),
       ),
     facts(task),
     terminal('', read('output', ['--', id]).data?.output),

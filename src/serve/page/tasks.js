@@ -54,7 +54,7 @@ function movable(list, task) {
 function obstacle(task, column) {
   const root = caseBefore(task);
   if (column === 'stopped') return h('span.cut', { class: task.state === 'failed' ? 'bad' : 'you' }, text(task.state));
-  if (root) return h('span.you.cut', {}, 'waits for you: ', text(root.title));
+  if (root) return h('span.you.cut', {}, 'waits for you: ', root.evidence.task && '#', text(root.subject));
   if (task.state === 'deferred' && task.not_before) return h('span.soft', {}, `not before ${clock(task.not_before)}`);
   if (task.waits === 0) return null;
   const named = task.waits === task.depends.length && !task.group;

@@ -98,7 +98,7 @@ interface Agent {
   status: string;
   status_at: string | null;
   tasks: number;
-  presence: string;
+  claimed_at: string | null;
   presence_text: string;
 }
 interface Operation {
@@ -133,7 +133,14 @@ interface Case {
   blocking: boolean;
   meanwhile: string;
   holds_up: { count: number; tasks: { id: TaskId; title: string }[] };
-  evidence: { items?: Item[]; operation?: Operation; output?: string; shown: { label: string; text: string }[] };
+  evidence: {
+    attribute?: string;
+    task?: Task;
+    items?: Item[];
+    operation?: Operation;
+    output?: string;
+    shown: { label: string; text: string }[];
+  };
   answers: Answer[];
 }
 

@@ -7,7 +7,8 @@ export const limits = { cases: 30, board: 60 };
 
 export const pending = () => read('pending', [`--limit=${limits.cases}`], 'cases');
 export const cases = () => pending().data?.cases ?? [];
-export const agents = () => read('agent list').data?.agents ?? [];
+/** Without the many sessions that have ended and left nothing. */
+export const agents = () => read('agent list').data?.agents.filter(one => one.state !== 'gone' || one.tasks > 0) ?? [];
 export const board = () => read('board', [`--limit=${limits.board}`], 'board');
 
 /** @param {string} agent */
@@ -22,8 +23,7 @@ export function openCount() {
 
 /** The task that a case is about, or the first one that it holds up.
  * @param {Case} one */
-export const taskOf = one =>
-  String(['failed', 'review'].includes(one.kind) ? one.subject : (one.holds_up.tasks[0]?.id ?? ''));
+export const taskOf = one => String(one.evidence.task ? one.subject : (one.holds_up.tasks[0]?.id ?? ''));
 
 /** The case that is about this task.
  * @param {Task} task */
@@ -33,3 +33,18 @@ export const caseAt = task => cases().find(one => taskOf(one) === String(task.se
  * @param {Task} task */
 export const caseBefore = task =>
   cases().find(one => one.holds_up.tasks.some(held => String(held.id) === String(task.seq)));
+
+/** @param {Case} one */
+export function titleOf({ kind, subject, title, evidence }) {
+  /** @type {Record<string, string>} */
+  const titles = {
+    doubt: `Did ${subject} happen?`,
+    approval: `May ${subject} run?`,
+    failed: `#${subject} failed: ${evidence.task?.title}`,
+    review: `Accept #${subject}? ${evidence.task?.title}`,
+    silent: `${subject} is silent and holds work`,
+    conflict: `Which value for ${subject} ${evidence.attribute}?`,
+    overlap: `Which text for ${subject}?`,
+  };
+  return titles[kind] ?? title;
+}
