@@ -3,7 +3,8 @@
 # and of what the program prints must be caught by the case of tests/once.bats or tests/outcome.bats that is named
 # here. See defects.sh.
 . "$(dirname "$0")/defects.sh"
-defects_of src/cli/*.c src/cli/*/*.c src/store/system/env_posix.c src/store/system/*process.c \
+defects_of src/cli/main.c src/cli/base/*.c src/cli/ledger/*.c src/cli/tasks/*.c src/store/system/env_posix.c \
+    src/store/system/process.c src/store/system/this_process.c src/store/system/env_*process.c \
     src/store/system/watchdog.c
 program
 at_once=6

@@ -1,7 +1,7 @@
 // figures [SECONDS] - measures the page on Linux, with 30 agents, 10,000 tasks and 100,000 records.
 // Each agent runs one command a second. The figures of docs/page.md come from here.
 
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn, execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { browser, newPage } from './browser.js';
@@ -9,7 +9,8 @@ import { approval, conflict, failed } from './cases.js';
 import { STRATA, World } from './world.js';
 
 const SECONDS = Number(process.argv[2] ?? 60);
-const AGENT = `while task=$("$0" next --json | jq -er .data.seq); do
+const AGENT = `while task=$("$0" next --json); do
+  task=\${task#*:*:*:} task=\${task%%,*}
   for words in "beat $task" "fact set work $STRATA_AGENT $task" "checkpoint $task --data half" "done $task"; do
     sleep 1; "$0" $words
   done; sleep 1
@@ -41,10 +42,10 @@ function largeWorld() {
   w.as('ann', 'import', '--format', 'beads', 'plan.jsonl');
   for (const id of ['1', '11', '21']) w.as('ann', 'dep', 'add', id, failed(w, `check ${id}`));
   const library = STRATA.replace(/strata$/, 'src/libstrata.a');
-  spawnSync('cc', ['-Iinclude', '-xc', '-', '-xnone', library, '-lsqlite3', '-lxxhash', '-o', `${w.home}/writer`], {
+  execFileSync('cc', ['-Iinclude', '-xc', '-', '-xnone', library, '-lsqlite3', '-lxxhash', '-o', `${w.home}/writer`], {
     input: WRITER,
   });
-  spawnSync(`${w.home}/writer`, w.options);
+  execFileSync(`${w.home}/writer`, w.options);
   return w;
 }
 
@@ -109,5 +110,6 @@ console.log(
 console.log(
   `${agents.filter(agent => agent.exitCode === null).length} agents still work; ${w.read('status').tasks.done} tasks are done`,
 );
+agents.forEach(agent => agent.kill());
 await browser.close();
-process.exit();
+await w.stop();
