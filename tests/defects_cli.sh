@@ -3,9 +3,8 @@
 # and of what the program prints must be caught by the case of tests/once.bats or tests/outcome.bats that is named
 # here. See defects.sh.
 . "$(dirname "$0")/defects.sh"
-defects_of src/cli/main.c src/cli/base/*.c src/cli/ledger/*.c src/cli/tasks/*.c src/store/system/env_posix.c \
-    src/store/system/process.c src/store/system/this_process.c src/store/system/env_*process.c \
-    src/store/system/watchdog.c
+defects_of src/cli/main.c src/cli/cmd_notify.c src/cli/base/*.c src/cli/ledger/*.c src/cli/tasks/*.c \
+    src/store/system/env_posix.c src/store/system/this_process.c src/store/system/watchdog.c
 program
 at_once=6
 
@@ -18,6 +17,8 @@ case_of() {
     GUARD_TIMER_STOPS | WRAPPER_CLOCK_STOPS | CLOCK_STOPS) echo 'a suspended machine' ;;
     READ_UNWRITTEN | CLOSED_OUTPUT_READS) echo 'a message is read' ;;
     ANSWER_LOST_SAYS_NOTHING_DONE) echo 'what was recorded is never' ;;
+    STOP_LEAVES_GROUP) echo 'cancel stops the whole' ;;
+    NOTIFY_BY_AGENTS) echo 'only a person adds' ;;
     *) echo '' ;;
     esac
 }
@@ -25,6 +26,8 @@ case_of() {
 cases_of() {
     case $1 in
     READ_UNWRITTEN | CLOSED_OUTPUT_READS | ANSWER_LOST_*) echo tests/outcome.bats ;;
+    STOP_LEAVES_GROUP) echo tests/evidence/work.bats ;;
+    NOTIFY_BY_AGENTS) echo tests/evidence/notify.bats ;;
     *) echo tests/once.bats ;;
     esac
 }

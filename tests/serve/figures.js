@@ -42,7 +42,7 @@ function largeWorld() {
   w.as('ann', 'import', '--format', 'beads', 'plan.jsonl');
   for (const id of ['1', '11', '21']) w.as('ann', 'dep', 'add', id, failed(w, `check ${id}`));
   const library = STRATA.replace(/strata$/, 'src/libstrata.a');
-  execFileSync('cc', ['-Iinclude', '-xc', '-', '-xnone', library, '-lsqlite3', '-lxxhash', '-o', `${w.home}/writer`], {
+  execFileSync('cc', ['-Iinclude', '-xc', '-', '-xnone', library, '-lsqlite3', '-lutf8proc', '-lmd4c', '-o', `${w.home}/writer`], {
     input: WRITER,
   });
   execFileSync(`${w.home}/writer`, w.options);
