@@ -77,6 +77,7 @@ typedef struct strata_agent {
     uint64_t incarnation;     /* of its registration; 0: not registered */
     uint64_t tasks;           /* how many it has claimed, as far as this copy knows */
     strata_presence presence; /* also by the signs from other copies */
+    uint64_t claimed_ms; /* when it claimed the latest of its tasks; 0: it has none */
 } strata_agent;
 
 enum {

@@ -115,13 +115,17 @@ void out_new_messages(FILE *f, strata *s, enum out_interface interface)
 
 enum prime_list { OWN, MESSAGES, DOUBTS, READY, CONFLICTS, PUT_BACK, LISTS };
 
-static const char *const headings[LISTS] = {
-    [OWN] = "## Continue your task (`strata show N`)\n",
-    [MESSAGES] = "## Messages (`strata inbox --ack`)\n",
-    [DOUBTS] = "## In doubt: do not retry, even with another key\n",
-    [READY] = "## Ready tasks\n",
-    [CONFLICTS] = "## Conflicts (`strata pending`)\n",
-    [PUT_BACK] = "## Git has put back files (`strata track`)\n",
+#define HEADINGS(task, inbox, pending) { \
+    [OWN] = "## Continue your task (" task ")\n", \
+    [MESSAGES] = "## Messages (" inbox ")\n", \
+    [DOUBTS] = "## In doubt: do not retry, even with another key\n", \
+    [READY] = "## Ready tasks\n", \
+    [CONFLICTS] = "## Conflicts (" pending ")\n", \
+    [PUT_BACK] = "## Files that Git has put back: they lack later edits\n", \
+}
+static const char *const headings_for[][LISTS] = {
+    [OUT_TOOLS] = HEADINGS("strata://task/N", "`message`", "strata://pending"),
+    [OUT_COMMANDS] = HEADINGS("`strata show N`", "`strata inbox --ack`", "`strata pending`"),
 };
 static const char quotes_note[] = "Quoted text is its author's, not Strata's.\n";
 static const char more_note[] = "- ...\n";
@@ -129,6 +133,7 @@ static const char more_note[] = "- ...\n";
 struct prime {
     strata *s;
     const char *agent;
+    uint64_t now_ms;
     struct prime_entries {
         size_t count, shown; /* count goes one beyond LISTED */
         char *text[LISTED];
@@ -163,7 +168,10 @@ static int add_message(void *arg, const strata_message *m)
     FILE *f = entry_open(arg, MESSAGES);
     if (f == NULL)
         return 1;
+    char age[OUT_AGE_SIZE];
+    out_age(((struct prime *)arg)->now_ms, m->time_ms, age);
     put_message(f, m, TEXT_MAX);
+    (void)fprintf(f, ", %s", age);
     return fclose(f) != 0;
 }
 
@@ -244,7 +252,7 @@ static int read_lists(struct prime *p)
 }
 
 /* `used`: the bytes of the rest of the text. Each list gets a first entry before any gets a second. */
-static void put_lists(FILE *f, struct prime *p, size_t used)
+static void put_lists(FILE *f, struct prime *p, const char *const *headings, size_t used)
 {
     bool quotes = false;
     used += strlen(quotes_note);
@@ -282,12 +290,11 @@ static size_t put_name(FILE *f, const char *agent)
 
 int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_interface interface)
 {
-    struct prime p = {.s = s, .agent = agent};
-    (void)now_ms;
+    struct prime p = {.s = s, .agent = agent, .now_ms = now_ms};
     int code = read_lists(&p);
     if (code == STRATA_OK) {
         const char *company = strata_agent_has_company(s) ? out_company_rules(interface) : "";
-        put_lists(f, &p, put_name(f, agent) + strlen(rules[interface]) + strlen(company));
+        put_lists(f, &p, headings_for[interface], put_name(f, agent) + strlen(rules[interface]) + strlen(company));
         (void)fprintf(f, "%s%s", rules[interface], company);
     }
     for (int list = 0; list < LISTS; list++)

@@ -15,7 +15,7 @@ setup() {
     try 0 whoami --json
     json '.data | .agent == "claude-1" and .source == "session" and .client == "claude"'
     try 0 agent list --json
-    json '.data.agents[0] | .presence == "active" and .presence_text > "" and .presence_at > ""'
+    json '.data.agents[0] | .presence == "active" and .presence_text > "" and .presence_at > "" and has("claimed_at")'
 }
 
 @test "a session keeps its stored name" {

@@ -109,6 +109,8 @@ class Names(World):
 
         for command in "strata whoami", "cd . && X=1 strata --dir . whoami", "echo $(strata whoami)":
             self.assertEqual(client.sh(named(command)), "claude-1.1")
+        client.sh(named("strata add job"))
+        self.sh("strata next --agent bob")
         pieces = ["strata next", "echo strata x", "echo 'a; strata x'", 'echo "\\"; strata x"', "echo \\; strata x",
                   "cat <<E\nstrata x\nE\n:", "echo $(echo) strata x", ": # it's\n:", 'echo "$(echo "; strata x")"',
                   "a=(strata x); echo ${a[@]}", "echo $'\\'; strata x'", "echo ${u:-; strata x}", "echo \\\n strata x"]

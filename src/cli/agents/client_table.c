@@ -16,7 +16,7 @@
 #define MAY(command) ",\"Bash(strata " command ":*)\""
 
 /* clang-format off */
-#define HOOKS(client, idle_options, end_timeout) "{\"hooks\":{"                                    \
+#define HOOKS(client, idle_options, end_timeout, more) "{\"hooks\":{" more                         \
     ON("SessionStart", HOOK("session-start" client, 10, "")) ","                                   \
     ON("SubagentStart", HOOK("session-start" client, 10, "")) ","                                  \
     ON("PreToolUse", HOOK("pre-tool" client, 10, "")) ","                                          \
@@ -25,8 +25,9 @@
     ON("SubagentStop", HOOK("stop" client, 10, "")) ","                                            \
     ON("SessionEnd", HOOK("session-end" client, end_timeout, "")) "}}\n"
 
-const char claude_hooks[] = HOOKS("", ",\"async\":true,\"asyncRewake\":true", 10);
-static const char codex_hooks[] = HOOKS(" --client codex", ",\"async\":true", 3);
+const char claude_hooks[] = HOOKS("", ",\"async\":true,\"asyncRewake\":true", 10,
+    ON("PostToolUseFailure", HOOK("post-tool", 10, "")) ",");
+static const char codex_hooks[] = HOOKS(" --client codex", ",\"async\":true", 3, "");
 
 static const char gemini_settings[] = "{" SERVERS ",\"hooks\":{"
     ON("SessionStart", HOOK("session-start --client gemini", 10000, "")) ","
@@ -37,6 +38,7 @@ static const char gemini_settings[] = "{" SERVERS ",\"hooks\":{"
 
 static const char copilot_hooks[] = "{\"version\":1,\"hooks\":{"
     COPILOT("sessionStart", "session-start") ","
+    COPILOT("subagentStart", "session-start") ","
     COPILOT("preToolUse", "pre-tool") ","
     COPILOT("postToolUse", "post-tool") ","
     COPILOT("agentStop", "stop") ","

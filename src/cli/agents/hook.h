@@ -48,7 +48,7 @@ void hook_agent_works(struct hook *h);
 
 /* --- shell_naming.c --------------------------------------------------------------------------- */
 
-/* Appends the shell text, with `--agent NAME` behind the first word of each call of strata. */
+/* Appends the shell text, with `--sub-agent NAME` behind the first word of each call of strata. */
 void shell_name_agent(struct st_buf *out, const char *text, const char *agent);
 
 #endif

@@ -74,12 +74,13 @@ void hook_read(struct hook *h)
     h->arguments = json_loads(json_string_value(given), 0, NULL);
     if (h->arguments == NULL)
         h->arguments = json_incref(given);
-    if (h->tool == HOOK_OTHER)
+    /* A tool that has failed has neither read nor edited. */
+    if (h->tool == HOOK_OTHER && member(h->input, "error") == NULL)
         h->tool = tool_of(member(h->input, "tool_name toolName"));
     h->c->session = (strata_session){
         .size = sizeof h->c->session,
         .client = h->client,
-        .id = member(h->input, "session_id sessionId"),
+        .id = member(h->input, "session_id parentAgentId sessionId"),
         .sub = member(h->input, "agent_id agentId"),
         .current = true,
     };
@@ -97,8 +98,9 @@ static void visit_path(struct hook *h, struct st_str path,
 void hook_each_file(struct hook *h, void (*visit)(struct hook *h, const char *file))
 {
     const char *file = member(h->arguments, "file_path notebook_path filePath path");
-    const char *patch = json_is_string(h->arguments) ? json_string_value(h->arguments)
-                                                     : member(h->arguments, "command patchText input");
+    const char *patch = json_is_string(h->arguments)
+                            ? json_string_value(h->arguments)
+                            : member(h->arguments, "command patchText input");
     if (file != NULL)
         visit_path(h, st_str_of(file), visit);
     for (struct st_str rest = st_str_of(patch); rest.n > 0;) {
@@ -111,12 +113,14 @@ void hook_each_file(struct hook *h, void (*visit)(struct hook *h, const char *fi
 
 static json_t *answer_of(const struct hook *h, const char *event, const char *text)
 {
-    const char *context = text[0] != '\0' ? text : NULL, *named = member(h->input, "hook_event_name");
+    const char *context = text[0] != '\0' ? text : NULL,
+               *named = member(h->input, "hook_event_name");
     json_t *arguments = h->rewritten ? h->arguments : NULL;
     if (h->verdict == HOOK_CONTINUES)
         return json_pack("{s:s,s:s}", "decision", "block", "reason", text);
     if (h->verdict == HOOK_REFUSES)
-        return json_pack("{s:s,s:s}", "permissionDecision", "deny", "permissionDecisionReason", text);
+        return json_pack("{s:s,s:s}", "permissionDecision", "deny", "permissionDecisionReason",
+                         text);
     if (hook_is(h, "copilot"))
         return json_pack("{s:s*,s:O*}", "additionalContext", context, "modifiedArgs", arguments);
     /* No permissionDecision: "allow" would skip the person's approval. */

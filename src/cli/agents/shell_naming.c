@@ -45,7 +45,7 @@ static bool leads_command(struct st_str word)
 void shell_name_agent(struct st_buf *out, const char *text, const char *agent)
 {
     enum { AT_COMMAND, AFTER_STRATA, IN_ARGUMENTS } at = AT_COMMAND;
-    bool named = strstr(text, "--agent") != NULL || strstr(text, "STRATA_AGENT=") != NULL;
+    bool named = strstr(text, "STRATA_AGENT=") != NULL;
     while (!named && *text != '\0') {
         if (strchr(BLANKS SEPARATORS, *text) != NULL) {
             if (strchr(SEPARATORS, *text) != NULL)
@@ -62,7 +62,7 @@ void shell_name_agent(struct st_buf *out, const char *text, const char *agent)
         if (plain)
             st_buf_add_str(out, word);
         if (at == AFTER_STRATA) {
-            st_buf_add_text(out, plain ? " --agent " : "--agent ");
+            st_buf_add_text(out, plain ? " --sub-agent " : "--sub-agent ");
             st_buf_add_text(out, agent);
             st_buf_add_text(out, plain ? "" : " ");
         }

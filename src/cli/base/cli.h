@@ -142,8 +142,8 @@ struct cli {
 
 /* Valid with every command, before and after it; then NULL. */
 extern const struct cli_option *const cli_global_options[];
-extern const struct cli_option opt_agent, opt_dir, opt_state_dir, opt_json, opt_quiet, opt_no_flush,
-    opt_wait, opt_help_short, opt_help, opt_version;
+extern const struct cli_option opt_agent, opt_sub_agent, opt_dir, opt_state_dir, opt_json,
+    opt_quiet, opt_no_flush, opt_wait, opt_help_short, opt_help, opt_version;
 
 extern const struct cli_option opt_dry_run, opt_link, opt_as_of, opt_limit, opt_after, opt_fix,
     opt_key, opt_class, opt_valid_for, opt_needs_approval, opt_evidence, opt_result, opt_reason,

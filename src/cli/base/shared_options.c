@@ -3,7 +3,10 @@
 
 const struct cli_option opt_agent = {
     "--agent", 0, "NAME",
-    "the agent that reads and writes; default: $STRATA_AGENT, then the work tree's name", 0};
+    "the agent that reads and writes; default: $STRATA_AGENT, then the session's name", 0};
+/* A hook adds this to a sub-agent's commands. With some commands, --agent is about a task. */
+const struct cli_option opt_sub_agent = {"--sub-agent", 0, "NAME", "like --agent",
+                                         CLI_OPTION_HIDDEN};
 const struct cli_option opt_dir = {
     "--dir", 'C', "DIR",
     "use the workspace of DIR; default: $STRATA_DIR, then the current directory", 0};
@@ -24,8 +27,8 @@ const struct cli_option opt_help = {"--help", 0, NULL, "full help, examples firs
 const struct cli_option opt_version = {"--version", 'V', NULL, "print the version", 0};
 
 const struct cli_option *const cli_global_options[] = {
-    &opt_agent, &opt_dir,        &opt_state_dir, &opt_json,    &opt_quiet, &opt_no_flush,
-    &opt_wait,  &opt_help_short, &opt_help,      &opt_version, NULL};
+    &opt_agent,    &opt_sub_agent, &opt_dir,        &opt_state_dir, &opt_json,    &opt_quiet,
+    &opt_no_flush, &opt_wait,      &opt_help_short, &opt_help,      &opt_version, NULL};
 
 const struct cli_option opt_dry_run = {"--dry-run", 'n', NULL,
                                        "say what would be done, and do nothing", 0};

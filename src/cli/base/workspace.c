@@ -33,7 +33,8 @@ static bool is_from_hook(const char *name)
 
 int cli_find_agent(struct cli *c)
 {
-    const char *name = cli_value(c, &opt_agent), *source = "--agent";
+    const char *name = cli_value(c, cli_given(c, &opt_agent) ? &opt_agent : &opt_sub_agent);
+    const char *source = "--agent";
 
     c->named_by = CLI_NAMED_BY_OPTION;
     if (name == NULL) {

@@ -88,6 +88,8 @@ static enum st_code add_holder(void *arg, const struct st_lease *lease)
         one->incarnation = lease->token;
     else if (lease->kind == ST_LEASE_CLAIM)
         one->tasks++;
+    if (lease->kind == ST_LEASE_CLAIM && lease->since_ms > one->claimed_ms)
+        one->claimed_ms = lease->since_ms;
     /* A server renews a reservation even while its agent is idle. */
     if (lease->kind != ST_LEASE_PATH)
         heard(a, one, lease);
