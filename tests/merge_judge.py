@@ -271,7 +271,7 @@ def random_merges(strata, n):
         other, report = driver(strata, texts[0], texts[2], texts[1])
         judge.merge(texts[0], texts[2], texts[1], other, report)
         for a, b, c, wanted in ((0, 0, 1, 1), (0, 1, 0, 1), (0, 1, 1, 1)):
-            if driver(strata, texts[a], texts[b], texts[c])[0] != texts[wanted]:
+            if driver(strata, texts[a], texts[b], texts[c])[0].splitlines() != texts[wanted].splitlines():
                 judge.lose("not the only change")
         if sum(judge.losses.values()) > before:
             print("seed", seed, *[t.decode() for t in texts], result.decode(), sep="\n----\n")

@@ -31,6 +31,14 @@ static void add_utf8(struct st_buf *out, uint32_t c)
         st_buf_add_char(out, (char)(0x80 | (c >> 6 * more & 0x3f)));
 }
 
+static bool is_ascii(struct st_str s)
+{
+    for (size_t i = 0; i < s.n; i++)
+        if (s.p[i] == '\0' || (uint8_t)s.p[i] >= 0x80)
+            return false;
+    return true;
+}
+
 static bool is_utf8_text(struct st_str s)
 {
     return s.n == 0 || (memchr(s.p, '\0', s.n) == NULL && st_utf8_valid(s));
@@ -182,9 +190,9 @@ struct st_str st_text_to_utf8(struct st_str bytes, struct st_text_form *form, st
     return text;
 }
 
-struct st_str st_text_decode(struct st_str bytes, struct st_text_form *form, struct st_buf *store)
+static struct st_str end_with_lf(struct st_str text, const struct st_text_form *form,
+                                 struct st_buf *store)
 {
-    struct st_str text = st_text_to_utf8(bytes, form, store);
     if (!form->open_end && !has(text, '\r'))
         return text;
     /* The text may lie in the store. It only shrinks in this loop, so the store does not move. */
@@ -198,6 +206,36 @@ struct st_str st_text_decode(struct st_str bytes, struct st_text_form *form, str
     if (form->open_end)
         st_buf_add_char(store, '\n');
     return st_buf_str(store);
+}
+
+struct st_str st_text_decode(struct st_str bytes, struct st_text_form *form, struct st_buf *store)
+{
+    return end_with_lf(st_text_to_utf8(bytes, form, store), form, store);
+}
+
+bool st_text_decode_sides(const struct st_str bytes[3], struct st_buf stores[3],
+                          struct st_str texts[3], struct st_text_form *result)
+{
+    struct st_text_form forms[3];
+    bool unknown = false, failed = false;
+    for (int i = 0; i < 3; i++) {
+        texts[i] = st_text_to_utf8(bytes[i], &forms[i], &stores[i]);
+        unknown = unknown || forms[i].bad_line != 0;
+    }
+    for (int i = 0; i < 3; i++) {
+        /* If one side has an unknown encoding, the others only look like Windows-1252. */
+        if (unknown && forms[i].encoding == ST_WINDOWS_1252) {
+            forms[i].encoding = ST_UTF8;
+            texts[i] = bytes[i];
+        }
+        texts[i] = end_with_lf(texts[i], &forms[i], &stores[i]);
+        failed = failed || stores[i].failed;
+    }
+    *result = forms[bytes[1].n > 0 ? 1 : 2];
+    /* ASCII does not say which encoding the file is meant to have. */
+    if (forms[2].encoding == ST_WINDOWS_1252 && is_ascii(bytes[1]))
+        result->encoding = ST_WINDOWS_1252;
+    return !failed;
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */
@@ -240,11 +278,8 @@ static bool reads_back(const struct st_buf *out, size_t from, enum st_encoding e
     struct st_str bytes = {out->p + from, out->n - from};
     struct st_text_form found = {.encoding = ST_UTF8};
     struct st_buf nowhere = {.failed = true};
-    bool ascii = encoding == ST_WINDOWS_1252;
-    for (size_t i = 0; i < bytes.n && ascii; i++)
-        ascii = bytes.p[i] != '\0' && (uint8_t)bytes.p[i] < 0x80;
     (void)transcode(bytes, &found, &nowhere);
-    return ascii || found.encoding == encoding;
+    return found.encoding == encoding || is_ascii(bytes);
 }
 
 void st_text_encode(struct st_str text, const struct st_text_form *form, struct st_buf *out)

@@ -32,6 +32,10 @@ struct st_text_form {
 struct st_str st_text_decode(struct st_str bytes, struct st_text_form *form, struct st_buf *store);
 /* The same, but the line endings stay as they are. */
 struct st_str st_text_to_utf8(struct st_str bytes, struct st_text_form *form, struct st_buf *store);
+/* Decodes base, ours and theirs for a merge, and finds the form of its result. False: out of
+ * memory. */
+bool st_text_decode_sides(const struct st_str bytes[3], struct st_buf stores[3],
+                          struct st_str texts[3], struct st_text_form *result);
 
 /*
  * Appends plain text to `out` in this form. If the encoding cannot hold the text, this writes UTF-8

@@ -37,9 +37,7 @@ struct merge {
     struct st_arena arena;         /* ids with escapes, spelled in one way */
     st_jsonl_visit *visit;
     void *arg;
-    struct st_buf *out;   /* `failed` is set wherever memory runs out */
-    struct st_str end;    /* of lines that are added */
-    const char *ours_end; /* of the text */
+    struct st_buf *out; /* `failed` is set wherever memory runs out */
 };
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -193,14 +191,10 @@ static bool regroup(struct merge *m)
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-/* A line of ours keeps its own end. */
 static void put(struct merge *m, enum st_jsonl_side side, uint32_t i)
 {
-    struct st_str text = line_text(m, side, i), end = m->end;
-    if (side == ST_JSONL_OURS)
-        end = st_str_of(text.p + text.n < m->ours_end && text.p[text.n] == '\r' ? "\r\n" : "\n");
-    st_buf_add_str(m->out, text);
-    st_buf_add_str(m->out, end);
+    st_buf_add_str(m->out, line_text(m, side, i));
+    st_buf_add_char(m->out, '\n');
 }
 
 static void note_kept(struct merge *m, enum st_jsonl_side side, const struct entry *e,
@@ -262,7 +256,7 @@ static void put_both(struct merge *m, const struct entry *e)
     } else {
         note(m, ST_JSONL_MERGED, ST_JSONL_OURS, e, e->first[ST_JSONL_OURS]);
         st_jsonl_fields_merge(in, e->key, m->visit, m->arg, m->out);
-        st_buf_add_str(m->out, m->end);
+        st_buf_add_char(m->out, '\n');
     }
 }
 
@@ -334,27 +328,6 @@ static enum st_code write_all(struct merge *m)
     return ST_OK;
 }
 
-static bool ends_line(struct st_str text)
-{
-    return text.n > 0 && text.p[text.n - 1] == '\n';
-}
-
-/* Ours decides the line ending. The presence of a final newline is merged like a field. */
-static void trim_end(struct merge *m, const struct st_str in[ST_JSONL_SIDES], size_t start)
-{
-    bool base = ends_line(in[ST_JSONL_BASE]), ours = ends_line(in[ST_JSONL_OURS]),
-         theirs = ends_line(in[ST_JSONL_THEIRS]);
-    bool wanted = in[ST_JSONL_OURS].n == 0     ? theirs
-                  : in[ST_JSONL_THEIRS].n == 0 ? ours
-                  : ours == base               ? theirs
-                                               : ours;
-    if (wanted || m->out->n == start || m->out->failed)
-        return;
-    m->out->n--;
-    if (m->out->n > start && m->out->p[m->out->n - 1] == '\r')
-        m->out->n--;
-}
-
 enum st_code st_jsonl_merge(const struct st_str sides[ST_JSONL_SIDES], st_jsonl_visit *visit,
                             void *arg, struct st_buf *out, struct st_jsonl_fault *fault)
 {
@@ -365,21 +338,18 @@ enum st_code st_jsonl_merge(const struct st_str sides[ST_JSONL_SIDES], st_jsonl_
         .visit = visit,
         .arg = arg,
         .out = out,
-        .ours_end = in[ST_JSONL_OURS].p + in[ST_JSONL_OURS].n,
     };
     struct st_str base = in[ST_JSONL_BASE], ours = in[ST_JSONL_OURS], theirs = in[ST_JSONL_THEIRS];
     enum st_code code = ST_OK;
     size_t start = out->n;
-    m.end = st_str_of(st_text_is_crlf(ours.n > 0 ? ours : theirs) ? "\r\n" : "\n");
     for (enum st_jsonl_side s = ST_JSONL_BASE; code == ST_OK && s < ST_JSONL_SIDES; s++)
         code = read_side(&m, s, in[s], fault);
     if (code == ST_OK) {
         note_problems(&m);
         (void)st_buf_reserve(out, ours.n + theirs.n / 8);
         code = regroup(&m) ? write_all(&m) : ST_NO_MEMORY;
-        trim_end(&m, in, start);
     }
-    /* What only one side touched is exactly that side's: with its order, its ends of lines. */
+    /* What only one side touched is exactly that side's, in its order. */
     bool alike = st_str_equal(ours, theirs);
     if (code == ST_OK && (alike || st_str_equal(base, theirs) || st_str_equal(base, ours))) {
         out->n = start;

@@ -7,9 +7,12 @@
  * marker between them would be read as text by agents, and break a managed block), and every other
  * text gets Git's markers.
  *
+ * All merges work on plain text (core/text_form.h), and the result gets the form of our side.
+ *
  * The result is written beside OURS and renamed: if the process is killed, OURS is unchanged.
  */
 #include "cli/files/merge_conflicts.h"
+#include "core/text_form.h"
 #include "markdown/line_merge.h"
 #include "store/system/file_replace.h"
 #include "store/system/process.h"
@@ -30,9 +33,11 @@ struct driver {
     const char *files[ST_JSONL_SIDES]; /* base, ours, theirs; what is read */
     const char *path;                  /* in the work tree; for people */
     uint64_t marker_size;
-    struct st_buf text[ST_JSONL_SIDES], out;
-    struct st_draft draft;   /* of OURS */
-    json_t *merged, *listed; /* with --json */
+    struct st_buf bytes[ST_JSONL_SIDES], decoded[ST_JSONL_SIDES];
+    struct st_str text[ST_JSONL_SIDES]; /* plain; points into one of the two */
+    struct st_text_form form;           /* of the result */
+    struct st_buf out;                  /* the result, plain */
+    json_t *merged, *listed;            /* with --json */
     size_t merged_count, listed_count;
     struct merge_conflicts conflicts; /* where Git says which file it is */
     size_t pending_count;             /* of these: kept for `strata pending` */
@@ -201,7 +206,7 @@ static int read_all(struct driver *d)
         struct st_fault fault;
         if (!st_real_path(d->files[s], path))
             return system_error(d->c, "open", d->files[s]);
-        enum st_code code = st_file_get(path, ST_JSONL_SIZE_MAX, &d->text[s], NULL, &fault);
+        enum st_code code = st_file_get(path, ST_JSONL_SIZE_MAX, &d->bytes[s], NULL, &fault);
         if (code == ST_INVALID || code == ST_LIMIT) {
             (void)cli_error(d->c, STRATA_LIMIT, NULL,
                             "%s is not a file, or over the limit of %u bytes", d->files[s],
@@ -215,49 +220,61 @@ static int read_all(struct driver *d)
     return 0;
 }
 
+static int decode_all(struct driver *d)
+{
+    struct st_str bytes[ST_JSONL_SIDES];
+    for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++)
+        bytes[s] = d->bytes[s].n > 0 ? st_buf_str(&d->bytes[s]) : ST_STR("");
+    return st_text_decode_sides(bytes, d->decoded, d->text, &d->form) ? 0 : out_of_memory(d->c);
+}
+
 /* A new file beside OURS with this text and the mode of OURS. */
-static int write_beside(struct driver *d, struct st_str text)
+static int write_beside(struct driver *d, struct st_draft *draft, struct st_str text)
 {
     const char *ours = d->files[ST_JSONL_OURS];
-    return st_draft_write(&d->draft, ours, text, false) ? 0
-                                                        : system_error(d->c, "write beside", ours);
+    return st_draft_write(draft, ours, text, false) ? 0 : system_error(d->c, "write beside", ours);
 }
 
-/* Puts the draft in the place of OURS, and reports. */
-static int replace(struct driver *d, const char *format, bool merged)
+/* Puts the bytes in the place of OURS, and reports. */
+static int replace(struct driver *d, struct st_str bytes, const char *format, bool merged)
 {
-    return st_draft_commit(&d->draft) ? finish(d, format, merged)
-                                      : system_error(d->c, "replace", d->draft.path);
+    struct st_draft draft;
+    if (write_beside(d, &draft, bytes) != 0)
+        return 1;
+    return st_draft_commit(&draft) ? finish(d, format, merged)
+                                   : system_error(d->c, "replace", draft.path);
 }
 
-/* Ends a merge whose result is d->out, unless memory ran out. */
-static int write_out(struct driver *d, const char *format, bool complete)
+/* The same for d->out. If no line changed, neither does a byte, even where line endings are mixed. */
+static int write_out(struct driver *d, const char *format, bool merged)
 {
-    int status = complete ? write_beside(d, st_buf_str(&d->out)) : out_of_memory(d->c);
-    return status != 0 ? status : replace(d, format, true);
+    struct st_buf *bytes = &d->bytes[ST_JSONL_OURS];
+    if (!st_str_equal(st_buf_str(&d->out), d->text[ST_JSONL_OURS])) {
+        st_buf_reset(bytes);
+        st_text_encode(st_buf_str(&d->out), &d->form, bytes);
+    }
+    return d->out.failed || bytes->failed ? out_of_memory(d->c)
+                                          : replace(d, st_buf_str(bytes), format, merged);
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */
 
 static int merge_jsonl(struct driver *d)
 {
-    struct st_str in[ST_JSONL_SIDES];
     struct st_jsonl_fault fault;
-    for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++)
-        in[s] = st_buf_str(&d->text[s]);
-    enum st_code code = st_jsonl_merge(in, visit_note, d, &d->out, &fault);
+    enum st_code code = st_jsonl_merge(d->text, visit_note, d, &d->out, &fault);
     if (code == ST_LIMIT) {
         (void)cli_error(d->c, STRATA_LIMIT, "the file is as it was",
                         "line %zu of %s is over the limit of %u bytes", fault.line,
                         side_names[fault.side], ST_JSONL_LINE_MAX);
         return 1;
     }
-    return write_out(d, "jsonl", code == ST_OK);
+    return code == ST_OK ? write_out(d, "jsonl", true) : out_of_memory(d->c);
 }
 
-/* `git merge-file` on the draft. Its exit status: conflicts, 0 for none, over 127 for an
+/* `git merge-file` into our draft. Its exit status: conflicts, 0 for none, over 127 for an
  * error; -1: there is no git. */
-static int run_merge_file(const struct driver *d)
+static int run_merge_file(const struct driver *d, const struct st_draft drafts[ST_JSONL_SIDES])
 {
     const char *marker = cli_format(d->c, "--marker-size=%" PRIu64, d->marker_size);
     const char *argv[] = {"git",
@@ -271,9 +288,9 @@ static int run_merge_file(const struct driver *d)
                           "-L",
                           "theirs",
                           "--",
-                          d->draft.beside,
-                          d->files[ST_JSONL_BASE],
-                          d->files[ST_JSONL_THEIRS],
+                          drafts[ST_JSONL_OURS].beside,
+                          drafts[ST_JSONL_BASE].beside,
+                          drafts[ST_JSONL_THEIRS].beside,
                           NULL};
     return st_process_run(&(struct st_process){.argv = argv});
 }
@@ -291,10 +308,10 @@ static bool keeps_both(const struct driver *d)
 
 static int merge_both(struct driver *d)
 {
-    enum st_code code = st_lines_merge_each(
-        st_buf_str(&d->text[ST_JSONL_BASE]), st_buf_str(&d->text[ST_JSONL_OURS]),
-        st_buf_str(&d->text[ST_JSONL_THEIRS]), ST_KEEP_BOTH, &d->out, visit_overlap, d);
-    return write_out(d, "text", code == ST_OK);
+    enum st_code code =
+        st_lines_merge_each(d->text[ST_JSONL_BASE], d->text[ST_JSONL_OURS],
+                            d->text[ST_JSONL_THEIRS], ST_KEEP_BOTH, &d->out, visit_overlap, d);
+    return code == ST_OK ? write_out(d, "text", true) : out_of_memory(d->c);
 }
 
 static void visit_view_overlap(void *arg, size_t line, const char *base, size_t base_size,
@@ -313,6 +330,18 @@ static bool has_view(const struct driver *d)
     return false;
 }
 
+static int merge_view(struct driver *d, strata *s)
+{
+    const char *texts[] = {d->text[0].p, d->text[1].p, d->text[2].p};
+    size_t sizes[] = {d->text[0].n, d->text[1].n, d->text[2].n}, size;
+    char *merged = NULL;
+    int code = strata_view_merge(s, texts, sizes, visit_view_overlap, d, &merged, &size);
+    if (code == STRATA_OK)
+        st_buf_add(&d->out, merged, size);
+    free(merged);
+    return code;
+}
+
 /* Merges a tracked file or a view with the help of the state, and sets *status. Returns false for
  * any other file. Leaves the work tree alone, because Git is changing it. */
 static bool merge_by_state(struct driver *d, int *status)
@@ -321,46 +350,65 @@ static bool merge_by_state(struct driver *d, int *status)
     strata_error ignored;
     strata *s = NULL;
     const char *texts[ST_JSONL_SIDES];
-    size_t sizes[ST_JSONL_SIDES], size;
+    size_t sizes[ST_JSONL_SIDES], size = 0;
     char *merged = NULL;
     for (enum st_jsonl_side i = ST_JSONL_BASE; i < ST_JSONL_SIDES; i++) {
-        texts[i] = d->text[i].n > 0 ? d->text[i].p : "";
-        sizes[i] = d->text[i].n;
+        texts[i] = d->bytes[i].n > 0 ? d->bytes[i].p : "";
+        sizes[i] = d->bytes[i].n;
     }
     if (strata_open(d->c->dir, &options, &s, &ignored) != STRATA_OK)
         s = NULL;
     int code = STRATA_NOT_FOUND;
     if (s != NULL && d->c->arg_count > 4)
         code = strata_file_merge(s, d->path, texts, sizes, &merged, &size);
-    if (code != STRATA_OK && has_view(d))
-        code = strata_view_merge(s, texts, sizes, visit_view_overlap, d, &merged, &size);
+    bool tracked = code == STRATA_OK; /* such a file has the form that all copies share */
+    if (!tracked && has_view(d))
+        code = merge_view(d, s);
     for (const char *notice; s != NULL && (notice = strata_next_notice(s)) != NULL;)
         cli_note(d->c, "%s", notice);
     strata_close(s);
-    if (code == STRATA_OK)
-        st_buf_add(&d->out, merged, size);
+    if (tracked)
+        *status = replace(d, (struct st_str){merged, size}, "text", true);
+    else if (code == STRATA_OK)
+        *status = write_out(d, "text", true);
+    else if (code == STRATA_NO_MEMORY)
+        *status = out_of_memory(d->c);
     free(merged);
-    if (code != STRATA_OK && code != STRATA_NO_MEMORY)
-        return false;
-    *status = write_out(d, "text", code == STRATA_OK && !d->out.failed);
-    return true;
+    return code == STRATA_OK || code == STRATA_NO_MEMORY;
+}
+
+/* Sets d->out, and *conflicts as run_merge_file() does. */
+static int merge_by_git(struct driver *d, int *conflicts)
+{
+    struct st_draft drafts[ST_JSONL_SIDES];
+    struct st_fault fault;
+    int status = 0, made = 0;
+    while (made < ST_JSONL_SIDES && (status = write_beside(d, &drafts[made], d->text[made])) == 0)
+        made++;
+    if (status == 0) {
+        const char *result = drafts[ST_JSONL_OURS].beside;
+        *conflicts = run_merge_file(d, drafts);
+        if (st_file_get(result, ST_JSONL_SIZE_MAX, &d->out, NULL, &fault) != ST_OK)
+            status = system_error(d->c, "read", result);
+    }
+    while (made-- > 0)
+        st_draft_discard(&drafts[made]);
+    return status;
 }
 
 static int merge_text(struct driver *d)
 {
-    int status;
+    int status = 0, conflicts = 0;
     if (merge_by_state(d, &status))
         return status;
-    status = write_beside(d, st_buf_str(&d->text[ST_JSONL_OURS]));
+    status = merge_by_git(d, &conflicts);
     if (status != 0)
         return status;
-    int conflicts = run_merge_file(d);
     if (conflicts > 0 && conflicts <= 127 && keeps_both(d)) {
-        st_draft_discard(&d->draft);
+        st_buf_reset(&d->out);
         return merge_both(d);
     }
     if (conflicts < 0 || conflicts > 127) {
-        st_draft_discard(&d->draft);
         (void)cli_error(d->c, STRATA_INVALID, "the file is as it was",
                         conflicts < 0 ? "%s: git cannot be run"
                                       : "%s cannot be merged by lines; is it a text?",
@@ -368,7 +416,7 @@ static int merge_text(struct driver *d)
         return 1;
     }
     d->listed_count = (size_t)conflicts;
-    return replace(d, "text", conflicts == 0);
+    return write_out(d, "text", conflicts == 0);
 }
 
 static bool is_jsonl(const struct driver *d)
@@ -378,8 +426,7 @@ static bool is_jsonl(const struct driver *d)
     const char *name = strrchr(d->path, '/');
     if (strrchr(name != NULL ? name : d->path, '.') != NULL && d->path != d->files[ST_JSONL_OURS])
         return false;
-    return st_jsonl_guess(st_buf_str(&d->text[ST_JSONL_OURS])) &&
-           st_jsonl_guess(st_buf_str(&d->text[ST_JSONL_THEIRS]));
+    return st_jsonl_guess(d->text[ST_JSONL_OURS]) && st_jsonl_guess(d->text[ST_JSONL_THEIRS]);
 }
 
 static int cmd_merge_driver(struct cli *c)
@@ -399,13 +446,17 @@ static int cmd_merge_driver(struct cli *c)
         return c->status;
     st_buf_init(&d.out, st_alloc_libc());
     for (int s = 0; s < ST_JSONL_SIDES; s++)
-        st_buf_init(&d.text[s], st_alloc_libc());
+        d.bytes[s] = d.decoded[s] = d.out;
     int status = read_all(&d);
+    if (status == 0)
+        status = decode_all(&d);
     if (status == 0)
         status = is_jsonl(&d) ? merge_jsonl(&d) : merge_text(&d);
     st_buf_release(&d.out);
-    for (int s = 0; s < ST_JSONL_SIDES; s++)
-        st_buf_release(&d.text[s]);
+    for (int s = 0; s < ST_JSONL_SIDES; s++) {
+        st_buf_release(&d.bytes[s]);
+        st_buf_release(&d.decoded[s]);
+    }
     return status;
 }
 
@@ -418,7 +469,8 @@ const struct cli_command cli_merge_driver_commands[] = {
      "deleted record stays deleted, unless the other side changed it.\n\n"
      "If both sides changed the same lines of Markdown, the driver keeps both versions, ours "
      "first. Other text gets Git's conflict markers. If the state has seen both sides of a view, "
-     "the driver renders the view from the state. Otherwise it merges the view by lines.\n\n"
+     "the driver renders the view from the state. Otherwise it merges the view by lines. "
+     "The result keeps the encoding and the line endings of OURS.\n\n"
      "Standard error lists what a person should review; with --json it lists everything that was "
      "merged. If Git calls the driver in a workspace, conflicts also appear in `strata pending`. "
      "The exit status is 0 if nothing is lost, and 1 if the merge failed.",
