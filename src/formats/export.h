@@ -27,12 +27,4 @@ int export_beads(strata *s, FILE *out, struct export_counts *counts);
 /* Writes and counts one line of JSON. Takes the object; NULL means that memory ran out. */
 int export_line(FILE *out, struct export_counts *counts, struct json_t *o);
 
-/* The keys of all tasks, in JSON objects: a map, and a set. */
-struct task_names {
-    json_t *key_of_id, *keys;
-};
-
-/* A task as beads has it; NULL: out of memory. */
-json_t *task_beads_object(const strata_task *t, const struct task_names *names);
-
 #endif

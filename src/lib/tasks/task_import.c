@@ -20,6 +20,7 @@ struct imported {
     const strata_task_item *item;
     char entity[ST_NUMBERED_SIZE + 1]; /* "" until a new task has its number */
     bool known;                        /* the workspace has it already */
+    bool has_open_part;
     /* For the search for cycles. */
     bool on_path;
     size_t links_seen;
@@ -53,6 +54,14 @@ static struct imported **slot_of(const struct task_import *m, const char *key)
 static struct imported *dependency(const struct task_import *m, const struct strata_task_link *link)
 {
     return strcmp(link->kind, "depends") == 0 ? *slot_of(m, link->key) : NULL;
+}
+
+static bool is_group(const strata_task_item *t)
+{
+    for (size_t i = 0; i < t->link_count; i++)
+        if (strcmp(t->links[i].kind, STRATA_LINK_GROUP) == 0)
+            return true;
+    return false;
 }
 
 /* --- checking --------------------------------------------------------------------------------- */
@@ -133,6 +142,11 @@ static int place_all(struct task_import *m, const strata_task_item *items)
         m->tasks[i].item = &items[i];
         *slot = &m->tasks[i];
     }
+    for (size_t i = 0; i < m->count; i++) {
+        struct imported *parent = items[i].parent != NULL ? *slot_of(m, items[i].parent) : NULL;
+        if (parent != NULL && !st_task_finished(st_task_state_of(st_str_of(items[i].state))))
+            parent->has_open_part = true;
+    }
     return STRATA_OK;
 }
 
@@ -199,6 +213,8 @@ static void add_fields(struct task_import *m, size_t i)
     add_text(m, i, "not_before", st_str_of(t->not_before));
     add_text(m, i, "data", (struct st_str){t->data, t->data_size});
     add_text(m, i, "beads", (struct st_str){t->imported, t->imported_size});
+    if (is_group(t))
+        add_text(m, i, "group", ST_STR("yes"));
     if (t->parent != NULL)
         add_link(m, i, ST_OP_SET, "parent", t->parent);
 }
@@ -211,25 +227,47 @@ static bool is_listed(const strata_task *t, const char *entity)
     return false;
 }
 
+static bool state_differs(const struct imported *task, const strata_task *is, bool is_open)
+{
+    const char *state = task->item->state;
+    if (st_task_state_of(st_str_of(state)) != ST_TASK_OPEN)
+        return is_open || strcmp(state, is->state) != 0;
+    /* A group without open parts would only end again. */
+    return !is_open && !(is->group && is->finished && !task->has_open_part);
+}
+
+static void change_time(struct task_import *m, size_t i, const strata_task *is)
+{
+    struct st_str text = st_str_of(m->tasks[i].item->not_before);
+    uint64_t ms = 0;
+    if (text.p != NULL && (text.n == 0 || st_time_parse(text, &ms)) && ms != is->not_before_ms)
+        m->ops[m->op_count++] = st_task_op(text.n > 0 ? ST_OP_SET : ST_OP_UNSET, m->tasks[i].entity,
+                                           "not_before", text);
+}
+
 /* Adds only the fields that differ, and the dependencies that the task lacks. */
 static int add_changes(struct task_import *m, size_t i)
 {
     const strata_task_item *t = m->tasks[i].item;
     strata_task is;
+    struct st_task summary;
     size_t before = m->op_count;
     const char *state = t->state != NULL ? t->state : "open";
     const char *priority = priority_text(t->priority);
     st_arena_reset(&m->s->arena);
     enum st_code code = st_task_fill(m->s, st_str_of(m->tasks[i].entity), &is);
+    if (code == ST_OK)
+        code = st_task_summary(m->s, m->tasks[i].entity, &summary);
     if (code != ST_OK)
         return st_lib_index_fault(m->s, code);
-    bool open = !is.finished && (is.waits > 0 || strcmp(is.state, "ready") == 0 ||
-                                 strcmp(is.state, "deferred") == 0 || is.token != 0);
+    change_time(m, i, &is);
+    if (is_group(t) && !is.group)
+        add_text(m, i, "group", ST_STR("yes"));
     if (strcmp(is.title, t->title) != 0)
         add_text(m, i, "title", st_str_of(t->title));
     if (priority != NULL && is.priority != t->priority)
         add_text(m, i, "priority", st_str_of(priority));
-    if (open ? strcmp(state, "open") != 0 : strcmp(state, is.state) != 0)
+    if (state_differs(&m->tasks[i], &is, summary.state == ST_TASK_OPEN))
         add_text(m, i, "state", st_str_of(state));
     if (!st_str_equal(st_lib_text(t->data, t->data_size), st_lib_text(is.data, is.data_size)))
         add_text(m, i, "data", (struct st_str){t->data, t->data_size});
@@ -261,7 +299,8 @@ static int write_item(struct task_import *m, size_t i)
     m->out->added++;
     /* Links come first: if they fill several records, the task must not be ready in between. */
     for (size_t k = 0; k < t->link_count && code == STRATA_OK; k++) {
-        add_link(m, i, ST_OP_ADD, t->links[k].kind, t->links[k].key);
+        if (strcmp(t->links[k].kind, STRATA_LINK_GROUP) != 0)
+            add_link(m, i, ST_OP_ADD, t->links[k].kind, t->links[k].key);
         if (m->op_count >= RECORD_OPS)
             code = record_write(m, 0, &r);
     }
