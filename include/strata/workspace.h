@@ -54,6 +54,47 @@ int strata_check(strata *s);
  */
 int strata_repair(const char *dir, const strata_options *options, strata_error *error);
 
+typedef struct strata_line_repair {
+    size_t size;
+    bool fix;                    /* false: only report */
+    const char *replaced, *with; /* a search and replace that changed the logs; NULL: unknown */
+    const char *from;            /* a backup or another copy; NULL: none */
+    bool give_up_ledger;         /* if it cannot be restored, move it to quarantine */
+    int (*visit)(void *arg, const strata_finding *f); /* may be NULL */
+    void *arg;
+} strata_line_repair;
+
+/*
+ * Finds log lines that another program changed or removed, even if the workspace does not open.
+ * With fix, restores them from the index, from Git and from the given sources. If none has the
+ * original, a line counts as it reads now, and its text goes to quarantine; but never a line of the
+ * ledger. Open handles may have to be opened again. STRATA_DAMAGED: damage remains.
+ */
+int strata_repair_lines(const char *dir, const strata_options *options,
+                        const strata_line_repair *how, strata_error *error);
+
+/* Bytes that were set aside from a log. Strings are lent. */
+typedef struct strata_quarantined {
+    const char *name, *path;
+    const char *kind; /* "changed" lines, the "cut" end of a log, or a whole "ledger" */
+    uint64_t size, time_ms;
+} strata_quarantined;
+
+typedef struct strata_quarantine_restored {
+    uint64_t written, outdated; /* operations on facts; outdated: the attribute has a later write */
+    uint64_t others;            /* other operations, and unreadable lines */
+} strata_quarantine_restored;
+
+int strata_quarantine_each(strata *s, int (*visit)(void *arg, const strata_quarantined *q),
+                           void *arg);
+/* Lends its bytes. */
+int strata_quarantine_read(strata *s, const char *name, const char **text, size_t *size);
+/* Writes its facts again, as new records. If it has nothing else, dismisses it. */
+int strata_quarantine_restore(strata *s, const char *name, bool dry_run,
+                              strata_quarantine_restored *out);
+/* Takes it off the list, and keeps its bytes. */
+int strata_quarantine_dismiss(strata *s, const char *name);
+
 typedef struct strata_merge_result {
     uint64_t records; /* new here */
     uint64_t writers; /* epochs they came from */

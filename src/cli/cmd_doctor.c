@@ -2,9 +2,17 @@
 #include "cli/base/cli.h"
 #include "cli/files/git_records_setup.h"
 
+static const struct cli_option opt_replaced = {
+    "--replaced", 0, "OLD", "with --fix: a search and replace changed OLD in the logs", 0};
+static const struct cli_option opt_with = {"--with", 0, "NEW", "what it replaced OLD with", 0};
+static const struct cli_option opt_from_copy = {
+    "--from", 0, "DIR", "with --fix: restore changed lines from this backup or copy", 0};
+static const struct cli_option opt_give_up_ledger = {
+    "--give-up-ledger", 0, NULL, "with --fix: move a ledger that stays damaged to quarantine", 0};
+
 struct examination {
     struct cli *c;
-    unsigned bad;
+    unsigned bad, quarantined;
 };
 
 static int visit_finding(void *arg, const strata_finding *f)
@@ -33,34 +41,88 @@ static void visit_missing(void *arg, const char *what)
     (void)visit_finding(arg, &f);
 }
 
-/* If damage blocks writes to the log, it must be repaired before the checks. Opening the log or
- * flushing it reveals such damage. */
-static int repair_if_damaged(struct cli *c)
+/* What a repair leaves, the checks after it report. */
+static int visit_repair(void *arg, const strata_finding *f)
+{
+    return f->fixed ? visit_finding(arg, f) : 0;
+}
+
+static int count_quarantined(void *arg, const strata_quarantined *q)
+{
+    (void)q;
+    ((struct examination *)arg)->quarantined++;
+    return 0;
+}
+
+/* Whether damage blocks writes. Opening also ends what a crash has left unfinished. */
+static int check_writable(struct cli *c, strata_error *error)
 {
     strata_options options = cli_open_options(c);
-    strata_error error = {0};
     strata *s = NULL;
-    int code = strata_open(c->dir, &options, &s, &error);
-    if (code == STRATA_OK && !strata_is_read_only(s)) {
+    int code = strata_open(c->dir, &options, &s, error);
+    if (code == STRATA_OK) {
         code = strata_check(s);
-        error = *strata_last_error(s);
+        *error = *strata_last_error(s);
+        if (code != STRATA_DAMAGED && strata_is_read_only(s))
+            code = STRATA_OK;
     }
     strata_close(s);
-    if (code != STRATA_DAMAGED)
-        return code == STRATA_OK ? 0 : cli_fail_with(c, code, &error);
-    code = strata_repair(c->dir, &options, &error);
-    if (code != STRATA_OK)
-        return cli_fail_with(c, code, &error);
-    cli_note(c, "the damaged end of the log was moved to quarantine; later records come back with "
-                "`strata merge-state` from a copy that has them");
-    return 0;
+    return code;
+}
+
+/* Repairs the logs line by line. Only if writes still fail after that, cuts the log at the damage. */
+static int repair(struct examination *x)
+{
+    struct cli *c = x->c;
+    strata_options options = cli_open_options(c);
+    strata_error error = {0};
+    strata_line_repair how = {.size = sizeof how,
+                              .fix = true,
+                              .replaced = cli_value(c, &opt_replaced),
+                              .with = cli_value(c, &opt_with),
+                              .from = cli_value(c, &opt_from_copy),
+                              .give_up_ledger = cli_given(c, &opt_give_up_ledger),
+                              .visit = visit_repair,
+                              .arg = x};
+    int code = check_writable(c, &error);
+    if (code == STRATA_OK || code == STRATA_DAMAGED || code == STRATA_IO)
+        code = strata_repair_lines(c->dir, &options, &how, &error);
+    if (code == STRATA_OK || code == STRATA_DAMAGED)
+        code = check_writable(c, &error);
+    if (code == STRATA_DAMAGED && (code = strata_repair(c->dir, &options, &error)) == STRATA_OK)
+        cli_note(c, "the damaged end of the log was moved to quarantine; later records come back "
+                    "with `strata merge-state` from a copy that has them");
+    return code == STRATA_OK ? 0 : cli_fail_with(c, code, &error);
+}
+
+static int conclude(struct examination *x, int code)
+{
+    struct cli *c = x->c;
+    int printed = 0;
+    if (c->json)
+        printed = cli_pack(c, "{s:b,s:O,s:i}", "healthy", code == STRATA_OK, "findings", c->list,
+                           "quarantined", (int)x->quarantined);
+    else if (code != STRATA_OK)
+        (void)printf("%u %s to be repaired%s\n", x->bad, x->bad == 1 ? "thing has" : "things have",
+                     cli_given(c, &opt_fix) ? " by a person" : "; try: strata doctor --fix");
+    else if (x->quarantined > 0)
+        (void)puts("the workspace works, but text is in quarantine: read it, then run `strata "
+                   "quarantine restore` or `strata quarantine dismiss`");
+    else
+        (void)puts("the workspace is in order");
+    return printed != 0 ? printed : strata_code_exit(code);
 }
 
 static int cmd_doctor(struct cli *c)
 {
     bool fix = cli_given(c, &opt_fix);
     struct examination x = {.c = c};
-    int status = fix ? repair_if_damaged(c) : 0;
+    if (cli_given(c, &opt_replaced) != cli_given(c, &opt_with))
+        return cli_usage(c, "give both --replaced OLD and --with NEW");
+    if (!fix && (cli_given(c, &opt_replaced) || cli_given(c, &opt_from_copy) ||
+                 cli_given(c, &opt_give_up_ledger)))
+        return cli_usage(c, "--replaced, --from and --give-up-ledger need --fix");
+    int status = fix ? repair(&x) : 0;
     if (status == 0)
         status = cli_open(c);
     if (status != 0)
@@ -69,26 +131,25 @@ static int cmd_doctor(struct cli *c)
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(c, code);
     git_records_check(c, visit_missing, &x);
-    status = strata_code_exit(code);
-    if (c->json) {
-        int printed = cli_pack(c, "{s:b,s:O}", "healthy", code == STRATA_OK, "findings", c->list);
-        return printed != 0 ? printed : status;
-    }
-    if (code == STRATA_OK)
-        (void)puts("the workspace is in order");
-    else
-        (void)printf("%u %s to be repaired%s\n", x.bad, x.bad == 1 ? "thing has" : "things have",
-                     fix ? " by a person" : "; try: strata doctor --fix");
-    return status;
+    (void)strata_quarantine_each(c->s, count_quarantined, &x);
+    return conclude(&x, code);
 }
 
 /* clang-format off */
 const struct cli_command cli_doctor_commands[] = {
-    {"doctor", "", 0, 0, {&opt_fix},
+    {"doctor", "", 0, 0, {&opt_fix, &opt_replaced, &opt_with, &opt_from_copy, &opt_give_up_ledger},
      "check the workspace, and repair it with --fix",
      "Reads all logs and compares them with the index. If something needs repair, the exit status "
-     "is 1. --fix moves damaged parts aside, and never deletes them.",
-     {{"strata doctor", "check"}, {"strata doctor --fix", "check and repair"}},
+     "is 1. --fix moves damaged parts aside, and never deletes them.\n\n"
+     "If another program changed lines of the logs, --fix restores them from the index, from Git, "
+     "or with the help of --replaced or --from. A checksum proves each restored line. If no "
+     "original is found, the line counts as it reads now; a later --fix can still restore it.\n\n"
+     "A changed line of the ledger never counts. If it cannot be restored, a person gives the "
+     "ledger up, and then runs `strata coordinator move --force`. After that, every once-only key "
+     "is in doubt.",
+     {{"strata doctor", "check"}, {"strata doctor --fix", "check and repair"},
+      {"strata doctor --fix --replaced east --with west", "after sed s/east/west/ on all files"},
+      {"strata doctor --fix --from ../backup", "restore lines from another copy"}},
      cmd_doctor, 0},
     {0},
 };

@@ -17,6 +17,9 @@
  *        it (it has no hash function of its own): st_record_encode() leaves the line ready for
  *        st_record_seal(), st_record_decode() says where the checksummed bytes end.
  *
+ * A *stand-in* takes the place of a record that another program changed. Its line begins with
+ * {"for":"<16 hex>", the checksum of that record, which the next record names as "p".
+ *
  * Operations (keys in this order; [..] optional):
  *   {"op":"set","e":E,"a":A,"v":TEXT|"l":ENTITY[,"at":["<dot>",..]][,"read":"<dot>"]}
  *   {"op":"unset","e":E,"a":A[,"at":["<dot>",..]][,"read":"<dot>"]}
@@ -106,7 +109,8 @@ struct st_record {
     uint64_t incarnation; /* 0: none */
     struct st_op *ops;
     size_t op_count;
-    uint64_t checksum; /* as found in the line; set by decode and seal */
+    uint64_t checksum;   /* as found in the line; set by decode and seal */
+    uint64_t stands_for; /* of a stand-in; else 0 */
 };
 
 /*

@@ -240,6 +240,13 @@ bool st_record_decode_seal(struct st_str line, uint64_t *checksum)
            st_take_text(&line, "\"}\n");
 }
 
+static bool take_opening(struct st_str *s, uint64_t *stands_for)
+{
+    if (!st_take_text(s, "{\"for\":\""))
+        return st_take_text(s, "{");
+    return take_hex64(s, stands_for) && *stands_for != 0 && st_take_text(s, "\",");
+}
+
 /* Takes the fixed fields off both ends of a line. */
 static enum st_code take_head(struct st_str *s, struct st_record *out)
 {
@@ -249,12 +256,13 @@ static enum st_code take_head(struct st_str *s, struct st_record *out)
     if (!st_record_decode_seal(*s, &out->checksum))
         return s->n > ST_LINE_SIZE_MAX ? ST_LIMIT : ST_DAMAGED;
     s->n -= ST_SEAL_SIZE;
-    if (!st_take_text(s, "{\"r\":\"") || !take_hex64(s, &out->dot.writer.replica) ||
-        !st_take_text(s, "\",\"e\":\"") || !take_hex64(s, &out->dot.writer.epoch) ||
-        !st_take_text(s, "\",\"c\":") || !take_counter(s, &out->dot.counter) ||
-        !st_take_text(s, ",\"p\":\"") || !take_hex64(s, &out->previous) ||
-        !st_take_text(s, "\",\"t\":[") || !st_take_decimal(s, ST_U53_MAX, &out->time.ms) ||
-        !st_take_text(s, ",") || !st_take_decimal(s, UINT32_MAX, &logical) || !st_take_text(s, "]"))
+    if (!take_opening(s, &out->stands_for) || !st_take_text(s, "\"r\":\"") ||
+        !take_hex64(s, &out->dot.writer.replica) || !st_take_text(s, "\",\"e\":\"") ||
+        !take_hex64(s, &out->dot.writer.epoch) || !st_take_text(s, "\",\"c\":") ||
+        !take_counter(s, &out->dot.counter) || !st_take_text(s, ",\"p\":\"") ||
+        !take_hex64(s, &out->previous) || !st_take_text(s, "\",\"t\":[") ||
+        !st_take_decimal(s, ST_U53_MAX, &out->time.ms) || !st_take_text(s, ",") ||
+        !st_take_decimal(s, UINT32_MAX, &logical) || !st_take_text(s, "]"))
         return ST_DAMAGED;
     out->time.logical = (uint32_t)logical;
     if (st_take_text(s, ",\"n\":") &&

@@ -162,7 +162,13 @@ static void add_op(struct st_buf *out, const struct st_op *op)
 /* The fields before the agent. They depend on the position of the record. */
 static void add_head(struct st_buf *out, const struct st_record *r)
 {
-    st_buf_add_text(out, "{\"r\":\"");
+    st_buf_add_char(out, '{');
+    if (r->stands_for != 0) {
+        st_buf_add_text(out, "\"for\":\"");
+        st_buf_add_hex64(out, r->stands_for);
+        st_buf_add_text(out, "\",");
+    }
+    st_buf_add_text(out, "\"r\":\"");
     st_buf_add_hex64(out, r->dot.writer.replica);
     st_buf_add_text(out, "\",\"e\":\"");
     st_buf_add_hex64(out, r->dot.writer.epoch);

@@ -18,6 +18,15 @@ struct doctor {
     bool bad; /* something of severity 2 remains */
 };
 
+static int pass_on(void *arg, const strata_finding *f)
+{
+    struct doctor *d = arg;
+    d->bad |= f->severity == 2 && !f->fixed;
+    if (d->result == 0)
+        d->result = d->visit(d->arg, f);
+    return 0;
+}
+
 __attribute__((format(printf, 5, 6))) static void
 report(struct doctor *d, int severity, const char *path, bool fixed, const char *format, ...)
 {
@@ -26,11 +35,7 @@ report(struct doctor *d, int severity, const char *path, bool fixed, const char 
     va_start(args, format);
     vsnprintf(text, sizeof text, format, args);
     va_end(args);
-    if (severity == 2 && !fixed)
-        d->bad = true;
-    strata_finding f = {severity, text, path, fixed};
-    if (d->result == 0)
-        d->result = d->visit(d->arg, &f);
+    pass_on(d, &(strata_finding){severity, text, path, fixed});
 }
 
 static void check_writer(struct doctor *d, const struct st_state *state, struct st_writer w)
@@ -126,13 +131,24 @@ static void check_index(struct doctor *d)
                fixed ? "; it was rebuilt" : "");
 }
 
-static void check_quarantine(struct doctor *d)
+static int report_quarantined(void *arg, const strata_quarantined *q)
 {
-    struct st_pathname path = st_path_in(d->s->log.dir, "quarantine");
-    size_t count = st_tree_measure(path.text, 0).count;
-    if (count > 0)
-        report(d, 1, path.text, false,
-               "%zu torn tails are in quarantine; they were never acknowledged", count);
+    report(arg, 1, "", false, "%" PRIu64 " bytes are in quarantine: `strata quarantine show %s`",
+           q->size, q->name);
+    return 0;
+}
+
+/* Returns false if lines are damaged. The other checks of the logs would only repeat that. */
+static bool check_lines(struct doctor *d)
+{
+    strata_options options = {.size = sizeof options, .state_dir = d->s->log.dir};
+    strata_line_repair how = {.size = sizeof how, .visit = pass_on, .arg = d};
+    int code = strata_repair_lines(d->s->dir, &options, &how, &d->s->error);
+    if (code == ST_VERSION)
+        d->result = code;
+    else if (code != STRATA_OK && !d->bad)
+        report(d, 2, d->s->log.dir, false, "%s", d->s->error.message);
+    return code == STRATA_OK;
 }
 
 static void check_clocks(struct doctor *d)
@@ -188,11 +204,14 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
     struct doctor d = {.s = s, .fix = fix && !s->log.read_only, .visit = visit, .arg = arg};
     check_mount(&d);
     check_group(&d, fix); /* also where another user's files make the state read-only */
-    check_logs(&d);
+    bool whole = check_lines(&d);
+    if (whole)
+        check_logs(&d);
     if (d.result == ST_VERSION) /* this version cannot judge the rest */
         return d.result;
-    check_index(&d);
-    check_quarantine(&d);
+    if (whole)
+        check_index(&d);
+    (void)strata_quarantine_each(s, report_quarantined, &d);
     check_clocks(&d);
     check_ledger(&d);
     if (d.result < 0)

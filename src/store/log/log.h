@@ -141,6 +141,7 @@ struct st_log {
     bool read_only;
     bool epochs_used_up; /* read-only because no further epoch can begin */
     bool full;           /* read-only because the disk had no room when it was opened */
+    bool damaged;        /* read-only because a new epoch cannot begin before a repair */
     struct st_identity identity;
     struct st_page *page; /* NULL when read-only and the page cannot be mapped */
     bool copies_on_write; /* the page's file system may: see st_page_can_store() */

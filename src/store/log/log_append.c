@@ -80,6 +80,7 @@ enum st_code st_line_encode(struct st_log *log, struct st_writer w, const struct
     const char *what = "";
     r->dot = (struct st_dot){w, tail->counter + 1};
     r->previous = tail->checksum;
+    r->stands_for = 0; /* the repair of a fork makes a new chain */
     enum st_code code = st_record_check(r, &what);
     if (code != ST_OK)
         return st_fail(&log->fault, code, "nothing was recorded: the %s %s", what,

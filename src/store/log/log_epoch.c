@@ -40,17 +40,33 @@ struct old_epoch {
     struct st_vector context; /* all that this replica has: the old log's context and itself */
 };
 
-static enum st_code damaged(struct st_log *log, const struct st_tail *tail, uint64_t watermark)
+static enum st_code damaged(struct st_log *log, const struct st_tail *tail)
 {
     st_fail(&log->fault, ST_DAMAGED,
-            "%s is damaged at byte %" PRIu64 ": record %" PRIu64 " cannot be read, though %" PRIu64
-            " records were on disk",
+            "%s is damaged at byte %" PRIu64 ": record %" PRIu64 " was on disk, and cannot be read",
             st_segment_file(log->dir, st_log_writer(log), tail->segment).text, tail->offset,
-            tail->counter + 1, watermark);
-    return st_hint(
-        &log->fault,
-        "nothing was changed; run `strata doctor`, and restore the file from a backup or "
-        "another copy, or let `strata doctor --fix` move the damage aside");
+            tail->counter + 1);
+    return st_hint(&log->fault, ST_HINT_DAMAGE);
+}
+
+/* `sed -i` replaces each file, so the state looks like a copy. A copy may end early, or have holes.
+ * But if a whole line of text takes the place of a durable record, another program wrote it. */
+static bool was_edited(struct st_log *log, const struct st_tail *tail)
+{
+    char text[4096];
+    ssize_t n;
+#ifdef ST_DEFECT_EDITED_COPY_CUT
+    return false;
+#endif
+    if (st_page_of_epoch(log) && tail->counter >= st_page_durable(log->page))
+        return false;
+    for (uint64_t at = tail->offset;
+         (n = log->env->pread(log->env->ctx, log->fd, text, sizeof text, at)) > 0;
+         at += (uint64_t)n)
+        for (ssize_t i = 0; i < n; i++)
+            if (text[i] == '\n' || text[i] == '\0')
+                return text[i] == '\n';
+    return false;
 }
 
 /* Scans one segment of the old log, cuts what is broken, flushes what stays. */
@@ -68,10 +84,12 @@ static enum st_code settle_segment(struct st_log *log, const struct old_epoch *o
      * disk. */
     if (code == ST_OK)
         code = st_tail_scan(log, tail, old->cut ? old->watermark : UINT64_MAX, broken);
+    if (code == ST_OK && *broken && old->copied && was_edited(log, tail))
+        return damaged(log, tail);
     if (code == ST_OK && (tail->counter >= old->watermark || log->repairing))
         code = st_tail_cut(log, tail);
     else if (code == ST_OK && *broken)
-        code = damaged(log, tail, old->watermark);
+        code = damaged(log, tail);
     /* What looks like another boot may be this one, seen from a sandbox. */
     if (code == ST_OK && !old->copied && tail->counter > old->watermark)
         code = st_write_again(log, tail, old->watermark);
@@ -141,7 +159,7 @@ static enum st_code settle(struct st_log *log, struct old_epoch *old)
     }
     uint64_t last = old->tail.counter;
     if (code == ST_OK && last < old->watermark && !log->repairing)
-        return damaged(log, &old->tail, old->watermark);
+        return damaged(log, &old->tail);
     /* A restore leaves the segments that are newer than its backup. */
     if (code == ST_OK && (last < old->watermark || old->copied))
         code = st_segments_aside(log, w, last);

@@ -22,6 +22,13 @@
  * before the wake-up. Nanoseconds. */
 #define ST_SLEEP_NS_MAX 20000000ull
 
+#define ST_HINT_DAMAGE                                                                             \
+    "the log was changed outside Strata; run `strata doctor`, then `strata doctor --fix`"
+
+/* Opens a log without verifying it, and takes the receive lock and the append lock. */
+enum st_code st_log_open_locked(struct st_log *log, const struct st_env *env,
+                                const struct st_alloc *alloc, const char *dir, const char *what);
+
 /* --- log_files.c ------------------------------------------------------------------------------- */
 
 /* ST_LIMIT: the paths of this state's segments would be too long. */

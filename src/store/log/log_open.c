@@ -70,7 +70,9 @@ enum st_code st_log_open(struct st_log *log, const struct st_env *env, const str
         return code;
     code = read_only ? ST_READ_ONLY : open_writable(log);
     log->full = code == ST_NO_SPACE; /* for a new epoch, which reads do not need */
-    if (code != ST_READ_ONLY && !log->full)
+    /* With a valid page, readers know where the log ends, and never show only a part of it. */
+    log->damaged = code == ST_DAMAGED && st_page_valid(log) && !st_page_frozen(log->page);
+    if (code != ST_READ_ONLY && !log->full && !log->damaged)
         return code;
     log->read_only = true;
     code = st_page_map(log);
@@ -160,19 +162,32 @@ enum st_code st_log_create(const struct st_env *env, const struct st_alloc *allo
     return code;
 }
 
+enum st_code st_log_open_locked(struct st_log *log, const struct st_env *env,
+                                const struct st_alloc *alloc, const char *dir, const char *what)
+{
+    enum st_code code = log_begin(log, env, alloc, dir, what);
+    if (code == ST_OK)
+        code = st_identity_load(log);
+    if (code == ST_OK)
+        code = files_open(log);
+    if (code == ST_OK)
+        code = st_log_take(log, ST_LOCK_RECEIVE, log->wait_ms);
+    if (code == ST_OK)
+        code = st_log_take(log, ST_LOCK_APPEND, log->wait_ms);
+    if (code == ST_OK) /* another process may have repaired it meanwhile */
+        code = st_log_present(log, 0);
+    if (code == ST_OK)
+        code = st_identity_load(log);
+    st_boot_recognize(log);
+    return code;
+}
+
 enum st_code st_log_repair(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
                            const char *what, struct st_fault *fault)
 {
     struct st_log log;
-    enum st_code code = log_begin(&log, env, alloc, dir, what);
-    if (code == ST_OK)
-        code = st_identity_load(&log);
-    if (code == ST_OK)
-        code = take_first(&log);
+    enum st_code code = st_log_open_locked(&log, env, alloc, dir, what);
     log.repairing = true;
-    if (code == ST_OK)
-        code = st_identity_load(&log);
-    st_boot_recognize(&log);
     if (code == ST_OK)
         code = st_epoch_begin(&log, "repair");
     if (code != ST_OK)

@@ -4,6 +4,8 @@
  */
 #include "store/log/log_internal.h"
 
+#include "store/log/replacements.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -113,10 +115,10 @@ static enum st_code reader_file_open(struct st_log_reader *r, uint64_t segment, 
 
 static enum st_code reader_damaged(struct st_log_reader *r, const char *why)
 {
-    return st_fail(&r->fault, ST_DAMAGED,
-                   "%s/%016" PRIu64 ".jsonl is damaged at byte %" PRIu64 " (record %" PRIu64
-                   "): %s",
-                   r->dir, r->segment, r->offset, r->counter + 1, why);
+    st_fail(&r->fault, ST_DAMAGED,
+            "%s/%016" PRIu64 ".jsonl is damaged at byte %" PRIu64 " (record %" PRIu64 "): %s",
+            r->dir, r->segment, r->offset, r->counter + 1, why);
+    return st_hint(&r->fault, ST_HINT_DAMAGE);
 }
 
 /* Reads more of the segment behind what is in the buffer. ST_NOT_FOUND at its end. */
@@ -168,9 +170,7 @@ enum st_code st_log_reader_decode(struct st_log_reader *r, struct st_str line,
     if (code == ST_OK)
         return ST_OK;
     /* Damage does not produce a correct checksum. So if the line has one, a newer version wrote it. */
-    uint64_t checksum;
-    if (!st_record_decode_seal(line, &checksum) ||
-        checksum != st_checksum(line.p, line.n - ST_SEAL_SIZE))
+    if (!st_line_is_sealed(line))
         return reader_damaged(r, "not a record");
     return st_made_by_newer(&r->fault, "a record", r->dir);
 }
@@ -191,6 +191,8 @@ static enum st_code reader_verify(struct st_log_reader *r, struct st_str line,
         return reader_damaged(r, "a record of another writer");
     if (r->counter_known && head->dot.counter != r->counter + 1)
         return reader_damaged(r, "the counter does not follow");
+    if (head->stands_for != 0)
+        head->checksum = head->stands_for;
     return ST_OK;
 }
 

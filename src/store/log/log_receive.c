@@ -76,7 +76,11 @@ static enum st_code copy_begin(struct receiving *k, const struct st_log_reader *
 {
     struct st_log *log = k->log;
     enum st_code code = copy_end(k);
+#ifdef ST_DEFECT_OFFSET_OF_OTHER_COPY
     k->offset = r->line_offset;
+#endif
+    if (r->line_offset == 0)
+        k->offset = 0;
     if (code == ST_OK && k->offset == 0)
         code = st_writer_create(log, r->writer);
     if (code == ST_OK)
@@ -171,6 +175,7 @@ static enum st_code scan_ours(struct receiving *k, size_t run)
         code = note(k, run, &walk.record);
     ours->leftover = ours->end > ours->named;
     ours->checksum = walk.reader.checksum;
+    k->offset = walk.reader.offset;             /* a stand-in here or there shifts the offsets */
     return st_walk_close_at_break(&walk, code); /* an interrupted copy is written again */
 }
 

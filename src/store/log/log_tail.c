@@ -54,6 +54,11 @@ enum st_code st_log_refuse(struct st_log *log)
 {
     if (log->epochs_used_up)
         return st_epochs_used_up(log);
+    if (log->damaged) {
+        st_fail(&log->fault, ST_DAMAGED, "the log in %s is damaged; nothing was recorded",
+                log->dir);
+        return st_hint(&log->fault, ST_HINT_DAMAGE);
+    }
     if (log->full)
         return st_log_no_space(log);
     st_fail(&log->fault, ST_READ_ONLY, "the state in %s is read-only here", log->dir);
@@ -184,9 +189,7 @@ static enum st_code tail_lost(struct st_log *log, const struct st_tail *tail, co
     }
     st_fail(&log->fault, ST_DAMAGED, "%s %s at byte %" PRIu64 "; nothing was recorded",
             st_segment_file(log->dir, st_log_writer(log), tail->segment).text, how, tail->offset);
-    return st_hint(
-        &log->fault,
-        "the log was changed outside Strata; run `strata doctor`, then `strata doctor --fix`");
+    return st_hint(&log->fault, ST_HINT_DAMAGE);
 }
 
 /* The file must end where the page says, with the record that the page says. */
