@@ -68,6 +68,13 @@ static inline void fuzz_import(int (*parse)(struct import *im, const char *bytes
         abort();
     }
     import_release(&im);
+    /* The whole way: decoded, recognised, and without its broken records. */
+    enum import_format format = import_guess(NULL, (const char *)bytes, n);
+    im.skip_broken = true;
+    if (format != IMPORT_UNKNOWN && import_parse(&im, format, (const char *)bytes, n) == STRATA_OK)
+        for (size_t i = 0; i < im.count; i++)
+            fuzz_op(&im.ops[i]);
+    import_release(&im);
 }
 
 #endif

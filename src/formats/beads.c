@@ -99,6 +99,7 @@ bool beads_time(const char *text, uint64_t *ms, bool *strict)
     *strict = *strict && (s.n == strlen("Z") || s.n == strlen("+01:00"));
     if (!read_zone(s, &at))
         return false;
-    *ms = at > 0 ? (uint64_t)at : 0;
+    int64_t end = st_date_days((struct st_date){10000, 1, 1}) * 86400000 - 1;
+    *ms = (uint64_t)(at < 0 ? 0 : at < end ? at : end);
     return true;
 }

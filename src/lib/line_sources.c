@@ -130,10 +130,10 @@ static void search_index(struct index_search *x, const char *state)
     struct st_fault ignored;
     st_read_scratch_init(&scratch, st_alloc_libc());
     if (st_log_open(&log, st_env_posix(), st_alloc_libc(), state, true, "strata doctor") == ST_OK &&
-        st_index_open(&index, &log, &ignored) == ST_OK && st_index_begin_as_is(index) == ST_OK) {
+        st_index_open(&index, &log, &ignored) == ST_OK) {
+        /* No read is begun, because that would need the log. */
         (void)st_attribute_each(st_index_kv(index), ST_STR(""), ST_STR(""), ST_STR(""), &scratch,
                                 visit_attribute, x);
-        st_index_end(index);
     }
     st_index_close(index);
     st_log_close(&log);

@@ -49,26 +49,6 @@ static enum st_code damaged(struct st_log *log, const struct st_tail *tail)
     return st_hint(&log->fault, ST_HINT_DAMAGE);
 }
 
-/* `sed -i` replaces each file, so the state looks like a copy. A copy may end early, or have holes.
- * But if a whole line of text takes the place of a durable record, another program wrote it. */
-static bool was_edited(struct st_log *log, const struct st_tail *tail)
-{
-    char text[4096];
-    ssize_t n;
-#ifdef ST_DEFECT_EDITED_COPY_CUT
-    return false;
-#endif
-    if (st_page_of_epoch(log) && tail->counter >= st_page_durable(log->page))
-        return false;
-    for (uint64_t at = tail->offset;
-         (n = log->env->pread(log->env->ctx, log->fd, text, sizeof text, at)) > 0;
-         at += (uint64_t)n)
-        for (ssize_t i = 0; i < n; i++)
-            if (text[i] == '\n' || text[i] == '\0')
-                return text[i] == '\n';
-    return false;
-}
-
 /* Scans one segment of the old log, cuts what is broken, flushes what stays. */
 static enum st_code settle_segment(struct st_log *log, const struct old_epoch *old,
                                    struct st_tail *tail, bool *broken)
@@ -84,7 +64,7 @@ static enum st_code settle_segment(struct st_log *log, const struct old_epoch *o
      * disk. */
     if (code == ST_OK)
         code = st_tail_scan(log, tail, old->cut ? old->watermark : UINT64_MAX, broken);
-    if (code == ST_OK && *broken && old->copied && was_edited(log, tail))
+    if (code == ST_OK && *broken && old->copied && st_tail_was_edited(log, tail))
         return damaged(log, tail);
     if (code == ST_OK && (tail->counter >= old->watermark || log->repairing))
         code = st_tail_cut(log, tail);

@@ -162,6 +162,11 @@ enum st_code st_segments_aside(struct st_log *log, struct st_writer w, uint64_t 
 /* Finishes a repair whose process has died (fork_repair.h). The append lock is held. */
 enum st_code st_fork_resume(struct st_log *log, bool *resumed);
 
+/* --- changed_lines.c ---------------------------------------------------------------------------- */
+
+/* Whether the break after *tail, in the open segment of a copied state, is another program's edit. */
+bool st_tail_was_edited(struct st_log *log, const struct st_tail *tail);
+
 /* --- log_tail.c --------------------------------------------------------------------------------- */
 
 /* Opens the file of a lock, unless it is open. */

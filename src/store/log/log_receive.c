@@ -76,9 +76,6 @@ static enum st_code copy_begin(struct receiving *k, const struct st_log_reader *
 {
     struct st_log *log = k->log;
     enum st_code code = copy_end(k);
-#ifdef ST_DEFECT_OFFSET_OF_OTHER_COPY
-    k->offset = r->line_offset;
-#endif
     if (r->line_offset == 0)
         k->offset = 0;
     if (code == ST_OK && k->offset == 0)
