@@ -39,6 +39,8 @@ core_sources = files(
 )
 
 log_sources = files(
+  'store/log/changed_lines.c',
+  'store/log/edited_tail.c',
   'store/log/fork_find.c',
   'store/log/fork_repair.c',
   'store/log/fork_rewrite.c',
@@ -56,6 +58,8 @@ log_sources = files(
   'store/log/log_replaced.c',
   'store/log/log_restored.c',
   'store/log/log_tail.c',
+  'store/log/replacements.c',
+  'store/log/segment_draft.c',
 )
 
 library_sources = files(
@@ -87,6 +91,7 @@ library_sources = files(
   'store/index/index_begin.c',
   'store/index/index_file.c',
   'store/index/index_history.c',
+  'store/index/index_mask.c',
   'store/index/index_rows.c',
   'store/index/index_shm.c',
   'store/index/index_sql.c',
@@ -221,9 +226,12 @@ library_sources = files(
   'lib/tasks/task_write.c',
   'lib/doctor.c',
   'lib/init.c',
+  'lib/line_repair.c',
+  'lib/line_sources.c',
   'lib/merge_state.c',
   'lib/open.c',
   'lib/pending.c',
+  'lib/quarantine.c',
   'lib/status.c',
   'lib/sync_remote.c',
 )
@@ -245,6 +253,7 @@ program_sources = files(
   'output/waiting_text.c',
   'formats/beads.c',
   'formats/beads_export.c',
+  'formats/beads_import.c',
   'formats/csv_import.c',
   'formats/export.c',
   'formats/import.c',
@@ -348,6 +357,7 @@ program_sources = files(
   'cli/cmd_init.c',
   'cli/cmd_notify.c',
   'cli/cmd_page_request.c',
+  'cli/cmd_quarantine.c',
   'cli/cmd_serve.c',
   'cli/cmd_sync.c',
   'cli/command_line.c',

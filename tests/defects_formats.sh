@@ -3,7 +3,7 @@
 # tests/formats/changed_state.bats that is named here. See defects.sh.
 . "$(dirname "$0")/defects.sh"
 defects_of src/store/log/changed_lines.c src/store/log/segment_draft.c src/lib/line_repair.c \
-    src/store/index/index_mask.c
+    src/store/log/edited_tail.c
 program
 
 case_of() {
@@ -12,7 +12,7 @@ case_of() {
     LEDGER_STAND_INS) echo 'never counts' ;;
     LINE_OF_OTHER_BRANCH) echo 'another branch' ;;
     MOVED_LINES_KEEP_EPOCH) echo 'without an original' ;;
-    EDITED_COPY_CUT) echo 'looks like a copy' ;;
+    EDITED_TAIL_CUT) echo 'not cut at' ;;
     esac
 }
 

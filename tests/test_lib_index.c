@@ -1,6 +1,7 @@
 /* test_lib_index.c - the index is only a cache: whatever happens to its file, and whoever holds its
  * lock, answers are right, nothing is lost, and it is mended without being asked. */
 #include "lib_world.h"
+#include "store/index/index.h"
 
 #include "lib/base/handle.h"
 #include "store/index/full_text.h"
@@ -90,7 +91,9 @@ static bool is_private(const char *name)
 static void checkpoint(const char *name)
 {
     sqlite3 *db;
-    assert_int_equal(sqlite3_open(world_file(name, "index-8.db"), &db), SQLITE_OK);
+    assert_int_equal(
+        sqlite3_open_v2(world_file(name, "index-8.db"), &db, SQLITE_OPEN_READWRITE, st_index_vfs()),
+        SQLITE_OK);
     sqlite3_exec(db, "PRAGMA wal_checkpoint(TRUNCATE)", NULL, NULL, NULL);
     sqlite3_close(db);
 }
@@ -100,7 +103,9 @@ static void set_version(const char *name, int version)
     sqlite3 *db;
     char sql[64];
     snprintf(sql, sizeof sql, "PRAGMA user_version=%d", version);
-    assert_int_equal(sqlite3_open(world_file(name, "index-8.db"), &db), SQLITE_OK);
+    assert_int_equal(
+        sqlite3_open_v2(world_file(name, "index-8.db"), &db, SQLITE_OPEN_READWRITE, st_index_vfs()),
+        SQLITE_OK);
     assert_int_equal(sqlite3_exec(db, sql, NULL, NULL, NULL), SQLITE_OK);
     sqlite3_close(db);
 }

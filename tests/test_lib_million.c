@@ -4,6 +4,7 @@
  * of operations that were really begun and ended; keys count up.
  */
 #include "lib_world.h"
+#include "store/index/index.h"
 
 #include "ledger/ledger.h"
 #include "store/log/log.h"
@@ -85,7 +86,9 @@ static void copies(sqlite3 *db, const char *from, int state, const char *name, i
 static void fill(void)
 {
     sqlite3 *db;
-    assert_int_equal(sqlite3_open(world_file("w", "strong/index-8.db"), &db), SQLITE_OK);
+    assert_int_equal(sqlite3_open_v2(world_file("w", "strong/index-8.db"), &db,
+                                     SQLITE_OPEN_READWRITE, st_index_vfs()),
+                     SQLITE_OK);
     run(db, "PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; BEGIN");
     copies(db, "model", STRATA_OP_COMMITTED, "deploy", KEYS);
     copies(db, "model-old", STRATA_OP_COMMITTED, "old", OLD);

@@ -43,6 +43,7 @@ extern const struct cli_command cli_blame_commands[];
 extern const struct cli_command cli_board_commands[];
 extern const struct cli_command cli_top_commands[];
 extern const struct cli_command cli_notify_commands[];
+extern const struct cli_command cli_quarantine_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -88,6 +89,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_board_commands,
     cli_top_commands,
     cli_notify_commands,
+    cli_quarantine_commands,
     NULL,
 };
 /* clang-format on */

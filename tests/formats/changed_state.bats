@@ -137,6 +137,10 @@ leave_a_stand_in() {
     has "$output" "first in line 2; lost records: 1"
     hasnt "$output" "in order"
     same "$(strata fact get api port) $(strata fact get db host)" "8080 oslo-a"
+    strata quarantine dismiss "$(strata quarantine list -q)"
+    strata fact set last line gone
+    find . -type f -exec sed -i /gone/d {} +
+    hasnt "$(strata doctor)" "in order"
 }
 
 @test "copies with the original and with a stand-in go on together, and count nothing twice" {
@@ -198,7 +202,7 @@ leave_a_stand_in() {
 @test "views and tracked files keep the edit that the person meant" {
     printf 'host: oslo\nport: 1\n' >notes.md
     strata track notes.md
-    strata view add facts FACTS.md
+    strata view add facts
     with_grep oslo bergen
     run strata status
     try 0 doctor --fix
@@ -238,7 +242,6 @@ leave_a_stand_in() {
         [ "$(cat .strata/strong/index-*.db | wc -c)" -le 4096 ] || break
     done
     sed -i s/pay-oslo/pay-rome/g .strata/strong/index-*.db* .strata/strong/log/*/*
-    grep -aq pay-rome .strata/strong/index-* && false
     pay 0
     ran 1
 }
@@ -280,5 +283,17 @@ leave_a_stand_in() {
         try 1 doctor --fix
         pay 111
     done
+    ran 1
+}
+
+@test "ledger: without a watermark, it is not cut at a changed line" {
+    pay 0
+    with_grep pay-oslo pay-rome
+    : >.strata/strong/page
+    rm .strata/strong/witness/*
+    pay 111
+    try 0 doctor --fix --replaced oslo --with rome
+    person 0 coordinator move --force --reason repaired
+    pay 0
     ran 1
 }

@@ -95,8 +95,9 @@ comes_back() {
     json -s 'map(.status) == ["open", "closed", "closed", "closed", "blocked", "deferred", "open"]'
     json -s 'all((.status == "closed") == has("closed_at") and (.title | utf8bytelength) <= 500)'
     json -s '.[0].close_reason == null and .[0].updated_at > "2026-01-02"'
-    strata init --new ../again
+    mkdir ../again
     cd ../again
+    strata init --new
     echo "$output" >in
     strata import in
     comes_back

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 STRATA = os.path.abspath(os.environ["STRATA"])
+MEMORY = "/dev/shm" if os.access("/dev/shm", os.W_OK) else None  # flushes take no time there
 Record = dict[str, Any]
 
 TABLE = [["entity", "attribute", "value", "kind", "link"],
@@ -46,7 +47,7 @@ SPELLINGS = {
 
 def through(data: bytes, form: str) -> str:
     """Imports the bytes into a new workspace, without a hint of their format, and exports it."""
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory(dir=MEMORY) as folder:
         Path(folder, "input").write_bytes(data)
         for args in (["init", "--new"], ["import", "input"], ["export", "--format", form]):
             done = subprocess.run([STRATA, *args], cwd=folder, capture_output=True, check=False,

@@ -55,6 +55,8 @@ struct st_machine {
 /* Opens (creates, if need be) the index of an open log. ST_OK also when only a private one in
  * memory is available. The log is borrowed for the life of the index. */
 enum st_code st_index_open(struct st_index **out, struct st_log *log, struct st_fault *fault);
+/* The name of the SQLite VFS that can open the file (index_mask.c). */
+const char *st_index_vfs(void);
 /* The machine is copied; its ctx is borrowed for the life of the index. */
 void st_index_set_machine(struct st_index *x, struct st_machine machine);
 void st_index_close(struct st_index *x);

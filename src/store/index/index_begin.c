@@ -22,10 +22,13 @@ static enum st_code catch_up_writing(struct st_index *x, const struct st_tail *t
         else
             done = true;
         if (code == ST_DAMAGED && !rebuilt) {
-            /* The index is not of this log, or ahead of it. */
+            /* The index is not of this log, or ahead of it. If the log is what is damaged, the
+             * transaction fails, and the index keeps the values that a repair needs. */
             rebuilt = true;
             done = false;
             code = st_index_clear(x);
+            if (code == ST_OK && tail->counter > 0)
+                code = st_index_apply(x, tail, ST_INDEX_BATCH, &done);
         }
         code = st_index_write_end(x, code);
         if (code != ST_OK)

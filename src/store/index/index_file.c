@@ -29,12 +29,12 @@ static enum st_code database_open(struct st_index *x, const char *path, bool rea
 {
     st_sql_close(&x->sql);
     int flags = SQLITE_OPEN_NOMUTEX | (read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE);
-    int result = sqlite3_open_v2(path, &x->sql.db, flags, NULL);
+    int result = sqlite3_open_v2(path, &x->sql.db, flags, st_index_vfs());
     if (result == SQLITE_CANTOPEN && !read_only) {
         /* SQLite would create it closed to the group. Its other files get the mode of this one. */
         st_file_create(path);
         sqlite3_close(x->sql.db);
-        result = sqlite3_open_v2(path, &x->sql.db, flags | SQLITE_OPEN_CREATE, NULL);
+        result = sqlite3_open_v2(path, &x->sql.db, flags | SQLITE_OPEN_CREATE, st_index_vfs());
     }
     if (result != SQLITE_OK)
         return st_sql_fail(x, "open");

@@ -235,23 +235,3 @@ enum st_code st_lines_repair(const struct st_env *env, const struct st_alloc *al
     st_buf_release(&m.result);
     return code;
 }
-
-/* `sed -i` replaces each file, so the state looks like a copy. A copy may end early, or have holes.
- * But if a whole line of text takes the place of a durable record, another program wrote it. */
-bool st_tail_was_edited(struct st_log *log, const struct st_tail *tail)
-{
-    char text[4096];
-    ssize_t n;
-#ifdef ST_DEFECT_EDITED_COPY_CUT
-    return false;
-#endif
-    if (st_page_of_epoch(log) && tail->counter >= st_page_durable(log->page))
-        return false;
-    for (uint64_t at = tail->offset;
-         (n = log->env->pread(log->env->ctx, log->fd, text, sizeof text, at)) > 0;
-         at += (uint64_t)n)
-        for (ssize_t i = 0; i < n; i++)
-            if (text[i] == '\n' || text[i] == '\0')
-                return text[i] == '\n';
-    return false;
-}

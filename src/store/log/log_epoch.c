@@ -64,8 +64,10 @@ static enum st_code settle_segment(struct st_log *log, const struct old_epoch *o
      * disk. */
     if (code == ST_OK)
         code = st_tail_scan(log, tail, old->cut ? old->watermark : UINT64_MAX, broken);
-    if (code == ST_OK && *broken && old->copied && st_tail_was_edited(log, tail))
-        return damaged(log, tail);
+    /* Without its page, the state counts as a copy, and a repair looks at all of its lines. */
+    if (code == ST_OK && *broken && !old->cut && !log->repairing &&
+        tail->counter >= old->watermark && st_tail_was_edited(log, tail, old->copied))
+        return old->copied ? damaged(log, tail) : st_log_disown(log);
     if (code == ST_OK && (tail->counter >= old->watermark || log->repairing))
         code = st_tail_cut(log, tail);
     else if (code == ST_OK && *broken)
@@ -140,6 +142,8 @@ static enum st_code settle(struct st_log *log, struct old_epoch *old)
     uint64_t last = old->tail.counter;
     if (code == ST_OK && last < old->watermark && !log->repairing)
         return damaged(log, &old->tail);
+    if (code == ST_OK && old->copied)
+        st_tail_note_missing(log, last);
     /* A restore leaves the segments that are newer than its backup. */
     if (code == ST_OK && (last < old->watermark || old->copied))
         code = st_segments_aside(log, w, last);

@@ -162,10 +162,12 @@ enum st_code st_segments_aside(struct st_log *log, struct st_writer w, uint64_t 
 /* Finishes a repair whose process has died (fork_repair.h). The append lock is held. */
 enum st_code st_fork_resume(struct st_log *log, bool *resumed);
 
-/* --- changed_lines.c ---------------------------------------------------------------------------- */
+/* --- edited_tail.c ------------------------------------------------------------------------------ */
 
-/* Whether the break after *tail, in the open segment of a copied state, is another program's edit. */
-bool st_tail_was_edited(struct st_log *log, const struct st_tail *tail);
+/* Whether the break after *tail, in the open segment, is another program's edit. */
+bool st_tail_was_edited(struct st_log *log, const struct st_tail *tail, bool copied);
+/* If durable records after `last` were deleted in place, leaves a note in quarantine. */
+void st_tail_note_missing(struct st_log *log, uint64_t last);
 
 /* --- log_tail.c --------------------------------------------------------------------------------- */
 

@@ -128,6 +128,8 @@ void st_segment_draft_read(struct st_segment_draft *d, struct st_str file)
         slot->in_file = untouched || line.quality == STAND_IN ? line.quality : CHANGED;
         next = line.counter + 1;
     }
+    if (bare(d->rest).n == 0)
+        d->rest.n = 0;
 }
 
 bool st_segment_draft_is_whole(const struct st_segment_draft *d)
