@@ -209,6 +209,7 @@ library_sources = files(
   'lib/tasks/task_code.c',
   'lib/tasks/task_details.c',
   'lib/tasks/task_ends.c',
+  'lib/tasks/task_fallbacks.c',
   'lib/tasks/task_grant.c',
   'lib/tasks/task_graph.c',
   'lib/tasks/task_handover.c',

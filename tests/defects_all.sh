@@ -19,7 +19,8 @@ for script in tests/defects_*.sh; do
     [ -n "$list" ] || say "$script knows no defect"
     tried="$tried
 $list"
-    grep -q "foreach name : \[.*'$name'.*\]" tests/meson.build || say "Meson does not run $script"
+    grep -q "foreach name : \[.*'$name'.*\]" tests/meson.build ||
+        grep -q "defects_$name.sh" tests/*/meson.build || say "Meson does not run $script"
 done
 for defect in $known; do
     printf '%s\n' "$tried" | grep -qx "$defect" || say "no script tries $defect"

@@ -26,13 +26,14 @@ gzip -dc "$data/gastown.dependencies.jsonl.gz" | jq -s 'group_by(.issue_id) |
 gzip -dc "$data/gastown.issues.jsonl.gz" | jq -c --slurpfile d "$dir/dependencies.json" \
     '. + (if $d[0][.id] then {dependencies: $d[0][.id]} else {} end)' >"$dir/gastown.jsonl"
 
-# Open, and everything that it is blocked by and that is known is closed.
+# Open, no epic, and not blocked. An issue is blocked by a known issue that is not closed, and by its epic.
 ready() {
-    jq -rs '(map({key: .id, value: .status}) | from_entries) as $status | .[] |
-        select(.status == "open") |
-        select([.dependencies // [] | .[] | select(.type == "blocks" or .type == "blocked-by") |
-            $status[.depends_on_id] | select(. != null and . != "closed" and . != "tombstone")] |
-            length == 0) | .id' "$1" | sort
+    jq -rs 'INDEX(.id) as $all |
+        def linked(types): .dependencies // [] | .[] | select(.type | IN(types)) | $all[.depends_on_id] // empty;
+        def closed: .status | IN("closed", "tombstone");
+        def blocked: any(linked("blocks", "blocked-by"); closed | not) or
+            any(linked("parent-child") | select(.issue_type == "epic" and (closed | not)); blocked);
+        .[] | select(.status == "open" and .issue_type != "epic" and (blocked | not)) | .id' "$1" | sort
 }
 
 for name in beads gastown; do
@@ -48,7 +49,7 @@ for name in beads gastown; do
     [ "$(wc -l <expected)" -gt 10 ]
     "$STRATA" export --format beads | jq -cS . | sort >exported
     jq -cS . "$dir/$name.jsonl" | sort >original
-    cmp original exported
+    diff original exported
     "$STRATA" import --format beads "$dir/$name.jsonl" --json 2>/dev/null >again
     [ "$(jq .data.same again)" -eq "$count" ]
     echo "$name: $count tasks, $(wc -l <expected) ready, given back as they came"

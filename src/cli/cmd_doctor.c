@@ -1,4 +1,5 @@
 /* cmd_doctor.c - `strata doctor`: check and repair. */
+#include "cli/agents/client_setup.h"
 #include "cli/base/cli.h"
 #include "cli/files/git_records_setup.h"
 
@@ -39,6 +40,14 @@ static void visit_missing(void *arg, const char *what)
 {
     const strata_finding f = {.severity = 1, .what = what};
     (void)visit_finding(arg, &f);
+}
+
+static void visit_client(void *arg, const char *client, const char *lack)
+{
+    struct examination *x = arg;
+    const char *what = lack != NULL ? cli_format(x->c, "%s is not live: %s", client, lack)
+                                    : cli_format(x->c, "%s is live", client);
+    (void)visit_finding(x, &(strata_finding){.severity = lack != NULL, .what = what});
 }
 
 /* What a repair leaves, the checks after it report. */
@@ -131,6 +140,7 @@ static int cmd_doctor(struct cli *c)
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(c, code);
     git_records_check(c, visit_missing, &x);
+    client_setup_check(c, strata_state_dir(c->s), visit_client, &x);
     (void)strata_quarantine_each(c->s, count_quarantined, &x);
     return conclude(&x, code);
 }
@@ -140,7 +150,8 @@ const struct cli_command cli_doctor_commands[] = {
     {"doctor", "", 0, 0, {&opt_fix, &opt_replaced, &opt_with, &opt_from_copy, &opt_give_up_ledger},
      "check the workspace, and repair it with --fix",
      "Reads all logs and compares them with the index. If something needs repair, the exit status "
-     "is 1. --fix moves damaged parts aside, and never deletes them.\n\n"
+     "is 1. --fix moves damaged parts aside, and never deletes them. Doctor also asks each "
+     "client that `init --agents` has set up whether Strata is live.\n\n"
      "If another program changed lines of the logs, --fix restores them from the index, from Git, "
      "or with the help of --replaced or --from. A checksum proves each restored line. If no "
      "original is found, the line counts as it reads now; a later --fix can still restore it.\n\n"

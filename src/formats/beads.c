@@ -39,7 +39,10 @@ const char *beads_state_of(const json_t *issue)
             return label.p;
     }
     bool timed = strcmp(status, "deferred") == 0 && beads_text(issue, "defer_until")[0] != '\0';
-    if (status[0] == '\0' || timed)
+    /* A state that holds a group would hold its parts too. */
+    bool begun =
+        strcmp(beads_text(issue, "issue_type"), "epic") == 0 && strcmp(status, "in_progress") == 0;
+    if (status[0] == '\0' || timed || begun)
         return "open";
     if (strcmp(status, "closed") == 0)
         return "done";

@@ -2,9 +2,8 @@
 #include "formats/import.h"
 
 #include "core/text_form.h"
+#include "markdown/task_words.h"
 #include "output/text.h"
-
-#include <stdlib.h>
 
 static const struct {
     const char *name, *what;
@@ -73,11 +72,12 @@ static void recognise_record(struct import *im, json_t *o)
         im->code = STRATA_INTERRUPTED;
 }
 
-static bool has_checkbox(struct st_str text)
+static bool has_task(struct st_str text)
 {
-    for (struct st_str line, item; st_line_next(&text, &line);)
-        if (st_line_bullet(st_line_trim(line), "-*+", &item) &&
-            (st_text_starts(item, "[ ]") || st_text_starts(item, "[x]")))
+    const char *state;
+    for (struct st_str line; st_line_next(&text, &line);)
+        if (st_text_starts(line, "# Task ID:") ||
+            (st_md_take_marker(&line) && st_word_take_box(&line, &state) == ST_KNOWN_BOX))
             return true;
     return false;
 }
@@ -86,7 +86,7 @@ static enum import_format by_content(struct st_str text)
 {
     if (import_has_csv_header(text))
         return IMPORT_CSV;
-    if (has_checkbox(text))
+    if (has_task(text))
         return IMPORT_QUEUE;
     ST_AUTO(import_release) struct import im = {.skip_broken = true};
     (void)import_records(&im, text, recognise_record);

@@ -199,14 +199,15 @@ leave_a_stand_in() {
     done
 }
 
-@test "views and tracked files keep the edit that the person meant" {
+@test "the same edit in a tracked file is recorded, and in a view it is kept aside" {
     printf 'host: oslo\nport: 1\n' >notes.md
     strata track notes.md
     strata view add facts
     with_grep oslo bergen
     run strata status
     try 0 doctor --fix
-    same "$(strata fact get db host) $(strata fact get api port)" "bergen-a 8080"
+    same "$(strata fact get db host) $(strata fact get api port)" "oslo-a 8080"
+    grep -rq bergen-a .strata/views/aside
     same "$(paste -sd' ' notes.md)" "host: bergen port: 1"
 }
 

@@ -65,7 +65,7 @@ comes_back() {
 }
 
 @test "an epic is a group, even if it also depends on its child" {
-    issue epic 'issue_type: "epic"' blocks story
+    issue epic 'issue_type: "epic", status: "in_progress"' blocks story
     issue story '' parent-child epic
     issue release '' blocks epic
     strata import in

@@ -12,3 +12,6 @@ foreach name : ['text_form', 'segment_draft']
       '../../fuzz/fuzz_' + name + '.c', include_directories: inc, link_with: libstrata),
     args: files(corpus.strip().split()))
 endforeach
+
+test('defects-formats', files('../defects_formats.sh'), env: defects_env,
+  depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900)

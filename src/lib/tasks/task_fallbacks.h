@@ -1,0 +1,10 @@
+/* task_fallbacks.h - imported tasks that run only if other tasks fail (docs/exchange.md). */
+#ifndef ST_TASK_FALLBACKS_H
+#define ST_TASK_FALLBACKS_H
+
+#include "lib/base/handle.h"
+
+/* Opens the tasks that waited for the failure of this one. If that fails, they stay held. */
+void st_task_open_fallbacks(strata *s, const char *entity);
+
+#endif
