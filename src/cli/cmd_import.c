@@ -98,7 +98,7 @@ static void tell_reading(const struct transfer *t)
     }
     if (im->unread_count > TASK_UNREAD_MAX)
         cli_note(t->c, "%zu more places were not read", im->unread_count - TASK_UNREAD_MAX);
-    if (im->count + im->task_count == 0)
+    if (im->count + im->task_count == 0 && !t->c->json)
         cli_note(t->c, "%s has nothing to import; `strata help import` describes the formats",
                  t->file);
 }

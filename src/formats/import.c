@@ -240,10 +240,3 @@ bool import_whole_number(const char *text, int64_t *out)
     end += zeros == 1 || zeros == 2 ? zeros + 1 : 0;
     return end[strspn(end, " ")] == '\0';
 }
-
-struct st_str import_text(const char *bytes, size_t n)
-{
-    struct st_str text = {bytes, n};
-    st_take_text(&text, "\xef\xbb\xbf");
-    return text;
-}

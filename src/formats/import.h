@@ -141,8 +141,6 @@ json_t *import_member(json_t *o, const char *key);
 const char *import_string(struct import *im, json_t *o, const char *key);
 /* 12, 12.0 or "12". */
 bool import_integer(const json_t *v, int64_t *out);
-/* The input without a UTF-8 byte order mark, which some programs write. */
-struct st_str import_text(const char *bytes, size_t n);
 
 /* --- what is still to be written (import_plan.c) ---------------------------------------------- */
 
