@@ -38,7 +38,7 @@ static const struct {
     {"remember", "fact set"},
     {"memory", "fact list"},
     {"grep|find|fact_search", "search WORDS"},
-    {"blame|undo", "history ENTITY"},
+    {"undo", "history ENTITY"},
     {"read|messages|mail", "inbox"},
     {"broadcast", "send --all TEXT"},
     {"run|exec|once_begin|once_report", "once"},

@@ -56,7 +56,7 @@ static int add_conflict(void *arg, const strata_pending *p)
                                            p->attribute, p->count),
                              evidence);
     const char *path = strchr(p->entity, ':') + 1;
-    if (out_ends_with(p->attribute, " (missing)"))
+    if (out_ends_with(p->attribute, STRATA_MISSING_MARK))
         return out_cases_add(all, OUT_REMOVAL, p->id, path, since_ms,
                              out_json_line("%.*s went missing from %s: remove them, or keep them?",
                                            (int)strcspn(p->attribute, ","), p->attribute, path),
@@ -79,7 +79,7 @@ static void offer_item(struct out_case *c, const json_t *item, size_t number)
     if (c->kind != OUT_REMOVAL)
         out_case_show(c, label, value[0] != '\0' ? value : "(nothing)");
     else if (strchr(value, ':') != NULL) /* "remove them: LINES" */
-        out_case_show(c, "missing", strchr(value, ':') + 1);
+        out_case_show(c, "missing", strchr(value, ':') + strspn(strchr(value, ':'), ": "));
     (void)snprintf(name, sizeof name, "take-%zu", number);
     (void)snprintf(label, sizeof label, "Take %zu", number);
     const char *removal = strchr(value, ':') != NULL ? "Remove them" : "Keep them";

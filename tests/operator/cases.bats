@@ -209,6 +209,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     has "$(strata pending)" "30 facts went missing from FACTS.md"
     same "$(first .kind)" removal
     give 0 "$(first '.answers[] | select(.label == "Remove them") | .command')"
+    has "$output" "are removed"
     try 1 fact get api key1
 }
 
@@ -218,7 +219,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     for n in 1 2 3 4 5; do strata send bob "salad $n" --data salad; done
     has "$(strata search salad)" "salad 1"
     has "$(strata search salad --agent bob)" "salad 1"
-    has "$(env -i "$STRATA" search salad)" "salad 1" # a person
+    has "$(strata search salad --agent cid --json)" "salad 1"
     hasnt "$(strata search salad --agent cid)" "#"
     has "$(strata search salad --agent cid --limit 1)" "lunch place"
 }

@@ -8,7 +8,8 @@ from pathlib import Path
 from desk import Desk
 
 START = """strata init --new; strata add one; strata add two; strata add three; strata done 3
-    strata fact set api port 8080 --agent bob; strata lock acquire build"""
+    strata fact set api port 8080 --agent bob; strata lock acquire build
+    echo one >NOTES.md; strata track NOTES.md"""
 
 
 def fault(desk: Desk, typed: str, right: str) -> str | None:

@@ -178,7 +178,7 @@ static int cmd_search(struct cli *c)
                    SEARCH_SIZE_MAX);
     if (cli_open(c) != 0)
         return c->status;
-    const char *agent = c->named_by != CLI_NAMED_BY_DIRECTORY ? c->agent : NULL;
+    const char *agent = c->json ? NULL : c->agent; /* scripts are promised all matches */
     return print_page(
         c, &page, strata_search_for(c->s, agent, words, cli_list_limit(c), visit_attribute, &page),
         "matches");
@@ -208,8 +208,7 @@ const struct cli_command cli_fact_read_commands[] = {
      "search the facts for words",
      "Each word must occur in the entity's name, the attribute's name or the value. Matches of "
      "whole words come first, then matches of prefixes.\n\n"
-     "An agent finds only the messages that it sent or received. A person, without a session, "
-     "--agent or STRATA_AGENT, finds all.",
+     "It shows only the messages that you sent or received. --json has all matches.",
      {{"strata search api port", "facts with both words"}},
      cmd_search, CLI_READS},
     {0},

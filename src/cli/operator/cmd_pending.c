@@ -1,6 +1,5 @@
 /*
- * cmd_pending.c - what waits for a decision: pending and resolve. Operations and tasks that wait
- * for a person are listed with it, and settled by their own commands.
+ * cmd_pending.c - pending prints the cases of output/waiting.h; resolve settles the conflicts.
  *
  * resolve looks its entry up first, so that the answer can name the fact and what was taken.
  */
@@ -246,6 +245,10 @@ static int resolve_one(struct cli *c, const strata_resolution *resolution)
         status = cli_pack(c, "{s:s,s:s,s:s,s:s,s:s,s:o}", "settled", s.id, "entity", s.entity,
                           "attribute", s.attribute, "value", s.value, "id", w.id, "time",
                           out_json_time(w.time_ms));
+    else if (strata_entity_kind(s.entity) == STRATA_ENTITY_DOCUMENT &&
+             out_ends_with(s.attribute, STRATA_MISSING_MARK))
+        status = cli_done(c, w.id, "the %.*s are %s", (int)strcspn(s.attribute, ","), s.attribute,
+                          strncmp(s.value, "keep", 4) == 0 ? "kept" : "removed");
     else
         status = cli_done(c, w.id, "%s %s = %s (settled; the other values stay in the history)",
                           cli_name(s.entity).text, cli_name(s.attribute).text, s.value);
