@@ -156,6 +156,18 @@ int st_rules_spell(strata *s, const strata_rules *change, struct st_rule_texts *
     return STRATA_OK;
 }
 
+void st_rules_warn_of_old_copies(strata *s)
+{
+    const char *names;
+    size_t count;
+    if (st_lib_begin(s) != STRATA_OK)
+        return;
+    if (st_old_copies(s, "0.3.0", &names, &count) == STRATA_OK && count > 0)
+        st_lib_notice(s, "update Strata on %s: that version ignores groups, reviews and limits",
+                      names);
+    st_lib_end(s);
+}
+
 int strata_rules_set(strata *s, const char *channel, const strata_rules *change)
 {
     char names[ST_RULE_COUNT][ST_NAME_SIZE_MAX + 16];
@@ -175,5 +187,10 @@ int strata_rules_set(strata *s, const char *channel, const strata_rules *change)
         ops[r.op_count++] =
             st_task_op(value.n > 0 ? ST_OP_SET : ST_OP_UNSET, ST_RULES_ENTITY, names[i], value);
     }
-    return code == STRATA_OK && r.op_count > 0 ? st_lib_append(s, &r, NULL, NULL, 0) : code;
+    if (code != STRATA_OK || r.op_count == 0)
+        return code;
+    code = st_lib_append(s, &r, NULL, NULL, 0);
+    if (code == STRATA_OK)
+        st_rules_warn_of_old_copies(s);
+    return code;
 }

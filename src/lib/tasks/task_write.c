@@ -149,6 +149,11 @@ static void draft_rules(struct draft *d, const strata_rules *rules, bool group)
         draft_set(d, d->rules.attributes[i], d->rules.values[i], STRATA_NUL);
 }
 
+static bool has_rules(const strata_rules *rules)
+{
+    return memcmp(rules, &(strata_rules){0}, sizeof *rules) != 0;
+}
+
 static bool is_group(strata *s, const char *entity)
 {
     struct st_task t;
@@ -253,6 +258,8 @@ int strata_task_add(strata *s, const strata_task_new *t, unsigned flags, char id
             draft_link(&d, ST_OP_SET, "parent", entities[count]);
         d.code = add_drafted(s, &d, t, flags, id, existed);
     }
+    if (d.code == STRATA_OK && (t->group || has_rules(&t->rules)))
+        st_rules_warn_of_old_copies(s);
     free(entities);
     free(d.ops);
     return d.code;
@@ -398,6 +405,8 @@ static int update(strata *s, const char *id, const strata_task_change *c, unsign
     bool group =
         code == STRATA_OK && (c->group != 0 ? c->group == STRATA_YES : is_group(s, entity));
     st_lib_end(s);
+    if (code == STRATA_OK && group && !s->log.read_only)
+        code = st_task_upkeep(s); /* its parts may have ended it, or opened it again */
     if (code != STRATA_OK)
         return code;
     draft_change(&d, c);
@@ -439,7 +448,11 @@ int strata_task_update(strata *s, const char *id, const strata_task_change *c, u
     whole.result = result.p;
     whole.result_size = result.n;
     whole.reason = reason.p;
-    return code == STRATA_OK ? update(s, id, &whole, flags) : code;
+    if (code == STRATA_OK)
+        code = update(s, id, &whole, flags);
+    if (code == STRATA_OK && (whole.group == STRATA_YES || has_rules(&whole.rules)))
+        st_rules_warn_of_old_copies(s);
+    return code;
 }
 
 /* --- dependencies ----------------------------------------------------------------------------- */

@@ -193,6 +193,7 @@ struct st_rule_texts {
     char digits[ST_RULE_COUNT][24];
 };
 int st_rules_spell(strata *s, const strata_rules *change, struct st_rule_texts *out);
+void st_rules_warn_of_old_copies(strata *s);
 
 /* Removes from a list the tasks that a limit on claims has no room for. If it removes one, the
  * handle's error says why. It counts the claims whose token is below `token`, and `spare` more. */
