@@ -761,7 +761,7 @@ conflict() {
     try 2 fact set a b c --expct 1
     has "$stderr" "did you mean --expect?"
     # Words of other programs and of the tools of the MCP server; no near word that means something else.
-    for words in "task:list" "new:add" "checkout:claim" "complete:done" "once_begin:once" "remember:fact set"; do
+    for words in "task:list" "new:add" "checkout:claim N" "complete:done" "once_begin:once" "remember:fact set"; do
         try 2 "${words%%:*}" x
         has "$stderr" "did you mean \`strata ${words#*:}\`"
     done

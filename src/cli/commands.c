@@ -75,6 +75,7 @@ const struct cli_alias cli_aliases[] = {
     {"ps", "agent list"},
     {"who", "agent list"},
     {"op ls", "op list"},
+    {"quarantine", "quarantine list"},
     {"ops", "op list"},
     {"locks", "lock list"},
     {"view ls", "view list"},
