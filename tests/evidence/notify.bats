@@ -53,6 +53,7 @@ arrived() {
     try 4 notify add -- echo s3cret
     run -4 env -u STRATA_AGENT "$STRATA" notify add -- echo s3cret </dev/null
     run -4 script -qec "$STRATA notify add -- echo s3cret" /dev/null </dev/null
+    GEMINI_CLI=1 person 4 notify add -- echo s3cret
     person 0 notify add -- echo s3cret
     try 4 notify remove 1
     try 4 notify test
@@ -95,6 +96,14 @@ arrived() {
     arrived 3 ~/events
     json 'map(.kind + " " + .subject) == ["approval pay", "done 1", "approval last"]'
     json '.[0].page | test("^http://127.0.0.1:[0-9]+/$")'
+}
+
+@test "a target that is added later hears of an agent that died with a lock" {
+    serve
+    person 0 notify add --on silent -- tee -a events
+    env -u STRATA_AGENT bash -c 'CLAUDE_CODE_SESSION_ID=one CLAUDE_PID=$$ "$0" lock acquire git; true' "$STRATA"
+    arrived 1 ~/events
+    json '.[0] | .kind == "silent" and .subject == "claude-1"'
 }
 
 @test "beyond the limit there is one summary, and later events wait for the next hour" {

@@ -164,9 +164,17 @@ static int cmd_op_show(struct cli *c)
 /* --- persons ---------------------------------------------------------------------------------- */
 
 /* Variables that reveal an agent. They prevent mistakes, and are not a security barrier. */
-static const char *const agent_marks[] = {"STRATA_AGENT",           "CLAUDECODE",
-                                          "CLAUDE_CODE_ENTRYPOINT", "CODEX_SANDBOX",
-                                          "OPENCLAW_AGENT",         "OPENCLAW_SESSION"};
+static const char *const agent_marks[] = {"STRATA_AGENT",
+                                          "CLAUDECODE",
+                                          "CLAUDE_CODE_ENTRYPOINT",
+                                          "CODEX_SANDBOX",
+                                          "OPENCLAW_AGENT",
+                                          "OPENCLAW_SESSION",
+                                          "CODEX_THREAD_ID",
+                                          "COPILOT_AGENT_SESSION_ID",
+                                          "CURSOR_CONVERSATION_ID",
+                                          "GEMINI_CLI",
+                                          "OPENCODE_PID"};
 
 static const char *agent_mark(void)
 {
