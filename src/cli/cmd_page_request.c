@@ -136,6 +136,12 @@ static int cmd_page_request(struct cli *c)
         return cli_error(c, STRATA_DENIED, "start `strata serve` again", "the key is wrong");
     for (size_t i = 0; i < json_array_size(commands); i++)
         run_for_page(c, person, json_array_get(commands, i));
+    /* After reads, main() must not record edited files: only the agent's own command knows the
+     * author, and the text that it had read. */
+    if (person == NULL) {
+        strata_close(c->s);
+        c->s = NULL;
+    }
     return 0;
 }
 

@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { rmSync, statSync } from 'node:fs';
+import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { after, describe } from 'node:test';
-import { approval, conflict } from './cases.js';
+import { approval, conflict, track } from './cases.js';
 import { eventually, STRATA, test, World } from './world.js';
 
 const w = new World();
@@ -130,6 +130,14 @@ describe('strata serve', () => {
     await expect(405, '/metrics', keyed(), '');
     await expect(413, '/api/run', { ...keyed(), 'Content-Length': '600000' }, '');
     await assert.rejects(send('/api/run', { ...keyed(), 'Transfer-Encoding': 'chunked' }, ' '.repeat(600000)));
+  });
+
+  test('leaves an edited file for its author to record', async () => {
+    track(w, 'notes.md', 'top\n');
+    w.as('bob', 'track', '--seen', 'notes.md');
+    writeFileSync(`${w.dir}/notes.md`, 'top\nnew\n');
+    await expect(200, '/api/blame/notes.md');
+    assert.equal(w.as('bob', 'blame', 'notes.md').lines[1].agent, 'bob');
   });
 
   test('counts in /metrics', async () => {
