@@ -15,6 +15,9 @@ const AGENT = `while task=$("$0" next --json); do
     sleep 1; "$0" $words
   done; sleep 1
 done`;
+const PEAK = `import resource, subprocess, sys
+subprocess.run([sys.argv[1], "page-request"], capture_output=True, check=True)
+print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)`;
 const WRITER = `#include "strata.h"
 #include <stdio.h>
 int main(void) {
@@ -42,9 +45,13 @@ function largeWorld() {
   w.as('ann', 'import', '--format', 'beads', 'plan.jsonl');
   for (const id of ['1', '11', '21']) w.as('ann', 'dep', 'add', id, failed(w, `check ${id}`));
   const library = STRATA.replace(/strata$/, 'src/libstrata.a');
-  execFileSync('cc', ['-Iinclude', '-xc', '-', '-xnone', library, '-lsqlite3', '-lutf8proc', '-lmd4c', '-o', `${w.home}/writer`], {
-    input: WRITER,
-  });
+  execFileSync(
+    'cc',
+    ['-Iinclude', '-xc', '-', '-xnone', library, '-lsqlite3', '-lutf8proc', '-lmd4c', '-o', `${w.home}/writer`],
+    {
+      input: WRITER,
+    },
+  );
   execFileSync(`${w.home}/writer`, w.options);
   return w;
 }
@@ -93,23 +100,39 @@ while (loads.length < 7) {
 }
 report('load', loads);
 
-const changes = [];
-const [begin, used] = [Date.now(), ticks()];
-while (Date.now() - begin < SECONDS * 1000) {
-  await sleep((changes.length * 137) % 700);
-  const mark = `mark-${Date.now()}`;
-  w.as('ann', 'fact', 'set', 'api', 'mark', mark);
-  const start = Date.now();
-  changes.push((await shownAt(mark)) - start);
+/** @param {string} what @param {number} seconds */
+async function watch(what, seconds) {
+  const changes = [];
+  const [begin, used] = [Date.now(), ticks()];
+  while (Date.now() - begin < seconds * 1000) {
+    await sleep((changes.length * 137) % 700);
+    const mark = `mark-${Date.now()}`;
+    w.as('ann', 'fact', 'set', 'api', 'mark', mark);
+    const start = Date.now();
+    changes.push((await shownAt(mark)) - start);
+  }
+  report(`a change, ${what}`, changes);
+  console.log(
+    `  the server and its commands: ${((1000 * (ticks() - used)) / (Date.now() - begin)).toFixed(1)} % of a core`,
+  );
 }
-report('change', changes);
-console.log(`server and its commands: ${((1000 * (ticks() - used)) / (Date.now() - begin)).toFixed(1)} % of a core`);
+
+await watch('as usual', SECONDS);
+const input = `{"commands": ${(await page.waitForRequest('**/api/read')).postData()}}`;
+const status = readFileSync(`/proc/${w.server?.pid}/status`, 'utf8');
+console.log(`peak memory of the server: ${status.match(/VmHWM:\s*(.*)/)?.[1]}`);
 console.log(
-  `server's peak memory: ${readFileSync(`/proc/${w.server?.pid}/status`, 'utf8').match(/VmHWM:\s*(.*)/)?.[1]}`,
+  `  of one update, at most: ${execFileSync('python3', ['-c', PEAK, STRATA], { ...w.options, input }).trim()} kB`,
 );
-console.log(
-  `${agents.filter(agent => agent.exitCode === null).length} agents still work; ${w.read('status').tasks.done} tasks are done`,
-);
+console.log(`${agents.filter(agent => agent.exitCode === null).length} agents still work`);
+
+await page.getByLabel('Find a task').fill('number 77');
+await watch('with a text in "Find a task"', SECONDS / 6);
+await page.getByLabel('Find a task').fill('');
+const blocker = failed(w, 'blocks half of the plan');
+for (let id = 5001; id < 10000; id += 10) w.as('ann', 'dep', 'add', String(id), blocker);
+await watch('with a case that holds up 5,000 tasks', SECONDS / 6);
+
 agents.forEach(agent => agent.kill());
 await browser.close();
 await w.stop();

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { newPage, visit } from './browser.js';
 import { approval, conflict, doubt, failed, overlap, review, silent, track } from './cases.js';
 import { click, page, press, scene, sees } from './scene.js';
@@ -25,6 +26,15 @@ export function values() {
     await sees('.outcome', String.raw`--value '@@it'\''s'`);
     const [{ value, agent }] = w.read('fact', 'get', 'api', 'port').items;
     assert.deepEqual([value, agent, w.read('fact', 'get', 'api', 'owner').value], ['9090', 'pat', "@it's"]);
+  });
+
+  scene('lines that went missing from a view: remove them', async w => {
+    for (let n = 0; n < 30; n++) w.as('ann', 'fact', 'set', 'api', `key${n}`, 'value');
+    w.as('ann', 'view', 'add', 'facts');
+    writeFileSync(`${w.dir}/FACTS.md`, w.text('FACTS.md').replace(/.*key.*\n/g, ''));
+    w.read('status');
+    await answer('went missing', 'key1', 'Remove them');
+    assert.equal(w.attempt('ann', 'fact', 'get', 'api', 'key1').status, 1);
   });
 
   scene('an overlap: take one version, or edit the result', async w => {

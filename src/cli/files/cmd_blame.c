@@ -25,6 +25,10 @@ static int cmd_blame(struct cli *c)
     if (cli_open(c) != 0)
         return c->status;
     int code = strata_file_lines(c->s, c->args[0], as_of_ms, visit_line, c);
+    if (code == STRATA_NOT_FOUND && as_of_ms == 0)
+        return cli_error(c, code,
+                         "`strata track` lists the files; for a fact, use `strata history ENTITY`",
+                         "%s", strata_last_error(c->s)->message);
     if (code == STRATA_OK && c->json)
         return cli_pack(c, "{s:O,s:b}", "lines", c->list, "more", c->more);
     if (c->more)
