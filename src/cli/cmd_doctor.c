@@ -63,7 +63,7 @@ static int count_quarantined(void *arg, const strata_quarantined *q)
     return 0;
 }
 
-/* Whether damage blocks writes. Opening also ends what a crash has left unfinished. */
+/* Whether damage blocks writes. */
 static int check_writable(struct cli *c, strata_error *error)
 {
     strata_options options = cli_open_options(c);
@@ -93,9 +93,7 @@ static int repair(struct examination *x)
                               .give_up_ledger = cli_given(c, &opt_give_up_ledger),
                               .visit = visit_repair,
                               .arg = x};
-    int code = check_writable(c, &error);
-    if (code == STRATA_OK || code == STRATA_DAMAGED || code == STRATA_IO)
-        code = strata_repair_lines(c->dir, &options, &how, &error);
+    int code = strata_repair_lines(c->dir, &options, &how, &error);
     if (code == STRATA_OK || code == STRATA_DAMAGED)
         code = check_writable(c, &error);
     if (code == STRATA_DAMAGED && (code = strata_repair(c->dir, &options, &error)) == STRATA_OK)

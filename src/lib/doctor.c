@@ -141,7 +141,8 @@ static int report_quarantined(void *arg, const strata_quarantined *q)
 /* Returns false if lines are damaged. The other checks of the logs would only repeat that. */
 static bool check_lines(struct doctor *d)
 {
-    strata_options options = {.size = sizeof options, .state_dir = d->s->log.dir};
+    strata_options options = {
+        .size = sizeof options, .state_dir = d->s->log.dir, .read_only = d->s->log.read_only};
     strata_line_repair how = {.size = sizeof how, .visit = pass_on, .arg = d};
     int code = strata_repair_lines(d->s->dir, &options, &how, &d->s->error);
     if (code == ST_VERSION)

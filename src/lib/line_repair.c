@@ -42,7 +42,7 @@ static void describe(const struct line_check *k, const struct st_changed_segment
                       s->damaged && !s->repaired ? "after a repair, " : "");
     if (s->lost > 0)
         st_buf_printf(text, "; lost records: %zu", s->lost);
-    if (unrestored + s->lost > 0 || !s->repairable)
+    if ((unrestored + s->lost > 0 && !s->repaired) || !s->repairable)
         st_buf_add_text(text, ". " WAYS_TO_RESTORE);
     if (k->sources.ledger && !s->repairable)
         st_buf_add_text(text, ". If neither helps, a person reads `strata help doctor`");
@@ -89,6 +89,17 @@ static enum st_code check_both(struct line_check *k, bool silent, struct st_faul
     if (code == ST_OK && st_ledger_exists(st_env_posix(), k->sources.state))
         code = check_log(k, true, fault);
     return code;
+}
+
+/* Opening a log ends what a crash or a copy has left unfinished, which is no damage. */
+static void settle_log(struct line_check *k, bool ledger)
+{
+    struct st_log log;
+    k->sources.ledger = ledger;
+    (void)st_log_open(&log, st_env_posix(), st_alloc_libc(),
+                      st_line_sources_log(&k->sources, k->sources.state).text, false,
+                      "strata doctor");
+    st_log_close(&log);
 }
 
 /* Without a ledger, this copy decides nothing. A forced move then doubts every unknown key. */
@@ -144,6 +155,10 @@ int strata_repair_lines(const char *dir, const strata_options *options,
     struct line_check k = {.how = how};
     struct st_fault fault = {0};
     enum st_code code = find_sources(&k, dir, options, &fault);
+    if (code == ST_OK && !(ST_HAS(options, read_only) && options->read_only)) {
+        settle_log(&k, false);
+        settle_log(&k, true);
+    }
     /* The first pass takes no lock. It learns from all segments what was replaced. */
     if (code == ST_OK)
         code = check_both(&k, true, &fault);

@@ -298,3 +298,10 @@ leave_a_stand_in() {
     pay 0
     ran 1
 }
+
+@test "ledger: a copy that was made during a write is no damage" {
+    pay 0
+    cp -a . ../copy
+    truncate -s -20 ../copy/.strata/strong/log/*/*
+    try 0 -C ../copy doctor
+}
