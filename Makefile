@@ -23,8 +23,7 @@ check-all: check check-dist
 	$(MAKE) all BUILD=$(BUILD)-portable MESON_ARGS=-Dportable=true
 	meson test -C $(BUILD)-portable --print-errorlogs --no-suite defects
 	packaging/build.sh linux-x86_64 $(BUILD)-dist/linux-x86_64 -Dlab=true
-	PKG_CONFIG_LIBDIR=$$(packaging/libraries.sh linux-x86_64)/lib \
-	    meson test -C $(BUILD)-dist/linux-x86_64 --print-errorlogs --no-suite defects
+	meson test -C $(BUILD)-dist/linux-x86_64 --print-errorlogs --no-suite defects
 
 # See docs/release.md.
 dist:

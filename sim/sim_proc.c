@@ -7,6 +7,8 @@
 #undef _FORTIFY_SOURCE /* it takes a jump to another stack for an error */
 #include "sim/sim_internal.h"
 
+#include "musl_context.h"
+
 #include <stdlib.h>
 #include <sys/mman.h>
 

@@ -14,6 +14,6 @@ needed=$(nm "$1" 2>/dev/null |
 [ -n "$needed" ] || fail "no symbols found in $1"
 extra=$(printf '%s\n' "$needed" |
     grep -vE '^(memcpy|memmove|memcmp|memset|memchr|strlen|_GLOBAL_OFFSET_TABLE_)$' |
-    grep -vE '^__(asan|ubsan|tsan|msan|sanitizer|gcov|llvm)_' || true)
+    grep -vE '^__(asan|ubsan|tsan|msan|sanitizer|gcov|llvm|stack_chk)_' || true)
 [ -z "$extra" ] || fail "the core needs more than memory:
 $extra"

@@ -104,6 +104,8 @@ bool st_is_executable(const char *path)
 bool st_real_path(const char *path, char out[ST_PATH_SIZE])
 {
     _Static_assert(ST_PATH_SIZE >= PATH_MAX, "realpath() fills up to PATH_MAX bytes");
+    while (path[0] == '/' && path[1] == '/') /* musl would keep two slashes at the start */
+        path++;
     return realpath(path, out) != NULL;
 }
 
@@ -221,12 +223,6 @@ bool st_file_print(const char *path, int how, const char *format, ...)
     bool good = st_file_write(path, how, st_str_of(text));
     free(text);
     return good;
-}
-
-bool st_file_temporary(char *path)
-{
-    int fd = mkostemp(path, O_CLOEXEC);
-    return fd >= 0 && close(fd) == 0;
 }
 
 int st_file_lock(const char *path)

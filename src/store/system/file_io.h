@@ -68,8 +68,6 @@ bool st_file_write(const char *path, int how, struct st_str text);
 bool st_file_print(const char *path, int how, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Creates an empty file that only this user can open. Replaces the XXXXXX at the end of `path`. */
-bool st_file_temporary(char *path);
 /* Creates an empty file without opening it: to close a database would release SQLite's locks on
  * it. */
 void st_file_create(const char *path);

@@ -68,6 +68,10 @@ void st_streams_open(void)
 #endif
     }
     st_fd_close(&fd);
+    /* musl would write the first line at once. If that failed, fflush() could not tell why. */
+    static char buffer[16384];
+    if (!isatty(STDOUT_FILENO))
+        (void)setvbuf(stdout, buffer, _IOFBF, sizeof buffer);
 }
 
 bool st_is_terminal(FILE *stream)
