@@ -3,7 +3,7 @@
 # tests/formats/changed_state.bats that is named here. See defects.sh.
 . "$(dirname "$0")/defects.sh"
 defects_of src/store/log/changed_lines.c src/store/log/segment_draft.c src/lib/line_repair.c \
-    src/store/log/edited_tail.c
+    src/store/log/edited_tail.c src/store/index/index_mask.c
 program
 
 case_of() {

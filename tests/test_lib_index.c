@@ -712,6 +712,8 @@ static void test_doctor_compares_with_the_logs(void **state)
 
 int main(void)
 {
+    sqlite3_config(SQLITE_CONFIG_MEMSTATUS,
+                   1); /* the SQLite of a release does not count by itself */
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
     const struct CMUnitTest tests[] = {
         TEST(test_init_makes_index_and_segment),

@@ -287,6 +287,8 @@ static void test_verifying_is_linear_in_bounded_memory(void **state)
 
 int main(void)
 {
+    sqlite3_config(SQLITE_CONFIG_MEMSTATUS,
+                   1); /* the SQLite of a release does not count by itself */
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_verifying_is_linear_in_bounded_memory, world_setup,
                                         world_teardown),

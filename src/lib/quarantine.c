@@ -50,10 +50,11 @@ static int visit_entry(void *arg, const char *file)
     struct quarantine_listing *l = arg;
     struct st_pathname path = st_path_in(folder_of(l->s, l->ledger).text, "%s", file);
     char name[ST_PATH_SIZE];
-    if (file[0] == '.')
+    struct st_file_stamp stamp = st_file_stamp_follow(path.text);
+    /* A copy sets its first segment aside if that is empty. */
+    if (file[0] == '.' || stamp.size == 0)
         return 0;
     snprintf(name, sizeof name, "%s%s", l->ledger ? LEDGER_PREFIX : "", file);
-    struct st_file_stamp stamp = st_file_stamp_follow(path.text);
     strata_quarantined q = {name, path.text, kind_of(file), stamp.size,
                             (uint64_t)stamp.mtime_ns / ST_NS_PER_MS};
     l->result = l->visit(l->arg, &q);

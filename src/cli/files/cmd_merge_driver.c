@@ -248,13 +248,13 @@ static int replace(struct driver *d, struct st_str bytes, const char *format, bo
 /* The same for d->out. If no line changed, neither does a byte, even where line endings are mixed. */
 static int write_out(struct driver *d, const char *format, bool merged)
 {
-    struct st_buf *bytes = &d->bytes[ST_JSONL_OURS];
-    if (!st_str_equal(st_buf_str(&d->out), d->text[ST_JSONL_OURS])) {
-        st_buf_reset(bytes);
-        st_text_encode(st_buf_str(&d->out), &d->form, bytes);
-    }
-    return d->out.failed || bytes->failed ? out_of_memory(d->c)
-                                          : replace(d, st_buf_str(bytes), format, merged);
+    ST_AUTO(st_buf_release) struct st_buf encoded = {.alloc = st_alloc_libc()};
+    bool same = st_str_equal(st_buf_str(&d->out), d->text[ST_JSONL_OURS]);
+    if (!same)
+        st_text_encode(st_buf_str(&d->out), &d->form, &encoded);
+    if (d->out.failed || encoded.failed)
+        return out_of_memory(d->c);
+    return replace(d, st_buf_str(same ? &d->bytes[ST_JSONL_OURS] : &encoded), format, merged);
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */
