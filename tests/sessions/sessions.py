@@ -69,6 +69,7 @@ class Names(World):
     def test_scripts_and_given_names_stay(self) -> None:
         self.sh("strata add job && strata next && strata prime && strata done 1")
         self.assertEqual(self.sh("strata whoami"), "tree")
+        self.assertIn("agent-1", self.agents())
         self.assertEqual(name_in(Client(self, "a", STRATA_AGENT="ann").hook("session-start")), "ann")
 
     def test_a_client_that_a_session_starts_has_its_own_name(self) -> None:

@@ -9,6 +9,9 @@
 
 #include <stdlib.h>
 
+/* Sessions come and go. One that has left nothing but its name is listed for a day. Milliseconds. */
+#define SESSION_LISTED_MS (24u * 3600 * 1000)
+
 struct agents {
     strata *s;
     strata_agent *list;
@@ -114,8 +117,10 @@ static enum st_code read_registry(strata *s, struct agents *a)
 static int add_present(void *arg, const char *name)
 {
     struct agents *a = arg;
-    if (st_presence_client(a->s, name).session != 0 ||
-        strata_agent_presence(a->s, name).state == STRATA_PRESENCE_WAITING)
+    strata_presence p = strata_agent_presence(a->s, name);
+    bool recent = p.since_ms + SESSION_LISTED_MS > a->s->log.env->wall_ms(a->s->log.env->ctx);
+    if (p.state == STRATA_PRESENCE_WAITING ||
+        (recent && st_presence_client(a->s, name).session != 0))
         (void)agent_of(a, st_str_of(name));
     return 0;
 }

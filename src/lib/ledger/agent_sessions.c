@@ -179,7 +179,9 @@ static int become(strata *s, const strata_session *x, const struct st_client *cl
         return st_lib_fail_system(s, result, "store the name of this session in", s->log.dir);
     strcpy(s->agent, name);
     s->renewal_ns = 0;
-    st_presence_arrive(s, client);
+    /* A session without a key has only its name. */
+    st_presence_arrive(s, client->session != 0 ? client
+                                               : &(struct st_client){.session = key_with(0, name)});
     return STRATA_OK;
 }
 
