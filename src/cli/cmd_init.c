@@ -92,10 +92,12 @@ static int init_json(struct cli *c, const strata_init_result *made,
 {
     json_t *agents = NULL;
     if (cli_given(c, &opt_agents))
-        agents = json_pack("{s:o,s:O,s:O,s:O,s:O}", "plugin",
+        agents = json_pack("{s:o,s:O,s:O,s:O,s:O,s:{s:O,s:O,s:O}}", "plugin",
                            cli_string(cli_format(c, "%s/plugin", made->state_dir)), "wired",
-                           report->changes, "left", report->left, "missing", report->missing,
-                           "checks", report->checks);
+                           report->calls.changes, "left", report->calls.left, "missing",
+                           report->calls.missing, "checks", report->checks, "settings", "wired",
+                           report->settings.changes, "left", report->settings.left, "missing",
+                           report->settings.missing);
     for (size_t i = 0; i < c->repeat_count; i++)
         (void)cli_append(c->list, cli_string(c->repeated[i]));
     return cli_pack(c, "{s:o,s:s,s:s,s:s,s:b,s:b,s:b,s:O,s:o?}", "state_dir",
@@ -180,7 +182,7 @@ static int cmd_init(struct cli *c)
     if (c->quiet)
         (void)puts(result.replica);
     else
-        put_init(c, &result, options.dry_run, json_array_size(report.changes) > 0);
+        put_init(c, &result, options.dry_run, CLIENT_COUNT(&report, changes) > 0);
     return 0;
 }
 
@@ -216,13 +218,19 @@ static void put_kept_files(const struct kept_files *k)
             k->tracked, k->tracked == 1 ? "file" : "files", k->tracked == 1 ? "stays" : "stay");
 }
 
+static void put_removed(const json_t *changes)
+{
+    for (size_t i = 0; i < json_array_size(changes); i++)
+        (void)printf("removed: %s\n", json_string_value(json_array_get(changes, i)));
+}
+
 static void put_undone(const char *state_dir, const struct client_report *report,
                        const struct kept_files *kept)
 {
-    size_t count = json_array_size(report->changes);
-    for (size_t i = 0; i < count; i++)
-        (void)printf("removed: %s\n", json_string_value(json_array_get(report->changes, i)));
-    if (count == 0 && json_array_size(report->left) == 0 && json_array_size(report->shared) == 0)
+    put_removed(report->settings.changes);
+    put_removed(report->calls.changes);
+    if (CLIENT_COUNT(report, changes) + CLIENT_COUNT(report, left) + CLIENT_COUNT(report, shared) ==
+        0)
         (void)fputs("nothing was set up outside the state directory, so there is nothing to undo\n",
                     stdout);
     put_kept_files(kept);
@@ -244,16 +252,18 @@ static int cmd_uninit(struct cli *c)
     if (status != 0)
         return status;
     if (removed)
-        (void)cli_append(report.changes, json_string("git-merge"));
+        (void)cli_append(report.calls.changes, json_string("git-merge"));
     if (records)
-        (void)cli_append(report.changes, json_string("git-records"));
+        (void)cli_append(report.calls.changes, json_string("git-records"));
     if (strata_view_each(c->s, count_view, &kept) == STRATA_OK)
         (void)strata_file_each(c->s, count_tracked, &kept);
     if (c->json)
-        return cli_pack(c, "{s:o,s:O,s:O,s:O,s:b,s:I,s:I}", "state_dir", cli_string(state_dir),
-                        "unwired", report.changes, "left", report.left, "shared", report.shared,
-                        "data_kept", 1, "views", (json_int_t)kept.views, "tracked",
-                        (json_int_t)kept.tracked);
+        return cli_pack(c, "{s:o,s:O,s:O,s:O,s:b,s:I,s:I,s:{s:O,s:O,s:O}}", "state_dir",
+                        cli_string(state_dir), "unwired", report.calls.changes, "left",
+                        report.calls.left, "shared", report.calls.shared, "data_kept", 1, "views",
+                        (json_int_t)kept.views, "tracked", (json_int_t)kept.tracked, "settings",
+                        "unwired", report.settings.changes, "left", report.settings.left, "shared",
+                        report.settings.shared);
     put_undone(state_dir, &report, &kept);
     return 0;
 }

@@ -2,7 +2,7 @@
  * jsonrpc.h - from bytes to JSON-RPC messages. Pure: no I/O.
  *
  * A message is one line: a JSON object (RFC 8259) without repeated keys, in UTF-8, nested at most
- * MCP_DEPTH_MAX deep. Batches are not part of the protocol's revisions that are served.
+ * MCP_DEPTH_MAX deep. Batches, which only the revision 2025-03-26 has, are refused.
  */
 #ifndef ST_MCP_JSONRPC_H
 #define ST_MCP_JSONRPC_H

@@ -115,14 +115,14 @@ void out_new_messages(FILE *f, strata *s, enum out_interface interface)
 
 enum prime_list { OWN, MESSAGES, DOUBTS, READY, CONFLICTS, PUT_BACK, LISTS };
 
-#define HEADINGS(task, inbox, pending) { \
-    [OWN] = "## Continue your task (" task ")\n", \
-    [MESSAGES] = "## Messages (" inbox ")\n", \
-    [DOUBTS] = "## In doubt: do not retry, even with another key\n", \
-    [READY] = "## Ready tasks\n", \
-    [CONFLICTS] = "## Conflicts (" pending ")\n", \
-    [PUT_BACK] = "## Files that Git has put back: they lack later edits\n", \
-}
+#define HEADINGS(task, inbox, pending)                                                             \
+    {                                                                                              \
+        [OWN] = ("## Continue your task (" task ")\n"),                                            \
+        [MESSAGES] = ("## Messages (" inbox ")\n"),                                                \
+        [DOUBTS] = "## In doubt: do not retry, even with another key\n",                           \
+        [READY] = "## Ready tasks\n", [CONFLICTS] = ("## Conflicts (" pending ")\n"),              \
+        [PUT_BACK] = "## Files that Git has put back: they lack later edits\n",                    \
+    }
 static const char *const headings_for[][LISTS] = {
     [OUT_TOOLS] = HEADINGS("strata://task/N", "`message`", "strata://pending"),
     [OUT_COMMANDS] = HEADINGS("`strata show N`", "`strata inbox --ack`", "`strata pending`"),
@@ -294,7 +294,8 @@ int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_i
     int code = read_lists(&p);
     if (code == STRATA_OK) {
         const char *company = strata_agent_has_company(s) ? out_company_rules(interface) : "";
-        put_lists(f, &p, headings_for[interface], put_name(f, agent) + strlen(rules[interface]) + strlen(company));
+        put_lists(f, &p, headings_for[interface],
+                  put_name(f, agent) + strlen(rules[interface]) + strlen(company));
         (void)fprintf(f, "%s%s", rules[interface], company);
     }
     for (int list = 0; list < LISTS; list++)

@@ -12,6 +12,7 @@ setup() {
 @test "whoami and agent list" {
     export CLAUDE_CODE_SESSION_ID=a
     same "$(strata whoami)" claude-1
+    same "$(strata whoami --sub-agent claude-1.1)" claude-1.1
     try 0 whoami --json
     json '.data | .agent == "claude-1" and .source == "session" and .client == "claude"'
     try 0 agent list --json
@@ -38,6 +39,9 @@ setup() {
     json '.data.agents | .wired == ["wake"] and .checks == []'
     try 0 init --agents --no-wake --json
     json '.data.agents.wired == []'
+    json '.data.agents.settings | has("wired") and has("left") and has("missing")'
+    try 0 uninit --json
+    json '.data.settings | .unwired + .left + .shared == []'
 }
 
 @test "the functions of sessions" {

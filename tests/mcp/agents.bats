@@ -111,7 +111,7 @@ $(cd ../tree && pwd): claude plugin marketplace remove --scope local $market" ]
     (cd ../third && strata init --agents --yes >/dev/null 2>&1)
     : >"$BATS_TEST_TMPDIR/called"
     run --separate-stderr strata uninit --yes --json
-    jq -e '.data | .shared == ["client " + ("codex", "codex-hooks", "openclaw", "openclaw-plugin")] and .unwired == ["plugin"] and .left == []' <<<"$output"
+    jq -e '.data | .shared == ["client codex", "client openclaw"] and .unwired == ["plugin"] and .left == []' <<<"$output"
     [ ! -e .git/strata/wired ]
     # A workspace that is gone needs nothing.
     rm -rf ../third
@@ -121,7 +121,7 @@ $(cd ../tree && pwd): claude plugin marketplace remove --scope local $market" ]
     [ "$(called)" = "" ]
     # What could not be done is still ours to do.
     run --separate-stderr strata uninit --yes --json
-    jq -e '.data | .shared == [] and .unwired == ["client " + ("codex", "codex-hooks", "openclaw", "openclaw-plugin")]' <<<"$output"
+    jq -e '.data | .shared == [] and .unwired == ["client codex", "client openclaw"]' <<<"$output"
     [ "$(called | sed 's/.*: //')" = "codex mcp remove strata
 openclaw mcp unset strata
 openclaw plugins uninstall strata --force" ]
@@ -138,7 +138,7 @@ openclaw plugins uninstall strata --force" ]
     git init -q "../it's new"
     cd "../it's new"
     run --separate-stderr strata init --agents --dry-run --json
-    jq -e '.data.agents | .wired == [] and .missing[0] == "openclaw" and (.left | length) == 5' <<<"$output"
+    jq -e '.data.agents | .wired == [] and .missing == ["openclaw"] and (.left | length) == 3' <<<"$output"
     # As one types it in a shell.
     eval "set -- $(jq -r '.data.agents.left[0]' <<<"$output")"
     [ "$1 $7" = "claude $PWD/.git/strata/plugin" ]
@@ -147,12 +147,12 @@ openclaw plugins uninstall strata --force" ]
     [ ! -e "$BATS_TEST_TMPDIR/called" ]
     [ -z "$(find "$HOME" -type l)" ]
     run --separate-stderr strata init --agents --yes --json
-    jq -e '.data.agents | .wired == ["client codex", "client codex-hooks"] and .missing[0] == "openclaw" and
+    jq -e '.data.agents | .wired == ["client codex"] and .missing == ["openclaw"] and
         (.left | length == 2 and all(startswith("claude plugin"))) and (.plugin | endswith("/.git/strata/plugin"))' <<<"$output"
     [ -e "$(jq -r .data.agents.plugin <<<"$output")/.mcp.json" ]
     # The second time, too.
     run --separate-stderr strata init --agents --json
-    jq -e '.data.agents | .wired == ["client codex", "client codex-hooks"] and (.left | length) == 3' <<<"$output"
+    jq -e '.data.agents | .wired == ["client codex"] and (.left | length) == 2' <<<"$output"
     jq -e '.data.agents == null' <<<"$(strata init --json)"
 }
 

@@ -300,7 +300,7 @@ class Session(unittest.TestCase):
         commands = json.loads(self.cli("log", "--ops", "--json", "--limit", "0"))["data"]["commands"]
         self.assertEqual([c["key"] for c in commands if c["command"] == "lease-renew"], ["#1"] * 3)
         self.assertEqual(len([c for c in commands if c["command"] == "reserve" and c["token"] != 0]), 10)
-        self.assertNotIn("lease-lapse", [c["command"] for c in commands])
+        self.assertIn("lease-lapse", [c["command"] for c in commands])
         later = self.cli("agent", "list", "--json", program=os.environ["STRATA_MORTAL"])  # on the same clock
         self.assertEqual(json.loads(later)["data"]["agents"][0]["presence_text"], "no sign for 14 min")
 
@@ -574,8 +574,9 @@ class Session(unittest.TestCase):
         s = self.start()
         s.request("initialize", {"protocolVersion": "2025-06-18"}, meta=None)
         text = s.request("resources/read", {"uri": "strata://pending"}, meta=None)["result"]["contents"][0]["text"]
-        self.assertIn("Task 1 failed 5 times: no network (build)", text)
-        self.assertIn("strata update 1 --reopen", text)
+        self.assertIn("task 1 failed: build", text)
+        self.assertIn("reason: no network", text)
+        self.assertIn("strata reopen 1", text)
 
     def test_subscriptions_of_the_older_revisions(self):
         s = self.start()
@@ -813,7 +814,7 @@ class Session(unittest.TestCase):
         file = os.path.join(self.place.name, "memory.jsonl")
         line = '{"type":"entity","name":"%s","entityType":"t","observations":[]}\n'
         with open(file, "w", encoding="utf-8") as f:
-            f.write(line % "good" + line % ("bad" * 30000))
+            f.write(line % "good" + "not JSON\n" + line % "last")
         s = self.start("--memory", memory_file=file)
         for tool, arguments in (("read_graph", {}), ("create_entities", {"entities": []})):
             result = s.tool(tool, **arguments)

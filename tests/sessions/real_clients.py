@@ -60,10 +60,11 @@ class Clients(World):
             (self.bin / program).symlink_to(Path(os.environ["CLIENTS"], program))
         (self.home / ".profile").write_text(f"PATH={self.env['PATH']}\n")
         report = self.data("init --agents --yes --wake")["agents"]
-        self.assertEqual((report["left"], {check["live"] for check in report["checks"]}), ([], {live}), report)
+        self.assertEqual(report["left"] + report["settings"]["left"], [])
+        self.assertEqual({check["live"] for check in report["checks"]}, {live}, report)
 
     def unwire(self, client: str) -> None:
-        self.assertEqual(self.data("uninit --yes")["left"], [])
+        self.assertNotIn("left to do", self.sh("strata uninit --yes"))
         self.assertNotIn("strata", self.sh(f"{client} mcp list 2>&1").replace(str(self.root), ""))
 
     def works(self, s: Session, name: str, whoami: Move, next_task: Move, edit: Move, helper: Move = None) -> None:

@@ -10,6 +10,7 @@ import shlex
 import struct
 import time
 import unittest
+from collections.abc import Callable
 from typing import Any
 
 from world import Json, Process, World, name_in
@@ -230,8 +231,9 @@ class Hooks(World):
 
     def test_a_message_comes_once_with_a_tool_result(self) -> None:
         client, server = Client(self, "a"), self.connect()
-        for name, call in (("claude-1", lambda: client.answer("post-tool").get("additionalContext", "")),
-                           ("mcp-1", lambda: self.tool(server, "add", title="job"))):
+        calls: dict[str, Callable[[], str]] = {"claude-1": lambda: client.answer("post-tool").get("additionalContext", ""),
+                                               "mcp-1": lambda: self.tool(server, "add", title="job")}
+        for name, call in calls.items():
             call()
             self.sh(f"strata send {name} hello --agent bob")
             self.assertIn('from bob: "hello"', call())
@@ -310,7 +312,7 @@ class SetUp(World):
         file = self.home / "dotfile"
         for text in "// mine\n{}", '{"hooks": 1}':
             file.write_text(text)
-            self.assertEqual(len(self.data("init --agents --yes")["agents"]["left"]), 1)
+            self.assertEqual(len(self.data("init --agents --yes")["agents"]["settings"]["left"]), 1)
             self.assertEqual(file.read_text(), text)
         mine = {"a": 0.1, "hooks": {"AfterTool": [{"hooks": []}]}, "mcpServers": {"strata": {"args": ["mcp", "-q"]}}}
         file.write_text(json.dumps(mine))

@@ -78,8 +78,15 @@ static const struct client_part *part_of(const char *line, struct client_place *
 
 static void report_init(struct cli *c, struct client_report *report)
 {
-    *report = (struct client_report){cli_array(c), cli_array(c), cli_array(c), cli_array(c),
-                                     cli_array(c)};
+    report->calls = (struct client_lists){cli_array(c), cli_array(c), cli_array(c), cli_array(c)};
+    report->settings =
+        (struct client_lists){cli_array(c), cli_array(c), cli_array(c), cli_array(c)};
+    report->checks = cli_array(c);
+}
+
+static struct client_lists *lists_of(struct client_report *report, const struct client_part *part)
+{
+    return part != NULL && part->purpose != NULL ? &report->settings : &report->calls;
 }
 
 /* --- one part, both ways ---------------------------------------------------------------------- */
@@ -92,9 +99,9 @@ static bool ask(struct cli *c, const char *question)
     return cli_confirm();
 }
 
-static void leave_to_do(struct cli *c, const char *command, struct client_report *report)
+static void leave_to_do(struct cli *c, const char *command, struct client_lists *lists)
 {
-    add_text(report->left, command);
+    add_text(lists->left, command);
     if (!c->json && !c->quiet)
         (void)printf("%s: %s\n", cli_given(c, &opt_dry_run) ? "would ask to run" : "left to do",
                      command);
@@ -102,7 +109,7 @@ static void leave_to_do(struct cli *c, const char *command, struct client_report
 
 /* Adds or removes a part, if a person agrees. False: something is left to do. */
 static bool change(const struct client_place *at, const struct client_part *part, bool add,
-                   struct client_report *report)
+                   struct client_lists *lists)
 {
     struct cli *c = at->c;
     const char *const *words = add ? part->add : part->remove;
@@ -127,22 +134,22 @@ static bool change(const struct client_place *at, const struct client_part *part
     if (part->purpose != NULL)
         leave_to_do(
             c, cli_format(c, "strata %s --yes # %s", add ? "init --agents" : "uninit", question),
-            report);
+            lists);
     for (; part->purpose == NULL && done < count; done++)
-        leave_to_do(c, texts[done], report);
+        leave_to_do(c, texts[done], lists);
     return false;
 }
 
 /* --- setting up ------------------------------------------------------------------------------- */
 
 static int add_part(const struct client_place *at, const strata_init_result *made,
-                    const struct client_part *part, struct client_report *report)
+                    const struct client_part *part, struct client_lists *lists)
 {
     struct cli *c = at->c;
     const char *line = line_of(at, part);
     bool shared = !part->local && !cli_given(c, &opt_dry_run);
     if (is_set_up(c, at->state_dir, line)) {
-        add_text(report->changes, line);
+        add_text(lists->changes, line);
         return 0;
     }
     /* A further part is of no use if the client's first one has failed. */
@@ -152,20 +159,20 @@ static int add_part(const struct client_place *at, const strata_init_result *mad
         return 0;
     if (child_check(c, part->program) != 0) {
         if (!further)
-            add_text(report->missing, part->name);
+            add_text(lists->missing, part->name);
         return 0;
     }
     if (shared && !client_shared_add(c, part->name, made))
         cli_warn(c, "cannot record that this workspace needs %s's entry: %s", part->name,
                  strerror(errno));
-    if (!change(at, part, true, report)) {
+    if (!change(at, part, true, lists)) {
         if (shared)
             client_shared_remove(c, part->name, at->state_dir);
         return 0;
     }
     if (part->finish != NULL)
         part->finish(at, part);
-    add_text(report->changes, line);
+    add_text(lists->changes, line);
     return note_change(c, at->state_dir, line);
 }
 
@@ -173,14 +180,14 @@ static int add_part(const struct client_place *at, const strata_init_result *mad
 static int add_waking(const struct client_place *at, struct client_report *report)
 {
     struct cli *c = at->c;
-    bool offer = json_array_size(report->changes) > 0 && !cli_given(c, &opt_yes);
+    bool offer = CLIENT_COUNT(report, changes) > 0 && !cli_given(c, &opt_yes);
     if (cli_given(c, &opt_no_wake))
         return forget_change(c, at->state_dir, "wake");
     if (!client_may_wake(at->state_dir) && !cli_given(c, &opt_wake) &&
         !(offer &&
           ask(c, "let Strata wake idle agents for tasks and messages (they then spend tokens)")))
         return 0;
-    add_text(report->changes, "wake");
+    add_text(report->calls.changes, "wake");
     return note_change(c, at->state_dir, "wake");
 }
 
@@ -195,7 +202,7 @@ static int add_agents_md(struct cli *c, const char *state_dir, struct client_rep
     /* A block that this copy did not add may be committed, so uninit must not remove it. */
     if (status != 0 || (!added && !is_set_up(c, state_dir, line)))
         return status;
-    add_text(report->changes, line);
+    add_text(report->calls.changes, line);
     return note_change(c, state_dir, line);
 }
 
@@ -228,15 +235,17 @@ static void add_check(void *checks, const char *part, const char *lack)
 static void put_setup(struct cli *c, const char *state_dir, const struct client_report *report)
 {
     const char *part, *advice;
-    size_t missing = json_array_size(report->missing);
+    json_t *names = cli_array(c);
+    (void)json_array_extend(names, report->calls.missing);
+    (void)json_array_extend(names, report->settings.missing);
+    size_t missing = json_array_size(names);
     for (size_t i = 0; json_unpack(json_array_get(report->checks, i), "{s:s,s:s}", "client", &part,
                                    "advice", &advice) == 0;
          i++)
         cli_line("%s: %s%s", part, advice[0] == '\0' ? "live" : "not live yet: ", advice);
     for (size_t i = 0; i < missing; i++)
         (void)printf("%s%s%s", i == 0 ? "not found: " : "",
-                     json_string_value(json_array_get(report->missing, i)),
-                     i + 1 < missing ? ", " : "\n");
+                     json_string_value(json_array_get(names, i)), i + 1 < missing ? ", " : "\n");
     cli_line("%splugin (tools, skill, hooks): %s/plugin",
              cli_given(c, &opt_dry_run) ? "would write the " : "", state_dir);
     cli_line("%s", client_may_wake(state_dir)
@@ -262,7 +271,7 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
         cli_warn(c, "`strata` is not in PATH: clients start it by that name");
     int status = dry ? 0 : client_plugin_write(c, made->state_dir, market);
     for (const struct client_part *part = client_parts; status == 0 && part->name != NULL; part++)
-        status = add_part(&at, made, part, report);
+        status = add_part(&at, made, part, lists_of(report, part));
     if (status == 0 && !dry)
         status = add_waking(&at, report);
     if (status == 0 && !dry && cli_given(c, &opt_agents_md))
@@ -283,18 +292,19 @@ static bool undo_change(struct cli *c, const char *state_dir, const char *line,
     const struct client_part *part = part_of(line, &at);
     const char *other =
         part != NULL && !part->local ? client_shared_remove(c, part->name, state_dir) : NULL;
+    struct client_lists *lists = lists_of(report, part);
     bool undone = strcmp(line, "wake") == 0;
     if (other != NULL) {
         cli_note(c, "%s keeps its entry: another workspace needs it (%s)", part->name, other);
-        add_text(report->shared, line);
+        add_text(lists->shared, line);
         return true;
     }
     if (part != NULL) /* a work tree that is gone took its settings with it */
-        undone = (part->local && !st_exists(at.tree)) || change(&at, part, false, report);
+        undone = (part->local && !st_exists(at.tree)) || change(&at, part, false, lists);
     else if (strncmp(line, "file ", 5) == 0)
         undone = !st_exists(line + 5) || agents_md_remove(c, line + 5);
     if (undone)
-        add_text(report->changes, line);
+        add_text(lists->changes, line);
     return undone;
 }
 
@@ -310,6 +320,6 @@ int client_setup_remove(struct cli *c, const char *state_dir, struct client_repo
         else if (strstr(line, "client claude ") == line)
             plugin_used = true;
     if (status == 0 && !plugin_used)
-        client_plugin_remove(c, state_dir, report->changes);
+        client_plugin_remove(c, state_dir, report->calls.changes);
     return status;
 }

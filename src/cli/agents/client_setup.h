@@ -18,13 +18,19 @@
 extern const struct cli_option opt_wake, opt_no_wake;
 
 /* The result: arrays, from cli_array(). */
-struct client_report {
+struct client_lists {
     json_t *changes; /* lines of <state>/wired; of `uninit`: what was undone */
     json_t *left;    /* commands that are left to do (--dry-run: that would be asked for) */
     json_t *shared;  /* lines that other workspaces have, too: the client keeps its entry */
     json_t *missing; /* clients that are not installed */
-    json_t *checks;  /* {client, live, advice} */
 };
+struct client_report {
+    struct client_lists calls;    /* of the clients' own commands, and all else */
+    struct client_lists settings; /* of parts that write into a client's files */
+    json_t *checks;               /* {client, live, advice} */
+};
+#define CLIENT_COUNT(report, list)                                                                 \
+    (json_array_size((report)->calls.list) + json_array_size((report)->settings.list))
 
 /* Writes the plugin, asks before it calls a client's own program, says what is left to do. With
  * --dry-run only says so. */

@@ -53,8 +53,9 @@ static enum hook_tool tool_of(const char *name)
 {
     static const char *const names[] = {
         [HOOK_READS] = "Read read read_file view",
-        [HOOK_EDITS] = "Edit Write MultiEdit NotebookEdit apply_patch edit write create write_file "
-                       "replace",
+        [HOOK_EDITS] =
+            ("Edit Write MultiEdit NotebookEdit apply_patch edit write create write_file "
+             "replace"),
         [HOOK_SHELL] = "Bash bash",
         [HOOK_STRATA] = "mcp__plugin_strata_strata__ mcp__strata__ strata- strata_", /* prefixes */
     };

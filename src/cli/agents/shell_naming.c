@@ -10,7 +10,17 @@
 #define BLANKS     " \t"
 #define SEPARATORS ";&|()\n"
 
-/* The end of the word at p. NULL: a quote does not end, or may contain other quotes. */
+/* Syntax with quotes of its own, here-documents and arrays. */
+static bool is_intricate(const char *p, bool quoted)
+{
+    if (*p == '`' || strncmp(p, "${", 2) == 0)
+        return true;
+    return quoted
+               ? strncmp(p, "$(", 2) == 0
+               : strncmp(p, "$'", 2) == 0 || strncmp(p, "<<", 2) == 0 || strncmp(p, "=(", 2) == 0;
+}
+
+/* The end of the word at p. NULL: the scan has to stop. */
 static const char *word_end(const char *p)
 {
     char quote = '\0';
@@ -21,9 +31,7 @@ static const char *word_end(const char *p)
             continue;
         else if (*p == '\\' && p[1] != '\0')
             p++;
-        else if (*p == '`' || (p[0] == '$' && (p[1] == '{' || p[1] == (quote ? '(' : '\''))))
-            return NULL;
-        else if (quote == '\0' && (strncmp(p, "<<", 2) == 0 || strncmp(p, "=(", 2) == 0))
+        else if (is_intricate(p, quote != '\0'))
             return NULL;
         else if (quote == '\0' && (*p == '\'' || *p == '"'))
             quote = *p;
