@@ -297,11 +297,11 @@ class Session(unittest.TestCase):
                 self.cli("whoami", agent="ann", program=os.environ["STRATA_MORTAL"])
             for _ in range(2):
                 s.request("tools/list")
-        commands = json.loads(self.cli("log", "--ops", "--json", "--limit", "0"))["data"]["commands"]
+        commands = json.loads(self.cli("log", "--ops", "--json", "--limit", "0", agent="bob"))["data"]["commands"]
         self.assertEqual([c["key"] for c in commands if c["command"] == "lease-renew"], ["#1"] * 3)
         self.assertEqual(len([c for c in commands if c["command"] == "reserve" and c["token"] != 0]), 10)
         self.assertIn("lease-lapse", [c["command"] for c in commands])
-        later = self.cli("agent", "list", "--json", program=os.environ["STRATA_MORTAL"])  # on the same clock
+        later = self.cli("agent", "list", "--json", agent="bob", program=os.environ["STRATA_MORTAL"])  # on the same clock
         self.assertEqual(json.loads(later)["data"]["agents"][0]["presence_text"], "no sign for 14 min")
 
     def test_who_holds_something_is_not_forgotten_for_another(self):
@@ -814,7 +814,7 @@ class Session(unittest.TestCase):
         file = os.path.join(self.place.name, "memory.jsonl")
         line = '{"type":"entity","name":"%s","entityType":"t","observations":[]}\n'
         with open(file, "w", encoding="utf-8") as f:
-            f.write(line % "good" + "not JSON\n" + line % "last")
+            f.write("\nnot JSON\n")
         s = self.start("--memory", memory_file=file)
         for tool, arguments in (("read_graph", {}), ("create_entities", {"entities": []})):
             result = s.tool(tool, **arguments)
