@@ -1,9 +1,9 @@
 #!/bin/sh
 # defects_files.sh - every deliberate defect of views and tracked documents must be caught. See defects.sh.
 . "$(dirname "$0")/defects.sh"
-defects_of src/markdown/view*.c src/markdown/queue*.c src/markdown/line_merge.c src/store/system/file_replace.c \
+defects_of src/markdown/markdown*.c src/markdown/view*.c src/markdown/queue*.c src/markdown/line_merge.c src/store/system/file_replace.c \
     src/store/system/env_linux_events.c src/lib/files/*.c
-library
+program
 ldflags=-Wl,--wrap=st_env_posix
 
 # PROGRAM TEST: the one that has to notice the defect; of a new defect it may be any. (Without a defect they
@@ -38,7 +38,24 @@ test_of() {
     esac
 }
 
+# A part of the name of the case in tests/markdown/views.bats that has to notice the defect.
+case_of() {
+    case $1 in
+    MERGE_COMPARES_BYTES) echo 'one branch is reformatted' ;;
+    VIEW_COMPARES_BYTES) echo 'keeps the spelling' ;;
+    VIEW_REMOVES_MANY) echo 'three missing facts' ;;
+    VIEW_REMOVES_MOVED) echo 'the same elsewhere' ;;
+    VIEW_REMOVES_UNREAD) echo 'in their place' ;;
+    esac
+}
+
 caught_by() {
+    if [ -n "$(case_of "$1")" ]; then
+        ldflags=
+        link strata "$1"
+        STRATA=$dir/strata bats -f "$(case_of "$1")" tests/markdown/views.bats | sed -n 's/^not ok [0-9]* //p'
+        return
+    fi
     test_of "$1" | while read -r name TEST; do
         export TEST
         program=test_lib_$name

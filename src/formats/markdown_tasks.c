@@ -18,6 +18,8 @@
 struct planned {
     strata_task_item item; /* without a key, the task is left out */
     struct st_str label, depends, parent;
+    struct planned *whole; /* the group that it is a part of */
+    bool group;
     struct st_buf links; /* of struct strata_task_link */
 };
 
@@ -121,6 +123,18 @@ static struct st_str state_of(struct plan *p, size_t i, const struct st_task_lin
     return holds ? section : ST_STR("");
 }
 
+/* Earlier versions read only the first line of a wrapped title. Their keys stay valid. */
+static struct st_str title_key(struct plan *p, const struct st_listed *t, struct st_str title)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_str first = p->md.lines[t->first].text;
+    struct st_task_line line;
+    const char *box;
+    bool wrapped = t->title_end > t->first + 1 && st_word_take_box(&first, &box) == ST_KNOWN_BOX &&
+                   st_task_line_marks(st_md_typed(&p->md, first), &text, &line) && line.title.n > 0;
+    return wrapped ? st_md_join(&p->md, line.title, "", ST_STR("")) : title;
+}
+
 /* Gives the task its key and its names. In task-master's files, subtask 1 of task 2 is 2.1. */
 static void identify(struct plan *p, size_t i, const struct st_task_line *line)
 {
@@ -129,7 +143,7 @@ static void identify(struct plan *p, size_t i, const struct st_task_line *line)
     struct st_str words = st_md_words(&p->md, line->title);
     struct st_str key = line->key.n > 0 ? line->key : line->seq;
     key = key.n > 0 ? key : st_task_line_name(line->title);
-    task->item.key = unique_key(p, key.n > 0 ? key : line->title);
+    task->item.key = unique_key(p, key.n > 0 ? key : title_key(p, t, line->title));
     if (task->item.key == NULL)
         return;
     task->label = key.n > 0 ? lowered(p, key) : st_word_label(words);
@@ -177,9 +191,16 @@ static void read_task(struct plan *p, size_t i)
 
 /* --- links ------------------------------------------------------------------------------------ */
 
-static void add_link(struct planned *from, const char *key)
+static void add_link(struct planned *from, const char *kind, const char *key)
 {
-    st_buf_add(&from->links, &(struct strata_task_link){"depends", key}, sizeof *from->item.links);
+    st_buf_add(&from->links, &(struct strata_task_link){kind, key}, sizeof *from->item.links);
+}
+
+/* A group waits for its parts. So a part that waited for its group would never start. */
+static void add_dependency(struct planned *from, const struct planned *on)
+{
+    if (from->whole != on && on->whole != from)
+        add_link(from, "depends", on->item.key);
 }
 
 /* Among the subtasks of 2, "1" means 2.1 if that comes earlier. */
@@ -199,9 +220,10 @@ static bool link_names(struct plan *p, size_t i, struct st_str names, bool block
         struct planned *other = dependency(p, i, name);
         all = all && other != NULL;
         if (other != NULL)
-            add_link(blocks ? other : &p->tasks[i], (blocks ? &p->tasks[i] : other)->item.key);
+            add_dependency(blocks ? other : &p->tasks[i], blocks ? &p->tasks[i] : other);
         else if (!blocks)
-            add_link(&p->tasks[i], import_keep(p->im, st_text_cut(name, STRATA_NAME_SIZE_MAX)));
+            add_link(&p->tasks[i], "depends",
+                     import_keep(p->im, st_text_cut(name, STRATA_NAME_SIZE_MAX)));
     }
     return all;
 }
@@ -223,15 +245,29 @@ static void link_field(struct plan *p, size_t i, enum st_task_field field)
                       blocks ? "Blocks" : "Depends on", (int)text.n, text.p);
 }
 
-static void link_task(struct plan *p, size_t i)
+/* A step with numbered parts consists of them, so it is a group. It is under way if they are. */
+static void link_parent(struct plan *p, size_t i)
 {
     struct planned *task = &p->tasks[i];
     size_t around = p->list.tasks[i].parent;
     struct st_str name = task->parent.n > 0 ? task->parent : outer_label(task->label);
-    const struct planned *parent =
+    struct planned *parent =
         around != 0 && task->parent.n == 0 ? &p->tasks[around - 1] : named(p, i, name);
     task->item.parent = parent != NULL && parent != task ? parent->item.key : task->parent.p;
-    link_names(p, i, task->depends, false);
+    if (parent == NULL || parent->label.n == 0 ||
+        !st_str_equal(parent->label, outer_label(task->label)))
+        return;
+    task->whole = parent;
+    if (!parent->group)
+        add_link(parent, STRATA_LINK_GROUP, parent->item.key);
+    parent->group = true;
+    if (st_word_in(st_str_of(parent->item.state), "in_progress"))
+        parent->item.state = NULL;
+}
+
+static void link_dependencies(struct plan *p, size_t i)
+{
+    link_names(p, i, p->tasks[i].depends, false);
     link_field(p, i, ST_FIELD_DEPENDS);
     link_field(p, i, ST_FIELD_BLOCKS);
 }
@@ -289,7 +325,10 @@ static void read_plan(struct plan *p)
         read_task(p, i);
     for (size_t i = 0; p->im->code == STRATA_OK && i < p->list.count; i++)
         if (p->tasks[i].item.key != NULL)
-            link_task(p, i);
+            link_parent(p, i);
+    for (size_t i = 0; p->im->code == STRATA_OK && i < p->list.count; i++)
+        if (p->tasks[i].item.key != NULL)
+            link_dependencies(p, i);
     for (size_t i = 0; i < p->list.count; i++) {
         if (p->im->code == STRATA_OK && p->tasks[i].item.key != NULL)
             add_task(p, i);

@@ -207,8 +207,6 @@ void st_md_read(struct st_md *md, struct st_str text, bool indented_code)
         if (!md->failed && st_md_trim(line).n > 0)
             md->lines[md->count++] = (struct st_md_line){.source = line, .number = number};
     }
-    /* Some versions of md4c look one byte beyond their text, so the last line ending stays out. */
-    w.source.n -= md->count > 0 && w.source.p[w.source.n - 1] == '\n';
     if (md->count > 0 && md_parse(w.source.p, (MD_SIZE)w.source.n, &parser, &w) != 0)
         md->failed = true;
     finish_lines(md);

@@ -195,6 +195,23 @@ struct st_str st_md_words(struct st_md *md, struct st_str text)
     return text.n > 0 ? walk(md, text, &(struct spans){0}, add_words) : ST_STR("");
 }
 
+/* Some editors save é as two characters. */
+static struct st_str composed(struct st_md *md, struct st_str text)
+{
+    uint8_t *mapped = NULL;
+    size_t plain = 0;
+    while (plain < text.n && (unsigned char)text.p[plain] < 0xcc)
+        plain++;
+    utf8proc_ssize_t size = plain == text.n
+                                ? -1
+                                : utf8proc_map((const uint8_t *)text.p, (utf8proc_ssize_t)text.n,
+                                               &mapped, UTF8PROC_STABLE | UTF8PROC_COMPOSE);
+    if (size >= 0)
+        text = st_md_join(md, (struct st_str){(char *)mapped, (size_t)size}, "", ST_STR(""));
+    free(mapped);
+    return text;
+}
+
 /* Whether a Chinese or Japanese character begins at this index. */
 static bool is_wide(struct st_str text, size_t i)
 {
@@ -207,7 +224,7 @@ static bool is_wide(struct st_str text, size_t i)
  * Chinese and Japanese anywhere, so a space there says nothing. And they write ~~ for ~. */
 struct st_str st_md_meaning(struct st_md *md, struct st_str text)
 {
-    struct st_str words = walk(md, text, &(struct spans){.markup = true}, add_words);
+    struct st_str words = composed(md, walk(md, text, &(struct spans){.markup = true}, add_words));
     struct st_buf out = st_buf_new();
     bool odd = false;
     for (size_t i = 0; i < words.n; i++) {

@@ -111,6 +111,7 @@ struct reader {
     size_t open;    /* the innermost task that takes text, from 1; 0: none */
     size_t section; /* the line of the last heading, from 1 */
     struct st_str heading;
+    bool signs;   /* an item begins with a sign such as ☐, so ✅ is a box too */
     bool records; /* task-master's form: "# Task ID: 1" begins a task, and headings are fields */
 };
 
@@ -170,6 +171,11 @@ static void add_note(struct reader *r, size_t i)
 }
 
 /* --- items ------------------------------------------------------------------------------------ */
+
+static bool has_bracket(struct st_str text)
+{
+    return st_text_starts(text, "[") || st_text_starts(text, "\\[");
+}
 
 static enum st_box_found box_of(const struct st_md_line *l)
 {
@@ -283,7 +289,7 @@ static const char *take_heading_box(const struct reader *r, struct st_str *title
 {
     const char *state = NULL;
     size_t at = title->n;
-    if (st_text_starts(st_text_trim(*title, "\\"), "["))
+    if (has_bracket(*title))
         st_word_take_box(title, &state);
     while (r->records && state == NULL && at > 0 && title->p[--at] != '[')
         ;
@@ -316,16 +322,30 @@ static size_t read_heading(struct reader *r, size_t i)
 
 /* --- lines ------------------------------------------------------------------------------------ */
 
-/* The boxes right below "## PR-7: title" are a checklist of that task, and signs below any task
- * are remarks. */
-static bool is_checklist(const struct reader *r, const struct st_md_line *l)
+/* Whether a box in this line would make no task. The boxes right below "## PR-7: title" are a
+ * checklist of that task. And a sign is often only an ornament. */
+static bool is_plain_text(const struct reader *r, const struct st_md_line *l)
 {
-    if (r->open == 0 || r->view)
-        return false;
     const struct st_listed *task = open_task(r);
-    return !st_text_starts(st_text_trim(l->text, "\\"), "[") ||
-           (r->section == task->first + 1 &&
-            (r->records || st_task_line_name(task->fields[ST_FIELD_TITLE]).n > 0));
+    if (r->view)
+        return false;
+    if (!has_bracket(l->text) && !r->signs)
+        return true;
+    return task != NULL && r->section == task->first + 1 &&
+           (r->records || st_task_line_name(task->fields[ST_FIELD_TITLE]).n > 0);
+}
+
+static bool uses_signs(const struct st_md *md)
+{
+    for (size_t i = 0; i < md->count; i++) {
+        struct st_str text = md->lines[i].text;
+        const char *state;
+        if (md->lines[i].kind == ST_MD_ITEM && !has_bracket(text) &&
+            st_word_take_box(&text, &state) == ST_KNOWN_BOX &&
+            st_word_in(st_str_of(state), "open,in_progress"))
+            return true;
+    }
+    return false;
 }
 
 /* Why a line of a plan that belongs to no task is reported. NULL: it does not look like a task. */
@@ -348,7 +368,7 @@ static size_t read_line(struct reader *r, size_t i)
 {
     const struct st_md_line *l = &r->md->lines[i];
     close_tasks(r, l, false);
-    enum st_box_found box = is_checklist(r, l) ? ST_NO_BOX : box_of(l);
+    enum st_box_found box = is_plain_text(r, l) ? ST_NO_BOX : box_of(l);
     bool plan = !r->view && !in_item(r);
     if (box == ST_KNOWN_BOX)
         return read_item(r, i, NULL);
@@ -384,7 +404,7 @@ static size_t front_matter_end(const struct st_md *md)
 
 void st_task_list_read(struct st_task_list *list, struct st_md *md, bool view)
 {
-    struct reader r = {.list = list, .md = md, .view = view};
+    struct reader r = {.list = list, .md = md, .view = view, .signs = uses_signs(md)};
     *list = (struct st_task_list){.md = md};
     list->left_out = (const char **)calloc(md->count + 1, sizeof *list->left_out);
     md->failed = md->failed || list->left_out == NULL;

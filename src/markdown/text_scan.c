@@ -33,11 +33,6 @@ struct st_str st_text_from(struct st_str s, size_t size)
     return size > 0 ? (struct st_str){s.p + size, s.n - size} : s;
 }
 
-bool st_text_starts(struct st_str s, const char *prefix)
-{
-    return st_take_text(&s, prefix);
-}
-
 const char *st_text_find(struct st_str s, const char *wanted)
 {
     return s.n > 0 ? memmem(s.p, s.n, wanted, strlen(wanted)) : NULL;
@@ -93,13 +88,4 @@ size_t st_line_count(struct st_str text)
 struct st_str st_line_trim(struct st_str s)
 {
     return st_text_trim(s, " \t");
-}
-
-bool st_line_bullet(struct st_str line, const char *bullets, struct st_str *rest)
-{
-    line = st_line_trim(line);
-    if (line.n < 2 || !is_one_of(line.p[0], bullets) || line.p[1] != ' ')
-        return false;
-    *rest = st_line_trim(st_text_from(line, 2));
-    return true;
 }

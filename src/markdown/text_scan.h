@@ -10,7 +10,10 @@ void st_buf_printf(struct st_buf *b, const char *format, ...) __attribute__((for
 
 /* The text without its first `size` bytes, which it must have. */
 struct st_str st_text_from(struct st_str s, size_t size);
-bool st_text_starts(struct st_str s, const char *prefix);
+static inline bool st_text_starts(struct st_str s, const char *prefix)
+{
+    return st_take_text(&s, prefix);
+}
 /* The first place of `wanted`; NULL. */
 const char *st_text_find(struct st_str s, const char *wanted);
 /* At most `size` bytes, cut between two characters. */
@@ -28,7 +31,5 @@ bool st_line_next(struct st_str *rest, struct st_str *line);
 size_t st_line_count(struct st_str text);
 /* Without spaces and tabs at both ends. */
 struct st_str st_line_trim(struct st_str s);
-/* Whether the line is a list item with one of these bullets. If so, sets *rest to its text. */
-bool st_line_bullet(struct st_str line, const char *bullets, struct st_str *rest);
 
 #endif

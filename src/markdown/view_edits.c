@@ -72,10 +72,16 @@ static void pair_by(struct comparison *c, enum st_view_match by)
         size_t *first = key.n > 0 ? st_map_at(&firsts, 0, key) : NULL;
         if (first == NULL || *first == 0)
             continue;
-        item->partner = &shown[*first - 1];
-        item->partner->partner = item;
+        struct st_view_item *found = &shown[*first - 1];
+        *first = found->next;
+        item->model = found;
+        if (by == ST_BY_KIN)
+            continue;
+        item->partner = found;
+        found->partner = item;
         item->why = NULL;
-        *first = item->partner->next;
+        if (by == ST_BY_MEANING)
+            memcpy(item->parts, found->parts, sizeof item->parts);
     }
     c->r.md->failed = !st_map_release(&firsts) || c->r.md->failed;
 }
@@ -100,8 +106,6 @@ static void move_below(struct st_edits *e, uint32_t number, struct st_str text, 
 static void keep_comments(struct st_edits *e, const struct st_view_item *item)
 {
     struct st_str rest = item->source, comment, content;
-    if (item->partner != NULL && st_text_find(item->partner->source, "&#60;!--") != NULL)
-        return;
     while (st_md_take_comment(&rest, &comment, &content)) {
         struct st_str word = st_take_until(&content, ' ');
         bool stays = st_text_find(item->line, "!--") != NULL &&
@@ -241,7 +245,7 @@ enum st_code st_edits_find(const struct st_view *view, const struct st_view_text
     if (in->exact && st_str_equal(st_text_trim(in->inside, "\n"),
                                   st_text_trim(st_buf_str(&in->shown->text), "\n")))
         return ST_OK;
-    read_and_pair(&c, ST_BY_NAME);
+    read_and_pair(&c, ST_BY_KIN);
     out->list = calloc(c.r.shown.count + c.r.items.count + 1, sizeof *out->list);
     if (out->list != NULL && !out->md.failed)
         collect(&c);

@@ -107,7 +107,7 @@ static struct st_str task_name(struct st_view_reader *r, const struct st_view_it
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_task_line t;
-    if (!st_task_line_marks(st_md_typed(r->md, item->parts[0]), &text, &t) ||
+    if (by == ST_BY_KIN || !st_task_line_marks(st_md_typed(r->md, item->parts[0]), &text, &t) ||
         (by == ST_BY_NAME && !shown && t.key.n > 0))
         return ST_STR("");
 #ifdef ST_DEFECT_QUEUE_ANEW

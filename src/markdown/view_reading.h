@@ -21,9 +21,10 @@ struct st_view_item {
     struct st_listed *task; /* of an edited queue */
     struct st_str notes;    /* the text below that task */
     struct st_view_item *partner;
-    size_t next;        /* the next rendered item with the same key, from 1 */
-    struct st_str line; /* in Strata's form; "" if it is not understood */
-    uint32_t stays_for; /* it is missing, but this line keeps it; 0: none does */
+    const struct st_view_item *model; /* lends its spelling: the partner, or else its kin */
+    size_t next;                      /* the next rendered item with the same key, from 1 */
+    struct st_str line;               /* in Strata's form; "" if it is not understood */
+    uint32_t stays_for;               /* it is missing, but this line keeps it; 0: none does */
 };
 
 struct st_view_items {
@@ -39,13 +40,14 @@ struct st_view_reader {
     struct st_task_list tasks;
 };
 
-/* How a rendered item is recognised, from the best way to the weakest. */
-enum st_view_match { ST_BY_BYTES, ST_BY_MEANING, ST_BY_ID, ST_BY_KEY, ST_BY_NAME };
+/* How a rendered item is recognised, from the best way to the weakest. Kin are not the same
+ * item, but one may be an edit of the other: two members of one attribute. */
+enum st_view_match { ST_BY_BYTES, ST_BY_MEANING, ST_BY_ID, ST_BY_KEY, ST_BY_NAME, ST_BY_KIN };
 
 struct st_view_syntax {
     /* Adds the items of r->md->lines to r->items. */
     void (*read)(struct st_view_reader *r);
-    /* What names an item without its id, for ST_BY_KEY and ST_BY_NAME. "": nothing does. */
+    /* What names an item without its id, from ST_BY_KEY on. "": nothing does. */
     struct st_str (*name)(struct st_view_reader *r, const struct st_view_item *item,
                           enum st_view_match by, bool shown);
     /* Appends the item in Strata's form. Returns NULL, or why that is not possible. */

@@ -69,14 +69,17 @@ static void read_cells(struct st_view_reader *r, const struct columns *c, struct
                        struct st_view_item *item)
 {
     struct st_str cells[CELLS_MAX], comment, id;
+    size_t id_cell = SIZE_MAX; /* if the id has a cell of its own: which, from 1 */
     if (st_facts_row_id(row, &item->id, &comment)) {
         struct st_str before = st_take_front(&row, (size_t)(comment.p - row.p));
+        size_t number = st_md_cells(st_text_through(before, comment), cells, CELLS_MAX);
+        id_cell = cells[number - 1].p == comment.p ? number : id_cell;
         row = st_md_join(r->md, before, "", st_text_from(row, comment.n));
     }
     size_t count = st_md_cells(row, cells, CELLS_MAX);
     bool clear = !c->foreign && !st_facts_row_id(row, &id, &comment);
     for (size_t part = 0; part < PARTS; part++) {
-        clear = clear && c->at[part] <= count;
+        clear = clear && c->at[part] <= count && c->at[part] != id_cell;
         if (c->at[part] != 0 && c->at[part] <= count)
             item->parts[part] = cells[c->at[part] - 1];
     }
@@ -121,6 +124,9 @@ static void read_table(struct st_view_reader *r)
         } else if (row) {
             item.parts[ENTITY] = subject;
             read_cells(r, &c, l->text, &item);
+            /* A formatter that knows no tables may have wrapped the start of the row away. */
+            if (l->kind == ST_MD_MORE && !st_text_starts(l->text, "|"))
+                item.why = expected(r);
         }
         st_view_item_add(r, i, i + 1, item);
     }
@@ -131,7 +137,7 @@ static struct st_str name_of(struct st_view_reader *r, const struct st_view_item
                              enum st_view_match by, bool shown)
 {
     (void)shown;
-    if (by != ST_BY_NAME || st_text_starts(item->parts[VALUE], "+ "))
+    if (by != (st_text_starts(item->parts[VALUE], "+ ") ? ST_BY_KIN : ST_BY_NAME))
         return ST_STR("");
     return st_md_join(r->md, st_md_meaning(r->md, item->parts[ENTITY]), "\n",
                       st_md_meaning(r->md, item->parts[ATTRIBUTE]));
@@ -143,8 +149,8 @@ static const char *write_row(struct st_view_reader *r, const struct st_view_item
     const struct st_view_item *shown = item->partner;
     struct st_str cells[PARTS], id, comment;
     for (size_t i = 0; i < PARTS; i++)
-        cells[i] =
-            st_md_edited(r->md, item->parts[i], shown != NULL ? shown->parts[i] : ST_STR(""));
+        cells[i] = st_md_edited(r->md, item->parts[i],
+                                item->model != NULL ? item->model->parts[i] : ST_STR(""));
     if (!st_facts_add_row(out, cells, r->subject))
         return "a name or the value is not allowed in a fact";
     if (st_facts_row_id(shown != NULL ? shown->source : item->source, &id, &comment)) {

@@ -7,6 +7,7 @@
  *   one side left it as it was        what the other side has
  *   both are of the same rendering    their lines, merged by id: an edit of that rendering
  *   the state has seen all they show  what the state shows now; edits are recorded first
+ *   only one side was edited          the other rendering with that edit, if both are known here
  *   anything else                     their lines, merged by id, of an unknown rendering
  *
  * Each side is first read as an edit, and written in Strata's form. So a formatter changes nothing.
@@ -402,10 +403,13 @@ static enum st_code block_merge(struct block *b)
     if (!of_one_rendering(b) && from_state(b))
         return ST_OK;
     const struct face *ours = &b->face[OURS], *theirs = &b->face[THEIRS];
-    memcpy(b->hash, ours->hash, sizeof b->hash);
-    if (!of_one_rendering(b))
-        strcpy(b->hash, "merged");
-    return st_view_merge_lines(b->view, common_base(b), ours->body, theirs->body, &b->body);
+    struct st_str base = common_base(b);
+    strcpy(b->hash, of_one_rendering(b) ? ours->hash : "merged");
+    if (ours->kept && theirs->kept && ours->pure != theirs->pure) {
+        strcpy(b->hash, (ours->pure ? ours : theirs)->hash);
+        base = st_buf_str(&(ours->pure ? theirs : ours)->shown.text);
+    }
+    return st_view_merge_lines(b->view, base, ours->body, theirs->body, &b->body);
 }
 
 /* Puts the block where its markers are. */

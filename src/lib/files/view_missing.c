@@ -124,7 +124,7 @@ int st_view_missing_settle(strata *s, const char *entity, const char *attribute,
         return st_lib_fail(s, ST_INVALID, "this case has two answers; choose one with --take");
     if (st_kept_load(directory(s).text, KEY, hash, &lines) != ST_OK ||
         lines.line_count < HEAD_LINES) {
-        st_lib_fail(s, ST_NOT_FOUND, "this copy does not have the lines that were missing from %s",
+        st_lib_fail(s, ST_INVALID, "this copy does not have the lines that were missing from %s",
                     path);
         return st_lib_hint(s, "settle it on the copy where the file was edited");
     }
