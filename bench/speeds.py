@@ -101,6 +101,18 @@ def mcp(program: str) -> Samples:
             yield "fact_set through MCP", call(i, "tools/call", {"name": "fact_set", "arguments": fact})
 
 
+def views(program: str) -> Samples:
+    w = Workspace(program)
+    w.load("beads", ({"id": f"t-{i}", "title": f"write part {i} of the report", "status": "open"} for i in range(5000)))
+    w.time("view", "add", "queue")
+    file = w.dir / "QUEUE.md"
+    for _ in range(15):
+        yield "view of 5,000 tasks, after add", w.time("add", "one more")
+        for name, old, new in (("one edit", "part 77 ", "part 77 x "), ("a formatter", "[", "\\[")):
+            file.write_text(file.read_text(encoding="utf-8").replace(old, new), encoding="utf-8")
+            yield f"view of 5,000 tasks, after {name}", w.time("show", "1")
+
+
 def trackers(program: str, data: Path) -> Samples:
     def unpacked(name: str, to: Path) -> str:
         to.write_bytes(gzip.decompress((data / name).read_bytes()))
@@ -119,9 +131,10 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("programs", nargs="+", type=lambda path: str(Path(path).resolve()))
     parser.add_argument("--data", type=Path, help="the folder with real trackers: issues/, merges-jsonl/")
-    parser.add_argument("--only", help="sections, with commas: commands, growth, fleet, mcp, trackers")
+    parser.add_argument("--only", help="sections, with commas: commands, growth, fleet, mcp, views, trackers")
     args = parser.parse_args()
-    sections: dict[str, Callable[[str], Samples]] = {"commands": commands, "growth": growth, "fleet": fleet, "mcp": mcp}
+    sections: dict[str, Callable[[str], Samples]] = {"commands": commands, "growth": growth, "fleet": fleet, "mcp": mcp,
+                                                     "views": views}
     if args.data:
         data = args.data.resolve()
         sections["trackers"] = lambda program: trackers(program, data)

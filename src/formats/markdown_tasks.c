@@ -1,5 +1,5 @@
 /*
- * markdown_tasks.c - imports the tasks that markdown/task_list.h finds in a plan.
+ * markdown_tasks.c - imports the tasks that markdown/task_finder.h finds in a plan.
  *
  * A second import finds a task by its key: its id or [key:..], else its [seq:..], else a name such
  * as `PR-12:` before its title, else its title. Labels such as "T001" and "2.1" recur in every plan,
@@ -8,7 +8,7 @@
 #include "formats/import.h"
 
 #include "markdown/code_fences.h"
-#include "markdown/task_list.h"
+#include "markdown/task_finder.h"
 #include "markdown/view_block.h"
 
 #include <ctype.h>

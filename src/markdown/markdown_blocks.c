@@ -51,7 +51,7 @@ size_t st_md_cells(struct st_str row, struct st_str *cells, size_t count_max)
 
 /* --- what md4c reports ------------------------------------------------------------------------ */
 
-struct walk {
+struct block_walk {
     struct st_md *md;
     struct st_str source;
     size_t next; /* the first line that has had no text */
@@ -62,7 +62,7 @@ struct walk {
 
 static int enter_block(MD_BLOCKTYPE type, void *detail, void *arg)
 {
-    struct walk *w = arg;
+    struct block_walk *w = arg;
     w->kind = type == MD_BLOCK_TH ? ST_MD_HEAD : type == MD_BLOCK_TD ? ST_MD_ROW : ST_MD_TEXT;
     if (type == MD_BLOCK_LI) {
         w->depth++;
@@ -79,7 +79,7 @@ static int enter_block(MD_BLOCKTYPE type, void *detail, void *arg)
 
 static int leave_block(MD_BLOCKTYPE type, void *detail, void *arg)
 {
-    struct walk *w = arg;
+    struct block_walk *w = arg;
     (void)detail;
     w->depth -= type == MD_BLOCK_LI;
     w->kind = ST_MD_TEXT;
@@ -106,7 +106,7 @@ static struct st_str without_containers(struct st_str line, const char *first)
     }
 }
 
-static void label(struct walk *w, struct st_md_line *l, const char *first, bool html)
+static void label(struct block_walk *w, struct st_md_line *l, const char *first, bool html)
 {
     l->text = without_containers(l->source, first);
     l->kind = w->item_begins ? ST_MD_ITEM : w->kind;
@@ -121,7 +121,7 @@ static void label(struct walk *w, struct st_md_line *l, const char *first, bool 
 
 static int visit_text(MD_TEXTTYPE type, const char *p, MD_SIZE size, void *arg)
 {
-    struct walk *w = arg;
+    struct block_walk *w = arg;
     if ((uintptr_t)p - (uintptr_t)w->source.p >= w->source.n)
         return 0; /* a line break or an indentation that md4c made */
     for (; w->next < w->md->count && w->md->lines[w->next].source.p <= p; w->next++) {
@@ -191,7 +191,7 @@ static void finish_lines(struct st_md *md)
 
 void st_md_read(struct st_md *md, struct st_str text, bool indented_code)
 {
-    struct walk w = {.md = md, .source = text};
+    struct block_walk w = {.md = md, .source = text};
     const MD_PARSER parser = {
         .flags = MD_FLAG_TABLES | (indented_code ? 0 : MD_FLAG_NOINDENTEDCODEBLOCKS),
         .enter_block = enter_block,

@@ -1,5 +1,5 @@
-/* task_table.c - tables of tasks (task_list.h). A column that is no field goes into the notes. */
-#include "markdown/task_list.h"
+/* task_table.c - tables of tasks (task_finder.h). A column that is no field goes into the notes. */
+#include "markdown/task_finder.h"
 
 /* The last column takes all further ones. */
 #define COLUMNS_MAX 32

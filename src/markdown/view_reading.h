@@ -8,7 +8,7 @@
 #ifndef ST_VIEW_READING_H
 #define ST_VIEW_READING_H
 
-#include "markdown/task_list.h"
+#include "markdown/task_finder.h"
 #include "markdown/view.h"
 
 struct st_view_item {

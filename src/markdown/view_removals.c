@@ -38,14 +38,14 @@ struct other_text {
     uint32_t number;
 };
 
-struct search {
+struct mentions {
     struct st_md *md;
     struct other_text *list;
     size_t count, cap;
     size_t last; /* where the last item was found; the next one usually follows */
 };
 
-static void add_other(struct search *s, uint32_t number, struct st_str text)
+static void add_other(struct mentions *s, uint32_t number, struct st_str text)
 {
     if (!st_grow(&s->list, &s->cap, s->count + 1, sizeof *s->list))
         s->md->failed = true;
@@ -53,7 +53,7 @@ static void add_other(struct search *s, uint32_t number, struct st_str text)
         s->list[s->count++] = (struct other_text){words_of(s->md, text), number};
 }
 
-static void collect_others(struct search *s, const struct st_view_items *items,
+static void collect_others(struct mentions *s, const struct st_view_items *items,
                            struct st_str outside)
 {
     struct st_str line;
@@ -79,7 +79,7 @@ static bool has_all(struct st_str text, struct st_str words)
 }
 
 /* The number of a line that has the id or all the words; 0: there is none. */
-static uint32_t find_mention(struct search *s, struct st_str id, struct st_str words)
+static uint32_t find_mention(struct mentions *s, struct st_str id, struct st_str words)
 {
     for (size_t i = 0; i < s->count; i++, s->last++) {
         const struct other_text *t = &s->list[s->last % s->count];
@@ -111,7 +111,7 @@ static void keep_replaced(struct st_view_reader *r)
 size_t st_view_removals_check(struct st_view_reader *r, const struct st_view_syntax *syntax,
                               struct st_str outside)
 {
-    struct search s = {.md = r->md};
+    struct mentions s = {.md = r->md};
     size_t lost = 0;
     bool collected = false;
 #ifndef ST_DEFECT_VIEW_REMOVES_UNREAD

@@ -186,6 +186,16 @@ case_id() {
     same "$(sed '1,/strata:end/d' QUEUE.md)" $'<!-- ask Eve -->\n- copper'
 }
 
+@test "the line about omitted tasks does not become a part of the last title" {
+    seq 10001 | sed 's/^/- [ ] task /' | strata import - --format queue
+    strata view add queue
+    cp QUEUE.md ../before
+    sed -zi 's/\n_There are \(more[^_]*\)_/ *There are\n  \1*/' QUEUE.md
+    run ! cmp -s QUEUE.md ../before
+    try 0 show 1
+    cmp QUEUE.md ../before
+}
+
 # merged FILE OURS THEIRS [COMMAND...]: sed edits the file on two branches. The command runs before our commit.
 merged() {
     strata init --git-merge "$1"

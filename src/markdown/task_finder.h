@@ -1,5 +1,5 @@
 /*
- * task_list.h - finds the tasks in Markdown. The queue view, its merge and the import all use it.
+ * task_finder.h - finds the tasks in Markdown. The queue view, its merge and the import all use it.
  *
  *   - [ ] title            an item with a box; the text below it belongs to it
  *   ## title               a heading with a box, or with "Status: ..." below it
@@ -7,8 +7,8 @@
  *
  * A line such as "Blocked by: 3" below a task is a field. Other text below it is its notes.
  */
-#ifndef ST_TASK_LIST_H
-#define ST_TASK_LIST_H
+#ifndef ST_TASK_FINDER_H
+#define ST_TASK_FINDER_H
 
 #include "markdown/task_line.h"
 #include "markdown/task_words.h"

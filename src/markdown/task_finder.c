@@ -1,5 +1,5 @@
-/* task_list.c - see task_list.h. */
-#include "markdown/task_list.h"
+/* task_finder.c - see task_finder.h. */
+#include "markdown/task_finder.h"
 
 #include <stdlib.h>
 
@@ -102,9 +102,9 @@ void st_listed_fill(struct st_md *md, const struct st_listed *task, struct st_ta
         line->priority = st_word_priority(fields[ST_FIELD_PRIORITY]);
 }
 
-/* --- where the reader is ---------------------------------------------------------------------- */
+/* --- where the finder is ---------------------------------------------------------------------- */
 
-struct reader {
+struct finder {
     struct st_task_list *list;
     struct st_md *md;
     bool view;
@@ -115,23 +115,23 @@ struct reader {
     bool records; /* task-master's form: "# Task ID: 1" begins a task, and headings are fields */
 };
 
-static struct st_listed *open_task(const struct reader *r)
+static struct st_listed *open_task(const struct finder *r)
 {
     return r->open != 0 ? &r->list->tasks[r->open - 1] : NULL;
 }
 
-static const struct st_md_line *open_line(const struct reader *r)
+static const struct st_md_line *open_line(const struct finder *r)
 {
     return r->open != 0 ? &r->md->lines[open_task(r)->first] : NULL;
 }
 
-static bool in_item(const struct reader *r)
+static bool in_item(const struct finder *r)
 {
     return r->open != 0 && open_line(r)->kind != ST_MD_HEADING;
 }
 
 /* Ends the tasks that do not contain this line. */
-static void close_tasks(struct reader *r, const struct st_md_line *l, bool headings)
+static void close_tasks(struct finder *r, const struct st_md_line *l, bool headings)
 {
     uint32_t depth = l->depth - (l->kind == ST_MD_ITEM);
     while (in_item(r) && l->kind != ST_MD_MORE && (depth == 0 || depth < open_line(r)->depth))
@@ -140,7 +140,7 @@ static void close_tasks(struct reader *r, const struct st_md_line *l, bool headi
         r->open = open_task(r)->parent;
 }
 
-static struct st_listed *begin_task(struct reader *r, size_t first, const char *box)
+static struct st_listed *begin_task(struct finder *r, size_t first, const char *box)
 {
     struct st_listed *task = st_task_list_add(r->list, first);
     if (task != NULL) {
@@ -154,7 +154,7 @@ static struct st_listed *begin_task(struct reader *r, size_t first, const char *
 }
 
 /* Notes keep their blank lines, and their indentation relative to their first line. */
-static void add_note(struct reader *r, size_t i)
+static void add_note(struct finder *r, size_t i)
 {
     struct st_listed *task = open_task(r);
     const struct st_md_line *lines = r->md->lines;
@@ -188,7 +188,7 @@ static enum st_box_found box_of(const struct st_md_line *l)
 
 /* The index behind the lines that continue this one. In a view, a formatter may have wrapped a
  * title before "state: ...", so there such a line continues it too. */
-static size_t wrapped_end(const struct reader *r, size_t i)
+static size_t wrapped_end(const struct finder *r, size_t i)
 {
     const struct st_md_line *lines = r->md->lines;
     struct st_str value;
@@ -200,7 +200,7 @@ static size_t wrapped_end(const struct reader *r, size_t i)
     return i;
 }
 
-static size_t read_item(struct reader *r, size_t i, const char *box)
+static size_t read_item(struct finder *r, size_t i, const char *box)
 {
     size_t end = wrapped_end(r, i);
     struct st_str title = st_md_unwrapped(r->md, i, end);
@@ -221,7 +221,7 @@ static size_t read_item(struct reader *r, size_t i, const char *box)
 }
 
 /* Dependencies may be wrapped, or stand in a list below "Depends on:". Returns the next line. */
-static size_t read_more_names(struct reader *r, size_t i, enum st_task_field field, bool listed)
+static size_t read_more_names(struct finder *r, size_t i, enum st_task_field field, bool listed)
 {
     const struct st_md_line *lines = r->md->lines;
     uint32_t depth = lines[i].depth + listed;
@@ -235,7 +235,7 @@ static size_t read_more_names(struct reader *r, size_t i, enum st_task_field fie
 }
 
 /* A field stands directly below its task. Deeper in the notes, "ID: 7" means something else. */
-static size_t read_below(struct reader *r, size_t i)
+static size_t read_below(struct finder *r, size_t i)
 {
     struct st_listed *task = open_task(r);
     const struct st_md_line *l = &r->md->lines[i];
@@ -268,7 +268,7 @@ static bool has_status(const struct st_md *md, size_t heading)
 }
 
 /* The first heading is the title of the document if tasks follow, and none of them is its equal. */
-static bool is_document_title(const struct reader *r, size_t heading)
+static bool is_document_title(const struct finder *r, size_t heading)
 {
     const struct st_md_line *lines = r->md->lines;
     bool tasks = false;
@@ -285,7 +285,7 @@ static bool is_document_title(const struct reader *r, size_t heading)
 }
 
 /* "[x] title", or task-master's "title [done]". NULL if there is no box. */
-static const char *take_heading_box(const struct reader *r, struct st_str *title)
+static const char *take_heading_box(const struct finder *r, struct st_str *title)
 {
     const char *state = NULL;
     size_t at = title->n;
@@ -299,7 +299,7 @@ static const char *take_heading_box(const struct reader *r, struct st_str *title
     return state;
 }
 
-static size_t read_heading(struct reader *r, size_t i)
+static size_t read_heading(struct finder *r, size_t i)
 {
     const struct st_md_line *l = &r->md->lines[i];
     struct st_str title = l->text, key = {0};
@@ -324,7 +324,7 @@ static size_t read_heading(struct reader *r, size_t i)
 
 /* Whether a box in this line would make no task. The boxes right below "## PR-7: title" are a
  * checklist of that task. And a sign is often only an ornament. */
-static bool is_plain_text(const struct reader *r, const struct st_md_line *l)
+static bool is_plain_text(const struct finder *r, const struct st_md_line *l)
 {
     const struct st_listed *task = open_task(r);
     if (r->view)
@@ -364,7 +364,7 @@ static const char *reason_for(const struct st_md_line *l)
 }
 
 /* Returns the index of the next line to read. */
-static size_t read_line(struct reader *r, size_t i)
+static size_t read_line(struct finder *r, size_t i)
 {
     const struct st_md_line *l = &r->md->lines[i];
     close_tasks(r, l, false);
@@ -404,7 +404,7 @@ static size_t front_matter_end(const struct st_md *md)
 
 void st_task_list_read(struct st_task_list *list, struct st_md *md, bool view)
 {
-    struct reader r = {.list = list, .md = md, .view = view, .signs = uses_signs(md)};
+    struct finder r = {.list = list, .md = md, .view = view, .signs = uses_signs(md)};
     *list = (struct st_task_list){.md = md};
     list->left_out = (const char **)calloc(md->count + 1, sizeof *list->left_out);
     md->failed = md->failed || list->left_out == NULL;
