@@ -18,7 +18,7 @@ check:
 	meson test -C $(BUILD) --print-errorlogs
 
 # Also on the portable and the static build, and the files of a release. The deliberate defects are left out
-# there: their programs are built with the flags of the usual build.
+# there: their programs are built with the flags of the usual build. The soak cannot shift a static program's clock.
 check-all: check check-dist
 	$(MAKE) all BUILD=$(BUILD)-portable MESON_ARGS=-Dportable=true
 	meson test -C $(BUILD)-portable --print-errorlogs --no-suite defects

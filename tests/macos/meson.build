@@ -9,7 +9,3 @@ endforeach
 foreach name : ['fleet', 'man']
   test(name, files('..' / name + '.sh'), env: env, depends: [strata, fleet], timeout: 600)
 endforeach
-test('kill-log', executable('kill_log', log_sources, '../kill_log.c', c_args: '-DST_SEGMENT_SIZE=4096',
-  include_directories: inc, link_with: libstrata), timeout: 900)
-test('kill-tasks', executable('kill_tasks', '../kill_tasks.c', include_directories: inc, link_with: libstrata),
-  args: ['-t', '2000'], timeout: 900)

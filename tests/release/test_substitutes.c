@@ -11,6 +11,7 @@
 #define ST_MUSL_FRONT
 #include "store/system/musl_front.c" /* NOLINT(bugprone-suspicious-include) */
 
+/* NOLINTBEGIN(clang-analyzer-*): it cannot follow blocks through the front */
 void *__real_malloc(size_t size)
 {
     return malloc(size);
@@ -106,6 +107,8 @@ static void test_blocks_keep_their_bytes_beyond_the_region(void **state)
     }
     assert_in_range(used, REGION_SIZE - 4096, REGION_SIZE);
 }
+
+/* NOLINTEND(clang-analyzer-*) */
 
 int main(void)
 {
