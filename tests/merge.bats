@@ -235,7 +235,7 @@ driver() {
     sed s/1/2/ base >ours
     sed s/1/3/ base >theirs
     driver notes.txt 0
-    same "$(sed -n 2,3p ours | tr '\n' ' ')" "2 3 "
+    same "$(grep -v strata: ours | tr '\n' ' ')" "2 3 "
 }
 
 @test "real merges of JSON Lines: no loss" {

@@ -98,7 +98,8 @@ static void read_dependencies(struct import *im, json_t *o, strata_task_item *it
     json_t *list = json_object_get(o, "dependencies");
     size_t count = json_array_size(list);
     struct strata_task_link *links = st_arena_take(&im->texts, (count + 1) * sizeof *links);
-    if (!import_allocated(im, links != NULL))
+    import_allocated(im, links != NULL);
+    if (links == NULL)
         return;
     item->links = links;
     if (strcmp(beads_text(o, "issue_type"), "epic") == 0)

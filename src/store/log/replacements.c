@@ -4,7 +4,7 @@
 #include "store/log/log.h"
 
 /* The new text may have been in a line before. So we try the subsets of its first places: at most
- * this many places, and this many bytes for all tries of one line. That takes about a millisecond. */
+ * this many places, and this many bytes for all tries of one line. */
 #define PLACES_MAX     10
 #define TRIED_SIZE_MAX ((size_t)256 * 1024)
 

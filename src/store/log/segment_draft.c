@@ -154,6 +154,8 @@ static uint64_t checksum_of(const struct st_segment_draft *d, size_t i)
 
 void st_segment_draft_offer(struct st_segment_draft *d, struct st_str text)
 {
+    if (d->slots == NULL)
+        return;
     while (d->code == ST_OK && text.n > 0) {
         struct draft_line line = judge(d, take_line(&text));
         struct st_draft_slot *slot = slot_of(d, line.counter);
