@@ -154,14 +154,12 @@ static uint64_t checksum_of(const struct st_segment_draft *d, size_t i)
 
 void st_segment_draft_offer(struct st_segment_draft *d, struct st_str text)
 {
-    if (d->slots == NULL)
-        return;
     while (d->code == ST_OK && text.n > 0) {
         struct draft_line line = judge(d, take_line(&text));
-        struct st_draft_slot *slot = slot_of(d, line.counter);
-        if (line.quality == ORIGINAL && slot != NULL && slot->best.quality != ORIGINAL) {
+        uint64_t i = line.counter - d->found.first;
+        if (line.quality == ORIGINAL && i < d->count && d->slots[i].best.quality != ORIGINAL) {
             line.text = keep(d, line.text);
-            slot->offer = line;
+            d->slots[i].offer = line;
         }
     }
     /* After a restore, another record may have the same dot. Only the chain tells them apart. */
