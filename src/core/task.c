@@ -204,16 +204,16 @@ bool st_task_deferred_split(struct st_str key, uint64_t *not_before_ms, struct s
     {                                                                                              \
         &(t)->is_task, &(t)->is_message, &(t)->acknowledged, &(t)->reported, &(t)->is_group,       \
             &(t)->complete, &(t)->limited, &(t)->timed, &(t)->submitted, &(t)->says_review,        \
-            &(t)->held_up, NULL                                                                    \
+            &(t)->held_up                                                                          \
     }
 #define NUMBERS(t)                                                                                 \
     {                                                                                              \
         &(t)->waits, &(t)->parts, &(t)->open_parts, &(t)->place, &(t)->not_before_ms,              \
-            &(t)->groups_not_before_ms, NULL                                                       \
+            &(t)->groups_not_before_ms                                                             \
     }
 #define TEXTS(t)                                                                                   \
     {                                                                                              \
-        &(t)->channel, &(t)->agent, &(t)->key, &(t)->to, &(t)->parent, NULL                        \
+        &(t)->channel, &(t)->agent, &(t)->key, &(t)->to, &(t)->parent                              \
     }
 
 void st_task_encode(struct st_buf *out, const struct st_task *t)
@@ -222,14 +222,14 @@ void st_task_encode(struct st_buf *out, const struct st_task *t)
     const uint64_t *numbers[] = NUMBERS(t);
     const struct st_str *texts[] = TEXTS(t);
     uint64_t bits = 0;
-    for (size_t i = 0; flags[i] != NULL; i++)
+    for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
         bits |= (uint64_t)*flags[i] << i;
     st_buf_add_char(out, (char)t->state);
     st_buf_add_char(out, (char)t->priority);
     st_buf_add_varint(out, bits);
-    for (size_t i = 0; numbers[i] != NULL; i++)
+    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++)
         st_buf_add_varint(out, *numbers[i]);
-    for (size_t i = 0; texts[i] != NULL; i++)
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
         st_row_add_bytes(out, *texts[i]);
 }
 
@@ -244,11 +244,11 @@ enum st_code st_task_decode(struct st_str row, struct st_task *out)
         return ST_DAMAGED;
     *out = (struct st_task){.state = (enum st_task_state)state, .priority = (uint8_t)priority};
     bool valid = st_take_varint(&row, &bits);
-    for (size_t i = 0; flags[i] != NULL; i++)
+    for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
         *flags[i] = (bits >> i & 1) != 0;
-    for (size_t i = 0; valid && numbers[i] != NULL; i++)
+    for (size_t i = 0; valid && i < sizeof numbers / sizeof numbers[0]; i++)
         valid = st_take_varint(&row, numbers[i]);
-    for (size_t i = 0; valid && texts[i] != NULL; i++)
+    for (size_t i = 0; valid && i < sizeof texts / sizeof texts[0]; i++)
         valid = st_row_take_bytes(&row, texts[i]);
     return valid && row.n == 0 ? ST_OK : ST_DAMAGED;
 }

@@ -105,6 +105,22 @@ static void test_every_command_keeps_the_term(void **state)
     }
 }
 
+static void test_a_restarted_worker_does_not_keep_the_task_of_the_dead_one(void **state)
+{
+    uint64_t incarnation;
+    (void)state;
+    add((strata_rules){0});
+    ok(ann, strata_agent_register(ann, false, &incarnation));
+    pass_minutes(9); /* the registration is due while the claim lasts */
+    ok(ann, strata_task_next(ann, &any, 0, 3 * MINUTE, 0, NULL, &taken));
+    ok(ann, strata_task_checkpoint(ann, "1", 0, "half", STRATA_NUL, 0));
+    for (int i = 0; i < 3; i++) {
+        pass_minutes(1);
+        strata_close(world_open_life("w", "ann", incarnation));
+    }
+    assert_string_equal(task("1").state, "ready");
+}
+
 static void test_waiting_keeps_a_claim(void **state)
 {
     int news;
@@ -256,6 +272,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(test_a_silent_agent_loses_its_task_after_ten_minutes),
         T(test_every_command_keeps_the_term),
+        T(test_a_restarted_worker_does_not_keep_the_task_of_the_dead_one),
         T(test_waiting_keeps_a_claim),
         T(test_an_attempt_ends_with_its_time),
         T(test_a_lost_claim_is_an_attempt),

@@ -145,7 +145,7 @@ static int collect_id(void *ids, const strata_task *t)
 }
 
 /* Collects the names first: a visitor must not call the handle. */
-static int list_blocked(struct cli *c)
+static int cmd_blocked(struct cli *c)
 {
     strata_task_query q = query_of(c, STRATA_TASKS_BLOCKED);
     json_t *ids = cli_array(c);
@@ -253,7 +253,7 @@ static int cmd_list(struct cli *c)
     if (cli_open(c) != 0)
         return c->status;
     if (cli_given(c, &opt_blocked))
-        return list_blocked(c);
+        return cmd_blocked(c);
     if (tree || dot)
         return tree ? list_tree(c, &q) : list_dot(c, &q);
     return list_end(c, strata_task_each(c->s, &q, visit_listed, c),
@@ -344,7 +344,7 @@ const struct cli_command cli_task_list_commands[] = {
      cmd_list, CLI_READS},
     {"blocked", "", 0, 0, {&opt_limit, &opt_channel, &opt_for, &opt_parent},
      "list the waiting tasks, and what each waits for", "The same as `list --blocked`.",
-     {{"strata blocked", "which task waits for which"}}, list_blocked, CLI_READS | CLI_OPENS},
+     {{"strata blocked", "which task waits for which"}}, cmd_blocked, CLI_READS | CLI_OPENS},
     {"show", "N", 1, 1, {NULL}, "show one task, with its history", NULL,
      {{"strata show 143", "for people"}, {"strata show 143 --json", "for programs"}},
      cmd_show, CLI_READS | CLI_OPENS},

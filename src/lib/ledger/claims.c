@@ -211,7 +211,7 @@ static void say_taken(const struct st_claim *c, char *out, size_t size)
 /* If a command with a token was refused, sets an error that names the current holder. */
 static int refused(strata *s, const char *name, uint64_t token, const struct st_ledger_result *r)
 {
-    struct st_claim claim;
+    struct st_claim claim = {.name = name};
     char reason[400];
     if (r->verdict == ST_VERDICT_DONE || r->verdict == ST_VERDICT_SAME)
         return STRATA_OK;
@@ -346,7 +346,7 @@ static int take(strata *s, struct choice *x, struct st_claim *out)
         out->term_ms = c->deadline.term_ns / ST_NS_PER_MS;
         out->run = x->run;
         out->lost = x->lost[i];
-        st_leases_schedule(s, x->run == 0 ? out->term_ms : 0);
+        st_leases_schedule(s, x->run == 0 && out->term_ms >= ST_TERM_SHORT_MS ? out->term_ms : 0);
         return STRATA_OK;
     }
     out->none_free = true;

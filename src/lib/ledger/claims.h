@@ -29,6 +29,9 @@
 #define ST_CLAIMS_MAX 16
 /* An agent may think or run tests for minutes, but the others wait for a dead agent's task. */
 #define ST_TASK_TERM_MS (10ull * 60 * 1000)
+/* A script that takes the next task for a shorter term renews the claim itself. If its commands did,
+ * a restarted worker would keep the task of its dead predecessor for ever. */
+#define ST_TERM_SHORT_MS (10ull * 60 * 1000)
 /* The term of the claim on an agent's name, for which no other agent waits. */
 #define ST_CLAIM_TERM_MS (60ull * 60 * 1000)
 

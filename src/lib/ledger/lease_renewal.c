@@ -4,6 +4,7 @@
  * <state>/strong/claims/<agent> exists once the agent has had a claim:
  *   <clock, 16 hex> <when the next extension is due on that clock, ns, 16 hex>\n
  *   <the directory in which it works>\n
+ * With + instead of the space, short terms are extended too (ST_TERM_SHORT_MS).
  * The file is only a hint. If it is lost, the terms are not extended, and the claims lapse. If it
  * is stale, a process reads the ledger once in vain.
  */
@@ -22,13 +23,19 @@
 #define NEVER           UINT64_MAX
 #define FIRST_LINE_SIZE 34
 
-static void note_write(strata *s, uint64_t due_ns)
+struct renewal_note {
+    uint64_t due_ns;
+    bool short_terms;
+    char dir[ST_PATH_SIZE];
+};
+
+static void note_write(strata *s, uint64_t due_ns, bool short_terms)
 {
     const struct st_env *env = s->log.env;
     struct st_pathname path = st_path_in(s->log.dir, "strong/claims/%s", s->agent);
     char text[FIRST_LINE_SIZE + ST_PATH_SIZE + 1];
-    snprintf(text, sizeof text, "%016" PRIx64 " %016" PRIx64 "\n%s\n", env->clock_id(env->ctx),
-             due_ns, s->dir != NULL ? s->dir : "");
+    snprintf(text, sizeof text, "%016" PRIx64 "%c%016" PRIx64 "\n%s\n", env->clock_id(env->ctx),
+             short_terms ? '+' : ' ', due_ns, s->dir != NULL ? s->dir : "");
     int fd = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
     if (fd == -ENOENT) {
         (void)env->mkdir(env->ctx, st_path_in(s->log.dir, "strong/claims").text);
@@ -40,38 +47,42 @@ static void note_write(strata *s, uint64_t due_ns)
     env->close(env->ctx, fd);
 }
 
-/* Returns when the next extension is due. A note from another clock is due at once. */
-static uint64_t note_read(strata *s, const char *agent, char dir[ST_PATH_SIZE])
+/* A note from another clock is due at once. */
+static void note_read(strata *s, const char *agent, struct renewal_note *out)
 {
     const struct st_env *env = s->log.env;
     char text[FIRST_LINE_SIZE + ST_PATH_SIZE];
     uint64_t clock, due_ns;
-    dir[0] = '\0';
     ssize_t n =
         st_file_head(st_path_in(s->log.dir, "strong/claims/%s", agent).text, text, sizeof text);
+    *out = (struct renewal_note){.due_ns = n < 0 ? NEVER : 0};
     if (n < FIRST_LINE_SIZE || !st_parse_hex64(text, &clock) || !st_parse_hex64(text + 17, &due_ns))
-        return n < 0 ? NEVER : 0;
+        return;
     const char *line = text + FIRST_LINE_SIZE;
-    snprintf(dir, ST_PATH_SIZE, "%.*s", (int)strcspn(line, "\n"), line);
-    return due_ns == NEVER || clock == env->clock_id(env->ctx) ? due_ns : 0;
+    snprintf(out->dir, sizeof out->dir, "%.*s", (int)strcspn(line, "\n"), line);
+    out->short_terms = text[16] == '+';
+    out->due_ns = due_ns == NEVER || clock == env->clock_id(env->ctx) ? due_ns : 0;
 }
 
 bool st_leases_directory(strata *s, const char *agent, char out[ST_PATH_SIZE])
 {
-    (void)note_read(s, agent, out);
+    struct renewal_note note;
+    note_read(s, agent, &note);
+    strcpy(out, note.dir);
     return out[0] != '\0';
 }
 
 void st_leases_schedule(strata *s, uint64_t term_ms)
 {
     const struct st_env *env = s->log.env;
-    char dir[ST_PATH_SIZE];
+    struct renewal_note note;
+    bool is_short = term_ms != 0 && term_ms < ST_TERM_SHORT_MS;
     if (s->agent[0] == '\0')
         return;
     uint64_t at_ns = term_ms != 0 ? env->boot_ns(env->ctx) + term_ms * ST_NS_PER_MS / PARTS : NEVER;
-    uint64_t due_ns = note_read(s, s->agent, dir); /* of another claim */
-    if (at_ns < due_ns || (s->dir != NULL && strcmp(dir, s->dir) != 0))
-        note_write(s, at_ns < due_ns ? at_ns : due_ns);
+    note_read(s, s->agent, &note); /* of another claim */
+    if (at_ns < note.due_ns || is_short || (s->dir != NULL && strcmp(note.dir, s->dir) != 0))
+        note_write(s, at_ns < note.due_ns ? at_ns : note.due_ns, is_short || note.short_terms);
     s->renewal_ns = 0;
 }
 
@@ -79,10 +90,10 @@ void st_leases_schedule(strata *s, uint64_t term_ms)
 
 /* Adds the renewal of a lease, and keeps the shortest term in *term_ns_min. */
 static void add_renewal(strata *s, struct st_request *r, const struct st_lease *lease,
-                        uint64_t *term_ns_min)
+                        bool short_terms, uint64_t *term_ns_min)
 {
     uint64_t term_ns = st_ledger_term(s->ledger, &lease->term).deadline.term_ns;
-    if (lease->run != 0 || term_ns == 0)
+    if (lease->run != 0 || term_ns < (short_terms ? 1 : ST_TERM_SHORT_MS * ST_NS_PER_MS))
         return;
     st_request_add(r, (struct st_command){.kind = ST_CMD_LEASE_RENEW,
                                           .lease = lease->kind,
@@ -93,7 +104,7 @@ static void add_renewal(strata *s, struct st_request *r, const struct st_lease *
         *term_ns_min = term_ns;
 }
 
-static void extend(strata *s)
+static void extend(strata *s, bool short_terms)
 {
     struct st_request r = {.count = 0};
     struct st_leases *claims;
@@ -103,10 +114,10 @@ static void extend(strata *s)
         st_lib_lease_read(s, ST_LEASE_AGENT, s->agent, &registration) != STRATA_OK)
         return;
     if (registration.held && (s->incarnation == 0 || s->incarnation == registration.token))
-        add_renewal(s, &r, &registration, &term_ns_min);
+        add_renewal(s, &r, &registration, short_terms, &term_ns_min);
     for (; claims != NULL; claims = claims->next) {
         if (claims->lease.incarnation == s->incarnation)
-            add_renewal(s, &r, &claims->lease, &term_ns_min);
+            add_renewal(s, &r, &claims->lease, short_terms, &term_ns_min);
         if (r.count < ST_CLAIMS_MAX)
             continue;
         if (st_request_submit(s, &r) != STRATA_OK)
@@ -114,10 +125,10 @@ static void extend(strata *s)
         r.count = 0;
     }
     if (term_ns_min == UINT64_MAX) {
-        note_write(s, NEVER);
+        note_write(s, NEVER, false);
     } else if (r.count == 0 || st_request_submit(s, &r) == STRATA_OK) {
         s->renewal_ns = s->log.env->boot_ns(s->log.env->ctx) + term_ns_min / PARTS;
-        note_write(s, s->renewal_ns);
+        note_write(s, s->renewal_ns, term_ns_min < ST_TERM_SHORT_MS * ST_NS_PER_MS);
     }
 }
 
@@ -125,16 +136,16 @@ void st_leases_renew(strata *s)
 {
     const struct st_env *env = s->log.env;
     uint64_t now = env->boot_ns(env->ctx);
-    char dir[ST_PATH_SIZE];
+    struct renewal_note note;
     if (s->agent[0] == '\0' || s->log.read_only || now < s->renewal_ns)
         return;
     s->renewal_ns = now + LOOK_NS; /* also if the renewal fails */
-    uint64_t due_ns = note_read(s, s->agent, dir);
-    if (now < due_ns) {
-        s->renewal_ns = due_ns < s->renewal_ns ? due_ns : s->renewal_ns;
+    note_read(s, s->agent, &note);
+    if (now < note.due_ns) {
+        s->renewal_ns = note.due_ns < s->renewal_ns ? note.due_ns : s->renewal_ns;
         return;
     }
     strata_error kept = s->error;
-    extend(s);
+    extend(s, note.short_terms);
     s->error = kept;
 }

@@ -236,8 +236,8 @@ static int own_claim(strata *s, const char *entity, uint64_t *token, uint64_t *t
     if (code != STRATA_OK)
         return code;
     *term_ms = c.term_ms != 0 ? c.term_ms : usual_ms != 0 ? usual_ms : ST_TASK_TERM_MS;
-    if (c.run == 0)
-        st_leases_schedule(s, *term_ms);
+    if (c.run == 0) /* the agent may also have moved to another work tree */
+        st_leases_schedule(s, c.term_ms == 0 ? *term_ms : 0);
     return STRATA_OK;
 }
 

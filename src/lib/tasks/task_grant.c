@@ -88,16 +88,18 @@ static int check_room(strata *s, const struct st_grant *g)
     return code == STRATA_OK && count == 0 ? ST_GRANT_REFUSED : code;
 }
 
-/* A process learns only from the grant which of several tasks it gets. */
+/* A process learns only from the grant which of several tasks it gets, and so which term. */
 static int correct_term(strata *s, struct st_grant *g)
 {
     struct st_claim *c = &g->claim;
-    uint64_t term_ms = g->rules.term_ms != 0 ? g->rules.term_ms : ST_TASK_TERM_MS;
-    if (g->asked_ms != 0 || term_ms == c->term_ms)
+    uint64_t usual_ms = g->rules.term_ms != 0 ? g->rules.term_ms : ST_TASK_TERM_MS;
+    uint64_t term_ms = g->asked_ms != 0 ? g->asked_ms : usual_ms;
+    bool renews_itself = c->run != 0 || (g->by_script && g->asked_ms != 0);
+    if (!renews_itself && (term_ms != c->term_ms || term_ms < ST_TERM_SHORT_MS))
+        st_leases_schedule(s, term_ms);
+    if (term_ms == c->term_ms)
         return STRATA_OK;
     c->left_ms = term_ms;
-    if (c->run == 0)
-        st_leases_schedule(s, term_ms);
     return st_claims_renew(s, c->name, c->token, term_ms);
 }
 

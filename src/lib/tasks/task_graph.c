@@ -7,7 +7,6 @@
 #include "lib/tasks/tasks.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 /* The most tasks that one search visits, in about a second. More would hold up every writer. */
 #define SEEN_MAX 200000
@@ -39,7 +38,7 @@ struct node {
 };
 
 /* A search from one task, breadth first, so that the first path found is the shortest. */
-struct search {
+struct task_search {
     strata *s;
     struct st_arena arena;
     struct node *first, *last, **buckets;
@@ -48,32 +47,34 @@ struct search {
     const struct node *found; /* leads to the goal */
 };
 
-static void search_release(struct search *x)
+static void search_release(struct task_search *x)
 {
     st_arena_reset(&x->arena);
-    free(x->buckets);
 }
 
-static struct node **bucket_of(const struct search *x, struct st_str name)
+static struct node **bucket_of(const struct task_search *x, struct st_str name)
 {
     return &x->buckets[st_checksum(name.p, name.n) % x->bucket_count];
 }
 
-static bool more_buckets(struct search *x)
+static bool more_buckets(struct task_search *x)
 {
-    free(x->buckets);
     x->bucket_count = 4 * x->count + 16;
-    x->buckets = calloc(x->bucket_count, sizeof(struct node *));
-    for (struct node *n = x->first; n != NULL && x->buckets != NULL; n = n->next) {
+    x->buckets = st_arena_take(&x->arena, x->bucket_count * sizeof(struct node *));
+    if (x->buckets == NULL)
+        return false;
+    memset(x->buckets, 0, x->bucket_count * sizeof(struct node *));
+    for (struct node *n = x->first; n != NULL; n = n->next) {
         struct node **bucket = bucket_of(x, st_str_of(n->name));
         n->in_bucket = *bucket;
         *bucket = n;
     }
-    return x->buckets != NULL;
+    return true;
 }
 
 /* Adds the start or end of a task to the queue unless it was seen. */
-static enum st_code see(struct search *x, struct st_str name, bool end, const struct node *before)
+static enum st_code see(struct task_search *x, struct st_str name, bool end,
+                        const struct node *before)
 {
     bool again = false;
     if (x->found == NULL && st_str_equal(name, st_str_of(x->goal.entity)) && (end || !x->goal.end))
@@ -105,7 +106,7 @@ static enum st_code see(struct search *x, struct st_str name, bool end, const st
 }
 
 /* Sees the parts or the dependents of a task. */
-static enum st_code see_list(struct search *x, void (*list)(struct st_buf *, struct st_str),
+static enum st_code see_list(struct task_search *x, void (*list)(struct st_buf *, struct st_str),
                              bool end, const struct node *of)
 {
     char entity[ST_NUMBERED_SIZE + 1] = "";
@@ -115,7 +116,7 @@ static enum st_code see_list(struct search *x, void (*list)(struct st_buf *, str
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
-static enum st_code see_group(struct search *x, bool end, const struct node *of)
+static enum st_code see_group(struct task_search *x, bool end, const struct node *of)
 {
     struct st_groups groups;
     enum st_code code = st_task_groups(x->s, of->name, &groups);
@@ -153,7 +154,7 @@ static const char *path_text(strata *s, const struct node *end, struct st_str la
     return text.failed ? NULL : st_arena_text(&s->arena, st_buf_str(&text));
 }
 
-static enum st_code see_awaited(struct search *x, const struct node *at)
+static enum st_code see_awaited(struct task_search *x, const struct node *at)
 {
     struct st_attribute a;
     struct st_str unused;
@@ -175,7 +176,7 @@ static enum st_code see_awaited(struct search *x, const struct node *at)
 static enum st_code find_path(strata *s, struct st_moment from, struct st_moment to,
                               const char **path)
 {
-    ST_AUTO(search_release) struct search x = {.s = s, .goal = to};
+    ST_AUTO(search_release) struct task_search x = {.s = s, .goal = to};
     enum st_code code = see(&x, st_str_of(from.entity), from.end, NULL);
     for (const struct node *at = x.first; code == ST_OK && at != NULL && x.found == NULL;
          at = at->next)
@@ -226,8 +227,8 @@ int strata_task_cycle(strata *s, const char *id, const char **cycle)
 /* --- what waits for a task -------------------------------------------------------------------- */
 
 /* Sees what waits for the node. Without `ends`, only what waits for its start. */
-static enum st_code see_waiting(struct search *x, const struct node *at, const struct st_task *t,
-                                bool ends)
+static enum st_code see_waiting(struct task_search *x, const struct node *at,
+                                const struct st_task *t, bool ends)
 {
     enum st_code code = ends ? see_list(x, st_task_key_dependents, false, at) : ST_OK;
     if (code == ST_OK && ends && t->parent.n > 0)
@@ -245,7 +246,7 @@ struct dependents {
 
 static enum st_code each_dependent(strata *s, const char *entity, struct dependents *d)
 {
-    ST_AUTO(search_release) struct search x = {.s = s};
+    ST_AUTO(search_release) struct task_search x = {.s = s};
     struct st_task t;
     strata_task whole;
     enum st_code code = st_task_summary(s, entity, &t);
@@ -339,7 +340,7 @@ int strata_task_bottleneck(strata *s, strata_task *out, uint64_t *count)
 
 enum st_code st_task_effects(strata *s, const char *entity, strata_task_details *d)
 {
-    ST_AUTO(search_release) struct search x = {.s = s};
+    ST_AUTO(search_release) struct task_search x = {.s = s};
     uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
     strata_task *list = st_arena_take(&s->arena, STRATA_DETAILS_LISTED_MAX * sizeof *list);
     enum st_code code = list != NULL ? see(&x, st_str_of(entity), false, NULL) : ST_NO_MEMORY;

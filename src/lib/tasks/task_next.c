@@ -177,7 +177,8 @@ static int foresee_rules(struct taking *t, struct st_candidates *c, uint64_t *te
 
 static int ask_for(struct taking *t, struct st_candidates *c, const char **names)
 {
-    struct st_grant g = {.asked_ms = t->term_ms};
+    struct st_grant g = {.asked_ms = t->term_ms,
+                         .by_script = t->news == NULL && (t->q->flags & STRATA_QUERY_ONE) == 0};
     uint64_t term_ms = t->term_ms;
     int code = c->ruled ? foresee_rules(t, c, &term_ms) : STRATA_OK;
     for (size_t i = 0; i < c->count; i++)

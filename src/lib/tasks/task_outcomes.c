@@ -9,6 +9,7 @@
  *
  * Reports from copies that do not decide go the other way (task_remote_ends.c).
  */
+#include "lib/tasks/task_fallbacks.h"
 #include "lib/tasks/tasks.h"
 
 #include <inttypes.h>
@@ -247,6 +248,19 @@ static int copy_list(strata *s, struct copies *c)
     return code;
 }
 
+/* An end may finish a group, and a failure may open other tasks. */
+static int follow_ends(strata *s, const struct copies *c)
+{
+    bool parts = false;
+    for (size_t i = 0; i < c->count; i++) {
+        const struct copy *one = &c->list[i];
+        parts = parts || (one->is_part && one->kept.outcome == ST_CLAIM_DONE);
+        if (one->due && one->kept.outcome == ST_CLAIM_FAILED)
+            st_task_open_fallbacks(s, one->entity);
+    }
+    return parts ? st_task_upkeep(s) : STRATA_OK;
+}
+
 int st_task_copy_all(strata *s)
 {
 #ifdef ST_DEFECT_NO_COPY
@@ -259,11 +273,8 @@ int st_task_copy_all(strata *s)
             code = copy_list(s, &c);
         if (code == STRATA_OK && c.count > 0)
             st_claims_copied(s, c.list[c.count - 1].kept.position, c.count, c.seen);
-        bool parts = false;
-        for (size_t i = 0; i < c.count; i++)
-            parts = parts || (c.list[i].is_part && c.list[i].kept.outcome == ST_CLAIM_DONE);
-        if (code == STRATA_OK && parts)
-            code = st_task_upkeep(s);
+        if (code == STRATA_OK)
+            code = follow_ends(s, &c);
         bool more = code == STRATA_OK && c.count == COPIES_MAX;
         st_arena_reset(&c.texts);
         free(c.list);

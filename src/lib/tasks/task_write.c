@@ -1,5 +1,6 @@
 /* task_write.c - adding and changing tasks. See core/task.h for what they are. */
 #include "lib/facts/facts.h"
+#include "lib/tasks/task_fallbacks.h"
 #include "lib/tasks/tasks.h"
 
 #include <stdio.h>
@@ -386,6 +387,16 @@ static int check_new_group(strata *s, const char *group)
     return code;
 }
 
+static int follow_state(strata *s, const char *entity, const char *state, bool group)
+{
+    if (strcmp(state, "failed") == 0)
+        st_task_open_fallbacks(s, entity);
+    if (!group || strcmp(state, "cancelled") != 0)
+        return STRATA_OK;
+    return st_lib_after_write(s, st_task_cancel_parts(s, entity), "the group is cancelled",
+                              "cancel it again, for the rest of its parts");
+}
+
 static int update(strata *s, const char *id, const strata_task_change *c, unsigned flags)
 {
     char entity[ST_NUMBERED_SIZE + 1], parent[ST_NUMBERED_SIZE + 1] = "";
@@ -427,10 +438,7 @@ static int update(strata *s, const char *id, const strata_task_change *c, unsign
         st_mark_set(s, entity, ops[i].attribute.p, r.dot);
     if (code == STRATA_EXISTS)
         code = strata_flush(s); /* the task is already in that state */
-    if (code != STRATA_OK || !group || !judged || strcmp(c->state, "cancelled") != 0)
-        return code;
-    return st_lib_after_write(s, st_task_cancel_parts(s, entity), "the group is cancelled",
-                              "cancel it again, for the rest of its parts");
+    return code == STRATA_OK && judged ? follow_state(s, entity, c->state, group) : code;
 }
 
 int strata_task_update(strata *s, const char *id, const strata_task_change *c, unsigned flags)

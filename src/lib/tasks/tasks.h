@@ -89,6 +89,7 @@ struct st_grant {
     struct st_claim claim;
     uint64_t asked_ms; /* the term that the caller asked for; 0: none */
     bool ahead;        /* the task waits */
+    bool by_script;    /* see ST_TERM_SHORT_MS */
     /* From st_grant_read(). */
     strata_rules rules;
     uint64_t retries;
