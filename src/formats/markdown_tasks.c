@@ -73,6 +73,7 @@ static struct planned *named(struct plan *p, size_t i, struct st_str name)
     name = lowered(p, name);
     size_t task = st_map_get(&p->names, p->list.tasks[i].section, name);
     task = task != 0 ? task : st_map_get(&p->names, 0, name);
+    ST_ASSERT(p->tasks != NULL);
     return task != 0 ? &p->tasks[task - 1] : NULL;
 }
 

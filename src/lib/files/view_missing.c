@@ -11,7 +11,6 @@
 #include "markdown/view_renderings.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #define REMOVE "remove them"
 #define KEEP   "keep them"
@@ -85,12 +84,12 @@ static struct st_str line_of(const struct st_rendering *r, size_t i)
 
 static int remove_lines(strata *s, const char *path, const struct st_rendering *lines)
 {
-    ST_AUTO(st_edits_release) struct st_edits edits = {.base_known = true};
+    struct st_edits edits = {.base_known = true};
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     const char *name = st_arena_text(&ops.arena, line_of(lines, 0));
     const char *subject = st_arena_text(&ops.arena, line_of(lines, 1));
     size_t refused;
-    edits.list = calloc(lines->line_count, sizeof *edits.list);
+    edits.list = st_arena_take(&ops.arena, lines->line_count * sizeof *edits.list);
     if (name == NULL || subject == NULL || edits.list == NULL)
         return st_lib_no_memory(s);
     if (st_view_find(name) == NULL)
