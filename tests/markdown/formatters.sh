@@ -53,11 +53,11 @@ check() { # check FORMATTER...
     "$@" >/dev/null
     [ "$(content)" != "$before" ]
     mkdir -p formatted && cp "${files[@]}" formatted
-    "$STRATA" view render --json | jq -e '.data.taken_in == 0' >/dev/null || bad=1
+    diff /dev/null <("$STRATA" view render 2>&1 >/dev/null) || bad=1
     diff <(echo "$before") <(content) || bad=1
     cp formatted/* .
     sed -i "s/round$round/round$((round + 1))/" "${files[@]}"
-    "$STRATA" view render --json 2>/dev/null | jq -e '.data.taken_in == 3' >/dev/null || bad=1
+    diff <(echo 3) <("$STRATA" view render 2>&1 | grep -c ': 1 edited line was') || bad=1
     diff <(echo "${before//round$round/round$((round + 1))}") <(content) || bad=1
     round=$((round + 1))
 }
