@@ -48,6 +48,7 @@ answers() {
     answers next next
     answers release release 1
     answers claim claim 1
+    answers "agent await" agent await ann
     answers checkpoint checkpoint 1 --data half
     answers "done" "done" 1
     answers fail fail 2
@@ -64,6 +65,10 @@ answers() {
     answers "op refuse" op refuse refused --token "$token" --evidence "the service said no"
     answers "op list" op list
     answers "op show" op show k
+    answers "op output" op output k
+    answers output output 1
+    answers unlock unlock unused
+    answers "notify list" notify list
     answers "op prune" op prune --older-than 1h
     token=$(strata lock acquire other)
     answers "lock acquire" lock acquire deploy
@@ -90,6 +95,7 @@ answers() {
     strata -C ../other merge-state . >/dev/null
     answers merge-state merge-state ../other
     answers prime prime
+    answers whoami whoami
     answers "view add" view add facts
     answers "view list" view list
     answers "view render" view render
@@ -104,6 +110,7 @@ answers() {
     answers uninit uninit
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
     printf '%s\n' once work lock mcp hook merge-driver watch completion help "op settle" "op approve" \
+        top "notify add" "notify remove" "notify test" \
         "op reject" "op again" "coordinator move" "coordinator clear" >>answered
     strata help --man strata | sed -n '/^\.Ss Commands/,/^\.El/s/^\.It Cm \([a-z -]*\).*/\1/p' | sed 's/ *$//' |
         sort >commands

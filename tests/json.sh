@@ -81,14 +81,18 @@ row search search api
 row 'op begin' op begin --key k
 row 'op prune' op prune --older-than 1h
 object Operation . op show k
+row 'op output' op output k
 row 'reserve PATTERN' reserve 'src/**'
 object Reservation '.[0]' reserve list
 "$STRATA" lock acquire l >/dev/null
 object Lock '.[0]' lock list
 row prime prime
+row whoami whoami
 row history history api
 object Event '.events[0] | del(.entity, .attribute, .value, .link, .current)' history api
 row log log
+row 'log --all' log --all
+row 'agent await' agent await ann
 "$STRATA" once --key k2 -- true
 row 'log --ops' log --ops
 object Command '.commands[0]' log --ops
@@ -109,6 +113,7 @@ row merge-state merge-state "$dir/b"
 row pending pending
 object Pending '.pending[0]' pending
 id=$("$STRATA" pending --json | jq -r '.data.pending[0].id')
+row 'pending ID' pending "$id"
 row 'resolve ID' resolve "$id" --take 1
 row 'resolve --all' resolve --all --take latest
 # Ann has read 1; bob sets 2, which ann has not seen when she sets 3.

@@ -39,7 +39,7 @@ defects_env = environment()
 if get_option('b_sanitize') == 'none'
   defects_env.set('BUILD', meson.project_build_root())
 endif
-foreach name : ['core', 'store', 'ledger', 'lib', 'files', 'engines', 'cli', 'merge', 'sync', 'mcp', 'document']
+foreach name : ['core', 'store', 'ledger', 'lib', 'files', 'engines', 'cli', 'operator', 'merge', 'sync', 'mcp', 'document']
   test('defects-' + name, files('defects_' + name + '.sh'), env: defects_env,
     depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900, priority: 100)
 endforeach
@@ -209,7 +209,13 @@ test('mcp-judges', files('mcp/judge.sh'), env: judge_env, depends: [strata, mcp_
 # The clients themselves, which are large: `make judges`.
 test('mcp-clients', files('mcp/clients.sh'), env: cli_env, depends: strata, timeout: 1800,
   args: meson.project_build_root() / 'clients', suite: 'clients')
-add_test_setup('default', is_default: true, exclude_suites: ['clients'])
+# If an agent runs the tests, its client must not name the agents in them.
+no_client = environment()
+foreach name : ['CLAUDE_CODE_SESSION_ID', 'CLAUDE_PID', 'CODEX_SESSION_ID', 'CODEX_THREAD_ID', 'GEMINI_CLI', 'OPENCODE_PID',
+    'COPILOT_AGENT_SESSION_ID', 'CURSOR_CONVERSATION_ID', 'STRATA_OPENCODE_SESSION', 'STRATA_OPENCLAW_SESSION']
+  no_client.set(name, '')
+endforeach
+add_test_setup('default', env: no_client, is_default: true, exclude_suites: ['clients'])
 test('mcp-agents', bats, args: files('mcp/agents.bats'), env: cli_env, depends: strata, timeout: 300)
 
 # The fuzz targets over their corpus, without a fuzzer.
