@@ -379,6 +379,7 @@ int st_claims_take_over(strata *s, const char *name, uint64_t term_ms, uint64_t 
 /* Ends the entry with this command on the claim, and submits it. */
 static int with_token(strata *s, struct st_request *e, const char *name, struct st_command c)
 {
+    ST_ASSERT(name != NULL);
     c.key = st_str_of(name);
     st_request_add(e, c);
     int code = entry_submit(s, e);
