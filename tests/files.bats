@@ -598,8 +598,8 @@ EOF
     { echo ours; cat saved; } >ours
     { head -c 25000000 saved; echo theirs; tail -c 25000000 saved; printf end; } >theirs
     try 0 merge-driver saved ours theirs 7 big.md
-    same "$(stat -c %s ours)" 50000015
-    same "$(head -n 1 ours) $(grep -n theirs ours) $(tail -c 3 ours)" "ours 250002:theirs end"
+    same "$(stat -c %s ours)" 50000016 # with the final newline of our side
+    same "$(head -n 1 ours) $(grep -n theirs ours) $(tail -n 1 ours)" "ours 250002:theirs end"
     same "$(grep -vc '^x\{99\}$' ours)" 3
     rm saved ours theirs
     # over the limit: named, and untouched
@@ -612,7 +612,7 @@ EOF
     strata view add facts --file f.md >/dev/null
     sed -i '$ i | a | b | \x00 |\n| a | c | \xff\xfe |' f.md
     try 0 status
-    has "$stderr" "2 lines are no line of the view facts"
+    has "$stderr" "2 unread parts of the view"
     same "$(tail -2 f.md | tr '\0' '0' | xxd -p)" "$(printf '| a | b | 0 |\n| a | c | \xff\xfe |\n' | xxd -p)"
     try 1 fact get a b
     # a line of 10 MB
@@ -875,7 +875,7 @@ shared() {
     json '.data.files == [{file: "NOTES.md", pattern: false, held: true}]'
     try 0 prime
     has "$output" "## Files that Git has put back"
-    has "$output" "- NOTES.md"
+    has "$output" '- "NOTES.md"'
     git stash pop -q
     try 0 track
     same "$output" "NOTES.md"
