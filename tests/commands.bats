@@ -22,6 +22,11 @@ answers() {
     answers init init
     answers status status
     answers doctor doctor
+    echo torn >.strata/quarantine/1.tail
+    answers "quarantine list" quarantine list
+    for verb in show restore dismiss; do
+        answers "quarantine $verb" quarantine $verb 1.tail
+    done
     answers beat beat busy
     answers "agent list" agent list
     answers "agent register" agent register

@@ -74,6 +74,11 @@ row status status
 object Replica '.replicas[0]' status
 object Totals .tasks status
 row doctor doctor
+echo torn >"$("$STRATA" status --json | jq -r .data.state_dir)/quarantine/1.tail"
+object Quarantined '.[0]' quarantine list
+for verb in show restore dismiss; do
+    row "quarantine $verb" quarantine $verb 1.tail
+done
 object Finding '.findings[0]' doctor
 object Wiring .agents init --agents --dry-run
 row uninit uninit
