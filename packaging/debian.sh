@@ -42,7 +42,7 @@ split_files() {
     mv strata/usr/share/zsh/site-functions strata/usr/share/zsh/vendor-completions
     gzip -9n strata/usr/share/man/man1/*
     install -D -m 644 -t strata/usr/share/doc/strata "$root"/docs/*.md
-    printf '# In a comment of the embedded library diff.js.\nspelling-error-in-binary boundries *\n' |
+    printf '# In the embedded library dagre.\nspelling-error-in-binary boundries *\n' |
         install -D -m 644 /dev/stdin strata/usr/share/lintian/overrides/strata
     echo "libstrata 0 libstrata0 (>= $version)" >libstrata0/DEBIAN/shlibs
     echo 'activate-noawait ldconfig' >libstrata0/DEBIAN/triggers
