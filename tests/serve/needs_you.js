@@ -71,6 +71,7 @@ export function operations() {
   scene('an approval: approve and undo by keyboard; reject; type the copied command', async w => {
     for (const key of ['first', 'second', 'third']) approval(w, key);
     await sees('.case-row', 'third');
+    await sees('.answer:not([aria-disabled])', 'Approve');
     for (const key of ['j', 'j', 'k', '1', 'Enter']) await page.keyboard.press(key);
     await sees('.outcome', 'strata op approve second');
     assert.deepEqual(

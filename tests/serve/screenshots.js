@@ -14,6 +14,7 @@ async function capture(name, selector) {
     .locator(selector)
     .first()
     .evaluate(element => element.scrollIntoView());
+  await page.locator('article [aria-disabled]').first().waitFor({ state: 'detached' });
   for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
     await page.emulateMedia({ colorScheme });
     await page.screenshot({ path: `${process.argv[2]}/${name}-${page.viewportSize()?.width}-${colorScheme}.png` });

@@ -122,7 +122,7 @@ export function planning() {
     w.as('ann', 'import', '--format', 'beads', 'plan.jsonl');
     await sees('#tasks', '997 to do, 3 finished');
     await page.keyboard.press('g');
-    await sees('#tasks', 'The nearest 60 tasks');
+    await sees('#tasks', 'The nearest 16 tasks');
     await page.getByLabel('Find a task').fill('step 511.');
     await sees('.node[aria-current]', 'step 511.');
     assert.deepEqual(

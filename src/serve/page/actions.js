@@ -108,16 +108,10 @@ export function forget(place) {
 /** How the last action ended, if it belongs here.
  * @param {string} place */
 export function outcome(place) {
-  const shown =
-    last?.place === place &&
-    (failure(last.error) ??
-      h(
-        'div.notice',
-        {},
-        icon('done'),
-        h('b', {}, 'Done'),
-        command(last.words),
-        last.undo && h('button.more', { onclick: undo, title: shellWords(last.undo).join(' ') }, 'Undo'),
-      ));
-  return h('div.outcome', { role: 'status' }, shown);
+  const here = last?.place === place ? last : undefined;
+  const done = here && [
+    h('div.notice', {}, icon('done'), h('b', {}, 'Done'), command(here.words)),
+    here.undo && button('Take it back', { place, words: here.undo }),
+  ];
+  return h('div.outcome', { role: 'status' }, failure(here?.error) ?? done);
 }

@@ -18,7 +18,7 @@ const isStuck = one => isQuiet(one) && one.tasks > 0;
 const caseOf = ({ agent }) =>
   cases().find(({ evidence: { operation } }) => (operation?.holder || operation?.asked_by) === agent);
 /** @param {Agent} one */
-const rank = one => [isStuck(one), caseOf(one), one.tasks > 0, !isQuiet(one), true].findIndex(Boolean);
+const rank = one => [isStuck(one), caseOf(one), !isQuiet(one), true].findIndex(Boolean);
 
 /** @param {Agent} one */
 function holdings({ agent, tasks, claimed_at, status }) {
@@ -54,7 +54,12 @@ function row(one) {
       {},
       h('a.cut', { href: href({ agent: one.agent }) }, text(one.agent)),
       elsewhere && h('span.soft.cut', {}, 'on ', text(one.replica)),
-      h('span.end', { class: isStuck(one) ? 'you' : 'soft' }, isStuck(one) && icon('silent'), one.presence_text),
+      h(
+        'span.end',
+        { class: isStuck(one) ? 'you' : 'soft' },
+        isStuck(one) && icon('silent'),
+        one.presence === 'active' ? 'active' : one.presence_text,
+      ),
     ),
     one.status && h('p.soft.clamp', {}, text(one.status), one.status_at && ` · for ${age(one.status_at)}`),
     holdings(one),

@@ -3,10 +3,13 @@
 import { find, h } from './dom.js';
 import { icon } from './icons.js';
 import { count, failure, href, taskLink, text } from './parts.js';
-import { read } from './store.js';
+import { read, update } from './store.js';
 import { board, caseAt, cases, openCount, taskOf } from './workspace.js';
 
 const NODES_MAX = 60;
+/** Even if a chain branches at every step, this many of its tasks fit a screen. */
+const NEAREST = 16;
+const chain = { length: NEAREST };
 const NODE = { width: 196, height: 62 };
 
 /** A layout takes time, so it stays until the tasks or their dependencies change.
@@ -117,7 +120,7 @@ export function graph(centre, choose) {
   if (fits && !centre)
     return [h('p.soft', {}, 'Tasks on the left come first. Choose a task to see only its chain.'), picture(open)];
   chosen ||= cases().map(taskOf).find(Boolean) ?? String(open[0]?.seq ?? '');
-  const { data, error } = read('chain', [`--limit=${NODES_MAX}`, '--', centre || chosen], 'chain');
+  const { data, error } = read('chain', [`--limit=${chain.length}`, '--', centre || chosen], 'chain');
   if (!data || error) return failure(error);
   return [
     h(
@@ -130,6 +133,8 @@ export function graph(centre, choose) {
         {},
         `${data.more ? 'The nearest ' : ''}${count(data.tasks.length, 'task')}. Choose or find another one to follow its chain.`,
       ),
+      data.more && h('button.link', { onclick: () => update(chain, { length: chain.length * 2 }) }, 'More'),
+      chain.length > NEAREST && h('button.link', { onclick: () => update(chain, { length: NEAREST }) }, 'Fewer'),
       fits && h('button.link', { onclick: () => choose('') }, 'Show all'),
     ),
     picture(data.tasks, data.tasks[0]),

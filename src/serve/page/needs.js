@@ -9,7 +9,7 @@ import { age, count, failure, group, href, more, phone, section, taskLink, text,
 import { draw, read, update } from './store.js';
 import { cases, limits, pending, taskOf, titleOf } from './workspace.js';
 
-/** A double click must not answer the next case too. */
+/** A click must not answer a case that has just appeared under the pointer. */
 const GUARD_MS = 700;
 
 /** @type {Record<string, string>} */
@@ -51,7 +51,7 @@ function guard() {
 
 /** @param {Case | undefined} one */
 function choose(one) {
-  if (phone.matches || !one) guard(); // buttons may appear under the pointer
+  if (phone.matches) guard();
   if (refusalAt('case')) forget('case');
   update(state, { open: one });
   find('.case-row[aria-expanded=true]')?.focus();
@@ -81,8 +81,11 @@ function follow() {
   if (!state.guarded && !cases().some(one => same(one, state.answered))) state.answered = undefined;
   const list = unanswered();
   const current = list.find(one => one.id === state.linked) ?? list.find(one => same(one, state.open));
-  state.open = current ?? state.open ?? (phone.matches ? undefined : list[0]);
+  state.open = current ?? state.open;
   state.linked = '';
+  if (state.open || phone.matches || list.length === 0) return;
+  state.open = list[0];
+  guard();
 }
 
 /** @param {Case} one @param {Entry | null | undefined} entry */
@@ -167,18 +170,10 @@ function row(one) {
 }
 
 function calm() {
-  const [title, advice, words] = read('agent list').data?.agents.length
-    ? [
-        'Nothing waits for you.',
-        'The title of this tab counts new cases. To hear of them elsewhere:',
-        ['help', 'notify'],
-      ]
-    : [
-        'No agent works here yet.',
-        'Conflicts, doubts, approvals and failures will appear here. To connect your agents:',
-        ['init', '--agents'],
-      ];
-  return h('div.calm', {}, h('b', {}, title), h('p.soft', {}, advice), command(words));
+  const [advice, words] = read('agent list').data?.agents.length
+    ? ['The title of this tab counts new cases. To hear of them elsewhere:', ['help', 'notify']]
+    : ['Conflicts, doubts, approvals and failures will appear here. To connect your agents:', ['init', '--agents']];
+  return h('div.calm', {}, h('b', {}, 'Nothing waits for you.'), h('p.soft', {}, advice), command(words));
 }
 
 function freeze() {

@@ -99,6 +99,7 @@ interface Agent {
   status_at: string | null;
   tasks: number;
   claimed_at: string | null;
+  presence: string;
   presence_text: string;
 }
 interface Operation {
