@@ -107,11 +107,11 @@ export function forget(place) {
 
 /** How the last action ended, if it belongs here.
  * @param {string} place */
-export function outcome(place) {
+export function outcome(place, disabled = false) {
   const here = last?.place === place ? last : undefined;
   const done = here && [
     h('div.notice', {}, icon('done'), h('b', {}, 'Done'), command(here.words)),
-    here.undo && button('Take it back', { place, words: here.undo }),
+    here.undo && button('Take it back', { place, words: here.undo }, { disabled }),
   ];
   return h('div.outcome', { role: 'status' }, failure(here?.error) ?? done);
 }

@@ -207,7 +207,7 @@ export function needsSection() {
   follow();
   const { data, error } = pending();
   const rest = data ? data.total - data.cases.length : 0;
-  const receipt = !refusalAt('case') && outcome('case');
+  const receipt = !(state.open && refusalAt('case')) && outcome('case', state.guarded !== 0);
   const beside = !phone.matches && state.open;
   return [
     section(
