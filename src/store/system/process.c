@@ -5,6 +5,7 @@
 #include "store/system/os_internal.h"
 #include "store/system/this_process.h"
 
+#include <alloca.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -85,6 +86,20 @@ static bool channels_open(const struct st_process *p, int ends[CHANNELS][2])
     return st_os_pipe(ends[REPORT]) == 0;
 }
 
+/* A script without `#!` is for the shell. Unlike other C libraries, musl leaves that to the caller. */
+void st_process_replace(const char *const *argv)
+{
+    static const char *const shell[] = {"/bin/sh", "-c", "exec \"$0\" \"$@\""};
+    execvp(argv[0], (char *const *)(uintptr_t)argv);
+    if (errno != ENOEXEC)
+        return;
+    size_t size = (count_of(argv) + 1) * sizeof *argv;
+    char **words = alloca(sizeof shell + size); /* no malloc() after a fork */
+    memcpy(words, shell, sizeof shell);
+    memcpy((char *)words + sizeof shell, argv, size);
+    execv(shell[0], words);
+}
+
 /* In the child: only what may be called between fork and exec. */
 static void become(const struct st_process *p, const char **env, int ends[CHANNELS][2],
                    pid_t parent)
@@ -115,7 +130,7 @@ static void become(const struct st_process *p, const char **env, int ends[CHANNE
         fcntl(p->inherit_fd, F_SETFD, 0);
     environ = (char **)(uintptr_t)env;
     if (ready)
-        execvp(p->argv[0], (char *const *)(uintptr_t)p->argv);
+        st_process_replace(p->argv);
     if (ends[REPORT][THEIRS] >= 0)
         (void)!write(ends[REPORT][THEIRS], &errno, sizeof errno);
     _exit(127);
@@ -276,9 +291,4 @@ int st_process_run(struct st_process *p)
         return -1;
     st_process_finish(p);
     return p->error == 0 ? p->status : -1;
-}
-
-void st_process_replace(const char *const *argv)
-{
-    execvp(argv[0], (char *const *)(uintptr_t)argv);
 }
