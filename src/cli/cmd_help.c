@@ -163,7 +163,7 @@ static int cmd_help(struct cli *c)
         put_commands(cli_format(c, "%s ", name));
         (void)printf("\nmore: strata help %s COMMAND\n", name);
     } else {
-        return cli_refuse_command(c, name);
+        return cli_refuse_command(c, name, NULL);
     }
     return 0;
 }

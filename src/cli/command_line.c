@@ -71,7 +71,8 @@ static const struct cli_option *suggest_option(const struct cli *c, const char *
 static bool refuse_habit(struct cli *c, const char *word)
 {
     const char *typed = c->command != NULL ? cli_format(c, "%s %s", c->command->name, word) : word;
-    const char *meant = cli_habit(typed);
+    const char *meant =
+        c->command != NULL ? cli_habit(c, c->command->name, word) : cli_habit(c, word, NULL);
     if (takes(c->command, &opt_limit) && word[0] == '-' && word[1] >= '0' && word[1] <= '9')
         meant = cli_format(c, "%s --limit %s", c->command->name, word + 1);
     if (meant != NULL)
@@ -132,7 +133,7 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
 }
 
 /* Takes a word of the command. *word has the group's name until the command is known. */
-static int take_word(struct cli *c, char **word, char *arg)
+static int take_word(struct cli *c, char **word, char *arg, const char *next)
 {
     if (*word == NULL && (cli_group_known(arg) || cli_begins_with_noun(arg))) {
         *word = arg;
@@ -145,7 +146,7 @@ static int take_word(struct cli *c, char **word, char *arg)
         c->command = cli_command_find(*word);
         c->args[c->arg_count++] = arg;
     }
-    return c->command != NULL ? 0 : cli_refuse_command(c, name);
+    return c->command != NULL ? 0 : cli_refuse_command(c, name, next);
 }
 
 /* Where a text goes with a command whose arguments have none; NULL: it takes none. */
@@ -255,7 +256,7 @@ int cli_parse(struct cli *c, int argc, char **argv)
                 c->command = cli_command_find(word);
             status = take_option(c, argc, argv, &i);
         } else if (c->command == NULL && !cli_wants_help(c)) {
-            status = take_word(c, &word, arg);
+            status = take_word(c, &word, arg, i + 1 < argc ? argv[i + 1] : NULL);
         } else {
             c->args[c->arg_count++] = argv[i];
         }

@@ -4,37 +4,54 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* Habits from other programs and the MCP tools: commands, or a command and its next word or option. */
+/* Habits from other programs and the MCP tools: commands, or a command and its next word or option.
+ * N stands for any number. */
 /* clang-format off */
 static const struct {
     const char *typed, *meant;
 } habits[] = {
-    {"new", "add"},
+    {"new|q", "add"},
     {"add --title", "add TITLE"},
     {"add -t|add --type|add -l|add --label", "add TITLE --channel NAME"},
     {"add -d|add --description|add -b|add --body", "add TITLE --data TEXT"},
     {"add -a|add --assignee", "add TITLE --for NAME"},
     {"add --deps|add --depends-on", "add TITLE --after N"},
-    {"epic create|epic add", "add TITLE --group"},
+    {"epic create|epic add|add --epic|group", "add TITLE --group"},
     {"task|issue|todo|epic", "list"},
     {"all|list -a|list -s|list --status|list --state", "list --all"},
-    {"list --assignee", "list --for NAME"},
+    {"list --assignee|list --mine", "list --for NAME"},
+    {"list -l|list --label", "list --channel NAME"},
     {"list -L", "list --limit N"},
-    {"view|inspect|describe|comments|dep tree|dep list", "show N"},
+    {"view|inspect|describe|fact get N", "show N"},
+    {"dep tree|dep list|graph", "chain N"},
+    {"dep N|depend|link", "dep add N M"},
+    {"block|hold|pause", "update N --state blocked"},
+    {"unblock|unpause|resume", "update N --state open"},
+    {"unassign", "assign N \"\""},
+    {"mv", "move N --before M"},
+    {"config", "rules"},
     {"update -s|update --status", "update N --state WORD"},
     {"update -a|update --assignee", "update N --for NAME"},
     {"label|tag", "update N --channel NAME"},
     {"defer|snooze", "update N --not-before T"},
-    {"comment -b|comment --body|comment -m|note", "comment N TEXT"},
+    {"comment -b|comment --body|comment -m|note|comments|update --notes", "comment N TEXT"},
     {"take", "next"},
-    {"checkout|switch|update --claim", "claim N"},
+    {"next --for", "next --agent NAME"},
+    {"take N|checkout|switch|update --claim", "claim N"},
     {"stash|save", "checkpoint N --data TEXT"},
     {"stop|unclaim", "release N"},
     {"complete|finish|commit", "done"},
     {"done -m|done -r|done --reason|done --comment", "done N --result TEXT"},
     {"rm|delete|remove|kill", "cancel N"},
     {"restart|rerun", "reopen N"},
-    {"review", "list --review"},
+    {"review|pr", "list --review"},
+    {"approve N|pr review|pr merge", "accept N"},
+    {"stale", "pending"},
+    {"unreserve", "reserve release PATH"},
+    {"msg|tell", "send AGENT TEXT"},
+    {"agent list -a", "agent list"},
+    {"run list", "op list"},
+    {"log N", "log --task N"},
     {"remember", "fact set"},
     {"memory", "fact list"},
     {"grep|find|fact_search", "search WORDS"},
@@ -47,16 +64,16 @@ static const struct {
     {"stats|info|status -s|status --short", "status"},
     {"auth", "whoami"},
     {"browse|web|ui|dashboard", "serve --open"},
-    {"pull|push|fetch", "sync"},
+    {"pull|push|fetch|remote", "sync"},
     {"clone|install|setup", "init"},
     {"onboard", "prime"},
-    {"check|clean|fsck", "doctor"},
+    {"check|test|clean|fsck", "doctor"},
     {"quickstart|man", "help"},
     {"version|-v", "--version"},
 };
 /* clang-format on */
 
-const char *cli_habit(const char *typed)
+static const char *find_habit(const char *typed)
 {
     for (size_t i = 0; i < sizeof habits / sizeof habits[0]; i++) {
         for (const char *p = habits[i].typed; *p != '\0'; p += *p == '|') {
@@ -67,6 +84,13 @@ const char *cli_habit(const char *typed)
         }
     }
     return NULL;
+}
+
+const char *cli_habit(struct cli *c, const char *words, const char *next)
+{
+    if (next == NULL)
+        return find_habit(words);
+    return find_habit(cli_format(c, "%s %s", words, next[0] >= '0' && next[0] <= '9' ? "N" : next));
 }
 
 #define DISTANCE_SIZE_MAX 64
@@ -112,8 +136,8 @@ static const char *suggest(const char *name)
 {
     struct nearest n = {name, NULL, 6}; /* at most two wrong letters */
     char first[DISTANCE_SIZE_MAX];
-    if (cli_habit(name) != NULL)
-        return cli_habit(name);
+    if (find_habit(name) != NULL)
+        return find_habit(name);
     for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
         const char *command = at.command->name, *verb = strchr(command, ' ');
         if (cli_has(at.command, CLI_HIDDEN))
@@ -123,17 +147,21 @@ static const char *suggest(const char *name)
             compare(&n, verb + 1, command);
     }
     (void)snprintf(first, sizeof first, "%.*s", (int)strcspn(name, " "), name);
-    if (n.found == NULL && cli_habit(first) != NULL)
-        return cli_habit(first);
+    if (n.found == NULL && find_habit(first) != NULL)
+        return find_habit(first);
     for (const struct cli_alias *a = cli_aliases; a->alias != NULL; a++)
         compare(&n, a->alias, a->name);
     return n.found;
 }
 
-int cli_refuse_command(struct cli *c, const char *name)
+int cli_refuse_command(struct cli *c, const char *name, const char *next)
 {
-    const char *meant = suggest(name), *hint = "all commands: strata help --all";
+    const char *hint = "all commands: strata help --all";
     const char *group = cli_format(c, "%.*s", (int)strcspn(name, " "), name);
+    const char *second = strchr(name, ' ') != NULL ? strchr(name, ' ') + 1 : next;
+    const char *meant = cli_habit(c, group, second);
+    if (meant == NULL)
+        meant = suggest(name);
     if (meant != NULL)
         hint = cli_format(c, "did you mean `strata %s`? See: strata help", meant);
     else if (cli_group_known(group))
