@@ -203,6 +203,7 @@ library_sources = files(
   'lib/ledger/reservation_paths.c',
   'lib/ledger/reservations.c',
   'lib/tasks/agent_news.c',
+  'lib/tasks/git_tree.c',
   'lib/tasks/messages.c',
   'lib/tasks/task_board.c',
   'lib/tasks/task_claims.c',

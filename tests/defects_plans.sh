@@ -23,6 +23,7 @@ in_library() { # in_library DEFECT TEST
 caught_by() {
     case ST_DEFECT"_$1" in
     ST_DEFECT_AHEAD_DONE_EARLY) in_bats "$1" waiting 'work ahead is handed in' ;;
+    ST_DEFECT_COMMIT_UNFLUSHED) in_library "$1" 'test_a_needed_commit*' ;;
     ST_DEFECT_FOREIGN_TREE_READ) in_bats "$1" code 'another repository' ;;
     ST_DEFECT_GONE_AGENT_HOLDS) in_bats "$1" handover 'its client has ended' ;;
     ST_DEFECT_OWN_REVIEW | ST_DEFECT_REVIEW_SKIPPED) in_bats "$1" planning 'reviewed work' ;;

@@ -83,3 +83,40 @@ recorded() {
     eval "$(strata show 2 --json | jq -r '.data.missing_commits[0].command')"
     [ -e base.c ]
 }
+
+@test "work that was cherry-picked or squashed is there, but not if a part is missing" {
+    commit a.c; commit b.c; strata done 1
+    cd ../side; commit own.c
+    git cherry-pick main
+    lacks 2 1
+    git cherry-pick main~
+    lacks 2
+    git reset -q --hard HEAD~2
+    lacks 2 1
+    git merge --squash main; git commit -qm squashed
+    echo more >>a.c; git commit -qam later
+    lacks 2
+}
+
+@test "a branch that was reset lacks its own earlier work" {
+    commit base.c; strata done 1
+    git reset -q --hard HEAD~; commit other.c
+    lacks 2 1
+    git merge --no-edit 'main@{2}'
+    lacks 2
+    git checkout -q side --detach; git checkout -q -B main
+    lacks 2 1
+}
+
+@test "a task without a commit passes on that of its predecessor" {
+    strata add check --after 2; strata add last --after 3
+    commit base.c; strata done 1; strata cancel 2; strata done 3 --commit ""
+    cd ../side
+    lacks 4 1
+}
+
+@test "a holder that commits nothing does not hide the work of the one before" {
+    (cd ../side; strata claim 1 --agent bob; commit half.c; strata release 1 --agent bob)
+    strata claim 1; strata release 1
+    recorded 1 "$(git rev-parse side)"
+}

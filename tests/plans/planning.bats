@@ -42,11 +42,31 @@ setup() {
     states done blocked waiting ready
 }
 
-@test "a group is cancelled with its open parts" {
+@test "a group is cancelled with its open parts, and reopened with those" {
     strata add epic --group; strata add a --parent 1
     strata add inner --group --parent 1; strata add b --parent 3
-    strata done 2; strata cancel 1
-    states cancelled done cancelled cancelled
+    strata add c --parent 1; strata add later --after 1
+    strata done 2; strata cancel 5; strata claim 4; strata cancel 1
+    states cancelled done cancelled cancelled cancelled ready
+    strata reopen 1
+    states waiting done waiting ready cancelled waiting
+}
+
+@test "an empty group that was done by hand opens with a new part" {
+    strata add epic --group; strata done 1; strata add late --parent 1
+    states waiting ready
+}
+
+@test "the agent that did the last part cannot accept the group" {
+    strata add epic --group --review; strata add a --parent 1 --review; strata add b --parent 1
+    strata done 3 --agent bob; strata done 2; strata accept 2 --agent bob
+    has "$(strata status)" "tasks      1 in review, 2 done"
+    try 4 accept 1
+    strata reject 1 "too slow" --agent bob
+    has "$(strata inbox)" "too slow"
+    strata reopen 3; strata done 3 --agent bob
+    try 4 accept 1 --agent bob
+    try 0 accept 1
 }
 
 @test "a cycle through a group is refused" {
@@ -178,4 +198,24 @@ setup() {
     has "$stderr" "1 is done; 2 is ready now"
     same "${lines[0]}" "2  P2  b"
     has "$(strata dep remove 3 2)" "3 is ready now"
+}
+
+@test "a limit that needs a claim warns of a task for agent@copy" {
+    try 0 add a --for ann@desk
+    hasnt "$stderr" "has no claim"
+    try 0 update 1 --timeout 1h
+    has "$stderr" "has no claim"
+    strata rules --at-once 1
+    try 0 add b --for ann@desk
+    has "$stderr" "has no claim"
+}
+
+@test "the search tool finds a message only for its sender and its recipient" {
+    strata send bob "salad at noon" --create
+    tools fact_search '{"words":"salad"}'
+    has "$output" "at noon"
+    strata fact set lunch place "salad bar"
+    STRATA_AGENT=cid tools fact_search '{"words":"salad"}'
+    has "$output" "salad bar"
+    hasnt "$output" "at noon"
 }

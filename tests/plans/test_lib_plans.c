@@ -238,6 +238,50 @@ static void test_a_rejection_on_another_copy_reaches_the_ledger(void **state)
     assert_string_equal(task("1").state, "claimed");
 }
 
+static void test_a_needed_commit_survives_a_power_cut(void **state)
+{
+    strata_task_details d = {.size = sizeof d};
+    (void)state;
+    world_run("cd w && git init -q && git -c user.name=t -c user.email=t@example.org commit -q "
+              "--allow-empty -m first");
+    world_power_watch("w");
+    add((strata_rules){0});
+    add((strata_rules){0});
+    ok(ann, strata_task_depend(ann, "2", "1", false, NULL));
+    ok(ann, done(ann, "1"));
+    strata_close(ann);
+    strata_close(bob);
+    bob = NULL;
+    world_power_fail("w", true);
+    ann = world_open("w", "ann");
+    ok(ann, strata_task_describe(ann, "1", 0, &d));
+    assert_string_equal(d.task.state, "done");
+    assert_string_not_equal(d.commit, "");
+}
+
+/* Only an import could choose the name of a task's attribute, and only for a link. */
+static void test_an_imported_link_has_no_meaning_for_plans(void **state)
+{
+    static const struct strata_task_link links[] = {
+        {"group", "#1"}, {"review", "#1"},  {"commit", "#1"},   {"comment", "#1"},
+        {"left", "#1"},  {"attempt", "#1"}, {"attempts", "#1"}, {"submitted", "#1"},
+        {"ahead", "#1"}, {"place", "#1"}};
+    strata_task_item item = {
+        .key = "k", .title = "t", .links = links, .link_count = sizeof links / sizeof *links};
+    strata_task_details d = {.size = sizeof d};
+    (void)state;
+    add((strata_rules){0});
+    ok(ann, strata_task_import(ann, &item, 1, false, &(strata_task_imported){0}));
+    ok(ann, next(ann));
+    assert_string_equal(taken.id, "2");
+    ok(ann, done(ann, "2"));
+    ok(ann, strata_task_describe(ann, "2", 0, &d));
+    assert_string_equal(d.task.state, "done");
+    assert_string_equal(d.left_by, "");
+    assert_int_equal(d.comment_count, 0);
+    assert_memory_equal(&d.rules, &(strata_rules){0}, sizeof d.rules);
+}
+
 static int append_id(void *order, const strata_task *t)
 {
     strcat(order, t->id);
@@ -279,6 +323,8 @@ int main(void)
         T(test_a_checkpoint_does_not_break_a_limit),
         T(test_a_limit_holds_under_races),
         T(test_a_rejection_on_another_copy_reaches_the_ledger),
+        T(test_a_needed_commit_survives_a_power_cut),
+        T(test_an_imported_link_has_no_meaning_for_plans),
         T(test_moves_give_the_order_of_a_list),
     };
     if (getenv("TEST") != NULL)

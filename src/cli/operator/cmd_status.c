@@ -20,14 +20,21 @@ static json_t *totals_json(const strata_task_totals *t)
 }
 
 /* "tasks      3 ready, 1 claimed, 2 waiting, 40 done": what there is */
-static void put_totals(const strata_task_totals *t)
+static void put_totals(const strata_task_totals *t, const json_t *counts)
 {
+    uint64_t reviews = (uint64_t)json_integer_value(json_object_get(counts, "review"));
     const struct {
         const char *word;
         uint64_t count;
-    } list[] = {{"ready", t->to_be_had},   {"claimed", t->claimed},    {"waiting", t->waiting},
-                {"deferred", t->deferred}, {"held", t->held},          {"done", t->done},
-                {"failed", t->failed},     {"cancelled", t->cancelled}};
+    } list[] = {{"ready", t->to_be_had},
+                {"claimed", t->claimed},
+                {"waiting", t->waiting},
+                {"deferred", t->deferred},
+                {"held", t->held > reviews ? t->held - reviews : 0},
+                {"in review", reviews},
+                {"done", t->done},
+                {"failed", t->failed},
+                {"cancelled", t->cancelled}};
     const char *before = "tasks      ";
     for (size_t i = 0; i < sizeof(list) / sizeof(list[0]); i++) {
         if (list[i].count == 0)
@@ -121,7 +128,7 @@ static void status_text(struct cli *c, const strata_status *st, const strata_tas
     put_waiting(waiting);
     (void)printf("unseen     %llu%s\n", (unsigned long long)st->unseen,
                  st->unseen > 0 ? " (strata pending --unseen)" : "");
-    put_totals(tasks);
+    put_totals(tasks, json_object_get(waiting, "counts"));
     cli_line("records    %" PRIu64 ", %s", st->records, size_text(c, st->log_size));
     if (st->waiting > 0)
         (void)printf("waiting    %llu records of other copies, for earlier ones that are missing\n",

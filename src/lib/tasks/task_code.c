@@ -1,144 +1,12 @@
 /*
  * task_code.c - the commits of tasks, and the work that an agent left uncommitted.
  *
- * The attribute `commit` is "ID BRANCH"; the branch may be missing. Starting git costs more than a
- * whole command. So we read HEAD from Git's files, and ask git only about other branches and copies.
+ * The attribute `commit` is "ID BRANCH"; the branch may be missing.
  */
+#include "lib/tasks/git_tree.h"
 #include "lib/tasks/tasks.h"
 
-#include "sync/git.h"
-
 #include <stdio.h>
-#include <stdlib.h>
-
-#define BRANCHES "refs/heads/"
-/* For a reference further down in packed-refs, git is faster than we are. Bytes. */
-#define PACKED_READ_MAX (256u * 1024)
-
-struct git_tree {
-    char root[STRATA_PATH_SIZE], common[ST_PATH_SIZE];
-    struct st_git git;
-    struct st_fault fault;
-    char head[ST_OBJECT_ID_SIZE], branch[ST_NAME_SIZE_MAX + 1]; /* "": none */
-};
-
-/* False: dir is not in a work tree of Git. */
-static bool tree_open(const char *dir, struct git_tree *t)
-{
-    char own[ST_PATH_SIZE];
-    t->head[0] = t->branch[0] = '\0';
-    if (dir == NULL || dir[0] != '/')
-        return false;
-    snprintf(t->root, sizeof t->root, "%s", dir);
-    while (!st_find_git_file(t->root, ".", own)) {
-        *strrchr(t->root, '/') = '\0';
-        if (t->root[0] == '\0')
-            return false;
-    }
-    if (!st_find_repository(t->root, t->common) ||
-        st_git_init(&t->git, st_alloc_libc(), own, &t->fault) != ST_OK)
-        return false;
-    strcpy(t->git.cwd, t->root);
-    return true;
-}
-
-/* --- HEAD ------------------------------------------------------------------------------------- */
-
-static bool take_id(const char *text, char out[ST_OBJECT_ID_SIZE])
-{
-    snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)strcspn(text, " \r\n"), text);
-    if (!st_object_id_valid(out))
-        out[0] = '\0';
-    return out[0] != '\0';
-}
-
-static bool resolve(struct git_tree *t, const char *revision)
-{
-    char commit[ST_PATH_SIZE], line[ST_OBJECT_ID_SIZE + 2];
-    const char *const args[] = {"rev-parse", "--verify", "--quiet", commit, NULL};
-    snprintf(commit, sizeof commit, "%s^{commit}", revision);
-    return revision[0] != '-' && st_git_line(&t->git, args, line, sizeof line) == ST_OK &&
-           take_id(line, t->head);
-}
-
-static void read_packed(struct git_tree *t)
-{
-    char ending[sizeof t->branch + sizeof BRANCHES + 2];
-    size_t size = 0;
-    char *text = st_file_read(st_path_in(t->common, "packed-refs").text, PACKED_READ_MAX, &size);
-    snprintf(ending, sizeof ending, " " BRANCHES "%s\n", t->branch);
-    const char *line = text != NULL ? strstr(text, ending) : NULL;
-    while (line != NULL && line > text && line[-1] != '\n')
-        line--;
-    if (line != NULL)
-        (void)take_id(line, t->head);
-    else if (size == PACKED_READ_MAX)
-        (void)resolve(t, "HEAD");
-    free(text);
-}
-
-/* See gitrepository-layout(5). With the reftable format, HEAD names the branch ".invalid". */
-static void read_head(struct git_tree *t)
-{
-    char line[ST_PATH_SIZE];
-    if (st_file_head(st_path_in(t->git.dir, "HEAD").text, line, sizeof line) < 0 ||
-        take_id(line, t->head))
-        return;
-    struct st_str name = {line, strcspn(line, "\r\n")};
-    if (!st_take_text(&name, "ref: " BRANCHES) || st_name_check(name) != ST_OK ||
-        name.p[0] == '.') {
-        (void)resolve(t, "HEAD");
-        return;
-    }
-    snprintf(t->branch, sizeof t->branch, "%.*s", (int)name.n, name.p);
-    if (st_file_head(st_path_in(t->common, BRANCHES "%s", t->branch).text, line, sizeof line) < 0)
-        read_packed(t);
-    else if (!take_id(line, t->head))
-        (void)resolve(t, "HEAD");
-}
-
-/* --- recording -------------------------------------------------------------------------------- */
-
-static int check_not_over(strata *s, void *arg)
-{
-    const struct st_op *op = arg;
-    struct st_task t;
-    int code = st_task_code(s, st_task_summary(s, op->entity.p, &t));
-    return code == STRATA_OK && (st_task_finished(t.state) || st_task_in_review(&t)) ? STRATA_EXISTS
-                                                                                     : code;
-}
-
-int st_task_record_commit(strata *s, const char *entity, const char *dir, const char *revision)
-{
-    struct git_tree t;
-    char text[sizeof t.head + sizeof t.branch];
-    bool in_git = tree_open(dir, &t);
-    if (revision == NULL && in_git)
-        read_head(&t);
-    if (revision == NULL && t.head[0] == '\0')
-        return STRATA_OK;
-    if (revision != NULL && revision[0] != '\0' && !(in_git && resolve(&t, revision))) {
-        st_lib_fail(s, ST_INVALID, "'%.100s' is not a commit of this repository", revision);
-        st_lib_hint(s, "nothing was recorded");
-        return STRATA_INVALID;
-    }
-    snprintf(text, sizeof text, "%s%s%s", t.head, t.branch[0] != '\0' ? " " : "", t.branch);
-    struct st_op op =
-        st_task_op(text[0] != '\0' ? ST_OP_SET : ST_OP_UNSET, entity, "commit", st_str_of(text));
-    struct st_record r = st_lib_record(s, &op, 1);
-    int code = st_lib_append(s, &r, check_not_over, &op, STRATA_NO_FLUSH);
-    return code == STRATA_EXISTS ? STRATA_OK : code;
-}
-
-/* --- what a task builds on -------------------------------------------------------------------- */
-
-struct commits {
-    strata *s;
-    struct git_tree tree;
-    bool opened, in_git;
-    strata_commit *list;
-    size_t count;
-};
 
 /* out->id is "" unless it is valid, because any copy may have written it. *ours: this copy did. */
 static enum st_code commit_of(strata *s, const char *entity, strata_commit *out, bool *ours)
@@ -157,24 +25,136 @@ static enum st_code commit_of(strata *s, const char *entity, strata_commit *out,
     return code;
 }
 
-static enum st_code add_commit(struct commits *c, const char *entity)
+/* --- recording -------------------------------------------------------------------------------- */
+
+struct recording {
+    const char *entity;
+    bool needed; /* other tasks wait for this one */
+};
+
+static int check_not_over(strata *s, void *arg)
+{
+    struct recording *r = arg;
+    char dependent[ST_NUMBERED_SIZE + 1] = "";
+    struct st_task t;
+    int code = st_task_code(s, st_task_summary(s, r->entity, &t));
+    if (code != STRATA_OK)
+        return code;
+    r->needed = t.parent.n > 0 ||
+                st_task_list_next(s, st_task_key_dependents, r->entity, dependent) == ST_OK;
+    return st_task_finished(t.state) || st_task_in_review(&t) ? STRATA_EXISTS : STRATA_OK;
+}
+
+/* The ledger's end survives a power cut, so the commit has to if another task needs it. A later
+ * dependency flushes it too. */
+static int record_head(strata *s, const char *entity, const struct st_git_tree *t, bool needed)
+{
+    char text[sizeof t->head + sizeof t->branch];
+    struct recording x = {.entity = entity};
+    snprintf(text, sizeof text, "%s%s%s", t->head, t->branch[0] != '\0' ? " " : "", t->branch);
+    struct st_op op =
+        st_task_op(text[0] != '\0' ? ST_OP_SET : ST_OP_UNSET, entity, "commit", st_str_of(text));
+    struct st_record r = st_lib_record(s, &op, 1);
+    int code = st_lib_append(s, &r, check_not_over, &x, STRATA_NO_FLUSH);
+#ifndef ST_DEFECT_COMMIT_UNFLUSHED
+    if (code == STRATA_OK && (needed || x.needed))
+        code = strata_flush(s);
+#endif
+    return code == STRATA_EXISTS ? STRATA_OK : code;
+}
+
+int st_task_record_done(strata *s, const struct st_task_now *now, const char *revision)
+{
+    struct st_git_tree t;
+    bool in_git = st_git_tree_open(s->dir, &t);
+    if (revision == NULL && in_git)
+        st_git_tree_read_head(&t);
+    if (revision == NULL && t.head[0] == '\0')
+        return STRATA_OK;
+    if (revision != NULL && revision[0] != '\0' && !(in_git && st_git_tree_resolve(&t, revision))) {
+        st_lib_fail(s, ST_INVALID, "'%.100s' is not a commit of this repository", revision);
+        st_lib_hint(s, "nothing was recorded");
+        return STRATA_INVALID;
+    }
+    return record_head(s, now->entity, &t, now->rules.review == STRATA_YES);
+}
+
+int st_task_record_left(strata *s, const char *entity, const char *dir)
+{
+    struct st_git_tree t;
+    strata_commit earlier;
+    bool ours;
+    if (st_git_tree_open(dir, &t))
+        st_git_tree_read_head(&t);
+    if (t.head[0] == '\0')
+        return STRATA_OK;
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_lib_end_with(s, commit_of(s, entity, &earlier, &ours));
+    if (code != STRATA_OK || (earlier.id[0] != '\0' && st_git_tree_is_behind(&t, earlier.id)))
+        return code;
+    return record_head(s, entity, &t, true);
+}
+
+/* --- what a task builds on -------------------------------------------------------------------- */
+
+/* A search passes so many predecessors that have no commit. In an old workspace, none has one. */
+#define PASSED_MAX 8
+
+struct commits {
+    strata *s;
+    struct st_git_tree tree;
+    bool opened, in_git;
+    strata_commit *list;
+    size_t count, passed;
+};
+
+static bool is_in_git(struct commits *c)
+{
+    if (!c->opened && (c->in_git = st_git_tree_open(c->s->dir, &c->tree)))
+        st_git_tree_read_head(&c->tree);
+    c->opened = true;
+    return c->in_git;
+}
+
+static void add_commit(struct commits *c, const strata_commit *one, bool ours)
+{
+    if (c->count == STRATA_DETAILS_LISTED_MAX || !is_in_git(c))
+        return;
+    /* Our own branch has that work, even if a rebase gave it another id. */
+    bool there = strcmp(one->id, c->tree.head) == 0 ||
+                 (ours && one->branch[0] != '\0' && strcmp(one->branch, c->tree.branch) == 0 &&
+                  !st_git_tree_was_reset(&c->tree, c->s->log.env, one->id));
+    for (size_t i = 0; i < c->count; i++)
+        there = there || strcmp(c->list[i].id, one->id) == 0;
+    if (!there)
+        c->list[c->count++] = *one;
+}
+
+static enum st_code add_predecessors(struct commits *c, const strata_task *t);
+
+static enum st_code add_predecessors_of(struct commits *c, const char *entity)
+{
+    strata_task t;
+    enum st_code code = st_task_fill(c->s, st_str_of(entity), &t);
+    return code == ST_OK ? add_predecessors(c, &t) : code;
+}
+
+/* A predecessor that was cancelled, or has no commit, passes on those of its own predecessors. */
+static enum st_code add_task(struct commits *c, const char *entity, const struct st_task *t,
+                             bool own)
 {
     strata_commit one;
     bool ours;
     enum st_code code = commit_of(c->s, entity, &one, &ours);
-    if (code != ST_OK || one.id[0] == '\0' || c->count == STRATA_DETAILS_LISTED_MAX)
+    if (code != ST_OK)
         return code;
-    if (!c->opened && (c->in_git = tree_open(c->s->dir, &c->tree)))
-        read_head(&c->tree);
-    c->opened = true;
-    /* Our own branch has that work, even if a rebase gave it another id. */
-    bool there = strcmp(one.id, c->tree.head) == 0 ||
-                 (ours && one.branch[0] != '\0' && strcmp(one.branch, c->tree.branch) == 0);
-    for (size_t i = 0; i < c->count; i++)
-        there = there || strcmp(c->list[i].id, one.id) == 0;
-    if (c->in_git && !there)
-        c->list[c->count++] = one;
-    return ST_OK;
+    if (one.id[0] != '\0' && (own || t->state == ST_TASK_DONE))
+        add_commit(c, &one, ours);
+    else if (!own && st_task_settled(t) && c->passed++ < PASSED_MAX && is_in_git(c))
+        code = add_predecessors_of(c, entity);
+    return code;
 }
 
 /* The work of a group is that of its parts. */
@@ -184,7 +164,7 @@ static enum st_code add_work(struct commits *c, const char *entity, int depth)
     struct st_task t;
     enum st_code code = st_task_summary(c->s, entity, &t);
     if (code == ST_OK && !t.is_group)
-        return t.state == ST_TASK_DONE || depth == 0 ? add_commit(c, entity) : ST_OK;
+        return add_task(c, entity, &t, depth == 0);
     while (code == ST_OK && depth < ST_GROUP_DEPTH_MAX &&
            (code = st_task_list_next(c->s, st_task_key_parts, entity, part)) == ST_OK)
         code = add_work(c, part, depth + 1);
@@ -206,7 +186,6 @@ enum st_code st_task_commits(strata *s, const char *entity, bool missing, strata
 {
     struct st_groups groups;
     strata_commit own;
-    strata_task group;
     bool ours;
     enum st_code code = commit_of(s, entity, &own, &ours);
     d->commit = own.id;
@@ -218,11 +197,8 @@ enum st_code st_task_commits(strata *s, const char *entity, bool missing, strata
     if (c.list == NULL)
         return ST_NO_MEMORY;
     code = st_task_groups(s, entity, &groups);
-    for (size_t i = 0; i < groups.count && code == ST_OK; i++) {
-        code = st_task_fill(s, st_str_of(groups.entities[i]), &group);
-        if (code == ST_OK)
-            code = add_predecessors(&c, &group);
-    }
+    for (size_t i = 0; i < groups.count && code == ST_OK; i++)
+        code = add_predecessors_of(&c, groups.entities[i]);
     if (code == ST_OK)
         code = add_predecessors(&c, &d->task);
     if (code == ST_OK) /* a review, and the attempt after it, need the task's own work */
@@ -234,18 +210,13 @@ enum st_code st_task_commits(strata *s, const char *entity, bool missing, strata
 
 /* --- asking git ------------------------------------------------------------------------------- */
 
-static void drop_present(struct git_tree *t, strata_task_details *d)
+static void drop_present(struct st_git_tree *t, strata_task_details *d)
 {
     strata_commit *list = (strata_commit *)(uintptr_t)d->missing; /* st_task_commits() made it */
     size_t kept = 0;
-    for (size_t i = 0; i < d->missing_count; i++) {
-        const char *const args[] = {"merge-base", "--is-ancestor", list[i].id, "HEAD", NULL};
-        struct st_git_call call = {.args = args};
-        bool answered = st_git_run(&t->git, &call) == ST_OK;
-        list[i].fetched = answered && call.status == 1;
-        if (!answered || call.status != 0)
+    for (size_t i = 0; i < d->missing_count; i++)
+        if (!st_git_tree_has(t, list[i].id, &list[i].fetched))
             list[kept++] = list[i];
-    }
     d->missing_count = kept;
 }
 
@@ -267,8 +238,8 @@ const char *st_task_uncommitted(strata *s, const char *dir)
     const char *const args[] = {"status", "--porcelain", "--ignore-submodules=dirty", NULL};
     struct st_git_call call = {.args = args, .out = &out};
     char real[ST_PATH_SIZE];
-    struct git_tree t;
-    if (dir[0] != '/' || !st_real_path(dir, real) || !tree_open(real, &t) ||
+    struct st_git_tree t;
+    if (dir[0] != '/' || !st_real_path(dir, real) || !st_git_tree_open(real, &t) ||
         !st_task_tree_is_ours(s, t.root) || st_git_must(&t.git, &call) != ST_OK)
         return "";
     struct st_str rest = st_buf_str(&out);
@@ -280,8 +251,8 @@ const char *st_task_uncommitted(strata *s, const char *dir)
 
 void st_task_ask_git(strata *s, strata_task_details *d)
 {
-    struct git_tree t;
-    if (d->missing_count > 0 && tree_open(s->dir, &t))
+    struct st_git_tree t;
+    if (d->missing_count > 0 && st_git_tree_open(s->dir, &t))
         drop_present(&t, d);
     if (!d->task.finished)
         d->uncommitted = st_task_uncommitted(s, d->left_tree);

@@ -26,7 +26,7 @@ static enum st_code read_comments(strata *s, const char *entity, strata_task_det
             item->value.n--; /* see task_review.c */
         if (!st_lib_keep(s, &item->agent) || !st_lib_keep(s, &item->value))
             return ST_NO_MEMORY;
-        if (item->kind == ST_ITEM_MEMBER)
+        if (item->kind == ST_ITEM_MEMBER && item->value_kind == ST_VALUE_TEXT)
             list[d->comment_count++] =
                 (strata_comment){item->agent.p, item->value.p, item->time.ms};
     }

@@ -30,19 +30,19 @@ int st_task_set_state(strata *s, const char *id, const char *state, const char *
 
 /* The commit comes first, because the end lets other agents start. A holder that has lost the task
  * must not record one. */
-static int record_commit(strata *s, const struct st_claim_end *end, const strata_task_end *asked)
+static int record_commit(strata *s, const struct st_task_now *now, const struct st_claim_end *end,
+                         const strata_task_end *asked)
 {
     struct st_claim c;
     if (end->outcome != ST_OUTCOME_COMMITTED ||
         (asked->token != 0 && st_claims_look(s, end->name, &c) == STRATA_OK &&
          (c.token != end->token || c.outcome != ST_CLAIM_NONE) && st_ledger_here(s->ledger)))
         return STRATA_OK;
-    return st_task_record_commit(s, end->name, s->dir,
-                                 ST_HAS(asked, commit) ? asked->commit : NULL);
+    return st_task_record_done(s, now, ST_HAS(asked, commit) ? asked->commit : NULL);
 }
 
-static int finish_claimed(strata *s, struct st_claim_end *end, const strata_task_end *asked,
-                          bool *accepted)
+static int finish_claimed(strata *s, const struct st_task_now *now, struct st_claim_end *end,
+                          const strata_task_end *asked, bool *accepted)
 {
     int code = st_task_own_token(s, end->name, false, &end->token);
 #ifdef ST_DEFECT_END_WITHOUT_TOKEN
@@ -50,7 +50,7 @@ static int finish_claimed(strata *s, struct st_claim_end *end, const strata_task
         return st_task_set_state(s, end->name, "done", end->result);
 #endif
     if (code == STRATA_OK || code == STRATA_UNAVAILABLE)
-        code = record_commit(s, end, asked);
+        code = record_commit(s, now, end, asked);
     if (code == STRATA_OK)
         code = st_claims_finish(s, end);
     if (code == STRATA_OK && end->token != 0 &&
@@ -68,7 +68,7 @@ static int finish_unclaimed(strata *s, const struct st_task_now *now,
     if (end->outcome == ST_OUTCOME_RETRY)
         return st_task_write_retry(s, end->name, now->t.retries,
                                    (struct st_str){end->result, end->result_size});
-    int code = now->t.group ? STRATA_OK : record_commit(s, end, asked);
+    int code = now->t.group ? STRATA_OK : record_commit(s, now, end, asked);
     if (code == STRATA_OK)
         code = st_task_set_state(
             s, end->name, end->outcome == ST_OUTCOME_COMMITTED ? "done" : "failed", end->result);
@@ -127,7 +127,7 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
     if (timed.failed)
         return st_lib_fail(s, ST_NO_MEMORY, "out of memory; nothing was recorded");
     return unclaimed ? finish_unclaimed(s, now, &end, asked)
-                     : finish_claimed(s, &end, asked, accepted);
+                     : finish_claimed(s, now, &end, asked, accepted);
 }
 
 int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted)
@@ -201,8 +201,13 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
     int code = st_task_now(s, id, &now);
     if (code != STRATA_OK)
         return code;
-    if (strcmp(now.t.state, "cancelled") == 0) /* a cancellation leaves the claim as it is */
+    bool cancelled = strcmp(now.t.state, "cancelled") == 0;
+    if (cancelled && now.t.group) /* first, or the group would be done at once */
+        code = st_task_reopen_parts(s, now.entity);
+    else if (cancelled) /* a cancellation leaves the claim as it is */
         (void)strata_task_free(s, now.entity);
+    if (code != STRATA_OK)
+        return code;
     code = st_claims_reopen(s, now.entity, reason);
     bool accepted = code == STRATA_OK;
     if (code == STRATA_UNAVAILABLE)

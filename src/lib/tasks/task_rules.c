@@ -168,6 +168,17 @@ void st_rules_warn_of_old_copies(strata *s)
     st_lib_end(s);
 }
 
+void st_rules_warn_if_unclaimed(strata *s, const char *id)
+{
+    struct st_task_now now;
+    if (st_task_now(s, id, &now) == STRATA_OK && !now.t.group && st_task_assigned(now.t.agent) &&
+        (now.rules.at_once != 0 || now.rules.timeout_ms != 0))
+        st_lib_notice(s,
+                      "a task for %s has no claim: --at-once does not count it, and --timeout "
+                      "applies only in `strata work`",
+                      now.t.agent);
+}
+
 int strata_rules_set(strata *s, const char *channel, const strata_rules *change)
 {
     char names[ST_RULE_COUNT][ST_NAME_SIZE_MAX + 16];

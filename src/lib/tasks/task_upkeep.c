@@ -13,6 +13,7 @@
 
 struct group_step {
     const char *entity;
+    char submitter[ST_AGENT_SIZE_MAX + 1];
     struct st_op ops[3];
     struct st_record record;
 };
@@ -21,6 +22,29 @@ static void step_add(struct group_step *g, const char *attribute, const char *va
 {
     g->ops[g->record.op_count++] =
         st_task_op(value != NULL ? ST_OP_SET : ST_OP_UNSET, g->entity, attribute, st_str_of(value));
+}
+
+/* The agent that did the last part hands in the group, so it cannot accept it. */
+static enum st_code find_submitter(strata *s, struct group_step *g)
+{
+    char part[ST_NUMBERED_SIZE + 1] = "";
+    struct st_hlc last = {0};
+    struct st_attribute a;
+    struct st_str v;
+    enum st_code code = ST_OK;
+    while (code == ST_OK &&
+           (code = st_task_list_next(s, st_task_key_parts, g->entity, part)) == ST_OK) {
+        code = st_task_shown(s, part, "state", &v, &a);
+        if (st_task_state_of(v) != ST_TASK_DONE || st_hlc_compare(a.items[a.shown].time, last) < 0)
+            continue;
+        last = a.items[a.shown].time;
+        v = a.items[a.shown].agent;
+        snprintf(g->submitter, sizeof g->submitter, "%.*s", (int)v.n, v.p);
+        code = st_task_shown(s, part, "submitted", &v, &a); /* then a reviewer wrote the state */
+        if (v.n > 0)
+            snprintf(g->submitter, sizeof g->submitter, "%.*s", (int)v.n, v.p);
+    }
+    return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
 /* Makes the record under the append lock, because another process may be faster. */
@@ -39,8 +63,10 @@ static int plan_group_step(strata *s, void *arg)
         step_add(g, "state", review ? "review" : "done");
     else if (t.state == ST_TASK_DONE || st_task_in_review(&t))
         step_add(g, "state", "open");
-    if (!t.complete && review)
-        step_add(g, "submitted", st_task_submitter("").p);
+    if (code == STRATA_OK && !t.complete && review) {
+        code = st_task_code(s, find_submitter(s, g));
+        step_add(g, "submitted", st_task_submitter(g->submitter).p);
+    }
     return code;
 }
 
@@ -64,12 +90,14 @@ static int read_next(strata *s, void (*list)(struct st_buf *, struct st_str), co
     return st_lib_end_with(s, entity[0] == '\0' && got == ST_NOT_FOUND ? ST_OK : got);
 }
 
+#define CANCELLED_WITH "its group %s was cancelled"
+
 int st_task_cancel_parts(strata *s, const char *group)
 {
     char part[ST_NUMBERED_SIZE + 1] = "", reason[ST_NUMBERED_SIZE + 32];
     struct st_task t = {0};
     int code;
-    snprintf(reason, sizeof reason, "its group %s was cancelled", group + 1);
+    snprintf(reason, sizeof reason, CANCELLED_WITH, group + 1);
     while ((code = read_next(s, st_task_key_parts, group, part, &t)) == STRATA_OK &&
            part[0] != '\0') {
         if (!st_task_settled(&t))
@@ -77,6 +105,32 @@ int st_task_cancel_parts(strata *s, const char *group)
         if (code != STRATA_OK && code != STRATA_CONFLICT)
             break;
     }
+    return code;
+}
+
+static int reopen_part(strata *s, const char *part, const char *reason)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    strata_task t;
+    int code = st_task_look(s, part, entity, &t);
+    if (code != STRATA_OK || strcmp(t.reason, reason) != 0)
+        return code;
+    if (t.group) /* so a cycle of groups ends here */
+        code = st_task_note(s, part, "reason", ST_STR(""));
+    return code == STRATA_OK ? strata_task_reopen(s, part, "its group was reopened") : code;
+}
+
+int st_task_reopen_parts(strata *s, const char *group)
+{
+    char part[ST_NUMBERED_SIZE + 1] = "", reason[ST_NUMBERED_SIZE + 32];
+    struct st_task t = {0};
+    int code = STRATA_OK;
+    snprintf(reason, sizeof reason, CANCELLED_WITH, group + 1);
+    while (code == STRATA_OK &&
+           (code = read_next(s, st_task_key_parts, group, part, &t)) == STRATA_OK &&
+           part[0] != '\0')
+        if (t.state == ST_TASK_CANCELLED)
+            code = reopen_part(s, part, reason);
     return code;
 }
 

@@ -261,6 +261,8 @@ int strata_task_add(strata *s, const strata_task_new *t, unsigned flags, char id
     }
     if (d.code == STRATA_OK && (t->group || has_rules(&t->rules)))
         st_rules_warn_of_old_copies(s);
+    if (d.code == STRATA_OK && t->agent != NULL && st_task_assigned(t->agent))
+        st_rules_warn_if_unclaimed(s, id);
     free(entities);
     free(d.ops);
     return d.code;
@@ -302,6 +304,9 @@ static int check_done(strata *s, struct changing *x)
         return st_task_refuse_group(s, x->d->entity + 1);
     if (code == STRATA_OK)
         code = st_task_code(s, st_task_rules(s, x->d->entity, &rules));
+    if (code == STRATA_OK && t.is_group) /* so that a new part opens it again */
+        draft_set(x->d, "complete", "yes", STRATA_NUL);
+    x->r->op_count = x->d->count;
     if (code != STRATA_OK || rules.review != STRATA_YES)
         return code;
     for (size_t i = 0; i < x->d->count; i++)
@@ -438,6 +443,9 @@ static int update(strata *s, const char *id, const strata_task_change *c, unsign
         st_mark_set(s, entity, ops[i].attribute.p, r.dot);
     if (code == STRATA_EXISTS)
         code = strata_flush(s); /* the task is already in that state */
+    if (code == STRATA_OK &&
+        (c->rules.timeout_ms != 0 || (c->agent != NULL && st_task_assigned(c->agent))))
+        st_rules_warn_if_unclaimed(s, entity);
     return code == STRATA_OK && judged ? follow_state(s, entity, c->state, group) : code;
 }
 

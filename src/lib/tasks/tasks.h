@@ -195,6 +195,8 @@ struct st_rule_texts {
 };
 int st_rules_spell(strata *s, const strata_rules *change, struct st_rule_texts *out);
 void st_rules_warn_of_old_copies(strata *s);
+/* Warns if the task is for agent@copy, and has a limit that needs a claim. */
+void st_rules_warn_if_unclaimed(strata *s, const char *id);
 
 /* Removes from a list the tasks that a limit on claims has no room for. If it removes one, the
  * handle's error says why. It counts the claims whose token is below `token`, and `spare` more. */
@@ -206,6 +208,8 @@ int st_limits_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *
 /* Finishes and reopens groups, and ends the attempts that have run out of time. */
 int st_task_upkeep(strata *s);
 int st_task_cancel_parts(strata *s, const char *group);
+/* Opens the parts that were cancelled with the group. */
+int st_task_reopen_parts(strata *s, const char *group);
 /* The value of `submitted` for an agent, which may have no name. */
 static inline struct st_str st_task_submitter(const char *agent)
 {
@@ -231,9 +235,11 @@ int st_task_explain_loss(strata *s, const char *entity, int code);
 
 /* --- task_code.c ------------------------------------------------------------------------------ */
 
-/* Records a commit of the work tree around `dir`, unless the task is over. revision: see
- * strata_task_end. */
-int st_task_record_commit(strata *s, const char *entity, const char *dir, const char *revision);
+/* Records the commit of finished work, unless the task is over. revision: see strata_task_end. */
+int st_task_record_done(strata *s, const struct st_task_now *now, const char *revision);
+/* The same for the HEAD that a holder leaves in `dir`, unless an earlier holder got further. */
+int st_task_record_left(strata *s, const char *entity, const char *dir);
+#define st_task_record_commit(s, entity, dir, revision) st_task_record_left(s, entity, dir)
 /* Whether `dir` belongs to the repository that the handle was opened in. */
 bool st_task_tree_is_ours(const strata *s, const char *dir);
 /* The uncommitted changes of such a work tree, lent; "" if none are known. Runs git. */
