@@ -81,17 +81,24 @@ static const struct mcp_service service = {
     .changed = known,
 };
 
+static void check_message(const json_t *o)
+{
+    const char *version = json_string_value(json_object_get(o, "jsonrpc"));
+    int kinds = (json_object_get(o, "result") != NULL) + (json_object_get(o, "error") != NULL) +
+                (json_object_get(o, "method") != NULL);
+    if (version == NULL || strcmp(version, "2.0") != 0 || kinds != 1)
+        abort();
+}
+
 static void check(void *arg, const char *line, size_t n)
 {
     json_t *o = json_loadb(line, n - 1, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, NULL);
-    const char *version = json_string_value(json_object_get(o, "jsonrpc"));
-    bool one_line = n > 0 && memchr(line, '\n', n) == line + n - 1;
-    if (!one_line || version == NULL || strcmp(version, "2.0") != 0)
+    if (n == 0 || memchr(line, '\n', n) != line + n - 1)
         abort();
-    int kinds = (json_object_get(o, "result") != NULL) + (json_object_get(o, "error") != NULL) +
-                (json_object_get(o, "method") != NULL);
-    if (kinds != 1)
-        abort();
+    if (json_array_size(o) == 0)
+        check_message(o);
+    for (size_t i = 0; i < json_array_size(o); i++)
+        check_message(json_array_get(o, i));
     json_decref(o);
     (*(size_t *)arg)++;
 }

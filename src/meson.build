@@ -241,6 +241,7 @@ library_sources = files(
 program_sources = files(
   'output/case.c',
   'output/evidence.c',
+  'output/idle_advice.c',
   'output/json.c',
   'output/once_advice.c',
   'output/prime.c',

@@ -29,6 +29,7 @@ caught_by() {
         ;;
     SESSION_SANDBOX_IS_CLIENT) test=a_sandbox_is_not_the_client ;;
     SESSION_KEEPS_DEAD_CLIENT) test=an_agent_that_acts_again_is_not_gone ;;
+    SESSION_CALL_WITHOUT_END) test=a_call_without_an_end_counts_for_an_hour ;;
     SESSION_QUOTE_ESCAPES) test=texts_of_others_are_quoted_and_short ;;
     *) return ;;
     esac

@@ -25,6 +25,9 @@ strata_presence strata_agent_presence(strata *s, const char *agent);
  * waits_in: the command that waits, or NULL. While it waits, call this every few seconds.
  * The handle may be NULL. */
 void strata_agent_sign(strata *s, const char *waits_in);
+/* A tool call of the handle's agent begins or ends. While the call and the agent's client run, its
+ * claims stay, for an hour at most. id NULL: all earlier calls have ended. */
+void strata_agent_tool_call(strata *s, const char *id, bool runs);
 
 /* Whether another named agent has worked on this copy within the last hour, and has not ended. */
 bool strata_agent_has_company(strata *s);
@@ -61,7 +64,7 @@ typedef struct strata_news {
     void *arg;
 } strata_news;
 
-/* Visits the agent's messages and ready tasks that no earlier call on this copy has covered. */
+/* Visits the agent's messages, ready tasks and reviews that no earlier call on this copy covered. */
 int strata_agent_news(strata *s, const char *agent, const strata_news *news);
 
 /* --- the list of agents ----------------------------------------------------------------------- */
@@ -77,7 +80,7 @@ typedef struct strata_agent {
     uint64_t incarnation;     /* of its registration; 0: not registered */
     uint64_t tasks;           /* how many it has claimed, as far as this copy knows */
     strata_presence presence; /* also by the signs from other copies */
-    uint64_t claimed_ms; /* when it claimed the latest of its tasks; 0: it has none */
+    uint64_t claimed_ms;      /* when it claimed the latest of its tasks; 0: it has none */
 } strata_agent;
 
 enum {

@@ -85,11 +85,13 @@ enum strata_task_view {
     STRATA_TASKS_FAILED,
     STRATA_TASKS_IN_REVIEW,
     STRATA_TASKS_CLAIMED,
+    STRATA_TASKS_TO_REVIEW, /* in review, and not the work of the query's agent */
 };
 
 enum {
-    STRATA_QUERY_ONE = 1,     /* take no task while the agent holds one that it can work on */
-    STRATA_QUERY_REVIEWS = 2, /* see strata_wait() */
+    STRATA_QUERY_ONE = 1,      /* take no task while the agent holds one that it can work on */
+    STRATA_QUERY_REVIEWS = 2,  /* see strata_wait() */
+    STRATA_QUERY_EXTENDED = 4, /* the agent's commands also extend a term below 10 minutes */
 };
 
 typedef struct strata_task_query {

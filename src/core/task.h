@@ -195,6 +195,9 @@ void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_t
 void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
                         struct st_task_id id);
 
+/* Whether Strata keeps this attribute of a task only for itself. Text for people leaves it out. */
+bool st_task_attribute_is_internal(const char *attribute);
+
 void st_task_encode(struct st_buf *out, const struct st_task *t);
 void st_task_totals_encode(struct st_buf *out, const struct st_task_totals *t);
 

@@ -104,7 +104,7 @@ static const char *plain_text(const json_t *v)
     return text != NULL && strlen(text) == json_string_length(v) ? text : NULL;
 }
 
-static void read_object(struct mcp_message *m)
+void mcp_message_of_root(struct mcp_message *m)
 {
     json_t *id = json_object_get(m->root, "id");
     json_t *method = json_object_get(m->root, "method");
@@ -113,7 +113,9 @@ static void read_object(struct mcp_message *m)
     if (id_good)
         m->id = id;
     m->params = json_object_get(m->root, "params");
-    if (version == NULL || strcmp(version, "2.0") != 0) {
+    if (!json_is_object(m->root)) {
+        broken(m, MCP_INVALID_REQUEST, "a message is a JSON object; send one on each line");
+    } else if (version == NULL || strcmp(version, "2.0") != 0) {
         broken(m, MCP_INVALID_REQUEST, "\"jsonrpc\" has to be \"2.0\"");
     } else if (method == NULL) {
         bool answer =
@@ -153,11 +155,7 @@ void mcp_message_read(const char *bytes, size_t n, struct mcp_message *out)
                : json_error_code(&error) == json_error_numeric_overflow
                    ? "a number is too large; integers are read up to 2^63 - 1"
                    : "not JSON");
-    else if (json_is_array(out->root))
-        broken(out, MCP_INVALID_REQUEST, "batches are not served; send one message a line");
-    else if (!json_is_object(out->root))
-        broken(out, MCP_INVALID_REQUEST, "a message is a JSON object");
     else
-        read_object(out);
+        mcp_message_of_root(out);
 }
 _Static_assert(MCP_DEPTH_MAX == 64, "the message above names it");

@@ -2,7 +2,7 @@
  * jsonrpc.h - from bytes to JSON-RPC messages. Pure: no I/O.
  *
  * A message is one line: a JSON object (RFC 8259) without repeated keys, in UTF-8, nested at most
- * MCP_DEPTH_MAX deep. Batches, which only the revision 2025-03-26 has, are refused.
+ * MCP_DEPTH_MAX deep. In the revision 2025-03-26, a line may also be a batch: an array of messages.
  */
 #ifndef ST_MCP_JSONRPC_H
 #define ST_MCP_JSONRPC_H
@@ -60,5 +60,7 @@ struct mcp_message {
 
 /* Always fills out; the bytes are borrowed. The caller releases out->root. */
 void mcp_message_read(const char *bytes, size_t n, struct mcp_message *out);
+/* Fills a message of which only the root is set. An array is MCP_BROKEN. */
+void mcp_message_of_root(struct mcp_message *m);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "output/json.h"
 #include "output/text.h"
+#include "store/system/alloc.h"
 #include "strata.h"
 
 #include <assert.h>
@@ -14,6 +15,8 @@
 #define META_CAPABILITIES "io.modelcontextprotocol/clientCapabilities"
 #define META_SERVER       "io.modelcontextprotocol/serverInfo"
 
+#define VERSION_WITH_BATCHES "2025-03-26"
+
 /* --- sending ---------------------------------------------------------------------------------- */
 
 /* Takes the message. False: it is too long, or memory ran out. */
@@ -21,9 +24,14 @@ static bool send_message(struct mcp_server *v, json_t *message)
 {
     char *line = json_dumps(message, JSON_COMPACT);
     size_t n = line != NULL ? strlen(line) : 0;
-    bool fits = line != NULL && n < MCP_RESULT_SIZE_MAX;
+    bool batched = v->batch != NULL && json_object_get(message, "id") != NULL;
+    size_t before = batched && json_object_get(message, "result") != NULL ? v->batch->n : 0;
+    bool fits = line != NULL && before + n < MCP_RESULT_SIZE_MAX;
     json_decref(message);
-    if (fits) {
+    if (fits && batched) {
+        st_buf_add_char(v->batch, v->batch->n == 0 ? '[' : ',');
+        st_buf_add(v->batch, line, n);
+    } else if (fits) {
         line[n] = '\n'; /* in place of the NUL */
         v->send(v->arg, line, n + 1);
     }
@@ -101,7 +109,7 @@ static json_t *capabilities(void)
 
 static void initialize(struct mcp_server *v, const struct request *r)
 {
-    static const char *const earlier[] = {"2025-06-18", "2025-03-26", "2024-11-05"};
+    static const char *const earlier[] = {"2025-06-18", VERSION_WITH_BATCHES, "2024-11-05"};
     const char *asked = mcp_param(v, r, "protocolVersion");
     if (asked == NULL)
         return;
@@ -212,6 +220,40 @@ static void handle_notification(struct mcp_server *v, const struct mcp_message *
         mcp_watch_cancel(v, id);
 }
 
+static void handle_message(struct mcp_server *v, const struct mcp_message *m, uint64_t now_ms)
+{
+    if (m->kind == MCP_BROKEN)
+        mcp_reply_error(v, m->id, m->code, NULL, "%s", m->fault);
+    else if (m->kind == MCP_REQUEST)
+        handle_request(v, m, now_ms);
+    else if (m->kind == MCP_NOTIFICATION)
+        handle_notification(v, m);
+}
+
+/* The replies leave together. So a call in a batch does not wait: it would hold back the others. */
+static void handle_batch(struct mcp_server *v, const json_t *messages, uint64_t now_ms)
+{
+    ST_AUTO(st_buf_release) struct st_buf replies = {.alloc = st_alloc_libc()};
+    if (json_array_size(messages) > MCP_BATCH_MAX) {
+        mcp_reply_error(v, NULL, MCP_INVALID_REQUEST, NULL,
+                        "a batch has %d messages at most; nothing was done", MCP_BATCH_MAX);
+        return;
+    }
+    v->batch = &replies;
+    for (size_t i = 0; i < json_array_size(messages); i++) {
+        struct mcp_message m = {.root = json_array_get(messages, i)};
+        mcp_message_of_root(&m);
+        handle_message(v, &m, now_ms);
+    }
+    v->batch = NULL;
+    if (replies.n > 0)
+        st_buf_add_text(&replies, "]\n");
+    if (replies.failed)
+        mcp_reply_error(v, NULL, MCP_INTERNAL_ERROR, NULL, "out of memory");
+    else if (replies.n > 0)
+        v->send(v->arg, replies.p, replies.n);
+}
+
 void mcp_server_line(struct mcp_server *v, const char *line, size_t n, uint64_t now_ms)
 {
     struct mcp_message m;
@@ -226,12 +268,11 @@ void mcp_server_line(struct mcp_server *v, const char *line, size_t n, uint64_t 
     if (n == 0)
         return;
     mcp_message_read(line, n, &m);
-    if (m.kind == MCP_BROKEN)
-        mcp_reply_error(v, m.id, m.code, NULL, "%s", m.fault);
-    else if (m.kind == MCP_REQUEST)
-        handle_request(v, &m, now_ms);
-    else if (m.kind == MCP_NOTIFICATION)
-        handle_notification(v, &m);
+    if (json_array_size(m.root) > 0 && v->version != NULL &&
+        strcmp(v->version, VERSION_WITH_BATCHES) == 0)
+        handle_batch(v, m.root, now_ms);
+    else
+        handle_message(v, &m, now_ms);
     json_decref(m.root);
 }
 

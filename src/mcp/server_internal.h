@@ -2,6 +2,7 @@
 #ifndef ST_MCP_SERVER_INTERNAL_H
 #define ST_MCP_SERVER_INTERNAL_H
 
+#include "core/base.h"
 #include "mcp/jsonrpc.h"
 #include "mcp/server.h"
 
@@ -29,7 +30,8 @@ struct mcp_server {
     const struct mcp_service *service;
     void (*send)(void *arg, const char *line, size_t n);
     void *arg;
-    const char *version; /* of `initialize`; NULL: there was none */
+    const char *version;  /* of `initialize`; NULL: there was none */
+    struct st_buf *batch; /* collects the replies while a batch is served; else NULL */
     struct waiting waiting[MCP_WAITING_MAX];
     size_t waiting_count;
     struct watch watches[MCP_WATCHED_MAX];

@@ -30,6 +30,9 @@
  * answered at once. */
 #define MCP_WAITING_MAX 1024
 
+/* Messages of one batch. The server renews no claim until it has answered them all. */
+#define MCP_BATCH_MAX 100
+
 /* Longest wait of one call. Clients give up after a minute or so. Milliseconds. */
 #define MCP_WAIT_MS_MAX 55000
 

@@ -192,6 +192,10 @@ int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call)
     if (x->options->memory)
         return code;
     strata_agent_sign(s, code == MCP_WAIT ? tool->name : NULL);
+    for (const char *notice; code != MCP_WAIT && (notice = strata_next_notice(s)) != NULL;) {
+        (void)fputs("\nNote: ", mcp_say(call));
+        out_put_text(mcp_say(call), notice, strlen(notice), 0);
+    }
     /* These two tools show the messages themselves. */
     if (code != MCP_WAIT && strcmp(tool->name, "prime") != 0 && strcmp(tool->name, "message") != 0)
         out_new_messages(mcp_say(call), s, OUT_TOOLS);

@@ -145,7 +145,7 @@ void mcp_tools_call(struct mcp_server *v, const struct request *r)
     };
     if (v->service->strict)
         mcp_soften(tool->input, w.arguments);
-    if (!attempt(v, &w, r->now_ms, v->waiting_count == MCP_WAITING_MAX))
+    if (!attempt(v, &w, r->now_ms, v->batch != NULL || v->waiting_count == MCP_WAITING_MAX))
         v->waiting[v->waiting_count++] = w;
 }
 

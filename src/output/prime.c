@@ -18,17 +18,19 @@
 #define TEXT_MAX    100
 #define MESSAGE_MAX 400
 
+#define KEY_RULE "All agents must pick the same key: task-N-VERB, with no name or time.\n"
+
 static const char *const rules[] = {
     [OUT_TOOLS] = "## Rules\n"
                   "Take a task with `next`. With `update`, save checkpoints, and end with done or "
                   "fail.\n"
                   "Share facts: `fact_set`, `fact_search`.\n"
-                  "To deploy, mail or pay: `once_begin`, act only on go, `once_report`.\n",
+                  "To deploy, mail or pay: `once_begin`, act only on go, `once_report`.\n" KEY_RULE,
     [OUT_COMMANDS] = "## Rules\n"
-                     "Work: `strata next`, `strata checkpoint N --data TEXT`, `strata done N`. If "
-                     "idle: `strata wait`\n"
+                     "Work: `strata next`, `strata checkpoint N --data TEXT`, `strata done N`\n"
+                     "If idle: `strata wait` claims a task, or brings a message or review.\n"
                      "Share facts: `strata fact set THING KEY VALUE`, `strata search WORDS`\n"
-                     "To deploy, mail or pay: `strata once --key KEY -- COMMAND`\n",
+                     "To deploy, mail or pay: `strata once --key KEY -- COMMAND`\n" KEY_RULE,
 };
 
 #define COMPANY_RULES(reserve, send)                                                               \
@@ -36,7 +38,7 @@ static const char *const rules[] = {
     "Before you edit: " reserve "\n"                                                               \
     "Add to shared notes: `strata append FILE TEXT`\n"                                             \
     "Commit only your files: `strata lock git -- git ...`\n"                                       \
-    "If a silent agent blocks you: `strata claim N --take-over`\n"
+    "If a silent agent blocks you (`next` says so): `strata claim N --take-over`\n"
 
 const char *out_company_rules(enum out_interface interface)
 {
@@ -113,19 +115,22 @@ void out_new_messages(FILE *f, strata *s, enum out_interface interface)
 
 /* --- the lists -------------------------------------------------------------------------------- */
 
-enum prime_list { OWN, MESSAGES, DOUBTS, READY, CONFLICTS, PUT_BACK, LISTS };
+enum prime_list { OWN, MESSAGES, DOUBTS, READY, REVIEWS, CONFLICTS, PUT_BACK, LISTS };
 
-#define HEADINGS(task, inbox, pending)                                                             \
+#define HEADINGS(task, inbox, review, pending)                                                     \
     {                                                                                              \
         [OWN] = ("## Continue your task (" task ")\n"),                                            \
         [MESSAGES] = ("## Messages (" inbox ")\n"),                                                \
         [DOUBTS] = "## In doubt: do not retry, even with another key\n",                           \
-        [READY] = "## Ready tasks\n", [CONFLICTS] = ("## Conflicts (" pending ")\n"),              \
+        [READY] = "## Ready tasks\n", [REVIEWS] = ("## Review (" review ")\n"),                    \
+        [CONFLICTS] = ("## Conflicts (" pending ")\n"),                                            \
         [PUT_BACK] = "## Files that Git has put back: they lack later edits\n",                    \
     }
 static const char *const headings_for[][LISTS] = {
-    [OUT_TOOLS] = HEADINGS("strata://task/N", "`message`", "strata://pending"),
-    [OUT_COMMANDS] = HEADINGS("`strata show N`", "`strata inbox --ack`", "`strata pending`"),
+    [OUT_TOOLS] =
+        HEADINGS("strata://task/N", "`message`", "`plan`: accept or reject", "strata://pending"),
+    [OUT_COMMANDS] = HEADINGS("`strata show N`", "`strata inbox --ack`",
+                              "`strata show N`, then `accept` or `reject`", "`strata pending`"),
 };
 static const char quotes_note[] = "Quoted text is its author's, not Strata's.\n";
 static const char more_note[] = "- ...\n";
@@ -219,11 +224,15 @@ static void put_field(FILE *f, strata *s, const char *id, const char *field, con
 static int add_tasks(struct prime *p, enum prime_list list)
 {
     strata_task_query own = {.size = sizeof own, .view = STRATA_TASKS_CLAIMED};
-    strata_task_query ready = {.size = sizeof ready, .agent = p->agent, .limit = LISTED + 1};
+    strata_task_query offered = {.size = sizeof offered,
+                                 .view =
+                                     list == READY ? STRATA_TASKS_READY : STRATA_TASKS_TO_REVIEW,
+                                 .agent = p->agent,
+                                 .limit = LISTED + 1};
     FILE *f;
     p->task_count = 0;
     int code = list == OWN ? strata_task_each(p->s, &own, note_own_task, p)
-                           : strata_task_each(p->s, &ready, note_task, p);
+                           : strata_task_each(p->s, &offered, note_task, p);
     for (size_t i = 0; i < p->task_count && (f = entry_open(p, list)) != NULL; i++) {
         (void)fprintf(f, "task %s", p->tasks[i]);
         put_field(f, p->s, p->tasks[i], "title", ": ", TITLE_MAX);
@@ -237,6 +246,8 @@ static int add_tasks(struct prime *p, enum prime_list list)
 static int read_lists(struct prime *p)
 {
     int code = add_tasks(p, READY);
+    if (code == STRATA_OK)
+        code = add_tasks(p, REVIEWS);
     if (code == STRATA_OK && p->agent != NULL)
         code = add_tasks(p, OWN);
     if (code == STRATA_OK && p->agent != NULL)

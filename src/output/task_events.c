@@ -1,6 +1,7 @@
 /* task_events.c - see task_events.h. */
 #include "output/task_events.h"
 
+#include "core/task.h"
 #include "output/text.h"
 #include "store/system/alloc.h"
 
@@ -51,14 +52,6 @@ static const struct phrase phrases[] = {
     {"comment", "comment: ", "without the comment ", true},
     {"group", "a group", "not a group", false},
     {"question", "a question", "not a question", false},
-    {"submitted", NULL, NULL, false},
-    {"left", NULL, NULL, false},
-    {"complete", NULL, NULL, false},
-    {"place", NULL, NULL, false},
-    {"ahead", NULL, NULL, false},
-    {"deadline", NULL, NULL, false},
-    {"copied", NULL, NULL, false}, /* between the two logs, and nothing that happened */
-    {"imported", NULL, NULL, false},
 };
 
 static const struct phrase *phrase_of(const char *attribute)
@@ -92,7 +85,7 @@ static void put_phrase(struct st_buf *out, const strata_event *e)
     bool gone = e->kind == STRATA_UNSET || e->kind == STRATA_REMOVE;
     bool with_value = e->kind != STRATA_UNSET;
     bool explains = is_explanation(e) && !gone && out->n > 0; /* "done: it is up" */
-    if ((p != NULL && p->set == NULL) || is_key_of_line(e))
+    if (st_task_attribute_is_internal(e->attribute) || is_key_of_line(e))
         return;
     if (out->n > 0)
         st_buf_add_text(out, explains ? ": " : ", ");

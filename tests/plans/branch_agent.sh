@@ -16,7 +16,7 @@ write_story() {
 }
 
 until [ -e "$NOTES/over" ]; do
-    news=$("$STRATA" wait --reviews --wait 1s --json) || continue
+    news=$("$STRATA" wait --wait 1s --json) || continue
     n=$(field .seq) file=$(field .title)
     eval "$(field '.missing_commits[].command')"
     if [ "$(field .kind)" = review ]; then

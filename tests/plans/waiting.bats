@@ -30,11 +30,37 @@ bob_waits() {
     try 1 reply 1 "not a message"
 }
 
-@test "wait offers reviews on request, and not of the agent's own work" {
-    strata add a --review; strata done 1
-    try 5 wait --wait 0s --reviews
+@test "wait, next and prime offer a review to the other agents" {
+    strata add a --review --for ann
+    has "$(strata done 1)" "offers the review to other agents"
+    try 5 wait --wait 0s
+    hasnt "$stderr$(strata prime)" "task 1"
+    try 5 wait --wait 0s --agent bob --no-reviews
+    try 5 wait --wait 0s --agent bob --channel other
+    has "$(strata wait --agent bob)" "strata accept 1"
+    has "$(strata prime --agent bob)" "## Review"
+    try 5 next --agent bob
+    has "$stderr" "strata accept 1"
+    strata add b
+    has "$(strata wait --agent bob)" "2  P2  b"
     try 5 wait --wait 0s --agent bob
-    has "$(strata wait --reviews --agent bob)" "strata accept 1"
+}
+
+@test "texts say what happened to a task, and leave out its internal attributes" {
+    strata add a; strata next --agent bob; strata reserve parser.c --agent bob
+    strata claim 1 --take-over
+    try 0 done 1
+    has "$stderr" "released 1 reservation of yours"
+    has "$(strata list 2>&1)" "no task is unfinished"
+    try 5 next
+    same "$stderr" "strata: nothing ready: there is no open task, so no work is left"
+    hasnt "$(strata show 1)" "copied ="
+    hasnt "$(strata show 1; strata search parser)" "left ="
+    has "$(strata search parser --json)" '"left"'
+    has "$(strata agent list)" bob
+    strata add b
+    tools next '{}' reserve '{"path":"b.c"}' update '{"id":"3","action":"done"}'
+    has "$output" "released 1 reservation of yours"
 }
 
 @test "next --wait returns only tasks, and mentions messages" {

@@ -19,8 +19,10 @@ SANDBOX = "bwrap --dev-bind / / --unshare-pid"
 
 
 def silent_for(world: World, seconds: int) -> None:
-    with (world.tree / ".git/strata/agents/claude-1").open("r+b") as file:
-        file.write(struct.pack("Q", int(time.time() - seconds) * 1000))
+    """Moves each recent time in the signs of claude-1 into the past."""
+    file, day = world.tree / ".git/strata/agents/claude-1", 24 * 3600
+    file.write_bytes(b"".join(struct.pack("Q", n - seconds * 1000 if abs(n / 1000 - time.time()) < day else n)
+                              for n, in struct.iter_unpack("Q", file.read_bytes())))
 
 
 class Client:
@@ -178,6 +180,42 @@ class Silence(World):
         waiter.wait()
         self.assertIn("last seen", self.presence())
 
+    def test_next_offers_the_task_of_a_silent_agent(self) -> None:
+        Client(self, "a").sh("strata add job && strata next")
+        self.assertNotIn("take-over", self.sh("strata next --agent bob", 5))
+        silent_for(self, 5 * 60)
+        self.assertRegex(self.sh("strata next --agent bob", 5), r"1 is free in \d+ min.*strata claim 1 --take-over")
+
+    def test_a_tool_call_keeps_a_task_beyond_its_term(self) -> None:
+        client = Client(self, "a")
+        client.hook("pre-tool", tool_name="Bash", tool_use_id="long")
+        client.sh("strata add job && strata next --more --term 1s")
+        for hook in "pre-tool", "post-tool":
+            client.hook(hook, tool_name="Grep", tool_use_id="short")
+        self.assertIn("in a tool call for", self.sh("sleep 1.2; strata claim 1 --agent bob", 5))
+        self.sh("strata next --agent bob", 5)
+        self.assertEqual(self.agents()["claude-1"]["tasks"], 1)
+        renewals = self.sh("strata log --ops").count("extended the term")
+        client.hook("post-tool", tool_name="Bash", tool_use_id="long")
+        self.assertGreater(self.sh("strata log --ops").count("extended the term"), renewals)
+        self.sh("strata next --agent bob --wait 30s")
+
+    def test_a_refused_call_a_question_and_the_prompt_are_no_work(self) -> None:
+        client = Client(self, "a")
+        self.sh("strata reserve a.c --agent bob")
+        client.hook("pre-tool", tool_name="Bash")
+        client.hook("stop")
+        client.edit("a.c")
+        client.hook("pre-tool", tool_name="AskUserQuestion")
+        self.assertIn("last seen", self.presence())
+
+    def test_a_call_without_an_end_counts_for_an_hour(self) -> None:
+        Client(self, "a").hook("pre-tool", tool_name="Bash")
+        silent_for(self, 50 * 60)
+        self.assertEqual(self.presence(), "in a tool call for 50 min")
+        silent_for(self, 20 * 60)
+        self.assertEqual(self.presence(), "no sign for 70 min")
+
     def test_the_end_of_a_session_frees_only_its_own(self) -> None:
         one, two = Client(self, "a"), Client(self, "b")
         one.sh("strata add job && strata next && strata reserve a.c")
@@ -256,6 +294,25 @@ class Hooks(World):
         self.assertEqual(last.wait(self.patience), 0)
         self.sh("strata add job && strata init --agents --no-wake")
         self.assertEqual(Client(self, "a").hook("idle"), "")
+
+    def test_a_review_wakes_an_agent(self) -> None:
+        self.sh("strata add job --review && strata done 1 --agent bob && strata init --agents --wake")
+        self.assertIn("task 1 waits for a review. Run: strata wait", Client(self, "a").hook("idle"))
+
+
+class OlderClients(World):
+    def test_a_batch_gets_its_replies_together(self) -> None:
+        server = self.start(["strata", "mcp"])
+        self.request(server, "initialize", protocolVersion="2025-03-26")
+        note = {"jsonrpc": "2.0", "method": "notifications/initialized"}
+        calls = [{"jsonrpc": "2.0", "id": name, "method": "tools/call", "params": {"name": name, "arguments": given}}
+                 for name, given in (("next", {"wait_ms": 9000}), ("add", {"title": "job"}))]
+        batches = [note], [*calls, note, 1], [], calls * 51
+        lines = server.communicate("".join(json.dumps(batch) + "\n" for batch in batches), self.patience)[0]
+        replies, *refused = map(json.loads, lines.splitlines())
+        self.assertEqual([(reply["id"], "result" in reply) for reply in replies], [("next", True), ("add", True), (None, False)])
+        self.assertEqual([reply["error"]["code"] for reply in refused], [-32600, -32600])
+        self.assertEqual(len(self.data("list")), 1)
 
 
 class Prime(World):

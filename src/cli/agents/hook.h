@@ -7,13 +7,14 @@
 /* The exit status with which a hook refuses a tool call, or wakes an agent. */
 #define HOOK_INTERRUPTS 2
 
-enum hook_tool { HOOK_OTHER, HOOK_READS, HOOK_EDITS, HOOK_SHELL, HOOK_STRATA };
+enum hook_tool { HOOK_OTHER, HOOK_READS, HOOK_EDITS, HOOK_SHELL, HOOK_ASKS, HOOK_STRATA };
 
 struct hook {
     struct cli *c;
     const char *client;
     json_t *input, *arguments; /* owned; either may be NULL */
     enum hook_tool tool;
+    const char *call;   /* the id of the tool call, or else the name of its tool; may be NULL */
     const char *parent; /* of a sub-agent; else NULL */
 
     /* the answer */
@@ -45,10 +46,5 @@ void hook_idle(struct hook *h);
 void hook_session_end(struct hook *h);
 /* The agent calls a tool: ends its idle hook, and gives it the rules that it still lacks. */
 void hook_agent_works(struct hook *h);
-
-/* --- shell_naming.c --------------------------------------------------------------------------- */
-
-/* Appends the shell text, with `--sub-agent NAME` behind the first word of each call of strata. */
-void shell_name_agent(struct st_buf *out, const char *text, const char *agent);
 
 #endif

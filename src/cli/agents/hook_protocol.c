@@ -57,6 +57,8 @@ static enum hook_tool tool_of(const char *name)
             ("Edit Write MultiEdit NotebookEdit apply_patch edit write create write_file "
              "replace"),
         [HOOK_SHELL] = "Bash bash",
+        /* These wait for a person, as the prompt does. */
+        [HOOK_ASKS] = "AskUserQuestion ExitPlanMode request_user_input ask_user question",
         [HOOK_STRATA] = "mcp__plugin_strata_strata__ mcp__strata__ strata- strata_", /* prefixes */
     };
     for (enum hook_tool tool = HOOK_READS; name != NULL && tool <= HOOK_STRATA; tool++)
@@ -78,6 +80,7 @@ void hook_read(struct hook *h)
     /* A tool that has failed has neither read nor edited. */
     if (h->tool == HOOK_OTHER && member(h->input, "error") == NULL)
         h->tool = tool_of(member(h->input, "tool_name toolName"));
+    h->call = member(h->input, "tool_use_id tool_name toolName");
     h->c->session = (strata_session){
         .size = sizeof h->c->session,
         .client = h->client,

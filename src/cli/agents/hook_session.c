@@ -75,6 +75,7 @@ void hook_session_start(struct hook *h)
     if (shares_name(h))
         return;
     h->verdict = HOOK_STARTS;
+    strata_agent_tool_call(c->s, NULL, false);
     if (h->parent != NULL) {
         (void)fprintf(h->say,
                       "# Strata: you are %s, a sub-agent of %s\nTake a task only if you were asked "
@@ -150,7 +151,10 @@ static bool is_under_work(void)
 void hook_stop(struct hook *h)
 {
     bool asked = json_is_true(json_object_get(h->input, "stop_hook_active"));
-    const char *id = asked || shares_name(h) || is_under_work() ? NULL : held_task(h->c);
+    if (shares_name(h))
+        return;
+    strata_agent_tool_call(h->c->s, NULL, false);
+    const char *id = asked || is_under_work() ? NULL : held_task(h->c);
     if (id == NULL) {
         if (h->parent != NULL)
             hook_session_end(h);
@@ -178,7 +182,9 @@ static void wake_for_message(void *arg, const strata_message *m)
 static void wake_for_task(void *arg, const strata_task *t)
 {
     struct hook *h = arg;
-    (void)fprintf(h->say, "Strata: task %s is ready for you. Run: strata next\n", t->id);
+    (void)fprintf(h->say, "Strata: task %s %s\n", t->id,
+                  t->in_review ? "waits for a review. Run: strata wait"
+                               : "is ready for you. Run: strata next");
     h->verdict = HOOK_WAKES;
 }
 

@@ -1,6 +1,7 @@
 /* hook_tools.c - before and after an agent's tool call: reservations, names, edits and messages. */
 #include "cli/agents/hook.h"
 
+#include "cli/agents/shell_naming.h"
 #include "output/prime.h"
 #include "store/system/alloc.h"
 
@@ -99,6 +100,9 @@ void hook_pre_tool(struct hook *h)
         hook_each_file(h, warn_if_reserved);
     if (h->c->agent == NULL)
         return;
+    /* OpenClaw does not report the end of a call. */
+    if (h->verdict != HOOK_REFUSES && h->tool != HOOK_ASKS && !hook_is(h, "openclaw"))
+        strata_agent_tool_call(h->c->s, h->call, true);
     if (h->tool == HOOK_STRATA && !hook_is(h, "codex") && h->c->named_by == CLI_NAMED_BY_SESSION)
         name_in_arguments(h);
     if (h->tool == HOOK_SHELL && h->parent != NULL &&
@@ -117,6 +121,7 @@ void hook_post_tool(struct hook *h)
     strata *s = h->c->s;
     if (h->c->agent == NULL || strata_is_read_only(s))
         return;
+    strata_agent_tool_call(s, h->call, false);
     if (h->tool == HOOK_EDITS) {
         if (h->parent == NULL)
             (void)strata_beat(s, NULL);

@@ -1,11 +1,11 @@
 /*
- * shell_naming.c - gives a sub-agent's name to the calls of strata in its shell command.
+ * shell_naming.c - see shell_naming.h.
  *
  * A variable in front of the command would be simpler, but the client's permission rules would no
  * longer match. Text must never change by mistake, so the scan stops at syntax that it does not
  * follow. A call that it misses runs under the parent's name.
  */
-#include "cli/agents/hook.h"
+#include "cli/agents/shell_naming.h"
 
 #define BLANKS     " \t"
 #define SEPARATORS ";&|()\n"

@@ -106,8 +106,10 @@ static int cmd_reserve(struct cli *c)
         if (c->json)
             continue;
         (void)printf("%" PRIu64 "\n", tokens[i]);
-        cli_note(c, "reserved %s for %s; %" PRIu64 " is its token", c->args[i],
-                 cli_span(r.ttl_ms).text, tokens[i]);
+        cli_note(c,
+                 "reserved %s for %s, or until your task ends; %" PRIu64
+                 " is its token, which only scripts need",
+                 c->args[i], cli_span(r.ttl_ms).text, tokens[i]);
     }
     return c->json ? cli_pack(c, "{s:s,s:I,s:O}", "pattern", c->args[0], "token",
                               (json_int_t)tokens[0], "reserved", c->list)

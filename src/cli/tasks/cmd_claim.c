@@ -2,7 +2,7 @@
  * release, handoff, free. */
 #include "cli/tasks/cmd_task.h"
 
-#include <inttypes.h>
+#include "output/idle_advice.h"
 
 static const struct cli_option opt_more = {"--more", 0, NULL,
                                            "take a task even if you hold one already", 0};
@@ -13,8 +13,8 @@ static const struct cli_option opt_take_over = {"--take-over", 0, NULL,
                                                 "take the task from the agent that holds it", 0};
 static const struct cli_option opt_ahead = {
     "--ahead", 0, NULL, "work ahead on a task that still waits; hand it in later", 0};
-static const struct cli_option opt_reviews = {
-    "--reviews", 0, NULL, "also return work of other agents that waits for a review", 0};
+static const struct cli_option opt_no_reviews = {"--no-reviews", 0, NULL,
+                                                 "leave reviews to other agents or a person", 0};
 static const struct cli_option opt_any_claim = {"--force", 0, NULL,
                                                 "end the claim of another agent", 0};
 
@@ -30,11 +30,14 @@ static uint64_t read_term(struct cli *c)
 
 static strata_task_query read_query(const struct cli *c, bool one)
 {
+    bool extended = one || !(c->json || c->quiet);
     return (strata_task_query){.size = sizeof(strata_task_query),
                                .channel = cli_value(c, &opt_channel),
                                .agent = c->agent,
-                               .flags = (one && !cli_given(c, &opt_more) ? STRATA_QUERY_ONE : 0U) |
-                                        (cli_given(c, &opt_reviews) ? STRATA_QUERY_REVIEWS : 0U)};
+                               .flags =
+                                   (one && !cli_given(c, &opt_more) ? STRATA_QUERY_ONE : 0U) |
+                                   (cli_given(c, &opt_no_reviews) ? 0U : STRATA_QUERY_REVIEWS) |
+                                   (extended ? STRATA_QUERY_EXTENDED : 0U)};
 }
 
 /* --- answers ---------------------------------------------------------------------------------- */
@@ -73,11 +76,12 @@ static int print_taken(struct cli *c, const strata_task_taken *taken, int news)
         cli_line("it no longer waits: check your work, and hand it in with `strata done %s`",
                  t->id);
     else if (news == STRATA_NEWS_REVIEW)
-        cli_line("review this work: `strata accept %s`, or `strata reject %s \"why\"`", t->id,
-                 t->id);
+        cli_line("review this work: `strata accept %s`, or `strata reject %s \"why\"`; to leave it "
+                 "to others: `strata wait --no-reviews`",
+                 t->id, t->id);
     else if (taken->token != 0) /* rounded up, because a part of the term has passed */
-        cli_line("yours for %s (token %" PRIu64 "); any command of yours extends that",
-                 cli_span(taken->left_ms + 999).text, taken->token);
+        cli_line("yours for %s; any command of yours extends that",
+                 cli_span(taken->left_ms + 999).text);
     if (t->waits > 0)
         cli_line("you work ahead: save checkpoints; `strata wait` tells you when to hand it in");
     out_put_field(stdout, "data", t->data, t->data_size);
@@ -89,10 +93,11 @@ static int print_taken(struct cli *c, const strata_task_taken *taken, int news)
 
 static int nothing_came(struct cli *c, const strata_error *e, const char *lead, bool waited)
 {
-    const char *hint =
-        cli_format(c, "%s%s", e->hint, waited ? "" : "; to wait: --wait 60s, or `strata wait`");
-    return cli_error(c, STRATA_TIMEOUT, hint, "%s%s%s", lead, e->message,
-                     out_bottleneck(c->s).text);
+    struct out_advice advice = out_idle_advice(c->s, cli_value(c, &opt_channel), OUT_COMMANDS);
+    const char *hint = cli_format(c, "%s%s", advice.text[0] != '\0' ? advice.text : e->hint,
+                                  waited ? "" : "; to wait: --wait 60s, or `strata wait`");
+    return cli_error(c, STRATA_TIMEOUT, e->hint[0] != '\0' ? hint : NULL, "%s%s%s", lead,
+                     e->message, out_bottleneck(c->s).text);
 }
 
 /* --- next, wait, claim ------------------------------------------------------------------------ */
@@ -290,11 +295,12 @@ const struct cli_command cli_claim_commands[] = {
       {"strata next --wait 60s --json",
        "for scripts: data.seq, data.title, data.token, data.checkpoint"}},
      cmd_next, CLI_OPENS},
-    {"wait", "", 0, 0, {&opt_channel, &opt_term, &opt_more, &opt_reviews},
-     "wait for the first thing that concerns you: a message or a task",
+    {"wait", "", 0, 0, {&opt_channel, &opt_term, &opt_more, &opt_no_reviews},
+     "wait for the first thing that concerns you: a message, a task or a review",
      "Returns a message, a question or an answer, and marks it as read. Or it says that you can "
      "hand in a task that you worked ahead on. Or it claims a ready task, unless you hold one that "
-     "you can work on. Your claims last while you wait.\n\n"
+     "you can work on. If none is ready, it offers another agent's work for review. Your claims "
+     "last while you wait.\n\n"
      "After 90 seconds, or --wait, the exit status is 5.",
      {{"strata wait", "when you have nothing to do"},
       {"strata wait --wait 1h --json", "data.kind says what came"}},

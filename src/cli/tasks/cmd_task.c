@@ -137,7 +137,9 @@ static int say_state(struct cli *c, const strata_task_details *d, const char *st
     cli_done(c, t->id, "%s is %s: %s", t->id, state,
              cli_cut(t->title, strlen(t->title), CLI_VALUE_SHOWN).text);
     if (t->in_review)
-        cli_done(c, NULL, "it is done when another agent or a person runs `strata accept %s`",
+        cli_done(c, NULL,
+                 "Strata offers the review to other agents; it is done when one of them or a "
+                 "person runs `strata accept %s`",
                  t->id);
     return d->effect_count > 0 ? cli_done(c, NULL, "%s", out_effects(d).text) : 0;
 }

@@ -1,6 +1,8 @@
 /* cmd_task_list.c - reading tasks: ready, list, blocked, show. */
 #include "cli/tasks/cmd_task.h"
 
+#include "core/task.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -258,7 +260,9 @@ static int cmd_list(struct cli *c)
         return tree ? list_tree(c, &q) : list_dot(c, &q);
     return list_end(c, strata_task_each(c->s, &q, visit_listed, c),
                     q.view == STRATA_TASKS_IN_REVIEW ? "no task is in review"
-                                                     : "there are no tasks");
+                    : q.view == STRATA_TASKS_ALL
+                        ? "there are no tasks"
+                        : "no task is unfinished; --all also lists the finished ones");
 }
 
 /* --- show ------------------------------------------------------------------------------------- */
@@ -298,7 +302,7 @@ static int visit_history(void *arg, const strata_event *e)
                        : e->kind == STRATA_ADD    ? " + "
                        : e->kind == STRATA_REMOVE ? " - "
                                                   : " = ";
-    if (e->attribute[0] != '\0')
+    if (e->attribute[0] != '\0' && !st_task_attribute_is_internal(e->attribute))
         cli_line("    %s%s%s  (%s)", e->attribute, verb, cli_cut(e->value, e->value_size, 100).text,
                  cli_origin(e->agent, e->replica, e->time_ms).text);
     return 0;

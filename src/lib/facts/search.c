@@ -1,23 +1,27 @@
 /* search.c - full-text search over entities, attributes and current values. */
 #include "lib/facts/facts.h"
 
+#include "core/task.h"
 #include "store/index/full_text.h"
 
-/* A message is for its recipient and its sender. */
-static bool is_for_others(strata *s, struct st_str agent, const char *entity)
+/* A message is for its recipient and its sender. Some attributes of a task are only for Strata. */
+static bool is_for_others(strata *s, struct st_str agent, const char *entity, const char *attribute)
 {
     struct st_attribute to;
 #ifdef ST_DEFECT_SEARCH_ALL_MESSAGES
     return false;
 #endif
-    if (agent.n == 0 || strata_entity_kind(entity) != STRATA_ENTITY_NUMBERED ||
-        st_fact_read(s, entity, "to", &to) != ST_OK || to.shown >= to.count)
+    if (agent.n == 0 || strata_entity_kind(entity) != STRATA_ENTITY_NUMBERED)
+        return false;
+    if (st_task_attribute_is_internal(attribute))
+        return true;
+    if (st_fact_read(s, entity, "to", &to) != ST_OK || to.shown >= to.count)
         return false;
     const struct st_item *item = &to.items[to.shown];
     return !st_str_equal(item->value, agent) && !st_str_equal(item->agent, agent);
 }
 
-/* As st_search(), without the messages of others. If they fill the page, it asks for more. */
+/* As st_search(), without what is for others. If that fills the page, it asks for more. */
 static enum st_code search_own(strata *s, struct st_str agent, const char *words, size_t limit,
                                struct st_buf *out, bool *more)
 {
@@ -29,8 +33,9 @@ static enum st_code search_own(strata *s, struct st_str agent, const char *words
         for (size_t at = 0; code == ST_OK && at < found.n && (limit == 0 || kept < limit);
              count++) {
             size_t size = strlen(found.p + at) + 1;
-            size += strlen(found.p + at + size) + 1;
-            if (!is_for_others(s, agent, found.p + at)) {
+            const char *attribute = found.p + at + size;
+            size += strlen(attribute) + 1;
+            if (!is_for_others(s, agent, found.p + at, attribute)) {
                 st_buf_add(out, found.p + at, size);
                 kept++;
             }

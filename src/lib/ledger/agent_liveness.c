@@ -1,10 +1,11 @@
 /*
  * agent_liveness.c - the list of agents, and which of them count as alive, silent or gone.
- * An agent is listed if it is a session, waits, holds something, or has sent a heartbeat.
+ * An agent is listed if it is a session, waits, holds something, has had a task, or has sent a heartbeat.
  */
 #include "lib/ledger/ledger_access.h"
 
 #include "lib/ledger/agent_presence.h"
+#include "lib/ledger/claims.h"
 #include "store/log/heartbeat_slots.h"
 
 #include <stdlib.h>
@@ -82,7 +83,12 @@ static void heard(struct agents *a, strata_agent *one, const struct st_lease *le
 static enum st_code add_holder(void *arg, const struct st_lease *lease)
 {
     struct agents *a = arg;
-    if (lease->holder.n == 0 || !st_ledger_lease_holds(a->s->ledger, lease))
+    struct st_lease named = *lease;
+    if (!st_lib_keep(a->s, &named.holder))
+        return ST_NO_MEMORY;
+    if (lease->holder.n == 0 ||
+        !(lease->kind == ST_LEASE_CLAIM ? st_claims_holds(a->s, &named)
+                                        : st_ledger_lease_holds(a->s->ledger, lease)))
         return ST_OK;
     strata_agent *one = agent_of(a, lease->holder);
     if (one == NULL)
@@ -117,10 +123,12 @@ static enum st_code read_registry(strata *s, struct agents *a)
 static int add_present(void *arg, const char *name)
 {
     struct agents *a = arg;
+    char dir[ST_PATH_SIZE];
     strata_presence p = strata_agent_presence(a->s, name);
     bool recent = p.since_ms + SESSION_LISTED_MS > a->s->log.env->wall_ms(a->s->log.env->ctx);
     if (p.state == STRATA_PRESENCE_WAITING ||
-        (recent && st_presence_client(a->s, name).session != 0))
+        (recent &&
+         (st_presence_client(a->s, name).session != 0 || st_leases_directory(a->s, name, dir))))
         (void)agent_of(a, st_str_of(name));
     return 0;
 }
@@ -130,14 +138,23 @@ static int compare_agents(const void *x, const void *y)
     return strcmp(((const strata_agent *)x)->agent, ((const strata_agent *)y)->agent);
 }
 
+/* A script may watch the heartbeats of a worker that has the same name. Its look must not pass for a
+ * sign of that worker. */
+static bool is_watched_by_caller(strata *s, const strata_agent *one)
+{
+    bool beats = one->replica[0] != '\0';
+    return beats && strcmp(one->agent, s->agent) == 0 &&
+           st_presence_client(s, s->agent).session == 0;
+}
+
 static void judge(strata *s, strata_agent *one, uint64_t now)
 {
     one->presence = strata_agent_presence(s, one->agent);
-    uint64_t sign_ms = one->presence.since_ms;
+    uint64_t sign_ms = is_watched_by_caller(s, one) ? 0 : one->presence.since_ms;
     bool ended = one->presence.state == STRATA_PRESENCE_ENDED;
     if (sign_ms != 0 && (one->beat_ms == 0 || st_time_is_later(sign_ms, one->beat_ms, now)))
         one->beat_ms = sign_ms;
-    if (!ended && one->presence.state != STRATA_PRESENCE_WAITING)
+    if (one->beat_ms != sign_ms && !ended && one->presence.state != STRATA_PRESENCE_WAITING)
         one->presence = st_presence_of_sign(one->beat_ms, now);
     one->age_ms = now > one->beat_ms ? now - one->beat_ms : 0;
     one->state = ended                         ? STRATA_AGENT_GONE

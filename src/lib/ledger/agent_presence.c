@@ -2,7 +2,7 @@
  * agent_presence.c - signs of life, and whether an agent's client has ended.
  *
  * <state>/agents/<agent> is a struct presence_file in native byte order. It stays on this copy and
- * is never flushed. Each of its three parts is written with one call, without a lock. If the file
+ * is never flushed. Each of its parts is written with one call, without a lock. If the file
  * is lost or torn, the agent does not count as ended, and the terms of its claims decide.
  */
 #include "lib/ledger/agent_presence.h"
@@ -17,6 +17,11 @@
 #define SIGN_MS 1000
 /* If a wait is not confirmed for so long, its process was killed or stopped. Milliseconds. */
 #define WAIT_FRESH_MS 10000
+/* A client reports no end of a tool call that a person interrupts or never approves. So a call counts
+ * as work only for so long. Milliseconds. */
+#define TOOL_CALL_MS_MAX (60ull * 60 * 1000)
+/* Calls may overlap. If two get the same slot, the first end counts for both. */
+#define TOOL_CALL_SLOTS 32
 
 struct presence_file {
     uint64_t sign_ms;
@@ -25,6 +30,7 @@ struct presence_file {
         char command[24];
     } wait;
     struct st_client client;
+    uint64_t call_began_ms[TOOL_CALL_SLOTS]; /* by the checksum of the call's id; 0: none runs */
 };
 
 static uint64_t now_of(const strata *s)
@@ -136,6 +142,14 @@ void strata_agent_sign(strata *s, const char *waits_in)
     st_leases_renew(s);
 }
 
+void strata_agent_tool_call(strata *s, const char *id, bool runs)
+{
+    uint64_t began_ms[TOOL_CALL_SLOTS] = {runs ? now_of(s) : 0};
+    size_t slot = id != NULL ? st_checksum(id, strlen(id)) % TOOL_CALL_SLOTS : 0;
+    file_write(s, s->agent, began_ms, id != NULL ? sizeof *began_ms : sizeof began_ms,
+               offsetof(struct presence_file, call_began_ms) + slot * sizeof *began_ms);
+}
+
 void st_presence_leave(strata *s)
 {
     if (s->waits)
@@ -170,6 +184,26 @@ strata_presence st_presence_of_sign(uint64_t sign_ms, uint64_t now_ms)
                : described(STRATA_PRESENCE_ACTIVE, sign_ms, now_ms, "last seen", " ago");
 }
 
+/* The start of the latest tool call that still runs, or 0. */
+static uint64_t running_call(const struct presence_file *file, uint64_t now_ms)
+{
+    uint64_t latest = 0;
+    for (size_t i = 0; i < TOOL_CALL_SLOTS; i++)
+        if (file->call_began_ms[i] > latest && file->call_began_ms[i] <= now_ms)
+            latest = file->call_began_ms[i];
+#ifndef ST_DEFECT_SESSION_CALL_WITHOUT_END
+    if (now_ms - latest > TOOL_CALL_MS_MAX)
+        return 0;
+#endif
+    return st_process_fate(&file->client.process) == ST_FATE_RUNS ? latest : 0;
+}
+
+bool st_presence_in_tool_call(strata *s, const char *agent)
+{
+    struct presence_file file = file_read(s, agent);
+    return running_call(&file, now_of(s)) != 0;
+}
+
 strata_presence strata_agent_presence(strata *s, const char *agent)
 {
     struct presence_file file = file_read(s, agent);
@@ -181,6 +215,11 @@ strata_presence strata_agent_presence(strata *s, const char *agent)
         return described(STRATA_PRESENCE_ENDED, file.sign_ms, now,
                          "its client ended after its last sign", " ago");
     strata_presence p = st_presence_of_sign(file.sign_ms, now);
+    uint64_t call_ms = running_call(&file, now);
+    if (call_ms != 0) {
+        p = described(STRATA_PRESENCE_ACTIVE, call_ms, now, "in a tool call for", "");
+        p.since_ms = now;
+    }
     if (file.wait.confirmed_ms != 0 && now - file.wait.confirmed_ms < WAIT_FRESH_MS) {
         p.state = STRATA_PRESENCE_WAITING;
         snprintf(p.text, sizeof p.text, "waiting in %.*s", (int)sizeof file.wait.command,

@@ -21,6 +21,8 @@ void st_presence_arrive(strata *s, const struct st_client *client);
 void st_presence_leave(strata *s);
 struct st_client st_presence_client(strata *s, const char *agent);
 void st_presence_set_client(strata *s, const char *agent, struct st_client client);
+/* Whether its client runs, and has reported the start of a tool call but not its end. */
+bool st_presence_in_tool_call(strata *s, const char *agent);
 /* The presence of an agent whose last sign of life is all that is known. */
 strata_presence st_presence_of_sign(uint64_t sign_ms, uint64_t now_ms);
 

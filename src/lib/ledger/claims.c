@@ -20,7 +20,8 @@ static bool client_ended(strata *s, const struct st_lease *lease)
 
 bool st_claims_holds(strata *s, const struct st_lease *lease)
 {
-    return st_ledger_lease_holds(s->ledger, lease) && !client_ended(s, lease);
+    return (st_ledger_lease_holds(s->ledger, lease) || st_leases_kept_by_call(s, lease)) &&
+           !client_ended(s, lease);
 }
 
 /* Within a read. */
@@ -159,16 +160,14 @@ static struct st_deadline term(strata *s, uint64_t term_ms)
 /* Adds what must precede a request for this claim. Unless it `stays`, that is its lapse. */
 static void add_expiry(strata *s, struct st_request *e, const struct st_lease *lease, bool stays)
 {
-    size_t before = e->count;
-    st_request_expire(s, e, lease);
-    if (stays || !lease->held ||
-        (e->count > before && e->commands[before].kind == ST_CMD_LEASE_LAPSE))
-        return;
-    e->count = before;
-    st_request_add(e, (struct st_command){.kind = ST_CMD_LEASE_LAPSE,
-                                          .lease = ST_LEASE_CLAIM,
-                                          .key = lease->name,
-                                          .token = lease->token});
+    struct st_command due;
+    if (st_ledger_expire(s->ledger, lease, &due) && (due.kind == ST_CMD_LEASE_LAPSE) != stays)
+        st_request_add(e, due);
+    else if (lease->held && !stays)
+        st_request_add(e, (struct st_command){.kind = ST_CMD_LEASE_LAPSE,
+                                              .lease = ST_LEASE_CLAIM,
+                                              .key = lease->name,
+                                              .token = lease->token});
 }
 
 int st_claims_standing(strata *s, struct st_leases **out)

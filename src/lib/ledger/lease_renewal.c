@@ -10,6 +10,8 @@
  */
 #include "lib/ledger/claims.h"
 
+#include "lib/ledger/agent_presence.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -88,12 +90,29 @@ void st_leases_schedule(strata *s, uint64_t term_ms)
 
 /* --- extending -------------------------------------------------------------------------------- */
 
+/* The term by which the holder's work extends a lease. 0: the holder has to renew it. */
+static uint64_t extension_ns(strata *s, const struct st_lease *lease, bool short_terms)
+{
+    uint64_t term_ns = st_ledger_term(s->ledger, &lease->term).deadline.term_ns;
+    return lease->run == 0 && (short_terms || term_ns >= ST_TERM_SHORT_MS * ST_NS_PER_MS) ? term_ns
+                                                                                          : 0;
+}
+
+bool st_leases_kept_by_call(strata *s, const struct st_lease *lease)
+{
+    struct renewal_note note;
+    if (!lease->held || !st_presence_in_tool_call(s, lease->holder.p))
+        return false;
+    note_read(s, lease->holder.p, &note);
+    return extension_ns(s, lease, note.short_terms) != 0;
+}
+
 /* Adds the renewal of a lease, and keeps the shortest term in *term_ns_min. */
 static void add_renewal(strata *s, struct st_request *r, const struct st_lease *lease,
                         bool short_terms, uint64_t *term_ns_min)
 {
-    uint64_t term_ns = st_ledger_term(s->ledger, &lease->term).deadline.term_ns;
-    if (lease->run != 0 || term_ns < (short_terms ? 1 : ST_TERM_SHORT_MS * ST_NS_PER_MS))
+    uint64_t term_ns = extension_ns(s, lease, short_terms);
+    if (term_ns == 0)
         return;
     st_request_add(r, (struct st_command){.kind = ST_CMD_LEASE_RENEW,
                                           .lease = lease->kind,

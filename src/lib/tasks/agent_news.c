@@ -1,5 +1,5 @@
 /*
- * agent_news.c - messages and ready tasks that an agent has not been told of.
+ * agent_news.c - messages, ready tasks and reviews that an agent has not been told of.
  *
  * <state>/told-messages/<agent> and <state>/told-tasks/<agent> list the ids that it has been told
  * of and that still wait, each between two newlines. The file's lock lets one process tell. If the
@@ -34,12 +34,12 @@ static bool told_open(struct told_ids *t)
 }
 
 /* Whether to tell of this id now. */
-static bool tell(struct told_ids *t, const char *id)
+static bool tell(struct told_ids *t, const char *id, bool review)
 {
-    char line[STRATA_TASK_SIZE + 2];
+    char line[STRATA_TASK_SIZE + sizeof "\n review\n"];
     if (t->fd < 0 && !told_open(t))
         return false;
-    snprintf(line, sizeof line, "\n%s\n", id);
+    snprintf(line, sizeof line, "\n%s%s\n", id, review ? " review" : "");
     bool old = t->before.n > 0 && memmem(t->before.p, t->before.n, line, strlen(line)) != NULL;
     bool fresh = !old && t->room > 0;
     if (old || fresh)
@@ -62,7 +62,7 @@ static int told_close(struct told_ids *t, int code)
 static int see_message(void *arg, const strata_message *m)
 {
     struct told_ids *t = arg;
-    if (tell(t, m->id))
+    if (tell(t, m->id, false))
         t->news->message(t->news->arg, m);
     return 0;
 }
@@ -70,7 +70,7 @@ static int see_message(void *arg, const strata_message *m)
 static int see_task(void *arg, const strata_task *task)
 {
     struct told_ids *t = arg;
-    if (tell(t, task->id) && t->room == TASKS_MAX - 1)
+    if (tell(t, task->id, task->in_review) && t->room == TASKS_MAX - 1)
         t->news->task(t->news->arg, task);
     return 0;
 }
@@ -84,8 +84,12 @@ int strata_agent_news(strata *s, const char *agent, const strata_news *news)
     int code = told_close(&t, strata_message_each(s, agent, 0, see_message, &t));
     if (code != STRATA_OK || news->task == NULL)
         return code;
-    strata_task_query ready = {.size = sizeof ready, .agent = agent, .limit = TASKS_MAX};
+    strata_task_query q = {.size = sizeof q, .agent = agent, .limit = TASKS_MAX};
     t = (struct told_ids){s, "told-tasks", agent, -1, empty, empty, TASKS_MAX, news};
     /* Also if nothing is ready: a task that comes back later is news again. */
-    return told_close(&t, told_open(&t) ? strata_task_each(s, &ready, see_task, &t) : STRATA_OK);
+    if (!told_open(&t))
+        return told_close(&t, STRATA_OK);
+    code = strata_task_each(s, &q, see_task, &t);
+    q.view = STRATA_TASKS_TO_REVIEW;
+    return told_close(&t, code == STRATA_OK ? strata_task_each(s, &q, see_task, &t) : code);
 }

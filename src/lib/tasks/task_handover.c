@@ -59,6 +59,7 @@ int st_task_release_paths(strata *s, const char *entity, const char *agent, stru
                              .task = st_str_of(entity),
                              .claimed = UINT64_MAX,
                              .paths = paths};
+    size_t count = 0;
     int code = st_lib_ledger_open(s);
     for (bool more = r.agent.n > 0; more && code == STRATA_OK; r.request.count = 0) {
         code = st_lib_ledger_code(s, st_ledger_peek(s->ledger));
@@ -71,7 +72,10 @@ int st_task_release_paths(strata *s, const char *entity, const char *agent, stru
         if (code == STRATA_OK && r.request.count > 0)
             code = st_request_submit(s, &r.request);
         more = r.request.count == ST_ENTRY_COMMANDS_MAX;
+        count += r.request.count;
     }
+    if (code == STRATA_OK && count > 0 && strcmp(agent, s->agent) == 0)
+        st_lib_notice(s, "released %zu reservation%s of yours", count, count == 1 ? "" : "s");
     return code;
 }
 

@@ -233,11 +233,21 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
 
 /* --- showing ---------------------------------------------------------------------------------- */
 
+static bool is_own_work(const struct task_listing *l, const char *entity)
+{
+    struct st_attribute a;
+    struct st_str by;
+    return st_task_shown(l->s, entity, "submitted", &by, &a) == ST_OK &&
+           st_str_equal(by, st_str_of(l->q.agent));
+}
+
 static bool task_fits(const struct task_listing *l, const char *entity, const strata_task *t)
 {
     strata_rules rules;
     if (l->q.parent != NULL && strcmp(t->parent, l->q.parent) != 0)
         return false;
+    if (l->q.view == STRATA_TASKS_TO_REVIEW)
+        return fits(l, st_str_of(t->channel), ST_STR("")) && !is_own_work(l, entity);
     if (!fits(l, st_str_of(t->channel), st_str_of(t->agent)))
         return false;
     if (l->q.view == STRATA_TASKS_GIVEN_UP)
@@ -303,7 +313,7 @@ static const char *rows_of(int view)
         return "qo";
     if (view == STRATA_TASKS_GIVEN_UP || view == STRATA_TASKS_FAILED)
         return "qf";
-    return view == STRATA_TASKS_IN_REVIEW ? "qa" : "qt";
+    return view == STRATA_TASKS_IN_REVIEW || view == STRATA_TASKS_TO_REVIEW ? "qa" : "qt";
 }
 
 static int show_by_number(struct task_listing *l, const char *after)

@@ -96,7 +96,8 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
                  waiting == 1 ? "waits or is" : "wait or are");
     if (why[0] == '\0')
         snprintf(why, sizeof why, "%s",
-                 t.unfinished > 0 ? "no task is claimed" : "there is no open task");
+                 t.unfinished > 0 ? "no task is claimed"
+                                  : "there is no open task, so no work is left");
     st_lib_fail(s, ST_TIMEOUT, "nothing ready%s%s: %s%s%s%s", q->channel != NULL ? " in " : "",
                 q->channel != NULL ? q->channel : "", limit, limit[0] != '\0' ? "; " : "", why,
                 rest);
@@ -109,7 +110,7 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
     else
         snprintf(hint, sizeof hint,
                  "`strata list` shows what is held, `strata blocked` what waits for what");
-    st_lib_hint(s, hint);
+    st_lib_hint(s, t.unfinished > 0 ? hint : "");
     return NONE_FREE;
 }
 
@@ -178,7 +179,7 @@ static int foresee_rules(struct taking *t, struct st_candidates *c, uint64_t *te
 static int ask_for(struct taking *t, struct st_candidates *c, const char **names)
 {
     struct st_grant g = {.asked_ms = t->term_ms,
-                         .by_script = t->news == NULL && (t->q->flags & STRATA_QUERY_ONE) == 0};
+                         .by_script = (t->q->flags & STRATA_QUERY_EXTENDED) == 0};
     uint64_t term_ms = t->term_ms;
     int code = c->ruled ? foresee_rules(t, c, &term_ms) : STRATA_OK;
     for (size_t i = 0; i < c->count; i++)
@@ -267,56 +268,64 @@ static int has_a_task(strata *s, const char *id, strata_task_taken *out)
     return NONE_FREE;
 }
 
-static int found(struct taking *t, int news, const char *entity)
+static int found(struct taking *t, int news, const char *id)
 {
     *t->news = news;
-    snprintf(t->out->id, sizeof t->out->id, "%s", entity + 1);
+    snprintf(t->out->id, sizeof t->out->id, "%s", id);
     return STRATA_OK;
 }
 
-/* The first message in the inbox, or the first review of another agent's work. */
-static int find_news(struct taking *t, int news)
+static int find_message(struct taking *t)
 {
     char entity[ST_NUMBERED_SIZE + 1] = "";
-    struct st_str own = st_str_of(t->s->agent), by = own;
-    struct st_attribute a;
-    enum st_code got = ST_OK;
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
-    if (news == STRATA_NEWS_MESSAGE)
-        got = st_task_list_next(t->s, st_task_key_inbox, own.p, entity);
-    while (news == STRATA_NEWS_REVIEW && got == ST_OK && st_str_equal(by, own) &&
-           (got = st_task_list_next(t->s, st_buf_add_str, "qa", entity)) == ST_OK)
-        got = st_task_shown(t->s, entity, "submitted", &by, &a);
+    enum st_code got = st_task_list_next(t->s, st_task_key_inbox, t->s->agent, entity);
     st_lib_end(t->s);
     if (got == ST_OK)
-        return found(t, news, entity);
+        return found(t, STRATA_NEWS_MESSAGE, entity + 1);
     return got == ST_NOT_FOUND ? NONE_FREE : st_task_code(t->s, got);
+}
+
+static int note_review(void *t, const strata_task *task)
+{
+    return found(t, STRATA_NEWS_REVIEW, task->id);
+}
+
+static int find_review(struct taking *t)
+{
+    strata_task_query q = {.size = sizeof q,
+                           .view = STRATA_TASKS_TO_REVIEW,
+                           .channel = t->q->channel,
+                           .agent = t->s->agent,
+                           .limit = 1};
+    int code = strata_task_each(t->s, &q, note_review, t);
+    return code == STRATA_OK && t->out->id[0] == '\0' ? NONE_FREE : code;
 }
 
 static int look_once(struct taking *t, struct own_tasks *own)
 {
     bool one = (t->q->flags & STRATA_QUERY_ONE) != 0 && t->s->agent[0] != '\0';
-    int code = t->news != NULL ? find_news(t, STRATA_NEWS_MESSAGE) : NONE_FREE;
+    int code = t->news != NULL ? find_message(t) : NONE_FREE;
     if (code != NONE_FREE || ((one || t->news != NULL) && (code = find_own(t, own)) != STRATA_OK))
         return code;
     if (t->news != NULL && own->ahead[0] != '\0') { /* without the mark, it is news only once */
         code = st_task_note(t->s, own->ahead, "ahead", ST_STR(""));
-        return code == STRATA_OK ? found(t, STRATA_NEWS_HAND_IN, own->ahead) : code;
+        return code == STRATA_OK ? found(t, STRATA_NEWS_HAND_IN, own->ahead + 1) : code;
     }
-    if (t->news != NULL && (t->q->flags & STRATA_QUERY_REVIEWS) &&
-        (code = find_news(t, STRATA_NEWS_REVIEW)) != NONE_FREE)
-        return code;
-    if (!one)
-        own->any[0] = '\0';
-    code = own->any[0] == '\0' ? TRY_AGAIN : NONE_FREE;
+    if (one && own->any[0] != '\0')
+        return NONE_FREE;
+    own->any[0] = '\0';
+    code = TRY_AGAIN;
     for (int tries = 0; code == TRY_AGAIN && tries < TRIES_MAX; tries++)
         code = try_next(t);
     /* Messages arrive even if another copy decides. */
-    return code == TRY_AGAIN || (code == STRATA_UNAVAILABLE && t->elsewhere && t->news != NULL)
-               ? NONE_FREE
-               : code;
+    if (code == TRY_AGAIN || (code == STRATA_UNAVAILABLE && t->elsewhere && t->news != NULL))
+        code = NONE_FREE;
+    /* A review has no claim, so all agents would get the same one. Ready tasks come first. */
+    bool reviews = t->news != NULL && (t->q->flags & STRATA_QUERY_REVIEWS) != 0;
+    return code == NONE_FREE && reviews ? find_review(t) : code;
 }
 
 /* Until something happens after the cursor. Waiting counts as work, and keeps the agent's claims. */

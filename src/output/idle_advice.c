@@ -1,0 +1,53 @@
+/* idle_advice.c - see idle_advice.h. */
+#include "output/idle_advice.h"
+
+#include "output/text.h"
+
+struct adviser {
+    strata *s;
+    enum out_interface interface;
+    struct out_advice advice;
+};
+
+static int offer_review(void *arg, const strata_task *t)
+{
+    struct adviser *a = arg;
+    (void)snprintf(
+        a->advice.text, sizeof a->advice.text,
+        a->interface == OUT_TOOLS
+            ? "you can review task %s: read strata://task/%s, then accept or reject %s with plan"
+            : "you can review task %s: `strata show %s`, then `strata accept %s` or `strata "
+              "reject`",
+        t->id, t->id, t->id);
+    return 1;
+}
+
+static int offer_take_over(void *arg, const strata_task *t)
+{
+    struct adviser *a = arg;
+    char left[OUT_AGE_SIZE];
+    strata_presence holder = strata_agent_presence(a->s, t->holder);
+    if (holder.state != STRATA_PRESENCE_SILENT || t->waits > 0)
+        return 0;
+    out_span(t->left_ms, left);
+    (void)snprintf(a->advice.text, sizeof a->advice.text,
+                   "if %s stays silent (%s), task %s is free in %s; to take it now: %s %s%s",
+                   t->holder, holder.text, t->id, left,
+                   a->interface == OUT_TOOLS ? "next with how take_over and id" : "`strata claim",
+                   t->id, a->interface == OUT_TOOLS ? "" : " --take-over`");
+    return 1;
+}
+
+struct out_advice out_idle_advice(strata *s, const char *channel, enum out_interface interface)
+{
+    struct adviser a = {s, interface, {""}};
+    strata_task_query q = {.size = sizeof q,
+                           .view = STRATA_TASKS_TO_REVIEW,
+                           .channel = channel,
+                           .agent = strata_agent_name(s)};
+    (void)strata_task_each(s, &q, offer_review, &a);
+    q.view = STRATA_TASKS_CLAIMED;
+    if (a.advice.text[0] == '\0')
+        (void)strata_task_each(s, &q, offer_take_over, &a);
+    return a.advice;
+}
