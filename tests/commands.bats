@@ -59,7 +59,21 @@ answers() {
     answers fail fail 2
     answers cancel cancel 2
     answers send send ann hello
+    answers reply reply "$(jq .data.seq <<<"$output")" hello
+    answers wait wait
     answers inbox inbox --ack
+    answers rules rules --review
+    answers reopen reopen 2
+    answers assign assign 2 ann
+    answers comment comment 2 text
+    answers move move 2 --behind "$(strata add three)"
+    answers blocked blocked
+    answers handoff handoff 2 bob
+    strata done 2 --agent bob
+    answers reject reject 2 again
+    strata done 2 --agent bob
+    answers accept accept 2
+    answers free free bob
     answers "op begin" op begin --key k
     token=$(jq .data.token <<<"$output")
     answers "op start" op start k --token "$token"

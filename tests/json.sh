@@ -147,7 +147,8 @@ row add add "write tests"
 "$STRATA" add "run them" --after 1 >/dev/null
 row 'dep add' dep add 2 1
 object Task '.[0]' ready
-object Task . update 1 --priority 1
+object Task 'del(.ready_now)' update 1 --priority 1
+row free free bob
 row show show 1
 row 'done' 'done' 1
 row 'view add' view add facts

@@ -39,7 +39,7 @@ defects_env = environment()
 if get_option('b_sanitize') == 'none'
   defects_env.set('BUILD', meson.project_build_root())
 endif
-foreach name : ['core', 'store', 'ledger', 'lib', 'files', 'engines', 'cli', 'operator', 'merge', 'sync', 'mcp', 'document']
+foreach name : ['core', 'plans', 'store', 'ledger', 'lib', 'files', 'engines', 'cli', 'operator', 'merge', 'sync', 'mcp', 'document']
   test('defects-' + name, files('defects_' + name + '.sh'), env: defects_env,
     depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900, priority: 100)
 endforeach
