@@ -272,6 +272,16 @@ line 2" >/dev/null
     same "$output" ""
 }
 
+@test "search finds the current text of a tracked file" {
+    echo apple >notes.md
+    strata track notes.md
+    has "$(strata search apple)" "file:notes.md text = apple"
+    echo pear >notes.md
+    has "$(strata search pear)" "file:notes.md text = pear"
+    same "$(strata search apple)" ""
+    same "$(strata search notes text | wc -l)" 1
+}
+
 @test "search finds all words" {
     strata fact set api note "the port is open" >/dev/null
     strata fact set db note "the port is closed" >/dev/null

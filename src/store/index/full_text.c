@@ -1,5 +1,6 @@
 #include "store/index/full_text.h"
 
+#include "core/document.h"
 #include "store/index/index_internal.h"
 
 #include <string.h>
@@ -43,18 +44,20 @@ static enum st_code take_entry(struct st_index *x, uint64_t number, struct st_re
         code = st_index_record(x, &entry, &r);
     if (code != ST_OK)
         return code;
-    const struct st_op *op = &r.ops[entry.op];
-    if (op->kind != ST_OP_SET && op->kind != ST_OP_UNSET && op->kind != ST_OP_ADD &&
-        op->kind != ST_OP_REMOVE)
+    struct st_op op = r.ops[entry.op];
+    if (op.kind == ST_OP_EDIT)
+        op.attribute = ST_STR(ST_DOCUMENT_TEXT);
+    else if (op.kind != ST_OP_SET && op.kind != ST_OP_UNSET && op.kind != ST_OP_ADD &&
+             op.kind != ST_OP_REMOVE)
         return ST_OK;
     uint64_t newest = 0;
     st_buf_reset(&x->value);
-    st_key_register(&x->value, op->entity, op->attribute);
+    st_key_register(&x->value, op.entity, op.attribute);
     code =
         x->value.failed ? st_index_no_memory(x) : st_index_head(x, st_buf_str(&x->value), &newest);
     if (code == ST_OK && entry.previous > 0 && entry.previous <= x->position.searchable)
         code = st_sql_query(x, NULL, "DELETE FROM fts WHERE rowid=?", "i", entry.previous);
-    return code == ST_OK && newest == number ? insert_text(x, number, op, scratch) : code;
+    return code == ST_OK && newest == number ? insert_text(x, number, &op, scratch) : code;
 }
 
 static enum st_code update_batch(struct st_index *x)
