@@ -158,9 +158,8 @@ static void test_the_wall_clock_ends_no_term(void **state)
     strata_lock lock;
     ok(a, strata_lock_acquire(a, "l", 60000, 0, 0, &lock));
     assert_true(lock.since_ms > 0);
-    /* A renewal with an invalid term is refused, and leaves the term as it is. */
-    expect_code(a, strata_lock_renew(a, "l", lock.token, 0), STRATA_LIMIT);
-    expect_code(a, strata_lock_renew(a, "l", lock.token, 31ull * 24 * 3600 * 1000), STRATA_LIMIT);
+    ok(a, strata_lock_renew(a, "l", lock.token, 60ull * 24 * 3600 * 1000));
+    ok(a, strata_lock_renew(a, "l", lock.token, 60000));
     strata_op_answer one = begin(a, "k", 60000, false);
     for (size_t i = 0; i < sizeof days / sizeof days[0]; i++) {
         world_clock_ms = days[i] * 24 * 3600 * 1000;

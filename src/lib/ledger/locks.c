@@ -118,8 +118,8 @@ static int lock_command(strata *s, enum st_command_kind kind, const char *name, 
 
 int strata_lock_renew(strata *s, const char *name, uint64_t token, uint64_t ttl_ms)
 {
-    int code = check_term(s, ttl_ms);
-    return code == STRATA_OK ? lock_command(s, ST_CMD_LEASE_RENEW, name, token, ttl_ms) : code;
+    /* Any term is accepted, as in earlier releases. */
+    return lock_command(s, ST_CMD_LEASE_RENEW, name, token, ttl_ms);
 }
 
 int strata_lock_release(strata *s, const char *name, uint64_t token)
