@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-int __real_fdatasync(int fd);
-int __wrap_fdatasync(int fd);
+int __real_fdatasync(int fd); /* NOLINT(bugprone-reserved-identifier) */
+int __wrap_fdatasync(int fd); /* NOLINT(bugprone-reserved-identifier) */
 
 /* If SQLite is linked statically, its flushes come here too. */
 static bool is_of_sqlite(int fd)
