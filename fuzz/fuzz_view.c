@@ -17,7 +17,7 @@ static void look_at(const struct st_view *view, struct st_str body)
     ST_AUTO(st_edits_release) struct st_edits first = {0};
     ST_AUTO(st_edits_release) struct st_edits again = {0};
     struct st_view_text in = {.subject = body.n % 2 ? "" : "api", .inside = body, .shown = &base};
-    size_t from, to;
+    struct st_blocks found = {0};
     if (st_edits_find(view, &in, &first) != ST_OK)
         abort();
     for (size_t i = 0; i < first.count; i++)
@@ -32,8 +32,9 @@ static void look_at(const struct st_view *view, struct st_str body)
     for (size_t i = 0; i < again.count; i++)
         if (again.list[i].kind == ST_EDIT_REMOVED)
             abort();
-    if (st_view_locate(view, &in, &from, &to) &&
-        (from == 0 || from > to || to > st_line_count(body)))
+    in.outside = body;
+    if (st_view_locate(view, in, body, &found) &&
+        (found.pieces[0].start >= found.pieces[0].end || found.pieces[0].end > body.n))
         abort();
 }
 

@@ -111,6 +111,7 @@ library_sources = files(
   'markdown/queue_edits.c',
   'markdown/queue_merge.c',
   'markdown/queue_rows.c',
+  'markdown/task_fields.c',
   'markdown/task_finder.c',
   'markdown/task_line.c',
   'markdown/task_table.c',

@@ -41,11 +41,8 @@ static const char *keep_some(struct import *im, struct st_str s)
 
 static struct st_str lowered(struct plan *p, struct st_str name)
 {
-    struct st_buf out = st_buf_new();
     st_take_text(&name, "#");
-    for (size_t i = 0; i < name.n; i++)
-        st_buf_add_char(&out, (char)tolower((unsigned char)name.p[i]));
-    return st_md_keep(&p->md, &out);
+    return st_md_lowered(&p->md, name);
 }
 
 /* The first task with a name keeps it. */
@@ -119,9 +116,10 @@ static struct st_str state_of(struct plan *p, size_t i, const struct st_task_lin
     if (st_text_starts(line->title, "~~") && line->title.p[line->title.n - 1] == '~')
         return ST_STR("cancelled");
     struct st_str section = st_word_state(&p->md, t->heading);
-    bool holds = t->fields[ST_FIELD_STATUS].n == 0 &&
-                 st_word_in(section, "in_progress,blocked,on_hold,deferred");
-    return holds ? section : ST_STR("");
+    /* "Dropped frames" and "Review checklist" name no state. */
+    bool counts = st_word_in(section, "in_progress,blocked,on_hold,deferred") ||
+                  st_word_in(st_str_of(st_word_known_state(t->heading)), "in_review,cancelled");
+    return counts && t->fields[ST_FIELD_STATUS].n == 0 ? section : ST_STR("");
 }
 
 /* Earlier versions read only the first line of a wrapped title. Their keys stay valid. */
@@ -166,10 +164,12 @@ static void read_task(struct plan *p, size_t i)
     struct st_task_line line;
     im->line = p->md.lines[t->first].number;
     if (!st_task_line_marks(st_md_typed(&p->md, t->fields[ST_FIELD_TITLE]), &text, &line))
-        import_fail(im, STRATA_INVALID, "a mark in brackets is repeated or invalid");
+        import_fail(im, STRATA_INVALID, ST_MARK_INVALID);
     if (t->notes.n > STRATA_VALUE_SIZE_MAX || line.title.n > STRATA_VALUE_SIZE_MAX)
         import_fail(im, STRATA_LIMIT, "more than %d bytes of one task", STRATA_VALUE_SIZE_MAX);
+    int marked = line.priority; /* a mark overrules a remark such as "(minor)" */
     st_listed_fill(&p->md, t, &line);
+    line.priority = marked >= 0 ? marked : line.priority;
     struct st_str label = st_word_label(t->heading); /* "## P1" is a priority, "## 1" is none */
     if (line.priority < 0 && (label.n == 0 || !isdigit((unsigned char)label.p[0])))
         line.priority = st_word_priority(t->heading);
@@ -197,19 +197,24 @@ static void add_link(struct planned *from, const char *kind, const char *key)
     st_buf_add(&from->links, &(struct strata_task_link){kind, key}, sizeof *from->item.links);
 }
 
-/* A group waits for its parts. So a part that waited for its group would never start. */
+/* A group waits for its parts. So a part that waited for its group would never start. And a range
+ * such as T1-T9 may include the task itself. */
 static void add_dependency(struct planned *from, const struct planned *on)
 {
-    if (from->whole != on && on->whole != from)
+    if (from != on && from->whole != on && on->whole != from)
         add_link(from, "depends", on->item.key);
 }
 
-/* Among the subtasks of 2, "1" means 2.1 if that comes earlier. */
+/* Among the subtasks of 2, "1" means 2.1 if that comes earlier. But a list that writes "2.1" in
+ * its titles also does so in its dependencies. */
 static struct planned *dependency(struct plan *p, size_t i, struct st_str name)
 {
     struct st_str outer = outer_label(p->tasks[i].label);
+    const struct st_listed *t = &p->list.tasks[i];
+    bool in_full = p->md.lines[t->first].kind == ST_MD_ITEM &&
+                   outer_label(st_word_label(t->fields[ST_FIELD_TITLE])).n > 0;
     struct planned *sibling =
-        outer.n > 0 ? named(p, i, st_md_join(&p->md, outer, ".", name)) : NULL;
+        outer.n > 0 && !in_full ? named(p, i, st_md_join(&p->md, outer, ".", name)) : NULL;
     return sibling != NULL && sibling < &p->tasks[i] ? sibling : named(p, i, name);
 }
 
@@ -241,7 +246,8 @@ static void link_field(struct plan *p, size_t i, enum st_task_field field)
         return;
     p->list.left_out[t->end - 1] = "a dependency names no task of this file; Strata looks for that "
                                    "key in the workspace";
-    if (t->notes.n + text.n + 16 < STRATA_VALUE_SIZE_MAX)
+    bool noted = t->notes.n > 0 && memmem(t->notes.p, t->notes.n, text.p, text.n) != NULL;
+    if (!noted && t->notes.n + text.n + 16 < STRATA_VALUE_SIZE_MAX)
         st_buf_printf(&t->notes, "%s%s: %.*s", t->notes.n > 0 ? "\n" : "",
                       blocks ? "Blocks" : "Depends on", (int)text.n, text.p);
 }
@@ -301,6 +307,8 @@ static void report_left_out(struct plan *p)
             end++;
         if (st_block_mark(lines[i].source, NULL, NULL) == ST_MARK_BEGIN)
             why = "a view of Strata: its lines are tasks already";
+        if (i == 0 && p->list.count == 0 && lines[i].kind == ST_MD_CODE)
+            why = "a block of code begins here; if it holds the plan, remove its fences";
         if (why != NULL)
             import_unread(p->im, lines[i].number, lines[end - 1].number, "%s", why);
     }
@@ -339,6 +347,26 @@ static void read_plan(struct plan *p)
     report_left_out(p);
 }
 
+/* Text from a terminal has colour codes and other control characters. A task cannot hold them. */
+static void drop_controls(struct import *im, struct st_buf *text)
+{
+    size_t size = 0;
+    for (struct st_str rest = st_buf_str(text); rest.n > 0;) {
+        if (st_take_text(&rest, "\033[") || st_take_text(&rest, "\033(")) {
+            while (rest.n > 0 && rest.p[0] >= '0' && rest.p[0] <= '?')
+                st_take_front(&rest, 1);
+            st_take_front(&rest, rest.n > 0 && rest.p[0] >= '@' && rest.p[0] <= '~');
+            continue;
+        }
+        char c = *st_take_front(&rest, 1).p;
+        if (((unsigned char)c >= ' ' && c != 0x7f) || c == '\n' || c == '\r' || c == '\t')
+            text->p[size++] = c;
+    }
+    if (size < text->n)
+        import_note(im, "its colour codes and control characters were left out");
+    text->n = size;
+}
+
 int import_parse_queue(struct import *im, const char *bytes, size_t n)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
@@ -346,13 +374,14 @@ int import_parse_queue(struct import *im, const char *bytes, size_t n)
     const char *nul = n > 0 ? memchr(bytes, '\0', n) : NULL;
     im->line = nul != NULL ? st_line_count((struct st_str){bytes, (size_t)(nul - bytes) + 1}) : 1;
     if (nul != NULL)
-        return import_fail(im, STRATA_INVALID, "a NUL byte");
+        return import_fail(im, STRATA_INVALID, "a NUL byte; expected Markdown in UTF-8 or UTF-16");
     st_blocks_outside((struct st_str){bytes, n}, &text);
+    drop_controls(im, &text);
     /* If the first line is indented, the whole plan is, and it is no code. */
     struct st_str start = st_text_trim(st_buf_str(&text), "\n");
     st_md_read(&p.md, st_buf_str(&text),
                !st_text_starts(start, " ") && !st_text_starts(start, "\t"));
-    st_task_list_read(&p.list, &p.md, false);
+    st_task_list_read(&p.list, &p.md, NULL);
     p.tasks = calloc(p.list.count + 1, sizeof *p.tasks);
     if (p.tasks != NULL && !p.md.failed)
         read_plan(&p);

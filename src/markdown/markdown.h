@@ -63,6 +63,7 @@ size_t st_md_cells(struct st_str row, struct st_str *cells, size_t count_max);
 /* Moves the text of a buffer into md, with a NUL behind it, and releases the buffer. */
 struct st_str st_md_keep(struct st_md *md, struct st_buf *from);
 struct st_str st_md_join(struct st_md *md, struct st_str a, const char *between, struct st_str b);
+struct st_str st_md_lowered(struct st_md *md, struct st_str text);
 /* Without white space at both ends. That includes no-break spaces. */
 struct st_str st_md_trim(struct st_str text);
 /* The words that a reader sees, with single spaces and without markup. */

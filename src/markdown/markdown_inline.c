@@ -1,6 +1,7 @@
 /* markdown_inline.c - what the text of an item or a cell says. See markdown.h. */
 #include "markdown/markdown.h"
 
+#include <ctype.h>
 #include <md4c.h>
 #include <stdlib.h>
 #include <utf8proc.h>
@@ -21,6 +22,14 @@ struct st_str st_md_join(struct st_md *md, struct st_str a, const char *between,
     st_buf_add_str(&out, a);
     st_buf_add_text(&out, between);
     st_buf_add_str(&out, b);
+    return st_md_keep(md, &out);
+}
+
+struct st_str st_md_lowered(struct st_md *md, struct st_str text)
+{
+    struct st_buf out = st_buf_new();
+    for (size_t i = 0; i < text.n; i++)
+        st_buf_add_char(&out, (char)tolower((unsigned char)text.p[i]));
     return st_md_keep(md, &out);
 }
 

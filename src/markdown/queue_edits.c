@@ -224,7 +224,8 @@ static bool line_key(struct st_view_call *c, const struct st_edits *edits, struc
 
 /* Handles a line that belongs to no rendered line. `t` is what it says. */
 static void apply_added(struct st_view_call *c, const struct st_edits *edits,
-                        const struct st_edit *e, size_t equal_count, const struct st_task_line *t)
+                        const struct st_edit *e, size_t equal_count, const struct st_task_line *t,
+                        struct st_map *wishes)
 {
     char key[32];
     struct st_wish w = {
@@ -250,14 +251,18 @@ static void apply_added(struct st_view_call *c, const struct st_edits *edits,
             w.entity = w.line.key; /* other lines may refer to its seq */
     }
     w.line.channel = channel_of(c, t);
+    size_t outer = st_map_get(wishes, e->outer, ST_STR(""));
+    if (outer != 0 && t->parent.n == 0)
+        w.line.parent = c->out->wishes[outer - 1].line.key;
     st_view_wish_add(c, w);
+    *st_map_at(wishes, e->place, ST_STR("")) = c->out->wish_count;
 }
 
 enum st_code st_queue_apply(const struct st_view_source *src, const struct st_edits *edits,
                             struct st_file_ops *out)
 {
     struct st_view_call c = st_view_call_begin(src, out);
-    struct st_map counts = {0};
+    struct st_map counts = {0}, wishes = {0}; /* by the place of a new task: its wish, from 1 */
     struct st_task_line t;
     for (size_t i = 0; c.code == ST_OK && i < edits->count; i++) {
         const struct st_edit *e = &edits->list[i];
@@ -266,8 +271,9 @@ enum st_code st_queue_apply(const struct st_view_source *src, const struct st_ed
         else if (e->kind == ST_EDIT_CHANGED && st_queue_line_parse(e->after, &c.after, &t))
             apply_changed(&c, e, &t);
         else if (e->kind == ST_EDIT_ADDED && st_queue_line_parse(e->after, &c.after, &t))
-            apply_added(&c, edits, e, (*st_map_at(&counts, 0, e->after))++, &t);
+            apply_added(&c, edits, e, (*st_map_at(&counts, 0, e->after))++, &t, &wishes);
     }
     st_view_allocated(&c, st_map_release(&counts));
+    st_view_allocated(&c, st_map_release(&wishes));
     return st_view_call_end(&c);
 }

@@ -1,12 +1,8 @@
 /* task_finder.c - see task_finder.h. */
 #include "markdown/task_finder.h"
 
+#include <ctype.h>
 #include <stdlib.h>
-
-/* The colon of a field stands within this many bytes. */
-#define FIELD_NAME_SIZE_MAX 40
-/* Each addition to a list of dependencies copies it. Beyond this, they go into the notes. Bytes. */
-#define ADDED_NAMES_SIZE_MAX 1024
 
 struct st_listed *st_task_list_add(struct st_task_list *list, size_t first)
 {
@@ -28,90 +24,18 @@ void st_task_list_release(struct st_task_list *list)
     *list = (struct st_task_list){0};
 }
 
-/* --- fields ----------------------------------------------------------------------------------- */
-
-/* "**Name:** value", "_Name: value_", "Depends on #3". */
-static enum st_task_field field_of(struct st_str text, struct st_str *value)
-{
-    struct st_str start = st_text_cut(text, FIELD_NAME_SIZE_MAX);
-    const char *end = st_text_find(start, ":");
-    struct st_str name = end != NULL ? st_take_until(&start, ':') : st_text_cut(text, 11);
-    if (end == NULL && !st_word_in(name, "depends on ,blocked by "))
-        return ST_FIELD_NONE;
-    enum st_task_field field = st_word_field(name, false);
-    *value = st_text_from(text, name.n + (end != NULL));
-    (void)(st_take_text(value, "**") || st_take_text(value, "__"));
-    *value = st_md_trim(*value);
-    return field;
-}
-
-static enum st_task_field field_in(const struct st_md_line *l, struct st_str *value)
-{
-    return l->kind <= ST_MD_HEADING ? field_of(l->text, value) : ST_FIELD_NONE;
-}
-
-bool st_listed_set(struct st_md *md, struct st_listed *task, enum st_task_field field,
-                   struct st_str value)
-{
-    struct st_str *to = &task->fields[field];
-    bool adds = field >= ST_FIELD_DEPENDS && to->n < ADDED_NAMES_SIZE_MAX;
-    if (field == ST_FIELD_NONE || (to->n > 0 && !adds))
-        return false;
-    if (field != ST_FIELD_TITLE)
-        value = st_text_trim(st_md_words(md, value), "*_ ");
-    if (field > ST_FIELD_STATUS && st_word_is_none(value) && st_word_priority(value) < 0)
-        return true;
-    if (field == ST_FIELD_PRIORITY && st_word_priority(value) < 0)
-        return false;
-    *to = to->n > 0 ? st_md_join(md, *to, ",", value) : value;
-    return true;
-}
-
-/* "title (depends on T1, T2)", "[P1] title", "title (high priority)". The title keeps them. */
-static void read_remarks(struct st_md *md, struct st_listed *task)
-{
-    for (struct st_str rest = task->fields[ST_FIELD_TITLE]; rest.n > 0;) {
-        char open = *st_take_front(&rest, 1).p;
-        if (open != '(' && open != '[')
-            continue;
-        struct st_str remark = st_take_until(&rest, open == '(' ? ')' : ']'), value = remark;
-        enum st_task_field field = open == '(' ? field_of(remark, &value) : ST_FIELD_NONE;
-        if (field != ST_FIELD_NONE)
-            st_listed_set(md, task, field, value);
-        else if (st_take_text(&remark, "after ") && st_word_label(remark).n > 0)
-            st_listed_set(md, task, ST_FIELD_DEPENDS, remark);
-        else if (st_text_trim(remark, "0123456789,.# ").n > 0)
-            st_listed_set(md, task, ST_FIELD_PRIORITY, remark);
-    }
-}
-
-void st_listed_fill(struct st_md *md, const struct st_listed *task, struct st_task_line *line)
-{
-    const struct st_str *fields = task->fields;
-    struct st_str state = st_str_of(task->box != NULL ? task->box : "open");
-    if (fields[ST_FIELD_STATUS].n > 0 && st_word_in(state, "open,in_progress"))
-        state = st_word_state(md, fields[ST_FIELD_STATUS]);
-    st_task_line_set_state(line, state);
-    if (fields[ST_FIELD_KEY].n > 0 && line->key.n == 0)
-        line->key = fields[ST_FIELD_KEY];
-    if (fields[ST_FIELD_AGENT].n > 0)
-        line->agent = st_text_trim(fields[ST_FIELD_AGENT], "@");
-    if (fields[ST_FIELD_PARENT].n > 0)
-        line->parent = st_text_trim(fields[ST_FIELD_PARENT], "#");
-    if (fields[ST_FIELD_PRIORITY].n > 0)
-        line->priority = st_word_priority(fields[ST_FIELD_PRIORITY]);
-}
-
 /* --- where the finder is ---------------------------------------------------------------------- */
 
 struct finder {
     struct st_task_list *list;
     struct st_md *md;
-    bool view;
+    const struct st_task_view *view;
     size_t open;    /* the innermost task that takes text, from 1; 0: none */
     size_t section; /* the line of the last heading, from 1 */
     struct st_str heading;
-    bool signs;   /* an item begins with a sign such as ☐, so ✅ is a box too */
+    uint32_t heading_level; /* if that heading also counts below deeper ones; otherwise 0 */
+    const char *implied;    /* the state of an item without a box; NULL: it is no task */
+    bool signs;             /* an item begins with a sign such as ☐, so ✅ is a box too */
     bool records; /* task-master's form: "# Task ID: 1" begins a task, and headings are fields */
 };
 
@@ -186,17 +110,19 @@ static enum st_box_found box_of(const struct st_md_line *l)
     return l->kind == ST_MD_ITEM || bare ? found : ST_NO_BOX;
 }
 
-/* The index behind the lines that continue this one. In a view, a formatter may have wrapped a
- * title before "state: ...", so there such a line continues it too. */
-static size_t wrapped_end(const struct finder *r, size_t i)
+/* The index behind the lines that continue this one. */
+static size_t wrapped_end(const struct finder *r, size_t first)
 {
     const struct st_md_line *lines = r->md->lines;
     struct st_str value;
-    for (i++; i < r->md->count && lines[i].kind == ST_MD_MORE; i++)
-        if (box_of(&lines[i]) != ST_NO_BOX ||
-            (!r->view &&
-             (field_in(&lines[i], &value) != ST_FIELD_NONE || st_text_starts(lines[i].text, "</"))))
+    size_t i = first + 1;
+    for (; i < r->md->count && lines[i].kind == ST_MD_MORE; i++) {
+        bool field = st_field_first(&lines[i], &value) != ST_FIELD_NONE;
+        bool ends = r->view ? field && !r->view->continues(r->view->arg, first, i)
+                            : field || st_text_starts(lines[i].text, "</");
+        if (ends || box_of(&lines[i]) != ST_NO_BOX)
             break;
+    }
     return i;
 }
 
@@ -228,8 +154,10 @@ static size_t read_more_names(struct finder *r, size_t i, enum st_task_field fie
     for (i++; i < r->md->count && lines[i].depth == depth; i++) {
         bool more = listed ? lines[i].kind == ST_MD_ITEM && box_of(&lines[i]) == ST_NO_BOX
                            : lines[i].kind == ST_MD_MORE && st_word_label(lines[i].text).n > 0;
-        if (!more || !st_listed_set(r->md, open_task(r), field, lines[i].text))
+        if (!more)
             break;
+        if (!st_listed_set(r->md, open_task(r), field, lines[i].text))
+            add_note(r, i);
     }
     return i;
 }
@@ -240,14 +168,17 @@ static size_t read_below(struct finder *r, size_t i)
     struct st_listed *task = open_task(r);
     const struct st_md_line *l = &r->md->lines[i];
     struct st_str value = {0};
-    enum st_task_field field = field_in(l, &value);
+    enum st_task_field field = st_field_first(l, &value);
     bool direct = l->depth <= open_line(r)->depth + 1 && r->section <= task->first + 1;
-    if (direct && st_listed_set(r->md, task, field, value))
-        return task->end =
-                   field >= ST_FIELD_DEPENDS ? read_more_names(r, i, field, value.n == 0) : i + 1;
-    if (r->view || (l->kind != ST_MD_COMMENT && (l->kind != ST_MD_RULE || l->depth > 0)))
+    bool whole = direct && st_listed_read_line(r->md, task, l);
+    bool ornament = l->kind == ST_MD_COMMENT ||
+                    (l->kind == ST_MD_RULE && l->depth == 0 && l->source.p[0] != '|');
+    if (!whole && (r->view || !ornament))
         add_note(r, i);
-    return i + 1;
+    if (!direct || field == ST_FIELD_NONE)
+        return i + 1;
+    return task->end =
+               field >= ST_FIELD_DEPENDS ? read_more_names(r, i, field, value.n == 0) : i + 1;
 }
 
 /* --- headings --------------------------------------------------------------------------------- */
@@ -255,16 +186,51 @@ static size_t read_below(struct finder *r, size_t i)
 /* Whether a status stands below the heading, and belongs to no box. */
 static bool has_status(const struct st_md *md, size_t heading)
 {
-    struct st_str value;
     bool in_box = false;
     for (size_t i = heading + 1; i < md->count && md->lines[i].kind != ST_MD_HEADING; i++) {
         const struct st_md_line *l = &md->lines[i];
         if (l->depth == (l->kind == ST_MD_ITEM))
             in_box = box_of(l) != ST_NO_BOX;
-        if (!in_box && l->depth <= 1 && field_in(l, &value) == ST_FIELD_STATUS)
+        if (!in_box && l->depth <= 1 && st_field_has_status(l))
             return true;
     }
     return false;
+}
+
+/* Whether the table with this head lists the fields of one task. */
+static bool is_table_of_fields(const struct st_md *md, size_t head)
+{
+    for (size_t i = head + 2; i < md->count && md->lines[i].kind == ST_MD_ROW; i++)
+        if (st_field_has_status(&md->lines[i]))
+            return true;
+    return false;
+}
+
+static bool begins_tasks(const struct st_md *md, size_t i)
+{
+    const struct st_md_line *l = &md->lines[i];
+    return l->kind == ST_MD_HEADING ? has_status(md, i)
+           : l->kind == ST_MD_HEAD  ? !is_table_of_fields(md, i)
+                                    : box_of(l) == ST_KNOWN_BOX;
+}
+
+static bool has_tasks(const struct st_md *md, size_t heading)
+{
+    for (size_t i = heading + 1; i < md->count; i++) {
+        if (md->lines[i].kind == ST_MD_HEADING && md->lines[i].level <= md->lines[heading].level)
+            break;
+        if (begins_tasks(md, i))
+            return true;
+    }
+    return false;
+}
+
+/* "Task 3: title" and "T-12 title", but not "3. Scope" or "P1". */
+static bool is_named_like_a_task(struct st_str title)
+{
+    struct st_str label = st_word_label(title);
+    return label.n > 0 && !isdigit((unsigned char)title.p[0]) &&
+           !st_word_in(label, "p0,p1,p2,p3,p4");
 }
 
 /* The first heading is the title of the document if tasks follow, and none of them is its equal. */
@@ -276,10 +242,10 @@ static bool is_document_title(const struct finder *r, size_t heading)
         (lines[heading].level > 1 && st_task_line_name(lines[heading].text).n > 0))
         return false;
     for (size_t i = heading + 1; i < r->md->count; i++) {
-        bool task = lines[i].kind == ST_MD_HEADING && has_status(r->md, i);
-        if (task && lines[i].level <= lines[heading].level)
+        bool task = begins_tasks(r->md, i);
+        if (task && lines[i].kind == ST_MD_HEADING && lines[i].level <= lines[heading].level)
             return false;
-        tasks = tasks || task || box_of(&lines[i]) == ST_KNOWN_BOX || lines[i].kind == ST_MD_HEAD;
+        tasks = tasks || task;
     }
     return tasks;
 }
@@ -299,11 +265,25 @@ static const char *take_heading_box(const struct finder *r, struct st_str *title
     return state;
 }
 
+/* "## Blocked" and "## P1" also count for the sections within. "## Review" is mostly a report. */
+static void begin_section(struct finder *r, size_t i, struct st_str words)
+{
+    uint32_t level = r->md->lines[i].level;
+    words = st_word_in(words, "review") ? ST_STR("") : words;
+    r->section = i + 1;
+    r->implied = st_word_known_state(words);
+    bool tells = r->implied != NULL || st_word_priority(words) >= 0;
+    if (tells || r->heading_level == 0 || level <= r->heading_level) {
+        r->heading = words;
+        r->heading_level = tells ? level : 0;
+    }
+}
+
 static size_t read_heading(struct finder *r, size_t i)
 {
     const struct st_md_line *l = &r->md->lines[i];
     struct st_str title = l->text, key = {0};
-    bool record = field_in(l, &key) == ST_FIELD_KEY;
+    bool record = st_field_first(l, &key) == ST_FIELD_KEY;
     const char *box = take_heading_box(r, &title);
     bool is_task = record || box != NULL || (has_status(r->md, i) && !is_document_title(r, i));
     r->records = r->records || record;
@@ -315,8 +295,10 @@ static size_t read_heading(struct finder *r, size_t i)
         st_listed_set(r->md, task, record ? ST_FIELD_KEY : ST_FIELD_TITLE, record ? key : title);
     else if (r->open != 0)
         add_note(r, i);
-    r->section = i + 1;
-    r->heading = is_task ? ST_STR("") : st_text_cut(st_md_words(r->md, title), 80);
+    else if (is_named_like_a_task(title) && !has_tasks(r->md, i))
+        r->list->left_out[i] =
+            "a heading is a task only with a box, or with `Status: todo` below it";
+    begin_section(r, i, is_task ? ST_STR("") : st_text_cut(st_md_words(r->md, title), 80));
     return i + 1;
 }
 
@@ -348,6 +330,14 @@ static bool uses_signs(const struct st_md *md)
     return false;
 }
 
+/* "**[ ] title**", "1.1 [x] title", "☐ title". */
+static bool has_stray_box(struct st_str text)
+{
+    const char *state;
+    text = st_text_trim(text, "*_-0123456789. ");
+    return st_word_take_box(&text, &state) == ST_KNOWN_BOX;
+}
+
 /* Why a line of a plan that belongs to no task is reported. NULL: it does not look like a task. */
 static const char *reason_for(const struct st_md_line *l)
 {
@@ -358,8 +348,10 @@ static const char *reason_for(const struct st_md_line *l)
         return "its indentation makes it code; indent it by less than four spaces";
     if (l->kind <= ST_MD_MORE && st_text_starts(text, "|"))
         return "a table needs a line such as |---|---| below its head";
-    if (l->depth > 0 && l->kind <= ST_MD_MORE && field_in(l, &text) == ST_FIELD_NONE)
+    if (l->depth > 0 && l->kind <= ST_MD_MORE && st_field_first(l, &text) == ST_FIELD_NONE)
         return "a list without boxes; a task begins with `- [ ]`";
+    if (l->kind <= ST_MD_MORE && has_stray_box(l->text))
+        return "a box outside a list; a task begins with `- [ ]`";
     return NULL;
 }
 
@@ -374,7 +366,8 @@ static size_t read_line(struct finder *r, size_t i)
         return read_item(r, i, NULL);
     if (plan && l->kind == ST_MD_HEADING)
         return read_heading(r, i);
-    if (plan && l->kind == ST_MD_HEAD && !r->records)
+    if (plan && l->kind == ST_MD_HEAD && !r->records &&
+        (r->open == 0 || !is_table_of_fields(r->md, i)))
         return st_task_table_read(r->list, i);
     if (box == ST_UNKNOWN_BOX)
         r->list->left_out[i] = "a box that is not known";
@@ -383,9 +376,8 @@ static size_t read_line(struct finder *r, size_t i)
     if (box == ST_UNKNOWN_BOX)
         return i + 1;
     /* Below "## To do" or "## Done", an item needs no box. */
-    if (l->kind == ST_MD_ITEM && l->depth == 1 && st_word_known_state(r->heading) != NULL &&
-        !st_word_is_none(l->text))
-        return read_item(r, i, st_word_known_state(r->heading));
+    if (l->kind == ST_MD_ITEM && l->depth == 1 && r->implied != NULL && !st_word_is_none(l->text))
+        return read_item(r, i, r->implied);
     r->list->left_out[i] = r->view ? "expected `- [ ] title`" : reason_for(l);
     return i + 1;
 }
@@ -402,7 +394,7 @@ static size_t front_matter_end(const struct st_md *md)
     return 0;
 }
 
-void st_task_list_read(struct st_task_list *list, struct st_md *md, bool view)
+void st_task_list_read(struct st_task_list *list, struct st_md *md, const struct st_task_view *view)
 {
     struct finder r = {.list = list, .md = md, .view = view, .signs = uses_signs(md)};
     *list = (struct st_task_list){.md = md};
@@ -411,5 +403,5 @@ void st_task_list_read(struct st_task_list *list, struct st_md *md, bool view)
     for (size_t i = view ? 0 : front_matter_end(md); !md->failed && i < md->count;)
         i = read_line(&r, i);
     for (size_t i = 0; !view && i < list->count; i++)
-        read_remarks(md, &list->tasks[i]);
+        st_listed_read_title(md, &list->tasks[i]);
 }

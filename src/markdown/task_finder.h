@@ -31,20 +31,37 @@ struct st_task_list {
     const char **left_out; /* for each line of md: why it is not read, or NULL */
 };
 
-/* Reads md->lines. In a view, only items with a box are tasks, and all other text is left out with
+/* A formatter may wrap a title before "state: ...". Only a view can tell that from a field. */
+struct st_task_view {
+    /* Whether this line continues the title that begins in line `first`. */
+    bool (*continues)(void *arg, size_t first, size_t line);
+    void *arg;
+};
+
+/* Reads md->lines; `view` is NULL for a plan.
+ * In a view, only items with a box are tasks, and all other text is left out with
  * a reason. Elsewhere only what looks like tasks gets a reason. Check md->failed. */
-void st_task_list_read(struct st_task_list *list, struct st_md *md, bool view);
+void st_task_list_read(struct st_task_list *list, struct st_md *md,
+                       const struct st_task_view *view);
 void st_task_list_release(struct st_task_list *list);
 /* Sets the box of a line, and the marks that the task's fields name. Dependencies are left out. */
 void st_listed_fill(struct st_md *md, const struct st_listed *task, struct st_task_line *line);
 
-/* --- for task_table.c ------------------------------------------------------------------------- */
+/* --- for task_table.c and task_fields.c ------------------------------------------------------- */
 
 /* Appends a task that begins in this line. Lent until the next one. NULL: out of memory. */
 struct st_listed *st_task_list_add(struct st_task_list *list, size_t first);
-/* False if the value does not fit the field, or if the field is set. Then it belongs in the notes. */
+/* False if the value belongs in the notes: it does not fit the field, the field is set, or the value
+ * says more than the field can keep. */
 bool st_listed_set(struct st_md *md, struct st_listed *task, enum st_task_field field,
                    struct st_str value);
+/* The same for all fields of a line: "Owner: ann | Status: done", or the row "| Status | done |". */
+bool st_listed_read_line(struct st_md *md, struct st_listed *task, const struct st_md_line *l);
+/* Reads remarks such as "(depends on T1, T2)" and "[P1]". The title keeps them. */
+void st_listed_read_title(struct st_md *md, struct st_listed *task);
+/* The field with which the line begins. */
+enum st_task_field st_field_first(const struct st_md_line *l, struct st_str *value);
+bool st_field_has_status(const struct st_md_line *l);
 /* Reads the table whose head is this line. Returns the index behind its last row. */
 size_t st_task_table_read(struct st_task_list *list, size_t head);
 

@@ -44,6 +44,12 @@ static const struct task_mark *take_mark(struct st_str *s, struct st_str *value)
     return NULL;
 }
 
+bool st_task_line_skip_mark(struct st_str *text)
+{
+    struct st_str value;
+    return take_mark(text, &value) != NULL;
+}
+
 /* --- characters ------------------------------------------------------------------------------- */
 
 /* Parses a reference such as "&#10;". Accepts only the characters in `written`. */

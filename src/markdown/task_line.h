@@ -37,11 +37,17 @@ struct st_task_line {
     int priority; /* -1: no such mark */
 };
 
+#define ST_MARK_INVALID                                                                            \
+    "a mark in brackets is repeated or invalid; expected one such as [priority:1] or "             \
+    "[depends:3,4]"
+
 /* False if the line is not a task, or if its marks are malformed. Resets `text`, which lends the
  * decoded strings. Checks only the form, not values such as the names of agents. */
 bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out);
 /* The same for the text behind the box. */
 bool st_task_line_marks(struct st_str rest, struct st_buf *text, struct st_task_line *out);
+/* If the text starts with a mark, takes it off. */
+bool st_task_line_skip_mark(struct st_str *text);
 /* Sets the box for a state. If no box says it, also sets the state mark, which borrows it. */
 void st_task_line_set_state(struct st_task_line *t, struct st_str state);
 /* The name in "PR-12: title"; otherwise "". */

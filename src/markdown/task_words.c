@@ -31,6 +31,14 @@ bool st_word_in(struct st_str text, const char *list)
     return false;
 }
 
+static bool has_digit(struct st_str word)
+{
+    for (size_t i = 0; i < word.n; i++)
+        if (isdigit((unsigned char)word.p[i]))
+            return true;
+    return false;
+}
+
 /* Takes one character off the text, and says whether it is a letter or a digit. */
 static bool take_letter(struct st_str *text)
 {
@@ -108,7 +116,8 @@ static const struct {
     {"open", "☐,⬜,🔲,○,⏳",
      "todo,to do,open,ready,pending,queued,backlog,new,not started,not yet started,unstarted,"
      "planned,not done,ready to start,up next"},
-    {"done", "x,✓,✔,✅,☑,☒,√,×,✗,✘", "done,complete,completed,closed,merged,finished,resolved"},
+    {"done", "x,✓,✔,✅,☑,☒,√",
+     "done,complete,completed,closed,merged,finished,resolved,shipped,implemented,fixed"},
     {"cancelled", "-", "cancelled,canceled,dropped,wontfix,won't fix,won't do,abandoned"},
     {"failed", "!", "failed"},
     {"in_progress", "~,/,>,🚧,🔄,►", "doing,in progress,inprogress,wip,active,started,ongoing"},
@@ -139,16 +148,26 @@ const char *st_word_known_state(struct st_str text)
     return NULL;
 }
 
-/* "Merged in May" is done. But "Ready for review" is not ready. */
+bool st_word_has_remark(struct st_str text)
+{
+    struct st_str words = main_words(text);
+    return words.n < bare(text).n ||
+           (st_text_find(words, " ") != NULL && st_word_known_state(words) == NULL);
+}
+
+/* "Merged in May" is done. But "Done except for tests" is not, and "Ready for review" is not ready. */
 static const char *state_at_start(struct st_str words)
 {
     const char *state = st_word_known_state(words);
-    for (size_t size = 1; state == NULL && size < words.n; size++) {
-        state = words.p[size] == ' ' ? st_word_known_state((struct st_str){words.p, size}) : NULL;
-        if (state != NULL && strcmp(state, "open") == 0)
-            return NULL;
-    }
-    return state;
+    struct st_str rest = words;
+    if (state != NULL)
+        return state;
+    while (state == NULL && rest.n > 0)
+        state = st_word_known_state(st_text_through(words, st_take_until(&rest, ' ')));
+    struct st_str next = bare(st_take_until(&rest, ' '));
+    bool dated =
+        next.n == 0 || has_digit(next) || st_word_in(next, "in,into,to,on,at,by,via,as,and");
+    return st_word_in(st_str_of(state), dated ? "open" : "open,done") ? NULL : state;
 }
 
 struct st_str st_word_state(struct st_md *md, struct st_str status)
@@ -200,7 +219,8 @@ enum st_box_found st_word_take_box(struct st_str *text, const char **state)
         if (inside.n < 3 || state_of_sign(inside) == NULL)
             return ST_NO_BOX;
     }
-    const char *found = state_of_sign(inside);
+    /* A cross ticks a box. Without one, it says "no". */
+    const char *found = st_word_in(inside, "×,✗,✘") ? "done" : state_of_sign(inside);
     found = found != NULL ? found : st_word_known_state(inside);
     if (found == NULL)
         return ST_UNKNOWN_BOX;
@@ -214,14 +234,6 @@ enum st_box_found st_word_take_box(struct st_str *text, const char **state)
 /* --- names ------------------------------------------------------------------------------------ */
 
 static const char fillers[] = "task,tasks,step,steps,issue,issues,item,subtask,and";
-
-static bool has_digit(struct st_str word)
-{
-    for (size_t i = 0; i < word.n; i++)
-        if (isdigit((unsigned char)word.p[i]))
-            return true;
-    return false;
-}
 
 struct st_str st_word_label(struct st_str title)
 {
@@ -264,12 +276,16 @@ static void add_name(struct st_buf *out, struct st_str name)
 }
 
 /* A word with a digit is a name where one is expected: not in "the page loads in 2 s". */
-static void add_numbers(struct st_buf *out, struct st_str text)
+static void add_numbers(struct st_md *md, struct st_buf *out, struct st_str text)
 {
     for (bool expected = true; text.n > 0;) {
         struct st_str written = st_take_until(&text, ' '), word = bare(written);
         if (has_digit(word) && (expected || st_text_find(written, "#") != NULL)) {
-            add_name(out, word);
+            struct st_str rest = text, link = st_take_until(&rest, ' ');
+            struct st_str last = bare(st_take_until(&rest, ' '));
+            bool range = st_word_in(link, "through,thru,to") && has_digit(last);
+            add_name(out, range ? st_md_join(md, word, "..", last) : word);
+            text = range ? rest : text;
             expected = written.p[written.n - 1] != ':';
         } else if (word.n > 0) {
             expected = st_word_in(word, fillers);
@@ -299,7 +315,7 @@ struct st_str st_word_names(struct st_md *md, struct st_str text)
         size_t before = out.n;
         if (st_word_is_none(part))
             continue;
-        add_numbers(&out, part);
+        add_numbers(md, &out, part);
         if (out.n == before)
             add_name(&out, st_text_trim(part, "\"."));
     }

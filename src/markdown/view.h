@@ -79,6 +79,7 @@ struct st_edit {
     const struct st_dot *dots;   /* of `before` */
     size_t dot_count;
     struct st_str notes; /* ADDED: the text below a new task */
+    size_t place, outer; /* ADDED: which task of the block it is, and which contains it; from 1 */
     struct st_str held;  /* KEPT: if the line is missing and a person must decide, what it said */
 };
 
@@ -128,10 +129,11 @@ enum st_code st_edits_find(const struct st_view *view, const struct st_view_text
                            struct st_edits *out);
 /* Whether the block says anything else than the rendering. */
 bool st_edits_any(const struct st_edits *e);
-/* Finds a block without markers in in->inside: adjacent items, with at least half of the rendered
- * ones among them. Sets the numbers of its first and last line. */
-bool st_view_locate(const struct st_view *view, const struct st_view_text *in, size_t *first,
-                    size_t *last);
+/* A tool that strips comments takes the markers away. Then the block is where its lines are:
+ * adjacent items, with at least half of the rendered ones among them. If the text has such lines,
+ * they become the one piece of *blocks. Does not read in.inside. */
+bool st_view_locate(const struct st_view *view, struct st_view_text in, struct st_str text,
+                    struct st_blocks *blocks);
 void st_edits_release(struct st_edits *e);
 
 /* Operations of one or more records. Strings live in the arena. */

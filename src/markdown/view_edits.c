@@ -115,12 +115,22 @@ static void keep_comments(struct st_edits *e, const struct st_view_item *item)
     }
 }
 
+/* "| ... | ... |" and "- [ ] ... (3 more)" stand for lines that their author left out. */
+static bool is_ellipsis(struct st_str text)
+{
+    text = st_text_trim(text, "*_()");
+    return st_word_in(st_take_until(&text, ' '), "...,…,⋮");
+}
+
 static void write_line(struct comparison *c, struct st_view_item *item)
 {
     if (item->fixed != NULL) {
         item->line = st_str_of(item->fixed);
     } else if (item->partner != NULL && st_str_equal(item->source, item->partner->source)) {
         item->line = item->partner->source;
+    } else if (item->model == NULL && item->id.n == 0 &&
+               (is_ellipsis(item->parts[0]) || is_ellipsis(item->parts[1]))) {
+        item->why = "dots stand for lines that were left out";
     } else if (item->why == NULL) {
         struct st_buf line = st_buf_new();
         item->why = c->view->syntax->write(&c->r, item, &line);
@@ -186,11 +196,15 @@ static void add_unshown(struct comparison *c, const struct st_view_item *item)
     struct st_edits *e = c->out;
     struct st_str notes = item->notes;
     if (is_new(c, item))
-        e->list[e->count++] =
-            (struct st_edit){.kind = ST_EDIT_ADDED, .after = item->line, .notes = notes};
+        e->list[e->count++] = (struct st_edit){
+            .kind = ST_EDIT_ADDED,
+            .after = item->line,
+            .notes = notes,
+            .place = item->task != NULL ? (size_t)(item->task - c->r.tasks.tasks) + 1 : 0,
+            .outer = item->task != NULL ? item->task->parent : 0};
     else if (notes.n > 0)
         move_below(e, c->r.md->lines[item->task->notes_first].number, notes,
-                   "only a new task takes the text below it");
+                   "an existing task takes fields, but no other text below it");
 }
 
 static void collect(struct comparison *c)
@@ -219,7 +233,8 @@ static void collect(struct comparison *c)
 static void read_and_pair(struct comparison *c, enum st_view_match weakest)
 {
     struct st_view_reader *r = &c->r;
-    st_md_read(r->md, st_buf_str(&c->in->shown->text), false);
+    r->rendering = st_buf_str(&c->in->shown->text);
+    st_md_read(r->md, r->rendering, false);
     c->view->syntax->read(r);
     r->shown = r->items;
     r->items = (struct st_view_items){0};
@@ -269,8 +284,9 @@ void st_edits_release(struct st_edits *e)
     memset(e, 0, sizeof *e);
 }
 
-bool st_view_locate(const struct st_view *view, const struct st_view_text *in, size_t *first,
-                    size_t *last)
+/* Sets the numbers of the first and the last line of a block without markers. */
+static bool find_lines(const struct st_view *view, const struct st_view_text *in, size_t *first,
+                       size_t *last)
 {
     ST_AUTO(st_md_release) struct st_md md = {0};
     struct comparison c = {{.md = &md, .subject = in->subject}, view, in, NULL};
@@ -291,4 +307,20 @@ bool st_view_locate(const struct st_view *view, const struct st_view_text *in, s
     }
     comparison_end(&c);
     return !md.failed && found > 0 && 2 * found >= wanted;
+}
+
+bool st_view_locate(const struct st_view *view, struct st_view_text in, struct st_str text,
+                    struct st_blocks *blocks)
+{
+    struct st_str rest = text, line;
+    size_t first, last;
+    in.inside = in.outside;
+    if (!find_lines(view, &in, &first, &last))
+        return false;
+    blocks->count = 1;
+    for (size_t number = 1; number <= last && st_line_next(&rest, &line); number++)
+        if (number == first)
+            blocks->pieces[0].start = (size_t)(line.p - text.p);
+    blocks->pieces[0].end = text.n - rest.n;
+    return true;
 }

@@ -3,6 +3,8 @@
 
 #include "markdown/queue_rows.h"
 
+#include <ctype.h>
+
 static struct st_str last_word(struct st_str text)
 {
     size_t at = text.n;
@@ -79,11 +81,36 @@ static void read_task(struct st_view_reader *r, struct st_listed *t)
                                 : (struct st_view_item){.fixed = fixed});
 }
 
+/* A line such as "state: open" continues a title if that was rendered with the line's first word. A
+ * task without a number may be any of the rendered ones. */
+static bool continues_title(void *arg, size_t first, size_t line)
+{
+    struct st_view_reader *r = arg;
+    struct st_str id = {0}, rest = r->md->lines[line].text;
+    while (rest.n > 0 && !isalpha((unsigned char)rest.p[0]))
+        st_take_front(&rest, 1);
+    struct st_str word = {rest.p, 0};
+    while (word.n < rest.n && isalpha((unsigned char)rest.p[word.n]))
+        word.n++;
+    if (word.p > r->md->lines[line].text.p && word.p[-1] == '[')
+        return true; /* a mark */
+    st_task_line_seq(st_md_source(r->md, first, line), &id);
+    const struct st_view_item *shown = st_view_item_shown(r, id);
+    rest = shown != NULL ? shown->source : r->rendering;
+    for (const char *at;
+         rest.n > 1 && (at = memmem(rest.p + 1, rest.n - 1, word.p, word.n)) != NULL;) {
+        if (at[-1] != '[')
+            return true;
+        rest = st_text_from(rest, (size_t)(at - rest.p));
+    }
+    return false;
+}
+
 static void read_queue(struct st_view_reader *r)
 {
     struct st_md *md = r->md;
     st_task_list_release(&r->tasks);
-    st_task_list_read(&r->tasks, md, true);
+    st_task_list_read(&r->tasks, md, &(struct st_task_view){continues_title, r});
     for (size_t i = 0, end, task = 0; !md->failed && i < md->count; i = end) {
         const char *why = r->tasks.left_out[i];
         end = i + 1;
@@ -113,7 +140,10 @@ static struct st_str task_name(struct st_view_reader *r, const struct st_view_it
 #ifdef ST_DEFECT_QUEUE_ANEW
     return ST_STR("");
 #endif
-    return st_md_meaning(r->md, by == ST_BY_KEY ? t.key : t.title);
+    if (by == ST_BY_KEY)
+        return st_md_meaning(r->md, t.key);
+    struct st_str title = st_md_meaning(r->md, t.title), plain = st_text_trim(title, "*`.");
+    return st_md_lowered(r->md, plain.n > 0 ? plain : title);
 }
 
 /* A field keeps its value if it says the same. In a line that was written anew, without its number,
@@ -141,7 +171,7 @@ static const char *write_task(struct st_view_reader *r, const struct st_view_ite
     const struct st_listed *task = item->task;
     struct st_task_line t, was;
     if (!st_task_line_marks(edited_text(r, item), &text, &t))
-        return "a mark in brackets is repeated or invalid";
+        return ST_MARK_INVALID;
     if (task->fields[ST_FIELD_BLOCKS].n > 0)
         return "write [depends:N] in the line of the task that waits";
     if (item->partner != NULL && st_task_line_marks(item->partner->parts[0], &old, &was))

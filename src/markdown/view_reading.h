@@ -35,6 +35,7 @@ struct st_view_items {
 struct st_view_reader {
     struct st_md *md;
     const char *subject;
+    struct st_str rendering;
     struct st_view_items shown, items;
     struct st_map shown_ids; /* to the index plus one; filled on demand */
     struct st_task_list tasks;

@@ -2,7 +2,7 @@
  * view_removals.c - decides which missing lines a person has removed. An item stays
  *
  *   - if a line that Strata does not understand stands in its place, such as "(rest unchanged)";
- *   - if its id or all its words stand in such a line, or in a line outside the block.
+ *   - if its id or all its words stand in such a line, in a new task, or outside the block.
  */
 #include "markdown/view_reading.h"
 
@@ -59,7 +59,7 @@ static void collect_others(struct mentions *s, const struct st_view_items *items
     struct st_str line;
     for (size_t i = 0; i < items->count; i++) {
         const struct st_view_item *item = &items->list[i];
-        if (item->why != NULL)
+        if (item->why != NULL || (item->task != NULL && item->partner == NULL))
             add_other(s, item->number, item->source);
         add_other(s, item->number, item->notes);
     }

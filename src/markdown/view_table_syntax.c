@@ -132,15 +132,27 @@ static void read_table(struct st_view_reader *r)
     }
 }
 
+/* A name stays the same if an author makes it bold, or code. */
+static struct st_str plain_name(struct st_md *md, struct st_str cell)
+{
+    struct st_str name = st_md_meaning(md, cell);
+    while (name.n > 2 && name.p[0] == name.p[name.n - 1] && (name.p[0] == '*' || name.p[0] == '`'))
+        name = (struct st_str){name.p + 1, name.n - 2};
+    return name;
+}
+
 /* An attribute has one value, but many members. */
 static struct st_str name_of(struct st_view_reader *r, const struct st_view_item *item,
                              enum st_view_match by, bool shown)
 {
     (void)shown;
-    if (by != (st_text_starts(item->parts[VALUE], "+ ") ? ST_BY_KIN : ST_BY_NAME))
+    if (by != ST_BY_KEY &&
+        by != (st_text_starts(item->parts[VALUE], "+ ") ? ST_BY_KIN : ST_BY_NAME))
         return ST_STR("");
-    return st_md_join(r->md, st_md_meaning(r->md, item->parts[ENTITY]), "\n",
-                      st_md_meaning(r->md, item->parts[ATTRIBUTE]));
+    struct st_str name = st_md_join(r->md, plain_name(r->md, item->parts[ENTITY]), "\n",
+                                    plain_name(r->md, item->parts[ATTRIBUTE]));
+    return by == ST_BY_KEY ? st_md_join(r->md, name, "\n", st_md_meaning(r->md, item->parts[VALUE]))
+                           : name;
 }
 
 static const char *write_row(struct st_view_reader *r, const struct st_view_item *item,
@@ -148,9 +160,12 @@ static const char *write_row(struct st_view_reader *r, const struct st_view_item
 {
     const struct st_view_item *shown = item->partner;
     struct st_str cells[PARTS], id, comment;
-    for (size_t i = 0; i < PARTS; i++)
-        cells[i] = st_md_edited(r->md, item->parts[i],
-                                item->model != NULL ? item->model->parts[i] : ST_STR(""));
+    for (size_t i = 0; i < PARTS; i++) {
+        struct st_str was = item->model != NULL ? item->model->parts[i] : ST_STR("");
+        bool adorned = i != VALUE && item->parts[i].n > was.n &&
+                       st_str_equal(plain_name(r->md, item->parts[i]), plain_name(r->md, was));
+        cells[i] = adorned ? was : st_md_edited(r->md, item->parts[i], was);
+    }
     if (!st_facts_add_row(out, cells, r->subject))
         return "a name or the value is not allowed in a fact";
     if (st_facts_row_id(shown != NULL ? shown->source : item->source, &id, &comment)) {

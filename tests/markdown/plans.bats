@@ -58,7 +58,7 @@ f | Prüfung | –
 END
     column state '["done","done","ready","pending_approval","blocked","prüfung"]'
     column priority '[1,3,0,2,2,2]'
-    same "$(notes 5)" "Prio: soon"
+    same "$(notes 5)" $'status: **Blocked** (no parts)\nPrio: soon'
 }
 
 @test "Kiro: numbered steps, their parts, optional steps and requirements" {
@@ -269,4 +269,102 @@ END
     ulimit -d 65536
     try 0 import plan.md --dry-run --json
     json '.data.added == 20'
+}
+
+@test "colour codes and control characters are left out" {
+    plan < <(printf -- '- [ ] \e[1;31mred\e(B\e[m\n\e[32m- [x] green\e[0m\n\f\n- [ ] last\x1a')
+    column title '["red","green","last"]'
+    try 0 import plan.md
+    has "$stderr" "colour codes"
+}
+
+@test "several fields in a line, or in a table below a heading; their remarks stay" {
+    plan <<'END'
+## A-1: Shear
+**Size:** M | **Priority:** P0 | **Status:** todo
+## A-2: Card
+Status: blocked (no comb) · Owner: bob · Depends on: A-1
+## A-3: Dye
+| | |
+|-|-|
+| **Status** | ⬜ todo |
+| Depends on | A-2 (only the white wool) |
+## Tools
+| Part | Choice |
+|-|-|
+| State | a ledger |
+END
+    column state '["ready","blocked","waiting"]'
+    column depends '[[],[1],[2]]'
+    column priority '[0,2,2]'
+    column agent '["","bob",""]'
+    has "$(notes 2)" "no comb"
+    has "$(notes 3)" "only the white wool"
+}
+
+@test "a table with labels as tasks, a subheading, and states that only look done" {
+    plan <<'END'
+| Task | Description | Status |
+|-|-|-|
+| T1 | Dig | ✅ SHIPPED |
+| **Later** | | |
+| T2 | Plant | ✗ |
+| Water | Each day | Done except for the beans |
+END
+    column title '["Dig","Plant","Water"]'
+    column key '["T1","T2","Water"]'
+    column state '["done","held","done_except_for_the_beans"]'
+}
+
+@test "remarks in a title count if their value fits" {
+    plan <<'END'
+- [ ] T1 a
+- [ ] T2 b — depends on T1
+- [ ] T3 c [Depends: [T1](a.md)] [Priority: High]
+- [ ] T4 d (P3, blocked by T1 through T4)
+- [ ] 5. e (requires T2)
+- [ ] retry (after 5 minutes) a call (id: string) that fails (status: 404)
+- [ ] **P0** g (BLOCKED)
+- [ ] [priority:4] raise the version (major)
+END
+    column depends '[[],[1],[1],[1,2,3],[2],[],[],[]]'
+    column priority '[2,2,1,3,2,2,0,4]'
+    column 'state[:1]' '["r","w","w","w","w","r","b","r"]'
+    hasnt "$(strata list --json)" '"string"'
+}
+
+@test "in a numbered list, a dependency on 1 means step 1" {
+    plan <<<$'- [ ] 1. a\n- [ ] 2.1 b\n- [ ] 2.2 c\n  - _Depends: 1_'
+    column depends '[[],[],[1]]'
+}
+
+@test "a heading counts for the sections within it" {
+    plan <<'END'
+## Blocked
+### Roof
+- [ ] a
+## Cancelled
+- [ ] b
+## Dropped frames
+- [ ] c
+## In review
+- [ ] d
+## Review
+- It went well.
+END
+    column state '["blocked","cancelled","ready","in_review"]'
+}
+
+@test "headings and boxes that only look like tasks are reported" {
+    plan <<<$'## Task 1: a\nText\n## Task 2: b\n- [ ] c\n## 3. More\n**[ ] d**'
+    json '[.data.unread[].from] == [1, 6]'
+    plan <<<$'~~~markdown\n- [ ] a\n~~~'
+    has "$output" "remove its fences"
+}
+
+@test "an import says if it reopens a task, or replaces its title" {
+    plan <<<$'- [x] a\n- [ ] T-1: b'
+    try 0 import - --dry-run <<<$'- [ ] a\n- [ ] T-1: of another plan'
+    has "$stderr" "reopens finished tasks: 1, first \`a\`"
+    has "$stderr" "same key: 1, first \`T-1\`"
 }

@@ -196,6 +196,52 @@ case_id() {
     cmp QUEUE.md ../before
 }
 
+@test "dots in the form of an item remove nothing, and add nothing" {
+    with_facts 3
+    with_tasks
+    sed -i '/| a2 /c | ... | ... | ... |' FACTS.md
+    sed -i '/seq:4/d; /seq:5/c - [ ] … (2 more)' QUEUE.md
+    same "$(values) $(states)" "v1 v2 v3 ready ready ready ready ready"
+}
+
+@test "names in bold or as code are the same names, with and without ids" {
+    with_facts 2
+    strata fact add api tag x
+    for ids in '' 's/ <!--.*//'; do
+        sed -i "s/^| api | \([a-z0-9]*\)/| **api** | \`\1\`/; $ids" FACTS.md
+        try 0 fact get api a1
+        same "$stderr$(values)" "v1 v2 x"
+    done
+}
+
+@test "a task that is typed again in other words is not cancelled" {
+    with_tasks
+    sed -i 's/.*seq:1.*/- [x] Dig the well./; s/seq:2\]/seq:2/; s/.*seq:4.*/- [ ] test the water today/' QUEUE.md
+    same "$(strata list --all --json | jq -r '.data | sort_by(.seq)[:5][].state' | xargs)" "done ready ready ready ready"
+}
+
+@test "a field needs no bullet, but a wrapped title is no field" {
+    strata add "print Status: done"
+    with_tasks
+    sed -i 's/print /print\n  /; /seq:3/a \  Blocked by: 2' QUEUE.md
+    same "$(states)" "ready ready waiting ready ready ready"
+    has "$(cat QUEUE.md)" $'[depends:2] lay the pipe\n'
+}
+
+@test "a new task can be the parent of a new task" {
+    strata view add queue
+    sed -i '$ i - [ ] a\n  - [ ] b\n    - [ ] c\n  - [ ] d\n- [ ] e' QUEUE.md
+    same "$(strata list --json | jq -c '[.data | sort_by(.seq)[].parent]')" '[null,1,2,1,null]'
+}
+
+@test "view render does not deny the edit that it has recorded" {
+    with_facts 1
+    sed -i s/v1/new/ FACTS.md
+    try 0 view render
+    has "$stderr" "1 edited line was recorded"
+    same "$output" "the views are up to date"
+}
+
 # merged FILE OURS THEIRS [COMMAND...]: sed edits the file on two branches. The command runs before our commit.
 merged() {
     strata init --git-merge "$1"
@@ -243,4 +289,16 @@ tidy='s/ <!-- [0-9a-f]* -->//; s/^| \([^|]*\)| \([^|]*\)|/|  \2 |  \1 |/; s/---/
     with_tasks --committed
     merged QUEUE.md '/seq:1/s/\[ \]/[x]/' '/seq:3/s/\[ \]/[✓]/; s/^-/*/' strata view render
     same "$(states)" "done ready done ready ready"
+}
+
+@test "a merge: our branch has lost all comments" {
+    with_facts 4 --committed
+    merged FACTS.md 's/ *<!--.*-->//; s/v1/ours/' 's/v3/theirs/'
+    same "$(values) $(grep -c '| a2' FACTS.md)" "ours v2 theirs v4 1"
+}
+
+@test "a merge: a branch without comments does not bring old values back" {
+    with_facts 4 --committed
+    merged FACTS.md 's/v1/ours/' 's/ *<!--.*-->//' strata view render
+    same "$(values) $(strata pending)" "ours v2 v3 v4 nothing is pending"
 }

@@ -106,8 +106,8 @@ static int cmd_view_render(struct cli *c)
     if (c->json)
         return cli_pack(c, "{s:I,s:I}", "taken_in", (json_int_t)r.taken_in, "written",
                         (json_int_t)r.written);
-    return cli_done(c, NULL, "%s recorded, %s written", cli_count(r.taken_in, "edit", "edits").text,
-                    cli_count(r.written, "file", "files").text);
+    /* The counts lack the edits that opening the workspace has recorded. Notes report all of them. */
+    return cli_done(c, NULL, "the views are up to date");
 }
 
 /* clang-format off */

@@ -44,8 +44,7 @@ struct face {
 
 struct view_merge {
     strata *s; /* NULL: no workspace */
-    struct st_str text[SIDES];
-    struct st_buf folded[SIDES];
+    struct st_buf text[SIDES], folded[SIDES];
     strata_overlap_visit *overlap;
     void *arg;
     char keys[KEYS_MAX][ST_BLOCK_KEY_SIZE];
@@ -193,13 +192,43 @@ static bool face_read(const struct block *b, struct face *f)
 }
 
 /* Replaces the block in a text. */
-static void put(const struct block *b, const struct st_blocks *at, struct st_str body,
-                struct st_buf *text)
+static void put(const struct block *b, const struct st_blocks *at, const char *hash,
+                struct st_str body, struct st_buf *text)
 {
     struct st_buf out = st_buf_new();
-    st_block_put(st_buf_str(text), at, b->key, b->hash, body, st_buf_str(&b->below), &out);
+    st_block_put(st_buf_str(text), at, b->key, hash, body, st_buf_str(&b->below), &out);
+    out.failed |= text->failed;
     st_buf_release(text);
     *text = out;
+}
+
+/* If a side has lost its markers, gives it those of the base. Otherwise its old lines would pass for
+ * an edit of a later rendering. */
+static void restore_markers(struct block *b, int side)
+{
+    ST_AUTO(st_rendering_release) struct st_rendering shown = {0};
+    ST_AUTO(st_buf_release) struct st_buf outside = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf inside = st_buf_new();
+    struct st_str text = st_buf_str(&b->m->text[side]), base = st_buf_str(&b->m->text[BASE]);
+    struct st_blocks was, is;
+    st_blocks_find(base, b->key, b->view->classify, &was);
+    st_blocks_find(text, b->key, b->view->classify, &is);
+    if (is.count > 0 || was.count != 1 || was.damaged)
+        return;
+    st_rendering_init(&shown);
+    st_blocks_inside(base, &was, &shown.text);
+    st_blocks_outside(text, &outside);
+    struct st_view_text in = {.subject = b->subject != NULL ? b->subject : b->key,
+                              .outside = st_buf_str(&outside),
+                              .shown = &shown};
+    if (!st_view_locate(b->view, in, text, &is))
+        return;
+    st_blocks_inside(text, &is, &inside);
+    struct st_str body = st_buf_str(&inside);
+    while (st_take_text(&body, "\n"))
+        ;
+    put(b, &is, was.pieces[0].hash, body, &b->m->text[side]);
+    b->m->text[side].failed |= inside.failed;
 }
 
 /* Folds a block in all texts that have it. False: it is damaged somewhere, and stays text. */
@@ -207,7 +236,7 @@ static bool fold(struct block *b)
 {
     struct st_blocks blocks;
     for (int i = 0; i < SIDES; i++)
-        if (!face_find(b, b->m->text[i], &b->face[i]))
+        if (!face_find(b, st_buf_str(&b->m->text[i]), &b->face[i]))
             return false;
     for (int i = 0; i < SIDES; i++)
         if (!face_read(b, &b->face[i]))
@@ -215,7 +244,7 @@ static bool fold(struct block *b)
     for (int i = 0; i < SIDES; i++) {
         st_blocks_find(st_buf_str(&b->m->folded[i]), b->key, b->view->classify, &blocks);
         if (b->face[i].there)
-            put(b, &blocks, st_str_of(b->face[i].pure ? "" : "edited\n"), &b->m->folded[i]);
+            put(b, &blocks, "", st_str_of(b->face[i].pure ? "" : "edited\n"), &b->m->folded[i]);
     }
     return true;
 }
@@ -420,7 +449,7 @@ static enum st_code unfold(struct block *b, struct st_buf *text)
     if (blocks.count == 0)
         return ST_OK; /* it was removed */
     enum st_code code = block_merge(b);
-    put(b, &blocks, st_buf_str(&b->body), text);
+    put(b, &blocks, b->hash, st_buf_str(&b->body), text);
     return text->failed || b->body.failed || b->below.failed ? ST_NO_MEMORY : code;
 }
 
@@ -451,14 +480,19 @@ static enum st_code merge_texts(struct view_merge *m, struct st_buf *out)
     if (blocks == NULL)
         return ST_NO_MEMORY;
     for (int i = 0; i < SIDES; i++)
-        keys_find(m, m->text[i]);
+        keys_find(m, st_buf_str(&m->text[i]));
     for (size_t i = 0; i < m->key_count; i++) {
         struct block *b = &blocks[i];
         *b = (struct block){.m = m, .key = m->keys[i], .view = view_of(m->keys[i])};
         b->subject = subject_of(m, b->view, b->key);
         b->body = b->below = st_buf_new();
-        folded[i] = fold(b);
+        restore_markers(b, OURS);
+        restore_markers(b, THEIRS);
     }
+    for (int i = 0; i < SIDES; i++)
+        st_buf_add_str(&m->folded[i], st_buf_str(&m->text[i]));
+    for (size_t i = 0; i < m->key_count; i++)
+        folded[i] = fold(&blocks[i]);
     enum st_code code =
         st_lines_merge_each(st_buf_str(&m->folded[BASE]), st_buf_str(&m->folded[OURS]),
                             st_buf_str(&m->folded[THEIRS]), ST_KEEP_BOTH, out, visit, m);
@@ -488,13 +522,15 @@ int strata_view_merge(strata *s, const char *const texts[3], const size_t sizes[
     if (s != NULL && st_files_begin(s) == STRATA_OK)
         m.s = s;
     for (int i = 0; i < SIDES; i++) {
-        m.text[i] = (struct st_str){texts[i], sizes[i]};
-        st_buf_init(&m.folded[i], st_alloc_libc());
-        st_buf_add(&m.folded[i], texts[i], sizes[i]);
+        m.text[i] = m.folded[i] = st_buf_new();
+        st_buf_add(&m.text[i], texts[i], sizes[i]);
     }
     enum st_code code = merge_texts(&m, &out);
-    for (int i = 0; i < SIDES; i++)
+    for (int i = 0; i < SIDES; i++) {
+        code = m.text[i].failed || m.folded[i].failed ? ST_NO_MEMORY : code;
+        st_buf_release(&m.text[i]);
         st_buf_release(&m.folded[i]);
+    }
     if (m.s != NULL)
         (void)st_files_end(s, STRATA_OK);
     if (code != ST_OK) {

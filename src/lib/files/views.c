@@ -169,21 +169,6 @@ static void decode(struct job *j)
         j->form.ending = ST_ENDING_LF;
 }
 
-/* A tool that strips comments takes the markers away. Then the block is where its lines are. */
-static void find_unmarked(struct job *j, struct st_view_text *in)
-{
-    struct st_str rest = j->utf8, line;
-    size_t first, last;
-    in->inside = in->outside;
-    in->unmarked = in->exact && st_view_locate(j->view, in, &first, &last);
-    for (size_t number = 1; in->unmarked && number <= last && st_line_next(&rest, &line);
-         number++) {
-        if (number == first)
-            j->blocks.pieces[j->blocks.count++].start = (size_t)(line.p - j->utf8.p);
-        j->blocks.pieces[0].end = j->utf8.n - rest.n;
-    }
-}
-
 static int record(struct job *j, const struct st_edits *edits)
 {
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
@@ -221,8 +206,7 @@ static int record_edits(struct job *j)
                               .outside = st_buf_str(&outside),
                               .shown = known ? &base : &j->now,
                               .exact = known};
-    if (b->count == 0)
-        find_unmarked(j, &in);
+    in.unmarked = b->count == 0 && known && st_view_locate(j->view, in, j->utf8, &j->blocks);
     st_blocks_inside(j->utf8, b, &inside);
     in.inside = st_buf_str(&inside);
     if (j->decoded.failed || inside.failed || outside.failed)

@@ -27,12 +27,19 @@ struct imported {
     struct imported *before, *next;
 };
 
+/* Known tasks that the import changes in a way that its user may not expect. */
+struct surprise {
+    size_t count;
+    const struct imported *first;
+};
+
 struct task_import {
     strata *s;
     struct imported *tasks;
     size_t count;
     struct imported **by_key; /* a hash table of 2 * count + 1 slots */
     size_t fresh;
+    struct surprise reopened, renamed;
     struct st_op *ops;
     size_t op_count, bytes;
     struct st_dot last;
@@ -245,6 +252,19 @@ static void change_time(struct task_import *m, size_t i, const strata_task *is)
                                            "not_before", text);
 }
 
+static void count_surprise(struct surprise *all, const struct imported *task)
+{
+    if (all->count++ == 0)
+        all->first = task;
+}
+
+static void report_surprise(strata *s, const struct surprise *all, const char *what)
+{
+    if (all->count > 0)
+        st_lib_notice(s, "the import %s: %zu, first `%.80s`; `strata show %s` has its history",
+                      what, all->count, all->first->item->key, all->first->entity + 1);
+}
+
 /* Adds only the fields that differ, and the dependencies that the task lacks. */
 static int add_changes(struct task_import *m, size_t i)
 {
@@ -263,12 +283,17 @@ static int add_changes(struct task_import *m, size_t i)
     change_time(m, i, &is);
     if (is_group(t) && !is.group)
         add_text(m, i, "group", ST_STR("yes"));
-    if (strcmp(is.title, t->title) != 0)
+    if (strcmp(is.title, t->title) != 0) {
         add_text(m, i, "title", st_str_of(t->title));
+        count_surprise(&m->renamed, &m->tasks[i]);
+    }
     if (priority != NULL && is.priority != t->priority)
         add_text(m, i, "priority", st_str_of(priority));
-    if (state_differs(&m->tasks[i], &is, summary.state == ST_TASK_OPEN))
+    if (state_differs(&m->tasks[i], &is, summary.state == ST_TASK_OPEN)) {
         add_text(m, i, "state", st_str_of(state));
+        if (is.finished && !st_task_finished(st_task_state_of(st_str_of(state))))
+            count_surprise(&m->reopened, &m->tasks[i]);
+    }
     if (!st_str_equal(st_lib_text(t->data, t->data_size), st_lib_text(is.data, is.data_size)))
         add_text(m, i, "data", (struct st_str){t->data, t->data_size});
     if (!st_str_equal(st_lib_text(t->imported, t->imported_size),
@@ -377,6 +402,8 @@ int strata_task_import(strata *s, const strata_task_item *items, size_t count, b
         code = check_cycles(&m, &m.tasks[i]);
     if (code == STRATA_OK)
         code = run(&m);
+    report_surprise(s, &m.reopened, "reopens finished tasks");
+    report_surprise(s, &m.renamed, "replaces the titles of tasks with the same key");
     free(m.tasks);
     free(m.by_key);
     free(m.ops);
