@@ -69,15 +69,13 @@ static json_t *our_hooks(const struct client_place *at, const struct client_part
 {
     json_t *all = NULL, *hook, *ours = cli_array(at->c);
     const char *command, *path;
-    size_t i;
     (void)json_unpack(ask_codex(at, "hooks/list", json_object()), "{s:[{s:o}]}", "data", "hooks",
                       &all);
-    json_array_foreach(
-        all, i,
-        hook) if (json_unpack(hook, "{s:s,s:s}", "command", &command, "sourcePath", &path) == 0 &&
-                  st_is_same_file(path, client_expand(at, part->files[0].path)) &&
-                  strstr(part->files[0].text, cli_format(at->c, "\"command\":\"%s\"", command)) !=
-                      NULL)(void) json_array_append(ours, hook);
+    for (size_t i = 0; (hook = json_array_get(all, i)) != NULL; i++)
+        if (json_unpack(hook, "{s:s,s:s}", "command", &command, "sourcePath", &path) == 0 &&
+            st_is_same_file(path, client_expand(at, part->files[0].path)) &&
+            strstr(part->files[0].text, cli_format(at->c, "\"command\":\"%s\"", command)) != NULL)
+            (void)json_array_append(ours, hook);
     return ours;
 }
 
@@ -85,10 +83,9 @@ void codex_trust_hooks(const struct client_place *at, const struct client_part *
 {
     json_t *hooks = our_hooks(at, part), *hook, *state = json_object();
     const char *key, *hash;
-    size_t i;
-    json_array_foreach(hooks, i, hook) if (json_unpack(hook, "{s:s,s:s}", "key", &key,
-                                                       "currentHash", &hash) == 0)(void)
-        json_object_set_new(state, key, json_pack("{s:s}", "trusted_hash", hash));
+    for (size_t i = 0; (hook = json_array_get(hooks, i)) != NULL; i++)
+        if (json_unpack(hook, "{s:s,s:s}", "key", &key, "currentHash", &hash) == 0)
+            (void)json_object_set_new(state, key, json_pack("{s:s}", "trusted_hash", hash));
     if (json_object_size(state) > 0)
         (void)ask_codex(at, "config/batchWrite",
                         json_pack("{s:[{s:s,s:s,s:O}]}", "edits", "keyPath", "hooks.state",
@@ -101,13 +98,13 @@ const char *codex_check_hooks(const struct client_place *at, const struct client
     json_t *hooks = our_hooks(at, part), *hook;
     const char *trust;
     int enabled;
-    size_t i;
-    json_array_foreach(hooks, i, hook) if (
-        json_unpack(hook, "{s:s,s:b}", "trustStatus", &trust, "enabled", &enabled) != 0 ||
-        !enabled ||
-        strcmp(trust, "trusted") !=
-            0) return "Codex skips Strata's hooks: start `codex`, and trust them under /hooks";
-    return i > 0 ? NULL : "Codex does not list Strata's hooks: start `codex`, and look at /hooks";
+    for (size_t i = 0; (hook = json_array_get(hooks, i)) != NULL; i++)
+        if (json_unpack(hook, "{s:s,s:b}", "trustStatus", &trust, "enabled", &enabled) != 0 ||
+            !enabled || strcmp(trust, "trusted") != 0)
+            return "Codex skips Strata's hooks: start `codex`, and trust them under /hooks";
+    return json_array_size(hooks) > 0
+               ? NULL
+               : "Codex does not list Strata's hooks: start `codex`, and look at /hooks";
 }
 
 void codex_wake(struct cli *c, const char *thread, const char *text)

@@ -25,11 +25,10 @@ static bool add_entries(json_t *settings, json_t *ours)
 {
     const char *key;
     json_t *value;
-    size_t i;
     bool good = json_typeof(settings) == json_typeof(ours);
-    json_array_foreach(ours, i,
-                       value) if (good && index_in(settings, value) == json_array_size(settings))
-        good = json_array_append(settings, value) == 0;
+    for (size_t i = 0; good && (value = json_array_get(ours, i)) != NULL; i++)
+        if (index_in(settings, value) == json_array_size(settings))
+            good = json_array_append(settings, value) == 0;
     json_object_foreach(ours, key, value)
     {
         json_t *there = json_object_get(settings, key);
@@ -43,8 +42,8 @@ static void remove_entries(json_t *settings, json_t *ours)
 {
     const char *key;
     json_t *value;
-    size_t i;
-    json_array_foreach(ours, i, value)(void) json_array_remove(settings, index_in(settings, value));
+    for (size_t i = 0; (value = json_array_get(ours, i)) != NULL; i++)
+        (void)json_array_remove(settings, index_in(settings, value));
     json_object_foreach(ours, key, value)
     {
         json_t *there = json_object_get(settings, key);

@@ -49,7 +49,7 @@ static const char claude_rules[] = "{\"permissions\":{\"allow\":[\"mcp__plugin_s
     MAY("prime") MAY("whoami") MAY("help") MAY("status") MAY("list") MAY("ready") MAY("show")
     MAY("add") MAY("next") MAY("claim") MAY("checkpoint") MAY("done") MAY("fail") MAY("release")
     MAY("comment") MAY("wait") MAY("inbox") MAY("send") MAY("reply") MAY("fact") MAY("search")
-    MAY("reserve") MAY("agent") "]}}";
+    MAY("reserve") MAY("agent") MAY("blocked") MAY("accept") MAY("reject") "]}}";
 
 const struct client_part client_parts[] = {
     {"claude", "claude", .local = true,
