@@ -1,6 +1,7 @@
 /* tools_task.c - prime, add, next, update, plan. */
 #include "mcp/tools.h"
 
+#include "output/idle_advice.h"
 #include "output/prime.h"
 #include "output/tasks.h"
 
@@ -214,8 +215,10 @@ int tool_next(struct mcp_call *call)
         return MCP_WAIT;
     if (code == STRATA_TIMEOUT && !named) {
         out_clean(strata_last_error(a->s)->message, why, sizeof why);
-        (void)fprintf(mcp_say(call), "%s%s. To wait: wait_ms (at most %d). Or stop.", why,
-                      out_bottleneck(a->s).text, MCP_WAIT_MS_MAX);
+        struct out_advice advice = out_idle_advice(a->s, mcp_text(call, "channel"), OUT_TOOLS);
+        (void)fprintf(mcp_say(call), "%s%s%s%s. To wait: wait_ms (at most %d). Or stop.", why,
+                      out_bottleneck(a->s).text, advice.text[0] != '\0' ? "; " : "", advice.text,
+                      MCP_WAIT_MS_MAX);
         return MCP_DONE;
     }
     if (code != STRATA_OK)
@@ -238,7 +241,9 @@ static void say_effects(struct mcp_call *call, const char *id)
     if (strata_task_describe(call->agent->s, id, STRATA_DETAILS_EFFECTS, &d) != STRATA_OK)
         return;
     if (d.task.in_review)
-        (void)fputs(" The work waits until another agent or a person accepts it.", mcp_say(call));
+        (void)fputs(" The work waits until another agent or a person accepts it. Strata offers it "
+                    "to the other agents.",
+                    mcp_say(call));
     if (d.effect_count > 0)
         (void)fprintf(mcp_say(call), " Also: %s.", out_effects(&d).text);
 }

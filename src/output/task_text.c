@@ -67,7 +67,7 @@ static void put_paths(FILE *f, const char *lines)
 
 static void put_left(FILE *f, const strata_task_details *d)
 {
-    (void)fprintf(f, "left by    %s: \"%s\"\n", out_excerpt(d->left_by).text,
+    (void)fprintf(f, "left by    %s\nwhy        %s\n", out_excerpt(d->left_by).text,
                   out_excerpt(d->left_why).text);
     if (d->left_paths[0] != '\0')
         (void)fputs("reserved   these paths go with the task:\n", f);
@@ -81,8 +81,12 @@ static void put_left(FILE *f, const strata_task_details *d)
 void out_put_briefing(FILE *f, const strata_task_details *d, bool all)
 {
     (void)out_put_rules(f, "rules      ", &d->rules);
+    if (d->rules.review == STRATA_YES && !d->task.finished)
+        (void)fputs(
+            "review     when the work is handed in, another agent or a person has to accept it\n",
+            f);
     put_comments(f, d, all);
-    if (d->left_by[0] != '\0' && !d->task.finished)
+    if (d->left_by[0] != '\0' && !d->task.finished && !d->task.in_review)
         put_left(f, d);
     for (size_t i = 0; i < d->missing_count; i++) {
         const strata_commit *c = &d->missing[i];
@@ -124,6 +128,8 @@ struct out_sentence out_bottleneck(strata *s)
     strata_task t;
     if (strata_task_bottleneck(s, &t, &count) != STRATA_OK || count == 0)
         return out;
+    char left[OUT_AGE_SIZE];
+    out_span(t.left_ms, left);
     APPEND(out, ". Task %s blocks the most (%" PRIu64 " task%s): it is %s", t.id, count,
            count == 1 ? "" : "s",
            t.group && t.waits > 0 && strcmp(t.state, "waiting") == 0 ? "a group without open parts"
@@ -131,11 +137,13 @@ struct out_sentence out_bottleneck(strata *s)
     if (strcmp(t.state, "claimed") == 0)
         APPEND(out, " by %s (%s)", out_holder(t.holder), strata_agent_presence(s, t.holder).text);
     else if (t.in_review)
-        APPEND(out, ", until an agent or a person accepts it");
+        APPEND(out, ", until another agent or a person runs `strata accept %s`", t.id);
     else if (t.finished)
         APPEND(out, ", until it is reopened or cancelled");
     else if (t.agent[0] != '\0')
         APPEND(out, ", for %s (%s)", out_excerpt(t.agent).text,
                strata_agent_presence(s, t.agent).text);
+    if (t.left_ms > 0)
+        APPEND(out, ". Without a sign of that agent, it is free in %s", left);
     return out;
 }

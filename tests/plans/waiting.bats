@@ -41,6 +41,9 @@ bob_waits() {
     has "$(strata prime --agent bob)" "## Review"
     try 5 next --agent bob
     has "$stderr" "strata accept 1"
+    tools next '{"agent":"bob"}'
+    has "$output" "you can review task 1"
+    has "$(strata show 1)" "has to accept it"
     strata add b
     has "$(strata wait --agent bob)" "2  P2  b"
     try 5 wait --wait 0s --agent bob
@@ -57,7 +60,6 @@ bob_waits() {
     hasnt "$(strata show 1)" "copied ="
     hasnt "$(strata show 1; strata search parser)" "left ="
     has "$(strata search parser --json)" '"left"'
-    has "$(strata agent list)" bob
     strata add b
     tools next '{}' reserve '{"path":"b.c"}' update '{"id":"3","action":"done"}'
     has "$output" "released 1 reservation of yours"
@@ -110,6 +112,7 @@ bob_waits() {
     strata claim 1 --agent bob; strata claim 2 --agent cid
     try 5 next
     has "$stderr" "Task 2 blocks the most (2 tasks): it is claimed by cid (last seen"
+    has "$stderr" "it is free in"
     strata fail 2 --agent cid
     try 5 next
     has "$stderr" "(2 tasks): it is failed"

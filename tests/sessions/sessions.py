@@ -186,6 +186,10 @@ class Silence(World):
         silent_for(self, 5 * 60)
         self.assertRegex(self.sh("strata next --agent bob", 5), r"1 is free in \d+ min.*strata claim 1 --take-over")
 
+    def test_a_silent_holder_stays_listed_after_its_term(self) -> None:
+        self.sh("strata add job && strata next --term 1s --agent bob")
+        self.eventually(lambda: self.agents()["bob"]["tasks"] == 0)
+
     def test_a_tool_call_keeps_a_task_beyond_its_term(self) -> None:
         client = Client(self, "a")
         client.hook("pre-tool", tool_name="Bash", tool_use_id="long")
@@ -307,7 +311,7 @@ class OlderClients(World):
         note = {"jsonrpc": "2.0", "method": "notifications/initialized"}
         calls = [{"jsonrpc": "2.0", "id": name, "method": "tools/call", "params": {"name": name, "arguments": given}}
                  for name, given in (("next", {"wait_ms": 9000}), ("add", {"title": "job"}))]
-        batches = [note], [*calls, note, 1], [], calls * 51
+        batches: list[object] = [[note], [*calls, note, 1], [], calls * 51]
         lines = server.communicate("".join(json.dumps(batch) + "\n" for batch in batches), self.patience)[0]
         replies, *refused = map(json.loads, lines.splitlines())
         self.assertEqual([(reply["id"], "result" in reply) for reply in replies], [("next", True), ("add", True), (None, False)])

@@ -1,6 +1,6 @@
 /*
  * agent_liveness.c - the list of agents, and which of them count as alive, silent or gone.
- * An agent is listed if it is a session, waits, holds something, has had a task, or has sent a heartbeat.
+ * An agent is listed if it is a session, waits, holds something, or has sent a heartbeat.
  */
 #include "lib/ledger/ledger_access.h"
 
@@ -83,21 +83,21 @@ static void heard(struct agents *a, strata_agent *one, const struct st_lease *le
 static enum st_code add_holder(void *arg, const struct st_lease *lease)
 {
     struct agents *a = arg;
-    struct st_lease named = *lease;
-    if (!st_lib_keep(a->s, &named.holder))
-        return ST_NO_MEMORY;
-    if (lease->holder.n == 0 ||
-        !(lease->kind == ST_LEASE_CLAIM ? st_claims_holds(a->s, &named)
-                                        : st_ledger_lease_holds(a->s->ledger, lease)))
+    bool claim = lease->kind == ST_LEASE_CLAIM;
+    if (lease->holder.n == 0 || (!claim && !st_ledger_lease_holds(a->s->ledger, lease)))
         return ST_OK;
     strata_agent *one = agent_of(a, lease->holder);
     if (one == NULL)
         return ST_NO_MEMORY;
+    struct st_lease named = *lease;
+    named.holder = st_str_of(one->agent); /* with its NUL */
+    if (claim && !st_claims_holds(a->s, &named))
+        return ST_OK; /* the list still shows the agent that fell silent */
     if (lease->kind == ST_LEASE_AGENT)
         one->incarnation = lease->token;
-    else if (lease->kind == ST_LEASE_CLAIM)
+    else if (claim)
         one->tasks++;
-    if (lease->kind == ST_LEASE_CLAIM && lease->since_ms > one->claimed_ms)
+    if (claim && lease->since_ms > one->claimed_ms)
         one->claimed_ms = lease->since_ms;
     /* A server renews a reservation even while its agent is idle. */
     if (lease->kind != ST_LEASE_PATH)
@@ -123,12 +123,10 @@ static enum st_code read_registry(strata *s, struct agents *a)
 static int add_present(void *arg, const char *name)
 {
     struct agents *a = arg;
-    char dir[ST_PATH_SIZE];
     strata_presence p = strata_agent_presence(a->s, name);
     bool recent = p.since_ms + SESSION_LISTED_MS > a->s->log.env->wall_ms(a->s->log.env->ctx);
     if (p.state == STRATA_PRESENCE_WAITING ||
-        (recent &&
-         (st_presence_client(a->s, name).session != 0 || st_leases_directory(a->s, name, dir))))
+        (recent && st_presence_client(a->s, name).session != 0))
         (void)agent_of(a, st_str_of(name));
     return 0;
 }
