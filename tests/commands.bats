@@ -122,13 +122,17 @@ answers() {
     echo text >notes.md
     answers track track notes.md
     answers append append notes.md more
+    answers blame blame notes.md
+    answers revert revert notes.md --to 2100-01-01
+    answers board board
+    answers chain chain 1
     answers untrack untrack notes.md
     git init -q --bare ../hub && git init -q ../clone && strata init ../clone --new --name clone >/dev/null
     answers sync -C ../clone sync ../hub --yes
     answers restored restored
     answers uninit uninit
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
-    printf '%s\n' once work lock mcp hook merge-driver watch completion help "op settle" "op approve" \
+    printf '%s\n' once work lock mcp hook merge-driver serve watch completion help "op settle" "op approve" \
         top "notify add" "notify remove" "notify test" \
         "op reject" "op again" "coordinator move" "coordinator clear" >>answered
     strata help --man strata | sed -n '/^\.Ss Commands/,/^\.El/s/^\.It Cm \([a-z -]*\).*/\1/p' | sed 's/ *$//' |

@@ -159,6 +159,10 @@ echo text >doc.md
 row 'track FILE' track doc.md
 row track track
 row append append doc.md more
+row blame blame doc.md
+row revert revert doc.md --to 2100-01-01
+row board board
+row chain chain 2
 row untrack untrack doc.md
 
 # The report of the driver goes to standard error.

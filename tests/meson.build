@@ -39,7 +39,7 @@ defects_env = environment()
 if get_option('b_sanitize') == 'none'
   defects_env.set('BUILD', meson.project_build_root())
 endif
-foreach name : ['core', 'plans', 'store', 'ledger', 'lib', 'files', 'engines', 'cli', 'operator', 'merge', 'sync', 'mcp', 'document']
+foreach name : ['core', 'plans', 'store', 'ledger', 'lib', 'files', 'engines', 'serve', 'cli', 'operator', 'merge', 'sync', 'mcp', 'document']
   test('defects-' + name, files('defects_' + name + '.sh'), env: defects_env,
     depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900, priority: 100)
 endforeach
@@ -110,7 +110,7 @@ foreach name : ['hello', 'json', 'man', 'tour']
 endforeach
 test('valgrind', files('valgrind.sh'), env: cli_env, depends: strata, timeout: 300)
 test('structure', files('structure.py'))
-test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: strata,
+test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: programs,
   timeout: 300)
 test('purity', files('purity.sh'), args: core, workdir: meson.project_source_root())
 
