@@ -481,7 +481,8 @@ static enum st_code merge_texts(struct view_merge *m, struct st_buf *out)
         return ST_NO_MEMORY;
     for (int i = 0; i < SIDES; i++)
         keys_find(m, st_buf_str(&m->text[i]));
-    for (size_t i = 0; i < m->key_count; i++) {
+    const size_t count = m->key_count;
+    for (size_t i = 0; i < count; i++) {
         struct block *b = &blocks[i];
         *b = (struct block){.m = m, .key = m->keys[i], .view = view_of(m->keys[i])};
         b->subject = subject_of(m, b->view, b->key);
@@ -491,12 +492,12 @@ static enum st_code merge_texts(struct view_merge *m, struct st_buf *out)
     }
     for (int i = 0; i < SIDES; i++)
         st_buf_add_str(&m->folded[i], st_buf_str(&m->text[i]));
-    for (size_t i = 0; i < m->key_count; i++)
+    for (size_t i = 0; i < count; i++)
         folded[i] = fold(&blocks[i]);
     enum st_code code =
         st_lines_merge_each(st_buf_str(&m->folded[BASE]), st_buf_str(&m->folded[OURS]),
                             st_buf_str(&m->folded[THEIRS]), ST_KEEP_BOTH, out, visit, m);
-    for (size_t i = 0; i < m->key_count; i++) {
+    for (size_t i = 0; i < count; i++) {
         if (code == ST_OK && folded[i])
             code = unfold(&blocks[i], out);
         block_release(&blocks[i]);
