@@ -572,19 +572,9 @@ static void set_up(void)
         fprintf(stderr, "STRATA=PROGRAM %s [ROUNDS [SEED]]\n", self);
         exit(2);
     }
-    static const char *const marks[] = {"STRATA_DIR",
-                                        "STRATA_STATE_DIR",
-                                        "STRATA_AGENT",
-                                        "CLAUDECODE",
-                                        "CLAUDE_CODE_ENTRYPOINT",
-                                        "CODEX_SANDBOX",
-                                        "OPENCLAW_AGENT",
-                                        "OPENCLAW_SESSION",
-                                        "CODEX_THREAD_ID",
-                                        "COPILOT_AGENT_SESSION_ID",
-                                        "CURSOR_CONVERSATION_ID",
-                                        "GEMINI_CLI",
-                                        "OPENCODE_PID"};
+    static const char *const marks[] = {"STRATA_DIR",     "STRATA_STATE_DIR",       "STRATA_AGENT",
+                                        "CLAUDECODE",     "CLAUDE_CODE_ENTRYPOINT", "CODEX_SANDBOX",
+                                        "OPENCLAW_AGENT", "OPENCLAW_SESSION"};
     for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++)
         unsetenv(marks[i]);
     prctl(PR_SET_CHILD_SUBREAPER, 1);

@@ -210,12 +210,12 @@ test('mcp-judges', files('mcp/judge.sh'), env: judge_env, depends: [strata, mcp_
 test('mcp-clients', files('mcp/clients.sh'), env: cli_env, depends: strata, timeout: 1800,
   args: meson.project_build_root() / 'clients', suite: 'clients')
 # If an agent runs the tests, its client must not name the agents in them.
-no_client = environment()
+no_client = ['env']
 foreach name : ['CLAUDE_CODE_SESSION_ID', 'CLAUDE_PID', 'CODEX_SESSION_ID', 'CODEX_THREAD_ID', 'GEMINI_CLI', 'OPENCODE_PID',
     'COPILOT_AGENT_SESSION_ID', 'CURSOR_CONVERSATION_ID', 'STRATA_OPENCODE_SESSION', 'STRATA_OPENCLAW_SESSION']
-  no_client.set(name, '')
+  no_client += ['-u', name]
 endforeach
-add_test_setup('default', env: no_client, is_default: true, exclude_suites: ['clients'])
+add_test_setup('default', exe_wrapper: no_client, is_default: true, exclude_suites: ['clients'])
 test('mcp-agents', bats, args: files('mcp/agents.bats'), env: cli_env, depends: strata, timeout: 300)
 
 # The fuzz targets over their corpus, without a fuzzer.
