@@ -300,8 +300,8 @@ enum st_code st_task_read(const struct st_kv *kv, struct st_str entity, struct s
 
 bool st_task_attribute_is_internal(const char *attribute)
 {
-    static const char *const names[] = {"submitted", "left",     "complete", "place",
-                                        "ahead",     "deadline", "copied",   "imported"};
+    static const char *const names[] = {"submitted", "left",    "complete", "place",
+                                        "ahead",     "attempt", "copied",   "imported"};
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
         if (st_str_equal(st_str_of(attribute), st_str_of(names[i])))
             return true;

@@ -16,7 +16,7 @@
  *   place        a number that orders it within its priority; none: by the task's number
  *   parent       the task that it is a part of
  *   group        no agent gets it; `complete`: a record has noted that all its parts are settled
- *   at_once      a group's limit on claims         deadline  the running attempt has a time limit
+ *   at_once      a group's limit on claims         attempt  the running attempt has a timeout
  *   submitted    with the state "review": this agent's work waits to be accepted
  *   data, result, reason, checkpoint, retries, ...  no meaning here
  *
@@ -46,7 +46,7 @@
  *   'p' parent entity 0 ID              ID is a part of the parent
  *   'a' ID                              in review
  *   'l' ID                              unfinished groups with at_once
- *   'c' ID                              needs a record: it has a deadline, or `complete` is outdated
+ *   'c' ID                              needs a record: it has `attempt`, or `complete` is outdated
  *   'n'                                 struct st_task_totals
  * Finishing a task costs in proportion to what depends on it, a new dependency is one row and one
  * count; no change reads more than it changes.

@@ -28,7 +28,7 @@ enum field {
     GROUP,
     COMPLETE,
     AT_ONCE,
-    DEADLINE,
+    ATTEMPT,
     SUBMITTED,
     PLACE,
     NO_FIELD
@@ -51,7 +51,7 @@ static const char *const field_names[NO_FIELD] = {
     [GROUP] = "group",
     [COMPLETE] = "complete",
     [AT_ONCE] = "at_once",
-    [DEADLINE] = "deadline",
+    [ATTEMPT] = "attempt",
     [SUBMITTED] = "submitted",
     [PLACE] = "place",
 };
@@ -328,7 +328,7 @@ static void fields_follow(struct st_work *w, const struct st_task_site *site, st
     bool *const present[NO_FIELD] = {
         [TITLE] = &t->is_task,     [MESSAGE] = &t->is_message, [ACKNOWLEDGED] = &t->acknowledged,
         [REPORTED] = &t->reported, [GROUP] = &t->is_group,     [COMPLETE] = &t->complete,
-        [AT_ONCE] = &t->limited,   [DEADLINE] = &t->timed,     [SUBMITTED] = &t->submitted};
+        [AT_ONCE] = &t->limited,   [ATTEMPT] = &t->timed,      [SUBMITTED] = &t->submitted};
     struct st_task_id id;
     struct st_str v;
     for (enum field field = TITLE; field < NO_FIELD; field++)

@@ -50,6 +50,11 @@ static const struct phrase phrases[] = {
     {"acknowledged", "read", "not read", false},
     {"beads", "with other fields of its tracker", "without the fields of its tracker", false},
     {"comment", "comment: ", "without the comment ", true},
+    {"review", "review: ", "without a rule for reviews", true},
+    {"term_ms", "term: ", "with the usual term", true},
+    {"timeout_ms", "timeout: ", "without a timeout", true},
+    {"attempts", "attempts: ", "with the usual attempts", true},
+    {"at_once", "at once: ", "without a limit", true},
     {"group", "a group", "not a group", false},
     {"question", "a question", "not a question", false},
 };
@@ -79,13 +84,22 @@ static bool is_explanation(const strata_event *e)
     return strcmp(e->attribute, "result") == 0 || strcmp(e->attribute, "reason") == 0;
 }
 
+static void put_value(struct st_buf *out, const strata_event *e)
+{
+    struct out_excerpt value = out_excerpt(e->value);
+    if (out_ends_with(e->attribute, "_ms"))
+        out_span(strtoull(e->value, NULL, 10), value.text);
+    st_buf_add_text(out, value.text);
+}
+
 static void put_phrase(struct st_buf *out, const strata_event *e)
 {
     const struct phrase *p = phrase_of(e->attribute);
     bool gone = e->kind == STRATA_UNSET || e->kind == STRATA_REMOVE;
     bool with_value = e->kind != STRATA_UNSET;
     bool explains = is_explanation(e) && !gone && out->n > 0; /* "done: it is up" */
-    if (st_task_attribute_is_internal(e->attribute) || is_key_of_line(e))
+    bool commit = strcmp(e->attribute, "commit") == 0; /* it would double each end; `show` has it */
+    if (st_task_attribute_is_internal(e->attribute) || commit || is_key_of_line(e))
         return;
     if (out->n > 0)
         st_buf_add_text(out, explains ? ": " : ", ");
@@ -104,7 +118,7 @@ static void put_phrase(struct st_buf *out, const strata_event *e)
         st_buf_add_text(out, with_value ? " " : "");
     }
     if (with_value)
-        st_buf_add_text(out, out_excerpt(e->value).text);
+        put_value(out, e);
 }
 
 /* The writes that give a line its verb. Of several, the first in this table counts. */

@@ -120,3 +120,9 @@ recorded() {
     strata claim 1; strata release 1
     recorded 1 "$(git rev-parse side)"
 }
+
+@test "the logs tell an end in one line, and rules in words" {
+    strata update 1 --timeout 5m; strata done 1
+    hasnt "$(strata log; strata log --all)" commit
+    has "$(strata log --all)" "task 1 changed by ann: timeout: 5 min"
+}

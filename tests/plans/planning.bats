@@ -219,3 +219,10 @@ setup() {
     has "$output" "salad bar"
     hasnt "$output" "at noon"
 }
+
+@test "a timeout is the failure of the holder, not of the agent that notices it" {
+    strata add slow --timeout 1s; strata claim 1 --agent bob
+    eventually is_state 1 failed
+    has "$(strata log --task 1)" "task 1 failed by bob: timed out"
+    has "$(strata pending)" "agent: bob"
+}

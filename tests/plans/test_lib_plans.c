@@ -149,6 +149,33 @@ static void test_an_attempt_ends_with_its_time(void **state)
     }
 }
 
+static void test_the_time_of_work_ahead_starts_when_it_no_longer_waits(void **state)
+{
+    (void)state;
+    add((strata_rules){0});
+    add((strata_rules){.timeout_ms = 3 * MINUTE});
+    ok(ann, strata_task_depend(ann, "2", "1", false, NULL));
+    ok(ann, strata_task_claim_as(ann, "2", STRATA_CLAIM_AHEAD, 0, 0, &taken));
+    pass_minutes(4);
+    ok(bob, done(bob, "1"));
+    for (int minute = 0; minute < 3; minute++, pass_minutes(1))
+        assert_string_equal(task("2").state, "claimed");
+    assert_string_equal(task("2").state, "failed");
+}
+
+static void test_a_running_attempt_can_get_more_time(void **state)
+{
+    (void)state;
+    ok(ann, strata_rules_set(ann, NULL, &(strata_rules){.timeout_ms = 2 * MINUTE}));
+    add((strata_rules){0});
+    ok(ann, next(ann));
+    ok(bob, strata_rules_set(bob, NULL, &(strata_rules){.timeout_ms = 5 * MINUTE}));
+    pass_minutes(3);
+    assert_string_equal(task("1").state, "claimed");
+    pass_minutes(2);
+    assert_string_equal(task("1").state, "failed");
+}
+
 static void test_a_lost_claim_is_an_attempt(void **state)
 {
     (void)state;
@@ -319,6 +346,8 @@ int main(void)
         T(test_a_restarted_worker_does_not_keep_the_task_of_the_dead_one),
         T(test_waiting_keeps_a_claim),
         T(test_an_attempt_ends_with_its_time),
+        T(test_the_time_of_work_ahead_starts_when_it_no_longer_waits),
+        T(test_a_running_attempt_can_get_more_time),
         T(test_a_lost_claim_is_an_attempt),
         T(test_a_checkpoint_does_not_break_a_limit),
         T(test_a_limit_holds_under_races),

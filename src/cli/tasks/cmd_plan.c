@@ -10,8 +10,8 @@ const struct cli_option opt_rule_term = {
     "--term", 0, "DURATION", "how long a claim lasts without a sign of work; default: 10m", 0};
 const struct cli_option opt_rule_timeout = {"--timeout", 0, "DURATION",
                                             "an attempt fails after this time", 0};
-const struct cli_option opt_attempts = {
-    "--attempts", 0, "N", "a task has failed after N retries, timeouts or lost claims", 0};
+const struct cli_option opt_attempts = {"--attempts", 0, "N",
+                                        "try a task N times; timeouts and lost claims count", 0};
 const struct cli_option opt_at_once = {
     "--at-once", 0, "N", "agents may hold N tasks of the group, channel or workspace at once", 0};
 static const struct cli_option opt_before = {"--before", 0, "M", "right before task M", 0};

@@ -26,6 +26,23 @@ int st_task_set_state(strata *s, const char *id, const char *state, const char *
     return strata_task_update(s, id, &c, 0);
 }
 
+struct st_acting st_act_as(strata *s, const char *agent)
+{
+    struct st_acting a = {.s = s, .incarnation = s->incarnation};
+    strcpy(a.own, s->agent);
+    if (st_agent_check(st_str_of(agent)) == ST_OK) {
+        strcpy(s->agent, agent);
+        s->incarnation = 0;
+    }
+    return a;
+}
+
+void st_acting_end(struct st_acting *a)
+{
+    strcpy(a->s->agent, a->own);
+    a->s->incarnation = a->incarnation;
+}
+
 /* --- ending ----------------------------------------------------------------------------------- */
 
 /* The commit comes first, because the end lets other agents start. A holder that has lost the task

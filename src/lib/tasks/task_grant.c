@@ -109,11 +109,11 @@ static int note_attempt(strata *s, const struct st_grant *g)
     int code = STRATA_OK;
     if (g->ahead != g->was_ahead)
         code = st_task_note(s, g->claim.name, "ahead", st_str_of(g->ahead ? "yes" : ""));
-    if (code != STRATA_OK || g->rules.timeout_ms == 0 || g->ahead)
+    if (code != STRATA_OK || g->rules.timeout_ms == 0)
         return code;
     snprintf(text, sizeof text, "%" PRIu64 " %" PRIu64,
-             s->log.env->wall_ms(s->log.env->ctx) + g->rules.timeout_ms, g->claim.token);
-    return st_task_note(s, g->claim.name, "deadline", st_str_of(text));
+             g->ahead ? 0 : s->log.env->wall_ms(s->log.env->ctx), g->claim.token);
+    return st_task_note(s, g->claim.name, "attempt", st_str_of(text));
 }
 
 int st_grant_keep(strata *s, struct st_grant *g, strata_task_taken *out)

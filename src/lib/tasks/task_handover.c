@@ -91,7 +91,7 @@ int st_task_leave(strata *s, const char *entity, const char *agent, const char *
     size_t before_paths = text.n;
     int code = st_task_release_paths(s, entity, agent, &text);
     if (code == STRATA_OK && known && st_task_tree_is_ours(s, tree))
-        code = st_task_record_commit(s, entity, tree, NULL);
+        code = st_task_record_left(s, entity, tree);
     bool noted =
         why != NULL || text.n > before_paths || (known && st_task_uncommitted(s, tree)[0] != '\0');
     if (code != STRATA_OK || !noted)

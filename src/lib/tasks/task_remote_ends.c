@@ -159,24 +159,16 @@ static bool report_parse(const char *text, bool last, struct st_claim_end *out,
 
 static int decide(strata *s, const char *entity, const char *text, bool last)
 {
-    char agent[ST_AGENT_SIZE_MAX + 1] = "", own[ST_AGENT_SIZE_MAX + 1];
+    char agent[ST_AGENT_SIZE_MAX + 1] = "";
     struct st_claim_end end = {.name = entity};
-    uint64_t incarnation = s->incarnation;
     if (!report_parse(text, last, &end, agent))
         return st_lib_fail(s, ST_CONFLICT, "the report cannot be read");
-    /* Submit the end in the name of the agent that reported it. */
-    strcpy(own, s->agent);
-    if (st_agent_check(st_str_of(agent)) == ST_OK) {
-        strcpy(s->agent, agent);
-        s->incarnation = 0;
-    }
+    ST_AUTO(st_acting_end) struct st_acting reporter = st_act_as(s, agent);
     int code = end.token != 0 ? st_claims_finish(s, &end) : report_unclaimed(s, &end);
 #ifndef ST_DEFECT_REPORT_DECIDED_TWICE
     if (code == STRATA_CONFLICT && is_kept(s, &end))
         code = STRATA_OK;
 #endif
-    strcpy(s->agent, own);
-    s->incarnation = incarnation;
     return code;
 }
 

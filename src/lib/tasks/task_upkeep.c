@@ -2,7 +2,8 @@
  * task_upkeep.c - the records that no agent asks for: a group ends with its parts, and an attempt
  * ends with its time. There is no daemon, so each process that reads tasks writes what is due.
  *
- * The attribute `deadline` is "WALL_MS TOKEN", and concerns only the claim with that token.
+ * The attribute `attempt` is "START_MS TOKEN", and concerns only the claim with that token. For work
+ * ahead, the start is 0 until the task no longer waits.
  */
 #include "lib/tasks/tasks.h"
 
@@ -136,54 +137,78 @@ int st_task_reopen_parts(strata *s, const char *group)
 
 /* --- time limits ------------------------------------------------------------------------------ */
 
-struct deadline {
+struct attempt {
     const char *entity;
-    uint64_t at_ms, token;
+    uint64_t start_ms, token;
 };
 
-static enum st_code deadline_read(strata *s, struct deadline *d)
+static enum st_code attempt_read(strata *s, struct attempt *out)
 {
     struct st_attribute a;
     struct st_str v;
-    enum st_code code = st_task_shown(s, d->entity, "deadline", &v, &a);
-    if (!st_take_digits(&v, ST_NUMBER_MAX, &d->at_ms) || !st_take_text(&v, " ") ||
-        !st_take_digits(&v, ST_NUMBER_MAX, &d->token))
-        d->at_ms = d->token = 0;
+    enum st_code code = st_task_shown(s, out->entity, "attempt", &v, &a);
+    if (!st_take_digits(&v, ST_NUMBER_MAX, &out->start_ms) || !st_take_text(&v, " ") ||
+        !st_take_digits(&v, ST_NUMBER_MAX, &out->token))
+        out->start_ms = out->token = 0;
     return code;
 }
 
-/* The deadline of a later attempt must stay. */
-static int check_same_deadline(strata *s, void *arg)
+static int check_same_attempt(strata *s, void *arg)
 {
-    const struct deadline *was = arg;
-    struct deadline now = {.entity = was->entity};
-    int code = st_task_code(s, deadline_read(s, &now));
-    return code != STRATA_OK || now.token == was->token ? code : STRATA_CONFLICT;
+    const struct attempt *was = arg;
+    struct attempt now = {.entity = was->entity};
+    int code = st_task_code(s, attempt_read(s, &now));
+    return code != STRATA_OK || (now.token == was->token && now.start_ms == was->start_ms)
+               ? code
+               : STRATA_CONFLICT;
 }
 
-static int follow_deadline(strata *s, const char *entity)
+/* "" removes the attribute. If another process has changed it, it stays. */
+static int attempt_replace(strata *s, struct attempt *was, const char *text)
 {
-    struct deadline d = {.entity = entity};
-    char holder[ST_AGENT_SIZE_MAX + 1];
+    struct st_op op = st_task_op(text[0] != '\0' ? ST_OP_SET : ST_OP_UNSET, was->entity, "attempt",
+                                 st_str_of(text));
+    struct st_record r = st_lib_record(s, &op, 1);
+    return st_lib_append(s, &r, check_same_attempt, was, STRATA_NO_FLUSH);
+}
+
+/* Starts the time of work ahead, or ends an attempt whose time is up. */
+static int attempt_advance(strata *s, struct attempt *a, uint64_t now_ms)
+{
+    char holder[ST_AGENT_SIZE_MAX + 1], started[48] = "";
     struct st_claim claim;
-    int code = st_lib_begin(s);
-    if (code == STRATA_OK)
-        code = st_lib_end_with(s, deadline_read(s, &d));
-    if (code != STRATA_OK || s->log.env->wall_ms(s->log.env->ctx) < d.at_ms)
-        return code;
-    code = st_claims_look(s, entity, &claim);
+    int code = st_claims_look(s, a->entity, &claim);
     if (code == STRATA_OK)
         code = st_lib_decides(s);
-    if (code == STRATA_OK && claim.held && claim.token == d.token) {
+    bool runs = code == STRATA_OK && claim.held && claim.token == a->token;
+    if (runs && a->start_ms == 0) {
+        snprintf(started, sizeof started, "%" PRIu64 " %" PRIu64, now_ms, a->token);
+    } else if (runs) {
         snprintf(holder, sizeof holder, "%s", claim.holder);
-        (void)st_task_leave(s, entity, holder, "timed out");
-        code = st_task_attempt_failed(s, entity, d.token, "timed out");
+        /* The failure is the holder's; this agent only noticed it. */
+        ST_AUTO(st_acting_end) struct st_acting acting = st_act_as(s, holder);
+        (void)st_task_leave(s, a->entity, holder, "timed out");
+        code = st_task_attempt_failed(s, a->entity, a->token, "timed out");
     }
-    struct st_op op = st_task_op(ST_OP_UNSET, entity, "deadline", st_str_of(NULL));
-    struct st_record r = st_lib_record(s, &op, 1);
     if (code == STRATA_OK)
-        code = st_lib_append(s, &r, check_same_deadline, &d, STRATA_NO_FLUSH);
+        code = attempt_replace(s, a, started);
     return code == STRATA_CONFLICT || code == STRATA_UNAVAILABLE ? STRATA_OK : code;
+}
+
+/* The current rule counts, so a person can give a running attempt more time. */
+static int follow_attempt(strata *s, const char *entity, bool waits)
+{
+    uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
+    struct attempt a = {.entity = entity};
+    strata_rules rules;
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_task_rules(s, entity, &rules);
+    code = st_lib_end_with(s, got == ST_OK ? attempt_read(s, &a) : got);
+    bool late = rules.timeout_ms != 0 && now_ms >= a.start_ms + rules.timeout_ms;
+    return code == STRATA_OK && (a.start_ms == 0 ? !waits : late) ? attempt_advance(s, &a, now_ms)
+                                                                  : code;
 }
 
 /* --- all that is due -------------------------------------------------------------------------- */
@@ -198,7 +223,7 @@ static int upkeep_pass(strata *s, bool *again)
            entity[0] != '\0') {
         bool group = st_task_group_due(&t);
         *again = *again || group; /* the group around it may be next */
-        code = group ? follow_parts(s, entity) : follow_deadline(s, entity);
+        code = group ? follow_parts(s, entity) : follow_attempt(s, entity, st_task_waits(&t) > 0);
         if (code != STRATA_OK)
             break;
     }

@@ -30,6 +30,15 @@ struct st_op st_task_op(enum st_op_kind kind, const char *entity, const char *at
 /* A record of the handle's agent. */
 struct st_record st_task_record(const strata *s, struct st_op *ops, size_t count);
 
+/* Until st_acting_end(), the handle writes in the name of `agent`, if that is a valid name. */
+struct st_acting {
+    strata *s;
+    char own[ST_AGENT_SIZE_MAX + 1];
+    uint64_t incarnation;
+};
+struct st_acting st_act_as(strata *s, const char *agent);
+void st_acting_end(struct st_acting *a);
+
 /* Sets an attribute, or removes it if the value is empty. Does not wait for the disk. */
 int st_task_note(strata *s, const char *entity, const char *attribute, struct st_str value);
 /* Sets the state without the ledger. `text` (may be NULL) is the result or the reason. */
@@ -239,7 +248,6 @@ int st_task_explain_loss(strata *s, const char *entity, int code);
 int st_task_record_done(strata *s, const struct st_task_now *now, const char *revision);
 /* The same for the HEAD that a holder leaves in `dir`, unless an earlier holder got further. */
 int st_task_record_left(strata *s, const char *entity, const char *dir);
-#define st_task_record_commit(s, entity, dir, revision) st_task_record_left(s, entity, dir)
 /* Whether `dir` belongs to the repository that the handle was opened in. */
 bool st_task_tree_is_ours(const strata *s, const char *dir);
 /* The uncommitted changes of such a work tree, lent; "" if none are known. Runs git. */
