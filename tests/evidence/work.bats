@@ -116,3 +116,10 @@ ended_as() {
         json '.data | .state == "done" and .result == "result"'
     done
 }
+
+@test "a timeout also stops the command of a task for agent@copy" {
+    strata add one --for ann@desk --timeout 2s
+    start_worker "$descendant; trap 'exit 0' TERM; wait"
+    ended_as failed
+    json '.data.reason == "timed out"'
+}

@@ -126,3 +126,10 @@ recorded() {
     hasnt "$(strata log; strata log --all)" commit
     has "$(strata log --all)" "task 1 changed by ann: timeout: 5 min"
 }
+
+@test "work warns of a missing commit" {
+    commit base.c; strata done 1
+    cd ../side
+    try 0 work -n 1 -- true
+    has "$stderr" "lacks the commit of task 1"
+}

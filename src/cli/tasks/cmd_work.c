@@ -135,7 +135,7 @@ static int give_input(struct worker *w, const strata_task_details *d)
 static int finish(struct worker *w, struct child *child)
 {
     char reason[64];
-    bool accepted, done = child->process.status == 0;
+    bool accepted, done = child->process.status == 0 && !child->timed_out;
     strata_task_end end = {.size = sizeof(end),
                            .id = w->task.id,
                            .token = w->task.token,
@@ -146,6 +146,8 @@ static int finish(struct worker *w, struct child *child)
     (void)snprintf(reason, sizeof(reason),
                    child->process.signal != 0 ? "ended by signal %d" : "exit status %d",
                    child->process.signal != 0 ? child->process.signal : child->process.status);
+    if (child->timed_out)
+        strcpy(reason, "timed out");
     end.text = done ? child->out.p : reason;
     end.text_size = done ? child->out.n : strlen(reason);
     while (done && end.text_size > 0 && end.text[end.text_size - 1] == '\n')
@@ -188,18 +190,19 @@ static int conclude(struct worker *w, struct child *child)
     return child_refuse(w->c, p->argv[0], p->error);
 }
 
-static int run_command(struct worker *w, const char *task_title)
+static int run_command(struct worker *w, const strata_task_details *d)
 {
     char agent[128], id[128], title[4200], fence[64], file[ST_PATH_SIZE + 32];
     (void)snprintf(agent, sizeof(agent), "STRATA_AGENT=%s", w->c->agent);
     (void)snprintf(id, sizeof(id), "STRATA_TASK=%s", w->task.id);
-    (void)snprintf(title, sizeof(title), "STRATA_TASK_TITLE=%.4096s", task_title);
+    (void)snprintf(title, sizeof(title), "STRATA_TASK_TITLE=%.4096s", d->task.title);
     (void)snprintf(fence, sizeof(fence), "STRATA_FENCE=%" PRIu64, w->task.token);
     (void)snprintf(file, sizeof(file), "STRATA_CHECKPOINT=%s", w->checkpoint);
     const char *const environment[] = {agent, id, title, fence, file, NULL};
     w->child = (struct child){
         .process = {.argv = w->c->args, .environment = {environment}, .inherit_fd = w->run_fd},
         .term = w->task.token != 0 ? &w->term : NULL,
+        .timeout_ms = w->task.token == 0 ? d->rules.timeout_ms : 0, /* a claim times out itself */
         .tick = tick,
         .tick_arg = w,
         .tick_ms = w->term.ms / 5 < CHECK_MS ? w->term.ms / 5 : CHECK_MS,
@@ -232,12 +235,15 @@ static int do_task(struct worker *w)
         cli_warn(w->c, "%s was lost: its term ended before the command could start", w->task.id);
         return 0;
     }
+    for (size_t i = 0; i < d.missing_count; i++)
+        cli_warn(w->c, "this work tree lacks the commit of task %s; see `strata show %s`",
+                 d.missing[i].task, w->task.id);
     w->retries = cli_given(w->c, &opt_retry_in) || d.rules.attempts != 0;
     (void)st_file_write(w->checkpoint, ST_FILE_OVERWRITE,
                         (struct st_str){d.task.checkpoint, d.task.checkpoint_size});
     w->stored = st_file_stamp_follow(w->checkpoint);
     int status = give_input(w, &d);
-    return status != 0 ? status : run_command(w, d.task.title);
+    return status != 0 ? status : run_command(w, &d);
 }
 
 /* --- the loop --------------------------------------------------------------------------------- */
@@ -278,7 +284,8 @@ static int work(struct worker *w, uint64_t limit)
     }
     work_directory_remove(&directory);
     if (!w->c->json)
-        cli_note(w->c, "%" PRIu64 " tasks, %" PRIu64 " of them failed", w->worked, w->failed);
+        cli_note(w->c, "%" PRIu64 " task%s, %" PRIu64 " of them failed", w->worked,
+                 w->worked == 1 ? "" : "s", w->failed);
     return status;
 }
 
