@@ -163,12 +163,13 @@ static int decide(strata *s, const char *entity, const char *text, bool last)
     struct st_claim_end end = {.name = entity};
     if (!report_parse(text, last, &end, agent))
         return st_lib_fail(s, ST_CONFLICT, "the report cannot be read");
-    ST_AUTO(st_acting_end) struct st_acting reporter = st_act_as(s, agent);
+    struct st_acting reporter = st_act_as(s, agent);
     int code = end.token != 0 ? st_claims_finish(s, &end) : report_unclaimed(s, &end);
 #ifndef ST_DEFECT_REPORT_DECIDED_TWICE
     if (code == STRATA_CONFLICT && is_kept(s, &end))
         code = STRATA_OK;
 #endif
+    st_acting_end(&reporter);
     return code;
 }
 

@@ -186,9 +186,10 @@ static int attempt_advance(strata *s, struct attempt *a, uint64_t now_ms)
     } else if (runs) {
         snprintf(holder, sizeof holder, "%s", claim.holder);
         /* The failure is the holder's; this agent only noticed it. */
-        ST_AUTO(st_acting_end) struct st_acting acting = st_act_as(s, holder);
+        struct st_acting acting = st_act_as(s, holder);
         (void)st_task_leave(s, a->entity, holder, "timed out");
         code = st_task_attempt_failed(s, a->entity, a->token, "timed out");
+        st_acting_end(&acting);
     }
     if (code == STRATA_OK)
         code = attempt_replace(s, a, started);
