@@ -78,6 +78,7 @@ class Clients(World):
         self.assertEqual(self.agents()[name]["tasks"], 1)
         self.has(s.does(edit), "is reserved by bob")
         self.assertFalse((self.tree / "a.txt").exists())
+        self.has(self.agents()[name]["presence_text"], "last seen")  # each call has reported its end
         if helper:
             s.does(helper)
             self.has(s.does(whoami), f"name={name}.1.")
@@ -121,6 +122,8 @@ class Clients(World):
         self.has(s.does(("Write", {"file_path": f"{self.tree}/b.txt", "content": "x"})), "reservation is shared")
         self.sh("strata send claude-1 despite-failure")
         self.has(s.bash("strata show 99"), "despite-failure")
+        self.has(s.bash("strata agent list"), "in a tool call for")
+        self.has(self.agents()["claude-1"]["presence_text"], "last seen")
         self.unwire("claude")
 
     def test_claude_ends_after_one_prompt(self) -> None:
