@@ -268,6 +268,37 @@ static void emit_both(struct st_buf *out, struct lines a, struct lines b)
     emit(out, range(b, head, b.count));
 }
 
+/* Of two additions at one place: the lines of b that a has not added too. An empty line, a rule, a
+ * fence or a tag at the start of both opens two different things. */
+static struct lines own_lines(struct lines a, struct lines b)
+{
+    size_t shared = 0;
+    for (size_t i = 0; i < a.count && i < b.count && same(&a.list[i], &b.list[i]); i++) {
+        struct st_str words = st_text_trim(b.list[i].text, " \t\r\n-*_=");
+        if (words.n > 0 && strchr("`~<", words.p[0]) != NULL)
+            break;
+        shared = words.n > 0 ? i + 1 : shared;
+    }
+    return range(b, shared, b.count);
+}
+
+static bool begins_or_ends(struct lines all, struct lines part)
+{
+    return part.count <= all.count &&
+           (st_str_equal(text_of(range(all, 0, part.count)), text_of(part)) ||
+            st_str_equal(text_of(range(all, all.count - part.count, all.count)), text_of(part)));
+}
+
+static void emit_additions(struct st_buf *out, struct lines a, struct lines b)
+{
+    if (begins_or_ends(a, b) || begins_or_ends(b, a)) {
+        emit(out, a.count > b.count ? a : b);
+    } else {
+        emit(out, a);
+        emit(out, own_lines(a, b));
+    }
+}
+
 struct merging {
     enum st_lines_prefer prefer;
     struct st_buf *out;
@@ -282,6 +313,8 @@ static void merge_range(struct lines base, struct lines a, struct lines b, size_
         emit(m->out, b);
     } else if (st_str_equal(text_of(base), text_of(b))) {
         emit(m->out, a);
+    } else if (base.count == 0 && m->prefer == ST_KEEP_BOTH) {
+        emit_additions(m->out, a, b);
     } else if (base.count == 0) {
 #ifndef ST_DEFECT_LINES_ONE_ADDITION
         emit(m->out, a);

@@ -27,7 +27,7 @@
 enum st_lines_prefer {
     ST_PREFER_A,
     ST_PREFER_B,
-    ST_KEEP_BOTH, /* a's lines, then b's; a common start and end appear once */
+    ST_KEEP_BOTH, /* a's lines, then b's; what both have written there appears once */
 };
 
 /* Appends the merged text to out. ST_OK, ST_NO_MEMORY. */
