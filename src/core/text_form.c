@@ -100,16 +100,25 @@ static bool is_small_letter(struct st_str s, size_t at)
     return at < s.n && s.p[at] >= 'a' && s.p[at] <= 'z';
 }
 
+/* An accent or a sharp s before a closing quotation mark may happen to be valid UTF-8. */
+static bool is_end_of_quote(struct st_str sequence)
+{
+    static const char marks[] = "\x85\x91\x92\x93\x94\xa0\xab\xbb";
+    for (size_t i = 1; i < sequence.n; i++)
+        if (memchr(marks, sequence.p[i], sizeof marks - 1) == NULL)
+            return false;
+    return (uint8_t)sequence.p[0] >= 0xc7; /* below it begin the Latin letters of UTF-8 */
+}
+
 /* Whether a byte above ASCII suggests another encoding: it begins a character of UTF-8, or it
  * puts a capital or a symbol into a word. */
 static bool is_foreign(struct st_str s, size_t at)
 {
     static const char capitals[] = "\x8a\x8c\x8e\x9f";
-    static const char in_words[] = "\x85\x92\x96\x97\x9a\x9c\x9e\xa0\xad\xb4\xb7\xd7\xdf";
+    static const char in_words[] = "\x85\x92\x96\x97\x9a\x9c\x9e\xa0\xad\xb2\xb4\xb7\xd7\xdf";
     uint8_t byte = (uint8_t)s.p[at];
     struct st_str sequence = {s.p + at, utf8_size(byte)};
-    /* A German word may end with a sharp s before a quotation mark. */
-    if (byte != 0xdf && sequence.n <= s.n - at && st_utf8_valid(sequence))
+    if (sequence.n <= s.n - at && st_utf8_valid(sequence) && !is_end_of_quote(sequence))
         return true;
     if (byte >= 0xe0 || at == 0 || !is_small_letter(s, at - 1))
         return false;

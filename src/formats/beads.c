@@ -65,9 +65,9 @@ static bool take_number(struct st_str *s, const char *before, size_t digits, uin
 
 static bool take_clock(struct st_str *s, int64_t *ms)
 {
-    int64_t hour, minute, second;
+    int64_t hour, minute, second = 0;
     if (!take_number(s, "", 2, 23, &hour) || !take_number(s, ":", 2, 59, &minute) ||
-        !take_number(s, ":", 2, 59, &second))
+        (st_text_starts(*s, ":") && !take_number(s, ":", 2, 59, &second)))
         return false;
     *ms += ((hour * 60 + minute) * 60 + second) * 1000;
     if (st_take_text(s, "."))
@@ -96,8 +96,8 @@ bool beads_time(const char *text, uint64_t *ms, bool *strict)
         !take_number(&s, "-", 2, 31, &d.day) || d.month == 0 || d.day == 0)
         return false;
     int64_t at = st_date_days(d) * 86400000;
-    *strict = st_take_text(&s, "T");
-    if ((*strict || st_take_text(&s, " ")) && !take_clock(&s, &at))
+    *strict = s.n > strlen("T10:00") && s.p[0] == 'T' && s.p[strlen("T10:00")] == ':';
+    if ((st_take_text(&s, "T") || st_take_text(&s, " ")) && !take_clock(&s, &at))
         return false;
     *strict = *strict && (s.n == strlen("Z") || s.n == strlen("+01:00"));
     if (!read_zone(s, &at))

@@ -22,6 +22,23 @@ static void set_text(struct import *im, json_t *o, const char *key, const char *
     import_allocated(im, json_object_set_new(o, key, json_string(text)) == 0);
 }
 
+/* beads reads its keys in any letter case, and writes them in small letters. */
+static void tidy_keys(struct import *im, json_t *o)
+{
+    const char *key;
+    json_t *value;
+    void *next;
+    json_object_foreach_safe(o, next, key, value)
+    {
+        char small[STRATA_NAME_SIZE_MAX + 1] = "";
+        for (size_t i = 0; key[i] != '\0' && i + 1 < sizeof small; i++)
+            small[i] = (char)tolower((unsigned char)key[i]);
+        if (isupper((unsigned char)key[0]) && json_object_get(o, small) == NULL &&
+            import_allocated(im, json_object_set(o, small, value) == 0))
+            (void)json_object_del(o, key);
+    }
+}
+
 /* Spells a keyword as beads does: "In Progress " becomes "in_progress". */
 static void tidy_word(struct import *im, json_t *o, const char *key)
 {
@@ -31,7 +48,7 @@ static void tidy_word(struct import *im, json_t *o, const char *key)
         return;
     for (size_t i = 0; i < text.n; i++)
         word[i] = (char)(text.p[i] == ' ' ? '_' : tolower((unsigned char)text.p[i]));
-    set_text(im, o, key, word);
+    set_text(im, o, key, strcmp(word, "in-progress") == 0 ? "in_progress" : word);
 }
 
 /* Spells a time as beads does, and returns it in UTC; "" if there is none. */
@@ -106,6 +123,7 @@ static void read_dependencies(struct import *im, json_t *o, strata_task_item *it
         links[item->link_count++] = (struct strata_task_link){STRATA_LINK_GROUP, item->key};
     for (size_t i = 0; i < count; i++) {
         json_t *one = json_array_get(list, i);
+        tidy_keys(im, one);
         /* `bd show --json` has the whole other issue here. */
         if (json_object_get(one, "dependency_type") != NULL) {
             one = json_pack("{s:s,s:s,s:s}", "issue_id", item->key, "depends_on_id",
@@ -129,6 +147,7 @@ static void read_dependencies(struct import *im, json_t *o, strata_task_item *it
 
 static void read_issue(struct import *im, json_t *o)
 {
+    tidy_keys(im, o);
     strata_task_item item = {.key = keep_trimmed(im, take_text(im, o, "id"))};
     item.title = take_text(im, o, "title");
     if (item.key[0] == '\0' || item.title == NULL)

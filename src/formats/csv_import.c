@@ -24,6 +24,7 @@ struct csv {
     size_t place[COLUMNS]; /* which field is this column, from 1; 0: none */
     size_t width;          /* of the header, up to its last name */
     bool padded;           /* the header has spaces after its separators */
+    struct st_buf named;   /* for each field of the header, whether it has a name */
     struct st_buf text;    /* the row's fields, unquoted, each with a NUL byte after it */
 };
 
@@ -133,6 +134,7 @@ static bool read_header(struct csv *c)
         size_t i = 0;
         while (i < COLUMNS && strcasecmp(column_names[i], name) != 0)
             i++;
+        st_buf_add_char(&c->named, name[0] != '\0');
         if (name[0] == '\0')
             continue;
         c->width = field;
@@ -149,8 +151,13 @@ static bool read_header(struct csv *c)
 static bool is_header(struct st_str line, char separator)
 {
     ST_AUTO(import_release) struct import trial = {.count = 0};
-    struct csv c = {.im = &trial, .rest = line, .separator = separator, .text = st_buf_new()};
+    struct csv c = {.im = &trial,
+                    .rest = line,
+                    .separator = separator,
+                    .named = st_buf_new(),
+                    .text = st_buf_new()};
     bool is = !st_text_starts(line, "{") && !st_text_starts(line, "[") && read_header(&c);
+    st_buf_release(&c.named);
     st_buf_release(&c.text);
     return is;
 }
@@ -239,11 +246,14 @@ static void read_row(struct csv *c)
     size_t count = 0, filled = 0; /* the last field that has text */
     c->im->line = c->line;
     st_buf_reset(&c->text);
+    st_take_text(&c->rest, "\xef\xbb\xbf"); /* where `cat` has joined two files */
     for (bool more = true; more;) {
         more = read_field(c, &cell);
         count++;
         if (st_line_trim(st_str_of(text_of(c, cell, false))).n > 0)
             filled = count;
+        if (filled == count && count < c->width && count <= c->named.n && !c->named.p[count - 1])
+            import_note(c->im, "column %zu has no name, and is left out", count);
         for (size_t i = 0; i < COLUMNS; i++)
             if (c->place[i] == count)
                 cells[i] = cell;
@@ -265,7 +275,8 @@ static void read_row(struct csv *c)
 
 int import_parse_csv(struct import *im, const char *text, size_t n)
 {
-    struct csv c = {.im = im, .rest = {text, n}, .line = 1, .text = st_buf_new()};
+    struct csv c = {
+        .im = im, .rest = {text, n}, .line = 1, .named = st_buf_new(), .text = st_buf_new()};
     if (!find_header(&c)) {
         if (im->unread_count > 0)
             refuse(&c, im->unread[0].from,
@@ -275,9 +286,11 @@ int import_parse_csv(struct import *im, const char *text, size_t n)
     im->line = c.line;
     (void)read_header(&c);
     while (im->code == STRATA_OK && c.rest.n > 0) {
+        size_t first = c.line;
         read_row(&c);
-        import_record_end(im);
+        import_record_end(im, first, c.line - (c.rest.p[-1] == '\n'));
     }
+    st_buf_release(&c.named);
     st_buf_release(&c.text);
     return im->code;
 }

@@ -91,12 +91,12 @@ void import_note(struct import *im, const char *format, ...)
         (struct task_unread){im->line, im->line, import_keep(im, st_str_of(text))};
 }
 
-void import_record_end(struct import *im)
+void import_record_end(struct import *im, size_t from, size_t to)
 {
     im->record_failed = im->code == STRATA_INVALID || im->code == STRATA_DENIED ||
                         (im->code == STRATA_LIMIT && im->count < IMPORT_OPS_MAX);
     if (im->record_failed && im->skip_broken) {
-        import_unread(im, im->error_line, im->error_line, "%s", im->error);
+        import_unread(im, from, to, "%s", im->error);
         im->code = STRATA_OK;
         im->error[0] = '\0';
         im->count = im->whole_count;

@@ -106,6 +106,7 @@ int import_parse_memory(struct import *im, const char *text, size_t n);
 int import_parse_beads(struct import *im, const char *text, size_t n);
 int import_parse_queue(struct import *im, const char *bytes, size_t n);
 bool import_has_csv_header(struct st_str text);
+bool import_is_of_memory(json_t *record);
 
 /* Checks one operation and appends a copy, without spaces around its names. Returns im->code. */
 int import_add(struct import *im, size_t line, const strata_op *op);
@@ -125,8 +126,8 @@ void import_unread(struct import *im, size_t from, size_t to, const char *why, .
     __attribute__((format(printf, 4, 5)));
 /* Notes how im->line was read, unless an earlier line has the same note. */
 void import_note(struct import *im, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* Ends a record. With `skip_broken`, drops its operations if it failed, and clears the error. */
-void import_record_end(struct import *im);
+/* Ends the record of these lines. If it failed, `skip_broken` drops its operations and the error. */
+void import_record_end(struct import *im, size_t from, size_t to);
 /* Ignores letter case, and spaces around the text, which may be NULL. */
 bool import_is_word(const char *text, const char *word);
 /* "12", "-12", "12.0", "12,00". Three zeros could mean thousands, and are refused. */

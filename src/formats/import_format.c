@@ -61,8 +61,7 @@ static struct st_str decode_data(struct st_str bytes, struct st_text_form *form,
 /* Stops at the first record that only one format has. */
 static void recognise_record(struct import *im, json_t *o)
 {
-    if (import_member(o, "entityType") != NULL || import_member(o, "relationType") != NULL ||
-        import_member(o, "observations") != NULL)
+    if (import_is_of_memory(o))
         im->format = IMPORT_MEMORY;
     else if (import_member(o, "attribute") != NULL || import_member(o, "counter") != NULL)
         im->format = IMPORT_JSONL;

@@ -61,8 +61,9 @@ static void take_record(struct st_str *s, size_t indent, struct st_buf *out)
         depth -= c == '}' || c == ']';
         if (c != ',' || !(st_text_starts(next, "}") || st_text_starts(next, "]")))
             st_buf_add_str(out, token);
-        if (depth == 0 || (gap > 0 && st_text_starts(next, "{") && next_indent <= indent &&
-                           memchr(s->p, '\n', gap) != NULL))
+        bool nested = next_indent > indent && (c == '[' || c == ',' || c == ':');
+        if (depth == 0 ||
+            (gap > 0 && st_text_starts(next, "{") && !nested && memchr(s->p, '\n', gap) != NULL))
             return;
         st_buf_add_str(out, st_take_front(s, gap));
     } while (s->n > 0);
@@ -89,19 +90,26 @@ static void read_record(struct record_stream *r)
                     error.position);
 }
 
+/* A stray line such as "[INFO] started" begins no array. */
+static bool take_array_start(struct st_str *s)
+{
+    return (s->n == 1 || is_blank(s->p[1]) || s->p[1] == '{' || s->p[1] == ']') &&
+           st_take_text(s, "[");
+}
+
 static void read_records(struct record_stream *r, struct st_str rest)
 {
     struct import *im = r->im;
     bool in_array = false;
-    for (size_t indent; im->code == STRATA_OK; import_record_end(im)) {
-        indent = take_blanks(&rest);
+    while (im->code == STRATA_OK) {
+        size_t indent = take_blanks(&rest);
         if (rest.n == 0)
             break;
         count_lines(r, rest.p);
         if (rest.p[0] == '{') {
             take_record(&rest, indent, &r->record);
             read_record(r);
-        } else if (st_take_text(&rest, in_array ? "]" : "[")) {
+        } else if (in_array ? st_take_text(&rest, "]") : take_array_start(&rest)) {
             in_array = !in_array;
         } else if (!st_take_text(&rest, ",") && !st_take_text(&rest, "\xef\xbb\xbf")) {
             struct st_str line = st_take_until(&rest, '\n');
@@ -110,10 +118,12 @@ static void read_records(struct record_stream *r, struct st_str rest)
             else if (!st_text_starts(line, "//"))
                 import_fail(im, STRATA_INVALID, "not a JSON object; a record begins with {");
         }
+        struct st_str taken = {r->counted, (size_t)(rest.p - r->counted)};
+        import_record_end(im, im->line, im->line + st_line_count(taken) - 1);
     }
     if (in_array)
         import_fail(im, STRATA_INVALID, "the array has no end; is the file cut short?");
-    import_record_end(im);
+    import_record_end(im, im->line, im->line);
 }
 
 /* --- an object around the records ------------------------------------------------------------- */

@@ -78,13 +78,23 @@ static void read_relation(struct import *im, json_t *o)
     add(im, (strata_op){.kind = STRATA_ADD, .entity = from, .link = true}, type, to);
 }
 
+static bool relates(json_t *o)
+{
+    return import_member(o, either_key(o, "relationType", "relation_type")) != NULL;
+}
+
+bool import_is_of_memory(json_t *record)
+{
+    return relates(record) || import_member(record, "observations") != NULL ||
+           (import_member(record, "name") != NULL &&
+            import_member(record, either_key(record, "entityType", "entity_type")) != NULL);
+}
+
 static void read_object(struct import *im, json_t *o)
 {
-    bool relates = import_member(o, either_key(o, "relationType", "relation_type")) != NULL;
-    bool describes = import_member(o, either_key(o, "entityType", "observations")) != NULL;
-    if (has_type(o, "relation") || (relates && !has_type(o, "entity")))
+    if (has_type(o, "relation") || (relates(o) && !has_type(o, "entity")))
         read_relation(im, o);
-    else if (has_type(o, "entity") || describes)
+    else if (has_type(o, "entity") || import_is_of_memory(o))
         read_entity(im, o);
     else if (import_member(o, either_key(o, "type", "_type")) != NULL)
         import_unread(im, im->line, im->line, "its type is neither entity nor relation");

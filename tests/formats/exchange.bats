@@ -127,11 +127,21 @@ refused() { # refused NAME CONTENT MESSAGE [OPTION...]
 }
 
 @test "what is left out or guessed is named" {
-    printf 'Facts\nentity,attribute,value,Owner\na,b,caf\xe9,c\n' >a.csv
+    printf 'Facts\nentity,,attribute,value,Owner\na,x,b,caf\xe9,c\n' >a.csv
     try 0 import a.csv
     has "$stderr" "read as Windows-1252"
     has "$stderr" "a.csv, line 1 was not read: it is above the header"
     has "$stderr" 'line 2: the column "Owner" is left out'
+    has "$stderr" 'line 3: column 2 has no name'
+}
+
+@test "--skip-broken names each line that it leaves out, and no other" {
+    printf '%s\n' entity,attribute,value 'a,b,"open' c,d,e 'f,g,"h"' i,j,k >a.csv
+    try 0 import a.csv --skip-broken --json
+    json '.data | .written == 1 and [.unread[] | .from, .to] == [2, 4]'
+    printf '%s\n' '[INFO] started' '{"name":"cut","ent' ' {"name":"b","entity_type":"t"}' >memory
+    try 0 import memory --skip-broken --json
+    json '.data | .written == 1 and [.unread[] | .from, .to] == [1, 1, 2, 2]'
 }
 
 @test "a broken line of a memory file costs only that line" {
@@ -200,4 +210,19 @@ saved() { # saved FORM LINE...
     saved CP1251 да b привет >theirs
     strata merge-driver base ours theirs
     saved CP1251 нет b привет | cmp - ours
+}
+
+added() { # added OURS THEIRS RESULT: what follows a common line; commas separate the lines
+    echo top >base
+    tr , '\n' <<<"top,$1" | sed 's/$/\r/' >ours
+    tr , '\n' <<<"top,$2" >theirs
+    strata merge-driver base ours theirs 7 a.md
+    same "$(tr -d '\r' <ours | paste -sd,)" "top,$3"
+}
+
+@test "what both sides added appears once, also beside other additions" {
+    added both,a both,b both,a,b
+    added both b,both b,both
+    added ,a,open ,b,open ,a,open,,b,open
+    added '~~~sh,a,~~~' '~~~sh,b,~~~' '~~~sh,a,~~~,~~~sh,b,~~~'
 }

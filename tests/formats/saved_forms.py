@@ -19,7 +19,7 @@ MEMORY = "/dev/shm" if os.access("/dev/shm", os.W_OK) else None  # flushes take 
 Record = dict[str, Any]
 
 TABLE = [["entity", "attribute", "value", "kind", "link"],
-         ["büro", "note", 'a, b; "c" – 5 €', "value", ""],
+         ["büro", "note", 'a, b; "c" – 5 €/m²a «\u00a0café\u00a0» “CAFÉ” „groß“', "value", ""],
          ["büro", "since", "03/04/2026", "value", ""],
          ["büro", "uses", "", "member", "db"],
          ["visits", "", "1200", "counter", ""]]
@@ -41,6 +41,7 @@ SPELLINGS = {
                ('"warm"', '{"content": "warm"}'), ('{"type": "e', '{"type": "header"}\n{"type": "e')],
     "beads": [("in_progress", "In Progress"), (": 1,", ': "P1",'), (": 1,", ": 1.0,"), ("blocks", "Blocks "),
               ("T10:00:00.000Z", " 12:30:00+0230"), ('{"id"', '{"_type": "memory", "key": "k"}\n{"id"'),
+              ("in_progress", "in-progress"), (":00.000Z", "Z"), ('"dep', '"Dep'), ('"title"', '"TITLE"'),
               ('"depends_on_id": "a-1", "type"', '"id": "a-1", "dependency_type"')],
 }
 
@@ -81,7 +82,7 @@ def tables() -> Iterator[str]:
     yield table([row[::-1] for row in TABLE])
     yield table(TABLE, delimiter="|").replace("|", ", ")
     yield table(TABLE).replace(",\n", "\n").replace("member", "Member").replace("1200", "1200.00")
-    yield table(TABLE + TABLE)
+    yield ("\ufeff" + table(TABLE)) * 2
 
 
 def layouts(records: list[Record]) -> Iterator[str]:
