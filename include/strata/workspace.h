@@ -69,6 +69,7 @@ typedef struct strata_line_repair {
  * With fix, restores them from the index, from Git and from the given sources. If none has the
  * original, a line counts as it reads now, and its text goes to quarantine; but never a line of the
  * ledger. Open handles may have to be opened again. STRATA_DAMAGED: damage remains.
+ * STRATA_CONFLICT: a file needs `replaced` or `from`; strata_repair() would cut all of its records.
  */
 int strata_repair_lines(const char *dir, const strata_options *options,
                         const strata_line_repair *how, strata_error *error);

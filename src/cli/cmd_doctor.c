@@ -2,6 +2,7 @@
 #include "cli/agents/client_setup.h"
 #include "cli/base/cli.h"
 #include "cli/files/git_records_setup.h"
+#include "cli/ledger/cli_ledger.h"
 
 static const struct cli_option opt_replaced = {
     "--replaced", 0, "OLD", "with --fix: a search and replace changed OLD in the logs", 0};
@@ -13,7 +14,7 @@ static const struct cli_option opt_give_up_ledger = {
 
 struct examination {
     struct cli *c;
-    unsigned bad, quarantined;
+    unsigned bad, fixed, quarantined;
 };
 
 static int visit_finding(void *arg, const strata_finding *f)
@@ -23,6 +24,7 @@ static int visit_finding(void *arg, const strata_finding *f)
     const char *severity = severities[f->severity < 2 ? f->severity : 2];
     const char *path = f->path != NULL ? f->path : "";
     x->bad += f->severity >= 2 && !f->fixed;
+    x->fixed += f->fixed;
     if (x->c->json)
         return cli_append(x->c->list, json_pack("{s:s,s:o,s:o,s:b}", "severity", severity, "what",
                                                 cli_string(f->what), "path", cli_string(path),
@@ -102,6 +104,14 @@ static int repair(struct examination *x)
     return code == STRATA_OK ? 0 : cli_fail_with(c, code, &error);
 }
 
+/* A tool that replaced every file has made this a copy, and no repair gives the role back. */
+static void tell_lost_role(struct examination *x)
+{
+    if (strata_coordinator_here(x->c->s) == STRATA_UNAVAILABLE)
+        visit_missing(x, "this copy does not decide about claims and once-only operations; if it "
+                         "did before, a person reads `strata help coordinator move`");
+}
+
 static int conclude(struct examination *x, int code)
 {
     struct cli *c = x->c;
@@ -129,6 +139,9 @@ static int cmd_doctor(struct cli *c)
     if (!fix && (cli_given(c, &opt_replaced) || cli_given(c, &opt_from_copy) ||
                  cli_given(c, &opt_give_up_ledger)))
         return cli_usage(c, "--replaced, --from and --give-up-ledger need --fix");
+    if (cli_given(c, &opt_give_up_ledger) && !cli_is_person())
+        return cli_error(c, STRATA_DENIED, "nothing was changed",
+                         "--give-up-ledger is for a person at a terminal");
     int status = fix ? repair(&x) : 0;
     if (status == 0)
         status = cli_open(c);
@@ -137,6 +150,8 @@ static int cmd_doctor(struct cli *c)
     int code = strata_doctor(c->s, fix, visit_finding, &x);
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(c, code);
+    if (x.fixed > 0 && code == STRATA_OK)
+        tell_lost_role(&x);
     git_records_check(c, visit_missing, &x);
     client_setup_check(c, strata_state_dir(c->s), visit_client, &x);
     (void)strata_quarantine_each(c->s, count_quarantined, &x);
@@ -152,7 +167,9 @@ const struct cli_command cli_doctor_commands[] = {
      "client that `init --agents` has set up whether Strata is live.\n\n"
      "If another program changed lines of the logs, --fix restores them from the index, from Git, "
      "or with the help of --replaced or --from. A checksum proves each restored line. If no "
-     "original is found, the line counts as it reads now; a later --fix can still restore it.\n\n"
+     "original is found, the line counts as it reads now; a later --fix can still restore it. "
+     "If the lines of a file cannot be read at all, --fix leaves them, and exits with 3. To give "
+     "them up, a person saves a copy of the file, empties it, and runs --fix again.\n\n"
      "A changed line of the ledger never counts. If it cannot be restored, a person gives the "
      "ledger up, and then runs `strata coordinator move --force`. After that, every once-only key "
      "is in doubt.",

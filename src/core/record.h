@@ -70,6 +70,12 @@ enum st_op_kind {
     ST_OP_VERSION,
 };
 
+/* The value of "op" for each kind, except for ST_OP_UNKNOWN. */
+extern const char *const st_op_names[];
+
+/* ST_OP_UNKNOWN for any other name. */
+enum st_op_kind st_op_kind_of(struct st_str name);
+
 enum st_value_kind {
     ST_VALUE_TEXT = 0,
     ST_VALUE_LINK, /* the value names an entity */

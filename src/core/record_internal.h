@@ -8,12 +8,6 @@
  * doubles. */
 #define ST_U53_MAX ((UINT64_C(1) << 53) - 1)
 
-/* The value of "op" for each kind, except for ST_OP_UNKNOWN. */
-extern const char *const st_op_names[];
-
-/* ST_OP_UNKNOWN for any other name. */
-enum st_op_kind st_op_kind_of(struct st_str name);
-
 /* Each takes its subject off the front of *s. False if that is malformed. */
 bool st_take_unknown_op(struct st_str *s);
 bool st_take_dot(struct st_str *s, struct st_dot *d);

@@ -2,6 +2,7 @@
  * rebuilds; it never deletes. */
 #include "ledger/ledger.h"
 #include "lib/base/handle.h"
+#include "lib/files/file_list.h"
 #include "store/system/mount_check.h"
 
 #include <inttypes.h>
@@ -174,6 +175,16 @@ static void check_ledger(struct doctor *d)
                "brings it back, `strata coordinator move --force` begins a new one");
 }
 
+static void check_file_list(struct doctor *d, const char *name)
+{
+    struct st_file_list list = {0};
+    struct st_fault why;
+    if (st_file_list_load(&list, st_path_in(d->s->log.dir, "views/%s", name).text, &why) ==
+        ST_DAMAGED)
+        report(d, 2, "", false, "%s; %s", why.message, why.hint);
+    st_file_list_release(&list);
+}
+
 static void check_mount(struct doctor *d)
 {
     struct st_fault why;
@@ -213,6 +224,8 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
     if (whole)
         check_index(&d);
     (void)strata_quarantine_each(s, report_quarantined, &d);
+    check_file_list(&d, "files");
+    check_file_list(&d, "tracked");
     check_clocks(&d);
     check_ledger(&d);
     if (d.result < 0)

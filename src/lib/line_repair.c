@@ -10,12 +10,14 @@
 #define WAYS_TO_RESTORE                                                                            \
     "`strata doctor --fix --replaced OLD --with NEW` undoes a search and replace, and `strata "    \
     "doctor --fix --from DIR` takes the lines from a backup or another copy"
+#define LAST_RESORT "If neither helps, a person reads `strata help doctor`"
 
 struct line_check {
     struct st_line_sources sources; /* first: the sources get the same argument as report() */
     const strata_line_repair *how;
     bool silent, found, repaired;
-    bool broken[2]; /* the main log, the ledger */
+    bool broken[2];                /* the main log, the ledger */
+    char unreadable[ST_PATH_SIZE]; /* a changed file of the main log that stays so; "": none */
     int result;
 };
 
@@ -35,6 +37,9 @@ static void describe(const struct line_check *k, const struct st_changed_segment
     if (s->restored > 0)
         st_buf_printf(text, "; records that %s restored: %zu", s->repaired ? "were" : "can be",
                       s->restored);
+    if (s->had_stand_ins && s->repaired)
+        st_buf_add_text(text,
+                        " (if other copies received them as changed, repair those copies too)");
     if (unrestored > 0)
         st_buf_printf(text, "; changed records without an original: %zu", unrestored);
     if (unrestored > 0 && s->repairable)
@@ -45,7 +50,7 @@ static void describe(const struct line_check *k, const struct st_changed_segment
     if ((unrestored + s->lost > 0 && !s->repaired) || !s->repairable)
         st_buf_add_text(text, ". " WAYS_TO_RESTORE);
     if (k->sources.ledger && !s->repairable)
-        st_buf_add_text(text, ". If neither helps, a person reads `strata help doctor`");
+        st_buf_add_text(text, ". " LAST_RESORT);
     st_buf_add_char(text, '\0');
 }
 
@@ -63,6 +68,8 @@ static void report(void *arg, const struct st_changed_segment *s)
     describe(k, s, &text);
     (void)st_segment_path(&ignored, path, st_line_sources_log(&k->sources, k->sources.state).text,
                           s->writer, s->first);
+    if (!k->sources.ledger && !s->repairable && s->lost > 1 && st_line_count(s->lines) > 1)
+        strcpy(k->unreadable, path);
     tell(k, (strata_finding){s->damaged ? 2 : 1, text.failed ? "" : text.p, path, s->repaired});
 }
 
@@ -72,6 +79,7 @@ static enum st_code check_log(struct line_check *k, bool ledger, struct st_fault
                                  .stand_ins = !ledger,
                                  .replacements = &k->sources.replacements,
                                  .sources = st_all_line_sources,
+                                 .remains = st_line_remains,
                                  .report = report,
                                  .arg = k};
 #ifdef ST_DEFECT_LEDGER_STAND_INS
@@ -96,9 +104,10 @@ static void settle_log(struct line_check *k, bool ledger)
 {
     struct st_log log;
     k->sources.ledger = ledger;
-    (void)st_log_open(&log, st_env_posix(), st_alloc_libc(),
-                      st_line_sources_log(&k->sources, k->sources.state).text, false,
-                      "strata doctor");
+    struct st_pathname dir = st_line_sources_log(&k->sources, k->sources.state);
+    if (k->how->fix)
+        st_identity_repair(st_env_posix(), st_alloc_libc(), dir.text, &k->sources.replacements);
+    (void)st_log_open(&log, st_env_posix(), st_alloc_libc(), dir.text, false, "strata doctor");
     st_log_close(&log);
 }
 
@@ -167,6 +176,11 @@ int strata_repair_lines(const char *dir, const strata_options *options,
     st_catalog_release(&k.sources.published);
     if (code == ST_OK && k.broken[true] && how->fix && how->give_up_ledger)
         code = give_up_ledger(&k, &fault);
+    if (code == ST_OK && how->fix && k.unreadable[0] != '\0') {
+        st_fail(&fault, ST_CONFLICT, "another program made the lines of %s unreadable",
+                k.unreadable);
+        code = st_hint(&fault, WAYS_TO_RESTORE ". " LAST_RESORT);
+    }
     if (code != ST_OK)
         return st_lib_error_of(error, &fault);
     int result = k.repaired && !k.broken[false] ? rebuild_index(dir, options, error) : STRATA_OK;

@@ -122,7 +122,8 @@ static enum st_code visit_attribute(void *arg, const struct st_attribute *a)
     return ST_OK;
 }
 
-static void search_index(struct index_search *x, const char *state)
+static void search_index(const char *state,
+                         enum st_code (*visit)(void *arg, const struct st_attribute *a), void *arg)
 {
     struct st_log log;
     struct st_index *index = NULL;
@@ -133,7 +134,7 @@ static void search_index(struct index_search *x, const char *state)
         st_index_open(&index, &log, &ignored) == ST_OK) {
         /* No read is begun, because that would need the log. */
         (void)st_attribute_each(st_index_kv(index), ST_STR(""), ST_STR(""), ST_STR(""), &scratch,
-                                visit_attribute, x);
+                                visit, arg);
     }
     st_index_close(index);
     st_log_close(&log);
@@ -148,7 +149,7 @@ static void from_index(void *arg, const struct st_changed_segment *s, struct st_
         (x.records = calloc(st_line_count(s->lines), sizeof *x.records)) == NULL)
         return;
     decode_changed(&x, s->lines);
-    search_index(&x, from->state);
+    search_index(from->state, visit_attribute, &x);
     for (size_t i = 0; i < x.by_counter.count; i++) {
         const struct st_record *r = &x.records[x.by_counter.list[i].value - 1].record;
         st_record_encode(r, out);
@@ -162,3 +163,43 @@ static void from_index(void *arg, const struct st_changed_segment *s, struct st_
 }
 
 st_line_source *const st_all_line_sources[] = {from_index, from_other_copy, from_git, NULL};
+
+/* --- what the index knows of lost records ----------------------------------------------------- */
+
+struct remains {
+    struct st_writer writer;
+    struct st_map lost; /* the counter is the scope */
+    struct st_buf *out;
+};
+
+static enum st_code add_remains(void *arg, const struct st_attribute *a)
+{
+    static const enum st_op_kind kinds[] = {
+        [ST_ITEM_VALUE] = ST_OP_SET, [ST_ITEM_ABSENT] = ST_OP_UNSET, [ST_ITEM_MEMBER] = ST_OP_ADD};
+    const struct remains *x = arg;
+    for (const struct st_item *item = a->items; item < a->items + a->count; item++) {
+        if (st_writer_compare(item->dot.writer, x->writer) != 0 ||
+            st_map_get(&x->lost, (size_t)item->dot.counter, ST_STR("")) == 0)
+            continue;
+        struct st_op op = {.kind = kinds[item->kind],
+                           .entity = a->entity,
+                           .attribute = a->attribute,
+                           .value_kind = item->value_kind,
+                           .value = item->value};
+        struct st_record r = {
+            .dot = item->dot, .time = item->time, .agent = item->agent, .ops = &op, .op_count = 1};
+        st_record_encode(&r, x->out);
+        st_record_seal(x->out, 0);
+    }
+    return ST_OK;
+}
+
+void st_line_remains(void *arg, const struct st_changed_segment *s, struct st_buf *out)
+{
+    const struct st_line_sources *from = arg;
+    struct remains x = {.writer = s->writer, .out = out};
+    for (size_t i = 0; i < s->lost; i++)
+        *st_map_at(&x.lost, (size_t)s->lost_counters[i], ST_STR("")) = 1;
+    search_index(from->state, add_remains, &x);
+    out->failed |= !st_map_release(&x.lost);
+}

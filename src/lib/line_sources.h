@@ -18,6 +18,8 @@ struct st_line_sources {
 /* Another copy, Git, and the index. Their argument points to a struct st_line_sources. A source
  * that fails has no lines. */
 extern st_line_source *const st_all_line_sources[];
+/* One line without a checksum for each value that the index has from a lost record. */
+st_line_source st_line_remains;
 
 /* The directory of the log that is wanted now, in this state. */
 struct st_pathname st_line_sources_log(const struct st_line_sources *from, const char *state);

@@ -125,10 +125,26 @@ struct restoring {
     struct st_arena texts;
 };
 
-static int note_time(void *newest_ms, const strata_event *e)
+struct later_write {
+    const strata_op *op;
+    uint64_t after_ms;
+    bool found;
+};
+
+static bool is_of_member(int kind)
 {
-    *(uint64_t *)newest_ms = e->time_ms;
-    return 0;
+    return kind == STRATA_ADD || kind == STRATA_REMOVE;
+}
+
+/* The newest event comes first. The members of a set do not replace each other. */
+static int find_later_write(void *arg, const strata_event *e)
+{
+    struct later_write *w = arg;
+    if (e->time_ms <= w->after_ms)
+        return 1;
+    w->found =
+        !is_of_member(w->op->kind) || !is_of_member(e->kind) || strcmp(e->value, w->op->value) == 0;
+    return w->found;
 }
 
 /* A repeat of these is harmless. A counter would count twice, and a task's number may be in use. */
@@ -145,7 +161,7 @@ static int fact_kind(const struct st_op *op)
 static int collect_op(struct restoring *r, const struct st_op *from, uint64_t time_ms)
 {
     strata_op op = {.kind = fact_kind(from), .link = from->value_kind == ST_VALUE_LINK};
-    uint64_t newest_ms = 0;
+    struct later_write later = {.op = &op, .after_ms = time_ms};
     if (op.kind == STRATA_OP_OTHER) {
         r->out->others += from->kind != ST_OP_SEEN && from->kind != ST_OP_VERSION;
         return STRATA_OK;
@@ -157,8 +173,8 @@ static int collect_op(struct restoring *r, const struct st_op *from, uint64_t ti
     if (op.entity == NULL || op.attribute == NULL || op.value == NULL ||
         !st_grow(&r->ops, &r->cap, (size_t)r->out->written + 1, sizeof op))
         return st_lib_no_memory(r->s);
-    int code = strata_history(r->s, op.entity, op.attribute, 1, note_time, &newest_ms);
-    if (newest_ms > time_ms)
+    int code = strata_history(r->s, op.entity, op.attribute, 0, find_later_write, &later);
+    if (later.found)
         r->out->outdated++;
     else
         r->ops[r->out->written++] = op;

@@ -79,7 +79,10 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
     char dir[ST_PATH_SIZE];
     *y = (struct st_sync){.log = log, .lock_fd = -1, .here = here};
     enum st_code code = ST_OK;
-    if (log->read_only) {
+    if (log->damaged) {
+        st_fail(&y->fault, ST_DAMAGED, "the log in %s is damaged", log->dir);
+        code = st_hint(&y->fault, "nothing was recorded; run `strata doctor`");
+    } else if (log->read_only) {
         st_fail(&y->fault, ST_READ_ONLY, "the state in %s is read-only here", log->dir);
         code = st_hint(&y->fault, "nothing was recorded; ask the operator to run `strata sync`");
     }
@@ -255,7 +258,7 @@ enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_f
 /* --- what was received ------------------------------------------------------------------------ */
 
 /* <state>/sync/taken-<remote> lists the fully received commits, one per line. It only saves
- * work. */
+ * work. Its first line names the epoch that it holds for: a repair may lose what was received. */
 static enum st_code taken_path(struct st_sync *y, const char *end, char out[ST_PATH_SIZE])
 {
     char name[64];
@@ -269,9 +272,10 @@ enum st_code st_sync_taken_read(struct st_sync *y)
     char path[ST_PATH_SIZE];
     enum st_code code = taken_path(y, "", path);
     char *text = code == ST_OK ? st_file_read(path, SIZE_MAX, NULL) : NULL;
+    bool holds = text != NULL && strtoull(text, NULL, 16) == y->log->identity.epoch;
     for (size_t i = 0; i < y->ref_count; i++) {
         struct st_remote_ref *r = &y->refs[i];
-        r->taken = r->own ? !y->remote_ahead : text != NULL && strstr(text, r->id) != NULL;
+        r->taken = r->own ? !y->remote_ahead : holds && strstr(text, r->id) != NULL;
     }
     free(text);
     return code;
@@ -286,6 +290,8 @@ enum st_code st_sync_taken(struct st_sync *y)
     if (code != ST_OK)
         return code;
     struct st_buf ids = {.alloc = y->log->alloc};
+    st_buf_add_hex64(&ids, y->log->identity.epoch);
+    st_buf_add_char(&ids, '\n');
     for (size_t i = 0; i < y->ref_count; i++)
         if (!y->refs[i].own && !y->refs[i].refused) {
             st_buf_add_text(&ids, y->refs[i].taken ? y->refs[i].id : y->refs[i].fetched);

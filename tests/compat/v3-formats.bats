@@ -35,7 +35,7 @@ leave_a_stand_in() {
     try 0 quarantine dismiss "$name" --json
     json .data.name
     try 1 quarantine dismiss "$name"
-    try 0 doctor --fix --replaced oslo --with rome --from ../backup --give-up-ledger
+    person 0 doctor --fix --replaced oslo --with rome --from ../backup --give-up-ledger
     same "$(strata fact get db host)" oslo
 }
 

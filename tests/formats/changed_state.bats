@@ -61,6 +61,9 @@ leave_a_stand_in() {
     try 1 fact set a b c
     has "$stderr" "doctor --fix"
     same "$(wc -l <"$segment")" 3
+    pay 111
+    has "$stderr" "doctor --fix"
+    has "$(strata doctor --fix)" "this copy does not decide"
 }
 
 @test "line endings, spaces, empty lines, a header and sorting need no source" {
@@ -76,7 +79,68 @@ leave_a_stand_in() {
     cp "$segment" ../original
     sed -i 's/"e"/e/' "$segment"
     no_index
+    try 3 doctor --fix
     restored --replaced '"e"' --with e
+}
+
+@test "a person can give up a file that no source restores" {
+    sed -i 's/"e"/e/' "$segment"
+    try 3 doctor --fix
+    : >"$segment"
+    try 0 doctor --fix
+    try 0 fact set a b c
+}
+
+@test "a replaced word of the format needs no source" {
+    for word in set count version name workspace; do
+        cp "$segment" ../original
+        no_index
+        grep -rIlZ $word . | xargs -0 sed -i "s/$word/other/g"
+        try 0 doctor --fix
+        cmp "$segment" ../original
+    done
+    pay 0
+}
+
+@test "all text files get CRLF, or the list of files is changed" {
+    echo text >notes.md
+    strata track notes.md
+    pay 0
+    cp "$segment" ../original
+    grep -rIlZ '' .strata | xargs -0 sed -i 's/$/\r/'
+    restored
+    same "$stderr" ""
+    pay 0
+    ran 1
+    cp "$segment" ../original
+    sed -i s/file/doc/g "$segment" .strata/views/tracked
+    try 1 doctor --fix
+    has "$output" "track the files again"
+    cmp "$segment" ../original
+}
+
+@test "a replacement within the ids of this copy hides no record" {
+    for field in epoch replica; do
+        digits=$(jq -r ".${field}[8:13]" .strata/identity)
+        for new in 90909 other; do
+            cp "$segment" ../original
+            sed -i "s/$digits/$new/g" "$segment" .strata/identity
+            run ! strata doctor --fix
+            restored --replaced "$digits" --with $new
+            same "$(strata fact get api port)" 8080
+        done
+    done
+}
+
+@test "what the index knows of deleted lines comes back from quarantine" {
+    strata fact add web uses oslo-b
+    strata fact add web uses lima
+    strata fact set web host oslo-c
+    sed -i /oslo/d "$segment"
+    try 0 doctor --fix
+    try 0 quarantine restore "$(strata quarantine list -q)"
+    same "$(strata fact get db host) $(strata fact get web host)" "oslo-a oslo-c"
+    same "$(strata fact get web uses | xargs)" "lima oslo-b"
 }
 
 @test "a backup restores deleted lines and files" {
@@ -89,13 +153,14 @@ leave_a_stand_in() {
     done
 }
 
-@test "Git restores what was published" {
+@test "Git restores what was published, and shows what was replaced in the rest" {
     git init -q --bare ../hub
     git clone -q ../hub ../clone
     cd ../clone
     strata init
     strata fact set db host oslo-a
     strata sync origin --yes
+    strata fact set web host oslo-b
     segment=$(echo .git/strata/log/*/*.jsonl)
     cp "$segment" ../original
     with_grep oslo bergen
@@ -171,6 +236,30 @@ leave_a_stand_in() {
     same "$(strata fact get db host)" bergen-a
     try 0 doctor
     has "$output" "without an original"
+    try 0 doctor --fix --replaced oslo --with bergen
+    has "$output" "repair those copies too"
+    same "$(strata fact get db host)" oslo-a
+}
+
+@test "if the record of a sync is lost, the next sync receives again" {
+    git init -q --bare ../hub
+    for copy in one two; do
+        git clone -q ../hub ../$copy
+        strata -C ../$copy init
+        strata -C ../$copy fact set $copy host lima
+        strata -C ../$copy sync origin --yes
+    done
+    cd ../one
+    printf '#!/bin/sh\nexit 1\n' | install /dev/stdin ../hub/hooks/pre-receive
+    ref=$(git for-each-ref --format='%(refname) %(objectname)' refs/strata)
+    run ! strata sync origin
+    rm ../hub/hooks/pre-receive
+    git update-ref "${ref% *}" "${ref#* }"
+    sed -i /seen/d .git/strata/log/"$(jq -r .replica .git/strata/identity)"*/*
+    try 0 doctor --fix
+    try 1 fact get two host
+    try 0 sync origin
+    try 0 fact get two host
 }
 
 @test "lines in several segments and epochs" {
@@ -267,7 +356,8 @@ leave_a_stand_in() {
     pay 111
     try 1 doctor --fix
     pay 111
-    try 1 doctor --fix --give-up-ledger
+    try 4 doctor --fix --give-up-ledger
+    person 1 doctor --fix --give-up-ledger
     strata init
     pay 116
     person 0 coordinator move --force --reason damaged

@@ -50,6 +50,16 @@ bool st_entry_unchanged(const struct st_file_entry *e, const struct st_file_stam
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
+/* A converter may have given the list CRLF. */
+static char *cut_line(char **text)
+{
+    char *line = strsep(text, "\n");
+    size_t n = strlen(line);
+    if (n > 0 && line[n - 1] == '\r')
+        line[n - 1] = '\0';
+    return line;
+}
+
 /* Cuts a line in place. Returns the number of fields. */
 static size_t split(char *line, char *fields[FIELDS_MAX])
 {
@@ -92,12 +102,12 @@ static bool take_entry(struct st_file_list *r, char *f[FIELDS_MAX], size_t n)
 static enum st_code parse(struct st_file_list *r, char *text, const char *path,
                           struct st_fault *fault)
 {
-    char *head = strsep(&text, "\n"), *f[FIELDS_MAX];
+    char *head = cut_line(&text), *f[FIELDS_MAX];
     bool good = strcmp(head, "strata-files 1") == 0;
     if (!good && strncmp(head, "strata-files ", 13) == 0)
         return st_fail(fault, ST_VERSION, "%s was made by a newer version", path);
     for (size_t count = 0; good && text != NULL; count++) {
-        size_t n = split(strsep(&text, "\n"), f);
+        size_t n = split(cut_line(&text), f);
         if (n == 2 && strcmp(f[0], "end") == 0 && strtoull(f[1], NULL, 10) == count)
             return ST_OK;
         if (n == 5 && strcmp(f[0], "state") == 0) {

@@ -46,6 +46,8 @@ int st_lib_ledger_open_for(strata *s, const char *what, const char *name)
 
 int st_lib_ledger_open_writable(strata *s)
 {
+    if (s->log.damaged)
+        return strata_check(s);
     if (s->log.read_only)
         return st_lib_fail(s, ST_READ_ONLY,
                            "the state in %s is read-only here; nothing was recorded", s->log.dir);

@@ -58,9 +58,12 @@ static enum st_code keep_changed(struct repair *m, const struct st_changed_segme
     char note[128];
     enum st_code code = read_quarantine(m, s);
     st_buf_add_str(&m->source, s->lines);
-    snprintf(note, sizeof note, "# %zu lines were missing, or could not be read\n", s->lost);
-    if (s->lost > 0)
+    if (s->lost > 0) {
+        snprintf(note, sizeof note, "# lost records: %zu; what the index knew of them follows\n",
+                 s->lost);
         st_buf_add_text(&m->source, note);
+        m->how->remains(m->how->arg, s, &m->source);
+    }
     if (code == ST_OK)
         code = st_dir_create(&m->log, st_path_in(m->log.dir, "quarantine").text);
     if (code == ST_OK)
@@ -102,6 +105,7 @@ static enum st_code draft(struct repair *m, struct st_segment_draft *d)
     st_segment_draft_read(d, st_buf_str(&m->file));
     if (code == ST_OK && !st_segment_draft_is_whole(d)) {
         code = read_quarantine(m, &d->found);
+        st_buf_add_str(&m->source, d->found.lines);
         st_segment_draft_offer(d, st_buf_str(&m->source));
     }
     for (st_line_source *const *s = m->how->sources; *s != NULL && !st_segment_draft_is_whole(d);

@@ -31,8 +31,10 @@ struct st_changed_segment {
     size_t changed;      /* records that no source has, and that can be read as they are now */
     size_t lost;         /* records that no source has, and that cannot be read */
     size_t stand_ins;    /* of an earlier repair, which stay */
-    bool damaged;        /* readers fail at it */
-    bool repairable;     /* a repair makes it readable */
+    const uint64_t *lost_counters; /* lent */
+    bool had_stand_ins;            /* among the restored records */
+    bool damaged;                  /* readers fail at it */
+    bool repairable;               /* a repair makes it readable */
     bool repaired;
 };
 
@@ -44,6 +46,7 @@ struct st_line_repair {
     bool stand_ins; /* never in the ledger: a changed key would let an effect run again */
     struct st_replacements *replacements; /* borrowed; a source may add to them */
     st_line_source *const *sources;       /* then NULL */
+    st_line_source *remains; /* what is still known of the lost records; it goes to quarantine */
     void (*report)(void *arg, const struct st_changed_segment *s);
     void *arg;
 };
@@ -52,5 +55,9 @@ struct st_line_repair {
 enum st_code st_lines_repair(const struct st_env *env, const struct st_alloc *alloc,
                              const char *dir, const struct st_line_repair *how,
                              struct st_fault *fault);
+
+/* Undoes the replacements in the identity, if it needs that. The next open reports a failure. */
+void st_identity_repair(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
+                        const struct st_replacements *replacements);
 
 #endif

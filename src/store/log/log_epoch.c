@@ -322,7 +322,7 @@ enum st_code st_epoch_check(struct st_log *log)
     const char *reason = NULL;
     enum st_code code = st_log_present(log, 0);
     if (code == ST_OK)
-        code = st_identity_load(log);
+        code = st_identity_load_checked(log);
     if (code == ST_OK)
         code = st_epoch_due(log, &reason);
     if (code != ST_OK || reason == NULL)

@@ -5,9 +5,13 @@
  *   {"format":1,"workspace":"<16 hex>","replica":"<16 hex>","epoch":"<16 hex>",
  *    "boot":"<32 hex>","inode":N,"birth":N,"fs":"<16 hex>","page_inode":N,"page_birth":N,
  *    "name":"...","reason":"..."[,"number_suffix":"..."]}
+ *
+ * Text tools reach this file too, and no command works without it. So we read the values by their
+ * order, and ignore the keys, white space, and text around the object.
  */
 #include "store/log/log_internal.h"
 
+#include "store/log/replacements.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>
@@ -16,29 +20,36 @@
 #include <stdlib.h>
 
 #define IDENTITY_SIZE_MAX 1024
+/* A replaced number changes a few of a writer's 32 digits. Two epochs differ in 12 random ones. */
+#define CHANGED_DIGITS_MAX 6
+
+#define KEY           " \"%*[^\"]\" : "
+#define NUMBER        " ," KEY "%" SCNu64
+#define TEXT(pattern) " ," KEY "\"%" pattern "\""
+#define HEX           TEXT("16[0-9a-f]")
 
 static bool identity_parse(const char *text, struct st_identity *id)
 {
-    char boot[33];
+    char hex[4][17] = {""}, boot[33];
     int end = 0;
     memset(id, 0, sizeof *id);
-    int fields = sscanf(
-        text,
-        "{\"format\":1,\"workspace\":\"%16" SCNx64 "\",\"replica\":\"%16" SCNx64
-        "\",\"epoch\":\"%16" SCNx64 "\",\"boot\":\"%32[0-9a-f]\",\"inode\":%" SCNu64
-        ",\"birth\":%" SCNu64 ",\"fs\":\"%16" SCNx64 "\",\"page_inode\":%" SCNu64
-        ",\"page_birth\":%" SCNu64 ",\"name\":\"%64[A-Za-z0-9._-]\",\"reason\":\"%31[a-z]\"%n",
-        &id->workspace, &id->replica, &id->epoch, boot, &id->inode, &id->birth_ns, &id->fs_id,
-        &id->page_inode, &id->page_birth_ns, id->name, id->reason, &end);
-    if (fields != 11 || end == 0 || strlen(boot) != 32)
+    text = strrchr(text, '{');
+    if (text == NULL)
+        return false;
+    /* clang-format off */
+    int fields = sscanf(text,
+        "{" KEY "1" HEX HEX HEX TEXT("32[0-9a-f]") NUMBER NUMBER HEX NUMBER NUMBER
+        TEXT("64[A-Za-z0-9._-]") TEXT("31[A-Za-z0-9._-]") " %n" TEXT("71[A-Za-z0-9._-]") " %n",
+        hex[0], hex[1], hex[2], boot, &id->inode, &id->birth_ns, hex[3], &id->page_inode,
+        &id->page_birth_ns, id->name, id->reason, &end, id->number_suffix, &end);
+    /* clang-format on */
+    if (fields < 11 || text[end] != '}' || strlen(boot) != 32)
         return false;
     for (size_t i = 0; i < 16; i++)
         id->boot_id[i] = (uint8_t)strtoul((char[]){boot[2 * i], boot[2 * i + 1], '\0'}, NULL, 16);
-    text += end;
-    end = 0;
-    if (sscanf(text, ",\"number_suffix\":\"%71[A-Za-z0-9._-]\"%n", id->number_suffix, &end) == 1)
-        text += end;
-    return strcmp(text, "}\n") == 0 && id->workspace != 0 && id->replica != 0 && id->epoch != 0;
+    return st_parse_hex64(hex[0], &id->workspace) && st_parse_hex64(hex[1], &id->replica) &&
+           st_parse_hex64(hex[2], &id->epoch) && st_parse_hex64(hex[3], &id->fs_id) &&
+           id->workspace != 0 && id->replica != 0 && id->epoch != 0;
 }
 
 enum st_code st_identity_read(struct st_log *log, const char *dir, struct st_identity *out)
@@ -57,9 +68,10 @@ enum st_code st_identity_read(struct st_log *log, const char *dir, struct st_ide
     struct st_identity id;
     if (!identity_parse(text, &id)) {
         st_fail(&log->fault, ST_DAMAGED, "%s is damaged", path.text);
-        return st_hint(&log->fault,
-                       "the records are not affected; put the file back from any earlier "
-                       "copy of this directory, and they go on in a new epoch");
+        return st_hint(
+            &log->fault,
+            "after a search and replace, run `strata doctor --fix --replaced OLD --with NEW`; "
+            "otherwise put the file back from the latest backup of this directory");
     }
     *out = id;
     return ST_OK;
@@ -105,6 +117,45 @@ enum st_code st_log_describe(const struct st_env *env, const char *dir,
 enum st_code st_identity_store(struct st_log *log, const struct st_identity *id)
 {
     return st_log_describe(log->env, log->dir, id, &log->fault);
+}
+
+enum st_code st_identity_undo(struct st_log *log, const struct st_replacements *replacements)
+{
+    char text[IDENTITY_SIZE_MAX + 1] = "";
+    struct st_identity id;
+    if (st_identity_load(log) != ST_DAMAGED)
+        return ST_OK;
+    (void)st_read_start(log->env, st_path_in(log->dir, "identity").text, text, IDENTITY_SIZE_MAX);
+    st_replacements_undo_all(replacements, st_str_of(text), &log->line);
+    st_buf_add_char(&log->line, '\0');
+    bool undone = !log->line.failed && identity_parse(log->line.p, &id);
+    return undone ? st_identity_store(log, &id) : ST_DAMAGED;
+}
+
+static enum st_code take_if_alike(struct st_log *log, struct st_writer w, void *arg)
+{
+    struct st_identity *id = &log->identity;
+    int changed = 0;
+    (void)arg;
+    for (int shift = 0; shift < 64; shift += 4)
+        changed += (((w.replica ^ id->replica) >> shift & 0xf) != 0) +
+                   (((w.epoch ^ id->epoch) >> shift & 0xf) != 0);
+    if (changed > CHANGED_DIGITS_MAX)
+        return ST_OK;
+    id->replica = w.replica;
+    id->epoch = w.epoch;
+    return st_identity_store(log, id);
+}
+
+enum st_code st_identity_load_checked(struct st_log *log)
+{
+    const struct st_env *env = log->env;
+    struct st_file_info info;
+    enum st_code code = st_identity_load(log);
+    if (code != ST_OK ||
+        env->look(env->ctx, st_writer_dir(log->dir, st_log_writer(log)).text, &info) != -ENOENT)
+        return code;
+    return st_writers_each(log, log->dir, take_if_alike, NULL);
 }
 
 #define VOLUME_LENGTH 17 /* 16 hex digits and a newline */

@@ -61,6 +61,12 @@ void st_segment_close(struct st_log *log);
 enum st_code st_identity_read(struct st_log *log, const char *dir, struct st_identity *out);
 /* Reads this state's into log->identity. */
 enum st_code st_identity_load(struct st_log *log);
+/* These two need the append lock. If a text tool changed digits of the writer, the first takes them
+ * from the name of its directory; a new epoch would otherwise begin without any record. */
+enum st_code st_identity_load_checked(struct st_log *log);
+/* If the identity is damaged, and reads without the replacements, stores it so. */
+struct st_replacements;
+enum st_code st_identity_undo(struct st_log *log, const struct st_replacements *replacements);
 enum st_code st_identity_store(struct st_log *log, const struct st_identity *id);
 /* Fills in the fingerprint, which distinguishes a state directory from its copies. */
 enum st_code st_fingerprint(struct st_log *log, struct st_identity *id);

@@ -1,6 +1,8 @@
 /* log_open.c - opening, creating and repairing the log of this copy. */
 #include "store/log/log_internal.h"
 
+#include "store/log/changed_lines.h"
+
 #include <stdio.h>
 
 static enum st_code log_begin(struct st_log *log, const struct st_env *env,
@@ -180,6 +182,17 @@ enum st_code st_log_open_locked(struct st_log *log, const struct st_env *env,
         code = st_identity_load(log);
     st_boot_recognize(log);
     return code;
+}
+
+void st_identity_repair(const struct st_env *env, const struct st_alloc *alloc, const char *dir,
+                        const struct st_replacements *replacements)
+{
+    struct st_log log;
+    if (log_begin(&log, env, alloc, dir, "strata doctor") == ST_OK &&
+        st_identity_load(&log) != ST_NO_WORKSPACE && log.fault.code != ST_VERSION &&
+        take_first(&log) == ST_OK && st_identity_undo(&log, replacements) == ST_OK)
+        (void)st_identity_load_checked(&log);
+    st_log_close(&log);
 }
 
 enum st_code st_log_repair(const struct st_env *env, const struct st_alloc *alloc, const char *dir,

@@ -7,6 +7,8 @@
  * this many places, and this many bytes for all tries of one line. */
 #define PLACES_MAX     10
 #define TRIED_SIZE_MAX ((size_t)256 * 1024)
+/* Each line of the ledger has unknown operations. This bounds the time that they cost. */
+#define WRONG_GUESSES_MAX 1000
 
 bool st_line_is_sealed(struct st_str line)
 {
@@ -125,4 +127,47 @@ bool st_replacements_undo(const struct st_replacements *r, struct st_str line, s
         if (undo_some(&r->list[i], 1, line, out))
             return true;
     return r->count > 1 && undo_some(r->list, r->count, line, out);
+}
+
+void st_replacements_undo_all(const struct st_replacements *r, struct st_str text,
+                              struct st_buf *out)
+{
+    undo_places(r->list, r->count, text, 0, out);
+}
+
+/* --- guessing --------------------------------------------------------------------------------- */
+
+/* Keeps the replacement only if it restores the line. */
+static bool try_word(struct st_replacements *r, const char *was, struct st_str is,
+                     struct st_str line, struct st_buf *scratch)
+{
+    size_t count = r->count;
+    if (st_replacements_add(r, st_str_of(was), is) && st_replacements_undo(r, line, scratch))
+        return true;
+    r->count = count;
+    r->wrong_guesses++;
+    return false;
+}
+
+void st_replacements_guess(struct st_replacements *r, struct st_str line, struct st_buf *scratch)
+{
+    if (r->wrong_guesses >= WRONG_GUESSES_MAX)
+        return;
+    for (struct st_str rest = line; rest.n > 0; st_take_until(&rest, '{')) {
+        if (!st_take_text(&rest, "\"op\":\""))
+            continue;
+        struct st_str word = st_take_until(&rest, '"');
+        enum st_op_kind kind = st_op_kind_of(word);
+        if (kind == ST_OP_EDIT && st_take_text(&rest, ",\"e\":\"") &&
+            !st_take_text(&rest, "file:")) {
+            (void)try_word(r, "file", st_take_until(&rest, ':'), line, scratch);
+            return;
+        }
+        if (kind != ST_OP_UNKNOWN)
+            continue;
+        kind = ST_OP_SET;
+        while (kind <= ST_OP_VERSION && !try_word(r, st_op_names[kind], word, line, scratch))
+            kind++;
+        return;
+    }
 }

@@ -53,6 +53,7 @@ static struct st_str keep(struct st_segment_draft *d, struct st_str text)
 static struct st_str undone(struct st_segment_draft *d, struct st_str text)
 {
     if (!st_replacements_undo(d->replacements, bare(text), &d->line)) {
+        st_replacements_guess(d->replacements, bare(text), &d->line);
         d->line.n = 0;
         st_buf_add_str(&d->line, bare(text));
         st_buf_add_char(&d->line, '\n');
@@ -100,7 +101,7 @@ static void note_odd(struct st_segment_draft *d, struct st_str text, uint64_t nu
 void st_segment_draft_read(struct st_segment_draft *d, struct st_str file)
 {
     uint64_t next = d->found.first, span = d->last - d->found.first + 1;
-    d->odd = d->line = (struct st_buf){.alloc = st_alloc_libc()};
+    d->odd = d->lost = d->line = (struct st_buf){.alloc = st_alloc_libc()};
     st_record_scratch_init(&d->scratch, st_alloc_libc());
     d->count = span < SLOTS_MAX ? (size_t)span : SLOTS_MAX;
     d->slots = calloc(d->count, sizeof *d->slots);
@@ -152,10 +153,31 @@ static uint64_t checksum_of(const struct st_segment_draft *d, size_t i)
     return checksum != CHECKSUM_LOST ? checksum : 0;
 }
 
+/* The line that a stand-in was made of. So a copy that only received it can restore it too. */
+static struct st_str changed_text(struct st_segment_draft *d, struct draft_line stand_in)
+{
+    st_take_until(&stand_in.text, ',');
+    d->line.n = 0;
+    st_buf_add_char(&d->line, '{');
+    st_buf_add(&d->line, stand_in.text.p, stand_in.text.n - ST_SEAL_SIZE);
+    st_record_seal(&d->line, stand_in.checksum);
+    return keep(d, st_buf_str(&d->line));
+}
+
+/* What the difference teaches restores the lines that the source lacks. */
+static void take_offer(struct st_segment_draft *d, struct st_draft_slot *slot)
+{
+    if (slot->best.quality == CHANGED)
+        st_replacements_learn(d->replacements, slot->offer.text, slot->best.text);
+    slot->best = slot->offer;
+}
+
 void st_segment_draft_offer(struct st_segment_draft *d, struct st_str text)
 {
     while (d->code == ST_OK && text.n > 0) {
         struct draft_line line = judge(d, take_line(&text));
+        if (line.quality == STAND_IN)
+            line = judge(d, changed_text(d, line));
         uint64_t i = line.counter - d->found.first;
         if (line.quality == ORIGINAL && i < d->count && d->slots[i].best.quality != ORIGINAL) {
             line.text = keep(d, line.text);
@@ -170,7 +192,7 @@ void st_segment_draft_offer(struct st_segment_draft *d, struct st_str text)
 #else
         if (slot->offer.quality == ORIGINAL && slot->offer.checksum == checksum_of(d, i))
 #endif
-            slot->best = slot->offer;
+            take_offer(d, slot);
     }
     /* Where the end is missing, and nothing names it, only the record before can tell. */
     size_t end = d->count;
@@ -179,11 +201,19 @@ void st_segment_draft_offer(struct st_segment_draft *d, struct st_str text)
     for (; end < d->count && d->slots[end].offer.quality == ORIGINAL; end++) {
         if (d->slots[end].offer.previous != (end > 0 ? checksum_of(d, end - 1) : d->before))
             break;
-        d->slots[end].best = d->slots[end].offer;
+        take_offer(d, &d->slots[end]);
     }
 }
 
 /* --- the result ------------------------------------------------------------------------------- */
+
+static void note_lost(struct st_segment_draft *d, size_t i)
+{
+    uint64_t counter = d->found.first + i;
+    st_buf_add(&d->lost, &counter, sizeof counter);
+    d->found.lost_counters = (const void *)d->lost.p;
+    d->found.lost++;
+}
 
 /* `before` is the head of the record before it, and becomes the stand-in's own. */
 static void add_stand_in(struct st_segment_draft *d, size_t i, struct st_record *before,
@@ -200,7 +230,7 @@ static void add_stand_in(struct st_segment_draft *d, size_t i, struct st_record 
     } else {
         r = (struct st_record){
             .ops = &lost, .op_count = 1, .time = before->time, .number = before->number};
-        found->lost++;
+        note_lost(d, i);
         /* Without its first record, a segment would hide all that came before it. */
         if (i == 0 && (found->first > 1 || st_epoch_ordinal(found->writer.epoch) > 1))
             found->repairable = false;
@@ -223,6 +253,7 @@ static void add_original(struct st_segment_draft *d, size_t i, struct st_record 
         d->found.repairable = false;
     }
     d->found.restored += slot->in_file != ORIGINAL;
+    d->found.had_stand_ins |= slot->in_file == STAND_IN;
     (void)st_record_decode_head(slot->best.text, before);
     st_buf_add_str(out, slot->best.text);
 }
@@ -251,13 +282,14 @@ void st_segment_draft_write(struct st_segment_draft *d, struct st_buf *out)
         d->moves |= slot->in_file == STAND_IN || slot->best.quality != ORIGINAL;
     }
     if (d->ends_early && !d->end_unknown) {
-        d->found.lost += d->count - i;
+        for (size_t k = i; k < d->count; k++)
+            note_lost(d, k);
         d->found.repairable &= d->may_end_early && filled > 0;
         d->moves = true;
     }
     d->last = d->found.first + i - 1;
     d->after = before.checksum;
-    if (out->failed || d->odd.failed)
+    if (out->failed || d->odd.failed || d->lost.failed)
         d->code = ST_NO_MEMORY;
 }
 
@@ -265,6 +297,7 @@ void st_segment_draft_release(struct st_segment_draft *d)
 {
     free(d->slots);
     st_buf_release(&d->odd);
+    st_buf_release(&d->lost);
     st_buf_release(&d->line);
     st_arena_reset(&d->texts);
     st_record_scratch_release(&d->scratch);

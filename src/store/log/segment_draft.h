@@ -7,17 +7,18 @@
 
 struct st_segment_draft {
     /* The caller sets these, and `writer` and `first` of `found`. A checksum of 0 is unknown. */
-    const struct st_replacements *replacements;
-    uint64_t last;          /* the last counter that it should have */
-    uint64_t before, after; /* the checksums of the records first - 1 and last */
-    bool may_end_early;     /* missing records at its end get no stand-in */
-    bool end_unknown;       /* and they are no damage either */
+    struct st_replacements *replacements; /* the draft adds what it learns */
+    uint64_t last;                        /* the last counter that it should have */
+    uint64_t before, after;               /* the checksums of the records first - 1 and last */
+    bool may_end_early;                   /* missing records at its end get no stand-in */
+    bool end_unknown;                     /* and they are no damage either */
 
     struct st_changed_segment found;
     bool moves;         /* records will have other offsets than readers know */
     bool ends_early;    /* records are missing at its end */
     bool unread_at_end; /* its last line is no record */
     struct st_buf odd;  /* the lines of `found` */
+    struct st_buf lost; /* and its lost counters */
     struct st_str rest; /* of the file, after record `last` */
     struct st_draft_slot *slots;
     size_t count;
