@@ -284,9 +284,12 @@ static struct lines own_lines(struct lines a, struct lines b)
 
 static bool begins_or_ends(struct lines all, struct lines part)
 {
-    return part.count <= all.count &&
-           (st_str_equal(text_of(range(all, 0, part.count)), text_of(part)) ||
-            st_str_equal(text_of(range(all, all.count - part.count, all.count)), text_of(part)));
+    bool begins = part.count <= all.count, ends = begins;
+    for (size_t i = 0; i < part.count; i++) {
+        begins = begins && same(&all.list[i], &part.list[i]);
+        ends = ends && same(&all.list[all.count - part.count + i], &part.list[i]);
+    }
+    return begins || ends;
 }
 
 static void emit_additions(struct st_buf *out, struct lines a, struct lines b)
