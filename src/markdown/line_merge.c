@@ -246,6 +246,14 @@ static struct st_str text_of(struct lines s)
     return (struct st_str){first.p, (size_t)(last.p + last.n - first.p)};
 }
 
+static bool same_lines(struct lines a, struct lines b)
+{
+    bool equal = a.count == b.count;
+    for (size_t i = 0; equal && i < a.count; i++)
+        equal = same(&a.list[i], &b.list[i]);
+    return equal;
+}
+
 static void emit(struct st_buf *out, struct lines s)
 {
     /* The previous line may lack its \n. */
@@ -284,12 +292,9 @@ static struct lines own_lines(struct lines a, struct lines b)
 
 static bool begins_or_ends(struct lines all, struct lines part)
 {
-    bool begins = part.count <= all.count, ends = begins;
-    for (size_t i = 0; i < part.count; i++) {
-        begins = begins && same(&all.list[i], &part.list[i]);
-        ends = ends && same(&all.list[all.count - part.count + i], &part.list[i]);
-    }
-    return begins || ends;
+    return part.count <= all.count &&
+           (same_lines(range(all, 0, part.count), part) ||
+            same_lines(range(all, all.count - part.count, all.count), part));
 }
 
 static void emit_additions(struct st_buf *out, struct lines a, struct lines b)
@@ -312,9 +317,9 @@ struct merging {
 static void merge_range(struct lines base, struct lines a, struct lines b, size_t a_from,
                         const struct merging *m)
 {
-    if (st_str_equal(text_of(base), text_of(a)) || st_str_equal(text_of(a), text_of(b))) {
+    if (same_lines(base, a) || same_lines(a, b)) {
         emit(m->out, b);
-    } else if (st_str_equal(text_of(base), text_of(b))) {
+    } else if (same_lines(base, b)) {
         emit(m->out, a);
     } else if (base.count == 0 && m->prefer == ST_KEEP_BOTH) {
         emit_additions(m->out, a, b);
