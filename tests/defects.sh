@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # defects.sh - what the scripts defects_*.sh share. Each compiles the deliberate defects of its part
 # (ST_DEFECT_*, never defined in a normal build) one at a time into the sources that know them; a test
-# must then say no. First the tests must pass without. One line per defect, with who caught it; a
-# defect that nobody notices fails the script.
+# must then fail. First the tests must pass without a defect. The script prints each defect with the
+# test that caught it. If no test catches one, the script fails.
 #
 #   tests/defects_NAME.sh [DEFECT...]    all of the part, or these
 #   tests/defects_NAME.sh --list         the names of all
@@ -10,8 +10,8 @@
 # Environment: CC (cc); BUILD: a build directory, whose archives everything else is taken from. Without
 # it, that is compiled once.
 #
-# A script sources this file, says `defects_of FILE...` and how `caught_by DEFECT` finds out who notices
-# it, and ends with `try_all`.
+# A script sources this file, calls `defects_of FILE...`, defines `caught_by DEFECT` to name the test
+# that fails, and ends with `try_all`.
 set -eu
 cd "$(dirname "$0")/.."
 cc=${CC:-cc}

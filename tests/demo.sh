@@ -1,6 +1,6 @@
 #!/bin/sh
 # demo.sh - `make demo` where nothing but a clone is there: no real data beside it, and a remote that
-# nobody answers for.
+# does not answer.
 #
 #   BUILD=build tests/demo.sh
 set -eu

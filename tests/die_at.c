@@ -1,6 +1,6 @@
 /*
  * die_at.c - linked into the program instead of its real environment: the process kills itself
- * (SIGKILL) when it comes to a labelled point for the n-th time, or has somebody else do something then.
+ * (SIGKILL) when it comes to a labelled point for the n-th time, or runs a command there.
  *
  *   STRATA_DIE_AT=<label>[:<n>]   n: 1 if not given
  *   STRATA_THERE=<command>        instead of dying: runs the command with sh and goes on

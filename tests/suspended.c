@@ -3,7 +3,7 @@
  * seconds as the file STRATA_SUSPENDED says, which may change while the program runs. CLOCK_BOOTTIME
  * counts them and CLOCK_MONOTONIC does not, as in time_namespaces(7) and clock_gettime(2). In the same way the
  * file STRATA_CLOCK_AHEAD says how far CLOCK_REALTIME is wrong. STRATA_PASSED: so many seconds have passed on
- * all of them, for a process that nobody waits for so long.
+ * all of them, so that a test need not wait.
  */
 #include <stdio.h>
 #include <stdlib.h>

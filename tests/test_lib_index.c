@@ -1,5 +1,5 @@
-/* test_lib_index.c - the index is only a cache: whatever happens to its file, and whoever holds its
- * lock, answers are right, nothing is lost, and it is mended without being asked. */
+/* test_lib_index.c - the index is only a cache. If its file is damaged or locked, answers stay
+ * right and nothing is lost. Strata repairs the file by itself. */
 #include "lib_world.h"
 #include "store/index/index.h"
 
@@ -232,7 +232,7 @@ static void test_back_to_the_file(void **state)
     assert_string_equal(digest, again);
 }
 
-/* Somebody who holds the index lock is not waited for, and what is in memory is not lost for that. */
+/* If another process holds the index lock, a handle does not wait, and keeps its rows in memory. */
 static void test_the_file_is_not_waited_for(void **state)
 {
     (void)state;
@@ -436,7 +436,7 @@ static void test_index_lock_held(void **state)
     assert_string_equal(digest, rebuilt);
 }
 
-/* Nobody has an index yet, and nobody can make one. */
+/* There is no index yet, and no process can make one. */
 static void test_index_lock_held_without_index(void **state)
 {
     (void)state;
@@ -630,7 +630,7 @@ static void hold_a_read(void *arg)
     ok(s, st_lib_begin(s));
 }
 
-/* Behind a reader that is stopped the WAL grows: who commits often gives that up when the reader is gone. */
+/* The WAL grows while a reader is stopped. When the reader is gone, a busy writer shrinks it. */
 static void test_the_wal_gets_small_again(void **state)
 {
     (void)state;
@@ -659,8 +659,8 @@ static void test_the_wal_gets_small_again(void **state)
     strata_close(s);
 }
 
-/* Who comes for the index lock after another who has applied all of it commits nothing that the others would
- * have to read again. */
+/* If another process has applied all records, the next holder of the index lock commits nothing.
+ * So readers need not read the index again. */
 static void test_what_applies_nothing_is_not_told(void **state)
 {
     (void)state;

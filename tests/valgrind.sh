@@ -1,6 +1,5 @@
 #!/bin/sh
-# valgrind.sh - a representative run of the program under valgrind: no error, and no memory that nobody
-# points at any more when it ends.
+# valgrind.sh - a representative run of the program under valgrind: no error, and no leaked memory.
 #
 #   STRATA=build/strata tests/valgrind.sh
 #

@@ -1,7 +1,7 @@
 /*
  * hash_chain.c - positions and the head. The head after an entry is the XXH3-128 of the head before
  * it and of all that the entry says: agent, incarnation, commands. It shows accidents and forks; it
- * does not withstand an attacker who crafts entries to collide.
+ * does not withstand crafted collisions.
  *
  *   'N'            position head(16)
  *   'N' position   place head(16) seals(1): where the entry of this position lies, the head before
