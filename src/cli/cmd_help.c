@@ -11,7 +11,7 @@ static const struct cli_option opt_all_help = {"--all", 0, NULL,
                                                "all commands, common options and exit statuses", 0};
 
 #define COLUMNS     78
-#define COMMAND_PAD 16
+#define COMMAND_PAD 18
 #define EXAMPLE_PAD 46
 
 /* Prints text (paragraphs separated by an empty line) in lines of at most 78 columns. */
@@ -73,13 +73,36 @@ static void put_examples(const struct cli_example *examples, size_t max)
     }
 }
 
-/* The commands whose names begin with the prefix. */
+/* If the command is the first of its subject in cli_command_tables, prints that subject. */
+static void put_subject(const struct cli_command *command)
+{
+    static const struct {
+        const char *first, *title;
+    } subjects[] = {
+        {"init", "Start"},
+        {"add", "Tasks"},
+        {"send", "Messages and agents"},
+        {"fact set", "Facts"},
+        {"track", "Files"},
+        {"once", "Once and locks"},
+        {"pending", "Operator"},
+        {"merge-state", "Exchange and repair"},
+    };
+    for (size_t i = 0; i < sizeof subjects / sizeof subjects[0]; i++)
+        if (strcmp(command->name, subjects[i].first) == 0)
+            (void)printf("\n%s:\n", subjects[i].title);
+}
+
+/* The commands whose names begin with the prefix. With "", all commands by subject. */
 static void put_commands(const char *prefix)
 {
-    for (struct cli_command_cursor at = {0}; cli_command_next(&at);)
+    for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
+        if (prefix[0] == '\0')
+            put_subject(at.command);
         if (strncmp(at.command->name, prefix, strlen(prefix)) == 0 &&
             !cli_has(at.command, CLI_HIDDEN))
             (void)printf("  %-*s %s\n", COMMAND_PAD, at.command->name, at.command->summary);
+    }
 }
 
 static void put_usage(const struct cli_command *command)
@@ -94,7 +117,6 @@ static void help_all(void)
     put_examples(cli_introduction, SIZE_MAX);
     (void)fputs("\nusage: strata COMMAND [options] [arguments]\n\n", stdout);
     put_wrapped(cli_description, 0);
-    (void)fputs("\nCommands:\n", stdout);
     put_commands("");
     put_options("\nOptions of all commands:\n", cli_global_options);
     (void)fputs("\nEnvironment:\n", stdout);

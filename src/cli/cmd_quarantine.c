@@ -94,14 +94,14 @@ const struct cli_command cli_quarantine_commands[] = {
      {{"strata quarantine show 00014df30e9a9dc4-1.changed", "its lines, as they were found"}},
      cmd_quarantine_show, CLI_OPENS | CLI_READS},
     {"quarantine restore", "NAME", 1, 1, {&opt_dry_run},
-     "write the facts in it again, as they read there",
+     "write the facts of a text in quarantine again",
      "The facts become new writes of yours, which reach all copies. If an attribute has a later "
      "write, Strata skips it. Strata never repeats counters, tasks, edits of files, or entries of "
      "the ledger. If NAME has only facts, Strata then dismisses it.",
      {{"strata quarantine restore 00014df30e9a9dc4-1.changed", "keep the changed values"}},
      cmd_quarantine_restore, CLI_OPENS},
     {"quarantine dismiss", "NAME", 1, 1, {NULL},
-     "stop mentioning it, and keep its bytes", NULL,
+     "keep a text in quarantine, but stop mentioning it", NULL,
      {{"strata quarantine dismiss 00014df30e9a9dc4-1.changed", "it needs no more attention"}},
      cmd_quarantine_dismiss, CLI_OPENS},
     {0},

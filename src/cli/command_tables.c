@@ -2,93 +2,93 @@
 #include "cli/commands.h"
 
 extern const struct cli_command cli_init_commands[];
-extern const struct cli_command cli_status_commands[];
-extern const struct cli_command cli_doctor_commands[];
-extern const struct cli_command cli_agent_commands[];
-extern const struct cli_command cli_fact_write_commands[];
-extern const struct cli_command cli_fact_read_commands[];
-extern const struct cli_command cli_log_commands[];
-extern const struct cli_command cli_count_commands[];
-extern const struct cli_command cli_pending_commands[];
+extern const struct cli_command cli_prime_commands[];
+extern const struct cli_command cli_hook_commands[];
+extern const struct cli_command cli_mcp_commands[];
+extern const struct cli_command cli_completion_commands[];
+extern const struct cli_command cli_help_commands[];
 extern const struct cli_command cli_task_commands[];
 extern const struct cli_command cli_task_list_commands[];
+extern const struct cli_command cli_board_commands[];
 extern const struct cli_command cli_claim_commands[];
+extern const struct cli_command cli_plan_commands[];
 extern const struct cli_command cli_work_commands[];
+extern const struct cli_command cli_output_commands[];
 extern const struct cli_command cli_message_commands[];
+extern const struct cli_command cli_agent_commands[];
+extern const struct cli_command cli_await_commands[];
+extern const struct cli_command cli_fact_write_commands[];
+extern const struct cli_command cli_fact_read_commands[];
+extern const struct cli_command cli_count_commands[];
+extern const struct cli_command cli_track_commands[];
+extern const struct cli_command cli_blame_commands[];
+extern const struct cli_command cli_view_commands[];
+extern const struct cli_command cli_watch_commands[];
+extern const struct cli_command cli_merge_driver_commands[];
 extern const struct cli_command cli_once_commands[];
 extern const struct cli_command cli_op_commands[];
 extern const struct cli_command cli_op_steps_commands[];
 extern const struct cli_command cli_lock_commands[];
 extern const struct cli_command cli_reserve_commands[];
 extern const struct cli_command cli_coordinator_commands[];
+extern const struct cli_command cli_pending_commands[];
+extern const struct cli_command cli_top_commands[];
+extern const struct cli_command cli_serve_commands[];
+extern const struct cli_command cli_page_request_commands[];
+extern const struct cli_command cli_notify_commands[];
+extern const struct cli_command cli_log_commands[];
 extern const struct cli_command cli_log_ops_commands[];
+extern const struct cli_command cli_status_commands[];
+extern const struct cli_command cli_sync_commands[];
 extern const struct cli_command cli_import_commands[];
 extern const struct cli_command cli_export_commands[];
-extern const struct cli_command cli_prime_commands[];
-extern const struct cli_command cli_hook_commands[];
-extern const struct cli_command cli_mcp_commands[];
-extern const struct cli_command cli_merge_driver_commands[];
-extern const struct cli_command cli_view_commands[];
-extern const struct cli_command cli_track_commands[];
-extern const struct cli_command cli_watch_commands[];
-extern const struct cli_command cli_sync_commands[];
-extern const struct cli_command cli_completion_commands[];
-extern const struct cli_command cli_help_commands[];
-extern const struct cli_command cli_output_commands[];
-extern const struct cli_command cli_plan_commands[];
-extern const struct cli_command cli_await_commands[];
-extern const struct cli_command cli_page_request_commands[];
-extern const struct cli_command cli_serve_commands[];
-extern const struct cli_command cli_blame_commands[];
-extern const struct cli_command cli_board_commands[];
-extern const struct cli_command cli_top_commands[];
-extern const struct cli_command cli_notify_commands[];
+extern const struct cli_command cli_doctor_commands[];
 extern const struct cli_command cli_quarantine_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
     cli_init_commands,
-    cli_status_commands,
-    cli_doctor_commands,
-    cli_agent_commands,
-    cli_fact_write_commands,
-    cli_fact_read_commands,
-    cli_log_commands,
-    cli_count_commands,
-    cli_pending_commands,
+    cli_prime_commands,
+    cli_hook_commands,
+    cli_mcp_commands,
+    cli_completion_commands,
+    cli_help_commands,
     cli_task_commands,
     cli_task_list_commands,
+    cli_board_commands,
     cli_claim_commands,
+    cli_plan_commands,
     cli_work_commands,
+    cli_output_commands,
     cli_message_commands,
+    cli_agent_commands,
+    cli_await_commands,
+    cli_fact_write_commands,
+    cli_fact_read_commands,
+    cli_count_commands,
+    cli_track_commands,
+    cli_blame_commands,
+    cli_view_commands,
+    cli_watch_commands,
+    cli_merge_driver_commands,
     cli_once_commands,
     cli_op_commands,
     cli_op_steps_commands,
     cli_lock_commands,
     cli_reserve_commands,
     cli_coordinator_commands,
+    cli_pending_commands,
+    cli_top_commands,
+    cli_serve_commands,
+    cli_page_request_commands,
+    cli_notify_commands,
+    cli_log_commands,
     cli_log_ops_commands,
+    cli_status_commands,
+    cli_sync_commands,
     cli_import_commands,
     cli_export_commands,
-    cli_prime_commands,
-    cli_hook_commands,
-    cli_mcp_commands,
-    cli_merge_driver_commands,
-    cli_view_commands,
-    cli_track_commands,
-    cli_watch_commands,
-    cli_sync_commands,
-    cli_completion_commands,
-    cli_help_commands,
-    cli_output_commands,
-    cli_plan_commands,
-    cli_await_commands,
-    cli_page_request_commands,
-    cli_serve_commands,
-    cli_blame_commands,
-    cli_board_commands,
-    cli_top_commands,
-    cli_notify_commands,
+    cli_doctor_commands,
     cli_quarantine_commands,
     NULL,
 };

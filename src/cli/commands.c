@@ -22,7 +22,7 @@ const struct cli_example cli_environment[] = {
     {"STRATA_INCARNATION", "the number that `strata agent register` printed"},
     {"STRATA_DIR", "use the workspace of this directory, like --dir"},
     {"STRATA_STATE_DIR", "the state directory, like --state-dir"},
-    {"NO_COLOR", "`strata top` uses no colors; other commands never do"},
+    {"NO_COLOR", "`strata top` uses no colours; other commands never do"},
     {NULL, NULL},
 };
 

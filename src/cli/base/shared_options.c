@@ -36,9 +36,8 @@ const struct cli_option opt_link = {"--link", 'l', NULL, "VALUE is the name of a
 const struct cli_option opt_as_of = {"--as-of", 0, "T", "read the state as it was at time T", 0};
 const struct cli_option opt_limit = {"--limit", 'n', "N",
                                      "print at most N entries (0: all); default: 50", 0};
-const struct cli_option opt_after = {
-    "--after", 0, "E/A", "continue after this entity and attribute; for `op list`, after this key",
-    0};
+const struct cli_option opt_after = {"--after", 0, "E/A",
+                                     "continue after this entity and attribute", 0};
 const struct cli_option opt_fix = {"--fix", 0, NULL,
                                    "repair what can be repaired without loss; deletes nothing", 0};
 const struct cli_option opt_key = {"--key", 'k', "KEY",
@@ -84,10 +83,10 @@ const struct cli_option opt_task_token = {
 const struct cli_option opt_checkpoint_data = {
     "--data", 0, "TEXT", "the progress so far, for the agent that continues; accepts `-` and @FILE",
     0};
-const struct cli_option opt_term = {
-    "--term", 0, "DURATION",
-    "how long it lasts without a sign of work; default: 10m or as the rules say, for `work` 30s",
-    0};
+const struct cli_option opt_term = {"--term", 0, "DURATION",
+                                    "how long a claim lasts without a sign of life; default: 10m "
+                                    "or as the rules say, for `work` 30s",
+                                    0};
 const struct cli_option opt_ack = {
     "--ack", 0, NULL, "mark the messages as read, so that they are not shown again", 0};
 const struct cli_option opt_git_records = {

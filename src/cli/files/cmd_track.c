@@ -90,7 +90,8 @@ const struct cli_command cli_track_commands[] = {
      "and merges it by lines with other edits from this copy and from others. If two edits change "
      "the same lines, Strata keeps both versions; see `strata pending`.\n\n"
      "A pattern in quotes tracks the matching files of one directory, including future ones. A "
-     "file can hold up to 240 KiB of UTF-8. If a file is missing, Strata writes it again.\n\n"
+     "file can hold 64 MB of UTF-8, and a line 240 KiB. If a file is missing, `track FILE` "
+     "writes it again.\n\n"
      "If Git restores an older text (checkout, stash, reset), Strata leaves the file alone until "
      "it is edited. `track FILE` brings it up to date. `track --take FILE` makes the older text "
      "current on all copies.",

@@ -45,8 +45,7 @@ const struct cli_command cli_watch_commands[] = {
     {"watch", "", 0, 0, {NULL}, "record edits at once, and keep the views up to date",
      "Runs until you stop it. It prints a line whenever it records an edit or writes a file; with "
      "--json, one JSON object per line. If a program truncates a tracked file and closes it, that "
-     "counts as an edit too. To get the earlier text, run `strata fact get file:FILE text --as-of "
-     "TIME`.",
+     "counts as an edit too. To get the earlier text back, run `strata revert FILE --to TIME`.",
      {{"strata watch", "in a terminal of its own"}}, cmd_watch, CLI_ENDLESS},
     {0},
 };

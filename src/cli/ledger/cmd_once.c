@@ -348,7 +348,7 @@ const struct cli_command cli_once_commands[] = {
      "status, byte for byte. Strata keeps up to 64,512 bytes each of standard output and standard "
      "error. The command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
      "`strata op show` has the command and its last output. The command goes into the ledger, and "
-     "from there to other copies; --private leaves it out.\n\n"
+     "with `sync --ledger` to other copies; --private leaves it out.\n\n"
      "If a run exits with a status of --nothing-happened-on, --retry starts a new run under the "
      "same key. The pauses double, up to about a minute. The earlier run may be that of an "
      "earlier call: then --retry 0 runs it one more time. What a person rejected stays rejected, "

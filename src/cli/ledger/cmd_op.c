@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+static const struct cli_option opt_after_key = {"--after", 0, "KEY", "continue after this key", 0};
 static const struct cli_option opt_state = {
     "--state", 0, "proposed|granted|executing|committed|failed|expired|in_doubt",
     "only operations in this state", 0};
@@ -64,7 +65,7 @@ static int visit_operation(void *arg, const strata_operation *o)
 
 static int visit_of_task(void *arg, const strata_operation *o)
 {
-    const char *state = cli_value(arg, &opt_state), *after = cli_value(arg, &opt_after);
+    const char *state = cli_value(arg, &opt_state), *after = cli_value(arg, &opt_after_key);
     bool wanted = (state == NULL || strcmp(state, strata_op_state_name(o->state)) == 0) &&
                   (after == NULL || strcmp(o->key, after) > 0);
     return wanted ? visit_operation(arg, o) : 0;
@@ -93,9 +94,10 @@ static int cmd_op_list(struct cli *c)
         status = cli_known_here(c, false);
     if (status != 0)
         return status;
-    int code = cli_given(c, &opt_of_task)
-                   ? list_of_task(c)
-                   : strata_op_each(c->s, state, cli_value(c, &opt_after), 0, visit_operation, c);
+    int code =
+        cli_given(c, &opt_of_task)
+            ? list_of_task(c)
+            : strata_op_each(c->s, state, cli_value(c, &opt_after_key), 0, visit_operation, c);
     for (size_t i = 0; code == STRATA_OK && i < json_array_size(c->list); i++)
         code = out_add_description(c->s, json_array_get(c->list, i));
     return cli_listed(c, code, NULL, "no operations");
@@ -262,7 +264,7 @@ static int cmd_op_decide(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_op_commands[] = {
-    {"op list", "", 0, 0, {&opt_limit, &opt_after, &opt_state, &opt_of_task},
+    {"op list", "", 0, 0, {&opt_limit, &opt_after_key, &opt_state, &opt_of_task},
      "list the once-only operations", NULL,
      {{"strata op list --state in_doubt", "what waits for a person"}},
      cmd_op_list, CLI_READS},

@@ -11,6 +11,8 @@
 const struct cli_option opt_private = {
     "--private", 0, NULL, "record only a hash of the action, for example if it contains a secret",
     0};
+static const struct cli_option opt_op_term = {
+    "--term", 0, "DURATION", "the time within which you report or renew; default: 1h", 0};
 static const struct cli_option opt_params = {
     "--params", 0, "TEXT",
     "the parameters of the action; the same key with other parameters is refused; accepts `-` "
@@ -65,7 +67,7 @@ struct st_str cli_result(struct cli *c)
 
 static uint64_t read_term(struct cli *c)
 {
-    uint64_t ms = cli_ms(c, &opt_term, TERM_MS_DEFAULT);
+    uint64_t ms = cli_ms(c, &opt_op_term, TERM_MS_DEFAULT);
     if (ms == 0)
         cli_usage(c, "--term must be greater than 0");
     return ms;
@@ -187,7 +189,7 @@ static int cmd_op_prune(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_op_steps_commands[] = {
     {"op begin", "", 0, 0,
-     {&opt_key, &opt_class, &opt_valid_for, &opt_needs_approval, &opt_params, &opt_term,
+     {&opt_key, &opt_class, &opt_valid_for, &opt_needs_approval, &opt_params, &opt_op_term,
       &opt_private},
      "ask for the right to make a call that must not happen twice",
      "For programs that make the call themselves. `op begin` prints a token. Run `op start` just "
@@ -206,7 +208,7 @@ const struct cli_command cli_op_steps_commands[] = {
      "Once the command has answered, the start is on disk. Strata accepts it only once. Make the "
      "call only if the exit status is 0.",
      {{"strata op start mail-7 --token $token", "just before the call"}}, cmd_op_start, 0},
-    {"op renew", "KEY", 1, 1, {&opt_token, &opt_term},
+    {"op renew", "KEY", 1, 1, {&opt_token, &opt_op_term},
      "restart the term of an operation", NULL,
      {{"strata op renew mail-7 --token $token --term 10m", "ten more minutes"}}, cmd_op_renew, 0},
     {"op report", "KEY", 1, 1, {&opt_result, &opt_token},

@@ -7,7 +7,7 @@ const struct cli_option opt_review = {
 const struct cli_option opt_no_review = {"--no-review", 0, NULL, "finished work needs no review",
                                          0};
 const struct cli_option opt_rule_term = {
-    "--term", 0, "DURATION", "how long a claim lasts without a sign of work; default: 10m", 0};
+    "--term", 0, "DURATION", "how long a claim lasts without a sign of life; default: 10m", 0};
 const struct cli_option opt_rule_timeout = {"--timeout", 0, "DURATION",
                                             "an attempt fails after this time", 0};
 const struct cli_option opt_attempts = {"--attempts", 0, "N",

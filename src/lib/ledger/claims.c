@@ -265,7 +265,7 @@ static struct st_claim_lost loss_of(strata *s, const struct st_lease *lease,
     if (c->lapsed && lease->run != 0)
         lost.why = "its process ended or stood still";
     else if (c->lapsed)
-        lost.why = client_ended(s, lease) ? "its client ended" : "no sign of work for a whole term";
+        lost.why = client_ended(s, lease) ? "its client ended" : "no sign of life for a whole term";
     return lost;
 }
 
