@@ -146,7 +146,6 @@ void sim_space(struct sim *s, int machine, uint64_t bytes);
 int sim_spawn(struct sim *s, const char *name, void (*main)(struct sim *s, void *arg), void *arg);
 /* Runs until every process has ended. A power loss ends those of its machine. */
 void sim_run(struct sim *s);
-void sim_kill(struct sim *s, int process); /* from another process or the operator */
 void sim_stop(struct sim *s, int process, uint64_t ns);
 bool sim_alive(const struct sim *s, int process);
 int sim_current(const struct sim *s); /* 0: the operator */
@@ -161,8 +160,6 @@ uint64_t sim_now_ns(const struct sim *s);
 void sim_inject(struct sim *s, const struct sim_injection *i);
 void sim_injections_clear(struct sim *s);
 void sim_chaos_set(struct sim *s, const struct sim_chaos *c);
-/* While true, nothing hits the current process (its bookkeeping). */
-void sim_shield(struct sim *s, bool on);
 
 struct sim_counts {
     uint64_t calls; /* of processes */
@@ -194,8 +191,6 @@ void sim_restore_in_place(struct sim *s, int machine, const char *from, const ch
 void sim_overwrite_in_place(struct sim *s, int machine, const char *from, const char *to);
 /* Content as processes see it; false when there is no such file. Lent until the next call. */
 bool sim_file(struct sim *s, int machine, const char *path, const uint8_t **p, size_t *n);
-/* The content that would be there after the loss of everything not flushed. */
-bool sim_file_durable(struct sim *s, int machine, const char *path, const uint8_t **p, size_t *n);
 /* Flips bits of one byte, in the page cache and on disk: rot. */
 void sim_rot(struct sim *s, int machine, const char *path, uint64_t offset, uint8_t mask);
 /* Cuts or writes a file's bytes in cache and on disk. */

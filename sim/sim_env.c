@@ -132,7 +132,7 @@ static void snapshots(struct sim *s)
 static struct trouble enter(struct sim *s, enum sim_call call, const char *text)
 {
     struct trouble t = {0};
-    if (s->current == 0 || s->processes[s->current].shielded)
+    if (s->current == 0)
         return t;
     if (call != SIM_POINT)
         s->now_ns += 200 + sim_below(s, 4000);
@@ -211,11 +211,6 @@ void sim_chaos_set(struct sim *s, const struct sim_chaos *c)
 {
     s->chaos = *c;
     full_clear(s);
-}
-
-void sim_shield(struct sim *s, bool on)
-{
-    s->processes[s->current].shielded = on;
 }
 
 enum sim_call sim_call_kind(const struct sim *s, uint64_t n)

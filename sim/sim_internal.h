@@ -125,7 +125,6 @@ struct sim_process {
     const uint32_t *futex;  /* BLOCKED on it; NULL: sleeping */
     uint64_t stopped_until; /* 0: not stopped */
     uint64_t priority;
-    bool shielded;
     struct sim_block blocks; /* ring */
 };
 

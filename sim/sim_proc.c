@@ -157,7 +157,6 @@ int sim_spawn(struct sim *s, const char *name, void (*main)(struct sim *s, void 
     p->arg = arg;
     p->futex = NULL;
     p->stopped_until = 0;
-    p->shielded = false;
     p->priority = UINT64_MAX / 2 + sim_below(s, 1u << 30);
     p->stack = stack_get();
     p->context.entered = false;
@@ -193,18 +192,6 @@ bool sim_alive(const struct sim *s, int process)
 int sim_current(const struct sim *s)
 {
     return s->current;
-}
-
-void sim_kill(struct sim *s, int process)
-{
-    ST_ASSERT(process > 0);
-    if (!sim_alive(s, process))
-        return;
-    s->counts.kills++;
-    sim_trace_add(s, SIM_CALLS, "kill", process, 0, 0);
-    if (process == s->current)
-        sim_exit_current(s);
-    sim_process_end(s, process);
 }
 
 void sim_machine_stop(struct sim *s, int machine)

@@ -432,27 +432,6 @@ bool sim_file(struct sim *s, int machine, const char *path, const uint8_t **p, s
     return true;
 }
 
-bool sim_file_durable(struct sim *s, int machine, const char *path, const uint8_t **p, size_t *n)
-{
-    struct sim_inode *at = s->machines[machine].root;
-    while (*path != '\0' && at != NULL) {
-        while (*path == '/')
-            path++;
-        char part[256];
-        size_t size = strcspn(path, "/");
-        ST_ASSERT(size < sizeof part);
-        memcpy(part, path, size);
-        part[size] = '\0';
-        at = sim_entry_get(&at->durable, part);
-        path += size;
-    }
-    if (at == NULL || at->directory)
-        return false;
-    *p = at->disk.p;
-    *n = at->disk.n;
-    return true;
-}
-
 void sim_rot(struct sim *s, int machine, const char *path, uint64_t offset, uint8_t mask)
 {
     struct sim_inode *i = sim_lookup(s, machine, path);

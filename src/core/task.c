@@ -72,12 +72,6 @@ void st_task_key(struct st_buf *out, struct st_task_id id)
     add_id(out, id);
 }
 
-void st_task_key_unfinished(struct st_buf *out, struct st_task_id id)
-{
-    st_buf_add_text(out, "qo");
-    add_id(out, id);
-}
-
 void st_task_key_ready(struct st_buf *out, struct st_str channel, struct st_str agent)
 {
     st_buf_add_text(out, "qr");

@@ -186,7 +186,6 @@ bool st_task_ready_split(struct st_str key, struct st_task_ready_key *out);
 bool st_task_deferred_split(struct st_str key, uint64_t *not_before_ms, struct st_task_id *id);
 enum st_code st_task_decode(struct st_str row, struct st_task *out);
 
-void st_task_key_unfinished(struct st_buf *out, struct st_task_id id);
 void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_task_id id);
 
 /* The kinds of rows that list a task, depending on its summary. */
