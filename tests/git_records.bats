@@ -7,13 +7,6 @@
 
 load helpers
 
-git_alone() {
-    export GIT_AUTHOR_NAME=t GIT_AUTHOR_EMAIL=t@example.org
-    export GIT_COMMITTER_NAME=t GIT_COMMITTER_EMAIL=t@example.org
-    export GIT_CONFIG_NOSYSTEM=1 GIT_CONFIG_GLOBAL=$BATS_FILE_TMPDIR/gitconfig HOME=$1
-    cd "$1" || return
-}
-
 setup_file() {
     git_alone "$BATS_FILE_TMPDIR"
     printf '[%s]\n %s = false\n' maintenance auto receive autogc >gitconfig

@@ -90,3 +90,10 @@ roll_back() {
     cp -r "$1/." "$2/"
     find "$2" -path '*/witness/*' -delete
 }
+
+git_alone() {
+    export GIT_AUTHOR_NAME=t GIT_AUTHOR_EMAIL=t@example.org
+    export GIT_COMMITTER_NAME=t GIT_COMMITTER_EMAIL=t@example.org
+    export GIT_CONFIG_NOSYSTEM=1 GIT_CONFIG_GLOBAL=$BATS_FILE_TMPDIR/gitconfig HOME=$1
+    cd "$1" || return
+}

@@ -8,13 +8,6 @@
 
 load helpers
 
-git_alone() {
-    export GIT_AUTHOR_NAME=t GIT_AUTHOR_EMAIL=t@example.org
-    export GIT_COMMITTER_NAME=t GIT_COMMITTER_EMAIL=t@example.org
-    export GIT_CONFIG_NOSYSTEM=1 GIT_CONFIG_GLOBAL=$BATS_FILE_TMPDIR/gitconfig HOME=$1
-    cd "$1" || return
-}
-
 # a hub and a clone, made once: a copy costs a tenth of what git takes
 setup_file() {
     git_alone "$BATS_FILE_TMPDIR"

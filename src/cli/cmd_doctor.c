@@ -171,7 +171,7 @@ const struct cli_command cli_doctor_commands[] = {
      "If the lines of a file cannot be read at all, --fix leaves them, and exits with 3. To give "
      "them up, a person saves a copy of the file, empties it, and runs --fix again.\n\n"
      "A changed line of the ledger never counts. If it cannot be restored, a person gives the "
-     "ledger up, and then runs `strata coordinator move --force`. After that, every once-only key "
+     "ledger up, and then runs `strata coordinator move --force`. After that, every unknown key "
      "is in doubt.",
      {{"strata doctor", "check"}, {"strata doctor --fix", "check and repair"},
       {"strata doctor --fix --replaced east --with west", "after sed s/east/west/ on all files"},

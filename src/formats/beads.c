@@ -3,12 +3,6 @@
 
 #include "core/date.h"
 
-const char *beads_text(const json_t *o, const char *key)
-{
-    const char *text = json_string_value(json_object_get(o, key));
-    return text != NULL ? text : "";
-}
-
 bool beads_is_blocking(const char *type)
 {
     return strcmp(type, "blocks") == 0 || strcmp(type, "blocked-by") == 0;
@@ -29,7 +23,7 @@ const char *beads_status_for(const char *state)
 
 const char *beads_state_of(const json_t *issue)
 {
-    const char *status = beads_text(issue, "status");
+    const char *status = out_json_get(issue, "status");
     const json_t *labels = json_object_get(issue, "labels");
     for (size_t i = 0; i < json_array_size(labels); i++) {
         struct st_str label = st_str_of(json_string_value(json_array_get(labels, i)));
@@ -38,10 +32,10 @@ const char *beads_state_of(const json_t *issue)
             strcmp(beads_status_for(label.p), status) == 0)
             return label.p;
     }
-    bool timed = strcmp(status, "deferred") == 0 && beads_text(issue, "defer_until")[0] != '\0';
+    bool timed = strcmp(status, "deferred") == 0 && out_json_get(issue, "defer_until")[0] != '\0';
     /* A state that holds a group would hold its parts too. */
-    bool begun =
-        strcmp(beads_text(issue, "issue_type"), "epic") == 0 && strcmp(status, "in_progress") == 0;
+    bool begun = strcmp(out_json_get(issue, "issue_type"), "epic") == 0 &&
+                 strcmp(status, "in_progress") == 0;
     if (status[0] == '\0' || timed || begun)
         return "open";
     if (strcmp(status, "closed") == 0)

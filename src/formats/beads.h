@@ -8,6 +8,7 @@
 #define ST_FORMATS_BEADS_H
 
 #include "formats/import.h"
+#include "output/json.h"
 
 /* This prefix and a state make a label, if beads has no status for the state. */
 #define BEADS_STATE_LABEL "strata:"
@@ -18,8 +19,6 @@
 /* The search for an issue's epics ends here, as parents may form a cycle. Plans have 2 or 3. */
 #define BEADS_LEVELS_MAX 16
 
-/* "" if the member is no string. */
-const char *beads_text(const json_t *o, const char *key);
 bool beads_is_blocking(const char *type);
 /* The status that comes closest to a state. */
 const char *beads_status_for(const char *state);

@@ -104,7 +104,7 @@ static void put_time(struct beads_export *x, json_t *o, const char *key, uint64_
 /* Leaves a null or an empty text as it came. */
 static void remove_text(json_t *o, const char *key)
 {
-    if (beads_text(o, key)[0] != '\0')
+    if (out_json_get(o, key)[0] != '\0')
         (void)json_object_del(o, key);
 }
 
@@ -126,7 +126,7 @@ static void put_defer_until(struct beads_export *x, json_t *o, const strata_task
 {
     uint64_t was = 0;
     bool strict, taken = json_object_del(o, BEADS_TIME_TAKEN) == 0;
-    (void)beads_time(beads_text(o, "defer_until"), &was, &strict);
+    (void)beads_time(out_json_get(o, "defer_until"), &was, &strict);
     if (t->not_before_ms != was && t->not_before_ms != 0)
         put_time(x, o, "defer_until", t->not_before_ms);
     else if (t->not_before_ms != was && taken)
@@ -167,16 +167,16 @@ static void put_status(struct beads_export *x, json_t *o, const strata_task *t)
     const char *state = t->finished ? t->state : x->current->state;
     if (strcmp(beads_status_for(state), "open") == 0)
         state = strcmp(t->state, "claimed") == 0 ? "in_progress" : "open";
-    if (beads_text(o, "status")[0] == '\0' || strcmp(beads_state_of(o), state) != 0) {
+    if (out_json_get(o, "status")[0] == '\0' || strcmp(beads_state_of(o), state) != 0) {
         put_new_status(x, o, state);
         put_end(x, o, t);
-    } else if (t->finished && strcmp(beads_text(o, "status"), state) == 0) {
+    } else if (t->finished && strcmp(out_json_get(o, "status"), state) == 0) {
         put_new_status(x, o, state); /* the file had one of our states */
     }
     if (!t->finished)
         remove_text(o, "closed_at");
-    else if (strcmp(beads_text(o, "status"), "closed") == 0 &&
-             beads_text(o, "closed_at")[0] == '\0')
+    else if (strcmp(out_json_get(o, "status"), "closed") == 0 &&
+             out_json_get(o, "closed_at")[0] == '\0')
         put_time(x, o, "closed_at", x->current->state_ms);
 }
 
@@ -233,8 +233,8 @@ static void put_dependencies(struct beads_export *x, json_t *o, const strata_tas
         *st_map_at(&linked, DEPENDS, st_str_of(t->depends[i])) = 1;
     for (size_t i = 0, parents = 0; i < json_array_size(had); i++) {
         json_t *one = json_array_get(had, i);
-        const char *type = beads_text(one, "type");
-        const struct known_task *on = find(x, BY_KEY, beads_text(one, "depends_on_id"));
+        const char *type = out_json_get(one, "type");
+        const struct known_task *on = find(x, BY_KEY, out_json_get(one, "depends_on_id"));
         bool first_parent = strcmp(type, "parent-child") == 0 && parents++ == 0;
         if (on == NULL || still_holds(x, &linked, type, on, first_parent))
             x->no_memory |= json_array_append(list, one) != 0;
@@ -268,7 +268,7 @@ static int put_task(void *arg, const strata_task *t)
     put_defer_until(x, o, t);
     put_status(x, o, t);
     put_dependencies(x, o, t);
-    if (t->group || beads_text(o, "issue_type")[0] == '\0')
+    if (t->group || out_json_get(o, "issue_type")[0] == '\0')
         put(x, o, "issue_type", json_string(t->group ? "epic" : "task"));
     if (rest == NULL)
         put_time(x, o, "created_at", t->created_ms);

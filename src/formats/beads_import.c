@@ -57,7 +57,7 @@ static const char *tidy_time(struct import *im, json_t *o, const char *key,
 {
     uint64_t ms;
     bool strict;
-    if (!beads_time(beads_text(o, key), &ms, &strict))
+    if (!beads_time(out_json_get(o, key), &ms, &strict))
         return "";
     out_stamp(ms, stamp);
     if (!strict)
@@ -87,7 +87,7 @@ static const char *read_times(struct import *im, json_t *o)
 static int take_priority(struct import *im, json_t *o)
 {
     const json_t *given = import_member(o, "priority");
-    const char *text = beads_text(o, "priority");
+    const char *text = out_json_get(o, "priority");
     int64_t number;
     bool known = text[0] == 'P' || text[0] == 'p' ? import_whole_number(text + 1, &number)
                                                   : import_integer(given, &number);
@@ -119,7 +119,7 @@ static void read_dependencies(struct import *im, json_t *o, strata_task_item *it
     if (links == NULL)
         return;
     item->links = links;
-    if (strcmp(beads_text(o, "issue_type"), "epic") == 0)
+    if (strcmp(out_json_get(o, "issue_type"), "epic") == 0)
         links[item->link_count++] = (struct strata_task_link){STRATA_LINK_GROUP, item->key};
     for (size_t i = 0; i < count; i++) {
         json_t *one = json_array_get(list, i);
@@ -127,11 +127,11 @@ static void read_dependencies(struct import *im, json_t *o, strata_task_item *it
         /* `bd show --json` has the whole other issue here. */
         if (json_object_get(one, "dependency_type") != NULL) {
             one = json_pack("{s:s,s:s,s:s}", "issue_id", item->key, "depends_on_id",
-                            beads_text(one, "id"), "type", beads_text(one, "dependency_type"));
+                            out_json_get(one, "id"), "type", out_json_get(one, "dependency_type"));
             import_allocated(im, json_array_set_new(list, i, one) == 0);
         }
         tidy_word(im, one, "type");
-        const char *type = keep_trimmed(im, beads_text(one, "type"));
+        const char *type = keep_trimmed(im, out_json_get(one, "type"));
         const char *on = keep_trimmed(im, import_string(im, one, "depends_on_id"));
         if (type[0] == '\0' || on[0] == '\0') {
             import_fail(im, STRATA_INVALID, "a dependency needs \"type\" and \"depends_on_id\"");
@@ -173,7 +173,7 @@ static void read_issue(struct import *im, json_t *o)
 
 static void read_record(struct import *im, json_t *o)
 {
-    const char *type = beads_text(o, "_type");
+    const char *type = out_json_get(o, "_type");
     if (type[0] != '\0' && !import_is_word(type, "issue"))
         import_unread(im, im->line, im->line, "its _type is \"%.40s\", so it is no issue", type);
     else if (json_object_get(o, "_schema") == NULL || json_object_get(o, "id") != NULL)
@@ -206,7 +206,7 @@ static uint64_t updated_ms(const strata_task_item *item)
     json_auto_t *rest = json_loads(item->imported, 0, NULL);
     uint64_t ms;
     bool strict;
-    return beads_time(beads_text(rest, "updated_at"), &ms, &strict) ? ms : 0;
+    return beads_time(out_json_get(rest, "updated_at"), &ms, &strict) ? ms : 0;
 }
 
 /* A merge in Git may leave two versions of an issue. The newer one counts. */
@@ -238,7 +238,7 @@ static bool has_failed(const strata_task_item *item)
                                         "failed",    "rejected", "timeout", "won't fix", "wontfix"};
     json_auto_t *rest = json_loads(item->imported, 0, NULL);
     for (size_t i = 0; i < sizeof words / sizeof *words; i++)
-        if (strcasestr(beads_text(rest, "close_reason"), words[i]) != NULL)
+        if (strcasestr(out_json_get(rest, "close_reason"), words[i]) != NULL)
             return true;
     return false;
 }

@@ -16,22 +16,6 @@ struct client_command client_command(const struct client_place *at, const char *
     return command;
 }
 
-const char *client_command_text(struct cli *c, const char *const *argv)
-{
-    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
-                                "%+,-./:=@_";
-    const char *text = argv[0];
-    for (size_t i = 1; argv[i] != NULL; i++) {
-        char *rest = cli_format(c, "%s", argv[i]);
-        const char *quote = rest[0] == '\0' || rest[strspn(rest, plain)] != '\0' ? "'" : "";
-        const char *word = strsep(&rest, "'");
-        while (rest != NULL)
-            word = cli_format(c, "%s'\\''%s", word, strsep(&rest, "'"));
-        text = cli_format(c, "%s %s%s%s", text, quote, word, quote);
-    }
-    return text;
-}
-
 /* The last line that a program printed. */
 static struct cli_words last_line(const struct st_buf *text)
 {

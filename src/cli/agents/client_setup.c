@@ -121,7 +121,7 @@ static bool change(const struct client_place *at, const struct client_part *part
                               client_expand(at, part->files[0].path));
     for (; count < CLIENT_COMMANDS_MAX && words[count] != NULL; count++) {
         commands[count] = client_command(at, words[count]);
-        texts[count] = client_command_text(c, commands[count].argv);
+        texts[count] = cli_shell_line(c, commands[count].argv);
         question = cli_format(c, "%s%srun `%s`", question, question[0] != '\0' ? ", and " : "",
                               texts[count]);
     }

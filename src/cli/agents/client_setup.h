@@ -79,7 +79,6 @@ struct client_command {
     const char *argv[CLIENT_WORDS_MAX + 1];
 };
 struct client_command client_command(const struct client_place *at, const char *words);
-const char *client_command_text(struct cli *c, const char *const *argv); /* for a shell */
 /* What the program printed. NULL: it failed, and a warning says so. */
 char *client_run(struct cli *c, const char *const *argv, const char *dir);
 const char *client_check(const struct client_place *at, const struct client_part *part);

@@ -206,6 +206,8 @@ int cli_need_agent(struct cli *c);
 
 /* These results live until the program ends, so do not make them in an endless loop. */
 char *cli_format(struct cli *c, const char *format, ...) CLI_PRINTF(2); /* never NULL */
+/* A command as a person would type it in a shell; see cli_format(). `argv` ends with NULL. */
+const char *cli_shell_line(struct cli *c, const char *const *argv);
 json_t *cli_array(struct cli *c);
 
 /* The exit status for a code of strata.h; see CLI_WRAPS. */

@@ -1,6 +1,8 @@
 /* words.c - see words.h. */
 #include "cli/base/cli.h"
 
+#include "store/system/alloc.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -121,4 +123,17 @@ void cli_put_change(const strata_op *op)
     if (op->kind != STRATA_UNSET)
         (void)printf(" %s%s", op->link ? "-> " : "",
                      cli_cut(op->value, op->value_size, CLI_VALUE_SHOWN).text);
+}
+
+const char *cli_shell_line(struct cli *c, const char *const *argv)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
+    for (size_t i = 0; argv[i] != NULL; i++) {
+        if (i > 0)
+            st_buf_add_char(&text, ' ');
+        out_add_shell_word(&text, argv[i]);
+    }
+    st_buf_add_char(&text, '\0');
+    cli_need_memory(!text.failed);
+    return cli_format(c, "%s", text.p);
 }

@@ -68,18 +68,6 @@ static void read_nothing(struct once *o, char *list)
         cli_usage(o->c, "exit status 0 means that it happened");
 }
 
-/* The command as a person would type it in a shell. */
-static const char *command_text(struct cli *c)
-{
-    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
-    for (size_t i = 0; i < c->arg_count; i++) {
-        st_buf_add_char(&text, ' ');
-        out_add_shell_word(&text, c->args[i]);
-    }
-    cli_need_memory(!text.failed);
-    return cli_format(c, "%.*s", (int)text.n - 1, text.p + 1);
-}
-
 /* --- the kept result -------------------------------------------------------------------------- */
 
 static struct st_buf result_make(struct cli *c, const struct child *child)
@@ -308,8 +296,9 @@ static int once_with_retries(struct once *o, uint64_t retries)
 
 static int cmd_once(struct cli *c)
 {
-    struct once o = {
-        .c = c, .key = cli_value(c, &opt_key), .request = cli_op_request(c, command_text(c))};
+    struct once o = {.c = c,
+                     .key = cli_value(c, &opt_key),
+                     .request = cli_op_request(c, cli_shell_line(c, c->args))};
     uint64_t retries = cli_number(c, "--retry", cli_value(c, &opt_retries), RETRIES_MAX);
     if (cli_given(c, &opt_retries) && !cli_given(c, &opt_nothing_on))
         cli_usage(c,
