@@ -56,9 +56,10 @@ typedef struct strata_task_details {
 enum { STRATA_DETAILS_CODE = 1 /* may run git */, STRATA_DETAILS_EFFECTS = 2 };
 
 int strata_task_describe(strata *s, const char *id, unsigned flags, strata_task_details *out);
-/* Visits the unfinished tasks that wait for this one, also through others, the nearest first. */
-int strata_task_dependents(strata *s, const char *id, int (*visit)(void *arg, const strata_task *t),
-                           void *arg);
+/* Visits the unfinished tasks that wait for this one, also through others, the nearest first.
+ * Reads the titles of only the first `titled`; the others have NULL. */
+int strata_task_dependents(strata *s, const char *id, size_t titled,
+                           int (*visit)(void *arg, const char *id, const char *title), void *arg);
 /* Among the tasks that wait for nothing, finds the one that most others wait for. *count 0: none. */
 int strata_task_bottleneck(strata *s, strata_task *out, uint64_t *count);
 

@@ -4,13 +4,16 @@
 
 #include "output/waiting.h"
 
+/* Held-up tasks that a case names; it counts all of them. */
+#define OUT_HELD_UP_NAMED 20
+
 struct out_case {
     enum out_case_kind kind;
     json_t *json;        /* the brief members, until the case is described */
     const char *subject; /* lent by `json` */
     uint64_t since_ms;
     json_t *evidence, *answers;
-    json_t *held_up; /* the titles of the tasks, by their ids */
+    json_t *held_up; /* the tasks by their ids; the first ones have their titles */
     size_t held_up_count;
     bool failed; /* memory ran out; as with st_buf, the caller checks it once */
 };

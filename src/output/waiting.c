@@ -6,9 +6,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* Held-up tasks that a case names; it counts all of them. */
-#define HELD_UP_NAMED 20
-
 /* An operation holds up its caller, even without a task. */
 static bool is_blocking(const struct out_case *c)
 {
@@ -33,7 +30,7 @@ static int weigh(strata *s, struct out_case *c)
     int code = out_case_weigh(s, c);
     json_t *tasks = json_array();
     for (void *at = json_object_iter(c->held_up);
-         at != NULL && json_array_size(tasks) < HELD_UP_NAMED;
+         at != NULL && json_array_size(tasks) < OUT_HELD_UP_NAMED;
          at = json_object_iter_next(c->held_up, at))
         tasks = out_json_append(tasks, json_pack("{s:s,s:O}", "id", json_object_iter_key(at),
                                                  "title", json_object_iter_value(at)));

@@ -194,11 +194,17 @@ static const struct out_answer review_answers[] = {
     {0},
 };
 
+static int note_task(void *titles, const char *id, const char *title)
+{
+    if (json_object_get(titles, id) != NULL)
+        return STRATA_OK;
+    json_t *text = title != NULL ? json_string(out_excerpt(title).text) : json_null();
+    return json_object_set_new(titles, id, text) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
 static int note_title(void *titles, const strata_task *t)
 {
-    return json_object_set_new(titles, t->id, json_string(out_excerpt(t->title).text)) == 0
-               ? STRATA_OK
-               : STRATA_NO_MEMORY;
+    return note_task(titles, t->id, t->title);
 }
 
 static int add_task(struct out_cases *all, enum out_case_kind kind, const char *id,
@@ -367,7 +373,9 @@ static int hold_up(strata *s, struct out_case *c, const char *id)
     if (code != STRATA_OK || (t.finished && strcmp(t.state, "failed") != 0))
         return code == STRATA_NOT_FOUND ? STRATA_OK : code;
     code = note_title(c->held_up, &t);
-    return code == STRATA_OK ? strata_task_dependents(s, id, note_title, c->held_up) : code;
+    return code == STRATA_OK
+               ? strata_task_dependents(s, id, OUT_HELD_UP_NAMED, note_task, c->held_up)
+               : code;
 }
 
 int out_case_weigh(strata *s, struct out_case *c)
@@ -376,7 +384,7 @@ int out_case_weigh(strata *s, struct out_case *c)
     const json_t *claimed = json_object_get(c->evidence, "tasks");
     c->held_up = json_object();
     if (c->kind == OUT_FAILED || c->kind == OUT_REVIEW)
-        return strata_task_dependents(s, c->subject, note_title, c->held_up);
+        return strata_task_dependents(s, c->subject, OUT_HELD_UP_NAMED, note_task, c->held_up);
     int code = operation != NULL ? out_add_description(s, operation) : STRATA_OK;
     if (code == STRATA_OK)
         code = hold_up(s, c, out_json_get(operation, "task"));

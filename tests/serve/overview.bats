@@ -16,7 +16,7 @@ edit() { # edit AGENT TEXT
 
 @test "board: each task is in one column, and the ready ones are in the order of ready" {
     for title in one two three four five six; do strata add "$title"; done
-    strata add Urgent --priority 0
+    strata add "Urgent Übung" --priority 0
     strata add later --after 1
     strata send ann "not a task" --create
     strata claim 1 --agent bob
@@ -28,7 +28,7 @@ edit() { # edit AGENT TEXT
     json '.data | map_values([.tasks[].seq]) == {waiting: [8], ready: [7, 6, 5], claimed: [1], stopped: [4], closed: [3, 2]}'
     try 0 board --limit 1 --json
     json '.data.ready | .count == 3 and [.tasks[].seq] == [7]'
-    for text in urgent BOB '#8'; do
+    for text in urgent üBUNG BOB '#8' 8 blocked waiting claimed; do
         try 0 board "$text" --json
         json '[.data[].count] | add == 1'
     done
@@ -49,6 +49,32 @@ edit() { # edit AGENT TEXT
     try 0 chain 3 --limit 2 --json
     json '.data.more'
     try 1 chain 99
+}
+
+@test "chain: a part comes after what its group waits for, and before the group" {
+    strata add design
+    strata add login --group --after 1
+    strata add form --parent 2
+    strata add sibling --parent 2
+    strata add release --after 2
+    try 0 chain 3 --json
+    json '[.data.tasks[] | [.seq, .steps]] == [[3, 0], [1, -1], [2, 1], [5, 2]]'
+    try 0 chain 5 --json
+    json '[.data.tasks[].seq] == [5, 2, 1, 3, 4]'
+}
+
+@test "pending: a case counts all tasks that it holds up, and names the first" {
+    strata add root
+    for n in $(seq 22); do strata add "step $n" --after "$n" --no-flush; done
+    strata fail 1 --reason broken
+    try 0 pending --json
+    json '.data.cases[0].holds_up | .count == 22 and .tasks[-1] == {id: "21", title: "step 20"}'
+}
+
+@test "top: in a pipe too, a title cannot turn its line round" {
+    strata add $'left\xe2\x80\xaeright'
+    try 0 top
+    has "$output" 'left?right'
 }
 
 @test "revert: only the changed lines get a new author, and a revert can be reverted" {

@@ -356,6 +356,8 @@ void top_print(const struct top *t)
         add_heading(lines, t, view);
         add_part(lines, lines_of(t, view, 0), 0, CLI_LIMIT_DEFAULT, "not shown");
     }
-    for (size_t i = 0; i < json_array_size(lines); i++)
-        (void)puts(json_string_value(json_array_get(lines, i)) + 1);
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        fit(json_string_value(json_array_get(lines, i)) + 1, SIZE_MAX, stdout);
+        (void)putchar('\n');
+    }
 }

@@ -51,7 +51,8 @@ static int visit_link(void *arg, int steps, const strata_task *t)
     if (!cli_list_next(c))
         return 1;
     if (c->json)
-        return cli_append(c->list, out_json_set(out_json_task(t, false), "steps", json_integer(steps)));
+        return cli_append(c->list,
+                          out_json_set(out_json_task(t, false), "steps", json_integer(steps)));
     cli_line("%-7s %s", steps == 0 ? "" : steps < 0 ? "before" : "after", card_line(c, t));
     return 0;
 }
@@ -78,7 +79,7 @@ const struct cli_command cli_board_commands[] = {
       {"strata board checkout", "the tasks that mention the checkout"}},
      cmd_board, CLI_READS | CLI_OPENS},
     {"chain", "N", 1, 1, {&opt_limit}, "list what a task waits for, and what waits for it",
-     "Follows the dependencies in both directions, the nearest first. Leaves out tasks that are "
+     "Follows dependencies and groups in both directions, the nearest first. Leaves out tasks that are "
      "done or cancelled.",
      {{"strata chain 143", "why it waits, and what it holds up"}},
      cmd_chain, CLI_READS | CLI_OPENS},

@@ -1,16 +1,15 @@
 /*
- * task_board.c - the board, and the chain of one task. A live page asks for them after every
- * change. So the board scans only summaries, and both read just the tasks that they show.
+ * task_board.c - the tasks by state. A live page asks for them after every change. So the board
+ * scans only summaries, a search adds the titles, and only the tasks that are shown are read whole.
  */
 #include "lib/tasks/tasks.h"
 
-#include "markdown/text_map.h"
-
-#include <stdio.h>
 #include <stdlib.h>
+#include <utf8proc.h>
 
 struct card {
-    int rank; /* board: the priority; chain: the steps */
+    int priority;
+    bool wanted; /* false: its title or its stored state may still have the text */
     uint64_t place;
     const char *entity;
 };
@@ -20,43 +19,79 @@ struct cards {
     size_t count, cap;
 };
 
-static enum st_code cards_add(struct cards *c, struct st_arena *names, struct st_str entity,
-                              int rank, uint64_t place)
-{
-    const char *name = st_arena_text(names, entity);
-    if (name == NULL || !st_grow(&c->list, &c->cap, c->count + 1, sizeof *c->list))
-        return ST_NO_MEMORY;
-    c->list[c->count++] = (struct card){rank, place, name};
-    return ST_OK;
-}
-
-static bool is_closed(const struct st_task *t)
-{
-    return t->state == ST_TASK_DONE || t->state == ST_TASK_CANCELLED;
-}
-
-/* --- the board -------------------------------------------------------------------------------- */
-
 struct task_board {
     strata *s;
     uint64_t now_ms;
-    const char *text;
     size_t limit;
     int (*visit)(void *arg, int column, const strata_task *t);
     void *arg;
     struct cards columns[STRATA_COLUMNS];
     struct st_arena names;
     struct st_buf entity;
+    struct st_buf text, field; /* without capitals */
 };
 
-static int column_of(const struct task_board *b, const struct st_task *t)
+/* --- searching -------------------------------------------------------------------------------- */
+
+/* Replaces `out` with the text without its capitals. Most texts are ASCII, which needs no table. */
+static void fold_into(struct st_buf *out, struct st_str text)
+{
+    unsigned char bits = 0;
+    uint8_t *folded = NULL;
+    st_buf_reset(out);
+    if (!st_buf_reserve(out, text.n + 1))
+        return;
+    char *to = out->p;
+    for (size_t i = 0; i < text.n; i++) {
+        unsigned char c = (unsigned char)text.p[i];
+        to[i] = (char)(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
+        bits |= c;
+    }
+    if (bits >= 0x80 && utf8proc_map((const uint8_t *)text.p, (utf8proc_ssize_t)text.n, &folded,
+                                     UTF8PROC_COMPOSE | UTF8PROC_CASEFOLD) >= 0)
+        st_buf_add_text(out, (const char *)folded);
+    else
+        out->n = text.n;
+    free(folded);
+}
+
+static bool has_text(struct task_board *b, struct st_str field)
+{
+    fold_into(&b->field, field);
+    return b->field.n >= b->text.n && memmem(b->field.p, b->field.n, b->text.p, b->text.n) != NULL;
+}
+
+static bool summary_has_text(struct task_board *b, const struct st_task *t, const char *holder)
+{
+    struct st_str number = st_buf_str(&b->entity);
+    if (b->text.p[0] != '#')
+        (void)st_take_text(&number, "#");
+    return st_str_equal(number, st_buf_str(&b->text)) || has_text(b, t->agent) ||
+           has_text(b, st_str_of(holder)) ||
+           has_text(b, st_str_of(st_task_state_word(t, holder != NULL, b->now_ms)));
+}
+
+static enum st_code search_in(struct task_board *b, struct card *card, const char *attribute)
+{
+    struct st_attribute a;
+    struct st_str value;
+    if (card->wanted)
+        return ST_OK;
+    enum st_code code = st_task_shown(b->s, card->entity, attribute, &value, &a);
+    card->wanted = code == ST_OK && has_text(b, value);
+    return b->field.failed ? ST_NO_MEMORY : code;
+}
+
+/* --- columns ---------------------------------------------------------------------------------- */
+
+static int column_of(const struct task_board *b, const struct st_task *t, bool claimed)
 {
     if (t->state != ST_TASK_OPEN)
-        return is_closed(t) ? STRATA_COLUMN_CLOSED : STRATA_COLUMN_STOPPED;
-    if (st_task_holder(b->s, st_buf_str(&b->entity)) != NULL)
+        return st_task_settled(t) ? STRATA_COLUMN_CLOSED : STRATA_COLUMN_STOPPED;
+    if (claimed)
         return STRATA_COLUMN_CLAIMED;
     return st_task_ready(t) && st_task_not_before(t) <= b->now_ms ? STRATA_COLUMN_READY
-                                                             : STRATA_COLUMN_WAITING;
+                                                                  : STRATA_COLUMN_WAITING;
 }
 
 static enum st_code sort_into_column(void *arg, struct st_str key, struct st_str value)
@@ -69,40 +104,41 @@ static enum st_code sort_into_column(void *arg, struct st_str key, struct st_str
         return code;
     st_buf_reset(&b->entity);
     st_task_id_add(&b->entity, id);
-    if (b->entity.failed)
+    const char *entity = st_arena_text(&b->names, st_buf_str(&b->entity));
+    if (entity == NULL || b->entity.failed || b->text.failed)
         return ST_NO_MEMORY;
-    return cards_add(&b->columns[column_of(b, &t)], &b->names, st_buf_str(&b->entity),
-                     is_closed(&t) ? 0 : t.priority, is_closed(&t) ? UINT64_MAX - id.number : st_task_place(&t, id));
+    const struct st_held_one *held = st_task_holder(b->s, st_buf_str(&b->entity));
+    struct cards *c = &b->columns[column_of(b, &t, held != NULL)];
+    if (!st_grow(&c->list, &c->cap, c->count + 1, sizeof *c->list))
+        return ST_NO_MEMORY;
+    c->list[c->count++] = (struct card){
+        .priority = st_task_settled(&t) ? 0 : t.priority,
+        .wanted = b->text.n == 0 || summary_has_text(b, &t, held != NULL ? held->holder : NULL),
+        .place = st_task_settled(&t) ? UINT64_MAX - id.number : st_task_place(&t, id),
+        .entity = entity,
+    };
+    return ST_OK;
 }
 
-static bool mentions(const strata_task *t, const char *text)
-{
-    const char *const fields[] = {t->title, t->state, t->agent, t->holder};
-    for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++)
-        if (strcasestr(fields[i], text) != NULL)
-            return true;
-    return strcmp(t->id, text + (text[0] == '#')) == 0;
-}
-
-static int show_card(struct task_board *b, int column, const char *entity, uint64_t *count)
+static int show_card(struct task_board *b, int column, struct card *card, uint64_t *count)
 {
     strata_task t;
-    bool shown = b->limit == 0 || *count < b->limit;
-    if (shown || b->text != NULL) {
-        st_arena_reset(&b->s->arena);
-        int code = st_task_code(b->s, st_task_fill(b->s, st_str_of(entity), &t));
-        if (code != STRATA_OK || (b->text != NULL && !mentions(&t, b->text)))
-            return code;
-    }
-    ++*count;
-    return shown ? b->visit(b->arg, column, &t) : STRATA_OK;
+    enum st_code code = search_in(b, card, "title");
+    if (code == ST_OK && column == STRATA_COLUMN_STOPPED)
+        code = search_in(b, card, "state");
+    *count += card->wanted;
+    if (code != ST_OK || !card->wanted || (b->limit != 0 && *count > b->limit))
+        return st_task_code(b->s, code);
+    st_arena_reset(&b->s->arena);
+    code = st_task_fill(b->s, st_str_of(card->entity), &t);
+    return code == ST_OK ? b->visit(b->arg, column, &t) : st_task_code(b->s, code);
 }
 
 static int compare_cards(const void *a, const void *b)
 {
     const struct card *x = a, *y = b;
-    if (x->rank != y->rank)
-        return x->rank - y->rank;
+    if (x->priority != y->priority)
+        return x->priority - y->priority;
     if (x->place != y->place)
         return x->place < y->place ? -1 : 1;
     return strcmp(x->entity, y->entity);
@@ -115,19 +151,20 @@ static int show_column(struct task_board *b, int column, uint64_t *count)
     if (c->count > 1)
         qsort(c->list, c->count, sizeof *c->list, compare_cards);
     for (size_t i = 0; i < c->count && code == STRATA_OK; i++)
-        code = show_card(b, column, c->list[i].entity, count);
+        code = show_card(b, column, &c->list[i], count);
     return code;
 }
 
 int strata_task_board(strata *s, const char *text, size_t limit, uint64_t counts[STRATA_COLUMNS],
                       int (*visit)(void *arg, int column, const strata_task *t), void *arg)
 {
-    struct task_board b = {.s = s, .text = text, .limit = limit, .visit = visit, .arg = arg};
-    b.entity.alloc = st_alloc_libc();
+    struct task_board b = {.s = s, .limit = limit, .visit = visit, .arg = arg};
+    b.entity.alloc = b.text.alloc = b.field.alloc = st_alloc_libc();
     b.now_ms = s->log.env->wall_ms(s->log.env->ctx);
     int code = st_task_begin(s);
     if (code != STRATA_OK)
         return code;
+    fold_into(&b.text, st_str_of(text));
     const struct st_kv *kv = st_index_kv(s->index);
     code = st_task_code(s, kv->scan(kv->ctx, ST_STR("qt"), ST_STR(""), sort_into_column, &b));
     for (int column = 0; column < STRATA_COLUMNS; column++) {
@@ -138,71 +175,7 @@ int strata_task_board(strata *s, const char *text, size_t limit, uint64_t counts
     }
     st_arena_reset(&b.names);
     st_buf_release(&b.entity);
+    st_buf_release(&b.text);
+    st_buf_release(&b.field);
     return st_lib_end_visit(s, ST_OK, code);
-}
-
-/* --- the chain -------------------------------------------------------------------------------- */
-
-struct task_chain {
-    strata *s;
-    struct cards queue;
-    struct st_arena names;
-    struct st_map seen;
-};
-
-static enum st_code chain_add(struct task_chain *c, const char *entity, int steps)
-{
-    struct st_task t;
-    if (st_map_get(&c->seen, 0, st_str_of(entity)) != 0)
-        return ST_OK;
-    enum st_code code = st_task_summary(c->s, entity, &t);
-    if (code != ST_OK || (steps != 0 && (!t.is_task || is_closed(&t))))
-        return code == ST_NOT_FOUND ? ST_OK : code;
-    code = cards_add(&c->queue, &c->names, st_str_of(entity), steps, 0);
-    if (code == ST_OK)
-        *st_map_at(&c->seen, 0, st_str_of(c->queue.list[c->queue.count - 1].entity)) = 1;
-    return c->seen.failed ? ST_NO_MEMORY : code;
-}
-
-/* Goes one step further from the first task, never back towards it. */
-static enum st_code chain_extend(struct task_chain *c, struct card from, const strata_task *t)
-{
-    char entity[ST_NUMBERED_SIZE + 1];
-    enum st_code code = ST_OK;
-    for (size_t i = 0; from.rank <= 0 && code == ST_OK && i < t->depends_count; i++) {
-        snprintf(entity, sizeof entity, "#%s", t->depends[i]);
-        code = chain_add(c, entity, from.rank - 1);
-    }
-    entity[0] = '\0';
-    while (from.rank >= 0 && code == ST_OK) {
-        code = st_task_list_next(c->s, st_task_key_dependents, from.entity, entity);
-        if (code == ST_OK)
-            code = chain_add(c, entity, from.rank + 1);
-    }
-    return code == ST_NOT_FOUND ? ST_OK : code;
-}
-
-int strata_task_chain(strata *s, const char *id,
-                      int (*visit)(void *arg, int steps, const strata_task *t), void *arg)
-{
-    struct task_chain c = {.s = s};
-    char entity[ST_NUMBERED_SIZE + 1];
-    int result = st_task_begin(s);
-    if (result != STRATA_OK)
-        return result;
-    result = st_task_find(s, id, entity);
-    enum st_code code = result == STRATA_OK ? chain_add(&c, entity, 0) : ST_OK;
-    for (size_t i = 0; code == ST_OK && result == STRATA_OK && i < c.queue.count; i++) {
-        strata_task t;
-        st_arena_reset(&s->arena);
-        code = st_task_fill(s, st_str_of(c.queue.list[i].entity), &t);
-        if (code == ST_OK)
-            result = visit(arg, c.queue.list[i].rank, &t);
-        if (code == ST_OK)
-            code = chain_extend(&c, c.queue.list[i], &t);
-    }
-    free(c.queue.list);
-    st_arena_reset(&c.names);
-    (void)st_map_release(&c.seen);
-    return st_lib_end_visit(s, code, result);
 }

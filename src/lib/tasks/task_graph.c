@@ -6,6 +6,9 @@
  */
 #include "lib/tasks/tasks.h"
 
+#include "core/state_rows.h"
+#include "markdown/text_map.h"
+
 #include <stdio.h>
 
 /* The most tasks that one search visits, in about a second. More would hold up every writer. */
@@ -105,15 +108,33 @@ static enum st_code see(struct task_search *x, struct st_str name, bool end,
     return ST_OK;
 }
 
+struct listed_tasks {
+    struct task_search *x;
+    const struct node *of;
+    bool end;
+    size_t prefix_size;
+};
+
+static enum st_code see_listed(void *arg, struct st_str key, struct st_str value)
+{
+    const struct listed_tasks *l = arg;
+    char entity[ST_NUMBERED_SIZE + 1];
+    struct st_task_id id;
+    (void)value;
+    if (!st_task_id_take(key, l->prefix_size, &id))
+        return ST_DAMAGED;
+    st_task_id_text(id, entity);
+    return see(l->x, st_str_of(entity), l->end, l->of);
+}
+
 /* Sees the parts or the dependents of a task. */
 static enum st_code see_list(struct task_search *x, void (*list)(struct st_buf *, struct st_str),
                              bool end, const struct node *of)
 {
-    char entity[ST_NUMBERED_SIZE + 1] = "";
-    enum st_code code = ST_OK;
-    while (code == ST_OK && (code = st_task_list_next(x->s, list, of->name, entity)) == ST_OK)
-        code = see(x, st_str_of(entity), end, of);
-    return code == ST_NOT_FOUND ? ST_OK : code;
+    ST_AUTO(st_buf_release) struct st_buf prefix = {.alloc = st_alloc_libc()};
+    list(&prefix, st_str_of(of->name));
+    struct listed_tasks l = {x, of, end, prefix.n};
+    return st_kv_each(st_index_kv(x->s->index), &prefix, see_listed, &l);
 }
 
 static enum st_code see_group(struct task_search *x, bool end, const struct node *of)
@@ -238,7 +259,8 @@ static enum st_code see_waiting(struct task_search *x, const struct node *at,
 }
 
 struct dependents {
-    int (*visit)(void *arg, const strata_task *t); /* NULL: only count them */
+    int (*visit)(void *arg, const char *id, const char *title); /* NULL: only count them */
+    size_t titled;
     void *arg;
     int stop;
     uint64_t count;
@@ -248,7 +270,6 @@ static enum st_code each_dependent(strata *s, const char *entity, struct depende
 {
     ST_AUTO(search_release) struct task_search x = {.s = s};
     struct st_task t;
-    strata_task whole;
     enum st_code code = st_task_summary(s, entity, &t);
     if (code == ST_OK && !st_task_settled(&t))
         code = see(&x, st_str_of(entity), !st_task_holds_up_parts(&t), NULL);
@@ -260,21 +281,22 @@ static enum st_code each_dependent(strata *s, const char *entity, struct depende
         code = see_waiting(&x, at, &t, true);
         if (code != ST_OK || at == x.first || at->again)
             continue;
-        d->count++;
-        if (d->visit == NULL)
-            continue;
-        st_arena_reset(&s->arena);
-        code = st_task_fill(s, st_str_of(at->name), &whole);
-        d->stop = code == ST_OK ? d->visit(d->arg, &whole) : 0;
+        strata_task whole = {0};
+        if (d->count++ < d->titled) {
+            st_arena_reset(&s->arena);
+            code = st_task_fill(s, st_str_of(at->name), &whole);
+        }
+        if (code == ST_OK && d->visit != NULL)
+            d->stop = d->visit(d->arg, at->name + 1, whole.title);
     }
     return code == ST_LIMIT ? ST_OK : code;
 }
 
-int strata_task_dependents(strata *s, const char *id, int (*visit)(void *arg, const strata_task *t),
-                           void *arg)
+int strata_task_dependents(strata *s, const char *id, size_t titled,
+                           int (*visit)(void *arg, const char *id, const char *title), void *arg)
 {
     char entity[ST_NUMBERED_SIZE + 1];
-    struct dependents d = {.visit = visit, .arg = arg};
+    struct dependents d = {.visit = visit, .titled = titled, .arg = arg};
     int code = st_task_begin(s);
     if (code != STRATA_OK)
         return code;
@@ -357,4 +379,74 @@ enum st_code st_task_effects(strata *s, const char *entity, strata_task_details 
             code = st_task_fill(s, st_str_of(at->name), &list[d->effect_count++]);
     }
     return code == ST_LIMIT ? ST_OK : code;
+}
+
+/* --- the chain of one task -------------------------------------------------------------------- */
+
+struct task_chain {
+    struct task_search before, after;
+    struct st_map visited;
+    int (*visit)(void *arg, int steps, const strata_task *t);
+    void *arg;
+    int result;
+};
+
+static enum st_code chain_visit(struct task_chain *c, const char *entity, int steps)
+{
+    strata *s = c->before.s;
+    strata_task t;
+    if ((*st_map_at(&c->visited, 0, st_str_of(entity)))++ > 0)
+        return ST_OK;
+    st_arena_reset(&s->arena);
+    enum st_code code = st_task_fill(s, st_str_of(entity), &t);
+    if (code == ST_OK)
+        c->result = c->visit(c->arg, steps, &t);
+    return code;
+}
+
+static enum st_code chain_step(struct task_chain *c, struct node *at, bool back)
+{
+    struct st_task t;
+    enum st_code code = st_task_summary(c->before.s, at->name, &t);
+    if (code != ST_OK || (at->before != NULL && (!t.is_task || st_task_settled(&t))))
+        return code == ST_NOT_FOUND ? ST_OK : code;
+    /* A group comes after its parts. Its start is no step: the parts wait for its dependencies. */
+    bool passed = back && !at->end;
+    at->depth -= passed;
+    code = back ? see_awaited(&c->before, at) : see_waiting(&c->after, at, &t, true);
+    if (code != ST_OK || passed)
+        return code;
+    return chain_visit(c, at->name, back ? -(int)at->depth : (int)at->depth);
+}
+
+static enum st_code chain_follow(struct task_chain *c, struct st_str entity)
+{
+    enum st_code code = see(&c->before, entity, true, NULL);
+    if (code == ST_OK)
+        code = see(&c->after, entity, true, NULL);
+    struct node *before = c->before.first, *after = c->after.first;
+    while (code == ST_OK && c->result == STRATA_OK && (before != NULL || after != NULL)) {
+        bool back = after == NULL || (before != NULL && before->depth <= after->depth);
+        struct node **at = back ? &before : &after;
+        code = chain_step(c, *at, back);
+        *at = (*at)->next;
+    }
+    return code;
+}
+
+int strata_task_chain(strata *s, const char *id,
+                      int (*visit)(void *arg, int steps, const strata_task *t), void *arg)
+{
+    struct task_chain c = {.before.s = s, .after.s = s, .visit = visit, .arg = arg};
+    char entity[ST_NUMBERED_SIZE + 1];
+    c.result = st_task_begin(s);
+    if (c.result != STRATA_OK)
+        return c.result;
+    c.result = st_task_find(s, id, entity);
+    enum st_code code = c.result == STRATA_OK ? chain_follow(&c, st_str_of(entity)) : ST_OK;
+    if (!st_map_release(&c.visited))
+        code = ST_NO_MEMORY;
+    search_release(&c.before);
+    search_release(&c.after);
+    return st_lib_end_visit(s, code, c.result);
 }

@@ -243,16 +243,17 @@ static enum st_code fill_attribute(void *arg, const struct st_attribute *a)
     return f->failed ? ST_NO_MEMORY : ST_OK;
 }
 
-static const char *state_word(strata *s, const struct st_task *t, const strata_task *out)
+const char *st_task_state_word(const struct st_task *t, bool claimed, uint64_t now_ms)
 {
-    uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
+    static const char *const words[] = {
+        [ST_TASK_DONE] = "done", [ST_TASK_FAILED] = "failed", [ST_TASK_CANCELLED] = "cancelled"};
     if (t->state != ST_TASK_OPEN)
-        return out->state;
-    if (out->token != 0)
+        return words[t->state];
+    if (claimed)
         return "claimed";
-    if (out->waits > 0)
+    if (st_task_waits(t) > 0)
         return "waiting";
-    return st_task_not_before(t) > now ? "deferred" : "ready";
+    return st_task_not_before(t) > now_ms ? "deferred" : "ready";
 }
 
 enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
@@ -294,8 +295,8 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
         code = st_attribute_each(st_index_kv(s->index), entity, ST_STR(""), ST_STR(""), &s->read,
                                  fill_attribute, &f);
     }
-    if (code == ST_OK)
-        out->state = state_word(s, &t, out);
+    if (code == ST_OK && t.state == ST_TASK_OPEN)
+        out->state = st_task_state_word(&t, out->token != 0, s->log.env->wall_ms(s->log.env->ctx));
     return code == ST_OK && f.failed ? ST_NO_MEMORY : code;
 }
 

@@ -148,6 +148,8 @@ const char *st_task_name(strata *s, struct st_str entity);
 enum st_code st_task_keyed(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1]);
 /* Reads a task's summary and attributes into *out, lent by the arena. Or ST_NOT_FOUND. */
 enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out);
+/* NULL: a word that is not in the summary holds the task. */
+const char *st_task_state_word(const struct st_task *t, bool claimed, uint64_t now_ms);
 /* Reads the live claims into s->held. Call it outside a read. */
 int st_task_held(strata *s);
 /* NULL: the task is not claimed. */
