@@ -84,10 +84,11 @@ static json_t *read_address(struct cli *c)
     }
     if (cli_choice(c, &opt_post_format, 0) < 0)
         cli_usage(c, "--format is json, ntfy, slack or discord");
+    /* ntfy comes first, because its topic may contain any word. */
     const char *format = cli_given(c, &opt_post_format)   ? cli_value(c, &opt_post_format)
+                         : strstr(url, "ntfy") != NULL    ? "ntfy"
                          : strstr(url, "slack") != NULL   ? "slack"
                          : strstr(url, "discord") != NULL ? "discord"
-                         : strstr(url, "ntfy") != NULL    ? "ntfy"
                                                           : "json";
     return json_pack("{s:s,s:s}", "url", url, "format", format);
 }

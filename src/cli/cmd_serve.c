@@ -162,6 +162,8 @@ static int cmd_serve(struct cli *c)
     if (cli_given(c, &opt_new_key) || (port != 0 && port != link.port))
         return cli_error(c, STRATA_EXISTS, "to change its key or port, stop it first",
                          "the server already runs on port %u", link.port);
+    if (cli_given(c, &opt_by))
+        cli_warn(c, "the running server keeps its name; stop it first to use --by");
     return show_link(c, &link, false);
 }
 

@@ -5,15 +5,16 @@
 
 struct event_stream {
     struct serve *server;
-    uint32_t changes; /* reported so far */
-    json_t *cursor;   /* in the timeline; NULL: the reader wants no entries */
+    uint32_t changes, writes; /* reported so far */
+    json_t *cursor;           /* in the timeline; NULL: the reader wants no entries */
     struct st_buf text;
     size_t sent;
 };
 
-void serve_wake_streams(struct serve *server)
+void serve_wake_streams(struct serve *server, bool written)
 {
     const struct st_env *env = st_env_posix();
+    server->writes += written;
     __atomic_add_fetch(&server->changes, 1, __ATOMIC_RELEASE);
     env->futex_wake_all(env->ctx, &server->changes);
 }
@@ -33,9 +34,10 @@ static void add_event(struct event_stream *e, const char *name, const json_t *da
 /* Adds the entries after a cursor, and moves on. `after` NULL: only finds the timeline's end. */
 static bool add_entries(struct event_stream *e, const char *after)
 {
-    json_auto_t *page = serve_read(
-        e->server, after != NULL ? json_pack("[s,s,s,s+]", "log", "--all", "--limit=0", "--since=", after)
-                                 : json_pack("[s,s,s]", "log", "--all", "--limit=1"));
+    json_auto_t *page =
+        serve_read(e->server, after != NULL ? json_pack("[s,s,s,s+]", "log", "--all", "--limit=0",
+                                                        "--since=", after)
+                                            : json_pack("[s,s,s]", "log", "--all", "--limit=1"));
     const json_t *entries = after != NULL ? json_object_get(page, "entries") : NULL;
     if (!json_is_string(json_object_get(page, "next")))
         return false;
@@ -49,7 +51,10 @@ static bool add_entries(struct event_stream *e, const char *after)
 
 static void add_change(struct event_stream *e)
 {
-    st_buf_add_text(&e->text, "event: change\ndata: {}\n\n");
+    uint32_t writes = e->server->writes;
+    st_buf_printf(&e->text, "event: change\ndata: {\"written\":%s}\n\n",
+                  writes != e->writes ? "true" : "false");
+    e->writes = writes;
 }
 
 static void await_events(struct event_stream *e)
@@ -94,9 +99,9 @@ static const char *stream_begin(struct event_stream *e, const struct serve_reque
     const char *entries = serve_parameter(r, "entries");
     if (++e->server->streams > SERVE_STREAMS_MAX)
         return "too many streams are open";
-    json_auto_t *hello = json_pack("{s:s,s:s,s:s,s:o?}", "version", strata_version(), "page",
-                                   serve_files_checksum, "person", e->server->person, "tree",
-                                   json_string(e->server->tree));
+    json_auto_t *hello =
+        json_pack("{s:s,s:s,s:s,s:o?}", "version", strata_version(), "page", serve_files_checksum,
+                  "person", e->server->person, "tree", json_string(e->server->tree));
     add_event(e, "hello", hello);
     if ((entries == NULL || strcmp(entries, "no") != 0) &&
         !add_entries(e, serve_header(r, "Last-Event-ID")))
@@ -110,12 +115,15 @@ enum MHD_Result serve_events(const struct serve_request *r)
     struct event_stream *e = malloc(sizeof *e);
     if (e == NULL)
         return MHD_NO;
-    *e = (struct event_stream){
-        .server = r->server, .changes = changes_now(r->server), .text = st_buf_new()};
+    *e = (struct event_stream){.server = r->server,
+                               .changes = changes_now(r->server),
+                               .writes = r->server->writes,
+                               .text = st_buf_new()};
     const char *refusal = stream_begin(e, r);
     struct MHD_Response *response = NULL;
     if (refusal == NULL)
-        response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, 4096, stream_read, e, stream_free);
+        response =
+            MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, 4096, stream_read, e, stream_free);
     if (response == NULL)
         stream_free(e);
     if (refusal != NULL)

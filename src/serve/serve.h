@@ -41,8 +41,9 @@ enum serve_access { SERVE_STRANGER, SERVE_READER, SERVE_PERSON, SERVE_ACCESS_LEV
 struct serve {
     const char *program, *tree, *state_dir, *person;
     struct page_link link;
-    char cookie[32]; /* its name; cookies ignore ports, so it has the port in it */
-    uint32_t changes; /* counts up; streams sleep on it */
+    char cookie[32];    /* its name; cookies ignore ports, so each key has its own */
+    uint32_t changes;   /* counts up; streams sleep on it */
+    atomic_uint writes; /* the changes that a write caused, and not the timer */
     atomic_uint streams;
     _Atomic uint64_t booked_ms[SERVE_ACCESS_LEVELS]; /* see serve_admit() */
 };
@@ -111,8 +112,8 @@ enum MHD_Result serve_api_run(const struct serve_request *r);
 enum MHD_Result serve_metrics(const struct serve_request *r);
 enum MHD_Result serve_events(const struct serve_request *r);
 
-/* Returns after a change of the state, or after SERVE_TICK_MS. Start with a zeroed watch. */
-void serve_await_change(struct st_file_watch *watch, const char *state_dir);
-void serve_wake_streams(struct serve *server);
+/* Returns true after a write, or false after SERVE_TICK_MS. Start with a zeroed watch. */
+bool serve_await_change(struct st_file_watch *watch, const char *state_dir);
+void serve_wake_streams(struct serve *server, bool written);
 
 #endif

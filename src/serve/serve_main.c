@@ -36,7 +36,8 @@ int main(int argc, char **argv)
     server.tree = argv[ARG_TREE];
     server.state_dir = argv[ARG_STATE_DIR];
     server.person = argv[ARG_PERSON];
-    (void)snprintf(server.cookie, sizeof server.cookie, "strata-%u", server.link.port);
+    (void)snprintf(server.cookie, sizeof server.cookie, "strata-%08x",
+                   (unsigned)st_checksum(server.link.key, PAGE_KEY_HALF));
     st_end_on_closed_pipe(false);
     if (!serve_start(&server, listener)) {
         (void)fputs("strata: cannot start the server: no memory or thread is left\n", stderr);
@@ -44,8 +45,7 @@ int main(int argc, char **argv)
     }
     for (;;) {
         notify_step(argv[0], server.tree, server.state_dir, &server.link);
-        serve_await_change(&watch, server.state_dir);
-        serve_wake_streams(&server);
+        serve_wake_streams(&server, serve_await_change(&watch, server.state_dir));
         st_sleep_ms(SERVE_PAUSE_MS);
     }
 }

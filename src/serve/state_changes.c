@@ -1,6 +1,6 @@
 /*
- * state_changes.c - waits until a log grows, or an agent gives a sign of life. It does not watch the indexes: a read writes them, and
- * would so cause the next read.
+ * state_changes.c - waits until a log grows, or an agent gives a sign of life. It does not watch
+ * the indexes: a read writes them, and would so cause the next read.
  */
 #include "serve/serve.h"
 
@@ -48,13 +48,15 @@ static bool watch_state(struct st_file_watch *watch, const char *state_dir)
            (!st_is_directory(ledger.text) || watch_logs(watch, ledger.text));
 }
 
-void serve_await_change(struct st_file_watch *watch, const char *state_dir)
+bool serve_await_change(struct st_file_watch *watch, const char *state_dir)
 {
     bool lost, moved;
     if (!watch_state(watch, state_dir))
-        return; /* without events, readers look again after each pause */
-    if (st_file_watch_wait(watch, SERVE_TICK_MS - SERVE_PAUSE_MS) > 0)
+        return false; /* without events, readers look again after each pause */
+    bool written = st_file_watch_wait(watch, SERVE_TICK_MS - SERVE_PAUSE_MS) > 0;
+    if (written)
         st_sleep_ms(SETTLE_MS);
     st_file_watch_drain(watch, &lost, &moved);
     (void)watch_state(watch, state_dir);
+    return written;
 }

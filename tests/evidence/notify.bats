@@ -126,7 +126,7 @@ arrived() {
 
 @test "posts have the format of their service, and an agent's text stays text" {
     receive
-    for path in ntfy slack discord hook; do person 0 notify add --url "$url/$path"; done
+    for path in ntfy/slack-bot slack discord hook; do person 0 notify add --url "$url/$path"; done
     fail_task '<!channel> `@everyone` & "é"'
     serve
     arrived 4 posts

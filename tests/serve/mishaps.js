@@ -7,8 +7,8 @@ import { approval, conflict, doubt, failed, overlap, track } from './cases.js';
 import { click, page, press, scene, sees } from './scene.js';
 import { eventually } from './world.js';
 
-const ODD = `<img src=x>"'</b>[a](javascript:1) \u202eשלום`;
-const SHOWN = ODD.replace('\u202e', '⟨U+202E⟩');
+const ODD = `<img src=x>"'</b>[a](javascript:1) \u2060\u202eשלום`;
+const SHOWN = ODD.replace('\u2060\u202e', '⟨U+2060⟩⟨U+202E⟩');
 
 export function overnight() {
   scene('a restart and a full disk: the page says so, and keeps what was typed', async w => {

@@ -28,6 +28,13 @@ export function values() {
     assert.deepEqual([value, agent, w.read('fact', 'get', 'api', 'owner').value], ['9090', 'pat', "@it's"]);
   });
 
+  scene('a conflict of one name on two copies: the buttons differ', async w => {
+    const merge = w.elsewhere(() => w.as('ann', 'fact', 'set', 'api', 'port', '1'));
+    w.as('ann', 'fact', 'set', 'api', 'port', '2');
+    merge();
+    await sees('.answer', 'Take 2');
+  });
+
   scene('lines that went missing from a view: remove them', async w => {
     for (let n = 0; n < 30; n++) w.as('ann', 'fact', 'set', 'api', `key${n}`, 'value');
     w.as('ann', 'view', 'add', 'facts');

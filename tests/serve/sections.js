@@ -109,6 +109,16 @@ export function planning() {
     assert.match(w.attempt('ann', 'ready').stdout, /one.*three.*two/s);
   });
 
+  scene('the graph has a part between its group and what the group waits for', async w => {
+    w.add('form', '--parent', w.add('login', '--group', '--after', w.add('design')));
+    await page.keyboard.press('g');
+    await sees('.node', 'form');
+    const titles = await page.$$eval('a.node', nodes =>
+      nodes.sort((a, b) => a.getBoundingClientRect().x - b.getBoundingClientRect().x).map(node => node.textContent),
+    );
+    assert.match(titles.join(), /design.*form.*login/);
+  });
+
   scene('the graph of 1,000 tasks shows one chain, without finished tasks', async w => {
     const lines = Array.from({ length: 1000 }, (_, n) =>
       JSON.stringify({

@@ -164,6 +164,22 @@ describe('strata serve', () => {
     assert.doesNotMatch(second.text, /heard/);
   });
 
+  test('is woken by a write to the log or the ledger, and not only by its timer', async () => {
+    for (const write of [
+      () => w.add('wake'),
+      () => w.attempt('bob', 'once', '--key', `k${Date.now()}`, '--', 'true'),
+    ]) {
+      await w.stop(); // a new server knows no earlier write
+      await w.serve();
+      const stream = await listen({}, '?entries=no');
+      await eventually(() => assert.match(stream.text, /"written":false/));
+      await eventually(() => {
+        write(); // a single write could meet the timer
+        assert.match(stream.text, /"written":true/);
+      });
+    }
+  });
+
   test('limits streams and the rate; a stranger does not lock the person out', async () => {
     const streams = await Promise.all(Array.from({ length: 33 }, () => listen({}, '?entries=no')));
     assert.ok(streams.some(stream => stream.response.statusCode === 503));
@@ -176,13 +192,18 @@ describe('strata serve', () => {
 
   test('keeps its link over a restart, unless a person asks for a new key', async () => {
     const [link, old] = [w.link, keyed()];
-    assert.match(w.type('strata serve --new-key'), /stop it first/);
+    const cookieName = async () =>
+      String((await send(`/?key=${w.key}`, keyed())).resume().headers['set-cookie']).split('=')[0];
+    const oldName = await cookieName();
+    for (const option of ['--new-key', '--by zoe']) assert.match(w.type(`strata serve ${option}`), /stop it first/);
     await w.stop();
     await w.serve();
     assert.equal(w.link, link);
     await w.stop();
     await w.serve('--new-key');
     await expect(401, '/api/status', old);
+    // Through `ssh -L`, a browser can reach two servers that have the same port.
+    assert.notEqual(await cookieName(), oldName);
     await expect(200, '/api/status');
   });
 

@@ -36,7 +36,9 @@ function sharedLabel(one) {
 /** @param {Case} one @param {Answer} answer @param {number} index */
 function labelOf(one, answer, index) {
   const item = one.kind !== 'removal' && one.evidence.items?.[index];
-  if (item && item.agent) return h('span', {}, 'Take ', text(item.agent), '’s');
+  // Two copies often use the same name. Then only the number tells the values apart.
+  if (item && item.agent && one.evidence.items?.every(other => other === item || other.agent !== item.agent))
+    return h('span', {}, 'Take ', text(item.agent), '’s');
   return LABELS[`${one.kind} ${answer.name}`] ?? answer.label;
 }
 

@@ -3,11 +3,12 @@
 
 const SVG = 'http://www.w3.org/2000/svg';
 // These could hide or turn round a part of a command or value, so the page shows their numbers.
-const INVISIBLE = /[\0-\x08\x0b-\x1f\x7f-\x9f\u061c\u200b\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
+// Persian and emoji need the two joiners.
+const INVISIBLE = /(?![\t\n\u200c\u200d])[\p{Cc}\p{Cf}\u2028\u2029]/gu;
 
 /** @param {string} text */
 const visible = text =>
-  text.replace(INVISIBLE, c => `⟨U+${c.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}⟩`);
+  text.replace(INVISIBLE, c => `⟨U+${c.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')}⟩`);
 
 /**
  * @param {string} selector The element's name and classes: "p.soft.cut".

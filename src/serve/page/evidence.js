@@ -3,7 +3,7 @@
 import { server } from './connection.js';
 import { h } from './dom.js';
 import { block, capital, details, failure, group, href, sheet, terminal, text, time } from './parts.js';
-import { read } from './store.js';
+import { hasLibrary, read } from './store.js';
 import { historyOf } from './timeline.js';
 
 /** The time of a comparison grows with the square of the size. Characters of both texts. */
@@ -15,6 +15,7 @@ const SHORT_MAX = 24;
  * @param {string} version @param {string} other @returns {View} */
 function marked(version, other) {
   if (version.length <= SHORT_MAX || version.length + other.length > COMPARED_MAX) return version;
+  if (!hasLibrary('diff.js')) return version;
   const parts = Diff.diffWordsWithSpace(other, version).filter(part => !part.removed);
   return parts.map(({ added, value }, index) => {
     const joins = value === ' ' && parts[index - 1]?.added && parts[index + 1]?.added;

@@ -3,7 +3,7 @@
 import { find, h } from './dom.js';
 import { icon } from './icons.js';
 import { count, failure, href, taskLink, text } from './parts.js';
-import { read, update } from './store.js';
+import { hasLibrary, read, update } from './store.js';
 import { board, caseAt, cases, openCount, taskOf } from './workspace.js';
 
 const NODES_MAX = 60;
@@ -19,10 +19,18 @@ let kept;
 let chosen = '';
 let scrolledTo = '';
 
+/** A group waits for its parts, and a part for the dependencies of its group.
+ * @param {Task} task @param {Task[]} tasks */
+function awaitedBy(task, tasks) {
+  const parts = task.group ? tasks.filter(other => other.parent === task.seq) : [];
+  const group = tasks.find(other => other.group && other.seq === task.parent);
+  return [...task.depends, ...parts.map(part => part.seq), ...(group?.depends ?? [])].map(String);
+}
+
 /** The dependencies among these tasks, without those that follow from others.
  * @param {Task[]} tasks */
 function edgesOf(tasks) {
-  const before = new Map(tasks.map(task => [String(task.seq), task.depends.map(String)]));
+  const before = new Map(tasks.map(task => [String(task.seq), awaitedBy(task, tasks)]));
   return [...before].flatMap(([id, direct]) => {
     const implied = new Set(direct.flatMap(other => before.get(other) ?? []));
     for (const other of implied) before.get(other)?.forEach(next => implied.add(next));
@@ -91,7 +99,7 @@ function picture(tasks, centre) {
   const linked = tasks.filter(task => task === centre || ends.has(String(task.seq)));
   const alone = tasks.filter(task => !linked.includes(task));
   const rest = alone.length > 0 && h('p.holds', {}, h('span.soft', {}, 'Without dependencies:'), alone.map(taskLink));
-  if (linked.length === 0) return rest;
+  if (linked.length === 0 || !hasLibrary('dagre.min.js')) return rest;
   const layout = layOut(
     linked.map(task => String(task.seq)),
     edges,

@@ -47,14 +47,13 @@ export function age(since) {
     : count(Math.floor(minutes / (24 * 60)), 'day');
 }
 
-const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
-
 /** The local time, with the day unless it is today.
  * @param {string} stamp */
 export function clock(stamp, seconds = false) {
   const date = new Date(stamp);
-  const day = date.toDateString() === new Date().toDateString() ? '' : `${DAY.format(date)} `;
-  return day + date.toTimeString().slice(0, seconds ? 8 : 5);
+  const [, month, day] = date.toDateString().split(' ');
+  const today = date.toDateString() === new Date().toDateString();
+  return (today ? '' : `${Number(day)} ${month} `) + date.toTimeString().slice(0, seconds ? 8 : 5);
 }
 
 /** @param {string | null} stamp */

@@ -81,6 +81,26 @@ export function draw() {
   fetchWanted();
 }
 
+/** Whether each library has arrived. @type {Map<string, boolean>} */
+const libraries = new Map();
+
+/** Whether a view can use a library. The first call loads it, and then draws again.
+ * @param {string} file */
+export function hasLibrary(file) {
+  // A browser never repeats an import that has failed, so each try has its own address.
+  if (!libraries.has(file) && !health.error) {
+    libraries.set(file, false);
+    import(`./${file}?${Date.now()}`).then(
+      () => {
+        libraries.set(file, true);
+        draw();
+      },
+      () => libraries.delete(file),
+    );
+  }
+  return libraries.get(file);
+}
+
 export function refresh() {
   outdated = true;
   fetchWanted();
