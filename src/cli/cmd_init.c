@@ -160,7 +160,7 @@ static int cmd_init(struct cli *c)
         return cli_fail_with(c, code, &error);
     if (error.message[0] != '\0')
         cli_warn(c, "%s; %s", error.message, error.hint);
-    if (strata_work_tree(c->dir, after) && strcmp(before, after) != 0)
+    if (c->state_dir == NULL && strata_work_tree(c->dir, after) && strcmp(before, after) != 0)
         cli_warn(c, "this repository now has its own workspace, and no longer uses that of %s",
                  before);
     if (result.joined && !options.dry_run)
