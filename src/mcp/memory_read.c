@@ -1,11 +1,9 @@
 /* memory_read.c - the graph of the memory server, read from the facts. */
 #include "mcp/memory_service.h"
 
-#include <locale.h>
 #include <stdlib.h>
 #include <string.h>
-#include <wchar.h>
-#include <wctype.h>
+#include <utf8proc.h>
 
 /* --- the whole -------------------------------------------------------------------------------- */
 
@@ -110,41 +108,26 @@ int memory_has(strata *s, const strata_op *op, bool *yes)
 
 /* --- looking for texts ------------------------------------------------------------------------ */
 
-/* Decodes the next character of valid UTF-8. */
-static wchar_t next_character(const unsigned char **p)
+static int32_t lower_character(int32_t character, void *arg)
 {
-    const unsigned char *c = *p;
-    unsigned n = c[0] < 0x80 ? 1 : c[0] < 0xe0 ? 2 : c[0] < 0xf0 ? 3 : 4;
-    wchar_t w = n == 1 ? c[0] : c[0] & (0xff >> (n + 1));
-    for (unsigned i = 1; i < n; i++)
-        w = (wchar_t)(w << 6 | (c[i] & 0x3f));
-    *p += n;
-    return w;
+    (void)arg;
+    return utf8proc_tolower(character);
 }
 
-/* Texts come from jansson and from the store: both take valid UTF-8 only. Newly allocated. */
-static wchar_t *lower(locale_t locale, const char *text)
+/* Newly allocated, or NULL. */
+static char *lower(const char *text)
 {
-    const unsigned char *p = (const unsigned char *)text;
-    wchar_t *out = calloc(strlen(text) + 1, sizeof *out);
-    for (size_t i = 0; out != NULL && *p != '\0'; i++) {
-        wchar_t w = next_character(&p);
-        bool ascii = locale == (locale_t)0;
-        out[i] = (wchar_t)(ascii ? towlower((wint_t)w) : towlower_l((wint_t)w, locale));
-    }
-    return out;
+    uint8_t *out = NULL;
+    (void)utf8proc_map_custom((const uint8_t *)text, 0, &out, UTF8PROC_NULLTERM, lower_character,
+                              NULL);
+    return (char *)out;
 }
 
-/* A text to look for, whatever its case. */
-struct memory_query {
-    wchar_t *needle;
-    locale_t locale;
-};
-
-static bool memory_matches(const struct memory_query *q, const char *text)
+/* The query is in lower case. */
+static bool memory_matches(const char *query, const char *text)
 {
-    wchar_t *in = lower(q->locale, text);
-    bool found = in != NULL && q->needle != NULL && wcsstr(in, q->needle) != NULL;
+    char *in = lower(text);
+    bool found = in != NULL && query != NULL && strstr(in, query) != NULL;
     free(in);
     return found;
 }
@@ -178,7 +161,7 @@ static int answer_part(struct mcp_call *call, bool (*keep)(const json_t *entity,
 
 static bool keep_found(const json_t *entity, const void *arg)
 {
-    const struct memory_query *q = arg;
+    const char *q = arg;
     size_t i;
     const json_t *text;
     bool found = memory_matches(q, memory_text(entity, "name")) ||
@@ -204,12 +187,9 @@ int memory_read_graph(struct mcp_call *call)
 
 int memory_search_nodes(struct mcp_call *call)
 {
-    struct memory_query q = {.locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0)};
-    q.needle = lower(q.locale, mcp_text(call, "query"));
-    int code = answer_part(call, keep_found, &q);
-    free(q.needle);
-    if (q.locale != (locale_t)0)
-        freelocale(q.locale);
+    char *query = lower(mcp_text(call, "query"));
+    int code = answer_part(call, keep_found, query);
+    free(query);
     return code;
 }
 

@@ -40,13 +40,6 @@ void *__real_memcpy(void *to, const void *from, size_t n)
 static void test_strings(void **state)
 {
     (void)state;
-    const char *sorted[] = {"", "2", "9", "10", "10.2", "10.10", "19", "100", "t-", "t-9", "t-10", "t-a"};
-    const size_t count = sizeof sorted / sizeof sorted[0];
-    for (size_t i = 0; i < count; i++)
-        for (size_t k = 0; k < count; k++) {
-            int order = strverscmp(sorted[i], sorted[k]);
-            assert_int_equal((order > 0) - (order < 0), (i > k) - (i < k));
-        }
     const char *text = "a\nb\n";
     assert_ptr_equal(memrchr(text, '\n', 4), text + 3);
     assert_ptr_equal(memrchr(text, 'a', 3), text);

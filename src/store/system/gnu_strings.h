@@ -8,13 +8,6 @@
 #include <stdint.h>
 #include <string.h>
 
-#ifdef __APPLE__
-#include <locale.h>
-#include <xlocale.h>
-/* We only ask for C.UTF-8, which has another name there. */
-#define newlocale(mask, name, base) newlocale(mask, "UTF-8", base)
-#endif
-
 static inline void *st_memrchr(const void *p, int c, size_t n)
 {
     const unsigned char *bytes = p;
@@ -24,20 +17,6 @@ static inline void *st_memrchr(const void *p, int c, size_t n)
     return NULL;
 }
 
-/* A longer number comes later. Unlike in glibc, leading zeros do not make a fraction. */
-static inline int st_strverscmp(const char *a, const char *b)
-{
-    for (;;) {
-        size_t x = strspn(a, "0123456789"), y = strspn(b, "0123456789");
-        if (x != y && x > 0 && y > 0)
-            return x < y ? -1 : 1;
-        if (*a != *b || *a == '\0')
-            return (unsigned char)*a - (unsigned char)*b;
-        a++, b++;
-    }
-}
-
-#define memrchr    st_memrchr
-#define strverscmp st_strverscmp
+#define memrchr st_memrchr
 
 #endif
