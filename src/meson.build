@@ -167,6 +167,7 @@ library_sources = files(
   'lib/files/files.c',
   'lib/files/files_write.c',
   'lib/files/git_exclude.c',
+  'lib/files/late_writes.c',
   'lib/files/tracked.c',
   'lib/files/tracked_append.c',
   'lib/files/tracked_commit_lines.c',

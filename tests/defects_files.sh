@@ -16,6 +16,7 @@ test_of() {
     EXCLUDE_UNLOCKED) echo files test_many_trees_one_exclude_file ;;
     GIT_EDITS) echo documents test_git_takes_an_older_text ;;
     GIT_HOLDS) echo documents test_git_takes_what_was_edited ;;
+    LATE_WRITES_LOST) echo files test_a_write_to_a_replaced_file ;;
     MOVED_NEVER) echo views test_what_the_log_says_is_rendered ;;
     MERGE_IGNORES_STATE) echo view_merge test_board_with_both_logs ;;
     MERGE_KEEPS_DELETED) echo view_merge test_facts_without_logs ;;

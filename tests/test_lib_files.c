@@ -254,6 +254,22 @@ static void test_a_file_that_is_being_written(void **state)
     strata_close(s);
 }
 
+/* More cases: release/late_writes.bats. */
+static void test_a_write_to_a_replaced_file(void **state)
+{
+    (void)state;
+    strata *s = workspace();
+    files_add_view(s, "facts", "FACTS.md", false);
+    int fd = open(world_path("a/FACTS.md"), O_WRONLY | O_APPEND | O_CLOEXEC);
+    world_set(s, "x", "y", "1");
+    files_update(s, 0);
+    assert_true(st_fd_write(fd, ST_STR("a late line\n")));
+    close(fd);
+    files_update(s, 0);
+    file_must_have(world_path("a/FACTS.md"), "a late line");
+    strata_close(s);
+}
+
 /* --- watching --------------------------------------------------------------------------------- */
 
 /* Waits for the event and looks. */
@@ -408,15 +424,11 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
     const struct CMUnitTest tests[] = {
-        TEST(test_marks_that_are_full),
-        TEST(test_written_while_a_view_goes),
-        TEST(test_killed_while_a_view_goes),
-        TEST(test_many_trees_one_exclude_file),
-        TEST(test_a_file_that_is_being_written),
-        TEST(test_same_rendering_in_two_trees),
-        TEST(test_watch_overflow),
-        TEST(test_watch_directories_that_change),
-        TEST(test_watch_ten_thousand_files),
+        TEST(test_marks_that_are_full),           TEST(test_written_while_a_view_goes),
+        TEST(test_killed_while_a_view_goes),      TEST(test_many_trees_one_exclude_file),
+        TEST(test_a_file_that_is_being_written),  TEST(test_a_write_to_a_replaced_file),
+        TEST(test_same_rendering_in_two_trees),   TEST(test_watch_overflow),
+        TEST(test_watch_directories_that_change), TEST(test_watch_ten_thousand_files),
         TEST(test_watch_links_that_lead_out),
     };
     return cmocka_run_group_tests_name("lib files", tests, NULL, NULL);

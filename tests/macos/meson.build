@@ -3,7 +3,7 @@
 bats = find_program('bats')
 env = environment({'STRATA': strata.full_path(), 'FLEET': fleet.full_path()})
 
-foreach name : ['newer', 'queue', 'tasks', 'release/names', 'compat/v3-release']
+foreach name : ['newer', 'queue', 'tasks', 'release/names', 'release/late_writes', 'compat/v3-release']
   test(name, bats, args: files('..' / name + '.bats'), env: env, depends: strata, timeout: 600)
 endforeach
 foreach name : ['fleet', 'man']

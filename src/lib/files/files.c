@@ -487,7 +487,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
         return code;
     for (size_t i = 0; !dirty && i < r->count; i++)
         dirty = entry_dirty(s, &r->list[i]);
-    if (!dirty && !look(s, flags).moved)
+    if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))
         return STRATA_OK;
     /* Receive first, so that lines which Git has put into a tracked file are known. */
     if (dirty && has_tracked(s->files) && s->take_fetched(s, &received) != STRATA_OK)
@@ -500,6 +500,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
     if (code == STRATA_OK && s->files->loaded) {
         struct work w = look(s, flags);
         update_entries(s, &w);
+        st_late_writes_record(s);
     }
     code = st_files_end(s, code);
     struct st_tail tail;

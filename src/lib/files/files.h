@@ -123,6 +123,17 @@ int st_files_put_aside(strata *s, const char *path, struct st_str text, const ch
 void st_files_looked(strata *s, struct st_file_entry *e, const struct st_file_stamp *stamp,
                      struct st_str text);
 
+/* --- late_writes.c ---------------------------------------------------------------------------- */
+
+/* Reads the file `name`, which was at the entry's `path`. If a program may still write to it, keeps
+ * it. `in_place`: that is likely. */
+int st_displaced_read(strata *s, const char *path, const char *name, bool in_place,
+                      struct st_buf *text);
+/* Whether st_late_writes_record() has work. */
+bool st_late_writes_due(strata *s);
+/* Records what programs have written to such files, or puts it aside. Needs the lock. */
+void st_late_writes_record(strata *s);
+
 /* --- tracked_list.c --------------------------------------------------------------------------- */
 
 /* Tracks the files that match the pattern now. May reallocate the list of entries. */

@@ -57,13 +57,13 @@ static void journal_end(strata *s, const char *beside)
 }
 
 /* Reads the displaced text. If it has an edit, keeps it under old_path(). */
-static int look_at_displaced(strata *s, const struct st_replace *r, struct st_str made_from,
-                             struct st_buf *displaced)
+static int look_at_displaced(strata *s, const struct st_file_entry *e, const struct st_replace *r,
+                             struct st_str made_from, struct st_buf *displaced)
 {
     const struct st_env *env = s->log.env;
     char old[ST_PATH_SIZE];
-    st_file_await_writers(env, r->beside);
-    int code = st_files_read(s, r->beside, displaced, NULL);
+    bool in_place = e->stamp.mtime_ns == e->stamp.ctime_ns; /* no rename followed the last write */
+    int code = st_displaced_read(s, e->path, r->beside, in_place, displaced);
     if (code != STRATA_OK)
         return code;
 #ifndef ST_DEFECT_DISPLACED_UNSEEN
@@ -90,7 +90,7 @@ int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struc
         code = st_replace_exchange(s->log.env, path, &r, &fault);
     if (code != ST_OK)
         return st_lib_fault(s, &fault);
-    int result = r.existed ? look_at_displaced(s, &r, made_from, displaced) : ST_NOT_FOUND;
+    int result = r.existed ? look_at_displaced(s, e, &r, made_from, displaced) : ST_NOT_FOUND;
     if (result == ST_NOT_FOUND)
         result = STRATA_OK; /* it was removed meanwhile, and is there again */
     e->looked_ns = 0;
@@ -116,7 +116,7 @@ int st_files_take_away(strata *s, struct st_file_entry *e, const char *path,
     int moved = env->rename(env->ctx, path, r.beside);
     if (moved < 0 && moved != -ENOENT)
         return st_lib_fail_system(s, moved, "remove", path);
-    int result = moved == 0 ? look_at_displaced(s, &r, made_from, displaced) : STRATA_OK;
+    int result = moved == 0 ? look_at_displaced(s, e, &r, made_from, displaced) : STRATA_OK;
     if (result == STRATA_OK)
         journal_end(s, r.beside);
     return result;
@@ -186,7 +186,7 @@ static int recover_one(strata *s, const struct journal *j, const char *path, con
 #ifdef ST_DEFECT_RECOVER_FORGETS
     return STRATA_OK;
 #endif
-    int result = st_files_read(s, name, &text, NULL);
+    int result = st_displaced_read(s, j->path, name, true, &text);
     if (result == STRATA_NOT_FOUND)
         result = STRATA_OK;
     else if (result == STRATA_OK && st_checksum(text.p, text.n) != j->made_from)

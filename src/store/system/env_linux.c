@@ -229,7 +229,8 @@ uint64_t st_os_clock_space(void)
 }
 
 /* What this time name space adds to CLOCK_BOOTTIME; see time_namespaces(7). */
-int64_t st_os_clock_offset_us(void)
+/* How far a container's boot clock is ahead of the host's. */
+static int64_t clock_offset_us(void)
 {
     static _Thread_local char text[128];
     if (text[0] == '\0')
@@ -239,6 +240,11 @@ int64_t st_os_clock_offset_us(void)
         return 0;
     int64_t seconds = strtoll(at + strlen("boottime"), &at, 10);
     return seconds * 1000000 + strtoll(at, NULL, 10) / 1000;
+}
+
+int64_t st_os_boot_time_us(void)
+{
+    return st_clock_start_us(CLOCK_BOOTTIME) + clock_offset_us();
 }
 
 int st_os_boot_uuid(char *text, size_t size)

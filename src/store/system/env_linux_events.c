@@ -4,6 +4,7 @@
  */
 #ifndef ST_PORTABLE
 #include "store/system/file_events.h"
+#include "store/system/file_replace.h"
 #include "store/system/os_internal.h"
 
 #include <fcntl.h>
@@ -74,17 +75,18 @@ void st_file_watch_drain(struct st_file_watch *w, bool *lost, bool *moved)
 
 /* The kernel refuses a read lease while a process has the file open for writing. If a writer
  * arrives while we hold the lease, we get a signal that is ignored. */
-bool st_os_is_being_written(const char *path)
+enum st_writers st_file_writers(const char *path)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
     if (fd < 0)
-        return false;
-    bool written =
-        fcntl(fd, F_SETSIG, SIGURG) == 0 && fcntl(fd, F_SETLEASE, F_RDLCK) < 0 && errno == EAGAIN;
-    if (!written)
+        return ST_WRITERS_UNKNOWN;
+    enum st_writers writers = ST_WRITERS_NONE;
+    if (fcntl(fd, F_SETSIG, SIGURG) < 0 || fcntl(fd, F_SETLEASE, F_RDLCK) < 0)
+        writers = errno == EAGAIN ? ST_WRITERS_SOME : ST_WRITERS_UNKNOWN;
+    else
         (void)fcntl(fd, F_SETLEASE, F_UNLCK);
     close(fd);
-    return written;
+    return writers;
 }
 
 /* --- descriptors and processes ---------------------------------------------------------------- */

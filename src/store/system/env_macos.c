@@ -125,11 +125,12 @@ enum st_mount st_os_mount(const char *dir, char *name, size_t size)
 
 /* --- clocks, the boot and this process -------------------------------------------------------- */
 
-/* clock_gettime(3): unlike on Linux, CLOCK_MONOTONIC "will continue to increment while the system is
- * asleep". CLOCK_UPTIME_RAW "does not increment while the system is asleep". */
+/* clock_gettime(3): CLOCK_UPTIME_RAW runs "in the same manner as CLOCK_MONOTONIC_RAW", but "does not
+ * increment while the system is asleep". CLOCK_MONOTONIC can step back: Apple's gen/clock_gettime.c
+ * computes it as the wall clock less the time of the boot. */
 clockid_t st_os_clock(enum st_clock_kind clock)
 {
-    static const clockid_t ids[] = {CLOCK_REALTIME, CLOCK_MONOTONIC, CLOCK_UPTIME_RAW};
+    static const clockid_t ids[] = {CLOCK_REALTIME, CLOCK_MONOTONIC_RAW, CLOCK_UPTIME_RAW};
     return ids[clock];
 }
 
@@ -139,9 +140,10 @@ uint64_t st_os_clock_space(void)
     return 0;
 }
 
-int64_t st_os_clock_offset_us(void)
+/* The raw clock drifts against the wall clock, but CLOCK_MONOTONIC does not. */
+int64_t st_os_boot_time_us(void)
 {
-    return 0;
+    return st_clock_start_us(CLOCK_MONOTONIC);
 }
 
 /* The source is Apple's kernel, not its manual. bsd/kern/kern_sysctl.c declares a read-only string:

@@ -137,13 +137,14 @@ void st_file_watch_drain(struct st_file_watch *w, bool *lost, bool *moved)
 }
 
 /* Editors take no lock, so only the file can tell: it has just been emptied, or is still changing. */
-bool st_os_is_being_written(const char *path)
+enum st_writers st_file_writers(const char *path)
 {
     struct stat st;
     if (lstat(path, &st) < 0)
-        return false;
+        return ST_WRITERS_UNKNOWN;
     uint64_t age_ns = (uint64_t)(st_clock_ns(ST_CLOCK_WALL) - st_timespec_ns(st.st_mtim));
-    return age_ns < (st.st_size == 0 ? ST_WRITER_WAIT_MS : QUIET_MS) * ST_NS_PER_MS;
+    uint64_t quiet_ms = st.st_size == 0 ? ST_WRITER_WAIT_MS : QUIET_MS;
+    return age_ns < quiet_ms * ST_NS_PER_MS ? ST_WRITERS_SOME : ST_WRITERS_UNKNOWN;
 }
 
 /* --- descriptors and processes ---------------------------------------------------------------- */

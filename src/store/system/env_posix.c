@@ -186,11 +186,16 @@ static void posix_unmap(void *ctx, void *p, size_t size)
     munmap(p, size);
 }
 
-int64_t st_clock_ns(enum st_clock_kind clock)
+static int64_t read_ns(clockid_t clock)
 {
     struct timespec t;
-    clock_gettime(st_os_clock(clock), &t);
+    clock_gettime(clock, &t);
     return st_timespec_ns(t);
+}
+
+int64_t st_clock_ns(enum st_clock_kind clock)
+{
+    return read_ns(st_os_clock(clock));
 }
 
 uint64_t st_clock_ms(enum st_clock_kind clock)
@@ -248,19 +253,24 @@ static uint32_t posix_process_id(void *ctx)
 /* Each answer is read once: a process ends with the boot, and only its children enter
  * another time name space. */
 
-static uint64_t posix_boot_time_us(void *ctx)
+int64_t st_clock_start_us(clockid_t clock)
 {
-    (void)ctx;
     /* A pause between the two readings makes their difference larger: the smallest is right. */
     int64_t least = INT64_MAX;
     for (int i = 0; i < 4; i++) {
-        int64_t up = st_clock_ns(ST_CLOCK_BOOT) / 1000;
+        int64_t up = read_ns(clock) / 1000;
         int64_t at = st_clock_ns(ST_CLOCK_WALL) / 1000 - up;
         least = at < least ? at : least;
     }
-    least += st_os_clock_offset_us();
+    return least;
+}
+
+static uint64_t posix_boot_time_us(void *ctx)
+{
+    (void)ctx;
+    int64_t at = st_os_boot_time_us();
     /* A machine without a battery starts at the same moment of 1970 each time. */
-    return least > 1000000 ? (uint64_t)least : 0;
+    return at > 1000000 ? (uint64_t)at : 0;
 }
 
 static int posix_boot_id(void *ctx, uint8_t out[16])

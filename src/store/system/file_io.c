@@ -248,6 +248,11 @@ bool st_file_set_mode(const char *path, mode_t mode)
     return chmod(path, mode) == 0;
 }
 
+bool st_file_link(const char *path, const char *second)
+{
+    return link(path, second) == 0;
+}
+
 bool st_file_remove(const char *path)
 {
     return unlink(path) == 0;

@@ -58,15 +58,17 @@ bool st_file_stamp_equal(const struct st_file_stamp *a, const struct st_file_sta
            a->ctime_ns == b->ctime_ns;
 }
 
-void st_file_await_writers(const struct st_env *env, const char *path)
+enum st_writers st_file_await_writers(const struct st_env *env, const char *path)
 {
-#ifndef ST_DEFECT_WRITERS_UNSEEN
-    uint64_t until_ns = env->boot_ns(env->ctx) + ST_WRITER_WAIT_MS * UINT64_C(1000000);
-    while (st_os_is_being_written(path) && env->boot_ns(env->ctx) < until_ns)
-        env->sleep_ns(env->ctx, 2000000);
-#else
-    (void)env, (void)path;
+#ifdef ST_DEFECT_WRITERS_UNSEEN
+    return ST_WRITERS_NONE;
 #endif
+    enum st_writers writers;
+    uint64_t until_ns = env->boot_ns(env->ctx) + ST_WRITER_WAIT_MS * UINT64_C(1000000);
+    while ((writers = st_file_writers(path)) == ST_WRITERS_SOME &&
+           env->boot_ns(env->ctx) < until_ns)
+        env->sleep_ns(env->ctx, 2000000);
+    return writers;
 }
 
 enum st_code st_file_get(const char *path, size_t max, struct st_buf *out,

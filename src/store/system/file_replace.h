@@ -37,12 +37,16 @@ struct st_file_stamp st_file_stamp_follow(const char *path);
 int64_t st_file_mtime_ns(const char *path);
 bool st_file_stamp_equal(const struct st_file_stamp *a, const struct st_file_stamp *b);
 
+/* Whether processes have the file open for writing. Only Linux knows that none has. */
+enum st_writers { ST_WRITERS_NONE, ST_WRITERS_SOME, ST_WRITERS_UNKNOWN };
+enum st_writers st_file_writers(const char *path);
+
 /* Waits until no process has the file open for writing. A program may empty a file and then write
  * it: the empty file is not an edit, and the write must not go to a replaced file. Waits at most
  * ST_WRITER_WAIT_MS: an editor finishes sooner, and a logger never does. If the kernel cannot tell
- * (files of other users), does not wait. */
+ * (files of other users), does not wait. Returns what it saw last. */
 #define ST_WRITER_WAIT_MS 500u
-void st_file_await_writers(const struct st_env *env, const char *path);
+enum st_writers st_file_await_writers(const struct st_env *env, const char *path);
 
 /* Appends the whole file to out. stamp may be NULL. Does not follow a symbolic link at the end.
  * ST_NOT_FOUND, ST_INVALID, ST_LIMIT (over max bytes), ... */

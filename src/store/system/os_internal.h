@@ -5,7 +5,7 @@
  *   env_linux_events.c  env_portable.c   macOS has none; the portable way also runs on Linux
  *
  * The build option `portable` defines ST_PORTABLE, so that the tests reach env_portable.c. The
- * files also implement file_events.h, st_file_create() and st_program_path().
+ * files also implement file_events.h, st_file_create(), st_file_writers() and st_program_path().
  * A function that fails returns -1 or false, and sets errno.
  */
 #ifndef ST_OS_INTERNAL_H
@@ -47,6 +47,9 @@ static inline int64_t st_timespec_ns(struct timespec t)
     return (int64_t)t.tv_sec * ST_NS_PER_S + t.tv_nsec;
 }
 
+/* When this clock showed 0, on the wall clock. */
+int64_t st_clock_start_us(clockid_t clock);
+
 /* --- Linux or macOS --------------------------------------------------------------------------- */
 
 /* Returns when the data survive a power cut; with `all`, also modes and a directory's names. */
@@ -66,9 +69,9 @@ enum st_mount st_os_mount(const char *dir, char *name, size_t size);
 bool st_os_passes_on(int fd, mode_t bits, bool fix);
 
 clockid_t st_os_clock(enum st_clock_kind clock);
-/* A container may have a boot clock of its own: its name and its distance from the host's. */
+/* A container may have a boot clock of its own: its name. */
 uint64_t st_os_clock_space(void);
-int64_t st_os_clock_offset_us(void);
+int64_t st_os_boot_time_us(void); /* of the host, on the wall clock */
 int st_os_boot_uuid(char *text, size_t size);
 void st_os_process_name(const char *name); /* for ps(1), if the system allows it */
 
@@ -86,7 +89,6 @@ int st_os_poll(struct pollfd *fds, nfds_t count, int ms, const sigset_t *blocked
 /* Whether `fd` is readable. Waits at most until the clock shows `until_ms`, also across a
  * suspend. It may return early. A thread must always pass the same clock. */
 bool st_os_wait_until(int fd, enum st_clock_kind clock, uint64_t until_ms);
-bool st_os_is_being_written(const char *path);
 
 /* In a child: asks for SIGTERM when its parent dies. NULL: the parent has to start a watchdog. */
 extern void (*const st_os_end_with_parent)(void);

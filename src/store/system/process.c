@@ -194,8 +194,11 @@ static void feed(struct st_process *p)
     if (n > 0)
         p->input = (struct st_str){p->input.p + n, p->input.n - (size_t)n};
     /* If it wants no more, its status says why. */
-    if ((p->input.n == 0 && !p->keep_input) || (n < 0 && errno != EAGAIN && errno != EINTR))
+    if ((p->input.n == 0 && !p->keep_input) || (n < 0 && errno != EAGAIN && errno != EINTR)) {
+        /* On macOS, another thread's child may have got the socket before it was close-on-exec. */
+        shutdown(p->fds[IN], SHUT_WR);
         st_fd_close(&p->fds[IN]);
+    }
 }
 
 /* Reads once, and returns the bytes. Reads a command's output in small pieces, because a slow

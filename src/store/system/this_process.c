@@ -154,7 +154,8 @@ static struct {
 static void on_bus(int number, siginfo_t *info, void *context)
 {
     (void)context;
-    if (info->si_code != BUS_ADRERR) {
+    /* Apple silicon reports each SIGBUS as BUS_ADRALN (xnu, bsd/dev/arm/unix_signal.c). */
+    if (info->si_code != BUS_ADRERR && info->si_code != BUS_ADRALN) {
         (void)signal(number, SIG_DFL);
         (void)raise(number);
         return;
