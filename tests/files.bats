@@ -1131,8 +1131,10 @@ log_has() {
     sleep 0.3
     sed 's/| x | y | 1 |/| x | y | 2 |/' FACTS.md >new && cat new >FACTS.md
     eventually log_has "x y = 2"
+    eventually grep -q '1 recorded' watch.out
     sed -i 's/| x | y | 2 |/| x | y | 3 |/' FACTS.md
     eventually log_has "x y = 3"
+    eventually grep -q '| x | y | 3 |' FACTS.md # the record comes before the file
     cp FACTS.md .FACTS.md.swp && sed -i 's/| x | y | 3 |/| x | y | 4 |/' .FACTS.md.swp && mv .FACTS.md.swp FACTS.md
     eventually log_has "x y = 4"
     echo two >>MEMORY.md
