@@ -121,20 +121,20 @@ struct nearest {
 };
 
 /* One letter in three may be wrong, and three letters may begin a longer word. At the same
- * distance, a command's own name wins over its other spellings, and then a beginning over a typo. */
+ * distance, the beginning of a command's name wins, then a typo of it, then other spellings. */
 static void compare(struct nearest *n, const char *spelling, const char *command)
 {
     size_t size = strlen(n->typed);
     bool begins = size >= 3 && size < strlen(spelling) && strncmp(n->typed, spelling, size) == 0;
     unsigned distance = begins ? 1 : cli_edit_distance(n->typed, spelling);
-    unsigned cost = 4 * distance + 2u * (spelling != command) + !begins;
+    unsigned cost = 3 * distance + (spelling != command ? 2u : !begins);
     if (cost < n->cost && distance * 3 <= strlen(spelling) + 1)
         *n = (struct nearest){n->typed, command, cost};
 }
 
 static const char *suggest(const char *name)
 {
-    struct nearest n = {name, NULL, 12}; /* at most two wrong letters */
+    struct nearest n = {name, NULL, 9}; /* at most two wrong letters */
     char first[DISTANCE_SIZE_MAX];
     if (find_habit(name) != NULL)
         return find_habit(name);
