@@ -3,7 +3,7 @@
 
 #include "output/idle_advice.h"
 #include "output/prime.h"
-#include "output/tasks.h"
+#include "output/task_output.h"
 
 #include <string.h>
 

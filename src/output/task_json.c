@@ -1,5 +1,5 @@
 /* task_json.c - tasks and messages as JSON (docs/json.md). */
-#include "output/tasks.h"
+#include "output/task_output.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* task_text.c - what people and agents read about a task. */
-#include "output/tasks.h"
+#include "output/task_output.h"
 
 #include <inttypes.h>
 

@@ -4,7 +4,7 @@
  */
 #include "output/case.h"
 #include "output/evidence.h"
-#include "output/tasks.h"
+#include "output/task_output.h"
 
 #include <inttypes.h>
 

@@ -5,7 +5,7 @@
  */
 #include "cli/operator/cli_operator.h"
 #include "output/evidence.h"
-#include "output/tasks.h"
+#include "output/task_output.h"
 #include "output/waiting.h"
 
 #include <string.h>

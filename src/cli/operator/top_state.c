@@ -1,6 +1,6 @@
 /* top_state.c - what `strata top` has read, and the case that is open. */
 #include "cli/operator/top.h"
-#include "output/tasks.h"
+#include "output/task_output.h"
 #include "output/timeline.h"
 #include "output/waiting.h"
 

@@ -1,6 +1,6 @@
 /* cmd_board.c - tasks at a glance: board and chain. */
 #include "cli/base/cli.h"
-#include "output/tasks.h"
+#include "output/task_output.h"
 
 static const char *const column_names[STRATA_COLUMNS] = {"waiting", "ready", "claimed", "stopped",
                                                          "closed"};

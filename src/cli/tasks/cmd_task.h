@@ -5,7 +5,7 @@
 #define ST_CLI_CMD_TASK_H
 
 #include "cli/base/cli.h"
-#include "output/tasks.h"
+#include "output/task_output.h"
 
 /* A shorter term would end between two commands of an agent. */
 #define TASK_TERM_MS_MIN 1000

@@ -8,7 +8,7 @@
  */
 #include "cli/base/child.h"
 #include "cli/tasks/work_directory.h"
-#include "output/tasks.h"
+#include "output/task_output.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>

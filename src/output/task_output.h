@@ -1,6 +1,6 @@
-/* tasks.h - tasks and messages, as all front ends print them. */
-#ifndef ST_OUTPUT_TASKS_H
-#define ST_OUTPUT_TASKS_H
+/* task_output.h - tasks and messages, as all front ends print them. */
+#ifndef ST_OUTPUT_TASK_OUTPUT_H
+#define ST_OUTPUT_TASK_OUTPUT_H
 
 #include "output/json.h"
 #include "output/text.h"
