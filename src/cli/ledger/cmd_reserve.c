@@ -176,6 +176,62 @@ static int release_all(struct cli *c)
                               cli_count(count, "reservation", "reservations").text);
 }
 
+struct token_search {
+    struct cli *c;
+    uint64_t token;
+    const char *path, *holder; /* of the reservation with that token */
+    const char *twin_pattern;
+    uint64_t twin_token;
+};
+
+/* A directory's pattern, without the part that covers its contents. */
+static const char *path_of(struct cli *c, const char *pattern)
+{
+    size_t n = strlen(pattern);
+    n -= n > 3 && strcmp(pattern + n - 3, "/**") == 0 ? 3 : 0;
+    return cli_format(c, "%.*s", (int)n, pattern);
+}
+
+static int find_token(void *arg, const strata_reservation *r)
+{
+    struct token_search *t = arg;
+    if (!r->here || r->token != t->token)
+        return 0;
+    t->path = path_of(t->c, r->pattern);
+    t->twin_pattern =
+        strcmp(t->path, r->pattern) == 0 ? cli_format(t->c, "%s/**", t->path) : t->path;
+    t->holder = cli_format(t->c, "%s", r->holder);
+    return 1;
+}
+
+/* If a path has become a directory, a renewal makes a second reservation for it. */
+static int find_twin(void *arg, const strata_reservation *r)
+{
+    struct token_search *t = arg;
+    if (!r->here || strcmp(r->holder, t->holder) != 0 || strcmp(r->pattern, t->twin_pattern) != 0)
+        return 0;
+    t->twin_token = r->token;
+    return 1;
+}
+
+/* Before version 0.3.0, a path meant the same in every directory. With its token, it still does. */
+static int release_token(struct cli *c, const char *tree, uint64_t token)
+{
+    struct token_search t = {.c = c, .token = token};
+    const char *given = cli_format(c, "/%s/", path_of(c, c->args[0]));
+    int code = resolve_arguments(c);
+    if (code == STRATA_OK)
+        code = strata_reserve_each(c->s, tree, NULL, NULL, find_token, &t);
+    if (code == STRATA_OK && t.path != NULL)
+        code = strata_reserve_each(c->s, tree, NULL, NULL, find_twin, &t);
+    bool named = t.path != NULL && strstr(cli_format(c, "/%s/", t.path), given) != NULL;
+    if (code == STRATA_OK)
+        code = strata_reserve_release(c->s, tree, named ? t.path : c->args[0], token);
+    if (code == STRATA_OK && t.twin_token != 0)
+        code = strata_reserve_release(c->s, tree, t.path, t.twin_token);
+    return cli_held(c, code, "pattern", token, false);
+}
+
 static int cmd_reserve_release(struct cli *c)
 {
     uint64_t token = cli_number(c, "--token", cli_value(c, &opt_token), STRATA_NUMBER_MAX);
@@ -190,9 +246,11 @@ static int cmd_reserve_release(struct cli *c)
         status = cli_need_agent(c);
     if (status != 0 || c->arg_count == 0)
         return status != 0 ? status : release_all(c);
+    if (token != 0)
+        return release_token(c, tree, token);
     int code = resolve_arguments(c);
     for (size_t i = 0; code == STRATA_OK && i < c->arg_count; i++) {
-        int got = strata_reserve_release(c->s, tree, c->args[i], token);
+        int got = strata_reserve_release(c->s, tree, c->args[i], 0);
         if (got == STRATA_NOT_FOUND)
             cli_note(c, "%s was not reserved", c->args[i]);
         else if (got == STRATA_CONFLICT)
