@@ -200,6 +200,8 @@ void strata_run_end(strata *s, uint64_t run, int fd);
 
 /* A link of this kind makes the item a group. Its key is the item's own. */
 #define STRATA_LINK_GROUP "strata:group"
+/* The key of this link is one that an earlier import may have given the item. */
+#define STRATA_LINK_FORMER_KEY "strata:former-key"
 
 /* A task of another tracker. */
 typedef struct strata_task_item {

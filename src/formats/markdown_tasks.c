@@ -29,12 +29,19 @@ struct plan {
     struct st_task_list list;
     struct planned *tasks; /* as in the list */
     struct st_map names;   /* in the scope of a section, or 0 for the file: a task, from 1 */
-    struct st_map keys;    /* how often each has occurred */
+    struct st_map keys;    /* how often each has occurred, in a key_scope */
 };
+
+enum key_scope { KEYS, FORMER_KEYS };
 
 static const char *keep_some(struct import *im, struct st_str s)
 {
     return s.n > 0 ? import_keep(im, s) : NULL;
+}
+
+static void add_link(struct planned *from, const char *kind, const char *key)
+{
+    st_buf_add(&from->links, &(struct strata_task_link){kind, key}, sizeof *from->item.links);
 }
 
 /* --- names ------------------------------------------------------------------------------------ */
@@ -75,14 +82,14 @@ static struct planned *named(struct plan *p, size_t i, struct st_str name)
 }
 
 /* The second "tests" is known as "tests #2". */
-static const char *unique_key(struct plan *p, struct st_str key)
+static const char *unique_key(struct plan *p, enum key_scope scope, struct st_str key)
 {
     struct st_buf out = st_buf_new();
     key = st_text_cut(key, STRATA_NAME_SIZE_MAX);
     for (size_t i = 0; i < key.n; i++)
         st_buf_add(&out, iscntrl((unsigned char)key.p[i]) ? " " : &key.p[i], 1);
     key = st_line_trim(st_md_keep(&p->md, &out));
-    size_t count = ++*st_map_at(&p->keys, 0, key);
+    size_t count = ++*st_map_at(&p->keys, scope, key);
     if (count == 1 || key.n == 0)
         return keep_some(p->im, key);
     key = st_line_trim(st_text_cut(key, 230));
@@ -134,6 +141,23 @@ static struct st_str title_key(struct plan *p, const struct st_listed *t, struct
     return wrapped ? st_md_join(&p->md, line.title, "", ST_STR("")) : title;
 }
 
+/* Before version 0.3.0, a key kept the escapes and comments of its source. `key` may be "". */
+static void link_former_key(struct plan *p, size_t i, struct st_str key)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    const struct st_listed *t = &p->list.tasks[i];
+    struct st_str source = p->md.lines[t->first].text;
+    struct st_task_line line;
+    const char *box;
+    if (st_word_take_box(&source, &box) != ST_KNOWN_BOX)
+        source = t->fields[ST_FIELD_TITLE];
+    if (key.n == 0 && st_task_line_marks(source, &text, &line))
+        key = line.title;
+    const char *former = unique_key(p, FORMER_KEYS, t->key_cell.n > 0 ? t->key_cell : key);
+    if (former != NULL && strcmp(former, p->tasks[i].item.key) != 0)
+        add_link(&p->tasks[i], STRATA_LINK_FORMER_KEY, former);
+}
+
 /* Gives the task its key and its names. In task-master's files, subtask 1 of task 2 is 2.1. */
 static void identify(struct plan *p, size_t i, const struct st_task_line *line)
 {
@@ -142,9 +166,10 @@ static void identify(struct plan *p, size_t i, const struct st_task_line *line)
     struct st_str words = st_md_words(&p->md, line->title);
     struct st_str key = line->key.n > 0 ? line->key : line->seq;
     key = key.n > 0 ? key : st_task_line_name(line->title);
-    task->item.key = unique_key(p, key.n > 0 ? key : title_key(p, t, line->title));
+    task->item.key = unique_key(p, KEYS, key.n > 0 ? key : title_key(p, t, line->title));
     if (task->item.key == NULL)
         return;
+    link_former_key(p, i, key);
     task->label = key.n > 0 ? lowered(p, key) : st_word_label(words);
     if (task->label.n == 0)
         task->label = list_number(&p->md.lines[t->first]);
@@ -191,11 +216,6 @@ static void read_task(struct plan *p, size_t i)
 }
 
 /* --- links ------------------------------------------------------------------------------------ */
-
-static void add_link(struct planned *from, const char *kind, const char *key)
-{
-    st_buf_add(&from->links, &(struct strata_task_link){kind, key}, sizeof *from->item.links);
-}
 
 /* A group waits for its parts. So a part that waited for its group would never start. And a range
  * such as T1-T9 may include the task itself. */

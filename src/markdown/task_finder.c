@@ -233,12 +233,12 @@ static bool is_named_like_a_task(struct st_str title)
            !st_word_in(label, "p0,p1,p2,p3,p4");
 }
 
-/* The first heading is the title of the document if tasks follow, and none of them is its equal. */
+/* The first heading is the title of the document if all tasks follow it, and none of them is its equal. */
 static bool is_document_title(const struct finder *r, size_t heading)
 {
     const struct st_md_line *lines = r->md->lines;
     bool tasks = false;
-    if (r->section != 0 ||
+    if (r->section != 0 || r->list->count > 0 ||
         (lines[heading].level > 1 && st_task_line_name(lines[heading].text).n > 0))
         return false;
     for (size_t i = heading + 1; i < r->md->count; i++) {

@@ -20,6 +20,7 @@ struct st_listed {
     struct st_str heading;        /* the words of that heading */
     const char *box;              /* the state that its box names; NULL: it has none */
     struct st_str fields[ST_FIELD_COUNT]; /* the source of the title, the words of the others */
+    struct st_str key_cell;               /* in a table: the source of the key */
     struct st_buf notes;
     size_t notes_first; /* the index of their first line */
 };

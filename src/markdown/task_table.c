@@ -72,6 +72,8 @@ static void read_row(struct st_task_list *list, const struct table *t, size_t li
     for (size_t i = 0; task != NULL && i < count; i++) {
         struct st_str text = cell_text(md, cells[i]);
         task->section = t->head + 1;
+        if (t->fields[i] == ST_FIELD_KEY)
+            task->key_cell = text;
         if (text.n > 0 && t->fields[i] == ST_FIELD_TITLE)
             make_label_the_key(t, task);
         if (text.n == 0 || st_listed_set(md, task, t->fields[i], text))

@@ -20,6 +20,7 @@ struct imported {
     const strata_task_item *item;
     char entity[ST_NUMBERED_SIZE + 1]; /* "" until a new task has its number */
     bool known;                        /* the workspace has it already */
+    bool has_former_key;               /* and under that key */
     bool has_open_part;
     /* For the search for cycles. */
     bool on_path;
@@ -63,12 +64,18 @@ static struct imported *dependency(const struct task_import *m, const struct str
     return strcmp(link->kind, "depends") == 0 ? *slot_of(m, link->key) : NULL;
 }
 
-static bool is_group(const strata_task_item *t)
+/* The key of the first link of this kind, or NULL. */
+static const char *linked_key(const strata_task_item *t, const char *kind)
 {
     for (size_t i = 0; i < t->link_count; i++)
-        if (strcmp(t->links[i].kind, STRATA_LINK_GROUP) == 0)
-            return true;
-    return false;
+        if (strcmp(t->links[i].kind, kind) == 0)
+            return t->links[i].key;
+    return NULL;
+}
+
+static bool is_group(const strata_task_item *t)
+{
+    return linked_key(t, STRATA_LINK_GROUP) != NULL;
 }
 
 /* --- checking --------------------------------------------------------------------------------- */
@@ -324,7 +331,8 @@ static int write_item(struct task_import *m, size_t i)
     m->out->added++;
     /* Links come first: if they fill several records, the task must not be ready in between. */
     for (size_t k = 0; k < t->link_count && code == STRATA_OK; k++) {
-        if (strcmp(t->links[k].kind, STRATA_LINK_GROUP) != 0)
+        if (strcmp(t->links[k].kind, STRATA_LINK_GROUP) != 0 &&
+            strcmp(t->links[k].kind, STRATA_LINK_FORMER_KEY) != 0)
             add_link(m, i, ST_OP_ADD, t->links[k].kind, t->links[k].key);
         if (m->op_count >= RECORD_OPS)
             code = record_write(m, 0, &r);
@@ -334,10 +342,22 @@ static int write_item(struct task_import *m, size_t i)
     return code;
 }
 
+/* A former key comes first, unless another item needs it as its key. */
+static enum st_code find_task(struct task_import *m, struct imported *t)
+{
+    const char *former = linked_key(t->item, STRATA_LINK_FORMER_KEY);
+    const struct imported *other = former != NULL ? *slot_of(m, former) : NULL;
+    enum st_code code = ST_NOT_FOUND;
+    if (former != NULL && (other == NULL || other->has_former_key))
+        code = st_task_keyed(m->s, former, t->entity);
+    t->has_former_key = code == ST_OK;
+    return code == ST_NOT_FOUND ? st_task_keyed(m->s, t->item->key, t->entity) : code;
+}
+
 static int find_known(struct task_import *m)
 {
     for (size_t i = 0; i < m->count; i++) {
-        enum st_code code = st_task_keyed(m->s, m->tasks[i].item->key, m->tasks[i].entity);
+        enum st_code code = find_task(m, &m->tasks[i]);
         if (code != ST_OK && code != ST_NOT_FOUND)
             return st_lib_index_fault(m->s, code);
         m->tasks[i].known = code == ST_OK;
