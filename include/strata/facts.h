@@ -136,12 +136,12 @@ typedef struct strata_event {
     int64_t delta;
     bool current; /* history: still a current value, absence or member */
     bool first;   /* nothing was known here of this attribute before */
-    bool repeats; /* strata_events: it sets a task's state or checkpoint to what it was */
     /* For an edit of a tracked file: each removed line after a "-", and each added line after a
      * "+". Else NULL. In the history, the kind is STRATA_SET, and the value is the whole text
      * after the edit. */
     const char *changes;
     size_t changes_size;
+    bool repeats; /* strata_events: it sets a task's state or checkpoint to what it was */
 } strata_event;
 
 /* What happened to an entity, or to one attribute of it (else NULL), newest first. */
