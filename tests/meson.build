@@ -97,8 +97,10 @@ test('compat-api', files('compat/check-api.sh'), args: meson.project_build_root(
   depends: libstrata, suite: 'compat', timeout: 300)
 test('compat-beside', files('compat/state.py'), args: ['beside', strata, old_dir], suite: 'compat',
   timeout: 600, priority: 75)
-test('compat-v2', bats, args: files('compat/v2.bats'), env: cli_env, depends: strata, suite: 'compat',
-  timeout: 300)
+foreach name : ['habits', 'v2', 'v3-names', 'v3-state']
+  test('compat-' + name, bats, args: files('compat/' + name + '.bats'), env: cli_env, depends: strata,
+    suite: 'compat', timeout: 600)
+endforeach
 # The successive versions of a real QUEUE.md as direct edits: of the task view, of a generic list.
 foreach view : ['queue', 'facts']
   test('versions-' + view, files('queue_versions.py'), args: view, env: cli_env, depends: strata,
