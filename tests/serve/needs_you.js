@@ -28,11 +28,15 @@ export function values() {
     assert.deepEqual([value, agent, w.read('fact', 'get', 'api', 'owner').value], ['9090', 'pat', "@it's"]);
   });
 
-  scene('a conflict of one name on two copies: the buttons differ', async w => {
+  scene('a conflict of one name on two copies: the buttons differ, and a new value does not settle it', async w => {
     const merge = w.elsewhere(() => w.as('ann', 'fact', 'set', 'api', 'port', '1'));
     w.as('ann', 'fact', 'set', 'api', 'port', '2');
     merge();
     await sees('.answer', 'Take 2');
+    w.as('ann', '--dir', w.otherCopy, 'fact', 'set', 'api', 'port', 'third');
+    merge();
+    await click('.more', 'Show them');
+    await sees('.versions', 'third');
   });
 
   scene('lines that went missing from a view: remove them', async w => {

@@ -88,21 +88,22 @@ function follow() {
   guard();
 }
 
-/** @param {Case} one @param {Entry | null | undefined} entry */
-function settled(one, entry) {
+/** @param {Case} one @param {Reads['pending']} fate */
+function settled(one, { settled: entry, case: newer }) {
   const refused = refusalAt('case');
   const late = refused && refused.code !== 'outcome_unknown';
+  const over = late ? 'Your answer came too late. ' : 'This no longer waits for you. ';
   return h(
     'div.notice.settled',
     { role: 'status', key: one.id },
-    icon('done'),
+    icon(newer?.kind ?? 'done'),
     h(
       'p',
       {},
-      h('b', {}, late ? 'Your answer came too late. ' : 'This no longer waits for you. '),
+      h('b', {}, newer ? 'The values have changed. ' : over),
       entry && [text(entry.text), ', ', time(entry.time)],
     ),
-    more('Next', () => choose(undefined)),
+    more(newer ? 'Show them' : 'Next', () => choose(newer ?? undefined)),
   );
 }
 
@@ -139,9 +140,7 @@ function article(one) {
     ),
     heldUp(one),
     evidence(one),
-    gone
-      ? settled(one, fate.settled)
-      : [answers(one, state.guarded !== 0, () => moveOn(one)), failure(refusalAt('case'))],
+    gone ? settled(one, fate) : [answers(one, state.guarded !== 0, () => moveOn(one)), failure(refusalAt('case'))],
   );
 }
 

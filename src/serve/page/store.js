@@ -75,7 +75,8 @@ export function draw() {
   wanted.clear();
   patch(document.body, view());
   for (const slot of replies.keys()) if (!wanted.has(slot)) replies.delete(slot);
-  if (focused instanceof HTMLElement && document.activeElement === document.body)
+  // An element that has moved loses the focus. Each focus() costs a layout.
+  if (focused instanceof HTMLElement && focused !== document.body && document.activeElement === document.body)
     focused.focus({ preventScroll: true });
   document.dispatchEvent(new Event('drawn'));
   fetchWanted();
