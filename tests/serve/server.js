@@ -165,6 +165,9 @@ describe('strata serve', () => {
   });
 
   test('is woken by a write to the log or the ledger, and not only by its timer', async () => {
+    const signs = `${w.dir}/.strata/agents`; // a sign of life would wake the server too
+    rmSync(signs, { recursive: true });
+    writeFileSync(signs, '');
     for (const write of [
       () => w.add('wake'),
       () => w.attempt('bob', 'once', '--key', `k${Date.now()}`, '--', 'true'),
@@ -178,6 +181,7 @@ describe('strata serve', () => {
         assert.match(stream.text, /"written":true/);
       });
     }
+    rmSync(signs);
   });
 
   test('limits streams and the rate; a stranger does not lock the person out', async () => {
