@@ -12,10 +12,11 @@ all:
 demo:
 	BUILD=$(BUILD) ./scripts/demo.sh
 
+# Many tests wait, so two run on each processor.
 check:
 	./scripts/deps.sh check
 	$(MAKE) all
-	meson test -C $(BUILD) --print-errorlogs
+	meson test -C $(BUILD) --print-errorlogs --num-processes $$((2 * $$(getconf _NPROCESSORS_ONLN))) --timeout-multiplier 2
 
 # Also on the portable and the static build, and the files of a release. The deliberate defects are left out
 # there: their programs are built with the flags of the usual build. The soak cannot shift a static program's clock.

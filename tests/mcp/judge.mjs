@@ -59,7 +59,7 @@ async function look(client, tools) {
 const memoryTools = ['create_entities', 'create_relations', 'add_observations', 'delete_entities',
   'delete_observations', 'delete_relations', 'read_graph', 'search_nodes', 'open_nodes']
 
-const mainTools = ['prime', 'add', 'next', 'update', 'fact_set', 'fact_search', 'message', 'once_begin',
+const mainTools = ['prime', 'add', 'next', 'update', 'plan', 'fact_set', 'fact_search', 'message', 'once_begin',
   'once_report', 'reserve']
 
 const kinds = ['sdk-1', 'legacy', 'auto', { pin: '2026-07-28' }]

@@ -26,7 +26,8 @@ holders() {
     states ready
     try 0 next
     has "$output" "lexer works"
-    has "$output" 'claude-1: "its client ended"'
+    has "$output" "left by    claude-1"
+    has "$output" "why        its client ended"
     has "$output" "?? parser.c"
     holders parser.c:ann
 }
