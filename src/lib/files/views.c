@@ -279,7 +279,8 @@ static int step(struct job *j)
                       "%s: the block of the view %s was gone and is there again; `strata view "
                       "remove %s` ends it",
                       j->e->path, j->view->name, j->view->name);
-    if (code == STRATA_OK)
+    /* A rendering of this job stays good unless an edit was recorded, which sets ST_VIEW_FORCE. */
+    if (code == STRATA_OK && (j->hash[0] == '\0' || (j->why & ST_VIEW_FORCE) != 0))
         code = render(j);
     if (code == STRATA_OK)
         code = compose(j);
