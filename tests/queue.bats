@@ -155,6 +155,14 @@ two_tasks() {
     json '[.data[].state] == ["done", "ready", "ready", "waiting", "ready", "ready"]'
 }
 
+@test "a cycle in an imported plan is refused with its file and line" {
+    two_tasks
+    printf '%s\n' '# Plan' '' '- [ ] [seq:1] [depends:10] ship' '- [ ] [seq:10] [depends:11] build' \
+        '- [ ] [seq:11] [depends:10] test' >plan.md
+    try 3 import plan.md
+    has "$stderr" "plan.md, line 4: a cycle: 10 -> 11 -> 10"
+}
+
 @test "a queue: a cycle, an id of another line, and an unknown name are reported, and the text is kept" {
     two_tasks
     sed -i 's/\[seq:1\]/[seq:1] [depends:2]/; $ i - [ ] [seq:2] again\n- [ ] [seq:9@pi-3f9a2c] elsewhere\n- [ ] last [depends:nobody]' QUEUE.md

@@ -268,6 +268,18 @@ static int report_tasks(struct cli *c, const char *format, const struct import *
         items->task_count);
 }
 
+/* The line of the first task in the library's message about a cycle; 0 for any other message. */
+static uint32_t cycle_line(const struct import *im, const char *message)
+{
+    for (size_t i = 0; i < im->task_count; i++) {
+        struct st_str rest = st_str_of(message);
+        if (st_take_text(&rest, "a cycle: ") && st_take_text(&rest, im->tasks[i].key) &&
+            (st_text_starts(rest, " -> ") || st_text_starts(rest, " waits for itself")))
+            return im->lines[i];
+    }
+    return 0;
+}
+
 static int import_tasks(struct transfer *t)
 {
     struct cli *c = t->c;
@@ -277,6 +289,9 @@ static int import_tasks(struct transfer *t)
     if (code == STRATA_OK)
         return report_tasks(c, import_format_name(t->format), &t->im, &r);
     const strata_error *e = strata_last_error(c->s);
+    uint32_t line = cycle_line(&t->im, e->message);
+    if (line != 0)
+        return cli_error(c, code, e->hint, "%s, line %" PRIu32 ": %s", t->file, line, e->message);
     if (code == STRATA_CONFLICT || code == STRATA_INVALID)
         return cli_error(c, code, e->hint, "%s: %s", t->file, e->message);
     return cli_fail(c, code);
