@@ -6,7 +6,7 @@ import axe from 'axe-core';
 import { track } from './cases.js';
 import { click, page, press, scene, sees } from './scene.js';
 import { story } from './story.js';
-import { eventually } from './world.js';
+import { eventually, World } from './world.js';
 
 /** @param {string} name */
 const field = name => page.locator('dialog').getByLabel(name);
@@ -42,6 +42,26 @@ async function filterTimeline() {
     );
     await click('#timeline button', 'Clear');
   }
+}
+
+export function timeline() {
+  scene(
+    'the timeline drops entries that become older than its filter',
+    async w => {
+      w.minutesAgo = 8;
+      w.add('early');
+      w.minutesAgo = 0;
+      await page.locator('#timeline').getByLabel('Time').selectOption('10m');
+      w.add('late');
+      for (const title of ['late', 'early']) await sees('#timeline li', title);
+      await page.evaluate(ms => void (Date.now = () => ms), Date.now() + 3 * 60000);
+      w.add('last');
+      await sees('#timeline li', 'last');
+      assert.doesNotMatch(await page.innerText('#timeline ol'), /early/);
+      await sees('#timeline li', 'late');
+    },
+    () => new World(20),
+  );
 }
 
 export function fleet() {

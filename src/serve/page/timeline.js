@@ -14,6 +14,8 @@ const TIMES = [
   ['1d', 'Last day'],
   ['7d', 'Last week'],
 ];
+/** @type {Record<string, number>} */
+const MINUTES = { '10m': 10, '1h': 60, '1d': 24 * 60, '7d': 7 * 24 * 60 };
 const MESSAGES_SEARCHED = 500;
 const NO_FILTER = { by: '', task: '', file: '', key: '', kind: '', since: '' };
 
@@ -51,15 +53,18 @@ function line(entry) {
 }
 
 /** @param {string[]} words @param {keyof lengths} place @param {string} slot */
-function entries(words, place, slot) {
+function entries(words, place, slot, minutes = Infinity) {
   const { data, error } = read('log --all', [...words, `--limit=${lengths[place]}`], slot);
+  // A repeated read only adds entries, so the old ones leave here.
+  const recent = data?.entries.filter(entry => !(Date.now() - Date.parse(entry.time) > minutes * 60000)) ?? [];
   return (
     failure(error) ??
     (data && [
-      h('ol.entries', {}, data.entries.map(line).reverse()),
-      data.entries.length === 0 &&
-        h('p.soft', {}, words.length > 0 ? 'No entry matches.' : 'Nothing has happened yet.'),
-      data.more && more('Earlier', () => update(lengths, { [place]: lengths[place] * 2 })),
+      h('ol.entries', {}, recent.map(line).reverse()),
+      recent.length === 0 && h('p.soft', {}, words.length > 0 ? 'No entry matches.' : 'Nothing has happened yet.'),
+      data.more &&
+        recent.length === data.entries.length &&
+        more('Earlier', () => update(lengths, { [place]: lengths[place] * 2 })),
     ])
   );
 }
@@ -90,6 +95,6 @@ export function timelineSection() {
       select('Time', bound(filter, 'since'), TIMES),
       words.length > 0 && h('button.link', { onclick: () => filterTimeline({}) }, 'Clear'),
     ),
-    entries(words, 'timeline', 'timeline'),
+    entries(words, 'timeline', 'timeline', MINUTES[filter.since]),
   );
 }
