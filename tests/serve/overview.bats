@@ -36,6 +36,16 @@ edit() { # edit AGENT TEXT
     has "$output" $'claimed: 1 task\n  1  P2  claimed by bob  one'
 }
 
+@test "board: a search sees a title that has just changed" {
+    strata add apple
+    strata doctor --fix
+    strata update 1 --title pear
+    try 0 board pear --json
+    json '.data.ready.count == 1'
+    try 0 board apple --json
+    json '.data.ready.count == 0'
+}
+
 @test "chain: both directions, each task once, without siblings and finished tasks" {
     strata add finished
     strata add first --after 1

@@ -52,33 +52,39 @@ static void fold_into(struct st_buf *out, struct st_str text)
         st_buf_add_text(out, (const char *)folded);
     else
         out->n = text.n;
+    if (st_buf_reserve(out, 1))
+        out->p[out->n] = '\0';
     free(folded);
 }
 
 static bool has_text(struct task_board *b, struct st_str field)
 {
+    if (field.n == 0)
+        return false;
     fold_into(&b->field, field);
-    return b->field.n >= b->text.n && memmem(b->field.p, b->field.n, b->text.p, b->text.n) != NULL;
+    /* For short texts, strstr() is faster than memmem(). */
+    return !b->field.failed && strstr(b->field.p, b->text.p) != NULL;
 }
 
 static bool summary_has_text(struct task_board *b, const struct st_task *t, const char *holder)
 {
+    const char *state = st_task_state_word(t, holder != NULL, b->now_ms);
     struct st_str number = st_buf_str(&b->entity);
     if (b->text.p[0] != '#')
         (void)st_take_text(&number, "#");
     return st_str_equal(number, st_buf_str(&b->text)) || has_text(b, t->agent) ||
-           has_text(b, st_str_of(holder)) ||
-           has_text(b, st_str_of(st_task_state_word(t, holder != NULL, b->now_ms)));
+           has_text(b, st_str_of(holder)) || (state != NULL && strstr(state, b->text.p) != NULL);
 }
 
 static enum st_code search_in(struct task_board *b, struct card *card, const char *attribute)
 {
     struct st_attribute a;
-    struct st_str value;
     if (card->wanted)
         return ST_OK;
-    enum st_code code = st_task_shown(b->s, card->entity, attribute, &value, &a);
-    card->wanted = code == ST_OK && has_text(b, value);
+    struct st_kv kv = st_index_kv_uncached(b->s->index);
+    enum st_code code =
+        st_attribute_read(&kv, st_str_of(card->entity), st_str_of(attribute), &b->s->read, &a);
+    card->wanted = code == ST_OK && a.shown < a.count && has_text(b, a.items[a.shown].value);
     return b->field.failed ? ST_NO_MEMORY : code;
 }
 

@@ -44,6 +44,7 @@ struct node {
 struct task_search {
     strata *s;
     struct st_arena arena;
+    struct st_buf prefix, entity; /* scratch of see_list() */
     struct node *first, *last, **buckets;
     size_t count, bucket_count;
     struct st_moment goal;    /* entity NULL: none */
@@ -53,6 +54,8 @@ struct task_search {
 static void search_release(struct task_search *x)
 {
     st_arena_reset(&x->arena);
+    st_buf_release(&x->prefix);
+    st_buf_release(&x->entity);
 }
 
 static struct node **bucket_of(const struct task_search *x, struct st_str name)
@@ -118,23 +121,25 @@ struct listed_tasks {
 static enum st_code see_listed(void *arg, struct st_str key, struct st_str value)
 {
     const struct listed_tasks *l = arg;
-    char entity[ST_NUMBERED_SIZE + 1];
+    struct st_buf *entity = &l->x->entity;
     struct st_task_id id;
     (void)value;
     if (!st_task_id_take(key, l->prefix_size, &id))
         return ST_DAMAGED;
-    st_task_id_text(id, entity);
-    return see(l->x, st_str_of(entity), l->end, l->of);
+    st_buf_reset(entity);
+    st_task_id_add(entity, id);
+    return entity->failed ? ST_NO_MEMORY : see(l->x, st_buf_str(entity), l->end, l->of);
 }
 
 /* Sees the parts or the dependents of a task. */
 static enum st_code see_list(struct task_search *x, void (*list)(struct st_buf *, struct st_str),
                              bool end, const struct node *of)
 {
-    ST_AUTO(st_buf_release) struct st_buf prefix = {.alloc = st_alloc_libc()};
-    list(&prefix, st_str_of(of->name));
-    struct listed_tasks l = {x, of, end, prefix.n};
-    return st_kv_each(st_index_kv(x->s->index), &prefix, see_listed, &l);
+    x->prefix.alloc = x->entity.alloc = st_alloc_libc();
+    st_buf_reset(&x->prefix);
+    list(&x->prefix, st_str_of(of->name));
+    struct listed_tasks l = {x, of, end, x->prefix.n};
+    return st_kv_each(st_index_kv(x->s->index), &x->prefix, see_listed, &l);
 }
 
 static enum st_code see_group(struct task_search *x, bool end, const struct node *of)

@@ -11,6 +11,7 @@ import { board, caseBefore, limits, openCount } from './workspace.js';
 
 /** @type {Record<Column, string>} */
 const TITLES = { waiting: 'Waiting', ready: 'Ready', claimed: 'In work', stopped: 'Stopped', closed: 'Finished' };
+const FIRST_CARDS = 7;
 const MORE_CARDS = 30;
 
 export const taskView = { asGraph: false, centre: '' };
@@ -87,7 +88,7 @@ function card(task, column) {
 
 /** @param {Reads['board']} columns @param {Column} name */
 function column(columns, name) {
-  const length = lengths[name] ?? (phone.matches || name === 'closed' || name === 'stopped' ? 4 : 7);
+  const length = lengths[name] ?? (phone.matches || name === 'closed' || name === 'stopped' ? 4 : FIRST_CARDS);
   const list = (name === 'ready' && drag.among) || columns[name].tasks;
   const rest = columns[name].count - length;
   function extend() {
@@ -113,7 +114,9 @@ function column(columns, name) {
 
 function content() {
   const words = filter.text.trim();
-  const found = words ? read('board', [`--limit=${limits.board}`, '--', words], 'found tasks').data : undefined;
+  // One card more than the board shows, because a key can move the last one behind it.
+  const limit = taskView.asGraph || Object.values(lengths).some(Boolean) ? limits.board : FIRST_CARDS + 1;
+  const found = words ? read('board', [`--limit=${limit}`, '--', words], 'found tasks').data : undefined;
   const columns = found ?? board().data;
   if (!columns) return null;
   const tasks = Object.values(columns).flatMap(one => one.tasks);

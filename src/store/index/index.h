@@ -88,6 +88,8 @@ enum st_code st_index_rebuild(struct st_index *x);
 
 /* The rows. Lent strings are valid until the next call on the index. */
 const struct st_kv *st_index_kv(struct st_index *x);
+/* The same, but get() keeps no row in memory. That is cheaper for one pass over many rows. */
+struct st_kv st_index_kv_uncached(struct st_index *x);
 /* The writers' states, loaded on demand. */
 enum st_code st_index_state(struct st_index *x, const struct st_state **out);
 

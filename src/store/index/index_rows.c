@@ -32,6 +32,8 @@ static void digest_add(uint64_t digest[2], const struct st_row *row, int sign)
 
 /* --- loading ---------------------------------------------------------------------------------- */
 
+static const char select_row[] = "SELECT v FROM kv WHERE k=?";
+
 /* Splits the first column, a stored value, into its two parts. */
 static enum st_code stored_value(struct st_index *x, sqlite3_stmt *s, uint64_t *head,
                                  struct st_str *value)
@@ -51,7 +53,7 @@ static enum st_code row_load(struct st_index *x, struct st_str key, struct st_ro
         return ST_OK;
     sqlite3_stmt *s;
     struct st_str value;
-    enum st_code code = st_sql_query(x, &s, "SELECT v FROM kv WHERE k=?", "b", row->key);
+    enum st_code code = st_sql_query(x, &s, select_row, "b", row->key);
     if (code == ST_OK)
         code = stored_value(x, s, &row->head, &value);
     if (code == ST_OK && !st_row_set(&x->rows, row, value))
@@ -137,6 +139,30 @@ static enum st_code kv_get(void *ctx, struct st_str key, struct st_str *value)
 {
     bound_memory(ctx);
     return st_rows_value(ctx, key, value);
+}
+
+static enum st_code kv_get_uncached(void *ctx, struct st_str key, struct st_str *value)
+{
+    struct st_index *x = ctx;
+    const struct st_row *row = x->rows.dirty_count > 0 ? st_rows_from(&x->rows, key) : NULL;
+    if (row != NULL && st_str_equal(row->key, key))
+        return st_rows_value(x, key, value);
+    sqlite3_stmt *s;
+    uint64_t head;
+    enum st_code code = st_sql_query(x, &s, select_row, "b", key);
+    st_buf_reset(&x->value);
+    if (code == ST_OK && (code = stored_value(x, s, &head, value)) == ST_OK)
+        st_buf_add_str(&x->value, *value);
+    sqlite3_reset(s);
+    *value = st_buf_str(&x->value);
+    return x->value.failed ? st_index_no_memory(x) : code;
+}
+
+struct st_kv st_index_kv_uncached(struct st_index *x)
+{
+    struct st_kv kv = x->kv;
+    kv.get = kv_get_uncached;
+    return kv;
 }
 
 static void count_rows(struct st_index *x, struct st_str key, int change)
