@@ -60,7 +60,7 @@ fi
 alike() {
     sed -E \
         -e "s|$dir/|/home/ann/|g" \
-        -e 's/[0-9a-f]{32}/HASH/g; s/[0-9a-f]{16}/ID/g; s/\bc[0-9a-f]{8}\b/PENDING/g' \
+        -e 's/[0-9a-f]{32}/HASH/g; s/[0-9a-f]{16}/ID/g; s/\bc[0-9a-f]{8}(\.[0-9a-f]{8})?\b/PENDING/g' \
         -e 's/[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]*Z/TIME/g' \
         -e 's/just now|[0-9]+ (s|min|h) ago/AGO/g; s/[0-9]+ bytes/N bytes/g' \
         -e 's/yours for [^;]*/yours for TERM/' \

@@ -191,6 +191,9 @@ typedef struct strata_resolution {
     bool link;
 } strata_resolution;
 
+/* The id of a conflict, a dot, and a checksum of its values. With this id, strata_resolve() returns
+ * STRATA_CONFLICT if the values have changed. */
+void strata_pending_exact_id(const strata_pending *p, char out[80]);
 /* Settles a pending item with one write that supersedes all current candidates. For an unseen
  * overwrite, a NULL resolution acknowledges it. STRATA_NOT_FOUND: no such item. */
 int strata_resolve(strata *s, const char *id, const strata_resolution *resolution,

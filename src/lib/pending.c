@@ -31,7 +31,8 @@ static enum st_code take_row(void *arg, struct st_str key, struct st_str value)
     struct pending_row *row = arg;
     (void)value;
     id_of(row->unseen ? 'u' : 'c', key, row->id);
-    if (row->wanted != NULL && strcmp(row->id, row->wanted) != 0)
+    if (row->wanted != NULL &&
+        !st_str_equal(st_str_of(row->id), (struct st_str){row->wanted, strcspn(row->wanted, ".")}))
         return ST_OK;
     if (key.n > sizeof row->key)
         return ST_DAMAGED;
@@ -135,6 +136,26 @@ int strata_pending_each(strata *s, int kind, size_t limit,
 
 /* --- settling --------------------------------------------------------------------------------- */
 
+void strata_pending_exact_id(const strata_pending *p, char out[80])
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < p->count; i++) {
+        const strata_item *item = &p->items[i];
+        uint64_t parts[] = {sum, (uint64_t)item->kind, item->link,
+                            st_checksum(item->value, item->value_size)};
+        sum = st_checksum(parts, sizeof parts);
+    }
+    snprintf(out, sizeof p->id, "%.40s.%08" PRIx32, p->id, (uint32_t)sum);
+}
+
+static bool values_changed(const struct pending_row *row, strata_pending p)
+{
+    char exact[sizeof p.id];
+    strcpy(p.id, row->id);
+    strata_pending_exact_id(&p, exact);
+    return strchr(row->wanted, '.') != NULL && strcmp(row->wanted, exact) != 0;
+}
+
 /* Which candidate the resolution takes; p->count stands for a new value. */
 static int pick(strata *s, const strata_pending *p, const strata_resolution *r, size_t *chosen)
 {
@@ -164,14 +185,17 @@ static int pick(strata *s, const strata_pending *p, const strata_resolution *r, 
 }
 
 /* The operation that settles a conflict: an edit for lines of a tracked file, else one value. */
-static int settle_conflict(strata *s, struct st_str key, const strata_resolution *r,
+static int settle_conflict(strata *s, const struct pending_row *row, const strata_resolution *r,
                            struct st_op *op)
 {
     strata_pending p;
     size_t chosen;
+    struct st_str key = key_of(row);
     enum st_code code = conflict_of(s, key, &p);
     if (code != ST_OK)
         return st_lib_index_fault(s, code);
+    if (values_changed(row, p))
+        return st_lib_fail(s, ST_CONFLICT, "the values of %s have changed; choose again", row->id);
     int result = pick(s, &p, r, &chosen);
     if (result != STRATA_OK)
         return result;
@@ -212,7 +236,7 @@ static int settle(strata *s, void *arg)
             s, "`strata pending` lists the ids; another agent may have settled this one");
     }
     if (!x->row.unseen)
-        return settle_conflict(s, key_of(&x->row), x->resolution, &x->op);
+        return settle_conflict(s, &x->row, x->resolution, &x->op);
     code = unseen_row(s, key_of(&x->row), &unseen);
     x->op = (struct st_op){.kind = ST_OP_ACK, .dot = unseen.dot};
     return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);

@@ -96,12 +96,13 @@ static json_t *with_words(json_t *argv, const char *const *words)
     return argv;
 }
 
-/* `resolve` takes the id in place of the subject, and checks it by itself. */
+/* `resolve` takes the exact id in place of the subject, and checks it by itself. */
 static json_t *call_json(const struct out_case *c, const struct out_call *call, bool guarded,
                          size_t *last_option)
 {
     bool by_id = strcmp(call->command[0], "resolve") == 0;
-    const char *id = out_json_get(c->json, "id"), *subject = by_id ? id : c->subject;
+    const char *id = out_json_get(c->json, "id");
+    const char *subject = by_id ? out_json_get(c->evidence, "exact_id") : c->subject;
     json_t *argv = with_words(json_array(), call->command);
     if (subject[0] != '-')
         argv = out_json_append(argv, json_string(subject));

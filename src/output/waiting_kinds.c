@@ -42,10 +42,17 @@ json_t *out_json_pending(const strata_pending *p)
                      p->entity, "attribute", p->attribute, "items", items);
 }
 
+static json_t *conflict_evidence(const strata_pending *p)
+{
+    char exact[sizeof p->id];
+    strata_pending_exact_id(p, exact);
+    return out_json_set(out_json_pending(p), "exact_id", json_string(exact));
+}
+
 static int add_conflict(void *arg, const strata_pending *p)
 {
     struct out_cases *all = arg;
-    json_t *evidence = all->query->brief ? json_null() : out_json_pending(p);
+    json_t *evidence = all->query->brief ? json_null() : conflict_evidence(p);
     uint64_t since_ms = 0;
     for (size_t i = 0; i < p->count; i++)
         if (p->items[i].time_ms > since_ms)

@@ -185,6 +185,22 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     has "$output" "fact api port set by eve: 3"
 }
 
+@test "a conflict: an answer to older values is refused, and shows the new ones" {
+    another_copy
+    strata fact set api port 1
+    strata -C ../other fact set api port 2
+    strata merge-state ../other
+    answers=("$(command_of take-1)" "$(command_of take-2)" "$(command_of value | sed s/TEXT/3/)")
+    strata -C ../other fact set api port newer
+    strata merge-state ../other
+    for late in "${answers[@]}"; do
+        give 3 "$late"
+        has "$output" ") newer"
+    done
+    try 0 pending "$(first .evidence.exact_id)"
+    give 0 "$(command_of take-1)"
+}
+
 @test "an overlap: a late answer learns the edit" {
     printf 'one\ntwo\n' >NOTES.md
     strata track NOTES.md

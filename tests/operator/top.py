@@ -109,6 +109,14 @@ class Top(unittest.TestCase):
         self.press("n", "Settled: task 1 reopened by ben", "Not sent")
         self.press("j", "reason: style")
 
+    def test_refuses_an_answer_to_older_values(self) -> None:
+        write = "strata -C ../other fact set api port {}; strata merge-state ../other"
+        self.start("cp -r . ../other; strata fact set api port 1; " + write.format(2))
+        self.press("2", "--take 2")
+        self.desk.run(write.format("newer"))
+        self.press("\r", "The values have changed", "newer")
+        self.assertIn("newer", self.desk.run("strata pending"))
+
     def test_resizes_and_keeps_text_as_text(self) -> None:
         self.start(f"strata add '{'漢' * 60}'; strata fail 1 --reason '\x1b[2J\u202eevil {'x' * 60000}'")
         self.see(r"\x1b[2J?evil")

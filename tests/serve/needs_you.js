@@ -39,6 +39,21 @@ export function values() {
     await sees('.versions', 'third');
   });
 
+  scene('a conflict: a click on older values does not count', async w => {
+    conflict(w, 'api', 'port', '1', '2');
+    /** @param {import('playwright-core').Route} route */
+    function changeFirst(route) {
+      w.as('theo', '--dir', w.otherCopy, 'fact', 'set', 'api', 'port', 'newer');
+      w.as('ann', 'merge-state', w.otherCopy);
+      return route.continue();
+    }
+    await page.route('**/api/run', changeFirst, { times: 1 });
+    await click('.answer', 'theo’s');
+    await sees('.settled', 'Your answer did not count');
+    await click('.more', 'Show them');
+    await answer('api port', 'newer', 'theo’s');
+  });
+
   scene('lines that went missing from a view: remove them', async w => {
     for (let n = 0; n < 30; n++) w.as('ann', 'fact', 'set', 'api', `key${n}`, 'value');
     w.as('ann', 'view', 'add', 'facts');

@@ -26,6 +26,14 @@ static const struct cli_option opt_under = {"--under", 0, "ENTITY",
 /* Lines of each text in the list; `pending ID` shows all. */
 #define LINES_LISTED 8
 
+/* The argument without the checksum of the values; see strata_pending_exact_id(). */
+static const char *case_id(struct cli *c)
+{
+    const char *id = c->args[0];
+    return id == NULL || strchr(id, ':') != NULL ? id
+                                                 : cli_format(c, "%.*s", (int)strcspn(id, "."), id);
+}
+
 /* --- pending ---------------------------------------------------------------------------------- */
 
 static int visit_pending(void *arg, const strata_pending *p)
@@ -97,7 +105,7 @@ static int print_with_lists(struct cli *c, json_t *page)
 static int show_case(struct cli *c, json_t *one)
 {
     json_auto_t *settled = NULL;
-    int code = one == NULL ? out_case_settled(c->s, c->args[0], &settled) : STRATA_OK;
+    int code = one == NULL ? out_case_settled(c->s, case_id(c), &settled) : STRATA_OK;
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
@@ -119,7 +127,7 @@ static int cmd_pending(struct cli *c)
     if (cli_given(c, &opt_unseen))
         return c->arg_count > 0 ? cli_usage(c, "--unseen takes no ID") : list_unseen(c);
     int code =
-        out_waiting(c->s, &(struct out_waiting_query){.id = c->args[0], .limit = c->limit}, &page);
+        out_waiting(c->s, &(struct out_waiting_query){.id = case_id(c), .limit = c->limit}, &page);
     const json_t *cases = json_object_get(page, "cases");
     if (code != STRATA_OK)
         return cli_fail(c, code);
@@ -205,7 +213,8 @@ static int find_subject(struct cli *c, struct subject *s, int kind)
         return not_pending(c, s);
     if (cli_value(c, &opt_take) == NULL && !cli_given(c, &opt_value) && !cli_given(c, &opt_seen))
         return cli_usage(c, "give one of --take N, --take latest, --value V, --seen");
-    if (s->number > s->count)
+    /* With a checksum, strata_resolve() first says whether the values have changed. */
+    if (s->number > s->count && strcmp(s->id, c->args[0]) == 0)
         return cli_error(c, STRATA_INVALID, "see: strata pending", "%s has only %zu values", s->id,
                          s->count);
     return 0;
@@ -220,18 +229,32 @@ static void note_merged(struct cli *c, const struct subject *s)
         cli_note(c, "the file is as the merge left it; to change its text, edit it");
 }
 
+static int refuse_with_values(struct cli *c, const char *id)
+{
+    json_auto_t *page = NULL;
+    int status = cli_fail(c, STRATA_CONFLICT);
+    if (!c->json)
+        (void)out_waiting(c->s, &(struct out_waiting_query){.id = id}, &page);
+    const json_t *one = json_array_get(json_object_get(page, "cases"), 0);
+    if (one != NULL)
+        out_put_case(stderr, one, LINES_LISTED);
+    return status;
+}
+
 static int resolve_one(struct cli *c, const strata_resolution *resolution)
 {
-    struct subject s = {.id = c->args[0], .number = resolution->number};
+    struct subject s = {.id = case_id(c), .number = resolution->number};
     strata_written w = {0};
     bool seen = cli_given(c, &opt_seen);
 
     int status = find_subject(c, &s, seen ? STRATA_PENDING_UNSEEN : STRATA_PENDING_CONFLICT);
     if (status != 0)
         return status;
-    int code = strata_resolve(c->s, s.id, seen ? NULL : resolution, &w);
+    int code = strata_resolve(c->s, c->args[0], seen ? NULL : resolution, &w);
     if (code == STRATA_NOT_FOUND)
         return cli_case_gone(c, s.id, code);
+    if (code == STRATA_CONFLICT)
+        return refuse_with_values(c, s.id);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (seen && c->json)

@@ -61,8 +61,11 @@ static void follow_open_case(struct top *t)
         json_t *one = json_array_get(cases, i);
         if (strcmp(out_json_get(one, "id"), id) != 0)
             continue;
-        if (!json_equal(json_object_get(one, "answers"), json_object_get(t->open, "answers")))
-            t->chosen = 0; /* a third value has changed the numbers */
+        if (!json_equal(json_object_get(one, "answers"), json_object_get(t->open, "answers"))) {
+            t->chosen = 0;
+            t->answered_ms = top_now_ms(); /* the person has not read the new values yet */
+            out_clean("The values have changed; choose again.", t->message, sizeof t->message);
+        }
         t->open_index = i;
         top_replace(&t->open, json_incref(one));
         top_replace(&t->settled, NULL);

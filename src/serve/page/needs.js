@@ -40,7 +40,8 @@ const state = {
 
 /** The id of a conflict comes back with the next conflict of that value.
  * @param {Case} one @param {Case | undefined} other */
-const same = (one, other) => one.id === other?.id && one.since === other.since;
+const same = (one, other) =>
+  one.id === other?.id && one.since === other.since && one.evidence.exact_id === other.evidence.exact_id;
 
 const unanswered = () => cases().filter(one => !same(one, state.answered));
 
@@ -101,6 +102,7 @@ function settled(one, { settled: entry, case: newer }) {
       'p',
       {},
       h('b', {}, newer ? 'The values have changed. ' : over),
+      newer && late && 'Your answer did not count.',
       entry && [text(entry.text), ', ', time(entry.time)],
     ),
     more(newer ? 'Show them' : 'Next', () => choose(newer ?? undefined)),

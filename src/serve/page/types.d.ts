@@ -135,6 +135,7 @@ interface Case {
   meanwhile: string;
   holds_up: { count: number; tasks: { id: TaskId; title: string }[] };
   evidence: {
+    exact_id?: string;
     attribute?: string;
     task?: Task;
     items?: Item[];
