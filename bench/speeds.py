@@ -108,9 +108,12 @@ def views(program: str) -> Samples:
     file = w.dir / "QUEUE.md"
     for _ in range(15):
         yield "view of 5,000 tasks, after add", w.time("add", "one more")
-        for name, old, new in (("one edit", "part 77 ", "part 77 x "), ("a formatter", "[", "\\[")):
+    # The formatter comes last: it makes releases before 0.3.0 cancel all tasks.
+    for name, old, new in (("one edit", "part 77 ", "part 77 x "), ("a formatter", "[", "\\[")):
+        for _ in range(15):
             file.write_text(file.read_text(encoding="utf-8").replace(old, new), encoding="utf-8")
             yield f"view of 5,000 tasks, after {name}", w.time("show", "1")
+            w.time("add", "one more")  # writes the view anew
 
 
 def trackers(program: str, data: Path) -> Samples:

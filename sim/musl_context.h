@@ -5,9 +5,9 @@
 #include <ucontext.h>
 
 #if !defined __GLIBC__ && defined __x86_64__
-#define getcontext(c) ((void)(c))
+#define getcontext(c)                         ((void)(c))
 #define makecontext(c, function, count, a, b) context_make(c, function, a, b)
-#define setcontext context_enter
+#define setcontext                            context_enter
 
 static void context_make(ucontext_t *c, void (*function)(void), unsigned a, unsigned b)
 {
@@ -21,7 +21,10 @@ static void context_make(ucontext_t *c, void (*function)(void), unsigned a, unsi
 static _Noreturn void context_enter(const ucontext_t *c)
 {
     const greg_t *r = c->uc_mcontext.gregs;
-    __asm__ volatile("mov %0, %%rsp; call *%1" : : "r"(r[REG_RSP]), "r"(r[REG_RIP]), "D"(r[REG_RDI]), "S"(r[REG_RSI]) : "memory");
+    __asm__ volatile("mov %0, %%rsp; call *%1"
+                     :
+                     : "r"(r[REG_RSP]), "r"(r[REG_RIP]), "D"(r[REG_RDI]), "S"(r[REG_RSI])
+                     : "memory");
     __builtin_unreachable();
 }
 #endif

@@ -223,7 +223,7 @@ static struct st_str statuses_merge(const struct st_change *c, struct st_str new
                                     struct st_str live, struct st_buf *out)
 {
     struct st_str shown = new, one;
-    struct st_status_row row, latest = {.time = c->r->time, .dot = c->r->dot};
+    struct st_status_row row = {0}, latest = {.time = c->r->time, .dot = c->r->dot};
     bool added = false;
     while (live.n > 0 && st_work_expect(c->w, st_row_take_bytes(&live, &one) &&
                                                   st_status_decode_value(one, &row))) {

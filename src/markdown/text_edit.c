@@ -240,7 +240,7 @@ struct finding {
 
 static struct st_line_id *ids_of(const struct st_document *d, size_t count)
 {
-    struct st_line_id *ids = malloc((count + 1) * sizeof *ids);
+    struct st_line_id *ids = calloc(count + 1, sizeof *ids);
     size_t n = 0;
     for (size_t i = 0; ids != NULL && i < d->span_count; i++)
         for (uint32_t k = 0; k < d->spans[i].count; k++)

@@ -26,7 +26,9 @@ static bool grow(struct st_map *m)
         return false;
     }
     free(m->slots);
-    *m = (struct st_map){.list = list, .count = m->count, .cap = cap, .slots = slots};
+    m->slots = slots;
+    m->list = list;
+    m->cap = cap;
     for (uint32_t i = 0; i < m->count; i++)
         *slot_of(m, list[i].scope, list[i].text) = i + 1;
     return true;

@@ -58,7 +58,8 @@ enum serve_access serve_access_of(const struct serve_request *r)
     return SERVE_PERSON;
 #endif
     const char *proof = serve_header(r, "Strata-Proof");
-    return page_key_matches(proof, key + PAGE_KEY_HALF, PAGE_KEY_HALF) ? SERVE_PERSON : SERVE_READER;
+    return page_key_matches(proof, key + PAGE_KEY_HALF, PAGE_KEY_HALF) ? SERVE_PERSON
+                                                                       : SERVE_READER;
 }
 
 /* Each request books its share of a second. The bookings may run ahead of the clock by a burst. */
@@ -76,12 +77,14 @@ bool serve_admit(struct serve *server, enum serve_access access)
 enum MHD_Result serve_sign_in(const struct serve_request *r, const char *key)
 {
     char cookie[256], location[128] = "/"; /* after a wrong key, the page says what to do */
-    struct MHD_Response *response = MHD_create_response_from_buffer(0, NULL, MHD_RESPMEM_PERSISTENT);
+    struct MHD_Response *response =
+        MHD_create_response_from_buffer(0, NULL, MHD_RESPMEM_PERSISTENT);
     if (response == NULL)
         return MHD_NO;
     if (page_key_matches(key, r->server->link.key, PAGE_KEY_SIZE)) {
-        (void)snprintf(cookie, sizeof cookie, "%s=%.*s; Max-Age=%d; Path=/; HttpOnly; SameSite=Strict",
-                       r->server->cookie, PAGE_KEY_HALF, key, COOKIE_SECONDS);
+        (void)snprintf(cookie, sizeof cookie,
+                       "%s=%.*s; Max-Age=%d; Path=/; HttpOnly; SameSite=Strict", r->server->cookie,
+                       PAGE_KEY_HALF, key, COOKIE_SECONDS);
         (void)snprintf(location, sizeof location, "/#proof=%s", key + PAGE_KEY_HALF);
         (void)MHD_add_response_header(response, "Set-Cookie", cookie);
     }

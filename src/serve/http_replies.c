@@ -40,8 +40,9 @@ enum MHD_Result serve_send(const struct serve_request *r, unsigned status, const
 enum MHD_Result serve_reply(const struct serve_request *r, unsigned status, const char *type,
                             struct st_str body)
 {
-    return serve_send(r, status, type,
-                      MHD_create_response_from_buffer(body.n, (void *)body.p, MHD_RESPMEM_MUST_COPY));
+    return serve_send(
+        r, status, type,
+        MHD_create_response_from_buffer(body.n, (void *)body.p, MHD_RESPMEM_MUST_COPY));
 }
 
 static int add_piece(const char *piece, size_t size, void *out)

@@ -63,7 +63,8 @@ static enum MHD_Result check_request(struct serve_request *r, const char *method
                             "the key is missing or old: run `strata serve` in a terminal, and open "
                             "its link");
     if (length != NULL && strtoull(length, NULL, 10) > PAGE_REQUEST_SIZE_MAX)
-        return serve_refuse(r, MHD_HTTP_CONTENT_TOO_LARGE, STRATA_LIMIT, "the request is too large");
+        return serve_refuse(r, MHD_HTTP_CONTENT_TOO_LARGE, STRATA_LIMIT,
+                            "the request is too large");
     r->route = route;
     return MHD_YES;
 }
@@ -113,7 +114,7 @@ bool serve_start(struct serve *server, int listener)
         {MHD_OPTION_END, 0, NULL},
     };
     json_object_seed(0); /* before there are threads */
-    return MHD_start_daemon(MHD_USE_AUTO_INTERNAL_THREAD | MHD_USE_THREAD_PER_CONNECTION | MHD_USE_ITC,
-                            0, NULL, NULL, on_request, server, MHD_OPTION_ARRAY, options,
-                            MHD_OPTION_END) != NULL;
+    return MHD_start_daemon(
+               MHD_USE_AUTO_INTERNAL_THREAD | MHD_USE_THREAD_PER_CONNECTION | MHD_USE_ITC, 0, NULL,
+               NULL, on_request, server, MHD_OPTION_ARRAY, options, MHD_OPTION_END) != NULL;
 }

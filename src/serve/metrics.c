@@ -52,5 +52,6 @@ enum MHD_Result serve_metrics(const struct serve_request *r)
     add_gauge(&out, "log_bytes", "Size of the logs.", json_object_get(status, "log_bytes"));
     add_gauge(&out, "quarantined_bytes", "Bytes that were cut from a log.",
               json_object_get(status, "quarantined_bytes"));
-    return serve_reply(r, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8", st_buf_str(&out));
+    return serve_reply(r, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8",
+                       st_buf_str(&out));
 }

@@ -196,7 +196,7 @@ saved() { # saved FORM LINE...
             done
         done
     done
-    same "$(ls -A | xargs)" ".strata base ours theirs"
+    same "$(shopt -s dotglob; echo *)" ".strata base ours theirs"
 }
 
 @test "a merge loses no character, and leaves an unknown encoding alone" {

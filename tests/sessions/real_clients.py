@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from mock_model import Model, Move
-from world import Json, Process, World, name_in
+from session_world import Json, Process, World, name_in
 
 NAME = "echo name=$(strata whoami)."
 HELP = {"description": "help", "prompt": "help"}

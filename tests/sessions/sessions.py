@@ -13,7 +13,7 @@ import unittest
 from collections.abc import Callable
 from typing import Any
 
-from world import Json, Process, World, name_in
+from session_world import Json, Process, World, name_in
 
 SANDBOX = "bwrap --dev-bind / / --unshare-pid"
 

@@ -46,7 +46,8 @@ static int visit_agent(void *arg, const strata_agent *a)
             "status_at", out_json_time(a->status_ms), "beat_at", out_json_time(a->beat_ms),
             "age_ms", (json_int_t)a->age_ms, "incarnation", (json_int_t)a->incarnation, "tasks",
             (json_int_t)a->tasks, "presence", presences[a->presence.state], "presence_text",
-            a->presence.text, "presence_at", out_json_time(a->presence.since_ms), "claimed_at", out_json_time(a->claimed_ms));
+            a->presence.text, "presence_at", out_json_time(a->presence.since_ms), "claimed_at",
+            out_json_time(a->claimed_ms));
         return cli_append(c->list, o);
     }
     cli_put("%s%s%s: %s, %s", a->agent, a->replica[0] != '\0' ? " on " : "", a->replica,

@@ -11,9 +11,9 @@
 /* A session must not hang because another process holds a lock. Milliseconds. */
 #define HOOK_WAIT_MS 2000
 
-static const struct cli_option opt_client = {
-    "--client", 0, "claude|codex|copilot|gemini|opencode|openclaw",
-    "the client that calls; default: claude", 0};
+static const struct cli_option opt_client = {"--client", 0,
+                                             "claude|codex|copilot|gemini|opencode|openclaw",
+                                             "the client that calls; default: claude", 0};
 
 static const struct hook_kind {
     const char *name, *event;

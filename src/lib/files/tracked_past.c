@@ -73,8 +73,8 @@ static int record_revert(strata *s, struct st_file_entry *e, uint64_t as_of_ms, 
     if (code != STRATA_OK)
         return code;
     st_document_text(&then, &text);
-    t.failed = text.failed ||
-               st_edit_find(&t.text, st_str_of(t.entity), st_buf_str(&text), false, &t.ops) != ST_OK;
+    t.failed = text.failed || st_edit_find(&t.text, st_str_of(t.entity), st_buf_str(&text), false,
+                                           &t.ops) != ST_OK;
     for (size_t i = 0; i < t.ops.count; i++)
         t.ops.list[i].agent = st_str_of(s->agent);
     *changed = t.ops.count > 0;

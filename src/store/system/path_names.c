@@ -86,6 +86,7 @@ bool st_path_same(const char *root, const char *a, const char *b)
 struct st_pathname st_path_composed(const char *root, const char *path)
 {
     struct st_pathname composed = folded(path, UTF8PROC_COMPOSE);
-    bool finds = st_path_same(root, path, composed.text) && st_exists(st_path_in(root, "%s", composed.text).text);
+    bool finds = st_path_same(root, path, composed.text) &&
+                 st_exists(st_path_in(root, "%s", composed.text).text);
     return finds ? composed : folded(path, 0);
 }

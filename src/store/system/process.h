@@ -24,7 +24,7 @@ struct st_process {
     const char *dir;                   /* NULL: here */
     struct st_str input;
     bool keep_input; /* its input stays open after `input`, until st_process_finish() */
-    int inherit_fd; /* if above 0, it stays open in the program */
+    int inherit_fd;  /* if above 0, it stays open in the program */
     /* Gets standard output (stream 1) and error (2) as they come. NULL: the program writes to
      * ours. */
     void (*take)(void *arg, int stream, struct st_str bytes);
