@@ -81,7 +81,7 @@ static void test_a_silent_agent_loses_its_task_after_ten_minutes(void **state)
     pass_minutes(10);
     ok(bob, next(bob));
     expect_code(ann, done(ann, "1"), STRATA_CONFLICT);
-    assert_non_null(strstr(strata_last_error(ann)->message, "no sign of work"));
+    assert_non_null(strstr(strata_last_error(ann)->message, "no sign of life"));
 }
 
 static void test_every_command_keeps_the_term(void **state)
