@@ -19,7 +19,8 @@ check:
 	meson test -C $(BUILD) --print-errorlogs --num-processes $$((2 * $$(getconf _NPROCESSORS_ONLN))) --timeout-multiplier 2
 
 # Also on the portable and the static build, and the files of a release. The deliberate defects are left out
-# there: their programs are built with the flags of the usual build. The soak cannot shift a static program's clock.
+# there: their programs are built with the flags of the usual build. The soak cannot shift a static program's clock,
+# and four tests of the page are skipped for the same reason.
 check-all: check check-dist
 	$(MAKE) all BUILD=$(BUILD)-portable MESON_ARGS=-Dportable=true
 	meson test -C $(BUILD)-portable --print-errorlogs --no-suite defects

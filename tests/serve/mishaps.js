@@ -11,7 +11,7 @@ const ODD = `<img src=x>"'</b>[a](javascript:1) \u2060\u202eשלום`;
 const SHOWN = ODD.replace('\u2060\u202e', '⟨U+2060⟩⟨U+202E⟩');
 
 export function overnight() {
-  scene('a restart and a full disk: the page says so, and keeps what was typed', async w => {
+  scene('a restart and a full disk: the page says so, and keeps what was typed [preload]', async w => {
     doubt(w, 'refund');
     await page.fill('textarea', 'the bank lists it');
     await w.stop();

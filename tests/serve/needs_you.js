@@ -129,7 +129,7 @@ export function tasks() {
     );
   });
 
-  scene('a review and a silent agent, on a phone', async w => {
+  scene('a review and a silent agent, on a phone [preload]', async w => {
     await page.setViewportSize({ width: 390, height: 800 });
     const ids = [review(w, 'good'), review(w, 'poor'), silent(w, 'ravi', 'invoices'), silent(w, 'sam', 'taxes')];
     await answer('good', 'three dashboards', 'Accept');

@@ -46,7 +46,7 @@ async function filterTimeline() {
 
 export function timeline() {
   scene(
-    'the timeline drops entries that become older than its filter',
+    'the timeline drops entries that become older than its filter [preload]',
     async w => {
       w.minutesAgo = 8;
       w.add('early');
@@ -66,7 +66,7 @@ export function timeline() {
 
 export function fleet() {
   scene(
-    'a fleet: its agents, a task, the timeline; contrast and labels',
+    'a fleet: its agents, a task, the timeline; contrast and labels [preload]',
     async w => {
       await sees('#agents li:first-child', /ravi.*no sign for \d+ min.*Invoices/);
       await sees(

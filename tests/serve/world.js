@@ -28,9 +28,13 @@ process.on('exit', () => {
   rmSync(root, { recursive: true, force: true, maxRetries: 5 });
 });
 
-/** A test. TEST=WORDS runs only those that have these words in their name.
+const IS_STATIC = JSON.parse(execFileSync(STRATA, ['--version', '--json']).toString()).data.linking === 'static';
+
+/** A test. TEST=WORDS runs only those that have these words in their name. A test marked [preload] needs a shifted
+ * clock or a full disk. A static program ignores LD_PRELOAD, so it skips those.
  * @param {string} name @param {() => void | Promise<void>} steps */
-export const test = (name, steps) => it(name, { skip: !name.includes(process.env.TEST ?? '') }, steps);
+export const test = (name, steps) =>
+  it(name, { skip: !name.includes(process.env.TEST ?? '') || (IS_STATIC && name.endsWith('[preload]')) }, steps);
 
 /** Repeats a check until it no longer throws.
  * @param {() => unknown} check */
