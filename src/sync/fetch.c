@@ -6,21 +6,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* Fetches the listed references that are neither here nor received. Uses no filter: a partial clone
- * would fetch each blob later, over its own connection. */
+/* Fetches the listed references that are neither here nor received. */
 static enum st_code fetch(struct st_sync *y)
 {
-    const char *const args[] = {"fetch",
-                                "--quiet",
-                                "--no-tags",
-                                "--no-write-fetch-head",
-                                "--no-recurse-submodules",
-                                "--no-filter",
-                                "--refmap=",
-                                "--stdin",
-                                "--",
-                                y->remote,
-                                NULL};
+    const char *const args[] = {ST_GIT_FETCH, "--stdin", "--", y->remote, NULL};
     struct st_buf specs = {.alloc = y->log->alloc};
     for (size_t i = 0; i < y->ref_count; i++) {
         const struct st_remote_ref *r = &y->refs[i];

@@ -11,6 +11,12 @@
 
 #include "store/log/log.h"
 
+/* The first arguments of a fetch of records. It uses no filter: a partial clone would fetch each
+ * blob later, over its own connection. */
+#define ST_GIT_FETCH                                                                               \
+    "fetch", "--quiet", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules",           \
+        "--no-filter", "--refmap="
+
 /* A hash in hex: 40 digits with SHA-1, 64 with SHA-256. */
 #define ST_OBJECT_ID_SIZE 65
 

@@ -226,17 +226,7 @@ static void fetch_records(struct question *q, const char *remote)
     if (snprintf(space, sizeof space, "+refs/strata/*:refs/strata-remote/%s/*", remote) >=
         (int)sizeof space)
         return;
-    const char *const args[] = {"fetch",
-                                "--quiet",
-                                "--no-tags",
-                                "--no-write-fetch-head",
-                                "--no-recurse-submodules",
-                                "--no-filter",
-                                "--refmap=",
-                                "--",
-                                remote,
-                                space,
-                                NULL};
+    const char *const args[] = {ST_GIT_FETCH, "--", remote, space, NULL};
     struct st_git_call call = {.args = args, .network = true};
     (void)st_git_run(&q->git, &call);
 }

@@ -3,7 +3,7 @@
  *
  * <state>/told-messages/<agent> and <state>/told-tasks/<agent> list the ids that it has been told
  * of and that still wait, each between two newlines. The file's lock lets one process tell. If the
- * file is lost, the agent is told again.
+ * file is lost, Strata tells the agent again.
  */
 #include "lib/ledger/agent_presence.h"
 
