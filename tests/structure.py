@@ -10,8 +10,9 @@ from pathlib import Path, PurePath
 
 # A folder may use itself and those before it. So no cycle can span two folders.
 ORDER = """core core/ledger store/system store/log store/index ledger markdown sync
-    lib/base lib/facts lib/ledger lib/tasks lib/files lib output formats mcp
-    cli/base cli/facts cli/ledger cli/tasks cli/files cli/agents cli/operator cli serve""".split()
+    lib/base lib/facts lib/ledger lib/tasks lib/files lib/storage lib/cluster lib output formats mcp
+    cli/base cli/facts cli/ledger cli/tasks cli/files cli/agents cli/storage cli/cluster cli/operator cli
+    serve/peers serve/exchange serve/cluster serve""".split()
 # These reach a workspace through strata.h only.
 FRONT = ("output", "formats", "mcp", "cli", "serve")
 PRIVATE = ("store/log", "store/index", "ledger", "sync", "lib")
