@@ -9,10 +9,12 @@
 set -eu
 
 build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev
-       libmd4c-dev libutf8proc-dev libmicrohttpd-dev libcurl4-openssl-dev python3-xstatic-dagre node-diff"
+       libmd4c-dev libutf8proc-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev
+       python3-xstatic-dagre node-diff"
 check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-dev
        python3 spin bubblewrap zsh fish mount
-       rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm curl git procps xxd"
+       rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm curl git procps xxd
+       iproute2 nftables"
 style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
 dist="make git tcl jq nodejs npm dpkg-dev xz-utils"
 check_dist="bats curl debootstrap lintian busybox-static qemu-user ruby"

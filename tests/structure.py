@@ -13,9 +13,10 @@ ORDER = """core core/ledger store/system store/log store/index ledger markdown s
     lib/base lib/facts lib/ledger lib/tasks lib/files lib/storage lib/cluster lib output formats mcp
     cli/base cli/facts cli/ledger cli/tasks cli/files cli/agents cli/storage cli/cluster cli/operator cli
     serve/peers serve/exchange serve/cluster serve""".split()
-# These reach a workspace through strata.h only.
+# These reach a workspace through strata.h only, and through the headers for the service, which are not installed.
 FRONT = ("output", "formats", "mcp", "cli", "serve")
 PRIVATE = ("store/log", "store/index", "ledger", "sync", "lib")
+SERVICE_HEADERS = "lib/cluster/service_"
 CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.h", "string.h")
 
 Sources = dict[str, str]  # by the path below src/
@@ -34,11 +35,12 @@ def matches(pattern: str, path: str, text: str) -> Iterator[tuple[str, str]]:
             yield f"src/{path}:{number}", name
 
 
-def wrong_use(path: str, name: str, other: str) -> str | None:
+def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | None:
     here, there = folder(path), folder(other)
     if ORDER.index(there) > ORDER.index(here):
         return f"{here}/ uses {name} of {there}/, which comes after it: move one of the two, or pass a function"
-    if here.startswith(FRONT) and there.startswith(PRIVATE) and not name.startswith("strata_"):
+    offered = name.startswith(("strata_", SERVICE_HEADERS)) or name in for_service
+    if here.startswith(FRONT) and there.startswith(PRIVATE) and not offered:
         return f"{name} is private to the library: use a function of strata.h"
     if name.endswith("_internal.h") and here.split("/")[0] != there.split("/")[0]:
         return f"{name} is private to its folder: declare what you need in a public header there"
@@ -51,6 +53,8 @@ def faults(sources: Sources) -> Iterator[str]:
         return
     code = {path: PROSE.sub(lambda m: "\n" * m[0].count("\n"), text) for path, text in sources.items()}
     home = {name: path for path, text in code.items() for name in DEFINITION.findall(text)}
+    for_service = {name for path, text in code.items() if path.startswith(SERVICE_HEADERS) and path.endswith(".h")
+                   for name in re.findall(r"(\w+)\(", text)}
     first: dict[str, str] = {}
     for path, text in code.items():
         includes = list(matches(r'^#include [<"](.*)[>"]', path, sources[path]))
@@ -58,7 +62,7 @@ def faults(sources: Sources) -> Iterator[str]:
         uses = [(at, name, name) for at, name in includes if name in sources]
         uses += [(at, name, home[name]) for at, name in matches(r"(?<!struct )\b(\w+_\w+)", path, text)
                  if name in home and name not in own]
-        yield from (f"{at}: {why}" for at, name, other in uses if (why := wrong_use(path, name, other)))
+        yield from (f"{at}: {why}" for at, name, other in uses if (why := wrong_use(path, name, other, for_service)))
         for at, name in includes:
             if path.startswith("core/") and name not in sources and name not in CORE_HEADERS:
                 yield f"{at}: core/ must not need {name}: let the caller pass in what you need"
