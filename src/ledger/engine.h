@@ -22,8 +22,7 @@
  *   - end: ends the read.
  *   - each: entries in order, from a place (st_entry) on; 0: from the first. Between begin and end.
  *   - clock: the clock that deadlines of this place are on: which one, and what it says. A deadline
- *     on another clock cannot be compared (another boot, another time name space; for a cluster:
- *     another leader).
+ *     on another clock cannot be compared (another boot, another time name space).
  *   - take: this place decides from now on. Only for st_ledger_force(), st_ledger_accept().
  *   - give_up: this place stops deciding.
  *   - renew: this place was rolled back. Later entries get marks that no forgotten entry had.
@@ -31,6 +30,11 @@
  *     ST_UNAVAILABLE: timed out.
  *   - place: a name for this place that no copy of it has, for a seal to name.
  *   - close: frees everything.
+ *
+ * An engine that several machines share also has a struct st_cluster_engine. There, `decides`, `tail`,
+ * `begin` and `wait` send no request: they answer from what is at hand, even if the machine is cut
+ * off. `append` brings the rows up to date, also with ST_CONFLICT. An entry is applied only after it
+ * was ordered for good, because other machines count a term from then on (deadlines.c).
  *
  * No function may be NULL. Codes other than ST_OK leave their text in order->fault. A
  * handle is for one thread; many handles, in many processes, may share one log.
@@ -43,6 +47,10 @@
 
 /* Commands of one entry: expiries of deadlines that have passed, then what the caller wants. */
 #define ST_ENTRY_COMMANDS_MAX 48
+
+/* The rules that this version applies. If a later version changes a verdict, it raises the level. A
+ * machine whose level is below that of its cluster neither appends nor applies. */
+#define ST_LEDGER_LEVEL 1
 
 /* The name of a place: a name for people, and a part that differs in each copy. Bytes, with the
  * NUL. */
@@ -62,6 +70,8 @@ struct st_entry {
     /* The result of each command, set by each(). NULL if the engine no longer has them. */
     const struct st_ledger_result *results;
     const struct st_mark *after; /* for append(): the required tail; NULL: any */
+    uint64_t
+        if_gone; /* for append() in a cluster: ST_CONFLICT if this machine is present; 0: none */
 };
 
 struct st_order_machine {
@@ -80,8 +90,31 @@ struct st_order {
     struct st_fault fault;
 };
 
+enum st_catch_up {
+    /* For display. Waits a fraction of a second, and not at all if the machine is known to be cut
+     * off. */
+    ST_CATCH_UP_BRIEFLY,
+    /* For an answer that must be linearizable. Waits as long as append(). */
+    ST_CATCH_UP_SURELY,
+};
+
+struct st_cluster_engine {
+    /* This machine: the replica id of its state directory. Never 0. */
+    uint64_t (*machine)(struct st_order *o);
+    /* Whether the cluster is known to have lost a machine. Sends no request; may be called within a
+     * read. False if this machine cannot tell. */
+    bool (*gone)(struct st_order *o, uint64_t machine);
+    /* How far wall_ms() is ahead of the median of the machines. Sends no request. False: unknown. */
+    bool (*clock_error)(struct st_order *o, int64_t *ms);
+    /* Fetches what was ordered before the call, for the next begin(). ST_UNAVAILABLE: no answer. */
+    enum st_code (*catch_up)(struct st_order *o, enum st_catch_up how);
+    /* Sleeps until an entry after `seen` is at hand, for `ms` at most. It may return early. */
+    void (*moved)(struct st_order *o, struct st_mark seen, uint64_t ms);
+};
+
 struct st_order_engine {
-    const char *name; /* "file" */
+    const char *name;                        /* "file" */
+    const struct st_cluster_engine *cluster; /* NULL: one machine decides alone */
     enum st_code (*decides)(struct st_order *o);
     enum st_code (*append)(struct st_order *o, const struct st_entry *e, struct st_mark *mark);
     enum st_code (*wait)(struct st_order *o, struct st_mark mark);
