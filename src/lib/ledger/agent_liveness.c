@@ -6,6 +6,7 @@
 
 #include "lib/ledger/agent_presence.h"
 #include "lib/ledger/claims.h"
+#include "markdown/text_map.h"
 #include "store/log/heartbeat_slots.h"
 
 #include <stdlib.h>
@@ -17,14 +18,15 @@ struct agents {
     strata *s;
     strata_agent *list;
     size_t count, cap;
+    struct st_map places; /* from a name to its index in the list, plus one */
     bool failed;
 };
 
 static strata_agent *agent_of(struct agents *a, struct st_str name)
 {
-    for (size_t i = 0; i < a->count; i++)
-        if (st_str_equal(st_str_of(a->list[i].agent), name))
-            return &a->list[i];
+    size_t place = st_map_get(&a->places, 0, name);
+    if (place > 0)
+        return &a->list[place - 1];
     if (!st_grow(&a->list, &a->cap, a->count + 1, sizeof *a->list)) {
         a->failed = true;
         return NULL;
@@ -33,6 +35,7 @@ static strata_agent *agent_of(struct agents *a, struct st_str name)
     if (text == NULL)
         return NULL;
     a->list[a->count] = (strata_agent){.agent = text, .replica = "", .status = ""};
+    *st_map_at(&a->places, 0, st_str_of(text)) = a->count + 1;
     return &a->list[a->count++];
 }
 
@@ -180,7 +183,7 @@ int strata_agent_each(strata *s, int (*visit)(void *arg, const strata_agent *a),
     if (code == STRATA_OK && read_registry(s, &a) != ST_OK)
         code = st_lib_fail(s, ST_DAMAGED, "the registry cannot be read");
     (void)s->log.env->list(s->log.env->ctx, st_path_in(s->log.dir, "agents").text, add_present, &a);
-    if (code == STRATA_OK && a.failed)
+    if ((!st_map_release(&a.places) || a.failed) && code == STRATA_OK)
         code = st_lib_no_memory(s);
     if (a.count > 1)
         qsort(a.list, a.count, sizeof *a.list, compare_agents);

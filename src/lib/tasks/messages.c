@@ -35,28 +35,42 @@ static int visit_author(void *arg, const strata_event *e)
 
 /* If an agent wrote none of this many events, and left no other sign, it may be gone for good. */
 #define LOOK_BACK 10000
+/* The search for an author goes back in steps of so many events. */
+#define LOOK_BACK_STEP 100
 
-/* An agent is known if it is in the list of agents or holds something. So is one that has read
- * something here, taken a task, or lately written something on any copy. */
+static bool has_left_note(strata *s, const char *agent)
+{
+    static const char *const folders[] = {"agents", "board", "reads", "strong/claims"};
+    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++)
+        if (st_exists(st_path_in(s->log.dir, "%s/%s", folders[i], agent).text))
+            return true;
+    return false;
+}
+
+static int find_author(strata *s, struct looked_for *l)
+{
+    uint64_t end = 0, next;
+    int code = strata_events_end(s, &end);
+    for (size_t read = 0; code == STRATA_OK && !l->found && end > 0 && read < LOOK_BACK;) {
+        size_t count = end < LOOK_BACK_STEP ? end : LOOK_BACK_STEP;
+        end -= count;
+        read += count;
+        code = strata_events(s, end, count, &next, visit_author, l);
+    }
+    return code;
+}
+
+/* An agent is known if it has run a command here, or lately written something on any copy. So is one
+ * that holds something or is in the list of agents. That list costs the most, so it comes last. */
 static int agent_known(strata *s, const char *agent, bool *known)
 {
-    static const char *const notes[] = {"reads", "strong/claims"};
-    char path[ST_PATH_SIZE + 80];
-    struct looked_for l = {agent, false};
-    uint64_t end = 0, next;
-    int code = strata_agent_each(s, visit_agent, &l);
+    struct looked_for l = {agent, has_left_note(s, agent)};
+    int code = l.found ? STRATA_OK : find_author(s, &l);
     if (code == STRATA_OK && !l.found) /* this copy may have no ledger */
         (void)strata_holding_each(s, agent, STRATA_HOLDS_PATHS | STRATA_HOLDS_LOCKS, visit_holding,
                                   &l);
-    for (size_t i = 0; i < sizeof notes / sizeof *notes && !l.found; i++) {
-        snprintf(path, sizeof path, "%s/%s/%s", s->log.dir, notes[i], agent);
-        l.found = st_exists(path);
-    }
-    if (code == STRATA_NOT_FOUND || code == STRATA_OK)
-        code = l.found ? STRATA_OK : strata_events_end(s, &end);
     if (code == STRATA_OK && !l.found)
-        code = strata_events(s, end > LOOK_BACK ? end - LOOK_BACK : 0, LOOK_BACK, &next,
-                             visit_author, &l);
+        code = strata_agent_each(s, visit_agent, &l);
     *known = l.found;
     return code;
 }
