@@ -219,6 +219,11 @@ static void want_rows(struct rows *r, const struct spec *spec, const char *entit
         add_id(&key, entity);
         want_row(r, &key, "a task that is not finished is not listed");
     }
+    if (task && w->state == ST_TASK_OPEN && !is_ready(w)) {
+        st_buf_add_text(&key, "qb");
+        add_id(&key, entity);
+        want_row(r, &key, "a task that waits is not listed");
+    }
     if (task && w->state == ST_TASK_FAILED) {
         st_buf_add_text(&key, "qf");
         add_id(&key, entity);

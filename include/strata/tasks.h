@@ -137,7 +137,8 @@ int strata_task_update(strata *s, const char *id, const strata_task_change *chan
 int strata_task_depend(strata *s, const char *id, const char *on, bool remove, bool *changed);
 
 /* The shortest cycle through a task, as "1 -> 2 -> 1", or "". Lent. If it has more than 16
- * tasks, the text names the first 10 and the last 5, with "... 984 more ..." between them. */
+ * tasks, the text names the first 10 and the last 5, with "... 984 more ..." between them. A task
+ * that is done or cancelled breaks a cycle. */
 int strata_task_cycle(strata *s, const char *id, const char **cycle);
 
 /*

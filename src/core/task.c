@@ -130,6 +130,8 @@ static bool is_in_list(char list, const struct st_task *t)
     switch (list) {
     case 'o':
         return !st_task_finished(t->state);
+    case 'b':
+        return t->state == ST_TASK_OPEN && st_task_waits(t) > 0;
     case 'f':
         return t->state == ST_TASK_FAILED;
     case 'a':

@@ -35,6 +35,7 @@
  * bytes big-endian, the suffix, and a NUL byte, so that IDs sort by number:
  *   't' ID                              the summary of one task or message
  *   'o' ID                              tasks that are not finished
+ *   'b' ID                              open tasks that wait for others
  *   'r' channel 0 agent 0 priority, u64 place, ID     ready, without not_before
  *   'd' u64 not_before, ID              ready, with it (ms)
  *   'v' target entity 0 ID              ID depends on the target
@@ -189,7 +190,7 @@ enum st_code st_task_decode(struct st_str row, struct st_task *out);
 void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_task_id id);
 
 /* The kinds of rows that list a task, depending on its summary. */
-#define ST_TASK_LISTS "ordfkiwpalc"
+#define ST_TASK_LISTS "obrdfkiwpalc"
 /* Appends the key of the task in one of these lists. Appends nothing if the task is not in it. */
 void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
                         struct st_task_id id);

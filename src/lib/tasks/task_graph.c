@@ -13,6 +13,8 @@
 
 /* The most tasks that one search visits, in about a second. More would hold up every writer. */
 #define SEEN_MAX 200000
+/* A search for a path also goes back from its goal once it has seen so many tasks. Most end before. */
+#define SEARCH_BACK_FROM 16
 
 enum st_code st_task_groups(strata *s, const char *entity, struct st_groups *out)
 {
@@ -48,6 +50,7 @@ struct task_search {
     struct node *first, *last, **buckets;
     size_t count, bucket_count;
     struct st_moment goal;    /* entity NULL: none */
+    bool unsettled;           /* the search ends at settled tasks */
     const struct node *found; /* leads to the goal */
 };
 
@@ -186,7 +189,7 @@ static enum st_code see_awaited(struct task_search *x, const struct node *at)
     struct st_str unused;
     struct st_task t;
     enum st_code code = st_task_summary(x->s, at->name, &t);
-    if (code != ST_OK)
+    if (code != ST_OK || (x->unsettled && st_task_settled(&t)))
         return code == ST_NOT_FOUND ? ST_OK : code;
     code = st_task_shown(x->s, at->name, "depends", &unused, &a);
     for (size_t i = 0; code == ST_OK && i < a.count; i++)
@@ -197,16 +200,45 @@ static enum st_code see_awaited(struct task_search *x, const struct node *at)
     return code == ST_OK && t.is_group && at->end ? see_list(x, st_task_key_parts, true, at) : code;
 }
 
+/* Sees what waits for the node. Without `ends`, only what waits for its start. */
+static enum st_code see_waiting(struct task_search *x, const struct node *at,
+                                const struct st_task *t, bool ends)
+{
+    enum st_code code = ends ? see_list(x, st_task_key_dependents, false, at) : ST_OK;
+    if (code == ST_OK && ends && t->parent.n > 0)
+        code = see_group(x, true, at);
+    return code == ST_OK && t->is_group && !at->end ? see_list(x, st_task_key_parts, false, at)
+                                                    : code;
+}
+
+static enum st_code step_back(struct task_search *back, const struct node *at)
+{
+    struct st_task t;
+    enum st_code code = st_task_summary(back->s, at->name, &t);
+    return code == ST_OK ? see_waiting(back, at, &t, true) : code;
+}
+
 /* If `from` waits for `to`, *path gets the names on the way. ST_NOT_FOUND: it does not. ST_LIMIT: too
- * many to search. */
-static enum st_code find_path(strata *s, struct st_moment from, struct st_moment to,
+ * many to search. A second search goes back from `to`. If it ends without meeting `from`, there is no
+ * path. So the smaller side sets the cost. */
+static enum st_code find_path(strata *s, struct st_moment from, struct st_moment to, bool unsettled,
                               const char **path)
 {
-    ST_AUTO(search_release) struct task_search x = {.s = s, .goal = to};
+    ST_AUTO(search_release) struct task_search x = {.s = s, .goal = to, .unsettled = unsettled};
+    ST_AUTO(search_release) struct task_search back = {.s = s, .goal.entity = from.entity};
     enum st_code code = see(&x, st_str_of(from.entity), from.end, NULL);
+    enum st_code back_code = see(&back, st_str_of(to.entity), to.end, NULL);
+    const struct node *behind = back.first;
     for (const struct node *at = x.first; code == ST_OK && at != NULL && x.found == NULL;
-         at = at->next)
+         at = at->next) {
         code = see_awaited(&x, at);
+        if (back_code != ST_OK || back.found != NULL || x.count < SEARCH_BACK_FROM)
+            continue;
+        if (behind == NULL)
+            break;
+        back_code = step_back(&back, behind);
+        behind = behind->next;
+    }
     if (x.found == NULL)
         return code == ST_OK ? ST_NOT_FOUND : code;
     *path = path_text(s, x.found, st_str_of(to.entity));
@@ -217,7 +249,7 @@ int st_task_may_precede(strata *s, struct st_moment first, struct st_moment then
 {
     const char *path = first.entity + 1;
     enum st_code code =
-        strcmp(first.entity, then.entity) == 0 ? ST_OK : find_path(s, first, then, &path);
+        strcmp(first.entity, then.entity) == 0 ? ST_OK : find_path(s, first, then, false, &path);
     if (code == ST_NOT_FOUND)
         return STRATA_OK;
     if (code == ST_LIMIT)
@@ -240,7 +272,7 @@ int strata_task_cycle(strata *s, const char *id, const char **cycle)
     result = st_task_find(s, id, entity);
     if (result == STRATA_OK) {
         enum st_code code = find_path(s, (struct st_moment){entity, false},
-                                      (struct st_moment){entity, false}, cycle);
+                                      (struct st_moment){entity, false}, true, cycle);
         if (code == ST_LIMIT)
             result = st_lib_fail(s, code, "too many dependencies to look for a cycle");
         else if (code != ST_OK && code != ST_NOT_FOUND)
@@ -251,17 +283,6 @@ int strata_task_cycle(strata *s, const char *id, const char **cycle)
 }
 
 /* --- what waits for a task -------------------------------------------------------------------- */
-
-/* Sees what waits for the node. Without `ends`, only what waits for its start. */
-static enum st_code see_waiting(struct task_search *x, const struct node *at,
-                                const struct st_task *t, bool ends)
-{
-    enum st_code code = ends ? see_list(x, st_task_key_dependents, false, at) : ST_OK;
-    if (code == ST_OK && ends && t->parent.n > 0)
-        code = see_group(x, true, at);
-    return code == ST_OK && t->is_group && !at->end ? see_list(x, st_task_key_parts, false, at)
-                                                    : code;
-}
 
 struct dependents {
     int (*visit)(void *arg, const char *id, const char *title); /* NULL: only count them */

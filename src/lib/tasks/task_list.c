@@ -310,7 +310,7 @@ static enum st_code list_claimed(struct task_listing *l, const char *after)
 static const char *rows_of(int view)
 {
     if (view == STRATA_TASKS_UNFINISHED || view == STRATA_TASKS_BLOCKED)
-        return "qo";
+        return view == STRATA_TASKS_BLOCKED ? "qb" : "qo";
     if (view == STRATA_TASKS_GIVEN_UP || view == STRATA_TASKS_FAILED)
         return "qf";
     return view == STRATA_TASKS_IN_REVIEW || view == STRATA_TASKS_TO_REVIEW ? "qa" : "qt";
