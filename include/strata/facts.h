@@ -160,7 +160,8 @@ int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms);
 /* Full-text search over entities, attributes and current values (all words must occur). */
 int strata_search(strata *s, const char *words, size_t limit,
                   int (*visit)(void *arg, const strata_attribute *a), void *arg);
-/* The same, but it finds a message only if `agent` (NULL: any) is its sender or recipient. */
+/* The same, but it finds a message only if `agent` (NULL: any) is its sender or recipient. With an
+ * agent and a limit, it does not wait long for the text index: a notice says how much is missing. */
 int strata_search_for(strata *s, const char *agent, const char *words, size_t limit,
                       int (*visit)(void *arg, const strata_attribute *a), void *arg);
 

@@ -178,7 +178,8 @@ static int cmd_search(struct cli *c)
                    SEARCH_SIZE_MAX);
     if (cli_open(c) != 0)
         return c->status;
-    const char *agent = c->json ? NULL : c->agent; /* scripts are promised all matches */
+    /* Scripts are promised all matches. */
+    const char *agent = c->json ? NULL : c->agent != NULL ? c->agent : "";
     return print_page(
         c, &page, strata_search_for(c->s, agent, words, cli_list_limit(c), visit_attribute, &page),
         "matches");

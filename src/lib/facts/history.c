@@ -158,19 +158,37 @@ static size_t replay(const struct change *c, strata_item *items)
     return count;
 }
 
-/* The items of an attribute after entry `number`, without changes later than as_of_ms. If `by` is
- * not NULL, reads back only to where that writer replaced all that it knew. */
+/* Reads the attribute's newest operation, up to entry `number`, with a time from `from_ms` to `to_ms`.
+ * If there is none, out->number is 0. */
+static enum st_code newest_between(strata *s, uint64_t number, uint64_t from_ms, uint64_t to_ms,
+                                   struct st_past_op *out)
+{
+    for (;; number = out->entry.previous) {
+        enum st_code code = st_index_entry_seek(s->index, &number, from_ms, to_ms);
+        out->number = number;
+        if (code != ST_OK || number == 0)
+            return code;
+        code = st_history_read(s, number, out);
+        if (code != ST_OK || (out->record.time.ms >= from_ms && out->record.time.ms <= to_ms))
+            return code;
+    }
+}
+
+/* The items of an attribute after entry `number`, without changes later than as_of_ms. Reads back to
+ * a write that replaced all before it: one of the writer `by`, or one that has no rival. A rival
+ * arrived earlier, and has a later time. */
 static enum st_code items_after(strata *s, uint64_t number, uint64_t as_of_ms,
                                 const struct st_writer *by, strata_attribute *out)
 {
     const struct change *oldest = NULL;
+    struct st_past_op rival = {.number = number};
     size_t count = 0;
-    for (struct st_past_op past; number != 0; number = past.entry.previous) {
-        enum st_code code = st_history_read(s, number, &past);
+    for (struct st_past_op past; rival.number != 0; number = past.entry.previous) {
+        enum st_code code = newest_between(s, number, 0, as_of_ms, &past);
         if (code != ST_OK)
             return code;
-        if (past.record.time.ms > as_of_ms)
-            continue;
+        if (past.number == 0)
+            break;
         struct change *c = st_arena_take(&s->arena, sizeof *c);
         if (c == NULL || item_of(s, &past, &c->item) != ST_OK)
             return ST_NO_MEMORY;
@@ -179,9 +197,14 @@ static enum st_code items_after(strata *s, uint64_t number, uint64_t as_of_ms,
         c->later = oldest;
         oldest = c;
         count++;
-        if (by != NULL && st_writer_compare(past.record.dot.writer, *by) == 0 &&
-            (c->kind == ST_OP_SET || c->kind == ST_OP_UNSET))
+        if (c->kind != ST_OP_SET && c->kind != ST_OP_UNSET)
+            continue;
+        if (by != NULL && st_writer_compare(past.record.dot.writer, *by) == 0)
             break;
+        if (past.number <= rival.number)
+            code = newest_between(s, past.entry.previous, c->item.time_ms + 1, as_of_ms, &rival);
+        if (code != ST_OK)
+            return code;
     }
     strata_item *items = st_arena_take(&s->arena, (count + 1) * sizeof *items);
     if (items == NULL)

@@ -64,6 +64,28 @@ static enum st_code visit_found(strata *s, const struct st_buf *found,
     return ST_OK;
 }
 
+static int update(strata *s, bool all)
+{
+    unsigned percent;
+    enum st_code got = st_search_update(s->index, all, &percent);
+    if (got == ST_READ_ONLY || got == ST_NO_SPACE) {
+        /* Searching is reading: it works where nothing can be written. */
+        got = st_index_leave_file(s->index);
+        if (got == ST_OK)
+            got = st_search_update(s->index, all, &percent);
+    }
+    if (got != ST_OK && got != ST_UNAVAILABLE)
+        return st_lib_index_fault(s, got);
+    if (got == ST_UNAVAILABLE)
+        st_lib_notice(s, "the text index is being written: the newest values may be missing");
+    else if (percent < 100)
+        st_lib_notice(s,
+                      "matches may be missing: the text index is %u %% complete; each search "
+                      "continues it, and `--limit 0` waits for all of it",
+                      percent);
+    return STRATA_OK;
+}
+
 int strata_search_for(strata *s, const char *agent, const char *words, size_t limit,
                       int (*visit)(void *arg, const strata_attribute *a), void *arg)
 {
@@ -71,23 +93,14 @@ int strata_search_for(strata *s, const char *agent, const char *words, size_t li
     if (code != STRATA_OK)
         return code;
     st_lib_end(s);
-    enum st_code got = st_search_update(s->index);
-    if (got == ST_READ_ONLY || got == ST_NO_SPACE) {
-        /* Searching is reading: it works where nothing can be written. */
-        got = st_index_leave_file(s->index);
-        if (got == ST_OK)
-            got = st_search_update(s->index);
-    }
-    if (got != ST_OK && got != ST_UNAVAILABLE)
-        return st_lib_index_fault(s, got);
-    if (got == ST_UNAVAILABLE)
-        st_lib_notice(s, "the text index is being written: the newest values may be missing");
-    code = st_lib_begin(s);
+    code = update(s, agent == NULL || limit == 0);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
     ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
     bool more;
-    got = search_own(s, st_str_of(agent), words, limit, &found, &more);
+    enum st_code got = search_own(s, st_str_of(agent), words, limit, &found, &more);
     if (more)
         st_lib_notice(s,
                       "too many words begin like that: only the first %d were searched for; type "

@@ -34,8 +34,10 @@ static enum st_code insert_text(struct st_index *x, uint64_t number, const struc
                         "ittt", number, a.entity, a.attribute, st_buf_str(&x->value));
 }
 
-/* Only the newest entry of an attribute has a row, which holds the current state. */
-static enum st_code take_entry(struct st_index *x, uint64_t number, struct st_read_scratch *scratch)
+/* Only the newest entry of an attribute has a row, which holds the current state. No entry
+ * after `indexed` has an outdated row. */
+static enum st_code take_entry(struct st_index *x, uint64_t number, uint64_t indexed,
+                               struct st_read_scratch *scratch)
 {
     struct st_index_entry entry;
     struct st_record r;
@@ -55,35 +57,49 @@ static enum st_code take_entry(struct st_index *x, uint64_t number, struct st_re
     st_key_register(&x->value, op.entity, op.attribute);
     code =
         x->value.failed ? st_index_no_memory(x) : st_index_head(x, st_buf_str(&x->value), &newest);
-    if (code == ST_OK && entry.previous > 0 && entry.previous <= x->position.searchable)
+    if (code == ST_OK && entry.previous > 0 && entry.previous <= indexed)
         code = st_sql_query(x, NULL, "DELETE FROM fts WHERE rowid=?", "i", entry.previous);
     return code == ST_OK && newest == number ? insert_text(x, number, &op, scratch) : code;
 }
 
+static uint64_t backlog(const struct st_position *p)
+{
+    return p->totals.entries - p->searchable + p->gap_last - p->gap_after;
+}
+
+/* The newest entries come first: if very many wait, the older ones become the gap. */
 static enum st_code update_batch(struct st_index *x)
 {
+    struct st_position *p = &x->position;
     struct st_read_scratch scratch;
     st_read_scratch_init(&scratch, x->alloc);
-    uint64_t number = x->position.searchable;
+    if (p->gap_after == p->gap_last && backlog(p) > ST_SEARCH_BATCH) {
+        p->gap_after = p->searchable;
+        p->gap_last = p->searchable = p->totals.entries - ST_SEARCH_BATCH;
+    }
+    uint64_t indexed = p->searchable;
     enum st_code code = st_sql_run(x, search_schema, "search");
-    for (size_t n = 0; code == ST_OK && n < ST_SEARCH_BATCH && number < x->position.totals.entries;
-         n++)
-        code = take_entry(x, ++number, &scratch);
-    x->position.searchable = number;
+    for (size_t n = 0; code == ST_OK && n < ST_SEARCH_BATCH && backlog(p) > 0; n++)
+        code = take_entry(x, p->searchable < p->totals.entries ? ++p->searchable : ++p->gap_after,
+                          indexed, &scratch);
     x->changed = true;
     st_read_scratch_release(&scratch);
     return code;
 }
 
-enum st_code st_search_update(struct st_index *x)
+enum st_code st_search_update(struct st_index *x, bool all, unsigned *percent)
 {
     enum st_code code = st_index_begin(x);
     st_index_end(x);
-    while (code == ST_OK && x->position.searchable < x->position.totals.entries) {
+    /* An index in memory would begin again with each command. */
+    size_t batches = all || x->sql.private ? SIZE_MAX : ST_SEARCH_BATCHES;
+    for (; code == ST_OK && backlog(&x->position) > 0 && batches > 0; batches--) {
         code = st_index_write_begin(x, ST_INDEX_WAIT_MS);
         if (code == ST_OK)
             code = st_index_write_end(x, update_batch(x));
     }
+    uint64_t count = x->position.totals.entries;
+    *percent = count > 0 ? (unsigned)((count - backlog(&x->position)) * 100 / count) : 100;
     return code;
 }
 

@@ -10,6 +10,8 @@
 
 /* Entries indexed in one transaction. */
 #define ST_SEARCH_BATCH 20000
+/* A search that may answer early indexes so many batches first: about a second of work. */
+#define ST_SEARCH_BATCHES 10
 
 /* Words of one query; a person types far fewer. */
 #define ST_SEARCH_WORDS_MAX 32
@@ -21,9 +23,10 @@
 /* The most terms that a prefix expands to. Each has a match, so they fill a default page. */
 #define ST_SEARCH_TERMS_MAX 64
 
-/* Brings the text index up to date. Begins and ends its own transactions. ST_UNAVAILABLE: the
- * index lock is taken; what is found may then be old. */
-enum st_code st_search_update(struct st_index *x);
+/* Adds to the text index: `all` that it lacks, or ST_SEARCH_BATCHES. *percent: how much of the history
+ * it has now. Begins and ends its own transactions. ST_UNAVAILABLE: the index lock is taken; what is
+ * found may then be old. */
+enum st_code st_search_update(struct st_index *x, bool all, unsigned *percent);
 
 /* Appends entity NUL attribute NUL to the empty *out for up to `limit` matches (0: all). Attributes
  * with all the words come first, ranked (but see above). Prefix matches follow. *more: a prefix had

@@ -111,8 +111,17 @@ struct st_index_entry {
     struct st_writer writer;
     uint32_t op;
     uint64_t segment, offset; /* where its record is */
+    /* The attribute's entries after `before`, up to this one, have their times in this range. Only
+     * an entry with a previous one has a span. */
+    struct st_entry_span {
+        uint64_t before, earliest_ms, latest_ms;
+    } span;
 };
 enum st_code st_index_entry(struct st_index *x, uint64_t number, struct st_index_entry *out);
+/* Goes back from entry *number to the attribute's newest entry that may have a time from `from_ms` to
+ * `to_ms`. The attribute's first entry always may. Reads no record. */
+enum st_code st_index_entry_seek(struct st_index *x, uint64_t *number, uint64_t from_ms,
+                                 uint64_t to_ms);
 /* The newest entry of a register key (st_key_register); 0: none. */
 enum st_code st_index_head(struct st_index *x, struct st_str key, uint64_t *number);
 /* The record of an entry, read from the log. Lent until the next call of this function. */

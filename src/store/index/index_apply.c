@@ -157,7 +157,7 @@ static enum st_code apply_one(struct st_index *x, uint32_t no, const struct st_r
     w->place.segment = w->reader.segment;
     w->place.offset = w->reader.offset;
     code = writer_store(x, no);
-    return code == ST_OK ? st_history_push(x, no, event_count(r)) : code;
+    return code == ST_OK ? st_history_push(x, no, event_count(r), r->time.ms) : code;
 }
 
 /* The next record of a writer; lent by the scratch and the reader. */

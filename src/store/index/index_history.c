@@ -3,7 +3,11 @@
  *
  * CHUNK_ENTRIES entries make a chunk, which is one row. An entry is five varints: the previous entry
  * of the same attribute (0: none), the writer's number, the operation's number, the segment and
- * the offset.
+ * the offset. If it has a previous entry, three more give its span: previous - before, the earliest
+ * time, and latest - earliest.
+ *
+ * The spans make an attribute's entries a skip list. An entry's span reaches back to the next entry
+ * of at least its level. So a search by time takes logarithmic time, and most writes read no entry.
  */
 #include "store/index/index_internal.h"
 
@@ -20,7 +24,50 @@ static enum st_code cut_short(struct st_index *x)
     return st_fail(&x->fault, ST_DAMAGED, "the history of the index is cut short");
 }
 
-enum st_code st_history_push(struct st_index *x, uint32_t writer_no, size_t ops)
+/* One entry in 16 reaches the next level. */
+static int level_of(uint64_t number)
+{
+    return __builtin_clzll(st_checksum(&number, sizeof number) | 1) / 4;
+}
+
+/* Widens the span of a new entry over the entries of lower levels before it. */
+static enum st_code span_widen(struct st_index *x, uint64_t number, struct st_entry_span *span)
+{
+    while (span->before != 0 && level_of(span->before) < level_of(number)) {
+        struct st_index_entry e;
+        enum st_code code = st_index_entry(x, span->before, &e);
+        if (code != ST_OK || e.previous == 0)
+            return code == ST_NOT_FOUND ? ST_OK : code;
+        span->before = e.span.before;
+        if (e.span.earliest_ms < span->earliest_ms)
+            span->earliest_ms = e.span.earliest_ms;
+        if (e.span.latest_ms > span->latest_ms)
+            span->latest_ms = e.span.latest_ms;
+    }
+    return ST_OK;
+}
+
+static void span_add(struct st_buf *out, uint64_t previous, struct st_entry_span span)
+{
+    if (previous == 0)
+        return;
+    st_buf_add_varint(out, previous - span.before);
+    st_buf_add_varint(out, span.earliest_ms);
+    st_buf_add_varint(out, span.latest_ms - span.earliest_ms);
+}
+
+static bool span_take(struct st_str *chunk, uint64_t previous, struct st_entry_span *span)
+{
+    uint64_t distance = 0, earliest_ms = 0, length_ms = UINT64_MAX;
+    if (previous != 0 &&
+        !(st_take_varint(chunk, &distance) && st_take_varint(chunk, &earliest_ms) &&
+          st_take_varint(chunk, &length_ms)))
+        return false;
+    *span = (struct st_entry_span){previous - distance, earliest_ms, earliest_ms + length_ms};
+    return distance <= previous;
+}
+
+enum st_code st_history_push(struct st_index *x, uint32_t writer_no, size_t ops, uint64_t time_ms)
 {
     const struct st_log_reader *at = &x->writers[writer_no - 1].reader;
     enum st_code code = ST_OK;
@@ -28,6 +75,9 @@ enum st_code st_history_push(struct st_index *x, uint32_t writer_no, size_t ops)
         char bytes[ST_OWN_KEY_SIZE];
         uint64_t number = ++x->position.totals.entries;
         struct st_str key = chunk_key(bytes, number), chunk = {0};
+        struct st_entry_span span = {x->previous[op], time_ms, time_ms};
+        if ((code = span_widen(x, number, &span)) != ST_OK)
+            return code;
         if ((number - 1) % CHUNK_ENTRIES > 0 && (code = st_rows_value(x, key, &chunk)) != ST_OK)
             return code == ST_NOT_FOUND ? cut_short(x) : code;
         st_buf_reset(&x->value);
@@ -37,6 +87,7 @@ enum st_code st_history_push(struct st_index *x, uint32_t writer_no, size_t ops)
         st_buf_add_varint(&x->value, op);
         st_buf_add_varint(&x->value, at->line_segment);
         st_buf_add_varint(&x->value, at->line_offset);
+        span_add(&x->value, x->previous[op], span);
         code = x->value.failed ? st_index_no_memory(x) : x->kv.put(x, key, st_buf_str(&x->value));
     }
     return code;
@@ -57,12 +108,23 @@ enum st_code st_index_entry(struct st_index *x, uint64_t number, struct st_index
     for (size_t i = 0; i <= (number - 1) % CHUNK_ENTRIES; i++)
         if (!st_take_varint(&chunk, &out->previous) || !st_take_varint(&chunk, &writer_no) ||
             !st_take_varint(&chunk, &op) || !st_take_varint(&chunk, &out->segment) ||
-            !st_take_varint(&chunk, &out->offset))
+            !st_take_varint(&chunk, &out->offset) || !span_take(&chunk, out->previous, &out->span))
             return cut_short(x);
     if (writer_no == 0 || writer_no > x->writer_count || out->previous >= number)
         return st_fail(&x->fault, ST_DAMAGED, "the history of the index has a wrong entry");
     out->writer = x->writers[writer_no - 1].place.writer;
     out->op = (uint32_t)op;
+    return ST_OK;
+}
+
+enum st_code st_index_entry_seek(struct st_index *x, uint64_t *number, uint64_t from_ms,
+                                 uint64_t to_ms)
+{
+    for (struct st_index_entry e; *number != 0; *number = e.span.before) {
+        enum st_code code = st_index_entry(x, *number, &e);
+        if (code != ST_OK || (e.span.earliest_ms <= to_ms && e.span.latest_ms >= from_ms))
+            return code;
+    }
     return ST_OK;
 }
 

@@ -14,8 +14,9 @@ struct st_position {
     uint64_t checksum;  /* of that record */
     struct st_index_totals totals;
     uint64_t writer_count;
-    uint64_t searchable; /* the text index has the history up to this entry */
-    uint64_t generation; /* changes with every commit */
+    uint64_t searchable;          /* the text index has the history up to this entry, */
+    uint64_t gap_after, gap_last; /* except for the entries of this gap */
+    uint64_t generation;          /* changes with every commit */
 };
 
 struct st_index_writer {
@@ -145,7 +146,7 @@ enum st_code st_index_writers_load(struct st_index *x);
 
 /* index_history.c */
 /* Adds the entries of the record that this writer's reader returned last. */
-enum st_code st_history_push(struct st_index *x, uint32_t writer_no, size_t ops);
+enum st_code st_history_push(struct st_index *x, uint32_t writer_no, size_t ops, uint64_t time_ms);
 
 /* index_shm.c */
 /* From now on a full disk gives SQLITE_FULL, not SIGBUS. For a database that was just opened. */
