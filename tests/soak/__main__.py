@@ -126,7 +126,7 @@ def main() -> None:
             for detail in details[:4]:
                 say(f"  {detail.strip()}")
         for copy in world.copies:
-            copy.disk.close()
+            copy.disk.close(keep=bool(world.journal.faults))
     if world.journal.faults:
         sys.exit(f"soak: failed with seed {args.seed}; the copies and the trace are in {home}")
     shutil.rmtree(home)

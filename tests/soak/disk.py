@@ -36,7 +36,7 @@ class Disk:
     def free(self) -> None:
         self.filler.unlink()
 
-    def close(self) -> None:
+    def close(self, keep: bool) -> None:
         pass
 
 
@@ -53,8 +53,11 @@ class Tmpfs(Disk):
             while (room := shutil.disk_usage(self.path).free - spare_bytes) > 0:
                 filler.write(bytes(min(room, 1 << 20)))
 
-    def close(self) -> None:
-        """The mount ends with the run; its files stay, as evidence."""
-        kept = shutil.copytree(self.path, self.path.with_suffix(".kept"))
+    def close(self, keep: bool) -> None:
+        """The mount ends with the run. Its files can stay, as evidence."""
+        kept = self.path.with_suffix(".kept")
+        if keep:
+            subprocess.run(["cp", "-a", "--sparse=always", self.path, kept], check=True)
         subprocess.run(["umount", "--lazy", self.path], check=True)
-        os.rename(kept, self.path)
+        if keep:
+            os.rename(kept, self.path)

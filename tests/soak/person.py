@@ -1,7 +1,6 @@
 """The person at a terminal: settles doubts from the file of effects, and moves the coordinator."""
 
-import os
-
+import process
 from caller import judge
 from journal import Outcome, tag
 from process import Answer, Stuck
@@ -9,12 +8,8 @@ from world import World
 
 
 def at_terminal(world: World, *args: str) -> Answer:
-    master, terminal = os.openpty()
-    try:
+    with process.terminal() as terminal:
         return world.run(world.decider.root, world.strata, "--json", *args, stdin=terminal)
-    finally:
-        os.close(terminal)
-        os.close(master)
 
 
 def work(world: World) -> None:

@@ -1,7 +1,8 @@
 /*
- * preload.c - mishaps for one command of the soak, through LD_PRELOAD.
+ * preload.c - mishaps for the commands of the soaks, through LD_PRELOAD.
  *
  *   SOAK_CLOCK_S   seconds that are added to the wall clock
+ *   SOAK_CLOCKS    a file with the `shifts` of a machine's clocks; they may change at any time
  *   SOAK_DISK      a directory: no file in it grows while the file <directory>.full exists
  */
 #define _GNU_SOURCE
@@ -9,21 +10,49 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
+static const volatile struct {
+    int64_t wall_s, boot_s;
+} none, *shifts = &none;
+
+__attribute__((constructor)) static void map_clocks(void)
+{
+    const char *path = getenv("SOAK_CLOCKS");
+    int fd = path != NULL ? open(path, O_RDONLY) : -1;
+    if (fd < 0)
+        return;
+    shifts = mmap(NULL, sizeof *shifts, PROT_READ, MAP_SHARED, fd, 0);
+    close(fd);
+}
+
 int clock_gettime(clockid_t id, struct timespec *t)
 {
     const char *shift = getenv("SOAK_CLOCK_S");
     int result = (int)syscall(SYS_clock_gettime, id, t);
-    if (result == 0 && shift != NULL && (id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE))
-        t->tv_sec += atol(shift);
+    if (result == 0 && (id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE))
+        t->tv_sec += shifts->wall_s + (shift != NULL ? atol(shift) : 0);
+    if (result == 0 && id == CLOCK_BOOTTIME)
+        t->tv_sec += shifts->boot_s;
     return result;
+}
+
+/* TLS libraries check the dates of certificates with this. */
+time_t time(time_t *out)
+{
+    struct timespec t;
+    clock_gettime(CLOCK_REALTIME, &t);
+    if (out != NULL)
+        *out = t.tv_sec;
+    return t.tv_sec;
 }
 
 /* Whether the file cannot have a size of `end`. Sets errno. */

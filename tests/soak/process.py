@@ -6,10 +6,10 @@ import select
 import signal
 import subprocess
 import time
-from contextlib import suppress
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Mapping, Sequence
+from typing import Any, Callable, ContextManager, Iterator, Mapping, Sequence
 
 # No load makes a command take this long: it hangs.
 HANG_S = 180
@@ -33,27 +33,57 @@ class Answer:
         return json.loads(self.out)["data"]
 
 
+def environment(home: Path) -> dict[str, str]:
+    return {
+        "PATH": os.environ["PATH"],
+        "HOME": str(home),
+        "GIT_CONFIG_NOSYSTEM": "1",
+        "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0",
+        "UBSAN_OPTIONS": os.environ.get("UBSAN_OPTIONS", ""),
+    }
+
+
+def make_preload(home: Path) -> Path:
+    source = Path(__file__).resolve().with_name("preload.c")
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", home / "preload.so", source], check=True)
+    return home / "preload.so"
+
+
+@contextmanager
+def terminal(typed: str = "") -> Iterator[int]:
+    keyboard, device = os.openpty()
+    try:
+        os.write(keyboard, typed.encode())
+        yield device
+    finally:
+        os.close(device)
+        os.close(keyboard)
+
+
 def run(
     command: Sequence[str],
     cwd: Path,
     env: Mapping[str, str],
     kill_after_s: float | None = None,
     stdin: int = subprocess.DEVNULL,
+    door: Callable[[], ContextManager[list[str]]] = lambda: nullcontext([]),
 ) -> Answer:
-    began = time.monotonic()
+    """`door` is held while the command starts, and gives the words that go before it."""
     # Every descendant inherits `alive`, so `gone` ends with the last of them.
     gone, alive = os.pipe()
-    child = subprocess.Popen(
-        command,
-        cwd=cwd,
-        env=env,
-        stdin=stdin,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.PIPE,
-        errors="replace",
-        start_new_session=True,
-        pass_fds=[alive],
-    )
+    with door() as enter:
+        began = time.monotonic()
+        child = subprocess.Popen(
+            [*enter, *command],
+            cwd=cwd,
+            env=env,
+            stdin=stdin,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            errors="replace",
+            start_new_session=True,
+            pass_fds=[alive],
+        )
     os.close(alive)
     try:
         try:

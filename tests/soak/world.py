@@ -1,7 +1,6 @@
 """Three copies of a workspace, their hub, and the troubles that they are in."""
 
 import math
-import os
 import subprocess
 import threading
 import time
@@ -90,19 +89,13 @@ class World:
         self.strata = str(strata)
         self.hub = home / "hub"
         self.effects_file = home / "effects"
-        self.preload = home / "preload.so"
+        self.preload = process.make_preload(home)
         self.journal = Journal()
         self.refusing = Trouble()  # the hub refuses pushes
         self.undecided = Trouble()  # from a restore of the copy that decides to the forced move
         self.stop = threading.Event()
         self.began = time.monotonic()
-        self.env = {
-            "PATH": os.environ["PATH"],
-            "HOME": str(home),
-            "GIT_CONFIG_NOSYSTEM": "1",
-            "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0",
-            "UBSAN_OPTIONS": os.environ.get("UBSAN_OPTIONS", ""),
-        }
+        self.env = process.environment(home)
         # The third copy stays on the machine's disk, where a flush takes time.
         self.small = [
             Copy(Tmpfs(home / name, tmpfs_mb) if tmpfs_mb else Disk(home / name))
@@ -149,8 +142,6 @@ class World:
         return effects
 
     def make(self) -> None:
-        source = Path(__file__).resolve().with_name("preload.c")
-        self.must(self.home, "cc", "-shared", "-fPIC", "-o", str(self.preload), str(source))
         (self.home / ".gitconfig").write_text(GIT_CONFIG)
         self.effects_file.touch()
         self.must(self.home, "git", "init", "--bare", "hub")
