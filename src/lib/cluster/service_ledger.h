@@ -1,0 +1,102 @@
+/*
+ * service_ledger.h - the ledger in a cluster, for `strata cluster` and the service.
+ *
+ * In <state>/cluster (mode 0700), the engine uses:
+ *   ledger    names the cluster; only the functions below write it
+ *   sock:1    the socket of this machine's etcd: start it there, listening on unix://sock:1
+ *   forward   a socket that leads to another member; used if sock:1 is missing or does not answer
+ *   token     optional: the value of the header Authorization, read for each new connection
+ *
+ * Functions return STRATA_OK, or a code with the error in the handle. They block for at most the
+ * handle's time limit for each request. STRATA_UNAVAILABLE: etcd does not answer, or has no leader.
+ * If a move is interrupted, the same call completes it.
+ */
+#ifndef ST_SERVICE_LEDGER_H
+#define ST_SERVICE_LEDGER_H
+
+#include "strata.h"
+
+#define ST_CLUSTER_DIR            "cluster"
+#define ST_CLUSTER_MEMBER_SOCKET  "sock:1"
+#define ST_CLUSTER_FORWARD_SOCKET "forward"
+#define ST_CLUSTER_TOKEN_FILE     "token"
+
+/* --- moving ----------------------------------------------------------------------------------- */
+
+/* Moves the ledger from this copy, which decides, into etcd. `cluster` is random and not 0. Store it
+ * before the call: a repeat needs the same number. */
+int st_cluster_move_in(strata *s, uint64_t cluster, const char *person);
+/* Makes this copy a machine of the cluster. It must belong to the cluster's workspace. Sends no
+ * request. If its ledger turns out to differ from the cluster's, that ledger goes to quarantine. */
+int st_cluster_attach(strata *s, uint64_t cluster);
+/* Makes this machine a plain copy that does not decide. Sends no request. */
+int st_cluster_detach(strata *s);
+/* Seals the ledger in etcd, detaches, and lets this copy decide. */
+int st_cluster_move_out(strata *s, const char *person);
+/* Receives what etcd still has, begins a forced generation, and replaces the ledger in etcd with
+ * this machine's. That etcd may be empty, older than this machine's copy, or stopped by a machine. */
+int st_cluster_force(strata *s, const char *person, const char *reason);
+
+/* --- following -------------------------------------------------------------------------------- */
+
+enum st_cluster_ledger_state {
+    ST_CLUSTER_NONE,    /* this copy is in no cluster */
+    ST_CLUSTER_MOVING,  /* repeat st_cluster_move_in() or st_cluster_force() */
+    ST_CLUSTER_OPEN,    /* as far as this machine knows */
+    ST_CLUSTER_ENDED,   /* the ledger has moved out: detach */
+    ST_CLUSTER_STOPPED, /* etcd lost or changed entries: a person runs `recover` */
+    ST_CLUSTER_NEWER,   /* the cluster needs a newer Strata */
+};
+struct st_cluster_ledger {
+    enum st_cluster_ledger_state state;
+    uint64_t cluster, machine, position, generation;
+    char head[33];
+    bool cut_off; /* the last requests found no majority */
+    bool full;    /* etcd refused the last entry for its quota */
+};
+/* Sends no request. */
+int st_cluster_ledger(strata *s, struct st_cluster_ledger *out);
+/* Waits up to wait_ms for news, on a watch that the handle keeps, and receives what this machine
+ * lacks. Call it in a loop, with a handle of its own. With 0, it asks the majority at once. */
+int st_cluster_follow(strata *s, uint64_t wait_ms);
+
+/* --- machines --------------------------------------------------------------------------------- */
+
+/* A machine counts as gone this long after its last announcement. */
+#define ST_CLUSTER_PRESENCE_S 60
+
+struct st_cluster_machine {
+    uint64_t machine, level, position, generation;
+    uint64_t wall_ms; /* its clock at the announcement */
+    char head[33];
+    const char *note;
+    bool self;
+};
+/* Writes this machine's key; call it every few seconds. `note` is the caller's own text, such as a
+ * name and an address. Also compares heads and clocks with those of the other machines. */
+int st_cluster_announce(strata *s, const char *note);
+/* The machines that are not gone; lent until the next call. Needs no majority. */
+int st_cluster_machines(strata *s, const struct st_cluster_machine **out, size_t *count);
+
+/* --- upkeep ----------------------------------------------------------------------------------- */
+
+/* Archives old segments, and raises the level if all machines know the next one. Call it about once
+ * a minute, on one machine or on all. */
+int st_cluster_upkeep(strata *s);
+/* For a full quota: compacts etcd's history, defragments this machine's member, switches off the
+ * alarms, and archives all segments. Call it on each member in turn. STRATA_NO_SPACE: another member
+ * is still full, or the members need a larger quota. */
+int st_cluster_make_room(strata *s);
+
+/* --- etcd itself; these also work before the ledger has moved in ------------------------------ */
+
+/* Posts JSON to a path such as "/v3/maintenance/status", once. *reply is lent until the next call.
+ * If etcd answers with an error, the code is STRATA_CONFLICT, and the message has etcd's words. */
+int st_cluster_call(strata *s, const char *path, const char *json, uint64_t wait_ms,
+                    const char **reply);
+/* A text that all machines share, such as "prefer". NULL removes it. */
+int st_cluster_put(strata *s, uint64_t cluster, const char *name, const char *value);
+/* Lent until the next call. Needs no majority, so it may be old. STRATA_NOT_FOUND. */
+int st_cluster_get(strata *s, uint64_t cluster, const char *name, const char **value);
+
+#endif
