@@ -42,6 +42,7 @@ static void list_published(struct st_line_sources *from, struct st_git *git)
             (void)st_catalog_add(&from->published, one.pieces, one.piece_count, git->fault);
         st_catalog_release(&one);
     }
+    st_git_release(git);
 }
 
 static void from_git(void *arg, const struct st_changed_segment *s, struct st_buf *out)

@@ -82,7 +82,9 @@ static bool path_parse(const char *path, bool directory, struct st_piece *p)
 struct tree_listing {
     struct st_git *git;
     struct st_catalog *catalog;
-    const char *directory; /* the last one so far */
+    size_t id_size; /* bytes, not digits */
+    size_t entry_count;
+    char directory[ST_ENTRY_SIZE]; /* the last one so far */
 };
 
 static enum st_code refused(struct tree_listing *l, const char *path, const char *why)
@@ -96,31 +98,24 @@ static enum st_code refused(struct tree_listing *l, const char *path, const char
 }
 
 struct tree_entry {
-    bool directory;
-    bool gone; /* Git lacks the blob, so its size is not a number */
-    const char *id;
-    uint64_t size;
-    const char *path;
+    bool directory, plain;
+    char id[ST_OBJECT_ID_SIZE];
+    char path[ST_ENTRY_SIZE]; /* a longer one is cut, and so is none of ours */
 };
 
-/* "<mode> <type> <id> <size, or - for a directory>\t<path>", cut at the blanks. */
-static bool entry_split(char *line, struct tree_entry *e)
+/* An entry of a tree is "<mode> <name>", a NUL, and the bytes of its id. */
+static bool entry_take(struct st_str *tree, const char *above, size_t id_size, struct tree_entry *e)
 {
-    char *type = strchr(line, ' ');
-    char *id = type != NULL ? strchr(type + 1, ' ') : NULL;
-    char *size = id != NULL ? strchr(id + 1, ' ') : NULL;
-    char *path = size != NULL ? strchr(size + 1, '\t') : NULL;
-    if (path == NULL)
+    struct st_str name = st_take_until(tree, '\0'), mode = st_take_until(&name, ' ');
+    if (tree->n < id_size)
         return false;
-    *type++ = *id++ = *size++ = *path++ = '\0';
-    e->directory = strcmp(line, "040000") == 0 && strcmp(type, "tree") == 0;
-    e->id = id;
-    e->path = path;
-    size += strspn(size, " ");
-    e->gone = !e->directory && (*size < '0' || *size > '9');
-    e->size = e->directory ? 0 : strtoull(size, NULL, 10);
-    bool plain = strcmp(line, "100644") == 0 && strcmp(type, "blob") == 0;
-    return (e->directory || plain) && st_object_id_valid(id);
+    struct st_str id = st_take_front(tree, id_size);
+    for (size_t i = 0; i < id_size; i++)
+        snprintf(e->id + 2 * i, 3, "%02x", (unsigned char)id.p[i]);
+    e->directory = st_str_equal(mode, ST_STR("40000"));
+    e->plain = st_str_equal(mode, ST_STR("100644"));
+    return snprintf(e->path, sizeof e->path, "%s%s%.*s", above, above[0] != '\0' ? "/" : "",
+                    (int)name.n, name.p) > 0;
 }
 
 /* A newer version may add entries beside ours; they are skipped, whatever is below them. */
@@ -153,10 +148,20 @@ static enum st_code piece_follows(struct tree_listing *l, const struct tree_entr
     return ST_OK;
 }
 
+static enum st_code take_tree(struct tree_listing *l, const char *id, const char *path);
+
 static enum st_code take_entry(struct tree_listing *l, const struct tree_entry *e)
 {
     const char *at = e->path;
-    struct st_piece p = {.size = e->size};
+    struct st_piece p = {0};
+    if (!e->directory && !e->plain)
+        return refused(l, at, "neither a plain file nor a directory");
+    if (++l->entry_count > ST_CATALOG_ENTRIES_MAX)
+        return st_fail(l->git->fault, ST_LIMIT, "it has more than %d entries",
+                       ST_CATALOG_ENTRIES_MAX);
+    enum st_code code = e->plain ? st_git_object_size(l->git, e->id, &p.size) : ST_OK;
+    if (code != ST_OK)
+        return code;
     if (!e->directory && strcmp(at, "strata") == 0)
         return memcpy(l->catalog->manifest, e->id, strlen(e->id) + 1), ST_OK;
     if (!e->directory && strcmp(at, "board") == 0)
@@ -167,46 +172,41 @@ static enum st_code take_entry(struct tree_listing *l, const struct tree_entry *
         return refused(l, at, "not a name that Strata uses");
     if (e->directory) {
         bool ordered = strcmp(l->directory, at) < 0;
-        l->directory = at;
-        return ordered ? ST_OK : refused(l, at, "it is out of order, or there twice");
+        memcpy(l->directory, e->path, sizeof e->path);
+        return ordered ? take_tree(l, e->id, at)
+                       : refused(l, at, "it is out of order, or there twice");
     }
     memcpy(p.id, e->id, strlen(e->id) + 1);
-    enum st_code code = piece_follows(l, e, &p);
+    code = piece_follows(l, e, &p);
     return code == ST_OK ? st_catalog_add(l->catalog, &p, 1, l->git->fault) : code;
 }
 
-static enum st_code take_listing(struct tree_listing *l, char *text, size_t n)
+/* `id`: of a tree or a commit. */
+static enum st_code take_tree(struct tree_listing *l, const char *id, const char *path)
 {
-    enum st_code code = ST_OK;
-    for (char *line = text; code == ST_OK && line < text + n;) {
-        char *next = line + strlen(line) + 1;
+    ST_AUTO(st_buf_release) struct st_buf tree = {.alloc = l->git->alloc};
+    char name[ST_OBJECT_ID_SIZE + 8];
+    struct st_str rest;
+    snprintf(name, sizeof name, "%s^{tree}", id);
+    enum st_code code = st_git_object_read(l->git, name, ST_PIECE_SIZE_MAX, &rest);
+    st_buf_add_str(&tree, rest);
+    if (tree.failed)
+        return st_fail(l->git->fault, ST_NO_MEMORY, "out of memory");
+    for (rest = st_buf_str(&tree); code == ST_OK && rest.n > 0;) {
         struct tree_entry e;
-        if (!entry_split(line, &e))
-            code = refused(l, line, "neither a plain file nor a directory");
-        else if (e.gone)
-            code = st_fail(l->git->fault, ST_NOT_FOUND, "an object of its commit is gone");
-        else
-            code = take_entry(l, &e);
-        line = next;
+        code = entry_take(&rest, path, l->id_size, &e) ? take_entry(l, &e)
+                                                       : refused(l, path, "it is cut short");
     }
     return code;
 }
 
 enum st_code st_catalog_read(struct st_git *g, const char *commit, struct st_catalog *out)
 {
-    const char *const args[] = {"ls-tree", "-r", "-t", "-l", "-z", "--full-tree", commit, NULL};
-    struct st_buf text = {.alloc = g->alloc};
-    struct st_git_call call = {.args = args, .out = &text};
+    struct tree_listing l = {.git = g, .catalog = out, .id_size = strlen(commit) / 2};
     memset(out, 0, sizeof *out);
-    struct tree_listing l = {g, out, ""};
-    enum st_code code = st_git_run(g, &call);
-    if (code == ST_OK && call.status != 0)
-        code = st_fail(g->fault, ST_NOT_FOUND, "its commit cannot be read: %s", call.message);
-    if (code == ST_OK)
-        code = take_listing(&l, text.p, text.n);
+    enum st_code code = take_tree(&l, commit, "");
     if (code == ST_OK && out->manifest[0] == '\0')
         code = st_fail(g->fault, ST_DAMAGED, "it has no entry `strata`");
-    st_buf_release(&text);
     if (code != ST_OK)
         st_catalog_release(out);
     return code;

@@ -34,6 +34,8 @@
 #define ST_PIECE_SIZE_MAX (32u * 1024 * 1024)
 /* `strata` and `board`: some thousand agents. Bytes. */
 #define ST_MANIFEST_SIZE_MAX (256u * 1024)
+/* Entries of one publication: far more than years of records make, in 60 MB of memory. */
+#define ST_CATALOG_ENTRIES_MAX 400000
 
 enum st_log_kind { ST_LOG_MAIN, ST_LOG_STRONG };
 
@@ -57,7 +59,7 @@ struct st_catalog {
 void st_catalog_release(struct st_catalog *c);
 
 /* Reads the tree of a commit. ST_DAMAGED, ST_LIMIT: refused, and why; ST_NOT_FOUND: there is no
- * such commit, or it is not complete here. */
+ * such commit, or it is not complete here. The caller ends with st_git_release(). */
 enum st_code st_catalog_read(struct st_git *g, const char *commit, struct st_catalog *out);
 
 /* Where the pieces end that have the writer of piece `from`. */

@@ -20,22 +20,11 @@ struct st_collection {
 
 /* --- one reference ---------------------------------------------------------------------------- */
 
-enum st_code st_sync_blob(struct st_sync *y, const char *id, struct st_buf *out)
-{
-    const char *const args[] = {"cat-file", "blob", id, NULL};
-    struct st_git_call call = {.args = args, .out = out};
-    enum st_code code = st_git_must(&y->git, &call);
-    if (code == ST_OK && out->n > ST_MANIFEST_SIZE_MAX)
-        code = st_fail(&y->fault, ST_LIMIT, "it has an entry of %zu bytes; the limit is %u", out->n,
-                       ST_MANIFEST_SIZE_MAX);
-    return code;
-}
-
 static enum st_code manifest_read(struct st_sync *y, struct st_remote_ref *ref,
                                   const struct st_catalog *c)
 {
-    struct st_buf text = {.alloc = y->log->alloc};
-    enum st_code code = st_sync_blob(y, c->manifest, &text);
+    struct st_str text;
+    enum st_code code = st_git_object_read(&y->git, c->manifest, ST_MANIFEST_SIZE_MAX, &text);
     if (code == ST_OK)
         code = st_manifest_parse(text.p, &ref->manifest);
     if (code == ST_VERSION)
@@ -44,7 +33,6 @@ static enum st_code manifest_read(struct st_sync *y, struct st_remote_ref *ref,
         st_fail(&y->fault, ST_DAMAGED, "its entry `strata` is not readable");
     else if (code == ST_OK && ref->manifest.replica != ref->replica)
         code = st_fail(&y->fault, ST_DAMAGED, "it says that it belongs to another copy");
-    st_buf_release(&text);
     return code;
 }
 

@@ -6,12 +6,12 @@
 /* The workspace of one commit. Skips an unreadable commit: a later sync refuses it. */
 static uint64_t workspace_of(struct st_sync *y, const char *commit)
 {
-    char text[ST_MANIFEST_TEXT_SIZE], object[ST_OBJECT_ID_SIZE + 8];
+    char object[ST_OBJECT_ID_SIZE + 8];
+    struct st_str text;
     struct st_manifest m;
     snprintf(object, sizeof object, "%s:strata", commit);
-    const char *const args[] = {"cat-file", "blob", object, NULL};
-    bool read = st_git_line(&y->git, args, text, sizeof text) == ST_OK;
-    return read && st_manifest_parse(text, &m) == ST_OK ? m.workspace : 0;
+    bool read = st_git_object_read(&y->git, object, ST_MANIFEST_SIZE_MAX, &text) == ST_OK;
+    return read && st_manifest_parse(text.p, &m) == ST_OK ? m.workspace : 0;
 }
 
 static enum st_code several(struct st_sync *y)

@@ -3,7 +3,9 @@
 #include "store/system/process.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* Arguments of one call: long lists go through standard input. */
 #define ARGS_MAX 64
@@ -117,8 +119,6 @@ static enum st_code cannot_start(struct st_git *g, int error)
 static enum st_code take_output(struct git_output *p, const char *bytes, size_t n)
 {
     struct st_git_call *call = p->call;
-    if (call->sink != NULL)
-        return call->sink(call->arg, bytes, n);
     if (call->out == NULL)
         return ST_OK;
     if (call->out->n + n > ST_GIT_OUTPUT_MAX)
@@ -139,12 +139,33 @@ static void take(void *arg, int stream, struct st_str bytes)
         st_buf_add_str(p->err, bytes);
 }
 
-/* Runs until Git ends, its output is refused, or the time is over. */
-static void serve(struct st_process *git, struct git_output *p, uint64_t wait_ms)
+static enum st_code start(struct st_process *git, struct git_output *p)
 {
-    uint64_t start = st_clock_ms(ST_CLOCK_AWAKE);
-    while (p->code == ST_OK && !st_process_ended(git)) {
-        uint64_t spent = st_clock_ms(ST_CLOCK_AWAKE) - start;
+    const char *argv[ARGS_MAX];
+    if (arguments(p->git, p->call, argv) == 0)
+        return st_fail(p->git->fault, ST_LIMIT, "git %s has more than %d arguments",
+                       p->call->args[0], ARGS_MAX);
+    *git = (struct st_process){
+        .kind = ST_PROCESS_DETACHED,
+        .argv = argv,
+        .environment = {environment, p->call->environment},
+        .dir = p->git->cwd,
+        .input = p->call->input,
+        .take = take,
+        .arg = p,
+    };
+    bool started = st_process_start(git);
+    git->argv = NULL;
+    return started ? ST_OK : cannot_start(p->git, errno);
+}
+
+/* Runs until Git ends, its output is refused or has `enough` bytes (0: never), or the time is over. */
+static void serve(struct st_process *git, struct git_output *p, size_t enough)
+{
+    uint64_t start_ms = st_clock_ms(ST_CLOCK_AWAKE), wait_ms = wait_of(p->git, p->call);
+    while (p->code == ST_OK && (enough == 0 || p->call->out->n < enough) &&
+           !st_process_ended(git)) {
+        uint64_t spent = st_clock_ms(ST_CLOCK_AWAKE) - start_ms;
         if (spent >= wait_ms) {
             st_fail(p->git->fault, ST_TIMEOUT, "git %s did not end within %llu s", p->call->args[0],
                     (unsigned long long)(wait_ms / 1000));
@@ -155,6 +176,10 @@ static void serve(struct st_process *git, struct git_output *p, uint64_t wait_ms
         }
         st_process_step(git, wait_ms - spent < 60000 ? (int)(wait_ms - spent) : 60000);
     }
+}
+
+static void stop(struct st_process *git)
+{
     st_process_stop(git, false);
     uint64_t kill_ms = st_clock_ms(ST_CLOCK_AWAKE) + GRACE_MS;
     while (!st_process_ended(git) && st_clock_ms(ST_CLOCK_AWAKE) < kill_ms)
@@ -193,24 +218,14 @@ static bool terminate(struct st_buf *text)
 
 enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
 {
-    const char *argv[ARGS_MAX];
+    struct st_process git;
     struct st_buf err = {.alloc = g->alloc};
     struct git_output p = {.git = g, .call = call, .err = call->err != NULL ? call->err : &err};
-    if (arguments(g, call, argv) == 0)
-        return st_fail(g->fault, ST_LIMIT, "git %s has more than %d arguments", call->args[0],
-                       ARGS_MAX);
-    struct st_process git = {
-        .kind = ST_PROCESS_DETACHED,
-        .argv = argv,
-        .environment = {environment, call->environment},
-        .dir = g->cwd,
-        .input = call->input,
-        .take = take,
-        .arg = &p,
-    };
-    if (!st_process_start(&git))
-        return cannot_start(g, errno);
-    serve(&git, &p, wait_of(g, call));
+    enum st_code code = start(&git, &p);
+    if (code != ST_OK)
+        return code;
+    serve(&git, &p, 0);
+    stop(&git);
     message_of(&p);
     if (!terminate(p.err) || (call->out != NULL && !terminate(call->out)))
         p.code = st_fail(g->fault, ST_NO_MEMORY, "out of memory");
@@ -256,4 +271,118 @@ enum st_code st_git_line(struct st_git *g, const char *const *args, char *out, s
         snprintf(out, size, "%.*s", (int)n, text.p);
     st_buf_release(&text);
     return code;
+}
+
+/* --- reading objects -------------------------------------------------------------------------- */
+
+/* `git cat-file` answers each name with "<id> <type> <size>" or "<name> missing", on one line. With
+ * --batch, the content and a newline follow. */
+struct st_git_reader {
+    const char *args[3];
+    struct st_git_call call;
+    struct git_output output;
+    struct st_process process;
+    struct st_buf question, answer, errors;
+};
+
+static void reader_end(struct st_git_reader **reader)
+{
+    struct st_git_reader *r = *reader;
+    if (r == NULL)
+        return;
+    st_process_stop(&r->process, true); /* it holds no lock */
+    st_process_finish(&r->process);
+    st_buf_release(&r->question);
+    st_buf_release(&r->answer);
+    st_buf_release(&r->errors);
+    free(r);
+    *reader = NULL;
+}
+
+void st_git_release(struct st_git *g)
+{
+    reader_end(&g->sizes);
+    reader_end(&g->contents);
+}
+
+/* NULL: see g->fault. */
+static struct st_git_reader *reader_start(struct st_git *g, const char *option)
+{
+    struct st_git_reader *r = malloc(sizeof *r);
+    if (r == NULL) {
+        st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+        return NULL;
+    }
+    *r = (struct st_git_reader){.args = {"cat-file", option},
+                                .call = {.args = r->args, .out = &r->answer},
+                                .output = {.git = g, .call = &r->call, .err = &r->errors}};
+    r->question.alloc = r->answer.alloc = r->errors.alloc = g->alloc;
+    if (start(&r->process, &r->output) != ST_OK) {
+        free(r);
+        return NULL;
+    }
+    r->process.keep_input = true;
+    return r;
+}
+
+/* Waits until the answer has `size` bytes. */
+static enum st_code reader_await(struct st_git_reader *r, size_t size)
+{
+    struct st_fault *fault = r->output.git->fault;
+    serve(&r->process, &r->output, size);
+    if (r->question.failed || !terminate(&r->answer))
+        return st_fail(fault, ST_NO_MEMORY, "out of memory");
+    if (r->output.code != ST_OK || r->answer.n >= size)
+        return r->output.code;
+    message_of(&r->output);
+    return st_fail(fault, ST_NOT_FOUND, "git cannot read an object: %s", r->call.message);
+}
+
+static enum st_code reader_ask(struct st_git_reader *r, const char *name, uint64_t *size)
+{
+    enum st_code code;
+    st_buf_reset(&r->question);
+    st_buf_reset(&r->answer);
+    st_buf_add_text(&r->question, name);
+    st_buf_add_char(&r->question, '\n');
+    r->process.input = st_buf_str(&r->question);
+    do
+        code = reader_await(r, r->answer.n + 1);
+    while (code == ST_OK && strchr(r->answer.p, '\n') == NULL);
+    if (code == ST_OK && sscanf(r->answer.p, "%*s %*s %" SCNu64, size) != 1)
+        code = st_fail(r->output.git->fault, ST_NOT_FOUND, "git lacks the object %s", name);
+    return code;
+}
+
+enum st_code st_git_object_size(struct st_git *g, const char *name, uint64_t *size)
+{
+    if (g->sizes == NULL && (g->sizes = reader_start(g, "--batch-check")) == NULL)
+        return g->fault->code;
+    enum st_code code = reader_ask(g->sizes, name, size);
+    if (code != ST_OK)
+        reader_end(&g->sizes);
+    return code;
+}
+
+enum st_code st_git_object_read(struct st_git *g, const char *name, size_t max, struct st_str *out)
+{
+    *out = ST_STR("");
+    if (g->contents == NULL && (g->contents = reader_start(g, "--batch")) == NULL)
+        return g->fault->code;
+    struct st_buf *answer = &g->contents->answer;
+    uint64_t size = 0;
+    enum st_code code = reader_ask(g->contents, name, &size);
+    if (code == ST_OK && size > max)
+        code = st_fail(g->fault, ST_LIMIT, "it has an entry of %" PRIu64 " bytes; the limit is %zu",
+                       size, max);
+    size_t head = code == ST_OK ? strcspn(answer->p, "\n") + 1 : 0;
+    if (code == ST_OK)
+        code = reader_await(g->contents, head + size + 1);
+    if (code != ST_OK) {
+        reader_end(&g->contents);
+        return code;
+    }
+    answer->p[head + size] = '\0';
+    *out = (struct st_str){answer->p + head, size};
+    return ST_OK;
 }

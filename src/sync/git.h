@@ -1,5 +1,6 @@
 /*
- * git.h - runs the `git` program. Each call is one process, started without a shell.
+ * git.h - runs the `git` program. Each call is one process, started without a shell. Only the
+ * processes that read objects stay, so that their number does not grow with the number of copies.
  *
  * Every call has a time-out, which ends the process and all that it started. Git gets its own
  * session, and cannot ask questions on the terminal or in a window. If we die, Git gets a signal,
@@ -26,19 +27,20 @@
  * for a dead one. Milliseconds. */
 #define ST_GIT_NETWORK_WAIT_MS 600000
 
-/* What a call may print: the listing of some 400,000 chunks. Bytes. */
+/* What a call may print: far more than any list of references or any tracked file. Bytes. */
 #define ST_GIT_OUTPUT_MAX (64u * 1024 * 1024)
 
 /* What is kept of standard error: the end, where git says what went wrong. Bytes. */
 #define ST_GIT_MESSAGE_SIZE 400
 
 struct st_git {
-    const struct st_alloc *alloc; /* borrowed */
-    char dir[ST_PATH_SIZE];       /* the repository that all work trees share */
-    char cwd[ST_PATH_SIZE];       /* what relative addresses of remotes refer to */
-    uint64_t network_ms;          /* for one call; 0: ST_GIT_NETWORK_WAIT_MS */
-    uint64_t until_ms;            /* for all of them, see st_git_limit(); 0: no limit */
-    struct st_fault *fault;       /* borrowed: where errors go */
+    const struct st_alloc *alloc;           /* borrowed */
+    char dir[ST_PATH_SIZE];                 /* the repository that all work trees share */
+    char cwd[ST_PATH_SIZE];                 /* what relative addresses of remotes refer to */
+    uint64_t network_ms;                    /* for one call; 0: ST_GIT_NETWORK_WAIT_MS */
+    uint64_t until_ms;                      /* for all of them, see st_git_limit(); 0: no limit */
+    struct st_fault *fault;                 /* borrowed: where errors go */
+    struct st_git_reader *sizes, *contents; /* NULL: not running */
 };
 
 struct st_git_call {
@@ -47,9 +49,6 @@ struct st_git_call {
     struct st_str input;            /* standard input */
     struct st_buf *out;             /* standard output is appended to it; NULL: thrown away */
     struct st_buf *err;             /* the same of standard error, of which `message` has the end */
-    /* Or this function gets the output as it comes. An error ends the call, and is its result. */
-    enum st_code (*sink)(void *arg, const char *p, size_t n);
-    void *arg;
     bool network;
     /* out */
     int status;                        /* of the exit; 128 + signal */
@@ -76,6 +75,13 @@ enum st_code st_git_make(struct st_git *g, struct st_git_call call, char id[ST_O
 /* The one line (a hash, an address, ...) that a call prints. ST_NOT_FOUND: it failed, or printed
  * nothing. */
 enum st_code st_git_line(struct st_git *g, const char *const *args, char *out, size_t size);
+
+/* These two leave a process running until st_git_release(). `name` is an id, or an expression such as
+ * ID^{tree}. ST_NOT_FOUND: Git lacks the object, or cannot read it. */
+enum st_code st_git_object_size(struct st_git *g, const char *name, uint64_t *size);
+/* Lends the content, with a NUL behind it, until the next read. ST_LIMIT: it is larger than `max`. */
+enum st_code st_git_object_read(struct st_git *g, const char *name, size_t max, struct st_str *out);
+void st_git_release(struct st_git *g);
 
 /* Whether text is a hash in hex. */
 bool st_object_id_valid(const char *text);

@@ -121,6 +121,7 @@ void st_sync_forget(struct st_sync *y)
     y->remote_ahead = y->own_refused = y->staged = false;
     y->mine = (struct st_remote_ref){0};
     st_catalog_release(&y->base);
+    st_git_release(&y->git);
 }
 
 void st_sync_end(struct st_sync *y)
