@@ -2,7 +2,7 @@
 BUILD ?= build
 MESON_ARGS ?=
 
-.PHONY: all demo check check-all check-dist dist judges soak screenshots bench asan tidy fuzz format lint install \
+.PHONY: all demo check check-all check-dist dist judges soak proof screenshots bench asan tidy fuzz format lint install \
     uninstall clean
 
 all:
@@ -47,6 +47,12 @@ soak:
 	./scripts/deps.sh check
 	$(MAKE) all
 	python3 -B tests/soak $(BUILD)/strata $(SECONDS:%=--seconds %) $(SEED:%=--seed %)
+
+# See proof/README.md.
+proof:
+	./scripts/deps.sh proof
+	HISTORIES=100000 proof/check.sh
+	proof/bounded/check.sh
 
 screenshots:
 	./scripts/deps.sh check

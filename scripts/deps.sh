@@ -4,6 +4,7 @@
 #
 #   scripts/deps.sh build    what the program and the demo need
 #   scripts/deps.sh check    the tests too
+#   scripts/deps.sh proof    Coq and OCaml
 #   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
 #   scripts/deps.sh dist     what `make dist` needs, except micromamba; check-dist: its tests too
 set -eu
@@ -22,11 +23,12 @@ check_dist="bats curl debootstrap lintian busybox-static qemu-user ruby"
 case ${1:-build} in
 build) wanted=$build ;;
 check) wanted="$build $check" ;;
+proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
 style) wanted=$style ;;
 dist) wanted="$build $dist" ;;
 check-dist) wanted=$check_dist ;;
 *)
-    echo "usage: scripts/deps.sh build|check|style|dist|check-dist" >&2
+    echo "usage: scripts/deps.sh build|check|proof|style|dist|check-dist" >&2
     exit 2
     ;;
 esac

@@ -44,6 +44,8 @@ foreach name : ['core', 'plans', 'store', 'ledger', 'lib', 'files', 'engines', '
     depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900, priority: 100)
 endforeach
 
+test('proof', files('../proof/check.sh'), env: defects_env, depends: [libstrata, memory_core], suite: 'defects',
+  timeout: 300)
 test('defects-all', files('defects_all.sh'))
 
 foreach name, extra : {
