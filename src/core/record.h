@@ -20,6 +20,10 @@
  * A *stand-in* takes the place of a record that another program changed. Its line begins with
  * {"for":"<16 hex>", the checksum of that record, which the next record names as "p".
  *
+ * A *rewritten* record is one that Strata itself has changed (store/log/redaction.h). Its line has the
+ * size of the original. It begins with {"was":"<for><r><e><p>-<c>", in place of these five fields, and
+ * spaces may follow its operations. If <for> is 0, the next record names the line's own checksum.
+ *
  * Operations (keys in this order; [..] optional):
  *   {"op":"set","e":E,"a":A,"v":TEXT|"l":ENTITY[,"at":["<dot>",..]][,"read":"<dot>"]}
  *   {"op":"unset","e":E,"a":A[,"at":["<dot>",..]][,"read":"<dot>"]}
@@ -116,7 +120,9 @@ struct st_record {
     struct st_op *ops;
     size_t op_count;
     uint64_t checksum;   /* as found in the line; set by decode and seal */
-    uint64_t stands_for; /* of a stand-in; else 0 */
+    uint64_t stands_for; /* of a stand-in or a rewritten record; else 0 */
+    bool rewritten;      /* versions before 0.4.0 ask for an update at such a line */
+    uint32_t padding;    /* if rewritten: the spaces after the operations */
 };
 
 /*

@@ -226,7 +226,11 @@ static enum st_code take_ops(struct st_str *s, struct st_record_scratch *scratch
     if (scratch->ops.failed)
         return ST_NO_MEMORY;
     out->ops = (void *)scratch->ops.p;
-    return st_take_text(s, "]") && s->n == 0 ? ST_OK : ST_DAMAGED;
+    if (!st_take_text(s, "]"))
+        return ST_DAMAGED;
+    while (out->rewritten && st_take_text(s, " "))
+        out->padding++;
+    return s->n == 0 ? ST_OK : ST_DAMAGED;
 }
 
 /* --- records ---------------------------------------------------------------------------------- */
@@ -247,6 +251,23 @@ static bool take_opening(struct st_str *s, uint64_t *stands_for)
     return take_hex64(s, stands_for) && *stands_for != 0 && st_take_text(s, "\",");
 }
 
+/* The record's place in its chain. */
+static bool take_links(struct st_str *s, struct st_record *out)
+{
+    struct st_dot *dot = &out->dot;
+
+    out->rewritten = st_take_text(s, "{\"was\":\"");
+    if (out->rewritten)
+        return take_hex64(s, &out->stands_for) && take_hex64(s, &dot->writer.replica) &&
+               take_hex64(s, &dot->writer.epoch) && take_hex64(s, &out->previous) &&
+               st_take_text(s, "-") && take_counter(s, &dot->counter);
+    return take_opening(s, &out->stands_for) && st_take_text(s, "\"r\":\"") &&
+           take_hex64(s, &dot->writer.replica) && st_take_text(s, "\",\"e\":\"") &&
+           take_hex64(s, &dot->writer.epoch) && st_take_text(s, "\",\"c\":") &&
+           take_counter(s, &dot->counter) && st_take_text(s, ",\"p\":\"") &&
+           take_hex64(s, &out->previous);
+}
+
 /* Takes the fixed fields off both ends of a line. */
 static enum st_code take_head(struct st_str *s, struct st_record *out)
 {
@@ -256,11 +277,7 @@ static enum st_code take_head(struct st_str *s, struct st_record *out)
     if (!st_record_decode_seal(*s, &out->checksum))
         return s->n > ST_LINE_SIZE_MAX ? ST_LIMIT : ST_DAMAGED;
     s->n -= ST_SEAL_SIZE;
-    if (!take_opening(s, &out->stands_for) || !st_take_text(s, "\"r\":\"") ||
-        !take_hex64(s, &out->dot.writer.replica) || !st_take_text(s, "\",\"e\":\"") ||
-        !take_hex64(s, &out->dot.writer.epoch) || !st_take_text(s, "\",\"c\":") ||
-        !take_counter(s, &out->dot.counter) || !st_take_text(s, ",\"p\":\"") ||
-        !take_hex64(s, &out->previous) || !st_take_text(s, "\",\"t\":[") ||
+    if (!take_links(s, out) || !st_take_text(s, "\",\"t\":[") ||
         !st_take_decimal(s, ST_U53_MAX, &out->time.ms) || !st_take_text(s, ",") ||
         !st_take_decimal(s, UINT32_MAX, &logical) || !st_take_text(s, "]"))
         return ST_DAMAGED;

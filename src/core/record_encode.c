@@ -159,8 +159,18 @@ static void add_op(struct st_buf *out, const struct st_op *op)
     st_buf_add_char(out, '}');
 }
 
-/* The fields before the agent. They depend on the position of the record. */
-static void add_head(struct st_buf *out, const struct st_record *r)
+static void add_rewritten_links(struct st_buf *out, const struct st_record *r)
+{
+    st_buf_add_text(out, "{\"was\":\"");
+    st_buf_add_hex64(out, r->stands_for);
+    st_buf_add_hex64(out, r->dot.writer.replica);
+    st_buf_add_hex64(out, r->dot.writer.epoch);
+    st_buf_add_hex64(out, r->previous);
+    st_buf_add_char(out, '-');
+    st_buf_add_u64(out, r->dot.counter);
+}
+
+static void add_links(struct st_buf *out, const struct st_record *r)
 {
     st_buf_add_char(out, '{');
     if (r->stands_for != 0) {
@@ -176,6 +186,15 @@ static void add_head(struct st_buf *out, const struct st_record *r)
     st_buf_add_u64(out, r->dot.counter);
     st_buf_add_text(out, ",\"p\":\"");
     st_buf_add_hex64(out, r->previous);
+}
+
+/* The fields before the agent. They depend on the position of the record. */
+static void add_head(struct st_buf *out, const struct st_record *r)
+{
+    if (r->rewritten)
+        add_rewritten_links(out, r);
+    else
+        add_links(out, r);
     st_buf_add_text(out, "\",\"t\":[");
     st_buf_add_u64(out, r->time.ms);
     st_buf_add_char(out, ',');
@@ -204,6 +223,8 @@ void st_record_encode(const struct st_record *r, struct st_buf *out)
         add_op(out, &r->ops[i]);
     }
     st_buf_add_char(out, ']');
+    for (uint32_t i = 0; r->rewritten && i < r->padding; i++)
+        st_buf_add_char(out, ' ');
 }
 
 void st_number_name(struct st_buf *out, uint64_t number, struct st_str suffix)

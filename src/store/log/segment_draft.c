@@ -77,7 +77,7 @@ static struct draft_line judge(struct st_segment_draft *d, struct st_str text)
     line.previous = head.previous;
     line.checksum = head.stands_for != 0 ? head.stands_for : head.checksum;
     if (sealed)
-        line.quality = head.stands_for != 0 ? STAND_IN : ORIGINAL;
+        line.quality = head.stands_for != 0 && !head.rewritten ? STAND_IN : ORIGINAL;
     return line;
 }
 
@@ -237,6 +237,7 @@ static void add_stand_in(struct st_segment_draft *d, size_t i, struct st_record 
     }
     r.dot = (struct st_dot){found->writer, found->first + i};
     r.previous = before->checksum;
+    r.rewritten = false;
     r.checksum = r.stands_for = checksum_of(d, i) != 0 ? checksum_of(d, i) : CHECKSUM_LOST;
     st_record_encode(&r, out);
     if (!out->failed)
@@ -255,6 +256,7 @@ static void add_original(struct st_segment_draft *d, size_t i, struct st_record 
     d->found.restored += slot->in_file != ORIGINAL;
     d->found.had_stand_ins |= slot->in_file == STAND_IN;
     (void)st_record_decode_head(slot->best.text, before);
+    before->checksum = slot->best.checksum;
     st_buf_add_str(out, slot->best.text);
 }
 
