@@ -6,16 +6,27 @@
 
 #include "store/log/log_internal.h"
 
+/* Reads the end of the log. A failure becomes the index's fault. */
+static enum st_code tail_of(struct st_index *x, struct st_tail *tail)
+{
+    enum st_code code = st_log_tail(x->log, tail);
+    if (code != ST_OK)
+        x->fault = x->log->fault;
+    return code;
+}
+
 /* In batches, each its own transaction. The log moves on meanwhile: `tail` is what was there
  * at the start, so this ends. */
-static enum st_code catch_up_writing(struct st_index *x, const struct st_tail *tail,
-                                     uint64_t wait_ms)
+static enum st_code catch_up_writing(struct st_index *x, struct st_tail *tail, uint64_t wait_ms)
 {
     bool done = false, rebuilt = false;
     while (!done) {
         enum st_code code = st_index_write_begin(x, wait_ms);
         if (code != ST_OK)
             return code;
+        /* If the log was replaced meanwhile (log_restart.h), the old one must not come back. */
+        if (!x->sql.private && !st_page_valid(x->log) && (code = tail_of(x, tail)) != ST_OK)
+            return st_index_write_end(x, code);
         code = st_index_compare(x, tail);
         if (code == ST_UNAVAILABLE)
             code = st_index_apply(x, tail, ST_INDEX_BATCH, &done);
@@ -35,15 +46,6 @@ static enum st_code catch_up_writing(struct st_index *x, const struct st_tail *t
             return code;
     }
     return ST_OK;
-}
-
-/* Reads the end of the log. A failure becomes the index's fault. */
-static enum st_code tail_of(struct st_index *x, struct st_tail *tail)
-{
-    enum st_code code = st_log_tail(x->log, tail);
-    if (code != ST_OK)
-        x->fault = x->log->fault;
-    return code;
 }
 
 static enum st_code catch_up_alone(struct st_index *x, const struct st_tail *tail)
@@ -87,7 +89,10 @@ static enum st_code begin_current(struct st_index *x, uint64_t wait_ms)
         return code;
     st_index_end(x);
     code = catch_up_writing(x, &tail, wait_ms);
-    return code == ST_OK ? read_begin(x) : code;
+    if (code == ST_OK)
+        code = read_begin(x);
+    /* Another process may have begun to rebuild the index since. */
+    return code == ST_OK ? catch_up_alone(x, &tail) : code;
 }
 
 static enum st_code begin_in_memory(struct st_index *x)
