@@ -130,8 +130,10 @@ static int cmd_lock_renew(struct cli *c)
     if (!c->json)
         return 0;
     struct renewed r = {.token = token};
-    code = strata_lock_each(c->s, find_renewed, &r);
-    return code == STRATA_OK && r.lock != NULL ? cli_json(c, r.lock) : cli_recorded(c);
+    if (strata_lock_each(c->s, find_renewed, &r) != STRATA_OK)
+        return cli_recorded(c);
+    const strata_lock ended_since = {.name = c->args[0], .holder = "", .token = token};
+    return cli_json(c, r.lock != NULL ? r.lock : lock_json(&ended_since));
 }
 
 static int cmd_lock_release(struct cli *c)
