@@ -13,9 +13,7 @@ import shutil
 import signal
 import sys
 import tempfile
-import threading
 import time
-import traceback
 from functools import partial
 from pathlib import Path
 from typing import Callable
@@ -25,8 +23,8 @@ import disk
 import person
 from agent import Agent, Syncer
 from editor import Editor
+from journal import say
 from mishaps import BACKUPS, Mishaps
-from process import Stuck
 from world import World
 
 ROUND_S = 180
@@ -37,20 +35,8 @@ MISHAPS = ["kill", "killed sync", "clock ahead", "clock behind", "full disk", "r
 MISHAPS += [f"restore by {tool}" for tool in BACKUPS]
 
 
-def say(text: str) -> None:
-    print(f"soak: {text}", flush=True)
-
-
-def guarded(world: World, work: Callable[[], None]) -> None:
-    try:
-        work()
-    except Exception as error:
-        world.journal.fault("stuck", error if isinstance(error, Stuck) else traceback.format_exc())
-        world.stop.set()
-
-
 def actors(world: World, seeds: random.Random) -> list[Callable[[], None]]:
-    works: list[Callable[[], None]] = [partial(person.work, world)]
+    works: list[Callable[[], None]] = [partial(person.work, world, world.decider)]
     for copy in world.copies:
         works.append(Syncer(world, copy, copy.root, "syncer", seeds.random()).work)
         for tree in copy.trees:
@@ -64,21 +50,13 @@ def actors(world: World, seeds: random.Random) -> list[Callable[[], None]]:
 def play_round(world: World, seeds: random.Random, end: float) -> None:
     tally, before = world.journal.tally, world.journal.tally.copy()
     mishaps = Mishaps(world, seeds.random())
-    threads = [threading.Thread(target=guarded, args=(world, w)) for w in actors(world, seeds)]
-    world.stop.clear()
-    for thread in threads:
-        thread.start()
-    try:
+    with world.working(actors(world, seeds)):
         due = mishaps.one_of_each()
         while not world.stop.is_set() and (due or time.monotonic() < end):
             mishaps.linger(3)
             (due or mishaps.one_of_each()).pop()()
         for what in WORK + MISHAPS:
-            mishaps.wait_for(what, lambda: tally[what] > before[what])
-    finally:
-        world.stop.set()
-        for thread in threads:
-            thread.join()
+            world.wait_for(what, lambda: tally[what] > before[what])
 
 
 def soak(world: World, seconds: int, seed: int) -> None:
@@ -86,7 +64,7 @@ def soak(world: World, seconds: int, seed: int) -> None:
     world.make()
     rounds = max(1, math.ceil(seconds / ROUND_S))
     for i in range(1, rounds + 1):
-        guarded(world, partial(play_round, world, seeds, world.began + seconds * i / rounds))
+        world.guarded(partial(play_round, world, seeds, world.began + seconds * i / rounds))
         checker.check(world)
         elapsed_s, busy_s = time.monotonic() - world.began, sum(os.times()[:4])
         destroyed = sum(write.destroyed for write in journal.writes)
@@ -116,15 +94,14 @@ def main() -> None:
     tmpfs_mb = 64 + args.seconds // 15 if args.in_namespace else None
     say(f"{args.seconds} s, seed {args.seed}, in {home}")
     say("a full disk is " + (f"a tmpfs of {tmpfs_mb} MB" if tmpfs_mb else "a preloaded ENOSPC"))
+    small = [home / "desk", home / "box"]
+    disks = [disk.Tmpfs(path, tmpfs_mb) if tmpfs_mb else disk.Disk(path) for path in small]
+    disks.append(disk.Disk(home / "pi"))  # on the machine's disk, a flush takes time
     # A copy of the program, so that a build does not disturb the run.
-    world = World(home, Path(shutil.copy(args.strata, home / "strata")), tmpfs_mb)
+    world = World(home, Path(shutil.copy(args.strata, home / "strata")), disks)
     try:
-        guarded(world, partial(soak, world, args.seconds, args.seed))
+        world.guarded(partial(soak, world, args.seconds, args.seed))
     finally:
-        for kind, details in world.journal.faults.items():
-            say(f"FAULT: {kind} ({len(details)})")
-            for detail in details[:4]:
-                say(f"  {detail.strip()}")
         for copy in world.copies:
             copy.disk.close(keep=bool(world.journal.faults))
     if world.journal.faults:

@@ -1,8 +1,9 @@
 """The agents that use commands, and the one of each copy that syncs."""
 
 import blocks
-from caller import TIMEOUT, UNKNOWN, Caller
-from journal import numbers_in, tag
+from caller import Caller
+from journal import Outcome, numbers_in, tag
+from process import TIMEOUT, UNKNOWN
 from world import FILES
 
 EFFECT = 'echo "$STRATA_OP_KEY $CALL" >>"$EFFECTS"; echo "$CALL"'
@@ -10,7 +11,7 @@ EFFECT = 'echo "$STRATA_OP_KEY $CALL" >>"$EFFECTS"; echo "$CALL"'
 
 class Agent(Caller):
     def work(self) -> None:
-        strong = 4 if self.copy is self.world.decider else 0.2
+        strong = 4 if self.world.decides(self.copy) else 0.2
         weights = {
             self.fact: 3,
             self.count: 2,
@@ -57,10 +58,12 @@ class Agent(Caller):
         self.call("beat", f"at step {n}")
 
     def finish(self, n: int) -> None:
-        claim = self.call("next", usual=[TIMEOUT])
+        claim = self.call("next", "--channel", "default", usual=[TIMEOUT])
         if claim.ok:
             task = str(claim.answer.data["seq"])
             call = self.call("done", task, "--result", tag(n))
+            if call.ok and not call.answer.data["accepted"]:
+                call.outcome = Outcome.UNKNOWN  # the ledger decides on the report later
             self.note(n, "done", call, task, numbers_in(claim.answer.data["title"]))
 
     def operate(self, n: int) -> None:

@@ -1,22 +1,22 @@
-"""Calls Strata as one agent. Some calls are killed, have a wrong clock, or do not wait."""
+"""Calls Strata as one agent. Some calls are killed or stopped, have a wrong clock, or do not wait."""
 
 import random
+import signal
 import time
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Collection, Mapping
 
 from journal import Outcome, Write
-from process import Answer
+from process import FAILED, TIMEOUT, UNAVAILABLE, UNKNOWN, Answer
 from world import Copy, World
 
-# Exit statuses, from docs/json.md. `once` adds 110.
-FAILED, TIMEOUT, UNAVAILABLE, UNKNOWN = 1, 5, 6, 7
-NEEDS_DECIDER = ("once", "next", "done", "op")
+NEEDS_DECIDER = ("once", "next", "done", "op", "claim", "release", "lock", "fence")
 WAIT_S = 10  # how long a command waits for another process
 TOO_SLOW = (TIMEOUT, UNAVAILABLE, UNKNOWN)  # a lock that stays taken is "unavailable"
 SHIFTS_S = (3600, 40 * 86400, 3650 * 86400)
-CHANCES = {"kill": 0.1, "clock ahead": 0.02, "clock behind": 0.02, "no patience": 0.03, "": 0.83}
+CHANCES = {"kill": 0.1, "clock ahead": 0.02, "clock behind": 0.02, "no patience": 0.03}
+CHANCES |= {"stop": 0.01, "": 0.82}
 
 
 @dataclass
@@ -42,8 +42,9 @@ def is_explained(world: World, copy: Copy, verb: str, status: int, answer: Answe
     if verb == "sync" and world.refusing.since(answer.began) and "declined" in answer.err:
         world.journal.count("refused push")
         return True
-    undecided = copy is not world.decider or world.undecided.since(answer.began)
-    return verb in NEEDS_DECIDER and status == UNAVAILABLE and undecided
+    if verb in NEEDS_DECIDER and world.undecided.since(answer.began):
+        return status in world.undecided_statuses
+    return verb in NEEDS_DECIDER and status == UNAVAILABLE and not world.decides(copy)
 
 
 def judge(world: World, copy: Copy, verb: str, answer: Answer, usual: Collection[int]) -> Outcome:
@@ -51,7 +52,7 @@ def judge(world: World, copy: Copy, verb: str, answer: Answer, usual: Collection
     status = answer.status - 110 if verb == "once" and answer.status > 110 else answer.status
     if status == 0:
         return Outcome.KEPT
-    if answer.killed:
+    if answer.killed or (status == -signal.SIGKILL and copy.off.since(answer.began)):
         world.journal.count("killed sync" if verb == "sync" else "kill")
     elif status < 0:
         world.journal.fault("crash", f"{verb} on {copy.name}: signal {-status} {answer.err}")
@@ -74,11 +75,14 @@ class Caller:
         world, verb = self.world, args[0]
         command = [world.strata, "--json", "--agent", self.name]
         extra = {**env, **self.copy.disk.env}
-        kill_after_s = None
+        kill_after_s = stop_after_s = None
+        moment_s = self.random.uniform(0.01, 1) * self._took_s.get(verb, 0.01)
         mishap = self.random.choices(list(CHANCES), list(CHANCES.values()))[0]
         # Syncs are few and have many steps, so more of them are killed.
         if mishap == "kill" or (not mishap and verb == "sync" and self.random.random() < 0.2):
-            kill_after_s = self.random.uniform(0.01, 1) * self._took_s.get(verb, 0.01)
+            kill_after_s = moment_s
+        elif mishap == "stop":
+            stop_after_s = moment_s
         elif mishap.startswith("clock"):
             sign = 1 if mishap == "clock ahead" else -1
             extra["SOAK_CLOCK_S"] = str(sign * self.random.choice(SHIFTS_S))
@@ -87,13 +91,17 @@ class Caller:
             usual = (*usual, *TOO_SLOW)
         if "SOAK_CLOCK_S" in extra or "SOAK_DISK" in extra:
             extra["LD_PRELOAD"] = str(world.preload)
+        command += args
         date = time.time()
-        answer = world.run(self.tree, *command, *args, env=extra, kill_after_s=kill_after_s)
+        answer = world.run(
+            self.tree, *command, env=extra, kill_after_s=kill_after_s, stop_after_s=stop_after_s
+        )
         if answer.status == 0:
             self._took_s[verb] = answer.ended - answer.began
             if mishap.startswith("clock"):
                 world.journal.count(mishap)
-        dates = None if mishap.startswith("clock") else (date, time.time())
+        misdated = mishap.startswith("clock") or self.copy.misdated.since(answer.began)
+        dates = None if misdated else (date, time.time())
         return Call(answer, judge(world, self.copy, verb, answer, usual), dates)
 
     def note(

@@ -14,8 +14,10 @@ DATE_SLACK_S = 60  # for a machine that adjusts its clock; the wrong clocks are 
 
 def check(world: World) -> None:
     check_effects(world)
-    person.settle_doubts(world)
-    exchange(world)
+    for copy in filter(world.decides, world.copies):
+        person.settle_doubts(world, copy)
+    world.exchange()
+    check_digests(world)
     for copy in world.copies:
         check_health(world, copy)
         check_log(world, copy)
@@ -25,12 +27,7 @@ def check(world: World) -> None:
         check_file(world, name)
 
 
-def exchange(world: World) -> None:
-    for _ in range(3):
-        for copy in world.copies:
-            for tree in copy.trees:
-                world.ask(tree, "status")
-            world.ask(copy.root, "sync")
+def check_digests(world: World) -> None:
     trees = [tree for copy in world.copies for tree in copy.trees]
     digests = [world.ask(tree, "status")["digest"] for tree in trees]
     if len(set(digests)) > 1:

@@ -9,6 +9,11 @@ from dataclasses import dataclass
 
 # Each write has a number of its own. A text carries it as a tag; a counter takes it as its step.
 TAG = r"w([0-9]+)w"
+SHOWN_MAX = 4  # faults of one kind
+
+
+def say(text: str) -> None:
+    print(f"soak: {text}", flush=True)
 
 
 def tag(number: int) -> str:
@@ -71,3 +76,5 @@ class Journal:
             details = self.faults.setdefault(kind, [])
             if str(detail) not in details:
                 details.append(str(detail))
+                if len(details) <= SHOWN_MAX:
+                    say(f"FAULT: {kind}: {details[-1].strip()}")

@@ -71,7 +71,7 @@ class Machine:
     # Commands. While the machine is off or frozen, they wait.
 
     @contextmanager
-    def _door(self) -> Iterator[list[str]]:
+    def door(self) -> Iterator[list[str]]:
         with self._state:
             if not self._state.wait_for(lambda: self._running, HANG_S):
                 raise Stuck(f"{self.name} does not run")
@@ -85,7 +85,7 @@ class Machine:
         kill_after_s: float | None = None,
         stdin: int = subprocess.DEVNULL,
     ) -> Answer:
-        answer = process.run(command, self.root, {**self.env, **env}, kill_after_s, stdin, self._door)
+        answer = process.run(command, self.root, {**self.env, **env}, kill_after_s, stdin, self.door)
         self.site.trace(
             f"{self.name} {' '.join(command).removeprefix(self.program)[:300]!r} "
             f"{answer.ended - answer.began:.3f} s, exit {answer.status} {answer.err[:1000]!r}"
@@ -110,7 +110,7 @@ class Machine:
     def start(self, *command: str) -> "subprocess.Popen[bytes]":
         """In the background. The output goes to NAME.log in the site's directory."""
         self.site.trace(f"{self.name} starts {' '.join(command)!r}")
-        with self._door() as enter, open(self.disk.path.with_suffix(".log"), "ab") as log:
+        with self.door() as enter, open(self.disk.path.with_suffix(".log"), "ab") as log:
             child = subprocess.Popen(
                 [*enter, *command],
                 cwd=self.root,

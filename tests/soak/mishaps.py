@@ -10,7 +10,6 @@ from typing import Callable
 import person
 from agent import Agent
 from journal import TAG
-from process import HANG_S, Stuck
 from world import Copy, Trouble, World
 
 # How to back the state $1 up into the directory $2, and how to put it back over itself.
@@ -29,19 +28,13 @@ class Mishaps:
     def one_of_each(self) -> list[Callable[[], None]]:
         tools = self.random.sample(list(BACKUPS), len(BACKUPS))
         mishaps: list[Callable[[], None]] = [self.refuse_pushes]
-        mishaps += [partial(self.fill, copy) for copy in self.world.small]
+        mishaps += [partial(self.fill, copy) for copy in self.world.copies[:2]]
         mishaps += [partial(self.restore, *pair) for pair in zip(self.world.copies, tools)]
         # Only cp keeps every inode. That restore is the hardest to see, and here it matters most.
         if tools[0] != "cp":
             mishaps.append(partial(self.restore, self.world.decider, "cp"))
         self.random.shuffle(mishaps)
         return mishaps
-
-    def wait_for(self, what: str, happened: Callable[[], object]) -> None:
-        deadline = time.monotonic() + HANG_S
-        while not happened():
-            if self.world.stop.wait(0.2) or time.monotonic() > deadline:
-                raise Stuck(f"this never happened: {what}")
 
     def linger(self, seconds_max: float) -> None:
         self.world.stop.wait(self.random.uniform(0.5, seconds_max))
@@ -51,7 +44,7 @@ class Mishaps:
         before = tally["refused push"]
         with self.world.refusing:
             hook.symlink_to("/bin/false")
-            self.wait_for("refused push", lambda: tally["refused push"] > before)
+            self.world.wait_for("refused push", lambda: tally["refused push"] > before)
             self.linger(4)
             hook.unlink()
 
@@ -68,7 +61,7 @@ class Mishaps:
             try:
                 copy.disk.fill(self.random.randrange(64 << 10))
                 self.linger(2)
-                self.wait_for("full disk", is_met)
+                self.world.wait_for("full disk", is_met)
                 self.linger(2)
             finally:
                 copy.disk.free()
@@ -85,7 +78,7 @@ class Mishaps:
             saved, keys, unread = time.monotonic(), set(world.effects()), copy.unread_again
         self.linger(8)
         if decides:
-            self.wait_for("an effect after the backup", lambda: set(world.effects()) - keys)
+            self.world.wait_for("an effect after the backup", lambda: set(world.effects()) - keys)
         with world.undecided if decides else Trouble():
             with copy.editing, copy.gate.alone():
                 world.must(copy.root, *put_back)

@@ -28,8 +28,8 @@ def enter_namespaces() -> None:
         return
     os.environ["PATH"] += ":/usr/sbin:/sbin"
     probe = "ip link add type veth && ip rule add blackhole && unshare --time true"
-    for user in ([], ["--map-root-user"]):
-        unshare = ["unshare", *user, "--net", "--pid", "--kill-child", "--mount-proc", "sh", "-c"]
+    for user in ("", "--map-root-user"):
+        unshare = f"unshare {user} --net --pid --kill-child --mount-proc sh -c".split()
         if subprocess.run([*unshare, probe], capture_output=True).returncode == 0:
             os.environ[INSIDE] = "1"
             # The shell stays, as the process that collects orphans.

@@ -4,30 +4,35 @@ import process
 from caller import judge
 from journal import Outcome, tag
 from process import Answer, Stuck
-from world import World
+from world import Copy, World
 
 
-def at_terminal(world: World, *args: str) -> Answer:
+def at_terminal(world: World, copy: Copy, *args: str) -> Answer:
     with process.terminal() as terminal:
-        return world.run(world.decider.root, world.strata, "--json", *args, stdin=terminal)
+        return world.run(copy.root, world.strata, "--json", *args, stdin=terminal)
 
 
-def work(world: World) -> None:
+def work(world: World, copy: Copy) -> None:
     while not world.stop.wait(1):
-        with world.decider.gate.shared():
-            settle_doubts(world)
+        with copy.gate.shared():
+            settle_doubts(world, copy)
 
 
-def settle_doubts(world: World) -> None:
-    doubts = at_terminal(world, "op", "list", "--state", "in_doubt", "--limit", "0")
-    if judge(world, world.decider, "op", doubts, ()) is not Outcome.KEPT:
+def settle_doubts(world: World, copy: Copy) -> None:
+    """Only the machine that ran an operation can tell that it has ended."""
+    doubts = at_terminal(world, copy, "op", "list", "--state", "in_doubt", "--limit", "0")
+    if judge(world, copy, "op", doubts, ()) is not Outcome.KEPT:
         return
-    for key in [operation["key"] for operation in doubts.data if not operation["alive"]]:
+    elsewhere = tuple(other.name for other in world.copies if other is not copy)
+    for doubt in doubts.data:
+        key = doubt["key"]
+        if doubt["alive"] or doubt["holder"].startswith(elsewhere) or not key.startswith("key-"):
+            continue
         calls = world.effects().get(key)
         outcome = ["committed", "--result", tag(calls[0])] if calls else ["retry"]
         evidence = ["--by", "pat", "--evidence", "the file of effects"]
-        answer = at_terminal(world, "op", "settle", key, *evidence, "--outcome", *outcome)
-        if judge(world, world.decider, "op", answer, ()) is Outcome.KEPT:
+        answer = at_terminal(world, copy, "op", "settle", key, *evidence, "--outcome", *outcome)
+        if judge(world, copy, "op", answer, ()) is Outcome.KEPT:
             world.journal.count("settled")
 
 
@@ -37,7 +42,8 @@ def force_move(world: World) -> None:
     if world.ask(world.decider.root, "coordinator", "show")["here"]:
         world.journal.fault("a restored copy still decides", world.decider.name)
         return
-    answer = at_terminal(world, *"coordinator move --force --by pat --reason restored".split())
+    move = "coordinator move --force --by pat --reason restored"
+    answer = at_terminal(world, world.decider, *move.split())
     if answer.status != 0:
         raise Stuck(f"the forced move fails: {answer.err}")
     world.journal.count("forced move")

@@ -1,4 +1,4 @@
-"""Runs one command, kills it if asked to, and waits for all that it started."""
+"""Runs one command, kills or stops it if asked to, and waits for all that it started."""
 
 import json
 import os
@@ -11,8 +11,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Callable, ContextManager, Iterator, Mapping, Sequence
 
+# Exit statuses, from docs/json.md. `once` adds 110.
+FAILED, CONFLICT, TIMEOUT, UNAVAILABLE, UNKNOWN = 1, 3, 5, 6, 7
 # No load makes a command take this long: it hangs.
 HANG_S = 180
+STOP_S = 1.2  # longer than the shortest term of a claim
 
 
 class Stuck(Exception):
@@ -33,6 +36,14 @@ class Answer:
         return json.loads(self.out)["data"]
 
 
+# A door is held while a command starts, and gives the words that go before the command.
+Door = Callable[[], ContextManager[list[str]]]
+
+
+def no_door() -> ContextManager[list[str]]:
+    return nullcontext([])
+
+
 def environment(home: Path) -> dict[str, str]:
     return {
         "PATH": os.environ["PATH"],
@@ -45,7 +56,8 @@ def environment(home: Path) -> dict[str, str]:
 
 def make_preload(home: Path) -> Path:
     source = Path(__file__).resolve().with_name("preload.c")
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", home / "preload.so", source], check=True)
+    if not (home / "preload.so").exists():
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", home / "preload.so", source], check=True)
     return home / "preload.so"
 
 
@@ -66,9 +78,9 @@ def run(
     env: Mapping[str, str],
     kill_after_s: float | None = None,
     stdin: int = subprocess.DEVNULL,
-    door: Callable[[], ContextManager[list[str]]] = lambda: nullcontext([]),
+    door: Door = no_door,
+    stop_after_s: float | None = None,
 ) -> Answer:
-    """`door` is held while the command starts, and gives the words that go before it."""
     # Every descendant inherits `alive`, so `gone` ends with the last of them.
     gone, alive = os.pipe()
     with door() as enter:
@@ -86,6 +98,10 @@ def run(
         )
     os.close(alive)
     try:
+        if stop_after_s is not None and not select.select([gone], [], [], stop_after_s)[0]:
+            os.killpg(child.pid, signal.SIGSTOP)
+            select.select([gone], [], [], STOP_S)
+            os.killpg(child.pid, signal.SIGCONT)
         try:
             out, err = child.communicate(timeout=kill_after_s or HANG_S)
         except subprocess.TimeoutExpired:

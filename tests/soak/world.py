@@ -4,12 +4,13 @@ import math
 import subprocess
 import threading
 import time
+import traceback
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any, Iterator, Mapping
+from typing import Any, Callable, Iterator, Mapping
 
 import process
-from disk import Disk, Tmpfs
+from disk import Disk
 from journal import Journal, numbers_in
 
 FILES = ("MEMORY.md", "notes.md")
@@ -78,13 +79,17 @@ class Copy:
         self.editing = threading.Lock()  # from an editor's read until Strata has its edit
         self.just_restored: set[Path] = set()  # work trees without an edit since a restore
         self.full = Trouble()
+        self.misdated = Trouble()  # its machine has a wrong clock
+        self.off = Trouble()  # its machine has no power
         self.synced = -math.inf  # when the last acknowledged sync began
         # Messages that a restore made unread again, until a sync brings their reading back.
         self.unread_again: frozenset[int] = frozenset()
 
 
 class World:
-    def __init__(self, home: Path, strata: Path, tmpfs_mb: int | None) -> None:
+    undecided_statuses: tuple[int, ...] = (process.UNAVAILABLE,)  # what `undecided` explains
+
+    def __init__(self, home: Path, strata: Path, disks: list[Disk]) -> None:
         self.home = home
         self.strata = str(strata)
         self.hub = home / "hub"
@@ -92,21 +97,23 @@ class World:
         self.preload = process.make_preload(home)
         self.journal = Journal()
         self.refusing = Trouble()  # the hub refuses pushes
-        self.undecided = Trouble()  # from a restore of the copy that decides to the forced move
+        self.undecided = Trouble()  # the ledger may be unavailable
         self.stop = threading.Event()
         self.began = time.monotonic()
         self.env = process.environment(home)
-        # The third copy stays on the machine's disk, where a flush takes time.
-        self.small = [
-            Copy(Tmpfs(home / name, tmpfs_mb) if tmpfs_mb else Disk(home / name))
-            for name in ("desk", "box")
-        ]
-        self.copies = [*self.small, Copy(Disk(home / "pi"))]
+        self.copies = [Copy(disk) for disk in disks]
         self.decider = self.copies[0]
+
+    def decides(self, copy: Copy) -> bool:
+        return copy is self.decider
 
     def trace(self, text: str) -> None:
         with open(self.home / "trace", "a", encoding="utf-8") as trace:
             trace.write(f"{time.monotonic() - self.began:.3f} {text}\n")
+
+    def place_of(self, cwd: Path) -> tuple[dict[str, str], process.Door]:
+        """The environment of the commands in a directory, and the door to their machine."""
+        return self.env, process.no_door
 
     def run(
         self,
@@ -115,8 +122,10 @@ class World:
         env: Mapping[str, str] = {},
         kill_after_s: float | None = None,
         stdin: int = subprocess.DEVNULL,
+        stop_after_s: float | None = None,
     ) -> process.Answer:
-        answer = process.run(command, cwd, {**self.env, **env}, kill_after_s, stdin)
+        base, door = self.place_of(cwd)
+        answer = process.run(command, cwd, {**base, **env}, kill_after_s, stdin, door, stop_after_s)
         self.trace(
             f"{cwd.relative_to(self.home)} {' '.join(command).removeprefix(self.strata)!r} "
             f"clock {env.get('SOAK_CLOCK_S', 0)}, {answer.ended - answer.began:.3f} s, "
@@ -140,6 +149,42 @@ class World:
         for line in self.effects_file.read_text().splitlines():
             effects.setdefault(line.split()[0], []).extend(numbers_in(line))
         return effects
+
+    def exchange(self) -> None:
+        """Brings each copy the records of the others."""
+        for _ in range(3):
+            for copy in self.copies:
+                for tree in copy.trees:
+                    self.ask(tree, "status")
+                self.ask(copy.root, "sync")
+
+    def guarded(self, work: Callable[[], None]) -> None:
+        try:
+            work()
+        except Exception as error:
+            known = isinstance(error, process.Stuck)
+            self.journal.fault("stuck", error if known else traceback.format_exc())
+            self.stop.set()
+
+    @contextmanager
+    def working(self, actors: list[Callable[[], None]]) -> Iterator[None]:
+        threads = [threading.Thread(target=self.guarded, args=[actor]) for actor in actors]
+        self.stop.clear()
+        for thread in threads:
+            thread.start()
+        try:
+            yield
+        finally:
+            self.stop.set()
+            for thread in threads:
+                thread.join()
+
+    def wait_for(self, what: str, happened: Callable[[], object]) -> None:
+        """While the actors work."""
+        deadline = time.monotonic() + process.HANG_S
+        while not happened():
+            if self.stop.wait(0.2) or time.monotonic() > deadline:
+                raise process.Stuck(f"this never happened: {what}")
 
     def make(self) -> None:
         (self.home / ".gitconfig").write_text(GIT_CONFIG)
