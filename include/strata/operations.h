@@ -120,6 +120,9 @@ int strata_op_settle(strata *s, const char *key, int outcome, const char *person
 int strata_op_decide(strata *s, const char *key, bool approve, const char *person,
                      const char *reason);
 int strata_op_again(strata *s, const char *key, const char *person, const char *reason);
+/* A person states that the machine of an operation in doubt is off, so that it can be settled on
+ * another one. STRATA_UNAVAILABLE: that machine still answers. */
+int strata_op_machine_off(strata *s, const char *key, const char *person, const char *evidence);
 /* Commits a queryable operation in doubt, because its check found the effect.
  * STRATA_UNAVAILABLE: one of its processes still runs. STRATA_DENIED: it is not queryable. */
 int strata_op_checked(strata *s, const char *key, const char *evidence, const void *result,
@@ -181,6 +184,11 @@ int strata_coordinator_get(strata *s, strata_coordinator *out);
 /* STRATA_OK: this copy decides. STRATA_UNAVAILABLE: it does not, and the error says what to do.
  * Lists of operations, locks and reservations then show the ledger as last received. */
 int strata_coordinator_here(strata *s);
+/* The same, but also STRATA_UNAVAILABLE if this machine is cut off from its cluster. With `surely`, it
+ * waits as a write does, and the next read has everything that was recorded before the call. */
+int strata_ledger_catch_up(strata *s, bool surely);
+/* Whether the handle has used the ledger, and a cluster keeps it. */
+bool strata_ledger_is_shared(const strata *s);
 /*
  * A planned move, for a named person. If the other copy's `dir` is reachable, call
  * strata_coordinator_hand_over() on the coordinator. Otherwise:

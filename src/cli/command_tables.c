@@ -44,6 +44,7 @@ extern const struct cli_command cli_import_commands[];
 extern const struct cli_command cli_export_commands[];
 extern const struct cli_command cli_doctor_commands[];
 extern const struct cli_command cli_quarantine_commands[];
+extern const struct cli_command cli_op_machine_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -90,6 +91,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_export_commands,
     cli_doctor_commands,
     cli_quarantine_commands,
+    cli_op_machine_commands,
     NULL,
 };
 /* clang-format on */

@@ -15,6 +15,10 @@
  * A deadline on another clock (another boot, another time name space) cannot be compared with this
  * one. Such a deadline is rearmed: it gets one full term on this clock, once. A command looks at
  * LOOK_MAX such rows at most: they are left from a reboot, and every command removes some.
+ *
+ * In a cluster, a machine counts another one's term from when it applied the entry, and only that
+ * deadline has a row. The holder counts from before its request. So no lease ends early, whatever the
+ * clocks say. Only a machine that has restarted rearms, and the others keep their count.
  */
 #include "ledger/ledger_internal.h"
 
@@ -35,7 +39,8 @@ struct due_subject {
     uint64_t reservation; /* its token, or 0 */
     /* From subject_read(). */
     struct st_term term;
-    uint64_t token, run;
+    struct st_term rows; /* the deadlines that have one */
+    uint64_t token, run, machine;
     bool proposed;
 };
 
@@ -75,6 +80,7 @@ static enum st_code subject_read(struct st_ledger *s, struct due_subject *of)
         of->term = op.term;
         of->token = op.token;
         of->run = op.run;
+        of->machine = op.machine;
         of->proposed = op.state == ST_OPERATION_PROPOSED;
     } else {
         struct st_lease lease;
@@ -84,13 +90,15 @@ static enum st_code subject_read(struct st_ledger *s, struct due_subject *of)
         of->term = lease.term;
         of->token = code == ST_OK ? lease.token : of->reservation;
     }
+    struct st_deadline learnt = of->term.on[ST_LEARNT];
+    of->rows = learnt.clock != 0 ? (struct st_term){{learnt}} : of->term;
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
 /* Whether d is a deadline, but not one of this subject. */
 static bool lacks(const struct due_subject *of, const struct st_deadline *d)
 {
-    struct st_deadline own = st_deadline_on(&of->term, d->clock);
+    struct st_deadline own = st_deadline_on(&of->rows, d->clock);
     return d->clock != 0 && (own.clock == 0 || own.ns != d->ns);
 }
 
@@ -112,10 +120,10 @@ enum st_code st_due_apply(struct st_ledger *s, const struct st_command *c,
         now.reservation = result->token;
     code = subject_read(s, &now);
     for (size_t i = 0; i < ST_CLOCKS_MAX; i++) {
-        if (code == ST_OK && lacks(&now, &before.term.on[i]))
-            code = row_mark(s, &before, &before.term.on[i], false);
-        if (code == ST_OK && lacks(&before, &now.term.on[i]))
-            code = row_mark(s, &now, &now.term.on[i], true);
+        if (code == ST_OK && lacks(&now, &before.rows.on[i]))
+            code = row_mark(s, &before, &before.rows.on[i], false);
+        if (code == ST_OK && lacks(&before, &now.rows.on[i]))
+            code = row_mark(s, &now, &now.rows.on[i], true);
     }
     /* The subject may have lost the deadline in another way: it was pruned, or a forced move put it
      * in doubt. Delete the row, so that no later scan finds it. A skipped acquire never had one. */
@@ -183,8 +191,11 @@ static bool command_for(struct st_ledger *s, const struct look *l, const struct 
         return st_deadline_on(&of->term, l->clock).clock == 0;
     }
     /* While its executor lives, an operation does not lapse (core/ledger/rules.h). */
-    if (operation && counts && of->run != 0 && st_ledger_run_alive(s, of->run))
+    if (operation && counts && of->run != 0 &&
+        st_ledger_run_state(s, of->machine, of->run) != ST_RUN_ENDED)
         return false;
+    if (counts && st_deadline_on(&of->term, d.clock).clock == 0)
+        out->deadline = of->term.on[0]; /* the others do not know what this machine has learnt */
     if (counts && of->proposed)
         out->kind = ST_CMD_EXPIRE;
     else
@@ -197,12 +208,12 @@ static bool command_for(struct st_ledger *s, const struct look *l, const struct 
 
 enum st_code st_due_collect(struct st_ledger *s, struct st_command *out, size_t max, size_t *count)
 {
-    struct look l = {.names = &s->names, .own = true};
+    struct st_deadline now = st_ledger_deadline(s, 0);
+    struct look l = {.names = &s->names, .clock = now.clock, .now = now.ns, .own = true};
     *count = 0;
 #ifdef ST_DEFECT_NO_EXPIRY
     return ST_OK;
 #endif
-    s->order->engine->clock(s->order, &l.clock, &l.now);
     st_buf_reset(&s->names);
     enum st_code code = look(s->order->kv, &l);
     struct st_str rest = st_buf_str(&s->names), key;
@@ -224,6 +235,11 @@ struct st_deadline st_ledger_deadline(struct st_ledger *s, uint64_t term_ns)
 {
     struct st_deadline d = {.term_ns = term_ns};
     s->order->engine->clock(s->order, &d.clock, &d.ns);
+    /* Clones of a virtual machine may give different clocks one name. */
+    if (st_ledger_is_shared(s)) {
+        uint64_t name[] = {d.clock, s->order->engine->cluster->machine(s->order)};
+        d.clock = st_checksum(name, sizeof name) | 1;
+    }
     d.ns += term_ns;
     return d;
 }
@@ -234,17 +250,24 @@ struct st_term_now st_ledger_term(struct st_ledger *s, const struct st_term *ter
     struct st_deadline d = st_deadline_on(term, now.clock);
     if (newest.clock == 0)
         return (struct st_term_now){newest, ST_TERM_NONE, 0};
-    if (d.clock == 0)
+    if (d.clock == 0 && term->on[ST_LEARNT].clock != now.clock)
         return (struct st_term_now){newest, ST_TERM_OTHER_CLOCK, newest.term_ns / ST_NS_PER_MS};
-    if (now.ns >= d.ns)
+    uint64_t end_ns = d.clock != 0 ? d.ns : term->on[ST_LEARNT].ns;
+    d = d.clock != 0 ? d : newest;
+    if (now.ns >= end_ns)
         return (struct st_term_now){d, ST_TERM_PASSED, 0};
-    return (struct st_term_now){d, ST_TERM_AHEAD, (d.ns - now.ns) / ST_NS_PER_MS};
+    return (struct st_term_now){d, ST_TERM_AHEAD, (end_ns - now.ns) / ST_NS_PER_MS};
+}
+
+static bool run_has_ended(struct st_ledger *s, const struct st_lease *lease)
+{
+    return lease->run != 0 && st_ledger_run_state(s, lease->machine, lease->run) == ST_RUN_ENDED;
 }
 
 bool st_ledger_lease_holds(struct st_ledger *s, const struct st_lease *lease)
 {
     return lease->held && st_ledger_term(s, &lease->term).state != ST_TERM_PASSED &&
-           (lease->run == 0 || st_ledger_run_alive(s, lease->run));
+           !run_has_ended(s, lease);
 }
 
 bool st_ledger_expire(struct st_ledger *s, const struct st_lease *lease, struct st_command *out)
@@ -256,7 +279,7 @@ bool st_ledger_expire(struct st_ledger *s, const struct st_lease *lease, struct 
                                .token = lease->token};
     if (!lease->held)
         return false;
-    if (lease->run != 0 && !st_ledger_run_alive(s, lease->run)) {
+    if (run_has_ended(s, lease)) {
         st_ledger_run_clear(s, lease->run);
         return true;
     }

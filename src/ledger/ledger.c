@@ -21,6 +21,7 @@ static enum st_code apply_entry(void *ctx, const struct st_entry *e,
     if (code != ST_OK)
         return code;
     st_rules_entry(&s->rules);
+    s->rules.now = st_ledger_is_shared(s) ? st_ledger_deadline(s, 0) : (struct st_deadline){0};
     for (size_t i = 0; i < e->count; i++) {
         struct st_command c;
         results[i] = (struct st_ledger_result){.verdict = ST_VERDICT_INVALID};
@@ -105,22 +106,24 @@ static enum st_code durable(struct st_ledger *s, struct st_mark mark)
 #endif
 }
 
-static enum st_code begin(struct st_ledger *s, struct st_mark *at)
+enum st_code st_ledger_peek(struct st_ledger *s)
 {
+    struct st_head head;
     s->fault->code = ST_OK;
-    enum st_code code = s->order->engine->begin(s->order, at);
+    enum st_code code = s->order->engine->begin(s->order, &s->seen);
     s->rules.kv = s->order->kv;
+    if (code == ST_OK && st_ledger_is_shared(s) && st_head_read(&s->rules, &head) == ST_OK)
+        s->founder = head.founder;
     return code;
 }
 
-enum st_code st_ledger_begin(struct st_ledger *s)
+enum st_code st_ledger_begin_at_hand(struct st_ledger *s)
 {
-    struct st_mark at;
-    enum st_code code = begin(s, &at);
+    enum st_code code = st_ledger_peek(s);
     if (code != ST_OK)
         return code;
     /* The rows may reflect entries that are not flushed yet. */
-    code = durable(s, at);
+    code = durable(s, s->seen);
     if (code == ST_OK)
         return ST_OK;
     st_ledger_end(s);
@@ -130,10 +133,10 @@ enum st_code st_ledger_begin(struct st_ledger *s)
     return st_hint(s->fault, "try again; if this continues, check the disk");
 }
 
-enum st_code st_ledger_peek(struct st_ledger *s)
+enum st_code st_ledger_begin(struct st_ledger *s)
 {
-    struct st_mark at;
-    return begin(s, &at);
+    (void)st_ledger_reach(s);
+    return st_ledger_begin_at_hand(s);
 }
 
 void st_ledger_end(struct st_ledger *s)
@@ -258,8 +261,8 @@ static enum st_code encode(struct st_ledger *s, struct st_command *commands, siz
     return ST_OK;
 }
 
-enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_command *commands,
-                             size_t count, struct st_ledger_result *results)
+static enum st_code order(struct st_ledger *s, struct st_entry e, struct st_command *commands,
+                          size_t count, struct st_ledger_result *results)
 {
     struct st_order *o = s->order;
     struct st_str raw[ST_ENTRY_COMMANDS_MAX];
@@ -284,13 +287,31 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_c
                    "it may have taken effect: look at `strata log --ops` before you repeat it");
 }
 
+enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_command *commands,
+                             size_t count, struct st_ledger_result *results)
+{
+    struct st_command all[ST_ENTRY_COMMANDS_MAX];
+    struct st_ledger_result verdicts[ST_ENTRY_COMMANDS_MAX];
+    if (!st_ledger_is_shared(s))
+        return order(s, e, commands, count, results);
+    ST_ASSERT(count <= ST_REQUEST_COMMANDS_MAX);
+    all[0] = st_machine_origin(s);
+    memcpy(all + 1, commands, count * sizeof *commands);
+    enum st_code code = order(s, e, all, count + 1, verdicts);
+    if (code == ST_OK)
+        memcpy(results, verdicts + 1, count * sizeof *results);
+    if (code == ST_OK || code == ST_UNAVAILABLE || code == ST_OUTCOME_UNKNOWN)
+        st_machine_answered(s, code == ST_OK);
+    return code;
+}
+
 enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
                               struct st_command *commands, size_t count,
                               struct st_ledger_result *results)
 {
     struct st_command all[ST_ENTRY_COMMANDS_MAX];
     struct st_ledger_result verdicts[ST_ENTRY_COMMANDS_MAX];
-    size_t due = 0;
+    size_t due = 0, room = count < ST_REQUEST_COMMANDS_MAX ? ST_REQUEST_COMMANDS_MAX - count : 0;
     ST_ASSERT(count > 0 && count <= ST_ENTRY_COMMANDS_MAX);
     /* Check every time: the role may have moved since the ledger was opened. */
     enum st_code code = st_ledger_decides(s);
@@ -300,9 +321,9 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
     const struct st_command *last = &commands[count - 1];
     bool waited = last->alternative || last->kind == ST_CMD_CLAIM_FINISH;
     if (code == ST_OK)
-        code = waited ? st_ledger_peek(s) : st_ledger_begin(s);
+        code = waited ? st_ledger_peek(s) : st_ledger_begin_at_hand(s);
     if (code == ST_OK)
-        code = st_ledger_end_with(s, st_due_collect(s, all, ST_ENTRY_COMMANDS_MAX - count, &due));
+        code = st_ledger_end_with(s, st_due_collect(s, all, room, &due));
     if (code != ST_OK)
         return code;
     memcpy(all + due, commands, count * sizeof *commands);
@@ -381,7 +402,7 @@ static enum st_code visit_entry(void *arg, uint64_t position, const struct st_en
         code = st_command_decode(e->commands[i], &v->s->event_scratch, &c);
         if (code != ST_OK && code != ST_NOT_FOUND)
             return code;
-        if (code == ST_OK && c.kind == ST_CMD_DESCRIBE)
+        if (code == ST_OK && (c.kind == ST_CMD_DESCRIBE || c.kind == ST_CMD_ORIGIN))
             continue;
         struct st_ledger_event event = {
             .position = position,

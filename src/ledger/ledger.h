@@ -3,8 +3,8 @@
  * answer comes from the state after that log, up to a position that is durable.
  *
  * An engine (engine.h) orders the log; neither this file nor its callers know which one. A
- * workspace keeps its ledger in <state>/strong, today always with the file engine (file_engine.h):
- *   strong/log, strong/index-8.db .. the log and its rows
+ * workspace keeps its ledger in <state>/strong:
+ *   strong/log, strong/index-9.db .. the log and its rows
  *   strong/coordinator               which directory decides
  *   strong/run/<number>              locked by the executor of an operation, before it asks for
  *                                    anything, and inherited by its child and grandchildren: free
@@ -31,6 +31,9 @@
 #include "store/system/env.h"
 
 struct st_ledger;
+
+/* Commands that a caller may submit at once. In a cluster, the origin takes one place. */
+#define ST_REQUEST_COMMANDS_MAX (ST_ENTRY_COMMANDS_MAX - 1)
 
 /* Creates the ledger if there is none. With `decides`, gives this directory the role, unless the
  * role was assigned before. Only `init` asks for the role, before the workspace exists. A workspace
@@ -84,9 +87,12 @@ typedef enum st_code st_ledger_condition(void *arg, struct st_rules *rules, bool
 enum st_code st_ledger_submit_if(struct st_ledger *s, st_ledger_condition *condition, void *arg,
                                  struct st_command *c, struct st_ledger_result *result);
 
-/* Begins a read of the state after everything ordered before the call, all of it durable. */
+/* Begins a read of the state after everything ordered before the call, all of it durable. In a
+ * cluster, the state is only as recent as st_ledger_reach() makes it. */
 enum st_code st_ledger_begin(struct st_ledger *s);
-/* Like st_ledger_begin(), but does not wait for durability. Use it only to choose which commands to
+/* The same, but never asks a cluster. */
+enum st_code st_ledger_begin_at_hand(struct st_ledger *s);
+/* The same, but does not wait for durability. Use it only to choose which commands to
  * submit: their verdicts are what counts. */
 enum st_code st_ledger_peek(struct st_ledger *s);
 void st_ledger_end(struct st_ledger *s);
@@ -123,7 +129,7 @@ struct st_ledger_event {
     const struct st_ledger_result *result; /* NULL: the result is no longer known */
 };
 /* Visits the commands of the entries after a position, in order, at most `limit` entries (0: all).
- * `visit` returns ST_SCAN_STOP to end it early. A description is no event, and is left out. */
+ * `visit` returns ST_SCAN_STOP to end it early. Descriptions and origins are left out. */
 enum st_code st_ledger_events(struct st_ledger *s, uint64_t after, uint64_t limit,
                               enum st_code (*visit)(void *arg, const struct st_ledger_event *e),
                               void *arg);
@@ -178,6 +184,39 @@ bool st_ledger_lease_holds(struct st_ledger *s, const struct st_lease *lease);
  * rearm if the term is on another clock. False if none is needed. out->key borrows the name of the
  * lease. */
 bool st_ledger_expire(struct st_ledger *s, const struct st_lease *lease, struct st_command *out);
+
+/* --- machines (machines.c) -------------------------------------------------------------------- */
+
+/* Whether several machines share the ledger. */
+bool st_ledger_is_shared(const struct st_ledger *s);
+/* Whether the machine in a row is this one. Outside a cluster, every machine is. */
+bool st_ledger_is_own(struct st_ledger *s, uint64_t machine);
+bool st_ledger_is_gone(struct st_ledger *s, uint64_t machine);
+/* The machine that a row means: what precedes a cluster belongs to its founder. */
+uint64_t st_ledger_machine_of(const struct st_ledger *s, uint64_t machine);
+/* Keeps equal paths of different machines apart. It is 0 for the founder, whose names stay. */
+uint64_t st_ledger_salt(struct st_ledger *s);
+/* Briefly tries to catch up with a cluster, unless the handle has just tried. ST_UNAVAILABLE: this
+ * machine is cut off. Not within a read. */
+enum st_code st_ledger_reach(struct st_ledger *s);
+/* After ST_OK, the next read has everything that was ordered before this call. */
+enum st_code st_ledger_confirm(struct st_ledger *s);
+/* Sleeps until another read is worth while. */
+void st_ledger_pause(struct st_ledger *s);
+/* ST_UNAVAILABLE if the wall clock is known to be far from those of the other machines. */
+enum st_code st_ledger_check_clock(struct st_ledger *s);
+
+enum st_run_state {
+    ST_RUN_ALIVE,
+    ST_RUN_ENDED,
+    ST_RUN_ELSEWHERE, /* only its machine can tell */
+    ST_RUN_LOST,      /* the same, but that machine is gone */
+};
+enum st_run_state st_ledger_run_state(struct st_ledger *s, uint64_t machine, uint64_t run);
+/* Submits a command in the name of its agent, unless the machine is back. Then the verdict is
+ * REFUSED. */
+enum st_code st_ledger_submit_if_gone(struct st_ledger *s, uint64_t machine, struct st_command *c,
+                                      struct st_ledger_result *result);
 
 /* --- executors (run_files.c) ------------------------------------------------------------------ */
 

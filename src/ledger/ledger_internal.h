@@ -27,6 +27,11 @@ struct st_ledger {
     struct st_buf key;                    /* of a deadline */
     struct st_buf names;                  /* of what is due */
     struct st_fault *fault;               /* the engine's */
+    /* In a cluster. */
+    struct st_mark seen; /* by the last read */
+    uint64_t founder;
+    uint64_t ask_ns; /* until then, st_ledger_reach() repeats its answer */
+    bool cut_off;
 };
 
 /* Ends a read. If it failed without a fault, sets one. */
@@ -40,6 +45,13 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_c
 /* If the ledger names another place, returns ST_UNAVAILABLE with a fault that names it. Else
  * ST_OK. */
 enum st_code st_ledger_elsewhere(struct st_ledger *s);
+
+/* --- machines.c ------------------------------------------------------------------------------- */
+
+/* The first command of an entry in a cluster. */
+struct st_command st_machine_origin(struct st_ledger *s);
+/* Notes whether the cluster has answered a request. */
+void st_machine_answered(struct st_ledger *s, bool answered);
 
 /* --- hash_chain.c ----------------------------------------------------------------------------- */
 

@@ -89,12 +89,16 @@ static void supervise(strata *s, struct child *c, struct st_process *p)
         ended = st_process_ended(p);
         uint64_t now = st_clock_ms(ST_CLOCK_BOOT);
         c->timed_out = c->timeout_ms != 0 && now - start >= c->timeout_ms;
+        uint64_t guarded_ms = c->term != NULL ? c->term->until_ms : 0;
         if (c->tick != NULL && now >= next_tick && (!ended || asked_ms != 0) &&
             !must_stop(c, false)) {
             next_tick = now + c->tick_ms;
             c->tick(c->tick_arg);
         }
-        if (c->term != NULL)
+        /* If a renewal hung until the watchdog struck, its success comes too late. */
+        if (c->term != NULL && st_clock_ms(ST_CLOCK_BOOT) >= guarded_ms)
+            c->term->lost = true;
+        else if (c->term != NULL)
             st_watchdog_extend(p->watchdog, c->term->until_ms);
         if (asked_ms == 0 && must_stop(c, ended)) {
             asked_ms = now;
@@ -116,6 +120,9 @@ bool child_run(struct cli *c, struct child *child)
     p->arg = child;
     child->out = child->err = (struct st_buf){.alloc = st_alloc_libc()};
     if (child->term != NULL) {
+        child->term->lost |= st_clock_ms(ST_CLOCK_BOOT) >= child->term->until_ms;
+        if (child->term->lost)
+            return false; /* the grant came too late: another holder may be at work */
         watchdog.grace_ms = term_grace(child->term->ms);
         watchdog.until_ms = child->term->until_ms;
         p->watchdog = &watchdog;

@@ -11,13 +11,13 @@ static const struct cli_option opt_accept = {
 int cli_known_here(struct cli *c, bool only)
 {
     strata_coordinator k = {0};
-    int code = strata_coordinator_here(c->s);
+    int code = strata_ledger_catch_up(c->s, only);
     if (code == STRATA_OK)
         return 0;
     if (only || code != STRATA_UNAVAILABLE)
         return cli_fail(c, code);
     strata_error why = *strata_last_error(c->s);
-    if (strata_coordinator_get(c->s, &k) != STRATA_OK || k.position == 0)
+    if (strata_coordinator_get(c->s, &k) != STRATA_OK || (k.position == 0 && !k.here))
         return cli_fail_with(c, code, &why);
     cli_note(c, "this is what is known here, up to entry %" PRIu64 "; %s", k.position, why.message);
     return 0;

@@ -44,6 +44,10 @@ static const struct cli_option opt_retry_pause = {
 /* Time limit of a check command. Milliseconds. */
 #define CHECK_MS_MAX 60000
 
+/* How long an executor that is cut off from its cluster keeps its result. Then a person is faster. */
+#define REPORT_PATIENCE_MS (10ull * 60 * 1000)
+#define REPORT_PAUSE_MS    500
+
 struct once {
     struct cli *c;
     const char *key;
@@ -139,6 +143,30 @@ static int in_doubt(struct once *o, const char *why)
     return cli_error(o->c, STRATA_OUTCOME_UNKNOWN, next, "%s: %s", o->key, why);
 }
 
+/* Reports a result or, with a proof, that nothing happened. Waits for a cluster that does not answer. */
+static int record_end(struct once *o, uint64_t token, int executor, const char *proof,
+                      struct st_str result)
+{
+    struct cli *c = o->c;
+    uint64_t start = st_clock_ms(ST_CLOCK_AWAKE);
+    for (bool first = true;; first = false) {
+        int code = proof != NULL
+                       ? strata_op_refuse(c->s, o->key, token, proof, executor)
+                       : strata_op_report(c->s, o->key, token, result.p, result.n, executor);
+        bool unanswered =
+            code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT;
+        if (!unanswered || !strata_ledger_is_shared(c->s) ||
+            st_clock_ms(ST_CLOCK_AWAKE) - start >= cli_ms(c, &opt_wait, REPORT_PATIENCE_MS))
+            return code;
+        if (first)
+            cli_warn(
+                c,
+                "%s has ended, but the cluster does not answer; Strata keeps trying to record that",
+                o->key);
+        st_sleep_ms(REPORT_PAUSE_MS);
+    }
+}
+
 /* The command has ended, or never began. */
 static int finish(struct once *o, uint64_t token, int executor, const struct child *child)
 {
@@ -147,7 +175,7 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
     int code;
     if (p->error != 0) {
         char *proof = cli_format(c, "the command could not be executed: %s", strerror(p->error));
-        code = strata_op_refuse(c->s, o->key, token, proof, executor);
+        code = record_end(o, token, executor, proof, ST_STR(""));
         int status = cli_error(c, STRATA_USAGE, "nothing happened", "%s", proof);
         return code == STRATA_OK ? status : cli_exit(c, code);
     }
@@ -159,8 +187,8 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
         return in_doubt(o, cli_format(c, "it was %s; what it did until then is unknown", how));
     }
     if (o->means_nothing[(uint8_t)p->status]) {
-        code = strata_op_refuse(c->s, o->key, token, cli_format(c, "exit status %d", p->status),
-                                executor);
+        code =
+            record_end(o, token, executor, cli_format(c, "exit status %d", p->status), ST_STR(""));
         o->refused = code == STRATA_OK && p->forwarded == 0;
     } else {
         struct st_buf result = result_make(c, child);
@@ -169,7 +197,7 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
             st_fd_close(&executor);
             return in_doubt(o, "it ran, but there was no memory to keep its result");
         }
-        code = strata_op_report(c->s, o->key, token, result.p, result.n, executor);
+        code = record_end(o, token, executor, NULL, st_buf_str(&result));
         st_buf_release(&result);
     }
     if (code == STRATA_OK)

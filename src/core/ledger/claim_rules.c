@@ -28,7 +28,7 @@ static enum st_verdict checkpoint(const struct st_command *c, struct st_lease *l
     kept->checkpoint_ms = c->time_ms;
     if (c->deadline.clock != 0) {
         lease->held = true;
-        lease->term = (struct st_term){{c->deadline}};
+        st_lease_extend(lease, c);
     }
     return check_holder(c, lease);
 }

@@ -35,6 +35,8 @@ enum field {
     F_RUN,
     F_DEADLINE,
     F_TASK,
+    F_MACHINE,
+    F_WRONG_CLOCK,
     F_RESULT,
     F_COUNT,
 };
@@ -46,7 +48,7 @@ static const char *const outcomes[WORDS_MAX] = {"committed", "failed", "retry"};
 
 static const struct {
     const char *key;
-    enum { NUMBER, FLAG, TEXT, WORD, BYTES, DEADLINE, HASH } type;
+    enum { NUMBER, HEX, FLAG, TEXT, WORD, BYTES, DEADLINE, HASH } type;
     size_t offset;
     const char *const *words; /* a WORD is an enum, written as one of these */
 } fields[F_COUNT] = {
@@ -74,6 +76,8 @@ static const struct {
     [F_RUN] = {"ru", NUMBER, offsetof(struct st_command, run), NULL},
     [F_DEADLINE] = {"d", DEADLINE, offsetof(struct st_command, deadline), NULL},
     [F_TASK] = {"ta", TEXT, offsetof(struct st_command, task), NULL},
+    [F_MACHINE] = {"m", HEX, offsetof(struct st_command, machine), NULL},
+    [F_WRONG_CLOCK] = {"wc", FLAG, offsetof(struct st_command, wrong_clock), NULL},
     [F_RESULT] = {"re", BYTES, offsetof(struct st_command, result), NULL},
 };
 _Static_assert(sizeof(enum st_outcome) == sizeof(unsigned), "a WORD is accessed as unsigned");
@@ -126,6 +130,8 @@ static const struct {
     [ST_CMD_CLAIM_COPIED] = {"claim-copied", BIT(F_POSITION), 0},
     [ST_CMD_DESCRIBE] = {"describe", KEY | BIT(F_PARAMETERS),
                          BIT(F_EVIDENCE) | BIT(F_TASK) | BIT(F_RESULT)},
+    [ST_CMD_ORIGIN] = {"origin", BIT(F_MACHINE), BIT(F_CHECK) | BIT(F_WRONG_CLOCK)},
+    [ST_CMD_RUN_ENDED] = {"run-ended", KEY | BIT(F_TOKEN), BIT(F_PERSON) | BIT(F_EVIDENCE)},
 };
 
 static bool kind_valid(enum st_command_kind k)
@@ -164,6 +170,7 @@ static bool is_written(const struct st_command *c, enum field f)
     const void *value = value_of(c, f);
     switch (fields[f].type) {
     case NUMBER:
+    case HEX:
         return *(const uint64_t *)value != 0;
     case FLAG:
         return *(const bool *)value;
@@ -285,6 +292,11 @@ static void add_field(struct st_buf *out, const struct st_command *c, enum field
     switch (fields[f].type) {
     case NUMBER:
         st_buf_add_u64(out, *(const uint64_t *)value);
+        break;
+    case HEX:
+        st_buf_add_char(out, '"');
+        st_buf_add_hex64(out, *(const uint64_t *)value);
+        st_buf_add_char(out, '"');
         break;
     case FLAG:
         st_buf_add_text(out, "true");
@@ -444,6 +456,8 @@ static bool take_field(struct reader *r, struct st_command *c, enum field f)
     switch (fields[f].type) {
     case NUMBER:
         return take_number(r, value);
+    case HEX:
+        return take(r, "\"") && take_hex64(r, value) && take(r, "\"");
     case FLAG:
         *(bool *)value = true;
         return take(r, "true");

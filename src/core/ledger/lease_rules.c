@@ -27,6 +27,23 @@ bool st_deadline_rearm(struct st_term *t, struct st_deadline d)
     return true;
 }
 
+struct st_deadline st_deadline_learnt(const struct st_term *t, struct st_deadline now)
+{
+    struct st_deadline newest = t->on[0], own = st_deadline_on(t, now.clock);
+    if (now.clock == 0 || newest.clock == 0)
+        return (struct st_deadline){0};
+    if (own.clock != 0)
+        return own;
+#ifndef ST_DEFECT_MACHINE_REARM_EXTENDS
+    if (t->on[ST_LEARNT].clock == now.clock)
+        return t->on[ST_LEARNT];
+#endif
+#ifdef ST_DEFECT_MACHINE_TERM_BEFORE_LEARNT
+    now.ns = newest.ns - newest.term_ns;
+#endif
+    return (struct st_deadline){now.clock, now.ns + newest.term_ns, newest.term_ns};
+}
+
 bool st_deadline_known(const struct st_term *t, struct st_deadline d)
 {
     return d.clock == 0 || st_deadline_on(t, d.clock).ns == d.ns;
@@ -49,6 +66,7 @@ static enum st_verdict give(struct st_head *h, const struct st_command *c, struc
     lease->holder = lease->kind == ST_LEASE_AGENT ? lease->name : c->agent;
     lease->incarnation = lease->kind == ST_LEASE_AGENT ? token : c->incarnation;
     lease->run = c->run;
+    lease->machine = c->machine;
     lease->reason = c->evidence;
     lease->outcome = ST_CLAIM_NONE;
     lease->held = true;
@@ -58,9 +76,20 @@ static enum st_verdict give(struct st_head *h, const struct st_command *c, struc
     return ST_VERDICT_DONE;
 }
 
+void st_lease_extend(struct st_lease *lease, const struct st_command *c)
+{
+#ifdef ST_DEFECT_MACHINE_RENEWAL_UNLEARNT
+    lease->term.on[0] = c->deadline;
+#else
+    lease->term = (struct st_term){{c->deadline}};
+#endif
+    if (lease->run == 0)
+        lease->machine = c->machine;
+}
+
 static enum st_verdict renew(const struct st_command *c, struct st_lease *lease)
 {
-    lease->term = (struct st_term){{c->deadline}};
+    st_lease_extend(lease, c);
     return lease->held ? ST_VERDICT_DONE : ST_VERDICT_REFUSED;
 }
 

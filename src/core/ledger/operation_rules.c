@@ -33,6 +33,15 @@ bool st_operation_may_retry(const struct st_head *h, const struct st_operation *
     return o->refused;
 }
 
+bool st_operation_outdated(const struct st_head *h, const struct st_operation *o)
+{
+#ifdef ST_DEFECT_MACHINE_KEY_REVIVED
+    return false;
+#endif
+    return o->class == ST_CLASS_KEYED && o->valid_until_ms != 0 &&
+           h->latest_ms >= o->valid_until_ms;
+}
+
 /* For commands of an executor, which always has a token. */
 static bool current(const struct st_operation *o, const struct st_command *c)
 {
@@ -207,6 +216,7 @@ static enum st_verdict on_grant(struct st_head *h, const struct st_command *c,
     o->holder = c->agent;
     o->incarnation = c->incarnation;
     o->run = c->run;
+    o->machine = c->machine;
     o->term = (struct st_term){{c->deadline}};
     return ST_VERDICT_DONE;
 }
@@ -329,6 +339,18 @@ static enum st_verdict on_reissue(const struct st_command *c, struct st_operatio
     return ST_VERDICT_DONE;
 }
 
+static enum st_verdict on_run_ended(const struct st_command *c, struct st_operation *o)
+{
+    if (!current(o, c))
+        return ST_VERDICT_STALE;
+    if (o->state != ST_OPERATION_IN_DOUBT)
+        return ST_VERDICT_REFUSED;
+    if (o->run == 0)
+        return ST_VERDICT_SAME;
+    o->run = 0;
+    return ST_VERDICT_DONE;
+}
+
 static bool may_settle(const struct st_command *c, const struct st_operation *o)
 {
 #ifdef ST_DEFECT_SETTLE_BY_ANYBODY
@@ -423,6 +445,8 @@ enum st_verdict st_operation_step(struct st_head *h, const struct st_command *c,
         return on_expire(c, o);
     case ST_CMD_REISSUE:
         return on_reissue(c, o);
+    case ST_CMD_RUN_ENDED:
+        return on_run_ended(c, o);
     case ST_CMD_SETTLE:
         return on_settle(c, o);
     case ST_CMD_AGAIN:

@@ -17,7 +17,8 @@ void st_rules_init(struct st_rules *l, const struct st_kv *kv, const struct st_a
 
 void st_rules_entry(struct st_rules *l)
 {
-    l->granted = l->taken = 0;
+    l->granted = l->taken = l->machine = 0;
+    l->wrong_clock = false;
 }
 
 void st_rules_release(struct st_rules *l)
@@ -143,6 +144,9 @@ static enum st_code apply_operation(struct st_rules *l, struct st_head *h,
     out->token = o.token;
     if (out->verdict != ST_VERDICT_DONE)
         return ST_OK;
+    bool unsure = l->wrong_clock && o.class == ST_CLASS_KEYED && o.valid_until_ms != 0;
+    if (c->kind == ST_CMD_START && o.open > 1 && (unsure || st_operation_outdated(h, &o)))
+        out->count = ST_START_LATE;
     o.generation = h->generation;
     return st_operation_write(l, &o, out->before);
 }
@@ -212,6 +216,9 @@ static enum st_code generation(struct st_rules *l, struct st_head *h, const stru
 
     out->verdict = ST_VERDICT_DONE;
     h->sealed = false;
+    h->latest_ms = 0;
+    if (h->founder == 0 || c->machine == 0)
+        h->founder = c->machine;
     st_head_set_successor(h, c->successor);
     h->position = c->position;
 #ifdef ST_DEFECT_GENERATION_SAME
@@ -241,6 +248,10 @@ static enum st_code dispatch(struct st_rules *l, struct st_head *h, const struct
     if (st_command_lease(c) != ST_LEASE_NONE)
         return st_lease_apply(l, h, c, out);
     switch (c->kind) {
+    case ST_CMD_ORIGIN:
+        if (c->by_check && c->time_ms > h->latest_ms)
+            h->latest_ms = c->time_ms;
+        return answer(out, ST_VERDICT_DONE);
     case ST_CMD_SEAL:
         return seal(h, c, out);
     case ST_CMD_GENERATION:
@@ -258,8 +269,7 @@ static enum st_code dispatch(struct st_rules *l, struct st_head *h, const struct
     }
 }
 
-static enum st_code apply(struct st_rules *l, const struct st_command *c,
-                          struct st_ledger_result *out)
+static enum st_code apply(struct st_rules *l, struct st_command *c, struct st_ledger_result *out)
 {
     struct st_head h;
     bool stale;
@@ -267,6 +277,11 @@ static enum st_code apply(struct st_rules *l, const struct st_command *c,
     *out = (struct st_ledger_result){.verdict = ST_VERDICT_INVALID};
     if (st_command_check(c) != ST_OK)
         return ST_OK;
+    if (c->kind == ST_CMD_ORIGIN) {
+        l->machine = c->machine;
+        l->wrong_clock = c->wrong_clock;
+    }
+    c->machine = l->machine;
     enum st_code code = st_head_read(l, &h);
     if (code != ST_OK)
         return code;

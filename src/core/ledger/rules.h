@@ -123,6 +123,14 @@
  * the earlier ones still count on their own clocks, so that two clocks cannot extend a lease in
  * turn.
  *
+ * Machines. In a cluster, each entry begins with `origin`, which names its machine. Grants, leases
+ * and outcomes keep that machine, because only it can see their processes. `run-ended` says that
+ * nothing of an operation in doubt runs any more. Each machine also keeps, in its own rows, when a
+ * term ends if it is counted from the moment that this machine applied it (ST_LEARNT).
+ *
+ * Earlier releases skip the commands that they do not know. So no verdict, token or state of an older
+ * command depends on a newer command, nor on anything that only one machine knows.
+ *
  * Times: `time_ms` decides validity and prune limits. It is to be stamped where the command enters
  * the log, not where it was first sent.
  */
@@ -168,8 +176,10 @@ struct st_deadline {
 
 /* The newest deadline first, then those from before a rearm. Unused ones have clock 0. */
 struct st_term {
-    struct st_deadline on[ST_CLOCKS_MAX];
+    struct st_deadline on[ST_CLOCKS_MAX + 1];
 };
+/* In a cluster, the last slot has the newest deadline on the clock of this machine. */
+#define ST_LEARNT ST_CLOCKS_MAX
 
 enum st_command_kind {
     ST_CMD_PROPOSE = 1,
@@ -203,6 +213,8 @@ enum st_command_kind {
     ST_CMD_CLAIM_REOPEN,
     ST_CMD_CLAIM_COPIED, /* the outbox up to `position` has been copied */
     ST_CMD_DESCRIBE,     /* description.h; `result` is the command, `evidence` the directory */
+    ST_CMD_ORIGIN,       /* `by_check`: its wall clock agrees with the other machines */
+    ST_CMD_RUN_ENDED,
 };
 
 enum st_lease_kind { ST_LEASE_LOCK, ST_LEASE_CLAIM, ST_LEASE_AGENT, ST_LEASE_PATH, ST_LEASE_NONE };
@@ -253,6 +265,9 @@ struct st_command {
     struct st_str successor;
     uint64_t generation, position;
     bool forced;
+    /* origin */
+    bool wrong_clock;
+    uint64_t machine;
 };
 
 enum st_verdict {
@@ -287,6 +302,7 @@ struct st_operation {
     struct st_term term;       /* what counts now: PROPOSED: expiry; GRANTED, EXECUTING: lease */
     struct st_str holder;
     uint64_t incarnation, run;
+    uint64_t machine; /* of the last grant; 0: outside a cluster */
     uint64_t proposed_ms, started_ms, ended_ms;
     struct st_str result, evidence, person;
 };
@@ -299,6 +315,7 @@ struct st_lease {
     enum st_claim_outcome outcome; /* claims only */
     struct st_term term;
     uint64_t since_ms;
+    uint64_t machine; /* of its run, or else of its last term; 0: outside a cluster */
 };
 
 /* What the holders of a claim left. */
@@ -310,6 +327,8 @@ struct st_claim_kept {
     uint64_t ended_ms;
     uint64_t checkpoint_token, checkpoint_ms; /* 0: none */
     struct st_str result, checkpoint;
+    uint64_t machine;          /* of the last change; 0: outside a cluster */
+    struct st_deadline learnt; /* when this machine applied that change */
 };
 
 /* The head of the ledger. */
@@ -322,6 +341,9 @@ struct st_head {
     uint64_t position;                    /* of the seal, or of the start of this generation */
     uint64_t copies; /* the last number given out in the outbox; after a forced move above those of
                         every earlier generation */
+    uint64_t
+        founder; /* the machine that moved the ledger into a cluster; it has the earlier runs */
+    uint64_t latest_ms; /* the latest checked time of an origin in this generation */
 };
 
 struct st_rules {
@@ -331,6 +353,9 @@ struct st_rules {
     /* Of the entry whose commands are being applied. */
     uint64_t granted; /* token of its last grant; 0: refused, or none */
     uint64_t taken;   /* of its last acquire that was granted; 0: none was */
+    uint64_t machine; /* from its origin */
+    bool wrong_clock;
+    struct st_deadline now; /* in a cluster, set by the caller: the clock of this machine */
 };
 
 struct st_ledger_result {
@@ -340,6 +365,11 @@ struct st_ledger_result {
     enum st_operation_state before;
     uint32_t count; /* prune: operations removed; generation: operations put in doubt */
 };
+
+/* The count of a start that repeats a keyed call, although another machine has seen the key expire,
+ * or the clock of its own is wrong. The executor must not act. This is no verdict, because earlier
+ * releases accept the start. */
+#define ST_START_LATE 1
 
 void st_rules_init(struct st_rules *l, const struct st_kv *kv, const struct st_alloc *alloc);
 void st_rules_release(struct st_rules *l);
@@ -393,6 +423,8 @@ bool st_operation_has_ended(const struct st_operation *o);
 /* Whether Strata may submit `again` without a person. `again` has no token, so no other entry may come
  * between this answer and the command (st_ledger_submit_if). */
 bool st_operation_may_retry(const struct st_head *h, const struct st_operation *o);
+/* Whether a machine of the cluster has seen the validity of the key end. */
+bool st_operation_outdated(const struct st_head *h, const struct st_operation *o);
 enum st_claim_outcome st_claim_outcome_of(enum st_outcome o);
 
 const char *st_operation_state_name(enum st_operation_state s); /* "in_doubt" */

@@ -48,6 +48,8 @@ bool st_lease_decode(struct st_str s, struct st_lease *out);
 
 /* False if that clock already has a deadline, or if there is no deadline at all. */
 bool st_deadline_rearm(struct st_term *t, struct st_deadline d);
+/* The value for the slot ST_LEARNT of a term that is stored now. */
+struct st_deadline st_deadline_learnt(const struct st_term *t, struct st_deadline now);
 /* Whether d is empty or one of the current deadlines. */
 bool st_deadline_known(const struct st_term *t, struct st_deadline d);
 
@@ -69,6 +71,8 @@ enum st_code st_claim_apply(struct st_rules *l, struct st_head *h, const struct 
 enum st_code st_claim_copied(struct st_rules *l, const struct st_head *h,
                              const struct st_command *c, struct st_ledger_result *out);
 
+/* Begins the term that the command names. */
+void st_lease_extend(struct st_lease *lease, const struct st_command *c);
 enum st_code st_lease_apply(struct st_rules *l, struct st_head *h, const struct st_command *c,
                             struct st_ledger_result *out);
 

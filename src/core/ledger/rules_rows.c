@@ -11,6 +11,8 @@
  *   'K'  state ended        'C'  generation person evidence
  * A deadline is clock, and if that is not 0 ns and term (8 bytes each); deadlines are a count and
  * that many: the newest, then the earlier ones. Every row re-encodes to the same bytes.
+ * In a cluster, 'O', 'L', 'P' and 'D' end with a machine and the deadline that was learnt, and 'T'
+ * with the founder and the latest time.
  */
 #include "core/ledger/rules_internal.h"
 
@@ -65,6 +67,22 @@ static bool take_term(struct st_str *s, struct st_term *t)
     for (unsigned i = 0; valid && i < count; i++)
         valid = take_deadline(s, &t->on[i]) && t->on[i].clock != 0;
     return valid;
+}
+
+static void add_machine(struct st_buf *out, uint64_t machine, struct st_deadline learnt)
+{
+    if (machine == 0 && learnt.clock == 0)
+        return;
+    st_row_add_u64(out, machine);
+    add_deadline(out, learnt);
+}
+
+/* Takes the end of a row. */
+static bool take_machine(struct st_str s, uint64_t *machine, struct st_deadline *learnt)
+{
+    *machine = 0;
+    return s.n == 0 || (st_row_take_u64(&s, machine) && take_deadline(&s, learnt) && s.n == 0 &&
+                        (*machine != 0 || learnt->clock != 0));
 }
 
 /* One byte, a name, a NUL. */
@@ -136,7 +154,10 @@ static bool head_decode(struct st_str s, struct st_head *h)
     if (!st_row_take_byte(&s, FLAG_SEALED, &flags) || !st_take_varint(&s, &h->generation) ||
         !st_take_varint(&s, &h->number) || !st_take_varint(&s, &h->doubt) ||
         !st_take_varint(&s, &h->position) || !st_take_varint(&s, &h->copies) ||
-        !st_row_take_bytes(&s, &successor) || successor.n > ST_NAME_SIZE_MAX || s.n != 0)
+        !st_row_take_bytes(&s, &successor) || successor.n > ST_NAME_SIZE_MAX)
+        return false;
+    if (s.n != 0 &&
+        (!st_row_take_u64(&s, &h->founder) || !st_take_varint(&s, &h->latest_ms) || s.n != 0))
         return false;
     st_head_set_successor(h, successor);
     h->sealed = flags != 0;
@@ -164,6 +185,10 @@ enum st_code st_head_write(struct st_rules *l, const struct st_head *h)
     st_buf_add_varint(&l->value, h->position);
     st_buf_add_varint(&l->value, h->copies);
     st_row_add_bytes(&l->value, st_str_of(h->successor));
+    if (h->founder != 0 || h->latest_ms != 0) {
+        st_row_add_u64(&l->value, h->founder);
+        st_buf_add_varint(&l->value, h->latest_ms);
+    }
     st_buf_reset(&l->key);
     st_buf_add_char(&l->key, 'T');
     return row_put(l);
@@ -214,7 +239,7 @@ bool st_operation_decode(struct st_str s, struct st_operation *o)
         !st_take_varint(&s, &o->run) || !st_take_varint(&s, &o->proposed_ms) ||
         !st_take_varint(&s, &o->started_ms) || !st_take_varint(&s, &o->ended_ms) ||
         !st_row_take_bytes(&s, &o->result) || !st_row_take_bytes(&s, &o->evidence) ||
-        !st_row_take_bytes(&s, &o->person) || s.n != 0)
+        !st_row_take_bytes(&s, &o->person) || !take_machine(s, &o->machine, &o->term.on[ST_LEARNT]))
         return false;
     o->state = (enum st_operation_state)state;
     o->class = (enum st_operation_class) class;
@@ -241,6 +266,7 @@ enum st_code st_operation_write(struct st_rules *l, const struct st_operation *o
                                 enum st_operation_state was)
 {
     operation_encode(&l->value, o);
+    add_machine(&l->value, o->machine, st_deadline_learnt(&o->term, l->now));
     key_of(&l->key, 'O', o->key);
     enum st_code code = row_put(l);
     if (code != ST_OK || o->state == was)
@@ -299,6 +325,7 @@ enum st_code st_lease_write(struct st_rules *l, const struct st_lease *lease)
     add_term(out, &lease->term);
     st_row_add_bytes(out, lease->holder);
     st_row_add_bytes(out, lease->reason);
+    add_machine(out, lease->machine, st_deadline_learnt(&lease->term, l->now));
     key_of_lease(&l->key, lease->kind, lease->name, lease->token);
     /* Build this key first: the strings of the lease are lent until the next call on the store. */
     bool claim = lease->kind == ST_LEASE_CLAIM, held = lease->held;
@@ -315,7 +342,8 @@ bool st_lease_decode(struct st_str s, struct st_lease *out)
     if (!st_row_take_byte(&s, FLAGS_LEASE_MAX, &flags) || !st_take_varint(&s, &out->token) ||
         !st_take_varint(&s, &out->incarnation) || !st_take_varint(&s, &out->run) ||
         !st_take_varint(&s, &out->since_ms) || !take_term(&s, &out->term) ||
-        !st_row_take_bytes(&s, &out->holder) || !st_row_take_bytes(&s, &out->reason) || s.n != 0)
+        !st_row_take_bytes(&s, &out->holder) || !st_row_take_bytes(&s, &out->reason) ||
+        !take_machine(s, &out->machine, &out->term.on[ST_LEARNT]))
         return false;
     out->held = (flags & FLAG_HELD) != 0;
     out->shared = (flags & FLAG_SHARED) != 0;
@@ -386,6 +414,7 @@ enum st_code st_claim_kept_write(struct st_rules *l, struct st_str name,
     st_buf_add_varint(out, kept->checkpoint_ms);
     st_row_add_bytes(out, kept->result);
     st_row_add_bytes(out, kept->checkpoint);
+    add_machine(out, l->machine, l->now);
     key_of(&l->key, 'D', name);
     enum st_code code = row_put(l);
     if (code == ST_OK && was != 0)
@@ -406,7 +435,7 @@ static bool kept_decode(struct st_str s, struct st_claim_kept *out)
         !st_take_varint(&s, &out->token) || !st_row_take_bytes(&s, &out->by) ||
         !st_take_varint(&s, &out->ended_ms) || !st_take_varint(&s, &out->checkpoint_token) ||
         !st_take_varint(&s, &out->checkpoint_ms) || !st_row_take_bytes(&s, &out->result) ||
-        !st_row_take_bytes(&s, &out->checkpoint) || s.n != 0)
+        !st_row_take_bytes(&s, &out->checkpoint) || !take_machine(s, &out->machine, &out->learnt))
         return false;
     out->outcome = (enum st_claim_outcome)outcome;
     return true;

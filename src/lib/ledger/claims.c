@@ -14,8 +14,7 @@ static bool client_ended(strata *s, const struct st_lease *lease)
 #ifdef ST_DEFECT_GONE_AGENT_HOLDS
     return false;
 #endif
-    return lease->run == 0 && strcmp(lease->holder.p, s->agent) != 0 &&
-           strata_agent_presence(s, lease->holder.p).state == STRATA_PRESENCE_ENDED;
+    return st_lib_client_ended(s, lease);
 }
 
 bool st_claims_holds(strata *s, const struct st_lease *lease)
@@ -43,6 +42,7 @@ static enum st_code claim_get(strata *s, const char *name, struct st_lease *leas
         .left_ms = now.left_ms,
         .term_ms = now.deadline.term_ns / ST_NS_PER_MS,
         .run = lease->run,
+        .here = st_ledger_is_own(s->ledger, lease->machine),
     };
     if (out->held || out->token == 0 || out->outcome != ST_CLAIM_NONE)
         return ST_OK;
@@ -60,9 +60,15 @@ int st_claims_look(strata *s, const char *name, struct st_claim *out)
     return code == STRATA_OK ? st_lib_ledger_end(s, claim_get(s, name, &lease, out)) : code;
 }
 
+static int read_at_hand(strata *s)
+{
+    int code = st_lib_ledger_open(s);
+    return code == STRATA_OK ? st_lib_ledger_code(s, st_ledger_begin_at_hand(s->ledger)) : code;
+}
+
 int st_claims_kept(strata *s, const char *name, struct st_claim_kept *out)
 {
-    int code = st_lib_ledger_read(s);
+    int code = read_at_hand(s);
     if (code != STRATA_OK)
         return code;
     enum st_code got = st_claim_kept_read(st_ledger_rules(s->ledger), st_str_of(name), out);
@@ -96,7 +102,7 @@ int st_claims_position(strata *s, const char *name, uint64_t *position)
 
 int st_claims_uncopied(strata *s, st_kept_visit *visit, void *arg)
 {
-    int code = st_lib_ledger_read(s);
+    int code = read_at_hand(s);
     if (code != STRATA_OK)
         return code;
     struct st_rules *rules = st_ledger_rules(s->ledger);
@@ -174,7 +180,7 @@ int st_claims_standing(strata *s, struct st_leases **out)
 {
     struct st_request e = {.count = 0};
     int code = st_lib_leases(s, ST_LEASE_CLAIM, NULL, out);
-    for (const struct st_leases *l = *out; l != NULL && e.count < ST_ENTRY_COMMANDS_MAX;
+    for (const struct st_leases *l = *out; l != NULL && e.count < ST_REQUEST_COMMANDS_MAX;
          l = l->next)
         add_expiry(s, &e, &l->lease, st_claims_holds(s, &l->lease));
     if (code != STRATA_OK || e.count == 0)
@@ -253,17 +259,19 @@ struct choice {
     struct st_claim in_the_way; /* the first that is not free; name NULL: all are */
     bool take_over;
     const char *ended;
-    struct st_claim_lost lost[ST_ENTRY_COMMANDS_MAX]; /* for each acquire of the entry */
+    struct st_claim_lost lost[ST_REQUEST_COMMANDS_MAX]; /* for each acquire of the entry */
 };
 
 static struct st_claim_lost loss_of(strata *s, const struct st_lease *lease,
                                     const struct st_claim *c)
 {
-    struct st_claim_lost lost = {.why = NULL};
+    struct st_claim_lost lost = {.here = c->here};
     if (c->held || c->lapsed)
         snprintf(lost.holder, sizeof lost.holder, "%s", c->holder);
     if (c->lapsed && lease->run != 0)
         lost.why = "its process ended or stood still";
+    else if (c->lapsed && !c->here)
+        lost.why = "it ended or fell silent on another machine";
     else if (c->lapsed)
         lost.why = client_ended(s, lease) ? "its client ended" : "no sign of life for a whole term";
     return lost;
@@ -276,7 +284,7 @@ static int choose(strata *s, struct choice *x, struct st_request *e)
     if (code != STRATA_OK)
         return code;
     for (size_t i = 0;
-         i < x->count && x->asked < x->wanted && e->count + 2 <= ST_ENTRY_COMMANDS_MAX; i++) {
+         i < x->count && x->asked < x->wanted && e->count + 2 <= ST_REQUEST_COMMANDS_MAX; i++) {
         struct st_lease lease;
         struct st_claim c;
         enum st_code got = claim_get(s, x->names[i], &lease, &c);
@@ -298,6 +306,20 @@ static int choose(strata *s, struct choice *x, struct st_request *e)
         }
     }
     return st_lib_ledger_end(s, ST_OK);
+}
+
+/* A refusal without an entry must not rest on old rows. */
+static int choose_surely(strata *s, struct choice *x, struct st_request *e)
+{
+    const struct choice before = *x;
+    size_t count = e->count;
+    int code = choose(s, x, e);
+    if (code != STRATA_OK || x->asked > 0 || !st_ledger_is_shared(s->ledger))
+        return code;
+    *x = before;
+    e->count = count;
+    code = st_lib_confirm(s);
+    return code == STRATA_OK ? choose(s, x, e) : code;
 }
 
 /* No task was free: the error names the first one that is in the way. */
@@ -325,7 +347,7 @@ static int take(strata *s, struct choice *x, struct st_claim *out)
     int code = entry_begin(s, x->names, x->count, x->term_ms, &e);
     size_t confirmations = e.count;
     if (code == STRATA_OK)
-        code = choose(s, x, &e);
+        code = choose_surely(s, x, &e);
     out->ended = x->ended;
     /* Submit even if no task is free: a term of another clock must restart, or it never ends. */
     if (code == STRATA_OK && e.count > confirmations)
@@ -341,6 +363,7 @@ static int take(strata *s, struct choice *x, struct st_claim *out)
         out->name = c->key.p;
         out->token = e.results[i].token;
         out->held = true;
+        out->deadline = c->deadline;
         out->left_ms = st_ledger_term(s->ledger, &(struct st_term){{c->deadline}}).left_ms;
         out->term_ms = c->deadline.term_ns / ST_NS_PER_MS;
         out->run = x->run;

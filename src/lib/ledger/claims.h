@@ -45,12 +45,15 @@ struct st_claim {
     enum st_claim_outcome outcome;
     uint64_t left_ms; /* until it lapses */
     uint64_t term_ms, run;
+    bool here;   /* its holder works on this machine */
     bool lapsed; /* not held, but its holder has neither ended nor released it */
     /* Only from taking. */
+    struct st_deadline deadline;
     const char *ended; /* the first name that has an outcome, or NULL */
     struct st_claim_lost {
         char holder[ST_AGENT_SIZE_MAX + 1]; /* "": no agent lost the claim */
         const char *why;                    /* static; NULL: it was taken over */
+        bool here;
     } lost;
 };
 

@@ -52,7 +52,7 @@ static enum st_code add_release(void *arg, const struct st_lease *lease)
     struct releases *r = arg;
     if (!lease->held || lease->run != 0 || !st_str_equal(lease->holder, r->agent))
         return ST_OK;
-    if (r->request->count == ST_ENTRY_COMMANDS_MAX)
+    if (r->request->count == ST_REQUEST_COMMANDS_MAX)
         return ST_SCAN_STOP;
     struct st_command c = {
         .kind = ST_CMD_LEASE_RELEASE,
@@ -95,6 +95,6 @@ int strata_holdings_release(strata *s, const char *agent, unsigned kinds, size_t
             code = st_request_submit(s, &r);
         for (size_t i = 0; code == STRATA_OK && i < r.count; i++)
             *count += r.results[i].verdict == ST_VERDICT_DONE;
-    } while (code == STRATA_OK && r.count == ST_ENTRY_COMMANDS_MAX);
+    } while (code == STRATA_OK && r.count == ST_REQUEST_COMMANDS_MAX);
     return *count > 0 ? st_lib_after_write(s, code, "a part was released", "release again") : code;
 }

@@ -93,6 +93,8 @@ void st_leases_schedule(strata *s, uint64_t term_ms)
 /* The term by which the holder's work extends a lease. 0: the holder has to renew it. */
 static uint64_t extension_ns(strata *s, const struct st_lease *lease, bool short_terms)
 {
+    if (!st_ledger_is_own(s->ledger, lease->machine))
+        return 0; /* an agent with the same name works on another machine */
     uint64_t term_ns = st_ledger_term(s->ledger, &lease->term).deadline.term_ns;
     return lease->run == 0 && (short_terms || term_ns >= ST_TERM_SHORT_MS * ST_NS_PER_MS) ? term_ns
                                                                                           : 0;
@@ -130,6 +132,7 @@ static void extend(strata *s, bool short_terms)
     struct st_lease registration;
     uint64_t term_ns_min = UINT64_MAX;
     if (st_lib_leases(s, ST_LEASE_CLAIM, s->agent, &claims) != STRATA_OK ||
+        st_ledger_reach(s->ledger) != ST_OK ||
         st_lib_lease_read(s, ST_LEASE_AGENT, s->agent, &registration) != STRATA_OK)
         return;
     if (registration.held && (s->incarnation == 0 || s->incarnation == registration.token))

@@ -84,6 +84,41 @@ int st_lib_decides(strata *s)
     return st_lib_ledger_code(s, st_ledger_decides(s->ledger));
 }
 
+int st_lib_reaches(strata *s)
+{
+    int code = st_lib_decides(s);
+    return code == STRATA_OK ? st_lib_ledger_code(s, st_ledger_reach(s->ledger)) : code;
+}
+
+int st_lib_confirm(strata *s)
+{
+    int code = st_lib_decides(s);
+    return code == STRATA_OK ? st_lib_ledger_code(s, st_ledger_confirm(s->ledger)) : code;
+}
+
+int strata_ledger_catch_up(strata *s, bool surely)
+{
+    int code = st_lib_ledger_open(s);
+    if (code != STRATA_OK)
+        return code;
+    return surely ? st_lib_confirm(s) : st_lib_reaches(s);
+}
+
+bool strata_ledger_is_shared(const strata *s)
+{
+    return s->ledger != NULL && st_ledger_is_shared(s->ledger);
+}
+
+bool st_lib_client_ended(strata *s, const struct st_lease *lease)
+{
+#ifndef ST_DEFECT_MACHINE_NAMESAKE_ENDS
+    if (!st_ledger_is_own(s->ledger, lease->machine))
+        return false;
+#endif
+    return lease->run == 0 && strcmp(lease->holder.p, s->agent) != 0 &&
+           strata_agent_presence(s, lease->holder.p).state == STRATA_PRESENCE_ENDED;
+}
+
 int st_lib_replaced(strata *s)
 {
     st_lib_fail(s, ST_CONFLICT,
@@ -170,7 +205,7 @@ int st_lib_leases(strata *s, enum st_lease_kind kind, const char *holder, struct
 
 void st_request_add(struct st_request *r, struct st_command c)
 {
-    ST_ASSERT(r->count < ST_ENTRY_COMMANDS_MAX);
+    ST_ASSERT(r->count < ST_REQUEST_COMMANDS_MAX);
     r->commands[r->count++] = c;
 }
 

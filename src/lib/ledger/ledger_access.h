@@ -26,6 +26,12 @@ int st_lib_ledger_read(strata *s);
 int st_lib_ledger_end(strata *s, enum st_code got);
 /* STRATA_UNAVAILABLE, with a hint, if another copy decides. Call it outside a read. */
 int st_lib_decides(strata *s);
+/* The same, and also if this machine is cut off. It precedes an entry that no caller asked for. */
+int st_lib_reaches(strata *s);
+/* The same, but waits: the next read has all that was ordered before. */
+int st_lib_confirm(strata *s);
+/* Whether the client of the lease's agent is known to have ended. The holder must end with a NUL. */
+bool st_lib_client_ended(strata *s, const struct st_lease *lease);
 /* Sets the error for an agent whose name a later registration has taken over. */
 int st_lib_replaced(strata *s);
 /* Checks evidence, a reason or a person's name. Errors call the text `what`. */
@@ -52,8 +58,8 @@ int st_lib_leases(strata *s, enum st_lease_kind kind, const char *holder, struct
 
 /* An entry of the ledger that is being built. */
 struct st_request {
-    struct st_command commands[ST_ENTRY_COMMANDS_MAX];
-    struct st_ledger_result results[ST_ENTRY_COMMANDS_MAX];
+    struct st_command commands[ST_REQUEST_COMMANDS_MAX];
+    struct st_ledger_result results[ST_REQUEST_COMMANDS_MAX];
     size_t count;
     struct st_ledger_result last; /* of the last command */
 };

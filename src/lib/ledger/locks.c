@@ -4,9 +4,6 @@
  */
 #include "lib/ledger/ledger_access.h"
 
-/* How often a process polls a lock that another one holds. */
-#define LOCK_POLL_NS 10000000ull
-
 /* Borrows the strings of the lease. */
 static strata_lock lock_of(strata *s, const struct st_lease *from)
 {
@@ -83,7 +80,7 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
         code = lock_ask(s, &lease, ttl_ms, run, &got);
         if (code != STRATA_OK || got || env->boot_ns(env->ctx) - start >= wait_ms * ST_NS_PER_MS)
             break;
-        env->sleep_ns(env->ctx, LOCK_POLL_NS);
+        st_ledger_pause(s->ledger);
         strata_agent_sign(s, "lock");
         st_arena_reset(&s->arena);
         code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);
@@ -132,7 +129,7 @@ int strata_fence(strata *s, const char *name, uint64_t token)
     struct st_lease lease;
     int code = st_lib_ledger_open_for(s, "lock's name", name);
     if (code == STRATA_OK)
-        code = st_lib_decides(s); /* another copy's view of the ledger may be stale */
+        code = st_lib_confirm(s); /* another copy's view of the ledger may be stale */
     if (code == STRATA_OK)
         code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);
     if (code != STRATA_OK)

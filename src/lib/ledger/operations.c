@@ -62,6 +62,15 @@ static struct st_command propose_of(const struct begin *b)
     };
 }
 
+/* Puts the operation back in doubt after a start with ST_START_LATE. */
+static int take_back_start(strata *s, struct st_str key, uint64_t token)
+{
+    struct st_ledger_result results[2];
+    struct st_command entry[] = {{.kind = ST_CMD_LAPSE, .key = key, .token = token},
+                                 {.kind = ST_CMD_RUN_ENDED, .key = key, .token = token}};
+    return st_lib_submit(s, entry, 2, results);
+}
+
 /* Proposes, grants and starts in one entry. The caller may act only when all of it is on disk. */
 static int try_begin(strata *s, struct begin *b)
 {
@@ -80,7 +89,10 @@ static int try_begin(strata *s, struct begin *b)
     b->granted = code == STRATA_OK && b->results[0].verdict != ST_VERDICT_MISMATCH &&
                  b->results[1].verdict == ST_VERDICT_DONE &&
                  (b->only_grant || b->results[2].verdict == ST_VERDICT_DONE);
-    return code;
+    if (!b->granted || b->only_grant || b->results[2].count != ST_START_LATE)
+        return code;
+    b->granted = false;
+    return take_back_start(s, entry[0].key, b->results[1].token);
 }
 
 /* Whether an operation in doubt may run again without a person's decision. */
@@ -90,19 +102,27 @@ static bool may_reissue(const struct st_operation *known, bool alive)
            (known->class == ST_CLASS_IDEMPOTENT || known->class == ST_CLASS_KEYED);
 }
 
+/* Whether a start would be late (ST_START_LATE). */
+static bool is_outdated(strata *s, const struct st_operation *known)
+{
+    struct st_head head;
+    return st_ledger_is_shared(s->ledger) && st_lib_ledger_begin(s) == STRATA_OK &&
+           st_lib_ledger_end(s, st_head_read(st_ledger_rules(s->ledger), &head)) == STRATA_OK &&
+           st_operation_outdated(&head, known);
+}
+
 /* The operation was not granted. Records the lapse of a dead executor, reissues an operation that
  * may be repeated, and then tries once more. */
 static int try_again(strata *s, struct begin *b, strata_operation *operation,
                      struct st_operation *known)
 {
     const char *key = b->request->key;
-    struct st_ledger_result result;
     bool changed;
     int code = st_operation_update(s, key, operation, known, &changed);
-    if (code == STRATA_OK && may_reissue(known, operation->alive)) {
+    if (code == STRATA_OK && may_reissue(known, operation->alive) && !is_outdated(s, known)) {
         struct st_command c = {.kind = ST_CMD_REISSUE, .key = st_str_of(key)};
         changed = true;
-        code = st_lib_submit(s, &c, 1, &result);
+        code = st_operation_submit_over(s, known, c);
     }
     if (code != STRATA_OK || !changed)
         return code;
@@ -225,7 +245,9 @@ static int answer_by_reading(strata *s, struct begin *b, strata_op_answer *out, 
         code = peek_key(s, b, propose, &is_known, &pruned);
     if (code != STRATA_OK || !is_known)
         return code;
-    code = st_operation_look(s, b->request->key, &out->operation, &known);
+    code = st_lib_ledger_code(s, st_ledger_confirm(s->ledger));
+    if (code == STRATA_OK)
+        code = st_operation_look(s, b->request->key, &out->operation, &known);
     if (code != STRATA_OK)
         return code;
     enum st_verdict verdict = ST_VERDICT_SAME;
@@ -268,6 +290,8 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
     };
     bool answered = false;
     code = answer_by_reading(s, &b, out, &answered);
+    if (code == STRATA_OK && !answered && request->op_class == STRATA_KEYED)
+        code = st_lib_ledger_code(s, st_ledger_check_clock(s->ledger));
     if (code != STRATA_OK || answered)
         return code;
     ST_AUTO(st_buf_release) struct st_buf command = st_buf_new();
@@ -318,6 +342,11 @@ static int end_with(strata *s, struct st_command *c, int executor)
     int code = st_lib_ledger_open_for(s, "key", c->key.p);
     if (code == STRATA_OK)
         code = st_lib_submit(s, c, 1, &result);
+    if (code == STRATA_OK && c->kind == ST_CMD_START && result.count == ST_START_LATE) {
+        code = take_back_start(s, c->key, c->token);
+        result = (struct st_ledger_result){.verdict = ST_VERDICT_REFUSED,
+                                           .state = ST_OPERATION_IN_DOUBT};
+    }
     /* Only now: until the report is on disk, the executor counts as alive. */
     if (executor >= 0 && code == STRATA_OK)
         end_run(s, c->key.p, executor);

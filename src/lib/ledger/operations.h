@@ -12,6 +12,11 @@ int st_operation_look(strata *s, const char *key, strata_operation *out,
  * started, the operation is then in doubt. */
 int st_operation_update(strata *s, const char *key, strata_operation *out,
                         struct st_operation *known, bool *lapsed);
+/* ST_RUN_ENDED also if it has no run. */
+enum st_run_state st_operation_run(strata *s, const struct st_operation *o);
+/* Submits a command that takes the executor for dead. If that rests on the loss of its machine, and
+ * the machine is back, nothing is recorded. */
+int st_operation_submit_over(strata *s, const struct st_operation *known, struct st_command c);
 /* Copies an operation into the arena. `alive`: its executor lives. False: out of memory. */
 bool st_operation_for_caller(strata *s, const struct st_operation *from, bool alive,
                              strata_operation *out);

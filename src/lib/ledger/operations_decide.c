@@ -44,8 +44,23 @@ static int by_person(strata *s, struct st_command *c, const char *what)
     return person_refused(s, c, what, &result);
 }
 
+static const char *machine_name(strata *s, const struct st_operation *o)
+{
+    return st_lib_replica_name(s, st_ledger_machine_of(s->ledger, o->machine));
+}
+
+static int may_run_there(strata *s, const struct st_operation *o, bool lost)
+{
+    st_lib_fail(s, ST_UNAVAILABLE, "%s may still run on the machine %s%s", o->key.p,
+                machine_name(s, o), lost ? ", which does not answer" : "");
+    st_lib_hint(s, lost ? "wait until that machine is back; if it is off, a person says so with "
+                          "`strata op machine-off KEY`, and then settles"
+                        : "end its processes there first, then settle");
+    return ST_UNAVAILABLE;
+}
+
 /* Reads the operation to settle. If its executor is dead, records the lapse. */
-static int settle_prepare(strata *s, const char *key, size_t result_size,
+static int settle_prepare(strata *s, const char *key, bool happened, size_t result_size,
                           struct st_operation *known)
 {
     strata_operation o;
@@ -62,6 +77,13 @@ static int settle_prepare(strata *s, const char *key, size_t result_size,
         return code;
     if (known->state == ST_OPERATION_NONE)
         return st_operation_unknown(s, key);
+    /* A process on a lost machine can still cause the effect, but cannot undo it. */
+    enum st_run_state run = st_operation_run(s, known);
+#ifdef ST_DEFECT_MACHINE_LOST_IS_QUIET
+    happened = true;
+#endif
+    if (run == ST_RUN_ELSEWHERE || (run == ST_RUN_LOST && !happened))
+        return may_run_there(s, known, run == ST_RUN_LOST);
     if (o.alive && known->state != ST_OPERATION_GRANTED) {
         st_lib_fail(s, ST_UNAVAILABLE, "%s: %s, so its outcome is not final", key,
                     known->run != 0 ? "one of its processes still runs"
@@ -80,7 +102,7 @@ int strata_op_checked(strata *s, const char *key, const char *evidence, const vo
     struct st_ledger_result answer;
     int code = st_lib_text_check(s, "evidence", evidence, true);
     if (code == STRATA_OK)
-        code = settle_prepare(s, key, result_size, &known);
+        code = settle_prepare(s, key, true, result_size, &known);
     if (code != STRATA_OK)
         return code;
     /* A check can prove only that the effect happened. To prove the opposite, no process may be
@@ -108,7 +130,7 @@ int strata_op_settle(strata *s, const char *key, int outcome, const char *person
                      const char *evidence, const void *result, size_t result_size)
 {
     struct st_operation known;
-    int code = settle_prepare(s, key, result_size, &known);
+    int code = settle_prepare(s, key, outcome == STRATA_SETTLE_COMMITTED, result_size, &known);
     if (code != STRATA_OK)
         return code;
     struct st_command c = {
@@ -125,6 +147,23 @@ int strata_op_settle(strata *s, const char *key, int outcome, const char *person
     if (code == STRATA_OK)
         st_ledger_run_clear(s->ledger, known.run);
     return code;
+}
+
+int strata_op_machine_off(strata *s, const char *key, const char *person, const char *evidence)
+{
+    struct st_operation known;
+    int code = settle_prepare(s, key, true, 0, &known);
+    if (code != STRATA_OK)
+        return code;
+    if (st_operation_run(s, &known) != ST_RUN_LOST)
+        return st_lib_fail(s, ST_CONFLICT, "%s does not wait for a lost machine: it is %s", key,
+                           st_operation_state_name(known.state));
+    struct st_command c = {.kind = ST_CMD_RUN_ENDED,
+                           .key = st_str_of(key),
+                           .token = known.token,
+                           .person = st_str_of(person),
+                           .evidence = st_str_of(evidence)};
+    return by_person(s, &c, "given up");
 }
 
 int strata_op_decide(strata *s, const char *key, bool approve, const char *person,
@@ -183,7 +222,7 @@ int strata_op_retry(strata *s, const char *key)
 /* --- pruning ---------------------------------------------------------------------------------- */
 
 /* The most keys that one entry prunes. */
-#define PRUNE_MAX (ST_ENTRY_COMMANDS_MAX - 1)
+#define PRUNE_MAX ST_REQUEST_COMMANDS_MAX
 
 struct prunable {
     strata *s;

@@ -11,12 +11,20 @@ static bool has_executor(const struct st_operation *o)
     return o->state == ST_OPERATION_GRANTED || o->state == ST_OPERATION_EXECUTING;
 }
 
-/* Whether an executor may still be at work: its run file is held; without one, its term lasts. */
+enum st_run_state st_operation_run(strata *s, const struct st_operation *o)
+{
+    return o->run != 0 && (has_executor(o) || o->state == ST_OPERATION_IN_DOUBT)
+               ? st_ledger_run_state(s->ledger, o->machine, o->run)
+               : ST_RUN_ENDED;
+}
+
+/* Whether an executor counts as at work: its run file is held, or its machine is present and has not
+ * said otherwise; without a run, its term lasts. */
 static bool operation_alive(strata *s, const struct st_operation *o)
 {
+    enum st_run_state run = st_operation_run(s, o);
     if (o->run != 0)
-        return (has_executor(o) || o->state == ST_OPERATION_IN_DOUBT) &&
-               st_ledger_run_alive(s->ledger, o->run);
+        return run == ST_RUN_ALIVE || run == ST_RUN_ELSEWHERE;
     struct st_term_now term = st_ledger_term(s->ledger, &o->term);
     return has_executor(o) && (term.state == ST_TERM_AHEAD || term.state == ST_TERM_OTHER_CLOCK);
 }
@@ -75,10 +83,19 @@ int st_operation_look(strata *s, const char *key, strata_operation *out, struct 
     }
 }
 
+int st_operation_submit_over(strata *s, const struct st_operation *known, struct st_command c)
+{
+    struct st_ledger_result result;
+    if (st_operation_run(s, known) == ST_RUN_ENDED || st_ledger_is_own(s->ledger, known->machine))
+        return st_lib_submit(s, &c, 1, &result);
+    c.agent = st_str_of(s->agent);
+    c.incarnation = s->incarnation;
+    return st_lib_ledger_code(s, st_ledger_submit_if_gone(s->ledger, known->machine, &c, &result));
+}
+
 int st_operation_update(strata *s, const char *key, strata_operation *out,
                         struct st_operation *known, bool *lapsed)
 {
-    struct st_ledger_result result;
     int code = st_operation_look(s, key, out, known);
     *lapsed = code == STRATA_OK && has_executor(known) && !out->alive;
     if (!*lapsed)
@@ -86,7 +103,7 @@ int st_operation_update(strata *s, const char *key, strata_operation *out,
     struct st_command c = {.kind = ST_CMD_LAPSE, .key = st_str_of(key), .token = known->token};
     if (known->run == 0) /* a renewal that comes first makes the lapse stale */
         c.deadline = st_ledger_term(s->ledger, &known->term).deadline;
-    code = st_lib_submit(s, &c, 1, &result);
+    code = st_operation_submit_over(s, known, c);
     if (code != STRATA_OK)
         return code;
     st_ledger_run_clear(s->ledger, known->run);
@@ -105,7 +122,7 @@ int st_operation_unknown(strata *s, const char *key)
         return st_lib_fail(s, ST_NOT_FOUND, "%s was known before (%s); its result was pruned", key,
                            st_operation_state_name(state));
     if (code == STRATA_NOT_FOUND)
-        code = st_lib_decides(s);
+        code = st_lib_reaches(s);
     return code == STRATA_OK ? st_lib_fail(s, ST_NOT_FOUND, "no operation has the key %s", key)
                              : code;
 }

@@ -15,8 +15,8 @@
 /* --- names ------------------------------------------------------------------------------------ */
 
 /* The ledger's name of a path or pattern. A path within a nested work tree belongs to that one, so
- * that it has one name wherever the agent is. */
-static struct st_pathname ledger_name(const char *tree, const char *path)
+ * that it has one name wherever the agent is. The ledger must have been read. */
+static struct st_pathname ledger_name(strata *s, const char *tree, const char *path)
 {
     struct st_pathname root;
     char id[TREE_SIZE], own[STRATA_PATH_SIZE];
@@ -30,7 +30,8 @@ static struct st_pathname ledger_name(const char *tree, const char *path)
             rest = p + 1;
         }
     }
-    snprintf(id, sizeof id, "@%016" PRIx64, st_checksum(root.text, strlen(root.text)));
+    snprintf(id, sizeof id, "@%016" PRIx64,
+             st_checksum(root.text, strlen(root.text)) ^ st_ledger_salt(s->ledger));
     return st_path_in(id, "%s", st_path_key(root.text, rest).text);
 }
 
@@ -70,25 +71,22 @@ static bool overlap(struct st_str a, struct st_str b)
 /* --- listing ---------------------------------------------------------------------------------- */
 
 /* A client that is killed calls no hook, so its reservations stay in the ledger. */
-static bool is_abandoned(strata *s, const struct st_lease *lease)
-{
-    return lease->holder.n > 0 && strcmp(lease->holder.p, s->agent) != 0 &&
-           strata_agent_presence(s, lease->holder.p).state == STRATA_PRESENCE_ENDED;
-}
-
 static bool lasts(strata *s, const struct st_lease *lease)
 {
-    return st_ledger_lease_holds(s->ledger, lease) && !is_abandoned(s, lease);
+    return st_ledger_lease_holds(s->ledger, lease) && !st_lib_client_ended(s, lease);
 }
 
 int strata_reserve_each(strata *s, const char *tree, const char *path, const char *pattern,
                         int (*visit)(void *arg, const strata_reservation *r), void *arg)
 {
-    struct st_pathname of_path = ledger_name(tree, path), of_pattern = ledger_name(tree, pattern);
-    struct st_str file = st_str_of(of_path.text + TREE_SIZE);
-    struct st_str files = st_str_of(of_pattern.text + TREE_SIZE);
     struct st_leases *l;
     int code = st_lib_leases(s, ST_LEASE_PATH, NULL, &l);
+    if (code != STRATA_OK)
+        return code;
+    struct st_pathname of_path = ledger_name(s, tree, path),
+                       of_pattern = ledger_name(s, tree, pattern);
+    struct st_str file = st_str_of(of_path.text + TREE_SIZE);
+    struct st_str files = st_str_of(of_pattern.text + TREE_SIZE);
     for (; code == STRATA_OK && l != NULL; l = l->next) {
         struct st_str id, reserved = st_reservation_pattern(l->lease.name, &id);
         if ((file.n > 0 && !is_within(file, reserved) && !st_glob_match(reserved, file)) ||
@@ -140,10 +138,10 @@ static int list_begin(strata *s, size_t more, struct st_leases **all, struct com
 static int list_submit(strata *s, const struct command_list *list)
 {
     int code = STRATA_OK;
-    for (size_t at = 0; code == STRATA_OK && at < list->count; at += ST_ENTRY_COMMANDS_MAX) {
+    for (size_t at = 0; code == STRATA_OK && at < list->count; at += ST_REQUEST_COMMANDS_MAX) {
         size_t left = list->count - at;
         code = st_lib_submit(s, list->commands + at,
-                             left < ST_ENTRY_COMMANDS_MAX ? left : ST_ENTRY_COMMANDS_MAX,
+                             left < ST_REQUEST_COMMANDS_MAX ? left : ST_REQUEST_COMMANDS_MAX,
                              list->results + at);
         if (at > 0)
             code = st_lib_after_write(s, code, "a part of the paths is recorded",
@@ -168,7 +166,7 @@ static int reserved_by(strata *s, enum st_code code, const struct st_lease *leas
 static int add_reserve(strata *s, const strata_reserve_request *r, const char *pattern,
                        struct st_leases *l, struct command_list *list)
 {
-    struct st_pathname name = ledger_name(r->tree, pattern);
+    struct st_pathname name = ledger_name(s, r->tree, pattern);
     struct st_command c = {.kind = ST_CMD_RESERVE,
                            .key = st_str_of(name.text),
                            .deadline = st_lib_deadline(s, r->ttl_ms)};
@@ -177,7 +175,7 @@ static int add_reserve(strata *s, const strata_reserve_request *r, const char *p
         bool own = strcmp(held->holder.p, s->agent) == 0;
         bool blocks =
             held->held && !own && !(held->shared && r->shared) && overlap(held->name, c.key);
-        if (blocks && is_abandoned(s, held)) {
+        if (blocks && st_lib_client_ended(s, held)) {
             held->held = false;
             list->commands[list->count++] = (struct st_command){.kind = ST_CMD_LEASE_LAPSE,
                                                                 .key = held->name,
@@ -296,7 +294,7 @@ int strata_reserve_release(strata *s, const char *tree, const char *pattern, uin
         code = list_begin(s, 1, &l, &list);
     if (code != STRATA_OK)
         return code;
-    struct st_pathname name = ledger_name(tree, pattern);
+    struct st_pathname name = ledger_name(s, tree, pattern);
     struct st_str top = st_str_of(name.text);
     top.n -= strcmp(top.p + top.n - 3, "/**") == 0 ? 3 : 0;
     for (; l != NULL; l = l->next) {

@@ -11,11 +11,25 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+/* In a cluster, the task itself or its last change may still be on its way. */
+static int await_records(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
+{
+    strata_task t;
+    int code = st_task_look(s, id, entity, &t);
+    for (int ms = 0; code == STRATA_NOT_FOUND && ms < ST_RECORDS_DUE_MS; ms += ST_RECORDS_LOOK_MS) {
+        s->log.env->sleep_ns(s->log.env->ctx, ST_RECORDS_LOOK_MS * ST_NS_PER_MS);
+        code = st_task_look(s, id, entity, &t);
+    }
+    return code == STRATA_OK ? st_task_copy_one(s, entity, true) : code;
+}
+
 int st_task_now(strata *s, const char *id, struct st_task_now *out)
 {
     struct st_str ahead = {0};
     struct st_attribute a;
     int code = st_task_settle(s);
+    if (code == STRATA_OK && strata_ledger_is_shared(s))
+        code = await_records(s, id, out->entity);
     if (code == STRATA_OK)
         code = st_lib_begin(s);
     if (code != STRATA_OK)

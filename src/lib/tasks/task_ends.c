@@ -73,7 +73,8 @@ static int finish_claimed(strata *s, const struct st_task_now *now, struct st_cl
     if (code == STRATA_OK && end->token != 0 &&
         st_task_release_paths(s, end->name, s->agent, NULL) != STRATA_OK)
         st_lib_notice(s, "your reservations were not released: %s", s->error.message);
-    if (code != STRATA_UNAVAILABLE)
+    /* If the end was ordered after all, the ledger takes the report for a repeat. */
+    if (!st_task_undecided(s, code))
         return code == STRATA_OK ? st_task_accepted(s) : code;
     *accepted = false;
     return st_task_report(s, end);
@@ -198,8 +199,7 @@ int st_task_follow_reopening(strata *s, const char *entity, bool *opened)
     if (code != STRATA_OK)
         return code;
     enum st_code got = st_task_summary(s, entity, &t);
-    code = st_lib_end_with(
-        s, got == ST_OK ? st_task_shown_number(s, entity, "copied", &copied, NULL) : got);
+    code = st_lib_end_with(s, got == ST_OK ? st_task_copied(s, entity, &copied, NULL) : got);
     if (code != STRATA_OK || copied == 0 || t.state != ST_TASK_OPEN)
         return code;
     code = st_claims_look(s, entity, &c);

@@ -45,13 +45,13 @@ static int note_loss(strata *s, struct st_grant *g)
         return STRATA_OK;
     g->left = true;
     if (lost->why != NULL)
-        return st_task_leave(s, g->claim.name, lost->holder, lost->why);
+        return st_task_leave(s, g->claim.name, lost->holder, lost->here, lost->why);
     snprintf(text, sizeof text, "I have taken over task %s. Please stop working on it.",
              g->claim.name + 1);
     (void)strata_message_send(s, lost->holder, text, STRATA_NUL, true, id);
     snprintf(text, sizeof text, "%s took it over (%s: %s)", st_agent_shown(s->agent), lost->holder,
              strata_agent_presence(s, lost->holder).text);
-    return st_task_leave(s, g->claim.name, lost->holder, text);
+    return st_task_leave(s, g->claim.name, lost->holder, lost->here, text);
 }
 
 /* If a rule limits the attempts, a lapse counts as one. Else a task that kills its agents would
@@ -99,7 +99,7 @@ static int correct_term(strata *s, struct st_grant *g)
         st_leases_schedule(s, term_ms);
     if (term_ms == c->term_ms)
         return STRATA_OK;
-    c->left_ms = term_ms;
+    c->deadline = st_lib_deadline(s, term_ms);
     return st_claims_renew(s, c->name, c->token, term_ms);
 }
 
@@ -133,6 +133,7 @@ int st_grant_keep(strata *s, struct st_grant *g, strata_task_taken *out)
         st_task_inherit_paths(s, g->claim.name);
     snprintf(out->id, sizeof out->id, "%s", g->claim.name + 1);
     out->token = g->claim.token;
-    out->left_ms = g->claim.left_ms;
+    /* The steps since the grant may have waited for long. */
+    out->left_ms = st_ledger_term(s->ledger, &(struct st_term){{g->claim.deadline}}).left_ms;
     return STRATA_OK;
 }

@@ -49,7 +49,7 @@ static enum st_code add_path_release(void *arg, const struct st_lease *lease)
     if (r->paths != NULL && !lease->shared && r->paths->n + c.key.n < ST_VALUE_SIZE_MAX)
         st_buf_printf(r->paths, "\n%s", st_reservation_pattern(c.key, &tree).p);
     st_request_add(&r->request, c);
-    return r->request.count == ST_ENTRY_COMMANDS_MAX ? ST_SCAN_STOP : ST_OK;
+    return r->request.count == ST_REQUEST_COMMANDS_MAX ? ST_SCAN_STOP : ST_OK;
 }
 
 int st_task_release_paths(strata *s, const char *entity, const char *agent, struct st_buf *paths)
@@ -71,7 +71,7 @@ int st_task_release_paths(strata *s, const char *entity, const char *agent, stru
             s, got == ST_OK ? st_lease_each(rules, ST_LEASE_PATH, add_path_release, &r) : got);
         if (code == STRATA_OK && r.request.count > 0)
             code = st_request_submit(s, &r.request);
-        more = r.request.count == ST_ENTRY_COMMANDS_MAX;
+        more = r.request.count == ST_REQUEST_COMMANDS_MAX;
         count += r.request.count;
     }
     if (code == STRATA_OK && count > 0 && strcmp(agent, s->agent) == 0)
@@ -81,11 +81,11 @@ int st_task_release_paths(strata *s, const char *entity, const char *agent, stru
 
 /* --- what an agent left ----------------------------------------------------------------------- */
 
-int st_task_leave(strata *s, const char *entity, const char *agent, const char *why)
+int st_task_leave(strata *s, const char *entity, const char *agent, bool here, const char *why)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     char dir[ST_PATH_SIZE], tree[STRATA_PATH_SIZE];
-    bool known = st_leases_directory(s, agent, dir) && strata_work_tree(dir, tree) &&
+    bool known = here && st_leases_directory(s, agent, dir) && strata_work_tree(dir, tree) &&
                  st_status_check(st_str_of(tree)) == ST_OK;
     st_buf_printf(&text, "%s\n%s\n%s", agent, why != NULL ? why : "given back", known ? tree : "");
     size_t before_paths = text.n;
@@ -107,6 +107,14 @@ enum st_code st_task_left(strata *s, const char *entity, strata_task_details *d)
     d->left_by = st_arena_text(&s->arena, st_take_until(&v, '\n'));
     d->left_why = st_arena_text(&s->arena, st_take_until(&v, '\n'));
     d->left_tree = st_arena_text(&s->arena, st_take_until(&v, '\n'));
+    /* Here, the same path is another work tree. */
+    if (d->left_tree != NULL && d->left_tree[0] != '\0' && strata_ledger_is_shared(s) &&
+        !st_ledger_is_own(s->ledger, a.items[a.shown].dot.writer.replica)) {
+        char place[ST_PATH_SIZE];
+        snprintf(place, sizeof place, "%s:%s",
+                 st_lib_replica_name(s, a.items[a.shown].dot.writer.replica), d->left_tree);
+        d->left_tree = st_arena_text(&s->arena, st_str_of(place));
+    }
     d->left_paths = st_arena_text(&s->arena, v);
     return d->left_by != NULL && d->left_why != NULL && d->left_tree != NULL &&
                    d->left_paths != NULL
@@ -179,9 +187,9 @@ static int release(strata *s, const char *entity, uint64_t token, const char *wh
     if (token == 0 && !c.held)
         return st_lib_fail(s, ST_CONFLICT, "%s is not claimed", entity + 1);
     token = token != 0 ? token : c.token;
-    code = st_lib_decides(s);
+    code = st_lib_confirm(s);
     if (code == STRATA_OK && token == c.token && (c.held || c.lapsed))
-        (void)st_task_leave(s, entity, holder, why); /* the release must work without it */
+        (void)st_task_leave(s, entity, holder, c.here, why); /* the release must work without it */
     return code == STRATA_OK ? st_claims_release(s, entity, token) : code;
 }
 

@@ -64,7 +64,8 @@ static enum st_code add_groups(struct limits *l)
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
-/* Marks the limits that apply to a task. None does if the task is finished. */
+/* Marks the limits that apply to a task. None does if the task is finished. In a cluster, a claim may
+ * arrive before its task; then all do. */
 static enum st_code limits_match(struct limits *l, const char *entity)
 {
     struct st_groups groups;
@@ -78,6 +79,9 @@ static enum st_code limits_match(struct limits *l, const char *entity)
         for (size_t i = 0; one->group && i < groups.count; i++)
             one->applies = one->applies || strcmp(one->name, groups.entities[i]) == 0;
         one->applies = one->applies && code == ST_OK && !st_task_finished(t.state);
+#ifndef ST_DEFECT_MACHINE_UNKNOWN_TASK_UNCOUNTED
+        one->applies = one->applies || (code == ST_NOT_FOUND && strata_ledger_is_shared(l->s));
+#endif
     }
     return code == ST_NOT_FOUND ? ST_OK : code;
 }

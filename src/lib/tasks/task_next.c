@@ -45,7 +45,7 @@ static int check_ready(strata *s, const strata_task_query *q, struct st_grant *g
         code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    enum st_code got = st_task_shown_number(s, entity, "copied", &known, NULL);
+    enum st_code got = st_task_copied(s, entity, &known, NULL);
     *copied = known >= position;
     if (got == ST_OK && *copied)
         got = st_task_may_take(s, q, entity, ready);
@@ -151,6 +151,8 @@ static int keep_taken(struct taking *t, struct st_grant *g)
     if (code == STRATA_OK && !copied) {
         code = st_task_settle(t->s);
         if (code == STRATA_OK)
+            code = st_task_copy_one(t->s, g->claim.name, true);
+        if (code == STRATA_OK)
             code = check_ready(t->s, t->q, g, &copied, &ready);
     }
     if (code != STRATA_OK || !ready)
@@ -188,8 +190,10 @@ static int ask_for(struct taking *t, struct st_candidates *c, const char **names
         code = st_claims_take(t->s, names, c->count, t->looked ? ST_CLAIMS_MAX : ASKED_FIRST,
                               term_ms, t->run, &g.claim);
     bool opened = false;
-    if (g.claim.ended != NULL && (code == STRATA_OK || g.claim.none_free))
+    if (g.claim.ended != NULL && (code == STRATA_OK || g.claim.none_free)) {
+        (void)st_task_copy_one(t->s, g.claim.ended, g.claim.none_free);
         (void)st_task_follow_reopening(t->s, g.claim.ended, &opened);
+    }
     if (code == STRATA_OK)
         return keep_taken(t, &g);
     if (!g.claim.none_free)
@@ -393,14 +397,19 @@ int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, ui
     int code = end != NULL ? strata_task_finish(s, end, &accepted) : st_task_settle(s);
     bool ended = end != NULL && code == STRATA_OK;
     if (ended && !accepted)
-        st_lib_notice(s, "another copy decides: the end of %s is kept as reported", end->id);
+        st_lib_notice(s, "%s: the end of %s is kept as reported",
+                      strata_ledger_is_shared(s) ? "the cluster does not answer"
+                                                 : "another copy decides",
+                      end->id);
     *out = (strata_task_taken){.ended = ended}; /* not earlier: `end` may point into it */
     if (code == STRATA_OK)
         code = take_next(&t, wait_ms);
     if (code == NONE_FREE)
         return STRATA_TIMEOUT;
     if (ended && t.elsewhere)
-        st_lib_hint(s, "the end is recorded; take the next task on the copy that decides");
+        st_lib_hint(s, strata_ledger_is_shared(s)
+                           ? "the end is recorded; try `strata next` later"
+                           : "the end is recorded; take the next task on the copy that decides");
     else if (ended)
         code = st_lib_after_write(s, code, "the end is recorded", "go on with `strata next`");
     else if (code == STRATA_TIMEOUT) /* callers would take it for "nothing ready" */

@@ -7,6 +7,9 @@
  * work of a process that died. A task's attribute `copied` is the ledger's position of what was
  * copied last. It keeps an old outcome from overwriting a newer change.
  *
+ * In a cluster, the machine that made a change copies it, and its record reaches the others. They
+ * copy the change only if that record is overdue, or each machine would write one.
+ *
  * Reports from copies that do not decide go the other way (task_remote_ends.c).
  */
 #include "lib/tasks/task_fallbacks.h"
@@ -23,6 +26,7 @@ struct copy {
     const char *entity; /* all strings are in `texts` of the list */
     struct st_claim_kept kept;
     /* What the channel says. */
+    bool awaited; /* it lacks the change, which another machine is to copy */
     bool due, finished, open, is_part;
     strata_rules rules;
     uint64_t retries;
@@ -33,13 +37,15 @@ struct copies {
     size_t count, cap;
     struct st_arena texts;
     struct st_dot seen; /* the last record that was read or written */
+    uint64_t patience_ms;
+    uint64_t after; /* the positions up to this one are left out */
 };
 
 static enum st_code visit_uncopied(void *arg, struct st_str name, const struct st_claim_kept *from)
 {
     struct copies *c = arg;
     struct st_task_id id;
-    if (!st_task_id_parse(name, &id))
+    if (from->position <= c->after || !st_task_id_parse(name, &id))
         return ST_OK;
     struct copy one = {.entity = st_arena_text(&c->texts, name), .kept = *from};
     one.kept.by.p = st_arena_text(&c->texts, from->by);
@@ -83,6 +89,35 @@ enum st_code st_task_shown_number(strata *s, const char *entity, const char *att
     return code;
 }
 
+enum st_code st_task_copied(strata *s, const char *entity, uint64_t *position, struct st_dot *dot)
+{
+    struct st_str shown;
+    struct st_attribute a;
+    enum st_code code = st_task_shown(s, entity, "copied", &shown, &a);
+    *position = 0;
+    for (size_t i = 0; code == ST_OK && i < a.count; i++) {
+        if (a.items[i].kind != ST_ITEM_VALUE || number_of(a.items[i].value) < *position)
+            continue;
+        *position = number_of(a.items[i].value);
+        if (dot != NULL)
+            *dot = a.items[i].dot;
+    }
+    return code;
+}
+
+/* Whether the machine that made the change still has time to send its record. */
+static bool is_awaited(strata *s, const struct st_claim_kept *kept, uint64_t patience_ms)
+{
+#ifdef ST_DEFECT_MACHINE_ALL_COPY
+    return false;
+#endif
+    if (kept->machine == 0 || st_ledger_is_own(s->ledger, kept->machine))
+        return false;
+    struct st_deadline now = st_ledger_deadline(s->ledger, 0);
+    uint64_t since_ns = kept->learnt.clock == now.clock ? kept->learnt.ns : 0;
+    return now.ns - since_ns < patience_ms * ST_NS_PER_MS;
+}
+
 /* Whether a record other than `copied` finished the task, without the ledger. For example, an
  * operator cancelled it, or another copy ended it. */
 static enum st_code is_finished(strata *s, const char *entity, struct st_dot copied, bool *out)
@@ -99,13 +134,14 @@ static enum st_code is_finished(strata *s, const char *entity, struct st_dot cop
 }
 
 /* Reads what the channel says. */
-static int look_at(strata *s, struct copy *c)
+static int look_at(strata *s, struct copy *c, uint64_t patience_ms)
 {
     uint64_t position;
-    struct st_dot copied;
+    struct st_dot copied = {0};
     struct st_task t;
-    enum st_code code = st_task_shown_number(s, c->entity, "copied", &position, &copied);
-    c->due = position < c->kept.position;
+    enum st_code code = st_task_copied(s, c->entity, &position, &copied);
+    c->awaited = position < c->kept.position && is_awaited(s, &c->kept, patience_ms);
+    c->due = position < c->kept.position && !c->awaited;
     if (code == ST_OK && c->due)
         code = is_finished(s, c->entity, copied, &c->finished);
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_RETRY)
@@ -124,7 +160,7 @@ static int look_at_all(strata *s, struct copies *c, bool *any)
     int code = STRATA_OK;
     *any = false;
     for (size_t i = 0; i < c->count && code == STRATA_OK; i++) {
-        code = look_at(s, &c->list[i]);
+        code = look_at(s, &c->list[i], c->patience_ms);
         *any = *any || c->list[i].due;
     }
     c->seen = st_index_applied(s->index);
@@ -261,26 +297,62 @@ static int follow_ends(strata *s, const struct copies *c)
     return parts ? st_task_upkeep(s) : STRATA_OK;
 }
 
+static void copies_release(struct copies *c)
+{
+    st_arena_reset(&c->texts);
+    free(c->list);
+}
+
+/* Notes the beginning of the list as copied, up to a change that is awaited. False: there is one. */
+static bool confirm_copies(strata *s, const struct copies *c)
+{
+    size_t count = 0;
+    while (count < c->count && !c->list[count].awaited)
+        count++;
+    if (count > 0)
+        st_claims_copied(s, c->list[count - 1].kept.position, count, c->seen);
+    return count == c->count;
+}
+
 int st_task_copy_all(strata *s)
 {
 #ifdef ST_DEFECT_NO_COPY
     return st_lib_ledger_open(s);
 #endif
-    for (;;) {
-        struct copies c = {.count = 0};
+    bool gapless = true;
+    for (uint64_t after = 0;;) {
+        ST_AUTO(copies_release)
+        struct copies c = {.patience_ms = ST_RECORDS_OVERDUE_MS, .after = after};
         int code = st_claims_uncopied(s, visit_uncopied, &c);
         if (code == STRATA_OK && c.count > 0)
             code = copy_list(s, &c);
-        if (code == STRATA_OK && c.count > 0)
-            st_claims_copied(s, c.list[c.count - 1].kept.position, c.count, c.seen);
-        if (code == STRATA_OK)
-            code = follow_ends(s, &c);
-        bool more = code == STRATA_OK && c.count == COPIES_MAX;
-        st_arena_reset(&c.texts);
-        free(c.list);
-        if (!more)
+        if (code != STRATA_OK)
             return code;
+        gapless = gapless && confirm_copies(s, &c);
+        code = follow_ends(s, &c);
+        if (code != STRATA_OK || c.count < COPIES_MAX)
+            return code;
+        after = c.list[c.count - 1].kept.position;
     }
+}
+
+int st_task_copy_one(strata *s, const char *entity, bool needed)
+{
+    ST_AUTO(copies_release)
+    struct copies c = {.patience_ms = needed ? ST_RECORDS_DUE_MS : ST_RECORDS_OVERDUE_MS};
+    struct st_claim_kept kept;
+    strata_error error = s->error;
+    if (!strata_ledger_is_shared(s) || s->log.read_only ||
+        st_claims_kept(s, entity, &kept) != STRATA_OK) {
+        s->error = error;
+        return STRATA_OK;
+    }
+    if (visit_uncopied(&c, st_str_of(entity), &kept) != ST_OK || c.count == 0)
+        return st_lib_no_memory(s);
+    int code;
+    while ((code = copy_list(s, &c)) == STRATA_OK && needed && c.list[0].awaited)
+        s->log.env->sleep_ns(s->log.env->ctx, ST_RECORDS_LOOK_MS * ST_NS_PER_MS);
+    return code == STRATA_OK ? follow_ends(s, &c) : code;
 }
 
 /* The ledger has accepted the command, so it is recorded. If copying it into the channel fails now,
@@ -350,8 +422,8 @@ int st_task_settle(strata *s)
     if (code == STRATA_OK)
         code = st_task_copy_all(s);
 #endif
-    if (code == STRATA_UNAVAILABLE) {
-        s->error = kept; /* another copy decides */
+    if (st_task_undecided(s, code)) {
+        s->error = kept;
         code = STRATA_OK;
     }
     return code == STRATA_OK && upkeep ? st_task_upkeep(s) : code;

@@ -4,7 +4,7 @@
  * A report is the attribute `reported` of a task: "WORD TOKEN AGENT\nTEXT". WORD is done, failed or
  * retry. AGENT is "-" if there is none. tasks.h describes the text of a retry. The report travels
  * with the channel. The copy that decides submits it to the ledger, and then removes it, whatever
- * the ledger answers.
+ * the ledger answers. In a cluster, a machine that is cut off reports, and decides once it is back.
  */
 #include "lib/tasks/tasks.h"
 
@@ -173,6 +173,19 @@ static int decide(strata *s, const char *entity, const char *text, bool last)
     return code;
 }
 
+/* In a cluster, a report is left to its machine for a while. Within a read. */
+static bool is_for_another(strata *s, const char *entity)
+{
+    struct st_str v;
+    struct st_attribute a;
+    if (!strata_ledger_is_shared(s) || st_task_shown(s, entity, "reported", &v, &a) != ST_OK ||
+        v.n == 0)
+        return false;
+    uint64_t machine = a.items[a.shown].dot.writer.replica;
+    return !st_ledger_is_own(s->ledger, machine) && !st_ledger_is_gone(s->ledger, machine) &&
+           s->log.env->wall_ms(s->log.env->ctx) < a.items[a.shown].time.ms + ST_RECORDS_OVERDUE_MS;
+}
+
 static int decide_one(strata *s, const char *entity)
 {
     struct st_str v;
@@ -181,6 +194,8 @@ static int decide_one(strata *s, const char *entity)
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
+    if (is_for_another(s, entity))
+        return st_lib_end_with(s, ST_OK);
     code = st_task_code(s, st_task_shown_number(s, entity, "retries", &retried, NULL));
     if (code == STRATA_OK)
         code = st_task_code(s, st_task_rules(s, entity, &rules));
@@ -217,7 +232,7 @@ int st_task_reports_decide(strata *s)
             return got == ST_NOT_FOUND ? STRATA_OK : st_lib_index_fault(s, got);
         if (i == 0)
             code = st_task_copy_all(s); /* brings the counts of retries up to date */
-        if (code != STRATA_OK || !st_ledger_here(s->ledger))
+        if (code != STRATA_OK || !st_ledger_here(s->ledger) || st_ledger_reach(s->ledger) != ST_OK)
             return code;
         code = decide_one(s, entity);
     }

@@ -179,7 +179,13 @@ static int attempt_advance(strata *s, struct attempt *a, uint64_t now_ms)
     struct st_claim claim;
     int code = st_claims_look(s, a->entity, &claim);
     if (code == STRATA_OK)
-        code = st_lib_decides(s);
+        code = st_lib_reaches(s);
+#ifndef ST_DEFECT_MACHINE_ANY_TIMES_OUT
+    /* The start is on the wall clock of the holder's machine. Its record may precede its claim. */
+    if (code == STRATA_OK && strata_ledger_is_shared(s) &&
+        (claim.token < a->token || (claim.held && !claim.here)))
+        return STRATA_OK;
+#endif
     bool runs = code == STRATA_OK && claim.held && claim.token == a->token;
     if (runs && a->start_ms == 0) {
         snprintf(started, sizeof started, "%" PRIu64 " %" PRIu64, now_ms, a->token);
@@ -187,13 +193,13 @@ static int attempt_advance(strata *s, struct attempt *a, uint64_t now_ms)
         snprintf(holder, sizeof holder, "%s", claim.holder);
         /* The failure is the holder's; this agent only noticed it. */
         struct st_acting acting = st_act_as(s, holder);
-        (void)st_task_leave(s, a->entity, holder, "timed out");
+        (void)st_task_leave(s, a->entity, holder, true, "timed out");
         code = st_task_attempt_failed(s, a->entity, a->token, "timed out");
         st_acting_end(&acting);
     }
     if (code == STRATA_OK)
         code = attempt_replace(s, a, started);
-    return code == STRATA_CONFLICT || code == STRATA_UNAVAILABLE ? STRATA_OK : code;
+    return code == STRATA_CONFLICT || st_task_undecided(s, code) ? STRATA_OK : code;
 }
 
 /* The current rule counts, so a person can give a running attempt more time. */

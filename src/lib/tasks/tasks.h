@@ -52,6 +52,24 @@ int st_task_begin(strata *s);
 
 /* --- task_outcomes.c -------------------------------------------------------------------------- */
 
+/* In a cluster, a record reaches the other machines within a second. A command that needs it waits
+ * so long. After a minute, its machine is taken to be cut off. */
+#define ST_RECORDS_DUE_MS     1000
+#define ST_RECORDS_OVERDUE_MS 60000
+#define ST_RECORDS_LOOK_MS    10
+
+/* Whether a code says that another copy decides, or that the cluster has not answered. */
+static inline bool st_task_undecided(const strata *s, int code)
+{
+    return code == STRATA_UNAVAILABLE ||
+           (strata_ledger_is_shared(s) &&
+            (code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT));
+}
+/* In a cluster: copies a change of one task whose record is overdue, even if it has left the outbox.
+ * If the change is `needed`, the channel has it afterwards. */
+int st_task_copy_one(strata *s, const char *entity, bool needed);
+/* Within a read: the highest position that any machine has copied, and its record (may be NULL). */
+enum st_code st_task_copied(strata *s, const char *entity, uint64_t *position, struct st_dot *dot);
 /* Copies all that the ledger has accepted, and the channels lack. */
 int st_task_copy_all(strata *s);
 /* The same after a command that the ledger has accepted. It never fails. */
@@ -230,8 +248,9 @@ static inline struct st_str st_task_submitter(const char *agent)
 /* --- task_handover.c -------------------------------------------------------------------------- */
 
 /* Notes what an agent leaves to the next holder, and releases its reservations for the task.
- * why NULL: it gave the task back; then there is a note only if it leaves files. */
-int st_task_leave(strata *s, const char *entity, const char *agent, const char *why);
+ * why NULL: it gave the task back; then there is a note only if it leaves files. `here`: the agent
+ * worked on this machine. */
+int st_task_leave(strata *s, const char *entity, const char *agent, bool here, const char *why);
 /* Reads that note into d->left_... Within a read. */
 enum st_code st_task_left(strata *s, const char *entity, strata_task_details *d);
 /* Reserves those paths for the handle's agent, as far as they are free. */
