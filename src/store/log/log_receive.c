@@ -1,6 +1,7 @@
 #include "store/log/log_receive.h"
 
-#include "store/log/log_internal.h"
+#include "store/log/log_search.h"
+#include "store/log/parcel_internal.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -28,7 +29,7 @@ struct need {
 
 struct receiving {
     struct st_log *log;
-    const char *other;
+    const char *other; /* NULL: the records come in a parcel */
     struct st_vector context;
     struct record_run *runs;
     size_t run_count, run_cap;
@@ -71,17 +72,17 @@ static enum st_code copy_end(struct receiving *k)
     return code;
 }
 
-/* Opens the local segment for the reader's last line. */
-static enum st_code copy_begin(struct receiving *k, const struct st_log_reader *r)
+/* Opens the local segment for the walk's record. */
+static enum st_code copy_begin(struct receiving *k, const struct st_walk *from)
 {
     struct st_log *log = k->log;
     enum st_code code = copy_end(k);
-    if (r->line_offset == 0)
+    if (from->tail.counter == from->tail.segment)
         k->offset = 0;
     if (code == ST_OK && k->offset == 0)
-        code = st_writer_create(log, r->writer);
+        code = st_writer_create(log, from->reader.writer);
     if (code == ST_OK)
-        code = st_segment_open(log, r->writer, r->line_segment, ST_OPEN_CREATE);
+        code = st_segment_open(log, from->reader.writer, from->tail.segment, ST_OPEN_CREATE);
     if (code == ST_OK) /* what an interrupted copy left behind does not verify */
         code = st_segment_io(log, log->env->ftruncate(log->env->ctx, log->fd, k->offset), "cut");
     k->copying = code == ST_OK;
@@ -92,7 +93,7 @@ static enum st_code copy_line(struct receiving *k, const struct st_walk *from)
 {
     enum st_code code = ST_OK;
     if (!k->copying || k->log->fd_segment != from->tail.segment)
-        code = copy_begin(k, &from->reader);
+        code = copy_begin(k, from);
     else if (k->gathered.n >= COPY_SIZE)
         code = copy_write(k);
     if (code != ST_OK)
@@ -165,7 +166,11 @@ static enum st_code scan_ours(struct receiving *k, size_t run)
     struct record_run *ours = &k->runs[run];
     struct st_walk walk;
     enum st_code code = ST_OK;
-    st_walk_open(&walk, k->log, k->log->dir, (struct st_dot){ours->writer, ours->named + 1});
+    st_walk_open(&walk, k->log, k->log->dir, (struct st_dot){ours->writer, 1});
+    if (walk.code == ST_OK && ours->named > 0)
+        walk.code = st_log_reader_behind(&walk.reader, ours->named);
+    if (walk.code == ST_NOT_FOUND && k->other == NULL) /* archived: a parcel begins the segment */
+        return st_walk_close_at_break(&walk, ST_OK);
     if (walk.reader.counter < ours->named)
         return st_walk_close(&walk, ST_OK);
     while (code == ST_OK && st_walk_next(&walk, UINT64_MAX, ST_DECODE_WHOLE))
@@ -216,18 +221,22 @@ static enum st_code copy_theirs(struct receiving *k, size_t run)
     return st_walk_close_at_break(&walk, code == ST_OK ? copy_end(k) : code);
 }
 
+static enum st_code run_begin(struct receiving *k, struct st_writer w)
+{
+    if (!st_grow(&k->runs, &k->run_cap, k->run_count + 1, sizeof *k->runs))
+        return no_memory(k->log);
+    uint64_t named = st_vector_get(&k->context, w);
+    k->runs[k->run_count] = (struct record_run){.writer = w, .named = named, .end = named};
+    return scan_ours(k, k->run_count++);
+}
+
 static enum st_code receive_writer(struct st_log *log, struct st_writer w, void *arg)
 {
     struct receiving *k = arg;
     if (st_writer_compare(w, st_log_writer(log)) == 0)
         return ST_OK;
-    if (!st_grow(&k->runs, &k->run_cap, k->run_count + 1, sizeof *k->runs))
-        return no_memory(k->log);
-    size_t run = k->run_count++;
-    uint64_t named = st_vector_get(&k->context, w);
-    k->runs[run] = (struct record_run){.writer = w, .named = named, .end = named};
-    enum st_code code = scan_ours(k, run);
-    return code == ST_OK ? copy_theirs(k, run) : code;
+    enum st_code code = run_begin(k, w);
+    return code == ST_OK ? copy_theirs(k, k->run_count - 1) : code;
 }
 
 /* --- the whole -------------------------------------------------------------------------------- */
@@ -334,28 +343,34 @@ static enum st_code check_workspace(struct st_log *log, const char *other, uint6
     return out->joined ? st_log_set_workspace(log, workspace) : ST_OK;
 }
 
+static enum st_code receiving_begin(struct receiving *k)
+{
+    memset(k->out, 0, sizeof *k->out);
+    k->log->fault.code = ST_OK;
+    st_vector_init(&k->context, k->log->alloc);
+    st_buf_init(&k->gathered, k->log->alloc);
+    return st_log_take(k->log, ST_LOCK_RECEIVE, k->log->wait_ms);
+}
+
+static void receiving_end(struct receiving *k)
+{
+    st_log_drop(k->log, ST_LOCK_RECEIVE);
+    free(k->needs);
+    free(k->runs);
+    st_vector_release(&k->context);
+    st_buf_release(&k->gathered);
+}
+
 static enum st_code receive_logs(struct st_log *log, const char *dir, uint64_t workspace,
                                  bool adopt, bool published, struct st_received *out)
 {
-    struct receiving k = {.log = log, .other = dir, .out = out};
-    memset(out, 0, sizeof *out);
-    log->fault.code = ST_OK;
-    enum st_code code = st_log_take(log, ST_LOCK_RECEIVE, log->wait_ms);
-    if (code != ST_OK)
-        return code;
-    st_vector_init(&k.context, log->alloc);
-    st_buf_init(&k.gathered, log->alloc);
-    code = check_workspace(log, dir, workspace, adopt, out);
+    ST_AUTO(receiving_end) struct receiving k = {.log = log, .other = dir, .out = out};
+    enum st_code code = receiving_begin(&k);
+    if (code == ST_OK)
+        code = check_workspace(log, dir, workspace, adopt, out);
     if (code == ST_OK && published)
         code = st_fork_repair(log, dir, &out->mended);
-    if (code == ST_OK)
-        code = receive_all(&k);
-    st_log_drop(log, ST_LOCK_RECEIVE);
-    free(k.needs);
-    free(k.runs);
-    st_vector_release(&k.context);
-    st_buf_release(&k.gathered);
-    return code;
+    return code == ST_OK ? receive_all(&k) : code;
 }
 
 enum st_code st_receive_published(struct st_log *log, const char *dir, uint64_t workspace,
@@ -381,4 +396,64 @@ enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool ad
                        "nothing was received; any strata command there finishes the repair");
     }
     return receive_logs(log, other_state_dir, there.workspace, adopt, false, out);
+}
+
+/* --- parcels ---------------------------------------------------------------------------------- */
+
+/* Stores the record if it continues the local log. If that is archived, a segment has to begin. */
+static enum st_code parcel_line(struct receiving *k, const struct st_walk *from)
+{
+    const struct record_run *run = &k->runs[k->run_count - 1];
+    uint64_t counter = from->tail.counter;
+    bool fits = run->checksum != 0 ? from->record.previous == run->checksum
+                                   : counter == from->tail.segment && counter <= run->end + 1;
+    if (!k->copying && !fits)
+        return ST_OK;
+    enum st_code code = copy_line(k, from);
+    return code == ST_OK && counter > run->end ? note(k, k->run_count - 1, &from->record) : code;
+}
+
+static enum st_code parcel_copy(struct receiving *k, struct st_str parcel)
+{
+    struct st_writer own = st_log_writer(k->log), writer = own;
+    struct st_walk walk;
+    enum st_code code = ST_OK;
+    st_walk_open(&walk, k->log, k->log->dir, (struct st_dot){own, 1});
+    while (code == ST_OK && st_parcel_next(&walk, &parcel, ST_DECODE_WHOLE)) {
+        if (st_writer_compare(walk.reader.writer, own) == 0)
+            continue;
+        if (st_writer_compare(walk.reader.writer, writer) != 0 && (code = copy_end(k)) == ST_OK)
+            code = run_begin(k, walk.reader.writer);
+        writer = walk.reader.writer;
+        if (code == ST_OK)
+            code = parcel_line(k, &walk);
+    }
+    return st_walk_close(&walk, code == ST_OK ? copy_end(k) : code);
+}
+
+static enum st_code parcel_check(struct receiving *k, struct st_str parcel)
+{
+    k->context.count = 0;
+    enum st_code code = st_log_context(k->log, &k->context);
+    return code == ST_OK ? st_parcel_compare(k->log, parcel, &k->context, &k->out->own_found)
+                         : code;
+}
+
+enum st_code st_receive_parcel(struct st_log *log, struct st_str parcel, struct st_received *out)
+{
+    ST_AUTO(receiving_end) struct receiving k = {.log = log, .out = out};
+    enum st_code code = receiving_begin(&k);
+    if (code == ST_OK)
+        code = parcel_check(&k, parcel);
+    /* An agent may write between the check and the new epoch. */
+    if (code == ST_OK && out->own_found && (code = st_log_renew(log, "doubt")) == ST_OK)
+        code = parcel_check(&k, parcel);
+    if (code == ST_OK)
+        code = parcel_copy(&k, parcel);
+    if (code != ST_OK)
+        return code;
+    close_causally(&k);
+    for (size_t i = 0; i < k.run_count; i++)
+        k.runs[i].has_content = true; /* the sender holds back what is not worth naming */
+    return worth_naming(&k) ? name_them(&k) : ST_OK;
 }

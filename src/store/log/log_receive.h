@@ -43,4 +43,8 @@ enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool ad
 enum st_code st_receive_published(struct st_log *log, const char *dir, uint64_t workspace,
                                   struct st_received *out);
 
+/* Receives a parcel (parcel.h), and names all that is new in it. The logs may have changed since
+ * it was packed. ST_DAMAGED, ST_CONFLICT (a fork): nothing was named. */
+enum st_code st_receive_parcel(struct st_log *log, struct st_str parcel, struct st_received *out);
+
 #endif
