@@ -26,9 +26,20 @@ at_once=1 # defects that are tried at one time: more where the tests mostly wait
 libs="-lcmocka -lsqlite3 -lxxhash -lmd4c -lutf8proc"
 archives=
 
-# defects_of FILE...: $defects is what these files know, or what was asked for
+# defects_of FILE...: $defects is what these files know, or what was asked for. It leaves out those
+# that a script takes by their name.
 defects_of() {
-    defects=$(grep -oh 'ST_DEFECT_[A-Z_]*' "$@" | sed 's/ST_DEFECT_//' | sort -u)
+    named=$(sed -n 's/^defects_named \(.*\)/^\1_/p' tests/defects_*.sh)
+    choose "$(grep -oh 'ST_DEFECT_[A-Z_]*' "$@" | sed 's/ST_DEFECT_//' | grep -v "$named" | sort -u)"
+}
+
+# defects_named WORD: the same for all whose name begins with this word, in any source
+defects_named() {
+    choose "$(grep -roh --include='*.c' "ST_DEFECT_$1_[A-Z_]*" src | sed 's/ST_DEFECT_//' | sort -u)"
+}
+
+choose() {
+    defects=$1
     case $wanted in
     --list)
         printf '%s\n' "$defects"

@@ -18,6 +18,7 @@
  *     quiescence is right; claims without quiescence, person or evidence are made too, and must be
  *     refused;
  *   - a retry without a person, whenever st_operation_may_retry() allows it (its own scopes);
+ *   - a machine whose slow clock never sees the key expire, after another one has (its own scope);
  *   - a forced move to any earlier copy of the rows (its own scope).
  *
  * Left out by symmetry: a grant goes to the lowest idle agent (the machine only keeps the name). An
@@ -54,7 +55,7 @@ struct scope {
     const char *name;
     enum st_operation_class class;
     unsigned tokens;
-    bool again, approval, prune, forced, retry;
+    bool again, approval, prune, forced, retry, slow_clock;
 };
 
 static const struct scope scopes[] = {
@@ -71,6 +72,7 @@ static const struct scope scopes[] = {
     {"naked-retry", ST_CLASS_NAKED, 4, .retry = true, .approval = true, .prune = true},
     {"keyed-retry", ST_CLASS_KEYED, 3, .retry = true},
     {"naked-retry-forced", ST_CLASS_NAKED, 3, .retry = true, .forced = true},
+    {"keyed-slow-clock", ST_CLASS_KEYED, 3, .slow_clock = true},
     /* The largest comes last: a defect is caught before. */
     {"keyed-again", ST_CLASS_KEYED, 4, .again = true, .approval = true, .prune = true},
 };
@@ -87,7 +89,7 @@ static uint64_t values[VALUES_MAX];
 
 /* Indexes into commands[]; those with [v] per token value, [late] by time of day. */
 static unsigned c_propose, c_other, c_approve, c_approve_agent, c_reject, c_grant, c_again,
-    c_again_agent, c_prune, c_move, c_move_agent, c_clear, c_clear_agent, c_clear_all;
+    c_again_agent, c_prune, c_move, c_move_agent, c_clear, c_clear_agent, c_clear_all, c_origin;
 static unsigned c_start[VALUES_MAX][2], c_report[VALUES_MAX], c_refuse[VALUES_MAX],
     c_renew[VALUES_MAX], c_lapse[VALUES_MAX], c_expire[VALUES_MAX], c_reissue[2];
 /* settle by outcome: claims what is needed; not quiescent; no person; check command. */
@@ -169,6 +171,9 @@ static void commands_build(void)
     c_clear = command_add(KEYED(ST_CMD_CLEAR, PERSON, EVIDENCE, .quiescent = true));
     c_clear_all =
         command_add((struct st_command){.kind = ST_CMD_CLEAR, PERSON, EVIDENCE, .quiescent = true});
+    if (now->slow_clock)
+        c_origin = command_add((struct st_command){
+            .kind = ST_CMD_ORIGIN, .machine = 2, .by_check = true, .time_ms = TOO_LATE});
     c_clear_agent = command_add(KEYED(ST_CMD_CLEAR, EVIDENCE, .quiescent = true));
     for (unsigned v = 0; v < VALUES_MAX; v++) {
         uint64_t generation = v == 0 ? 0 : v <= TOKENS_MAX ? 1 : 2;
@@ -232,6 +237,7 @@ struct node {
 struct answer {
     uint32_t next; /* rows; UINT32_MAX: not asked yet */
     uint8_t verdict, token;
+    bool late; /* of a start */
 };
 
 /* One distinct content of the store. */
@@ -377,7 +383,7 @@ static void check_transition(const struct rows *r, const struct st_command *c,
                              const struct rows *after)
 {
     uint8_t from = place_of(r), to = place_of(after);
-    if (c->kind == ST_CMD_GENERATION || c->kind == ST_CMD_CLEAR) {
+    if (c->kind == ST_CMD_GENERATION || c->kind == ST_CMD_CLEAR || c->kind == ST_CMD_ORIGIN) {
         bool doubted = c->forced && from != to && !is_end(from) && from != GONE &&
                        from != ST_OPERATION_NONE && to == ST_OPERATION_IN_DOUBT;
         if (from != to && !doubted)
@@ -461,7 +467,7 @@ static void check_answer(const struct rows *r, const struct st_command *c, struc
     if (r->known && c->kind == ST_CMD_PROPOSE &&
         result->verdict != (c->parameters[1] == 2 ? ST_VERDICT_SAME : ST_VERDICT_MISMATCH))
         broken("6: a replay, or a mismatch, not told");
-    if (r->pruned && done && c->kind != ST_CMD_GENERATION)
+    if (r->pruned && done && c->kind != ST_CMD_GENERATION && c->kind != ST_CMD_ORIGIN)
         broken("6: a pruned key came back");
     if (done && after->pruned && !is_end(after->state))
         broken("an operation is gone before it was settled");
@@ -511,7 +517,8 @@ static struct answer ask(uint32_t id, unsigned command)
     if (result[0].verdict == ST_VERDICT_INVALID)
         violation("a command of this test is not valid");
     check_answer(&rows[id], asked, &l, &result[0], &rows[next[0]]);
-    struct answer a = {next[0], (uint8_t)result[0].verdict, (uint8_t)value_index(result[0].token)};
+    struct answer a = {next[0], (uint8_t)result[0].verdict, (uint8_t)value_index(result[0].token),
+                       result[0].count == ST_START_LATE};
     rows[id].answers[command] = a;
     return a;
 }
@@ -672,14 +679,14 @@ static void step_start(const struct world *from, unsigned i)
 {
     struct world w = *from;
     struct answer a;
-    unsigned command = c_start[w.senders[i].token][w.expired];
+    unsigned command = c_start[w.senders[i].token][w.expired && !now->slow_clock];
     if (!carry_out(&w, command, &a))
         return;
 #ifdef ST_DEFECT_START_NOT_DURABLE
     w.undo = 1 + from->rows;
 #endif
     reach(&w, H_LOST + command);
-    if (w.senders[i].phase == PHASE_ASKED) {
+    if (w.senders[i].phase == PHASE_ASKED && !a.late) {
         w.senders[i].phase = PHASE_TOLD;
         reach(&w, command);
     }
@@ -894,7 +901,7 @@ static void step_world(const struct world *w)
     }
     step_grant(w);
     command_only(w, c_expire[rows[w->rows].token]);
-    command_only(w, c_reissue[w->expired]);
+    command_only(w, c_reissue[w->expired && !now->slow_clock]);
     step_settle(w);
     step_again(w);
     if (now->retry)
@@ -908,6 +915,8 @@ static void step_world(const struct world *w)
     if (keyed && !w->expired && is_quiet(w)) {
         struct world later = *w;
         later.expired = true;
+        if (now->slow_clock)
+            later.rows = ask(later.rows, c_origin).next;
         reach(&later, H_FORGET);
     }
     if (w->undo != 0) {

@@ -6,6 +6,7 @@
  */
 #include "core/ledger/command.h"
 
+#include "core/base64.h"
 #include "core/ledger/glob.h"
 #include "core/record_internal.h"
 
@@ -251,24 +252,10 @@ enum st_code st_command_check(const struct st_command *c)
 
 /* --- encoding --------------------------------------------------------------------------------- */
 
-static const char base64_digits[] =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
 static void add_base64(struct st_buf *out, struct st_str s)
 {
     st_buf_add_char(out, '"');
-    for (size_t i = 0; i < s.n; i += 3) {
-        char quad[4] = {'=', '=', '=', '='};
-        uint32_t bits = (uint32_t)(uint8_t)s.p[i] << 16;
-        size_t left = s.n - i;
-        if (left > 1)
-            bits |= (uint32_t)(uint8_t)s.p[i + 1] << 8;
-        if (left > 2)
-            bits |= (uint8_t)s.p[i + 2];
-        for (size_t d = 0; d <= left && d < 4; d++)
-            quad[d] = base64_digits[bits >> (18 - 6 * d) & 63];
-        st_buf_add(out, quad, sizeof(quad));
-    }
+    st_buf_add_base64(out, s);
     st_buf_add_char(out, '"');
 }
 
@@ -423,25 +410,12 @@ static bool take_string(struct reader *r, struct st_str *out)
 
 static bool take_base64(struct reader *r, struct st_str *out)
 {
+    struct st_str rest = {r->p, (size_t)(r->end - r->p)};
     size_t before = r->text->n;
-    unsigned bits = 0, count = 0; /* the bits that do not fill a byte yet */
-    if (!take(r, "\""))
-        return false;
-    for (; r->p < r->end; r->p++) {
-        const char *digit = memchr(base64_digits, *r->p, sizeof base64_digits - 1);
-        if (digit == NULL)
-            break;
-        bits = bits << 6 | (unsigned)(digit - base64_digits);
-        count += 6;
-        if (count >= 8) {
-            count -= 8;
-            st_buf_add_char(r->text, (char)(uint8_t)(bits >> count));
-            bits &= (1U << count) - 1;
-        }
-    }
+    bool valid = st_take_text(&rest, "\"") && st_take_base64(&rest, r->text);
+    r->p = rest.p;
     *out = (struct st_str){r->text->p + before, r->text->n - before};
-    static const char *const padding[] = {"", "=", "=="};
-    return bits == 0 && count < 6 && take(r, padding[count / 2]) && take(r, "\"");
+    return valid && take(r, "\"");
 }
 
 static bool take_deadline(struct reader *r, struct st_deadline *d)

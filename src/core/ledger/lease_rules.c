@@ -83,7 +83,7 @@ void st_lease_extend(struct st_lease *lease, const struct st_command *c)
 #else
     lease->term = (struct st_term){{c->deadline}};
 #endif
-    if (lease->run == 0)
+    if (lease->run == 0 && st_str_equal(lease->holder, c->agent))
         lease->machine = c->machine;
 }
 

@@ -315,7 +315,7 @@ struct st_lease {
     enum st_claim_outcome outcome; /* claims only */
     struct st_term term;
     uint64_t since_ms;
-    uint64_t machine; /* of its run, or else of its last term; 0: outside a cluster */
+    uint64_t machine; /* of its run, or its holder's last term; 0: outside a cluster */
 };
 
 /* What the holders of a claim left. */
