@@ -15,7 +15,7 @@ expect() { # VERDICT FILE FUNCTION BOUND [OPTION...]
     case $said in
     *"VERIFICATION $verdict") echo "ok  $function $*" ;;
     *)
-        echo "$said" | grep -iE 'failure|error|^verification'
+        echo "$said" | grep -E 'FAILURE|[Ee]rror|^VERIFICATION'
         echo "$function $*: expected $verdict"
         exit 1
         ;;
@@ -28,7 +28,7 @@ expect SUCCESSFUL codec dot 23
 expect SUCCESSFUL codec seal 18
 expect SUCCESSFUL codec varint 12
 expect SUCCESSFUL codec name 8
-expect SUCCESSFUL codec head 19
+expect SUCCESSFUL codec head 18 --unwindset st_take_digits.0:43
 for first in SET UNSET ADD REMOVE; do
     for second in SET UNSET ADD REMOVE; do
         expect SUCCESSFUL merge merge 3 -DFIRST=ST_OP_$first -DSECOND=ST_OP_$second
