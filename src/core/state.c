@@ -305,12 +305,10 @@ static void apply_op(const struct st_change *c, struct st_task_site *task)
     }
 }
 
-enum st_code st_state_apply(struct st_state *s, const struct st_record *r)
+enum st_code st_state_apply_ops(struct st_state *s, const struct st_record *r)
 {
     struct st_writer_state *w;
-    enum st_code code = st_state_ready(s, r);
-    if (code == ST_OK)
-        code = check_keys(r);
+    enum st_code code = check_keys(r);
     if (code == ST_OK)
         code = writer_make(s, r->dot.writer, &w);
     if (code != ST_OK)
@@ -331,6 +329,13 @@ enum st_code st_state_apply(struct st_state *s, const struct st_record *r)
             st_task_close(&work, &task);
         code = st_work_end(&work);
     }
+    return code;
+}
+
+enum st_code st_state_advance(struct st_state *s, const struct st_record *r)
+{
+    struct st_writer_state *w;
+    enum st_code code = writer_make(s, r->dot.writer, &w);
     if (code != ST_OK)
         return code;
     if (!st_vector_raise(&s->applied, r->dot.writer, r->dot.counter))
@@ -340,4 +345,12 @@ enum st_code st_state_apply(struct st_state *s, const struct st_record *r)
     w->time = r->time;
     w->dirty = true;
     return ST_OK;
+}
+
+enum st_code st_state_apply(struct st_state *s, const struct st_record *r)
+{
+    enum st_code code = st_state_ready(s, r);
+    if (code == ST_OK)
+        code = st_state_apply_ops(s, r);
+    return code == ST_OK ? st_state_advance(s, r) : code;
 }

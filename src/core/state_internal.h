@@ -61,6 +61,10 @@ bool st_sum_decode(struct st_str row, int64_t *sum);
 
 /* --- applying --------------------------------------------------------------------------------- */
 
+/* The two halves of st_state_apply(). The second makes r its writer's last record. */
+enum st_code st_state_apply_ops(struct st_state *s, const struct st_record *r);
+enum st_code st_state_advance(struct st_state *s, const struct st_record *r);
+
 /* One operation of a record, on its way into the store. */
 struct st_change {
     struct st_work *w;

@@ -4,6 +4,7 @@
 #include "ledger/ledger.h"
 #include "lib/files/files.h"
 #include "lib/ledger/agent_presence.h"
+#include "store/archive/archive.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -60,6 +61,7 @@ static enum st_code open_state(strata *s, const char *dir, const strata_options 
                        ST_HAS(o, read_only) && o->read_only, what);
     if (code != ST_OK)
         *fault = s->log.fault;
+    s->log.receive_snapshot = st_archive_receive;
     if (ST_HAS(o, wait_ms) && o->wait_ms != 0)
         s->log.wait_ms = o->wait_ms;
     char real[ST_PATH_SIZE];

@@ -53,8 +53,6 @@ void st_index_close(struct st_index *x)
         (void)st_index_write_end(x, ST_UNAVAILABLE);
     st_index_forget(x);
     st_sql_close(&x->sql);
-    if (x->history_reader_open)
-        st_log_reader_close(&x->history_reader);
     st_record_scratch_release(&x->scratch);
     st_record_scratch_release(&x->read_scratch);
     st_buf_release(&x->value);
@@ -80,6 +78,10 @@ void st_index_forget(struct st_index *x)
         if (x->writers[i].reader_open)
             st_log_reader_close(&x->writers[i].reader);
     x->writer_count = 0;
+    if (x->history_reader_open)
+        st_log_reader_close(&x->history_reader);
+    x->history_reader_open = false;
+    st_snapshot_reader_close(&x->snapshot_reader);
     x->behind = false;
     x->loaded = false;
 }
@@ -194,6 +196,16 @@ struct st_dot st_index_applied(const struct st_index *x)
     return x->position.last;
 }
 
+struct st_index_base st_index_base(const struct st_index *x)
+{
+    return x->position.totals.base;
+}
+
+uint64_t st_index_cursor(const struct st_index *x)
+{
+    return st_cursor_of_entry(st_index_base(x), x->position.totals.entries);
+}
+
 enum st_code st_index_tell_context(struct st_index *x)
 {
     struct st_writer own = st_log_writer(x->log);
@@ -207,7 +219,7 @@ enum st_code st_index_tell_context(struct st_index *x)
                              .segment = p->segment,
                              .offset = p->offset,
                              .checksum = w->checksum};
-        if (st_writer_compare(p->writer, own) == 0)
+        if (st_writer_compare(p->writer, own) == 0 && p->segment != 0)
             st_log_tell_context(x->log, &at, &w->seen);
     }
     return code;

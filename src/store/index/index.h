@@ -93,7 +93,33 @@ struct st_kv st_index_kv_uncached(struct st_index *x);
 /* The writers' states, loaded on demand. */
 enum st_code st_index_state(struct st_index *x, const struct st_state **out);
 
+/* The snapshot that the index begins with (index_snapshot.h). All 0 without one. */
+struct st_index_base {
+    uint64_t generation, events, until_ms;
+    uint64_t entries; /* that its lines make */
+};
+struct st_index_base st_index_base(const struct st_index *x);
+
+/* An event keeps its cursor for ever, but entries count from the snapshot's first line. */
+static inline uint64_t st_cursor_of_entry(struct st_index_base base, uint64_t number)
+{
+    return number - base.entries + base.events;
+}
+static inline uint64_t st_entry_of_cursor(struct st_index_base base, uint64_t cursor)
+{
+    return cursor - base.events + base.entries;
+}
+/* The cursor of the last event. */
+uint64_t st_index_cursor(const struct st_index *x);
+
+/* How many operations are events. A version at the end is not one, because no agent did it. */
+static inline size_t st_event_count(const struct st_record *r)
+{
+    return r->op_count - (r->op_count > 1 && r->ops[r->op_count - 1].kind == ST_OP_VERSION);
+}
+
 struct st_index_totals {
+    struct st_index_base base;
     uint64_t entries; /* history entries */
     uint64_t records;
     uint64_t attributes; /* register rows: absent ones included */
@@ -110,7 +136,7 @@ struct st_index_entry {
     uint64_t previous; /* the entry before it on the same attribute; 0: none */
     struct st_writer writer;
     uint32_t op;
-    uint64_t segment, offset; /* where its record is */
+    uint64_t segment, offset; /* where its record is; segment 0: in the snapshot */
     /* The attribute's entries after `before`, up to this one, have their times in this range. Only
      * an entry with a previous one has a span. */
     struct st_entry_span {

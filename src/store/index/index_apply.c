@@ -60,8 +60,7 @@ static enum st_code writer_store(struct st_index *x, uint32_t no)
                      (struct st_str){(const char *)place, sizeof *place});
 }
 
-/* A new writer gets the next number. */
-static enum st_code writer_no(struct st_index *x, struct st_writer w, uint32_t *no)
+enum st_code st_index_writer_no(struct st_index *x, struct st_writer w, uint32_t *no)
 {
     for (*no = (uint32_t)x->writer_count; *no > 0; --*no)
         if (st_writer_compare(x->writers[*no - 1].place.writer, w) == 0)
@@ -77,6 +76,8 @@ enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail)
 {
     struct st_writer own = st_log_writer(x->log);
     const struct st_position *p = &x->position;
+    if (p->totals.records > 0 && st_snapshot_is_outdated(x->log, p->totals.base.generation))
+        return misfit(x);
     if (st_writer_compare(p->last.writer, own) != 0) {
         if (tail->counter > 0)
             return ST_UNAVAILABLE;
@@ -114,7 +115,7 @@ static bool is_full(const struct st_index *x, uint64_t limit)
 /* Finds the writer's number, and puts its reader at its next record. */
 static enum st_code reader_of(struct st_index *x, struct st_writer writer, uint32_t *no)
 {
-    enum st_code code = writer_no(x, writer, no);
+    enum st_code code = st_index_writer_no(x, writer, no);
     if (code != ST_OK)
         return code;
     struct st_index_writer *w = &x->writers[*no - 1];
@@ -126,24 +127,19 @@ static enum st_code reader_of(struct st_index *x, struct st_writer writer, uint3
     w->reader_open = true;
     w->reader.scratch = &x->scratch;
     const struct st_writer_state *known = st_state_writer(&x->state, writer);
-    if (known != NULL && known->counter > 0)
+    if (known != NULL && w->place.segment == 0)
+        return st_index_resume(x, &w->reader, known);
+    if (known != NULL)
         st_log_reader_seek(&w->reader, w->place.segment, w->place.offset, known->counter,
                            known->checksum);
     return ST_OK;
 }
 
-/* How many operations are events. A version at the end is not one, because no agent did it. */
-static size_t event_count(const struct st_record *r)
-{
-    return r->op_count - (r->op_count > 1 && r->ops[r->op_count - 1].kind == ST_OP_VERSION);
-}
-
 static enum st_code apply_one(struct st_index *x, uint32_t no, const struct st_record *r)
 {
     struct st_index_writer *w = &x->writers[no - 1];
-    if (!st_grow(&x->previous, &x->previous_cap, r->op_count + 1, sizeof *x->previous))
-        return st_index_no_memory(x);
-    memset(x->previous, 0, r->op_count * sizeof *x->previous);
+    if (st_history_prepare(x, r) != ST_OK)
+        return ST_NO_MEMORY;
     x->fault.code = ST_OK;
     enum st_code code = st_state_apply(&x->state, r);
     if (code == ST_OK && x->machine.apply != NULL)
@@ -154,10 +150,15 @@ static enum st_code apply_one(struct st_index *x, uint32_t no, const struct st_r
     if (code != ST_OK)
         return code;
     x->position.totals.records++;
+    if (st_writer_compare(r->dot.writer, st_log_writer(x->log)) == 0) {
+        x->position.last = r->dot;
+        x->position.checksum = r->checksum;
+    }
     w->place.segment = w->reader.segment;
     w->place.offset = w->reader.offset;
     code = writer_store(x, no);
-    return code == ST_OK ? st_history_push(x, no, event_count(r), r->time.ms) : code;
+    return code == ST_OK ? st_history_push(x, no, r, w->reader.line_segment, w->reader.line_offset)
+                         : code;
 }
 
 /* The next record of a writer; lent by the scratch and the reader. */
@@ -279,11 +280,32 @@ static enum st_code apply_own(struct st_index *x, uint32_t no, uint64_t limit)
             return code;
         code = next_record(x, reader, &r);
     }
-    if (code == ST_OK)
-        code = apply_one(x, no, &r);
-    if (code == ST_OK) {
-        x->position.last = r.dot;
-        x->position.checksum = r.checksum;
+    return code == ST_OK ? apply_one(x, no, &r) : code;
+}
+
+enum st_code st_index_spill(struct st_index *x)
+{
+    return x->writing && x->rows.count >= ST_INDEX_ROWS_MAX ? st_rows_flush(x) : ST_OK;
+}
+
+enum st_code st_index_apply_until(struct st_index *x, struct st_dot last, uint64_t until_ms)
+{
+    uint32_t no;
+    if (st_vector_has(&x->state.applied, last))
+        return ST_OK;
+    enum st_code code = reader_of(x, last.writer, &no);
+    while (code == ST_OK && !st_vector_has(&x->state.applied, last)) {
+        struct st_log_reader *reader = &x->writers[no - 1].reader;
+        struct st_record r;
+        if ((code = next_record(x, reader, &r)) != ST_OK)
+            break;
+        if (!st_log_is_old(x->log, r.time.ms, until_ms)) {
+            st_log_reader_seek(reader, reader->line_segment, reader->line_offset, r.dot.counter - 1,
+                               r.previous);
+            return ST_SCAN_STOP;
+        }
+        if ((code = apply_one(x, no, &r)) == ST_OK)
+            code = st_index_spill(x);
     }
     return code;
 }
@@ -295,6 +317,8 @@ enum st_code st_index_apply(struct st_index *x, const struct st_tail *tail, uint
     enum st_code code = st_index_state_load(x);
     if (code == ST_OK)
         code = st_index_writers_load(x);
+    if (code == ST_OK && x->position.totals.records == 0)
+        code = st_index_load_snapshot(x);
     if (code != ST_OK)
         return code;
     struct st_writer own = st_log_writer(x->log);

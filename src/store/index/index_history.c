@@ -67,15 +67,23 @@ static bool span_take(struct st_str *chunk, uint64_t previous, struct st_entry_s
     return distance <= previous;
 }
 
-enum st_code st_history_push(struct st_index *x, uint32_t writer_no, size_t ops, uint64_t time_ms)
+enum st_code st_history_prepare(struct st_index *x, const struct st_record *r)
 {
-    const struct st_log_reader *at = &x->writers[writer_no - 1].reader;
+    if (!st_grow(&x->previous, &x->previous_cap, r->op_count + 1, sizeof *x->previous))
+        return st_index_no_memory(x);
+    memset(x->previous, 0, r->op_count * sizeof *x->previous);
+    return ST_OK;
+}
+
+enum st_code st_history_push(struct st_index *x, uint32_t writer_no, const struct st_record *r,
+                             uint64_t segment, uint64_t offset)
+{
     enum st_code code = ST_OK;
-    for (size_t op = 0; op < ops && code == ST_OK; op++) {
+    for (size_t op = 0; op < st_event_count(r) && code == ST_OK; op++) {
         char bytes[ST_OWN_KEY_SIZE];
         uint64_t number = ++x->position.totals.entries;
         struct st_str key = chunk_key(bytes, number), chunk = {0};
-        struct st_entry_span span = {x->previous[op], time_ms, time_ms};
+        struct st_entry_span span = {x->previous[op], r->time.ms, r->time.ms};
         if ((code = span_widen(x, number, &span)) != ST_OK)
             return code;
         if ((number - 1) % CHUNK_ENTRIES > 0 && (code = st_rows_value(x, key, &chunk)) != ST_OK)
@@ -85,8 +93,8 @@ enum st_code st_history_push(struct st_index *x, uint32_t writer_no, size_t ops,
         st_buf_add_varint(&x->value, x->previous[op]);
         st_buf_add_varint(&x->value, writer_no);
         st_buf_add_varint(&x->value, op);
-        st_buf_add_varint(&x->value, at->line_segment);
-        st_buf_add_varint(&x->value, at->line_offset);
+        st_buf_add_varint(&x->value, segment);
+        st_buf_add_varint(&x->value, offset);
         span_add(&x->value, x->previous[op], span);
         code = x->value.failed ? st_index_no_memory(x) : x->kv.put(x, key, st_buf_str(&x->value));
     }
@@ -128,11 +136,29 @@ enum st_code st_index_entry_seek(struct st_index *x, uint64_t *number, uint64_t 
     return ST_OK;
 }
 
+static enum st_code record_of_snapshot(struct st_index *x, const struct st_index_entry *entry,
+                                       struct st_record *out)
+{
+    struct st_snapshot_reader *r = &x->snapshot_reader;
+    enum st_code code = ST_OK;
+    if (r->env == NULL)
+        code = st_snapshot_reader_open(
+            r, x->log, st_snapshot_path(x->log->dir, st_index_base(x).generation).text, &x->fault);
+    if (code == ST_OK)
+        code = st_snapshot_reader_at(r, entry->offset);
+    *out = r->parser.record;
+    if (code != ST_OK)
+        st_snapshot_reader_close(r);
+    return code == ST_OK && entry->op >= out->op_count ? cut_short(x) : code;
+}
+
 enum st_code st_index_record(struct st_index *x, const struct st_index_entry *entry,
                              struct st_record *out)
 {
     struct st_log_reader *r = &x->history_reader;
     enum st_code code = ST_OK;
+    if (entry->segment == 0)
+        return record_of_snapshot(x, entry, out);
     /* The operations of one record follow each other. */
     if (x->history_reader_open && x->read_segment == entry->segment &&
         x->read_offset == entry->offset && st_writer_compare(r->writer, entry->writer) == 0 &&
@@ -150,10 +176,9 @@ enum st_code st_index_record(struct st_index *x, const struct st_index_entry *en
         x->history_reader_open = code == ST_OK;
     }
     if (code == ST_OK) {
-        struct st_str line;
-        code = st_log_reader_at(r, entry->segment, entry->offset, &line);
+        code = st_log_reader_at(r, entry->segment, entry->offset, &x->read_line);
         if (code == ST_OK)
-            code = st_record_decode(line, &x->read_scratch, out);
+            code = st_record_decode(x->read_line, &x->read_scratch, out);
     }
     if (code == ST_OK && entry->op >= out->op_count)
         code = ST_DAMAGED;

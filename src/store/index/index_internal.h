@@ -4,6 +4,7 @@
 
 #include "store/index/index.h"
 #include "store/index/row_cache.h"
+#include "store/log/snapshot_file.h"
 
 #include <sqlite3.h>
 
@@ -66,6 +67,8 @@ struct st_index {
     bool history_reader_open;
     struct st_record read_record; /* the last result of st_index_record; where it is: */
     uint64_t read_segment, read_offset;
+    struct st_str read_line;
+    struct st_snapshot_reader snapshot_reader;
     struct st_buf value; /* a row that is being put together */
     struct st_fault fault;
 };
@@ -143,10 +146,25 @@ enum st_code st_index_apply(struct st_index *x, const struct st_tail *tail, uint
                             bool *done);
 enum st_code st_index_state_load(struct st_index *x);
 enum st_code st_index_writers_load(struct st_index *x);
+/* A new writer gets the next number. */
+enum st_code st_index_writer_no(struct st_index *x, struct st_writer w, uint32_t *no);
+/* Applies a writer's records up to `last`. ST_SCAN_STOP: the next one is later than until_ms. */
+enum st_code st_index_apply_until(struct st_index *x, struct st_dot last, uint64_t until_ms);
+/* Bounds the memory of a long transaction. */
+enum st_code st_index_spill(struct st_index *x);
+
+/* index_snapshot.c */
+/* Applies the current snapshot to an empty index. */
+enum st_code st_index_load_snapshot(struct st_index *x);
+/* Puts a reader at its writer's first record after the snapshot, and reads the writer's context. */
+enum st_code st_index_resume(struct st_index *x, struct st_log_reader *r,
+                             const struct st_writer_state *known);
 
 /* index_history.c */
-/* Adds the entries of the record that this writer's reader returned last. */
-enum st_code st_history_push(struct st_index *x, uint32_t writer_no, size_t ops, uint64_t time_ms);
+/* Call the first before a record is applied. The second then adds its entries. */
+enum st_code st_history_prepare(struct st_index *x, const struct st_record *r);
+enum st_code st_history_push(struct st_index *x, uint32_t writer_no, const struct st_record *r,
+                             uint64_t segment, uint64_t offset);
 
 /* index_shm.c */
 /* From now on a full disk gives SQLITE_FULL, not SIGBUS. For a database that was just opened. */

@@ -4,6 +4,7 @@
 #include "store/log/fork_repair.h"
 #include "store/log/log_internal.h"
 #include "store/log/segment_draft.h"
+#include "store/log/snapshot_file.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>
@@ -14,6 +15,7 @@ struct repair {
     struct st_log log;
     const struct st_line_repair *how;
     struct st_vector context; /* what the current epoch has seen: the other records that count */
+    struct st_snapshot snapshot;
     struct st_buf file, source, result;
 };
 
@@ -181,8 +183,9 @@ static enum st_code end_at_next(struct repair *m, struct st_segment_draft *d)
 /* A counter of UINT64_MAX is unknown. */
 static enum st_code repair_writer(struct repair *m, struct st_writer w, struct st_tail end)
 {
-    struct st_segment_draft d = {.last = 0};
-    enum st_code code = ST_OK;
+    uint64_t first;
+    enum st_code code = st_log_start_after(&m->log, &m->snapshot, w, &first);
+    struct st_segment_draft d = {.last = first - 1};
     while (code == ST_OK && d.last < end.counter && !d.ends_early) {
         d = (struct st_segment_draft){.replacements = m->how->replacements,
                                       .found = {.writer = w, .first = d.last + 1},
@@ -212,7 +215,9 @@ static struct st_tail current_end(const struct st_log *log)
 static enum st_code repair_all(struct repair *m)
 {
     struct st_tail end = current_end(&m->log);
-    enum st_code code = repair_writer(m, st_log_writer(&m->log), end);
+    enum st_code code = st_snapshot_current(&m->log, &m->snapshot);
+    if (code == ST_OK)
+        code = repair_writer(m, st_log_writer(&m->log), end);
     for (size_t i = 0; code == ST_OK && i < m->context.count; i++) {
         struct st_vector_entry e = m->context.entries[i];
         if (!is_current(m, e.writer))
@@ -234,6 +239,7 @@ enum st_code st_lines_repair(const struct st_env *env, const struct st_alloc *al
     *fault = m.log.fault;
     st_log_close(&m.log);
     st_vector_release(&m.context);
+    st_snapshot_release(&m.snapshot);
     st_buf_release(&m.file);
     st_buf_release(&m.source);
     st_buf_release(&m.result);

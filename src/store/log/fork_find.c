@@ -1,14 +1,36 @@
 /* fork_find.c - finds out whether a log of this copy has forked, and where. See fork_repair.h. */
 #include "store/log/fork_internal.h"
 
+#include "store/log/snapshot_file.h"
+
+/* The first record that both forms of a log may have, and that the local snapshot does not cover. */
+static enum st_code first_shared(struct st_log *log, const char *published, struct st_dot *first)
+{
+    struct st_pathname dir = st_writer_dir(published, first->writer);
+    struct st_snapshot_end covered;
+    enum st_code code = st_snapshot_end(log, first->writer, &covered);
+    for (uint64_t at = UINT64_MAX; code == ST_OK && at > 0;) {
+        first->counter = at;
+        code = st_segment_find(log->env, dir.text, at - 1, &at, &log->fault);
+    }
+    if (first->counter <= covered.dot.counter)
+        first->counter = covered.dot.counter + 1;
+    return code;
+}
+
 /* Compares a local log with its published form. Sets *forked if they differ at record cut->keep
  * + 1. Then m->high is the highest number that the published log knows. */
 static enum st_code compare(struct st_fork *m, const char *published, struct st_fork_cut *cut,
                             bool *forked)
 {
     struct st_walk ours, theirs;
-    st_walk_open(&ours, m->log, m->log->dir, (struct st_dot){cut->writer, 1});
-    st_walk_open(&theirs, m->log, published, (struct st_dot){cut->writer, 1});
+    struct st_dot first = {cut->writer, 1};
+    enum st_code code = first_shared(m->log, published, &first);
+    if (code != ST_OK || first.counter > cut->end)
+        return code;
+    cut->keep = first.counter - 1;
+    st_walk_open(&ours, m->log, m->log->dir, first);
+    st_walk_open(&theirs, m->log, published, first);
     while (st_walk_next(&theirs, cut->end, ST_DECODE_HEAD) &&
            st_walk_next(&ours, cut->end, ST_DECODE_HEAD)) {
         *forked = ours.tail.checksum != theirs.tail.checksum;
@@ -17,6 +39,8 @@ static enum st_code compare(struct st_fork *m, const char *published, struct st_
         cut->keep++;
         m->low = ours.tail.number;
     }
+    if (first.counter > 1 && cut->keep < first.counter)
+        *forked = false; /* a snapshot hides where the logs part, so they cannot be repaired */
     while (*forked && st_walk_next(&theirs, UINT64_MAX, ST_DECODE_HEAD))
         ;
     m->high = theirs.tail.number > m->low ? theirs.tail.number : m->low;

@@ -42,8 +42,8 @@
  * new suffix if other copies may continue the same log (copy, doubt), or know more of it than is
  * left (repair). The 24 random bits keep copies with the same name apart.
  *
- * Locks are taken in the order receive, append, flush. The index lock is never taken after any
- * of them.
+ * Locks are taken in the order receive, append, flush. Only a process that replaces the snapshot
+ * takes the index lock after them.
  */
 #ifndef ST_LOG_H
 #define ST_LOG_H
@@ -106,7 +106,7 @@ struct st_page {
     uint32_t sleepers; /* used by version 0.1.0 only */
     struct st_tail tail[2];
     struct st_holder holders[ST_LOCK_KINDS];
-    uint32_t posts;     /* used by version 0.1.0 only */
+    uint32_t closing;   /* format 2: the open segment takes no more records; 0.1.0 used it too */
     uint32_t boot_time; /* atomic: when the kernel started (log_boot.c); 0: not known */
 };
 
@@ -120,6 +120,7 @@ struct st_identity {
     char name[64 + 1]; /* the replica's name for people, as an agent name */
     char reason[32];   /* for this epoch: init, join, boot, copy, dead, doubt, repair, upgrade */
     char number_suffix[ST_SUFFIX_SIZE_MAX + 1]; /* of numbers made here; "": the founding replica */
+    bool archived; /* format 2: logs may begin late, and releases before 0.4.0 ask for an update */
 };
 
 /* The context of a log of ours up to one of its tails. */
@@ -166,6 +167,8 @@ struct st_log {
     /* Borrowed, or NULL. The caller sets it; it is added to the record that names received
      * records. */
     const struct st_op *receive_op;
+    /* The caller sets it, or leaves it NULL. See st_archive_receive(). */
+    enum st_code (*receive_snapshot)(struct st_log *log, const char *dir, uint64_t *records);
     bool repairing;        /* damage below the watermark is moved aside, not refused */
     bool began_epoch;      /* this handle began a new epoch (identity.reason says why) */
     struct st_fault fault; /* details of the last error */
@@ -241,6 +244,11 @@ void st_log_drop(struct st_log *log, enum st_lock_kind kind);
 
 /* Begins a new epoch for the caller's own reason ("doubt", ...); takes the append lock itself. */
 enum st_code st_log_renew(struct st_log *log, const char *reason);
+
+/* Sets identity.archived, unless it is set. That begins a new epoch, so running processes notice it. */
+enum st_code st_log_raise_format(struct st_log *log);
+/* Begins a new segment now. The append lock is held, and the format was raised. */
+enum st_code st_log_close_segment(struct st_log *log);
 
 /* Lets an empty replica join another workspace. */
 enum st_code st_log_set_workspace(struct st_log *log, uint64_t workspace);

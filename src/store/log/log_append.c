@@ -161,6 +161,12 @@ static enum st_code segment_end(struct st_log *log, const struct st_tail *tail)
     return code;
 }
 
+/* The flag is in the page, so the next process finishes what a killed one began. */
+static bool is_closing(const struct st_log *log)
+{
+    return log->identity.archived && st_atomic_load(&log->page->closing) != 0;
+}
+
 /* The tail's segment is full, or there is none yet: closes it and begins the next. */
 static enum st_code rotate(struct st_log *log, struct st_tail *tail)
 {
@@ -170,11 +176,13 @@ static enum st_code rotate(struct st_log *log, struct st_tail *tail)
         code = st_context_read(log, st_log_writer(log), NULL, tail, &context);
     if (code == ST_OK)
         code = segment_create(log, tail);
-    if (code == ST_OK && tail->offset == 0 && context.count > 0)
+    if (code == ST_OK && tail->offset == 0 && (context.count > 0 || is_closing(log)))
         code = st_context_write(log, &context, tail);
     /* Wait for the segment's first record: a tail always names the checksum of a record. */
     if (code == ST_OK && tail->offset > 0)
         st_page_set_tail(log->page, tail);
+    if (code == ST_OK && is_closing(log))
+        st_atomic_store(&log->page->closing, 0u);
     st_vector_release(&context);
     return code;
 }
@@ -186,13 +194,22 @@ enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail)
     enum st_code code = st_unused_end(log, tail);
     if (code == ST_OK && tail->segment != 0)
         code = st_segment_open(log, st_log_writer(log), tail->segment, 0);
-    if (code == ST_OK && (tail->segment == 0 || tail->offset >= ST_SEGMENT_SIZE))
+    if (code == ST_OK && (tail->segment == 0 || tail->offset >= ST_SEGMENT_SIZE || is_closing(log)))
         code = rotate(log, tail);
     if (code != ST_OUTCOME_UNKNOWN)
         return code;
     /* The flush of the full segment failed. That affects its records, but not the new one. */
     code = st_epoch_begin(log, "dead");
     return code == ST_OK ? st_segment_ready(log, tail) : code;
+}
+
+enum st_code st_log_close_segment(struct st_log *log)
+{
+    struct st_tail tail;
+    ST_ASSERT(log->identity.archived);
+    st_atomic_store(&log->page->closing, 1u);
+    enum st_code code = st_segment_ready(log, &tail);
+    return code == ST_OK ? st_flush_all(log) : code;
 }
 
 enum st_code st_log_append(struct st_log *log, struct st_record *r, struct st_hlc observed)

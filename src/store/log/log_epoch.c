@@ -9,6 +9,8 @@
  */
 #include "store/log/log_internal.h"
 
+#include "store/log/snapshot_file.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -127,7 +129,9 @@ enum st_code st_segments_aside(struct st_log *log, struct st_writer w, uint64_t 
 static enum st_code settle(struct st_log *log, struct old_epoch *old)
 {
     struct st_writer w = st_log_writer(log);
-    uint64_t first = old->watermark > 0 && !log->repairing ? old->watermark : 1, segment = 0;
+    uint64_t first = st_vector_get(&old->context, w) + 1, segment = 0;
+    if (old->watermark > first && !log->repairing)
+        first = old->watermark;
     enum st_code code =
         st_segment_find(log->env, st_writer_dir(log->dir, w).text, first, &segment, &log->fault);
     old->tail = st_tail_before(segment);
@@ -226,10 +230,22 @@ static enum st_code epoch_next(struct st_log *log, const char *reason, const str
     return first_record(log, (struct st_writer){id->replica, id->epoch}, old, tail);
 }
 
+/* The copy keeps what its snapshot covers, whatever is left of the log. */
+static enum st_code join_snapshot(struct st_log *log, struct st_vector *context)
+{
+    ST_AUTO(st_snapshot_release) struct st_snapshot s = {0};
+    enum st_code code = st_snapshot_oldest(log, &s);
+    if (code == ST_OK && !st_vector_join(context, &s.head.covers))
+        code = st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
+    return code;
+}
+
 static enum st_code epoch_end(struct st_log *log, struct old_epoch *old)
 {
     enum st_code code =
         old->copied ? st_writers_each(log, log->dir, flush_copied, NULL) : freeze(log, old);
+    if (code == ST_OK)
+        code = join_snapshot(log, &old->context);
     if (code == ST_OK)
         code = settle(log, old);
 #ifndef ST_DEFECT_NUMBERS_FROM_DISK
@@ -336,6 +352,25 @@ enum st_code st_log_renew(struct st_log *log, const char *reason)
     if (code != ST_OK)
         return code;
     code = st_epoch_begin(log, reason);
+    st_log_unlock(log);
+    return code;
+}
+
+enum st_code st_log_raise_format(struct st_log *log)
+{
+    enum st_code code = st_log_lock(log);
+    if (code == ST_OK && !log->identity.archived) {
+        /* A restore of an earlier backup leaves the later snapshots, which no longer count. */
+        struct st_pathname from = st_path_in(log->dir, ST_SNAPSHOT_DIR);
+        struct st_pathname to =
+            st_path_in(log->dir, "quarantine/.%016" PRIx64 "-snapshot", log->identity.epoch);
+        int r = log->env->rename(log->env->ctx, from.text, to.text);
+        log->identity.archived = true;
+        code = r >= 0 || r == -ENOENT ? st_epoch_begin(log, "upgrade")
+                                      : st_io(log, r, "move aside", from.text);
+        log->identity.archived = code == ST_OK;
+        log->began_epoch = false; /* it needs no notice */
+    }
     st_log_unlock(log);
     return code;
 }

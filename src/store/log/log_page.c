@@ -103,6 +103,7 @@ void st_page_begin(struct st_log *log, const struct st_tail *tail)
     page->version = ST_PAGE_VERSION;
     st_atomic_store(&page->durable, (uint64_t)0);
     st_atomic_store(&page->flushing, (uint64_t)0);
+    page->closing = 0;
     page->previous_epoch = previous;
     page->previous_durable = end;
     memcpy(page->boot_id, log->boot_id, 16);
