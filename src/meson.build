@@ -20,6 +20,8 @@ core_sources = files(
   'core/record_decode.c',
   'core/record_encode.c',
   'core/record_unknown.c',
+  'core/snapshot_read.c',
+  'core/snapshot_write.c',
   'core/state.c',
   'core/state_read.c',
   'core/state_rows.c',
@@ -66,6 +68,7 @@ log_sources = files(
   'store/log/redaction.c',
   'store/log/replacements.c',
   'store/log/segment_draft.c',
+  'store/log/snapshot_file.c',
 )
 
 library_sources = files(
@@ -103,8 +106,16 @@ library_sources = files(
   'store/index/index_purge.c',
   'store/index/index_rows.c',
   'store/index/index_shm.c',
+  'store/index/index_snapshot.c',
   'store/index/index_sql.c',
   'store/index/row_cache.c',
+  'store/archive/archive.c',
+  'store/archive/archive_files.c',
+  'store/archive/archive_receive.c',
+  'store/archive/archive_repair.c',
+  'store/archive/archive_tidy.c',
+  'store/archive/gzip.c',
+  'store/archive/snapshot_draft.c',
   'ledger/deadlines.c',
   'ledger/engine_choice.c',
   'ledger/file_engine.c',

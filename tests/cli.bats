@@ -480,7 +480,7 @@ line 2" >/dev/null
     has "$stderr" "has records, and no file"
     cp ../kept .strata/identity
     same "$(strata fact get a b)" 1
-    echo '{"format":2,"workspace":"x"}' >.strata/identity
+    echo '{"format":99,"workspace":"x"}' >.strata/identity
     try 1 init
     has "$stderr" "made by a newer Strata, update this one"
 }

@@ -3,6 +3,7 @@
 #include "ledger/ledger.h"
 #include "lib/base/handle.h"
 #include "lib/files/file_list.h"
+#include "store/log/snapshot_file.h"
 #include "store/system/mount_check.h"
 
 #include <inttypes.h>
@@ -50,6 +51,10 @@ static void check_writer(struct doctor *d, const struct st_state *state, struct 
     struct st_record_scratch scratch;
     st_record_scratch_init(&scratch, d->s->log.alloc);
     r.scratch = &scratch;
+    uint64_t first = 1;
+    (void)st_log_start(&d->s->log, w, &first); /* check_lines() has read the snapshot */
+    st_log_reader_seek(&r, first, 0, first - 1, 0);
+    r.checksum_known = first == 1;
     while (code == ST_OK)
         code = st_log_reader_next(&r, &line, &head);
     if (code == ST_VERSION)

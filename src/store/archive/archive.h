@@ -42,7 +42,8 @@ enum st_code st_archive(struct st_log *log, const struct st_archive_plan *plan,
 /*
  * Receives the snapshot in `dir`, if it covers records that are neither here nor in the logs there.
  * The receive lock is held. *records counts those that are new here. ST_CONFLICT: the snapshot
- * contradicts a log of this copy, and nothing has changed. It fits log->receive_snapshot.
+ * contradicts a log of this copy, and nothing has changed. Call it before any records are received;
+ * `dir` may be NULL.
  */
 enum st_code st_archive_receive(struct st_log *log, const char *dir, uint64_t *records);
 
@@ -51,5 +52,14 @@ typedef size_t st_lines_edit(void *arg, char *lines, size_t size);
 /* Passes each snapshot and archive to `edit`. With `write`, replaces those that change; the caller
  * holds the receive lock, and rebuilds the index afterwards. */
 enum st_code st_archive_edit(struct st_log *log, st_lines_edit *edit, void *arg, bool write);
+
+struct st_snapshot_check {
+    struct st_pathname damaged; /* "": all are whole */
+    bool repaired;
+};
+/* Verifies the snapshots of a state that need not be able to open. With `fix`, restores a damaged one
+ * from its compressed copy. */
+enum st_code st_snapshots_check(const struct st_env *env, const char *dir, bool fix,
+                                struct st_snapshot_check *out, struct st_fault *fault);
 
 #endif

@@ -178,7 +178,7 @@ enum st_code st_archive_receive(struct st_log *log, const char *dir, uint64_t *r
     enum st_code code = drop_unnamed(log);
     uint64_t at = UINT64_MAX;
     *records = 0;
-    while (code == ST_OK && st_snapshot_find(log->env, dir, at - 1, &at) && at > 0) {
+    while (code == ST_OK && dir != NULL && st_snapshot_find(log->env, dir, at - 1, &at) && at > 0) {
         ST_AUTO(st_snapshot_release) struct st_snapshot other = {0};
         uint64_t count = 0;
         code = st_snapshot_open(log, dir, at, &other);

@@ -2,6 +2,7 @@
 
 #include "store/log/log_search.h"
 #include "store/log/parcel_internal.h"
+#include "store/log/snapshot_file.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,6 +17,7 @@ struct record_run {
     uint64_t named;    /* in our context before */
     uint64_t end;      /* on our disk after copying */
     uint64_t checksum; /* of our last record before copying; 0: not known */
+    bool archived;     /* our last record is only in the snapshot */
     bool leftover;     /* an earlier process copied some of the new records */
     bool has_content;  /* the new records hold more than "seen" and "version" */
 };
@@ -31,6 +33,7 @@ struct receiving {
     struct st_log *log;
     const char *other; /* NULL: the records come in a parcel */
     struct st_vector context;
+    struct st_snapshot snapshot; /* ours */
     struct record_run *runs;
     size_t run_count, run_cap;
     struct need *needs;
@@ -169,13 +172,19 @@ static enum st_code scan_ours(struct receiving *k, size_t run)
     st_walk_open(&walk, k->log, k->log->dir, (struct st_dot){ours->writer, 1});
     if (walk.code == ST_OK && ours->named > 0)
         walk.code = st_log_reader_behind(&walk.reader, ours->named);
-    if (walk.code == ST_NOT_FOUND && k->other == NULL) /* archived: a parcel begins the segment */
-        return st_walk_close_at_break(&walk, ST_OK);
+    ours->archived = walk.code != ST_OK && ours->named > 0 &&
+                     ours->named == st_vector_get(&k->snapshot.head.covers, ours->writer);
+    if (ours->archived) { /* the log may go on with a new segment */
+        walk.code = ST_OK;
+        st_log_reader_seek(&walk.reader, ours->named + 1, 0, ours->named,
+                           st_snapshot_head_end(&k->snapshot.head, ours->writer).checksum);
+    }
     if (walk.reader.counter < ours->named)
         return st_walk_close(&walk, ST_OK);
     while (code == ST_OK && st_walk_next(&walk, UINT64_MAX, ST_DECODE_WHOLE))
         code = note(k, run, &walk.record);
     ours->leftover = ours->end > ours->named;
+    ours->archived &= !ours->leftover;
     ours->checksum = walk.reader.checksum;
     k->offset = walk.reader.offset;             /* a stand-in here or there shifts the offsets */
     return st_walk_close_at_break(&walk, code); /* an interrupted copy is written again */
@@ -193,6 +202,17 @@ static bool differs(struct receiving *k, const struct st_log_reader *theirs)
     return found && ours.tail.checksum != theirs->checksum;
 }
 
+/* A segment begins with its first record, even if our snapshot covers that. */
+static enum st_code copy_covered(struct receiving *k, const struct st_walk *next)
+{
+    struct st_walk walk;
+    enum st_code code = ST_OK;
+    st_walk_open(&walk, k->log, k->other, (struct st_dot){next->reader.writer, next->tail.segment});
+    while (code == ST_OK && st_walk_next(&walk, next->tail.counter - 1, ST_DECODE_WHOLE))
+        code = copy_line(k, &walk);
+    return st_walk_close(&walk, code);
+}
+
 static enum st_code copy_theirs(struct receiving *k, size_t run)
 {
     struct st_dot first = {k->runs[run].writer, k->runs[run].end + 1};
@@ -208,7 +228,10 @@ static enum st_code copy_theirs(struct receiving *k, size_t run)
             checksum != 0 && walk.tail.counter == first.counter && walk.record.previous != checksum;
         if (forked)
             break;
-        code = copy_line(k, &walk);
+        if (k->runs[run].archived && walk.tail.counter == first.counter)
+            code = copy_covered(k, &walk);
+        if (code == ST_OK)
+            code = copy_line(k, &walk);
         if (code == ST_OK)
             code = note(k, run, &walk.record);
     }
@@ -306,9 +329,21 @@ static enum st_code name_them(struct receiving *k)
     return code;
 }
 
+/* Merges the other copy's snapshot if its logs begin too late. Then reads ours. */
+static enum st_code snapshots_meet(struct receiving *k)
+{
+    enum st_code code = ST_OK;
+    if (k->log->receive_snapshot != NULL)
+        code = k->log->receive_snapshot(k->log, k->other, &k->out->records);
+    k->out->writers = k->out->records > 0;
+    return code == ST_OK ? st_snapshot_current(k->log, &k->snapshot) : code;
+}
+
 static enum st_code receive_all(struct receiving *k)
 {
-    enum st_code code = own_found(k, &k->out->own_found);
+    enum st_code code = snapshots_meet(k);
+    if (code == ST_OK)
+        code = own_found(k, &k->out->own_found);
     if (code == ST_OK && k->out->own_found)
         code = st_log_renew(k->log, "doubt");
     /* The context includes our own records, which other copies may have seen. */
@@ -357,6 +392,7 @@ static void receiving_end(struct receiving *k)
     st_log_drop(k->log, ST_LOCK_RECEIVE);
     free(k->needs);
     free(k->runs);
+    st_snapshot_release(&k->snapshot);
     st_vector_release(&k->context);
     st_buf_release(&k->gathered);
 }
@@ -405,8 +441,9 @@ static enum st_code parcel_line(struct receiving *k, const struct st_walk *from)
 {
     const struct record_run *run = &k->runs[k->run_count - 1];
     uint64_t counter = from->tail.counter;
-    bool fits = run->checksum != 0 ? from->record.previous == run->checksum
-                                   : counter == from->tail.segment && counter <= run->end + 1;
+    bool fits = run->checksum != 0 && !run->archived
+                    ? from->record.previous == run->checksum
+                    : counter == from->tail.segment && counter <= run->end + 1;
     if (!k->copying && !fits)
         return ST_OK;
     enum st_code code = copy_line(k, from);
@@ -443,6 +480,8 @@ enum st_code st_receive_parcel(struct st_log *log, struct st_str parcel, struct 
 {
     ST_AUTO(receiving_end) struct receiving k = {.log = log, .out = out};
     enum st_code code = receiving_begin(&k);
+    if (code == ST_OK)
+        code = snapshots_meet(&k);
     if (code == ST_OK)
         code = parcel_check(&k, parcel);
     /* An agent may write between the check and the new epoch. */
