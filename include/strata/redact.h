@@ -1,0 +1,37 @@
+/* redact.h - removing a leaked secret. Include it through strata.h. */
+#ifndef STRATA_REDACT_H
+#define STRATA_REDACT_H
+
+/* A place that has, or may have, a redacted value. Strings are lent. */
+typedef struct strata_leftover {
+    const char *kind; /* "copy", "remote", "repository", "backup", "cluster", "file" or "state" */
+    const char *name;
+    const char *advice; /* one line: why, and what a person can do */
+} strata_leftover;
+
+typedef struct strata_redacted {
+    char order[16]; /* the id of the new order; "": none was needed */
+    /* How often a value was found: in records, in the ledger, and in other files. */
+    uint64_t records, ledger, files;
+} strata_redacted;
+
+typedef struct strata_redaction {
+    size_t size;
+    const char *value; /* each of its lines is a secret; NULL: only carry out the earlier orders */
+    size_t value_size;
+    bool dry_run;
+    /* Both may be NULL. Unless `ask` returns 1, no order is recorded: STRATA_DENIED. */
+    int (*ask)(void *arg, const strata_redacted *found);
+    void (*leftover)(void *arg, const strata_leftover *place);
+    void *arg;
+} strata_redaction;
+
+/*
+ * Puts a marker in the place of a value, in all that this copy stores. Records an order, which each
+ * other copy carries out when it receives it. This cannot be undone.
+ * STRATA_NOT_FOUND: this copy has neither the value nor an order for it. STRATA_CONFLICT: the value is
+ * part of a name that Strata needs. STRATA_OUTCOME_UNKNOWN: the order is recorded; call again.
+ */
+int strata_redact(strata *s, const strata_redaction *how, strata_redacted *out);
+
+#endif
