@@ -42,6 +42,7 @@ extern "C" {
 #include "strata/operations.h"
 #include "strata/locks.h"
 #include "strata/overview.h"
+#include "strata/redact.h"
 /* clang-format on */
 
 #ifdef __cplusplus

@@ -1,1 +1,13 @@
-# Tests of exchange.
+# The exchange of records between machines: its letters, and its connections.
+test('exchange-letters', executable('test_letters', 'test_letters.c', '../lib_world.c',
+    '../../src/store/log/log_append.c', c_args: '-DST_SEGMENT_SIZE=4096',
+    include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
+    link_with: libstrata, link_args: '-Wl,--wrap=st_env_posix'),
+  timeout: 600)
+
+if get_variable('has_peers', false)
+  exchange_node = executable('node', 'node.c', peers_sources, exchange_sources,
+    include_directories: inc, dependencies: peers_dependencies, link_with: libstrata)
+  test('exchange-links', find_program('links.py'), depends: [strata, exchange_node], timeout: 900,
+    env: {'STRATA': strata.full_path(), 'NODE': exchange_node.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'})
+endif

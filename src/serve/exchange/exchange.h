@@ -17,14 +17,13 @@ struct exchange_peer {
 };
 
 struct exchange_peer_state {
-    bool connected;               /* in either direction */
-    bool current;                 /* this machine has all that the peer had at the last contact */
-    uint64_t silent_ms;           /* since that contact; UINT64_MAX: there was none */
-    uint64_t to_send, to_receive; /* records, as of that contact */
+    bool connected;     /* in either direction */
+    bool current;       /* this machine has all that the peer had at the last contact */
+    uint64_t silent_ms; /* since that contact; UINT64_MAX: there was none */
     char problem[ST_FAULT_TEXT_SIZE]; /* for people; "": none */
 };
 
-/* `name` is this machine's. Borrows the texts of all arguments for ever. NULL: no
+/* Call it once. `name` is this machine's. Borrows the texts of all arguments for ever. NULL: no
  * memory or thread is left. */
 struct exchange *exchange_start(const char *name, const char *tree, const char *state_dir,
                                 const struct peer_keys *keys);

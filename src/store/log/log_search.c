@@ -67,3 +67,9 @@ enum st_code st_log_checksum_at(struct st_log *log, struct st_dot dot, uint64_t 
         walk.code = ST_OK;
     return st_walk_close(&walk, ST_OK);
 }
+
+enum st_code st_log_segment_of(struct st_log *log, struct st_dot dot, uint64_t *segment)
+{
+    return st_segment_find(log->env, st_writer_dir(log->dir, dot.writer).text, dot.counter, segment,
+                           &log->fault);
+}

@@ -23,7 +23,7 @@ bool st_parcel_next(struct st_walk *walk, struct st_str *rest, enum st_decode de
     uint64_t segment = walk->tail.segment;
     if (walk->code != ST_OK || rest->n == 0)
         return false;
-    if (st_take_decimal(rest, ST_MARK_COUNTER, &segment))
+    if (rest->p[0] != '{' && st_take_decimal(rest, ST_MARK_COUNTER, &segment))
         (void)st_take_text(rest, "\n");
     const char *newline = memchr(rest->p, '\n', rest->n);
     walk->line = st_take_front(rest, newline != NULL ? (size_t)(newline + 1 - rest->p) : rest->n);

@@ -1,0 +1,164 @@
+#!/usr/bin/env python3
+"""The exchange over real connections. nodes.py names the environment."""
+
+import http.client
+import random
+import shutil
+import ssl
+import time
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from nodes import Node, Nodes, agree, certify, connect, wait_for
+
+
+def reaches(writer: Node, reader: Node) -> None:
+    value = f"v{time.monotonic_ns()}"
+    writer.strata("fact", "set", writer.name, "says", value)
+    reader.shows(value, "fact", "get", writer.name, "says")
+
+
+def post(node: Node, key: Path | None, path: str = "/exchange") -> int:
+    context = ssl.create_default_context(cafile=node.keys / "ca.crt")
+    context.check_hostname = False
+    context.verify_flags = ssl.VERIFY_DEFAULT
+    if key:
+        context.load_cert_chain(key.with_suffix(".crt"), key)
+    connection = http.client.HTTPSConnection("127.0.0.1", node.port, context=context)
+    try:
+        connection.request("POST", path)
+        return connection.getresponse().status
+    finally:
+        connection.close()
+
+
+class Links(unittest.TestCase):
+    def setUp(self) -> None:
+        self.nodes = Nodes()
+        self.addCleanup(self.nodes.close)
+
+    def test_everything_travels_along_a_chain(self) -> None:
+        a, b, c = self.nodes.add("abc")
+        b.knows(a, c)
+        a.knows(b)
+        c.knows(b)
+        reaches(a, c)
+        reaches(c, a)
+        a.strata("add", "paint the shed")
+        c.shows("paint the shed", "list")
+        a.strata("send", "at-c", "the paint is green")
+        c.shows("the paint is green", "inbox")
+        for status in (["painting"], []):  # the second heartbeat writes no record
+            a.strata("beat", *status)
+            c.file_shows((a.state / "board/at-a").read_text(), ".strata/board/at-a")
+        c.file_shows(" a\n", ".strata/names")
+        agree(a, b, c)
+
+    def test_files_follow_without_a_command(self) -> None:
+        a, b = self.nodes.add("ab")
+        connect(a, b)
+        (a.root / "NOTES.md").write_text("first\n")
+        a.strata("track", "NOTES.md")
+        agree(a, b)
+        b.strata("track", "NOTES.md")
+        b.strata("view", "add", "queue")
+        for writer, reader in (a, b), (b, a):
+            with open(writer.root / "NOTES.md", "a") as notes:
+                notes.write(f"from {writer.name}\n")
+            reader.file_shows(f"from {writer.name}", "NOTES.md")
+        self.assertEqual((a.root / "NOTES.md").read_text(), "first\nfrom a\nfrom b\n")
+        a.strata("add", "paint the shed")
+        b.file_shows("paint the shed", "QUEUE.md")
+
+    def test_machines_that_only_connect(self) -> None:
+        a, b, c = self.nodes.add("abc")
+        b.knows(unreached="ac")
+        a.knows(b)
+        c.knows(b)
+        reaches(a, c)
+        reaches(c, a)
+        b.reports("1 1", a)
+
+    def test_a_machine_comes_back_at_another_address(self) -> None:
+        a, b = self.nodes.add("ab")
+        connect(a, b)
+        reaches(a, b)
+        b.kill()
+        a.reports("cannot reach", b)
+        b.port = 0
+        b.start()
+        reaches(b, a)  # a has the old address
+        b.knows(unreached="a")
+        a.knows(b)
+        reaches(b, a)
+        reaches(a, b)
+
+    def test_kills_while_a_machine_catches_up(self) -> None:
+        a, b, c = self.nodes.add("abc")
+        a.fill(9000)
+        connect(a, b, c)
+        chance = random.Random(1)
+        for victim in [b, a, c] * 3:
+            time.sleep(chance.uniform(0, 0.1))
+            victim.kill()
+            victim.start()
+        agree(a, b, c)
+        c.strata("doctor")
+
+    def test_a_state_is_put_back_under_the_service(self) -> None:
+        a, b = self.nodes.add("ab")
+        a.strata("count", "n", "+1")
+        shutil.copytree(a.state, a.root / "saved")
+        connect(a, b)
+        a.strata("count", "n", "+20")
+        agree(a, b)
+        a.state.rename(a.root / "lost")
+        (a.root / "saved").rename(a.state)
+        a.strata("count", "n", "+300")
+        for node in a, b:
+            node.shows("321", "count", "n")
+
+    def test_git_and_merge_state_bring_the_same_records(self) -> None:
+        a, b = self.nodes.add("ab", git=True)
+        a.run("git", "init", "-q", "--bare", hub := str(self.nodes.home / "hub"))
+        connect(a, b)
+
+        def work(node: Node, other: Node) -> None:
+            for i in range(10):
+                node.strata("count", "n", "+1")
+                node.strata(*(["merge-state", str(other.root)] if i % 2 else ["sync", hub, "--yes"]))
+
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(work, (a, b), (b, a)))
+        agree(a, b)
+        b.shows("20", "count", "n")
+        b.strata("doctor")
+
+    def test_a_machine_that_left_is_refused(self) -> None:
+        a, b = self.nodes.add("ab")
+        connect(a, b)
+        reaches(a, b)
+        a.knows()
+        a.strata("fact", "set", "a", "says", "later")
+        b.reports("not on its list", a)
+        self.assertNotIn("later", b.strata("fact", "get", "a", "says"))
+
+    def test_certificates_of_other_workspaces_are_refused(self) -> None:
+        a, b = self.nodes.add("ab")
+        b.kill()
+        b.keys = self.nodes.home / "other"
+        certify(b.keys, "ca")
+        certify(b.keys, "b")
+        b.start()
+        a.knows(b)
+        self.assertEqual(post(a, None), 403)
+        self.assertEqual(post(a, b.keys / "b.key"), 403)
+        wait_for("a refuses the server", lambda: "certificate" in a.tell("state b"))
+        self.assertIn("cannot reach", a.tell("state b"))
+        self.assertEqual(post(a, a.keys / "b.key", "/later"), 404)
+        self.assertEqual(post(a, a.keys / "b.key"), 503)  # accepted, but it has no letter
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,62 @@
+/*
+ * node.c - the service's exchange without the rest of a cluster, on 127.0.0.1.
+ *
+ *   node NAME TREE STATE KEYS PORT
+ *
+ * Prints its port. Then it answers each line of its input with one line:
+ *
+ *   peers NAME=ADDRESS...    sets the list
+ *   state NAME               CONNECTED CURRENT PROBLEM
+ */
+#include "serve/exchange/exchange.h"
+#include "store/system/this_process.h"
+
+#include <curl/curl.h>
+#include <stdlib.h>
+
+#define PEERS_MAX 16
+
+static void obey(struct exchange *x, char *line)
+{
+    struct exchange_peer peers[PEERS_MAX];
+    struct exchange_peer_state state = {0};
+    size_t count = 0;
+    if (strcmp(strsep(&line, " "), "state") == 0) {
+        (void)exchange_peer_state(x, line, &state);
+    } else {
+        for (; line != NULL && count < PEERS_MAX; count++) {
+            peers[count].name = strsep(&line, "=");
+            peers[count].address = strsep(&line, " ");
+        }
+        exchange_set_peers(x, peers, count);
+    }
+    printf("%d %d %s\n", state.connected, state.current, state.problem);
+}
+
+static char *pem(const char *dir, const char *name, const char *kind)
+{
+    return st_file_read(st_path_in(dir, "%s.%s", name, kind).text, SIZE_MAX, NULL);
+}
+
+int main(int argc, char **argv)
+{
+    char line[1024];
+    struct st_fault fault;
+    ST_ASSERT(argc == 6 && curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
+    st_end_on_closed_pipe(false);
+    struct peer_keys keys = {pem(argv[4], "ca", "crt"), pem(argv[4], argv[1], "crt"),
+                             pem(argv[4], argv[1], "key"), NULL};
+    uint16_t port = (uint16_t)strtoul(argv[5], NULL, 10);
+    struct exchange *x = exchange_start(argv[1], argv[2], argv[3], &keys);
+    struct peer_route route = exchange_route(x);
+    if (peer_server_start("127.0.0.1", &port, &keys, &route, 1, &fault) == NULL) {
+        puts(fault.message);
+        return 1;
+    }
+    printf("%u\n", port);
+    while (fflush(stdout) == 0 && fgets(line, sizeof line, stdin) != NULL) {
+        line[strcspn(line, "\n")] = '\0';
+        obey(x, line);
+    }
+    _Exit(0);
+}
