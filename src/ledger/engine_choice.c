@@ -1,8 +1,11 @@
-/* engine_choice.c - which engine keeps the ledger of a state directory: the file engine, in
- * <state>/strong. */
+/*
+ * engine_choice.c - which engine keeps the ledger in <state>/strong: the etcd engine if the file
+ * cluster/ledger exists, else the file engine. Each move begins an epoch of the log, so an open handle
+ * reads that file again only when the epoch changes.
+ */
 #include "ledger/ledger.h"
 
-#include "ledger/file_engine.h"
+#include "ledger/etcd_engine.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -56,6 +59,85 @@ uint64_t st_ledger_moves(const struct st_env *env, const char *state_dir)
     return ledger_dir(state_dir, "", dir) ? st_log_moves(env, dir) : 0;
 }
 
+/* A machine of a cluster that lost its copy begins an empty one, and receives the ledger again. */
+static bool found_again(const struct st_env *env, const struct st_alloc *alloc,
+                        const char *state_dir, struct st_fault *fault)
+{
+    struct st_etcd_settings settings;
+    struct st_log records;
+    if (st_etcd_settings_read(env, state_dir, &settings, fault) != ST_OK || settings.cluster == 0)
+        return false;
+    bool found = st_log_open(&records, env, alloc, state_dir, true, "ledger") == ST_OK &&
+                 st_ledger_found(env, alloc, state_dir, records.identity.workspace,
+                                 records.identity.name, false, fault) == ST_OK;
+    st_log_close(&records);
+    return found;
+}
+
+/* In a cluster, the log has the raised format, which releases before 0.4.0 refuse. */
+enum st_code st_engine_fence(struct st_file *f, bool cluster)
+{
+    struct st_log *log = &f->log;
+    if (cluster && st_role_give_up(&f->order) != ST_OK)
+        return f->order.fault.code;
+    enum st_code code = st_log_lock(log);
+    struct st_identity id = log->identity;
+    if (code == ST_OK && id.archived && !cluster) {
+        id.archived = false;
+        code = st_log_describe(log->env, log->dir, &id, &log->fault);
+        log->identity.archived = code != ST_OK;
+    }
+    st_log_unlock(log);
+    if (code == ST_OK)
+        code = cluster && !id.archived ? st_log_raise_format(log) : st_log_renew(log, "upgrade");
+    return code == ST_OK ? ST_OK : st_file_log_fault(f);
+}
+
+static enum st_code choose(struct st_file *f)
+{
+    struct st_etcd_settings settings;
+    struct st_tail tail;
+    if (f->chosen_epoch != 0 && st_log_tail(&f->log, &tail) != ST_OK) /* learns the new epoch */
+        return st_file_log_fault(f);
+    enum st_code code = st_etcd_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
+    bool cluster = settings.cluster != 0;
+    if (code == ST_OK && cluster != f->log.identity.archived && !f->log.read_only) {
+        code = st_engine_fence(f, cluster);
+        return code == ST_OK ? choose(f) : code;
+    }
+    if (code == ST_OK && cluster)
+        code = st_etcd_open(f);
+    if (code != ST_OK)
+        return code;
+    f->chosen_epoch = f->log.identity.epoch;
+    f->order.engine = cluster ? &f->etcd->engine : &st_file_engine;
+    if (f->etcd != NULL) {
+        f->etcd->settings = settings;
+        f->etcd->copied = cluster && st_etcd_settings_copied(f, &settings);
+    }
+    return ST_OK;
+}
+
+enum st_code st_engine_follow(struct st_file *f)
+{
+    struct st_etcd *e = f->etcd;
+    if (e != NULL && e->page != NULL && e->page->retired) {
+        if (!f->log.read_only)
+            (void)found_again(f->log.env, f->log.alloc, f->state_dir, &f->order.fault);
+        if (st_file_reopen(f) != ST_OK)
+            return f->order.fault.code;
+        st_etcd_page_unmap(e);
+    }
+    const struct st_page *page = f->log.page;
+    bool due = f->chosen_epoch == 0 ||
+               (page != NULL && st_shared_load(&page->epoch) != f->chosen_epoch) ||
+               (e != NULL && e->settings.cluster != 0 && e->settings.phase != ST_PHASE_IN);
+    enum st_code code = due ? choose(f) : ST_OK;
+    if (code == ST_OK && f->order.engine->cluster != NULL)
+        st_etcd_page_map(f->etcd);
+    return code;
+}
+
 enum st_code st_ledger_open(struct st_ledger **out, const struct st_env *env,
                             const struct st_alloc *alloc, const char *state_dir, bool read_only,
                             const char *what, uint64_t wait_ms, struct st_fault *fault)
@@ -64,12 +146,19 @@ enum st_code st_ledger_open(struct st_ledger **out, const struct st_env *env,
     struct st_order *order;
     if (!ledger_dir(state_dir, "", dir) || !ledger_dir(state_dir, "/run", run))
         return st_fail(fault, ST_LIMIT, "the path is too long");
-    if (!st_file_exists(env, dir)) {
+    if (!st_file_exists(env, dir) && (read_only || !found_again(env, alloc, state_dir, fault))) {
         st_fail(fault, ST_UNAVAILABLE, "this copy of the workspace does not decide: it has no %s",
                 dir);
         return st_hint(fault, "nothing was recorded; if the copy that decides is lost for ever, a "
                               "person can run `strata coordinator move --force` here");
     }
     enum st_code code = st_file_open(&order, env, alloc, dir, read_only, what, wait_ms, fault);
-    return code == ST_OK ? st_ledger_stand(out, order, env, alloc, run, fault) : code;
+    if (code != ST_OK)
+        return code;
+    snprintf(st_file_of(order)->state_dir, ST_PATH_SIZE, "%s", state_dir);
+    if (st_engine_follow(st_file_of(order)) == ST_OK)
+        return st_ledger_stand(out, order, env, alloc, run, fault);
+    *fault = order->fault;
+    order->engine->close(order);
+    return fault->code;
 }

@@ -1,20 +1,29 @@
 /* file_engine.c - the file engine. See file_engine.h. */
 #include "ledger/file_engine.h"
 
+#include "ledger/etcd_engine.h"
+#include "ledger/file_engine_replace.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
-static enum st_code log_fault(struct st_file *f)
+enum st_code st_file_log_fault(struct st_file *f)
 {
     f->order.fault = f->log.fault;
     return f->order.fault.code;
 }
 
-static enum st_code index_fault(struct st_file *f, enum st_code code)
+enum st_code st_file_index_fault(struct st_file *f, enum st_code code)
 {
     f->order.fault = *st_index_fault(f->index);
     f->order.fault.code = code;
     return code;
+}
+
+enum st_code st_file_moved(struct st_file *f)
+{
+    st_fail(&f->order.fault, ST_UNAVAILABLE, "the ledger has just moved");
+    return st_hint(&f->order.fault, "nothing was recorded; try again");
 }
 
 /* --- entries and records ---------------------------------------------------------------------- */
@@ -106,14 +115,14 @@ static enum st_code file_tail(struct st_order *o, struct st_mark *out)
     struct st_file *f = st_file_of(o);
     struct st_tail tail;
     if (st_log_tail(&f->log, &tail) != ST_OK)
-        return log_fault(f);
+        return st_file_log_fault(f);
     *out = (struct st_mark){st_log_writer(&f->log).epoch, tail.counter};
     return ST_OK;
 }
 
-/* Needs the append lock. */
-static enum st_code check_tail(struct st_order *o, struct st_mark required)
+enum st_code st_file_check_tail(struct st_file *f, struct st_mark required)
 {
+    struct st_order *o = &f->order;
     struct st_mark tail = {0};
     enum st_code code = file_tail(o, &tail);
 #ifndef ST_DEFECT_APPEND_AFTER_ANY
@@ -123,23 +132,35 @@ static enum st_code check_tail(struct st_order *o, struct st_mark required)
     return code;
 }
 
+enum st_code st_file_write_entry(struct st_file *f, const struct st_entry *e, struct st_mark *mark)
+{
+    struct st_op ops[ST_ENTRY_COMMANDS_MAX];
+    struct st_record r = st_file_record(e, ops);
+    enum st_code code = st_log_append(&f->log, &r, (struct st_hlc){0});
+    *mark = mark_of(&r);
+    return code == ST_OK ? ST_OK : st_file_log_fault(f);
+}
+
 static enum st_code file_append(struct st_order *o, const struct st_entry *e, struct st_mark *mark)
 {
     struct st_file *f = st_file_of(o);
-    struct st_op ops[ST_ENTRY_COMMANDS_MAX];
-    ST_ASSERT(e->count > 0 && e->count <= ST_ENTRY_COMMANDS_MAX);
-    for (size_t i = 0; i < e->count; i++)
-        ops[i] = (struct st_op){.kind = ST_OP_UNKNOWN, .raw = e->commands[i]};
-    struct st_record r = {
-        .agent = e->agent, .incarnation = e->incarnation, .ops = ops, .op_count = e->count};
     if (st_log_lock(&f->log) != ST_OK)
-        return log_fault(f);
-    enum st_code code = e->after != NULL ? check_tail(o, *e->after) : ST_OK;
-    if (code == ST_OK && st_log_append(&f->log, &r, (struct st_hlc){0}) != ST_OK)
-        code = log_fault(f);
+        return st_file_log_fault(f);
+    enum st_code code = e->after != NULL ? st_file_check_tail(f, *e->after) : ST_OK;
+    if (f->log.identity.archived && o->engine->cluster == NULL)
+        code = st_file_moved(f);
+    if (code == ST_OK)
+        code = st_file_write_entry(f, e, mark);
     st_log_unlock(&f->log);
-    *mark = mark_of(&r);
     return code;
+}
+
+static enum st_code file_decides(struct st_order *o)
+{
+    enum st_code code = st_engine_follow(st_file_of(o));
+    if (code != ST_OK)
+        return code;
+    return o->engine->cluster != NULL ? o->engine->decides(o) : st_role_check(o);
 }
 
 static enum st_code file_wait(struct st_order *o, struct st_mark mark)
@@ -147,15 +168,26 @@ static enum st_code file_wait(struct st_order *o, struct st_mark mark)
     struct st_file *f = st_file_of(o);
     if (mark.number == 0)
         return ST_OK;
-    return st_log_wait_durable(&f->log, mark.epoch, mark.number) == ST_OK ? ST_OK : log_fault(f);
+    return st_log_wait_durable(&f->log, mark.epoch, mark.number) == ST_OK ? ST_OK
+                                                                          : st_file_log_fault(f);
+}
+
+enum st_code st_file_flush(struct st_file *f)
+{
+    struct st_mark tail = {0};
+    enum st_code code = file_tail(&f->order, &tail);
+    return code == ST_OK ? file_wait(&f->order, tail) : code;
 }
 
 /* --- answers ---------------------------------------------------------------------------------- */
 
 static enum st_code index_open(struct st_file *f)
 {
-    enum st_code code = st_index_open(&f->index, &f->log, &f->order.fault);
+    struct st_index *index;
+    enum st_code code = st_index_open(&index, &f->log, &f->order.fault);
     if (code == ST_OK) {
+        st_index_close(f->index);
+        f->index = index;
         st_index_set_machine(f->index, (struct st_machine){apply_record, f});
         f->order.kv = st_index_kv(f->index);
     }
@@ -166,12 +198,12 @@ static enum st_code file_answer(struct st_order *o, struct st_mark mark,
                                 struct st_ledger_result *results, size_t count)
 {
     struct st_file *f = st_file_of(o);
-    enum st_code code = file_wait(o, mark);
+    enum st_code code = o->engine->wait(o, mark);
     if (code != ST_OK)
         return code;
     code = st_index_begin(f->index);
     if (code != ST_OK)
-        return index_fault(f, code);
+        return st_file_index_fault(f, code);
     code = results_get(o, mark, results, count);
     st_index_end(f->index);
     return code;
@@ -182,9 +214,12 @@ static enum st_code file_answer(struct st_order *o, struct st_mark mark,
 static enum st_code file_begin(struct st_order *o, struct st_mark *at)
 {
     struct st_file *f = st_file_of(o);
-    enum st_code code = st_index_begin(f->index);
+    enum st_code code = st_engine_follow(f);
     if (code != ST_OK)
-        return index_fault(f, code);
+        return code;
+    code = st_index_begin(f->index);
+    if (code != ST_OK)
+        return st_file_index_fault(f, code);
     struct st_dot dot = st_index_applied(f->index);
     *at = (struct st_mark){dot.writer.epoch, dot.counter};
     return ST_OK;
@@ -212,7 +247,7 @@ static enum st_code file_each(struct st_order *o, uint64_t place,
         if (code == ST_OK)
             code = st_index_record(f->index, &at, &r);
         if (code != ST_OK)
-            return index_fault(f, code);
+            return st_file_index_fault(f, code);
         entry_of(&r, number, commands, &e);
         e.results = results;
         if (e.count > 0)
@@ -230,7 +265,7 @@ static enum st_code file_anew(struct st_order *o)
 {
     struct st_file *f = st_file_of(o);
     enum st_code code = st_index_anew(f->index);
-    return code == ST_OK ? ST_OK : index_fault(f, code);
+    return code == ST_OK ? ST_OK : st_file_index_fault(f, code);
 }
 
 static void file_clock(struct st_order *o, uint64_t *clock, uint64_t *ns)
@@ -249,13 +284,14 @@ static uint64_t file_wall_ms(struct st_order *o)
 static enum st_code file_renew(struct st_order *o)
 {
     struct st_file *f = st_file_of(o);
-    return st_log_renew(&f->log, "doubt") == ST_OK ? ST_OK : log_fault(f);
+    return st_log_renew(&f->log, "doubt") == ST_OK ? ST_OK : st_file_log_fault(f);
 }
 
 static enum st_code file_hold(struct st_order *o)
 {
     struct st_file *f = st_file_of(o);
-    return st_log_take(&f->log, ST_LOCK_RECEIVE, f->log.wait_ms) == ST_OK ? ST_OK : log_fault(f);
+    return st_log_take(&f->log, ST_LOCK_RECEIVE, f->log.wait_ms) == ST_OK ? ST_OK
+                                                                          : st_file_log_fault(f);
 }
 
 static void file_release(struct st_order *o)
@@ -271,7 +307,7 @@ static uint64_t file_workspace(struct st_order *o)
 static enum st_code file_join(struct st_order *o, uint64_t workspace)
 {
     struct st_file *f = st_file_of(o);
-    return st_log_set_workspace(&f->log, workspace) == ST_OK ? ST_OK : log_fault(f);
+    return st_log_set_workspace(&f->log, workspace) == ST_OK ? ST_OK : st_file_log_fault(f);
 }
 
 /* --- opening ---------------------------------------------------------------------------------- */
@@ -279,14 +315,15 @@ static enum st_code file_join(struct st_order *o, uint64_t workspace)
 static void file_close(struct st_order *o)
 {
     struct st_file *f = st_file_of(o);
+    st_etcd_close(f->etcd);
     st_index_close(f->index);
     st_log_close(&f->log);
     free(f);
 }
 
-static const struct st_order_engine engine = {
+const struct st_order_engine st_file_engine = {
     .name = "file",
-    .decides = st_role_check,
+    .decides = file_decides,
     .append = file_append,
     .wait = file_wait,
     .answer = file_answer,
@@ -337,7 +374,7 @@ enum st_code st_file_found(const struct st_env *env, const struct st_alloc *allo
     if (code == ST_OK)
         code = st_role_take(&f.order, name);
     else
-        log_fault(&f);
+        st_file_log_fault(&f);
     if (code != ST_OK)
         *fault = f.order.fault;
     st_log_close(&f.log);
@@ -368,10 +405,10 @@ enum st_code st_file_open(struct st_order **out, const struct st_env *env,
     struct st_file *f = calloc(1, sizeof *f);
     if (f == NULL)
         return st_fail(fault, ST_NO_MEMORY, "out of memory");
-    f->order.engine = &engine;
+    f->order.engine = &st_file_engine;
     enum st_code code = st_log_open(&f->log, env, alloc, dir, read_only, what);
     if (code != ST_OK)
-        log_fault(f);
+        st_file_log_fault(f);
     if (wait_ms != 0)
         f->log.wait_ms = wait_ms;
     if (code == ST_OK)
@@ -383,4 +420,16 @@ enum st_code st_file_open(struct st_order **out, const struct st_env *env,
     }
     *out = &f->order;
     return ST_OK;
+}
+
+enum st_code st_file_reopen(struct st_file *f)
+{
+    struct st_log old = f->log;
+    enum st_code code = st_log_open(&f->log, old.env, old.alloc, old.dir, old.read_only, old.what);
+    f->log.wait_ms = old.wait_ms;
+    code = code == ST_OK ? index_open(f) : st_file_log_fault(f);
+    st_log_close(code == ST_OK ? &old : &f->log);
+    if (code != ST_OK)
+        f->log = old;
+    return code;
 }

@@ -19,7 +19,12 @@ struct st_file {
     struct st_order order; /* first: a handle is a pointer to it */
     struct st_log log;
     struct st_index *index;
+    char state_dir[ST_PATH_SIZE];
+    struct st_etcd *etcd;  /* NULL until the ledger is in a cluster (etcd_engine.h) */
+    uint64_t chosen_epoch; /* the epoch of the log in which order.engine was chosen */
 };
+
+extern const struct st_order_engine st_file_engine;
 
 static inline struct st_file *st_file_of(struct st_order *o)
 {
@@ -40,6 +45,25 @@ enum st_code st_file_glance(const struct st_env *env, const struct st_alloc *all
 enum st_code st_file_open(struct st_order **out, const struct st_env *env,
                           const struct st_alloc *alloc, const char *dir, bool read_only,
                           const char *what, uint64_t wait_ms, struct st_fault *fault);
+
+/* Opens what is in the handle's directory now. */
+enum st_code st_file_reopen(struct st_file *f);
+enum st_code st_file_flush(struct st_file *f);
+/* ST_CONFLICT if the last record is another one. Only the append lock keeps the answer true. */
+enum st_code st_file_check_tail(struct st_file *f, struct st_mark required);
+/* Needs the append lock. */
+enum st_code st_file_write_entry(struct st_file *f, const struct st_entry *e, struct st_mark *mark);
+/* Each sets the engine's fault, and returns its code. */
+enum st_code st_file_log_fault(struct st_file *f);
+enum st_code st_file_index_fault(struct st_file *f, enum st_code code);
+enum st_code st_file_moved(struct st_file *f);
+
+/* --- engine_choice.c -------------------------------------------------------------------------- */
+
+/* Changes the handle's engine if the ledger has moved into a cluster or out of it. Not in a read. */
+enum st_code st_engine_follow(struct st_file *f);
+/* Makes all handles choose again. In a cluster, it also shuts out the file engine of any release. */
+enum st_code st_engine_fence(struct st_file *f, bool cluster);
 
 /* --- file_engine_role.c ----------------------------------------------------------------------- */
 

@@ -11,6 +11,9 @@
  */
 #include "ledger/ledger_internal.h"
 
+#include "ledger/etcd_cluster.h"
+#include "ledger/rewrite.h"
+
 #include <stdio.h>
 
 /* Releases the engine's lock, and passes on the result of the work that was done under it. */
@@ -18,6 +21,24 @@ static enum st_code release(struct st_ledger *s, enum st_code code)
 {
     s->order->engine->release(s->order);
     return code;
+}
+
+/* The ledger may have moved since it was opened; asking for the role notices that. */
+static bool in_cluster(struct st_ledger *s)
+{
+    (void)st_ledger_here(s);
+    return s->order->engine->cluster != NULL;
+}
+
+/* Takes the engine's lock for a move of the role. */
+static enum st_code hold_role(struct st_ledger *s)
+{
+    enum st_code code = s->order->engine->hold(s->order);
+    if (code != ST_OK || !in_cluster(s))
+        return code;
+    st_fail(s->fault, ST_CONFLICT, "the ledger is in a cluster; nothing was changed");
+    return release(s, st_hint(s->fault, "`strata cluster end` lets one copy decide again; if the "
+                                        "majority is lost for ever, use `strata cluster recover`"));
 }
 
 /* --- comparing -------------------------------------------------------------------------------- */
@@ -36,6 +57,12 @@ enum st_code st_ledger_compare(struct st_ledger *s, struct st_ledger *other, enu
         *s->fault = *other->fault;
     else if (mine.position > theirs.position)
         code = st_ledger_head_at(s, theirs.position, mine.head);
+    if (code == ST_NOT_FOUND) { /* the longer one has dropped that entry */
+        uint64_t end = mine.position < theirs.position ? mine.position : theirs.position;
+        code = st_ledger_milestone(s, end, mine.head);
+        if (code == ST_OK && (code = st_ledger_milestone(other, end, theirs.head)) != ST_OK)
+            *s->fault = *other->fault;
+    }
     if (code != ST_OK)
         return code;
     if (strcmp(mine.head, theirs.head) != 0)
@@ -77,6 +104,13 @@ static enum st_code follow(struct st_ledger *s, struct st_ledger *other, uint64_
     code = st_ledger_begin(other);
     if (code == ST_OK)
         code = st_ledger_end_with(other, st_chain_each(other, here.position, follow_entry, &f));
+    if (code == ST_NOT_FOUND) { /* the other ledger has dropped the next entry */
+        uint64_t before = here.position;
+        code = st_ledger_replace(s, other);
+        if (code == ST_OK && (code = st_ledger_head(s, &here)) == ST_OK)
+            *count = here.position - before;
+        return code;
+    }
     if (code != ST_OK && s->fault->code == ST_OK)
         *s->fault = *other->fault;
     *count = f.count;
@@ -97,10 +131,27 @@ static enum st_code stand_down(struct st_ledger *s)
         "this copy was put back to an earlier moment. This copy does not decide any more");
 }
 
+/* A machine of a cluster receives entries from etcd alone. If the other ledger still has a later
+ * generation after that, a person has forced a move, and the whole cluster stands down. */
+static enum st_code follow_cluster(struct st_ledger *s, struct st_ledger *other)
+{
+    struct st_ledger_head mine, theirs;
+    if (st_ledger_head(other, &theirs) != ST_OK) {
+        *s->fault = *other->fault;
+        return s->fault->code;
+    }
+    enum st_code code = s->order->engine->cluster->catch_up(s->order, ST_CATCH_UP_SURELY);
+    if (code == ST_OK)
+        code = st_ledger_head(s, &mine);
+    return code == ST_OK && theirs.generation > mine.generation ? st_ledger_stop(s) : code;
+}
+
 enum st_code st_ledger_follow(struct st_ledger *s, struct st_ledger *other, uint64_t *count)
 {
     enum st_lineage lineage;
     *count = 0;
+    if (in_cluster(s))
+        return follow_cluster(s, other);
     enum st_code code = s->order->engine->hold(s->order);
     if (code != ST_OK)
         return code;
@@ -120,7 +171,7 @@ static enum st_code hold_to(struct st_ledger *s, uint64_t generation, uint64_t p
                             const char *head, bool *doubted)
 {
     struct st_ledger_head now;
-    if (!st_ledger_here(s))
+    if (!st_ledger_here(s) || in_cluster(s)) /* etcd has what a restored machine lacks */
         return ST_OK;
     enum st_code code = position != 0 ? st_ledger_head(s, &now) : ST_OK;
     if (code != ST_OK || (position != 0 && generation < now.generation))
@@ -184,7 +235,7 @@ enum st_code st_ledger_seal(struct st_ledger *s, const char *successor, const ch
         .person = st_str_of(person),
         .evidence = st_str_of(reason),
     };
-    enum st_code code = s->order->engine->hold(s->order);
+    enum st_code code = hold_role(s);
     return code == ST_OK ? release(s, seal(s, &c)) : code;
 }
 
@@ -240,13 +291,13 @@ static enum st_code take_over(struct st_ledger *s, const char *person, const cha
 
 enum st_code st_ledger_accept(struct st_ledger *s, const char *person)
 {
-    enum st_code code = s->order->engine->hold(s->order);
+    enum st_code code = hold_role(s);
     return code == ST_OK ? release(s, take_over(s, person, NULL, false)) : code;
 }
 
 enum st_code st_ledger_force(struct st_ledger *s, const char *person, const char *reason)
 {
-    enum st_code code = s->order->engine->hold(s->order);
+    enum st_code code = hold_role(s);
     return code == ST_OK ? release(s, take_over(s, person, reason, true)) : code;
 }
 
@@ -264,7 +315,7 @@ enum st_code st_ledger_restored(struct st_ledger *s, const char *person, const c
     if (code != ST_OK)
         return code;
     code = st_ledger_head(s, &head);
-    bool decided = code == ST_OK && !head.sealed && st_ledger_here(s);
+    bool decided = code == ST_OK && !head.sealed && st_ledger_here(s) && !in_cluster(s);
     if (decided)
         code = o->engine->give_up(o);
     if (code == ST_OK)

@@ -2,10 +2,10 @@
  * service_ledger.h - the ledger in a cluster, for `strata cluster` and the service.
  *
  * In <state>/cluster (mode 0700), the engine uses:
- *   ledger    names the cluster; only the functions below write it
- *   sock:1    the socket of this machine's etcd: start it there, listening on unix://sock:1
- *   forward   a socket that leads to another member; used if sock:1 is missing or does not answer
- *   token     optional: the value of the header Authorization, read for each new connection
+ *   ledger         names the cluster; only the functions below write it
+ *   member.sock    the socket of this machine's etcd
+ *   forward.sock   leads to another member; used if member.sock is missing or does not answer
+ *   token          optional: the value of the header Authorization, read for each new connection
  *
  * Functions return STRATA_OK, or a code with the error in the handle. They block for at most the
  * handle's time limit for each request. STRATA_UNAVAILABLE: etcd does not answer, or has no leader.
@@ -17,8 +17,8 @@
 #include "strata.h"
 
 #define ST_CLUSTER_DIR            "cluster"
-#define ST_CLUSTER_MEMBER_SOCKET  "sock:1"
-#define ST_CLUSTER_FORWARD_SOCKET "forward"
+#define ST_CLUSTER_MEMBER_SOCKET  "member.sock"
+#define ST_CLUSTER_FORWARD_SOCKET "forward.sock"
 #define ST_CLUSTER_TOKEN_FILE     "token"
 
 /* --- moving ----------------------------------------------------------------------------------- */

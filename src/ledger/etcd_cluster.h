@@ -1,0 +1,53 @@
+/*
+ * etcd_cluster.h - moving a ledger into a cluster and out of it, and keeping it there. These functions
+ * need a ledger from st_ledger_open(). lib/cluster/service_ledger.h says what each one promises.
+ */
+#ifndef ST_ETCD_CLUSTER_H
+#define ST_ETCD_CLUSTER_H
+
+#include "ledger/ledger.h"
+
+/* --- etcd_move.c ------------------------------------------------------------------------------ */
+
+enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t machine,
+                               const char *person);
+enum st_code st_ledger_attach(struct st_ledger *s, uint64_t cluster, uint64_t machine);
+enum st_code st_ledger_detach(struct st_ledger *s);
+enum st_code st_ledger_move_out(struct st_ledger *s, const char *person);
+enum st_code st_ledger_recover(struct st_ledger *s, const char *person, const char *reason);
+/* Stops the ledger on all machines, until a person recovers it. Always fails, and says why. */
+enum st_code st_ledger_stop(struct st_ledger *s);
+
+/* --- etcd_upkeep.c ---------------------------------------------------------------------------- */
+
+struct st_machine_report {
+    uint64_t machine, level, generation, position, head[2], wall_ms;
+};
+typedef enum st_code st_machine_visit(void *arg, const struct st_machine_report *m,
+                                      struct st_str note);
+
+enum st_ledger_standing {
+    ST_STANDING_NONE,
+    ST_STANDING_MOVING,
+    ST_STANDING_OPEN,
+    ST_STANDING_ENDED,
+    ST_STANDING_STOPPED,
+    ST_STANDING_NEWER,
+};
+struct st_cluster_view {
+    enum st_ledger_standing standing;
+    uint64_t cluster;
+    struct st_machine_report self;
+    bool cut_off, full;
+};
+enum st_code st_ledger_cluster_view(struct st_ledger *s, struct st_cluster_view *out);
+enum st_code st_ledger_watch(struct st_ledger *s, uint64_t wait_ms);
+enum st_code st_ledger_announce(struct st_ledger *s, const char *note);
+enum st_code st_ledger_machines(struct st_ledger *s, st_machine_visit *visit, void *arg);
+enum st_code st_ledger_upkeep(struct st_ledger *s);
+enum st_code st_ledger_make_room(struct st_ledger *s);
+/* Replaces all that etcd has with this machine's copy, which was rewritten, and drops etcd's history.
+ * Outside a cluster, it does nothing. */
+enum st_code st_ledger_republish(struct st_ledger *s);
+
+#endif

@@ -1,0 +1,344 @@
+/* etcd_upkeep.c - what the service does for the ledger: following, announcing, archiving. */
+#include "ledger/etcd_cluster.h"
+
+#include "ledger/etcd_engine.h"
+
+#include <stdlib.h>
+
+/* In a busy cluster, the service reads at this interval and not for each batch. */
+#define WATCH_PAUSE_MS 20
+/* An older sample of the machines says nothing. It also bounds the error of their clocks. */
+#define SAMPLE_AGE_MS 20000
+/* A process that lost an answer finds its entry in a segment, but not in an archive. So a segment
+ * stays much longer than any process waits. */
+#define SEGMENT_AGE_MS (10 * 60 * 1000ull)
+/* For a compaction or defragmentation of gigabytes. */
+#define MAINTENANCE_MS 300000
+
+enum st_code st_etcd_serve(struct st_ledger *s, struct st_etcd **out)
+{
+    enum st_code code = st_engine_follow(st_file_of(s->order));
+    if (code != ST_OK)
+        return code;
+    if (s->order->engine->cluster == NULL)
+        return st_fail(s->fault, ST_NOT_FOUND, "this copy of the workspace is in no cluster");
+    *out = st_file_of(s->order)->etcd;
+    st_etcd_allow(*out, ST_ETCD_WAIT_PATIENT);
+    return st_etcd_usable(*out);
+}
+
+static uint64_t boot_ms(const struct st_etcd *e)
+{
+    return e->file->log.env->boot_ns(e->file->log.env->ctx) / ST_NS_PER_MS;
+}
+
+/* --- following -------------------------------------------------------------------------------- */
+
+static enum st_ledger_standing standing_of(const struct st_etcd *e)
+{
+    const struct st_etcd_page *page = st_etcd_page(e);
+    struct st_etcd_guard guard = st_etcd_cursor(e).guard;
+    if (e->settings.phase == ST_PHASE_MOVING)
+        return ST_STANDING_MOVING;
+    if (page->level > ST_LEDGER_LEVEL)
+        return ST_STANDING_NEWER;
+    if (guard.state == ST_GUARD_SEALED)
+        return ST_STANDING_ENDED;
+    return page->stopped || guard.state != ST_GUARD_OPEN ? ST_STANDING_STOPPED : ST_STANDING_OPEN;
+}
+
+static enum st_code report_make(struct st_etcd *e, struct st_machine_report *out)
+{
+    struct st_chain chain = {0};
+    enum st_code code = st_etcd_copy_read(e, &chain, &out->generation);
+    out->machine = e->settings.machine;
+    out->level = ST_LEDGER_LEVEL;
+    out->position = chain.position;
+    memcpy(out->head, chain.head, sizeof out->head);
+    out->wall_ms = e->engine.wall_ms(&e->file->order);
+    return code;
+}
+
+enum st_code st_ledger_cluster_view(struct st_ledger *s, struct st_cluster_view *out)
+{
+    struct st_etcd *e = NULL;
+    *out = (struct st_cluster_view){.standing = ST_STANDING_NONE};
+    enum st_code code = st_etcd_serve(s, &e);
+    if (e == NULL)
+        return code == ST_NOT_FOUND ? ST_OK : code;
+    out->standing = standing_of(e);
+    out->cluster = e->settings.cluster;
+    out->cut_off = st_etcd_cut_off(e);
+    out->full = st_etcd_page(e)->full;
+    return report_make(e, &out->self);
+}
+
+enum st_code st_ledger_watch(struct st_ledger *s, uint64_t wait_ms)
+{
+    struct st_etcd *e = NULL;
+    enum st_code code = st_etcd_serve(s, &e);
+    if (code != ST_OK || wait_ms == 0)
+        return code != ST_OK ? code : st_etcd_receive(e, ST_ETCD_READ_SURE);
+    st_sleep_ms(WATCH_PAUSE_MS);
+    uint64_t before = st_etcd_cursor(e).revision;
+    st_wire_add(st_etcd_body(&e->client), "{'create_request':{'key':%k,'range_end':%k}}",
+                st_etcd_key(e->settings.cluster, "e/").text,
+                st_etcd_key(e->settings.cluster, "e0").text);
+    bool news = !st_etcd_cut_off(e) && st_etcd_watch(&e->client, wait_ms);
+    code = st_etcd_receive(e, news ? ST_ETCD_READ_MEMBER : ST_ETCD_READ_LEADER);
+    /* The watch may be dead, or on another member than the one that was read. */
+    if (code == ST_OK && news && st_etcd_cursor(e).revision == before)
+        code = st_etcd_receive(e, ST_ETCD_READ_LEADER);
+    if (code != ST_OK || (!news && st_etcd_cursor(e).revision != before))
+        st_fd_close(&e->client.watch.fd);
+    return code;
+}
+
+/* --- machines --------------------------------------------------------------------------------- */
+
+const struct st_etcd_sample *st_etcd_sample(const struct st_etcd *e, uint64_t *age_ms)
+{
+    const struct st_env *env = e->file->log.env;
+    const struct st_etcd_sample *sample = &st_etcd_page(e)->sample;
+    *age_ms = boot_ms(e) - sample->boot_ms;
+    return sample->clock == env->clock_id(env->ctx) && *age_ms < SAMPLE_AGE_MS ? sample : NULL;
+}
+
+static enum st_code machines_each(struct st_etcd *e, st_machine_visit *visit, void *arg)
+{
+    enum st_code code = st_etcd_glance(e, st_etcd_key(e->settings.cluster, "m/").text,
+                                       st_etcd_key(e->settings.cluster, "m0").text);
+    for (size_t i = 0; code == ST_OK && i < e->client.reply.count; i++) {
+        struct st_str value = e->client.reply.pairs[i].value;
+        struct st_machine_report m;
+        code =
+            st_etcd_numbers_take(&value, &m, sizeof m) ? visit(arg, &m, value) : st_etcd_garbled(e);
+    }
+    return code;
+}
+
+enum st_code st_ledger_machines(struct st_ledger *s, st_machine_visit *visit, void *arg)
+{
+    struct st_etcd *e = NULL;
+    enum st_code code = st_etcd_serve(s, &e);
+    return code == ST_OK ? machines_each(e, visit, arg) : code;
+}
+
+struct survey {
+    struct st_etcd *e;
+    struct st_machine_report self;
+    struct st_etcd_sample sample;
+    uint64_t since; /* a key that changed after this revision shows a recent time */
+    uint64_t clocks[ST_ETCD_MACHINES_MAX];
+    size_t clock_count;
+    bool heads_differ;
+};
+
+static bool head_differs(struct st_etcd *e, const struct st_machine_report *m)
+{
+    struct st_ledger *ledger = st_etcd_ledger(e);
+    struct st_chain mine;
+    return st_ledger_peek(ledger) == ST_OK &&
+           st_ledger_end_with(ledger, st_chain_at(ledger, m->position, &mine)) == ST_OK &&
+           memcmp(mine.head, m->head, sizeof mine.head) != 0;
+}
+
+static enum st_code survey_machine(void *arg, const struct st_machine_report *m, struct st_str note)
+{
+    struct survey *v = arg;
+    size_t i = v->sample.count++;
+    (void)note;
+    if (m->generation == v->self.generation && head_differs(v->e, m))
+        v->heads_differ = true;
+    if (i >= ST_ETCD_MACHINES_MAX)
+        return ST_OK;
+    v->sample.machines[i] = m->machine;
+    if (v->e->client.reply.pairs[i].revision > v->since)
+        v->clocks[v->clock_count++] = m->wall_ms;
+    return ST_OK;
+}
+
+static int number_compare(const void *a, const void *b)
+{
+    uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
+    return (x > y) - (x < y);
+}
+
+/* The key of a machine that has just died shows an old time, so only keys that changed count. The
+ * sample keeps the revisions of two surveys, and uses the older one: a living machine that misses one
+ * survey still counts. */
+static enum st_code survey(struct survey *v)
+{
+    struct st_etcd *e = v->e;
+    const struct st_env *env = e->file->log.env;
+    uint64_t age_ms;
+    const struct st_etcd_sample *last = st_etcd_sample(e, &age_ms);
+    v->since = last == NULL ? UINT64_MAX : last->revisions[last->revisions[1] != 0];
+    enum st_code code = machines_each(e, survey_machine, v);
+    if (code != ST_OK)
+        return code;
+    size_t n = v->clock_count;
+    qsort(v->clocks, n, sizeof *v->clocks, number_compare);
+    v->sample.median_ms = n > 0 ? (v->clocks[(n - 1) / 2] + v->clocks[n / 2]) / 2 : 0;
+    v->sample.revisions[0] = e->client.reply.revision;
+    v->sample.revisions[1] = last != NULL && age_ms < SAMPLE_AGE_MS / 2 ? last->revisions[0] : 0;
+    v->sample.clock = env->clock_id(env->ctx);
+    v->sample.boot_ms = boot_ms(e);
+    code = st_etcd_lock(e);
+    if (code == ST_OK)
+        e->page->sample = v->sample;
+    st_etcd_unlock(e);
+    return code;
+}
+
+/* The key lies on a lease of etcd, whose number follows from the machine's. */
+static enum st_code report_put(struct st_etcd *e, const struct st_machine_report *self,
+                               const char *note)
+{
+    struct st_etcd_client *c = &e->client;
+    uint64_t lease = (e->settings.machine ^ e->settings.cluster) >> 2 | UINT64_C(1) << 62;
+    st_wire_add(st_etcd_body(c), "{'ID':%u}", lease);
+    enum st_code code = st_etcd_ask(e, "/v3/lease/keepalive");
+    if (code != ST_OK)
+        return code;
+    if (st_wire_number(st_buf_str(&c->text), "TTL") == 0) { /* if this fails, so does the put */
+        st_wire_add(st_etcd_body(c), "{'ID':%u,'TTL':%u}", lease, (uint64_t)ST_ETCD_PRESENCE_S);
+        st_etcd_post(c, "/v3/lease/grant", ST_ETCD_LEADER, e->until_ms);
+    }
+    st_buf_reset(&e->value);
+    st_etcd_numbers_add(&e->value, self, sizeof *self);
+    st_buf_add_text(&e->value, note);
+    st_wire_add(st_etcd_body(c), "{'key':%k,'value':%v,'lease':%u}",
+                st_etcd_machine_key(e->settings.cluster, self->machine).text, st_buf_str(&e->value),
+                lease);
+    c->body.failed |= e->value.failed;
+    code = st_etcd_ask(e, "/v3/kv/put");
+    if (code == ST_OK && st_etcd_page_writable(e))
+        e->page->full = false;
+    return code;
+}
+
+enum st_code st_ledger_announce(struct st_ledger *s, const char *note)
+{
+    struct survey v = {0};
+    enum st_code code = st_etcd_serve(s, &v.e);
+    if (code != ST_OK)
+        return code;
+    /* A machine is present even if it cannot receive. But its head counts only if it fits etcd. */
+    bool fits = st_etcd_receive(v.e, ST_ETCD_READ_LEADER) == ST_OK;
+    if (!fits && st_etcd_cut_off(v.e))
+        return s->fault->code;
+    (void)st_file_flush(v.e->file); /* for a recovery after a power failure */
+    code = report_make(v.e, &v.self);
+    v.self.generation = fits ? v.self.generation : 0;
+    if (code == ST_OK)
+        code = report_put(v.e, &v.self, note);
+    if (code == ST_OK)
+        code = survey(&v);
+    return code == ST_OK && fits && v.heads_differ ? st_ledger_stop(s) : code;
+}
+
+/* --- upkeep ----------------------------------------------------------------------------------- */
+
+static enum st_code lower_level(void *arg, const struct st_machine_report *m, struct st_str note)
+{
+    uint64_t *level = arg;
+    (void)note;
+    *level = m->level < *level ? m->level : *level;
+    return ST_OK;
+}
+
+enum st_code st_ledger_upkeep(struct st_ledger *s)
+{
+    struct st_etcd *e = NULL;
+    struct st_etcd_guard next = {.level = ST_LEDGER_LEVEL};
+    enum st_code code = st_etcd_serve(s, &e);
+    if (code == ST_OK)
+        code = st_etcd_receive(e, ST_ETCD_READ_SURE);
+    if (code == ST_OK)
+        code = machines_each(e, lower_level, &next.level);
+    if (code == ST_OK && next.level > st_etcd_cursor(e).guard.level)
+        code = st_etcd_turn(e, next);
+    if (code != ST_OK)
+        return code;
+    struct st_etcd_boundary ripe = e->page->ripening;
+    if (ripe.segment != 0 && boot_ms(e) - e->page->ripening_ms < SEGMENT_AGE_MS)
+        return ST_OK;
+    code = st_etcd_lock(e);
+    if (code != ST_OK)
+        return code;
+    e->page->ripening = st_etcd_cursor(e).start;
+    e->page->ripening_ms = boot_ms(e);
+    st_etcd_unlock(e);
+    return ripe.segment != 0 ? st_etcd_archive(e, ripe, false) : ST_OK;
+}
+
+static enum st_code maintain(struct st_etcd *e, const char *path)
+{
+    bool done = st_etcd_post(&e->client, path, ST_ETCD_LEADER, st_etcd_now_ms() + MAINTENANCE_MS) ==
+                ST_ETCD_ANSWERED;
+    if (done || strstr(e->client.why, "has been compacted") != NULL)
+        return ST_OK;
+    return st_fail(e->fault, ST_UNAVAILABLE, "etcd's %s failed: %s", strrchr(path, '/') + 1,
+                   e->client.why);
+}
+
+/* Drops the history of all members, and the free pages of one. The barrier shows that this member is
+ * not catching up, when some versions must not be defragmented. */
+static enum st_code shrink(struct st_etcd *e)
+{
+    uint64_t revision;
+    enum st_code code = st_etcd_barrier(e, &revision);
+    st_wire_add(st_etcd_body(&e->client), "{'revision':%u,'physical':true}", revision);
+    if (code == ST_OK)
+        code = maintain(e, "/v3/kv/compaction");
+    st_wire_add(st_etcd_body(&e->client), "{}");
+    return code == ST_OK ? maintain(e, "/v3/maintenance/defragment") : code;
+}
+
+static enum st_code alarms_clear(struct st_etcd *e)
+{
+    st_wire_add(st_etcd_body(&e->client), "{'alarm':'NOSPACE'}");
+    enum st_code code = maintain(e, "/v3/maintenance/alarm");
+    st_buf_reset(&e->value);
+    st_buf_add_str(&e->value, st_buf_str(&e->client.text));
+    for (struct st_str rest = st_buf_str(&e->value); code == ST_OK && rest.n > 0;) {
+        uint64_t member = st_wire_number(st_take_until(&rest, '}'), "memberID");
+        st_wire_add(st_etcd_body(&e->client),
+                    "{'action':'DEACTIVATE','alarm':'NOSPACE','memberID':%u}", member);
+        code = member != 0 ? maintain(e, "/v3/maintenance/alarm") : ST_OK;
+    }
+    return code;
+}
+
+static enum st_code archive_all(struct st_etcd *e, bool anew)
+{
+    enum st_code code = st_etcd_turn(e, (struct st_etcd_guard){.state = ST_GUARD_OPEN});
+    if (code == ST_OK)
+        code = st_etcd_archive(e, st_etcd_cursor(e).start, anew);
+    return code == ST_OK ? shrink(e) : code;
+}
+
+enum st_code st_ledger_make_room(struct st_ledger *s)
+{
+    struct st_etcd *e = NULL;
+    enum st_code code = st_etcd_serve(s, &e);
+    if (code == ST_OK)
+        code = shrink(e);
+    if (code == ST_OK)
+        code = alarms_clear(e);
+    if (code == ST_OK)
+        code = archive_all(e, false);
+    if (code == ST_OK && st_etcd_page_writable(e))
+        e->page->full = false;
+    return code;
+}
+
+enum st_code st_ledger_republish(struct st_ledger *s)
+{
+    struct st_etcd *e = NULL;
+    if (s->order->engine->cluster == NULL)
+        return ST_OK;
+    enum st_code code = st_etcd_serve(s, &e);
+    return code == ST_OK ? archive_all(e, true) : code;
+}

@@ -1,0 +1,193 @@
+/* etcd_wire.c - see etcd_wire.h. */
+#include "ledger/etcd_wire.h"
+
+#include "core/base64.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <strings.h>
+
+/* --- requests --------------------------------------------------------------------------------- */
+
+void st_wire_add(struct st_buf *out, const char *pattern, ...)
+{
+    va_list values;
+    va_start(values, pattern);
+    for (const char *p = pattern; *p != '\0'; p++) {
+        if (*p != '%') {
+            st_buf_add(out, *p == '\'' ? "\"" : p, 1);
+            continue;
+        }
+        p++;
+        st_buf_add_char(out, '"');
+        if (*p == 'u')
+            st_buf_add_u64(out, va_arg(values, uint64_t));
+        else if (*p == 'k')
+            st_buf_add_base64(out, st_str_of(va_arg(values, const char *)));
+        else
+            st_buf_add_base64(out, va_arg(values, struct st_str));
+        st_buf_add_char(out, '"');
+    }
+    va_end(values);
+}
+
+/* --- HTTP ------------------------------------------------------------------------------------- */
+
+/* Takes everything up to the end of `mark`. False: it is not there. */
+static bool take_through(struct st_str *s, const char *mark, struct st_str *before)
+{
+    const char *at = s->n > 0 ? memmem(s->p, s->n, mark, strlen(mark)) : NULL;
+    if (at == NULL)
+        return false;
+    *before = st_take_front(s, (size_t)(at - s->p));
+    return st_take_text(s, mark);
+}
+
+/* Takes headers or trailers, and the empty line. Sets *size if one of them gives it. */
+static enum st_wire_progress take_headers(struct st_str *s, uint64_t *size)
+{
+    static const char name[] = "content-length: ";
+    for (struct st_str line; take_through(s, "\r\n", &line);) {
+        if (line.n == 0)
+            return ST_WIRE_WHOLE;
+        if (line.n < sizeof name || strncasecmp(line.p, name, sizeof name - 1) != 0)
+            continue;
+        st_take_front(&line, sizeof name - 1);
+        if (!st_take_digits(&line, ST_ETCD_REPLY_SIZE_MAX, size))
+            return ST_WIRE_BROKEN;
+    }
+    return ST_WIRE_PART;
+}
+
+static enum st_wire_progress take_chunks(struct st_str s, struct st_buf *body)
+{
+    for (struct st_str line; take_through(&s, "\r\n", &line);) {
+        if (line.n == 0 || line.n > 8 || strspn(line.p, "0123456789abcdefABCDEF") != line.n)
+            return ST_WIRE_BROKEN;
+        uint64_t size = strtoull(line.p, NULL, 16);
+        if (size == 0)
+            return take_headers(&s, &size);
+        if (s.n < size + 2)
+            break;
+        st_buf_add_str(body, st_take_front(&s, size));
+        if (!st_take_text(&s, "\r\n"))
+            return ST_WIRE_BROKEN;
+    }
+    return ST_WIRE_PART;
+}
+
+enum st_wire_progress st_wire_response(struct st_str received, uint64_t *status,
+                                       struct st_buf *body)
+{
+    struct st_str line;
+    uint64_t size = UINT64_MAX;
+    if (received.n > ST_ETCD_REPLY_SIZE_MAX)
+        return ST_WIRE_BROKEN;
+    if (!take_through(&received, "\r\n", &line))
+        return ST_WIRE_PART;
+    if (!st_take_text(&line, "HTTP/1.1 ") || !st_take_digits(&line, 999, status))
+        return ST_WIRE_BROKEN;
+    enum st_wire_progress progress = take_headers(&received, &size);
+    if (progress != ST_WIRE_WHOLE)
+        return progress;
+    st_buf_reset(body);
+    if (size == UINT64_MAX)
+        progress = take_chunks(received, body);
+    else if (received.n < size)
+        progress = ST_WIRE_PART;
+    else
+        st_buf_add(body, received.p, size);
+    if (!st_buf_reserve(body, 1))
+        return ST_WIRE_BROKEN;
+    body->p[body->n] = '\0';
+    return progress;
+}
+
+/* --- replies ---------------------------------------------------------------------------------- */
+
+static void skip_spaces(struct st_str *s)
+{
+    while (st_take_text(s, " "))
+        ;
+}
+
+/* Moves to the value of a field. */
+static bool find_field(struct st_str *json, const char *name)
+{
+    for (struct st_str before; take_through(json, name, &before);)
+        if (before.n > 0 && before.p[before.n - 1] == '"' && st_take_text(json, "\":")) {
+            skip_spaces(json);
+            return true;
+        }
+    return false;
+}
+
+struct st_str st_wire_field(struct st_str json, const char *name)
+{
+    struct st_str value = ST_STR("");
+    if (find_field(&json, name) && st_take_text(&json, "\""))
+        (void)take_through(&json, "\"", &value);
+    return value;
+}
+
+uint64_t st_wire_number(struct st_str json, const char *name)
+{
+    struct st_str text = st_wire_field(json, name);
+    return text.n > 0 ? strtoull(text.p, NULL, 10) : 0; /* the quote ends it */
+}
+
+/* `bytes` has room already, and must not move. */
+static bool base64_decode(struct st_str text, struct st_buf *bytes, struct st_str *out)
+{
+    size_t start = bytes->n;
+    if (text.n > bytes->cap - bytes->n || !st_take_base64(&text, bytes))
+        return false;
+    *out = (struct st_str){bytes->p + start, bytes->n - start};
+    return text.n == 0;
+}
+
+static int pair_compare(const void *x, const void *y)
+{
+    const struct st_etcd_pair *a = x, *b = y;
+    if (a->revision != b->revision)
+        return a->revision < b->revision ? -1 : 1;
+    return st_str_compare(a->key, b->key);
+}
+
+static bool take_pairs(struct st_str json, struct st_etcd_reply *out)
+{
+    if (!st_take_text(&json, "[") || !st_buf_reserve(&out->bytes, json.n + 1))
+        return false;
+    while (st_take_text(&json, "{")) {
+        struct st_str object;
+        struct st_etcd_pair pair;
+        if (!take_through(&json, "}", &object) ||
+            !base64_decode(st_wire_field(object, "key"), &out->bytes, &pair.key) ||
+            !base64_decode(st_wire_field(object, "value"), &out->bytes, &pair.value))
+            return false;
+        pair.revision = st_wire_number(object, "mod_revision");
+        if (pair.key.n == 0 || pair.revision == 0)
+            return false;
+        st_buf_add(&out->list, &pair, sizeof pair);
+        (void)st_take_text(&json, ",");
+        skip_spaces(&json);
+    }
+    return st_take_text(&json, "]") && !out->list.failed;
+}
+
+bool st_wire_decode(struct st_str json, struct st_etcd_reply *out)
+{
+    struct st_str flag = json;
+    st_buf_reset(&out->list);
+    st_buf_reset(&out->bytes);
+    out->count = 0;
+    out->revision = st_wire_number(json, "revision");
+    out->succeeded = find_field(&flag, "succeeded") && st_take_text(&flag, "true");
+    if (out->revision == 0 || (find_field(&json, "kvs") && !take_pairs(json, out)))
+        return false;
+    out->pairs = (struct st_etcd_pair *)out->list.p;
+    out->count = out->list.n / sizeof *out->pairs;
+    if (out->count > 1)
+        qsort(out->pairs, out->count, sizeof *out->pairs, pair_compare);
+    return true;
+}
