@@ -43,6 +43,7 @@ extern "C" {
 #include "strata/locks.h"
 #include "strata/overview.h"
 #include "strata/redact.h"
+#include "strata/archive.h"
 /* clang-format on */
 
 #ifdef __cplusplus

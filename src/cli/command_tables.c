@@ -45,6 +45,7 @@ extern const struct cli_command cli_export_commands[];
 extern const struct cli_command cli_doctor_commands[];
 extern const struct cli_command cli_quarantine_commands[];
 extern const struct cli_command cli_op_machine_commands[];
+extern const struct cli_command cli_archive_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -92,6 +93,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_doctor_commands,
     cli_quarantine_commands,
     cli_op_machine_commands,
+    cli_archive_commands,
     NULL,
 };
 /* clang-format on */

@@ -8,6 +8,7 @@
 #include "cli/commands.h"
 #include "cli/operator/cli_operator.h"
 #include "cli/version.h"
+#include "mcp/auto_archive.h"
 
 #include <errno.h>
 #include <string.h>
@@ -94,6 +95,7 @@ int main(int argc, char **argv)
     status = finish_output(&c, status);
     cli_update_files(&c);
     cli_notices(&c);
+    auto_archive(c.s);
     json_decref(c.arrays);
     st_arena_reset(&c.texts);
     strata_close(c.s);

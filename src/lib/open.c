@@ -5,6 +5,7 @@
 #include "lib/files/files.h"
 #include "lib/ledger/agent_presence.h"
 #include "store/archive/archive.h"
+#include "store/archive/past.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -111,6 +112,7 @@ void strata_close(strata *s)
     st_presence_leave(s);
     st_files_close(s);
     st_ledger_close(s->ledger);
+    st_past_close(s->past);
     st_index_close(s->index);
     st_fd_close(&s->marks_fd);
     st_fd_close(&s->slot_fd);

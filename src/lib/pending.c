@@ -354,7 +354,7 @@ static enum st_code find_settling(strata *s, const char *id, struct st_past_op *
 {
     struct st_index_totals t;
     st_index_totals(s->index, &t);
-    for (uint64_t n = 0; n < t.entries && n < SETTLED_EVENTS_MAX; n++) {
+    for (uint64_t n = 0; n < t.entries - t.base.entries && n < SETTLED_EVENTS_MAX; n++) {
         enum st_code code = st_history_read(s, t.entries - n, past);
         if (code != ST_OK)
             return code;
@@ -373,7 +373,7 @@ int strata_pending_settled(strata *s, const char *id, uint64_t *cursor)
     if (code != STRATA_OK)
         return code;
     enum st_code got = find_settling(s, id, &past);
-    *cursor = past.number;
+    *cursor = past.cursor;
     if (got != ST_NOT_FOUND)
         return st_lib_end_with(s, got);
     st_lib_end(s);

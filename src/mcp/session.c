@@ -1,6 +1,7 @@
 /* session.c - the open workspaces of the agents that a client speaks for. */
 #include "mcp/session.h"
 
+#include "mcp/auto_archive.h"
 #include "output/prime.h"
 #include "output/text.h"
 #include "store/system/file_io.h"
@@ -189,6 +190,7 @@ int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call)
     int code = tool->run(call);
     if (code < 0)
         code = mcp_call_error(call, strata_last_error(s));
+    auto_archive(s);
     if (x->options->memory)
         return code;
     strata_agent_sign(s, code == MCP_WAIT ? tool->name : NULL);

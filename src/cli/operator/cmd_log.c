@@ -88,7 +88,7 @@ static int cmd_history(struct cli *c)
     if (c->more)
         cli_note(c, "there is more; --limit N prints more, --limit 0 all");
     else if (c->listed == 0)
-        cli_note(c, "nothing was ever written there");
+        cli_note(c, "the history has no write there");
     return 0;
 }
 
@@ -177,8 +177,9 @@ static int log_last(struct log *l, size_t limit, uint64_t *next)
     }
     l->skip = l->more ? counted.count - limit : 0;
     /* Events that arrive between the two passes belong after *next. */
-    return code == STRATA_OK && counted.events > 0 ? read_log(l, after, counted.events, &end)
-                                                   : code;
+    return code == STRATA_OK && counted.events > 0
+               ? read_log(l, after, (size_t)(*next - after), &end)
+               : code;
 }
 
 /* The first `limit` ones after a point. */
@@ -187,6 +188,10 @@ static int log_first(struct log *l, size_t limit, uint64_t after, uint64_t *next
     uint64_t end = 0;
     l->limit = limit;
     int code = read_log(l, after, l->c->json ? limit : 0, next);
+    while (code == STRATA_OK && l->events == 0 && *next > after) { /* it has passed a gap */
+        after = *next;
+        code = read_log(l, after, l->c->json ? limit : 0, next);
+    }
     if (l->more)
         *next = l->shown_cursor;
     else if (code == STRATA_OK && strata_events_end(l->c->s, &end) == STRATA_OK)

@@ -36,6 +36,7 @@ struct strata {
     struct st_log log;
     struct st_ledger *ledger; /* NULL until the ledger is used */
     struct st_index *index;   /* NULL until something is read */
+    struct st_past *past;     /* NULL until the archived history is read */
     char agent[ST_AGENT_SIZE_MAX + 1];
     uint64_t incarnation;
     uint64_t signed_ms; /* its last sign of life */

@@ -18,13 +18,14 @@ enum st_code st_fact_show(strata *s, const char *entity, const char *attribute,
 
 /* One operation of the history. The record is lent until the next one is read. */
 struct st_past_op {
-    uint64_t number;
+    uint64_t number, cursor; /* number 0: it is from an archive */
     struct st_index_entry entry;
     struct st_record record;
     uint64_t newer_count; /* st_history_find(): later operations on the attribute */
 };
 
 enum st_code st_history_read(strata *s, uint64_t number, struct st_past_op *out);
+enum st_code st_history_event(strata *s, const struct st_past_op *past, strata_event *out);
 
 #define ST_ANY_OP UINT32_MAX
 /* Searches the operations on an attribute for (dot, op), from the newest. ST_NOT_FOUND. */

@@ -1,10 +1,10 @@
 /*
- * history.c - events, history and past states. They come from the index's entries and their
+ * history.c - history and past states. They come from the index's entries and their
  * records. The entries list every operation in the order in which this copy applied it, chained by
- * attribute.
+ * attribute. Of the operations that a snapshot covers, the index has only those that it has kept.
  */
 #include "core/document.h"
-#include "lib/facts/facts.h"
+#include "lib/facts/archived_history.h"
 
 #include <stdlib.h>
 
@@ -21,10 +21,13 @@ enum st_code st_history_read(strata *s, uint64_t number, struct st_past_op *out)
 {
     out->number = number;
     enum st_code code = st_index_entry(s->index, number, &out->entry);
-    return code == ST_OK ? st_index_record(s->index, &out->entry, &out->record) : code;
+    if (code == ST_OK && (code = st_index_record(s->index, &out->entry, &out->record)) == ST_OK)
+        out->cursor = out->entry.segment == 0 ? out->record.previous + out->entry.op
+                                              : st_cursor_of_entry(st_index_base(s->index), number);
+    return code;
 }
 
-static enum st_code event_of(strata *s, const struct st_past_op *past, strata_event *out)
+enum st_code st_history_event(strata *s, const struct st_past_op *past, strata_event *out)
 {
     const struct st_record *r = &past->record;
     const struct st_op *op = &r->ops[past->entry.op];
@@ -37,7 +40,7 @@ static enum st_code event_of(strata *s, const struct st_past_op *past, strata_ev
         value = ST_STR("");
     }
     *out = (strata_event){
-        .cursor = past->number,
+        .cursor = past->cursor,
         .time_ms = r->time.ms,
         .agent = st_arena_text(&s->arena, r->agent),
         .replica = st_lib_replica_name(s, r->dot.writer.replica),
@@ -122,6 +125,7 @@ struct change {
     enum st_op_kind kind;
     strata_item item;
     const struct change *later;
+    size_t count; /* with the later ones */
 };
 
 /* Returns how many items remain. */
@@ -174,39 +178,74 @@ static enum st_code newest_between(strata *s, uint64_t number, uint64_t from_ms,
     }
 }
 
-/* The items of an attribute after entry `number`, without changes later than as_of_ms. Reads back to
- * a write that replaced all before it: one of the writer `by`, or one that has no rival. A rival
- * arrived earlier, and has a later time. */
-static enum st_code items_after(strata *s, uint64_t number, uint64_t as_of_ms,
-                                const struct st_writer *by, strata_attribute *out)
+static enum st_code add_older(strata *s, const struct st_past_op *past,
+                              const struct change **oldest)
 {
-    const struct change *oldest = NULL;
+    struct change *c = st_arena_take(&s->arena, sizeof *c);
+    if (c == NULL || item_of(s, past, &c->item) != ST_OK)
+        return ST_NO_MEMORY;
+    c->kind = past->record.ops[past->entry.op].kind;
+    c->item.shown = c->kind != ST_OP_UNSET;
+    c->later = *oldest;
+    c->count = *oldest != NULL ? (*oldest)->count + 1 : 1;
+    *oldest = c;
+    return ST_OK;
+}
+
+static enum st_code add_archived(strata *s, const strata_attribute *a, uint64_t as_of_ms,
+                                 const struct change **oldest)
+{
+    struct st_past_op past = {0};
+    uint64_t gaps_until_ms = as_of_ms;
+    enum st_code code = st_archived_begin(s);
+    while (code == ST_OK) {
+        code = st_archived_before(s, st_str_of(a->entity), st_str_of(a->attribute), gaps_until_ms,
+                                  &past);
+        if (code == ST_OK && past.record.time.ms <= as_of_ms &&
+            (code = add_older(s, &past, oldest)) == ST_OK &&
+            ((*oldest)->kind == ST_OP_SET || (*oldest)->kind == ST_OP_UNSET))
+            gaps_until_ms = 0; /* it replaced what earlier gaps had */
+    }
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+/* Adds the changes up to entry `number` and as_of_ms, after entry `floor`. Reads back to a write that
+ * replaced all before it: one of the writer `by`, or one that has no rival. A rival arrived earlier,
+ * and has a later time. */
+static enum st_code add_indexed(strata *s, uint64_t number, uint64_t floor, uint64_t as_of_ms,
+                                const struct st_writer *by, const struct change **oldest)
+{
     struct st_past_op rival = {.number = number};
-    size_t count = 0;
-    for (struct st_past_op past; rival.number != 0; number = past.entry.previous) {
-        enum st_code code = newest_between(s, number, 0, as_of_ms, &past);
-        if (code != ST_OK)
-            return code;
-        if (past.number == 0)
+    enum st_code code = ST_OK;
+    for (struct st_past_op past; code == ST_OK && rival.number != 0; number = past.entry.previous) {
+        code = newest_between(s, number, 0, as_of_ms, &past);
+        if (code != ST_OK || past.number <= floor || (code = add_older(s, &past, oldest)) != ST_OK)
             break;
-        struct change *c = st_arena_take(&s->arena, sizeof *c);
-        if (c == NULL || item_of(s, &past, &c->item) != ST_OK)
-            return ST_NO_MEMORY;
-        c->kind = past.record.ops[past.entry.op].kind;
-        c->item.shown = c->kind != ST_OP_UNSET;
-        c->later = oldest;
-        oldest = c;
-        count++;
+        const struct change *c = *oldest;
         if (c->kind != ST_OP_SET && c->kind != ST_OP_UNSET)
             continue;
         if (by != NULL && st_writer_compare(past.record.dot.writer, *by) == 0)
             break;
         if (past.number <= rival.number)
             code = newest_between(s, past.entry.previous, c->item.time_ms + 1, as_of_ms, &rival);
-        if (code != ST_OK)
-            return code;
     }
-    strata_item *items = st_arena_take(&s->arena, (count + 1) * sizeof *items);
+    return code;
+}
+
+/* The items of an attribute after entry `number`, without changes later than as_of_ms. */
+static enum st_code items_after(strata *s, uint64_t number, uint64_t as_of_ms,
+                                const struct st_writer *by, strata_attribute *out)
+{
+    struct st_index_base base = st_index_base(s->index);
+    bool archived = number > 0 && as_of_ms < base.until_ms;
+    const struct change *oldest = NULL;
+    enum st_code code = add_indexed(s, number, archived ? base.entries : 0, as_of_ms, by, &oldest);
+    if (code == ST_OK && archived)
+        code = add_archived(s, out, as_of_ms, &oldest);
+    if (code != ST_OK)
+        return code;
+    strata_item *items =
+        st_arena_take(&s->arena, (oldest != NULL ? oldest->count : 1) * sizeof *items);
     if (items == NULL)
         return ST_NO_MEMORY;
     out->items = items;
@@ -274,6 +313,7 @@ enum st_code st_history_before(strata *s, const struct st_record *r, uint32_t op
 struct chain {
     struct st_str attribute; /* lent by the arena, until the first visit */
     uint64_t number;
+    uint64_t floor; /* the archives take over from this entry */
     uint64_t edits; /* a tracked file's number of edits after this entry */
 };
 
@@ -283,6 +323,9 @@ struct chains {
     size_t count, cap;
     struct st_run_id *live; /* the operations that are not superseded */
     size_t live_count, live_cap;
+    struct st_str entity, attribute;
+    bool only_newest;
+    struct st_past_op archived; /* the last one that was taken from there */
 };
 
 static enum st_code collect(void *arg, const struct st_attribute *a)
@@ -293,6 +336,9 @@ static enum st_code collect(void *arg, const struct st_attribute *a)
         !st_grow(&c->live, &c->live_cap, c->live_count + a->count, sizeof *c->live))
         return ST_NO_MEMORY;
     c->list[c->count++] = (struct chain){.attribute = st_str_of(name)};
+    /* The snapshot has each edit of a text, and the newest write of a value. */
+    if (!st_document_is_text(a->entity, a->attribute) && !(c->only_newest && a->shown < a->count))
+        c->list[c->count - 1].floor = st_index_base(c->s->index).entries;
     for (size_t i = 0; i < a->count; i++)
         c->live[c->live_count++] = (struct st_run_id){a->items[i].dot, a->items[i].op};
     return ST_OK;
@@ -315,29 +361,47 @@ static enum st_code chains_begin(struct chains *c, struct st_str entity, const c
     return code;
 }
 
+static enum st_code chains_event(struct chains *c, const struct st_past_op *past, strata_event *e)
+{
+    struct st_run_id id = {past->record.dot, past->entry.op};
+    st_arena_reset(&c->s->arena);
+    enum st_code code = st_history_event(c->s, past, e);
+    for (size_t i = 0; !e->current && i < c->live_count; i++)
+        e->current = st_run_id_compare(c->live[i], id) == 0;
+    return code;
+}
+
+static enum st_code next_archived(struct chains *c, strata_event *e)
+{
+    enum st_code code = c->archived.cursor == 0 ? st_archived_begin(c->s) : ST_OK;
+    if (code == ST_OK)
+        code = st_archived_before(c->s, c->entity, c->attribute, UINT64_MAX, &c->archived);
+    if (code != ST_OK)
+        return code == ST_NOT_FOUND ? ST_SCAN_STOP : code;
+    return chains_event(c, &c->archived, e);
+}
+
 /* Takes the newest event off the chains. ST_SCAN_STOP: none is left. */
 static enum st_code chains_next(struct chains *c, strata_event *e)
 {
     struct chain *best = NULL;
     struct st_past_op past;
-    for (size_t i = 0; i < c->count; i++)
-        if (c->list[i].number != 0 && (best == NULL || c->list[i].number > best->number))
-            best = &c->list[i];
+    bool goes_on = false;
+    for (size_t i = 0; i < c->count; i++) {
+        struct chain *k = &c->list[i];
+        goes_on |= k->number > 0;
+        if (k->number > k->floor && (best == NULL || k->number > best->number))
+            best = k;
+    }
     if (best == NULL)
-        return ST_SCAN_STOP;
-    st_arena_reset(&c->s->arena);
+        return goes_on ? next_archived(c, e) : ST_SCAN_STOP;
     enum st_code code = st_history_read(c->s, best->number, &past);
-    if (code == ST_OK)
-        code = event_of(c->s, &past, e);
-    if (code != ST_OK)
+    if (code != ST_OK || (code = chains_event(c, &past, e)) != ST_OK)
         return code;
     if (e->kind == STRATA_EDIT) { /* shown as the text that it led to */
         e->kind = STRATA_SET;
         code = text_after(c->s, e->entity, best->edits, &e->value, &e->value_size);
     }
-    struct st_run_id id = {past.record.dot, past.entry.op};
-    for (size_t i = 0; !e->current && i < c->live_count; i++)
-        e->current = st_run_id_compare(c->live[i], id) == 0;
     best->number = past.entry.previous;
     best->edits--;
     return code;
@@ -353,7 +417,8 @@ int strata_history(strata *s, const char *entity, const char *attribute, size_t 
         code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    struct chains c = {.s = s};
+    struct chains c = {s, .entity = st_str_of(entity), .attribute = st_str_of(attribute),
+                       .only_newest = limit == 1 && attribute != NULL};
     int result = 0;
     enum st_code got = chains_begin(&c, st_str_of(entity), attribute);
     for (size_t n = 0; got == ST_OK && result == 0 && (limit == 0 || n < limit); n++) {
@@ -365,78 +430,4 @@ int strata_history(strata *s, const char *entity, const char *attribute, size_t 
     free(c.list);
     free(c.live);
     return st_lib_end_visit(s, got == ST_SCAN_STOP ? ST_OK : got, result);
-}
-
-/* --- events ----------------------------------------------------------------------------------- */
-
-/* A record that copies an outcome from the ledger also repeats the last checkpoint and state. */
-static enum st_code note_repeat(strata *s, const struct st_index_entry *entry, strata_event *e)
-{
-    struct st_past_op before;
-    if (e->first || e->kind != STRATA_SET ||
-        strata_entity_kind(e->entity) != STRATA_ENTITY_NUMBERED ||
-        (strcmp(e->attribute, "state") != 0 && strcmp(e->attribute, "checkpoint") != 0))
-        return ST_OK;
-    enum st_code code = st_history_read(s, entry->previous, &before);
-    e->repeats = code == ST_OK && before.entry.writer.replica == entry->writer.replica &&
-                 st_str_equal(before.record.ops[before.entry.op].value, st_str_of(e->value));
-    return code;
-}
-
-int strata_events(strata *s, uint64_t after, size_t limit, uint64_t *next,
-                  int (*visit)(void *arg, const strata_event *e), void *arg)
-{
-    *next = after;
-    int code = st_lib_begin(s), result = 0;
-    if (code != STRATA_OK)
-        return code;
-    struct st_index_totals totals;
-    st_index_totals(s->index, &totals);
-    for (; result == 0 && *next < totals.entries && (limit == 0 || *next - after < limit);
-         ++*next) {
-        struct st_past_op past;
-        strata_event e;
-        st_arena_reset(&s->arena);
-        enum st_code got = st_history_read(s, *next + 1, &past);
-        if (got == ST_OK)
-            got = event_of(s, &past, &e);
-        if (got == ST_OK)
-            got = note_repeat(s, &past.entry, &e);
-        if (got != ST_OK)
-            return st_lib_end_with(s, got);
-        result = visit(arg, &e);
-    }
-    return st_lib_end_visit(s, ST_OK, result);
-}
-
-int strata_events_end(strata *s, uint64_t *cursor)
-{
-    struct st_index_totals totals;
-    int code = st_lib_totals(s, &totals);
-    if (code == STRATA_OK)
-        *cursor = totals.entries;
-    return code;
-}
-
-/* How often a waiting process polls: too fast for a person to notice, and still cheap. */
-#define POLL_NS 20000000ull
-
-int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms)
-{
-    const struct st_env *env = s->log.env;
-    uint64_t start = env->boot_ns(env->ctx);
-    uint64_t cursor;
-    struct st_tail first, now;
-    /* The tail is read first: a record that the cursor misses then changes it. */
-    enum st_code got = st_log_tail(&s->log, &first);
-    int code = strata_events_end(s, &cursor);
-    if (code != STRATA_OK || cursor > after)
-        return code;
-    while (got == ST_OK && env->boot_ns(env->ctx) - start < (uint64_t)wait_ms * 1000000) {
-        env->sleep_ns(env->ctx, POLL_NS);
-        got = st_log_tail(&s->log, &now);
-        if (now.counter != first.counter || now.checksum != first.checksum)
-            break;
-    }
-    return got == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
 }

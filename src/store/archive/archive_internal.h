@@ -12,7 +12,7 @@ struct st_renewal {
     struct st_log *log;
     struct st_snapshot old;
     const struct st_snapshot *other; /* the received one, or NULL */
-    struct st_order order;
+    struct st_record_order order;
     struct st_index *shared;
     struct st_index *cut;  /* has the records up to the cut */
     struct st_index *next; /* begins with the new snapshot */

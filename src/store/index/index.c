@@ -66,6 +66,11 @@ const struct st_fault *st_index_fault(const struct st_index *x)
     return &x->fault;
 }
 
+void st_index_set_fault(struct st_index *x, const struct st_fault *fault)
+{
+    x->fault = *fault;
+}
+
 /* --- transactions ----------------------------------------------------------------------------- */
 
 void st_index_forget(struct st_index *x)

@@ -82,6 +82,8 @@ enum st_code st_index_leave_file(struct st_index *x);
  * bounded memory. */
 enum st_code st_index_anew(struct st_index *x);
 const struct st_fault *st_index_fault(const struct st_index *x);
+/* For a failure within a read that was not the index's own. */
+void st_index_set_fault(struct st_index *x, const struct st_fault *fault);
 
 /* Throws everything away and applies the whole log again (takes the index lock). */
 enum st_code st_index_rebuild(struct st_index *x);

@@ -121,7 +121,7 @@ enum st_code st_index_of_snapshot(struct st_index **out, struct st_log *log, con
 
 /* --- the order of records --------------------------------------------------------------------- */
 
-static enum st_code read_order(struct st_index *x, struct st_order *out)
+static enum st_code read_order(struct st_index *x, struct st_record_order *out)
 {
     ST_AUTO(st_vector_release) struct st_vector later = {.alloc = x->alloc}; /* counts of records */
     enum st_code code = st_index_state_load(x);
@@ -143,7 +143,7 @@ static enum st_code read_order(struct st_index *x, struct st_order *out)
     return code;
 }
 
-enum st_code st_index_order(struct st_index *shared, struct st_order *out)
+enum st_code st_index_order(struct st_index *shared, struct st_record_order *out)
 {
     enum st_code code = st_index_begin(shared);
     if (code == ST_OK)
@@ -152,7 +152,8 @@ enum st_code st_index_order(struct st_index *shared, struct st_order *out)
     return told(shared, code);
 }
 
-enum st_code st_index_follow(struct st_index *x, const struct st_order *order, uint64_t until_ms)
+enum st_code st_index_follow(struct st_index *x, const struct st_record_order *order,
+                             uint64_t until_ms)
 {
     enum st_code code = st_index_write_begin(x, 0);
     if (code == ST_OK)
