@@ -46,6 +46,7 @@ extern const struct cli_command cli_doctor_commands[];
 extern const struct cli_command cli_quarantine_commands[];
 extern const struct cli_command cli_op_machine_commands[];
 extern const struct cli_command cli_archive_commands[];
+extern const struct cli_command cli_redact_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -94,6 +95,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_quarantine_commands,
     cli_op_machine_commands,
     cli_archive_commands,
+    cli_redact_commands,
     NULL,
 };
 /* clang-format on */

@@ -1,4 +1,4 @@
-/* file_engine_replace.c - the file engine's replace(), on store/log/log_restart.h. */
+/* file_engine_replace.c - see file_engine_replace.h, and store/log/log_restart.h for the steps. */
 #include "ledger/file_engine_replace.h"
 
 #include "ledger/file_engine.h"

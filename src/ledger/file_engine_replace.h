@@ -1,4 +1,4 @@
-/* file_engine_replace.h - replace() (engine.h) for an engine that keeps its log as the file engine does. */
+/* file_engine_replace.h - gives a ledger another log. The etcd engine keeps its local copy alike. */
 #ifndef ST_FILE_ENGINE_REPLACE_H
 #define ST_FILE_ENGINE_REPLACE_H
 

@@ -1,6 +1,8 @@
 /* ledger.c - opening, submitting, applying, reading: the same for every engine. See ledger.h. */
 #include "ledger/ledger_internal.h"
 
+#include "ledger/rewrite.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,6 +17,8 @@ static enum st_code apply_entry(void *ctx, const struct st_entry *e,
     struct st_chain chain;
     bool seals = false, goes_on = false;
     s->rules.kv = s->order->kv;
+    if (st_entry_is_rows(e))
+        return st_base_apply(s, e, results);
     enum st_code code = st_chain_read(s, &chain);
     if (code == ST_OK)
         code = st_head_read(&s->rules, &head);
@@ -25,7 +29,7 @@ static enum st_code apply_entry(void *ctx, const struct st_entry *e,
     for (size_t i = 0; i < e->count; i++) {
         struct st_command c;
         results[i] = (struct st_ledger_result){.verdict = ST_VERDICT_INVALID};
-        code = st_command_decode(e->commands[i], &s->scratch, &c);
+        code = st_command_decode(st_entry_command(e, i), &s->scratch, &c);
         if (code == ST_NOT_FOUND)
             continue; /* a command of a newer version: kept, not applied */
         c.agent = e->agent;
@@ -399,7 +403,7 @@ static enum st_code visit_entry(void *arg, uint64_t position, const struct st_en
     enum st_code code = position > v->last ? ST_SCAN_STOP : ST_OK;
     for (size_t i = 0; i < e->count && code == ST_OK; i++) {
         struct st_command c;
-        code = st_command_decode(e->commands[i], &v->s->event_scratch, &c);
+        code = st_command_decode(st_entry_command(e, i), &v->s->event_scratch, &c);
         if (code != ST_OK && code != ST_NOT_FOUND)
             return code;
         if (code == ST_OK && (c.kind == ST_CMD_DESCRIBE || c.kind == ST_CMD_ORIGIN))
@@ -409,7 +413,7 @@ static enum st_code visit_entry(void *arg, uint64_t position, const struct st_en
             .agent = e->agent,
             .incarnation = e->incarnation,
             .command = code == ST_OK ? &c : NULL,
-            .raw = e->commands[i],
+            .raw = st_entry_command(e, i),
             .result = e->results != NULL ? &e->results[i] : NULL,
         };
         code = v->visit(v->arg, &event);
@@ -422,6 +426,12 @@ enum st_code st_ledger_events(struct st_ledger *s, uint64_t after, uint64_t limi
                               void *arg)
 {
     struct events v = {s, limit != 0 ? after + limit : UINT64_MAX, visit, arg};
+    struct st_chain base;
     enum st_code code = st_ledger_begin(s);
-    return code == ST_OK ? st_ledger_end_with(s, st_chain_each(s, after, visit_entry, &v)) : code;
+    if (code != ST_OK)
+        return code;
+    code = st_chain_base(s, &base);
+    if (code == ST_OK && v.last > base.position)
+        code = st_chain_each(s, after > base.position ? after : base.position, visit_entry, &v);
+    return st_ledger_end_with(s, code);
 }

@@ -1,7 +1,9 @@
 /* line_repair.c - checks and repairs the changed lines of both logs, and says what it found. */
 #include "ledger/ledger.h"
 #include "lib/line_sources.h"
+#include "lib/storage/redact.h"
 #include "lib/workspace.h"
+#include "store/archive/archive.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -111,6 +113,26 @@ static void settle_log(struct line_check *k, bool ledger)
     st_log_close(&log);
 }
 
+/* A damaged snapshot is a conflict for a repair, so that its caller does not cut the log. */
+static enum st_code check_snapshot(struct line_check *k, struct st_fault *fault)
+{
+    struct st_snapshot_check found;
+    bool fix = k->how->fix;
+    enum st_code code = st_snapshots_check(st_env_posix(), k->sources.state, fix, &found, fault);
+    if (code != ST_OK || found.damaged.text[0] == '\0')
+        return code;
+    tell(k, (strata_finding){2, "another program changed the snapshot", found.damaged.text,
+                             found.repaired});
+    if (found.repaired) {
+        settle_log(k, false);
+        return ST_OK;
+    }
+    st_fail(fault, fix ? ST_CONFLICT : ST_DAMAGED, "%s is damaged", found.damaged.text);
+    return st_hint(fault,
+                   fix ? "its compressed copy is lost too; put one of them back from a backup"
+                       : "run `strata doctor --fix`");
+}
+
 /* Without a ledger, this copy decides nothing. A forced move then doubts every unknown key. */
 static enum st_code give_up_ledger(struct line_check *k, struct st_fault *fault)
 {
@@ -137,6 +159,8 @@ static int rebuild_index(const char *dir, const strata_options *options, strata_
         code = st_lib_error_of(error, &fault);
     if (code == STRATA_OK && !s->log.read_only && st_index_rebuild(s->index) != ST_OK)
         code = st_lib_error_of(error, st_index_fault(s->index));
+    if (code == STRATA_OK)
+        st_lib_redact_due(s);
     strata_close(s);
     return code;
 }
@@ -168,9 +192,13 @@ int strata_repair_lines(const char *dir, const strata_options *options,
         settle_log(&k, false);
         settle_log(&k, true);
     }
+    if (code == ST_OK)
+        code = check_snapshot(&k, &fault);
     /* The first pass takes no lock. It learns from all segments what was replaced. */
     if (code == ST_OK)
         code = check_both(&k, true, &fault);
+    if (code == ST_OK && k.found && how->fix) /* a source may have a redacted value */
+        st_redact_forget_progress(k.sources.state);
     if (code == ST_OK && k.found)
         code = check_both(&k, false, &fault);
     st_catalog_release(&k.sources.published);

@@ -2,6 +2,7 @@
 #include "lib/workspace.h"
 
 #include "lib/ledger/ledger_access.h"
+#include "lib/storage/redact.h"
 #include "store/log/heartbeat_slots.h"
 
 #include <inttypes.h>
@@ -94,6 +95,7 @@ int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_resu
     if (in.own_found)
         st_lib_ledger_hold_to(s, 0, 0, "");
     st_lib_ledger_merge(s, other, in.joined);
+    st_lib_redact_due(s);
     st_lib_take_names(s, other);
     st_heartbeat_each(s->log.env, other, take_slot, s, &fault);
     out->records = in.records;

@@ -9,6 +9,8 @@
  * After a success, the file moves to output/done. Each directory keeps its newest files, so successes
  * never displace the output of a failure.
  */
+#include "lib/ledger/kept_output.h"
+
 #include "lib/ledger/operations.h"
 #include "store/system/file_replace.h"
 
@@ -100,6 +102,25 @@ void st_operation_output_remove(const strata *s, const char *key)
 {
     for (int done = 0; done < 2; done++)
         (void)st_file_remove(file_of(s, done, id_of(STRATA_OUTPUT_OPERATION, key)).text);
+}
+
+/* A value may go on from the end of the ring at its start, so this puts the bytes in order first. */
+size_t st_output_redact(struct st_redactions *set, char *file, size_t size)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    if (size != COUNT_SIZE + RING_SIZE)
+        return st_redact_bytes(set, file, size);
+    char *ring = file + COUNT_SIZE;
+    size_t oldest = st_get_u64(file) % RING_SIZE;
+    st_buf_add(&text, ring + oldest, RING_SIZE - oldest);
+    st_buf_add(&text, ring, oldest);
+    set->failed |= text.failed;
+    size_t count = text.failed ? 0 : st_redact_bytes(set, text.p, text.n);
+    if (count > 0) {
+        memcpy(ring + oldest, text.p, RING_SIZE - oldest);
+        memcpy(ring, text.p + RING_SIZE - oldest, oldest);
+    }
+    return count;
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */

@@ -2,6 +2,7 @@
 
 #include "store/log/log_search.h"
 #include "store/log/parcel_internal.h"
+#include "store/log/redaction.h"
 #include "store/log/snapshot_file.h"
 
 #include <inttypes.h>
@@ -34,6 +35,7 @@ struct receiving {
     const char *other; /* NULL: the records come in a parcel */
     struct st_vector context;
     struct st_snapshot snapshot; /* ours */
+    struct st_redactions redactions;
     struct record_run *runs;
     size_t run_count, run_cap;
     struct need *needs;
@@ -56,6 +58,9 @@ static enum st_code no_memory(struct st_log *log)
 static enum st_code copy_write(struct receiving *k)
 {
     struct st_str lines = st_buf_str(&k->gathered);
+#ifndef ST_DEFECT_RECEIVE_UNREDACTED
+    (void)st_redact_lines(&k->redactions, k->gathered.p, k->gathered.n);
+#endif
     st_buf_reset(&k->gathered);
     return st_segment_write(k->log, lines, k->offset - lines.n);
 }
@@ -384,7 +389,9 @@ static enum st_code receiving_begin(struct receiving *k)
     k->log->fault.code = ST_OK;
     st_vector_init(&k->context, k->log->alloc);
     st_buf_init(&k->gathered, k->log->alloc);
-    return st_log_take(k->log, ST_LOCK_RECEIVE, k->log->wait_ms);
+    enum st_code code = st_log_take(k->log, ST_LOCK_RECEIVE, k->log->wait_ms);
+    k->redactions = st_redactions_load(k->log);
+    return code;
 }
 
 static void receiving_end(struct receiving *k)
@@ -392,6 +399,7 @@ static void receiving_end(struct receiving *k)
     st_log_drop(k->log, ST_LOCK_RECEIVE);
     free(k->needs);
     free(k->runs);
+    st_redactions_release(&k->redactions);
     st_snapshot_release(&k->snapshot);
     st_vector_release(&k->context);
     st_buf_release(&k->gathered);

@@ -76,6 +76,14 @@ void st_redactions_add(struct st_redactions *set, struct st_str text)
     }
 }
 
+uint64_t st_redactions_checksum(const struct st_redactions *set)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < set->count; i++)
+        sum += set->patterns[i].hash;
+    return sum;
+}
+
 struct st_redactions st_redactions_new(uint64_t workspace)
 {
     struct st_redactions set = {.workspace = workspace};
@@ -116,14 +124,34 @@ static void put_marker(const struct st_pattern *pattern, char *at)
 {
     char text[32];
     size_t size = pattern->size;
-    size_t n = (size_t)snprintf(text, sizeof text, "[%s-%08" PRIx64,
-                                size >= strlen("[redacted]") ? "redacted" : "x", pattern->hash >> 32);
+    size_t n =
+        (size_t)snprintf(text, sizeof text, "[%s-%08" PRIx64,
+                         size >= strlen("[redacted]") ? "redacted" : "x", pattern->hash >> 32);
     memset(at, '.', size);
     memcpy(at, text, n < size ? n : size);
     at[size - 1] = ']';
 }
 
-static size_t redact_pattern(uint64_t workspace, const struct st_pattern *pattern, char *p, size_t n)
+uint32_t st_marker_id(const struct st_redactions *set, size_t pattern)
+{
+    return pattern < set->count ? (uint32_t)(set->patterns[pattern].hash >> 32) : 0;
+}
+
+bool st_is_marker(struct st_redactions *set, struct st_str text)
+{
+    for (size_t i = 0; i < set->count; i++) {
+        st_buf_reset(&set->probe);
+        if (set->patterns[i].size != text.n || !st_buf_reserve(&set->probe, text.n))
+            continue;
+        put_marker(&set->patterns[i], set->probe.p);
+        if (memcmp(set->probe.p, text.p, text.n) == 0)
+            return true;
+    }
+    return false;
+}
+
+static size_t redact_pattern(uint64_t workspace, const struct st_pattern *pattern, char *p,
+                             size_t n)
 {
     size_t count = 0, start = 0;
     uint64_t sum = 0;

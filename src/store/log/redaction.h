@@ -40,8 +40,13 @@ void st_redactions_release(struct st_redactions *set);
 void st_pattern_write(uint64_t workspace, struct st_str value, struct st_buf *out);
 /* Adds the patterns of a text. Skips other words, and patterns that the set has. */
 void st_redactions_add(struct st_redactions *set, struct st_str text);
+uint64_t st_redactions_checksum(const struct st_redactions *set);
 /* The set of ST_REDACTIONS_FILE. It is empty if there is no such file. */
 struct st_redactions st_redactions_load(const struct st_log *log);
+
+/* The digits in the marker of a pattern. */
+uint32_t st_marker_id(const struct st_redactions *set, size_t pattern);
+bool st_is_marker(struct st_redactions *set, struct st_str text);
 
 /* These change the bytes in place, and count the markers that they have put there. */
 size_t st_redact_bytes(struct st_redactions *set, char *p, size_t n);

@@ -264,6 +264,8 @@ void st_segment_draft_write(struct st_segment_draft *d, struct st_buf *out)
 {
     struct st_record before = {.checksum = d->before};
     size_t filled = d->count, i = 0;
+    if (d->before == 0 && d->found.first > 1 && d->count > 0) /* the earlier records are archived */
+        before.checksum = d->slots[0].best.previous;
     while (filled > 0 && d->slots[filled - 1].best.quality == MISSING)
         filled--;
     d->found.repairable = true;

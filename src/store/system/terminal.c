@@ -95,6 +95,32 @@ int st_terminal_read(int ms)
     return ready > 0 && read(STDIN_FILENO, &byte, 1) == 1 ? byte : ST_TERMINAL_GONE;
 }
 
+/* Pasted bytes follow each other sooner than a person types the next answer. Milliseconds. */
+#define PASTE_MS 100
+
+void st_terminal_read_hidden(const char *prompt, char *out, size_t size)
+{
+    struct termios shown = {0};
+    bool known = tcgetattr(STDIN_FILENO, &shown) == 0;
+    struct termios hidden = shown;
+    hidden.c_lflag &= ~(tcflag_t)ECHO;
+    if (known)
+        (void)tcsetattr(STDIN_FILENO, TCSANOW, &hidden);
+    (void)st_fd_write(STDERR_FILENO, st_str_of(prompt));
+    ssize_t got = read(STDIN_FILENO, out, size - 1);
+    size_t n = got > 0 ? (size_t)got : 0;
+    hidden.c_lflag &= ~(tcflag_t)ICANON; /* the last line may have no end */
+    hidden.c_cc[VMIN] = 1;
+    if (known)
+        (void)tcsetattr(STDIN_FILENO, TCSANOW, &hidden);
+    for (int byte; n + 1 < size && (byte = st_terminal_read(PASTE_MS)) > 0;)
+        out[n++] = (char)byte;
+    out[n] = '\0';
+    if (known)
+        (void)tcsetattr(STDIN_FILENO, TCSANOW, &shown);
+    (void)st_fd_write(STDERR_FILENO, ST_STR("\n"));
+}
+
 struct st_local_time st_local_time(uint64_t ms)
 {
     struct st_local_time out = {""};

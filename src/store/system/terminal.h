@@ -14,6 +14,9 @@ enum { ST_TERMINAL_IDLE = -1, ST_TERMINAL_REDRAW = -2, ST_TERMINAL_GONE = -3 };
 /* Waits at most `ms` for a byte. REDRAW: the size has changed, or the process has resumed. */
 int st_terminal_read(int ms);
 
+/* Asks for a line, and does not show what is typed. Takes the lines that were pasted with it too. */
+void st_terminal_read_hidden(const char *prompt, char *out, size_t size);
+
 struct st_local_time {
     char text[32]; /* "2026-11-23 23:51:32" */
 };

@@ -1,0 +1,375 @@
+/* redact.c - the orders to redact: making, reading and carrying them out. See redact_internal.h. */
+#include "lib/storage/redact_internal.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Each line costs one pass over all texts. A private key of 8,192 bits has 100 lines. */
+#define LINES_MAX 256
+/* If agents keep writing the value, the next exchange goes on. */
+#define SWEEPS_MAX 3
+
+/* --- reading the orders ----------------------------------------------------------------------- */
+
+struct order {
+    uint64_t time_ms;
+    size_t start, size; /* in `texts` */
+};
+
+struct orders {
+    struct st_sweep *w;
+    struct st_buf list, texts;
+};
+
+static int note_order(void *arg, const strata_attribute *a)
+{
+    struct orders *o = arg;
+    for (const strata_item *i = a->items; i < a->items + a->count; i++) {
+        struct order order = {i->time_ms, o->texts.n, i->value_size + 1};
+        if (i->kind == STRATA_ITEM_MEMBER) {
+            st_buf_printf(&o->w->done, "%s\n", i->value);
+            if (strncmp(i->value, o->w->s->replica_id, 16) == 0 && i->time_ms > o->w->done_ms)
+                o->w->done_ms = i->time_ms;
+        } else if (i->kind == STRATA_ITEM_VALUE) {
+            st_buf_add(&o->list, &order, sizeof order);
+            st_buf_printf(&o->texts, "%s ", i->value);
+        }
+    }
+    return 0;
+}
+
+static int oldest_first(const void *a, const void *b)
+{
+    const struct order *x = a, *y = b;
+    if (x->time_ms != y->time_ms)
+        return x->time_ms < y->time_ms ? -1 : 1;
+    return (x->start > y->start) - (x->start < y->start);
+}
+
+static void done_member(const struct st_sweep *w, const char *replica_id, char out[34])
+{
+    snprintf(out, 34, "%.16s:%016" PRIx64, replica_id, st_redactions_checksum(&w->set));
+}
+
+bool st_sweep_is_done_by(const struct st_sweep *w, const char *replica_id)
+{
+    char member[34];
+    done_member(w, replica_id, member);
+    return w->done.n > 0 && memmem(w->done.p, w->done.n, member, strlen(member)) != NULL;
+}
+
+static struct st_sweep sweep_new(strata *s)
+{
+    struct st_sweep w = {.s = s, .set = st_redactions_new(s->log.identity.workspace)};
+    w.patterns = w.done = w.work_files = st_buf_new();
+    return w;
+}
+
+static void sweep_release(struct st_sweep *w)
+{
+    st_redactions_release(&w->set);
+    st_buf_release(&w->patterns);
+    st_buf_release(&w->done);
+    st_buf_release(&w->work_files);
+}
+
+static int read_orders(struct st_sweep *w)
+{
+    struct orders o = {w, st_buf_new(), st_buf_new()};
+    strata_fact_query query = {.size = sizeof query, .entity = ST_REDACTIONS_ENTITY};
+    w->patterns.n = w->done.n = w->set.count = 0;
+    int code = strata_fact_each(w->s, &query, note_order, &o);
+    struct order *list = (void *)o.list.p;
+    size_t count = o.texts.failed ? 0 : o.list.n / sizeof *list;
+    if (count > 1)
+        qsort(list, count, sizeof *list, oldest_first);
+    for (size_t i = 0; i < count; i++)
+        st_buf_add(&w->patterns, o.texts.p + list[i].start, list[i].size);
+    st_redactions_add(&w->set, st_buf_str(&w->patterns));
+    if (!st_sweep_is_done_by(w, w->s->replica_id))
+        w->done_ms = 0;
+    if (o.list.failed || o.texts.failed || w->patterns.failed || w->done.failed)
+        code = st_lib_no_memory(w->s);
+    st_buf_release(&o.list);
+    st_buf_release(&o.texts);
+    return code;
+}
+
+/* --- carrying them out ------------------------------------------------------------------------ */
+
+static int write_fact(strata *s, enum st_op_kind kind, const char *attribute, struct st_str value)
+{
+    struct st_op op = {.kind = kind,
+                       .entity = ST_STR(ST_REDACTIONS_ENTITY),
+                       .attribute = st_str_of(attribute),
+                       .value = value};
+    struct st_record r = st_lib_record(s, &op, 1);
+    return st_lib_append(s, &r, NULL, NULL, 0);
+}
+
+static int replace_file(strata *s, const char *name, struct st_str text)
+{
+    return st_log_replace(&s->log, name, text.p, text.n) == ST_OK ? STRATA_OK
+                                                                  : st_lib_fault(s, &s->log.fault);
+}
+
+int st_lib_note_rewritten(strata *s)
+{
+    char text[32];
+    snprintf(text, sizeof text, "%" PRId64 "\n", st_clock_ns(ST_CLOCK_WALL));
+    return replace_file(s, "rewritten", st_str_of(text));
+}
+
+/* The work trees come first too: later, an edit that is not recorded yet would bring the value back. */
+static int sweep(struct st_sweep *w)
+{
+    int code = w->write ? st_sweep_work_trees(w) : STRATA_OK;
+    w->set.needed = w->set.old_texts = w->work_files.n = 0;
+    if (code == STRATA_OK)
+        code = st_sweep_logs(w);
+    if (code == STRATA_OK)
+        code = st_sweep_work_trees(w);
+    if (code == STRATA_OK)
+        code = st_sweep_saved_files(w);
+    return code == STRATA_OK && w->set.failed ? st_lib_no_memory(w->s) : code;
+}
+
+static int sweep_and_note(struct st_sweep *w)
+{
+    strata *s = w->s;
+    st_redact_forget_progress(s->log.dir);
+    /* Its flush of the directory makes that removal durable too. */
+    int code = replace_file(s, ST_REDACTIONS_FILE, st_buf_str(&w->patterns));
+    st_point(&s->log, "redact.begun");
+    if (code == STRATA_OK)
+        code = sweep(w);
+    st_point(&s->log, "redact.swept");
+    return code == STRATA_OK ? st_lib_note_rewritten(s) : code;
+}
+
+/* Tells the other copies. */
+static int confirm(struct st_sweep *w)
+{
+    strata *s = w->s;
+    char member[34];
+    w->done_ms = s->log.env->wall_ms(s->log.env->ctx);
+    done_member(w, s->replica_id, member);
+    return write_fact(s, ST_OP_ADD, ST_REDACTIONS_DONE, st_str_of(member));
+}
+
+static int take_turn(strata *s, uint64_t wait_ms, int *fd)
+{
+    const struct st_env *env = s->log.env;
+    struct st_pathname path = st_path_in(s->log.dir, "redact.lock");
+    uint64_t until = env->boot_ns(env->ctx) + wait_ms * ST_NS_PER_MS;
+    int r = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (r < 0)
+        return st_lib_fail_system(s, r, "open", path.text);
+    *fd = r;
+    while ((r = env->lock_try(env->ctx, *fd)) == -EWOULDBLOCK && env->boot_ns(env->ctx) < until)
+        env->sleep_ns(env->ctx, ST_NS_PER_MS);
+    if (r == -EWOULDBLOCK)
+        return st_lib_fail(s, ST_TIMEOUT, "another process is redacting");
+    return r < 0 ? st_lib_fail_system(s, r, "lock", path.text) : STRATA_OK;
+}
+
+/* Sweeps if that is due, or with `force`. */
+static int carry_out(struct st_sweep *w, bool force)
+{
+    ST_AUTO(st_buf_release) struct st_buf progress = st_buf_new();
+    ST_AUTO(st_fd_close) int lock = -1;
+    bool due = true;
+    int code = take_turn(w->s, w->s->log.wait_ms, &lock);
+    w->write = true;
+    for (int i = 0; code == STRATA_OK && due && i < SWEEPS_MAX; i++) {
+        code = read_orders(w);
+        if (code == STRATA_OK)
+            code = st_sweep_look(w, &progress, &due);
+        due = due || (force && i == 0);
+        if (code == STRATA_OK && due)
+            code = sweep_and_note(w);
+        if (code == STRATA_OK)
+            code = st_sweep_save_progress(w, &progress);
+        if (code == STRATA_OK)
+            code = st_sweep_cluster(w);
+    }
+    return code == STRATA_OK && w->done_ms == 0 ? confirm(w) : code;
+}
+
+static uint64_t total_of(const strata_redacted *found)
+{
+    return found->records + found->ledger + found->files;
+}
+
+void st_lib_redact_due(strata *s)
+{
+    ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
+    strata_error error = s->error;
+    if (s->log.read_only || read_orders(&w) != STRATA_OK) {
+        /* The next read reports that. */
+    } else if (w.set.count == 0) {
+        (void)st_file_remove(st_path_in(s->log.dir, ST_REDACTIONS_FILE).text);
+    } else if (carry_out(&w, false) != STRATA_OK) {
+        st_lib_notice(s, "a redaction is not finished here; run `strata redact`: %s",
+                      s->error.message);
+    } else if (total_of(&w.found) > 0) {
+        st_lib_notice(s, "a secret was redacted in this copy, as ordered; `strata redact` names "
+                         "what may still have it");
+    }
+    s->error = error;
+}
+
+bool st_lib_redact_unfinished(strata *s)
+{
+    ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
+    return read_orders(&w) == STRATA_OK && w.set.count > 0 && w.done_ms == 0;
+}
+
+/* --- a new order ------------------------------------------------------------------------------ */
+
+static struct st_str trimmed(struct st_str line)
+{
+    st_take_text(&line, "\xef\xbb\xbf");
+    while (line.n > 0 && (uint8_t)line.p[line.n - 1] <= ' ')
+        line.n--;
+    while (line.n > 0 && (uint8_t)line.p[0] <= ' ')
+        st_take_front(&line, 1);
+    return line;
+}
+
+/* Escapes the text as inside a JSON string, or inside the quotes of a shell. */
+static void respell(struct st_buf *text, bool json)
+{
+    struct st_buf out = st_buf_new();
+    for (const char *p = text->p; p < text->p + text->n; p++) {
+        if (json && (*p == '"' || *p == '\\'))
+            st_buf_add_char(&out, '\\');
+        st_buf_add_str(&out, !json && *p == '\'' ? ST_STR("'\\''") : (struct st_str){p, 1});
+    }
+    out.failed |= text->failed;
+    st_buf_release(text);
+    *text = out;
+}
+
+/* Adds the patterns of one line to the order and to the set. If an earlier pattern has removed a part
+ * of the line, the new one is for what is left. */
+static void add_spellings(struct st_sweep *w, struct st_str line, struct st_buf *order)
+{
+    for (unsigned spelling = 0; spelling < 4; spelling++) {
+        ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+        size_t start = order->n;
+        st_buf_add_str(&text, line);
+        if ((spelling & 1) != 0)
+            respell(&text, true);
+        if ((spelling & 2) != 0)
+            respell(&text, false);
+        (void)st_redact_bytes(&w->set, text.p, text.n);
+        if (!st_is_marker(&w->set, st_buf_str(&text)))
+            st_pattern_write(w->set.workspace, st_buf_str(&text), order);
+        order->failed |= text.failed;
+        if (order->n > start)
+            st_redactions_add(&w->set, (struct st_str){order->p + start, order->n - start});
+    }
+}
+
+/* The order stays empty if earlier ones cover the value. */
+static int make_order(struct st_sweep *w, struct st_str value, struct st_buf *order)
+{
+    size_t lines = 0, short_lines = 0;
+    int code = st_lib_value(w->s, "value", value);
+    while (code == STRATA_OK && value.n > 0) {
+        struct st_str line = trimmed(st_take_until(&value, '\n'));
+        if (line.n < ST_REDACTED_SIZE_MIN)
+            short_lines += line.n > 0;
+        else if (++lines > LINES_MAX)
+            code = st_lib_fail(w->s, ST_LIMIT, "the value has more than %d lines", LINES_MAX);
+        else if (memmem("[redacted]", 10, line.p, line.n) != NULL)
+            code = st_lib_fail(w->s, ST_INVALID, "that text is a part of the marker itself");
+        else
+            add_spellings(w, line, order);
+    }
+    if (code == STRATA_OK && lines == 0) {
+        st_lib_fail(w->s, ST_INVALID, "a value of less than %d bytes would match other texts too",
+                    ST_REDACTED_SIZE_MIN);
+        return st_lib_hint(w->s, "nothing was changed; include the text around it, as in pin=1234");
+    }
+    if (short_lines > 0)
+        st_lib_notice(w->s, "lines of less than %d bytes are not redacted; the value has %zu",
+                      ST_REDACTED_SIZE_MIN, short_lines);
+    return order->failed ? st_lib_no_memory(w->s) : code;
+}
+
+/* Counts the places of the new patterns alone, and refuses an order that would do harm, or nothing. */
+static int try_order(strata *s, struct st_str order, strata_redacted *found)
+{
+    ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
+    bool in_git = false;
+    st_redactions_add(&w.set, order);
+    int code = sweep(&w);
+    *found = w.found;
+    snprintf(found->order, sizeof found->order, "%08" PRIx32, st_marker_id(&w.set, 0));
+    if (code == STRATA_OK && w.set.needed > 0) {
+        st_lib_fail(s, ST_CONFLICT,
+                    "Strata needs this text: it is in the name of an agent or a file, or in the "
+                    "structure of a task");
+        return st_lib_hint(s, "nothing was changed; include the text around the secret, as in "
+                              "password=VALUE");
+    }
+    if (code != STRATA_OK || total_of(found) + w.keys + w.set.old_texts > 0 ||
+        (st_sweep_search_git(&w, &in_git) == ST_OK && in_git))
+        return code;
+    st_lib_fail(s, ST_NOT_FOUND, "this copy does not have the value");
+    return st_lib_hint(s, "nothing was changed; check its spelling; if only another copy has it, "
+                          "redact it there");
+}
+
+static int give_order(struct st_sweep *w, const strata_redaction *how, struct st_str order,
+                      strata_redacted *found)
+{
+    int code = try_order(w->s, order, found);
+    if (code != STRATA_OK || how->dry_run)
+        return code;
+    if (how->ask != NULL && how->ask(how->arg, found) != 1) {
+        st_lib_fail(w->s, ST_DENIED, "a redaction changes every copy for good, and needs consent");
+        return st_lib_hint(w->s, "nothing was changed; to agree, a person runs the command in a "
+                                 "terminal, or with --yes");
+    }
+    order.n--; /* the last space */
+    return write_fact(w->s, ST_OP_SET, found->order, order);
+}
+
+int strata_redact(strata *s, const strata_redaction *how, strata_redacted *out)
+{
+    ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
+    ST_AUTO(st_buf_release) struct st_buf order = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();
+    st_buf_add_str(&value,
+                   st_lib_text(how->value, how->value_size)); /* the handle may have lent it */
+    *out = (strata_redacted){0};
+    int code = value.failed ? st_lib_no_memory(s) : how->dry_run ? STRATA_OK : strata_check(s);
+    if (code == STRATA_OK)
+        code = read_orders(&w);
+    if (code == STRATA_OK && how->value != NULL)
+        code = make_order(&w, st_buf_str(&value), &order);
+    if (code != STRATA_OK || w.set.count == 0)
+        return code;
+    if (order.n > 0)
+        code = give_order(&w, how, st_buf_str(&order), out);
+    if (code == STRATA_OK && (order.n == 0 || how->dry_run))
+        code = sweep(&w);
+    if (code != STRATA_OK)
+        return code;
+    if (how->dry_run && order.n > 0) {
+        w.done.n = w.work_files.n = w.done_ms = 0;
+    } else if (!how->dry_run) {
+        bool found = total_of(&w.found) > 0;
+        w.found = (strata_redacted){0};
+        code = st_lib_after_write(s, carry_out(&w, found), "the order is recorded",
+                                  "`strata redact` without a value finishes it");
+    }
+    memcpy(w.found.order, out->order, sizeof out->order);
+    *out = w.found;
+    return code == STRATA_OK && how->leftover != NULL ? st_sweep_leftovers(&w, how) : code;
+}

@@ -1,0 +1,164 @@
+/* redact_leftovers.c - names the places that may still have a redacted value. */
+#include "core/version_rows.h"
+#include "lib/storage/redact_internal.h"
+#include "sync/sync.h"
+
+#include <stdio.h>
+
+/* A person waits for the search. Milliseconds. */
+#define GIT_SEARCH_MS 10000
+
+static void tell(const strata_redaction *how, const char *kind, const char *name,
+                 const char *advice)
+{
+    how->leftover(how->arg, &(strata_leftover){kind, name, advice});
+}
+
+static void tell_local(const struct st_sweep *w, const strata_redaction *how)
+{
+    const char *state = w->s->log.dir;
+    if (w->keys > 0)
+        tell(how, "state", state,
+             "the key of an operation, or the name of a lock, has it; Strata never changes these");
+    if (w->set.needed > 0)
+        tell(how, "state", state, "a name that Strata needs has it, such as that of an agent");
+    if (w->set.old_texts > 0)
+        tell(how, "state", state,
+             "a tracked file had it under version 0.1.0; Strata cannot change those records");
+    if (strata_ledger_is_shared(w->s))
+        tell(how, "cluster", "etcd",
+             "if the ledger had it, the members' write-ahead logs keep it; `strata cluster end` "
+             "and a "
+             "new cluster remove these");
+    for (struct st_str rest = st_buf_str(&w->work_files); rest.n > 0;)
+        tell(how, "file", st_take_until(&rest, '\0').p, "it has the value; edit it");
+}
+
+static int tell_copies(struct st_sweep *w, const strata_redaction *how)
+{
+    const strata_replica_info *copies;
+    size_t count = 0;
+    int code = st_lib_begin(w->s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(w->s, st_lib_replicas(w->s, &copies, &count));
+    for (size_t i = 0; code == STRATA_OK && i < count; i++)
+        if (!copies[i].self && !st_sweep_is_done_by(w, copies[i].id))
+            tell(how, "copy", copies[i].name,
+                 st_version_is_older(st_str_of(copies[i].version), ST_STR("0.4.0"))
+                     ? "its Strata cannot redact; update it, and run `strata redact` there"
+                     : "it redacts at its next exchange, and has not confirmed that yet");
+    return code;
+}
+
+/* --- Git -------------------------------------------------------------------------------------- */
+
+/* `list` has lines of a type and an id. ST_EXISTS: a blob has a value. */
+static enum st_code search_blobs(struct st_redactions *set, struct st_git *git, char *list)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + GIT_SEARCH_MS;
+    size_t kept = set->needed + set->old_texts;
+    for (const char *line; (line = strsep(&list, "\n")) != NULL;) {
+        struct st_str id = st_str_of(line), blob;
+        if (!st_take_text(&id, "blob "))
+            continue;
+        enum st_code code = st_clock_ms(ST_CLOCK_AWAKE) < until_ms
+                                ? st_git_object_read(git, id.p, ST_PIECE_SIZE_MAX, &blob)
+                                : ST_TIMEOUT;
+        if (code != ST_OK)
+            return code;
+        text.n = 0;
+        st_buf_add_str(&text, blob);
+        if (st_redact_lines(set, text.p, text.n) > 0 || set->needed + set->old_texts > kept)
+            return ST_EXISTS;
+    }
+    return text.failed ? ST_NO_MEMORY : ST_OK;
+}
+
+static bool repository_of(const strata *s, char out[ST_PATH_SIZE])
+{
+    if (st_exists(st_path_in(s->log.dir, "../HEAD").text))
+        return st_real_path(st_path_in(s->log.dir, "..").text, out);
+    return s->dir != NULL && st_find_repository(s->dir, out);
+}
+
+enum st_code st_sweep_search_git(struct st_sweep *w, bool *found)
+{
+    const char *const args[] = {"cat-file", "--batch-check=%(objecttype) %(objectname)",
+                                "--batch-all-objects", "--unordered", NULL};
+    ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
+    ST_AUTO(st_git_release) struct st_git git = {0};
+    char repository[ST_PATH_SIZE];
+    struct st_fault fault;
+    *found = false;
+    if (!repository_of(w->s, repository))
+        return ST_OK;
+    enum st_code code = st_git_init(&git, st_alloc_libc(), repository, &fault);
+    if (code == ST_OK)
+        code = st_git_must(&git, &(struct st_git_call){.args = args, .out = &list});
+    if (code == ST_OK)
+        code = search_blobs(&w->set, &git, list.p);
+    *found = code == ST_EXISTS;
+    return *found ? ST_OK : code;
+}
+
+/* All that this copy has sent or fetched is in its repository too. */
+static void tell_git(struct st_sweep *w, const strata_redaction *how)
+{
+    ST_AUTO(st_buf_release) struct st_buf remotes = st_buf_new();
+    char repository[ST_PATH_SIZE];
+    struct st_fault fault;
+    bool found;
+    if ((st_sweep_search_git(w, &found) == ST_OK && !found) || !repository_of(w->s, repository))
+        return;
+    (void)st_sync_remotes(&w->s->log, &remotes, &fault);
+    st_buf_add_char(&remotes, '\0');
+    for (char *rest = remotes.failed ? NULL : remotes.p, *name;
+         (name = strsep(&rest, "\n")) != NULL;)
+        if (name[0] != '\0')
+            tell(how, "remote", name,
+                 "it keeps what it got until all copies have synced, and its administrator has "
+                 "pruned unreachable objects");
+    tell(how, "repository", repository,
+         found ? "Git has it in earlier syncs, or in your commits; see `strata help redact`"
+               : "Strata could not search all of it; see `strata help redact`");
+}
+
+/* --- backups ---------------------------------------------------------------------------------- */
+
+/* <state>/backups has lines of a time, a tab and a path. */
+static int tell_backups(struct st_sweep *w, const strata_redaction *how)
+{
+    ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
+    char path[ST_PATH_SIZE], missing[ST_PATH_SIZE] = "", later[ST_PATH_SIZE + 2];
+    int code = st_sweep_read(w, st_path_in(w->s->log.dir, "backups").text, 0, &list);
+    for (struct st_str rest = st_buf_str(&list); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        uint64_t time_ms;
+        if (!st_take_digits(&line, STRATA_NUMBER_MAX, &time_ms) || !st_take_text(&line, "\t") ||
+            (w->done_ms != 0 && time_ms >= w->done_ms))
+            continue;
+        snprintf(path, sizeof path, "%.*s", (int)line.n, line.p);
+        snprintf(later, sizeof later, "\t%s\n", path);
+        if (memmem(rest.p, rest.n, later, strlen(later)) != NULL)
+            continue;
+        if (st_exists(path))
+            tell(how, "backup", path, "it is older than the redaction; replace it by a new one");
+        else
+            strcpy(missing, path);
+    }
+    if (missing[0] != '\0')
+        tell(how, "backup", missing,
+             "it is no longer there; if you keep it or earlier ones elsewhere, replace them");
+    return code;
+}
+
+int st_sweep_leftovers(struct st_sweep *w, const strata_redaction *how)
+{
+    tell_local(w, how);
+    int code = tell_copies(w, how);
+    if (code != STRATA_OK)
+        return code;
+    tell_git(w, how);
+    return tell_backups(w, how);
+}
