@@ -59,7 +59,8 @@ static void from_git(void *arg, const struct st_changed_segment *s, struct st_bu
         list_published(from, &git);
     for (size_t i = 0; i < from->published.piece_count; i++) {
         const struct st_piece *p = &from->published.pieces[i];
-        if (st_writer_compare(p->writer, s->writer) == 0 && p->segment == s->first)
+        if (p->kind != ST_LOG_SNAPSHOT && st_writer_compare(p->writer, s->writer) == 0 &&
+            p->segment == s->first)
             st_buf_printf(&ids, "%s\n", p->id);
     }
     struct st_git_call call = {.args = args, .input = st_buf_str(&ids), .out = out};

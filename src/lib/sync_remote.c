@@ -238,6 +238,7 @@ static int receive(struct round *r)
         report_repair(s, &in.mended);
         if (st_lib_received(s, code, &in) != STRATA_OK)
             return s->error.code;
+        st_lib_take_names(s, stage);
     }
     for (size_t i = 0; i < r->y.ref_count; i++)
         if (r->y.refs[i].manifest.name[0] != '\0' && !r->y.refs[i].refused)
@@ -291,11 +292,30 @@ static void files_update(struct round *r)
     st_lib_notice(r->s, "the files of the work tree were not updated: %s", r->s->error.message);
 }
 
-/* Sets *again if another process pushed first. */
+/* A failure is only a notice, because the records have already been exchanged. */
+static void retire(struct round *r)
+{
+    struct st_retired old;
+    if (st_sync_retire(&r->y, ST_COPY_SILENT_MS, &old) != ST_OK)
+        st_lib_notice(r->s, "an old reference stays for now: %s", r->y.fault.message);
+    if (old.deleted > 0)
+        st_lib_notice(
+            r->s,
+            "deleted %zu old reference%s of this copy from %s; `git gc` frees the space in time",
+            old.deleted, old.deleted > 1 ? "s" : "", r->y.remote);
+    if (r->y.renewed && old.awaited_count > 0)
+        st_lib_notice(r->s,
+                      "this copy has a new reference; the old one stays on %s until %s%s synced",
+                      r->y.remote, st_lib_replica_name(r->s, old.awaited),
+                      old.awaited_count > 1 ? " and the others have" : " has");
+}
+
+/* Sets *again if another process changed the remote meanwhile. */
 static int exchange(struct round *r, bool *again)
 {
-    *again = false;
-    if (st_sync_look(&r->y) != ST_OK || st_sync_collect(&r->y) != ST_OK)
+    bool collected = st_sync_look(&r->y) == ST_OK && st_sync_collect(&r->y) == ST_OK;
+    *again = r->y.outdated;
+    if (!collected)
         return sync_fault(r);
     int code = receive(r);
     if (code != STRATA_OK)
@@ -317,6 +337,7 @@ static int exchange(struct round *r, bool *again)
         if (pushed != ST_OK)
             return sync_fault(r);
         st_sync_keep_sent(&r->y, r->url, &tail);
+        retire(r);
     }
     return r->y.refusal_count > 0 ? refused(r) : STRATA_OK;
 }
@@ -415,7 +436,7 @@ static int take_space(struct round *r, const char *space)
     for (size_t i = 0; i < r->y.ref_count; i++)
         news = news || !r->y.refs[i].taken;
     enum st_code code = news ? st_sync_collect(&r->y) : ST_OK;
-    if (code == ST_CONFLICT) /* of another workspace */
+    if (code == ST_CONFLICT) /* of another workspace, or of a log that cannot be merged */
         return STRATA_OK;
     if (code != ST_OK)
         return sync_fault(r);

@@ -1,5 +1,6 @@
 #include "sync/catalog.h"
 
+#include "store/log/replacements.h"
 #include "store/system/alloc.h"
 
 #include <inttypes.h>
@@ -9,6 +10,7 @@
 void st_catalog_release(struct st_catalog *c)
 {
     free(c->pieces);
+    st_snapshot_head_release(&c->snapshot);
     memset(c, 0, sizeof *c);
 }
 
@@ -51,15 +53,44 @@ const struct st_piece *st_catalog_last(const struct st_catalog *c, enum st_log_k
     return any != NULL ? &c->pieces[st_catalog_end(c, (size_t)(any - c->pieces)) - 1] : NULL;
 }
 
+uint64_t st_catalog_reach(const struct st_catalog *c, enum st_log_kind kind, struct st_writer w)
+{
+    const struct st_piece *p = st_catalog_last(c, kind, w);
+    uint64_t covered = st_vector_get(&c->snapshot.covers, w);
+    return p != NULL && p->last > covered ? p->last : covered;
+}
+
+bool st_catalog_vector(const struct st_catalog *c, struct st_vector *out)
+{
+    bool good = st_vector_join(out, &c->snapshot.covers);
+    for (size_t i = 0; good && i < c->piece_count; i++)
+        if (st_log_kind_has_records(c->pieces[i].kind))
+            good = st_vector_raise(out, c->pieces[i].writer, c->pieces[i].last);
+    return good;
+}
+
 /* --- names ------------------------------------------------------------------------------------ */
+
+static const char *const prefixes[] = {[ST_LOG_MAIN] = "log-",
+                                       [ST_LOG_RELAYED] = "relay-",
+                                       [ST_LOG_SNAPSHOT] = "snapshot-",
+                                       [ST_LOG_STRONG] = "strong-"};
+
+static bool kind_of(const char *path, enum st_log_kind *kind)
+{
+    for (*kind = ST_LOG_MAIN; strncmp(path, prefixes[*kind], strlen(prefixes[*kind])) != 0; ++*kind)
+        if (*kind == ST_LOG_STRONG)
+            return false;
+    return true;
+}
 
 void st_piece_path(const struct st_piece *p, char out[ST_ENTRY_SIZE])
 {
     snprintf(out, ST_ENTRY_SIZE,
-             "%s-%016" PRIx64 "-%016" PRIx64 "/%016" PRIu64 "/%016" PRIu64 "-%016" PRIu64
+             "%s%016" PRIx64 "-%016" PRIx64 "/%016" PRIu64 "/%016" PRIu64 "-%016" PRIu64
              "-%016" PRIx64,
-             p->kind == ST_LOG_MAIN ? "log" : "strong", p->writer.replica, p->writer.epoch,
-             p->segment, p->first, p->last, p->checksum);
+             prefixes[p->kind], p->writer.replica, p->writer.epoch, p->segment, p->first, p->last,
+             p->checksum);
 }
 
 /* Reads the path of a piece, or of a directory above one. Accepts only our own spelling. */
@@ -67,7 +98,8 @@ static bool path_parse(const char *path, bool directory, struct st_piece *p)
 {
     char ours[ST_ENTRY_SIZE];
     size_t n = strlen(path);
-    p->kind = strncmp(path, "strong-", 7) == 0 ? ST_LOG_STRONG : ST_LOG_MAIN;
+    if (!kind_of(path, &p->kind))
+        return false;
     int fields = sscanf(
         path,
         "%*[a-z]-%16" SCNx64 "-%16" SCNx64 "/%16" SCNu64 "/%16" SCNu64 "-%16" SCNu64 "-%16" SCNx64,
@@ -121,9 +153,9 @@ static bool entry_take(struct st_str *tree, const char *above, size_t id_size, s
 /* A newer version may add entries beside ours; they are skipped, whatever is below them. */
 static bool of_a_later_version(const char *path)
 {
+    enum st_log_kind kind;
     size_t n = strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789-");
-    return n > 0 && (path[n] == '\0' || path[n] == '/') && strncmp(path, "log-", 4) != 0 &&
-           strncmp(path, "strong-", 7) != 0;
+    return n > 0 && (path[n] == '\0' || path[n] == '/') && !kind_of(path, &kind);
 }
 
 static enum st_code piece_follows(struct tree_listing *l, const struct tree_entry *e,
@@ -141,10 +173,32 @@ static enum st_code piece_follows(struct tree_listing *l, const struct tree_entr
         return st_fail(l->git->fault, ST_LIMIT,
                        "its entry `%s` has %" PRIu64 " bytes; the limit is %u", e->path, p->size,
                        ST_PIECE_SIZE_MAX);
-    if (p->first != (same ? before->last + 1 : 1))
+    if (same ? p->first != before->last + 1 : p->first != 1 && !st_log_kind_has_records(p->kind))
         return refused(l, e->path, "the records before it are missing, or are there twice");
     if (p->segment != (same && before->segment == p->segment ? before->segment : p->first))
         return refused(l, e->path, "it is not in its segment");
+    return ST_OK;
+}
+
+static enum st_code take_snapshot_head(struct tree_listing *l, const struct tree_entry *e)
+{
+    ST_AUTO(st_snapshot_parser_release) struct st_snapshot_parser parser;
+    struct st_str rest;
+    st_snapshot_parser_init(&parser, l->git->alloc);
+    enum st_code code = st_git_object_read(l->git, e->id, ST_PIECE_SIZE_MAX, &rest);
+    if (code != ST_OK)
+        return code;
+    while (code == ST_OK && !st_snapshot_has_head(&parser)) {
+        const char *end = memchr(rest.p, '\n', rest.n);
+        struct st_str line = st_take_front(&rest, end != NULL ? (size_t)(end + 1 - rest.p) : 0);
+        code = st_line_is_sealed(line) ? st_snapshot_parse(&parser, line) : ST_DAMAGED;
+    }
+    if (code == ST_VERSION)
+        return st_fail(l->git->fault, code, "it was made by a newer Strata, update this one");
+    if (code != ST_OK || l->catalog->snapshot.covers.count > 0 || parser.head.covers.count == 0)
+        return refused(l, e->path, "it is not the head of the only snapshot");
+    l->catalog->snapshot = parser.head;
+    parser.head = (struct st_snapshot_head){0};
     return ST_OK;
 }
 
@@ -178,6 +232,8 @@ static enum st_code take_entry(struct tree_listing *l, const struct tree_entry *
     }
     memcpy(p.id, e->id, strlen(e->id) + 1);
     code = piece_follows(l, e, &p);
+    if (code == ST_OK && p.kind == ST_LOG_SNAPSHOT && p.first == 1)
+        code = take_snapshot_head(l, e);
     return code == ST_OK ? st_catalog_add(l->catalog, &p, 1, l->git->fault) : code;
 }
 
@@ -214,6 +270,8 @@ enum st_code st_catalog_read(struct st_git *g, const char *commit, struct st_cat
 
 /* --- manifest --------------------------------------------------------------------------------- */
 
+#define KEPT_FROM ",\"kept_from\":"
+
 int st_manifest_format(const struct st_manifest *m, char out[ST_MANIFEST_TEXT_SIZE])
 {
     int n = snprintf(out, ST_MANIFEST_TEXT_SIZE,
@@ -225,6 +283,9 @@ int st_manifest_format(const struct st_manifest *m, char out[ST_MANIFEST_TEXT_SI
                       ",\"ledger\":{\"generation\":%" PRIu64 ",\"position\":%" PRIu64
                       ",\"head\":\"%s\"}",
                       m->ledger.generation, m->ledger.position, m->ledger.head);
+    if (m->kept_from > 0)
+        n += snprintf(out + n, ST_MANIFEST_TEXT_SIZE - (size_t)n, KEPT_FROM "%" PRIu64,
+                      m->kept_from);
     return n + snprintf(out + n, ST_MANIFEST_TEXT_SIZE - (size_t)n, "}\n");
 }
 
@@ -248,5 +309,7 @@ enum st_code st_manifest_parse(const char *text, struct st_manifest *out)
                ",\"head\":\"%32[0-9a-f]\"}",
                &l->generation, &l->position, l->head) != 3)
         *l = (struct st_published_head){0};
+    const char *kept_from = strstr(text + end, KEPT_FROM);
+    out->kept_from = kept_from != NULL ? strtoull(kept_from + strlen(KEPT_FROM), NULL, 10) : 0;
     return ST_OK;
 }

@@ -9,23 +9,53 @@
 
 /* --- laying out ------------------------------------------------------------------------------- */
 
+enum st_code st_layout_begin(struct st_sync *y, const char *name, char root[ST_PATH_SIZE])
+{
+    char path[ST_PATH_SIZE];
+    enum st_code code = st_sync_directory(y, st_sync_stage_name(y), path);
+    if (code == ST_OK)
+        code = st_path(&y->fault, root, path, name, NULL);
+    if (code == ST_OK)
+        code = st_path(&y->fault, path, root, "log", NULL);
+    if (code == ST_OK && (!st_directory_make(root, 0777) || !st_directory_make(path, 0777)))
+        code = st_fail_system(&y->fault, -errno, "cannot create %s", path);
+    return code;
+}
+
+static enum st_code piece_write(struct st_sync *y, const struct st_piece *p, const char *path)
+{
+    struct st_str bytes;
+    enum st_code code = st_git_object_read(&y->git, p->id, p->size, &bytes);
+    if (code == ST_NOT_FOUND)
+        code = y->fault.code = ST_DAMAGED;
+    /* Another reference may have had a shorter form of the segment. */
+    int how = p->first == p->segment ? ST_FILE_OVERWRITE : ST_FILE_APPEND;
+    if (code == ST_OK && (!st_directory_make_above(path, 0777) || !st_file_write(path, how, bytes)))
+        code = st_fail_system(&y->fault, -errno, "cannot write to %s", path);
+    return code;
+}
+
 enum st_code st_layout_write(struct st_sync *y, const char *root, const struct st_catalog *c)
 {
     enum st_code code = ST_OK;
     for (size_t i = 0; code == ST_OK && i < c->piece_count; i++) {
-        const struct st_piece *p = &c->pieces[i];
         char path[ST_PATH_SIZE];
-        struct st_str bytes;
-        code = st_git_object_read(&y->git, p->id, p->size, &bytes);
-        if (code == ST_NOT_FOUND)
-            code = y->fault.code = ST_DAMAGED;
+        code = st_segment_path(&y->fault, path, root, c->pieces[i].writer, c->pieces[i].segment);
         if (code == ST_OK)
-            code = st_segment_path(&y->fault, path, root, p->writer, p->segment);
-        if (code == ST_OK &&
-            (!st_directory_make_above(path, 0777) || !st_file_write(path, ST_FILE_APPEND, bytes)))
-            code = st_fail_system(&y->fault, -errno, "cannot write to %s", path);
+            code = piece_write(y, &c->pieces[i], path);
     }
     return code;
+}
+
+enum st_code st_layout_snapshot(struct st_sync *y, const char *path, const struct st_catalog *c)
+{
+    enum st_code code = ST_OK;
+    for (size_t i = 0; code == ST_OK && i < c->piece_count; i++)
+        if (c->pieces[i].kind == ST_LOG_SNAPSHOT)
+            code = piece_write(y, &c->pieces[i], path);
+    if (code == ST_OK)
+        code = st_sync_log_code(y, st_snapshot_each(y->log, path, NULL, NULL));
+    return code == ST_DAMAGED ? st_fail(&y->fault, code, "its snapshot is damaged") : code;
 }
 
 /* --- verifying -------------------------------------------------------------------------------- */
@@ -63,14 +93,10 @@ static enum st_code writer_verify(struct st_sync *y, const char *root, const str
 
 enum st_code st_layout_verify(struct st_sync *y, const char *root, const struct st_catalog *c)
 {
-    char path[ST_PATH_SIZE];
     enum st_code code = ST_OK;
     for (size_t from = 0, end; code == ST_OK && from < c->piece_count; from = end) {
         end = st_catalog_end(c, from);
         code = writer_verify(y, root, &c->pieces[from], &c->pieces[end - 1]);
     }
-    for (size_t i = 0; code != ST_OK && i < c->piece_count; i = st_catalog_end(c, i))
-        if (st_writer_path(&y->fault, path, root, c->pieces[i].writer) == ST_OK)
-            st_tree_remove(path);
     return code;
 }

@@ -6,12 +6,8 @@
 /* The workspace of one commit. Skips an unreadable commit: a later sync refuses it. */
 static uint64_t workspace_of(struct st_sync *y, const char *commit)
 {
-    char object[ST_OBJECT_ID_SIZE + 8];
-    struct st_str text;
     struct st_manifest m;
-    snprintf(object, sizeof object, "%s:strata", commit);
-    bool read = st_git_object_read(&y->git, object, ST_MANIFEST_SIZE_MAX, &text) == ST_OK;
-    return read && st_manifest_parse(text.p, &m) == ST_OK ? m.workspace : 0;
+    return st_manifest_parse(st_sync_entry(y, commit, "strata").p, &m) == ST_OK ? m.workspace : 0;
 }
 
 static enum st_code several(struct st_sync *y)

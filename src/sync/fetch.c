@@ -3,7 +3,8 @@
  */
 #include "sync/sync_internal.h"
 
-#include <inttypes.h>
+#include "markdown/text_scan.h"
+
 #include <stdio.h>
 
 /* Fetches the listed references that are neither here nor received. */
@@ -13,15 +14,14 @@ static enum st_code fetch(struct st_sync *y)
     struct st_buf specs = {.alloc = y->log->alloc};
     for (size_t i = 0; i < y->ref_count; i++) {
         const struct st_remote_ref *r = &y->refs[i];
-        char spec[ST_REMOTE_SIZE + 64];
-        snprintf(spec, sizeof spec, "+refs/strata/%016" PRIx64 ":%s%016" PRIx64 "\n", r->replica,
-                 y->space, r->replica);
+        struct st_ref_name name = st_ref_name(r->replica, r->generation);
         if (!r->taken && strcmp(r->fetched, r->id) != 0)
-            st_buf_add_text(&specs, spec);
+            st_buf_printf(&specs, "+" ST_REF_PREFIX "%s:%s%s\n", name.text, y->space, name.text);
     }
     if (specs.n == 0 && !specs.failed)
         return ST_OK;
     st_sync_say(y, "fetching");
+    st_point(y->log, "sync.listed");
     enum st_code code =
         st_sync_feed(y, (struct st_git_call){.args = args, .network = true}, &specs);
     st_point(y->log, "sync.fetched");
@@ -52,11 +52,11 @@ static bool drop_if_gone(struct st_sync *y, const char *ref, char id[ST_OBJECT_I
 
 static bool drop_gone(struct st_sync *y)
 {
-    char ref[ST_REMOTE_SIZE + 32];
+    char ref[ST_REMOTE_SIZE + sizeof(struct st_ref_name)];
     bool own = drop_if_gone(y, y->own_ref, y->local_value), any = own;
     for (size_t i = 0; i < y->ref_count; i++) {
         struct st_remote_ref *r = &y->refs[i];
-        snprintf(ref, sizeof ref, "%s%016" PRIx64, y->space, r->replica);
+        snprintf(ref, sizeof ref, "%s%s", y->space, st_ref_name(r->replica, r->generation).text);
         any = drop_if_gone(y, ref, r->fetched) || any;
         if (own && r->own)
             r->taken = false;
@@ -71,7 +71,8 @@ static bool drop_gone(struct st_sync *y)
 enum st_code st_sync_fetch(struct st_sync *y)
 {
     enum st_code code = fetch(y);
-    if (code == ST_OK || code == ST_NO_MEMORY)
+    y->outdated = code != ST_OK && strstr(y->fault.message, "couldn't find remote ref") != NULL;
+    if (code == ST_OK || code == ST_NO_MEMORY || y->outdated)
         return code;
     struct st_fault fault = y->fault;
     if (drop_gone(y))

@@ -37,8 +37,8 @@ static int add_entry(void *arg, const char *name)
 {
     struct ref_walk *w = arg;
     char path[ST_PATH_SIZE];
-    uint64_t replica;
-    if (strlen(name) == 16 && st_parse_hex64(name, &replica))
+    uint64_t replica, generation;
+    if (st_ref_name_parse(name, &replica, &generation))
         return 0;
     if (snprintf(path, sizeof path, "%s/%s", w->dir, name) < (int)sizeof path && add_file(w, path))
         (void)w->env->list(w->env->ctx, path, add_entry, &(struct ref_walk){w->env, w->mark, path});

@@ -299,6 +299,13 @@ static void reader_end(struct st_git_reader **reader)
     *reader = NULL;
 }
 
+/* After a failure, the next read starts another process, unless this one only lacked an object. */
+static void reader_recover(struct st_git_reader **reader, enum st_code code)
+{
+    if (code != ST_OK && (code != ST_NOT_FOUND || st_process_ended(&(*reader)->process)))
+        reader_end(reader);
+}
+
 void st_git_release(struct st_git *g)
 {
     reader_end(&g->sizes);
@@ -359,8 +366,7 @@ enum st_code st_git_object_size(struct st_git *g, const char *name, uint64_t *si
     if (g->sizes == NULL && (g->sizes = reader_start(g, "--batch-check")) == NULL)
         return g->fault->code;
     enum st_code code = reader_ask(g->sizes, name, size);
-    if (code != ST_OK)
-        reader_end(&g->sizes);
+    reader_recover(&g->sizes, code);
     return code;
 }
 
@@ -378,10 +384,9 @@ enum st_code st_git_object_read(struct st_git *g, const char *name, size_t max, 
     size_t head = code == ST_OK ? strcspn(answer->p, "\n") + 1 : 0;
     if (code == ST_OK)
         code = reader_await(g->contents, head + size + 1);
-    if (code != ST_OK) {
-        reader_end(&g->contents);
+    reader_recover(&g->contents, code);
+    if (code != ST_OK)
         return code;
-    }
     answer->p[head + size] = '\0';
     *out = (struct st_str){answer->p + head, size};
     return ST_OK;

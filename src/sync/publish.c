@@ -9,106 +9,84 @@
 
 /* --- what is to be published ------------------------------------------------------------------ */
 
-struct targets {
-    struct st_target *list;
-    size_t count, cap;
-};
-
-/* Sets *end to the durable end of one of our logs, in the epoch that *context names. */
-static enum st_code durable_end(struct st_sync *y, struct st_log *log, struct st_vector *context,
-                                uint64_t *end)
-{
-    struct st_tail tail;
-    struct st_writer w;
-    enum st_code code;
-    do {
-        code = st_log_tail(log, &tail);
-        w = st_log_writer(log);
-#ifndef ST_DEFECT_SYNC_UNDURABLE
-        if (code == ST_OK && tail.counter > 0)
-            code = st_log_wait_durable(log, w.epoch, tail.counter);
-#endif
-        if (code == ST_OK)
-            code = st_log_context(log, context);
-        /* Another process may begin a new epoch meanwhile. */
-    } while (code == ST_OK && st_writer_compare(w, st_log_writer(log)) != 0);
-    *end = tail.counter;
-    if (code != ST_OK)
-        y->fault = log->fault;
-    return code;
-}
-
-/* Adds one of our logs, including its earlier epochs. */
-static enum st_code targets_add(struct st_sync *y, enum st_log_kind kind, struct st_log *log,
-                                struct targets *out)
-{
-    struct st_vector context;
-    uint64_t end = 0;
-    st_vector_init(&context, log->alloc);
-    enum st_code code = durable_end(y, log, &context, &end);
-    if (code == ST_OK &&
-        !st_grow(&out->list, &out->cap, out->count + context.count, sizeof *out->list))
-        code = st_fail(&y->fault, ST_NO_MEMORY, "out of memory");
-    for (size_t i = 0; code == ST_OK && i < context.count; i++) {
-        struct st_writer w = context.entries[i].writer;
-        bool current = st_writer_compare(w, st_log_writer(log)) == 0;
-        if (w.replica == log->identity.replica)
-            out->list[out->count++] =
-                (struct st_target){kind, log, w, current ? end : context.entries[i].counter};
-    }
-    st_vector_release(&context);
-    return code;
-}
-
-static enum st_code targets_of(struct st_sync *y, struct targets *out)
-{
-    *out = (struct targets){0};
-    enum st_code code = targets_add(y, ST_LOG_MAIN, y->log, out);
-    return code == ST_OK && y->ledger != NULL ? targets_add(y, ST_LOG_STRONG, y->ledger, out)
-                                              : code;
-}
-
 static int compare_targets(const struct st_target *t, const struct st_piece *p)
 {
     return st_piece_compare(&(struct st_piece){.kind = t->kind, .writer = t->writer}, p);
 }
 
-/* Walks the published pieces and the targets together; both are sorted. */
-static enum st_code assemble(struct st_publication *k, const struct targets *targets)
+/* Whether the published pieces of a writer stay. Those that our logs lack always do, except those of a
+ * ledger that ours has replaced. A renewal makes the others again, at least up to the same end. */
+static enum st_code pieces_stay(struct st_publication *k, const struct st_piece *last,
+                                struct st_target *t, bool *stay)
 {
-    const struct st_catalog *base = &k->y->base;
-    enum st_code code = ST_OK;
-    size_t at = 0, t = 0;
-    while (code == ST_OK && (at < base->piece_count || t < targets->count)) {
-        const struct st_target *target = t < targets->count ? &targets->list[t] : NULL;
-        bool has = at < base->piece_count;
-        int order = target == NULL ? 1 : !has ? -1 : compare_targets(target, &base->pieces[at]);
-        size_t had = order >= 0 ? st_catalog_end(base, at) - at : 0;
-        /* Pieces that our logs lack stay, except those of a ledger that ours has replaced. */
-        if (order > 0 && base->pieces[at].kind == ST_LOG_STRONG && k->y->ledger != NULL)
-            k->changed = true;
-        else if (had > 0)
-            code = st_catalog_add(&k->next, &base->pieces[at], had, &k->y->fault);
-        at += had;
-        if (code == ST_OK && order <= 0)
-            code = st_pieces_extend(k, &targets->list[t++], had);
-    }
+    struct st_sync *y = k->y;
+    bool has = false;
+    *stay = !y->renewed;
+    if (last->kind == ST_LOG_STRONG)
+        *stay = y->ledger != NULL ? *stay && t->end > 0 : !k->redacted;
+    if (*stay || !st_log_kind_has_records(last->kind))
+        return ST_OK;
+    enum st_code code = st_sync_has(y, last, &has);
+    *stay = !has;
+    if (has && t->end < last->last)
+        t->end = last->last;
     return code;
 }
 
-enum st_code st_sync_unpublished(struct st_sync *y, uint64_t *records, uint64_t *entries)
+/* `pieces`: the `had` that the writer has in y->base. */
+static enum st_code writer_assemble(struct st_publication *k, struct st_target t,
+                                    const struct st_piece *pieces, size_t had)
 {
-    struct targets targets;
-    enum st_code code = targets_of(y, &targets);
-    *records = *entries = 0;
-    for (size_t i = 0; code == ST_OK && i < targets.count; i++) {
-        const struct st_target *t = &targets.list[i];
-        const struct st_piece *last = st_catalog_last(&y->base, t->kind, t->writer);
-        uint64_t published = last != NULL ? last->last : 0;
-        *(t->kind == ST_LOG_MAIN ? records : entries) +=
-            t->end > published ? t->end - published : 0;
+    struct st_sync *y = k->y;
+    bool stay = true;
+    enum st_code code = had > 0 ? pieces_stay(k, &pieces[had - 1], &t, &stay) : ST_OK;
+    k->changed = k->changed || !stay;
+    had = stay ? had : 0;
+    if (code == ST_OK && had > 0)
+        code = st_catalog_add(&k->next, pieces, had, &y->fault);
+    if (code != ST_OK || t.end == 0)
+        return code;
+    code = st_pieces_extend(k, &t, had);
+    uint64_t before = st_catalog_reach(&y->base, t.kind, t.writer);
+    bool reached = had == 0 || k->next.pieces[k->next.piece_count - 1].last >= t.end;
+    if (t.kind != ST_LOG_STRONG && reached && t.end > before)
+        y->published += t.end - before;
+    return code;
+}
+
+/* Walks the published pieces and the targets together; both are sorted. */
+static enum st_code assemble(struct st_publication *k)
+{
+    const struct st_catalog *base = &k->y->base;
+    enum st_code code = ST_OK;
+    for (size_t at = 0, t = 0; code == ST_OK && (at < base->piece_count || t < k->targets.count);) {
+        const struct st_piece *p = at < base->piece_count ? &base->pieces[at] : NULL;
+        int order = p == NULL               ? -1
+                    : t == k->targets.count ? 1
+                                            : compare_targets(&k->targets.list[t], p);
+        size_t had = order >= 0 ? st_catalog_end(base, at) - at : 0;
+        struct st_target target = order <= 0 ? k->targets.list[t++]
+                                             : (struct st_target){p->kind, k->y->log, p->writer, 0};
+        code = writer_assemble(k, target, p, had);
+        at += had;
     }
-    free(targets.list);
+    return code == ST_OK && k->y->renewed && k->covers->count > 0 ? st_renewal_add_snapshot(k)
+                                                                  : code;
+}
+
+/* The receive lock keeps an archive or a redaction from changing the segments meanwhile. */
+static enum st_code pieces_make(struct st_publication *k)
+{
+    struct st_sync *y = k->y;
+    enum st_code code = st_sync_log_code(y, st_log_take(y->log, ST_LOCK_RECEIVE, y->log->wait_ms));
+    if (code != ST_OK)
+        return code;
+    code = st_targets_find(y, &k->targets);
+    if (code == ST_OK)
+        code = st_renewal_decide(k);
+    if (code == ST_OK)
+        code = assemble(k);
+    st_log_drop(y->log, ST_LOCK_RECEIVE);
     return code;
 }
 
@@ -124,11 +102,43 @@ static void index_add(struct st_buf *entries, const char *id, const char *path)
     st_buf_add_text(entries, line);
 }
 
+/* Leaves an empty entry out. */
+static enum st_code index_add_text(struct st_sync *y, struct st_buf *entries, struct st_str text,
+                                   const char *path)
+{
+    char id[ST_OBJECT_ID_SIZE];
+    enum st_code code = text.n > 0 ? st_sync_blob_make(y, text, id) : ST_OK;
+    if (code == ST_OK && text.n > 0)
+        index_add(entries, id, path);
+    return code;
+}
+
+static enum st_code index_fill(struct st_sync *y, const struct st_catalog *c, struct st_str taken,
+                               struct st_buf *entries)
+{
+    char path[ST_ENTRY_SIZE];
+    bool has_others = false;
+    index_add(entries, c->board, "board");
+    index_add(entries, c->manifest, "strata");
+    for (size_t i = 0; i < c->piece_count; i++) {
+        st_piece_path(&c->pieces[i], path);
+        index_add(entries, c->pieces[i].id, path);
+        has_others = has_others || c->pieces[i].kind == ST_LOG_RELAYED ||
+                     c->pieces[i].kind == ST_LOG_SNAPSHOT;
+    }
+    char *names =
+        has_others ? st_file_read(st_path_in(y->log->dir, "names").text, ST_MANIFEST_SIZE_MAX, NULL)
+                   : NULL;
+    enum st_code code = index_add_text(y, entries, st_str_of(names), "names");
+    free(names);
+    return code == ST_OK ? index_add_text(y, entries, taken, "taken") : code;
+}
+
 /* Git makes the trees from an index of our own, in <state>/sync/out. */
-static enum st_code tree_make(struct st_sync *y, const struct st_catalog *c,
+static enum st_code tree_make(struct st_sync *y, const struct st_catalog *c, struct st_str taken,
                               char root[ST_OBJECT_ID_SIZE])
 {
-    char dir[ST_PATH_SIZE], variable[ST_PATH_SIZE + 32], path[ST_ENTRY_SIZE];
+    char dir[ST_PATH_SIZE], variable[ST_PATH_SIZE + 32];
     const char *const environment[] = {variable, NULL};
     const char *const fill[] = {"update-index", "--index-info", NULL};
     const char *const make[] = {"write-tree", "--prefix", INDEX_PREFIX, NULL};
@@ -136,15 +146,11 @@ static enum st_code tree_make(struct st_sync *y, const struct st_catalog *c,
     if (code != ST_OK)
         return code;
     snprintf(variable, sizeof variable, "GIT_INDEX_FILE=%s/index", dir);
-    struct st_buf entries = {.alloc = y->log->alloc};
-    index_add(&entries, c->board, "board");
-    index_add(&entries, c->manifest, "strata");
-    for (size_t i = 0; i < c->piece_count; i++) {
-        st_piece_path(&c->pieces[i], path);
-        index_add(&entries, c->pieces[i].id, path);
-    }
+    ST_AUTO(st_buf_release) struct st_buf entries = {.alloc = y->log->alloc};
+    code = index_fill(y, c, taken, &entries);
     struct st_git_call call = {.args = fill, .environment = environment};
-    code = st_sync_feed(y, call, &entries);
+    if (code == ST_OK)
+        code = st_sync_feed(y, call, &entries);
     call.args = make;
     return code == ST_OK ? st_git_make(&y->git, call, root) : code;
 }
@@ -193,20 +199,26 @@ static enum st_code publish(struct st_publication *k)
     struct st_sync *y = k->y;
     const struct st_identity *id = &y->log->identity;
     char root[ST_OBJECT_ID_SIZE], text[ST_MANIFEST_TEXT_SIZE], before[ST_MANIFEST_TEXT_SIZE];
-    struct st_manifest m = {id->workspace, id->replica, "", y->ledger_head};
+    ST_AUTO(st_buf_release) struct st_buf taken = {.alloc = y->log->alloc};
+    bool changed = st_sync_taken_entry(y, &taken) || k->changed || y->renewed;
+    if (y->renewed)
+        st_sync_turn_to(y, y->generation + 1);
+    if (k->redacted)
+        y->kept_from = y->generation;
+    struct st_manifest m = {id->workspace, id->replica, "", y->ledger_head, y->kept_from};
     snprintf(m.name, sizeof m.name, "%s", id->name);
     st_manifest_format(&m, text);
     st_manifest_format(&y->mine.manifest, before);
     snprintf(y->commit, sizeof y->commit, "%s", y->local);
     /* A workspace without records is published, too: so that a clone can join it. */
-    if (!k->changed && !y->remote_ahead && strcmp(text, before) == 0)
+    if (!changed && !y->remote_ahead && strcmp(text, before) == 0)
         return ST_OK;
     enum st_code code = st_sync_blob_make(y, st_str_of(text), k->next.manifest);
     if (code == ST_OK)
         code = st_sync_board_make(y, k->next.board);
     st_point(y->log, "sync.hashed");
     if (code == ST_OK)
-        code = tree_make(y, &k->next, root);
+        code = tree_make(y, &k->next, st_buf_str(&taken), root);
     if (code == ST_OK)
         code = commit_make(y, root);
     return code == ST_OK ? ref_update(y) : code;
@@ -215,16 +227,16 @@ static enum st_code publish(struct st_publication *k)
 enum st_code st_sync_publish(struct st_sync *y)
 {
     struct st_publication k = {.y = y};
-    struct targets targets;
     st_point(y->log, "sync.taken-in");
     st_sync_say(y, "packing");
     y->published = y->ledger_published = 0;
-    enum st_code code = targets_of(y, &targets);
-    if (code == ST_OK)
-        code = assemble(&k, &targets);
+    enum st_code code = pieces_make(&k);
     if (code == ST_OK)
         code = publish(&k);
-    free(targets.list);
+    if (code == ST_OK && (y->renewed || y->base.piece_count == 0))
+        st_renewal_keep(&k);
+    free(k.targets.list);
+    st_snapshot_release(&k.snapshot);
     st_catalog_release(&k.next);
     return code;
 }

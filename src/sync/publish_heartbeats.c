@@ -60,9 +60,9 @@ void st_sync_take_board(struct st_sync *y)
     for (size_t i = 0; i < y->ref_count; i++) {
         const struct st_remote_ref *ref = &y->refs[i];
         struct st_str text;
-        if (ref->refused || ref->own || ref->board[0] == '\0')
+        if (ref->refused || ref->own || ref->catalog.board[0] == '\0')
             continue;
-        if (st_git_object_read(&y->git, ref->board, ST_MANIFEST_SIZE_MAX, &text) == ST_OK)
+        if (st_git_object_read(&y->git, ref->catalog.board, ST_MANIFEST_SIZE_MAX, &text) == ST_OK)
             for (const char *at = text.p, *end; (end = strchr(at, '\n')) != NULL; at = end + 1)
                 take_line(y, ref, at, (size_t)(end - at) + 1);
     }

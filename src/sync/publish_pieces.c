@@ -64,7 +64,7 @@ static enum st_code read_piece(struct reading *g, uint64_t first, uint64_t last)
         g->piece.size += line.n;
         st_buf_add_str(&g->bytes, line);
     }
-    if (code != ST_OK && code != ST_NOT_FOUND)
+    if (code != ST_OK && (code != ST_NOT_FOUND || g->piece.last == 0))
         return read_failed(g, code);
     return g->bytes.failed ? st_fail(&g->k->y->fault, ST_NO_MEMORY, "out of memory") : ST_OK;
 }
@@ -119,16 +119,22 @@ enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *
 {
     struct reading g = {.k = k, .t = t, .bytes.alloc = t->log->alloc};
     struct st_catalog *next = &k->next;
-    uint64_t published = had > 0 ? next->pieces[next->piece_count - 1].last : 0;
-    if (published >= t->end && (t->kind == ST_LOG_MAIN || had == 0))
+    uint64_t published =
+        had > 0 ? next->pieces[next->piece_count - 1].last : st_vector_get(k->covers, t->writer);
+    if (published >= t->end && (t->kind != ST_LOG_STRONG || had == 0))
         return ST_OK;
     bool goes_on = true;
     enum st_code code =
         st_log_reader_open(&g.r, t->log->env, t->log->alloc, t->log->dir, t->writer);
-    if (code == ST_OK && had > 0)
-        code = st_sync_has_end(&g.r, &next->pieces[next->piece_count - 1], &goes_on);
+    if (code == ST_OK && had == 0 &&
+        published > 0) { /* after a snapshot, too, segments are whole */
+        code = st_log_reader_find(&g.r, published + 1);
+        published = g.r.segment - 1;
+    }
     if (code != ST_OK)
         code = read_failed(&g, code);
+    else if (had > 0)
+        code = st_sync_has_end(k->y, &g.r, &next->pieces[next->piece_count - 1], &goes_on);
     if (code == ST_OK && !goes_on && t->kind == ST_LOG_STRONG) {
         next->piece_count -= had;
         published = 0;
@@ -138,8 +144,8 @@ enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *
         code = read_piece(&g, published + 1, t->end);
         if (code != ST_OK)
             break;
-        *(t->kind == ST_LOG_MAIN ? &k->y->published : &k->y->ledger_published) +=
-            g.piece.last - published;
+        if (t->kind == ST_LOG_STRONG)
+            k->y->ledger_published += g.piece.last - published;
         published = g.piece.last;
         k->changed = true;
         code = put_together(&g);

@@ -6,6 +6,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+/* Large pieces have little in common. The search for deltas among them would take most of the time
+ * and memory of a first sync. */
+#define NO_DELTAS "core.bigFileThreshold=1m"
+
 /* Whether a copy of this clone has moved the reference since we listed it. */
 static bool lost_a_race(const char *report)
 {
@@ -38,13 +42,13 @@ static void add_said(struct st_buf *out, char *text)
     st_buf_add_char(out, '\0');
 }
 
-static enum st_code not_accepted(struct st_sync *y, const char *line, char *errors)
+static enum st_code not_accepted(struct st_sync *y, const char *ref, const char *line, char *errors)
 {
     struct st_buf said = {.alloc = y->log->alloc};
     add_said(&said, errors);
     bool says = !said.failed && said.p[0] != '\0';
     const char *why = strchr(line, '['); /* behind the references */
-    st_fail(&y->fault, ST_DENIED, "%s does not accept %s: %s%s%s", y->remote, y->own_ref,
+    st_fail(&y->fault, ST_DENIED, "%s does not accept %s: %s%s%s", y->remote, ref,
             why != NULL ? why : line, says ? "; it says: " : "", says ? said.p : "");
     st_buf_release(&said);
     return st_hint(&y->fault,
@@ -53,7 +57,8 @@ static enum st_code not_accepted(struct st_sync *y, const char *line, char *erro
                           "references under refs/strata");
 }
 
-static enum st_code push_refused(struct st_sync *y, const struct st_git_call *call, char *report)
+static enum st_code push_refused(struct st_sync *y, const char *ref, const struct st_git_call *call,
+                                 char *report)
 {
     char *line = strstr(report, "!\t");
     if (line == NULL) {
@@ -64,22 +69,16 @@ static enum st_code push_refused(struct st_sync *y, const struct st_git_call *ca
     line[strcspn(line, "\n")] = '\0';
     if (lost_a_race(line))
         return st_fail(&y->fault, ST_CONFLICT, "%s changed meanwhile: %s", y->remote, line + 2);
-    return not_accepted(y, line + 2, call->err->p);
+    return not_accepted(y, ref, line + 2, call->err->p);
 }
 
-enum st_code st_sync_push(struct st_sync *y)
+enum st_code st_sync_push_spec(struct st_sync *y, const char *spec)
 {
-    if (y->commit[0] == '\0' || strcmp(y->commit, y->remote_own) == 0)
-        return ST_OK;
-    char spec[160], mirror[ST_REMOTE_SIZE + 32];
-#ifdef ST_DEFECT_SYNC_FORCED
-    snprintf(spec, sizeof spec, "+%s:%s", y->own_ref, y->own_ref);
-#else
-    snprintf(spec, sizeof spec, "%s:%s", y->own_ref, y->own_ref);
-#endif
+    char mirror[ST_REMOTE_SIZE + 32];
     /* A remote that is set up as a mirror would be sent everything. */
     snprintf(mirror, sizeof mirror, "remote.%s.mirror=false", y->named ? y->remote : "strata");
-    const char *const args[] = {"-c",          mirror,
+    const char *const args[] = {"-c",          NO_DELTAS,
+                                "-c",          mirror,
                                 "push",        "--porcelain",
                                 "--no-verify", "--no-follow-tags",
                                 "--no-signed", "--recurse-submodules=no",
@@ -91,10 +90,24 @@ enum st_code st_sync_push(struct st_sync *y)
     enum st_code code = st_git_run(&y->git, &call);
     st_point(y->log, "sync.pushed");
     if (code == ST_OK && call.status != 0)
-        code = push_refused(y, &call, report.p);
+        code = push_refused(y, strchr(spec, ':') + 1, &call, report.p);
     st_buf_release(&report);
     st_buf_release(&errors);
     return code;
+}
+
+enum st_code st_sync_push(struct st_sync *y)
+{
+    char spec[160];
+#ifdef ST_DEFECT_SYNC_FORCED
+    snprintf(spec, sizeof spec, "+%s:%s", y->own_ref, y->own_ref);
+#else
+    snprintf(spec, sizeof spec, "%s:%s", y->own_ref, y->own_ref);
+#endif
+    enum st_code code = y->generation > 0 ? st_signposts_push(y) : ST_OK;
+    if (code != ST_OK || y->commit[0] == '\0' || strcmp(y->commit, y->remote_own) == 0)
+        return code;
+    return st_sync_push_spec(y, spec);
 }
 
 /* --- what was sent ---------------------------------------------------------------------------- */

@@ -15,18 +15,18 @@
 struct lock_search {
     const struct st_env *env;
     char dir[ST_PATH_SIZE];
-    const char *ending; /* of the names of the locks */
+    const char *beginning; /* of the names of the locks */
 };
 
 static int remove_if_stale(void *arg, const char *name)
 {
     const struct lock_search *s = arg;
     const struct st_env *env = s->env;
-    const char *at = strstr(name, s->ending);
+    const char *at = strrchr(name, '.');
     struct st_file_info first, now;
     struct st_fault ignored;
     char path[ST_PATH_SIZE];
-    if (at == NULL || strcmp(at, s->ending) != 0 ||
+    if (at == NULL || strcmp(at, ".lock") != 0 || strstr(name, s->beginning) != name ||
         st_path(&ignored, path, s->dir, name, NULL) != ST_OK ||
         env->look(env->ctx, path, &first) < 0)
         return 0;
@@ -40,9 +40,9 @@ static int remove_if_stale(void *arg, const char *name)
 }
 
 static void clear(const struct st_env *env, const char *repository, const char *space,
-                  const char *ending)
+                  const char *beginning)
 {
-    struct lock_search s = {.env = env, .ending = ending};
+    struct lock_search s = {.env = env, .beginning = beginning};
     struct st_fault ignored;
     if (st_path(&ignored, s.dir, repository, space, NULL) == ST_OK)
         (void)env->list(env->ctx, s.dir, remove_if_stale, &s);
@@ -50,10 +50,9 @@ static void clear(const struct st_env *env, const char *repository, const char *
 
 void st_sync_clear_locks(struct st_sync *y, const char *url)
 {
-    char own[sizeof y->own_ref + 8];
-    snprintf(own, sizeof own, "%s.lock", y->own_ref + strlen(ST_REF_PREFIX));
-    clear(y->log->env, y->git.dir, ST_REF_PREFIX, own);
-    clear(y->log->env, y->git.dir, y->space, ".lock");
+    struct st_ref_name own = st_ref_name(y->log->identity.replica, 0);
+    clear(y->log->env, y->git.dir, ST_REF_PREFIX, own.text);
+    clear(y->log->env, y->git.dir, y->space, "");
     if (url[0] == '/') /* the git that receives a push there is our child too */
-        clear(y->log->env, url, ST_REF_PREFIX, own);
+        clear(y->log->env, url, ST_REF_PREFIX, own.text);
 }

@@ -35,6 +35,16 @@ enum st_code st_sync_feed(struct st_sync *y, struct st_git_call call, struct st_
     return code;
 }
 
+struct st_str st_sync_entry(struct st_sync *y, const char *commit, const char *name)
+{
+    char object[ST_OBJECT_ID_SIZE + ST_ENTRY_SIZE];
+    struct st_str text = ST_STR("");
+    snprintf(object, sizeof object, "%s:%s", commit, name);
+    if (commit[0] != '\0')
+        (void)st_git_object_read(&y->git, object, ST_MANIFEST_SIZE_MAX, &text);
+    return text;
+}
+
 void st_sync_say(struct st_sync *y, const char *step)
 {
     if (y->progress != NULL)
@@ -98,7 +108,6 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
         y->dir[0] = '\0';
         code = st_fail_system(&y->fault, -errno, "cannot create %s", dir);
     }
-    snprintf(y->own_ref, sizeof y->own_ref, ST_REF_PREFIX "%016" PRIx64, log->identity.replica);
     st_point(log, "sync.locked");
     if (code != ST_OK) {
         *fault = y->fault;
@@ -110,15 +119,14 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
 void st_sync_forget(struct st_sync *y)
 {
     for (size_t i = 0; i < y->ref_count; i++)
-        st_catalog_release(&y->refs[i].wanted);
-    st_catalog_release(&y->mine.wanted);
+        st_catalog_release(&y->refs[i].catalog);
     free(y->refs);
     free(y->refusals);
     y->refs = NULL;
     y->refusals = NULL;
-    y->ref_count = y->refusal_count = 0;
-    y->local[0] = y->local_value[0] = y->remote_own[0] = '\0';
-    y->remote_ahead = y->own_refused = y->staged = false;
+    y->ref_count = y->ref_cap = y->refusal_count = y->kept_from = y->signposts = 0;
+    st_sync_turn_to(y, 0);
+    y->leftovers = y->outdated = y->own_refused = y->staged = false;
     y->mine = (struct st_remote_ref){0};
     st_catalog_release(&y->base);
     st_git_release(&y->git);
@@ -295,7 +303,10 @@ enum st_code st_sync_taken(struct st_sync *y)
     st_buf_add_char(&ids, '\n');
     for (size_t i = 0; i < y->ref_count; i++)
         if (!y->refs[i].own && !y->refs[i].refused) {
-            st_buf_add_text(&ids, y->refs[i].taken ? y->refs[i].id : y->refs[i].fetched);
+            if (!y->refs[i].taken)
+                memcpy(y->refs[i].id, y->refs[i].fetched, ST_OBJECT_ID_SIZE);
+            y->refs[i].taken = true;
+            st_buf_add_text(&ids, y->refs[i].id);
             st_buf_add_char(&ids, '\n');
         }
     bool written = !ids.failed && st_file_write(fresh, ST_FILE_OVERWRITE, st_buf_str(&ids));
@@ -313,7 +324,8 @@ enum st_code st_sync_refuse(struct st_sync *y, struct st_remote_ref *ref)
         return st_fail(&y->fault, ST_NO_MEMORY, "out of memory");
     y->refusals = list;
     struct st_refusal *r = &list[y->refusal_count++];
-    snprintf(r->ref, sizeof r->ref, ST_REF_PREFIX "%016" PRIx64, ref->replica);
+    snprintf(r->ref, sizeof r->ref, ST_REF_PREFIX "%s",
+             st_ref_name(ref->replica, ref->generation).text);
     snprintf(r->why, sizeof r->why, "%s", y->fault.message);
     ref->refused = true;
     y->own_refused = y->own_refused || ref->own;

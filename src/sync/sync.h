@@ -14,6 +14,7 @@
  *   st_sync_taken     remember it
  *   st_sync_publish   blobs, trees, commit, our own reference here
  *   st_sync_push      ST_CONFLICT: another copy pushed meanwhile; begin again with st_sync_look
+ *   st_sync_retire    delete the references that are no longer needed
  *   st_sync_end
  *
  * A person's `git fetch` may bring the same references. Then the round has no remote to ask:
@@ -30,6 +31,11 @@
  * then begins a new epoch. Commits are no proof: two copies that know of each other push the same
  * reference by turns, and need no new epoch each time.
  *
+ * Generations. After an archive or a redaction, the replica *renews* its reference: it publishes its
+ * snapshot and the rest of its log in a commit without parents, on refs/strata/<replica>-<generation>.
+ * The newest generation is complete by itself. The earlier ones stay for a while, so that a copy that
+ * is behind gets the records with their history. "Our own reference" means the newest.
+ *
  * Only durable records travel: up to the watermark, which is raised to the tail first.
  */
 #ifndef ST_SYNC_SYNC_H
@@ -37,8 +43,8 @@
 
 #include "sync/catalog.h"
 
-/* Replicas that a remote may have: a few machines with some clones each are tens. */
-#define ST_SYNC_REPLICAS_MAX 1024
+/* References that a remote may have. Each has a writer, or is an earlier generation. */
+#define ST_SYNC_REFS_MAX ST_WRITERS_MAX
 
 /* Addresses of remotes, and names of remotes. Bytes with the NUL. */
 #define ST_REMOTE_SIZE 2048
@@ -61,16 +67,15 @@ struct st_refusal {
 
 /* A reference of the remote. */
 struct st_remote_ref {
-    uint64_t replica;
-    char id[ST_OBJECT_ID_SIZE];      /* as the remote listed it */
+    uint64_t replica, generation;
+    char id[ST_OBJECT_ID_SIZE];      /* as the remote listed it; "": we have deleted it */
     char fetched[ST_OBJECT_ID_SIZE]; /* as it is here; "": not here */
-    bool own;                        /* of our replica */
+    bool own;                        /* of our replica, and of its newest generation */
     bool taken;                      /* all that it has was received before */
     bool refused;
-    bool ledger;                   /* it has the ledger */
-    char board[ST_OBJECT_ID_SIZE]; /* of its heartbeats; "": none, or already received */
+    bool ledger; /* it has the ledger */
     struct st_manifest manifest;
-    struct st_catalog wanted; /* its pieces that we lay out */
+    struct st_catalog catalog; /* empty if it was received before */
 };
 
 struct st_sync {
@@ -86,10 +91,13 @@ struct st_sync {
     char remote[ST_REMOTE_SIZE]; /* as passed to Git */
     bool named;                  /* a remote of the clone's configuration, else an address */
     char space[ST_REMOTE_SIZE];  /* refs/strata-remote/<...>, with a slash at the end */
-    char own_ref[64];
     /* what st_sync_look() found */
-    struct st_remote_ref *refs;
-    size_t ref_count;
+    struct st_remote_ref *refs; /* by replica, then by generation */
+    size_t ref_count, ref_cap;
+    unsigned signposts;  /* a bit for each that the remote has, see signposts.c */
+    bool leftovers;      /* the clone has references that later generations have replaced */
+    uint64_t generation; /* of our own reference */
+    char own_ref[64];
     char local_value[ST_OBJECT_ID_SIZE]; /* our own reference here; "": none */
     char local[ST_OBJECT_ID_SIZE];       /* the same; "" also when its commit is not readable */
     char remote_own[ST_OBJECT_ID_SIZE];  /* our own reference on the remote */
@@ -98,6 +106,8 @@ struct st_sync {
     struct st_catalog base;              /* of what the next commit adds to */
     /* what st_sync_collect() found */
     struct st_remote_ref mine; /* our local publication; completes a rolled-back ledger */
+    uint64_t kept_from;        /* as the last commit's manifest says */
+    bool outdated;             /* the fetch failed because a listed reference is gone: look again */
     bool staged;
     uint64_t workspace; /* of what is staged */
     struct st_refusal *refusals;
@@ -105,6 +115,7 @@ struct st_sync {
     /* what st_sync_publish() did */
     uint64_t published;        /* records that were new in it */
     uint64_t ledger_published; /* and of the ledger */
+    bool renewed;
     char commit[ST_OBJECT_ID_SIZE];
     void (*progress)(void *arg, const char *step); /* may be NULL */
     void *progress_arg;
@@ -171,6 +182,15 @@ enum st_code st_sync_base(struct st_sync *y);
 enum st_code st_sync_unpublished(struct st_sync *y, uint64_t *records, uint64_t *entries);
 enum st_code st_sync_publish(struct st_sync *y);
 enum st_code st_sync_push(struct st_sync *y);
+
+struct st_retired {
+    size_t deleted;       /* of our earlier references on the remote */
+    size_t awaited_count; /* copies for which one of them stays */
+    uint64_t awaited;     /* one of these */
+};
+/* After a push. Deletes our earlier references from the remote, once all copies have received a later
+ * one. Does not wait for a copy that has published nothing for `silent_ms`. */
+enum st_code st_sync_retire(struct st_sync *y, uint64_t silent_ms, struct st_retired *out);
 
 /*
  * Whether the remote has all that this replica wrote, according to <state>/sync/sent-<remote>. Does
