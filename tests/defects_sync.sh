@@ -21,6 +21,9 @@ case_of() {
     SYNC_UNLIMITED) echo 'does not answer delays' ;;
     SYNC_LEDGER_UNASKED) echo 'ledger stays here' ;;
     SYNC_LEDGER_UNVERIFIED) echo 'ledger that was changed' ;;
+    RETIRED_UNAWAITED) echo 'old reference stays until' ;;
+    RETIRED_UNREPLACED) echo 'only the old reference has' ;;
+    ARCHIVED_FORK_UNSEEN) echo 'rollback behind the snapshot' ;;
     *) echo 'exchange their records' ;;
     esac
 }
@@ -48,7 +51,8 @@ caught_by() {
     link strata_mortal "$1" tests/die_at.c
     ldflags=
     STRATA=$dir/strata STRATA_MORTAL=$dir/strata_mortal timeout 300 \
-        bats -f "$(case_of "$1")" tests/sync.bats tests/git_records.bats >"$dir/out" 2>&1 || status=$?
+        bats -f "$(case_of "$1")" tests/sync.bats tests/git_records.bats tests/growth/snapshots.bats \
+        >"$dir/out" 2>&1 || status=$?
     sed -n 's/^not ok [0-9]* \([^:,]*\).*/\1/p' "$dir/out"
 }
 

@@ -1,1 +1,15 @@
-# Tests of growth.
+# Growth of the commands, counted in work and never in time; snapshots over Git.
+strata_counted = executable('strata_counted', 'count_work.c',
+  objects: strata.extract_all_objects(recursive: false),
+  include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
+  link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=sqlite3_step', '-Wl,--wrap=st_process_start'])
+test('growth-work', bats, args: files('work.bats'), env: {'STRATA': strata_counted.full_path()},
+  depends: strata_counted, timeout: 600)
+test('growth-snapshots', bats, args: files('snapshots.bats'), env: cli_env, depends: [strata, strata_mortal],
+  timeout: 600)
+test('growth-as-of', executable('test_as_of', 'test_as_of.c', '../lib_world.c',
+    include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
+    link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix',
+      '-Wl,--wrap=sqlite3_step']), timeout: 300)
+test('compat-v4-growth', bats, args: files('../compat/v4-growth.bats'), env: cli_env,
+  depends: strata, suite: 'compat', timeout: 600)

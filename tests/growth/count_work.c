@@ -1,0 +1,57 @@
+/*
+ * count_work.c - linked into the program: counts its work, which no other load on the machine changes.
+ * At the exit, the file $STRATA_COUNTS gets "<rows and reads> <processes>".
+ */
+#include "store/system/env.h"
+#include "store/system/process.h"
+
+#include <sqlite3.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+int __real_sqlite3_step(sqlite3_stmt *s);
+int __wrap_sqlite3_step(sqlite3_stmt *s);
+bool __real_st_process_start(struct st_process *p);
+bool __wrap_st_process_start(struct st_process *p);
+const struct st_env *__real_st_env_posix(void);
+const struct st_env *__wrap_st_env_posix(void);
+
+static unsigned long steps, processes;
+
+int __wrap_sqlite3_step(sqlite3_stmt *s)
+{
+    steps++;
+    return __real_sqlite3_step(s);
+}
+
+bool __wrap_st_process_start(struct st_process *p)
+{
+    processes++;
+    return __real_st_process_start(p);
+}
+
+static ssize_t counted_pread(void *ctx, int fd, void *buf, size_t n, uint64_t offset)
+{
+    steps++;
+    return __real_st_env_posix()->pread(ctx, fd, buf, n, offset);
+}
+
+const struct st_env *__wrap_st_env_posix(void)
+{
+    static struct st_env env;
+    if (env.pread == NULL) {
+        env = *__real_st_env_posix();
+        env.pread = counted_pread;
+    }
+    return &env;
+}
+
+__attribute__((destructor)) static void report(void)
+{
+    const char *path = getenv("STRATA_COUNTS");
+    FILE *f = path != NULL ? fopen(path, "w") : NULL;
+    if (f == NULL)
+        return;
+    fprintf(f, "%lu %lu\n", steps, processes);
+    fclose(f);
+}

@@ -1,0 +1,144 @@
+#!/usr/bin/env bats
+# work.bats - the work of a command does not grow with the workspace, or only with its job.
+#
+#   STRATA=build/tests/growth/strata_counted bats tests/growth/work.bats
+#
+# With STRATA_FULL_SIZE=1, there are 100,000 tasks, 10,000 agents, 200 copies and 1,000,000 lines.
+
+load ../helpers
+load ../sync_helpers
+
+if [ -n "${STRATA_FULL_SIZE:-}" ]; then
+    TASKS=100000 AGENTS=10000 COPIES=200 FACTS=1000000
+else
+    TASKS=4000 AGENTS=300 COPIES=12 FACTS=205000
+fi
+
+# counted ARGUMENT...: `try 0`, which also sets $steps and $processes
+counted() {
+    STRATA_COUNTS=$BATS_TEST_TMPDIR/counts try 0 "$@"
+    read -r steps processes <"$BATS_TEST_TMPDIR/counts"
+}
+
+workspaces() {
+    mkdir small large
+    strata init --new small
+    strata init --new large
+}
+
+# flat ARGUMENT...: the command does at most a fifth more in `large` than in `small`
+flat() {
+    counted -C small "$@"
+    local few=$steps
+    counted -C large "$@"
+    ((few > 0 && steps <= few * 6 / 5 + 5)) || { echo "$*: $few and $steps steps"; return 1; }
+}
+
+# tasks WORKSPACE COUNT STEP: a third is ready. The rest is a chain, in which each task waits for the one STEP
+# further. If that is the one before, half of the chain is done.
+tasks() {
+    jq -nc --argjson n "$2" --argjson step "$3" 'range($n) | {id: "t-\(.)", title: "part \(.)",
+        status: (if $step < 0 and . >= $n / 3 and . < $n * 2 / 3 then "closed" else "open" end),
+        dependencies: [select(. > $n / 3 and . + $step < $n) | {depends_on_id: "t-\(. + $step)", type: "blocks"}]}' >tasks.jsonl
+    strata -C "$1" import --format beads tasks.jsonl
+    strata -C "$1" status
+}
+
+facts() { # facts COUNT
+    seq "$1" | sed 's/.*/{"entity":"e&","attribute":"a","value":"word&x"}/' >facts.jsonl
+}
+
+@test "everyday commands among many tasks" {
+    workspaces
+    tasks small 900 -1
+    tasks large "$TASKS" -1
+    for line in prime ready list status pending inbox next prime "done 1" "add more --after 899" "list --blocked"; do
+        flat $line
+    done
+    same "$(grep -c 'waits for' <<<"$output")" 50
+}
+
+@test "list --blocked at the head of a long chain, and a long cycle is still refused" {
+    workspaces
+    tasks small 900 1
+    tasks large "$TASKS" 1
+    flat list --blocked
+    run strata -C small dep add 900 400
+    has "$output" "that would be a cycle"
+}
+
+@test "send among many agents" {
+    workspaces
+    strata -C small beat --agent a7
+    seq "$AGENTS" | xargs -I @ "$STRATA" -C large beat --agent a@
+    strata -C small status
+    strata -C large status
+    flat send a7 hello
+    flat prime
+    try 0 -C large agent list --json
+    json "[.data[].agent | select(. != \"ann\")] | length == $AGENTS"
+    try 1 -C large send a0 hello
+}
+
+@test "a large import is linear; the first search answers early; the first sync carries all" {
+    clones a
+    workspaces
+    facts 5000
+    counted -C small import facts.jsonl
+    few=$steps
+    counted -C small status
+    few=$((few + steps))
+    strata -C a fact set early a before
+    strata -C a search before
+    strata -C a fact set early a after
+    facts "$FACTS"
+    counted -C a import facts.jsonl
+    many=$steps
+    counted -C a status
+    (((many + steps) * 5000 <= few * FACTS * 3 / 2))
+
+    try 0 -C a search "word${FACTS}x"
+    has "$output" "e$FACTS"
+    has "$stderr" "matches may be missing: the text index is"
+    # Scripts get all matches, also from the part that was left for later.
+    try 0 -C a search "word$((FACTS - 21000))x" --json
+    has "$output" "e$((FACTS - 21000))"
+    try 0 -C a search after
+    has "$output" early
+    hasnt "$stderr" missing
+    run strata -C a search before
+    hasnt "$output" early
+
+    GIT_TRACE2_EVENT=$PWD/trace GIT_TRACE2_CONFIG_PARAMS=core.bigfilethreshold counted -C a sync
+    ((processes <= 15 + FACTS / 100000))
+    grep -q '"param":"core.bigfilethreshold"' trace
+    clone b
+    strata init b
+    same "$(digest b)" "$(digest a)"
+}
+
+@test "many copies: joining starts no more processes, and all records arrive" {
+    clones a
+    write a first
+    sync a
+    clone early
+    counted init early
+    few=$processes
+    # While the copies are made, each sees only the first. Otherwise that would take quadratic time.
+    git -C hub config --add uploadpack.hideRefs refs/strata
+    git -C hub config --add uploadpack.hideRefs "!$(own_ref a)"
+    for n in $(seq 2 "$COPIES"); do
+        clone "c$n"
+        strata init "c$n" --name "c$n"
+        write "c$n" "e$n"
+        sync "c$n" origin --yes
+    done
+    git -C hub config --unset-all uploadpack.hideRefs
+    ulimit -n 128 # fewer than there are copies; a Mac allows 256
+    clone late
+    counted init late
+    same "$processes" "$few"
+    same "$(strata -C late fact list --limit 0 --json | jq '.data | length')" "$COPIES"
+    sync late origin --yes
+    converge a late c2
+}
