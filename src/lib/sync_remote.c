@@ -1,6 +1,7 @@
 /* sync_remote.c - exchange through Git. A round that loses a race is repeated. */
 #include "lib/ledger/ledger_access.h"
 
+#include "lib/storage/redact.h"
 #include "lib/workspace.h"
 #include "sync/sync.h"
 
@@ -248,6 +249,7 @@ static int receive(struct round *r)
     r->out->waiting = in.waiting;
     ledger_hold_to(r, in.own_found || in.mended.records > 0);
     ledgers_take(r, in.joined);
+    st_lib_redact_due(s);
     /* If something still waits, the next sync looks at it again. */
     if (in.waiting == 0 && !r->ledger_behind && st_sync_taken(&r->y) != ST_OK)
         return sync_fault(r);
