@@ -83,6 +83,21 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
     done
 }
 
+@test "after a redaction, the old reference goes at once, and no reference has the value" {
+    clones a b
+    strata -C a fact set db password hunter2-secret
+    renew a x
+    sync b
+    renew b y
+    printf hunter2-secret | strata -C a redact --yes
+    sync a
+    same "$(generations a)" 2
+    converge b a
+    for place in hub a b; do
+        same "$place $(reachable $place | grep -ac hunter2-secret)" "$place 0"
+    done
+}
+
 @test "each remote gets the snapshot, and so does git fetch" {
     clones a b
     git init -q --bare other

@@ -4,7 +4,7 @@
 #include <sqlite3.h>
 #include <stdlib.h>
 
-#define START_MS 1800000000000ull
+#define START_MS UINT64_C(1800000000000)
 
 static unsigned long steps;
 
@@ -23,6 +23,7 @@ static void write_at(strata *s, uint64_t ms, int kind, int number)
     snprintf(value, sizeof value, "%d", number);
     strata_op op = {.kind = kind, .entity = "e", .attribute = "a"};
     op.value = kind == STRATA_UNSET ? NULL : value;
+    op.value_size = op.value != NULL ? strlen(value) : 0;
     world_fixed_ms = ms;
     ok(s, strata_write(s, &op, 1, STRATA_NO_FLUSH, NULL, NULL));
 }

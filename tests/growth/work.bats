@@ -138,7 +138,7 @@ facts() { # facts COUNT
     clone late
     counted init late
     same "$processes" "$few"
-    same "$(strata -C late fact list --limit 0 --json | jq '.data | length')" "$COPIES"
+    same "$(strata -C late fact list --limit 0 | wc -l)" "$COPIES"
     sync late origin --yes
     converge a late c2
 }
