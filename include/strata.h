@@ -44,6 +44,7 @@ extern "C" {
 #include "strata/overview.h"
 #include "strata/redact.h"
 #include "strata/archive.h"
+#include "strata/budgets.h"
 /* clang-format on */
 
 #ifdef __cplusplus
