@@ -21,22 +21,6 @@ static const struct cli_option opt_new_key = {"--new-key", 0, NULL,
 
 #define FIRST_PORT 7420
 
-/* Beside this program when installed, and below it in a build directory. */
-const char *cli_find_server(struct cli *c, const char *program)
-{
-    static const char *const places[] = {"", "src/serve/"};
-    int dir_size = (int)(strrchr(program, '/') - program);
-    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
-        const char *path = cli_format(c, "%.*s/%sstrata-serve", dir_size, program, places[i]);
-        if (st_is_executable(path))
-            return path;
-    }
-    cli_refuse(c, STRATA_NOT_FOUND,
-               "docs/page.md says what its build needs; `strata top` works without it",
-               "the program strata-serve is not installed beside %s", program);
-    return NULL;
-}
-
 static void open_browser(struct cli *c, const struct page_link *link, const char *url)
 {
     static const char script[] = "opener=$(command -v xdg-open || command -v open) || exit 1\n"
@@ -174,7 +158,8 @@ const struct cli_command cli_serve_commands[] = {
      "Prints the link of the page, and serves it until you stop it. If the server already runs, "
      "only prints the link. Only a person at a terminal gets the key in the link.\n\n"
      "The server listens on 127.0.0.1. From another machine, use `ssh -L 7420:127.0.0.1:7420 "
-     "HOST`. It also offers /metrics, /events and /api, and sends what `strata notify` asks for.",
+     "HOST`. It also offers /metrics, /events and /api, and sends what `strata notify` asks for.\n\n"
+     "In a cluster, it also runs etcd and exchanges records; see `strata help cluster start`.",
      {{"strata serve --open", "start it, and open the page"},
       {"strata serve --port 8000 --by ann", "on this port; answers carry the name ann"}},
      cmd_serve, CLI_READS | CLI_ENDLESS},

@@ -2,9 +2,6 @@
 #ifndef ST_CMD_SERVE_H
 #define ST_CMD_SERVE_H
 
-#include "cli/base/cli.h"
-
-/* The path of strata-serve, from that of this program. If it is missing, refuses and returns NULL. */
-const char *cli_find_server(struct cli *c, const char *program);
+#include "cli/cluster/cli_cluster.h"
 
 #endif

@@ -47,6 +47,9 @@ extern const struct cli_command cli_quarantine_commands[];
 extern const struct cli_command cli_op_machine_commands[];
 extern const struct cli_command cli_archive_commands[];
 extern const struct cli_command cli_redact_commands[];
+extern const struct cli_command cli_cluster_found_commands[];
+extern const struct cli_command cli_cluster_join_commands[];
+extern const struct cli_command cli_cluster_manage_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -96,6 +99,9 @@ const struct cli_command *const cli_command_tables[] = {
     cli_op_machine_commands,
     cli_archive_commands,
     cli_redact_commands,
+    cli_cluster_found_commands,
+    cli_cluster_join_commands,
+    cli_cluster_manage_commands,
     NULL,
 };
 /* clang-format on */

@@ -2,6 +2,7 @@
 #include "lib/workspace.h"
 
 #include "ledger/ledger.h"
+#include "lib/cluster/service_joining.h"
 #include "store/system/mount_check.h"
 #include "store/system/this_process.h"
 #include "sync/sync.h"
@@ -152,11 +153,12 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
 }
 
 static enum st_code init_state(const char *dir, const strata_init_options *options, bool dry,
-                               strata_init_result *result, struct st_fault *fault)
+                               uint64_t workspace, strata_init_result *result,
+                               struct st_fault *fault)
 {
-    uint64_t workspace;
     int fd = -1;
-    enum st_code code = init_discover(dir, options, dry, result, &workspace, fault);
+    enum st_code code =
+        workspace != 0 ? ST_OK : init_discover(dir, options, dry, result, &workspace, fault);
     if (code != ST_OK)
         return code;
     if (dry) { /* what a real run would do */
@@ -173,6 +175,12 @@ static enum st_code init_state(const char *dir, const strata_init_options *optio
 
 int strata_init(const char *dir, const strata_init_options *options, strata_init_result *result,
                 strata_error *error)
+{
+    return st_service_init_copy(dir, options, 0, result, error);
+}
+
+int st_service_init_copy(const char *dir, const strata_init_options *options, uint64_t workspace,
+                         strata_init_result *result, strata_error *error)
 {
     struct st_fault fault = {0}, warning = {0};
     enum st_code code = ST_OK;
@@ -195,7 +203,7 @@ int strata_init(const char *dir, const strata_init_options *options, strata_init
     if (st_mount_judge(result->state_dir, !dry, &warning) == ST_MOUNT_UNFIT && !exists)
         return st_lib_error_of(error, &warning);
     code = exists ? init_report(result->state_dir, result, &fault)
-                  : init_state(dir, options, dry, result, &fault);
+                  : init_state(dir, options, dry, workspace, result, &fault);
     warning.code = ST_OK;
     return st_lib_error_of(error, code == ST_OK ? &warning : &fault);
 }

@@ -66,11 +66,20 @@ serve_sources = files(
   'state_changes.c',
 )
 
+serve_dependencies = [jansson, microhttpd, curl]
+subdir('peers')
+if has_peers
+  subdir('exchange')
+  subdir('cluster')
+  serve_sources += peers_sources + exchange_sources + cluster_sources
+  serve_dependencies += declare_dependency(dependencies: peers_dependencies, compile_args: '-DHAVE_CLUSTER')
+endif
+
 # The linker takes from this archive only what the server uses.
 strata_parts = static_library('strata_parts', objects: strata.extract_all_objects(recursive: false))
 
 strata_serve = executable('strata-serve', serve_sources, embedded_page,
   include_directories: inc,
-  dependencies: [jansson, microhttpd, curl],
+  dependencies: serve_dependencies,
   link_with: [strata_parts, libstrata],
   install: true)

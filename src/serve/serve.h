@@ -3,7 +3,7 @@
  *
  * Each connection has a thread. For data and actions it runs `strata page-request`, so the page
  * does exactly what the commands do. That process opens the workspace anew: a restore, a repair or
- * a full disk fails one request at worst. The main thread waits for changes.
+ * a full disk fails one request at worst. One more thread waits for changes.
  */
 #ifndef ST_SERVE_H
 #define ST_SERVE_H
@@ -39,7 +39,7 @@
 enum serve_access { SERVE_STRANGER, SERVE_READER, SERVE_PERSON, SERVE_ACCESS_LEVELS };
 
 struct serve {
-    const char *program, *tree, *state_dir, *person;
+    const char *program, *own_program, *tree, *state_dir, *person;
     struct page_link link;
     char cookie[32];    /* its name; cookies ignore ports, so each key has its own */
     uint32_t changes;   /* counts up; streams sleep on it */

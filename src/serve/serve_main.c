@@ -4,10 +4,15 @@
  */
 #include "serve/serve.h"
 
+#include "serve/cluster/cluster_keeper.h"
 #include "serve/notify.h"
 #include "store/system/listener.h"
+#include "store/system/process.h"
+#include "store/system/service_calls.h"
 #include "store/system/this_process.h"
+#include "store/system/threads.h"
 
+/* After an update, the old program starts the new one with these. */
 enum { ARG_PROGRAM = 1, ARG_TREE, ARG_STATE_DIR, ARG_PERSON, ARG_LISTENER, ARG_LOCK, ARG_COUNT };
 
 /* Children must not keep the descriptor open after this process has ended. */
@@ -19,13 +24,42 @@ static int adopt(const char *number)
     return open ? (int)fd : -1;
 }
 
+static void *report_changes(void *arg)
+{
+    struct serve *server = arg;
+    struct st_file_watch watch = {0};
+    for (;;) {
+        notify_step(server->own_program, server->tree, server->state_dir, &server->link);
+        serve_wake_streams(server, serve_await_change(&watch, server->state_dir));
+        st_sleep_ms(SERVE_PAUSE_MS);
+    }
+    return NULL;
+}
+
+#ifdef HAVE_CLUSTER
+static int serve_with_cluster(struct serve *server, char **argv, int listener)
+{
+    if (st_thread_start(&(struct st_thread){0}, report_changes, server)) {
+        if (cluster_keep(argv[0], server->tree, server->state_dir) == CLUSTER_IS_OVER)
+            st_end_with_threads();
+        if (st_fd_set_inherited(listener, true) && st_fd_set_inherited(adopt(argv[ARG_LOCK]), true))
+            st_process_replace((const char *const *)argv);
+    }
+    (void)fprintf(stderr, "strata: cannot keep %s running\n", argv[0]);
+    return strata_code_exit(STRATA_IO);
+}
+#endif
+
 int main(int argc, char **argv)
 {
     static struct serve server;
-    struct st_file_watch watch = {0};
     int status;
     if (notify_main(argc, argv, &status))
         return status;
+#ifdef HAVE_CLUSTER
+    if (cluster_main(argc, argv, &status))
+        return status;
+#endif
     int listener = argc == ARG_COUNT ? adopt(argv[ARG_LISTENER]) : -1;
     if (listener < 0 || adopt(argv[ARG_LOCK]) < 0 ||
         !page_link_read(argv[ARG_STATE_DIR], &server.link)) {
@@ -43,9 +77,10 @@ int main(int argc, char **argv)
         (void)fputs("strata: cannot start the server: no memory or thread is left\n", stderr);
         return strata_code_exit(STRATA_IO);
     }
-    for (;;) {
-        notify_step(argv[0], server.tree, server.state_dir, &server.link);
-        serve_wake_streams(&server, serve_await_change(&watch, server.state_dir));
-        st_sleep_ms(SERVE_PAUSE_MS);
-    }
+    server.own_program = argv[0];
+#ifdef HAVE_CLUSTER
+    return serve_with_cluster(&server, argv, listener);
+#else
+    (void)report_changes(&server);
+#endif
 }

@@ -28,6 +28,8 @@ bool cli_is_refused(const struct cli *c, const strata_reservation *r);
 void cli_warn_elsewhere(struct cli *c, const strata_reservation *r);
 /* Whether cli_need_person() would accept the caller. */
 bool cli_is_person(void);
+/* For commands that a person's script may run, too. */
+void cli_refuse_agents(struct cli *c);
 /* Refuses (exit 4) where the environment says that an agent is calling, or without a terminal; else
  * returns --by, or the user's name. */
 const char *cli_need_person(struct cli *c);

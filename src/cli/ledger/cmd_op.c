@@ -192,9 +192,18 @@ bool cli_is_person(void)
     return agent_mark() == NULL && (st_is_terminal(stdin) || st_is_terminal(stderr));
 }
 
+void cli_refuse_agents(struct cli *c)
+{
+    if (agent_mark() != NULL)
+        cli_refuse(c, STRATA_DENIED, "nothing was changed",
+                   "this is for a person: %s says that an agent is calling", agent_mark());
+}
+
 /* Where a person finds what an agent may not decide. */
 static const char *listed_by(const struct cli *c)
 {
+    if (cli_is(c, "cluster recover") || cli_is(c, "cluster end"))
+        return "strata cluster status";
     if (cli_is(c, "coordinator move"))
         return "strata coordinator show";
     return cli_is(c, "op again") ? "strata op list" : "strata pending";

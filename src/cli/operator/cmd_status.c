@@ -1,5 +1,5 @@
 /* cmd_status.c - the workspace as a whole: status, merge-state. */
-#include "cli/base/cli.h"
+#include "cli/cluster/cli_cluster.h"
 #include "output/waiting.h"
 
 #include <inttypes.h>
@@ -63,7 +63,7 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
     return cli_pack(
         c,
         "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
-        "O}",
+        "O,s:o?}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
         cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
         (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
@@ -72,7 +72,8 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         (json_int_t)st->log_size, "replicas", replicas, "read_only", st->read_only, "index_behind",
         st->index_behind, "operations_in_doubt", json_object_get(counts, "doubt"),
         "operations_to_approve", json_object_get(counts, "approval"), "agent", c->agent, "tasks",
-        totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts);
+        totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts,
+        "cluster", cli_cluster_overview(c));
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -138,6 +139,9 @@ static void status_text(struct cli *c, const strata_status *st, const strata_tas
     for (size_t i = 0; i < st->replica_count; i++)
         put_replica(&st->replicas[i]);
     (void)printf("checksum   %s (equal on copies that show the same)\n", st->digest);
+    json_auto_t *cluster = cli_cluster_overview(c);
+    if (cluster != NULL)
+        cli_put_cluster(cluster);
     if (st->index_behind)
         cli_note(c, "the index is in use; this answer came from the log");
 }

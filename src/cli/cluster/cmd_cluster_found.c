@@ -1,0 +1,211 @@
+/*
+ * cmd_cluster_found.c - cluster start, cluster recover. Both begin with new keys and an empty etcd,
+ * and fill it from this machine's copy of the ledger. The same command completes an interrupted one.
+ */
+#include "cli/cluster/cli_cluster.h"
+
+#include "cli/cluster/etcd_program.h"
+#include "cli/ledger/cli_ledger.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* Takes the config, and completes it. */
+static int found(struct cli *c, json_t *config, const struct machine *old, struct machine *m)
+{
+    struct etcd_program etcd = {0};
+    struct st_fault fault;
+    strata_status status = {0};
+    bool own_etcd = json_object_get(config, "existing") == NULL;
+    m->config = config;
+    if (own_etcd && !etcd_program_find(&etcd))
+        return cli_refuse_for(c, &etcd.fault);
+    int code = strata_status_get(c->s, &status);
+    if (code != STRATA_OK)
+        return c->status = cli_fail(c, code);
+    json_object_update_missing_new(
+        config, json_pack("{s:s,s:s}", "name", status.name, "workspace", status.workspace));
+    json_object_set_new(config, "roster", json_string(cluster_random(8).text));
+    json_object_del(config, "guest");
+    json_object_del(config, "invited");
+    cli_choose_port(config, old);
+    if (machine_create(strata_state_dir(c->s), cluster_random(8).text, config, m, &fault) != ST_OK)
+        return cli_refuse_for(c, &fault);
+    json_auto_t *roster = json_pack("{s:i,s:{s:{s:s,s:b,s:b}}}", "version", 0, "machines", m->name,
+                                    "id", m->id, "founder", own_etcd, "voter", own_etcd);
+    if (cluster_write(machine_file(m, "roster.json").text, roster, true, &fault) != ST_OK ||
+        machine_save(m, &fault) != ST_OK)
+        return cli_refuse_for(c, &fault);
+    return 0;
+}
+
+static struct st_cluster_ledger ledger_of(struct cli *c)
+{
+    struct st_cluster_ledger ledger = {0};
+    int code = st_cluster_ledger(c->s, &ledger);
+    if (code != STRATA_OK && c->status == 0)
+        c->status = cli_fail(c, code);
+    return ledger;
+}
+
+/* --- start ------------------------------------------------------------------------------------ */
+
+static int move_in(struct cli *c, const struct machine *m)
+{
+    if (cli_await_service(c, m, cli_etcd_answers, NULL, "etcd") != 0) {
+        if (ledger_of(c).state == ST_CLUSTER_NONE)
+            machine_forget(m);
+        return c->status;
+    }
+    const char *person = st_user_name();
+    int code = st_cluster_move_in(c->s, cluster_number(m->config, "cluster"),
+                                  person != NULL && cluster_name_valid(person) ? person : "person");
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (cli_await_service(c, m, cli_cluster_available, NULL, "the ledger") != 0)
+        return c->status;
+    return cli_show_cluster(c, "to add a machine, run `strata cluster invite NAME` here, or "
+                               "`strata cluster join USER@HOST` there");
+}
+
+static int start_first(struct cli *c, json_t *settings, struct machine *m)
+{
+    if (ledger_of(c).state != ST_CLUSTER_NONE || strata_coordinator_here(c->s) != STRATA_OK)
+        return cli_refuse(c, STRATA_UNAVAILABLE,
+                          "start the cluster on the copy that decides, and join it from here; see "
+                          "`strata coordinator show`",
+                          "this copy does not decide, so it cannot move the ledger into a cluster");
+    json_object_set_new(settings, "cluster",
+                        json_sprintf("%llu", strtoull(cluster_random(8).text, NULL, 16) | 1));
+    return found(c, json_incref(settings), &(struct machine){0}, m);
+}
+
+static int change_settings(struct cli *c, json_t *settings, struct machine *m)
+{
+    struct st_fault fault;
+    if (cli_given(c, &opt_machine_name) && !cluster_text_is(settings, "name", m->name))
+        return cli_refuse(c, STRATA_EXISTS, "to rename it, leave and join again",
+                          "this machine is in a cluster already, as %s", m->name);
+    if (cli_given(c, &opt_etcd_url) && !machine_uses_existing_etcd(m))
+        return cli_refuse(c, STRATA_EXISTS, "see `strata help cluster end`",
+                          "this cluster runs its own etcd");
+    json_object_del(settings, "name");
+    if (json_object_size(settings) == 0)
+        return 0;
+    json_object_update(m->config, settings);
+    json_object_set_new(m->config, "edition",
+                        json_integer((json_int_t)cluster_number(m->config, "edition") + 1));
+    return machine_save(m, &fault) == ST_OK ? 0 : cli_refuse_for(c, &fault);
+}
+
+static int cmd_cluster_start(struct cli *c)
+{
+    ST_AUTO(machine_release) struct machine m = {0};
+    struct st_fault fault;
+    json_auto_t *settings = cli_cluster_settings(c);
+    if (cli_begin_cluster_change(c) != 0 || cli_find_cluster_server(c) == NULL)
+        return c->status;
+    enum st_code code = machine_open(strata_state_dir(c->s), &m, &fault);
+    if (code == ST_CONFLICT)
+        return cli_refuse_for(c, &fault);
+    if ((code == ST_OK ? change_settings : start_first)(c, settings, &m) != 0)
+        return c->status;
+    cli_offer_unit(c, &m);
+    enum st_cluster_ledger_state state = ledger_of(c).state;
+    if (c->status != 0)
+        return c->status;
+    if (!cluster_flag(m.config, "invited") &&
+        (state == ST_CLUSTER_NONE || state == ST_CLUSTER_MOVING))
+        return move_in(c, &m);
+    if (cli_await_service(c, &m, cli_service_runs, NULL, "the service") != 0)
+        return c->status;
+    return cli_show_cluster(c, NULL);
+}
+
+/* --- recover ---------------------------------------------------------------------------------- */
+
+static bool has_verdict(const json_t *file, const char *name)
+{
+    return cli_service_runs(file, name) || !cluster_text_is(file, "failure", "");
+}
+
+/* A recovery beside a working majority would make two clusters that both decide. */
+static int check_loss(struct cli *c, const struct machine *old, uint64_t position)
+{
+    if (cli_await_service(c, old, has_verdict, NULL, "the service") != 0)
+        return c->status;
+    json_auto_t *file = cluster_read(cluster_file(old->state_dir, "status.json").text);
+    const char *name;
+    json_t *report;
+    json_object_foreach(json_object_get(file, "reports"), name, report)
+    {
+        if (cluster_flag(report, "available"))
+            return cli_refuse(c, STRATA_CONFLICT,
+                              "nothing was changed; see `strata cluster status`",
+                              "the cluster still works for %s, so it needs no recovery", name);
+        if (cluster_number(report, "position") > position && cluster_flag(report, "has_etcd"))
+            return cli_refuse(c, STRATA_CONFLICT, "nothing was changed; recover there",
+                              "%s has more of the ledger than this machine", name);
+    }
+    return 0;
+}
+
+static int cmd_cluster_recover(struct cli *c)
+{
+    ST_AUTO(machine_release) struct machine old = {0}, m = {0};
+    struct st_fault fault;
+    const char *person = cli_need_person(c);
+    const char *reason = cli_need_option(c, &opt_reason, "--reason TEXT");
+    json_auto_t *config = cli_cluster_settings(c);
+    if (cli_begin_cluster_change(c) != 0 || cli_find_cluster_server(c) == NULL)
+        return c->status;
+    struct st_cluster_ledger ledger = ledger_of(c);
+    if (ledger.state == ST_CLUSTER_NONE)
+        return cli_refuse(c, STRATA_NOT_FOUND, "see `strata help coordinator move`",
+                          "this workspace is in no cluster");
+    if (machine_open(strata_state_dir(c->s), &old, &fault) == ST_OK &&
+        check_loss(c, &old, ledger.position) != 0)
+        return c->status;
+    json_object_update_missing(config, old.config);
+    json_object_set_new(config, "cluster", json_sprintf("%" PRIu64, ledger.cluster));
+    if (found(c, json_incref(config), &old, &m) != 0 ||
+        cli_await_service(c, &m, cli_etcd_answers, NULL, "etcd") != 0)
+        return c->status;
+    int code = st_cluster_force(c->s, person, reason);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    machine_forget(&old);
+    if (cli_await_service(c, &m, cli_cluster_available, NULL, "the ledger") != 0)
+        return c->status;
+    return cli_show_cluster(c, "each other machine has to join again; unfinished operations and "
+                               "unknown keys are in doubt (`strata help coordinator clear`)");
+}
+
+/* clang-format off */
+const struct cli_command cli_cluster_found_commands[] = {
+    {"cluster start", "", 0, 0,
+     {&opt_machine_name, &opt_address, &opt_cluster_port, &opt_unit, &opt_quota, &opt_etcd_url,
+      &opt_etcd_authority, &opt_etcd_certificate, &opt_etcd_key, &opt_etcd_login},
+     "let several machines claim: begin a cluster here",
+     "Makes the certificates, starts `strata serve` and etcd in the background, and moves the "
+     "ledger into etcd. Run it on the copy that decides. Other machines then use `strata cluster "
+     "join`.\n\n"
+     "It needs etcd " ETCD_VERSION_MIN " or newer, on PATH or in STRATA_ETCD. At a terminal, it "
+     "offers a unit that starts the service after a reboot.\n\n"
+     "If this machine is in a cluster already, this starts its service and applies the options.",
+     {{"strata cluster start", "on the first machine"},
+      {"strata cluster start --address box.lan --unit", "with a lasting address, and a unit"},
+      {"strata cluster start --url https://etcd.lan:2379 --cacert ca.pem", "on an existing etcd"}},
+     cmd_cluster_start, 0},
+    {"cluster recover", "", 0, 0, {&opt_reason, &opt_by, &opt_address, &opt_cluster_port},
+     "continue alone after most members are lost for good (people only)",
+     "First make sure that the lost members stay off. If a majority of them returns, two clusters "
+     "decide, and an operation can run twice.\n\n"
+     "This machine becomes the only member, with new certificates and its own copy of the ledger. "
+     "That copy may lack the last entries. So unfinished operations and unknown keys are in doubt; "
+     "see `strata help coordinator clear`. Every other machine has to join again.",
+     {{"strata cluster recover --reason \"the office was flooded\"", "on one survivor"}},
+     cmd_cluster_recover, 0},
+    {0},
+};
+/* clang-format on */

@@ -1,0 +1,239 @@
+/* cmd_cluster_manage.c - cluster status, prefer, leave, end. */
+#include "cli/cluster/cli_cluster.h"
+
+#include "cli/ledger/cli_ledger.h"
+
+static const struct cli_option opt_leave_alone = {"--force", 0, NULL,
+                                                  "leave without telling the cluster", 0};
+
+static int cmd_cluster_status(struct cli *c)
+{
+    return cli_show_cluster(c, NULL);
+}
+
+static int open_machine(struct cli *c, struct machine *m)
+{
+    struct st_fault fault;
+    if (cli_begin_cluster_change(c) != 0)
+        return c->status;
+    if (machine_open(strata_state_dir(c->s), m, &fault) != ST_OK)
+        return cli_refuse_for(c, &fault);
+    return cli_await_service(c, m, cli_service_runs, NULL, "the service");
+}
+
+static int change_roster(struct cli *c, const struct machine *m, roster_edit *edit,
+                         const char *name)
+{
+    struct st_fault fault;
+    json_auto_t *roster = roster_change(c->s, m, edit, name, &fault);
+    return roster != NULL ? 0 : cli_refuse_for(c, &fault);
+}
+
+static enum st_code need_machine(const json_t *roster, const char *name, struct st_fault *fault)
+{
+    if (roster_entry(roster, name) != NULL)
+        return ST_OK;
+    st_fail(fault, ST_NOT_FOUND, "the cluster has no machine %s", cli_shown(name).text);
+    return st_hint(fault, "see `strata cluster status`");
+}
+
+/* --- prefer ----------------------------------------------------------------------------------- */
+
+static enum st_code set_preferred(json_t *roster, const void *name, struct st_fault *fault)
+{
+    json_object_set_new(roster, "preferred", json_string(name));
+    return need_machine(roster, name, fault);
+}
+
+static bool is_preferred(const json_t *file, const char *name)
+{
+    return cluster_text_is(json_object_get(file, "roster"), "preferred", name);
+}
+
+static int cmd_cluster_prefer(struct cli *c)
+{
+    ST_AUTO(machine_release) struct machine m = {0};
+    const char *name = c->args[0];
+    if (open_machine(c, &m) == 0 && machine_uses_existing_etcd(&m))
+        cli_refuse(c, STRATA_INVALID, NULL,
+                   "this cluster uses an existing etcd, so none of its machines leads");
+    if (c->status != 0 || change_roster(c, &m, set_preferred, name) != 0 ||
+        cli_await_service(c, &m, is_preferred, name, "the service") != 0)
+        return c->status;
+    return cli_show_cluster(c, cli_format(c, "%s leads whenever it is a healthy member", name));
+}
+
+/* --- leave ------------------------------------------------------------------------------------ */
+
+static enum st_code set_leaving(json_t *roster, const void *name, struct st_fault *fault)
+{
+    json_object_set_new(roster_entry(roster, name), "leaving", json_true());
+    return need_machine(roster, name, fault);
+}
+
+static enum st_code remove_entry(json_t *roster, const void *name, struct st_fault *fault)
+{
+    (void)fault;
+    json_object_del(json_object_get(roster, "machines"), name);
+    if (cluster_text_is(roster, "preferred", name))
+        json_object_del(roster, "preferred");
+    return ST_OK;
+}
+
+/* Its vote and its records. */
+static bool has_handed_over(const json_t *file, const char *leaver)
+{
+    const json_t *entry = roster_entry(json_object_get(file, "roster"), leaver);
+    const char *name;
+    json_t *report;
+    if (entry != NULL && (!cluster_flag(entry, "leaving") || roster_has_member(entry)))
+        return false;
+    json_object_foreach(json_object_get(file, "reports"), name, report)
+    {
+        if (strcmp(name, leaver) != 0 && !cluster_flag(report, "receiving"))
+            return true;
+    }
+    return false;
+}
+
+static bool is_gone(const json_t *file, const char *name)
+{
+    return roster_entry(json_object_get(file, "roster"), name) == NULL;
+}
+
+static bool can_do_without(const struct machine *m, const char *leaver)
+{
+    json_auto_t *file = cluster_read(cluster_file(m->state_dir, "status.json").text);
+    const char *name;
+    json_t *entry;
+    roster_foreach (json_object_get(file, "roster"), name, entry) {
+        const json_t *report = json_object_get(json_object_get(file, "reports"), name);
+        if (strcmp(name, leaver) != 0 && roster_has_joined(entry) &&
+            (machine_uses_existing_etcd(m) || cluster_flag(entry, "voter") ||
+             cluster_flag(report, "able")))
+            return true;
+    }
+    return false;
+}
+
+static int become_plain_copy(struct cli *c, const struct machine *m)
+{
+    int code = st_cluster_detach(c->s);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    machine_forget(m);
+    return c->json
+               ? cli_pack(c, "{s:s}", "left", m->name)
+               : cli_done(
+                     c, NULL,
+                     "this machine has left the cluster; it keeps its records, and cannot claim");
+}
+
+static int leave_alone(struct cli *c)
+{
+    ST_AUTO(machine_release) struct machine m = {0};
+    struct st_fault fault;
+    if (c->arg_count > 0)
+        cli_usage(c, "--force is only for this machine; omit NAME");
+    if (cli_begin_cluster_change(c) != 0)
+        return c->status;
+    if (machine_open(strata_state_dir(c->s), &m, &fault) == ST_NOT_FOUND)
+        return cli_refuse_for(c, &fault);
+    json_auto_t *overview = cli_cluster_overview(c);
+    if (cluster_flag(overview, "available"))
+        return cli_error(c, STRATA_CONFLICT, "omit --force",
+                         "the cluster works, and may need this machine");
+    if (m.config != NULL)
+        cli_note(c,
+                 "if the cluster still counts on this machine, run `strata cluster leave %s` there",
+                 m.name);
+    return become_plain_copy(c, &m);
+}
+
+static int cmd_cluster_leave(struct cli *c)
+{
+    ST_AUTO(machine_release) struct machine m = {0};
+    if (cli_given(c, &opt_leave_alone))
+        return leave_alone(c);
+    if (open_machine(c, &m) != 0)
+        return c->status;
+    const char *name = c->arg_count > 0 ? c->args[0] : m.name;
+    if (!can_do_without(&m, name))
+        return cli_error(c, STRATA_CONFLICT,
+                         "add a machine that has etcd, or see `strata help cluster end`",
+                         "no other machine can keep the ledger");
+    if (change_roster(c, &m, set_leaving, name) != 0 ||
+        cli_await_service(c, &m, has_handed_over, name, "the others to take over; try again") !=
+            0 ||
+        change_roster(c, &m, remove_entry, name) != 0)
+        return c->status;
+    if (strcmp(name, m.name) == 0)
+        return become_plain_copy(c, &m);
+    if (cli_await_service(c, &m, is_gone, name, "the service") != 0)
+        return c->status;
+    return c->json ? cli_pack(c, "{s:s}", "left", name)
+                   : cli_done(c, NULL, "%s has left the cluster", name);
+}
+
+/* --- end -------------------------------------------------------------------------------------- */
+
+static bool others_know_the_end(const json_t *file, const char *self)
+{
+    const char *name;
+    json_t *report;
+    json_object_foreach(json_object_get(file, "reports"), name, report)
+    {
+        if (strcmp(name, self) != 0 && cluster_flag(report, "available"))
+            return false;
+    }
+    return true;
+}
+
+static int cmd_cluster_end(struct cli *c)
+{
+    ST_AUTO(machine_release) struct machine m = {0};
+    const char *person = cli_need_person(c);
+    if (open_machine(c, &m) != 0)
+        return c->status;
+    struct st_pathname ending = machine_file(&m, "ending");
+    if (!st_file_write(ending.text, ST_FILE_FLUSH, ST_STR("")))
+        return cli_cannot_write(c, ending.text);
+    int code = st_cluster_move_out(c->s, person);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (cli_await_service(c, &m, others_know_the_end, m.name, "the other machines; try again") != 0)
+        return c->status;
+    machine_forget(&m);
+    cli_note(c, "on a machine that is off now, run `strata cluster leave --force` later");
+    return c->json ? cli_pack(c, "{s:b}", "here", true)
+                   : cli_done(c, NULL,
+                              "the cluster has ended; this copy decides, and needs no service");
+}
+
+/* clang-format off */
+const struct cli_command cli_cluster_manage_commands[] = {
+    {"cluster status", "", 0, 0, {NULL}, "show the machines, the leader, and what needs attention",
+     "This shows what the service on this machine knows. It also answers without a network.",
+     {{"strata cluster status", "for people"},
+      {"strata cluster status --json", "for programs: .data.available, .data.leader, ..."}},
+     cmd_cluster_status, CLI_READS | CLI_OPENS},
+    {"cluster prefer", "NAME", 1, 1, {NULL}, "choose the machine that leads whenever it is healthy",
+     "If it is a guest that has etcd, it takes the place of a member. So with two machines, this "
+     "chooses the one that has to stay on.",
+     {{"strata cluster prefer box", "the machine that is always on"}}, cmd_cluster_prefer, 0},
+    {"cluster leave", "[NAME]", 0, 1, {&opt_leave_alone},
+     "take this machine, or another one, out of the cluster",
+     "The other machines take over first. The machine keeps its records, and deletes its keys. If "
+     "it is off, it does so when it returns.\n\n"
+     "This does not lock out a stolen machine. For that, end the cluster and start a new one.",
+     {{"strata cluster leave", "this machine"},
+      {"strata cluster leave desk", "a machine that broke"},
+      {"strata cluster leave --force", "this machine, if the cluster is gone"}},
+     cmd_cluster_leave, 0},
+    {"cluster end", "", 0, 0, {&opt_by}, "end the cluster, and let this copy decide (people only)",
+     "Moves the ledger out of etcd, with all claims, locks and tokens. The other machines become "
+     "plain copies. This needs a majority of the members.",
+     {{"strata cluster end", "back to one machine"}}, cmd_cluster_end, 0},
+    {0},
+};
+/* clang-format on */

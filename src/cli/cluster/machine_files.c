@@ -1,0 +1,193 @@
+/* machine_files.c - see machine_files.h. */
+#include "cli/cluster/machine_files.h"
+
+#include "cli/cluster/service_unit.h"
+#include "core/record.h"
+#include "store/system/file_replace.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* The largest file is a config with the certificates of an existing etcd. Bytes. */
+#define FILE_SIZE_MAX ((size_t)4 * 1024 * 1024)
+
+struct st_pathname machine_file(const struct machine *m, const char *name)
+{
+    return st_path_in(m->private_dir.text, "%s", name);
+}
+
+struct st_pathname machine_invitation(const struct machine *m, const char *name)
+{
+    return st_path_in(m->private_dir.text, "invitation-%s.json", name);
+}
+
+struct st_pathname cluster_file(const char *state_dir, const char *name)
+{
+    return st_path_in(state_dir, ST_CLUSTER_DIR "/%s", name);
+}
+
+bool machine_is_named(const char *state_dir)
+{
+    return st_exists(cluster_file(state_dir, "machine").text);
+}
+
+static bool names_machine(const char *state_dir, const struct machine *m)
+{
+    char id[sizeof m->id];
+    return st_file_head(cluster_file(state_dir, "machine").text, id, sizeof id) >= 0 &&
+           strcmp(id, m->id) == 0;
+}
+
+static bool find_private_dir(struct machine *m)
+{
+    const char *state = getenv("XDG_STATE_HOME");
+    bool is_set = state != NULL && state[0] == '/';
+    const char *base = is_set ? state : getenv("HOME");
+    uint64_t id;
+    if (base == NULL || base[0] != '/' || !st_parse_hex64(m->id, &id))
+        return false;
+    m->private_dir = st_path_in(base, "%sstrata/cluster/%s", is_set ? "" : ".local/state/", m->id);
+    return true;
+}
+
+enum st_code machine_open(const char *state_dir, struct machine *m, struct st_fault *fault)
+{
+    *m = (struct machine){.name = ""};
+    if (!st_real_path(state_dir, m->state_dir) ||
+        st_file_head(cluster_file(state_dir, "machine").text, m->id, sizeof m->id) < 0) {
+        st_fail(fault, ST_NOT_FOUND, "this workspace is in no cluster");
+        return st_hint(fault, "see `strata help cluster start` and `strata help cluster join`");
+    }
+    json_auto_t *config =
+        find_private_dir(m) ? cluster_read(machine_file(m, "config.json").text) : NULL;
+    const char *original = out_json_get(config, "state_dir");
+    if (config == NULL) {
+        st_fail(fault, ST_CONFLICT,
+                "the cluster's keys are not in your home directory: this workspace is a copy, or "
+                "belongs to another user");
+    } else if (!st_is_same_file(original, state_dir) && names_machine(original, m)) {
+        st_fail(fault, ST_CONFLICT, "this is a copy of %.300s, which is in a cluster", original);
+    } else {
+        m->config = json_incref(config);
+        m->name = out_json_get(config, "name");
+        return ST_OK;
+    }
+    return st_hint(fault, "a person lets the copy join under a new name (`strata cluster join`), or "
+                          "takes it out (`strata cluster leave --force`)");
+}
+
+enum st_code machine_create(const char *state_dir, const char *id, json_t *config,
+                            struct machine *m, struct st_fault *fault)
+{
+    *m = (struct machine){.config = config, .name = out_json_get(config, "name")};
+    (void)snprintf(m->id, sizeof m->id, "%s", id);
+    if (!find_private_dir(m))
+        return st_fail(fault, ST_IO, "the keys have no place: set HOME or XDG_STATE_HOME");
+    if (!st_directory_make_above(machine_file(m, "config.json").text, 0700))
+        return st_fail_system(fault, -errno, "cannot create %s", m->private_dir.text);
+    if (!st_real_path(state_dir, m->state_dir) ||
+        !st_directory_make(cluster_file(state_dir, "").text, 0700))
+        return st_fail_system(fault, -errno, "cannot write in %s", state_dir);
+    return ST_OK;
+}
+
+enum st_code machine_save(const struct machine *m, struct st_fault *fault)
+{
+    if (json_object_set_new(m->config, "state_dir", json_string(m->state_dir)) != 0)
+        return st_fail(fault, ST_INVALID, "a cluster needs a workspace whose path is UTF-8");
+    enum st_code code = cluster_write(machine_file(m, "config.json").text, m->config, true, fault);
+    if (code != ST_OK)
+        return code;
+    return st_file_put_shared(st_env_posix(), cluster_file(m->state_dir, "machine").text,
+                              st_str_of(m->id), true, fault);
+}
+
+void machine_forget(const struct machine *m)
+{
+    if (names_machine(m->state_dir, m)) {
+        (void)st_file_remove(cluster_file(m->state_dir, "machine").text);
+        (void)st_file_remove(cluster_file(m->state_dir, ST_CLUSTER_TOKEN_FILE).text);
+        service_unit_remove(m->state_dir);
+    }
+    if (m->config == NULL || m->private_dir.text[0] == '\0')
+        return;
+    /* Under its new name, a service that still runs cannot add files to it. */
+    const struct st_env *env = st_env_posix();
+    char gone[sizeof m->private_dir.text + 8];
+    (void)snprintf(gone, sizeof gone, "%s.gone", m->private_dir.text);
+    st_tree_remove(env->rename(env->ctx, m->private_dir.text, gone) == 0 ? gone : m->private_dir.text);
+}
+
+void machine_release(struct machine *m)
+{
+    json_decref(m->config);
+    m->config = NULL;
+}
+
+bool machine_uses_existing_etcd(const struct machine *m)
+{
+    return json_object_get(m->config, "existing") != NULL;
+}
+
+/* --- values ----------------------------------------------------------------------------------- */
+
+json_t *cluster_read(const char *path)
+{
+    char *text = st_file_read(path, FILE_SIZE_MAX, NULL);
+    json_t *value = text != NULL ? json_loads(text, 0, NULL) : NULL;
+    free(text);
+    return value;
+}
+
+enum st_code cluster_write(const char *path, const json_t *value, bool flush,
+                           struct st_fault *fault)
+{
+    char *text = json_dumps(value, JSON_INDENT(1));
+    if (text == NULL)
+        return st_fail(fault, ST_NO_MEMORY, "out of memory");
+    enum st_code code = st_file_put_shared(st_env_posix(), path, st_str_of(text), flush, fault);
+    free(text);
+    return code;
+}
+
+uint64_t cluster_number(const json_t *object, const char *key)
+{
+    const json_t *value = json_object_get(object, key);
+    return json_is_string(value) ? strtoull(json_string_value(value), NULL, 10)
+                                 : (uint64_t)json_integer_value(value);
+}
+
+bool cluster_flag(const json_t *object, const char *key)
+{
+    return json_is_true(json_object_get(object, key));
+}
+
+bool cluster_text_is(const json_t *object, const char *key, const char *text)
+{
+    return strcmp(out_json_get(object, key), text) == 0;
+}
+
+struct cluster_text cluster_random(size_t bytes)
+{
+    const struct st_env *env = st_env_posix();
+    unsigned char random[32];
+    struct cluster_text out = {""};
+    ST_ASSERT(bytes <= sizeof random && env->random(env->ctx, random, bytes) >= 0);
+    for (size_t i = 0; i < bytes; i++)
+        (void)snprintf(out.text + 2 * i, 3, "%02x", random[i]);
+    return out;
+}
+
+struct cluster_text cluster_endpoint(const char *host, uint64_t port)
+{
+    struct cluster_text out;
+    (void)snprintf(out.text, sizeof out.text,
+                   strchr(host, ':') != NULL ? "[%s]:%" PRIu64 : "%s:%" PRIu64, host, port);
+    return out;
+}
+
+bool cluster_name_valid(const char *name)
+{
+    return st_agent_check(st_str_of(name)) == ST_OK;
+}

@@ -1,0 +1,74 @@
+/*
+ * machine_files.h - the files of one machine of a cluster. The commands and the service share them.
+ *
+ *   <state>/cluster/
+ *       machine        the id of this machine
+ *       service.lock   held by the running service
+ *       status.json    what the service knows
+ *   $XDG_STATE_HOME/strata/cluster/<id>/
+ *       config.json    written by commands; the service restarts when it changes
+ *       roster.json    the newest known roster (roster.h)
+ *       marks.json     see serve/cluster/member_data.c
+ *       ca.crt ca.key machine.crt machine.key, invitation-<name>.json
+ *       data/ etcd.log service.log
+ *
+ * The second directory is private: sandboxed agents can write the first one, and people copy it.
+ */
+#ifndef ST_CLI_MACHINE_FILES_H
+#define ST_CLI_MACHINE_FILES_H
+
+#include "lib/cluster/service_ledger.h"
+#include "output/json.h"
+#include "store/system/file_io.h"
+
+/* The first arguments of strata-serve. */
+#define CLUSTER_RUN   "--cluster"       /* TREE STATE */
+#define CLUSTER_CHECK "--cluster-check" /* exits with 0 if the build supports clusters */
+#define CLUSTER_JOIN  "--cluster-join"  /* reads an invitation and prints the answer, as JSON */
+/* With this variable, `strata serve` ends when the machine is no longer in a cluster. */
+#define CLUSTER_ONLY "STRATA_SERVE_CLUSTER_ONLY"
+
+/* A machine uses three ports in a row. */
+enum { PORT_OF_SERVICE, PORT_OF_CLIENTS, PORT_OF_MEMBERS, PORTS_PER_MACHINE };
+
+struct machine {
+    char id[17];
+    char state_dir[ST_PATH_SIZE];
+    struct st_pathname private_dir;
+    const char *name; /* in the config */
+    json_t *config;
+};
+
+/* Whether the state directory names a machine. */
+bool machine_is_named(const char *state_dir);
+/* ST_NOT_FOUND: it is in no cluster. ST_CONFLICT: the state directory is a copy of a machine's. */
+enum st_code machine_open(const char *state_dir, struct machine *m, struct st_fault *fault);
+/* Makes the private directory, and takes the config. The service sees it after machine_save(). */
+enum st_code machine_create(const char *state_dir, const char *id, json_t *config,
+                            struct machine *m, struct st_fault *fault);
+enum st_code machine_save(const struct machine *m, struct st_fault *fault);
+/* Removes the keys, the member's data and the unit. Accepts a machine that failed to open. */
+void machine_forget(const struct machine *m);
+void machine_release(struct machine *m);
+bool machine_uses_existing_etcd(const struct machine *m);
+
+struct st_pathname machine_file(const struct machine *m, const char *name);
+struct st_pathname machine_invitation(const struct machine *m, const char *name);
+struct st_pathname cluster_file(const char *state_dir, const char *name);
+
+json_t *cluster_read(const char *path); /* NULL: missing or damaged */
+enum st_code cluster_write(const char *path, const json_t *value, bool flush,
+                           struct st_fault *fault);
+/* A missing member is 0 or false. A number may be a decimal text, as etcd sends it. */
+uint64_t cluster_number(const json_t *object, const char *key);
+bool cluster_flag(const json_t *object, const char *key);
+bool cluster_text_is(const json_t *object, const char *key, const char *text);
+
+struct cluster_text {
+    char text[320];
+};
+struct cluster_text cluster_random(size_t bytes); /* in hex; at most 32 bytes */
+struct cluster_text cluster_endpoint(const char *host, uint64_t port); /* "[::1]:7421" */
+bool cluster_name_valid(const char *name);
+
+#endif

@@ -1,0 +1,100 @@
+/*
+ * admission.c - both sides of redeeming an invitation. The new machine sends its name and the
+ * secret. The welcome has its config, the roster and the authority. An invitation can be redeemed
+ * again until the machine has entered its address, so a failed join can be repeated.
+ */
+#include "serve/cluster/cluster_service.h"
+
+#include <gnutls/gnutls.h>
+#include <stdlib.h>
+
+#define PATH "/cluster/join"
+/* Longer than a change of the roster. */
+#define ANSWER_MS 15000
+
+static json_t *refusal(const struct st_fault *fault)
+{
+    return json_pack("{s:b,s:s,s:s}", "denied", fault->code == ST_DENIED, "message", fault->message, "hint", fault->hint);
+}
+
+static enum st_code deny(struct st_fault *fault)
+{
+    st_fail(fault, ST_DENIED, "the invitation is wrong, used, or older than an hour");
+    return st_hint(fault, "get a new one with `strata cluster invite NAME`");
+}
+
+static bool is_invited(const struct machine *m, const char *name, const char *secret)
+{
+    json_auto_t *kept = cluster_name_valid(name) ? cluster_read(machine_invitation(m, name).text) : NULL;
+    struct st_str expected = st_str_of(out_json_get(kept, "secret"));
+#ifdef ST_DEFECT_JOIN_WITH_ANY_SECRET
+    secret = expected.p;
+#endif
+    return st_clock_ms(ST_CLOCK_WALL) < cluster_number(kept, "until_ms") && strlen(secret) == expected.n &&
+           gnutls_memcmp(secret, expected.p, expected.n) == 0;
+}
+
+static enum st_code add_entry(json_t *roster, const void *name, struct st_fault *fault)
+{
+    json_t *machines = json_object_get(roster, "machines");
+    if (roster_has_joined(roster_entry(roster, name)))
+        return deny(fault);
+    json_object_set_new(machines, name, json_pack("{s:s}", "id", cluster_random(8).text));
+    if (json_object_size(machines) <= ROSTER_MACHINES_MAX)
+        return ST_OK;
+    st_fail(fault, ST_LIMIT, "the cluster has %d machines already", ROSTER_MACHINES_MAX);
+    return st_hint(fault, "see `strata help cluster leave`");
+}
+
+static json_t *config_for(const struct machine *m, const char *name)
+{
+    static const char *const shared[] = {"workspace", "cluster", "roster", "existing", "quota_mb"};
+    json_t *config = json_pack("{s:s,s:b}", "name", name, "invited", true);
+    for (size_t i = 0; i < sizeof shared / sizeof shared[0]; i++)
+        json_object_set_new(config, shared[i], json_deep_copy(json_object_get(m->config, shared[i])));
+    return config;
+}
+
+static unsigned admit(void *arg, const struct peer_request *request, struct st_buf *out)
+{
+    struct cluster_service *v = arg;
+    struct st_fault fault;
+    json_auto_t *asked = json_loadb(request->body.p, request->body.n, 0, NULL);
+    const char *name = out_json_get(asked, "name");
+    if (!is_invited(&v->machine, name, out_json_get(asked, "secret"))) {
+        deny(&fault);
+        return contacts_reply(out, PEER_FORBIDDEN, refusal(&fault));
+    }
+    strata *s = cluster_open_workspace(v, &fault);
+    json_t *roster = s != NULL ? roster_change(s, &v->machine, add_entry, name, &fault) : NULL;
+    strata_close(s);
+    if (roster == NULL)
+        return contacts_reply(out, PEER_UNAVAILABLE, refusal(&fault));
+    contacts_learn_roster(v, json_incref(roster));
+    return contacts_reply(out, PEER_OK,
+                          json_pack("{s:o,s:o,s:s,s:s}", "config", config_for(&v->machine, name), "roster", roster,
+                                    "ca.crt", v->keys.authority, "ca.key", v->authority_key));
+}
+
+struct peer_route admission_route(struct cluster_service *v)
+{
+    return (struct peer_route){.path = PATH, .answer = admit, .arg = v, .for_strangers = true};
+}
+
+int admission_ask(void)
+{
+    struct st_fault fault;
+    struct cluster_text pin;
+    json_auto_t *invitation = cluster_read(NULL);
+    (void)snprintf(pin.text, sizeof pin.text, "sha256//%s", out_json_get(invitation, "pin"));
+    struct peer_keys keys = {.pin = pin.text};
+    struct peer_client *client = peer_client_new(&keys);
+    json_auto_t *answer = contacts_post(client, out_json_get(invitation, "endpoint"), PATH, invitation, ANSWER_MS, &fault);
+    peer_client_free(client);
+    if (answer == NULL) {
+        st_hint(&fault, "on that machine, check `strata cluster status` and the firewall; "
+                        "`strata cluster start --address HOST` corrects its address");
+        answer = refusal(&fault);
+    }
+    return json_dumpf(answer, stdout, 0) == 0 ? 0 : 1;
+}

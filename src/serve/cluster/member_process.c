@@ -1,0 +1,255 @@
+/* member_process.c - runs this machine's etcd while the roster gives it a seat. */
+#include "serve/cluster/cluster_service.h"
+
+#include "store/system/alloc.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+/* etcd wants a port even in the name of a Unix socket. */
+#define SOCKET "etcd:0"
+
+#define QUOTA_MB_DEFAULT 4000
+/* Only a rollback by more than this is sure to be noticed. Each mark costs a flush. */
+#define MARK_MS 3000
+/* A leader uses it to hand over. After that, etcd only waits for its open watches. */
+#define STOP_MS 500
+/* After this many failed starts, Strata reports it, and pauses between them. */
+#define FAILURES_MAX   3
+#define RETRY_MS       3000
+#define RETRY_GUEST_MS 120000
+/* The preferred member has to be healthy for this long. Each lead that it loses soon doubles that. */
+#define STEADY_MS      5000u
+#define SHORT_LEAD_MS  60000
+#define LOST_LEADS_MAX 6
+#define LOG_SIZE_MAX   ((uint64_t)4 * 1024 * 1024)
+#define WORDS_MAX      48
+
+uint64_t member_quota(const struct cluster_service *v)
+{
+    uint64_t mb = cluster_number(v->machine.config, "quota_mb");
+    return (mb != 0 || machine_uses_existing_etcd(&v->machine) ? mb : QUOTA_MB_DEFAULT) * 1000000;
+}
+
+bool member_keeps_failing(const struct local_member *m)
+{
+    return m->failures >= FAILURES_MAX;
+}
+
+bool member_is_able(const struct cluster_service *v)
+{
+    return v->member.installed && !cluster_flag(v->machine.config, "guest") &&
+           !member_keeps_failing(&v->member);
+}
+
+bool member_is_outdated(const struct local_member *m)
+{
+    return m->running && m->installed &&
+           (m->started_from.inode != m->program.stamp.inode ||
+            m->started_from.mtime_ns != m->program.stamp.mtime_ns);
+}
+
+bool member_is_steady(const struct local_member *m)
+{
+    return m->healthy_since_ms != 0 &&
+           cluster_now_ms() - m->healthy_since_ms >= (uint64_t)STEADY_MS << m->lost_leads;
+}
+
+/* --- the command line ------------------------------------------------------------------------- */
+
+#define add_word(words, ...) json_array_append_new(words, json_sprintf(__VA_ARGS__))
+
+static void add_addresses(json_t *words, const struct cluster_service *v)
+{
+    uint64_t port = cluster_number(v->machine.config, "port");
+    const char *at = v->listens_at != NULL ? v->listens_at : "0.0.0.0", *address = v->address.text;
+    add_word(words, "--listen-client-urls=https://%s,unix://" SOCKET,
+             cluster_endpoint(at, port + PORT_OF_CLIENTS).text);
+    add_word(words, "--advertise-client-urls=https://%s",
+             cluster_endpoint(address, port + PORT_OF_CLIENTS).text);
+    add_word(words, "--listen-peer-urls=https://%s",
+             cluster_endpoint(at, port + PORT_OF_MEMBERS).text);
+    add_word(words, "--initial-advertise-peer-urls=https://%s",
+             cluster_endpoint(address, port + PORT_OF_MEMBERS).text);
+}
+
+static void add_keys(json_t *words, const char *side, const char *dir)
+{
+    add_word(words, "--%scert-file=%s/machine.crt", side, dir);
+    add_word(words, "--%skey-file=%s/machine.key", side, dir);
+    add_word(words, "--%strusted-ca-file=%s/ca.crt", side, dir);
+    add_word(words, "--%sclient-cert-auth", side);
+}
+
+/* etcd reads these only while it has no data. */
+static void add_members(json_t *words, const struct cluster_service *v, const json_t *roster)
+{
+    const char *name;
+    json_t *entry, *list = json_sprintf(
+                       "--initial-cluster=%s=https://%s", v->machine.name,
+                       cluster_endpoint(v->address.text,
+                                        cluster_number(v->machine.config, "port") + PORT_OF_MEMBERS)
+                           .text);
+    roster_foreach (roster, name, entry) {
+        if (list == NULL || !roster_has_member(entry) || strcmp(name, v->machine.name) == 0)
+            continue;
+        json_auto_t *before = list;
+        list = json_sprintf("%s,%s=https://%s", json_string_value(before), name,
+                            roster_endpoint(entry, PORT_OF_MEMBERS).text);
+    }
+    json_array_append_new(words, list);
+    add_word(words, "--initial-cluster-state=%s",
+             cluster_number(roster, "version") == 0 ? "new" : "existing");
+    add_word(words, "--initial-cluster-token=%s", out_json_get(v->machine.config, "roster"));
+}
+
+static json_t *command_line(const struct cluster_service *v, const json_t *roster)
+{
+    const char *dir = v->machine.private_dir.text;
+    json_t *words =
+        json_pack("[sssss]", "/bin/sh", "-c", "exec \"$@\" >>\"$0\" 2>&1",
+                  machine_file(&v->machine, "etcd.log").text, v->member.program.path.text);
+    add_word(words, "--name=%s", v->machine.name);
+    add_word(words, "--data-dir=%s/data", dir);
+    add_addresses(words, v);
+    add_members(words, v, roster);
+    add_keys(words, "", dir);
+    add_keys(words, "peer-", dir);
+    /* A machine with several interfaces connects from another address than it listens on. */
+    add_word(words, "--%speer-skip-client-san-verification",
+             strncmp(v->member.program.version, "3.5.", 4) == 0 ? "experimental-" : "");
+    /* An election begins 0.4 to 0.8 s after the leader's last word. */
+    add_word(words, "--heartbeat-interval=40");
+    add_word(words, "--election-timeout=400");
+    add_word(words, "--pre-vote");
+    add_word(words, "--auto-compaction-retention=1h");
+    add_word(words, "--snapshot-count=10000"); /* entries in memory */
+    add_word(words, "--quota-backend-bytes=%" PRIu64, member_quota(v));
+    add_word(words, "--log-level=warn");
+    return words;
+}
+
+/* --- starting and stopping -------------------------------------------------------------------- */
+
+/* etcd inherits the lock. So if a service was killed, the next one waits for the old etcd to end. */
+static void start(struct cluster_service *v, const json_t *roster)
+{
+    static const char *const environment[] = {"NO_PROXY=*", "no_proxy=*", NULL};
+    const struct st_env *env = st_env_posix();
+    struct local_member *m = &v->member;
+    ST_AUTO(st_fd_close)
+    int lock = env->open(env->ctx, machine_file(&v->machine, "etcd.lock").text,
+                         ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (lock >= 0 && env->lock_try(env->ctx, lock) != 0)
+        return;
+    json_auto_t *words = command_line(v, roster);
+    const char *argv[WORDS_MAX + 1] = {0};
+    for (size_t i = 0; i < WORDS_MAX; i++)
+        argv[i] = json_string_value(json_array_get(words, i));
+    (void)st_file_remove(SOCKET);
+    m->process = (struct st_process){.kind = ST_PROCESS_DETACHED,
+                                     .argv = argv,
+                                     .environment = {environment},
+                                     .inherit_fd = lock};
+    m->running = lock >= 0 && words != NULL && member_data_mark(v) && st_process_start(&m->process);
+    if (!m->running) {
+        st_fail_system(&m->failure, -errno, "cannot start etcd in %s", v->machine.private_dir.text);
+        m->failures++;
+    }
+    m->process.argv = NULL;
+    m->started_from = m->program.stamp;
+    m->started_ms = cluster_now_ms();
+}
+
+void member_stop(struct local_member *m)
+{
+    if (!m->running)
+        return;
+    (void)st_file_remove(ST_CLUSTER_MEMBER_SOCKET);
+    st_process_stop(&m->process, false);
+    for (uint64_t until_ms = cluster_now_ms() + STOP_MS;
+         !st_process_ended(&m->process) && cluster_now_ms() < until_ms;)
+        st_process_step(&m->process, STOP_MS / 10);
+    st_process_stop(&m->process, true);
+    st_process_finish(&m->process);
+    m->running = false;
+    m->healthy_since_ms = 0;
+}
+
+/* The last line of etcd's log usually says why it ended. */
+static void note_failure(struct cluster_service *v)
+{
+    struct st_pathname path = machine_file(&v->machine, "etcd.log");
+    size_t size = 0;
+    char *log = st_file_read(path.text, 2 * LOG_SIZE_MAX, &size);
+    const char *line = log != NULL && size > 1 ? memrchr(log, '\n', size - 1) : NULL;
+    json_auto_t *last = log != NULL ? json_loads(line != NULL ? line : log, 0, NULL) : NULL;
+    st_alloc_free(st_alloc_libc(), log);
+    if (cluster_text_is(last, "error", ""))
+        st_fail(&v->member.failure, ST_IO, "etcd keeps ending; see %.400s", path.text);
+    else
+        st_fail(&v->member.failure, ST_IO, "etcd keeps ending: %.400s",
+                out_json_get(last, "error"));
+    v->member.failures++;
+}
+
+/* Members restart for a new etcd one at a time, in the order of their names. */
+static bool may_restart(const struct cluster_service *v, const struct cluster_view *view)
+{
+    const char *name;
+    json_t *entry;
+    roster_foreach (view->roster, name, entry) {
+        const json_t *report = json_object_get(view->reports, name);
+        int order = strcmp(name, v->machine.name);
+        if (order != 0 && cluster_flag(entry, "voter") &&
+            (!cluster_flag(report, "healthy") || (order < 0 && cluster_flag(report, "outdated"))))
+            return false;
+    }
+    return cluster_now_ms() - v->member.current_ms >=
+           SILENCE_MS; /* the others know of it by then */
+}
+
+static void note_health(struct local_member *m, bool healthy, bool leads)
+{
+    uint64_t now_ms = cluster_now_ms();
+    if (healthy || now_ms - m->started_ms >= RETRY_GUEST_MS)
+        m->failures = 0;
+    if (!member_is_outdated(m))
+        m->current_ms = now_ms;
+    if (!leads && m->leads_since_ms != 0) {
+        m->lost_leads = now_ms - m->leads_since_ms >= SHORT_LEAD_MS
+                            ? 0
+                            : m->lost_leads + (m->lost_leads < LOST_LEADS_MAX);
+        m->healthy_since_ms = 0;
+    }
+    if (healthy != (m->healthy_since_ms != 0))
+        m->healthy_since_ms = healthy ? now_ms : 0;
+    if (leads != (m->leads_since_ms != 0))
+        m->leads_since_ms = leads ? now_ms : 0;
+}
+
+void member_step(struct cluster_service *v, const struct cluster_view *view)
+{
+    struct local_member *m = &v->member;
+    struct st_pathname log = machine_file(&v->machine, "etcd.log");
+    m->installed = etcd_program_find(&m->program);
+    note_health(m, view->healthy,
+                view->leads && cluster_text_is(view->roster, "preferred", v->machine.name));
+    if (m->running && st_process_ended(&m->process)) {
+        member_stop(m);
+        note_failure(v);
+    }
+    if (st_file_stamp_follow(log.text).size > LOG_SIZE_MAX)
+        (void)st_file_write(log.text, ST_FILE_OVERWRITE, ST_STR(""));
+    if (!roster_has_member(view->entry))
+        member_data_remove(v);
+    else if (!member_data_is_fit(v, view) || (member_is_outdated(m) && may_restart(v, view)))
+        member_stop(m);
+    else if (!m->running && m->installed &&
+             (!member_keeps_failing(m) || cluster_now_ms() - m->started_ms >= RETRY_MS))
+        start(v, view->roster);
+    else if (m->running && cluster_now_ms() - m->marked_ms >= MARK_MS)
+        (void)member_data_mark(v);
+    if (m->running && cluster_flag(view->entry, "voter")) /* a learner refuses commands */
+        (void)st_link_make(ST_CLUSTER_MEMBER_SOCKET, SOCKET);
+}

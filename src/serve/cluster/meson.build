@@ -1,0 +1,14 @@
+cluster_sources = files(
+  'admission.c',
+  'certificates.c',
+  'cluster_advice.c',
+  'cluster_keeper.c',
+  'cluster_loop.c',
+  'cluster_status.c',
+  'contacts.c',
+  'forwarder.c',
+  'leader_duties.c',
+  'ledger_threads.c',
+  'member_data.c',
+  'member_process.c',
+)

@@ -1,0 +1,123 @@
+"""What the tests of `strata cluster` share. A test program takes STRATA [TEST...]."""
+
+import signal
+import sys
+import time
+from pathlib import Path
+from typing import Any, Callable
+
+import machines
+from machines import Machine, Site, wait_for
+from process import Answer
+
+PATIENT = ("--wait", "150s")
+
+
+def status(machine: Machine) -> Any:
+    return machine.ask("cluster", "status")
+
+
+def advice(machine: Machine) -> str:
+    return "\n".join(status(machine)["advice"])
+
+
+def members(machine: Machine) -> set[str]:
+    return {one["name"] for one in status(machine)["machines"] if one["role"] == "member" and one["reachable"]}
+
+
+def await_members(*voters: Machine) -> None:
+    names = {machine.name for machine in voters}
+    wait_for(f"members {names}", lambda: all(members(one) == names and status(one)["available"] for one in voters))
+
+
+def address_of(machine: Machine) -> list[str]:
+    """In namespaces, Strata has to find the address itself."""
+    return [] if machine.site.network.namespaces else ["--address", machine.address]
+
+
+def start(machine: Machine, *options: str) -> None:
+    machine.ask("init", "--name", machine.name)
+    machine.ask("cluster", "start", *address_of(machine), *PATIENT, *options)
+
+
+def invite(inviter: Machine, name: str) -> str:
+    return str(inviter.ask("cluster", "invite", name, *PATIENT)["invitation"])
+
+
+def join(machine: Machine, inviter: Machine, *options: str) -> None:
+    machine.ask("cluster", "join", invite(inviter, machine.name), *address_of(machine), *PATIENT, *options)
+
+
+def cluster_of(site: Site, *names: str) -> list[Machine]:
+    first, *others = all_of_them = [site.add(name) for name in names]
+    start(first)
+    for machine in others:
+        join(machine, first)
+    return all_of_them
+
+
+def boot(machine: Machine) -> None:
+    machine.power_on()
+    machine.start(machine.program, "serve", "--port", "0")
+
+
+def stop_service(machine: Machine) -> None:
+    machine.signal(signal.SIGTERM, "strata-serve")
+    wait_for("the end of the service", lambda: not machine.processes())
+
+
+def private_dir(machine: Machine) -> Path:
+    (found,) = (machine.disk.path / ".local/state/strata/cluster").iterdir()
+    return found
+
+
+def await_plain_copy(machine: Machine) -> None:
+    keys = machine.disk.path / ".local/state/strata/cluster"
+    wait_for("no keys", lambda: not list(keys.iterdir()))
+    assert machine.ask("status")["cluster"] is None
+
+
+def lock(machine: Machine, name: str) -> Answer:
+    return machine.strata("--json", "--agent", machine.name, "lock", "acquire", name, "--ttl", "1h")
+
+
+def take(machine: Machine, name: str) -> int:
+    """The token, as soon as the cluster answers."""
+    answer = wait_for(f"lock {name} on {machine.name}", lambda: (a := lock(machine, name)).status not in (5, 6, 7) and a or None)
+    assert answer.status == 0, answer
+    return int(answer.data["token"])
+
+
+def holders(machine: Machine) -> dict[str, str]:
+    return {one["name"]: one["holder"] for one in machine.ask("lock", "list") if one["held"]}
+
+
+def await_fact(machine: Machine, entity: str, value: str) -> None:
+    wait_for(f"{entity} on {machine.name}", lambda: machine.strata("fact", "get", entity, "is").out.strip() == value)
+
+
+def refused(answer: Answer, exit_status: int, words: str) -> None:
+    assert answer.status == exit_status and words in answer.err, answer
+
+
+def done(answer: Answer) -> str:
+    assert answer.status == 0, answer
+    return answer.out
+
+
+def add_program(site: Site, name: str, script: str) -> Path:
+    path = site.home / "bin" / name
+    path.unlink(missing_ok=True)
+    path.write_text(f"#!/bin/sh\n{script}\n")
+    path.chmod(0o755)
+    return path
+
+
+def run(*tests: Callable[[Site], None]) -> None:
+    machines.prepare()
+    by_name = {test.__name__: test for test in tests}
+    for name in sys.argv[2:] or by_name:
+        began = time.monotonic()
+        with Site(Path(sys.argv[1]).resolve()) as site:
+            by_name[name](site)
+        print(f"ok {name} ({time.monotonic() - began:.0f} s)", flush=True)
