@@ -1,1 +1,9 @@
-# Tests of outages.
+# A cluster on test machines, and what befalls it: docs/checkers.md.
+if not is_variable('strata_serve')
+  subdir_done() # a cluster needs strata-serve
+endif
+
+foreach name, args : {'cluster_soak': ['--seconds', '0'], 'suspended_laptop': [], 'old_version': [old_dir]}
+  test(name.replace('_', '-'), python, args: ['-B', files(name + '.py'), strata, args], depends: programs,
+    timeout: 900, priority: 70)
+endforeach

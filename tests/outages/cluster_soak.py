@@ -1,0 +1,92 @@
+"""Agents work on a cluster of three machines, while outages befall it. See docs/checkers.md.
+
+A round has each kind of outage once, and each kind of work. After it, the soak's checker compares
+the copies with what Strata acknowledged, and the checkers of histories judge the round.
+"""
+
+import argparse
+import random
+import sys
+import time
+from functools import partial
+from pathlib import Path
+from typing import Callable
+
+sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("soak", "histories")]
+
+import checker
+import checkers
+import formation
+import machines
+import person
+from agent import Agent
+from cluster_world import ClusterWorld
+from history import CAUSAL, LINEARIZABLE
+from journal import say
+from outages import Outage, Outages
+from recorder import Client, Recording
+
+WORK = "fact count task done message read once append".split()
+WORK += ["acquire lock", "acquire claim", "start operation", "write register", "survey task"]
+DISK_MB = 300  # etcd alone reserves 128 MB
+SHORT_S = 60  # a shorter run has brief outages
+
+
+def play_round(outages: Outages, due: list[Outage], recording: Recording) -> None:
+    world, seeds = outages.world, outages.random
+    tally, before = world.journal.tally, world.journal.tally.copy()
+    actors: list[Callable[[], None]] = []
+    for copy in world.copies:
+        actors.append(partial(person.work, world, copy))
+        actors += [Agent(world, copy, copy.root, a, seeds.random()).work for a in copy.agents]
+        actors += [Client(recording, copy, i, seeds.random()).work for i in range(2)]
+    with world.working(actors):
+        for outage in due:
+            outages.befall(outage)
+            if world.journal.faults:
+                break
+        for what in WORK:
+            world.wait_for(what, lambda: tally[what] > before[what])
+
+
+def soak(world: ClusterWorld, seconds: int, seed: int, only: list[str]) -> None:
+    journal = world.journal
+    outages = Outages(world, seed, linger_s_max=1 if seconds < SHORT_S else 8)
+    kinds = [kind for kind in outages.kinds if not only or kind.__name__ in only]
+    world.make()
+    while True:
+        recording = Recording(world, LINEARIZABLE + CAUSAL, pause_s=1.5)
+        play_round(outages, outages.random.sample(kinds, len(kinds)), recording)
+        for name, why in checkers.objections(recording.events, world.home / "history.jsonl").items():
+            if why:
+                journal.fault(f"history rejected by {name}", why)
+        checker.check(world)
+        say(f"round checked at {time.monotonic() - world.began:.0f} s")
+        for title, names in (("acknowledged", WORK), ("outages", [k.__name__ for k in kinds])):
+            say(f"  {title}: " + ", ".join(f"{name} {journal.tally[name]}" for name in names))
+        if journal.faults or time.monotonic() > world.began + seconds:
+            return
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("strata", type=Path, help="the program")
+    parser.add_argument("--seconds", type=int, default=3600, help="0: one round")
+    parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
+    parser.add_argument("--only", nargs="+", metavar="OUTAGE", help="as named in outages.py")
+    args = parser.parse_args()
+    machines.prepare()
+    for line in (f"a cluster for {args.seconds} s, seed {args.seed}", *checkers.describe()):
+        say(line)
+    with machines.Site(args.strata) as site:
+        for name in formation.NAMES:
+            site.add(name, DISK_MB + args.seconds // 10)
+        world = ClusterWorld(site)
+        world.guarded(partial(soak, world, args.seconds, args.seed, args.only))
+        if world.journal.faults:
+            sys.exit(f"soak: failed with seed {args.seed}")
+    say("nothing lost, nothing twice, never two holders")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,44 @@
+"""The soak's world as a cluster: each copy is on a test machine, and each may use the ledger."""
+
+from pathlib import Path
+
+import formation
+from machines import Machine, Site
+from process import TIMEOUT, UNAVAILABLE, UNKNOWN, Door
+from world import FILES, HEADING, Copy, World
+
+
+class ClusterWorld(World):
+    undecided_statuses = (TIMEOUT, UNAVAILABLE, UNKNOWN)
+
+    def __init__(self, site: Site) -> None:
+        super().__init__(site.home, Path(site.program), [machine.disk for machine in site.machines])
+        self.site = site
+        self.began = site.began
+        for copy in self.copies:
+            del copy.agents[1:]  # the clients of the history work too
+
+    def copy_on(self, machine: Machine) -> Copy:
+        return self.copies[self.site.machines.index(machine)]
+
+    def decides(self, copy: Copy) -> bool:
+        return True
+
+    def place_of(self, cwd: Path) -> tuple[dict[str, str], Door]:
+        machine = next(machine for machine in self.site.machines if machine.root == cwd)
+        return machine.env, machine.door
+
+    def exchange(self) -> None:
+        formation.wait_until_equal(self.site.machines)
+
+    def make(self) -> None:
+        first, *others = self.site.machines
+        self.effects_file.touch()
+        for name in FILES:
+            (first.root / name).write_text(HEADING + "\n")
+        first.ask("init", "--name", first.name)
+        first.ask("track", *FILES)
+        formation.form(self.site.machines)
+        self.exchange()
+        for machine in others:
+            machine.ask("track", *FILES)

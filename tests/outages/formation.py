@@ -1,0 +1,61 @@
+"""Makes a cluster of test machines with the commands of docs/cluster.md, and looks at it."""
+
+import uuid
+from typing import Any, Sequence
+
+from machines import Machine, wait_for
+
+NAMES = ("desk", "box", "pi")
+
+
+def form(machines: Sequence[Machine]) -> None:
+    """The first machine has a workspace."""
+    first, *others = machines
+    first.ask("cluster", "start", "--address", first.address)
+    for machine in others:
+        invitation = first.strata("cluster", "invite", machine.name, "--quiet").out.strip()
+        machine.ask("cluster", "join", invitation, "--address", machine.address)
+    wait_until_whole(machines)
+
+
+def serve(machine: Machine) -> None:
+    """What a systemd unit does after a boot or a crash."""
+    machine.start(machine.program, "serve", "--port", "0")
+
+
+def status(machine: Machine) -> Any:
+    answer = machine.strata("--json", "cluster", "status")
+    return answer.data if answer.out else {"leader": None, "machines": []}
+
+
+def leader(machines: Sequence[Machine]) -> Machine:
+    def agreed() -> Machine | None:
+        names = {status(machine)["leader"] for machine in machines}
+        return next((machine for machine in machines if names == {machine.name}), None)
+
+    return wait_for("the machines agree on a leader", agreed)
+
+
+def wait_for_ledger(machine: Machine) -> None:
+    def takes_a_lock() -> bool:
+        return machine.strata("lock", "acquire", uuid.uuid4().hex, "--ttl=1s").status == 0
+
+    wait_for(f"{machine.name} takes a lock", takes_a_lock)
+
+
+def wait_until_whole(machines: Sequence[Machine]) -> None:
+    def voters(machine: Machine) -> int:
+        return sum(m["role"] == "member" and m["reachable"] for m in status(machine)["machines"])
+
+    expected = len(machines) if len(machines) > 2 else 1
+    for machine in machines:
+        wait_for(f"{machine.name} sees all members", lambda: voters(machine) == expected)
+        wait_for_ledger(machine)
+
+
+def wait_until_equal(machines: Sequence[Machine]) -> None:
+    def agree(key: str, *command: str) -> bool:
+        return len({machine.ask(*command)[key] for machine in machines}) == 1
+
+    wait_for("all copies have the same ledger", lambda: agree("head", "log", "verify"))
+    wait_for("all copies have the same records", lambda: agree("digest", "status"))

@@ -1,0 +1,145 @@
+"""What befalls the machines of a cluster. While a majority is well, it has to go on working."""
+
+import random
+import signal
+from contextlib import ExitStack
+from typing import Callable
+
+import formation
+from cluster_world import ClusterWorld
+from machines import Machine, wait_for
+
+SHIFTS_S = (20, 3600, 40 * 86400, 3650 * 86400)
+# Writes its token $1 times, ten times a second.
+TICKS = 'for _ in $(seq "$1"); do echo "$STRATA_FENCE" >>"$0"; sleep 0.1; done'
+
+Outage = Callable[[Machine], None]
+
+
+class Outages:
+    def __init__(self, world: ClusterWorld, seed: float, linger_s_max: float) -> None:
+        self.world = world
+        self.machines = world.site.machines
+        self.network = world.site.network
+        self.random = random.Random(seed)
+        self.linger_s_max = linger_s_max
+        self.kinds: list[Outage] = [self.member_killed, self.service_killed, self.power_cut]
+        self.kinds += [self.blackout, self.stop, self.full_disk, self.wrong_clock]
+        if self.network.namespaces:
+            self.kinds += [self.isolation, self.one_way_cut, self.broken_link]
+        if self.network.delay_line:
+            self.kinds.append(self.delay)
+
+    def befall(self, outage: Outage) -> None:
+        """Afterwards the cluster has to heal by itself. Then nothing excuses a refusal."""
+        victim = self.random.choice([formation.leader(self.machines), *self.machines])
+        with self.world.undecided:
+            self.world.trace(f"OUTAGE {outage.__name__} of {victim.name}")
+            outage(victim)
+            self.network.heal()
+            self.world.trace("OUTAGE ends")
+            formation.wait_until_whole(self.machines)
+            self.world.trace("OUTAGE is healed")
+        self.world.journal.count(outage.__name__)
+        self.linger()
+
+    def linger(self) -> None:
+        self.world.stop.wait(self.random.uniform(0.5, self.linger_s_max))
+
+    def others(self, victim: Machine) -> list[Machine]:
+        return [machine for machine in self.machines if machine is not victim]
+
+    def go_on_without(self, victim: Machine) -> None:
+        self.linger()
+        for machine in self.others(victim):
+            formation.wait_for_ledger(machine)
+
+    def member_killed(self, victim: Machine) -> None:
+        wait_for("a member to kill", lambda: victim.signal(signal.SIGKILL, "etcd"))
+        self.go_on_without(victim)
+
+    def service_killed(self, victim: Machine) -> None:
+        wait_for("a service to kill", lambda: victim.signal(signal.SIGKILL, "strata-serve"))
+        try:
+            self.go_on_without(victim)
+        finally:
+            formation.serve(victim)
+
+    def switch_off(self, machine: Machine, until: ExitStack) -> None:
+        until.enter_context(self.world.copy_on(machine).off)
+        machine.power_off()
+        until.callback(formation.serve, machine)
+        until.callback(machine.power_on)
+
+    def power_cut(self, victim: Machine) -> None:
+        with ExitStack() as until:
+            self.switch_off(victim, until)
+            self.go_on_without(victim)
+
+    def blackout(self, victim: Machine) -> None:
+        with ExitStack() as until:
+            for machine in self.random.choice([self.machines, self.others(victim)]):
+                self.switch_off(machine, until)
+            self.linger()
+
+    def stop(self, victim: Machine) -> None:
+        victim.freeze()
+        try:
+            self.go_on_without(victim)
+        finally:
+            victim.thaw()
+
+    def full_disk(self, victim: Machine) -> None:
+        tally = self.world.journal.tally
+        before = tally["full disk"]
+
+        def is_met() -> bool:
+            victim.disk.fill(0)  # again: commands give room back
+            return tally["full disk"] > before
+
+        with self.world.copy_on(victim).full:
+            try:
+                self.world.wait_for("a command meets the full disk", is_met)
+                self.go_on_without(victim)
+            finally:
+                victim.disk.free()
+
+    def wrong_clock(self, victim: Machine) -> None:
+        with self.world.copy_on(victim).misdated:
+            victim.set_clock(self.random.choice(SHIFTS_S) * self.random.choice([1, -1]))
+            self.go_on_without(victim)
+            victim.set_clock(0)
+
+    def isolation(self, victim: Machine) -> None:
+        """A command runs there under a lock. It has to end before the next holder's begins."""
+        ticks = self.world.home / f"ticks-{next(self.world.journal.numbers)}"
+        locked = ["lock", ticks.name, "--ttl=4s", "--wait=30s", "--", "sh", "-c", TICKS, str(ticks)]
+        holder = victim.start(victim.program, *locked, "3000")
+        wait_for("the command under the lock begins", ticks.exists)
+        self.network.isolate(victim.address)
+        self.go_on_without(victim)
+        heir = self.random.choice(self.others(victim))
+        wait_for("the lock passes on", lambda: heir.strata(*locked, "3").status == 0)
+        tokens = [int(token) for token in ticks.read_text().split()]
+        if tokens != sorted(tokens):
+            self.world.journal.fault("two commands ran under one lock", ticks)
+        self.network.heal()
+        wait_for("the first holder gives up", holder.poll)
+
+    def one_way_cut(self, victim: Machine) -> None:
+        is_deaf = self.random.random() < 0.5
+        for other in self.others(victim):
+            source, target = (other, victim) if is_deaf else (victim, other)
+            self.network.cut(source.address, target.address)
+        self.go_on_without(victim)
+
+    def broken_link(self, victim: Machine) -> None:
+        other, between = self.random.sample(self.others(victim), 2)
+        self.network.cut(victim.address, other.address)
+        self.network.cut(other.address, victim.address)
+        self.linger()
+        formation.wait_for_ledger(between)
+
+    def delay(self, victim: Machine) -> None:
+        self.network.delay(victim.address, self.random.choice([0.02, 0.1, 0.4]))
+        self.go_on_without(victim)
