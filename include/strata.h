@@ -45,6 +45,7 @@ extern "C" {
 #include "strata/redact.h"
 #include "strata/archive.h"
 #include "strata/budgets.h"
+#include "strata/backup.h"
 /* clang-format on */
 
 #ifdef __cplusplus

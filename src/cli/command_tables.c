@@ -50,6 +50,7 @@ extern const struct cli_command cli_redact_commands[];
 extern const struct cli_command cli_cluster_found_commands[];
 extern const struct cli_command cli_cluster_join_commands[];
 extern const struct cli_command cli_cluster_manage_commands[];
+extern const struct cli_command cli_backup_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -102,6 +103,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_cluster_found_commands,
     cli_cluster_join_commands,
     cli_cluster_manage_commands,
+    cli_backup_commands,
     NULL,
 };
 /* clang-format on */

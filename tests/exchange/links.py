@@ -10,7 +10,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from nodes import Node, Nodes, agree, certify, connect, wait_for
+from nodes import STRATA, Node, Nodes, agree, certify, connect, wait_for
 
 
 def reaches(writer: Node, reader: Node) -> None:
@@ -134,6 +134,31 @@ class Links(unittest.TestCase):
         agree(a, b)
         b.shows("20", "count", "n")
         b.strata("doctor")
+
+    def test_a_copy_that_only_uses_git(self) -> None:
+        a, b, outside = self.nodes.add("abc", git=True)
+        a.run("git", "init", "-q", "--bare", hub := str(self.nodes.home / "hub"))
+        (a.state / "cluster").mkdir()
+        (a.state / "cluster/machine").touch()
+        connect(a, b)
+        reaches(b, a)
+        reaches(a, b)
+        outside.strata("fact", "set", "c", "says", "hello")
+        for node in outside, a, outside:  # b never syncs
+            node.strata("sync", hub, "--yes")
+        agree(a, b, outside)
+
+    def test_a_redaction_travels(self) -> None:
+        a, b, c = self.nodes.add("abc")
+        connect(a, b)
+        a.strata("fact", "set", "db", "password", "hunter2-hunter2")
+        agree(a, b)
+        a.run("env", "-u", "STRATA_AGENT", "script", "-qec", f"{STRATA} redact --fact db password --yes", "/dev/null")
+        wait_for("the redaction", lambda: not b.run("grep", "-rl", "hunter2", ".", check=False))
+        connect(a, b, c)
+        reaches(a, c)
+        agree(a, b, c)
+        c.strata("doctor")
 
     def test_a_machine_that_left_is_refused(self) -> None:
         a, b = self.nodes.add("ab")

@@ -3,6 +3,7 @@
 #include "lib_world.h"
 
 #include "lib/cluster/exchange_internal.h"
+#include "store/archive/archive.h"
 
 #include <stdlib.h>
 
@@ -268,8 +269,10 @@ static void test_the_receiver_dies_at_every_step(void **state)
     bool killed = true;
     int step = 0;
     (void)state;
-    world_power_watch("b");
+    count_at(A, 7);
+    settle(A, B);
     while (killed) {
+        world_power_watch("b");
         count_at(A, 7);
         ask(B, A);
         service_stop(B);
@@ -277,7 +280,7 @@ static void test_the_receiver_dies_at_every_step(void **state)
         if (step % 2 == 0 || !killed)
             world_power_fail("b", true);
         service_start(B);
-        agree(A, B, 7 * step);
+        agree(A, B, 7 * step + 7);
     }
     assert_true(step > 3);
 }
@@ -430,13 +433,63 @@ static void test_a_fork_that_has_spread_is_reported_and_kept_apart(void **state)
     roll_back();
     count_at(A, 2);
     settle(A, D);
-    for (int other = A; other <= D; other += D - A) {
-        settle(other, B);
-        assert_true(st_contact_state(copies[B].contacts[other]).forked);
-        assert_true(st_contact_state(copies[other].contacts[B]).forked);
-        assert_int_equal(world_counted(names[other]), 42);
+    agree(A, B, 72);
+    settle(D, B);
+    assert_true(st_contact_state(copies[B].contacts[D]).forked);
+    assert_true(st_contact_state(copies[D].contacts[B]).forked);
+    assert_int_equal(world_counted("d"), 42);
+    agree(B, C, 72);
+}
+
+/* --- archives --------------------------------------------------------------------------------- */
+
+static void archive_at(int at)
+{
+    struct st_archive_plan plan = {.until_ms = UINT64_MAX, .drop = true};
+    struct st_archived done;
+    strata *s = world_open(names[at], NULL);
+    if (st_archive(&s->log, &plan, &done) != ST_OK)
+        fail_msg("%s", s->log.fault.message);
+    strata_close(s);
+}
+
+static void test_a_snapshot_travels_and_is_passed_on(void **state)
+{
+    (void)state;
+    count_at(A, 5);
+    settle(A, B);
+    count_at(B, 5);
+    count_at(A, 50);
+    archive_at(A);
+    count_at(A, 1);
+    copies[A].office->parcel_size = 300;
+    pull(B, A);
+    pull(B, A);
+    assert_true(st_contact_state(copies[B].contacts[A]).delivering);
+    service_start(B);
+    agree(A, B, 61);
+    agree(B, C, 61);
+    world_run("ls c/.strata/snapshot/*.jsonl >/dev/null && rmdir c/.strata/arriving");
+}
+
+static void test_any_copy_archives_at_any_time(void **state)
+{
+    uint64_t random = number_from("SEED", 1);
+    (void)state;
+    for (int step = 0; step < 80; step++) {
+        int x = (int)(world_random(&random) % 3),
+            y = (x + 1 + (int)(world_random(&random) % 2)) % 3;
+        count_at(x, 3);
+        if (world_random(&random) % 4 == 0)
+            settle(x, y);
+        ask(y, x);
+        if (step % 8 == 7)
+            archive_at(step % 16 == 7 ? x : y);
+        must_read(y, x, &letter);
     }
-    agree(B, C, 70);
+    settle(B, C);
+    agree(A, B, 240);
+    agree(A, C, 240);
 }
 
 int main(void)
@@ -460,6 +513,8 @@ int main(void)
         CASE(test_a_longer_fork_is_repaired_after_a_reboot),
         CASE(test_a_fork_begins_while_a_parcel_travels),
         CASE(test_a_fork_that_has_spread_is_reported_and_kept_apart),
+        CASE(test_a_snapshot_travels_and_is_passed_on),
+        CASE(test_any_copy_archives_at_any_time),
     };
     if (getenv("TEST") != NULL)
         cmocka_set_test_filter(getenv("TEST"));

@@ -1,6 +1,7 @@
 /* exchange_office.c - keeps the state open for the exchange, and knows what this copy has. */
 #include "lib/cluster/exchange_internal.h"
 
+#include "lib/storage/redact.h"
 #include "store/log/log_search.h"
 
 #include <inttypes.h>
@@ -185,5 +186,7 @@ int st_office_receive(struct st_office *o, const char *stage, struct st_str parc
     return STRATA_OK;
 #endif
     /* The next parcel waits for the index, so a command never has much to catch up on. */
-    return strata_idle(s);
+    int indexed = strata_idle(s);
+    st_lib_redact_due(s);
+    return indexed;
 }

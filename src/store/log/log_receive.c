@@ -58,9 +58,7 @@ static enum st_code no_memory(struct st_log *log)
 static enum st_code copy_write(struct receiving *k)
 {
     struct st_str lines = st_buf_str(&k->gathered);
-#ifndef ST_DEFECT_RECEIVE_UNREDACTED
     (void)st_redact_lines(&k->redactions, k->gathered.p, k->gathered.n);
-#endif
     st_buf_reset(&k->gathered);
     return st_segment_write(k->log, lines, k->offset - lines.n);
 }

@@ -1,0 +1,257 @@
+/*
+ * restore.c - makes a backup the state of a directory.
+ *
+ * It prepares the state beside its place, and then renames it. An earlier state moves aside, and
+ * nothing of it is deleted. The restored ledger is a copy, and so does not decide. If the earlier
+ * ledger is whole, it moves back in: a rename keeps its role, and it knows every key that has run.
+ * So if the process dies between two steps, at most one ledger decides.
+ */
+#include "lib/storage/backup_internal.h"
+
+#include "lib/files/file_list.h"
+#include "lib/storage/redact.h"
+#include "store/log/redaction.h"
+#include "store/system/mount_check.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+struct restore_run {
+    char file[ST_PATH_SIZE];
+    struct st_pathname stage, state; /* the second is in the first */
+    strata_restore_result *out;
+    struct st_fault fault;
+};
+
+/* --- preparing -------------------------------------------------------------------------------- */
+
+/* The files of this work tree may be older or newer than those that the list remembers. As in a fresh
+ * clone, a line that a file lacks must not count as removed. */
+static enum st_code forget_file_bases(struct restore_run *r)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list list = {0};
+    struct st_pathname path = st_path_in(r->state.text, "views/tracked");
+#ifdef ST_DEFECT_RESTORE_BASES_KEPT
+    return ST_OK;
+#endif
+    if (st_file_list_load(&list, path.text, &r->fault) != ST_OK)
+        return ST_OK; /* there is none, or `doctor` reports it */
+    for (struct st_file_entry *e = list.list; e < list.list + list.count; e++)
+        *e = (struct st_file_entry){.kind = e->kind, .path = e->path, .base = "", .last = ""};
+    return st_file_list_save(&list, st_env_posix(), path.text, false, false, &r->fault);
+}
+
+static char *file_of(const char *state, const char *name)
+{
+    return st_file_read(st_path_in(state, "%s", name).text, SIZE_MAX, NULL);
+}
+
+static enum st_code prepare(struct restore_run *r)
+{
+    const char *state = r->state.text, *place = r->out->state_dir;
+    char *earlier = file_of(place, ST_BACKUP_LIST);
+    (void)st_file_write(st_path_in(state, ST_BACKUP_LIST).text, ST_FILE_APPEND, st_str_of(earlier));
+    free(earlier);
+    (void)st_backup_list_add(state, r->out->backup.time_ms, r->file);
+    (void)st_file_write(st_path_in(state, ".gitignore").text, ST_FILE_NEW, ST_STR("*\n"));
+    st_redact_forget_progress(state);
+    enum st_code code = forget_file_bases(r);
+    (void)st_group_closed(state, st_find_group(place), true);
+    return code == ST_OK ? st_tree_flush(state, &r->fault) : code;
+}
+
+/* --- the earlier state ------------------------------------------------------------------------ */
+
+/* Returns the workspace; 0 if the state cannot be read. */
+static uint64_t context_of(const char *state, struct st_vector *out)
+{
+    ST_AUTO(st_log_close) struct st_log log = {0};
+    bool read =
+        st_log_open(&log, st_env_posix(), st_alloc_libc(), state, true, "strata") == ST_OK &&
+        st_log_context(&log, out) == ST_OK;
+    return read ? log.identity.workspace : 0;
+}
+
+static int64_t count_newer(const char *earlier, const char *restored)
+{
+    ST_AUTO(st_vector_release) struct st_vector there = {.alloc = st_alloc_libc()}, here = there;
+    uint64_t count = 0;
+    if (context_of(earlier, &there) != context_of(restored, &here))
+        return -1;
+    for (size_t i = 0; i < there.count; i++) {
+        uint64_t have = st_vector_get(&here, there.entries[i].writer);
+        count += there.entries[i].counter > have ? there.entries[i].counter - have : 0;
+    }
+    return (int64_t)count;
+}
+
+static bool ledger_is_better(const char *state, const strata_backup_info *backup)
+{
+    strata_backup_info there = {0};
+    struct st_fault ignored;
+#ifdef ST_DEFECT_RESTORE_ANY_LEDGER
+    return true;
+#endif
+    return st_backup_check_ledger(state, &there, &ignored) == ST_OK &&
+           strcmp(there.workspace, backup->workspace) == 0 &&
+           there.generation >= backup->generation && there.position >= backup->position;
+}
+
+static void examine_earlier(struct restore_run *r)
+{
+    strata_restore_result *out = r->out;
+    char *there = file_of(out->state_dir, ST_REDACTIONS_FILE),
+         *here = file_of(r->state.text, ST_REDACTIONS_FILE);
+    out->unredacted = st_str_of(there).n > st_str_of(here).n;
+    out->newer = count_newer(out->state_dir, r->state.text);
+    out->ledger_kept = ledger_is_better(out->state_dir, &out->backup);
+    free(there);
+    free(here);
+}
+
+static enum st_code move_entry(struct restore_run *r, const char *name, const char *from,
+                               const char *to)
+{
+    struct st_pathname path = st_path_in(from, "%s", name);
+    return st_exists(path.text)
+               ? st_rename_durably(path.text, st_path_in(to, "%s", name).text, &r->fault)
+               : ST_OK;
+}
+
+/* The two states swap their ledgers. The membership in a cluster goes with the ledger. */
+static enum st_code keep_ledger(struct restore_run *r)
+{
+    const char *place = r->out->state_dir, *aside = r->out->replaced;
+    enum st_code code = move_entry(r, "strong", place, r->stage.text);
+    if (code == ST_OK)
+        code = move_entry(r, "strong", aside, place);
+    if (code == ST_OK)
+        code = move_entry(r, "cluster", aside, place);
+    return code == ST_OK ? move_entry(r, "strong", r->stage.text, aside) : code;
+}
+
+static enum st_code replace(struct restore_run *r)
+{
+    strata_restore_result *out = r->out;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_WALL);
+    examine_earlier(r);
+    (void)snprintf(out->replaced, sizeof out->replaced, "%.4000s.replaced-%" PRIu64, out->state_dir,
+                   now_ms);
+    (void)st_backup_list_add(r->state.text, now_ms, out->replaced);
+    if (st_rename_durably(out->state_dir, out->replaced, &r->fault) != ST_OK)
+        return r->fault.code;
+    enum st_code code = st_rename_durably(r->state.text, out->state_dir, &r->fault);
+    if (code == ST_OK && out->ledger_kept)
+        code = keep_ledger(r);
+    return code == ST_OK ? ST_OK : st_hint(&r->fault, "the earlier state is in %s", out->replaced);
+}
+
+/* --- the whole -------------------------------------------------------------------------------- */
+
+static enum st_code unpack(struct restore_run *r)
+{
+    r->state = st_path_in(r->stage.text, ST_BACKUP_STATE);
+    enum st_code code = st_stage_make(r->stage.text, &r->fault);
+    if (code == ST_OK)
+        code = st_backup_unpack(r->file, r->stage.text, &r->out->backup, &r->fault);
+    if (code != ST_DAMAGED)
+        return code;
+    struct st_fault why = r->fault;
+    st_fail(&r->fault, code, "%s is damaged, or is not a backup: %s", r->file, why.message);
+    return st_hint(&r->fault, "nothing was changed; copy the file again, or use an earlier backup");
+}
+
+static bool is_occupied(const char *dir)
+{
+    return st_tree_measure(dir, 0).count > 0;
+}
+
+static enum st_code install(struct restore_run *r, bool replaces)
+{
+    const char *place = r->out->state_dir;
+    if (is_occupied(place) && !st_is_state(place) &&
+        !st_exists(st_path_in(place, "append.lock").text))
+        return st_fail(&r->fault, ST_INVALID, "%s has files, and is not a state", place);
+    if (is_occupied(place) && !replaces) {
+        st_fail(&r->fault, ST_EXISTS, "%s already holds a state", place);
+        return st_hint(&r->fault, "nothing was changed; restore in another directory, or a person "
+                                  "adds --replace, which moves this state aside");
+    }
+    if (st_mount_judge(place, true, &r->fault) == ST_MOUNT_UNFIT || unpack(r) != ST_OK ||
+        prepare(r) != ST_OK)
+        return r->fault.code;
+    if (replaces && is_occupied(place))
+        return replace(r);
+    if (!is_occupied(place))
+        (void)st_file_remove(st_path_in(place, ".gitignore").text); /* `rm *` leaves it */
+    return st_rename_durably(r->state.text, place, &r->fault);
+}
+
+/* The real path of the state, which need not exist. */
+static enum st_code find_place(struct restore_run *r, const char *dir, const char *state_dir)
+{
+    char found[ST_PATH_SIZE];
+    if (state_dir == NULL &&
+        st_find_state(dir != NULL ? dir : ".", true, found, &r->fault) != ST_OK)
+        return r->fault.code;
+    const char *place = state_dir != NULL ? state_dir : found;
+    bool existed = st_exists(place);
+    if (!st_directory_make(place, 0777) || !st_real_path(place, r->out->state_dir))
+        return st_fail_system(&r->fault, -errno, "cannot create %s", place);
+    if (!existed)
+        st_directory_remove(place);
+    return ST_OK;
+}
+
+/* The lock of the parent directory lets one restore at a time use the stage. */
+static enum st_code install_alone(struct restore_run *r, bool replaces)
+{
+    const struct st_env *env = st_env_posix();
+    char parent[ST_PATH_SIZE] = "";
+    (void)st_parent_path(r->out->state_dir, parent);
+    int lock = env->open(env->ctx, parent, ST_OPEN_READ);
+    if (lock < 0)
+        return st_fail_system(&r->fault, lock, "cannot open %s", parent);
+    enum st_code code = st_fail(&r->fault, ST_UNAVAILABLE, "another restore runs in %s", parent);
+    if (env->lock_try(env->ctx, lock) != -EWOULDBLOCK) {
+        r->stage = st_path_in(parent, ".strata-restoring");
+        code = install(r, replaces);
+        st_tree_remove(r->stage.text);
+    }
+    env->close(env->ctx, lock);
+    return code;
+}
+
+static enum st_code verify_only(struct restore_run *r)
+{
+    const struct st_env *env = st_env_posix();
+    const char *dir = getenv("TMPDIR");
+    uint64_t unique = 0;
+    (void)env->random(env->ctx, &unique, sizeof unique);
+    r->stage =
+        st_path_in(dir != NULL && dir[0] != '\0' ? dir : "/tmp", "strata-%016" PRIx64, unique);
+    enum st_code code = unpack(r);
+    st_tree_remove(r->stage.text);
+    return code;
+}
+
+int strata_restore(const char *file, const char *dir, const strata_restore_options *options,
+                   strata_restore_result *out, strata_error *error)
+{
+    struct restore_run r = {.out = out};
+    char start[2];
+    enum st_code code;
+    memset(out, 0, sizeof *out);
+    if (!st_is_file(file))
+        code = st_fail(&r.fault, ST_NOT_FOUND, "there is no file %s", file);
+    else if (!st_real_path(file, r.file) || st_file_head(file, start, sizeof start) < 0)
+        code = st_fail(&r.fault, ST_IO, "cannot read %s: %s", file, strerror(errno));
+    else if (ST_HAS(options, dry_run) && options->dry_run)
+        code = verify_only(&r);
+    else if ((code = find_place(&r, dir, ST_HAS(options, state_dir) ? options->state_dir : NULL)) ==
+             ST_OK)
+        code = install_alone(&r, ST_HAS(options, replace) && options->replace);
+    return code == ST_OK ? STRATA_OK : st_lib_error_of(error, &r.fault);
+}
