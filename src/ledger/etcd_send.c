@@ -292,6 +292,7 @@ static enum st_code step(struct st_etcd *e, struct request *r)
     if (next == STEP_CONFLICT)
         return e->fault->code;
     if (next == STEP_WAIT) {
+        st_point(&e->file->log, "etcd.waits");
         await_sender(e, r);
         return ST_OK;
     }

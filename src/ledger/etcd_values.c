@@ -80,7 +80,7 @@ bool st_etcd_entry_take(struct st_str *lines, struct st_etcd_line *out)
     out->ticket = numbers[0];
     *e = (struct st_entry){
         .incarnation = numbers[1], .agent = st_take_until(&line, '\t'), .commands = out->commands};
-    while (line.n > 0 && e->count < ST_ENTRY_COMMANDS_MAX)
+    while (line.n > 0 && e->count < ST_ENTRY_COMMANDS_MAX && line.p[0] != '\t')
         out->commands[e->count++] = st_take_until(&line, '\t');
     return line.n == 0 && e->count > 0;
 }

@@ -1,0 +1,415 @@
+#!/usr/bin/env python3
+"""etcd_engine.py [-k PART_OF_A_NAME] - the etcd engine, on real processes and a real etcd."""
+import itertools
+import os
+import shutil
+import signal
+import subprocess
+import time
+import unittest
+from collections.abc import Callable
+
+from etcd_world import CALLS, ROOT, Json, Machine, Reply, World, eventually, resume
+
+TXN = "/v3/kv/txn"
+
+
+class Ordering(World):
+    def test_many_processes_on_two_machines(self) -> None:
+        desk, box = self.pair()
+        processes = [machine.start("locks=40") for machine in (desk, box) for _ in range(6)]
+        names = [name for process in processes for name in resume(process).split()]
+        self.assertEqual(len(names), 480)
+        self.assertEqual(desk.head(), box.head())
+        self.assertCountEqual(box.locks(), names)
+
+    def waiting(self, machine: Machine) -> "subprocess.Popen[str]":
+        """A stopped process, whose entry any other process may send."""
+        sender = machine.stopped("stop-at=etcd.gathered", "lock=first")
+        waiter = machine.stopped("stop-at=etcd.waits", "lock=waiter")
+        self.assertEqual(resume(sender), "")
+        return waiter
+
+    def test_one_process_sends_for_another(self) -> None:
+        desk, _ = self.pair()
+        waiter = self.waiting(desk)
+        desk.call("lock=last")
+        self.assertTrue(any(b"waiter" in batch and b"last" in batch for batch in self.keys("e").values()))
+        self.assertEqual(resume(waiter), "")
+        self.assertNotIn(b"waiter", (desk.state / "strong/queue").read_bytes())
+
+    def test_a_sender_dies_at_every_step(self) -> None:
+        for step in itertools.count(1):
+            self.setUp()
+            desk = self.alone("desk")
+            desk.call(f"in={self.cluster}")
+            waiter = self.waiting(desk)
+            status = desk.run(f"die-at={step}:", "lock=dying", program=CALLS).returncode
+            self.assertEqual(resume(waiter), "")
+            desk.call("follow")
+            self.assertIn(sorted(desk.locks()), (["first", "waiter"], ["dying", "first", "waiter"]))
+            if status != -signal.SIGKILL:
+                break
+        self.assertGreater(step, 10)
+
+    def test_a_stopped_sender_sends_late(self) -> None:
+        desk, box = self.pair()
+        sender = desk.stopped("stop-at=etcd.gathered", "lock=late")
+        names = desk.call("locks=70").split()  # ends the segment
+        self.assertEqual(resume(sender), "")
+        self.assertEqual(desk.head(), box.head())
+        self.assertEqual(box.locks(), names + ["late"])
+
+    def test_a_machine_missed_many_segments(self) -> None:
+        desk, box = self.pair()
+        names = desk.call("locks=300").split() + box.call("locks=1").split()
+        self.assertEqual(desk.head(), box.head())
+        self.assertEqual(desk.locks(), names)
+
+    def test_answers_are_lost_and_requests_come_late(self) -> None:
+        desk, box = self.pair()
+        sent: list[Json] = []
+
+        def tamper(path: str, body: Json) -> Reply | None:
+            if path == TXN:
+                sent.append(body)
+            if path == TXN and len(sent) % 3 == 1:
+                return None
+            reply = self.etcd.post(path, body)
+            return None if path == TXN and len(sent) % 3 == 2 else reply
+
+        desk.relay(tamper)
+        names = desk.call("locks=6").split()
+        for body in sent:
+            self.etcd.post(TXN, body)
+        box.call("follow")
+        self.assertEqual(box.locks(), names)
+
+    def test_slow_answers(self) -> None:
+        desk, _ = self.pair()
+
+        def slowly(path: str, body: Json) -> Reply:
+            reply = self.etcd.post(path, body)
+            time.sleep(0.6)
+            return reply
+
+        desk.relay(slowly)
+        desk.call("lock=slow", "follow")
+        self.assertEqual(desk.locks(), ["slow"])
+
+    def test_a_lost_answer_is_archived(self) -> None:
+        desk, box = self.pair()
+        desk.relay(lambda path, body: (self.etcd.post(path, body), None)[path == TXN])
+        sender = desk.stopped("stop-at=etcd.sent", "lock=one")
+        box.call("republish")
+        desk.connect(self.etcd.socket)
+        self.assertIn("outcome_unknown", resume(sender))
+        self.assertEqual(desk.locks(), ["one"])
+
+    def test_stale_reads(self) -> None:
+        desk, box = self.pair()
+        then = self.etcd.post("/v3/kv/range", {"key": self.key("floor")})[1]["header"]["revision"]
+
+        def stale(path: str, body: Json) -> Reply:
+            if path != "/v3/kv/range" or int(body.get("revision", 0)) != 0:
+                return self.etcd.post(path, body)
+            status, reply = self.etcd.post(path, {**body, "revision": then})
+            return status, {**reply, "header": {"revision": then}}
+
+        box.relay(stale)
+        desk.call("lock=new")
+        box.call("confirm")
+        self.assertEqual(box.locks(), ["new"])
+
+    def test_a_condition_sees_the_other_machine(self) -> None:
+        desk, box = self.pair()
+        asking = desk.stopped("stop-at=etcd.gathered", "unless=gate")
+        box.call("lock=gate")
+        self.assertEqual(resume(asking), "refused")
+        self.assertEqual(desk.call("unless=other"), "done")
+
+    def test_large_results(self) -> None:
+        desk, box = self.pair()
+        for key in "abcde":
+            result = desk.strata("once", "--key", key, "--", "seq", "12000")
+        self.assertEqual(box.strata("once", "--key", "e", "--", "seq", "12000"), result)
+        self.assertEqual(desk.head(), box.head())
+
+    def test_a_term_counts_from_when_a_machine_learns_it(self) -> None:
+        desk, box = self.pair()
+        day = 24 * 3600 * 1000
+        desk.call("lock=door")
+        box.refuses("timeout", f"later={2 * day}", f"clock-ahead={2 * day}", "follow", "lock=door")
+        box.call(f"later={3 * day + 1000}", "lock=door")
+
+    def test_cut_off(self) -> None:
+        desk, _ = self.pair()
+        paths: list[str] = []
+
+        def no_leader(path: str, _: Json) -> Reply:
+            paths.append(path)
+            return 503, {"message": "etcdserver: no leader"}
+
+        desk.relay(no_leader)
+        desk.refuses("unavailable", "lock=one")
+        paths.clear()
+        desk.refuses("unavailable", "lock=two")
+        self.assertNotIn(TXN, paths)
+        self.assertLess(len(paths), 8)
+        self.assertEqual(desk.call("state"), "open cut-off")
+        desk.strata("add", "a task")
+        self.assertIn("a task", desk.strata("list"))
+        desk.connect(self.etcd.socket, "forward.sock")
+        self.assertEqual(desk.call("follow", "lock=three", "state"), "open")
+        self.assertEqual(desk.locks(), ["three"])
+
+    def test_without_any_answer_the_outcome_is_unknown(self) -> None:
+        desk, _ = self.pair()
+        desk.relay(lambda path, body: None)
+        desk.refuses("outcome_unknown", "wait=1000", "lock=one")
+        desk.refuses("unavailable", "wait=200", "lock=two")
+
+    def test_a_long_path(self) -> None:
+        self.alone("x" * 150).call(f"in={self.cluster}", "lock=one")
+
+    def test_a_handle_that_cannot_write(self) -> None:
+        desk, box = self.pair()
+        desk.call("lock=one")
+        box.refuses("unavailable", "read-only", "wait=100", "confirm")
+        box.call("follow")
+        box.call("read-only", "confirm")
+
+
+class Upkeep(World):
+    def test_the_watch_brings_entries(self) -> None:
+        desk, box = self.pair()
+        box.start(*["follow=600000"] * 20)
+        for name in "abc":
+            desk.call(f"lock={name}")
+            eventually(lambda: name in box.locks())
+
+    def test_old_segments_become_archives(self) -> None:
+        desk, box = self.pair()
+        names = desk.call("locks=140", "upkeep", "upkeep").split()
+        self.assertGreater(len(self.keys("e")), 140)
+        desk.call("later=601000", "upkeep")
+        self.assertLess(len(self.keys("e")), 64)
+        box.call("lock=last")
+        self.assertEqual(self.join("new", desk).locks(), names + ["last"])
+        self.assertEqual(desk.head(), box.head())
+
+    def test_a_machine_is_gone_only_without_its_key(self) -> None:
+        desk, box = self.pair()
+        box.call("announce=box")
+        machine = dict(line.split() for line in desk.call("announce=desk", "machines").splitlines())["box"]
+        self.assertEqual(desk.call(f"if-gone={machine}"), "present refused")
+        lease = self.etcd.post("/v3/kv/range", {"key": self.key("m/" + machine)})[1]["kvs"][0]["lease"]
+        self.etcd.post("/v3/lease/revoke", {"ID": lease})
+        self.assertEqual(desk.call("announce", f"if-gone={machine}"), "gone done")
+        box.call("announce")
+        self.assertEqual(desk.call(f"if-gone={machine}"), "gone refused")
+
+    def test_only_the_wrong_clock_is_blamed(self) -> None:
+        desk, box = self.pair()
+        fast = self.join("fast", desk)
+        for _ in range(2):
+            desk.call("announce", "clock")
+            box.call("announce", "clock")
+            fast.call("clock-ahead=3600000", "announce")
+        fast.refuses("the clock of this machine", "clock-ahead=3600000", "clock")
+
+    def test_different_heads_stop_the_ledger(self) -> None:
+        desk, box = self.pair()
+
+        def changing(path: str, body: Json) -> Reply:
+            status, reply = self.etcd.post(path, body)
+            pairs = [pair for pair in reply.get("kvs", []) if len(pair["value"]) > 200]
+            if len(pairs) == 2:  # this member has them in another order
+                pairs[0]["value"], pairs[1]["value"] = pairs[1]["value"], pairs[0]["value"]
+            return status, reply
+
+        desk.call("lock=a", "lock=b", "announce")
+        box.relay(changing)
+        box.refuses("is stopped", "announce")
+        desk.refuses("is stopped", "lock=c")
+
+    def guard(self, level: int) -> str:
+        """Begins the next segment, as a program of this level would."""
+        segment = f"e/{int(max(self.keys('e')).split('/')[1], 16) + 1:016x}/"
+        self.put(f"{segment}{0:016x}", f"{level:016x} {0:016x} ")
+        return segment
+
+    def test_a_newer_level(self) -> None:
+        desk, box = self.pair()
+        desk.call("lock=known")
+        batch = max(self.keys("e").values(), key=len).decode()
+        self.put(f"{self.guard(99)}{1:016x}", batch.replace("known", "newer"))
+        box.refuses("version", "lock=mine")
+        self.assertEqual((box.locks(), box.call("state")), (["known"], "newer"))
+        box.refuses("version", "force")
+
+    def test_the_level_rises_when_all_machines_know_it(self) -> None:
+        desk, _ = self.pair()
+        self.guard(0)
+        for level in (0, 1):
+            self.put(f"m/{7:016x}", f"{7:016x} {level:016x} " + f"{0:016x} " * 5)
+            desk.call("announce", "upkeep")
+            self.assertEqual(int(max(self.keys("e").items())[1][:16], 16), level)
+
+    def test_a_full_quota(self) -> None:
+        self.etcd.kill()
+        self.etcd.start("--quota-backend-bytes=2000000", "--backend-batch-limit=1")
+        desk, box = self.pair()
+        eventually(lambda: not self.put("history", "x" * 100_000))
+        desk.refuses("no_space", "lock=refused")
+        self.assertEqual(desk.call("confirm", "state"), "open full")
+        self.assertEqual(desk.call("room", "lock=after", "state"), "open")
+        box.call("follow")
+        self.assertEqual(box.locks(), ["after"])
+
+
+class Moving(World):
+    def test_in_and_out_whole(self) -> None:
+        desk = self.alone("desk")
+        once = ("once", "--key", "pay", "--", "sh", "-c", "echo $$")
+        result = desk.strata(*once)
+        before = desk.strata("log", "--ops")
+        handle = desk.stopped("lock=a", "pause", "lock=b")
+        desk.call(f"in={self.cluster}")
+        self.assertEqual(resume(handle), "")
+        box = self.join("box", desk)
+        self.assertEqual(box.strata(*once), result)
+        box.refuses("in a cluster", "force-here")
+        handle = box.stopped("lock=c", "pause", "lock=d")
+        box.call("out")
+        self.assertEqual(resume(handle), "")
+        desk.refuses("unavailable", "lock=late")
+        self.assertEqual(desk.call("state", "detach", "state").split(), ["ended", "none"])
+        desk.refuses("does not decide", "lock=late")
+        desk.strata("merge-state", box.dir)
+        self.assertEqual((desk.head(), desk.locks()), (box.head(), list("abcd")))
+        self.assertTrue(box.strata("log", "--ops").startswith(before))
+
+    def killed_at_every_step(self, prepare: Callable[[], list[str]], move: Callable[[], str], state: str) -> None:
+        label = "" if os.environ.get("STRATA_BOTH_ENGINES") else "etcd."  # or also within the log's steps
+        for step in itertools.count(1):
+            self.setUp()
+            desk = self.alone("desk")
+            desk.call("lock=before", *prepare())
+            status = desk.run(f"die-at={step}:{label}", move(), program=CALLS).returncode
+            between = ["between"] * (desk.run("lock=between", program=CALLS).returncode == 0)
+            self.assertEqual(desk.call(move(), "lock=after", "state"), state)
+            if state == "open":
+                shutil.rmtree(desk.state / "strong")
+                desk.call("follow")
+            self.assertEqual([name for name in desk.locks() if name != "between" or between], ["before", *between, "after"])
+            if status != -signal.SIGKILL:
+                break
+        self.assertGreater(step, 4)
+
+    def test_killed_moving_in(self) -> None:
+        self.killed_at_every_step(list, lambda: f"in={self.cluster}", "open")
+
+    def test_killed_moving_out(self) -> None:
+        self.killed_at_every_step(lambda: [f"in={self.cluster}"], lambda: "out", "none")
+
+    def test_killed_recovering(self) -> None:
+        self.killed_at_every_step(lambda: [f"in={self.cluster}"], lambda: "force", "open")
+
+    def test_a_restored_or_lost_copy_reads_on(self) -> None:
+        desk = self.alone("desk")
+        strong = desk.state / "strong"
+        shutil.copytree(strong, self.dir / "before")
+        desk.call(f"in={self.cluster}", "lock=a")
+        shutil.copytree(strong, self.dir / "within")
+        names = ["a"] + desk.call("locks=2").split()
+        for backup in ("before", "within", None):
+            shutil.rmtree(strong)
+            if backup:
+                shutil.copytree(self.dir / backup, strong)
+            names += desk.call("locks=1").split()
+            self.assertEqual(desk.locks(), names)
+
+    def test_a_copied_machine_does_not_decide(self) -> None:
+        desk, _ = self.pair()
+        shutil.copytree(desk.dir, self.dir / "copy", symlinks=True)
+        Machine(self, "copy").refuses("was copied", "lock=one")
+        desk.dir.rename(self.dir / "renamed")
+        Machine(self, "renamed").call("lock=one")
+
+    def test_etcd_went_back_in_time(self) -> None:
+        desk, box = self.pair()
+        self.etcd.kill()
+        subprocess.run(["cp", "-r", "--sparse=always", self.etcd.data, self.dir / "backup"], check=True)
+        self.etcd.start()
+        desk.call("lock=forgotten")
+        self.etcd.kill()
+        shutil.rmtree(self.etcd.data)
+        shutil.move(self.dir / "backup", self.etcd.data)
+        self.etcd.start()
+        handle = box.stopped("lock=instead", "pause", "lock=again")
+        desk.refuses("is stopped", "lock=more")
+        box.refuses("is stopped", "lock=more")
+        self.assertEqual((desk.call("state"), box.call("state")), ("stopped", "stopped"))
+        desk.call("force")
+        self.assertEqual(desk.head(), box.head())
+        self.assertEqual(resume(handle), "")
+        self.assertEqual(box.locks(), ["forgotten", "again"])
+        self.assertEqual(len(list(box.state.glob("quarantine/strong-*"))), 1)
+        self.assertIn("outcome unknown", box.run("once", "--key", "unknown", "--", "true").stderr)
+
+    def test_recovery_in_an_empty_etcd(self) -> None:
+        desk, box = self.pair()
+        desk.call("lock=kept")
+        self.etcd.post("/v3/kv/deleterange", {"key": self.key(""), "range_end": self.key("~")})
+        box.refuses("is stopped", "lock=early")
+        desk.call("force")
+        box.call("lock=new")
+        self.assertEqual((box.locks(), box.head()[0]), (["kept", "new"], 2))
+
+    def test_a_later_generation_elsewhere_stops_the_cluster(self) -> None:
+        desk, box = self.pair()
+        box.call("lock=a")
+        desk.strata("merge-state", box.dir)
+        desk.call("lock=b")
+        box.call("detach", "force-here")
+        self.assertIn("is stopped", desk.run("merge-state", box.dir).stderr)
+        desk.refuses("is stopped", "lock=c")
+
+    def test_sync_leaves_all_machines_deciding(self) -> None:
+        desk, box = self.pair()
+        hub = self.dir / "hub"
+        desk.strata("init", "--bare", hub, program="git")
+        for machine in (desk, box):
+            machine.strata("init", program="git")
+        for machine in (desk, box, desk, box):
+            machine.call("locks=2")
+            machine.strata("sync", hub, "--ledger", "--yes")
+        self.assertEqual(desk.head(), box.head())
+        reader = Machine(self, "reader")
+        desk.strata("init", reader.dir, program="git")
+        reader.strata("init", "--join", hub)
+        reader.strata("sync", hub, "--yes")
+        self.assertEqual(reader.head(), box.head())
+        reader.refuses("does not decide", "lock=one")
+
+    def test_an_old_release_changes_nothing(self) -> None:
+        built = subprocess.run([ROOT / "tests/compat/build-old.sh", os.environ.get("STRATA_OLD_DIR", self.dir)],
+                               text=True, stdout=subprocess.PIPE)
+        if built.returncode == 77:
+            self.skipTest("the history lacks the old release")
+        old = built.stdout.strip()
+        desk, box = self.pair()
+        box.call("lock=ahead")
+        self.assertIn("newer", desk.run("once", "--key", "old", "--", "touch", "ran", program=old).stderr)
+        self.assertIn("newer", desk.run("-qec", f"{old} coordinator move --force --reason x", "/dev/null", program="script").stdout)
+        desk.run("merge-state", box.dir, program=old)
+        desk.run("doctor", "--fix", program=old)
+        desk.strata("fact", "set", "a", "b", "c", program=old)
+        self.assertEqual((desk.locks(), list(desk.dir.glob("ran")), list(desk.state.glob("quarantine/*"))), ([], [], []))
+        desk.call("lock=new", "out")
+        desk.strata("once", "--key", "old", "--", "true", program=old)
+
+
+if __name__ == "__main__":
+    unittest.main()
