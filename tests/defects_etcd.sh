@@ -3,8 +3,7 @@
 . "$(dirname "$0")/defects.sh"
 defects_named ETCD
 program
-link strata "" src/cli/main.c
-export STRATA="$dir/strata" PYTHONDONTWRITEBYTECODE=1
+export PYTHONDONTWRITEBYTECODE=1
 ldflags=-Wl,--wrap=st_env_posix
 
 test_of() {
@@ -16,13 +15,15 @@ test_of() {
     ETCD_READ_TRUSTED) echo stale_reads ;;
     ETCD_LEVEL_IGNORED) echo newer_level ;;
     ETCD_COPY_IS_MACHINE) echo copied_machine ;;
+    ETCD_MACHINE_IS_REPLICA) echo without_its_run_file ;;
     *) echo back_in_time ;;
     esac
 }
 
 caught_by() {
     link service_calls "$1" tests/etcd/service_calls.c tests/lib_world.c
-    SERVICE_CALLS=$dir/service_calls tests/etcd/etcd_engine.py -k "$(test_of "$1")" >"$dir/out" 2>&1 ||
+    link strata "$1" tests/die_at.c
+    STRATA=$dir/strata SERVICE_CALLS=$dir/service_calls tests/etcd/etcd_engine.py -k "$(test_of "$1")" >"$dir/out" 2>&1 ||
         sed -n 's/^FAIL: \([a-z_]*\).*/\1/p' "$dir/out"
 }
 

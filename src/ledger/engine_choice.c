@@ -113,6 +113,7 @@ static enum st_code choose(struct st_file *f)
     f->order.engine = cluster ? &f->etcd->engine : &st_file_engine;
     if (f->etcd != NULL) {
         f->etcd->settings = settings;
+        f->etcd->machine = st_etcd_machine_number(f, &settings);
         f->etcd->copied = cluster && st_etcd_settings_copied(f, &settings);
     }
     return ST_OK;

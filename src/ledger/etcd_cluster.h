@@ -9,9 +9,9 @@
 
 /* --- etcd_move.c ------------------------------------------------------------------------------ */
 
-enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t machine,
+enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t replica,
                                const char *person);
-enum st_code st_ledger_attach(struct st_ledger *s, uint64_t cluster, uint64_t machine);
+enum st_code st_ledger_attach(struct st_ledger *s, uint64_t cluster, uint64_t replica);
 enum st_code st_ledger_detach(struct st_ledger *s);
 enum st_code st_ledger_move_out(struct st_ledger *s, const char *person);
 enum st_code st_ledger_recover(struct st_ledger *s, const char *person, const char *reason);
@@ -23,8 +23,6 @@ enum st_code st_ledger_stop(struct st_ledger *s);
 struct st_machine_report {
     uint64_t machine, level, generation, position, head[2], wall_ms;
 };
-typedef enum st_code st_machine_visit(void *arg, const struct st_machine_report *m,
-                                      struct st_str note);
 
 enum st_ledger_standing {
     ST_STANDING_NONE,
@@ -43,7 +41,6 @@ struct st_cluster_view {
 enum st_code st_ledger_cluster_view(struct st_ledger *s, struct st_cluster_view *out);
 enum st_code st_ledger_watch(struct st_ledger *s, uint64_t wait_ms);
 enum st_code st_ledger_announce(struct st_ledger *s, const char *note);
-enum st_code st_ledger_machines(struct st_ledger *s, st_machine_visit *visit, void *arg);
 enum st_code st_ledger_upkeep(struct st_ledger *s);
 enum st_code st_ledger_make_room(struct st_ledger *s);
 /* Replaces all that etcd has with this machine's copy, which was rewritten, and drops etcd's history.

@@ -106,7 +106,7 @@ static enum st_code etcd_answer(struct st_order *o, struct st_mark mark,
 
 static uint64_t etcd_machine(struct st_order *o)
 {
-    return etcd_of(o)->settings.machine;
+    return etcd_of(o)->machine;
 }
 
 static bool etcd_gone(struct st_order *o, uint64_t machine)
@@ -114,7 +114,7 @@ static bool etcd_gone(struct st_order *o, uint64_t machine)
     const struct st_etcd *e = etcd_of(o);
     uint64_t age_ms;
     const struct st_etcd_sample *sample = st_etcd_sample(e, &age_ms);
-    if (sample == NULL || sample->count > ST_ETCD_MACHINES_MAX || machine == e->settings.machine)
+    if (sample == NULL || sample->count > ST_ETCD_MACHINES_MAX || machine == e->machine)
         return false;
     for (size_t i = 0; i < sample->count && i < ST_ETCD_MACHINES_MAX; i++)
         if (sample->machines[i] == machine)

@@ -101,7 +101,8 @@ struct st_etcd_page {
 enum { ST_PHASE_MOVING, ST_PHASE_JOINING, ST_PHASE_IN };
 struct st_etcd_settings {
     uint64_t cluster; /* 0: none */
-    uint64_t machine, phase;
+    uint64_t replica, phase;
+    uint64_t salt;        /* random; tells apart machines that were made from one disk image */
     uint64_t path, inode; /* of the directory; a copy differs in both */
 };
 
@@ -116,6 +117,7 @@ struct st_etcd {
     struct st_file *file;
     struct st_fault *fault;
     struct st_etcd_settings settings;
+    uint64_t machine;
     bool copied; /* this directory is a copy of a machine's */
     bool moves;  /* this handle moves the ledger, and appends to the copy alone */
     struct st_etcd_client client;
@@ -148,6 +150,8 @@ enum st_code st_etcd_settings_read(const struct st_env *env, const char *state_d
                                    struct st_etcd_settings *out, struct st_fault *fault);
 /* Cluster 0 removes the file. */
 enum st_code st_etcd_settings_write(struct st_file *f, struct st_etcd_settings settings);
+/* Its high half is that of the replica id, so that messages can name the machine. */
+uint64_t st_etcd_machine_number(const struct st_file *f, const struct st_etcd_settings *settings);
 bool st_etcd_settings_copied(const struct st_file *f, const struct st_etcd_settings *settings);
 
 /* --- etcd_page.c ------------------------------------------------------------------------------ */

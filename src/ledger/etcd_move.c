@@ -74,7 +74,7 @@ static enum st_code enter(struct st_etcd *e, struct st_etcd_settings settings, c
     return code == ST_OK ? st_etcd_receive(e, ST_ETCD_READ_SURE) : code;
 }
 
-enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t machine,
+enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t replica,
                                const char *person)
 {
     struct st_file *f = st_file_of(s->order);
@@ -96,13 +96,14 @@ enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t m
     code = st_etcd_barrier(e, &revision); /* seal only for an etcd that works */
     if (code == ST_OK && e->settings.cluster == 0)
         code = st_ledger_seal(s, place, person, "a cluster begins");
-    struct st_etcd_settings settings = {.cluster = cluster, .machine = machine};
+    struct st_etcd_settings settings = {.cluster = cluster, .replica = replica};
     return code == ST_OK ? enter(e, settings, person, NULL, 0) : code;
 }
 
-enum st_code st_ledger_attach(struct st_ledger *s, uint64_t cluster, uint64_t machine)
+enum st_code st_ledger_attach(struct st_ledger *s, uint64_t cluster, uint64_t replica)
 {
-    struct st_etcd_settings settings = {.cluster = cluster, .machine = machine};
+    struct st_etcd_settings settings = {.cluster = cluster, .replica = replica};
+    s->env->random(s->env->ctx, &settings.salt, sizeof settings.salt);
     return settle(st_file_of(s->order), settings, ST_PHASE_JOINING);
 }
 

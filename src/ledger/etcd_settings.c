@@ -48,6 +48,19 @@ bool st_etcd_settings_copied(const struct st_file *f, const struct st_etcd_setti
     return settings->inode != inode_number(f) && settings->path != path_number(f);
 }
 
+/* Copies of a directory have one replica id, and other run files. With one number, each would take the
+ * other's commands for dead. So would a machine that has lost its run files. */
+uint64_t st_etcd_machine_number(const struct st_file *f, const struct st_etcd_settings *settings)
+{
+    struct st_file_info runs = {0};
+    f->log.env->look(f->log.env->ctx, st_path_in(f->log.dir, "run").text, &runs);
+#ifdef ST_DEFECT_ETCD_MACHINE_IS_REPLICA
+    return settings->replica;
+#endif
+    const uint64_t parts[] = {settings->salt, runs.inode, runs.birth_ns};
+    return settings->replica >> 32 << 32 | (uint32_t)st_checksum(parts, sizeof parts) | 1;
+}
+
 enum st_code st_etcd_settings_write(struct st_file *f, struct st_etcd_settings settings)
 {
     const struct st_env *env = f->log.env;

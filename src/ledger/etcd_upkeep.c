@@ -51,7 +51,7 @@ static enum st_code report_make(struct st_etcd *e, struct st_machine_report *out
 {
     struct st_chain chain = {0};
     enum st_code code = st_etcd_copy_read(e, &chain, &out->generation);
-    out->machine = e->settings.machine;
+    out->machine = e->machine;
     out->level = ST_LEDGER_LEVEL;
     out->position = chain.position;
     memcpy(out->head, chain.head, sizeof out->head);
@@ -104,24 +104,18 @@ const struct st_etcd_sample *st_etcd_sample(const struct st_etcd *e, uint64_t *a
     return sample->clock == env->clock_id(env->ctx) && *age_ms < SAMPLE_AGE_MS ? sample : NULL;
 }
 
-static enum st_code machines_each(struct st_etcd *e, st_machine_visit *visit, void *arg)
+typedef enum st_code machine_visit(void *arg, const struct st_machine_report *m);
+
+static enum st_code machines_each(struct st_etcd *e, machine_visit *visit, void *arg)
 {
     enum st_code code = st_etcd_glance(e, st_etcd_key(e->settings.cluster, "m/").text,
                                        st_etcd_key(e->settings.cluster, "m0").text);
     for (size_t i = 0; code == ST_OK && i < e->client.reply.count; i++) {
         struct st_str value = e->client.reply.pairs[i].value;
         struct st_machine_report m;
-        code =
-            st_etcd_numbers_take(&value, &m, sizeof m) ? visit(arg, &m, value) : st_etcd_garbled(e);
+        code = st_etcd_numbers_take(&value, &m, sizeof m) ? visit(arg, &m) : st_etcd_garbled(e);
     }
     return code;
-}
-
-enum st_code st_ledger_machines(struct st_ledger *s, st_machine_visit *visit, void *arg)
-{
-    struct st_etcd *e = NULL;
-    enum st_code code = st_etcd_serve(s, &e);
-    return code == ST_OK ? machines_each(e, visit, arg) : code;
 }
 
 struct survey {
@@ -143,11 +137,10 @@ static bool head_differs(struct st_etcd *e, const struct st_machine_report *m)
            memcmp(mine.head, m->head, sizeof mine.head) != 0;
 }
 
-static enum st_code survey_machine(void *arg, const struct st_machine_report *m, struct st_str note)
+static enum st_code survey_machine(void *arg, const struct st_machine_report *m)
 {
     struct survey *v = arg;
     size_t i = v->sample.count++;
-    (void)note;
     if (m->generation == v->self.generation && head_differs(v->e, m))
         v->heads_differ = true;
     if (i >= ST_ETCD_MACHINES_MAX)
@@ -196,7 +189,7 @@ static enum st_code report_put(struct st_etcd *e, const struct st_machine_report
                                const char *note)
 {
     struct st_etcd_client *c = &e->client;
-    uint64_t lease = (e->settings.machine ^ e->settings.cluster) >> 2 | UINT64_C(1) << 62;
+    uint64_t lease = (e->machine ^ e->settings.cluster) >> 2 | UINT64_C(1) << 62;
     st_wire_add(st_etcd_body(c), "{'ID':%u}", lease);
     enum st_code code = st_etcd_ask(e, "/v3/lease/keepalive");
     if (code != ST_OK)
@@ -240,10 +233,9 @@ enum st_code st_ledger_announce(struct st_ledger *s, const char *note)
 
 /* --- upkeep ----------------------------------------------------------------------------------- */
 
-static enum st_code lower_level(void *arg, const struct st_machine_report *m, struct st_str note)
+static enum st_code lower_level(void *arg, const struct st_machine_report *m)
 {
     uint64_t *level = arg;
-    (void)note;
     *level = m->level < *level ? m->level : *level;
     return ST_OK;
 }

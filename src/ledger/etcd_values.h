@@ -8,7 +8,6 @@
  *   a/<edition>/<position>        an archive, in gzip: the position and head before it, then the entries up
  *                                 to <position>
  *   m/<machine>                   machine, level, generation, position, head, wall clock, a note
- *   v/<name>                      a text of the service
  *
  * Each number has 16 hex digits; in a value, a space follows it. An entry is its ticket, its
  * incarnation, its agent, and a tab before each command. The high half of a segment's number is the

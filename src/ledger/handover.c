@@ -131,19 +131,32 @@ static enum st_code stand_down(struct st_ledger *s)
         "this copy was put back to an earlier moment. This copy does not decide any more");
 }
 
+static enum st_code grown_apart(struct st_ledger *s)
+{
+    return st_fail(s->fault, ST_CONFLICT,
+                   "the ledgers of the two copies have grown apart after a forced move; "
+                   "no entry was received");
+}
+
 /* A machine of a cluster receives entries from etcd alone. If the other ledger still has a later
  * generation after that, a person has forced a move, and the whole cluster stands down. */
 static enum st_code follow_cluster(struct st_ledger *s, struct st_ledger *other)
 {
     struct st_ledger_head mine, theirs;
+    enum st_lineage lineage;
     if (st_ledger_head(other, &theirs) != ST_OK) {
         *s->fault = *other->fault;
         return s->fault->code;
     }
-    enum st_code code = s->order->engine->cluster->catch_up(s->order, ST_CATCH_UP_SURELY);
-    if (code == ST_OK)
+    enum st_code code = st_ledger_head(s, &mine);
+    if (code == ST_OK && theirs.generation > mine.generation &&
+        (code = st_ledger_confirm(s)) == ST_OK)
         code = st_ledger_head(s, &mine);
-    return code == ST_OK && theirs.generation > mine.generation ? st_ledger_stop(s) : code;
+    if (code == ST_OK && theirs.generation > mine.generation)
+        return st_ledger_stop(s);
+    if (code == ST_OK)
+        code = st_ledger_compare(s, other, &lineage);
+    return code == ST_OK && lineage == ST_LINEAGE_FORKED ? grown_apart(s) : code;
 }
 
 enum st_code st_ledger_follow(struct st_ledger *s, struct st_ledger *other, uint64_t *count)
@@ -159,9 +172,7 @@ enum st_code st_ledger_follow(struct st_ledger *s, struct st_ledger *other, uint
     if (code == ST_OK && lineage == ST_LINEAGE_BEHIND)
         code = st_ledger_here(s) ? stand_down(s) : follow(s, other, count);
     else if (code == ST_OK && lineage == ST_LINEAGE_FORKED)
-        code = st_fail(s->fault, ST_CONFLICT,
-                       "the ledgers of the two copies have grown apart after a forced move; "
-                       "no entry was received");
+        code = grown_apart(s);
     return release(s, code);
 }
 
@@ -303,7 +314,7 @@ enum st_code st_ledger_force(struct st_ledger *s, const char *person, const char
 
 enum st_code st_ledger_resign(struct st_ledger *s, uint64_t workspace)
 {
-    enum st_code code = s->order->engine->give_up(s->order);
+    enum st_code code = in_cluster(s) ? st_ledger_detach(s) : s->order->engine->give_up(s->order);
     return code == ST_OK ? s->order->engine->join(s->order, workspace) : code;
 }
 

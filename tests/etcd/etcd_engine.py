@@ -9,7 +9,7 @@ import time
 import unittest
 from collections.abc import Callable
 
-from etcd_world import CALLS, ROOT, Json, Machine, Reply, World, eventually, resume
+from etcd_world import CALLS, ROOT, STRATA, Json, Machine, Reply, World, eventually, resume
 
 TXN = "/v3/kv/txn"
 
@@ -201,7 +201,8 @@ class Upkeep(World):
     def test_a_machine_is_gone_only_without_its_key(self) -> None:
         desk, box = self.pair()
         box.call("announce=box")
-        machine = dict(line.split() for line in desk.call("announce=desk", "machines").splitlines())["box"]
+        machine = min(self.keys("m"))[2:]
+        desk.call("announce=desk")
         self.assertEqual(desk.call(f"if-gone={machine}"), "present refused")
         lease = self.etcd.post("/v3/kv/range", {"key": self.key("m/" + machine)})[1]["kvs"][0]["lease"]
         self.etcd.post("/v3/lease/revoke", {"ID": lease})
@@ -336,6 +337,13 @@ class Moving(World):
         Machine(self, "copy").refuses("was copied", "lock=one")
         desk.dir.rename(self.dir / "renamed")
         Machine(self, "renamed").call("lock=one")
+
+    def test_a_lock_holds_for_a_machine_without_its_run_file(self) -> None:
+        desk, _ = self.pair()
+        shutil.copytree(desk.dir, self.dir / "copy", symlinks=True)
+        Machine(self, "copy").call(f"attach={self.cluster}")
+        script = '"$0" -C ../copy lock acquire db --agent bob; echo $?; mv .strata/strong lost; "$0" lock acquire db --agent bob; echo $?'
+        self.assertEqual(desk.run("lock", "db", "--", "sh", "-c", script, STRATA).stdout.split(), ["5", "5"])
 
     def test_etcd_went_back_in_time(self) -> None:
         desk, box = self.pair()

@@ -13,16 +13,16 @@ test('replay-etcd_reply', executable('replay_etcd_reply', '../../fuzz/replay.c',
 executable('cluster_load', '../../bench/cluster_load.c', include_directories: inc, link_with: libstrata)
 
 # The tests of the ledger once more, with each workspace in a cluster.
-with_etcd = find_program('with_etcd.sh')
 strata_in_cluster = executable('strata_in_cluster', 'in_cluster.c',
   objects: strata_mortal.extract_all_objects(recursive: true),
   include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
   link_args: '-Wl,--wrap=strata_init,--wrap=st_env_posix,--wrap=clock_gettime,--wrap=fdatasync')
 on_etcd = {}
 foreach t : ['claims', 'operations', 'tasks', 'task_ends', 'ledger_timeouts']
-  on_etcd += {'lib-' + t: executable('test_lib_' + t, '../test_lib_' + t + '.c', '../lib_world.c', 'in_cluster.c', 'left_out.c',
+  on_etcd += {'lib-' + t: executable('test_lib_' + t, '../test_lib_' + t + '.c', '../lib_world.c', 'in_cluster.c',
+    'left_out.c', 'as_if_served.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
-    link_args: ['-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=_cmocka_run_group_tests'] + lib_wraps.get(t, []))}
+    link_args: ['-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=strata_open,--wrap=_cmocka_run_group_tests'] + lib_wraps.get(t, []))}
 endforeach
 foreach t, arguments : {'once': [], 'tasks': ['-t', '300']}
   on_etcd += {'kill-' + t: [executable('kill_' + t, '../kill_' + t + '.c', 'in_cluster.c', include_directories: inc,

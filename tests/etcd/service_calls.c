@@ -11,7 +11,6 @@
 #include "lib/cluster/service_ledger.h"
 #include "lib/ledger/ledger_access.h"
 
-#include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
 
@@ -55,16 +54,6 @@ static int state(void)
     struct st_cluster_ledger l;
     int code = st_cluster_ledger(s, &l);
     printf("%s%s%s\n", names[l.state], l.cut_off ? " cut-off" : "", l.full ? " full" : "");
-    return code;
-}
-
-static int machines(void)
-{
-    const struct st_cluster_machine *list;
-    size_t count;
-    int code = st_cluster_machines(s, &list, &count);
-    for (size_t i = 0; i < count; i++)
-        printf("%s %016" PRIx64 "\n", list[i].note, list[i].machine);
     return code;
 }
 
@@ -130,7 +119,6 @@ static int call(const char *word, char *text)
     CALL("upkeep", st_cluster_upkeep(s));
     CALL("room", st_cluster_make_room(s));
     CALL("state", state());
-    CALL("machines", machines());
     CALL("lock", lock(text));
     CALL("locks", locks(n));
     CALL("pause", raise(SIGSTOP));

@@ -26,13 +26,19 @@ static bool next_name(struct st_str *text, uint64_t *replica, char name[ST_AGENT
     return false;
 }
 
+/* A machine of a cluster has the high half of its replica's id. That half is enough for a name. */
+static bool is_same(uint64_t a, uint64_t b)
+{
+    return a >> 32 == b >> 32;
+}
+
 static bool find_name(strata *s, uint64_t replica, char name[ST_AGENT_SIZE_MAX + 1])
 {
     uint64_t id;
     if (s->names == NULL)
         s->names = read_names(s->log.dir);
     for (struct st_str rest = st_str_of(s->names); next_name(&rest, &id, name);)
-        if (id == replica)
+        if (is_same(id, replica))
             return true;
     return false;
 }
@@ -40,7 +46,7 @@ static bool find_name(strata *s, uint64_t replica, char name[ST_AGENT_SIZE_MAX +
 const char *st_lib_replica_name(strata *s, uint64_t replica)
 {
     char name[ST_AGENT_SIZE_MAX + 1];
-    if (replica == s->log.identity.replica)
+    if (is_same(replica, s->log.identity.replica))
         return s->log.identity.name;
     if (!find_name(s, replica, name))
         snprintf(name, sizeof name, "%016" PRIx64, replica);

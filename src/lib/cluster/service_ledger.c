@@ -3,7 +3,6 @@
 
 #include "ledger/etcd_client.h"
 #include "ledger/etcd_cluster.h"
-#include "ledger/etcd_values.h"
 #include "lib/ledger/ledger_access.h"
 
 #include <inttypes.h>
@@ -72,11 +71,6 @@ int st_cluster_force(strata *s, const char *person, const char *reason)
 
 /* --- following, machines, upkeep -------------------------------------------------------------- */
 
-static void head_print(const struct st_machine_report *m, char out[ST_HEAD_SIZE])
-{
-    snprintf(out, ST_HEAD_SIZE, "%016" PRIx64 "%016" PRIx64, m->head[0], m->head[1]);
-}
-
 int st_cluster_ledger(strata *s, struct st_cluster_ledger *out)
 {
     struct st_cluster_view view = {0};
@@ -92,7 +86,8 @@ int st_cluster_ledger(strata *s, struct st_cluster_ledger *out)
                                       .generation = view.self.generation,
                                       .cut_off = view.cut_off,
                                       .full = view.full};
-    head_print(&view.self, out->head);
+    snprintf(out->head, sizeof out->head, "%016" PRIx64 "%016" PRIx64, view.self.head[0],
+             view.self.head[1]);
     return code;
 }
 
@@ -106,44 +101,6 @@ int st_cluster_announce(strata *s, const char *note)
 {
     int code = st_lib_ledger_open_writable(s);
     return code == STRATA_OK ? result_of(s, st_ledger_announce(s->ledger, note)) : code;
-}
-
-struct listing {
-    strata *s;
-    struct st_buf machines;
-};
-
-static enum st_code list_machine(void *arg, const struct st_machine_report *m, struct st_str note)
-{
-    struct listing *l = arg;
-    struct st_cluster_machine one = {.machine = m->machine,
-                                     .level = m->level,
-                                     .position = m->position,
-                                     .generation = m->generation,
-                                     .wall_ms = m->wall_ms,
-                                     .note = st_arena_text(&l->s->arena, note),
-                                     .self = m->machine == l->s->log.identity.replica};
-    head_print(m, one.head);
-    st_buf_add(&l->machines, &one, sizeof one);
-    l->machines.failed |= one.note == NULL;
-    return ST_OK;
-}
-
-int st_cluster_machines(strata *s, const struct st_cluster_machine **out, size_t *count)
-{
-    struct listing l = {s, st_buf_new()};
-    int code = st_lib_ledger_open(s);
-    if (code == STRATA_OK)
-        code = result_of(s, st_ledger_machines(s->ledger, list_machine, &l));
-    struct st_cluster_machine *list = st_arena_take(&s->arena, l.machines.n + 1);
-    if (list == NULL || l.machines.failed)
-        code = st_lib_no_memory(s);
-    else if (l.machines.n > 0)
-        memcpy(list, l.machines.p, l.machines.n);
-    *out = list;
-    *count = code == STRATA_OK ? l.machines.n / sizeof *list : 0;
-    st_buf_release(&l.machines);
-    return code;
 }
 
 int st_cluster_upkeep(strata *s)
@@ -160,57 +117,18 @@ int st_cluster_make_room(strata *s)
 
 /* --- etcd itself ------------------------------------------------------------------------------ */
 
-static int post(strata *s, struct st_etcd_client *c, const char *path, uint64_t wait_ms)
-{
-    enum st_etcd_outcome outcome = st_etcd_post(c, path, 0, st_etcd_now_ms() + wait_ms);
-    if (outcome == ST_ETCD_ANSWERED)
-        return STRATA_OK;
-    bool refused = outcome == ST_ETCD_FULL || outcome == ST_ETCD_REJECTED;
-    return st_lib_fail(s, refused ? ST_CONFLICT : ST_UNAVAILABLE, "%s", c->why);
-}
-
-static int lend(strata *s, struct st_str text, const char **out)
-{
-    st_arena_reset(&s->arena);
-    *out = st_arena_text(&s->arena, text);
-    return *out != NULL ? STRATA_OK : st_lib_no_memory(s);
-}
-
 int st_cluster_call(strata *s, const char *path, const char *json, uint64_t wait_ms,
                     const char **reply)
 {
     ST_AUTO(st_etcd_client_close) struct st_etcd_client c = {0};
     st_etcd_client_open(&c, s->log.alloc, s->log.dir);
     st_buf_add_text(&c.body, json);
-    int code = post(s, &c, path, wait_ms);
-    return code == STRATA_OK ? lend(s, st_buf_str(&c.text), reply) : code;
-}
-
-static struct st_etcd_key text_key(uint64_t cluster, const char *name)
-{
-    return st_etcd_key(cluster, st_path_in("v", "%s", name).text);
-}
-
-int st_cluster_put(strata *s, uint64_t cluster, const char *name, const char *value)
-{
-    ST_AUTO(st_etcd_client_close) struct st_etcd_client c = {0};
-    st_etcd_client_open(&c, s->log.alloc, s->log.dir);
-    st_wire_add(&c.body, value != NULL ? "{'key':%k,'value':%k}" : "{'key':%k}",
-                text_key(cluster, name).text, value);
-    return post(s, &c, value != NULL ? "/v3/kv/put" : "/v3/kv/deleterange", s->log.wait_ms);
-}
-
-int st_cluster_get(strata *s, uint64_t cluster, const char *name, const char **value)
-{
-    ST_AUTO(st_etcd_client_close) struct st_etcd_client c = {0};
-    st_etcd_client_open(&c, s->log.alloc, s->log.dir);
-    st_wire_add(&c.body, "{'key':%k,'serializable':true}", text_key(cluster, name).text);
-    int code = post(s, &c, "/v3/kv/range", s->log.wait_ms);
-    if (code != STRATA_OK)
-        return code;
-    if (!st_wire_decode(st_buf_str(&c.text), &c.reply))
-        return st_lib_fail(s, ST_UNAVAILABLE, "etcd's answer cannot be read");
-    if (c.reply.count == 0)
-        return st_lib_fail(s, ST_NOT_FOUND, "the cluster has no %s", name);
-    return lend(s, c.reply.pairs[0].value, value);
+    enum st_etcd_outcome outcome = st_etcd_post(&c, path, 0, st_etcd_now_ms() + wait_ms);
+    if (outcome == ST_ETCD_FULL || outcome == ST_ETCD_REJECTED)
+        return st_lib_fail(s, ST_CONFLICT, "%s", c.why);
+    if (outcome != ST_ETCD_ANSWERED)
+        return st_lib_fail(s, ST_UNAVAILABLE, "%s", c.why);
+    st_arena_reset(&s->arena);
+    *reply = st_arena_text(&s->arena, st_buf_str(&c.text));
+    return *reply != NULL ? STRATA_OK : st_lib_no_memory(s);
 }

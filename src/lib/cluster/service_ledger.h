@@ -62,21 +62,9 @@ int st_cluster_follow(strata *s, uint64_t wait_ms);
 
 /* --- machines --------------------------------------------------------------------------------- */
 
-/* A machine counts as gone this long after its last announcement. */
-#define ST_CLUSTER_PRESENCE_S 60
-
-struct st_cluster_machine {
-    uint64_t machine, level, position, generation;
-    uint64_t wall_ms; /* its clock at the announcement */
-    char head[33];
-    const char *note;
-    bool self;
-};
-/* Writes this machine's key; call it every few seconds. `note` is the caller's own text, such as a
- * name and an address. Also compares heads and clocks with those of the other machines. */
+/* Writes this machine's key, which lasts a minute; call it every few seconds. `note` is for a person
+ * that reads etcd. Also compares heads and clocks with those of the other machines. */
 int st_cluster_announce(strata *s, const char *note);
-/* The machines that are not gone; lent until the next call. Needs no majority. */
-int st_cluster_machines(strata *s, const struct st_cluster_machine **out, size_t *count);
 
 /* --- upkeep ----------------------------------------------------------------------------------- */
 
@@ -88,15 +76,11 @@ int st_cluster_upkeep(strata *s);
  * is still full, or the members need a larger quota. */
 int st_cluster_make_room(strata *s);
 
-/* --- etcd itself; these also work before the ledger has moved in ------------------------------ */
+/* --- etcd itself; this also works before the ledger has moved in ------------------------------ */
 
 /* Posts JSON to a path such as "/v3/maintenance/status", once. *reply is lent until the next call.
  * If etcd answers with an error, the code is STRATA_CONFLICT, and the message has etcd's words. */
 int st_cluster_call(strata *s, const char *path, const char *json, uint64_t wait_ms,
                     const char **reply);
-/* A text that all machines share, such as "prefer". NULL removes it. */
-int st_cluster_put(strata *s, uint64_t cluster, const char *name, const char *value);
-/* Lent until the next call. Needs no majority, so it may be old. STRATA_NOT_FOUND. */
-int st_cluster_get(strata *s, uint64_t cluster, const char *name, const char **value);
 
 #endif
