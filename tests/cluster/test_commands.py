@@ -1,0 +1,202 @@
+#!/usr/bin/env python3
+"""The commands of `strata cluster`, with real etcd, on one or two machines."""
+
+import json
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+from clusters import (PATIENT, add_program, address_of, advice, await_fact, await_members, await_plain_copy, cluster_of,
+                      done, holders, invite, join, lock, private_dir, refused, run, start, status, stop_service, take)
+from machines import Site, wait_for
+
+
+def ledger_moves_in_and_out(site: Site) -> None:
+    box, laptop = site.add("box"), site.add("laptop")
+    box.ask("init", "--name", "box")
+    task = done(box.strata("add", "paint")).strip()
+    first = take(box, "before")
+    assert done(box.strata("once", "--key", "pay", "--", "mktemp", "paid.XXXX"))
+    entries = done(box.strata("log", "--ops", "--json"))
+    start(box)
+    join(laptop, box)
+    assert "paint" in done(laptop.strata("next"))
+    laptop.ask("done", task)
+    done(laptop.strata("once", "--key", "pay", "--", "mktemp", "paid.XXXX"))
+    assert not list(laptop.root.glob("paid.*"))
+    second = take(laptop, "inside")
+    wait_for("the advice", lambda: "claims stop while box is off" in advice(laptop))
+    assert re.search(r"machine +box .*: member, leader\nmachine +laptop .*: guest", done(laptop.strata("status")))
+
+    refused(laptop.strata("cluster", "end"), 4, "terminal")
+    refused(laptop.at_terminal("cluster", "recover", "--reason", "none"), 3, "needs no recovery")
+    done(laptop.at_terminal("cluster", "end", *PATIENT))
+    for machine in (laptop, box):
+        await_plain_copy(machine)
+        wait_for("the end of the service", lambda: not machine.processes())
+    assert holders(laptop) == {"before": "box", "inside": "laptop"}
+    assert first < second < take(laptop, "after")
+    assert done(laptop.strata("log", "--ops", "--json")).startswith(entries.rstrip("]}\n"))
+    assert lock(box, "other").status == 6
+
+    refused(box.strata("cluster", "start"), 6, "does not decide")
+    start(laptop)
+    join(box, laptop)
+    assert holders(box)["after"] == "laptop"
+
+
+def invitations(site: Site) -> None:
+    (box,), desk, other = cluster_of(site, "box"), site.add("desk"), site.add("other")
+    refused(box.strata("cluster", "invite", "box"), 1, "already")
+    refused(box.strata("cluster", "invite", "../x"), 2, "cannot be the name")
+    refused(box.run(box.program, "cluster", "invite", "x", env={"CLAUDECODE": "1"}), 4, "for a person")
+    good = invite(box, "desk")
+    refused(desk.strata("cluster", "join", re.sub(r":\w{32}@", f":{'0' * 32}@", good)), 4, "wrong, used")
+    refused(desk.strata("cluster", "join", good.replace("desk", "disk")), 4, "wrong, used")
+    refused(desk.strata("cluster", "join", good[:-44] + "A" * 43 + "="), 6, "public key")
+    for size in range(len("strata://"), len(good), 7):
+        refused(desk.strata("cluster", "join", good[:size]), 2, "incomplete")
+    box.set_clock(3601)
+    refused(desk.strata("cluster", "join", good), 4, "older than an hour")
+    box.set_clock(0)
+    assert not list(desk.root.iterdir())
+
+    desk.ask("init")
+    desk.ask("fact", "set", "desk", "is", "oak")
+    refused(desk.strata("cluster", "join", good), 1, "merge-state --adopt")
+    (desk.root / ".strata").rename(desk.disk.path / "old")
+    desk.ask("cluster", "join", good, *address_of(desk), *PATIENT)
+    desk.ask("merge-state", "--adopt", str(desk.disk.path / "old"))
+    await_fact(box, "desk", "oak")
+    refused(other.strata("cluster", "join", good), 4, "wrong, used")
+    assert private_dir(desk).stat().st_mode & 0o077 == 0
+    assert desk.run("grep", "-r", "PRIVATE KEY", ".").status == 1
+
+
+def through_ssh(site: Site) -> None:
+    """The stand-in for ssh does what sshd does: it gives the line to a shell in the home directory."""
+    (box,), desk = cluster_of(site, "box"), site.add("desk")
+    add_program(site, "ssh", f'[ "$3" = ann@box ] && cd {box.disk.path} && echo Welcome && HOME=$PWD sh -c "$4"')
+    refused(desk.strata("cluster", "join", "ann@box:it's not here"), 6, "USER@HOST:DIR")
+    desk.ask("cluster", "join", "ann@box", "--name", "desk", "--guest", *address_of(desk), *PATIENT)
+    take(desk, "a")
+    refused(box.strata("cluster", "leave"), 3, "no other machine")
+    refused(desk.strata("cluster", "leave", "--force"), 3, "omit --force")
+    stop_service(desk)
+    assert "does not run here" in advice(desk)
+    box.ask("cluster", "leave", "desk", *PATIENT)
+    desk.start(desk.program, "serve", "--port", "0")
+    await_plain_copy(desk)
+
+
+def only_member_hands_over(site: Site) -> None:
+    laptop, box = cluster_of(site, "laptop", "box")
+    take(laptop, "a")
+    refused(laptop.strata("cluster", "prefer", "bux"), 1, "no machine bux")
+    laptop.ask("cluster", "prefer", "box")
+    await_members(box)
+    wait_for("a guest", lambda: not (private_dir(laptop) / "data").exists())
+    take(laptop, "b")
+    box.ask("fact", "set", "word", "is", "last")
+    box.ask("cluster", "leave", *PATIENT)
+    await_plain_copy(box)
+    await_fact(laptop, "word", "last")
+    take(laptop, "c")
+    assert set(holders(laptop)) == {"a", "b", "c"}
+
+
+def failed_starts_change_nothing(site: Site) -> None:
+    box = site.add("box")
+    box.ask("init")
+    command = (box.program, "cluster", "start", *address_of(box), *PATIENT)
+    missing = box.run(*command, env={"STRATA_ETCD": "no-etcd"})
+    refused(missing, 1, "not installed")
+    assert re.search("install etcd|on PATH", missing.err)
+    for version in ("3.4.23", "3.5.15"):
+        old = add_program(site, "old-etcd", f"echo etcd Version: {version}")
+        refused(box.run(*command, env={"STRATA_ETCD": str(old)}), 1, f"etcd {version} is too old")
+    for wrong in (("--address", "box:80"), ("--address", "0.0.0.0"), ("--port", "65535"), ("--url", "box"), ("--key", "k")):
+        assert box.strata("cluster", "start", *wrong).status == 2, wrong
+    holder = f"import socket, time; s = socket.create_server(('{box.address}', 7602)); open('up', 'w'); time.sleep(600)"
+    box.start("python3", "-c", holder)
+    wait_for("the port's holder", (box.root / "up").exists)
+    refused(box.run(*command, "--port", "7602"), 6, "--port")
+    refused(box.run(*command, "--port", "7600"), 6, "address already in use")
+    await_plain_copy(box)
+    take(box, "a")
+
+
+def unit_needs_consent(site: Site) -> None:
+    add_program(site, "systemctl", 'echo "$@" >>"$HOME/calls"')
+    box = site.add("box")
+    box.root = box.root.rename(box.root.with_name("50% of ann's " + "long " * 20 + "path"))
+    start(box)
+    units = box.disk.path / ".config/systemd/user"
+    for answer in "ny":
+        assert not units.exists()
+        asked = box.run("sh", "-c", f"echo {answer} | script -qec 'strata cluster start' /dev/null")
+        assert "[y/N]" in done(asked)
+    (unit,) = units.iterdir()
+    assert "50%% of" in unit.read_text() and f"enable --now {unit}" in (box.disk.path / "calls").read_text()
+    if shutil.which("systemd-analyze"):
+        subprocess.run(["systemd-analyze", "verify", unit], check=True)
+    done(box.at_terminal("cluster", "end", *PATIENT))
+    assert not unit.exists()
+
+
+def existing_etcd(site: Site) -> None:
+    server, box, desk = site.add("server"), site.add("box"), site.add("desk")
+    url, peer = f"https://{server.address}:7679", f"http://{server.address}:7680"
+    done(server.run(*"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out crt".split(),
+                    "-subj", "/CN=etcd", "-addext", f"subjectAltName=IP:{server.address}"))
+    server.start(site.env["STRATA_ETCD"], "--cert-file=crt", "--key-file=key", "--bcrypt-cost=4",
+                 f"--listen-client-urls={url}", f"--advertise-client-urls={url}", f"--listen-peer-urls={peer}",
+                 f"--initial-advertise-peer-urls={peer}", f"--initial-cluster=default={peer}")
+    for path, body in (("user/add", {"name": "root", "password": "a:b"}), ("user/grant", {"user": "root", "role": "root"}), ("enable", {})):
+        wait_for(path, lambda: server.run("curl", "-f", "--cacert", "crt", "-d", json.dumps(body), f"{url}/v3/auth/{path}").status == 0)
+    box.env["STRATA_ETCD"] = desk.env["STRATA_ETCD"] = "no-etcd"
+    box.ask("init", "--name", "box")
+    refused(box.strata("cluster", "start", "--url", url, *address_of(box), *PATIENT), 6, "certificate")
+    start(box, "--url", f"https://{server.address}:7678,{url}/", "--cacert", str(server.root / "crt"), "--login", "root:a:b")
+    join(desk, box)
+    take(box, "a")
+    box.power_off()
+    take(desk, "b")
+    assert holders(desk) == {"a": "box", "b": "desk"}
+
+
+def full_ledger(site: Site) -> None:
+    box = site.add("box")
+    start(box, "--quota", "1")
+    keys = iter(range(1000))
+
+    def fill() -> str:
+        box.strata("--wait", "1s", "once", "--key", f"k{next(keys)}", "--", "sh", "-c", "head -c 45000 /dev/urandom | base64")
+        return advice(box)
+
+    wait_for("a warning", lambda: "full; run `strata cluster start --quota 2`" in fill())
+    wait_for("a full ledger", lambda: "the ledger is full" in fill())
+    box.ask("cluster", "start", "--quota", "50", *PATIENT)
+    take(box, "a")
+    wait_for("no warning", lambda: advice(box) == "")
+
+
+def copied_or_moved_workspace(site: Site) -> None:
+    (box,) = cluster_of(site, "box")
+    done(box.run("sh", "-c", "cp -a . ../copy || test -d ../copy/.strata/log"))
+    copy = ("--dir", str(box.disk.path / "copy"))
+    refused(box.strata(*copy, "cluster", "start"), 3, "this is a copy of")
+    assert box.strata(*copy, "--wait", "1s", "lock", "acquire", "a").status == 6
+    box.ask(*copy, "cluster", "leave", "--force")
+    take(box, "a")
+    stop_service(box)
+    box.root = box.root.rename(Path(f"{box.root}-moved"))
+    (private_dir(box) / "machine.crt").write_text("damaged")
+    box.ask("cluster", "start", *PATIENT)
+    take(box, "b")
+    assert status(box)["service"]["running"]
+
+
+run(ledger_moves_in_and_out, invitations, through_ssh, only_member_hands_over, failed_starts_change_nothing,
+    unit_needs_consent, existing_etcd, full_ledger, copied_or_moved_workspace)

@@ -1,0 +1,204 @@
+#!/usr/bin/env python3
+"""Members that come, go, restart, and return from a backup. docs/cluster.md promises each outcome."""
+
+import json
+import shutil
+import signal
+from pathlib import Path
+
+from clusters import (PATIENT, add_program, advice, await_fact, await_members, await_plain_copy, boot, cluster_of, done,
+                      holders, join, lock, members, private_dir, refused, run, status, stop_service, take)
+from machines import Machine, Site, wait_for
+
+
+def await_new(machine: Machine, process: str, old: int) -> None:
+    wait_for(f"a new {process}", lambda: status(machine)["service"][process] not in (None, old))
+
+
+def growth_and_leader(site: Site) -> None:
+    a, b, c, d = cluster_of(site, "a", "b", "c", "d")
+    wait_for("three members", lambda: len(members(a)) == 3)
+    e = site.add("e")
+    join(e, d)
+    await_members(a, b, c, d, e)
+    b.ask("cluster", "prefer", "c")
+    wait_for("c leads", lambda: status(a)["leader"] == "c")
+    c.power_off()
+    e.power_off()
+    take(a, "without two")
+    wait_for("the advice", lambda: "e is unreachable" in advice(a))
+    boot(c)
+    wait_for("c leads again", lambda: status(a)["leader"] == "c")
+    a.ask("cluster", "leave", "e", *PATIENT)
+    await_members(a, b, c)
+    take(d, "as a guest")
+    c.ask("cluster", "leave", *PATIENT)
+    await_members(a, b, d)
+    boot(e)
+    await_plain_copy(e)
+    assert holders(b) == {"without two": "a", "as a guest": "d"}
+
+
+def restarts_and_updates(site: Site) -> None:
+    real = site.env["STRATA_ETCD"]
+    script = f'[ "$1" = --version ] || [ ! -e "$HOME/broken" ] || exit 1\nexec {real} "$@"'
+    site.env["STRATA_ETCD"] = str(add_program(site, "etcd", script))
+    a, b, c = three = cluster_of(site, "a", "b", "c")
+    await_members(a, b, c)
+    (b.disk.path / "broken").touch()
+    b.signal(signal.SIGKILL, "etcd")
+    wait_for("the advice", lambda: "on b, etcd keeps ending" in advice(a))
+    take(b, "through another member")
+
+    before = {one: status(one)["service"] for one in three}
+    add_program(site, "etcd", script + " # updated")
+    (b.disk.path / "broken").unlink()
+    for one in three:
+        await_new(one, "etcd_pid", before[one]["etcd_pid"])
+
+    server = site.home / "bin/strata-serve"
+    Path(shutil.copy(server, site.home / "new")).rename(server)
+    for one in three:
+        await_new(one, "cluster_pid", before[one]["cluster_pid"])
+        assert Path(f"/proc/{before[one]['pid']}/exe").samefile(server)
+    await_members(a, b, c)
+    if site.network.namespaces:
+        c.move()
+        wait_for("the new address", lambda: status(a)["machines"][2]["address"] == c.address)
+        wait_for("c is healthy", lambda: c.address + ":7423" in member_list(a))
+    b.power_off()
+    take(c, "with a and c")
+
+
+def member_list(machine: Machine) -> str:
+    socket = ".strata/cluster/member.sock"
+    return machine.run("curl", "--unix-socket", socket, "-d", "{}", "http://localhost/v3/cluster/member/list").out
+
+
+def seat_and_mark(machine: Machine) -> tuple[str, int]:
+    seat, mark = (private_dir(machine) / "data/seat").read_text().split()[:2]
+    return str(int(seat, 16)), int(mark, 16)
+
+
+def files_of(machine: Machine) -> dict[Path, bytes]:
+    return {path: path.read_bytes() for path in machine.disk.path.rglob("*") if path.is_file()}
+
+
+def roll_back(machine: Machine, backup: dict[Path, bytes]) -> None:
+    """In place, as a snapshot of the disk does: the files keep their inodes."""
+    for path in files_of(machine).keys() - backup.keys():
+        path.unlink()
+    for path, content in backup.items():
+        path.write_bytes(content)
+
+
+def must_not_vote(machine: Machine) -> None:
+    def noticed() -> bool:
+        assert "etcd" not in machine.processes().values(), "the old data votes"
+        return f"the data of {machine.name} was copied, restored or lost" in advice(machine)
+
+    wait_for("the refusal", noticed)
+
+
+def restored_member(site: Site) -> None:
+    """Only a and c have the lock. With the vote of c's backup, b would hand it out again."""
+    a, b, c = cluster_of(site, "a", "b", "c")
+    await_members(a, b, c)
+    c.freeze()
+    backup, (seat, mark) = files_of(c), seat_and_mark(c)
+    c.thaw()
+    c.ask("fact", "set", "news", "is", "late")
+    await_fact(b, "news", "late")
+    wait_for("a later mark", lambda: json.loads((private_dir(b) / "marks.json").read_text()).get(seat, 0) > mark)
+    b.power_off()
+    take(a, "deploy")
+    a.power_off()
+    c.power_off()
+    roll_back(c, backup)
+    boot(b)
+    boot(c)
+    must_not_vote(c)
+    assert lock(b, "deploy").status in (6, 7)
+    boot(a)
+    wait_for("new data", lambda: status(c)["service"]["etcd_pid"])
+    await_members(a, b, c)
+    assert seat_and_mark(c)[0] != seat
+    a.power_off()
+    take(c, "with b and c")
+    assert holders(c)["deploy"] == "a"
+    await_fact(c, "news", "late")
+
+
+def restored_only_member(site: Site) -> None:
+    """No other machine knows a mark, so only the files can show the restore."""
+    (box,) = cluster_of(site, "box")
+    old = take(box, "old")
+    stop_service(box)
+    done(box.run("sh", "-c", "cd; cp -a .local backup && rm -r .local && mv backup .local"))
+    box.start(box.program, "serve", "--port", "0")
+    must_not_vote(box)
+    assert "cluster recover" in advice(box)
+    done(box.at_terminal("cluster", "recover", "--reason", "restored", *PATIENT))
+    assert take(box, "new") > old
+
+
+def cloned_machine(site: Site) -> None:
+    (box,), clone = cluster_of(site, "box"), site.add("clone")
+    box.freeze()
+    done(clone.run("cp", "-a", f"{box.disk.path}/.", ".."))
+    box.thaw()
+    config = private_dir(clone) / "config.json"  # a real clone has the same path
+    config.write_text(config.read_text().replace(str(box.root), str(clone.root)))
+    refused(clone.strata("cluster", "start", *PATIENT), 6, "this machine is a copy of box")
+    clone.ask("cluster", "leave", "--force")
+    join(clone, box)
+    box.start(box.program, "--agent", "box", "lock", "held", "--", "sleep", "600")
+    wait_for("the lock", lambda: holders(clone))
+    assert lock(clone, "held").status == 5
+
+
+def both_lost_their_peers(site: Site) -> None:
+    a, b, c = cluster_of(site, "a", "b", "c")
+    await_members(a, b, c)
+    pay = ("once", "--key", "pay", "--", "mktemp", f"{site.home}/paid.XXXX")
+    done(c.strata(*pay))
+    old = take(a, "old")
+    assert holders(b) == {"old": "a"}
+    for one in (a, b, c):
+        one.power_off()
+    for one in (b, a):  # each is alone, and a person wrongly recovers both
+        boot(one)
+        wait_for("the advice", lambda: "no majority: 1 of 3" in advice(one))
+        assert one.strata("--wait", "1s", "lock", "acquire", "refused").status in (6, 7)
+        one.ask("fact", "set", one.name, "is", "alone")
+        done(one.at_terminal("cluster", "recover", "--reason", "flood", *PATIENT))
+        assert take(one, f"of {one.name}") > old
+        done(one.strata(*pay))
+        refused(one.strata("once", "--key", "unknown", "--", "true"), 117, "doubt")
+        one.power_off()
+    for one in (a, b, c):
+        boot(one)
+    wait_for("c is locked out", lambda: "no majority: 1 of 3" in advice(c))
+    await_members(a)
+    await_members(b)
+    join(b, a)
+    join(c, b)
+    for one in (a, b, c):
+        take(one, f"again {one.name}")
+        assert "of a" in holders(one) and "of b" not in holders(one)
+        await_fact(one, "a", "alone")
+        await_fact(one, "b", "alone")
+    assert len(list(site.home.glob("paid.*"))) == 1
+
+
+def guest_recovers(site: Site) -> None:
+    box, laptop = cluster_of(site, "box", "laptop")
+    old = take(laptop, "old")
+    box.power_off()
+    wait_for("the advice", lambda: "no majority: 0 of 1" in advice(laptop))
+    done(laptop.at_terminal("cluster", "recover", "--reason", "the box burnt", *PATIENT))
+    assert take(laptop, "new") > old and status(laptop)["leader"] == "laptop"
+
+
+run(growth_and_leader, restarts_and_updates, restored_member, restored_only_member, cloned_machine,
+    both_lost_their_peers, guest_recovers)
