@@ -17,6 +17,7 @@ page_files = files(
   'page/icons.js',
   'page/index.html',
   'page/keys.js',
+  'page/machines.js',
   'page/main.js',
   'page/needs.js',
   'page/parts.css',

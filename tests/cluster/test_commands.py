@@ -18,7 +18,7 @@ def ledger_moves_in_and_out(site: Site) -> None:
     task = done(box.strata("add", "paint")).strip()
     first = take(box, "before")
     assert done(box.strata("once", "--key", "pay", "--", "mktemp", "paid.XXXX"))
-    entries = done(box.strata("log", "--ops", "--json"))
+    entries = box.ask("log", "--ops")["commands"]
     start(box)
     join(laptop, box)
     assert "paint" in done(laptop.strata("next"))
@@ -29,6 +29,10 @@ def ledger_moves_in_and_out(site: Site) -> None:
     wait_for("the advice", lambda: "claims stop while box is off" in advice(laptop))
     assert re.search(r"machine +box .*: member, leader\nmachine +laptop .*: guest", done(laptop.strata("status")))
 
+    laptop.set_clock(-3600)
+    wait_for("the advice", lambda: "the clocks of laptop and" in advice(box))
+    laptop.set_clock(0)
+
     refused(laptop.strata("cluster", "end"), 4, "terminal")
     refused(laptop.at_terminal("cluster", "recover", "--reason", "none"), 3, "needs no recovery")
     done(laptop.at_terminal("cluster", "end", *PATIENT))
@@ -37,7 +41,7 @@ def ledger_moves_in_and_out(site: Site) -> None:
         wait_for("the end of the service", lambda: not machine.processes())
     assert holders(laptop) == {"before": "box", "inside": "laptop"}
     assert first < second < take(laptop, "after")
-    assert done(laptop.strata("log", "--ops", "--json")).startswith(entries.rstrip("]}\n"))
+    assert laptop.ask("log", "--ops")["commands"][: len(entries)] == entries
     assert lock(box, "other").status == 6
 
     refused(box.strata("cluster", "start"), 6, "does not decide")

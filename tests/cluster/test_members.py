@@ -46,6 +46,9 @@ def restarts_and_updates(site: Site) -> None:
     a, b, c = three = cluster_of(site, "a", "b", "c")
     await_members(a, b, c)
     (b.disk.path / "broken").touch()
+    b.signal(signal.SIGSTOP, "etcd")
+    wait_for("the advice", lambda: "the etcd of b takes no part" in advice(a))
+    take(b, "past a member that hangs")
     b.signal(signal.SIGKILL, "etcd")
     wait_for("the advice", lambda: "on b, etcd keeps ending" in advice(a))
     take(b, "through another member")
@@ -94,7 +97,7 @@ def roll_back(machine: Machine, backup: dict[Path, bytes]) -> None:
 
 def must_not_vote(machine: Machine) -> None:
     def noticed() -> bool:
-        assert "etcd" not in machine.processes().values(), "the old data votes"
+        assert status(machine)["service"]["etcd_pid"] is None, "the old data votes"
         return f"the data of {machine.name} was copied, restored or lost" in advice(machine)
 
     wait_for("the refusal", noticed)
@@ -174,7 +177,7 @@ def both_lost_their_peers(site: Site) -> None:
         done(one.at_terminal("cluster", "recover", "--reason", "flood", *PATIENT))
         assert take(one, f"of {one.name}") > old
         done(one.strata(*pay))
-        refused(one.strata("once", "--key", "unknown", "--", "true"), 117, "doubt")
+        refused(one.strata("once", "--key", "unknown", "--", "true"), 117, "outcome unknown")
         one.power_off()
     for one in (a, b, c):
         boot(one)

@@ -64,17 +64,21 @@ void cli_put_cluster(const json_t *overview)
     const json_t *ledger = json_object_get(overview, "ledger");
     const json_t *advice = json_object_get(overview, "advice");
     uint64_t quota = cluster_number(ledger, "quota_bytes"), bytes = cluster_number(ledger, "bytes");
+    uint64_t pid = cluster_number(json_object_get(overview, "service"), "pid");
     cli_line("cluster    %s", cluster_flag(overview, "available")
                                   ? "available"
                                   : "unavailable: no claims, locks or `once`; all else continues");
     for (size_t i = 0; i < json_array_size(machines); i++)
         put_machine(overview, json_array_get(machines, i));
     if (json_array_size(machines) > 0) {
-        cli_put("ledger     %s", cli_count(cluster_number(ledger, "position"), "entry", "entries").text);
+        cli_put("ledger     %s",
+                cli_count(cluster_number(ledger, "position"), "entry", "entries").text);
         if (quota > 0 && bytes > 0)
             cli_put(", %" PRIu64 " %% of %" PRIu64 " MB", bytes * 100 / quota, quota / 1000000);
         (void)putchar('\n');
     }
+    if (pid != 0)
+        cli_line("service    process %" PRIu64, pid);
     for (size_t i = 0; i < json_array_size(advice); i++)
         if (json_is_string(json_array_get(advice, i)))
             cli_line("advice     %s", json_string_value(json_array_get(advice, i)));
@@ -84,7 +88,8 @@ int cli_show_cluster(struct cli *c, const char *note)
 {
     json_auto_t *overview = cli_cluster_overview(c);
     if (overview == NULL)
-        return cli_error(c, STRATA_NOT_FOUND, "see `strata help cluster start`", "this workspace is in no cluster");
+        return cli_error(c, STRATA_NOT_FOUND, "see `strata help cluster start`",
+                         "this workspace is in no cluster");
     if (c->json)
         return cli_json(c, json_incref(overview));
     if (!c->quiet)

@@ -10,6 +10,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+/* An outage that ends within this time was only an election. */
+#define ELECTION_MS 3000
+
 /* Takes the config, and completes it. */
 static int found(struct cli *c, json_t *config, const struct machine *old, struct machine *m)
 {
@@ -130,10 +133,8 @@ static bool has_verdict(const json_t *file, const char *name)
 }
 
 /* A recovery beside a working majority would make two clusters that both decide. */
-static int check_loss(struct cli *c, const struct machine *old, uint64_t position)
+static int check_reports(struct cli *c, const struct machine *old, uint64_t position)
 {
-    if (cli_await_service(c, old, has_verdict, NULL, "the service") != 0)
-        return c->status;
     json_auto_t *file = cluster_read(cluster_file(old->state_dir, "status.json").text);
     const char *name;
     json_t *report;
@@ -148,6 +149,15 @@ static int check_loss(struct cli *c, const struct machine *old, uint64_t positio
                               "%s has more of the ledger than this machine", name);
     }
     return 0;
+}
+
+static int check_loss(struct cli *c, const struct machine *old, uint64_t position)
+{
+    if (cli_await_service(c, old, has_verdict, NULL, "the service") != 0 ||
+        check_reports(c, old, position) != 0)
+        return c->status;
+    st_sleep_ms(ELECTION_MS);
+    return check_reports(c, old, position);
 }
 
 static int cmd_cluster_recover(struct cli *c)

@@ -113,7 +113,8 @@ static void put_waiting(const json_t *waiting)
         json_int_t count = json_integer_value(json_object_get(counts, out_case_kinds[kind]));
         if (count == 0)
             continue;
-        cli_put("%s%lld %s", before, count, words[kind]);
+        cli_put("%s%lld %s", before, count,
+                words[kind] != NULL ? words[kind] : out_case_kinds[kind]);
         before = ", ";
     }
     (void)putchar('\n');

@@ -24,11 +24,12 @@ static struct head_count count_heads(const struct cluster_view *view)
     struct head_count n = {0};
     const char *name;
     json_t *entry;
-    roster_foreach(view->roster, name, entry) {
+    roster_foreach (view->roster, name, entry) {
         const json_t *report = json_object_get(view->reports, name);
         n.machines += roster_has_joined(entry);
         n.voters += cluster_flag(entry, "voter");
-        n.voters_up += cluster_flag(entry, "voter") && report != NULL && !has_lost_seat(entry, report);
+        n.voters_up +=
+            cluster_flag(entry, "voter") && report != NULL && !has_lost_seat(entry, report);
     }
     return n;
 }
@@ -43,18 +44,25 @@ static void explain_outage(json_t *advice, const struct cluster_view *view, stru
     else if (view->ledger.state == ST_CLUSTER_ENDED)
         say(advice, "the cluster has ended; if `strata cluster end` was interrupted, run it again");
     else if (n.voters > 0 && n.voters_up <= n.voters / 2)
-        say(advice, "no majority: %zu of %zu members can vote; bring the others back. If they are lost for good, " RECOVER, n.voters_up, n.voters);
+        say(advice,
+            "no majority: %zu of %zu members can vote; bring the others back. If they are lost for "
+            "good, " RECOVER,
+            n.voters_up, n.voters);
     else if (view->etcd == NULL)
-        say(advice, "%s; if this lasts, check the address and the firewall", trouble.text[0] != '\0' ? trouble.text : view->why.message);
+        say(advice, "%s; if this lasts, check the address and the firewall",
+            trouble.text[0] != '\0' ? trouble.text : view->why.message);
     else if (view->ledger.state != ST_CLUSTER_OPEN)
-        say(advice, "the ledger has not moved in yet; if `strata cluster start` or `recover` was interrupted, run it again");
+        say(advice, "the ledger has not moved in yet; if `strata cluster start` or `recover` was "
+                    "interrupted, run it again");
     else if (cluster_number(view->etcd, "leader") == 0)
-        say(advice, "the members have no leader; if this lasts, check that they reach all three ports of each other");
+        say(advice, "the members have no leader; if this lasts, check that they reach all three "
+                    "ports of each other");
     else if (view->following.code != ST_OK)
         say(advice, "this machine has not caught up with the ledger: %s", view->following.message);
 }
 
-static void judge_room(json_t *advice, const struct cluster_service *v, const struct cluster_view *view)
+static void judge_room(json_t *advice, const struct cluster_service *v,
+                       const struct cluster_view *view)
 {
     uint64_t quota = member_quota(v);
     bool full = cluster_flag(json_object_get(view->reports, v->machine.name), "full");
@@ -64,48 +72,74 @@ static void judge_room(json_t *advice, const struct cluster_service *v, const st
     if (machine_uses_existing_etcd(&v->machine))
         say(advice, "etcd is %s; compact it, or raise its --quota-backend-bytes", state);
     else
-        say(advice, "the ledger is %s; run `strata cluster start --quota %" PRIu64 "` on each member in turn", state, 2 * quota / 1000000);
+        say(advice,
+            "the ledger is %s; run `strata cluster start --quota %" PRIu64
+            "` on each member in turn",
+            state, 2 * quota / 1000000);
 }
 
 /* Why a reachable machine does not vote. */
-static void judge_member(json_t *advice, const struct cluster_view *view, const char *name, bool needed)
+static void judge_member(json_t *advice, const struct cluster_view *view, const char *name,
+                         bool needed)
 {
-    const json_t *entry = roster_entry(view->roster, name), *report = json_object_get(view->reports, name);
+    const json_t *entry = roster_entry(view->roster, name),
+                 *report = json_object_get(view->reports, name);
     const char *etcd = out_json_get(report, "etcd"), *ours = out_json_get(view->etcd, "version");
-    bool preferred = cluster_text_is(view->roster, "preferred", name), guest = !roster_has_member(entry);
+    bool preferred = cluster_text_is(view->roster, "preferred", name),
+         guest = !roster_has_member(entry);
     if (guest && !needed && !preferred)
         return;
     if (has_lost_seat(entry, report))
-        say(advice, "the data of %s was copied, restored or lost, so it does not vote; a majority of the members gives it new data", name);
+        say(advice,
+            "the data of %s was copied, restored or lost, so it does not vote; a majority of the "
+            "members gives it new data",
+            name);
     else if (!cluster_text_is(report, "problem", ""))
         say(advice, "on %s, %s", name, out_json_get(report, "problem"));
+    else if (cluster_flag(entry, "voter") && cluster_flag(report, "stalled") && view->available)
+        say(advice,
+            "the etcd of %s takes no part; check its disk, and that all three ports are open",
+            name);
     else if (guest && !cluster_flag(report, "able") && preferred)
         say(advice, "%s joined with --guest, so it cannot lead", name);
     else if (!guest || !cluster_flag(report, "able"))
         return;
     else if (entry != view->entry && !cluster_flag(report, "dialled") && view->informed)
-        say(advice, "%s cannot be a member until it accepts connections at %s", name, roster_endpoint(entry, PORT_OF_SERVICE).text);
+        say(advice, "%s cannot be a member until it accepts connections at %s", name,
+            roster_endpoint(entry, PORT_OF_SERVICE).text);
     else if (view->etcd != NULL && !etcd_version_may_join(etcd, ours))
-        say(advice, "%s cannot be a member: it has etcd %s, and the members have %s", name, etcd, ours);
+        say(advice, "%s cannot be a member: it has etcd %s, and the members have %s", name, etcd,
+            ours);
 }
 
-static void judge_machine(json_t *advice, const struct cluster_service *v, const struct cluster_view *view, const char *name)
+static void judge_machine(json_t *advice, const struct cluster_service *v,
+                          const struct cluster_view *view, const char *name)
 {
-    const json_t *entry = roster_entry(view->roster, name), *report = json_object_get(view->reports, name);
+    const json_t *entry = roster_entry(view->roster, name),
+                 *report = json_object_get(view->reports, name);
     struct exchange_peer_state peer;
     if (cluster_flag(entry, "leaving"))
         say(advice, "%s is leaving; if that was interrupted, run the command again", name);
     if (report == NULL) {
         if (cluster_flag(entry, "voter") && view->available && view->informed)
-            say(advice, "%s is unreachable; run `strata cluster start` there. If it is gone for good, see `strata help cluster leave`", name);
+            say(advice,
+                "%s is unreachable; run `strata cluster start` there. If it is gone for good, see "
+                "`strata help cluster leave`",
+                name);
         return;
     }
     if (cluster_number(report, "lag") > LAG_MAX)
         say(advice, "%s lags; if this lasts, check its disk and its network", name);
+    if (cluster_flag(report, "clock_differs"))
+        say(advice,
+            "the clocks of %s and this machine differ, which can stop keyed operations; set the "
+            "wrong one",
+            name);
     if (exchange_peer_state(v->exchange, name, &peer) && peer.connected && peer.problem[0] != '\0')
         say(advice, "records of %s: %s", name, peer.problem);
     if (!cluster_text_is(report, "version", strata_version()))
-        say(advice, "%s runs Strata %s, this machine %s; update the older one", name, out_json_get(report, "version"), strata_version());
+        say(advice, "%s runs Strata %s, this machine %s; update the older one", name,
+            out_json_get(report, "version"), strata_version());
 }
 
 json_t *cluster_advice(const struct cluster_service *v, const struct cluster_view *view)
@@ -118,12 +152,13 @@ json_t *cluster_advice(const struct cluster_service *v, const struct cluster_vie
         explain_outage(advice, view, n);
     else if (view->upkeep.code != ST_OK && view->upkeep.code != ST_UNAVAILABLE)
         say(advice, "%s", view->upkeep.message);
-    roster_foreach(view->roster, name, entry) {
+    roster_foreach (view->roster, name, entry) {
         if (json_object_get(view->reports, name) != NULL)
             judge_member(advice, view, name, n.voters < 3 && n.machines >= 3);
         judge_machine(advice, v, view, name);
     }
     if (view->available && view->leader != NULL && n.voters == 1 && n.machines == 2)
-        say(advice, "claims stop while %s is off; with a third machine, any one may fail", view->leader);
+        say(advice, "claims stop while %s is off; with a third machine, any one may fail",
+            view->leader);
     return advice;
 }

@@ -30,6 +30,7 @@ struct local_member {
     uint64_t lost_seat;  /* its data for this seat is missing or old; 0: none */
     uint64_t started_ms, marked_ms, healthy_since_ms, leads_since_ms;
     uint64_t current_ms;           /* when it was last the installed version */
+    uint64_t sound_ms;             /* when it was last healthy, or had a reason not to be */
     unsigned failures, lost_leads; /* in a row */
     struct st_fault failure;
 };

@@ -78,6 +78,7 @@ json_t *cluster_make_report(const struct cluster_service *v, const struct cluste
         {"able", member_is_able(v)},
         {"running", m->running},
         {"healthy", view->healthy && m->running},
+        {"stalled", m->running && cluster_now_ms() - m->sound_ms >= SILENCE_MS},
         {"steady", member_is_steady(m)},
         {"outdated", member_is_outdated(m)},
     };

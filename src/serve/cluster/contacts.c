@@ -1,7 +1,7 @@
 /*
  * contacts.c - each machine tells each other one what it knows, and gets the same in return:
  *
- *     {"report": about itself, "roster": ..., "marks": ...}
+ *     {"report": about itself, "roster": ..., "marks": ..., "wall_ms": ...}
  *
  * This needs no majority, and only one of the two has to be reachable.
  */
@@ -13,6 +13,8 @@
 #include <stdlib.h>
 
 #define PATH "/cluster/report"
+/* A warning comes before the ledger refuses keyed operations. */
+#define CLOCKS_APART_MS 20000
 
 unsigned contacts_reply(struct st_buf *out, unsigned status, json_t *value)
 {
@@ -29,7 +31,8 @@ json_t *contacts_post(struct peer_client *client, const char *address, const cha
     ST_AUTO(st_buf_release) struct st_buf answer = {.alloc = st_alloc_libc()};
     char *text = json_dumps(body, JSON_COMPACT);
     st_fail(fault, ST_UNAVAILABLE, "%s does not answer as a machine of a cluster", address);
-    bool answered = client != NULL && peer_post(client, address, path, st_str_of(text), silence_ms, &answer, fault) != 0;
+    bool answered = client != NULL && peer_post(client, address, path, st_str_of(text), silence_ms,
+                                                &answer, fault) != 0;
     free(text);
     return answered ? json_loadb(answer.p, answer.n, 0, NULL) : NULL;
 }
@@ -54,9 +57,11 @@ static void keep_higher_marks(struct cluster_service *v, json_t *marks)
 {
     const char *seat;
     json_t *mark;
-    json_object_foreach(marks, seat, mark) {
+    json_object_foreach(marks, seat, mark)
+    {
         if (cluster_number(marks, seat) > cluster_number(v->marks, seat))
-            replace(&v->marks, out_json_set(v->marks != NULL ? json_copy(v->marks) : json_object(), seat, json_incref(mark)));
+            replace(&v->marks, out_json_set(v->marks != NULL ? json_copy(v->marks) : json_object(),
+                                            seat, json_incref(mark)));
     }
 }
 
@@ -71,7 +76,9 @@ static bool is_recent(const json_t *object, const char *key)
 static json_t *tell(struct cluster_service *v)
 {
     st_monitor_enter(&v->monitor);
-    json_t *news = json_pack("{s:O*,s:O*,s:O*}", "report", v->report, "roster", v->roster, "marks", v->marks);
+    json_t *news =
+        json_pack("{s:I,s:O*,s:O*,s:O*}", "wall_ms", (json_int_t)st_clock_ms(ST_CLOCK_WALL),
+                  "report", v->report, "roster", v->roster, "marks", v->marks);
     st_monitor_leave(&v->monitor);
     return news;
 }
@@ -79,11 +86,15 @@ static json_t *tell(struct cluster_service *v)
 static void hear(struct cluster_service *v, const char *name, json_t *news, bool dialled)
 {
     json_t *report = json_object_get(news, "report");
+    uint64_t ours_ms = st_clock_ms(ST_CLOCK_WALL), theirs_ms = cluster_number(news, "wall_ms");
+    uint64_t apart_ms = ours_ms > theirs_ms ? ours_ms - theirs_ms : theirs_ms - ours_ms;
+    json_object_set_new(report, "clock_differs", json_boolean(apart_ms > CLOCKS_APART_MS));
     json_auto_t *now = json_integer((json_int_t)cluster_now_ms());
     st_monitor_enter(&v->monitor);
     keep_newer_roster(v, json_object_get(news, "roster"));
     keep_higher_marks(v, json_object_get(news, "marks"));
-    if (report != NULL && cluster_text_is(roster_entry(v->roster, name), "id", out_json_get(report, "id"))) {
+    if (report != NULL &&
+        cluster_text_is(roster_entry(v->roster, name), "id", out_json_get(report, "id"))) {
         json_object_set_new(v->heard, name, json_pack("{s:O,s:O}", "report", report, "ms", now));
         if (dialled)
             json_object_set(v->dialled, name, now);
@@ -121,10 +132,13 @@ static void *keep_calling(void *arg)
         json_t *roster = json_object_get(ours, "roster"), *entry;
         const char *name;
         size_t index = 0;
-        roster_foreach(roster, name, entry) {
-            if (index++ != contact->index || !roster_has_joined(entry) || strcmp(name, v->machine.name) == 0)
+        roster_foreach (roster, name, entry) {
+            if (index++ != contact->index || !roster_has_joined(entry) ||
+                strcmp(name, v->machine.name) == 0)
                 continue;
-            json_auto_t *theirs = contacts_post(client, roster_endpoint(entry, PORT_OF_SERVICE).text, PATH, ours, SILENCE_MS / 2, &fault);
+            json_auto_t *theirs =
+                contacts_post(client, roster_endpoint(entry, PORT_OF_SERVICE).text, PATH, ours,
+                              SILENCE_MS / 2, &fault);
             hear(v, name, theirs, true);
         }
         st_monitor_enter(&v->monitor);
@@ -139,10 +153,12 @@ bool contacts_find_twin(const struct cluster_service *v, const json_t *entry)
 {
     struct st_fault fault;
     struct peer_client *client = peer_client_new(&v->keys);
-    json_auto_t *news = contacts_post(client, roster_endpoint(entry, PORT_OF_SERVICE).text, PATH, NULL, REPORT_MS, &fault);
+    json_auto_t *news = contacts_post(client, roster_endpoint(entry, PORT_OF_SERVICE).text, PATH,
+                                      NULL, REPORT_MS, &fault);
     const json_t *report = json_object_get(news, "report");
     peer_client_free(client);
-    return cluster_text_is(report, "id", v->machine.id) && !cluster_text_is(report, "run", v->run.text);
+    return cluster_text_is(report, "id", v->machine.id) &&
+           !cluster_text_is(report, "run", v->run.text);
 }
 
 /* --- for the main thread ---------------------------------------------------------------------- */
@@ -165,7 +181,7 @@ void contacts_look(struct cluster_service *v, struct cluster_view *view)
     view->following = v->following;
     view->upkeep = v->upkeep;
     view->reports = json_object();
-    roster_foreach(v->roster, name, entry) {
+    roster_foreach (v->roster, name, entry) {
         const json_t *heard = json_object_get(v->heard, name);
         if (is_recent(heard, "ms"))
             json_object_set_new(view->reports, name,

@@ -22,8 +22,10 @@
 #define STEADY_MS      5000u
 #define SHORT_LEAD_MS  60000
 #define LOST_LEADS_MAX 6
-#define LOG_SIZE_MAX   ((uint64_t)4 * 1024 * 1024)
-#define WORDS_MAX      48
+/* Enough for etcd to load a full quota. */
+#define HANG_MS      300000
+#define LOG_SIZE_MAX ((uint64_t)4 * 1024 * 1024)
+#define WORDS_MAX    48
 
 uint64_t member_quota(const struct cluster_service *v)
 {
@@ -228,6 +230,21 @@ static void note_health(struct local_member *m, bool healthy, bool leads)
         m->leads_since_ms = leads ? now_ms : 0;
 }
 
+/* Whether the cluster has long worked without this member. */
+static bool hangs(struct local_member *m, const struct cluster_view *view)
+{
+    const char *name;
+    json_t *report;
+    bool others_work = false;
+    json_object_foreach(view->reports, name, report)
+    {
+        others_work |= cluster_flag(report, "healthy");
+    }
+    if (view->healthy || !others_work || !m->running || !cluster_flag(view->entry, "voter"))
+        m->sound_ms = cluster_now_ms();
+    return cluster_now_ms() - m->sound_ms >= HANG_MS;
+}
+
 void member_step(struct cluster_service *v, const struct cluster_view *view)
 {
     struct local_member *m = &v->member;
@@ -235,6 +252,8 @@ void member_step(struct cluster_service *v, const struct cluster_view *view)
     m->installed = etcd_program_find(&m->program);
     note_health(m, view->healthy,
                 view->leads && cluster_text_is(view->roster, "preferred", v->machine.name));
+    if (hangs(m, view))
+        member_stop(m);
     if (m->running && st_process_ended(&m->process)) {
         member_stop(m);
         note_failure(v);

@@ -102,6 +102,22 @@ interface Agent {
   presence: string;
   presence_text: string;
 }
+interface Machine {
+  name: string;
+  address: string;
+  self: boolean;
+  role: string;
+  reachable: boolean;
+  lag: number | null;
+}
+interface Cluster {
+  available: boolean;
+  leader: string | null;
+  preferred: string | null;
+  ledger: { bytes: number | null; quota_bytes: number | null };
+  machines: Machine[];
+  advice: string[];
+}
 interface Operation {
   key: string;
   state: string;
@@ -148,7 +164,8 @@ interface Case {
 
 /** The data of each command that the page reads. */
 interface Reads {
-  status: { name: string; read_only: boolean; index_behind: boolean };
+  status: { name: string; read_only: boolean; index_behind: boolean; cluster: Cluster | null };
+  budget: { budgets: { name: string; text: string; low: boolean; frozen: boolean }[] };
   pending: { cases: Case[]; total: number; case?: Case | null; settled?: Entry | null };
   'agent list': { agents: Agent[] };
   'lock list': { name: string; holder: string; held: boolean }[];
