@@ -41,10 +41,10 @@ extern "C" {
 #include "strata/files.h"
 #include "strata/operations.h"
 #include "strata/locks.h"
+#include "strata/budgets.h"
 #include "strata/overview.h"
 #include "strata/redact.h"
 #include "strata/archive.h"
-#include "strata/budgets.h"
 #include "strata/backup.h"
 /* clang-format on */
 

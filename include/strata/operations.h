@@ -60,6 +60,11 @@ typedef struct strata_op_request {
     const char *command; /* the action, for people; "": it is private */
     const char *directory;
     const char *task; /* NULL: the task that the agent claimed last and still holds */
+    /* With a budget (budgets.h), the amount is set aside before the operation may run. If it does not
+     * fit, strata_op_begin() returns STRATA_DENIED. The key is bound to these members too. */
+    const char *budget;
+    uint64_t amount;
+    bool up_to; /* the amount stays set aside until strata_spend_settle() */
 } strata_op_request;
 
 /* What the ledger keeps of a command: more than a person reads before a decision. Bytes. */
@@ -248,6 +253,8 @@ typedef struct strata_command {
  * request; its verdict says whether it was carried out. */
 int strata_commands(strata *s, uint64_t after, uint64_t limit,
                     int (*visit)(void *arg, const strata_command *c), void *arg);
+/* The entries up to *position were dropped, so strata_commands() leaves them out. 0: none were. */
+int strata_commands_dropped(strata *s, uint64_t *position);
 
 /* Reads the whole ledger and checks its chain of checksums.
  * STRATA_DAMAGED: it is broken, or differs from the index; the error says where. */

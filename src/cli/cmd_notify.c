@@ -7,7 +7,8 @@
 #include <errno.h>
 
 #define EVENTS                                                                                     \
-    "needs-you, done:TASK, failed, silent, doubt, approval, review, conflict, overlap, removal"
+    "needs-you, done:TASK, failed, silent, doubt, approval, review, conflict, overlap, removal, "  \
+    "budget, cost"
 
 static const struct cli_option opt_on = {"--on", 0, "EVENT[,EVENT]",
                                          "which events (default: needs-you)", 0};

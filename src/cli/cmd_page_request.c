@@ -21,12 +21,13 @@
 static const char *const page_reads[] = {
     "status", "pending", "log", "agent list", "lock list", "reserve list", "coordinator show",
     "board", "chain", "list", "ready", "blocked", "show", "output",
-    "op list", "op show", "op output",
+    "op list", "op show", "op output", "budget",
     "fact get", "fact list", "search", "history", "blame", "view list", NULL};
 /* These only read if they have no argument. */
 static const char *const page_listings[] = {"track", "count", NULL};
 static const char *const page_actions[] = {
     "resolve", "op settle", "op approve", "op reject", "op again",
+    "budget set", "budget ack", "budget confirm", "spend settle",
     "add", "update", "assign", "move", "comment", "cancel", "reopen", "fail", "accept", "reject",
     "release", "free", "agent await", "dep add", "dep remove", "send", "unlock",
     "fact set", "fact unset", "fact add", "fact remove", "revert", NULL};

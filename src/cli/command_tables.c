@@ -51,6 +51,8 @@ extern const struct cli_command cli_cluster_found_commands[];
 extern const struct cli_command cli_cluster_join_commands[];
 extern const struct cli_command cli_cluster_manage_commands[];
 extern const struct cli_command cli_backup_commands[];
+extern const struct cli_command cli_budget_commands[];
+extern const struct cli_command cli_budget_show_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -104,6 +106,8 @@ const struct cli_command *const cli_command_tables[] = {
     cli_cluster_join_commands,
     cli_cluster_manage_commands,
     cli_backup_commands,
+    cli_budget_commands,
+    cli_budget_show_commands,
     NULL,
 };
 /* clang-format on */

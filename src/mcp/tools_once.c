@@ -16,6 +16,8 @@ const struct mcp_field once_begin_input[] = {
      .about = "naked (default): a repeat is a second effect; keyed: the service drops repeats; "
               "queryable: it can be asked; idempotent: twice is harmless"},
     {"needs_approval", MCP_BOOLEAN, .optional = true, .about = "a person has to say yes first"},
+    {"budget", MCP_STRING, .optional = true},
+    {"amount", MCP_STRING, .optional = true, .about = "the most it costs, as 12.50"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
@@ -28,6 +30,7 @@ const struct mcp_field once_report_input[] = {
     {"key", .type = MCP_STRING},
     {"outcome", MCP_STRING, .choices = outcomes, .about = "unknown: you cannot tell"},
     {"result", MCP_STRING, .optional = true, .about = "for later callers; or the proof"},
+    {"cost", MCP_STRING, .optional = true, .about = "if not the amount"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
@@ -82,11 +85,16 @@ int tool_once_begin(struct mcp_call *call)
         .command = what,
         .op_class = class_of(mcp_text(call, "class")),
         .needs_approval = json_is_true(mcp_argument(call, "needs_approval")),
+        .budget = mcp_text(call, "budget"),
     };
+    const char *amount = mcp_text(call, "amount");
+    if (request.budget != NULL ? !strata_amount_parse(amount, &request.amount) : amount != NULL)
+        return mcp_refuse(call, "once_begin: give budget and amount together, the amount like "
+                                "12.50. Nothing was recorded.");
     int code = strata_op_begin(a->s, &request, &answer);
     if (code != STRATA_OK) {
         mcp_call_error(call, strata_last_error(a->s));
-        (void)fputs(code == STRATA_INVALID || code == STRATA_LIMIT
+        (void)fputs(code == STRATA_INVALID || code == STRATA_LIMIT || code == STRATA_DENIED
                         ? ". Do not do it before once_begin accepts it."
                         : ". Do not do it. once_begin with the same key reports its state later.",
                     mcp_say(call));
@@ -102,6 +110,22 @@ int tool_once_begin(struct mcp_call *call)
                !go && mcp_held(call->context, a, MCP_HOLD_ONCE, key) != 0);
     call->structured = json_pack("{s:b}", "go", go);
     return MCP_DONE;
+}
+
+static bool record_cost(struct mcp_call *call, const char *key)
+{
+    const char *text = mcp_text(call, "cost");
+    uint64_t cost;
+    if (text == NULL)
+        return true;
+    if (!strata_amount_parse(text, &cost))
+        (void)fputs("once_report: write the cost like 12.50", mcp_say(call));
+    else if (strata_spend_settle(call->agent->s, key, cost, NULL) != STRATA_OK)
+        mcp_call_error(call, strata_last_error(call->agent->s));
+    else
+        return true;
+    (void)fputs(". Do not do it again, only once_report.", mcp_say(call));
+    return false;
 }
 
 int tool_once_report(struct mcp_call *call)
@@ -121,6 +145,8 @@ int tool_once_report(struct mcp_call *call)
         return mcp_refuse(
             call, "once_report: say in result how you know that nothing happened. Nothing was "
                   "recorded; if you do not know, report unknown.");
+    if (!record_cost(call, key))
+        return MCP_REFUSED;
     int fd = mcp_take_fd(call->context, a, MCP_HOLD_ONCE, key), code;
     if (strcmp(outcome, "done") == 0)
         code = strata_op_report(a->s, key, token, json_string_value(result),

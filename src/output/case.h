@@ -31,6 +31,10 @@ int out_cases_find(struct out_cases *all);
 int out_case_weigh(strata *s, struct out_case *c); /* fills held_up */
 int out_case_describe(strata *s, struct out_case *c);
 
+/* The first and the last step for OUT_BUDGET and OUT_COST (waiting_budgets.c). */
+int out_budget_cases_find(struct out_cases *all);
+int out_budget_case_describe(strata *s, struct out_case *c);
+
 /* --- case.c ----------------------------------------------------------------------------------- */
 
 bool out_cases_want(const struct out_cases *all, enum out_case_kind kind);

@@ -4,6 +4,8 @@
  */
 #include "output/prime.h"
 
+#include "core/ledger/glob.h"
+#include "output/budget_output.h"
 #include "output/text.h"
 
 #include <stdlib.h>
@@ -115,22 +117,35 @@ void out_new_messages(FILE *f, strata *s, enum out_interface interface)
 
 /* --- the lists -------------------------------------------------------------------------------- */
 
-enum prime_list { OWN, MESSAGES, DOUBTS, READY, REVIEWS, CONFLICTS, PUT_BACK, LISTS };
+enum prime_list {
+    OWN,
+    MESSAGES,
+    DOUBTS,
+    LOW_BUDGETS,
+    READY,
+    REVIEWS,
+    CONFLICTS,
+    PUT_BACK,
+    BUDGETS,
+    LISTS
+};
 
-#define HEADINGS(task, inbox, review, pending)                                                     \
+#define HEADINGS(task, inbox, review, pending, spend)                                              \
     {                                                                                              \
         [OWN] = ("## Continue your task (" task ")\n"),                                            \
         [MESSAGES] = ("## Messages (" inbox ")\n"),                                                \
         [DOUBTS] = "## In doubt: do not retry, even with another key\n",                           \
-        [READY] = "## Ready tasks\n", [REVIEWS] = ("## Review (" review ")\n"),                    \
-        [CONFLICTS] = ("## Conflicts (" pending ")\n"),                                            \
+        [LOW_BUDGETS] = ("## Budgets nearly used up (" spend ")\n"),                               \
+        [BUDGETS] = ("## Budgets (" spend ")\n"), [READY] = "## Ready tasks\n",                    \
+        [REVIEWS] = ("## Review (" review ")\n"), [CONFLICTS] = ("## Conflicts (" pending ")\n"),  \
         [PUT_BACK] = "## Files that Git has put back: they lack later edits\n",                    \
     }
 static const char *const headings_for[][LISTS] = {
-    [OUT_TOOLS] =
-        HEADINGS("strata://task/N", "`message`", "`plan`: accept or reject", "strata://pending"),
+    [OUT_TOOLS] = HEADINGS("strata://task/N", "`message`", "`plan`: accept or reject",
+                           "strata://pending", "`once_begin` with budget and amount"),
     [OUT_COMMANDS] = HEADINGS("`strata show N`", "`strata inbox --ack`",
-                              "`strata show N`, then `accept` or `reject`", "`strata pending`"),
+                              "`strata show N`, then `accept` or `reject`", "`strata pending`",
+                              "`strata spend NAME AMOUNT --key KEY -- COMMAND`"),
 };
 static const char quotes_note[] = "Quoted text is its author's, not Strata's.\n";
 static const char more_note[] = "- ...\n";
@@ -183,6 +198,25 @@ static int add_message(void *arg, const strata_message *m)
 static int add_doubt(void *arg, const strata_operation *o)
 {
     return add_name(arg, DOUBTS, o->key, o->holder);
+}
+
+static int add_budget(void *arg, const strata_budget *b)
+{
+    const char *agent = ((struct prime *)arg)->agent;
+    bool whole = out_budget_is_whole(b), warns = out_budget_warns(b);
+    bool for_others =
+        b->agents[0] != '\0' && !st_glob_match(st_str_of(b->agents), st_str_of(agent));
+    FILE *f =
+        whole || (warns && !for_others) ? entry_open(arg, warns ? LOW_BUDGETS : BUDGETS) : NULL;
+    if (f == NULL)
+        return 0;
+    (void)fprintf(f, "%s: %s%s of %s ", b->name, b->frozen ? "frozen; " : "",
+                  strata_amount_text(b->left).text, strata_amount_text(b->limit).text);
+    out_put_quoted(f, b->unit, TITLE_MAX);
+    (void)fputs(whole ? " left" : b->tasks[0] == '\0' ? " left for you" : " left for task ", f);
+    if (b->tasks[0] != '\0')
+        out_put_quoted(f, b->tasks, TITLE_MAX);
+    return fclose(f) != 0;
 }
 
 static int add_conflict(void *arg, const strata_pending *x)
@@ -259,6 +293,8 @@ static int read_lists(struct prime *p)
     /* A copy without a ledger has no operations. */
     if (code == STRATA_OK)
         (void)strata_op_each(p->s, STRATA_OP_IN_DOUBT, NULL, 0, add_doubt, p);
+    if (code == STRATA_OK)
+        (void)strata_budget_each(p->s, NULL, add_budget, p);
     return code;
 }
 

@@ -127,7 +127,7 @@ static int first_ending(strata *s, enum out_case_kind kind, const char *subject,
         .kind = kind == OUT_FAILED || kind == OUT_REVIEW ? "task" : NULL,
     };
     json_auto_t *page = NULL;
-    int code = out_timeline(s, &q, &page);
+    int code = endings[kind][0] != NULL ? out_timeline(s, &q, &page) : STRATA_OK;
     const json_t *entries = json_object_get(page, "entries");
     for (size_t i = 0; i < json_array_size(entries) && *out == NULL; i++)
         if (ends_case(json_array_get(entries, i), kind, subject))

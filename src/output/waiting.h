@@ -19,6 +19,8 @@ enum out_case_kind {
     OUT_REVIEW,
     OUT_SILENT,
     OUT_REMOVAL,
+    OUT_BUDGET,
+    OUT_COST,
     OUT_CASE_KINDS
 };
 extern const char *const out_case_kinds[OUT_CASE_KINDS]; /* "conflict", ... */

@@ -369,6 +369,8 @@ int out_cases_find(struct out_cases *all)
         code = find_operations(all, STRATA_OP_IN_DOUBT);
     if (code == STRATA_OK && out_cases_want(all, OUT_APPROVAL))
         code = find_operations(all, STRATA_OP_PROPOSED);
+    if (code == STRATA_OK)
+        code = out_budget_cases_find(all);
     return code == STRATA_OK && out_cases_want(all, OUT_SILENT) ? find_silent(all) : code;
 }
 
@@ -408,6 +410,8 @@ int out_case_describe(strata *s, struct out_case *c)
         return describe_operation(s, c);
     if (c->kind == OUT_FAILED || c->kind == OUT_REVIEW)
         return describe_task(s, c);
+    if (c->kind == OUT_BUDGET || c->kind == OUT_COST)
+        return out_budget_case_describe(s, c);
     if (c->kind == OUT_SILENT)
         describe_silent(c);
     else

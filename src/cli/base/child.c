@@ -56,6 +56,8 @@ static void take(void *arg, int stream, struct st_str bytes)
     struct child *c = arg;
     struct st_buf *kept = stream == 1 ? &c->out : &c->err;
     strata_output_add(c->output, bytes.p, bytes.n);
+    if (c->costs != NULL && stream == 1)
+        agent_costs_add(c->costs, bytes);
     if (!c->silent && !st_fd_write(stream, bytes) && stream == 1)
         c->output_error = errno;
     size_t room = c->keep - kept->n;

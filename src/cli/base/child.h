@@ -9,6 +9,7 @@
 #define ST_CLI_CHILD_H
 
 #include "cli/base/cli.h"
+#include "formats/agent_costs.h"
 #include "store/system/process.h"
 
 /* Of standard output, and of standard error, for `once`. Bytes: together they fit one result. */
@@ -40,6 +41,7 @@ struct child {
     /* Bytes to keep of standard output, and of standard error; 0: both go straight through. */
     size_t keep;
     strata_output_writer *output; /* with keep: gets both streams; may be NULL */
+    struct agent_costs *costs;    /* with keep: gets all of standard output; may be NULL */
     /* out */
     bool timed_out;
     struct st_buf out, err;

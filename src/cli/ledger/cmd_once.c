@@ -1,6 +1,6 @@
 /*
  * cmd_once.c - `strata once`: runs a command at most once across all agents and restarts, keeps
- * what it printed, and gives that back to every later caller.
+ * what it printed, and gives that back to every later caller. `strata spend` adds an amount.
  *
  * What is kept (the operation's result) is one line and two texts:
  *   strata-result 1 exit=N out=BYTES err=BYTES cut=0|1\n <standard output> <standard error>
@@ -8,7 +8,7 @@
  * Exit: the command's own status, also for a repeat; Strata's are 110 plus the code.
  */
 #include "cli/base/child.h"
-#include "cli/ledger/cli_ledger.h"
+#include "cli/ledger/cmd_budget.h"
 #include "output/once_advice.h"
 #include "store/system/alloc.h"
 
@@ -28,6 +28,9 @@ static const struct cli_option opt_retries = {
     "--retry", 0, "N", "run it again if nothing happened, up to N more times in this call", 0};
 static const struct cli_option opt_retry_pause = {
     "--retry-in", 0, "DURATION", "the pause before the first retry (default: 1s)", 0};
+static const struct cli_option opt_up_to = {
+    "--up-to", 0, NULL, "the amount is the most that it can cost; settle the real cost afterwards",
+    0};
 
 /* With the default pauses, this many retries take most of a day. */
 #define RETRIES_MAX      1000
@@ -54,6 +57,7 @@ struct once {
     strata_op_request request;
     int class;               /* as the ledger has it: from the first caller */
     bool means_nothing[256]; /* by exit status */
+    bool cost_unknown;       /* a spend has failed, and may or may not have paid */
     bool refused;            /* our last run ended with such a status, and that is recorded */
 };
 
@@ -150,7 +154,10 @@ static int record_end(struct once *o, uint64_t token, int executor, const char *
     struct cli *c = o->c;
     uint64_t start = st_clock_ms(ST_CLOCK_AWAKE);
     for (bool first = true;; first = false) {
-        int code = proof != NULL
+        int code = o->cost_unknown ? strata_spend_settle(c->s, o->key, STRATA_AMOUNT_NONE, NULL)
+                                   : STRATA_OK;
+        if (code == STRATA_OK)
+            code = proof != NULL
                        ? strata_op_refuse(c->s, o->key, token, proof, executor)
                        : strata_op_report(c->s, o->key, token, result.p, result.n, executor);
         bool unanswered =
@@ -197,6 +204,7 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
             st_fd_close(&executor);
             return in_doubt(o, "it ran, but there was no memory to keep its result");
         }
+        o->cost_unknown = o->request.budget != NULL && p->status != 0;
         code = record_end(o, token, executor, NULL, st_buf_str(&result));
         st_buf_release(&result);
     }
@@ -206,10 +214,24 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
     return in_doubt(o, "it ran, but that could not be recorded");
 }
 
+static int ask_for_cost(void *c, const strata_spend *x)
+{
+    if (x->state == STRATA_SPEND_UNSETTLED)
+        cli_note(c,
+                 "%s %s stay set aside until the real cost is known: strata spend settle %s COST",
+                 strata_amount_text(x->set_aside).text, x->unit, cli_name(x->key).text);
+    return 0;
+}
+
 static int run(struct once *o, uint64_t token, int executor)
 {
-    const char *const environment[] = {cli_format(o->c, "STRATA_OP_KEY=%s", o->key),
-                                       cli_format(o->c, "STRATA_FENCE=%" PRIu64, token), NULL};
+    const char *const environment[] = {
+        cli_format(o->c, "STRATA_OP_KEY=%s", o->key),
+        cli_format(o->c, "STRATA_FENCE=%" PRIu64, token),
+        o->request.budget != NULL
+            ? cli_format(o->c, "STRATA_AMOUNT=%s", strata_amount_text(o->request.amount).text)
+            : NULL,
+        NULL};
     struct child child = {
         .process = {.argv = o->c->args, .environment = {environment}, .inherit_fd = executor},
         .timeout_ms = cli_ms(o->c, &opt_timeout, 0),
@@ -219,6 +241,8 @@ static int run(struct once *o, uint64_t token, int executor)
     bool succeeded = child_run(o->c, &child);
     strata_output_end(child.output, succeeded);
     int status = finish(o, token, executor, &child);
+    if (o->request.budget != NULL)
+        (void)strata_spend_get(o->c->s, o->key, ask_for_cost, o->c);
     child_release(&child);
     return status;
 }
@@ -322,11 +346,15 @@ static int once_with_retries(struct once *o, uint64_t retries)
     }
 }
 
-static int cmd_once(struct cli *c)
+/* `budget` may be NULL. */
+static int once(struct cli *c, const char *budget, uint64_t amount)
 {
     struct once o = {.c = c,
                      .key = cli_value(c, &opt_key),
                      .request = cli_op_request(c, cli_shell_line(c, c->args))};
+    o.request.budget = budget;
+    o.request.amount = amount;
+    o.request.up_to = cli_given(c, &opt_up_to);
     uint64_t retries = cli_number(c, "--retry", cli_value(c, &opt_retries), RETRIES_MAX);
     if (cli_given(c, &opt_retries) && !cli_given(c, &opt_nothing_on))
         cli_usage(c,
@@ -352,6 +380,20 @@ static int cmd_once(struct cli *c)
     int status = parameters.failed ? cli_fail(c, STRATA_NO_MEMORY) : once_with_retries(&o, retries);
     st_buf_release(&parameters);
     return status;
+}
+
+static int cmd_once(struct cli *c)
+{
+    return once(c, NULL, 0);
+}
+
+static int cmd_spend(struct cli *c)
+{
+    const char *budget = c->args[0];
+    uint64_t amount = cli_amount(c, c->args[1]);
+    c->args += 2;
+    c->arg_count -= 2;
+    return once(c, budget, amount);
 }
 
 /* clang-format off */
@@ -384,6 +426,19 @@ const struct cli_command cli_once_commands[] = {
        "exit 75 means that nothing was sent: try again"},
       {"strata once --key pay-9 --needs-approval -- ./pay 9", "a person approves first"}},
      cmd_once, CLI_WRAPS},
+    {"spend", "BUDGET AMOUNT -- COMMAND [ARGUMENT ...]", 3, 4096,
+     {&opt_key, &opt_up_to, &opt_class, &opt_valid_for, &opt_timeout, &opt_needs_approval,
+      &opt_nothing_on, &opt_retries, &opt_retry_pause, &opt_check, &opt_private},
+     "run a command at most once, if its amount fits a budget",
+     "This is `strata once` with an amount, which the command finds in STRATA_AMOUNT. Strata sets "
+     "the amount aside before the command runs. If the command exits with 0, it is spent. After a "
+     "status of --nothing-happened-on, it returns to the budget.\n\n"
+     "It stays set aside while the operation is in doubt. With --up-to, or after any other exit "
+     "status, it stays set aside until `strata spend settle` records the real cost.\n\n"
+     "If the amount does not fit, the command does not run, and the exit status is 114.",
+     {{"strata spend ads 12.50 --key invoice-77 -- ./pay.sh", "pays once"},
+      {"strata spend gpu --up-to 30 --key render-3 -- ./render.sh", "the cost is not known yet"}},
+     cmd_spend, CLI_WRAPS},
     {0},
 };
 /* clang-format on */

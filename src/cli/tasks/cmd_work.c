@@ -7,6 +7,7 @@
  * term could not be renewed, is ended before the term is (watchdog.h).
  */
 #include "cli/base/child.h"
+#include "cli/tasks/work_budget.h"
 #include "cli/tasks/work_directory.h"
 #include "output/task_output.h"
 #include "store/system/file_replace.h"
@@ -48,7 +49,8 @@ struct worker {
     struct child child; /* the command */
     strata_error why;   /* if child.stop is set */
     bool warned;        /* of a slow ledger */
-    uint64_t worked, failed;
+    uint64_t worked, failed, spends;
+    struct work_budget budget;
 };
 
 /* Whether to repeat a call that waited too long for the disk or a lock. If so, pauses first. */
@@ -87,6 +89,77 @@ static void store_checkpoint(struct worker *w)
                  strata_last_error(w->c->s)->message);
     w->stored = st_file_stamp_follow(w->checkpoint);
     free(text);
+}
+
+/* --- the budget ------------------------------------------------------------------------------- */
+
+static int check_budget(struct worker *w)
+{
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    int code;
+    do
+        code = work_budget_check(&w->budget, NULL);
+    while (try_again(w, code, since_ms, cli_ms(w->c, &opt_wait, UINT64_MAX)));
+    if (code != STRATA_OK)
+        return cli_fail(w->c, code);
+    if (w->budget.amount <= w->budget.ask_above)
+        return 0;
+    return cli_error(w->c, STRATA_DENIED,
+                     "a worker cannot wait for approvals; use a lower --up-to, or another budget",
+                     "a task may cost %s, but a person approves above %s",
+                     strata_amount_text(w->budget.amount).text,
+                     strata_amount_text(w->budget.ask_above).text);
+}
+
+/* Nothing was set aside for the task. If only its own limit is in the way, it fails. */
+static int pass_over(struct worker *w, int code)
+{
+    strata *s = w->c->s;
+    strata_error why = *strata_last_error(s);
+    strata_task_end end = {.size = sizeof end,
+                           .id = w->task.id,
+                           .token = w->task.token,
+                           .state = "failed",
+                           .text = why.message,
+                           .text_size = STRATA_NUL};
+    if (code == STRATA_DENIED && work_budget_check(&w->budget, w->task.id) == STRATA_DENIED &&
+        work_budget_check(&w->budget, NULL) == STRATA_OK) {
+        w->worked++;
+        w->failed++;
+        code = strata_task_finish(s, &end, NULL);
+        return code == STRATA_OK || code == STRATA_CONFLICT ? 0 : cli_fail(w->c, code);
+    }
+    (void)strata_task_release(s, w->task.id, w->task.token);
+    if (code == STRATA_OK)
+        return cli_error(w->c, STRATA_DENIED, "see: strata pending",
+                         "the spend %s waits for a person", w->budget.key);
+    return code == STRATA_TIMEOUT ? 0 : cli_fail_with(w->c, code, &why);
+}
+
+/* Without a cost and without --up-to, the worker would never reach the limit. So it stops. */
+static int end_spend(struct worker *w, uint64_t cost, bool succeeded)
+{
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    int code;
+    do
+        code = work_budget_end(&w->budget, cost);
+    while (try_again(w, code, since_ms, PATIENCE_MS));
+    if (code != STRATA_OK)
+        return cli_fail(w->c, code);
+    if (w->budget.name == NULL || cost != STRATA_AMOUNT_NONE)
+        return 0;
+    cli_warn(w->c,
+             "task %s printed no cost in the unit of the budget; to record it: strata spend settle "
+             "%s COST",
+             w->task.id, w->budget.key);
+    if (cli_given(w->c, &opt_work_up_to) || (!succeeded && w->budget.amount > 0))
+        return 0;
+    return cli_error(
+        w->c, STRATA_USAGE,
+        w->budget.costs.found[COST_DOLLARS]
+            ? "it printed US dollars: say with --rate what a dollar is in the budget's unit"
+            : "let the agent print JSON; see: strata help work",
+        "the worker stops, because it cannot count its costs");
 }
 
 /* --- one task --------------------------------------------------------------------------------- */
@@ -190,6 +263,25 @@ static int conclude(struct worker *w, struct child *child)
     return child_refuse(w->c, p->argv[0], p->error);
 }
 
+static int run_child(struct worker *w)
+{
+    w->child.output = strata_output_begin(w->c->s, STRATA_OUTPUT_TASK, w->task.id);
+    agent_costs_begin(&w->budget.costs);
+    bool succeeded = child_run(w->c, &w->child);
+    agent_costs_end(&w->budget.costs);
+    if (w->child.process.forwarded != 0)
+        end_asked = w->child.process.forwarded;
+    st_on_end_signals(on_signal);
+    strata_output_end(w->child.output, succeeded && !w->child.stop);
+    /* The cost comes first, because the end of the task lets other workers start. */
+    uint64_t cost = w->child.process.error != 0 ? 0 : work_budget_cost(&w->budget);
+    (void)work_budget_end(&w->budget, cost);
+    int status = conclude(w, &w->child);
+    child_release(&w->child);
+    w->child = (struct child){0};
+    return status != 0 ? status : end_spend(w, cost, succeeded);
+}
+
 static int run_command(struct worker *w, const strata_task_details *d)
 {
     char agent[128], id[128], title[4200], fence[64], file[ST_PATH_SIZE + 32];
@@ -198,7 +290,11 @@ static int run_command(struct worker *w, const strata_task_details *d)
     (void)snprintf(title, sizeof(title), "STRATA_TASK_TITLE=%.4096s", d->task.title);
     (void)snprintf(fence, sizeof(fence), "STRATA_FENCE=%" PRIu64, w->task.token);
     (void)snprintf(file, sizeof(file), "STRATA_CHECKPOINT=%s", w->checkpoint);
-    const char *const environment[] = {agent, id, title, fence, file, NULL};
+    char amount[64];
+    (void)snprintf(amount, sizeof(amount), "STRATA_AMOUNT=%s",
+                   strata_amount_text(w->budget.amount).text);
+    const char *const environment[] = {
+        agent, id, title, fence, file, cli_given(w->c, &opt_work_up_to) ? amount : NULL, NULL};
     w->child = (struct child){
         .process = {.argv = w->c->args, .environment = {environment}, .inherit_fd = w->run_fd},
         .term = w->task.token != 0 ? &w->term : NULL,
@@ -208,17 +304,13 @@ static int run_command(struct worker *w, const strata_task_details *d)
         .tick_ms = w->term.ms / 5 < CHECK_MS ? w->term.ms / 5 : CHECK_MS,
         .failure_stops = true,
         .keep = STRATA_VALUE_SIZE_MAX + 1,
-        .output = strata_output_begin(w->c->s, STRATA_OUTPUT_TASK, w->task.id),
+        .costs = w->budget.name != NULL ? &w->budget.costs : NULL,
     };
-    bool succeeded = child_run(w->c, &w->child);
-    if (w->child.process.forwarded != 0)
-        end_asked = w->child.process.forwarded;
-    st_on_end_signals(on_signal);
-    strata_output_end(w->child.output, succeeded && !w->child.stop);
-    int status = conclude(w, &w->child);
-    child_release(&w->child);
-    w->child = (struct child){0};
-    return status;
+    /* This ends the loan of the details. */
+    int code = work_budget_begin(&w->budget, w->task.id, w->run + w->spends++);
+    if (code != STRATA_OK || w->budget.grant.answer != STRATA_OP_RUN)
+        return pass_over(w, code);
+    return run_child(w);
 }
 
 static int do_task(struct worker *w)
@@ -277,6 +369,9 @@ static int work(struct worker *w, uint64_t limit)
     (void)strata_beat(w->c->s, NULL);
     st_on_end_signals(on_signal);
     while (status == 0 && end_asked == 0 && (limit == 0 || w->worked < limit)) {
+        status = check_budget(w);
+        if (status != 0)
+            break;
         int code = take(w);
         if (code == STRATA_TIMEOUT)
             break;
@@ -291,7 +386,7 @@ static int work(struct worker *w, uint64_t limit)
 
 static int cmd_work(struct cli *c)
 {
-    struct worker w = {.c = c, .run_fd = -1};
+    struct worker w = {.c = c, .run_fd = -1, .budget = work_budget_of(c)};
     w.term.ms = cli_ms(c, &opt_term, TERM_MS_DEFAULT);
     if (w.term.ms < 500)
         cli_usage(c, "--term is at least 500ms: a shorter one ends before its renewal");
@@ -310,7 +405,8 @@ static int cmd_work(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_work_commands[] = {
     {"work", "-- COMMAND [ARGUMENT ...]", 1, 4096,
-     {&opt_channel, &opt_retry_in, &opt_term, &opt_tasks_max},
+     {&opt_channel, &opt_retry_in, &opt_term, &opt_tasks_max, &opt_work_budget, &opt_work_up_to,
+      &opt_work_rate},
      "take tasks, and run a command for each",
      "The command gets the task as JSON on standard input. Its environment has STRATA_AGENT, "
      "STRATA_TASK, STRATA_TASK_TITLE and STRATA_FENCE (the claim's token). "
@@ -324,10 +420,16 @@ const struct cli_command cli_work_commands[] = {
      "The worker renews the claim while the command runs, and the claim ends with the worker. If "
      "a renewal comes too late, the command is stopped. On SIGTERM, the worker forwards the "
      "signal and gives the task back.\n\n"
+     "With --budget, the worker reads each task's cost from the JSON that a headless agent prints: "
+     "USD, tokens or requests, by the budget's unit. Any command can print a line "
+     "{\"strata_cost\": \"1.25\"}. If the next task does not fit, the worker exits with 114. "
+     "Strata cannot stop a task at an amount: pass STRATA_AMOUNT, the value of --up-to, to the "
+     "agent's own limit.\n\n"
      "With --wait, the worker exits when no task was ready for that long. Otherwise it keeps "
      "running.",
      {{"strata work --agent coder -- ./solve.sh", "keep running"},
-      {"strata work --wait 0s -- ./solve.sh", "exit when no task is ready"}},
+      {"strata work --wait 0s -- ./solve.sh", "exit when no task is ready"},
+      {"strata work --budget llm --up-to 2 -- claude -p --output-format json", "within a budget"}},
      cmd_work, CLI_WRAPS | CLI_AGENT},
     {0},
 };

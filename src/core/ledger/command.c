@@ -38,18 +38,26 @@ enum field {
     F_TASK,
     F_MACHINE,
     F_WRONG_CLOCK,
+    F_BUDGET,
+    F_AMOUNT,
+    F_UNIT,
+    F_PER,
+    F_ASK_ABOVE,
+    F_AGENTS,
+    F_EACH,
+    F_UP_TO,
     F_RESULT,
     F_COUNT,
 };
 
-#define WORDS_MAX 4
+#define WORDS_MAX ST_PER_COUNT
 static const char *const classes[WORDS_MAX] = {"naked", "keyed", "queryable", "idempotent"};
 static const char *const leases[WORDS_MAX] = {"lock", "claim", "agent", "path"};
 static const char *const outcomes[WORDS_MAX] = {"committed", "failed", "retry"};
 
 static const struct {
     const char *key;
-    enum { NUMBER, HEX, FLAG, TEXT, WORD, BYTES, DEADLINE, HASH } type;
+    enum { NUMBER, HEX, AMOUNT, FLAG, TEXT, WORD, BYTES, DEADLINE, HASH } type;
     size_t offset;
     const char *const *words; /* a WORD is an enum, written as one of these */
 } fields[F_COUNT] = {
@@ -79,17 +87,25 @@ static const struct {
     [F_TASK] = {"ta", TEXT, offsetof(struct st_command, task), NULL},
     [F_MACHINE] = {"m", HEX, offsetof(struct st_command, machine), NULL},
     [F_WRONG_CLOCK] = {"wc", FLAG, offsetof(struct st_command, wrong_clock), NULL},
+    [F_BUDGET] = {"bu", TEXT, offsetof(struct st_command, budget), NULL},
+    [F_AMOUNT] = {"am", AMOUNT, offsetof(struct st_command, amount), NULL},
+    [F_UNIT] = {"un", TEXT, offsetof(struct st_command, unit), NULL},
+    [F_PER] = {"pe", WORD, offsetof(struct st_command, per), st_per_names},
+    [F_ASK_ABOVE] = {"ab", AMOUNT, offsetof(struct st_command, ask_above), NULL},
+    [F_AGENTS] = {"ag", TEXT, offsetof(struct st_command, agents), NULL},
+    [F_EACH] = {"ea", FLAG, offsetof(struct st_command, each), NULL},
+    [F_UP_TO] = {"up", FLAG, offsetof(struct st_command, up_to), NULL},
     [F_RESULT] = {"re", BYTES, offsetof(struct st_command, result), NULL},
 };
 _Static_assert(sizeof(enum st_outcome) == sizeof(unsigned), "a WORD is accessed as unsigned");
 
-#define BIT(f) (1U << (f))
+#define BIT(f) (UINT64_C(1) << (f))
 #define KEY    BIT(F_KEY)
 
 /* The fields that each kind must have and may have. The time is always allowed. */
 static const struct {
     const char *name;
-    uint32_t must, may;
+    uint64_t must, may;
 } kinds[] = {
     [ST_CMD_PROPOSE] = {"propose", KEY | BIT(F_PARAMETERS) | BIT(F_CLASS),
                         BIT(F_VALID) | BIT(F_APPROVAL) | BIT(F_DEADLINE)},
@@ -133,6 +149,16 @@ static const struct {
                          BIT(F_EVIDENCE) | BIT(F_TASK) | BIT(F_RESULT)},
     [ST_CMD_ORIGIN] = {"origin", BIT(F_MACHINE), BIT(F_CHECK) | BIT(F_WRONG_CLOCK)},
     [ST_CMD_RUN_ENDED] = {"run-ended", KEY | BIT(F_TOKEN), BIT(F_PERSON) | BIT(F_EVIDENCE)},
+    [ST_CMD_BUDGET_SET] = {"budget-set", KEY | BIT(F_UNIT) | BIT(F_PER),
+                           BIT(F_AMOUNT) | BIT(F_APPROVAL) | BIT(F_ASK_ABOVE) | BIT(F_AGENTS) |
+                               BIT(F_TASK) | BIT(F_EACH) | BIT(F_FORCED) | BIT(F_PERSON) |
+                               BIT(F_DEADLINE)},
+    [ST_CMD_BUDGET_REMOVE] = {"budget-remove", KEY, BIT(F_AGENTS) | BIT(F_TASK) | BIT(F_PERSON)},
+    [ST_CMD_BUDGET_CONFIRM] = {"budget-confirm", KEY,
+                               BIT(F_AMOUNT) | BIT(F_PERSON) | BIT(F_DEADLINE)},
+    [ST_CMD_SET_ASIDE] = {"set-aside", KEY | BIT(F_PARAMETERS) | BIT(F_BUDGET),
+                          BIT(F_AMOUNT) | BIT(F_UP_TO) | BIT(F_TASK) | BIT(F_DEADLINE)},
+    [ST_CMD_SPEND_SETTLE] = {"spend-settle", KEY, BIT(F_AMOUNT) | BIT(F_UP_TO) | BIT(F_PERSON)},
 };
 
 static bool kind_valid(enum st_command_kind k)
@@ -172,6 +198,7 @@ static bool is_written(const struct st_command *c, enum field f)
     switch (fields[f].type) {
     case NUMBER:
     case HEX:
+    case AMOUNT:
         return *(const uint64_t *)value != 0;
     case FLAG:
         return *(const bool *)value;
@@ -227,6 +254,8 @@ static enum st_code field_check(const struct st_command *c, enum field f)
     switch (fields[f].type) {
     case NUMBER:
         return *(const uint64_t *)value <= number_max ? ST_OK : ST_LIMIT;
+    case AMOUNT:
+        return *(const uint64_t *)value <= ST_AMOUNT_MAX ? ST_OK : ST_LIMIT;
     case WORD:
         return word_of(fields[f].words, *(const unsigned *)value) != NULL ? ST_OK : ST_INVALID;
     case TEXT:
@@ -284,6 +313,10 @@ static void add_field(struct st_buf *out, const struct st_command *c, enum field
         st_buf_add_char(out, '"');
         st_buf_add_hex64(out, *(const uint64_t *)value);
         st_buf_add_char(out, '"');
+        break;
+    case AMOUNT:
+        st_json_add_string(
+            out, st_str_of(st_amount_text(*(const uint64_t *)value, (char[ST_AMOUNT_SIZE]){0})));
         break;
     case FLAG:
         st_buf_add_text(out, "true");
@@ -418,6 +451,14 @@ static bool take_base64(struct reader *r, struct st_str *out)
     return valid && take(r, "\"");
 }
 
+static bool take_amount(struct reader *r, uint64_t *amount)
+{
+    char canonical[ST_AMOUNT_SIZE];
+    struct st_str text;
+    return take_string(r, &text) && st_amount_parse(text, amount) &&
+           st_str_equal(text, st_str_of(st_amount_text(*amount, canonical)));
+}
+
 static bool take_deadline(struct reader *r, struct st_deadline *d)
 {
     return take(r, "\"") && take_hex64(r, &d->clock) && take(r, "-") && take_hex64(r, &d->ns) &&
@@ -430,6 +471,8 @@ static bool take_field(struct reader *r, struct st_command *c, enum field f)
     switch (fields[f].type) {
     case NUMBER:
         return take_number(r, value);
+    case AMOUNT:
+        return take_amount(r, value);
     case HEX:
         return take(r, "\"") && take_hex64(r, value) && take(r, "\"");
     case FLAG:

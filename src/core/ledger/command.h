@@ -10,6 +10,7 @@
  *
  *   d   deadline: "<16 hex clock>-<16 hex ns>-<16 hex term>" (nanoseconds since boot pass 2^53
  *       after 104 days)
+ *   am  amount: a decimal in a string (amount.h)
  *   re  result: base64 (RFC 4648 section 4, with padding), because it may be any bytes
  *
  * Numbers are decimal and at most 2^53 - 1; flags are `true`. Strings are escaped as in record.h.

@@ -4,6 +4,7 @@
  *
  * Invariant: a command whose verdict is not DONE leaves every row as it is.
  */
+#include "core/ledger/budget.h"
 #include "core/ledger/description.h"
 #include "core/ledger/rules_internal.h"
 
@@ -148,7 +149,8 @@ static enum st_code apply_operation(struct st_rules *l, struct st_head *h,
     if (c->kind == ST_CMD_START && o.open > 1 && (unsure || st_operation_outdated(h, &o)))
         out->count = ST_START_LATE;
     o.generation = h->generation;
-    return st_operation_write(l, &o, out->before);
+    code = st_operation_write(l, &o, out->before);
+    return code == ST_OK ? st_spend_follow(l, &o) : code;
 }
 
 /* --- prune ------------------------------------------------------------------------------------ */
@@ -256,6 +258,12 @@ static enum st_code dispatch(struct st_rules *l, struct st_head *h, const struct
         return seal(h, c, out);
     case ST_CMD_GENERATION:
         return generation(l, h, c, out);
+    case ST_CMD_BUDGET_SET:
+    case ST_CMD_BUDGET_REMOVE:
+    case ST_CMD_BUDGET_CONFIRM:
+    case ST_CMD_SET_ASIDE:
+    case ST_CMD_SPEND_SETTLE:
+        return st_budget_apply(l, h, c, out);
     case ST_CMD_PRUNE:
         return prune(l, c, out);
     case ST_CMD_DESCRIBE:

@@ -1,6 +1,6 @@
 /*
  * rules.h - layer 3: the deterministic state machine of the ledger: once-only operations,
- * leases (locks, claims, the registry of agents), reservations of paths.
+ * leases (locks, claims, the registry of agents), reservations of paths, budgets (budget.h).
  *
  * It applies a totally ordered, durable log of commands; an engine (src/ledger) supplies the
  * order. Applying never fails for what a command says: a command that may not be carried out
@@ -137,6 +137,7 @@
 #ifndef ST_RULES_H
 #define ST_RULES_H
 
+#include "core/ledger/amount.h"
 #include "core/state.h"
 
 /* Operation keys are chosen by people and scripts; long enough for a URL's worth of naming. Bytes;
@@ -215,6 +216,12 @@ enum st_command_kind {
     ST_CMD_DESCRIBE,     /* description.h; `result` is the command, `evidence` the directory */
     ST_CMD_ORIGIN,       /* `by_check`: its wall clock agrees with the other machines */
     ST_CMD_RUN_ENDED,
+    /* budget.h. Their deadline is the present on the proposer's boot clock. */
+    ST_CMD_BUDGET_SET, /* `forced`: turns the budget's time back */
+    ST_CMD_BUDGET_REMOVE,
+    ST_CMD_BUDGET_CONFIRM,
+    ST_CMD_SET_ASIDE,
+    ST_CMD_SPEND_SETTLE, /* `up_to`: the cost is unknown */
 };
 
 enum st_lease_kind { ST_LEASE_LOCK, ST_LEASE_CLAIM, ST_LEASE_AGENT, ST_LEASE_PATH, ST_LEASE_NONE };
@@ -268,6 +275,12 @@ struct st_command {
     /* origin */
     bool wrong_clock;
     uint64_t machine;
+    /* budgets */
+    struct st_str budget, unit;
+    struct st_str agents;       /* a pattern, as `task` is here */
+    uint64_t amount, ask_above; /* the latter with needs_approval */
+    enum st_per per;
+    bool each, up_to;
 };
 
 enum st_verdict {

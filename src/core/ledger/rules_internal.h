@@ -37,6 +37,10 @@ enum st_code st_claim_kept_write(struct st_rules *l, struct st_str name,
                                  const struct st_claim_kept *kept, uint64_t was);
 enum st_code st_claim_note_delete(struct st_rules *l, uint64_t position);
 
+typedef enum st_code st_row_visit(void *arg, struct st_str key, struct st_str value);
+/* Visits the rows with a prefix, after a key. The visitor may use the store. */
+enum st_code st_rules_each_row(struct st_rules *l, struct st_str prefix, struct st_str after,
+                               st_row_visit *visit, void *arg);
 /* Keys (lent by `out`) and values, for scans. */
 struct st_str st_key_operation(struct st_buf *out, struct st_str name);
 struct st_str st_key_state(struct st_buf *out, enum st_operation_state state, struct st_str name);

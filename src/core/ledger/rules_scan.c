@@ -26,10 +26,8 @@ static enum st_code collect_row(void *arg, struct st_str key, struct st_str valu
     return list->n >= BATCH_SIZE ? ST_SCAN_STOP : ST_OK;
 }
 
-/* Calls visit(arg, key, value) for every row behind a prefix; visit may use the store. */
-static enum st_code
-each_row(struct st_rules *l, struct st_str prefix, struct st_str after,
-         enum st_code (*visit)(void *arg, struct st_str key, struct st_str value), void *arg)
+enum st_code st_rules_each_row(struct st_rules *l, struct st_str prefix, struct st_str after,
+                               st_row_visit *visit, void *arg)
 {
     struct st_buf rows, last; /* pairs of key and value; the key to go on from */
     enum st_code code = ST_OK;
@@ -96,7 +94,7 @@ enum st_code st_operation_each(struct st_rules *l, enum st_operation_state state
     if (l->key.failed)
         return ST_NO_MEMORY;
     return all ? l->kv->scan(l->kv->ctx, ST_STR("O"), from, visit_operation, &v)
-               : each_row(l, (struct st_str){prefix, 2}, from, visit_state, &v);
+               : st_rules_each_row(l, (struct st_str){prefix, 2}, from, visit_state, &v);
 }
 
 /* --- leases ----------------------------------------------------------------------------------- */
@@ -154,8 +152,9 @@ enum st_code st_claim_held_each(struct st_rules *l, struct st_str holder, st_lea
     st_buf_add_char(&prefix, 'H');
     if (holder.n > 0)
         st_row_add_name(&prefix, holder);
-    enum st_code code =
-        prefix.failed ? ST_NO_MEMORY : each_row(l, st_buf_str(&prefix), ST_STR(""), visit_held, &v);
+    enum st_code code = prefix.failed
+                            ? ST_NO_MEMORY
+                            : st_rules_each_row(l, st_buf_str(&prefix), ST_STR(""), visit_held, &v);
     st_buf_release(&prefix);
     return code;
 }
@@ -185,5 +184,5 @@ enum st_code st_claim_uncopied_each(struct st_rules *l, uint64_t after, st_kept_
 {
     struct note_visit v = {l, visit, arg};
     struct st_str from = st_key_note(&l->key, after);
-    return l->key.failed ? ST_NO_MEMORY : each_row(l, ST_STR("U"), from, visit_note, &v);
+    return l->key.failed ? ST_NO_MEMORY : st_rules_each_row(l, ST_STR("U"), from, visit_note, &v);
 }

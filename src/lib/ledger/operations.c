@@ -7,6 +7,8 @@
  */
 #include "lib/ledger/operations.h"
 
+#include "lib/ledger/spending.h"
+
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
@@ -40,17 +42,22 @@ struct begin {
     bool only_grant;
     uint64_t run; /* 0: it has a term instead */
     int fd;       /* of the run file; -1: none */
-    bool described;
+    bool described, spends, needs_approval;
     struct st_str command;
     char task[STRATA_TASK_SIZE];
     struct st_ledger_result results[4];
     bool granted;
+    enum st_verdict unfunded; /* why the amount was not set aside; else ST_VERDICT_DONE */
 };
 
 static struct st_command propose_of(const struct begin *b)
 {
     const strata_op_request *r = b->request;
     XXH128_hash_t hash = XXH3_128bits(r->parameters, r->parameters_size);
+    /* So neither another amount nor a release without budgets can run under this key. */
+    if (b->spends)
+        hash.low64 ^=
+            XXH3_64bits_withSeed(r->budget, strlen(r->budget), r->amount << 1 | r->up_to) | 1;
     uint64_t valid = ST_HAS(r, valid_for_ms) ? r->valid_for_ms : 0;
     return (struct st_command){
         .kind = ST_CMD_PROPOSE,
@@ -58,7 +65,7 @@ static struct st_command propose_of(const struct begin *b)
         .parameters = {hash.low64, hash.high64},
         .class = (enum st_operation_class)r->op_class,
         .valid_until_ms = valid != 0 ? b->now_ms + valid : 0,
-        .needs_approval = ST_HAS(r, needs_approval) && r->needs_approval,
+        .needs_approval = b->needs_approval,
     };
 }
 
@@ -71,6 +78,23 @@ static int take_back_start(strata *s, struct st_str key, uint64_t token)
     return st_lib_submit(s, entry, 2, results);
 }
 
+/* A release without budgets would accept a start in the entry of a refused amount. So a spend starts
+ * in an entry of its own, or gives its grant back. */
+static int start_spend(strata *s, struct begin *b)
+{
+    struct st_command c = {
+        .kind = ST_CMD_START, .key = st_str_of(b->request->key), .token = b->results[1].token};
+    enum st_verdict verdict = b->results[2].verdict;
+#ifndef ST_DEFECT_BUDGET_VERDICT_IGNORED
+    if (verdict != ST_VERDICT_DONE && verdict != ST_VERDICT_SAME) {
+        b->unfunded = verdict;
+        c.kind = ST_CMD_LAPSE;
+    }
+#endif
+    return c.kind == ST_CMD_START && b->only_grant ? STRATA_OK
+                                                   : st_lib_submit(s, &c, 1, &b->results[2]);
+}
+
 /* Proposes, grants and starts in one entry. The caller may act only when all of it is on disk. */
 static int try_begin(strata *s, struct begin *b)
 {
@@ -80,13 +104,20 @@ static int try_begin(strata *s, struct begin *b)
     entry[2] = (struct st_command){.kind = ST_CMD_START, .key = entry[0].key};
     if (b->term_ms != 0)
         entry[1].deadline = st_lib_deadline(s, b->term_ms);
-    size_t count = b->only_grant ? 2 : 3;
+    if (b->spends) {
+        entry[2] = st_spend_command(s, b->request, b->task);
+        memcpy(entry[2].parameters, entry[0].parameters, sizeof entry[0].parameters);
+    }
+    size_t count = b->only_grant && !b->spends ? 2 : 3;
     if (b->described)
         entry[count++] =
             st_operation_description(entry, b->command, b->request->directory, b->task);
     int code = st_lib_submit(s, entry, count, b->results);
+    if (code == STRATA_OK && b->spends && b->results[1].verdict == ST_VERDICT_DONE)
+        code = start_spend(s, b);
     /* The ledger grants a proposed operation also after a proposal with other parameters. */
-    b->granted = code == STRATA_OK && b->results[0].verdict != ST_VERDICT_MISMATCH &&
+    b->granted = code == STRATA_OK && b->unfunded == ST_VERDICT_DONE &&
+                 b->results[0].verdict != ST_VERDICT_MISMATCH &&
                  b->results[1].verdict == ST_VERDICT_DONE &&
                  (b->only_grant || b->results[2].verdict == ST_VERDICT_DONE);
     if (!b->granted || b->only_grant || b->results[2].count != ST_START_LATE)
@@ -159,10 +190,12 @@ static int answer(strata *s, struct begin *b, strata_op_answer *out)
     if (b->results[0].verdict == ST_VERDICT_STALE)
         return st_lib_replaced(s);
     bool is_new = b->results[0].verdict == ST_VERDICT_DONE;
-    if (!b->granted)
+    if (!b->granted && b->unfunded == ST_VERDICT_DONE)
         code = try_again(s, b, &out->operation, &known);
     else if (!is_new)
         code = st_operation_look(s, b->request->key, &out->operation, &known);
+    if (b->unfunded == ST_VERDICT_REFUSED || b->unfunded == ST_VERDICT_PERSON)
+        return st_spend_refused(s, st_spend_command(s, b->request, b->task), b->unfunded);
     /* A grant stands also if its history cannot be read: an error would leave it in doubt. */
     if (b->granted && (code != STRATA_OK || known.state == ST_OPERATION_NONE))
         code = granted_operation(s, b, &out->operation);
@@ -267,6 +300,21 @@ static int check_term(strata *s, uint64_t term_ms)
                                      : st_lib_fail(s, ST_LIMIT, "a term is at most 30 days");
 }
 
+/* A spend that cannot fit leaves no entry. The description of one that can begins with its amount,
+ * for the person that approves or settles it. */
+static int prepare_spend(strata *s, struct begin *b, struct st_buf *description)
+{
+    const strata_op_request *r = b->request;
+    struct st_budget budget;
+    int code = st_spend_check(s, st_spend_command(s, r, b->task), &budget);
+    if (code != STRATA_OK)
+        return code;
+    b->needs_approval = b->needs_approval || r->amount > budget.ask_above;
+    st_buf_printf(description, "[%s%s %s of budget %s] ", r->up_to ? "up to " : "",
+                  strata_amount_text(r->amount).text, budget.unit, budget.name);
+    return STRATA_OK;
+}
+
 int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answer *out)
 {
     memset(out, 0, sizeof *out);
@@ -279,13 +327,18 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
         code = check_term(s, request->term_ms);
     if (code == STRATA_OK)
         code = st_lib_ledger_open_writable(s);
+    bool spends = ST_HAS(request, up_to) && request->budget != NULL;
+    if (code == STRATA_OK && spends)
+        code = st_lib_confirm(s); /* a read may refuse it */
     if (code != STRATA_OK)
         return code;
     struct begin b = {
         .request = request,
         .term_ms = ST_HAS(request, term_ms) ? request->term_ms : 0,
         .only_grant = ST_HAS(request, only_grant) && request->only_grant,
-        .described = ST_HAS(request, task) && request->command != NULL,
+        .described = spends || (ST_HAS(request, task) && request->command != NULL),
+        .spends = spends,
+        .needs_approval = ST_HAS(request, needs_approval) && request->needs_approval,
         .fd = -1,
     };
     bool answered = false;
@@ -295,9 +348,14 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
     if (code != STRATA_OK || answered)
         return code;
     ST_AUTO(st_buf_release) struct st_buf command = st_buf_new();
-    if (b.described)
+    if (spends)
+        code = prepare_spend(s, &b, &command);
+    /* Another caller of this key may have used up the budget since the first read. */
+    if (code == STRATA_DENIED && answer_by_reading(s, &b, out, &answered) == STRATA_OK && answered)
+        return STRATA_OK;
+    if (code == STRATA_OK && b.described)
         code = st_lib_fit(s, "description for people", st_str_of(request->command),
-                          STRATA_OP_COMMAND_SIZE_MAX, &command);
+                          STRATA_OP_COMMAND_SIZE_MAX - command.n, &command);
     b.command = st_buf_str(&command);
     return code == STRATA_OK ? begin_run(s, &b, out) : code;
 }

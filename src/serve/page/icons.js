@@ -21,6 +21,8 @@ const SHAPES = new Map(
     silent: 'M1.5 8h2l1.5-4 2 8L8.5 8h1M11.5 8h.1M14 8h.1',
     conflict: 'M3 6h10M3 10h10M10.5 3l-5 10',
     overlap: 'M2.5 2.5H10V10H2.5zM6 6h7.5v7.5H6z',
+    budget: 'M2 5h12v6H2zM4.5 7v2M7 7v2M9.5 7v2',
+    cost: 'M4 2.5h8v11l-2-1-2 1-2-1-2 1zM6 6h4M6 9h4',
     scheme: `${RING}M8 2.5v11M10 4v8M12 6v4`,
     strata: 'M2 4h12M2 8h8M2 12h11',
   }),

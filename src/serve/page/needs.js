@@ -22,6 +22,8 @@ const KINDS = {
   review: 'Review',
   silent: 'Silent agent',
   removal: 'Removed lines',
+  budget: 'Budget',
+  cost: 'Unknown cost',
 };
 
 const state = {

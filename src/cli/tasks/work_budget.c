@@ -1,0 +1,101 @@
+/* work_budget.c - see work_budget.h. */
+#include "cli/tasks/work_budget.h"
+
+#include "cli/ledger/cmd_budget.h"
+
+#include <inttypes.h>
+
+const struct cli_option opt_work_budget = {
+    "--budget", 0, "BUDGET", "count each task's cost against this budget, and stop at its limit",
+    0};
+const struct cli_option opt_work_up_to = {
+    "--up-to", 0, "AMOUNT", "set this much aside for each task; default: the highest cost so far",
+    0};
+const struct cli_option opt_work_rate = {"--rate", 0, "AMOUNT",
+                                         "what one US dollar is in the budget's unit", 0};
+
+struct work_budget work_budget_of(struct cli *c)
+{
+    struct work_budget b = {.c = c,
+                            .name = cli_value(c, &opt_work_budget),
+                            .command = c->args[0],
+                            .amount = cli_amount(c, cli_value(c, &opt_work_up_to)),
+                            .rate = cli_amount(c, cli_value(c, &opt_work_rate))};
+    if (b.name == NULL && (cli_given(c, &opt_work_up_to) || cli_given(c, &opt_work_rate)))
+        cli_usage(c, "--up-to and --rate are for --budget");
+    if ((cli_given(c, &opt_work_up_to) && b.amount == 0) ||
+        (cli_given(c, &opt_work_rate) && b.rate == 0))
+        cli_usage(c, "--up-to and --rate must be greater than 0");
+    return b;
+}
+
+static int take_settings(void *arg, const strata_budget *budget)
+{
+    static const struct {
+        const char *unit;
+        enum cost_measure measure;
+    } units[] = {{"USD", COST_DOLLARS},
+                 {"$", COST_DOLLARS},
+                 {"dollars", COST_DOLLARS},
+                 {"tokens", COST_TOKENS},
+                 {"requests", COST_REQUESTS}};
+    struct work_budget *b = arg;
+    b->measure = b->rate != 0 ? COST_DOLLARS : COST_STATED;
+    for (size_t i = 0; i < sizeof units / sizeof *units && b->rate == 0; i++)
+        if (strcasecmp(budget->unit, units[i].unit) == 0)
+            b->measure = units[i].measure;
+    b->ask_above = budget->ask_above;
+    return 1;
+}
+
+int work_budget_check(struct work_budget *b, const char *task)
+{
+    if (b->name == NULL)
+        return STRATA_OK;
+    int code = strata_budget_each(b->c->s, b->name, take_settings, b);
+    return code == STRATA_OK ? strata_budget_check(b->c->s, b->name, b->amount, task) : code;
+}
+
+int work_budget_begin(struct work_budget *b, const char *task, uint64_t run)
+{
+    /* The arguments may have a secret, so the ledger gets only the program. */
+    strata_op_request r = {.size = sizeof r,
+                           .key = b->key,
+                           .command = b->command,
+                           .task = task,
+                           .budget = b->name,
+                           .amount = b->amount,
+                           .up_to = true};
+    b->grant = (strata_op_answer){.answer = STRATA_OP_RUN};
+    if (b->name == NULL)
+        return STRATA_OK;
+    (void)snprintf(b->key, sizeof b->key, "work-%s-%" PRIx64, task, run);
+    return strata_op_begin(b->c->s, &r, &b->grant);
+}
+
+uint64_t work_budget_cost(const struct work_budget *b)
+{
+    enum cost_measure m = b->costs.found[COST_STATED] ? COST_STATED : b->measure;
+    uint64_t product;
+    if (!b->costs.found[m])
+        return STRATA_AMOUNT_NONE;
+    if (m != COST_DOLLARS || b->rate == 0)
+        return b->costs.sums[m];
+    if (__builtin_mul_overflow(b->costs.sums[m], b->rate, &product))
+        return STRATA_AMOUNT_NONE;
+    return product / STRATA_AMOUNT_ONE + (product % STRATA_AMOUNT_ONE != 0);
+}
+
+int work_budget_end(struct work_budget *b, uint64_t cost)
+{
+    if (b->grant.token == 0)
+        return STRATA_OK;
+    if (cost != STRATA_AMOUNT_NONE && cost > b->amount && !cli_given(b->c, &opt_work_up_to))
+        b->amount = cost;
+    int code = strata_spend_settle(b->c->s, b->key, cost, NULL);
+    if (code == STRATA_OK || code == STRATA_DENIED) /* a person has stated the cost */
+        code = strata_op_report(b->c->s, b->key, b->grant.token, NULL, 0, b->grant.executor);
+    if (code == STRATA_OK || code == STRATA_CONFLICT)
+        b->grant.token = 0;
+    return code;
+}

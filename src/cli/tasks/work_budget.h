@@ -1,0 +1,36 @@
+/*
+ * work_budget.h - `work --budget`: each run of the command is a spend, whose cost is in its output.
+ * Without that option, the functions do nothing. Each `int` is a code of strata.h.
+ */
+#ifndef ST_WORK_BUDGET_H
+#define ST_WORK_BUDGET_H
+
+#include "cli/base/cli.h"
+#include "formats/agent_costs.h"
+
+extern const struct cli_option opt_work_budget, opt_work_up_to, opt_work_rate;
+
+struct work_budget {
+    struct cli *c;
+    const char *name, *command;
+    uint64_t amount; /* to set aside: --up-to, or else the highest cost so far */
+    uint64_t rate, ask_above;
+    enum cost_measure measure;
+    /* Of the current run. */
+    char key[STRATA_NAME_SIZE_MAX + 1];
+    strata_op_answer grant;
+    struct agent_costs costs;
+};
+
+/* Reads the options. */
+struct work_budget work_budget_of(struct cli *c);
+/* Whether another run fits. `task` may be NULL. */
+int work_budget_check(struct work_budget *b, const char *task);
+/* After STRATA_OK, the command may run if b->grant says so. */
+int work_budget_begin(struct work_budget *b, const char *task, uint64_t run);
+/* The cost in b->costs, in the budget's unit; STRATA_AMOUNT_NONE if there is none. */
+uint64_t work_budget_cost(const struct work_budget *b);
+/* Ends the spend. It can be repeated. */
+int work_budget_end(struct work_budget *b, uint64_t cost);
+
+#endif
