@@ -39,6 +39,12 @@ enum st_snapshot_line {
 
 #define ST_SNAPSHOT_GONE "{\"op\":\"gone\"}"
 
+/* Whether it is the stand-in of a record whose operations and time were lost (record.h). */
+static inline bool st_snapshot_is_lost(const struct st_record *r)
+{
+    return st_str_equal(r->ops[0].raw, ST_STR("{\"op\":\"lost\"}"));
+}
+
 struct st_snapshot_end {
     struct st_dot dot;
     uint64_t checksum;

@@ -219,8 +219,8 @@ static enum st_code survey_theirs(void *arg, enum st_snapshot_line kind, const s
         const struct st_op *op = &r->ops[i];
         mark_if(k, kind == ST_SNAPSHOT_RECORD && !is_gone(op), MARK_LIVE, r->dot, i);
         mark_if(k, op->dot.counter != 0, MARK_UNSEEN, r->dot, i);
-        mark_if(k, st_str_equal(op->raw, ST_STR("{\"op\":\"lost\"}")), MARK_UNREADABLE, r->dot, 0);
     }
+    mark_if(k, st_snapshot_is_lost(r), MARK_UNREADABLE, r->dot, 0);
     return k->w.code;
 }
 

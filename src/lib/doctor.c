@@ -3,6 +3,7 @@
 #include "ledger/ledger.h"
 #include "lib/base/handle.h"
 #include "lib/files/file_list.h"
+#include "lib/storage/redact.h"
 #include "store/log/snapshot_file.h"
 #include "store/system/mount_check.h"
 
@@ -137,6 +138,23 @@ static void check_index(struct doctor *d)
                fixed ? "; it was rebuilt" : "");
 }
 
+static int pass_over(void *arg, const strata_event *e)
+{
+    (void)arg, (void)e;
+    return 0;
+}
+
+/* Reading one event verifies its whole archive. The state does not depend on it. */
+static int check_archive(void *arg, const strata_archive_part *part)
+{
+    struct doctor *d = arg;
+    uint64_t next;
+    if (part->path != NULL &&
+        strata_events(d->s, part->first - 1, 1, &next, pass_over, NULL) != STRATA_OK)
+        report(d, 1, "", false, "%s; %s", d->s->error.message, d->s->error.hint);
+    return 0;
+}
+
 static int report_quarantined(void *arg, const strata_quarantined *q)
 {
     report(arg, 1, "", false, "%" PRIu64 " bytes are in quarantine: `strata quarantine show %s`",
@@ -228,6 +246,10 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
         return d.result;
     if (whole)
         check_index(&d);
+    if (whole)
+        (void)strata_archive_each(s, check_archive, &d);
+    if (whole && st_lib_redact_unfinished(s))
+        report(&d, 2, "", false, "a redaction is not finished here: run `strata redact`");
     (void)strata_quarantine_each(s, report_quarantined, &d);
     check_file_list(&d, "files");
     check_file_list(&d, "tracked");

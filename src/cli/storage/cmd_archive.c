@@ -43,7 +43,7 @@ static bool may_drop(const struct cli *c, const strata_archive_options *o)
 static int put_result(struct cli *c, const strata_archive_options *o, const strata_archived *r)
 {
     struct cli_words records = cli_count(r->records, "record", "records");
-    if (r->records + r->segments + r->archives == 0)
+    if (r->records + r->ledger_entries + r->segments + r->archives == 0)
         return cli_done(c, NULL, "nothing new is older than %s", cli_span(o->older_than_ms).text);
     if (o->dry_run)
         return cli_done(c, NULL, "%s would go into the snapshot", records.text);
@@ -67,8 +67,8 @@ static int cmd_archive(struct cli *c)
         return cli_fail(c, code);
     if (!c->json)
         return put_result(c, &o, &r);
-    return cli_pack(c, "{s:b,s:I,s:I,s:I,s:I,s:I}", "dry_run", o.dry_run, "records",
-                    (json_int_t)r.records, "segments_removed", (json_int_t)r.segments,
+    return cli_pack(c, "{s:b,s:I,s:I,s:I,s:I,s:I,s:I}", "dry_run", o.dry_run, "records",
+                    (json_int_t)r.records, "ledger_entries", (json_int_t)r.ledger_entries, "segments_removed", (json_int_t)r.segments,
                     "archives_removed", (json_int_t)r.archives, "bytes_before",
                     (json_int_t)r.size_before, "bytes_after", (json_int_t)r.size_after);
 }

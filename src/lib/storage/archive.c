@@ -6,6 +6,8 @@
 #include "store/archive/archive.h"
 
 #include "lib/base/handle.h"
+#include "lib/storage/ledger_shrink.h"
+#include "lib/storage/redact.h"
 #include "store/archive/archive_files.h"
 #include "store/system/file_replace.h"
 
@@ -56,12 +58,17 @@ int strata_archive(strata *s, const strata_archive_options *o, strata_archived *
     if (code != STRATA_OK)
         return code;
     uint64_t before = state_size(s);
+    struct st_shrunk ledger = {0};
+    if (!o->dry_run)
+        st_lib_redact_due(s);
     if (st_archive(&s->log, &plan, &done) != ST_OK)
         return st_lib_fault(s, &s->log.fault);
     if (done.postponed)
         st_lib_notice(
             s, "another process still reads the old files; the next `strata archive` removes them");
-    *out = (strata_archived){done.records, done.segments, done.archives, before, state_size(s)};
+    if (o->drop && plan.until_ms > 0)
+        code = st_lib_ledger_shrink(s, now_ms(s) - o->older_than_ms + 1, o->dry_run, &ledger);
+    *out = (strata_archived){done.records, ledger.entries, done.segments, done.archives, before, state_size(s)};
     return code;
 }
 

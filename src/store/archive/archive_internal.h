@@ -41,7 +41,7 @@ enum st_code st_renewal_write(struct st_renewal *n);
 struct st_pathname st_spare_path(const char *state_dir, uint64_t generation);
 
 /* archive_tidy.c */
-/* Removes the snapshots and archives that came after `current`, and never counted. */
+/* Moves aside the snapshots and archives that came after `current`. */
 enum st_code st_tidy_unfinished(struct st_log *log, const struct st_snapshot *current);
 /* Step 7. A covered segment stays if it is later than until_ms, so other copies can still get it. */
 enum st_code st_tidy_covered(struct st_renewal *n, uint64_t until_ms, struct st_archived *out);

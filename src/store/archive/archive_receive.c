@@ -2,6 +2,7 @@
 #include "store/archive/archive_internal.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 /* --- whether it is needed, and fits ------------------------------------------------------------ */
 
@@ -30,38 +31,56 @@ static enum st_code count_needed(struct st_log *log, const char *dir,
         struct st_dot end = other->ends[i].dot;
         struct st_dot have = {end.writer, st_vector_get(&context, end.writer)};
         lacking += end.counter > have.counter ? end.counter - have.counter : 0;
-        have.counter = reach(log, log->dir, have, end.counter);
         needed = needed || reach(log, dir, have, end.counter) < end.counter;
     }
     *records = needed ? lacking : 0;
     return code;
 }
 
-/* Whether this copy has another record under that dot. */
-static bool differs(struct st_renewal *n, struct st_snapshot_end theirs)
+/* Reads the head of a record from this copy's logs. False: they lack it. */
+static bool read_ours(struct st_log *log, struct st_dot dot, struct st_record *out)
 {
-    struct st_snapshot_end ours = st_snapshot_head_end(&n->old.head, theirs.dot.writer);
     struct st_walk walk;
-    if (ours.dot.counter == theirs.dot.counter)
-        return ours.checksum != theirs.checksum;
-    st_walk_open(&walk, n->log, n->log->dir, theirs.dot);
-    bool found = st_walk_next(&walk, UINT64_MAX, ST_DECODE_HEAD);
+    st_walk_open(&walk, log, log->dir, dot);
+    bool found = dot.counter > 0 && st_walk_next(&walk, UINT64_MAX, ST_DECODE_HEAD);
+    *out = walk.record;
     (void)st_walk_close_at_break(&walk, ST_OK);
-    return found && walk.tail.checksum != theirs.checksum;
+    return found;
 }
 
-/*
- * After a rollback, a copy gives out counters again. A merge would take such records for dead ones.
- * The snapshot has no checksum to compare them with, but they are later than the end of the longer log.
- */
-static bool has_forked(struct st_renewal *n, const struct st_state *state,
-                       struct st_snapshot_end end)
+struct comparison {
+    struct st_renewal *n;
+    const struct st_state *state;
+    struct st_snapshot_end *shared; /* for each writer of the state: the last line that it covers */
+};
+
+static enum st_code note_shared(void *arg, enum st_snapshot_line kind, const struct st_record *r)
 {
-    const struct st_writer_state *ours = st_state_writer(state, end.dot.writer);
-    if (ours == NULL || ours->counter >= end.dot.counter)
-        return differs(n, end);
-    return end.dot.writer.replica == n->log->identity.replica &&
-           st_time_is_later(ours->time.ms, end.time.ms, n->log->env->wall_ms(n->log->env->ctx));
+    struct comparison *c = arg;
+    const struct st_writer_state *w = st_state_writer(c->state, r->dot.writer);
+    if (kind == ST_SNAPSHOT_RECORD && w != NULL && r->dot.counter <= w->counter &&
+        !st_snapshot_is_lost(r))
+        c->shared[w - c->state->writers] = (struct st_snapshot_end){r->dot, .time = r->time};
+    return ST_OK;
+}
+
+/* After a rollback, a copy gives out counters again. A merge would take such records for dead ones. */
+static bool has_forked(const struct comparison *c, size_t i)
+{
+    struct st_log *log = c->n->log;
+    const struct st_writer_state *w = &c->state->writers[i];
+    struct st_snapshot_end theirs = st_snapshot_head_end(&c->n->other->head, w->writer);
+    struct st_record ours;
+    if (theirs.dot.counter == w->counter)
+        return theirs.checksum != w->checksum;
+    if (theirs.dot.counter < w->counter)
+        return read_ours(log, theirs.dot, &ours) && ours.checksum != theirs.checksum;
+    /* The snapshot has no checksum of our last record, so times have to tell. */
+    if (read_ours(log, c->shared[i].dot, &ours) && ours.stands_for == 0 &&
+        st_hlc_compare(ours.time, c->shared[i].time) != 0)
+        return true;
+    return w->writer.replica == log->identity.replica && w->time.ms > theirs.time.ms &&
+           st_time_is_later(w->time.ms, theirs.time.ms, log->env->wall_ms(log->env->ctx));
 }
 
 #define HINT_SAVE                                                                                  \
@@ -69,34 +88,45 @@ static bool has_forked(struct st_renewal *n, const struct st_state *state,
     "with "                                                                                        \
     "--format beads); then `strata import` what you need into a fresh copy"
 
-static enum st_code check_fit(struct st_renewal *n)
+static enum st_code check_forks(struct comparison *c)
 {
-    struct st_fault *fault = &n->log->fault;
-    const struct st_snapshot_head *other = &n->other->head;
-    const struct st_state *state;
-    struct st_writer own = st_log_writer(n->log);
+    struct st_fault *fault = &c->n->log->fault;
+    struct st_writer own = st_log_writer(c->n->log);
 #ifdef ST_DEFECT_FORK_IN_SNAPSHOT_UNSEEN
     return ST_OK;
 #endif
-    if (st_index_state(n->cut, &state) != ST_OK)
-        return st_fail(fault, ST_NO_MEMORY, "out of memory");
-    for (size_t i = 0; i < other->covers.count; i++) {
-        struct st_writer w = other->ends[i].dot.writer;
-        if (!has_forked(n, state, other->ends[i]))
+    for (size_t i = 0; i < c->state->writer_count; i++) {
+        struct st_writer w = c->state->writers[i].writer;
+        if (!has_forked(c, i))
             continue;
         st_fail(fault, ST_CONFLICT,
-                "this copy is too old to merge: the log %016" PRIx64 "-%016" PRIx64
-                " went on after a rollback, and the other copy has archived what a repair needs",
+                "this copy is too old to merge: since a rollback, the log %016" PRIx64
+                "-%016" PRIx64
+                " differs here and there, and the other copy has archived what a repair needs",
                 w.replica, w.epoch);
         return st_hint(fault, "nothing was changed; " HINT_SAVE);
     }
-    if (st_vector_get(&other->covers, own) <= st_vector_get(&state->applied, own))
+    if (st_vector_get(&c->n->other->head.covers, own) <= st_vector_get(&c->state->applied, own))
         return ST_OK;
     st_fail(fault, ST_CONFLICT,
             "this copy was rolled back, and the other copy has archived its later records");
     return st_hint(fault,
                    "nothing was changed; if this copy has not written since the rollback, run "
                    "`strata restored` and try again; otherwise, " HINT_SAVE);
+}
+
+/* Also verifies each line of the snapshot. */
+static enum st_code check_fit(struct st_renewal *n)
+{
+    struct comparison c = {.n = n};
+    if (st_index_state(n->cut, &c.state) != ST_OK ||
+        (c.shared = calloc(c.state->writer_count + 1, sizeof *c.shared)) == NULL)
+        return st_fail(&n->log->fault, ST_NO_MEMORY, "out of memory");
+    enum st_code code = st_snapshot_each(n->log, n->other->path.text, note_shared, &c);
+    if (code == ST_OK)
+        code = check_forks(&c);
+    free(c.shared);
+    return code;
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */
@@ -141,9 +171,7 @@ static enum st_code merge_locked(struct st_renewal *n)
 static enum st_code merge(struct st_log *log, const struct st_snapshot *other)
 {
     ST_AUTO(st_renewal_end) struct st_renewal n = {.log = log, .other = other};
-    enum st_code code = st_snapshot_each(log, other->path.text, NULL, NULL);
-    if (code == ST_OK)
-        code = st_renewal_begin(&n);
+    enum st_code code = st_renewal_begin(&n);
     if (code == ST_OK)
         code = st_renewal_cut(&n, UINT64_MAX);
     if (code == ST_OK)

@@ -15,8 +15,10 @@ static enum st_code edit_file(struct st_log *log, const char *path, const void *
 {
     const struct editing *e = arg;
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = log->alloc};
-    const char *ending = strrchr(path, '.');
-    bool packed = ending != NULL && strcmp(ending, ".gz") == 0;
+    const char *ending = strstr(strrchr(path, '/'), ".jsonl");
+    bool packed = ending != NULL && strcmp(ending, ".jsonl.gz") == 0;
+    if (!packed && (ending == NULL || strcmp(ending, ".jsonl") != 0))
+        return ST_OK;
     enum st_code code = packed ? st_gunzip(log, path, &text)
                                : st_file_get(path, SIZE_MAX / 2, &text, NULL, &log->fault);
     if (code != ST_OK || text.n == 0 || e->edit(e->arg, text.p, text.n) == 0 || !e->write)
@@ -27,7 +29,6 @@ static enum st_code edit_file(struct st_log *log, const char *path, const void *
 
 enum st_code st_archive_edit(struct st_log *log, st_lines_edit *edit, void *arg, bool write)
 {
-    ST_AUTO(st_archives_release) struct st_archives all = {0};
     ST_AUTO(st_snapshot_release) struct st_snapshot current = {0};
     struct editing e = {edit, arg, write};
     enum st_code code = st_identity_refresh(log);
@@ -38,9 +39,7 @@ enum st_code st_archive_edit(struct st_log *log, st_lines_edit *edit, void *arg,
     if (code == ST_OK)
         code = st_dir_change(log, st_path_in(log->dir, ST_SNAPSHOT_DIR).text, edit_file, &e);
     if (code == ST_OK)
-        code = st_archives_list(log, UINT64_MAX, &all);
-    for (size_t i = 0; code == ST_OK && i < all.count; i++)
-        code = edit_file(log, st_archive_path(log, all.list[i]).text, &e);
+        code = st_dir_change(log, st_path_in(log->dir, ST_ARCHIVE_DIR).text, edit_file, &e);
     return code;
 }
 

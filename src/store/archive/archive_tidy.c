@@ -18,15 +18,10 @@ static uint64_t number_of(const char *path)
 
 /* --- what never counted ----------------------------------------------------------------------- */
 
-/* The directory may be a link to one that has other files too. */
 static enum st_code remove_half_archive(struct st_log *log, const char *path, const void *arg)
 {
-    uint64_t replica;
-    const char *name = strrchr(path, '/') + 1;
     (void)arg;
-    bool ours =
-        strlen(name) > 16 && st_parse_hex64(name, &replica) && replica == log->identity.replica;
-    return ours && strstr(name, ".jsonl.gz.new") != NULL ? remove_file(log, path) : ST_OK;
+    return strstr(strrchr(path, '/'), ".jsonl.gz.new") != NULL ? remove_file(log, path) : ST_OK;
 }
 
 /* If a backup was restored over the state, a later snapshot may have the only form of some records. */
@@ -43,6 +38,13 @@ static enum st_code remove_later(struct st_log *log, const char *path, const voi
                  : ST_OK;
 }
 
+static enum st_code set_unused(struct st_log *log, const char *path)
+{
+    struct st_pathname to =
+        st_path_in(log->dir, ST_ARCHIVE_DIR "/unused-%s", strrchr(path, '/') + 1);
+    return st_io(log, log->env->rename(log->env->ctx, path, to.text), "move aside", path);
+}
+
 enum st_code st_tidy_unfinished(struct st_log *log, const struct st_snapshot *current)
 {
     ST_AUTO(st_archives_release) struct st_archives all = {0};
@@ -52,7 +54,7 @@ enum st_code st_tidy_unfinished(struct st_log *log, const struct st_snapshot *cu
         code = st_archives_list(log, UINT64_MAX, &all);
     for (size_t i = 0; code == ST_OK && i < all.count; i++)
         if (all.list[i].last > current->head.events)
-            code = remove_file(log, st_archive_path(log, all.list[i]).text);
+            code = set_unused(log, st_archive_path(log, all.list[i]).text);
     if (code != ST_OK)
         return code;
     return st_dir_change(log, st_path_in(log->dir, ST_ARCHIVE_DIR).text, remove_half_archive, NULL);

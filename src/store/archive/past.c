@@ -117,7 +117,8 @@ static enum st_code find_lines(struct st_past *p, struct st_event_range range)
     return cursor == range.last + 1 ? ST_OK : ST_DAMAGED;
 }
 
-static enum st_code unpack(struct st_past *p, struct st_event_range range)
+/* If the archive does not contain `word`, it counts as empty. That saves the decoding. */
+static enum st_code unpack(struct st_past *p, struct st_event_range range, struct st_str word)
 {
     if (p->line_count > 0 && memcmp(&p->unpacked, &range, sizeof range) == 0)
         return ST_OK;
@@ -126,6 +127,9 @@ static enum st_code unpack(struct st_past *p, struct st_event_range range)
     p->decoded = NULL;
     p->line_count = 0;
     enum st_code code = st_gunzip(p->log, path.text, &p->text);
+    if (code == ST_OK && word.n > 0 && p->text.n > 0 &&
+        memmem(p->text.p, p->text.n, word.p, word.n) == NULL)
+        return ST_OK;
     if (code == ST_OK && (code = find_lines(p, range)) == ST_OK)
         p->unpacked = range;
     if (code != ST_DAMAGED)
@@ -161,7 +165,7 @@ enum st_code st_past_event(struct st_past *p, uint64_t cursor, struct st_past_ev
     struct st_task_id id;
     while (range->last < cursor)
         range++;
-    enum st_code code = unpack(p, *range);
+    enum st_code code = unpack(p, *range, ST_STR(""));
     if (code != ST_OK || (code = decode(p, line_of(p, cursor))) != ST_OK)
         return code;
     *out =
@@ -216,7 +220,10 @@ static enum st_code insert_all(struct st_past *p)
     struct st_event_range gap;
     enum st_code code = ST_OK;
     for (size_t i = 0; code == ST_OK && i < p->archives.count; i++) {
-        code = unpack(p, p->archives.list[i]);
+        st_buf_reset(&p->row);
+        if (p->wanted.n > 0)
+            st_json_add_string(&p->row, p->wanted);
+        code = unpack(p, p->archives.list[i], st_buf_str(&p->row));
         for (size_t k = 0; code == ST_OK && k < p->line_count; k++)
             if ((code = decode(p, &p->lines[k])) == ST_OK)
                 code = insert(p, ST_SNAPSHOT_RECORD, &p->record);
