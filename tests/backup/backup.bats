@@ -232,3 +232,18 @@ elsewhere() {
     has "$output" "tar and gzip"
     same "$(ls -A | LC_ALL=C sort)" $'-a b:c\n.git'
 }
+
+@test "an unpacked backup repairs a line, and merges" {
+    strata fact set api host desk
+    strata backup "$FILE"
+    tar -xzf "$FILE" -C ..
+    log=$(echo .git/strata/log/*/*.jsonl)
+    printf XXXX | dd of="$log" bs=1 seek=130 conv=notrunc 2>/dev/null
+    rm .git/strata/index-*
+    strata doctor --fix --from ../strata
+    same "$(strata fact get api port)" 1
+    elsewhere
+    strata init
+    strata merge-state ../strata
+    same "$(strata fact get api host)" desk
+}

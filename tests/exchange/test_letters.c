@@ -34,7 +34,7 @@ static void service_start(int at)
     struct copy *c = &copies[at];
     service_stop(at);
     snprintf(c->state, sizeof c->state, "%s/.strata", world_path(names[at]));
-    c->office = st_office_new(c->state);
+    c->office = st_office_new(c->state, (struct st_opener){strata_open, strata_close});
     c->office->parcel_size = 1500;
     for (int i = 0; i < COPIES; i++)
         c->contacts[i] = st_contact_new();
@@ -314,6 +314,20 @@ static void test_other_workspaces_and_versions(void **state)
     assert_int_equal(world_counted("b"), 1);
 }
 
+static void test_a_letter_of_version_0_4_is_understood(void **state)
+{
+    char *text = st_file_read("tests/compat/letter-v4.txt", SIZE_MAX, NULL);
+    strata *s = world_open("b", NULL);
+    (void)state;
+    assert_non_null(text);
+    assert_int_equal(
+        st_log_set_workspace(&s->log, strtoull(text + strlen("strata-letter 1"), NULL, 16)), ST_OK);
+    assert_int_equal(try_read(B, A, st_str_of(text)), ST_OK);
+    world_shows(s, "api", "port", "9090");
+    strata_close(s);
+    free(text);
+}
+
 /* The links follow each of the 64 graphs in turn. Letters are lost, late and repeated, services
  * restart, and merge-state brings the same records. */
 static void test_every_graph_of_four(void **state)
@@ -468,8 +482,9 @@ static void test_a_snapshot_travels_and_is_passed_on(void **state)
     assert_true(st_contact_state(copies[B].contacts[A]).delivering);
     service_start(B);
     agree(A, B, 61);
-    agree(B, C, 61);
+    settle(B, C);
     world_run("ls c/.strata/snapshot/*.jsonl >/dev/null && rmdir c/.strata/arriving");
+    agree(B, C, 61);
 }
 
 static void test_any_copy_archives_at_any_time(void **state)
@@ -507,6 +522,7 @@ int main(void)
         CASE(test_the_receiver_dies_at_every_step),
         CASE(test_a_full_disk),
         CASE(test_other_workspaces_and_versions),
+        CASE(test_a_letter_of_version_0_4_is_understood),
         CASE(test_every_graph_of_four),
         CASE(test_a_rollback_gets_its_records_back),
         CASE(test_a_shorter_fork_is_repaired),

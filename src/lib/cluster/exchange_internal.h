@@ -19,6 +19,7 @@ struct st_notes {
 
 struct st_office {
     const char *state_dir;
+    struct st_opener opener;
     strata *s;   /* NULL: closed */
     uint64_t id; /* random */
     size_t parcel_size;

@@ -11,7 +11,7 @@
 /* A watch is renewed this often, which covers directories that were missing or replaced. */
 #define WATCH_MS 5000
 
-struct st_office *st_office_new(const char *state_dir)
+struct st_office *st_office_new(const char *state_dir, struct st_opener opener)
 {
     const struct st_env *env = st_env_posix();
     struct st_office *o = calloc(1, sizeof *o);
@@ -20,6 +20,7 @@ struct st_office *st_office_new(const char *state_dir)
         return NULL;
     }
     o->state_dir = state_dir;
+    o->opener = opener;
     o->parcel_size = ST_PARCEL_SIZE;
     st_tree_remove(st_path_in(state_dir, ST_ARRIVING_DIR).text);
     return o;
@@ -27,7 +28,7 @@ struct st_office *st_office_new(const char *state_dir)
 
 void st_office_free(struct st_office *o)
 {
-    strata_close(o->s);
+    o->opener.close(o->s);
     free(o->ends.list);
     free(o->notes.list);
     free(o);
@@ -44,7 +45,7 @@ enum st_code st_office_end(struct st_office *o, int code, struct st_fault *fault
     if (code == STRATA_OK)
         return ST_OK;
     fault_of(&o->s->error, fault);
-    strata_close(o->s);
+    o->opener.close(o->s);
     o->s = NULL;
     o->tail = (struct st_dot){0};
     return fault->code;
@@ -110,7 +111,7 @@ enum st_code st_office_begin(struct st_office *o, struct st_fault *fault)
     strata_options options = {
         .size = sizeof options, .state_dir = o->state_dir, .program = "strata serve"};
     strata_error error;
-    if (o->s == NULL && strata_open(o->state_dir, &options, &o->s, &error) != STRATA_OK)
+    if (o->s == NULL && o->opener.open(o->state_dir, &options, &o->s, &error) != STRATA_OK)
         return fault_of(&error, fault);
     return st_office_end(o, st_office_log_code(o, ends_update(o)), fault);
 }

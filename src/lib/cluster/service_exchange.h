@@ -12,14 +12,21 @@
 #include "core/base.h"
 #include "store/system/fault.h"
 #include "store/system/file_events.h"
+#include "strata.h"
 
 /* This copy's side. It opens the state when it needs it, and again after an error. */
 struct st_office;
 /* What this copy knows of another one. */
 struct st_contact;
 
+/* strata_open() and strata_close(), which belong to a later folder. */
+struct st_opener {
+    int (*open)(const char *dir, const strata_options *options, strata **out, strata_error *error);
+    void (*close)(strata *s);
+};
+
 /* Both return NULL if memory is short. The first borrows the path. */
-struct st_office *st_office_new(const char *state_dir);
+struct st_office *st_office_new(const char *state_dir, struct st_opener opener);
 struct st_contact *st_contact_new(void);
 void st_office_free(struct st_office *o);
 void st_contact_free(struct st_contact *c);

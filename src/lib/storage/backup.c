@@ -78,7 +78,7 @@ static enum st_code copy_log(const strata *s, const char *from, const char *to,
         st_log_open(&log, s->log.env, s->log.alloc, from, s->log.read_only, s->log.what);
     if (code == ST_OK)
         code = st_log_context(&log, &context);
-    /* If the original lost a record that the backup has, it would still not reuse its counter. So a
+    /* If the original loses an unflushed record, it does not reuse the counter. So a
      * process that cannot flush need not wait. */
     if (code == ST_OK && !log.read_only)
         code = st_log_wait_durable(&log, log.identity.epoch,

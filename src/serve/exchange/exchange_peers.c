@@ -15,7 +15,7 @@ struct exchange *exchange_start(const char *name, const char *tree, const char *
     x = (struct exchange){.name = name, .tree = tree, .state_dir = state_dir, .keys = *keys};
     st_monitor_init(&x.desk);
     st_monitor_init(&x.monitor);
-    x.office = st_office_new(state_dir);
+    x.office = st_office_new(state_dir, (struct st_opener){strata_open, strata_close});
     bool started = x.office != NULL &&
                    st_thread_start(&x.state_watcher, exchange_watch_state, &x) &&
                    st_thread_start(&x.tree_watcher, exchange_watch_tree, &x);

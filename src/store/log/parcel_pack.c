@@ -19,7 +19,7 @@ struct parcel_part {
     struct st_buf runs;
 };
 
-struct packing {
+struct parcel_packer {
     struct st_log *log;
     const struct st_log_ends *ours;
     struct parcel_part *parts; /* one for each of ours */
@@ -96,7 +96,7 @@ static enum st_code last_news(struct st_log *log, const struct st_log_end *their
     return walk_end(&walk, ST_OK);
 }
 
-static void add_line(struct packing *k, struct parcel_part *part)
+static void add_line(struct parcel_packer *k, struct parcel_part *part)
 {
     const struct st_walk *walk = part->walk;
     if (part->segment != walk->tail.segment) {
@@ -108,7 +108,7 @@ static void add_line(struct packing *k, struct parcel_part *part)
     k->size += walk->line.n;
 }
 
-static enum st_code part_open(struct packing *k, struct parcel_part *part)
+static enum st_code part_open(struct parcel_packer *k, struct parcel_part *part)
 {
     part->walk = malloc(sizeof *part->walk);
     if (part->walk == NULL)
@@ -128,9 +128,9 @@ static enum st_code part_close(struct parcel_part *part, enum st_code code)
     return code;
 }
 
-static enum st_code pack_up_to(struct packing *k, struct st_writer w, uint64_t last);
+static enum st_code pack_up_to(struct parcel_packer *k, struct st_writer w, uint64_t last);
 
-static enum st_code pack_context(struct packing *k, const struct st_record *r)
+static enum st_code pack_context(struct parcel_packer *k, const struct st_record *r)
 {
     enum st_code code = ST_OK;
 #ifdef ST_DEFECT_PARCEL_WITHOUT_CONTEXT
@@ -145,7 +145,7 @@ static enum st_code pack_context(struct packing *k, const struct st_record *r)
 }
 
 /* Packs each record after its context. The recursion visits a writer at most once. */
-static enum st_code pack_up_to(struct packing *k, struct st_writer w, uint64_t last)
+static enum st_code pack_up_to(struct parcel_packer *k, struct st_writer w, uint64_t last)
 {
     const struct st_log_end *ours = st_log_ends_find(k->ours, w);
     struct parcel_part *part = ours != NULL ? &k->parts[ours - k->ours->list] : NULL;
@@ -168,7 +168,7 @@ static enum st_code pack_up_to(struct packing *k, struct st_writer w, uint64_t l
     return goes_on ? ST_OK : part_close(part, code);
 }
 
-static enum st_code pack_news(struct packing *k, const struct st_log_ends *theirs, bool *own)
+static enum st_code pack_news(struct parcel_packer *k, const struct st_log_ends *theirs, bool *own)
 {
     enum st_code code = ST_OK;
     for (size_t i = 0; code == ST_OK && i < k->ours->count && k->size < k->size_max; i++) {
@@ -193,7 +193,7 @@ enum st_code st_parcel_pack(struct st_log *log, const struct st_log_ends *ours,
                             const struct st_log_ends *theirs, size_t size, struct st_buf *out,
                             struct st_packed *packed)
 {
-    struct packing k = {log, ours, calloc(ours->count + 1, sizeof *k.parts), 0, size};
+    struct parcel_packer k = {log, ours, calloc(ours->count + 1, sizeof *k.parts), 0, size};
     *packed = (struct st_packed){0};
     if (k.parts == NULL)
         return st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
