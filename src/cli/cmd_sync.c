@@ -47,7 +47,8 @@ static int ask(void *arg, const strata_sync_offer *offer)
     (void)fprintf(stderr, " would become readable at\n  %s\n",
                   out_clean(offer->url, url, sizeof url));
     (void)fprintf(stderr,
-                  "for all readers of that repository. So would all later records. Send them?");
+                  "for all readers of that repository. So would all later records, and the "
+                  "snapshots of `strata archive`, which have those of all copies. Send them?");
     y->start_ms = st_clock_ms(ST_CLOCK_AWAKE);
     y->agreed = cli_confirm();
     return y->agreed;
@@ -252,9 +253,11 @@ const struct cli_command cli_sync_commands[] = {
      "REMOTE is a remote of the clone, or the address or path of a repository. A plain bare "
      "repository is enough. Without REMOTE, Strata syncs with every remote that you agreed to "
      "before. You can interrupt a sync at any time and run it again.\n\n"
-     "Each copy sends only its own records, on its own reference under refs/strata/. So all "
+     "Each copy sends its own records, on its own reference under refs/strata/. So all "
      "copies must share at least one remote. Strata never pushes by force, and leaves Git's "
      "branches and index alone. It updates tracked files with what it receives.\n\n"
+     "After `strata archive`, a copy sends its snapshot on a new reference. The snapshot has the "
+     "live data of all copies. Strata deletes the old reference once every copy has synced.\n\n"
      "All readers of the remote can read the records. So the first sync with a remote asks for "
      "your consent. Without a terminal, it needs --yes. The ledger holds claims and operations, "
      "including their output. It is sent only after --ledger, which also asks once. Other copies "

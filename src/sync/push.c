@@ -1,5 +1,5 @@
 /*
- * push.c - pushes our own reference, never by force.
+ * push.c - pushes and deletes references, never by force.
  */
 #include "sync/sync_internal.h"
 

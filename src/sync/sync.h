@@ -2,7 +2,7 @@
  * sync.h - exchange with other copies of the workspace through a Git repository.
  *
  * Each replica publishes its own log as a commit on a reference of its own, refs/strata/<replica>
- * (catalog.h has the layout). It pushes that reference and no other, and never by force; what
+ * (catalog.h has the layout). It never pushes to that of another replica, or by force; what
  * others published is fetched to refs/strata-remote/<remote>/<replica>. Work tree, index and
  * branches are not touched, and git's own keeping of references and objects is what makes clones,
  * mirrors and `git gc` harmless. One round, in this order:

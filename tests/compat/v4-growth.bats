@@ -25,7 +25,7 @@ load ../sync_helpers
     sync a
     before=$(git -C hub for-each-ref; cat $(logs b))
     run ! "$old" -C b sync
-    [[ $output =~ (newer|later).*([uU]pdate|upgrade) ]] || { echo "$output"; false; }
+    has "$output" "made by a newer"
     same "$(git -C hub for-each-ref; cat $(logs b))" "$before"
     # After the update, the copy goes on.
     converge a b

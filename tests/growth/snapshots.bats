@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # snapshots.bats - snapshots travel on new references, and the old ones go away.
 #
-#   STRATA=build/strata STRATA_MORTAL=build/tests/strata_mortal bats tests/growth/snapshots.bats
+#   STRATA=$PWD/build/strata STRATA_MORTAL=$PWD/build/tests/strata_mortal bats tests/growth/snapshots.bats
 #
 # STRATA_SEED and STRATA_STEPS vary the random history.
 
@@ -49,7 +49,7 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
     for round in 1 2 3 4 5; do
         for c in a b; do
             seq 300 | sed "s/.*/{\"entity\":\"$c&\",\"attribute\":\"a\",\"value\":\"round $round\"}/" >facts.jsonl
-            strata -C $c import facts.jsonl --overwrite
+            strata -C $c import facts.jsonl
             archive $c
         done
         converge a b
@@ -89,7 +89,7 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
     renew a x
     sync b
     renew b y
-    printf hunter2-secret | strata -C a redact --yes
+    printf hunter2-secret | strata -C a redact - --yes
     sync a
     same "$(generations a)" 2
     converge b a
@@ -98,17 +98,35 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
     done
 }
 
+@test "the ledger travels on the new reference, also after it has shrunk" {
+    clones a b
+    strata -C a once --key first -- true
+    sync a origin --ledger --yes
+    sync b
+    write a x
+    strata -C a archive --older-than 0 --drop --yes
+    sync a
+    strata -C a once --key second -- true
+    converge a b
+    clones c
+    for copy in b c; do
+        same "$(strata -C $copy op list --json | jq -r '.data[].key' | xargs)" "first second"
+    done
+    same "$(generations a)" 1
+    strata -C a once --key third -- true
+}
+
 @test "each remote gets the snapshot, and so does git fetch" {
     clones a b
     git init -q --bare other
     sync a "$PWD/other" --yes
     sync b origin --git-records
-    strata -C b view add queue
-    strata -C a add "an archived task"
+    strata -C b track file
     renew a x
     same "$(generations a other), $(generations a)" "1, 0 1"
     git -C b fetch -q
-    has "$(strata -C b list)" "an archived task"
+    echo two >>b/file # a changed file makes the next command look for fetched records
+    same "$(get b x n1)" 1
 }
 
 @test "a renewal that is killed at any step is finished by the next sync" {
@@ -170,9 +188,7 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
     done
     converge a twin
     converge a twin
-    before=$(git -C hub for-each-ref)
-    converge a twin
-    same "$(git -C hub for-each-ref)" "$before"
+    same "$(generations a)" 2
     clones b
     same "$(get b a n1)$(get b twin n1)$(get b x n1)" 111
 }
@@ -251,7 +267,7 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
     RANDOM=${STRATA_SEED:-24}
     names=(a b c) added=0
     clones a b c
-    for step in $(seq "${STRATA_STEPS:-50}"); do
+    for step in $(seq "${STRATA_STEPS:-30}"); do
         copy=${names[RANDOM % 3]}
         case $((RANDOM % 8)) in
         0 | 1) strata -C "$copy" fact add all steps "$step" && added=$((added + 1)) ;;

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # work.bats - the work of a command does not grow with the workspace, or only with its job.
 #
-#   STRATA=build/tests/growth/strata_counted bats tests/growth/work.bats
+#   STRATA=$PWD/build/tests/growth/strata_counted bats tests/growth/work.bats
 #
 # With STRATA_FULL_SIZE=1, there are 100,000 tasks, 10,000 agents, 200 copies and 1,000,000 lines.
 
@@ -11,7 +11,7 @@ load ../sync_helpers
 if [ -n "${STRATA_FULL_SIZE:-}" ]; then
     TASKS=100000 AGENTS=10000 COPIES=200 FACTS=1000000
 else
-    TASKS=4000 AGENTS=300 COPIES=12 FACTS=205000
+    TASKS=4000 AGENTS=300 COPIES=36 FACTS=205000
 fi
 
 # counted ARGUMENT...: `try 0`, which also sets $steps and $processes
@@ -65,6 +65,18 @@ facts() { # facts COUNT
     flat list --blocked
     run strata -C small dep add 900 400
     has "$output" "that would be a cycle"
+}
+
+@test "list --blocked with a large group" {
+    workspaces
+    for place in small:20 large:1000; do
+        jq -nc "range(${place#*:})"' | {id: "t-\(.)", title: "part", issue_type: (if . == 0 then "epic" else "task" end),
+            dependencies: [select(. > 0) | {depends_on_id: "t-0", type: "parent-child"}]}' >tasks.jsonl
+        strata -C "${place%:*}" import --format beads tasks.jsonl
+        strata -C "${place%:*}" status
+    done
+    flat list --blocked
+    has "$output" "and 994 more"
 }
 
 @test "send among many agents" {
@@ -134,9 +146,10 @@ facts() { # facts COUNT
         sync "c$n" origin --yes
     done
     git -C hub config --unset-all uploadpack.hideRefs
-    ulimit -n 128 # fewer than there are copies; a Mac allows 256
+    ulimit -n 56 # too few to keep a file of each copy open
     clone late
     counted init late
+    hasnt "$stderr" warning
     same "$processes" "$few"
     same "$(strata -C late fact list --limit 0 | wc -l)" "$COPIES"
     sync late origin --yes

@@ -209,7 +209,9 @@ const struct cli_command cli_fact_read_commands[] = {
      "search the facts for words",
      "Each word must occur in the entity's name, the attribute's name or the value. Matches of "
      "whole words come first, then matches of prefixes.\n\n"
-     "It shows only the messages that you sent or received. --json has all matches.",
+     "It shows only the messages that you sent or received. --json has all matches.\n\n"
+     "A search first indexes what is new. If that is very much, it answers early, and says how far "
+     "it has come. --json and --limit 0 wait for the whole index.",
      {{"strata search api port", "facts with both words"}},
      cmd_search, CLI_READS},
     {0},

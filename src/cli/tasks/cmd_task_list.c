@@ -119,7 +119,9 @@ static int show_blocked(struct cli *c, const char *id)
         put_task(stdout, &t);
         (void)fputs("    waits for ", stdout);
     }
-    code = strata_task_waits_for(c->s, id, 0, visit_waited_for, &w);
+    code = strata_task_waits_for(c->s, id, c->json ? 0 : WAITS_NAMED_MAX + 1, visit_waited_for, &w);
+    if (w.count > WAITS_NAMED_MAX && t.waits > w.count)
+        w.count = t.waits;
     if (code == STRATA_OK)
         code = strata_task_cycle(c->s, id, &cycle);
     if (code == STRATA_LIMIT)
