@@ -99,7 +99,7 @@ enum st_catch_up {
 };
 
 struct st_cluster_engine {
-    /* This machine: the replica id of its state directory. Never 0. */
+    /* This machine. The high half is that of its replica id. Never 0. */
     uint64_t (*machine)(struct st_order *o);
     /* Whether the cluster is known to have lost a machine. Sends no request; may be called within a
      * read. False if this machine cannot tell. */

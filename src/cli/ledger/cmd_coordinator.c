@@ -38,7 +38,10 @@ static int cmd_coordinator_show(struct cli *c)
         (void)printf("no copy is known to decide: the ledger was sealed for %s\n",
                      strcmp(k.successor, k.place) == 0 ? "this copy; accept it" : k.successor);
     else
-        (void)puts(k.here ? "this copy decides" : "another copy decides");
+        (void)puts(!k.here ? "another copy decides"
+                   : strata_ledger_is_shared(c->s)
+                       ? "the cluster decides, and this copy is one of its machines"
+                       : "this copy decides");
     (void)printf("generation %llu, %llu entries known here, head %s\nthis place: %s\n",
                  (unsigned long long)k.generation, (unsigned long long)k.position, k.head, k.place);
     if (k.doubt)

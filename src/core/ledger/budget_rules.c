@@ -40,6 +40,8 @@ uint64_t st_limit_left(const struct st_limit *limit, struct st_sums sums)
 static bool applies(const struct st_limit *limit, const struct st_spend *line)
 {
     const char *agent = line->agent[0] != '\0' ? line->agent : "-";
+    if (line->key[0] == '\0') /* from budget-confirm: its agent is a person */
+        return limit->pattern[0] == '\0';
     return limit->pattern[0] == '\0' ||
            st_glob_match(st_str_of(limit->pattern),
                          st_str_of(limit->of_tasks ? line->task : agent));

@@ -54,7 +54,7 @@ static struct st_command propose_of(const struct begin *b)
 {
     const strata_op_request *r = b->request;
     XXH128_hash_t hash = XXH3_128bits(r->parameters, r->parameters_size);
-    /* So neither another amount nor a release without budgets can run under this key. */
+    /* The same key with another amount, or with none, is another action. */
     if (b->spends)
         hash.low64 ^=
             XXH3_64bits_withSeed(r->budget, strlen(r->budget), r->amount << 1 | r->up_to) | 1;

@@ -109,7 +109,7 @@ enum st_code st_task_left(strata *s, const char *entity, strata_task_details *d)
     d->left_tree = st_arena_text(&s->arena, st_take_until(&v, '\n'));
     /* Here, the same path is another work tree. */
     if (d->left_tree != NULL && d->left_tree[0] != '\0' && strata_ledger_is_shared(s) &&
-        !st_ledger_is_own(s->ledger, a.items[a.shown].dot.writer.replica)) {
+        a.items[a.shown].dot.writer.replica != s->log.identity.replica) {
         char place[ST_PATH_SIZE];
         snprintf(place, sizeof place, "%s:%s",
                  st_lib_replica_name(s, a.items[a.shown].dot.writer.replica), d->left_tree);

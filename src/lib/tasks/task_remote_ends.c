@@ -181,8 +181,7 @@ static bool is_for_another(strata *s, const char *entity)
     if (!strata_ledger_is_shared(s) || st_task_shown(s, entity, "reported", &v, &a) != ST_OK ||
         v.n == 0)
         return false;
-    uint64_t machine = a.items[a.shown].dot.writer.replica;
-    return !st_ledger_is_own(s->ledger, machine) && !st_ledger_is_gone(s->ledger, machine) &&
+    return a.items[a.shown].dot.writer.replica != s->log.identity.replica &&
            s->log.env->wall_ms(s->log.env->ctx) < a.items[a.shown].time.ms + ST_RECORDS_OVERDUE_MS;
 }
 
