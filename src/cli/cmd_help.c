@@ -87,6 +87,7 @@ static void put_subject(const struct cli_command *command)
         {"once", "Once and locks"},
         {"pending", "Operator"},
         {"merge-state", "Exchange and repair"},
+        {"cluster start", "Several machines"},
     };
     for (size_t i = 0; i < sizeof subjects / sizeof subjects[0]; i++)
         if (strcmp(command->name, subjects[i].first) == 0)

@@ -1,6 +1,6 @@
 /* cmd_notify.c - `strata notify`: the commands and addresses to which `serve` sends events. */
 #include "cli/base/child.h"
-#include "cli/cmd_serve.h"
+#include "cli/cluster/cli_cluster.h"
 #include "cli/ledger/cli_ledger.h"
 #include "cli/notify_store.h"
 

@@ -2,8 +2,7 @@
  * cmd_serve.c - `strata serve`: takes the lock and the port, prints the link, and then becomes the
  * program strata-serve. So only that program links a library for HTTP.
  */
-#include "cli/cmd_serve.h"
-
+#include "cli/cluster/cli_cluster.h"
 #include "cli/ledger/cli_ledger.h"
 #include "cli/page_link.h"
 #include "store/system/file_replace.h"

@@ -31,6 +31,9 @@ extern const struct cli_command cli_op_steps_commands[];
 extern const struct cli_command cli_lock_commands[];
 extern const struct cli_command cli_reserve_commands[];
 extern const struct cli_command cli_coordinator_commands[];
+extern const struct cli_command cli_cluster_found_commands[];
+extern const struct cli_command cli_cluster_join_commands[];
+extern const struct cli_command cli_cluster_manage_commands[];
 extern const struct cli_command cli_pending_commands[];
 extern const struct cli_command cli_top_commands[];
 extern const struct cli_command cli_serve_commands[];
@@ -47,9 +50,6 @@ extern const struct cli_command cli_quarantine_commands[];
 extern const struct cli_command cli_op_machine_commands[];
 extern const struct cli_command cli_archive_commands[];
 extern const struct cli_command cli_redact_commands[];
-extern const struct cli_command cli_cluster_found_commands[];
-extern const struct cli_command cli_cluster_join_commands[];
-extern const struct cli_command cli_cluster_manage_commands[];
 extern const struct cli_command cli_backup_commands[];
 extern const struct cli_command cli_budget_commands[];
 extern const struct cli_command cli_budget_show_commands[];
@@ -86,6 +86,9 @@ const struct cli_command *const cli_command_tables[] = {
     cli_lock_commands,
     cli_reserve_commands,
     cli_coordinator_commands,
+    cli_cluster_found_commands,
+    cli_cluster_join_commands,
+    cli_cluster_manage_commands,
     cli_pending_commands,
     cli_top_commands,
     cli_serve_commands,
@@ -102,9 +105,6 @@ const struct cli_command *const cli_command_tables[] = {
     cli_op_machine_commands,
     cli_archive_commands,
     cli_redact_commands,
-    cli_cluster_found_commands,
-    cli_cluster_join_commands,
-    cli_cluster_manage_commands,
     cli_backup_commands,
     cli_budget_commands,
     cli_budget_show_commands,

@@ -6,6 +6,7 @@ page_files = files(
   'page/agents.js',
   'page/answers.js',
   'page/base.css',
+  'page/budgets.js',
   'page/connection.js',
   'page/dom.js',
   'page/evidence.js',

@@ -5,7 +5,6 @@ import json
 import re
 import shutil
 import subprocess
-from pathlib import Path
 
 from clusters import (PATIENT, add_program, address_of, advice, await_fact, await_members, await_plain_copy, cluster_of,
                       done, holders, invite, join, lock, private_dir, refused, run, start, status, stop_service, take)
@@ -195,7 +194,8 @@ def copied_or_moved_workspace(site: Site) -> None:
     box.ask(*copy, "cluster", "leave", "--force")
     take(box, "a")
     stop_service(box)
-    box.root = box.root.rename(Path(f"{box.root}-moved"))
+    done(box.run("sh", "-c", "cp -a . ../moved && rm -r .strata"))  # as to another disk
+    box.root = box.root.with_name("moved")
     (private_dir(box) / "machine.crt").write_text("damaged")
     box.ask("cluster", "start", *PATIENT)
     take(box, "b")

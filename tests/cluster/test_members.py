@@ -49,6 +49,7 @@ def restarts_and_updates(site: Site) -> None:
     b.signal(signal.SIGSTOP, "etcd")
     wait_for("the advice", lambda: "the etcd of b takes no part" in advice(a))
     take(b, "past a member that hangs")
+    wait_for("b knows that it can claim", lambda: status(b)["available"])
     b.signal(signal.SIGKILL, "etcd")
     wait_for("the advice", lambda: "on b, etcd keeps ending" in advice(a))
     take(b, "through another member")

@@ -2,11 +2,12 @@
 
 import { after, describe } from 'node:test';
 import { browser } from './browser.js';
+import * as machines from './machines.js';
 import * as mishaps from './mishaps.js';
 import * as needsYou from './needs_you.js';
 import * as sections from './sections.js';
 
 describe('the page', () => {
   after(() => browser.close());
-  for (const addTests of Object.values({ ...needsYou, ...sections, ...mishaps })) addTests();
+  for (const addTests of Object.values({ ...needsYou, ...sections, ...mishaps, ...machines })) addTests();
 });

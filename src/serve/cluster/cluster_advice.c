@@ -29,7 +29,7 @@ static struct head_count count_heads(const struct cluster_view *view)
         n.machines += roster_has_joined(entry);
         n.voters += cluster_flag(entry, "voter");
         n.voters_up +=
-            cluster_flag(entry, "voter") && report != NULL && !has_lost_seat(entry, report);
+            cluster_flag(entry, "voter") && report != NULL && !has_lost_seat(entry, report) && cluster_text_is(report, "problem", "");
     }
     return n;
 }

@@ -130,12 +130,13 @@ static void take_view(struct cluster_service *v, struct cluster_view *view)
             view->leader = name;
         if (leader != 0 && (alone || id == answered) && entry == view->entry)
             view->healthy = true;
+        view->others_healthy |= cluster_flag(json_object_get(view->reports, name), "healthy");
     }
     view->leads = view->healthy && leader == answered;
     view->listed = is_listed(v, view->entry);
     view->informed = cluster_now_ms() - v->began_ms >= SILENCE_MS;
-    view->available =
-        leader != 0 && view->following.code == ST_OK && view->ledger.state == ST_CLUSTER_OPEN;
+    view->available = (leader != 0 || view->others_healthy) && view->following.code == ST_OK &&
+                      view->ledger.state == ST_CLUSTER_OPEN;
 }
 
 /* Returns whether it is new. */
@@ -247,23 +248,26 @@ static enum st_code run_round(struct cluster_service *v, struct st_fault *fault)
 
 /* --- the process ------------------------------------------------------------------------------ */
 
-/* Not in `join`: until this process starts, the sockets may lead to the machine's last cluster. */
+/* After a join, or a move of the workspace. `join` cannot do it: until this process starts, the
+ * sockets may lead to the machine's last cluster. */
 static enum st_code attach_once(const struct cluster_service *v, struct st_fault *fault)
 {
-    struct st_pathname done = machine_file(&v->machine, "attached");
-    if (!cluster_flag(v->machine.config, "invited") || st_exists(done.text))
+    const struct machine *m = &v->machine;
+    struct st_pathname done = machine_file(m, "attached");
+    bool moved = !cluster_text_is(m->config, "state_dir", m->state_dir);
+    if (!moved && (!cluster_flag(m->config, "invited") || st_exists(done.text)))
         return ST_OK;
-    int code = st_cluster_attach(v->s, cluster_number(v->machine.config, "cluster"));
+    int code = st_cluster_attach(v->s, cluster_number(m->config, "cluster"));
     if (code != STRATA_OK)
         return st_fail(fault, (enum st_code)code, "%s", strata_last_error(v->s)->message);
-    return st_file_put(st_env_posix(), done.text, ST_STR(""), true, fault);
+    return moved ? machine_save(m, fault)
+                 : st_file_put(st_env_posix(), done.text, ST_STR(""), true, fault);
 }
 
 static enum st_code load(struct cluster_service *v, const char *state_dir, struct st_fault *fault)
 {
     struct machine *m = &v->machine;
-    if (machine_open(state_dir, m, fault) != ST_OK ||
-        (!cluster_text_is(m->config, "state_dir", m->state_dir) && machine_save(m, fault) != ST_OK))
+    if (machine_open(state_dir, m, fault) != ST_OK)
         return fault->code;
     v->roster = cluster_read(machine_file(m, "roster.json").text);
     v->marks = cluster_read(machine_file(m, "marks.json").text);

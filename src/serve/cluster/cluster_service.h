@@ -70,9 +70,10 @@ struct cluster_view {
     struct st_cluster_ledger ledger;
     struct st_fault following, upkeep;
     bool available, leads;
-    bool listed;   /* the entry has our current address */
-    bool healthy;  /* our own member answered, and knows a leader */
-    bool informed; /* the service has run long enough to hear from all */
+    bool listed;         /* the entry has our current address */
+    bool healthy;        /* our own member answered, and knows a leader */
+    bool others_healthy; /* that of some other machine did */
+    bool informed;       /* the service has run long enough to hear from all */
 };
 
 static inline uint64_t cluster_now_ms(void)

@@ -233,14 +233,8 @@ static void note_health(struct local_member *m, bool healthy, bool leads)
 /* Whether the cluster has long worked without this member. */
 static bool hangs(struct local_member *m, const struct cluster_view *view)
 {
-    const char *name;
-    json_t *report;
-    bool others_work = false;
-    json_object_foreach(view->reports, name, report)
-    {
-        others_work |= cluster_flag(report, "healthy");
-    }
-    if (view->healthy || !others_work || !m->running || !cluster_flag(view->entry, "voter"))
+    if (view->healthy || !view->others_healthy || !m->running ||
+        !cluster_flag(view->entry, "voter"))
         m->sound_ms = cluster_now_ms();
     return cluster_now_ms() - m->sound_ms >= HANG_MS;
 }

@@ -1,11 +1,13 @@
 // The frame of the page, and its start.
 
 import { agentsSection } from './agents.js';
+import { budgetsSection } from './budgets.js';
 import { keepProof, listen, server } from './connection.js';
 import { h } from './dom.js';
 import { factsSection } from './facts.js';
 import { icon } from './icons.js';
 import { onKey } from './keys.js';
+import { clusterTrouble, machinesSection } from './machines.js';
 import { needsSection } from './needs.js';
 import { clock, sentence, text } from './parts.js';
 import { dialog, followAddress } from './routes.js';
@@ -35,7 +37,7 @@ function trouble() {
   if (error) return [sentence(error.message), sentence(error.hint)];
   if (data?.read_only)
     return sentence('Strata cannot write here, so answers will fail. The disk may be full; see `strata doctor`');
-  return server.isNewer && ['Strata was updated. ', h('a.link', { href: '/' }, 'Load the new page')];
+  return server.isNewer ? ['Strata was updated. ', h('a.link', { href: '/' }, 'Load the new page')] : clusterTrouble();
 }
 
 /** @param {string} name @param {number} waiting */
@@ -84,6 +86,8 @@ function body() {
       { hidden: !health.at },
       h('div.now', {}, needsSection(), agentsSection()),
       tasksSection(),
+      budgetsSection(),
+      machinesSection(),
       h('div.past', {}, timelineSection(), factsSection()),
     ),
     dialog(),
