@@ -82,7 +82,7 @@ meet() {
 @test "the logs and the index shrink" {
     seq 1000 | sed "s/.*/{\"entity\":\"big\",\"attribute\":\"n\",\"kind\":\"member\",\"value\":\"& $(printf %0600d 0)\"}/" >many.jsonl
     strata import many.jsonl
-    strata fact unset big n
+    strata fact set big n none
     [ "$(cat .strata/index-* | wc -c)" -gt 500000 ]
     archive --json
     json '.data.bytes_after < 200000 and .data.bytes_before > 1000000'

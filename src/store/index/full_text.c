@@ -62,6 +62,9 @@ static enum st_code take_entry(struct st_index *x, uint64_t number, uint64_t ind
     return code == ST_OK && newest == number ? insert_text(x, number, &op, scratch) : code;
 }
 
+/* So much text takes about as long to index as one more entry. Bytes. */
+#define ENTRY_TEXT_SIZE 200
+
 static uint64_t backlog(const struct st_position *p)
 {
     return p->totals.entries - p->searchable + p->gap_last - p->gap_after;
@@ -79,9 +82,12 @@ static enum st_code update_batch(struct st_index *x)
     }
     uint64_t indexed = p->searchable;
     enum st_code code = st_sql_run(x, search_schema, "search");
-    for (size_t n = 0; code == ST_OK && n < ST_SEARCH_BATCH && backlog(p) > 0; n++)
+    for (size_t n = 0; code == ST_OK && n < ST_SEARCH_BATCH && backlog(p) > 0; n++) {
+        st_buf_reset(&x->value);
         code = take_entry(x, p->searchable < p->totals.entries ? ++p->searchable : ++p->gap_after,
                           indexed, &scratch);
+        n += x->value.n / ENTRY_TEXT_SIZE;
+    }
     x->changed = true;
     st_read_scratch_release(&scratch);
     return code;

@@ -135,6 +135,17 @@ static enum st_code reader_of(struct st_index *x, struct st_writer writer, uint3
     return ST_OK;
 }
 
+/* With more writers, readers do not stay open: a process on a Mac may open only 256 files. */
+#define OPEN_READERS_MAX 8
+
+static void reader_rest(struct st_index *x, struct st_index_writer *w)
+{
+    if (x->writer_count <= OPEN_READERS_MAX)
+        return;
+    st_log_reader_close(&w->reader);
+    w->reader_open = false;
+}
+
 static enum st_code apply_one(struct st_index *x, uint32_t no, const struct st_record *r)
 {
     struct st_index_writer *w = &x->writers[no - 1];
@@ -194,7 +205,8 @@ static enum st_code apply_writer(struct st_index *x, struct st_writer w, uint64_
         code = st_state_ready(&x->state, &record);
         if (code == ST_UNAVAILABLE) {
             st_log_reader_seek(r, segment, offset, before, checksum);
-            return ST_OK;
+            code = ST_OK;
+            break;
         }
         if (code == ST_OK)
             code = apply_one(x, no, &record);
@@ -202,6 +214,8 @@ static enum st_code apply_writer(struct st_index *x, struct st_writer w, uint64_
             misfit(x);
         *progress = *progress || code == ST_OK;
     }
+    if (code == ST_OK)
+        reader_rest(x, &x->writers[no - 1]);
     return code;
 }
 
