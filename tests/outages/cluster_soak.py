@@ -23,10 +23,11 @@ from agent import Agent
 from cluster_world import ClusterWorld
 from history import CAUSAL, LINEARIZABLE
 from journal import say
+from keeper import CHORES, Keeper
 from outages import Outage, Outages
 from recorder import Client, Recording
 
-WORK = "fact count task done message read once append".split()
+WORK = "fact count task done message read once append".split() + CHORES
 WORK += ["acquire lock", "acquire claim", "start operation", "write register", "survey task"]
 DISK_MB = 300  # etcd alone reserves 128 MB
 SHORT_S = 60  # a shorter run has brief outages
@@ -38,6 +39,7 @@ def play_round(outages: Outages, due: list[Outage], recording: Recording) -> Non
     actors: list[Callable[[], None]] = []
     for copy in world.copies:
         actors.append(partial(person.work, world, copy))
+        actors.append(Keeper(world, copy, copy.root, "keeper", seeds.random()).work)
         actors += [Agent(world, copy, copy.root, a, seeds.random()).work for a in copy.agents]
         actors += [Client(recording, copy, i, seeds.random()).work for i in range(2)]
     with world.working(actors):

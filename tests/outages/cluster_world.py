@@ -16,6 +16,7 @@ class ClusterWorld(World):
         self.site = site
         self.began = site.began
         for copy in self.copies:
+            copy.state = copy.root / ".strata"
             del copy.agents[1:]  # the clients of the history work too
 
     def copy_on(self, machine: Machine) -> Copy:

@@ -24,13 +24,14 @@ import person
 from agent import Agent, Syncer
 from editor import Editor
 from journal import say
+from keeper import CHORES, Keeper
 from mishaps import BACKUPS, Mishaps
 from world import World
 
 ROUND_S = 180
 # Each of these has to happen in every round. On a slow machine the round takes longer for that.
 WORK = "fact count task queued done message read once settled".split()
-WORK += "append insertion removal rewrite sync".split()
+WORK += "append insertion removal rewrite sync".split() + CHORES
 MISHAPS = ["kill", "killed sync", "clock ahead", "clock behind", "full disk", "refused push"]
 MISHAPS += [f"restore by {tool}" for tool in BACKUPS]
 
@@ -39,6 +40,7 @@ def actors(world: World, seeds: random.Random) -> list[Callable[[], None]]:
     works: list[Callable[[], None]] = [partial(person.work, world, world.decider)]
     for copy in world.copies:
         works.append(Syncer(world, copy, copy.root, "syncer", seeds.random()).work)
+        works.append(Keeper(world, copy, copy.root, "keeper", seeds.random()).work)
         for tree in copy.trees:
             works.append(Editor(world, copy, tree, "editor", seeds.random()).work)
         for i, name in enumerate(copy.agents):

@@ -23,6 +23,7 @@ def check(world: World) -> None:
         check_log(world, copy)
         check_tasks(world, copy)
         check_messages(world, copy)
+        check_secrets(world, copy)
     for name in FILES:
         check_file(world, name)
 
@@ -118,6 +119,12 @@ def check_messages(world: World, copy: Copy) -> None:
             if write.subject == agent:
                 count = surely[write.number] or int(write.number in perhaps)
                 check_presence(journal, write, count, "the inbox")
+
+
+def check_secrets(world: World, copy: Copy) -> None:
+    secrets = "\n".join(write.subject for write in world.journal.of("redaction") if write.owed)
+    if secrets and (found := world.run(copy.root, "grep", "-raoF", secrets, str(copy.state)).out):
+        world.journal.fault("a redacted secret stays", found[:500])
 
 
 def check_effects(world: World) -> None:
