@@ -26,8 +26,10 @@ class ClusterWorld(World):
         return True
 
     def place_of(self, cwd: Path) -> tuple[dict[str, str], Door]:
-        machine = next(machine for machine in self.site.machines if machine.root == cwd)
-        return machine.env, machine.door
+        for machine in self.site.machines:
+            if machine.root == cwd:
+                return machine.env, machine.door
+        return super().place_of(cwd)
 
     def exchange(self) -> None:
         formation.wait_until_equal(self.site.machines)

@@ -18,9 +18,9 @@ def check(world: World) -> None:
         person.settle_doubts(world, copy)
     world.exchange()
     check_digests(world)
+    check_logs(world)
     for copy in world.copies:
         check_health(world, copy)
-        check_log(world, copy)
         check_tasks(world, copy)
         check_messages(world, copy)
         check_secrets(world, copy)
@@ -60,13 +60,11 @@ def events(world: World, copy: Copy) -> Iterator[Any]:
         yield from page["events"]
 
 
-def check_log(world: World, copy: Copy) -> None:
-    journal, total = world.journal, 0
+def dates_of_writes(world: World, copy: Copy) -> dict[int, list[float]]:
     dates: dict[int, list[float]] = defaultdict(list)
     for event in events(world, copy):
         if event["kind"] == "count":
             numbers = [event["delta"]]
-            total += event["delta"]
         elif event["kind"] == "edit":
             added = [line for line in event["changes"].splitlines() if line.startswith("+")]
             numbers = numbers_in(" ".join(added))
@@ -74,13 +72,34 @@ def check_log(world: World, copy: Copy) -> None:
             numbers = numbers_in(event.get("value") or "")
         for number in set(numbers):
             dates[number].append(datetime.fromisoformat(event["time"]).timestamp())
-    if (shown := world.ask(copy.root, "count", "steps")["total"]) != total:
-        journal.fault("wrong total", f"{copy.name} shows {shown}, its steps make {total}")
-    for write in journal.of("fact", "count", "task", "queued", "message"):
-        check_presence(journal, write, len(dates[write.number]), "the log")
+    return dates
+
+
+def check_total(world: World, dates: dict[int, list[float]]) -> None:
+    rest = world.ask(world.decider.root, "count", "steps")["total"]
+    sums = 1  # bit i: the steps that may or may not count can add up to i
+    for write in world.journal.of("count"):
+        if write.owed or dates[write.number]:
+            rest -= write.number
+        elif write.rolled_back and write.outcome is not Outcome.NOTHING:
+            sums |= sums << write.number
+    if rest < 0 or not sums >> rest & 1:
+        world.journal.fault("wrong total", f"it differs from its steps by {rest}")
+
+
+def check_logs(world: World) -> None:
+    """A copy that received a snapshot lacks that part of the history. The author's copy has it."""
+    journal = world.journal
+    logs = [dates_of_writes(world, copy) for copy in world.copies]
+    dates = {w.number: max((log[w.number] for log in logs), key=len) for w in journal.writes}
+    check_total(world, dates)
     # Strata may repeat these records. The files and the tasks show that they count once.
-    for write in journal.of("append", "insertion", "rewrite", "done"):
-        check_presence(journal, write, min(1, len(dates[write.number])), "the log")
+    repeatable = ("append", "insertion", "rewrite", "done")
+    for write in journal.of("fact", "count", "task", "queued", "message", *repeatable):
+        count = len(dates[write.number])
+        if count > 0 or not write.rolled_back:
+            count = min(1, count) if write.kind in repeatable else count
+            check_presence(journal, write, count, "the log")
     # Another command, with its own clock, may record the other kinds.
     for write in journal.of("fact", "count", "task", "message", "append"):
         if write.owed and write.dates and (found := dates[write.number]):

@@ -40,6 +40,7 @@ class Write:
     dates: tuple[float, float] | None = None  # its record is dated between these
     subject: str = ""  # a file, a key, a task
     saw: tuple[int, ...] = ()  # the writes that it read, replayed or removed
+    rolled_back: bool = False  # by a restore; it may come back in a snapshot, without its history
     destroyed: bool = False  # by a restore, before it had left its copy
 
     @property

@@ -1,9 +1,12 @@
-"""The one of each copy that archives its logs, and leaks secrets to redact them."""
+"""The one of each copy that archives its logs, makes backups, and leaks secrets to redact them."""
+
+import tempfile
+from pathlib import Path
 
 from caller import Caller
-from process import UNKNOWN
+from process import FAILED, UNKNOWN
 
-CHORES = ["archive", "redaction"]
+CHORES = ["archive", "backup", "redaction"]
 
 
 def secret(number: int) -> str:
@@ -12,7 +15,7 @@ def secret(number: int) -> str:
 
 class Keeper(Caller):
     def work(self) -> None:
-        steps = [self.archive, self.redact]
+        steps = [self.archive, self.back_up, self.redact]
         pause_s = 4
         while not self.world.stop.wait(self.random.uniform(0, pause_s)):
             for step in self.random.sample(steps, len(steps)):
@@ -24,10 +27,21 @@ class Keeper(Caller):
             age = self.random.choice(["1s", "20s"])
             self.note(n, "archive", self.call("archive", "--older-than", age), age)
 
+    def back_up(self, n: int) -> None:
+        """While agents work. The backup has to restore, with the last write before it."""
+        world, mark = self.world, ("backups", f"a{n}")
+        with tempfile.TemporaryDirectory(dir=world.home) as place, self.copy.gate.shared():
+            file = f"{place}/backup.tar.gz"
+            if self.call("fact", "set", *mark, "begun").ok and self.call("backup", file).ok:
+                world.ask(Path(place), "restore", file, "--offline")
+                world.ask(Path(place), "fact", "get", *mark)
+                world.journal.count("backup")
+
     def redact(self, n: int) -> None:
         with self.copy.gate.shared():
             self.call("fact", "set", "leak", f"a{n}", f"the key is {secret(n)}")
             self.call("once", "--key", f"leak-{n}", "--", "echo", secret(n), usual=[UNKNOWN])
         self.world.stop.wait(self.random.uniform(0, 3))  # it spreads
         with self.copy.gate.shared():
-            self.note(n, "redaction", self.call("redact", secret(n), "--yes"), secret(n))
+            if self.call("fact", "get", "leak", f"a{n}", usual=[FAILED]).ok:
+                self.note(n, "redaction", self.call("redact", secret(n), "--yes"), secret(n))

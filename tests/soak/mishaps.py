@@ -12,11 +12,12 @@ from agent import Agent
 from journal import TAG
 from world import Copy, Trouble, World
 
-# How to back the state $1 up into the directory $2, and how to put it back over itself.
+# How to back the state $1 up into the directory $2, and how to put it back over itself. $0 is Strata.
 BACKUPS = {
     "cp": ('cp -a "$1/." "$2"', 'cp -a "$2/." "$1"'),
     "rsync": ('rsync -a "$1/" "$2"', 'rsync -a --delete "$2/" "$1"'),
     "tar": ('tar -C "$1" -cf "$2/state.tar" .', 'tar -C "$1" -xf "$2/state.tar"'),
+    "strata": ('"$0" backup "$2/b.tar.gz"', '"$0" restore "$2/b.tar.gz" --replace && rm -r "$1"?*'),
 }
 
 
@@ -29,9 +30,9 @@ class Mishaps:
         tools = self.random.sample(list(BACKUPS), len(BACKUPS))
         mishaps: list[Callable[[], None]] = [self.refuse_pushes]
         mishaps += [partial(self.fill, copy) for copy in self.world.copies[:2]]
-        mishaps += [partial(self.restore, *pair) for pair in zip(self.world.copies, tools)]
+        mishaps += [partial(self.restore, *pair) for pair in zip(self.world.copies * 2, tools)]
         # Only cp keeps every inode. That restore is the hardest to see, and here it matters most.
-        if tools[0] != "cp":
+        if "cp" not in tools[:: len(self.world.copies)]:
             mishaps.append(partial(self.restore, self.world.decider, "cp"))
         self.random.shuffle(mishaps)
         return mishaps
@@ -70,8 +71,9 @@ class Mishaps:
     def restore(self, copy: Copy, tool: str) -> None:
         """Backs the state up, lets the agents work, and puts it back. The work trees stay."""
         world, backup = self.world, self.world.home / "backup"
-        save, put_back = (("sh", "-c", s, "-", str(copy.state), str(backup)) for s in BACKUPS[tool])
-        decides = copy is world.decider
+        args = (world.strata, str(copy.state), str(backup))
+        save, put_back = (("sh", "-c", script, *args) for script in BACKUPS[tool])
+        decides = copy is world.decider and tool != "strata"  # which keeps the newer ledger
         backup.mkdir()
         with copy.editing, copy.gate.alone():
             world.must(copy.root, *save)
@@ -108,6 +110,7 @@ class Mishaps:
         found = world.run(world.hub, "git", "grep", "-ahoE", pattern, *refs, "--", "log-*").out
         published = {int(digits) for digits in re.findall("[0-9]+", found)}
         for write in world.journal.writes:
+            write.rolled_back |= write.copy == copy.name and write.ended > saved
             exposed = write.copy == copy.name and write.ended > max(saved, copy.synced)
             if exposed and write.number not in published:
                 write.destroyed = True
