@@ -210,6 +210,7 @@ class Machine:
             self._children.append(keeper)
             self._pid = int(keeper.stdout.readline())
             self.site.network.plug(self.address, self._pid)
+            self._slept_s += 1  # with the same start of the kernel, it would count as a container
         self.thaw()
 
 
