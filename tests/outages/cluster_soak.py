@@ -27,7 +27,7 @@ from keeper import CHORES, Keeper
 from outages import Outage, Outages
 from recorder import Client, Recording
 
-WORK = "fact count task done message read once append".split() + CHORES
+WORK = "fact count task done message read once spend append".split() + CHORES
 WORK += ["acquire lock", "acquire claim", "start operation", "write register", "survey task"]
 DISK_MB = 300  # etcd alone reserves 128 MB
 SHORT_S = 60  # a shorter run has brief outages

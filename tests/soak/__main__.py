@@ -30,7 +30,7 @@ from world import World
 
 ROUND_S = 180
 # Each of these has to happen in every round. On a slow machine the round takes longer for that.
-WORK = "fact count task queued done message read once settled".split()
+WORK = "fact count task queued done message read once spend settled".split()
 WORK += "append insertion removal rewrite sync".split() + CHORES
 MISHAPS = ["kill", "killed sync", "clock ahead", "clock behind", "full disk", "refused push"]
 MISHAPS += [f"restore by {tool}" for tool in BACKUPS]

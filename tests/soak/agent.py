@@ -3,10 +3,11 @@
 import blocks
 from caller import Caller
 from journal import Outcome, numbers_in, tag
-from process import TIMEOUT, UNKNOWN
+from process import DENIED, TIMEOUT, UNKNOWN
 from world import FILES
 
 EFFECT = 'echo "$STRATA_OP_KEY $CALL" >>"$EFFECTS"; echo "$CALL"'
+PRICE, LIMIT = 3, 10  # of each spend, and of each budget
 
 
 class Agent(Caller):
@@ -22,6 +23,7 @@ class Agent(Caller):
             self.beat: 0.5,
             self.finish: strong,
             self.operate: strong,
+            self.spend: strong / 2,
         }
         while not self.world.stop.wait(self.random.uniform(0, 2)):
             # Commands come in bursts, so that those of several agents meet.
@@ -70,10 +72,19 @@ class Agent(Caller):
         # The keys move on, so that there are always new ones and ones that have run.
         self.once(n, f"key-{n // 40 + self.random.randrange(6)}")
 
+    def spend(self, n: int) -> None:
+        budget = f"purse-{n // 300}"
+        if self.call("budget", "set", budget, str(LIMIT), "EUR", usual=[DENIED]).ok:
+            self.once(n, f"key-{self.random.randrange(8)}/{budget}")
+
     def once(self, n: int, key: str) -> None:
+        """A key of the form KEY/BUDGET spends from that budget."""
         env = {"CALL": tag(n), "EFFECTS": str(self.world.effects_file)}
-        call = self.call("once", "--key", key, "--", "sh", "-c", EFFECT, usual=[UNKNOWN], env=env)
-        self.note(n, "once", call, key, numbers_in(call.answer.out))
+        verb, usual = ["once"], [UNKNOWN]
+        if budget := key.partition("/")[2]:
+            verb, usual = ["spend", budget, str(PRICE)], [UNKNOWN, DENIED]
+        call = self.call(*verb, "--key", key, "--", "sh", "-c", EFFECT, usual=usual, env=env)
+        self.note(n, verb[0], call, key, numbers_in(call.answer.out))
 
 
 class Syncer(Caller):

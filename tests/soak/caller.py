@@ -11,7 +11,7 @@ from journal import Outcome, Write
 from process import FAILED, TIMEOUT, UNAVAILABLE, UNKNOWN, Answer
 from world import Copy, World
 
-NEEDS_DECIDER = ("once", "next", "done", "op", "claim", "release", "lock", "fence")
+NEEDS_DECIDER = "once spend budget op next claim done release lock fence".split()
 WAIT_S = 10  # how long a command waits for another process
 TOO_SLOW = (TIMEOUT, UNAVAILABLE, UNKNOWN)  # a lock that stays taken is "unavailable"
 SHIFTS_S = (3600, 40 * 86400, 3650 * 86400)
@@ -49,7 +49,7 @@ def is_explained(world: World, copy: Copy, verb: str, status: int, answer: Answe
 
 def judge(world: World, copy: Copy, verb: str, answer: Answer, usual: Collection[int]) -> Outcome:
     """What the exit status promises. A refusal that is neither `usual` nor explained is a fault."""
-    status = answer.status - 110 if verb == "once" and answer.status > 110 else answer.status
+    status = answer.status - 110 if answer.status > 110 else answer.status
     if status == 0:
         return Outcome.KEPT
     if answer.killed or (status == -signal.SIGKILL and copy.off.since(answer.began)):

@@ -6,6 +6,7 @@ from typing import Any, Iterator
 
 import blocks
 import person
+from agent import LIMIT, PRICE
 from journal import Journal, Outcome, Write, numbers_in, tag
 from world import FILES, Copy, World
 
@@ -19,6 +20,7 @@ def check(world: World) -> None:
     world.exchange()
     check_digests(world)
     check_logs(world)
+    check_budgets(world)
     for copy in world.copies:
         check_health(world, copy)
         check_tasks(world, copy)
@@ -152,12 +154,23 @@ def check_effects(world: World) -> None:
     for key, calls in effects.items():
         if len(calls) > 1:
             journal.fault("effect twice", f"{key}: {[*map(tag, calls)]}")
-    for write in journal.of("once"):
+    for write in journal.of("once", "spend"):
         calls = effects.get(write.subject, [])
         if write.outcome is Outcome.NOTHING and write.number in calls:
             journal.fault("refused, but run", write)
         if write.outcome is Outcome.KEPT and (len(write.saw) != 1 or write.saw[0] not in calls):
             journal.fault("wrong output of an operation", f"{write}: {write.saw}, not {calls}")
+
+
+def check_budgets(world: World) -> None:
+    """A budget covers its effects, unless a restore has taken some of its spends away."""
+    effects = Counter(key.partition("/")[2] for key in world.effects())
+    restored = {w.subject.partition("/")[2] for w in world.journal.of("spend") if w.rolled_back}
+    for budget in world.ask(world.decider.root, "budget")["budgets"]:
+        cost, spent = PRICE * effects[budget["name"]], int(budget["spent"])
+        covered = spent <= cost <= spent + int(budget["set_aside"]) <= LIMIT
+        if not covered and budget["name"] not in restored:
+            world.journal.fault("wrong budget", f"effects for {cost}: {budget['text']}")
 
 
 def check_file(world: World, name: str) -> None:

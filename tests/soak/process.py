@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, Callable, ContextManager, Iterator, Mapping, Sequence
 
 # Exit statuses, from docs/json.md. `once` adds 110.
-FAILED, CONFLICT, TIMEOUT, UNAVAILABLE, UNKNOWN = 1, 3, 5, 6, 7
+FAILED, CONFLICT, DENIED, TIMEOUT, UNAVAILABLE, UNKNOWN = 1, 3, 4, 5, 6, 7
 # No load makes a command take this long: it hangs.
 HANG_S = 180
 STOP_S = 1.2  # longer than the shortest term of a claim
