@@ -8,7 +8,7 @@ from typing import Any, Callable
 
 import machines
 from machines import Machine, Site, wait_for
-from process import Answer
+from process import TIMEOUT, UNAVAILABLE, UNKNOWN, Answer
 
 PATIENT = ("--wait", "150s")
 
@@ -83,7 +83,12 @@ def lock(machine: Machine, name: str) -> Answer:
 
 def take(machine: Machine, name: str) -> int:
     """The token, as soon as the cluster answers."""
-    answer = wait_for(f"lock {name} on {machine.name}", lambda: (a := lock(machine, name)).status not in (5, 6, 7) and a or None)
+
+    def attempt() -> Answer | None:
+        answer = lock(machine, name)
+        return None if answer.status in (TIMEOUT, UNAVAILABLE, UNKNOWN) else answer
+
+    answer = wait_for(f"lock {name} on {machine.name}", attempt)
     assert answer.status == 0, answer
     return int(answer.data["token"])
 

@@ -119,8 +119,8 @@ def failed_starts_change_nothing(site: Site) -> None:
     for version in ("3.4.23", "3.5.15"):
         old = add_program(site, "old-etcd", f"echo etcd Version: {version}")
         refused(box.run(*command, env={"STRATA_ETCD": str(old)}), 1, f"etcd {version} is too old")
-    for wrong in (("--address", "box:80"), ("--address", "0.0.0.0"), ("--port", "65535"), ("--url", "box"), ("--key", "k")):
-        assert box.strata("cluster", "start", *wrong).status == 2, wrong
+    for wrong in ("--address box:80", "--address 0.0.0.0", "--port 65535", "--url box", "--key k"):
+        assert box.strata("cluster", "start", *wrong.split()).status == 2, wrong
     holder = f"import socket, time; s = socket.create_server(('{box.address}', 7602)); open('up', 'w'); time.sleep(600)"
     box.start("python3", "-c", holder)
     wait_for("the port's holder", (box.root / "up").exists)
@@ -151,17 +151,20 @@ def unit_needs_consent(site: Site) -> None:
 def existing_etcd(site: Site) -> None:
     server, box, desk = site.add("server"), site.add("box"), site.add("desk")
     url, peer = f"https://{server.address}:7679", f"http://{server.address}:7680"
-    done(server.run(*"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out crt".split(),
-                    "-subj", "/CN=etcd", "-addext", f"subjectAltName=IP:{server.address}"))
+    make = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out crt -subj /CN=etcd"
+    done(server.run(*make.split(), "-addext", f"subjectAltName=IP:{server.address}"))
     server.start(site.env["STRATA_ETCD"], "--cert-file=crt", "--key-file=key", "--bcrypt-cost=4",
                  f"--listen-client-urls={url}", f"--advertise-client-urls={url}", f"--listen-peer-urls={peer}",
                  f"--initial-advertise-peer-urls={peer}", f"--initial-cluster=default={peer}")
-    for path, body in (("user/add", {"name": "root", "password": "a:b"}), ("user/grant", {"user": "root", "role": "root"}), ("enable", {})):
-        wait_for(path, lambda: server.run("curl", "-f", "--cacert", "crt", "-d", json.dumps(body), f"{url}/v3/auth/{path}").status == 0)
+    steps = {"user/add": {"name": "root", "password": "a:b"}, "user/grant": {"user": "root", "role": "root"}}
+    for path, body in (*steps.items(), ("enable", None)):
+        post = ("curl", "-f", "--cacert", "crt", "-d", json.dumps(body or {}), f"{url}/v3/auth/{path}")
+        wait_for(path, lambda: server.run(*post).status == 0)
     box.env["STRATA_ETCD"] = desk.env["STRATA_ETCD"] = "no-etcd"
     box.ask("init", "--name", "box")
     refused(box.strata("cluster", "start", "--url", url, *address_of(box), *PATIENT), 6, "certificate")
-    start(box, "--url", f"https://{server.address}:7678,{url}/", "--cacert", str(server.root / "crt"), "--login", "root:a:b")
+    dead = f"https://{server.address}:7678"
+    start(box, "--url", f"{dead},{url}/", "--cacert", str(server.root / "crt"), "--login", "root:a:b")
     join(desk, box)
     take(box, "a")
     box.power_off()
@@ -175,7 +178,7 @@ def full_ledger(site: Site) -> None:
     keys = iter(range(1000))
 
     def fill() -> str:
-        box.strata("--wait", "1s", "once", "--key", f"k{next(keys)}", "--", "sh", "-c", "head -c 45000 /dev/urandom | base64")
+        box.strata("--wait", "1s", "once", "--key", f"k{next(keys)}", "--", "openssl", "rand", "-base64", "45000")
         return advice(box)
 
     wait_for("a warning", lambda: "full; run `strata cluster start --quota 2`" in fill())

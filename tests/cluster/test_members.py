@@ -15,6 +15,10 @@ def await_new(machine: Machine, process: str, old: int) -> None:
     wait_for(f"a new {process}", lambda: status(machine)["service"][process] not in (None, old))
 
 
+def await_leader(machine: Machine, name: str) -> None:
+    wait_for(f"{name} leads", lambda: bool(status(machine)["leader"] == name))
+
+
 def growth_and_leader(site: Site) -> None:
     a, b, c, d = cluster_of(site, "a", "b", "c", "d")
     wait_for("three members", lambda: len(members(a)) == 3)
@@ -22,13 +26,13 @@ def growth_and_leader(site: Site) -> None:
     join(e, d)
     await_members(a, b, c, d, e)
     b.ask("cluster", "prefer", "c")
-    wait_for("c leads", lambda: status(a)["leader"] == "c")
+    await_leader(a, "c")
     c.power_off()
     e.power_off()
     take(a, "without two")
     wait_for("the advice", lambda: "e is unreachable" in advice(a))
     boot(c)
-    wait_for("c leads again", lambda: status(a)["leader"] == "c")
+    await_leader(a, "c")
     a.ask("cluster", "leave", "e", *PATIENT)
     await_members(a, b, c)
     take(d, "as a guest")
@@ -49,7 +53,7 @@ def restarts_and_updates(site: Site) -> None:
     b.signal(signal.SIGSTOP, "etcd")
     wait_for("the advice", lambda: "the etcd of b takes no part" in advice(a))
     take(b, "past a member that hangs")
-    wait_for("b knows that it can claim", lambda: status(b)["available"])
+    wait_for("b knows that it can claim", lambda: bool(status(b)["available"]))
     b.signal(signal.SIGKILL, "etcd")
     wait_for("the advice", lambda: "on b, etcd keeps ending" in advice(a))
     take(b, "through another member")
@@ -68,7 +72,7 @@ def restarts_and_updates(site: Site) -> None:
     await_members(a, b, c)
     if site.network.namespaces:
         c.move()
-        wait_for("the new address", lambda: status(a)["machines"][2]["address"] == c.address)
+        wait_for("the new address", lambda: bool(status(a)["machines"][2]["address"] == c.address))
         wait_for("c is healthy", lambda: c.address + ":7423" in member_list(a))
     b.power_off()
     take(c, "with a and c")
@@ -113,7 +117,7 @@ def restored_member(site: Site) -> None:
     c.thaw()
     c.ask("fact", "set", "news", "is", "late")
     await_fact(b, "news", "late")
-    wait_for("a later mark", lambda: json.loads((private_dir(b) / "marks.json").read_text()).get(seat, 0) > mark)
+    wait_for("a later mark", lambda: bool(json.loads((private_dir(b) / "marks.json").read_text()).get(seat, 0) > mark))
     b.power_off()
     take(a, "deploy")
     a.power_off()
@@ -124,7 +128,7 @@ def restored_member(site: Site) -> None:
     must_not_vote(c)
     assert lock(b, "deploy").status in (6, 7)
     boot(a)
-    wait_for("new data", lambda: status(c)["service"]["etcd_pid"])
+    await_new(c, "etcd_pid", 0)
     await_members(a, b, c)
     assert seat_and_mark(c)[0] != seat
     a.power_off()
@@ -195,6 +199,22 @@ def both_lost_their_peers(site: Site) -> None:
     assert len(list(site.home.glob("paid.*"))) == 1
 
 
+def guest_lags(site: Site) -> None:
+    (box,), near, far = cluster_of(site, "box"), site.add("near"), site.add("far")
+    far.env["STRATA_ETCD"] = "no-etcd"
+    join(near, box)
+    join(far, box)
+    wait_for("the advice", lambda: "on far, etcd is not installed" in advice(box))
+    assert members(box) == {"box"}
+    if site.network.namespaces:
+        site.network.cut(box.address, far.address)
+        take(box, "a")
+        wait_for("the lag", lambda: "guest, 1 entry behind" in near.strata("status").out)
+        refused(far.at_terminal("cluster", "recover", "--reason", "alone"), 3, "still works")
+        site.network.heal()
+        wait_for("no lag", lambda: "behind" not in near.strata("status").out)
+
+
 def guest_recovers(site: Site) -> None:
     box, laptop = cluster_of(site, "box", "laptop")
     old = take(laptop, "old")
@@ -205,4 +225,4 @@ def guest_recovers(site: Site) -> None:
 
 
 run(growth_and_leader, restarts_and_updates, restored_member, restored_only_member, cloned_machine,
-    both_lost_their_peers, guest_recovers)
+    both_lost_their_peers, guest_lags, guest_recovers)

@@ -30,25 +30,33 @@ static int cmd_cluster_invite(struct cli *c)
         return c->status;
     if (machine_open(strata_state_dir(c->s), &m, &fault) != ST_OK)
         return cli_refuse_for(c, &fault);
-    if (cli_await_service(c, &m, cli_etcd_answers, NULL, "the cluster") != 0)
+    if (cli_await_service(c, &m, cli_cluster_available, NULL, "the cluster") != 0)
         return c->status;
     json_auto_t *file = cluster_read(cluster_file(m.state_dir, "status.json").text);
     json_auto_t *roster = cluster_read(machine_file(&m, "roster.json").text);
     if (roster_has_joined(roster_entry(roster, name)))
-        return cli_error(c, STRATA_EXISTS, "choose another name, or see `strata help cluster leave`",
+        return cli_error(c, STRATA_EXISTS,
+                         "choose another name, or see `strata help cluster leave`",
                          "the cluster has a machine %s already", name);
     struct cluster_text secret = cluster_random(SECRET_BYTES);
     uint64_t until_ms = st_clock_ms(ST_CLOCK_WALL) + INVITATION_MS;
-    json_auto_t *kept = json_pack("{s:s,s:I}", "secret", secret.text, "until_ms", (json_int_t)until_ms);
+    json_auto_t *kept =
+        json_pack("{s:s,s:I}", "secret", secret.text, "until_ms", (json_int_t)until_ms);
     if (cluster_write(machine_invitation(&m, name).text, kept, true, &fault) != ST_OK)
         return cli_refuse_for(c, &fault);
-    const char *text = cli_format(c, SCHEME "%s:%s@%s/%s", name, secret.text,
-                                  roster_endpoint(roster_entry(roster, m.name), PORT_OF_SERVICE).text,
-                                  out_json_get(file, "pin"));
+    const char *text =
+        cli_format(c, SCHEME "%s:%s@%s/%s", name, secret.text,
+                   roster_endpoint(roster_entry(roster, m.name), PORT_OF_SERVICE).text,
+                   out_json_get(file, "pin"));
     if (c->json)
-        return cli_pack(c, "{s:s,s:s,s:o}", "name", name, "invitation", text, "valid_until", out_json_time(until_ms));
-    cli_note(c, "run this in the project's directory on %s within an hour; it gives full access, so keep it secret", name);
-    return cli_done(c, text, "strata cluster join %s", cli_shell_line(c, (const char *[]){text, NULL}));
+        return cli_pack(c, "{s:s,s:s,s:o}", "name", name, "invitation", text, "valid_until",
+                        out_json_time(until_ms));
+    cli_note(c,
+             "run this in the project's directory on %s within an hour; it gives full access, so "
+             "keep it secret",
+             name);
+    return cli_done(c, text, "strata cluster join %s",
+                    cli_shell_line(c, (const char *[]){text, NULL}));
 }
 
 /* --- getting the keys ------------------------------------------------------------------------- */
@@ -74,7 +82,8 @@ static const char *output_of(struct cli *c, struct st_process p, const char *hin
         *end = ' ';
     if (good)
         return text;
-    cli_refuse(c, STRATA_UNAVAILABLE, hint, "%s failed: %s", p.argv[0], p.error != 0 ? strerror(p.error) : text);
+    cli_refuse(c, STRATA_UNAVAILABLE, hint, "%s failed: %s", p.argv[0],
+               p.error != 0 ? strerror(p.error) : text);
     return NULL;
 }
 
@@ -102,8 +111,10 @@ static const char *invite_through_ssh(struct cli *c, const char *where, const ch
                          "exec strata --quiet --dir \"$0\" cluster invite \"$1\"";
     const char *line = cli_shell_line(
         c, (const char *[]){"sh", "-c", script, dir != NULL ? dir : same_dir_there(c), name, NULL});
-    return output_of(c, (struct st_process){.argv = (const char *[]){"ssh", "-n", "--", host, line, NULL}},
-                     "name the project's directory with USER@HOST:DIR, or run `strata cluster invite NAME` there");
+    return output_of(
+        c, (struct st_process){.argv = (const char *[]){"ssh", "-n", "--", host, line, NULL}},
+        "name the project's directory with USER@HOST:DIR, or run `strata cluster invite NAME` "
+        "there");
 }
 
 /* Other text may surround it, such as a greeting of the remote shell. */
@@ -112,10 +123,12 @@ static json_t *read_invitation(const char *text)
     char name[65], secret[33], endpoint[264], pin[PIN_SIZE + 1];
     const char *start = strstr(text, SCHEME);
     if (start == NULL ||
-        sscanf(start, SCHEME "%64[^:]:%32[0-9a-f]@%263[][A-Za-z0-9:._-]/%44[A-Za-z0-9+/=]", name, secret, endpoint, pin) != 4 ||
+        sscanf(start, SCHEME "%64[^:]:%32[0-9a-f]@%263[][A-Za-z0-9:._-]/%44[A-Za-z0-9+/=]", name,
+               secret, endpoint, pin) != 4 ||
         strlen(pin) != PIN_SIZE || !cluster_name_valid(name))
         return NULL;
-    return json_pack("{s:s,s:s,s:s,s:s}", "name", name, "secret", secret, "endpoint", endpoint, "pin", pin);
+    return json_pack("{s:s,s:s,s:s,s:s}", "name", name, "secret", secret, "endpoint", endpoint,
+                     "pin", pin);
 }
 
 static json_t *get_invitation(struct cli *c, const char *name)
@@ -136,9 +149,12 @@ static json_t *get_invitation(struct cli *c, const char *name)
 static json_t *redeem(struct cli *c, const char *server, const json_t *invitation)
 {
     char *request = json_dumps(invitation, 0);
-    const char *text = output_of(c, (struct st_process){.kind = ST_PROCESS_DETACHED,
-                                   .argv = (const char *[]){server, CLUSTER_JOIN, NULL},
-                                   .input = st_str_of(request)}, NULL);
+    const char *text =
+        output_of(c,
+                  (struct st_process){.kind = ST_PROCESS_DETACHED,
+                                      .argv = (const char *[]){server, CLUSTER_JOIN, NULL},
+                                      .input = st_str_of(request)},
+                  NULL);
     free(request);
     json_t *welcome = text != NULL ? json_loads(text, 0, NULL) : NULL;
     if (json_object_get(welcome, "config") == NULL)
@@ -151,28 +167,35 @@ static json_t *redeem(struct cli *c, const char *server, const json_t *invitatio
 
 static int make_copy(struct cli *c, const json_t *config)
 {
-    strata_init_options options = {.size = sizeof options, .state_dir = c->state_dir, .name = out_json_get(config, "name")};
+    strata_init_options options = {
+        .size = sizeof options, .state_dir = c->state_dir, .name = out_json_get(config, "name")};
     strata_init_result made;
     strata_error error;
-    int code = st_service_init_copy(c->dir, &options, strtoull(out_json_get(config, "workspace"), NULL, 16), &made, &error);
+    int code = st_service_init_copy(
+        c->dir, &options, strtoull(out_json_get(config, "workspace"), NULL, 16), &made, &error);
     if (code != STRATA_OK)
         return c->status = cli_fail_with(c, code, &error);
     if (!cluster_text_is(config, "workspace", made.workspace))
-        return cli_refuse(c, STRATA_EXISTS,
-                          cli_format(c, "move %s elsewhere, and join again; `strata merge-state --adopt DIR` then "
-                                        "brings its records in", made.state_dir),
-                          "this directory has another workspace than the cluster");
+        return cli_refuse(
+            c, STRATA_EXISTS,
+            cli_format(c,
+                       "move %s elsewhere, and join again; `strata merge-state --adopt DIR` then "
+                       "brings its records in",
+                       made.state_dir),
+            "this directory has another workspace than the cluster");
     return cli_begin_cluster_change(c);
 }
 
-static enum st_code store_welcome(const struct machine *m, const json_t *welcome, struct st_fault *fault)
+static enum st_code store_welcome(const struct machine *m, const json_t *welcome,
+                                  struct st_fault *fault)
 {
     static const char *const keys[] = {"ca.key", "ca.crt"};
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
         if (!st_file_write(machine_file(m, keys[i]).text, ST_FILE_OVERWRITE | ST_FILE_FLUSH,
                            st_str_of(out_json_get(welcome, keys[i]))))
             return st_fail(fault, ST_IO, "cannot write in %.300s", m->private_dir.text);
-    return cluster_write(machine_file(m, "roster.json").text, json_object_get(welcome, "roster"), true, fault);
+    return cluster_write(machine_file(m, "roster.json").text, json_object_get(welcome, "roster"),
+                         true, fault);
 }
 
 static bool has_caught_up(const json_t *file, const char *name)
@@ -186,26 +209,33 @@ static int enter(struct cli *c, json_t *config, const json_t *welcome)
     ST_AUTO(machine_release) struct machine old = {0}, m = {0};
     struct st_fault fault;
     if (machine_open(strata_state_dir(c->s), &old, &fault) == ST_OK) {
-        if (cluster_text_is(old.config, "roster", out_json_get(config, "roster")) && strcmp(old.name, out_json_get(config, "name")) != 0)
-            return cli_refuse(c, STRATA_EXISTS, "to rename it, leave first", "this machine is in that cluster already, as %s", old.name);
-        json_object_update_missing_new(config, json_pack("{s:O*,s:O*}", "address", json_object_get(old.config, "address"),
-                                                        "guest", json_object_get(old.config, "guest")));
+        if (cluster_text_is(old.config, "roster", out_json_get(config, "roster")) &&
+            strcmp(old.name, out_json_get(config, "name")) != 0)
+            return cli_refuse(c, STRATA_EXISTS, "to rename it, leave first",
+                              "this machine is in that cluster already, as %s", old.name);
+        json_object_update_missing_new(
+            config, json_pack("{s:O*,s:O*}", "address", json_object_get(old.config, "address"),
+                              "guest", json_object_get(old.config, "guest")));
     }
     cli_choose_port(config, &old);
-    const json_t *entry = roster_entry(json_object_get(welcome, "roster"), out_json_get(config, "name"));
-    if (machine_create(strata_state_dir(c->s), out_json_get(entry, "id"), json_incref(config), &m, &fault) != ST_OK ||
+    const json_t *entry =
+        roster_entry(json_object_get(welcome, "roster"), out_json_get(config, "name"));
+    if (machine_create(strata_state_dir(c->s), out_json_get(entry, "id"), json_incref(config), &m,
+                       &fault) != ST_OK ||
         store_welcome(&m, welcome, &fault) != ST_OK || machine_save(&m, &fault) != ST_OK)
         return cli_refuse_for(c, &fault);
     machine_forget(&old);
     cli_offer_unit(c, &m);
-    if (cli_await_service(c, &m, has_caught_up, NULL, "the cluster's records; the service keeps trying") != 0)
+    if (cli_await_service(c, &m, has_caught_up, NULL,
+                          "the cluster's records; the service keeps trying") != 0)
         return c->status;
     return cli_show_cluster(c, NULL);
 }
 
 static int cmd_cluster_join(struct cli *c)
 {
-    strata_init_options look = {.size = sizeof look, .state_dir = c->state_dir, .dry_run = true, .found = true};
+    strata_init_options look = {
+        .size = sizeof look, .state_dir = c->state_dir, .dry_run = true, .found = true};
     strata_init_result here;
     strata_error error;
     json_auto_t *config = cli_cluster_settings(c);
@@ -216,7 +246,8 @@ static int cmd_cluster_join(struct cli *c)
     int code = strata_init(c->dir, &look, &here, &error);
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
-    json_auto_t *invitation = get_invitation(c, cli_given(c, &opt_machine_name) ? cli_value(c, &opt_machine_name) : here.name);
+    json_auto_t *invitation = get_invitation(
+        c, cli_given(c, &opt_machine_name) ? cli_value(c, &opt_machine_name) : here.name);
     json_auto_t *welcome = c->status == 0 ? redeem(c, server, invitation) : NULL;
     json_object_update_missing(config, json_object_get(welcome, "config"));
     return c->status == 0 && make_copy(c, config) == 0 ? enter(c, config, welcome) : c->status;

@@ -26,6 +26,9 @@ static int change_roster(struct cli *c, const struct machine *m, roster_edit *ed
 {
     struct st_fault fault;
     json_auto_t *roster = roster_change(c->s, m, edit, name, &fault);
+    if (roster == NULL && fault.code == ST_UNAVAILABLE)
+        st_hint(&fault, "this needs a majority; see `strata cluster status` and `strata help %s`",
+                c->command->name);
     return roster != NULL ? 0 : cli_refuse_for(c, &fault);
 }
 
@@ -152,7 +155,7 @@ static int leave_alone(struct cli *c)
 
 static int cmd_cluster_leave(struct cli *c)
 {
-    ST_AUTO(machine_release) struct machine m = {0};
+    ST_AUTO(machine_release) struct machine m = {.name = ""};
     if (cli_given(c, &opt_leave_alone))
         return leave_alone(c);
     if (open_machine(c, &m) != 0)

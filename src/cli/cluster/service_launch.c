@@ -174,8 +174,12 @@ bool cli_etcd_answers(const json_t *file, const char *name)
     return cluster_flag(file, "listed") && !cluster_text_is(file, "etcd", "");
 }
 
+/* Before the service has heard from a machine, it would show it as unreachable. */
 bool cli_cluster_available(const json_t *file, const char *name)
 {
-    return cli_etcd_answers(file, name) &&
-           cluster_flag(json_object_get(file, "overview"), "available");
+    const json_t *overview = json_object_get(file, "overview");
+    bool heard_all = json_object_size(json_object_get(file, "reports")) >=
+                     json_array_size(json_object_get(overview, "machines"));
+    return cli_etcd_answers(file, name) && cluster_flag(overview, "available") &&
+           (heard_all || cluster_flag(file, "informed"));
 }
