@@ -263,7 +263,7 @@ library_sources = files(
   'lib/ledger/reservation_paths.c',
   'lib/ledger/reservations.c',
   'lib/ledger/spending.c',
-  'lib/storage/archive.c',
+  'lib/storage/archiving.c',
   'lib/storage/backup.c',
   'lib/storage/backup_file.c',
   'lib/storage/backup_tree.c',

@@ -23,7 +23,7 @@ caught_by() {
     CONTEXT_AFTER_SNAPSHOT_LOST) in_bats "$1" 'goes on in a segment' ;;
     FORK_IN_SNAPSHOT_UNSEEN) in_bats "$1" 'after a rollback' ;;
     SNAPSHOT_LINES_UNCOUNTED) in_bats "$1" 'doctor restores' ;;
-    GAP_UNTOLD) in_library "$1" 'test_only_old*' ;;
+    GAP_UNTOLD | FUTURE_COUNTS_AS_OLD) in_library "$1" 'test_only_old*' ;;
     UNCOVERED_SEGMENT_REMOVED) in_library "$1" 'test_random*' ;;
     READERS_NOT_AWAITED) in_library "$1" 'test_a_slow_reader*' ;;
     UNNAMED_SNAPSHOT_COUNTS) in_library "$1" 'test_a_merge_is_killed*' ;;

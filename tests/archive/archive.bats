@@ -82,6 +82,7 @@ meet() {
 @test "the logs and the index shrink" {
     seq 1000 | sed "s/.*/{\"entity\":\"big\",\"attribute\":\"n\",\"kind\":\"member\",\"value\":\"& $(printf %0600d 0)\"}/" >many.jsonl
     strata import many.jsonl
+    strata status
     strata fact set big n none
     [ "$(cat .strata/index-* | wc -c)" -gt 500000 ]
     archive --json
@@ -247,6 +248,39 @@ meet() {
     run ! strata fact get api port
     strata doctor --fix
     same "$(digest)" "$before"
+}
+
+@test "doctor undoes a search and replace in a log that begins late" {
+    archive
+    strata fact set api port 2
+    archive
+    strata fact set api host here
+    before=$(digest)
+    grep -rlI api .strata | xargs sed -i.bak s/api/service/
+    find .strata -name '*.bak' -delete
+    strata doctor --fix --replaced api --with service
+    same "$(digest)" "$before"
+}
+
+@test "sync repairs a log that has forked after the snapshot" {
+    mkdir ../clone
+    git_alone "$BATS_TEST_TMPDIR/clone"
+    git init -q .
+    git init -q --bare ../hub
+    strata init --new
+    for i in 1 2; do
+        strata fact set api port $i
+        archive
+    done
+    strata sync ../hub --yes
+    cp -r .git/strata ../saved
+    strata fact set forgotten n 1
+    strata sync
+    roll_back ../saved .git/strata
+    strata fact set later n 2
+    strata sync
+    same "$(strata fact get forgotten n) $(strata fact get later n) $(strata fact get api port)" "1 2 2"
+    strata doctor
 }
 
 @test "a dropped operation never runs again" {

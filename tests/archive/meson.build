@@ -12,3 +12,6 @@ test('compat-v4-archive', bats, args: files('../compat/v4-archive.bats'), env: c
   suite: 'compat', timeout: 900)
 test('defects-archive', files('../defects_archive.sh'), env: defects_env,
   depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900)
+test('replay-snapshot', executable('replay_snapshot', '../../fuzz/replay.c', '../../fuzz/fuzz_snapshot.c',
+    include_directories: [inc, test_inc], link_with: [memory_core, libstrata]),
+  args: files('../../fuzz/corpus/snapshot/each-kind'))

@@ -248,6 +248,8 @@ static void test_only_old_records_go_and_the_past_stays(void **state)
     (void)state;
     world_init("a");
     strata *s = world_open("a", "ann");
+    world_set(s, "x", "first", "run");
+    archive_a();
     world_clock_ms += 3650LL * DAY_MS; /* a wrong clock must not block the archive */
     world_set(s, "x", "wrong", "time");
     world_clock_ms -= 3650LL * DAY_MS;
@@ -255,6 +257,9 @@ static void test_only_old_records_go_and_the_past_stays(void **state)
         ok(s, world_write(s, STRATA_SET, "x", "day", day, &written[day[0] - '0']));
         archive_with("a", 5 * DAY_MS / 2, false);
     }
+    world_clock_ms -= 40LL * DAY_MS; /* nor must it make young records look old */
+    archive_with("a", DAY_MS, true);
+    world_clock_ms += 40LL * DAY_MS;
     world_run("test \"$(cat a/.strata/log/*/* | grep -o '\"v\":\"[0-5]\"' | tr -dc 0-5)\" = 345");
     for (int day = 0; day < 6; day++) {
         ok(s, strata_fact_get(s, "x", "day", written[day].time_ms + 1, &then));
@@ -274,13 +279,13 @@ static void test_only_old_records_go_and_the_past_stays(void **state)
 /* The second three copies are twins of the first. They take the same steps, but never archive. */
 static const char *const names[] = {"a", "b", "c", "twin-a", "twin-b", "twin-c"};
 
-/* The day and value of each item. Twins have other ids, so the order of items must not count. */
+/* Twins have other ids. These decide the order of items, and which add of a member is shown. */
 static int add_items(void *sum, const strata_attribute *a)
 {
     char text[200];
     for (const strata_item *i = a->items; i < a->items + a->count; i++) {
         int n = snprintf(text, sizeof text, "%s %d %s %" PRIu64, a->attribute, i->kind, i->value,
-                         i->time_ms / DAY_MS);
+                         i->kind == STRATA_ITEM_MEMBER ? 0 : i->time_ms / DAY_MS);
         *(uint64_t *)sum += st_checksum(text, (size_t)n);
     }
     return 0;

@@ -25,8 +25,8 @@ void st_renewal_end(struct st_renewal *n)
 
 enum st_code st_renewal_cut(struct st_renewal *n, uint64_t until_ms)
 {
-    enum st_code code = st_index_order(n->shared, &n->order);
-    return code == ST_OK ? st_index_follow(n->cut, &n->order, until_ms) : code;
+    enum st_code code = st_index_order(n->shared, until_ms, &n->order);
+    return code == ST_OK ? st_index_follow(n->cut, &n->order) : code;
 }
 
 enum st_code st_renewal_prepare(struct st_renewal *n)
@@ -102,10 +102,10 @@ static enum st_code make_snapshot(struct st_renewal *n, bool drop)
 static enum st_code renew_index(struct st_renewal *n)
 {
     struct st_index *next = n->next != NULL ? n->next : n->cut;
-    enum st_code code = st_index_order(n->shared, &n->order);
+    enum st_code code = st_index_order(n->shared, UINT64_MAX, &n->order);
     if (code != ST_OK || st_index_base(n->shared).generation == st_index_base(next).generation)
         return code;
-    code = st_index_follow(next, &n->order, UINT64_MAX);
+    code = st_index_follow(next, &n->order);
     return code == ST_OK ? st_index_install(n->shared, next) : code;
 }
 

@@ -18,7 +18,7 @@ struct st_pathname st_archive_path(const struct st_log *log, struct st_event_ran
 
 /* --- listing ---------------------------------------------------------------------------------- */
 
-struct listing {
+struct archive_listing {
     const struct st_log *log;
     uint64_t last;
     struct st_archives *out;
@@ -26,7 +26,7 @@ struct listing {
 
 static int add_archive(void *arg, const char *name)
 {
-    const struct listing *l = arg;
+    const struct archive_listing *l = arg;
     struct st_str rest = st_str_of(name);
     uint64_t n[4] = {0};
     for (size_t i = 0; i < 4; i++) {
@@ -53,7 +53,8 @@ enum st_code st_archives_list(struct st_log *log, uint64_t last, struct st_archi
 {
     struct st_pathname dir = st_path_in(log->dir, ST_ARCHIVE_DIR);
     out->count = 0;
-    int r = log->env->list(log->env->ctx, dir.text, add_archive, &(struct listing){log, last, out});
+    int r = log->env->list(log->env->ctx, dir.text, add_archive,
+                           &(struct archive_listing){log, last, out});
     if (out->count > 1)
         qsort(out->list, out->count, sizeof *out->list, compare_ranges);
     return r == -ENOENT ? ST_OK : st_io(log, r, "list", dir.text);
@@ -80,13 +81,13 @@ bool st_archives_gap(const struct st_archives *a, size_t i, struct st_index_base
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-struct packing {
+struct archive_packing {
     struct st_log *log;
     struct st_buf lines;
     struct st_event_range range;
 };
 
-static enum st_code pack(struct packing *k)
+static enum st_code pack(struct archive_packing *k)
 {
     struct st_str lines = st_buf_str(&k->lines);
     if (k->lines.failed)
@@ -98,7 +99,7 @@ static enum st_code pack(struct packing *k)
 
 static enum st_code add_line(void *arg, const struct st_record *r, struct st_str line)
 {
-    struct packing *k = arg;
+    struct archive_packing *k = arg;
     if (k->lines.n == 0)
         k->range = (struct st_event_range){r->previous, .first_ms = r->time.ms};
     k->range.last = r->previous + st_event_count(r) - 1;
@@ -109,7 +110,7 @@ static enum st_code add_line(void *arg, const struct st_record *r, struct st_str
 
 enum st_code st_archives_write(struct st_log *log, struct st_index *from, uint64_t after)
 {
-    struct packing k = {log, .lines.alloc = log->alloc};
+    struct archive_packing k = {log, .lines.alloc = log->alloc};
     enum st_code code = st_dir_create(log, st_path_in(log->dir, ST_ARCHIVE_DIR).text);
     if (code == ST_OK)
         code = st_dir_flush(log, log->dir);
@@ -125,12 +126,13 @@ enum st_code st_archives_drop(struct st_log *log, uint64_t until_ms, uint64_t *c
 {
     ST_AUTO(st_archives_release) struct st_archives all = {0};
     enum st_code code = st_archives_list(log, UINT64_MAX, &all);
-    for (size_t i = 0; code == ST_OK && i < all.count; i++) {
+    *count = 0;
+    for (size_t i = 0; i < all.count && !st_log_is_young(log, all.list[i].last_ms, until_ms); i++)
+        if (all.list[i].last_ms <= until_ms)
+            *count = i + 1;
+    for (size_t i = 0; code == ST_OK && i < *count; i++) {
         struct st_pathname path = st_archive_path(log, all.list[i]);
-        if (!st_log_is_old(log, all.list[i].last_ms, until_ms))
-            continue;
         code = st_io(log, log->env->unlink(log->env->ctx, path.text), "remove", path.text);
-        ++*count;
     }
     return code;
 }

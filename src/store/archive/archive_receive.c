@@ -48,7 +48,7 @@ static bool read_ours(struct st_log *log, struct st_dot dot, struct st_record *o
     return found;
 }
 
-struct comparison {
+struct fork_search {
     struct st_renewal *n;
     const struct st_state *state;
     struct st_snapshot_end *shared; /* for each writer of the state: the last line that it covers */
@@ -56,7 +56,7 @@ struct comparison {
 
 static enum st_code note_shared(void *arg, enum st_snapshot_line kind, const struct st_record *r)
 {
-    struct comparison *c = arg;
+    struct fork_search *c = arg;
     const struct st_writer_state *w = st_state_writer(c->state, r->dot.writer);
     if (kind == ST_SNAPSHOT_RECORD && w != NULL && r->dot.counter <= w->counter &&
         !st_snapshot_is_lost(r))
@@ -65,7 +65,7 @@ static enum st_code note_shared(void *arg, enum st_snapshot_line kind, const str
 }
 
 /* After a rollback, a copy gives out counters again. A merge would take such records for dead ones. */
-static bool has_forked(const struct comparison *c, size_t i)
+static bool has_forked(const struct fork_search *c, size_t i)
 {
     struct st_log *log = c->n->log;
     const struct st_writer_state *w = &c->state->writers[i];
@@ -88,7 +88,7 @@ static bool has_forked(const struct comparison *c, size_t i)
     "with "                                                                                        \
     "--format beads); then `strata import` what you need into a fresh copy"
 
-static enum st_code check_forks(struct comparison *c)
+static enum st_code check_forks(struct fork_search *c)
 {
     struct st_fault *fault = &c->n->log->fault;
     struct st_writer own = st_log_writer(c->n->log);
@@ -118,7 +118,7 @@ static enum st_code check_forks(struct comparison *c)
 /* Also verifies each line of the snapshot. */
 static enum st_code check_fit(struct st_renewal *n)
 {
-    struct comparison c = {.n = n};
+    struct fork_search c = {.n = n};
     if (st_index_state(n->cut, &c.state) != ST_OK ||
         (c.shared = calloc(c.state->writer_count + 1, sizeof *c.shared)) == NULL)
         return st_fail(&n->log->fault, ST_NO_MEMORY, "out of memory");

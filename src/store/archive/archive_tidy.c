@@ -102,7 +102,8 @@ static enum st_code tidy_writer(struct st_log *log, struct st_writer w, void *ar
         last = (struct st_record){.dot = first};
 #endif
         if (last.dot.counter > covered ||
-            (first.counter >= start && !st_log_is_old(log, last.time.ms, t->until_ms)))
+            (first.counter >= start &&
+             (t->until_ms == 0 || st_log_is_young(log, last.time.ms, t->until_ms))))
             break;
         code = remove_file(log, st_segment_file(log->dir, w, first.counter).text);
         t->removed++;

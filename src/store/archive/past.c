@@ -1,7 +1,8 @@
 /* past.c - see past.h. */
 #include "store/archive/past.h"
 
-#include "core/state_internal.h"
+#include "core/document.h"
+#include "core/task.h"
 #include "store/archive/gzip.h"
 #include "store/index/index_internal.h"
 #include "store/log/replacements.h"
@@ -198,7 +199,7 @@ static enum st_code insert(void *arg, enum st_snapshot_line kind, const struct s
     (void)kind;
     for (uint64_t i = 0; code == ST_OK && r->previous != 0 && i < r->op_count; i++) {
         struct st_op *op = &r->ops[i];
-        if (op->attribute.n == 0 || st_document_is_old(op) ||
+        if (op->attribute.n == 0 || st_document_is_text(op->entity, op->attribute) ||
             (p->wanted.n > 0 && !st_str_equal(op->entity, p->wanted)))
             continue;
         st_buf_reset(&p->row);

@@ -6,7 +6,7 @@
 /* Lines are gathered up to this size before one write. Bytes. */
 #define WRITE_SIZE (256u * 1024)
 
-struct draft {
+struct snapshot_draft {
     struct st_renewal *n;
     struct st_pathname path;
     int fd;
@@ -19,7 +19,7 @@ struct st_pathname st_spare_path(const char *state_dir, uint64_t generation)
     return st_path_in(state_dir, ST_SNAPSHOT_DIR "/%016" PRIu64 ".jsonl.gz", generation);
 }
 
-static enum st_code write_lines(struct draft *d)
+static enum st_code write_lines(struct snapshot_draft *d)
 {
     int r = st_write_all(d->n->log->env, d->fd, d->lines.p, d->lines.n, d->size);
     d->size += d->lines.n;
@@ -29,7 +29,7 @@ static enum st_code write_lines(struct draft *d)
 
 static enum st_code put_line(void *arg, struct st_buf *line)
 {
-    struct draft *d = arg;
+    struct snapshot_draft *d = arg;
     st_buf_add_str(&d->lines, st_buf_str(line));
     st_record_seal(&d->lines, st_checksum(line->p, line->n));
     if (d->lines.failed)
@@ -53,7 +53,7 @@ static enum st_code check_durable(struct st_log *log, const struct st_state *cut
     return code;
 }
 
-static enum st_code fill(struct draft *d)
+static enum st_code fill(struct snapshot_draft *d)
 {
     struct st_renewal *n = d->n;
     struct st_log *log = n->log;
@@ -99,7 +99,7 @@ enum st_code st_renewal_write(struct st_renewal *n)
     uint64_t generation = n->old.generation + 1;
     struct st_pathname dir = st_path_in(log->dir, ST_SNAPSHOT_DIR);
     struct st_pathname to = st_snapshot_path(log->dir, generation);
-    struct draft d = {n, st_path_in(dir.text, "draft.new"), .lines.alloc = log->alloc};
+    struct snapshot_draft d = {n, st_path_in(dir.text, "draft.new"), .lines.alloc = log->alloc};
     d.fd = env->open(env->ctx, d.path.text, ST_OPEN_WRITE | ST_OPEN_CREATE | ST_OPEN_EXCLUSIVE);
     if (d.fd < 0)
         return st_io(log, d.fd, "create", d.path.text);

@@ -302,24 +302,17 @@ enum st_code st_index_spill(struct st_index *x)
     return x->writing && x->rows.count >= ST_INDEX_ROWS_MAX ? st_rows_flush(x) : ST_OK;
 }
 
-enum st_code st_index_apply_until(struct st_index *x, struct st_dot last, uint64_t until_ms)
+enum st_code st_index_apply_until(struct st_index *x, struct st_dot last)
 {
-    uint32_t no;
-    if (st_vector_has(&x->state.applied, last))
-        return ST_OK;
-    enum st_code code = reader_of(x, last.writer, &no);
+    enum st_code code = ST_OK;
     while (code == ST_OK && !st_vector_has(&x->state.applied, last)) {
-        struct st_log_reader *reader = &x->writers[no - 1].reader;
-        struct st_record r;
-        if ((code = next_record(x, reader, &r)) != ST_OK)
-            break;
-        if (!st_log_is_old(x->log, r.time.ms, until_ms)) {
-            st_log_reader_seek(reader, reader->line_segment, reader->line_offset, r.dot.counter - 1,
-                               r.previous);
-            return ST_SCAN_STOP;
-        }
-        if ((code = apply_one(x, no, &r)) == ST_OK)
-            code = st_index_spill(x);
+        bool progress = false;
+        code = st_index_spill(x);
+        if (code == ST_OK)
+            code = apply_writer(x, last.writer, last.counter,
+                                x->position.totals.records + ST_INDEX_BATCH, &progress);
+        if (code == ST_OK && !progress)
+            code = misfit(x);
     }
     return code;
 }

@@ -148,8 +148,8 @@ enum st_code st_index_state_load(struct st_index *x);
 enum st_code st_index_writers_load(struct st_index *x);
 /* A new writer gets the next number. */
 enum st_code st_index_writer_no(struct st_index *x, struct st_writer w, uint32_t *no);
-/* Applies a writer's records up to `last`. ST_SCAN_STOP: the next one is later than until_ms. */
-enum st_code st_index_apply_until(struct st_index *x, struct st_dot last, uint64_t until_ms);
+/* Applies a writer's records up to `last`. None of them may have to wait. */
+enum st_code st_index_apply_until(struct st_index *x, struct st_dot last);
 /* Bounds the memory of a long transaction. */
 enum st_code st_index_spill(struct st_index *x);
 

@@ -11,13 +11,13 @@ enum st_code st_index_read_again(struct st_index *x)
     ST_AUTO(st_snapshot_release) struct st_snapshot snapshot = {0};
     struct st_index *next = NULL;
     struct st_record_order order = {0};
-    enum st_code code = st_index_order(x, &order);
+    enum st_code code = st_index_order(x, UINT64_MAX, &order);
     if (code == ST_OK)
         code = st_snapshot_current(x->log, &snapshot);
     if (code == ST_OK)
         code = st_index_of_snapshot(&next, x->log, snapshot.path.text, snapshot.generation);
     if (code == ST_OK)
-        code = st_index_follow(next, &order, UINT64_MAX);
+        code = st_index_follow(next, &order);
     if (code == ST_OK)
         code = st_index_install(x, next);
     st_index_close(next);

@@ -121,7 +121,27 @@ enum st_code st_index_of_snapshot(struct st_index **out, struct st_log *log, con
 
 /* --- the order of records --------------------------------------------------------------------- */
 
-static enum st_code read_order(struct st_index *x, struct st_record_order *out)
+/* Finds the last old entry before the first young one. */
+static enum st_code find_cut(struct st_index *x, uint64_t until_ms, uint64_t *last)
+{
+    const struct st_index_totals *t = &x->position.totals;
+    *last = until_ms == UINT64_MAX ? t->entries : t->base.entries;
+    for (uint64_t n = *last + 1; n <= t->entries; n++) {
+        struct st_index_entry e;
+        struct st_record r;
+        enum st_code code = st_index_entry(x, n, &e);
+        if (code != ST_OK || (code = st_index_record(x, &e, &r)) != ST_OK ||
+            st_log_is_young(x->log, r.time.ms, until_ms))
+            return code;
+#ifndef ST_DEFECT_FUTURE_COUNTS_AS_OLD
+        if (r.time.ms <= until_ms)
+#endif
+            *last = n;
+    }
+    return ST_OK;
+}
+
+static enum st_code read_order(struct st_index *x, uint64_t last, struct st_record_order *out)
 {
     ST_AUTO(st_vector_release) struct st_vector later = {.alloc = x->alloc}; /* counts of records */
     enum st_code code = st_index_state_load(x);
@@ -136,6 +156,8 @@ static enum st_code read_order(struct st_index *x, struct st_record_order *out)
         if (!st_grow(&out->dots, &out->cap, out->count + 1, sizeof *out->dots) ||
             !st_vector_raise(&later, e.writer, count + 1))
             return st_index_no_memory(x);
+        if (n > last)
+            continue;
         if (out->count == 0 || st_writer_compare(out->dots[out->count - 1].writer, e.writer) != 0)
             out->dots[out->count++] =
                 (struct st_dot){e.writer, st_vector_get(&x->state.applied, e.writer) - count};
@@ -143,17 +165,19 @@ static enum st_code read_order(struct st_index *x, struct st_record_order *out)
     return code;
 }
 
-enum st_code st_index_order(struct st_index *shared, struct st_record_order *out)
+enum st_code st_index_order(struct st_index *shared, uint64_t until_ms, struct st_record_order *out)
 {
+    uint64_t last;
     enum st_code code = st_index_begin(shared);
     if (code == ST_OK)
-        code = read_order(shared, out);
+        code = find_cut(shared, until_ms, &last);
+    if (code == ST_OK)
+        code = read_order(shared, last, out);
     st_index_end(shared);
     return told(shared, code);
 }
 
-enum st_code st_index_follow(struct st_index *x, const struct st_record_order *order,
-                             uint64_t until_ms)
+enum st_code st_index_follow(struct st_index *x, const struct st_record_order *order)
 {
     enum st_code code = st_index_write_begin(x, 0);
     if (code == ST_OK)
@@ -161,8 +185,8 @@ enum st_code st_index_follow(struct st_index *x, const struct st_record_order *o
     if (code == ST_OK)
         code = st_index_writers_load(x);
     for (size_t i = order->count; code == ST_OK && i-- > 0;)
-        code = st_index_apply_until(x, order->dots[i], until_ms);
-    return told(x, st_index_write_end(x, code == ST_SCAN_STOP ? ST_OK : code));
+        code = st_index_apply_until(x, order->dots[i]);
+    return told(x, st_index_write_end(x, code));
 }
 
 /* --- what an index has applied ---------------------------------------------------------------- */
@@ -185,7 +209,7 @@ enum st_code st_index_each_record(struct st_index *x, uint64_t after, st_record_
     return code;
 }
 
-struct source {
+struct applied_records {
     struct st_index *x;
     struct st_vector begun; /* the writers that had a record in the logs */
     st_snapshot_visit *visit;
@@ -194,7 +218,7 @@ struct source {
 
 static enum st_code give_record(void *arg, const struct st_record *r, struct st_str line)
 {
-    struct source *s = arg;
+    struct applied_records *s = arg;
     struct st_op seen;
     enum st_code code = ST_OK;
     (void)line;
@@ -213,7 +237,7 @@ static enum st_code give_record(void *arg, const struct st_record *r, struct st_
 static enum st_code give_all(void *ctx, st_snapshot_visit *visit, void *arg)
 {
     struct st_index *x = ctx;
-    struct source s = {x, {.alloc = x->alloc}, visit, arg};
+    struct applied_records s = {x, {.alloc = x->alloc}, visit, arg};
     struct st_index_base base = x->position.totals.base;
     struct st_pathname path = st_snapshot_path(x->log->dir, base.generation);
     enum st_code code =

@@ -18,15 +18,15 @@ struct st_record_order {
     size_t count, cap;
 };
 
-/* Brings the index up to date first. */
-enum st_code st_index_order(struct st_index *shared, struct st_record_order *out);
+/* Brings the index up to date first. The order ends before the first record after `until_ms`. */
+enum st_code st_index_order(struct st_index *shared, uint64_t until_ms,
+                            struct st_record_order *out);
 
 /* An index in a temporary file that has applied only this snapshot. Close *out even after an error. */
 enum st_code st_index_of_snapshot(struct st_index **out, struct st_log *log, const char *path,
                                   uint64_t generation);
-/* Applies records in that order, up to the first one after `until_ms`. */
-enum st_code st_index_follow(struct st_index *x, const struct st_record_order *order,
-                             uint64_t until_ms);
+/* Applies the records of that order that the index lacks. */
+enum st_code st_index_follow(struct st_index *x, const struct st_record_order *order);
 
 /* Visits the records of the logs whose events come after a cursor. r->previous is the cursor of the
  * record's first event. */

@@ -47,12 +47,14 @@ enum st_code st_snapshot_end(struct st_log *log, struct st_writer w, struct st_s
 enum st_code st_log_start(struct st_log *log, struct st_writer w, uint64_t *first);
 enum st_code st_log_start_after(struct st_log *log, const struct st_snapshot *s, struct st_writer w,
                                 uint64_t *first);
-/* Whether a record is old enough for a snapshot. A time in the future is wrong, and must not block it. */
-static inline bool st_log_is_old(const struct st_log *log, uint64_t time_ms, uint64_t until_ms)
+/* Whether a time is after the cut. If it is in the future, one of two clocks is wrong, and it tells
+ * nothing. */
+static inline bool st_log_is_young(const struct st_log *log, uint64_t time_ms, uint64_t until_ms)
 {
-    return time_ms <= until_ms ||
-           (until_ms > 0 && time_ms > log->env->wall_ms(log->env->ctx) + ST_CLOCK_AHEAD_MS_MAX);
+    return time_ms > until_ms &&
+           time_ms <= log->env->wall_ms(log->env->ctx) + ST_CLOCK_AHEAD_MS_MAX;
 }
+
 /* The head of a segment's last record. False: it cannot be read. */
 bool st_segment_last(struct st_log *log, struct st_writer w, uint64_t segment,
                      struct st_record *out);

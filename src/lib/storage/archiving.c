@@ -1,5 +1,5 @@
 /*
- * archive.c - archiving, the list of archives, and the automatic rule.
+ * archiving.c - archiving, the list of archives, and the automatic rule.
  *
  * <state>/archive-rule has three numbers: the age, 1 if it drops, and when it last became due.
  */
@@ -68,7 +68,8 @@ int strata_archive(strata *s, const strata_archive_options *o, strata_archived *
             s, "another process still reads the old files; the next `strata archive` removes them");
     if (o->drop && plan.until_ms > 0)
         code = st_lib_ledger_shrink(s, now_ms(s) - o->older_than_ms + 1, o->dry_run, &ledger);
-    *out = (strata_archived){done.records, ledger.entries, done.segments, done.archives, before, state_size(s)};
+    *out = (strata_archived){done.records,  ledger.entries, done.segments,
+                             done.archives, before,         state_size(s)};
     return code;
 }
 
