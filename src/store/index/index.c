@@ -11,6 +11,8 @@
  * without knowing which pages were already copied back. This size adds little to a command's start,
  * and lasts for about 20 writing commands. */
 #define WAL_PAGES_MAX 64
+/* The service keeps the index of a cluster's ledger open, so no command reads that WAL anew. */
+#define WAL_PAGES_CLUSTER_MAX 1024
 
 #define POSITION_KEY ST_STR("~p")
 
@@ -147,7 +149,8 @@ enum st_code st_index_write_begin(struct st_index *x, uint64_t wait_ms)
  * error here does not fail the commit. */
 static void checkpoint(struct st_index *x)
 {
-    if (x->wal_pages <= WAL_PAGES_MAX)
+    bool in_cluster = x->machine.apply != NULL && x->log->identity.archived;
+    if (x->wal_pages <= (in_cluster ? WAL_PAGES_CLUSTER_MAX : WAL_PAGES_MAX))
         return;
     sqlite3_busy_timeout(x->sql.db, 0);
     sqlite3_wal_checkpoint_v2(x->sql.db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);

@@ -76,7 +76,9 @@ enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail)
 {
     struct st_writer own = st_log_writer(x->log);
     const struct st_position *p = &x->position;
-    if (p->totals.records > 0 && st_snapshot_is_outdated(x->log, p->totals.base.generation))
+    bool is_ledger = x->machine.apply != NULL; /* which has no snapshots */
+    if (!is_ledger && p->totals.records > 0 &&
+        st_snapshot_is_outdated(x->log, p->totals.base.generation))
         return misfit(x);
     if (st_writer_compare(p->last.writer, own) != 0) {
         if (tail->counter > 0)
