@@ -299,6 +299,10 @@ static int begin(struct timeline *t)
     if (!parse_cursor(t->q->before, before) || !parse_cursor(t->q->after, after))
         return STRATA_USAGE;
     int code = strata_coordinator_get(t->s, &ledger);
+    uint64_t dropped = 0;
+    if (code == STRATA_OK)
+        code = strata_commands_dropped(t->s, &dropped);
+    after[LEDGER] = MAX(after[LEDGER], dropped);
     if (code == STRATA_OK || code == STRATA_UNAVAILABLE) /* a copy without a ledger */
         code = strata_events_end(t->s, &end[RECORDS]);
     if (code == STRATA_OK && end[RECORDS] > 0)

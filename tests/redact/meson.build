@@ -1,5 +1,5 @@
 # Redacting secrets, and shrinking the ledger.
-foreach name, file : {'redact': 'redact.bats', 'redact-copies': 'copies.bats'}
+foreach name, file : {'redact': 'redact.bats', 'redact-copies': 'copies.bats', 'ledger-shrink': 'shrink.bats'}
   test(name, bats, args: files(file), env: cli_env, depends: [strata, strata_mortal], timeout: 600)
 endforeach
 
@@ -8,3 +8,15 @@ foreach name, file : {'ledger-rewrite': 'test_rewrite', 'redact-mishaps': 'test_
       dependencies: [cmocka, sqlite, xxhash], link_with: libstrata, link_args: '-Wl,--wrap=st_env_posix'),
     env: {'STRATA_FIND_SECRET': meson.current_source_dir() / 'find_secret.py'}, timeout: 600)
 endforeach
+
+test('redact-etcd', with_etcd, args: [bats.full_path(), files('etcd.bats')],
+  env: {'STRATA': strata_in_cluster.full_path()}, depends: strata_in_cluster, timeout: 600)
+
+test('replay-redaction', executable('replay_redaction', '../../fuzz/replay.c', '../../fuzz/fuzz_redaction.c',
+    include_directories: [inc, test_inc], dependencies: xxhash, link_with: libstrata),
+  args: files('../../fuzz/corpus/redaction/records', '../../fuzz/corpus/redaction/rows'))
+
+test('defects-redact', files('../defects_redact.sh'), env: defects_env,
+  depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900)
+test('compat-v4-redact', bats, args: files('../compat/v4-redact.bats'), env: cli_env, depends: strata,
+  suite: 'compat', timeout: 600)

@@ -228,3 +228,16 @@ load secrets
     done
     kill "$SERVER_PID"
 }
+
+@test "after a kill, doctor says so, and edits made meanwhile are kept" {
+    printf 'one\npassword %s\nthree\n' "$SECRET" >NOTES.md
+    strata track NOTES.md
+    STRATA_DIE_AT=purge.begin run -137 "$STRATA_MORTAL" redact "$SECRET" --yes
+    echo four >>NOTES.md
+    try 1 doctor
+    has "$output" "not finished"
+    strata redact
+    clean .
+    same "$(sed 's/\[redacted.*]/X/' NOTES.md)" $'one\npassword X\nthree\nfour'
+    healthy
+}

@@ -152,16 +152,24 @@ int cli_log_ops(struct cli *c, size_t limit, bool since, uint64_t after)
 {
     struct ops o = {.c = c};
     strata_coordinator k;
+    uint64_t dropped = 0;
     int code = strata_coordinator_get(c->s, &k);
+    if (code == STRATA_OK)
+        code = strata_commands_dropped(c->s, &dropped);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (!since)
         after = limit != 0 && k.position > limit ? k.position - limit : 0;
+    if (after < dropped) {
+        cli_note(c, "the entries up to %llu were dropped with the archives; their keys stay known",
+                 (unsigned long long)dropped);
+        after = dropped;
+    }
     o.last = after;
     code = strata_commands(c->s, after, limit, visit_command, &o);
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    bool more = since ? o.last < k.position : after > 0;
+    bool more = since ? o.last < k.position : after > dropped;
     if (c->json)
         return cli_pack(c, "{s:O,s:b,s:I}", "commands", c->list, "more", (int)more, "next",
                         (json_int_t)o.last);
@@ -171,7 +179,7 @@ int cli_log_ops(struct cli *c, size_t limit, bool since, uint64_t after)
     else if (more)
         cli_note(c, "there is more before; --limit N prints more entries, --limit 0 all");
     else if (o.count == 0)
-        cli_note(c, since ? "nothing since then" : "the ledger is empty");
+        cli_note(c, since || dropped > 0 ? "nothing since then" : "the ledger is empty");
     return 0;
 }
 

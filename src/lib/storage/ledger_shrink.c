@@ -6,6 +6,13 @@
 #include "lib/ledger/ledger_access.h"
 #include "lib/storage/redact.h"
 
+int strata_commands_dropped(strata *s, uint64_t *position)
+{
+    *position = 0;
+    int code = st_lib_ledger_open(s);
+    return code == STRATA_OK ? st_lib_ledger_code(s, st_ledger_base(s->ledger, position)) : code;
+}
+
 static int drop_entries(strata *s, uint64_t before_ms, uint64_t *count)
 {
     struct st_log *log = &s->log;
@@ -33,7 +40,7 @@ int st_lib_ledger_shrink(strata *s, uint64_t before_ms, bool dry_run, struct st_
     if (code == STRATA_OK)
         code = st_lib_ledger_code(s, st_ledger_shrink(s->ledger, NULL, before_ms, &out->entries));
     if (code == STRATA_OK)
-        code = st_lib_ledger_code(s, st_ledger_base(s->ledger, &base));
+        code = strata_commands_dropped(s, &base);
     /* With a base, a killed process may have left the old log behind. */
     bool needed = !dry_run && (out->entries > 0 || base > 0);
     return code == STRATA_OK && needed ? drop_entries(s, before_ms, &out->entries) : code;

@@ -244,7 +244,11 @@ static int sweep_tree(struct st_sweep *w, const char *dir, struct st_buf *seen)
     s->dir = own_dir;
     s->files = own_files;
     s->take_fetched = take_fetched;
-    return code;
+    if (code == STRATA_OK || code == STRATA_TIMEOUT)
+        return code;
+    /* One broken tree must not keep the value everywhere else. */
+    st_buf_add(&w->work_files, real, strlen(real) + 1);
+    return STRATA_OK;
 }
 
 /* Git's file `gitdir` has the path of the tree's `.git`. */

@@ -31,6 +31,8 @@ bool st_sweep_is_done_by(const struct st_sweep *w, const char *replica_id);
 
 /* redact_logs.c: records, snapshots, archives, the ledger, and the indexes. */
 int st_sweep_logs(struct st_sweep *w);
+/* Whether a sweep would change the ledger. */
+int st_sweep_ledger_due(struct st_sweep *w, bool *due);
 /* Gives etcd the redacted ledger. It needs the network, so it comes after the sweep. */
 int st_sweep_cluster(struct st_sweep *w);
 

@@ -31,7 +31,8 @@ static void tell_local(const struct st_sweep *w, const strata_redaction *how)
              "and a "
              "new cluster remove these");
     for (struct st_str rest = st_buf_str(&w->work_files); rest.n > 0;)
-        tell(how, "file", st_take_until(&rest, '\0').p, "it has the value; edit it");
+        tell(how, "file", st_take_until(&rest, '\0').p,
+             "Strata could not remove it there; edit the file");
 }
 
 static int tell_copies(struct st_sweep *w, const strata_redaction *how)

@@ -129,6 +129,16 @@ static int sweep_ledger(struct st_sweep *w)
     return code;
 }
 
+int st_sweep_ledger_due(struct st_sweep *w, bool *due)
+{
+    struct st_ledger_redacted found = {0};
+    int code = st_lib_ledger_open(w->s);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_code(w->s, st_ledger_redact(w->s->ledger, &w->set, false, &found));
+    *due = found.markers > 0;
+    return code;
+}
+
 int st_sweep_logs(struct st_sweep *w)
 {
     int code = w->write ? rewrite_records(w) : sweep_records(w);

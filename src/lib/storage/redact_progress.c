@@ -53,9 +53,21 @@ static int look_at_file(struct st_sweep *w, const char *path, void *arg)
     return code;
 }
 
+static int look_at_logs(struct st_sweep *w, struct looking *l)
+{
+    const char *state = w->s->log.dir;
+    int code = st_sweep_each_file(w, st_path_in(state, "log").text, look_at_file, l);
+    if (code == STRATA_OK)
+        code = st_sweep_each_file(w, st_path_in(state, "snapshot").text, look_at_file, l);
+    bool sure = l->due;
+    if (code == STRATA_OK)
+        code = st_sweep_each_file(w, st_path_in(state, "strong/log").text, look_at_file, l);
+    /* A key keeps its value, so it is no reason to sweep. */
+    return code == STRATA_OK && l->due && !sure ? st_sweep_ledger_due(w, &l->due) : code;
+}
+
 int st_sweep_look(struct st_sweep *w, struct st_buf *progress, bool *due)
 {
-    static const char *const dirs[] = {"log", "snapshot", "strong/log"};
     ST_AUTO(st_buf_release) struct st_buf saved = st_buf_new();
     const struct st_log *log = &w->s->log;
     struct mark head = {st_redactions_checksum(&w->set),
@@ -69,8 +81,8 @@ int st_sweep_look(struct st_sweep *w, struct st_buf *progress, bool *due)
     }
     st_buf_reset(progress);
     st_buf_add(progress, &head, sizeof head);
-    for (size_t i = 0; code == STRATA_OK && i < sizeof dirs / sizeof *dirs; i++)
-        code = st_sweep_each_file(w, st_path_in(log->dir, "%s", dirs[i]).text, look_at_file, &l);
+    if (code == STRATA_OK)
+        code = look_at_logs(w, &l);
     st_buf_release(&l.text);
     *due = l.due;
     if (progress->failed || w->set.failed)

@@ -97,6 +97,9 @@ struct st_redactions st_redactions_load(const struct st_log *log)
     struct st_redactions set = st_redactions_new(log->identity.workspace);
     struct st_pathname path = st_path_in(log->dir, ST_REDACTIONS_FILE);
     struct st_file_info info;
+#ifdef ST_DEFECT_REDACT_NOT_AT_INTAKE
+    return set;
+#endif
     if (log->env->look(log->env->ctx, path.text, &info) < 0)
         return set;
     int n = st_buf_reserve(&set.line, info.size)
