@@ -48,3 +48,13 @@ setup() {
     [[ $output =~ newer|later|update ]]
     EFFECTS=effects ran 1
 }
+
+@test "a file that version 0.1.0 tracked keeps its lines, and redact says what stays" {
+    old=$("$BATS_TEST_DIRNAME/build-old.sh" "$STRATA_OLD_DIR") || { [ $? -eq 77 ] && skip "it is not in this history"; }
+    printf 'one\nhunter2\n' >NOTES.md
+    "$old" track NOTES.md
+    strata append NOTES.md three
+    try 0 redact hunter2 --yes
+    has "$output" "under version 0.1.0"
+    same "$(strata fact get file:NOTES.md text)" $'one\nhunter2\nthree'
+}

@@ -13,7 +13,7 @@
 
 /* --- reading the orders ----------------------------------------------------------------------- */
 
-struct order {
+struct dated_order {
     uint64_t time_ms;
     size_t start, size; /* in `texts` */
 };
@@ -27,7 +27,7 @@ static int note_order(void *arg, const strata_attribute *a)
 {
     struct orders *o = arg;
     for (const strata_item *i = a->items; i < a->items + a->count; i++) {
-        struct order order = {i->time_ms, o->texts.n, i->value_size + 1};
+        struct dated_order order = {i->time_ms, o->texts.n, i->value_size + 1};
         if (i->kind == STRATA_ITEM_MEMBER) {
             st_buf_printf(&o->w->done, "%s\n", i->value);
             if (strncmp(i->value, o->w->s->replica_id, 16) == 0 && i->time_ms > o->w->done_ms)
@@ -42,7 +42,7 @@ static int note_order(void *arg, const strata_attribute *a)
 
 static int oldest_first(const void *a, const void *b)
 {
-    const struct order *x = a, *y = b;
+    const struct dated_order *x = a, *y = b;
     if (x->time_ms != y->time_ms)
         return x->time_ms < y->time_ms ? -1 : 1;
     return (x->start > y->start) - (x->start < y->start);
@@ -81,7 +81,7 @@ static int read_orders(struct st_sweep *w)
     strata_fact_query query = {.size = sizeof query, .entity = ST_REDACTIONS_ENTITY};
     w->patterns.n = w->done.n = w->set.count = 0;
     int code = strata_fact_each(w->s, &query, note_order, &o);
-    struct order *list = (void *)o.list.p;
+    struct dated_order *list = (void *)o.list.p;
     size_t count = o.texts.failed ? 0 : o.list.n / sizeof *list;
     if (count > 1)
         qsort(list, count, sizeof *list, oldest_first);

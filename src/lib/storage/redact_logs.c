@@ -105,8 +105,11 @@ static int rewrite_records(struct st_sweep *w)
         code = of_log(w->s, st_log_raise_format(log));
     if (code == STRATA_OK)
         code = sweep_records(w);
-    if (code == STRATA_OK)
+    if (code == STRATA_OK) {
+        st_tree_remove(
+            st_path_in(log->dir, "arriving").text); /* unfinished transfers begin again */
         code = renew_index(w->s);
+    }
     st_log_drop(log, ST_LOCK_RECEIVE);
     return code;
 }
