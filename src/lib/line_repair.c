@@ -159,10 +159,18 @@ static int rebuild_index(const char *dir, const strata_options *options, strata_
         code = st_lib_error_of(error, &fault);
     if (code == STRATA_OK && !s->log.read_only && st_index_rebuild(s->index) != ST_OK)
         code = st_lib_error_of(error, st_index_fault(s->index));
-    if (code == STRATA_OK)
-        st_lib_redact_due(s);
     strata_close(s);
     return code;
+}
+
+/* If this fails, the doctor reports that the redaction is not finished. */
+static void redact_again(const char *dir, const strata_options *options)
+{
+    strata *s = NULL;
+    strata_error ignored;
+    if (strata_open(dir, options, &s, &ignored) == STRATA_OK)
+        st_lib_redact_due(s);
+    strata_close(s);
 }
 
 static enum st_code find_sources(struct line_check *k, const char *dir,
@@ -214,6 +222,8 @@ int strata_repair_lines(const char *dir, const strata_options *options,
     int result = k.repaired && !k.broken[false] ? rebuild_index(dir, options, error) : STRATA_OK;
     if (result != STRATA_OK || k.result < 0)
         return result != STRATA_OK ? result : k.result;
+    if (k.found && how->fix && !k.broken[false])
+        redact_again(dir, options);
     if (!k.broken[false] && !k.broken[true])
         return STRATA_OK;
     st_fail(&fault, ST_DAMAGED, "another program changed lines of the logs");

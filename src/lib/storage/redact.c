@@ -224,7 +224,8 @@ void st_lib_redact_due(strata *s)
 bool st_lib_redact_unfinished(strata *s)
 {
     ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
-    return read_orders(&w) == STRATA_OK && w.set.count > 0 && w.done_ms == 0;
+    return read_orders(&w) == STRATA_OK && w.set.count > 0 &&
+           (w.done_ms == 0 || !st_sweep_has_progress(&w));
 }
 
 /* --- a new order ------------------------------------------------------------------------------ */

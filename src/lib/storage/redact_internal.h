@@ -45,6 +45,7 @@ int st_sweep_read(struct st_sweep *w, const char *path, uint64_t offset, struct 
 /* Records the edits in all work trees, and writes their views and tracked files again. */
 int st_sweep_work_trees(struct st_sweep *w);
 /* Kept output, quarantine, and the saved texts of files. */
+bool st_sweep_has_progress(const struct st_sweep *w);
 int st_sweep_saved_files(struct st_sweep *w);
 
 /* redact_progress.c */

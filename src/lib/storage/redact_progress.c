@@ -91,6 +91,11 @@ int st_sweep_look(struct st_sweep *w, struct st_buf *progress, bool *due)
     return code;
 }
 
+bool st_sweep_has_progress(const struct st_sweep *w)
+{
+    return st_exists(st_path_in(w->s->log.dir, PROGRESS_FILE).text);
+}
+
 int st_sweep_save_progress(struct st_sweep *w, const struct st_buf *progress)
 {
     struct st_log *log = &w->s->log;

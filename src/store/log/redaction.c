@@ -132,6 +132,8 @@ static void put_marker(const struct st_pattern *pattern, char *at)
                          size >= strlen("[redacted]") ? "redacted" : "x", pattern->hash >> 32);
     memset(at, '.', size);
     memcpy(at, text, n < size ? n : size);
+    if (at[size - 2] == '-') /* no digit fits */
+        at[size - 2] = '.';
     at[size - 1] = ']';
 }
 
