@@ -62,7 +62,7 @@ static enum st_code pack_new_base(struct rewriting *w)
 {
     const struct st_kv *kv = w->folded->order->kv;
     enum st_code code = st_chain_read(w->folded, &w->at);
-    for (char kind = 'A'; kind <= 'Z' && code == ST_OK; kind++) {
+    for (char kind = 'A'; kind <= (char)'Z' && code == ST_OK; kind++) {
 #ifdef ST_DEFECT_SHRINK_FORGETS_KEYS
         if (kind == 'K')
             continue;
@@ -286,6 +286,7 @@ static enum st_code prune_early(struct st_ledger *s, struct st_str raw)
     if (code == ST_NOT_FOUND)
         code = kv->get(kv->ctx, st_buf_str(&s->raw), &value);
 #endif
+    c.time_ms = 0; /* the ledger's time must not advance early */
     return code == ST_NOT_FOUND ? st_rules_apply(&s->rules, &c, &result) : code;
 }
 

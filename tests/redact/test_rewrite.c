@@ -20,7 +20,8 @@
 
 static uint64_t setting(const char *name, uint64_t usual)
 {
-    return getenv(name) != NULL ? strtoull(getenv(name), NULL, 10) : usual;
+    const char *text = getenv(name);
+    return text != NULL ? strtoull(text, NULL, 10) : usual;
 }
 
 static strata *with_ledger(const char *name)
@@ -77,7 +78,7 @@ static enum st_code add_row(void *arg, struct st_str key, struct st_str value)
     st_row_add_bytes(all, key);
     st_row_add_bytes(all, value);
     for (char *at; (at = memmem(all->p + all->n - value.n, value.n, "[redacted", 9)) != NULL;)
-        memcpy(at, SECRET, strlen(SECRET));
+        memcpy(at, SECRET, sizeof SECRET - 1);
     return ST_OK;
 }
 
@@ -89,7 +90,7 @@ static struct st_buf rows_of(strata *s)
     st_buf_printf(&all, "%" PRIu64 " %s", head.position, head.head);
     fine(s->ledger, st_ledger_begin(s->ledger));
     const struct st_kv *kv = st_ledger_rules(s->ledger)->kv;
-    for (char kind = 'A'; kind <= 'Z'; kind++)
+    for (char kind = 'A'; kind <= (char)'Z'; kind++)
         if (kind != 'N' && kind != 'R')
             fine(s->ledger,
                  kv->scan(kv->ctx, (struct st_str){&kind, 1}, ST_STR(""), add_row, &all));
