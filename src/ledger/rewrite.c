@@ -286,7 +286,6 @@ static enum st_code prune_early(struct st_ledger *s, struct st_str raw)
     if (code == ST_NOT_FOUND)
         code = kv->get(kv->ctx, st_buf_str(&s->raw), &value);
 #endif
-    c.time_ms = 0; /* the ledger's time must not advance early */
     return code == ST_NOT_FOUND ? st_rules_apply(&s->rules, &c, &result) : code;
 }
 

@@ -34,7 +34,10 @@ def every_machine_redacts(site: Site) -> None:
     for machine in (box, laptop, late):
         assert "[redacted-" in done(machine.strata(*PATIENT, *LOGIN))
         wait_for(f"a clean {machine.name}", lambda: is_clean(machine.root))
-    await_confirmation(box)
+    for number in range(3):  # the machines race to give etcd their ledgers
+        done(late.strata(*PATIENT, "once", "--key", f"k{number}", "--", "echo", f"secret-{number}"))
+        late.ask("redact", f"secret-{number}", "--yes", *PATIENT)
+    await_confirmation(late)
 
     assert not is_clean(box.disk.path)  # etcd's write-ahead log
     done(box.at_terminal("cluster", "end", *PATIENT))

@@ -21,7 +21,7 @@ drop() {
     try 0 op show mail --json
     json '.data.state == "in_doubt"'
     run ! strata lock acquire deploy --agent bob --wait 1ms
-    try 3 claim 1 --agent bob
+    try 5 claim 1 --agent bob
     strata "done" 1
     try 0 log --ops --since 0 --limit 1
     has "$stderr" "were dropped"

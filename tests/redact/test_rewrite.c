@@ -1,5 +1,6 @@
 /* test_rewrite.c - a rewritten ledger decides as one that was never rewritten.
  * STRATA_SEEDS=N tries more histories, and STRATA_KEYS=1000000 measures a million keys. */
+#include "ledger/file_engine.h"
 #include "ledger/ledger_internal.h"
 #include "ledger/rewrite.h"
 #include "lib/ledger/ledger_access.h"
@@ -7,6 +8,7 @@
 #include "lib_world.h"
 
 #include <inttypes.h>
+#include <signal.h>
 #include <stdlib.h>
 
 #define SECRET "Zq7xK9mWp2Lr"
@@ -245,6 +247,34 @@ static void test_entries_and_answers_in_flight(void **state)
     strata_close(s);
 }
 
+static void die_after_the_switch(const char *label)
+{
+    if (strcmp(label, "restart.stored") == 0)
+        (void)raise(SIGKILL);
+}
+
+static void shrink_and_die(void)
+{
+    world_at_point = die_after_the_switch;
+    shrink(with_ledger("a"), UINT64_MAX);
+}
+
+/* The etcd engine reads under the append lock, where it cannot rebuild the index. */
+static void test_a_read_before_the_index_is_rebuilt(void **state)
+{
+    strata *s = fresh("a");
+    struct st_operation o;
+    (void)state;
+    order(s, (struct st_command){ST_CMD_PROPOSE, .key = ST_STR("k")});
+    strata_close(s);
+    assert_true(world_killed(shrink_and_die, 0, 0));
+    s = with_ledger("a");
+    assert_int_equal(st_index_begin_alone(st_file_of(s->ledger->order)->index), ST_OK);
+    assert_int_equal(st_operation_read(st_ledger_rules(s->ledger), ST_STR("k"), &o), ST_OK);
+    st_ledger_end(s->ledger);
+    strata_close(s);
+}
+
 static void test_a_fork_before_the_base_is_found(void **state)
 {
     strata *old = fresh("old"), *new = fresh("new");
@@ -328,6 +358,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_entries_and_answers_in_flight, world_setup,
                                         world_teardown),
         cmocka_unit_test_setup_teardown(test_a_fork_before_the_base_is_found, world_setup,
+                                        world_teardown),
+        cmocka_unit_test_setup_teardown(test_a_read_before_the_index_is_rebuilt, world_setup,
                                         world_teardown),
         cmocka_unit_test_setup_teardown(test_keys_are_cheap, world_setup, world_teardown),
     };

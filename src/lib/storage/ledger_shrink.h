@@ -5,12 +5,16 @@
 #include "lib/base/handle.h"
 
 struct st_shrunk {
-    uint64_t results; /* pruned; only a copy that decides does that, and a dry run does not count them */
+    uint64_t
+        results; /* pruned; only a copy that decides does that, and a dry run does not count them */
     uint64_t entries; /* dropped */
 };
 
 /* Drops the entries before a time, and the results of the operations that ended before it. Their keys
  * stay. Call it outside a read, with no lock of the logs. */
 int st_lib_ledger_shrink(strata *s, uint64_t before_ms, bool dry_run, struct st_shrunk *out);
+
+/* In a cluster, replaces what etcd has by the open ledger, after that was rewritten. */
+int st_lib_ledger_republish(strata *s);
 
 #endif

@@ -139,6 +139,9 @@ static int sweep(struct st_sweep *w)
 static int sweep_and_note(struct st_sweep *w)
 {
     strata *s = w->s;
+    /* An earlier release would show the value from its own index. */
+    if (st_log_raise_format(&s->log) != ST_OK)
+        return st_lib_fault(s, &s->log.fault);
     st_redact_forget_progress(s->log.dir);
     /* Its flush of the directory makes that removal durable too. */
     int code = replace_file(s, ST_REDACTIONS_FILE, st_buf_str(&w->patterns));

@@ -204,6 +204,9 @@ static int sweep_entries(struct st_sweep *w)
 {
     strata *s = w->s;
     struct file_kind displaced = {"displaced", st_redact_bytes};
+    /* In a new epoch, a tree compares its files with the records once. That must precede the markers. */
+    if (w->write)
+        (void)strata_files_update(s, 0, NULL);
     int code = w->write ? st_files_begin_in_turn(s) : STRATA_OK;
     if (code != STRATA_OK)
         return code;

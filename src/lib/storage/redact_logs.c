@@ -1,7 +1,7 @@
 /* redact_logs.c - a sweep over the records, the ledger and their indexes. */
-#include "ledger/etcd_cluster.h"
 #include "ledger/rewrite.h"
 #include "lib/ledger/ledger_access.h"
+#include "lib/storage/ledger_shrink.h"
 #include "lib/storage/redact_internal.h"
 #include "store/archive/archive.h"
 #include "store/index/index_purge.h"
@@ -100,9 +100,6 @@ static int rewrite_records(struct st_sweep *w)
 {
     struct st_log *log = &w->s->log;
     int code = of_log(w->s, st_log_take(log, ST_LOCK_RECEIVE, log->wait_ms));
-    /* An earlier release would show the value from its own index. */
-    if (code == STRATA_OK)
-        code = of_log(w->s, st_log_raise_format(log));
     if (code == STRATA_OK)
         code = sweep_records(w);
     if (code == STRATA_OK) {
@@ -158,7 +155,7 @@ int st_sweep_cluster(struct st_sweep *w)
     if (code == STRATA_OK && strata_ledger_is_shared(s)) /* fails soon if the machine is cut off */
         code = strata_ledger_catch_up(s, false);
     if (code == STRATA_OK)
-        code = st_lib_ledger_code(s, st_ledger_republish(s->ledger));
+        code = st_lib_ledger_republish(s);
     if (code == STRATA_OK)
         (void)st_file_remove(due.text);
     return code;

@@ -110,21 +110,30 @@ static enum st_code begin_once(struct st_index *x)
     return recoverable(code) ? begin_in_memory(x) : code;
 }
 
+/* The index file is unusable here, but the log can still be read. This takes no lock. */
+static enum st_code begin_without_file(struct st_index *x)
+{
+    st_index_end(x);
+    st_index_forget(x);
+    enum st_code code = st_index_open_private(x);
+    return code == ST_OK ? begin_once(x) : code;
+}
+
 /* Tries the file again. A handle may live for days (the MCP server), and its error may have passed:
  * a full disk, a stopped process. ST_OK: a read of the file has begun. Otherwise nothing
- * changes. */
-static enum st_code rejoin(struct st_index *x)
+ * changes. A caller that can wait need not pause between tries. */
+static enum st_code rejoin(struct st_index *x, uint64_t wait_ms)
 {
+    const struct st_env *env = x->log->env;
     if (!x->sql.private || x->left ||
-        x->log->env->boot_ns(x->log->env->ctx) - x->private_ns <
-            (uint64_t)ST_INDEX_RETRY_MS * 1000000)
+        (wait_ms == 0 && env->boot_ns(env->ctx) - x->private_ns < ST_INDEX_RETRY_MS * ST_NS_PER_MS))
         return ST_UNAVAILABLE;
     struct st_database memory = x->sql;
     x->sql = (struct st_database){.db = NULL};
     st_index_forget(x);
     enum st_code code = st_index_open_shared(x);
     if (code == ST_OK)
-        code = begin_current(x, 0);
+        code = begin_current(x, wait_ms);
     if (code == ST_OK) {
         st_sql_close(&memory);
         return ST_OK;
@@ -139,7 +148,7 @@ static enum st_code rejoin(struct st_index *x)
 
 enum st_code st_index_begin(struct st_index *x)
 {
-    if (rejoin(x) == ST_OK)
+    if (rejoin(x, 0) == ST_OK)
         return ST_OK;
     enum st_code code = begin_once(x);
     if (code != ST_OK && x->sql.corrupt && !x->sql.private) {
@@ -148,14 +157,8 @@ enum st_code st_index_begin(struct st_index *x)
         if (code == ST_OK)
             code = begin_once(x);
     }
-    if (code != ST_OK && recoverable(code) && !x->sql.private) {
-        /* The index file is unusable here, but the log can still be read. */
-        st_index_end(x);
-        st_index_forget(x);
-        code = st_index_open_private(x);
-        if (code == ST_OK)
-            code = begin_once(x);
-    }
+    if (code != ST_OK && recoverable(code) && !x->sql.private)
+        code = begin_without_file(x);
     if (code != ST_OK)
         st_index_end(x);
     return code;
@@ -164,6 +167,8 @@ enum st_code st_index_begin(struct st_index *x)
 enum st_code st_index_begin_alone(struct st_index *x)
 {
     enum st_code code = begin_in_memory(x);
+    if (code == ST_DAMAGED && !x->sql.private) /* the log may just have been replaced */
+        code = begin_without_file(x);
     if (code != ST_OK)
         st_index_end(x);
     return code;
@@ -182,6 +187,8 @@ void st_index_end(struct st_index *x)
 enum st_code st_index_catch_up(struct st_index *x, uint64_t wait_ms)
 {
     struct st_tail tail;
+    if (rejoin(x, wait_ms) == ST_OK)
+        st_index_end(x);
     enum st_code code = tail_of(x, &tail);
     return code == ST_OK ? catch_up_writing(x, &tail, wait_ms) : code;
 }
