@@ -8,7 +8,7 @@
 #include "ledger/etcd_engine.h"
 
 #include "ledger/file_engine_replace.h"
-#include "store/system/process.h"
+#include "store/archive/gzip.h"
 
 /* The rows of a base (rewrite.h) lie in the archives from this number on, up to an empty one. */
 #define BASE_NUMBER (UINT64_C(1) << 63)
@@ -21,25 +21,10 @@ struct archiving {
     uint64_t base_number; /* of the next archive with rows */
 };
 
-static void take_output(void *out, int stream, struct st_str bytes)
+static enum st_code gzip(struct st_etcd *e, bool expand, struct st_str text, struct st_buf *out)
 {
-    if (stream == 1)
-        st_buf_add_str(out, bytes);
-}
-
-static enum st_code gzip(struct st_etcd *e, const char *options, struct st_str text,
-                         struct st_buf *out)
-{
-    struct st_process p = {.kind = ST_PROCESS_DETACHED,
-                           .argv = (const char *[]){"gzip", options, NULL},
-                           .environment = {(const char *[]){"GZIP", NULL}},
-                           .input = text,
-                           .take = take_output,
-                           .arg = out};
-    st_buf_reset(out);
-    if (st_process_run(&p) != 0 || out->failed)
-        return st_fail(e->fault, ST_IO, "gzip failed on an archive of the ledger");
-    return ST_OK;
+    return st_gzip_pipe(&e->file->log, expand, text, out) == ST_OK ? ST_OK
+                                                                   : st_file_log_fault(e->file);
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */
@@ -70,7 +55,7 @@ static enum st_code archive_put(struct archiving *a, uint64_t number)
     struct st_etcd *e = a->e;
     ST_AUTO(st_buf_release) struct st_buf packed = {.alloc = e->value.alloc};
     enum st_code code = e->value.failed ? st_fail(e->fault, ST_NO_MEMORY, "out of memory")
-                                        : gzip(e, "-c", st_buf_str(&e->value), &packed);
+                                        : gzip(e, false, st_buf_str(&e->value), &packed);
     st_buf_reset(&e->value);
     if (code != ST_OK)
         return code;
@@ -201,7 +186,7 @@ static enum st_code archive_get(struct st_etcd *e, uint64_t edition, uint64_t nu
     enum st_code code = st_etcd_ask(e, "/v3/kv/range");
     if (code != ST_OK || e->client.reply.count == 0)
         return code != ST_OK ? code : st_etcd_garbled(e);
-    code = gzip(e, "-dc", e->client.reply.pairs[0].value, &e->value);
+    code = gzip(e, true, e->client.reply.pairs[0].value, &e->value);
     *out = st_buf_str(&e->value);
     return code;
 }

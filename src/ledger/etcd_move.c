@@ -9,6 +9,7 @@
 #include "ledger/etcd_cluster.h"
 
 #include "ledger/etcd_engine.h"
+#include "store/archive/gzip.h"
 
 static enum st_code settle(struct st_file *f, struct st_etcd_settings settings, uint64_t phase)
 {
@@ -93,7 +94,8 @@ enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t r
         return ST_OK;
     st_etcd_place(cluster, place);
     st_etcd_allow(e, ST_ETCD_WAIT_PATIENT);
-    code = st_etcd_barrier(e, &revision); /* seal only for an etcd that works */
+    /* Seal only if the later steps can work. */
+    code = st_gzip_check(&f->log) == ST_OK ? st_etcd_barrier(e, &revision) : st_file_log_fault(f);
     if (code == ST_OK && e->settings.cluster == 0)
         code = st_ledger_seal(s, place, person, "a cluster begins");
     struct st_etcd_settings settings = {.cluster = cluster, .replica = replica};

@@ -33,6 +33,11 @@ static enum st_code run(struct st_log *log, const char *options, const char *fro
     return out->failed ? st_fail(&log->fault, ST_NO_MEMORY, "out of memory") : ST_OK;
 }
 
+enum st_code st_gzip_pipe(struct st_log *log, bool expand, struct st_str text, struct st_buf *out)
+{
+    return run(log, expand ? "-dc" : "-c", NULL, text, out);
+}
+
 enum st_code st_gzip_check(struct st_log *log)
 {
     ST_AUTO(st_buf_release) struct st_buf out = {.alloc = log->alloc};

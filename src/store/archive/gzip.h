@@ -6,6 +6,8 @@
 
 /* Fails if gzip does not run. All functions set log->fault. */
 enum st_code st_gzip_check(struct st_log *log);
+/* Replaces the content of `out` with `text`, compressed or expanded. */
+enum st_code st_gzip_pipe(struct st_log *log, bool expand, struct st_str text, struct st_buf *out);
 /* These two replace the file `to` durably. */
 enum st_code st_gzip_text(struct st_log *log, struct st_str text, const char *to);
 enum st_code st_gzip_file(struct st_log *log, const char *from, const char *to);
