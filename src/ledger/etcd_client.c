@@ -127,6 +127,8 @@ static enum st_etcd_outcome outcome_of(struct st_etcd_client *c, uint64_t status
     if (status == 200)
         return ST_ETCD_ANSWERED;
     struct st_str message = st_wire_field(st_buf_str(&c->text), "message");
+    if (st_take_text(&message, "connection error")) /* from the gateway to its own server */
+        message = ST_STR("etcd is starting or stopping");
     if (message.n > 0)
         snprintf(c->why, sizeof c->why, "%.*s", (int)message.n, message.p);
     else

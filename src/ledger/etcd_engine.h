@@ -27,7 +27,9 @@
 #define ST_ETCD_MACHINES_MAX 256
 /* An election ends within about a second. A machine without a leader for this long is cut off. */
 #define ST_ETCD_PATIENCE_MS 3000
-#define ST_ETCD_PRESENCE_S  60
+#define ST_ETCD_RETRY_MS    20
+/* A machine is gone this long after its last announcement. A restart takes less. */
+#define ST_ETCD_PRESENCE_S 60
 
 #define st_shared_load(p)         __atomic_load_n((p), __ATOMIC_SEQ_CST)
 #define st_shared_store(p, value) __atomic_store_n((p), (value), __ATOMIC_SEQ_CST)
@@ -88,6 +90,8 @@ struct st_etcd_page {
     uint64_t sender;              /* a ticket; only saves requests, for two may send at once */
     uint64_t cut_off_ms, slow_ms; /* when a long wait, and a brief one, last failed */
     uint64_t level;               /* one that a program here did not know */
+    uint32_t crowd;               /* entries under way when the last batch was answered */
+    bool quiet;                   /* nothing else came between this machine's last two batches */
     bool behind;                  /* read before the next batch is sent */
     bool full, stopped;           /* what etcd said last */
     bool retired;                 /* this copy was moved to quarantine */
@@ -127,6 +131,7 @@ struct st_etcd {
     enum st_etcd_wait wait;
     uint64_t since_ms, until_ms;
     struct st_buf line, value;
+    unsigned busy_rounds; /* of the watch, in a row */
 };
 
 /* --- etcd_engine.c ---------------------------------------------------------------------------- */
@@ -164,6 +169,8 @@ const struct st_etcd_page *st_etcd_page(const struct st_etcd *e);
 bool st_etcd_page_writable(const struct st_etcd *e);
 /* Takes the append lock, and makes e->page valid. */
 enum st_code st_etcd_lock(struct st_etcd *e);
+/* The same for a change of the slots alone: it does not verify the log. */
+enum st_code st_etcd_lock_slots(struct st_etcd *e);
 void st_etcd_unlock(struct st_etcd *e);
 void st_etcd_wake(struct st_etcd *e);
 struct st_etcd_cursor st_etcd_cursor(const struct st_etcd *e);
@@ -208,8 +215,9 @@ enum st_etcd_read {
 };
 /* Receives what this machine lacks. Fails unless the ledger is open. */
 enum st_code st_etcd_receive(struct st_etcd *e, enum st_etcd_read how);
-/* Receives the client's reply, which has all keys after `from` up to some point. */
-enum st_code st_etcd_receive_reply(struct st_etcd *e, const struct st_etcd_cursor *from);
+/* Receives pairs, which must be all keys after `from` up to some point. */
+enum st_code st_etcd_receive_pairs(struct st_etcd *e, const struct st_etcd_cursor *from,
+                                   const struct st_etcd_pair *pairs, size_t count);
 /* ST_OK if entries may follow this guard. */
 enum st_code st_etcd_guard_check(struct st_etcd *e, struct st_etcd_guard guard);
 
@@ -222,7 +230,8 @@ struct st_etcd_intake {
 enum st_code st_etcd_intake_begin(struct st_etcd *e, struct st_etcd_intake *in);
 enum st_code st_etcd_intake_lines(struct st_etcd *e, struct st_etcd_intake *in, struct st_str lines,
                                   uint64_t last_position);
-enum st_code st_etcd_intake_reply(struct st_etcd *e, struct st_etcd_intake *in);
+enum st_code st_etcd_intake_pairs(struct st_etcd *e, struct st_etcd_intake *in,
+                                  const struct st_etcd_pair *pairs, size_t count);
 enum st_code st_etcd_intake_end(struct st_etcd *e, enum st_code code);
 /* If the anchor is missing, its segment was archived, or etcd went back in time. */
 bool st_etcd_has_anchor(const struct st_etcd_reply *reply, const struct st_etcd_cursor *c);

@@ -105,6 +105,18 @@ enum st_code st_etcd_lock(struct st_etcd *e)
     return code;
 }
 
+enum st_code st_etcd_lock_slots(struct st_etcd *e)
+{
+    struct st_log *log = &e->file->log;
+    if (st_log_take(log, ST_LOCK_APPEND, log->wait_ms) != ST_OK)
+        return st_file_log_fault(e->file);
+    if (log->page->epoch == e->file->chosen_epoch && st_etcd_page(e) == e->page &&
+        !e->page->retired && st_etcd_page_writable(e))
+        return ST_OK;
+    st_etcd_unlock(e);
+    return st_etcd_lock(e);
+}
+
 void st_etcd_unlock(struct st_etcd *e)
 {
     st_log_unlock(&e->file->log);

@@ -144,16 +144,16 @@ static enum st_code take_pair(struct st_etcd *e, struct st_etcd_intake *in, stru
     return st_etcd_intake_lines(e, in, p.value, UINT64_MAX);
 }
 
-enum st_code st_etcd_intake_reply(struct st_etcd *e, struct st_etcd_intake *in)
+enum st_code st_etcd_intake_pairs(struct st_etcd *e, struct st_etcd_intake *in,
+                                  const struct st_etcd_pair *pairs, size_t count)
 {
-    const struct st_etcd_reply *reply = &e->client.reply;
     enum st_code code = ST_OK;
-    for (size_t i = 0; code == ST_OK && i < reply->count; i++) {
+    for (size_t i = 0; code == ST_OK && i < count; i++) {
 #ifndef ST_DEFECT_ETCD_LEVEL_IGNORED
         if (in->cursor.guard.level > ST_LEDGER_LEVEL)
             break;
 #endif
-        code = take_pair(e, in, reply->pairs[i]);
+        code = take_pair(e, in, pairs[i]);
     }
     in->cursor.tail = is_at_end(in) ? tail_checksum(e) : 0;
     return code;
@@ -161,7 +161,8 @@ enum st_code st_etcd_intake_reply(struct st_etcd *e, struct st_etcd_intake *in)
 
 /* --- reading on ------------------------------------------------------------------------------- */
 
-enum st_code st_etcd_receive_reply(struct st_etcd *e, const struct st_etcd_cursor *from)
+enum st_code st_etcd_receive_pairs(struct st_etcd *e, const struct st_etcd_cursor *from,
+                                   const struct st_etcd_pair *pairs, size_t count)
 {
     struct st_etcd_intake in = {0};
     enum st_code code = st_etcd_intake_begin(e, &in);
@@ -170,7 +171,7 @@ enum st_code st_etcd_receive_reply(struct st_etcd *e, const struct st_etcd_curso
     in.cursor = st_etcd_cursor(e);
     if (in.cursor.search != from->search)
         return st_etcd_intake_end(e, ST_OK);
-    code = st_etcd_intake_reply(e, &in);
+    code = st_etcd_intake_pairs(e, &in, pairs, count);
     st_point(&e->file->log, "etcd.received");
     if (code == ST_OK)
         st_etcd_cursor_store(e, in.forked ? &(struct st_etcd_cursor){0} : &in.cursor);
@@ -230,7 +231,7 @@ static enum st_code read_on(struct st_etcd *e, struct st_etcd_cursor c, enum st_
         return sure ? cursor_forget(e, &c) : ST_OK;
     }
     if (reply->count > 1 || st_etcd_page(e)->behind || c.tail != tail_checksum(e)) {
-        code = st_etcd_receive_reply(e, &c);
+        code = st_etcd_receive_pairs(e, &c, reply->pairs, reply->count);
         st_etcd_wake(e);
     }
     struct st_etcd_cursor now = st_etcd_cursor(e);

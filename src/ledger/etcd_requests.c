@@ -5,7 +5,6 @@
 #define BRIEF_MS 400
 /* After a failed wait, the machine counts as cut off for this long, unless an answer comes. */
 #define CUT_OFF_MS 15000
-#define RETRY_MS   20
 
 void st_etcd_allow(struct st_etcd *e, enum st_etcd_wait wait)
 {
@@ -74,7 +73,7 @@ static enum st_code ask(struct st_etcd *e, const char *path, unsigned how)
         if (now >= e->until_ms || now - e->since_ms >= ST_ETCD_PATIENCE_MS || (brief && tries == 2))
             return st_etcd_unreachable(e);
         if (!brief)
-            st_sleep_ms(RETRY_MS);
+            st_sleep_ms(ST_ETCD_RETRY_MS);
     }
 }
 

@@ -34,6 +34,7 @@ enum st_code st_etcd_copy_read(struct st_etcd *e, struct st_chain *end, uint64_t
 
 static enum st_code segments_receive(struct st_etcd *e, struct search *s)
 {
+    const struct st_etcd_reply *reply = &e->client.reply;
     struct st_etcd_cursor *c = &s->in.cursor;
     *c = (struct st_etcd_cursor){.start = s->floor.at, .chain = s->floor.at.chain};
     for (;;) {
@@ -42,7 +43,8 @@ static enum st_code segments_receive(struct st_etcd *e, struct search *s)
         if (code == ST_OK)
             code = st_etcd_intake_begin(e, &s->in);
         if (code == ST_OK)
-            code = st_etcd_intake_end(e, st_etcd_intake_reply(e, &s->in));
+            code =
+                st_etcd_intake_end(e, st_etcd_intake_pairs(e, &s->in, reply->pairs, reply->count));
         if (code != ST_OK)
             return code;
         if (c->start.segment < last)

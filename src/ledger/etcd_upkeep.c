@@ -5,8 +5,10 @@
 
 #include <stdlib.h>
 
-/* In a busy cluster, the service reads at this interval and not for each batch. */
-#define WATCH_PAUSE_MS 20
+/* A watch costs etcd an event for each batch. After so many rounds with news and no pause, the service
+ * closes it, and reads at this interval. */
+#define BUSY_ROUNDS  4
+#define BUSY_READ_MS 100
 /* An older sample of the machines says nothing. It also bounds the error of their clocks. */
 #define SAMPLE_AGE_MS 20000
 /* A process that lost an answer finds its entry in a segment, but not in an archive. So a segment
@@ -73,25 +75,46 @@ enum st_code st_ledger_cluster_view(struct st_ledger *s, struct st_cluster_view 
     return report_make(e, &out->self);
 }
 
+static enum st_code follow_watch(struct st_etcd *e, uint64_t before, uint64_t wait_ms)
+{
+    uint64_t start = st_etcd_now_ms();
+    st_wire_add(st_etcd_body(&e->client), "{'create_request':{'key':%k,'range_end':%k}}",
+                st_etcd_key(e->settings.cluster, "e/").text,
+                st_etcd_key(e->settings.cluster, "e0").text);
+    bool news = !st_etcd_cut_off(e) && st_etcd_watch(&e->client, wait_ms);
+    if (st_etcd_now_ms() - start >= BUSY_READ_MS / BUSY_ROUNDS)
+        e->busy_rounds = 0;
+    else if (!news) /* etcd refuses the watch */
+        st_sleep_ms(BUSY_READ_MS);
+    enum st_code code = st_etcd_receive(e, ST_ETCD_READ_LEADER);
+    if (code != ST_OK || (!news && st_etcd_cursor(e).revision != before)) /* it may be dead */
+        st_fd_close(&e->client.watch.fd);
+    return code;
+}
+
+/* While this machine's own processes receive, the service has nothing to do. */
+static enum st_code follow_busy(struct st_etcd *e, uint64_t before)
+{
+    st_fd_close(&e->client.watch.fd);
+    st_sleep_ms(BUSY_READ_MS);
+    enum st_code code =
+        st_etcd_cursor(e).revision == before ? st_etcd_receive(e, ST_ETCD_READ_MEMBER) : ST_OK;
+    if (st_etcd_cursor(e).revision == before)
+        e->busy_rounds = 0;
+    return code;
+}
+
 enum st_code st_ledger_watch(struct st_ledger *s, uint64_t wait_ms)
 {
     struct st_etcd *e = NULL;
     enum st_code code = st_etcd_serve(s, &e);
     if (code != ST_OK || wait_ms == 0)
         return code != ST_OK ? code : st_etcd_receive(e, ST_ETCD_READ_SURE);
-    st_sleep_ms(WATCH_PAUSE_MS);
     uint64_t before = st_etcd_cursor(e).revision;
-    st_wire_add(st_etcd_body(&e->client), "{'create_request':{'key':%k,'range_end':%k}}",
-                st_etcd_key(e->settings.cluster, "e/").text,
-                st_etcd_key(e->settings.cluster, "e0").text);
-    bool news = !st_etcd_cut_off(e) && st_etcd_watch(&e->client, wait_ms);
-    code = st_etcd_receive(e, news ? ST_ETCD_READ_MEMBER : ST_ETCD_READ_LEADER);
-    /* The watch may be dead, or on another member than the one that was read. */
-    if (code == ST_OK && news && st_etcd_cursor(e).revision == before)
-        code = st_etcd_receive(e, ST_ETCD_READ_LEADER);
-    if (code != ST_OK || (!news && st_etcd_cursor(e).revision != before))
-        st_fd_close(&e->client.watch.fd);
-    return code;
+    if (e->busy_rounds >= BUSY_ROUNDS)
+        return follow_busy(e, before);
+    e->busy_rounds++;
+    return follow_watch(e, before, wait_ms);
 }
 
 /* --- machines --------------------------------------------------------------------------------- */
