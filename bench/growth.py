@@ -38,10 +38,11 @@ class Strata:
         self.program = program
 
     def once(self, *words: str) -> Cost:
-        quiet = [(os.POSIX_SPAWN_OPEN, fd, os.devnull, os.O_RDWR, 0) for fd in (0, 1, 2)]
+        quiet = [(os.POSIX_SPAWN_OPEN, fd, os.devnull, os.O_RDWR, 0) for fd in (0, 1)]
+        quiet.append((os.POSIX_SPAWN_OPEN, 2, "errors", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o666))
         _, status, used = os.wait4(os.posix_spawn(self.program, ["strata", *words], ENVIRONMENT, file_actions=quiet), 0)
         if status != 0:
-            raise SystemExit(f"failed: strata {' '.join(words)}")
+            raise SystemExit(f"failed: strata {' '.join(words)}\n{Path('errors').read_text(encoding='utf-8')}")
         return Cost((used.ru_utime + used.ru_stime) * 1000, used.ru_maxrss / 1024)
 
     def median(self, line: str) -> Cost:

@@ -3,6 +3,10 @@
 
 #include <stdio.h>
 
+/* How long a remote may take to say which references it has. Milliseconds: a slow line with a login
+ * takes some seconds. */
+#define ASK_MS 20000
+
 /* The workspace of one commit. Skips an unreadable commit: a later sync refuses it. */
 static uint64_t workspace_of(struct st_sync *y, const char *commit)
 {
@@ -17,13 +21,23 @@ static enum st_code several(struct st_sync *y)
                               "under refs/strata to keep");
 }
 
+/* Only this first call has the short limit. The fetch of a large workspace takes longer. */
+static enum st_code list_soon(struct st_sync *y)
+{
+    uint64_t given_ms = y->git.network_ms;
+    y->git.network_ms = given_ms != 0 ? given_ms : ASK_MS;
+    enum st_code code = st_sync_list(y);
+    y->git.network_ms = given_ms;
+    return code;
+}
+
 static enum st_code look_at(struct st_sync *y, const char *remote, bool look_only,
                             struct st_found *out)
 {
     char url[ST_REMOTE_SIZE];
     enum st_code code = st_sync_remote(y, remote, url);
     if (code == ST_OK)
-        code = st_sync_list(y);
+        code = list_soon(y);
     if (code != ST_OK || y->ref_count == 0)
         return code;
     out->workspace = look_only ? 1 : 0;

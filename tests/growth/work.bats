@@ -155,3 +155,15 @@ facts() { # facts COUNT
     sync late origin --yes
     converge a late c2
 }
+
+@test "joining waits for a long fetch" {
+    [ -n "${STRATA_FULL_SIZE:-}" ] || skip "it sleeps for 21 s"
+    clones a
+    clone b
+    printf '#!/bin/sh\n[ ! -e asked ] || [ -e slept ] || { touch slept; sleep 21; }\ntouch asked\nexec git-upload-pack "$@"\n' >slow
+    chmod +x slow
+    git -C b config remote.origin.uploadpack "$PWD/slow"
+    strata init b
+    [ -e b/slept ]
+    same "$(status_of b workspace)" "$(status_of a workspace)"
+}
