@@ -1,20 +1,21 @@
-"""Records histories without a cluster, under kills, stops and wrong clocks, and checks them.
+"""Records histories under kills, stops and wrong clocks, and checks them.
 
 One copy decides. Records reach the others by detours, so that effects could overtake their causes.
+With --cluster, a member and a guest both use the ledger, over a slow link.
 """
 
 import argparse
 import random
-import shutil
 import sys
-import tempfile
 import time
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "soak"))
+sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("soak", "outages")]
 
 import checkers
+import machines
 from caller import Caller
+from cluster_world import ClusterWorld
 from disk import Disk
 from history import CAUSAL, LINEARIZABLE
 from journal import say
@@ -37,9 +38,9 @@ def carry(world: World, seed: float) -> None:
 
 def record(world: World, kinds: list[str], seeds: random.Random) -> dict[str, str]:
     recording = Recording(world, kinds, pause_s=0.15)
-    copies = world.copies + [world.decider] * 3
+    copies = world.copies + [copy for copy in world.copies if world.decides(copy)] * 2
     actors = [Client(recording, copy, i, seeds.random()).work for i, copy in enumerate(copies)]
-    if not set(kinds).isdisjoint(CAUSAL):
+    if world.hub.exists() and not set(kinds).isdisjoint(CAUSAL):
         actors.append(lambda: carry(world, seeds.random()))
     with world.working(actors):
         world.wait_for("enough calls", lambda: len(recording.events) > EVENTS_PER_KIND * len(kinds))
@@ -59,15 +60,32 @@ def expect_none(world: World, kinds: list[str], seeds: random.Random, seconds: i
         if not any(what.endswith(f" {kind}") for what in journal.tally):
             journal.fault("no call succeeded", kind)
     if journal.faults:
-        sys.exit(f"the history and the trace are in {world.home}")
+        sys.exit("the run failed")
 
 
-def expect_defect(world: World, kinds: list[str], seeds: random.Random) -> None:
+def expect_defect(world: World, kinds: list[str], seeds: random.Random, by_all: bool) -> None:
+    rejected: set[str] = set()
     for _ in range(HISTORIES_FOR_DEFECT):
-        if all((found := record(world, kinds, seeds)).values()):
-            print("rejected by", ", ".join(found))
+        found = record(world, kinds, seeds)
+        rejected.update(checker for checker, objection in found.items() if objection)
+        if rejected.issuperset(found) if by_all else rejected:
+            print("rejected by", ", ".join(sorted(rejected)))
             return
-    sys.exit(f"no history was rejected by all checkers; the last one is in {world.home}")
+    sys.exit(f"only these checkers rejected a history: {sorted(rejected)}")
+
+
+def make_world(site: machines.Site, cluster: bool) -> World:
+    if cluster:
+        site.add("desk")
+        site.add("box")
+        world: World = ClusterWorld(site)
+    else:
+        disks = [Disk(site.home / name) for name in ("desk", "box", "pi")]
+        world = World(site.home, Path(site.program), disks)
+    world.make()
+    if site.network.delay_line:
+        site.network.delay(site.machines[0].address, 0.05)
+    return world
 
 
 def main() -> None:
@@ -76,19 +94,19 @@ def main() -> None:
     parser.add_argument("--seconds", type=int, default=0, help="default: one history")
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     parser.add_argument("--kinds", nargs="+", default=[*LINEARIZABLE, *CAUSAL])
-    parser.add_argument("--defective", action="store_true", help="every checker has to object")
+    parser.add_argument("--defective", choices=["all", "any"], help="which checkers have to object")
+    parser.add_argument("--cluster", action="store_true")
     args = parser.parse_args()
-    home = Path(tempfile.mkdtemp(prefix="strata-histories-")).resolve()
+    if args.cluster:
+        machines.prepare()
     for line in (f"seed {args.seed}", *checkers.describe()):
         say(line)
-    disks = [Disk(home / name) for name in ("desk", "box", "pi")]
-    world = World(home, Path(shutil.copy(args.strata, home / "strata")), disks)
-    world.make()
-    if args.defective:
-        expect_defect(world, args.kinds, random.Random(args.seed))
-    else:
-        expect_none(world, args.kinds, random.Random(args.seed), args.seconds)
-    shutil.rmtree(home)
+    with machines.Site(args.strata) as site:
+        world = make_world(site, args.cluster)
+        if args.defective:
+            expect_defect(world, args.kinds, random.Random(args.seed), args.defective == "all")
+        else:
+            expect_none(world, args.kinds, random.Random(args.seed), args.seconds)
 
 
 if __name__ == "__main__":

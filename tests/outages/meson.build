@@ -7,3 +7,7 @@ foreach name, args : {'cluster_soak': ['--seconds', '0'], 'suspended_laptop': []
   test(name.replace('_', '-'), python, args: ['-B', files(name + '.py'), strata, args], depends: programs,
     timeout: 900, priority: 70)
 endforeach
+test('cluster-histories', python, depends: programs, timeout: 600,
+  args: ['-B', files('../histories/record.py'), strata, '--cluster', '--kinds', 'lock', 'claim', 'operation'])
+test('defects-outages', files('../defects_outages.sh'), env: defects_env,
+  depends: [programs, program_archive, memory_core], suite: 'defects', timeout: 900, priority: 100)

@@ -231,13 +231,14 @@ class Site:
         self.env["PATH"] = f"{self.home}/bin:{self.env['PATH']}"
         self.env["LD_PRELOAD"] = str(process.make_preload(self.home))
         self.env["STRATA_ETCD"] = os.environ.get("STRATA_ETCD", "")
-        print(f"# machines in {self.home}: {self.network}", flush=True)
 
     def new_address(self) -> str:
         return f"{self.network.prefix}{next(self._hosts)}"
 
     def add(self, name: str, disk_mb: int | None = None) -> Machine:
         """Only a disk with a size can be full for etcd too, and only in namespaces."""
+        if not self.machines:
+            print(f"# machines in {self.home}: {self.network}", flush=True)
         path = self.home / name
         disk = Tmpfs(path, disk_mb) if disk_mb and self.network.namespaces else Disk(path)
         self.machines.append(Machine(self, disk, self.new_address()))
