@@ -101,6 +101,8 @@ class Caller:
             if mishap.startswith("clock"):
                 world.journal.count(mishap)
         misdated = mishap.startswith("clock") or self.copy.misdated.since(answer.began)
+        if misdated and "the clock of this machine" in answer.err:
+            usual = (*usual, UNAVAILABLE)
         dates = None if misdated else (date, time.time())
         return Call(answer, judge(world, self.copy, verb, answer, usual), dates)
 
