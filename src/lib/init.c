@@ -115,10 +115,6 @@ static enum st_code init_report(const char *state, strata_init_result *result,
     return code;
 }
 
-/* How long a remote may take to say which references it has. Milliseconds: a slow line with a login
- * takes some seconds. */
-#define ASK_MS 20000
-
 /* The workspace that the clone around `dir` already belongs to; 0: none. */
 static enum st_code init_discover(const char *dir, const strata_init_options *options, bool dry,
                                   strata_init_result *result, uint64_t *workspace,
@@ -134,7 +130,7 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
     if (!st_find_repository(dir, repository))
         return join == NULL ? ST_OK : st_fail(fault, ST_INVALID, "%s is in no Git repository", dir);
     enum st_code code = st_sync_discover(st_env_posix(), st_alloc_libc(), repository, join, dry,
-                                         wait_ms != 0 ? wait_ms : ASK_MS, &found, fault);
+                                         wait_ms, &found, fault);
     if (code != ST_OK)
         return code;
     if (found.workspace == 0 && join != NULL)
