@@ -56,7 +56,8 @@ static struct st_cluster_ledger ledger_of(struct cli *c)
 static int move_in(struct cli *c, const struct machine *m)
 {
     if (cli_await_service(c, m, cli_etcd_answers, NULL, "etcd") != 0) {
-        if (ledger_of(c).state == ST_CLUSTER_NONE)
+        /* Once the ledger is sealed, only this cluster can continue it. */
+        if (ledger_of(c).state == ST_CLUSTER_NONE && strata_coordinator_here(c->s) == STRATA_OK)
             machine_forget(m);
         return c->status;
     }
