@@ -138,9 +138,9 @@ def measure(s: Strata, section: Callable[[Strata, int], Rows], count: int, root:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("program", type=os.path.abspath)
+    parser.add_argument("program", type=lambda path: str(Path(path).resolve()))
     parser.add_argument("--only", help="sections, with commas: " + ", ".join(f.__name__ for f in SECTIONS))
-    parser.add_argument("--keep", type=os.path.abspath, help="make the workspaces in this new folder, and leave them there")
+    parser.add_argument("--keep", type=lambda path: str(Path(path).resolve()), help="make the workspaces in this new folder, and leave them there")
     args = parser.parse_args()
     print("| command | workspaces | small, ms | large, ms | ratio | large, MB |\n" + "|---" * 6 + "|")
     for section, sizes in SECTIONS.items():

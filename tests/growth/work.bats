@@ -82,13 +82,13 @@ facts() { # facts COUNT
 @test "send among many agents" {
     workspaces
     strata -C small beat --agent a7
-    seq "$AGENTS" | xargs -I @ "$STRATA" -C large beat --agent a@
+    seq "$AGENTS" | xargs -I @ "$STRATA" -C large beat --agent a@ >/dev/null
     strata -C small status
     strata -C large status
     flat send a7 hello
     flat prime
     try 0 -C large agent list --json
-    json "[.data[].agent | select(. != \"ann\")] | length == $AGENTS"
+    same "$(jq '[.data.agents[] | select(.agent != "ann")] | length' <<<"$output")" "$AGENTS"
     try 1 -C large send a0 hello
 }
 
