@@ -75,22 +75,30 @@ static bool found_again(const struct st_env *env, const struct st_alloc *alloc,
 }
 
 /* In a cluster, the log has the raised format, which releases before 0.4.0 refuse. */
-enum st_code st_engine_fence(struct st_file *f, bool cluster)
+static enum st_code fence_locked(struct st_file *f)
 {
-    struct st_log *log = &f->log;
-    if (cluster && st_role_give_up(&f->order) != ST_OK)
-        return f->order.fault.code;
-    enum st_code code = st_log_lock(log);
-    struct st_identity id = log->identity;
-    if (code == ST_OK && id.archived && !cluster) {
-        id.archived = false;
-        code = st_log_describe(log->env, log->dir, &id, &log->fault);
-        log->identity.archived = code != ST_OK;
-    }
-    st_log_unlock(log);
+    struct st_etcd_settings settings;
+    struct st_identity id = f->log.identity;
+    enum st_code code = st_etcd_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
+    id.archived = settings.cluster != 0;
+    if (code == ST_OK && settings.cluster != 0)
+        code = st_role_give_up(&f->order);
     if (code == ST_OK)
-        code = cluster && !id.archived ? st_log_raise_format(log) : st_log_renew(log, "upgrade");
-    return code == ST_OK ? ST_OK : st_file_log_fault(f);
+        code = st_log_describe(f->log.env, f->log.dir, &id, &f->order.fault);
+    if (code == ST_OK)
+        f->log.identity = id;
+    return code;
+}
+
+enum st_code st_engine_fence(struct st_file *f, const struct st_etcd_settings *settings)
+{
+    if (st_log_lock(&f->log) != ST_OK)
+        return st_file_log_fault(f);
+    enum st_code code = settings != NULL ? st_etcd_settings_write(f, *settings) : ST_OK;
+    if (code == ST_OK)
+        code = fence_locked(f);
+    st_log_unlock(&f->log);
+    return code != ST_OK || st_log_renew(&f->log, "upgrade") == ST_OK ? code : st_file_log_fault(f);
 }
 
 static enum st_code choose(struct st_file *f)
@@ -102,7 +110,7 @@ static enum st_code choose(struct st_file *f)
     enum st_code code = st_etcd_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
     bool cluster = settings.cluster != 0;
     if (code == ST_OK && cluster != f->log.identity.archived && !f->log.read_only) {
-        code = st_engine_fence(f, cluster);
+        code = st_engine_fence(f, NULL);
         return code == ST_OK ? choose(f) : code;
     }
     if (code == ST_OK && cluster)

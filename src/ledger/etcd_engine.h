@@ -153,7 +153,7 @@ static inline struct st_ledger *st_etcd_ledger(const struct st_etcd *e)
 /* Without the file, out->cluster is 0. */
 enum st_code st_etcd_settings_read(const struct st_env *env, const char *state_dir,
                                    struct st_etcd_settings *out, struct st_fault *fault);
-/* Cluster 0 removes the file. */
+/* Needs the append lock. Cluster 0 removes the file. */
 enum st_code st_etcd_settings_write(struct st_file *f, struct st_etcd_settings settings);
 /* Its high half is that of the replica id, so that messages can name the machine. */
 uint64_t st_etcd_machine_number(const struct st_file *f, const struct st_etcd_settings *settings);

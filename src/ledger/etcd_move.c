@@ -14,9 +14,7 @@
 static enum st_code settle(struct st_file *f, struct st_etcd_settings settings, uint64_t phase)
 {
     settings.phase = phase;
-    enum st_code code = st_etcd_settings_write(f, settings);
-    if (code == ST_OK)
-        code = st_engine_fence(f, settings.cluster != 0);
+    enum st_code code = st_engine_fence(f, &settings);
     return code == ST_OK ? st_engine_follow(f) : code;
 }
 

@@ -57,9 +57,11 @@ static enum st_code found(struct st_etcd *e, struct st_etcd_cursor *c)
     enum st_code code = st_etcd_lock(e);
     if (code != ST_OK)
         return code;
-    if (e->settings.phase == ST_PHASE_JOINING) {
-        e->settings.phase = ST_PHASE_IN;
-        code = st_etcd_settings_write(e->file, e->settings);
+    struct st_etcd_settings settings;
+    code = st_etcd_settings_read(e->file->log.env, e->file->state_dir, &settings, e->fault);
+    if (code == ST_OK && settings.phase == ST_PHASE_JOINING) {
+        e->settings.phase = settings.phase = ST_PHASE_IN;
+        code = st_etcd_settings_write(e->file, settings);
     }
     if (code == ST_OK && st_etcd_cursor(e).search == 0) {
         /* Archives have no tickets, so an entry that was sent may be among them. */

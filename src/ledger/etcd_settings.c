@@ -74,7 +74,7 @@ enum st_code st_etcd_settings_write(struct st_file *f, struct st_etcd_settings s
     st_buf_add_char(&text, '\n');
     int r = text.failed ? -ENOMEM : 0;
     if (settings.cluster == 0)
-        r = env->unlink(env->ctx, path.text);
+        r = st_file_remove(path.text) || errno == ENOENT ? 0 : -errno;
     else if (!st_directory_make(dir.text, 0700))
         r = -errno;
     else if (r == 0 && st_file_put(env, path.text, st_buf_str(&text), true, fault) != ST_OK)

@@ -62,8 +62,10 @@ enum st_code st_file_moved(struct st_file *f);
 
 /* Changes the handle's engine if the ledger has moved into a cluster or out of it. Not in a read. */
 enum st_code st_engine_follow(struct st_file *f);
-/* Makes all handles choose again. In a cluster, it also shuts out the file engine of any release. */
-enum st_code st_engine_fence(struct st_file *f, bool cluster);
+struct st_etcd_settings;
+/* Stores the settings, unless they are NULL, and makes all handles choose again. In a cluster, it also
+ * shuts out the file engine of any release. */
+enum st_code st_engine_fence(struct st_file *f, const struct st_etcd_settings *settings);
 
 /* --- file_engine_role.c ----------------------------------------------------------------------- */
 

@@ -8,6 +8,7 @@ import subprocess
 import time
 import unittest
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 
 from etcd_world import CALLS, ROOT, STRATA, Json, Machine, Reply, World, eventually, resume
 
@@ -290,6 +291,24 @@ class Moving(World):
         desk.strata("merge-state", box.dir)
         self.assertEqual((desk.head(), desk.locks()), (box.head(), list("abcd")))
         self.assertTrue(box.strata("log", "--ops").startswith(before))
+
+    def test_moves_beside_busy_processes(self) -> None:
+        desk = self.alone("desk")
+        with ThreadPoolExecutor() as pool:
+            moves = pool.submit(desk.call, *[call for i in range(4) for call in (f"in={self.cluster + i}", "out")])
+
+            def work(_: int) -> list[str]:
+                lines = []
+                while not moves.done():
+                    lines += desk.run("locks=5", program=CALLS).stdout.splitlines()
+                return lines
+
+            lines = [line for some in pool.map(work, range(3)) for line in some]
+        moves.result()
+        ordered = desk.locks()
+        for line in lines:
+            self.assertTrue(ordered.count(line) == 1 or line.startswith(("unavailable", "outcome_unknown")), line)
+        desk.call("lock=last")
 
     def killed_at_every_step(self, prepare: Callable[[], list[str]], move: Callable[[], str], state: str) -> None:
         label = "" if os.environ.get("STRATA_BOTH_ENGINES") else "etcd."  # or also within the log's steps
