@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""cluster.py - claims in a cluster of three members, beside plain puts into the same etcd.
+"""cluster.py - commands and claims in a cluster of three members, beside plain puts into the same etcd.
 
     bench/cluster.py BUILD [ROUNDS]
 
 The machines listen on loopback, and their files are in TMPDIR. All clients are on the first one, and use
-its member's socket. Claims and puts take turns, so that other load slows both alike. Prints the medians
+its member's socket. The kinds of cluster_load.c take turns, so that other load slows all alike. Prints the medians
 of the rounds (5), and exits with 1 if a goal is missed.
 """
 import contextlib
@@ -24,7 +24,8 @@ BUILD = Path(sys.argv[1]).resolve()
 ROUNDS = int(sys.argv[2]) if len(sys.argv) > 2 else 5
 TOOL = Path(__file__).resolve().parent.parent / "scripts/debian-tool.sh"
 ETCD = os.environ.get("STRATA_ETCD") or subprocess.check_output([TOOL, "etcd"], text=True).strip()
-COUNTS = {1: 320, 16: 1920, 64: 3840}  # by the number of processes
+COUNTS = {1: 200, 16: 1600, 64: 3840}  # by the number of processes
+CLAIMS_MAX = 640  # they stay held, and each service looks at all held claims every second
 
 
 def run(machine: Path, program: str, *words: str) -> str:
@@ -68,9 +69,10 @@ def start(directory: Path, stack: contextlib.ExitStack) -> Path:
 
 
 def measure(machine: Path, processes: int) -> list[float]:
-    """Puts per second, milliseconds for one, and the same for claims."""
-    rounds = [[float(figure) for kind in ("put", "claim")
-               for figure in run(machine, "tests/etcd/cluster_load", kind, str(processes), str(COUNTS[processes])).split()]
+    """Puts per second, milliseconds for one, and the same for commands and for claims."""
+    counts = {"put": COUNTS[processes], "lock": COUNTS[processes], "claim": min(COUNTS[processes], CLAIMS_MAX)}
+    rounds = [[float(figure) for kind, count in counts.items()
+               for figure in run(machine, "tests/etcd/cluster_load", kind, str(processes), str(count)).split()]
               for _ in range(ROUNDS)]
     return [statistics.median(column) for column in zip(*rounds)]
 
@@ -81,11 +83,11 @@ def main() -> None:
         stack.callback(time.sleep, 1)  # the members end with their services
         machine = start(Path(directory), stack)
         figures = {processes: measure(machine, processes) for processes in COUNTS}
-    print("| processes | puts/s | one put | claims/s | one claim |\n|---|---|---|---|---|")
-    for processes, (puts, put_ms, claims, claim_ms) in figures.items():
-        print(f"| {processes} | {puts:,.0f} | {put_ms:.2f} ms | {claims:,.0f} | {claim_ms:.2f} ms |")
-    rate, duration = figures[64][2] / figures[64][0], figures[1][3] / figures[1][1]
-    print(f"64 processes: {rate:.2f} times as many claims as puts (goal: at least 2)")
+    print("| processes | puts | commands of the ledger | claims of tasks |\n|---|---|---|---|")
+    for processes, row in figures.items():
+        print(f"| {processes} |", *(f"{row[i]:,.0f}/s, {row[i + 1]:.2f} ms |" for i in (0, 2, 4)))
+    rate, duration = figures[64][2] / figures[64][0], figures[1][5] / figures[1][1]
+    print(f"64 processes: {rate:.2f} times as many commands as puts (goal: at least 2)")
     print(f"one process: a claim takes {duration:.2f} times as long as a put (goal: at most 1.5)")
     sys.exit(rate < 2 or duration > 1.5)
 

@@ -1,7 +1,10 @@
 /*
  * cluster_load.c - the clients of cluster.py, in the workspace of the current directory.
  *
- *   cluster_load put|claim PROCESSES COUNT
+ *   cluster_load put|lock|claim PROCESSES COUNT
+ *
+ * `lock` takes and releases a lock in turns; each of the two is one command of the ledger. `claim` also
+ * reads the task before and after its command.
  *
  * Each process keeps one connection, and does its share of COUNT. Prints the rate per second and the
  * median in milliseconds.
@@ -16,6 +19,8 @@
 #include <unistd.h>
 
 #define PUT_SIZE 256 /* about that of a claim's entry */
+
+#define TERM_MS 3600000
 
 struct job {
     char task[STRATA_TASK_SIZE];
@@ -51,8 +56,17 @@ static void put(struct st_etcd_client *c)
     require(st_etcd_post(c, "/v3/kv/put", 0, st_etcd_now_ms() + 10000) == ST_ETCD_ANSWERED, c->why);
 }
 
+static int lock_or_release(strata *s)
+{
+    static strata_lock lock;
+    static bool held;
+    held = !held;
+    return held ? strata_lock_acquire(s, s->agent, TERM_MS, 0, 0, &lock)
+                : strata_lock_release(s, s->agent, lock.token);
+}
+
 /* The first job opens files and connections, and does not count. */
-static void work(bool claims, struct job *jobs, size_t count, int ready, int go)
+static void work(const char *kind, struct job *jobs, size_t count, int ready, int go)
 {
     strata *s = open_workspace();
     struct st_etcd_client client;
@@ -60,10 +74,14 @@ static void work(bool claims, struct job *jobs, size_t count, int ready, int go)
     for (size_t i = 0; i < count; i++) {
         strata_task_taken taken;
         jobs[i].start_ns = st_clock_ns(ST_CLOCK_AWAKE);
-        if (!claims)
+        int code = STRATA_OK;
+        if (strcmp(kind, "put") == 0)
             put(&client);
-        else if (strata_task_claim(s, jobs[i].task, 3600000, 0, &taken) != STRATA_OK)
-            require(false, strata_last_error(s)->message);
+        else if (strcmp(kind, "lock") == 0)
+            code = lock_or_release(s);
+        else
+            code = strata_task_claim(s, jobs[i].task, TERM_MS, 0, &taken);
+        require(code == STRATA_OK, strata_last_error(s)->message);
         jobs[i].end_ns = st_clock_ns(ST_CLOCK_AWAKE);
         if (i == 0)
             require(close(ready) == 0 && read(go, &(char){0}, 1) == 0, "no start");
@@ -106,7 +124,7 @@ static void report(struct job *jobs, size_t count, int64_t start_ns)
 
 int main(int argc, char **argv)
 {
-    require(argc == 4, "usage: cluster_load put|claim PROCESSES COUNT");
+    require(argc == 4, "usage: cluster_load put|lock|claim PROCESSES COUNT");
     bool claims = strcmp(argv[1], "claim") == 0;
     size_t processes = strtoul(argv[2], NULL, 10),
            each = strtoul(argv[3], NULL, 10) / processes + 1;
@@ -118,7 +136,7 @@ int main(int argc, char **argv)
         add_tasks(jobs, processes * each);
     for (size_t i = 0; i < processes; i++)
         if (fork() == 0 && close(go[1]) == 0)
-            work(claims, jobs + i * each, each, ready[1], go[0]);
+            work(argv[1], jobs + i * each, each, ready[1], go[0]);
     require(close(ready[1]) == 0 && read(ready[0], &(char){0}, 1) == 0, "no start");
     st_sleep_ms(300); /* the other machines receive the tasks */
     int64_t start_ns = st_clock_ns(ST_CLOCK_AWAKE);
