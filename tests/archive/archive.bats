@@ -155,6 +155,15 @@ meet() {
     same "$(strata status --json | jq .data.pending)" 0
 }
 
+@test "records that a copy has stored but not named come with the snapshot" {
+    second_copy
+    strata merge-state ../away # its only record says what it has received
+    away archive --older-than 0
+    away fact set api port 2
+    strata merge-state ../away
+    same "$(strata fact get api port)" 2
+}
+
 @test "tracked files and views merge with edits that wait in them" {
     printf 'one\ntwo\nthree\n' >NOTES.md
     strata track NOTES.md
