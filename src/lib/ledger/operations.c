@@ -315,6 +315,23 @@ static int prepare_spend(strata *s, struct begin *b, struct st_buf *description)
     return STRATA_OK;
 }
 
+static int answer_by_entry(strata *s, struct begin *b, strata_op_answer *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf command = st_buf_new();
+    bool answered = false;
+    int code = STRATA_OK;
+    if (b->spends)
+        code = prepare_spend(s, b, &command);
+    /* Another caller of this key may have used up the budget since the first read. */
+    if (code == STRATA_DENIED && answer_by_reading(s, b, out, &answered) == STRATA_OK && answered)
+        return STRATA_OK;
+    if (code == STRATA_OK && b->described)
+        code = st_lib_fit(s, "description for people", st_str_of(b->request->command),
+                          STRATA_OP_COMMAND_SIZE_MAX - command.n, &command);
+    b->command = st_buf_str(&command);
+    return code == STRATA_OK ? begin_run(s, b, out) : code;
+}
+
 int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answer *out)
 {
     memset(out, 0, sizeof *out);
@@ -345,19 +362,7 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
     code = answer_by_reading(s, &b, out, &answered);
     if (code == STRATA_OK && !answered && request->op_class == STRATA_KEYED)
         code = st_lib_ledger_code(s, st_ledger_check_clock(s->ledger));
-    if (code != STRATA_OK || answered)
-        return code;
-    ST_AUTO(st_buf_release) struct st_buf command = st_buf_new();
-    if (spends)
-        code = prepare_spend(s, &b, &command);
-    /* Another caller of this key may have used up the budget since the first read. */
-    if (code == STRATA_DENIED && answer_by_reading(s, &b, out, &answered) == STRATA_OK && answered)
-        return STRATA_OK;
-    if (code == STRATA_OK && b.described)
-        code = st_lib_fit(s, "description for people", st_str_of(request->command),
-                          STRATA_OP_COMMAND_SIZE_MAX - command.n, &command);
-    b.command = st_buf_str(&command);
-    return code == STRATA_OK ? begin_run(s, &b, out) : code;
+    return code != STRATA_OK || answered ? code : answer_by_entry(s, &b, out);
 }
 
 /* --- ending ----------------------------------------------------------------------------------- */
