@@ -76,6 +76,8 @@ const struct cli_alias cli_aliases[] = {
     {"who", "agent list"},
     {"op ls", "op list"},
     {"quarantine", "quarantine list"},
+    {"budgets", "budget"},
+    {"budget list", "budget"},
     {"ops", "op list"},
     {"locks", "lock list"},
     {"view ls", "view list"},

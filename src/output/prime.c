@@ -135,8 +135,8 @@ enum prime_list {
         [OWN] = ("## Continue your task (" task ")\n"),                                            \
         [MESSAGES] = ("## Messages (" inbox ")\n"),                                                \
         [DOUBTS] = "## In doubt: do not retry, even with another key\n",                           \
-        [LOW_BUDGETS] = ("## Budgets nearly used up (" spend ")\n"),                               \
-        [BUDGETS] = ("## Budgets (" spend ")\n"), [READY] = "## Ready tasks\n",                    \
+        [LOW_BUDGETS] = ("## Budgets nearly used up (pay with " spend ")\n"),                      \
+        [BUDGETS] = ("## Budgets (pay with " spend ")\n"), [READY] = "## Ready tasks\n",           \
         [REVIEWS] = ("## Review (" review ")\n"), [CONFLICTS] = ("## Conflicts (" pending ")\n"),  \
         [PUT_BACK] = "## Files that Git has put back: they lack later edits\n",                    \
     }

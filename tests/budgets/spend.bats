@@ -128,11 +128,13 @@ teardown() {
     eventually grep -q "budget ads: 20 of 100" ~/events
 }
 
-@test "the lines of the CSV add up to the total, also after a prune" {
+@test "the lines of the CSV add up to the total, also after the history is dropped" {
     STRATA_TASK=7 strata spend ads 0.1 -k '=1+1, "ü"' -- true
     strata spend ads 0.2 -k b --agent bob -- true
     strata spend ads 4 --up-to -k c -- true
-    strata op prune --older-than 0s
+    strata archive --older-than 0s --drop --yes
+    try 1 op show b
+    run ! grep -rq set-aside .strata/strong/log
     strata budget show ads --csv | python3 -c '
 import csv, decimal, sys
 rows = list(csv.DictReader(sys.stdin))

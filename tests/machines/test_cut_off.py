@@ -47,7 +47,7 @@ def cut_off(box: Machine, laptop: Machine) -> None:
     box.thaw()
     assert once.wait() == 0
     assert done(box.strata("once", "-k", "mail", *PATIENT, "--", *UNTIL_GO, "effects")) == "sent\n"
-    wait_for("the end of the task", lambda: box.ask("show", task)["state"] == "done")
+    wait_for("the end of the task", lambda: str(box.ask("show", task)["state"]) == "done")
 
 
 def two_machines(site: Site) -> None:

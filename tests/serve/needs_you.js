@@ -188,3 +188,12 @@ export function races() {
     await pages[1].close();
   });
 }
+
+export function budgets() {
+  scene('a budget that is nearly used up: raise it', async w => {
+    w.as('ann', 'budget', 'set', 'ads', '100', 'EUR');
+    w.as('ann', 'spend', 'ads', '80', '--key', 'a', '--', 'true');
+    await answer('budget ads', '20 of 100 EUR left', 'Raise it', '250');
+    await sees('#budgets', '170 of 250 EUR left');
+  });
+}

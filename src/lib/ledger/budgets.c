@@ -2,8 +2,7 @@
 #include "core/ledger/glob.h"
 #include "lib/ledger/spending.h"
 
-_Static_assert(STRATA_AMOUNT_MAX == ST_AMOUNT_MAX && sizeof(strata_decimal) == ST_AMOUNT_SIZE,
-               "the API repeats these");
+_Static_assert(sizeof(strata_decimal) == ST_AMOUNT_SIZE, "the API repeats it");
 
 bool strata_amount_parse(const char *text, uint64_t *amount)
 {
