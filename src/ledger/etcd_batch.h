@@ -40,6 +40,7 @@ void st_slot_offer(struct st_etcd *e, struct st_etcd_request *r, struct st_etcd_
 /* Puts the request's entry into e->value, and the others that wait. */
 void st_batch_gather(struct st_etcd *e, const struct st_etcd_request *r, struct st_etcd_batch *b);
 
+void st_batch_answer(struct st_etcd *e, const struct st_etcd_batch *b);
 uint32_t st_slots_waiting(const struct st_etcd *e);
 uint32_t st_slot_state(struct st_etcd *e, const struct st_etcd_request *r);
 bool st_slot_was_sent(struct st_etcd *e, const struct st_etcd_request *r);

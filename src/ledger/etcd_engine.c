@@ -90,6 +90,12 @@ static enum st_code copy_results(void *arg, uint64_t position, const struct st_e
 static enum st_code etcd_answer(struct st_order *o, struct st_mark mark,
                                 struct st_ledger_result *results, size_t count)
 {
+    const struct st_etcd_answer *passed = &etcd_of(o)->answer;
+    if (count <= ST_SLOT_RESULTS && memcmp(&passed->mark, &mark, sizeof mark) == 0 &&
+        passed->checksum == st_etcd_answer_checksum(passed)) {
+        memcpy(results, passed->results, count * sizeof *results);
+        return ST_OK;
+    }
     if (mark.epoch != 0)
         return st_file_engine.answer(o, mark, results, count);
     /* The process that wrote the record died before it could pass on the mark. */

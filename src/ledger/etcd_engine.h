@@ -64,6 +64,19 @@ struct st_etcd_cursor {
     uint64_t tail; /* if the log's last record has this checksum, the copy ends at `chain` */
 };
 
+/* The sender passes on the results of a short entry, so that its process need not read the index. */
+#define ST_SLOT_RESULTS 4
+struct st_etcd_answer {
+    struct st_mark mark;
+    struct st_ledger_result results[ST_SLOT_RESULTS];
+    uint64_t checksum; /* it is written without the lock */
+};
+
+static inline uint64_t st_etcd_answer_checksum(const struct st_etcd_answer *a)
+{
+    return st_checksum(a, offsetof(struct st_etcd_answer, checksum));
+}
+
 enum { ST_SLOT_WAITING, ST_SLOT_ORDERED, ST_SLOT_LOST };
 struct st_etcd_slot {
     uint64_t ticket; /* 0: free */
@@ -72,6 +85,8 @@ struct st_etcd_slot {
     uint64_t size, checksum; /* of its text behind the page; size 0: only its process has it */
     uint64_t clock, until_ms;
     struct st_mark mark; /* epoch 0: the number is the entry's position */
+    uint64_t count;      /* of its commands */
+    struct st_etcd_answer answer;
 };
 
 /* What the service last saw of the machines. */
@@ -131,7 +146,8 @@ struct st_etcd {
     enum st_etcd_wait wait;
     uint64_t since_ms, until_ms;
     struct st_buf line, value;
-    unsigned busy_rounds; /* of the watch, in a row */
+    struct st_etcd_answer answer; /* from the last slot */
+    unsigned busy_rounds;         /* of the watch, in a row */
 };
 
 /* --- etcd_engine.c ---------------------------------------------------------------------------- */

@@ -10,8 +10,9 @@
 #define SLEEP_MS  50
 /* A request costs as much as dozens of entries. So after a batch of a crowd, the next sender lingers
  * while the crowd's entries keep coming. */
-#define CROWD_MIN 4
-#define LINGER_NS 500000
+#define CROWD_MIN       4
+#define LINGER_NS       250000
+#define LINGER_IDLE_MAX 8 /* pauses in which no entry came */
 
 /* Needs no lock. */
 static bool sender_is_busy(const struct st_etcd *e, struct st_etcd_request *r)
@@ -69,13 +70,13 @@ static void await_sender(struct st_etcd *e, struct st_etcd_request *r)
 static void linger(struct st_etcd *e, struct st_etcd_request *r)
 {
     const struct st_env *env = e->file->log.env;
-    uint32_t counts[3] = {st_slots_waiting(e), 0, 0};
+    uint32_t count = st_slots_waiting(e);
     r->lingered = true;
-    while (counts[0] < e->page->crowd && counts[0] > counts[2]) {
+    for (int idle = 0; count < e->page->crowd && idle < LINGER_IDLE_MAX;) {
+        uint32_t before = count;
         env->sleep_ns(env->ctx, LINGER_NS);
-        counts[2] = counts[1];
-        counts[1] = counts[0];
-        counts[0] = st_slots_waiting(e);
+        count = st_slots_waiting(e);
+        idle += count <= before;
     }
 }
 
@@ -95,6 +96,8 @@ static enum st_code step(struct st_etcd *e, struct st_etcd_request *r)
         return ST_OK;
     }
     code = next == STEP_SEND ? st_batch_send(e, r, &b) : st_etcd_receive(e, ST_ETCD_READ_LEADER);
+    if (code == ST_OK && b.count > 1)
+        st_batch_answer(e, &b);
     st_slot_stop_sending(e, r);
     st_etcd_wake(e);
     return code;
@@ -109,6 +112,7 @@ static enum st_code finish(struct st_etcd *e, const struct st_etcd_request *r, e
     struct st_etcd_slot last = st_slot_free(e, r);
     st_etcd_unlock(e);
     *mark = last.mark;
+    e->answer = last.answer;
     if (last.state == ST_SLOT_ORDERED)
         return ST_OK;
     *e->fault = why;

@@ -35,7 +35,8 @@ void st_slot_take(struct st_etcd *e, struct st_etcd_request *r)
     struct st_etcd_slot *slot = &e->page->slots[i];
     r->ticket = st_etcd_random(e) / ST_ETCD_SLOTS * ST_ETCD_SLOTS + i;
     st_shared_store(&slot->ticket, 0);
-    *slot = (struct st_etcd_slot){.clock = env->clock_id(env->ctx), .until_ms = e->until_ms};
+    *slot = (struct st_etcd_slot){
+        .clock = env->clock_id(env->ctx), .until_ms = e->until_ms, .count = r->entry->count};
     st_shared_store(&slot->ticket, r->ticket);
     st_buf_reset(&e->line);
     st_etcd_entry_add(&e->line, r->ticket, r->entry);
@@ -78,6 +79,25 @@ void st_batch_gather(struct st_etcd *e, const struct st_etcd_request *r, struct 
         s->sent++;
         b->tickets[b->count++] = s->ticket;
     }
+}
+
+void st_batch_answer(struct st_etcd *e, const struct st_etcd_batch *b)
+{
+    if (!st_etcd_page_writable(e) || st_index_begin(e->file->index) != ST_OK)
+        return;
+    for (size_t i = 0; i < b->count; i++) {
+        struct st_etcd_slot *slot = st_etcd_slot(e, b->tickets[i]);
+        if (slot == NULL || st_shared_load(&slot->state) != ST_SLOT_ORDERED)
+            continue;
+        struct st_etcd_answer a = {.mark = slot->mark};
+        size_t count = st_shared_load(&slot->count);
+        if (count > ST_SLOT_RESULTS ||
+            st_file_results(&e->file->order, a.mark, a.results, count) != ST_OK)
+            continue;
+        a.checksum = st_etcd_answer_checksum(&a);
+        memcpy(&slot->answer, &a, sizeof a);
+    }
+    st_index_end(e->file->index);
 }
 
 uint32_t st_slots_waiting(const struct st_etcd *e)

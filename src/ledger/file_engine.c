@@ -70,8 +70,8 @@ static enum st_code results_put(const struct st_kv *kv, struct st_mark mark,
     return kv->put(kv->ctx, results_key(mark, key), (struct st_str){row, count * RESULT_SIZE});
 }
 
-static enum st_code results_get(struct st_order *o, struct st_mark mark,
-                                struct st_ledger_result *results, size_t count)
+enum st_code st_file_results(struct st_order *o, struct st_mark mark,
+                             struct st_ledger_result *results, size_t count)
 {
     char key[KEY_SIZE];
     struct st_str row;
@@ -204,7 +204,7 @@ static enum st_code file_answer(struct st_order *o, struct st_mark mark,
     code = st_index_begin(f->index);
     if (code != ST_OK)
         return st_file_index_fault(f, code);
-    code = results_get(o, mark, results, count);
+    code = st_file_results(o, mark, results, count);
     st_index_end(f->index);
     return code;
 }
@@ -251,7 +251,7 @@ static enum st_code file_each(struct st_order *o, uint64_t place,
         entry_of(&r, number, commands, &e);
         e.results = results;
         if (e.count > 0)
-            code = results_get(o, mark_of(&r), results, e.count);
+            code = st_file_results(o, mark_of(&r), results, e.count);
         if (e.count > 0 && code == ST_OK)
             code = visit(arg, &e);
         if (code != ST_OK)

@@ -53,6 +53,9 @@ enum st_code st_file_flush(struct st_file *f);
 enum st_code st_file_check_tail(struct st_file *f, struct st_mark required);
 /* Needs the append lock. */
 enum st_code st_file_write_entry(struct st_file *f, const struct st_entry *e, struct st_mark *mark);
+/* Within a read. */
+enum st_code st_file_results(struct st_order *o, struct st_mark mark,
+                             struct st_ledger_result *results, size_t count);
 /* Each sets the engine's fault, and returns its code. */
 enum st_code st_file_log_fault(struct st_file *f);
 enum st_code st_file_index_fault(struct st_file *f, enum st_code code);
