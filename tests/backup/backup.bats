@@ -247,3 +247,16 @@ elsewhere() {
     strata merge-state ../strata
     same "$(strata fact get api host)" desk
 }
+
+@test "an empty state, and one of version 0.1.0" {
+    mkdir ../empty ../old
+    strata -C ../empty init
+    tar -xzf "$BATS_TEST_DIRNAME/../compat/state-v1.tar.gz" -C ../old
+    for state in "$HOME/empty/.strata" "$(find "$HOME/old" -name strong | sort | head -n 1)/.."; do
+        strata backup --state-dir "$state" "$FILE" --overwrite
+        strata restore "$FILE" --replace --offline
+        same "$(digest)" "$(STRATA_STATE_DIR=$state digest)"
+        strata fact set api port 2
+        strata doctor
+    done
+}

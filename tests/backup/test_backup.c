@@ -77,21 +77,21 @@ static void test_thirty_agents_write(void **state)
     world_processes(AGENTS + 1, work_or_back_up, NULL);
 }
 
-static int cuts;
+static int cuts_left;
 static void (*meanwhile)(void);
 
 /* The first cut is the ledger's, and the second that of the records. */
 static void at_the_cut(const char *label)
 {
-    if (strcmp(label, "backup.cut") == 0 && ++cuts == 2)
+    if (strcmp(label, "backup.cut") == 0 && --cuts_left == 0)
         meanwhile();
 }
 
-static int64_t count_after_a_backup_during(void (*action)(void))
+static int64_t count_after_a_backup_during(void (*action)(void), int cut)
 {
     world_init("a");
     count_at("a");
-    cuts = 0;
+    cuts_left = cut;
     meanwhile = action;
     world_at_point = at_the_cut;
     back_up();
@@ -112,7 +112,7 @@ static void write_and_receive(void)
 static void test_it_ends_at_its_cut(void **state)
 {
     (void)state;
-    assert_int_equal(count_after_a_backup_during(write_and_receive), 1);
+    assert_int_equal(count_after_a_backup_during(write_and_receive, 2), 1);
     assert_int_equal(world_counted("a"), 3);
 }
 
@@ -128,7 +128,7 @@ static void archive(void)
 static void test_an_archive_run_meanwhile(void **state)
 {
     (void)state;
-    assert_int_equal(count_after_a_backup_during(archive), 1);
+    assert_int_equal(count_after_a_backup_during(archive, 1), 1);
     world_run("diff -r a/.strata/archive r/.strata/archive");
 }
 

@@ -49,7 +49,7 @@ class Links(unittest.TestCase):
         c.shows("paint the shed", "list")
         a.strata("send", "at-c", "the paint is green")
         c.shows("the paint is green", "inbox")
-        for status in (["painting"], []):  # the second heartbeat writes no record
+        for status in (("painting",), ()):  # the second heartbeat writes no record
             a.strata("beat", *status)
             c.file_shows((a.state / "board/at-a").read_text(), ".strata/board/at-a")
         c.file_shows(" a\n", ".strata/names")
@@ -71,6 +71,24 @@ class Links(unittest.TestCase):
         a.strata("add", "paint the shed")
         b.file_shows("paint the shed", "QUEUE.md")
 
+    def test_three_machines_append_to_one_file(self) -> None:
+        nodes = self.nodes.add("abc")
+        for node in nodes:
+            (node.root / "NOTES.md").write_text("first\n")
+            node.strata("track", "NOTES.md")
+        connect(*nodes)
+        lines = [f"line {i}" for i in range(90)]
+        for i, line in enumerate(lines):
+            with open(nodes[i % 3].root / "NOTES.md", "a") as notes:
+                notes.write(f"{line}\n")
+            time.sleep(0.01)
+
+        def equal_and_whole() -> bool:
+            texts = {(node.root / "NOTES.md").read_text() for node in nodes}
+            return len(texts) == 1 and sorted(texts.pop().splitlines()) == sorted(["first", *lines])
+
+        wait_for("each line once, everywhere", equal_and_whole)
+
     def test_machines_that_only_connect(self) -> None:
         a, b, c = self.nodes.add("abc")
         b.knows(unreached="ac")
@@ -86,7 +104,6 @@ class Links(unittest.TestCase):
         reaches(a, b)
         b.kill()
         a.reports("cannot reach", b)
-        b.port = 0
         b.start()
         reaches(b, a)  # a has the old address
         b.knows(unreached="a")
@@ -103,6 +120,8 @@ class Links(unittest.TestCase):
             time.sleep(chance.uniform(0, 0.1))
             victim.kill()
             victim.start()
+            for node in a, b, c:
+                node.knows(a, b, c)
         agree(a, b, c)
         c.strata("doctor")
 

@@ -1,7 +1,7 @@
 /*
  * node.c - the service's exchange without the rest of a cluster, on 127.0.0.1.
  *
- *   node NAME TREE STATE KEYS PORT
+ *   node NAME TREE STATE KEYS
  *
  * Prints its port. Then it answers each line of its input with one line:
  *
@@ -42,11 +42,11 @@ int main(int argc, char **argv)
 {
     char line[1024];
     struct st_fault fault;
-    ST_ASSERT(argc == 6 && curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
+    ST_ASSERT(argc == 5 && curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
     st_end_on_closed_pipe(false);
     struct peer_keys keys = {pem(argv[4], "ca", "crt"), pem(argv[4], argv[1], "crt"),
                              pem(argv[4], argv[1], "key"), NULL};
-    uint16_t port = (uint16_t)strtoul(argv[5], NULL, 10);
+    uint16_t port = 0;
     struct exchange *x = exchange_start(argv[1], argv[2], argv[3], &keys);
     struct peer_route route = exchange_route(x);
     if (peer_server_start("127.0.0.1", &port, &keys, &route, 1, &fault) == NULL) {

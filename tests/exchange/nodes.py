@@ -70,7 +70,7 @@ class Node:
         self.strata("import", "facts.jsonl")
 
     def start(self) -> None:
-        command = map(str, (NODE, self.name, self.root, self.state, self.keys, self.port))
+        command = map(str, (NODE, self.name, self.root, self.state, self.keys))
         pipe = subprocess.PIPE
         self.process = subprocess.Popen(list(command), env=self.env, stdin=pipe, stdout=pipe, text=True)
         assert self.process.stdout
