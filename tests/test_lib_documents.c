@@ -269,6 +269,29 @@ static void test_append_is_recorded_first(void **state)
     must_be("a", "one\nprecious\ntwo\n");
 }
 
+static int busy_lines;
+
+static void append_meanwhile(const char *path)
+{
+    if (busy_lines < 20)
+        world_run("echo busy %d >>%s", ++busy_lines, path);
+}
+
+/* A program appends during each rewrite, for longer than Strata keeps trying. */
+static void test_a_busy_writer_loses_no_line(void **state)
+{
+    (void)state;
+    two_copies("one\n");
+    append("b", "theirs");
+    world_merge("a", "b");
+    world_before_exchange = append_meanwhile;
+    for (int i = 0; i < 3; i++)
+        files_update_by("a");
+    world_before_exchange = NULL;
+    world_run("[ $(sort -u a/" FILE_NAME " | wc -l) = 22 ] && [ $(wc -l <a/" FILE_NAME ") = 22 ]"
+              " || ! cat a/" FILE_NAME);
+}
+
 /* --- texts that Git puts there ----------------------------------------------------------------- */
 
 #define GIT "cd a && git -c user.name=a -c user.email=a@b "
@@ -411,15 +434,11 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
     const struct CMUnitTest tests[] = {
-        TEST(test_an_overlap_that_stays_open),
-        TEST(test_the_other_side_goes_on),
-        TEST(test_tracked_apart_with_different_texts),
-        TEST(test_merged_crosswise),
-        TEST(test_append_is_recorded_first),
-        TEST(test_tracked_with_an_older_text),
-        TEST(test_git_takes_an_older_text),
-        TEST(test_git_takes_an_unknown_text),
-        TEST(test_git_takes_what_was_edited),
+        TEST(test_an_overlap_that_stays_open),         TEST(test_the_other_side_goes_on),
+        TEST(test_tracked_apart_with_different_texts), TEST(test_merged_crosswise),
+        TEST(test_append_is_recorded_first),           TEST(test_a_busy_writer_loses_no_line),
+        TEST(test_tracked_with_an_older_text),         TEST(test_git_takes_an_older_text),
+        TEST(test_git_takes_an_unknown_text),          TEST(test_git_takes_what_was_edited),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -138,7 +138,7 @@ bool st_office_look(struct st_office *o, struct st_file_watch *watch, bool event
     /* The event comes before the writer has noted its tail. The append lock waits for that. */
     if (events && o->s != NULL)
         (void)strata_check(o->s);
-    if (st_office_begin(o, &ignored) != ST_OK)
+    if (st_office_begin(o, &ignored) != ST_OK || o->s == NULL)
         return false;
     o->notes_stale |= events || now_ms >= o->watch_after_ms;
     if (now_ms >= o->watch_after_ms && watch_renew(o, watch))

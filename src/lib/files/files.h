@@ -112,6 +112,8 @@ int st_files_recover(strata *s);
  */
 int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struct st_str text,
                      struct st_str made_from, struct st_buf *displaced);
+/* The displaced text is recorded, so a recovery must not read it again. */
+void st_files_displaced_done(strata *s, const char *path);
 /* Removes a file. As st_files_replace(); after ST_CONFLICT there is no file. */
 int st_files_take_away(strata *s, struct st_file_entry *e, const char *path,
                        struct st_str made_from, struct st_buf *displaced);

@@ -56,6 +56,13 @@ static void journal_end(strata *s, const char *beside)
     env->unlink(env->ctx, st_path_in(s->files->home, "writing").text);
 }
 
+void st_files_displaced_done(strata *s, const char *path)
+{
+    char beside[ST_PATH_SIZE];
+    if (st_replace_beside(path, beside))
+        journal_end(s, beside);
+}
+
 /* Reads the displaced text. If it has an edit, keeps it under old_path(). */
 static int look_at_displaced(strata *s, const struct st_file_entry *e, const struct st_replace *r,
                              struct st_str made_from, struct st_buf *displaced)
@@ -94,8 +101,10 @@ int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struc
     if (result == ST_NOT_FOUND)
         result = STRATA_OK; /* it was removed meanwhile, and is there again */
     e->looked_ns = 0;
-    if (st_file_stamp_get(path, &stamp, &fault) == ST_OK && stamp.inode == r.new_inode)
+    if (st_file_stamp_get(path, &stamp, &fault) == ST_OK && stamp.inode == r.new_inode) {
         st_files_looked(s, e, &stamp, text);
+        e->looked_ns = stamp.ctime_ns; /* the stamp may include a write since the exchange */
+    }
     s->files->changed = true;
     if (result == STRATA_OK)
         journal_end(s, r.beside);

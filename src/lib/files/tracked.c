@@ -155,7 +155,7 @@ static void check_fences(struct st_tracked *t, struct st_str before, struct st_s
 static int write_file(struct st_tracked *t, bool missing)
 {
     int code = STRATA_OK;
-    bool done = false;
+    bool done = false, raced = false;
     for (int i = 0; code == STRATA_OK && !done && i < ST_FILES_TRIES; i++) {
         struct st_buf next = st_buf_new(), displaced = st_buf_new();
         struct st_str had = st_buf_str(&t->file);
@@ -173,11 +173,14 @@ static int write_file(struct st_tracked *t, bool missing)
             if (code == STRATA_OK)
                 code = st_tracked_shows(t, &shown, NULL);
             missing = false;
+            raced = true;
         }
         st_buf_release(&displaced);
         st_buf_release(&t->file);
         t->file = next;
     }
+    if (code == STRATA_OK && raced)
+        st_files_displaced_done(t->s, t->path);
     return code;
 }
 
