@@ -192,18 +192,36 @@ elsewhere() {
     [ -s QUEUE.md ]
 }
 
-@test "newer files of the work tree lose nothing, and double nothing" {
+@test "--replace puts files back too, and their newer lines return once" {
     echo one >NOTES.md
     strata track NOTES.md
     strata view add queue
     strata backup "$FILE"
     strata append NOTES.md two
+    strata append NOTES.md three
     strata add later
     strata restore "$FILE" --replace
-    same "$(cat NOTES.md)" $'one\ntwo'
+    restored=$(cat NOTES.md)
     strata merge-state .git/strata.replaced-*
-    same "$(cat NOTES.md)" $'one\ntwo'
+    same "$(cat NOTES.md)" $'one\ntwo\nthree'
+    same "$restored" one
     same "$(strata list | grep -c later)" 1
+}
+
+@test "if the state is lost, a file's new lines stay, and lines that others removed do not return" {
+    git init -q --bare ../hub
+    printf 'one\nold\n' >NOTES.md
+    strata track NOTES.md
+    strata sync "$HOME/hub" --yes
+    strata backup "$FILE"
+    strata append NOTES.md newer
+    strata sync
+    git clone -q "$HOME/hub" ../other
+    (cd ../other && strata init && strata track NOTES.md && echo one >NOTES.md && strata sync origin --yes)
+    strata append NOTES.md unsent
+    rm -r .git/strata
+    strata restore "$FILE"
+    same "$(cat NOTES.md)" $'one\nunsent'
 }
 
 @test "redact names the backups, and a restore warns of the secret" {

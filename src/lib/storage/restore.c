@@ -27,19 +27,38 @@ struct restore_run {
 
 /* --- preparing -------------------------------------------------------------------------------- */
 
-/* The files of this work tree may be older or newer than those that the list remembers. As in a fresh
- * clone, a line that a file lacks must not count as removed. */
+/* Whether the records that the earlier state made of the work tree's edits can come back. */
+static bool edits_survive(const strata_restore_result *out)
+{
+    return out->newer >= 0 || (out->ledger_kept && out->backup.in_cluster);
+}
+
+/*
+ * The files of this work tree may be older or newer than those that the list remembers. Without a
+ * base, a line that a file lacks is not removed, and a line that it once had is not new. A text that
+ * the earlier state has recorded is no edit at all, or its lines would be there twice in the end.
+ */
 static enum st_code forget_file_bases(struct restore_run *r)
 {
-    ST_AUTO(st_file_list_release) struct st_file_list list = {0};
+    ST_AUTO(st_file_list_release) struct st_file_list list = {0}, earlier = {0};
     struct st_pathname path = st_path_in(r->state.text, "views/tracked");
 #ifdef ST_DEFECT_RESTORE_BASES_KEPT
     return ST_OK;
 #endif
     if (st_file_list_load(&list, path.text, &r->fault) != ST_OK)
         return ST_OK; /* there is none, or `doctor` reports it */
-    for (struct st_file_entry *e = list.list; e < list.list + list.count; e++)
-        *e = (struct st_file_entry){.kind = e->kind, .path = e->path, .base = "", .last = ""};
+    if (edits_survive(r->out))
+        (void)st_file_list_load(&earlier, st_path_in(r->out->state_dir, "views/tracked").text,
+                                &r->fault);
+    for (size_t i = 0; i < list.count; i++) {
+        struct st_file_entry *e = &list.list[i];
+        e->base = e->last = "";
+        e->stamp = (struct st_file_stamp){0};
+        e->looked_ns = st_clock_ns(ST_CLOCK_WALL); /* so no earlier fetch counts as the cause */
+        for (size_t k = 0; k < earlier.count; k++)
+            if (earlier.list[k].content != 0 && strcmp(earlier.list[k].path, e->path) == 0)
+                e->content = earlier.list[k].content;
+    }
     return st_file_list_save(&list, st_env_posix(), path.text, false, false, &r->fault);
 }
 
@@ -136,7 +155,6 @@ static enum st_code replace(struct restore_run *r)
 {
     strata_restore_result *out = r->out;
     uint64_t now_ms = st_clock_ms(ST_CLOCK_WALL);
-    examine_earlier(r);
     (void)snprintf(out->replaced, sizeof out->replaced, "%.4000s.replaced-%" PRIu64, out->state_dir,
                    now_ms);
     (void)st_backup_list_add(r->state.text, now_ms, out->replaced);
@@ -179,8 +197,11 @@ static enum st_code install(struct restore_run *r, bool replaces)
         return st_hint(&r->fault, "nothing was changed; restore in another directory, or a person "
                                   "adds --replace, which moves this state aside");
     }
-    if (st_mount_judge(place, true, &r->fault) == ST_MOUNT_UNFIT || unpack(r) != ST_OK ||
-        prepare(r) != ST_OK)
+    if (st_mount_judge(place, true, &r->fault) == ST_MOUNT_UNFIT || unpack(r) != ST_OK)
+        return r->fault.code;
+    if (is_occupied(place))
+        examine_earlier(r);
+    if (prepare(r) != ST_OK)
         return r->fault.code;
     if (replaces && is_occupied(place))
         return replace(r);
