@@ -45,7 +45,7 @@ def verdict_of(call: Call) -> Verdict:
         return "yes" if call.ok else "unknown"
     answer = call.answer
     # A timeout can also mean a slow disk.
-    held = " is held by " in answer.err or " is claimed by " in answer.err
+    held = answer.status == TIMEOUT and " s at most" in answer.err
     return "no" if answer.status == CONFLICT or held else "nothing"
 
 

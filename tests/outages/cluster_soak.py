@@ -45,7 +45,7 @@ def play_round(outages: Outages, due: list[Outage], recording: Recording) -> Non
     with world.working(actors):
         for outage in due:
             outages.befall(outage)
-            if world.journal.faults:
+            if world.stop.is_set():
                 break
         for what in WORK:
             world.wait_for(what, lambda: tally[what] > before[what])
@@ -53,7 +53,7 @@ def play_round(outages: Outages, due: list[Outage], recording: Recording) -> Non
 
 def soak(world: ClusterWorld, seconds: int, seed: int, only: list[str]) -> None:
     journal = world.journal
-    outages = Outages(world, seed, linger_s_max=1 if seconds < SHORT_S else 8)
+    outages = Outages(world, seed, brief=seconds < SHORT_S)
     kinds = [kind for kind in outages.kinds if not only or kind.__name__ in only]
     world.make()
     while True:
@@ -82,7 +82,7 @@ def main() -> None:
         say(line)
     with machines.Site(args.strata) as site:
         for name in formation.NAMES:
-            site.add(name, DISK_MB + args.seconds // 10)
+            site.add(name, DISK_MB + args.seconds // 5)
         world = ClusterWorld(site)
         world.guarded(partial(soak, world, args.seconds, args.seed, args.only))
         if world.journal.faults:

@@ -10,6 +10,7 @@ from cluster_world import ClusterWorld
 from machines import Machine, wait_for
 
 SHIFTS_S = (20, 3600, 40 * 86400, 3650 * 86400)
+ABSENCE_S = 70  # after a minute, a machine counts as gone
 # Writes its token $1 times, ten times a second.
 TICKS = 'for _ in $(seq "$1"); do echo "$STRATA_FENCE" >>"$0"; sleep 0.1; done'
 
@@ -17,18 +18,20 @@ Outage = Callable[[Machine], None]
 
 
 class Outages:
-    def __init__(self, world: ClusterWorld, seed: float, linger_s_max: float) -> None:
+    def __init__(self, world: ClusterWorld, seed: float, brief: bool) -> None:
         self.world = world
         self.machines = world.site.machines
         self.network = world.site.network
         self.random = random.Random(seed)
-        self.linger_s_max = linger_s_max
+        self.linger_s_max = 1 if brief else 8
         self.kinds: list[Outage] = [self.member_killed, self.service_killed, self.power_cut]
         self.kinds += [self.blackout, self.stop, self.full_disk, self.wrong_clock]
         if self.network.namespaces:
             self.kinds += [self.isolation, self.one_way_cut, self.broken_link]
         if self.network.delay_line:
             self.kinds.append(self.delay)
+        if not brief:
+            self.kinds.append(self.long_absence)
 
     def befall(self, outage: Outage) -> None:
         """Afterwards the cluster has to heal by itself. Then nothing excuses a refusal."""
@@ -88,6 +91,15 @@ class Outages:
             self.go_on_without(victim)
         finally:
             victim.thaw()
+
+    def long_absence(self, victim: Machine) -> None:
+        with ExitStack() as until:
+            if self.network.namespaces and self.random.random() < 0.7:
+                self.network.isolate(victim.address)
+            else:
+                self.switch_off(victim, until)
+            self.world.stop.wait(ABSENCE_S)
+            self.go_on_without(victim)
 
     def full_disk(self, victim: Machine) -> None:
         tally = self.world.journal.tally

@@ -77,7 +77,7 @@ def soak(world: World, seconds: int, seed: int) -> None:
         if journal.faults:
             return
         for repository in [world.hub] + [copy.root for copy in world.copies]:
-            world.must(repository, "git", "repack", "-dq")
+            world.must(repository, "git", "gc", "--quiet", "--prune=now")
 
 
 def main() -> None:
@@ -93,7 +93,7 @@ def main() -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
 
     home = Path(tempfile.mkdtemp(prefix="strata-soak-")).resolve()
-    tmpfs_mb = 64 + args.seconds // 15 if args.in_namespace else None
+    tmpfs_mb = 64 + args.seconds // 6 if args.in_namespace else None
     say(f"{args.seconds} s, seed {args.seed}, in {home}")
     say("a full disk is " + (f"a tmpfs of {tmpfs_mb} MB" if tmpfs_mb else "a preloaded ENOSPC"))
     small = [home / "desk", home / "box"]

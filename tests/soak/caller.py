@@ -42,7 +42,7 @@ def is_explained(world: World, copy: Copy, verb: str, status: int, answer: Answe
     if verb == "sync" and world.refusing.since(answer.began) and "declined" in answer.err:
         world.journal.count("refused push")
         return True
-    if verb in NEEDS_DECIDER and world.undecided.since(answer.began):
+    if verb in (*NEEDS_DECIDER, "redact") and world.undecided.since(answer.began):
         return status in world.undecided_statuses
     return verb in NEEDS_DECIDER and status == UNAVAILABLE and not world.decides(copy)
 

@@ -1,6 +1,7 @@
 """The one of each copy that archives its logs, makes backups, and leaks secrets to redact them."""
 
 import tempfile
+import time
 from pathlib import Path
 
 from caller import Caller
@@ -16,11 +17,13 @@ def secret(number: int) -> str:
 class Keeper(Caller):
     def work(self) -> None:
         steps = [self.archive, self.back_up, self.redact]
-        pause_s = 4
+        pause_s = 4.0
         while not self.world.stop.wait(self.random.uniform(0, pause_s)):
+            began = time.monotonic()
             for step in self.random.sample(steps, len(steps)):
                 step(next(self.world.journal.numbers))
-            pause_s *= 3  # these commands read the whole state, which grows
+            # These commands read the whole state, which grows.
+            pause_s = min(120, 20 * (time.monotonic() - began))
 
     def archive(self, n: int) -> None:
         with self.copy.gate.shared():
