@@ -192,7 +192,7 @@ export function races() {
 export function budgets() {
   scene('a budget that is nearly used up: raise it', async w => {
     w.as('ann', 'budget', 'set', 'ads', '100', 'EUR');
-    w.as('ann', 'spend', 'ads', '80', '--key', 'a', '--', 'true');
+    w.attempt('ann', 'spend', 'ads', '80', '--key', 'a', '--', 'true');
     await answer('budget ads', '20 of 100 EUR left', 'Raise it', '250');
     await sees('#budgets', '170 of 250 EUR left');
   });
