@@ -309,6 +309,32 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_c
     return code;
 }
 
+/* In a cluster, a handle that found nothing due does not look again for so long. Otherwise each
+ * process of a batch would read the index anew. A term may end this much later. */
+#define DUE_LOOK_MS 50
+
+/* The expiries that go before an entry with this last command. */
+static enum st_code collect_due(struct st_ledger *s, const struct st_command *last,
+                                struct st_command *out, size_t room, size_t *count)
+{
+    bool may_skip = st_ledger_is_shared(s) &&
+                    (last->kind == ST_CMD_LEASE_ACQUIRE || last->kind == ST_CMD_LEASE_RELEASE);
+    struct st_deadline now = may_skip ? st_ledger_deadline(s, 0) : (struct st_deadline){0};
+    if (may_skip && now.clock == s->none_due.clock &&
+        now.ns - s->none_due.ns < DUE_LOOK_MS * ST_NS_PER_MS)
+        return ST_OK;
+    /* If the disk hangs, waiting for earlier entries gives a timeout instead of an unknown outcome.
+     * Before a task is taken or ended, the library has waited already. Such an entry can therefore
+     * share the flush of the earlier ones. */
+    bool waited = last->alternative || last->kind == ST_CMD_CLAIM_FINISH;
+    enum st_code code = waited ? st_ledger_peek(s) : st_ledger_begin_at_hand(s);
+    if (code == ST_OK)
+        code = st_ledger_end_with(s, st_due_collect(s, out, room, count));
+    if (code == ST_OK && *count == 0)
+        s->none_due = now;
+    return code;
+}
+
 enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
                               struct st_command *commands, size_t count,
                               struct st_ledger_result *results)
@@ -319,15 +345,8 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
     ST_ASSERT(count > 0 && count <= ST_ENTRY_COMMANDS_MAX);
     /* Check every time: the role may have moved since the ledger was opened. */
     enum st_code code = st_ledger_decides(s);
-    /* If the disk hangs, waiting for earlier entries gives a timeout instead of an unknown outcome.
-     * Before a task is taken or ended, the library has waited already. Such an entry can therefore
-     * share the flush of the earlier ones. */
-    const struct st_command *last = &commands[count - 1];
-    bool waited = last->alternative || last->kind == ST_CMD_CLAIM_FINISH;
     if (code == ST_OK)
-        code = waited ? st_ledger_peek(s) : st_ledger_begin_at_hand(s);
-    if (code == ST_OK)
-        code = st_ledger_end_with(s, st_due_collect(s, all, room, &due));
+        code = collect_due(s, &commands[count - 1], all, room, &due);
     if (code != ST_OK)
         return code;
     memcpy(all + due, commands, count * sizeof *commands);

@@ -30,7 +30,8 @@ struct st_ledger {
     /* In a cluster. */
     struct st_mark seen; /* by the last read */
     uint64_t founder;
-    uint64_t ask_ns; /* until then, st_ledger_reach() repeats its answer */
+    uint64_t ask_ns;             /* until then, st_ledger_reach() repeats its answer */
+    struct st_deadline none_due; /* when the handle last found no expiry */
     bool cut_off;
 };
 

@@ -11,8 +11,8 @@
  *
  *   explore_machines [MACHINES REQUESTS TICKS MISHAPS]
  */
-#include "core/ledger/command.h"
 #include "explore_tools.h"
+#include "ledger/ledger_internal.h"
 #include "shared_engine.h"
 #include "store/system/alloc.h"
 #include "store/system/file_io.h"
@@ -114,6 +114,7 @@ static void ask(size_t i)
     struct st_command c[2];
     struct st_ledger_result results[2];
     struct st_lease lease = lease_in(st_ledger_rules(ledgers[i]));
+    ledgers[i]->none_due = (struct st_deadline){0}; /* it is from another history */
     size_t count = h->token == 0 && st_ledger_expire(ledgers[i], &lease, c);
     c[count++] =
         (struct st_command){.kind = h->token != 0 ? ST_CMD_LEASE_RENEW : ST_CMD_LEASE_ACQUIRE,
