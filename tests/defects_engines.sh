@@ -3,6 +3,7 @@
 # defects.sh.
 . "$(dirname "$0")/defects.sh"
 defects_of src/ledger/*.c
+defects=$(echo "$defects" | grep -vxF "$(tests/defects_redact.sh --list)") # it tries these
 library
 libs="$libs -lpthread"
 

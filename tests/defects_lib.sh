@@ -4,7 +4,7 @@
 . "$(dirname "$0")/defects.sh"
 defects_of src/store/index/*.c src/store/log/fork*.c src/store/log/log_receive.c src/store/log/log_replaced.c \
     src/store/log/log_restored.c src/lib/base/*.c src/lib/tasks/*.c src/lib/ledger/*.c
-defects=$(echo "$defects" | grep -vxF "$(for part in plans mcp formats; do tests/defects_$part.sh --list; done)") # they try these
+defects=$(echo "$defects" | grep -vxF "$(for part in plans mcp formats redact archive; do tests/defects_$part.sh --list; done)") # they try these
 flags="$flags -DST_SEGMENT_SIZE=4096"
 library_here
 environment=-Wl,--wrap=st_env_posix
