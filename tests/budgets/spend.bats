@@ -42,6 +42,7 @@ load budgets
     has "$output" "more than the 30 EUR"
     try 0 spend ads --up-to 30 -k b -- "$STRATA" spend settle b 2
     stands 33 0
+    hasnt "$(strata log --ops)" "newer version"
     try 1 spend settle unknown 1
 }
 

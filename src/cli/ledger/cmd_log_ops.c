@@ -38,6 +38,12 @@ static const struct {
     {"claim-copied", "copied outcomes of tasks"},
     {"seal", "sealed the ledger; it continues in"},
     {"generation", "took over in"},
+    {"run-ended", "noted the end of all processes of"},
+    {"budget-set", "set a limit of the budget"},
+    {"budget-remove", "removed a limit of the budget"},
+    {"budget-confirm", "confirmed the budget"},
+    {"set-aside", "asked for the amount of"},
+    {"spend-settle", "reported on the cost of"},
 };
 
 static const char *words_of(const char *command)
