@@ -131,6 +131,7 @@ answers() {
     answers sync -C ../clone sync ../hub --yes
     answers restored restored
     answers uninit uninit
+    printf 'cluster %s\n' start join invite prefer status leave recover end >>answered # compat/v4-cluster.bats
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
     printf '%s\n' once work lock mcp hook merge-driver serve watch completion help "op settle" "op approve" \
         top "notify add" "notify remove" "notify test" \

@@ -37,7 +37,8 @@ def matches(pattern: str, path: str, text: str) -> Iterator[tuple[str, str]]:
 
 def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | None:
     here, there = folder(path), folder(other)
-    if ORDER.index(there) > ORDER.index(here):
+    declares = path.startswith(SERVICE_HEADERS) and path.endswith(".h") and there == "lib"  # as strata.h does
+    if ORDER.index(there) > ORDER.index(here) and not declares:
         return f"{here}/ uses {name} of {there}/, which comes after it: move one of the two, or pass a function"
     offered = name.startswith(("strata_", SERVICE_HEADERS)) or name in for_service
     if here.startswith(FRONT) and there.startswith(PRIVATE) and not offered:
