@@ -2,6 +2,8 @@
  * instead of a title. */
 #include "lib/tasks/tasks.h"
 
+#include "lib/ledger/agent_presence.h"
+
 #include <stdio.h>
 
 /* --- sending ---------------------------------------------------------------------------------- */
@@ -40,11 +42,13 @@ static int visit_author(void *arg, const strata_event *e)
 
 static bool has_left_note(strata *s, const char *agent)
 {
-    static const char *const folders[] = {"agents", "board", "reads", "strong/claims"};
+    static const char *const folders[] = {"board", "reads", "strong/claims"};
     for (size_t i = 0; i < sizeof folders / sizeof *folders; i++)
         if (st_exists(st_path_in(s->log.dir, "%s/%s", folders[i], agent).text))
             return true;
-    return false;
+    return st_presence_client(s, agent).session != 0 &&
+           strata_agent_presence(s, agent).since_ms + ST_SILENT_MS >
+               s->log.env->wall_ms(s->log.env->ctx);
 }
 
 static int find_author(strata *s, struct looked_for *l)
@@ -60,7 +64,7 @@ static int find_author(strata *s, struct looked_for *l)
     return code;
 }
 
-/* An agent is known if it has run a command here, or lately written something on any copy. So is one
+/* An agent is known if it has left a note here, or lately written something on any copy. So is one
  * that holds something or is in the list of agents. That list costs the most, so it comes last. */
 static int agent_known(strata *s, const char *agent, bool *known)
 {
