@@ -97,6 +97,7 @@ struct st_etcd_sample {
     uint64_t count, machines[ST_ETCD_MACHINES_MAX];
 };
 
+/* Releases share this file. One that changes the layout must use another name for it. */
 struct st_etcd_page {
     uint64_t owner;   /* a checksum of layout, cluster, boot and directory */
     uint32_t wake;    /* futex word */

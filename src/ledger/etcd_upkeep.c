@@ -141,7 +141,7 @@ static enum st_code machines_each(struct st_etcd *e, machine_visit *visit, void 
     return code;
 }
 
-struct survey {
+struct machine_survey {
     struct st_etcd *e;
     struct st_machine_report self;
     struct st_etcd_sample sample;
@@ -162,7 +162,7 @@ static bool head_differs(struct st_etcd *e, const struct st_machine_report *m)
 
 static enum st_code survey_machine(void *arg, const struct st_machine_report *m)
 {
-    struct survey *v = arg;
+    struct machine_survey *v = arg;
     size_t i = v->sample.count++;
     if (m->generation == v->self.generation && head_differs(v->e, m))
         v->heads_differ = true;
@@ -183,7 +183,7 @@ static int number_compare(const void *a, const void *b)
 /* The key of a machine that has just died shows an old time, so only keys that changed count. The
  * sample keeps the revisions of two surveys, and uses the older one: a living machine that misses one
  * survey still counts. */
-static enum st_code survey(struct survey *v)
+static enum st_code survey(struct machine_survey *v)
 {
     struct st_etcd *e = v->e;
     const struct st_env *env = e->file->log.env;
@@ -236,7 +236,7 @@ static enum st_code report_put(struct st_etcd *e, const struct st_machine_report
 
 enum st_code st_ledger_announce(struct st_ledger *s, const char *note)
 {
-    struct survey v = {0};
+    struct machine_survey v = {0};
     enum st_code code = st_etcd_serve(s, &v.e);
     if (code != ST_OK)
         return code;

@@ -268,6 +268,12 @@ class Upkeep(World):
         self.assertEqual(desk.call("room", "lock=after", "state"), "open")
         box.call("follow")
         self.assertEqual(box.locks(), ["after"])
+        eventually(lambda: not self.put(f"live/{time.time()}", "x" * 1_000_000))
+        eventually(lambda: desk.run("once", "--key", str(time.time()), "--", "seq", "12000").returncode != 0)
+        self.etcd.kill()
+        self.etcd.start()  # with a larger quota
+        desk.call("room", "lock=last")
+        self.assertEqual(desk.head(), box.head())
 
 
 class Moving(World):

@@ -2,9 +2,11 @@
 service_calls = executable('service_calls', 'service_calls.c', '../lib_world.c',
   include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
   link_with: libstrata, link_args: '-Wl,--wrap=st_env_posix')
-test('etcd-engine', files('etcd_engine.py'), depends: [strata, service_calls], timeout: 900, priority: 70,
-  env: {'STRATA': strata.full_path(), 'SERVICE_CALLS': service_calls.full_path(), 'STRATA_OLD_DIR': old_dir,
-    'PYTHONDONTWRITEBYTECODE': '1'})
+etcd_engine_env = {'STRATA': strata.full_path(), 'SERVICE_CALLS': service_calls.full_path(), 'STRATA_OLD_DIR': old_dir,
+  'PYTHONDONTWRITEBYTECODE': '1'}
+test('etcd-engine', files('etcd_engine.py'), env: etcd_engine_env, depends: [strata, service_calls], timeout: 900, priority: 70)
+test('compat-v4-etcd', files('stored_ledger.py'), env: etcd_engine_env, depends: [strata, service_calls], suite: 'compat',
+  timeout: 300)
 test('defects-etcd', files('../defects_etcd.sh'), env: defects_env,
   depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900)
 corpus = run_command('sh', '-c', 'ls -d ../../fuzz/corpus/etcd_reply/*', check: true).stdout()
@@ -24,11 +26,15 @@ foreach t : ['claims', 'operations', 'tasks', 'task_ends', 'ledger_timeouts']
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
     link_args: ['-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=strata_open,--wrap=_cmocka_run_group_tests'] + lib_wraps.get(t, []))}
 endforeach
+on_etcd += {'lib-budgets': executable('test_budgets', '../budgets/test_budgets.c', '../lib_world.c', 'in_cluster.c', 'left_out.c',
+  include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
+  link_args: '-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=st_ledger_run_begin,--wrap=_cmocka_run_group_tests')}
 foreach t, arguments : {'once': [], 'tasks': ['-t', '300']}
   on_etcd += {'kill-' + t: [executable('kill_' + t, '../kill_' + t + '.c', 'in_cluster.c', include_directories: inc,
     dependencies: [sqlite, xxhash], link_with: libstrata, link_args: ['-lutil', '-Wl,--wrap=strata_init']), arguments]}
 endforeach
-foreach t : ['once', 'tasks', 'outcome', 'unshare', 'evidence/reservations', 'evidence/evidence', 'evidence/retry', 'evidence/work']
+foreach t : ['once', 'tasks', 'outcome', 'unshare', 'evidence/reservations', 'evidence/evidence', 'evidence/retry', 'evidence/work',
+    'budgets/spend', 'plans/handover', 'plans/runs']
   on_etcd += {t.split('/')[-1]: files('../' + t + '.bats')}
 endforeach
 foreach name, command : on_etcd
