@@ -88,6 +88,11 @@ answers() {
     answers output output 1
     answers unlock unlock unused
     answers "notify list" notify list
+    answers "budget set" budget set ads 500 EUR
+    strata spend ads 5 --up-to --key paid -- true
+    answers "spend settle" spend settle paid 2
+    answers budget budget
+    answers "budget show" budget show ads
     answers "op prune" op prune --older-than 1h
     token=$(strata lock acquire other)
     answers "lock acquire" lock acquire deploy
@@ -135,6 +140,7 @@ answers() {
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
     printf '%s\n' once work lock mcp hook merge-driver serve watch completion help "op settle" "op approve" \
         top "notify add" "notify remove" "notify test" \
+        spend "budget remove" "budget confirm" "budget ack" "op machine-off" \
         "op reject" "op again" "coordinator move" "coordinator clear" >>answered
     strata help --man strata | sed -n '/^\.Ss Commands/,/^\.El/s/^\.It Cm \([a-z -]*\).*/\1/p' | sed 's/ *$//' |
         sort >commands

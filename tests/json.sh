@@ -84,6 +84,11 @@ object Wiring .agents init --agents --dry-run
 row uninit uninit
 row search search api
 row 'op begin' op begin --key k
+object Budget '.budgets[0]' budget set ads 500 EUR
+"$STRATA" spend ads 5 --up-to --key paid --quiet -- true
+object Spend . spend settle paid 2
+row budget budget
+row 'budget show' budget show ads
 row 'op prune' op prune --older-than 1h
 object Operation . op show k
 row 'op output' op output k
