@@ -22,6 +22,7 @@ answers() {
     answers init init
     answers status status
     answers doctor doctor
+    answers redact redact
     echo torn >.strata/quarantine/1.tail
     answers "quarantine list" quarantine list
     for verb in show restore dismiss; do

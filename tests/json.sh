@@ -74,6 +74,7 @@ row status status
 object Replica '.replicas[0]' status
 object Totals .tasks status
 row doctor doctor
+row redact redact
 echo torn >"$("$STRATA" status --json | jq -r .data.state_dir)/quarantine/1.tail"
 object Quarantined '.[0]' quarantine list
 for verb in show restore dismiss; do
