@@ -162,7 +162,7 @@ enum st_code st_ledger_recover(struct st_ledger *s, const char *person, const ch
     /* An interrupted call may have opened the ledger, and other machines may have added to it. */
     if (e != NULL && e->settings.phase == ST_PHASE_MOVING && !e->copied)
         code = settle(e->file, e->settings, ST_PHASE_IN);
-    if (code != ST_OK)
+    if (e == NULL || code != ST_OK)
         return code;
     if (st_ledger_stop(s) == ST_VERSION)
         return ST_VERSION;
