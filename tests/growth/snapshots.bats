@@ -110,7 +110,9 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
     converge a b
     clones c
     for copy in b c; do
-        same "$(strata -C $copy op list --json | jq -r '.data[].key' | xargs)" "first second"
+        same "$(strata -C $copy coordinator show --json | jq .data.head)" "$(strata -C a coordinator show --json | jq .data.head)"
+        strata -C $copy op show first
+        strata -C $copy op show second
     done
     same "$(generations a)" 1
     strata -C a once --key third -- true
