@@ -111,7 +111,7 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
     clones c
     for copy in b c; do
         same "$(strata -C $copy coordinator show --json | jq .data.head)" "$(strata -C a coordinator show --json | jq .data.head)"
-        strata -C $copy op show first
+        has "$(strata -C $copy op show first 2>&1)" "was known before (committed)"
         strata -C $copy op show second
     done
     same "$(generations a)" 1
