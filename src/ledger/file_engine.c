@@ -175,7 +175,10 @@ static enum st_code file_wait(struct st_order *o, struct st_mark mark)
 enum st_code st_file_flush(struct st_file *f)
 {
     struct st_mark tail = {0};
+    if (st_log_lock(&f->log) != ST_OK)
+        return st_file_log_fault(f);
     enum st_code code = file_tail(&f->order, &tail);
+    st_log_unlock(&f->log);
     return code == ST_OK ? file_wait(&f->order, tail) : code;
 }
 

@@ -48,6 +48,7 @@ enum st_code st_file_open(struct st_order **out, const struct st_env *env,
 
 /* Opens what is in the handle's directory now. */
 enum st_code st_file_reopen(struct st_file *f);
+/* Makes all records durable and visible, even one whose process died right after its write. */
 enum st_code st_file_flush(struct st_file *f);
 /* ST_CONFLICT if the last record is another one. Only the append lock keeps the answer true. */
 enum st_code st_file_check_tail(struct st_file *f, struct st_mark required);
