@@ -46,6 +46,7 @@ extern "C" {
 #include "strata/redact.h"
 #include "strata/archive.h"
 #include "strata/backup.h"
+#include "strata/audit.h"
 /* clang-format on */
 
 #ifdef __cplusplus

@@ -53,6 +53,7 @@ extern const struct cli_command cli_redact_commands[];
 extern const struct cli_command cli_backup_commands[];
 extern const struct cli_command cli_budget_commands[];
 extern const struct cli_command cli_budget_show_commands[];
+extern const struct cli_command cli_audit_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -108,6 +109,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_backup_commands,
     cli_budget_commands,
     cli_budget_show_commands,
+    cli_audit_commands,
     NULL,
 };
 /* clang-format on */
