@@ -66,11 +66,11 @@ const char *audit_type_name(int type);
 json_t *audit_json(const struct audit_record *r); /* NULL: out of memory */
 
 struct audit_file {
-    struct import im; /* has the error */
+    struct import im; /* has the error; first, because the visitor gets only it */
     struct audit *audit;
-    struct st_map lines; /* those with an id */
-    json_t *time;        /* the last one */
-    size_t forward_count, back_count;
+    struct st_map met; /* lines and keys */
+    json_t *time;      /* the last one */
+    size_t forward_count, back_count, similar_count;
 };
 
 /* Adds the events of a file's bytes to f->audit. The caller begins and releases f->im. */

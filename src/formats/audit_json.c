@@ -4,6 +4,7 @@
 #include "output/json.h"
 
 #include <stdlib.h>
+#include <utf8proc.h>
 
 static const char *const type_names[] = {"other",  "note",    "gap",    "accept", "write",
                                          "read",   "acquire", "renew",  "use",    "release",
@@ -80,7 +81,8 @@ static const char *const *ids_of(struct import *im, const json_t *v)
     if (!json_is_array(v) && name_of(im, v) == NULL)
         return NULL;
     const char **ids = (const char **)st_arena_take(&im->texts, (size + 1) * sizeof *ids);
-    if (!import_allocated(im, ids != NULL))
+    import_allocated(im, ids != NULL);
+    if (ids == NULL)
         return NULL;
     for (size_t i = 0; i < size; i++)
         if ((ids[count] = name_of(im, json_is_array(v) ? json_array_get(v, i) : v)) != NULL)
@@ -128,13 +130,39 @@ static void follow_time(struct audit_file *f, json_t *time)
         step = json_number_value(time) - json_number_value(f->time);
     else if (now != NULL && before != NULL && strlen(now) == strlen(before) &&
              strspn(now, "0123456789") >= 4)
-        step = strcmp(now, before);
+        step = st_str_compare(st_str_of(now), st_str_of(before));
     f->forward_count += step > 0;
     f->back_count += step < 0;
     if (step < 0)
         audit_limit(f->audit, "A time goes back. The audit trusts the order of the lines.");
     json_decref(f->time);
     f->time = json_incref(time);
+}
+
+enum { MET_LINE, MET_KEY, MET_FOLDED_KEY };
+
+static bool met_before(struct audit_file *f, size_t scope, const char *kept)
+{
+    return (*st_map_at(&f->met, scope, st_str_of(kept)))++ > 0;
+}
+
+/* Two spellings may be two keys. If they mean one, they hide findings. */
+static void compare_spelling(struct audit_file *f, const char *key)
+{
+    if (key == NULL || st_map_get(&f->met, MET_KEY, st_str_of(key)) > 0)
+        return;
+    met_before(f, MET_KEY, import_keep(&f->im, st_str_of(key)));
+    char *folded = (char *)utf8proc_NFKC_Casefold((const utf8proc_uint8_t *)key);
+    if (import_allocated(&f->im, folded != NULL) &&
+        met_before(f, MET_FOLDED_KEY, import_keep(&f->im, st_text_trim(st_str_of(folded), " ."))) &&
+        f->similar_count++ < TASK_UNREAD_MAX) {
+        char text[96];
+        (void)snprintf(text, sizeof text,
+                       "The key in line %zu is nearly an earlier one. They count as two keys.",
+                       f->im.line);
+        audit_limit(f->audit, text);
+    }
+    free(folded);
 }
 
 static void read_event(struct import *im, json_t *o)
@@ -155,13 +183,13 @@ static void read_event(struct import *im, json_t *o)
     if (im->code != STRATA_OK)
         return;
     /* Two exports may overlap. */
-    if (e.id != NULL && e.key != NULL &&
-        (*st_map_at(&f->lines, 0, st_str_of(text_of(im, o))))++ > 0) {
+    if (e.id != NULL && e.key != NULL && met_before(f, MET_LINE, text_of(im, o))) {
         audit_limit(f->audit, "A line repeats an earlier one with its id, and was left out.");
         return;
     }
     json_t *time = import_member(o, "time");
     follow_time(f, time);
+    compare_spelling(f, e.key);
     audit_add(f->audit, &(struct audit_record){e, name_of(im, time), im->line});
 }
 
@@ -180,7 +208,7 @@ int audit_parse(struct audit_file *f, struct st_str bytes)
     if (import_allocated(im, !store.failed))
         import_records(im, text, read_event);
     im->line = 0;
-    import_allocated(im, st_map_release(&f->lines));
+    import_allocated(im, st_map_release(&f->met));
     json_decref(f->time);
     if (f->audit->count == 0)
         import_fail(im, STRATA_INVALID, "it has no events");

@@ -81,6 +81,11 @@ finds() {
     same "$(sed '2p; 4s/:1/:1.0/; 5s/"type":"acquire"/"Type":" Acquire"/; 6s/:1/:"1",/' "$SAMPLE" | findings)" "$expected"
 }
 
+@test "it warns of keys that differ only in their spelling" {
+    try 3 audit - <<<"$(sed '2s/café/CAFÉ/' "$SAMPLE")"
+    has "$output" 'The key in line 2 is nearly'
+}
+
 @test "a file that cannot be judged is refused, with the reason" {
     refused() { try 2 audit - && has "$stderr" "$1"; }
     refused 'no events' </dev/null
