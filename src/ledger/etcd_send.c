@@ -9,7 +9,7 @@
 #define SENDER_MS 250
 #define SLEEP_MS  50
 /* A request costs as much as dozens of entries. So after a batch of a crowd, the next sender lingers
- * while the crowd's entries keep coming. */
+ * while the crowd's entries keep coming, for half of them: the others then work while etcd does. */
 #define CROWD_MIN       4
 #define LINGER_NS       250000
 #define LINGER_IDLE_MAX 8 /* pauses in which no entry came */
@@ -72,7 +72,7 @@ static void linger(struct st_etcd *e, struct st_etcd_request *r)
     const struct st_env *env = e->file->log.env;
     uint32_t count = st_slots_waiting(e);
     r->lingered = true;
-    for (int idle = 0; count < e->page->crowd && idle < LINGER_IDLE_MAX;) {
+    for (int idle = 0; count < e->page->crowd / 2 && idle < LINGER_IDLE_MAX;) {
         uint32_t before = count;
         env->sleep_ns(env->ctx, LINGER_NS);
         count = st_slots_waiting(e);
