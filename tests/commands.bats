@@ -136,6 +136,8 @@ answers() {
     git init -q --bare ../hub && git init -q ../clone && strata init ../clone --new --name clone >/dev/null
     answers sync -C ../clone sync ../hub --yes
     answers restored restored
+    answers backup backup ../backup --overwrite
+    answers restore restore ../backup --dry-run
     answers uninit uninit
     printf 'cluster %s\n' start join invite prefer status leave recover end >>answered # compat/v4-cluster.bats
     # These run a command, speak another protocol or go on, or are for a person at a terminal.

@@ -170,6 +170,8 @@ row revert revert doc.md --to 2100-01-01
 row board board
 row chain chain 2
 row untrack untrack doc.md
+row backup backup "$dir/backup"
+row restore restore "$dir/backup" --replace
 
 # The report of the driver goes to standard error.
 for side in base ours theirs; do
