@@ -61,6 +61,7 @@ screenshots:
 
 bench: all
 	bench/speeds.py $(BUILD)/strata $(if $(DATA),--data $(DATA))
+	bench/growth.py $(BUILD)/strata
 
 # GCC's AddressSanitizer and UndefinedBehaviorSanitizer under everything that the tests start; TESTS: only
 # these. The deliberate defects are left out: their programs are built without.

@@ -22,6 +22,10 @@ answers() {
     answers init init
     answers status status
     answers doctor doctor
+    answers audit audit
+    answers archive archive
+    answers "archive auto" archive auto --off
+    answers "archive list" archive list
     answers redact redact
     echo torn >.strata/quarantine/1.tail
     answers "quarantine list" quarantine list

@@ -74,6 +74,7 @@ row status status
 object Replica '.replicas[0]' status
 object Totals .tasks status
 row doctor doctor
+row audit audit
 row redact redact
 echo torn >"$("$STRATA" status --json | jq -r .data.state_dir)/quarantine/1.tail"
 object Quarantined '.[0]' quarantine list
@@ -170,6 +171,10 @@ row revert revert doc.md --to 2100-01-01
 row board board
 row chain chain 2
 row untrack untrack doc.md
+row archive archive --older-than 0
+row 'archive auto' archive auto --off
+row 'archive list' archive list
+object Archive '.parts[0]' archive list
 row backup backup "$dir/backup"
 row restore restore "$dir/backup" --replace
 
