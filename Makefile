@@ -61,6 +61,8 @@ screenshots:
 
 bench: all
 	bench/speeds.py $(BUILD)/strata $(if $(DATA),--data $(DATA))
+	ninja -C $(BUILD) tests/etcd/cluster_load
+	bench/cluster.py $(BUILD)
 	bench/growth.py $(BUILD)/strata
 
 # GCC's AddressSanitizer and UndefinedBehaviorSanitizer under everything that the tests start; TESTS: only
