@@ -31,9 +31,11 @@ caught_by() {
     ALL_COPY) in_library "$1" '*copies_an_end*' ;;
     ANY_TIMES_OUT) in_library "$1" '*times_an_attempt' ;;
     CLOCK_TRUSTED) in_library "$1" '*wrong_clock*' ;;
+    FOUNDER_FORGOTTEN) in_library "$1" '*before_the_cluster*' ;;
     GONE_UNCOMPARED) in_library "$1" '*is_back*' ;;
     LOST_IS_QUIET) in_library "$1" '*lost_machine*' ;;
     NAMESAKE_ENDS) in_library "$1" '*client_has_ended' ;;
+    REARM_SHORTENS) in_library "$1" '*late_rearm*' ;;
     STALE_ANSWER) in_library "$1" '*fence*' ;;
     UNKNOWN_TASK_UNCOUNTED) in_library "$1" '*task_arrives' ;;
     esac

@@ -172,6 +172,15 @@ static enum st_code look(const struct st_kv *kv, struct look *l)
     return kv->scan(kv->ctx, ST_STR("X"), clock, visit_row, l);
 }
 
+/* The deadline that a command names. Other machines do not know what this one has learnt. */
+static struct st_deadline name_of(const struct st_term *term, uint64_t clock)
+{
+    struct st_deadline d = st_deadline_on(term, clock);
+    d = d.clock != 0 ? d : term->on[0];
+    d.term_ns = st_term_length(term);
+    return d;
+}
+
 /* Makes the command that the row of a deadline calls for. False if none is needed. */
 static bool command_for(struct st_ledger *s, const struct look *l, const struct due_subject *of,
                         struct st_deadline d, struct st_command *out)
@@ -187,15 +196,15 @@ static bool command_for(struct st_ledger *s, const struct look *l, const struct 
     if (d.clock != l->clock && counts) {
         /* Grant the newest term once on this clock. */
         out->kind = operation ? ST_CMD_REARM : ST_CMD_LEASE_REARM;
-        out->deadline = st_ledger_deadline(s, of->term.on[0].term_ns);
+        out->deadline = st_ledger_deadline(s, st_term_length(&of->term));
         return st_deadline_on(&of->term, l->clock).clock == 0;
     }
     /* While its executor lives, an operation does not lapse (core/ledger/rules.h). */
     if (operation && counts && of->run != 0 &&
         st_ledger_run_state(s, of->machine, of->run) != ST_RUN_ENDED)
         return false;
-    if (counts && st_deadline_on(&of->term, d.clock).clock == 0)
-        out->deadline = of->term.on[0]; /* the others do not know what this machine has learnt */
+    if (counts)
+        out->deadline = name_of(&of->term, d.clock);
     if (counts && of->proposed)
         out->kind = ST_CMD_EXPIRE;
     else
@@ -246,17 +255,15 @@ struct st_deadline st_ledger_deadline(struct st_ledger *s, uint64_t term_ns)
 
 struct st_term_now st_ledger_term(struct st_ledger *s, const struct st_term *term)
 {
-    struct st_deadline now = st_ledger_deadline(s, 0), newest = term->on[0];
-    struct st_deadline d = st_deadline_on(term, now.clock);
-    if (newest.clock == 0)
-        return (struct st_term_now){newest, ST_TERM_NONE, 0};
-    if (d.clock == 0 && term->on[ST_LEARNT].clock != now.clock)
-        return (struct st_term_now){newest, ST_TERM_OTHER_CLOCK, newest.term_ns / ST_NS_PER_MS};
-    uint64_t end_ns = d.clock != 0 ? d.ns : term->on[ST_LEARNT].ns;
-    d = d.clock != 0 ? d : newest;
-    if (now.ns >= end_ns)
+    struct st_deadline now = st_ledger_deadline(s, 0), d = name_of(term, now.clock);
+    struct st_deadline end = term->on[ST_LEARNT].clock == now.clock ? term->on[ST_LEARNT] : d;
+    if (d.clock == 0)
+        return (struct st_term_now){d, ST_TERM_NONE, 0};
+    if (end.clock != now.clock)
+        return (struct st_term_now){d, ST_TERM_OTHER_CLOCK, d.term_ns / ST_NS_PER_MS};
+    if (now.ns >= end.ns)
         return (struct st_term_now){d, ST_TERM_PASSED, 0};
-    return (struct st_term_now){d, ST_TERM_AHEAD, (end_ns - now.ns) / ST_NS_PER_MS};
+    return (struct st_term_now){d, ST_TERM_AHEAD, (end.ns - now.ns) / ST_NS_PER_MS};
 }
 
 static bool run_has_ended(struct st_ledger *s, const struct st_lease *lease)

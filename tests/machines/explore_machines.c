@@ -234,6 +234,10 @@ static void check(void)
         struct st_lease lease = lease_in(st_ledger_rules(ledgers[i]));
         require(w.now_ns >= h->until_ns || (truth.held && truth.token == h->token),
                 "1: a lease ends early");
+        for (size_t k = 0; k < scope.machines; k++)
+            require(lags(i) || w.now_ns >= w.holders[k].until_ns ||
+                        st_ledger_lease_holds(ledgers[i], &lease),
+                    "1: a machine would end a lease early");
         require(h->free_ns == 0 || w.now_ns < h->free_ns ||
                     !st_ledger_lease_holds(ledgers[i], &lease),
                 "2: a lease outlasts its term");

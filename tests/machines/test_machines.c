@@ -7,6 +7,8 @@
 #include "lib/ledger/ledger_access.h"
 #include "shared_engine.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -104,6 +106,24 @@ TEST(test_a_machine_that_restarts_counts_the_term_again)
     ok(bob, take_lock(bob, 0));
 }
 
+/* b writes its rearm before it has learnt of the renewal. */
+TEST(test_a_late_rearm_does_not_shorten_a_renewal)
+{
+    ok(ann, take_lock(ann, 0));
+    pass(MINUTE);
+    b->clock++;
+    ok(ann, strata_lock_renew(ann, "deploy", lock.token, 60 * MINUTE));
+    expect_code(bob, take_lock(bob, 0), STRATA_TIMEOUT);
+    pass(30 * MINUTE);
+    expect_code(bob, take_lock(bob, 0), STRATA_TIMEOUT);
+    b->clock++;
+    expect_code(bob, take_lock(bob, 0), STRATA_TIMEOUT);
+    pass(20 * MINUTE);
+    expect_code(bob, take_lock(bob, 0), STRATA_TIMEOUT);
+    pass(41 * MINUTE);
+    ok(bob, take_lock(bob, 0));
+}
+
 TEST(test_a_fence_asks_the_cluster)
 {
     ok(ann, take_lock(ann, 0));
@@ -163,6 +183,37 @@ TEST(test_another_machine_settles_once_the_run_has_ended)
     close(child);
     tend(a);
     ok(bob, settle(bob));
+}
+
+/* As one entry, of a cluster's machine or of none. */
+static void order_lines(const char *lines)
+{
+    strcpy(shared.entries[shared.count++].lines, lines);
+    pass(0);
+}
+
+static void begin_generation(int number, const struct machine *on)
+{
+    char origin[64] = "", lines[256];
+    if (on != NULL)
+        snprintf(origin, sizeof origin, "{\"op\":\"origin\",\"m\":\"%016" PRIx64 "\"}\n", on->id);
+    order_lines("{\"op\":\"seal\",\"su\":\"x\",\"p\":1}\n");
+    snprintf(lines, sizeof lines, "%s{\"op\":\"generation\",\"su\":\"x\",\"g\":%d,\"p\":1}\n",
+             origin, number);
+    order_lines(lines);
+}
+
+/* a begins a cluster; b ends it, and begins the next one. */
+TEST(test_a_run_from_before_the_cluster_stays_with_its_machine)
+{
+    order_lines("{\"op\":\"lease-acquire\",\"k\":\"deploy\",\"l\":\"lock\",\"ru\":7}\n");
+    begin_generation(1, a);
+    expect_code(bob, take_lock(bob, 0), STRATA_TIMEOUT);
+    begin_generation(2, NULL);
+    begin_generation(3, b);
+    expect_code(bob, take_lock(bob, 0), STRATA_TIMEOUT);
+    tend(a);
+    ok(bob, take_lock(bob, 0));
 }
 
 TEST(test_the_report_of_a_lost_machine_counts)
@@ -398,10 +449,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         T(test_only_its_machine_calls_a_run_dead),
         T(test_a_machine_that_restarts_counts_the_term_again),
+        T(test_a_late_rearm_does_not_shorten_a_renewal),
         T(test_a_fence_asks_the_cluster),
         T(test_a_waiter_sends_few_requests),
         T(test_one_path_on_two_machines_is_two_work_trees),
         T(test_another_machine_settles_once_the_run_has_ended),
+        T(test_a_run_from_before_the_cluster_stays_with_its_machine),
         T(test_the_report_of_a_lost_machine_counts),
         T(test_a_person_says_that_a_machine_is_off),
         T(test_a_machine_that_is_back_keeps_its_operation),

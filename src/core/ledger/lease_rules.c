@@ -27,12 +27,26 @@ bool st_deadline_rearm(struct st_term *t, struct st_deadline d)
     return true;
 }
 
+uint64_t st_term_length(const struct st_term *t)
+{
+    uint64_t ns = 0;
+    for (size_t i = 0; i <= ST_LEARNT; i++)
+        ns = t->on[i].term_ns > ns ? t->on[i].term_ns : ns;
+    return ns;
+}
+
+/* A rearm may have been written before a renewal, and ordered after it. So its deadline only serves
+ * as a name: even its own machine counts from when it applied an entry. */
 struct st_deadline st_deadline_learnt(const struct st_term *t, struct st_deadline now)
 {
     struct st_deadline newest = t->on[0], own = st_deadline_on(t, now.clock);
     if (now.clock == 0 || newest.clock == 0)
         return (struct st_deadline){0};
-    if (own.clock != 0)
+    bool rearmed = t->on[1].clock != 0;
+#ifdef ST_DEFECT_MACHINE_REARM_SHORTENS
+    rearmed = false;
+#endif
+    if (own.clock != 0 && !rearmed)
         return own;
 #ifndef ST_DEFECT_MACHINE_REARM_EXTENDS
     if (t->on[ST_LEARNT].clock == now.clock)
@@ -41,7 +55,7 @@ struct st_deadline st_deadline_learnt(const struct st_term *t, struct st_deadlin
 #ifdef ST_DEFECT_MACHINE_TERM_BEFORE_LEARNT
     now.ns = newest.ns - newest.term_ns;
 #endif
-    return (struct st_deadline){now.clock, now.ns + newest.term_ns, newest.term_ns};
+    return (struct st_deadline){now.clock, now.ns + st_term_length(t), st_term_length(t)};
 }
 
 bool st_deadline_known(const struct st_term *t, struct st_deadline d)

@@ -204,6 +204,46 @@ static enum st_code put_in_doubt(void *arg, const struct st_operation *before)
     return st_operation_write(d->l, &o, before->state);
 }
 
+struct founding {
+    struct st_rules *l;
+    uint64_t founder;
+};
+
+static enum st_code name_in_operation(void *arg, const struct st_operation *before)
+{
+    const struct founding *f = arg;
+    struct st_operation o = *before;
+    o.machine = f->founder;
+    return o.run != 0 && before->machine == 0 ? st_operation_write(f->l, &o, o.state) : ST_OK;
+}
+
+static enum st_code name_in_lease(void *arg, const struct st_lease *before)
+{
+    const struct founding *f = arg;
+    struct st_lease lease = *before;
+    lease.machine = f->founder;
+    return lease.held && lease.run != 0 && before->machine == 0 ? st_lease_write(f->l, &lease)
+                                                                : ST_OK;
+}
+
+/* Runs from before a cluster name no machine. After its end, the copy that decides would take them
+ * for its own, and so for dead. */
+static enum st_code name_founder(struct st_rules *l, uint64_t founder)
+{
+    static const enum st_operation_state running[] = {ST_OPERATION_GRANTED, ST_OPERATION_EXECUTING,
+                                                      ST_OPERATION_IN_DOUBT};
+    struct founding f = {l, founder};
+#ifdef ST_DEFECT_MACHINE_FOUNDER_FORGOTTEN
+    return ST_OK;
+#endif
+    enum st_code code = st_lease_each_writing(l, ST_LEASE_LOCK, name_in_lease, &f);
+    if (code == ST_OK)
+        code = st_lease_each_writing(l, ST_LEASE_CLAIM, name_in_lease, &f);
+    for (size_t i = 0; code == ST_OK && i < sizeof running / sizeof running[0]; i++)
+        code = st_operation_each(l, running[i], ST_STR(""), name_in_operation, &f);
+    return code;
+}
+
 static enum st_code generation(struct st_rules *l, struct st_head *h, const struct st_command *c,
                                struct st_ledger_result *out)
 {
@@ -216,6 +256,9 @@ static enum st_code generation(struct st_rules *l, struct st_head *h, const stru
     if (!c->forced && !planned)
         return answer(out, ST_VERDICT_REFUSED);
 
+    enum st_code code = h->founder != 0 && c->machine == 0 ? name_founder(l, h->founder) : ST_OK;
+    if (code != ST_OK)
+        return code;
     out->verdict = ST_VERDICT_DONE;
     h->sealed = false;
     h->latest_ms = 0;
@@ -235,7 +278,6 @@ static enum st_code generation(struct st_rules *l, struct st_head *h, const stru
     h->copies = h->generation << ST_TOKEN_NUMBER_BITS;
 #endif
     struct doubting d = {l, h, out};
-    enum st_code code = ST_OK;
     for (enum st_operation_state state = ST_OPERATION_PROPOSED;
          state <= ST_OPERATION_EXECUTING && code == ST_OK; state++)
         code = st_operation_each(l, state, ST_STR(""), put_in_doubt, &d);

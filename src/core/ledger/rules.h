@@ -432,6 +432,8 @@ enum st_code st_claim_uncopied_each(struct st_rules *l, uint64_t after, st_kept_
 
 /* The deadline that counts on this clock, or one with clock 0. */
 struct st_deadline st_deadline_on(const struct st_term *t, uint64_t clock);
+/* In ns. A late rearm may name a shorter one than the last renewal did. */
+uint64_t st_term_length(const struct st_term *t);
 bool st_operation_has_ended(const struct st_operation *o);
 /* Whether Strata may submit `again` without a person. `again` has no token, so no other entry may come
  * between this answer and the command (st_ledger_submit_if). */

@@ -47,6 +47,9 @@ struct st_str st_key_state(struct st_buf *out, enum st_operation_state state, st
 struct st_str st_key_note(struct st_buf *out, uint64_t position);
 bool st_operation_decode(struct st_str s, struct st_operation *o);
 bool st_lease_decode(struct st_str s, struct st_lease *out);
+/* st_lease_each() for a visitor that writes. Not for reservations. */
+enum st_code st_lease_each_writing(struct st_rules *l, enum st_lease_kind kind,
+                                   st_lease_visit *visit, void *arg);
 
 /* --- deadlines -------------------------------------------------------------------------------- */
 

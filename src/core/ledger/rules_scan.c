@@ -127,6 +127,14 @@ enum st_code st_lease_each(struct st_rules *l, enum st_lease_kind kind, st_lease
     return l->kv->scan(l->kv->ctx, from, ST_STR(""), visit_lease, &v);
 }
 
+enum st_code st_lease_each_writing(struct st_rules *l, enum st_lease_kind kind,
+                                   st_lease_visit *visit, void *arg)
+{
+    struct lease_visit v = {l, kind, visit, arg};
+    char prefix[] = {'L', (char)kind};
+    return st_rules_each_row(l, (struct st_str){prefix, 2}, ST_STR(""), visit_lease, &v);
+}
+
 /* --- claims ----------------------------------------------------------------------------------- */
 
 static enum st_code visit_held(void *arg, struct st_str key, struct st_str value)
