@@ -397,6 +397,7 @@ program_sources = files(
   'cli/base/user_file.c',
   'cli/base/words.c',
   'cli/base/workspace.c',
+  'cli/cluster/cluster_addresses.c',
   'cli/cluster/cluster_options.c',
   'cli/cluster/cluster_overview.c',
   'cli/cluster/cmd_cluster_found.c',

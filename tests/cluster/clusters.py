@@ -1,8 +1,10 @@
 """What the tests of `strata cluster` share. A test program takes STRATA [TEST...]."""
 
 import signal
+import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Callable
 
@@ -11,6 +13,7 @@ from machines import Machine, Site, wait_for
 from process import TIMEOUT, UNAVAILABLE, UNKNOWN, Answer
 
 PATIENT = ("--wait", "150s")
+AT_ONCE = 4  # the tests mostly wait
 
 
 def status(machine: Machine) -> Any:
@@ -118,11 +121,21 @@ def add_program(site: Site, name: str, script: str) -> Path:
     return path
 
 
+def passes_alone(name: str) -> bool:
+    child = subprocess.run([sys.executable, *sys.argv[:2], name], stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    print(child.stdout.decode(errors="replace") + (f"FAILED {name}\n" if child.returncode else ""), end="", flush=True)
+    return child.returncode == 0
+
+
 def run(*tests: Callable[[Site], None]) -> None:
-    machines.prepare()
+    """Each test gets a process and a network of its own. Name the slow ones first."""
     by_name = {test.__name__: test for test in tests}
-    for name in sys.argv[2:] or by_name:
-        began = time.monotonic()
-        with Site(Path(sys.argv[1]).resolve()) as site:
-            by_name[name](site)
-        print(f"ok {name} ({time.monotonic() - began:.0f} s)", flush=True)
+    names = sys.argv[2:] or list(by_name)
+    if len(names) > 1:
+        with ThreadPoolExecutor(AT_ONCE) as pool:
+            sys.exit(not all(list(pool.map(passes_alone, names))))
+    machines.prepare()
+    began = time.monotonic()
+    with Site(Path(sys.argv[1]).resolve()) as site:
+        by_name[names[0]](site)
+    print(f"ok {names[0]} ({time.monotonic() - began:.0f} s)", flush=True)

@@ -34,6 +34,9 @@ def ledger_moves_in_and_out(site: Site) -> None:
 
     refused(laptop.strata("cluster", "end"), 4, "terminal")
     refused(laptop.at_terminal("cluster", "recover", "--reason", "none"), 3, "needs no recovery")
+    laptop.env["XDG_STATE_HOME"] = str(laptop.disk.path / "elsewhere")
+    refused(laptop.at_terminal("cluster", "recover", "--reason", "none"), 3, "XDG_STATE_HOME")
+    del laptop.env["XDG_STATE_HOME"]
     done(laptop.at_terminal("cluster", "end", *PATIENT))
     for machine in (laptop, box):
         await_plain_copy(machine)
@@ -49,6 +52,32 @@ def ledger_moves_in_and_out(site: Site) -> None:
     assert holders(box)["after"] == "laptop"
 
 
+def work_goes_on_through_both_moves(site: Site) -> None:
+    box, laptop = site.add("box"), site.add("laptop")
+    box.ask("init", "--name", "box")
+    until_removed = ("sh", "-c", 'touch "$0"; while [ -e "$0" ]; do sleep 0.2; done; echo sent')
+    task = done(box.strata("add", "paint")).strip()
+    box.ask("--agent", "ann", "next")
+    runs = {name: box.start(box.program, *words.split(), name, *PATIENT, "--", *until_removed, name)
+            for words, names in (("lock --ttl 1h", ("short", "long")), ("once --key", ("mail", "pay"))) for name in names}
+    wait_for("the commands", lambda: all((box.root / name).exists() for name in runs))
+    start(box)
+    join(laptop, box)
+    assert lock(laptop, "short").status == 5
+    assert "paint" not in laptop.strata("next").out
+    assert laptop.ask("op", "show", "mail")["state"] == "executing"
+    for name in ("short", "mail"):
+        (box.root / name).unlink()
+        assert runs[name].wait() == 0
+    take(laptop, "short")
+    assert done(laptop.strata("once", "--key", "mail", *PATIENT, "--", *until_removed, "mail")) == "sent\n"
+    assert box.ask("--agent", "ann", "done", task, *PATIENT)["accepted"]
+
+    done(laptop.at_terminal("cluster", "end", *PATIENT))
+    assert lock(laptop, "long").status == 5
+    refused(laptop.at_terminal("op", "settle", "pay", "--outcome", "retry", "--evidence", "a guess"), 6, "machine-off")
+
+
 def invitations(site: Site) -> None:
     (box,), desk, other = cluster_of(site, "box"), site.add("desk"), site.add("other")
     refused(box.strata("cluster", "invite", "box"), 1, "already")
@@ -62,12 +91,18 @@ def invitations(site: Site) -> None:
         refused(desk.strata("cluster", "join", good[:size]), 2, "incomplete")
     box.set_clock(3601)
     refused(desk.strata("cluster", "join", good), 4, "older than an hour")
+    early = invite(box, "other")
     box.set_clock(0)
+    refused(other.strata("cluster", "join", early), 4, "older than an hour")
+    withdrawn = invite(box, "other")
+    box.ask("cluster", "leave", "other")
+    refused(other.strata("cluster", "join", withdrawn), 4, "wrong, used")
     assert not list(desk.root.iterdir())
 
     desk.ask("init")
     desk.ask("fact", "set", "desk", "is", "oak")
     refused(desk.strata("cluster", "join", good), 1, "merge-state --adopt")
+    wait_for("the advice", lambda: "desk has begun to join" in advice(box))
     (desk.root / ".strata").rename(desk.disk.path / "old")
     desk.ask("cluster", "join", good, *address_of(desk), *PATIENT)
     desk.ask("merge-state", "--adopt", str(desk.disk.path / "old"))
@@ -119,7 +154,7 @@ def failed_starts_change_nothing(site: Site) -> None:
     for version in ("3.4.23", "3.5.15"):
         old = add_program(site, "old-etcd", f"echo etcd Version: {version}")
         refused(box.run(*command, env={"STRATA_ETCD": str(old)}), 1, f"etcd {version} is too old")
-    for wrong in ("--address box:80", "--address 0.0.0.0", "--port 65535", "--url box", "--key k"):
+    for wrong in ("--address box:80", "--address 0.0.0.0", "--port 65535", "--url box", "--url http://[::1", "--key k"):
         assert box.strata("cluster", "start", *wrong.split()).status == 2, wrong
     holder = f"import socket, time; s = socket.create_server(('{box.address}', 7602)); open('up', 'w'); time.sleep(600)"
     box.start("python3", "-c", holder)
@@ -127,6 +162,8 @@ def failed_starts_change_nothing(site: Site) -> None:
     refused(box.run(*command, "--port", "7602"), 6, "--port")
     refused(box.run(*command, "--port", "7600"), 6, "address already in use")
     await_plain_copy(box)
+    add_program(site, "strata-serve", "exit 2")  # as in a build without TLS
+    refused(box.run(*command), 1, "libgnutls28-dev")
     take(box, "a")
 
 
@@ -197,6 +234,7 @@ def copied_or_moved_workspace(site: Site) -> None:
     box.ask(*copy, "cluster", "leave", "--force")
     take(box, "a")
     stop_service(box)
+    refused(box.strata("cluster", "leave", "--force"), 3, "may still need its data")
     done(box.run("sh", "-c", "cp -a . ../moved && rm -r .strata"))  # as to another disk
     box.root = box.root.with_name("moved")
     (private_dir(box) / "machine.crt").write_text("damaged")
@@ -205,5 +243,5 @@ def copied_or_moved_workspace(site: Site) -> None:
     assert status(box)["service"]["running"]
 
 
-run(ledger_moves_in_and_out, invitations, through_ssh, only_member_hands_over, failed_starts_change_nothing,
-    unit_needs_consent, existing_etcd, full_ledger, copied_or_moved_workspace)
+run(ledger_moves_in_and_out, only_member_hands_over, full_ledger, existing_etcd, work_goes_on_through_both_moves,
+    invitations, through_ssh, failed_starts_change_nothing, unit_needs_consent, copied_or_moved_workspace)

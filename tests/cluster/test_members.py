@@ -7,7 +7,7 @@ import signal
 from pathlib import Path
 
 from clusters import (PATIENT, add_program, advice, await_fact, await_members, await_plain_copy, boot, cluster_of, done,
-                      holders, join, lock, members, private_dir, refused, run, status, stop_service, take)
+                      holders, invite, join, lock, members, private_dir, refused, run, status, stop_service, take)
 from machines import Machine, Site, wait_for
 
 
@@ -146,8 +146,14 @@ def restored_only_member(site: Site) -> None:
     box.start(box.program, "serve", "--port", "0")
     must_not_vote(box)
     assert "cluster recover" in advice(box)
+    broken = add_program(site, "gzip", "exit 1")
+    assert box.at_terminal("cluster", "recover", "--reason", "interrupted", *PATIENT).status != 0
+    broken.unlink()
+    assert not box.ask("cluster", "start", *PATIENT)["available"]
+    wait_for("the advice", lambda: "`strata cluster recover` was interrupted" in advice(box))
     done(box.at_terminal("cluster", "recover", "--reason", "restored", *PATIENT))
     assert take(box, "new") > old
+    assert private_dir(box), "only the new keys are left"
 
 
 def cloned_machine(site: Site) -> None:
@@ -158,6 +164,7 @@ def cloned_machine(site: Site) -> None:
     config = private_dir(clone) / "config.json"  # a real clone has the same path
     config.write_text(config.read_text().replace(str(box.root), str(clone.root)))
     refused(clone.strata("cluster", "start", *PATIENT), 6, "this machine is a copy of box")
+    refused(clone.at_terminal("cluster", "recover", "--reason", "a guess"), 6, "may still work")
     clone.ask("cluster", "leave", "--force")
     join(clone, box)
     box.start(box.program, "--agent", "box", "lock", "held", "--", "sleep", "600")
@@ -215,14 +222,28 @@ def guest_lags(site: Site) -> None:
         wait_for("no lag", lambda: "behind" not in near.strata("status").out)
 
 
+def recovery_refusal(machine: Machine) -> str:
+    answer = machine.at_terminal("cluster", "recover", "--reason", "a guess")
+    assert answer.status == 3, answer
+    return answer.err
+
+
 def guest_recovers(site: Site) -> None:
     box, laptop = cluster_of(site, "box", "laptop")
     old = take(laptop, "old")
+    box.signal(signal.SIGSTOP, "etcd")
+    wait_for("the refusal", lambda: "is still on" in recovery_refusal(laptop))
     box.power_off()
     wait_for("the advice", lambda: "no majority: 0 of 1" in advice(laptop))
     done(laptop.at_terminal("cluster", "recover", "--reason", "the box burnt", *PATIENT))
     assert take(laptop, "new") > old and status(laptop)["leader"] == "laptop"
+    boot(box)
+    await_members(box)
+    box.ask("cluster", "leave", "laptop", *PATIENT)
+    refused(laptop.strata("cluster", "join", invite(box, "laptop")), 3, "outdated")
+    join(box, laptop)
+    assert holders(box)["new"] == "laptop"
 
 
-run(growth_and_leader, restarts_and_updates, restored_member, restored_only_member, cloned_machine,
-    both_lost_their_peers, guest_lags, guest_recovers)
+run(growth_and_leader, both_lost_their_peers, restarts_and_updates, restored_member, guest_recovers,
+    restored_only_member, guest_lags, cloned_machine)

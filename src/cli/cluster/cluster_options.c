@@ -1,39 +1,39 @@
 /* cluster_options.c - the options that become a machine's config. */
 #include "cli/cluster/cli_cluster.h"
 
+#include "cli/cluster/cluster_addresses.h"
 #include "store/system/listener.h"
 
 #include <stdlib.h>
 
-const struct cli_option opt_machine_name = {"--name", 0, "NAME", "the name of this machine in the cluster", 0};
-const struct cli_option opt_address = {"--address", 0, "HOST", "where the others reach this machine; default: its current IP address", 0};
-const struct cli_option opt_cluster_port = {"--port", 0, "N", "use this port and the next two; default: 7421, or the next free ones", 0};
-const struct cli_option opt_quota = {"--quota", 0, "MB", "the room for the ledger in this machine's etcd (default: 4000)", 0};
-const struct cli_option opt_unit = {"--unit", 0, NULL, "write and enable a systemd or launchd unit, without asking", 0};
-const struct cli_option opt_guest = {"--guest", 0, NULL, "never run etcd here; for a machine that often sleeps", 0};
+const struct cli_option opt_machine_name = {"--name", 0, "NAME",
+                                            "the name of this machine in the cluster", 0};
+const struct cli_option opt_address = {
+    "--address", 0, "HOST", "where the others reach this machine; default: its current IP address",
+    0};
+const struct cli_option opt_cluster_port = {
+    "--port", 0, "N", "use this port and the next two; default: 7421, or the next free ones", 0};
+const struct cli_option opt_quota = {
+    "--quota", 0, "MB", "the room for the ledger in this machine's etcd (default: 4000)", 0};
+const struct cli_option opt_unit = {
+    "--unit", 0, NULL, "write and enable a systemd or launchd unit, without asking", 0};
+const struct cli_option opt_guest = {"--guest", 0, NULL,
+                                     "never run etcd here; for a machine that often sleeps", 0};
 const struct cli_option opt_etcd_url = {"--url", 0, "URL[,URL]", "use the etcd that runs there", 0};
-const struct cli_option opt_etcd_authority = {"--cacert", 0, "FILE", "with --url: the authority of etcd's certificate", 0};
-const struct cli_option opt_etcd_certificate = {"--cert", 0, "FILE", "with --url: a client certificate", 0};
+const struct cli_option opt_etcd_authority = {"--cacert", 0, "FILE",
+                                              "with --url: the authority of etcd's certificate", 0};
+const struct cli_option opt_etcd_certificate = {"--cert", 0, "FILE",
+                                                "with --url: a client certificate", 0};
 const struct cli_option opt_etcd_key = {"--key", 0, "FILE", "with --url: its key", 0};
-const struct cli_option opt_etcd_login = {"--login", 0, "USER:PASSWORD", "with --url: a user of etcd; accepts `-` and @FILE", 0};
+const struct cli_option opt_etcd_login = {"--login", 0, "USER:PASSWORD",
+                                          "with --url: a user of etcd; accepts `-` and @FILE", 0};
 
-#define FIRST_PORT     7421
-#define LAST_PORT      7720
-#define ETCD_PORT      2379
-#define HOST_SIZE_MAX  253
+#define FIRST_PORT 7421
+#define LAST_PORT  7720
 /* etcd holds its file in memory, and advises against more than a tenth of this. */
 #define QUOTA_MB_MAX 80000
 /* A bundle of all public authorities has half of this. Bytes. */
 #define PEM_SIZE_MAX ((size_t)512 * 1024)
-
-static bool host_valid(const char *host)
-{
-    const char *colon = strchr(host, ':');
-    size_t n = strspn(host, colon != strrchr(host, ':')
-                                ? "0123456789abcdefABCDEF:."
-                                : "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_");
-    return host[n] == '\0' && n <= HOST_SIZE_MAX && strspn(host, "0.:") < n;
-}
 
 void cli_check_machine_name(struct cli *c, const char *name)
 {
@@ -44,24 +44,18 @@ void cli_check_machine_name(struct cli *c, const char *name)
 
 static json_t *read_url(struct cli *c, const char *url)
 {
-    struct st_str rest = st_str_of(url);
-    uint64_t port = ETCD_PORT;
-    bool tls = st_take_text(&rest, "https://"), valid = tls || st_take_text(&rest, "http://");
-    struct st_str name = st_take_text(&rest, "[") ? st_take_until(&rest, ']')
-                                                  : st_take_front(&rest, strcspn(rest.p, ":/"));
-    const char *host = cli_format(c, "%.*s", (int)name.n, name.p);
-    valid = valid && (!st_take_text(&rest, ":") || st_take_decimal(&rest, UINT16_MAX, &port));
-    (void)st_take_text(&rest, "/");
-    if (!valid || rest.n > 0 || !host_valid(host))
+    json_t *target = cluster_url_parse(url + strspn(url, " "));
+    if (target == NULL)
         cli_usage(c, "--url: `%s` is not like https://HOST:2379", cli_shown(url).text);
-    return json_pack("{s:s,s:i,s:b}", "host", host, "port", (int)port, "tls", tls);
+    return target;
 }
 
 static const char *read_pem(struct cli *c, const struct cli_option *option)
 {
     if (!cli_given(c, option))
         return "";
-    struct st_str text = cli_text(c, option->name, cli_format(c, "@%s", cli_value(c, option)), PEM_SIZE_MAX);
+    struct st_str text =
+        cli_text(c, option->name, cli_format(c, "@%s", cli_value(c, option)), PEM_SIZE_MAX);
     if (text.p == NULL || strstr(text.p, "-----BEGIN ") == NULL)
         cli_usage(c, "%s needs a PEM file", option->name);
     return text.p;
@@ -79,7 +73,8 @@ static json_t *read_existing(struct cli *c)
         cli_usage(c, "give both --cert and --key");
     return json_pack("{s:o,s:s,s:s,s:s,s:s*}", "targets", targets, "authority",
                      read_pem(c, &opt_etcd_authority), "certificate",
-                     read_pem(c, &opt_etcd_certificate), "key", read_pem(c, &opt_etcd_key), "login", login);
+                     read_pem(c, &opt_etcd_certificate), "key", read_pem(c, &opt_etcd_key), "login",
+                     login);
 }
 
 static json_t *read_count(struct cli *c, const struct cli_option *option, uint64_t max)
@@ -95,11 +90,12 @@ json_t *cli_cluster_settings(struct cli *c)
     const char *name = cli_value(c, &opt_machine_name), *address = cli_value(c, &opt_address);
     if (name != NULL)
         cli_check_machine_name(c, name);
-    if (address != NULL && !host_valid(address))
+    if (address != NULL && !cluster_host_valid(address))
         cli_usage(c, "--address is a host name or an IP address of this machine, without a port");
     json_t *existing = cli_given(c, &opt_etcd_url) ? read_existing(c) : NULL;
-    if (existing == NULL && (cli_given(c, &opt_etcd_url) || cli_given(c, &opt_etcd_authority) || cli_given(c, &opt_etcd_certificate) ||
-                             cli_given(c, &opt_etcd_key) || cli_given(c, &opt_etcd_login)))
+    if (existing == NULL && (cli_given(c, &opt_etcd_url) || cli_given(c, &opt_etcd_authority) ||
+                             cli_given(c, &opt_etcd_certificate) || cli_given(c, &opt_etcd_key) ||
+                             cli_given(c, &opt_etcd_login)))
         cli_usage(c, "--cacert, --cert, --key and --login need --url, and UTF-8 text");
     return json_pack("{s:s*,s:s*,s:o*,s:o*,s:o*,s:o*}", "name", name, "address", address, "port",
                      read_count(c, &opt_cluster_port, UINT16_MAX - PORT_OF_MEMBERS), "quota_mb",

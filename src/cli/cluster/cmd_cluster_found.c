@@ -118,7 +118,8 @@ static int cmd_cluster_start(struct cli *c)
     enum st_cluster_ledger_state state = ledger_of(c).state;
     if (c->status != 0)
         return c->status;
-    if (!cluster_flag(m.config, "invited") &&
+    /* A plain move must not complete a recovery: it would put nothing in doubt. */
+    if (!cluster_flag(m.config, "invited") && !cluster_flag(m.config, "recovered") &&
         (state == ST_CLUSTER_NONE || state == ST_CLUSTER_MOVING))
         return move_in(c, &m);
     if (cli_await_service(c, &m, cli_service_runs, NULL, "the service") != 0)
@@ -133,12 +134,33 @@ static bool has_verdict(const json_t *file, const char *name)
     return cli_service_runs(file, name) || !cluster_text_is(file, "failure", "");
 }
 
+/* Whether the other members that are on could decide again without this machine. */
+static bool majority_is_left(const json_t *file)
+{
+    const char *self = out_json_get(json_object_get(file, "overview"), "name"), *name;
+    size_t voters = 0, left = 0;
+    json_t *entry;
+    roster_foreach (json_object_get(file, "roster"), name, entry) {
+        const json_t *report = json_object_get(json_object_get(file, "reports"), name);
+        if (!cluster_flag(entry, "voter"))
+            continue;
+        voters++;
+        left += report != NULL && strcmp(name, self) != 0 && !cluster_flag(report, "stopped") &&
+                cluster_number(report, "lost_seat") == 0;
+    }
+    return left > voters / 2;
+}
+
 /* A recovery beside a working majority would make two clusters that both decide. */
 static int check_reports(struct cli *c, const struct machine *old, uint64_t position)
 {
     json_auto_t *file = cluster_read(cluster_file(old->state_dir, "status.json").text);
     const char *name;
     json_t *report;
+    if (!cluster_text_is(file, "failure", "") && !cluster_flag(file, "damaged"))
+        return cli_refuse(
+            c, STRATA_UNAVAILABLE, out_json_get(file, "failure"),
+            "the service fails here, so the cluster may still work; nothing was changed");
     json_object_foreach(json_object_get(file, "reports"), name, report)
     {
         if (cluster_flag(report, "available"))
@@ -149,6 +171,12 @@ static int check_reports(struct cli *c, const struct machine *old, uint64_t posi
             return cli_refuse(c, STRATA_CONFLICT, "nothing was changed; recover there",
                               "%s has more of the ledger than this machine", name);
     }
+    if (majority_is_left(file))
+        return cli_refuse(
+            c, STRATA_CONFLICT,
+            "nothing was changed; see `strata cluster status`; if they cannot be repaired, "
+            "first run `strata cluster leave --force` on them",
+            "a majority of the members is still on, and could decide again");
     return 0;
 }
 
@@ -159,6 +187,12 @@ static int check_loss(struct cli *c, const struct machine *old, uint64_t positio
         return c->status;
     st_sleep_ms(ELECTION_MS);
     return check_reports(c, old, position);
+}
+
+static bool service_has_keys(struct cli *c)
+{
+    json_auto_t *overview = cli_cluster_overview(c);
+    return json_array_size(json_object_get(overview, "machines")) > 0;
 }
 
 static int cmd_cluster_recover(struct cli *c)
@@ -174,18 +208,25 @@ static int cmd_cluster_recover(struct cli *c)
     if (ledger.state == ST_CLUSTER_NONE)
         return cli_refuse(c, STRATA_NOT_FOUND, "see `strata help coordinator move`",
                           "this workspace is in no cluster");
-    if (machine_open(strata_state_dir(c->s), &old, &fault) == ST_OK &&
-        check_loss(c, &old, ledger.position) != 0)
+    if (machine_open(strata_state_dir(c->s), &old, &fault) == ST_OK)
+        check_loss(c, &old, ledger.position);
+    else if (service_has_keys(c))
+        cli_refuse(c, STRATA_CONFLICT,
+                   "nothing was changed; use the service's user and environment", "%s",
+                   fault.message);
+    if (c->status != 0)
         return c->status;
+    json_object_set_new(config, "recovered", json_true());
     json_object_update_missing(config, old.config);
     json_object_set_new(config, "cluster", json_sprintf("%" PRIu64, ledger.cluster));
-    if (found(c, json_incref(config), &old, &m) != 0 ||
-        cli_await_service(c, &m, cli_etcd_answers, NULL, "etcd") != 0)
+    if (found(c, json_incref(config), &old, &m) != 0)
+        return c->status;
+    machine_forget(&old);
+    if (cli_await_service(c, &m, cli_etcd_answers, NULL, "etcd") != 0)
         return c->status;
     int code = st_cluster_force(c->s, person, reason);
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    machine_forget(&old);
     if (cli_await_service(c, &m, cli_cluster_available, NULL, "the ledger") != 0)
         return c->status;
     return cli_show_cluster(c, "each other machine has to join again; unfinished operations and "

@@ -7,6 +7,7 @@
  */
 #include "cli/cluster/cli_cluster.h"
 
+#include "cli/cluster/cluster_addresses.h"
 #include "cli/ledger/cli_ledger.h"
 #include "lib/cluster/service_joining.h"
 #include "store/system/alloc.h"
@@ -14,11 +15,7 @@
 
 #include <stdlib.h>
 
-#define SCHEME "strata://"
-/* Time to walk to the other machine and install Strata. */
-#define INVITATION_MS ((uint64_t)60 * 60 * 1000)
-#define SECRET_BYTES  16
-#define PIN_SIZE      44
+#define SECRET_BYTES 16
 
 static int cmd_cluster_invite(struct cli *c)
 {
@@ -45,7 +42,7 @@ static int cmd_cluster_invite(struct cli *c)
     if (cluster_write(machine_invitation(&m, name).text, kept, true, &fault) != ST_OK)
         return cli_refuse_for(c, &fault);
     const char *text =
-        cli_format(c, SCHEME "%s:%s@%s/%s", name, secret.text,
+        cli_format(c, INVITATION_SCHEME "%s:%s@%s/%s", name, secret.text,
                    roster_endpoint(roster_entry(roster, m.name), PORT_OF_SERVICE).text,
                    out_json_get(file, "pin"));
     if (c->json)
@@ -117,26 +114,12 @@ static const char *invite_through_ssh(struct cli *c, const char *where, const ch
         "there");
 }
 
-/* Other text may surround it, such as a greeting of the remote shell. */
-static json_t *read_invitation(const char *text)
-{
-    char name[65], secret[33], endpoint[264], pin[PIN_SIZE + 1];
-    const char *start = strstr(text, SCHEME);
-    if (start == NULL ||
-        sscanf(start, SCHEME "%64[^:]:%32[0-9a-f]@%263[][A-Za-z0-9:._-]/%44[A-Za-z0-9+/=]", name,
-               secret, endpoint, pin) != 4 ||
-        strlen(pin) != PIN_SIZE || !cluster_name_valid(name))
-        return NULL;
-    return json_pack("{s:s,s:s,s:s,s:s}", "name", name, "secret", secret, "endpoint", endpoint,
-                     "pin", pin);
-}
-
 static json_t *get_invitation(struct cli *c, const char *name)
 {
     const char *text = cli_text(c, "INVITATION", c->args[0], STRATA_PATH_SIZE).p;
     if (text != NULL && text[0] != '\0' && strstr(text, "://") == NULL)
         text = invite_through_ssh(c, text, name);
-    json_t *invitation = text != NULL ? read_invitation(text) : NULL;
+    json_t *invitation = text != NULL ? cluster_invitation_parse(text) : NULL;
     if (invitation == NULL)
         cli_refuse(c, STRATA_INVALID, "copy the whole line that `strata cluster invite` prints",
                    "the invitation is incomplete");
@@ -203,6 +186,18 @@ static bool has_caught_up(const json_t *file, const char *name)
     return cli_cluster_available(file, name) && cluster_flag(file, "received");
 }
 
+/* The cluster would refuse this ledger, but only after the copy had given up its role. */
+static int check_generation(struct cli *c, const json_t *welcome)
+{
+    strata_coordinator here;
+    if (strata_coordinator_get(c->s, &here) != STRATA_OK ||
+        here.generation <= cluster_number(welcome, "generation"))
+        return 0;
+    return cli_refuse(c, STRATA_CONFLICT,
+                      "nothing was changed here; let that cluster's machines join this one instead",
+                      "that cluster is outdated: this copy's ledger was moved or recovered since");
+}
+
 /* After a recovery, this replaces the machine's part in the old cluster. */
 static int enter(struct cli *c, json_t *config, const json_t *welcome)
 {
@@ -250,7 +245,9 @@ static int cmd_cluster_join(struct cli *c)
         c, cli_given(c, &opt_machine_name) ? cli_value(c, &opt_machine_name) : here.name);
     json_auto_t *welcome = c->status == 0 ? redeem(c, server, invitation) : NULL;
     json_object_update_missing(config, json_object_get(welcome, "config"));
-    return c->status == 0 && make_copy(c, config) == 0 ? enter(c, config, welcome) : c->status;
+    if (c->status != 0 || make_copy(c, config) != 0 || check_generation(c, welcome) != 0)
+        return c->status;
+    return enter(c, config, welcome);
 }
 
 /* clang-format off */

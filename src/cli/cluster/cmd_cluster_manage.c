@@ -132,6 +132,13 @@ static int become_plain_copy(struct cli *c, const struct machine *m)
                      "this machine has left the cluster; it keeps its records, and cannot claim");
 }
 
+static bool is_voter(const struct machine *m)
+{
+    json_auto_t *roster =
+        m->config != NULL ? cluster_read(machine_file(m, "roster.json").text) : NULL;
+    return cluster_flag(roster_entry(roster, m->name), "voter");
+}
+
 static int leave_alone(struct cli *c)
 {
     ST_AUTO(machine_release) struct machine m = {0};
@@ -142,6 +149,10 @@ static int leave_alone(struct cli *c)
         return c->status;
     if (machine_open(strata_state_dir(c->s), &m, &fault) == ST_NOT_FOUND)
         return cli_refuse_for(c, &fault);
+    if (is_voter(&m) && !cli_service_holds_lock(m.state_dir))
+        return cli_error(
+            c, STRATA_CONFLICT, "run `strata cluster start` first",
+            "this member's service does not run, so the cluster may still need its data");
     json_auto_t *overview = cli_cluster_overview(c);
     if (cluster_flag(overview, "available"))
         return cli_error(c, STRATA_CONFLICT, "omit --force",
@@ -153,6 +164,14 @@ static int leave_alone(struct cli *c)
     return become_plain_copy(c, &m);
 }
 
+/* Returns whether there was one, and no machine has used it. */
+static bool withdraw_invitation(const struct machine *m, const char *name)
+{
+    bool removed = cluster_name_valid(name) && st_file_remove(machine_invitation(m, name).text);
+    json_auto_t *roster = cluster_read(machine_file(m, "roster.json").text);
+    return removed && roster_entry(roster, name) == NULL;
+}
+
 static int cmd_cluster_leave(struct cli *c)
 {
     ST_AUTO(machine_release) struct machine m = {.name = ""};
@@ -161,6 +180,9 @@ static int cmd_cluster_leave(struct cli *c)
     if (open_machine(c, &m) != 0)
         return c->status;
     const char *name = c->arg_count > 0 ? c->args[0] : m.name;
+    if (withdraw_invitation(&m, name))
+        return c->json ? cli_pack(c, "{s:s}", "left", name)
+                       : cli_done(c, NULL, "the invitation for %s is withdrawn", name);
     if (!can_do_without(&m, name))
         return cli_error(c, STRATA_CONFLICT,
                          "add a machine that has etcd, or see `strata help cluster end`",
@@ -227,7 +249,8 @@ const struct cli_command cli_cluster_manage_commands[] = {
     {"cluster leave", "[NAME]", 0, 1, {&opt_leave_alone},
      "take this machine, or another one, out of the cluster",
      "The other machines take over first. The machine keeps its records, and deletes its keys. If "
-     "it is off, it does so when it returns.\n\n"
+     "it is off, it does so when it returns. On the machine that invited NAME, this also "
+     "withdraws the invitation.\n\n"
      "This does not lock out a stolen machine. For that, end the cluster and start a new one.",
      {{"strata cluster leave", "this machine"},
       {"strata cluster leave desk", "a machine that broke"},

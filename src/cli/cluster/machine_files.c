@@ -65,7 +65,7 @@ enum st_code machine_open(const char *state_dir, struct machine *m, struct st_fa
     if (config == NULL) {
         st_fail(fault, ST_CONFLICT,
                 "the cluster's keys are not in your home directory: this workspace is a copy, or "
-                "belongs to another user");
+                "was set up by another user or with another XDG_STATE_HOME");
     } else if (!st_is_same_file(original, state_dir) && names_machine(original, m)) {
         st_fail(fault, ST_CONFLICT, "this is a copy of %.300s, which is in a cluster", original);
     } else {
@@ -73,8 +73,9 @@ enum st_code machine_open(const char *state_dir, struct machine *m, struct st_fa
         m->name = out_json_get(config, "name");
         return ST_OK;
     }
-    return st_hint(fault, "a person lets the copy join under a new name (`strata cluster join`), or "
-                          "takes it out (`strata cluster leave --force`)");
+    return st_hint(fault,
+                   "a person lets the copy join under a new name (`strata cluster join`), or "
+                   "takes it out (`strata cluster leave --force`)");
 }
 
 enum st_code machine_create(const char *state_dir, const char *id, json_t *config,
@@ -116,7 +117,8 @@ void machine_forget(const struct machine *m)
     const struct st_env *env = st_env_posix();
     char gone[sizeof m->private_dir.text + 8];
     (void)snprintf(gone, sizeof gone, "%s.gone", m->private_dir.text);
-    st_tree_remove(env->rename(env->ctx, m->private_dir.text, gone) == 0 ? gone : m->private_dir.text);
+    st_tree_remove(env->rename(env->ctx, m->private_dir.text, gone) == 0 ? gone
+                                                                         : m->private_dir.text);
 }
 
 void machine_release(struct machine *m)

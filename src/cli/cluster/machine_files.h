@@ -28,6 +28,9 @@
 /* With this variable, `strata serve` ends when the machine is no longer in a cluster. */
 #define CLUSTER_ONLY "STRATA_SERVE_CLUSTER_ONLY"
 
+/* Time to walk to the other machine and install Strata. */
+#define INVITATION_MS ((uint64_t)60 * 60 * 1000)
+
 /* A machine uses three ports in a row. */
 enum { PORT_OF_SERVICE, PORT_OF_CLIENTS, PORT_OF_MEMBERS, PORTS_PER_MACHINE };
 

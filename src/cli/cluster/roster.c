@@ -51,7 +51,7 @@ json_t *cluster_ask_etcd(strata *s, const char *path, json_t *request, struct st
 
 static json_t *key_of(const struct machine *m)
 {
-    struct st_pathname key = st_path_in("s/roster", "%s", out_json_get(m->config, "roster"));
+    struct st_pathname key = st_path_in("strata/roster", "%s", out_json_get(m->config, "roster"));
     return out_json_base64(key.text, strlen(key.text));
 }
 

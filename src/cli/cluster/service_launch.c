@@ -39,9 +39,11 @@ const char *cli_find_cluster_server(struct cli *c)
     struct st_process check = {.argv = (const char *[]){server, CLUSTER_CHECK, NULL}};
     if (server == NULL || st_process_run(&check) == 0)
         return server;
-    cli_refuse(c, STRATA_NOT_FOUND,
-               "install the Debian package, or build Strata with GnuTLS and libcurl",
-               "this build of strata-serve has no TLS, and cannot run a cluster");
+    cli_refuse(
+        c, STRATA_NOT_FOUND,
+        "install Strata's Debian package; or install GnuTLS, libcurl and libmicrohttpd (Debian: "
+        "libgnutls28-dev libcurl4-openssl-dev libmicrohttpd-dev), and build Strata from source",
+        "this build of strata-serve has no TLS, and cannot run a cluster");
     return NULL;
 }
 

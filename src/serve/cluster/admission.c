@@ -1,7 +1,8 @@
 /*
  * admission.c - both sides of redeeming an invitation. The new machine sends its name and the
- * secret. The welcome has its config, the roster and the authority. An invitation can be redeemed
- * again until the machine has entered its address, so a failed join can be repeated.
+ * secret. The welcome has its config, the roster, the authority and the ledger's generation. An
+ * invitation can be redeemed again until the machine has entered its address, so a failed join can
+ * be repeated.
  */
 #include "serve/cluster/cluster_service.h"
 
@@ -11,10 +12,13 @@
 #define PATH "/cluster/join"
 /* Longer than a change of the roster. */
 #define ANSWER_MS 15000
+/* A clock that is set back by more than this ends the invitations that it would prolong. */
+#define CLOCK_STEP_MS 60000
 
 static json_t *refusal(const struct st_fault *fault)
 {
-    return json_pack("{s:b,s:s,s:s}", "denied", fault->code == ST_DENIED, "message", fault->message, "hint", fault->hint);
+    return json_pack("{s:b,s:s,s:s}", "denied", fault->code == ST_DENIED, "message", fault->message,
+                     "hint", fault->hint);
 }
 
 static enum st_code deny(struct st_fault *fault)
@@ -25,13 +29,15 @@ static enum st_code deny(struct st_fault *fault)
 
 static bool is_invited(const struct machine *m, const char *name, const char *secret)
 {
-    json_auto_t *kept = cluster_name_valid(name) ? cluster_read(machine_invitation(m, name).text) : NULL;
+    json_auto_t *kept =
+        cluster_name_valid(name) ? cluster_read(machine_invitation(m, name).text) : NULL;
     struct st_str expected = st_str_of(out_json_get(kept, "secret"));
 #ifdef ST_DEFECT_JOIN_WITH_ANY_SECRET
     secret = expected.p;
 #endif
-    return st_clock_ms(ST_CLOCK_WALL) < cluster_number(kept, "until_ms") && strlen(secret) == expected.n &&
-           gnutls_memcmp(secret, expected.p, expected.n) == 0;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_WALL), until_ms = cluster_number(kept, "until_ms");
+    return now_ms < until_ms && until_ms - now_ms <= INVITATION_MS + CLOCK_STEP_MS &&
+           strlen(secret) == expected.n && gnutls_memcmp(secret, expected.p, expected.n) == 0;
 }
 
 static enum st_code add_entry(json_t *roster, const void *name, struct st_fault *fault)
@@ -51,7 +57,8 @@ static json_t *config_for(const struct machine *m, const char *name)
     static const char *const shared[] = {"workspace", "cluster", "roster", "existing", "quota_mb"};
     json_t *config = json_pack("{s:s,s:b}", "name", name, "invited", true);
     for (size_t i = 0; i < sizeof shared / sizeof shared[0]; i++)
-        json_object_set_new(config, shared[i], json_deep_copy(json_object_get(m->config, shared[i])));
+        json_object_set_new(config, shared[i],
+                            json_deep_copy(json_object_get(m->config, shared[i])));
     return config;
 }
 
@@ -66,14 +73,22 @@ static unsigned admit(void *arg, const struct peer_request *request, struct st_b
         return contacts_reply(out, PEER_FORBIDDEN, refusal(&fault));
     }
     strata *s = cluster_open_workspace(v, &fault);
-    json_t *roster = s != NULL ? roster_change(s, &v->machine, add_entry, name, &fault) : NULL;
+    struct st_cluster_ledger ledger = {0};
+    if (s != NULL && st_cluster_ledger(s, &ledger) != STRATA_OK)
+        st_fail(&fault, ST_UNAVAILABLE, "%s", strata_last_error(s)->message);
+    else if (s != NULL && ledger.generation == 0)
+        st_fail(&fault, ST_UNAVAILABLE, "that machine does not have the ledger yet; try again");
+    json_t *roster =
+        ledger.generation != 0 ? roster_change(s, &v->machine, add_entry, name, &fault) : NULL;
     strata_close(s);
     if (roster == NULL)
         return contacts_reply(out, PEER_UNAVAILABLE, refusal(&fault));
     contacts_learn_roster(v, json_incref(roster));
     return contacts_reply(out, PEER_OK,
-                          json_pack("{s:o,s:o,s:s,s:s}", "config", config_for(&v->machine, name), "roster", roster,
-                                    "ca.crt", v->keys.authority, "ca.key", v->authority_key));
+                          json_pack("{s:I,s:o,s:o,s:s,s:s}", "generation",
+                                    (json_int_t)ledger.generation, "config",
+                                    config_for(&v->machine, name), "roster", roster, "ca.crt",
+                                    v->keys.authority, "ca.key", v->authority_key));
 }
 
 struct peer_route admission_route(struct cluster_service *v)
@@ -87,9 +102,11 @@ int admission_ask(void)
     struct cluster_text pin;
     json_auto_t *invitation = cluster_read(NULL);
     (void)snprintf(pin.text, sizeof pin.text, "sha256//%s", out_json_get(invitation, "pin"));
+    struct cluster_text endpoint =
+        cluster_endpoint(out_json_get(invitation, "host"), cluster_number(invitation, "port"));
     struct peer_keys keys = {.pin = pin.text};
     struct peer_client *client = peer_client_new(&keys);
-    json_auto_t *answer = contacts_post(client, out_json_get(invitation, "endpoint"), PATH, invitation, ANSWER_MS, &fault);
+    json_auto_t *answer = contacts_post(client, endpoint.text, PATH, invitation, ANSWER_MS, &fault);
     peer_client_free(client);
     if (answer == NULL) {
         st_hint(&fault, "on that machine, check `strata cluster status` and the firewall; "

@@ -137,7 +137,7 @@ enum st_code certificates_prepare(struct cluster_service *v, struct st_fault *fa
     if (!get_authority(v, &ca) || !issue(v, &ca, &own) ||
         gnutls_x509_privkey_get_key_id(own.key, GNUTLS_KEYID_USE_SHA256, hash,
                                        &(size_t){sizeof hash}) != 0) {
-        st_fail(fault, ST_IO, "cannot read or write the keys in %.300s",
+        st_fail(fault, ST_DAMAGED, "cannot read or write the keys in %.300s",
                 v->machine.private_dir.text);
         return st_hint(fault, "if the disk has room, they are damaged: join the cluster again");
     }

@@ -28,32 +28,38 @@ static struct head_count count_heads(const struct cluster_view *view)
         const json_t *report = json_object_get(view->reports, name);
         n.machines += roster_has_joined(entry);
         n.voters += cluster_flag(entry, "voter");
-        n.voters_up +=
-            cluster_flag(entry, "voter") && report != NULL && !has_lost_seat(entry, report) && cluster_text_is(report, "problem", "");
+        n.voters_up += cluster_flag(entry, "voter") && report != NULL &&
+                       !has_lost_seat(entry, report) && cluster_text_is(report, "problem", "");
     }
     return n;
 }
 
-static void explain_outage(json_t *advice, const struct cluster_view *view, struct head_count n)
+static void explain_outage(json_t *advice, const struct machine *m, const struct cluster_view *view,
+                           struct head_count n)
 {
     struct cluster_text trouble = forwarder_trouble();
     if (view->ledger.state == ST_CLUSTER_STOPPED)
         say(advice, "etcd has lost or changed entries, so the ledger has stopped; " RECOVER);
     else if (view->ledger.state == ST_CLUSTER_NEWER)
         say(advice, "the cluster needs a newer Strata; update this machine");
-    else if (view->ledger.state == ST_CLUSTER_ENDED)
-        say(advice, "the cluster has ended; if `strata cluster end` was interrupted, run it again");
+    else if (view->ledger.state == ST_CLUSTER_ENDED ||
+             (view->ledger.state == ST_CLUSTER_NONE && st_exists(machine_file(m, "ending").text)))
+        say(advice, "the cluster has ended; if `strata cluster end` was interrupted here, run it "
+                    "again, and otherwise `strata cluster leave --force`");
     else if (n.voters > 0 && n.voters_up <= n.voters / 2)
         say(advice,
-            "no majority: %zu of %zu members can vote; bring the others back. If they are lost for "
-            "good, " RECOVER,
+            "no majority: %zu of %zu members can vote; bring the others back. If the cluster was "
+            "recovered elsewhere, join it again; if it was ended, run `strata cluster leave "
+            "--force`. If the others are lost for good, " RECOVER,
             n.voters_up, n.voters);
     else if (view->etcd == NULL)
         say(advice, "%s; if this lasts, check the address and the firewall",
             trouble.text[0] != '\0' ? trouble.text : view->why.message);
     else if (view->ledger.state != ST_CLUSTER_OPEN)
-        say(advice, "the ledger has not moved in yet; if `strata cluster start` or `recover` was "
-                    "interrupted, run it again");
+        say(advice,
+            "the ledger has not moved in yet; if `strata cluster %s` was "
+            "interrupted, run it again",
+            cluster_flag(m->config, "recovered") ? "recover" : "start");
     else if (cluster_number(view->etcd, "leader") == 0)
         say(advice, "the members have no leader; if this lasts, check that they reach all three "
                     "ports of each other");
@@ -120,6 +126,10 @@ static void judge_machine(json_t *advice, const struct cluster_service *v,
     struct exchange_peer_state peer;
     if (cluster_flag(entry, "leaving"))
         say(advice, "%s is leaving; if that was interrupted, run the command again", name);
+    else if (!roster_has_joined(entry) && entry != view->entry)
+        say(advice,
+            "%s has begun to join; if that failed, repeat it, or run `strata cluster leave %s`",
+            name, name);
     if (report == NULL) {
         if (cluster_flag(entry, "voter") && view->available && view->informed)
             say(advice,
@@ -149,7 +159,7 @@ json_t *cluster_advice(const struct cluster_service *v, const struct cluster_vie
     struct head_count n = count_heads(view);
     judge_room(advice, v, view);
     if (!view->available)
-        explain_outage(advice, view, n);
+        explain_outage(advice, &v->machine, view, n);
     else if (view->upkeep.code != ST_OK && view->upkeep.code != ST_UNAVAILABLE)
         say(advice, "%s", view->upkeep.message);
     roster_foreach (view->roster, name, entry) {

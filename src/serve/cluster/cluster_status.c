@@ -72,6 +72,7 @@ json_t *cluster_make_report(const struct cluster_service *v, const struct cluste
         bool value;
     } flags[] = {
         {"available", view->available},
+        {"stopped", view->ledger.state == ST_CLUSTER_STOPPED || view->following.code == ST_DAMAGED},
         {"full", has_space_alarm(view->etcd)},
         {"receiving", sum_up_exchange(v, view->roster).receiving},
         {"has_etcd", m->installed || machine_uses_existing_etcd(&v->machine)},
@@ -161,7 +162,7 @@ void cluster_write_status(const struct cluster_service *v, const struct cluster_
 
 void cluster_write_failure(const struct cluster_service *v, const struct st_fault *fault)
 {
-    write_if_new(v, json_pack("{s:o}", "failure",
+    write_if_new(v, json_pack("{s:b,s:o}", "damaged", fault->code == ST_DAMAGED, "failure",
                               out_json_line("%s%s%s", fault->message,
                                             fault->hint[0] != '\0' ? "; " : "", fault->hint)));
 }
