@@ -41,12 +41,12 @@ check-dist: dist
 judges: all
 	meson test -C $(BUILD) --print-errorlogs --suite clients
 
-# Three copies, all layers at once, every kind of mishap: looks for what no other test thinks of.
+# Three copies and a cluster, all layers at once, every kind of mishap: looks for what no other test thinks of.
 # It takes an hour, or SECONDS.
 soak:
 	./scripts/deps.sh check
 	$(MAKE) all
-	python3 -B tests/soak $(BUILD)/strata $(SECONDS:%=--seconds %) $(SEED:%=--seed %)
+	scripts/soak.sh $(BUILD)/strata $(or $(SECONDS),3600) $(SEED:%=--seed %)
 
 # See proof/README.md.
 proof:
@@ -61,9 +61,10 @@ screenshots:
 
 bench: all
 	bench/speeds.py $(BUILD)/strata $(if $(DATA),--data $(DATA))
+	bench/growth.py $(BUILD)/strata
+	bench/failover.py $(BUILD)/strata
 	ninja -C $(BUILD) tests/etcd/cluster_load
 	bench/cluster.py $(BUILD)
-	bench/growth.py $(BUILD)/strata
 
 # GCC's AddressSanitizer and UndefinedBehaviorSanitizer under everything that the tests start; TESTS: only
 # these. The deliberate defects are left out: their programs are built without.

@@ -10,6 +10,13 @@
 
 #define ITEMS_MAX 2
 
+/* All values have one byte. A loop would be unwound at each comparison. */
+int memcmp(const void *a, const void *b, size_t n)
+{
+    assert(n == 1);
+    return *(const char *)a - *(const char *)b;
+}
+
 struct row {
     struct st_item items[ITEMS_MAX];
     size_t count;
@@ -22,7 +29,7 @@ static struct store {
 } store;
 
 static enum { REGISTER, MEMBER, PENDING } current; /* the row that the work's key names */
-static struct st_item values[ITEMS_MAX], adds[ITEMS_MAX];
+static struct st_item value_room[ITEMS_MAX], add_room[ITEMS_MAX];
 
 static enum st_code load(const struct row *row, struct st_item *room, struct st_items *list)
 {
@@ -42,7 +49,7 @@ static void save(struct row *row, const struct st_item *items, size_t count)
 
 static enum st_code push(struct st_items *list, const struct st_item *item)
 {
-    list->p = item->kind == ST_ITEM_MEMBER ? adds : values;
+    list->p = item->kind == ST_ITEM_MEMBER ? add_room : value_room;
     list->p[list->n++] = *item;
     return ST_OK;
 }
@@ -61,15 +68,16 @@ static void mark(bool present)
 #define st_key_pending(...)     (current = PENDING)
 #define st_key_is_register(key) false
 #define st_buf_add_str(key, bytes)
-#define st_work_key(w)                       NULL
-#define st_work_get(...)                     (current == REGISTER ? store.written : store.adds.count > 0)
-#define st_work_put(w)                       (store.written |= current == REGISTER)
-#define st_work_mark(w, present)             mark(present)
-#define st_work_list(w)                      ((struct st_str){NULL, 1})
-#define st_row_list_take(list, ...)          ((list)->n-- > 0)
-#define st_register_decode(row, list, n)     (*(n) = store.members, load(&store.values, values, list))
+#define st_work_key(w)              NULL
+#define st_work_get(...)            (current == REGISTER ? store.written : store.adds.count > 0)
+#define st_work_put(w)              (store.written |= current == REGISTER)
+#define st_work_mark(w, present)    mark(present)
+#define st_work_list(w)             ((struct st_str){NULL, 1})
+#define st_row_list_take(list, ...) ((list)->n-- > 0)
+#define st_register_decode(row, list, n)                                                           \
+    (*(n) = store.members, load(&store.values, value_room, list))
 #define st_register_encode(row, p, count, n) (store.members = (n), save(&store.values, p, count))
-#define st_member_decode(key, row, list)     load(&store.adds, adds, list)
+#define st_member_decode(key, row, list)     load(&store.adds, add_room, list)
 #define st_member_encode(row, p, count)      save(&store.adds, p, count)
 #define st_items_push                        push
 #define st_change_touch(c)
@@ -81,6 +89,7 @@ static void mark(bool present)
 struct any_record {
     struct st_record r;
     struct st_op op;
+    char value;
     struct st_dot at;
     struct st_vector_entry entry;
     struct st_vector seen;
@@ -100,7 +109,8 @@ static void choose(struct any_record *a, enum st_op_kind kind)
     a->seen = (struct st_vector){.entries = &a->entry, .count = 1};
     a->op = (struct st_op){.kind = kind, .attribute = ST_STR("a"), .at = &a->at, .at_count = 1};
     a->op.has_at = a->op.kind != ST_OP_ADD && any_up_to(1);
-    a->op.value = (struct st_str){&"xy"[any_up_to(a->op.kind == ST_OP_SET)], 1};
+    a->value = kind == ST_OP_SET ? (char)any_up_to(127) : 'x';
+    a->op.value = (struct st_str){&a->value, 1};
     __CPROVER_assume(a->r.dot.counter > 0);
 }
 
