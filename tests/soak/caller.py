@@ -14,6 +14,7 @@ from world import Copy, World
 NEEDS_DECIDER = "once spend budget op next claim done release lock fence".split()
 WAIT_S = 10  # how long a command waits for another process
 TOO_SLOW = (TIMEOUT, UNAVAILABLE, UNKNOWN)  # a lock that stays taken is "unavailable"
+CLOCK_NEWS_S = 60  # how long the machines of a cluster remember each other's clocks
 SHIFTS_S = (3600, 40 * 86400, 3650 * 86400)
 CHANCES = {"kill": 0.1, "clock ahead": 0.02, "clock behind": 0.02, "no patience": 0.03}
 CHANCES |= {"stop": 0.01, "": 0.82}
@@ -101,7 +102,9 @@ class Caller:
             if mishap.startswith("clock"):
                 world.journal.count(mishap)
         misdated = mishap.startswith("clock") or self.copy.misdated.since(answer.began)
-        if misdated and "the clock of this machine" in answer.err:
+        # If a machine has heard of only two clocks, it cannot tell which is wrong.
+        disputed = any(copy.misdated.since(answer.began - CLOCK_NEWS_S) for copy in world.copies)
+        if (misdated or disputed) and "the clock of this machine" in answer.err:
             usual = (*usual, UNAVAILABLE)
         dates = None if misdated else (date, time.time())
         return Call(answer, judge(world, self.copy, verb, answer, usual), dates)
