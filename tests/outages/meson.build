@@ -1,9 +1,10 @@
 # A cluster on test machines, and what befalls it: docs/checkers.md.
-if not is_variable('strata_serve')
-  subdir_done() # a cluster needs strata-serve
+if not get_variable('has_peers', false)
+  subdir_done() # a cluster needs strata-serve with TLS
 endif
 
-foreach name, args : {'cluster_soak': ['--seconds', '0'], 'suspended_laptop': [], 'old_version': [old_dir]}
+foreach name, args : {'cluster_soak': ['--seconds', '0'], 'suspended_laptop': [], 'long_cut': [],
+    'old_version': [old_dir]}
   test(name.replace('_', '-'), python, args: ['-B', files(name + '.py'), strata, args], depends: programs,
     timeout: 900, priority: 70)
 endforeach

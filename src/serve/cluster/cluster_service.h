@@ -31,6 +31,7 @@ struct local_member {
     uint64_t started_ms, marked_ms, healthy_since_ms, leads_since_ms;
     uint64_t current_ms;           /* when it was last the installed version */
     uint64_t sound_ms;             /* when it was last healthy, or had a reason not to be */
+    uint64_t in_touch_ms;          /* when this process of etcd was last healthy; 0: never */
     unsigned failures, lost_leads; /* in a row */
     struct st_fault failure;
 };

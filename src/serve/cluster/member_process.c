@@ -22,6 +22,8 @@
 #define STEADY_MS      5000u
 #define SHORT_LEAD_MS  60000
 #define LOST_LEADS_MAX 6
+/* After a shorter cut, TCP tries again within seconds. */
+#define CUT_OFF_MS 10000
 /* Enough for etcd to load a full quota. */
 #define HANG_MS      300000
 #define LOG_SIZE_MAX ((uint64_t)4 * 1024 * 1024)
@@ -175,7 +177,7 @@ void member_stop(struct local_member *m)
     st_process_stop(&m->process, true);
     st_process_finish(&m->process);
     m->running = false;
-    m->healthy_since_ms = 0;
+    m->healthy_since_ms = m->in_touch_ms = 0;
 }
 
 /* The last line of etcd's log usually says why it ended. */
@@ -216,6 +218,8 @@ static void note_health(struct local_member *m, bool healthy, bool leads)
     uint64_t now_ms = cluster_now_ms();
     if (healthy || now_ms - m->started_ms >= RETRY_GUEST_MS)
         m->failures = 0;
+    if (healthy)
+        m->in_touch_ms = now_ms;
     if (!member_is_outdated(m))
         m->current_ms = now_ms;
     if (!leads && m->leads_since_ms != 0) {
@@ -239,6 +243,24 @@ static bool hangs(struct local_member *m, const struct cluster_view *view)
     return cluster_now_ms() - m->sound_ms >= HANG_MS;
 }
 
+/* etcd keeps its connections through a cut, and TCP pauses for up to two minutes between its tries.
+ * So the member would stay away long after the network is back. A new process starts as soon as
+ * a majority is heard, and dials at once. */
+static bool has_dead_connections(const struct local_member *m, const struct cluster_view *view)
+{
+    const char *name;
+    json_t *entry;
+    if (m->in_touch_ms == 0 || cluster_now_ms() - m->in_touch_ms < CUT_OFF_MS ||
+        view->others_healthy)
+        return false;
+    roster_foreach (view->roster, name, entry) {
+        if (entry != view->entry && cluster_flag(entry, "voter") &&
+            json_object_get(view->reports, name) == NULL)
+            return true;
+    }
+    return false;
+}
+
 void member_step(struct cluster_service *v, const struct cluster_view *view)
 {
     struct local_member *m = &v->member;
@@ -246,7 +268,7 @@ void member_step(struct cluster_service *v, const struct cluster_view *view)
     m->installed = etcd_program_find(&m->program);
     note_health(m, view->healthy,
                 view->leads && cluster_text_is(view->roster, "preferred", v->machine.name));
-    if (hangs(m, view))
+    if (hangs(m, view) || has_dead_connections(m, view))
         member_stop(m);
     if (m->running && st_process_ended(&m->process)) {
         member_stop(m);
