@@ -49,7 +49,7 @@ def play(site: Site, laptop: Machine, desk: Machine, box: Machine) -> None:
     succeeds(desk, "--agent=bob", "claim", "1")
     succeeds(box, "lock", "acquire", "deploy")
     box.ask("fact", "set", "api", "port", "9090")
-    wait_for("a doubt", lambda: desk.ask("op", "show", "mail")["state"] == "in_doubt")
+    wait_for("a doubt", lambda: bool(desk.ask("op", "show", "mail")["state"] == "in_doubt"))
     assert desk.strata(*once).status == WRAPPED + UNKNOWN
 
     pass_an_hour(laptop)  # it wakes before its network does
