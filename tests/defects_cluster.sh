@@ -7,13 +7,14 @@ defects_of src/serve/cluster/*.c
 ar rcs "$dir/serve.a" "$build"/src/serve/strata-serve.p/*.o
 archives="$dir/serve.a $build/src/serve/libstrata_parts.a $build/src/libstrata.a"
 libs="-lmicrohttpd -lcurl -lgnutls -ljansson $libs"
-at_once=3
+at_once=4
 
 caught_by() {
     case $1 in
     JOIN_WITH_ANY_SECRET) file=commands name=invitations fault='AssertionError: Answer(status=0' ;;
     COPIED_MEMBER_VOTES) file=members name=restored_only_member fault='AssertionError: the old data votes' ;;
     RESTORED_MEMBER_VOTES) file=members name=restored_member fault='AssertionError: the old data votes' ;;
+    DECLARED_RESTORE_VOTES) file=members name=declared_restore fault='AssertionError: the old data votes' ;;
     *) return 0 ;; # without a defect, they are tests of their own
     esac
     link strata-serve "$1"

@@ -13,7 +13,7 @@ from machines import Machine, Site, wait_for
 from process import TIMEOUT, UNAVAILABLE, UNKNOWN, Answer
 
 PATIENT = ("--wait", "150s")
-AT_ONCE = 4  # the tests mostly wait
+AT_ONCE = 5  # the tests mostly wait
 
 
 def status(machine: Machine) -> Any:

@@ -144,6 +144,16 @@ def only_member_hands_over(site: Site) -> None:
     assert set(holders(laptop)) == {"a", "b", "c"}
 
 
+def a_failed_leave_can_be_undone(site: Site) -> None:
+    (box,), desk = cluster_of(site, "box"), site.add("desk")
+    desk.env["STRATA_ETCD"] = str(add_program(site, "far-etcd", "echo etcd Version: 3.99.0"))
+    join(desk, box)
+    wait_for("a leave that hangs", lambda: "take over" in box.strata("cluster", "leave", "--wait", "1s").err)
+    wait_for("the advice", lambda: "prefer` can keep it" in advice(box) and "it has etcd 3.99.0" in advice(box))
+    box.ask("cluster", "prefer", "box", *PATIENT)
+    assert "leaving" not in advice(box)
+
+
 def failed_starts_change_nothing(site: Site) -> None:
     box = site.add("box")
     box.ask("init")
@@ -244,4 +254,5 @@ def copied_or_moved_workspace(site: Site) -> None:
 
 
 run(ledger_moves_in_and_out, only_member_hands_over, full_ledger, existing_etcd, work_goes_on_through_both_moves,
-    invitations, through_ssh, failed_starts_change_nothing, unit_needs_consent, copied_or_moved_workspace)
+    invitations, through_ssh, failed_starts_change_nothing, unit_needs_consent, copied_or_moved_workspace,
+    a_failed_leave_can_be_undone)

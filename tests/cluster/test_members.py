@@ -156,6 +156,24 @@ def restored_only_member(site: Site) -> None:
     assert private_dir(box), "only the new keys are left"
 
 
+def declared_restore(site: Site) -> None:
+    """Nothing shows the rollback of the only machine. Without the doubt, it would pay again."""
+    (box,) = cluster_of(site, "box")
+    pay = ("once", "--key", "pay", *PATIENT, "--", "true")
+    box.freeze()
+    backup = files_of(box)
+    box.thaw()
+    done(box.strata(*pay))
+    box.power_off()
+    roll_back(box, backup)
+    box.power_on()
+    assert "does not vote" in done(box.strata("restored"))
+    box.start(box.program, "serve", "--port", "0")
+    must_not_vote(box)
+    done(box.at_terminal("cluster", "recover", "--reason", "restored", *PATIENT))
+    refused(box.strata(*pay), 117, "outcome unknown")
+
+
 def cloned_machine(site: Site) -> None:
     (box,), clone = cluster_of(site, "box"), site.add("clone")
     box.freeze()
@@ -246,4 +264,4 @@ def guest_recovers(site: Site) -> None:
 
 
 run(growth_and_leader, both_lost_their_peers, restarts_and_updates, restored_member, guest_recovers,
-    restored_only_member, guest_lags, cloned_machine)
+    restored_only_member, declared_restore, guest_lags, cloned_machine)

@@ -45,6 +45,7 @@ static enum st_code need_machine(const json_t *roster, const char *name, struct 
 static enum st_code set_preferred(json_t *roster, const void *name, struct st_fault *fault)
 {
     json_object_set_new(roster, "preferred", json_string(name));
+    json_object_del(roster_entry(roster, name), "leaving");
     return need_machine(roster, name, fault);
 }
 

@@ -66,7 +66,8 @@ struct st_pathname service_unit_path(const char *state_dir)
     const char *home = getenv("HOME");
     if (home == NULL || home[0] != '/')
         return (struct st_pathname){""};
-    return st_path_in(home, "%s/%s.%s", manager()->dir, unit_name(state_dir).text, manager()->suffix);
+    return st_path_in(home, "%s/%s.%s", manager()->dir, unit_name(state_dir).text,
+                      manager()->suffix);
 }
 
 static void ignore_output(void *arg, int stream, struct st_str bytes)
@@ -128,7 +129,8 @@ enum st_code service_unit_add(const char *state_dir, const char *const *argv,
     add_unit(&text, state_dir, argv);
     if (text.failed || path.text[0] == '\0' || !st_directory_make_above(path.text, 0755))
         return st_fail_system(fault, -errno, "cannot write the unit %s", path.text);
-    enum st_code code = st_file_put_shared(st_env_posix(), path.text, st_buf_str(&text), true, fault);
+    enum st_code code =
+        st_file_put_shared(st_env_posix(), path.text, st_buf_str(&text), true, fault);
     if (code == ST_OK && !service_unit_start(state_dir))
         return st_fail(fault, ST_UNAVAILABLE, "wrote %.300s, but cannot enable it", path.text);
     return code;

@@ -111,6 +111,10 @@ static int cmd_restored(struct cli *c)
         return cli_pack(c, "{s:b}", "here", (int)here);
     if (c->quiet)
         return 0;
+    if (strata_ledger_is_shared(c->s))
+        return cli_done(c, NULL,
+                        "this machine counts as restored, and its old data does not vote; `strata "
+                        "cluster status` says if the cluster needs a recovery");
     (void)puts("this copy counts as restored; `strata sync` brings back what other copies have");
     (void)puts(
         here
@@ -161,7 +165,9 @@ const struct cli_command cli_coordinator_commands[] = {
      "any agent starts.\n\n"
      "Tasks get numbers that no forgotten task had. If this copy decides, every operation that had "
      "not ended, and every key that it does not know, is in doubt from then on, as after `strata "
-     "coordinator move --force`. A person ends that with `strata coordinator clear`.",
+     "coordinator move --force`. A person ends that with `strata coordinator clear`.\n\n"
+     "A member of a cluster stops voting, until a majority gives it new data or a person runs "
+     "`strata cluster recover`.",
      {{"strata restored --reason \"snapshot of Monday\"", "after a rollback"}},
      cmd_restored, CLI_OPENS},
     {0},

@@ -5,6 +5,7 @@
  *   ledger         names the cluster; only the functions below write it
  *   member.sock    the socket of this machine's etcd
  *   forward.sock   leads to another member; used if member.sock is missing or does not answer
+ *   restored       left by strata_restored(); the service removes it once its member cannot vote
  *   token          optional: the value of the header Authorization, read for each new connection
  *
  * Functions return STRATA_OK, or a code with the error in the handle. They block for at most the
@@ -19,6 +20,7 @@
 #define ST_CLUSTER_DIR            "cluster"
 #define ST_CLUSTER_MEMBER_SOCKET  "member.sock"
 #define ST_CLUSTER_FORWARD_SOCKET "forward.sock"
+#define ST_CLUSTER_RESTORED_FILE  "restored"
 #define ST_CLUSTER_TOKEN_FILE     "token"
 
 /* --- moving ----------------------------------------------------------------------------------- */

@@ -5,6 +5,7 @@
 #include "lib/ledger/ledger_access.h"
 
 #include "core/ledger/command.h"
+#include "store/system/file_replace.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -132,6 +133,18 @@ int strata_coordinator_force(strata *s, const char *person, const char *reason)
     return code;
 }
 
+/* The data of this machine's etcd is old too. The service acts on the file (service_ledger.h). That
+ * takes a moment, so this also removes the way to that etcd. */
+static int distrust_member(strata *s)
+{
+    struct st_fault fault;
+    if (st_file_put_shared(s->log.env, st_path_in(s->log.dir, "cluster/restored").text, ST_STR(""),
+                           true, &fault) != ST_OK)
+        return st_lib_fault(s, &fault);
+    (void)st_file_remove(st_path_in(s->log.dir, "cluster/member.sock").text);
+    return STRATA_OK;
+}
+
 int strata_restored(strata *s, const char *by, const char *reason)
 {
     int code = check_person(s, by, reason);
@@ -145,7 +158,7 @@ int strata_restored(strata *s, const char *by, const char *reason)
     code = st_lib_ledger_open(s);
     if (code == STRATA_OK)
         code = st_lib_ledger_code(s, st_ledger_restored(s->ledger, by, reason));
-    return code;
+    return code == STRATA_OK && strata_ledger_is_shared(s) ? distrust_member(s) : code;
 }
 
 int strata_coordinator_clear(strata *s, const char *person, const char *evidence)

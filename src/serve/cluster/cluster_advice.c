@@ -11,7 +11,7 @@
 #define RECOVER          "see `strata help cluster recover`"
 
 struct head_count {
-    size_t machines, voters, voters_up;
+    size_t machines, voters, voters_up, voters_leaving;
 };
 
 static bool has_lost_seat(const json_t *entry, const json_t *report)
@@ -28,6 +28,7 @@ static struct head_count count_heads(const struct cluster_view *view)
         const json_t *report = json_object_get(view->reports, name);
         n.machines += roster_has_joined(entry);
         n.voters += cluster_flag(entry, "voter");
+        n.voters_leaving += cluster_flag(entry, "voter") && cluster_flag(entry, "leaving");
         n.voters_up += cluster_flag(entry, "voter") && report != NULL &&
                        !has_lost_seat(entry, report) && cluster_text_is(report, "problem", "");
     }
@@ -125,7 +126,8 @@ static void judge_machine(json_t *advice, const struct cluster_service *v,
                  *report = json_object_get(view->reports, name);
     struct exchange_peer_state peer;
     if (cluster_flag(entry, "leaving"))
-        say(advice, "%s is leaving; if that was interrupted, run the command again", name);
+        say(advice, "%s is leaving; if that was interrupted, run the command again%s", name,
+            cluster_flag(entry, "voter") ? "; `strata cluster prefer` can keep it" : "");
     else if (!roster_has_joined(entry) && entry != view->entry)
         say(advice,
             "%s has begun to join; if that failed, repeat it, or run `strata cluster leave %s`",
@@ -164,7 +166,8 @@ json_t *cluster_advice(const struct cluster_service *v, const struct cluster_vie
         say(advice, "%s", view->upkeep.message);
     roster_foreach (view->roster, name, entry) {
         if (json_object_get(view->reports, name) != NULL)
-            judge_member(advice, view, name, n.voters < 3 && n.machines >= 3);
+            judge_member(advice, view, name,
+                         n.voters_leaving > 0 || (n.voters < 3 && n.machines >= 3));
         judge_machine(advice, v, view, name);
     }
     if (view->available && view->leader != NULL && n.voters == 1 && n.machines == 2)

@@ -39,7 +39,8 @@ enum cluster_kept cluster_keep(const char *program, const char *tree, const char
 {
     const struct st_file_stamp running = st_file_stamp_follow(program);
     const char *const argv[] = {program, CLUSTER_RUN, tree, state_dir, NULL};
-    for (uint64_t idle_ms = 0; idle_ms < LINGER_MS || getenv(CLUSTER_ONLY) == NULL; idle_ms += LOOK_MS) {
+    for (uint64_t idle_ms = 0; idle_ms < LINGER_MS || getenv(CLUSTER_ONLY) == NULL;
+         idle_ms += LOOK_MS) {
         struct st_process child = {.kind = ST_PROCESS_DETACHED, .argv = argv};
         if (machine_is_named(state_dir) && st_process_start(&child)) {
             bool updated = false;

@@ -46,7 +46,8 @@ static json_t *take_member(json_t *members, const json_t *entry)
     for (size_t i = 0; i < json_array_size(members); i++) {
         json_t *member = json_array_get(members, i);
         if (id != 0 ? cluster_number(member, "ID") == id
-                    : cluster_flag(entry, "founder") || (cluster_flag(member, "isLearner") && has_address(member, entry))) {
+                    : cluster_flag(entry, "founder") ||
+                          (cluster_flag(member, "isLearner") && has_address(member, entry))) {
             json_incref(member);
             json_array_remove(members, i);
             return member;
@@ -63,7 +64,8 @@ static void copy_member(const struct cluster_service *v, json_t *entry, const js
     if (member == NULL)
         json_object_del(entry, "founder");
     else if (!has_address(member, entry) && voter)
-        ask(v, "/v3/cluster/member/update", json_pack("{s:s,s:o}", "ID", id, "peerURLs", urls_of(entry)));
+        ask(v, "/v3/cluster/member/update",
+            json_pack("{s:s,s:o}", "ID", id, "peerURLs", urls_of(entry)));
     else if (!has_address(member, entry)) /* before 3.5.31, an update would promote it */
         ask(v, "/v3/cluster/member/remove", json_pack("{s:s}", "ID", id));
 }
@@ -75,11 +77,12 @@ static bool roster_agrees(struct cluster_service *v, const struct cluster_view *
     const char *name;
     json_t *entry;
     json_auto_t *roster = roster_fetch(v->s, &v->machine, &fault);
-    json_auto_t *list = cluster_ask_etcd(v->s, "/v3/cluster/member/list", json_pack("{s:b}", "linearizable", true), &fault);
+    json_auto_t *list = cluster_ask_etcd(v->s, "/v3/cluster/member/list",
+                                         json_pack("{s:b}", "linearizable", true), &fault);
     json_t *members = json_object_get(list, "members");
     if (json_array_size(members) == 0 || !json_equal(roster, view->roster))
         return false;
-    roster_foreach(roster, name, entry) {
+    roster_foreach (roster, name, entry) {
         json_auto_t *member = take_member(members, entry);
         copy_member(v, entry, member);
     }
@@ -89,7 +92,8 @@ static bool roster_agrees(struct cluster_service *v, const struct cluster_view *
         return false;
     }
     if (json_array_size(members) > 0) /* of no machine */
-        ask(v, "/v3/cluster/member/remove", json_pack("{s:s}", "ID", out_json_get(json_array_get(members, 0), "ID")));
+        ask(v, "/v3/cluster/member/remove",
+            json_pack("{s:s}", "ID", out_json_get(json_array_get(members, 0), "ID")));
     return json_array_size(members) == 0;
 }
 
@@ -102,8 +106,9 @@ static bool has_lost_data(const struct candidate *c)
 
 static enum rank rank_of(const struct cluster_view *view, const struct candidate *c)
 {
-    bool able = cluster_flag(c->report, "able") && cluster_flag(c->report, "dialled") &&
-                etcd_version_may_join(out_json_get(c->report, "etcd"), out_json_get(view->etcd, "version"));
+    bool able =
+        cluster_flag(c->report, "able") && cluster_flag(c->report, "dialled") &&
+        etcd_version_may_join(out_json_get(c->report, "etcd"), out_json_get(view->etcd, "version"));
     if (cluster_flag(c->entry, "leaving") || (!c->voter && !able))
         return UNFIT;
     if (c->voter && !cluster_flag(c->report, "running"))
@@ -121,9 +126,10 @@ static size_t rank_all(const struct cluster_view *view, struct candidate out[ROS
     const char *name;
     json_t *entry;
     size_t count = 0, fit = 0;
-    roster_foreach(view->roster, name, entry) {
+    roster_foreach (view->roster, name, entry) {
         struct candidate c = {name, entry, json_object_get(view->reports, name),
-                              .member = roster_has_member(entry), .voter = cluster_flag(entry, "voter")};
+                              .member = roster_has_member(entry),
+                              .voter = cluster_flag(entry, "voter")};
         if (count == ROSTER_MACHINES_MAX)
             break;
         c.rank = rank_of(view, &c);
@@ -142,7 +148,8 @@ static size_t rank_all(const struct cluster_view *view, struct candidate out[ROS
 /* In the order of urgency. etcd adds no member while another one is down. */
 enum duty { DROP_BROKEN, PROMOTE, ADD, HAND_OVER, DROP_SPARE, NO_DUTY };
 
-static enum duty duty_for(const struct cluster_view *view, const struct candidate *c, bool first, bool leader_stays)
+static enum duty duty_for(const struct cluster_view *view, const struct candidate *c, bool first,
+                          bool leader_stays)
 {
     bool spare = c->member && !c->wanted;
     if (c->entry == view->entry)
@@ -161,7 +168,8 @@ static bool carry_out(const struct cluster_service *v, enum duty duty, const jso
     const char *id = out_json_get(entry, "member");
     switch (duty) {
     case ADD:
-        return ask(v, "/v3/cluster/member/add", json_pack("{s:o,s:b}", "peerURLs", urls_of(entry), "isLearner", true));
+        return ask(v, "/v3/cluster/member/add",
+                   json_pack("{s:o,s:b}", "peerURLs", urls_of(entry), "isLearner", true));
     case PROMOTE: /* refused until it has caught up */
         return ask(v, "/v3/cluster/member/promote", json_pack("{s:s}", "ID", id));
     case HAND_OVER:
@@ -192,5 +200,6 @@ bool leader_step(struct cluster_service *v, const struct cluster_view *view)
             subject = all[i].entry;
         }
     }
-    return (view->informed || json_object_size(view->reports) == count) && carry_out(v, next, subject);
+    return (view->informed || json_object_size(view->reports) == count) &&
+           carry_out(v, next, subject);
 }

@@ -90,6 +90,19 @@ static bool has_heard_enough(const struct cluster_service *v, const struct clust
     return heard > voters / 2 && (all || heard > 1 || view->informed);
 }
 
+/* After `strata restored`, the data has no seat. False: that is not on disk yet. */
+static bool accept_restore(const struct cluster_service *v)
+{
+    struct st_pathname seat = machine_file(&v->machine, "data/seat");
+#ifdef ST_DEFECT_DECLARED_RESTORE_VOTES
+    return true;
+#endif
+    return !st_exists(ST_CLUSTER_RESTORED_FILE) ||
+           ((!st_exists(seat.text) ||
+             st_file_write(seat.text, ST_FILE_OVERWRITE | ST_FILE_FLUSH, ST_STR(""))) &&
+            st_file_remove(ST_CLUSTER_RESTORED_FILE));
+}
+
 bool member_data_is_fit(struct cluster_service *v, const struct cluster_view *view)
 {
     struct local_member *m = &v->member;
@@ -102,6 +115,8 @@ bool member_data_is_fit(struct cluster_service *v, const struct cluster_view *vi
 #endif
     bool has_voted =
         cluster_flag(view->entry, "voter") && cluster_number(view->roster, "version") > 0;
+    if (!accept_restore(v))
+        return false;
     read_seat(v);
     if (m->seat != seat && !has_voted) {
         member_data_remove(v);
