@@ -180,3 +180,28 @@ print(*(sum(decimal.Decimal(r[c]) for r in rows) for c in ("spent", "set_aside")
     stands 10 0
     ran 1
 }
+
+@test "the books outlive a drop, a redaction, a backup and a restore; a worker waits for a person" {
+    strata spend ads 10 -k paid -- "${pay[@]}"
+    strata spend ads --up-to 30 -k open -- true
+    try 117 spend ads 5 -k doubt -- sh -c 'kill -9 $$' hunter2
+    strata add task
+    strata archive --older-than 0s --drop --yes
+    strata redact hunter2 --yes
+    strata backup ../saved
+    strata spend ads 50 -k lost -- "${pay[@]}"
+    rm -r .strata
+    person 0 restore ../saved --decide
+    has "$output" frozen
+    "$BATS_TEST_DIRNAME/../redact/find_secret.py" hunter2 .strata
+    stands 10 35
+    answer budget confirm 50
+    strata spend settle open 7.20
+    person 0 op settle doubt --outcome failed --evidence "no bill"
+    try 113 spend ads 10 -k paid -- "${pay[@]}"
+    try 114 work --budget ads --up-to 1 --wait 0s -- "${pay[@]}"
+    has "$stderr" "coordinator clear"
+    hasnt "$(strata pending)" work-1
+    stands 67.20 0
+    ran 2
+}

@@ -132,7 +132,7 @@ static const char *ledger_words(const strata_restore_result *r, bool forced)
 {
     if (forced)
         return "this copy decides now; a once-only key that it does not know is in doubt: see "
-               "`strata help coordinator clear`";
+               "`strata help coordinator clear`; budgets are frozen until `strata budget confirm`";
     if (r->ledger_kept)
         return "the ledger was whole, and stays as it was: no once-only operation runs again";
     if (r->backup.in_cluster)

@@ -111,6 +111,16 @@ static int check_budget(struct worker *w)
                      strata_amount_text(w->budget.ask_above).text);
 }
 
+/* Each run has a new key. If such keys start in doubt, no answer to one of them helps the worker. */
+static int check_new_keys(struct worker *w)
+{
+    strata_coordinator k;
+    if (w->budget.name == NULL || strata_coordinator_get(w->c->s, &k) != STRATA_OK || !k.doubt)
+        return 0;
+    return cli_error(w->c, STRATA_DENIED, "a person ends that; see: strata help coordinator clear",
+                     "after a forced move or a restore, each new spend is in doubt");
+}
+
 /* Nothing was set aside for the task. If only its own limit is in the way, it fails. */
 static int pass_over(struct worker *w, int code)
 {
@@ -365,7 +375,7 @@ static int work(struct worker *w, uint64_t limit)
     if (!work_directory_make(&directory, strata_state_dir(w->c->s)))
         return cli_cannot_write(w->c, strata_state_dir(w->c->s));
     w->checkpoint = cli_format(w->c, "%s/checkpoint", directory.path.text);
-    int status = 0;
+    int status = check_new_keys(w);
     (void)strata_beat(w->c->s, NULL);
     st_on_end_signals(on_signal);
     while (status == 0 && end_asked == 0 && (limit == 0 || w->worked < limit)) {

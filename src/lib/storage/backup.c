@@ -233,10 +233,11 @@ static enum st_code choose_paths(struct backup_run *b, const char *file, bool ov
 int strata_backup(strata *s, const char *file, bool overwrite, strata_backup_info *out)
 {
     struct backup_run b = {.s = s, .info = out};
-    /* The backups of one state share a stage, so that each removes what a killed one has left. */
-    ST_AUTO(st_fd_close) int lock = st_file_lock(st_path_in(s->log.dir, "backup.lock").text);
     *out = (strata_backup_info){.in_cluster =
                                     st_exists(st_path_in(s->log.dir, "cluster/ledger").text)};
+    /* The backups of one state share a stage, so that each removes what a killed one has left. */
+    ST_AUTO(st_fd_close) int lock = st_file_lock(st_path_in(s->log.dir, "backup.lock").text);
+    (void)lock; /* a state that cannot be written has none */
     if (choose_paths(&b, file, overwrite) != ST_OK)
         return st_lib_fault(s, &b.fault);
     st_lib_redact_due(s);
