@@ -1,6 +1,7 @@
 /* rewrite.c - the entries that replace a log. See rewrite.h. */
 #include "ledger/rewrite.h"
 
+#include "core/ledger/once_result.h"
 #include "ledger/file_engine_replace.h"
 #include "ledger/ledger_internal.h"
 
@@ -21,6 +22,20 @@ struct rewriting {
     void *arg;
     struct st_rows_packer packer;
 };
+
+/* Spares the first line of a result of `once`. Without it, a command that failed would replay as a success. */
+static size_t redact_result(struct st_redactions *set, struct st_str text)
+{
+    char *p = (char *)text.p;
+    char *line = text.n > 0
+                     ? memmem(p, text.n, ST_ONCE_RESULT_OPENING, strlen(ST_ONCE_RESULT_OPENING))
+                     : NULL;
+    char *end = line != NULL ? memchr(line, '\n', (size_t)(p + text.n - line)) : NULL;
+    if (end == NULL)
+        return st_redact_bytes(set, p, text.n);
+    return st_redact_bytes(set, p, (size_t)(line - p)) +
+           st_redact_bytes(set, end, (size_t)(p + text.n - end));
+}
 
 /* --- the base --------------------------------------------------------------------------------- */
 
@@ -82,7 +97,9 @@ static enum st_code repack_row(void *arg, struct st_str key, struct st_str value
     if (w->set != NULL) {
         w->found.keys += st_redactions_count(w->set, key);
         if (strchr(ROWS_WITH_TEXT, key.p[0]) != NULL)
-            w->found.markers += st_redact_bytes(w->set, (char *)value.p, value.n);
+            w->found.markers += redact_result(w->set, value);
+        else
+            w->found.keys += st_redactions_count(w->set, value);
     }
     return key.p[0] != 'R' ? st_rows_pack(&w->packer, key, value) : ST_OK;
 }
@@ -107,8 +124,10 @@ static enum st_code redact_command(struct rewriting *w, struct st_str raw, struc
     size_t markers = 0;
     enum st_code code = st_command_decode(raw, &w->from->event_scratch, &c);
     if (code == ST_OK) {
-        w->found.keys += st_redactions_count(w->set, c.key);
-        markers = st_redact_bytes(w->set, (char *)c.result.p, c.result.n) +
+        w->found.keys += st_redactions_count(w->set, c.key) +
+                         st_redactions_count(w->set, c.person) +
+                         st_redactions_count(w->set, c.unit);
+        markers = redact_result(w->set, c.result) +
                   st_redact_bytes(w->set, (char *)c.evidence.p, c.evidence.n);
     }
     w->found.markers += markers;
@@ -125,6 +144,7 @@ static enum st_code add_redacted(struct rewriting *w, struct st_chain before, st
     ST_AUTO(st_buf_release) struct st_buf first = {.alloc = st_alloc_libc()};
     struct st_str commands[ST_ENTRY_COMMANDS_MAX] = {0};
     size_t markers = w->found.markers;
+    w->set->needed += st_redactions_count(w->set, e.agent);
     for (size_t i = 0; i < e.count; i++) {
         size_t start = texts.n;
         enum st_code code = redact_command(w, st_entry_command(&e, i), &texts);

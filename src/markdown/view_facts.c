@@ -22,6 +22,7 @@
  */
 #include "markdown/view_reading.h"
 
+#include "store/log/redaction.h"
 #include "store/system/file_io.h"
 
 #include <inttypes.h>
@@ -227,11 +228,18 @@ static void render_members(struct renderer *r, const struct st_attribute *a, siz
     }
 }
 
+/* People commit views, and an order to redact confirms a guess of its secret. */
+static bool has_rows(struct st_str entity)
+{
+    return st_entity_kind(entity) == ST_ENTITY_FACT &&
+           !st_str_equal(entity, ST_STR(ST_REDACTIONS_ENTITY));
+}
+
 static enum st_code render_attribute(void *arg, const struct st_attribute *a)
 {
     struct renderer *r = arg;
     size_t registers = 0;
-    if (st_entity_kind(a->entity) != ST_ENTITY_FACT || (!a->present && !a->pending))
+    if (!has_rows(a->entity) || (!a->present && !a->pending))
         return ST_OK;
     while (registers < a->count && a->items[registers].kind != ST_ITEM_MEMBER)
         registers++;
@@ -339,8 +347,8 @@ static enum st_code apply(const struct st_view_source *src, const struct st_edit
 
 static bool shows(const struct st_op *op)
 {
-    return st_entity_kind(op->entity) == ST_ENTITY_FACT && op->kind != ST_OP_COUNT &&
-           op->kind != ST_OP_BEAT && op->kind != ST_OP_ACK;
+    return has_rows(op->entity) && op->kind != ST_OP_COUNT && op->kind != ST_OP_BEAT &&
+           op->kind != ST_OP_ACK;
 }
 
 const struct st_view st_view_facts = {

@@ -241,3 +241,45 @@ load secrets
     same "$(sed 's/\[redacted.*]/X/' NOTES.md)" $'one\npassword X\nthree\nfour'
     healthy
 }
+
+@test "names that differ only in their secrets stay apart, at each size" {
+    for size in 6 8 10 11 15; do
+        for letter in G H; do
+            printf "%${size}s\n" "$size" | tr ' ' "$letter"
+        done
+    done >../secrets
+    while read -r secret; do strata fact add db keys "$secret"; done <../secrets
+    strata redact @../secrets --yes
+    same "$(strata fact get db keys | grep -cE '^\[(x-|redacted-)?[0-9a-f]{4,}]$')" 10
+}
+
+@test "a task's key loses the value, and still prevents a second task" {
+    strata add mail --key "mail-$SECRET"
+    redact
+    same "$(strata add mail --key "mail-$SECRET")" 1
+    clean .
+}
+
+@test "a command that failed still replays its status, whatever the secret is" {
+    try 3 once -k k -- sh -c 'echo strata; exit 3'
+    strata redact strata --yes
+    try 3 once -k k -- sh -c 'echo strata; exit 3'
+    hasnt "$output" strata
+}
+
+@test "a channel, a time limit, and an agent that only the ledger knows are refused" {
+    strata add task --channel postgres --timeout 10m
+    strata rules --channel other --term 15m
+    strata lock acquire deploy --ttl 1h --agent hunter2
+    for value in postgres 600000 900000 hunter2; do
+        try 3 redact "$value" --yes
+    done
+}
+
+@test "a view does not publish the hash of the secret" {
+    strata view add facts
+    leak
+    redact
+    has "$(cat FACTS.md)" "[redacted-"
+    hasnt "$(cat FACTS.md)" strata:redactions
+}

@@ -79,7 +79,7 @@ static enum st_code add_row(void *arg, struct st_str key, struct st_str value)
     struct st_buf *all = arg;
     st_row_add_bytes(all, key);
     st_row_add_bytes(all, value);
-    for (char *at; (at = memmem(all->p + all->n - value.n, value.n, "[redacted", 9)) != NULL;)
+    for (char *at; (at = memmem(all->p + all->n - value.n, value.n, "[x-", 3)) != NULL;)
         memcpy(at, SECRET, sizeof SECRET - 1);
     return ST_OK;
 }

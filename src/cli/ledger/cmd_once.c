@@ -2,13 +2,13 @@
  * cmd_once.c - `strata once`: runs a command at most once across all agents and restarts, keeps
  * what it printed, and gives that back to every later caller. `strata spend` adds an amount.
  *
- * What is kept (the operation's result) is one line and two texts:
- *   strata-result 1 exit=N out=BYTES err=BYTES cut=0|1\n <standard output> <standard error>
+ * core/ledger/once_result.h says what is kept.
  *
  * Exit: the command's own status, also for a repeat; Strata's are 110 plus the code.
  */
 #include "cli/base/child.h"
 #include "cli/ledger/cmd_budget.h"
+#include "core/ledger/once_result.h"
 #include "output/once_advice.h"
 #include "store/system/alloc.h"
 
@@ -82,7 +82,7 @@ static struct st_buf result_make(struct cli *c, const struct child *child)
 {
     struct st_buf result = {.alloc = st_alloc_libc()};
     st_buf_add_text(&result,
-                    cli_format(c, "strata-result 1 exit=%d out=%zu err=%zu cut=%d\n",
+                    cli_format(c, ST_ONCE_RESULT_OPENING "%d out=%zu err=%zu cut=%d\n",
                                child->process.status, child->out.n, child->err.n, child->cut));
     st_buf_add(&result, child->out.p, child->out.n);
     st_buf_add(&result, child->err.p, child->err.n);
@@ -102,8 +102,8 @@ static bool result_parse(const strata_operation *o, struct kept *k)
     if (n > 0)
         memcpy(head, o->result, n);
     head[n] = '\0';
-    if (sscanf(head, "strata-result 1 exit=%d out=%zu err=%zu cut=%d%n", &k->exit, &k->out, &k->err,
-               &k->cut, &end) != 4 ||
+    if (sscanf(head, ST_ONCE_RESULT_OPENING "%d out=%zu err=%zu cut=%d%n", &k->exit, &k->out,
+               &k->err, &k->cut, &end) != 4 ||
         head[end] != '\n')
         return false;
     k->head = (size_t)end + 1;

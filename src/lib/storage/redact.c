@@ -316,8 +316,8 @@ static int try_order(strata *s, struct st_str order, strata_redacted *found)
     snprintf(found->order, sizeof found->order, "%08" PRIx32, st_marker_id(&w.set, 0));
     if (code == STRATA_OK && w.set.needed > 0) {
         st_lib_fail(s, ST_CONFLICT,
-                    "Strata needs this text: it is in the name of an agent or a file, or in the "
-                    "structure of a task");
+                    "Strata needs this text: it is in the name of an agent, a channel or a file, "
+                    "or in the structure of a task");
         return st_lib_hint(s, "nothing was changed; include the text around the secret, as in "
                               "password=VALUE");
     }

@@ -45,13 +45,13 @@ int st_sweep_read(struct st_sweep *w, const char *path, uint64_t offset, struct 
 /* Records the edits in all work trees, and writes their views and tracked files again. */
 int st_sweep_work_trees(struct st_sweep *w);
 /* Kept output, quarantine, and the saved texts of files. */
-bool st_sweep_has_progress(const struct st_sweep *w);
 int st_sweep_saved_files(struct st_sweep *w);
 
 /* redact_progress.c */
 /* Sets *progress to the present ends of the logs. *due: the last sweep had other orders or did not
  * end, or a value has been written since. */
 int st_sweep_look(struct st_sweep *w, struct st_buf *progress, bool *due);
+bool st_sweep_has_progress(const struct st_sweep *w);
 int st_sweep_save_progress(struct st_sweep *w, const struct st_buf *progress);
 
 /* redact_leftovers.c */

@@ -18,8 +18,9 @@ static void tell_local(const struct st_sweep *w, const strata_redaction *how)
 {
     const char *state = w->s->log.dir;
     if (w->keys > 0)
-        tell(how, "state", state,
-             "the key of an operation, or the name of a lock, has it; Strata never changes these");
+        tell(
+            how, "state", state,
+            "the key of an operation, or a name in the ledger, has it; Strata never changes these");
     if (w->set.needed > 0)
         tell(how, "state", state, "a name that Strata needs has it, such as that of an agent");
     if (w->set.old_texts > 0)
@@ -28,8 +29,7 @@ static void tell_local(const struct st_sweep *w, const strata_redaction *how)
     if (strata_ledger_is_shared(w->s))
         tell(how, "cluster", "etcd",
              "if the ledger had it, the members' write-ahead logs keep it; `strata cluster end` "
-             "and a "
-             "new cluster remove these");
+             "and a new cluster remove these");
     for (struct st_str rest = st_buf_str(&w->work_files); rest.n > 0;)
         tell(how, "file", st_take_until(&rest, '\0').p,
              "Strata could not remove it there; edit the file");

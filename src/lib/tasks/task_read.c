@@ -2,6 +2,7 @@
 #include "lib/tasks/tasks.h"
 
 #include "core/state_rows.h"
+#include "store/log/redaction.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -141,10 +142,23 @@ enum st_code st_task_list_next(strata *s, void (*list)(struct st_buf *, struct s
     return code == ST_OK && entity[0] == '\0' ? ST_NOT_FOUND : code;
 }
 
+/* A redaction changes the stored key, but the same `add` must still find its task. */
+static enum st_code find_by_redacted_key(strata *s, const char *key,
+                                         char entity[ST_NUMBERED_SIZE + 1])
+{
+    ST_AUTO(st_redactions_release) struct st_redactions set = st_redactions_load(&s->log);
+    char stored[ST_NAME_SIZE_MAX + 1];
+    (void)snprintf(stored, sizeof stored, "%s", key);
+    if (st_redact_bytes(&set, stored, strlen(stored)) > 0)
+        return st_task_list_next(s, st_task_key_keyed, stored, entity);
+    return set.failed ? ST_NO_MEMORY : ST_NOT_FOUND;
+}
+
 enum st_code st_task_keyed(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1])
 {
     entity[0] = '\0';
-    return st_task_list_next(s, st_task_key_keyed, key, entity);
+    enum st_code code = st_task_list_next(s, st_task_key_keyed, key, entity);
+    return code == ST_NOT_FOUND ? find_by_redacted_key(s, key, entity) : code;
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */

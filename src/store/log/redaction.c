@@ -122,18 +122,17 @@ void st_redactions_release(struct st_redactions *set)
 
 /* --- bytes ------------------------------------------------------------------------------------ */
 
-/* The digits keep two names apart that differ only in their secrets. */
+/* The digits keep two names apart that differ only in their secrets. So the word gives way to them. */
 static void put_marker(const struct st_pattern *pattern, char *at)
 {
     char text[32];
     size_t size = pattern->size;
-    size_t n =
-        (size_t)snprintf(text, sizeof text, "[%s-%08" PRIx64,
-                         size >= strlen("[redacted]") ? "redacted" : "x", pattern->hash >> 32);
+    const char *word = size >= strlen("[redacted-1234]") ? "redacted-"
+                       : size >= strlen("[x-1234]")      ? "x-"
+                                                         : "";
+    size_t n = (size_t)snprintf(text, sizeof text, "[%s%08" PRIx64, word, pattern->hash >> 32);
     memset(at, '.', size);
     memcpy(at, text, n < size ? n : size);
-    if (at[size - 2] == '-') /* no digit fits */
-        at[size - 2] = '.';
     at[size - 1] = ']';
 }
 
@@ -233,15 +232,23 @@ static size_t redact_field(struct st_redactions *set, struct st_str field, bool 
     return 0;
 }
 
+static bool is_plain_fact(struct st_str entity)
+{
+    return st_entity_kind(entity) == ST_ENTITY_FACT && !st_take_text(&entity, "strata:");
+}
+
 /* Whether Strata only shows the value, and does not act on it. */
 static bool is_free_text(const struct st_op *op)
 {
-    static const char *const read[] = {"state", "parent", "not_before", "place", "agent", "to"};
+    static const char *const read[] = {"state", "parent",  "not_before", "place",     "agent",
+                                       "to",    "channel", "term_ms",    "timeout_ms"};
+    struct st_str attribute = op->attribute;
+    struct st_str name = st_take_until(&attribute, ' '); /* in a rule, a channel may follow */
     if (op->value_kind == ST_VALUE_LINK)
         return st_entity_kind(op->value) == ST_ENTITY_FACT;
     for (size_t i = 0; i < sizeof read / sizeof *read; i++)
-        if (st_str_equal(op->attribute, st_str_of(read[i])))
-            return st_entity_kind(op->entity) != ST_ENTITY_NUMBERED;
+        if (st_str_equal(name, st_str_of(read[i])))
+            return is_plain_fact(op->entity);
     return op->kind != ST_OP_VERSION;
 }
 
@@ -254,8 +261,7 @@ static bool is_old_text(const struct st_op *op)
 
 static size_t redact_op(struct st_redactions *set, const struct st_op *op)
 {
-    struct st_str entity = op->entity;
-    bool free_names = st_entity_kind(entity) == ST_ENTITY_FACT && !st_take_text(&entity, "strata:");
+    bool free_names = is_plain_fact(op->entity);
 #ifdef ST_DEFECT_REDACT_ALL_NAMES
     free_names = true;
 #endif

@@ -4,6 +4,7 @@
  * A *pattern* stands for one value: "<size>:<filter>:<hash>". The filter is 16 bits of a rolling
  * hash, so a search costs one step for each byte. The hash decides. Both depend on the workspace's id.
  * A pattern does not contain its value, but it confirms a guess, as the checksum of a record does.
+ * So a short value can be found by trying.
  *
  * A marker has the size of its value, and a rewritten line (core/record.h) has the size of the
  * original. So no offset changes, and no length inside a result. The line keeps the original's
