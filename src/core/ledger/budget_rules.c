@@ -40,8 +40,6 @@ uint64_t st_limit_left(const struct st_limit *limit, struct st_sums sums)
 static bool applies(const struct st_limit *limit, const struct st_spend *line)
 {
     const char *agent = line->agent[0] != '\0' ? line->agent : "-";
-    if (line->key[0] == '\0') /* from budget-confirm: its agent is a person */
-        return limit->pattern[0] == '\0';
     return limit->pattern[0] == '\0' ||
            st_glob_match(st_str_of(limit->pattern),
                          st_str_of(limit->of_tasks ? line->task : agent));
@@ -58,8 +56,9 @@ static enum st_code count(struct st_rules *l, const struct st_budget *b,
 {
     struct st_sums is = st_spend_sums(line), sums;
     enum st_code code = ST_OK;
+    bool lost = line->key[0] == '\0'; /* from budget-confirm: it counts only for the whole */
     for (size_t i = 0; i < b->count && code == ST_OK; i++) {
-        if (!applies(&b->limits[i], line))
+        if (lost ? i > 0 : !applies(&b->limits[i], line))
             continue;
         code = st_sums_read(l, b, i, line, &sums);
         sums.spent = changed(sums.spent, was.spent, is.spent);
