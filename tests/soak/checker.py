@@ -42,6 +42,10 @@ def check_health(world: World, copy: Copy) -> None:
     if doctor.status != 0:
         findings = [line for line in doctor.out.splitlines() if not line.startswith("ok")]
         world.journal.fault("doctor is not content", f"{copy.name}: {findings} {doctor.err}")
+    audit = world.run(copy.root, world.strata, "audit", "--json", "--limit=0")
+    for finding in audit.data["findings"]:
+        if finding["kind"] != "lost_update":  # the agents overwrite each other
+            world.journal.fault("the audit objects", f"{copy.name}: {finding}")
     if waiting := world.ask(copy.root, "status")["waiting"]:
         world.journal.fault("records wait for ever", f"{waiting} on {copy.name}")
 
