@@ -22,9 +22,11 @@ void st_buf_add_base64(struct st_buf *out, struct st_str bytes)
 bool st_take_base64(struct st_str *s, struct st_buf *out)
 {
     unsigned bits = 0, count = 0; /* the bits that do not fill a byte yet */
-    for (const char *digit; s->n > 0 && (digit = memchr(digits, *s->p, sizeof digits - 1)) != NULL;) {
-        st_take_front(s, 1);
-        bits = bits << 6 | (unsigned)(digit - digits);
+    uint8_t values[256] = {0};    /* of each digit, plus 1 */
+    for (size_t i = 0; i < sizeof digits - 1; i++)
+        values[(uint8_t)digits[i]] = (uint8_t)(i + 1);
+    for (; s->n > 0 && values[(uint8_t)*s->p] != 0; s->p++, s->n--) {
+        bits = bits << 6 | (values[(uint8_t)*s->p] - 1U);
         count += 6;
         if (count >= 8) {
             count -= 8;
