@@ -11,14 +11,23 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+static int find_entity(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_task_find(s, id, entity);
+    st_lib_end(s);
+    return code;
+}
+
 /* In a cluster, the task itself or its last change may still be on its way. */
 static int await_records(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
 {
-    strata_task t;
-    int code = st_task_look(s, id, entity, &t);
+    int code = find_entity(s, id, entity);
     for (int ms = 0; code == STRATA_NOT_FOUND && ms < ST_RECORDS_DUE_MS; ms += ST_RECORDS_LOOK_MS) {
         s->log.env->sleep_ns(s->log.env->ctx, ST_RECORDS_LOOK_MS * ST_NS_PER_MS);
-        code = st_task_look(s, id, entity, &t);
+        code = find_entity(s, id, entity);
     }
     return code == STRATA_OK ? st_task_copy_one(s, entity, true) : code;
 }
