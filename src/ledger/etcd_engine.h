@@ -108,6 +108,7 @@ struct st_etcd_page {
     uint64_t level;               /* one that a program here did not know */
     uint32_t crowd;               /* entries under way when the last batch was answered */
     bool quiet;                   /* nothing else came between this machine's last two batches */
+    bool lingering;               /* the sender has not gathered yet */
     bool behind;                  /* read before the next batch is sent */
     bool full, stopped;           /* what etcd said last */
     bool retired;                 /* this copy was moved to quarantine */
@@ -148,6 +149,7 @@ struct st_etcd {
     uint64_t since_ms, until_ms;
     struct st_buf line, value;
     struct st_etcd_answer answer; /* from the last slot */
+    uint32_t sent_changes;        /* page->changes after this handle last sent */
     unsigned busy_rounds;         /* of the watch, in a row */
 };
 

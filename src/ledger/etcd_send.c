@@ -9,7 +9,7 @@
 #define SENDER_MS 250
 #define SLEEP_MS  50
 /* A request costs as much as dozens of entries. So after a batch of a crowd, the next sender lingers
- * while the crowd's entries keep coming, for half of them: the others then work while etcd does. */
+ * while the crowd's entries keep coming. One batch for all also wakes each process only once. */
 #define CROWD_MIN       4
 #define LINGER_NS       250000
 #define LINGER_IDLE_MAX 8 /* pauses in which no entry came */
@@ -24,6 +24,12 @@ static bool sender_is_busy(const struct st_etcd *e, struct st_etcd_request *r)
     return !r->alone && sender != 0 && sender != r->ticket && now - r->sender_ms < SENDER_MS;
 }
 
+/* The last sender has a connection, and the index in its cache. So it relieves one that lingers. */
+static bool takes_over(const struct st_etcd *e, const struct st_etcd_request *r)
+{
+    return e->page->lingering && !r->lingered && e->sent_changes == e->page->changes;
+}
+
 enum step { STEP_WAIT, STEP_LINGER, STEP_RECEIVE, STEP_SEND, STEP_CONFLICT };
 
 /* Needs the lock. */
@@ -34,15 +40,17 @@ static enum step step_choose(struct st_etcd *e, struct st_etcd_request *r, struc
     struct st_etcd_slot *slot = st_etcd_slot(e, r->ticket);
     if (slot == NULL || slot->state != ST_SLOT_WAITING)
         return STEP_WAIT;
-    if (sender_is_busy(e, r)) {
+    bool waits = sender_is_busy(e, r) && !takes_over(e, r);
+    bool lingers = !r->alone && !r->lingered && e->page->crowd >= CROWD_MIN;
+    if (!waits && !r->alone) {
+        st_shared_store(&e->page->sender, r->ticket);
+        e->page->lingering = lingers;
+    }
+    if (waits || lingers) {
         if (!r->offered)
             st_slot_offer(e, r, slot);
-        return STEP_WAIT;
+        return waits ? STEP_WAIT : STEP_LINGER;
     }
-    if (!r->alone)
-        st_shared_store(&e->page->sender, r->ticket);
-    if (!r->alone && !r->lingered && e->page->crowd >= CROWD_MIN)
-        return STEP_LINGER;
     b->from = st_etcd_cursor(e);
     b->count = 0;
     if (b->from.search == 0 || e->page->behind || st_etcd_guard_check(e, b->from.guard) != ST_OK)
@@ -72,7 +80,8 @@ static void linger(struct st_etcd *e, struct st_etcd_request *r)
     const struct st_env *env = e->file->log.env;
     uint32_t count = st_slots_waiting(e);
     r->lingered = true;
-    for (int idle = 0; count < e->page->crowd / 2 && idle < LINGER_IDLE_MAX;) {
+    for (int idle = 0; count < e->page->crowd && idle < LINGER_IDLE_MAX &&
+                       st_shared_load(&e->page->sender) == r->ticket;) {
         uint32_t before = count;
         env->sleep_ns(env->ctx, LINGER_NS);
         count = st_slots_waiting(e);
@@ -98,6 +107,7 @@ static enum st_code step(struct st_etcd *e, struct st_etcd_request *r)
     code = next == STEP_SEND ? st_batch_send(e, r, &b) : st_etcd_receive(e, ST_ETCD_READ_LEADER);
     if (code == ST_OK && b.count > 1)
         st_batch_answer(e, &b);
+    e->sent_changes = st_shared_load(&st_etcd_page(e)->changes);
     st_slot_stop_sending(e, r);
     st_etcd_wake(e);
     return code;
