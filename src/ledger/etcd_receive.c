@@ -7,6 +7,8 @@
  */
 #include "ledger/etcd_engine.h"
 
+#include "store/index/index_defer.h"
+
 enum st_code st_etcd_guard_check(struct st_etcd *e, struct st_etcd_guard guard)
 {
     if (guard.level > ST_LEDGER_LEVEL) {
@@ -66,12 +68,17 @@ enum st_code st_etcd_intake_begin(struct st_etcd *e, struct st_etcd_intake *in)
     return code;
 }
 
+/* If this fails, each reader applies the entries for itself. */
+static void index_commit(struct st_etcd *e)
+{
+    if (st_index_begin(e->file->index) == ST_OK)
+        st_index_end(e->file->index);
+}
+
 enum st_code st_etcd_intake_end(struct st_etcd *e, enum st_code code)
 {
     st_etcd_unlock(e);
-    /* If this fails, each reader applies the entries for itself. */
-    if (st_index_begin(e->file->index) == ST_OK)
-        st_index_end(e->file->index);
+    index_commit(e);
     return code;
 }
 
@@ -176,7 +183,12 @@ enum st_code st_etcd_receive_pairs(struct st_etcd *e, const struct st_etcd_curso
     if (code == ST_OK)
         st_etcd_cursor_store(e, in.forked ? &(struct st_etcd_cursor){0} : &in.cursor);
     e->page->behind = code != ST_OK;
-    return st_etcd_intake_end(e, code);
+    st_etcd_unlock(e);
+    /* The term of another machine's entry counts from the commit, so that one must not wait. */
+    bool own = count == 1 && in.cursor.anchor == from->next_name;
+    if (!own || !st_index_defer(e->file->index))
+        index_commit(e);
+    return code;
 }
 
 enum st_code st_etcd_segments_ask(struct st_etcd *e, const struct st_etcd_cursor *c,

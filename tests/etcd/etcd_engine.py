@@ -39,6 +39,14 @@ class Ordering(World):
         self.assertEqual(resume(waiter), "")
         self.assertNotIn(b"waiter", (desk.state / "strong/queue").read_bytes())
 
+    def test_entries_that_the_index_file_lacks(self) -> None:
+        desk, box = self.pair()
+        first = desk.stopped("lock=one", "lock=two", "stop-at=etcd.gathered", "lock=three")
+        desk.refuses("timeout", "lock=two")
+        desk.call("lock=three")
+        self.assertIn("timeout", resume(first))
+        self.assertEqual(desk.head(), box.head())
+
     def test_a_sender_dies_at_every_step(self) -> None:
         for step in itertools.count(1):
             self.setUp()

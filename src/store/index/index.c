@@ -90,6 +90,7 @@ void st_index_forget(struct st_index *x)
     x->history_reader_open = false;
     st_snapshot_reader_close(&x->snapshot_reader);
     x->behind = false;
+    x->deferred = 0;
     x->loaded = false;
 }
 
@@ -113,7 +114,8 @@ enum st_code st_index_position_load(struct st_index *x)
     if (!x->loaded || p.generation != x->position.generation || x->behind)
 #endif
         st_index_forget(x);
-    x->position = p;
+    if (x->deferred == 0)
+        x->position = p;
     x->loaded = true;
     return ST_OK;
 }
@@ -172,6 +174,7 @@ enum st_code st_index_write_end(struct st_index *x, enum st_code code)
             code = st_sql_run(x, "COMMIT", "write");
         if (code == ST_OK) {
             x->behind = false;
+            x->deferred = 0;
             checkpoint(x);
         }
     }

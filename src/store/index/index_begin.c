@@ -4,6 +4,7 @@
  */
 #include "store/index/index_internal.h"
 
+#include "store/index/index_defer.h"
 #include "store/log/log_internal.h"
 
 /* Reads the end of the log. A failure becomes the index's fault. */
@@ -172,6 +173,22 @@ enum st_code st_index_begin_alone(struct st_index *x)
     if (code != ST_OK)
         st_index_end(x);
     return code;
+}
+
+bool st_index_defer(struct st_index *x)
+{
+    struct st_tail tail;
+    if (x->sql.private || x->deferred == ST_INDEX_DEFERRED_MAX || tail_of(x, &tail) != ST_OK)
+        return false;
+    struct st_dot before = {st_log_writer(x->log), tail.counter - 1};
+    bool applied = read_begin(x) == ST_OK && st_dot_compare(x->position.last, before) == 0 &&
+                   catch_up_alone(x, &tail) == ST_OK;
+    if (applied) {
+        x->behind = false;
+        x->deferred++;
+    }
+    st_index_end(x);
+    return applied;
 }
 
 void st_index_end(struct st_index *x)

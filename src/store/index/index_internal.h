@@ -50,6 +50,7 @@ struct st_index {
     bool changed;        /* and has something to commit */
     bool reading;        /* a read transaction is open */
     bool behind;         /* rows in memory are ahead of the database */
+    unsigned deferred;   /* records that stay in memory until the next commit (index_defer.h) */
     bool loaded;         /* position is of the open transaction */
     int wal_pages;       /* in the WAL after the last commit */
     struct st_position position;
