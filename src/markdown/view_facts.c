@@ -124,12 +124,13 @@ static bool decode(const struct st_str *cells, size_t n, const char *subject, st
 }
 
 /* Parses a row in Strata's form. */
-static bool parse(struct st_str line, const char *subject, struct st_buf *text,
+static bool parse(struct st_view_call *c, struct st_str line, struct st_buf *text,
                   struct st_view_fact *f)
 {
     struct st_str cells[5], id;
     size_t count = st_md_cells(line, cells, 5);
-    return decode(cells, count - identify(line, &id), subject, text, f);
+    bool valid = decode(cells, count - identify(line, &id), c->src->subject, text, f);
+    return st_view_allocated(c, !text->failed) && valid;
 }
 
 static void add_row(struct st_buf *out, const struct st_view_fact *f, const char *subject)
@@ -152,6 +153,7 @@ bool st_facts_add_row(struct st_buf *out, const struct st_str cells[3], const ch
     bool valid = decode(cells, 3, subject, &text, &f);
     if (valid)
         add_row(out, &f, subject);
+    out->failed = out->failed || text.failed;
     return valid;
 }
 
@@ -269,7 +271,7 @@ static enum st_code knows(const struct st_view_source *src, struct st_str line,
     struct st_view_call c = st_view_call_begin(src, NULL);
     struct st_view_fact f;
     *known = st_facts_classify(line) == ST_LINE_FIXED ||
-             (parse(line, src->subject, &c.after, &f) && st_view_was_written(&c, &f, NULL));
+             (parse(&c, line, &c.after, &f) && st_view_was_written(&c, &f, NULL));
     return st_view_call_end(&c);
 }
 
@@ -278,7 +280,7 @@ static enum st_code knows(const struct st_view_source *src, struct st_str line,
 static bool is_value_of(struct st_view_call *c, struct st_str line, const struct st_view_fact *of,
                         struct st_view_fact *f)
 {
-    return parse(line, c->src->subject, &c->after, f) && f->kind != ST_ITEM_MEMBER &&
+    return parse(c, line, &c->after, f) && f->kind != ST_ITEM_MEMBER &&
            st_str_equal(of->entity, f->entity) && st_str_equal(of->attribute, f->attribute);
 }
 
@@ -286,7 +288,7 @@ static bool is_value_of(struct st_view_call *c, struct st_str line, const struct
 static void add_fact(struct st_view_call *c, struct st_str line)
 {
     struct st_view_fact f;
-    if (parse(line, c->src->subject, &c->after, &f))
+    if (parse(c, line, &c->after, &f))
         st_view_fact_add(c, &f);
 }
 
@@ -313,7 +315,7 @@ static size_t apply_values(struct st_view_call *c, const struct st_edit *e, size
         after = (struct st_view_fact){before.entity, before.attribute, .kind = ST_ITEM_ABSENT};
         st_view_register_write(c, &after, &before, &all);
     }
-    for (size_t i = 0; i < count && parse(e[i].before, c->src->subject, &c->before, &before); i++) {
+    for (size_t i = 0; i < count && parse(c, e[i].before, &c->before, &before); i++) {
         if (!is_value_of(c, e[i].after, &before, &after))
             add_fact(c, e[i].after); /* it may have become a line of another attribute */
         else if (left < count)       /* deleting lines settles on those that remain */
@@ -332,7 +334,7 @@ static enum st_code apply(const struct st_view_source *src, const struct st_edit
     for (size_t i = 0; c.code == ST_OK && i < edits->count; i++) {
         const struct st_edit *e = &edits->list[i];
         struct st_view_fact before;
-        bool shown = parse(e->before, src->subject, &c.before, &before);
+        bool shown = parse(&c, e->before, &c.before, &before);
         if (e->kind == ST_EDIT_ADDED) {
             add_fact(&c, e->after);
         } else if (shown && before.kind != ST_ITEM_MEMBER) {

@@ -187,9 +187,11 @@ enum st_code st_kept_load(const char *dir, const char *key, const char *hash,
         return ST_NOT_FOUND;
     enum st_code code = st_file_get(path, ST_KEPT_SIZE_MAX, &text, NULL, &fault);
     if (code == ST_OK && !decode(st_buf_str(&text), key, hash, out))
-        code = ST_NOT_FOUND;
+        code = out->failed ? ST_NO_MEMORY : ST_NOT_FOUND;
     st_buf_release(&text);
     if (code == ST_OK)
         st_file_touch(path); /* recently used renderings are deleted last */
+    if (code == ST_IO && st_machine_failed(fault.system))
+        return code;
     return code == ST_OK || code == ST_NO_MEMORY ? code : ST_NOT_FOUND;
 }

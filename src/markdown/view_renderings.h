@@ -30,7 +30,7 @@
 enum st_code st_kept_save(const struct st_env *env, const char *dir, const char *key,
                           const struct st_rendering *r, struct st_fault *fault);
 bool st_kept_has(const char *dir, const char *hash);
-/* ST_OK, ST_NOT_FOUND (unknown or not whole), ST_NO_MEMORY. *out is initialised in any case. */
+/* ST_OK, ST_NOT_FOUND (unknown or not whole), ST_NO_MEMORY, ST_IO. *out is always initialised. */
 enum st_code st_kept_load(const char *dir, const char *key, const char *hash,
                           struct st_rendering *out);
 

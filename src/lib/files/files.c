@@ -349,7 +349,7 @@ int st_files_begin_in_turn(strata *s)
 static bool is_temporary(int code)
 {
     return code == ST_NO_SPACE || code == ST_TIMEOUT || code == ST_UNAVAILABLE ||
-           code == ST_READ_ONLY;
+           code == ST_READ_ONLY || code == ST_IO || code == ST_NO_MEMORY;
 }
 
 int st_files_end(strata *s, int code)

@@ -201,7 +201,10 @@ static int record_edits(struct job *j)
     st_blocks_find(j->utf8, j->key, j->view->classify, &j->blocks);
     st_blocks_outside(j->utf8, &outside);
     const char *hash = b->count == 0 ? j->e->rendering : b->damaged ? "" : b->pieces[0].hash;
-    bool known = st_kept_load(j->s->files->kept, j->key, hash, &base) == ST_OK;
+    enum st_code got = st_kept_load(j->s->files->kept, j->key, hash, &base);
+    if (got != ST_OK && got != ST_NOT_FOUND)
+        return st_lib_fail(j->s, got, "cannot read what the view showed: %s", st_code_text(got));
+    bool known = got == ST_OK;
     struct st_view_text in = {.subject = j->e->subject,
                               .outside = st_buf_str(&outside),
                               .shown = known ? &base : &j->now,

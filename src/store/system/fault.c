@@ -33,6 +33,11 @@ static enum st_code code_of_errno(int error)
     }
 }
 
+bool st_machine_failed(int error)
+{
+    return error == EIO || error == ENOMEM || error == EAGAIN || error == EMFILE || error == ENFILE;
+}
+
 enum st_code st_fail_system(struct st_fault *f, int negative_errno, const char *format, ...)
 {
     va_list args;

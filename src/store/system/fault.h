@@ -7,6 +7,8 @@
 
 #include "core/error.h"
 
+#include <stdbool.h>
+
 #define ST_FAULT_TEXT_SIZE 512
 
 struct st_fault {
@@ -35,6 +37,9 @@ enum st_code st_hint(struct st_fault *f, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 /* Static strings. */
+/* Whether this errno value blames the machine, and not the name that the caller gave. */
+bool st_machine_failed(int error);
+
 const char *st_code_name(enum st_code code); /* "no_space" */
 const char *st_code_text(enum st_code code); /* "no space left" */
 int st_code_exit(enum st_code code);
