@@ -161,7 +161,18 @@ struct prime {
     } lists[LISTS];
     char tasks[LISTED + 1][STRATA_TASK_SIZE]; /* of the list that is being read */
     size_t task_count;
+    int failure; /* of a step that cannot return it */
 };
+
+/* A part may be absent, as the ledger is on some copies. But a fault must not hide a part. */
+static int note_failure(struct prime *p, int code)
+{
+#ifndef ST_DEFECT_FAULT_HIDES_PART
+    if (code == STRATA_NO_MEMORY || code == STRATA_IO)
+        p->failure = code;
+#endif
+    return code;
+}
 
 /* The stream for the next entry of a list. NULL: the list is full. */
 static FILE *entry_open(struct prime *p, enum prime_list list)
@@ -242,13 +253,14 @@ static int note_own_task(void *arg, const strata_task *t)
 }
 
 /* The author of a field need not be the author of its task. */
-static void put_field(FILE *f, strata *s, const char *id, const char *field, const char *label,
-                      size_t max)
+static void put_field(FILE *f, struct prime *p, const char *id, const char *field,
+                      const char *label, size_t max)
 {
     char entity[STRATA_TASK_SIZE + 1];
     strata_attribute a;
     (void)snprintf(entity, sizeof entity, "#%s", id);
-    if (strata_fact_get(s, entity, field, 0, &a) != STRATA_OK || a.shown == NULL)
+    if (note_failure(p, strata_fact_get(p->s, entity, field, 0, &a)) != STRATA_OK ||
+        a.shown == NULL)
         return;
     (void)fputs(label, f);
     out_put_quoted(f, a.shown->value, max);
@@ -269,9 +281,9 @@ static int add_tasks(struct prime *p, enum prime_list list)
                            : strata_task_each(p->s, &offered, note_task, p);
     for (size_t i = 0; i < p->task_count && (f = entry_open(p, list)) != NULL; i++) {
         (void)fprintf(f, "task %s", p->tasks[i]);
-        put_field(f, p->s, p->tasks[i], "title", ": ", TITLE_MAX);
+        put_field(f, p, p->tasks[i], "title", ": ", TITLE_MAX);
         if (list == OWN)
-            put_field(f, p->s, p->tasks[i], "checkpoint", "; checkpoint ", TEXT_MAX);
+            put_field(f, p, p->tasks[i], "checkpoint", "; checkpoint ", TEXT_MAX);
         (void)fclose(f);
     }
     return code;
@@ -290,12 +302,15 @@ static int read_lists(struct prime *p)
         code = strata_file_each(p->s, add_put_back, p);
     if (code == STRATA_OK)
         code = strata_pending_each(p->s, STRATA_PENDING_CONFLICT, LISTED + 1, add_conflict, p);
-    /* A copy without a ledger has no operations. */
     if (code == STRATA_OK)
-        (void)strata_op_each(p->s, STRATA_OP_IN_DOUBT, NULL, 0, add_doubt, p);
+        note_failure(p, strata_op_each(p->s, STRATA_OP_IN_DOUBT, NULL, 0, add_doubt, p));
     if (code == STRATA_OK)
-        (void)strata_budget_each(p->s, NULL, add_budget, p);
-    return code;
+        note_failure(p, strata_budget_each(p->s, NULL, add_budget, p));
+    for (const struct prime_entries *e = p->lists; e < p->lists + LISTS; e++)
+        for (size_t i = 0; i < e->count && i < LISTED; i++)
+            if (e->text[i] == NULL)
+                note_failure(p, STRATA_NO_MEMORY);
+    return code != STRATA_OK ? code : p->failure;
 }
 
 /* `used`: the bytes of the rest of the text. Each list gets a first entry before any gets a second. */

@@ -300,7 +300,9 @@ static enum st_code message_of(strata *s, const char *entity, const char *agent,
     if (code == ST_OK)
         code = st_task_shown(s, entity, "answers", &data, &a);
     out->answers = st_task_name(s, data);
-    return out->from != NULL && out->text != NULL && out->data != NULL ? code : ST_NO_MEMORY;
+    bool whole = out->id != NULL && out->from != NULL && out->text != NULL && out->data != NULL &&
+                 out->answers != NULL;
+    return whole ? code : ST_NO_MEMORY;
 }
 
 int strata_message_each(strata *s, const char *agent, size_t limit,

@@ -18,7 +18,7 @@ static enum st_code commit_of(strata *s, const char *entity, strata_commit *out,
     *out = (strata_commit){.task = st_task_name(s, st_str_of(entity))};
     out->id = st_arena_text(&s->arena, st_take_until(&v, ' '));
     out->branch = st_arena_text(&s->arena, v);
-    if (out->id == NULL || out->branch == NULL)
+    if (out->task == NULL || out->id == NULL || out->branch == NULL)
         return ST_NO_MEMORY;
     if (!st_object_id_valid(out->id))
         out->id = out->branch = "";

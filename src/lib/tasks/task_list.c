@@ -298,8 +298,12 @@ static enum st_code list_claimed(struct task_listing *l, const char *after)
     (void)st_task_id_parse(st_str_of(after), &start);
     for (size_t i = 0; i < l->s->held.count && code == ST_OK; i++) {
         const char *entity = l->s->held.list[i].entity;
-        if (st_task_id_parse(st_str_of(entity), &id) && id.number > start.number &&
-            st_task_summary(l->s, entity, &t) == ST_OK && !st_task_finished(t.state))
+        if (!st_task_id_parse(st_str_of(entity), &id) || id.number <= start.number)
+            continue;
+        code = st_task_summary(l->s, entity, &t);
+        if (code == ST_NOT_FOUND)
+            code = ST_OK;
+        else if (code == ST_OK && !st_task_finished(t.state))
             code = add(l, id, (struct listed){0});
     }
     if (l->count > 1)

@@ -20,8 +20,7 @@ const char *st_task_name(strata *s, struct st_str entity)
     struct st_task_id id;
     if (!st_task_id_parse(entity, &id))
         return "";
-    const char *name = st_arena_text(&s->arena, (struct st_str){entity.p + 1, entity.n - 1});
-    return name != NULL ? name : "";
+    return st_arena_text(&s->arena, (struct st_str){entity.p + 1, entity.n - 1});
 }
 
 struct name_search {
@@ -235,6 +234,7 @@ static enum st_code fill_attribute(void *arg, const struct st_attribute *a)
         t->state = text_of(f, v);
     } else if (IS("parent")) {
         t->parent = st_task_name(f->s, v);
+        f->failed = f->failed || t->parent == NULL;
     } else if (IS("result")) {
         t->result = text_of(f, v);
         t->result_size = v.n;
@@ -289,6 +289,8 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
                          .imported = "",
                          .holder = ""};
     out->id = st_task_name(s, entity);
+    if (out->id == NULL)
+        return ST_NO_MEMORY;
     enum st_code code = st_task_read(st_index_kv(s->index), entity, &key, &t);
     if (code == ST_OK) {
         out->channel = text_of(&f, t.channel);

@@ -160,7 +160,7 @@ int st_task_look(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], s
 int st_number_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1]);
 /* The same, but refuses a message. */
 int st_task_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1]);
-/* The name of an entity "#143" without the #, lent; "" when it is none. */
+/* The name of an entity "#143" without the #, lent; "" when it is none. NULL: out of memory. */
 const char *st_task_name(strata *s, struct st_str entity);
 /* The first task with this key; ST_NOT_FOUND. */
 enum st_code st_task_keyed(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1]);
