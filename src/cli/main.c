@@ -11,6 +11,7 @@
 #include "mcp/auto_archive.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 static int run(struct cli *c)
@@ -79,6 +80,14 @@ static int give_up(void *arg)
         "short");
 }
 
+/* Without memory, jansson leaves out members or cuts a line short. */
+static void *allocate_or_end(size_t size)
+{
+    void *p = malloc(size);
+    cli_need_memory(p != NULL);
+    return p;
+}
+
 int main(int argc, char **argv)
 {
     struct cli c = {0};
@@ -90,6 +99,9 @@ int main(int argc, char **argv)
      * unless it has to report a write. */
     st_end_on_closed_pipe(only_reads(&c) || endless);
     st_on_map_fault(give_up, &c);
+    cli_on_no_memory(&c, only_reads(&c) ? STRATA_NO_MEMORY : STRATA_OUTCOME_UNKNOWN);
+    if (!endless)
+        json_set_alloc_funcs(allocate_or_end, free);
     if (status == 0)
         status = run(&c);
     status = finish_output(&c, status);

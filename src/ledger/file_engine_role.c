@@ -48,7 +48,8 @@ enum st_code st_role_give_up(struct st_order *o)
     return role_write(st_file_of(o), vacant, sizeof vacant - 1);
 }
 
-static bool names_us(const struct st_file *f, const char *path, char have[ROLE_SIZE])
+/* 1 or 0, or a negative errno value. */
+static int names_us(const struct st_file *f, const char *path, char have[ROLE_SIZE])
 {
     const struct st_env *env = f->log.env;
     char should[ROLE_SIZE];
@@ -59,6 +60,8 @@ static bool names_us(const struct st_file *f, const char *path, char have[ROLE_S
     if (fd >= 0)
         env->close(env->ctx, fd);
     have[n > 0 ? n : 0] = '\0';
+    if (n < 0 && st_machine_failed((int)-n))
+        return (int)n;
     return n > 0 && strncmp(have, should, directory) == 0 && role_directory(have) == directory;
 }
 
@@ -67,8 +70,11 @@ enum st_code st_role_check(struct st_order *o)
     struct st_file *f = st_file_of(o);
     char have[ROLE_SIZE], path[ST_PATH_SIZE];
     enum st_code code = st_path(&o->fault, path, f->log.dir, "coordinator", NULL);
-    if (code != ST_OK || names_us(f, path, have))
+    if (code != ST_OK)
         return code;
+    int ours = names_us(f, path, have);
+    if (ours != 0)
+        return ours > 0 ? ST_OK : st_fail_system(&o->fault, ours, "cannot read %s", path);
     if (strstr(have, "\"inode\":") == NULL) { /* this copy never had the role, or gave it up */
         st_fail(&f->order.fault, ST_UNAVAILABLE, "another copy of this workspace decides");
         return st_hint(&f->order.fault,

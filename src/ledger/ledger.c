@@ -288,6 +288,8 @@ static enum st_code order(struct st_ledger *s, struct st_entry e, struct st_comm
     if (code == ST_OK)
         return ST_OK;
     /* The entry is in the ledger, whatever failed afterwards. */
+    if (s->fault->code != code)
+        st_fail(s->fault, code, "cannot read the ledger's answer: %s", st_code_text(code));
     s->fault->code = ST_OUTCOME_UNKNOWN;
     return st_hint(s->fault,
                    "it may have taken effect: look at `strata log --ops` before you repeat it");

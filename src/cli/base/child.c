@@ -23,7 +23,8 @@ void child_term_renewed(struct child_term *term, int code, uint64_t asked_ms)
 int child_refuse(struct cli *c, const char *program, int error)
 {
     if (error != 0)
-        cli_refuse(c, STRATA_USAGE, NULL, "cannot run %s: %s", program, strerror(error));
+        cli_refuse(c, st_machine_failed(error) ? STRATA_IO : STRATA_USAGE, NULL,
+                   "cannot run %s: %s", program, strerror(error));
     return c->status;
 }
 
@@ -138,6 +139,10 @@ bool child_run(struct cli *c, struct child *child)
     p->watchdog = NULL;
     if (child->term != NULL)
         child->term->lost |= st_clock_ms(ST_CLOCK_BOOT) >= child->term->until_ms;
+    if (p->read_error != 0) {
+        child->cut = true;
+        child->output_error = p->read_error;
+    }
     if (child->output_error != 0)
         c->output_error = child->output_error;
     return p->error == 0 && p->status == 0 && !child->timed_out;

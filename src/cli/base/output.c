@@ -64,7 +64,7 @@ static int print_error(struct cli *c, int code, const char *raw_hint, const char
 
     (void)cli_flush(c);
     (void)vsnprintf(raw, sizeof raw, format, args);
-    out_clean(raw[0] != '\0' ? raw : strata_code_name(code), message, sizeof message);
+    out_clean(raw[0] != '\0' ? raw : st_code_text((enum st_code)code), message, sizeof message);
     out_clean(raw_hint != NULL ? raw_hint : "", hint, sizeof hint);
     if (c->json)
         put_json_message("error", json_pack("{s:s,s:s,s:s}", "code", strata_code_name(code),

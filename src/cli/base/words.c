@@ -8,12 +8,33 @@
 
 _Static_assert(STRATA_NAME_SIZE_MAX <= CLI_CUT_MAX, "a name fits struct cli_words");
 
+static struct {
+    int code, status;
+    bool json;
+} no_memory = {STRATA_NO_MEMORY, 1, false};
+
+void cli_on_no_memory(const struct cli *c, int code)
+{
+    no_memory.code = code;
+    no_memory.status = cli_exit(c, code);
+    no_memory.json = c->json;
+}
+
 void cli_need_memory(bool allocated)
 {
     if (allocated)
         return;
-    (void)fputs("strata: out of memory\n", stderr);
-    abort();
+    const char *hint = no_memory.code == STRATA_OUTCOME_UNKNOWN
+                           ? "it may have taken effect: look before you do it again"
+                           : "free some memory and try again";
+    if (no_memory.json)
+        (void)fprintf(stderr,
+                      "{\"schema_version\":1,\"error\":{\"code\":\"%s\","
+                      "\"message\":\"out of memory\",\"hint\":\"%s\"}}\n",
+                      strata_code_name(no_memory.code), hint);
+    else
+        (void)fprintf(stderr, "strata: out of memory\nhint: %s\n", hint);
+    st_exit_now(no_memory.status);
 }
 
 static FILE *stream_into(struct cli_words *words)

@@ -41,5 +41,8 @@ void cli_put_change(const strata_op *op);
 
 /* Ends the process if there was no memory for a text. The state survives that like a kill. */
 void cli_need_memory(bool allocated);
+/* Sets the error that it reports from now on. */
+struct cli;
+void cli_on_no_memory(const struct cli *c, int code);
 
 #endif

@@ -183,7 +183,8 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
     if (p->error != 0) {
         char *proof = cli_format(c, "the command could not be executed: %s", strerror(p->error));
         code = record_end(o, token, executor, proof, ST_STR(""));
-        int status = cli_error(c, STRATA_USAGE, "nothing happened", "%s", proof);
+        int status = cli_error(c, st_machine_failed(p->error) ? STRATA_IO : STRATA_USAGE,
+                               "nothing happened", "%s", proof);
         return code == STRATA_OK ? status : cli_exit(c, code);
     }
     if (child->timed_out || p->signal != 0) {

@@ -61,6 +61,12 @@ int st_lib_fail_system(strata *s, int negative_errno, const char *verb, const ch
 
 int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint)
 {
+    if (code == STRATA_IO || code == STRATA_NO_MEMORY) {
+        strata_error why = s->error;
+        st_lib_fail(s, ST_OUTCOME_UNKNOWN, "%s, but a later step failed: %s", recorded,
+                    why.code == code ? why.message : st_code_text((enum st_code)code));
+        return st_lib_hint(s, hint);
+    }
     if (code != STRATA_TIMEOUT && code != STRATA_UNAVAILABLE && code != STRATA_NO_SPACE &&
         code != STRATA_READ_ONLY)
         return code;

@@ -109,8 +109,8 @@ enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE
     char start[ST_PATH_SIZE], at[ST_PATH_SIZE], git[ST_PATH_SIZE];
     bool repository;
     if (!st_real_path(dir, start))
-        return st_fail(fault, ST_INVALID, "cannot open the directory '%s': %s", dir,
-                       strerror(errno));
+        return st_fail(fault, st_machine_failed(errno) ? ST_IO : ST_INVALID,
+                       "cannot open the directory '%s': %s", dir, strerror(errno));
     strcpy(at, start);
     do {
         if (join(out, at, ".strata") && st_is_state(out))

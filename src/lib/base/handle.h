@@ -83,7 +83,7 @@ static inline int st_lib_no_memory(strata *s)
     st_lib_fail(s, ST_NO_MEMORY, "out of memory");
     return ST_NO_MEMORY;
 }
-/* For a step that follows a write. A code that says "nothing was recorded" becomes
+/* For a step that follows a write. A code that invites the caller to try again becomes
  * STRATA_OUTCOME_UNKNOWN; the message begins with `recorded`. Other codes pass. */
 int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint);
 /* Adds a hint to the error that was just set. */

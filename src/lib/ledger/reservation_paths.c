@@ -1,6 +1,7 @@
 /* reservation_paths.c - turns a path, as a user gives it, into a path or pattern of the work tree. */
 #include "lib/base/handle.h"
 
+#include <errno.h>
 #include <stdio.h>
 
 /* If the path's first directory exists only at the root, the path counts from there. Before version
@@ -14,7 +15,7 @@ static const char *start_of(const char *tree, const char *dir, const char *given
     return from_root ? tree : dir;
 }
 
-/* Resolves the longest part of an absolute path that exists. Returns the rest. */
+/* Resolves the longest part of an absolute path that exists. Returns the rest, or NULL with errno. */
 static const char *split_existing(char *path, char real[ST_PATH_SIZE])
 {
     for (size_t n = strlen(path); n > 0; n--) {
@@ -26,6 +27,8 @@ static const char *split_existing(char *path, char real[ST_PATH_SIZE])
         path[n] = end;
         if (found)
             return path + n + (end == '/');
+        if (st_machine_failed(errno))
+            return NULL;
     }
     strcpy(real, "/");
     return path + 1;
@@ -50,7 +53,10 @@ int strata_reserve_resolve(strata *s, const char *dir, const char *given, bool p
         return st_lib_fail(s, ST_INVALID, "the path is empty");
     struct st_pathname full =
         st_path_in(given[0] == '/' ? "" : start_of(tree, here, given), "%s", given);
-    const char *rest = split_existing(full.text, real), *existing = below(tree, real);
+    const char *rest = split_existing(full.text, real);
+    if (rest == NULL)
+        return st_lib_fail_system(s, -errno, "look up", given);
+    const char *existing = below(tree, real);
     if (existing == NULL)
         return st_lib_fail(s, ST_INVALID, "'%.200s' is outside of the work tree %.200s", given,
                            tree);

@@ -145,8 +145,8 @@ static bool command_begin(struct st_process *p, int *go)
         waitpid(p->id, NULL, 0);
         return false;
     }
-    if (p->watchdog != NULL)
-        (void)send(*go, "g", 1, MSG_NOSIGNAL);
+    if (p->watchdog != NULL && send(*go, "g", 1, MSG_NOSIGNAL) < 0 && errno != EPIPE)
+        p->error = errno;
     command_group = (sig_atomic_t)p->id;
     st_on_end_signals(forward);
     return true;
@@ -207,6 +207,8 @@ static int pump(struct st_process *p, int stream)
 {
     char buf[65536];
     ssize_t n = read(p->fds[stream], buf, p->kind == ST_PROCESS_COMMAND ? 8192 : sizeof buf);
+    if (n < 0 && errno != EINTR)
+        p->read_error = errno;
     if (n > 0)
         p->take(p->arg, stream, (struct st_str){buf, (size_t)n});
     else if (n == 0 || errno != EINTR)

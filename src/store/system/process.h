@@ -31,10 +31,11 @@ struct st_process {
     void *arg;
     struct st_watchdog *watchdog; /* starts before the program does; NULL: none */
     /* out */
-    int error;     /* errno, if the program could not be executed */
-    int status;    /* exit status, or 128 + signal */
-    int signal;    /* that killed it; 0: none */
-    int forwarded; /* the last signal that it got through us; 0: none */
+    int error;      /* errno, if the program could not be executed */
+    int read_error; /* errno, if a part of its output is lost */
+    int status;     /* exit status, or 128 + signal */
+    int signal;     /* that killed it; 0: none */
+    int forwarded;  /* the last signal that it got through us; 0: none */
     /* private */
     pid_t id;
     bool ended;

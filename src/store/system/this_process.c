@@ -56,6 +56,11 @@ void st_host_name(char *out, size_t size)
 /* If the caller left descriptor 0, 1 or 2 closed, the next open file would get it, and output would
  * go into the state. Standard output stays unwritable, so that a lost answer still counts as a
  * failure. */
+void st_exit_now(int status)
+{
+    _exit(status);
+}
+
 void st_streams_open(void)
 {
     int fd;

@@ -34,6 +34,9 @@ void st_defer_end_signals(void);
 /* Whether a write to a closed pipe ends the process, or only fails. */
 void st_end_on_closed_pipe(bool ends);
 
+/* Ends the process at once, and drops what stdio still holds. */
+_Noreturn void st_exit_now(int status);
+
 /*
  * The last resort against SIGBUS. The library asks for room before it stores into a mapped file,
  * but the disk can fill up between the two. The process then waits for room, and at last exits with
