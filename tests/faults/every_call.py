@@ -230,7 +230,7 @@ def count_findings(name: str, w: Workspace, trials: Iterator[tuple[str, Answer]]
 
 
 def main() -> int:
-    strata, library = map(os.path.abspath, sys.argv[1:3])
+    strata, library = (os.path.abspath(path) for path in sys.argv[1:3])
     findings = 0
     for name in sys.argv[3:] or (CASES if os.environ.get("STRATA_ALL_FAULTS") else MAIN):
         with tempfile.TemporaryDirectory(dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None) as top:
