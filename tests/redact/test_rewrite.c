@@ -351,6 +351,29 @@ static void test_keys_are_cheap(void **state)
     strata_close(s);
 }
 
+static int count_done_prunes(void *count, const strata_command *c)
+{
+    *(int *)count += strcmp(c->command, "prune") == 0 && strcmp(c->verdict, "done") == 0;
+    return 0;
+}
+
+static void test_a_prune_after_the_base_is_listed_as_done(void **state)
+{
+    strata *s = fresh("w");
+    int count = 0;
+    (void)state;
+    world_fixed_ms = s->log.env->wall_ms(s->log.env->ctx);
+    order(s, (struct st_command){ST_CMD_PROPOSE, .key = ST_STR("old")});
+    order(s, (struct st_command){ST_CMD_EXPIRE, .key = ST_STR("old")});
+    world_fixed_ms += 1000;
+    order(s, (struct st_command){ST_CMD_PROPOSE, .key = ST_STR("new")});
+    order(s, (struct st_command){ST_CMD_PRUNE, .key = ST_STR("old"), .limit_ms = world_fixed_ms});
+    assert_true(shrink(s, world_fixed_ms) >= 2);
+    ok(s, strata_commands(s, 0, 0, count_done_prunes, &count));
+    assert_int_equal(count, 1);
+    strata_close(s);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -360,6 +383,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_a_fork_before_the_base_is_found, world_setup,
                                         world_teardown),
         cmocka_unit_test_setup_teardown(test_a_read_before_the_index_is_rebuilt, world_setup,
+                                        world_teardown),
+        cmocka_unit_test_setup_teardown(test_a_prune_after_the_base_is_listed_as_done, world_setup,
                                         world_teardown),
         cmocka_unit_test_setup_teardown(test_keys_are_cheap, world_setup, world_teardown),
     };

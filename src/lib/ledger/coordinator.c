@@ -59,6 +59,16 @@ struct commands {
     int result;
 };
 
+/* The base of a shrunk ledger has the effect of later prunes, so these find no operation. */
+static const char *verdict_of(const struct st_ledger_event *e)
+{
+    if (e->command == NULL || e->result == NULL)
+        return "";
+    bool pruned = e->command->kind == ST_CMD_PRUNE && e->result->verdict == ST_VERDICT_REFUSED &&
+                  e->result->before == ST_OPERATION_NONE;
+    return st_verdict_name(pruned ? ST_VERDICT_DONE : e->result->verdict);
+}
+
 static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
 {
     struct commands *v = arg;
@@ -85,8 +95,7 @@ static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
         .by_check = c->by_check,
         .result_size = c->result.n,
         .alternative = c->alternative,
-        .verdict =
-            e->command != NULL && e->result != NULL ? st_verdict_name(e->result->verdict) : "",
+        .verdict = verdict_of(e),
     };
     st_command_words(c, &out.op_class, &out.kind, &out.outcome);
     if (out.agent == NULL || out.key == NULL || out.person == NULL || out.evidence == NULL ||
