@@ -3,7 +3,7 @@ BUILD ?= build
 MESON_ARGS ?=
 
 .PHONY: all demo check check-all check-dist dist judges soak proof screenshots bench asan tidy fuzz format lint install \
-    uninstall clean
+    coverage uninstall clean
 
 all:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
@@ -80,6 +80,10 @@ tidy: all
 	./scripts/deps.sh style
 	./scripts/tidy.sh $(BUILD)
 
+coverage:
+	./scripts/deps.sh coverage
+	scripts/coverage.sh $(BUILD)-coverage
+
 fuzz:
 	./scripts/deps.sh check
 	./scripts/fuzz.sh
@@ -101,4 +105,4 @@ uninstall:
 	ninja -C $(BUILD) remove
 
 clean:
-	rm -rf $(BUILD) $(BUILD)-asan $(BUILD)-fuzz $(BUILD)-ci-* $(BUILD)-portable $(BUILD)-dist dist
+	rm -rf $(BUILD) $(BUILD)-asan $(BUILD)-fuzz $(BUILD)-coverage $(BUILD)-ci-* $(BUILD)-portable $(BUILD)-dist dist

@@ -4,7 +4,7 @@
 #
 #   scripts/deps.sh build    what the program and the demo need
 #   scripts/deps.sh check    the tests too
-#   scripts/deps.sh proof    Coq and OCaml
+#   scripts/deps.sh proof    Coq and OCaml; coverage: gcovr
 #   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
 #   scripts/deps.sh dist     what `make dist` needs, except micromamba; check-dist: its tests too
 set -eu
@@ -15,7 +15,7 @@ build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev 
 check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-dev
        python3 spin bubblewrap zsh fish mount
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm curl git procps xxd
-       iproute2 nftables openssl"
+       iproute2 nftables openssl strace"
 style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
 dist="make git tcl jq nodejs npm dpkg-dev xz-utils"
 check_dist="bats curl debootstrap lintian busybox-static qemu-user ruby"
@@ -24,11 +24,12 @@ case ${1:-build} in
 build) wanted=$build ;;
 check) wanted="$build $check" ;;
 proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
+coverage) wanted="$build $check gcovr" ;;
 style) wanted=$style ;;
 dist) wanted="$build $dist" ;;
 check-dist) wanted=$check_dist ;;
 *)
-    echo "usage: scripts/deps.sh build|check|proof|style|dist|check-dist" >&2
+    echo "usage: scripts/deps.sh build|check|proof|coverage|style|dist|check-dist" >&2
     exit 2
     ;;
 esac
