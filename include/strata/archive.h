@@ -12,7 +12,7 @@ typedef struct strata_archive_options {
 
 typedef struct strata_archived {
     uint64_t records;                 /* that no snapshot covered before */
-    uint64_t ledger_entries; /* dropped */
+    uint64_t ledger_entries;          /* dropped */
     uint64_t segments, archives;      /* files that were removed */
     uint64_t size_before, size_after; /* of the state directory; bytes */
 } strata_archived;

@@ -132,7 +132,8 @@ enum st_code st_chain_pack(struct st_ledger *s, struct st_rows_packer *packer)
         code = st_rows_pack(packer, HEAD_KEY, chain_encode(last, v));
     if (code == ST_OK)
         code = st_rows_pack(packer, BASE_KEY, chain_encode(last, v));
-    return code == ST_OK ? kv->scan(kv->ctx, MILESTONES_KEY, ST_STR(""), st_rows_pack, packer) : code;
+    return code == ST_OK ? kv->scan(kv->ctx, MILESTONES_KEY, ST_STR(""), st_rows_pack, packer)
+                         : code;
 }
 
 /* --- adding ----------------------------------------------------------------------------------- */

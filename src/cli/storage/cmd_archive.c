@@ -68,9 +68,10 @@ static int cmd_archive(struct cli *c)
     if (!c->json)
         return put_result(c, &o, &r);
     return cli_pack(c, "{s:b,s:I,s:I,s:I,s:I,s:I,s:I}", "dry_run", o.dry_run, "records",
-                    (json_int_t)r.records, "ledger_entries", (json_int_t)r.ledger_entries, "segments_removed", (json_int_t)r.segments,
-                    "archives_removed", (json_int_t)r.archives, "bytes_before",
-                    (json_int_t)r.size_before, "bytes_after", (json_int_t)r.size_after);
+                    (json_int_t)r.records, "ledger_entries", (json_int_t)r.ledger_entries,
+                    "segments_removed", (json_int_t)r.segments, "archives_removed",
+                    (json_int_t)r.archives, "bytes_before", (json_int_t)r.size_before,
+                    "bytes_after", (json_int_t)r.size_after);
 }
 
 /* --- the rule --------------------------------------------------------------------------------- */

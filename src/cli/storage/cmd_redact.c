@@ -9,9 +9,10 @@ static const struct cli_option opt_fact = {
 
 static const char *places(struct cli *c, const strata_redacted *r)
 {
-    return cli_format(c, "%s: %" PRIu64 " in records, %" PRIu64 " in the ledger, %" PRIu64 " in saved files",
-                      cli_count(r->records + r->ledger + r->files, "place", "places").text,
-                      r->records, r->ledger, r->files);
+    return cli_format(
+        c, "%s: %" PRIu64 " in records, %" PRIu64 " in the ledger, %" PRIu64 " in saved files",
+        cli_count(r->records + r->ledger + r->files, "place", "places").text, r->records, r->ledger,
+        r->files);
 }
 
 static int ask(void *arg, const strata_redacted *found)
@@ -39,11 +40,12 @@ static struct st_str value_of_fact(struct cli *c)
     int code = strata_fact_get(c->s, c->args[0], c->args[1], 0, &a);
     if (code == STRATA_OK && a.shown != NULL)
         return (struct st_str){a.shown->value, a.shown->value_size};
-    c->status = code != STRATA_OK && code != STRATA_NOT_FOUND
-                    ? cli_fail(c, code)
-                    : cli_error(c, STRATA_NOT_FOUND,
-                                "nothing was changed; give the secret itself with `strata redact -`",
-                                "that attribute has no single value now");
+    c->status =
+        code != STRATA_OK && code != STRATA_NOT_FOUND
+            ? cli_fail(c, code)
+            : cli_error(c, STRATA_NOT_FOUND,
+                        "nothing was changed; give the secret itself with `strata redact -`",
+                        "that attribute has no single value now");
     return ST_STR("");
 }
 

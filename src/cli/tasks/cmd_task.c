@@ -282,7 +282,8 @@ static int finish_task(struct cli *c, const strata_task_end *end)
         return cli_json(
             c, out_json_set(out_json_task_changed(&d), "accepted", json_boolean(accepted)));
     if (!accepted && strata_ledger_is_shared(c->s))
-        cli_note(c, "the cluster does not answer: the report is kept, and accepted later unless another agent has taken the task");
+        cli_note(c, "the cluster does not answer: the report is kept, and accepted later unless "
+                    "another agent has taken the task");
     else if (!accepted)
         cli_note(c, "another copy decides: the report is kept, and accepted there if the claim "
                     "still holds");
