@@ -3,7 +3,7 @@ BUILD ?= build
 MESON_ARGS ?=
 
 .PHONY: all demo check check-all check-dist dist judges soak proof screenshots bench asan tidy fuzz format lint install \
-    coverage uninstall clean
+    coverage experiment uninstall clean
 
 all:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
@@ -79,6 +79,12 @@ asan:
 tidy: all
 	./scripts/deps.sh style
 	./scripts/tidy.sh $(BUILD)
+
+# See docs/failure-rates.md.
+experiment:
+	./scripts/deps.sh experiment
+	$(MAKE) all
+	python3 -B bench/experiment/experiment.py $(BUILD)/strata
 
 coverage:
 	./scripts/deps.sh coverage

@@ -4,7 +4,7 @@
 #
 #   scripts/deps.sh build    what the program and the demo need
 #   scripts/deps.sh check    the tests too
-#   scripts/deps.sh proof    Coq and OCaml; coverage: gcovr
+#   scripts/deps.sh proof    Coq and OCaml; coverage: gcovr; experiment: gnuplot
 #   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
 #   scripts/deps.sh dist     what `make dist` needs, except micromamba; check-dist: its tests too
 set -eu
@@ -25,11 +25,12 @@ build) wanted=$build ;;
 check) wanted="$build $check" ;;
 proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
 coverage) wanted="$build $check gcovr" ;;
+experiment) wanted="$build python3 git gnuplot-nox nodejs npm" ;;
 style) wanted=$style ;;
 dist) wanted="$build $dist" ;;
 check-dist) wanted=$check_dist ;;
 *)
-    echo "usage: scripts/deps.sh build|check|proof|coverage|style|dist|check-dist" >&2
+    echo "usage: scripts/deps.sh build|check|proof|coverage|experiment|style|dist|check-dist" >&2
     exit 2
     ;;
 esac

@@ -256,6 +256,9 @@ test('test_document', executable('test_document', 'test_document.c', state_world
     include_directories: [inc, test_inc], dependencies: [cmocka, xxhash],
     link_with: [memory_core, libstrata]), timeout: 120)
 
+test('experiment', find_program('python3'), args: ['-B', files('../bench/experiment/test_tally.py')], env: cli_env,
+  depends: strata, timeout: 120)
+
 subdir('sessions')
 subdir('plans')
 subdir('evidence')
