@@ -13,3 +13,6 @@ test('growth-as-of', executable('test_as_of', 'test_as_of.c', '../lib_world.c',
       '-Wl,--wrap=sqlite3_step']), timeout: 300)
 test('compat-v4-growth', bats, args: files('../compat/v4-growth.bats'), env: cli_env,
   depends: strata, suite: 'compat', timeout: 600)
+test('replay-git_tree', executable('replay_git_tree', '../../fuzz/replay.c', '../../fuzz/fuzz_git_tree.c',
+    include_directories: [inc, test_inc], link_with: libstrata),
+  args: files('../../fuzz/corpus/git_tree/each-kind'))
