@@ -208,6 +208,9 @@ static int visit_unset(void *arg, const strata_attribute *a)
     bool value = false;
     int result = 0;
 
+    /* An unset also removes members. Single removals let the answer and the history name them. */
+    if (a->count > STRATA_RECORD_OPS_MAX - list->count)
+        return add_unset(list, STRATA_UNSET, a, NULL);
     for (size_t i = 0; i < a->count && result == 0; i++) {
         if (a->items[i].kind == STRATA_ITEM_MEMBER)
             result = add_unset(list, STRATA_REMOVE, a, &a->items[i]);
