@@ -22,6 +22,7 @@ caught_by() {
     case $1 in
     CONTEXT_AFTER_SNAPSHOT_LOST) in_bats "$1" 'goes on in a segment' ;;
     FORK_IN_SNAPSHOT_UNSEEN) in_bats "$1" 'after a rollback' ;;
+    FINGERPRINTS_UNREAD) in_bats "$1" 'no record to compare' ;;
     SNAPSHOT_LINES_UNCOUNTED) in_bats "$1" 'doctor restores' ;;
     GAP_UNTOLD | FUTURE_COUNTS_AS_OLD) in_library "$1" 'test_only_old*' ;;
     UNCOVERED_SEGMENT_REMOVED) in_library "$1" 'test_random*' ;;

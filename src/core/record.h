@@ -109,6 +109,9 @@ struct st_op {
     struct st_str raw;       /* unknown: the whole operation as it stands in the line */
 };
 
+/* For a stand-in whose original no other line names. */
+#define ST_CHECKSUM_LOST 1
+
 struct st_record {
     struct st_dot dot;
     uint64_t previous; /* checksum of the writer's previous record */

@@ -19,6 +19,10 @@
  * Two snapshots merge without tombstones. If a snapshot covers an operation and lacks it, the
  * operation is dead. So the merge keeps an operation if each snapshot that covers it has it.
  *
+ * That rule would lose writes if a rollback had given one dot to two records. So the first lines after
+ * the head keep a *fingerprint* of each covered record: 18 bits of its checksum, in three characters.
+ * Checksums are chained, so a fingerprint also speaks for the earlier records of its writer.
+ *
  * A snapshot has no writer's whole context. The segment with the writer's next record gives that.
  */
 #ifndef ST_CORE_SNAPSHOT_H
@@ -29,11 +33,12 @@
 enum st_snapshot_line {
     ST_SNAPSHOT_FRAME,  /* of the head, or the last line */
     ST_SNAPSHOT_RECORD, /* what is left of a record, in the order in which the copy applied them */
-    /* The next four have a "p" of 0. Their first operation tells them apart. */
-    ST_SNAPSHOT_CONTEXT, /* seen: what the writer's next line knew */
-    ST_SNAPSHOT_SUM,     /* count: the writer's part of a counter */
-    ST_SNAPSHOT_EMPTIED, /* remove: an attribute that was written, and may have nothing left */
-    ST_SNAPSHOT_LOST,    /* set or unset: it was overwritten unseen; a count says how many were */
+    /* The next five have a "p" of 0. Their first operation tells them apart. */
+    ST_SNAPSHOT_FINGERPRINTS, /* add: those of the records from this dot on */
+    ST_SNAPSHOT_CONTEXT,      /* seen: what the writer's next line knew */
+    ST_SNAPSHOT_SUM,          /* count: the writer's part of a counter */
+    ST_SNAPSHOT_EMPTIED,      /* remove: an attribute that was written, and may have nothing left */
+    ST_SNAPSHOT_LOST, /* set or unset: it was overwritten unseen; a count says how many were */
     ST_SNAPSHOT_OVERWRITER, /* after LOST: its last operation did that, and is not applied */
 };
 
@@ -44,6 +49,11 @@ static inline bool st_snapshot_is_lost(const struct st_record *r)
 {
     return st_str_equal(r->ops[0].raw, ST_STR("{\"op\":\"lost\"}"));
 }
+
+#define ST_FINGERPRINT_SIZE 3
+void st_snapshot_fingerprint(uint64_t checksum, char out[ST_FINGERPRINT_SIZE]);
+/* Whether a line of fingerprints shows that the record with this dot had another checksum. */
+bool st_snapshot_contradicts(const struct st_record *line, struct st_dot dot, uint64_t checksum);
 
 struct st_snapshot_end {
     struct st_dot dot;
@@ -96,7 +106,7 @@ enum st_code st_snapshot_apply(struct st_state *s, enum st_snapshot_line kind,
 typedef enum st_code st_snapshot_visit(void *arg, enum st_snapshot_line kind,
                                        const struct st_record *r);
 
-/* Lines in their order, with cursors as "p". */
+/* Lines in their order, with cursors as "p". Only the records of a log have a checksum. */
 struct st_snapshot_source {
     enum st_code (*each)(void *ctx, st_snapshot_visit *visit, void *arg);
     void *ctx;

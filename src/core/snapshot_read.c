@@ -21,6 +21,25 @@ struct st_snapshot_end st_snapshot_head_end(const struct st_snapshot_head *h, st
     return (struct st_snapshot_end){.dot.writer = w};
 }
 
+void st_snapshot_fingerprint(uint64_t checksum, char out[ST_FINGERPRINT_SIZE])
+{
+    static const char digits[] = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-_";
+    for (int i = 0; i < ST_FINGERPRINT_SIZE; i++, checksum /= 64)
+        out[i] = digits[checksum % 64];
+}
+
+bool st_snapshot_contradicts(const struct st_record *line, struct st_dot dot, uint64_t checksum)
+{
+    struct st_str all = line->ops[0].value;
+    uint64_t at = dot.counter - line->dot.counter;
+    char expected[ST_FINGERPRINT_SIZE];
+    if (st_writer_compare(line->dot.writer, dot.writer) != 0 || dot.counter < line->dot.counter ||
+        at >= all.n / sizeof expected || checksum == ST_CHECKSUM_LOST)
+        return false;
+    st_snapshot_fingerprint(checksum, expected);
+    return memcmp(all.p + at * sizeof expected, expected, sizeof expected) != 0;
+}
+
 /* --- parsing ---------------------------------------------------------------------------------- */
 
 void st_snapshot_parser_init(struct st_snapshot_parser *p, const struct st_alloc *alloc)
@@ -82,6 +101,8 @@ static enum st_snapshot_line kind_of(const struct st_record *r, enum st_snapshot
     if (r->op_count == 2 && is_write(r->ops) && last->kind == ST_OP_COUNT)
         return ST_SNAPSHOT_LOST;
     switch (r->op_count == 1 ? last->kind : ST_OP_UNKNOWN) {
+    case ST_OP_ADD:
+        return ST_SNAPSHOT_FINGERPRINTS;
     case ST_OP_SEEN:
         return ST_SNAPSHOT_CONTEXT;
     case ST_OP_COUNT:
@@ -127,6 +148,7 @@ enum st_code st_snapshot_parse(struct st_snapshot_parser *p, struct st_str line)
     enum st_code code = st_record_decode(line, &p->scratch, &p->record);
     if (code != ST_OK)
         return code == ST_NO_MEMORY ? code : ST_VERSION;
+    p->record.checksum = 0; /* it was that of the line, and not of the original record */
     return in_body ? parse_body(p) : add_end(&p->head, &p->record);
 }
 
@@ -190,6 +212,8 @@ static void apply_overwriter(struct st_work *w, const struct st_record *r)
 enum st_code st_snapshot_apply(struct st_state *s, enum st_snapshot_line kind,
                                const struct st_record *r)
 {
+    if (kind == ST_SNAPSHOT_FINGERPRINTS)
+        return ST_OK;
     if (kind != ST_SNAPSHOT_LOST && kind != ST_SNAPSHOT_OVERWRITER)
         return st_state_apply_ops(s, r);
     struct st_work work;

@@ -4,9 +4,14 @@
 #include "core/record_internal.h"
 #include "core/state_internal.h"
 
+/* With so many, a line still fits one read. */
+#define FINGERPRINTS_PER_LINE 2048
+
 /* What the lines of a writer have seen so far, and how much of that the output has named. */
 struct context {
     struct st_vector known, told;
+    struct st_buf fingerprints; /* not written yet */
+    struct st_dot first;        /* of those */
 };
 
 struct writing {
@@ -183,6 +188,57 @@ static void put_context(struct writing *k, const struct st_record *r)
     if (news.vector.count > 0 && st_vector_join(&c->told, &news.vector))
         put_op(k, r->dot, news);
     st_vector_release(&news.vector);
+}
+
+/* --- fingerprints: for each writer, those of the longer side ----------------------------------- */
+
+static void put_fingerprints(struct writing *k, struct context *c)
+{
+    if (c->fingerprints.n > 0)
+        put_op(k, c->first,
+               (struct st_op){ST_OP_ADD, .entity = ST_STR("log"), .attribute = ST_STR("x"),
+                              .value = st_buf_str(&c->fingerprints)});
+    st_buf_reset(&c->fingerprints);
+}
+
+static void add_fingerprints(struct writing *k, struct st_dot dot, struct st_str more)
+{
+    struct context *c = context_of(k, dot.writer);
+    for (; more.n >= ST_FINGERPRINT_SIZE; dot.counter++) {
+        size_t count = c->fingerprints.n / ST_FINGERPRINT_SIZE;
+        if (count == FINGERPRINTS_PER_LINE || c->first.counter + count != dot.counter) {
+            put_fingerprints(k, c);
+            c->first = dot;
+        }
+        if (st_vector_has(&k->both, dot))
+            st_buf_add(&c->fingerprints, more.p, ST_FINGERPRINT_SIZE);
+        (void)st_take_front(&more, ST_FINGERPRINT_SIZE);
+    }
+}
+
+static enum st_code fingerprint_ours(void *arg, enum st_snapshot_line kind,
+                                     const struct st_record *r)
+{
+    struct writing *k = arg;
+    char one[ST_FINGERPRINT_SIZE];
+    if (theirs_is_longer(k, r->dot.writer))
+        return ST_OK;
+    if (kind == ST_SNAPSHOT_FINGERPRINTS) {
+        add_fingerprints(k, r->dot, r->ops[0].value);
+    } else if (r->checksum != 0 && r->stands_for != ST_CHECKSUM_LOST) {
+        st_snapshot_fingerprint(r->stands_for != 0 ? r->stands_for : r->checksum, one);
+        add_fingerprints(k, r->dot, (struct st_str){one, sizeof one});
+    }
+    return k->w.code;
+}
+
+static enum st_code fingerprint_theirs(void *arg, enum st_snapshot_line kind,
+                                       const struct st_record *r)
+{
+    struct writing *k = arg;
+    if (kind == ST_SNAPSHOT_FINGERPRINTS && theirs_is_longer(k, r->dot.writer))
+        add_fingerprints(k, r->dot, r->ops[0].value);
+    return k->w.code;
 }
 
 /* --- what the other snapshot has of our records ------------------------------------------------ */
@@ -401,6 +457,10 @@ static void put_all(struct writing *k)
     const struct st_kv *kv = k->w.kv;
     pass(k, k->job->theirs, survey_theirs);
     put_head(k);
+    pass(k, k->job->ours, fingerprint_ours);
+    pass(k, k->job->theirs, fingerprint_theirs);
+    for (size_t i = 0; i < k->both.count; i++)
+        put_fingerprints(k, &k->contexts[i]);
     k->events = k->job->events;
     st_work_note(&k->w, kv->scan(kv->ctx, ST_STR("c"), ST_STR(""), put_sum, k));
     st_work_note(&k->w, kv->scan(kv->ctx, ST_STR("f"), ST_STR(""), put_if_empty, k));
@@ -422,7 +482,8 @@ enum st_code st_snapshot_write(const struct st_snapshot_job *job)
     k.ops = st_work_array(&k.w, ST_RECORD_OPS_MAX, sizeof *k.ops);
     k.contexts = st_work_array(&k.w, k.both.count + 1, sizeof *k.contexts);
     for (size_t i = 0; k.contexts != NULL && i < k.both.count; i++)
-        k.contexts[i] = (struct context){.known.alloc = &k.w.alloc, .told.alloc = &k.w.alloc};
+        k.contexts[i] = (struct context){
+            .known.alloc = &k.w.alloc, .told.alloc = &k.w.alloc, .fingerprints.alloc = &k.w.alloc};
     if (k.w.code == ST_OK)
         put_all(&k);
     return st_work_end(&k.w);

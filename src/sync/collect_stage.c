@@ -7,6 +7,8 @@
  */
 #include "sync/sync_internal.h"
 
+#include "store/log/fork_repair.h"
+
 #include <inttypes.h>
 
 struct staging {
@@ -37,7 +39,9 @@ enum st_code st_sync_has_end(struct st_sync *y, struct st_log_reader *r,
 {
     struct st_str line;
     struct st_record head;
-    struct st_snapshot_end end;
+    ST_AUTO(st_snapshot_release) struct st_snapshot s = {0};
+    struct st_dot end = {piece->writer, piece->last};
+    bool differs = false;
     enum st_code code = st_log_reader_find(r, piece->last);
     if (code == ST_OK)
         code = st_log_reader_next(r, &line, &head);
@@ -46,10 +50,11 @@ enum st_code st_sync_has_end(struct st_sync *y, struct st_log_reader *r,
         y->fault = r->fault;
         return code;
     }
-    code = st_sync_log_code(y, st_snapshot_end(y->log, piece->writer, &end));
-    *yes = end.dot.counter == piece->last ? end.checksum == piece->checksum
-                                          : end.dot.counter > piece->last;
-    return code;
+    code = st_snapshot_current(y->log, &s);
+    if (code == ST_OK)
+        code = st_snapshot_differs(y->log, &s, end, piece->checksum, &differs);
+    *yes = st_vector_has(&s.head.covers, end) && !differs;
+    return st_sync_log_code(y, code);
 }
 
 enum st_code st_sync_has(struct st_sync *y, const struct st_piece *piece, bool *yes)
@@ -84,7 +89,10 @@ static enum st_code is_forked(struct staging *k, const struct st_catalog *c,
         same = is_later_epoch(k, c->pieces[i - 1].writer, last->writer);
     enum st_code code = same ? ST_OK : st_sync_has(k->y, last, &same);
     *forked = !same;
-    return code;
+    struct st_snapshot_end covered = {0};
+    if (code == ST_OK && *forked)
+        code = st_sync_log_code(k->y, st_snapshot_end(k->y->log, last->writer, &covered));
+    return covered.dot.counter >= last->last ? st_fork_refuse(&k->y->fault) : code;
 }
 
 /* The repair of a fork needs the published records, which a snapshot no longer has. */
@@ -101,14 +109,7 @@ static enum st_code check_archived(struct staging *k, const struct st_catalog *c
             .writer = e->dot.writer, .last = e->dot.counter, .checksum = e->checksum};
         code = is_forked(k, c, &end, &forked);
     }
-    if (code != ST_OK || !forked)
-        return code;
-    st_fail(&k->y->fault, ST_CONFLICT,
-            "this state was put back to an earlier moment and written to since; what it had "
-            "published is archived, so the two cannot be merged");
-    return st_hint(&k->y->fault,
-                   "nothing was exchanged; save this copy's writes with `strata export`, "
-                   "and import them in a new clone");
+    return code == ST_OK && forked ? st_fork_refuse(&k->y->fault) : code;
 }
 
 /* --- records ---------------------------------------------------------------------------------- */

@@ -90,6 +90,18 @@ meet() {
     same "$(gzip -dc .strata/archive/* | grep -o '"op":"add"' | wc -l | tr -d ' ')" 1001
 }
 
+@test "unset removes more members than a record has operations" {
+    seq 1100 | sed 's/.*/{"entity":"big","attribute":"n","kind":"member","value":"&"}/' >many.jsonl
+    strata import many.jsonl
+    second_copy
+    away fact add big n later
+    strata fact unset big n
+    run ! strata fact get big n
+    drop
+    meet
+    same "$(strata fact get big n)" later
+}
+
 @test "history, log and as-of read the archives, and name the gap without them" {
     past() { strata history api --json && strata log --since 1h | grep -v updated && strata export --as-of "$time"; }
     strata add one
@@ -216,6 +228,25 @@ meet() {
     drop
     run ! away merge-state ../work
     same "$(away fact get forgotten there)" 1
+}
+
+@test "a fork is found if the snapshots have no record to compare" {
+    archive
+    cp -a . ../saved
+    for i in 1 2 3; do strata fact set forgotten there $i; done
+    second_copy
+    roll_back ../saved .
+    for i in 1 2 3 4 5; do strata fact set a b $i; done
+    drop
+    run ! away merge-state ../work
+    has "$output" "since a rollback"
+    away fact set own note 1
+    away archive --older-than 0 --drop --yes
+    run ! away merge-state ../work
+    has "$output" "since a rollback"
+    run ! strata merge-state ../away
+    has "$output" "since a rollback"
+    same "$(away fact get forgotten there) $(strata fact get a b)" "3 5"
 }
 
 @test "a copied or restored state goes on" {

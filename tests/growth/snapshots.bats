@@ -18,6 +18,24 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
     sync "$1"
 }
 
+archive_after_rollback() {
+    cp -r a/.git old
+    write a forgotten 4
+    sync a
+    before=$(git -C hub for-each-ref)
+    for counts in 9:1 1:9 1:1; do # the published log ends in the snapshot, in the log, or after both
+        put_back a/.git old
+        write a y "${counts%:*}"
+        archive a
+        write a z "${counts#*:}"
+        run ! strata -C a sync
+        has "$output" "strata export"
+        same "$(git -C hub for-each-ref)" "$before"
+    done
+    clones b
+    same "$(get b forgotten n4)" 4
+}
+
 @test "the old reference stays until every copy has the new one, and no push is forced" {
     clones a b c
     for port in 8001 8002; do strata -C a fact set api port $port; done
@@ -66,7 +84,7 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
     write a removed
     strata -C a fact set api port 1
     sync a
-    GIT_COMMITTER_DATE="@$(($(date +%s) - 31 * 86400)) +0000" sync b
+    GIT_COMMITTER_DATE="@$(($(date +%s) - 366 * 86400)) +0000" sync b
     write b away
     strata -C b fact set api port 2
     strata -C a fact set api port 3
@@ -246,6 +264,19 @@ renew() { # renew CLONE ENTITY: writes, archives and publishes
         has "$output" "strata export"
         same "$(digest a) $(git -C hub for-each-ref)" "$state $before"
     done
+}
+
+@test "a first archive after an unnoticed rollback does not replace what was published" {
+    clones a
+    write a x
+    sync a
+    archive_after_rollback
+}
+
+@test "a later archive after an unnoticed rollback does not replace what was published" {
+    clones a
+    renew a x
+    archive_after_rollback
 }
 
 @test "a machine of a cluster relays the records of the others, also after an archive" {

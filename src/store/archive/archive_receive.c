@@ -1,8 +1,9 @@
 /* archive_receive.c - merges the snapshot of another copy into this one's. See archive.h. */
 #include "store/archive/archive_internal.h"
 
+#include "store/log/log_search.h"
+
 #include <inttypes.h>
-#include <stdlib.h>
 
 /* --- whether it is needed, and fits ------------------------------------------------------------ */
 
@@ -37,50 +38,22 @@ static enum st_code count_needed(struct st_log *log, const char *dir,
     return code;
 }
 
-/* Reads the head of a record from this copy's logs. False: they lack it. */
-static bool read_ours(struct st_log *log, struct st_dot dot, struct st_record *out)
+/* After a rollback, a copy gives out counters again. A merge would take such records for dead ones.
+ * So the longer side must have the last record of the shorter one. */
+static enum st_code has_forked(struct st_renewal *n, const struct st_writer_state *w, bool *forked)
 {
-    struct st_walk walk;
-    st_walk_open(&walk, log, log->dir, dot);
-    bool found = dot.counter > 0 && st_walk_next(&walk, UINT64_MAX, ST_DECODE_HEAD);
-    *out = walk.record;
-    (void)st_walk_close_at_break(&walk, ST_OK);
-    return found;
-}
-
-struct fork_search {
-    struct st_renewal *n;
-    const struct st_state *state;
-    struct st_snapshot_end *shared; /* for each writer of the state: the last line that it covers */
-};
-
-static enum st_code note_shared(void *arg, enum st_snapshot_line kind, const struct st_record *r)
-{
-    struct fork_search *c = arg;
-    const struct st_writer_state *w = st_state_writer(c->state, r->dot.writer);
-    if (kind == ST_SNAPSHOT_RECORD && w != NULL && r->dot.counter <= w->counter &&
-        !st_snapshot_is_lost(r))
-        c->shared[w - c->state->writers] = (struct st_snapshot_end){r->dot, .time = r->time};
-    return ST_OK;
-}
-
-/* After a rollback, a copy gives out counters again. A merge would take such records for dead ones. */
-static bool has_forked(const struct fork_search *c, size_t i)
-{
-    struct st_log *log = c->n->log;
-    const struct st_writer_state *w = &c->state->writers[i];
-    struct st_snapshot_end theirs = st_snapshot_head_end(&c->n->other->head, w->writer);
-    struct st_record ours;
-    if (theirs.dot.counter == w->counter)
-        return theirs.checksum != w->checksum;
-    if (theirs.dot.counter < w->counter)
-        return read_ours(log, theirs.dot, &ours) && ours.checksum != theirs.checksum;
-    /* The snapshot has no checksum of our last record, so times have to tell. */
-    if (read_ours(log, c->shared[i].dot, &ours) && ours.stands_for == 0 &&
-        st_hlc_compare(ours.time, c->shared[i].time) != 0)
-        return true;
-    return w->writer.replica == log->identity.replica && w->time.ms > theirs.time.ms &&
-           st_time_is_later(w->time.ms, theirs.time.ms, log->env->wall_ms(log->env->ctx));
+    struct st_snapshot_end theirs = st_snapshot_head_end(&n->other->head, w->writer);
+    uint64_t ours = 0;
+    if (theirs.dot.counter == 0)
+        return ST_OK;
+    if (w->counter <= theirs.dot.counter)
+        return st_snapshot_differs(n->log, n->other, (struct st_dot){w->writer, w->counter},
+                                   w->checksum, forked);
+    if (st_vector_has(&n->old.head.covers, theirs.dot))
+        return st_snapshot_differs(n->log, &n->old, theirs.dot, theirs.checksum, forked);
+    enum st_code code = st_log_checksum_at(n->log, theirs.dot, &ours);
+    *forked = ours > ST_CHECKSUM_LOST && ours != theirs.checksum;
+    return code;
 }
 
 #define HINT_SAVE                                                                                  \
@@ -88,16 +61,20 @@ static bool has_forked(const struct fork_search *c, size_t i)
     "with "                                                                                        \
     "--format beads); then `strata import` what you need into a fresh copy"
 
-static enum st_code check_forks(struct fork_search *c)
+static enum st_code check_forks(struct st_renewal *n, const struct st_state *state)
 {
-    struct st_fault *fault = &c->n->log->fault;
-    struct st_writer own = st_log_writer(c->n->log);
+    struct st_fault *fault = &n->log->fault;
+    struct st_writer own = st_log_writer(n->log);
 #ifdef ST_DEFECT_FORK_IN_SNAPSHOT_UNSEEN
     return ST_OK;
 #endif
-    for (size_t i = 0; i < c->state->writer_count; i++) {
-        struct st_writer w = c->state->writers[i].writer;
-        if (!has_forked(c, i))
+    for (size_t i = 0; i < state->writer_count; i++) {
+        struct st_writer w = state->writers[i].writer;
+        bool forked = false;
+        enum st_code code = has_forked(n, &state->writers[i], &forked);
+        if (code != ST_OK)
+            return code;
+        if (!forked)
             continue;
         st_fail(fault, ST_CONFLICT,
                 "this copy is too old to merge: since a rollback, the log %016" PRIx64
@@ -106,7 +83,7 @@ static enum st_code check_forks(struct fork_search *c)
                 w.replica, w.epoch);
         return st_hint(fault, "nothing was changed; " HINT_SAVE);
     }
-    if (st_vector_get(&c->n->other->head.covers, own) <= st_vector_get(&c->state->applied, own))
+    if (st_vector_get(&n->other->head.covers, own) <= st_vector_get(&state->applied, own))
         return ST_OK;
     st_fail(fault, ST_CONFLICT,
             "this copy was rolled back, and the other copy has archived its later records");
@@ -118,15 +95,11 @@ static enum st_code check_forks(struct fork_search *c)
 /* Also verifies each line of the snapshot. */
 static enum st_code check_fit(struct st_renewal *n)
 {
-    struct fork_search c = {.n = n};
-    if (st_index_state(n->cut, &c.state) != ST_OK ||
-        (c.shared = calloc(c.state->writer_count + 1, sizeof *c.shared)) == NULL)
+    const struct st_state *state;
+    if (st_index_state(n->cut, &state) != ST_OK)
         return st_fail(&n->log->fault, ST_NO_MEMORY, "out of memory");
-    enum st_code code = st_snapshot_each(n->log, n->other->path.text, note_shared, &c);
-    if (code == ST_OK)
-        code = check_forks(&c);
-    free(c.shared);
-    return code;
+    enum st_code code = st_snapshot_each(n->log, n->other->path.text, NULL, NULL);
+    return code == ST_OK ? check_forks(n, state) : code;
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */

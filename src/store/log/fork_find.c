@@ -3,9 +3,28 @@
 
 #include "store/log/snapshot_file.h"
 
-/* The first record that both forms of a log may have, and that the local snapshot does not cover. */
-static enum st_code first_shared(struct st_log *log, const char *published, struct st_dot *first)
+enum st_code st_fork_refuse(struct st_fault *fault)
 {
+    st_fail(fault, ST_CONFLICT,
+            "this state was put back to an earlier moment and written to since; the records that "
+            "a repair needs are archived, so the two cannot be merged");
+    return st_hint(fault, "nothing was exchanged; save this copy's writes with `strata export`, "
+                          "and import them in a new clone");
+}
+
+static bool published_differs(struct st_log *log, const char *published, struct st_snapshot_end end)
+{
+    struct st_walk walk;
+    st_walk_open(&walk, log, published, end.dot);
+    bool found = st_walk_next(&walk, UINT64_MAX, ST_DECODE_HEAD);
+    st_walk_close_at_break(&walk, ST_OK);
+    return found && walk.tail.checksum != end.checksum;
+}
+
+/* The first record that both forms of a log may have, and that the local snapshot does not cover. */
+static enum st_code first_shared(struct st_fork *m, const char *published, struct st_dot *first)
+{
+    struct st_log *log = m->log;
     struct st_pathname dir = st_writer_dir(published, first->writer);
     struct st_snapshot_end covered;
     enum st_code code = st_snapshot_end(log, first->writer, &covered);
@@ -13,8 +32,10 @@ static enum st_code first_shared(struct st_log *log, const char *published, stru
         first->counter = at;
         code = st_segment_find(log->env, dir.text, at - 1, &at, &log->fault);
     }
-    if (first->counter <= covered.dot.counter)
+    if (first->counter <= covered.dot.counter) {
         first->counter = covered.dot.counter + 1;
+        m->hidden = published_differs(log, published, covered);
+    }
     return code;
 }
 
@@ -25,8 +46,8 @@ static enum st_code compare(struct st_fork *m, const char *published, struct st_
 {
     struct st_walk ours, theirs;
     struct st_dot first = {cut->writer, 1};
-    enum st_code code = first_shared(m->log, published, &first);
-    if (code != ST_OK || first.counter > cut->end)
+    enum st_code code = first_shared(m, published, &first);
+    if (code != ST_OK || m->hidden || first.counter > cut->end)
         return code;
     cut->keep = first.counter - 1;
     st_walk_open(&ours, m->log, m->log->dir, first);
@@ -39,8 +60,7 @@ static enum st_code compare(struct st_fork *m, const char *published, struct st_
         cut->keep++;
         m->low = ours.tail.number;
     }
-    if (first.counter > 1 && cut->keep < first.counter)
-        *forked = false; /* a snapshot hides where the logs part, so they cannot be repaired */
+    m->hidden = *forked && first.counter > 1 && cut->keep < first.counter;
     while (*forked && st_walk_next(&theirs, UINT64_MAX, ST_DECODE_HEAD))
         ;
     m->high = theirs.tail.number > m->low ? theirs.tail.number : m->low;
@@ -97,7 +117,7 @@ enum st_code st_fork_find(struct st_fork *m, const char *published, uint64_t tai
         }
         code = predecessor(m, end.writer, &end);
     }
-    if (!forked)
+    if (!forked || m->hidden)
         m->count = 0;
     return code;
 }

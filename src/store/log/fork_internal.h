@@ -26,6 +26,7 @@ struct st_fork {
     uint64_t records;         /* written again */
     struct st_buf names;      /* the new names in one record */
     struct st_arena lists;    /* its new vectors and dots */
+    bool hidden;              /* a snapshot hides where the logs part, so they cannot be repaired */
 };
 
 enum st_code st_fork_no_memory(struct st_fork *m);

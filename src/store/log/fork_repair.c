@@ -258,6 +258,8 @@ enum st_code st_fork_repair(struct st_log *log, const char *published, struct st
         *out = (struct st_fork_repaired){m.records, m.low, m.high, ""};
         code = begin(&m);
         snprintf(out->suffix, sizeof out->suffix, "%s", m.next.number_suffix);
+    } else if (m.hidden) {
+        code = st_fork_refuse(&log->fault);
     } else if (code == ST_CONFLICT || code == ST_LIMIT || code == ST_INVALID) {
         code = ST_OK; /* reported like any other fork */
     }

@@ -66,4 +66,7 @@ bool st_fork_under_way(const struct st_env *env, const char *state_dir);
 /* Whether a dot that was remembered before the current epoch still names the same record. */
 bool st_fork_keeps(const struct st_log *log, struct st_dot dot);
 
+/* ST_CONFLICT, for a fork whose beginning a snapshot hides. */
+enum st_code st_fork_refuse(struct st_fault *fault);
+
 #endif

@@ -5,8 +5,6 @@
 
 /* A record has more than 128 bytes, so no segment has more records. */
 #define SLOTS_MAX (ST_SEGMENT_SIZE / 128 + 1)
-/* For a stand-in whose original no other line names. */
-#define CHECKSUM_LOST 1
 
 enum quality { MISSING, CHANGED, STAND_IN, ORIGINAL };
 
@@ -150,7 +148,7 @@ static uint64_t checksum_of(const struct st_segment_draft *d, size_t i)
     const struct draft_line *own = &d->slots[i].best;
     const struct draft_line *next = i + 1 < d->count ? &d->slots[i + 1].best : &end;
     uint64_t checksum = next->quality > own->quality ? next->previous : own->checksum;
-    return checksum != CHECKSUM_LOST ? checksum : 0;
+    return checksum != ST_CHECKSUM_LOST ? checksum : 0;
 }
 
 /* The line that a stand-in was made of. So a copy that only received it can restore it too. */
@@ -238,7 +236,7 @@ static void add_stand_in(struct st_segment_draft *d, size_t i, struct st_record 
     r.dot = (struct st_dot){found->writer, found->first + i};
     r.previous = before->checksum;
     r.rewritten = false;
-    r.checksum = r.stands_for = checksum_of(d, i) != 0 ? checksum_of(d, i) : CHECKSUM_LOST;
+    r.checksum = r.stands_for = checksum_of(d, i) != 0 ? checksum_of(d, i) : ST_CHECKSUM_LOST;
     st_record_encode(&r, out);
     if (!out->failed)
         st_record_seal(out, st_checksum(out->p + start, out->n - start));

@@ -109,6 +109,26 @@ enum st_code st_snapshot_each(struct st_log *log, const char *path, st_snapshot_
     return r.parser.ended ? ST_OK : code;
 }
 
+enum st_code st_snapshot_differs(struct st_log *log, const struct st_snapshot *s, struct st_dot dot,
+                                 uint64_t checksum, bool *differs)
+{
+    ST_AUTO(st_snapshot_reader_close) struct st_snapshot_reader r = {0};
+    struct st_snapshot_end end = st_snapshot_head_end(&s->head, dot.writer);
+    *differs = dot.counter == end.dot.counter && checksum != end.checksum;
+#ifdef ST_DEFECT_FINGERPRINTS_UNREAD
+    return ST_OK;
+#endif
+    if (dot.counter >= end.dot.counter)
+        return ST_OK;
+    enum st_code code = st_snapshot_reader_open(&r, log, s->path.text, &log->fault);
+    if (code == ST_OK)
+        code = st_snapshot_reader_head(&r);
+    while (code == ST_OK && !*differs && (code = st_snapshot_reader_next(&r)) == ST_OK &&
+           r.parser.kind == ST_SNAPSHOT_FINGERPRINTS)
+        *differs = st_snapshot_contradicts(&r.parser.record, dot, checksum);
+    return r.parser.ended ? ST_OK : code;
+}
+
 /* --- which snapshot --------------------------------------------------------------------------- */
 
 struct st_pathname st_snapshot_path(const char *state_dir, uint64_t generation)

@@ -63,6 +63,10 @@ bool st_segment_last(struct st_log *log, struct st_writer w, uint64_t segment,
 enum st_code st_snapshot_each(struct st_log *log, const char *path, st_snapshot_visit *visit,
                               void *arg);
 
+/* Whether the snapshot covers another record with this dot. Then the log has forked. */
+enum st_code st_snapshot_differs(struct st_log *log, const struct st_snapshot *s, struct st_dot dot,
+                                 uint64_t checksum, bool *differs);
+
 struct st_snapshot_reader {
     const struct st_env *env; /* NULL: closed */
     struct st_pathname path;
