@@ -62,6 +62,15 @@ load secrets
     healthy
 }
 
+@test "a view that was put aside is named if it has an escaped value" {
+    strata view add facts
+    strata fact set db password "a\\*_$SECRET"
+    mkdir -p .strata/views/aside
+    cp FACTS.md .strata/views/aside/old-view
+    run strata redact --fact db password --yes
+    [[ $output == *views/aside/old-view* ]]
+}
+
 @test "each line of a file is a secret, also with CRLF" {
     printf 'first-%s\r\nsecond-%s\r\n==\r\n' "$SECRET" "$SECRET" >../key
     strata fact set ssh key "$(tr -d '\r' <../key)"

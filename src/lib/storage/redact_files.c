@@ -149,6 +149,21 @@ static int sweep_rendering(struct st_sweep *w, const char *path, void *arg)
     return count > 0 ? remove_file(w, path) : STRATA_OK;
 }
 
+/* A marker cannot replace a value that Markdown has escaped. A displaced view has been read, so it can go. */
+static int sweep_displaced(struct st_sweep *w, const char *path, void *kind)
+{
+    int code = sweep_in_place(w, path, kind);
+    return code == STRATA_OK && w->write ? sweep_rendering(w, path, NULL) : code;
+}
+
+static int report_if_shown(struct st_sweep *w, const char *path, void *arg)
+{
+    (void)arg;
+    if (count_shown(w, path) > 0)
+        st_buf_add(&w->work_files, path, strlen(path) + 1);
+    return STRATA_OK;
+}
+
 /* The end of a sync removes the records that a killed one has laid out. A running one does it itself. */
 static void end_killed_syncs(struct st_log *log)
 {
@@ -177,6 +192,9 @@ int st_sweep_saved_files(struct st_sweep *w)
     for (size_t i = 0; code == STRATA_OK && i < sizeof kinds / sizeof *kinds; i++)
         code = st_sweep_each_file(w, st_path_in(state, "%s", kinds[i].dir).text, sweep_in_place,
                                   &kinds[i]);
+    /* A text that was put aside may be the only one, so a person removes an escaped value. */
+    if (code == STRATA_OK && w->write)
+        code = st_sweep_each_file(w, st_path_in(state, "views/aside").text, report_if_shown, NULL);
     return code;
 }
 
@@ -196,8 +214,7 @@ static void sweep_entry(struct st_sweep *w, struct st_file_entry *e)
                (!e->committed || count_shown(w, path) > 0)) {
         (void)st_view_update(w->s, e, ST_VIEW_DIRTY | ST_VIEW_STALE | ST_VIEW_FORCE);
     }
-    if (count_shown(w, path) > 0)
-        st_buf_add(&w->work_files, path, strlen(path) + 1);
+    (void)report_if_shown(w, path, NULL);
 }
 
 static int sweep_entries(struct st_sweep *w)
@@ -212,7 +229,7 @@ static int sweep_entries(struct st_sweep *w)
         return code;
     for (size_t i = 0; i < s->files->registry.count; i++)
         sweep_entry(w, &s->files->registry.list[i]);
-    code = st_sweep_each_file(w, st_path_in(s->files->home, "displaced").text, sweep_in_place,
+    code = st_sweep_each_file(w, st_path_in(s->files->home, "displaced").text, sweep_displaced,
                               &displaced);
     return w->write ? st_files_end(s, code) : code;
 }
