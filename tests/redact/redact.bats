@@ -64,7 +64,7 @@ load secrets
 
 @test "a view that was put aside is named if it has an escaped value" {
     strata view add facts
-    strata fact set db password "a\\*_$SECRET"
+    strata fact set db password "it's\"a\\*_$SECRET"
     mkdir -p .strata/views/aside
     cp FACTS.md .strata/views/aside/old-view
     run strata redact --fact db password --yes
