@@ -302,3 +302,13 @@ void st_text_encode(struct st_str text, const struct st_text_form *form, struct 
     out->n = from;
     add_lines(out, text, &(struct st_text_form){ST_UTF8, form->ending, true, form->open_end, 0});
 }
+
+struct st_str st_line_trimmed(struct st_str line)
+{
+    st_take_text(&line, "\xef\xbb\xbf");
+    while (line.n > 0 && (uint8_t)line.p[line.n - 1] <= ' ')
+        line.n--;
+    while (line.n > 0 && (uint8_t)line.p[0] <= ' ')
+        st_take_front(&line, 1);
+    return line;
+}

@@ -43,4 +43,7 @@ bool st_text_decode_sides(const struct st_str bytes[3], struct st_buf stores[3],
  */
 void st_text_encode(struct st_str text, const struct st_text_form *form, struct st_buf *out);
 
+/* The line without the byte-order mark and the white space that editors put around it. */
+struct st_str st_line_trimmed(struct st_str line);
+
 #endif

@@ -1,6 +1,8 @@
 /* redact.c - the orders to redact: making, reading and carrying them out. See redact_internal.h. */
 #include "lib/storage/redact_internal.h"
 
+#include "core/text_form.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -233,16 +235,6 @@ bool st_lib_redact_unfinished(strata *s)
 
 /* --- a new order ------------------------------------------------------------------------------ */
 
-static struct st_str trimmed(struct st_str line)
-{
-    st_take_text(&line, "\xef\xbb\xbf");
-    while (line.n > 0 && (uint8_t)line.p[line.n - 1] <= ' ')
-        line.n--;
-    while (line.n > 0 && (uint8_t)line.p[0] <= ' ')
-        st_take_front(&line, 1);
-    return line;
-}
-
 /* Escapes the text as inside a JSON string, or inside the quotes of a shell. */
 static void respell(struct st_buf *text, bool json)
 {
@@ -284,7 +276,7 @@ static int make_order(struct st_sweep *w, struct st_str value, struct st_buf *or
     size_t lines = 0, short_lines = 0;
     int code = st_lib_value(w->s, "value", value);
     while (code == STRATA_OK && value.n > 0) {
-        struct st_str line = trimmed(st_take_until(&value, '\n'));
+        struct st_str line = st_line_trimmed(st_take_until(&value, '\n'));
         if (line.n < ST_REDACTED_SIZE_MIN)
             short_lines += line.n > 0;
         else if (++lines > LINES_MAX)

@@ -1,6 +1,8 @@
 /* segment_draft.c - one slot for each counter of a segment, filled with the best line that is known. */
 #include "store/log/segment_draft.h"
 
+#include "core/text_form.h"
+
 #include <stdlib.h>
 
 /* A record has more than 128 bytes, so no segment has more records. */
@@ -28,17 +30,6 @@ static struct st_str take_line(struct st_str *rest)
     return (struct st_str){start, (size_t)(rest->p - start)};
 }
 
-/* Without what editors and converters put around a line. */
-static struct st_str bare(struct st_str line)
-{
-    st_take_text(&line, "\xef\xbb\xbf");
-    while (line.n > 0 && (uint8_t)line.p[line.n - 1] <= ' ')
-        line.n--;
-    while (line.n > 0 && (uint8_t)line.p[0] <= ' ')
-        st_take_front(&line, 1);
-    return line;
-}
-
 static struct st_str keep(struct st_segment_draft *d, struct st_str text)
 {
     const char *copy = st_arena_text(&d->texts, text);
@@ -50,10 +41,10 @@ static struct st_str keep(struct st_segment_draft *d, struct st_str text)
 /* A copy of a line that has no fitting checksum, with as much undone as we can. */
 static struct st_str undone(struct st_segment_draft *d, struct st_str text)
 {
-    if (!st_replacements_undo(d->replacements, bare(text), &d->line)) {
-        st_replacements_guess(d->replacements, bare(text), &d->line);
+    if (!st_replacements_undo(d->replacements, st_line_trimmed(text), &d->line)) {
+        st_replacements_guess(d->replacements, st_line_trimmed(text), &d->line);
         d->line.n = 0;
-        st_buf_add_str(&d->line, bare(text));
+        st_buf_add_str(&d->line, st_line_trimmed(text));
         st_buf_add_char(&d->line, '\n');
     }
     return keep(d, st_buf_str(&d->line));
@@ -107,7 +98,7 @@ void st_segment_draft_read(struct st_segment_draft *d, struct st_str file)
     d->rest = file;
     for (size_t number = 1, sealed = 0; d->code == ST_OK && sealed < d->count; number++) {
         struct st_str after = d->rest;
-        if (bare(after).n == 0) /* only room is left */
+        if (st_line_trimmed(after).n == 0) /* only room is left */
             break;
         struct st_str text = take_line(&after);
         struct draft_line line = judge(d, text);
@@ -127,7 +118,7 @@ void st_segment_draft_read(struct st_segment_draft *d, struct st_str file)
         slot->in_file = untouched || line.quality == STAND_IN ? line.quality : CHANGED;
         next = line.counter + 1;
     }
-    if (bare(d->rest).n == 0)
+    if (st_line_trimmed(d->rest).n == 0)
         d->rest.n = 0;
 }
 
