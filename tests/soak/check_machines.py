@@ -1,7 +1,9 @@
 """The mishaps of the test machines really happen. Usage: check_machines.py STRATA"""
 
+import signal
 import sys
 import time
+from pathlib import Path
 
 import network
 from machines import Machine, Site, wait_for
@@ -13,6 +15,14 @@ s = socket.socket(type=socket.SOCK_DGRAM)
 s.bind((sys.argv[1], 7000))
 while True:
     open(s.recv(99), "w").close()
+"""
+# Its first thread ends on request, and another one stays, as in a process that dies.
+HALF_DEAD = """
+import ctypes, os, threading, time
+threading.Thread(target=time.sleep, args=(600,)).start()
+while not os.path.exists("die"):
+    time.sleep(0.02)
+ctypes.CDLL(None).pthread_exit(None)
 """
 BOOT_CLOCK = "import time; print(time.clock_gettime(time.CLOCK_BOOTTIME))"
 
@@ -59,10 +69,20 @@ def check_clocks(machine: Machine) -> None:
     assert boot_clock(machine) >= before + 3600
 
 
+def check_dying_process(machine: Machine) -> None:
+    pid = machine.start(sys.executable, "-Sc", HALF_DEAD).pid
+    wait_for("its start", lambda: pid in machine.processes())
+    (machine.root / "die").touch()
+    wait_for("the end of its first thread", lambda: ") Z " in Path(f"/proc/{pid}/stat").read_text())
+    assert pid in machine.signal(signal.SIGKILL)
+    wait_for("its end", lambda: not machine.processes())
+
+
 def main() -> None:
     network.enter_namespaces()
     with Site(sys.argv[1]) as site:
         desk, box = site.add("desk", disk_mb=8), site.add("box")
+        check_dying_process(box)
         listeners = [m.start(sys.executable, "-Sc", LISTEN, m.address) for m in site.machines]
         deliver(desk, box, "hello")
         if site.network.namespaces:

@@ -64,6 +64,7 @@ class Machine:
         self.env = {**site.env, **disk.env, "HOME": str(disk.path), "SOAK_CLOCKS": str(self._clocks)}
         self._pid = 0  # of a process in its namespaces
         self._children: list[subprocess.Popen[bytes]] = []
+        self._seen: set[tuple[int, str]] = set()  # processes, by id and time of start
         self._running = False
         self._state = threading.Condition()
         self.power_on()
@@ -126,20 +127,28 @@ class Machine:
     # Processes
 
     def processes(self) -> dict[int, str]:
-        """The ids and names of all that this machine started, also through other processes."""
-        mark = f"SOAK_CLOCKS={self._clocks}\0".encode()
-        space = os.readlink(f"/proc/{self._pid}/ns/net") if self._pid else None
+        """The ids and names of all that this machine started, also through other processes.
+
+        A dying process keeps its locks and ports until its last thread ends. By then it shows no
+        environment and no namespace, so the machine remembers each process that it has seen.
+        """
         found: dict[int, str] = {}
         for pid in sorted(int(name) for name in os.listdir("/proc") if name.isdigit()):
             with suppress(OSError):
                 head, _, tail = Path(f"/proc/{pid}/stat").read_text().rpartition(") ")
-                state, parent = tail.split()[:2]
-                ours = int(parent) in found or os.readlink(f"/proc/{pid}/ns/net") == space
-                if ours or mark in Path(f"/proc/{pid}/environ").read_bytes():
-                    name = head.partition("(")[2]
-                    if state != "Z" and pid != self._pid and name != "unshare":
-                        found[pid] = name
+                name, fields = head.partition("(")[2], tail.split()
+                state, parent, threads, born = fields[0], int(fields[1]), int(fields[17]), fields[19]
+                if (state in "ZX" and threads <= 1) or pid == self._pid or name == "unshare":
+                    continue
+                if (pid, born) in self._seen or parent in found or self._runs_here(pid):
+                    self._seen.add((pid, born))
+                    found[pid] = name
         return found
+
+    def _runs_here(self, pid: int) -> bool:
+        if self._pid and os.readlink(f"/proc/{pid}/ns/net") == os.readlink(f"/proc/{self._pid}/ns/net"):
+            return True
+        return f"SOAK_CLOCKS={self._clocks}\0".encode() in Path(f"/proc/{pid}/environ").read_bytes()
 
     def signal(self, number: int, name: str | None = None) -> set[int]:
         """To all processes of this machine, or to those with a name such as "etcd"."""
