@@ -349,3 +349,22 @@ meet() {
     try 0 archive auto --off
     has "$(strata archive list)" "rule is off"
 }
+
+@test "if the output of gzip cannot be read, the history stays whole" {
+    strace -o /dev/null true || skip "strace does not work here"
+    cp -a . ../before
+    # The pause lets gzip end first, so that it succeeds, and the count of reads stays the same.
+    again() { # again STRACE_OPTION...: archives a fresh copy
+        rm -r .strata && cp -a ../before/.strata .
+        strace -o ../reads -e trace=read,/poll -e inject=/poll:delay_enter=50000 "$@" \
+            "$STRATA" archive --older-than 0 || true
+    }
+    again
+    for n in $(grep '^read' ../reads | grep -n '"\\37\\213' | cut -d: -f1); do
+        again -e "inject=read:error=EIO:when=$n"
+        find .strata -name '*.gz' -exec gzip -t {} +
+        try 0 log
+        has "$output" "api port = 1"
+    done
+    [ -n "$n" ]
+}

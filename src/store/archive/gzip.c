@@ -23,6 +23,8 @@ static enum st_code run(struct st_log *log, const char *options, const char *fro
                            .arg = out};
     st_buf_reset(out);
     int status = st_process_run(&p);
+    if (p.read_error != 0)
+        return st_fail_system(&log->fault, -p.read_error, "cannot read the output of gzip");
     if (status < 0 || status >= 126) {
         st_fail(&log->fault, ST_IO, "cannot run gzip, which archives and snapshots need");
         return st_hint(&log->fault, "install gzip, or add its directory to PATH");

@@ -295,5 +295,7 @@ int st_process_run(struct st_process *p)
     if (!st_process_start(p))
         return -1;
     st_process_finish(p);
+    if (p->error == 0)
+        p->error = p->read_error;
     return p->error == 0 ? p->status : -1;
 }

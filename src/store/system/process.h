@@ -54,7 +54,7 @@ void st_process_stop(const struct st_process *p, bool force);
 bool st_process_group_lives(const struct st_process *p);
 /* Waits for its end and releases it. Does not wait for descendants that keep its streams open. */
 void st_process_finish(struct st_process *p);
-/* Starts and finishes. Returns the status, or -1 if the program could not be run. */
+/* Starts and finishes. Returns the status, or -1 if it could not run or its output is not whole. */
 int st_process_run(struct st_process *p);
 /* Runs a program in place of this one. Returns only if that fails, with errno. */
 void st_process_replace(const char *const *argv);
