@@ -8,12 +8,7 @@
 load helpers
 
 setup_file() {
-    git_alone "$BATS_FILE_TMPDIR"
-    printf '[%s]\n %s = false\n' maintenance auto receive autogc >gitconfig
-    git -c init.defaultBranch=main init -q --template= seed
-    (cd seed && echo one >file && git add file && git commit -qm one)
-    git clone -q --bare --template= seed hub
-    git -C hub remote remove origin
+    make_hub
 }
 
 setup() {

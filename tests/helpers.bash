@@ -97,3 +97,13 @@ git_alone() {
     export GIT_CONFIG_NOSYSTEM=1 GIT_CONFIG_GLOBAL=$BATS_FILE_TMPDIR/gitconfig HOME=$1
     cd "$1" || return
 }
+
+# For setup_file: a bare repository `hub` with one commit. Git starts no maintenance of its own.
+make_hub() {
+    git_alone "$BATS_FILE_TMPDIR"
+    printf '[%s]\n %s = false\n' maintenance auto receive autogc >gitconfig
+    git -c init.defaultBranch=main init -q --template= seed
+    (cd seed && echo one >file && git add file && git commit -qm one)
+    git clone -q --bare --template= seed hub
+    git -C hub remote remove origin
+}

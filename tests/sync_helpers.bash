@@ -3,13 +3,7 @@
 
 # a hub and a clone, made once: a copy costs a tenth of what git takes
 setup_file() {
-    git_alone "$BATS_FILE_TMPDIR"
-    # No process of its own that looks whether there is something to tidy up.
-    printf '[%s]\n %s = false\n' maintenance auto receive autogc >gitconfig
-    git -c init.defaultBranch=main init -q --template= seed
-    (cd seed && echo one >file && git add file && git commit -qm one)
-    git clone -q --bare --template= seed hub
-    git -C hub remote remove origin
+    make_hub
     git clone -q --template= hub clone
 }
 

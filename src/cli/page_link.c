@@ -1,20 +1,18 @@
 /* page_link.c - see page_link.h. */
 #include "cli/page_link.h"
 
+#include "store/system/this_process.h"
+
 #include <inttypes.h>
-#include <stdlib.h>
 
 bool page_link_read(const char *state_dir, struct page_link *out)
 {
     char real[ST_PATH_SIZE], line[2 * PAGE_KEY_SIZE];
-    const char *state = getenv("XDG_STATE_HOME");
-    bool is_set = state != NULL && state[0] == '/';
-    const char *base = is_set ? state : getenv("HOME");
+    struct st_pathname base;
     *out = (struct page_link){0};
-    if (base == NULL || base[0] != '/' || !st_real_path(state_dir, real))
+    if (!st_user_state_dir(&base) || !st_real_path(state_dir, real))
         return false;
-    out->dir = st_path_in(base, "%sstrata/serve/%016" PRIx64, is_set ? "" : ".local/state/",
-                          st_checksum(real, strlen(real)));
+    out->dir = st_path_in(base.text, "serve/%016" PRIx64, st_checksum(real, strlen(real)));
     (void)st_file_head(st_path_in(out->dir.text, "link").text, line, sizeof line);
     struct st_str rest = st_str_of(line);
     uint64_t port;

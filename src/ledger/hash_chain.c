@@ -14,6 +14,9 @@
 
 #include "ledger/rewrite.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
@@ -85,6 +88,11 @@ static enum st_code chain_get(struct st_ledger *s, struct st_str key, struct st_
         code = ST_DAMAGED;
     *out = code == ST_OK ? chain_decode(v) : (struct st_chain){0};
     return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+void st_chain_text(const struct st_chain *c, char out[ST_HEAD_SIZE])
+{
+    snprintf(out, ST_HEAD_SIZE, "%016" PRIx64 "%016" PRIx64, c->head[0], c->head[1]);
 }
 
 enum st_code st_chain_read(struct st_ledger *s, struct st_chain *out)

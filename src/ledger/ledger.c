@@ -163,11 +163,6 @@ enum st_code st_ledger_end_with(struct st_ledger *s, enum st_code code)
     return code;
 }
 
-static void head_text(const struct st_chain *c, char out[ST_HEAD_SIZE])
-{
-    snprintf(out, ST_HEAD_SIZE, "%016" PRIx64 "%016" PRIx64, c->head[0], c->head[1]);
-}
-
 enum st_code st_ledger_head(struct st_ledger *s, struct st_ledger_head *out)
 {
     struct st_chain c;
@@ -181,7 +176,7 @@ enum st_code st_ledger_head(struct st_ledger *s, struct st_ledger_head *out)
     if (code == ST_OK)
         code = st_head_read(&s->rules, &head);
     out->position = c.position;
-    head_text(&c, out->head);
+    st_chain_text(&c, out->head);
     out->generation = head.generation;
     out->doubt = head.doubt != 0;
     out->sealed = head.sealed;
@@ -195,7 +190,7 @@ enum st_code st_ledger_head_at(struct st_ledger *s, uint64_t position, char out[
     enum st_code code = st_ledger_begin(s);
     if (code == ST_OK)
         code = st_ledger_end_with(s, st_chain_at(s, position, &c));
-    head_text(&c, out);
+    st_chain_text(&c, out);
     return code;
 }
 

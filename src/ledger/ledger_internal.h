@@ -60,6 +60,7 @@ struct st_chain {
     uint64_t position;
     uint64_t head[2];
 };
+void st_chain_text(const struct st_chain *c, char out[ST_HEAD_SIZE]); /* of its head */
 /* The last entry applied. */
 enum st_code st_chain_read(struct st_ledger *s, struct st_chain *out);
 /* Adds an entry behind *c, and writes the rows. `goes_on`: it continues after a seal. */

@@ -5,9 +5,6 @@
 #include "ledger/file_engine_replace.h"
 #include "ledger/ledger_internal.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-
 /* The rows with results, command lines, checkpoints, reasons and evidence. */
 #define ROWS_WITH_TEXT "ACDOP"
 
@@ -229,7 +226,7 @@ enum st_code st_ledger_milestone(struct st_ledger *s, uint64_t position, char ou
     enum st_code code = st_ledger_begin(s);
     if (code == ST_OK)
         code = st_ledger_end_with(s, st_chain_milestone(s, position, &c));
-    snprintf(out, ST_HEAD_SIZE, "%016" PRIx64 "%016" PRIx64, c.head[0], c.head[1]);
+    st_chain_text(&c, out);
     return code;
 }
 

@@ -1,6 +1,7 @@
 /* evidence.c - see evidence.h. */
 #include "output/evidence.h"
 
+#include "core/base64.h"
 #include "output/once_advice.h"
 #include "output/text.h"
 #include "store/system/alloc.h"
@@ -9,22 +10,9 @@
 
 json_t *out_json_base64(const void *bytes, size_t n)
 {
-    const unsigned char *p = bytes;
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    char *text = malloc((n + 2) / 3 * 4 + 1);
-    size_t size = 0;
-    for (size_t i = 0; text != NULL && i < n; i += 3) {
-        size_t left = n - i;
-        unsigned three = (unsigned)p[i] << 16 | (left > 1 ? (unsigned)p[i + 1] << 8 : 0) |
-                         (left > 2 ? p[i + 2] : 0);
-        text[size++] = digits[three >> 18];
-        text[size++] = digits[three >> 12 & 63];
-        text[size++] = left > 1 ? digits[three >> 6 & 63] : '=';
-        text[size++] = left > 2 ? digits[three & 63] : '=';
-    }
-    json_t *value = text != NULL ? json_stringn(text, size) : NULL;
-    free(text);
-    return value;
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
+    st_buf_add_base64(&text, (struct st_str){bytes, n});
+    return text.failed ? NULL : json_stringn(n > 0 ? text.p : "", text.n);
 }
 
 json_t *out_json_operation(const strata_operation *o)

@@ -6,12 +6,6 @@
 
 #define REQUEST_ID 2
 
-static void keep_output(void *text, int stream, struct st_str bytes)
-{
-    if (stream == 1)
-        st_buf_add_str(text, bytes);
-}
-
 static json_t *find_reply(struct st_str rest)
 {
     while (rest.n > 0) {
@@ -50,7 +44,7 @@ static json_t *ask_codex(const struct client_place *at, const char *method, json
                                .dir = at->tree,
                                .input = st_buf_str(&in),
                                .keep_input = true,
-                               .take = keep_output,
+                               .take = st_process_take_output,
                                .arg = &out};
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + CLIENT_CALL_MS;
     if (!st_process_start(&codex))

@@ -8,17 +8,17 @@
  */
 #include "cli/agents/client_setup.h"
 
+#include "store/system/this_process.h"
+
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 static const char *directory_of(struct cli *c, const char *client)
 {
-    const char *state = getenv("XDG_STATE_HOME"), *home = getenv("HOME");
-    if (state != NULL && state[0] == '/')
-        return cli_format(c, "%s/strata/%s", state, client);
-    if (home != NULL && home[0] == '/')
-        return cli_format(c, "%s/.local/state/strata/%s", home, client);
+    struct st_pathname dir;
+    if (st_user_state_dir(&dir))
+        return cli_format(c, "%s/%s", dir.text, client);
     errno = ENOENT;
     return NULL;
 }

@@ -4,12 +4,6 @@
 #include "store/system/alloc.h"
 #include "store/system/process.h"
 
-static void take(void *text, int stream, struct st_str bytes)
-{
-    if (stream == 1)
-        st_buf_add_str(text, bytes);
-}
-
 const char *git_call(struct cli *c, ...)
 {
     /* Of the repository in cli_dir(), not of the one whose hook may have called us. */
@@ -25,7 +19,8 @@ const char *git_call(struct cli *c, ...)
         ST_ASSERT(i + 1 < sizeof argv / sizeof argv[0]);
     va_end(args);
     struct st_buf text = {.alloc = st_alloc_libc()};
-    struct st_process git = {.argv = argv, .environment = {elsewhere}, .take = take, .arg = &text};
+    struct st_process git = {
+        .argv = argv, .environment = {elsewhere}, .take = st_process_take_output, .arg = &text};
     int status = st_process_run(&git);
     st_buf_add_char(&text, '\0');
     const char *line = NULL;

@@ -58,17 +58,11 @@ static int cmd_cluster_invite(struct cli *c)
 
 /* --- getting the keys ------------------------------------------------------------------------- */
 
-static void keep_output(void *arg, int stream, struct st_str bytes)
-{
-    struct st_buf *streams = arg;
-    st_buf_add_str(&streams[stream - 1], bytes);
-}
-
 /* What the program printed. If it fails, refuses the call with its errors, and returns NULL. */
 static const char *output_of(struct cli *c, struct st_process p, const char *hint)
 {
     struct st_buf streams[2] = {{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};
-    p.take = keep_output;
+    p.take = st_process_take_both;
     p.arg = streams;
     bool good = st_process_run(&p) == 0;
     const struct st_buf *said = &streams[good ? 0 : 1];

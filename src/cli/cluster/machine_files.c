@@ -4,10 +4,10 @@
 #include "cli/cluster/service_unit.h"
 #include "core/record.h"
 #include "store/system/file_replace.h"
+#include "store/system/this_process.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 /* The largest file is a config with the certificates of an existing etcd. Bytes. */
 #define FILE_SIZE_MAX ((size_t)4 * 1024 * 1024)
@@ -41,13 +41,11 @@ static bool names_machine(const char *state_dir, const struct machine *m)
 
 static bool find_private_dir(struct machine *m)
 {
-    const char *state = getenv("XDG_STATE_HOME");
-    bool is_set = state != NULL && state[0] == '/';
-    const char *base = is_set ? state : getenv("HOME");
+    struct st_pathname base;
     uint64_t id;
-    if (base == NULL || base[0] != '/' || !st_parse_hex64(m->id, &id))
+    if (!st_user_state_dir(&base) || !st_parse_hex64(m->id, &id))
         return false;
-    m->private_dir = st_path_in(base, "%sstrata/cluster/%s", is_set ? "" : ".local/state/", m->id);
+    m->private_dir = st_path_in(base.text, "cluster/%s", m->id);
     return true;
 }
 

@@ -38,11 +38,6 @@ static void say(struct top *t, const char *text)
 
 /* --- running an answer ------------------------------------------------------------------------ */
 
-static void keep_output(void *streams, int stream, struct st_str bytes)
-{
-    st_buf_add_str((struct st_buf *)streams + (stream == 2), bytes);
-}
-
 /* A person answers under their own name, not under that of the directory. */
 static const char *name_of(const struct cli *c)
 {
@@ -65,7 +60,7 @@ static bool run_command(struct top *t, const json_t *arguments)
     for (size_t i = 0; i < json_array_size(arguments); i++)
         argv[count++] = json_string_value(json_array_get(arguments, i));
     struct st_buf streams[2] = {{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};
-    struct st_process p = {ST_PROCESS_PLAIN, argv, .take = keep_output, .arg = streams};
+    struct st_process p = {ST_PROCESS_PLAIN, argv, .take = st_process_take_both, .arg = streams};
     int status = st_process_run(&p);
     struct st_buf *said = &streams[status != 0];
     top_cut(said, said->n);

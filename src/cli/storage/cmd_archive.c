@@ -119,11 +119,6 @@ static int cmd_archive_auto(struct cli *c)
 
 /* --- the list --------------------------------------------------------------------------------- */
 
-static json_t *time_json(uint64_t ms)
-{
-    return ms > 0 ? json_string(cli_stamp(ms).text) : json_null();
-}
-
 static int put_part(void *arg, const strata_archive_part *p)
 {
     struct cli *c = arg;
@@ -134,8 +129,8 @@ static int put_part(void *arg, const strata_archive_part *p)
                           json_pack("{s:o,s:I,s:I,s:I,s:o,s:o}", "path",
                                     p->path != NULL ? cli_string(p->path) : json_null(), "bytes",
                                     (json_int_t)p->size, "first", (json_int_t)p->first, "last",
-                                    (json_int_t)p->last, "from", time_json(p->first_ms), "to",
-                                    time_json(p->last_ms)));
+                                    (json_int_t)p->last, "from", out_json_time(p->first_ms), "to",
+                                    out_json_time(p->last_ms)));
     return cli_done(c, p->path, "%-10.10s to %.10s  %8s  %s",
                     p->first_ms > 0 ? cli_stamp(p->first_ms).text : "the start",
                     cli_stamp(p->last_ms).text, p->path != NULL ? size_text(c, p->size) : "gap",

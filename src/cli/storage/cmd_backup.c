@@ -17,12 +17,10 @@ static const struct cli_option opt_offline = {"--offline", 0, NULL,
 
 static json_t *backup_json(const char *file, const strata_backup_info *b)
 {
-    char stamp[OUT_STAMP_SIZE];
-    out_stamp(b->time_ms, stamp);
     return json_pack("{s:o,s:I,s:s,s:s,s:s,s:s,s:I,s:I}", "file", cli_string(file), "bytes",
-                     (json_int_t)b->size, "time", stamp, "workspace", b->workspace, "name", b->name,
-                     "digest", b->digest, "records", (json_int_t)b->records, "position",
-                     (json_int_t)b->position);
+                     (json_int_t)b->size, "time", cli_stamp(b->time_ms).text, "workspace",
+                     b->workspace, "name", b->name, "digest", b->digest, "records",
+                     (json_int_t)b->records, "position", (json_int_t)b->position);
 }
 
 static const char *content_of(struct cli *c, const strata_backup_info *b)

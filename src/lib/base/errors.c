@@ -46,6 +46,11 @@ int st_lib_fault(strata *s, const struct st_fault *fault)
     return st_lib_error_of(&s->error, fault);
 }
 
+int st_lib_log_code(strata *s, enum st_code code)
+{
+    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
+}
+
 int st_lib_hint(strata *s, const char *hint)
 {
     snprintf(s->error.hint, sizeof s->error.hint, "%s", hint);

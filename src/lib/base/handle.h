@@ -77,6 +77,8 @@ static inline int st_lib_code(enum st_code code)
 #define st_lib_fail(s, code, ...) (st_lib_error_set((s), (code), __VA_ARGS__), st_lib_code(code))
 /* From a fault of the store. */
 int st_lib_fault(strata *s, const struct st_fault *fault);
+/* Passes on the result of a call on s->log. */
+int st_lib_log_code(strata *s, enum st_code code);
 int st_lib_error_of(strata_error *error, const struct st_fault *fault);
 static inline int st_lib_no_memory(strata *s)
 {

@@ -66,5 +66,5 @@ int strata_flush(strata *s)
     if (code == ST_OK && tail.counter > 0)
         code = st_log_wait_durable(&s->log, st_log_writer(&s->log).epoch, tail.counter);
     st_lib_log_notices(s);
-    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
+    return st_lib_log_code(s, code);
 }

@@ -79,7 +79,7 @@ static int enclose_records(struct st_office *o, const struct st_contact *to, str
         return st_transfer_snapshot(o, theirs, l, bytes);
     l->parcel = st_buf_str(bytes);
     l->more = packed->full;
-    return st_office_log_code(o, code);
+    return st_lib_log_code(o->s, code);
 }
 
 static int deliver(struct st_office *o, const struct st_contact *to, struct st_letter *l,

@@ -44,8 +44,6 @@ struct st_contact {
 enum st_code st_office_begin(struct st_office *o, struct st_fault *fault);
 /* If `code` is an error, passes it on and closes the state. */
 enum st_code st_office_end(struct st_office *o, int code, struct st_fault *fault);
-/* Passes on the result of a function of the log. */
-int st_office_log_code(struct st_office *o, enum st_code code);
 /* Receives what is staged in a directory; with `stage` NULL, the parcel. */
 int st_office_receive(struct st_office *o, const char *stage, struct st_str parcel);
 

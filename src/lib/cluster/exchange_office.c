@@ -51,11 +51,6 @@ enum st_code st_office_end(struct st_office *o, int code, struct st_fault *fault
     return fault->code;
 }
 
-int st_office_log_code(struct st_office *o, enum st_code code)
-{
-    return code == ST_OK ? STRATA_OK : st_lib_fault(o->s, &o->s->log.fault);
-}
-
 const char *st_office_notice(struct st_office *o)
 {
     return o->s != NULL ? strata_next_notice(o->s) : NULL;
@@ -113,7 +108,7 @@ enum st_code st_office_begin(struct st_office *o, struct st_fault *fault)
     strata_error error;
     if (o->s == NULL && o->opener.open(o->state_dir, &options, &o->s, &error) != STRATA_OK)
         return fault_of(&error, fault);
-    return st_office_end(o, st_office_log_code(o, ends_update(o)), fault);
+    return st_office_end(o, st_lib_log_code(o->s, ends_update(o)), fault);
 }
 
 /* --- looking for news ------------------------------------------------------------------------- */
@@ -182,7 +177,7 @@ int st_office_receive(struct st_office *o, const char *stage, struct st_str parc
     s->log.receive_op = NULL;
     report_repair(s, &in.mended);
     if (code != ST_OK || in.records == 0)
-        return st_office_log_code(o, code);
+        return st_lib_log_code(o->s, code);
 #ifdef ST_DEFECT_EXCHANGE_UNINDEXED
     return STRATA_OK;
 #endif

@@ -81,5 +81,5 @@ int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms)
         if (now.counter != first.counter || now.checksum != first.checksum)
             break;
     }
-    return got == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
+    return st_lib_log_code(s, got);
 }

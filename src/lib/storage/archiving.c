@@ -141,7 +141,7 @@ int strata_archive_rule_set(strata *s, const strata_archive_rule *rule)
     if (code == ST_OK && (code = st_log_lock(&s->log)) == ST_OK)
         code = rule_store(s, rule);
     st_log_unlock(&s->log);
-    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
+    return st_lib_log_code(s, code);
 }
 
 static bool is_due(strata *s, strata_archive_rule *rule)

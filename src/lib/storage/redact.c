@@ -113,8 +113,7 @@ static int write_fact(strata *s, enum st_op_kind kind, const char *attribute, st
 
 static int replace_file(strata *s, const char *name, struct st_str text)
 {
-    return st_log_replace(&s->log, name, text.p, text.n) == ST_OK ? STRATA_OK
-                                                                  : st_lib_fault(s, &s->log.fault);
+    return st_lib_log_code(s, st_log_replace(&s->log, name, text.p, text.n));
 }
 
 int st_lib_note_rewritten(strata *s)

@@ -10,11 +10,6 @@
 /* In the state directory: etcd may have a value that this copy's ledger no longer has. */
 #define CLUSTER_DUE_FILE "redact-cluster"
 
-static int of_log(strata *s, enum st_code code)
-{
-    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
-}
-
 /* Whether the path is that of the open segment, or of a later one that a killed process began. */
 static enum st_code takes_appends(struct st_log *log, const char *path, bool *yes)
 {
@@ -47,14 +42,14 @@ static enum st_code close_segment(struct st_log *log, const char *path)
 static int replace_segment(struct st_sweep *w, const char *path, struct st_buf *text)
 {
     struct st_log *log = &w->s->log;
-    int code = of_log(w->s, close_segment(log, path));
+    int code = st_lib_log_code(w->s, close_segment(log, path));
     if (code == STRATA_OK) /* it may have grown */
         code = st_sweep_read(w, path, 0, text);
     if (code != STRATA_OK)
         return code;
     (void)st_redact_lines(&w->set, text->p, text->n);
     st_point(log, "redact.segment-read");
-    code = of_log(w->s, st_file_put(log->env, path, st_buf_str(text), true, &log->fault));
+    code = st_lib_log_code(w->s, st_file_put(log->env, path, st_buf_str(text), true, &log->fault));
     st_point(log, "redact.segment-replaced");
     struct st_pathname dir = st_path_in(log->dir, "%s", path + strlen(log->dir) + 1);
     *strrchr(dir.text, '/') = '\0';
@@ -84,8 +79,9 @@ static int sweep_records(struct st_sweep *w)
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_log *log = &w->s->log;
     int code = st_sweep_each_file(w, st_path_in(log->dir, "log").text, sweep_segment, &text);
-    return code == STRATA_OK ? of_log(w->s, st_archive_edit(log, sweep_archived, w, w->write))
-                             : code;
+    return code == STRATA_OK
+               ? st_lib_log_code(w->s, st_archive_edit(log, sweep_archived, w, w->write))
+               : code;
 }
 
 static int renew_index(strata *s)
@@ -99,7 +95,7 @@ static int renew_index(strata *s)
 static int rewrite_records(struct st_sweep *w)
 {
     struct st_log *log = &w->s->log;
-    int code = of_log(w->s, st_log_take(log, ST_LOCK_RECEIVE, log->wait_ms));
+    int code = st_lib_log_code(w->s, st_log_take(log, ST_LOCK_RECEIVE, log->wait_ms));
     if (code == STRATA_OK)
         code = sweep_records(w);
     if (code == STRATA_OK) {
@@ -120,7 +116,8 @@ static int sweep_ledger(struct st_sweep *w)
     int code = st_lib_ledger_open(s);
     if (code == STRATA_OK && strata_ledger_is_shared(s)) {
         (void)strata_ledger_catch_up(s, false);
-        code = w->write ? of_log(s, st_log_replace(&s->log, CLUSTER_DUE_FILE, "", 0)) : STRATA_OK;
+        code = w->write ? st_lib_log_code(s, st_log_replace(&s->log, CLUSTER_DUE_FILE, "", 0))
+                        : STRATA_OK;
     }
     if (code == STRATA_OK)
         code = st_lib_ledger_code(s, st_ledger_redact(s->ledger, &w->set, w->write, &found));

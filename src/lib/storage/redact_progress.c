@@ -101,7 +101,7 @@ int st_sweep_save_progress(struct st_sweep *w, const struct st_buf *progress)
     struct st_log *log = &w->s->log;
     enum st_code code = st_file_put(log->env, st_path_in(log->dir, PROGRESS_FILE).text,
                                     st_buf_str(progress), false, &log->fault);
-    return code == ST_OK ? STRATA_OK : st_lib_fault(w->s, &log->fault);
+    return st_lib_log_code(w->s, code);
 }
 
 void st_redact_forget_progress(const char *state_dir)

@@ -14,11 +14,6 @@ struct head_count {
     size_t machines, voters, voters_up, voters_leaving;
 };
 
-static bool has_lost_seat(const json_t *entry, const json_t *report)
-{
-    return roster_has_member(entry) && cluster_number(report, "lost_seat") == member_seat_of(entry);
-}
-
 static struct head_count count_heads(const struct cluster_view *view)
 {
     struct head_count n = {0};
@@ -30,7 +25,8 @@ static struct head_count count_heads(const struct cluster_view *view)
         n.voters += cluster_flag(entry, "voter");
         n.voters_leaving += cluster_flag(entry, "voter") && cluster_flag(entry, "leaving");
         n.voters_up += cluster_flag(entry, "voter") && report != NULL &&
-                       !has_lost_seat(entry, report) && cluster_text_is(report, "problem", "");
+                       !member_has_lost_seat(entry, report) &&
+                       cluster_text_is(report, "problem", "");
     }
     return n;
 }
@@ -96,7 +92,7 @@ static void judge_member(json_t *advice, const struct cluster_view *view, const 
          guest = !roster_has_member(entry);
     if (guest && !needed && !preferred)
         return;
-    if (has_lost_seat(entry, report))
+    if (member_has_lost_seat(entry, report))
         say(advice,
             "the data of %s was copied, restored or lost, so it does not vote; a majority of the "
             "members gives it new data",

@@ -123,7 +123,7 @@ struct cluster_text forwarder_trouble(void);
 
 /* --- member_data.c, member_process.c, leader_duties.c ----------------------------------------- */
 
-uint64_t member_seat_of(const json_t *entry); /* 0: a guest */
+bool member_has_lost_seat(const json_t *entry, const json_t *report);
 /* Whether the data may take part in the cluster. Creates or removes it, and sets lost_seat. */
 bool member_data_is_fit(struct cluster_service *v, const struct cluster_view *view);
 bool member_data_mark(struct cluster_service *v);

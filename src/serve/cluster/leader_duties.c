@@ -99,11 +99,6 @@ static bool roster_agrees(struct cluster_service *v, const struct cluster_view *
 
 /* --- choosing --------------------------------------------------------------------------------- */
 
-static bool has_lost_data(const struct candidate *c)
-{
-    return c->member && cluster_number(c->report, "lost_seat") == member_seat_of(c->entry);
-}
-
 static enum rank rank_of(const struct cluster_view *view, const struct candidate *c)
 {
     bool able =
@@ -154,7 +149,7 @@ static enum duty duty_for(const struct cluster_view *view, const struct candidat
     bool spare = c->member && !c->wanted;
     if (c->entry == view->entry)
         return NO_DUTY;
-    if (has_lost_data(c) || (spare && !cluster_flag(c->report, "healthy")))
+    if (member_has_lost_seat(c->entry, c->report) || (spare && !cluster_flag(c->report, "healthy")))
         return DROP_BROKEN;
     if (c->wanted && !c->voter)
         return c->member ? PROMOTE : ADD;

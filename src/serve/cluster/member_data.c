@@ -20,9 +20,15 @@
 
 enum { SEAT, MARK, INODE, BIRTH, FIELDS };
 
-uint64_t member_seat_of(const json_t *entry)
+/* 0: a guest. */
+static uint64_t seat_of(const json_t *entry)
 {
     return cluster_flag(entry, "founder") ? FOUNDER_SEAT : cluster_number(entry, "member");
+}
+
+bool member_has_lost_seat(const json_t *entry, const json_t *report)
+{
+    return roster_has_member(entry) && cluster_number(report, "lost_seat") == seat_of(entry);
 }
 
 static struct st_file_info identity_of(const char *path)
@@ -106,7 +112,7 @@ static bool accept_restore(const struct cluster_service *v)
 bool member_data_is_fit(struct cluster_service *v, const struct cluster_view *view)
 {
     struct local_member *m = &v->member;
-    uint64_t seat = member_seat_of(view->entry);
+    uint64_t seat = seat_of(view->entry);
     char key[24];
     (void)snprintf(key, sizeof key, "%" PRIu64, seat);
     uint64_t known_mark = cluster_number(view->marks, key);

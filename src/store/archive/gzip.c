@@ -5,12 +5,6 @@
 #include "store/system/file_replace.h"
 #include "store/system/process.h"
 
-static void take_output(void *out, int stream, struct st_str bytes)
-{
-    if (stream == 1)
-        st_buf_add_str(out, bytes);
-}
-
 /* Reads the file `from`, or `text` if that is NULL. */
 static enum st_code run(struct st_log *log, const char *options, const char *from,
                         struct st_str text, struct st_buf *out)
@@ -19,7 +13,7 @@ static enum st_code run(struct st_log *log, const char *options, const char *fro
                            .argv = (const char *[]){"gzip", options, "--", from, NULL},
                            .environment = {(const char *[]){"GZIP", NULL}},
                            .input = text,
-                           .take = take_output,
+                           .take = st_process_take_output,
                            .arg = out};
     st_buf_reset(out);
     int status = st_process_run(&p);

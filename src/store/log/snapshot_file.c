@@ -180,13 +180,6 @@ void st_snapshot_release(struct st_snapshot *s)
     st_snapshot_head_release(&s->head);
 }
 
-enum st_code st_snapshot_newest(struct st_log *log, const char *dir, struct st_snapshot *out)
-{
-    uint64_t generation;
-    (void)st_snapshot_find(log->env, dir, UINT64_MAX, &generation);
-    return st_snapshot_open(log, dir, generation, out);
-}
-
 static bool has_older(const struct st_log *log, uint64_t generation, uint64_t *older)
 {
     return log->identity.archived && generation > 0 &&

@@ -35,7 +35,6 @@ bool st_snapshot_is_outdated(const struct st_log *log, uint64_t generation);
  * like a state. The logs always continue the oldest snapshot, even before they are settled. */
 enum st_code st_snapshot_open(struct st_log *log, const char *dir, uint64_t generation,
                               struct st_snapshot *out);
-enum st_code st_snapshot_newest(struct st_log *log, const char *dir, struct st_snapshot *out);
 enum st_code st_snapshot_current(struct st_log *log, struct st_snapshot *out);
 enum st_code st_snapshot_oldest(struct st_log *log, struct st_snapshot *out);
 void st_snapshot_release(struct st_snapshot *s);

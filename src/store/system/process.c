@@ -290,6 +290,17 @@ void st_process_finish(struct st_process *p)
     }
 }
 
+void st_process_take_output(void *buf, int stream, struct st_str bytes)
+{
+    if (stream == 1)
+        st_buf_add_str(buf, bytes);
+}
+
+void st_process_take_both(void *bufs, int stream, struct st_str bytes)
+{
+    st_buf_add_str((struct st_buf *)bufs + (stream == 2), bytes);
+}
+
 int st_process_run(struct st_process *p)
 {
     if (!st_process_start(p))

@@ -43,6 +43,10 @@ struct st_process {
     struct st_watchdog orphan_guard; /* ends a detached process if we die, unless the kernel does */
 };
 
+/* For `take`. The first appends standard output to a struct st_buf; the second, both streams to two. */
+void st_process_take_output(void *buf, int stream, struct st_str bytes);
+void st_process_take_both(void *bufs, int stream, struct st_str bytes);
+
 /* False with errno: there is no new process. */
 bool st_process_start(struct st_process *p);
 /* Waits at most `ms` for input, output or the end of the process. Passes input and output on. */

@@ -45,6 +45,17 @@ const char *st_user_name(void)
     return user != NULL ? user->pw_name : getenv("LOGNAME");
 }
 
+bool st_user_state_dir(struct st_pathname *out)
+{
+    const char *state = getenv("XDG_STATE_HOME");
+    bool is_set = state != NULL && state[0] == '/';
+    const char *base = is_set ? state : getenv("HOME");
+    if (base == NULL || base[0] != '/')
+        return false;
+    *out = st_path_in(base, "%sstrata", is_set ? "" : ".local/state/");
+    return true;
+}
+
 void st_host_name(char *out, size_t size)
 {
     memset(out, 0, size);
@@ -56,11 +67,6 @@ void st_host_name(char *out, size_t size)
 /* If the caller left descriptor 0, 1 or 2 closed, the next open file would get it, and output would
  * go into the state. Standard output stays unwritable, so that a lost answer still counts as a
  * failure. */
-void st_exit_now(int status)
-{
-    _exit(status);
-}
-
 void st_streams_open(void)
 {
     int fd;
@@ -147,6 +153,11 @@ void st_defer_end_signals(void)
 void st_end_on_closed_pipe(bool ends)
 {
     (void)signal(SIGPIPE, ends ? SIG_DFL : SIG_IGN);
+}
+
+void st_exit_now(int status)
+{
+    _exit(status);
 }
 
 static struct {

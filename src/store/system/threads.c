@@ -26,13 +26,6 @@ bool st_thread_start(struct st_thread *t, void *(*run)(void *arg), void *arg)
     return t->started;
 }
 
-void st_thread_join(struct st_thread *t)
-{
-    if (t->started)
-        pthread_join(t->id, NULL);
-    t->started = false;
-}
-
 void st_monitor_init(struct st_monitor *m)
 {
     pthread_condattr_t attributes;
@@ -43,12 +36,6 @@ void st_monitor_init(struct st_monitor *m)
     pthread_mutex_init(&m->mutex, NULL);
     pthread_cond_init(&m->changed, &attributes);
     pthread_condattr_destroy(&attributes);
-}
-
-void st_monitor_release(struct st_monitor *m)
-{
-    pthread_cond_destroy(&m->changed);
-    pthread_mutex_destroy(&m->mutex);
 }
 
 void st_monitor_enter(struct st_monitor *m)

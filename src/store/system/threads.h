@@ -14,7 +14,6 @@ struct st_thread {
 
 /* The thread receives no signal from outside the process. */
 bool st_thread_start(struct st_thread *t, void *(*run)(void *arg), void *arg);
-void st_thread_join(struct st_thread *t); /* if it was started */
 
 /* A mutex, and a way to wait for a change of what it guards. */
 struct st_monitor {
@@ -23,7 +22,6 @@ struct st_monitor {
 };
 
 void st_monitor_init(struct st_monitor *m);
-void st_monitor_release(struct st_monitor *m);
 void st_monitor_enter(struct st_monitor *m);
 void st_monitor_leave(struct st_monitor *m);
 /* Leaves the monitor while it waits. It may return early. The wall clock has no effect on it. */
