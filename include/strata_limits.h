@@ -39,4 +39,9 @@
 /* Unread messages of one agent: one record can acknowledge them all. */
 #define STRATA_INBOX_MAX 1000
 
+/* An amount of a budget counts millionths of a unit. With at most a million million units,
+ * sums fit 64 bits. */
+#define STRATA_AMOUNT_ONE UINT64_C(1000000)
+#define STRATA_AMOUNT_MAX (UINT64_C(1000000000000) * STRATA_AMOUNT_ONE)
+
 #endif

@@ -4,9 +4,7 @@
 
 /* --- amounts ---------------------------------------------------------------------------------- */
 
-/* An amount counts millionths of a unit. With at most a million million units, sums fit 64 bits. */
-#define STRATA_AMOUNT_ONE  UINT64_C(1000000)
-#define STRATA_AMOUNT_MAX  (UINT64_C(1000000000000) * STRATA_AMOUNT_ONE)
+/* An amount counts millionths of a unit; see STRATA_AMOUNT_ONE and STRATA_AMOUNT_MAX. */
 #define STRATA_AMOUNT_NONE UINT64_MAX
 
 /* Reads "12" or "12.50". False for anything else, or if it would have to round. */

@@ -28,7 +28,7 @@ void st_etcd_client_open(struct st_etcd_client *c, const struct st_alloc *alloc,
 {
     const struct st_buf empty = {.alloc = alloc};
     const struct st_etcd_link closed = {.fd = -1, .request = empty, .received = empty};
-    *c = (struct st_etcd_client){.dir = st_path_in(state_dir, ST_ETCD_DIR)};
+    *c = (struct st_etcd_client){.dir = st_path_in(state_dir, ST_CLUSTER_DIR)};
     c->links[0] = c->links[1] = c->watch = closed;
     c->body = c->text = c->reply.list = c->reply.bytes = empty;
 }
@@ -63,8 +63,8 @@ static bool link_connect(struct st_etcd_client *c, struct st_etcd_link *l)
 {
     for (int i = 0; i < 2 && l->fd < 0; i++) {
         l->forwarded = c->forward_first == (i == 0);
-        l->fd = st_local_connect(c->dir.text,
-                                 l->forwarded ? ST_ETCD_FORWARD_SOCKET : ST_ETCD_MEMBER_SOCKET);
+        l->fd = st_local_connect(c->dir.text, l->forwarded ? ST_CLUSTER_FORWARD_SOCKET
+                                                           : ST_CLUSTER_MEMBER_SOCKET);
     }
     if (l->fd < 0) {
         snprintf(c->why, sizeof c->why, "%s",
@@ -74,7 +74,7 @@ static bool link_connect(struct st_etcd_client *c, struct st_etcd_link *l)
     }
     c->forward_first = !l->forwarded; /* until an answer comes */
     l->opened_ms = st_etcd_now_ms();
-    st_file_head(st_path_in(c->dir.text, ST_ETCD_TOKEN_FILE).text, c->token, sizeof c->token);
+    st_file_head(st_path_in(c->dir.text, ST_CLUSTER_TOKEN_FILE).text, c->token, sizeof c->token);
     c->token[strcspn(c->token, "\r\n")] = '\0';
     return true;
 }

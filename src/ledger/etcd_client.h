@@ -2,13 +2,9 @@
 #ifndef ST_ETCD_CLIENT_H
 #define ST_ETCD_CLIENT_H
 
+#include "core/ledger/cluster_state.h"
 #include "ledger/etcd_wire.h"
 #include "store/system/file_io.h"
-
-#define ST_ETCD_DIR            "cluster"
-#define ST_ETCD_MEMBER_SOCKET  "member.sock"
-#define ST_ETCD_FORWARD_SOCKET "forward.sock"
-#define ST_ETCD_TOKEN_FILE     "token"
 
 struct st_etcd_link {
     int fd;

@@ -5,6 +5,7 @@
 #ifndef ST_ETCD_CLUSTER_H
 #define ST_ETCD_CLUSTER_H
 
+#include "core/ledger/cluster_state.h"
 #include "ledger/ledger.h"
 
 /* --- etcd_move.c ------------------------------------------------------------------------------ */
@@ -20,25 +21,7 @@ enum st_code st_ledger_stop(struct st_ledger *s);
 
 /* --- etcd_upkeep.c ---------------------------------------------------------------------------- */
 
-struct st_machine_report {
-    uint64_t machine, level, generation, position, head[2], wall_ms;
-};
-
-enum st_ledger_standing {
-    ST_STANDING_NONE,
-    ST_STANDING_MOVING,
-    ST_STANDING_OPEN,
-    ST_STANDING_ENDED,
-    ST_STANDING_STOPPED,
-    ST_STANDING_NEWER,
-};
-struct st_cluster_view {
-    enum st_ledger_standing standing;
-    uint64_t cluster;
-    struct st_machine_report self;
-    bool cut_off, full;
-};
-enum st_code st_ledger_cluster_view(struct st_ledger *s, struct st_cluster_view *out);
+enum st_code st_ledger_cluster_state(struct st_ledger *s, struct st_cluster_ledger *out);
 enum st_code st_ledger_watch(struct st_ledger *s, uint64_t wait_ms);
 enum st_code st_ledger_announce(struct st_ledger *s, const char *note);
 enum st_code st_ledger_upkeep(struct st_ledger *s);

@@ -6,7 +6,7 @@
 
 #include <errno.h>
 
-#define SETTINGS_FILE ST_ETCD_DIR "/ledger"
+#define SETTINGS_FILE ST_CLUSTER_DIR "/" ST_CLUSTER_LEDGER_FILE
 
 enum st_code st_etcd_settings_read(const struct st_env *env, const char *state_dir,
                                    struct st_etcd_settings *out, struct st_fault *fault)
@@ -65,7 +65,7 @@ enum st_code st_etcd_settings_write(struct st_file *f, struct st_etcd_settings s
 {
     const struct st_env *env = f->log.env;
     struct st_fault *fault = &f->order.fault;
-    struct st_pathname dir = st_path_in(f->state_dir, ST_ETCD_DIR);
+    struct st_pathname dir = st_path_in(f->state_dir, ST_CLUSTER_DIR);
     struct st_pathname path = st_path_in(f->state_dir, SETTINGS_FILE);
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = f->log.alloc};
     settings.path = path_number(f);

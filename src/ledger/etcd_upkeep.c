@@ -17,6 +17,11 @@
 /* For a compaction or defragmentation of gigabytes. */
 #define MAINTENANCE_MS 300000
 
+/* The value of a machine's key. */
+struct machine_report {
+    uint64_t machine, level, generation, position, head[2], wall_ms;
+};
+
 enum st_code st_etcd_serve(struct st_ledger *s, struct st_etcd **out)
 {
     enum st_code code = st_engine_follow(st_file_of(s->order));
@@ -36,43 +41,36 @@ static uint64_t boot_ms(const struct st_etcd *e)
 
 /* --- following -------------------------------------------------------------------------------- */
 
-static enum st_ledger_standing standing_of(const struct st_etcd *e)
+static enum st_cluster_ledger_state state_of(const struct st_etcd *e)
 {
     const struct st_etcd_page *page = st_etcd_page(e);
     struct st_etcd_guard guard = st_etcd_cursor(e).guard;
     if (e->settings.phase == ST_PHASE_MOVING)
-        return ST_STANDING_MOVING;
+        return ST_CLUSTER_MOVING;
     if (page->level > ST_LEDGER_LEVEL)
-        return ST_STANDING_NEWER;
+        return ST_CLUSTER_NEWER;
     if (guard.state == ST_GUARD_SEALED)
-        return ST_STANDING_ENDED;
-    return page->stopped || guard.state != ST_GUARD_OPEN ? ST_STANDING_STOPPED : ST_STANDING_OPEN;
+        return ST_CLUSTER_ENDED;
+    return page->stopped || guard.state != ST_GUARD_OPEN ? ST_CLUSTER_STOPPED : ST_CLUSTER_OPEN;
 }
 
-static enum st_code report_make(struct st_etcd *e, struct st_machine_report *out)
-{
-    struct st_chain chain = {0};
-    enum st_code code = st_etcd_copy_read(e, &chain, &out->generation);
-    out->machine = e->machine;
-    out->level = ST_LEDGER_LEVEL;
-    out->position = chain.position;
-    memcpy(out->head, chain.head, sizeof out->head);
-    out->wall_ms = e->engine.wall_ms(&e->file->order);
-    return code;
-}
-
-enum st_code st_ledger_cluster_view(struct st_ledger *s, struct st_cluster_view *out)
+enum st_code st_ledger_cluster_state(struct st_ledger *s, struct st_cluster_ledger *out)
 {
     struct st_etcd *e = NULL;
-    *out = (struct st_cluster_view){.standing = ST_STANDING_NONE};
+    *out = (struct st_cluster_ledger){.state = ST_CLUSTER_NONE};
     enum st_code code = st_etcd_serve(s, &e);
     if (e == NULL)
         return code == ST_NOT_FOUND ? ST_OK : code;
-    out->standing = standing_of(e);
+    out->state = state_of(e);
     out->cluster = e->settings.cluster;
     out->cut_off = st_etcd_cut_off(e);
     out->full = st_etcd_page(e)->full;
-    return report_make(e, &out->self);
+    out->machine = e->machine;
+    struct st_chain end = {0};
+    code = st_etcd_copy_read(e, &end, &out->generation);
+    out->position = end.position;
+    st_chain_text(&end, out->head);
+    return code;
 }
 
 static enum st_code follow_watch(struct st_etcd *e, uint64_t before, uint64_t wait_ms)
@@ -127,7 +125,7 @@ const struct st_etcd_sample *st_etcd_sample(const struct st_etcd *e, uint64_t *a
     return sample->clock == env->clock_id(env->ctx) && *age_ms < SAMPLE_AGE_MS ? sample : NULL;
 }
 
-typedef enum st_code machine_visit(void *arg, const struct st_machine_report *m);
+typedef enum st_code machine_visit(void *arg, const struct machine_report *m);
 
 static enum st_code machines_each(struct st_etcd *e, machine_visit *visit, void *arg)
 {
@@ -135,7 +133,7 @@ static enum st_code machines_each(struct st_etcd *e, machine_visit *visit, void 
                                        st_etcd_key(e->settings.cluster, "m0").text);
     for (size_t i = 0; code == ST_OK && i < e->client.reply.count; i++) {
         struct st_str value = e->client.reply.pairs[i].value;
-        struct st_machine_report m;
+        struct machine_report m;
         code = st_etcd_numbers_take(&value, &m, sizeof m) ? visit(arg, &m) : st_etcd_garbled(e);
     }
     return code;
@@ -143,7 +141,7 @@ static enum st_code machines_each(struct st_etcd *e, machine_visit *visit, void 
 
 struct machine_survey {
     struct st_etcd *e;
-    struct st_machine_report self;
+    struct machine_report self;
     struct st_etcd_sample sample;
     uint64_t since; /* a key that changed after this revision shows a recent time */
     uint64_t clocks[ST_ETCD_MACHINES_MAX];
@@ -151,7 +149,7 @@ struct machine_survey {
     bool heads_differ;
 };
 
-static bool head_differs(struct st_etcd *e, const struct st_machine_report *m)
+static bool head_differs(struct st_etcd *e, const struct machine_report *m)
 {
     struct st_ledger *ledger = st_etcd_ledger(e);
     struct st_chain mine;
@@ -160,7 +158,7 @@ static bool head_differs(struct st_etcd *e, const struct st_machine_report *m)
            memcmp(mine.head, m->head, sizeof mine.head) != 0;
 }
 
-static enum st_code survey_machine(void *arg, const struct st_machine_report *m)
+static enum st_code survey_machine(void *arg, const struct machine_report *m)
 {
     struct machine_survey *v = arg;
     size_t i = v->sample.count++;
@@ -207,8 +205,20 @@ static enum st_code survey(struct machine_survey *v)
     return code;
 }
 
+static enum st_code report_make(struct st_etcd *e, struct machine_report *out)
+{
+    struct st_chain chain = {0};
+    enum st_code code = st_etcd_copy_read(e, &chain, &out->generation);
+    out->machine = e->machine;
+    out->level = ST_LEDGER_LEVEL;
+    out->position = chain.position;
+    memcpy(out->head, chain.head, sizeof out->head);
+    out->wall_ms = e->engine.wall_ms(&e->file->order);
+    return code;
+}
+
 /* The key lies on a lease of etcd, whose number follows from the machine's. */
-static enum st_code report_put(struct st_etcd *e, const struct st_machine_report *self,
+static enum st_code report_put(struct st_etcd *e, const struct machine_report *self,
                                const char *note)
 {
     struct st_etcd_client *c = &e->client;
@@ -256,7 +266,7 @@ enum st_code st_ledger_announce(struct st_ledger *s, const char *note)
 
 /* --- upkeep ----------------------------------------------------------------------------------- */
 
-static enum st_code lower_level(void *arg, const struct st_machine_report *m)
+static enum st_code lower_level(void *arg, const struct machine_report *m)
 {
     uint64_t *level = arg;
     *level = m->level < *level ? m->level : *level;

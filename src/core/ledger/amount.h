@@ -3,10 +3,10 @@
 #define ST_AMOUNT_H
 
 #include "core/base.h"
+#include "strata_limits.h"
 
-/* See strata/budgets.h. */
-#define ST_AMOUNT_ONE  UINT64_C(1000000)
-#define ST_AMOUNT_MAX  (UINT64_C(1000000000000) * ST_AMOUNT_ONE)
+#define ST_AMOUNT_ONE  STRATA_AMOUNT_ONE
+#define ST_AMOUNT_MAX  STRATA_AMOUNT_MAX
 #define ST_AMOUNT_SIZE 24
 
 bool st_amount_parse(struct st_str text, uint64_t *amount);

@@ -8,9 +8,6 @@
 #include "lib/cluster/service_exchange.h"
 #include "store/log/log_receive.h"
 
-/* In the state directory: the files of unfinished transfers. */
-#define ST_ARRIVING_DIR "arriving"
-
 struct st_notes {
     struct st_note *list; /* sorted by text */
     size_t count, cap;

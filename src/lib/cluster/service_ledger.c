@@ -5,11 +5,6 @@
 #include "ledger/etcd_cluster.h"
 #include "lib/ledger/ledger_access.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-
-_Static_assert((int)ST_CLUSTER_NEWER == (int)ST_STANDING_NEWER, "both list the same states");
-
 /* The service runs for months. After a failure, it opens the ledger again, which a person may have
  * removed or restored. */
 static int result_of(strata *s, enum st_code code)
@@ -73,22 +68,11 @@ int st_cluster_force(strata *s, const char *person, const char *reason)
 
 int st_cluster_ledger(strata *s, struct st_cluster_ledger *out)
 {
-    struct st_cluster_view view = {0};
+    *out = (struct st_cluster_ledger){.state = ST_CLUSTER_NONE};
     int code = st_lib_ledger_open(s);
-    if (code == STRATA_OK)
-        code = result_of(s, st_ledger_cluster_view(s->ledger, &view));
-    else if (code == STRATA_UNAVAILABLE) /* this copy has no ledger */
-        code = STRATA_OK;
-    *out = (struct st_cluster_ledger){.state = (enum st_cluster_ledger_state)view.standing,
-                                      .cluster = view.cluster,
-                                      .machine = view.self.machine,
-                                      .position = view.self.position,
-                                      .generation = view.self.generation,
-                                      .cut_off = view.cut_off,
-                                      .full = view.full};
-    snprintf(out->head, sizeof out->head, "%016" PRIx64 "%016" PRIx64, view.self.head[0],
-             view.self.head[1]);
-    return code;
+    if (code == STRATA_UNAVAILABLE) /* this copy has no ledger */
+        return STRATA_OK;
+    return code == STRATA_OK ? result_of(s, st_ledger_cluster_state(s->ledger, out)) : code;
 }
 
 int st_cluster_follow(strata *s, uint64_t wait_ms)

@@ -1,13 +1,6 @@
 /*
  * service_ledger.h - the ledger in a cluster, for `strata cluster` and the service.
  *
- * In <state>/cluster (mode 0700), the engine uses:
- *   ledger         names the cluster; only the functions below write it
- *   member.sock    the socket of this machine's etcd
- *   forward.sock   leads to another member; used if member.sock is missing or does not answer
- *   restored       left by strata_restored(); the service removes it once its member cannot vote
- *   token          optional: the value of the header Authorization, read for each new connection
- *
  * Functions return STRATA_OK, or a code with the error in the handle. They block for at most the
  * handle's time limit for each request. STRATA_UNAVAILABLE: etcd does not answer, or has no leader.
  * If a move is interrupted, the same call completes it.
@@ -15,13 +8,8 @@
 #ifndef ST_SERVICE_LEDGER_H
 #define ST_SERVICE_LEDGER_H
 
+#include "core/ledger/cluster_state.h"
 #include "strata.h"
-
-#define ST_CLUSTER_DIR            "cluster"
-#define ST_CLUSTER_MEMBER_SOCKET  "member.sock"
-#define ST_CLUSTER_FORWARD_SOCKET "forward.sock"
-#define ST_CLUSTER_RESTORED_FILE  "restored"
-#define ST_CLUSTER_TOKEN_FILE     "token"
 
 /* --- moving ----------------------------------------------------------------------------------- */
 
@@ -41,21 +29,6 @@ int st_cluster_force(strata *s, const char *person, const char *reason);
 
 /* --- following -------------------------------------------------------------------------------- */
 
-enum st_cluster_ledger_state {
-    ST_CLUSTER_NONE,    /* this copy is in no cluster */
-    ST_CLUSTER_MOVING,  /* repeat st_cluster_move_in() or st_cluster_force() */
-    ST_CLUSTER_OPEN,    /* as far as this machine knows */
-    ST_CLUSTER_ENDED,   /* the ledger has moved out: detach */
-    ST_CLUSTER_STOPPED, /* etcd lost or changed entries: a person runs `recover` */
-    ST_CLUSTER_NEWER,   /* the cluster needs a newer Strata */
-};
-struct st_cluster_ledger {
-    enum st_cluster_ledger_state state;
-    uint64_t cluster, machine, position, generation;
-    char head[33];
-    bool cut_off; /* the last requests found no majority */
-    bool full;    /* etcd refused the last entry for its quota */
-};
 /* Sends no request. */
 int st_cluster_ledger(strata *s, struct st_cluster_ledger *out);
 /* Waits up to wait_ms for news, on a watch that the handle keeps, and receives what this machine

@@ -4,6 +4,7 @@
  */
 #include "lib/ledger/ledger_access.h"
 
+#include "core/ledger/cluster_state.h"
 #include "core/ledger/command.h"
 #include "store/system/file_replace.h"
 
@@ -142,15 +143,16 @@ int strata_coordinator_force(strata *s, const char *person, const char *reason)
     return code;
 }
 
-/* The data of this machine's etcd is old too. The service acts on the file (service_ledger.h). That
+/* The data of this machine's etcd is old too. The service acts on the file (cluster_state.h). That
  * takes a moment, so this also removes the way to that etcd. */
 static int distrust_member(strata *s)
 {
     struct st_fault fault;
-    if (st_file_put_shared(s->log.env, st_path_in(s->log.dir, "cluster/restored").text, ST_STR(""),
-                           true, &fault) != ST_OK)
+    struct st_pathname dir = st_path_in(s->log.dir, ST_CLUSTER_DIR);
+    if (st_file_put_shared(s->log.env, st_path_in(dir.text, ST_CLUSTER_RESTORED_FILE).text,
+                           ST_STR(""), true, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
-    (void)st_file_remove(st_path_in(s->log.dir, "cluster/member.sock").text);
+    (void)st_file_remove(st_path_in(dir.text, ST_CLUSTER_MEMBER_SOCKET).text);
     return STRATA_OK;
 }
 

@@ -1,5 +1,6 @@
 /* redact_leftovers.c - names the places that may still have a redacted value. */
 #include "core/version_rows.h"
+#include "lib/storage/backup_internal.h"
 #include "lib/storage/redact_internal.h"
 #include "sync/sync.h"
 
@@ -127,12 +128,11 @@ static void tell_git(struct st_sweep *w, const strata_redaction *how)
 
 /* --- backups ---------------------------------------------------------------------------------- */
 
-/* <state>/backups has lines of a time, a tab and a path. */
 static int tell_backups(struct st_sweep *w, const strata_redaction *how)
 {
     ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
     char path[ST_PATH_SIZE], missing[ST_PATH_SIZE] = "", later[ST_PATH_SIZE + 2];
-    int code = st_sweep_read(w, st_path_in(w->s->log.dir, "backups").text, 0, &list);
+    int code = st_sweep_read(w, st_path_in(w->s->log.dir, ST_BACKUP_LIST).text, 0, &list);
     for (struct st_str rest = st_buf_str(&list); rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');
         uint64_t time_ms;

@@ -5,6 +5,7 @@
 #include "lib/storage/redact_internal.h"
 #include "store/archive/archive.h"
 #include "store/index/index_purge.h"
+#include "store/log/parcel.h"
 #include "store/system/file_replace.h"
 
 /* In the state directory: etcd may have a value that this copy's ledger no longer has. */
@@ -99,8 +100,8 @@ static int rewrite_records(struct st_sweep *w)
     if (code == STRATA_OK)
         code = sweep_records(w);
     if (code == STRATA_OK) {
-        st_tree_remove(
-            st_path_in(log->dir, "arriving").text); /* unfinished transfers begin again */
+        /* Unfinished transfers begin again. */
+        st_tree_remove(st_path_in(log->dir, ST_ARRIVING_DIR).text);
         code = renew_index(w->s);
     }
     st_log_drop(log, ST_LOCK_RECEIVE);

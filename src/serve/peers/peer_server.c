@@ -3,6 +3,7 @@
 
 #include "store/system/alloc.h"
 #include "store/system/network_listener.h"
+#include "store/system/threads.h"
 
 #include <errno.h>
 #include <gnutls/x509.h>
@@ -15,8 +16,6 @@
 #define CONNECTIONS_MAX 512u
 /* A request to join has about a kilobyte. */
 #define STRANGER_SIZE_MAX ((size_t)64 * 1024)
-/* Routes call the library, which keeps paths on the stack. */
-#define STACK_SIZE ((size_t)4 * 1024 * 1024)
 
 struct peer_server {
     struct MHD_Daemon *daemon;
@@ -150,7 +149,7 @@ static struct MHD_Daemon *daemon_start(struct peer_server *server, int fd,
         MHD_OPTION_NOTIFY_CONNECTION, on_connection, NULL,
         MHD_OPTION_CONNECTION_TIMEOUT, IDLE_SECONDS,
         MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX,
-        MHD_OPTION_THREAD_STACK_SIZE, STACK_SIZE,
+        MHD_OPTION_THREAD_STACK_SIZE, ST_THREAD_STACK_SIZE,
         MHD_OPTION_END);
     /* clang-format on */
 }

@@ -17,6 +17,9 @@
  * connection loses little. Bytes. */
 #define ST_PARCEL_SIZE ((size_t)1024 * 1024)
 
+/* In the state directory: the parts of whole files, which travel where a parcel cannot help. */
+#define ST_ARRIVING_DIR "arriving"
+
 /* What a copy has of one writer. */
 struct st_log_end {
     struct st_writer writer;

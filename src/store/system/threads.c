@@ -4,16 +4,13 @@
 #include <signal.h>
 #include <time.h>
 
-/* The library keeps paths on the stack, and the defaults of musl and macOS are small. */
-#define STACK_SIZE ((size_t)4 * 1024 * 1024)
-
 bool st_thread_start(struct st_thread *t, void *(*run)(void *arg), void *arg)
 {
     pthread_attr_t attributes;
     sigset_t blocked, before;
     if (pthread_attr_init(&attributes) != 0)
         return false;
-    pthread_attr_setstacksize(&attributes, STACK_SIZE);
+    pthread_attr_setstacksize(&attributes, ST_THREAD_STACK_SIZE);
     sigemptyset(&blocked);
     sigaddset(&blocked, SIGINT);
     sigaddset(&blocked, SIGTERM);

@@ -6,6 +6,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* The library keeps paths on the stack, and the defaults of musl and macOS are small. Bytes. */
+#define ST_THREAD_STACK_SIZE ((size_t)4 * 1024 * 1024)
+
 /* All zero: not started. */
 struct st_thread {
     pthread_t id;
