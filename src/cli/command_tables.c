@@ -31,7 +31,7 @@ extern const struct cli_command cli_op_steps_commands[];
 extern const struct cli_command cli_lock_commands[];
 extern const struct cli_command cli_reserve_commands[];
 extern const struct cli_command cli_coordinator_commands[];
-extern const struct cli_command cli_cluster_found_commands[];
+extern const struct cli_command cli_cluster_start_commands[];
 extern const struct cli_command cli_cluster_join_commands[];
 extern const struct cli_command cli_cluster_manage_commands[];
 extern const struct cli_command cli_pending_commands[];
@@ -87,7 +87,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_lock_commands,
     cli_reserve_commands,
     cli_coordinator_commands,
-    cli_cluster_found_commands,
+    cli_cluster_start_commands,
     cli_cluster_join_commands,
     cli_cluster_manage_commands,
     cli_pending_commands,

@@ -80,7 +80,7 @@ static enum st_code fence_locked(struct st_file *f)
     struct st_etcd_settings settings;
     struct st_identity id = f->log.identity;
     enum st_code code = st_etcd_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
-    id.archived = settings.cluster != 0;
+    id.raised_format = settings.cluster != 0;
     if (code == ST_OK && settings.cluster != 0)
         code = st_role_give_up(&f->order);
     if (code == ST_OK)
@@ -109,7 +109,7 @@ static enum st_code choose(struct st_file *f)
         return st_file_log_fault(f);
     enum st_code code = st_etcd_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
     bool cluster = settings.cluster != 0;
-    if (code == ST_OK && cluster != f->log.identity.archived && !f->log.read_only) {
+    if (code == ST_OK && cluster != f->log.identity.raised_format && !f->log.read_only) {
         code = st_engine_fence(f, NULL);
         return code == ST_OK ? choose(f) : code;
     }

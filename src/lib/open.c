@@ -5,7 +5,7 @@
 #include "lib/files/files.h"
 #include "lib/ledger/agent_presence.h"
 #include "store/archive/archive.h"
-#include "store/archive/past.h"
+#include "store/archive/past_events.h"
 
 #include <inttypes.h>
 #include <stdio.h>

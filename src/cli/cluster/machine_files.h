@@ -17,8 +17,8 @@
 #ifndef ST_CLI_MACHINE_FILES_H
 #define ST_CLI_MACHINE_FILES_H
 
+#include "cli/cluster/cluster_values.h"
 #include "lib/cluster/service_ledger.h"
-#include "output/json.h"
 #include "store/system/file_io.h"
 
 /* The first arguments of strata-serve. */
@@ -58,20 +58,5 @@ bool machine_uses_existing_etcd(const struct machine *m);
 struct st_pathname machine_file(const struct machine *m, const char *name);
 struct st_pathname machine_invitation(const struct machine *m, const char *name);
 struct st_pathname cluster_file(const char *state_dir, const char *name);
-
-json_t *cluster_read(const char *path); /* NULL: missing or damaged */
-enum st_code cluster_write(const char *path, const json_t *value, bool flush,
-                           struct st_fault *fault);
-/* A missing member is 0 or false. A number may be a decimal text, as etcd sends it. */
-uint64_t cluster_number(const json_t *object, const char *key);
-bool cluster_flag(const json_t *object, const char *key);
-bool cluster_text_is(const json_t *object, const char *key, const char *text);
-
-struct cluster_text {
-    char text[320];
-};
-struct cluster_text cluster_random(size_t bytes); /* in hex; at most 32 bytes */
-struct cluster_text cluster_endpoint(const char *host, uint64_t port); /* "[::1]:7421" */
-bool cluster_name_valid(const char *name);
 
 #endif

@@ -2,7 +2,7 @@
 #include "lib/facts/archived_history.h"
 
 #include "core/date.h"
-#include "store/archive/past.h"
+#include "store/archive/past_events.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -115,7 +115,7 @@ int strata_archive_rule_get(strata *s, strata_archive_rule *out)
     uint64_t drop = 0;
     *out = (strata_archive_rule){0};
     /* A rule raises the format, so other workspaces need not look for one. */
-    if (s->log.identity.archived)
+    if (s->log.identity.raised_format)
         (void)st_file_head(st_path_in(s->log.dir, RULE_FILE).text, text, sizeof text);
     struct st_str rest = st_str_of(text);
     out->on = take_field(&rest, STRATA_NUMBER_MAX, &out->older_than_ms, " ") &&

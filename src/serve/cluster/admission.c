@@ -70,7 +70,7 @@ static unsigned admit(void *arg, const struct peer_request *request, struct st_b
     const char *name = out_json_get(asked, "name");
     if (!is_invited(&v->machine, name, out_json_get(asked, "secret"))) {
         deny(&fault);
-        return contacts_reply(out, PEER_FORBIDDEN, refusal(&fault));
+        return reports_reply(out, PEER_FORBIDDEN, refusal(&fault));
     }
     strata *s = cluster_open_workspace(v, &fault);
     struct st_cluster_ledger ledger = {0};
@@ -82,13 +82,13 @@ static unsigned admit(void *arg, const struct peer_request *request, struct st_b
         ledger.generation != 0 ? roster_change(s, &v->machine, add_entry, name, &fault) : NULL;
     strata_close(s);
     if (roster == NULL)
-        return contacts_reply(out, PEER_UNAVAILABLE, refusal(&fault));
-    contacts_learn_roster(v, json_incref(roster));
-    return contacts_reply(out, PEER_OK,
-                          json_pack("{s:I,s:o,s:o,s:s,s:s}", "generation",
-                                    (json_int_t)ledger.generation, "config",
-                                    config_for(&v->machine, name), "roster", roster, "ca.crt",
-                                    v->keys.authority, "ca.key", v->authority_key));
+        return reports_reply(out, PEER_UNAVAILABLE, refusal(&fault));
+    reports_learn_roster(v, json_incref(roster));
+    return reports_reply(out, PEER_OK,
+                         json_pack("{s:I,s:o,s:o,s:s,s:s}", "generation",
+                                   (json_int_t)ledger.generation, "config",
+                                   config_for(&v->machine, name), "roster", roster, "ca.crt",
+                                   v->keys.authority, "ca.key", v->authority_key));
 }
 
 struct peer_route admission_route(struct cluster_service *v)
@@ -106,7 +106,7 @@ int admission_ask(void)
         cluster_endpoint(out_json_get(invitation, "host"), cluster_number(invitation, "port"));
     struct peer_keys keys = {.pin = pin.text};
     struct peer_client *client = peer_client_new(&keys);
-    json_auto_t *answer = contacts_post(client, endpoint.text, PATH, invitation, ANSWER_MS, &fault);
+    json_auto_t *answer = reports_post(client, endpoint.text, PATH, invitation, ANSWER_MS, &fault);
     peer_client_free(client);
     if (answer == NULL) {
         st_hint(&fault, "on that machine, check `strata cluster status` and the firewall; "

@@ -77,13 +77,13 @@ static void enter_address(struct cluster_service *v, const json_t *known)
                            json_pack("{s:s,s:O}", "address", v->address.text, "port",
                                      json_object_get(v->machine.config, "port")));
     if (roster_replace(v->s, &v->machine, roster, &fault) == ST_OK)
-        contacts_learn_roster(v, json_incref(roster));
+        reports_learn_roster(v, json_incref(roster));
 }
 
 static enum st_code refuse_twin(const struct cluster_service *v, const json_t *entry,
                                 struct st_fault *fault)
 {
-    if (!roster_has_joined(entry) || !contacts_find_twin(v, entry))
+    if (!roster_has_joined(entry) || !reports_find_twin(v, entry))
         return ST_OK;
     st_fail(fault, ST_CONFLICT, "this machine is a copy of %s, which runs at %s", v->machine.name,
             out_json_get(entry, "address"));
@@ -108,7 +108,7 @@ static void ask_etcd(struct cluster_service *v, struct cluster_view *view)
                          ? roster_fetch(v->s, &v->machine, &view->why)
                          : NULL;
     refused = roster == NULL;
-    contacts_learn_roster(v, roster);
+    reports_learn_roster(v, roster);
     if (!refused)
         view->etcd = cluster_ask_etcd(v->s, "/v3/maintenance/status", json_object(), &view->why);
 }
@@ -118,7 +118,7 @@ static void take_view(struct cluster_service *v, struct cluster_view *view)
     const char *name;
     json_t *entry;
     ask_etcd(v, view);
-    contacts_look(v, view);
+    reports_look(v, view);
     (void)st_cluster_ledger(v->s, &view->ledger);
     uint64_t leader = cluster_number(view->etcd, "leader");
     uint64_t answered = cluster_number(json_object_get(view->etcd, "header"), "member_id");
@@ -238,7 +238,7 @@ static enum st_code run_round(struct cluster_service *v, struct st_fault *fault)
         member_step(v, &view);
     json_t *report = cluster_make_report(v, &view);
     json_object_set(view.reports, v->machine.name, report);
-    contacts_publish(v, report);
+    reports_publish(v, report);
     cluster_write_status(v, &view);
     if (!view.listed && view.etcd != NULL)
         enter_address(v, view.roster);
@@ -300,7 +300,7 @@ static enum st_code start_threads(struct cluster_service *v, struct st_fault *fa
     v->exchange = exchange_start(v->machine.name, v->tree, v->machine.state_dir, &v->keys);
     if (v->exchange == NULL || !ledger_threads_start(v))
         return st_fail(fault, ST_NO_MEMORY, "no memory or thread is left");
-    const struct peer_route routes[] = {exchange_route(v->exchange), contacts_route(v),
+    const struct peer_route routes[] = {exchange_route(v->exchange), reports_route(v),
                                         admission_route(v)};
     if (peer_server_start(v->listens_at, &port, &v->keys, routes, sizeof routes / sizeof routes[0],
                           fault) == NULL)

@@ -97,22 +97,22 @@ enum st_code certificates_prepare(struct cluster_service *v, struct st_fault *fa
 struct peer_route admission_route(struct cluster_service *v);
 int admission_ask(void); /* see CLUSTER_JOIN */
 
-/* --- contacts.c ------------------------------------------------------------------------------- */
+/* --- machine_reports.c ------------------------------------------------------------------------ */
 
-struct peer_route contacts_route(struct cluster_service *v);
+struct peer_route reports_route(struct cluster_service *v);
 /* Takes the roster, which may be NULL, and keeps it if it is newer. */
-void contacts_learn_roster(struct cluster_service *v, json_t *roster);
+void reports_learn_roster(struct cluster_service *v, json_t *roster);
 /* Fills in what the monitor guards. */
-void contacts_look(struct cluster_service *v, struct cluster_view *view);
+void reports_look(struct cluster_service *v, struct cluster_view *view);
 /* Takes the report. Passes it and the member's mark on to all machines. */
-void contacts_publish(struct cluster_service *v, json_t *report);
+void reports_publish(struct cluster_service *v, json_t *report);
 /* Whether another process answers as this machine, at the entry's address. */
-bool contacts_find_twin(const struct cluster_service *v, const json_t *entry);
+bool reports_find_twin(const struct cluster_service *v, const json_t *entry);
 /* Takes the value, and returns the status. */
-unsigned contacts_reply(struct st_buf *out, unsigned status, json_t *value);
+unsigned reports_reply(struct st_buf *out, unsigned status, json_t *value);
 /* NULL: see the fault. */
-json_t *contacts_post(struct peer_client *client, const char *address, const char *path,
-                      const json_t *body, uint64_t silence_ms, struct st_fault *fault);
+json_t *reports_post(struct peer_client *client, const char *address, const char *path,
+                     const json_t *body, uint64_t silence_ms, struct st_fault *fault);
 
 /* --- forwarder.c ------------------------------------------------------------------------------ */
 

@@ -88,7 +88,7 @@ static bool roster_agrees(struct cluster_service *v, const struct cluster_view *
     }
     if (!json_equal(roster, view->roster)) {
         if (roster_replace(v->s, &v->machine, roster, &fault) == ST_OK)
-            contacts_learn_roster(v, json_incref(roster));
+            reports_learn_roster(v, json_incref(roster));
         return false;
     }
     if (json_array_size(members) > 0) /* of no machine */

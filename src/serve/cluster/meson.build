@@ -5,7 +5,7 @@ cluster_sources = files(
   'cluster_keeper.c',
   'cluster_loop.c',
   'cluster_status.c',
-  'contacts.c',
+  'machine_reports.c',
   'forwarder.c',
   'leader_duties.c',
   'ledger_threads.c',

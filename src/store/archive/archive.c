@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-enum st_code st_renewal_begin(struct st_renewal *n)
+enum st_code st_archiving_begin(struct st_archiving *n)
 {
     enum st_code code = st_snapshot_current(n->log, &n->old);
     n->packed = n->old.head.events;
@@ -14,7 +14,7 @@ enum st_code st_renewal_begin(struct st_renewal *n)
                : code;
 }
 
-void st_renewal_end(struct st_renewal *n)
+void st_archiving_end(struct st_archiving *n)
 {
     st_index_close(n->next);
     st_index_close(n->cut);
@@ -23,13 +23,13 @@ void st_renewal_end(struct st_renewal *n)
     free(n->order.dots);
 }
 
-enum st_code st_renewal_cut(struct st_renewal *n, uint64_t until_ms)
+enum st_code st_archiving_cut(struct st_archiving *n, uint64_t until_ms)
 {
     enum st_code code = st_index_order(n->shared, until_ms, &n->order);
     return code == ST_OK ? st_index_follow(n->cut, &n->order) : code;
 }
 
-enum st_code st_renewal_prepare(struct st_renewal *n)
+enum st_code st_archiving_prepare(struct st_archiving *n)
 {
     struct st_log *log = n->log;
     enum st_code code = st_gzip_check(log);
@@ -45,7 +45,7 @@ enum st_code st_renewal_prepare(struct st_renewal *n)
     return code == ST_OK ? st_tidy_unfinished(log, &n->old) : code;
 }
 
-enum st_code st_renewal_pack(struct st_renewal *n)
+enum st_code st_archiving_pack(struct st_archiving *n)
 {
     uint64_t after = n->packed;
     n->packed = st_index_cursor(n->cut);
@@ -63,7 +63,7 @@ static enum st_code stop_at_content(void *arg, const struct st_record *r, struct
     return st_event_count(r) == 1 && r->ops[0].kind == ST_OP_SEEN ? ST_OK : ST_SCAN_STOP;
 }
 
-static enum st_code count_new(struct st_renewal *n, uint64_t *records)
+static enum st_code count_new(struct st_archiving *n, uint64_t *records)
 {
     struct st_index_totals totals;
     enum st_code code = st_index_each_record(n->cut, n->packed, stop_at_content, NULL);
@@ -88,18 +88,18 @@ static enum st_code close_segment(struct st_log *log)
     return code;
 }
 
-static enum st_code make_snapshot(struct st_renewal *n, bool drop)
+static enum st_code make_snapshot(struct st_archiving *n, bool drop)
 {
-    enum st_code code = st_renewal_prepare(n);
+    enum st_code code = st_archiving_prepare(n);
     if (code == ST_OK)
         code = close_segment(n->log);
     if (code == ST_OK && !drop)
-        code = st_renewal_pack(n);
-    return code == ST_OK ? st_renewal_write(n) : code;
+        code = st_archiving_pack(n);
+    return code == ST_OK ? st_archiving_write(n) : code;
 }
 
 /* Without a new snapshot, this finishes the work of a process that died. */
-static enum st_code renew_index(struct st_renewal *n)
+static enum st_code renew_index(struct st_archiving *n)
 {
     struct st_index *next = n->next != NULL ? n->next : n->cut;
     enum st_code code = st_index_order(n->shared, UINT64_MAX, &n->order);
@@ -112,12 +112,12 @@ static enum st_code renew_index(struct st_renewal *n)
 static enum st_code archive_locked(struct st_log *log, const struct st_archive_plan *plan,
                                    struct st_archived *out)
 {
-    ST_AUTO(st_renewal_end) struct st_renewal n = {.log = log};
+    ST_AUTO(st_archiving_end) struct st_archiving n = {.log = log};
     enum st_code code = st_identity_refresh(log);
     if (code == ST_OK)
-        code = st_renewal_begin(&n);
+        code = st_archiving_begin(&n);
     if (code == ST_OK)
-        code = st_renewal_cut(&n, plan->until_ms);
+        code = st_archiving_cut(&n, plan->until_ms);
     if (code == ST_OK)
         code = count_new(&n, &out->records);
     if (code != ST_OK || plan->dry_run || out->records + n.old.generation == 0)

@@ -8,7 +8,7 @@
 #include "store/log/log_internal.h"
 
 /* One replacement of the snapshot. */
-struct st_renewal {
+struct st_archiving {
     struct st_log *log;
     struct st_snapshot old;
     const struct st_snapshot *other; /* the received one, or NULL */
@@ -26,17 +26,17 @@ static inline enum st_code st_identity_refresh(struct st_log *log)
 }
 
 /* archive.c */
-enum st_code st_renewal_begin(struct st_renewal *n);
-void st_renewal_end(struct st_renewal *n);
+enum st_code st_archiving_begin(struct st_archiving *n);
+void st_archiving_end(struct st_archiving *n);
 /* Moves the cut on, to the first record after until_ms. */
-enum st_code st_renewal_cut(struct st_renewal *n, uint64_t until_ms);
+enum st_code st_archiving_cut(struct st_archiving *n, uint64_t until_ms);
 /* Locks out earlier releases, and removes what an interrupted run left. */
-enum st_code st_renewal_prepare(struct st_renewal *n);
-enum st_code st_renewal_pack(struct st_renewal *n);
+enum st_code st_archiving_prepare(struct st_archiving *n);
+enum st_code st_archiving_pack(struct st_archiving *n);
 
 /* snapshot_draft.c */
 /* Steps 4 and 5. Sets n->next. */
-enum st_code st_renewal_write(struct st_renewal *n);
+enum st_code st_archiving_write(struct st_archiving *n);
 /* A compressed copy of a snapshot. A text tool does not change it, so it serves a repair. */
 struct st_pathname st_spare_path(const char *state_dir, uint64_t generation);
 
@@ -44,6 +44,6 @@ struct st_pathname st_spare_path(const char *state_dir, uint64_t generation);
 /* Moves aside the snapshots and archives that came after `current`. */
 enum st_code st_tidy_unfinished(struct st_log *log, const struct st_snapshot *current);
 /* Step 7. A covered segment stays if it is later than until_ms, so other copies can still get it. */
-enum st_code st_tidy_covered(struct st_renewal *n, uint64_t until_ms, struct st_archived *out);
+enum st_code st_tidy_covered(struct st_archiving *n, uint64_t until_ms, struct st_archived *out);
 
 #endif

@@ -40,7 +40,8 @@ static enum st_code count_needed(struct st_log *log, const char *dir,
 
 /* After a rollback, a copy gives out counters again. A merge would take such records for dead ones.
  * So the longer side must have the last record of the shorter one. */
-static enum st_code has_forked(struct st_renewal *n, const struct st_writer_state *w, bool *forked)
+static enum st_code has_forked(struct st_archiving *n, const struct st_writer_state *w,
+                               bool *forked)
 {
     struct st_snapshot_end theirs = st_snapshot_head_end(&n->other->head, w->writer);
     uint64_t ours = 0;
@@ -58,10 +59,9 @@ static enum st_code has_forked(struct st_renewal *n, const struct st_writer_stat
 
 #define HINT_SAVE                                                                                  \
     "to save its own writes, find them with `strata log`, and run `strata export` (for tasks, "    \
-    "with "                                                                                        \
-    "--format beads); then `strata import` what you need into a fresh copy"
+    "with --format beads); then `strata import` what you need into a fresh copy"
 
-static enum st_code check_forks(struct st_renewal *n, const struct st_state *state)
+static enum st_code check_forks(struct st_archiving *n, const struct st_state *state)
 {
     struct st_fault *fault = &n->log->fault;
     struct st_writer own = st_log_writer(n->log);
@@ -93,7 +93,7 @@ static enum st_code check_forks(struct st_renewal *n, const struct st_state *sta
 }
 
 /* Also verifies each line of the snapshot. */
-static enum st_code check_fit(struct st_renewal *n)
+static enum st_code check_fit(struct st_archiving *n)
 {
     const struct st_state *state;
     if (st_index_state(n->cut, &state) != ST_OK)
@@ -125,15 +125,15 @@ static enum st_code name_it(struct st_log *log, const struct st_snapshot_head *o
 }
 
 /* No record may come between the cut and the one that names the snapshot. */
-static enum st_code merge_locked(struct st_renewal *n)
+static enum st_code merge_locked(struct st_archiving *n)
 {
     enum st_code code = st_flush_all(n->log);
     if (code == ST_OK)
-        code = st_renewal_cut(n, UINT64_MAX);
+        code = st_archiving_cut(n, UINT64_MAX);
     if (code == ST_OK)
-        code = st_renewal_pack(n);
+        code = st_archiving_pack(n);
     if (code == ST_OK)
-        code = st_renewal_write(n);
+        code = st_archiving_write(n);
     if (code == ST_OK)
         code = name_it(n->log, &n->other->head);
     if (code == ST_OK) /* if this fails, the next reader rebuilds the index */
@@ -143,16 +143,16 @@ static enum st_code merge_locked(struct st_renewal *n)
 
 static enum st_code merge(struct st_log *log, const struct st_snapshot *other)
 {
-    ST_AUTO(st_renewal_end) struct st_renewal n = {.log = log, .other = other};
-    enum st_code code = st_renewal_begin(&n);
+    ST_AUTO(st_archiving_end) struct st_archiving n = {.log = log, .other = other};
+    enum st_code code = st_archiving_begin(&n);
     if (code == ST_OK)
-        code = st_renewal_cut(&n, UINT64_MAX);
+        code = st_archiving_cut(&n, UINT64_MAX);
     if (code == ST_OK)
         code = check_fit(&n);
     if (code == ST_OK)
-        code = st_renewal_prepare(&n);
+        code = st_archiving_prepare(&n);
     if (code == ST_OK) /* most of the work, before writers have to wait */
-        code = st_renewal_pack(&n);
+        code = st_archiving_pack(&n);
     if (code == ST_OK)
         code = st_log_lock(log);
     if (code == ST_OK)
@@ -167,7 +167,7 @@ static enum st_code drop_unnamed(struct st_log *log)
     ST_AUTO(st_snapshot_release) struct st_snapshot current = {0};
     uint64_t newest;
     enum st_code code = st_identity_refresh(log);
-    if (code != ST_OK || !log->identity.archived ||
+    if (code != ST_OK || !log->identity.raised_format ||
         !st_snapshot_find(log->env, log->dir, UINT64_MAX, &newest))
         return code;
     code = st_snapshot_current(log, &current);

@@ -112,7 +112,7 @@ static enum st_code tidy_writer(struct st_log *log, struct st_writer w, void *ar
     return code;
 }
 
-enum st_code st_tidy_covered(struct st_renewal *n, uint64_t until_ms, struct st_archived *out)
+enum st_code st_tidy_covered(struct st_archiving *n, uint64_t until_ms, struct st_archived *out)
 {
     struct st_log *log = n->log;
     struct tidying t = {.until_ms = until_ms};

@@ -7,7 +7,7 @@
 #define WRITE_SIZE (256u * 1024)
 
 struct snapshot_draft {
-    struct st_renewal *n;
+    struct st_archiving *n;
     struct st_pathname path;
     int fd;
     uint64_t size;
@@ -39,7 +39,7 @@ static enum st_code put_line(void *arg, struct st_buf *line)
 
 static enum st_code each_received(void *ctx, st_snapshot_visit *visit, void *arg)
 {
-    struct st_renewal *n = ctx;
+    struct st_archiving *n = ctx;
     return n->other != NULL ? st_snapshot_each(n->log, n->other->path.text, visit, arg) : ST_OK;
 }
 
@@ -55,7 +55,7 @@ static enum st_code check_durable(struct st_log *log, const struct st_state *cut
 
 static enum st_code fill(struct snapshot_draft *d)
 {
-    struct st_renewal *n = d->n;
+    struct st_archiving *n = d->n;
     struct st_log *log = n->log;
     struct st_snapshot_job job = {.ours = st_index_source(n->cut),
                                   .events = st_index_cursor(n->cut),
@@ -80,7 +80,7 @@ static enum st_code fill(struct snapshot_draft *d)
 }
 
 /* The records are deleted afterwards, so even a defect of Strata must not cost any state. */
-static enum st_code check_same(struct st_renewal *n)
+static enum st_code check_same(struct st_archiving *n)
 {
     struct st_index_totals a, b;
     st_index_totals(n->cut, &a);
@@ -92,7 +92,7 @@ static enum st_code check_same(struct st_renewal *n)
     return st_hint(&n->log->fault, "nothing was removed; please report this");
 }
 
-enum st_code st_renewal_write(struct st_renewal *n)
+enum st_code st_archiving_write(struct st_archiving *n)
 {
     struct st_log *log = n->log;
     const struct st_env *env = log->env;

@@ -120,7 +120,9 @@ struct st_identity {
     char name[64 + 1]; /* the replica's name for people, as an agent name */
     char reason[32];   /* for this epoch: init, join, boot, copy, dead, doubt, repair, upgrade */
     char number_suffix[ST_SUFFIX_SIZE_MAX + 1]; /* of numbers made here; "": the founding replica */
-    bool archived; /* format 2: logs may begin late, and releases before 0.4.0 ask for an update */
+    /* Format 2: releases before 0.4.0 ask for an update. Records may then be archived or redacted.
+     * A ledger has it while it is in a cluster. */
+    bool raised_format;
 };
 
 /* The context of a log of ours up to one of its tails. */
@@ -245,7 +247,7 @@ void st_log_drop(struct st_log *log, enum st_lock_kind kind);
 /* Begins a new epoch for the caller's own reason ("doubt", ...); takes the append lock itself. */
 enum st_code st_log_renew(struct st_log *log, const char *reason);
 
-/* Sets identity.archived, unless it is set. That begins a new epoch, so running processes notice it. */
+/* Sets identity.raised_format. If that is new, an epoch begins, so running processes notice it. */
 enum st_code st_log_raise_format(struct st_log *log);
 /* Begins a new segment now. The append lock is held, and the format was raised. */
 enum st_code st_log_close_segment(struct st_log *log);

@@ -164,7 +164,7 @@ static enum st_code segment_end(struct st_log *log, const struct st_tail *tail)
 /* The flag is in the page, so the next process finishes what a killed one began. */
 static bool is_closing(const struct st_log *log)
 {
-    return log->identity.archived && st_atomic_load(&log->page->closing) != 0;
+    return log->identity.raised_format && st_atomic_load(&log->page->closing) != 0;
 }
 
 /* The tail's segment is full, or there is none yet: closes it and begins the next. */
@@ -206,7 +206,7 @@ enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail)
 enum st_code st_log_close_segment(struct st_log *log)
 {
     struct st_tail tail;
-    ST_ASSERT(log->identity.archived);
+    ST_ASSERT(log->identity.raised_format);
     st_atomic_store(&log->page->closing, 1u);
     enum st_code code = st_segment_ready(log, &tail);
     return code == ST_OK ? st_flush_all(log) : code;

@@ -359,16 +359,16 @@ enum st_code st_log_renew(struct st_log *log, const char *reason)
 enum st_code st_log_raise_format(struct st_log *log)
 {
     enum st_code code = st_log_lock(log);
-    if (code == ST_OK && !log->identity.archived) {
+    if (code == ST_OK && !log->identity.raised_format) {
         /* A restore of an earlier backup leaves the later snapshots, which no longer count. */
         struct st_pathname from = st_path_in(log->dir, ST_SNAPSHOT_DIR);
         struct st_pathname to =
             st_path_in(log->dir, "quarantine/.%016" PRIx64 "-snapshot", log->identity.epoch);
         int r = log->env->rename(log->env->ctx, from.text, to.text);
-        log->identity.archived = true;
+        log->identity.raised_format = true;
         code = r >= 0 || r == -ENOENT ? st_epoch_begin(log, "upgrade")
                                       : st_io(log, r, "move aside", from.text);
-        log->identity.archived = code == ST_OK;
+        log->identity.raised_format = code == ST_OK;
         log->began_epoch = false; /* it needs no notice */
     }
     st_log_unlock(log);

@@ -45,7 +45,7 @@ static bool identity_parse(const char *text, struct st_identity *id)
     /* clang-format on */
     if (fields < 12 || text[end] != '}' || strlen(boot) != 32)
         return false;
-    id->archived = format[0] == '2';
+    id->raised_format = format[0] == '2';
     for (size_t i = 0; i < 16; i++)
         id->boot_id[i] = (uint8_t)strtoul((char[]){boot[2 * i], boot[2 * i + 1], '\0'}, NULL, 16);
     return st_parse_hex64(hex[0], &id->workspace) && st_parse_hex64(hex[1], &id->replica) &&
@@ -109,7 +109,7 @@ enum st_code st_log_describe(const struct st_env *env, const char *dir,
                  "\",\"epoch\":\"%016" PRIx64 "\",\"boot\":\"%s\",\"inode\":%" PRIu64
                  ",\"birth\":%" PRIu64 ",\"fs\":\"%016" PRIx64 "\",\"page_inode\":%" PRIu64
                  ",\"page_birth\":%" PRIu64 ",\"name\":\"%s\",\"reason\":\"%s\"%s%s%s}\n",
-                 id->archived ? 2 : 1, id->workspace, id->replica, id->epoch, boot, id->inode,
+                 id->raised_format ? 2 : 1, id->workspace, id->replica, id->epoch, boot, id->inode,
                  id->birth_ns, id->fs_id, id->page_inode, id->page_birth_ns, id->name, id->reason,
                  suffix ? ",\"number_suffix\":\"" : "", id->number_suffix, suffix ? "\"" : "");
     ST_ASSERT(n > 0 && n < IDENTITY_SIZE_MAX);

@@ -1,5 +1,5 @@
-/* past.c - see past.h. */
-#include "store/archive/past.h"
+/* past_events.c - see past_events.h. */
+#include "store/archive/past_events.h"
 
 #include "core/document.h"
 #include "core/task.h"

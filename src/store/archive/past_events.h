@@ -1,11 +1,11 @@
 /*
- * past.h - the history that a snapshot covers: what the archives have, and what the snapshot has kept.
+ * past_events.h - the history that a snapshot covers: what the archives have, and what the snapshot has kept.
  *
  * A handle keeps the archive that it unpacked last, and a temporary table with the operations on the
  * entities that it was asked for. All functions set log->fault.
  */
-#ifndef ST_PAST_H
-#define ST_PAST_H
+#ifndef ST_PAST_EVENTS_H
+#define ST_PAST_EVENTS_H
 
 #include "store/archive/archive_files.h"
 

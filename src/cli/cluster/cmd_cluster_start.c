@@ -1,5 +1,5 @@
 /*
- * cmd_cluster_found.c - cluster start, cluster recover. Both begin with new keys and an empty etcd,
+ * cmd_cluster_start.c - cluster start, cluster recover. Both begin with new keys and an empty etcd,
  * and fill it from this machine's copy of the ledger. The same command completes an interrupted one.
  */
 #include "cli/cluster/cli_cluster.h"
@@ -234,7 +234,7 @@ static int cmd_cluster_recover(struct cli *c)
 }
 
 /* clang-format off */
-const struct cli_command cli_cluster_found_commands[] = {
+const struct cli_command cli_cluster_start_commands[] = {
     {"cluster start", "", 0, 0,
      {&opt_machine_name, &opt_address, &opt_cluster_port, &opt_unit, &opt_quota, &opt_etcd_url,
       &opt_etcd_authority, &opt_etcd_certificate, &opt_etcd_key, &opt_etcd_login},

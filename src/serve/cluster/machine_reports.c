@@ -1,5 +1,5 @@
 /*
- * contacts.c - each machine tells each other one what it knows, and gets the same in return:
+ * machine_reports.c - each machine tells each other one what it knows, and gets the same in return:
  *
  *     {"report": about itself, "roster": ..., "marks": ..., "wall_ms": ...}
  *
@@ -16,7 +16,7 @@
 /* A warning comes before the ledger refuses keyed operations. */
 #define CLOCKS_APART_MS 20000
 
-unsigned contacts_reply(struct st_buf *out, unsigned status, json_t *value)
+unsigned reports_reply(struct st_buf *out, unsigned status, json_t *value)
 {
     char *text = json_dumps(value, JSON_COMPACT);
     st_buf_add_str(out, st_str_of(text));
@@ -25,8 +25,8 @@ unsigned contacts_reply(struct st_buf *out, unsigned status, json_t *value)
     return status;
 }
 
-json_t *contacts_post(struct peer_client *client, const char *address, const char *path,
-                      const json_t *body, uint64_t silence_ms, struct st_fault *fault)
+json_t *reports_post(struct peer_client *client, const char *address, const char *path,
+                     const json_t *body, uint64_t silence_ms, struct st_fault *fault)
 {
     ST_AUTO(st_buf_release) struct st_buf answer = {.alloc = st_alloc_libc()};
     char *text = json_dumps(body, JSON_COMPACT);
@@ -106,16 +106,16 @@ static unsigned answer(void *arg, const struct peer_request *request, struct st_
 {
     json_auto_t *news = json_loadb(request->body.p, request->body.n, 0, NULL);
     hear(arg, request->caller, news, false);
-    return contacts_reply(out, PEER_OK, tell(arg));
+    return reports_reply(out, PEER_OK, tell(arg));
 }
 
-struct peer_route contacts_route(struct cluster_service *v)
+struct peer_route reports_route(struct cluster_service *v)
 {
     return (struct peer_route){.path = PATH, .answer = answer, .arg = v};
 }
 
 /* Calls the machine that has this index in the roster. */
-struct contact {
+struct reporter {
     struct cluster_service *service;
     size_t index;
     struct st_thread thread;
@@ -123,8 +123,8 @@ struct contact {
 
 static void *keep_calling(void *arg)
 {
-    const struct contact *contact = arg;
-    struct cluster_service *v = contact->service;
+    const struct reporter *reporter = arg;
+    struct cluster_service *v = reporter->service;
     struct peer_client *client = peer_client_new(&v->keys);
     struct st_fault fault;
     for (;;) {
@@ -133,12 +133,11 @@ static void *keep_calling(void *arg)
         const char *name;
         size_t index = 0;
         roster_foreach (roster, name, entry) {
-            if (index++ != contact->index || !roster_has_joined(entry) ||
+            if (index++ != reporter->index || !roster_has_joined(entry) ||
                 strcmp(name, v->machine.name) == 0)
                 continue;
-            json_auto_t *theirs =
-                contacts_post(client, roster_endpoint(entry, PORT_OF_SERVICE).text, PATH, ours,
-                              SILENCE_MS / 2, &fault);
+            json_auto_t *theirs = reports_post(client, roster_endpoint(entry, PORT_OF_SERVICE).text,
+                                               PATH, ours, SILENCE_MS / 2, &fault);
             hear(v, name, theirs, true);
         }
         st_monitor_enter(&v->monitor);
@@ -149,12 +148,12 @@ static void *keep_calling(void *arg)
     return NULL;
 }
 
-bool contacts_find_twin(const struct cluster_service *v, const json_t *entry)
+bool reports_find_twin(const struct cluster_service *v, const json_t *entry)
 {
     struct st_fault fault;
     struct peer_client *client = peer_client_new(&v->keys);
-    json_auto_t *news = contacts_post(client, roster_endpoint(entry, PORT_OF_SERVICE).text, PATH,
-                                      NULL, REPORT_MS, &fault);
+    json_auto_t *news = reports_post(client, roster_endpoint(entry, PORT_OF_SERVICE).text, PATH,
+                                     NULL, REPORT_MS, &fault);
     const json_t *report = json_object_get(news, "report");
     peer_client_free(client);
     return cluster_text_is(report, "id", v->machine.id) &&
@@ -163,7 +162,7 @@ bool contacts_find_twin(const struct cluster_service *v, const json_t *entry)
 
 /* --- for the main thread ---------------------------------------------------------------------- */
 
-void contacts_learn_roster(struct cluster_service *v, json_t *roster)
+void reports_learn_roster(struct cluster_service *v, json_t *roster)
 {
     st_monitor_enter(&v->monitor);
     keep_newer_roster(v, roster);
@@ -171,7 +170,7 @@ void contacts_learn_roster(struct cluster_service *v, json_t *roster)
     json_decref(roster);
 }
 
-void contacts_look(struct cluster_service *v, struct cluster_view *view)
+void reports_look(struct cluster_service *v, struct cluster_view *view)
 {
     const char *name;
     json_t *entry;
@@ -191,9 +190,9 @@ void contacts_look(struct cluster_service *v, struct cluster_view *view)
     st_monitor_leave(&v->monitor);
 }
 
-void contacts_publish(struct cluster_service *v, json_t *report)
+void reports_publish(struct cluster_service *v, json_t *report)
 {
-    static struct contact contacts[ROSTER_MACHINES_MAX];
+    static struct reporter reporters[ROSTER_MACHINES_MAX];
     char seat[24];
     (void)snprintf(seat, sizeof seat, "%" PRIu64, v->member.seat);
     json_auto_t *own_mark = json_pack("{s:I}", seat, (json_int_t)v->member.mark);
@@ -203,9 +202,9 @@ void contacts_publish(struct cluster_service *v, json_t *report)
     size_t count = json_object_size(json_object_get(v->roster, "machines"));
     st_monitor_leave(&v->monitor);
     for (size_t i = 0; i < count && i < ROSTER_MACHINES_MAX; i++) {
-        if (contacts[i].thread.started)
+        if (reporters[i].thread.started)
             continue;
-        contacts[i] = (struct contact){.service = v, .index = i};
-        (void)st_thread_start(&contacts[i].thread, keep_calling, &contacts[i]);
+        reporters[i] = (struct reporter){.service = v, .index = i};
+        (void)st_thread_start(&reporters[i].thread, keep_calling, &reporters[i]);
     }
 }
