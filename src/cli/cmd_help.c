@@ -85,9 +85,11 @@ static void put_subject(const struct cli_command *command)
         {"fact set", "Facts"},
         {"track", "Files"},
         {"once", "Once and locks"},
+        {"budget", "Budgets"},
+        {"cluster start", "Several machines"},
         {"pending", "Operator"},
         {"merge-state", "Exchange and repair"},
-        {"cluster start", "Several machines"},
+        {"archive", "Archives, secrets and backups"},
     };
     for (size_t i = 0; i < sizeof subjects / sizeof subjects[0]; i++)
         if (strcmp(command->name, subjects[i].first) == 0)

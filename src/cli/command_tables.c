@@ -31,9 +31,12 @@ extern const struct cli_command cli_op_steps_commands[];
 extern const struct cli_command cli_lock_commands[];
 extern const struct cli_command cli_reserve_commands[];
 extern const struct cli_command cli_coordinator_commands[];
+extern const struct cli_command cli_budget_commands[];
+extern const struct cli_command cli_budget_show_commands[];
 extern const struct cli_command cli_cluster_start_commands[];
 extern const struct cli_command cli_cluster_join_commands[];
 extern const struct cli_command cli_cluster_manage_commands[];
+extern const struct cli_command cli_op_machine_commands[];
 extern const struct cli_command cli_pending_commands[];
 extern const struct cli_command cli_top_commands[];
 extern const struct cli_command cli_serve_commands[];
@@ -42,18 +45,15 @@ extern const struct cli_command cli_notify_commands[];
 extern const struct cli_command cli_log_commands[];
 extern const struct cli_command cli_log_ops_commands[];
 extern const struct cli_command cli_status_commands[];
+extern const struct cli_command cli_audit_commands[];
 extern const struct cli_command cli_sync_commands[];
 extern const struct cli_command cli_import_commands[];
 extern const struct cli_command cli_export_commands[];
 extern const struct cli_command cli_doctor_commands[];
 extern const struct cli_command cli_quarantine_commands[];
-extern const struct cli_command cli_op_machine_commands[];
 extern const struct cli_command cli_archive_commands[];
 extern const struct cli_command cli_redact_commands[];
 extern const struct cli_command cli_backup_commands[];
-extern const struct cli_command cli_budget_commands[];
-extern const struct cli_command cli_budget_show_commands[];
-extern const struct cli_command cli_audit_commands[];
 
 /* clang-format off */
 const struct cli_command *const cli_command_tables[] = {
@@ -87,9 +87,12 @@ const struct cli_command *const cli_command_tables[] = {
     cli_lock_commands,
     cli_reserve_commands,
     cli_coordinator_commands,
+    cli_budget_commands,
+    cli_budget_show_commands,
     cli_cluster_start_commands,
     cli_cluster_join_commands,
     cli_cluster_manage_commands,
+    cli_op_machine_commands,
     cli_pending_commands,
     cli_top_commands,
     cli_serve_commands,
@@ -98,18 +101,15 @@ const struct cli_command *const cli_command_tables[] = {
     cli_log_commands,
     cli_log_ops_commands,
     cli_status_commands,
+    cli_audit_commands,
     cli_sync_commands,
     cli_import_commands,
     cli_export_commands,
     cli_doctor_commands,
     cli_quarantine_commands,
-    cli_op_machine_commands,
     cli_archive_commands,
     cli_redact_commands,
     cli_backup_commands,
-    cli_budget_commands,
-    cli_budget_show_commands,
-    cli_audit_commands,
     NULL,
 };
 /* clang-format on */
