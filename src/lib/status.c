@@ -1,9 +1,35 @@
 /* status.c - the workspace as a whole: its size, its copies, its checksum. */
 #include "lib/base/handle.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+
+static int cannot_read(strata *s, int error, const char *name)
+{
+    struct st_fault fault;
+    st_fail_system(&fault, -error, "cannot read %s/%s", s->log.dir, name);
+    return st_lib_fault(s, &fault);
+}
+
+static int measure(strata *s, strata_status *out)
+{
+    char waiting[32];
+    if (st_file_head(st_path_in(s->log.dir, "waiting").text, waiting, sizeof waiting) < 0 &&
+        st_machine_failed(errno))
+        return cannot_read(s, errno, "waiting");
+    struct st_tree_sum quarantine = st_tree_measure(st_path_in(s->log.dir, "quarantine").text, 0);
+    if (quarantine.error != 0)
+        return cannot_read(s, quarantine.error, "quarantine");
+    struct st_tree_sum log = st_tree_measure(st_path_in(s->log.dir, "log").text, 1);
+    if (log.error != 0)
+        return cannot_read(s, log.error, "log");
+    out->waiting = strtoull(waiting, NULL, 10);
+    out->quarantined = quarantine.size;
+    out->log_size = log.size;
+    return STRATA_OK;
+}
 
 int strata_status_get(strata *s, strata_status *out)
 {
@@ -11,7 +37,6 @@ int strata_status_get(strata *s, strata_status *out)
     if (code != STRATA_OK)
         return code;
     struct st_index_totals t;
-    char waiting[32];
     st_index_totals(s->index, &t);
     *out = (strata_status){
         .workspace = s->workspace_id,
@@ -29,9 +54,5 @@ int strata_status_get(strata *s, strata_status *out)
     code = st_lib_end_with(s, st_lib_replicas(s, &out->replicas, &out->replica_count));
     snprintf(out->digest, sizeof out->digest, "%016" PRIx64 "%016" PRIx64, t.digest[1],
              t.digest[0]);
-    (void)st_file_head(st_path_in(s->log.dir, "waiting").text, waiting, sizeof waiting);
-    out->waiting = strtoull(waiting, NULL, 10);
-    out->quarantined = st_tree_measure(st_path_in(s->log.dir, "quarantine").text, 0).size;
-    out->log_size = st_tree_measure(st_path_in(s->log.dir, "log").text, 1).size;
-    return code;
+    return code == STRATA_OK ? measure(s, out) : code;
 }

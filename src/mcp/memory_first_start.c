@@ -61,7 +61,7 @@ static int import_file(strata *s, const char *file, strata_error *error)
     char *bytes;
     size_t n = 0;
     struct import im = {.count = 0};
-    if (!st_is_file(file) && st_exists(file)) /* a pipe would block the server */
+    if (st_is_irregular(file)) /* a pipe would block the server */
         return fail(error, STRATA_INVALID, "%s: not a file", file);
     int code = import_read(&im, file, &bytes, &n);
     code = code == STRATA_OK ? import_bytes(s, file, (struct st_str){bytes, n}, error)

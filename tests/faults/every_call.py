@@ -55,8 +55,6 @@ INFALLIBLE = re.compile(r"brk|exit_group|get(p|pp|t|e?u|e?g)id|getpgrp|umask|rt_
 # strace skips the call, but Linux releases a pipe or a lock in any case. With a lock that it cannot release,
 # SQLite tries for ten seconds.
 RELEASES = re.compile(r"close\(\d+<pipe|fcntl\(\d+<\S+-shm>, F_SETLK, .l_type=F_UNLCK")
-# Findings that remain. Neither changes the state.
-KNOWN = re.compile(r"wrong: \['records +5, 0 bytes|blames the caller.*is not a regular file")
 ERRORS = {"mmap": "ENOMEM", "clone": "EAGAIN", "clone3": "EAGAIN", "pwrite64": "ENOSPC", "flock": "ENOLCK"}
 TIMES_AND_HASHES = re.compile(r"\d{4}-\d\d-\d\d[ T][\d:.]+|just now|\d+ (s|min|h)\b( ago)?|\b[0-9a-f]{12,}")
 HANG_SECONDS = 60
@@ -222,8 +220,8 @@ def count_findings(name: str, w: Workspace, trials: Iterator[tuple[str, Answer]]
             judge(w, answer)
         except Finding as finding:
             text = f"{name}\t{finding}\texit {answer.status} {answer.err!r}\t{fault}".replace(os.getcwd(), ".")
-            findings += not KNOWN.search(text)
-            print("KNOWN  " if KNOWN.search(text) else "FINDING", text)
+            findings += 1
+            print("FINDING", text)
     print(f"{name}: {tried} faults, {failed} end the command, {findings} findings", flush=True)
     require(failed > 0, "no fault reached the command")
     return findings

@@ -1,5 +1,5 @@
 # Each system call and each allocation fails once. A static program or a sanitizer has its own allocator.
-if linking != 'static' and get_option('b_sanitize') == 'none' and not get_option('b_coverage')
+if linking != 'static' and get_option('b_sanitize') == 'none'
   failing_malloc = shared_module('failing_malloc', 'failing_malloc.c')
   test('faults', files('every_call.py'), args: [strata, failing_malloc], timeout: 1800, priority: 80)
   test('defects-faults', files('../defects_faults.sh'), env: defects_env,

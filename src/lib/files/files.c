@@ -162,7 +162,7 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
         if (used + strlen(name) + 2 > sizeof real || name[0] == '\0')
             return st_lib_fail(s, ST_INVALID, "'%.200s' is not a file name", given);
         snprintf(real + used, sizeof real - used, "/%s", name);
-    } else if (!st_is_file(real) && st_exists(real)) {
+    } else if (st_is_irregular(real)) {
         return st_lib_fail(s, ST_INVALID, "'%.200s' is not a regular file", given);
     }
     size_t root = strlen(f->root);

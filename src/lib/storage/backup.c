@@ -208,7 +208,7 @@ static enum st_code choose_paths(struct backup_run *b, const char *file, bool ov
 {
     char dir[ST_PATH_SIZE], state[ST_PATH_SIZE];
     const char *name = strrchr(file, '/') != NULL ? strrchr(file, '/') + 1 : file;
-    if (name[0] == '\0' || strchr(file, '\n') != NULL || (st_exists(file) && !st_is_file(file)))
+    if (name[0] == '\0' || strchr(file, '\n') != NULL || st_is_irregular(file))
         return st_fail(&b->fault, ST_INVALID, "'%s' is not the name of a regular file", file);
     if (!st_parent_path(file, dir) || !st_real_path(b->s->log.dir, state))
         return st_fail_system(&b->fault, -errno, "cannot write %s", file);

@@ -78,6 +78,12 @@ bool st_is_file(const char *path)
     return stat(path, &st) == 0 && S_ISREG(st.st_mode);
 }
 
+bool st_is_irregular(const char *path)
+{
+    struct stat st;
+    return stat(path, &st) == 0 && !S_ISREG(st.st_mode);
+}
+
 bool st_is_directory(const char *path)
 {
     struct stat st;
@@ -292,22 +298,39 @@ void st_tree_remove(const char *path)
     nftw(path, remove_one, 8, FTW_DEPTH | FTW_PHYS);
 }
 
+static void note_failure(struct st_tree_sum *sum, int error)
+{
+    if (st_machine_failed(error))
+        sum->error = error;
+}
+
 struct st_tree_sum st_tree_measure(const char *dir, int depth)
 {
     struct st_tree_sum sum = {0};
     DIR *d = opendir(dir);
-    if (d == NULL)
+    if (d == NULL) {
+        note_failure(&sum, errno);
         return sum;
-    for (const struct dirent *e; (e = readdir(d)) != NULL;) {
-        struct stat st;
-        if (e->d_name[0] == '.' || fstatat(dirfd(d), e->d_name, &st, 0) < 0)
-            continue;
-        sum.count++;
-        if (S_ISREG(st.st_mode))
-            sum.size += (uint64_t)st.st_size;
-        else if (depth > 0)
-            sum.size += st_tree_measure(st_path_in(dir, "%s", e->d_name).text, depth - 1).size;
     }
+    for (const struct dirent *e; errno = 0, (e = readdir(d)) != NULL;) {
+        struct stat st;
+        if (e->d_name[0] == '.')
+            continue;
+        if (fstatat(dirfd(d), e->d_name, &st, 0) < 0) {
+            note_failure(&sum, errno);
+            continue;
+        }
+        sum.count++;
+        if (S_ISREG(st.st_mode)) {
+            sum.size += (uint64_t)st.st_size;
+        } else if (depth > 0) {
+            struct st_tree_sum below =
+                st_tree_measure(st_path_in(dir, "%s", e->d_name).text, depth - 1);
+            sum.size += below.size;
+            note_failure(&sum, below.error);
+        }
+    }
+    note_failure(&sum, errno);
     closedir(d);
     return sum;
 }

@@ -30,7 +30,8 @@ uint64_t st_checksum(const void *p, size_t n);
 /* --- real files: a function that fails sets errno --------------------------------------------- */
 
 bool st_exists(const char *path);
-bool st_is_file(const char *path); /* a regular one, or a link to it */
+bool st_is_file(const char *path);      /* a regular one, or a link to it */
+bool st_is_irregular(const char *path); /* known to be something else, such as a pipe */
 bool st_is_directory(const char *path);
 bool st_is_link(const char *path);
 bool st_is_executable(const char *path);
@@ -91,6 +92,7 @@ void st_tree_remove(const char *path);      /* follows no symbolic link */
 struct st_tree_sum {
     size_t count;  /* entries of the directory itself */
     uint64_t size; /* bytes of the files, down to `depth` directories below it */
+    int error;     /* errno, if a failure of the machine made the sums too small */
 };
 /* Skips hidden names. */
 struct st_tree_sum st_tree_measure(const char *dir, int depth);
