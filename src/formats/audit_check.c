@@ -97,7 +97,7 @@ static void check_replaced(struct audit *a, const struct audit_subject *s,
                                    : get(a, s->number, KNOWN_TO_AGENT, e->agent);
     if (old->type != STRATA_AUDIT_WRITE || (e->agent != NULL && old->agent == e->agent))
         return;
-    if (e->read != NULL ? old->id == NULL : known == 0) {
+    if (known == 0 && (e->read == NULL || old->id == NULL)) {
         audit_limit(
             a, "A write replaced a value, and the history does not say what its agent had read.");
         return;
@@ -139,18 +139,22 @@ static void on_read(struct audit *a, struct audit_subject *s, const strata_audit
         s->value = a->count;
         put(a, s->number, WRITE_OF_VALUE, e->value, a->count);
     }
+    put(a, s->number, WRITE_OF_ID, e->id, s->value);
     put(a, s->number, KNOWN_TO_AGENT, e->agent, s->value);
     put(a, s->number, READ_OF_AGENT, e->agent, a->count);
 }
 
 /* --- holders and effects ---------------------------------------------------------------------- */
 
+static bool known_to_differ(const char *kept, const char *other)
+{
+    return kept != NULL && other != NULL && kept != other;
+}
+
 static void on_acquire(struct audit *a, struct audit_subject *s, const strata_audit_event *e)
 {
     const strata_audit_event *grant = event(a, s->grant);
-    bool other = e->token != NULL && grant->token != NULL
-                     ? e->token != grant->token
-                     : e->agent != NULL && grant->agent != NULL && e->agent != grant->agent;
+    bool other = known_to_differ(e->token, grant->token) || known_to_differ(e->agent, grant->agent);
     a->checked[AUDIT_TWO_HOLDERS]++;
     a->checked[AUDIT_STALE_DECISION]++;
     if (other && s->end == 0)
@@ -190,7 +194,7 @@ static bool check_holder(struct audit *a, const struct audit_subject *s,
     bool ends_again = e->type == STRATA_AUDIT_RELEASE || e->type == STRATA_AUDIT_EXPIRE ||
                       (e->type == STRATA_AUDIT_FINISH && s->finish != 0);
     if (tokens && !may_go_on(a, s) && !ends_again)
-        object(a, AUDIT_STALE_DECISION, own, s->end, "a holder acted after it had ended its hold");
+        object(a, AUDIT_STALE_DECISION, own, s->end, "a holder acted after its hold had ended");
     return own == s->grant;
 }
 
@@ -263,7 +267,7 @@ void audit_add(struct audit *a, const struct audit_record *r)
     if (e.type == STRATA_AUDIT_GAP)
         a->gap = a->count;
     if (e.type == STRATA_AUDIT_GAP || e.type == STRATA_AUDIT_NOTE)
-        audit_limit(a, e.value != NULL ? e.value : "The history has a gap.");
+        audit_limit(a, e.value != NULL && e.value[0] != '\0' ? e.value : "The history has a gap.");
     else if (e.type == STRATA_AUDIT_ACCEPT)
         put(a, 0, ACCEPT_OF_ID, e.value, a->count);
     else if (e.type != STRATA_AUDIT_OTHER)

@@ -114,7 +114,8 @@ static void check_members(struct import *im, const strata_audit_event *e)
         import_fail(im, STRATA_INVALID, "\"%s\" needs a \"key\"", type_names[e->type]);
     if (e->type == STRATA_AUDIT_ACQUIRE && e->agent == NULL && e->token == NULL)
         import_fail(im, STRATA_INVALID, "\"acquire\" needs an \"agent\" or a \"token\"");
-    if ((e->type == STRATA_AUDIT_NOTE || e->type == STRATA_AUDIT_ACCEPT) && e->value == NULL)
+    if ((e->type == STRATA_AUDIT_NOTE || e->type == STRATA_AUDIT_ACCEPT) &&
+        (e->value == NULL || e->value[0] == '\0'))
         import_fail(im, STRATA_INVALID, "\"%s\" needs a \"value\"", type_names[e->type]);
 }
 

@@ -35,6 +35,17 @@ finds() {
     finds 'lost_update 2 3 4' read:a:1 read:b:1 write:a:2 write:b:2
 }
 
+@test "a write may name the read that it rests on" {
+    try 3 audit - --json <<'END'
+{"type":"write","key":"k","agent":"a","id":1}
+{"type":"read","key":"k","agent":"b","id":2}
+{"type":"read","key":"k","agent":"c","id":3}
+{"type":"write","key":"k","agent":"b","read":2}
+{"type":"write","key":"k","agent":"c","read":3}
+END
+    json '[.data.findings[].records[].line] == [1, 4, 5]'
+}
+
 @test "holders, without tokens" {
     finds 'two_holders 1 2' acquire:a acquire:b
     finds 'stale_decision 1 3 4' acquire:a expire acquire:b finish:a
@@ -44,6 +55,7 @@ finds() {
 
 @test "holders, with tokens" {
     finds 'two_holders 1 2' acquire:a:1 acquire:a:2
+    finds 'two_holders 1 2' acquire:a:1 acquire:b:1
     finds 'two_holders 1 4' acquire:a:1 expire::1 renew:a:1 acquire:b:2
     finds 'stale_decision 1 2 3' acquire:a:1 release:a:1 use:a:1
     finds 'stale_decision 1 2 3' acquire:a:1 finish:a:1 use:a:1
@@ -70,6 +82,9 @@ finds() {
     try 3 audit "$SAMPLE" --limit 1
     hasnt "$output" 'Two holders'
     has "$output" '5 findings (only the last'
+    try 3 audit - <<<$'{"type":"effect","key":"ship","after":1}\n{"type":"effect","key":"pay","id":1}\n{"type":"gap","value":""}'
+    has "$output" 'line 2  effect pay'
+    has "$output" 'has a gap'
 }
 
 @test "files as people save them give the same findings" {

@@ -24,9 +24,23 @@ join() {
     lose_update port
     try 3 audit --json
     json '[.data.findings[] | .key, .records[].value] == ["api port", "first-value", "second-value", "third-value"]'
+    try 3 audit
+    has "$stderr" 'strata pending --unseen'
+    try 2 audit --events --limit 1
     strata resolve "$(strata pending --unseen --json | jq -r '.data.pending[0].id')" --seen
     try 0 audit --json
     json '.data.accepted == 1'
+}
+
+@test "a write that expects the value has not lost it" {
+    strata fact set api port 1
+    strata fact set api port 2 --agent bob
+    try 0 fact set api port 3 --expect 2
+    hasnt "$stderr" 'had not read'
+    strata fact unset api port --expect 3 --agent bob
+    strata fact set api port 4 --expect-absent
+    try 0 audit --json
+    json '.data.guarantees.lost_update.checked == 3'
 }
 
 @test "concurrent writes lose nothing, but a write over a received value does" {
@@ -63,6 +77,8 @@ join() {
     done
     strata checkpoint 1 --data half
     strata handoff 1 bob
+    strata claim 1 --agent bob
+    same "$(strata audit --events | jq -rs 'map(select(.type == "acquire")) | last.agent')" bob
     strata "done" 1 --agent bob
     strata reserve src
     same "$(strata audit --events | grep -c '"effect"')" 8

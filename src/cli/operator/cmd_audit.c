@@ -60,7 +60,7 @@ static int report_json(struct cli *c, const struct audit *a, size_t first)
                     (json_int_t)a->accepted, "limits", limits);
 }
 
-static void put_record(const struct audit_record *r)
+static void put_record(const struct audit_record *r, const char *key)
 {
     const strata_audit_event *e = &r->e;
     if (r->line != 0)
@@ -68,6 +68,8 @@ static void put_record(const struct audit_record *r)
     if (r->time != NULL || e->time_ms != 0)
         cli_put("  %s", r->time != NULL ? cli_shown(r->time).text : cli_stamp(e->time_ms).text);
     cli_put("  %s", audit_type_name(e->type));
+    if (e->key != NULL && e->key != key)
+        cli_put(" %s", cli_shown(e->key).text);
     if (e->value != NULL)
         cli_put(" \"%s\"", cli_shown(e->value).text);
     if (e->agent != NULL)
@@ -86,7 +88,7 @@ static void put_finding(const struct audit *a, const struct audit_finding *f)
              key != NULL ? cli_shown(key).text : "", f->why);
     for (size_t i = 0; i < AUDIT_EVIDENCE_MAX; i++)
         if (f->evidence[i] != 0)
-            put_record(&a->records[f->evidence[i] - 1]);
+            put_record(&a->records[f->evidence[i] - 1], key);
     (void)putchar('\n');
 }
 
@@ -115,6 +117,18 @@ static int report_text(const struct audit *a, size_t first)
         (void)putchar('\n');
     }
     return 0;
+}
+
+/* What to do about the findings in a workspace. */
+static void advise(struct cli *c, const struct audit *a)
+{
+    size_t lost = count_of(a, AUDIT_LOST_UPDATE);
+    if (lost > 0)
+        cli_note(c, "the history keeps each lost value; to accept an overwrite, see: strata "
+                    "pending --unseen");
+    if (a->finding_count > lost)
+        cli_note(c, "a finding other than a lost update is a bug in Strata; save the output of "
+                    "`strata audit --events`, and report it");
 }
 
 static int judge_event(void *audit, const strata_audit_event *e)
@@ -150,12 +164,13 @@ static int read_file(struct cli *c, struct audit *a, const char *path)
     if (import_read(&f.im, piped ? NULL : path, &bytes, &size) == STRATA_OK)
         audit_parse(&f, (struct st_str){bytes, size});
     if (f.im.code != STRATA_OK)
-        cli_refuse(c, f.im.code,
-                   bytes != NULL ? "`strata help audit` describes the format"
-                                 : "give a file of events; for another workspace, use --dir",
-                   "%s%s: %s", piped ? "standard input" : path,
-                   f.im.error_line != 0 ? cli_format(c, ", line %zu", f.im.error_line) : "",
-                   f.im.error);
+        cli_refuse(
+            c, f.im.code,
+            bytes != NULL
+                ? "`strata help audit` describes the format; for Strata's own log, give no FILE"
+                : "give a file of events; for another workspace, use --dir",
+            "%s%s: %s", piped ? "standard input" : path,
+            f.im.error_line != 0 ? cli_format(c, ", line %zu", f.im.error_line) : "", f.im.error);
     free(bytes);
     import_release(&f.im);
     return c->status;
@@ -165,8 +180,9 @@ static int cmd_audit(struct cli *c)
 {
     ST_AUTO(audit_release) struct audit a = {0};
     if (cli_given(c, &opt_events))
-        return c->arg_count == 0 ? read_workspace(c, print_event, c)
-                                 : cli_usage(c, "--events takes no FILE; redirect its output");
+        return c->arg_count == 0 && !cli_given(c, &opt_limit)
+                   ? read_workspace(c, print_event, c)
+                   : cli_usage(c, "--events prints all events, and takes no FILE or --limit");
     int status =
         c->arg_count > 0 ? read_file(c, &a, c->args[0]) : read_workspace(c, judge_event, &a);
     if (status != 0)
@@ -176,6 +192,8 @@ static int cmd_audit(struct cli *c)
     size_t first = c->limit != 0 && a.finding_count > c->limit ? a.finding_count - c->limit : 0;
     if (c->json || !c->quiet)
         status = c->json ? report_json(c, &a, first) : report_text(&a, first);
+    if (c->arg_count == 0 && !c->json && !c->quiet)
+        advise(c, &a);
     return status == 0 && a.finding_count > 0 ? cli_exit(c, STRATA_CONFLICT) : status;
 }
 

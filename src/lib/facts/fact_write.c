@@ -51,6 +51,7 @@ static int convert_op(strata *s, const strata_op *from, struct st_op *to)
 struct expectation {
     const strata_op *op;
     const strata_expect *expect;
+    struct st_dot *read; /* of the record's operation */
 };
 
 static int check_expected(strata *s, void *arg)
@@ -67,6 +68,8 @@ static int check_expected(strata *s, void *arg)
                         ? !a.present
                         : shown != NULL && shown->kind == ST_ITEM_VALUE &&
                               st_str_equal(shown->value, st_lib_text(e->value, e->value_size));
+    /* An agent that expects the value knows it. Of several equal ones, the record can name none. */
+    *x->read = a.count == 1 ? a.items[0].dot : (struct st_dot){0};
     if (a.pending)
         st_lib_fail(s, ST_CONFLICT, "%s %s has several unsettled values", entity, attribute);
     else if (expected)
@@ -182,7 +185,7 @@ static int write_record(strata *s, const strata_op *ops, struct st_record *r, un
                         const strata_expect *expect, strata_written *written)
 {
     bool want = written != NULL && (flags & STRATA_ANSWER) != 0;
-    struct expectation x = {ops, expect};
+    struct expectation x = {ops, expect, &r->ops[0].dot};
     size_t members = 0;
     for (size_t i = 0; i < r->op_count; i++)
         members += is_about_member(&r->ops[i]);

@@ -60,11 +60,11 @@ static int type_of_operation(const struct ledger_walk *w, const struct st_comman
     }
 }
 
-static int type_of_lease(const struct st_command *c)
+static int type_of_lease(const struct st_command *c, uint64_t token)
 {
     switch (c->kind) {
     case ST_CMD_LEASE_ACQUIRE:
-        return STRATA_AUDIT_ACQUIRE;
+        return c->token == token ? STRATA_AUDIT_RENEW : STRATA_AUDIT_ACQUIRE;
     case ST_CMD_LEASE_RENEW:
         return STRATA_AUDIT_RENEW;
     case ST_CMD_LEASE_RELEASE:
@@ -106,8 +106,10 @@ static enum st_code describe(struct ledger_walk *w, const struct st_ledger_event
     snprintf(key, sizeof key, "%s %.*s", kind, (int)c->key.n, c->key.p);
     strata_audit_event out = {type, c->time_ms, id, .key = key,
                               .token = type != STRATA_AUDIT_REOPEN ? token : NULL};
-    if (e->agent.n > 0 && type != STRATA_AUDIT_EXPIRE) {
-        snprintf(agent, sizeof agent, "%.*s", (int)e->agent.n, e->agent.p);
+    /* In a hand-off, one agent acquires for another. */
+    struct st_str actor = c->kind == ST_CMD_LEASE_ACQUIRE && c->agent.n > 0 ? c->agent : e->agent;
+    if (actor.n > 0 && type != STRATA_AUDIT_EXPIRE) {
+        snprintf(agent, sizeof agent, "%.*s", (int)actor.n, actor.p);
         out.agent = agent;
     }
     return pass_on(w, &out);
@@ -132,7 +134,8 @@ static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
     if (lease == ST_LEASE_PATH)
         return tell(w, STRATA_AUDIT_NOTE, "The audit does not judge reservations.");
     if (lease == ST_LEASE_LOCK || lease == ST_LEASE_CLAIM)
-        return describe(w, e, type_of_lease(c), lease == ST_LEASE_LOCK ? "lock" : "task");
+        return describe(w, e, type_of_lease(c, e->result->token),
+                        lease == ST_LEASE_LOCK ? "lock" : "task");
     int type = type_of_operation(w, c);
     enum st_code code = note_class(w, c);
     return code == ST_OK && type != STRATA_AUDIT_OTHER ? describe(w, e, type, "operation") : code;
@@ -156,7 +159,10 @@ int strata_audit_ledger(strata *s, strata_audit_visit *visit, void *arg)
     snprintf(text, sizeof text, "The entries of the ledger up to %" PRIu64 " were dropped.", base);
     if (base > 0)
         tell(&w, STRATA_AUDIT_GAP, text);
-    if (st_lib_reaches(s) != STRATA_OK)
+    code = st_lib_reaches(s);
+    if (code == STRATA_IO || code == STRATA_NO_MEMORY)
+        return code;
+    if (code != STRATA_OK)
         tell(&w, STRATA_AUDIT_NOTE, "This copy has the ledger only as far as it last received it.");
     code = st_lib_ledger_code(s, st_ledger_events(s->ledger, 0, 0, visit_command, &w));
     st_map_release(&w.harmless_until);
