@@ -1,28 +1,43 @@
 #!/bin/sh
-# coverage.sh - runs the tests, and prints the share of the lines of src/ that they reach. It leaves out
-# the deliberate defects and the explorations. A process that is killed or replaced counts nothing, so
-# the figure is a lower bound.
+# coverage.sh - runs the tests, and prints the share of the lines of src/ that they reach.
 #
 #   scripts/coverage.sh DIR [TEST...]    DIR: a build directory of its own
 #
-# DIR/lines.txt lists the lines that no test reaches, and DIR/functions.txt the whole functions.
+# DIR/lines.txt has each line with its count, and DIR/functions.txt the functions that no test reaches.
+#
+# All processes of a program count in one mapped file, so killed ones count too. clang derives some counts
+# from others: if a process ends inside a function, later lines of that function may pass for reached.
 set -eu
 cd "$(dirname "$0")/.."
-dir=${1:?build directory}
+mkdir -p "${1:?build directory}"
+dir=$(realpath "$1")
 shift
 
-scripts/setup.sh "$dir" -Doptimization=0 -Db_coverage=true
-ninja -C "$dir"
-find "$dir" -name '*.gcda' -delete
+long='explore|spin|sim$|soak|^fleet|histories$|million|growth-(work|snapshots)|^year|long-cut|laptop|on-etcd|experiment'
+other_subject='defects|valgrind|clients|judges|formatters|^page|checker-|install|structure|purity|system-calls'
+
+CC=clang CFLAGS="-fprofile-instr-generate=$dir/profiles/%m%c.profraw -fcoverage-mapping -fprofile-update=atomic
+    -mllvm -runtime-counter-relocation -Wno-unused-command-line-argument" scripts/setup.sh "$dir" -Doptimization=0
+ninja -C "$dir" programs
+rm -rf "$dir/profiles"
 # shellcheck disable=SC2046 # a list of words
 [ $# -gt 0 ] || set -- $(meson introspect "$dir" --tests |
-    jq -r '.[] | select(any(.name, .suite[]; test("explore|spin|defects|clients")) | not) | .name')
+    jq -r --arg out "$long|$other_subject" '.[] | select(any(.name, .suite[]; test($out)) | not) | .name')
 status=0
-# Some tests run the program where it cannot write its counts. Its complaints must not reach them.
-GCOV_ERROR_FILE=/dev/null meson test -C "$dir" --timeout-multiplier 6 "$@" || status=$?
+meson test -C "$dir" --timeout-multiplier 6 "$@" || status=$?
 
-gcovr --root . --filter src/ --gcov-ignore-parse-errors --print-summary \
-    --txt "$dir/lines.txt" --json "$dir/coverage.json" "$dir"
-jq -r '.files[] | .file as $file | .functions[] | select(.execution_count == 0) | "\($file) \(.name)"' \
-    "$dir/coverage.json" >"$dir/functions.txt"
+llvm-profdata merge -o "$dir/counts" "$dir"/profiles/*.profraw
+ninja -C "$dir" libstrata.so
+cov() {
+    llvm-cov "$@" -instr-profile "$dir/counts" "$dir/strata" -object "$dir/src/serve/strata-serve" \
+        -object "$dir/libstrata.so" src
+}
+cov show >"$dir/lines.txt"
+cov export -format=lcov | awk -F '[:,]' -v list="$dir/functions.txt" '
+    BEGIN { printf "" >list }
+    $1 == "SF" { file = $2 }
+    $1 == "FNDA" && $2 == 0 && file ~ /\.c$/ { print file, $NF >list }
+    { sum[$1] += $2 }
+    END { printf "%d of %d lines (%.1f%%), %d of %d functions\n",
+        sum["LH"], sum["LF"], 100 * sum["LH"] / sum["LF"], sum["FNH"], sum["FNF"] }'
 exit "$status"

@@ -4,7 +4,7 @@
 #
 #   scripts/deps.sh build    what the program and the demo need
 #   scripts/deps.sh check    the tests too
-#   scripts/deps.sh proof    Coq and OCaml; coverage: gcovr; experiment: gnuplot
+#   scripts/deps.sh proof    Coq and OCaml; coverage: llvm; experiment: gnuplot
 #   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
 #   scripts/deps.sh dist     what `make dist` needs, except micromamba; check-dist: its tests too
 set -eu
@@ -24,7 +24,7 @@ case ${1:-build} in
 build) wanted=$build ;;
 check) wanted="$build $check" ;;
 proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
-coverage) wanted="$build $check gcovr" ;;
+coverage) wanted="$build $check llvm" ;;
 experiment) wanted="$build python3 git gnuplot-nox nodejs npm" ;;
 style) wanted=$style ;;
 dist) wanted="$build $dist" ;;
