@@ -232,15 +232,19 @@ static void want_rows(struct rows *r, const struct spec *spec, const char *entit
     if (is_ready(w)) {
         totals->ready++;
         totals->deferred += w->not_before_ms != 0;
-        st_buf_add_text(&key, w->not_before_ms != 0 ? "qd" : "qr");
         if (w->not_before_ms != 0) {
+            st_buf_add_text(&key, "qd");
             add_number(&key, w->not_before_ms);
-        } else {
-            add_name(&key, w->channel);
-            add_name(&key, ST_STR(""));
-            st_buf_add_char(&key, w->priority);
-            add_number(&key, ((1 << 20) + strtoull(entity + 1, NULL, 10)) << 16);
+            add_id(&key, entity);
+            want_row(r, &key, "a deferred task is not listed by its time");
         }
+        st_buf_add_text(&key, w->not_before_ms != 0 ? "qD" : "qr");
+        add_name(&key, w->channel);
+        add_name(&key, ST_STR(""));
+        st_buf_add_char(&key, w->priority);
+        add_number(&key, ((1 << 20) + strtoull(entity + 1, NULL, 10)) << 16);
+        if (w->not_before_ms != 0)
+            add_number(&key, w->not_before_ms);
         add_id(&key, entity);
         want_row(r, &key, "a ready task is not listed where it should be");
     }

@@ -62,6 +62,10 @@ int strata_task_dependents(strata *s, const char *id, size_t titled,
                            int (*visit)(void *arg, const char *id, const char *title), void *arg);
 /* Among the tasks that wait for nothing, finds the one that most others wait for. *count 0: none. */
 int strata_task_bottleneck(strata *s, strata_task *out, uint64_t *count);
+/* The same, but visits only about `tasks_max` tasks. If that was not enough, *exact is false: the task
+ * blocks at least *count others, and another one may block more. */
+int strata_task_bottleneck_within(strata *s, size_t tasks_max, strata_task *out, uint64_t *count,
+                                  bool *exact);
 
 /* --- changing the plan ------------------------------------------------------------------------ */
 

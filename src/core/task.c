@@ -72,9 +72,10 @@ void st_task_key(struct st_buf *out, struct st_task_id id)
     add_id(out, id);
 }
 
-void st_task_key_ready(struct st_buf *out, struct st_str channel, struct st_str agent)
+void st_task_key_ready(struct st_buf *out, char list, struct st_str channel, struct st_str agent)
 {
-    st_buf_add_text(out, "qr");
+    st_buf_add_char(out, 'q');
+    st_buf_add_char(out, list);
     st_row_add_name(out, channel);
     st_row_add_name(out, agent);
 }
@@ -152,10 +153,12 @@ void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
     if ((task && is_in_list(list, t)) || (list == 'w' && t->reported)) {
         st_buf_add_char(out, 'q');
         st_buf_add_char(out, list);
-    } else if (list == 'r' && st_task_ready(t) && st_task_not_before(t) == 0) {
-        st_task_key_ready(out, t->channel, t->agent);
+    } else if (list == (st_task_not_before(t) == 0 ? 'r' : 'D') && st_task_ready(t)) {
+        st_task_key_ready(out, list, t->channel, t->agent);
         st_buf_add_char(out, (char)t->priority);
         st_row_add_u64(out, st_task_place(t, id));
+        if (list == 'D')
+            st_row_add_u64(out, st_task_not_before(t));
     } else if (list == 'd' && st_task_ready(t) && st_task_not_before(t) != 0) {
         st_buf_add_text(out, "qd");
         st_row_add_u64(out, st_task_not_before(t));
@@ -180,11 +183,15 @@ bool st_task_id_take(struct st_str key, size_t at, struct st_task_id *out)
 
 bool st_task_ready_split(struct st_str key, struct st_task_ready_key *out)
 {
-    if (!st_take_text(&key, "qr") || !st_row_take_name(&key, &out->channel) ||
+    bool deferred = st_take_text(&key, "qD");
+    out->not_before_ms = 0;
+    if (!(deferred || st_take_text(&key, "qr")) || !st_row_take_name(&key, &out->channel) ||
         !st_row_take_name(&key, &out->agent) || key.n == 0)
         return false;
     out->priority = (uint8_t)st_take_front(&key, 1).p[0];
-    return st_row_take_u64(&key, &out->place) && st_task_id_take(key, 0, &out->id);
+    return st_row_take_u64(&key, &out->place) &&
+           (!deferred || st_row_take_u64(&key, &out->not_before_ms)) &&
+           st_task_id_take(key, 0, &out->id);
 }
 
 bool st_task_deferred_split(struct st_str key, uint64_t *not_before_ms, struct st_task_id *id)

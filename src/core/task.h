@@ -38,6 +38,7 @@
  *   'b' ID                              open tasks that wait for others
  *   'r' channel 0 agent 0 priority, u64 place, ID     ready, without not_before
  *   'd' u64 not_before, ID              ready, with it (ms)
+ *   'D' as 'r', with u64 not_before before the ID     the same tasks, best first
  *   'v' target entity 0 ID              ID depends on the target
  *   'k' key 0 ID                        tasks with this key
  *   'i' agent 0 ID                      messages not acknowledged; the summary has no more of them
@@ -168,7 +169,7 @@ enum st_code st_task_totals_read(const struct st_kv *kv, struct st_task_totals *
 
 /* Keys and prefixes, appended to out. */
 void st_task_key(struct st_buf *out, struct st_task_id id); /* 't' ID */
-void st_task_key_ready(struct st_buf *out, struct st_str channel, struct st_str agent);
+void st_task_key_ready(struct st_buf *out, char list, struct st_str channel, struct st_str agent);
 void st_task_key_dependents(struct st_buf *out, struct st_str target);
 void st_task_key_parts(struct st_buf *out, struct st_str parent);
 void st_task_key_keyed(struct st_buf *out, struct st_str key);
@@ -176,11 +177,11 @@ void st_task_key_inbox(struct st_buf *out, struct st_str agent);
 void st_task_key_inbox_count(struct st_buf *out, struct st_str agent);
 /* Takes an ID off the end of a key: the ID begins at `at`. */
 bool st_task_id_take(struct st_str key, size_t at, struct st_task_id *out);
-/* Splits a 'r' row's key. */
+/* Splits the key of a row 'r' or 'D'. */
 struct st_task_ready_key {
     struct st_str channel, agent;
     uint8_t priority;
-    uint64_t place;
+    uint64_t place, not_before_ms;
     struct st_task_id id;
 };
 bool st_task_ready_split(struct st_str key, struct st_task_ready_key *out);
@@ -190,7 +191,7 @@ enum st_code st_task_decode(struct st_str row, struct st_task *out);
 void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_task_id id);
 
 /* The kinds of rows that list a task, depending on its summary. */
-#define ST_TASK_LISTS "obrdfkiwpalc"
+#define ST_TASK_LISTS "obrdDfkiwpalc"
 /* Appends the key of the task in one of these lists. Appends nothing if the task is not in it. */
 void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
                         struct st_task_id id);

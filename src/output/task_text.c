@@ -121,17 +121,22 @@ struct out_sentence out_effects(const strata_task_details *d)
     return out;
 }
 
+/* Idle agents ask often, and the search only improves a message. */
+#define BOTTLENECK_TASKS_MAX 500
+
 struct out_sentence out_bottleneck(strata *s)
 {
     struct out_sentence out = {""};
     uint64_t count;
     strata_task t;
-    if (strata_task_bottleneck(s, &t, &count) != STRATA_OK || count == 0)
+    bool exact;
+    if (strata_task_bottleneck_within(s, BOTTLENECK_TASKS_MAX, &t, &count, &exact) != STRATA_OK ||
+        count == 0)
         return out;
     char left[OUT_AGE_SIZE];
     out_span(t.left_ms, left);
-    APPEND(out, ". Task %s blocks the most (%" PRIu64 " task%s): it is %s", t.id, count,
-           count == 1 ? "" : "s",
+    APPEND(out, ". Task %s blocks %s%" PRIu64 " task%s): it is %s", t.id,
+           exact ? "the most (" : "others (at least ", count, count == 1 ? "" : "s",
            t.group && t.waits > 0 && strcmp(t.state, "waiting") == 0 ? "a group without open parts"
                                                                      : out_task_state(&t).text);
     if (strcmp(t.state, "claimed") == 0)

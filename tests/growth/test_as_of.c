@@ -117,12 +117,41 @@ static void test_equals_a_replay(void **state)
     }
 }
 
+/* Members come, go and return, and an unset ends them all. Each is one bit. */
+static void test_a_past_set_has_the_members_of_then(void **state)
+{
+    (void)state;
+    enum { CHANGES = 300 };
+    unsigned members[CHANGES] = {0};
+    uint64_t seed = 24;
+    world_init("a");
+    strata *s = world_open("a", "ann");
+    for (uint64_t i = 1; i < CHANGES; i++) {
+        unsigned bit = 1u << world_random(&seed) % 8, had = members[i - 1];
+        int kind = i % 70 == 0                ? STRATA_UNSET
+                   : (had & bit) && i % 3 > 0 ? STRATA_REMOVE
+                                              : STRATA_ADD;
+        members[i] = kind == STRATA_UNSET ? 0 : kind == STRATA_ADD ? had | bit : had & ~bit;
+        write_at(s, START_MS + i, kind, (int)bit);
+    }
+    for (uint64_t i = 1; i < CHANGES; i++) {
+        strata_attribute a;
+        int sum = 0, code = strata_fact_get(s, "e", "a", START_MS + i, &a);
+        for (size_t k = 0; code == STRATA_OK && k < a.count; k++)
+            sum += atoi(a.items[k].value);
+        assert_int_equal(sum, members[i]);
+    }
+    strata_close(s);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_few_rows_among_many_versions, world_setup,
                                         world_teardown),
         cmocka_unit_test_setup_teardown(test_equals_a_replay, world_setup, world_teardown),
+        cmocka_unit_test_setup_teardown(test_a_past_set_has_the_members_of_then, world_setup,
+                                        world_teardown),
     };
     cmocka_set_test_filter(getenv("TEST"));
     return cmocka_run_group_tests(tests, NULL, NULL);

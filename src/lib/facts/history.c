@@ -5,6 +5,7 @@
  */
 #include "core/document.h"
 #include "lib/facts/archived_history.h"
+#include "markdown/text_map.h"
 
 #include <stdlib.h>
 
@@ -128,38 +129,58 @@ struct change {
     size_t count; /* with the later ones */
 };
 
-/* Returns how many items remain. */
-static size_t drop_member(strata_item *items, size_t count, const strata_item *member)
+/* The items so far. A removed one leaves a hole, which has no value. */
+struct replay {
+    strata_item *items;
+    size_t count, live_count;
+    struct st_map places; /* from a value to its index, plus one; 0: removed */
+};
+
+static void replay_clear(struct replay *r)
 {
-    size_t kept = 0;
-    for (size_t i = 0; i < count; i++)
-        if (items[i].link != member->link || strcmp(items[i].value, member->value) != 0)
-            items[kept++] = items[i];
-    return kept;
+    for (size_t i = 0; i < r->count; i++)
+        if (r->items[i].value != NULL)
+            *st_map_at(&r->places, r->items[i].link, st_str_of(r->items[i].value)) = 0;
+    r->count = r->live_count = 0;
 }
 
-/* Applies the changes from the oldest, and returns the number of items. If copies wrote values
- * concurrently, the later one counts, because it was shown then. */
-static size_t replay(const struct change *c, strata_item *items)
+/* If copies wrote values concurrently, the later one counts, because it was shown then. */
+static void replay_change(struct replay *r, const struct change *c)
 {
-    size_t count = 0;
-    for (; c != NULL; c = c->later) {
-        bool single = count == 1 && items[0].kind != STRATA_ITEM_MEMBER;
-        if (c->kind == ST_OP_SET || c->kind == ST_OP_UNSET) {
-            if (single && items[0].time_ms > c->item.time_ms &&
-                strcmp(items[0].replica, c->item.replica) != 0)
-                continue;
-            items[0] = c->item;
-            count = 1;
-        } else if (c->kind == ST_OP_ADD) {
-            bool absent = single && items[0].kind == STRATA_ITEM_ABSENT;
-            count = absent ? 0 : drop_member(items, count, &c->item);
-            items[count++] = c->item;
-        } else if (c->kind == ST_OP_REMOVE) {
-            count = drop_member(items, count, &c->item);
-        }
+    const strata_item *first = &r->items[0];
+    bool single = r->live_count == 1 && first->value != NULL && first->kind != STRATA_ITEM_MEMBER;
+    bool replaces = c->kind == ST_OP_SET || c->kind == ST_OP_UNSET;
+    if (replaces && single && first->time_ms > c->item.time_ms &&
+        strcmp(first->replica, c->item.replica) != 0)
+        return;
+    if (replaces || (c->kind == ST_OP_ADD && single && first->kind == STRATA_ITEM_ABSENT))
+        replay_clear(r);
+    else if (c->kind != ST_OP_ADD && c->kind != ST_OP_REMOVE)
+        return;
+    size_t *place = st_map_at(&r->places, c->item.link, st_str_of(c->item.value));
+    if (*place != 0) {
+        r->items[*place - 1].value = NULL;
+        r->live_count--;
+        *place = 0;
     }
-    return count;
+    if (c->kind != ST_OP_REMOVE) {
+        r->items[r->count++] = c->item;
+        r->live_count++;
+        *place = r->count;
+    }
+}
+
+/* Applies the changes from the oldest. `items` has room for one item for each. */
+static enum st_code replay(const struct change *c, strata_item *items, size_t *count)
+{
+    struct replay r = {.items = items};
+    for (; c != NULL && !r.places.failed; c = c->later)
+        replay_change(&r, c);
+    *count = 0;
+    for (size_t i = 0; i < r.count; i++)
+        if (items[i].value != NULL)
+            items[(*count)++] = items[i];
+    return st_map_release(&r.places) ? ST_OK : ST_NO_MEMORY;
 }
 
 /* Reads the attribute's newest operation, up to entry `number`, with a time from `from_ms` to `to_ms`.
@@ -246,29 +267,38 @@ static enum st_code items_after(strata *s, uint64_t number, uint64_t as_of_ms,
         return code;
     strata_item *items =
         st_arena_take(&s->arena, (oldest != NULL ? oldest->count : 1) * sizeof *items);
-    if (items == NULL)
+    if (items == NULL || replay(oldest, items, &out->count) != ST_OK)
         return ST_NO_MEMORY;
     out->items = items;
-    out->count = replay(oldest, items);
     out->present = out->count > 0 && items[0].kind != STRATA_ITEM_ABSENT;
     if (out->count == 1 && items[0].kind == STRATA_ITEM_VALUE)
         out->shown = &items[0];
     return ST_OK;
 }
 
+enum st_code st_history_edit_until(strata *s, const char *entity, uint64_t as_of_ms,
+                                   struct st_past_op *out, uint64_t *edits)
+{
+    struct st_index_entry e = {0};
+    enum st_code code = newest(s, st_str_of(entity), ST_STR(ST_DOCUMENT_TEXT), &e.previous);
+    *edits = 0;
+    if (code == ST_OK)
+        code = newest_between(s, e.previous, 0, as_of_ms, out);
+    if (code != ST_OK || out->number == 0)
+        return code;
+    code = st_document_edits(st_index_kv(s->index), st_str_of(entity), &s->read, edits, NULL);
+    for (; code == ST_OK && e.previous > out->number; --*edits)
+        code = st_index_entry(s->index, e.previous, &e);
+    return code;
+}
+
 /* The text of a tracked file after the last edit up to as_of_ms. */
-static enum st_code text_as_of(strata *s, uint64_t number, uint64_t as_of_ms, strata_attribute *out)
+static enum st_code text_as_of(strata *s, uint64_t as_of_ms, strata_attribute *out)
 {
     struct st_past_op past;
     uint64_t edits;
-    enum st_code code =
-        st_document_edits(st_index_kv(s->index), st_str_of(out->entity), &s->read, &edits, NULL);
-    for (; code == ST_OK && number != 0; number = past.entry.previous, edits--) {
-        code = st_history_read(s, number, &past);
-        if (code != ST_OK || past.record.time.ms <= as_of_ms)
-            break;
-    }
-    if (code != ST_OK || number == 0)
+    enum st_code code = st_history_edit_until(s, out->entity, as_of_ms, &past, &edits);
+    if (code != ST_OK || past.number == 0)
         return code;
     strata_item *item = st_arena_take(&s->arena, sizeof *item);
     if (item == NULL || item_of(s, &past, item) != ST_OK)
@@ -292,7 +322,7 @@ enum st_code st_history_as_of(strata *s, const char *entity, const char *attribu
     uint64_t number;
     enum st_code code = newest(s, st_str_of(entity), st_str_of(attribute), &number);
     if (code == ST_OK && st_document_is_text(st_str_of(entity), st_str_of(attribute)))
-        return text_as_of(s, number, as_of_ms, out);
+        return text_as_of(s, as_of_ms, out);
     return code == ST_OK ? items_after(s, number, as_of_ms, NULL, out) : code;
 }
 

@@ -4,31 +4,16 @@
 #include "lib/facts/facts.h"
 #include "markdown/text_edit.h"
 
-/* Within a read: how many edits the text had at that time. */
-static enum st_code edits_until(strata *s, const char *entity, uint64_t as_of_ms, uint64_t *edits)
-{
-    strata_attribute then;
-    struct st_run_id id;
-    struct st_past_op past;
-    enum st_code code = st_history_as_of(s, entity, ST_DOCUMENT_TEXT, as_of_ms, &then);
-    if (code != ST_OK || then.shown == NULL || !st_run_id_parse(st_str_of(then.shown->id), &id))
-        return code;
-    code = st_history_find(s, st_str_of(entity), ST_STR(ST_DOCUMENT_TEXT), id.dot, id.op, &past);
-    if (code == ST_OK)
-        code = st_document_edits(st_index_kv(s->index), st_str_of(entity), &s->read, edits, NULL);
-    if (code == ST_OK)
-        *edits -= past.newer_count;
-    return code;
-}
-
 static int read_as_of(struct st_tracked *t, uint64_t as_of_ms, struct st_document *out)
 {
+    struct st_past_op last;
     uint64_t edits = 0;
     if (as_of_ms == 0)
         return st_tracked_read_at(t, UINT64_MAX, out);
     int code = st_lib_begin(t->s);
     if (code == STRATA_OK)
-        code = st_lib_end_with(t->s, edits_until(t->s, t->entity, as_of_ms, &edits));
+        code =
+            st_lib_end_with(t->s, st_history_edit_until(t->s, t->entity, as_of_ms, &last, &edits));
     if (code != STRATA_OK)
         return code;
     if (edits > 0)

@@ -4,6 +4,7 @@
  */
 #include "lib/ledger/ledger_access.h"
 
+#include "core/state_rows.h"
 #include "lib/ledger/agent_presence.h"
 #include "lib/ledger/claims.h"
 #include "markdown/text_map.h"
@@ -132,6 +133,35 @@ static int add_present(void *arg, const char *name)
         (recent && st_presence_client(a->s, name).session != 0))
         (void)agent_of(a, st_str_of(name));
     return 0;
+}
+
+static void read_leases_of(struct agents *a, struct st_str agent)
+{
+    struct st_lease lease;
+    if (a->s->ledger == NULL || st_ledger_begin(a->s->ledger) != ST_OK)
+        return;
+    struct st_rules *rules = st_ledger_rules(a->s->ledger);
+    if (st_lease_read(rules, ST_LEASE_AGENT, agent, &lease) == ST_OK)
+        (void)add_holder(a, &lease);
+    (void)st_claim_held_each(rules, agent, add_holder, a);
+    st_ledger_end(a->s->ledger);
+}
+
+int st_agent_is_listed(strata *s, const char *agent, bool *listed)
+{
+    ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
+    struct agents a = {.s = s};
+    (void)st_lib_ledger_open(s);
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    st_key_status(&key, st_str_of(agent));
+    code = st_lib_end_with(s, st_kv_each(st_index_kv(s->index), &key, add_status, &a));
+    read_leases_of(&a, st_str_of(agent));
+    (void)add_present(&a, agent);
+    *listed = a.count > 0;
+    free(a.list);
+    return st_map_release(&a.places) && !a.failed ? code : st_lib_no_memory(s);
 }
 
 static int compare_agents(const void *x, const void *y)

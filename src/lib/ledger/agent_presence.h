@@ -25,5 +25,7 @@ void st_presence_set_client(strata *s, const char *agent, struct st_client clien
 bool st_presence_in_tool_call(strata *s, const char *agent);
 /* The presence of an agent whose last sign of life is all that is known. */
 strata_presence st_presence_of_sign(uint64_t sign_ms, uint64_t now_ms);
+/* Whether strata_agent_each() lists it for a status, a registration, a claim, a wait or a session. */
+int st_agent_is_listed(strata *s, const char *agent, bool *listed);
 
 #endif

@@ -13,13 +13,6 @@ struct looked_for {
     bool found;
 };
 
-static int visit_agent(void *arg, const strata_agent *a)
-{
-    struct looked_for *l = arg;
-    l->found = strcmp(a->agent, l->agent) == 0;
-    return l->found;
-}
-
 static int visit_holding(void *arg, const strata_holding *h)
 {
     struct looked_for *l = arg;
@@ -65,7 +58,7 @@ static int find_author(strata *s, struct looked_for *l)
 }
 
 /* An agent is known if it has left a note here, or lately written something on any copy. So is one
- * that holds something or is in the list of agents. That list costs the most, so it comes last. */
+ * that holds something or is in the list of agents. */
 static int agent_known(strata *s, const char *agent, bool *known)
 {
     struct looked_for l = {agent, has_left_note(s, agent)};
@@ -74,7 +67,7 @@ static int agent_known(strata *s, const char *agent, bool *known)
         (void)strata_holding_each(s, agent, STRATA_HOLDS_PATHS | STRATA_HOLDS_LOCKS, visit_holding,
                                   &l);
     if (code == STRATA_OK && !l.found)
-        code = strata_agent_each(s, visit_agent, &l);
+        code = st_agent_is_listed(s, agent, &l.found);
     *known = l.found;
     return code;
 }

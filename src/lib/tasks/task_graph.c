@@ -49,6 +49,7 @@ struct task_search {
     struct st_buf prefix, entity; /* scratch of see_list() */
     struct node *first, *last, **buckets;
     size_t count, bucket_count;
+    size_t count_max;         /* 0: SEEN_MAX */
     struct st_moment goal;    /* entity NULL: none */
     bool unsettled;           /* the search ends at settled tasks */
     const struct node *found; /* leads to the goal */
@@ -97,8 +98,9 @@ static enum st_code see(struct task_search *x, struct st_str name, bool end,
             return ST_OK;
         again = again || same;
     }
-    if (x->count++ == SEEN_MAX)
+    if (x->count == (x->count_max != 0 ? x->count_max : SEEN_MAX))
         return ST_LIMIT;
+    x->count++;
     struct node *n = st_arena_take(&x->arena, sizeof *n);
     const char *text = st_arena_text(&x->arena, name);
     if (n == NULL || text == NULL)
@@ -290,11 +292,13 @@ struct dependents {
     void *arg;
     int stop;
     uint64_t count;
+    size_t seen_max; /* 0: SEEN_MAX */
+    bool cut;        /* the search reached that limit */
 };
 
 static enum st_code each_dependent(strata *s, const char *entity, struct dependents *d)
 {
-    ST_AUTO(search_release) struct task_search x = {.s = s};
+    ST_AUTO(search_release) struct task_search x = {.s = s, .count_max = d->seen_max};
     struct st_task t;
     enum st_code code = st_task_summary(s, entity, &t);
     if (code == ST_OK && !st_task_settled(&t))
@@ -304,7 +308,10 @@ static enum st_code each_dependent(strata *s, const char *entity, struct depende
         code = st_task_summary(s, at->name, &t);
         if (code != ST_OK || (at != x.first && st_task_finished(t.state)))
             continue;
-        code = see_waiting(&x, at, &t, true);
+        if (!d->cut && (code = see_waiting(&x, at, &t, true)) == ST_LIMIT) {
+            d->cut = true;
+            code = ST_OK;
+        }
         if (code != ST_OK || at == x.first || at->again)
             continue;
         strata_task whole = {0};
@@ -315,7 +322,7 @@ static enum st_code each_dependent(strata *s, const char *entity, struct depende
         if (code == ST_OK && d->visit != NULL)
             d->stop = d->visit(d->arg, at->name + 1, whole.title);
     }
-    return code == ST_LIMIT ? ST_OK : code;
+    return code;
 }
 
 int strata_task_dependents(strata *s, const char *id, size_t titled,
@@ -333,22 +340,22 @@ int strata_task_dependents(strata *s, const char *id, size_t titled,
     return code == STRATA_OK && d.stop < 0 ? d.stop : code;
 }
 
-/* The search for a bottleneck only improves a message, so it ends after this many tasks. */
-#define BOTTLENECK_STEPS_MAX 20000
-
 struct bottleneck {
     char entity[ST_NUMBERED_SIZE + 1];
     uint64_t count, steps;
+    size_t steps_max;
+    bool cut;
 };
 
 static enum st_code weigh(strata *s, const char *entity, struct bottleneck *b)
 {
-    struct dependents d = {0};
+    struct dependents d = {.seen_max = b->steps_max};
     struct st_task t;
     enum st_code code = st_task_summary(s, entity, &t);
     bool waits = t.waits > 0 || t.held_up || (t.is_group && t.open_parts > 0);
     if (code == ST_OK && (t.state != ST_TASK_OPEN || !waits))
         code = each_dependent(s, entity, &d);
+    b->cut |= d.cut;
     b->steps += 1 + d.count;
     if (d.count > b->count) {
         b->count = d.count;
@@ -361,15 +368,34 @@ static enum st_code weigh_list(strata *s, const char *list, struct bottleneck *b
 {
     char entity[ST_NUMBERED_SIZE + 1] = "";
     enum st_code code = ST_OK;
-    for (b->steps = 0; code == ST_OK && b->steps < BOTTLENECK_STEPS_MAX &&
+    for (b->steps = 0; code == ST_OK && b->steps < b->steps_max &&
                        (code = st_task_list_next(s, st_buf_add_str, list, entity)) == ST_OK;)
         code = weigh(s, entity, b);
+    b->cut |= code == ST_OK;
     return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+/* If the lists were too long, a claimed task is the best guess. */
+static enum st_code weigh_claimed(strata *s, struct bottleneck *b)
+{
+    b->steps = b->count;
+    for (size_t i = 0; i < s->held.count && b->steps + 1 < b->steps_max; i++) {
+        enum st_code code = weigh(s, s->held.list[i].entity, b);
+        if (code != ST_OK && code != ST_NOT_FOUND)
+            return code;
+    }
+    return ST_OK;
 }
 
 int strata_task_bottleneck(strata *s, strata_task *out, uint64_t *count)
 {
-    struct bottleneck b = {.count = 0};
+    return strata_task_bottleneck_within(s, SEEN_MAX, out, count, &(bool){false});
+}
+
+int strata_task_bottleneck_within(strata *s, size_t tasks_max, strata_task *out, uint64_t *count,
+                                  bool *exact)
+{
+    struct bottleneck b = {.steps_max = tasks_max};
     struct st_task_totals totals;
     *count = 0;
     int code = st_task_begin(s);
@@ -380,6 +406,9 @@ int strata_task_bottleneck(strata *s, strata_task *out, uint64_t *count)
         got = weigh_list(s, "qf", &b);
     if (got == ST_OK && totals.waiting > 0)
         got = weigh_list(s, "qo", &b);
+    if (got == ST_OK && b.cut)
+        got = weigh_claimed(s, &b);
+    *exact = !b.cut;
     if (got == ST_OK && b.count > 0)
         got = st_task_fill(s, st_str_of(b.entity), out);
     *count = b.count;

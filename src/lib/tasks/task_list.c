@@ -2,16 +2,22 @@
  * task_list.c - lists of tasks: the ready ones, best first; others by number; and their counts.
  *
  * Each ready task has one row. The rows form one run for each channel and agent (core/task.h). A
- * page merges the beginnings of the runs. Tasks with a not-before time have separate rows, sorted
- * by time, which are read up to the present.
+ * page merges the beginnings of the runs.
+ *
+ * Tasks with a not-before time have runs of their own, and are also listed by time. The list by time is
+ * fast if few are due, and the runs if few are not. A reader tries both in turn, with a growing budget.
  */
 #include "lib/tasks/tasks.h"
+
+#include "core/state_rows.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 /* A list by number collects so many tasks before it reads their attributes. */
 #define BATCH 256
+/* The first budget, in rows. Most workspaces have fewer tasks that are due. */
+#define BUDGET_MIN 64
 
 struct listed {
     uint64_t number, place;
@@ -30,6 +36,7 @@ struct task_listing {
     struct st_buf run;         /* the prefix of the run that is being read */
     size_t run_start, run_max; /* where it begins in `found`; how many of a run are needed */
     bool skip;                 /* the scan goes on after this run */
+    size_t budget;             /* rows that a try may still read; 0: it has given up */
     int (*visit)(void *arg, const strata_task *t);
     void *arg;
 };
@@ -107,7 +114,7 @@ static enum st_code visit_ready(void *arg, struct st_str key, struct st_str valu
         return ST_DAMAGED;
     if (l->run.n == 0 || key.n < l->run.n || memcmp(key.p, l->run.p, l->run.n) != 0) {
         st_buf_reset(&l->run);
-        st_task_key_ready(&l->run, k.channel, k.agent);
+        st_task_key_ready(&l->run, key.p[1], k.channel, k.agent);
         l->run_start = l->count;
     }
     if (l->run.failed)
@@ -115,17 +122,20 @@ static enum st_code visit_ready(void *arg, struct st_str key, struct st_str valu
     struct listed one = {.priority = k.priority, .place = k.place};
     note_agent(l, &one, k.agent);
     l->skip = !fits(l, k.channel, k.agent) || l->count - l->run_start == l->run_max;
+    if (!l->skip && k.not_before_ms > l->now_ms)
+        return --l->budget > 0 ? ST_OK : ST_SCAN_STOP;
     return l->skip ? ST_SCAN_STOP : add(l, k.id, one);
 }
 
 /* Takes the beginning of each run that fits the query. */
-static enum st_code list_runs(struct task_listing *l)
+static enum st_code list_runs(struct task_listing *l, struct st_str rows)
 {
     ST_AUTO(st_buf_release) struct st_buf after = {.alloc = st_alloc_libc()};
     const struct st_kv *kv = st_index_kv(l->s->index);
+    st_buf_reset(&l->run);
     while (!after.failed) {
         l->skip = false;
-        enum st_code code = kv->scan(kv->ctx, ST_STR("qr"), st_buf_str(&after), visit_ready, l);
+        enum st_code code = kv->scan(kv->ctx, rows, st_buf_str(&after), visit_ready, l);
         if (code != ST_OK || !l->skip)
             return code;
         st_buf_reset(&after);
@@ -143,15 +153,15 @@ static enum st_code visit_due(void *arg, struct st_str key, struct st_str value)
     (void)value;
     if (!st_task_deferred_split(key, &not_before_ms, &id))
         return ST_DAMAGED;
-    return not_before_ms > l->now_ms ? ST_SCAN_STOP : add(l, id, (struct listed){0});
+    return not_before_ms > l->now_ms || --l->budget == 0 ? ST_SCAN_STOP
+                                                         : add(l, id, (struct listed){0});
 }
 
-/* Collects the best ready tasks in order. max 0: all. */
-static enum st_code list_ready(struct task_listing *l, size_t max)
+static enum st_code list_due_by_time(struct task_listing *l)
 {
     const struct st_kv *kv = st_index_kv(l->s->index);
     enum st_code code = kv->scan(kv->ctx, ST_STR("qd"), ST_STR(""), visit_due, l);
-    size_t due = l->count;
+    size_t due = l->budget > 0 ? l->count : 0;
     l->count = 0;
     for (size_t i = 0; i < due && code == ST_OK; i++) { /* their rows have only time and ID */
         struct st_task t;
@@ -163,9 +173,27 @@ static enum st_code list_ready(struct task_listing *l, size_t max)
         l->found[i].place = st_task_place(&t, (struct st_task_id){.number = l->found[i].number});
         l->found[l->count++] = l->found[i];
     }
+    return code;
+}
+
+static enum st_code list_due(struct task_listing *l)
+{
+    for (size_t budget = BUDGET_MIN, turn = 0;; budget *= 2, turn++) {
+        l->count = 0;
+        l->budget = budget;
+        enum st_code code = turn % 2 == 0 ? list_due_by_time(l) : list_runs(l, ST_STR("qD"));
+        if (code != ST_OK || l->budget > 0)
+            return code;
+    }
+}
+
+/* Collects the best ready tasks in order. max 0: all. */
+static enum st_code list_ready(struct task_listing *l, size_t max)
+{
     l->run_max = max != 0 ? max : SIZE_MAX;
+    enum st_code code = list_due(l);
     if (code == ST_OK)
-        code = list_runs(l);
+        code = list_runs(l, ST_STR("qr"));
     if (l->count > 1)
         qsort(l->found, l->count, sizeof *l->found, compare_candidates);
     if (l->count > l->run_max)
@@ -368,15 +396,48 @@ int strata_task_each(strata *s, const strata_task_query *q,
 
 /* --- counts ----------------------------------------------------------------------------------- */
 
+struct row_count {
+    struct st_str end; /* "": none */
+    uint64_t count, budget;
+};
+
+static enum st_code count_row(void *arg, struct st_str key, struct st_str value)
+{
+    struct row_count *c = arg;
+    (void)value;
+    return (c->end.n > 0 && st_str_compare(key, c->end) >= 0) || ++c->count == c->budget
+               ? ST_SCAN_STOP
+               : ST_OK;
+}
+
+/* Takes the tasks that are due off *deferred. It counts either those or the others. */
+static enum st_code subtract_due(const struct st_kv *kv, uint64_t now_ms, uint64_t *deferred)
+{
+    ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
+    st_buf_add_text(&key, "qd");
+    st_row_add_u64(&key, now_ms + 1);
+    const struct st_str present = st_buf_str(&key), none = ST_STR("");
+    for (uint64_t budget = BUDGET_MIN, turn = 0; !key.failed; budget *= 2, turn++) {
+        bool due = turn % 2 == 0;
+        struct row_count c = {due ? present : none, 0, budget};
+        enum st_code code = kv->scan(kv->ctx, ST_STR("qd"), due ? none : present, count_row, &c);
+        if (code != ST_OK || c.count < budget) {
+            *deferred = due ? *deferred - c.count : c.count;
+            return code;
+        }
+    }
+    return ST_NO_MEMORY;
+}
+
 /* How many of the claimed ones would be ready otherwise. */
-static enum st_code count_claimed(strata *s, uint64_t *ready, uint64_t *deferred)
+static enum st_code count_claimed(strata *s, uint64_t now_ms, uint64_t *ready, uint64_t *deferred)
 {
     enum st_code code = ST_OK;
     for (size_t i = 0; code == ST_OK && i < s->held.count; i++) {
         struct st_task t;
         code = st_task_summary(s, s->held.list[i].entity, &t);
         *ready += code == ST_OK && st_task_ready(&t);
-        *deferred += code == ST_OK && st_task_ready(&t) && st_task_not_before(&t) != 0;
+        *deferred += code == ST_OK && st_task_ready(&t) && st_task_not_before(&t) > now_ms;
         if (code == ST_NOT_FOUND)
             code = ST_OK;
     }
@@ -387,20 +448,19 @@ static enum st_code totals(strata *s, strata_task_totals *out)
 {
     const struct st_kv *kv = st_index_kv(s->index);
     struct st_task_totals t;
-    ST_AUTO(listing_release) struct task_listing due = listing_of(s, &(strata_task_query){0});
-    uint64_t claimed = 0, claimed_due = 0; /* those are not counted as due */
+    uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx), claimed = 0, claimed_early = 0;
     enum st_code code = st_task_totals_read(kv, &t);
     if (code == ST_OK)
-        code = kv->scan(kv->ctx, ST_STR("qd"), ST_STR(""), visit_due, &due);
+        code = subtract_due(kv, now_ms, &t.deferred);
     if (code == ST_OK)
-        code = count_claimed(s, &claimed, &claimed_due);
+        code = count_claimed(s, now_ms, &claimed, &claimed_early);
     *out = (strata_task_totals){
         .tasks = t.tasks,
         .unfinished = t.unfinished,
         .messages = t.messages,
         .ready = t.ready,
         .waiting = t.waiting,
-        .deferred = t.deferred - due.count - claimed_due,
+        .deferred = t.deferred - claimed_early,
         .held = t.unfinished - t.ready - t.waiting,
         .done = t.tasks - t.unfinished - t.failed - t.cancelled,
         .failed = t.failed,
