@@ -7,6 +7,7 @@ memory of the largest process. The script asserts nothing.
 import argparse
 import json
 import os
+import resource
 import shutil
 import subprocess
 import tempfile
@@ -29,6 +30,24 @@ Rows = Iterator[tuple[str, Cost]]
 
 def git(*words: str) -> None:
     subprocess.run(["git", *words], check=True, env=ENVIRONMENT, capture_output=True)
+
+
+def git_cost(*lines: str) -> Cost:
+    """Processor time only."""
+    before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+    for line in lines:
+        git(*line.split())
+    return Cost((sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before) * 1000, 0)
+
+
+def plain_git() -> Rows:
+    """Git alone moves the same logs, as files of a branch."""
+    shutil.copytree(".git/strata/log", "../plain")
+    git("init", "../plain")
+    git("init", "--bare", "../plain-hub")
+    yield "git add, commit and push of the logs", git_cost(
+        "-C ../plain add .", "-C ../plain -c user.name=b -c user.email=b commit -m logs", "-C ../plain push ../plain-hub HEAD")
+    yield "git clone of them", git_cost("clone --no-local ../plain-hub ../plain-clone")
 
 
 class Strata:
@@ -103,6 +122,7 @@ def facts(s: Strata, count: int) -> Rows:
     yield "first search", s.once("search", "value")
     yield "first sync", s.once("sync", "../hub", "--yes")
     yield "init --join", s.join("new")
+    yield from plain_git()
     s.once("fact", "set", "e1", "a", "new")
     yield "next sync", s.once("sync")
 
@@ -119,6 +139,7 @@ def copies(s: Strata, count: int) -> Rows:
         shutil.rmtree("../copy")
     git("-C", "../hub", "config", "--unset-all", "uploadpack.hideRefs")
     yield "init --join", s.join("new")
+    yield "git clone --mirror", git_cost("clone --mirror --no-local ../hub ../mirror")
     yield "sync without news", s.median("sync")
     yield "fact set", s.median("fact set e a v")
 

@@ -57,6 +57,8 @@ typedef struct strata_init_options {
     const char *join;    /* the workspace that this remote of the clone carries; NULL: any */
     bool found;          /* a new workspace, whatever the remotes carry */
     uint32_t network_ms; /* timeout for one answer of a remote; 0: 20,000 */
+    void (*progress)(void *arg, const char *step); /* as in strata_sync_options */
+    void *arg;
 } strata_init_options;
 
 typedef struct strata_init_result {

@@ -132,7 +132,7 @@ typedef struct strata_sync_options {
     uint32_t network_ms; /* longest wait for one answer of the remote; 0: 600,000 */
     /* Called if the remote is not yet agreed to. Returns 1 for yes, 0 for no. NULL: no. */
     int (*ask)(void *arg, const strata_sync_offer *offer);
-    /* Called at each step; may be NULL. */
+    /* Called at each step, and every second while Git works; may be NULL. */
     void (*progress)(void *arg, const char *step);
     void *arg; /* of both */
     /* From now on, also send the ledger, for reading and for moves of the coordinator. This
@@ -141,6 +141,8 @@ typedef struct strata_sync_options {
     bool
         if_written; /* skip the sync if this copy has written nothing since its last one with the remote */
     uint32_t total_ms; /* longest wait for all answers of the remote together; 0: no limit */
+    /* The name or id of a copy that is gone: old references no longer wait for it. NULL: none. */
+    const char *retire;
 } strata_sync_options;
 
 typedef struct strata_sync_refusal {

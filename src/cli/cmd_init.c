@@ -2,6 +2,7 @@
 #include "cli/agents/client_setup.h"
 #include "cli/base/cli.h"
 #include "cli/base/git_call.h"
+#include "cli/base/sync_progress.h"
 #include "cli/files/git_driver_setup.h"
 #include "cli/files/git_records_setup.h"
 
@@ -20,7 +21,8 @@ static const struct cli_option opt_git_merge = {
     CLI_OPTION_REPEATS};
 
 /* A joining copy receives the records at once. It sends none until a person agrees. */
-static void receive_first(struct cli *c, const strata_init_result *joined)
+static void receive_first(struct cli *c, const strata_init_result *joined,
+                          struct sync_progress *progress)
 {
     strata_options open = {
         .size = sizeof open, .state_dir = joined->state_dir, .program = "strata init"};
@@ -28,6 +30,8 @@ static void receive_first(struct cli *c, const strata_init_result *joined)
                                    .dir = c->dir,
                                    .remote = joined->remote,
                                    .take_only = true,
+                                   .progress = sync_progress_show,
+                                   .arg = progress,
                                    .network_ms = c->wait_ms};
     strata_sync_result result;
     strata_error error = {0};
@@ -132,6 +136,7 @@ static void put_init(struct cli *c, const strata_init_result *made, bool dry_run
 static int cmd_init(struct cli *c)
 {
     c->dir = c->arg_count > 0 ? c->args[0] : cli_dir(c);
+    struct sync_progress progress = sync_progress_begin(c);
     strata_init_options options = {
         .size = sizeof(options),
         .state_dir = c->state_dir,
@@ -140,6 +145,8 @@ static int cmd_init(struct cli *c)
         .join = cli_value(c, &opt_join),
         .found = cli_given(c, &opt_new),
         .network_ms = c->wait_ms,
+        .progress = sync_progress_show,
+        .arg = &progress,
     };
     strata_init_result result = {0};
     strata_error error = {0};
@@ -164,7 +171,7 @@ static int cmd_init(struct cli *c)
         cli_warn(c, "this repository now has its own workspace, and no longer uses that of %s",
                  before);
     if (result.joined && !options.dry_run)
-        receive_first(c, &result);
+        receive_first(c, &result, &progress);
     struct client_report report = {0};
     int status = cli_given(c, &opt_agents) ? client_setup_add(c, &result, &report) : 0;
     if (status != 0)

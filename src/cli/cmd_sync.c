@@ -3,12 +3,16 @@
  * and again.
  */
 #include "cli/base/cli.h"
+#include "cli/base/sync_progress.h"
 #include "cli/files/git_records_setup.h"
+#include "store/system/alloc.h"
 
 #include <string.h>
 
 static const struct cli_option opt_ledger = {
     "--ledger", 0, NULL, "also send the ledger, which includes the results of operations", 0};
+static const struct cli_option opt_retire = {"--retire", 0, "COPY",
+                                             "COPY is gone: keep no old references for it", 0};
 static const struct cli_option opt_before_push = {
     "--before-push", 0, NULL,
     "for Git's pre-push hook: send new records within 20 s, and never fail", 0};
@@ -17,8 +21,6 @@ static const struct cli_option opt_before_push = {
 #define REMOTES_MAX 64
 /* The shortest pause between two syncs with a remote. */
 #define INTERVAL_MS_MIN 1000
-/* After this time, a terminal shows the progress. */
-#define PATIENCE_MS 1500
 /* The longest time that `git push` waits for the records. */
 #define BEFORE_PUSH_MS 20000
 
@@ -26,10 +28,10 @@ struct syncing {
     struct cli *c;
     char *remotes[REMOTES_MAX];
     size_t count;
-    bool watching, progress;
+    bool watching;
     bool repeating; /* a round of --watch has succeeded, with its set-up of Git */
     bool agreed;    /* a person has said yes to the remote just now */
-    uint64_t start_ms;
+    struct sync_progress progress;
 };
 
 /* --- asking ----------------------------------------------------------------------------------- */
@@ -49,17 +51,15 @@ static int ask(void *arg, const strata_sync_offer *offer)
     (void)fprintf(stderr,
                   "for all readers of that repository. So would all later records, and the "
                   "snapshots of `strata archive`, which have those of all copies. Send them?");
-    y->start_ms = st_clock_ms(ST_CLOCK_AWAKE);
     y->agreed = cli_confirm();
+    y->progress = sync_progress_begin(y->c);
     return y->agreed;
 }
 
 static void progress(void *arg, const char *step)
 {
     struct syncing *y = arg;
-    uint64_t spent = st_clock_ms(ST_CLOCK_AWAKE) - y->start_ms;
-    if (y->progress && spent >= PATIENCE_MS)
-        (void)fprintf(stderr, "strata: %s (%llu s)\n", step, (unsigned long long)(spent / 1000));
+    sync_progress_show(&y->progress, step);
 }
 
 /* --- telling ---------------------------------------------------------------------------------- */
@@ -148,9 +148,10 @@ static int sync_one(struct syncing *y, const char *remote)
         .progress = progress,
         .arg = y,
         .ledger = cli_given(y->c, &opt_ledger),
+        .retire = cli_value(y->c, &opt_retire),
     };
     strata_sync_result result;
-    y->start_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    y->progress = sync_progress_begin(y->c);
     int code = strata_sync(y->c->s, &options, &result);
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(y->c, code);
@@ -178,15 +179,33 @@ static bool worth_trying_again(int status)
            status == strata_code_exit(STRATA_DAMAGED);
 }
 
+/* Leaves out the notices that the round before had too. `last` keeps them. */
+static void put_new_notices(struct cli *c, struct st_buf *last)
+{
+    struct st_buf all = {.alloc = st_alloc_libc()};
+    bool quiet = c->quiet;
+    c->quiet = false; /* as in cli_notices() */
+    for (const char *notice; (notice = strata_next_notice(c->s)) != NULL;) {
+        size_t size = strlen(notice) + 1;
+        if (last->n == 0 || memmem(last->p, last->n, notice, size) == NULL)
+            cli_note(c, "%s", notice);
+        st_buf_add(&all, notice, size);
+    }
+    c->quiet = quiet;
+    st_buf_release(last);
+    *last = all;
+}
+
 static int watch(struct syncing *y, uint64_t interval_ms)
 {
+    ST_AUTO(st_buf_release) struct st_buf notices = {.alloc = st_alloc_libc()};
     y->watching = true;
     for (;;) {
         int status = sync_all(y);
         if (!worth_trying_again(status))
             return status;
         y->repeating |= status == 0;
-        cli_notices(y->c);
+        put_new_notices(y->c, &notices);
         st_sleep_ms(interval_ms);
     }
 }
@@ -224,11 +243,11 @@ static int cmd_sync(struct cli *c)
     uint64_t interval_ms = cli_duration(c, "--watch", cli_value(c, &opt_watch));
     if (cli_given(c, &opt_watch) && interval_ms < INTERVAL_MS_MIN)
         cli_usage(c, "--watch: at least %d s", INTERVAL_MS_MIN / 1000);
-    if (cli_given(c, &opt_watch) && cli_given(c, &opt_dry_run))
-        cli_usage(c, "give either --watch or --dry-run");
+    if (cli_given(c, &opt_watch) + cli_given(c, &opt_dry_run) + cli_given(c, &opt_retire) > 1)
+        cli_usage(c, "give only one of --watch, --dry-run and --retire");
     if (cli_open(c) != 0)
         return c->status;
-    struct syncing y = {.c = c, .progress = !c->quiet && !c->json && st_is_terminal(stderr)};
+    struct syncing y = {.c = c};
     int code =
         c->arg_count > 0 ? add_remote(&y, c->args[0]) : strata_sync_remotes(c->s, add_remote, &y);
     if (code != STRATA_OK)
@@ -248,7 +267,8 @@ static int cmd_sync(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_sync_commands[] = {
     {"sync", "[REMOTE]", 0, 1,
-     {&opt_dry_run, &opt_yes, &opt_watch, &opt_ledger, &opt_git_records, &opt_before_push},
+     {&opt_dry_run, &opt_yes, &opt_watch, &opt_ledger, &opt_git_records, &opt_retire,
+      &opt_before_push},
      "exchange records with other copies through a Git repository",
      "REMOTE is a remote of the clone, or the address or path of a repository. A plain bare "
      "repository is enough. Without REMOTE, Strata syncs with every remote that you agreed to "
@@ -257,7 +277,9 @@ const struct cli_command cli_sync_commands[] = {
      "copies must share at least one remote. Strata never pushes by force, and leaves Git's "
      "branches and index alone. It updates tracked files with what it receives.\n\n"
      "After `strata archive`, a copy sends its snapshot on a new reference. The snapshot has the "
-     "live data of all copies. Strata deletes the old reference once every copy has synced.\n\n"
+     "live data of all copies. Strata deletes the old reference once every copy has synced. "
+     "Until then, sync names the copy that it waits for. If that one is gone, give its name or id "
+     "to --retire, on any copy. If it returns, it loses none of its writes.\n\n"
      "All readers of the remote can read the records. So the first sync with a remote asks for "
      "your consent. Without a terminal, it needs --yes. The ledger holds claims and operations, "
      "including their output. It is sent only after --ledger, which also asks once. Other copies "

@@ -124,13 +124,16 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
     struct st_found found;
     const char *join = ST_HAS(options, join) ? options->join : NULL;
     uint64_t wait_ms = ST_HAS(options, network_ms) ? options->network_ms : 0;
+    struct st_progress progress = {0};
+    if (ST_HAS(options, arg))
+        progress = (struct st_progress){.show = options->progress, .arg = options->arg};
     *workspace = 0;
     if (ST_HAS(options, found) && options->found)
         return ST_OK;
     if (!st_find_repository(dir, repository))
         return join == NULL ? ST_OK : st_fail(fault, ST_INVALID, "%s is in no Git repository", dir);
     enum st_code code = st_sync_discover(st_env_posix(), st_alloc_libc(), repository, join, dry,
-                                         wait_ms, &found, fault);
+                                         wait_ms, progress, &found, fault);
     if (code != ST_OK)
         return code;
     if (found.workspace == 0 && join != NULL)

@@ -2,6 +2,7 @@
 #include "lib/ledger/ledger_access.h"
 
 #include "lib/storage/redact.h"
+#include "lib/storage/retired_copies.h"
 #include "lib/workspace.h"
 #include "sync/sync.h"
 
@@ -234,8 +235,10 @@ static int receive(struct round *r)
     if (r->y.staged) {
         if (st_sync_stage(&r->y, stage) != ST_OK)
             return sync_fault(r);
+        st_sync_say(&r->y, "storing the records");
         s->log.receive_op = st_version_due(s);
         enum st_code code = st_receive_published(&s->log, stage, r->y.workspace, &in);
+        st_sync_say(&r->y, "indexing");
         report_repair(s, &in.mended);
         if (st_lib_received(s, code, &in) != STRATA_OK)
             return s->error.code;
@@ -294,22 +297,36 @@ static void files_update(struct round *r)
     st_lib_notice(r->s, "the files of the work tree were not updated: %s", r->s->error.message);
 }
 
+static void report_awaited(struct round *r, const struct st_retired *old)
+{
+    const char *name = st_lib_replica_name(r->s, old->awaited);
+    uint64_t now_ms = r->s->log.env->wall_ms(r->s->log.env->ctx);
+    uint64_t days =
+        old->awaited_ms > 0 && now_ms > old->awaited_ms ? (now_ms - old->awaited_ms) / 86400000 : 0;
+    st_lib_notice(r->s,
+                  "this copy has a new reference; the old one stays on %.90s until %s%s synced",
+                  r->y.remote, name, old->awaited_count > 1 ? " and the others have" : " has");
+    char silence[64] = "";
+    if (days > 1)
+        snprintf(silence, sizeof silence, " (silent for %" PRIu64 " days)", days);
+    st_lib_notice(r->s,
+                  "if %s%s is gone for good, a person runs `strata sync --retire %016" PRIx64 "`",
+                  name, silence, old->awaited);
+}
+
 /* A failure is only a notice, because the records have already been exchanged. */
 static void retire(struct round *r)
 {
     struct st_retired old;
-    if (st_sync_retire(&r->y, ST_COPY_SILENT_MS, &old) != ST_OK)
+    if (st_sync_retire(&r->y, &old) != ST_OK)
         st_lib_notice(r->s, "an old reference stays for now: %s", r->y.fault.message);
     if (old.deleted > 0)
         st_lib_notice(
             r->s,
             "deleted %zu old reference%s of this copy from %s; `git gc` frees the space in time",
             old.deleted, old.deleted > 1 ? "s" : "", r->y.remote);
-    if (r->y.renewed && old.awaited_count > 0)
-        st_lib_notice(r->s,
-                      "this copy has a new reference; the old one stays on %s until %s%s synced",
-                      r->y.remote, st_lib_replica_name(r->s, old.awaited),
-                      old.awaited_count > 1 ? " and the others have" : " has");
+    if (old.awaited_count > 0)
+        report_awaited(r, &old);
 }
 
 /* Sets *again if another process changed the remote meanwhile. */
@@ -320,6 +337,8 @@ static int exchange(struct round *r, bool *again)
     if (!collected)
         return sync_fault(r);
     int code = receive(r);
+    if (code == STRATA_OK && ST_HAS(r->o, retire) && r->o->retire != NULL)
+        code = st_lib_copy_retire(r->s, &r->y, r->o->retire);
     if (code != STRATA_OK)
         return code;
     if (!r->y.own_refused && !r->o->take_only) {
@@ -410,8 +429,9 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     r.y.git.network_ms = options->network_ms;
     if (ST_HAS(options, total_ms) && options->total_ms != 0)
         st_git_limit(&r.y.git, options->total_ms);
-    r.y.progress = options->progress;
-    r.y.progress_arg = options->arg;
+    r.y.git.progress = (struct st_progress){.show = options->progress, .arg = options->arg};
+    r.y.is_retired = st_lib_copy_is_retired;
+    r.y.retired_arg = s;
     code = run(&r);
     strata_error error = s->error;
     int after = st_lib_pending(s, &out->pending_after);

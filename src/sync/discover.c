@@ -83,7 +83,8 @@ static enum st_code ask_all(struct st_sync *y, bool look_only, struct st_found *
 
 enum st_code st_sync_discover(const struct st_env *env, const struct st_alloc *alloc,
                               const char *git_dir, const char *remote, bool look_only,
-                              uint64_t network_ms, struct st_found *out, struct st_fault *fault)
+                              uint64_t network_ms, struct st_progress progress,
+                              struct st_found *out, struct st_fault *fault)
 {
     /* There is no log yet; only these members are used. */
     struct st_log log = {.env = env, .alloc = alloc};
@@ -91,6 +92,7 @@ enum st_code st_sync_discover(const struct st_env *env, const struct st_alloc *a
     memset(out, 0, sizeof *out);
     enum st_code code = st_git_init(&y.git, alloc, git_dir, &y.fault);
     y.git.network_ms = network_ms;
+    y.git.progress = progress;
     if (code == ST_OK)
         code = remote != NULL ? look_at(&y, remote, look_only, out) : ask_all(&y, look_only, out);
     if (code != ST_OK)

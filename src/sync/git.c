@@ -11,6 +11,8 @@
 #define ARGS_MAX 64
 /* Between asking a process to end, so that it removes its locks, and ending it. Milliseconds. */
 #define GRACE_MS 2000
+/* How often a long call shows its progress. */
+#define PROGRESS_MS 1000
 
 bool st_object_id_valid(const char *text)
 {
@@ -163,6 +165,7 @@ static enum st_code start(struct st_process *git, struct git_output *p)
 static void serve(struct st_process *git, struct git_output *p, size_t enough)
 {
     uint64_t start_ms = st_clock_ms(ST_CLOCK_AWAKE), wait_ms = wait_of(p->git, p->call);
+    uint64_t shown_ms = 0;
     while (p->code == ST_OK && (enough == 0 || p->call->out->n < enough) &&
            !st_process_ended(git)) {
         uint64_t spent = st_clock_ms(ST_CLOCK_AWAKE) - start_ms;
@@ -174,7 +177,11 @@ static void serve(struct st_process *git, struct git_output *p, size_t enough)
                         "it was ended; try again, and check whether the remote can be reached");
             break;
         }
-        st_process_step(git, wait_ms - spent < 60000 ? (int)(wait_ms - spent) : 60000);
+        if (spent >= shown_ms + PROGRESS_MS) {
+            shown_ms = spent;
+            st_progress_show(&p->git->progress);
+        }
+        st_process_step(git, wait_ms - spent < PROGRESS_MS ? (int)(wait_ms - spent) : PROGRESS_MS);
     }
 }
 

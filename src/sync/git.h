@@ -33,6 +33,18 @@
 /* What is kept of standard error: the end, where git says what went wrong. Bytes. */
 #define ST_GIT_MESSAGE_SIZE 400
 
+struct st_progress {
+    void (*show)(void *arg, const char *step); /* may be NULL */
+    void *arg;
+    const char *step; /* the current one; NULL: none yet */
+};
+
+static inline void st_progress_show(const struct st_progress *p)
+{
+    if (p->show != NULL && p->step != NULL)
+        p->show(p->arg, p->step);
+}
+
 struct st_git {
     const struct st_alloc *alloc;           /* borrowed */
     char dir[ST_PATH_SIZE];                 /* the repository that all work trees share */
@@ -41,6 +53,7 @@ struct st_git {
     uint64_t until_ms;                      /* for all of them, see st_git_limit(); 0: no limit */
     struct st_fault *fault;                 /* borrowed: where errors go */
     struct st_git_reader *sizes, *contents; /* NULL: not running */
+    struct st_progress progress;            /* shown again while a call lasts */
 };
 
 struct st_git_call {

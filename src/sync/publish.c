@@ -113,6 +113,23 @@ static enum st_code index_add_text(struct st_sync *y, struct st_buf *entries, st
     return code;
 }
 
+/* Git keeps a received pack only if it has so many objects (transfer.unpackLimit). Otherwise the server
+ * compresses the blobs again, and searches them for deltas for each copy that fetches them. */
+#define PACK_OBJECTS_MIN 100
+/* For less, that costs no more than the padding. Bytes. */
+#define PADDED_SIZE_MIN (4u * 1024 * 1024)
+
+/* Adds small directories that no earlier commit had, so that Git keeps the pack of a large push. */
+static void index_pad(struct st_buf *entries, const struct st_catalog *c)
+{
+    char path[ST_ENTRY_SIZE];
+    uint64_t mark = st_checksum(entries->p, entries->n);
+    for (int i = 0; i < PACK_OBJECTS_MIN; i++) {
+        snprintf(path, sizeof path, "padding/%d/%016" PRIx64 "-%d", i, mark, i);
+        index_add(entries, c->manifest, path);
+    }
+}
+
 static enum st_code index_fill(struct st_sync *y, const struct st_catalog *c, struct st_str taken,
                                struct st_buf *entries)
 {
@@ -126,6 +143,8 @@ static enum st_code index_fill(struct st_sync *y, const struct st_catalog *c, st
         has_others = has_others || c->pieces[i].kind == ST_LOG_RELAYED ||
                      c->pieces[i].kind == ST_LOG_SNAPSHOT;
     }
+    if (y->blobs_size >= PADDED_SIZE_MIN)
+        index_pad(entries, c);
     char *names =
         has_others ? st_file_read(st_path_in(y->log->dir, "names").text, ST_MANIFEST_SIZE_MAX, NULL)
                    : NULL;
@@ -229,7 +248,7 @@ enum st_code st_sync_publish(struct st_sync *y)
     struct st_publication k = {.y = y};
     st_point(y->log, "sync.taken-in");
     st_sync_say(y, "packing");
-    y->published = y->ledger_published = 0;
+    y->published = y->ledger_published = y->blobs_size = 0;
     enum st_code code = pieces_make(&k);
     if (code == ST_OK)
         code = publish(&k);

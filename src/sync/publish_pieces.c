@@ -12,6 +12,8 @@
 enum st_code st_sync_blob_make(struct st_sync *y, struct st_str bytes, char id[ST_OBJECT_ID_SIZE])
 {
     const char *const args[] = {"hash-object", "-w", "--no-filters", "--stdin", NULL};
+    y->blobs_size += bytes.n;
+    st_progress_show(&y->git.progress);
     return st_git_make(&y->git, (struct st_git_call){.args = args, .input = bytes}, id);
 }
 

@@ -61,8 +61,10 @@ enum st_code st_renewal_decide(struct st_publication *k)
     }
     struct st_losses before = losses_kept(y);
     k->redacted = published && k->losses.redactions != before.redactions;
-    y->renewed = gap || k->redacted || (smaller && k->losses.archived != before.archived) ||
-                 (published && k->losses.rewritten != before.rewritten);
+    bool saves_room = (smaller && k->losses.archived != before.archived) ||
+                      (published && k->losses.rewritten != before.rewritten);
+    /* While an old reference waits, each renewal would only add one more snapshot to the remote. */
+    y->renewed = gap || k->redacted || (saves_room && !st_sync_is_held_back(y));
     k->covers = y->renewed ? &k->snapshot.head.covers : &y->base.snapshot.covers;
     return st_sync_log_code(y, code);
 }

@@ -2,7 +2,7 @@
  * retire.c - deletes the earlier generations of our reference from a remote.
  *
  * Each copy lists the generations that it has received, in its entry `taken`. A copy that misses an
- * earlier reference loses only history. So the deletion does not wait for a silent copy, nor for any
+ * earlier reference loses only history. So the deletion does not wait for a retired copy, nor for any
  * copy after a redaction. It never happens before our newest reference has all records of the old one.
  */
 #include "sync/sync_internal.h"
@@ -58,28 +58,50 @@ static uint64_t committed_ms(struct st_sync *y, const char *commit)
     return address_end != NULL ? strtoull(address_end + 1, NULL, 10) * 1000 : 0;
 }
 
+bool st_sync_is_newest_of_another(const struct st_sync *y, size_t index)
+{
+    const struct st_remote_ref *r = &y->refs[index];
+    return r->replica != y->log->identity.replica &&
+           (index + 1 == y->ref_count || r[1].replica != r->replica);
+}
+
+static bool is_ours_and_old(const struct st_sync *y, const struct st_remote_ref *r)
+{
+    return r->replica == y->log->identity.replica && r->generation < y->generation;
+}
+
 /* The lowest generation of ours that another copy may still want. */
-static uint64_t wanted_from(struct st_sync *y, uint64_t silent_ms, struct st_retired *out)
+static uint64_t wanted_from(struct st_sync *y, struct st_retired *out)
 {
     const struct st_writer self = {.replica = y->log->identity.replica};
-    uint64_t lowest = y->generation, now_ms = y->log->env->wall_ms(y->log->env->ctx);
+    uint64_t lowest = y->generation;
 #ifdef ST_DEFECT_RETIRED_UNAWAITED
     return lowest;
 #endif
     for (size_t i = 0; y->kept_from < y->generation && i < y->ref_count; i++) {
         const struct st_remote_ref *r = &y->refs[i];
-        bool newest = i + 1 == y->ref_count || r[1].replica != r->replica;
-        if (!newest || r->replica == self.replica || committed_ms(y, r->id) + silent_ms < now_ms)
+        if (!st_sync_is_newest_of_another(y, i))
             continue;
         ST_AUTO(st_vector_release) struct st_vector taken = taken_read(y, r->id);
         uint64_t has = st_vector_get(&taken, self);
-        if (has >= y->generation)
+        if (has >= y->generation || y->is_retired(y->retired_arg, r->id))
             continue;
-        out->awaited = r->replica;
-        out->awaited_count++;
+        uint64_t last_ms = committed_ms(y, r->id);
+        if (out->awaited_count++ == 0 || last_ms < out->awaited_ms) {
+            out->awaited = r->replica;
+            out->awaited_ms = last_ms;
+        }
         lowest = has < lowest ? has : lowest;
     }
     return lowest > y->kept_from ? lowest : y->kept_from;
+}
+
+bool st_sync_is_held_back(struct st_sync *y)
+{
+    for (size_t i = 0; i < y->ref_count; i++)
+        if (is_ours_and_old(y, &y->refs[i]))
+            return wanted_from(y, &(struct st_retired){0}) < y->generation;
+    return false;
 }
 
 static bool records_of(struct st_sync *y, const char *commit, struct st_vector *out)
@@ -102,7 +124,7 @@ static bool is_replaced(struct st_sync *y, const struct st_remote_ref *old)
     return replaced;
 }
 
-enum st_code st_sync_retire(struct st_sync *y, uint64_t silent_ms, struct st_retired *out)
+enum st_code st_sync_retire(struct st_sync *y, struct st_retired *out)
 {
     enum st_code code = ST_OK;
     uint64_t wanted = UINT64_MAX; /* not asked yet */
@@ -110,10 +132,10 @@ enum st_code st_sync_retire(struct st_sync *y, uint64_t silent_ms, struct st_ret
     for (size_t i = 0; code == ST_OK && i < y->ref_count; i++) {
         struct st_remote_ref *r = &y->refs[i];
         char spec[sizeof y->own_ref + 1];
-        if (r->replica != y->log->identity.replica || r->generation >= y->generation)
+        if (!is_ours_and_old(y, r))
             continue;
         if (wanted == UINT64_MAX)
-            wanted = wanted_from(y, silent_ms, out);
+            wanted = wanted_from(y, out);
         if (r->generation >= wanted || !is_replaced(y, r))
             continue;
         snprintf(spec, sizeof spec, ":" ST_REF_PREFIX "%s",

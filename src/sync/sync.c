@@ -47,8 +47,8 @@ struct st_str st_sync_entry(struct st_sync *y, const char *commit, const char *n
 
 void st_sync_say(struct st_sync *y, const char *step)
 {
-    if (y->progress != NULL)
-        y->progress(y->progress_arg, step);
+    y->git.progress.step = step;
+    st_progress_show(&y->git.progress);
 }
 
 /* --- beginning and ending --------------------------------------------------------------------- */

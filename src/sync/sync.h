@@ -115,10 +115,12 @@ struct st_sync {
     /* what st_sync_publish() did */
     uint64_t published;        /* records that were new in it */
     uint64_t ledger_published; /* and of the ledger */
+    uint64_t blobs_size;       /* of the blobs that it made; bytes */
     bool renewed;
     char commit[ST_OBJECT_ID_SIZE];
-    void (*progress)(void *arg, const char *step); /* may be NULL */
-    void *progress_arg;
+    /* Whether a person has retired the copy whose last commit this is. Publishing needs it. */
+    bool (*is_retired)(void *arg, const char *commit);
+    void *retired_arg;
 };
 
 /* Takes the lock. `git_dir`: the clone's common directory. `here`: for st_sync_look_fetched(). On
@@ -126,6 +128,8 @@ struct st_sync {
 enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *git_dir, bool here,
                            struct st_fault *fault);
 void st_sync_end(struct st_sync *y);
+/* Shows that a step begins. Borrows the text until the next step. */
+void st_sync_say(struct st_sync *y, const char *step);
 
 /* Selects the remote: a name in the clone, an address or a path. *url: where records would go.
  * ST_NOT_FOUND, ST_INVALID. */
@@ -186,11 +190,14 @@ enum st_code st_sync_push(struct st_sync *y);
 struct st_retired {
     size_t deleted;       /* of our earlier references on the remote */
     size_t awaited_count; /* copies for which one of them stays */
-    uint64_t awaited;     /* one of these */
+    uint64_t awaited;     /* the one of these that has been silent for longest */
+    uint64_t awaited_ms;  /* when it last published */
 };
 /* After a push. Deletes our earlier references from the remote, once all copies have received a later
- * one. Does not wait for a copy that has published nothing for `silent_ms`. */
-enum st_code st_sync_retire(struct st_sync *y, uint64_t silent_ms, struct st_retired *out);
+ * one. */
+enum st_code st_sync_retire(struct st_sync *y, struct st_retired *out);
+/* Whether y->refs[index] is the newest reference of another copy. */
+bool st_sync_is_newest_of_another(const struct st_sync *y, size_t index);
 
 /*
  * Whether the remote has all that this replica wrote, according to <state>/sync/sent-<remote>. Does
@@ -212,6 +219,7 @@ struct st_found {
  */
 enum st_code st_sync_discover(const struct st_env *env, const struct st_alloc *alloc,
                               const char *git_dir, const char *remote, bool look_only,
-                              uint64_t network_ms, struct st_found *out, struct st_fault *fault);
+                              uint64_t network_ms, struct st_progress progress,
+                              struct st_found *out, struct st_fault *fault);
 
 #endif

@@ -49,7 +49,6 @@ static inline const char *st_sync_stage_name(const struct st_sync *y)
 }
 /* Forgets what was found of one remote. */
 void st_sync_forget(struct st_sync *y);
-void st_sync_say(struct st_sync *y, const char *step);
 /* Notes an unusable reference, with the reason in y->fault. ST_NO_MEMORY. */
 enum st_code st_sync_refuse(struct st_sync *y, struct st_remote_ref *ref);
 /* The first part of st_sync_look(): what the remote has, and what of it is here. */
@@ -132,6 +131,9 @@ enum st_code st_sync_blob_make(struct st_sync *y, struct st_str bytes, char id[S
 enum st_code st_sync_board_make(struct st_sync *y, char id[ST_OBJECT_ID_SIZE]);
 /* Appends the entry `taken` of the next commit. Returns whether our last commit says less. */
 bool st_sync_taken_entry(struct st_sync *y, struct st_buf *out);
+
+/* Whether the remote has an earlier reference of ours that waits for a copy. */
+bool st_sync_is_held_back(struct st_sync *y);
 
 /* Pushes one reference: "FROM:TO", or ":TO" to delete it. */
 enum st_code st_sync_push_spec(struct st_sync *y, const char *spec);

@@ -36,3 +36,43 @@ load ../sync_helpers
     "$old" init c
     same "$(status_of c workspace)" "$(status_of a workspace)"
 }
+
+# Those releases skip a reference that they cannot use, and no remote can make them stop.
+@test "the writes of an earlier release still travel, and bring nothing back" {
+    old=$("$BATS_TEST_DIRNAME/build-old.sh" "$STRATA_OLD_DIR") || { [ $? -eq 77 ] && skip "it is not in this history"; }
+    clones a
+    STRATA=$old clones b
+    printf 'one\nremoved\nthree\n' >b/NOTES.md
+    "$old" -C b track "$PWD/b/NOTES.md"
+    STRATA=$old write b removed
+    STRATA=$old sync b
+    sync a
+    strata -C a track "$PWD/a/NOTES.md"
+    printf 'one\nthree\n' >a/NOTES.md
+    strata -C a fact unset removed n1
+    strata -C a archive --older-than 0 --force --drop --yes
+    sync a --retire b
+    same "$(generations a) $(get a strata:retired "$(git -C hub rev-parse "$(STRATA=$old own_ref b)")")" "1 b"
+    echo four >>b/NOTES.md
+    STRATA=$old write b late
+    others() { git -C hub for-each-ref | grep -v "$(STRATA=$old own_ref b)"; }
+    before=$(others; cat $(logs b) b/NOTES.md)
+    run ! "$old" -C b sync
+    has "$output" "made by a newer"
+    same "$(others; cat $(logs b) b/NOTES.md)" "$before"
+    for copy in a b; do # b is updated
+        sync $copy
+        same "$(get $copy removed n1) $(get $copy late n1) $(xargs <$copy/NOTES.md)" "nothing 1 one three four"
+    done
+}
+
+@test "an earlier release reads a large commit with its padding" {
+    old=$("$BATS_TEST_DIRNAME/build-old.sh" "$STRATA_OLD_DIR") || { [ $? -eq 77 ] && skip "it is not in this history"; }
+    clones a
+    jq -nc 'range(150) | {entity: "e\(.)", attribute: "a", value: ("x" * 30000)}' >facts.jsonl
+    strata -C a import facts.jsonl
+    sync a
+    git -C hub cat-file -e "$(own_ref a):padding"
+    STRATA=$old clones b
+    same "$(STRATA=$old get b e149 a | wc -c)" 30001
+}

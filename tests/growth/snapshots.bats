@@ -64,7 +64,7 @@ archive_after_rollback() {
 
 @test "the repository stops growing" {
     clones a b
-    for round in 1 2 3 4 5; do
+    for round in 1 2 3 4; do
         for c in a b; do
             seq 300 | sed "s/.*/{\"entity\":\"$c&\",\"attribute\":\"a\",\"value\":\"round $round\"}/" >facts.jsonl
             strata -C $c import facts.jsonl
@@ -75,8 +75,8 @@ archive_after_rollback() {
         sync a
         sizes[round]=$(for place in hub a; do reachable $place; done | wc -c)
     done
-    same "$(get a b300 a)" "round 5"
-    ((sizes[5] <= sizes[2] * 11 / 10)) || { echo "${sizes[*]}"; false; }
+    same "$(get a b300 a)" "round 4"
+    ((sizes[4] <= sizes[2] * 16 / 15)) || { echo "${sizes[*]}"; false; }
 }
 
 @test "a copy that was away for several snapshots merges, and a new copy joins" {
@@ -90,7 +90,10 @@ archive_after_rollback() {
     strata -C a fact set api port 3
     strata -C a fact unset removed n1
     for entity in x y z; do renew a $entity; done
-    same "$(generations a)" 3 # a silent copy is not awaited
+    same "$(generations a)" "0 1 2 3"
+    has "$(cat sync.err)" "if b (silent for 366 days) is gone for good, a person runs \`strata sync --retire $(status_of b replica)\`"
+    sync a --retire b
+    same "$(generations a)" 3
     write a after
     converge a b
     clone c
@@ -99,6 +102,45 @@ archive_after_rollback() {
         same "$(get $c removed n1) $(get $c away n1) $(get $c x n1) $(get $c after n1)" "nothing 1 1 1"
         same "$(status_of $c pending)" 1
     done
+}
+
+@test "one copy retires another for all, until that one syncs again" {
+    clones a b c
+    renew a x
+    try_in 1 b sync --retire typo
+    sync b --retire "$(status_of c replica)"
+    sync a
+    same "$(generations a)" 1
+    sync c
+    renew a y
+    sync b
+    sync a
+    same "$(generations a)" "1 2"
+    clone other
+    strata init other --name c
+    sync other origin --yes
+    try_in 3 a sync --retire c
+    has "$stderr" "several copies"
+}
+
+@test "while a reference waits, later archives add no snapshot to the remote" {
+    clones a b
+    for day in 1 2 3; do
+        write a day$day
+        strata -C a once --key day$day -- true
+        sync a origin --ledger --yes
+        strata -C a archive --older-than 0 --drop --yes
+    done
+    write a last
+    sync a
+    same "$(generations a)" "0 1"
+    sync b
+    same "$(digest b)" "$(digest a)"
+    has "$(strata -C b op show day3 2>&1)" committed
+    sync a
+    sync b
+    sync a
+    same "$(generations a)" 2
 }
 
 @test "after a redaction, the old reference goes at once, and no reference has the value" {
@@ -306,7 +348,7 @@ archive_after_rollback() {
         0 | 1) strata -C "$copy" fact add all steps "$step" && added=$((added + 1)) ;;
         2) strata -C "$copy" fact set api port "$step" ;;
         3 | 4) archive "$copy" ;;
-        5) GIT_COMMITTER_DATE="@1000000000 +0000" sync "$copy" ;;
+        5) sync "$copy" --retire "$(tr abc bca <<<"$copy")" ;;
         *) sync "$copy" ;;
         esac
     done

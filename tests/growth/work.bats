@@ -14,9 +14,9 @@ else
     TASKS=4000 AGENTS=300 COPIES=36 FACTS=205000
 fi
 
-# counted ARGUMENT...: `try 0`, which also sets $steps and $processes
+# counted ARGUMENT...: `try $EXIT`, by default 0, which also sets $steps and $processes
 counted() {
-    STRATA_COUNTS=$BATS_TEST_TMPDIR/counts try 0 "$@"
+    STRATA_COUNTS=$BATS_TEST_TMPDIR/counts try "${EXIT:-0}" "$@"
     read -r steps processes <"$BATS_TEST_TMPDIR/counts"
 }
 
@@ -79,6 +79,40 @@ facts() { # facts COUNT
     has "$output" "and 994 more"
 }
 
+@test "an idle next among many waiting tasks" {
+    for shape in '0' '. - 1' '(. + 1) % $n'; do # a fan, a chain, and a chain from the last number
+        rm -rf small large
+        workspaces
+        for place in small:600 "large:$((TASKS / 3))"; do
+            jq -nc --argjson n "${place#*:}" 'range($n) | {id: "t-\(.)", title: "part",
+                dependencies: [select(. > 0) | {depends_on_id: "t-\('"$shape"')", type: "blocks"}]}' >tasks.jsonl
+            strata -C "${place%:*}" import --format beads tasks.jsonl
+            strata -C "${place%:*}" next --agent bob
+        done
+        EXIT=5 flat next
+        has "$stderr" "Task 1 blocks others (at least 499 tasks): it is claimed by bob"
+    done
+}
+
+@test "many deferred tasks, of which all but 200 are due, or only 200" {
+    for years in '[2999, 2020]' '[2020, 2999]'; do
+        rm -rf small large
+        workspaces
+        for place in small:900 "large:$((TASKS / 2))"; do
+            jq -nc --argjson years "$years" "range(${place#*:})"' | {id: "t-\(.)", title: "part", status: "deferred",
+                defer_until: "\($years[if . < 200 then 0 else 1 end])-01-01T00:00:00Z",
+                priority: (if . == 150 or . == 800 then 1 else 2 end)}' >tasks.jsonl
+            strata -C "${place%:*}" import --format beads tasks.jsonl
+            strata -C "${place%:*}" status
+        done
+        for line in prime ready status next; do flat $line; done
+        found+="$(grep -om 1 '[0-9]\+' <<<"$output" | head -n 1) "
+        try 0 -C small ready --limit 0
+        found+="${#lines[@]} ${lines[0]%% *} $(status_of small tasks.deferred), "
+    done
+    same "$found" "801 699 201 200, 151 199 1 700, "
+}
+
 @test "send among many agents" {
     workspaces
     strata -C small beat --agent a7
@@ -89,7 +123,7 @@ facts() { # facts COUNT
     flat prime
     try 0 -C large agent list --json
     same "$(jq '[.data.agents[] | select(.agent != "ann")] | length' <<<"$output")" "$AGENTS"
-    try 1 -C large send a0 hello
+    EXIT=1 flat send a0 hello
 }
 
 @test "a large import is linear; the first search answers early; the first sync carries all" {
@@ -124,6 +158,7 @@ facts() { # facts COUNT
     GIT_TRACE2_EVENT=$PWD/trace GIT_TRACE2_CONFIG_PARAMS=core.bigfilethreshold counted -C a sync
     ((processes <= 15 + FACTS / 100000))
     grep -q '"param":"core.bigfilethreshold"' trace
+    (($(git -C hub count-objects -v | sed -n 's/^size-pack: //p') > 1000)) # the server has kept the pack
     clone b
     strata init b
     same "$(digest b)" "$(digest a)"
@@ -154,6 +189,19 @@ facts() { # facts COUNT
     same "$(strata -C late fact list --limit 0 | wc -l)" "$COPIES"
     sync late origin --yes
     converge a late c2
+}
+
+@test "a terminal shows that a join or a sync still waits for Git" {
+    clones a
+    clone b
+    # The remote answers once the screen shows the progress.
+    printf '#!/bin/sh\nfor i in $(seq 150); do grep -qs "asking the" ~/screen && break; sleep 0.1; done\nexec git-upload-pack "$@"\n' >slow
+    chmod +x slow
+    git -C b config remote.origin.uploadpack "$PWD/slow"
+    for command in init "sync origin"; do
+        script -qefc "'$STRATA' -C b $command --yes" screen </dev/null
+        grep "strata: asking the remote ([0-9]* s)" screen
+    done
 }
 
 @test "joining waits for a long fetch" {
