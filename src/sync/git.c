@@ -238,6 +238,8 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
         p.code = st_fail(g->fault, ST_NO_MEMORY, "out of memory");
     st_buf_release(&err);
     call->status = git.status;
+    if (p.code == ST_OK && git.read_error != 0)
+        return st_fail_system(g->fault, -git.read_error, "cannot read the output of git");
     if (p.code == ST_OK && call->status == 127 && call->message[0] == '\0')
         return cannot_start(g, ENOENT);
     return p.code;
