@@ -199,6 +199,8 @@ static bool command_for(struct st_ledger *s, const struct look *l, const struct 
         out->deadline = st_ledger_deadline(s, st_term_length(&of->term));
         return st_deadline_on(&of->term, l->clock).clock == 0;
     }
+    if (counts && st_ledger_term(s, &of->term).state == ST_TERM_AHEAD)
+        return false;
     /* While its executor lives, an operation does not lapse (core/ledger/rules.h). */
     if (operation && counts && of->run != 0 &&
         st_ledger_run_state(s, of->machine, of->run) != ST_RUN_ENDED)
@@ -253,10 +255,24 @@ struct st_deadline st_ledger_deadline(struct st_ledger *s, uint64_t term_ns)
     return d;
 }
 
+/* When the term ends on a clock. A rearm may have been written before a renewal, and ordered after
+ * it, so it lasts for the longest term. In a cluster it may also have been under way for long: it
+ * gets a second term, while the clock that learnt of it ends the lease on time. */
+static struct st_deadline end_on(const struct st_term *term, uint64_t clock)
+{
+    struct st_deadline learnt = term->on[ST_LEARNT], end = st_deadline_on(term, clock);
+    if (learnt.clock == clock)
+        return learnt;
+    for (size_t i = 0; i + 1 < ST_CLOCKS_MAX && term->on[i + 1].clock != 0; i++)
+        if (term->on[i].clock == clock)
+            end.ns += st_term_length(term) * (learnt.clock != 0 ? 2 : 1) - end.term_ns;
+    return end;
+}
+
 struct st_term_now st_ledger_term(struct st_ledger *s, const struct st_term *term)
 {
     struct st_deadline now = st_ledger_deadline(s, 0), d = name_of(term, now.clock);
-    struct st_deadline end = term->on[ST_LEARNT].clock == now.clock ? term->on[ST_LEARNT] : d;
+    struct st_deadline end = end_on(term, now.clock);
     if (d.clock == 0)
         return (struct st_term_now){d, ST_TERM_NONE, 0};
     if (end.clock != now.clock)

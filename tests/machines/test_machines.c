@@ -124,6 +124,47 @@ TEST(test_a_late_rearm_does_not_shorten_a_renewal)
     ok(bob, take_lock(bob, 0));
 }
 
+/* The rearm is under way for a minute. The host applies it, after a renewal for an hour. */
+static void rearm_late(strata *host, strata *container, uint64_t *clock)
+{
+    struct st_ledger_result result;
+    struct st_command rearm = {
+        .kind = ST_CMD_LEASE_REARM, .lease = ST_LEASE_LOCK, .key = ST_STR("deploy")};
+    ok(host, take_lock(host, 0));
+    rearm.token = lock.token;
+    ++*clock;
+    rearm.deadline = st_lib_deadline(host, 10 * MINUTE);
+    --*clock;
+    pass(MINUTE);
+    ok(host, strata_lock_renew(host, "deploy", lock.token, 60 * MINUTE));
+    assert_int_equal(st_ledger_submit(host->ledger, ST_STR("cy"), 0, &rearm, 1, &result), ST_OK);
+    ++*clock;
+    pass(58 * MINUTE);
+    expect_code(container, take_lock(container, 0), STRATA_TIMEOUT);
+}
+
+TEST(test_a_late_rearm_from_a_container)
+{
+    strata *cy = open_on(a, "cy");
+    rearm_late(ann, cy, &a->clock);
+    pass(90 * SECOND);
+    expect_code(cy, take_lock(cy, 0), STRATA_TIMEOUT);
+    pass(60 * MINUTE);
+    ok(cy, take_lock(cy, 0));
+    strata_close(cy);
+}
+
+TEST(test_a_late_rearm_without_a_cluster)
+{
+    world_init("c");
+    strata *host = world_open("c", "ann"), *cy = world_open("c", "cy");
+    rearm_late(host, cy, &world_time_space);
+    pass(2 * MINUTE);
+    ok(cy, take_lock(cy, 0));
+    strata_close(host);
+    strata_close(cy);
+}
+
 TEST(test_a_fence_asks_the_cluster)
 {
     ok(ann, take_lock(ann, 0));
@@ -450,6 +491,8 @@ int main(void)
         T(test_only_its_machine_calls_a_run_dead),
         T(test_a_machine_that_restarts_counts_the_term_again),
         T(test_a_late_rearm_does_not_shorten_a_renewal),
+        T(test_a_late_rearm_from_a_container),
+        T(test_a_late_rearm_without_a_cluster),
         T(test_a_fence_asks_the_cluster),
         T(test_a_waiter_sends_few_requests),
         T(test_one_path_on_two_machines_is_two_work_trees),
