@@ -38,6 +38,16 @@ static void batch_encode(struct st_etcd *e, const struct st_etcd_request *r,
     b->failed |= e->value.failed;
 }
 
+/* Whether the cursor has passed the last place where a request could order the batch. */
+static bool batch_is_past(const struct st_etcd *e, const struct st_etcd_request *r,
+                          const struct st_etcd_batch *b)
+{
+    struct st_etcd_cursor now = st_etcd_cursor(e);
+    return now.search == b->from.search &&
+           (now.start.segment > b->from.start.segment ||
+            (r->entry->after != NULL && now.revision > b->from.revision));
+}
+
 /* The request brought no entries. If it is `settled`, it will never order the batch. */
 static enum st_code batch_failed(struct st_etcd *e, const struct st_etcd_batch *b, bool settled)
 {
@@ -107,12 +117,15 @@ enum st_code st_batch_send(struct st_etcd *e, const struct st_etcd_request *r,
         st_etcd_reached(e);
     if (answered && c->reply.succeeded)
         return batch_ordered(e, b);
-    enum st_code code =
-        batch_failed(e, b, !c->pending && (answered || outcome == ST_ETCD_UNREACHED));
+    bool settled = !c->pending && (answered || outcome == ST_ETCD_UNREACHED);
+    enum st_code code = batch_failed(e, b, settled);
     if (code == ST_OK && answered)
         code = st_etcd_receive(e, ST_ETCD_READ_MEMBER);
     else
         st_sleep_ms(ST_ETCD_RETRY_MS);
+    /* A slow request was repeated. Without this, its refusal would be an unknown outcome. */
+    if (!settled && batch_is_past(e, r, b) && batch_failed(e, b, true) != ST_OK)
+        return e->fault->code;
     bool gone_fails = code == ST_OK && answered && r->entry->if_gone != 0;
     return gone_fails ? machine_check_gone(e, r->entry->if_gone) : code;
 }

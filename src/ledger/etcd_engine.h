@@ -182,6 +182,9 @@ bool st_etcd_settings_copied(const struct st_file *f, const struct st_etcd_setti
 
 void st_etcd_page_map(struct st_etcd *e);
 void st_etcd_page_unmap(struct st_etcd *e);
+/* Removes the texts behind the page, for a killed process leaves its own there. A living one then
+ * sends its entry itself. Needs no lock, and no cluster. */
+enum st_code st_etcd_page_purge(struct st_file *f);
 /* The page if it is valid, for a look without the lock; else an empty one. */
 const struct st_etcd_page *st_etcd_page(const struct st_etcd *e);
 /* Whether a single field may be stored without the lock. */

@@ -56,6 +56,20 @@ void st_etcd_page_unmap(struct st_etcd *e)
     e->page = NULL;
 }
 
+enum st_code st_etcd_page_purge(struct st_file *f)
+{
+    const struct st_env *env = f->log.env;
+    struct st_pathname path = st_path_in(f->log.dir, "queue");
+    struct st_file_info info;
+    if (env->look(env->ctx, path.text, &info) < 0 || info.size <= sizeof empty_page)
+        return ST_OK;
+    int fd = env->open(env->ctx, path.text, ST_OPEN_WRITE);
+    int r = fd < 0 ? fd : env->ftruncate(env->ctx, fd, sizeof empty_page);
+    if (fd >= 0)
+        env->close(env->ctx, fd);
+    return r < 0 ? st_fail_system(&f->order.fault, r, "cannot write %s", path.text) : ST_OK;
+}
+
 const struct st_etcd_page *st_etcd_page(const struct st_etcd *e)
 {
     bool valid = e->page != NULL && st_shared_load(&e->page->owner) == owner_of(e);

@@ -13,7 +13,9 @@ static bool is_over(const struct st_etcd *e, const struct st_etcd_slot *slot, ui
     return slot->clock != env->clock_id(env->ctx) || now_ms > slot->until_ms;
 }
 
-/* Prefers a free slot to one that a dead process has left. ST_ETCD_SLOTS: all are in use. */
+/* Prefers a free slot to one that a dead process has left. A living process of another time name
+ * space looks dead, and tends to have an early slot, so that search begins anywhere.
+ * ST_ETCD_SLOTS: all are in use. */
 static size_t slot_find(const struct st_etcd *e)
 {
     size_t i = 0;
@@ -21,9 +23,11 @@ static size_t slot_find(const struct st_etcd *e)
         i++;
     if (i < ST_ETCD_SLOTS)
         return i;
-    for (i = 0; i < ST_ETCD_SLOTS && !is_over(e, &e->page->slots[i], st_etcd_now_ms());)
-        i++;
-    return i;
+    size_t first = st_etcd_random(e) % ST_ETCD_SLOTS;
+    for (i = first; i < first + ST_ETCD_SLOTS; i++)
+        if (is_over(e, &e->page->slots[i % ST_ETCD_SLOTS], st_etcd_now_ms()))
+            return i % ST_ETCD_SLOTS;
+    return ST_ETCD_SLOTS;
 }
 
 void st_slot_take(struct st_etcd *e, struct st_etcd_request *r)

@@ -1,7 +1,7 @@
 /* file_engine_replace.c - see file_engine_replace.h, and store/log/log_restart.h for the steps. */
 #include "ledger/file_engine_replace.h"
 
-#include "ledger/file_engine.h"
+#include "ledger/etcd_engine.h"
 #include "store/index/index_purge.h"
 #include "store/log/log_restart.h"
 
@@ -120,5 +120,7 @@ enum st_code st_file_replace(struct st_order *o, st_entry_source *source, void *
         code = of_index(f, st_index_catch_up(f->index, f->log.wait_ms));
     if (code == ST_OK)
         code = of_log(f, st_log_remove_unnamed(&f->log));
+    if (code == ST_OK)
+        code = st_etcd_page_purge(f);
     return code == ST_OK ? of_index(f, st_index_purge(f->index)) : code;
 }

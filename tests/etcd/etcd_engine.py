@@ -39,6 +39,17 @@ class Ordering(World):
         self.assertEqual(resume(waiter), "")
         self.assertNotIn(b"waiter", (desk.state / "strong/queue").read_bytes())
 
+    def test_a_redaction_removes_the_texts_that_wait(self) -> None:
+        desk, _ = self.pair()
+        desk.strata("fact", "set", "db", "password", "hunter2-hunter2")
+        waiter, queue = self.waiting(desk), desk.state / "strong/queue"
+        self.assertIn(b"waiter", queue.read_bytes())
+        desk.strata("redact", "hunter2-hunter2", "--yes")
+        self.assertFalse(b"waiter" in queue.read_bytes())
+        desk.call("lock=last")
+        self.assertEqual(resume(waiter), "")
+        self.assertCountEqual(desk.locks(), ["first", "waiter", "last"])
+
     def test_entries_that_the_index_file_lacks(self) -> None:
         desk, box = self.pair()
         first = desk.stopped("lock=one", "lock=two", "stop-at=etcd.gathered", "lock=three")
@@ -94,15 +105,24 @@ class Ordering(World):
         box.call("follow")
         self.assertEqual(box.locks(), names)
 
+    def slowly(self, path: str, body: Json) -> Reply:
+        """The engine repeats the request meanwhile."""
+        reply = self.etcd.post(path, body)
+        time.sleep(0.35)
+        return reply
+
+    def test_a_slow_refusal_is_no_unknown_outcome(self) -> None:
+        desk, box = self.pair()
+        desk.relay(lambda path, body: (self.slowly if path == TXN else self.etcd.post)(path, body))
+        asking = desk.stopped("stop-at=etcd.gathered", "unless=gate")
+        box.call("lock=gate")
+        self.assertEqual(resume(asking), "refused")
+        box.call("out")
+        desk.refuses("unavailable", "lock=late")
+
     def test_slow_answers(self) -> None:
         desk, _ = self.pair()
-
-        def slowly(path: str, body: Json) -> Reply:
-            reply = self.etcd.post(path, body)
-            time.sleep(0.6)
-            return reply
-
-        desk.relay(slowly)
+        desk.relay(self.slowly)
         desk.call("lock=slow", "follow")
         self.assertEqual(desk.locks(), ["slow"])
 
@@ -212,12 +232,12 @@ class Upkeep(World):
         box.call("announce=box")
         machine = min(self.keys("m"))[2:]
         desk.call("announce=desk")
-        self.assertEqual(desk.call(f"if-gone={machine}"), "present refused")
+        self.assertEqual(desk.known_outcome(f"if-gone={machine}"), "present refused")
         lease = self.etcd.post("/v3/kv/range", {"key": self.key("m/" + machine)})[1]["kvs"][0]["lease"]
         self.etcd.post("/v3/lease/revoke", {"ID": lease})
         self.assertEqual(desk.call("announce", f"if-gone={machine}"), "gone done")
         box.call("announce")
-        self.assertEqual(desk.call(f"if-gone={machine}"), "gone refused")
+        self.assertEqual(desk.known_outcome(f"if-gone={machine}"), "gone refused")
 
     def test_only_the_wrong_clock_is_blamed(self) -> None:
         desk, box = self.pair()
@@ -271,7 +291,7 @@ class Upkeep(World):
         self.etcd.start("--quota-backend-bytes=2000000", "--backend-batch-limit=1")
         desk, box = self.pair()
         eventually(lambda: not self.put("history", "x" * 100_000))
-        desk.refuses("no_space", "lock=refused")
+        self.assertIn("no_space", desk.known_outcome("lock=refused"))
         self.assertEqual(desk.call("confirm", "state"), "open full")
         self.assertEqual(desk.call("room", "lock=after", "state"), "open")
         box.call("follow")

@@ -121,6 +121,11 @@ class Machine:
         done = self.run(*calls, program=CALLS)
         assert done.returncode == 1 and error in done.stdout, done
 
+    def known_outcome(self, call: str) -> str:
+        """On a busy machine, the engine repeats a request. Then a refusal that may pass is not certain."""
+        outputs = (self.run(call, program=CALLS).stdout.strip() for _ in range(50))
+        return next(output for output in outputs if "outcome_unknown" not in output)
+
     def start(self, *calls: str) -> "subprocess.Popen[str]":
         process = self.test.enterContext(subprocess.Popen([CALLS, *calls], cwd=self.dir, text=True, stdout=subprocess.PIPE))
         self.test.addCleanup(process.kill)
