@@ -1,20 +1,22 @@
 """Makes a cluster of test machines with the commands of docs/cluster.md, and looks at it."""
 
+import json
 import uuid
 from typing import Any, Sequence
 
 from machines import Machine, wait_for
 
 NAMES = ("desk", "box", "pi")
+PATIENT = "--wait=150s"
 
 
 def form(machines: Sequence[Machine]) -> None:
     """The first machine has a workspace."""
     first, *others = machines
-    first.ask("cluster", "start", "--address", first.address)
+    first.ask("cluster", "start", "--address", first.address, PATIENT)
     for machine in others:
-        invitation = first.strata("cluster", "invite", machine.name, "--quiet").out.strip()
-        machine.ask("cluster", "join", invitation, "--address", machine.address)
+        invitation = first.strata("cluster", "invite", machine.name, "--quiet", PATIENT).out.strip()
+        machine.ask("cluster", "join", invitation, "--address", machine.address, PATIENT)
     wait_until_whole(machines)
 
 
@@ -26,6 +28,12 @@ def serve(machine: Machine) -> None:
 def status(machine: Machine) -> Any:
     answer = machine.strata("--json", "cluster", "status")
     return answer.data if answer.out else {"leader": None, "machines": []}
+
+
+def is_healthy(machine: Machine) -> bool:
+    """Whether its own member knows a leader."""
+    known = json.loads((machine.root / ".strata/cluster/status.json").read_text())
+    return bool(known["reports"][known["overview"]["name"]]["healthy"])
 
 
 def leader(machines: Sequence[Machine]) -> Machine:

@@ -12,6 +12,7 @@ import formation
 from machines import Machine, Site, prepare, wait_for
 
 SKIPPED = 77
+PORT_OF_MEMBERS = 7423
 
 
 def etcd_of(machine: Machine) -> set[int]:
@@ -21,6 +22,14 @@ def etcd_of(machine: Machine) -> set[int]:
 def play(site: Site, desk: Machine, box: Machine, pi: Machine) -> None:
     desk.ask("init")
     formation.form(site.machines)
+    # As after the cut of one link: the services hear each other again, but the members do not.
+    (of_pi,) = etcd_of(pi)
+    wait_for("a healthy member", lambda: formation.is_healthy(pi))
+    site.network.cut_port(pi.address, PORT_OF_MEMBERS)
+    wait_for("a new etcd", lambda: etcd_of(pi) - {of_pi})
+    site.network.heal()
+    wait_for("healthy members", lambda: all(map(formation.is_healthy, site.machines)))
+
     of_box = etcd_of(box)
     assert etcd_of(desk)
     site.network.isolate(desk.address)

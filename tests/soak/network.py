@@ -111,6 +111,11 @@ class Network:
         self.cut(address, f"{self.prefix}0/25")
         self.cut(f"{self.prefix}0/25", address)
 
+    def cut_port(self, address: str, port: int) -> None:
+        """Drops what reaches a machine through the connections of one port, at either end."""
+        for end in ("sport", "dport"):
+            self._add(f"priority 10 to {address} ipproto 6 {end} {port} blackhole")
+
     def delay(self, source: str, seconds: float) -> None:
         """What the machine sends arrives that much later, and up to half as much again."""
         assert self.delay_line

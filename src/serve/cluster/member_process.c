@@ -245,20 +245,20 @@ static bool hangs(struct local_member *m, const struct cluster_view *view)
 
 /* etcd keeps its connections through a cut, and TCP pauses for up to two minutes between its tries.
  * So the member would stay away long after the network is back. A new process starts as soon as
- * a majority is heard, and dials at once. */
+ * a majority is heard, and dials at once. If only some links were cut, the member restarts when all
+ * machines are heard again. */
 static bool has_dead_connections(const struct local_member *m, const struct cluster_view *view)
 {
     const char *name;
     json_t *entry;
-    if (m->in_touch_ms == 0 || cluster_now_ms() - m->in_touch_ms < CUT_OFF_MS ||
-        view->others_healthy)
+    if (m->in_touch_ms == 0 || cluster_now_ms() - m->in_touch_ms < CUT_OFF_MS)
         return false;
     roster_foreach (view->roster, name, entry) {
         if (entry != view->entry && cluster_flag(entry, "voter") &&
             json_object_get(view->reports, name) == NULL)
-            return true;
+            return !view->others_healthy;
     }
-    return false;
+    return view->etcd != NULL && cluster_number(view->etcd, "leader") == 0;
 }
 
 void member_step(struct cluster_service *v, const struct cluster_view *view)
