@@ -77,7 +77,7 @@ def private_dir(machine: Machine) -> Path:
 def await_plain_copy(machine: Machine) -> None:
     keys = machine.disk.path / ".local/state/strata/cluster"
     wait_for("no keys", lambda: not list(keys.iterdir()))
-    assert machine.ask("status")["cluster"] is None
+    wait_for("no cluster", lambda: machine.ask("status")["cluster"] is None)
 
 
 def lock(machine: Machine, name: str) -> Answer:
@@ -87,16 +87,18 @@ def lock(machine: Machine, name: str) -> Answer:
 def take(machine: Machine, name: str) -> int:
     """The token, as soon as the cluster answers."""
 
-    def attempt() -> Answer | None:
+    def attempt() -> int | None:
         answer = lock(machine, name)
-        return None if answer.status in (TIMEOUT, UNAVAILABLE, UNKNOWN) else answer
+        assert answer.status in (0, TIMEOUT, UNAVAILABLE, UNKNOWN), answer
+        if answer.status == TIMEOUT and holders(machine).get(name) == machine.name:  # by an unknown outcome
+            return next(int(one["token"]) for one in machine.ask("lock", "list") if one["name"] == name)
+        return int(answer.data["token"]) if answer.status == 0 else None
 
-    answer = wait_for(f"lock {name} on {machine.name}", attempt)
-    assert answer.status == 0, answer
-    return int(answer.data["token"])
+    return wait_for(f"lock {name} on {machine.name}", attempt)
 
 
 def holders(machine: Machine) -> dict[str, str]:
+    """On a busy machine, the list may lack what another machine has just done."""
     return {one["name"]: one["holder"] for one in machine.ask("lock", "list") if one["held"]}
 
 
@@ -114,11 +116,10 @@ def done(answer: Answer) -> str:
 
 
 def add_program(site: Site, name: str, script: str) -> Path:
-    path = site.home / "bin" / name
-    path.unlink(missing_ok=True)
+    path = site.home / f"{name}.new"  # a service must not find half of it
     path.write_text(f"#!/bin/sh\n{script}\n")
     path.chmod(0o755)
-    return path
+    return path.replace(site.home / "bin" / name)
 
 
 def passes_alone(name: str) -> bool:

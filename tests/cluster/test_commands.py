@@ -26,7 +26,8 @@ def ledger_moves_in_and_out(site: Site) -> None:
     assert not list(laptop.root.glob("paid.*"))
     second = take(laptop, "inside")
     wait_for("the advice", lambda: "claims stop while box is off" in advice(laptop))
-    assert re.search(r"machine +box .*: member, leader\nmachine +laptop .*: guest", done(laptop.strata("status")))
+    roles = r"machine +box .*: member, leader\nmachine +laptop .*: guest"
+    wait_for("the roles", lambda: re.search(roles, done(laptop.strata("status"))))
 
     laptop.set_clock(-3600)
     wait_for("the advice", lambda: "the clocks of laptop and" in advice(box))
@@ -109,7 +110,7 @@ def invitations(site: Site) -> None:
     await_fact(box, "desk", "oak")
     refused(other.strata("cluster", "join", good), 4, "wrong, used")
     assert private_dir(desk).stat().st_mode & 0o077 == 0
-    assert desk.run("grep", "-r", "PRIVATE KEY", ".").status == 1
+    assert not desk.run("grep", "-rl", "PRIVATE KEY", ".").out
 
 
 def through_ssh(site: Site) -> None:
@@ -119,6 +120,7 @@ def through_ssh(site: Site) -> None:
     refused(desk.strata("cluster", "join", "ann@box:it's not here"), 6, "USER@HOST:DIR")
     desk.ask("cluster", "join", "ann@box", "--name", "desk", "--guest", *address_of(desk), *PATIENT)
     take(desk, "a")
+    wait_for("a cluster that works", lambda: bool(status(desk)["available"]))
     refused(box.strata("cluster", "leave"), 3, "no other machine")
     refused(desk.strata("cluster", "leave", "--force"), 3, "omit --force")
     stop_service(desk)

@@ -40,7 +40,7 @@ def growth_and_leader(site: Site) -> None:
     await_members(a, b, d)
     boot(e)
     await_plain_copy(e)
-    assert holders(b) == {"without two": "a", "as a guest": "d"}
+    wait_for("both locks", lambda: holders(b) == {"without two": "a", "as a guest": "d"})
 
 
 def restarts_and_updates(site: Site) -> None:
@@ -145,7 +145,7 @@ def restored_only_member(site: Site) -> None:
     done(box.run("sh", "-c", "cd; cp -a .local backup && rm -r .local && mv backup .local"))
     box.start(box.program, "serve", "--port", "0")
     must_not_vote(box)
-    assert "cluster recover" in advice(box)
+    wait_for("the advice", lambda: "cluster recover" in advice(box))
     broken = add_program(site, "gzip", "exit 1")
     assert box.at_terminal("cluster", "recover", "--reason", "interrupted", *PATIENT).status != 0
     broken.unlink()
@@ -196,7 +196,7 @@ def both_lost_their_peers(site: Site) -> None:
     pay = ("once", "--key", "pay", "--", "mktemp", f"{site.home}/paid.XXXX")
     done(c.strata(*pay))
     old = take(a, "old")
-    assert holders(b) == {"old": "a"}
+    wait_for("the lock on b", lambda: holders(b) == {"old": "a"})
     for one in (a, b, c):
         one.power_off()
     for one in (b, a):  # each is alone, and a person wrongly recovers both
@@ -254,7 +254,8 @@ def guest_recovers(site: Site) -> None:
     box.power_off()
     wait_for("the advice", lambda: "no majority: 0 of 1" in advice(laptop))
     done(laptop.at_terminal("cluster", "recover", "--reason", "the box burnt", *PATIENT))
-    assert take(laptop, "new") > old and status(laptop)["leader"] == "laptop"
+    assert take(laptop, "new") > old
+    await_leader(laptop, "laptop")
     boot(box)
     await_members(box)
     box.ask("cluster", "leave", "laptop", *PATIENT)

@@ -1,11 +1,14 @@
 """The leader, a laptop, sleeps for an hour in the middle of its work. Usage: ... STRATA
 
-The hour is a jump of every machine's clocks. etcd keeps the true time, so the test also waits for
-the real minute after which a machine counts as gone.
+The hour is a jump of every machine's clocks. etcd keeps the true time, so the test itself ends the
+lease of a minute, after which a machine counts as gone.
 """
 
+import json
 import sys
+from base64 import b64decode
 from pathlib import Path
+from typing import Any
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "soak"))
 
@@ -23,6 +26,18 @@ def pass_an_hour(machine: Machine) -> None:
     machine.thaw(slept_s=HOUR_S)
 
 
+def ask_etcd(member: Machine, path: str, **request: object) -> Any:
+    curl = ("curl", "-sf", "--unix-socket", ".strata/cluster/member.sock", "-d", json.dumps(request))
+    return json.loads(wait_for(path, lambda: member.run(*curl, f"http://localhost/v3/{path}").out))
+
+
+def presence_of(machine: Machine) -> str:
+    """The lease of the key that announces the machine; "" before that."""
+    pairs = ask_etcd(machine, "kv/range", key="AA==", range_end="AA==")["kvs"]  # all keys
+    name = machine.name.encode()
+    return "".join(pair.get("lease", "") for pair in pairs if b64decode(pair["value"]).endswith(name))
+
+
 def succeeds(machine: Machine, *args: str) -> None:
     wait_for(f"{args} on {machine.name}", lambda: machine.strata(*args).status == 0)
 
@@ -38,6 +53,8 @@ def play(site: Site, laptop: Machine, desk: Machine, box: Machine) -> None:
         wait_for(path.name, path.exists)
     lock = next(lock["token"] for lock in laptop.ask("lock", "list") if lock["name"] == "deploy")
     formation.wait_until_equal(site.machines)
+    presence = wait_for("its announcement", lambda: presence_of(laptop))
+    assert ask_etcd(desk, "lease/timetolive", ID=presence)["grantedTTL"] == "60"
 
     laptop.freeze()
     if site.network.namespaces:
@@ -49,6 +66,8 @@ def play(site: Site, laptop: Machine, desk: Machine, box: Machine) -> None:
     succeeds(desk, "--agent=bob", "claim", "1")
     succeeds(box, "lock", "acquire", "deploy")
     box.ask("fact", "set", "api", "port", "9090")
+    assert desk.ask("op", "show", "mail")["state"] == "executing"
+    ask_etcd(desk, "lease/revoke", ID=presence)
     wait_for("a doubt", lambda: bool(desk.ask("op", "show", "mail")["state"] == "in_doubt"))
     assert desk.strata(*once).status == WRAPPED + UNKNOWN
 
