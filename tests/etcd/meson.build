@@ -29,12 +29,15 @@ endforeach
 on_etcd += {'lib-budgets': executable('test_budgets', '../budgets/test_budgets.c', '../lib_world.c', 'in_cluster.c', 'left_out.c',
   include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
   link_args: '-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=st_ledger_run_begin,--wrap=_cmocka_run_group_tests')}
+on_etcd += {'lib-plans': executable('test_lib_plans', '../plans/test_lib_plans.c', '../lib_world.c', 'in_cluster.c', 'left_out.c',
+  include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
+  link_args: '-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=_cmocka_run_group_tests')}
 foreach t, arguments : {'once': [], 'tasks': ['-t', '300']}
   on_etcd += {'kill-' + t: [executable('kill_' + t, '../kill_' + t + '.c', 'in_cluster.c', include_directories: inc,
     dependencies: [sqlite, xxhash], link_with: libstrata, link_args: ['-lutil', '-Wl,--wrap=strata_init']), arguments]}
 endforeach
 foreach t : ['once', 'tasks', 'outcome', 'unshare', 'evidence/reservations', 'evidence/evidence', 'evidence/retry', 'evidence/work',
-    'budgets/spend', 'plans/handover', 'plans/runs']
+    'budgets/spend', 'plans/handover', 'plans/runs', 'plans/planning', 'plans/waiting', 'plans/code', 'coordinator']
   on_etcd += {t.split('/')[-1]: files('../' + t + '.bats')}
 endforeach
 foreach name, command : on_etcd
