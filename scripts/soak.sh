@@ -5,6 +5,7 @@ set -u
 tests=$(dirname "$0")/../tests
 program=${1:?the program} seconds=${2:?seconds}
 shift 2
+export SOAK_SECONDS="$seconds"
 failed=$(mktemp)
 trap 'rm -f "$failed"' EXIT
 

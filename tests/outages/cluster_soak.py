@@ -5,6 +5,7 @@ the copies with what Strata acknowledged, and the checkers of histories judge th
 """
 
 import argparse
+import math
 import random
 import sys
 import time
@@ -33,7 +34,7 @@ DISK_MB = 300  # etcd alone reserves 128 MB
 SHORT_S = 60  # a shorter run has brief outages
 
 
-def play_round(outages: Outages, due: list[Outage], recording: Recording) -> None:
+def play_round(outages: Outages, due: list[Outage], recording: Recording, end: float) -> None:
     world, seeds = outages.world, outages.random
     tally, before = world.journal.tally, world.journal.tally.copy()
     actors: list[Callable[[], None]] = []
@@ -45,8 +46,8 @@ def play_round(outages: Outages, due: list[Outage], recording: Recording) -> Non
     with world.working(actors):
         for outage in due:
             outages.befall(outage)
-            if world.stop.is_set():
-                break
+            if world.stop.is_set() or time.monotonic() > end:
+                return
         for what in WORK:
             world.wait_for(what, lambda: tally[what] > before[what])
 
@@ -56,9 +57,11 @@ def soak(world: ClusterWorld, seconds: int, seed: int, only: list[str]) -> None:
     outages = Outages(world, seed, brief=seconds < SHORT_S)
     kinds = [kind for kind in outages.kinds if not only or kind.__name__ in only]
     world.make()
+    end = math.inf  # the first round is whole
     while True:
         recording = Recording(world, LINEARIZABLE + CAUSAL, pause_s=1.5)
-        play_round(outages, outages.random.sample(kinds, len(kinds)), recording)
+        play_round(outages, outages.random.sample(kinds, len(kinds)), recording, end)
+        end = world.began + seconds
         for name, why in checkers.objections(recording.events, world.home / "history.jsonl").items():
             if why:
                 journal.fault(f"history rejected by {name}", why)
@@ -66,7 +69,7 @@ def soak(world: ClusterWorld, seconds: int, seed: int, only: list[str]) -> None:
         say(f"round checked at {time.monotonic() - world.began:.0f} s")
         for title, names in (("acknowledged", WORK), ("outages", [k.__name__ for k in kinds])):
             say(f"  {title}: " + ", ".join(f"{name} {journal.tally[name]}" for name in names))
-        if journal.faults or time.monotonic() > world.began + seconds:
+        if journal.faults or time.monotonic() > end:
             return
 
 

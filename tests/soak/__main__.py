@@ -74,7 +74,7 @@ def soak(world: World, seconds: int, seed: int) -> None:
         for title, names in (("acknowledged", WORK), ("mishaps", MISHAPS + ["forced move"])):
             say(f"  {title}: " + ", ".join(f"{name} {journal.tally[name]}" for name in names))
         say(f"  restores may have destroyed {destroyed} of {len(journal.writes)} writes")
-        if journal.faults:
+        if journal.faults or elapsed_s >= seconds:  # a slow machine has fewer rounds
             return
         for repository in [world.hub] + [copy.root for copy in world.copies]:
             world.must(repository, "git", "gc", "--quiet", "--prune=now")

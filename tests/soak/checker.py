@@ -18,7 +18,6 @@ def check(world: World) -> None:
     for copy in filter(world.decides, world.copies):
         person.settle_doubts(world, copy)
     world.exchange()
-    check_digests(world)
     check_logs(world)
     check_budgets(world)
     for copy in world.copies:
@@ -28,13 +27,6 @@ def check(world: World) -> None:
         check_secrets(world, copy)
     for name in FILES:
         check_file(world, name)
-
-
-def check_digests(world: World) -> None:
-    trees = [tree for copy in world.copies for tree in copy.trees]
-    digests = [world.ask(tree, "status")["digest"] for tree in trees]
-    if len(set(digests)) > 1:
-        world.journal.fault("copies differ", digests)
 
 
 def check_health(world: World, copy: Copy) -> None:

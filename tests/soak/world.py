@@ -151,12 +151,15 @@ class World:
         return effects
 
     def exchange(self) -> None:
-        """Brings each copy the records of the others."""
+        """Brings each copy the records of the others. Then they have to be equal."""
         for _ in range(3):
             for copy in self.copies:
                 for tree in copy.trees:
                     self.ask(tree, "status")
                 self.ask(copy.root, "sync")
+        digests = [self.ask(tree, "status")["digest"] for copy in self.copies for tree in copy.trees]
+        if len(set(digests)) > 1:
+            self.journal.fault("copies differ", digests)
 
     def guarded(self, work: Callable[[], None]) -> None:
         try:
