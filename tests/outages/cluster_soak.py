@@ -49,7 +49,7 @@ def play_round(outages: Outages, due: list[Outage], recording: Recording, end: f
             if world.stop.is_set() or time.monotonic() > end:
                 return
         for what in WORK:
-            world.wait_for(what, lambda: tally[what] > before[what])
+            world.wait_for(what, lambda: tally[what] > (0 if what in CHORES else before[what]))
 
 
 def soak(world: ClusterWorld, seconds: int, seed: int, only: list[str]) -> None:

@@ -10,6 +10,7 @@ from world import FILES, HEADING, Copy, World
 
 class ClusterWorld(World):
     undecided_statuses = (TIMEOUT, UNAVAILABLE, UNKNOWN)
+    has_late_entries = True
 
     def __init__(self, site: Site) -> None:
         super().__init__(site.home, Path(site.program), [machine.disk for machine in site.machines])

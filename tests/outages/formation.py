@@ -65,5 +65,7 @@ def wait_until_equal(machines: Sequence[Machine]) -> None:
     def agree(key: str, *command: str) -> bool:
         return len({machine.ask(*command)[key] for machine in machines}) == 1
 
-    wait_for("all copies have the same ledger", lambda: agree("head", "log", "verify"))
     wait_for("all copies have the same records", lambda: agree("digest", "status"))
+    for machine in machines:  # the service carries out an order after it has stored it
+        wait_for("the end of a redaction", lambda: "redaction is not finished" not in machine.strata("doctor").out)
+    wait_for("all copies have the same ledger", lambda: agree("head", "log", "verify"))

@@ -58,7 +58,7 @@ def play_round(world: World, seeds: random.Random, end: float) -> None:
             mishaps.linger(3)
             (due or mishaps.one_of_each()).pop()()
         for what in WORK + MISHAPS:
-            world.wait_for(what, lambda: tally[what] > before[what])
+            world.wait_for(what, lambda: tally[what] > (0 if what in CHORES else before[what]))
 
 
 def soak(world: World, seconds: int, seed: int) -> None:

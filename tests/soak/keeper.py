@@ -7,6 +7,7 @@ from pathlib import Path
 from caller import Caller
 from process import FAILED, UNKNOWN
 
+# They take longer as the state grows. So only the first round waits until each has succeeded.
 CHORES = ["archive", "backup", "redaction"]
 
 

@@ -32,7 +32,8 @@ def settle_doubts(world: World, copy: Copy) -> None:
         outcome = ["committed", "--result", tag(calls[0])] if calls else ["retry"]
         evidence = ["--by", "pat", "--evidence", "the file of effects"]
         answer = at_terminal(world, copy, "op", "settle", key, *evidence, "--outcome", *outcome)
-        if judge(world, copy, "op", answer, ()) is Outcome.KEPT:
+        overtaken = [process.CONFLICT] if world.has_late_entries else []
+        if judge(world, copy, "op", answer, overtaken) is Outcome.KEPT:
             world.journal.count("settled")
 
 

@@ -88,6 +88,7 @@ class Copy:
 
 class World:
     undecided_statuses: tuple[int, ...] = (process.UNAVAILABLE,)  # what `undecided` explains
+    has_late_entries = False  # a command that was killed, or gave up, may take effect afterwards
 
     def __init__(self, home: Path, strata: Path, disks: list[Disk]) -> None:
         self.home = home
