@@ -910,15 +910,15 @@ static void test_a_claim_of_another_boot_is_no_sign_of_life(void **state)
     strata *s = world_open("a", "ann");
     (void)claim(s, add(s, "build", NULL));
     strata_close(s);
-    for (int i = 1; i < 3; i++) {
+    for (int i = 0; i < 3; i++) {
         uint64_t age = 0;
-        world_boot++;
-        world_time_space++;
-        world_clock_ms += 600000;
         s = world_open("a", "bob");
         ok(s, strata_agent_each(s, age_of_ann, &age));
         assert_in_range(age, (uint64_t)i * 600000, (uint64_t)i * 600000 + 60000);
         strata_close(s);
+        world_boot++;
+        world_time_space++;
+        world_clock_ms += 600000;
     }
 }
 

@@ -20,8 +20,9 @@ strata_in_cluster = executable('strata_in_cluster', 'in_cluster.c',
   include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
   link_args: '-Wl,--wrap=strata_init,--wrap=st_env_posix,--wrap=clock_gettime,--wrap=fdatasync')
 on_etcd = {}
-foreach t : ['claims', 'operations', 'tasks', 'task_ends', 'ledger_timeouts']
-  on_etcd += {'lib-' + t: executable('test_lib_' + t, '../test_lib_' + t + '.c', '../lib_world.c', 'in_cluster.c',
+foreach t : ['claims', 'operations', 'tasks', 'task_ends', 'ledger_timeouts', 'plans']
+  folder = t == 'plans' ? '../plans/' : '../'
+  on_etcd += {'lib-' + t: executable('test_lib_' + t, folder + 'test_lib_' + t + '.c', '../lib_world.c', 'in_cluster.c',
     'left_out.c', 'as_if_served.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
     link_args: ['-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=strata_open,--wrap=_cmocka_run_group_tests'] + lib_wraps.get(t, []))}
@@ -29,9 +30,6 @@ endforeach
 on_etcd += {'lib-budgets': executable('test_budgets', '../budgets/test_budgets.c', '../lib_world.c', 'in_cluster.c', 'left_out.c',
   include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
   link_args: '-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=st_ledger_run_begin,--wrap=_cmocka_run_group_tests')}
-on_etcd += {'lib-plans': executable('test_lib_plans', '../plans/test_lib_plans.c', '../lib_world.c', 'in_cluster.c', 'left_out.c',
-  include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
-  link_args: '-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=_cmocka_run_group_tests')}
 foreach t, arguments : {'once': [], 'tasks': ['-t', '300']}
   on_etcd += {'kill-' + t: [executable('kill_' + t, '../kill_' + t + '.c', 'in_cluster.c', include_directories: inc,
     dependencies: [sqlite, xxhash], link_with: libstrata, link_args: ['-lutil', '-Wl,--wrap=strata_init']), arguments]}
