@@ -51,7 +51,7 @@ static void put(struct st_etcd_client *c)
     static const char value[PUT_SIZE];
     char key[64];
     snprintf(key, sizeof key, "bench/%lld", (long long)st_clock_ns(ST_CLOCK_AWAKE));
-    st_wire_add(st_etcd_body(c), "{'key':%k,'value':%v}", key,
+    st_http_add(st_etcd_body(c), "{'key':%k,'value':%v}", key,
                 (struct st_str){value, sizeof value});
     require(st_etcd_post(c, "/v3/kv/put", 0, st_etcd_now_ms() + 10000) == ST_ETCD_ANSWERED, c->why);
 }

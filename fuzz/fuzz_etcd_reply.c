@@ -1,7 +1,7 @@
 /* fuzz_etcd_reply.c - any bytes as etcd's response, as its JSON, and as a batch. What the engine reads
  * from a batch must come back from its own encoding. */
+#include "ledger/etcd_http.h"
 #include "ledger/etcd_values.h"
-#include "ledger/etcd_wire.h"
 #include "markdown/text_scan.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
@@ -21,7 +21,7 @@ static void read_batch(struct st_str lines)
 static void read_json(struct st_str json, struct st_etcd_reply *reply)
 {
     uint64_t segment, name;
-    ST_ASSERT(st_wire_decode(json, reply) || reply->count == 0);
+    ST_ASSERT(st_http_decode(json, reply) || reply->count == 0);
     for (size_t i = 0; i < reply->count; i++) {
         ST_ASSERT(i == 0 || reply->pairs[i - 1].revision <= reply->pairs[i].revision);
         (void)st_etcd_key_numbers(reply->pairs[i].key, &segment, &name);
@@ -35,19 +35,19 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
     struct st_etcd_reply reply = {.list = st_buf_new(), .bytes = st_buf_new()};
     struct st_str input = {(const char *)bytes, n};
     uint64_t status;
-    if (st_wire_response(input, &status, &body) == ST_WIRE_WHOLE) {
+    if (st_http_response(input, &status, &body) == ST_HTTP_WHOLE) {
         read_json(st_buf_str(&body), &reply);
         /* However the response arrives, no part of it looks broken, or whole with another body. */
         size_t size = body.n;
         for (size_t part = 0; part < n; part += 1 + n / 64) {
-            enum st_wire_progress p =
-                st_wire_response((struct st_str){input.p, part}, &status, &body);
-            ST_ASSERT(p == ST_WIRE_PART || (p == ST_WIRE_WHOLE && body.n == size));
+            enum st_http_progress p =
+                st_http_response((struct st_str){input.p, part}, &status, &body);
+            ST_ASSERT(p == ST_HTTP_PART || (p == ST_HTTP_WHOLE && body.n == size));
         }
     }
     read_json(input, &reply);
     st_buf_reset(&body);
-    st_wire_add(&body, "{'revision':'1','kvs':[{'key':%k,'mod_revision':'1','value':%v}]}", "k",
+    st_http_add(&body, "{'revision':'1','kvs':[{'key':%k,'mod_revision':'1','value':%v}]}", "k",
                 input);
     read_json(st_buf_str(&body), &reply);
     ST_ASSERT(reply.count == 1 && st_str_equal(reply.pairs[0].value, input));

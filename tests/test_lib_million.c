@@ -4,12 +4,12 @@
  * of operations that were really begun and ended; keys count up.
  */
 #include "lib_world.h"
+#include "sqlite_steps.h"
 #include "store/index/index.h"
 
 #include "ledger/ledger.h"
 #include "store/log/log.h"
 
-#include <sqlite3.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -21,17 +21,6 @@
 #define STEPS_MAX 300
 
 #define DAY_MS (24ull * 3600 * 1000)
-
-static unsigned long steps;
-
-int __real_sqlite3_step(sqlite3_stmt *s);
-int __wrap_sqlite3_step(sqlite3_stmt *s);
-
-int __wrap_sqlite3_step(sqlite3_stmt *s)
-{
-    steps++;
-    return __real_sqlite3_step(s);
-}
 
 static unsigned long steps_since(unsigned long *before)
 {

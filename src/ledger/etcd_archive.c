@@ -33,16 +33,16 @@ static enum st_code gzip(struct st_etcd *e, bool expand, struct st_str text, str
 static struct st_buf *put_begin(struct archiving *a, const char *key, const struct st_buf *value)
 {
     struct st_buf *b = st_etcd_body(&a->e->client);
-    st_wire_add(b, "{'compare':[{'target':2,'key':%k,'mod_revision':%u}],",
+    st_http_add(b, "{'compare':[{'target':2,'key':%k,'mod_revision':%u}],",
                 st_etcd_key(a->e->settings.cluster, "floor").text, a->floor_revision);
-    st_wire_add(b, "'success':[{'request_put':{'key':%k,'value':%v}}", key, st_buf_str(value));
+    st_http_add(b, "'success':[{'request_put':{'key':%k,'value':%v}}", key, st_buf_str(value));
     b->failed |= value->failed;
     return b;
 }
 
 static enum st_code put_end(struct st_etcd *e)
 {
-    st_wire_add(&e->client.body, "]}");
+    st_http_add(&e->client.body, "]}");
     enum st_code code = st_etcd_ask(e, "/v3/kv/txn");
     if (code == ST_OK && !e->client.reply.succeeded)
         return st_fail(e->fault, ST_CONFLICT, "another machine archives the ledger; try again");
@@ -122,7 +122,7 @@ static enum st_code entries_put(struct archiving *a)
 
 static void add_removal(struct st_etcd *e, char kind, uint64_t first, uint64_t end)
 {
-    st_wire_add(&e->client.body, ",{'request_delete_range':{'key':%k,'range_end':%k}}",
+    st_http_add(&e->client.body, ",{'request_delete_range':{'key':%k,'range_end':%k}}",
                 st_etcd_key_of(e->settings.cluster, kind, first, 0).text,
                 st_etcd_key_of(e->settings.cluster, kind, end, 0).text);
 }
@@ -137,7 +137,7 @@ static enum st_code floor_put(struct archiving *a, bool opens)
     add_removal(e, 'a', 0, a->floor.edition);
     add_removal(e, 'a', a->floor.edition + 1, UINT64_MAX);
     if (opens) {
-        st_wire_add(b, ",");
+        st_http_add(b, ",");
         st_etcd_add_guard(e, a->floor.at.segment, (struct st_etcd_guard){.level = a->floor.level});
     }
     return put_end(e);
@@ -179,7 +179,7 @@ enum st_code st_etcd_archive(struct st_etcd *e, struct st_etcd_boundary to, bool
 static enum st_code archive_get(struct st_etcd *e, uint64_t edition, uint64_t number,
                                 uint64_t revision, struct st_str *out)
 {
-    st_wire_add(st_etcd_body(&e->client),
+    st_http_add(st_etcd_body(&e->client),
                 "{'key':%k,'range_end':%k,'limit':1,'revision':%u,'serializable':true}",
                 st_etcd_key_of(e->settings.cluster, 'a', edition, number).text,
                 st_etcd_key_of(e->settings.cluster, 'a', edition + 1, 0).text, revision);
@@ -233,7 +233,7 @@ static enum st_code base_receive(struct base_source *s, struct st_chain *copy)
 }
 
 enum st_code st_etcd_archives_receive(struct st_etcd *e, const struct st_etcd_floor *floor,
-                                      uint64_t revision, struct st_etcd_intake *in)
+                                      uint64_t revision, struct st_etcd_arrival *in)
 {
     struct st_chain *chain = &in->cursor.chain;
     enum st_code code = ST_OK;
@@ -247,10 +247,10 @@ enum st_code st_etcd_archives_receive(struct st_etcd *e, const struct st_etcd_fl
             (!st_etcd_numbers_take(&lines, chain, sizeof *chain) || chain->position > before))
             code = st_etcd_garbled(e);
         if (code == ST_OK)
-            code = st_etcd_intake_begin(e, in);
+            code = st_etcd_arrival_begin(e, in);
         if (code == ST_OK)
-            code =
-                st_etcd_intake_end(e, st_etcd_intake_lines(e, in, lines, floor->at.chain.position));
+            code = st_etcd_arrival_end(
+                e, st_etcd_arrival_lines(e, in, lines, floor->at.chain.position));
         if (code == ST_OK && chain->position <= before)
             code = st_etcd_garbled(e);
     }

@@ -14,27 +14,27 @@ static void batch_encode(struct st_etcd *e, const struct st_etcd_request *r,
     struct st_etcd_key key = batch->key = st_etcd_key_of(cluster, 'e', segment, name);
     struct st_etcd_key first = st_etcd_key_of(cluster, 'e', segment, 0);
     struct st_etcd_key end = st_etcd_key_of(cluster, 'e', segment + 2, 0);
-    st_wire_add(b, "{'compare':[{'key':%k},", key.text);
+    st_http_add(b, "{'compare':[{'key':%k},", key.text);
     st_etcd_add_fence(e, c);
     if (r->entry->after != NULL)
-        st_wire_add(b, ",{'target':2,'result':'LESS','key':%k,'range_end':%k,'mod_revision':%u}",
+        st_http_add(b, ",{'target':2,'result':'LESS','key':%k,'range_end':%k,'mod_revision':%u}",
                     first.text, end.text, c->revision + 1);
     if (r->entry->if_gone != 0)
-        st_wire_add(b, ",{'key':%k}", st_etcd_machine_key(cluster, r->entry->if_gone).text);
-    st_wire_add(b, "],'success':[{'request_put':{'key':%k,'value':%v}}", key.text,
+        st_http_add(b, ",{'key':%k}", st_etcd_machine_key(cluster, r->entry->if_gone).text);
+    st_http_add(b, "],'success':[{'request_put':{'key':%k,'value':%v}}", key.text,
                 st_buf_str(&e->value));
     batch->reads = !e->page->quiet;
     if (r->seals || c->batches + 1 >= ST_ETCD_SEGMENT_BATCHES ||
         c->size + e->value.n >= ST_ETCD_SEGMENT_SIZE) {
         struct st_etcd_guard next = {c->guard.level, r->seals ? ST_GUARD_SEALED : ST_GUARD_OPEN};
-        st_wire_add(b, ",");
+        st_http_add(b, ",");
         st_etcd_add_guard(e, segment + 1, next);
         batch->reads = true;
     }
     if (batch->reads)
-        st_wire_add(b, ",{'request_range':{'key':%k,'range_end':%k,'min_mod_revision':%u}}",
+        st_http_add(b, ",{'request_range':{'key':%k,'range_end':%k,'min_mod_revision':%u}}",
                     first.text, end.text, c->revision + 1);
-    st_wire_add(b, "]}");
+    st_http_add(b, "]}");
     b->failed |= e->value.failed;
 }
 
@@ -112,7 +112,7 @@ enum st_code st_batch_send(struct st_etcd *e, const struct st_etcd_request *r,
     st_point(&e->file->log, "etcd.sent");
     if (outcome == ST_ETCD_FULL)
         return batch_overflowed(e, b);
-    bool answered = outcome == ST_ETCD_ANSWERED && st_wire_decode(st_buf_str(&c->text), &c->reply);
+    bool answered = outcome == ST_ETCD_ANSWERED && st_http_decode(st_buf_str(&c->text), &c->reply);
     if (answered)
         st_etcd_reached(e);
     if (answered && c->reply.succeeded)

@@ -114,10 +114,10 @@ static bool link_advance(struct st_etcd_client *c, struct st_etcd_link *l, uint6
         return false;
     bool sends = l->unsent.n == 0 || st_local_send(l->fd, &l->unsent);
     bool receives = st_local_receive(l->fd, &l->received);
-    enum st_wire_progress progress = st_wire_response(st_buf_str(&l->received), status, &c->text);
-    if (!sends || !receives || progress == ST_WIRE_BROKEN)
+    enum st_http_progress progress = st_http_response(st_buf_str(&l->received), status, &c->text);
+    if (!sends || !receives || progress == ST_HTTP_BROKEN)
         st_fd_close(&l->fd);
-    return progress == ST_WIRE_WHOLE;
+    return progress == ST_HTTP_WHOLE;
 }
 
 /* --- one request ------------------------------------------------------------------------------ */
@@ -126,7 +126,7 @@ static enum st_etcd_outcome outcome_of(struct st_etcd_client *c, uint64_t status
 {
     if (status == 200)
         return ST_ETCD_ANSWERED;
-    struct st_str message = st_wire_field(st_buf_str(&c->text), "message");
+    struct st_str message = st_http_field(st_buf_str(&c->text), "message");
     if (st_take_text(&message, "connection error")) /* from the gateway to its own server */
         message = ST_STR("etcd is starting or stopping");
     if (message.n > 0)
@@ -208,7 +208,7 @@ bool st_etcd_watch(struct st_etcd_client *c, uint64_t ms)
     do { /* the events only say that a read is due */
         st_buf_reset(&l->received);
         if (!st_local_receive(l->fd, &l->received) ||
-            st_wire_field(st_buf_str(&l->received), "message").n > 0)
+            st_http_field(st_buf_str(&l->received), "message").n > 0)
             st_fd_close(&l->fd);
     } while (l->fd >= 0 && l->received.n > 0);
     return l->fd >= 0;

@@ -3,7 +3,7 @@
 #define ST_ETCD_CLIENT_H
 
 #include "core/ledger/cluster_state.h"
-#include "ledger/etcd_wire.h"
+#include "ledger/etcd_http.h"
 #include "store/system/file_io.h"
 
 struct st_etcd_link {

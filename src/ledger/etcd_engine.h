@@ -208,7 +208,7 @@ void st_etcd_allow(struct st_etcd *e, enum st_etcd_wait wait);
 bool st_etcd_cut_off(const struct st_etcd *e);
 /* Notes that the majority has answered. */
 void st_etcd_reached(struct st_etcd *e);
-/* Both set the fault. */
+/* These set the fault. */
 enum st_code st_etcd_unreachable(struct st_etcd *e);
 enum st_code st_etcd_full(struct st_etcd *e);
 enum st_code st_etcd_garbled(struct st_etcd *e);
@@ -244,17 +244,17 @@ enum st_code st_etcd_receive_pairs(struct st_etcd *e, const struct st_etcd_curso
 enum st_code st_etcd_guard_check(struct st_etcd *e, struct st_etcd_guard guard);
 
 /* Entries on their way from etcd to the copy. Between begin and end, the lock is held. */
-struct st_etcd_intake {
+struct st_etcd_arrival {
     struct st_etcd_cursor cursor;
     struct st_chain copy; /* where the copy ends */
     bool forked;          /* the copy does not fit; nothing more is added */
 };
-enum st_code st_etcd_intake_begin(struct st_etcd *e, struct st_etcd_intake *in);
-enum st_code st_etcd_intake_lines(struct st_etcd *e, struct st_etcd_intake *in, struct st_str lines,
-                                  uint64_t last_position);
-enum st_code st_etcd_intake_pairs(struct st_etcd *e, struct st_etcd_intake *in,
-                                  const struct st_etcd_pair *pairs, size_t count);
-enum st_code st_etcd_intake_end(struct st_etcd *e, enum st_code code);
+enum st_code st_etcd_arrival_begin(struct st_etcd *e, struct st_etcd_arrival *in);
+enum st_code st_etcd_arrival_lines(struct st_etcd *e, struct st_etcd_arrival *in,
+                                   struct st_str lines, uint64_t last_position);
+enum st_code st_etcd_arrival_pairs(struct st_etcd *e, struct st_etcd_arrival *in,
+                                   const struct st_etcd_pair *pairs, size_t count);
+enum st_code st_etcd_arrival_end(struct st_etcd *e, enum st_code code);
 /* If the anchor is missing, its segment was archived, or etcd went back in time. */
 bool st_etcd_has_anchor(const struct st_etcd_reply *reply, const struct st_etcd_cursor *c);
 /* Asks for the keys from the cursor's anchor on, in ST_ETCD_READ_SEGMENTS segments. */
@@ -282,7 +282,7 @@ enum st_code st_etcd_turn(struct st_etcd *e, struct st_etcd_guard next);
 enum st_code st_etcd_archive(struct st_etcd *e, struct st_etcd_boundary to, bool anew);
 /* Receives the archives that the copy lacks. */
 enum st_code st_etcd_archives_receive(struct st_etcd *e, const struct st_etcd_floor *floor,
-                                      uint64_t revision, struct st_etcd_intake *in);
+                                      uint64_t revision, struct st_etcd_arrival *in);
 
 /* --- etcd_upkeep.c ---------------------------------------------------------------------------- */
 

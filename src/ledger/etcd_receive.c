@@ -30,7 +30,7 @@ enum st_code st_etcd_guard_check(struct st_etcd *e, struct st_etcd_guard guard)
                              "machine whose ledger has the most entries");
 }
 
-/* --- intake ----------------------------------------------------------------------------------- */
+/* --- arrival ---------------------------------------------------------------------------------- */
 
 static bool chain_equal(const struct st_chain *a, const struct st_chain *b)
 {
@@ -58,7 +58,7 @@ static enum st_code copy_end_read(struct st_etcd *e, struct st_chain *out)
     return st_ledger_end_with(st_etcd_ledger(e), st_chain_read(st_etcd_ledger(e), out));
 }
 
-enum st_code st_etcd_intake_begin(struct st_etcd *e, struct st_etcd_intake *in)
+enum st_code st_etcd_arrival_begin(struct st_etcd *e, struct st_etcd_arrival *in)
 {
     enum st_code code = st_etcd_lock(e);
     if (code == ST_OK)
@@ -75,7 +75,7 @@ static void index_commit(struct st_etcd *e)
         st_index_end(e->file->index);
 }
 
-enum st_code st_etcd_intake_end(struct st_etcd *e, enum st_code code)
+enum st_code st_etcd_arrival_end(struct st_etcd *e, enum st_code code)
 {
     st_etcd_unlock(e);
     index_commit(e);
@@ -83,7 +83,7 @@ enum st_code st_etcd_intake_end(struct st_etcd *e, enum st_code code)
 }
 
 /* Notes a fork if the cursor has reached the end of the copy, and differs from it. */
-static bool is_at_end(struct st_etcd_intake *in)
+static bool is_at_end(struct st_etcd_arrival *in)
 {
     if (in->cursor.chain.position < in->copy.position)
         return false;
@@ -91,7 +91,7 @@ static bool is_at_end(struct st_etcd_intake *in)
     return !in->forked;
 }
 
-static enum st_code take_entry(struct st_etcd *e, struct st_etcd_intake *in,
+static enum st_code take_entry(struct st_etcd *e, struct st_etcd_arrival *in,
                                const struct st_etcd_line *line)
 {
     bool is_new = is_at_end(in);
@@ -114,8 +114,8 @@ static enum st_code take_entry(struct st_etcd *e, struct st_etcd_intake *in,
     return ST_OK;
 }
 
-enum st_code st_etcd_intake_lines(struct st_etcd *e, struct st_etcd_intake *in, struct st_str lines,
-                                  uint64_t last_position)
+enum st_code st_etcd_arrival_lines(struct st_etcd *e, struct st_etcd_arrival *in,
+                                   struct st_str lines, uint64_t last_position)
 {
     enum st_code code = ST_OK;
     while (code == ST_OK && lines.n > 0 && in->cursor.chain.position < last_position) {
@@ -126,7 +126,7 @@ enum st_code st_etcd_intake_lines(struct st_etcd *e, struct st_etcd_intake *in, 
     return code;
 }
 
-static enum st_code take_pair(struct st_etcd *e, struct st_etcd_intake *in, struct st_etcd_pair p)
+static enum st_code take_pair(struct st_etcd *e, struct st_etcd_arrival *in, struct st_etcd_pair p)
 {
     struct st_etcd_cursor *c = &in->cursor;
     uint64_t segment, name;
@@ -148,11 +148,11 @@ static enum st_code take_pair(struct st_etcd *e, struct st_etcd_intake *in, stru
     c->size += p.value.n;
     if (name == c->next_name)
         c->next_name = st_etcd_random(e);
-    return st_etcd_intake_lines(e, in, p.value, UINT64_MAX);
+    return st_etcd_arrival_lines(e, in, p.value, UINT64_MAX);
 }
 
-enum st_code st_etcd_intake_pairs(struct st_etcd *e, struct st_etcd_intake *in,
-                                  const struct st_etcd_pair *pairs, size_t count)
+enum st_code st_etcd_arrival_pairs(struct st_etcd *e, struct st_etcd_arrival *in,
+                                   const struct st_etcd_pair *pairs, size_t count)
 {
     enum st_code code = ST_OK;
     for (size_t i = 0; code == ST_OK && i < count; i++) {
@@ -171,14 +171,14 @@ enum st_code st_etcd_intake_pairs(struct st_etcd *e, struct st_etcd_intake *in,
 enum st_code st_etcd_receive_pairs(struct st_etcd *e, const struct st_etcd_cursor *from,
                                    const struct st_etcd_pair *pairs, size_t count)
 {
-    struct st_etcd_intake in = {0};
-    enum st_code code = st_etcd_intake_begin(e, &in);
+    struct st_etcd_arrival in = {0};
+    enum st_code code = st_etcd_arrival_begin(e, &in);
     if (code != ST_OK)
         return code;
     in.cursor = st_etcd_cursor(e);
     if (in.cursor.search != from->search)
-        return st_etcd_intake_end(e, ST_OK);
-    code = st_etcd_intake_pairs(e, &in, pairs, count);
+        return st_etcd_arrival_end(e, ST_OK);
+    code = st_etcd_arrival_pairs(e, &in, pairs, count);
     st_point(&e->file->log, "etcd.received");
     if (code == ST_OK)
         st_etcd_cursor_store(e, in.forked ? &(struct st_etcd_cursor){0} : &in.cursor);
@@ -196,11 +196,11 @@ enum st_code st_etcd_segments_ask(struct st_etcd *e, const struct st_etcd_cursor
 {
     struct st_buf *b = st_etcd_body(&e->client);
     uint64_t cluster = e->settings.cluster, segment = c->start.segment;
-    st_wire_add(b, "{'key':%k,'range_end':%k,'min_mod_revision':%u,'revision':%u",
+    st_http_add(b, "{'key':%k,'range_end':%k,'min_mod_revision':%u,'revision':%u",
                 st_etcd_key_of(cluster, 'e', segment, 0).text,
                 st_etcd_key_of(cluster, 'e', segment + ST_ETCD_READ_SEGMENTS, 0).text, c->revision,
                 revision);
-    st_wire_add(b, how == ST_ETCD_READ_LEADER ? "}" : ",'serializable':true}");
+    st_http_add(b, how == ST_ETCD_READ_LEADER ? "}" : ",'serializable':true}");
     enum st_code code = st_etcd_ask(e, "/v3/kv/range");
     if (code == ST_OK && how == ST_ETCD_READ_LEADER)
         st_etcd_reached(e);

@@ -64,7 +64,7 @@ static enum st_code ask(struct st_etcd *e, const char *path, unsigned how)
     for (int tries = 1;; tries++) {
         enum st_etcd_outcome outcome = st_etcd_post(c, path, how, e->until_ms);
         st_point(&e->file->log, "etcd.asked");
-        if (outcome == ST_ETCD_ANSWERED && st_wire_decode(st_buf_str(&c->text), &c->reply))
+        if (outcome == ST_ETCD_ANSWERED && st_http_decode(st_buf_str(&c->text), &c->reply))
             return ST_OK;
         if (outcome == ST_ETCD_FULL)
             return st_etcd_full(e);
@@ -84,7 +84,7 @@ enum st_code st_etcd_ask(struct st_etcd *e, const char *path)
 
 enum st_code st_etcd_glance(struct st_etcd *e, const char *key, const char *end)
 {
-    st_wire_add(st_etcd_body(&e->client), "{'key':%k,'range_end':%k,'serializable':true}", key,
+    st_http_add(st_etcd_body(&e->client), "{'key':%k,'range_end':%k,'serializable':true}", key,
                 end);
     return ask(e, "/v3/kv/range", ST_ETCD_REPEAT);
 }
@@ -93,7 +93,7 @@ enum st_code st_etcd_glance(struct st_etcd *e, const char *key, const char *end)
  * goes through the majority's log, even if there is no such key, and even over the quota. */
 enum st_code st_etcd_barrier(struct st_etcd *e, uint64_t *revision)
 {
-    st_wire_add(st_etcd_body(&e->client), "{'key':%k}",
+    st_http_add(st_etcd_body(&e->client), "{'key':%k}",
                 st_etcd_key(e->settings.cluster, "barrier").text);
 #ifdef ST_DEFECT_ETCD_READ_TRUSTED
     enum st_code code = st_etcd_ask(e, "/v3/kv/range");
@@ -115,7 +115,7 @@ enum st_code st_etcd_floor_read(struct st_etcd *e, struct st_etcd_floor *out, ui
     enum st_code code = st_etcd_barrier(e, barrier);
     if (code != ST_OK)
         return code;
-    st_wire_add(st_etcd_body(&e->client), "{'key':%k,'revision':%u,'serializable':true}",
+    st_http_add(st_etcd_body(&e->client), "{'key':%k,'revision':%u,'serializable':true}",
                 st_etcd_key(e->settings.cluster, "floor").text, *barrier);
     code = st_etcd_ask(e, "/v3/kv/range");
     if (code != ST_OK || reply->count == 0)
@@ -132,13 +132,13 @@ void st_etcd_add_fence(struct st_etcd *e, const struct st_etcd_cursor *c)
     struct st_buf *b = &e->client.body;
     uint64_t cluster = e->settings.cluster, segment = c->start.segment;
 #ifdef ST_DEFECT_ETCD_ANCHOR_UNCOMPARED
-    st_wire_add(b, "{'key':%k}", "none");
+    st_http_add(b, "{'key':%k}", "none");
 #else
-    st_wire_add(b, "{'target':2,'key':%k,'mod_revision':%u}",
+    st_http_add(b, "{'target':2,'key':%k,'mod_revision':%u}",
                 st_etcd_key_of(cluster, 'e', segment, c->anchor).text, c->revision);
 #endif
 #ifndef ST_DEFECT_ETCD_GUARD_UNCOMPARED
-    st_wire_add(b, ",{'key':%k}", st_etcd_key_of(cluster, 'e', segment + 1, 0).text);
+    st_http_add(b, ",{'key':%k}", st_etcd_key_of(cluster, 'e', segment + 1, 0).text);
 #endif
 }
 
@@ -146,7 +146,7 @@ void st_etcd_add_guard(struct st_etcd *e, uint64_t segment, struct st_etcd_guard
 {
     ST_AUTO(st_buf_release) struct st_buf value = {.alloc = e->file->log.alloc};
     st_etcd_numbers_add(&value, &guard, sizeof guard);
-    st_wire_add(&e->client.body, "{'request_put':{'key':%k,'value':%v}}",
+    st_http_add(&e->client.body, "{'request_put':{'key':%k,'value':%v}}",
                 st_etcd_key_of(e->settings.cluster, 'e', segment, 0).text, st_buf_str(&value));
     e->client.body.failed |= value.failed;
 }
@@ -156,10 +156,10 @@ enum st_code st_etcd_segment_end(struct st_etcd *e, const struct st_etcd_cursor 
 {
     struct st_buf *b = st_etcd_body(&e->client);
     next.level = next.level > c->guard.level ? next.level : c->guard.level;
-    st_wire_add(b, "{'compare':[");
+    st_http_add(b, "{'compare':[");
     st_etcd_add_fence(e, c);
-    st_wire_add(b, "],'success':[");
+    st_http_add(b, "],'success':[");
     st_etcd_add_guard(e, c->start.segment + 1, next);
-    st_wire_add(b, "]}");
+    st_http_add(b, "]}");
     return st_etcd_ask(e, "/v3/kv/txn");
 }

@@ -15,7 +15,7 @@ struct search {
     uint64_t revision;
     struct st_chain before; /* the copy, before the barrier */
     uint64_t generation;    /* of the copy */
-    struct st_etcd_intake in;
+    struct st_etcd_arrival in;
 };
 
 enum st_code st_etcd_copy_read(struct st_etcd *e, struct st_chain *end, uint64_t *generation)
@@ -41,10 +41,10 @@ static enum st_code segments_receive(struct st_etcd *e, struct search *s)
         uint64_t last = c->start.segment + ST_ETCD_READ_SEGMENTS - 1;
         enum st_code code = st_etcd_segments_ask(e, c, ST_ETCD_READ_SURE, s->revision);
         if (code == ST_OK)
-            code = st_etcd_intake_begin(e, &s->in);
+            code = st_etcd_arrival_begin(e, &s->in);
         if (code == ST_OK)
-            code =
-                st_etcd_intake_end(e, st_etcd_intake_pairs(e, &s->in, reply->pairs, reply->count));
+            code = st_etcd_arrival_end(
+                e, st_etcd_arrival_pairs(e, &s->in, reply->pairs, reply->count));
         if (code != ST_OK)
             return code;
         if (c->start.segment < last)

@@ -76,7 +76,7 @@ enum st_code st_ledger_cluster_state(struct st_ledger *s, struct st_cluster_ledg
 static enum st_code follow_watch(struct st_etcd *e, uint64_t before, uint64_t wait_ms)
 {
     uint64_t start = st_etcd_now_ms();
-    st_wire_add(st_etcd_body(&e->client), "{'create_request':{'key':%k,'range_end':%k}}",
+    st_http_add(st_etcd_body(&e->client), "{'create_request':{'key':%k,'range_end':%k}}",
                 st_etcd_key(e->settings.cluster, "e/").text,
                 st_etcd_key(e->settings.cluster, "e0").text);
     bool news = !st_etcd_cut_off(e) && st_etcd_watch(&e->client, wait_ms);
@@ -223,18 +223,18 @@ static enum st_code report_put(struct st_etcd *e, const struct machine_report *s
 {
     struct st_etcd_client *c = &e->client;
     uint64_t lease = (e->machine ^ e->settings.cluster) >> 2 | UINT64_C(1) << 62;
-    st_wire_add(st_etcd_body(c), "{'ID':%u}", lease);
+    st_http_add(st_etcd_body(c), "{'ID':%u}", lease);
     enum st_code code = st_etcd_ask(e, "/v3/lease/keepalive");
     if (code != ST_OK)
         return code;
-    if (st_wire_number(st_buf_str(&c->text), "TTL") == 0) { /* if this fails, so does the put */
-        st_wire_add(st_etcd_body(c), "{'ID':%u,'TTL':%u}", lease, (uint64_t)ST_ETCD_PRESENCE_S);
+    if (st_http_number(st_buf_str(&c->text), "TTL") == 0) { /* if this fails, so does the put */
+        st_http_add(st_etcd_body(c), "{'ID':%u,'TTL':%u}", lease, (uint64_t)ST_ETCD_PRESENCE_S);
         st_etcd_post(c, "/v3/lease/grant", ST_ETCD_LEADER, e->until_ms);
     }
     st_buf_reset(&e->value);
     st_etcd_numbers_add(&e->value, self, sizeof *self);
     st_buf_add_text(&e->value, note);
-    st_wire_add(st_etcd_body(c), "{'key':%k,'value':%v,'lease':%u}",
+    st_http_add(st_etcd_body(c), "{'key':%k,'value':%v,'lease':%u}",
                 st_etcd_machine_key(e->settings.cluster, self->machine).text, st_buf_str(&e->value),
                 lease);
     c->body.failed |= e->value.failed;
@@ -314,22 +314,22 @@ static enum st_code shrink(struct st_etcd *e)
 {
     uint64_t revision;
     enum st_code code = st_etcd_barrier(e, &revision);
-    st_wire_add(st_etcd_body(&e->client), "{'revision':%u,'physical':true}", revision);
+    st_http_add(st_etcd_body(&e->client), "{'revision':%u,'physical':true}", revision);
     if (code == ST_OK)
         code = maintain(e, "/v3/kv/compaction");
-    st_wire_add(st_etcd_body(&e->client), "{}");
+    st_http_add(st_etcd_body(&e->client), "{}");
     return code == ST_OK ? maintain(e, "/v3/maintenance/defragment") : code;
 }
 
 static enum st_code alarms_clear(struct st_etcd *e)
 {
-    st_wire_add(st_etcd_body(&e->client), "{'alarm':'NOSPACE'}");
+    st_http_add(st_etcd_body(&e->client), "{'alarm':'NOSPACE'}");
     enum st_code code = maintain(e, "/v3/maintenance/alarm");
     st_buf_reset(&e->value);
     st_buf_add_str(&e->value, st_buf_str(&e->client.text));
     for (struct st_str rest = st_buf_str(&e->value); code == ST_OK && rest.n > 0;) {
-        uint64_t member = st_wire_number(st_take_until(&rest, '}'), "memberID");
-        st_wire_add(st_etcd_body(&e->client),
+        uint64_t member = st_http_number(st_take_until(&rest, '}'), "memberID");
+        st_http_add(st_etcd_body(&e->client),
                     "{'action':'DEACTIVATE','alarm':'NOSPACE','memberID':%u}", member);
         code = member != 0 ? maintain(e, "/v3/maintenance/alarm") : ST_OK;
     }

@@ -1,9 +1,9 @@
-/* file_engine_replace.c - see file_engine_replace.h, and store/log/log_restart.h for the steps. */
+/* file_engine_replace.c - see file_engine_replace.h, and store/log/log_rewrite.h for the steps. */
 #include "ledger/file_engine_replace.h"
 
 #include "ledger/etcd_engine.h"
 #include "store/index/index_purge.h"
-#include "store/log/log_restart.h"
+#include "store/log/log_rewrite.h"
 
 /* The last entries, whose processes may still wait for their results: many times the processes of a
  * fleet. A process that is further behind reports an unknown outcome. */
@@ -11,7 +11,7 @@
 
 struct replacing {
     struct st_file *f;
-    struct st_restart restart;
+    struct st_log_rewrite rewrite;
     st_entry_source *source;
     void *arg;
 };
@@ -47,7 +47,7 @@ static enum st_code add(void *arg, const struct st_entry *e)
     struct replacing *p = arg;
     struct st_op ops[ST_ENTRY_COMMANDS_MAX];
     struct st_record r = st_file_record(e, ops);
-    return of_log(p->f, st_restart_add(&p->restart, &r));
+    return of_log(p->f, st_log_rewrite_add(&p->rewrite, &r));
 }
 
 static enum st_code add_last_results(struct replacing *p)
@@ -74,7 +74,7 @@ static enum st_code add_most(struct replacing *p)
     if (code == ST_OK)
         code = p->source(p->arg, add, p);
     st_index_end(f->index);
-    return code == ST_OK ? of_log(f, st_restart_flush(&p->restart)) : code;
+    return code == ST_OK ? of_log(f, st_log_rewrite_flush(&p->rewrite)) : code;
 }
 
 static enum st_code add_rest_and_commit(struct replacing *p)
@@ -91,14 +91,14 @@ static enum st_code add_rest_and_commit(struct replacing *p)
         code = add_last_results(p);
     st_index_end(f->index);
     if (code == ST_OK)
-        code = of_log(f, st_restart_commit(&p->restart));
+        code = of_log(f, st_log_rewrite_commit(&p->rewrite));
     st_log_unlock(&f->log);
     return code;
 }
 
 static enum st_code replace_log(struct replacing *p)
 {
-    enum st_code code = of_log(p->f, st_restart_begin(&p->restart, &p->f->log));
+    enum st_code code = of_log(p->f, st_log_rewrite_begin(&p->rewrite, &p->f->log));
     if (code == ST_OK)
         code = add_most(p);
     if (code == ST_OK)
@@ -106,7 +106,7 @@ static enum st_code replace_log(struct replacing *p)
     /* On a full disk, the unfinished epoch must not keep the space. */
     if (code != ST_OK)
         (void)st_log_remove_unnamed(&p->f->log);
-    st_restart_release(&p->restart);
+    st_log_rewrite_release(&p->rewrite);
     return code;
 }
 

@@ -48,8 +48,8 @@ enum st_code st_renewal_decide(struct st_publication *k)
     struct st_sync *y = k->y;
     bool gap = false, smaller = false, published = y->base.piece_count > 0;
     enum st_code code = st_snapshot_current(y->log, &k->snapshot);
-    k->losses =
-        (struct st_losses){0, file_checksum(y, ST_REDACTIONS_FILE), file_checksum(y, "rewritten")};
+    k->losses = (struct st_losses){0, file_checksum(y, ST_REDACTIONS_FILE),
+                                   file_checksum(y, ST_REWRITTEN_FILE)};
     for (size_t i = 0; code == ST_OK && i < k->targets.count; i++) {
         const struct st_target *t = &k->targets.list[i];
         uint64_t first = 1;

@@ -56,8 +56,8 @@ enum st_code st_sync_list(struct st_sync *y);
 /* Fetches what is listed, not here, and not received. References whose objects are gone are
  * dropped. */
 enum st_code st_sync_fetch(struct st_sync *y);
-/* Whether the log has the record that a piece ends with. If the record is archived, and is not the
- * snapshot's last, it counts as equal. If a segment has it, the reader stands behind it. */
+/* Whether the log has the record that a piece ends with. If the record is archived, its
+ * fingerprint in the snapshot decides. If a segment has it, the reader stands behind it. */
 enum st_code st_sync_has_end(struct st_sync *y, struct st_log_reader *r,
                              const struct st_piece *piece, bool *yes);
 /* The same, with a reader of its own on y->log. */

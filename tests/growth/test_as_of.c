@@ -1,21 +1,10 @@
 /* test_as_of.c - a past value costs few rows among many versions, and equals a plain replay. */
 #include "lib_world.h"
+#include "sqlite_steps.h"
 
-#include <sqlite3.h>
 #include <stdlib.h>
 
 #define START_MS UINT64_C(1800000000000)
-
-static unsigned long steps;
-
-int __real_sqlite3_step(sqlite3_stmt *s);
-int __wrap_sqlite3_step(sqlite3_stmt *s);
-
-int __wrap_sqlite3_step(sqlite3_stmt *s)
-{
-    steps++;
-    return __real_sqlite3_step(s);
-}
 
 static void write_at(strata *s, uint64_t ms, int kind, int number)
 {

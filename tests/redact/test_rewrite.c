@@ -219,7 +219,7 @@ static strata *other;
 
 static void propose_late(const char *label)
 {
-    if (strcmp(label, "restart.written") != 0)
+    if (strcmp(label, "rewrite.written") != 0)
         return;
     world_at_point = NULL;
     order(other, (struct st_command){ST_CMD_PROPOSE, .key = ST_STR("late")});
@@ -249,7 +249,7 @@ static void test_entries_and_answers_in_flight(void **state)
 
 static void die_after_the_switch(const char *label)
 {
-    if (strcmp(label, "restart.stored") == 0)
+    if (strcmp(label, "rewrite.stored") == 0)
         (void)raise(SIGKILL);
 }
 

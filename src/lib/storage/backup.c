@@ -7,8 +7,10 @@
  */
 #include "lib/storage/backup_internal.h"
 
+#include "core/ledger/cluster_state.h"
 #include "lib/ledger/ledger_access.h"
 #include "lib/storage/redact.h"
+#include "store/log/redaction.h"
 #include "store/log/snapshot_file.h"
 
 #include <errno.h>
@@ -156,7 +158,7 @@ static enum st_code copy_once(struct backup_run *b)
 /* Changes if a process does more to the logs than append. */
 static uint64_t shape_of(const struct st_log *log)
 {
-    static const char *const names[] = {"identity", "strong/identity", "rewritten"};
+    static const char *const names[] = {"identity", "strong/identity", ST_REWRITTEN_FILE};
     char text[1024];
     uint64_t shape = 0;
 #ifdef ST_DEFECT_BACKUP_CHANGE_UNSEEN
@@ -233,8 +235,9 @@ static enum st_code choose_paths(struct backup_run *b, const char *file, bool ov
 int strata_backup(strata *s, const char *file, bool overwrite, strata_backup_info *out)
 {
     struct backup_run b = {.s = s, .info = out};
-    *out = (strata_backup_info){.in_cluster =
-                                    st_exists(st_path_in(s->log.dir, "cluster/ledger").text)};
+    *out = (strata_backup_info){
+        .in_cluster =
+            st_exists(st_path_in(s->log.dir, ST_CLUSTER_DIR "/" ST_CLUSTER_LEDGER_FILE).text)};
     /* The backups of one state share a stage, so that each removes what a killed one has left. */
     ST_AUTO(st_fd_close) int lock = st_file_lock(st_path_in(s->log.dir, "backup.lock").text);
     (void)lock; /* a state that cannot be written has none */

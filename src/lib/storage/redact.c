@@ -120,7 +120,7 @@ int st_lib_note_rewritten(strata *s)
 {
     char text[32];
     snprintf(text, sizeof text, "%" PRId64 "\n", st_clock_ns(ST_CLOCK_WALL));
-    return replace_file(s, "rewritten", st_str_of(text));
+    return replace_file(s, ST_REWRITTEN_FILE, st_str_of(text));
 }
 
 /* The work trees come first too: later, an edit that is not recorded yet would bring the value back. */

@@ -25,7 +25,7 @@ static enum st_code catch_up_writing(struct st_index *x, struct st_tail *tail, u
         enum st_code code = st_index_write_begin(x, wait_ms);
         if (code != ST_OK)
             return code;
-        /* If the log was replaced meanwhile (log_restart.h), the old one must not come back. */
+        /* If the log was replaced meanwhile (log_rewrite.h), the old one must not come back. */
         if (!x->sql.private && !st_page_valid(x->log) && (code = tail_of(x, tail)) != ST_OK)
             return st_index_write_end(x, code);
         code = st_index_compare(x, tail);

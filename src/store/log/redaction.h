@@ -20,6 +20,8 @@
 /* In the state directory: the patterns of all orders, for code that has no index. */
 #define ST_REDACTIONS_FILE "redactions"
 
+/* There too: it changes with each redaction or shrunk ledger. */
+#define ST_REWRITTEN_FILE "rewritten"
 /* A shorter value occurs by chance in other texts, and has no room for a marker. Bytes. */
 #define ST_REDACTED_SIZE_MIN 6
 

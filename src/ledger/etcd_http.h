@@ -1,11 +1,11 @@
 /*
- * etcd_wire.h - requests to etcd's JSON gateway, and its replies. Pure.
+ * etcd_http.h - requests to etcd's JSON gateway, and its replies. Pure.
  *
  * In the replies that the engine reads, each string is a number or base64. So a field can be found
  * by its name, and the library needs no JSON parser.
  */
-#ifndef ST_ETCD_WIRE_H
-#define ST_ETCD_WIRE_H
+#ifndef ST_ETCD_HTTP_H
+#define ST_ETCD_HTTP_H
 
 #include "core/base.h"
 
@@ -14,16 +14,16 @@
 
 /* Appends `pattern` with " for each '. %k stands for a C string and %v for a struct st_str, both as
  * base64 in quotes; %u stands for a uint64_t in quotes. */
-void st_wire_add(struct st_buf *out, const char *pattern, ...);
+void st_http_add(struct st_buf *out, const char *pattern, ...);
 
-enum st_wire_progress { ST_WIRE_PART, ST_WIRE_WHOLE, ST_WIRE_BROKEN };
+enum st_http_progress { ST_HTTP_PART, ST_HTTP_WHOLE, ST_HTTP_BROKEN };
 /* Reads an HTTP/1.1 response. If it is whole, *body is its body, with a NUL behind it. */
-enum st_wire_progress st_wire_response(struct st_str received, uint64_t *status,
+enum st_http_progress st_http_response(struct st_str received, uint64_t *status,
                                        struct st_buf *body);
 
 /* The value of the first field with this name, without quotes. Empty if there is none. */
-struct st_str st_wire_field(struct st_str json, const char *name);
-uint64_t st_wire_number(struct st_str json, const char *name); /* 0 if there is none */
+struct st_str st_http_field(struct st_str json, const char *name);
+uint64_t st_http_number(struct st_str json, const char *name); /* 0 if there is none */
 
 struct st_etcd_pair {
     struct st_str key, value;
@@ -37,6 +37,6 @@ struct st_etcd_reply {
     size_t count;
     struct st_buf list, bytes;
 };
-bool st_wire_decode(struct st_str json, struct st_etcd_reply *out);
+bool st_http_decode(struct st_str json, struct st_etcd_reply *out);
 
 #endif

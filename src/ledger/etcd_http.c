@@ -1,5 +1,5 @@
-/* etcd_wire.c - see etcd_wire.h. */
-#include "ledger/etcd_wire.h"
+/* etcd_http.c - see etcd_http.h. */
+#include "ledger/etcd_http.h"
 
 #include "core/base64.h"
 
@@ -9,7 +9,7 @@
 
 /* --- requests --------------------------------------------------------------------------------- */
 
-void st_wire_add(struct st_buf *out, const char *pattern, ...)
+void st_http_add(struct st_buf *out, const char *pattern, ...)
 {
     va_list values;
     va_start(values, pattern);
@@ -44,26 +44,26 @@ static bool take_through(struct st_str *s, const char *mark, struct st_str *befo
 }
 
 /* Takes headers or trailers, and the empty line. Sets *size if one of them gives it. */
-static enum st_wire_progress take_headers(struct st_str *s, uint64_t *size)
+static enum st_http_progress take_headers(struct st_str *s, uint64_t *size)
 {
     static const char name[] = "content-length: ";
     for (struct st_str line; take_through(s, "\r\n", &line);) {
         if (line.n == 0)
-            return ST_WIRE_WHOLE;
+            return ST_HTTP_WHOLE;
         if (line.n < sizeof name || strncasecmp(line.p, name, sizeof name - 1) != 0)
             continue;
         st_take_front(&line, sizeof name - 1);
         if (!st_take_digits(&line, ST_ETCD_REPLY_SIZE_MAX, size))
-            return ST_WIRE_BROKEN;
+            return ST_HTTP_BROKEN;
     }
-    return ST_WIRE_PART;
+    return ST_HTTP_PART;
 }
 
-static enum st_wire_progress take_chunks(struct st_str s, struct st_buf *body)
+static enum st_http_progress take_chunks(struct st_str s, struct st_buf *body)
 {
     for (struct st_str line; take_through(&s, "\r\n", &line);) {
         if (line.n == 0 || line.n > 8 || strspn(line.p, "0123456789abcdefABCDEF") != line.n)
-            return ST_WIRE_BROKEN;
+            return ST_HTTP_BROKEN;
         uint64_t size = strtoull(line.p, NULL, 16);
         if (size == 0)
             return take_headers(&s, &size);
@@ -71,34 +71,34 @@ static enum st_wire_progress take_chunks(struct st_str s, struct st_buf *body)
             break;
         st_buf_add_str(body, st_take_front(&s, size));
         if (!st_take_text(&s, "\r\n"))
-            return ST_WIRE_BROKEN;
+            return ST_HTTP_BROKEN;
     }
-    return ST_WIRE_PART;
+    return ST_HTTP_PART;
 }
 
-enum st_wire_progress st_wire_response(struct st_str received, uint64_t *status,
+enum st_http_progress st_http_response(struct st_str received, uint64_t *status,
                                        struct st_buf *body)
 {
     struct st_str line;
     uint64_t size = UINT64_MAX;
     if (received.n > ST_ETCD_REPLY_SIZE_MAX)
-        return ST_WIRE_BROKEN;
+        return ST_HTTP_BROKEN;
     if (!take_through(&received, "\r\n", &line))
-        return ST_WIRE_PART;
+        return ST_HTTP_PART;
     if (!st_take_text(&line, "HTTP/1.1 ") || !st_take_digits(&line, 999, status))
-        return ST_WIRE_BROKEN;
-    enum st_wire_progress progress = take_headers(&received, &size);
-    if (progress != ST_WIRE_WHOLE)
+        return ST_HTTP_BROKEN;
+    enum st_http_progress progress = take_headers(&received, &size);
+    if (progress != ST_HTTP_WHOLE)
         return progress;
     st_buf_reset(body);
     if (size == UINT64_MAX)
         progress = take_chunks(received, body);
     else if (received.n < size)
-        progress = ST_WIRE_PART;
+        progress = ST_HTTP_PART;
     else
         st_buf_add(body, received.p, size);
     if (!st_buf_reserve(body, 1))
-        return ST_WIRE_BROKEN;
+        return ST_HTTP_BROKEN;
     body->p[body->n] = '\0';
     return progress;
 }
@@ -122,7 +122,7 @@ static bool find_field(struct st_str *json, const char *name)
     return false;
 }
 
-struct st_str st_wire_field(struct st_str json, const char *name)
+struct st_str st_http_field(struct st_str json, const char *name)
 {
     struct st_str value = ST_STR("");
     if (find_field(&json, name) && st_take_text(&json, "\""))
@@ -130,9 +130,9 @@ struct st_str st_wire_field(struct st_str json, const char *name)
     return value;
 }
 
-uint64_t st_wire_number(struct st_str json, const char *name)
+uint64_t st_http_number(struct st_str json, const char *name)
 {
-    struct st_str text = st_wire_field(json, name);
+    struct st_str text = st_http_field(json, name);
     return text.n > 0 ? strtoull(text.p, NULL, 10) : 0; /* the quote ends it */
 }
 
@@ -162,10 +162,10 @@ static bool take_pairs(struct st_str json, struct st_etcd_reply *out)
         struct st_str object;
         struct st_etcd_pair pair;
         if (!take_through(&json, "}", &object) ||
-            !base64_decode(st_wire_field(object, "key"), &out->bytes, &pair.key) ||
-            !base64_decode(st_wire_field(object, "value"), &out->bytes, &pair.value))
+            !base64_decode(st_http_field(object, "key"), &out->bytes, &pair.key) ||
+            !base64_decode(st_http_field(object, "value"), &out->bytes, &pair.value))
             return false;
-        pair.revision = st_wire_number(object, "mod_revision");
+        pair.revision = st_http_number(object, "mod_revision");
         if (pair.key.n == 0 || pair.revision == 0)
             return false;
         st_buf_add(&out->list, &pair, sizeof pair);
@@ -175,13 +175,13 @@ static bool take_pairs(struct st_str json, struct st_etcd_reply *out)
     return st_take_text(&json, "]") && !out->list.failed;
 }
 
-bool st_wire_decode(struct st_str json, struct st_etcd_reply *out)
+bool st_http_decode(struct st_str json, struct st_etcd_reply *out)
 {
     struct st_str flag = json;
     st_buf_reset(&out->list);
     st_buf_reset(&out->bytes);
     out->count = 0;
-    out->revision = st_wire_number(json, "revision");
+    out->revision = st_http_number(json, "revision");
     out->succeeded = find_field(&flag, "succeeded") && st_take_text(&flag, "true");
     if (out->revision == 0 || (find_field(&json, "kvs") && !take_pairs(json, out)))
         return false;

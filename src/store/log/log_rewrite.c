@@ -1,25 +1,25 @@
-/* log_restart.c - see log_restart.h. */
-#include "store/log/log_restart.h"
+/* log_rewrite.c - see log_rewrite.h. */
+#include "store/log/log_rewrite.h"
 
 #include "store/log/log_internal.h"
 
 #include <stdio.h>
 
-enum st_code st_restart_begin(struct st_restart *r, struct st_log *log)
+enum st_code st_log_rewrite_begin(struct st_log_rewrite *r, struct st_log *log)
 {
     struct st_tail old; /* so that the handle sees an epoch that another process began */
     enum st_code code = st_log_tail(log, &old);
-    *r = (struct st_restart){.log = log,
-                             .old_epoch = log->identity.epoch,
-                             .writer = st_log_writer(log),
-                             .tail.segment = 1,
-                             .lines.alloc = log->alloc};
+    *r = (struct st_log_rewrite){.log = log,
+                                 .old_epoch = log->identity.epoch,
+                                 .writer = st_log_writer(log),
+                                 .tail.segment = 1,
+                                 .lines.alloc = log->alloc};
     if (code == ST_OK)
         code = st_epoch_advance(log, &r->writer.epoch);
     return code == ST_OK ? st_writer_create(log, r->writer) : code;
 }
 
-enum st_code st_restart_flush(struct st_restart *r)
+enum st_code st_log_rewrite_flush(struct st_log_rewrite *r)
 {
     struct st_log *log = r->log;
     if (r->lines.failed)
@@ -31,17 +31,17 @@ enum st_code st_restart_flush(struct st_restart *r)
         code = st_segment_flush(log);
     st_segment_close(log);
     st_buf_reset(&r->lines);
-    st_point(log, "restart.written");
+    st_point(log, "rewrite.written");
     return code;
 }
 
-enum st_code st_restart_add(struct st_restart *r, struct st_record *record)
+enum st_code st_log_rewrite_add(struct st_log_rewrite *r, struct st_record *record)
 {
     struct st_log *log = r->log;
     struct st_hlc last = {r->tail.time_ms, (uint32_t)r->tail.time_logical};
     enum st_code code = ST_OK;
     if (r->tail.offset >= ST_SEGMENT_SIZE) {
-        code = st_restart_flush(r);
+        code = st_log_rewrite_flush(r);
         r->tail.segment = r->tail.counter + 1;
         r->tail.offset = 0;
     }
@@ -55,7 +55,7 @@ enum st_code st_restart_add(struct st_restart *r, struct st_record *record)
     return ST_OK;
 }
 
-enum st_code st_restart_commit(struct st_restart *r)
+enum st_code st_log_rewrite_commit(struct st_log_rewrite *r)
 {
     struct st_log *log = r->log;
     struct st_identity id = log->identity;
@@ -65,17 +65,17 @@ enum st_code st_restart_commit(struct st_restart *r)
         st_fail(&log->fault, ST_UNAVAILABLE, "a new epoch began in %s", log->dir);
         return st_hint(&log->fault, "that log is as it was; try again");
     }
-    enum st_code code = st_restart_flush(r);
+    enum st_code code = st_log_rewrite_flush(r);
     if (code == ST_OK)
         code = st_flush_all(log);
     if (code != ST_OK)
         return code;
     st_page_freeze(log, id.epoch);
-    st_point(log, "restart.frozen");
+    st_point(log, "rewrite.frozen");
     id.epoch = r->writer.epoch;
     snprintf(id.reason, sizeof id.reason, "rewrite");
     code = st_identity_store(log, &id);
-    st_point(log, "restart.stored");
+    st_point(log, "rewrite.stored");
     if (code != ST_OK)
         return code;
     log->identity = id;
@@ -84,7 +84,7 @@ enum st_code st_restart_commit(struct st_restart *r)
     return ST_OK;
 }
 
-void st_restart_release(struct st_restart *r)
+void st_log_rewrite_release(struct st_log_rewrite *r)
 {
     st_buf_release(&r->lines);
 }
@@ -92,7 +92,7 @@ void st_restart_release(struct st_restart *r)
 static enum st_code remove_segment(struct st_log *log, const char *path, const void *arg)
 {
     (void)arg;
-    st_point(log, "restart.removing");
+    st_point(log, "rewrite.removing");
     return st_io(log, log->env->unlink(log->env->ctx, path), "remove", path);
 }
 
