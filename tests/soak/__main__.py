@@ -49,7 +49,8 @@ def actors(world: World, seeds: random.Random) -> list[Callable[[], None]]:
     return works
 
 
-def play_round(world: World, seeds: random.Random, end: float) -> None:
+def play_round(world: World, seeds: random.Random, end: float, cut_off: float) -> None:
+    """It lasts until `end`, or until all has happened, but not beyond `cut_off`."""
     tally, before = world.journal.tally, world.journal.tally.copy()
     mishaps = Mishaps(world, seeds.random())
     with world.working(actors(world, seeds)):
@@ -57,6 +58,8 @@ def play_round(world: World, seeds: random.Random, end: float) -> None:
         while not world.stop.is_set() and (due or time.monotonic() < end):
             mishaps.linger(3)
             (due or mishaps.one_of_each()).pop()()
+            if time.monotonic() > cut_off:
+                return
         for what in WORK + MISHAPS:
             world.wait_for(what, lambda: tally[what] > (0 if what in CHORES else before[what]))
 
@@ -66,7 +69,8 @@ def soak(world: World, seconds: int, seed: int) -> None:
     world.make()
     rounds = max(1, math.ceil(seconds / ROUND_S))
     for i in range(1, rounds + 1):
-        world.guarded(partial(play_round, world, seeds, world.began + seconds * i / rounds))
+        cut_off = world.began + seconds if i > 1 else math.inf
+        world.guarded(partial(play_round, world, seeds, world.began + seconds * i / rounds, cut_off))
         checker.check(world)
         elapsed_s, busy_s = time.monotonic() - world.began, sum(os.times()[:4])
         destroyed = sum(write.destroyed for write in journal.writes)

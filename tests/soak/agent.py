@@ -11,6 +11,8 @@ PRICE, LIMIT = 3, 10  # of each spend, and of each budget
 
 
 class Agent(Caller):
+    in_doubt: frozenset[str] = frozenset()  # keys that it will ask for once more
+
     def work(self) -> None:
         strong = 4 if self.world.decides(self.copy) else 0.2
         weights = {
@@ -24,6 +26,7 @@ class Agent(Caller):
             self.finish: strong,
             self.operate: strong,
             self.spend: strong / 2,
+            self.ask_again: strong,
         }
         while not self.world.stop.wait(self.random.uniform(0, 2)):
             # Commands come in bursts, so that those of several agents meet.
@@ -77,6 +80,12 @@ class Agent(Caller):
         if self.call("budget", "set", budget, str(LIMIT), "EUR", usual=[DENIED]).ok:
             self.once(n, f"key-{self.random.randrange(8)}/{budget}")
 
+    def ask_again(self, n: int) -> None:
+        """After a forced move, a new key runs only when a person has settled it."""
+        if self.in_doubt:
+            self.once(n, key := self.random.choice(sorted(self.in_doubt)))
+            self.in_doubt -= {key}
+
     def once(self, n: int, key: str) -> None:
         """A key of the form KEY/BUDGET spends from that budget."""
         env = {"CALL": tag(n), "EFFECTS": str(self.world.effects_file)}
@@ -85,6 +94,8 @@ class Agent(Caller):
             verb, usual = ["spend", budget, str(PRICE)], [UNKNOWN, DENIED]
         call = self.call(*verb, "--key", key, "--", "sh", "-c", EFFECT, usual=usual, env=env)
         self.note(n, verb[0], call, key, numbers_in(call.answer.out))
+        if call.outcome is Outcome.UNKNOWN:
+            self.in_doubt |= {key}
 
 
 class Syncer(Caller):

@@ -24,7 +24,8 @@ class Keeper(Caller):
             for step in self.random.sample(steps, len(steps)):
                 step(next(self.world.journal.numbers))
             # These commands read the whole state, which grows.
-            pause_s = min(120, 20 * (time.monotonic() - began))
+            if all(self.world.journal.tally[chore] for chore in CHORES):
+                pause_s = 20 * (time.monotonic() - began)
 
     def archive(self, n: int) -> None:
         with self.copy.gate.shared():
