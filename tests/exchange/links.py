@@ -2,6 +2,7 @@
 """The exchange over real connections. nodes.py names the environment."""
 
 import http.client
+import os
 import random
 import shutil
 import ssl
@@ -178,6 +179,17 @@ class Links(unittest.TestCase):
         reaches(a, c)
         agree(a, b, c)
         c.strata("doctor")
+
+    def test_the_service_finishes_a_killed_redaction(self) -> None:
+        (a,) = self.nodes.add("a")
+        a.kill()
+        a.strata("fact", "set", "db", "password", "hunter2-hunter2")
+        mortal = ("env", "-u", "STRATA_AGENT", "STRATA_DIE_AT=purge.begin", os.environ["STRATA_MORTAL"])
+        a.run(*mortal, "redact", "hunter2-hunter2", "--yes", check=False)
+        self.assertIn("not finished", a.run(STRATA, "doctor", check=False))
+        a.start()
+        wait_for("its end", lambda: "not finished" not in a.run(STRATA, "doctor", check=False))
+        self.assertFalse(a.run("grep", "-rl", "hunter2", ".", check=False))
 
     def test_a_machine_that_left_is_refused(self) -> None:
         a, b = self.nodes.add("ab")

@@ -11,8 +11,9 @@ test('replay-letter', executable('replay_letter', '../../fuzz/replay.c', '../../
 if get_variable('has_peers', false)
   exchange_node = executable('node', 'node.c', peers_sources, exchange_sources,
     include_directories: inc, dependencies: peers_dependencies, link_with: libstrata)
-  test('exchange-links', find_program('links.py'), depends: [strata, exchange_node], timeout: 900,
-    env: {'STRATA': strata.full_path(), 'NODE': exchange_node.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'})
+  test('exchange-links', find_program('links.py'), depends: [strata, strata_mortal, exchange_node], timeout: 900,
+    env: {'STRATA': strata.full_path(), 'NODE': exchange_node.full_path(), 'STRATA_MORTAL': strata_mortal.full_path(),
+      'PYTHONDONTWRITEBYTECODE': '1'})
   test('defects-exchange', find_program('../defects_exchange.sh'), env: defects_env, suite: 'defects',
     depends: [libstrata, memory_core, program_archive], timeout: 900)
 endif

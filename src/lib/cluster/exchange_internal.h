@@ -26,6 +26,7 @@ struct st_office {
     struct st_notes notes;
     bool notes_stale;
     uint64_t notes_after_ms, watch_after_ms; /* when to renew them; boot clock */
+    uint64_t redact_after_ms;
 };
 
 struct st_contact {

@@ -10,6 +10,8 @@
 
 /* A watch is renewed this often, which covers directories that were missing or replaced. */
 #define WATCH_MS 5000
+/* A redaction that was killed, or met a full disk, is taken up this often, even if no record arrives. */
+#define REDACT_MS 15000
 
 struct st_office *st_office_new(const char *state_dir, struct st_opener opener)
 {
@@ -135,6 +137,11 @@ bool st_office_look(struct st_office *o, struct st_file_watch *watch, bool event
         (void)strata_check(o->s);
     if (st_office_begin(o, &ignored) != ST_OK || o->s == NULL)
         return false;
+    if (now_ms >= o->redact_after_ms) {
+        if (st_lib_redact_unfinished(o->s))
+            st_lib_redact_due(o->s);
+        o->redact_after_ms = st_clock_ms(ST_CLOCK_BOOT) + REDACT_MS;
+    }
     o->notes_stale |= events || now_ms >= o->watch_after_ms;
     if (now_ms >= o->watch_after_ms && watch_renew(o, watch))
         o->watch_after_ms = now_ms + WATCH_MS;
