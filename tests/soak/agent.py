@@ -76,14 +76,17 @@ class Agent(Caller):
         self.once(n, f"key-{n // 40 + self.random.randrange(6)}")
 
     def spend(self, n: int) -> None:
-        budget = f"purse-{n // 300}"
-        if self.call("budget", "set", budget, str(LIMIT), "EUR", usual=[DENIED]).ok:
-            self.once(n, f"key-{self.random.randrange(8)}/{budget}")
+        self.with_budget(n, f"key-{self.random.randrange(8)}/purse-{n // 300}")
+
+    def with_budget(self, n: int, key: str) -> None:
+        budget = key.partition("/")[2]
+        if not budget or self.call("budget", "set", budget, str(LIMIT), "EUR", usual=[DENIED]).ok:
+            self.once(n, key)
 
     def ask_again(self, n: int) -> None:
         """After a forced move, a new key runs only when a person has settled it."""
         if self.in_doubt:
-            self.once(n, key := self.random.choice(sorted(self.in_doubt)))
+            self.with_budget(n, key := self.random.choice(sorted(self.in_doubt)))
             self.in_doubt -= {key}
 
     def once(self, n: int, key: str) -> None:
