@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define REGION_SIZE (8u << 20)
-#define BLOCK_BITS  17 /* a block of the region is smaller than 2^17 bytes */
+#define BLOCK_BITS  18 /* a block of the region is smaller than 2^18 bytes */
 #define STEP_BITS   3  /* 8 size classes for each power of two */
 #define UNIT        16 /* the alignment of malloc() */
 
