@@ -19,14 +19,15 @@ from pathlib import Path
 
 AGENTS = 30
 TASKS_EACH = 10
+SHELL = {"STRATA_AGENT": "ann", "HOME": str(Path.home()), "LANG": "C.UTF-8"}
 Samples = Iterator[tuple[str, float]]  # a row of the table, milliseconds
 
 
-def timed(*command: str) -> float:
+def timed(*command: str, environment: dict[str, str] = SHELL) -> float:
     """Milliseconds from start to exit."""
     quiet = [(os.POSIX_SPAWN_OPEN, fd, os.devnull, os.O_RDWR, 0) for fd in (0, 1, 2)]
     start = time.perf_counter()
-    _, status = os.waitpid(os.posix_spawn(command[0], command, {"STRATA_AGENT": "ann"}, file_actions=quiet), 0)
+    _, status = os.waitpid(os.posix_spawn(command[0], command, environment, file_actions=quiet), 0)
     elapsed = time.perf_counter() - start
     if status != 0:
         raise SystemExit(f"failed: {' '.join(command)}")
@@ -56,7 +57,10 @@ def commands(program: str, facts: int = 100_000) -> Samples:
     yield f"import {facts:,} facts", w.load_facts(facts)
     os.sync()
     for i in range(1, 201):
-        yield "git --version", timed(git, "--version")
+        if i % 2:  # in turns, because a second call would find warm caches
+            yield "git --version", timed(git, "--version")
+        else:
+            yield "git --version, empty environment", timed(git, "--version", environment={})
         yield "strata --version", timed(program, "--version")
         for name, *words in (("fact get", f"e{i}", "a"), ("fact set", f"e{i}", "a", "new"), ("add", f"task {i}"),
                              ("next",), ("done", str(i)), ("prime",)):
