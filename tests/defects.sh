@@ -65,13 +65,9 @@ library() {
     if [ -n "$build" ]; then
         archives="$build/tests/libmemory_core.a $build/src/libstrata.a $archives"
     else
-        library_here
+        # shellcheck disable=SC2046 # a list of words
+        make_archive strata tests/memkv.c $(find src/core src/store src/ledger src/markdown src/sync src/lib -name '*.c')
     fi
-}
-
-library_here() {
-    # shellcheck disable=SC2046 # a list of words
-    make_archive strata tests/memkv.c $(find src/core src/store src/ledger src/markdown src/sync src/lib -name '*.c')
 }
 
 # the rest of the program, with its main()

@@ -6,7 +6,8 @@ defects_of src/store/index/*.c src/store/log/fork*.c src/store/log/log_receive.c
     src/store/log/log_restored.c src/lib/base/*.c src/lib/tasks/*.c src/lib/ledger/*.c
 defects=$(echo "$defects" | grep -vxF "$(for part in plans mcp formats redact archive; do tests/defects_$part.sh --list; done)") # they try these
 flags="$flags -DST_SEGMENT_SIZE=4096"
-library_here
+library
+segments=$(grep -lr --include='*.c' ST_SEGMENT_SIZE src)
 environment=-Wl,--wrap=st_env_posix
 
 # PROGRAM TEST: the one that has to notice the defect; of a new defect it may be any.
@@ -51,7 +52,8 @@ caught_by() {
         task_ends) ldflags=$environment,--wrap=st_claims_uncopied ;;
         *) ldflags=$environment ;;
         esac
-        link "test_lib_$name" "$1" tests/lib_world.c "tests/test_lib_$name.c"
+        # shellcheck disable=SC2086 # a list of words
+        link "test_lib_$name" "$1" $segments tests/lib_world.c "tests/test_lib_$name.c"
         if fails "test_lib_$name" 100; then
             failed_tests
             break

@@ -7,6 +7,7 @@ import json
 import re
 import subprocess
 import sys
+from collections.abc import Iterable
 from pathlib import Path
 
 SYSTEM = "src/store/system/"
@@ -46,9 +47,12 @@ def fault(path: str, symbol: str) -> str | None:
             "If it does not reach the system, add it to PURE in tests/system_calls.py")
 
 
-def symbols(file: Path, which: str) -> set[str]:
-    listing = subprocess.check_output(["nm", "-gP", which, file], text=True)
-    return {line.split()[0] for line in listing.splitlines()}
+def symbols(files: Iterable[Path], which: str) -> dict[Path, set[str]]:
+    found: dict[Path, set[str]] = {file: set() for file in files}
+    for line in subprocess.check_output(["nm", "-AgP", which, *found], text=True).splitlines():
+        file, rest = line.rsplit(": ", 1)
+        found[Path(file)].add(rest.split()[0])
+    return found
 
 
 def main() -> None:
@@ -59,10 +63,11 @@ def main() -> None:
                for entry in json.loads((build / "compile_commands.json").read_bytes())
                if entry["output"].startswith(("src/", "strata.p/"))}
     assert objects
-    ours = {name for file in objects.values() for name in symbols(file, "--defined-only")}
+    ours = {name for names in symbols(objects.values(), "--defined-only").values() for name in names}
+    undefined = symbols(objects.values(), "--undefined-only")
     faults = []
     for source, file in sorted(objects.items()):
-        used = symbols(file, "--undefined-only") - ours
+        used = undefined[file] - ours
         used.update(re.findall(LINUX_TEXT, source.read_text(encoding="utf-8")))
         faults += [why for name in sorted(used) if (why := fault(str(source.relative_to(root)), name))]
     sys.exit("\n".join(faults) or 0)
