@@ -126,7 +126,10 @@ class Client(Caller):
         usual = [CONFLICT, TIMEOUT, FAILED]
         if action == "acquire":
             event, call = self.with_term(it, action, 0, "claim", it.name, "--term", usual=usual)
-            if event.verdict == "nothing":  # it may have got the task, and given it back
+            # It may have got the task, and given it back: after an error, or because it was
+            # stopped for a whole term, while another client finished the task.
+            overtaken = call.answer.status == CONFLICT and event.ended - event.began >= event.term
+            if event.verdict == "nothing" or overtaken:
                 event.verdict, event.term = "unknown", 0
         else:
             verb = ["release"] if action == "release" else ["done", f"--result={n}"]
