@@ -180,7 +180,7 @@ def failed_starts_change_nothing(site: Site) -> None:
 
 
 def unit_needs_consent(site: Site) -> None:
-    add_program(site, "systemctl", 'echo "$@" >>"$HOME/calls"')
+    add_program(site, "systemctl", 'echo "$@" | tee -a "$HOME/calls"')
     box = site.add("box")
     box.root = box.root.rename(box.root.with_name("50% of ann's " + "long " * 20 + "path"))
     start(box)

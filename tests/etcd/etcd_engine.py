@@ -5,6 +5,7 @@ import os
 import shutil
 import signal
 import subprocess
+import sys
 import time
 import unittest
 from collections.abc import Callable
@@ -227,6 +228,26 @@ class Upkeep(World):
         self.assertEqual(self.join("new", desk).locks(), names + ["last"])
         self.assertEqual(desk.head(), box.head())
 
+    def test_machines_behind_dropped_entries_get_the_base(self) -> None:
+        desk, box = self.pair()
+        pay = ("once", "--key", "pay", "--", "sh", "-c", "echo paid >>../effects")
+        desk.strata(*pay)
+        desk.strata("lock", "acquire", "held", "--ttl", "1h")
+        desk.strata("archive", "--older-than", "0s", "--drop", "--yes")
+        desk.call("lock=last")
+        for machine in box, self.join("new", desk):
+            self.assertEqual(machine.head(), desk.head())
+            self.assertEqual(machine.locks(), ["last"])
+            self.assertIn("held", machine.strata("lock", "list"))
+            machine.run(*pay)
+        self.assertEqual((self.dir / "effects").read_text(), "paid\n")
+
+    def test_a_garbled_value_is_damage(self) -> None:
+        desk, box = self.pair()
+        desk.call("lock=one")
+        self.put(max(self.keys("e")), "?")
+        box.refuses("the ledger in etcd is damaged", "lock=two")
+
     def test_a_machine_is_gone_only_without_its_key(self) -> None:
         desk, box = self.pair()
         box.call("announce=box")
@@ -344,32 +365,6 @@ class Moving(World):
             self.assertTrue(ordered.count(line) == 1 or line.startswith(("unavailable", "outcome_unknown")), line)
         desk.call("lock=last")
 
-    def killed_at_every_step(self, prepare: Callable[[], list[str]], move: Callable[[], str], state: str) -> None:
-        label = "" if os.environ.get("STRATA_BOTH_ENGINES") else "etcd."  # or also within the log's steps
-        for step in itertools.count(1):
-            self.setUp()
-            desk = self.alone("desk")
-            desk.call("lock=before", *prepare())
-            status = desk.run(f"die-at={step}:{label}", move(), program=CALLS).returncode
-            between = ["between"] * (desk.run("lock=between", program=CALLS).returncode == 0)
-            self.assertEqual(desk.call(move(), "lock=after", "state"), state)
-            if state == "open":
-                shutil.rmtree(desk.state / "strong")
-                desk.call("follow")
-            self.assertEqual([name for name in desk.locks() if name != "between" or between], ["before", *between, "after"])
-            if status != -signal.SIGKILL:
-                break
-        self.assertGreater(step, 4)
-
-    def test_killed_moving_in(self) -> None:
-        self.killed_at_every_step(list, lambda: f"in={self.cluster}", "open")
-
-    def test_killed_moving_out(self) -> None:
-        self.killed_at_every_step(lambda: [f"in={self.cluster}"], lambda: "out", "none")
-
-    def test_killed_recovering(self) -> None:
-        self.killed_at_every_step(lambda: [f"in={self.cluster}"], lambda: "force", "open")
-
     def test_a_restored_or_lost_copy_reads_on(self) -> None:
         desk = self.alone("desk")
         strong = desk.state / "strong"
@@ -472,5 +467,37 @@ class Moving(World):
         desk.strata("once", "--key", "old", "--", "true", program=old)
 
 
+class KilledMoves(World):
+    def killed_at_every_step(self, prepare: Callable[[], list[str]], move: Callable[[], str], state: str) -> None:
+        label = "" if os.environ.get("STRATA_BOTH_ENGINES") else "etcd."  # or also within the log's steps
+        for step in itertools.count(1):
+            self.setUp()
+            desk = self.alone("desk")
+            desk.call("lock=before", *prepare())
+            status = desk.run(f"die-at={step}:{label}", move(), program=CALLS).returncode
+            between = ["between"] * (desk.run("lock=between", program=CALLS).returncode == 0)
+            self.assertEqual(desk.call(move(), "lock=after", "state"), state)
+            if state == "open":
+                shutil.rmtree(desk.state / "strong")
+                desk.call("follow")
+            self.assertEqual([name for name in desk.locks() if name != "between" or between], ["before", *between, "after"])
+            if status != -signal.SIGKILL:
+                break
+        self.assertGreater(step, 4)
+
+    def test_killed_moving_in(self) -> None:
+        self.killed_at_every_step(list, lambda: f"in={self.cluster}", "open")
+
+    def test_killed_moving_out(self) -> None:
+        self.killed_at_every_step(lambda: [f"in={self.cluster}"], lambda: "out", "none")
+
+    def test_killed_recovering(self) -> None:
+        self.killed_at_every_step(lambda: [f"in={self.cluster}"], lambda: "force", "open")
+
+
 if __name__ == "__main__":
-    unittest.main()
+    if len(sys.argv) > 1:
+        unittest.main()
+    # The tests mostly wait, so the classes run side by side.
+    children = [subprocess.Popen([sys.executable, __file__, one.__name__]) for one in World.__subclasses__()]
+    sys.exit(any([child.wait() for child in children]))
