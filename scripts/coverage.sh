@@ -27,15 +27,15 @@ status=0
 meson test -C "$dir" --timeout-multiplier 6 "$@" || status=$?
 
 llvm-profdata merge -o "$dir/counts" "$dir"/profiles/*.profraw
-ninja -C "$dir" libstrata.so
+meson compile -C "$dir" strata:shared_library
 cov() {
     llvm-cov "$@" -instr-profile "$dir/counts" "$dir/strata" -object "$dir/src/serve/strata-serve" \
-        -object "$dir/libstrata.so" src
+        -object "$dir/libstrata.so" -ignore-filename-regex "^/usr/"
 }
-cov show >"$dir/lines.txt"
+cov show -use-color=0 >"$dir/lines.txt"
 cov export -format=lcov | awk -F '[:,]' -v list="$dir/functions.txt" '
     BEGIN { printf "" >list }
-    $1 == "SF" { file = $2 }
+    $1 == "SF" { file = substr($2, index($2, "../src/") + 3) }
     $1 == "FNDA" && $2 == 0 && file ~ /\.c$/ { print file, $NF >list }
     { sum[$1] += $2 }
     END { printf "%d of %d lines (%.1f%%), %d of %d functions\n",
