@@ -20,6 +20,7 @@ CC=clang CFLAGS="-fprofile-instr-generate=$dir/profiles/%m%c.profraw -fcoverage-
     -mllvm -runtime-counter-relocation -Wno-unused-command-line-argument" scripts/setup.sh "$dir" -Doptimization=0
 ninja -C "$dir" programs
 rm -rf "$dir/profiles"
+(umask 0 && "$dir/strata" --version) # some tests run it as other users
 # shellcheck disable=SC2046 # a list of words
 [ $# -gt 0 ] || set -- $(meson introspect "$dir" --tests |
     jq -r --arg out "$long|$other_subject" '.[] | select(any(.name, .suite[]; test($out)) | not) | .name')

@@ -245,3 +245,11 @@ same_log() { # DIR
     try 1 log verify
     has "$stderr" "$(basename "$segment")"
 }
+
+@test "the role does not move to another workspace" {
+    mkdir ../other
+    strata init --new ../other
+    person 3 coordinator move --to ../other --reason mistake
+    has "$output" "is another workspace"
+    once 0 next
+}

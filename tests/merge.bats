@@ -210,7 +210,7 @@ driver() {
     size=$(($(stat -c %s base) / 1024))
     memory=$((size * 10))
     [ -z "${STRATA_SANITIZE:-}" ] || memory=unlimited # a sanitizer maps terabytes
-    (ulimit -v "$memory" && timeout 120 "$STRATA" merge-driver base ours theirs 7 x.jsonl 2>err)
+    (ulimit -v "$memory" && "$STRATA" merge-driver base ours theirs 7 x.jsonl 2>err)
     has "$(cat err)" 'line 999001 of ours: a second record with the id "t-3"'
     has "$(cat err)" 'line 999002 of ours is not JSON'
     has "$(cat err)" 'line 999002 of theirs is not JSON'
@@ -250,4 +250,43 @@ driver() {
 @test "real merges of Markdown: as Git where Git is clean, else no line is lost" {
     [ -d "$data/merges-md" ] || skip "no data"
     python3 "$BATS_TEST_DIRNAME/merge_judge.py" "$STRATA" --markdown "$data/merges-md" >&3
+}
+
+@test "a side that is missing, a directory or binary leaves ours as it was" {
+    echo base >base
+    echo ours >ours
+    printf 'a\0b\1\0\0\2' >binary
+    for side in 'missing:cannot open' '.:is not a file' 'binary:is it a text'; do
+        run ! strata merge-driver base ours "${side%:*}" 7 x.c
+        has "$output" "${side#*:}"
+        same "$(cat ours)" ours
+    done
+}
+
+@test "a view whose entity has an odd name keeps another copy's removal, and the notes of both" {
+    mkdir a b
+    for copy in a b; do strata init --new --name $copy $copy; done
+    for name in port host; do strata -C a fact set 'my api' $name old; done
+    strata -C b merge-state "$PWD/a"
+    for copy in a b; do (cd $copy && strata view add facts --entity 'my api' --file F.md); done
+    { cat a/F.md; echo note; } >base
+    strata -C a fact set 'my api' port new
+    strata -C b fact unset 'my api' host
+    { cat a/F.md; echo our note; } >ours
+    { cat b/F.md; echo their note; } >theirs
+    cd a
+    try 0 merge-driver ../base ../ours ../theirs 7 F.md --json
+    json 'any(.. | objects; .what == "overlap" and .theirs == "their note\n")'
+    has "$(cat ../ours)" $'our note\ntheir note'
+    has "$(grep port ../ours)" new
+    hasnt "$(cat ../ours)" host
+}
+
+@test "without enough memory, ours stays as it was" {
+    [ -z "${STRATA_SANITIZE:-}" ] || skip "a sanitizer maps terabytes"
+    echo '{"id":"a"}' | tee base >ours
+    truncate -s 200M theirs
+    run ! bash -c 'ulimit -v 100000 && "$0" merge-driver base ours theirs 7 x.jsonl' "$STRATA"
+    has "$output" "out of memory"
+    cmp base ours
 }

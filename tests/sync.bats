@@ -998,3 +998,33 @@ EOF
     same "$(git -C hub rev-parse "refs/strata/$a")" "$(git -C a rev-parse "refs/strata/$a")"
     rm a/.git/refs/heads/main.lock hub/refs/strata/"$b".lock
 }
+
+@test "a new clone does not choose between two workspaces on its remote" {
+    clones a
+    write a x
+    sync a
+    git init -q --bare other
+    clone b
+    strata init --new --name b b
+    write b y
+    try_in 1 b sync nowhere --yes
+    has "$stderr" "neither a remote of this clone nor a repository"
+    sync b "$PWD/other" --yes
+    git -C other push -q ../hub 'refs/strata/*:refs/strata/*'
+    clone c
+    try_in 3 c init --join origin
+    has "$stderr" "more than one workspace"
+}
+
+@test "a damaged record of this copy is not sent" {
+    clones a
+    write a x 9
+    digest a
+    before=$(git -C hub for-each-ref)
+    log=$(logs a)
+    sed 's/"n3"/"n?"/' "$log" >damaged
+    cat damaged >"$log"
+    run ! strata -C a sync
+    has "$output" doctor
+    same "$(git -C hub for-each-ref)" "$before"
+}

@@ -7,6 +7,7 @@
 #include "store/index/full_text.h"
 #include "store/index/index_internal.h"
 
+#include <fcntl.h>
 #include <glob.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -98,16 +99,21 @@ static void checkpoint(const char *name)
     sqlite3_close(db);
 }
 
-static void set_version(const char *name, int version)
+static void run_sql(const char *name, const char *sql)
 {
     sqlite3 *db;
-    char sql[64];
-    snprintf(sql, sizeof sql, "PRAGMA user_version=%d", version);
     assert_int_equal(
         sqlite3_open_v2(world_file(name, "index-9.db"), &db, SQLITE_OPEN_READWRITE, st_index_vfs()),
         SQLITE_OK);
     assert_int_equal(sqlite3_exec(db, sql, NULL, NULL, NULL), SQLITE_OK);
     sqlite3_close(db);
+}
+
+static void set_version(const char *name, int version)
+{
+    char sql[64];
+    snprintf(sql, sizeof sql, "PRAGMA user_version=%d", version);
+    run_sql(name, sql);
 }
 
 static const char *const damages[] = {
@@ -164,7 +170,47 @@ static void test_damaged_index(void **state)
     }
 }
 
-/* Damage that shows only in the middle of a read: that command may fail, with a clear message; the
+/* Zeroes the leaves of the index that have this text. See index_mask.c for the top bit. */
+static void wipe_leaves(const char *name, const char *text)
+{
+    enum { LEAF = 0x0a };
+    static const char zeros[4096];
+    char page[sizeof zeros];
+    int fd = open(world_file(name, "index-9.db"), O_RDWR);
+    for (off_t at = 0; pread(fd, page, sizeof page, at) > 0; at += (off_t)sizeof page) {
+        for (size_t i = 0; i < sizeof page; i++)
+            page[i] &= 0x7f;
+        if (page[0] == LEAF && memmem(page, sizeof page, text, strlen(text)) != NULL)
+            assert_int_equal(pwrite(fd, zeros, sizeof zeros, at), sizeof zeros);
+    }
+    close(fd);
+}
+
+/* Some builds of SQLite map files by default. That must not bypass the mask. */
+static void test_index_is_never_mapped(void **state)
+{
+    (void)state;
+    world_init("w");
+    fill("w");
+    world_digest("w", (char[33]){0});
+    checkpoint("w");
+    run_sql("w", "PRAGMA mmap_size=9999999; SELECT * FROM kv");
+}
+
+static void test_lost_history_is_damage(void **state)
+{
+    (void)state;
+    size_t events = 0;
+    world_init("w");
+    fill("w");
+    world_digest("w", (char[33]){0});
+    run_sql("w", "DELETE FROM kv WHERE k = (SELECT min(k) FROM kv WHERE k > CAST('~h' AS BLOB))");
+    strata *s = world_open("w", NULL);
+    assert_int_equal(strata_history(s, "thing1", "note", 0, visit_event, &events), STRATA_DAMAGED);
+    strata_close(s);
+}
+
+/* Damage that shows only in the middle of a read: that command fails, with a clear message; the
  * next one works. */
 static void test_damage_found_while_reading(void **state)
 {
@@ -175,18 +221,14 @@ static void test_damage_found_while_reading(void **state)
     world_digest("w", digest);
     check("w", digest);
     checkpoint("w");
-    world_run("f=w/.strata/index-9.db && n=$(($(stat -c %%s $f) / 4096)) && "
-              "dd if=/dev/zero of=$f bs=4096 seek=12 count=$((n - 12)) conv=notrunc status=none");
+    wipe_leaves("w", "0000000000000025");
     strata *s = world_open("w", NULL);
     size_t listed = 0;
-    int code = strata_fact_each(s, NULL, visit_attribute, &listed);
-    if (code != STRATA_OK) {
-        assert_int_equal(code, STRATA_DAMAGED);
-        assert_non_null(strstr(strata_last_error(s)->message, "index"));
-        assert_non_null(strstr(strata_last_error(s)->hint, "try again"));
-        listed = 0;
-        ok(s, strata_fact_each(s, NULL, visit_attribute, &listed));
-    }
+    assert_int_equal(strata_fact_each(s, NULL, visit_attribute, &listed), STRATA_DAMAGED);
+    assert_non_null(strstr(strata_last_error(s)->message, "index"));
+    assert_non_null(strstr(strata_last_error(s)->hint, "try again"));
+    listed = 0;
+    ok(s, strata_fact_each(s, NULL, visit_attribute, &listed));
     assert_int_equal(listed, 201);
     strata_close(s);
     check("w", digest);
@@ -718,6 +760,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_init_makes_index_and_segment),
         TEST(test_damaged_index),
+        TEST(test_index_is_never_mapped),
+        TEST(test_lost_history_is_damage),
         TEST(test_damage_found_while_reading),
         TEST(test_doctor_compares_with_the_logs),
         TEST(test_back_to_the_file),

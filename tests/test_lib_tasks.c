@@ -1223,6 +1223,21 @@ static void test_random_histories(void **state)
     }
 }
 
+/* No command writes this record, but the format allows it. */
+static void test_unset_of_all_dependencies(void **state)
+{
+    (void)state;
+    world_init("a");
+    strata *s = world_open("a", "ann");
+    add(s, "two", add(s, "one", NULL));
+    assert_string_equal(listed(s, STRATA_TASKS_READY), "1");
+    struct st_op op = {ST_OP_UNSET, .entity = ST_STR("#2"), .attribute = ST_STR("depends")};
+    struct st_record r = st_lib_record(s, &op, 1);
+    ok(s, st_lib_append(s, &r, NULL, NULL, 0));
+    assert_string_equal(listed(s, STRATA_TASKS_READY), "1 2");
+    strata_close(s);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
@@ -1250,6 +1265,7 @@ int main(void)
         TEST(test_retries),
         TEST(test_given_up),
         TEST(test_clock_jumps),
+        TEST(test_unset_of_all_dependencies),
         TEST(test_messages),
         TEST(test_without_the_coordinator),
         TEST(test_nothing_before_its_cause),

@@ -4,6 +4,7 @@
 
 #include "lib/files/files.h"
 #include "markdown/view.h"
+#include "markdown/view_renderings.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -609,6 +610,52 @@ static void test_many_processes(void **state)
     files_are_clean();
 }
 
+static void test_the_oldest_renderings_go(void **state)
+{
+    (void)state;
+    char text[16], hash[ST_BLOCK_HASH_SIZE];
+    struct st_fault fault;
+    world_init("w");
+    world_run("mkdir w/.strata/kept && cd w/.strata/kept && touch -t 202001010000 $(seq %d) && "
+              "touch -t 201001010000 oldest && touch newest",
+              ST_KEPT_COUNT_MAX);
+    for (int i = 0; st_exists(world_file("w", "kept/oldest")); i++) {
+        ST_AUTO(st_rendering_release) struct st_rendering r = {0};
+        assert_true(i < 200); /* one save in 32 looks at the directory */
+        snprintf(text, sizeof text, "%d", i);
+        st_rendering_init(&r);
+        st_rendering_add_line(&r, st_str_of(text));
+        st_rendering_hash("facts", st_buf_str(&r.text), hash);
+        assert_int_equal(st_kept_save(st_env_posix(), world_file("w", "kept"), "facts", &r, &fault),
+                         ST_OK);
+        assert_true(st_kept_has(world_file("w", "kept"), hash));
+    }
+    assert_true(st_exists(world_file("w", "kept/newest")));
+    assert_int_equal(st_tree_measure(world_file("w", "kept"), 0).count, ST_KEPT_COUNT_LOW);
+}
+
+static int refuse_exchange(void *ctx, const char *a, const char *b)
+{
+    (void)ctx, (void)a, (void)b;
+    return -EINVAL;
+}
+
+static void test_a_file_system_without_exchange(void **state)
+{
+    (void)state;
+    struct st_env env = *st_env_posix();
+    struct st_replace r;
+    struct st_fault fault;
+    env.exchange = refuse_exchange;
+    world_init("w");
+    world_run("echo old >w/.strata/file");
+    const char *path = world_file("w", "file");
+    assert_int_equal(st_replace_prepare(&env, path, ST_STR("new\n"), &r, &fault), ST_OK);
+    assert_int_equal(st_replace_exchange(&env, path, &r, &fault), ST_OK);
+    assert_true(st_file_has_line(path, "new"));
+    assert_true(r.existed && st_file_has_line(r.beside, "old"));
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
@@ -632,6 +679,8 @@ int main(void)
         TEST(test_killed_at_every_step),
         TEST(test_killed_at_every_step_interrupted),
         TEST(test_many_processes),
+        TEST(test_a_file_system_without_exchange),
+        TEST(test_the_oldest_renderings_go),
     };
     return cmocka_run_group_tests_name("lib views", tests, NULL, NULL);
 }

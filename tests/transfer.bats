@@ -313,3 +313,12 @@ END
     has "$output" "a part of the tasks was imported"
     hasnt "$output" outcome_unknown
 }
+
+@test "a large import shows its progress at a terminal; so large an entity cannot be unset at once" {
+    seq 10001 | sed 's/.*/{"entity":"e","attribute":"a&","value":"v"}/' >many.jsonl
+    person 0 import many.jsonl
+    has "$output" " of 10001"
+    run ! strata fact unset e
+    has "$output" "one by one"
+    same "$(strata fact get e a1)" v
+}

@@ -120,3 +120,14 @@ join() {
     try 0 --dir ../box audit
     has "$output" 'moved by force'
 }
+
+@test "an edit of a view replaces only the write that the view showed" {
+    strata fact set api port 1
+    strata view add facts --file F.md
+    sed 's/| 1 |/| 3 |/' F.md >edited
+    strata fact set api port 2 --agent bob
+    cp edited F.md
+    strata status
+    try 0 audit --events
+    json -s 'map(select(.key == "api port") | [.value, (.replaces | length)]) == [["1", 0], ["2", 1], ["3", 0]]'
+}

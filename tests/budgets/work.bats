@@ -65,3 +65,12 @@ costs() { # costs UNIT AMOUNT OUTPUT [OPTION...]
     has "$(strata show 1)" "1 of 1 EUR left for task 1"
     stands 2 0
 }
+
+@test "a worker takes no task whose cost would need an approval" {
+    strata budget set ads 100 --ask-above 10
+    tasks 1
+    run ! strata work --budget ads --up-to 20 --wait 0s -- "${pay[@]}"
+    has "$output" "a person approves above 10"
+    ran 0
+    strata claim 1 --agent bob
+}

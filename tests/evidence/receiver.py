@@ -21,6 +21,8 @@ class Receiver(BaseHTTPRequestHandler):
         self.send_response(status)
         self.send_header("Location", "/elsewhere")
         self.end_headers()
+        if status >= 400:
+            self.wfile.write(b"try later")
 
 
 with TCPServer(("127.0.0.1", 0), Receiver) as server:

@@ -123,3 +123,15 @@ ended_as() {
     ended_as failed
     json '.data.reason == "timed out"'
 }
+
+@test "a signal ends a worker that waits for its next task" {
+    strata add one
+    "$STRATA" work --wait 1h -- true >log 2>&1 3>&- &
+    worker=$!
+    is_done() { strata show 1 --json | jq -e '.data.state == "done"'; }
+    eventually is_done
+    kill -TERM "$worker"
+    wait "$worker"
+    worker=
+    has "$(cat log)" "1 task, 0 of them failed"
+}

@@ -23,6 +23,7 @@ class Case(NamedTuple):
     command: str
     probe: str = "log --all"  # shows what the command does
     edits: bool = False  # the command finds the view and the tracked file edited
+    set_up: tuple[str, ...] = ()  # after SET_UP
 
 
 EFFECT = "-- sh -c 'echo ran >>effects; echo paid'"
@@ -47,6 +48,9 @@ CASES = MAIN | {
     "status": Case("status"),
     "json": Case("next --agent bob --json", "list --json"),
     "edits": Case("fact set api host a", "export", edits=True),
+    "receive": Case("merge-state ../box", "export",
+                    set_up=("init --new --name box ../box", "--dir ../box merge-state ../work", "--dir ../box count n +1")),
+    "archived": Case("history api port", set_up=("fact set api port 81", "archive --older-than 0s")),
 }
 SET_UP = ["init --new --name desk", "fact set api port 80", "add one", "add two", "next --term 1h",
           "send ann hello", "budget set ads 50 EUR --by pat", "track notes.md", "view add facts --file facts.md"]
@@ -84,7 +88,7 @@ class Workspace:
         self.env = {"PATH": os.environ["PATH"], "HOME": os.getcwd(), "STRATA_AGENT": "ann"}
         Path("notes.md").write_text("first\n")
         Path("effects").touch()
-        for command in SET_UP:
+        for command in *SET_UP, *case.set_up:
             self.must(command)
         if case.edits:
             Path("notes.md").write_text("first\nby hand\n")
@@ -232,6 +236,7 @@ def main() -> int:
     findings = 0
     for name in sys.argv[3:] or (CASES if os.environ.get("STRATA_ALL_FAULTS") else MAIN):
         with tempfile.TemporaryDirectory(dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None) as top:
+            os.mkdir(f"{top}/box")
             os.mkdir(f"{top}/work")
             os.chdir(f"{top}/work")
             w = Workspace(strata, CASES[name])

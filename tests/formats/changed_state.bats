@@ -307,6 +307,8 @@ leave_a_stand_in() {
     leave_a_stand_in
     name=$(strata quarantine list -q)
     has "$(strata quarantine show "$name")" bergen-b
+    person 0 quarantine show "$name"
+    has "$output" bergen-b
     try 1 quarantine show ../identity
     try 0 quarantine restore "$name"
     has "$output" "1 fact written again, 1 skipped"

@@ -405,3 +405,28 @@ calls() {
     [ "$(jq -s 'length == 10 and all(.result.isError == false)' <<<"$answers")" = true ]
     [ "$("${box[@]}" strata fact get api port)" = 9090 ]
 }
+
+@test "prime names a fact that two copies dispute" {
+    mkdir ../box
+    strata init --new --name box ../box
+    strata -C ../box fact set gateway port 1 --agent bob
+    strata fact set gateway port 2
+    hasnt "$(strata prime)" gateway
+    strata merge-state ../box --adopt
+    has "$(strata prime)" gateway
+}
+
+@test "a plugin that cannot be written is an error that names the file" {
+    mkdir -p .git/strata/plugin/.mcp.json/in-the-way
+    try 1 init --agents
+    has "$stderr" "cannot write"
+    has "$stderr" .mcp.json
+}
+
+@test "news for an idle session of Codex go into its queue" {
+    strata init --agents --wake
+    fake_client codex
+    strata add job
+    try 0 hook idle --client codex <<<'{"session_id":"s7"}'
+    has "$(called)" "codex queue --thread s7 --message Strata: task 1 is ready"
+}

@@ -799,6 +799,17 @@ class Session(unittest.TestCase):
 
     # --- the memory server; beside the reference server: memory.mjs ----------------------------
 
+    def test_the_graph_is_a_resource(self):
+        s, uri = self.start("--memory"), "memory://knowledge-graph"
+        self.error(s.request("subscriptions/listen", {"notifications": []}), -32602)
+        s.send("subscriptions/listen", {"notifications": {"resourceSubscriptions": [uri, "memory://none"]}})
+        self.assertEqual(s.receive()["params"]["notifications"], {"resourceSubscriptions": [uri]})
+        other = self.start("--memory")
+        other.tool("create_entities", entities=[{"name": "new", "entityType": "t", "observations": []}])
+        self.assertEqual(s.receive()["params"]["uri"], uri)
+        (content,) = other.request("resources/read", {"uri": uri})["result"]["contents"]
+        self.assertEqual([e["name"] for e in json.loads(content["text"])["entities"]], ["new"])
+
     def test_the_memory_file_is_taken_in_once(self):
         file = os.path.join(self.place.name, "memory.jsonl")
         with open(file, "w", encoding="utf-8") as f:

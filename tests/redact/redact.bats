@@ -292,3 +292,17 @@ load secrets
     has "$(cat FACTS.md)" "[redacted-"
     hasnt "$(cat FACTS.md)" strata:redactions
 }
+
+@test "replaced files that a program keeps open lose the value" {
+    strata fact set db key "$SECRET"
+    strata view add facts --file F.md
+    exec 7>>F.md
+    strata fact set db port 1
+    exec 8>>F.md
+    strata fact set db port 2
+    run ! clean .strata
+    has "$output" displaced/
+    redact
+    clean .
+    healthy
+}
