@@ -101,5 +101,6 @@ int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_resu
     out->records = in.records;
     out->writers = in.writers;
     out->waiting = in.waiting;
-    return st_lib_pending(s, &out->pending_after);
+    return st_lib_after_write(s, st_lib_pending(s, &out->pending_after), "the records are received",
+                              "see: strata pending");
 }

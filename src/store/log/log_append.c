@@ -1,6 +1,13 @@
 /* log_append.c - segments, and appending: take the next counter, write once. */
 #include "store/log/log_internal.h"
 
+enum st_code st_log_vector_fail(struct st_log *log, size_t count)
+{
+    if (count <= ST_WRITERS_MAX)
+        return st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
+    return st_fail(&log->fault, ST_LIMIT, "more than %d writers in one workspace", ST_WRITERS_MAX);
+}
+
 /* --- context ---------------------------------------------------------------------------------- */
 
 enum st_code st_context_read(struct st_log *log, struct st_writer w, const struct st_tail *from,
@@ -18,8 +25,7 @@ enum st_code st_context_read(struct st_log *log, struct st_writer w, const struc
         walk.code = st_log_reader_decode(&walk.reader, walk.line, &walk.scratch, &r);
         for (size_t i = 0; walk.code == ST_OK && i < r.op_count; i++)
             if (r.ops[i].kind == ST_OP_SEEN && !st_vector_join(context, &r.ops[i].vector))
-                code = st_fail(&log->fault, ST_LIMIT, "a context has more than %d writers",
-                               ST_WRITERS_MAX);
+                code = st_log_vector_fail(log, context->count + r.ops[i].vector.count);
     }
     return st_walk_close(&walk, code);
 }
@@ -300,6 +306,6 @@ enum st_code st_log_context(struct st_log *log, struct st_vector *out)
     code = context_follow(log, &tail);
     if (code == ST_OK && !(st_vector_join(out, &log->context.seen) &&
                            st_vector_raise(out, log->context.writer, tail.counter)))
-        code = st_fail(&log->fault, ST_LIMIT, "a context has more than %d writers", ST_WRITERS_MAX);
+        code = st_log_vector_fail(log, out->count + log->context.seen.count + 1);
     return code;
 }

@@ -214,6 +214,8 @@ enum st_code st_tail_from_files(struct st_log *log, struct st_tail *out);
 
 /* --- log_append.c ----------------------------------------------------------------------------- */
 
+/* Says why a vector could not grow to at most `count` writers. */
+enum st_code st_log_vector_fail(struct st_log *log, size_t count);
 /* Opens the next record's segment, and sets *tail. The append lock is held. */
 enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail);
 enum st_code st_cannot_append(struct st_log *log, int negative_errno);

@@ -316,8 +316,7 @@ static enum st_code name_them(struct receiving *k)
         k->out->records += run->end - run->named;
         k->out->writers++;
         if (!st_vector_raise(&op->vector, run->writer, run->end))
-            code = st_fail(&k->log->fault, ST_LIMIT, "more than %d writers in one workspace",
-                           ST_WRITERS_MAX);
+            code = st_log_vector_fail(k->log, op->vector.count + 1);
     }
     if (code == ST_OK)
         code = st_log_lock(k->log);
