@@ -19,6 +19,7 @@ other_subject='defects|valgrind|clients|judges|formatters|^page|checker-|install
 CC=clang CFLAGS="-fprofile-instr-generate=$dir/profiles/%m%c.profraw -fcoverage-mapping -fprofile-update=atomic
     -mllvm -runtime-counter-relocation -Wno-unused-command-line-argument" scripts/setup.sh "$dir" -Doptimization=0
 ninja -C "$dir" programs
+meson compile -C "$dir" strata:shared_library
 rm -rf "$dir/profiles"
 (umask 0 && "$dir/strata" --version) # some tests run it as other users
 # shellcheck disable=SC2046 # a list of words
@@ -28,7 +29,6 @@ status=0
 meson test -C "$dir" --timeout-multiplier 6 "$@" || status=$?
 
 llvm-profdata merge -o "$dir/counts" "$dir"/profiles/*.profraw
-meson compile -C "$dir" strata:shared_library
 cov() {
     llvm-cov "$@" -instr-profile "$dir/counts" "$dir/strata" -object "$dir/src/serve/strata-serve" \
         -object "$dir/libstrata.so" -ignore-filename-regex "^/usr/"

@@ -63,13 +63,13 @@ static int check_expected(strata *s, void *arg)
     enum st_code code = st_fact_read(s, entity, attribute, &a);
     if (code != ST_OK)
         return st_lib_index_fault(s, code);
+    /* An agent that expects the value knows it. Of several equal ones, the record can name none. */
+    *x->read = a.count == 1 ? a.items[0].dot : (struct st_dot){0};
     const struct st_item *shown = a.shown < a.count ? &a.items[a.shown] : NULL;
     bool expected = e->absent
                         ? !a.present
                         : shown != NULL && shown->kind == ST_ITEM_VALUE &&
                               st_str_equal(shown->value, st_lib_text(e->value, e->value_size));
-    /* An agent that expects the value knows it. Of several equal ones, the record can name none. */
-    *x->read = a.count == 1 ? a.items[0].dot : (struct st_dot){0};
     if (a.pending)
         st_lib_fail(s, ST_CONFLICT, "%s %s has several unsettled values", entity, attribute);
     else if (expected)
