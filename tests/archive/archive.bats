@@ -71,12 +71,18 @@ meet() {
     has "$output" "2 records would"
     run ! strata archive --older-than 0 --drop
     has "$output" "a person has to agree"
+    person 4 archive auto --older-than 0 --drop
+    has "$output" "for good?"
+    try 2 archive --older-than 30 --drop --yes
+    has "$stderr" "30d for days"
     run ! env PATH=/nowhere "$STRATA" archive --older-than 0
     has "$output" "install gzip"
     same "$(files .)" "$before"
     archive
     archive
     has "$output" "nothing new"
+    archive --drop --dry-run
+    has "$output" "would be deleted"
 }
 
 @test "the logs and the index shrink" {
@@ -343,7 +349,7 @@ meet() {
     [ ! -e .strata/archive-rule.out ]
     a_day_passes
     strata fact get api port
-    eventually grep -q "went into the snapshot" .strata/archive-rule.out
+    eventually grep -qs "went into the snapshot" .strata/archive-rule.out
     run ! grep -r port .strata/log
     has "$(strata archive list)" "its last run said"
     try 0 archive auto --off

@@ -16,7 +16,7 @@ setup() {
     try 0 archive list --json
     json '.data.parts[0] | .first == 1 and .last == 1 and .bytes > 0 and .from == .to and (.path | endswith(".jsonl.gz"))'
     try 0 archive --older-than 0 --drop --yes
-    person 0 archive auto --older-than 1s --drop
+    person 0 archive auto --older-than 1s --drop --yes
     try 0 archive list --json
     json '.data | .parts[0].path == null and .rule == {on: true, older_than_ms: 1000, drop: true}'
     try 0 archive auto --off --json

@@ -4,12 +4,13 @@
 #include "mcp/auto_archive.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 /* A copy that is away for less than this receives plain records. */
 #define AGE_MS_DEFAULT (30ull * 24 * 3600 * 1000)
 
 static const struct cli_option opt_older_than = {
-    "--older-than", 0, "DURATION", "the age from which records are archived (default 30d)", 0};
+    "--older-than", 0, "DURATION", "archive from this age on, like 12h or 52w (default 30d)", 0};
 static const struct cli_option opt_drop = {
     "--drop", 0, NULL, "keep no archives of that age, and no results of once-only operations", 0};
 static const struct cli_option opt_despite_old = {
@@ -40,9 +41,27 @@ static bool may_drop(const struct cli *c, const strata_archive_options *o)
     return cli_confirm();
 }
 
+/* Elsewhere, a plain number counts seconds. Here it may mean days, and the mistake would cost history. */
+static int check_options(struct cli *c, const strata_archive_options *o)
+{
+    const char *age = cli_value(c, &opt_older_than);
+    if (age != NULL && o->older_than_ms > 0 && age[strspn(age, "0123456789.")] == '\0')
+        return cli_usage(c, "--older-than needs a unit: %sd for days, %sw for weeks", age, age);
+    if (may_drop(c, o))
+        return 0;
+    return cli_error(
+        c, STRATA_DENIED, "nothing was changed; without --drop, archives keep the history",
+        "--drop deletes history for good, so a person has to agree (in a script: --yes)");
+}
+
 static int put_result(struct cli *c, const strata_archive_options *o, const strata_archived *r)
 {
     struct cli_words records = cli_count(r->records, "record", "records");
+    if (o->dry_run && o->drop)
+        return cli_done(c, NULL,
+                        "%s would go into the snapshot; the archives and the results of operations "
+                        "that are older than %s would be deleted",
+                        records.text, cli_span(o->older_than_ms).text);
     if (r->records + r->ledger_entries + r->segments + r->archives == 0)
         return cli_done(c, NULL, "nothing new is older than %s", cli_span(o->older_than_ms).text);
     if (o->dry_run)
@@ -58,10 +77,9 @@ static int cmd_archive(struct cli *c)
 {
     strata_archive_options o = options_of(c);
     strata_archived r;
-    if (!may_drop(c, &o))
-        return cli_error(
-            c, STRATA_DENIED, "nothing was changed; without --drop, archives keep the history",
-            "--drop deletes history for good, so a person has to agree (in a script: --yes)");
+    int status = check_options(c, &o);
+    if (status != 0)
+        return status;
     int code = strata_archive(c->s, &o, &r);
     if (code != STRATA_OK)
         return cli_fail(c, code);
@@ -103,6 +121,9 @@ static int cmd_archive_auto(struct cli *c)
                          "nothing was changed; `strata archive list` shows the rule",
                          "only a person at a terminal can turn the automatic rule on");
     if (rule.on) {
+        int status = check_options(c, &o);
+        if (status != 0)
+            return status;
         rule = (strata_archive_rule){true, o.drop, o.older_than_ms, 0};
         code = strata_archive(c->s, &o, &r);
     }
@@ -164,13 +185,14 @@ const struct cli_command cli_archive_commands[] = {
      "The snapshot has all that is shown or pending, so the state stays the same. Agents can go on "
      "working, and a copy that was away still merges.\n\n"
      "The records are compressed into the folder `archive` of the state directory. `history`, `log` "
-     "and --as-of read them there. You may move those files away, and put them back later.\n\n"
+     "and --as-of read them there. You may move those files away, and put them back later. "
+     "Tracked files keep all their edits, even with --drop.\n\n"
      "Afterwards, this copy and those that receive from it need Strata 0.4.0 or later.",
      {{"strata archive", "what is older than 30 days"},
       {"strata archive --older-than 7d --dry-run", "only count the records"},
       {"strata archive --older-than 52w --drop", "give up the history before last year"}},
      cmd_archive, CLI_OPENS},
-    {"archive auto", "", 0, 0, {&opt_older_than, &opt_drop, &opt_despite_old, &opt_off},
+    {"archive auto", "", 0, 0, {&opt_older_than, &opt_drop, &opt_yes, &opt_despite_old, &opt_off},
      "archive now, and from then on once a day",
      "This is for a person, and applies to this copy. When a run is due, the next command or MCP tool "
      "starts it in the background.",
