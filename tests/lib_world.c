@@ -28,6 +28,7 @@ void (*world_at_point)(const char *label);
 void (*world_at_full_disk)(void);
 
 static char world_dir[128];
+static uint32_t patience_ms; /* 0: the default */
 
 /* TEST: only the tests of a program whose name matches this pattern. */
 __attribute__((constructor)) static void choose_tests(void)
@@ -364,6 +365,7 @@ int world_setup(void **state)
     const char *parent = getenv("TMPDIR");
     world_clock_ms = 0;
     world_boot = 0;
+    patience_ms = 0;
     world_before_exchange = NULL;
     world_before_rename = NULL;
     world_at_point = NULL;
@@ -440,8 +442,11 @@ strata *world_open(const char *name, const char *agent)
 
 strata *world_open_life(const char *name, const char *agent, uint64_t incarnation)
 {
-    strata_options o = {
-        .size = sizeof o, .agent = agent, .program = "test", .incarnation = incarnation};
+    strata_options o = {.size = sizeof o,
+                        .agent = agent,
+                        .program = "test",
+                        .incarnation = incarnation,
+                        .wait_ms = patience_ms};
     strata_error e;
     strata *s = NULL;
     if (strata_open(world_path(name), &o, &s, &e) != STRATA_OK)
@@ -664,6 +669,11 @@ size_t world_notices(strata *s, const char *text)
 }
 
 /* --- processes -------------------------------------------------------------------------------- */
+
+void world_be_patient(void)
+{
+    patience_ms = 120000;
+}
 
 void world_processes(size_t count, int (*run)(void *arg, size_t i), void *arg)
 {

@@ -101,6 +101,8 @@ size_t world_notices(strata *s, const char *text);
 
 /* Runs `run(arg, i)` in `count` processes at once; each has to return 0. */
 void world_processes(size_t count, int (*run)(void *arg, size_t i), void *arg);
+/* Until the test ends, new handles wait long for locks. On a loaded machine, the default may pass. */
+void world_be_patient(void);
 /* Runs fn in a process that kills itself at change `strike`, or is killed after `after_us`; 0: not.
  * True if it was killed. A failure of its own fails the test. */
 bool world_killed(void (*fn)(void), uint64_t strike, unsigned after_us);

@@ -1,11 +1,16 @@
 # Snapshots and archives. With STRATA_LONG=1, test_archive tries more; the other two take arguments.
+
+# For tests that make thousands of files, and need no real disk. The later folders use it too.
+memory_dir = run_command('../memory_dir.sh', check: false).stdout().strip()
+in_memory = memory_dir != '' ? {'TMPDIR': memory_dir} : {}
+
 test('explore-snapshots', executable('explore_snapshots', 'explore_snapshots.c', 'snapshot_world.c', '../spec.c',
     include_directories: [inc, test_inc], link_with: [memory_core, libstrata]), timeout: 600)
 foreach name, program : {'lib-archive': ['test_archive', []], 'year': ['year', ['10']]}
   test(name, executable(program[0], program[0] + '.c', '../lib_world.c',
       include_directories: [inc, test_inc], dependencies: [cmocka, jansson, sqlite, xxhash],
       link_with: [program_archive, libstrata], link_args: ['-Wl,--wrap=st_env_posix']),
-    args: program[1], timeout: 600)
+    args: program[1], env: in_memory, timeout: 600)
 endforeach
 test('archive', bats, args: files('archive.bats'), env: cli_env, depends: strata, timeout: 600)
 test('compat-v4-archive', bats, args: files('../compat/v4-archive.bats'), env: cli_env, depends: strata,

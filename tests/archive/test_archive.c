@@ -202,6 +202,7 @@ static void test_agents_write_during_archives(void **state)
     int64_t sum = 0;
     (void)state;
     part_ways(false);
+    world_be_patient();
     world_processes(WRITERS + 1, write_or_archive, NULL);
     strata *s = world_open("a", NULL);
     for (char name[] = "w0"; name[1] < '0' + WRITERS; name[1]++)

@@ -3,7 +3,7 @@ test('backup', bats, args: files('backup.bats'), env: cli_env, depends: strata, 
 test('lib-backup', executable('test_backup', 'test_backup.c', '../lib_world.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
     link_with: libstrata, link_args: '-Wl,--wrap=st_env_posix'),
-  timeout: 300)
+  env: in_memory, timeout: 300)
 test('compat-v4-backup', bats, args: files('../compat/v4-backup.bats'), env: cli_env,
   depends: strata, suite: 'compat', timeout: 120)
 test('defects-backup', find_program('../defects_backup.sh'), env: defects_env, suite: 'defects',

@@ -74,6 +74,7 @@ static void test_thirty_agents_write(void **state)
     (void)state;
     world_init("a");
     count_at("a");
+    world_be_patient();
     world_processes(AGENTS + 1, work_or_back_up, NULL);
 }
 

@@ -284,6 +284,7 @@ static int add_spent(void *sum, const strata_spend *x)
 TEST(test_32_processes_spend_under_kills)
 {
     uint64_t at_steps = 0;
+    world_be_patient();
     bank = mmap(NULL, sizeof *bank, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     for (uint64_t round = 1; round <= 4; round++) {
         uint64_t lines = 0;

@@ -3,14 +3,14 @@ strata_counted = executable('strata_counted', 'count_work.c',
   objects: strata.extract_all_objects(recursive: false),
   include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
   link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=sqlite3_step', '-Wl,--wrap=st_process_start'])
-test('growth-work', bats, args: files('work.bats'), env: {'STRATA': strata_counted.full_path()},
+test('growth-work', bats, args: files('work.bats'), env: in_memory + {'STRATA': strata_counted.full_path()},
   depends: strata_counted, timeout: 600)
-test('growth-snapshots', bats, args: files('snapshots.bats'), env: cli_env, depends: [strata, strata_mortal],
-  timeout: 600)
+test('growth-snapshots', bats, args: files('snapshots.bats'), depends: [strata, strata_mortal],
+  env: in_memory + {'STRATA': strata.full_path(), 'STRATA_MORTAL': strata_mortal.full_path()}, timeout: 600)
 test('growth-as-of', executable('test_as_of', 'test_as_of.c', '../lib_world.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
     link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix',
-      '-Wl,--wrap=sqlite3_step']), timeout: 300)
+      '-Wl,--wrap=sqlite3_step']), env: in_memory, timeout: 300)
 test('compat-v4-growth', bats, args: files('../compat/v4-growth.bats'), env: cli_env,
   depends: strata, suite: 'compat', timeout: 600)
 test('replay-git_tree', executable('replay_git_tree', '../../fuzz/replay.c', '../../fuzz/fuzz_git_tree.c',

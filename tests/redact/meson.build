@@ -6,7 +6,7 @@ endforeach
 foreach name, file : {'ledger-rewrite': 'test_rewrite', 'redact-mishaps': 'test_redact_mishaps'}
   test(name, executable(file, file + '.c', '../lib_world.c', include_directories: [inc, test_inc],
       dependencies: [cmocka, sqlite, xxhash], link_with: libstrata, link_args: '-Wl,--wrap=st_env_posix'),
-    env: {'STRATA_FIND_SECRET': meson.current_source_dir() / 'find_secret.py'}, timeout: 600)
+    env: in_memory + {'STRATA_FIND_SECRET': meson.current_source_dir() / 'find_secret.py'}, timeout: 600)
 endforeach
 
 test('redact-etcd', files('../etcd/with_etcd.sh'), args: [bats.full_path(), files('etcd.bats')],

@@ -177,6 +177,7 @@ static int work(strata *s)
             st_file_print(world_path("effects"), ST_FILE_APPEND, "%s\n", key))
             code = strata_write(s, &step, 1, 0, NULL, NULL);
         world_shows(s, "db", "port", "5432");
+        st_sleep_ms(1); /* each operation makes the rewrites longer */
     }
     return code;
 }
@@ -200,6 +201,7 @@ static void test_workers_go_on(void **state)
     strata *s = world_open(name, NULL);
     world_set(s, "db", "port", "5432");
     strata_close(s);
+    world_be_patient();
     world_processes(WORKERS + 1, take_part, NULL);
     world_run("test -z \"$(sort effects | uniq -d)\" && test $(wc -l <effects) = %lld",
               (long long)world_counted(name));

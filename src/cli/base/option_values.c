@@ -98,7 +98,7 @@ uint64_t cli_duration(struct cli *c, const char *what, const char *text)
 {
     uint64_t ms = 0;
     if (text != NULL && !parse_span(text, &ms))
-        cli_usage(c, "%s takes a duration such as 500ms, 10s, 5m or 2h, not `%s`", what,
+        cli_usage(c, "%s takes a duration such as 500ms, 10s, 5m, 2h or 7d, not `%s`", what,
                   cli_shown(text).text);
     return ms;
 }
