@@ -41,10 +41,12 @@ def git_cost(*lines: str) -> Cost:
 
 
 def plain_git() -> Rows:
-    """Git alone moves the same logs, as files of a branch."""
+    """Git alone moves the same logs, as files of a branch. It searches for no deltas, and keeps its packs."""
     shutil.copytree(".git/strata/log", "../plain")
     git("init", "../plain")
     git("init", "--bare", "../plain-hub")
+    git("-C", "../plain", "config", "pack.window", "0")
+    git("-C", "../plain-hub", "config", "transfer.unpackLimit", "1")
     yield "git add, commit and push of the logs", git_cost(
         "-C ../plain add .", "-C ../plain -c user.name=b -c user.email=b commit -m logs", "-C ../plain push ../plain-hub HEAD")
     yield "git clone of them", git_cost("clone --no-local ../plain-hub ../plain-clone")
@@ -56,16 +58,16 @@ class Strata:
     def __init__(self, program: str) -> None:
         self.program = program
 
-    def once(self, *words: str) -> Cost:
+    def once(self, *words: str, expected: int = 0) -> Cost:
         quiet = [(os.POSIX_SPAWN_OPEN, fd, os.devnull, os.O_RDWR, 0) for fd in (0, 1)]
         quiet.append((os.POSIX_SPAWN_OPEN, 2, "errors", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o666))
         _, status, used = os.wait4(os.posix_spawn(self.program, ["strata", *words], ENVIRONMENT, file_actions=quiet), 0)
-        if status != 0:
+        if os.waitstatus_to_exitcode(status) != expected:
             raise SystemExit(f"failed: strata {' '.join(words)}\n{Path('errors').read_text(encoding='utf-8')}")
         return Cost((used.ru_utime + used.ru_stime) * 1000, used.ru_maxrss / 1024)
 
-    def median(self, line: str) -> Cost:
-        return sorted(self.once(*line.split()) for _ in range(RUNS))[RUNS // 2]
+    def median(self, line: str, expected: int = 0) -> Cost:
+        return sorted(self.once(*line.split(), expected=expected) for _ in range(RUNS))[RUNS // 2]
 
     def load(self, kind: str, objects: Iterable[object]) -> Cost:
         with open("input.jsonl", "w", encoding="utf-8") as file:
@@ -94,10 +96,23 @@ def tasks(s: Strata, count: int) -> Rows:
     yield "first search", s.once("search", "part")
 
 
+def waiting(s: Strata, count: int) -> Rows:
+    s.load("beads", ({"id": f"t-{i}", "title": "part", "dependencies": [{"depends_on_id": f"t-{i - 1}", "type": "blocks"}] if i else []}
+                     for i in range(count)))
+    s.once("next", "--agent", "bob")
+    yield "next, if none is ready", s.median("next", expected=5)
+
+
+def overdue(s: Strata, count: int) -> Rows:
+    s.load("beads", ({"id": f"t-{i}", "title": "part", "status": "deferred", "defer_until": "2020-01-01T00:00:00Z"} for i in range(count)))
+    yield "next", s.median("next --more")
+
+
 def agents(s: Strata, count: int) -> Rows:
     for i in range(count):
         s.once("beat", "--agent", f"a{i}")
     yield "send", s.median("send a77 hello")
+    yield "send to an unknown name", s.median("send b hello", expected=1)
     yield "prime", s.median("prime")
 
 
@@ -145,7 +160,8 @@ def copies(s: Strata, count: int) -> Rows:
 
 
 SECTIONS: dict[Callable[[Strata, int], Rows], tuple[int, int]] = {
-    tasks: (1_000, 100_000), agents: (1_000, 10_000), versions: (100, 20_000), facts: (1_000, 1_000_000), copies: (3, 200)}
+    tasks: (1_000, 100_000), waiting: (1_000, 100_000), overdue: (1_000, 100_000),
+    agents: (1_000, 10_000), versions: (100, 20_000), facts: (1_000, 1_000_000), copies: (3, 200)}
 
 
 def measure(s: Strata, section: Callable[[Strata, int], Rows], count: int, root: Path) -> dict[str, Cost]:
