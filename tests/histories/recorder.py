@@ -137,6 +137,8 @@ class Client(Caller):
             event = self.event(it, action, call, token, n)
             if action == "finish" and call.ok and not call.answer.data["accepted"]:
                 event.verdict = "unknown"  # the ledger decides on the report later
+            elif "is reported as" in call.answer.err:
+                event.verdict = "unknown"  # the ledger gave no answer, and a copy keeps one report
         if self.is_absent(call):  # the task has not reached this copy
             event.verdict = "nothing"
         return event

@@ -97,7 +97,7 @@ def main() -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
 
     home = Path(tempfile.mkdtemp(prefix="strata-soak-")).resolve()
-    tmpfs_mb = 64 + args.seconds // 6 if args.in_namespace else None
+    tmpfs_mb = 64 + args.seconds // 3 if args.in_namespace else None
     say(f"{args.seconds} s, seed {args.seed}, in {home}")
     say("a full disk is " + (f"a tmpfs of {tmpfs_mb} MB" if tmpfs_mb else "a preloaded ENOSPC"))
     small = [home / "desk", home / "box"]
