@@ -141,6 +141,7 @@ struct st_etcd {
     uint64_t machine;
     bool copied; /* this directory is a copy of a machine's */
     bool moves;  /* this handle moves the ledger, and appends to the copy alone */
+    bool compacted; /* etcd has dropped the revision of the last read */
     struct st_etcd_client client;
     struct st_etcd_page *page; /* NULL: not mapped */
     int page_fd;
@@ -214,6 +215,8 @@ enum st_code st_etcd_full(struct st_etcd *e);
 enum st_code st_etcd_garbled(struct st_etcd *e);
 /* Sends the client's body until the client has a reply. The request may arrive more than once. */
 enum st_code st_etcd_ask(struct st_etcd *e, const char *path);
+/* True, once, if a read has failed because a compaction overtook it. It needs a new barrier. */
+bool st_etcd_overtaken(struct st_etcd *e);
 /* Reads a range from one member, which need not have a leader. `end` "": one key. */
 enum st_code st_etcd_glance(struct st_etcd *e, const char *key, const char *end);
 /* Returns a revision that has everything that was ordered before the call. */

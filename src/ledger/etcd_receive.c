@@ -258,6 +258,7 @@ enum st_code st_etcd_receive(struct st_etcd *e, enum st_etcd_read how)
     for (bool done = false; code == ST_OK && !done;) {
         struct st_etcd_cursor c = st_etcd_cursor(e);
         code = c.search == 0 ? st_etcd_search(e) : read_on(e, c, &how, &done);
+        code = st_etcd_overtaken(e) ? ST_OK : code;
     }
     return code == ST_OK ? st_etcd_guard_check(e, st_etcd_cursor(e).guard) : code;
 }

@@ -68,6 +68,9 @@ static enum st_code ask(struct st_etcd *e, const char *path, unsigned how)
             return ST_OK;
         if (outcome == ST_ETCD_FULL)
             return st_etcd_full(e);
+        e->compacted = outcome == ST_ETCD_REJECTED && strstr(c->why, "has been compacted") != NULL;
+        if (e->compacted)
+            return st_fail(e->fault, ST_UNAVAILABLE, "%s", c->why);
         uint64_t now = st_etcd_now_ms();
         bool brief = e->wait == ST_ETCD_WAIT_BRIEF;
         if (now >= e->until_ms || now - e->since_ms >= ST_ETCD_PATIENCE_MS || (brief && tries == 2))
@@ -80,6 +83,13 @@ static enum st_code ask(struct st_etcd *e, const char *path, unsigned how)
 enum st_code st_etcd_ask(struct st_etcd *e, const char *path)
 {
     return ask(e, path, ST_ETCD_REPEAT | ST_ETCD_LEADER);
+}
+
+bool st_etcd_overtaken(struct st_etcd *e)
+{
+    bool compacted = e->compacted;
+    e->compacted = false;
+    return compacted;
 }
 
 enum st_code st_etcd_glance(struct st_etcd *e, const char *key, const char *end)
@@ -112,12 +122,14 @@ enum st_code st_etcd_floor_read(struct st_etcd *e, struct st_etcd_floor *out, ui
     const struct st_etcd_reply *reply = &e->client.reply;
     *out = (struct st_etcd_floor){0};
     *changed = 0;
-    enum st_code code = st_etcd_barrier(e, barrier);
+    enum st_code code;
+ do { code = st_etcd_barrier(e, barrier);
     if (code != ST_OK)
         return code;
     st_http_add(st_etcd_body(&e->client), "{'key':%k,'revision':%u,'serializable':true}",
                 st_etcd_key(e->settings.cluster, "floor").text, *barrier);
     code = st_etcd_ask(e, "/v3/kv/range");
+    } while (st_etcd_overtaken(e));
     if (code != ST_OK || reply->count == 0)
         return code;
     *changed = reply->pairs[0].revision;

@@ -151,6 +151,26 @@ class Ordering(World):
         box.call("confirm")
         self.assertEqual(box.locks(), ["new"])
 
+    def test_a_compaction_overtakes_a_read(self) -> None:
+        desk, box = self.pair()
+
+        def compacting(path: str, body: Json) -> Reply:
+            if int(body.get("revision", 0)) != 0 and next(reads) == 0:
+                later = self.etcd.post("/v3/kv/put", {"key": self.key("other")})[1]["header"]["revision"]
+                self.etcd.post("/v3/kv/compaction", {"revision": later})
+            return self.etcd.post(path, body)
+
+        desk.call("lock=one")
+        box.relay(compacting)
+        for calls in (["confirm"], ["read-only", "confirm"]):
+            reads = itertools.count()
+            box.call(*calls)
+        for spared in range(3):  # a search reads the floor, an archive and the segments
+            reads = itertools.count(-spared)
+            shutil.rmtree(box.state / "strong")
+            box.call("follow")
+            self.assertEqual(box.locks(), ["one"])
+
     def test_a_condition_sees_the_other_machine(self) -> None:
         desk, box = self.pair()
         asking = desk.stopped("stop-at=etcd.gathered", "unless=gate")
