@@ -16,6 +16,8 @@
 #define SEGMENT_AGE_MS (10 * 60 * 1000ull)
 /* For a compaction or defragmentation of gigabytes. */
 #define MAINTENANCE_MS 300000
+/* After a redaction, all machines republish at about the same time. In each try, one of them wins. */
+#define REPUBLISH_TRIES 32
 
 /* The value of a machine's key. */
 struct machine_report {
@@ -365,5 +367,11 @@ enum st_code st_ledger_republish(struct st_ledger *s)
     if (s->order->engine->cluster == NULL)
         return ST_OK;
     enum st_code code = st_etcd_serve(s, &e);
-    return code == ST_OK ? archive_all(e, true) : code;
+    if (code != ST_OK)
+        return code;
+    int tries = 0;
+    do
+        code = archive_all(e, true);
+    while (code == ST_CONFLICT && ++tries < REPUBLISH_TRIES);
+    return code;
 }

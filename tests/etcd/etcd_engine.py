@@ -262,6 +262,24 @@ class Upkeep(World):
             machine.run(*pay)
         self.assertEqual((self.dir / "effects").read_text(), "paid\n")
 
+    def test_two_machines_republish_at_once(self) -> None:
+        desk, box = self.pair()
+        desk.call("lock=one")
+        reads = itertools.count()
+
+        def overtaking(path: str, body: Json) -> Reply:
+            reply = self.etcd.post(path, body)
+            if body.get("key") == self.key("floor") and next(reads) == 0:
+                slow.send_signal(signal.SIGSTOP)
+                desk.call("republish")
+                slow.send_signal(signal.SIGCONT)
+            return reply
+
+        box.relay(overtaking)
+        slow = box.stopped("pause", "republish")
+        self.assertEqual(resume(slow), "")
+        self.assertEqual(self.join("new", desk).locks(), ["one"])
+
     def test_a_garbled_value_is_damage(self) -> None:
         desk, box = self.pair()
         desk.call("lock=one")

@@ -116,7 +116,7 @@ static int sweep_ledger(struct st_sweep *w)
         return STRATA_OK;
     int code = st_lib_ledger_open(s);
     if (code == STRATA_OK && strata_ledger_is_shared(s)) {
-        (void)strata_ledger_catch_up(s, false);
+        (void)strata_ledger_catch_up(s, true);
         code = w->write ? st_lib_log_code(s, st_log_replace(&s->log, CLUSTER_DUE_FILE, "", 0))
                         : STRATA_OK;
     }
@@ -151,7 +151,7 @@ int st_sweep_cluster(struct st_sweep *w)
         return STRATA_OK;
     int code = st_lib_ledger_open(s);
     if (code == STRATA_OK && strata_ledger_is_shared(s)) /* fails soon if the machine is cut off */
-        code = strata_ledger_catch_up(s, false);
+        code = strata_ledger_catch_up(s, true);
     if (code == STRATA_OK)
         code = st_lib_ledger_republish(s);
     if (code == STRATA_OK)
