@@ -18,10 +18,11 @@ check:
 	$(MAKE) all
 	meson test -C $(BUILD) --print-errorlogs --num-processes $$((2 * $$(getconf _NPROCESSORS_ONLN))) --timeout-multiplier 2
 
-# Also on the portable and the static build, and the files of a release. The deliberate defects are left out
+# Also on etcd, on the portable and the static build, and the files of a release. The deliberate defects are left out
 # there: their programs are built with the flags of the usual build. The soak cannot shift a static program's clock,
 # and four tests of the page are skipped for the same reason.
 check-all: check check-dist
+	STRATA_BOTH_ENGINES=1 meson test -C $(BUILD) --print-errorlogs --suite on-etcd
 	$(MAKE) all BUILD=$(BUILD)-portable MESON_ARGS=-Dportable=true
 	meson test -C $(BUILD)-portable --print-errorlogs --no-suite defects
 	packaging/build.sh linux-x86_64 $(BUILD)-dist/linux-x86_64 -Dlab=true

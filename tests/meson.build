@@ -3,6 +3,10 @@ cmocka = dependency('cmocka')
 test_inc = include_directories('.', '../sim', '..')
 bats = find_program('bats', required: true)
 
+# For tests that make thousands of files, and need no real disk.
+memory_dir = run_command('./memory_dir.sh', check: false).stdout().strip()
+in_memory = memory_dir != '' ? {'TMPDIR': memory_dir} : {}
+
 state_world = files('state_world.c')
 sim_sources = files(
   '../sim/sim.c',

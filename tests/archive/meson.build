@@ -1,9 +1,5 @@
 # Snapshots and archives. With STRATA_LONG=1, test_archive tries more; the other two take arguments.
 
-# For tests that make thousands of files, and need no real disk. The later folders use it too.
-memory_dir = run_command('../memory_dir.sh', check: false).stdout().strip()
-in_memory = memory_dir != '' ? {'TMPDIR': memory_dir} : {}
-
 test('explore-snapshots', executable('explore_snapshots', 'explore_snapshots.c', 'snapshot_world.c', '../spec.c',
     include_directories: [inc, test_inc], link_with: [memory_core, libstrata]), timeout: 600)
 foreach name, program : {'lib-archive': ['test_archive', []], 'year': ['year', ['10']]}
