@@ -1,4 +1,4 @@
-/* task_fallbacks.h - imported tasks that run only if other tasks fail (docs/exchange.md). */
+/* task_fallbacks.h - imported tasks that run only if other tasks fail (docs/import-export.md). */
 #ifndef ST_TASK_FALLBACKS_H
 #define ST_TASK_FALLBACKS_H
 
