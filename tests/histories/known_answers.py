@@ -1,0 +1,60 @@
+"""Right answers of a cluster that the soak once took for faults. Each has a neighbour that it must still catch."""
+
+import json
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from unittest.mock import patch
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "soak"))
+
+import person
+from caller import judge
+from disk import Disk
+from process import CONFLICT, UNKNOWN, Answer
+from recorder import Client, Object, Recording
+from world import World
+
+
+def refusal(status: int, text: str, took_s: float = 0.01) -> Answer:
+    return Answer(status, "", text, 0, took_s, False)
+
+
+class KnownAnswers(unittest.TestCase):
+    def setUp(self) -> None:
+        home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.world = World(home, Path("strata"), [Disk(home / "box")])
+        self.copy = self.world.decider
+
+    def verdict(self, action: str, answer: Answer) -> str:
+        client = Client(Recording(self.world, ["claim"], 0), self.copy, 0, 1)
+        with patch.object(self.world, "run", return_value=answer), patch.object(client, "choose", return_value=(action, 1)):
+            return client.claim(Object("claim", "1"), 1).verdict
+
+    def test_a_claim_that_was_stopped_for_its_term(self) -> None:
+        self.assertEqual(self.verdict("acquire", refusal(CONFLICT, "1 is done already", took_s=4)), "unknown")
+        self.assertEqual(self.verdict("acquire", refusal(CONFLICT, "1 is done already")), "no")
+
+    def test_a_second_report_on_a_machine_that_is_cut_off(self) -> None:
+        self.assertEqual(self.verdict("finish", refusal(CONFLICT, "1 is reported as done")), "unknown")
+        self.assertEqual(self.verdict("finish", refusal(CONFLICT, "1 is done already")), "no")
+
+    def test_a_late_report_overtakes_a_settlement(self) -> None:
+        doubts = Answer(0, json.dumps({"data": [{"key": "key-1", "alive": False, "holder": "box-0"}]}), "", 0, 0, False)
+        self.world.effects_file.touch()
+        for in_cluster in True, False:
+            self.world.has_late_entries = in_cluster
+            with patch.object(self.world, "run", side_effect=[doubts, refusal(CONFLICT, "it is committed")]):
+                person.settle_doubts(self.world, self.copy)
+            self.assertEqual(not self.world.journal.faults, in_cluster)
+
+    def test_a_redaction_archives_an_answer(self) -> None:
+        judge(self.world, self.copy, "op", refusal(UNKNOWN, "its answer was lost"), ())
+        self.assertFalse(self.world.journal.faults)
+        judge(self.world, self.copy, "op", refusal(UNKNOWN, "this machine cannot write its copy"), ())
+        self.assertTrue(self.world.journal.faults)
+
+
+if __name__ == "__main__":
+    unittest.main(buffer=True)
