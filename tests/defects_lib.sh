@@ -5,7 +5,7 @@
 defects_of src/store/index/*.c src/store/log/fork*.c src/store/log/log_receive.c src/store/log/log_replaced.c \
     src/store/log/log_restored.c src/lib/base/*.c src/lib/tasks/*.c src/lib/ledger/*.c
 defects=$(echo "$defects" | grep -vxF "$(for part in plans mcp formats redact archive; do tests/defects_$part.sh --list; done)") # they try these
-flags="$flags -DST_SEGMENT_SIZE=4096"
+flags="$flags -O0 -DST_SEGMENT_SIZE=4096"
 library
 segments=$(grep -lr --include='*.c' ST_SEGMENT_SIZE src)
 environment=-Wl,--wrap=st_env_posix

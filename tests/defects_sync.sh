@@ -6,6 +6,7 @@
 . "$(dirname "$0")/defects.sh"
 defects_of src/sync/*.c src/lib/sync_remote.c
 program
+at_once=3
 
 # a part of the name of the case that has to say no
 case_of() {

@@ -39,7 +39,7 @@ test('kill-log', executable('kill_log', log_sources, 'kill_log.c',
 
 
 # Are the tests able to fail? With a sanitizer the archives of this directory cannot be used.
-defects_env = environment()
+defects_env = environment(in_memory)
 if get_option('b_sanitize') == 'none'
   defects_env.set('BUILD', meson.project_build_root())
 endif
@@ -88,9 +88,13 @@ strata_mortal = executable('strata_mortal', 'die_at.c', 'suspended.c', 'slow_dis
 old_dir = meson.project_build_root() / 'old'
 cli_env.set('STRATA_OLD_DIR', old_dir)
 cli_env.set('STRATA_MORTAL', strata_mortal.full_path())
-foreach name : ['cli', 'files', 'queue', 'transfer', 'readonly', 'sync', 'git_records']
+foreach name : ['cli', 'files', 'queue', 'transfer', 'readonly']
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
     timeout: 900)
+endforeach
+foreach name : ['sync', 'git_records']
+  test(name, bats, args: files(name + '.bats'), depends: [strata, strata_mortal], timeout: 900,
+    env: in_memory + {'STRATA': strata.full_path(), 'STRATA_MORTAL': strata_mortal.full_path()})
 endforeach
 foreach name : ['mishaps', 'machines', 'disks', 'newer']
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
