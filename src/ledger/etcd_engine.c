@@ -150,8 +150,9 @@ static enum st_code await_receiver(struct st_etcd *e)
         revision = c.revision > revision ? c.revision : revision;
         code = st_etcd_segments_ask(e, &c, ST_ETCD_READ_SURE, revision);
         if (st_etcd_overtaken(e))
- code = st_etcd_barrier(e, &revision);
- else if (code == ST_OK && e->client.reply.count == 1 && st_etcd_has_anchor(&e->client.reply, &c))
+            code = st_etcd_barrier(e, &revision);
+        else if (code == ST_OK && e->client.reply.count == 1 &&
+                 st_etcd_has_anchor(&e->client.reply, &c))
             return st_etcd_guard_check(e, c.guard);
     }
     if (code != ST_OK)

@@ -139,8 +139,8 @@ struct st_etcd {
     struct st_fault *fault;
     struct st_etcd_settings settings;
     uint64_t machine;
-    bool copied; /* this directory is a copy of a machine's */
-    bool moves;  /* this handle moves the ledger, and appends to the copy alone */
+    bool copied;    /* this directory is a copy of a machine's */
+    bool moves;     /* this handle moves the ledger, and appends to the copy alone */
     bool compacted; /* etcd has dropped the revision of the last read */
     struct st_etcd_client client;
     struct st_etcd_page *page; /* NULL: not mapped */

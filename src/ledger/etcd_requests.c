@@ -123,12 +123,13 @@ enum st_code st_etcd_floor_read(struct st_etcd *e, struct st_etcd_floor *out, ui
     *out = (struct st_etcd_floor){0};
     *changed = 0;
     enum st_code code;
- do { code = st_etcd_barrier(e, barrier);
-    if (code != ST_OK)
-        return code;
-    st_http_add(st_etcd_body(&e->client), "{'key':%k,'revision':%u,'serializable':true}",
-                st_etcd_key(e->settings.cluster, "floor").text, *barrier);
-    code = st_etcd_ask(e, "/v3/kv/range");
+    do {
+        code = st_etcd_barrier(e, barrier);
+        if (code != ST_OK)
+            return code;
+        st_http_add(st_etcd_body(&e->client), "{'key':%k,'revision':%u,'serializable':true}",
+                    st_etcd_key(e->settings.cluster, "floor").text, *barrier);
+        code = st_etcd_ask(e, "/v3/kv/range");
     } while (st_etcd_overtaken(e));
     if (code != ST_OK || reply->count == 0)
         return code;
