@@ -3,6 +3,7 @@ import csv
 import random
 import re
 import subprocess
+from collections.abc import Callable
 from pathlib import Path
 
 from tally import FAILURES
@@ -38,12 +39,15 @@ def cell(runs: Runs, column: str) -> str:
     return mean if low == high else f"{mean} ({low}–{high})"
 
 
-def table(runs: Runs) -> str:
-    columns = (*FAILURES, "held up ms", "call ms")
+def total(runs: Runs, column: str) -> str:
+    return f"{sum(int(run[column]) for run in runs):,}"
+
+
+def table(runs: Runs, columns: tuple[str, ...], show: Callable[[Runs, str], str]) -> str:
     rows = [["arm", "operations", *columns], ["---"] * (2 + len(columns))]
     for arm in values(runs, "arm"):
         own = select(runs, arm=arm)
-        rows.append([arm, f"{sum(int(run['operations']) for run in own):,}", *(cell(own, column) for column in columns)])
+        rows.append([arm, total(own, "operations"), *(show(own, column) for column in columns)])
     return "".join(f"| {' | '.join(row)} |\n" for row in rows)
 
 
@@ -73,5 +77,6 @@ def publish(folder: Path) -> None:
          {name: select(busy, agents=sizes[0], kills=kills) for name, kills in (("no kills", "0"), ("kills", "1"))}, "held up ms")
 
     page = folder.with_suffix(".md")
-    tables = [table(select(thinking, agents=sizes[-1], kills="1")), table(select(busy, agents=sizes[0], kills="1"))]
+    tables = [table(select(thinking, agents=sizes[-1], kills="1"), (*FAILURES, "held up ms", "call ms"), cell),
+              table(runs, FAILURES, total)]
     page.write_text(re.sub(r"(?m)^\| arm .*\n(\|.*\n)*", lambda _: tables.pop(0), page.read_text("utf-8")), "utf-8")
