@@ -39,7 +39,7 @@ test('kill-log', executable('kill_log', log_sources, 'kill_log.c',
 
 
 # Are the tests able to fail? With a sanitizer the archives of this directory cannot be used.
-defects_env = environment(in_memory)
+defects_env = environment()
 if get_option('b_sanitize') == 'none'
   defects_env.set('BUILD', meson.project_build_root())
 endif
