@@ -48,6 +48,7 @@ int st_lib_fault(strata *s, const struct st_fault *fault)
 
 int st_lib_log_code(strata *s, enum st_code code)
 {
+    ST_ASSERT(s != NULL);
     return code == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
 }
 
