@@ -275,11 +275,13 @@ driver() {
     { cat a/F.md; echo our note; } >ours
     { cat b/F.md; echo their note; } >theirs
     cd a
-    try 0 merge-driver ../base ../ours ../theirs 7 F.md --json
+    # With these, glibc overwrites what is freed.
+    MALLOC_PERTURB_=65 GLIBC_TUNABLES=glibc.malloc.tcache_count=0 try 0 merge-driver ../base ../ours ../theirs 7 F.md --json
     json 'any(.. | objects; .what == "overlap" and .theirs == "their note\n")'
     has "$(cat ../ours)" $'our note\ntheir note'
     has "$(grep port ../ours)" new
     hasnt "$(cat ../ours)" host
+    has "$("$STRATA" pending --json)" 'their note'
 }
 
 @test "without enough memory, ours stays as it was" {

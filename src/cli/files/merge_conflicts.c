@@ -13,12 +13,22 @@ static struct st_str plain(struct st_str json)
     return simple ? (struct st_str){json.p + 1, json.n - 2} : json;
 }
 
+/* A merge lends its texts only while it reports them. */
+static strata_merge_value copy_of(struct cli *c, struct st_str text)
+{
+    if (text.p != NULL) {
+        text.p = st_arena_text(&c->texts, text);
+        cli_need_memory(text.p != NULL);
+    }
+    return (strata_merge_value){text.p, text.n};
+}
+
 static void add(struct merge_conflicts *k, const char *place, struct st_str taken,
                 struct st_str other)
 {
     if (k->count < MERGE_CONFLICTS_MAX)
         k->list[k->count++] =
-            (strata_merge_conflict){place, {taken.p, taken.n}, {other.p, other.n}};
+            (strata_merge_conflict){place, copy_of(k->c, taken), copy_of(k->c, other)};
 }
 
 void merge_conflicts_note(struct merge_conflicts *k, const struct st_jsonl_note *n)

@@ -11,7 +11,7 @@
 
 struct merge_conflicts {
     struct cli *c;
-    strata_merge_conflict list[MERGE_CONFLICTS_MAX]; /* values are borrowed from what is merged */
+    strata_merge_conflict list[MERGE_CONFLICTS_MAX];
     size_t count;
 };
 
