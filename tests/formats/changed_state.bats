@@ -77,10 +77,10 @@ leave_a_stand_in() {
 
 @test "the replacement restores lines, even where it broke the JSON" {
     cp "$segment" ../original
-    sed -i 's/"e"/e/' "$segment"
+    sed -i 's/"e"/E/' "$segment"
     no_index
     try 3 doctor --fix
-    restored --replaced '"e"' --with e
+    restored --replaced '"e"' --with E
 }
 
 @test "a person can give up a file that no source restores" {
