@@ -1,17 +1,19 @@
-"""Right answers of a cluster that the soak once took for faults. Each has a neighbour that it must still catch."""
+"""Right answers of a cluster that the soak once took for faults."""
 
 import json
 import sys
 import tempfile
 import unittest
 from pathlib import Path
+from subprocess import Popen
 from unittest.mock import patch
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "soak"))
+sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("soak", "outages")]
 
 import person
 from caller import judge
 from disk import Disk
+from outages import start_until
 from process import CONFLICT, UNKNOWN, Answer
 from recorder import Client, Object, Recording
 from world import World
@@ -54,6 +56,11 @@ class KnownAnswers(unittest.TestCase):
         self.assertFalse(self.world.journal.faults)
         judge(self.world, self.copy, "op", refusal(UNKNOWN, "this machine cannot write its copy"), ())
         self.assertTrue(self.world.journal.faults)
+
+    def test_a_lock_ends_before_its_command_begins(self) -> None:
+        ticks = self.world.home / "ticks"
+        commands = iter([["false"], ["touch", str(ticks)]])
+        self.assertEqual(start_until(ticks.exists, lambda: Popen(next(commands))).wait(), 0)
 
 
 if __name__ == "__main__":

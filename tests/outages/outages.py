@@ -3,6 +3,7 @@
 import random
 import signal
 from contextlib import ExitStack
+from subprocess import Popen
 from typing import Callable
 
 import formation
@@ -15,6 +16,20 @@ ABSENCE_S = 70  # after a minute, a machine counts as gone
 TICKS = 'for _ in $(seq "$1"); do echo "$STRATA_FENCE" >>"$0"; sleep 0.1; done'
 
 Outage = Callable[[Machine], None]
+
+
+def start_until(has_begun: Callable[[], bool], start: Callable[[], Popen[bytes]]) -> Popen[bytes]:
+    """A redaction can hold up the ledger for a whole term. Then a lock ends before its command begins."""
+    holder = start()
+
+    def runs() -> bool:
+        nonlocal holder
+        if holder.poll() is not None and not has_begun():
+            holder = start()
+        return has_begun()
+
+    wait_for("the command under the lock begins", runs)
+    return holder
 
 
 class Outages:
@@ -126,8 +141,7 @@ class Outages:
         """A command runs there under a lock. It has to end before the next holder's begins."""
         ticks = self.world.home / f"ticks-{next(self.world.journal.numbers)}"
         locked = ["lock", ticks.name, "--ttl=4s", "--wait=30s", "--", "sh", "-c", TICKS, str(ticks)]
-        holder = victim.start(victim.program, *locked, "3000")
-        wait_for("the command under the lock begins", ticks.exists)
+        holder = start_until(ticks.exists, lambda: victim.start(victim.program, *locked, "3000"))
         self.network.isolate(victim.address)
         self.go_on_without(victim)
         heir = self.random.choice(self.others(victim))
