@@ -5,6 +5,7 @@ import { randomInt } from 'node:crypto';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { scene, sees } from './scene.js';
+import { takeAway } from './world.js';
 
 const TOOL = fileURLToPath(new URL('../../scripts/debian-tool.sh', import.meta.url));
 
@@ -19,7 +20,7 @@ export function cluster() {
     mkdirSync(w.otherCopy);
     w.read('--dir', w.otherCopy, 'cluster', 'join', invitation, '--address', `${net}.2`);
     await sees('#machines', /0 % full.*laptop.*member, leader.*desk.*guest/s);
-    rmSync(w.otherCopy, { recursive: true, maxRetries: 5 });
+    takeAway(w.otherCopy);
     rmSync(etcd);
     writeFileSync(etcd, '#!/bin/sh\necho etcd Version: 3.4.23', { mode: 0o755 });
     process.kill(service.etcd_pid);

@@ -8,7 +8,7 @@ import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { after, describe } from 'node:test';
 import { approval, conflict, track } from './cases.js';
-import { eventually, STRATA, test, World } from './world.js';
+import { eventually, STRATA, takeAway, test, World } from './world.js';
 
 const w = new World();
 conflict(w, 'api', 'port', '1', '2');
@@ -212,7 +212,7 @@ describe('strata serve', () => {
   });
 
   test('says so if the workspace is gone', async () => {
-    rmSync(`${w.dir}/.strata`, { recursive: true });
+    takeAway(`${w.dir}/.strata`);
     assert.match(await expect(500, '/api/status'), /no_workspace/);
     await expect(503, '/metrics');
   });

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { it } from 'node:test';
@@ -22,10 +22,17 @@ const preloads = ['clock.c', '../soak/preload.c'].map((source, index) => {
 /** @type {import('node:child_process').ChildProcess[]} */
 const servers = [];
 
+/** Removes a directory in one step. A plain removal fails if a process adds a file meanwhile.
+ * @param {string} dir */
+export function takeAway(dir) {
+  renameSync(dir, `${dir}.gone`);
+  spawnSync('rm', ['-rf', `${dir}.gone`]);
+}
+
 process.on('SIGTERM', () => process.exit(1));
 process.on('exit', () => {
   servers.forEach(server => server.kill('SIGKILL'));
-  rmSync(root, { recursive: true, force: true, maxRetries: 5 });
+  takeAway(root);
 });
 
 const IS_STATIC = JSON.parse(execFileSync(STRATA, ['--version', '--json']).toString()).data.linking === 'static';
