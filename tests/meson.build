@@ -73,28 +73,28 @@ test('sim', executable('test_sim', sim_sources, 'test_sim.c',
 test('import', executable('test_import', 'test_import.c',
   include_directories: inc, dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]), timeout: 120)
 
-cli_env = environment({
-  'STRATA': strata.full_path(),
-  'STRATA_PKG_CONFIG_PATH': meson.project_build_root() / 'meson-uninstalled',
-})
-if get_option('b_sanitize') != 'none'
-  cli_env.set('STRATA_SANITIZE', get_option('b_sanitize'))
-endif
 # The program, but it dies at a labelled point when it is told to, and its machine can have been suspended.
 strata_mortal = executable('strata_mortal', 'die_at.c', 'suspended.c', 'slow_disk.c',
   objects: strata.extract_all_objects(recursive: false),
   include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
   link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=clock_gettime', '-Wl,--wrap=fdatasync'])
 old_dir = meson.project_build_root() / 'old'
-cli_env.set('STRATA_OLD_DIR', old_dir)
-cli_env.set('STRATA_MORTAL', strata_mortal.full_path())
+cli_env = {
+  'STRATA': strata.full_path(),
+  'STRATA_MORTAL': strata_mortal.full_path(),
+  'STRATA_OLD_DIR': old_dir,
+  'STRATA_PKG_CONFIG_PATH': meson.project_build_root() / 'meson-uninstalled',
+}
+if get_option('b_sanitize') != 'none'
+  cli_env += {'STRATA_SANITIZE': get_option('b_sanitize')}
+endif
 foreach name : ['cli', 'files', 'queue', 'transfer', 'readonly']
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],
     timeout: 900)
 endforeach
 foreach name : ['sync', 'git_records']
   test(name, bats, args: files(name + '.bats'), depends: [strata, strata_mortal], timeout: 900,
-    env: in_memory + {'STRATA': strata.full_path(), 'STRATA_MORTAL': strata_mortal.full_path()})
+    env: cli_env + in_memory)
 endforeach
 foreach name : ['mishaps', 'machines', 'disks', 'newer']
   test(name, bats, args: files(name + '.bats'), env: cli_env, depends: [strata, strata_mortal],

@@ -6,7 +6,7 @@ strata_counted = executable('strata_counted', 'count_work.c',
 test('growth-work', bats, args: files('work.bats'), env: in_memory + {'STRATA': strata_counted.full_path()},
   depends: strata_counted, timeout: 600)
 test('growth-snapshots', bats, args: files('snapshots.bats'), depends: [strata, strata_mortal],
-  env: in_memory + {'STRATA': strata.full_path(), 'STRATA_MORTAL': strata_mortal.full_path()}, timeout: 600)
+  env: cli_env + in_memory, timeout: 600)
 test('growth-as-of', executable('test_as_of', 'test_as_of.c', '../lib_world.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
     link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix',
