@@ -76,11 +76,12 @@ leave_a_stand_in() {
 }
 
 @test "the replacement restores lines, even where it broke the JSON" {
+    strata fact set --agent eeeeeeeeeeee city name oslo # the new text is in this line many times
     cp "$segment" ../original
-    sed -i 's/"e"/E/' "$segment"
+    sed -i 's/"e"/e/' "$segment"
     no_index
     try 3 doctor --fix
-    restored --replaced '"e"' --with E
+    restored --replaced '"e"' --with e
 }
 
 @test "a person can give up a file that no source restores" {

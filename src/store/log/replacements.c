@@ -110,8 +110,13 @@ static size_t undo_places(const struct st_replacement *list, size_t count, struc
 static bool undo_some(const struct st_replacement *list, size_t count, struct st_str line,
                       struct st_buf *out)
 {
-    /* Without the flag g, sed replaces only the first. */
-    size_t places = undo_places(list, count, line, ~UINT64_C(1), out);
+    /* Without the flag g, sed replaces only one place. */
+    size_t places = 1;
+    for (size_t i = 0; i < places && i < 63 && i * line.n <= TRIED_SIZE_MAX; i++) {
+        places = undo_places(list, count, line, ~(UINT64_C(1) << i), out);
+        if (st_line_is_sealed(st_buf_str(out)))
+            return true;
+    }
     uint64_t tries = (UINT64_C(1) << (places < PLACES_MAX ? places : PLACES_MAX)) - 1;
     for (uint64_t kept = 0; !st_line_is_sealed(st_buf_str(out)); kept++) {
         if (kept == tries || kept * line.n > TRIED_SIZE_MAX)
