@@ -138,6 +138,7 @@ library_sources = files(
   'ledger/etcd_send.c',
   'ledger/etcd_settings.c',
   'ledger/etcd_slots.c',
+  'ledger/etcd_tickets.c',
   'ledger/etcd_upkeep.c',
   'ledger/etcd_values.c',
   'ledger/file_engine.c',

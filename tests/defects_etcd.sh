@@ -11,7 +11,8 @@ test_of() {
     ETCD_RESENT_RENAMED) echo requests_come_late ;;
     ETCD_FORGOTTEN_LATE) echo sender_dies ;;
     ETCD_GUARD_UNCOMPARED) echo missed_many_segments ;;
-    ETCD_ARCHIVED_RESENT) echo answer_is_archived ;;
+    ETCD_TICKETS_IGNORED) echo answer_is_archived ;;
+    ETCD_ARCHIVED_RESENT) echo archived_long_ago ;;
     ETCD_READ_TRUSTED) echo stale_reads ;;
     ETCD_LEVEL_IGNORED) echo newer_level ;;
     ETCD_COPY_IS_MACHINE) echo copied_machine ;;

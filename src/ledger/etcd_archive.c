@@ -132,6 +132,8 @@ static enum st_code floor_put(struct archiving *a, bool opens)
     struct st_etcd *e = a->e;
     st_buf_reset(&e->value);
     st_etcd_numbers_add(&e->value, &a->floor, sizeof a->floor);
+    if (!opens)
+        st_buf_add_str(&e->value, st_buf_str(&e->tickets));
     struct st_buf *b = put_begin(a, st_etcd_key(e->settings.cluster, "floor").text, &e->value);
     add_removal(e, 'e', 0, a->floor.at.segment);
     add_removal(e, 'a', 0, a->floor.edition);
@@ -152,10 +154,14 @@ static enum st_code archive(struct st_etcd *e, struct st_etcd_boundary to, uint6
     if (code != ST_OK || a.floor.edition == new_edition ||
         (!anew && a.floor.at.segment >= to.segment))
         return code;
-    bool opens = to.segment >> ST_SEGMENT_GENERATION_SHIFT > a.floor.at.segment >>
-                 ST_SEGMENT_GENERATION_SHIFT;
-    if (to.segment < a.floor.at.segment || (opens && !e->moves))
+    bool opens = st_etcd_generation(to.segment) > st_etcd_generation(a.floor.at.segment);
+    bool changed = to.segment < a.floor.at.segment || (opens && !e->moves);
+    if (!changed && !opens)
+        code = st_etcd_tickets_extend(e, a.floor.at.segment, to.segment, barrier);
+    if (changed || st_etcd_overtaken(e))
         return st_fail(e->fault, ST_CONFLICT, "the ledger in etcd has changed; try again");
+    if (code != ST_OK)
+        return code;
     a.done = a.floor.at.chain;
     a.floor.at = to;
     a.floor.level = opens ? ST_LEDGER_LEVEL : st_etcd_cursor(e).guard.level;

@@ -74,13 +74,13 @@ static enum st_code etcd_wait(struct st_order *o, struct st_mark mark)
 struct answer {
     struct st_ledger_result *results;
     size_t count;
+    uint64_t position;
 };
 
 static enum st_code copy_results(void *arg, uint64_t position, const struct st_entry *entry)
 {
     struct answer *a = arg;
-    (void)position;
-    if (entry->results != NULL && entry->count == a->count) {
+    if (position == a->position && entry->results != NULL && entry->count == a->count) {
         memcpy(a->results, entry->results, a->count * sizeof *a->results);
         a->count = 0;
     }
@@ -98,9 +98,9 @@ static enum st_code etcd_answer(struct st_order *o, struct st_mark mark,
     }
     if (mark.epoch != 0)
         return st_file_engine.answer(o, mark, results, count);
-    /* The process that wrote the record died before it could pass on the mark. */
+    /* The entry came in an archive, or its receiver died before it could pass on the mark. */
     struct st_ledger *ledger = st_etcd_ledger(etcd_of(o));
-    struct answer a = {results, count};
+    struct answer a = {results, count, mark.number};
     enum st_code code = st_ledger_peek(ledger);
     if (code != ST_OK)
         return code;
@@ -211,7 +211,7 @@ enum st_code st_etcd_open(struct st_file *f)
         return st_fail(&f->order.fault, ST_NO_MEMORY, "out of memory");
     e->file = f;
     e->fault = &f->order.fault;
-    e->line.alloc = e->value.alloc = f->log.alloc;
+    e->line.alloc = e->value.alloc = e->tickets.alloc = f->log.alloc;
     st_etcd_client_open(&e->client, f->log.alloc, f->state_dir);
     e->engine = st_file_engine;
     e->engine.name = "etcd";
@@ -232,5 +232,6 @@ void st_etcd_close(struct st_etcd *e)
     st_etcd_client_close(&e->client);
     st_buf_release(&e->line);
     st_buf_release(&e->value);
+    st_buf_release(&e->tickets);
     free(e);
 }

@@ -52,7 +52,7 @@ struct st_etcd_floor {
     struct st_etcd_boundary at;
 };
 
-/* How far a machine has read. */
+/* How far a machine has read. If etcd lacks its anchor, only `start` and `chain` remain. */
 struct st_etcd_cursor {
     uint64_t search; /* random; the same since the machine last searched for its place; 0: lost */
     struct st_etcd_boundary start;
@@ -148,7 +148,7 @@ struct st_etcd {
     bool page_copies;
     enum st_etcd_wait wait;
     uint64_t since_ms, until_ms;
-    struct st_buf line, value;
+    struct st_buf line, value, tickets;
     struct st_etcd_answer answer; /* from the last slot */
     uint32_t sent_changes;        /* page->changes after this handle last sent */
     unsigned busy_rounds;         /* of the watch, in a row */
@@ -200,7 +200,8 @@ struct st_etcd_cursor st_etcd_cursor(const struct st_etcd *e);
 /* These need the lock. */
 void st_etcd_cursor_store(struct st_etcd *e, const struct st_etcd_cursor *c);
 struct st_etcd_slot *st_etcd_slot(struct st_etcd *e, uint64_t ticket); /* or NULL */
-uint64_t st_etcd_random(const struct st_etcd *e);                      /* never 0 */
+void st_etcd_slot_ordered(struct st_etcd *e, uint64_t ticket, struct st_mark mark);
+uint64_t st_etcd_random(const struct st_etcd *e); /* never 0 */
 
 /* --- etcd_requests.c -------------------------------------------------------------------------- */
 
@@ -221,7 +222,8 @@ bool st_etcd_overtaken(struct st_etcd *e);
 enum st_code st_etcd_glance(struct st_etcd *e, const char *key, const char *end);
 /* Returns a revision that has everything that was ordered before the call. */
 enum st_code st_etcd_barrier(struct st_etcd *e, uint64_t *revision);
-/* Reads the floor behind a barrier. *changed is its revision, or 0 if there is no floor. */
+/* Reads the floor behind a barrier. *changed is its revision, or 0 if there is no floor. Its tickets go
+ * to e->tickets. */
 enum st_code st_etcd_floor_read(struct st_etcd *e, struct st_etcd_floor *out, uint64_t *changed,
                                 uint64_t *barrier);
 /* Parts of a transaction: the cursor's segment is still the last one; the next one begins. */
@@ -286,6 +288,15 @@ enum st_code st_etcd_archive(struct st_etcd *e, struct st_etcd_boundary to, bool
 /* Receives the archives that the copy lacks. */
 enum st_code st_etcd_archives_receive(struct st_etcd *e, const struct st_etcd_floor *floor,
                                       uint64_t revision, struct st_etcd_arrival *in);
+
+/* --- etcd_tickets.c --------------------------------------------------------------------------- */
+
+/* Turns e->tickets, of a floor at the segment `first`, into those of a floor at `end`. */
+enum st_code st_etcd_tickets_extend(struct st_etcd *e, uint64_t first, uint64_t end,
+                                    uint64_t revision);
+/* After a search, marks the slots that e->tickets names. An entry that may be among the earlier ones
+ * is lost; the others are sent again. Needs the lock, and the cursor from before the search. */
+void st_etcd_tickets_settle(struct st_etcd *e, const struct st_etcd_floor *floor);
 
 /* --- etcd_upkeep.c ---------------------------------------------------------------------------- */
 

@@ -165,6 +165,15 @@ void st_etcd_cursor_store(struct st_etcd *e, const struct st_etcd_cursor *c)
 }
 
 /* A ticket ends with the number of its slot. */
+void st_etcd_slot_ordered(struct st_etcd *e, uint64_t ticket, struct st_mark mark)
+{
+    struct st_etcd_slot *slot = st_etcd_slot(e, ticket);
+    if (slot != NULL && slot->state != ST_SLOT_ORDERED) {
+        slot->mark = mark;
+        st_shared_store(&slot->state, ST_SLOT_ORDERED);
+    }
+}
+
 struct st_etcd_slot *st_etcd_slot(struct st_etcd *e, uint64_t ticket)
 {
     struct st_etcd_slot *slot = &e->page->slots[ticket % ST_ETCD_SLOTS];

@@ -103,14 +103,12 @@ static enum st_code take_entry(struct st_etcd *e, struct st_etcd_arrival *in,
             return code;
         in->copy = in->cursor.chain;
     }
-    struct st_etcd_slot *slot = st_etcd_slot(e, line->ticket);
 #ifdef ST_DEFECT_ETCD_FORGOTTEN_LATE
-    slot = is_new ? slot : NULL;
+    if (!is_new)
+        return ST_OK;
 #endif
-    if (slot != NULL && slot->state != ST_SLOT_ORDERED && !in->forked) {
-        slot->mark = mark;
-        st_shared_store(&slot->state, ST_SLOT_ORDERED);
-    }
+    if (!in->forked)
+        st_etcd_slot_ordered(e, line->ticket, mark);
     return ST_OK;
 }
 
@@ -220,8 +218,10 @@ static enum st_code cursor_forget(struct st_etcd *e, const struct st_etcd_cursor
     enum st_code code = st_etcd_lock(e);
     if (code != ST_OK)
         return code;
-    if (st_etcd_cursor(e).search == c->search)
-        st_etcd_cursor_store(e, &(struct st_etcd_cursor){0});
+    struct st_etcd_cursor now = st_etcd_cursor(e);
+    /* Meanwhile, another process may have read on to an anchor that is still there. */
+    if (now.search == c->search && now.revision == c->revision && now.anchor == c->anchor)
+        st_etcd_cursor_store(e, &(struct st_etcd_cursor){.start = c->start, .chain = c->chain});
     st_etcd_unlock(e);
     return ST_OK;
 }

@@ -122,6 +122,7 @@ enum st_code st_etcd_floor_read(struct st_etcd *e, struct st_etcd_floor *out, ui
     const struct st_etcd_reply *reply = &e->client.reply;
     *out = (struct st_etcd_floor){0};
     *changed = 0;
+    st_buf_reset(&e->tickets);
     enum st_code code;
     do {
         code = st_etcd_barrier(e, barrier);
@@ -136,6 +137,9 @@ enum st_code st_etcd_floor_read(struct st_etcd *e, struct st_etcd_floor *out, ui
     *changed = reply->pairs[0].revision;
     if (!st_etcd_numbers_take(&reply->pairs[0].value, out, sizeof *out))
         return st_etcd_garbled(e);
+    st_buf_add_str(&e->tickets, reply->pairs[0].value);
+    if (e->tickets.failed)
+        return st_fail(e->fault, ST_NO_MEMORY, "out of memory");
     return st_etcd_guard_check(e, (struct st_etcd_guard){out->level, ST_GUARD_OPEN});
 }
 

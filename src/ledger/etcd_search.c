@@ -13,6 +13,7 @@
 struct search {
     struct st_etcd_floor floor;
     uint64_t revision;
+    uint32_t changes;       /* of the cursor, before the barrier */
     struct st_chain before; /* the copy, before the barrier */
     uint64_t generation;    /* of the copy */
     struct st_etcd_arrival in;
@@ -52,8 +53,9 @@ static enum st_code segments_receive(struct st_etcd *e, struct search *s)
     }
 }
 
-static enum st_code found(struct st_etcd *e, struct st_etcd_cursor *c)
+static enum st_code found(struct st_etcd *e, struct search *s)
 {
+    struct st_etcd_cursor *c = &s->in.cursor;
     enum st_code code = st_etcd_lock(e);
     if (code != ST_OK)
         return code;
@@ -63,13 +65,9 @@ static enum st_code found(struct st_etcd *e, struct st_etcd_cursor *c)
         e->settings.phase = settings.phase = ST_PHASE_IN;
         code = st_etcd_settings_write(e->file, settings);
     }
-    if (code == ST_OK && st_etcd_cursor(e).search == 0) {
-        /* Archives have no tickets, so an entry that was sent may be among them. */
-#ifndef ST_DEFECT_ETCD_ARCHIVED_RESENT
-        for (struct st_etcd_slot *s = e->page->slots; s < e->page->slots + ST_ETCD_SLOTS; s++)
-            if (s->state == ST_SLOT_WAITING && s->sent > 0)
-                st_shared_store(&s->state, ST_SLOT_LOST);
-#endif
+    /* Another process may have found the place meanwhile, and lost it again. */
+    if (code == ST_OK && st_etcd_cursor(e).search == 0 && e->page->changes == s->changes) {
+        st_etcd_tickets_settle(e, &s->floor);
         c->search = st_etcd_random(e);
         c->next_name = st_etcd_random(e);
         e->page->stopped = false;
@@ -114,7 +112,7 @@ static enum st_code stopped(struct st_etcd *e)
 static enum st_code forked(struct st_etcd *e, const struct search *s)
 {
     const struct st_etcd_cursor *c = &s->in.cursor;
-    uint64_t generation = c->start.segment >> ST_SEGMENT_GENERATION_SHIFT;
+    uint64_t generation = st_etcd_generation(c->start.segment);
     bool joins = e->settings.phase == ST_PHASE_JOINING;
     if (s->before.position == 0)
         return st_etcd_garbled(e);
@@ -139,6 +137,7 @@ enum st_code st_etcd_search(struct st_etcd *e)
     struct search s = {0};
     uint64_t floor_revision = 0;
     enum st_code code = st_etcd_lock(e); /* from here on, the page is valid */
+    s.changes = st_etcd_page(e)->changes;
     st_etcd_unlock(e);
     if (code == ST_OK)
         code = st_etcd_copy_read(e, &s.before, &s.generation);
@@ -147,7 +146,7 @@ enum st_code st_etcd_search(struct st_etcd *e)
         code = st_etcd_floor_read(e, &s.floor, &floor_revision, &s.revision);
     if (code == ST_OK && floor_revision == 0)
         return stopped(e);
-    s.in.forked = s.generation > s.floor.at.segment >> ST_SEGMENT_GENERATION_SHIFT;
+    s.in.forked = s.generation > st_etcd_generation(s.floor.at.segment);
     if (code == ST_OK)
         code = st_etcd_archives_receive(e, &s.floor, s.revision, &s.in);
     if (code == ST_OK)
@@ -158,5 +157,5 @@ enum st_code st_etcd_search(struct st_etcd *e)
         return st_etcd_guard_check(e, s.in.cursor.guard);
     if (s.in.forked || s.in.cursor.chain.position < s.before.position)
         return forked(e, &s);
-    return found(e, &s.in.cursor);
+    return found(e, &s);
 }

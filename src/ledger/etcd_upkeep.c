@@ -11,8 +11,8 @@
 #define BUSY_READ_MS 100
 /* An older sample of the machines says nothing. It also bounds the error of their clocks. */
 #define SAMPLE_AGE_MS 20000
-/* A process that lost an answer finds its entry in a segment, but not in an archive. So a segment
- * stays much longer than any process waits. */
+/* A process that lost an answer finds its entry in a segment, but not always in an archive. So a
+ * segment stays much longer than any process waits. */
 #define SEGMENT_AGE_MS (10 * 60 * 1000ull)
 /* For a compaction or defragmentation of gigabytes. */
 #define MAINTENANCE_MS 300000

@@ -4,7 +4,8 @@
  * Keys, below strata/<cluster>/:
  *   e/<segment>/<0>               the guard, which begins a segment: level, state
  *   e/<segment>/<name>            a batch: entries, one on each line
- *   floor                         where the segments begin: level, edition, base, segment, position, head
+ *   floor                         where the segments begin: level, edition, base, segment, position, head;
+ *                                 then the tickets of the last entries before it
  *   a/<edition>/<position>        an archive, in gzip: the position and head before it, then the entries up
  *                                 to <position>
  *   m/<machine>                   machine, level, generation, position, head, wall clock, a note
@@ -19,6 +20,12 @@
 #include "ledger/engine.h"
 
 #define ST_SEGMENT_GENERATION_SHIFT 32
+#define ST_ETCD_NUMBER_SIZE         17 /* in a value */
+
+static inline uint64_t st_etcd_generation(uint64_t segment)
+{
+    return segment >> ST_SEGMENT_GENERATION_SHIFT;
+}
 
 struct st_etcd_key {
     char text[128];

@@ -127,14 +127,33 @@ class Ordering(World):
         desk.call("lock=slow", "follow")
         self.assertEqual(desk.locks(), ["slow"])
 
-    def test_a_lost_answer_is_archived(self) -> None:
+    def archived_meanwhile(self, point: str, *calls: str, before: str = "lock=other") -> tuple[str, list[str]]:
+        """A sender stops at the point, and hears nothing until another machine has made the calls."""
         desk, box = self.pair()
+        box.call(before)
         desk.relay(lambda path, body: (self.etcd.post(path, body), None)[path == TXN])
-        sender = desk.stopped("stop-at=etcd.sent", "lock=one")
-        box.call("republish")
-        desk.connect(self.etcd.socket)
-        self.assertIn("outcome_unknown", resume(sender))
-        self.assertEqual(desk.locks(), ["one"])
+        sender = desk.stopped(f"stop-at=etcd.{point}", "lock=one")
+        box.call(*calls)
+        desk.relay(self.etcd.post)
+        return resume(sender), desk.locks()
+
+    def test_a_lost_answer_is_archived(self) -> None:
+        self.assertEqual(self.archived_meanwhile("sent", "republish", "lock=last", "republish"), ("", ["other", "one", "last"]))
+
+    def test_a_lost_refusal_is_archived(self) -> None:
+        answer, locks = self.archived_meanwhile("sent", "locks=300", "republish", before="lock=one")
+        self.assertIn("timeout", answer)
+        self.assertEqual(locks.count("one"), 2)
+
+    def test_a_request_comes_after_its_segment_was_archived(self) -> None:
+        self.assertEqual(self.archived_meanwhile("gathered", "lock=last", "republish"), ("", ["other", "last", "one"]))
+
+    def test_an_answer_was_archived_long_ago(self) -> None:
+        for calls in ["locks=1100", "republish"], ["locks=520", "republish"] * 2:
+            self.setUp()
+            answer, locks = self.archived_meanwhile("sent", *calls)
+            self.assertIn("outcome_unknown", answer)
+            self.assertEqual(locks.count("one"), 1)
 
     def test_stale_reads(self) -> None:
         desk, box = self.pair()

@@ -11,10 +11,9 @@ from unittest.mock import patch
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("soak", "outages")]
 
 import person
-from caller import judge
 from disk import Disk
 from outages import start_until
-from process import CONFLICT, UNKNOWN, Answer
+from process import CONFLICT, Answer, Stuck
 from recorder import Client, Object, Recording
 from world import World
 
@@ -51,15 +50,10 @@ class KnownAnswers(unittest.TestCase):
                 person.settle_doubts(self.world, self.copy)
             self.assertEqual(not self.world.journal.faults, in_cluster)
 
-    def test_a_redaction_archives_an_answer(self) -> None:
-        judge(self.world, self.copy, "op", refusal(UNKNOWN, "its answer was lost"), ())
-        self.assertFalse(self.world.journal.faults)
-        judge(self.world, self.copy, "op", refusal(UNKNOWN, "this machine cannot write its copy"), ())
-        self.assertTrue(self.world.journal.faults)
-
     def test_a_lock_ends_before_its_command_begins(self) -> None:
         ticks = self.world.home / "ticks"
-        commands = iter([["false"], ["touch", str(ticks)]])
+        self.assertRaisesRegex(Stuck, "exit 1,", start_until, ticks.exists, lambda: Popen("false"))
+        commands = iter([["sh", "-c", "exit 113"], ["touch", str(ticks)]])
         self.assertEqual(start_until(ticks.exists, lambda: Popen(next(commands))).wait(), 0)
 
 

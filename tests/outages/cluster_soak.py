@@ -69,7 +69,6 @@ def soak(world: ClusterWorld, seconds: int, seed: int, only: list[str]) -> None:
         say(f"round checked at {time.monotonic() - world.began:.0f} s")
         for title, names in (("acknowledged", WORK), ("outages", [k.__name__ for k in kinds])):
             say(f"  {title}: " + ", ".join(f"{name} {journal.tally[name]}" for name in names))
-        say(f"  unknown, because the answer was archived: {journal.tally['archived answer']}")
         if journal.faults or time.monotonic() > end:
             return
 

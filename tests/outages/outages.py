@@ -9,7 +9,9 @@ from typing import Callable
 import formation
 from cluster_world import ClusterWorld
 from machines import Machine, wait_for
+from process import CONFLICT, Stuck
 
+LOCK_LOST = 110 + CONFLICT
 SHIFTS_S = (20, 3600, 40 * 86400, 3650 * 86400)
 ABSENCE_S = 70  # after a minute, a machine counts as gone
 # Writes its token $1 times, ten times a second.
@@ -25,6 +27,8 @@ def start_until(has_begun: Callable[[], bool], start: Callable[[], Popen[bytes]]
     def runs() -> bool:
         nonlocal holder
         if holder.poll() is not None and not has_begun():
+            if holder.returncode != LOCK_LOST:
+                raise Stuck(f"the lock ended with exit {holder.returncode}, before its command began")
             holder = start()
         return has_begun()
 

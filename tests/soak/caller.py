@@ -43,10 +43,6 @@ def is_explained(world: World, copy: Copy, verb: str, status: int, answer: Answe
     if verb == "sync" and world.refusing.since(answer.began) and "declined" in answer.err:
         world.journal.count("refused push")
         return True
-    # Each machine's redaction archives etcd's segments at once, also under a request of another machine.
-    if status == UNKNOWN and "its answer was lost" in answer.err:
-        world.journal.count("archived answer")
-        return True
     if verb in (*NEEDS_DECIDER, "redact") and world.undecided.since(answer.began):
         return status in world.undecided_statuses
     return verb in NEEDS_DECIDER and status == UNAVAILABLE and not world.decides(copy)

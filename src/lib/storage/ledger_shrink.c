@@ -13,17 +13,6 @@ int strata_commands_dropped(strata *s, uint64_t *position)
     return code == STRATA_OK ? st_lib_ledger_code(s, st_ledger_base(s->ledger, position)) : code;
 }
 
-/* All machines carry out an order at about the same time. In each race, one of them finishes. */
-#define REPUBLISH_TRIES 32
-
-int st_lib_ledger_republish(strata *s)
-{
-    enum st_code code = ST_CONFLICT;
-    for (int i = 0; code == ST_CONFLICT && i < REPUBLISH_TRIES; i++)
-        code = st_ledger_republish(s->ledger);
-    return st_lib_ledger_code(s, code);
-}
-
 static int drop_entries(strata *s, uint64_t before_ms, uint64_t *count)
 {
     struct st_log *log = &s->log;
@@ -36,7 +25,7 @@ static int drop_entries(strata *s, uint64_t before_ms, uint64_t *count)
     st_ledger_close(scratch);
     if (code == STRATA_OK && *count > 0)
         code = st_lib_note_rewritten(s);
-    return code == STRATA_OK ? st_lib_ledger_republish(s) : code;
+    return code == STRATA_OK ? st_lib_ledger_code(s, st_ledger_republish(s->ledger)) : code;
 }
 
 int st_lib_ledger_shrink(strata *s, uint64_t before_ms, bool dry_run, struct st_shrunk *out)

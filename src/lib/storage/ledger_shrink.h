@@ -14,7 +14,4 @@ struct st_shrunk {
  * stay. Call it outside a read, with no lock of the logs. */
 int st_lib_ledger_shrink(strata *s, uint64_t before_ms, bool dry_run, struct st_shrunk *out);
 
-/* In a cluster, replaces what etcd has by the open ledger, after that was rewritten. */
-int st_lib_ledger_republish(strata *s);
-
 #endif

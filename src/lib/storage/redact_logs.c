@@ -1,7 +1,7 @@
 /* redact_logs.c - a sweep over the records, the ledger and their indexes. */
+#include "ledger/etcd_cluster.h"
 #include "ledger/rewrite.h"
 #include "lib/ledger/ledger_access.h"
-#include "lib/storage/ledger_shrink.h"
 #include "lib/storage/redact_internal.h"
 #include "store/archive/archive.h"
 #include "store/index/index_purge.h"
@@ -153,7 +153,7 @@ int st_sweep_cluster(struct st_sweep *w)
     if (code == STRATA_OK && strata_ledger_is_shared(s)) /* fails soon if the machine is cut off */
         code = strata_ledger_catch_up(s, true);
     if (code == STRATA_OK)
-        code = st_lib_ledger_republish(s);
+        code = st_lib_ledger_code(s, st_ledger_republish(s->ledger));
     if (code == STRATA_OK)
         (void)st_file_remove(due.text);
     return code;
