@@ -1,9 +1,13 @@
 # Forwards to Meson and to the scripts; nothing is built here.
 BUILD ?= build
 MESON_ARGS ?=
+# Many tests wait, so two run on each processor.
+RUN_TESTS = meson test --print-errorlogs --num-processes $$((2 * $$(getconf _NPROCESSORS_ONLN))) --timeout-multiplier 2
+# These tests compile programs with the flags of the usual build, so other builds leave them out.
+OWN_PROGRAMS_OUT = --no-suite defects --no-suite proof
 
-.PHONY: all demo check check-all check-dist dist judges soak proof screenshots bench asan tidy fuzz format lint install \
-    coverage experiment uninstall clean
+.PHONY: all demo check check-long check-all check-dist dist judges soak proof screenshots bench asan tidy fuzz format \
+    lint install coverage experiment uninstall clean
 
 all:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
@@ -12,21 +16,25 @@ all:
 demo:
 	BUILD=$(BUILD) ./scripts/demo.sh
 
-# Many tests wait, so two run on each processor.
 check:
 	./scripts/deps.sh check
 	$(MAKE) all
-	meson test -C $(BUILD) --print-errorlogs --num-processes $$((2 * $$(getconf _NPROCESSORS_ONLN))) --timeout-multiplier 2
+	$(RUN_TESTS) -C $(BUILD) --no-suite long --no-suite defects
 
-# Also on etcd, on the portable and the static build, and the files of a release. The deliberate defects are left out
-# there: their programs are built with the flags of the usual build. The soak cannot shift a static program's clock,
-# and four tests of the page are skipped for the same reason.
-check-all: check check-dist
+# The deliberate defects, the largest explorations, faults at every call, and Valgrind.
+check-long:
+	./scripts/deps.sh check
+	$(MAKE) all
+	$(RUN_TESTS) -C $(BUILD) --suite long --suite defects --logbase testlog-long
+
+# Also on etcd, on the portable and the static build, and the files of a release. The soak cannot shift a static
+# program's clock, and four tests of the page are skipped for the same reason.
+check-all: check check-long check-dist
 	STRATA_BOTH_ENGINES=1 meson test -C $(BUILD) --print-errorlogs --suite on-etcd
 	$(MAKE) all BUILD=$(BUILD)-portable MESON_ARGS=-Dportable=true
-	meson test -C $(BUILD)-portable --print-errorlogs --no-suite defects
+	meson test -C $(BUILD)-portable --print-errorlogs $(OWN_PROGRAMS_OUT)
 	packaging/build.sh linux-x86_64 $(BUILD)-dist/linux-x86_64 -Dlab=true
-	meson test -C $(BUILD)-dist/linux-x86_64 --print-errorlogs --no-suite defects
+	meson test -C $(BUILD)-dist/linux-x86_64 --print-errorlogs $(OWN_PROGRAMS_OUT)
 
 # See docs/release.md.
 dist:
@@ -67,14 +75,13 @@ bench: all
 	ninja -C $(BUILD) tests/etcd/cluster_load
 	bench/cluster.py $(BUILD)
 
-# GCC's AddressSanitizer and UndefinedBehaviorSanitizer under everything that the tests start; TESTS: only
-# these. The deliberate defects are left out: their programs are built without.
+# GCC's AddressSanitizer and UndefinedBehaviorSanitizer under everything that the tests start; TESTS: only these.
 asan:
 	./scripts/deps.sh check
 	./scripts/setup.sh $(BUILD)-asan --buildtype=debugoptimized -Db_sanitize=address,undefined
 	ninja -C $(BUILD)-asan
 	ASAN_OPTIONS=abort_on_error=1 UBSAN_OPTIONS=halt_on_error=1:abort_on_error=1:print_stacktrace=1 \
-	    meson test -C $(BUILD)-asan --print-errorlogs --timeout-multiplier 4 --no-suite defects $(TESTS)
+	    meson test -C $(BUILD)-asan --print-errorlogs --timeout-multiplier 4 $(OWN_PROGRAMS_OUT) $(TESTS)
 
 # Any finding fails. It takes minutes, so it is not part of check.
 tidy: all

@@ -9,8 +9,9 @@ set -eu
 more=${1:?the number of other failures}
 shift
 for dir; do
-    log=$dir/meson-logs/testlog.json
-    [ ! -f "$log" ] || jq --arg dir "$dir" '.name += " in " + $dir' "$log"
+    for log in "$dir"/meson-logs/testlog*.json; do
+        [ ! -f "$log" ] || jq --arg dir "$dir" '.name += " in " + $dir' "$log"
+    done
 done | jq -nrj --argjson more "$more" '
     [inputs] as $tests
     | ($tests | map(select(.result | IN("OK", "EXPECTEDFAIL")))) as $passed

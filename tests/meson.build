@@ -1,4 +1,5 @@
 # One line per test. Tests that take long come first, so that two cores are used to the end.
+# `make check` leaves the suites `long` and `defects` to `make check-long`.
 cmocka = dependency('cmocka')
 test_inc = include_directories('.', '../sim', '..')
 bats = find_program('bats', required: true)
@@ -18,6 +19,9 @@ sim_sources = files(
 program_archive = static_library('program', objects: strata.extract_all_objects(recursive: false))
 # The core, with a store in memory.
 memory_core = static_library('memory_core', 'memkv.c', include_directories: inc, link_with: core)
+# The library on real directories, with a clock and a boot id that a test can set.
+lib_world = static_library('lib_world', 'lib_world.c', 'file_tools.c', include_directories: inc,
+  dependencies: [cmocka, sqlite, xxhash], link_with: libstrata)
 
 explore = executable('explore', 'spec.c', 'explore_check.c', 'explore.c',
   include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core)
@@ -25,7 +29,7 @@ test('explore', explore, timeout: 600, priority: 90)
 test('explore-tasks', executable('explore_tasks',
     'spec.c', 'explore_check.c', 'explore_tasks.c', 'explore.c',
     include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core,
-    c_args: ['-DEXPLORE_TASKS']), timeout: 600, priority: 90)
+    c_args: ['-DEXPLORE_TASKS']), suite: 'long', timeout: 600, priority: 90)
 
 test_log_sim = executable('test_log_sim',
   sim_sources, log_sources, 'log_model.c', 'log_cases.c', 'test_log_sim.c',
@@ -48,7 +52,7 @@ foreach name : ['core', 'plans', 'store', 'ledger', 'lib', 'files', 'engines', '
     depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900, priority: 100)
 endforeach
 
-test('proof', files('../proof/check.sh'), env: defects_env, depends: [libstrata, memory_core], suite: 'defects',
+test('proof', files('../proof/check.sh'), env: defects_env, depends: [libstrata, memory_core], suite: 'proof',
   timeout: 300)
 test('defects-all', files('defects_all.sh'))
 
@@ -120,7 +124,7 @@ foreach name : ['hello', 'json', 'man', 'tour']
   test(name, files(name + '.sh'), env: cli_env, depends: [strata, libstrata],
     workdir: meson.project_source_root(), timeout: 300)
 endforeach
-test('valgrind', files('valgrind.sh'), env: cli_env, depends: strata, timeout: 300)
+test('valgrind', files('valgrind.sh'), env: cli_env, depends: strata, suite: 'long', timeout: 300)
 test('structure', files('structure.py'))
 test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: programs,
   timeout: 300)
@@ -135,32 +139,32 @@ test('soak', find_program('python3'), timeout: 900, priority: 70,
 test('demo', files('demo.sh'), depends: [fleet, strata], timeout: 300,
   env: environment({'BUILD': meson.project_build_root()}))
 
-# The library on real directories and processes; the clock and the boot id can be set.
+# The library on real directories and processes.
 lib_wraps = {'task_ends': ['-Wl,--wrap=st_claims_uncopied'],
   'ledger_timeouts': ['-Wl,--wrap=st_ledger_begin,--wrap=st_ledger_peek,--wrap=st_ledger_submit']}
 foreach t : ['write', 'merge', 'index', 'identity', 'mend', 'kill', 'claims', 'operations', 'tasks',
     'ledger_timeouts',
     'task_ends', 'handles', 'views', 'queue', 'files', 'documents', 'view_merge', 'fetched', 'version']
-  test('lib-' + t, executable('test_lib_' + t, 'test_lib_' + t + '.c', 'lib_world.c', 'file_tools.c',
+  test('lib-' + t, executable('test_lib_' + t, 'test_lib_' + t + '.c',
       include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
-      link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix'] + lib_wraps.get(t, [])), timeout: 300)
+      link_with: lib_world, link_args: ['-Wl,--wrap=st_env_posix'] + lib_wraps.get(t, [])), timeout: 300)
 endforeach
 
 # Few epochs are allowed.
-test('epochs', executable('test_epochs', 'test_epochs.c', 'lib_world.c', '../src/store/log/log_epoch.c',
+test('epochs', executable('test_epochs', 'test_epochs.c', '../src/store/log/log_epoch.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
-    link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix'], c_args: ['-DST_EPOCHS_MAX=8']),
+    link_with: lib_world, link_args: ['-Wl,--wrap=st_env_posix'], c_args: ['-DST_EPOCHS_MAX=8']),
   timeout: 120)
 
 # Few rows are kept in memory.
-test('rows', executable('test_rows', 'test_rows.c', 'lib_world.c', '../src/store/index/index_rows.c',
+test('rows', executable('test_rows', 'test_rows.c', '../src/store/index/index_rows.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
-    link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix'], c_args: ['-DST_ROWS_KEPT_MAX=40']),
+    link_with: lib_world, link_args: ['-Wl,--wrap=st_env_posix'], c_args: ['-DST_ROWS_KEPT_MAX=40']),
   timeout: 120)
 
-test('lib-million', executable('test_lib_million', 'test_lib_million.c', 'lib_world.c',
+test('lib-million', executable('test_lib_million', 'test_lib_million.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
-    link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=sqlite3_step']),
+    link_with: lib_world, link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=sqlite3_step']),
   timeout: 300)
 
 # Layer 3: the state machine, explored; the Promela model beside it; real processes.
@@ -174,7 +178,7 @@ test('explore-ledger', executable('explore_ledger', 'explore_ledger.c',
 test('explore-claims', executable('explore_claims', 'explore_claims.c',
     include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core),
   timeout: 600, priority: 85)
-test('ledger-spin', files('ledger_spin.sh'), timeout: 600, priority: 85)
+test('ledger-spin', files('ledger_spin.sh'), suite: 'long', timeout: 600, priority: 85)
 test('coordinator', bats, args: files('coordinator.bats'), env: cli_env, depends: strata,
   timeout: 300)
 test('unshare', bats, args: files('unshare.bats'), env: cli_env, depends: strata, timeout: 120)
@@ -251,11 +255,11 @@ test('merge', bats, args: files('merge.bats'), env: cli_env, depends: strata, ti
 # The text of a tracked file on several copies.
 test('document-histories', executable('document_histories', 'document_histories.c',
     include_directories: inc, dependencies: xxhash, link_with: [memory_core, libstrata]),
-  timeout: 600, priority: 80)
+  suite: 'long', timeout: 600, priority: 80)
 test('explore-document', executable('explore_document', 'explore_document.c',
     include_directories: inc, dependencies: xxhash, link_with: [memory_core, libstrata]),
-  timeout: 600, priority: 80)
-test('commits', files('commits.py'), env: cli_env, depends: strata, timeout: 300)
+  suite: 'long', timeout: 600, priority: 80)
+test('commits', files('commits.py'), env: cli_env, depends: strata, suite: 'long', timeout: 300)
 # Real merges, where they are: they are no part of the project.
 test('document-merges', executable('document_merges', 'document_merges.c',
     include_directories: inc, dependencies: xxhash, link_with: [memory_core, libstrata]),

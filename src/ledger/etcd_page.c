@@ -164,7 +164,6 @@ void st_etcd_cursor_store(struct st_etcd *e, const struct st_etcd_cursor *c)
     st_shared_store(&e->page->changes, next);
 }
 
-/* A ticket ends with the number of its slot. */
 void st_etcd_slot_ordered(struct st_etcd *e, uint64_t ticket, struct st_mark mark)
 {
     struct st_etcd_slot *slot = st_etcd_slot(e, ticket);
@@ -174,6 +173,7 @@ void st_etcd_slot_ordered(struct st_etcd *e, uint64_t ticket, struct st_mark mar
     }
 }
 
+/* A ticket ends with the number of its slot. */
 struct st_etcd_slot *st_etcd_slot(struct st_etcd *e, uint64_t ticket)
 {
     struct st_etcd_slot *slot = &e->page->slots[ticket % ST_ETCD_SLOTS];

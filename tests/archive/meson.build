@@ -3,9 +3,9 @@
 test('explore-snapshots', executable('explore_snapshots', 'explore_snapshots.c', 'snapshot_world.c', '../spec.c',
     include_directories: [inc, test_inc], link_with: [memory_core, libstrata]), timeout: 600)
 foreach name, program : {'lib-archive': ['test_archive', []], 'year': ['year', ['10']]}
-  test(name, executable(program[0], program[0] + '.c', '../lib_world.c',
+  test(name, executable(program[0], program[0] + '.c',
       include_directories: [inc, test_inc], dependencies: [cmocka, jansson, sqlite, xxhash],
-      link_with: [program_archive, libstrata], link_args: ['-Wl,--wrap=st_env_posix']),
+      link_with: [program_archive, lib_world], link_args: ['-Wl,--wrap=st_env_posix']),
     args: program[1], env: in_memory, timeout: 600)
 endforeach
 test('archive', bats, args: files('archive.bats'), env: cli_env, depends: strata, timeout: 600)

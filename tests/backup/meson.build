@@ -1,8 +1,8 @@
 # Backups and restores.
 test('backup', bats, args: files('backup.bats'), env: cli_env, depends: strata, timeout: 300)
-test('lib-backup', executable('test_backup', 'test_backup.c', '../lib_world.c',
+test('lib-backup', executable('test_backup', 'test_backup.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
-    link_with: libstrata, link_args: '-Wl,--wrap=st_env_posix'),
+    link_with: lib_world, link_args: '-Wl,--wrap=st_env_posix'),
   env: in_memory, timeout: 300)
 test('compat-v4-backup', bats, args: files('../compat/v4-backup.bats'), env: cli_env,
   depends: strata, suite: 'compat', timeout: 120)

@@ -1,8 +1,8 @@
 # Budgets: the rules, the library under kills, and the commands.
 test('explore-budgets', executable('explore_budgets', 'explore_budgets.c',
     include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core), timeout: 600)
-test('lib-budgets', executable('test_budgets', 'test_budgets.c', '../lib_world.c',
-    include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
+test('lib-budgets', executable('test_budgets', 'test_budgets.c',
+    include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: lib_world,
     link_args: ['-Wl,--wrap=st_env_posix,--wrap=st_ledger_run_begin']), timeout: 300)
 foreach name : ['spend', 'work']
   test('budgets-' + name, bats, args: files(name + '.bats'), env: cli_env,

@@ -1,7 +1,7 @@
 # The etcd engine.
-service_calls = executable('service_calls', 'service_calls.c', '../lib_world.c',
+service_calls = executable('service_calls', 'service_calls.c',
   include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
-  link_with: libstrata, link_args: '-Wl,--wrap=st_env_posix')
+  link_with: lib_world, link_args: '-Wl,--wrap=st_env_posix')
 etcd_engine_env = {'STRATA': strata.full_path(), 'SERVICE_CALLS': service_calls.full_path(), 'STRATA_OLD_DIR': old_dir,
   'PYTHONDONTWRITEBYTECODE': '1'}
 test('etcd-engine', files('etcd_engine.py'), env: etcd_engine_env, depends: [strata, service_calls], timeout: 900, priority: 70)
@@ -22,13 +22,13 @@ strata_in_cluster = executable('strata_in_cluster', 'in_cluster.c',
 on_etcd = {}
 foreach t : ['claims', 'operations', 'tasks', 'task_ends', 'ledger_timeouts', 'plans']
   folder = t == 'plans' ? '../plans/' : '../'
-  on_etcd += {'lib-' + t: executable('test_lib_' + t, folder + 'test_lib_' + t + '.c', '../lib_world.c', 'in_cluster.c',
+  on_etcd += {'lib-' + t: executable('test_lib_' + t, folder + 'test_lib_' + t + '.c', 'in_cluster.c',
     'left_out.c', 'as_if_served.c',
-    include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
+    include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: lib_world,
     link_args: ['-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=strata_open,--wrap=_cmocka_run_group_tests'] + lib_wraps.get(t, []))}
 endforeach
-on_etcd += {'lib-budgets': executable('test_budgets', '../budgets/test_budgets.c', '../lib_world.c', 'in_cluster.c', 'left_out.c',
-  include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
+on_etcd += {'lib-budgets': executable('test_budgets', '../budgets/test_budgets.c', 'in_cluster.c', 'left_out.c',
+  include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash], link_with: lib_world,
   link_args: '-Wl,--wrap=st_env_posix,--wrap=strata_init,--wrap=st_ledger_run_begin,--wrap=_cmocka_run_group_tests')}
 foreach t, arguments : {'once': [], 'tasks': ['-t', '300']}
   on_etcd += {'kill-' + t: [executable('kill_' + t, '../kill_' + t + '.c', 'in_cluster.c', include_directories: inc,

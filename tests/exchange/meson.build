@@ -1,8 +1,8 @@
 # The exchange of records between machines: its letters, and its connections.
-test('exchange-letters', executable('test_letters', 'test_letters.c', '../lib_world.c',
+test('exchange-letters', executable('test_letters', 'test_letters.c',
     '../../src/store/log/log_append.c', c_args: '-DST_SEGMENT_SIZE=4096',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
-    link_with: libstrata, link_args: '-Wl,--wrap=st_env_posix'),
+    link_with: lib_world, link_args: '-Wl,--wrap=st_env_posix'),
   workdir: meson.project_source_root(), timeout: 600)
 test('replay-letter', executable('replay_letter', '../../fuzz/replay.c', '../../fuzz/fuzz_letter.c',
     include_directories: inc, link_with: libstrata),

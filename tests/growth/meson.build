@@ -7,9 +7,9 @@ test('growth-work', bats, args: files('work.bats'), env: in_memory + {'STRATA': 
   depends: strata_counted, timeout: 600)
 test('growth-snapshots', bats, args: files('snapshots.bats'), depends: [strata, strata_mortal],
   env: cli_env + in_memory, timeout: 600)
-test('growth-as-of', executable('test_as_of', 'test_as_of.c', '../lib_world.c',
+test('growth-as-of', executable('test_as_of', 'test_as_of.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
-    link_with: libstrata, link_args: ['-Wl,--wrap=st_env_posix',
+    link_with: lib_world, link_args: ['-Wl,--wrap=st_env_posix',
       '-Wl,--wrap=sqlite3_step']), env: in_memory, timeout: 300)
 test('compat-v4-growth', bats, args: files('../compat/v4-growth.bats'), env: cli_env,
   depends: strata, suite: 'compat', timeout: 600)

@@ -1,7 +1,7 @@
 # One line per test.
 test('markdown-reformatted', executable('test_reformatted', 'test_reformatted.c', 'reformat.c',
-    '../lib_world.c', '../file_tools.c', include_directories: [inc, test_inc],
-    dependencies: [cmocka, sqlite, xxhash], link_with: libstrata,
+    include_directories: [inc, test_inc],
+    dependencies: [cmocka, sqlite, xxhash], link_with: lib_world,
     link_args: '-Wl,--wrap=st_env_posix'), timeout: 600)
 foreach name : ['views', 'plans']
   test('markdown-' + name, bats, args: files(name + '.bats'), env: cli_env, depends: strata, timeout: 300)

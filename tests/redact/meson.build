@@ -4,8 +4,8 @@ foreach name, file : {'redact': 'redact.bats', 'redact-copies': 'copies.bats', '
 endforeach
 
 foreach name, file : {'ledger-rewrite': 'test_rewrite', 'redact-mishaps': 'test_redact_mishaps'}
-  test(name, executable(file, file + '.c', '../lib_world.c', include_directories: [inc, test_inc],
-      dependencies: [cmocka, sqlite, xxhash], link_with: libstrata, link_args: '-Wl,--wrap=st_env_posix'),
+  test(name, executable(file, file + '.c', include_directories: [inc, test_inc],
+      dependencies: [cmocka, sqlite, xxhash], link_with: lib_world, link_args: '-Wl,--wrap=st_env_posix'),
     env: in_memory + {'STRATA_FIND_SECRET': meson.current_source_dir() / 'find_secret.py'}, timeout: 600)
 endforeach
 
