@@ -13,6 +13,8 @@ test_of() {
     ETCD_GUARD_UNCOMPARED) echo missed_many_segments ;;
     ETCD_TICKETS_IGNORED) echo answer_is_archived ;;
     ETCD_ARCHIVED_RESENT) echo archived_long_ago ;;
+    ETCD_SETTLED_TWICE) echo search_settles_a_request ;;
+    ETCD_OLD_SEARCH_COUNTS) echo overtaken_search ;;
     ETCD_READ_TRUSTED) echo stale_reads ;;
     ETCD_LEVEL_IGNORED) echo newer_level ;;
     ETCD_COPY_IS_MACHINE) echo copied_machine ;;

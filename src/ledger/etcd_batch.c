@@ -48,12 +48,23 @@ static bool batch_is_past(const struct st_etcd *e, const struct st_etcd_request 
             (r->entry->after != NULL && now.revision > b->from.revision));
 }
 
+/* Whether a search may have settled the batch's request already: see st_etcd_tickets_settle(). */
+static bool batch_was_searched(const struct st_etcd *e, const struct st_etcd_batch *b)
+{
+#ifdef ST_DEFECT_ETCD_SETTLED_TWICE
+    return false;
+#endif
+    struct st_etcd_cursor now = st_etcd_cursor(e);
+    return now.search != b->from.search && now.start.segment != b->from.start.segment;
+}
+
 /* The request brought no entries. If it is `settled`, it will never order the batch. */
 static enum st_code batch_failed(struct st_etcd *e, const struct st_etcd_batch *b, bool settled)
 {
     enum st_code code = st_etcd_lock(e);
     if (code != ST_OK)
         return code;
+    settled = settled && !batch_was_searched(e, b);
     for (size_t i = 0; settled && i < b->count; i++) {
         struct st_etcd_slot *slot = st_etcd_slot(e, b->tickets[i]);
         if (slot != NULL)

@@ -56,9 +56,13 @@ static enum st_code segments_receive(struct st_etcd *e, struct search *s)
 static enum st_code found(struct st_etcd *e, struct search *s)
 {
     struct st_etcd_cursor *c = &s->in.cursor;
+    st_point(&e->file->log, "etcd.searched");
     enum st_code code = st_etcd_lock(e);
     if (code != ST_OK)
         return code;
+#ifdef ST_DEFECT_ETCD_OLD_SEARCH_COUNTS
+    s->changes = e->page->changes;
+#endif
     struct st_etcd_settings settings;
     code = st_etcd_settings_read(e->file->log.env, e->file->state_dir, &settings, e->fault);
     if (code == ST_OK && settings.phase == ST_PHASE_JOINING) {
@@ -77,6 +81,7 @@ static enum st_code found(struct st_etcd *e, struct search *s)
     }
     st_etcd_unlock(e);
     st_etcd_wake(e);
+    st_point(&e->file->log, "etcd.found");
     return code;
 }
 

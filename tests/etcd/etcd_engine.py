@@ -148,6 +148,36 @@ class Ordering(World):
     def test_a_request_comes_after_its_segment_was_archived(self) -> None:
         self.assertEqual(self.archived_meanwhile("gathered", "lock=last", "republish"), ("", ["other", "last", "one"]))
 
+    def test_a_condition_that_was_not_ordered_is_no_unknown_outcome(self) -> None:
+        desk, box = self.pair()
+        desk.relay(lambda path, body: None if path == TXN else self.etcd.post(path, body))
+        asking = desk.stopped("stop-at=etcd.sent", "unless=gate")
+        box.call("lock=gate", "republish")
+        desk.relay(self.etcd.post)
+        self.assertEqual(resume(asking), "refused")
+
+    def test_a_search_settles_a_request_before_its_sender(self) -> None:
+        desk, box = self.pair()
+        asking = desk.stopped("stop-at=etcd.gathered", "unless=gate")
+        box.call("lock=gate", "republish")
+        desk.call("follow")
+        self.assertEqual(resume(asking), "refused")
+
+    def test_an_overtaken_search_settles_nothing(self) -> None:
+        desk, box = self.pair()
+        box.call("lock=other", "republish")
+        early = desk.stopped("stop-at=etcd.searched", "then-at=etcd.found", "follow")
+        desk.call("follow")
+        desk.relay(lambda path, body: (self.etcd.post(path, body), None)[path == TXN])
+        sender = desk.stopped("stop-at=etcd.sent", "lock=one")
+        box.call("lock=last", "republish")
+        desk.relay(self.etcd.post)
+        late = desk.stopped("stop-at=etcd.searched", "follow")
+        early.send_signal(signal.SIGCONT)
+        self.assertTrue(os.WIFSTOPPED(os.waitpid(early.pid, os.WUNTRACED)[1]))
+        self.assertEqual([resume(process) for process in (sender, early, late)], ["", "", ""])
+        self.assertEqual(desk.locks(), ["other", "one", "last"])
+
     def test_an_answer_was_archived_long_ago(self) -> None:
         for calls in ["locks=1100", "republish"], ["locks=520", "republish"] * 2:
             self.setUp()

@@ -15,13 +15,14 @@
 #include <stdlib.h>
 
 static strata *s;
-static const char *die_at, *stop_at;
+static const char *die_at, *stop_at, *then_at;
 static uint64_t steps_left;
 
 static void at_point(const char *label)
 {
     if (stop_at != NULL && strcmp(label, stop_at) == 0) {
-        stop_at = NULL;
+        stop_at = then_at;
+        then_at = NULL;
         raise(SIGSTOP);
     }
     if (die_at != NULL && strstr(label, die_at) != NULL && --steps_left == 0)
@@ -126,6 +127,7 @@ static int call(const char *word, char *text)
     CALL("later", (world_term_ms += n, 0));
     CALL("clock-ahead", (world_clock_ms = (int64_t)n, 0));
     CALL("stop-at", (stop_at = text, 0));
+    CALL("then-at", (then_at = text, 0));
     CALL("die-at", (steps_left = n, die_at = strchr(text, ':') + 1, 0)); /* COUNT:LABEL */
     int code = st_lib_ledger_open(s);
     return code == STRATA_OK ? st_lib_ledger_code(s, ledger_call(word, text)) : code;
