@@ -35,6 +35,7 @@ caught_by() { # without a defect they are tests of their own
     PARCEL_WITHOUT_CONTEXT) by_letters "$1" counts_at_once ;;
     LINK_NEVER_DROPPED) by_links "$1" that_left ;;
     LINK_NEVER_PUSHED) by_links "$1" only_connect ;;
+    LINK_NEWS_WAITS) by_links "$1" does_not_wait ;;
     PEER_UNVERIFIED) by_links "$1" certificates ;;
     esac
 }

@@ -5,6 +5,8 @@ import json
 import re
 import shutil
 import subprocess
+import sys
+from pathlib import Path
 
 from clusters import (PATIENT, add_program, address_of, advice, await_fact, await_members, await_plain_copy, cluster_of,
                       done, holders, invite, join, lock, private_dir, refused, run, start, status, stop_service, take)
@@ -221,6 +223,16 @@ def existing_etcd(site: Site) -> None:
     assert holders(desk) == {"a": "box", "b": "desk"}
 
 
+def old_existing_etcd(site: Site) -> None:
+    box = site.add("box")
+    box.start(sys.executable, str(Path(__file__).with_name("old_etcd.py")), box.address, "7679")
+    url = f"http://{box.address}:7679"
+    wait_for("the server", lambda: box.run("curl", "-fd", "{}", url).status == 0)
+    box.ask("init", "--name", "box")
+    refused(box.strata("cluster", "start", "--url", url, *address_of(box), *PATIENT), 6, "etcd 3.4.23 is too old")
+    take(box, "a")
+
+
 def full_ledger(site: Site) -> None:
     box = site.add("box")
     start(box, "--quota", "1")
@@ -257,4 +269,4 @@ def copied_or_moved_workspace(site: Site) -> None:
 
 run(ledger_moves_in_and_out, only_member_hands_over, full_ledger, existing_etcd, work_goes_on_through_both_moves,
     invitations, through_ssh, failed_starts_change_nothing, unit_needs_consent, copied_or_moved_workspace,
-    a_failed_leave_can_be_undone)
+    a_failed_leave_can_be_undone, old_existing_etcd)

@@ -11,7 +11,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from nodes import STRATA, Node, Nodes, agree, certify, connect, wait_for
+from nodes import PATIENCE_S, STRATA, Node, Nodes, agree, certify, connect, wait_for
 
 
 def reaches(writer: Node, reader: Node) -> None:
@@ -55,6 +55,15 @@ class Links(unittest.TestCase):
             c.file_shows((a.state / "board/at-a").read_text(), ".strata/board/at-a")
         c.file_shows(" a\n", ".strata/names")
         agree(a, b, c)
+
+    def test_news_does_not_wait_for_the_end_of_a_request(self) -> None:
+        """A request stays open for 10 s. Were each fact to wait for that, the patience would run out."""
+        a, b = self.nodes.add("ab")
+        connect(a, b)
+        deadline = time.monotonic() + PATIENCE_S
+        for _ in range(20):
+            reaches(a, b)
+            self.assertLess(time.monotonic(), deadline)
 
     def test_files_follow_without_a_command(self) -> None:
         a, b = self.nodes.add("ab")

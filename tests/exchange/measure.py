@@ -26,7 +26,7 @@ def delay(what: str, write: Callable[[str], object], arrived: Callable[[str], bo
             assert time.monotonic() < began + 60
             time.sleep(0.001)
         delays_ms.append(1000 * (time.monotonic() - began))
-    print(f"{what}: median {statistics.median(delays_ms):.0f} ms, worst of 30 {max(delays_ms):.0f} ms")
+    print(f"{what}: median {statistics.median(delays_ms):.0f} ms, worst of 30 {max(delays_ms):.0f} ms (goal: 1000)")
 
 
 def measure(a: Node, b: Node, c: Node, new: Node) -> None:
