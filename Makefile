@@ -31,6 +31,7 @@ check-long:
 # program's clock, and four tests of the page are skipped for the same reason.
 check-all: check check-long check-dist
 	STRATA_BOTH_ENGINES=1 meson test -C $(BUILD) --print-errorlogs --suite on-etcd
+	STRATA_ALL_FAULTS=1 meson test -C $(BUILD) --print-errorlogs faults
 	$(MAKE) all BUILD=$(BUILD)-portable MESON_ARGS=-Dportable=true
 	meson test -C $(BUILD)-portable --print-errorlogs $(OWN_PROGRAMS_OUT)
 	packaging/build.sh linux-x86_64 $(BUILD)-dist/linux-x86_64 -Dlab=true
@@ -51,10 +52,11 @@ judges: all
 	meson test -C $(BUILD) --print-errorlogs --suite clients
 
 # Three copies and a cluster, all layers at once, every kind of mishap: looks for what no other test thinks of.
-# It takes an hour, or SECONDS.
+# It takes an hour, or SECONDS, after 10,000 seeds of the simulator.
 soak:
 	./scripts/deps.sh check
 	$(MAKE) all
+	$(BUILD)/tests/test_log_sim -n 10000
 	scripts/soak.sh $(BUILD)/strata $(or $(SECONDS),3600) $(SEED:%=--seed %)
 
 # See proof/README.md.
@@ -72,7 +74,8 @@ bench: all
 	bench/speeds.py $(BUILD)/strata $(if $(DATA),--data $(DATA))
 	bench/growth.py $(BUILD)/strata
 	bench/failover.py $(BUILD)/strata
-	ninja -C $(BUILD) tests/etcd/cluster_load
+	ninja -C $(BUILD) tests/etcd/cluster_load tests/exchange/node
+	STRATA=$(BUILD)/strata NODE=$(BUILD)/tests/exchange/node python3 -B tests/exchange/measure.py
 	bench/cluster.py $(BUILD)
 
 # GCC's AddressSanitizer and UndefinedBehaviorSanitizer under everything that the tests start; TESTS: only these.

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Cuts the power of the leader's machine, and times the next claim on another machine.
 
-The time runs from before the cut to the answer. No peer is told of the cut.
+The time runs from before the cut to the answer. No peer is told of the cut. Exits with 1 if a goal is missed.
 """
 
 import argparse
@@ -48,6 +48,7 @@ def main() -> None:
     print("seconds:", *(f"{took_s:.2f}" for took_s in times))
     print(f"median {statistics.median(times):.2f} s (goal: under {MEDIAN_S_MAX})")
     print(f"worst of {args.kills}: {times[-1]:.2f} s (goal: under {WORST_S_MAX})")
+    sys.exit(statistics.median(times) >= MEDIAN_S_MAX or times[-1] >= WORST_S_MAX)
 
 
 if __name__ == "__main__":
