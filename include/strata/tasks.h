@@ -280,8 +280,11 @@ typedef struct strata_task_totals {
     uint64_t waiting, deferred; /* for others; for a time that is still to come */
     uint64_t held;              /* by a state such as "blocked" */
     uint64_t done, failed, cancelled;
-    uint64_t claimed;   /* live claims; none where another copy decides */
-    uint64_t to_be_had; /* available: ready, and neither claimed nor deferred */
+    uint64_t claimed; /* live claims; none where another copy decides */
+    union {
+        uint64_t available; /* ready, and neither claimed nor deferred */
+        uint64_t to_be_had; /* its earlier name */
+    };
 } strata_task_totals;
 
 /* The cost grows with the claims, and with the tasks whose not_before time has come. */

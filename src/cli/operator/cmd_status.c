@@ -13,7 +13,7 @@ static const struct cli_option opt_adopt = {
 static json_t *totals_json(const strata_task_totals *t)
 {
     return json_pack("{s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I}", "total", (json_int_t)t->tasks,
-                     "ready", (json_int_t)t->to_be_had, "claimed", (json_int_t)t->claimed,
+                     "ready", (json_int_t)t->available, "claimed", (json_int_t)t->claimed,
                      "waiting", (json_int_t)t->waiting, "deferred", (json_int_t)t->deferred, "held",
                      (json_int_t)t->held, "done", (json_int_t)t->done, "failed",
                      (json_int_t)t->failed, "cancelled", (json_int_t)t->cancelled);
@@ -26,7 +26,7 @@ static void put_totals(const strata_task_totals *t, const json_t *counts)
     const struct {
         const char *word;
         uint64_t count;
-    } list[] = {{"ready", t->to_be_had},
+    } list[] = {{"ready", t->available},
                 {"claimed", t->claimed},
                 {"waiting", t->waiting},
                 {"deferred", t->deferred},

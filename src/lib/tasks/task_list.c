@@ -467,7 +467,7 @@ static enum st_code totals(strata *s, strata_task_totals *out)
         .cancelled = t.cancelled,
         .claimed = s->held.count,
     };
-    out->to_be_had = out->ready - out->deferred - claimed;
+    out->available = out->ready - out->deferred - claimed;
     return code;
 }
 

@@ -88,9 +88,9 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
     describe_holders(s, q, why, sizeof why, &own);
     uint64_t waiting = t.unfinished - t.ready + t.deferred;
     int used = 0;
-    if (t.to_be_had > 0 && limit[0] == '\0')
+    if (t.available > 0 && limit[0] == '\0')
         used = snprintf(rest, sizeof rest, "; %" PRIu64 " ready for other agents or channels",
-                        t.to_be_had);
+                        t.available);
     if (waiting > 0)
         snprintf(rest + used, sizeof rest - (size_t)used, "; %" PRIu64 " more %s held", waiting,
                  waiting == 1 ? "waits or is" : "wait or are");
