@@ -1,5 +1,5 @@
 /* fuzz_audit.c - any bytes as a history. Each finding has at least two of its events, in order. */
-#include "formats/audit.h"
+#include "audit/audit.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

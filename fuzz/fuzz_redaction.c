@@ -6,7 +6,7 @@
 #include "ledger/rewritten_entries.h"
 #include "markdown/text_scan.h"
 #include "store/log/redaction.h"
-#include "store/log/replacements.h"
+#include "store/log/undo_replacements.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

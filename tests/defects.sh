@@ -76,7 +76,7 @@ program() {
     if [ -n "$build" ]; then
         archives="$build/tests/libprogram.a $archives"
     else
-        make_archive program src/output/*.c src/formats/*.c src/mcp/*.c src/cli/*.c src/cli/*/*.c
+        make_archive program src/output/*.c src/formats/*.c src/audit/*.c src/mcp/*.c src/cli/*.c src/cli/*/*.c
     fi
     libs="-ljansson $libs"
 }

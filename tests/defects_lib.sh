@@ -2,7 +2,7 @@
 # defects_lib.sh - every deliberate defect of the index, of intake and of the tasks must be caught by a test
 # of the library; with small segments, several to a log. See defects.sh.
 . "$(dirname "$0")/defects.sh"
-defects_of src/store/index/*.c src/store/log/fork*.c src/store/log/log_receive.c src/store/log/log_replaced.c \
+defects_of src/store/index/*.c src/store/log/fork*.c src/store/log/log_receive.c src/store/log/log_swapped.c \
     src/store/log/log_restored.c src/lib/base/*.c src/lib/tasks/*.c src/lib/ledger/*.c
 defects=$(echo "$defects" | grep -vxF "$(for part in plans mcp formats redact archive; do tests/defects_$part.sh --list; done)") # they try these
 flags="$flags -O0 -DST_SEGMENT_SIZE=4096"

@@ -274,7 +274,7 @@ enum st_code st_etcd_copy_read(struct st_etcd *e, struct st_chain *end, uint64_t
 /* Finds the place of this machine's copy in etcd, receives the rest, and stores the cursor. */
 enum st_code st_etcd_search(struct st_etcd *e);
 
-/* --- etcd_send.c ------------------------------------------------------------------------------ */
+/* --- etcd_append.c ------------------------------------------------------------------------------ */
 
 enum st_code st_etcd_append(struct st_etcd *e, const struct st_entry *entry, struct st_mark *mark);
 /* Begins a segment with this state and at least this level, and receives all before it. */
@@ -295,7 +295,7 @@ enum st_code st_etcd_archives_receive(struct st_etcd *e, const struct st_etcd_fl
 enum st_code st_etcd_tickets_extend(struct st_etcd *e, uint64_t first, uint64_t end,
                                     uint64_t revision);
 /* After a search, marks the slots that e->tickets names. An entry that may be among the earlier ones
- * is lost; the others are sent again. Needs the lock, and the cursor from before the search. */
+ * is lost; the others count as not sent. Needs the lock, and the cursor from before the search. */
 void st_etcd_tickets_settle(struct st_etcd *e, const struct st_etcd_floor *floor);
 
 /* --- etcd_upkeep.c ---------------------------------------------------------------------------- */

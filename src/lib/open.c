@@ -3,7 +3,7 @@
 
 #include "ledger/ledger.h"
 #include "lib/files/files.h"
-#include "lib/ledger/agent_presence.h"
+#include "lib/ledger/agent_signs_of_life.h"
 #include "store/archive/archive.h"
 #include "store/archive/past_events.h"
 

@@ -4,7 +4,7 @@
  */
 #include "serve/serve.h"
 
-#include "serve/cluster/cluster_keeper.h"
+#include "serve/cluster/cluster_supervisor.h"
 #include "serve/notify.h"
 #include "store/system/listener.h"
 #include "store/system/process.h"

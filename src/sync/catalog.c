@@ -1,6 +1,6 @@
 #include "sync/catalog.h"
 
-#include "store/log/replacements.h"
+#include "store/log/undo_replacements.h"
 #include "store/system/alloc.h"
 
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* cmd_audit.c - `strata audit`: which guarantees a history kept, and which it broke. */
+#include "audit/audit.h"
 #include "cli/base/cli.h"
-#include "formats/audit.h"
 
 #include <stdlib.h>
 

@@ -5,7 +5,7 @@
 #include "lib/ledger/ledger_access.h"
 
 #include "core/state_rows.h"
-#include "lib/ledger/agent_presence.h"
+#include "lib/ledger/agent_signs_of_life.h"
 #include "lib/ledger/claims.h"
 #include "markdown/text_map.h"
 #include "store/log/heartbeat_slots.h"

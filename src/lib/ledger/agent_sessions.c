@@ -7,7 +7,7 @@
  *   last-<client>   the client's last number. Numbers never repeat: an old name may have messages
  * A process gives out names under the lock of the file `lock`.
  */
-#include "lib/ledger/agent_presence.h"
+#include "lib/ledger/agent_signs_of_life.h"
 
 #include <errno.h>
 #include <inttypes.h>

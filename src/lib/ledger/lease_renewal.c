@@ -10,7 +10,7 @@
  */
 #include "lib/ledger/claims.h"
 
-#include "lib/ledger/agent_presence.h"
+#include "lib/ledger/agent_signs_of_life.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -5,7 +5,7 @@
  * of and that still wait, each between two newlines. The file's lock lets one process tell. If the
  * file is lost, Strata tells the agent again.
  */
-#include "lib/ledger/agent_presence.h"
+#include "lib/ledger/agent_signs_of_life.h"
 
 #include "store/system/alloc.h"
 

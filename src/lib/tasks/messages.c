@@ -2,7 +2,7 @@
  * instead of a title. */
 #include "lib/tasks/tasks.h"
 
-#include "lib/ledger/agent_presence.h"
+#include "lib/ledger/agent_signs_of_life.h"
 
 #include <stdio.h>
 

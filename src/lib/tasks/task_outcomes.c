@@ -12,7 +12,7 @@
  *
  * Reports from copies that do not decide go the other way (task_remote_ends.c).
  */
-#include "lib/tasks/task_fallbacks.h"
+#include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/tasks.h"
 
 #include <inttypes.h>

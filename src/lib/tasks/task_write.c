@@ -1,6 +1,6 @@
 /* task_write.c - adding and changing tasks. See core/task.h for what they are. */
 #include "lib/facts/facts.h"
-#include "lib/tasks/task_fallbacks.h"
+#include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/tasks.h"
 
 #include <stdio.h>

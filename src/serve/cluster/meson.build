@@ -2,7 +2,7 @@ cluster_sources = files(
   'admission.c',
   'certificates.c',
   'cluster_advice.c',
-  'cluster_keeper.c',
+  'cluster_supervisor.c',
   'cluster_loop.c',
   'cluster_status.c',
   'machine_reports.c',

@@ -5,7 +5,7 @@
 #include "core/task.h"
 #include "store/archive/gzip.h"
 #include "store/index/index_internal.h"
-#include "store/log/replacements.h"
+#include "store/log/undo_replacements.h"
 
 #include <stdlib.h>
 

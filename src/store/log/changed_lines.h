@@ -16,7 +16,7 @@
 #define ST_CHANGED_LINES_H
 
 #include "store/log/log.h"
-#include "store/log/replacements.h"
+#include "store/log/undo_replacements.h"
 
 /* In quarantine/: what needs no more attention. */
 #define ST_QUARANTINE_SETTLED ".settled"

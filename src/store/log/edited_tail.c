@@ -7,7 +7,7 @@
  */
 #include "store/log/log_internal.h"
 
-#include "store/log/replacements.h"
+#include "store/log/undo_replacements.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -11,7 +11,7 @@
  */
 #include "store/log/log_internal.h"
 
-#include "store/log/replacements.h"
+#include "store/log/undo_replacements.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
 #include "store/log/parcel_internal.h"
 
 #include "store/log/log_search.h"
-#include "store/log/replacements.h"
+#include "store/log/undo_replacements.h"
 
 /* --- reading ---------------------------------------------------------------------------------- */
 

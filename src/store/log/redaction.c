@@ -3,7 +3,7 @@
 
 #include "core/base64.h"
 #include "core/document.h"
-#include "store/log/replacements.h"
+#include "store/log/undo_replacements.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 #include "store/log/snapshot_file.h"
 
 #include "store/log/log_internal.h"
-#include "store/log/replacements.h"
+#include "store/log/undo_replacements.h"
 
 #include <errno.h>
 #include <inttypes.h>

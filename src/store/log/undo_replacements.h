@@ -1,6 +1,6 @@
-/* replacements.h - undoes a search and replace in a line of a log. The checksum tells if it did. */
-#ifndef ST_REPLACEMENTS_H
-#define ST_REPLACEMENTS_H
+/* undo_replacements.h - undoes a search and replace in a line of a log. The checksum tells if it did. */
+#ifndef ST_UNDO_REPLACEMENTS_H
+#define ST_UNDO_REPLACEMENTS_H
 
 #include "core/base.h"
 

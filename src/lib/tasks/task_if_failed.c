@@ -1,8 +1,8 @@
 /*
- * task_fallbacks.c - a fallback has the state "if_failed", and links `conditional-blocks` to the
+ * task_if_failed.c - a fallback has the state "if_failed", and links `conditional-blocks` to the
  * tasks that must fail first. Each of these links back with `on_failure`.
  */
-#include "lib/tasks/task_fallbacks.h"
+#include "lib/tasks/task_if_failed.h"
 
 #include "lib/tasks/tasks.h"
 

@@ -1,5 +1,5 @@
-/* replacements.c - see replacements.h. */
-#include "store/log/replacements.h"
+/* undo_replacements.c - see undo_replacements.h. */
+#include "store/log/undo_replacements.h"
 
 #include "store/log/log.h"
 

@@ -1,5 +1,5 @@
 /*
- * etcd_send.c - ordering entries: one process sends those of the whole machine as one batch.
+ * etcd_append.c - ordering entries: one process sends those of the whole machine as one batch.
  */
 #include "ledger/etcd_batch.h"
 

@@ -1,6 +1,6 @@
-/* task_fallbacks.h - imported tasks that run only if other tasks fail (docs/import-export.md). */
-#ifndef ST_TASK_FALLBACKS_H
-#define ST_TASK_FALLBACKS_H
+/* task_if_failed.h - imported tasks that run only if other tasks fail (docs/import-export.md). */
+#ifndef ST_TASK_IF_FAILED_H
+#define ST_TASK_IF_FAILED_H
 
 #include "lib/base/handle.h"
 

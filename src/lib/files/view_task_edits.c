@@ -1,5 +1,5 @@
 /*
- * view_tasks.c - applies the task changes in an edited view, as the commands would. Their author is
+ * view_task_edits.c - applies the task changes in an edited view, as the commands would. Their author is
  * the work tree's agent.
  */
 #include "lib/files/files.h"

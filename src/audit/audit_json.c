@@ -1,6 +1,6 @@
 /* audit_json.c - the events of an audit as JSON, in both directions. docs/audit.md has the format. */
+#include "audit/audit.h"
 #include "core/text_form.h"
-#include "formats/audit.h"
 #include "output/json.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
-/* cluster_keeper.h - the cluster's part of strata-serve runs in a process of its own. */
-#ifndef SERVE_CLUSTER_KEEPER_H
-#define SERVE_CLUSTER_KEEPER_H
+/* cluster_supervisor.h - the cluster's part of strata-serve runs in a process of its own. */
+#ifndef SERVE_CLUSTER_SUPERVISOR_H
+#define SERVE_CLUSTER_SUPERVISOR_H
 
 #include <stdbool.h>
 

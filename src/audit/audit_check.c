@@ -1,5 +1,5 @@
 /* audit_check.c - see audit.h. */
-#include "formats/audit.h"
+#include "audit/audit.h"
 #include "store/system/alloc.h"
 
 #include <stdlib.h>

@@ -1,11 +1,11 @@
 /*
- * agent_presence.c - signs of life, and whether an agent's client has ended.
+ * agent_signs_of_life.c - signs of life, and whether an agent's client has ended.
  *
  * <state>/agents/<agent> is a struct presence_file in native byte order. It stays on this copy and
  * is never flushed. Each of its parts is written with one call, without a lock. If the file
  * is lost or torn, the agent does not count as ended, and the terms of its claims decide.
  */
-#include "lib/ledger/agent_presence.h"
+#include "lib/ledger/agent_signs_of_life.h"
 
 #include "lib/ledger/claims.h"
 

@@ -1,5 +1,5 @@
-/* cluster_keeper.c - see cluster_keeper.h. */
-#include "serve/cluster/cluster_keeper.h"
+/* cluster_supervisor.c - see cluster_supervisor.h. */
+#include "serve/cluster/cluster_supervisor.h"
 
 #include "serve/cluster/cluster_service.h"
 #include "store/system/this_process.h"

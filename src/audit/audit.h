@@ -4,8 +4,8 @@
  * The checker knows nothing of Strata's records or rules. An event costs a few look-ups in hash maps,
  * and one more for each id that it names. Events are numbered from 1; 0 means none.
  */
-#ifndef ST_FORMATS_AUDIT_H
-#define ST_FORMATS_AUDIT_H
+#ifndef ST_AUDIT_H
+#define ST_AUDIT_H
 
 #include "formats/import.h"
 

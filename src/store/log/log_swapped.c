@@ -1,5 +1,5 @@
 /*
- * log_replaced.c - checks that the state is still the one that was opened.
+ * log_swapped.c - checks that the state is still the one that was opened.
  *
  * A person may remove the state, or swap it for a copy, while a process runs. The path then no
  * longer leads to the files that this process has open. It would read old data, and acknowledge

@@ -1,4 +1,4 @@
-/* env_linux_others.c - other_process.h on Linux, from proc(5). */
+/* env_linux_processes.c - other_process.h on Linux, from proc(5). */
 #ifdef __linux__
 #include "store/system/other_process.h"
 

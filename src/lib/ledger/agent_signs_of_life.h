@@ -1,6 +1,6 @@
-/* agent_presence.h - what this copy has measured about each agent. */
-#ifndef ST_AGENT_PRESENCE_H
-#define ST_AGENT_PRESENCE_H
+/* agent_signs_of_life.h - what this copy has measured about each agent. */
+#ifndef ST_AGENT_SIGNS_OF_LIFE_H
+#define ST_AGENT_SIGNS_OF_LIFE_H
 
 #include "lib/base/handle.h"
 #include "store/system/other_process.h"
