@@ -24,8 +24,8 @@ BUILD = Path(sys.argv[1]).resolve()
 ROUNDS = int(sys.argv[2]) if len(sys.argv) > 2 else 5
 TOOL = Path(__file__).resolve().parent.parent / "scripts/debian-tool.sh"
 ETCD = os.environ.get("STRATA_ETCD") or subprocess.check_output([TOOL, "etcd"], text=True).strip()
-COUNTS = {1: 200, 16: 1600, 64: 3840}  # by the number of processes
-CLAIMS_MAX = 640  # they stay held, and each service looks at all held claims every second
+COUNTS = {1: 200, 16: 1600, 64: 7680}  # by the number of processes
+CLAIMS_MAX = 640  # held at one time
 
 
 def run(machine: Path, program: str, *words: str) -> str:

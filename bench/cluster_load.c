@@ -24,6 +24,7 @@
 
 struct job {
     char task[STRATA_TASK_SIZE];
+    uint64_t token;
     int64_t start_ns, end_ns;
 };
 
@@ -65,14 +66,21 @@ static int lock_or_release(strata *s)
                 : strata_lock_release(s, s->agent, lock.token);
 }
 
+/* Returns when all processes have closed their writing end of the pipe. */
+static void meet(const int ends[2])
+{
+    require(close(ends[1]) == 0 && read(ends[0], &(char){0}, 1) == 0, "cannot wait for the others");
+}
+
 /* The first job opens files and connections, and does not count. */
-static void work(const char *kind, struct job *jobs, size_t count, int ready, int go)
+static void work(const char *kind, struct job *jobs, size_t count, int ready, int go,
+                 const int timed[2])
 {
     strata *s = open_workspace();
     struct st_etcd_client client;
     st_etcd_client_open(&client, s->log.alloc, s->log.dir);
     for (size_t i = 0; i < count; i++) {
-        strata_task_taken taken;
+        strata_task_taken taken = {.token = 0};
         jobs[i].start_ns = st_clock_ns(ST_CLOCK_AWAKE);
         int code = STRATA_OK;
         if (strcmp(kind, "put") == 0)
@@ -83,9 +91,14 @@ static void work(const char *kind, struct job *jobs, size_t count, int ready, in
             code = strata_task_claim(s, jobs[i].task, TERM_MS, 0, &taken);
         require(code == STRATA_OK, strata_last_error(s)->message);
         jobs[i].end_ns = st_clock_ns(ST_CLOCK_AWAKE);
+        jobs[i].token = taken.token;
         if (i == 0)
             require(close(ready) == 0 && read(go, &(char){0}, 1) == 0, "no start");
     }
+    /* The service looks at each held claim every second, which would slow the later rounds. */
+    meet(timed);
+    for (size_t i = 0; i < count && jobs[i].token != 0; i++)
+        require(strata_task_release(s, jobs[i].task, jobs[i].token) == STRATA_OK, "no release");
     _exit(0);
 }
 
@@ -130,14 +143,16 @@ int main(int argc, char **argv)
            each = strtoul(argv[3], NULL, 10) / processes + 1;
     struct job *jobs = mmap(NULL, processes * each * sizeof *jobs, PROT_READ | PROT_WRITE,
                             MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    int ready[2], go[2], status;
-    require(jobs != MAP_FAILED && pipe(ready) == 0 && pipe(go) == 0, "cannot prepare");
+    int ready[2], go[2], timed[2], status;
+    require(jobs != MAP_FAILED && pipe(ready) == 0 && pipe(go) == 0 && pipe(timed) == 0,
+            "cannot prepare");
     if (claims)
         add_tasks(jobs, processes * each);
     for (size_t i = 0; i < processes; i++)
         if (fork() == 0 && close(go[1]) == 0)
-            work(argv[1], jobs + i * each, each, ready[1], go[0]);
-    require(close(ready[1]) == 0 && read(ready[0], &(char){0}, 1) == 0, "no start");
+            work(argv[1], jobs + i * each, each, ready[1], go[0], timed);
+    close(timed[1]);
+    meet(ready);
     st_sleep_ms(300); /* the other machines receive the tasks */
     int64_t start_ns = st_clock_ns(ST_CLOCK_AWAKE);
     close(go[1]);
