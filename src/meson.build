@@ -51,6 +51,7 @@ log_sources = files(
   'store/log/fork_repair.c',
   'store/log/fork_rewrite.c',
   'store/log/heartbeat_slots.c',
+  'store/log/leftover_segments.c',
   'store/log/log_append.c',
   'store/log/log_boot.c',
   'store/log/log_epoch.c',

@@ -1,7 +1,8 @@
 #!/bin/sh
 # defects_archive.sh - can the tests of snapshots and archives fail? See defects.sh.
 . "$(dirname "$0")/defects.sh"
-defects_of src/core/snapshot*.c src/store/*/*snapshot*.c src/store/archive/*.c src/lib/facts/archived_history.c
+defects_of src/core/snapshot*.c src/store/*/*snapshot*.c src/store/archive/*.c src/lib/facts/archived_history.c \
+    src/store/log/leftover_segments.c
 program
 
 in_bats() { # in_bats DEFECT CASE
@@ -24,6 +25,8 @@ caught_by() {
     FORK_IN_SNAPSHOT_UNSEEN) in_bats "$1" 'after a rollback' ;;
     FINGERPRINTS_UNREAD) in_bats "$1" 'no record to compare' ;;
     SNAPSHOT_LINES_UNCOUNTED) in_bats "$1" 'doctor restores' ;;
+    LEFTOVER_STAYS) in_bats "$1" 'records which are gone' ;;
+    LEFTOVER_WITHOUT_RESTORE) in_bats "$1" 'keeps its own records' ;;
     GAP_UNTOLD | FUTURE_COUNTS_AS_OLD) in_library "$1" 'test_only_old*' ;;
     UNCOVERED_SEGMENT_REMOVED) in_library "$1" 'test_random*' ;;
     READERS_NOT_AWAITED) in_library "$1" 'test_a_slow_reader*' ;;

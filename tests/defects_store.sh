@@ -3,7 +3,7 @@
 # segments. See defects.sh. Environment: ARGS: arguments of the test.
 . "$(dirname "$0")/defects.sh"
 # shellcheck disable=SC2046 # a list of words
-defects_of $(find src/store/log -name 'log*.c' | grep -vE 'receive|replaced|restored') # those: defects_lib.sh
+defects_of $(find src/store/log -name 'log*.c' | grep -vE 'receive|swapped|restored') # those: defects_lib.sh
 flags="$flags -DST_SEGMENT_SIZE=4096"
 library
 segments=$(grep -lr --include='*.c' ST_SEGMENT_SIZE src)

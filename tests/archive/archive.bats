@@ -274,6 +274,50 @@ meet() {
     done
 }
 
+# The archive closes the segment, so the next one continues the backup's log without a gap.
+restored_before_an_archive() { # COMMAND
+    second_copy
+    archive
+    away fact set far first 1
+    strata merge-state ../away
+    strata fact set api port 2
+    cp -a .strata ../backup
+    archive
+    strata fact set api port 3
+    away fact set far second 2
+    strata merge-state ../away
+    sh -c "$1"
+    same "$(strata fact get api port)" 2
+    meet
+    same "$(strata fact get far second)" 2
+    grep -rq '"port","v":"3"' .strata/quarantine
+}
+
+@test "a restore by cp drops later segments that name records which are gone" {
+    restored_before_an_archive 'cp -a ../backup/. .strata'
+}
+
+@test "a restore by tar drops later segments that name records which are gone" {
+    restored_before_an_archive 'tar -C ../backup -c . | tar -C .strata -x'
+}
+
+@test "a copy keeps its own records if those of another copy are missing" {
+    second_copy
+    away fact set far first 1
+    archive
+    strata fact set api port 0
+    strata archive --older-than 1h # only begins a segment
+    strata merge-state ../away
+    strata fact set api port 2
+    cp -a . ../copy
+    cd ../copy
+    rm -r ".strata/log/$(jq -r '"\(.replica)-\(.epoch)"' ../away/.strata/identity)" .strata/index-*
+    try 1 fact get api port
+    [[ $stderr$output == *"doctor --fix"* ]]
+    strata doctor --fix --from ../away
+    same "$(strata fact get api port) $(strata fact get far first)" "2 1"
+}
+
 @test "doctor restores a snapshot that another program changed" {
     second_copy
     strata fact set api port 2

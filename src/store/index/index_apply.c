@@ -182,8 +182,8 @@ static enum st_code next_record(struct st_index *x, struct st_log_reader *r, str
     if (code == ST_NOT_FOUND) {
         code = st_fail(&r->fault, ST_DAMAGED, "%s ends before record %" PRIu64, r->dir,
                        r->counter + 1);
-        st_hint(&r->fault, "run `strata doctor`; records of other copies come back with the next "
-                           "`strata merge-state` or `strata sync`");
+        st_hint(&r->fault, "run `strata doctor`, then `strata doctor --fix`; with `--from DIR`, it "
+                           "takes the missing records from another copy");
     }
     if (code != ST_OK)
         x->fault = r->fault;

@@ -139,7 +139,10 @@ static enum st_code settle(struct st_log *log, struct old_epoch *old)
         struct st_tail next = st_tail_before(old->tail.counter + 1);
         next.checksum = old->tail.checksum;
         code = settle_segment(log, old, &next, &broken);
-        if (next.counter == old->tail.counter)
+        bool continues = next.counter > old->tail.counter;
+        if (code == ST_OK && continues && old->copied && !log->repairing && next.segment > segment)
+            code = st_segment_may_stay(log, &old->context, &old->tail, &next, &continues);
+        if (!continues)
             break;
         old->tail = next;
     }

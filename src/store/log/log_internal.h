@@ -93,6 +93,9 @@ enum st_code st_log_disown(struct st_log *log);
 void st_witness_advance(struct st_log *log, uint64_t mark);
 /* Whether the state was restored over itself. Without the append lock, true is only a suspicion. */
 enum st_code st_witness_check(struct st_log *log, bool *restored);
+/* If a backup was put over a later state, the backup's log was on disk up to *counter. Otherwise
+ * *counter is UINT64_MAX. Call it before the new epoch's first flush. */
+enum st_code st_witness_of_backup(struct st_log *log, uint64_t *counter);
 
 /* --- log_boot.c --------------------------------------------------------------------------------- */
 
@@ -229,6 +232,14 @@ enum st_code st_context_write(struct st_log *log, const struct st_vector *contex
  * the tail's segment after `from`, or all of them if `from` is NULL. */
 enum st_code st_context_read(struct st_log *log, struct st_writer w, const struct st_tail *from,
                              const struct st_tail *tail, struct st_vector *context);
+
+/* --- leftover_segments.c ---------------------------------------------------------------------- */
+
+/* For a copied state: whether the own segment from `before` to `end` stays in the log. `covered` is
+ * what the oldest snapshot covers. */
+enum st_code st_segment_may_stay(struct st_log *log, const struct st_vector *covered,
+                                 const struct st_tail *before, const struct st_tail *end,
+                                 bool *stays);
 
 /* --- log_flush.c ------------------------------------------------------------------------------ */
 

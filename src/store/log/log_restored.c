@@ -40,14 +40,19 @@ static struct st_pathname path_of(const struct st_log *log, struct st_witness w)
                       w.self);
 }
 
+static bool name_parse(const char *name, struct st_witness *w)
+{
+    return strlen(name) == NAME_LENGTH && st_parse_hex64(name, &w->mark) &&
+           st_parse_hex64(name + 17, &w->page) && st_parse_hex64(name + 34, &w->self);
+}
+
 static int visit(void *arg, const char *name)
 {
     struct witness_search *s = arg;
     const struct st_env *env = s->log->env;
     struct st_file_info info;
     struct st_witness w;
-    if (strlen(name) != NAME_LENGTH || !st_parse_hex64(name, &w.mark) ||
-        !st_parse_hex64(name + 17, &w.page) || !st_parse_hex64(name + 34, &w.self))
+    if (!name_parse(name, &w))
         return 0;
     if (w.page != page_hash(s->log)) {
         if (s->tidy)
@@ -126,4 +131,32 @@ enum st_code st_witness_check(struct st_log *log, bool *restored)
     enum st_code code = st_tail_from_files(log, &tail);
     *restored = code == ST_OK && log->witness.mark > st_mark(log->identity.epoch, tail.counter);
     return code;
+}
+
+struct highest_marks {
+    uint64_t first, second;
+};
+
+static int note_mark(void *arg, const char *name)
+{
+    struct highest_marks *m = arg;
+    struct st_witness w;
+    if (!name_parse(name, &w))
+        return 0;
+    if (w.mark > m->first)
+        *m = (struct highest_marks){w.mark, m->first};
+    else if (w.mark > m->second)
+        m->second = w.mark;
+    return 0;
+}
+
+enum st_code st_witness_of_backup(struct st_log *log, uint64_t *counter)
+{
+    struct highest_marks m = {0};
+    struct st_pathname dir = st_path_in(log->dir, "witness");
+    int r = log->env->list(log->env->ctx, dir.text, note_mark, &m);
+    *counter = m.second & ST_MARK_COUNTER;
+    if (m.second != st_mark(log->identity.epoch, *counter))
+        *counter = UINT64_MAX;
+    return r == -ENOENT ? ST_OK : st_io(log, r, "list", dir.text);
 }
