@@ -21,7 +21,7 @@ check:
 	$(MAKE) all
 	$(RUN_TESTS) -C $(BUILD) --no-suite long --no-suite defects
 
-# The deliberate defects, the largest explorations, faults at every call, and Valgrind.
+# The tests that `check` leaves out. CI runs both.
 check-long:
 	./scripts/deps.sh check
 	$(MAKE) all

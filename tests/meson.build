@@ -25,7 +25,7 @@ lib_world = static_library('lib_world', 'lib_world.c', 'file_tools.c', include_d
 
 explore = executable('explore', 'spec.c', 'explore_check.c', 'explore.c',
   include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core)
-test('explore', explore, timeout: 600, priority: 90)
+test('explore', explore, suite: 'long', timeout: 600, priority: 90)
 test('explore-tasks', executable('explore_tasks',
     'spec.c', 'explore_check.c', 'explore_tasks.c', 'explore.c',
     include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core,
@@ -165,7 +165,7 @@ test('rows', executable('test_rows', 'test_rows.c', '../src/store/index/index_ro
 test('lib-million', executable('test_lib_million', 'test_lib_million.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
     link_with: lib_world, link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=sqlite3_step']),
-  timeout: 300)
+  suite: 'long', timeout: 300)
 
 # Layer 3: the state machine, explored; the Promela model beside it; real processes.
 foreach name : ['test_command', 'test_glob', 'test_lease', 'test_ledger']
@@ -174,10 +174,10 @@ foreach name : ['test_command', 'test_glob', 'test_lease', 'test_ledger']
 endforeach
 test('explore-ledger', executable('explore_ledger', 'explore_ledger.c',
     include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core),
-  timeout: 600, priority: 85)
+  suite: 'long', timeout: 600, priority: 85)
 test('explore-claims', executable('explore_claims', 'explore_claims.c',
     include_directories: [inc, test_inc], dependencies: xxhash, link_with: memory_core),
-  timeout: 600, priority: 85)
+  suite: 'long', timeout: 600, priority: 85)
 test('ledger-spin', files('ledger_spin.sh'), suite: 'long', timeout: 600, priority: 85)
 test('coordinator', bats, args: files('coordinator.bats'), env: cli_env, depends: strata,
   timeout: 300)
@@ -221,7 +221,7 @@ mcp_fixture = executable('mcp_fixture', 'mcp/fixture.c', mcp_core_sources, '../s
   include_directories: inc, dependencies: jansson, link_with: libstrata, c_args: ['-DMCP_PROGRESS_MS=300'])
 judge_env = environment({'STRATA': strata.full_path(), 'FIXTURE': mcp_fixture.full_path()})
 test('mcp-judges', files('mcp/judge.sh'), env: judge_env, depends: [strata, mcp_fixture], timeout: 600, priority: 65,
-  args: meson.project_build_root() / 'judges')
+  suite: 'long', args: meson.project_build_root() / 'judges')
 # The clients themselves, which are large: `make judges`.
 test('mcp-clients', files('mcp/clients.sh'), env: cli_env, depends: strata, timeout: 1800,
   args: meson.project_build_root() / 'clients', suite: 'clients')

@@ -4,9 +4,9 @@ strata_counted = executable('strata_counted', 'count_work.c',
   include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
   link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=sqlite3_step', '-Wl,--wrap=st_process_start'])
 test('growth-work', bats, args: files('work.bats'), env: in_memory + {'STRATA': strata_counted.full_path()},
-  depends: strata_counted, timeout: 600)
+  depends: strata_counted, suite: 'long', timeout: 600)
 test('growth-snapshots', bats, args: files('snapshots.bats'), depends: [strata, strata_mortal],
-  env: cli_env + in_memory, timeout: 600)
+  env: cli_env + in_memory, suite: 'long', timeout: 600)
 test('growth-as-of', executable('test_as_of', 'test_as_of.c',
     include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
     link_with: lib_world, link_args: ['-Wl,--wrap=st_env_posix',

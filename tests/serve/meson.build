@@ -4,7 +4,7 @@ if is_variable('strata_serve')
   both_programs = [strata, strata_serve]
   test('serve', files('node.sh'), args: 'server', env: cli_env, depends: both_programs, timeout: 300)
   test('page', files('node.sh'), args: 'page', env: cli_env, depends: both_programs, timeout: 600,
-    priority: 70)
+    suite: 'long', priority: 70)
   test('compat-v3-serve', bats, args: files('../compat/v3-serve.bats'), env: cli_env,
     depends: both_programs, suite: 'compat', timeout: 120)
 endif
