@@ -131,8 +131,9 @@ static void report(struct job *jobs, size_t count, int64_t start_ns)
             jobs[n++] = jobs[i];
     }
     qsort(jobs, n, sizeof *jobs, by_duration);
+    const struct job *median = &jobs[n / 2];
     printf("%f %f\n", (double)n * 1e9 / (double)(end_ns - start_ns),
-           (double)(jobs[n / 2].end_ns - jobs[n / 2].start_ns) / 1e6);
+           (double)(median->end_ns - median->start_ns) / 1e6);
 }
 
 int main(int argc, char **argv)
