@@ -274,7 +274,7 @@ enum st_code st_etcd_copy_read(struct st_etcd *e, struct st_chain *end, uint64_t
 /* Finds the place of this machine's copy in etcd, receives the rest, and stores the cursor. */
 enum st_code st_etcd_search(struct st_etcd *e);
 
-/* --- etcd_append.c ------------------------------------------------------------------------------ */
+/* --- etcd_append.c ---------------------------------------------------------------------------- */
 
 enum st_code st_etcd_append(struct st_etcd *e, const struct st_entry *entry, struct st_mark *mark);
 /* Begins a segment with this state and at least this level, and receives all before it. */

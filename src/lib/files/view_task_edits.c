@@ -1,6 +1,6 @@
 /*
- * view_task_edits.c - applies the task changes in an edited view, as the commands would. Their author is
- * the work tree's agent.
+ * view_task_edits.c - applies the task changes in an edited view, as the commands would. Their
+ * author is the work tree's agent.
  */
 #include "lib/files/files.h"
 #include "lib/tasks/tasks.h"

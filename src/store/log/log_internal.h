@@ -74,7 +74,7 @@ enum st_code st_fingerprint(struct st_log *log, struct st_identity *id);
 enum st_code st_volume_store(struct st_log *log);
 bool st_fingerprint_same(const struct st_identity *a, const struct st_identity *b);
 
-/* --- log_swapped.c ------------------------------------------------------------------------------- */
+/* --- log_swapped.c ---------------------------------------------------------------------------- */
 
 /* The time between two checks, as each costs a system call. */
 #define ST_LOOK_NS UINT64_C(100000000)
