@@ -43,6 +43,17 @@ def growth_and_leader(site: Site) -> None:
     wait_for("both locks", lambda: holders(b) == {"without two": "a", "as a guest": "d"})
 
 
+def etcd_ends_with_a_killed_service(site: Site) -> None:
+    """etcd may never finish after SIGTERM, and the next one would wait for it. A stopped one behaves alike."""
+    (box,) = cluster_of(site, "box")
+    (old,) = box.signal(signal.SIGSTOP, "etcd")
+    box.signal(signal.SIGSTOP, "strata-serve")  # or it could end etcd itself
+    box.signal(signal.SIGKILL, "strata-serve")
+    wait_for("the end of the old etcd", lambda: old not in box.processes())
+    box.ask("cluster", "start", *PATIENT)
+    take(box, "a")
+
+
 def restarts_and_updates(site: Site) -> None:
     real = site.env["STRATA_ETCD"]
     script = f'[ "$1" = --version ] || [ ! -e "$HOME/broken" ] || exit 1\nexec {real} "$@"'
@@ -265,4 +276,5 @@ def guest_recovers(site: Site) -> None:
 
 
 run(growth_and_leader, both_lost_their_peers, restarts_and_updates, restored_member, guest_recovers,
-    restored_only_member, declared_restore, guest_lags, cloned_machine)
+    restored_only_member, declared_restore, guest_lags, cloned_machine,
+    etcd_ends_with_a_killed_service)

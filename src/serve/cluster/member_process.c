@@ -135,7 +135,8 @@ static json_t *command_line(const struct cluster_service *v, const json_t *roste
 
 /* --- starting and stopping -------------------------------------------------------------------- */
 
-/* etcd inherits the lock. So if a service was killed, the next one waits for the old etcd to end. */
+/* etcd inherits the lock. So if a service was killed, the next one waits for the old etcd to end.
+ * After SIGTERM alone, that may never happen. */
 static void start(struct cluster_service *v, const json_t *roster)
 {
     static const char *const environment[] = {"NO_PROXY=*", "no_proxy=*", NULL};
@@ -154,6 +155,7 @@ static void start(struct cluster_service *v, const json_t *roster)
     m->process = (struct st_process){.kind = ST_PROCESS_DETACHED,
                                      .argv = argv,
                                      .environment = {environment},
+                                     .kill_orphan = true,
                                      .inherit_fd = lock};
     m->running = lock >= 0 && words != NULL && member_data_mark(v) && st_process_start(&m->process);
     if (!m->running) {

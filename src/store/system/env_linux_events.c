@@ -116,12 +116,12 @@ int st_os_process_fd(pid_t id)
     return (int)syscall(SYS_pidfd_open, id, 0);
 }
 
-static void end_with_parent(void)
+static void end_with_parent(int signal_number)
 {
-    prctl(PR_SET_PDEATHSIG, SIGTERM);
+    prctl(PR_SET_PDEATHSIG, signal_number);
 }
 
-void (*const st_os_end_with_parent)(void) = end_with_parent;
+void (*const st_os_end_with_parent)(int) = end_with_parent;
 
 int st_os_poll(struct pollfd *fds, nfds_t count, int ms, const sigset_t *blocked)
 {

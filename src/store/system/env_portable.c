@@ -189,7 +189,7 @@ int st_os_process_fd(pid_t id)
     return -1;
 }
 
-void (*const st_os_end_with_parent)(void) = NULL;
+void (*const st_os_end_with_parent)(int) = NULL;
 
 /* On macOS, poll(2) does not support devices such as terminals. So pselect(2) waits, and poll(2) only
  * tells whether the other end has gone. */

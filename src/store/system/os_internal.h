@@ -90,8 +90,8 @@ int st_os_poll(struct pollfd *fds, nfds_t count, int ms, const sigset_t *blocked
  * suspend. It may return early. A thread must always pass the same clock. */
 bool st_os_wait_until(int fd, enum st_clock_kind clock, uint64_t until_ms);
 
-/* In a child: asks for SIGTERM when its parent dies. NULL: the parent has to start a watchdog. */
-extern void (*const st_os_end_with_parent)(void);
+/* In a child: asks for this signal when its parent dies. NULL: the parent has to start a watchdog. */
+extern void (*const st_os_end_with_parent)(int signal_number);
 
 /* Members of struct st_env. */
 void st_os_futex_wait(void *ctx, uint32_t *word, uint32_t expected, uint64_t timeout_ns);

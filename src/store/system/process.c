@@ -114,7 +114,7 @@ static void become(const struct st_process *p, const char **env, int ends[CHANNE
         sigprocmask(SIG_SETMASK, &none, NULL);
         setsid();
         if (st_os_end_with_parent != NULL)
-            st_os_end_with_parent();
+            st_os_end_with_parent(p->kill_orphan ? SIGKILL : SIGTERM);
         if (getppid() != parent)
             _exit(127);
     } else if (p->kind == ST_PROCESS_COMMAND) {

@@ -23,8 +23,9 @@ struct st_process {
     const char *const *environment[2]; /* up to two lists: NAME=VALUE sets, NAME removes */
     const char *dir;                   /* NULL: here */
     struct st_str input;
-    bool keep_input; /* its input stays open after `input`, until st_process_finish() */
-    int inherit_fd;  /* if above 0, it stays open in the program */
+    bool keep_input;  /* its input stays open after `input`, until st_process_finish() */
+    bool kill_orphan; /* if we die, a detached process gets SIGKILL */
+    int inherit_fd;   /* if above 0, it stays open in the program */
     /* Gets standard output (stream 1) and error (2) as they come. NULL: the program writes to
      * ours. */
     void (*take)(void *arg, int stream, struct st_str bytes);
