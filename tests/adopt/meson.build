@@ -1,0 +1,1 @@
+# An existing QUEUE.md as the live queue.

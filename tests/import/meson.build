@@ -1,0 +1,1 @@
+# Importing the records of other tools.

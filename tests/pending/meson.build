@@ -1,0 +1,1 @@
+# Whatever stops work reaches a person.

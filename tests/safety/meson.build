@@ -1,0 +1,1 @@
+# Commands that protect data do no harm, and report what is true.

@@ -1,0 +1,1 @@
+# Reading task lists in Markdown.
