@@ -54,9 +54,19 @@ static bool in_item(const struct finder *r)
     return r->open != 0 && open_line(r)->kind != ST_MD_HEADING;
 }
 
+static size_t indentation(const struct st_md_line *l)
+{
+    return (size_t)(st_md_trim(l->source).p - l->source.p);
+}
+
 /* Ends the tasks that do not contain this line. */
 static void close_tasks(struct finder *r, const struct st_md_line *l, bool headings)
 {
+    /* To Markdown, a line without a bullet contains nothing. Its author indents what belongs to it. */
+    bool below_plain_line = in_item(r) && open_line(r)->kind != ST_MD_ITEM;
+    if (below_plain_line && !headings && indentation(l) > indentation(open_line(r)))
+        return;
+
     uint32_t depth = l->depth - (l->kind == ST_MD_ITEM);
     while (in_item(r) && l->kind != ST_MD_MORE && (depth == 0 || depth < open_line(r)->depth))
         r->open = open_task(r)->parent;
@@ -110,6 +120,44 @@ static enum st_box_found box_of(const struct st_md_line *l)
     return l->kind == ST_MD_ITEM || bare ? found : ST_NO_BOX;
 }
 
+static bool has_marks(const struct st_md_line *l)
+{
+    return l->kind <= ST_MD_MORE && st_task_line_begins(l->text);
+}
+
+static bool has_title(const struct st_md_line *l)
+{
+    struct st_str text = l->text;
+    const char *state;
+    st_word_take_box(&text, &state);
+    return st_task_line_behind_marks(text).n > 0;
+}
+
+/* A formatter may wrap a task before one of its marks. So marks in the next line begin a new task
+ * only if they cannot be the rest of this one. */
+static bool marks_begin_task(const struct st_md *md, size_t first, size_t i)
+{
+    const struct st_md_line *l = &md->lines[i];
+    struct st_str seq;
+    if (!has_marks(l))
+        return false;
+
+    bool numbered = st_task_line_seq(l->text, &seq);
+    if (numbered && st_task_line_seq(md->lines[first].text, &seq))
+        return true;
+    if (!has_title(l) || !has_title(&md->lines[i - 1]))
+        return false;
+    return numbered || indentation(l) <= indentation(&md->lines[first]);
+}
+
+/* In a queue of plain lines, each line stands for itself, unless it is indented. */
+static bool ends_plain_line(const struct st_md *md, size_t first, size_t i)
+{
+    const struct st_md_line *l = &md->lines[first];
+    return l->kind != ST_MD_ITEM && has_marks(l) && has_title(&md->lines[i - 1]) &&
+           !has_marks(&md->lines[i]) && indentation(&md->lines[i]) <= indentation(l);
+}
+
 /* The index behind the lines that continue this one. */
 static size_t wrapped_end(const struct finder *r, size_t first)
 {
@@ -117,10 +165,12 @@ static size_t wrapped_end(const struct finder *r, size_t first)
     struct st_str value;
     size_t i = first + 1;
     for (; i < r->md->count && lines[i].kind == ST_MD_MORE; i++) {
-        bool field = st_field_first(&lines[i], &value) != ST_FIELD_NONE;
+        bool field = !has_marks(&lines[i]) && st_field_first(&lines[i], &value) != ST_FIELD_NONE;
         bool ends = r->view ? field && !r->view->continues(r->view->arg, first, i)
                             : field || st_text_starts(lines[i].text, "</");
         if (ends || box_of(&lines[i]) != ST_NO_BOX)
+            break;
+        if (marks_begin_task(r->md, first, i) || ends_plain_line(r->md, first, i))
             break;
     }
     return i;
@@ -154,7 +204,7 @@ static size_t read_more_names(struct finder *r, size_t i, enum st_task_field fie
     for (i++; i < r->md->count && lines[i].depth == depth; i++) {
         bool more = listed ? lines[i].kind == ST_MD_ITEM && box_of(&lines[i]) == ST_NO_BOX
                            : lines[i].kind == ST_MD_MORE && st_word_label(lines[i].text).n > 0;
-        if (!more)
+        if (!more || has_marks(&lines[i]))
             break;
         if (!st_listed_set(r->md, open_task(r), field, lines[i].text))
             add_note(r, i);
@@ -191,6 +241,7 @@ static bool has_status(const struct st_md *md, size_t heading)
         const struct st_md_line *l = &md->lines[i];
         if (l->depth == (l->kind == ST_MD_ITEM))
             in_box = box_of(l) != ST_NO_BOX;
+        in_box = in_box || has_marks(l);
         if (!in_box && l->depth <= 1 && st_field_has_status(l))
             return true;
     }
@@ -211,7 +262,7 @@ static bool begins_tasks(const struct st_md *md, size_t i)
     const struct st_md_line *l = &md->lines[i];
     return l->kind == ST_MD_HEADING ? has_status(md, i)
            : l->kind == ST_MD_HEAD  ? !is_table_of_fields(md, i)
-                                    : box_of(l) == ST_KNOWN_BOX;
+                                    : box_of(l) == ST_KNOWN_BOX || has_marks(l);
 }
 
 static bool has_tasks(const struct st_md *md, size_t heading)
@@ -285,7 +336,8 @@ static size_t read_heading(struct finder *r, size_t i)
     struct st_str title = l->text, key = {0};
     bool record = st_field_first(l, &key) == ST_FIELD_KEY;
     const char *box = take_heading_box(r, &title);
-    bool is_task = record || box != NULL || (has_status(r->md, i) && !is_document_title(r, i));
+    bool is_task = record || box != NULL || st_task_line_begins(title) ||
+                   (has_status(r->md, i) && !is_document_title(r, i));
     r->records = r->records || record;
     if (!is_task && r->records && r->open != 0)
         return read_below(r, i);
@@ -343,8 +395,8 @@ static const char *reason_for(const struct st_md_line *l)
 {
     struct st_str text = l->text;
     const char *state;
-    if (l->kind == ST_MD_INDENTED && st_md_take_marker(&text) &&
-        st_word_take_box(&text, &state) == ST_KNOWN_BOX)
+    bool has_box = st_md_take_marker(&text) && st_word_take_box(&text, &state) == ST_KNOWN_BOX;
+    if (l->kind == ST_MD_INDENTED && (has_box || st_task_line_begins(text)))
         return "its indentation makes it code; indent it by less than four spaces";
     if (l->kind <= ST_MD_MORE && st_text_starts(text, "|"))
         return "a table needs a line such as |---|---| below its head";
@@ -364,6 +416,8 @@ static size_t read_line(struct finder *r, size_t i)
     bool plan = !r->view && !in_item(r);
     if (box == ST_KNOWN_BOX)
         return read_item(r, i, NULL);
+    if (has_marks(l) && (has_title(l) || !in_item(r) || st_text_find(l->text, "[seq:") != NULL))
+        return read_item(r, i, r->implied);
     if (plan && l->kind == ST_MD_HEADING)
         return read_heading(r, i);
     if (plan && l->kind == ST_MD_HEAD && !r->records &&

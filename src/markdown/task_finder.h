@@ -2,6 +2,7 @@
  * task_finder.h - finds the tasks in Markdown. The queue view, its merge and the import all use it.
  *
  *   - [ ] title            an item with a box; the text below it belongs to it
+ *   [seq:57] title         a line that begins with marks, with or without a bullet
  *   ## title               a heading with a box, or with "Status: ..." below it
  *   | Task | Status |      a row of such a table
  *
@@ -40,7 +41,7 @@ struct st_task_view {
 };
 
 /* Reads md->lines; `view` is NULL for a plan.
- * In a view, only items with a box are tasks, and all other text is left out with
+ * In a view, only lines with a box or marks are tasks, and all other text is left out with
  * a reason. Elsewhere only what looks like tasks gets a reason. Check md->failed. */
 void st_task_list_read(struct st_task_list *list, struct st_md *md,
                        const struct st_task_view *view);

@@ -50,6 +50,27 @@ bool st_task_line_skip_mark(struct st_str *text)
     return take_mark(text, &value) != NULL;
 }
 
+struct st_str st_task_line_behind_marks(struct st_str text)
+{
+    for (;;) {
+        struct st_str rest = text;
+        st_take_text(&rest, "\\");
+        if (!st_task_line_skip_mark(&rest))
+            return text;
+
+        bool is_link = st_text_starts(rest, "(");
+        if (is_link)
+            return text;
+
+        text = st_md_trim(rest);
+    }
+}
+
+bool st_task_line_begins(struct st_str text)
+{
+    return st_task_line_behind_marks(text).n < text.n;
+}
+
 /* --- characters ------------------------------------------------------------------------------- */
 
 /* Parses a reference such as "&#10;". Accepts only the characters in `written`. */
@@ -184,10 +205,13 @@ bool st_task_line_marks(struct st_str rest, struct st_buf *text, struct st_task_
 
 bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_line *out)
 {
-    const char *state;
-    if (!st_md_take_marker(&line) || st_word_take_box(&line, &state) != ST_KNOWN_BOX ||
-        !st_task_line_marks(line, text, out))
+    const char *state = "open";
+    bool has_box = st_md_take_marker(&line) && st_word_take_box(&line, &state) == ST_KNOWN_BOX;
+    if (!has_box && !st_task_line_begins(st_md_trim(line)))
         return false;
+    if (!st_task_line_marks(line, text, out))
+        return false;
+
     st_task_line_set_state(out, st_str_of(state));
     return true;
 }

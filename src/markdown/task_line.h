@@ -3,6 +3,8 @@
  *
  *   - [ ] [seq:142] [depends:141,138] [agent:code-intel] build frontend
  *
+ * A line that begins with a mark needs neither the bullet nor the box.
+ *
  * The box: ' ' open, x done, ~ in progress or held, ! failed, - cancelled. A mark is
  * `[name:value]`; it may stand anywhere in the line, each name once:
  *
@@ -48,6 +50,10 @@ bool st_task_line_parse(struct st_str line, struct st_buf *text, struct st_task_
 bool st_task_line_marks(struct st_str rest, struct st_buf *text, struct st_task_line *out);
 /* If the text starts with a mark, takes it off. */
 bool st_task_line_skip_mark(struct st_str *text);
+/* Whether the source of a text begins with a mark, which a formatter may have escaped. */
+bool st_task_line_begins(struct st_str text);
+/* The source behind the marks at its start. */
+struct st_str st_task_line_behind_marks(struct st_str text);
 /* Sets the box for a state. If no box says it, also sets the state mark, which borrows it. */
 void st_task_line_set_state(struct st_task_line *t, struct st_str state);
 /* The name in "PR-12: title"; otherwise "". */
