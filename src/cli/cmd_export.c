@@ -14,6 +14,8 @@ static const struct cli_option opt_entity = {"--entity", 0, "ENTITY",
                                              "only this entity, without counters", 0};
 static const struct cli_option opt_output = {
     "--output", 'o', "FILE", "write to FILE; it is replaced only when the export is complete", 0};
+static const struct cli_option opt_raw = {
+    "--raw", 0, NULL, "CSV: put no ' before the cells that a spreadsheet would run as formulas", 0};
 
 static int not_written(struct cli *c, const struct st_draft *o)
 {
@@ -51,6 +53,11 @@ static void export_notes(struct cli *c, const char *name, const struct export_co
     if (counts->files_left_out > 0)
         cli_note(c, "left out, because they are not facts: tracked files: %" PRIu64,
                  counts->files_left_out);
+    if (counts->guarded > 0)
+        cli_note(c,
+                 "cells that got a ' in front, so that no spreadsheet runs them as formulas: "
+                 "%" PRIu64 "; `strata import` takes it off, and --raw leaves it out",
+                 counts->guarded);
     if (counts->reshaped > 0)
         cli_note(c,
                  "values written as observations \"attribute: value\", for which %s has no "
@@ -64,9 +71,10 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
     const char *entity = query->entity;
     const char *name = import_format_name(format);
     struct export_counts counts = {0};
+    bool raw = cli_given(c, &opt_raw);
     errno = 0;
     int code = format == IMPORT_BEADS ? export_beads(c->s, o->out, &counts)
-                                      : export_write(c->s, format, query, o->out, &counts);
+                                      : export_write(c->s, format, raw, query, o->out, &counts);
     int status = 0;
     if (ferror(o->out))
         status = not_written(c, o);
@@ -112,7 +120,7 @@ static int cmd_export(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_export_commands[] = {
-    {"export", "", 0, 0, {&opt_as_of, &opt_format_out, &opt_entity, &opt_output},
+    {"export", "", 0, 0, {&opt_as_of, &opt_format_out, &opt_entity, &opt_output, &opt_raw},
      "print all facts, or all tasks, in a format for other programs", NULL,
      {{"strata export > facts.jsonl", "all facts, one JSON object per line"},
       {"strata export --format beads > issues.jsonl", "all tasks"},

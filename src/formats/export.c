@@ -6,6 +6,7 @@
  * counted as pending.
  */
 #include "formats/export.h"
+#include "formats/csv_formula.h"
 #include "formats/knowledge_graph.h"
 #include "output/json.h"
 #include "output/text.h"
@@ -21,6 +22,7 @@ struct exporter {
     json_t *graph; /* memory: the current entity, whose line needs all of it */
     char entity[STRATA_NAME_SIZE_MAX + 1]; /* see next_entity() */
     bool facts_only;
+    bool raw; /* CSV: formulas get no guard */
 };
 
 /* --- pieces ----------------------------------------------------------------------------------- */
@@ -45,22 +47,26 @@ int export_line(FILE *out, struct export_counts *counts, json_t *o)
     return ferror(out) ? STRATA_IO : STRATA_OK;
 }
 
-static void put_csv(FILE *out, const char *p, size_t n)
+static void put_csv(struct exporter *x, const char *p, size_t n)
 {
+    bool guard = !x->raw && csv_needs_guard((struct st_str){p, n});
+    x->counts->guarded += guard;
+
     bool quote = n > 0 && (p[0] == ' ' || p[n - 1] == ' ');
     for (size_t i = 0; i < n && !quote; i++)
         quote = p[i] == '"' || p[i] == ',' || p[i] == '\n' || p[i] == '\r';
-    if (!quote) {
-        fwrite(p, 1, n, out);
-        return;
-    }
-    putc('"', out);
+
+    if (quote)
+        putc('"', x->out);
+    if (guard)
+        putc(CSV_GUARD, x->out);
     for (size_t i = 0; i < n; i++) {
         if (p[i] == '"')
-            putc('"', out);
-        putc(p[i], out);
+            putc('"', x->out);
+        putc(p[i], x->out);
     }
-    putc('"', out);
+    if (quote)
+        putc('"', x->out);
 }
 
 /* A quoted string of Graphviz. It keeps \\ as two characters in a node's identity, which does no
@@ -88,17 +94,18 @@ static json_t *jsonl_item(const strata_attribute *a, const strata_item *item)
                      "agent", item->agent[0] != '\0' ? item->agent : NULL);
 }
 
-static void csv_item(FILE *out, const strata_attribute *a, const strata_item *item)
+static void csv_item(struct exporter *x, const strata_attribute *a, const strata_item *item)
 {
-    put_csv(out, a->entity, strlen(a->entity));
+    FILE *out = x->out;
+    put_csv(x, a->entity, strlen(a->entity));
     putc(',', out);
-    put_csv(out, a->attribute, strlen(a->attribute));
+    put_csv(x, a->attribute, strlen(a->attribute));
     putc(',', out);
     if (!item->link)
-        put_csv(out, item->value, item->value_size);
+        put_csv(x, item->value, item->value_size);
     fputs(item->kind == STRATA_ITEM_MEMBER ? ",member," : ",value,", out);
     if (item->link)
-        put_csv(out, item->value, item->value_size);
+        put_csv(x, item->value, item->value_size);
     fputs("\r\n", out);
 }
 
@@ -173,7 +180,7 @@ static int export_item(struct exporter *x, const strata_attribute *a, const stra
     case IMPORT_JSONL:
         return export_line(x->out, x->counts, jsonl_item(a, item));
     case IMPORT_CSV:
-        csv_item(x->out, a, item);
+        csv_item(x, a, item);
         break;
     case IMPORT_MEMORY:
         return memory_item(x, a, item);
@@ -223,7 +230,7 @@ static int visit_counter(void *arg, const char *name, int64_t total)
         return export_line(x->out, x->counts,
                            json_pack("{s:s,s:I}", "counter", name, "total", (json_int_t)total));
     if (x->format == IMPORT_CSV) {
-        put_csv(x->out, name, strlen(name));
+        put_csv(x, name, strlen(name));
         fprintf(x->out, ",,%" PRId64 ",counter,\r\n", total);
     } else {
         x->counts->left_out++;
@@ -233,12 +240,13 @@ static int visit_counter(void *arg, const char *name, int64_t total)
     return ferror(x->out) ? STRATA_IO : STRATA_OK;
 }
 
-int export_write(strata *s, enum import_format format, const strata_fact_query *query, FILE *out,
-                 struct export_counts *counts)
+int export_write(strata *s, enum import_format format, bool raw, const strata_fact_query *query,
+                 FILE *out, struct export_counts *counts)
 {
     struct exporter x = {.out = out,
                          .counts = counts,
                          .format = format,
+                         .raw = raw,
                          .graph = graph_new(),
                          .facts_only = format != IMPORT_DOT && query->entity == NULL};
     memset(counts, 0, sizeof *counts);

@@ -16,12 +16,14 @@ struct export_counts {
     /* What cannot be imported as facts: tasks and messages, tracked files. */
     uint64_t tasks_left_out, files_left_out;
     uint64_t reshaped; /* memory: attributes written as observations "attribute: value" */
+    uint64_t guarded;  /* CSV: cells that got an apostrophe, see csv_formula.h */
 };
 
 /* Writes what the query finds to out, and the counters if it asks for all entities of now. The
- * caller flushes and closes, and looks at ferror(). A negative code when reading fails. */
-int export_write(strata *s, enum import_format format, const strata_fact_query *query, FILE *out,
-                 struct export_counts *counts);
+ * caller flushes and closes, and looks at ferror(). A negative code when reading fails. With `raw`,
+ * CSV does not guard formulas. */
+int export_write(strata *s, enum import_format format, bool raw, const strata_fact_query *query,
+                 FILE *out, struct export_counts *counts);
 /* The same for all tasks, as beads has them; adds to the counts. */
 int export_beads(strata *s, FILE *out, struct export_counts *counts);
 /* Writes and counts one line of JSON. Takes the object; NULL means that memory ran out. */

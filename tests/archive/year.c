@@ -108,7 +108,7 @@ static uint64_t live_size(void)
     strata_fact_query facts = {.size = sizeof facts};
     struct export_counts counts = {0};
     FILE *out = tmpfile();
-    ok(s, export_write(s, IMPORT_JSONL, &facts, out, &counts));
+    ok(s, export_write(s, IMPORT_JSONL, false, &facts, out, &counts));
     ok(s, export_beads(s, out, &counts));
     uint64_t size = (uint64_t)ftell(out) + unexported_size;
     fclose(out);

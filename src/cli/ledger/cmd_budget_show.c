@@ -1,5 +1,6 @@
 /* cmd_budget_show.c - the spends of a budget as a table, as CSV (RFC 4180) or as JSON. */
 #include "cli/ledger/cli_ledger.h"
+#include "formats/csv_formula.h"
 #include "output/budget_output.h"
 
 #include <inttypes.h>
@@ -28,10 +29,12 @@ static int take_period(void *arg, const strata_budget *b)
     return 1;
 }
 
-/* Agents choose keys, and a spreadsheet would run one that looks like a formula. */
+/* Agents choose keys, and a spreadsheet would run one that looks like a formula. Scripts rely
+ * on the guard before every sign in this table, also before plain text. */
 static void put_cell(const char *text)
 {
-    (void)fputs(strspn(text, "=+-@") > 0 ? ",\"'" : ",\"", stdout);
+    bool guard = strspn(text, "=+-@") > 0 || csv_is_formula(st_str_of(text));
+    (void)fputs(guard ? ",\"'" : ",\"", stdout);
     for (; *text != '\0'; text++)
         (void)printf("%s%c", *text == '"' ? "\"" : "", *text);
     (void)putchar('"');
