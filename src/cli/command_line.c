@@ -5,6 +5,7 @@
  * argument that starts with a dash and a digit or a space is no option, so that `count builds -3`
  * and `append MEMORY.md "- learned this"` work.
  */
+#include "cli/base/typed_numbers.h"
 #include "cli/commands.h"
 #include "cli/operator/cli_operator.h"
 
@@ -125,6 +126,8 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
         return cli_usage(c, "%s needs a value: %s %s", o->name, o->name, o->arg);
     }
     given->option = o;
+    if (*i + 1 < argc)
+        cli_warn_split_number(c, given, argv[*i + 1]);
     if (repeats && c->repeat_count == CLI_REPEATS_MAX)
         return cli_usage(c, "%s is given more than %d times", o->name, CLI_REPEATS_MAX);
     if (repeats)
