@@ -93,6 +93,7 @@ int main(int argc, char **argv)
     struct cli c = {0};
 
     st_streams_open();
+    cli_streams_guard();
     int status = cli_parse(&c, argc, argv);
     bool endless = cli_has(c.command, CLI_ENDLESS) || cli_given(&c, &opt_watch);
     /* The parent may have ignored SIGPIPE. If the reader leaves early, the process ends quietly,
@@ -111,5 +112,6 @@ int main(int argc, char **argv)
     json_decref(c.arrays);
     st_arena_reset(&c.texts);
     strata_close(c.s);
+    cli_streams_end();
     return status;
 }

@@ -87,34 +87,61 @@ size_t out_utf8_size(const unsigned char *p, size_t n)
     return overlong || outside ? 0 : size;
 }
 
-/* One character of text as it may be printed; returns the bytes read, *size those in out. */
-static size_t spell(const char *text, size_t n, char out[8], size_t *size)
+/* The code point of a well-formed character of `size` bytes. */
+static uint32_t code_of(const unsigned char *p, size_t size)
+{
+    uint32_t code = size == 1 ? p[0] : p[0] & (0x7fu >> size);
+    for (size_t i = 1; i < size; i++)
+        code = code << 6 | (p[i] & 0x3fu);
+    return code;
+}
+
+/* Whether a terminal would act on the character: a control, a separator of lines, or one with
+ * Unicode's property Bidi_Control, which reorders what follows. */
+static bool steers(uint32_t code)
+{
+    bool control = code < 0x20 || (code >= 0x7f && code < 0xa0);
+    bool separator = code == 0x2028 || code == 0x2029;
+    bool direction_mark = code == 0x061c || code == 0x200e || code == 0x200f;
+    bool direction_range = (code >= 0x202a && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069);
+    return control || separator || direction_mark || direction_range;
+}
+
+size_t out_spell(const char *text, size_t n, char out[OUT_SPELLED_SIZE], size_t *size)
 {
     const unsigned char *p = (const unsigned char *)text;
     size_t used = out_utf8_size(p, n);
-    bool c1 = used == 2 && p[0] == 0xc2 && p[1] < 0xa0;
+    uint32_t code = used > 0 ? code_of(p, used) : p[0];
 
-    if (used == 0 || c1 || p[0] < 0x20 || p[0] == 0x7f) {
-        const char *known = p[0] == '\n'   ? "\\n"
-                            : p[0] == '\t' ? "\\t"
-                            : p[0] == '\r' ? "\\r"
-                                           : NULL;
-        *size = (size_t)(known != NULL ? snprintf(out, 8, "%s", known)
-                                       : snprintf(out, 8, "\\x%02x", c1 ? p[1] : p[0]));
-        return used == 0 ? 1 : used;
+    if (used > 0 && !steers(code)) {
+        memcpy(out, text, used);
+        *size = used;
+        return used;
     }
-    memcpy(out, text, used);
-    *size = used;
-    return used;
+
+    int length;
+    if (code == '\n')
+        length = snprintf(out, OUT_SPELLED_SIZE, "\\n");
+    else if (code == '\t')
+        length = snprintf(out, OUT_SPELLED_SIZE, "\\t");
+    else if (code == '\r')
+        length = snprintf(out, OUT_SPELLED_SIZE, "\\r");
+    else if (used > 1)
+        length = snprintf(out, OUT_SPELLED_SIZE, "\\u%04x", (unsigned)(code & 0xffff));
+    else
+        length = snprintf(out, OUT_SPELLED_SIZE, "\\x%02x", p[0]);
+
+    *size = (size_t)length;
+    return used > 0 ? used : 1;
 }
 
 void out_put_text(FILE *f, const char *text, size_t n, size_t max)
 {
     size_t i = 0;
     while (i < n && (max == 0 || i < max)) {
-        char out[8];
+        char out[OUT_SPELLED_SIZE];
         size_t size;
-        i += spell(text + i, n - i, out, &size);
+        i += out_spell(text + i, n - i, out, &size);
         (void)fwrite(out, 1, size, f);
     }
     if (i < n)
@@ -125,9 +152,9 @@ const char *out_clean(const char *text, char *out, size_t size)
 {
     size_t n = strlen(text), used = 0;
     for (size_t i = 0; i < n;) {
-        char c[8];
+        char c[OUT_SPELLED_SIZE];
         size_t length;
-        i += spell(text + i, n - i, c, &length);
+        i += out_spell(text + i, n - i, c, &length);
         if (used + length + sizeof("...") > size) {
             (void)snprintf(out + used, size - used, "...");
             return out;
@@ -180,7 +207,8 @@ void out_put_origin(FILE *f, uint64_t now_ms, const char *agent, const char *rep
 {
     char age[OUT_AGE_SIZE];
     out_age(now_ms, ms, age);
-    (void)fputs(agent[0] != '\0' ? agent : "unnamed", f);
+    const char *who = agent[0] != '\0' ? agent : "unnamed";
+    out_put_text(f, who, strlen(who), 0);
     if (where && replica[0] != '\0') {
         (void)fputs(" on ", f);
         out_put_text(f, replica, strlen(replica), 0);

@@ -18,6 +18,12 @@ void out_stamp(uint64_t ms, char out[OUT_STAMP_SIZE]); /* "2026-11-23T22:51:32.1
 void out_age(uint64_t now_ms, uint64_t ms, char out[OUT_AGE_SIZE]); /* "5 s ago" */
 void out_span(uint64_t span_ms, char out[OUT_AGE_SIZE]);            /* "5 s" */
 
+/* The one place that makes text safe for a terminal. Puts the first character of `text` (n > 0) into
+ * `out`, with *size bytes and no NUL: as it is, or as \n, \x1b or \u202e if it is a control, changes
+ * the direction of writing, or is not UTF-8. Returns the bytes that it read. */
+#define OUT_SPELLED_SIZE 8
+size_t out_spell(const char *text, size_t n, char out[OUT_SPELLED_SIZE], size_t *size);
+
 /* On one line: control characters as \n \t \x1b, cut after `max` bytes with a word on how much is
  * missing (0: whole). */
 void out_put_text(FILE *f, const char *text, size_t n, size_t max);

@@ -25,6 +25,7 @@
 #include <jansson.h>
 #include <stdio.h>
 
+#include "cli/base/streams.h"
 #include "cli/base/words.h"
 #include "output/json.h"
 #include "output/text.h"

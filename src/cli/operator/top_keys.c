@@ -104,7 +104,7 @@ static void copy_command(struct top *t)
     json_auto_t *arguments = top_arguments(t), *command = out_json_command(arguments);
     json_auto_t *encoded = out_json_base64(json_string_value(command), json_string_length(command));
     if (arguments != NULL && encoded != NULL)
-        (void)printf("\033]52;c;%s\a", json_string_value(encoded));
+        cli_draw(stdout, "\033]52;c;%s\a", json_string_value(encoded));
     say(t, arguments != NULL ? "Copied, if your terminal allows it." : "Choose an answer first.");
 }
 

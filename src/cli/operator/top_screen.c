@@ -342,9 +342,9 @@ void top_draw(struct top *t)
         screen = out_json_append(screen, json_string(text));
         if (json_equal(json_array_get(screen, row), json_array_get(t->screen, row)))
             continue;
-        (void)printf("\033[%zuH\033[K\033[%sm", row + 1, style_code(text[0]));
+        cli_draw(stdout, "\033[%zuH\033[K\033[%sm", row + 1, style_code(text[0]));
         fit(text + 1, width, stdout);
-        (void)fputs("\033[0m", stdout);
+        cli_draw(stdout, "\033[0m");
     }
     top_replace(&t->screen, screen);
 }

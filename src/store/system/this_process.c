@@ -85,8 +85,66 @@ void st_streams_open(void)
         (void)setvbuf(stdout, buffer, _IOFBF, sizeof buffer);
 }
 
+/* One for standard output, one for standard error. */
+#define TERMINAL_STREAMS_MAX 2
+
+static struct terminal_stream {
+    FILE *stream;
+    bool (*take)(void *arg, struct st_str bytes);
+    void *arg;
+} terminal_streams[TERMINAL_STREAMS_MAX];
+
+static size_t terminal_stream_count;
+
+#ifdef __APPLE__
+static int hand_on(void *cookie, const char *p, int n)
+{
+    const struct terminal_stream *t = cookie;
+    return n == 0 || t->take(t->arg, (struct st_str){p, (size_t)n}) ? n : -1;
+}
+
+static FILE *open_handing_on(struct terminal_stream *t)
+{
+    return funopen(t, NULL, hand_on, NULL, NULL);
+}
+#else
+static ssize_t hand_on(void *cookie, const char *p, size_t n)
+{
+    const struct terminal_stream *t = cookie;
+    if (n == 0 || t->take(t->arg, (struct st_str){p, n}))
+        return (ssize_t)n;
+#ifdef __GLIBC__
+    return 0; /* glibc would count -1 as bytes that were written */
+#else
+    return -1;
+#endif
+}
+
+static FILE *open_handing_on(struct terminal_stream *t)
+{
+    return fopencookie(t, "w", (cookie_io_functions_t){.write = hand_on});
+}
+#endif
+
+FILE *st_terminal_stream(bool (*take)(void *arg, struct st_str bytes), void *arg, bool buffered)
+{
+    if (terminal_stream_count == TERMINAL_STREAMS_MAX)
+        return NULL;
+
+    struct terminal_stream *t = &terminal_streams[terminal_stream_count++];
+    *t = (struct terminal_stream){.take = take, .arg = arg};
+    t->stream = open_handing_on(t);
+    if (t->stream != NULL)
+        (void)setvbuf(t->stream, NULL, buffered ? _IOLBF : _IONBF, 0);
+    return t->stream;
+}
+
 bool st_is_terminal(FILE *stream)
 {
+    for (size_t i = 0; i < terminal_stream_count; i++)
+        if (terminal_streams[i].stream == stream)
+            return true;
+
     return isatty(fileno(stream));
 }
 

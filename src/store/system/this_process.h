@@ -17,6 +17,10 @@ void st_host_name(char *out, size_t size);
 /* Opens the standard streams that the caller left closed. */
 void st_streams_open(void);
 bool st_is_terminal(FILE *stream);
+/* A stream that stands for a terminal: it hands what is written to `take`, line by line or, without
+ * `buffered`, at once. `take` returns false with errno. Lives until the process ends. NULL: no
+ * memory, or a third call. */
+FILE *st_terminal_stream(bool (*take)(void *arg, struct st_str bytes), void *arg, bool buffered);
 /* One read of standard input, past stdio. -1 with errno. */
 ssize_t st_input_read(void *out, size_t size);
 /* From now on, standard input is this line. False with errno. */
