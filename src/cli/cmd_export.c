@@ -103,7 +103,8 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
 static int cmd_export(struct cli *c)
 {
     enum import_format format = export_format(c);
-    if (format == IMPORT_UNKNOWN || format == IMPORT_QUEUE)
+    bool import_only = format >= IMPORT_QUEUE && format != IMPORT_DOT;
+    if (format == IMPORT_UNKNOWN || import_only)
         return cli_usage(c, "--format is jsonl, csv, memory, dot or beads, not %s",
                          cli_value(c, &opt_format_out));
     strata_fact_query query = {.size = sizeof query, .entity = cli_value(c, &opt_entity)};

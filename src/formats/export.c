@@ -186,9 +186,7 @@ static int export_item(struct exporter *x, const strata_attribute *a, const stra
         return memory_item(x, a, item);
     case IMPORT_DOT:
         return dot_item(x, a, item);
-    case IMPORT_BEADS:
-    case IMPORT_QUEUE:
-    case IMPORT_UNKNOWN:
+    default:
         return STRATA_INTERNAL;
     }
     x->counts->lines++;
