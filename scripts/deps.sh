@@ -10,7 +10,7 @@
 set -eu
 
 build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev
-       libmd4c-dev libutf8proc-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev
+       libmd4c-dev libutf8proc-dev libyaml-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev
        python3-xstatic-dagre node-diff"
 check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-dev
        python3 spin bubblewrap zsh fish mount
@@ -37,6 +37,9 @@ esac
 
 if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
     echo "deps.sh: this is not Debian; install the counterparts of these packages: $wanted"
+    if command -v brew >/dev/null; then
+        echo "deps.sh: for the build, run: brew install meson pkgconf sqlite jansson xxhash md4c utf8proc libyaml"
+    fi
     exit 0
 fi
 

@@ -1,6 +1,7 @@
 #!/bin/sh
 # setup.sh - configures a build directory unless it is configured; leaves out the laboratory (tests,
 # simulator, benchmarks) where cmocka or bats are missing, so that the program alone can be built.
+# If a tool or a library of the build is missing, it installs that on Debian, and otherwise says what to run.
 #
 #   scripts/setup.sh DIR [MESON ARGUMENTS]
 set -eu
@@ -8,6 +9,26 @@ set -eu
 cd "$(dirname "$0")/.."
 dir=${1:?build directory}
 shift
+
+# Prints what no build can do without. The libraries of strata-serve are optional, so they are not among these.
+missing() {
+    compiler=${CC:-cc}
+    for tool in "${compiler%% *}" meson ninja pkg-config; do
+        command -v "$tool" >/dev/null || printf ' %s' "$tool"
+    done
+    for library in sqlite3 jansson md4c libutf8proc libxxhash yaml-0.1; do
+        pkg-config --exists "$library" 2>/dev/null || printf ' %s' "$library"
+    done
+}
+
+if [ ! -f "$dir/build.ninja" ] && [ -n "$(missing)" ]; then
+    scripts/deps.sh build
+    if [ -n "$(missing)" ]; then
+        echo "setup.sh: the build still lacks:$(missing). Install that, and run make again." >&2
+        exit 1
+    fi
+fi
+
 lab=false
 if pkg-config --exists cmocka && command -v bats >/dev/null; then
     lab=true
