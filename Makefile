@@ -7,7 +7,7 @@ RUN_TESTS = meson test --print-errorlogs --num-processes $$((2 * $$(getconf _NPR
 OWN_PROGRAMS_OUT = --no-suite defects --no-suite proof
 
 .PHONY: all demo check check-long check-all check-dist dist judges soak proof screenshots bench asan tidy fuzz format \
-    lint install coverage experiment uninstall clean
+    lint manual install coverage experiment uninstall clean
 
 all:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
@@ -112,6 +112,11 @@ format:
 lint:
 	./scripts/deps.sh style
 	./scripts/lint.sh
+
+# Writes the reference of commands, and the output that the README, the tour and the guides show. Read the difference.
+manual: all
+	scripts/reference.py $(BUILD)/strata
+	STRATA=$(BUILD)/strata tests/manual/guides.py --write README.md docs/tour.md docs/guides/*.md
 
 install: all
 	meson install -C $(BUILD)

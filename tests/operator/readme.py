@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """readme.py - the README's commands work when a person copies them, from top to bottom.
 
-It runs each `strata` command of a block or a sentence in one new directory. It does not build or
+It runs each `strata` command of a console block, an indented block or a sentence in one new directory. It does not build or
 install: for those commands, it checks that their scripts and Make targets exist.
 """
 import os

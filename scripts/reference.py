@@ -1,0 +1,76 @@
+#!/usr/bin/env python3
+"""reference.py - writes docs/commands.md from the program's help, which comes from its tables of commands.
+
+    scripts/reference.py STRATA            writes the page
+    scripts/reference.py STRATA --check    fails if the page is out of date
+"""
+import argparse
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+PAGE = Path(__file__).resolve().parent.parent / "docs" / "commands.md"
+HEAD = """# Commands
+
+<!-- Do not edit: `make manual` writes this page from the tables of commands in src/cli. -->
+
+This page has the same text as `strata help COMMAND` and the man pages. Every command also takes the
+[common options](#options-of-all-commands), and ends with one of the [exit statuses](#exit-status).
+"""
+COMMON_SECTIONS = ("Options of all commands", "Environment", "Exit status")
+
+
+def output(strata: str, *words: str) -> str:
+    return subprocess.run([strata, "help", *words], check=True, capture_output=True, encoding="utf-8").stdout
+
+
+def cell(text: str) -> str:
+    """Plain text for the cell of a table. Its pieces of code stay code."""
+    pieces = re.split(r"(`[^`]*`)", text)
+    escaped = (piece if piece.startswith("`") else re.sub(r"([\\*_<\[$])", r"\\\1", piece) for piece in pieces)
+    return "".join(escaped).replace("|", r"\|")
+
+
+def block(text: str) -> str:
+    return f"```text\n{text.rstrip()}\n```\n"
+
+
+def page(strata: str) -> str:
+    names = re.findall(r"^\.It Cm ([a-z -]*[a-z])(?: Ar |$)", output(strata, "--man", "strata"), re.M)
+    sections = dict(re.findall(r"^([A-Z].*):\n((?:  .*\n)+)", output(strata, "--all"), re.M))
+    del sections["Examples"]
+    common = [f"## {title}\n\n{block(sections.pop(title))}" for title in COMMON_SECTIONS]
+
+    overview, details = [], []
+    for title, rows in sections.items():
+        table = f"| {title} | |\n|---|---|\n"
+        for row in rows.splitlines():
+            name = max((name for name in names if row.startswith(f"  {name} ")), key=len)
+            summary = row.removeprefix(f"  {name} ").strip()
+            table += f"| [`{name}`](#strata-{name.replace(' ', '-')}) | {cell(summary)} |\n"
+
+            text = re.sub(r"^Common options .*", "", output(strata, *name.split()), flags=re.M)
+            details.append(f"## strata {name}\n\n{block(text)}")
+        overview.append(table)
+
+    if len(details) != len(names):
+        sys.exit(f"reference.py: the help lists {len(details)} commands, and the man page {len(names)}")
+    return "\n".join([HEAD, *overview, *common, *details])
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser()
+    parser.add_argument("strata")
+    parser.add_argument("--check", action="store_true")
+    arguments = parser.parse_args()
+
+    text = page(arguments.strata)
+    if not arguments.check:
+        PAGE.write_text(text, encoding="utf-8")
+    elif PAGE.read_text(encoding="utf-8") != text:
+        sys.exit("docs/commands.md differs from the help; run: make manual")
+
+
+if __name__ == "__main__":
+    main()

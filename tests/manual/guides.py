@@ -1,0 +1,198 @@
+#!/usr/bin/env python3
+"""guides.py - runs the commands of the guides, and compares what they print with the page.
+
+    STRATA=build/strata tests/manual/guides.py [PAGE...]            default: all of docs/guides/
+    STRATA=build/strata tests/manual/guides.py --write [PAGE...]    puts the real output where it differs
+
+A page is one session of `sh`, so `cd` and `export` last. It begins in the empty directory /home/ann/project.
+
+    ```console              Each line "$ COMMAND" runs; a backslash at its end continues it. The lines below it
+                            are its output and its errors. Other kinds of blocks do not run.
+    ...                     In the output, this stands for any text; on a line of its own, for any lines.
+    <!-- run: COMMAND -->   Runs a command that the reader does not see. It must succeed.
+    <!-- file: NAME -->     Saves the next block as an executable file.
+    <!-- terminal -->       The commands of the next block have a terminal, so they count as a person's.
+
+Times, ids, hashes and sizes may differ. If a command fails, the page must show its error. Programs in /home/ann/bin
+come first on the PATH, so a page can put a stand-in there for a program that a test must not call.
+"""
+import argparse
+import difflib
+import os
+import re
+import shlex
+import signal
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+
+from pages import ROOT
+
+SECONDS_MAX = 240
+PART = re.compile(r"^<!-- run: (?P<hidden>.*?) -->$"
+                  r"|^(?:<!-- (?:file: (?P<file>\S+)|(?P<terminal>terminal)) -->\n+)?"
+                  r"```(?P<kind>\w*)\n(?P<block>.*?)^```$", re.M | re.S)
+COMMAND = re.compile(r"^\$ ((?:.*\\\n)*.*)\n((?:(?!\$ ).*\n)*)", re.M)
+VARYING = [
+    (r"\b[0-9a-f]{8,}\b|(?<=-)[0-9a-f]{4,6}\b|(?<=:)[0-9a-f]{6,}\b|\b(?=[a-f]*\d)[0-9a-f]{7}\b", "ID"),
+    (r"\d{4}-\d\d-\d\d[T ][\d:.]+Z?", "TIME"),
+    (r"just now|\d+ (s|min|h) ago", "AGO"),
+    (r"\b\d+(\.\d+)? (ms|s|min)\b( \d+ s\b)?", "DURATION"),
+    (r"\b[\d,.]+ (bytes|[kKM]i?B)\b", "SIZE"),
+    (r"(?m)^  \d\) ", "  N) "),
+    (r"(?m) +$", ""),
+]
+
+
+@dataclass
+class Step:
+    command: str
+    shown: tuple[int, int] | None = None  # where the page has its output; None for a hidden step
+    terminal: bool = False
+
+
+def steps_of(text: str) -> list[Step]:
+    steps = []
+    for part in PART.finditer(text):
+        if part["hidden"]:
+            steps.append(Step(part["hidden"]))
+        elif part["file"]:
+            name = part["file"]
+            steps.append(Step(f"printf %s {shlex.quote(part['block'])} >{name} && chmod +x {name}"))
+        elif part["kind"] == "console":
+            for found in COMMAND.finditer(text, *part.span("block")):
+                steps.append(Step(found[1], found.span(2), bool(part["terminal"])))
+    return steps
+
+
+def environment(home: Path) -> dict[str, str]:
+    """Nothing of the caller's clients, workspace or Git configuration gets in."""
+    (home / "bin").mkdir()
+    (home / "bin" / "strata").symlink_to(Path(os.environ["STRATA"]).resolve())
+    (home / ".gitconfig").write_text("[user]\nname = Ann\nemail = ann@example.org\n[init]\ndefaultBranch = main\n")
+
+    kept = {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
+    return kept | {"HOME": str(home), "PATH": f"{home}/bin:{os.environ['PATH']}", "LANG": "C.UTF-8", "TZ": "UTC",
+                   "USER": "ann", "GIT_CONFIG_NOSYSTEM": "1"}
+
+
+def run_session(script: str, home: Path) -> None:
+    """Runs a script with a terminal as its descriptor 9, and ends whatever it leaves in the background."""
+    (home / "project").mkdir()
+    keyboard, terminal = os.openpty()
+    shell = subprocess.Popen(["sh", "-c", f"exec 9<&0 </dev/null\n{script}"], cwd=home / "project",
+                             env=environment(home), stdin=terminal, start_new_session=True)
+    try:
+        shell.wait(SECONDS_MAX)
+    except subprocess.TimeoutExpired:
+        pass  # the step that hangs has no status, and is reported for that
+    finally:
+        try:
+            os.killpg(shell.pid, signal.SIGKILL)
+        except (ProcessLookupError, PermissionError):
+            pass  # nothing was left
+        shell.wait()
+        os.close(keyboard)
+        os.close(terminal)
+
+
+def run(steps: list[Step]) -> list[tuple[str, str]]:
+    """The output and the exit status of each step that has ended."""
+    with tempfile.TemporaryDirectory() as directory:
+        results = Path(directory).resolve()
+        home = results / "ann"
+        home.mkdir()
+
+        script = ""
+        for number, step in enumerate(steps):
+            redirections = f"{'<&9' if step.terminal else ''} >{results}/{number}.out 2>&1"
+            script += f"{{ {step.command}\n}} {redirections}; echo $? >{results}/{number}.status\n"
+        run_session(script, home)
+
+        def read(name: str) -> str:
+            return (results / name).read_text(encoding="utf-8", errors="replace").replace(str(home), "/home/ann")
+
+        ended = len(list(results.glob("*.status")))
+        return [(read(f"{number}.out"), read(f"{number}.status").strip()) for number in range(ended)]
+
+
+def comparable(output: str) -> str:
+    for pattern, replacement in VARYING:
+        output = re.sub(pattern, replacement, output)
+
+    # Random ids decide which copy comes first, so neighbouring lines about copies are sorted.
+    return re.sub(r"(?m)^(copy |ok |  N\) ).*\n(?:\1.*\n)*", lambda rows: "".join(sorted(rows[0].splitlines(True))),
+                  output)
+
+
+def matches(shown: str, real: str) -> bool:
+    pattern = ""
+    for line in comparable(shown).splitlines():
+        pattern += r"(?:.*\n)*" if line == "..." else ".*".join(map(re.escape, line.split("..."))) + "\n"
+    return re.fullmatch(pattern, comparable(real)) is not None
+
+
+def check(text: str) -> tuple[list[str], list[str], str]:
+    """Returns the commands that do not work, the outputs that differ, and the page with the real outputs."""
+    steps = steps_of(text)
+    if not any(step.shown for step in steps):
+        return ["no command in a block marked console"], [], text
+
+    results = run(steps)
+    if len(results) < len(steps):
+        return [f"$ {steps[len(results)].command}\ndid not end, or ended the shell"], [], text
+
+    failures: list[str] = []
+    differences: list[str] = []
+    # From the end, so that a replaced output does not move the earlier ones.
+    for step, (real, status) in reversed(list(zip(steps, results))):
+        real += "\n" if real and not real.endswith("\n") else ""
+        shown = text[slice(*step.shown)] if step.shown else ""
+        error_is_shown = step.shown and real and shown != "...\n"
+        if status != "0" and not error_is_shown:
+            failures.insert(0, f"$ {step.command}\n{real}exit status {status}")
+        if step.shown is None:
+            continue
+
+        if not matches(shown, real):
+            start, end = step.shown
+            difference = difflib.ndiff(shown.splitlines(), real.splitlines())
+            differences.insert(0, "\n".join([f"$ {step.command}", *(row for row in difference if row[0] != "?")]))
+            text = text[:start] + real + text[end:]
+    return failures, differences, text
+
+
+def check_the_check() -> None:
+    right = "<!-- run: A=1 -->\n```console\n$ echo $A 2; echo 3; echo 4\n1 ...\n...\n```\n"
+    assert check(right) == ([], [], right)
+    assert check("```console\n$ echo 1\n2\n```\n")[1:] == (["$ echo 1\n- 2\n+ 1"], "```console\n$ echo 1\n1\n```\n")
+    assert check("```console\n$ false\n```\n")[0]
+    assert check("```sh\ntrue\n```\n")[0]
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--write", action="store_true")
+    parser.add_argument("pages", nargs="*", type=Path, default=sorted((ROOT / "docs" / "guides").glob("*.md")))
+    arguments = parser.parse_args()
+    check_the_check()
+
+    failed = False
+    for page in arguments.pages:
+        failures, differences, rewritten = check(page.read_text(encoding="utf-8"))
+        for fault in failures + differences:
+            print(f"{page}: {fault}\n")
+
+        if differences and arguments.write:
+            page.write_text(rewritten, encoding="utf-8")
+        elif differences:
+            print(f"{page}: if the new output (+) is right, run: make manual")
+            failed = True
+        failed = failed or bool(failures)
+    sys.exit(failed)
+
+
+if __name__ == "__main__":
+    main()
