@@ -21,6 +21,7 @@ inc = include_directories('include', 'src')
 
 sqlite = dependency('sqlite3')
 jansson = dependency('jansson')
+yaml = dependency('yaml-0.1')
 md4c = dependency('md4c')
 utf8proc = dependency('libutf8proc')
 xxhash = dependency('libxxhash') # src/ needs only its header
@@ -52,12 +53,12 @@ meson.override_dependency('strata', strata_dep)
 
 # --- the program
 
-program_dependencies = [jansson, sqlite]
+program_dependencies = [jansson, yaml, sqlite]
 program_link_args = []
 if linking == 'mixed' and not macos
   # Loading a shared library costs a command up to a tenth of its time.
   program_dependencies = []
-  foreach name, shared : {'jansson': jansson, 'sqlite3': sqlite, 'md4c': md4c, 'utf8proc': utf8proc}
+  foreach name, shared : {'jansson': jansson, 'yaml': yaml, 'sqlite3': sqlite, 'md4c': md4c, 'utf8proc': utf8proc}
     archive = cc.find_library(name, static: true, required: false)
     program_dependencies += archive.found() ? [archive, shared.partial_dependency(compile_args: true)] : shared
   endforeach
@@ -94,6 +95,9 @@ foreach name : ['bindir', 'libdir', 'includedir', 'mandir', 'datadir']
   directories += get_option('prefix') / get_option(name)
 endforeach
 run_target('remove', command: [files('scripts/uninstall.sh'), directories])
+
+# Other targets reuse the program's objects, and name jansson for them. These objects need libyaml too.
+jansson = declare_dependency(dependencies: [jansson, yaml], version: jansson.version())
 
 programs = [strata]
 microhttpd = dependency('libmicrohttpd', required: get_option('serve'))

@@ -14,8 +14,8 @@ platforms="linux-x86_64 macos-arm64 macos-x86_64"
 [ -n "$quick" ] || platforms="$platforms linux-arm64"
 
 licences() {
-    for file in jansson/LICENSE xxhash/LICENSE md4c/LICENSE.md utf8proc/LICENSE.md microhttpd/COPYING \
-        microhttpd/doc/ecos.texi zig/lib/zig/libc/musl/COPYRIGHT; do
+    for file in jansson/LICENSE xxhash/LICENSE md4c/LICENSE.md utf8proc/LICENSE.md yaml/License \
+        microhttpd/COPYING microhttpd/doc/ecos.texi zig/lib/zig/libc/musl/COPYRIGHT; do
         printf '==== %s\n\n' "${file##*/libc/}"
         cat "$("$packaging/fetch.sh" "${file%%/*}")/${file#*/}"
     done

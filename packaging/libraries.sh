@@ -77,6 +77,16 @@ utf8proc() {
     library libutf8proc "$1" -DUTF8PROC_STATIC "$src/utf8proc.c"
 }
 
+# Strata only parses. pkg-config knows the library as yaml-0.1.
+yaml() {
+    cp "$src/include/yaml.h" "$out/include"
+    echo "$1" | awk -F. '{ printf "#define YAML_VERSION_STRING \"%s\"\n", $0
+        print "#define YAML_VERSION_MAJOR", $1; print "#define YAML_VERSION_MINOR", $2
+        print "#define YAML_VERSION_PATCH", $3 }' >"$out/include/yaml_version.h"
+    library yaml-0.1 "$1" "-I$out/include -include $out/include/yaml_version.h" \
+        "$src/src/api.c" "$src/src/reader.c" "$src/src/scanner.c" "$src/src/parser.c"
+}
+
 # Without TLS, its licence allows static linking. Its configure script would take minutes with zig.
 microhttpd() {
     cp "$src/src/include/microhttpd.h" "$out/include"
@@ -114,7 +124,7 @@ build() {
     echo '<?xml version="1.0" encoding="UTF-8"?><plist version="1.0"><dict/></plist>' >"$out/cc.plist"
     chmod +x "$out/cc"
     sed "s|@ZIG@|$zig|; s|@DIR@|$out|; s|@SYSTEM@|$system|; s|@CPU@|$cpu|" "$packaging/cross.ini" >"$out/cross.ini"
-    for recipe in sqlite jansson xxhash md4c utf8proc microhttpd cmocka; do
+    for recipe in sqlite jansson xxhash md4c utf8proc yaml microhttpd cmocka; do
         src=$("$packaging/fetch.sh" $recipe)
         $recipe "$(sed -n "s/^debian $recipe .*_\(.*\)\.orig.*/\1/p" "$packaging/pins.txt")"
     done

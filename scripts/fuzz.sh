@@ -28,7 +28,7 @@ for target in "$@"; do
     [ "$target" != shell_naming ] || sources=src/cli/agents/shell_naming.c
     [ "$target" != cluster_addresses ] || sources=src/cli/cluster/cluster_addresses.c
     # shellcheck disable=SC2086 # lists of words
-    ${CLANG:-clang} $flags "fuzz/fuzz_$target.c" $sources "$dir/all.a" -ljansson -lsqlite3 -lxxhash -lmd4c -lutf8proc -o "$dir/fuzz_$target"
+    ${CLANG:-clang} $flags "fuzz/fuzz_$target.c" $sources "$dir/all.a" -ljansson -lyaml -lsqlite3 -lxxhash -lmd4c -lutf8proc -o "$dir/fuzz_$target"
     mkdir -p "$dir/corpus/$target"
     if "$dir/fuzz_$target" -max_total_time="$seconds" -max_len=8192 -timeout=10 \
         -print_final_stats=1 -artifact_prefix="$dir/$target-" "$dir/corpus/$target" \

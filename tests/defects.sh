@@ -78,7 +78,7 @@ program() {
     else
         make_archive program src/output/*.c src/formats/*.c src/audit/*.c src/mcp/*.c src/cli/*.c src/cli/*/*.c
     fi
-    libs="-ljansson $libs"
+    libs="-ljansson -lyaml $libs"
 }
 
 # object FILE DEFECT: compiled once, with the defect if the file knows it
