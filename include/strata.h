@@ -38,6 +38,7 @@ extern "C" {
 #include "strata/workspace.h"
 #include "strata/tasks.h"
 #include "strata/plans.h"
+#include "strata/import.h"
 #include "strata/files.h"
 #include "strata/operations.h"
 #include "strata/locks.h"

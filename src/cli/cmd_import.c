@@ -6,6 +6,7 @@
  */
 #include "cli/base/cli.h"
 #include "formats/import.h"
+#include "store/system/file_io.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -47,26 +48,77 @@ static const char *parse_hint(struct transfer *t, const char *bytes, size_t n)
     return "nothing was written; `strata help import` describes the formats";
 }
 
+/* "tasks.md, line 3". `inner` is a file within the directory, or NULL. `line` may be 0. */
+static const char *place(const struct transfer *t, const char *inner, size_t line)
+{
+    const char *file = t->file;
+    if (inner != NULL)
+        file = cli_format(t->c, "%s%s%s", file, out_ends_with(file, "/") ? "" : "/", inner);
+    return line > 0 ? cli_format(t->c, "%s, line %zu", file, line) : file;
+}
+
+/* Takes the format from the option, or else the guess. */
+static int choose_format(struct transfer *t, enum import_format guess)
+{
+    const char *name = cli_value(t->c, &opt_format_in);
+    t->format = name != NULL ? import_format_of(name) : guess;
+    if (name != NULL && (t->format == IMPORT_UNKNOWN || t->format == IMPORT_DOT))
+        return cli_usage(t->c, "--format is one of %s, not %s", opt_format_in.arg, name);
+    return 0;
+}
+
+static int refuse_input(struct transfer *t, const char *hint)
+{
+    const struct import *im = &t->im;
+    if (im->error_line == 0)
+        return cli_error(t->c, im->code, "nothing was written", "%s: %s", place(t, im->file, 0),
+                         im->error);
+    return cli_error(t->c, im->code, hint, "%s (read as %s): %s",
+                     place(t, im->file, im->error_line), import_format_name(t->format), im->error);
+}
+
 static int parse(struct transfer *t, const char *bytes, size_t n)
 {
-    const char *name = cli_value(t->c, &opt_format_in), *packed = import_packed_advice(bytes, n);
+    const char *packed = import_packed_advice(bytes, n);
     if (packed != NULL)
         return cli_error(t->c, STRATA_INVALID, "nothing was written", "%s: %s", t->file, packed);
-    t->format = name != NULL ? import_format_of(name) : import_guess(t->file, bytes, n);
-    if (name != NULL && (t->format == IMPORT_UNKNOWN || t->format == IMPORT_DOT))
-        return cli_usage(t->c, "--format is jsonl, csv, memory, beads or queue, not %s", name);
+
+    int status = choose_format(t, import_guess(t->file, bytes, n));
+    if (status != 0)
+        return status;
     if (t->format == IMPORT_UNKNOWN)
-        return cli_usage(
-            t->c, "%s: cannot tell its format; give --format jsonl, csv, memory, beads or queue",
-            t->file);
-    t->im.skip_broken = cli_given(t->c, &opt_skip_broken);
-    int code = import_parse(&t->im, t->format, bytes, n);
-    if (code == STRATA_OK)
-        return 0;
-    if (t->im.error_line == 0)
-        return cli_error(t->c, code, "nothing was written", "%s: %s", t->file, t->im.error);
-    return cli_error(t->c, code, parse_hint(t, bytes, n), "%s, line %zu (read as %s): %s", t->file,
-                     t->im.error_line, import_format_name(t->format), t->im.error);
+        return cli_usage(t->c, "%s: cannot tell its format; give --format %s", t->file,
+                         opt_format_in.arg);
+
+    if (import_parse(&t->im, t->format, bytes, n) != STRATA_OK)
+        return refuse_input(t, parse_hint(t, bytes, n));
+    return 0;
+}
+
+/* `path` NULL: standard input. */
+static int read_file(struct transfer *t, const char *path)
+{
+    char *bytes;
+    size_t n;
+    int code = import_read(&t->im, path, &bytes, &n);
+    int status = code == STRATA_OK ? parse(t, bytes, n) : refuse_input(t, NULL);
+    free(bytes);
+    return status;
+}
+
+static int read_directory(struct transfer *t)
+{
+    int status = choose_format(t, import_guess_directory(t->file));
+    if (status != 0)
+        return status;
+    if (t->format == IMPORT_UNKNOWN)
+        return cli_error(t->c, STRATA_IO, "name a file; `strata help import` lists the formats",
+                         "%s is a directory, and has no format that Strata reads", t->file);
+
+    if (import_parse_directory(&t->im, t->format, t->file) != STRATA_OK)
+        return refuse_input(t, "nothing was written; correct the file, or add --skip-broken to "
+                               "import the rest");
+    return 0;
 }
 
 static json_t *unread_json(const struct import *t)
@@ -82,19 +134,15 @@ static json_t *unread_json(const struct import *t)
 static void tell_reading(const struct transfer *t)
 {
     const struct import *im = &t->im;
-    for (const struct task_unread *u = im->notes; u < im->notes + im->note_count; u++) {
-        if (u->from == 0)
-            cli_note(t->c, "%s: %s", t->file, u->why);
-        else
-            cli_note(t->c, "%s, line %zu: %s", t->file, u->from, u->why);
-    }
+    for (const struct task_unread *u = im->notes; u < im->notes + im->note_count; u++)
+        cli_note(t->c, "%s: %s", place(t, u->file, u->from), u->why);
     for (size_t i = 0; i < im->unread_count && i < TASK_UNREAD_MAX; i++) {
         const struct task_unread *u = &im->unread[i];
         if (u->from == u->to)
-            cli_note(t->c, "%s, line %zu was not read: %s", t->file, u->from, u->why);
+            cli_note(t->c, "%s was not read: %s", place(t, u->file, u->from), u->why);
         else
-            cli_note(t->c, "%s, lines %zu to %zu were not read: %s", t->file, u->from, u->to,
-                     u->why);
+            cli_note(t->c, "%s, lines %zu to %zu were not read: %s", place(t, u->file, 0), u->from,
+                     u->to, u->why);
     }
     if (im->unread_count > TASK_UNREAD_MAX)
         cli_note(t->c, "%zu more places were not read", im->unread_count - TASK_UNREAD_MAX);
@@ -301,13 +349,10 @@ static int cmd_import(struct cli *c)
 {
     bool standard = strcmp(c->args[0], "-") == 0;
     struct transfer t = {.c = c, .file = standard ? "standard input" : c->args[0]};
-    char *bytes;
-    size_t n;
-    int code = import_read(&t.im, standard ? NULL : t.file, &bytes, &n);
-    int status = code == STRATA_OK
-                     ? parse(&t, bytes, n)
-                     : cli_error(c, code, "nothing was written", "%s: %s", t.file, t.im.error);
-    free(bytes);
+    t.im.skip_broken = cli_given(c, &opt_skip_broken);
+
+    bool directory = !standard && st_is_directory(t.file);
+    int status = directory ? read_directory(&t) : read_file(&t, standard ? NULL : t.file);
     if (status == 0)
         status = cli_open(c);
     if (status == 0) {

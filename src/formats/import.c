@@ -72,7 +72,7 @@ void import_unread(struct import *im, size_t from, size_t to, const char *why, .
     format_clean(text, sizeof text, why, args);
     va_end(args);
     im->unread[im->unread_count - 1] =
-        (struct task_unread){from, to, import_keep(im, st_str_of(text))};
+        (struct task_unread){from, to, import_keep(im, st_str_of(text)), im->file};
 }
 
 void import_note(struct import *im, const char *format, ...)
@@ -88,7 +88,7 @@ void import_note(struct import *im, const char *format, ...)
         if (strcmp(im->notes[i].why, text) == 0)
             return;
     im->notes[im->note_count++] =
-        (struct task_unread){im->line, im->line, import_keep(im, st_str_of(text))};
+        (struct task_unread){im->line, im->line, import_keep(im, st_str_of(text)), im->file};
 }
 
 void import_record_end(struct import *im, size_t from, size_t to)

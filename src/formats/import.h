@@ -40,8 +40,9 @@
 
 /* Lines of the input, and why they were not read, or how they were read. */
 struct task_unread {
-    size_t from, to; /* 0: the whole file */
-    const char *why; /* lives as long as the import */
+    size_t from, to;  /* 0: the whole file */
+    const char *why;  /* lives as long as the import */
+    const char *file; /* within an imported directory; else NULL */
 };
 
 enum import_format {
@@ -75,6 +76,7 @@ struct import {
     struct task_unread notes[TASK_UNREAD_MAX];
     size_t note_count;
     struct st_arena texts;
+    const char *file;  /* within an imported directory, where the parser is or failed; else NULL */
     size_t line;       /* where the parser is */
     int code;          /* of the first error; the parser stops at the end of that line */
     size_t error_line; /* 0: the error has no line */
@@ -184,6 +186,16 @@ size_t import_op_size(const strata_op *op);
 /* Reads a whole file (NULL: standard input); a failure sets the import's error. The caller frees
  * *bytes in every case. */
 int import_read(struct import *im, const char *path, char **bytes, size_t *n);
+
+/* Visits each file below `dir` whose name ends like this, in the order of the paths. Skips hidden
+ * names and links to directories. im->file is the path from `dir`, and the text is decoded and
+ * borrowed. A failure costs only its file, if `skip_broken` is set. Returns im->code. */
+typedef void import_visit_file(struct import *im, struct st_str text, void *arg);
+int import_each_file(struct import *im, const char *dir, const char *ending,
+                     import_visit_file *visit, void *arg);
+/* As import_guess() and import_parse(). See the table of formats in import_format.c. */
+enum import_format import_guess_directory(const char *dir);
+int import_parse_directory(struct import *im, enum import_format format, const char *dir);
 
 /* Makes the plan of what was parsed, for this workspace. STRATA_LIMIT with the import's error set
  * when a counter's step is too large; else the handle's error. */

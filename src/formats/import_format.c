@@ -2,20 +2,24 @@
 #include "formats/import.h"
 
 #include "core/text_form.h"
+#include "markdown/task_line.h"
 #include "markdown/task_words.h"
 #include "output/text.h"
 
 static const struct {
     const char *name, *what;
     int (*parse)(struct import *im, const char *text, size_t n);
+    /* If the format can be a directory. */
+    bool (*is_directory)(const char *dir);
+    int (*parse_directory)(struct import *im, const char *dir);
 } formats[] = {
-    [IMPORT_UNKNOWN] = {"unknown", "", NULL},
-    [IMPORT_JSONL] = {"jsonl", "a file of facts in JSON", import_parse_jsonl},
-    [IMPORT_CSV] = {"csv", "a table of facts", import_parse_csv},
-    [IMPORT_MEMORY] = {"memory", "the file of a memory server", import_parse_memory},
-    [IMPORT_BEADS] = {"beads", "a beads file", import_parse_beads},
-    [IMPORT_QUEUE] = {"queue", "a task list in Markdown", import_parse_queue},
-    [IMPORT_DOT] = {"dot", "", NULL},
+    [IMPORT_UNKNOWN] = {"unknown", "", .parse = NULL},
+    [IMPORT_JSONL] = {"jsonl", "a file of facts in JSON", .parse = import_parse_jsonl},
+    [IMPORT_CSV] = {"csv", "a table of facts", .parse = import_parse_csv},
+    [IMPORT_MEMORY] = {"memory", "the file of a memory server", .parse = import_parse_memory},
+    [IMPORT_BEADS] = {"beads", "a beads file", .parse = import_parse_beads},
+    [IMPORT_QUEUE] = {"queue", "a task list in Markdown", .parse = import_parse_queue},
+    [IMPORT_DOT] = {"dot", "", .parse = NULL},
 };
 
 const char *import_format_name(enum import_format format)
@@ -74,10 +78,16 @@ static void recognise_record(struct import *im, json_t *o)
 static bool has_task(struct st_str text)
 {
     const char *state;
-    for (struct st_str line; st_line_next(&text, &line);)
-        if (st_text_starts(line, "# Task ID:") ||
-            (st_md_take_marker(&line) && st_word_take_box(&line, &state) == ST_KNOWN_BOX))
+    for (struct st_str line; st_line_next(&text, &line);) {
+        if (st_text_starts(line, "# Task ID:"))
             return true;
+
+        bool listed = st_md_take_marker(&line);
+        if (st_task_line_begins(st_md_trim(line)))
+            return true;
+        if (listed && st_word_take_box(&line, &state) == ST_KNOWN_BOX)
+            return true;
+    }
     return false;
 }
 
@@ -163,4 +173,22 @@ int import_parse(struct import *im, enum import_format format, const char *bytes
         import_check_task(im, &im->tasks[i]);
     }
     return im->code;
+}
+
+/* --- directories ------------------------------------------------------------------------------ */
+
+enum import_format import_guess_directory(const char *dir)
+{
+    for (enum import_format f = IMPORT_JSONL; f < IMPORT_DOT; f++)
+        if (formats[f].is_directory != NULL && formats[f].is_directory(dir))
+            return f;
+    return IMPORT_UNKNOWN;
+}
+
+int import_parse_directory(struct import *im, enum import_format format, const char *dir)
+{
+    im->format = format;
+    if (formats[format].parse_directory == NULL)
+        return import_fail(im, STRATA_INVALID, "this is a directory, not %s", formats[format].what);
+    return formats[format].parse_directory(im, dir);
 }

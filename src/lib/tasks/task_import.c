@@ -5,7 +5,9 @@
  * task and its links are in one record. If a task depends on one that is not yet written, it waits
  * for an unknown task, and is not ready meanwhile.
  */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/task_import.h"
+
+#include "markdown/text_map.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,42 +17,7 @@
 /* If a task would bring a record above this many operations, a new record begins. */
 #define RECORD_OPS (ST_RECORD_OPS_MAX - 64)
 
-/* What the import knows of one item. */
-struct imported {
-    const strata_task_item *item;
-    char entity[ST_NUMBERED_SIZE + 1]; /* "" until a new task has its number */
-    bool known;                        /* the workspace has it already */
-    bool has_former_key;               /* and under that key */
-    bool has_open_part;
-    /* For the search for cycles. */
-    bool on_path;
-    size_t links_seen;
-    struct imported *before, *next;
-};
-
-/* Known tasks that the import changes in a way that its user may not expect. */
-struct surprise {
-    size_t count;
-    const struct imported *first;
-};
-
-struct task_import {
-    strata *s;
-    struct imported *tasks;
-    size_t count;
-    struct imported **by_key; /* a hash table of 2 * count + 1 slots */
-    size_t fresh;
-    struct surprise reopened, renamed;
-    struct st_op *ops;
-    size_t op_count, bytes;
-    struct st_dot last;
-    strata_task_imported *out;
-    char (*targets)[ST_NUMBERED_SIZE + 1]; /* of the links in the record */
-    bool dry_run;
-};
-
-/* The slot that has the item with this key, or else a free one. */
-static struct imported **slot_of(const struct task_import *m, const char *key)
+struct imported **st_import_slot(const struct task_import *m, const char *key)
 {
     size_t size = 2 * m->count + 1, at = st_checksum(key, strlen(key)) % size;
     while (m->by_key[at] != NULL && strcmp(m->by_key[at]->item->key, key) != 0)
@@ -61,11 +28,10 @@ static struct imported **slot_of(const struct task_import *m, const char *key)
 /* NULL if the link is no dependency, or leads out of the import. */
 static struct imported *dependency(const struct task_import *m, const struct strata_task_link *link)
 {
-    return strcmp(link->kind, "depends") == 0 ? *slot_of(m, link->key) : NULL;
+    return strcmp(link->kind, "depends") == 0 ? *st_import_slot(m, link->key) : NULL;
 }
 
-/* The key of the first link of this kind, or NULL. */
-static const char *linked_key(const strata_task_item *t, const char *kind)
+const char *st_import_linked_key(const strata_task_item *t, const char *kind)
 {
     for (size_t i = 0; i < t->link_count; i++)
         if (strcmp(t->links[i].kind, kind) == 0)
@@ -75,7 +41,7 @@ static const char *linked_key(const strata_task_item *t, const char *kind)
 
 static bool is_group(const strata_task_item *t)
 {
-    return linked_key(t, STRATA_LINK_GROUP) != NULL;
+    return st_import_linked_key(t, STRATA_LINK_GROUP) != NULL;
 }
 
 /* --- checking --------------------------------------------------------------------------------- */
@@ -150,14 +116,16 @@ static int place_all(struct task_import *m, const strata_task_item *items)
     if (m->tasks == NULL || m->by_key == NULL || m->ops == NULL || m->targets == NULL)
         return st_lib_fail(m->s, ST_NO_MEMORY, "out of memory; nothing was written");
     for (size_t i = 0; i < m->count; i++) {
-        struct imported **slot = slot_of(m, items[i].key);
+        struct imported **slot = st_import_slot(m, items[i].key);
         if (*slot != NULL)
             return st_lib_fail(m->s, ST_INVALID, "%s occurs twice", items[i].key);
-        m->tasks[i].item = &items[i];
+        m->tasks[i] =
+            (struct imported){.item = &items[i], .key = items[i].key, .state = items[i].state};
         *slot = &m->tasks[i];
     }
     for (size_t i = 0; i < m->count; i++) {
-        struct imported *parent = items[i].parent != NULL ? *slot_of(m, items[i].parent) : NULL;
+        struct imported *parent =
+            items[i].parent != NULL ? *st_import_slot(m, items[i].parent) : NULL;
         if (parent != NULL && !st_task_finished(st_task_state_of(st_str_of(items[i].state))))
             parent->has_open_part = true;
     }
@@ -171,7 +139,7 @@ static int record_write(struct task_import *m, uint32_t new_count, struct st_rec
     *r = st_task_record(m->s, m->ops, m->op_count);
     r->new_count = new_count;
     m->op_count = m->bytes = 0;
-    if (m->dry_run || r->op_count == 0)
+    if (m->plan.dry_run || r->op_count == 0)
         return STRATA_OK;
     int code = st_lib_append(m->s, r, NULL, NULL, STRATA_NO_FLUSH);
     m->last = r->dot;
@@ -187,24 +155,39 @@ static void add_text(struct task_import *m, size_t item, const char *attribute, 
     m->bytes += value.n + 100;
 }
 
+/* The entity of the task with this key, perhaps in `room`. NULL if there is none. */
+static const char *target_of(struct task_import *m, const char *key,
+                             char room[ST_NUMBERED_SIZE + 1])
+{
+    const struct imported *on = *st_import_slot(m, key);
+    if (on != NULL)
+        return on->entity;
+    return st_import_find_outside(m, key, room) == ST_OK ? room : NULL;
+}
+
 static void add_link(struct task_import *m, size_t item, enum st_op_kind kind,
                      const char *attribute, const char *key)
 {
-    const struct imported *on = *slot_of(m, key);
-    const char *target = m->targets[m->op_count];
-    struct st_task t;
-    if (on != NULL) {
-        target = on->entity;
-    } else if (st_task_keyed(m->s, key, m->targets[m->op_count]) != ST_OK) {
-        target = key; /* it may be the entity of a task */
-        if (st_task_summary(m->s, key, &t) != ST_OK || t.is_message) {
-            m->out->unknown++;
-            return;
-        }
+    struct imported *t = &m->tasks[item];
+    const char *target = target_of(m, key, m->targets[m->op_count]);
+    if (target == NULL) {
+        m->out->unknown++;
+        if (t->unknown == NULL && strcmp(attribute, "depends") == 0)
+            t->unknown = key;
+        return;
     }
-    m->ops[m->op_count] = st_task_op(kind, m->tasks[item].entity, attribute, st_str_of(target));
+
+    m->ops[m->op_count] = st_task_op(kind, t->entity, attribute, st_str_of(target));
     m->ops[m->op_count++].value_kind = ST_VALUE_LINK;
     m->bytes += 150;
+}
+
+/* What a task waits for may be unfinished, though the workspace does not know it. */
+static void hold_if_unknown(const struct task_import *m, struct imported *t)
+{
+    bool open = st_task_state_of(st_str_of(t->state)) == ST_TASK_OPEN;
+    if (m->plan.hold_unknown && t->unknown != NULL && open)
+        t->state = "held";
 }
 
 static const char *priority_text(int priority)
@@ -218,10 +201,11 @@ static void add_fields(struct task_import *m, size_t i)
     const strata_task_item *t = m->tasks[i].item;
     const char *priority = priority_text(t->priority);
     add_text(m, i, "title", st_str_of(t->title));
-    add_text(m, i, "key", st_str_of(t->key));
+    add_text(m, i, "key", st_str_of(m->tasks[i].key));
+    add_text(m, i, "imported", st_str_of(m->from));
     if (priority != NULL && t->priority != ST_PRIORITY_DEFAULT)
         add_text(m, i, "priority", st_str_of(priority));
-    add_text(m, i, "state", st_str_of(t->state));
+    add_text(m, i, "state", st_str_of(m->tasks[i].state));
     add_text(m, i, "agent", st_str_of(t->agent));
     add_text(m, i, "channel", st_str_of(t->channel));
     add_text(m, i, "not_before", st_str_of(t->not_before));
@@ -233,17 +217,9 @@ static void add_fields(struct task_import *m, size_t i)
         add_link(m, i, ST_OP_SET, "parent", t->parent);
 }
 
-static bool is_listed(const strata_task *t, const char *entity)
-{
-    for (size_t i = 0; i < t->depends_count; i++)
-        if (strcmp(t->depends[i], entity + 1) == 0)
-            return true;
-    return false;
-}
-
 static bool state_differs(const struct imported *task, const strata_task *is, bool is_open)
 {
-    const char *state = task->item->state;
+    const char *state = task->state;
     if (st_task_state_of(st_str_of(state)) != ST_TASK_OPEN)
         return is_open || strcmp(state, is->state) != 0;
     /* A group without open parts would only end again. */
@@ -269,67 +245,117 @@ static void report_surprise(strata *s, const struct surprise *all, const char *w
 {
     if (all->count > 0)
         st_lib_notice(s, "the import %s: %zu, first `%.80s`; `strata show %s` has its history",
-                      what, all->count, all->first->item->key, all->first->entity + 1);
+                      what, all->count, all->first->key, all->first->entity + 1);
 }
 
-/* Adds only the fields that differ, and the dependencies that the task lacks. */
-static int add_changes(struct task_import *m, size_t i)
+/* A dependency out of the import was not part of the search for cycles. */
+static int check_outside(struct task_import *m, const struct imported *t, const char *target)
+{
+    return st_task_may_precede(m->s, (struct st_moment){target, true},
+                               (struct st_moment){t->entity, false});
+}
+
+/* Adds the dependencies that a known task lacks. `has` maps the names of the others to 1. */
+static int add_dependencies(struct task_import *m, size_t i, const struct st_map *has, bool *added)
+{
+    struct imported *t = &m->tasks[i];
+    char room[ST_NUMBERED_SIZE + 1];
+    struct st_record r;
+    int code = STRATA_OK;
+
+    for (size_t k = 0; k < t->item->link_count && code == STRATA_OK; k++) {
+        const struct strata_task_link *link = &t->item->links[k];
+        bool outside = m->plan.name != NULL || m->plan.hold_unknown;
+        if (strcmp(link->kind, "depends") != 0 || (dependency(m, link) == NULL && !outside))
+            continue;
+
+        const char *target = target_of(m, link->key, room);
+        if (target != NULL && st_map_get(has, 0, st_str_of(target + 1)) != 0)
+            continue;
+        if (target == room)
+            code = check_outside(m, t, target);
+        if (code == STRATA_OK)
+            add_link(m, i, ST_OP_ADD, "depends", link->key);
+        *added |= target != NULL;
+        if (code == STRATA_OK && m->op_count >= RECORD_OPS)
+            code = record_write(m, 0, &r);
+    }
+    return code;
+}
+
+/* Adds only the fields that differ. */
+static void change_fields(struct task_import *m, size_t i, const strata_task *was, bool is_open)
 {
     const strata_task_item *t = m->tasks[i].item;
-    strata_task is;
-    struct st_task summary;
-    size_t before = m->op_count;
-    const char *state = t->state != NULL ? t->state : "open";
+    const char *state = m->tasks[i].state != NULL ? m->tasks[i].state : "open";
     const char *priority = priority_text(t->priority);
-    st_arena_reset(&m->s->arena);
-    enum st_code code = st_task_fill(m->s, st_str_of(m->tasks[i].entity), &is);
-    if (code == ST_OK)
-        code = st_task_summary(m->s, m->tasks[i].entity, &summary);
-    if (code != ST_OK)
-        return st_lib_index_fault(m->s, code);
-    change_time(m, i, &is);
-    if (is_group(t) && !is.group)
+    change_time(m, i, was);
+    if (is_group(t) && !was->group)
         add_text(m, i, "group", ST_STR("yes"));
-    if (strcmp(is.title, t->title) != 0) {
+    if (strcmp(was->title, t->title) != 0) {
         add_text(m, i, "title", st_str_of(t->title));
         count_surprise(&m->renamed, &m->tasks[i]);
     }
-    if (priority != NULL && is.priority != t->priority)
+    if (priority != NULL && was->priority != t->priority)
         add_text(m, i, "priority", st_str_of(priority));
-    if (state_differs(&m->tasks[i], &is, summary.state == ST_TASK_OPEN)) {
+    if (state_differs(&m->tasks[i], was, is_open)) {
         add_text(m, i, "state", st_str_of(state));
-        if (is.finished && !st_task_finished(st_task_state_of(st_str_of(state))))
+        if (was->finished && !st_task_finished(st_task_state_of(st_str_of(state))))
             count_surprise(&m->reopened, &m->tasks[i]);
     }
-    if (!st_str_equal(st_lib_text(t->data, t->data_size), st_lib_text(is.data, is.data_size)))
+    if (!st_str_equal(st_lib_text(t->data, t->data_size), st_lib_text(was->data, was->data_size)))
         add_text(m, i, "data", (struct st_str){t->data, t->data_size});
     if (!st_str_equal(st_lib_text(t->imported, t->imported_size),
-                      st_lib_text(is.imported, is.imported_size)))
+                      st_lib_text(was->imported, was->imported_size)))
         add_text(m, i, "beads", (struct st_str){t->imported, t->imported_size});
-    m->out->changed += m->op_count > before;
-    m->out->same += m->op_count == before;
-    for (size_t k = 0; k < t->link_count && m->op_count < RECORD_OPS; k++) {
-        const struct imported *on = dependency(m, &t->links[k]);
-        if (on != NULL && !is_listed(&is, on->entity))
-            add_link(m, i, ST_OP_ADD, "depends", t->links[k].key);
-    }
+    if (t->parent != NULL && was->parent[0] == '\0' && *st_import_slot(m, t->parent) != NULL)
+        add_link(m, i, ST_OP_SET, "parent", t->parent);
+}
+
+/* Reads a known task into the handle's arena. */
+static int read_known(struct task_import *m, size_t i, strata_task *was, struct st_task *summary)
+{
+    st_arena_reset(&m->s->arena);
+    enum st_code code = st_task_fill(m->s, st_str_of(m->tasks[i].entity), was);
+    if (code == ST_OK)
+        code = st_task_summary(m->s, m->tasks[i].entity, summary);
+    return st_task_code(m->s, code);
+}
+
+static int add_changes(struct task_import *m, size_t i, bool *changed)
+{
+    struct st_map has = {.count = 0};
+    struct st_task summary;
+    strata_task was;
+    int code = read_known(m, i, &was, &summary);
+    if (code != STRATA_OK)
+        return code;
+
+    for (size_t k = 0; k < was.depends_count; k++)
+        *st_map_at(&has, 0, st_str_of(was.depends[k])) = 1;
+    code = add_dependencies(m, i, &has, changed);
+    if (!st_map_release(&has))
+        return st_lib_fail(m->s, ST_NO_MEMORY, "out of memory");
+    if (code != STRATA_OK)
+        return code;
+
+    size_t before = m->op_count;
+    hold_if_unknown(m, &m->tasks[i]);
+    change_fields(m, i, &was, summary.state == ST_TASK_OPEN);
+    *changed |= m->op_count > before;
+
+    if (m->tasks[i].takes_name)
+        add_text(m, i, "imported", st_str_of(m->from));
     return STRATA_OK;
 }
 
-static int write_item(struct task_import *m, size_t i)
+/* Links come first: if they fill several records, the task must not be ready in between. */
+static int add_task(struct task_import *m, size_t i)
 {
     const strata_task_item *t = m->tasks[i].item;
     struct st_record r;
     int code = STRATA_OK;
-    if (m->op_count > 0 &&
-        (m->op_count + t->link_count + 16 > RECORD_OPS || m->bytes > RECORD_BYTES))
-        code = record_write(m, 0, &r);
-    if (code != STRATA_OK)
-        return code;
-    if (m->tasks[i].known)
-        return add_changes(m, i);
-    m->out->added++;
-    /* Links come first: if they fill several records, the task must not be ready in between. */
+
     for (size_t k = 0; k < t->link_count && code == STRATA_OK; k++) {
         if (strcmp(t->links[k].kind, STRATA_LINK_GROUP) != 0 &&
             strcmp(t->links[k].kind, STRATA_LINK_FORMER_KEY) != 0)
@@ -337,33 +363,50 @@ static int write_item(struct task_import *m, size_t i)
         if (m->op_count >= RECORD_OPS)
             code = record_write(m, 0, &r);
     }
+
+    hold_if_unknown(m, &m->tasks[i]);
     if (code == STRATA_OK)
         add_fields(m, i);
     return code;
 }
 
-/* A former key comes first, unless another item needs it as its key. */
-static enum st_code find_task(struct task_import *m, struct imported *t)
+static void tell_outcome(const struct task_import *m, size_t i, bool changed)
 {
-    const char *former = linked_key(t->item, STRATA_LINK_FORMER_KEY);
-    const struct imported *other = former != NULL ? *slot_of(m, former) : NULL;
-    enum st_code code = ST_NOT_FOUND;
-    if (former != NULL && (other == NULL || other->has_former_key))
-        code = st_task_keyed(m->s, former, t->entity);
-    t->has_former_key = code == ST_OK;
-    return code == ST_NOT_FOUND ? st_task_keyed(m->s, t->item->key, t->entity) : code;
+    const struct imported *t = &m->tasks[i];
+    strata_import_outcome outcome = {
+        .index = i, .id = t->entity + 1, .key = t->key, .state = t->state, .unknown = t->unknown};
+
+    if (!t->known) {
+        outcome.effect = STRATA_IMPORT_ADDS;
+        outcome.id = m->plan.dry_run ? "" : outcome.id;
+        m->out->added++;
+    } else if (changed) {
+        outcome.effect = STRATA_IMPORT_CHANGES;
+        m->out->changed++;
+    } else {
+        outcome.effect = STRATA_IMPORT_KEEPS;
+        m->out->same++;
+    }
+
+    if (m->plan.tell != NULL)
+        m->plan.tell(m->plan.arg, &outcome);
 }
 
-static int find_known(struct task_import *m)
+static int write_item(struct task_import *m, size_t i)
 {
-    for (size_t i = 0; i < m->count; i++) {
-        enum st_code code = find_task(m, &m->tasks[i]);
-        if (code != ST_OK && code != ST_NOT_FOUND)
-            return st_lib_index_fault(m->s, code);
-        m->tasks[i].known = code == ST_OK;
-        m->fresh += code != ST_OK;
-    }
-    return STRATA_OK;
+    const strata_task_item *t = m->tasks[i].item;
+    struct st_record r;
+    bool changed = false;
+    int code = STRATA_OK;
+
+    if (m->op_count > 0 &&
+        (m->op_count + t->link_count + 16 > RECORD_OPS || m->bytes > RECORD_BYTES))
+        code = record_write(m, 0, &r);
+    if (code == STRATA_OK)
+        code = m->tasks[i].known ? add_changes(m, i, &changed) : add_task(m, i);
+    if (code == STRATA_OK)
+        tell_outcome(m, i, changed);
+    return code;
 }
 
 /* Writes one record that takes the numbers of all new tasks, and names the first. */
@@ -372,9 +415,17 @@ static int take_numbers(struct task_import *m)
     struct st_record r;
     size_t next = 1;
     const char *at = "";
+    for (size_t i = 0; i < m->count; i++) {
+        if (m->numbers != NULL)
+            memcpy(m->tasks[i].entity, m->numbers[i], sizeof *m->numbers);
+        else
+            m->fresh += !m->tasks[i].known;
+    }
     if (m->fresh == 0)
         return STRATA_OK;
-    if (!m->dry_run) {
+    if (m->plan.dry_run) {
+        at = "new"; /* so that no known task has the same name */
+    } else {
         m->ops[m->op_count++] = st_task_op(ST_OP_SET, NULL, "imported", ST_STR("yes"));
         int code = record_write(m, (uint32_t)m->fresh, &r);
         if (code != STRATA_OK)
@@ -394,7 +445,7 @@ static int run(struct task_import *m)
     int code = st_lib_begin(m->s);
     if (code != STRATA_OK)
         return code;
-    code = find_known(m);
+    code = st_import_identify(m);
     if (code == STRATA_OK)
         code = take_numbers(m);
     for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
@@ -408,28 +459,69 @@ static int run(struct task_import *m)
     return code;
 }
 
-int strata_task_import(strata *s, const strata_task_item *items, size_t count, bool dry_run,
-                       strata_task_imported *out)
+static int name_plan(struct task_import *m)
 {
-    struct task_import m = {.s = s, .count = count, .out = out, .dry_run = dry_run};
-    *out = (strata_task_imported){.added = 0};
-    int code = count < UINT32_MAX ? STRATA_OK : st_lib_fail(s, ST_LIMIT, "too many tasks");
-    for (size_t i = 0; i < count && code == STRATA_OK; i++)
+    if (m->plan.name == NULL || m->plan.name[0] == '\0')
+        return STRATA_OK;
+
+    size_t size = sizeof ST_IMPORTED_FROM + strlen(m->plan.name);
+    char *from = st_arena_take(&m->texts, size);
+    if (from == NULL)
+        return st_lib_fail(m->s, ST_NO_MEMORY, "out of memory; nothing was written");
+
+    (void)snprintf(from, size, ST_IMPORTED_FROM "%s", m->plan.name);
+    m->from = from;
+    return st_lib_name(m->s, "name of the plan", m->plan.name);
+}
+
+static int import_items(struct task_import *m)
+{
+    strata *s = m->s;
+    const strata_task_item *items = m->plan.items;
+    m->count = m->plan.count;
+    *m->out = (strata_task_imported){.added = 0};
+
+    int code = m->count < UINT32_MAX ? name_plan(m) : st_lib_fail(s, ST_LIMIT, "too many tasks");
+    for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
         code = check_item(s, &items[i]);
     if (code == STRATA_OK)
-        code = place_all(&m, items);
-    for (size_t i = 0; i < count && code == STRATA_OK; i++)
-        code = check_cycles(&m, &m.tasks[i]);
+        code = place_all(m, items);
+    for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
+        code = check_cycles(m, &m->tasks[i]);
     if (code == STRATA_OK)
-        code = run(&m);
-    report_surprise(s, &m.reopened, "reopens finished tasks");
-    report_surprise(s, &m.renamed, "replaces the titles of tasks with the same key");
-    free(m.tasks);
-    free(m.by_key);
-    free(m.ops);
-    free(m.targets);
-    if (out->records > 0)
+        code = run(m);
+
+    report_surprise(s, &m->reopened, "reopens finished tasks");
+    report_surprise(s, &m->renamed, "replaces the titles of tasks with the same key");
+    free(m->tasks);
+    free(m->by_key);
+    free(m->ops);
+    free(m->targets);
+    st_arena_reset(&m->texts);
+    if (m->out->records > 0)
         code = st_lib_after_write(s, code, "a part of the tasks was imported",
                                   "import them again: that writes only what is missing");
     return code;
+}
+
+int strata_task_import(strata *s, const strata_task_item *items, size_t count, bool dry_run,
+                       strata_task_imported *out)
+{
+    strata_import_plan plan = {.items = items, .count = count, .dry_run = dry_run};
+    return import_items(&(struct task_import){.s = s, .plan = plan, .out = out});
+}
+
+int strata_task_import_plan(strata *s, const strata_import_plan *plan, strata_task_imported *out)
+{
+    struct task_import m = {.s = s, .out = out};
+    memcpy(&m.plan, plan, plan->size < sizeof m.plan ? plan->size : sizeof m.plan);
+    return import_items(&m);
+}
+
+int st_task_import_as(strata *s, const strata_task_item *items, size_t count,
+                      const char (*entities)[ST_NUMBERED_SIZE + 1], strata_task_imported *out)
+{
+    strata_import_plan plan = {.items = items, .count = count};
+    return import_items(
+        &(struct task_import){.s = s, .plan = plan, .numbers = entities, .out = out});
 }

@@ -1,0 +1,71 @@
+/* task_import.h - what the files that import tasks share. */
+#ifndef ST_TASK_IMPORT_H
+#define ST_TASK_IMPORT_H
+
+#include "lib/tasks/tasks.h"
+
+/* The attribute `imported` has this prefix and the name of the task's plan. If the plan has no
+ * name, only the first task of an import has the attribute, with another value. */
+#define ST_IMPORTED_FROM "from "
+
+/* What the import knows of one item. */
+struct imported {
+    const strata_task_item *item;
+    const char *key;                   /* in the workspace */
+    char entity[ST_NUMBERED_SIZE + 1]; /* "" until a new task has its number */
+    bool known;                        /* the workspace has it already */
+    bool has_former_key;               /* and under that key */
+    bool takes_name;                   /* it has to record the name of its plan */
+    bool has_open_part;
+    const char *state;   /* the item's, or the one that holds it */
+    const char *unknown; /* the first dependency that names no task */
+    /* For the search for cycles. */
+    bool on_path;
+    size_t links_seen;
+    struct imported *before, *next;
+};
+
+/* Tasks that the import treats in a way that its user may not expect. */
+struct surprise {
+    size_t count;
+    const struct imported *first;
+};
+
+struct task_import {
+    strata *s;
+    strata_import_plan plan;
+    const char (*numbers)[ST_NUMBERED_SIZE + 1]; /* see st_task_import_as(); or NULL */
+    struct imported *tasks;
+    size_t count;
+    struct imported **by_key; /* a hash table of 2 * count + 1 slots */
+    size_t fresh;
+    bool redacted;    /* the workspace may store a key in another form */
+    const char *from; /* the value of `imported`; NULL if the plan has no name */
+    struct st_arena texts;
+    struct surprise reopened, renamed;
+    struct st_op *ops;
+    size_t op_count, bytes;
+    struct st_dot last;
+    strata_task_imported *out;
+    char (*targets)[ST_NUMBERED_SIZE + 1]; /* of the links in the record */
+};
+
+/* Like strata_task_import(), but all items are new, and the caller has taken their numbers.
+ * entities[i] is "#57". */
+int st_task_import_as(strata *s, const strata_task_item *items, size_t count,
+                      const char (*entities)[ST_NUMBERED_SIZE + 1], strata_task_imported *out);
+
+/* The slot that has the item with this key, or else a free one. */
+struct imported **st_import_slot(const struct task_import *m, const char *key);
+/* The key of the first link of this kind, or NULL. */
+const char *st_import_linked_key(const strata_task_item *t, const char *kind);
+
+/* --- task_import_identity.c; within a read ---------------------------------------------------- */
+
+/* Finds the task of each item, or else the key for a new one. */
+int st_import_identify(struct task_import *m);
+/* The task that a link out of the import means. ST_NOT_FOUND. */
+enum st_code st_import_find_outside(struct task_import *m, const char *key,
+                                    char entity[ST_NUMBERED_SIZE + 1]);
+
+#endif
