@@ -187,7 +187,7 @@ static void tell_replaced(void *arg, const strata_op *op, const strata_written *
 static void tell_progress(void *arg, size_t written)
 {
     struct transfer *t = arg;
-    fprintf(stderr, "\r%zu of %zu ", written, t->plan.write_count);
+    cli_draw(stderr, "\r%zu of %zu ", written, t->plan.write_count);
 }
 
 static int write_all(struct transfer *t)
@@ -204,7 +204,7 @@ static int write_all(struct transfer *t)
     };
     int code = import_write(&t->writer);
     if (progress)
-        fputs("\r\033[K", stderr);
+        cli_draw(stderr, "\r\033[K");
     return code == STRATA_OK ? 0 : cli_fail_midway(t->c, code, t->writer.written);
 }
 

@@ -7,6 +7,8 @@
  */
 #include "formats/import.h"
 
+#include "formats/csv_formula.h"
+
 #include <strings.h>
 
 /* A title and the details of an export take a few lines. */
@@ -231,7 +233,7 @@ static void add_row(struct csv *c, const struct cell cells[COLUMNS])
     /* Spaces around a value belong to it, unless the names have them too. */
     bool padded = !cells[VALUE].quoted && (c->padded || is_padded(c, cells[ATTRIBUTE]));
     for (size_t i = 0; i < COLUMNS; i++) {
-        row[i] = text_of(c, cells[i], i != VALUE || padded);
+        row[i] = csv_unguarded(text_of(c, cells[i], i != VALUE || padded));
         header = header && (c->place[i] == 0 || import_is_word(row[i], column_names[i]));
     }
     if (header)
