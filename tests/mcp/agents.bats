@@ -46,7 +46,7 @@ called() { grep -vE 'mcp list|mcp probe|inspect|app-server' "$BATS_TEST_TMPDIR/c
     head=$(sed -n '2,/^---$/p' .git/strata/plugin/skills/strata/SKILL.md | sed '$d')
     [ "$(grep -c '^[a-z]*: [A-Za-z][^:#]*$' <<<"$head")" -eq "$(wc -l <<<"$head")" ]
     # Every hook that is named is one that there is.
-    for hook in $(jq -r '.. | .command? // empty' .git/strata/plugin/hooks/hooks.json | sed 's/strata hook //'); do
+    for hook in $(grep -o 'strata hook [a-z-]*' .git/strata/plugin/hooks/hooks.json | sed 's/strata hook //'); do
         strata hook "$hook" </dev/null
     done
     strata init --agents >/dev/null

@@ -4,6 +4,8 @@
 #include "store/system/alloc.h"
 #include "store/system/process.h"
 
+#include <stdlib.h>
+
 #define REQUEST_ID 2
 
 static json_t *find_reply(struct st_str rest)
@@ -58,6 +60,18 @@ static json_t *ask_codex(const struct client_place *at, const char *method, json
     return cli_append(cli_array(at->c), reply) == 0 ? json_object_get(reply, "result") : NULL;
 }
 
+static bool is_written_by(const struct client_place *at, const struct client_part *part,
+                          const char *command)
+{
+    json_auto_t *value = json_string(command);
+    char *quoted = json_dumps(value, JSON_ENCODE_ANY);
+    const char *written = client_hooks_text(at->c, part->files[0].text);
+    bool found =
+        quoted != NULL && strstr(written, cli_format(at->c, "\"command\":%s", quoted)) != NULL;
+    free(quoted);
+    return found;
+}
+
 /* Strata's hooks as Codex lists them. Only the very commands that Strata wrote count. */
 static json_t *our_hooks(const struct client_place *at, const struct client_part *part)
 {
@@ -68,7 +82,7 @@ static json_t *our_hooks(const struct client_place *at, const struct client_part
     for (size_t i = 0; (hook = json_array_get(all, i)) != NULL; i++)
         if (json_unpack(hook, "{s:s,s:s}", "command", &command, "sourcePath", &path) == 0 &&
             st_is_same_file(path, client_expand(at, part->files[0].path)) &&
-            strstr(part->files[0].text, cli_format(at->c, "\"command\":\"%s\"", command)) != NULL)
+            is_written_by(at, part, command))
             (void)json_array_append(ours, hook);
     return ours;
 }

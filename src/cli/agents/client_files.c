@@ -63,6 +63,7 @@ static bool save(struct cli *c, const char *path, const char *text)
     return good;
 }
 
+/* Also guards the hooks that an earlier release wrote, so that they equal the entries. */
 static bool merge(struct cli *c, const char *path, const char *entries, bool add)
 {
     char real[ST_PATH_SIZE];
@@ -70,6 +71,8 @@ static bool merge(struct cli *c, const char *path, const char *entries, bool add
     const char *file = linked ? real : path, *old = user_file_read(c, file);
     json_t *ours = json_loads(entries, 0, NULL);
     json_t *settings = json_loads(old != NULL && old[0] == '\0' ? "{}" : old, 0, NULL);
+    (void)client_hooks_guard(settings);
+
     bool good = ours != NULL && json_is_object(settings) && (!add || add_entries(settings, ours));
     if (good && !add)
         remove_entries(settings, ours);
@@ -89,8 +92,29 @@ bool client_files_change(const struct client_place *at, const struct client_part
     bool good = true;
     for (const struct client_file *f = part->files; good && f->path != NULL; f++) {
         const char *path = client_expand(at, f->path);
-        good =
-            f->merged ? merge(at->c, path, f->text, add) : save(at->c, path, add ? f->text : NULL);
+        const char *text = client_hooks_text(at->c, f->text);
+        good = f->merged ? merge(at->c, path, text, add) : save(at->c, path, add ? text : NULL);
     }
     return good;
+}
+
+void client_files_renew(const struct client_place *at, const struct client_part *part)
+{
+    for (const struct client_file *f = part->files; f->path != NULL; f++) {
+        const char *path = client_expand(at, f->path);
+        if (f->text == client_script && st_exists(path))
+            (void)save(at->c, path, client_script);
+        else if (client_hooks_are_bare(path) && merge(at->c, path, "{}", true))
+            cli_note(at->c, "updated Strata's hooks in %s", path);
+    }
+}
+
+const char *client_files_unguarded(const struct client_place *at, const struct client_part *part)
+{
+    for (const struct client_file *f = part->files; f->path != NULL; f++) {
+        const char *path = client_expand(at, f->path);
+        if (client_hooks_are_bare(path))
+            return path;
+    }
+    return NULL;
 }

@@ -51,6 +51,8 @@ int client_plugin_write(struct cli *c, const char *state_dir, const char *market
         const char *path = cli_format(c, "%s%s", state_dir, plugin[i].path), *text = plugin[i].text;
         if (text == marketplace_json)
             text = cli_format(c, marketplace_json, market);
+        if (text == claude_hooks)
+            text = client_hooks_text(c, claude_hooks);
         if (!st_directory_make_above(path, 0777) || !user_file_replace(path, text))
             return cli_cannot_write(c, path);
     }

@@ -142,6 +142,22 @@ static bool change(const struct client_place *at, const struct client_part *part
 
 /* --- setting up ------------------------------------------------------------------------------- */
 
+/* The person has agreed to the part before. So its entries are replaced without a question. */
+static void renew_part(const struct client_place *at, const struct client_part *part)
+{
+    const char *unguarded = client_files_unguarded(at, part);
+    if (cli_given(at->c, &opt_dry_run)) {
+        if (unguarded != NULL)
+            cli_note(at->c, "would update Strata's hooks in %s", unguarded);
+        return;
+    }
+
+    client_files_renew(at, part);
+    /* Codex trusts a hook by its text. */
+    if (unguarded != NULL && part->finish != NULL)
+        part->finish(at, part);
+}
+
 static int add_part(const struct client_place *at, const strata_init_result *made,
                     const struct client_part *part, struct client_lists *lists)
 {
@@ -149,6 +165,7 @@ static int add_part(const struct client_place *at, const strata_init_result *mad
     const char *line = line_of(at, part);
     bool shared = !part->local && !cli_given(c, &opt_dry_run);
     if (is_set_up(c, at->state_dir, line)) {
+        renew_part(at, part);
         add_text(lists->changes, line);
         return 0;
     }
@@ -206,6 +223,34 @@ static int add_agents_md(struct cli *c, const char *state_dir, struct client_rep
     return note_change(c, state_dir, line);
 }
 
+/* What a person has to do about hooks of an earlier release, or NULL. */
+static const char *old_hooks_advice(const struct client_place *at, const struct client_part *part)
+{
+    const char *path = client_files_unguarded(at, part);
+    const char *plugin_hooks = client_expand(at, "<plugin>/hooks/hooks.json");
+    if (strcmp(part->name, "claude") == 0 && client_hooks_are_bare(plugin_hooks))
+        path = plugin_hooks;
+    if (path == NULL)
+        return NULL;
+
+    return cli_format(at->c,
+                      "%s has old hooks, which can block the client or make it loop if `strata` is "
+                      "missing; `strata init --agents` replaces them",
+                      path);
+}
+
+static const char *lack_of(const struct client_place *at, const struct client_part *part)
+{
+    const char *advice = old_hooks_advice(at, part);
+    if (advice != NULL)
+        return advice;
+    if (child_check(at->c, part->program) != 0)
+        return "the client is not in PATH";
+    if (child_check(at->c, "strata") != 0)
+        return "`strata` is not in PATH";
+    return client_check(at, part);
+}
+
 void client_setup_check(struct cli *c, const char *state_dir,
                         void (*visit)(void *arg, const char *part, const char *lack), void *arg)
 {
@@ -219,10 +264,18 @@ void client_setup_check(struct cli *c, const char *state_dir,
             (part->local && strcmp(at.tree, tree) != 0))
             continue;
         at.tree = tree;
-        visit(arg, part->name,
-              child_check(c, part->program) != 0 ? "the client is not in PATH"
-              : child_check(c, "strata") != 0    ? "`strata` is not in PATH"
-                                                 : client_check(&at, part));
+        visit(arg, part->name, lack_of(&at, part));
+    }
+
+    /* Hooks that were written for another workspace run here too. */
+    const struct client_place here = {.c = c, .state_dir = state_dir, .market = "", .tree = tree};
+    for (const struct client_part *part = client_parts; part->name != NULL; part++) {
+        if (part->local || is_set_up(c, state_dir, line_of(&here, part)))
+            continue;
+
+        const char *advice = old_hooks_advice(&here, part);
+        if (advice != NULL && child_check(c, part->program) == 0)
+            visit(arg, part->name, advice);
     }
 }
 

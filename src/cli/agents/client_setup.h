@@ -91,6 +91,18 @@ void codex_wake(struct cli *c, const char *thread, const char *text);
 
 /* client_files.c. False: a warning says why. */
 bool client_files_change(const struct client_place *at, const struct client_part *part, bool add);
+/* Brings the files that an earlier release wrote up to date. Adds none. */
+void client_files_renew(const struct client_place *at, const struct client_part *part);
+/* A file of the part with a hook that lacks its guard, or NULL. */
+const char *client_files_unguarded(const struct client_place *at, const struct client_part *part);
+
+/* client_hooks.c: the guard around `strata hook`, for the time when the program is missing. */
+/* Guards each bare call in the settings. Returns whether there was one. */
+bool client_hooks_guard(json_t *settings);
+/* The same for a text, which need not be JSON. The result lives as long as c and the text. */
+const char *client_hooks_text(struct cli *c, const char *text);
+/* Whether the file has a bare call. */
+bool client_hooks_are_bare(const char *path);
 
 /* agents_md.c */
 int agents_md_add(struct cli *c, const char *path, bool *added);

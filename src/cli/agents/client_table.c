@@ -1,4 +1,7 @@
-/* client_table.c - what each client needs: the commands and the settings. */
+/*
+ * client_table.c - what each client needs: the commands and the settings. The hooks stand here as
+ * bare calls; client_hooks.c puts each into a guard before it is written.
+ */
 #include "cli/agents/client_setup.h"
 
 #include <stdlib.h>

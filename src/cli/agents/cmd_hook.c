@@ -80,11 +80,16 @@ static int cmd_hook(struct cli *c)
     const struct hook_kind *kind = kinds;
     while (kind->name != NULL && strcmp(kind->name, c->args[0]) != 0)
         kind++;
-    if (kind->name == NULL)
-        /* Not 2: the client would then block its action because of a newer version's hook. */
-        return cli_error(c, STRATA_NOT_FOUND, "see: strata help hook",
-                         "NAME is session-start, pre-tool, post-tool, stop, idle or session-end");
+
     const char *client = cli_value(c, &opt_client);
+    if (kind->name == NULL) {
+        int status =
+            cli_error(c, STRATA_NOT_FOUND, "see: strata help hook",
+                      "NAME is session-start, pre-tool, post-tool, stop, idle or session-end");
+        /* It may be a newer version's hook. Claude Code ignores status 1, but Copilot does not. */
+        return client == NULL ? status : 0;
+    }
+
     struct hook h = {.c = c, .client = client != NULL ? client : "claude", .tool = kind->tool};
     hook_read(&h);
     /* Where there is no workspace there is nothing to say. */

@@ -18,6 +18,8 @@ static const char begin_mark[] = "# strata: merged by strata (until the next com
 static const char begin_mark_cut[] = "# strata: merged by strata, the line before had no end\n";
 static const char end_mark[] = "# strata: end\n";
 
+#define STAND_IN "git merge-file"
+
 /* <common git directory>/info/attributes; NULL outside a clone. */
 static const char *attributes_path(struct cli *c)
 {
@@ -118,13 +120,25 @@ static const char *with_patterns(struct cli *c, char *text, const char *const *p
     return text;
 }
 
+/* Git takes a driver that cannot start for a conflict, and leaves our side without any marker. A
+ * person would then commit it, and lose the other side. So Git's own merge stands in. */
+static const char *driver_command(struct cli *c)
+{
+    const char *program = git_program(c);
+    return cli_format(c,
+                      "p=%s; if [ -x \"$p\" ]; then \"$p\" merge-driver %%O %%A %%B %%L %%P; else "
+                      "echo \"$p is missing, so Git merges by lines\" >&2; " STAND_IN
+                      " --marker-size=%%L -L ours -L base -L theirs %%A %%O %%B || exit 1; fi",
+                      program);
+}
+
 static int add_patterns(struct cli *c, const char *const *patterns, size_t count)
 {
     const char *path;
     char *text = NULL;
     if (check_all(c, patterns, count, &path, &text) != 0 || text == NULL)
         return c->status;
-    const char *command = cli_format(c, "%s merge-driver %%O %%A %%B %%L %%P", git_program(c));
+    const char *command = driver_command(c);
     if (git_call(c, "config", "merge.strata.name", "strata: nothing is lost", NULL) == NULL ||
         git_call(c, "config", "merge.strata.driver", command, NULL) == NULL)
         return cli_error(c, STRATA_IO, NULL, "--git-merge: cannot change Git's configuration");
@@ -136,6 +150,48 @@ static int add_patterns(struct cli *c, const char *const *patterns, size_t count
 int git_driver_add(struct cli *c)
 {
     return add_patterns(c, c->repeated, c->repeat_count);
+}
+
+/* The first pattern of our lines, or NULL. */
+static const char *first_pattern(struct cli *c)
+{
+    const char *path = attributes_path(c);
+    char *text = path != NULL ? user_file_read(c, path) : NULL;
+    char *end;
+    bool cut;
+    char *block = text != NULL ? find_block(text, &end, &cut) : NULL;
+    if (block == NULL)
+        return NULL;
+
+    (void)strsep(&block, "\n");
+    return block[0] != '#' ? strsep(&block, " ") : NULL;
+}
+
+const char *git_driver_advice(struct cli *c)
+{
+    const char *command = git_call(c, "config", "--local", "--get", "merge.strata.driver", NULL);
+    const char *pattern = command != NULL ? first_pattern(c) : NULL;
+    if (pattern == NULL)
+        return NULL;
+
+    /* Each form that Strata has written names the program first, in single quotes. */
+    char *rest = cli_format(c, "%s", command);
+    const char *before = strsep(&rest, "'");
+    const char *program = strsep(&rest, "'");
+    bool is_ours = rest != NULL && (before[0] == '\0' || strcmp(before, "p=") == 0);
+    if (!is_ours)
+        return NULL;
+
+    const char *const argv[] = {"strata", "init", "--git-merge", pattern, NULL};
+    if (!st_is_executable(program))
+        return cli_format(c, "Git's merge driver calls %s, which is missing: `%s`", program,
+                          cli_shell_line(c, argv));
+    if (strstr(rest, STAND_IN) == NULL)
+        return cli_format(c,
+                          "Git's merge driver has an old entry, which leaves out the other side of "
+                          "a merge if the program is missing: `%s`",
+                          cli_shell_line(c, argv));
+    return NULL;
 }
 
 int git_driver_remove(struct cli *c, bool *removed)

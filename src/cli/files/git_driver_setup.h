@@ -12,5 +12,7 @@ int git_driver_add(struct cli *c);
 int git_driver_tracked(struct cli *c);
 /* Both files are byte for byte as they were before. *removed: there was something. */
 int git_driver_remove(struct cli *c, bool *removed);
+/* What a person has to do about the driver's entry, or NULL. */
+const char *git_driver_advice(struct cli *c);
 
 #endif

@@ -250,6 +250,10 @@ int git_records_remove(struct cli *c, bool *removed)
 
 void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what), void *arg)
 {
+    const char *driver_advice = git_driver_advice(c);
+    if (driver_advice != NULL)
+        tell(arg, driver_advice);
+
     char *rest = user_file_read(c, remotes_path(c)), *remote;
     while ((remote = strsep(&rest, "\n")) != NULL)
         if (remote[0] != '\0' && !refspec_there(c, remote))

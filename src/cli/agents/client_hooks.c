@@ -1,0 +1,104 @@
+/*
+ * client_hooks.c - the shell command with which a client calls a hook.
+ *
+ * A client's settings outlive the program, and serve all of a user's projects. If `strata` is
+ * missing, older or crashes, a bare `strata hook ...` ends with a status that clients obey: Gemini
+ * starts another turn without end, and Copilot denies every tool. So each call stands in a guard,
+ * which lets only Strata's own refusal through. Codex runs it in the person's shell, so the guard
+ * has to mean the same in sh, bash, zsh and fish.
+ */
+#include "cli/agents/client_setup.h"
+
+#include "cli/base/user_file.h"
+
+#include <stdlib.h>
+
+#define BARE_START "strata hook "
+
+/* Anything else is a person's own command, which stays as it is. */
+static bool is_bare(const char *command)
+{
+    struct st_str words = st_str_of(command);
+    return st_take_text(&words, BARE_START) &&
+           strspn(words.p, "abcdefghijklmnopqrstuvwxyz- ") == words.n;
+}
+
+static bool may_interrupt(const char *bare)
+{
+    struct st_str words = st_str_of(bare + strlen(BARE_START));
+    return st_take_text(&words, "pre-") || st_take_text(&words, "idle");
+}
+
+static json_t *guarded(const char *bare)
+{
+    if (!may_interrupt(bare))
+        return json_sprintf("command -v strata >/dev/null || exit 0; %s || exit 0", bare);
+
+    /* An older program also exits with 2 for an unknown option. So the text has to tell. */
+    return json_sprintf("/bin/sh -c '{ said=$(%s 2>&1 >&3); } 3>&1; case $?$said in 2*Strata:*) "
+                        "printf %%s \"$said\" >&2; exit 2; esac'",
+                        bare);
+}
+
+/* An older program adds its entries beside the guarded ones, and a hook must not run twice. */
+static void remove_repeated_calls(json_t *array)
+{
+    json_auto_t *seen = json_object();
+    size_t i = 0;
+    while (i < json_array_size(array)) {
+        char *text = json_dumps(json_array_get(array, i), JSON_SORT_KEYS | JSON_ENCODE_ANY);
+        bool is_call = text != NULL && strstr(text, BARE_START) != NULL;
+        if (is_call && json_object_get(seen, text) != NULL) {
+            (void)json_array_remove(array, i);
+        } else {
+            (void)json_object_set(seen, text, json_true());
+            i++;
+        }
+        free(text);
+    }
+}
+
+bool client_hooks_guard(json_t *settings)
+{
+    bool changed = false;
+    for (size_t i = 0; i < json_array_size(settings); i++)
+        changed |= client_hooks_guard(json_array_get(settings, i));
+    if (changed)
+        remove_repeated_calls(settings);
+
+    const char *key;
+    json_t *value;
+    json_object_foreach(settings, key, value)
+    {
+        bool is_command = strcmp(key, "command") == 0 || strcmp(key, "bash") == 0;
+        if (is_command && is_bare(json_string_value(value)))
+            changed |= json_object_set_new(settings, key, guarded(json_string_value(value))) == 0;
+        else
+            changed |= client_hooks_guard(value);
+    }
+    return changed;
+}
+
+const char *client_hooks_text(struct cli *c, const char *text)
+{
+    json_auto_t *settings = json_loads(text, 0, NULL);
+    if (!client_hooks_guard(settings))
+        return text;
+
+    char *dumped = json_dumps(settings, JSON_COMPACT);
+    cli_need_memory(dumped != NULL);
+    text = cli_format(c, "%s\n", dumped);
+    free(dumped);
+    return text;
+}
+
+bool client_hooks_are_bare(const char *path)
+{
+    char *text = st_file_read(path, USER_FILE_SIZE_MAX, NULL);
+    /* Not parsed, because a file with comments does the same harm. */
+    bool found = false;
+    for (char *rest = text; !found && rest != NULL;)
+        found = is_bare(strsep(&rest, "\""));
+    free(text);
+    return found;
+}
