@@ -21,8 +21,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
     struct agent_costs whole = costs_of(text, n), cut = costs_of(text, 1 + n % 5);
     char digits[ST_AMOUNT_SIZE];
     uint64_t amount, again;
-    for (int m = 0; m < COST_MEASURES; m++)
-        ST_ASSERT(whole.sums[m] == cut.sums[m] && whole.sums[m] <= ST_AMOUNT_MAX);
+    for (int m = 0; m < COST_MEASURES; m++) {
+        uint64_t sum = agent_costs_sum(&whole, (enum cost_measure)m);
+        ST_ASSERT(sum == agent_costs_sum(&cut, (enum cost_measure)m) && sum <= ST_AMOUNT_MAX);
+    }
     if (st_amount_parse(text, &amount))
         ST_ASSERT(st_amount_parse(st_str_of(st_amount_text(amount, digits)), &again) &&
                   again == amount);

@@ -41,6 +41,26 @@ static const struct cost_source {
     {"result", COST_REQUESTS, {"usage", "premiumRequests"}},
 };
 
+/* Claude Code's `usage` covers one turn of the main agent. These include the sub-agents. */
+static const char *const model_tokens[] = {"inputTokens", "outputTokens", "cacheReadInputTokens",
+                                           "cacheCreationInputTokens"};
+
+/* What one event reports. */
+struct event_costs {
+    bool found[COST_MEASURES];
+    uint64_t amounts[COST_MEASURES];
+};
+
+static uint64_t capped_sum(uint64_t a, uint64_t b)
+{
+    return a + b < STRATA_AMOUNT_MAX ? a + b : STRATA_AMOUNT_MAX;
+}
+
+static uint64_t larger(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
 /* Clients print binary fractions, such as 0.30000000000000004. Nine decimals drop that noise. */
 static bool amount_of(const json_t *value, uint64_t *amount)
 {
@@ -58,7 +78,7 @@ static bool amount_of(const json_t *value, uint64_t *amount)
     return true;
 }
 
-static void add_at(struct agent_costs *a, enum cost_measure m, json_t *value,
+static void add_at(struct event_costs *e, enum cost_measure m, json_t *value,
                    const char *const *path)
 {
     uint64_t amount;
@@ -66,19 +86,89 @@ static void add_at(struct agent_costs *a, enum cost_measure m, json_t *value,
         value = json_object_get(value, *path);
     if (*path != NULL) {
         for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at))
-            add_at(a, m, json_object_iter_value(at), path + 1);
+            add_at(e, m, json_object_iter_value(at), path + 1);
     } else if (amount_of(value, &amount)) {
-        a->found[m] = true;
-        a->sums[m] =
-            a->sums[m] + amount < STRATA_AMOUNT_MAX ? a->sums[m] + amount : STRATA_AMOUNT_MAX;
+        e->found[m] = true;
+        e->amounts[m] = capped_sum(e->amounts[m], amount);
     }
+}
+
+static bool is_id(const char *text)
+{
+    size_t size = 0;
+    while (text[size] > ' ' && text[size] <= '~')
+        size++;
+    return size > 0 && size < COST_ID_SIZE && text[size] == '\0';
+}
+
+/* NULL: the id is of no use, or there is no room. */
+static struct cost_conversation *conversation_with(struct agent_costs *a, const char *id)
+{
+    for (size_t i = 0; i < a->conversation_count; i++)
+        if (strcmp(a->conversations[i].id, id) == 0)
+            return &a->conversations[i];
+    if (!is_id(id) || a->conversation_count == COST_CONVERSATIONS_MAX)
+        return NULL;
+
+    struct cost_conversation *added = &a->conversations[a->conversation_count++];
+    (void)snprintf(added->id, sizeof added->id, "%s", id);
+    return added;
+}
+
+/* Takes the tokens of all models. Returns the conversation of the totals, or NULL. */
+static struct cost_conversation *read_claude_totals(struct agent_costs *a, json_t *event,
+                                                    struct event_costs *e)
+{
+    uint64_t turn_tokens = e->amounts[COST_TOKENS];
+    struct event_costs models = {0};
+    for (size_t i = 0; i < sizeof model_tokens / sizeof *model_tokens; i++) {
+        const char *const path[] = {"modelUsage", "*", model_tokens[i], NULL};
+        add_at(&models, COST_TOKENS, event, path);
+    }
+    e->found[COST_TOKENS] |= models.found[COST_TOKENS];
+    e->amounts[COST_TOKENS] = larger(turn_tokens, models.amounts[COST_TOKENS]);
+
+    struct cost_conversation *one = conversation_with(a, out_json_get(event, "session_id"));
+    if (one != NULL)
+        one->new_tokens_min = larger(one->new_tokens_min, turn_tokens);
+    return one;
+}
+
+static struct cost_conversation *read_codex_totals(struct agent_costs *a)
+{
+    struct cost_conversation *one = conversation_with(a, a->thread);
+    if (one != NULL)
+        one->new_tokens_min = 1; /* a completed turn has called the model */
+    return one;
 }
 
 static void add_event(struct agent_costs *a, json_t *event)
 {
+    const char *type = out_json_get(event, "type");
+    if (strcmp(type, "thread.started") == 0) {
+        const char *id = out_json_get(event, "thread_id");
+        (void)snprintf(a->thread, sizeof a->thread, "%s", is_id(id) ? id : "");
+    }
+
+    struct event_costs e = {0};
     for (const struct cost_source *s = sources; s < sources + sizeof sources / sizeof *sources; s++)
-        if (strcmp(out_json_get(event, "type"), s->type) == 0)
-            add_at(a, s->measure, event, s->path);
+        if (strcmp(type, s->type) == 0)
+            add_at(&e, s->measure, event, s->path);
+
+    struct cost_conversation *running = NULL;
+    if (strcmp(type, "result") == 0 && e.found[COST_DOLLARS])
+        running = read_claude_totals(a, event, &e);
+    else if (strcmp(type, "turn.completed") == 0 && e.found[COST_TOKENS])
+        running = read_codex_totals(a);
+
+    for (int m = 0; m < COST_MEASURES; m++) {
+        a->found[m] |= e.found[m];
+        /* The largest and not the last, because the result of a crash may have zeros. */
+        if (running != NULL)
+            running->total[m] = larger(running->total[m], e.amounts[m]);
+        else
+            a->sums[m] = capped_sum(a->sums[m], e.amounts[m]);
+    }
 }
 
 static void add_value(struct agent_costs *a, size_t start)
@@ -126,4 +216,26 @@ void agent_costs_end(struct agent_costs *a)
 {
     end_line(a);
     st_buf_release(&a->text);
+}
+
+/* Some versions of a client count anew in each run. Then the totals have not grown enough. */
+static bool includes_booked(const struct cost_conversation *one)
+{
+    for (int m = 0; m < COST_MEASURES; m++)
+        if (one->total[m] < one->booked[m])
+            return false;
+
+    uint64_t new_tokens = one->total[COST_TOKENS] - one->booked[COST_TOKENS];
+    return one->booked[COST_TOKENS] > 0 && new_tokens >= one->new_tokens_min;
+}
+
+uint64_t agent_costs_sum(const struct agent_costs *a, enum cost_measure measure)
+{
+    uint64_t sum = a->sums[measure];
+    for (size_t i = 0; i < a->conversation_count; i++) {
+        const struct cost_conversation *one = &a->conversations[i];
+        uint64_t booked = includes_booked(one) ? one->booked[measure] : 0;
+        sum = capped_sum(sum, one->total[measure] - booked);
+    }
+    return sum;
 }

@@ -7,17 +7,36 @@
 /* COST_STATED is in the budget's own unit: a line {"strata_cost": "1.25"}. */
 enum cost_measure { COST_STATED, COST_DOLLARS, COST_TOKENS, COST_REQUESTS, COST_MEASURES };
 
+/* Clients use UUIDs. The totals under a longer id count in full. Bytes, with the NUL. */
+#define COST_ID_SIZE 80
+/* A command may start several agents. The totals of further ones count in full. */
+#define COST_CONVERSATIONS_MAX 64
+
+/* Claude Code and Codex report running totals, which include the conversation's earlier runs. */
+struct cost_conversation {
+    char id[COST_ID_SIZE];
+    uint64_t total[COST_MEASURES];
+    uint64_t booked[COST_MEASURES]; /* the total of an earlier run; the caller sets it */
+    uint64_t new_tokens_min;        /* this run has used at least so many */
+};
+
+/* Amounts are rounded up. */
 struct agent_costs {
     bool found[COST_MEASURES];
-    uint64_t sums[COST_MEASURES]; /* amounts, each rounded up */
+    struct cost_conversation conversations[COST_CONVERSATIONS_MAX];
+    size_t conversation_count;
     /* private */
-    struct st_buf text; /* the current line; before it, those of an indented JSON value */
-    size_t line;        /* where the current line begins */
+    uint64_t sums[COST_MEASURES]; /* of the events that report only their own cost */
+    char thread[COST_ID_SIZE];    /* Codex names it only at its start */
+    struct st_buf text;           /* the current line; before it, those of an indented JSON value */
+    size_t line;                  /* where the current line begins */
 };
 
 void agent_costs_begin(struct agent_costs *a);
 void agent_costs_add(struct agent_costs *a, struct st_str bytes);
 /* Reads the last line, and frees the memory. */
 void agent_costs_end(struct agent_costs *a);
+/* What this run has cost, without what was booked before. */
+uint64_t agent_costs_sum(const struct agent_costs *a, enum cost_measure measure);
 
 #endif

@@ -74,3 +74,40 @@ costs() { # costs UNIT AMOUNT OUTPUT [OPTION...]
     ran 0
     strata claim 1 --agent bob
 }
+
+# claude SESSION DOLLARS TOKENS_OF_THE_TURN TOKENS_OF_ALL_AGENTS: a result of Claude Code
+claude() {
+    printf '{"type":"result","session_id":"%s","total_cost_usd":%s,"usage":{"input_tokens":%s},' "$1" "$2" "$3"
+    printf '"modelUsage":{"a":{"inputTokens":%s,"thinkingTokens":1},"b":{"cacheReadInputTokens":100}}}\n' $(($4 - 100))
+}
+
+codex() { # codex THREAD TOTAL...
+    printf '{"type":"thread.started","thread_id":"%s"}\n' "$1"
+    printf '{"type":"turn.completed","usage":{"input_tokens":%s}}\n' "${@:2}"
+}
+
+@test "sub-agents count, and the running totals of one run count once" {
+    costs tokens 7700 "$(claude a 0.042 1100 7700)"
+    costs USD 0.042 "$(claude b 0.042 2200 7700; claude b 0.042 1100 7700)"
+    costs USD 0.05 "$(claude c 0.042 1100 7700; claude d 0.008 1100 1100)"
+    costs USD 0.042 "$(claude e 0.042 1100 7700; claude e 0 0 100)"
+    costs tokens 2500 "$(codex f 1100 2200; codex g 300)"
+}
+
+@test "a resumed conversation books only what is new" {
+    costs USD 0.006 "$(claude a 0.006 1100 1100)"
+    costs tokens 1100 "$(codex b 1100)"
+    costs USD 0.006 "$(claude a 0.012 1100 2200)"
+    costs tokens 3300 "$(claude a 0.03 1100 5500)"
+    costs USD 0 "$(claude a 0.03 0 5500)"
+    costs tokens 900 "$(codex b 2000)"
+}
+
+@test "totals that start anew count in full" {
+    costs USD 0.006 "$(claude a 0.006 1100 1100)"
+    costs USD 0.006 "$(claude a 0.006 1100 1100)"
+    costs USD 0.009 "$(claude a 0.009 1500 1500)"
+    costs tokens 1100 "$(codex b 1100)"
+    costs tokens 1100 "$(codex b 1100)"
+    costs tokens 700 "$(codex b 700)"
+}

@@ -2,7 +2,9 @@
 #include "cli/tasks/work_budget.h"
 
 #include "cli/ledger/cmd_budget.h"
+#include "cli/tasks/work_totals.h"
 
+#include <errno.h>
 #include <inttypes.h>
 
 const struct cli_option opt_work_budget = {
@@ -66,6 +68,7 @@ int work_budget_begin(struct work_budget *b, const char *task, uint64_t run)
                            .budget = b->name,
                            .amount = b->amount,
                            .up_to = true};
+    b->costs.conversation_count = 0; /* a command that does not run has none */
     b->grant = (strata_op_answer){.answer = STRATA_OP_RUN};
     if (b->name == NULL)
         return STRATA_OK;
@@ -73,15 +76,18 @@ int work_budget_begin(struct work_budget *b, const char *task, uint64_t run)
     return strata_op_begin(b->c->s, &r, &b->grant);
 }
 
-uint64_t work_budget_cost(const struct work_budget *b)
+uint64_t work_budget_cost(struct work_budget *b)
 {
     enum cost_measure m = b->costs.found[COST_STATED] ? COST_STATED : b->measure;
     uint64_t product;
     if (!b->costs.found[m])
         return STRATA_AMOUNT_NONE;
+
+    work_totals_recall(strata_state_dir(b->c->s), &b->costs);
+    uint64_t sum = agent_costs_sum(&b->costs, m);
     if (m != COST_DOLLARS || b->rate == 0)
-        return b->costs.sums[m];
-    if (__builtin_mul_overflow(b->costs.sums[m], b->rate, &product))
+        return sum;
+    if (__builtin_mul_overflow(sum, b->rate, &product))
         return STRATA_AMOUNT_NONE;
     return product / STRATA_AMOUNT_ONE + (product % STRATA_AMOUNT_ONE != 0);
 }
@@ -97,5 +103,11 @@ int work_budget_end(struct work_budget *b, uint64_t cost)
         code = strata_op_report(b->c->s, b->key, b->grant.token, NULL, 0, b->grant.executor);
     if (code == STRATA_OK || code == STRATA_CONFLICT)
         b->grant.token = 0;
+
+    /* The totals come last, so that a crash cannot hide a cost from the next run. */
+    bool is_booked = code == STRATA_OK && cost != STRATA_AMOUNT_NONE;
+    if (is_booked && !work_totals_store(strata_state_dir(b->c->s), &b->costs))
+        cli_warn(b->c, "cannot note the conversation's cost, so a resumed run counts it again: %s",
+                 strerror(errno));
     return code;
 }

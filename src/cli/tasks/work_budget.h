@@ -28,8 +28,9 @@ struct work_budget work_budget_of(struct cli *c);
 int work_budget_check(struct work_budget *b, const char *task);
 /* After STRATA_OK, the command may run if b->grant says so. */
 int work_budget_begin(struct work_budget *b, const char *task, uint64_t run);
-/* The cost in b->costs, in the budget's unit; STRATA_AMOUNT_NONE if there is none. */
-uint64_t work_budget_cost(const struct work_budget *b);
+/* The cost in b->costs, in the budget's unit, without what earlier runs of its conversations have
+ * booked. STRATA_AMOUNT_NONE if there is none. */
+uint64_t work_budget_cost(struct work_budget *b);
 /* Ends the spend. It can be repeated. */
 int work_budget_end(struct work_budget *b, uint64_t cost);
 
