@@ -5,6 +5,7 @@
  *
  *   N.target     {"id", "on", "per_hour"}, and "command", or "url" and "format"; never changed
  *   N.progress   what the sender has done for it (serve/notify_progress.c)
+ *   N.stopped    its address is gone (notify_stop.h)
  *   last         the last number given out: a new target must not inherit progress
  *   lock, sender held while a target is added, and by the running sender
  */

@@ -59,6 +59,7 @@ serve_sources = files(
   'http_replies.c',
   'http_routes.c',
   'metrics.c',
+  'notify_answer.c',
   'notify_main.c',
   'notify_post.c',
   'notify_progress.c',

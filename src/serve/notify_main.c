@@ -1,4 +1,5 @@
 /* notify_main.c - the sender's process: finds the events that each target wants. */
+#include "cli/notify_stop.h"
 #include "output/text.h"
 #include "output/waiting.h"
 #include "serve/notify.h"
@@ -125,13 +126,18 @@ static bool send_all(const struct notifier *n)
 
 static bool send_test(const struct notifier *n, const char *number)
 {
-    struct notify_error error = {"it was removed"};
-    json_auto_t *target =
-        notify_read(notify_file(&n->link, strtoll(number, NULL, 10), "target").text);
+    struct notify_error error = {.text = "it was removed"};
+    json_int_t id = strtoll(number, NULL, 10);
+    json_auto_t *target = notify_read(notify_file(&n->link, id, "target").text);
     json_auto_t *event = notify_event("test", "", json_string("this is a test of `strata notify`"));
     bool sent = target != NULL && notify_send(n, target, event, &error);
-    if (!sent)
-        (void)fputs(error.text, stderr);
+    if (sent) {
+        (void)st_file_remove(notify_stop_file(&n->link, id).text);
+    } else {
+        char line[sizeof error.text]; /* it quotes the server */
+        out_clean(error.text, line, sizeof line);
+        (void)fputs(line, stderr);
+    }
     return sent;
 }
 

@@ -7,8 +7,10 @@
  *   recent                 the times of the events of the last hour
  *   sent_ms, summary_ms    the times of the last success, and of the last summary
  *   tries, tried_ms, error the failures since then
+ *   pause_ms               how long the server has asked to wait after the last try
  * The sender stores a try before it makes it. So neither a crash nor a full disk causes a flood.
  */
+#include "cli/notify_stop.h"
 #include "output/text.h"
 #include "serve/notify.h"
 
@@ -64,6 +66,9 @@ static bool store(const char *path, const json_t *progress)
 
 static bool is_pausing(const json_t *progress)
 {
+    if (is_recent(notify_number(progress, "tried_ms"), notify_number(progress, "pause_ms")))
+        return true;
+
     json_int_t doublings = notify_number(progress, "tries") - 1;
     return doublings >= 0 &&
            is_recent(notify_number(progress, "tried_ms"),
@@ -106,6 +111,21 @@ static void note_success(json_t *progress, json_t *due, const char *id)
     set_number(progress, "tries", 0);
 }
 
+static void note_failure(const struct notifier *n, json_int_t target, json_t *progress,
+                         const struct notify_error *error)
+{
+    if (error->is_gone)
+        st_file_create(notify_stop_file(&n->link, target).text);
+
+    bool stopped = notify_is_stopped(&n->link, target);
+    /* After a test has succeeded, there is no reason to pause. */
+    if (stopped)
+        set_number(progress, "tries", 0);
+
+    (void)fprintf(stderr, "strata: warning: target %lld %s; see `strata notify list`\n",
+                  (long long)target, stopped ? "is gone, and gets no more events" : "failed");
+}
+
 bool notify_advance(const struct notifier *n, const json_t *target, json_t *events)
 {
     struct st_pathname file = notify_file(&n->link, notify_number(target, "id"), "progress");
@@ -113,7 +133,8 @@ bool notify_advance(const struct notifier *n, const json_t *target, json_t *even
     json_auto_t *progress = progress_now(stored, events, due);
     bool full = json_array_size(json_object_get(progress, "recent")) >=
                 (size_t)notify_number(target, "per_hour");
-    if (json_object_size(due) == 0 || is_pausing(progress) ||
+    bool stopped = notify_is_stopped(&n->link, notify_number(target, "id"));
+    if (json_object_size(due) == 0 || stopped || is_pausing(progress) ||
         (full && is_recent(notify_number(progress, "summary_ms"), HOUR_MS))) {
         if (!json_equal(stored, progress))
             (void)store(file.text, progress);
@@ -121,7 +142,7 @@ bool notify_advance(const struct notifier *n, const json_t *target, json_t *even
     }
     const char *id = full ? NULL : choose(due, progress);
     json_auto_t *event = full ? summary_of(due) : json_incref(json_object_get(due, id));
-    struct notify_error error = {""};
+    struct notify_error error = {0};
     set_number(progress, "tries", notify_number(progress, "tries") + 1);
     set_number(progress, "tried_ms", (json_int_t)out_now_ms());
     if (!store(file.text, progress))
@@ -130,8 +151,8 @@ bool notify_advance(const struct notifier *n, const json_t *target, json_t *even
     if (sent)
         note_success(progress, due, id);
     else
-        (void)fprintf(stderr, "strata: warning: target %lld failed; see `strata notify list`\n",
-                      (long long)notify_number(target, "id"));
+        note_failure(n, notify_number(target, "id"), progress, &error);
+    set_number(progress, "pause_ms", error.pause_ms);
     set_number(progress, "tried_ms", (json_int_t)out_now_ms());
     (void)json_object_set_new(progress, "error", out_json_line("%s", sent ? "" : error.text));
     (void)store(file.text, progress);

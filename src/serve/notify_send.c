@@ -21,25 +21,37 @@ json_t *notify_event(const char *kind, const char *subject, json_t *title)
 
 /* --- commands --------------------------------------------------------------------------------- */
 
-static void keep_complaint(void *arg, int stream, struct st_str bytes)
+void notify_output_add(struct notify_output *output, struct st_str bytes)
 {
-    struct notify_error *said = arg;
-    size_t n = strlen(said->text);
-    if (stream == 2)
-        (void)snprintf(said->text + n, sizeof said->text - n, "%.*s", (int)bytes.n, bytes.p);
+    size_t n = strlen(output->text);
+    (void)snprintf(output->text + n, sizeof output->text - n, "%.*s", (int)bytes.n, bytes.p);
+}
+
+struct streams {
+    struct notify_output *output, *complaint;
+};
+
+static void keep_streams(void *arg, int stream, struct st_str bytes)
+{
+    const struct streams *streams = arg;
+    struct notify_output *kept = stream == 2 ? streams->complaint : streams->output;
+    if (kept != NULL)
+        notify_output_add(kept, bytes);
 }
 
 /* Not in the work tree: many programs load code from their directory, and agents can write there. */
-bool notify_run(const char *const *argv, struct st_str input, struct notify_error *error)
+bool notify_run(const char *const *argv, struct st_str input, struct notify_output *output,
+                struct notify_error *error)
 {
-    struct notify_error said = {""};
+    struct notify_output said = {""};
+    struct streams streams = {output, &said};
     const char *home = getenv("HOME");
     struct st_process p = {.kind = ST_PROCESS_DETACHED,
                            .argv = argv,
                            .dir = home != NULL && st_is_directory(home) ? home : "/",
                            .input = input,
-                           .take = keep_complaint,
-                           .arg = &said};
+                           .take = keep_streams,
+                           .arg = &streams};
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + NOTIFY_SECONDS_MAX * 1000ULL;
     if (!st_process_start(&p)) {
         (void)snprintf(error->text, sizeof error->text, "cannot start it: %s", strerror(errno));
@@ -66,7 +78,7 @@ static bool run_command(const json_t *command, const char *event, struct notify_
     for (size_t i = 0; argv != NULL && i < json_array_size(command); i++)
         argv[i] = json_string_value(json_array_get(command, i));
     bool sent = line != NULL && argv != NULL && argv[0] != NULL &&
-                notify_run(argv, st_str_of(json_string_value(line)), error);
+                notify_run(argv, st_str_of(json_string_value(line)), NULL, error);
     free(argv);
     return sent;
 }
@@ -111,7 +123,7 @@ bool notify_send(const struct notifier *n, const json_t *target, json_t *event,
     (void)snprintf(whole, sizeof whole, "%s: %s", slash != NULL ? slash + 1 : n->tree,
                    out_json_get(event, "title"));
     out_clean(whole, line, sizeof line);
-    *error = (struct notify_error){"cannot prepare the event"};
+    *error = (struct notify_error){.text = "cannot prepare the event"};
     if (strcmp(format, "ntfy") == 0)
         return notify_post(url, "Content-Type: text/plain; charset=utf-8", line, error);
     json_auto_t *message = strcmp(format, "slack") == 0     ? slack_message(line)

@@ -1,6 +1,7 @@
 """receiver.py - a server on a free loopback port, which it writes to the file `port`.
 
 It appends each post to the file `posts`, as a line of JSON. /moved redirects, and /flaky fails twice.
+The file `answer`, if there is one, has the whole next answer.
 """
 import json
 import time
@@ -18,6 +19,9 @@ class Receiver(BaseHTTPRequestHandler):
         post = {"path": self.path, "type": self.headers["Content-Type"], "body": body, "time": time.time()}
         with open("posts", "a", encoding="utf-8") as posts:
             posts.write(json.dumps(post) + "\n")
+        if Path("answer").exists():
+            self.wfile.write(Path("answer").read_bytes())
+            return
         self.send_response(status)
         self.send_header("Location", "/elsewhere")
         self.end_headers()

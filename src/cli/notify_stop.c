@@ -1,0 +1,37 @@
+/* notify_stop.c - see notify_stop.h. */
+#include "cli/notify_stop.h"
+
+#include "cli/base/cli.h"
+
+void notify_stopped_each(const char *state_dir, void (*tell)(void *arg, const char *what),
+                         void *arg)
+{
+    struct page_link link;
+    (void)page_link_read(state_dir, &link);
+    if (link.dir.text[0] == '\0')
+        return;
+
+    json_auto_t *targets = notify_targets(&link);
+    for (size_t i = 0; i < json_array_size(targets); i++) {
+        long long id = notify_number(json_array_get(targets, i), "id");
+        if (!notify_is_stopped(&link, id))
+            continue;
+
+        char what[256];
+        (void)snprintf(what, sizeof what,
+                       "target %lld gets no notifications, because its address is gone; a person "
+                       "runs `strata notify test %lld` to resume, or `strata notify remove %lld`",
+                       id, id, id);
+        tell(arg, what);
+    }
+}
+
+static void warn(void *c, const char *what)
+{
+    cli_warn(c, "%s", what);
+}
+
+void notify_warn_of_stopped(struct cli *c)
+{
+    notify_stopped_each(strata_state_dir(c->s), warn, c);
+}
