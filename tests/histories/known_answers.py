@@ -11,9 +11,10 @@ from unittest.mock import patch
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("soak", "outages")]
 
 import person
+from caller import is_explained
 from disk import Disk
 from outages import start_until
-from process import CONFLICT, Answer, Stuck
+from process import CONFLICT, UNAVAILABLE, UNKNOWN, Answer, Stuck
 from recorder import Client, Object, Recording
 from world import World
 
@@ -52,9 +53,27 @@ class KnownAnswers(unittest.TestCase):
 
     def test_a_lock_ends_before_its_command_begins(self) -> None:
         ticks = self.world.home / "ticks"
-        self.assertRaisesRegex(Stuck, "exit 1,", start_until, ticks.exists, lambda: Popen("false"))
-        commands = iter([["sh", "-c", "exit 113"], ["touch", str(ticks)]])
-        self.assertEqual(start_until(ticks.exists, lambda: Popen(next(commands))).wait(), 0)
+        lost = ["sh", "-c", "exit 113"]
+        self.assertRaisesRegex(Stuck, "exit 113,", start_until, self.world, ticks.exists, lambda: Popen(lost))
+
+        self.enterContext(patch.object(self.world, "redaction_held_ledger", return_value=True))
+        self.assertRaisesRegex(Stuck, "exit 1,", start_until, self.world, ticks.exists, lambda: Popen("false"))
+        commands = iter([lost, ["touch", str(ticks)]])
+        self.assertEqual(start_until(self.world, ticks.exists, lambda: Popen(next(commands))).wait(), 0)
+
+    def test_a_long_wait_needs_a_chore_that_held_the_lock(self) -> None:
+        def is_excused(verb: str, status: int, text: str) -> bool:
+            return is_explained(self.world, self.copy, verb, status, refusal(status, text, took_s=11))
+
+        taken = "the append lock is held by process 7"
+        self.assertFalse(is_excused("fact", UNAVAILABLE, taken))
+
+        with patch("time.monotonic", side_effect=[0, 11]), self.copy.chores.running():
+            pass
+        self.assertTrue(is_excused("fact", UNAVAILABLE, taken))
+        self.assertFalse(is_excused("fact", UNAVAILABLE, "the state was removed"))
+        self.assertFalse(is_excused("fact", UNKNOWN, taken))
+        self.assertFalse(is_excused("sync", UNAVAILABLE, taken))  # that chore is the command itself
 
 
 if __name__ == "__main__":

@@ -7,6 +7,8 @@ from machines import Machine, Site
 from process import TIMEOUT, UNAVAILABLE, UNKNOWN, Door
 from world import FILES, HEADING, Copy, World
 
+REDACTION_SPREAD_S = 10  # the other machines rewrite their ledgers after the command has ended
+
 
 class ClusterWorld(World):
     undecided_statuses = (TIMEOUT, UNAVAILABLE, UNKNOWN)
@@ -25,6 +27,9 @@ class ClusterWorld(World):
 
     def decides(self, copy: Copy) -> bool:
         return True
+
+    def redaction_held_ledger(self, began: float, ended: float) -> bool:
+        return self.redactions.longest_within(began - REDACTION_SPREAD_S, ended) > 0
 
     def place_of(self, cwd: Path) -> tuple[dict[str, str], Door]:
         for machine in self.site.machines:

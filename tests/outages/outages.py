@@ -2,6 +2,7 @@
 
 import random
 import signal
+import time
 from contextlib import ExitStack
 from subprocess import Popen
 from typing import Callable
@@ -10,6 +11,7 @@ import formation
 from cluster_world import ClusterWorld
 from machines import Machine, wait_for
 from process import CONFLICT, Stuck
+from world import World
 
 LOCK_LOST = 110 + CONFLICT
 SHIFTS_S = (20, 3600, 40 * 86400, 3650 * 86400)
@@ -20,15 +22,19 @@ TICKS = 'for _ in $(seq "$1"); do echo "$STRATA_FENCE" >>"$0"; sleep 0.1; done'
 Outage = Callable[[Machine], None]
 
 
-def start_until(has_begun: Callable[[], bool], start: Callable[[], Popen[bytes]]) -> Popen[bytes]:
+def start_until(world: World, has_begun: Callable[[], bool], start: Callable[[], Popen[bytes]]) -> Popen[bytes]:
     """A redaction can hold up the ledger for a whole term. Then a lock ends before its command begins."""
+    began = time.monotonic()
     holder = start()
 
     def runs() -> bool:
-        nonlocal holder
+        nonlocal began, holder
         if holder.poll() is not None and not has_begun():
-            if holder.returncode != LOCK_LOST:
+            was_held_up = world.redaction_held_ledger(began, time.monotonic())
+            if holder.returncode != LOCK_LOST or not was_held_up:
                 raise Stuck(f"the lock ended with exit {holder.returncode}, before its command began")
+            world.journal.count("lock lost in a redaction")
+            began = time.monotonic()
             holder = start()
         return has_begun()
 
@@ -145,7 +151,7 @@ class Outages:
         """A command runs there under a lock. It has to end before the next holder's begins."""
         ticks = self.world.home / f"ticks-{next(self.world.journal.numbers)}"
         locked = ["lock", ticks.name, "--ttl=4s", "--wait=30s", "--", "sh", "-c", TICKS, str(ticks)]
-        holder = start_until(ticks.exists, lambda: victim.start(victim.program, *locked, "3000"))
+        holder = start_until(self.world, ticks.exists, lambda: victim.start(victim.program, *locked, "3000"))
         self.network.isolate(victim.address)
         self.go_on_without(victim)
         heir = self.random.choice(self.others(victim))

@@ -1,8 +1,10 @@
 """Calls Strata as one agent. Some calls are killed or stopped, have a wrong clock, or do not wait."""
 
 import random
+import re
 import signal
 import time
+from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Collection, Mapping
@@ -14,6 +16,8 @@ from world import Copy, World
 NEEDS_DECIDER = "once spend budget op next claim done release lock fence".split()
 WAIT_S = 10  # how long a command waits for another process
 TOO_SLOW = (TIMEOUT, UNAVAILABLE, UNKNOWN)  # a lock that stays taken is "unavailable"
+CHORES = ("sync", "archive", "backup", "redact")  # they work on the whole state, under its locks
+LOCK_WAS_TAKEN = re.compile(r"lock is held by process|lock of .* timed out|is at work in this clone|another process")
 CLOCK_NEWS_S = 60  # how long the machines of a cluster remember each other's clocks
 SHIFTS_S = (3600, 40 * 86400, 3650 * 86400)
 CHANCES = {"kill": 0.1, "clock ahead": 0.02, "clock behind": 0.02, "no patience": 0.03}
@@ -31,9 +35,21 @@ class Call:
         return self.outcome is Outcome.KEPT
 
 
+def was_held_up(world: World, copy: Copy, verb: str, status: int, answer: Answer) -> bool:
+    """Whether the command gave up its wait because a chore was in its way. Slowness alone is no excuse."""
+    if status not in TOO_SLOW or answer.ended - answer.began < WAIT_S:
+        return False
+    if verb in NEEDS_DECIDER and world.redaction_held_ledger(answer.began, answer.ended):
+        return True
+
+    chore_s = copy.chores.longest_within(answer.began, answer.ended, own=verb in CHORES)
+    return status != UNKNOWN and chore_s >= WAIT_S / 2 and LOCK_WAS_TAKEN.search(answer.err) is not None
+
+
 def is_explained(world: World, copy: Copy, verb: str, status: int, answer: Answer) -> bool:
-    """Whether a trouble, or a slow machine, accounts for this refusal."""
-    if status in TOO_SLOW and answer.ended - answer.began >= WAIT_S:
+    """Whether a trouble or a chore accounts for this refusal."""
+    if was_held_up(world, copy, verb, status, answer):
+        world.journal.count("held up")
         return True
     if copy.full.since(answer.began):
         if "no_space" in answer.err or "No space left" in answer.err:
@@ -94,9 +110,14 @@ class Caller:
             extra["LD_PRELOAD"] = str(world.preload)
         command += args
         date = time.time()
-        answer = world.run(
-            self.tree, *command, env=extra, kill_after_s=kill_after_s, stop_after_s=stop_after_s
-        )
+        with ExitStack() as spans:
+            if verb in CHORES:
+                spans.enter_context(self.copy.chores.running())
+            if verb == "redact":
+                spans.enter_context(world.redactions.running())
+            answer = world.run(
+                self.tree, *command, env=extra, kill_after_s=kill_after_s, stop_after_s=stop_after_s
+            )
         if answer.status == 0:
             self._took_s[verb] = answer.ended - answer.began
             if mishap.startswith("clock"):

@@ -40,6 +40,28 @@ class Trouble:
         return self._ended >= moment
 
 
+class Spans:
+    """The times in which commands of one kind ran. Several may run at once."""
+
+    def __init__(self) -> None:
+        self._spans: list[list[float]] = []
+
+    @contextmanager
+    def running(self) -> Iterator[None]:
+        span = [time.monotonic(), math.inf]
+        self._spans.append(span)
+        try:
+            yield
+        finally:
+            span[1] = time.monotonic()
+
+    def longest_within(self, began: float, ended: float, own: bool = False) -> float:
+        """For how many seconds of this time one command ran. With `own`, the asker is one, and does not count."""
+        overlaps = [min(end, ended) - max(start, began) for start, end in self._spans]
+        longest_first = sorted([*overlaps, 0.0, 0.0], reverse=True)
+        return longest_first[1 if own else 0]
+
+
 class Gate:
     """Lets many commands run at once, or one thread work alone."""
 
@@ -79,6 +101,7 @@ class Copy:
         self.editing = threading.Lock()  # from an editor's read until Strata has its edit
         self.just_restored: set[Path] = set()  # work trees without an edit since a restore
         self.full = Trouble()
+        self.chores = Spans()  # commands that hold its locks for long
         self.misdated = Trouble()  # its machine has a wrong clock
         self.off = Trouble()  # its machine has no power
         self.synced = -math.inf  # when the last acknowledged sync began
@@ -99,6 +122,7 @@ class World:
         self.journal = Journal()
         self.refusing = Trouble()  # the hub refuses pushes
         self.undecided = Trouble()  # the ledger may be unavailable
+        self.redactions = Spans()
         self.stop = threading.Event()
         self.began = time.monotonic()
         self.env = process.environment(home)
@@ -107,6 +131,10 @@ class World:
 
     def decides(self, copy: Copy) -> bool:
         return copy is self.decider
+
+    def redaction_held_ledger(self, began: float, ended: float) -> bool:
+        """Whether a machine of a cluster may have rewritten the ledger in this time."""
+        return False
 
     def trace(self, text: str) -> None:
         with open(self.home / "trace", "a", encoding="utf-8") as trace:
