@@ -356,7 +356,8 @@ no_marker() {
     mv .git/info/attributes ../attributes
     rm -r .git/strata/views/aside
     run ! $pull
-    grep -q '^<<<<<<<' BOARD.md && grep -q '^<<<<<<<' FACTS.md
+    grep -q '^<<<<<<<' BOARD.md
+    grep -q '^<<<<<<<' FACTS.md
     try 0 status
     has "$stderr" "BOARD.md"
     has "$stderr" "FACTS.md"
@@ -474,7 +475,7 @@ no_marker() {
         try 2 init --git-merge "$pattern"
         has "$stderr" "--git-merge: invalid pattern: $pattern"
     done
-    ! grep -q merge=strata .git/info/attributes
+    run ! grep -q merge=strata .git/info/attributes
 }
 
 @test "a NUL byte in info/attributes survives init --git-merge and uninit" {
@@ -785,7 +786,8 @@ died_replacing() {
     run --separate-stderr strata append MEMORY.md two
     [ "$status" -ne 0 ]
     has "$stderr" strata-old
-    [ -L .MEMORY.md.strata-old ] && [ -e "$views/writing" ]
+    [ -L .MEMORY.md.strata-old ]
+    [ -e "$views/writing" ]
     rm .MEMORY.md.strata-old
     # neither the text of the journal nor what that was made from: it would be put aside
     echo precious >.MEMORY.md.strata-old
@@ -950,7 +952,7 @@ shared() {
     same "$(strata fact get file:crlf.md text | od -c | head -1)" "$(printf 'a\r\nb\r\nc\r\n\n' | od -c | head -1)"
     same "$(strata track | tr '\n' ' ')" "MEMORY.md full.md crlf.md "
     try 1 track missing.md
-    try 3 view add heartbeat --file missing.md || true
+    try 0 view add heartbeat --file missing.md # a view makes its file
 }
 
 @test "a pattern tracks what matches, later files too" {

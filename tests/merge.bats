@@ -141,7 +141,8 @@ pending() { # pending FILTER
     has "$(cat err)" '"b" "title": changed by both'
     hasnt "$(cat err)" "pending"
     merged
-    [ ! -e .git/strata ] && [ ! -e .strata ]
+    [ ! -e .git/strata ]
+    [ ! -e .strata ]
 }
 
 @test "init --git-merge says what it does, can be repeated, and uninit takes it back exactly" {

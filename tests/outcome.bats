@@ -135,7 +135,8 @@ lost() {
     exec 8<&-
     whole=$(grep -c '0$' printed)
     left=$(strata inbox --limit 0 --json | jq '.data | length')
-    [ "$whole" -ge 75 ] && [ "$whole" -lt 200 ]
+    [ "$whole" -ge 75 ]
+    [ "$whole" -lt 200 ]
     [ $((whole + left)) -ge 200 ]      # nothing was lost
     [ $((whole + left)) -le 220 ]      # one piece is shown again
     same "$(strata inbox --ack --limit 0 | wc -l)" "$left"

@@ -805,7 +805,10 @@ same_ledger() {
         meanwhile "$label" a "$tidy"
         # What nothing refers to yet is away: then git says so, and the next one does it again.
         case $label in
-        hashed | committed) [ "$status" -ne 0 ] && has "$stderr" "git" ;;
+        hashed | committed)
+            [ "$status" -ne 0 ]
+            has "$stderr" "git"
+            ;;
         *) same "$label $status" "$label 0" ;;
         esac
     done

@@ -17,7 +17,7 @@ setup() {
 @test "a command does not start if its term was over before the grant arrived" {
     strata lock acquire other
     touch slow
-    (eventually test -s slow && sleep 0.3; rm slow) 3>&- &
+    (if eventually test -s slow; then sleep 0.3; fi; rm slow) 3>&- &
     echo '#!/no/such/shell' >broken && chmod +x broken # any start would be reported
     try 113 lock db --ttl 200ms -- ./broken
 }

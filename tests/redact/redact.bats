@@ -186,8 +186,8 @@ load secrets
     leak
     : >../screen
     {
-        eventually grep -q "not shown" ../screen && echo "$SECRET"
-        eventually grep -q "for good" ../screen && echo y
+        if eventually grep -q "not shown" ../screen; then echo "$SECRET"; fi
+        if eventually grep -q "for good" ../screen; then echo y; fi
         eventually grep -q "redacted 4" ../screen
     } | script -qefc "$STRATA redact -" ../screen
     clean . ../screen
