@@ -5,8 +5,8 @@
 
 /* The colon of a field stands within this many bytes. */
 #define FIELD_NAME_SIZE_MAX 40
-/* Each addition to a list of dependencies copies it. Beyond this, they go into the notes. Bytes. */
-#define ADDED_NAMES_SIZE_MAX 1024
+/* Each comma of a title may begin a remark, so only this much of one is read. Bytes. */
+#define REMARK_SIZE_MAX 1024
 
 /* "**Name:** value", "_Name: value_", "Depends on #3". */
 static enum st_task_field field_of(struct st_str text, struct st_str *value)
@@ -22,19 +22,35 @@ static enum st_task_field field_of(struct st_str text, struct st_str *value)
     return st_word_field(name, false);
 }
 
+static void add_names(struct st_md *md, struct st_listed *task, enum st_task_field field,
+                      struct st_str names)
+{
+    struct st_buf *all = field == ST_FIELD_DEPENDS ? &task->depends : &task->blocks;
+    st_buf_add_text(all, all->n > 0 ? "," : "");
+    st_buf_add_str(all, names);
+    task->fields[field] = st_buf_str(all);
+    md->failed = md->failed || all->failed;
+}
+
 bool st_listed_set(struct st_md *md, struct st_listed *task, enum st_task_field field,
                    struct st_str value)
 {
     struct st_str *to = &task->fields[field];
-    bool adds = field >= ST_FIELD_DEPENDS && to->n < ADDED_NAMES_SIZE_MAX;
+    bool adds = field >= ST_FIELD_DEPENDS;
     if (field == ST_FIELD_NONE || (to->n > 0 && !adds))
         return false;
     if (field != ST_FIELD_TITLE)
         value = st_text_trim(st_md_words(md, value), "*_ ");
     if (field == ST_FIELD_PRIORITY && st_word_priority(value) < 0)
         return st_word_is_none(value);
-    if (field <= ST_FIELD_STATUS || field == ST_FIELD_PRIORITY || !st_word_is_none(value))
-        *to = to->n > 0 ? st_md_join(md, *to, ",", value) : value;
+
+    bool has_value =
+        field <= ST_FIELD_STATUS || field == ST_FIELD_PRIORITY || !st_word_is_none(value);
+    if (has_value && adds)
+        add_names(md, task, field, value);
+    else if (has_value)
+        *to = value;
+
     if (field == ST_FIELD_STATUS || field == ST_FIELD_PRIORITY)
         return !st_word_has_remark(value);
     return !adds || st_text_find(value, "(") == NULL;
@@ -46,7 +62,12 @@ void st_listed_fill(struct st_md *md, const struct st_listed *task, struct st_ta
     struct st_str state = st_str_of(task->box != NULL ? task->box : "open");
     if (fields[ST_FIELD_STATUS].n > 0 && st_word_in(state, "open,in_progress"))
         state = st_word_state(md, fields[ST_FIELD_STATUS]);
+
+    bool is_open = st_word_in(state, "open") && line->state.n == 0;
+    if (is_open && task->doubt.n > 0)
+        state = ST_STR("held");
     st_task_line_set_state(line, state);
+
     if (fields[ST_FIELD_KEY].n > 0 && line->key.n == 0)
         line->key = fields[ST_FIELD_KEY];
     if (fields[ST_FIELD_AGENT].n > 0)
@@ -132,38 +153,54 @@ static struct st_str up_to(struct st_str text, const char *characters)
     return (struct st_str){text.p, size};
 }
 
-/* "T1", "task 2" and "2.1 and 3" do, "5 minutes" does not. */
-static bool names_tasks(struct st_str text)
+/* "[P1]", "[high]" and "(low priority)" do. But "(minor)" and "(P2 socket)" may describe anything. */
+static bool names_priority(struct st_str remark, char opening)
 {
-    return st_word_label(text).n > 0 &&
-           (!isdigit((unsigned char)text.p[0]) || st_text_trim(text, "0123456789.,-&and ").n == 0);
+    struct st_str rest = st_text_trim(up_to(remark, ",;"), "*_. ");
+    bool enclosed = opening == '(' || opening == '[';
+    while (rest.n > 0 && !isalnum((unsigned char)rest.p[0]))
+        st_take_front(&rest, 1);
+
+    struct st_str first = st_take_until(&rest, ' ');
+    if (rest.n > 0)
+        return opening != ',' && st_word_in(rest, "priority");
+    if (st_word_in(first, "p0,p1,p2,p3,p4"))
+        return opening != ',';
+
+    bool is_tag = opening == '[' || (first.n > 1 && isupper((unsigned char)first.p[1]));
+    return enclosed && is_tag && st_word_in(first, "critical,urgent,high,medium,low");
 }
 
 /* A title is prose, and "(status: 404)" or "(id: string)" may be a part of it. So a value counts only
- * if it fits its field. */
+ * if it fits its field. `opening` is the first byte of what sets the remark off. */
 static void read_remark(struct st_md *md, struct st_listed *task, struct st_str remark,
-                        bool enclosed)
+                        char opening)
 {
-    struct st_str value = {0}, rest = remark;
+    struct st_str value = remark;
     enum st_task_field field = field_of(remark, &value);
-    bool fits = enclosed;
-    if (field >= ST_FIELD_DEPENDS) {
-        fits = enclosed || names_tasks(value);
-    } else if (field != ST_FIELD_NONE) {
-        value = up_to(value, ",;");
-        fits = field == ST_FIELD_STATUS ? enclosed && st_word_known_state(value) != NULL
-               : field == ST_FIELD_AGENT
-                   ? enclosed
-                   : field == ST_FIELD_PRIORITY || (enclosed && names_tasks(value));
-    } else if (st_word_in(st_take_until(&rest, ' '), "after,requires,needs")) {
-        field = ST_FIELD_DEPENDS;
-        value = rest;
-        fits = enclosed && names_tasks(value);
-    } else if (st_text_trim(remark, "0123456789,.# ").n > 0) {
-        bool holds = st_word_in(remark, "blocked,on hold,deferred,in progress,in review,wip");
-        field = holds ? ST_FIELD_STATUS : ST_FIELD_PRIORITY;
-        value = remark;
+    bool enclosed = opening == '(' || opening == '[';
+    bool fits = false;
+    if (field != ST_FIELD_BLOCKS)
+        value = up_to(field == ST_FIELD_NONE ? remark : value, ",;");
+
+    if (field == ST_FIELD_BLOCKS) {
+        fits = enclosed || st_word_names_tasks(value);
+    } else if (field == ST_FIELD_STATUS) {
+        fits = enclosed && st_word_known_state(value) != NULL;
+    } else if (field == ST_FIELD_AGENT) {
+        fits = enclosed;
+    } else if (field == ST_FIELD_PRIORITY) {
+        fits = true;
+    } else if (field == ST_FIELD_KEY || field == ST_FIELD_PARENT) {
+        fits = enclosed && st_word_names_tasks(value);
+    } else if (st_word_in(remark, "blocked,on hold,deferred,in progress,in review,wip")) {
+        field = ST_FIELD_STATUS;
+        fits = enclosed;
+    } else if (field == ST_FIELD_NONE) {
+        field = ST_FIELD_PRIORITY;
+        fits = names_priority(remark, opening);
     }
+
     if (fits)
         st_listed_set(md, task, field, value);
 }
@@ -174,11 +211,13 @@ void st_listed_read_title(struct st_md *md, struct st_listed *task)
     while (rest.n > 0) {
         if (st_task_line_skip_mark(&rest))
             continue;
+
+        char opening = rest.p[0];
         bool enclosed = st_take_text(&rest, "(") || st_take_text(&rest, "[");
         if (enclosed || st_take_text(&rest, ", ") || st_take_text(&rest, "; ") ||
             st_take_text(&rest, ". ") || st_take_text(&rest, "| ") || st_take_text(&rest, "- ") ||
             st_take_text(&rest, "– ") || st_take_text(&rest, "— "))
-            read_remark(md, task, up_to(st_text_cut(rest, ADDED_NAMES_SIZE_MAX), ")]|"), enclosed);
+            read_remark(md, task, up_to(st_text_cut(rest, REMARK_SIZE_MAX), ")]|"), opening);
         else
             st_take_front(&rest, 1);
     }

@@ -1,28 +1,7 @@
 /* task_finder.c - see task_finder.h. */
 #include "markdown/task_finder.h"
 
-#include <ctype.h>
 #include <stdlib.h>
-
-struct st_listed *st_task_list_add(struct st_task_list *list, size_t first)
-{
-    if (!st_grow(&list->tasks, &list->cap, list->count + 1, sizeof *list->tasks)) {
-        list->md->failed = true;
-        return NULL;
-    }
-    list->tasks[list->count] = (struct st_listed){
-        .first = first, .title_end = first + 1, .end = first + 1, .notes = st_buf_new()};
-    return &list->tasks[list->count++];
-}
-
-void st_task_list_release(struct st_task_list *list)
-{
-    for (size_t i = 0; i < list->count; i++)
-        st_buf_release(&list->tasks[i].notes);
-    free(list->tasks);
-    free((void *)list->left_out);
-    *list = (struct st_task_list){0};
-}
 
 /* --- where the finder is ---------------------------------------------------------------------- */
 
@@ -37,6 +16,8 @@ struct finder {
     const char *implied;    /* the state of an item without a box; NULL: it is no task */
     bool signs;             /* an item begins with a sign such as ☐, so ✅ is a box too */
     bool records; /* task-master's form: "# Task ID: 1" begins a task, and headings are fields */
+    size_t last_record;  /* a task, from 1 */
+    size_t criteria_end; /* the boxes before this line are acceptance criteria */
 };
 
 static struct st_listed *open_task(const struct finder *r)
@@ -54,17 +35,12 @@ static bool in_item(const struct finder *r)
     return r->open != 0 && open_line(r)->kind != ST_MD_HEADING;
 }
 
-static size_t indentation(const struct st_md_line *l)
-{
-    return (size_t)(st_md_trim(l->source).p - l->source.p);
-}
-
 /* Ends the tasks that do not contain this line. */
 static void close_tasks(struct finder *r, const struct st_md_line *l, bool headings)
 {
     /* To Markdown, a line without a bullet contains nothing. Its author indents what belongs to it. */
     bool below_plain_line = in_item(r) && open_line(r)->kind != ST_MD_ITEM;
-    if (below_plain_line && !headings && indentation(l) > indentation(open_line(r)))
+    if (below_plain_line && !headings && st_form_indentation(l) > st_form_indentation(open_line(r)))
         return;
 
     uint32_t depth = l->depth - (l->kind == ST_MD_ITEM);
@@ -93,6 +69,7 @@ static void add_note(struct finder *r, size_t i)
     struct st_listed *task = open_task(r);
     const struct st_md_line *lines = r->md->lines;
     struct st_str text = lines[i].source;
+    r->list->roles[i] = (struct st_line_role){r->open, true};
     if (task->notes.n == 0)
         task->notes_first = i;
     else
@@ -108,54 +85,7 @@ static void add_note(struct finder *r, size_t i)
 
 static bool has_bracket(struct st_str text)
 {
-    return st_text_starts(text, "[") || st_text_starts(text, "\\[");
-}
-
-static enum st_box_found box_of(const struct st_md_line *l)
-{
-    struct st_str text = l->text;
-    const char *state;
-    enum st_box_found found = l->kind <= ST_MD_MORE ? st_word_take_box(&text, &state) : ST_NO_BOX;
-    bool bare = found == ST_KNOWN_BOX && l->source.p[0] == '[';
-    return l->kind == ST_MD_ITEM || bare ? found : ST_NO_BOX;
-}
-
-static bool has_marks(const struct st_md_line *l)
-{
-    return l->kind <= ST_MD_MORE && st_task_line_begins(l->text);
-}
-
-static bool has_title(const struct st_md_line *l)
-{
-    struct st_str text = l->text;
-    const char *state;
-    st_word_take_box(&text, &state);
-    return st_task_line_behind_marks(text).n > 0;
-}
-
-/* A formatter may wrap a task before one of its marks. So marks in the next line begin a new task
- * only if they cannot be the rest of this one. */
-static bool marks_begin_task(const struct st_md *md, size_t first, size_t i)
-{
-    const struct st_md_line *l = &md->lines[i];
-    struct st_str seq;
-    if (!has_marks(l))
-        return false;
-
-    bool numbered = st_task_line_seq(l->text, &seq);
-    if (numbered && st_task_line_seq(md->lines[first].text, &seq))
-        return true;
-    if (!has_title(l) || !has_title(&md->lines[i - 1]))
-        return false;
-    return numbered || indentation(l) <= indentation(&md->lines[first]);
-}
-
-/* In a queue of plain lines, each line stands for itself, unless it is indented. */
-static bool ends_plain_line(const struct st_md *md, size_t first, size_t i)
-{
-    const struct st_md_line *l = &md->lines[first];
-    return l->kind != ST_MD_ITEM && has_marks(l) && has_title(&md->lines[i - 1]) &&
-           !has_marks(&md->lines[i]) && indentation(&md->lines[i]) <= indentation(l);
+    return st_text_starts(text, "[") || st_text_starts(text, "\\[") || st_text_starts(text, "`[");
 }
 
 /* The index behind the lines that continue this one. */
@@ -165,15 +95,29 @@ static size_t wrapped_end(const struct finder *r, size_t first)
     struct st_str value;
     size_t i = first + 1;
     for (; i < r->md->count && lines[i].kind == ST_MD_MORE; i++) {
-        bool field = !has_marks(&lines[i]) && st_field_first(&lines[i], &value) != ST_FIELD_NONE;
+        bool field =
+            !st_form_has_marks(&lines[i]) && st_field_first(&lines[i], &value) != ST_FIELD_NONE;
         bool ends = r->view ? field && !r->view->continues(r->view->arg, first, i)
-                            : field || st_text_starts(lines[i].text, "</");
-        if (ends || box_of(&lines[i]) != ST_NO_BOX)
-            break;
-        if (marks_begin_task(r->md, first, i) || ends_plain_line(r->md, first, i))
+                            : field || st_text_starts(lines[i].text, "</") ||
+                                  st_form_is_criteria_label(lines[i].text);
+        if (ends || st_form_ends_title(r->md, first, i))
             break;
     }
     return i;
+}
+
+/* "- [ ]* title" */
+static bool has_star(struct st_str text)
+{
+    st_take_until(&text, ']');
+    return st_text_starts(text, "* ") || st_text_starts(text, "\\* ");
+}
+
+/* "- `[x]` = done" explains a box. */
+static bool is_legend(const struct st_md_line *l, struct st_str title)
+{
+    return st_text_starts(title, "= ") ||
+           (st_text_starts(l->text, "`[") && st_word_known_state(title) != NULL);
 }
 
 static size_t read_item(struct finder *r, size_t i, const char *box)
@@ -188,10 +132,21 @@ static size_t read_item(struct finder *r, size_t i, const char *box)
     if (comment != NULL && st_text_find(title, "-->") == NULL && end < r->md->count &&
         r->md->lines[end].kind == ST_MD_COMMENT)
         title.n = (size_t)(comment - title.p);
+
+    const struct st_md_line *l = &r->md->lines[i];
+    if (!r->view && (st_form_is_placeholder(title) || is_legend(l, title))) {
+        r->list->left_out[i] = "a placeholder or a legend, not a task";
+        return end;
+    }
+
     struct st_listed *task = begin_task(r, i, box);
     if (task != NULL) {
+        task->optional =
+            !r->view && st_form_box(l) == ST_KNOWN_BOX && has_star(st_text_cut(l->text, 8));
         task->fields[ST_FIELD_TITLE] = title;
         task->title_end = task->end = end;
+        for (size_t k = i; k < end; k++)
+            r->list->roles[k].task = r->open;
     }
     return end;
 }
@@ -202,10 +157,12 @@ static size_t read_more_names(struct finder *r, size_t i, enum st_task_field fie
     const struct st_md_line *lines = r->md->lines;
     uint32_t depth = lines[i].depth + listed;
     for (i++; i < r->md->count && lines[i].depth == depth; i++) {
-        bool more = listed ? lines[i].kind == ST_MD_ITEM && box_of(&lines[i]) == ST_NO_BOX
+        bool more = listed ? lines[i].kind == ST_MD_ITEM && st_form_box(&lines[i]) == ST_NO_BOX
                            : lines[i].kind == ST_MD_MORE && st_word_label(lines[i].text).n > 0;
-        if (!more || has_marks(&lines[i]))
+        if (!more || st_form_has_marks(&lines[i]))
             break;
+
+        r->list->roles[i].task = r->open;
         if (!st_listed_set(r->md, open_task(r), field, lines[i].text))
             add_note(r, i);
     }
@@ -223,7 +180,9 @@ static size_t read_below(struct finder *r, size_t i)
     bool whole = direct && st_listed_read_line(r->md, task, l);
     bool ornament = l->kind == ST_MD_COMMENT ||
                     (l->kind == ST_MD_RULE && l->depth == 0 && l->source.p[0] != '|');
-    if (!whole && (r->view || !ornament))
+    if (whole)
+        r->list->roles[i].task = r->open;
+    else if (r->view || !ornament)
         add_note(r, i);
     if (!direct || field == ST_FIELD_NONE)
         return i + 1;
@@ -231,75 +190,33 @@ static size_t read_below(struct finder *r, size_t i)
                field >= ST_FIELD_DEPENDS ? read_more_names(r, i, field, value.n == 0) : i + 1;
 }
 
+static size_t read_record(struct finder *r, size_t i, struct st_record_form form)
+{
+    struct st_md_line first = r->md->lines[i];
+    const char *box = r->implied;
+    st_word_take_box(&first.text, &box);
+    if (box == NULL && !form.has_status) {
+        for (size_t k = i; k < form.end; k++)
+            r->list->left_out[k] = "a record is a task only with `Status: todo`, or below a "
+                                   "heading such as `Ready`";
+        return form.end;
+    }
+
+    while (in_item(r))
+        r->open = open_task(r)->parent;
+    struct st_listed *task = begin_task(r, i, box);
+    if (task == NULL)
+        return form.end;
+
+    r->last_record = r->open;
+    if (!st_listed_read_line(r->md, task, &first))
+        add_note(r, i);
+    for (i++; i < form.end;)
+        i = read_below(r, i);
+    return i;
+}
+
 /* --- headings --------------------------------------------------------------------------------- */
-
-/* Whether a status stands below the heading, and belongs to no box. */
-static bool has_status(const struct st_md *md, size_t heading)
-{
-    bool in_box = false;
-    for (size_t i = heading + 1; i < md->count && md->lines[i].kind != ST_MD_HEADING; i++) {
-        const struct st_md_line *l = &md->lines[i];
-        if (l->depth == (l->kind == ST_MD_ITEM))
-            in_box = box_of(l) != ST_NO_BOX;
-        in_box = in_box || has_marks(l);
-        if (!in_box && l->depth <= 1 && st_field_has_status(l))
-            return true;
-    }
-    return false;
-}
-
-/* Whether the table with this head lists the fields of one task. */
-static bool is_table_of_fields(const struct st_md *md, size_t head)
-{
-    for (size_t i = head + 2; i < md->count && md->lines[i].kind == ST_MD_ROW; i++)
-        if (st_field_has_status(&md->lines[i]))
-            return true;
-    return false;
-}
-
-static bool begins_tasks(const struct st_md *md, size_t i)
-{
-    const struct st_md_line *l = &md->lines[i];
-    return l->kind == ST_MD_HEADING ? has_status(md, i)
-           : l->kind == ST_MD_HEAD  ? !is_table_of_fields(md, i)
-                                    : box_of(l) == ST_KNOWN_BOX || has_marks(l);
-}
-
-static bool has_tasks(const struct st_md *md, size_t heading)
-{
-    for (size_t i = heading + 1; i < md->count; i++) {
-        if (md->lines[i].kind == ST_MD_HEADING && md->lines[i].level <= md->lines[heading].level)
-            break;
-        if (begins_tasks(md, i))
-            return true;
-    }
-    return false;
-}
-
-/* "Task 3: title" and "T-12 title", but not "3. Scope" or "P1". */
-static bool is_named_like_a_task(struct st_str title)
-{
-    struct st_str label = st_word_label(title);
-    return label.n > 0 && !isdigit((unsigned char)title.p[0]) &&
-           !st_word_in(label, "p0,p1,p2,p3,p4");
-}
-
-/* The first heading is the title of the document if all tasks follow it, and none of them is its equal. */
-static bool is_document_title(const struct finder *r, size_t heading)
-{
-    const struct st_md_line *lines = r->md->lines;
-    bool tasks = false;
-    if (r->section != 0 || r->list->count > 0 ||
-        (lines[heading].level > 1 && st_task_line_name(lines[heading].text).n > 0))
-        return false;
-    for (size_t i = heading + 1; i < r->md->count; i++) {
-        bool task = begins_tasks(r->md, i);
-        if (task && lines[i].kind == ST_MD_HEADING && lines[i].level <= lines[heading].level)
-            return false;
-        tasks = tasks || task;
-    }
-    return tasks;
-}
 
 /* "[x] title", or task-master's "title [done]". NULL if there is no box. */
 static const char *take_heading_box(const struct finder *r, struct st_str *title)
@@ -336,8 +253,9 @@ static size_t read_heading(struct finder *r, size_t i)
     struct st_str title = l->text, key = {0};
     bool record = st_field_first(l, &key) == ST_FIELD_KEY;
     const char *box = take_heading_box(r, &title);
-    bool is_task = record || box != NULL || st_task_line_begins(title) ||
-                   (has_status(r->md, i) && !is_document_title(r, i));
+    bool is_first = r->section == 0 && r->list->count == 0;
+    bool by_status = st_heading_has_own_status(r->md, i, is_first);
+    bool is_task = record || box != NULL || st_task_line_begins(title) || by_status;
     r->records = r->records || record;
     if (!is_task && r->records && r->open != 0)
         return read_below(r, i);
@@ -347,7 +265,7 @@ static size_t read_heading(struct finder *r, size_t i)
         st_listed_set(r->md, task, record ? ST_FIELD_KEY : ST_FIELD_TITLE, record ? key : title);
     else if (r->open != 0)
         add_note(r, i);
-    else if (is_named_like_a_task(title) && !has_tasks(r->md, i))
+    else if (st_heading_looks_like_task(r->md, i))
         r->list->left_out[i] =
             "a heading is a task only with a box, or with `Status: todo` below it";
     begin_section(r, i, is_task ? ST_STR("") : st_text_cut(st_md_words(r->md, title), 80));
@@ -361,12 +279,18 @@ static size_t read_heading(struct finder *r, size_t i)
 static bool is_plain_text(const struct finder *r, const struct st_md_line *l)
 {
     const struct st_listed *task = open_task(r);
-    if (r->view)
+    struct st_str title = l->text;
+    const char *state;
+    st_word_take_box(&title, &state);
+    if (r->view || st_task_line_begins(title))
         return false;
     if (!has_bracket(l->text) && !r->signs)
         return true;
-    return task != NULL && r->section == task->first + 1 &&
-           (r->records || st_task_line_name(task->fields[ST_FIELD_TITLE]).n > 0);
+    if (task == NULL || r->section != task->first + 1)
+        return false;
+
+    struct st_str heading = st_task_line_behind_marks(task->fields[ST_FIELD_TITLE]);
+    return r->records || st_task_line_name(heading).n > 0;
 }
 
 static bool uses_signs(const struct st_md *md)
@@ -382,29 +306,17 @@ static bool uses_signs(const struct st_md *md)
     return false;
 }
 
-/* "**[ ] title**", "1.1 [x] title", "☐ title". */
-static bool has_stray_box(struct st_str text)
+/* A line with marks or a name of its own is a task wherever it stands. */
+static bool is_criterion(const struct finder *r, size_t i)
 {
+    struct st_listed line = {.fields[ST_FIELD_TITLE] = r->md->lines[i].text};
+    struct st_str *title = &line.fields[ST_FIELD_TITLE];
     const char *state;
-    text = st_text_trim(text, "*_-0123456789. ");
-    return st_word_take_box(&text, &state) == ST_KNOWN_BOX;
-}
+    if (i >= r->criteria_end || r->md->lines[i].kind > ST_MD_MORE)
+        return false;
 
-/* Why a line of a plan that belongs to no task is reported. NULL: it does not look like a task. */
-static const char *reason_for(const struct st_md_line *l)
-{
-    struct st_str text = l->text;
-    const char *state;
-    bool has_box = st_md_take_marker(&text) && st_word_take_box(&text, &state) == ST_KNOWN_BOX;
-    if (l->kind == ST_MD_INDENTED && (has_box || st_task_line_begins(text)))
-        return "its indentation makes it code; indent it by less than four spaces";
-    if (l->kind <= ST_MD_MORE && st_text_starts(text, "|"))
-        return "a table needs a line such as |---|---| below its head";
-    if (l->depth > 0 && l->kind <= ST_MD_MORE && st_field_first(l, &text) == ST_FIELD_NONE)
-        return "a list without boxes; a task begins with `- [ ]`";
-    if (l->kind <= ST_MD_MORE && has_stray_box(l->text))
-        return "a box outside a list; a task begins with `- [ ]`";
-    return NULL;
+    bool has_box = st_word_take_box(title, &state) == ST_KNOWN_BOX;
+    return has_box && !st_task_line_begins(*title) && !st_listed_is_step(&line);
 }
 
 /* Returns the index of the next line to read. */
@@ -412,16 +324,38 @@ static size_t read_line(struct finder *r, size_t i)
 {
     const struct st_md_line *l = &r->md->lines[i];
     close_tasks(r, l, false);
-    enum st_box_found box = is_plain_text(r, l) ? ST_NO_BOX : box_of(l);
+    bool is_text = l->kind <= ST_MD_HEADING;
+    if (!r->view && is_text && i >= r->criteria_end && st_form_is_criteria_label(l->text) &&
+        st_form_box(l) == ST_NO_BOX)
+        r->criteria_end = st_form_criteria_end(r->md, i);
+
+    if (is_criterion(r, i)) {
+        if (r->open != 0)
+            add_note(r, i);
+        else
+            r->list->left_out[i] = "acceptance criteria without a task above them";
+        return i + 1;
+    }
+
+    /* Below a task, such fields are its own. */
+    bool below_task = r->open != 0 && r->open != r->last_record;
+    struct st_record_form form = {0};
+    if (!r->view && !below_task)
+        form = st_form_record(r->md, i);
+    if (form.end != 0)
+        return read_record(r, i, form);
+
+    enum st_box_found box = is_plain_text(r, l) ? ST_NO_BOX : st_form_box(l);
     bool plan = !r->view && !in_item(r);
     if (box == ST_KNOWN_BOX)
         return read_item(r, i, NULL);
-    if (has_marks(l) && (has_title(l) || !in_item(r) || st_text_find(l->text, "[seq:") != NULL))
+    if (st_form_has_marks(l) &&
+        (st_form_has_title(l) || !in_item(r) || st_text_find(l->text, "[seq:") != NULL))
         return read_item(r, i, r->implied);
     if (plan && l->kind == ST_MD_HEADING)
         return read_heading(r, i);
     if (plan && l->kind == ST_MD_HEAD && !r->records &&
-        (r->open == 0 || !is_table_of_fields(r->md, i)))
+        (r->open == 0 || !st_heading_is_table_of_fields(r->md, i)))
         return st_task_table_read(r->list, i);
     if (box == ST_UNKNOWN_BOX)
         r->list->left_out[i] = "a box that is not known";
@@ -432,7 +366,7 @@ static size_t read_line(struct finder *r, size_t i)
     /* Below "## To do" or "## Done", an item needs no box. */
     if (l->kind == ST_MD_ITEM && l->depth == 1 && r->implied != NULL && !st_word_is_none(l->text))
         return read_item(r, i, r->implied);
-    r->list->left_out[i] = r->view ? "expected `- [ ] title`" : reason_for(l);
+    r->list->left_out[i] = r->view ? "expected `- [ ] title`" : st_form_reason(l);
     return i + 1;
 }
 
@@ -440,7 +374,7 @@ static size_t read_line(struct finder *r, size_t i)
 static size_t front_matter_end(const struct st_md *md)
 {
     for (size_t i = 1; i < md->count && st_str_equal(md->lines[0].source, ST_STR("---")); i++) {
-        if (box_of(&md->lines[i]) != ST_NO_BOX || md->lines[i].source.p[0] == '#')
+        if (st_form_box(&md->lines[i]) != ST_NO_BOX || md->lines[i].source.p[0] == '#')
             break;
         if (st_str_equal(md->lines[i].source, ST_STR("---")))
             return i + 1;
@@ -453,9 +387,12 @@ void st_task_list_read(struct st_task_list *list, struct st_md *md, const struct
     struct finder r = {.list = list, .md = md, .view = view, .signs = uses_signs(md)};
     *list = (struct st_task_list){.md = md};
     list->left_out = (const char **)calloc(md->count + 1, sizeof *list->left_out);
-    md->failed = md->failed || list->left_out == NULL;
-    for (size_t i = view ? 0 : front_matter_end(md); !md->failed && i < md->count;)
+    list->roles = calloc(md->count + 1, sizeof *list->roles);
+    md->failed = md->failed || list->left_out == NULL || list->roles == NULL;
+
+    size_t first = view ? 0 : front_matter_end(md);
+    for (size_t i = first; !md->failed && i < md->count;)
         i = read_line(&r, i);
-    for (size_t i = 0; !view && i < list->count; i++)
-        st_listed_read_title(md, &list->tasks[i]);
+    if (!view && !md->failed)
+        st_task_list_read_sections(list, first);
 }

@@ -5,8 +5,10 @@
  *   [seq:57] title         a line that begins with marks, with or without a bullet
  *   ## title               a heading with a box, or with "Status: ..." below it
  *   | Task | Status |      a row of such a table
+ *   - ID: 7                a record, with "Title: ..." below it
  *
  * A line such as "Blocked by: 3" below a task is a field. Other text below it is its notes.
+ * Placeholders and acceptance criteria are no tasks.
  */
 #ifndef ST_TASK_FINDER_H
 #define ST_TASK_FINDER_H
@@ -23,14 +25,28 @@ struct st_listed {
     struct st_str fields[ST_FIELD_COUNT]; /* the source of the title, the words of the others */
     struct st_str key_cell;               /* in a table: the source of the key */
     struct st_buf notes;
-    size_t notes_first; /* the index of their first line */
+    size_t notes_first;            /* the index of their first line */
+    struct st_buf depends, blocks; /* the memory of these two fields */
+
+    /* Only in a plan, not in a view: */
+    bool optional;       /* Kiro's star stands behind its box, or that of a task around it */
+    size_t phase;        /* the line of the heading "Phase ..." above it, from 1; 0: none */
+    struct st_str doubt; /* words that may say that it must not start; "": none */
+    size_t doubt_line;   /* the index of its own line, or of the one that it got them from */
+};
+
+/* Whom a line belongs to. */
+struct st_line_role {
+    size_t task; /* from 1; 0: none */
+    bool note;   /* it is in the task's notes; false: it is the title, or fields and nothing else */
 };
 
 struct st_task_list {
     struct st_md *md;
     struct st_listed *tasks;
     size_t count, cap;
-    const char **left_out; /* for each line of md: why it is not read, or NULL */
+    const char **left_out;      /* for each line of md: why it is not read, or NULL */
+    struct st_line_role *roles; /* for each line of md */
 };
 
 /* A formatter may wrap a title before "state: ...". Only a view can tell that from a field. */
@@ -46,11 +62,16 @@ struct st_task_view {
 void st_task_list_read(struct st_task_list *list, struct st_md *md,
                        const struct st_task_view *view);
 void st_task_list_release(struct st_task_list *list);
-/* Sets the box of a line, and the marks that the task's fields name. Dependencies are left out. */
+/* Sets the box of a line, and the marks that the task's fields name. Dependencies are left out.
+ * An open task gets the state "held" if there is a doubt. */
 void st_listed_fill(struct st_md *md, const struct st_listed *task, struct st_task_line *line);
+/* Whether its title begins with an id of Spec Kit, such as T001. */
+bool st_listed_is_step(const struct st_listed *task);
 
-/* --- for task_table.c and task_fields.c ------------------------------------------------------- */
+/* --- for the other task_*.c ------------------------------------------------------------------- */
 
+struct st_listed st_listed_new(size_t first);
+void st_listed_release(struct st_listed *task);
 /* Appends a task that begins in this line. Lent until the next one. NULL: out of memory. */
 struct st_listed *st_task_list_add(struct st_task_list *list, size_t first);
 /* False if the value belongs in the notes: it does not fit the field, the field is set, or the value
@@ -59,12 +80,51 @@ bool st_listed_set(struct st_md *md, struct st_listed *task, enum st_task_field 
                    struct st_str value);
 /* The same for all fields of a line: "Owner: ann | Status: done", or the row "| Status | done |". */
 bool st_listed_read_line(struct st_md *md, struct st_listed *task, const struct st_md_line *l);
-/* Reads remarks such as "(depends on T1, T2)" and "[P1]". The title keeps them. */
+/* Reads remarks such as "(owner: ann)" and "[P1]". The title keeps them. */
 void st_listed_read_title(struct st_md *md, struct st_listed *task);
 /* The field with which the line begins. */
 enum st_task_field st_field_first(const struct st_md_line *l, struct st_str *value);
 bool st_field_has_status(const struct st_md_line *l);
 /* Reads the table whose head is this line. Returns the index behind its last row. */
 size_t st_task_table_read(struct st_task_list *list, size_t head);
+
+enum st_text_place { ST_IN_TITLE, ST_IN_HEADING, ST_IN_NOTE };
+/* Sets the task's doubt, which borrows the text. Outside of notes, also reads dependencies. */
+void st_listed_read_holds(struct st_md *md, struct st_listed *task, struct st_str text,
+                          enum st_text_place place);
+/* Reads the titles and notes of the tasks, and the headings from line `first` on. */
+void st_task_list_read_sections(struct st_task_list *list, size_t first);
+
+/* --- what a line looks like (task_forms.c and task_headings.c) -------------------------------- */
+
+size_t st_form_indentation(const struct st_md_line *l);
+enum st_box_found st_form_box(const struct st_md_line *l);
+bool st_form_has_marks(const struct st_md_line *l);
+/* Whether it has more than a box and marks. */
+bool st_form_has_title(const struct st_md_line *l);
+/* Whether line `i` stands for itself, though Markdown joins it to the task in line `first`. */
+bool st_form_ends_title(const struct st_md *md, size_t first, size_t i);
+/* Why a line of a plan that belongs to no task is reported. NULL: it does not look like a task. */
+const char *st_form_reason(const struct st_md_line *l);
+/* "(none)", "Add tasks here", "<title>". */
+bool st_form_is_placeholder(struct st_str title);
+/* "Acceptance criteria:", "**Done when**". */
+bool st_form_is_criteria_label(struct st_str text);
+/* The index behind the lines that stand below such a label. */
+size_t st_form_criteria_end(const struct st_md *md, size_t label);
+
+struct st_record_form {
+    size_t end; /* the index behind its lines; 0: no record begins here */
+    bool has_status;
+};
+/* Looks for a record: fields without a title above them, of which ID or Title is the first. */
+struct st_record_form st_form_record(const struct st_md *md, size_t first);
+
+/* Whether a status below the heading makes it a task. `is_first`: no heading or task precedes it. */
+bool st_heading_has_own_status(const struct st_md *md, size_t heading, bool is_first);
+/* Whether it is named like a task, and no tasks stand below it. */
+bool st_heading_looks_like_task(const struct st_md *md, size_t heading);
+/* Whether the table with this head lists the fields of one task. */
+bool st_heading_is_table_of_fields(const struct st_md *md, size_t head);
 
 #endif

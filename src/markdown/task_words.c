@@ -18,16 +18,22 @@ static char folded(char c)
     return (char)(c == '-' || c == '_' ? ' ' : tolower((unsigned char)c));
 }
 
+bool st_word_same(struct st_str a, struct st_str b)
+{
+    if (a.n != b.n)
+        return false;
+
+    for (size_t i = 0; i < a.n; i++)
+        if (folded(a.p[i]) != folded(b.p[i]))
+            return false;
+    return true;
+}
+
 bool st_word_in(struct st_str text, const char *list)
 {
-    for (struct st_str rest = st_str_of(list); rest.n > 0;) {
-        struct st_str word = st_take_until(&rest, ',');
-        size_t i = 0;
-        while (word.n == text.n && i < word.n && folded(text.p[i]) == folded(word.p[i]))
-            i++;
-        if (i == word.n)
+    for (struct st_str rest = st_str_of(list); rest.n > 0;)
+        if (st_word_same(text, st_take_until(&rest, ',')))
             return true;
-    }
     return false;
 }
 
@@ -208,7 +214,11 @@ int st_word_priority(struct st_str text)
 enum st_box_found st_word_take_box(struct st_str *text, const char **state)
 {
     struct st_str rest = *text, inside;
-    if (st_take_text(&rest, "[") || st_take_text(&rest, "\\[")) {
+    bool as_code = rest.n >= 5 && st_text_starts(rest, "`[") && memcmp(rest.p + 3, "]`", 2) == 0;
+    if (as_code) {
+        inside = st_line_trim((struct st_str){rest.p + 2, 1});
+        st_take_front(&rest, 5);
+    } else if (st_take_text(&rest, "[") || st_take_text(&rest, "\\[")) {
         if (st_text_find(st_text_cut(rest, BOX_SIZE_MAX), "]") == NULL)
             return ST_NO_BOX;
         inside = st_md_trim(st_text_trim(st_take_until(&rest, ']'), "\\ "));
@@ -242,6 +252,12 @@ struct st_str st_word_label(struct st_str title)
     if (st_word_in(word, fillers))
         word = bare(st_take_until(&title, ' '));
     return has_digit(word) ? word : ST_STR("");
+}
+
+bool st_word_names_tasks(struct st_str text)
+{
+    return st_word_label(text).n > 0 &&
+           (!isdigit((unsigned char)text.p[0]) || st_text_trim(text, "0123456789.,-&and ").n == 0);
 }
 
 /* Takes the digits off the end of a name, and returns how many there were. */

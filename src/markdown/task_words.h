@@ -18,6 +18,8 @@ enum st_task_field {
     ST_FIELD_COUNT,
 };
 
+/* Equal but for letter case, and for the choice between a space, - and _. */
+bool st_word_same(struct st_str a, struct st_str b);
 /* Whether the text is in a list of lower-case words with commas between them. A space in the list
  * also stands for - and _. */
 bool st_word_in(struct st_str text, const char *list);
@@ -35,11 +37,14 @@ bool st_word_has_remark(struct st_str text);
 int st_word_priority(struct st_str text);
 
 enum st_box_found { ST_NO_BOX, ST_KNOWN_BOX, ST_UNKNOWN_BOX };
-/* Takes a known box off the source of an item: "[x]", "\[ ]", "[✓]", "[in-progress]", "☐". */
+/* Takes a known box off the source of an item: "[x]", "\[ ]", "[✓]", "[in-progress]", "☐",
+ * "`[x]`". */
 enum st_box_found st_word_take_box(struct st_str *text, const char **state);
 
 /* The name at the start of a title: "T012", "2.1", "PR-7", or the 3 of "Task 3:". Or "". */
 struct st_str st_word_label(struct st_str title);
+/* "T1", "task 2" and "2.1 and 3" do, "5 minutes" does not. */
+bool st_word_names_tasks(struct st_str text);
 /* The tasks that a text names, with commas: "A-1 and A-3", "tasks 2-4", "the map (#3 ✓)". */
 struct st_str st_word_names(struct st_md *md, struct st_str text);
 

@@ -1,0 +1,54 @@
+/*
+ * task_plan.h - turns the tasks that task_finder.h finds in a plan into the items of an import.
+ *
+ * A second import finds a task by its key: its id or [key:..], else its [seq:..], else a name such
+ * as `PR-12:` or Spec Kit's `T001` before its title, else its title. A label such as "2.1" changes
+ * when steps are inserted, so it is no key. It names a task only within its file.
+ */
+#ifndef ST_TASK_PLAN_H
+#define ST_TASK_PLAN_H
+
+#include "markdown/task_finder.h"
+#include "markdown/text_map.h"
+#include "strata.h"
+
+struct st_planned {
+    strata_task_item item; /* without a key, the task is left out */
+    bool keyed_by_title;
+    bool held_in_doubt; /* list.left_out has the reason, at the task's doubt_line */
+    int error;          /* STRATA_INVALID or STRATA_LIMIT: the task is left out for that */
+
+    /* For task_plan.c and task_stages.c: */
+    struct st_str label, depends, parent;
+    struct st_planned *whole; /* the group that it is a part of */
+    bool group, optional;
+    bool awaited;        /* a task waits for it */
+    bool in_order;       /* it has a place in the order, and waits only for earlier ones */
+    bool has_wave;       /* a wave of Kiro lists it */
+    struct st_buf links; /* of struct strata_task_link */
+};
+
+/* A zeroed plan is empty. All strings live until st_plan_release(). */
+struct st_plan {
+    struct st_md md;
+    struct st_task_list list; /* left_out also has what was not understood in the line of a task */
+    struct st_planned *tasks; /* as in the list */
+    const char *order_note;   /* what became of the order of the steps; NULL: nothing to say */
+
+    struct st_map names; /* in the scope of a section, or 0 for the file: a task, from 1 */
+    struct st_map keys;  /* how often each has occurred, in a key_scope */
+    size_t step_count;   /* tasks with an id of Spec Kit */
+};
+
+/* Reads the lines of p->md, which the caller has filled with st_md_read(). Check p->md.failed. */
+void st_plan_read(struct st_plan *p);
+void st_plan_release(struct st_plan *p);
+
+/* --- for task_stages.c ------------------------------------------------------------------------ */
+
+void st_plan_add_dependency(struct st_planned *from, struct st_planned *on);
+/* Adds the dependencies that follow from the order of a plan of Spec Kit or Kiro. The tasks already
+ * have the dependencies that they name. */
+void st_plan_link_order(struct st_plan *p);
+
+#endif
