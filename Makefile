@@ -7,7 +7,7 @@ RUN_TESTS = meson test --print-errorlogs --num-processes $$((2 * $$(getconf _NPR
 OWN_PROGRAMS_OUT = --no-suite defects --no-suite proof
 
 .PHONY: all demo check check-long check-all check-dist dist judges soak proof screenshots bench asan tidy fuzz format \
-    lint manual install coverage experiment uninstall clean
+    bench-peers lint manual install coverage experiment uninstall clean
 
 all:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
@@ -77,6 +77,12 @@ bench: all
 	ninja -C $(BUILD) tests/etcd/cluster_load tests/exchange/node
 	STRATA=$(BUILD)/strata NODE=$(BUILD)/tests/exchange/node python3 -B tests/exchange/measure.py
 	bench/cluster.py $(BUILD)
+
+# Strata beside Taskwarrior and Backlog.md, on the same tasks. Use an idle machine.
+bench-peers: all
+	./scripts/deps.sh peers
+	npm install --silent --ignore-scripts --prefix $(BUILD)/peers backlog.md@1.52.0
+	bench/peers.py $(BUILD)/strata "$$(command -v task)" $(BUILD)/peers/node_modules/backlog.md-*/backlog
 
 # GCC's AddressSanitizer and UndefinedBehaviorSanitizer under everything that the tests start; TESTS: only these.
 asan:
