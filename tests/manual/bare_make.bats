@@ -1,0 +1,52 @@
+#!/usr/bin/env bats
+# The first step of `make` on a system without the tools of the build. The system is a directory of programs that is
+# the whole PATH, so nothing is really installed.
+
+setup() {
+    setup_script=$BATS_TEST_DIRNAME/../../scripts/setup.sh
+    bin=$BATS_TEST_TMPDIR/bin
+    mkdir "$bin"
+    ln -s "$(command -v dirname)" "$(command -v env)" "$bin"
+}
+
+program() { # NAME BODY
+    printf '#!/bin/sh\n%s\n' "$2" >"$bin/$1"
+    chmod +x "$bin/$1"
+}
+
+debian() { # USER_ID
+    program id "echo $1"
+    program dpkg-query 'exit 1'
+    program apt-get 'exit 1'
+}
+
+configure() {
+    run env -i PATH="$bin" "$setup_script" "$BATS_TEST_TMPDIR/build"
+}
+
+@test "on Debian, root gets the packages, and the build is configured" {
+    debian 0
+    program tool 'echo "${0##*/} $1"'
+    program apt-get "for name in cc meson ninja pkg-config; do $(command -v cp) '$bin/tool' '$bin/'\$name; done"
+
+    configure
+    [ "$status" -eq 0 ]
+    [[ $output == *"installing gcc"*"meson setup"* ]]
+}
+
+@test "on Debian without sudo, a user learns what root has to run" {
+    debian 1000
+
+    configure
+    [ "$status" -eq 1 ]
+    [[ $output == *"as root, run: apt-get install gcc"* ]]
+}
+
+@test "on a Mac, a user learns what to run and what is missing" {
+    program brew 'exit 1'
+    program cc 'exit 0'
+
+    configure
+    [ "$status" -eq 1 ]
+    [[ $output == *"brew install meson"*"still lacks: meson ninja"* ]]
+}
