@@ -20,11 +20,21 @@ typedef struct strata_backup_info {
  * STRATA_EXISTS: there is such a file, and `overwrite` is false. */
 int strata_backup(strata *s, const char *file, bool overwrite, strata_backup_info *out);
 
+/* The directory of the project that a workspace belongs to. A backup notes it, for people. */
+void strata_project_dir(strata *s, char out[STRATA_PATH_SIZE]);
+
+typedef struct strata_restore_origin {
+    char project[STRATA_PATH_SIZE]; /* where the backup was made; "": it does not say */
+    bool foreign;                   /* the state that is there has data of another workspace */
+} strata_restore_origin;
+
 typedef struct strata_restore_options {
     size_t size;
-    const char *state_dir; /* NULL: where strata_init() would make it */
-    bool dry_run;          /* only verify the file */
-    bool replace;          /* if there is a state, move it aside */
+    const char *state_dir;         /* NULL: where strata_init() would make it */
+    bool dry_run;                  /* only verify the file */
+    bool replace;                  /* if there is a state, move it aside */
+    strata_restore_origin *origin; /* is filled in; may be NULL */
+    bool other_project;            /* with `replace`: even if that state is foreign */
 } strata_restore_options;
 
 typedef struct strata_restore_result {
@@ -38,7 +48,8 @@ typedef struct strata_restore_result {
 
 /* Verifies a backup, and makes it the state of `dir`, in a new epoch. The backup's ledger does not
  * decide until strata_coordinator_force(). `options` and `error` may be NULL.
- * STRATA_DAMAGED, STRATA_EXISTS: nothing was changed. */
+ * STRATA_DAMAGED, STRATA_EXISTS: nothing was changed. STRATA_CONFLICT: the same; the state that is
+ * there has data of another workspace. */
 int strata_restore(const char *file, const char *dir, const strata_restore_options *options,
                    strata_restore_result *out, strata_error *error);
 

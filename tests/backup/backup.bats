@@ -272,7 +272,7 @@ elsewhere() {
     tar -xzf "$BATS_TEST_DIRNAME/../compat/state-v1.tar.gz" -C ../old
     for state in "$HOME/empty/.strata" "$(find "$HOME/old" -name strong | sort | head -n 1)/.."; do
         strata backup --state-dir "$state" "$FILE" --overwrite
-        strata restore "$FILE" --replace --offline
+        strata restore "$FILE" --replace --other-project --offline
         same "$(digest)" "$(STRATA_STATE_DIR=$state digest)"
         strata fact set api port 2
         strata doctor

@@ -1,15 +1,20 @@
 /* cmd_backup.c - strata backup, strata restore. */
 #include "cli/ledger/cli_ledger.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 
 /* For one answer of a remote. A person waits, and a later sync does the same work. */
 #define REMOTE_MS 120000
+/* Backups of one workspace in one directory and second: more than it has machines. */
+#define NAMES_MAX 99
 
 static const struct cli_option opt_overwrite = {"--overwrite", 0, NULL,
                                                 "replace FILE, once the new backup is verified", 0};
 static const struct cli_option opt_replace_state = {"--replace", 0, NULL,
                                                     "if there is a state, move it aside", 0};
+static const struct cli_option opt_other_project = {
+    "--other-project", 0, NULL, "with --replace: even if the backup is of another project", 0};
 static const struct cli_option opt_decide = {
     "--decide", 0, NULL, "let this copy decide, as the one that did is lost; needs a person", 0};
 static const struct cli_option opt_offline = {"--offline", 0, NULL,
@@ -31,24 +36,52 @@ static const char *content_of(struct cli *c, const strata_backup_info *b)
                       cli_stamp(b->time_ms).text);
 }
 
-/* In a directory, each backup gets a name of its own. */
-static const char *file_for(struct cli *c, const char *path)
+/* The last part of the project's path, in characters that need no quoting on any file system. */
+static const char *project_word(struct cli *c)
 {
+    char dir[STRATA_PATH_SIZE];
+    strata_project_dir(c->s, dir);
+    const char *slash = strrchr(dir, '/');
+
+    char *word = cli_format(c, "%.40s", slash != NULL ? slash + 1 : dir);
+    for (char *p = word; *p != '\0'; p++)
+        if (!isalnum((unsigned char)*p) && *p != '-')
+            *p = '_';
+    return word;
+}
+
+/* Each backup gets a name of its own. Two projects may have one name, so it has the workspace too. */
+static int back_up_into(struct cli *c, const char *dir, const char **file, strata_backup_info *b)
+{
+    strata_status status;
+    int code = strata_status_get(c->s, &status);
+    if (code != STRATA_OK)
+        return code;
+
     char t[OUT_STAMP_SIZE];
-    if (!st_is_directory(path))
-        return path;
     out_stamp(out_now_ms(), t);
-    return cli_format(c, "%s%sstrata-%.10s-%.2s%.2s%.2s.tar.gz", path,
-                      out_ends_with(path, "/") ? "" : "/", t, t + 11, t + 14, t + 17);
+    const char *start = cli_format(c, "%s%sstrata-%.10s-%.2s%.2s%.2s-%s-%.8s", dir,
+                                   out_ends_with(dir, "/") ? "" : "/", t, t + 11, t + 14, t + 17,
+                                   project_word(c), status.workspace);
+
+    *file = cli_format(c, "%s.tar.gz", start);
+    code = strata_backup(c->s, *file, false, b);
+    for (int number = 2; code == STRATA_EXISTS && number <= NAMES_MAX; number++) {
+        *file = cli_format(c, "%s_%d.tar.gz", start, number);
+        code = strata_backup(c->s, *file, false, b);
+    }
+    return code;
 }
 
 static int cmd_backup(struct cli *c)
 {
     strata_backup_info b;
-    if (strcmp(c->args[0], "-") == 0)
+    const char *file = c->args[0];
+    if (strcmp(file, "-") == 0)
         return cli_usage(c, "a backup is read back to verify it, so it needs a file");
-    const char *file = file_for(c, c->args[0]);
-    int code = strata_backup(c->s, file, cli_given(c, &opt_overwrite), &b);
+
+    int code = st_is_directory(file) ? back_up_into(c, c->args[0], &file, &b)
+                                     : strata_backup(c->s, file, cli_given(c, &opt_overwrite), &b);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
@@ -175,24 +208,47 @@ static int carry_on(struct cli *c, const strata_restore_result *r, const char *p
                     strata_coordinator_here(c->s) == STRATA_OK);
 }
 
+static int report_whole(struct cli *c, const strata_backup_info *b,
+                        const strata_restore_origin *origin)
+{
+    bool named = origin->project[0] != '\0';
+    if (c->json) {
+        json_t *backup = backup_json(c->args[0], b);
+        (void)json_object_set_new(backup, "project",
+                                  named ? cli_string(origin->project) : json_null());
+        (void)json_object_set_new(backup, "other_project", json_boolean(origin->foreign));
+        return cli_pack(c, "{s:o}", "backup", backup);
+    }
+
+    if (origin->foreign)
+        cli_warn(c, "this directory has the data of another project");
+    cli_done(c, NULL, "%s is whole: %s", c->args[0], content_of(c, b));
+    if (named)
+        return cli_done(c, NULL, "its project is %s, workspace %s", origin->project, b->workspace);
+    return cli_done(c, NULL, "its workspace is %s", b->workspace);
+}
+
 static int cmd_restore(struct cli *c)
 {
+    strata_restore_origin origin;
     strata_restore_options o = {.size = sizeof o,
                                 .state_dir = c->state_dir,
                                 .dry_run = cli_given(c, &opt_dry_run),
-                                .replace = cli_given(c, &opt_replace_state)};
+                                .replace = cli_given(c, &opt_replace_state),
+                                .origin = &origin,
+                                .other_project = cli_given(c, &opt_other_project)};
     strata_restore_result r;
     strata_error error;
+    if (o.other_project && !o.replace)
+        return cli_usage(c, "--other-project needs --replace");
     const char *person = cli_given(c, &opt_decide) ? cli_need_person(c) : NULL;
     if (c->status != 0)
         return c->status;
     int code = strata_restore(c->args[0], c->dir, &o, &r, &error);
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
-    if (o.dry_run && c->json)
-        return cli_pack(c, "{s:o}", "backup", backup_json(c->args[0], &r.backup));
     if (o.dry_run)
-        return cli_done(c, NULL, "%s is whole: %s", c->args[0], content_of(c, &r.backup));
+        return report_whole(c, &r.backup, &origin);
     say(c, cli_format(c, "restored in %s: %s", r.state_dir, content_of(c, &r.backup)));
     report_replaced(c, &r);
     return carry_on(c, &r, person);
@@ -203,19 +259,22 @@ const struct cli_command cli_backup_commands[] = {
     {"backup", "FILE", 1, 1, {&opt_overwrite},
      "write the state to one verified file, while agents go on",
      "The file has all records, the ledger, archives and kept output. It may hold secrets, so only "
-     "you can read it. If FILE is a directory, the backup gets a name with the date and time. Its "
+     "you can read it. If FILE is a directory, the backup gets a new name, with the date, the time "
+     "and the project. Without --overwrite, no file is replaced. The "
      "disk needs room for the unpacked state, too.",
      {{"strata backup ../monday.tar.gz", "one file"},
       {"strata backup /mnt/backups", "a new file each time, as from cron"}},
      cmd_backup, CLI_OPENS | CLI_READS},
-    {"restore", "FILE", 1, 1, {&opt_dry_run, &opt_replace_state, &opt_decide, &opt_by, &opt_offline},
+    {"restore", "FILE", 1, 1,
+     {&opt_dry_run, &opt_replace_state, &opt_other_project, &opt_decide, &opt_by, &opt_offline},
      "make a backup the state of this directory",
      "Verifies the file first. Then receives what the agreed remotes have, and says what may be "
      "newer elsewhere.\n\n"
      "A backup does not know which once-only operations ran after it. So its ledger decides only "
      "after --decide, and unknown keys are then in doubt. If --replace finds a whole ledger, that "
-     "one stays in use. Stop the agents before you use --replace.",
-     {{"strata restore monday.tar.gz --dry-run", "only verify it"},
+     "one stays in use. Stop the agents before you use --replace.\n\n"
+     "--replace refuses the backup of another project, unless the workspace here is empty.",
+     {{"strata restore monday.tar.gz --dry-run", "only verify it, and name its project"},
       {"strata restore monday.tar.gz --decide", "on a new machine; the old one is lost"},
       {"strata restore monday.tar.gz --replace", "in place of a damaged state"}},
      cmd_restore, 0},

@@ -122,6 +122,7 @@ static bool is_left_out(const char *name)
 struct backup_run {
     strata *s;
     struct st_pathname target, stage, state, part;
+    bool overwrite;
     strata_backup_info *info;
     struct st_fault fault;
 };
@@ -184,10 +185,59 @@ static enum st_code copy_state(struct backup_run *b)
     return code;
 }
 
+void strata_project_dir(strata *s, char out[STRATA_PATH_SIZE])
+{
+    /* All work trees of a clone share its state, so the place of the state says more. */
+    static const char *const usual[] = {"/.git/strata", "/.strata"};
+    if (!st_real_path(s->log.dir, out))
+        out[0] = '\0';
+    size_t size = strlen(out);
+    for (size_t i = 0; i < sizeof usual / sizeof *usual; i++) {
+        size_t end_size = strlen(usual[i]);
+        if (size > end_size && strcmp(out + size - end_size, usual[i]) == 0) {
+            out[size - end_size] = '\0';
+            return;
+        }
+    }
+}
+
+static enum st_code note_project(struct backup_run *b)
+{
+    char project[STRATA_PATH_SIZE];
+    struct st_pathname path = st_path_in(b->state.text, ST_BACKUP_PROJECT);
+    strata_project_dir(b->s, project);
+    if (st_file_write(path.text, ST_FILE_OVERWRITE, st_str_of(project)))
+        return ST_OK;
+    return st_fail_system(&b->fault, -errno, "cannot write %s", path.text);
+}
+
+static enum st_code refuse_to_replace(struct backup_run *b, const char *file)
+{
+    st_fail(&b->fault, ST_EXISTS, "%s exists", file);
+    return st_hint(&b->fault,
+                   "nothing was written; choose another name, or see `strata help backup`");
+}
+
+/* Another program may have taken the name since choose_paths(). */
+static enum st_code give_name(struct backup_run *b)
+{
+    bool may_replace = b->overwrite;
+#ifdef ST_DEFECT_BACKUP_REPLACES
+    may_replace = true;
+#endif
+    if (may_replace)
+        return st_rename_durably(b->part.text, b->target.text, &b->fault);
+
+    enum st_code code = st_rename_new(b->part.text, b->target.text, &b->fault);
+    return code == ST_EXISTS ? refuse_to_replace(b, b->target.text) : code;
+}
+
 static enum st_code write_and_verify(struct backup_run *b)
 {
     struct st_pathname check = st_path_in(b->stage.text, "check");
     enum st_code code = copy_state(b);
+    if (code == ST_OK)
+        code = note_project(b);
     if (code == ST_OK)
         code = st_backup_pack(b->stage.text, b->info, b->part.text, &b->fault);
     st_tree_remove(b->state.text);
@@ -203,10 +253,10 @@ static enum st_code write_and_verify(struct backup_run *b)
     if (code == ST_OK && !st_backup_list_add(b->s->log.dir, b->info->time_ms, b->target.text))
         st_lib_notice(b->s,
                       "the state cannot be written, so `strata redact` will not name this backup");
-    return code == ST_OK ? st_rename_durably(b->part.text, b->target.text, &b->fault) : code;
+    return code == ST_OK ? give_name(b) : code;
 }
 
-static enum st_code choose_paths(struct backup_run *b, const char *file, bool overwrite)
+static enum st_code choose_paths(struct backup_run *b, const char *file)
 {
     char dir[ST_PATH_SIZE], state[ST_PATH_SIZE];
     const char *name = strrchr(file, '/') != NULL ? strrchr(file, '/') + 1 : file;
@@ -225,23 +275,19 @@ static enum st_code choose_paths(struct backup_run *b, const char *file, bool ov
     if (st_text_starts(st_str_of(b->target.text), st_path_in(state, "%s", "").text))
         return st_fail(&b->fault, ST_INVALID, "%s is inside the state that it should protect",
                        file);
-    if (overwrite || !st_exists(file))
-        return ST_OK;
-    st_fail(&b->fault, ST_EXISTS, "%s exists", file);
-    return st_hint(&b->fault,
-                   "nothing was written; choose another name, or see `strata help backup`");
+    return b->overwrite || !st_exists(file) ? ST_OK : refuse_to_replace(b, file);
 }
 
 int strata_backup(strata *s, const char *file, bool overwrite, strata_backup_info *out)
 {
-    struct backup_run b = {.s = s, .info = out};
+    struct backup_run b = {.s = s, .overwrite = overwrite, .info = out};
     *out = (strata_backup_info){
         .in_cluster =
             st_exists(st_path_in(s->log.dir, ST_CLUSTER_DIR "/" ST_CLUSTER_LEDGER_FILE).text)};
     /* The backups of one state share a stage, so that each removes what a killed one has left. */
     ST_AUTO(st_fd_close) int lock = st_file_lock(st_path_in(s->log.dir, "backup.lock").text);
     (void)lock; /* a state that cannot be written has none */
-    if (choose_paths(&b, file, overwrite) != ST_OK)
+    if (choose_paths(&b, file) != ST_OK)
         return st_lib_fault(s, &b.fault);
     st_lib_redact_due(s);
     out->decided = !out->in_cluster && strata_coordinator_here(s) == STRATA_OK;

@@ -16,6 +16,8 @@
 #define ST_BACKUP_STATE "strata"
 /* In a state: lines of <ms> <tab> <path>, so that a redaction can name them. */
 #define ST_BACKUP_LIST "backups"
+/* In the state of a backup: the path of its project. Backups of version 0.4.0 lack it. */
+#define ST_BACKUP_PROJECT "project"
 
 /* --- backup_tree.c ---------------------------------------------------------------------------- */
 
@@ -31,6 +33,8 @@ enum st_code st_tree_checksum(const char *root, uint64_t *sum, struct st_fault *
 enum st_code st_path_flush(const char *path, struct st_fault *fault); /* a file or a directory */
 enum st_code st_tree_flush(const char *root, struct st_fault *fault);
 enum st_code st_rename_durably(const char *from, const char *to, struct st_fault *fault);
+/* The same for a file, unless `to` exists or appears meanwhile: ST_EXISTS. */
+enum st_code st_rename_new(const char *from, const char *to, struct st_fault *fault);
 /* The absolute path of the directory that holds `path`. False with errno. */
 bool st_parent_path(const char *path, char out[ST_PATH_SIZE]);
 

@@ -145,3 +145,19 @@ enum st_code st_rename_durably(const char *from, const char *to, struct st_fault
     return r < 0 ? st_fail_system(fault, r, "cannot move %s to %s", from, to)
                  : st_path_flush(parent, fault);
 }
+
+enum st_code st_rename_new(const char *from, const char *to, struct st_fault *fault)
+{
+    char parent[ST_PATH_SIZE];
+    if (st_parent_path(to, parent) && st_file_link(from, to)) {
+        (void)st_file_remove(from);
+        return st_path_flush(parent, fault);
+    }
+
+    /* FAT and some shares have no links. There, an empty file takes the name first. */
+    if (errno != EEXIST && st_file_write(to, ST_FILE_NEW, ST_STR("")))
+        return st_rename_durably(from, to, fault);
+    if (errno == EEXIST)
+        return st_fail(fault, ST_EXISTS, "%s exists", to);
+    return st_fail_system(fault, -errno, "cannot create %s", to);
+}

@@ -21,6 +21,8 @@
 struct restore_run {
     char file[ST_PATH_SIZE];
     struct st_pathname stage, state; /* the second is in the first */
+    bool other_project;              /* a foreign state may be replaced */
+    strata_restore_origin origin;
     strata_restore_result *out;
     struct st_fault fault;
 };
@@ -28,9 +30,10 @@ struct restore_run {
 /* --- preparing -------------------------------------------------------------------------------- */
 
 /* Whether the records that the earlier state made of the work tree's edits can come back. */
-static bool edits_survive(const strata_restore_result *out)
+static bool edits_survive(const struct restore_run *r)
 {
-    return out->newer >= 0 || (out->ledger_kept && out->backup.in_cluster);
+    const strata_restore_result *out = r->out;
+    return out->newer >= 0 || r->origin.foreign || (out->ledger_kept && out->backup.in_cluster);
 }
 
 /*
@@ -47,7 +50,7 @@ static enum st_code forget_file_bases(struct restore_run *r)
 #endif
     if (st_file_list_load(&list, path.text, &r->fault) != ST_OK)
         return ST_OK; /* there is none, or `doctor` reports it */
-    if (edits_survive(r->out))
+    if (edits_survive(r))
         (void)st_file_list_load(&earlier, st_path_in(r->out->state_dir, "views/tracked").text,
                                 &r->fault);
     for (size_t i = 0; i < list.count; i++) {
@@ -75,6 +78,7 @@ static enum st_code prepare(struct restore_run *r)
     free(earlier);
     (void)st_backup_list_add(state, r->out->backup.time_ms, r->file);
     (void)st_file_write(st_path_in(state, ".gitignore").text, ST_FILE_NEW, ST_STR("*\n"));
+    (void)st_file_remove(st_path_in(state, ST_BACKUP_PROJECT).text);
     st_redact_forget_progress(state);
     enum st_code code = forget_file_bases(r);
     (void)st_group_closed(state, st_find_group(place), true);
@@ -116,6 +120,39 @@ static bool ledger_is_better(const char *state, const strata_backup_info *backup
     return st_backup_check_ledger(state, &there, &ignored) == ST_OK &&
            strcmp(there.workspace, backup->workspace) == 0 &&
            there.generation >= backup->generation && there.position >= backup->position;
+}
+
+/* Whether the state has data of another workspace. It may be damaged; then it does not count as empty. */
+static bool is_foreign(const char *state, const strata_backup_info *backup)
+{
+    ST_AUTO(st_log_close) struct st_log log = {0};
+    ST_AUTO(st_vector_release) struct st_vector records = {.alloc = st_alloc_libc()};
+    strata_backup_info there = {0};
+    struct st_fault ignored;
+
+    bool whole = st_backup_check_ledger(state, &there, &ignored) == ST_OK ||
+                 !st_exists(st_path_in(state, "strong").text);
+    if (st_log_open(&log, st_env_posix(), st_alloc_libc(), state, true, "strata") != ST_OK ||
+        st_log_context(&log, &records) != ST_OK)
+        whole = false;
+    if (log.identity.workspace != 0)
+        (void)snprintf(there.workspace, sizeof there.workspace, "%016" PRIx64,
+                       log.identity.workspace);
+
+    bool empty = whole && there.position == 0;
+    for (size_t i = 0; i < records.count; i++)
+        empty = empty && records.entries[i].counter == 0;
+    return !empty && there.workspace[0] != '\0' && strcmp(there.workspace, backup->workspace) != 0;
+}
+
+static enum st_code refuse_foreign(struct restore_run *r)
+{
+    const char *project = r->origin.project;
+    st_fail(&r->fault, ST_CONFLICT,
+            "the backup is of another project: %.200s%sworkspace %s; %.200s has other data",
+            project, project[0] != '\0' ? ", " : "", r->out->backup.workspace, r->out->state_dir);
+    return st_hint(&r->fault, "nothing was changed; choose a backup of this project, or restore in "
+                              "another directory; if it is meant, a person adds --other-project");
 }
 
 static void examine_earlier(struct restore_run *r)
@@ -174,6 +211,12 @@ static enum st_code unpack(struct restore_run *r)
     enum st_code code = st_stage_make(r->stage.text, &r->fault);
     if (code == ST_OK)
         code = st_backup_unpack(r->file, r->stage.text, &r->out->backup, &r->fault);
+    if (code == ST_OK) {
+        (void)st_file_head(st_path_in(r->state.text, ST_BACKUP_PROJECT).text, r->origin.project,
+                           sizeof r->origin.project);
+        r->origin.foreign =
+            r->out->state_dir[0] != '\0' && is_foreign(r->out->state_dir, &r->out->backup);
+    }
     if (code != ST_DAMAGED)
         return code;
     struct st_fault why = r->fault;
@@ -199,6 +242,8 @@ static enum st_code install(struct restore_run *r, bool replaces)
     }
     if (st_mount_judge(place, true, &r->fault) == ST_MOUNT_UNFIT || unpack(r) != ST_OK)
         return r->fault.code;
+    if (r->origin.foreign && !r->other_project)
+        return refuse_foreign(r);
     if (is_occupied(place))
         examine_earlier(r);
     if (prepare(r) != ST_OK)
@@ -245,7 +290,8 @@ static enum st_code install_alone(struct restore_run *r, bool replaces)
     return code;
 }
 
-static enum st_code verify_only(struct restore_run *r)
+static enum st_code verify_only(struct restore_run *r, const char *dir_to_restore,
+                                const char *state_dir)
 {
     const struct st_env *env = st_env_posix();
     const char *dir = getenv("TMPDIR");
@@ -253,15 +299,26 @@ static enum st_code verify_only(struct restore_run *r)
     (void)env->random(env->ctx, &unique, sizeof unique);
     r->stage =
         st_path_in(dir != NULL && dir[0] != '\0' ? dir : "/tmp", "strata-%016" PRIx64, unique);
+
+    char *place = r->out->state_dir;
+    if (state_dir != NULL)
+        (void)snprintf(place, sizeof r->out->state_dir, "%s", state_dir);
+    else if (st_find_state(dir_to_restore != NULL ? dir_to_restore : ".", true, place, &r->fault) !=
+             ST_OK)
+        place[0] = '\0';
+
     enum st_code code = unpack(r);
     st_tree_remove(r->stage.text);
+    place[0] = '\0'; /* nothing was restored there */
     return code;
 }
 
 int strata_restore(const char *file, const char *dir, const strata_restore_options *options,
                    strata_restore_result *out, strata_error *error)
 {
-    struct restore_run r = {.out = out};
+    struct restore_run r = {
+        .other_project = ST_HAS(options, other_project) && options->other_project, .out = out};
+    const char *state_dir = ST_HAS(options, state_dir) ? options->state_dir : NULL;
     char start[2];
     enum st_code code;
     memset(out, 0, sizeof *out);
@@ -270,9 +327,10 @@ int strata_restore(const char *file, const char *dir, const strata_restore_optio
     else if (!st_real_path(file, r.file) || st_file_head(file, start, sizeof start) < 0)
         code = st_fail(&r.fault, ST_IO, "cannot read %s: %s", file, strerror(errno));
     else if (ST_HAS(options, dry_run) && options->dry_run)
-        code = verify_only(&r);
-    else if ((code = find_place(&r, dir, ST_HAS(options, state_dir) ? options->state_dir : NULL)) ==
-             ST_OK)
+        code = verify_only(&r, dir, state_dir);
+    else if ((code = find_place(&r, dir, state_dir)) == ST_OK)
         code = install_alone(&r, ST_HAS(options, replace) && options->replace);
+    if (ST_HAS(options, origin) && options->origin != NULL)
+        *options->origin = r.origin;
     return code == ST_OK ? STRATA_OK : st_lib_error_of(error, &r.fault);
 }
