@@ -15,15 +15,24 @@ typedef struct strata_redacted {
     uint64_t records, ledger, files;
 } strata_redacted;
 
+/* A place that a redaction would change. Strings are lent, and have markers instead of the value. */
+typedef struct strata_redaction_place {
+    const char *kind; /* "fact", "task", "tracked", "archive", "ledger" or "file" */
+    const char *name;
+    uint64_t count; /* how often the value is there */
+} strata_redaction_place;
+
 typedef struct strata_redaction {
     size_t size;
-    const char *value; /* each of its lines is a secret; NULL: only carry out the earlier orders */
+    const char *value; /* a secret on each line; NULL: only carry out the earlier orders */
     size_t value_size;
     bool dry_run;
     /* Both may be NULL. Unless `ask` returns 1, no order is recorded: STRATA_DENIED. */
     int (*ask)(void *arg, const strata_redacted *found);
     void (*leftover)(void *arg, const strata_leftover *place);
     void *arg;
+    /* Called in a dry run, once for each version of a place. May be NULL. */
+    void (*place)(void *arg, const strata_redaction_place *place);
 } strata_redaction;
 
 /*

@@ -126,6 +126,7 @@ static enum st_code redact_command(struct rewriting *w, struct st_str raw, struc
                          st_redactions_count(w->set, c.unit);
         markers = redact_result(w->set, c.result) +
                   st_redact_bytes(w->set, (char *)c.evidence.p, c.evidence.n);
+        st_redactions_tell(w->set, "ledger", c.key, ST_STR(""), markers);
     }
     w->found.markers += markers;
     if (markers > 0)

@@ -7,6 +7,11 @@
 static const struct cli_option opt_fact = {
     "--fact", 0, NULL, "the secret is the current value of ENTITY ATTRIBUTE", 0};
 
+struct redacting {
+    struct cli *c;
+    json_t *places; /* by kind and name: the versions of a fact are one place */
+};
+
 static const char *places(struct cli *c, const strata_redacted *r)
 {
     return cli_format(
@@ -17,7 +22,7 @@ static const char *places(struct cli *c, const strata_redacted *r)
 
 static int ask(void *arg, const strata_redacted *found)
 {
-    struct cli *c = arg;
+    struct cli *c = ((struct redacting *)arg)->c;
     if (cli_given(c, &opt_yes))
         return 1;
     if (c->json || !st_is_terminal(stdin) || !st_is_terminal(stderr))
@@ -29,9 +34,21 @@ static int ask(void *arg, const strata_redacted *found)
 
 static void add_leftover(void *arg, const strata_leftover *place)
 {
-    cli_need_memory(cli_append(((struct cli *)arg)->list,
+    cli_need_memory(cli_append(((struct redacting *)arg)->c->list,
                                json_pack("{s:s,s:o,s:s}", "kind", place->kind, "name",
                                          cli_string(place->name), "advice", place->advice)) == 0);
+}
+
+static void add_place(void *arg, const strata_redaction_place *place)
+{
+    struct redacting *x = arg;
+    const char *key = cli_format(x->c, "%s %s", place->kind, place->name);
+    json_t *earlier = json_object_get(json_object_get(x->places, key), "count");
+    json_int_t count = json_integer_value(earlier) + (json_int_t)place->count;
+
+    json_t *entry = json_pack("{s:s,s:o,s:I}", "kind", place->kind, "name", cli_string(place->name),
+                              "count", count);
+    cli_need_memory(json_object_set_new_nocheck(x->places, key, entry) == 0);
 }
 
 static struct st_str value_of_fact(struct cli *c)
@@ -74,19 +91,38 @@ static void put_leftovers(const json_t *list)
     }
 }
 
-static int report(struct cli *c, const strata_redacted *r, bool dry_run)
+static void put_places(const json_t *list)
 {
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const char *kind = "", *name = "";
+        json_int_t count = 0;
+        (void)json_unpack(json_array_get(list, i), "{s:s,s:s,s:I}", "kind", &kind, "name", &name,
+                          "count", &count);
+        cli_line("  %s %s: %s", kind, name, cli_count((uint64_t)count, "time", "times").text);
+    }
+}
+
+static int report(const struct redacting *x, const strata_redacted *r, bool dry_run)
+{
+    struct cli *c = x->c;
+    json_t *list = cli_array(c);
+    for (void *at = json_object_iter(x->places); at != NULL;
+         at = json_object_iter_next(x->places, at))
+        cli_need_memory(json_array_append(list, json_object_iter_value(at)) == 0);
+
     if (c->json)
-        return cli_pack(c, "{s:s?,s:b,s:I,s:I,s:I,s:O}", "order",
+        return cli_pack(c, "{s:s?,s:b,s:I,s:I,s:I,s:O,s:O}", "order",
                         r->order[0] != '\0' ? r->order : NULL, "dry_run", dry_run, "records",
                         (json_int_t)r->records, "ledger", (json_int_t)r->ledger, "files",
-                        (json_int_t)r->files, "leftovers", c->list);
+                        (json_int_t)r->files, "leftovers", c->list, "places", list);
     if (r->records + r->ledger + r->files == 0)
         cli_done(c, NULL, "nothing to redact in this copy");
     else
         cli_done(c, NULL, "%s %s", dry_run ? "would redact" : "redacted", places(c, r));
-    if (!c->quiet)
+    if (!c->quiet) {
+        put_places(list);
         put_leftovers(c->list);
+    }
     if (r->order[0] != '\0' && !dry_run)
         cli_note(c, "change the secret too: agents and programs may have read it");
     return 0;
@@ -102,15 +138,19 @@ static int cmd_redact(struct cli *c)
     struct st_str value = value_of(c);
     if (c->status != 0)
         return c->status;
+
+    json_auto_t *found = json_object();
+    struct redacting x = {c, found};
     strata_redaction how = {.size = sizeof how,
                             .value = value.p,
                             .value_size = value.n,
                             .dry_run = cli_given(c, &opt_dry_run),
                             .ask = ask,
                             .leftover = add_leftover,
-                            .arg = c};
+                            .arg = &x,
+                            .place = add_place};
     int code = strata_redact(c->s, &how, &result);
-    return code == STRATA_OK ? report(c, &result, how.dry_run) : cli_fail(c, code);
+    return code == STRATA_OK ? report(&x, &result, how.dry_run) : cli_fail(c, code);
 }
 
 /* clang-format off */
@@ -121,14 +161,16 @@ const struct cli_command cli_redact_commands[] = {
      "results and command lines, with all their history. Each other copy does the same at its next "
      "exchange. This cannot be undone. Afterwards, versions before 0.4.0 ask for an update.\n\n"
      "VALUE is `-` for standard input, @FILE, or the text itself, which your shell's history would "
-     "keep. Each of its lines counts as a secret. Without VALUE, the command finishes earlier "
+     "keep. Each of its lines counts as a secret, except those that other files have too, such as "
+     "the BEGIN and END lines of a key. Strata also finds a secret as JSON, shells and URLs spell "
+     "it. Without VALUE, the command finishes earlier "
      "redactions, and names what may still have their values.\n\n"
      "Git keeps what earlier syncs have published. When all copies have synced, run `git gc "
      "--prune=now` on the remote and in each clone, while no other Git command runs. Strata does not "
      "change your own commits.",
      {{"strata redact -", "type the secret; it is not shown"},
       {"strata redact --fact db password", "this fact's value, wherever it occurs"},
-      {"strata redact @key.pem --dry-run", "only count the places"},
+      {"strata redact @key.pem --dry-run", "only show the places"},
       {"strata redact", "which copies, remotes and backups may still have it"}},
      cmd_redact, 0},
     {0},

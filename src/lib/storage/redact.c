@@ -2,6 +2,7 @@
 #include "lib/storage/redact_internal.h"
 
 #include "core/text_form.h"
+#include "lib/storage/redact_secret.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -10,6 +11,8 @@
 
 /* Each line costs one pass over all texts. A private key of 8,192 bits has 100 lines. */
 #define LINES_MAX 256
+/* So does each spelling. A longer value gets no spellings inside of other spellings. */
+#define NESTED_LINES_MAX 8
 /* If agents keep writing the value, the next exchange goes on. */
 #define SWEEPS_MAX 3
 
@@ -234,65 +237,94 @@ bool st_lib_redact_unfinished(strata *s)
 
 /* --- a new order ------------------------------------------------------------------------------ */
 
-/* Escapes the text as inside a JSON string, or inside the quotes of a shell. */
-static void respell(struct st_buf *text, bool json)
-{
-    struct st_buf out = st_buf_new();
-    for (const char *p = text->p; p < text->p + text->n; p++) {
-        if (json && (*p == '"' || *p == '\\'))
-            st_buf_add_char(&out, '\\');
-        st_buf_add_str(&out, !json && *p == '\'' ? ST_STR("'\\''") : (struct st_str){p, 1});
-    }
-    out.failed |= text->failed;
-    st_buf_release(text);
-    *text = out;
-}
-
 /* Adds the patterns of one line to the order and to the set. If an earlier pattern has removed a part
  * of the line, the new one is for what is left. */
-static void add_spellings(struct st_sweep *w, struct st_str line, struct st_buf *order)
+static void add_spellings(struct st_sweep *w, struct st_str line, bool nested, struct st_buf *order)
 {
-    for (unsigned spelling = 0; spelling < 4; spelling++) {
-        ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf spellings = st_buf_new();
+    st_spellings_add(line, nested, &spellings);
+    order->failed |= spellings.failed;
+
+    for (struct st_str rest = st_buf_str(&spellings); !order->failed && rest.n > 0;) {
+        struct st_str text = st_take_until(&rest, '\0');
         size_t start = order->n;
-        st_buf_add_str(&text, line);
-        if ((spelling & 1) != 0)
-            respell(&text, true);
-        if ((spelling & 2) != 0)
-            respell(&text, false);
-        (void)st_redact_bytes(&w->set, text.p, text.n);
-        if (!st_is_marker(&w->set, st_buf_str(&text)))
-            st_pattern_write(w->set.workspace, st_buf_str(&text), order);
-        order->failed |= text.failed;
+        (void)st_redact_bytes(&w->set, (char *)text.p, text.n);
+        if (!st_is_marker(&w->set, text))
+            st_pattern_write(w->set.workspace, text, order);
         if (order->n > start)
             st_redactions_add(&w->set, (struct st_str){order->p + start, order->n - start});
     }
 }
 
+struct secret_lines {
+    struct st_str list[LINES_MAX];
+    size_t count, short_count;
+    struct st_buf public_numbers; /* of the lines that are no secrets, as "1, 5" */
+};
+
+/* A value of one line is a secret, whatever it looks like: a person has chosen it. */
+static int find_secrets(strata *s, struct st_str value, struct secret_lines *out)
+{
+    value = st_text_trim(value, "\r\n");
+    struct st_key_reader reader = st_key_reader_begin(value);
+    bool has_several_lines = st_line_count(value) > 1;
+
+    for (size_t number = 1; value.n > 0; number++) {
+        struct st_str line = st_line_trimmed(st_take_until(&value, '\n'));
+        bool is_public = has_several_lines && st_line_is_public(&reader, line);
+        struct st_buf *numbers = &out->public_numbers;
+
+        if (line.n < ST_REDACTED_SIZE_MIN)
+            out->short_count += line.n > 0;
+        else if (is_public)
+            st_buf_printf(numbers, "%s%zu", numbers->n > 0 ? ", " : "", number);
+        else if (out->count == LINES_MAX)
+            return st_lib_fail(s, ST_LIMIT, "the value has more than %d lines", LINES_MAX);
+        else if (memmem("[redacted]", 10, line.p, line.n) != NULL)
+            return st_lib_fail(s, ST_INVALID, "that text is a part of the marker itself");
+        else
+            out->list[out->count++] = line;
+    }
+    return STRATA_OK;
+}
+
+static int report_skipped(strata *s, const struct secret_lines *lines)
+{
+    struct st_str numbers = st_text_cut(st_buf_str(&lines->public_numbers), 200);
+    if (lines->count == 0 && numbers.n > 0) {
+        st_lib_fail(s, ST_INVALID, "no line of the value is a secret by itself");
+        return st_lib_hint(s, "nothing was changed; to redact one of its lines, give it alone");
+    }
+    if (lines->count == 0) {
+        st_lib_fail(s, ST_INVALID, "a value of less than %d bytes would match other texts too",
+                    ST_REDACTED_SIZE_MIN);
+        return st_lib_hint(s, "nothing was changed; include the text around it, as in pin=1234");
+    }
+
+    if (lines->short_count > 0)
+        st_lib_notice(s, "lines of less than %d bytes are not redacted; the value has %zu",
+                      ST_REDACTED_SIZE_MIN, lines->short_count);
+    if (numbers.n > 0)
+        st_lib_notice(s,
+                      "these lines of the value stay, as other files have them too: %.*s; to "
+                      "redact one of them, give it alone",
+                      (int)numbers.n, numbers.p);
+    return STRATA_OK;
+}
+
 /* The order stays empty if earlier ones cover the value. */
 static int make_order(struct st_sweep *w, struct st_str value, struct st_buf *order)
 {
-    size_t lines = 0, short_lines = 0;
+    struct secret_lines lines = {.public_numbers = st_buf_new()};
     int code = st_lib_value(w->s, "value", value);
-    while (code == STRATA_OK && value.n > 0) {
-        struct st_str line = st_line_trimmed(st_take_until(&value, '\n'));
-        if (line.n < ST_REDACTED_SIZE_MIN)
-            short_lines += line.n > 0;
-        else if (++lines > LINES_MAX)
-            code = st_lib_fail(w->s, ST_LIMIT, "the value has more than %d lines", LINES_MAX);
-        else if (memmem("[redacted]", 10, line.p, line.n) != NULL)
-            code = st_lib_fail(w->s, ST_INVALID, "that text is a part of the marker itself");
-        else
-            add_spellings(w, line, order);
-    }
-    if (code == STRATA_OK && lines == 0) {
-        st_lib_fail(w->s, ST_INVALID, "a value of less than %d bytes would match other texts too",
-                    ST_REDACTED_SIZE_MIN);
-        return st_lib_hint(w->s, "nothing was changed; include the text around it, as in pin=1234");
-    }
-    if (short_lines > 0)
-        st_lib_notice(w->s, "lines of less than %d bytes are not redacted; the value has %zu",
-                      ST_REDACTED_SIZE_MIN, short_lines);
+    if (code == STRATA_OK)
+        code = find_secrets(w->s, value, &lines);
+    if (code == STRATA_OK)
+        code = report_skipped(w->s, &lines);
+    st_buf_release(&lines.public_numbers);
+
+    for (size_t i = 0; code == STRATA_OK && i < lines.count; i++)
+        add_spellings(w, lines.list[i], lines.count <= NESTED_LINES_MAX, order);
     return order->failed ? st_lib_no_memory(w->s) : code;
 }
 
@@ -352,8 +384,11 @@ int strata_redact(strata *s, const strata_redaction *how, strata_redacted *out)
         return code;
     if (order.n > 0)
         code = give_order(&w, how, st_buf_str(&order), out);
+    if (how->dry_run && ST_HAS(how, place) && how->place != NULL)
+        st_sweep_listen(&w, how);
     if (code == STRATA_OK && (order.n == 0 || how->dry_run))
         code = sweep(&w);
+    st_sweep_listen(&w, NULL);
     if (code != STRATA_OK)
         return code;
     if (how->dry_run && order.n > 0) {

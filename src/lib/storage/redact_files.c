@@ -133,7 +133,7 @@ static int sweep_in_place(struct st_sweep *w, const char *path, void *arg)
     st_buf_add_str(&new, st_buf_str(&old));
     w->set.failed |= new.failed;
     size_t count = kind->redact(&w->set, new.p, new.n);
-    w->found.files += count;
+    st_sweep_count(w, &w->found.files, "file", path, count);
     if (r == 0 && count > 0 && w->write)
         r = write_changes(w, fd, st_buf_str(&old), new.p);
     env->close(env->ctx, fd);
@@ -145,7 +145,7 @@ static int sweep_rendering(struct st_sweep *w, const char *path, void *arg)
 {
     size_t count = count_shown(w, path);
     (void)arg;
-    w->found.files += count;
+    st_sweep_count(w, &w->found.files, "file", path, count);
     return count > 0 ? remove_file(w, path) : STRATA_OK;
 }
 

@@ -22,12 +22,21 @@ struct st_sweep {
     struct st_buf done; /* the members of ST_REDACTIONS_DONE, a line each */
     uint64_t done_ms;   /* when this copy had carried out all orders; 0: it has not */
     strata_redacted found;
-    size_t keys;              /* of the ledger that keep a value */
-    struct st_buf work_files; /* of work trees that keep a value; a NUL after each path */
+    const strata_redaction *how; /* wants to hear of the places; NULL: no one does */
+    uint64_t told;               /* markers that it has heard of since the last st_sweep_count() */
+    size_t keys;                 /* of the ledger that keep a value */
+    struct st_buf work_files;    /* of work trees that keep a value; a NUL after each path */
 };
 
 /* redact.c */
 bool st_sweep_is_done_by(const struct st_sweep *w, const char *replica_id);
+
+/* redact_places.c */
+/* From now on, how->place hears of each place. NULL ends that. */
+void st_sweep_listen(struct st_sweep *w, const strata_redaction *how);
+/* Counts the markers of a file or log in *total. Tells of those that no record or entry has named. */
+void st_sweep_count(struct st_sweep *w, uint64_t *total, const char *kind, const char *name,
+                    size_t count);
 
 /* redact_logs.c: records, snapshots, archives, the ledger, and the indexes. */
 int st_sweep_logs(struct st_sweep *w);

@@ -36,9 +36,41 @@ static void tell_local(const struct st_sweep *w, const strata_redaction *how)
              "Strata could not remove it there; edit the file");
 }
 
+/* The file of names knows a machine of a cluster only by the first half of its id. */
+static bool has_written(const strata_replica_info *copies, size_t count, struct st_str id)
+{
+    for (size_t i = 0; i < count; i++)
+        if (strncmp(copies[i].id, id.p, 8) == 0)
+            return true;
+    return false;
+}
+
+/* A copy that only reads has no record here, but an exchange has brought its name. Its confirmation
+ * would be a record. */
+static int tell_readers(struct st_sweep *w, const strata_redaction *how,
+                        const strata_replica_info *copies, size_t count)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    int code = st_sweep_read(w, st_path_in(w->s->log.dir, "names").text, 0, &names);
+
+    for (struct st_str rest = st_buf_str(&names); code == STRATA_OK && rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        struct st_str id = st_take_until(&line, ' ');
+        uint64_t replica;
+        if (id.n != 16 || !st_parse_hex64(id.p, &replica))
+            continue;
+
+        bool is_self = strncmp(w->s->replica_id, id.p, 8) == 0;
+        if (!is_self && !has_written(copies, count, id))
+            tell(how, "copy", st_lib_replica_name(w->s, replica),
+                 "it has only read so far; it redacts at its next exchange, and confirms that");
+    }
+    return code;
+}
+
 static int tell_copies(struct st_sweep *w, const strata_redaction *how)
 {
-    const strata_replica_info *copies;
+    const strata_replica_info *copies = NULL;
     size_t count = 0;
     int code = st_lib_begin(w->s);
     if (code == STRATA_OK)
@@ -49,7 +81,7 @@ static int tell_copies(struct st_sweep *w, const strata_redaction *how)
                  st_version_is_older(st_str_of(copies[i].version), ST_STR("0.4.0"))
                      ? "its Strata cannot redact; update it, and run `strata redact` there"
                      : "it redacts at its next exchange, and has not confirmed that yet");
-    return code;
+    return code == STRATA_OK ? tell_readers(w, how, copies, count) : code;
 }
 
 /* --- Git -------------------------------------------------------------------------------------- */

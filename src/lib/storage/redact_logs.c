@@ -63,7 +63,7 @@ static int sweep_segment(struct st_sweep *w, const char *path, void *arg)
     struct st_buf *text = arg;
     int code = st_sweep_read(w, path, 0, text);
     size_t count = st_redact_lines(&w->set, text->p, text->n);
-    w->found.records += count;
+    st_sweep_count(w, &w->found.records, "file", path, count);
     return code == STRATA_OK && count > 0 && w->write ? replace_segment(w, path, text) : code;
 }
 
@@ -71,7 +71,7 @@ static size_t sweep_archived(void *arg, char *lines, size_t size)
 {
     struct st_sweep *w = arg;
     size_t count = st_redact_lines(&w->set, lines, size);
-    w->found.records += count;
+    st_sweep_count(w, &w->found.records, "archive", "a snapshot", count);
     return count;
 }
 
@@ -122,7 +122,7 @@ static int sweep_ledger(struct st_sweep *w)
     }
     if (code == STRATA_OK)
         code = st_lib_ledger_code(s, st_ledger_redact(s->ledger, &w->set, w->write, &found));
-    w->found.ledger += found.markers;
+    st_sweep_count(w, &w->found.ledger, "archive", "the ledger", found.markers);
     w->keys = found.keys;
     return code;
 }

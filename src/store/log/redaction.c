@@ -185,6 +185,13 @@ size_t st_redact_bytes(struct st_redactions *set, char *p, size_t n)
     return count;
 }
 
+void st_redactions_tell(const struct st_redactions *set, const char *kind, struct st_str name,
+                        struct st_str detail, size_t count)
+{
+    if (set->found != NULL && count > 0)
+        set->found(set->found_arg, kind, name, detail, count);
+}
+
 size_t st_redactions_count(struct st_redactions *set, struct st_str text)
 {
     st_buf_reset(&set->probe);
@@ -278,6 +285,19 @@ static size_t redact_op(struct st_redactions *set, const struct st_op *op)
            redact_field(set, op->attribute, free_names);
 }
 
+static void tell_op(const struct st_redactions *set, const struct st_op *op, size_t count)
+{
+    struct st_str name = op->entity;
+    if (op->kind == ST_OP_UNKNOWN)
+        st_redactions_tell(set, "archive", ST_STR("a snapshot"), ST_STR(""), count);
+    else if (st_take_text(&name, "file:"))
+        st_redactions_tell(set, "tracked", name, ST_STR(""), count);
+    else if (st_entity_kind(name) == ST_ENTITY_NUMBERED)
+        st_redactions_tell(set, "task", name, op->attribute, count);
+    else
+        st_redactions_tell(set, "fact", name, op->attribute, count);
+}
+
 /* A marker needs no escape, so the line can only get shorter. */
 static bool encode_over(struct st_redactions *set, struct st_record *r, char *p, size_t n)
 {
@@ -313,8 +333,11 @@ static size_t redact_record(struct st_redactions *set, char *p, size_t n)
     if (code != ST_OK) /* a newer version wrote it */
         return redact_field(set, (struct st_str){p, n}, false);
     size_t count = redact_field(set, r.agent, false);
-    for (size_t i = 0; i < r.op_count; i++)
-        count += redact_op(set, &r.ops[i]);
+    for (size_t i = 0; i < r.op_count; i++) {
+        size_t markers = redact_op(set, &r.ops[i]);
+        tell_op(set, &r.ops[i], markers);
+        count += markers;
+    }
     if (count == 0 || encode_over(set, &r, p, n))
         return count;
     set->needed += count;

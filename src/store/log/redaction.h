@@ -33,6 +33,10 @@ struct st_redactions {
     size_t needed;    /* it is part of a name or a word that has a meaning for Strata */
     size_t old_texts; /* in tracked files of version 0.1.0, whose lines are named by content */
     bool failed;      /* memory ran out, so a value may be left */
+    /* Hears where markers were put, and how many. The name may still have a value. May be NULL. */
+    void (*found)(void *arg, const char *kind, struct st_str name, struct st_str detail,
+                  size_t count);
+    void *found_arg;
     struct st_buf line, result, probe;
     struct st_record_scratch scratch;
 };
@@ -50,6 +54,10 @@ struct st_redactions st_redactions_load(const struct st_log *log);
 /* The digits in the marker of a pattern. */
 uint32_t st_marker_id(const struct st_redactions *set, size_t pattern);
 bool st_is_marker(struct st_redactions *set, struct st_str text);
+
+/* Calls set->found, unless the count is 0. */
+void st_redactions_tell(const struct st_redactions *set, const char *kind, struct st_str name,
+                        struct st_str detail, size_t count);
 
 /* These change the bytes in place, and count the markers that they have put there. */
 size_t st_redact_bytes(struct st_redactions *set, char *p, size_t n);
