@@ -12,6 +12,7 @@ at_once=3
 case_of() {
     case $1 in
     SYNC_FORCED) echo 'never by force: what came' ;;
+    SYNC_COUNTS_FROM_LOCAL) echo 'after a failed push' ;;
     SYNC_MERGED_LATER) echo 'merges into tracked' ;;
     SYNC_UNDURABLE) echo 'not on disk is not published' ;;
     SYNC_OWN_UNCOMPARED) echo 'snapshot of the disk' ;;
@@ -53,7 +54,7 @@ caught_by() {
     ldflags=
     STRATA=$dir/strata STRATA_MORTAL=$dir/strata_mortal timeout 300 \
         bats -f "$(case_of "$1")" tests/sync.bats tests/git_records.bats tests/growth/snapshots.bats \
-        >"$dir/out" 2>&1 || status=$?
+        tests/safety/sync.bats >"$dir/out" 2>&1 || status=$?
     sed -n 's/^not ok [0-9]* \([^:,]*\).*/\1/p' "$dir/out"
 }
 

@@ -129,7 +129,7 @@ typedef struct strata_sync_options {
     bool dry_run;        /* only report what a sync would do now */
     bool take_only;      /* only receive; needs no agreement */
     bool agreed;         /* a person agrees to the remote now */
-    uint32_t network_ms; /* longest wait for one answer of the remote; 0: 600,000 */
+    uint32_t network_ms; /* longest time for one fetch or push; 0: 600,000 */
     /* Called if the remote is not yet agreed to. Returns 1 for yes, 0 for no. NULL: no. */
     int (*ask)(void *arg, const strata_sync_offer *offer);
     /* Called at each step, and every second while Git works; may be NULL. */
@@ -171,5 +171,18 @@ typedef struct strata_sync_result {
 int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out);
 /* Visits the remotes that a person has agreed to. */
 int strata_sync_remotes(strata *s, int (*visit)(void *arg, const char *remote), void *arg);
+
+/* What a remote lacks, as far as the last sync with it has shown. Strings are lent. */
+typedef struct strata_sync_backlog {
+    const char *remote;
+    uint64_t records;    /* that this copy wrote */
+    bool known;          /* false: no sync has told yet, so `records` counts all of them */
+    uint64_t failed_ms;  /* when the last sync failed; 0: it did not */
+    const char *failure; /* its message, or "" */
+} strata_sync_backlog;
+
+/* Visits each remote that a person has agreed to. It needs neither Git nor the network. */
+int strata_sync_backlog_each(strata *s, int (*visit)(void *arg, const strata_sync_backlog *backlog),
+                             void *arg);
 
 #endif

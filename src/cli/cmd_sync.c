@@ -90,7 +90,7 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
         (void)printf(": would send %s; %s published something new\n",
                      cli_count(r->sent, "record", "records").text,
                      cli_count(r->changed, "copy has", "copies have").text);
-    else if (!something(r))
+    else if (!something(r) && r->waiting == 0 && r->refused_count == 0)
         (void)puts(": nothing new here or there");
     else
         (void)printf(": sent %llu, received %llu; %llu pending%s\n", (unsigned long long)r->sent,
@@ -289,7 +289,8 @@ const struct cli_command cli_sync_commands[] = {
      "merge tracked files with Strata, and turns on merge.autoStash and rebase.autoStash unless "
      "you have set them. At a terminal, the first sync with a remote offers this. `strata uninit` "
      "undoes it.\n\n"
-     "--wait limits the wait for each answer of the remote. The default is 10m.",
+     "If a push is too large or too slow for the host, Strata sends the records in several smaller "
+     "ones. --wait limits the time of each fetch and each push. The default is 10m.",
      {{"strata sync origin", "asks only the first time"},
       {"strata sync origin --git-records", "and from now on with each `git fetch` and `git push`"},
       {"strata sync", "with all remotes that were agreed to"},

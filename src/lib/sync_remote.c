@@ -4,7 +4,7 @@
 #include "lib/storage/redact.h"
 #include "lib/storage/retired_copies.h"
 #include "lib/workspace.h"
-#include "sync/sync.h"
+#include "sync/holding.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -199,7 +199,7 @@ static int agree(struct round *r)
         return STRATA_OK;
     strata_sync_offer offer = {r->y.remote, r->url, 0, 0};
     if (ledger_offer(r, wanted == ST_SYNC_LEDGER) != ST_OK ||
-        st_sync_unpublished(&r->y, &offer.records, &offer.entries) != ST_OK)
+        st_holding_lacks(&r->y, &(struct st_holding){0}, &offer.records, &offer.entries) != ST_OK)
         return sync_fault(r);
     if (!r->o->agreed && (r->o->ask == NULL || r->o->ask(r->o->arg, &offer) != 1))
         return no_consent(r, &offer);
@@ -275,10 +275,11 @@ static int refused(struct round *r)
 
 static int dry_run(struct round *r)
 {
+    ST_AUTO(st_holding_release) struct st_holding there = {0};
     bool ledger = ledger_wanted(r) || r->consent == ST_SYNC_LEDGER;
     if (st_sync_look(&r->y) != ST_OK || st_sync_base(&r->y) != ST_OK ||
-        ledger_offer(r, ledger) != ST_OK ||
-        st_sync_unpublished(&r->y, &r->out->sent, &r->out->ledger_sent) != ST_OK)
+        ledger_offer(r, ledger) != ST_OK || st_holding_of_remote(&r->y, &there) != ST_OK ||
+        st_holding_lacks(&r->y, &there, &r->out->sent, &r->out->ledger_sent) != ST_OK)
         return sync_fault(r);
     for (size_t i = 0; i < r->y.ref_count; i++)
         r->out->changed += !r->y.refs[i].taken;
@@ -329,6 +330,33 @@ static void retire(struct round *r)
         report_awaited(r, &old);
 }
 
+/* Sets *again if a copy of this clone has pushed meanwhile. */
+static int send_news(struct round *r, bool *again)
+{
+    struct st_tail tail = {0};
+    struct st_sent sent = {0};
+    files_update(r);
+    (void)st_log_tail(&r->s->log, &tail);
+
+#ifdef ST_DEFECT_SYNC_LEDGER_UNASKED
+    r->consent = ST_SYNC_LEDGER;
+#endif
+    bool with_ledger = r->consent == ST_SYNC_LEDGER;
+    if (ledger_offer(r, with_ledger) != ST_OK)
+        return sync_fault(r);
+
+    enum st_code code = st_sync_send(&r->y, with_ledger, &sent);
+    r->out->sent += sent.records;
+    r->out->ledger_sent += sent.entries;
+    *again = code == ST_CONFLICT;
+    if (code != ST_OK)
+        return sync_fault(r);
+
+    st_sync_keep_sent(&r->y, r->url, &tail);
+    retire(r);
+    return STRATA_OK;
+}
+
 /* Sets *again if another process changed the remote meanwhile. */
 static int exchange(struct round *r, bool *again)
 {
@@ -339,27 +367,10 @@ static int exchange(struct round *r, bool *again)
     int code = receive(r);
     if (code == STRATA_OK && ST_HAS(r->o, retire) && r->o->retire != NULL)
         code = st_lib_copy_retire(r->s, &r->y, r->o->retire);
+    if (code == STRATA_OK && !r->y.own_refused && !r->o->take_only)
+        code = send_news(r, again);
     if (code != STRATA_OK)
         return code;
-    if (!r->y.own_refused && !r->o->take_only) {
-        struct st_tail tail = {0};
-        files_update(r);
-        (void)st_log_tail(&r->s->log, &tail);
-#ifdef ST_DEFECT_SYNC_LEDGER_UNASKED
-        r->consent = ST_SYNC_LEDGER;
-#endif
-        if (ledger_offer(r, r->consent == ST_SYNC_LEDGER) != ST_OK ||
-            st_sync_publish(&r->y) != ST_OK)
-            return sync_fault(r);
-        r->out->sent += r->y.published;
-        r->out->ledger_sent += r->y.ledger_published;
-        enum st_code pushed = st_sync_push(&r->y);
-        *again = pushed == ST_CONFLICT;
-        if (pushed != ST_OK)
-            return sync_fault(r);
-        st_sync_keep_sent(&r->y, r->url, &tail);
-        retire(r);
-    }
     return r->y.refusal_count > 0 ? refused(r) : STRATA_OK;
 }
 
@@ -383,8 +394,15 @@ static int run(struct round *r)
     if (again) {
         st_lib_fail(r->s, ST_UNAVAILABLE, "a copy of this clone was faster %d times",
                     ST_SYNC_ATTEMPTS);
-        return st_lib_hint(r->s, "nothing is lost; try again");
+        code = st_lib_hint(r->s, "nothing is lost; try again");
     }
+
+    /* A wrong name for --retire says nothing about the remote. */
+    bool retires = ST_HAS(r->o, retire) && r->o->retire != NULL;
+    if (code != STRATA_OK && !retires)
+        st_sync_note_outcome(&r->y, r->s->error.message);
+    else if (code == STRATA_OK && !r->o->take_only)
+        st_sync_note_outcome(&r->y, NULL);
     return code;
 }
 

@@ -161,6 +161,15 @@ static enum st_code start(struct st_process *git, struct git_output *p)
     return started ? ST_OK : cannot_start(p->git, errno);
 }
 
+/* Git's command, behind the settings of this call. */
+static const char *command_of(const struct st_git_call *call)
+{
+    const char *const *arg = call->args;
+    while (strcmp(*arg, "-c") == 0)
+        arg += 2;
+    return *arg;
+}
+
 /* Runs until Git ends, its output is refused or has `enough` bytes (0: never), or the time is over. */
 static void serve(struct st_process *git, struct git_output *p, size_t enough)
 {
@@ -170,11 +179,10 @@ static void serve(struct st_process *git, struct git_output *p, size_t enough)
            !st_process_ended(git)) {
         uint64_t spent = st_clock_ms(ST_CLOCK_AWAKE) - start_ms;
         if (spent >= wait_ms) {
-            st_fail(p->git->fault, ST_TIMEOUT, "git %s did not end within %llu s", p->call->args[0],
-                    (unsigned long long)(wait_ms / 1000));
-            p->code =
-                st_hint(p->git->fault,
-                        "it was ended; try again, and check whether the remote can be reached");
+            st_fail(p->git->fault, ST_TIMEOUT, "git %s did not end within %llu s",
+                    command_of(p->call), (unsigned long long)(wait_ms / 1000));
+            p->code = st_hint(p->git->fault, "it was ended; check whether the remote can be "
+                                             "reached, or allow more time with --wait");
             break;
         }
         if (spent >= shown_ms + PROGRESS_MS) {

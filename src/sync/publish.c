@@ -46,12 +46,7 @@ static enum st_code writer_assemble(struct st_publication *k, struct st_target t
         code = st_catalog_add(&k->next, pieces, had, &y->fault);
     if (code != ST_OK || t.end == 0)
         return code;
-    code = st_pieces_extend(k, &t, had);
-    uint64_t before = st_catalog_reach(&y->base, t.kind, t.writer);
-    bool reached = had == 0 || k->next.pieces[k->next.piece_count - 1].last >= t.end;
-    if (t.kind != ST_LOG_STRONG && reached && t.end > before)
-        y->published += t.end - before;
-    return code;
+    return st_pieces_extend(k, &t, had);
 }
 
 /* Walks the published pieces and the targets together; both are sorted. */
@@ -174,13 +169,13 @@ static enum st_code tree_make(struct st_sync *y, const struct st_catalog *c, str
     return code == ST_OK ? st_git_make(&y->git, call, root) : code;
 }
 
-static enum st_code commit_make(struct st_sync *y, const char *root)
+static enum st_code commit_make(struct st_sync *y, const char *root, uint64_t records)
 {
     const struct st_identity *id = &y->log->identity;
     char message[64], variables[4][128];
     const char *args[10] = {"commit-tree", root, "-m", message};
     size_t n = 4;
-    snprintf(message, sizeof message, "strata: %" PRIu64 " records", y->published);
+    snprintf(message, sizeof message, "strata: %" PRIu64 " records", records);
     static const char *const roles[] = {"GIT_AUTHOR", "GIT_COMMITTER"};
     const char *environment[5] = {variables[0], variables[1], variables[2], variables[3], NULL};
     for (int i = 0; i < 2; i++) {
@@ -208,6 +203,8 @@ static enum st_code ref_update(struct st_sync *y)
                                 y->commit,    y->local_value, NULL};
     struct st_git_call call = {.args = args};
     enum st_code code = st_git_must(&y->git, &call);
+    if (code == ST_OK)
+        memcpy(y->local_value, y->commit, sizeof y->local_value);
     st_point(y->log, "sync.referenced");
     return code;
 }
@@ -239,7 +236,7 @@ static enum st_code publish(struct st_publication *k)
     if (code == ST_OK)
         code = tree_make(y, &k->next, st_buf_str(&taken), root);
     if (code == ST_OK)
-        code = commit_make(y, root);
+        code = commit_make(y, root, k->records);
     return code == ST_OK ? ref_update(y) : code;
 }
 
@@ -248,7 +245,8 @@ enum st_code st_sync_publish(struct st_sync *y)
     struct st_publication k = {.y = y};
     st_point(y->log, "sync.taken-in");
     st_sync_say(y, "packing");
-    y->published = y->ledger_published = y->blobs_size = 0;
+    y->blobs_size = 0;
+    y->partial = false;
     enum st_code code = pieces_make(&k);
     if (code == ST_OK)
         code = publish(&k);

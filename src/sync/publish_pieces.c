@@ -35,8 +35,8 @@ static enum st_code read_failed(struct reading *g, enum st_code code)
 }
 
 /* Reads records from `first` to `last` of the segment that has `first` into g->bytes; fewer when
- * the segment ends. */
-static enum st_code read_piece(struct reading *g, uint64_t first, uint64_t last)
+ * the segment ends, or once the piece has `size_max` bytes. */
+static enum st_code read_piece(struct reading *g, uint64_t first, uint64_t last, uint64_t size_max)
 {
     struct st_str line;
     struct st_record head;
@@ -46,7 +46,7 @@ static enum st_code read_piece(struct reading *g, uint64_t first, uint64_t last)
     bool found = g->r.counter + 1 != first;
     if (found)
         code = st_log_reader_find(&g->r, first);
-    while (code == ST_OK && g->piece.last < last) {
+    while (code == ST_OK && g->piece.last < last && g->piece.size < size_max) {
         g->r.one_segment = true;
         code = st_log_reader_next(&g->r, &line, &head);
         g->r.one_segment = false;
@@ -114,7 +114,17 @@ static enum st_code put_together(struct reading *g)
         return ST_OK;
     uint64_t first = next->pieces[from].first, last = g->piece.last;
     next->piece_count = from;
-    return read_piece(g, first, last);
+    return read_piece(g, first, last, UINT64_MAX);
+}
+
+/* The bytes that this commit may still take of a writer that is published up to `published`. An
+ * archive may remove what the snapshot covers at any time, so those records cannot wait. */
+static uint64_t room_for(const struct reading *g, uint64_t published)
+{
+    const struct st_sync *y = g->k->y;
+    if (published < st_vector_get(g->k->covers, g->t->writer))
+        return UINT64_MAX;
+    return y->push_size_max > y->blobs_size ? y->push_size_max - y->blobs_size : 0;
 }
 
 enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *t, size_t had)
@@ -143,14 +153,20 @@ enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *
         goes_on = k->changed = true;
     }
     while (code == ST_OK && goes_on && published < t->end) {
-        code = read_piece(&g, published + 1, t->end);
+        uint64_t room = room_for(&g, published);
+        if (room == 0) {
+            k->y->partial = true;
+            break;
+        }
+        code = read_piece(&g, published + 1, t->end, room);
         if (code != ST_OK)
             break;
-        if (t->kind == ST_LOG_STRONG)
-            k->y->ledger_published += g.piece.last - published;
+        if (t->kind != ST_LOG_STRONG)
+            k->records += g.piece.last - published;
         published = g.piece.last;
         k->changed = true;
-        code = put_together(&g);
+        if (!k->y->small_pieces)
+            code = put_together(&g);
         if (code == ST_OK)
             code = st_sync_blob_make(k->y, st_buf_str(&g.bytes), g.piece.id);
         if (code == ST_OK)

@@ -6,8 +6,6 @@
  */
 #include "sync/sync_internal.h"
 
-#include <stdlib.h>
-
 /* Sets *end to the durable end of one of our logs, in the epoch that *context names. */
 static enum st_code durable_end(struct st_sync *y, struct st_log *log, struct st_vector *context,
                                 uint64_t *end)
@@ -87,19 +85,4 @@ enum st_code st_targets_find(struct st_sync *y, struct st_targets *out)
     *out = (struct st_targets){0};
     enum st_code code = log_add(y, ST_LOG_MAIN, y->log, out);
     return code == ST_OK && y->ledger != NULL ? log_add(y, ST_LOG_STRONG, y->ledger, out) : code;
-}
-
-enum st_code st_sync_unpublished(struct st_sync *y, uint64_t *records, uint64_t *entries)
-{
-    struct st_targets targets;
-    enum st_code code = st_targets_find(y, &targets);
-    *records = *entries = 0;
-    for (size_t i = 0; code == ST_OK && i < targets.count; i++) {
-        const struct st_target *t = &targets.list[i];
-        uint64_t published = st_catalog_reach(&y->base, t->kind, t->writer);
-        *(t->kind == ST_LOG_STRONG ? entries : records) +=
-            t->end > published ? t->end - published : 0;
-    }
-    free(targets.list);
-    return code;
 }

@@ -10,17 +10,48 @@
  * and memory of a first sync. */
 #define NO_DELTAS "core.bigFileThreshold=1m"
 
+/* `signs` ends with NULL. */
+static bool mentions(const char *text, const char *const *signs)
+{
+    for (; *signs != NULL; signs++)
+        if (strstr(text, *signs) != NULL)
+            return true;
+    return false;
+}
+
 /* Whether a copy of this clone has moved the reference since we listed it. */
 static bool lost_a_race(const char *report)
 {
     static const char *const signs[] = {
-        "[rejected]",           "fetch first",    "non-fast-forward",   "cannot lock ref",
-        "failed to update ref", "already exists", "incorrect old value"};
-    for (size_t i = 0; i < sizeof signs / sizeof signs[0]; i++)
-        if (strstr(report, signs[i]) != NULL)
-            return true;
-    return false;
+        "[rejected]",           "fetch first",    "non-fast-forward",    "cannot lock ref",
+        "failed to update ref", "already exists", "incorrect old value", NULL};
+    return mentions(report, signs);
 }
+
+/* `errors` is what Git has printed on standard error. */
+static enum st_push_failure failure_of(const char *errors)
+{
+    static const char *const large[] = {
+        "HTTP 413",  "error: 413", "exceeds maximum allowed size", "too large", "file size limit",
+        "Too Large", NULL};
+    static const char *const cut_off[] = {"HTTP 408", "HTTP 502", "HTTP 504", "RPC failed; curl",
+                                          NULL};
+    if (mentions(errors, large))
+        return ST_PUSH_TOO_LARGE;
+    return mentions(errors, cut_off) ? ST_PUSH_CUT_OFF : ST_PUSH_OTHER;
+}
+
+/* The proxy of a cloud sandbox refuses all but the working branch, with a bare 403. */
+static bool may_allow_only_branches(const char *text)
+{
+    static const char *const signs[] = {"HTTP 403", "error: 403", "funny ref", "hidden ref", NULL};
+    return mentions(text, signs);
+}
+
+#define ONLY_BRANCHES_HINT                                                                         \
+    "the host may allow only branches, and not refs/strata/, or you may not write there; the "     \
+    "records are only here: before this clone is deleted, sync with another remote, or keep the "  \
+    "file of `strata backup`"
 
 /* What the server said, on one line: Git puts "remote: " before each of its lines. */
 static void add_said(struct st_buf *out, char *text)
@@ -51,23 +82,27 @@ static enum st_code not_accepted(struct st_sync *y, const char *ref, const char 
     st_fail(&y->fault, ST_DENIED, "%s does not accept %s: %s%s%s", y->remote, ref,
             why != NULL ? why : line, says ? "; it says: " : "", says ? said.p : "");
     st_buf_release(&said);
-    return st_hint(&y->fault,
-                   says ? "the records are kept here, and are sent when the server accepts them"
-                        : "the records are kept here; the remote's administrator has to allow "
-                          "references under refs/strata");
+    if (says && !may_allow_only_branches(y->fault.message))
+        return st_hint(&y->fault,
+                       "the records are kept here, and are sent when the server accepts them");
+    return st_hint(&y->fault, "the records are kept here; the host may allow only branches: its "
+                              "administrator has to allow references under refs/strata");
 }
 
 static enum st_code push_refused(struct st_sync *y, const char *ref, const struct st_git_call *call,
                                  char *report)
 {
     char *line = strstr(report, "!\t");
+    y->push_failure = failure_of(call->err->p);
     if (line == NULL) {
         st_fail(&y->fault, ST_UNAVAILABLE, "git push failed: %s", call->message);
+        if (may_allow_only_branches(call->err->p))
+            return st_hint(&y->fault, ONLY_BRANCHES_HINT);
         return st_hint(&y->fault, "the records are kept here and are sent next time; check whether "
                                   "`git push` to that remote works");
     }
     line[strcspn(line, "\n")] = '\0';
-    if (lost_a_race(line))
+    if (y->push_failure == ST_PUSH_OTHER && lost_a_race(line))
         return st_fail(&y->fault, ST_CONFLICT, "%s changed meanwhile: %s", y->remote, line + 2);
     return not_accepted(y, ref, line + 2, call->err->p);
 }
@@ -87,6 +122,7 @@ enum st_code st_sync_push_spec(struct st_sync *y, const char *spec)
     struct st_buf report = {.alloc = y->log->alloc}, errors = {.alloc = y->log->alloc};
     struct st_git_call call = {.args = args, .out = &report, .err = &errors, .network = true};
     st_sync_say(y, "sending");
+    y->push_failure = ST_PUSH_OTHER;
     enum st_code code = st_git_run(&y->git, &call);
     st_point(y->log, "sync.pushed");
     if (code == ST_OK && call.status != 0)

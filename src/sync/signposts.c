@@ -50,5 +50,7 @@ enum st_code st_signposts_push(struct st_sync *y)
     for (unsigned i = 0; code == ST_OK && i < ST_SIGNPOSTS; i++)
         if ((y->signposts & 1u << i) == 0)
             code = signpost_push(y, ST_SIGNPOST_FIRST + i);
+    if (code == ST_OK)
+        y->signposts = (1u << ST_SIGNPOSTS) - 1;
     return code;
 }

@@ -12,8 +12,8 @@
  *   st_sync_collect   fetch what is new, check it, lay its logs out in <state>/sync/in like a state
  *   (receive)         store/log/log_receive.h receives from there
  *   st_sync_taken     remember it
- *   st_sync_publish   blobs, trees, commit, our own reference here
- *   st_sync_push      ST_CONFLICT: another copy pushed meanwhile; begin again with st_sync_look
+ *   st_sync_send      blobs, trees, commit, our own reference here, push; a large backlog in steps
+ *                     ST_CONFLICT: another copy pushed meanwhile; begin again with st_sync_look
  *   st_sync_retire    delete the references that are no longer needed
  *   st_sync_end
  *
@@ -24,8 +24,8 @@
  * A process may die between any two steps and inside of each: what git has then is unreferenced, or
  * is published again; what lies in <state>/sync is thrown away by the next sync.
  *
- * The log is the truth, the reference a publication of it. So our own reference is only ever added
- * to. If the remote has one that ours does not descend from (a copy of this clone goes on
+ * The log is the truth, the reference a publication of it. So our reference on a remote only ever
+ * grows. If the remote has one that ours does not descend from (a copy of this clone goes on
  * elsewhere, or ours was lost or restored), the next commit is made on top of that. The records
  * themselves show whether a publication is ahead of our log, or differs from it. Receiving them
  * then begins a new epoch. Commits are no proof: two copies that know of each other push the same
@@ -78,6 +78,9 @@ struct st_remote_ref {
     struct st_catalog catalog; /* empty if it was received before */
 };
 
+/* What the host's answer to a failed push suggests. */
+enum st_push_failure { ST_PUSH_OTHER, ST_PUSH_TOO_LARGE, ST_PUSH_CUT_OFF };
+
 struct st_sync {
     struct st_log *log; /* borrowed */
     /* The ledger; borrowed until st_sync_end(). NULL: the published ledger stays as it is. */
@@ -112,12 +115,15 @@ struct st_sync {
     uint64_t workspace; /* of what is staged */
     struct st_refusal *refusals;
     size_t refusal_count;
-    /* what st_sync_publish() did */
-    uint64_t published;        /* records that were new in it */
-    uint64_t ledger_published; /* and of the ledger */
-    uint64_t blobs_size;       /* of the blobs that it made; bytes */
+    /* how much st_sync_publish() may add */
+    uint64_t push_size_max; /* bytes */
+    bool small_pieces;      /* the host has a low limit, so pieces are not joined */
+    /* what it did */
+    uint64_t blobs_size; /* of the blobs that it made; bytes */
+    bool partial;        /* records are left for the next commit */
     bool renewed;
     char commit[ST_OBJECT_ID_SIZE];
+    enum st_push_failure push_failure; /* of the last push */
     /* Whether a person has retired the copy whose last commit this is. Publishing needs it. */
     bool (*is_retired)(void *arg, const char *commit);
     void *retired_arg;
@@ -180,12 +186,15 @@ enum st_code st_sync_stage_ledger(struct st_sync *y, const struct st_remote_ref 
  * replaces them. */
 void st_sync_take_board(struct st_sync *y);
 enum st_code st_sync_taken(struct st_sync *y);
-/* Reads what was published so far, for st_sync_unpublished() without st_sync_collect(). */
+/* Reads what was published so far, for the counts of holding.h without st_sync_collect(). */
 enum st_code st_sync_base(struct st_sync *y);
-/* Counts the unpublished records and ledger entries. */
-enum st_code st_sync_unpublished(struct st_sync *y, uint64_t *records, uint64_t *entries);
-enum st_code st_sync_publish(struct st_sync *y);
-enum st_code st_sync_push(struct st_sync *y);
+
+struct st_sent {
+    uint64_t records, entries;
+};
+/* Adds to *out what the remote has gained, also if a later push fails. Without `ledger_allowed`, no
+ * entry of the ledger goes there, not even one that was published for another remote. */
+enum st_code st_sync_send(struct st_sync *y, bool ledger_allowed, struct st_sent *out);
 
 struct st_retired {
     size_t deleted;       /* of our earlier references on the remote */
@@ -201,7 +210,7 @@ bool st_sync_is_newest_of_another(const struct st_sync *y, size_t index);
 
 /*
  * Whether the remote has all that this replica wrote, according to <state>/sync/sent-<remote>. Does
- * not ask the remote. The tail is that of the log before st_sync_publish().
+ * not ask the remote. The tail is that of the log before st_sync_send().
  */
 bool st_sync_is_sent(struct st_sync *y, const char *url);
 void st_sync_keep_sent(struct st_sync *y, const char *url, const struct st_tail *tail);

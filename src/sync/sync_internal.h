@@ -113,7 +113,12 @@ struct st_publication {
     struct st_catalog next;         /* of the next commit */
     const struct st_vector *covers; /* of its snapshot */
     bool changed;                   /* its pieces differ from those of y->base */
+    uint64_t records;               /* that it adds */
 };
+
+/* Commits what is new, up to y->push_size_max, and moves our own reference here. */
+enum st_code st_sync_publish(struct st_sync *y);
+enum st_code st_sync_push(struct st_sync *y);
 
 /* Sets y->renewed if a new generation is due. The receive lock is held. */
 enum st_code st_renewal_decide(struct st_publication *k);
