@@ -4,7 +4,7 @@
 # has to catch; it would go through all of them.)
 . "$(dirname "$0")/defects.sh"
 layer1="src/core/fact_apply.c src/core/state.c src/core/state_read.c src/core/state_rows.c src/core/record*.c
-    src/core/clock.c src/core/base.c tests/memkv.c"
+    src/core/state_writers.c src/core/clock.c src/core/base.c tests/memkv.c"
 tasks="src/core/task.c src/core/task_apply.c"
 # shellcheck disable=SC2086 # lists of words
 defects_of $layer1 $tasks

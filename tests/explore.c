@@ -91,7 +91,8 @@ static void check_saved(const struct history *h, const struct st_state *s)
     for (size_t i = 0; same && i < s->writer_count; i++) {
         const struct st_writer_state *a = &s->writers[i];
         const struct st_writer_state *b = &loaded.writers[i];
-        same = st_writer_compare(a->writer, b->writer) == 0 && a->counter == b->counter &&
+        same = st_state_load_context(&loaded, b->writer) == ST_OK &&
+               st_writer_compare(a->writer, b->writer) == 0 && a->counter == b->counter &&
                a->checksum == b->checksum && st_hlc_compare(a->time, b->time) == 0 &&
                st_vector_within(&a->seen, &b->seen) && st_vector_within(&b->seen, &a->seen);
     }

@@ -104,6 +104,7 @@ static void test_state_is_saved_and_loaded(void **state)
     assert_int_equal(st_state_save(&A->s), ST_OK);
     st_state_release(&A->s);
     assert_int_equal(st_state_init(&A->s, &A->m.kv, &alloc), ST_OK);
+    assert_int_equal(st_state_load_context(&A->s, A->writer), ST_OK);
     const struct st_writer_state *own = st_state_writer(&A->s, A->writer);
     assert_int_equal(own->counter, 2);
     assert_int_equal(st_vector_get(&own->seen, B->writer), 1);
@@ -290,6 +291,13 @@ static enum st_code ignore_counter(void *arg, struct st_str name, int64_t value)
     return ST_OK;
 }
 
+static enum st_code ignore_replica(void *arg, const struct st_replica_sum *sum)
+{
+    (void)arg;
+    (void)sum;
+    return ST_OK;
+}
+
 static enum st_code decode_row(void *arg, struct st_str key, struct st_str value)
 {
     struct st_status_row status;
@@ -313,7 +321,13 @@ static enum st_code read_all(const struct st_kv *kv)
     if (code == ST_OK)
         code = kv->scan(kv->ctx, none, none, decode_row, NULL);
     st_read_scratch_release(&scratch);
-    enum st_code init = st_state_init(&s, kv, &alloc);
+    enum st_code init = st_state_open(&s, kv, &alloc);
+    if (init == ST_OK)
+        init = st_state_each_replica(&s, ignore_replica, NULL);
+    if (init == ST_OK)
+        init = st_state_load_writers(&s);
+    for (size_t i = 0; init == ST_OK && i < s.writer_count; i++)
+        init = st_state_load_context(&s, s.writers[i].writer);
     st_state_release(&s);
     return code == ST_OK ? init : code;
 }

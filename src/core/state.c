@@ -1,133 +1,12 @@
 /*
- * state.c - applying records: the progress of each writer, and the operations that are not about an
- * attribute (those are in fact_apply.c).
+ * state.c - applying records, and the operations that are not about an attribute (those are in
+ * fact_apply.c).
  *
- * What is known of each writer is held in memory, sorted, and written back by
+ * What is known of the writers (state_writers.c) is held in memory, and written back by
  * st_state_save(). After an error of the store or of memory, memory may be ahead of the
  * rolled-back store: release the state and initialise it again.
  */
 #include "core/state_internal.h"
-
-/* --- writers ---------------------------------------------------------------------------------- */
-
-/* Index of the first known writer that is not less than w. */
-static size_t writer_place(const struct st_state *s, struct st_writer w)
-{
-    size_t low = 0;
-    size_t high = s->writer_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (st_writer_compare(s->writers[middle].writer, w) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
-}
-
-static bool writer_at(const struct st_state *s, size_t at, struct st_writer w)
-{
-    return at < s->writer_count && st_writer_compare(s->writers[at].writer, w) == 0;
-}
-
-const struct st_writer_state *st_state_writer(const struct st_state *s, struct st_writer w)
-{
-    size_t at = writer_place(s, w);
-    return writer_at(s, at, w) && s->writers[at].counter > 0 ? &s->writers[at] : NULL;
-}
-
-/* The state of a writer, made when it is new. */
-static enum st_code writer_make(struct st_state *s, struct st_writer w,
-                                struct st_writer_state **out)
-{
-    size_t at = writer_place(s, w);
-    if (!writer_at(s, at, w)) {
-        if (s->writer_count == ST_WRITERS_MAX)
-            return ST_LIMIT;
-        void *p = st_alloc_grow(s->alloc, s->writers, &s->writer_cap, s->writer_count + 1,
-                                sizeof *s->writers);
-        if (p == NULL)
-            return ST_NO_MEMORY;
-        s->writers = p;
-        memmove(&s->writers[at + 1], &s->writers[at],
-                (s->writer_count - at) * sizeof(s->writers[0]));
-        s->writers[at] = (struct st_writer_state){.writer = w};
-        st_vector_init(&s->writers[at].seen, s->alloc);
-        s->writer_count++;
-    }
-    *out = &s->writers[at];
-    return ST_OK;
-}
-
-static enum st_code load_writer(void *arg, struct st_str key, struct st_str row)
-{
-    struct st_state *s = arg;
-    struct st_writer writer;
-    struct st_writer_state *w;
-    uint64_t count;
-    if (!st_take_text(&key, "w") || !st_row_take_writer(&key, &writer) || key.n != 0)
-        return ST_DAMAGED;
-    enum st_code code = writer_make(s, writer, &w);
-    if (code != ST_OK)
-        return code;
-    if (!st_take_varint(&row, &w->counter) || w->counter == 0 ||
-        !st_row_take_u64(&row, &w->checksum) || !st_row_take_time(&row, &w->time) ||
-        !st_take_varint(&row, &count) || count > ST_WRITERS_MAX)
-        return ST_DAMAGED;
-    for (uint64_t i = 0; i < count; i++) {
-        struct st_dot d;
-        if (!st_row_take_dot(&row, &d))
-            return ST_DAMAGED;
-        if (!st_vector_raise(&w->seen, d.writer, d.counter))
-            return ST_NO_MEMORY;
-    }
-    if (!st_vector_raise(&s->applied, writer, w->counter))
-        return ST_NO_MEMORY;
-    return row.n == 0 ? ST_OK : ST_DAMAGED;
-}
-
-enum st_code st_state_init(struct st_state *s, const struct st_kv *kv, const struct st_alloc *alloc)
-{
-    *s = (struct st_state){.kv = kv, .alloc = alloc};
-    st_vector_init(&s->applied, alloc);
-    return kv->scan(kv->ctx, ST_STR("w"), (struct st_str){NULL, 0}, load_writer, s);
-}
-
-void st_state_release(struct st_state *s)
-{
-    for (size_t i = 0; i < s->writer_count; i++)
-        st_vector_release(&s->writers[i].seen);
-    st_alloc_free(s->alloc, s->writers);
-    st_vector_release(&s->applied);
-    *s = (struct st_state){.kv = s->kv, .alloc = s->alloc};
-}
-
-enum st_code st_state_save(struct st_state *s)
-{
-    struct st_work work;
-    st_work_begin(&work, s->kv, s->alloc);
-    for (size_t i = 0; i < s->writer_count; i++) {
-        struct st_writer_state *w = &s->writers[i];
-        if (!w->dirty)
-            continue;
-        st_buf_add_char(st_work_key(&work), 'w');
-        st_row_add_writer(&work.key, w->writer);
-        struct st_buf *row = st_work_value(&work);
-        st_buf_add_varint(row, w->counter);
-        st_row_add_u64(row, w->checksum);
-        st_row_add_time(row, w->time);
-        st_buf_add_varint(row, w->seen.count);
-        for (size_t j = 0; j < w->seen.count; j++) {
-            st_row_add_writer(row, w->seen.entries[j].writer);
-            st_buf_add_varint(row, w->seen.entries[j].counter);
-        }
-        st_work_put(&work);
-        w->dirty = work.code != ST_OK;
-    }
-    return st_work_end(&work);
-}
-
-/* --- applying --------------------------------------------------------------------------------- */
 
 enum st_code st_state_ready(const struct st_state *s, const struct st_record *r)
 {
@@ -179,8 +58,11 @@ static enum st_code check_keys(const struct st_record *r)
 
 bool st_change_knows(const struct st_change *c, struct st_dot d)
 {
-    bool own = st_writer_compare(d.writer, c->r->dot.writer) == 0 && d.counter < c->r->dot.counter;
-    return own || st_vector_has(c->seen, d);
+    bool same_writer = st_writer_compare(d.writer, c->r->dot.writer) == 0;
+    if (same_writer && d.counter < c->r->dot.counter)
+        return true;
+
+    return c->seen == NULL ? !same_writer : st_vector_has(c->seen, d);
 }
 
 void st_change_touch(const struct st_change *c)
@@ -305,26 +187,54 @@ static void apply_op(const struct st_change *c, struct st_task_site *task)
     }
 }
 
-enum st_code st_state_apply_ops(struct st_state *s, const struct st_record *r)
+/* Whether the record comes from the informed writer, and asks only about dots that are in the store.
+ * A text of version 0.1.0 names its parents itself. */
+static bool knows_store(const struct st_state *s, const struct st_record *r)
+{
+    for (size_t i = 0; i < r->op_count; i++)
+        if (r->ops[i].kind == ST_OP_SEEN || st_document_is_old(&r->ops[i]))
+            return false;
+    return st_state_is_informed(s, r->dot.writer);
+}
+
+/* The context of the record's writer, with what the record adds to it. Lent. */
+static enum st_code context_of(struct st_state *s, const struct st_record *r,
+                               const struct st_vector **out)
 {
     struct st_writer_state *w;
-    enum st_code code = check_keys(r);
+    enum st_code code = st_state_load_writers(s);
     if (code == ST_OK)
-        code = writer_make(s, r->dot.writer, &w);
+        code = st_state_load_context(s, r->dot.writer);
+    if (code == ST_OK)
+        code = st_writer_make(s, r->dot.writer, &w);
     if (code != ST_OK)
         return code;
 
 #ifndef ST_DEFECT_FORGET_SEEN
     for (size_t i = 0; i < r->op_count; i++) {
-        if (r->ops[i].kind == ST_OP_SEEN && !st_vector_join(&w->seen, &r->ops[i].vector))
+        if (r->ops[i].kind != ST_OP_SEEN)
+            continue;
+        if (!st_vector_join(&w->seen, &r->ops[i].vector))
             return ST_NO_MEMORY;
+        w->seen_dirty = true;
     }
 #endif
+    *out = &w->seen;
+    return ST_OK;
+}
+
+enum st_code st_state_apply_ops(struct st_state *s, const struct st_record *r)
+{
+    const struct st_vector *seen = NULL;
+    enum st_code code = check_keys(r);
+    if (code == ST_OK && !knows_store(s, r))
+        code = context_of(s, r, &seen);
+
     struct st_task_site task = {0};
     for (uint32_t i = 0; i < r->op_count && code == ST_OK; i++) {
         struct st_work work;
         st_work_begin(&work, s->kv, s->alloc);
-        apply_op(&(struct st_change){&work, r, &r->ops[i], i, &w->seen, .silent = false}, &task);
+        apply_op(&(struct st_change){&work, r, &r->ops[i], i, seen, .silent = false}, &task);
         if (i + 1 == r->op_count)
             st_task_close(&work, &task);
         code = st_work_end(&work);
@@ -332,24 +242,11 @@ enum st_code st_state_apply_ops(struct st_state *s, const struct st_record *r)
     return code;
 }
 
-enum st_code st_state_advance(struct st_state *s, const struct st_record *r)
-{
-    struct st_writer_state *w;
-    enum st_code code = writer_make(s, r->dot.writer, &w);
-    if (code != ST_OK)
-        return code;
-    if (!st_vector_raise(&s->applied, r->dot.writer, r->dot.counter))
-        return ST_NO_MEMORY;
-    w->counter = r->dot.counter;
-    w->checksum = r->checksum;
-    w->time = r->time;
-    w->dirty = true;
-    return ST_OK;
-}
-
 enum st_code st_state_apply(struct st_state *s, const struct st_record *r)
 {
-    enum st_code code = st_state_ready(s, r);
+    enum st_code code = knows_store(s, r) ? ST_OK : st_state_load_writers(s);
+    if (code == ST_OK)
+        code = st_state_ready(s, r);
     if (code == ST_OK)
         code = st_state_apply_ops(s, r);
     return code == ST_OK ? st_state_advance(s, r) : code;

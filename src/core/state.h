@@ -51,7 +51,7 @@
  *   'c' name 0 writer            one writer's sum
  *   'b' agent 0                  the status that is shown
  *   's' agent 0                  all its live statuses
- *   'w' writer                   what was applied of a writer, and its context
+ *   'w', 'x', 'y', 'z' ...       what was applied of the writers, see state_writers.c
  * A register row is never deleted once made (it carries the key's history in the index);
  * member rows go with their last live add; 'p' rows come and go.
  *   'q' ...                      what is derived of tasks and messages, see task.h
@@ -96,8 +96,9 @@ struct st_writer_state {
     uint64_t counter;      /* of the last applied record; 0: none */
     uint64_t checksum;     /* of that record */
     struct st_hlc time;    /* of that record */
-    struct st_vector seen; /* join of its "seen" operations */
-    bool dirty;
+    struct st_vector seen; /* join of its "seen" operations; see st_state_load_context() */
+    bool seen_loaded;
+    bool dirty, seen_dirty;
 };
 
 struct st_state {
@@ -106,18 +107,41 @@ struct st_state {
     struct st_writer_state *writers; /* sorted by writer; loaded from 'w' rows */
     size_t writer_count, writer_cap;
     struct st_vector applied; /* the counters of `writers` as a vector */
+    bool has_all_writers;     /* otherwise `writers` and `applied` have only the informed one */
+    bool has_informed;
+    struct st_writer informed;    /* its context contains all records that are applied */
+    struct st_writer last_writer; /* of the last applied record, unless the informed one wrote it */
 };
 
-/* Reads the 'w' rows. ST_DAMAGED when a row is not well-formed. */
+/* Loads as little as the next record of the informed writer needs. Applying any other record loads
+ * the rest. ST_DAMAGED when a row is not well-formed. */
+enum st_code st_state_open(struct st_state *s, const struct st_kv *kv,
+                           const struct st_alloc *alloc);
+/* Completes `writers` and `applied`, without the contexts. */
+enum st_code st_state_load_writers(struct st_state *s);
+/* Both of the above. */
 enum st_code st_state_init(struct st_state *s, const struct st_kv *kv,
                            const struct st_alloc *alloc);
+/* Completes `seen` of a loaded writer. */
+enum st_code st_state_load_context(struct st_state *s, struct st_writer w);
 void st_state_release(struct st_state *s);
 
 /* NULL when nothing of this writer was applied. Lent. */
 const struct st_writer_state *st_state_writer(const struct st_state *s, struct st_writer w);
+bool st_state_is_informed(const struct st_state *s, struct st_writer w);
 
-/* Whether r can be applied now. ST_OK: r is the next record of its writer. ST_EXISTS: r was applied
- * before. ST_UNAVAILABLE: r has to wait for earlier records, or for those that its "seen" names.
+/* What was applied of all epochs of one replica. */
+struct st_replica_sum {
+    uint64_t replica, records;
+    uint64_t last_ms; /* the latest time among the last records of its epochs */
+};
+typedef enum st_code st_replica_visit(void *arg, const struct st_replica_sum *sum);
+/* Visits the replicas in order, and loads no writer. The visitor may call the store. */
+enum st_code st_state_each_replica(const struct st_state *s, st_replica_visit *visit, void *arg);
+
+/* Whether r can be applied now; needs all writers.
+ * ST_OK: r is the next record of its writer. ST_EXISTS: r was applied before.
+ * ST_UNAVAILABLE: r has to wait for earlier records, or for those that its "seen" names.
  * ST_DAMAGED: two records have one dot, as the checksum of r or of its predecessor differs from
  * that of the last applied record. */
 enum st_code st_state_ready(const struct st_state *s, const struct st_record *r);
@@ -126,7 +150,7 @@ enum st_code st_state_ready(const struct st_state *s, const struct st_record *r)
  * changed). On any other error the store may be half changed: roll back. */
 enum st_code st_state_apply(struct st_state *s, const struct st_record *r);
 
-/* Writes the changed 'w' rows; call at the end of a batch, in the same transaction. */
+/* Writes the changed rows of the writers; call at the end of a batch, in the same transaction. */
 enum st_code st_state_save(struct st_state *s);
 
 /* --- reading ---------------------------------------------------------------------------------- */

@@ -61,6 +61,9 @@ bool st_sum_decode(struct st_str row, int64_t *sum);
 
 /* --- applying --------------------------------------------------------------------------------- */
 
+/* The state of a writer, made when it is new. Lent until the next writer is made or loaded. */
+enum st_code st_writer_make(struct st_state *s, struct st_writer w, struct st_writer_state **out);
+
 /* The two halves of st_state_apply(). The second makes r its writer's last record. */
 enum st_code st_state_apply_ops(struct st_state *s, const struct st_record *r);
 enum st_code st_state_advance(struct st_state *s, const struct st_record *r);
@@ -71,7 +74,7 @@ struct st_change {
     const struct st_record *r;
     const struct st_op *op;
     uint32_t index;               /* of op within r */
-    const struct st_vector *seen; /* of r's writer, r's own included */
+    const struct st_vector *seen; /* of r's writer, r's own included; NULL: all in the store */
     bool silent;                  /* the history does not list it */
 };
 

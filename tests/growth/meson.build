@@ -5,6 +5,9 @@ strata_counted = executable('strata_counted', 'count_work.c',
   link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=sqlite3_step', '-Wl,--wrap=st_process_start'])
 test('growth-work', bats, args: files('work.bats'), env: in_memory + {'STRATA': strata_counted.full_path()},
   depends: strata_counted, suite: 'long', timeout: 600)
+many_epochs = executable('many_epochs', 'many_epochs.c', include_directories: inc, link_with: libstrata)
+test('growth-epochs', bats, args: files('epochs.bats'), depends: [strata, many_epochs],
+  env: cli_env + in_memory + {'MANY_EPOCHS': many_epochs.full_path()}, suite: 'long', timeout: 600)
 test('growth-snapshots', bats, args: files('snapshots.bats'), depends: [strata, strata_mortal],
   env: cli_env + in_memory, suite: 'long', timeout: 600)
 test('growth-as-of', executable('test_as_of', 'test_as_of.c',

@@ -83,28 +83,52 @@ static enum st_code describe(strata *s, uint64_t replica, strata_replica_info *o
     return out->id != NULL && out->version != NULL ? code : ST_NO_MEMORY;
 }
 
+struct replica_list {
+    strata *s;
+    strata_replica_info *items;
+    size_t count;
+};
+
+static enum st_code count_replica(void *arg, const struct st_replica_sum *sum)
+{
+    struct replica_list *list = arg;
+    (void)sum;
+    list->count++;
+    return ST_OK;
+}
+
+static enum st_code add_replica(void *arg, const struct st_replica_sum *sum)
+{
+    struct replica_list *list = arg;
+    strata_replica_info *r = &list->items[list->count++];
+    enum st_code code = describe(list->s, sum->replica, r);
+    r->records = sum->records;
+    r->last_ms = sum->last_ms;
+
+    const struct st_env *env = list->s->log.env;
+    uint64_t now = env->wall_ms(env->ctx);
+    if (r->last_ms > now + ST_CLOCK_AHEAD_MS_MAX)
+        r->ahead_ms = (int64_t)(r->last_ms - now);
+    return code;
+}
+
 enum st_code st_lib_replicas(strata *s, const strata_replica_info **out, size_t *count)
 {
-    const struct st_state *state;
-    uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
+    struct replica_list list = {.s = s};
     *count = 0;
-    enum st_code code = st_index_state(s->index, &state);
+    enum st_code code = st_index_each_replica(s->index, count_replica, &list);
     if (code != ST_OK)
         return code;
-    strata_replica_info *list = st_arena_take(&s->arena, (state->writer_count + 1) * sizeof *list);
-    for (size_t i = 0; list != NULL && code == ST_OK && i < state->writer_count; i++) {
-        const struct st_writer_state *w = &state->writers[i]; /* sorted by replica */
-        if (i == 0 || w->writer.replica != w[-1].writer.replica)
-            code = describe(s, w->writer.replica, &list[(*count)++]);
-        strata_replica_info *r = &list[*count - 1];
-        r->records += w->counter;
-        if (w->time.ms > r->last_ms)
-            r->last_ms = w->time.ms;
-        if (r->last_ms > now + ST_CLOCK_AHEAD_MS_MAX)
-            r->ahead_ms = (int64_t)(r->last_ms - now);
-    }
-    *out = list;
-    return list != NULL ? code : ST_NO_MEMORY;
+
+    list.items = st_arena_take(&s->arena, (list.count + 1) * sizeof *list.items);
+    if (list.items == NULL)
+        return ST_NO_MEMORY;
+
+    list.count = 0;
+    code = st_index_each_replica(s->index, add_replica, &list);
+    *out = list.items;
+    *count = list.count;
+    return code;
 }
 
 int st_old_copies(strata *s, const char *since, const char **names, size_t *count)

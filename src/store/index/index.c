@@ -220,19 +220,30 @@ uint64_t st_index_cursor(const struct st_index *x)
 enum st_code st_index_tell_context(struct st_index *x)
 {
     struct st_writer own = st_log_writer(x->log);
-    enum st_code code = st_index_state_load(x);
-    if (code == ST_OK)
-        code = st_index_writers_load(x);
-    const struct st_writer_state *w = code == ST_OK ? st_state_writer(&x->state, own) : NULL;
-    for (size_t i = 0; w != NULL && w->counter > 0 && i < x->writer_count; i++) {
-        const struct st_writer_place *p = &x->writers[i].place;
-        struct st_tail at = {.counter = w->counter,
-                             .segment = p->segment,
-                             .offset = p->offset,
-                             .checksum = w->checksum};
-        if (st_writer_compare(p->writer, own) == 0 && p->segment != 0)
-            st_log_tell_context(x->log, &at, &w->seen);
+    enum st_code code = st_index_state_open(x);
+    if (code == ST_OK && !st_state_is_informed(&x->state, own))
+        code = st_index_state_load(x);
+    if (code != ST_OK || st_state_writer(&x->state, own) == NULL)
+        return code;
+
+    /* Not st_index_writer(): a read must not give the writer a number. */
+    struct st_writer_place place = {0};
+    bool found = false;
+    for (uint64_t no = x->position.writer_count; no > 0 && code == ST_OK && !found; no--) {
+        code = st_index_place(x, no, &place);
+        found = code == ST_OK && st_writer_compare(place.writer, own) == 0;
     }
+    if (!found || place.segment == 0)
+        return code;
+
+    code = st_state_load_context(&x->state, own);
+    const struct st_writer_state *w = st_state_writer(&x->state, own);
+    struct st_tail at = {.counter = w->counter,
+                         .segment = place.segment,
+                         .offset = place.offset,
+                         .checksum = w->checksum};
+    if (code == ST_OK)
+        st_log_tell_context(x->log, &at, &w->seen);
     return code;
 }
 
@@ -246,6 +257,12 @@ enum st_code st_index_state(struct st_index *x, const struct st_state **out)
     enum st_code code = st_index_state_load(x);
     *out = &x->state;
     return code;
+}
+
+enum st_code st_index_each_replica(struct st_index *x, st_replica_visit *visit, void *arg)
+{
+    enum st_code code = st_index_state_open(x);
+    return code == ST_OK ? st_state_each_replica(&x->state, visit, arg) : code;
 }
 
 void st_index_totals(struct st_index *x, struct st_index_totals *out)

@@ -6,6 +6,7 @@
  * newest history entry, or 0. The index's own rows are neighbours, so a commit writes few pages:
  *   ~h NUMBER   a chunk of the history: every operation, in the order in which it was applied
  *   ~p          struct st_position, without the varint
+ *   ~v WRITER   its number
  *   ~w NUMBER   a writer that the history names by this number, and how far its log was read
  *
  * The replica's own log is the order of everything: applying it means reading it from the
@@ -94,6 +95,8 @@ const struct st_kv *st_index_kv(struct st_index *x);
 struct st_kv st_index_kv_uncached(struct st_index *x);
 /* The writers' states, loaded on demand. */
 enum st_code st_index_state(struct st_index *x, const struct st_state **out);
+/* As st_state_each_replica(). Unlike st_index_state(), it takes no time for each epoch. */
+enum st_code st_index_each_replica(struct st_index *x, st_replica_visit *visit, void *arg);
 
 /* The snapshot that the index begins with (index_snapshot.h). All 0 without one. */
 struct st_index_base {

@@ -16,58 +16,88 @@ static enum st_code misfit(struct st_index *x)
 
 /* --- what is known of the writers ------------------------------------------------------------- */
 
-enum st_code st_index_state_load(struct st_index *x)
+static enum st_code state_told(struct st_index *x, enum st_code code)
 {
-    if (x->state_loaded)
-        return ST_OK;
-    enum st_code code = st_state_init(&x->state, &x->kv, x->alloc);
-    if (code == ST_OK)
-        x->state_loaded = true;
-    else if (code == ST_DAMAGED)
+    if (code == ST_DAMAGED)
         st_fail(&x->fault, ST_DAMAGED, "the index holds a damaged row");
     return code;
 }
 
-static enum st_code writer_add(struct st_index *x, struct st_writer_place place)
+enum st_code st_index_state_open(struct st_index *x)
 {
-    if (!st_grow(&x->writers, &x->writer_cap, x->writer_count + 1, sizeof *x->writers))
-        return st_index_no_memory(x);
-    x->writers[x->writer_count++] = (struct st_index_writer){.place = place};
+    if (x->state_loaded)
+        return ST_OK;
+
+    enum st_code code = st_state_open(&x->state, &x->kv, x->alloc);
+    x->state_loaded = code == ST_OK;
+    if (code != ST_OK)
+        st_state_release(&x->state);
+    return state_told(x, code);
+}
+
+enum st_code st_index_state_load(struct st_index *x)
+{
+    enum st_code code = st_index_state_open(x);
+    return code == ST_OK ? state_told(x, st_state_load_writers(&x->state)) : code;
+}
+
+enum st_code st_index_place(struct st_index *x, uint64_t no, struct st_writer_place *out)
+{
+    char key[ST_OWN_KEY_SIZE];
+    struct st_str row = {0};
+    enum st_code code = st_rows_value(x, st_own_key(key, 'w', no), &row);
+    if (row.n != sizeof *out)
+        return code == ST_OK || code == ST_NOT_FOUND ? misfit(x) : code;
+
+    memcpy(out, row.p, sizeof *out);
     return ST_OK;
 }
 
-enum st_code st_index_writers_load(struct st_index *x)
-{
-    enum st_code code = ST_OK;
-    while (code == ST_OK && x->writer_count < x->position.writer_count) {
-        char key[ST_OWN_KEY_SIZE];
-        struct st_writer_place place;
-        struct st_str row = {0};
-        code = st_rows_value(x, st_own_key(key, 'w', x->writer_count + 1), &row);
-        if (row.n != sizeof place)
-            return code == ST_OK || code == ST_NOT_FOUND ? misfit(x) : code;
-        memcpy(&place, row.p, sizeof place);
-        code = writer_add(x, place);
-    }
-    return code;
-}
-
-static enum st_code writer_store(struct st_index *x, uint32_t no)
+static enum st_code writer_store(struct st_index *x, const struct st_index_writer *w)
 {
     char key[ST_OWN_KEY_SIZE];
-    const struct st_writer_place *place = &x->writers[no - 1].place;
-    return x->kv.put(x, st_own_key(key, 'w', no),
-                     (struct st_str){(const char *)place, sizeof *place});
+    return x->kv.put(x, st_own_key(key, 'w', w->no),
+                     (struct st_str){(const char *)&w->place, sizeof w->place});
 }
 
-enum st_code st_index_writer_no(struct st_index *x, struct st_writer w, uint32_t *no)
+/* Fills in the number and the place of w->place.writer, or gives it the next number. */
+static enum st_code writer_load(struct st_index *x, struct st_index_writer *w)
 {
-    for (*no = (uint32_t)x->writer_count; *no > 0; --*no)
-        if (st_writer_compare(x->writers[*no - 1].place.writer, w) == 0)
+    char bytes[ST_OWN_KEY_SIZE + sizeof(uint64_t)];
+    struct st_str key = {bytes, sizeof bytes}, row = {0};
+    st_own_key(bytes, 'v', w->place.writer.replica);
+    st_put_u64(bytes + ST_OWN_KEY_SIZE, w->place.writer.epoch);
+
+    enum st_code code = st_rows_value(x, key, &row);
+    if (code == ST_NOT_FOUND) {
+        w->no = (uint32_t)++x->position.writer_count;
+        code = x->kv.put(x, key, (struct st_str){(const char *)&w->no, sizeof w->no});
+        return code == ST_OK ? writer_store(x, w) : code;
+    }
+    if (code != ST_OK)
+        return code;
+    if (row.n != sizeof w->no)
+        return misfit(x);
+
+    memcpy(&w->no, row.p, sizeof w->no);
+    return st_index_place(x, w->no, &w->place);
+}
+
+enum st_code st_index_writer(struct st_index *x, struct st_writer w, size_t *slot)
+{
+    for (*slot = x->writer_count; *slot > 0;)
+        if (st_writer_compare(x->writers[--*slot].place.writer, w) == 0)
             return ST_OK;
-    enum st_code code = writer_add(x, (struct st_writer_place){.writer = w});
-    x->position.writer_count = *no = (uint32_t)x->writer_count;
-    return code == ST_OK ? writer_store(x, *no) : code;
+
+    if (!st_grow(&x->writers, &x->writer_cap, x->writer_count + 1, sizeof *x->writers))
+        return st_index_no_memory(x);
+
+    *slot = x->writer_count;
+    x->writers[*slot] = (struct st_index_writer){.place.writer = w};
+    enum st_code code = writer_load(x, &x->writers[*slot]);
+    if (code == ST_OK)
+        x->writer_count++;
+    return code;
 }
 
 /* --- comparing -------------------------------------------------------------------------------- */
@@ -114,13 +144,13 @@ static bool is_full(const struct st_index *x, uint64_t limit)
            (limit != UINT64_MAX && x->rows.dirty_count >= ST_INDEX_ROWS_MAX);
 }
 
-/* Finds the writer's number, and puts its reader at its next record. */
-static enum st_code reader_of(struct st_index *x, struct st_writer writer, uint32_t *no)
+/* Finds the writer's slot, and puts its reader at its next record. */
+static enum st_code reader_of(struct st_index *x, struct st_writer writer, size_t *slot)
 {
-    enum st_code code = st_index_writer_no(x, writer, no);
+    enum st_code code = st_index_writer(x, writer, slot);
     if (code != ST_OK)
         return code;
-    struct st_index_writer *w = &x->writers[*no - 1];
+    struct st_index_writer *w = &x->writers[*slot];
     if (w->reader_open)
         return ST_OK;
     code = st_log_reader_open(&w->reader, x->log->env, x->alloc, x->log->dir, writer);
@@ -148,9 +178,9 @@ static void reader_rest(struct st_index *x, struct st_index_writer *w)
     w->reader_open = false;
 }
 
-static enum st_code apply_one(struct st_index *x, uint32_t no, const struct st_record *r)
+static enum st_code apply_one(struct st_index *x, size_t slot, const struct st_record *r)
 {
-    struct st_index_writer *w = &x->writers[no - 1];
+    struct st_index_writer *w = &x->writers[slot];
     if (st_history_prepare(x, r) != ST_OK)
         return ST_NO_MEMORY;
     x->fault.code = ST_OK;
@@ -169,9 +199,10 @@ static enum st_code apply_one(struct st_index *x, uint32_t no, const struct st_r
     }
     w->place.segment = w->reader.segment;
     w->place.offset = w->reader.offset;
-    code = writer_store(x, no);
-    return code == ST_OK ? st_history_push(x, no, r, w->reader.line_segment, w->reader.line_offset)
-                         : code;
+    code = writer_store(x, w);
+    return code == ST_OK
+               ? st_history_push(x, w->no, r, w->reader.line_segment, w->reader.line_offset)
+               : code;
 }
 
 /* The next record of a writer; lent by the scratch and the reader. */
@@ -194,10 +225,10 @@ static enum st_code next_record(struct st_index *x, struct st_log_reader *r, str
 static enum st_code apply_writer(struct st_index *x, struct st_writer w, uint64_t counter,
                                  uint64_t limit, bool *progress)
 {
-    uint32_t no;
-    enum st_code code = reader_of(x, w, &no);
+    size_t slot;
+    enum st_code code = reader_of(x, w, &slot);
     while (code == ST_OK && st_vector_get(&x->state.applied, w) < counter && !is_full(x, limit)) {
-        struct st_log_reader *r = &x->writers[no - 1].reader;
+        struct st_log_reader *r = &x->writers[slot].reader;
         uint64_t segment = r->segment, offset = r->offset, before = r->counter;
         uint64_t checksum = r->checksum;
         struct st_record record;
@@ -211,13 +242,13 @@ static enum st_code apply_writer(struct st_index *x, struct st_writer w, uint64_
             break;
         }
         if (code == ST_OK)
-            code = apply_one(x, no, &record);
+            code = apply_one(x, slot, &record);
         else
             misfit(x);
         *progress = *progress || code == ST_OK;
     }
     if (code == ST_OK)
-        reader_rest(x, &x->writers[no - 1]);
+        reader_rest(x, &x->writers[slot]);
     return code;
 }
 
@@ -270,18 +301,24 @@ static bool fits_first(struct st_index *x, const struct st_record *r)
 }
 
 /* Applies the next record of this copy, unless what it has seen fills the transaction. */
-static enum st_code apply_own(struct st_index *x, uint32_t no, uint64_t limit)
+static enum st_code apply_own(struct st_index *x, size_t slot, uint64_t limit)
 {
-    struct st_log_reader *reader = &x->writers[no - 1].reader;
+    struct st_log_reader *reader = &x->writers[slot].reader;
     uint64_t segment = reader->segment, offset = reader->offset, before = reader->counter;
     uint64_t checksum = reader->checksum;
     struct st_record r;
     enum st_code code = next_record(x, reader, &r);
     if (code != ST_OK)
         return code;
+
+    const struct st_vector *seen = seen_of(&r);
+    if (seen != NULL)
+        code = st_index_state_load(x);
+    if (code != ST_OK)
+        return code;
+
     if (r.dot.counter == 1 && !fits_first(x, &r))
         return misfit(x);
-    const struct st_vector *seen = seen_of(&r);
     if (seen != NULL && !st_vector_within(seen, &x->state.applied)) {
         struct st_vector target;
         st_vector_init(&target, x->alloc);
@@ -290,13 +327,13 @@ static enum st_code apply_own(struct st_index *x, uint32_t no, uint64_t limit)
                                              : st_index_no_memory(x);
         st_vector_release(&target);
         /* The scratch was used meanwhile: read the record again, now or in the next batch. */
-        reader = &x->writers[no - 1].reader;
+        reader = &x->writers[slot].reader;
         st_log_reader_seek(reader, segment, offset, before, checksum);
         if (code != ST_OK || !done)
             return code;
         code = next_record(x, reader, &r);
     }
-    return code == ST_OK ? apply_one(x, no, &r) : code;
+    return code == ST_OK ? apply_one(x, slot, &r) : code;
 }
 
 enum st_code st_index_spill(struct st_index *x)
@@ -323,16 +360,16 @@ enum st_code st_index_apply(struct st_index *x, const struct st_tail *tail, uint
                             bool *done)
 {
     *done = false;
-    enum st_code code = st_index_state_load(x);
-    if (code == ST_OK)
-        code = st_index_writers_load(x);
+    struct st_writer own = st_log_writer(x->log);
+    enum st_code code = st_index_state_open(x);
+    if (code == ST_OK && !st_state_is_informed(&x->state, own))
+        code = st_index_state_load(x);
     if (code == ST_OK && x->position.totals.records == 0)
         code = st_index_load_snapshot(x);
     if (code != ST_OK)
         return code;
-    struct st_writer own = st_log_writer(x->log);
-    uint32_t no;
-    code = reader_of(x, own, &no);
+    size_t slot;
+    code = reader_of(x, own, &slot);
     uint64_t end = limit > UINT64_MAX - x->position.totals.records
                        ? UINT64_MAX
                        : x->position.totals.records + limit;
@@ -342,7 +379,7 @@ enum st_code st_index_apply(struct st_index *x, const struct st_tail *tail, uint
             *done = true;
             break;
         }
-        code = apply_own(x, no, end);
+        code = apply_own(x, slot, end);
     }
     return code;
 }

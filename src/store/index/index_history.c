@@ -107,9 +107,7 @@ enum st_code st_index_entry(struct st_index *x, uint64_t number, struct st_index
         return ST_NOT_FOUND;
     char key[ST_OWN_KEY_SIZE];
     struct st_str chunk;
-    enum st_code code = st_index_writers_load(x);
-    if (code == ST_OK)
-        code = st_rows_value(x, chunk_key(key, number), &chunk);
+    enum st_code code = st_rows_value(x, chunk_key(key, number), &chunk);
     if (code != ST_OK)
         return code == ST_NOT_FOUND ? cut_short(x) : code;
     uint64_t writer_no = 0, op = 0;
@@ -118,11 +116,14 @@ enum st_code st_index_entry(struct st_index *x, uint64_t number, struct st_index
             !st_take_varint(&chunk, &op) || !st_take_varint(&chunk, &out->segment) ||
             !st_take_varint(&chunk, &out->offset) || !span_take(&chunk, out->previous, &out->span))
             return cut_short(x);
-    if (writer_no == 0 || writer_no > x->writer_count || out->previous >= number)
+    if (writer_no == 0 || writer_no > x->position.writer_count || out->previous >= number)
         return st_fail(&x->fault, ST_DAMAGED, "the history of the index has a wrong entry");
-    out->writer = x->writers[writer_no - 1].place.writer;
+
+    struct st_writer_place place = {0};
+    code = st_index_place(x, writer_no, &place);
+    out->writer = place.writer;
     out->op = (uint32_t)op;
-    return ST_OK;
+    return code;
 }
 
 enum st_code st_index_entry_seek(struct st_index *x, uint64_t *number, uint64_t from_ms,

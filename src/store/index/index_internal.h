@@ -20,7 +20,9 @@ struct st_position {
     uint64_t generation;          /* changes with every commit */
 };
 
+/* A writer whose log this process reads. */
 struct st_index_writer {
+    uint32_t no; /* its name in the history */
     struct st_writer_place {
         struct st_writer writer;
         uint64_t segment, offset; /* where its next record starts */
@@ -59,7 +61,7 @@ struct st_index {
     struct st_machine machine; /* apply NULL: none */
     struct st_state state;
     bool state_loaded;
-    struct st_index_writer *writers; /* by number - 1 */
+    struct st_index_writer *writers; /* only those that were needed */
     size_t writer_count, writer_cap;
     uint64_t *previous; /* st_index_entry.previous for each operation of the record being applied */
     size_t previous_cap;
@@ -145,10 +147,13 @@ enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail);
  * index does not fit the log (`x->fault.message` empty) or the log is damaged. */
 enum st_code st_index_apply(struct st_index *x, const struct st_tail *tail, uint64_t limit,
                             bool *done);
+/* The first loads only what st_state_open() does, the second all writers. */
+enum st_code st_index_state_open(struct st_index *x);
 enum st_code st_index_state_load(struct st_index *x);
-enum st_code st_index_writers_load(struct st_index *x);
-/* A new writer gets the next number. */
-enum st_code st_index_writer_no(struct st_index *x, struct st_writer w, uint32_t *no);
+/* The writer that has this number in the history. */
+enum st_code st_index_place(struct st_index *x, uint64_t no, struct st_writer_place *out);
+/* Finds the writer in x->writers, or adds it there. A new writer gets the next number. */
+enum st_code st_index_writer(struct st_index *x, struct st_writer w, size_t *slot);
 /* Applies a writer's records up to `last`. None of them may have to wait. */
 enum st_code st_index_apply_until(struct st_index *x, struct st_dot last);
 /* Bounds the memory of a long transaction. */

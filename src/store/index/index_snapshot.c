@@ -34,15 +34,15 @@ static enum st_code load_head(struct st_index *x, const struct st_snapshot_head 
 static enum st_code load_line(struct st_index *x, const struct st_snapshot_reader *from)
 {
     const struct st_record *r = &from->parser.record;
-    uint32_t no;
+    size_t slot;
     enum st_code code = st_history_prepare(x, r);
     if (code == ST_OK)
         code = st_snapshot_apply(&x->state, from->parser.kind, r);
     if (code != ST_OK || (r->previous == 0 && from->parser.kind != ST_SNAPSHOT_EMPTIED))
         return code;
-    code = st_index_writer_no(x, r->dot.writer, &no);
+    code = st_index_writer(x, r->dot.writer, &slot);
     if (code == ST_OK)
-        code = st_history_push(x, no, r, 0, from->line_offset);
+        code = st_history_push(x, x->writers[slot].no, r, 0, from->line_offset);
     return code == ST_OK ? st_index_spill(x) : code;
 }
 
@@ -182,8 +182,6 @@ enum st_code st_index_follow(struct st_index *x, const struct st_record_order *o
     enum st_code code = st_index_write_begin(x, 0);
     if (code == ST_OK)
         code = st_index_state_load(x);
-    if (code == ST_OK)
-        code = st_index_writers_load(x);
     for (size_t i = order->count; code == ST_OK && i-- > 0;)
         code = st_index_apply_until(x, order->dots[i]);
     return told(x, st_index_write_end(x, code));
