@@ -103,8 +103,12 @@ int main(int argc, char **argv)
     cli_on_no_memory(&c, only_reads(&c) ? STRATA_NO_MEMORY : STRATA_OUTCOME_UNKNOWN);
     if (!endless)
         json_set_alloc_funcs(allocate_or_end, free);
+    /* Clients take the status of a wrong call for a refusal, and their settings may be newer. */
+    bool is_hook = c.command != NULL && cli_is(&c, "hook") && c.arg_count > 0;
     if (status == 0)
         status = run(&c);
+    else if (is_hook)
+        status = 0;
     status = finish_output(&c, status);
     cli_update_files(&c);
     cli_notices(&c);
