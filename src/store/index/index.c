@@ -229,7 +229,7 @@ enum st_code st_index_tell_context(struct st_index *x)
     /* Not st_index_writer(): a read must not give the writer a number. */
     struct st_writer_place place = {0};
     bool found = false;
-    for (uint64_t no = x->position.writer_count; no > 0 && code == ST_OK && !found; no--) {
+    for (uint64_t no = x->position.totals.writers; no > 0 && code == ST_OK && !found; no--) {
         code = st_index_place(x, no, &place);
         found = code == ST_OK && st_writer_compare(place.writer, own) == 0;
     }

@@ -127,10 +127,12 @@ struct st_index_totals {
     struct st_index_base base;
     uint64_t entries; /* history entries */
     uint64_t records;
-    uint64_t attributes; /* register rows: absent ones included */
-    uint64_t pending;    /* 'p' rows */
-    uint64_t unseen;     /* 'u' rows */
+    uint64_t records_size; /* bytes of those that were read from a log, not from a snapshot */
+    uint64_t attributes;   /* register rows: absent ones included */
+    uint64_t pending;      /* 'p' rows */
+    uint64_t unseen;       /* 'u' rows */
     uint64_t digest[2];
+    uint64_t writers;
     bool behind;  /* this reader works alone: the index lock is taken */
     bool private; /* no index file: memory only */
 };

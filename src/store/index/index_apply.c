@@ -70,7 +70,7 @@ static enum st_code writer_load(struct st_index *x, struct st_index_writer *w)
 
     enum st_code code = st_rows_value(x, key, &row);
     if (code == ST_NOT_FOUND) {
-        w->no = (uint32_t)++x->position.writer_count;
+        w->no = (uint32_t)++x->position.totals.writers;
         code = x->kv.put(x, key, (struct st_str){(const char *)&w->no, sizeof w->no});
         return code == ST_OK ? writer_store(x, w) : code;
     }
@@ -193,6 +193,7 @@ static enum st_code apply_one(struct st_index *x, size_t slot, const struct st_r
     if (code != ST_OK)
         return code;
     x->position.totals.records++;
+    x->position.totals.records_size += w->reader.offset - w->reader.line_offset;
     if (st_writer_compare(r->dot.writer, st_log_writer(x->log)) == 0) {
         x->position.last = r->dot;
         x->position.checksum = r->checksum;

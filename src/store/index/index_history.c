@@ -116,7 +116,7 @@ enum st_code st_index_entry(struct st_index *x, uint64_t number, struct st_index
             !st_take_varint(&chunk, &op) || !st_take_varint(&chunk, &out->segment) ||
             !st_take_varint(&chunk, &out->offset) || !span_take(&chunk, out->previous, &out->span))
             return cut_short(x);
-    if (writer_no == 0 || writer_no > x->position.writer_count || out->previous >= number)
+    if (writer_no == 0 || writer_no > x->position.totals.writers || out->previous >= number)
         return st_fail(&x->fault, ST_DAMAGED, "the history of the index has a wrong entry");
 
     struct st_writer_place place = {0};

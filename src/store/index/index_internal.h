@@ -14,7 +14,6 @@ struct st_position {
     struct st_dot last; /* the last applied record of this copy's log */
     uint64_t checksum;  /* of that record */
     struct st_index_totals totals;
-    uint64_t writer_count;
     uint64_t searchable;          /* the text index has the history up to this entry, */
     uint64_t gap_after, gap_last; /* except for the entries of this gap */
     uint64_t generation;          /* changes with every commit */
