@@ -25,6 +25,7 @@ core_sources = files(
   'core/state.c',
   'core/state_read.c',
   'core/state_rows.c',
+  'core/state_writers.c',
   'core/task.c',
   'core/task_apply.c',
   'core/text_form.c',

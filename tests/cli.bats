@@ -275,9 +275,9 @@ line 2" >/dev/null
 @test "search finds the current text of a tracked file" {
     echo apple >notes.md
     strata track notes.md
-    has "$(strata search apple)" "file:notes.md text = apple"
+    has "$(strata search apple)" "file:notes.md:1: apple"
     echo pear >notes.md
-    has "$(strata search pear)" "file:notes.md text = pear"
+    has "$(strata search pear)" "file:notes.md:1: pear"
     same "$(strata search apple)" ""
     same "$(strata search notes text | wc -l)" 1
 }
