@@ -98,8 +98,24 @@ int memory_create_entities(struct mcp_call *call)
     return create(call, "entities", "entities", plan_entity);
 }
 
+/* Refuses the call, in the words of the reference server, unless the graph has this entity. */
+static int require_entity(struct mcp_call *call, const char *name)
+{
+    bool is_there;
+    int code = memory_has_entity(call->agent->s, name, &is_there);
+    if (code == STRATA_OK && !is_there)
+        return mcp_refuse(call, "Entity with name %s not found", name);
+    return code;
+}
+
 static int plan_relation(struct mcp_call *call, struct import *im, json_t *r, json_t *results)
 {
+    int code = require_entity(call, memory_text(r, "from"));
+    if (code == STRATA_OK)
+        code = require_entity(call, memory_text(r, "to"));
+    if (code != STRATA_OK)
+        return code;
+
     char from[GRAPH_ENTITY_SIZE], to[GRAPH_ENTITY_SIZE], attribute[GRAPH_ATTRIBUTE_SIZE];
     strata_op op = {
         .kind = STRATA_ADD,
@@ -110,7 +126,7 @@ static int plan_relation(struct mcp_call *call, struct import *im, json_t *r, js
     };
     op.value_size = strlen(op.value);
     bool is_there;
-    int code = memory_has(call->agent->s, &op, &is_there);
+    code = memory_has(call->agent->s, &op, &is_there);
     if (code != STRATA_OK || is_there)
         return code;
     (void)json_array_append_new(results, only(r, memory_relation_fields));
@@ -137,9 +153,10 @@ static int plan_addition(struct mcp_call *call, struct import *im, json_t *item,
     char entity[GRAPH_ENTITY_SIZE];
     size_t earlier = im->count;
     bool is_there;
-    int code = memory_has_entity(call->agent->s, name, &is_there);
-    if (code == STRATA_OK && !is_there)
-        return mcp_refuse(call, "Entity with name %s not found", name);
+    int code = require_entity(call, name);
+    if (code != STRATA_OK)
+        return code;
+
     json_t *texts = json_object_get(item, "contents"), *news = json_array();
     for (size_t i = 0; code == STRATA_OK && i < json_array_size(texts); i++) {
         strata_op op = observation_op(graph_entity(name, entity), json_array_get(texts, i));
