@@ -165,6 +165,38 @@ int strata_search(strata *s, const char *words, size_t limit,
 int strata_search_for(strata *s, const char *agent, const char *words, size_t limit,
                       int (*visit)(void *arg, const strata_attribute *a), void *arg);
 
+typedef struct strata_search_query {
+    size_t size;
+    const char *words;
+    const char *agent; /* as for strata_search_for() */
+    size_t limit;      /* 0: all */
+    bool partial;      /* if nothing has all the words, visit what has some, the best first */
+} strata_search_query;
+
+/* A line of a value in which a search found a word. */
+typedef struct strata_match_line {
+    size_t number;    /* from 1 */
+    const char *text; /* without its line end, and without a NUL */
+    size_t size;
+    size_t
+        offset; /* bytes up to the end of the first word, or beginning of a word, that was found */
+} strata_match_line;
+
+/* A match has at most so many lines: those with the most words. */
+#define STRATA_MATCH_LINES_MAX 10
+
+typedef struct strata_match {
+    const strata_attribute *attribute;
+    bool partial;                   /* it lacks some of the words */
+    const strata_match_line *lines; /* of the shown value, in their order */
+    size_t line_count;              /* 0: the words are only in the names, or in members */
+    size_t more_line_count;         /* further lines with a word */
+} strata_match;
+
+/* A search that also says where the words are. The match is lent for the visit. */
+int strata_search_each(strata *s, const strata_search_query *query,
+                       int (*visit)(void *arg, const strata_match *match), void *arg);
+
 /* --- what waits for a decision ---------------------------------------------------------------- */
 
 enum { STRATA_PENDING_CONFLICT = 0, STRATA_PENDING_UNSEEN = 1 };

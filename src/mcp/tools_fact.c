@@ -1,6 +1,7 @@
 /* tools_fact.c - fact_set and fact_search. */
 #include "mcp/tools.h"
 
+#include "output/search_output.h"
 #include "output/text.h"
 
 #include <string.h>
@@ -25,7 +26,7 @@ const struct mcp_field fact_set_input[] = {
     {0},
 };
 const struct mcp_field fact_search_input[] = {
-    {"words", MCP_STRING, .optional = true, .about = "all must occur; use alone"},
+    {"words", MCP_STRING, .optional = true, .about = "or a question; use alone"},
     {"entity", MCP_STRING, .optional = true, .about = "read one entity"},
     {"attribute", MCP_STRING, .optional = true},
     {"limit", MCP_INTEGER, .optional = true, .max = LIMIT_MAX},
@@ -143,8 +144,9 @@ int tool_fact_set(struct mcp_call *call)
 
 struct fact_listing {
     FILE *f;
-    size_t count, most; /* most 0: all */
-    bool facts;         /* what tasks and tracked files consist of is none of it */
+    size_t count, most;                 /* most 0: all */
+    bool facts;                         /* what tasks and tracked files consist of is none of it */
+    size_t partial_count, partial_most; /* `count` has only matches with all the words */
 };
 
 static int put_fact(void *arg, const strata_attribute *a)
@@ -155,6 +157,18 @@ static int put_fact(void *arg, const strata_attribute *a)
     l->count++;
     out_put_attribute(l->f, out_now_ms(), a);
     return l->count == l->most;
+}
+
+static int put_match(void *arg, const strata_match *match)
+{
+    struct fact_listing *l = arg;
+    if (match->partial && l->partial_count == 0)
+        (void)fputs("Nothing has all the words. Partial matches, the best first:\n", l->f);
+    out_put_match(l->f, out_now_ms(), match);
+
+    if (match->partial)
+        return ++l->partial_count == l->partial_most;
+    return ++l->count == l->most;
 }
 
 int tool_put_entity(FILE *f, strata *s, const char *entity)
@@ -174,17 +188,23 @@ int tool_fact_search(struct mcp_call *call)
             call, "words are looked for in all facts: give either words, or entity and attribute");
     struct mcp_agent *a = call->agent;
     size_t most = limit > 0 ? (size_t)limit : LIMIT_DEFAULT;
-    struct fact_listing l = {
-        .f = mcp_say(call), .most = most, .facts = words == NULL && entity == NULL};
+    struct fact_listing l = {.f = mcp_say(call),
+                             .most = most,
+                             .facts = words == NULL && entity == NULL,
+                             .partial_most = limit > 0 ? most : OUT_PARTIAL_MATCHES};
     strata_fact_query q = {.size = sizeof q, .entity = entity, .attribute = attribute};
-    int code = words != NULL
-                   ? strata_search_for(a->s, strata_agent_name(a->s), words, most, put_fact, &l)
-                   : strata_fact_each(a->s, &q, put_fact, &l);
+    strata_search_query search = {.size = sizeof search,
+                                  .words = words,
+                                  .agent = strata_agent_name(a->s),
+                                  .limit = most,
+                                  .partial = true};
+    int code = words != NULL ? strata_search_each(a->s, &search, put_match, &l)
+                             : strata_fact_each(a->s, &q, put_fact, &l);
     if (code != STRATA_OK && code != STRATA_NOT_FOUND)
         return code;
-    if (l.count == 0)
-        (void)fputs("No facts found. Try fewer words, or write it with fact_set.", l.f);
-    else if (l.count == most)
+    if (l.count + l.partial_count == 0)
+        (void)fputs("No facts found. Try other words, or write it with fact_set.", l.f);
+    else if (l.count == most || l.partial_count == l.partial_most)
         (void)fprintf(l.f, "There may be more: raise limit (at most %d).", LIMIT_MAX);
     call->structured = json_pack("{s:I}", "count", (json_int_t)l.count);
     return MCP_DONE;

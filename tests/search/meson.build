@@ -1,1 +1,11 @@
 # Search, and knowledge graphs.
+foreach name : ['search', 'memory_relations']
+  test(name.replace('_', '-'), bats, args: files(name + '.bats'), env: cli_env, depends: strata,
+    timeout: 300)
+endforeach
+test('compat-v5-search', bats, args: files('../compat/v5-search.bats'), env: cli_env,
+  depends: strata, suite: 'compat', timeout: 300)
+
+test('search-old-rows', executable('test_old_rows', 'test_old_rows.c',
+    include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
+    link_with: lib_world, link_args: ['-Wl,--wrap=st_env_posix']))

@@ -2,6 +2,7 @@
  * cmd_fact_read.c - reading facts: get, list, search. Listings come in pages.
  */
 #include "cli/base/cli.h"
+#include "output/search_output.h"
 
 #include <string.h>
 
@@ -13,6 +14,8 @@ static const struct cli_option opt_since = {
 static const struct cli_option opt_until = {"--until", 0, "T", "only writes at or before T", 0};
 static const struct cli_option opt_all_absent = {"--all", 0, NULL,
                                                  "include attributes that were unset", 0};
+static const struct cli_option opt_partial = {
+    "--partial", 0, NULL, "give partial matches with --json and --quiet, too", 0};
 
 /* --- get -------------------------------------------------------------------------------------- */
 
@@ -166,6 +169,27 @@ static int cmd_fact_list(struct cli *c)
 
 #define SEARCH_SIZE_MAX 4094
 
+static int visit_match(void *arg, const strata_match *match)
+{
+    struct cli *c = arg;
+    if (match->partial && c->listed == 0) {
+        if (!cli_given(c, &opt_limit))
+            c->limit = OUT_PARTIAL_MATCHES;
+        if (!c->json)
+            cli_note(c, "nothing has all the words; the best partial matches follow");
+    }
+    if (!cli_list_next(c))
+        return 1;
+
+    if (c->json)
+        return cli_append(c->list, out_json_match(match));
+    if (c->quiet && !match->partial)
+        out_put_attribute(stdout, out_now_ms(), match->attribute);
+    else
+        out_put_match(stdout, out_now_ms(), match);
+    return 0;
+}
+
 static int cmd_search(struct cli *c)
 {
     struct page page = {.c = c};
@@ -178,11 +202,16 @@ static int cmd_search(struct cli *c)
                    SEARCH_SIZE_MAX);
     if (cli_open(c) != 0)
         return c->status;
+
+    bool for_script = c->json || c->quiet;
+    strata_search_query query = {.size = sizeof query,
+                                 .words = words,
+                                 .limit = cli_list_limit(c),
+                                 .partial = !for_script || cli_given(c, &opt_partial)};
     /* Scripts are promised all matches. */
-    const char *agent = c->json ? NULL : c->agent != NULL ? c->agent : "";
-    return print_page(
-        c, &page, strata_search_for(c->s, agent, words, cli_list_limit(c), visit_attribute, &page),
-        "matches");
+    if (!c->json)
+        query.agent = c->agent != NULL ? c->agent : "";
+    return print_page(c, &page, strata_search_each(c->s, &query, visit_match, c), "matches");
 }
 
 /* clang-format off */
@@ -205,14 +234,18 @@ const struct cli_command cli_fact_read_commands[] = {
       {"strata fact list --author ann --since 1d", "what ann wrote since yesterday"},
       {"strata fact list --after api/port", "the next page"}},
      cmd_fact_list, CLI_READS},
-    {"search", "WORDS", 1, 64, {&opt_limit},
-     "search the facts for words",
-     "Each word must occur in the entity's name, the attribute's name or the value. Matches of "
-     "whole words come first, then matches of prefixes.\n\n"
+    {"search", "WORDS", 1, 64, {&opt_limit, &opt_partial},
+     "search facts, tasks and tracked files for words",
+     "A match has each word in the entity's name, the attribute's name or the value. Matches of "
+     "whole words come first, then matches of prefixes. Words are also found inside Chinese and "
+     "Japanese text. For a tracked file, it shows the matching lines with their numbers.\n\n"
+     "If nothing has all the words, the best 10 partial matches follow, each marked [partial]. So "
+     "you can ask a question. The exit status is 0, also if nothing is found.\n\n"
      "It shows only the messages that you sent or received. --json has all matches.\n\n"
      "A search first indexes what is new. If that is very much, it answers early, and says how far "
      "it has come. --json and --limit 0 wait for the whole index.",
-     {{"strata search api port", "facts with both words"}},
+     {{"strata search api port", "facts with both words"},
+      {"strata search \"which database for billing\"", "the facts that come closest"}},
      cmd_search, CLI_READS},
     {0},
 };

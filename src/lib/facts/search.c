@@ -2,6 +2,7 @@
 #include "lib/facts/facts.h"
 
 #include "core/task.h"
+#include "lib/facts/search_lines.h"
 #include "store/index/full_text.h"
 
 /* A message is for its recipient and its sender. Some attributes of a task are only for Strata. */
@@ -21,21 +22,40 @@ static bool is_for_others(strata *s, struct st_str agent, const char *entity, co
     return !st_str_equal(item->value, agent) && !st_str_equal(item->agent, agent);
 }
 
-/* As st_search(), without what is for others. If that fills the page, it asks for more. */
-static enum st_code search_own(strata *s, struct st_str agent, const char *words, size_t limit,
-                               struct st_buf *out, bool *more)
+struct searching {
+    strata *s;
+    strata_search_query query;
+    bool with_lines;
+    bool partial; /* nothing has all the words, so `terms` are those of a question */
+    bool more;    /* see st_search() */
+    struct st_terms terms;
+    struct st_buf found;
+};
+
+static enum st_code find(struct searching *q, size_t limit, struct st_buf *out)
 {
+    if (q->partial)
+        return st_search_partial(q->s->index, &q->terms, limit, out);
+    return st_search(q->s->index, q->query.words, limit, out, &q->more);
+}
+
+/* Fills q->found, without what is for others. If that fills the page, it asks for more. */
+static enum st_code find_own(struct searching *q)
+{
+    struct st_str agent = st_str_of(q->query.agent);
+    struct st_buf *out = &q->found;
+    size_t limit = q->query.limit;
     for (size_t asked = limit;; asked *= 4) {
         ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
         size_t count = 0, kept = 0;
-        enum st_code code = st_search(s->index, words, asked, &found, more);
+        enum st_code code = find(q, asked, &found);
         st_buf_reset(out);
         for (size_t at = 0; code == ST_OK && at < found.n && (limit == 0 || kept < limit);
              count++) {
             size_t size = strlen(found.p + at) + 1;
             const char *attribute = found.p + at + size;
             size += strlen(attribute) + 1;
-            if (!is_for_others(s, agent, found.p + at, attribute)) {
+            if (!is_for_others(q->s, agent, found.p + at, attribute)) {
                 st_buf_add(out, found.p + at, size);
                 kept++;
             }
@@ -46,20 +66,41 @@ static enum st_code search_own(strata *s, struct st_str agent, const char *words
     }
 }
 
-static enum st_code visit_found(strata *s, const struct st_buf *found,
-                                int (*visit)(void *arg, const strata_attribute *a), void *arg,
-                                int *result)
+static enum st_code find_best(struct searching *q)
 {
-    const char *p = found->p, *end = found->p + found->n;
+    struct st_index *x = q->s->index;
+    enum st_code code = find_own(q);
+    if (code != ST_OK)
+        return code;
+
+    if (q->found.n > 0 || !q->query.partial)
+        return q->with_lines ? st_terms_of_words(x, q->query.words, &q->terms) : ST_OK;
+
+    q->partial = true;
+    code = st_terms_of_question(x, q->query.words, &q->terms);
+    return code == ST_OK ? find_own(q) : code;
+}
+
+typedef int match_visit(void *arg, const strata_match *match);
+
+static enum st_code visit_found(struct searching *q, match_visit *visit, void *arg, int *result)
+{
+    const char *p = q->found.p, *end = p + q->found.n;
     while (p != NULL && p < end && *result == 0) {
         const char *entity = p, *attribute = p + strlen(p) + 1;
         p = attribute + strlen(attribute) + 1;
-        strata_attribute out;
-        st_arena_reset(&s->arena);
-        enum st_code code = st_fact_show(s, entity, attribute, &out);
+
+        strata_attribute shown;
+        strata_match_line lines[STRATA_MATCH_LINES_MAX];
+        strata_match match = {.attribute = &shown, .partial = q->partial};
+        st_arena_reset(&q->s->arena);
+        enum st_code code = st_fact_show(q->s, entity, attribute, &shown);
+        if (code == ST_OK && q->with_lines)
+            code = st_match_find_lines(&match, &q->terms, lines);
         if (code != ST_OK)
             return code;
-        *result = visit(arg, &out);
+
+        *result = visit(arg, &match);
     }
     return ST_OK;
 }
@@ -86,29 +127,58 @@ static int update(strata *s, bool all)
     return STRATA_OK;
 }
 
-int strata_search_for(strata *s, const char *agent, const char *words, size_t limit,
-                      int (*visit)(void *arg, const strata_attribute *a), void *arg)
+static int run(struct searching *q, match_visit *visit, void *arg)
 {
+    strata *s = q->s;
     int code = st_lib_begin(s), result = 0;
     if (code != STRATA_OK)
         return code;
     st_lib_end(s);
-    code = update(s, agent == NULL || limit == 0);
+    code = update(s, q->query.agent == NULL || q->query.limit == 0);
     if (code == STRATA_OK)
         code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
-    bool more;
-    enum st_code got = search_own(s, st_str_of(agent), words, limit, &found, &more);
-    if (more)
+
+    q->found = st_buf_new();
+    enum st_code got = find_best(q);
+    if (q->more)
         st_lib_notice(s,
                       "too many words begin like that: only the first %d were searched for; type "
                       "more letters, or use `--limit 0` for all",
                       ST_SEARCH_TERMS_MAX);
     if (got == ST_OK)
-        got = visit_found(s, &found, visit, arg, &result);
+        got = visit_found(q, visit, arg, &result);
+
+    st_buf_release(&q->found);
+    st_terms_release(&q->terms);
     return st_lib_end_visit(s, got == ST_NOT_FOUND ? ST_OK : got, result);
+}
+
+int strata_search_each(strata *s, const strata_search_query *query, match_visit *visit, void *arg)
+{
+    struct searching q = {.s = s, .with_lines = true};
+    memcpy(&q.query, query, query->size < sizeof q.query ? query->size : sizeof q.query);
+    return run(&q, visit, arg);
+}
+
+struct attribute_visitor {
+    int (*visit)(void *arg, const strata_attribute *a);
+    void *arg;
+};
+
+static int visit_attribute(void *arg, const strata_match *match)
+{
+    const struct attribute_visitor *visitor = arg;
+    return visitor->visit(visitor->arg, match->attribute);
+}
+
+int strata_search_for(strata *s, const char *agent, const char *words, size_t limit,
+                      int (*visit)(void *arg, const strata_attribute *a), void *arg)
+{
+    struct searching q = {.s = s, .query = {.words = words, .agent = agent, .limit = limit}};
+    struct attribute_visitor visitor = {visit, arg};
+    return run(&q, visit_attribute, &visitor);
 }
 
 int strata_search(strata *s, const char *words, size_t limit,

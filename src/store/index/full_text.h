@@ -7,14 +7,12 @@
 #define ST_FULL_TEXT_H
 
 #include "store/index/index.h"
+#include "store/index/text_words.h"
 
 /* Entries indexed in one transaction. */
 #define ST_SEARCH_BATCH 20000
 /* A search that may answer early indexes so many batches first: about a second of work. */
 #define ST_SEARCH_BATCHES 10
-
-/* Words of one query; a person types far fewer. */
-#define ST_SEARCH_WORDS_MAX 32
 
 /* Ranking reads every match (a microsecond each). If more attributes match, or more are asked for,
  * the newest come first, unranked. So the cost of a search hardly grows with the workspace. */
@@ -34,6 +32,11 @@ enum st_code st_search_update(struct st_index *x, bool all, unsigned *percent);
  * read. */
 enum st_code st_search(struct st_index *x, const char *words, size_t limit, struct st_buf *out,
                        bool *more);
+
+/* The same for attributes with any of the terms. Those with more terms, and rarer ones, come first.
+ * With a limit of 0, too, it finds only the newest ST_SEARCH_RANKED for each term. */
+enum st_code st_search_partial(struct st_index *x, const struct st_terms *terms, size_t limit,
+                               struct st_buf *out);
 
 /* Builds an FTS5 query in the empty *out. All words must occur. */
 enum st_code st_search_whole(struct st_index *x, const char *words, bool prefix,

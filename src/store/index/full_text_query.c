@@ -15,36 +15,28 @@ struct text_query {
     struct st_index *x;
     struct st_buf *out;
     sqlite3_stmt *next; /* the first term from ?1 on */
-    fts5_tokenizer cut;
-    Fts5Tokenizer *cutter;
-    struct st_buf before, last; /* the word's leading tokens, each with a space; its last */
+    struct st_tokenizer *tokenizer;
+    struct st_buf tokens;       /* of the word */
+    struct st_str before, last; /* its leading tokens, each with a space; its last */
     bool more;
 };
 
-/* The next word of the query; empty: there is none. */
-static struct st_str next_word(const char **words)
-{
-    *words += strspn(*words, " \t\r\n");
-    struct st_str word = {*words, strcspn(*words, " \t\r\n")};
-    *words += word.n;
-    return word;
-}
-
+/* To FTS5 a quote separates tokens, as a space does. */
 static void add_quoted(struct st_buf *out, struct st_str word)
 {
     st_buf_add_char(out, '"');
-    for (size_t i = 0; i < word.n; i++) {
-        if (word.p[i] == '"')
-            st_buf_add_char(out, '"');
-        st_buf_add_char(out, word.p[i]);
-    }
+    size_t start = out->n;
+    st_words_split(out, word);
+    for (size_t i = start; i < out->n; i++)
+        if (out->p[i] == '"')
+            out->p[i] = ' ';
     st_buf_add_char(out, '"');
 }
 
 enum st_code st_search_whole(struct st_index *x, const char *words, bool prefix, struct st_buf *out)
 {
-    struct st_str word;
-    for (size_t n = 0; n < ST_SEARCH_WORDS_MAX && (word = next_word(&words)).n > 0; n++) {
+    struct st_str rest = st_str_of(words), word;
+    for (size_t n = 0; n < ST_SEARCH_WORDS_MAX && st_words_next(&rest, &word); n++) {
         if (n > 0)
             st_buf_add_char(out, ' ');
         add_quoted(out, word);
@@ -54,37 +46,6 @@ enum st_code st_search_whole(struct st_index *x, const char *words, bool prefix,
     if (out->failed)
         return st_fail(&x->fault, ST_NO_MEMORY, "out of memory");
     return out->n > 0 ? ST_OK : st_fail(&x->fault, ST_USAGE, "no words to search for");
-}
-
-/* --- the tokens of a word --------------------------------------------------------------------- */
-
-static enum st_code open_tokenizer(struct text_query *q)
-{
-    fts5_api *api = NULL;
-    sqlite3_stmt *s = NULL;
-    if (sqlite3_prepare_v2(q->x->sql.db, "SELECT fts5(?1)", -1, &s, NULL) != SQLITE_OK)
-        return st_sql_fail(q->x, "search");
-    sqlite3_bind_pointer(s, 1, &api, "fts5_api_ptr", NULL);
-    sqlite3_step(s);
-    sqlite3_finalize(s);
-    void *context = NULL;
-    if (api == NULL || api->xFindTokenizer(api, "unicode61", &context, &q->cut) != SQLITE_OK ||
-        q->cut.xCreate(context, NULL, 0, &q->cutter) != SQLITE_OK)
-        return st_fail(&q->x->fault, ST_IO, "cannot search the index: no tokenizer in SQLite");
-    return ST_OK;
-}
-
-static int take_token(void *context, int flags, const char *token, int n, int start, int end)
-{
-    (void)flags, (void)start, (void)end;
-    struct text_query *q = context;
-    if (q->last.n > 0) {
-        st_buf_add_str(&q->before, st_buf_str(&q->last));
-        st_buf_add_char(&q->before, ' ');
-        st_buf_reset(&q->last);
-    }
-    st_buf_add(&q->last, token, (size_t)n);
-    return SQLITE_OK;
 }
 
 /* --- the terms that begin with it ------------------------------------------------------------- */
@@ -118,7 +79,7 @@ static enum st_code next_term(struct text_query *q, struct st_str from, struct s
 static void add_phrase(struct text_query *q, struct st_str term)
 {
     st_buf_add_char(q->out, '"');
-    st_buf_add_str(q->out, st_buf_str(&q->before));
+    st_buf_add_str(q->out, q->before);
     st_buf_add_str(q->out, term);
     st_buf_add_char(q->out, '"');
 }
@@ -126,7 +87,7 @@ static void add_phrase(struct text_query *q, struct st_str term)
 /* Tokens have neither quotes nor control characters. */
 static enum st_code add_alternatives(struct text_query *q)
 {
-    struct st_str begin = st_buf_str(&q->last), term;
+    struct st_str begin = q->last, term;
     struct st_buf from;
     st_buf_init(&from, q->x->alloc);
     st_buf_add_str(&from, begin);
@@ -158,17 +119,25 @@ static enum st_code add_alternatives(struct text_query *q)
 
 static enum st_code add_word(struct text_query *q, struct st_str word)
 {
-    st_buf_reset(&q->before);
-    st_buf_reset(&q->last);
-    int r = q->cut.xTokenize(q->cutter, q, FTS5_TOKENIZE_QUERY | FTS5_TOKENIZE_PREFIX, word.p,
-                             (int)word.n, take_token);
-    if (r != SQLITE_OK || q->before.failed || q->last.failed)
+    if (!st_tokenize(q->tokenizer, word, &q->tokens))
         return st_fail(&q->x->fault, ST_NO_MEMORY, "out of memory");
-    if (q->last.n == 0)
+    if (q->tokens.n == 0)
         return ST_OK; /* only punctuation: ignore the word */
+
+    size_t end = q->tokens.n - 1, start = end;
+    while (q->tokens.p[start - 1] != ' ')
+        start--;
+    q->before = (struct st_str){q->tokens.p, start};
+    q->last = (struct st_str){q->tokens.p + start, end - start};
+
     if (q->out->n > 0)
         st_buf_add_text(q->out, " AND ");
-    return add_alternatives(q);
+    if (!st_words_need_split(q->last))
+        return add_alternatives(q);
+
+    /* A character of Chinese or Japanese is a whole token, and the beginning of no other. */
+    add_phrase(q, q->last);
+    return ST_OK;
 }
 
 enum st_code st_search_begun(struct st_index *x, const char *words, struct st_buf *out, bool *more)
@@ -180,27 +149,23 @@ enum st_code st_search_begun(struct st_index *x, const char *words, struct st_bu
 #ifdef ST_DEFECT_SEARCH_GATHERS
     return st_search_whole(x, words, true, out);
 #endif
-    st_buf_init(&q.before, x->alloc);
-    st_buf_init(&q.last, x->alloc);
+    st_buf_init(&q.tokens, x->alloc);
     enum st_code code = st_sql_run(x, terms, "search");
     if (code == ST_OK && sqlite3_prepare_v2(x->sql.db, "SELECT term FROM fts_terms WHERE term>=?1",
                                             -1, &q.next, NULL) != SQLITE_OK)
         code = st_sql_fail(x, "search");
     if (code == ST_OK)
-        code = open_tokenizer(&q);
-    struct st_str word;
-    for (size_t n = 0; code == ST_OK && n < ST_SEARCH_WORDS_MAX && (word = next_word(&words)).n > 0;
-         n++)
+        code = st_tokenizer_open(x, &q.tokenizer);
+    struct st_str rest = st_str_of(words), word;
+    for (size_t n = 0; code == ST_OK && n < ST_SEARCH_WORDS_MAX && st_words_next(&rest, &word); n++)
         code = add_word(&q, word);
     if (out->n == 0)
         add_quoted(out, ST_STR(""));
     if (code == ST_OK && out->failed)
         code = st_fail(&x->fault, ST_NO_MEMORY, "out of memory");
     *more = q.more;
-    if (q.cutter != NULL)
-        q.cut.xDelete(q.cutter);
+    st_tokenizer_close(q.tokenizer);
     sqlite3_finalize(q.next);
-    st_buf_release(&q.before);
-    st_buf_release(&q.last);
+    st_buf_release(&q.tokens);
     return code;
 }
