@@ -54,6 +54,7 @@ typedef struct strata_budget {
     uint64_t limit, spent, set_aside, left, ask_above;
     uint64_t since_ms, renewed_ms; /* the period; 0 for STRATA_PER_TOTAL */
     uint64_t time_ms;              /* of the budget's last change; it never goes back */
+    bool wrong_clock;              /* it cannot tell its period, and so refuses every spend */
 } strata_budget;
 
 /* Visits the limits of one budget, or with NULL of all. That of the whole comes first. */

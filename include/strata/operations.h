@@ -116,6 +116,10 @@ int strata_op_retry(strata *s, const char *key);
 int strata_op_get(strata *s, const char *key, strata_operation *out);
 int strata_op_each(strata *s, int state, const char *after, size_t limit,
                    int (*visit)(void *arg, const strata_operation *o), void *arg);
+/* Visits, by key, the operations whose command failed: those that `strata once` has committed with
+ * an exit status other than 0, and those that ended with strata_op_refuse(). */
+int strata_op_each_failure(strata *s, int (*visit)(void *arg, const strata_operation *o),
+                           void *arg);
 
 enum { STRATA_SETTLE_COMMITTED, STRATA_SETTLE_FAILED, STRATA_SETTLE_RETRY };
 /* For a named person. STRATA_CONFLICT: the operation is not in doubt.

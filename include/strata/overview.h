@@ -1,4 +1,5 @@
-/* overview.h - the board of tasks, and the past of a tracked file. Include it through strata.h. */
+/* overview.h - the board of tasks, the past of a tracked file, and what stops a copy. Include it
+ * through strata.h. */
 #ifndef STRATA_OVERVIEW_H
 #define STRATA_OVERVIEW_H
 
@@ -35,5 +36,25 @@ int strata_file_lines(strata *s, const char *path, uint64_t as_of_ms,
                       int (*visit)(void *arg, const strata_line *line), void *arg);
 /* Records an edit that brings back the lines of that time, and writes the file. */
 int strata_file_revert(strata *s, const char *path, uint64_t as_of_ms, bool *changed);
+
+/* The states in which a whole copy refuses work until a person acts. Later versions may add some. */
+enum strata_stop_kind {
+    STRATA_STOP_DAMAGED,         /* the log is damaged: no writes */
+    STRATA_STOP_EPOCHS,          /* no further epoch can begin: no writes */
+    STRATA_STOP_DISK_FULL,       /* no writes */
+    STRATA_STOP_NEW_KEYS,        /* see strata_coordinator_clear() */
+    STRATA_STOP_SEALED,          /* the ledger is sealed for another copy */
+    STRATA_STOP_SEALED_FOR_HERE, /* see strata_coordinator_accept() */
+    STRATA_STOP_ROLE_LOST,       /* this copy decided, until its state was copied or restored */
+    STRATA_STOP_SERVICE_DOWN,    /* this machine is in a cluster, and its service does not run */
+    STRATA_STOPS
+};
+
+typedef struct strata_stop {
+    int kind;
+    uint64_t since_ms; /* an estimate, from the times of files */
+} strata_stop;
+
+int strata_stop_each(strata *s, int (*visit)(void *arg, const strata_stop *stop), void *arg);
 
 #endif

@@ -3,6 +3,7 @@
 #include "cli/base/cli.h"
 #include "cli/files/git_records_setup.h"
 #include "cli/ledger/cli_ledger.h"
+#include "output/waiting.h"
 
 static const struct cli_option opt_replaced = {
     "--replaced", 0, "OLD", "with --fix: a search and replace changed OLD in the logs", 0};
@@ -14,7 +15,7 @@ static const struct cli_option opt_give_up_ledger = {
 
 struct examination {
     struct cli *c;
-    unsigned bad, fixed, quarantined;
+    unsigned bad, fixed, quarantined, stops;
 };
 
 static int visit_finding(void *arg, const strata_finding *f)
@@ -112,6 +113,27 @@ static void tell_lost_role(struct examination *x)
                          "did before, a person reads `strata help coordinator move`");
 }
 
+/* No repair helps against these, so they do not change the exit status. */
+static void tell_stops(struct examination *x)
+{
+    json_auto_t *page = NULL;
+    (void)out_waiting(x->c->s, &(struct out_waiting_query){.kinds = OUT_STOP_KINDS}, &page);
+
+    const json_t *cases = json_object_get(page, "cases");
+    for (size_t i = 0; i < json_array_size(cases); i++) {
+        const json_t *one = json_array_get(cases, i);
+        const json_t *answers = json_object_get(one, "answers");
+        const json_t *first = json_array_get(answers, 0);
+        bool has_plain_way_out = json_array_size(answers) == 1 &&
+                                 strstr(out_json_get(first, "command"), "--case") == NULL;
+        const char *way_out = has_plain_way_out ? out_json_get(first, "command") : "strata pending";
+
+        visit_missing(x, cli_format(x->c, "%s. %s A person runs `%s`", out_json_get(one, "title"),
+                                    out_json_get(one, "meanwhile"), way_out));
+        x->stops++;
+    }
+}
+
 static int conclude(struct examination *x, int code)
 {
     struct cli *c = x->c;
@@ -122,6 +144,8 @@ static int conclude(struct examination *x, int code)
     else if (code != STRATA_OK)
         (void)printf("%u %s to be repaired%s\n", x->bad, x->bad == 1 ? "thing has" : "things have",
                      cli_given(c, &opt_fix) ? " by a person" : "; try: strata doctor --fix");
+    else if (x->stops > 0)
+        (void)puts("nothing is damaged, but work is stopped until a person acts: strata pending");
     else if (x->quarantined > 0)
         (void)puts("the workspace works, but text is in quarantine: read it, then run `strata "
                    "quarantine restore` or `strata quarantine dismiss`");
@@ -152,6 +176,7 @@ static int cmd_doctor(struct cli *c)
         return cli_fail(c, code);
     if (x.fixed > 0 && code == STRATA_OK)
         tell_lost_role(&x);
+    tell_stops(&x);
     git_records_check(c, visit_missing, &x);
     client_setup_check(c, strata_state_dir(c->s), visit_client, &x);
     (void)strata_quarantine_each(c->s, count_quarantined, &x);

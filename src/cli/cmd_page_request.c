@@ -26,7 +26,8 @@ static const char *const page_reads[] = {
 /* These only read if they have no argument. */
 static const char *const page_listings[] = {"track", "count", NULL};
 static const char *const page_actions[] = {
-    "resolve", "op settle", "op approve", "op reject", "op again",
+    "resolve", "op settle", "op approve", "op reject", "op again", "op accept",
+    "coordinator clear", "coordinator ack",
     "budget set", "budget ack", "budget confirm", "spend settle",
     "add", "update", "assign", "move", "comment", "cancel", "reopen", "fail", "accept", "reject",
     "release", "free", "agent await", "dep add", "dep remove", "send", "unlock",

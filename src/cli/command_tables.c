@@ -31,6 +31,7 @@ extern const struct cli_command cli_op_steps_commands[];
 extern const struct cli_command cli_lock_commands[];
 extern const struct cli_command cli_reserve_commands[];
 extern const struct cli_command cli_coordinator_commands[];
+extern const struct cli_command cli_accept_case_commands[];
 extern const struct cli_command cli_budget_commands[];
 extern const struct cli_command cli_budget_show_commands[];
 extern const struct cli_command cli_cluster_start_commands[];
@@ -87,6 +88,7 @@ const struct cli_command *const cli_command_tables[] = {
     cli_lock_commands,
     cli_reserve_commands,
     cli_coordinator_commands,
+    cli_accept_case_commands,
     cli_budget_commands,
     cli_budget_show_commands,
     cli_cluster_start_commands,

@@ -30,6 +30,8 @@ static json_t *text_of(const strata_budget *b)
     st_buf_printf(&text, "; %s spent", strata_amount_text(b->spent).text);
     if (b->set_aside > 0)
         st_buf_printf(&text, ", %s set aside", strata_amount_text(b->set_aside).text);
+    if (b->wrong_clock)
+        st_buf_add_text(&text, "; it cannot tell its period, because of the clock");
     if (used > b->limit)
         st_buf_printf(&text, ", %s over the limit", strata_amount_text(used - b->limit).text);
     if (b->ask_above != STRATA_AMOUNT_NONE && out_budget_is_whole(b))
@@ -39,14 +41,14 @@ static json_t *text_of(const strata_budget *b)
 
 json_t *out_json_budget(const strata_budget *b)
 {
-    return json_pack("{s:s,s:s,s:s,s:s,s:b,s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:b,s:b,s:o}", "name",
-                     b->name, "unit", b->unit, "agents", b->agents, "tasks", b->tasks, "each",
-                     b->each, "per", strata_period_name(b->per), "limit", out_json_amount(b->limit),
-                     "spent", out_json_amount(b->spent), "set_aside", out_json_amount(b->set_aside),
-                     "left", out_json_amount(b->left), "ask_above", out_json_amount(b->ask_above),
-                     "since", out_json_time(b->since_ms), "renewed_at",
-                     out_json_time(b->renewed_ms), "low", b->low, "frozen", b->frozen, "text",
-                     text_of(b));
+    return json_pack("{s:s,s:s,s:s,s:s,s:b,s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:b,s:b,s:b,s:o}",
+                     "name", b->name, "unit", b->unit, "agents", b->agents, "tasks", b->tasks,
+                     "each", b->each, "per", strata_period_name(b->per), "limit",
+                     out_json_amount(b->limit), "spent", out_json_amount(b->spent), "set_aside",
+                     out_json_amount(b->set_aside), "left", out_json_amount(b->left), "ask_above",
+                     out_json_amount(b->ask_above), "since", out_json_time(b->since_ms),
+                     "renewed_at", out_json_time(b->renewed_ms), "low", b->low, "frozen", b->frozen,
+                     "wrong_clock", b->wrong_clock, "text", text_of(b));
 }
 
 json_t *out_json_spend(const strata_spend *x)

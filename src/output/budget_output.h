@@ -6,6 +6,8 @@
 
 /* Its attributes are the ids of warnings that a person has seen. */
 #define OUT_BUDGETS_SEEN "strata:budget-warnings"
+/* Its attributes are budgets. Each value is the amount for which a worker last found no room. */
+#define OUT_BUDGETS_WANTED "strata:budget-wanted"
 
 extern const char *const out_spend_states[]; /* by STRATA_SPEND_... */
 

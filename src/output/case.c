@@ -7,9 +7,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-const char *const out_case_kinds[OUT_CASE_KINDS] = {"conflict", "overlap", "doubt",  "approval",
-                                                    "failed",   "review",  "silent", "removal",
-                                                    "budget",   "cost"};
+const char *const out_case_kinds[OUT_CASE_KINDS] = {
+    "conflict", "overlap", "doubt", "approval", "failed",  "review",      "silent",
+    "removal",  "budget",  "cost",  "command",  "storage", "coordinator", "cluster"};
 
 bool out_cases_want(const struct out_cases *all, enum out_case_kind kind)
 {
@@ -104,12 +104,15 @@ static json_t *call_json(const struct out_case *c, const struct out_call *call, 
     bool by_id = strcmp(call->command[0], "resolve") == 0;
     const char *id = out_json_get(c->json, "id");
     const char *subject = by_id ? out_json_get(c->evidence, "exact_id") : c->subject;
+    if (call->subject != NULL)
+        subject = call->subject;
+
     json_t *argv = with_words(json_array(), call->command);
-    if (subject[0] != '-')
+    if (subject[0] != '-' && subject[0] != '\0')
         argv = out_json_append(argv, json_string(subject));
     argv = with_words(argv, call->options);
     *last_option = json_array_size(argv) - 1;
-    if (guarded && !by_id)
+    if (guarded && !by_id && !call->unguarded)
         argv = with_words(argv, (const char *[]){"--case", id, NULL});
     if (subject[0] == '-')
         argv = with_words(argv, (const char *[]){"--", subject, NULL});
@@ -131,6 +134,7 @@ void out_case_offer(struct out_case *c, const struct out_answer *answers)
         json_t *o = call_json(c, &a->call, true, &index);
         out_case_set(c, o, "name", json_string(a->name));
         out_case_set(c, o, "label", json_string(a->label));
+        out_case_set(c, o, "terminal", json_boolean(a->terminal));
         out_case_set(c, o, "input", input_json(a, json_object_get(o, "argv"), index));
         out_case_set(c, o, "undo",
                      a->undo.command[0] != NULL ? call_json(c, &a->undo, false, &index)

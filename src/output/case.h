@@ -34,6 +34,16 @@ int out_case_describe(strata *s, struct out_case *c);
 /* The first and the last step for OUT_BUDGET and OUT_COST (waiting_budgets.c). */
 int out_budget_cases_find(struct out_cases *all);
 int out_budget_case_describe(strata *s, struct out_case *c);
+/* The same for OUT_COMMAND (waiting_commands.c), and for OUT_STOP_KINDS (waiting_stops.c). */
+int out_command_case_find(struct out_cases *all);
+int out_command_case_describe(strata *s, struct out_case *c);
+int out_stop_cases_find(struct out_cases *all);
+int out_stop_case_describe(strata *s, struct out_case *c);
+
+static inline bool out_case_is_stop(const struct out_case *c)
+{
+    return (OUT_STOP_KINDS & 1U << c->kind) != 0;
+}
 
 /* --- case.c ----------------------------------------------------------------------------------- */
 
@@ -54,6 +64,8 @@ void out_case_show(struct out_case *c, const char *label, const char *text);
 /* The subject of the case goes between the command and its options. */
 struct out_call {
     const char *command[3], *options[5];
+    const char *subject; /* in place of that of the case; "": none */
+    bool unguarded;      /* it is safe at any time, so it goes without --case */
 };
 struct out_answer {
     const char *name, *label;
@@ -61,6 +73,7 @@ struct out_answer {
     const char *input; /* the question, if the last option stands for what the person types */
     bool reads_files;  /* that option reads @FILE and `-` */
     struct out_call undo;
+    bool terminal; /* the page does not run it */
 };
 /* The list ends with a NULL name. */
 void out_case_offer(struct out_case *c, const struct out_answer *answers);

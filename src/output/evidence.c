@@ -15,6 +15,12 @@ json_t *out_json_base64(const void *bytes, size_t n)
     return text.failed ? NULL : json_stringn(n > 0 ? text.p : "", text.n);
 }
 
+bool out_once_result(const strata_operation *o, struct st_once_result *out)
+{
+    return o->state == STRATA_OP_COMMITTED &&
+           st_once_result_parse((struct st_str){o->result, o->result_size}, out);
+}
+
 json_t *out_json_operation(const strata_operation *o)
 {
     json_t *j =
@@ -25,6 +31,11 @@ json_t *out_json_operation(const strata_operation *o)
                   "alive", (int)o->alive, "proposed_at", out_json_time(o->proposed_ms),
                   "started_at", out_json_time(o->started_ms), "ended_at",
                   out_json_time(o->ended_ms), "evidence", o->evidence, "person", o->person);
+
+    struct st_once_result ran;
+    j = out_json_set(j, "exit_status",
+                     out_once_result(o, &ran) ? json_integer(ran.exit) : json_null());
+
     /* If the result is not UTF-8, the text is lossy, and Base64 has the bytes. */
     json_t *text =
         o->state == STRATA_OP_COMMITTED ? json_stringn(o->result, o->result_size) : json_null();
@@ -34,7 +45,7 @@ json_t *out_json_operation(const strata_operation *o)
                         text != NULL ? text : out_json_text(o->result, o->result_size));
 }
 
-static json_t *json_repaired(struct st_str bytes)
+json_t *out_json_repaired(struct st_str bytes)
 {
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
     while (bytes.n > 0) {
@@ -60,7 +71,7 @@ int out_add_description(strata *s, json_t *operation)
     if (code != STRATA_OK)
         return code;
     return add_members(operation, json_pack("{s:o,s:s,s:s,s:s}", "command",
-                                            json_repaired(st_str_of(d->command)), "directory",
+                                            out_json_repaired(st_str_of(d->command)), "directory",
                                             d->directory, "task", d->task, "asked_by", d->agent));
 }
 
@@ -71,6 +82,6 @@ int out_add_output(strata *s, int kind, const char *name, json_t *object)
     if (code != STRATA_OK)
         return code;
     return add_members(object, json_pack("{s:o,s:b}", "output",
-                                         json_repaired((struct st_str){o.text, o.size}),
+                                         out_json_repaired((struct st_str){o.text, o.size}),
                                          "output_cut", o.total > o.size));
 }

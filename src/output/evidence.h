@@ -2,10 +2,15 @@
 #ifndef ST_OUTPUT_EVIDENCE_H
 #define ST_OUTPUT_EVIDENCE_H
 
+#include "core/ledger/once_result.h"
 #include "output/json.h"
 
 json_t *out_json_base64(const void *bytes, size_t n); /* RFC 4648 */
 /* Does not call the handle, so it suits a visitor. NULL: out of memory. */
+/* Any bytes as a string; those that are not text become U+FFFD. */
+json_t *out_json_repaired(struct st_str bytes);
+/* False: the operation is not committed, or `strata once` did not run it. */
+bool out_once_result(const strata_operation *o, struct st_once_result *out);
 json_t *out_json_operation(const strata_operation *o);
 
 /* Both add members to an object, and return a code of strata.h. */

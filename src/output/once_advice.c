@@ -1,18 +1,40 @@
 /* once_advice.c - see once_advice.h. Agents obey these texts: none may suggest a second run. */
 #include "output/once_advice.h"
 
+#include "output/evidence.h"
 #include "output/text.h"
+#include "store/system/alloc.h"
 
 const char *const once_classes[] = {"naked", "keyed", "queryable", "idempotent", NULL};
+
+struct once_again once_again(const char *key)
+{
+    ST_AUTO(st_buf_release) struct st_buf word = {.alloc = st_alloc_libc()};
+    struct once_again again;
+    out_add_shell_word(&word, key);
+    (void)snprintf(again.text, sizeof again.text,
+                   key[0] == '-'
+                       ? "a person can have it run again: strata op again --reason TEXT -- %.*s"
+                       : "a person can have it run again: strata op again %.*s --reason TEXT",
+                   (int)word.n, word.n > 0 ? word.p : "");
+    return again;
+}
 
 struct once_advice once_advice(const char *key, const strata_op_answer *answer)
 {
     const strata_operation *o = &answer->operation;
     struct once_advice a;
+    struct st_once_result ran;
     char stamp[OUT_STAMP_SIZE];
     switch (answer->answer) {
     case STRATA_OP_REPLAY:
         out_stamp(o->ended_ms, stamp);
+        if (out_once_result(o, &ran) && ran.exit != 0) {
+            (void)snprintf(a.state, sizeof a.state, "%s failed %s with exit status %d (%s); %s",
+                           key, stamp, ran.exit, out_holder(o->holder), once_again(key).text);
+            a.next = "do not run it yourself; this is its result";
+            break;
+        }
         (void)snprintf(a.state, sizeof a.state, "%s was done %s (%s)", key, stamp,
                        out_holder(o->holder));
         a.next = "do not run it again; this is its result";
@@ -46,10 +68,10 @@ struct once_advice once_advice(const char *key, const strata_op_answer *answer)
                  "happens again";
         break;
     case STRATA_OP_ENDED:
-        (void)snprintf(a.state, sizeof a.state, "%s has %s%s%.600s; nothing happened", key,
+        (void)snprintf(a.state, sizeof a.state, "%s has %s%s%.600s; nothing happened; %s", key,
                        strata_op_state_name(o->state), o->evidence[0] != '\0' ? ": " : "",
-                       o->evidence);
-        a.next = "a person can have it run again (strata op again)";
+                       o->evidence, once_again(key).text);
+        a.next = "do not use another key for the same action";
         break;
     default:
         (void)snprintf(a.state, sizeof a.state, "%s is being run by %s", key,

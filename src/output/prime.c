@@ -7,6 +7,7 @@
 #include "core/ledger/glob.h"
 #include "output/budget_output.h"
 #include "output/text.h"
+#include "output/waiting.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -35,6 +36,25 @@ static const char *const rules[] = {
                      "To deploy, mail or pay: `strata once --key KEY -- COMMAND`\n" KEY_RULE,
 };
 
+/* Without the ledger there are no claims, checkpoints, locks, reservations or once-only operations. */
+#define NO_LEDGER_RULES(work, facts)                                                               \
+    "## Rules\n"                                                                                   \
+    "This copy does not decide, so you can work only on tasks that are assigned to you "           \
+    "here.\n" work "Share facts: " facts "\n"                                                      \
+    "Do not deploy, mail or pay from here: Strata cannot keep that from happening twice.\n"
+
+static const char *const rules_without_ledger[] = {
+    [OUT_TOOLS] =
+        NO_LEDGER_RULES("End one with `update`: done or fail.\n", "`fact_set`, `fact_search`."),
+    [OUT_COMMANDS] = NO_LEDGER_RULES("Work: `strata show N`, `strata done N`\n"
+                                     "If idle: `strata wait` brings such a task, or a message.\n",
+                                     "`strata fact set THING KEY VALUE`, `strata search WORDS`"),
+};
+
+#define COMPANY_RULES_WITHOUT_LEDGER(send)                                                         \
+    "Other agents work here. To ask one: " send "\n"                                               \
+    "Add to shared notes: `strata append FILE TEXT`\n"
+
 #define COMPANY_RULES(reserve, send)                                                               \
     "Other agents work here. To ask one: " send "\n"                                               \
     "Before you edit: " reserve "\n"                                                               \
@@ -42,11 +62,24 @@ static const char *const rules[] = {
     "Commit only your files: `strata lock git -- git ...`\n"                                       \
     "If a silent agent blocks you (`next` says so): `strata claim N --take-over`\n"
 
-const char *out_company_rules(enum out_interface interface)
+static const char *company_rules(bool decides, enum out_interface interface)
 {
+    if (!decides)
+        return interface == OUT_TOOLS ? COMPANY_RULES_WITHOUT_LEDGER("`message`")
+                                      : COMPANY_RULES_WITHOUT_LEDGER("`strata send AGENT TEXT`");
     return interface == OUT_TOOLS
                ? COMPANY_RULES("`reserve`", "`message`")
                : COMPANY_RULES("`strata reserve FILE`", "`strata send AGENT TEXT`");
+}
+
+const char *out_company_rules(enum out_interface interface)
+{
+    return company_rules(true, interface);
+}
+
+const char *out_company_rules_here(strata *s, enum out_interface interface)
+{
+    return company_rules(strata_coordinator_here(s) != STRATA_UNAVAILABLE, interface);
 }
 
 /* --- the texts of others ---------------------------------------------------------------------- */
@@ -154,6 +187,8 @@ struct prime {
     strata *s;
     const char *agent;
     uint64_t now_ms;
+    bool decides;   /* claims, locks and once-only operations are available here */
+    char stop[256]; /* a line about what stops this copy, or "" */
     struct prime_entries {
         size_t count, shown; /* count goes one beyond LISTED */
         char *text[LISTED];
@@ -252,6 +287,12 @@ static int note_own_task(void *arg, const strata_task *t)
     return strcmp(t->holder, ((struct prime *)arg)->agent) == 0 ? note_task(arg, t) : 0;
 }
 
+/* A task for "ann@pi" needs no claim. */
+static int note_assigned_task(void *arg, const strata_task *t)
+{
+    return strchr(t->agent, '@') != NULL ? note_task(arg, t) : 0;
+}
+
 /* The author of a field need not be the author of its task. */
 static void put_field(FILE *f, struct prime *p, const char *id, const char *field,
                       const char *label, size_t max)
@@ -277,8 +318,17 @@ static int add_tasks(struct prime *p, enum prime_list list)
                                  .limit = LISTED + 1};
     FILE *f;
     p->task_count = 0;
-    int code = list == OWN ? strata_task_each(p->s, &own, note_own_task, p)
-                           : strata_task_each(p->s, &offered, note_task, p);
+
+    int code;
+    if (list == OWN) {
+        code = strata_task_each(p->s, &own, note_own_task, p);
+    } else if (list == READY && !p->decides) {
+        offered.limit = 0;
+        code = strata_task_each(p->s, &offered, note_assigned_task, p);
+    } else {
+        code = strata_task_each(p->s, &offered, note_task, p);
+    }
+
     for (size_t i = 0; i < p->task_count && (f = entry_open(p, list)) != NULL; i++) {
         (void)fprintf(f, "task %s", p->tasks[i]);
         put_field(f, p, p->tasks[i], "title", ": ", TITLE_MAX);
@@ -289,8 +339,25 @@ static int add_tasks(struct prime *p, enum prime_list list)
     return code;
 }
 
+static void read_stops(struct prime *p)
+{
+    json_auto_t *page = NULL;
+    struct out_waiting_query query = {.kinds = OUT_STOP_KINDS, .brief = true};
+    note_failure(p, out_waiting(p->s, &query, &page));
+
+    const json_t *first = json_array_get(json_object_get(page, "cases"), 0);
+    if (first != NULL)
+        (void)snprintf(p->stop, sizeof p->stop, "Tell a person: %s (`strata pending`).\n",
+                       out_json_get(first, "title"));
+
+    const json_t *outages = json_object_get(json_object_get(page, "counts"), "cluster");
+    p->decides = json_integer_value(outages) == 0 &&
+                 note_failure(p, strata_coordinator_here(p->s)) != STRATA_UNAVAILABLE;
+}
+
 static int read_lists(struct prime *p)
 {
+    read_stops(p);
     int code = add_tasks(p, READY);
     if (code == STRATA_OK)
         code = add_tasks(p, REVIEWS);
@@ -304,7 +371,7 @@ static int read_lists(struct prime *p)
         code = strata_pending_each(p->s, STRATA_PENDING_CONFLICT, LISTED + 1, add_conflict, p);
     if (code == STRATA_OK)
         note_failure(p, strata_op_each(p->s, STRATA_OP_IN_DOUBT, NULL, 0, add_doubt, p));
-    if (code == STRATA_OK)
+    if (code == STRATA_OK && p->decides)
         note_failure(p, strata_budget_each(p->s, NULL, add_budget, p));
     for (const struct prime_entries *e = p->lists; e < p->lists + LISTS; e++)
         for (size_t i = 0; i < e->count && i < LISTED; i++)
@@ -355,10 +422,14 @@ int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_i
     struct prime p = {.s = s, .agent = agent, .now_ms = now_ms};
     int code = read_lists(&p);
     if (code == STRATA_OK) {
-        const char *company = strata_agent_has_company(s) ? out_company_rules(interface) : "";
-        put_lists(f, &p, headings_for[interface],
-                  put_name(f, agent) + strlen(rules[interface]) + strlen(company));
-        (void)fprintf(f, "%s%s", rules[interface], company);
+        const char *basics = p.decides ? rules[interface] : rules_without_ledger[interface];
+        const char *company =
+            strata_agent_has_company(s) ? company_rules(p.decides, interface) : "";
+        size_t used = put_name(f, agent) + strlen(p.stop) + strlen(basics) + strlen(company);
+
+        (void)fputs(p.stop, f);
+        put_lists(f, &p, headings_for[interface], used);
+        (void)fprintf(f, "%s%s", basics, company);
     }
     for (int list = 0; list < LISTS; list++)
         for (size_t i = 0; i < LISTED; i++)

@@ -17,6 +17,8 @@ enum out_interface { OUT_TOOLS, OUT_COMMANDS };
 int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_interface interface);
 /* The rules for a directory that several agents share. */
 const char *out_company_rules(enum out_interface interface);
+/* The same, without the commands that are refused if this copy does not decide. */
+const char *out_company_rules_here(strata *s, enum out_interface interface);
 /* The messages that the handle's agent has not been told of, each after a newline. */
 void out_new_messages(FILE *f, strata *s, enum out_interface interface);
 /* Text that Strata did not write: in quotes, on one line, and cut after about `max` bytes. */

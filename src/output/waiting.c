@@ -9,12 +9,16 @@
 /* An operation holds up its caller, even without a task. */
 static bool is_blocking(const struct out_case *c)
 {
-    return c->held_up_count > 0 || c->kind == OUT_DOUBT || c->kind == OUT_APPROVAL;
+    return c->held_up_count > 0 || c->kind == OUT_DOUBT || c->kind == OUT_APPROVAL ||
+           out_case_is_stop(c);
 }
 
 static int compare_cases(const void *a, const void *b)
 {
     const struct out_case *x = a, *y = b;
+    if (out_case_is_stop(x) != out_case_is_stop(y))
+        return out_case_is_stop(x) ? -1 : 1;
+
     size_t x_weight = x->held_up_count + is_blocking(x);
     size_t y_weight = y->held_up_count + is_blocking(y);
     if (x_weight != y_weight)

@@ -21,9 +21,15 @@ enum out_case_kind {
     OUT_REMOVAL,
     OUT_BUDGET,
     OUT_COST,
+    OUT_COMMAND,
+    OUT_STORAGE,
+    OUT_COORDINATOR,
+    OUT_CLUSTER,
     OUT_CASE_KINDS
 };
 extern const char *const out_case_kinds[OUT_CASE_KINDS]; /* "conflict", ... */
+/* The kinds that stop a whole copy. */
+#define OUT_STOP_KINDS (1U << OUT_STORAGE | 1U << OUT_COORDINATOR | 1U << OUT_CLUSTER)
 
 struct out_waiting_query {
     unsigned kinds; /* 1 << OUT_DOUBT | ...; 0: all */
@@ -48,7 +54,13 @@ void out_put_evidence(FILE *f, const json_t *one, size_t lines_max);
 
 /* Its attributes are agents. Each value is the time until which a person waits for that agent. */
 #define OUT_AWAITED "strata:awaited"
+/* Its attributes are the tokens of the failed runs that a person has accepted. */
+#define OUT_FAILURES_ACCEPTED "strata:accepted-failures"
+/* Its attributes are the ids of the cases that `coordinator ack` has ended. */
+#define OUT_STOPS_SEEN "strata:other-copy-decides"
 
+/* Sets *out to a new object: by token, {"key", "ended_ms"} of each failure that is not accepted. */
+int out_failed_commands(strata *s, json_t **out);
 /* Sets *out to a new object with {"agent", "tasks", "locks", "reservations"} for each holder. */
 int out_holders(strata *s, json_t **out);
 json_t *out_json_pending(const strata_pending *p);

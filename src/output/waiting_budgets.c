@@ -1,4 +1,6 @@
-/* waiting_budgets.c - the cases of budgets: one is low or frozen, or the cost of a spend is unknown. */
+/* waiting_budgets.c - the cases of budgets: one is low or refuses spends, or the cost of a spend is
+ * unknown. */
+#include "core/ledger/glob.h"
 #include "output/budget_output.h"
 #include "output/case.h"
 #include "output/evidence.h"
@@ -9,30 +11,78 @@
 /* The agent has this long to report the cost of an --up-to, before a person is asked. */
 #define SETTLE_MS (3600ull * 1000)
 
-/* A new period, a new limit and a budget that is used up each make a new case. */
-static int note_warning(void *warnings, const strata_budget *b)
+/* Why a limit needs a person, as a part of the case's id. NULL: it needs none. */
+static const char *level_of(const strata_budget *b)
 {
-    if (!out_budget_warns(b))
+    if (b->frozen)
+        return out_budget_is_whole(b) ? "frozen" : NULL;
+    if (b->wrong_clock)
+        return "clock";
+
+    /* A task that has used up its own limit fails, and that is a case already. */
+    bool stops_an_agent = b->each && b->agents[0] != '\0' && b->limit > 0;
+    if (b->left == 0 && (b->low || stops_an_agent))
+        return "used-up";
+    return b->low ? "low" : NULL;
+}
+
+/* A new period, a new limit and a new level each make a new case. */
+static int note_limit(void *limits, const strata_budget *b)
+{
+    const char *level = level_of(b);
+    bool may_be_short = level == NULL && !b->frozen && !b->each && b->tasks[0] == '\0';
+    if (level == NULL && !may_be_short)
         return STRATA_OK;
-    const char *level = b->frozen ? "frozen" : b->left == 0 ? "used-up" : "low";
+    if (may_be_short)
+        level = "short";
+
     json_t *id = json_sprintf("budget:%s/%s/%s/%s/%s:%" PRIx64, b->name, b->agents, b->tasks,
                               strata_amount_text(b->limit).text, level, b->since_ms);
-    json_t *one = json_pack("{s:o,s:o,s:o}", "id", id, "since", out_json_time(b->time_ms), "budget",
-                            out_json_budget(b));
-    return json_array_append_new(warnings, one) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+    json_t *one = json_pack("{s:o,s:s,s:o,s:o}", "id", id, "level", level, "since",
+                            out_json_time(b->time_ms), "budget", out_json_budget(b));
+    return json_array_append_new(limits, one) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+/* The amount for which a worker has stopped in this period, if it still does not fit. Otherwise 0. */
+static uint64_t amount_wanted(strata *s, const json_t *budget)
+{
+    strata_attribute fact;
+    uint64_t wanted, left;
+    if (strata_fact_get(s, OUT_BUDGETS_WANTED, out_json_get(budget, "name"), 0, &fact) !=
+            STRATA_OK ||
+        fact.shown == NULL || fact.shown->time_ms < out_json_get_ms(budget, "since"))
+        return 0;
+
+    const char *agents = out_json_get(budget, "agents");
+    bool binds_worker =
+        out_json_get(budget, "tasks")[0] == '\0' &&
+        (agents[0] == '\0' || st_glob_match(st_str_of(agents), st_str_of(fact.shown->agent)));
+    bool readable = strata_amount_parse(fact.shown->value, &wanted) &&
+                    strata_amount_parse(out_json_get(budget, "left"), &left);
+    return binds_worker && readable && wanted > left ? wanted : 0;
 }
 
 static int add_warning(struct out_cases *all, const json_t *one)
 {
     json_t *b = json_object_get(one, "budget");
-    const char *id = out_json_get(one, "id");
-    strata_attribute seen;
-    if (!json_is_true(json_object_get(b, "frozen")) &&
-        strata_fact_get(all->s, OUT_BUDGETS_SEEN, id, 0, &seen) == STRATA_OK && seen.shown != NULL)
+    const char *id = out_json_get(one, "id"), *level = out_json_get(one, "level");
+    bool is_short = strcmp(level, "short") == 0;
+    uint64_t wanted = is_short ? amount_wanted(all->s, b) : 0;
+    if (is_short && wanted == 0)
         return STRATA_OK;
-    return out_cases_add(
-        all, OUT_BUDGET, id, out_json_get(b, "name"), out_json_get_ms(one, "since"),
-        out_json_line("budget %s", out_json_get(b, "text")), json_pack("{s:O}", "budget", b));
+
+    strata_attribute seen;
+    bool may_be_kept = strcmp(level, "frozen") != 0 && strcmp(level, "clock") != 0;
+    if (may_be_kept && strata_fact_get(all->s, OUT_BUDGETS_SEEN, id, 0, &seen) == STRATA_OK &&
+        seen.shown != NULL)
+        return STRATA_OK;
+
+    const char *text = out_json_get(b, "text");
+    json_t *title = is_short ? out_json_line("budget %s; a worker has stopped, because it needs %s",
+                                             text, strata_amount_text(wanted).text)
+                             : out_json_line("budget %s", text);
+    return out_cases_add(all, OUT_BUDGET, id, out_json_get(b, "name"),
+                         out_json_get_ms(one, "since"), title, json_pack("{s:O}", "budget", b));
 }
 
 static int add_cost(void *all, const strata_spend *x)
@@ -50,7 +100,7 @@ int out_budget_cases_find(struct out_cases *all)
 {
     json_auto_t *warnings = json_array();
     int code = out_cases_want(all, OUT_BUDGET)
-                   ? strata_budget_each(all->s, NULL, note_warning, warnings)
+                   ? strata_budget_each(all->s, NULL, note_limit, warnings)
                    : STRATA_OK;
     for (size_t i = 0; i < json_array_size(warnings) && code == STRATA_OK; i++)
         code = add_warning(all, json_array_get(warnings, i));
@@ -71,6 +121,18 @@ static void describe_frozen(struct out_case *c)
     out_case_show(c, "reason",
                   "after a forced move or a restore, spends may be missing; compare `strata budget "
                   "show` with your bills");
+    out_case_offer(c, answers);
+}
+
+static void describe_wrong_clock(struct out_case *c)
+{
+    static const struct out_answer answers[] = {
+        {"confirm", "The clock is right", .call = {{"budget", "confirm"}, {"--lost", "0"}}},
+        {0},
+    };
+    out_case_show(c, "reason",
+                  "the clock has jumped ahead, or differs from those of the other machines; if it "
+                  "is wrong, set it");
     out_case_offer(c, answers);
 }
 
@@ -115,11 +177,15 @@ int out_budget_case_describe(strata *s, struct out_case *c)
         return describe_cost(s, c);
     const json_t *b = json_object_get(c->evidence, "budget");
     bool frozen = json_is_true(json_object_get(b, "frozen"));
+    bool wrong_clock = json_is_true(json_object_get(b, "wrong_clock"));
     if (frozen)
         describe_frozen(c);
+    else if (wrong_clock)
+        describe_wrong_clock(c);
     else
         describe_low(c, b);
-    out_case_set(c, c->json, "meanwhile",
-                 json_string(frozen ? "Nothing is spent." : "Spending stops at the limit."));
+    out_case_set(
+        c, c->json, "meanwhile",
+        json_string(frozen || wrong_clock ? "Nothing is spent." : "Spending stops at the limit."));
     return STRATA_OK;
 }

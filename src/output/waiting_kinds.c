@@ -357,8 +357,8 @@ static void describe_silent(struct out_case *c)
 
 int out_cases_find(struct out_cases *all)
 {
-    int code = STRATA_OK;
-    if (out_cases_want(all, OUT_FAILED))
+    int code = out_stop_cases_find(all);
+    if (code == STRATA_OK && out_cases_want(all, OUT_FAILED))
         code = find_tasks(all, OUT_FAILED, STRATA_TASKS_FAILED);
     if (code == STRATA_OK && out_cases_want(all, OUT_REVIEW))
         code = find_tasks(all, OUT_REVIEW, STRATA_TASKS_IN_REVIEW);
@@ -369,6 +369,8 @@ int out_cases_find(struct out_cases *all)
         code = find_operations(all, STRATA_OP_IN_DOUBT);
     if (code == STRATA_OK && out_cases_want(all, OUT_APPROVAL))
         code = find_operations(all, STRATA_OP_PROPOSED);
+    if (code == STRATA_OK && out_cases_want(all, OUT_COMMAND))
+        code = out_command_case_find(all);
     if (code == STRATA_OK)
         code = out_budget_cases_find(all);
     return code == STRATA_OK && out_cases_want(all, OUT_SILENT) ? find_silent(all) : code;
@@ -412,6 +414,10 @@ int out_case_describe(strata *s, struct out_case *c)
         return describe_task(s, c);
     if (c->kind == OUT_BUDGET || c->kind == OUT_COST)
         return out_budget_case_describe(s, c);
+    if (c->kind == OUT_COMMAND)
+        return out_command_case_describe(s, c);
+    if (out_case_is_stop(c))
+        return out_stop_case_describe(s, c);
     if (c->kind == OUT_SILENT)
         describe_silent(c);
     else

@@ -99,7 +99,9 @@ void out_put_case(FILE *f, const json_t *one, size_t lines_max)
     (void)fprintf(f, "%s (%s)\n", out_json_get(one, "title"), age);
     out_put_evidence(f, one, lines_max);
     for (size_t i = 0; i < json_array_size(answers); i++) {
-        (void)fprintf(f, "  > %s: ", out_json_get(json_array_get(answers, i), "label"));
+        (void)fputs("  > ", f);
+        put_member(f, json_array_get(answers, i), "label", 0);
+        (void)fputs(": ", f);
         put_member(f, json_array_get(answers, i), "command", 0);
         (void)fputc('\n', f);
     }

@@ -89,35 +89,13 @@ static struct st_buf result_make(struct cli *c, const struct child *child)
     return result;
 }
 
-struct kept {
-    int exit, cut;
-    size_t out, err, head;
-};
-
-static bool result_parse(const strata_operation *o, struct kept *k)
-{
-    char head[96];
-    size_t n = o->result_size < sizeof head - 1 ? o->result_size : sizeof head - 1;
-    int end = 0;
-    if (n > 0)
-        memcpy(head, o->result, n);
-    head[n] = '\0';
-    if (sscanf(head, ST_ONCE_RESULT_OPENING "%d out=%zu err=%zu cut=%d%n", &k->exit, &k->out,
-               &k->err, &k->cut, &end) != 4 ||
-        head[end] != '\n')
-        return false;
-    k->head = (size_t)end + 1;
-    size_t rest = o->result_size - k->head; /* sums of what was read could wrap around */
-    return k->out <= rest && k->err == rest - k->out && k->exit >= 0 && k->exit <= 255;
-}
-
 static int replay(struct once *o, const strata_operation *op)
 {
-    struct kept k;
+    struct st_once_result k;
     char stamp[OUT_STAMP_SIZE];
     out_stamp(op->ended_ms, stamp);
     const char *holder = out_holder(op->holder);
-    if (!result_parse(op, &k)) {
+    if (!out_once_result(op, &k)) {
         cli_note(o->c, "not run again: %s was done %s (%s)%s%s; %s", o->key, stamp, holder,
                  op->evidence[0] != '\0' ? ": " : "", op->evidence,
                  op->result_size > 0 ? "this is its result" : "no output of it was kept");
@@ -126,10 +104,11 @@ static int replay(struct once *o, const strata_operation *op)
     }
     cli_note(o->c, "not run again: %s ran %s (%s, exit %d); this is its output", o->key, stamp,
              holder, k.exit);
-    const char *text = (const char *)op->result + k.head;
-    fwrite(text, 1, k.out, stdout);
+    if (k.exit != 0)
+        cli_note(o->c, "it failed; %s", once_again(o->key).text);
+    fwrite(k.out.p, 1, k.out.n, stdout);
     (void)cli_flush(o->c);
-    fwrite(text + k.out, 1, k.err, stderr);
+    fwrite(k.err.p, 1, k.err.n, stderr);
     if (k.cut)
         cli_note(o->c, "its output was longer than what is kept");
     return k.exit;
@@ -257,9 +236,8 @@ static int answered(struct once *o, const strata_op_answer *a)
     struct once_advice advice = once_advice(o->key, a);
     if (a->answer == STRATA_OP_ENDED && cli_given(o->c, &opt_nothing_on) &&
         !cli_given(o->c, &opt_retries))
-        advice.next =
-            cli_format(o->c, "if the command itself said so, --retry 3 runs it again; otherwise %s",
-                       advice.next);
+        advice.next = cli_format(o->c, "if the command itself said so, --retry 3 runs it again; %s",
+                                 advice.next);
     bool later = a->answer == STRATA_OP_BUSY || a->answer == STRATA_OP_APPROVAL;
     int code = a->answer == STRATA_OP_DOUBT ? STRATA_OUTCOME_UNKNOWN
                : later                      ? STRATA_TIMEOUT
@@ -407,6 +385,8 @@ const struct cli_command cli_once_commands[] = {
      "limits that. As long as the result is kept, later callers get the same output and exit "
      "status, byte for byte. Strata keeps up to 64,512 bytes each of standard output and standard "
      "error. The command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
+     "A command that fails may have had its effect, so its failure is kept too. `strata pending` "
+     "lists it, and a person can let it run once more with `strata op again`.\n\n"
      "`strata op show` has the command and its last output. The command goes into the ledger, and "
      "with `sync --ledger` to other copies; --private leaves it out.\n\n"
      "If a run exits with a status of --nothing-happened-on, --retry starts a new run under the "

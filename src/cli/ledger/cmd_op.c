@@ -41,6 +41,11 @@ void cli_put_operation(const strata_operation *o)
         (void)fputs(", waits for approval", stdout);
     else if (o->state == STRATA_OP_PROPOSED && o->approved)
         (void)fputs(", approved", stdout);
+
+    struct st_once_result ran;
+    if (out_once_result(o, &ran) && ran.exit != 0)
+        cli_put(", but its command failed with exit status %d", ran.exit);
+
     cli_put(" (%s%s%s)", o->holder, o->holder[0] != '\0' ? ", " : "", cli_age(since).text);
     if (o->state == STRATA_OP_IN_DOUBT && o->alive)
         (void)fputs("; one of its processes still runs", stdout);
@@ -54,7 +59,7 @@ static int visit_operation(void *arg, const strata_operation *o)
     struct cli *c = arg;
     if (!cli_list_next(c)) {
         if (c->more)
-            cli_note(c, "there are more: --limit N, or --after KEY");
+            cli_note(c, "there are more: raise --limit, or give the last key to --after");
         return 1;
     }
     if (c->json)

@@ -64,7 +64,8 @@ static int list_unseen(struct cli *c)
     if (c->listed == 0)
         (void)puts("nothing was overwritten unseen");
     else
-        cli_note(c, "when you have looked at one: strata resolve ID --seen");
+        cli_note(c, "when you have looked at one, such as the first: strata resolve %s --seen",
+                 out_json_get(json_array_get(c->list, 0), "id"));
     if (c->more)
         cli_note(c, "there is more; --limit N prints more, --limit 0 all");
     return 0;
@@ -192,9 +193,9 @@ static int not_pending(struct cli *c, const struct subject *s)
     if (!is_task)
         return cli_case_gone(c, s->id, STRATA_NOT_FOUND);
     if (strcmp(t.state, "failed") != 0)
-        return cli_error(c, STRATA_INVALID, "see: strata pending, and strata show N",
-                         "%s is a task, and %s; its pending values have their own IDs", s->id,
-                         t.state);
+        return cli_error(
+            c, STRATA_INVALID, cli_format(c, "see: strata pending, and strata show %s", t.id),
+            "%s is a task, and %s; its pending values have their own IDs", s->id, t.state);
     const char *hint =
         cli_format(c,
                    "strata update %s --reopen tries it again; strata cancel %s cancels it and "
@@ -345,8 +346,9 @@ const struct cli_command cli_pending_commands[] = {
     {"pending", "[ID]", 0, 1, {&opt_limit, &opt_unseen},
      "list what waits for a person, with the answers",
      "Lists conflicts, overlaps in files, missing lines, operations in doubt, approvals, failed "
-     "tasks, reviews, and silent agents that hold work. The case that holds up the most tasks "
-     "comes first. With an ID, it prints all evidence of one case, or how it was settled.\n\n"
+     "tasks and commands, reviews, budgets, and silent agents that hold work. What stops the whole "
+     "copy, such as a restore or a cluster that is down, comes first; then the case that holds up "
+     "the most tasks. With an ID, it prints all evidence of one case, or how it was settled.\n\n"
      "Each answer is a command to copy; replace TEXT and NAME in it. With --case ID, a command "
      "runs only while that case is open. If another answer was faster, the error names that "
      "answer, and the exit status is 3.",

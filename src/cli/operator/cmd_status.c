@@ -101,11 +101,18 @@ static void put_replica(const strata_replica_info *r)
 /* "pending    3 (strata pending): 1 in doubt, 2 failed" */
 static void put_waiting(const json_t *waiting)
 {
-    static const char *const words[OUT_CASE_KINDS] = {
-        [OUT_CONFLICT] = "in conflict", [OUT_OVERLAP] = "overlapping",
-        [OUT_DOUBT] = "in doubt",       [OUT_APPROVAL] = "to approve",
-        [OUT_FAILED] = "failed",        [OUT_REVIEW] = "to review",
-        [OUT_SILENT] = "silent",        [OUT_REMOVAL] = "with missing lines"};
+    static const char *const words[OUT_CASE_KINDS] = {[OUT_CONFLICT] = "in conflict",
+                                                      [OUT_OVERLAP] = "overlapping",
+                                                      [OUT_DOUBT] = "in doubt",
+                                                      [OUT_APPROVAL] = "to approve",
+                                                      [OUT_FAILED] = "failed",
+                                                      [OUT_REVIEW] = "to review",
+                                                      [OUT_SILENT] = "silent",
+                                                      [OUT_REMOVAL] = "with missing lines",
+                                                      [OUT_COMMAND] = "about failed commands",
+                                                      [OUT_STORAGE] = "about the storage",
+                                                      [OUT_COORDINATOR] = "about the coordinator",
+                                                      [OUT_CLUSTER] = "about the cluster"};
     const json_t *counts = json_object_get(waiting, "counts");
     const char *before = " (strata pending): ";
     cli_put("pending    %lld", json_integer_value(json_object_get(waiting, "total")));

@@ -9,32 +9,27 @@
 #include "cli/base/child.h"
 #include "cli/tasks/work_budget.h"
 #include "cli/tasks/work_directory.h"
+#include "cli/tasks/work_patience.h"
+#include "cli/tasks/work_tally.h"
+#include "output/budget_output.h"
 #include "output/task_output.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
-static const struct cli_option opt_tasks_max = {"--limit", 'n', "N", "stop after N tasks", 0};
+static const struct cli_option opt_tasks_max = {"--limit", 'n', "N", "stop after N attempts", 0};
+static const struct cli_option opt_assigned = {
+    "--assigned", 0, NULL,
+    "if this copy does not decide, wait for tasks that are assigned to you here", 0};
 
 #define TERM_MS_DEFAULT 30000
 /* How long one look for work waits before signals are looked at. */
 #define WAIT_STEP_MS 1000
 /* How soon the worker notices that its task was cancelled, or has timed out. */
 #define CHECK_MS 500
-/* How long a worker that has a task waits for a slow disk. After that, a person should look. */
-#define PATIENCE_MS      (10ull * 60 * 1000)
-#define PATIENCE_STEP_MS 200
-
-static volatile sig_atomic_t end_asked;
-
-static void on_signal(int number)
-{
-    end_asked = number;
-}
 
 struct worker {
     struct cli *c;
@@ -48,50 +43,50 @@ struct worker {
     bool retries;       /* a failure gives the task back */
     struct child child; /* the command */
     strata_error why;   /* if child.stop is set */
-    bool warned;        /* of a slow ledger */
-    uint64_t worked, failed, spends;
+    struct work_tally tally;
+    uint64_t spends;
     struct work_budget budget;
 };
 
-/* Whether to repeat a call that waited too long for the disk or a lock. If so, pauses first. */
-static bool try_again(struct worker *w, int code, uint64_t since_ms, uint64_t patience_ms)
-{
-    strata_error error = *strata_last_error(w->c->s);
-    bool slow = code == STRATA_TIMEOUT || code == STRATA_OUTCOME_UNKNOWN ||
-                (code == STRATA_UNAVAILABLE && strata_coordinator_here(w->c->s) == STRATA_OK);
-    bool again = slow && end_asked == 0 && st_clock_ms(ST_CLOCK_AWAKE) - since_ms < patience_ms;
-    if (again && !w->warned)
-        cli_warn(w->c, "%s; the worker keeps trying", error.message);
-    w->warned = again;
-    if (again)
-        st_sleep_ms(PATIENCE_STEP_MS);
-    return again;
-}
-
 /* --- checkpoints ------------------------------------------------------------------------------ */
 
-/* Stores what the command has written since the last look. */
-static void store_checkpoint(struct worker *w)
+/* Stores what the command has written since the last look. False: the disk is full, so try again. */
+static bool store_checkpoint(struct worker *w)
 {
     struct st_file_stamp now = st_file_stamp_follow(w->checkpoint);
     if (now.inode == 0 || (now.size == w->stored.size && now.mtime_ns == w->stored.mtime_ns))
-        return;
+        return true;
     size_t n;
     char *text = st_file_read(w->checkpoint, STRATA_VALUE_SIZE_MAX + 1, &n);
     if (text == NULL)
-        return;
+        return true;
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
     int code = strata_task_checkpoint(w->c->s, w->task.id, w->task.token, text, n, w->term.ms);
+    free(text);
+    if (code == STRATA_NO_SPACE)
+        return false;
+
     if (w->task.token != 0)
         child_term_renewed(&w->term, code, asked_ms);
     if (code != STRATA_OK && code != STRATA_CONFLICT)
         cli_warn(w->c, "the checkpoint of %s was not kept: %s", w->task.id,
                  strata_last_error(w->c->s)->message);
     w->stored = st_file_stamp_follow(w->checkpoint);
-    free(text);
+    return true;
 }
 
 /* --- the budget ------------------------------------------------------------------------------- */
+
+/* The ledger does not record a refusal. So this fact lets `pending` tell why the work has stopped. */
+static int stop_for_budget(struct worker *w, const strata_error *why)
+{
+    strata_decimal amount = strata_amount_text(w->budget.amount);
+    strata_op wanted = {STRATA_SET, OUT_BUDGETS_WANTED, w->budget.name, amount.text,
+                        .value_size = STRATA_NUL};
+    if (why->code == STRATA_DENIED && w->budget.amount > 0)
+        (void)strata_write(w->c->s, &wanted, 1, 0, NULL, NULL);
+    return cli_fail_with(w->c, why->code, why);
+}
 
 static int check_budget(struct worker *w)
 {
@@ -99,9 +94,10 @@ static int check_budget(struct worker *w)
     int code;
     do
         code = work_budget_check(&w->budget, NULL);
-    while (try_again(w, code, since_ms, cli_ms(w->c, &opt_wait, UINT64_MAX)));
+    while (work_try_again(w->c, code, since_ms, cli_ms(w->c, &opt_wait, UINT64_MAX)));
+    strata_error why = *strata_last_error(w->c->s);
     if (code != STRATA_OK)
-        return cli_fail(w->c, code);
+        return code == STRATA_DENIED ? stop_for_budget(w, &why) : cli_fail(w->c, code);
     if (w->budget.amount <= w->budget.ask_above)
         return 0;
     return cli_error(w->c, STRATA_DENIED,
@@ -117,7 +113,8 @@ static int check_new_keys(struct worker *w)
     strata_coordinator k;
     if (w->budget.name == NULL || strata_coordinator_get(w->c->s, &k) != STRATA_OK || !k.doubt)
         return 0;
-    return cli_error(w->c, STRATA_DENIED, "a person ends that; see: strata help coordinator clear",
+    return cli_error(w->c, STRATA_DENIED,
+                     "a person ends that with `strata coordinator clear`; see: strata pending",
                      "after a forced move or a restore, each new spend is in doubt");
 }
 
@@ -134,8 +131,7 @@ static int pass_over(struct worker *w, int code)
                            .text_size = STRATA_NUL};
     if (code == STRATA_DENIED && work_budget_check(&w->budget, w->task.id) == STRATA_DENIED &&
         work_budget_check(&w->budget, NULL) == STRATA_OK) {
-        w->worked++;
-        w->failed++;
+        work_tally_add(&w->tally, w->task.id, WORK_FAILED);
         code = strata_task_finish(s, &end, NULL);
         return code == STRATA_OK || code == STRATA_CONFLICT ? 0 : cli_fail(w->c, code);
     }
@@ -143,6 +139,8 @@ static int pass_over(struct worker *w, int code)
     if (code == STRATA_OK)
         return cli_error(w->c, STRATA_DENIED, "see: strata pending",
                          "the spend %s waits for a person", w->budget.key);
+    if (code == STRATA_DENIED)
+        return stop_for_budget(w, &why);
     return code == STRATA_TIMEOUT ? 0 : cli_fail_with(w->c, code, &why);
 }
 
@@ -153,7 +151,7 @@ static int end_spend(struct worker *w, uint64_t cost, bool succeeded)
     int code;
     do
         code = work_budget_end(&w->budget, cost);
-    while (try_again(w, code, since_ms, PATIENCE_MS));
+    while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
     if (code != STRATA_OK)
         return cli_fail(w->c, code);
     if (w->budget.name == NULL || cost != STRATA_AMOUNT_NONE)
@@ -193,7 +191,7 @@ static void tick(void *arg)
     if (w->child.stop || now_ms - w->renewed_ms < w->term.ms / 6)
         return;
     w->renewed_ms = now_ms;
-    store_checkpoint(w);
+    (void)store_checkpoint(w);
     if (w->task.token == 0 || w->term.lost)
         return;
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
@@ -207,11 +205,25 @@ static int give_input(struct worker *w, const strata_task_details *d)
     json_t *o = out_json_task_details(d);
     char *text = o != NULL ? json_dumps(o, JSON_COMPACT | JSON_PRESERVE_ORDER) : NULL;
     json_decref(o);
-    bool bad = text == NULL || !st_input_replace(text);
+    bool bad;
+    do
+        bad = text == NULL || !st_input_replace(text);
+    while (bad && work_wait_for_room(w->c));
     free(text);
     return bad ? cli_error(w->c, STRATA_IO, NULL, "cannot give the task to the command: %s",
                            strerror(errno))
                : 0;
+}
+
+/* After a failed attempt, the rules of the task decide whether it gets another one. */
+static enum work_outcome outcome_of(struct worker *w, bool done)
+{
+    strata_task t;
+    if (done)
+        return WORK_DONE;
+    bool given_back =
+        w->retries && strata_task_get(w->c->s, w->task.id, &t) == STRATA_OK && !t.finished;
+    return given_back ? WORK_GIVEN_BACK : WORK_FAILED;
 }
 
 /* Reports the end. What the command printed is the result. */
@@ -239,15 +251,15 @@ static int finish(struct worker *w, struct child *child)
     int code;
     do
         code = strata_task_finish(w->c->s, &end, &accepted);
-    while (try_again(w, code, since_ms, PATIENCE_MS));
+    while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
+    strata_error why = *strata_last_error(w->c->s);
     cli_notices(w->c);
-    w->worked++;
-    w->failed += !done;
+    work_tally_add(&w->tally, w->task.id, outcome_of(w, done));
     if (code == STRATA_CONFLICT) {
-        cli_warn(w->c, "%s", strata_last_error(w->c->s)->message);
+        cli_warn(w->c, "%s", why.message);
         return 0;
     }
-    return code == STRATA_OK ? 0 : cli_fail(w->c, code);
+    return code == STRATA_OK ? 0 : cli_fail_with(w->c, code, &why);
 }
 
 /* Finishes the task, or gives it back, after its command has ended. */
@@ -256,18 +268,18 @@ static int conclude(struct worker *w, struct child *child)
     const struct st_process *p = &child->process;
     if (child->stop) {
         cli_warn(w->c, "%s; the command was stopped", w->why.message);
-        w->worked++;
-        w->failed++;
+        work_tally_add(&w->tally, w->task.id, WORK_FAILED);
         return 0;
     }
-    if (p->error == 0 && !w->term.lost)
-        store_checkpoint(w);
+    bool keeps_task = p->error == 0 && !w->term.lost;
+    while (keeps_task && !store_checkpoint(w) && work_try_again(w->c, STRATA_NO_SPACE, 0, 0))
+        continue;
     if (p->error == 0 && w->term.lost) {
         cli_warn(w->c, "%s was lost: its claim could not be renewed in time; the command was ended",
                  w->task.id);
         return 0;
     }
-    if (p->error == 0 && (end_asked == 0 || p->status == 0))
+    if (p->error == 0 && (work_end_asked == 0 || p->status == 0))
         return finish(w, child);
     (void)strata_task_release(w->c->s, w->task.id, w->task.token);
     return child_refuse(w->c, p->argv[0], p->error);
@@ -280,8 +292,8 @@ static int run_child(struct worker *w)
     bool succeeded = child_run(w->c, &w->child);
     agent_costs_end(&w->budget.costs);
     if (w->child.process.forwarded != 0)
-        end_asked = w->child.process.forwarded;
-    st_on_end_signals(on_signal);
+        work_end_asked = w->child.process.forwarded;
+    work_watch_signals();
     strata_output_end(w->child.output, succeeded && !w->child.stop);
     /* The cost comes first, because the end of the task lets other workers start. */
     uint64_t cost = w->child.process.error != 0 ? 0 : work_budget_cost(&w->budget);
@@ -318,6 +330,10 @@ static int run_command(struct worker *w, const strata_task_details *d)
     };
     /* This ends the loan of the details. */
     int code = work_budget_begin(&w->budget, w->task.id, w->run + w->spends++);
+    if (code == STRATA_NO_SPACE && work_try_again(w->c, code, 0, 0)) {
+        (void)strata_task_release(w->c->s, w->task.id, w->task.token);
+        return 0;
+    }
     if (code != STRATA_OK || w->budget.grant.answer != STRATA_OP_RUN)
         return pass_over(w, code);
     return run_child(w);
@@ -330,25 +346,42 @@ static int do_task(struct worker *w)
     int code;
     do
         code = strata_task_describe(w->c->s, w->task.id, STRATA_DETAILS_CODE, &d);
-    while (try_again(w, code, since_ms, PATIENCE_MS));
+    while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
     if (code != STRATA_OK)
         return cli_fail(w->c, code);
-    if (w->task.token != 0 && st_clock_ms(ST_CLOCK_BOOT) >= w->term.until_ms) {
-        cli_warn(w->c, "%s was lost: its term ended before the command could start", w->task.id);
-        return 0;
-    }
     for (size_t i = 0; i < d.missing_count; i++)
         cli_warn(w->c, "this work tree lacks the commit of task %s; see `strata show %s`",
                  d.missing[i].task, w->task.id);
     w->retries = cli_given(w->c, &opt_retry_in) || d.rules.attempts != 0;
-    (void)st_file_write(w->checkpoint, ST_FILE_OVERWRITE,
-                        (struct st_str){d.task.checkpoint, d.task.checkpoint_size});
+    struct st_str checkpoint = {d.task.checkpoint, d.task.checkpoint_size};
+    while (!st_file_write(w->checkpoint, ST_FILE_OVERWRITE, checkpoint) && work_wait_for_room(w->c))
+        continue;
     w->stored = st_file_stamp_follow(w->checkpoint);
     int status = give_input(w, &d);
-    return status != 0 ? status : run_command(w, &d);
+    if (status != 0)
+        return status;
+
+    if (w->task.token != 0 && st_clock_ms(ST_CLOCK_BOOT) >= w->term.until_ms) {
+        cli_warn(w->c, "%s was lost: its term ended before the command could start", w->task.id);
+        return 0;
+    }
+    return run_command(w, &d);
 }
 
 /* --- the loop --------------------------------------------------------------------------------- */
+
+static bool another_copy_decides(struct worker *w, int code)
+{
+    return code == STRATA_UNAVAILABLE && strata_coordinator_here(w->c->s) == STRATA_UNAVAILABLE;
+}
+
+static int cannot_take(struct worker *w, int code)
+{
+    strata_error why = *strata_last_error(w->c->s);
+    if (another_copy_decides(w, code))
+        cli_note(w->c, "with --assigned, the worker waits here for tasks that are assigned to it");
+    return cli_fail_with(w->c, code, &why);
+}
 
 /* STRATA_TIMEOUT: nothing was ready for as long as one is willing to wait. */
 static int take(struct worker *w)
@@ -361,10 +394,15 @@ static int take(struct worker *w)
         int code = strata_task_next(w->c->s, &query, step, w->term.ms, w->run, NULL, &w->task);
         w->term = child_term_begin(w->term.ms, w->task.left_ms);
         w->renewed_ms = st_clock_ms(ST_CLOCK_BOOT);
-        if (code != STRATA_TIMEOUT && try_again(w, code, since_ms, wait_ms))
+        if (cli_given(w->c, &opt_assigned) && another_copy_decides(w, code)) {
+            strata_agent_sign(w->c->s, "next");
+            st_sleep_ms(step);
+            code = STRATA_TIMEOUT;
+        }
+        if (code != STRATA_TIMEOUT && work_try_again(w->c, code, since_ms, wait_ms))
             continue;
         left -= step;
-        if (code != STRATA_TIMEOUT || end_asked != 0 || left == 0)
+        if (code != STRATA_TIMEOUT || work_end_asked != 0 || left == 0)
             return code;
     }
 }
@@ -372,25 +410,24 @@ static int take(struct worker *w)
 static int work(struct worker *w, uint64_t limit)
 {
     struct work_directory directory;
-    if (!work_directory_make(&directory, strata_state_dir(w->c->s)))
-        return cli_cannot_write(w->c, strata_state_dir(w->c->s));
+    while (!work_directory_make(&directory, strata_state_dir(w->c->s)))
+        if (!work_wait_for_room(w->c))
+            return cli_cannot_write(w->c, strata_state_dir(w->c->s));
     w->checkpoint = cli_format(w->c, "%s/checkpoint", directory.path.text);
     int status = check_new_keys(w);
     (void)strata_beat(w->c->s, NULL);
-    st_on_end_signals(on_signal);
-    while (status == 0 && end_asked == 0 && (limit == 0 || w->worked < limit)) {
+    work_watch_signals();
+    while (status == 0 && work_end_asked == 0 && (limit == 0 || w->tally.attempts < limit)) {
         status = check_budget(w);
         if (status != 0)
             break;
         int code = take(w);
         if (code == STRATA_TIMEOUT)
             break;
-        status = code == STRATA_OK ? do_task(w) : cli_fail(w->c, code);
+        status = code == STRATA_OK ? do_task(w) : cannot_take(w, code);
     }
     work_directory_remove(&directory);
-    if (!w->c->json)
-        cli_note(w->c, "%" PRIu64 " task%s, %" PRIu64 " of them failed", w->worked,
-                 w->worked == 1 ? "" : "s", w->failed);
+    work_tally_end(&w->tally, w->c);
     return status;
 }
 
@@ -402,9 +439,13 @@ static int cmd_work(struct cli *c)
         cli_usage(c, "--term is at least 500ms: a shorter one ends before its renewal");
     uint64_t limit = cli_number(c, "--limit", cli_value(c, &opt_tasks_max), 1000000000);
     child_refuse(c, c->args[0], child_check(c, c->args[0]));
-    if (cli_open(c) != 0)
+    if (work_open(c) != 0)
         return c->status;
-    int code = strata_run_begin(c->s, &w.run, &w.run_fd);
+
+    int code;
+    do
+        code = strata_run_begin(c->s, &w.run, &w.run_fd);
+    while (code == STRATA_NO_SPACE && work_try_again(c, code, 0, 0));
     int status =
         code == STRATA_OK || code == STRATA_UNAVAILABLE ? work(&w, limit) : cli_fail(c, code);
     if (w.run_fd >= 0)
@@ -416,7 +457,7 @@ static int cmd_work(struct cli *c)
 const struct cli_command cli_work_commands[] = {
     {"work", "-- COMMAND [ARGUMENT ...]", 1, 4096,
      {&opt_channel, &opt_retry_in, &opt_term, &opt_tasks_max, &opt_work_budget, &opt_work_up_to,
-      &opt_work_rate},
+      &opt_work_rate, &opt_assigned},
      "take tasks, and run a command for each",
      "The command gets the task as JSON on standard input. Its environment has STRATA_AGENT, "
      "STRATA_TASK, STRATA_TASK_TITLE and STRATA_FENCE (the claim's token). "
@@ -436,7 +477,10 @@ const struct cli_command cli_work_commands[] = {
      "Strata cannot stop a task at an amount: pass STRATA_AMOUNT, the value of --up-to, to the "
      "agent's own limit.\n\n"
      "With --wait, the worker exits when no task was ready for that long. Otherwise it keeps "
-     "running.",
+     "running. If the disk is full, the worker waits until there is room.\n\n"
+     "On a copy that does not decide, the worker gets only tasks that are assigned to it there "
+     "(`add --for AGENT@COPY`). If there is none, it exits with 116, unless you pass --assigned. It "
+     "does not sync: new tasks arrive with `strata sync`.",
      {{"strata work --agent coder -- ./solve.sh", "keep running"},
       {"strata work --wait 0s -- ./solve.sh", "exit when no task is ready"},
       {"strata work --budget llm --up-to 2 -- claude -p --output-format json", "within a budget"}},

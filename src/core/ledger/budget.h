@@ -103,6 +103,8 @@ void st_budget_text(char *out, size_t size, struct st_str text);
 struct st_sums st_spend_sums(const struct st_spend *line);
 uint64_t st_limit_left(const struct st_limit *limit, struct st_sums sums);
 bool st_budget_is_frozen(const struct st_head *h, const struct st_budget *b);
+/* Whether the wall clock of the command has gained much on its boot clock since the budget's time. */
+bool st_budget_clock_jumped(const struct st_budget *b, const struct st_command *c);
 /* The index of the limit that a command means; b->count if there is none. */
 size_t st_limit_find(const struct st_budget *b, const struct st_command *c);
 

@@ -105,7 +105,7 @@ static void advance(struct st_budget *b, const struct st_command *c)
     b->clock_ns = c->deadline.ns;
 }
 
-static bool has_jumped(const struct st_budget *b, const struct st_command *c)
+bool st_budget_clock_jumped(const struct st_budget *b, const struct st_command *c)
 {
     if (b->clock == 0 || b->clock != c->deadline.clock)
         return false;
@@ -130,7 +130,7 @@ enum st_code st_budget_room(struct st_rules *l, const struct st_head *h, const s
                             struct st_budget_room *out)
 {
     struct st_spend *line = &out->line;
-    wrong_clock = wrong_clock || has_jumped(b, c);
+    wrong_clock = wrong_clock || st_budget_clock_jumped(b, c);
     *line = (struct st_spend){.known = c->up_to ? ST_COST_UP_TO : ST_COST_FIXED,
                               .asked = c->amount,
                               .cost = c->amount,

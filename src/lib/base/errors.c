@@ -1,6 +1,8 @@
 /* errors.c - errors and notices of a handle. */
 #include "lib/base/handle.h"
 
+#include "core/shell_word.h"
+
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -56,6 +58,23 @@ int st_lib_hint(strata *s, const char *hint)
 {
     snprintf(s->error.hint, sizeof s->error.hint, "%s", hint);
     return s->error.code;
+}
+
+int st_lib_hint_format(strata *s, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    vsnprintf(s->error.hint, sizeof s->error.hint, format, args);
+    va_end(args);
+    return s->error.code;
+}
+
+const char *st_lib_shell_word(strata *s, const char *text)
+{
+    ST_AUTO(st_buf_release) struct st_buf word = {.alloc = s->log.alloc};
+    st_buf_add_shell_word(&word, text);
+    const char *kept = word.failed ? NULL : st_arena_text(&s->arena, st_buf_str(&word));
+    return kept != NULL ? kept : "...";
 }
 
 int st_lib_fail_system(strata *s, int negative_errno, const char *verb, const char *path)

@@ -90,6 +90,9 @@ static inline int st_lib_no_memory(strata *s)
 int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint);
 /* Adds a hint to the error that was just set. */
 int st_lib_hint(strata *s, const char *hint);
+int st_lib_hint_format(strata *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* The text as one word of a shell command, for a hint. Lent until the next call of the API. */
+const char *st_lib_shell_word(strata *s, const char *text);
 /* "cannot <verb> <path>", with the code and text of a negative errno value. */
 int st_lib_fail_system(strata *s, int negative_errno, const char *verb, const char *path);
 void st_lib_notice(strata *s, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -137,7 +137,8 @@ bool st_files_seen_get(strata *s, const char *path, struct st_shown *out)
 static int not_tracked(strata *s, const char *path)
 {
     st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
-    st_lib_hint(s, "`strata track FILE` tracks it; `strata track` lists what is tracked");
+    st_lib_hint_format(s, "`strata track %s` tracks it; `strata track` lists what is tracked",
+                       st_lib_shell_word(s, path));
     return ST_NOT_FOUND;
 }
 

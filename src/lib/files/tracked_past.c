@@ -19,7 +19,8 @@ static int read_as_of(struct st_tracked *t, uint64_t as_of_ms, struct st_documen
     if (edits > 0)
         return st_tracked_read_at(t, edits, out);
     st_lib_fail(t->s, ST_NOT_FOUND, "%s was not tracked yet at that time", t->e->path);
-    return st_lib_hint(t->s, "`strata log --all --file FILE` lists its edits");
+    return st_lib_hint_format(t->s, "`strata log --all --file %s` lists its edits",
+                              st_lib_shell_word(t->s, t->e->path));
 }
 
 int strata_file_lines(strata *s, const char *path, uint64_t as_of_ms,

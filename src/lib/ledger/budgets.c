@@ -158,6 +158,7 @@ struct budget_listing {
     int (*visit)(void *arg, const strata_budget *b);
     void *arg;
     int result;
+    bool clock_differs; /* from those of the other machines of a cluster */
 };
 
 static enum st_code visit_budget(void *arg, const struct st_budget *b)
@@ -168,6 +169,8 @@ static enum st_code visit_budget(void *arg, const struct st_budget *b)
     struct st_head head;
     struct st_sums sums;
     enum st_code code = st_head_read(rules, &head);
+    struct st_command now = {.time_ms = now_ms, .deadline = st_lib_deadline(l->s, 0)};
+    bool clock_jumped = st_budget_clock_jumped(b, &now);
     now_ms = now_ms > b->time_ms ? now_ms : b->time_ms;
     for (size_t i = 0; i < b->count && code == ST_OK && l->result == 0; i++) {
         const struct st_limit *limit = &b->limits[i];
@@ -191,6 +194,7 @@ static enum st_code visit_budget(void *arg, const struct st_budget *b)
             .since_ms = period.start_ms,
             .renewed_ms = period.end_ms,
             .time_ms = b->time_ms,
+            .wrong_clock = limit->per != ST_PER_TOTAL && (clock_jumped || l->clock_differs),
         };
         if (code == ST_OK)
             l->result = l->visit(l->arg, &out);
@@ -201,9 +205,14 @@ static enum st_code visit_budget(void *arg, const struct st_budget *b)
 int strata_budget_each(strata *s, const char *budget,
                        int (*visit)(void *arg, const strata_budget *b), void *arg)
 {
-    struct budget_listing l = {s, visit, arg, 0};
+    struct budget_listing l = {.s = s, .visit = visit, .arg = arg};
     struct st_budget b;
-    int code = st_lib_ledger_read(s);
+    int code = st_lib_ledger_open(s);
+    if (code != STRATA_OK)
+        return code;
+
+    l.clock_differs = st_ledger_check_clock(s->ledger) != ST_OK;
+    code = st_lib_ledger_begin(s);
     if (code != STRATA_OK)
         return code;
     struct st_rules *rules = st_ledger_rules(s->ledger);

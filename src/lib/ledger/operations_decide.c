@@ -53,10 +53,13 @@ static int may_run_there(strata *s, const struct st_operation *o, bool lost)
 {
     st_lib_fail(s, ST_UNAVAILABLE, "%s may still run on the machine %s%s", o->key.p,
                 machine_name(s, o), lost ? ", which does not answer" : "");
-    st_lib_hint(s, lost ? "wait until that machine is back; if it is off, a person says so with "
-                          "`strata op machine-off KEY`, and then settles"
-                        : "end its processes there first, then settle");
-    return ST_UNAVAILABLE;
+    if (!lost)
+        return st_lib_hint(s, "end its processes there first, then settle");
+    return st_lib_hint_format(
+        s,
+        "wait until that machine is back; if it is off, a person says so with "
+        "`strata op machine-off %s`, and then settles",
+        st_lib_shell_word(s, o->key.p));
 }
 
 /* Reads the operation to settle. If its executor is dead, records the lapse. */

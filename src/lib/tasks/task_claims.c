@@ -60,16 +60,18 @@ int st_task_over(strata *s, const strata_task *t)
     const char *text = t->in_review || strcmp(t->state, "done") == 0 ? t->result : t->reason;
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.200s", t->id,
                 t->in_review ? "in review" : t->state, text[0] != '\0' ? ": " : "", text);
-    st_lib_hint(s, t->in_review ? "nothing was recorded; another agent or a person decides, with "
-                                  "`strata accept` or `strata reject`"
-                                : "nothing was recorded; go on with other work");
-    return ST_CONFLICT;
+    if (!t->in_review)
+        return st_lib_hint(s, "nothing was recorded; go on with other work");
+    return st_lib_hint_format(s,
+                              "nothing was recorded; another agent or a person decides, with "
+                              "`strata accept %s` or `strata reject %s`",
+                              t->id, t->id);
 }
 
 int st_task_refuse_group(strata *s, const char *id)
 {
     st_lib_fail(s, ST_CONFLICT, "%s is a group: it is done when its parts are done", id);
-    st_lib_hint(s, "nothing was recorded; `strata list --parent N` shows its parts");
+    st_lib_hint_format(s, "nothing was recorded; `strata list --parent %s` shows its parts", id);
     return ST_CONFLICT;
 }
 
@@ -145,13 +147,12 @@ int st_task_own_token(strata *s, const char *entity, bool needed, uint64_t *toke
         return STRATA_OK;
     if (!c.held && st_lib_decides(s) == STRATA_UNAVAILABLE)
         return unclaimed_elsewhere(s, entity);
-    if (c.held)
+    if (c.held) {
         st_lib_fail(s, ST_CONFLICT, "not accepted: %s is claimed by %s", entity + 1, c.holder);
-    else
-        st_lib_fail(s, ST_CONFLICT, "not accepted: you have not claimed %s", entity + 1);
-    st_lib_hint(s, c.held ? "nothing was recorded; go on with other work"
-                          : "nothing was recorded; `strata claim N` takes it");
-    return ST_CONFLICT;
+        return st_lib_hint(s, "nothing was recorded; go on with other work");
+    }
+    st_lib_fail(s, ST_CONFLICT, "not accepted: you have not claimed %s", entity + 1);
+    return st_lib_hint_format(s, "nothing was recorded; `strata claim %s` takes it", entity + 1);
 }
 
 /* --- taking ----------------------------------------------------------------------------------- */

@@ -233,7 +233,11 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
         code = st_task_settle(s);
     if (code == STRATA_OK)
         code = st_task_set_state(s, id, "open", NULL);
-    return accepted ? st_lib_after_write(s, code, "the task is open in the ledger",
-                                         "`strata show N` shows whether it is still finished")
-                    : code;
+    if (!accepted)
+        return code;
+
+    char hint[sizeof now.entity + 64];
+    snprintf(hint, sizeof hint, "`strata show %s` shows whether it is still finished",
+             now.entity + 1);
+    return st_lib_after_write(s, code, "the task is open in the ledger", hint);
 }

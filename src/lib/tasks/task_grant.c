@@ -33,7 +33,8 @@ int st_grant_give_back(strata *s, const struct st_grant *g, int why)
     st_lib_fail(s, ST_OUTCOME_UNKNOWN,
                 "%s was claimed for you, but could be neither confirmed nor given back (%s)",
                 g->claim.name + 1, strata_code_name(code));
-    st_lib_hint(s, "do not work on it yet: `strata release N` gives it back");
+    st_lib_hint_format(s, "do not work on it yet: `strata release %s` gives it back",
+                       g->claim.name + 1);
     return STRATA_OUTCOME_UNKNOWN;
 }
 

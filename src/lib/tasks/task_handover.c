@@ -278,6 +278,8 @@ int strata_task_handoff(strata *s, const char *id, const char *to, const char *n
                   noted ? note : "");
     if (code == STRATA_OK)
         code = strata_message_send(s, to, text.p, text.n, true, message);
-    return st_lib_after_write(s, code, "the task is assigned",
-                              "`strata show N` shows whether you still hold it");
+
+    char hint[sizeof now.entity + 64];
+    snprintf(hint, sizeof hint, "`strata show %s` shows whether you still hold it", now.entity + 1);
+    return st_lib_after_write(s, code, "the task is assigned", hint);
 }

@@ -344,7 +344,7 @@ static int check_change(strata *s, void *arg)
     st_lib_fail(s, ST_CONFLICT, "%s is %s already%s%.*s", t.id, t.state,
                 t.result_size > 0 ? ": " : "", (int)(t.result_size < 200 ? t.result_size : 200),
                 t.result);
-    st_lib_hint(s, "nothing was recorded; `strata reopen N` opens it again");
+    st_lib_hint_format(s, "nothing was recorded; `strata reopen %s` opens it again", t.id);
     return ST_CONFLICT;
 }
 

@@ -3,7 +3,7 @@
 import { button } from './actions.js';
 import { h } from './dom.js';
 import { bound, discard, draft, field } from './fields.js';
-import { text } from './parts.js';
+import { block, text } from './parts.js';
 
 /** Where a button needs other words than a terminal. @type {Record<string, string>} */
 const LABELS = {
@@ -39,7 +39,7 @@ function labelOf(one, answer, index) {
   // Two copies often use the same name. Then only the number tells the values apart.
   if (item && item.agent && one.evidence.items?.every(other => other === item || other.agent !== item.agent))
     return h('span', {}, 'Take ', text(item.agent), '’s');
-  return LABELS[`${one.kind} ${answer.name}`] ?? answer.label;
+  return LABELS[`${one.kind} ${answer.name}`] ?? text(answer.label);
 }
 
 const sharedIsFilled = () =>
@@ -57,6 +57,7 @@ export function answers(one, disabled, answered) {
 
   /** @param {Answer} answer @param {number} index */
   function choice(answer, index) {
+    if (answer.terminal) return h('div', {}, h('p', {}, `${answer.label}. In a terminal, run:`), block(answer.command));
     const label = answer.input?.label ?? '';
     const words = wordsOf(answer, form[label] ?? firstText(one));
     const input =

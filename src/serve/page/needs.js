@@ -24,6 +24,10 @@ const KINDS = {
   removal: 'Removed lines',
   budget: 'Budget',
   cost: 'Unknown cost',
+  command: 'Failed command',
+  storage: 'Storage',
+  coordinator: 'Coordinator',
+  cluster: 'Cluster',
 };
 
 const state = {

@@ -140,6 +140,8 @@ interface Answer {
   argv: string[];
   input: { index: number; label: string; placeholder: string; reads_files: boolean } | null;
   undo: { argv: string[] } | null;
+  command: string;
+  terminal: boolean;
 }
 interface Case {
   id: string;

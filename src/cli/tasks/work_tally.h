@@ -1,0 +1,18 @@
+/* work_tally.h - counts what a worker has done. A task may take several attempts. */
+#ifndef ST_CLI_WORK_TALLY_H
+#define ST_CLI_WORK_TALLY_H
+
+#include "cli/base/cli.h"
+
+enum work_outcome { WORK_DONE, WORK_FAILED, WORK_GIVEN_BACK, WORK_OUTCOMES };
+
+struct work_tally {
+    uint64_t attempts, failed_attempts;
+    json_t *outcomes; /* by task, that of its last attempt; NULL before the first */
+};
+
+void work_tally_add(struct work_tally *t, const char *task, enum work_outcome outcome);
+/* Prints the sums as a note, and releases the tally. */
+void work_tally_end(struct work_tally *t, struct cli *c);
+
+#endif

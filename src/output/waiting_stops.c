@@ -1,0 +1,197 @@
+/* waiting_stops.c - the cases in which a whole copy refuses work: of its state on disk, of the role
+ * of the coordinator, and of its cluster. */
+#include "core/ledger/cluster_state.h"
+#include "output/case.h"
+#include "store/system/file_replace.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define NO_LEDGER "Claims, locks and once-only operations are refused on this copy."
+#define NO_WRITES "Writes are refused on this copy."
+
+/* The service runs, but reaches no majority. Only its status file knows that. */
+#define STOP_NO_MAJORITY STRATA_STOPS
+
+#define ANOTHER_DECIDES                                                                            \
+    {                                                                                              \
+        "elsewhere", "Another copy decides", .call = { {"coordinator", "ack"}, .subject = "" }     \
+    }
+
+static const struct stop_text {
+    enum out_case_kind kind;
+    const char *name, *title, *advice, *meanwhile;
+    struct out_answer answers[3];
+} texts[] = {
+    [STRATA_STOP_DAMAGED] = {OUT_STORAGE,
+                             "damaged",
+                             "the log of this copy is damaged",
+                             "a repair moves damaged parts aside, and deletes nothing",
+                             NO_WRITES,
+                             {{"repair", "Repair it", .terminal = true,
+                               .call = {{"doctor"}, {"--fix"}, .subject = "", .unguarded = true}}}},
+    [STRATA_STOP_EPOCHS] = {OUT_STORAGE,
+                            "epochs",
+                            "this workspace has reached its limit of restarts",
+                            "export the facts and tasks, and import them into a new workspace",
+                            NO_WRITES,
+                            {{"export", "See how", .terminal = true,
+                              .call = {{"help", "export"}, .subject = "", .unguarded = true}}}},
+    [STRATA_STOP_DISK_FULL] = {OUT_STORAGE,
+                               "disk-full",
+                               "the disk of this workspace is full",
+                               "free some space on it; Strata then goes on by itself",
+                               NO_WRITES,
+                               {{0}}},
+    [STRATA_STOP_NEW_KEYS] =
+        {OUT_COORDINATOR,
+         "new-keys",
+         "after a forced move or a restore, every new once-only key starts in doubt",
+         "a key that only the lost part of the ledger knew would run a second time; so let the "
+         "agents repeat their unfinished work before you answer",
+         "No new operation or spend runs.",
+         {{"clear",
+           "Let new keys run",
+           {{"coordinator", "clear"}, {"--evidence", "TEXT"}, .subject = ""},
+           .input = "How do you know that no lost key comes again?"}}},
+    [STRATA_STOP_SEALED] =
+        {OUT_COORDINATOR,
+         "sealed",
+         "the ledger is sealed for another copy, which may not have accepted it",
+         "bring the ledger there with `strata sync --ledger` on both copies, or "
+         "with `strata merge-state`; then run `strata coordinator move --accept` "
+         "there",
+         "No copy decides about claims, locks and once-only operations.",
+         {ANOTHER_DECIDES}},
+    [STRATA_STOP_SEALED_FOR_HERE] =
+        {OUT_COORDINATOR,
+         "to-accept",
+         "the ledger is sealed for this copy, and waits to be accepted",
+         "",
+         "No copy decides about claims, locks and once-only operations.",
+         {{"accept", "Let this copy decide", .terminal = true,
+           .call = {{"coordinator", "move"}, {"--accept"}, .subject = ""}}}},
+    [STRATA_STOP_ROLE_LOST] =
+        {OUT_COORDINATOR,
+         "copied",
+         "this state was copied or restored, so it does not decide any more",
+         "if two copies decide, an operation can run twice; so take over only if the original is "
+         "gone",
+         NO_LEDGER,
+         {ANOTHER_DECIDES,
+          {"force",
+           "The original is gone; let this copy decide",
+           {{"coordinator", "move"}, {"--force", "--reason", "TEXT"}, .subject = ""},
+           .input = "What happened to it?",
+           .terminal = true}}},
+    [STRATA_STOP_SERVICE_DOWN] =
+        {OUT_CLUSTER,
+         "service",
+         "the cluster's service does not run on this machine",
+         "",
+         NO_LEDGER,
+         {{"start", "Start it", .terminal = true,
+           .call = {{"cluster", "start"}, .subject = "", .unguarded = true}}}},
+    [STOP_NO_MAJORITY] = {OUT_CLUSTER,
+                          "unavailable",
+                          "the cluster is unavailable",
+                          "",
+                          NO_LEDGER,
+                          {{"look", "See its machines", .terminal = true,
+                            .call = {{"cluster", "status"}, .subject = "", .unguarded = true}}}},
+};
+
+/* --- finding ---------------------------------------------------------------------------------- */
+
+struct stops {
+    bool present[STRATA_STOPS];
+    uint64_t since_ms[STRATA_STOPS];
+};
+
+static int note_stop(void *arg, const strata_stop *stop)
+{
+    struct stops *stops = arg;
+    stops->present[stop->kind] = true;
+    stops->since_ms[stop->kind] = stop->since_ms;
+    return 0;
+}
+
+/* A later move has another generation, and another copy has another place. So each is a new case. */
+static json_t *id_of(strata *s, const struct stop_text *text)
+{
+    strata_coordinator ledger;
+    if (text->kind == OUT_COORDINATOR && strata_coordinator_get(s, &ledger) == STRATA_OK)
+        return json_sprintf("coordinator:%s/%s:%" PRIx64, text->name, ledger.place,
+                            ledger.generation);
+    return json_sprintf("%s:%s:0", out_case_kinds[text->kind], text->name);
+}
+
+static int add_stop(struct out_cases *all, int stop, uint64_t since_ms, const char *advice)
+{
+    const struct stop_text *text = &texts[stop];
+    json_auto_t *id = id_of(all->s, text);
+    if (id == NULL)
+        return STRATA_NO_MEMORY;
+
+    strata_attribute seen;
+    bool may_be_intended = stop == STRATA_STOP_SEALED || stop == STRATA_STOP_ROLE_LOST;
+    if (may_be_intended &&
+        strata_fact_get(all->s, OUT_STOPS_SEEN, json_string_value(id), 0, &seen) == STRATA_OK &&
+        seen.shown != NULL)
+        return STRATA_OK;
+
+    return out_cases_add(all, text->kind, json_string_value(id), text->name, since_ms,
+                         json_string(text->title), json_pack("{s:s}", "advice", advice));
+}
+
+static int add_outage(struct out_cases *all)
+{
+    struct st_pathname path = st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/status.json");
+    char *text = st_file_read(path.text, ST_FILE_SIZE_MAX, NULL);
+    json_auto_t *status = text != NULL ? json_loads(text, 0, NULL) : NULL;
+    free(text);
+
+    const json_t *overview = json_object_get(status, "overview");
+    const char *advice = out_json_get(status, "failure");
+    if (json_is_false(json_object_get(overview, "available")))
+        advice = json_string_value(json_array_get(json_object_get(overview, "advice"), 0));
+    else if (advice[0] == '\0')
+        return STRATA_OK;
+
+    uint64_t since_ms = (uint64_t)st_file_mtime_ns(path.text) / 1000000;
+    return add_stop(all, STOP_NO_MAJORITY, since_ms, advice != NULL ? advice : "");
+}
+
+int out_stop_cases_find(struct out_cases *all)
+{
+    if (all->query->kinds != 0 && (all->query->kinds & OUT_STOP_KINDS) == 0)
+        return STRATA_OK;
+
+    struct stops stops = {0};
+    int code = strata_stop_each(all->s, note_stop, &stops);
+    for (int stop = 0; stop < STRATA_STOPS && code == STRATA_OK; stop++)
+        if (stops.present[stop])
+            code = add_stop(all, stop, stops.since_ms[stop], texts[stop].advice);
+
+    /* A service that is down has left an old status. */
+    if (code == STRATA_OK && !stops.present[STRATA_STOP_SERVICE_DOWN])
+        code = add_outage(all);
+    return code;
+}
+
+/* --- describing ------------------------------------------------------------------------------- */
+
+int out_stop_case_describe(strata *s, struct out_case *c)
+{
+    const struct stop_text *text = texts;
+    while (strcmp(text->name, c->subject) != 0)
+        text++;
+
+    strata_coordinator ledger;
+    if (text == &texts[STRATA_STOP_SEALED] && strata_coordinator_get(s, &ledger) == STRATA_OK)
+        out_case_show(c, "sealed for", ledger.successor);
+    out_case_show(c, "advice", out_json_get(c->evidence, "advice"));
+    out_case_offer(c, text->answers);
+    out_case_set(c, c->json, "meanwhile", json_string(text->meanwhile));
+    return STRATA_OK;
+}
