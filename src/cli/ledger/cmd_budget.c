@@ -1,6 +1,7 @@
 /* cmd_budget.c - setting and listing budgets, and settling the cost of a spend. */
 #include "cli/ledger/cmd_budget.h"
 
+#include "cli/base/typed_numbers.h"
 #include "output/budget_output.h"
 #include "output/waiting.h"
 
@@ -30,6 +31,8 @@ uint64_t cli_amount(struct cli *c, const char *text)
                   "`%s` is not an amount; write it like 1200 or 12.50, with up to 12 digits before "
                   "the point and 6 after it",
                   cli_shown(text).text);
+    else if (text != NULL)
+        cli_note_amount(c, text);
     return amount;
 }
 
@@ -93,6 +96,7 @@ static int cmd_budget_set(struct cli *c)
         .resets_time = cli_given(c, &opt_reset_time),
         .person = person_if_any(c),
     };
+    cli_check_unit(c, c->args[1], x.unit);
     if (cli_given(c, &opt_per) && x.per == 0)
         cli_usage(c, "--per is day, week, month, year or total");
     if (strcmp(x.budget, "settle") == 0)
