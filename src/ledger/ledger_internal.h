@@ -37,8 +37,6 @@ struct st_ledger {
 
 /* Ends a read. If it failed without a fault, sets one. */
 enum st_code st_ledger_end_with(struct st_ledger *s, enum st_code code);
-/* The head at a position. ST_NOT_FOUND: the ledger is shorter. */
-enum st_code st_ledger_head_at(struct st_ledger *s, uint64_t position, char out[ST_HEAD_SIZE]);
 /* Encodes and orders the commands as the entry `e`, and waits.
  * Does not check the role, and adds no expiries. */
 enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_command *commands,

@@ -27,6 +27,8 @@ enum st_code st_ledger_redact(struct st_ledger *s, struct st_redactions *set, bo
 
 /* The position of the base; 0: the ledger has all its entries. */
 enum st_code st_ledger_base(struct st_ledger *s, uint64_t *position);
+/* The head at a position. ST_NOT_FOUND: the ledger is shorter. */
+enum st_code st_ledger_head_at(struct st_ledger *s, uint64_t position, char out[ST_HEAD_SIZE]);
 
 /* --- for the other files of the ledger -------------------------------------------------------- */
 

@@ -236,7 +236,7 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
     if (!accepted)
         return code;
 
-    char hint[sizeof now.entity + 64];
+    char hint[sizeof s->error.hint];
     snprintf(hint, sizeof hint, "`strata show %s` shows whether it is still finished",
              now.entity + 1);
     return st_lib_after_write(s, code, "the task is open in the ledger", hint);

@@ -279,7 +279,7 @@ int strata_task_handoff(strata *s, const char *id, const char *to, const char *n
     if (code == STRATA_OK)
         code = strata_message_send(s, to, text.p, text.n, true, message);
 
-    char hint[sizeof now.entity + 64];
+    char hint[sizeof s->error.hint];
     snprintf(hint, sizeof hint, "`strata show %s` shows whether you still hold it", now.entity + 1);
     return st_lib_after_write(s, code, "the task is assigned", hint);
 }

@@ -1,0 +1,34 @@
+#!/usr/bin/env bats
+# v5-pending.bats - the cases, options and stored answers that 0.5.0 has added to `pending`.
+
+load ../helpers
+
+setup() {
+    program_alone
+    in_workspace
+}
+
+@test "failed commands" {
+    try 3 once --key a -- sh -c 'exit 3'
+    try 0 op list --json
+    json '[.. | .exit_status? | numbers] == [3]'
+    try 0 pending --json
+    json '.data.counts | [.command, .storage, .coordinator, .cluster] == [1, 0, 0, 0]'
+    json '.data.cases[0] | .evidence.count == 1 and .evidence.operations[0].key == "a"'
+    json '.data.cases[0].answers | map([.name, .terminal]) == [["again", false], ["accept", false]]'
+    person 0 op accept --all --json
+    has "$output" '"count":1'
+    try 0 fact get strata:accepted-failures "$(strata op show a --json | jq .data.token)"
+}
+
+@test "coordinator ack, work --assigned, and a budget's clock" {
+    strata budget set ads 1 EUR
+    try 0 budget --json
+    json '.data.budgets[0].wrong_clock == false'
+    cp -a . ../copy
+    cd ../copy
+    id=$(strata pending --json | jq -r '.data.cases[0].id')
+    person 0 coordinator ack --case "$id"
+    try 0 fact get strata:other-copy-decides "$id"
+    try 0 work --assigned --wait 0s -- true
+}
