@@ -3,6 +3,7 @@
 #include "cli/base/cli.h"
 #include "cli/files/git_records_setup.h"
 #include "cli/ledger/cli_ledger.h"
+#include "cli/notify_stop.h"
 #include "output/waiting.h"
 
 static const struct cli_option opt_replaced = {
@@ -178,6 +179,7 @@ static int cmd_doctor(struct cli *c)
         tell_lost_role(&x);
     tell_stops(&x);
     git_records_check(c, visit_missing, &x);
+    notify_stopped_each(strata_state_dir(c->s), visit_missing, &x);
     client_setup_check(c, strata_state_dir(c->s), visit_client, &x);
     (void)strata_quarantine_each(c->s, count_quarantined, &x);
     return conclude(&x, code);

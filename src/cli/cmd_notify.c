@@ -2,7 +2,7 @@
 #include "cli/base/child.h"
 #include "cli/cluster/cli_cluster.h"
 #include "cli/ledger/cli_ledger.h"
-#include "cli/notify_store.h"
+#include "cli/notify_stop.h"
 
 #include <errno.h>
 
@@ -195,6 +195,22 @@ static void put_target(const json_t *target, uint64_t sent_ms)
         cli_line("   last sent %s", cli_age(sent_ms).text);
     if (out_json_get(target, "error")[0] != '\0')
         cli_line("   the last try failed: %s", out_json_get(target, "error"));
+
+    long long id = notify_number(target, "id");
+    uint64_t until_ms = out_json_get_ms(target, "paused_until");
+    if (json_is_true(json_object_get(target, "stopped")))
+        cli_line("   stopped: its address is gone. To resume: strata notify test %lld", id);
+    else if (until_ms > out_now_ms())
+        cli_line("   the server has asked for a pause, which ends in %s",
+                 cli_span(until_ms - out_now_ms()).text);
+}
+
+/* The end of the pause for which the server has asked; 0: there is none. */
+static uint64_t paused_until_ms(const json_t *progress)
+{
+    json_int_t pause_ms = notify_number(progress, "pause_ms");
+    uint64_t until_ms = (uint64_t)notify_number(progress, "tried_ms") + (uint64_t)pause_ms;
+    return pause_ms > 0 && until_ms > out_now_ms() ? until_ms : 0;
 }
 
 static int cmd_notify_list(struct cli *c)
@@ -216,6 +232,9 @@ static int cmd_notify_list(struct cli *c)
         }
         target = out_json_set(target, "sent_at", out_json_time(sent_ms));
         target = out_json_set(target, "error", json_string(error));
+        bool stopped = notify_is_stopped(&link, notify_number(target, "id"));
+        target = out_json_set(target, "stopped", json_boolean(stopped));
+        target = out_json_set(target, "paused_until", out_json_time(paused_until_ms(progress)));
         cli_need_memory(cli_append(c->list, target) == 0);
         if (!c->json)
             put_target(target, sent_ms);
@@ -239,6 +258,7 @@ static int cmd_notify_remove(struct cli *c)
     if (!st_file_remove(file.text))
         return errno == ENOENT ? no_target(c) : cli_cannot_write(c, file.text);
     (void)st_file_remove(notify_file(&link, id, "progress").text);
+    (void)st_file_remove(notify_stop_file(&link, id).text);
     return c->json ? cli_pack(c, "{s:I}", "id", id)
                    : cli_done(c, NULL, "removed target %s", c->args[0]);
 }
@@ -299,7 +319,8 @@ const struct cli_command cli_notify_commands[] = {
     {"notify remove", "TARGET", 1, 1, {NULL}, "stop sending events to a target (people only)", NULL,
      {{"strata notify remove 2", "by its number in the list"}}, cmd_notify_remove, 0},
     {"notify test", "[TARGET]", 0, 1, {NULL}, "send a test event now (people only)",
-     "This works without a running server. If a target fails, the exit status is 6.",
+     "This works without a running server. If a target fails, the exit status is 6. A stopped "
+     "target that accepts the test gets events again.",
      {{"strata notify test", "to all targets"}}, cmd_notify_test, 0},
     {0},
 };

@@ -1,5 +1,6 @@
 /* cmd_status.c - the workspace as a whole: status, merge-state. */
 #include "cli/cluster/cli_cluster.h"
+#include "cli/notify_stop.h"
 #include "output/waiting.h"
 
 #include <inttypes.h>
@@ -166,6 +167,7 @@ static int cmd_status(struct cli *c)
         code = strata_status_get(c->s, &st);
     if (code != STRATA_OK)
         return cli_fail(c, code);
+    notify_warn_of_stopped(c);
     if (c->json)
         return status_json(c, &st, &tasks, waiting);
     status_text(c, &st, &tasks, waiting);
