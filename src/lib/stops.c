@@ -85,7 +85,10 @@ static int check_ledger(struct stop_search *x)
     if (ledger.here || ledger.sealed || strata_ledger_is_shared(s))
         return STRATA_OK;
 
-    bool successor_known = st_ledger_elsewhere(s->ledger) == ST_UNAVAILABLE;
+    /* A place is NAME:ID. One with our name is this copy before its restore. */
+    size_t name_size = strcspn(ledger.place, ":") + 1;
+    bool successor_known =
+        ledger.successor[0] != '\0' && strncmp(ledger.successor, ledger.place, name_size) != 0;
     if (!successor_known && had_the_role(s))
         report(x, STRATA_STOP_ROLE_LOST, ROLE_FILE);
     return STRATA_OK;

@@ -114,7 +114,7 @@ static void describe_frozen(struct out_case *c)
     static const struct out_answer answers[] = {
         {"confirm",
          "Go on",
-         {{"budget", "confirm"}, {"--lost", "TEXT"}},
+         {{"budget", "confirm"}, .options = {"--lost", "TEXT"}},
          .input = "How much is missing from its list in this period?"},
         {0},
     };
@@ -127,7 +127,8 @@ static void describe_frozen(struct out_case *c)
 static void describe_wrong_clock(struct out_case *c)
 {
     static const struct out_answer answers[] = {
-        {"confirm", "The clock is right", .call = {{"budget", "confirm"}, {"--lost", "0"}}},
+        {"confirm", "The clock is right",
+         .call = {{"budget", "confirm"}, .options = {"--lost", "0"}}},
         {0},
     };
     out_case_show(c, "reason",
@@ -140,14 +141,19 @@ static void describe_low(struct out_case *c, const json_t *b)
 {
     const char *agents = out_json_get(b, "agents"), *tasks = out_json_get(b, "tasks");
     struct out_answer answers[] = {
-        {"seen", "Keep the limit", .call = {{"budget", "ack"}, {0}}},
-        {"raise", "Raise it", {{"budget", "set"}, {"TEXT"}}, .input = "What is the new limit?"},
+        {"seen", "Keep the limit", .call = {{"budget", "ack"}, .options = {0}}},
+        {"raise",
+         "Raise it",
+         {{"budget", "set"}, .options = {"TEXT"}},
+         .input = "What is the new limit?"},
         {0},
     };
     if (agents[0] != '\0')
-        answers[1].call = (struct out_call){{"budget", "set"}, {"--agent", agents, "TEXT"}};
+        answers[1].call =
+            (struct out_call){{"budget", "set"}, .options = {"--agent", agents, "TEXT"}};
     if (tasks[0] != '\0')
-        answers[1].call = (struct out_call){{"budget", "set"}, {"--task", tasks, "TEXT"}};
+        answers[1].call =
+            (struct out_call){{"budget", "set"}, .options = {"--task", tasks, "TEXT"}};
     out_case_offer(c, answers);
 }
 
@@ -156,7 +162,7 @@ static int describe_cost(strata *s, struct out_case *c)
     static const struct out_answer answers[] = {
         {"cost",
          "State the cost",
-         {{"spend", "settle"}, {"--cost", "TEXT"}},
+         {{"spend", "settle"}, .options = {"--cost", "TEXT"}},
          .input = "What did it cost? 0 if nothing."},
         {0},
     };

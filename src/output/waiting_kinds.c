@@ -90,10 +90,10 @@ static void offer_item(struct out_case *c, const json_t *item, size_t number)
     (void)snprintf(name, sizeof name, "take-%zu", number);
     (void)snprintf(label, sizeof label, "Take %zu", number);
     const char *removal = strchr(value, ':') != NULL ? "Remove them" : "Keep them";
-    out_case_offer(
-        c, (struct out_answer[]){{name, c->kind == OUT_REMOVAL ? removal : label,
-                                  .call = {{"resolve"}, {"--take", name + strlen("take-")}}},
-                                 {0}});
+    out_case_offer(c, (struct out_answer[]){
+                          {name, c->kind == OUT_REMOVAL ? removal : label,
+                           .call = {{"resolve"}, .options = {"--take", name + strlen("take-")}}},
+                          {0}});
 }
 
 static void describe_conflict(struct out_case *c)
@@ -101,7 +101,7 @@ static void describe_conflict(struct out_case *c)
     static const struct out_answer another[] = {
         {"value",
          "Write another",
-         {{"resolve"}, {"--value", "TEXT"}},
+         {{"resolve"}, .options = {"--value", "TEXT"}},
          "What should it be?",
          .reads_files = true},
         {0},
@@ -122,24 +122,24 @@ static void describe_conflict(struct out_case *c)
 static const struct out_answer doubt_answers[] = {
     {"committed",
      "It happened",
-     {{"op", "settle"}, {"--outcome", "committed", "--evidence", "TEXT"}},
+     {{"op", "settle"}, .options = {"--outcome", "committed", "--evidence", "TEXT"}},
      .input = HOW_KNOWN},
     {"failed",
      "It did not",
-     {{"op", "settle"}, {"--outcome", "failed", "--evidence", "TEXT"}},
+     {{"op", "settle"}, .options = {"--outcome", "failed", "--evidence", "TEXT"}},
      .input = HOW_KNOWN},
     {"retry",
      "It did not; run it again",
-     {{"op", "settle"}, {"--outcome", "retry", "--evidence", "TEXT"}},
+     {{"op", "settle"}, .options = {"--outcome", "retry", "--evidence", "TEXT"}},
      .input = HOW_KNOWN},
     {0},
 };
 static const struct out_answer approval_answers[] = {
     {"approve",
      "Approve",
-     {{"op", "approve"}, {0}},
-     .undo = {{"op", "reject"}, {"--reason", "approval withdrawn"}}},
-    {"reject", "Reject", {{"op", "reject"}, {"--reason", "TEXT"}}, .input = "Why?"},
+     {{"op", "approve"}, .options = {0}},
+     .undo = {{"op", "reject"}, .options = {"--reason", "approval withdrawn"}}},
+    {"reject", "Reject", {{"op", "reject"}, .options = {"--reason", "TEXT"}}, .input = "Why?"},
     {0},
 };
 
@@ -186,16 +186,22 @@ static int describe_operation(strata *s, struct out_case *c)
 /* --- tasks ------------------------------------------------------------------------------------ */
 
 static const struct out_answer failed_answers[] = {
-    {"retry", "Try again", {{"reopen"}, {0}}, .undo = {{"fail"}, {"--reason", "retry withdrawn"}}},
-    {"give", "Give to another agent", {{"reopen"}, {"--for", "NAME"}}, .input = "Which agent?"},
-    {"cancel", "Cancel", {{"cancel"}, {0}}, .undo = {{"reopen"}, {0}}},
+    {"retry",
+     "Try again",
+     {{"reopen"}, .options = {0}},
+     .undo = {{"fail"}, .options = {"--reason", "retry withdrawn"}}},
+    {"give",
+     "Give to another agent",
+     {{"reopen"}, .options = {"--for", "NAME"}},
+     .input = "Which agent?"},
+    {"cancel", "Cancel", {{"cancel"}, .options = {0}}, .undo = {{"reopen"}, .options = {0}}},
     {0},
 };
 static const struct out_answer review_answers[] = {
-    {"accept", "Accept", {{"accept"}, {0}}, .undo = {{"reopen"}, {0}}},
+    {"accept", "Accept", {{"accept"}, .options = {0}}, .undo = {{"reopen"}, .options = {0}}},
     {"reject",
      "Send back",
-     {{"reject"}, {"--reason", "TEXT"}},
+     {{"reject"}, .options = {"--reason", "TEXT"}},
      .input = "What has to change?",
      .reads_files = true},
     {0},
@@ -265,8 +271,8 @@ static int describe_task(strata *s, struct out_case *c)
 /* --- silent holders --------------------------------------------------------------------------- */
 
 static const struct out_answer silent_answers[] = {
-    {"release", "Release its work", .call = {{"free"}, {0}}},
-    {"wait", "Keep waiting", .call = {{"agent", "await"}, {0}}},
+    {"release", "Release its work", .call = {{"free"}, .options = {0}}},
+    {"wait", "Keep waiting", .call = {{"agent", "await"}, .options = {0}}},
     {0},
 };
 

@@ -103,7 +103,8 @@ second_copy() {
 }
 
 @test "a cluster whose service is down" {
-    [ -n "${STRATA_ETCD:-}" ] || skip "needs STRATA_ETCD"
+    STRATA_ETCD=${STRATA_ETCD:-$("$BATS_TEST_DIRNAME/../../scripts/debian-tool.sh" etcd)} || skip "needs etcd"
+    export STRATA_ETCD
     [ -x "$(dirname "$STRATA")/strata-serve" ] || skip "needs strata-serve"
     export HOME=$BATS_TEST_TMPDIR XDG_STATE_HOME=$BATS_TEST_TMPDIR/state
     unset STRATA_AGENT
@@ -132,7 +133,7 @@ second_copy() {
     strata add one
     try 3 checkpoint 1 --data x
     has "$stderr" "strata claim 1"
-    try 1 blame "my notes.md"
+    try 1 untrack "my notes.md"
     has "$stderr" "strata track 'my notes.md'"
 }
 

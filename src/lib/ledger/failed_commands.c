@@ -26,7 +26,7 @@ struct cache_head {
     char head[ST_HEAD_SIZE];
 };
 
-struct search {
+struct failure_search {
     strata *s;
     struct st_buf candidates, found; /* keys, each with a NUL; a candidate may be there twice */
     size_t reads;
@@ -68,7 +68,7 @@ static bool is_part_of_ledger(struct st_ledger *ledger, const struct cache_head 
 }
 
 /* Makes the cached keys candidates. Returns the position of the cache, or 0 if it is of no use. */
-static uint64_t cache_load(struct search *x, const struct st_ledger_head *now)
+static uint64_t cache_load(struct failure_search *x, const struct st_ledger_head *now)
 {
     ST_AUTO(st_buf_release) struct st_buf file = {.alloc = x->s->log.alloc};
     struct cache_head cached;
@@ -90,7 +90,7 @@ static uint64_t cache_load(struct search *x, const struct st_ledger_head *now)
 }
 
 /* If this fails, the next search only takes longer. */
-static void cache_store(const struct search *x, const struct st_ledger_head *now)
+static void cache_store(const struct failure_search *x, const struct st_ledger_head *now)
 {
     ST_AUTO(st_buf_release) struct st_buf file = {.alloc = x->s->log.alloc};
     struct cache_head cached;
@@ -112,7 +112,7 @@ static void cache_store(const struct search *x, const struct st_ledger_head *now
 
 static enum st_code note_ending(void *arg, const struct st_ledger_event *e)
 {
-    struct search *x = arg;
+    struct failure_search *x = arg;
     const struct st_command *c = e->command;
     x->reads++;
     bool may_end = c != NULL && (c->kind == ST_CMD_REPORT || c->kind == ST_CMD_REFUSE ||
@@ -122,12 +122,12 @@ static enum st_code note_ending(void *arg, const struct st_ledger_event *e)
 
 static enum st_code note_if_failed(void *arg, const struct st_operation *o)
 {
-    struct search *x = arg;
+    struct failure_search *x = arg;
     x->reads++;
     return has_failed(o) ? add_key(&x->candidates, o->key) : ST_OK;
 }
 
-static int find_candidates(struct search *x, const struct st_ledger_head *now)
+static int find_candidates(struct failure_search *x, const struct st_ledger_head *now)
 {
     strata *s = x->s;
     uint64_t cached_position = cache_load(x, now);
@@ -148,7 +148,7 @@ static int find_candidates(struct search *x, const struct st_ledger_head *now)
 
 /* --- the search ------------------------------------------------------------------------------- */
 
-static enum st_code check_candidate(struct search *x, const char *key)
+static enum st_code check_candidate(struct failure_search *x, const char *key)
 {
     struct st_operation known;
     strata_operation operation;
@@ -168,7 +168,7 @@ static int compare_keys(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-static enum st_code check_candidates(struct search *x)
+static enum st_code check_candidates(struct failure_search *x)
 {
     const char **keys = NULL;
     size_t count = 0, capacity = 0;
@@ -191,11 +191,11 @@ static enum st_code check_candidates(struct search *x)
 
 int strata_op_each_failure(strata *s, int (*visit)(void *arg, const strata_operation *o), void *arg)
 {
-    struct search x = {.s = s,
-                       .candidates.alloc = s->log.alloc,
-                       .found.alloc = s->log.alloc,
-                       .visit = visit,
-                       .arg = arg};
+    struct failure_search x = {.s = s,
+                               .candidates.alloc = s->log.alloc,
+                               .found.alloc = s->log.alloc,
+                               .visit = visit,
+                               .arg = arg};
 
     /* The ledger may grow meanwhile. The head is read first, so the next search sees those entries. */
     struct st_ledger_head now;
