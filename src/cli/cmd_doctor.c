@@ -1,6 +1,7 @@
 /* cmd_doctor.c - `strata doctor`: check and repair. */
 #include "cli/agents/client_setup.h"
 #include "cli/base/cli.h"
+#include "cli/base/unsent_records.h"
 #include "cli/files/git_records_setup.h"
 #include "cli/ledger/cli_ledger.h"
 #include "cli/notify_stop.h"
@@ -180,6 +181,7 @@ static int cmd_doctor(struct cli *c)
     tell_stops(&x);
     git_records_check(c, visit_missing, &x);
     notify_stopped_each(strata_state_dir(c->s), visit_missing, &x);
+    unsent_records_each(c, visit_missing, &x);
     client_setup_check(c, strata_state_dir(c->s), visit_client, &x);
     (void)strata_quarantine_each(c->s, count_quarantined, &x);
     return conclude(&x, code);

@@ -3,7 +3,6 @@
  *
  * resolve looks its entry up first, so that the answer can name the fact and what was taken.
  */
-#include "cli/notify_stop.h"
 #include "cli/operator/cli_operator.h"
 #include "output/evidence.h"
 #include "output/task_output.h"
@@ -135,7 +134,6 @@ static int cmd_pending(struct cli *c)
         return cli_fail(c, code);
     if (c->arg_count > 0)
         return show_case(c, json_array_get(cases, 0));
-    notify_warn_of_stopped(c);
     if (c->json)
         return print_with_lists(c, page);
     for (size_t i = 0; i < json_array_size(cases); i++) {

@@ -1,6 +1,6 @@
 /* cmd_status.c - the workspace as a whole: status, merge-state. */
+#include "cli/base/unsent_records.h"
 #include "cli/cluster/cli_cluster.h"
-#include "cli/notify_stop.h"
 #include "output/waiting.h"
 
 #include <inttypes.h>
@@ -64,7 +64,7 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
     return cli_pack(
         c,
         "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
-        "O,s:o?}",
+        "O,s:o?,s:o}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
         cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
         (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
@@ -74,7 +74,7 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         st->index_behind, "operations_in_doubt", json_object_get(counts, "doubt"),
         "operations_to_approve", json_object_get(counts, "approval"), "agent", c->agent, "tasks",
         totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts,
-        "cluster", cli_cluster_overview(c));
+        "cluster", cli_cluster_overview(c), "unsent", unsent_records_json(c));
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -128,6 +128,12 @@ static void put_waiting(const json_t *waiting)
     (void)putchar('\n');
 }
 
+static void put_unsent(void *unused, const char *line)
+{
+    (void)unused;
+    cli_line("unsent     %s", line);
+}
+
 static void status_text(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
                         const json_t *waiting)
 {
@@ -143,6 +149,7 @@ static void status_text(struct cli *c, const strata_status *st, const strata_tas
     if (st->waiting > 0)
         (void)printf("waiting    %llu records of other copies, for earlier ones that are missing\n",
                      (unsigned long long)st->waiting);
+    unsent_records_each(c, put_unsent, NULL);
     if (st->quarantined > 0)
         cli_line("moved away %s of damaged log (strata doctor)", size_text(c, st->quarantined));
     for (size_t i = 0; i < st->replica_count; i++)
@@ -167,7 +174,6 @@ static int cmd_status(struct cli *c)
         code = strata_status_get(c->s, &st);
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    notify_warn_of_stopped(c);
     if (c->json)
         return status_json(c, &st, &tasks, waiting);
     status_text(c, &st, &tasks, waiting);
