@@ -138,9 +138,7 @@ static void put_in_full(const strata_operation *o, const json_t *evidence)
     if (o->evidence[0] != '\0')
         cli_line("%s%s%s", o->person, o->person[0] != '\0' ? ": " : "", o->evidence);
     if (o->result_size > 0) {
-        fwrite(o->result, 1, o->result_size, stdout);
-        if (((const char *)o->result)[o->result_size - 1] != '\n')
-            (void)putchar('\n');
+        cli_put_output((struct st_str){o->result, o->result_size});
     } else {
         put_last_lines(json_object_get(evidence, "output"));
     }
