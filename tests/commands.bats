@@ -148,7 +148,7 @@ answers() {
     printf '%s\n' once work lock mcp hook merge-driver serve watch completion help "op settle" "op approve" \
         top "notify add" "notify remove" "notify test" \
         spend "budget remove" "budget confirm" "budget ack" "op machine-off" \
-        "op reject" "op again" "coordinator move" "coordinator clear" >>answered
+        "op reject" "op again" "op accept" "coordinator move" "coordinator clear" "coordinator ack" >>answered
     strata help --man strata | sed -n '/^\.Ss Commands/,/^\.El/s/^\.It Cm \([a-z -]*\).*/\1/p' | sed 's/ *$//' |
         sort >commands
     same "$(sort -u answered | comm -3 commands -)" ""
