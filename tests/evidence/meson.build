@@ -6,6 +6,10 @@ test('work', bats, args: files('work.bats'), env: cli_env, depends: [strata, str
   timeout: 300)
 test('compat-v3-evidence', bats, args: files('../compat/v3-evidence.bats'), env: cli_env,
   depends: strata, suite: 'compat', timeout: 600)
+test('compat-v5-clients', bats, args: files('../compat/v5-clients.bats'), env: cli_env,
+  depends: strata, suite: 'compat')
+test('notify-answer', executable('test_notify_answer', 'test_notify_answer.c',
+    '../../src/serve/notify_answer.c', include_directories: inc, dependencies: jansson))
 
 if is_variable('strata_serve')
   test('notify', bats, args: files('notify.bats'), env: cli_env, depends: [strata, strata_serve],

@@ -10,7 +10,7 @@ from typing import Any
 
 from session_world import World
 
-SHELLS = [path for path in map(shutil.which, ("sh", "bash", "zsh", "fish")) if path]
+SHELLS = [path for name in ("sh", "bash", "zsh", "fish") if (path := shutil.which(name))]
 BAD_PROGRAMS = {
     "an unknown option": "echo 'strata: unknown option --client' >&2; exit 2",
     "an unknown hook": "echo 'strata: NAME is stop' >&2; exit 1",

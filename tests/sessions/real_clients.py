@@ -194,6 +194,49 @@ class Clients(World):
         self.is_gone("gemini-1")
         self.unwire("gemini")
 
+    def without_strata(self, words: str, env: dict[str, str], s: Session, write: Move) -> None:
+        """The tool runs, and the client ends after its turn."""
+        (self.bin / "strata").unlink()
+        s.start(words, env)
+        s.hears()
+        s.does(write)
+        s.model.moves.put(None)
+        self.eventually(lambda: s.process.poll() is not None or not s.model.requests.empty())
+        self.assertEqual(s.process.poll(), 0)
+        self.assertTrue((self.tree / "a.txt").exists())
+
+    def test_gemini_without_strata(self) -> None:
+        self.write(".gemini/settings.json", {"security": {"auth": {"selectedType": "gemini-api-key"}},
+                                             "privacy": {"usageStatisticsEnabled": False}})
+        self.write(".gemini/trustedFolders.json", {str(self.tree): "TRUST_FOLDER"})
+        self.wire("gemini")
+        s = Session(self)
+        self.without_strata("gemini -p go --yolo -m gemini-2.5-flash",
+                            {"GOOGLE_GEMINI_BASE_URL": s.model.url, "GEMINI_API_KEY": "none"},
+                            s, ("write_file", {"file_path": "a.txt", "content": "x"}))
+
+    def test_copilot_without_strata(self) -> None:
+        self.wire("copilot")
+        s = Session(self)
+        self.without_strata("copilot -p go --allow-all-tools",
+                            {"COPILOT_PROVIDER_BASE_URL": s.model.url, "COPILOT_PROVIDER_TYPE": "anthropic",
+                             "COPILOT_OFFLINE": "true", "COPILOT_PROVIDER_API_KEY": "none",
+                             "COPILOT_MODEL": "claude-sonnet-4"},
+                            s, ("create", {"path": f"{self.tree}/a.txt", "file_text": "x"}))
+
+    def test_claude_books_what_the_model_billed(self) -> None:
+        (self.bin / "claude").symlink_to(Path(os.environ["CLIENTS"], "claude"))
+        model = Session(self).model
+        self.env |= {"ANTHROPIC_BASE_URL": model.url, "ANTHROPIC_API_KEY": "none",
+                     "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1"}
+        for move in [("Agent", HELP)] + 20 * [None]:
+            model.moves.put(move)
+        self.sh("strata budget set llm 1000 tokens")
+        for options in "--output-format stream-json --verbose", "--output-format json --continue":
+            self.sh(f"strata add job && strata work --budget llm --wait 0s -- claude -p {options}")
+            left = 1000 - 2 * model.requests.qsize()  # the mock bills two tokens for a call
+            self.assertRegex(self.sh("strata budget"), rf"\b{left} of 1000")
+
     def test_opencode(self) -> None:
         s = Session(self)
         self.env |= {"OPENCODE_DISABLE_MODELS_FETCH": "1", "npm_config_offline": "true"}
