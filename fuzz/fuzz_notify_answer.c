@@ -1,5 +1,6 @@
 /* fuzz_notify_answer.c - any bytes as a server's answer to a notification. */
-#include "serve/notify.h"
+/* The archive of the fuzz targets has nothing of the server. */
+#include "serve/notify_answer.c" // NOLINT(bugprone-suspicious-include)
 
 #include <stdlib.h>
 

@@ -151,9 +151,75 @@ arrived() {
     person 0 notify add -- sh -c 'echo no display >&2; exit 3'
     person 0 notify add --url "$url/topic" --format ntfy
     person 6 notify test
-    has "$output" "target 1 failed"
+    has "$output" "target 1 failed: the server answered with 307, and points to /elsewhere"
     has "$output" "target 2 failed: exit status 3: no display"
     has "$output" "target 3 accepted"
     arrived 2 posts
     json 'map(.path) == ["/moved", "/topic"]'
+}
+
+answer() { # answer STATUS [HEADER...]
+    printf '%s\r\n' "HTTP/1.1 $1 Oh" "${@:2}" "" >answer
+    printf 'the \033[31mreason' >>answer
+}
+
+listed() {
+    "$STRATA" notify list --json | jq -e ".data[0] | $1" >/dev/null
+}
+
+# Ends the sender's own pause after a failure, and waits until target 1 has had another turn.
+another_turn() {
+    local progress
+    progress=$(echo ~/state/strata/serve/*/notify/1.progress)
+    jq '.tried_ms -= 60000' "$progress" >older
+    mv older "$progress"
+    person 0 notify add -- tee -a all
+    arrived 1 ~/all
+}
+
+@test "a post waits as long as the server asks, also across a restart" {
+    receive
+    answer 429 "retry-after: 600"
+    person 0 notify add --url "$url/hook"
+    fail_task one
+    serve
+    eventually listed '.paused_until != null'
+    restart
+    another_turn
+    arrived 1 posts
+    person 0 notify list
+    has "$output" "the server answered with 429: the "
+    has "$output" "asked for a pause"
+    hasnt "$output" $'\033'
+
+    rm answer
+    progress=$(echo ~/state/strata/serve/*/notify/1.progress)
+    jq '.tried_ms -= 600000' "$progress" >older
+    mv older "$progress"
+    arrived 2 posts
+}
+
+@test "a target whose address is gone stops, until a test succeeds" {
+    receive
+    answer 404
+    person 0 notify add --url "$url/hook"
+    fail_task one
+    serve
+    eventually listed '.error != ""'
+    another_turn
+    arrived 1 posts
+    listed .stopped
+    person 0 notify list
+    has "$output" "strata notify test 1"
+    run -0 strata doctor
+    has "$output" "target 1 gets no notifications"
+
+    person 6 notify test 1
+    hasnt "$output" $'\033'
+    listed .stopped
+    rm answer
+    person 0 notify test 1
+    arrived 4 posts
+    json '.[3].body | fromjson | .kind == "failed"'
+    listed '.stopped == false'
 }

@@ -88,6 +88,7 @@ class MissingProgram(World):
 
     def test_the_words_of_a_newer_version_block_nothing(self) -> None:
         self.sh("strata hook pre-think --client copilot")
+        self.sh("strata hook pre-tool --of-tomorrow")
 
     @unittest.skipUnless(shutil.which("node", path="/usr/bin:/bin"), "needs Node.js")
     def test_the_plugin_lets_tools_run(self) -> None:
