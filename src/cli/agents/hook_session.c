@@ -80,7 +80,7 @@ void hook_session_start(struct hook *h)
         (void)fprintf(h->say,
                       "# Strata: you are %s, a sub-agent of %s\nTake a task only if you were asked "
                       "to. You may edit the files that %s has reserved.\n%s",
-                      c->agent, h->parent, h->parent, out_company_rules(OUT_COMMANDS));
+                      c->agent, h->parent, h->parent, out_company_rules_here(c->s, OUT_COMMANDS));
         return;
     }
     if (c->agent != NULL) {
@@ -102,7 +102,7 @@ void hook_agent_works(struct hook *h)
     const char *alone = note_path(h, "alone");
     (void)st_file_remove(note_path(h, "idle"));
     if (st_exists(alone) && strata_agent_has_company(h->c->s) && st_file_remove(alone))
-        (void)fprintf(h->say, "Strata: %s", out_company_rules(OUT_COMMANDS));
+        (void)fprintf(h->say, "Strata: %s", out_company_rules_here(h->c->s, OUT_COMMANDS));
 }
 
 static int collect_own(void *arg, const strata_reservation *r)
