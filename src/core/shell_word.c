@@ -4,7 +4,8 @@
 static bool is_plain(char c)
 {
     bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-    return is_letter || memchr("0123456789%+,-./:@_", c, 19) != NULL;
+    struct st_str others = ST_STR("0123456789%+,-./:@_");
+    return is_letter || memchr(others.p, c, others.n) != NULL;
 }
 
 void st_buf_add_shell_word(struct st_buf *out, const char *word)
