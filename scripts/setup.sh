@@ -17,7 +17,7 @@ missing() {
         command -v "$tool" >/dev/null || printf ' %s' "$tool"
     done
     for library in sqlite3 jansson md4c libutf8proc libxxhash yaml-0.1; do
-        pkg-config --exists "$library" 2>/dev/null || printf ' %s' "$library"
+        pkg-config --exists "$library" >/dev/null 2>&1 || printf ' %s' "$library"
     done
 }
 
