@@ -38,12 +38,35 @@ refuse_pushes() {
     write a web
     try_in 0 a sync --dry-run
     has "$output" "would send 4 records"
+    for command in status doctor; do
+        try_in 0 a $command
+        has "$output" "origin lacks 4 records"
+        has "$output" "the last sync failed"
+    done
 
     rm hub/hooks/pre-receive
     try_in 0 a sync --json
     json '.data.remotes[0].sent == 4'
     try_in 0 a sync --dry-run
     has "$output" "would send 0 records"
+    try_in 0 a status
+    hasnt "$output" unsent
+}
+
+@test "status counts for a remote that is out of reach, and does not guess after a restore" {
+    clones a
+    write a api 2
+    sync a
+    write a web
+    mv hub away
+    run ! "$STRATA" -C a sync
+    try_in 0 a status --json
+    json '.data.unsent[0] | .remote == "origin" and .records == 1 and .known and .failed_at and .failure'
+
+    "$STRATA" -C a backup "$PWD/file"
+    "$STRATA" -C a restore "$PWD/file" --replace --offline
+    try_in 0 a status
+    has "$output" "origin may lack up to"
 }
 
 @test "a second remote gets its own count, and no ledger without its own consent" {
