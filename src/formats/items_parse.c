@@ -61,7 +61,7 @@ bool items_recognise(struct st_str start)
     ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
     struct st_text_form form;
     struct st_str text = st_text_trim(st_text_decode(start, &form, &store), " \t\r\n");
-    if (!st_text_starts(text, "[") && !st_text_starts(text, "{"))
+    if (!st_text_starts(text, "[") && !st_text_starts(text, "{") && !st_text_starts(text, "//"))
         return false;
 
     /* Facts of other formats, and tasks, may have further keys of any name. */
@@ -251,13 +251,15 @@ static void add_links(struct items *items, json_t *o)
 static void keep_fact(struct items *items, struct items_fact fact, const char *attribute)
 {
     struct import *im = &items->im;
-    if (!import_allocated(im, st_grow(&items->facts, &items->cap, items->count + 1, sizeof fact)))
+    if (!st_grow(&items->facts, &items->cap, items->count + 1, sizeof fact)) {
+        import_allocated(im, false);
         return;
+    }
 
+    items->facts[items->count++] = fact;
     struct items_fact *earlier = fact_with_id(items, st_str_of(attribute));
     if (earlier != NULL)
         earlier->repeated = true;
-    items->facts[items->count++] = fact;
     *st_map_at(&items->ids, FACTS, st_str_of(attribute)) = items->count;
 }
 

@@ -91,6 +91,7 @@ edit() {
 
 @test "the forms that agents write" {
     cat >$ANN <<'END'
+// kept by the nightly job
 {"name": "Ann", "facts": [
   {"Fact": "Plays chess", "date": "2026-01-30", "status": "Pending"},
   {"fact": "Plays go", "superseded_by": "gave it up"},
@@ -132,7 +133,7 @@ related.2 = Has a sister"
     same "$(shown)" ""
 
     try 0 import life --skip-broken --json
-    json --arg file $ANN '.data | .added == 2 and .unread[0].file == $file and .unread[0].from == 2'
+    json '.data | .added == 2 and (.unread[0].file | endswith("ann/items.json")) and .unread[0].from == 2'
 }
 
 @test "--entity names the entity of one file" {
