@@ -205,12 +205,19 @@ static void read_remark(struct st_md *md, struct st_listed *task, struct st_str 
         st_listed_set(md, task, field, value);
 }
 
-void st_listed_read_title(struct st_md *md, struct st_listed *task)
+void st_listed_read_title(struct st_md *md, struct st_listed *task, bool numbers_with_p)
 {
     struct st_str rest = task->fields[ST_FIELD_TITLE], label = st_word_label(rest);
     while (rest.n > 0) {
         if (st_task_line_skip_mark(&rest))
             continue;
+
+        bool is_number =
+            rest.n > 2 && st_text_starts(rest, "(P") && isdigit((unsigned char)rest.p[2]);
+        if (is_number && numbers_with_p) {
+            st_take_front(&rest, 1);
+            continue;
+        }
 
         char opening = rest.p[0];
         bool enclosed = st_take_text(&rest, "(") || st_take_text(&rest, "[");

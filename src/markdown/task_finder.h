@@ -80,8 +80,9 @@ bool st_listed_set(struct st_md *md, struct st_listed *task, enum st_task_field 
                    struct st_str value);
 /* The same for all fields of a line: "Owner: ann | Status: done", or the row "| Status | done |". */
 bool st_listed_read_line(struct st_md *md, struct st_listed *task, const struct st_md_line *l);
-/* Reads remarks such as "(owner: ann)" and "[P1]". The title keeps them. */
-void st_listed_read_title(struct st_md *md, struct st_listed *task);
+/* Reads remarks such as "(owner: ann)" and "[P1]". The title keeps them. If the plan
+ * `numbers_with_p` other things, "(P1)" is no priority. */
+void st_listed_read_title(struct st_md *md, struct st_listed *task, bool numbers_with_p);
 /* The field with which the line begins. */
 enum st_task_field st_field_first(const struct st_md_line *l, struct st_str *value);
 bool st_field_has_status(const struct st_md_line *l);

@@ -341,10 +341,27 @@ static void read_word(struct hold_scan *s)
     s->edge = EDGE_NONE;
 }
 
+static struct st_str with_plain_spaces(struct st_md *md, struct st_str text)
+{
+    static const char no_break_space[] = "\xc2\xa0";
+    if (st_text_find(text, no_break_space) == NULL)
+        return text;
+
+    struct st_buf out = st_buf_new();
+    while (text.n > 0) {
+        if (st_take_text(&text, no_break_space))
+            st_buf_add_char(&out, ' ');
+        else
+            st_buf_add_str(&out, st_take_front(&text, 1));
+    }
+    return st_md_keep(md, &out);
+}
+
 void st_listed_read_holds(struct st_md *md, struct st_listed *task, struct st_str text,
                           enum st_text_place place)
 {
-    struct hold_scan s = {.md = md, .task = task, .place = place, .rest = text, .edge = EDGE_START};
+    struct hold_scan s = {.md = md, .task = task, .place = place, .edge = EDGE_START};
+    s.rest = with_plain_spaces(md, text);
     while (s.rest.n > 0) {
         if (is_word_character(s.rest.p[0])) {
             read_word(&s);

@@ -4,6 +4,9 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+/* More than any label such as "2.1" takes. Bytes. */
+#define LABEL_SIZE_MAX 64
+
 static const char unknown_dependency[] = "a dependency names no task of this file; unless it is a "
                                          "key in the workspace, the task is held";
 
@@ -141,6 +144,19 @@ static void link_former_key(struct st_plan *p, size_t i, struct st_str key)
         add_link(&p->tasks[i], STRATA_LINK_FORMER_KEY, former);
 }
 
+/* "JOB-7 — title" */
+static bool begins_with_id(struct st_str words)
+{
+    struct st_str label = st_word_label(words);
+    if (label.n == 0 || label.p != words.p || !isupper((unsigned char)label.p[0]))
+        return false;
+
+    struct st_str rest = st_text_from(words, label.n);
+    bool set_off = st_text_starts(rest, ":") || st_text_starts(rest, " — ") ||
+                   st_text_starts(rest, " – ") || st_text_starts(rest, " - ");
+    return set_off && st_text_find(label, "-") != NULL;
+}
+
 /* Gives the task its key and its names. In task-master's files, subtask 1 of task 2 is 2.1. */
 static void identify(struct st_plan *p, size_t i, const struct st_task_line *line)
 {
@@ -151,8 +167,9 @@ static void identify(struct st_plan *p, size_t i, const struct st_task_line *lin
     key = key.n > 0 ? key : st_task_line_name(line->title);
 
     /* One title such as "T1 line is down" makes no plan of Spec Kit. */
-    bool by_step = key.n == 0 && st_listed_is_step(t) && (t->phase != 0 || p->step_count > 1);
-    if (by_step)
+    bool is_step = st_listed_is_step(t) && (t->phase != 0 || p->step_count > 1);
+    bool by_label = key.n == 0 && (is_step || begins_with_id(words));
+    if (by_label)
         key = st_word_label(words);
 
     task->keyed_by_title = key.n == 0;
@@ -160,8 +177,8 @@ static void identify(struct st_plan *p, size_t i, const struct st_task_line *lin
     if (task->item.key == NULL)
         return;
 
-    /* Before version 0.5.0, the key of such a step was its title. */
-    link_former_key(p, i, by_step ? title_key(p, t, line->title) : key);
+    /* Before version 0.5.0, the key of such a task was its title. */
+    link_former_key(p, i, by_label ? title_key(p, t, line->title) : key);
     task->label = key.n > 0 ? lowered(p, key) : st_word_label(words);
     if (task->label.n == 0)
         task->label = list_number(&p->md.lines[t->first]);
@@ -201,7 +218,8 @@ static void read_task(struct st_plan *p, size_t i)
         return;
     }
 
-    int marked = line.priority; /* a mark overrules a remark such as "(minor)" */
+    line.title = st_md_trim(line.title); /* no-break spaces between the marks */
+    int marked = line.priority;          /* a mark overrules a remark such as "(minor)" */
     st_listed_fill(&p->md, t, &line);
     line.priority = marked >= 0 ? marked : line.priority;
     struct st_str label = st_word_label(t->heading); /* "## P1" is a priority, "## 1" is none */
@@ -245,12 +263,16 @@ void st_plan_add_dependency(struct st_planned *from, struct st_planned *on)
  * its titles also does so in its dependencies. */
 static struct st_planned *dependency(struct st_plan *p, size_t i, struct st_str name)
 {
-    struct st_str outer = outer_label(p->tasks[i].label);
+    struct st_str outer = outer_label(st_text_cut(p->tasks[i].label, LABEL_SIZE_MAX));
+    if (outer.n == 0)
+        return named(p, i, name);
+
+    /* This runs for each dependency, and the title may list thousands. So it reads only the start. */
     const struct st_listed *t = &p->list.tasks[i];
-    bool in_full = p->md.lines[t->first].kind == ST_MD_ITEM &&
-                   outer_label(st_word_label(t->fields[ST_FIELD_TITLE])).n > 0;
-    struct st_planned *sibling =
-        outer.n > 0 && !in_full ? named(p, i, st_md_join(&p->md, outer, ".", name)) : NULL;
+    struct st_str start = st_text_cut(t->fields[ST_FIELD_TITLE], LABEL_SIZE_MAX);
+    bool in_full =
+        p->md.lines[t->first].kind == ST_MD_ITEM && outer_label(st_word_label(start)).n > 0;
+    struct st_planned *sibling = in_full ? NULL : named(p, i, st_md_join(&p->md, outer, ".", name));
     return sibling != NULL && sibling < &p->tasks[i] ? sibling : named(p, i, name);
 }
 

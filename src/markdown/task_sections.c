@@ -26,6 +26,7 @@ struct outline {
     struct st_task_list *list;
     struct section open[LEVEL_OF_BOLD + 1];
     size_t depth;
+    bool numbers_with_p;
     bool has_tasks; /* since the last heading */
 };
 
@@ -97,7 +98,7 @@ static void read_heading(struct outline *o, size_t i, uint32_t level)
         s->phase = i + 1;
 
     said.fields[ST_FIELD_TITLE] = words;
-    st_listed_read_title(md, &said);
+    st_listed_read_title(md, &said, false);
     st_listed_read_holds(md, &said, words, ST_IN_HEADING);
 
     /* The finder knows the state of "## Blocked". And "Later (after T1)" says how much later. */
@@ -164,7 +165,7 @@ static void read_task(struct outline *o, struct st_listed *task)
     struct st_str title = task->fields[ST_FIELD_TITLE];
     task->phase = s->phase;
     task->doubt_line = task->first;
-    st_listed_read_title(md, task);
+    st_listed_read_title(md, task, o->numbers_with_p);
     st_listed_read_holds(md, task, title, ST_IN_TITLE);
     read_notes(md, task);
 
@@ -190,9 +191,26 @@ static void read_task(struct outline *o, struct st_listed *task)
     o->has_tasks = true;
 }
 
+/* Kiro's plans cite properties as "(P3)". No scale of priorities has a "(P7)". */
+static bool numbers_with_p(const struct st_task_list *list)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        struct st_str rest = list->tasks[i].fields[ST_FIELD_TITLE];
+        bool cites_property = st_text_find(rest, "roperty test") != NULL;
+        while (rest.n > 0) {
+            uint64_t number;
+            st_take_until(&rest, '(');
+            bool cites = st_take_text(&rest, "P") && st_take_digits(&rest, 99, &number);
+            if (cites && (cites_property || (number > 4 && number < 50)))
+                return true;
+        }
+    }
+    return false;
+}
+
 void st_task_list_read_sections(struct st_task_list *list, size_t first)
 {
-    struct outline o = {.list = list};
+    struct outline o = {.list = list, .numbers_with_p = numbers_with_p(list)};
     size_t next = 0;
     for (size_t i = first; i < list->md->count; i++) {
         const struct st_md_line *l = &list->md->lines[i];

@@ -25,14 +25,14 @@ struct task_set {
 };
 
 /* A stage is a phase or a wave. */
-struct staging {
+struct stage_order {
     struct st_plan *p;
     struct st_map by_key;  /* a task, from 1 */
     struct task_set entry; /* the last tasks before this stage */
     struct task_set last;  /* the tasks of this stage that no task of it waits for */
 };
 
-static void set_add(struct staging *o, struct task_set *set, struct st_planned *task)
+static void set_add(struct stage_order *o, struct task_set *set, struct st_planned *task)
 {
     if (st_grow(&set->tasks, &set->cap, set->count + 1, sizeof(struct st_planned *)))
         set->tasks[set->count++] = task;
@@ -45,7 +45,7 @@ static bool is_settled(const struct st_planned *task)
     return st_word_in(st_str_of(task->item.state), "done,cancelled");
 }
 
-static bool waits_for_a_later_task(const struct staging *o, const struct st_planned *task)
+static bool waits_for_a_later_task(const struct stage_order *o, const struct st_planned *task)
 {
     const struct strata_task_link *links = (const void *)task->links.p;
     for (size_t i = 0; i < task->links.n / sizeof *links; i++) {
@@ -62,7 +62,7 @@ static void wait_for_all(struct st_planned *task, const struct task_set *set)
         st_plan_add_dependency(task, set->tasks[i]);
 }
 
-static void begin_stage(struct staging *o)
+static void begin_stage(struct stage_order *o)
 {
     if (o->last.count == 0)
         return;
@@ -72,7 +72,7 @@ static void begin_stage(struct staging *o)
     o->last = emptied;
 }
 
-static void add_to_stage(struct staging *o, struct st_planned *task, bool parallel)
+static void add_to_stage(struct stage_order *o, struct st_planned *task, bool parallel)
 {
     task->in_order = !waits_for_a_later_task(o, task) &&
                      (task->whole == NULL || !waits_for_a_later_task(o, task->whole));
@@ -99,14 +99,19 @@ static void add_to_stage(struct staging *o, struct st_planned *task, bool parall
 
 /* --- Spec Kit --------------------------------------------------------------------------------- */
 
-static bool link_phases(struct staging *o)
+static bool link_phases(struct stage_order *o)
 {
     struct st_plan *p = o->p;
     size_t phase = 0;
+    bool found = false;
     for (size_t i = 0; i < p->list.count; i++) {
         const struct st_listed *t = &p->list.tasks[i];
         struct st_planned *task = &p->tasks[i];
-        if (task->item.key == NULL || t->phase == 0 || task->group || !st_listed_is_step(t))
+
+        /* Boxes without an id, such as a final checklist, keep their place among the steps. */
+        bool is_step = t->phase != 0 && st_listed_is_step(t);
+        found = found || is_step;
+        if (task->item.key == NULL || task->group || !found || (!is_step && t->parent != 0))
             continue;
 
         if (t->phase != phase)
@@ -114,7 +119,7 @@ static bool link_phases(struct staging *o)
         phase = t->phase;
         add_to_stage(o, task, strstr(task->item.title, "[P]") != NULL);
     }
-    return phase != 0;
+    return found;
 }
 
 /* --- Kiro ------------------------------------------------------------------------------------- */
@@ -138,7 +143,7 @@ static bool find_waves(const struct st_md *md, size_t *first, size_t *end)
 }
 
 /* `names` is the inside of a list in JSON. False if one of them is no step without parts. */
-static bool link_wave(struct staging *o, struct st_str names)
+static bool link_wave(struct stage_order *o, struct st_str names)
 {
     bool understood = true;
     begin_stage(o);
@@ -157,7 +162,7 @@ static bool link_wave(struct staging *o, struct st_str names)
 }
 
 /* The graph is {"waves": [{"id": 0, "tasks": ["1.1", "1.2"]}, ...]}. */
-static bool link_waves(struct staging *o)
+static bool link_waves(struct stage_order *o)
 {
     struct st_plan *p = o->p;
     size_t first = 0;
@@ -195,7 +200,7 @@ static bool is_top_step(const struct st_planned *task)
            st_text_trim(task->label, "0123456789").n == 0 && !task->optional;
 }
 
-static void link_checkpoints(struct staging *o)
+static void link_checkpoints(struct stage_order *o)
 {
     o->last.count = 0;
     for (size_t i = 0; i < o->p->list.count; i++) {
@@ -223,7 +228,7 @@ static bool looks_ordered(const struct st_plan *p)
 
 void st_plan_link_order(struct st_plan *p)
 {
-    struct staging o = {.p = p};
+    struct stage_order o = {.p = p};
     for (size_t i = 0; i < p->list.count; i++)
         if (p->tasks[i].item.key != NULL)
             *st_map_at(&o.by_key, 0, st_str_of(p->tasks[i].item.key)) = i + 1;
