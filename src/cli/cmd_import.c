@@ -5,6 +5,7 @@
  * writes the rest (formats/import.h).
  */
 #include "cli/base/cli.h"
+#include "cli/import_tasks.h"
 #include "formats/import.h"
 #include "store/system/file_io.h"
 
@@ -13,7 +14,7 @@
 #include <string.h>
 
 static const struct cli_option opt_format_in = {
-    "--format", 0, "jsonl|csv|memory|beads|queue",
+    "--format", 0, "jsonl|csv|memory|beads|queue|taskmaster|prd|backlog|github|table|tasks",
     "format of FILE; default: guessed from its name and content", 0};
 static const struct cli_option opt_skip_broken = {
     "--skip-broken", 0, NULL, "leave out the records that have an error, and list them", 0};
@@ -43,18 +44,13 @@ static const char *parse_hint(struct transfer *t, const char *bytes, size_t n)
         import_parse(&trial, fits, bytes, n) == STRATA_OK)
         return cli_format(t->c, "nothing was written; this is %s: use --format %s",
                           import_format_what(fits), import_format_name(fits));
+    bool guessed_json = t->format == IMPORT_JSONL && !cli_given(t->c, &opt_format_in);
+    if (guessed_json && t->im.count == 0 && memmem(bytes, n, "entity", strlen("entity")) == NULL)
+        return cli_format(t->c, "nothing was written; %s",
+                          import_nearest_advice(t->file, bytes, n));
     if (t->im.record_failed && !t->im.skip_broken)
         return "nothing was written; correct the line, or add --skip-broken to import the rest";
     return "nothing was written; `strata help import` describes the formats";
-}
-
-/* "tasks.md, line 3". `inner` is a file within the directory, or NULL. `line` may be 0. */
-static const char *place(const struct transfer *t, const char *inner, size_t line)
-{
-    const char *file = t->file;
-    if (inner != NULL)
-        file = cli_format(t->c, "%s%s%s", file, out_ends_with(file, "/") ? "" : "/", inner);
-    return line > 0 ? cli_format(t->c, "%s, line %zu", file, line) : file;
 }
 
 /* Takes the format from the option, or else the guess. */
@@ -71,10 +67,11 @@ static int refuse_input(struct transfer *t, const char *hint)
 {
     const struct import *im = &t->im;
     if (im->error_line == 0)
-        return cli_error(t->c, im->code, "nothing was written", "%s: %s", place(t, im->file, 0),
-                         im->error);
+        return cli_error(t->c, im->code, "nothing was written", "%s: %s",
+                         cli_import_place(t->c, t->file, im->file, 0), im->error);
     return cli_error(t->c, im->code, hint, "%s (read as %s): %s",
-                     place(t, im->file, im->error_line), import_format_name(t->format), im->error);
+                     cli_import_place(t->c, t->file, im->file, im->error_line),
+                     import_format_name(im->format), im->error);
 }
 
 static int parse(struct transfer *t, const char *bytes, size_t n)
@@ -87,8 +84,9 @@ static int parse(struct transfer *t, const char *bytes, size_t n)
     if (status != 0)
         return status;
     if (t->format == IMPORT_UNKNOWN)
-        return cli_usage(t->c, "%s: cannot tell its format; give --format %s", t->file,
-                         opt_format_in.arg);
+        return cli_error(
+            t->c, STRATA_INVALID, "nothing was written; `strata help import` describes the formats",
+            "%s: cannot tell its format; %s", t->file, import_nearest_advice(t->file, bytes, n));
 
     if (import_parse(&t->im, t->format, bytes, n) != STRATA_OK)
         return refuse_input(t, parse_hint(t, bytes, n));
@@ -112,7 +110,7 @@ static int read_directory(struct transfer *t)
     if (status != 0)
         return status;
     if (t->format == IMPORT_UNKNOWN)
-        return cli_error(t->c, STRATA_IO, "name a file; `strata help import` lists the formats",
+        return cli_error(t->c, STRATA_IO, "name a file, or the folder `backlog` of Backlog.md",
                          "%s is a directory, and has no format that Strata reads", t->file);
 
     if (import_parse_directory(&t->im, t->format, t->file) != STRATA_OK)
@@ -121,31 +119,12 @@ static int read_directory(struct transfer *t)
     return 0;
 }
 
-static json_t *unread_json(const struct import *t)
-{
-    json_t *list = json_array();
-    for (size_t i = 0; i < t->unread_count && i < TASK_UNREAD_MAX; i++)
-        (void)cli_append(list,
-                         json_pack("{s:I,s:I,s:s}", "from", (json_int_t)t->unread[i].from, "to",
-                                   (json_int_t)t->unread[i].to, "why", t->unread[i].why));
-    return list;
-}
-
 static void tell_reading(const struct transfer *t)
 {
     const struct import *im = &t->im;
     for (const struct task_unread *u = im->notes; u < im->notes + im->note_count; u++)
-        cli_note(t->c, "%s: %s", place(t, u->file, u->from), u->why);
-    for (size_t i = 0; i < im->unread_count && i < TASK_UNREAD_MAX; i++) {
-        const struct task_unread *u = &im->unread[i];
-        if (u->from == u->to)
-            cli_note(t->c, "%s was not read: %s", place(t, u->file, u->from), u->why);
-        else
-            cli_note(t->c, "%s, lines %zu to %zu were not read: %s", place(t, u->file, 0), u->from,
-                     u->to, u->why);
-    }
-    if (im->unread_count > TASK_UNREAD_MAX)
-        cli_note(t->c, "%zu more places were not read", im->unread_count - TASK_UNREAD_MAX);
+        cli_note(t->c, "%s: %s", cli_import_place(t->c, t->file, u->file, u->from), u->why);
+    cli_import_tell_unread(t->c, t->file, im, 0);
     if (im->count + im->task_count == 0 && !t->c->json)
         cli_note(t->c, "%s has nothing to import; `strata help import` describes the formats",
                  t->file);
@@ -232,7 +211,7 @@ static int report_json(struct transfer *t, bool dry_run)
                     "already_there", (json_int_t)t->plan.there_count, "repeated",
                     (json_int_t)t->plan.repeated_count, "replaced", (json_int_t)t->replaced,
                     "overwritten_unseen", (json_int_t)t->unseen, "records",
-                    (json_int_t)t->writer.records, "unread", unread_json(&t->im));
+                    (json_int_t)t->writer.records, "unread", cli_import_unread(&t->im));
 }
 
 static int report(struct transfer *t, bool dry_run)
@@ -274,81 +253,11 @@ static int import_facts(struct transfer *t)
     return status != 0 ? status : report(t, dry_run);
 }
 
-/* --- tasks ------------------------------------------------------------------------------------ */
-
-/* A word such as in_progress holds a task here as it did there; its agent is unknown. */
-static size_t held_count(const struct import *t, const char **word)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < t->task_count; i++) {
-        const char *state = t->tasks[i].state;
-        if (state == NULL || strcmp(state, "done") == 0 || strcmp(state, "cancelled") == 0 ||
-            strcmp(state, "failed") == 0 || strcmp(state, "open") == 0)
-            continue;
-        *word = state;
-        count++;
-    }
-    return count;
-}
-
-static int report_tasks(struct cli *c, const char *format, const struct import *items,
-                        const strata_task_imported *r)
-{
-    bool dry_run = cli_given(c, &opt_dry_run);
-    if (r->unknown > 0)
-        cli_note(c, "%llu links to unknown tasks were left out", (unsigned long long)r->unknown);
-    const char *word = "";
-    size_t held = held_count(items, &word);
-    if (held > 0)
-        cli_note(c,
-                 "%zu tasks are held by a state such as `%s`, so no agent gets them; `strata list` "
-                 "shows them, `strata update N --state open` frees one",
-                 held, word);
-    if (c->json)
-        return cli_pack(c, "{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "file", c->args[0],
-                        "format", format, "dry_run", dry_run, "added", (json_int_t)r->added,
-                        "changed", (json_int_t)r->changed, "same", (json_int_t)r->same, "held",
-                        (json_int_t)held, "unknown", (json_int_t)r->unknown, "records",
-                        (json_int_t)r->records, "unread", unread_json(items));
-    return cli_done(
-        c, NULL, "%s: %" PRIu64 " tasks %s, %" PRIu64 " changed, %" PRIu64 " as before (%zu read)",
-        format, r->added, dry_run ? "would be added" : "added", r->changed, r->same,
-        items->task_count);
-}
-
-/* The line of the first task in the library's message about a cycle; 0 for any other message. */
-static uint32_t cycle_line(const struct import *im, const char *message)
-{
-    for (size_t i = 0; i < im->task_count; i++) {
-        struct st_str rest = st_str_of(message);
-        if (st_take_text(&rest, "a cycle: ") && st_take_text(&rest, im->tasks[i].key) &&
-            (st_text_starts(rest, " -> ") || st_text_starts(rest, " waits for itself")))
-            return im->lines[i];
-    }
-    return 0;
-}
-
-static int import_tasks(struct transfer *t)
-{
-    struct cli *c = t->c;
-    strata_task_imported r;
-    int code =
-        strata_task_import(c->s, t->im.tasks, t->im.task_count, cli_given(c, &opt_dry_run), &r);
-    if (code == STRATA_OK)
-        return report_tasks(c, import_format_name(t->format), &t->im, &r);
-    const strata_error *e = strata_last_error(c->s);
-    uint32_t line = cycle_line(&t->im, e->message);
-    if (line != 0)
-        return cli_error(c, code, e->hint, "%s, line %" PRIu32 ": %s", t->file, line, e->message);
-    if (code == STRATA_CONFLICT || code == STRATA_INVALID)
-        return cli_error(c, code, e->hint, "%s: %s", t->file, e->message);
-    return cli_fail(c, code);
-}
-
 static int cmd_import(struct cli *c)
 {
     bool standard = strcmp(c->args[0], "-") == 0;
     struct transfer t = {.c = c, .file = standard ? "standard input" : c->args[0]};
+    cli_name_check(c, "plan", cli_value(c, &opt_import_plan));
     t.im.skip_broken = cli_given(c, &opt_skip_broken);
 
     bool directory = !standard && st_is_directory(t.file);
@@ -356,9 +265,9 @@ static int cmd_import(struct cli *c)
     if (status == 0)
         status = cli_open(c);
     if (status == 0) {
-        bool tasks = t.format == IMPORT_BEADS || t.format == IMPORT_QUEUE;
         tell_reading(&t);
-        status = tasks ? import_tasks(&t) : import_facts(&t);
+        status =
+            import_is_of_tasks(t.im.format) ? cli_import_tasks(c, t.file, &t.im) : import_facts(&t);
     }
     import_plan_release(&t.plan);
     import_release(&t.im);
@@ -367,18 +276,25 @@ static int cmd_import(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_import_commands[] = {
-    {"import", "FILE", 1, 1, {&opt_dry_run, &opt_format_in, &opt_skip_broken},
+    {"import", "FILE", 1, 1, {&opt_dry_run, &opt_format_in, &opt_skip_broken, &opt_import_plan,
+                              &opt_import_in_order},
      "import facts or tasks from a file",
      "The whole file is checked before the first fact is written. Importing it again adds "
      "nothing. `-` reads standard input. Strata recognises the encoding, and these formats:\n\n"
      "csv: a table with the columns entity, attribute and value, separated by commas, semicolons "
      "or tabs. jsonl: JSON objects with the same keys. memory: the entities and relations of an "
-     "MCP memory server. beads: issues with an id and a title. queue: tasks in Markdown.",
+     "MCP memory server. beads: issues with an id and a title. queue: tasks in Markdown.\n\n"
+     "taskmaster: the tasks.json of task-master. prd: the prd.json of a ralph loop. backlog: the "
+     "folder of Backlog.md, or one of its files. github: the JSON of `gh issue list` or of "
+     "GitHub's API. table: the CSV of Jira, Linear or a spreadsheet. tasks: other JSON objects "
+     "with a title.\n\n"
+     "If Strata does not understand a state or a dependency, it holds that task and says so. A "
+     "second import of a plan updates its tasks, but never those of another plan.",
      {{"strata import facts.jsonl", "facts that `strata export` wrote"},
       {"strata import memory.json", "the store of the MCP memory server"},
       {"strata import issues.jsonl", "the issues of beads, with their dependencies"},
       {"strata import QUEUE.md", "tasks: a list with boxes, or headings with a status"},
-      {"strata import facts.csv --dry-run", "only check"}},
+      {"strata import tasks.json --dry-run", "show what would become of each task"}},
      cmd_import, 0},
     {0},
 };

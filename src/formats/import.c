@@ -72,7 +72,29 @@ void import_unread(struct import *im, size_t from, size_t to, const char *why, .
     format_clean(text, sizeof text, why, args);
     va_end(args);
     im->unread[im->unread_count - 1] =
-        (struct task_unread){from, to, import_keep(im, st_str_of(text)), im->file};
+        (struct task_unread){from, to, import_keep(im, st_str_of(text)), im->file, false};
+}
+
+void import_doubt(struct import *im, const char *why, ...)
+{
+    char text[sizeof im->error];
+    va_list args;
+    va_start(args, why);
+    format_clean(text, sizeof text, why, args);
+    va_end(args);
+
+    import_unread(im, im->line, im->line, "%s", text);
+    if (im->unread_count <= TASK_UNREAD_MAX)
+        im->unread[im->unread_count - 1].doubtful = true;
+}
+
+void import_name_plan(struct import *im, const char *kind, struct st_str name)
+{
+    char text[STRATA_NAME_SIZE_MAX + 1], clean[sizeof text];
+    name = st_line_trim(st_text_cut(name, 200));
+    (void)snprintf(text, sizeof text, "%s:%.*s", kind, (int)name.n, name.p);
+    if (name.n > 0)
+        im->plan = import_keep(im, st_str_of(out_clean(text, clean, sizeof clean)));
 }
 
 void import_note(struct import *im, const char *format, ...)
@@ -88,7 +110,7 @@ void import_note(struct import *im, const char *format, ...)
         if (strcmp(im->notes[i].why, text) == 0)
             return;
     im->notes[im->note_count++] =
-        (struct task_unread){im->line, im->line, import_keep(im, st_str_of(text)), im->file};
+        (struct task_unread){im->line, im->line, import_keep(im, st_str_of(text)), im->file, false};
 }
 
 void import_record_end(struct import *im, size_t from, size_t to)

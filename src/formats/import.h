@@ -43,6 +43,7 @@ struct task_unread {
     size_t from, to;  /* 0: the whole file */
     const char *why;  /* lives as long as the import */
     const char *file; /* within an imported directory; else NULL */
+    bool doubtful;    /* the lines were read, but not all was understood */
 };
 
 enum import_format {
@@ -51,8 +52,14 @@ enum import_format {
     IMPORT_CSV,
     IMPORT_MEMORY,
     IMPORT_BEADS,
-    IMPORT_QUEUE, /* import only */
-    IMPORT_DOT,   /* export only */
+    IMPORT_QUEUE, /* from here on, import only */
+    IMPORT_TASKMASTER,
+    IMPORT_PRD,
+    IMPORT_BACKLOG,
+    IMPORT_GITHUB,
+    IMPORT_TABLE,
+    IMPORT_TASKS,
+    IMPORT_DOT, /* export only */
 };
 
 /*
@@ -71,6 +78,11 @@ struct import {
     bool record_failed;  /* `skip_broken` would get past the error */
     strata_task_item *tasks;
     size_t task_count, task_cap;
+    const char *plan;           /* the name that the file gives its plan; or NULL */
+    bool global_keys;           /* no other plan has the keys of these tasks */
+    struct task_reader *reader; /* for the visitor of records */
+    const char *section;        /* the tag of task-master that the current record is in; or NULL */
+    bool in_task_list;          /* the current record is in a list such as "tasks" */
     struct task_unread unread[TASK_UNREAD_MAX];
     size_t unread_count; /* may be more than are kept */
     struct task_unread notes[TASK_UNREAD_MAX];
@@ -94,9 +106,12 @@ int import_parse(struct import *im, enum import_format format, const char *bytes
 
 const char *import_format_name(enum import_format format); /* "beads"; static */
 const char *import_format_what(enum import_format format); /* "a beads file"; static */
+bool import_is_of_tasks(enum import_format format);
 enum import_format import_format_of(const char *name);
 /* From the content and the file's name (NULL: none). IMPORT_UNKNOWN when neither tells. */
 enum import_format import_guess(const char *name, const char *bytes, size_t n);
+/* For a file whose format is not recognised: the nearest format, and what that needs. Static. */
+const char *import_nearest_advice(const char *name, const char *bytes, size_t n);
 /* If the bytes are a workbook, an archive or a database: how to get a text from it. Else NULL. */
 const char *import_packed_advice(const char *bytes, size_t n);
 
@@ -107,6 +122,18 @@ int import_parse_csv(struct import *im, const char *text, size_t n);
 int import_parse_memory(struct import *im, const char *text, size_t n);
 int import_parse_beads(struct import *im, const char *text, size_t n);
 int import_parse_queue(struct import *im, const char *bytes, size_t n);
+int import_parse_taskmaster(struct import *im, const char *text, size_t n);
+int import_parse_prd(struct import *im, const char *text, size_t n);
+int import_parse_github(struct import *im, const char *text, size_t n);
+int import_parse_tasks(struct import *im, const char *text, size_t n);
+int import_parse_table(struct import *im, const char *text, size_t n);
+int import_parse_backlog(struct import *im, const char *text, size_t n);
+int import_parse_backlog_directory(struct import *im, const char *dir);
+bool import_is_backlog_directory(const char *dir);
+bool import_is_of_backlog(struct st_str text);
+bool import_has_task_header(struct st_str text);
+/* The format that a record of a task shows. IMPORT_UNKNOWN: it is no task, or may be one of beads. */
+enum import_format import_tracker_of(json_t *record, const char *tag);
 bool import_has_csv_header(struct st_str text);
 bool import_is_of_memory(json_t *record);
 
@@ -126,6 +153,10 @@ const char *import_keep(struct import *im, struct st_str text);
 /* Lists lines that were not read. */
 void import_unread(struct import *im, size_t from, size_t to, const char *why, ...)
     __attribute__((format(printf, 4, 5)));
+/* Lists im->line with the unread ones, since a part of it was not understood. */
+void import_doubt(struct import *im, const char *why, ...) __attribute__((format(printf, 2, 3)));
+/* Names the plan "KIND:NAME". */
+void import_name_plan(struct import *im, const char *kind, struct st_str name);
 /* Notes how im->line was read, unless an earlier line has the same note. */
 void import_note(struct import *im, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Ends the record of these lines. If it failed, `skip_broken` drops its operations and the error. */
@@ -138,6 +169,8 @@ bool import_whole_number(const char *text, int64_t *out);
 /* Visits each record of a JSON text (json_records.c). The object is borrowed. */
 typedef void import_visit(struct import *im, json_t *o);
 int import_records(struct import *im, struct st_str text, import_visit *visit);
+/* The same, but also in lists such as "tasks" and "userStories", and in the tags of task-master. */
+int import_task_records(struct import *im, struct st_str text, import_visit *visit);
 /* Finds the key in any letter case. NULL if the member is missing or null. */
 json_t *import_member(json_t *o, const char *key);
 /* The same for a string, a whole number or a Boolean, as text. Any other value is an error. */

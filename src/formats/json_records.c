@@ -6,6 +6,7 @@
  */
 #include "formats/import.h"
 #include "formats/json_scan.h"
+#include "markdown/task_words.h"
 
 #include <strings.h>
 
@@ -14,7 +15,11 @@ struct record_stream {
     import_visit *visit;
     const char *counted; /* im->line is the line of this place */
     struct st_buf record;
+    bool of_tasks;   /* more lists count */
+    bool may_unwrap; /* the next record may be an object around the records */
 };
+
+static bool read_lists(struct record_stream *r, struct st_str text);
 
 static bool is_blank(char c)
 {
@@ -69,10 +74,26 @@ static void take_record(struct st_str *s, size_t indent, struct st_buf *out)
     } while (s->n > 0);
 }
 
+/* With a comma too many, an object around the records is valid only in this copy. */
+static bool unwrap_record(struct record_stream *r)
+{
+    struct record_stream inner = {r->im, r->visit, r->record.p, st_buf_new(), true, false};
+    size_t line = r->im->line;
+    bool unwrapped =
+        r->may_unwrap && !r->record.failed && read_lists(&inner, st_buf_str(&r->record));
+
+    r->may_unwrap = false;
+    r->im->line = line;
+    st_buf_release(&inner.record);
+    return unwrapped;
+}
+
 static void read_record(struct record_stream *r)
 {
     struct import *im = r->im;
     json_error_t error;
+    if (unwrap_record(r))
+        return;
     if (r->record.n > IMPORT_LINE_SIZE_MAX)
         import_fail(im, STRATA_LIMIT, "the record has %zu bytes, more than %zu", r->record.n,
                     IMPORT_LINE_SIZE_MAX);
@@ -128,45 +149,114 @@ static void read_records(struct record_stream *r, struct st_str rest)
 
 /* --- an object around the records ------------------------------------------------------------- */
 
-static bool is_list(struct st_str key, struct st_str value)
+static bool is_named(struct st_str key, const char *names)
 {
-    static const char *const names[] = {"\"entities\"", "\"relations\"", "\"issues\"", "\"data\""};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-        if (st_str_equal(key, st_str_of(names[i])))
-            return value.p[0] == '[';
-    return false;
+    return st_word_in(st_text_trim(key, "\""), names);
 }
 
-/* An object with a name or an id is a record itself. */
-static bool find_list(void *found, struct st_str key, struct st_str value)
+static bool is_task_list(struct st_str key, struct st_str value)
 {
-    *(bool *)found |= is_list(key, value);
-    return key.n > 0 && !st_str_equal(key, ST_STR("\"name\"")) &&
-           !st_str_equal(key, ST_STR("\"id\""));
+    return value.p[0] == '[' && is_named(key, "tasks,userstories,user stories,stories,features,"
+                                              "items,todos");
+}
+
+static bool is_list(const struct record_stream *r, struct st_str key, struct st_str value)
+{
+    if (r->of_tasks && is_task_list(key, value))
+        return true;
+    return value.p[0] == '[' && is_named(key, "entities,relations,issues,data");
+}
+
+static bool find_tasks(void *found, struct st_str key, struct st_str value)
+{
+    *(bool *)found = value.p[0] == '[' && is_named(key, "tasks");
+    return !*(bool *)found;
+}
+
+/* A tag of task-master is an object with the list "tasks". */
+static bool is_tag(const struct record_stream *r, struct st_str value)
+{
+    bool found = false;
+    if (r->of_tasks && value.p[0] == '{')
+        (void)st_json_each(value, find_tasks, &found);
+    return found;
+}
+
+struct wrapping {
+    const struct record_stream *r;
+    bool has_list, has_plan, has_name, has_id;
+};
+
+static bool see_member(void *arg, struct st_str key, struct st_str value)
+{
+    struct wrapping *w = arg;
+    bool of_plan = w->r->of_tasks && is_task_list(key, value) && !is_named(key, "items");
+
+    w->has_list |= is_list(w->r, key, value);
+    w->has_plan = w->has_plan || of_plan || is_tag(w->r, value);
+    w->has_name |= is_named(key, "name");
+    w->has_id |= is_named(key, "id") && !w->has_plan;
+    w->has_id &= !(of_plan && is_named(key, "userstories"));
+    return key.n > 0;
 }
 
 static bool read_list(void *arg, struct st_str key, struct st_str value)
 {
     struct record_stream *r = arg;
+    struct import *im = r->im;
     count_lines(r, key.p);
-    if (is_list(key, value))
+
+    if (is_list(r, key, value)) {
+        im->in_task_list = is_task_list(key, value);
         read_records(r, value);
-    else if (value.p[0] == '[')
-        import_note(r->im, "the list %.*s is left out", (int)key.n, key.p);
-    return r->im->code == STRATA_OK;
+    } else if (im->section == NULL && is_tag(r, value)) {
+        json_auto_t *name = json_loadb(key.p, key.n, JSON_DECODE_ANY, NULL);
+        im->section = import_keep(im, st_line_trim(st_str_of(json_string_value(name))));
+        (void)st_json_each(value, read_list, r);
+        im->section = NULL;
+    } else if (r->of_tasks && value.p[0] == '"' && is_named(key, "branchname")) {
+        import_name_plan(im, "prd", st_text_trim(value, "\""));
+    } else if (value.p[0] == '[') {
+        import_note(im, "the list %.*s is left out", (int)key.n, key.p);
+    }
+    return im->code == STRATA_OK;
+}
+
+/* Returns whether the text is an object around the records. One with an id is a record itself. So is
+ * one with a name, unless that is the name of a plan. */
+static bool read_lists(struct record_stream *r, struct st_str text)
+{
+    struct wrapping w = {.r = r};
+    if (text.n == 0 || !st_json_each(text, see_member, &w))
+        return false;
+
+    bool wraps = !w.has_id && (w.has_plan || (w.has_list && !w.has_name));
+    if (wraps)
+        (void)st_json_each(text, read_list, r);
+    return wraps;
+}
+
+static int read_all(struct import *im, struct st_str text, import_visit *visit, bool of_tasks)
+{
+    struct record_stream r = {im, visit, text.p, st_buf_new(), of_tasks, false};
+    im->line = 1;
+
+    if (!read_lists(&r, text)) {
+        r.may_unwrap = of_tasks && st_text_starts(st_text_trim(text, " \t\r\n"), "{");
+        read_records(&r, text);
+    }
+    st_buf_release(&r.record);
+    return im->code;
 }
 
 int import_records(struct import *im, struct st_str text, import_visit *visit)
 {
-    struct record_stream r = {im, visit, text.p, st_buf_new()};
-    bool has_list = false;
-    im->line = 1;
-    if (text.n > 0 && st_json_each(text, find_list, &has_list) && has_list)
-        (void)st_json_each(text, read_list, &r);
-    else
-        read_records(&r, text);
-    st_buf_release(&r.record);
-    return im->code;
+    return read_all(im, text, visit, false);
+}
+
+int import_task_records(struct import *im, struct st_str text, import_visit *visit)
+{
+    return read_all(im, text, visit, true);
 }
 
 /* --- members ---------------------------------------------------------------------------------- */
