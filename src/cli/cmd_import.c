@@ -5,6 +5,7 @@
  * writes the rest (formats/import.h).
  */
 #include "cli/base/cli.h"
+#include "cli/facts/import_items.h"
 #include "cli/import_tasks.h"
 #include "formats/import.h"
 #include "store/system/file_io.h"
@@ -14,7 +15,7 @@
 #include <string.h>
 
 static const struct cli_option opt_format_in = {
-    "--format", 0, "jsonl|csv|memory|beads|queue|taskmaster|prd|backlog|github|table|tasks",
+    "--format", 0, "jsonl|csv|memory|beads|queue|taskmaster|prd|backlog|github|table|tasks|items",
     "format of FILE; default: guessed from its name and content", 0};
 static const struct cli_option opt_skip_broken = {
     "--skip-broken", 0, NULL, "leave out the records that have an error, and list them", 0};
@@ -255,6 +256,9 @@ static int import_facts(struct transfer *t)
 
 static int cmd_import(struct cli *c)
 {
+    if (cli_is_items_import(c, cli_value(c, &opt_format_in)))
+        return cli_import_items(c, cli_given(c, &opt_skip_broken));
+
     bool standard = strcmp(c->args[0], "-") == 0;
     struct transfer t = {.c = c, .file = standard ? "standard input" : c->args[0]};
     cli_name_check(c, "plan", cli_value(c, &opt_import_plan));
@@ -277,13 +281,14 @@ static int cmd_import(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_import_commands[] = {
     {"import", "FILE", 1, 1, {&opt_dry_run, &opt_format_in, &opt_skip_broken, &opt_import_plan,
-                              &opt_import_in_order},
+                              &opt_import_in_order, &opt_items_entity},
      "import facts or tasks from a file",
      "The whole file is checked before the first fact is written. Importing it again adds "
      "nothing. `-` reads standard input. Strata recognises the encoding, and these formats:\n\n"
      "csv: a table with the columns entity, attribute and value, separated by commas, semicolons "
      "or tabs. jsonl: JSON objects with the same keys. memory: the entities and relations of an "
-     "MCP memory server. beads: issues with an id and a title. queue: tasks in Markdown.\n\n"
+     "MCP memory server. beads: issues with an id and a title. queue: tasks in Markdown. "
+     "items: a knowledge graph with an items.json for each entity.\n\n"
      "taskmaster: the tasks.json of task-master. prd: the prd.json of a ralph loop. backlog: the "
      "folder of Backlog.md, or one of its files. github: the JSON of `gh issue list` or of "
      "GitHub's API. table: the CSV of Jira, Linear or a spreadsheet. tasks: other JSON objects "

@@ -208,7 +208,8 @@ static void see_outcome(void *arg, const strata_import_outcome *o)
         t->held++;
     }
 
-    if (o->unknown != NULL && o->state != item->state) {
+    /* The reader of Markdown has listed such a line already. */
+    if (o->unknown != NULL && o->state != item->state && t->im->format != IMPORT_QUEUE) {
         t->im->line = t->im->format == IMPORT_BACKLOG ? 0 : t->im->lines[o->index];
         import_doubt(t->im, "`%.60s` is held, because it waits for `%.60s`, which is no task here",
                      item->title, o->unknown);

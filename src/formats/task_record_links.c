@@ -143,6 +143,11 @@ static void give_key(struct linker *l, size_t n)
     if (l->r->reference_count > 0)
         name_record(l, n, BY_TITLE, record->item.title);
 
+    /* After the prefix of a backlog has changed, "task-7" still means BACK-7. */
+    const char *dash = record->id != NULL ? strrchr(record->id, '-') : NULL;
+    if (l->r->tracker == &tracker_backlog && dash != NULL && strncasecmp(id, "draft-", 6) != 0)
+        name_record(l, n, BY_ALIAS, dash + 1);
+
     /* Releases before 0.5.0 took the issues of GitHub for those of beads, with this as their id. */
     if (l->r->tracker == &tracker_github && st_str_of(record->alias).n > 0)
         add_link(l, n, STRATA_LINK_FORMER_KEY, record->alias);

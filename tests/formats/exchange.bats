@@ -113,7 +113,7 @@ refused() { # refused NAME CONTENT MESSAGE [OPTION...]
 }
 
 @test "an error names the file, the line, what was expected, and what to do" {
-    refused a.csv '\nSummary,Status\nx,y\n' 'a.csv, line 2.*entity, attribute and value'
+    refused a.csv '\nColour,Size\nx,y\n' 'a.csv, line 2.*entity, attribute and value'
     refused a.csv 'entity,attribute,value,\na,b,1,5\n' 'a.csv, line 2.*double quotes.*--skip-broken'
     refused a.csv 'entity,attribute,value\n#12,b,c\n' 'a.csv, line 2.*another name'
     refused a.csv 'entity;attribute;value;kind\nn;;1.000;counter\n' 'line 2.*whole number'

@@ -17,7 +17,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* If so many known keys all come with other titles, they are no rewording. */
+/* If of so many known keys three quarters come with other titles, they are no rewording. */
 #define REPLACED_MIN 3
 
 /* A plan in the workspace that has candidates. Counts are tasks. */
@@ -184,7 +184,7 @@ static bool is_same_plan(const struct task_import *m, const struct origin *o)
         return false;
     if (o->exists && m->from != NULL) {
         bool copy = m->count > 1 && o->same_titles == m->count && o->size == m->count;
-        return copy || 2 * o->same_ids_and_titles > smaller;
+        return copy || 4 * o->same_ids_and_titles >= 3 * smaller;
     }
 
     bool only_task = !named && m->count == 1 && o->size == 1;
@@ -202,11 +202,12 @@ static int judge_origins(struct identity *x)
         o->exists = named && (plan->exists == NULL || plan->exists(plan->arg, o->name));
         o->is_same = is_same_plan(x->m, o);
 
-        bool replaced = o->is_own && o->candidates >= REPLACED_MIN && o->same_titles == 0;
+        bool replaced =
+            o->is_own && o->candidates >= REPLACED_MIN && 4 * o->same_titles <= o->candidates;
         if (replaced && !plan->name_given) {
             st_lib_fail(x->m->s, ST_CONFLICT,
                         "%zu tasks that came from `%.200s` have the same keys, but other titles",
-                        o->candidates, o->name);
+                        o->candidates - o->same_titles, o->name);
             st_lib_hint(x->m->s, "nothing was written; if this is a new plan, name it with --plan "
                                  "NAME; to replace those tasks, give --plan the old name");
             return ST_CONFLICT;
@@ -233,7 +234,7 @@ static bool add_candidate(struct identity *x, size_t item, const char *key, bool
     if (c.origin != 0) {
         struct origin *o = &x->origins[c.origin - 1];
         bool same_title = st_str_equal(shown(x, id, "title"), st_str_of(t->title));
-        bool has_id = !st_text_starts(st_str_of(t->title), t->key);
+        bool has_id = strchr(t->key, ' ') == NULL && strcmp(t->title, t->key) != 0;
         o->candidates++;
         o->same_titles += same_title;
         o->same_ids_and_titles += same_title && has_id;
