@@ -167,12 +167,12 @@ static void put_row(const struct task_transfer *t, const strata_import_outcome *
     char priority[4] = "-";
 
     if (o->index == 0)
-        printf("%-6s  %-*s  %-11s  %-4s  %s\n", "WOULD", t->key_width, "KEY", "STATE", "PRIO",
+        printf("%-6s  %-*s  %-15s  %-4s  %s\n", "WOULD", t->key_width, "KEY", "STATE", "PRIO",
                "TITLE");
     if (item->priority >= 0)
         (void)snprintf(priority, sizeof priority, "P%c", '0' + item->priority);
 
-    printf("%-6s  %-*s  %-11s  %-4s  ", effect_word(o->effect), t->key_width,
+    printf("%-6s  %-*s  %-15s  %-4s  ", effect_word(o->effect), t->key_width,
            out_clean(key_shown(item, o->key), key, sizeof key),
            out_clean(o->state != NULL ? o->state : "open", state, sizeof state), priority);
     put_cut(item->title, TITLE_WIDTH_MAX);

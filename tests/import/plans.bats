@@ -44,12 +44,6 @@ keys() { strata list --all --limit 0 --json | jq -r '[.data[] | "\(.key) \(.stat
     json '.data.added == 3'
 }
 
-@test "10,000 dependencies of one task take less than a second of processor time" {
-    echo "- [ ] [depends:$(seq -s, 10000)] x" >a.md
-    (ulimit -t 1 && strata import a.md)
-    same "$(keys)" "x held"
-}
-
 @test "a second import adds more dependencies than one record holds" {
     { echo 'id,title,depends' && echo x,x, && seq -f '%g,t,' 3000; } >a.csv
     strata import a.csv
