@@ -67,13 +67,14 @@ END
     json '.data.unread == []'
 }
 
-@test "a dependency that is not understood is reported" {
+@test "a dependency that is not understood holds the task" {
     plan <<'END'
 - [ ] a (depends on the weather)
 - [ ] b
   - Needs: a permit
 - [ ] [depends:99] c
 END
+    column state '["held","held","held"]'
     json '[.data.unread[] | [.from, .to]] == [[1,1],[3,4]]'
 }
 
