@@ -468,7 +468,7 @@ END
 {"id":"a-3","title":"three","status":"closed"}
 END
     try 0 import issues.jsonl --format beads
-    has "$stderr" '1 tasks are held by a state such as `in_progress`'
+    has "$stderr" '1 task is held by a state such as `in_progress`'
     same "$(strata ready --json | jq -c '[.data[].seq]')" '[2]'
     has "$(strata list)" "in_progress"
     strata update 1 --state open >/dev/null

@@ -189,14 +189,14 @@ struct issue {
     struct st_buf links; /* struct strata_task_link */
 };
 
-struct tracker {
+struct issue_file {
     struct import *im;
     struct st_map numbers; /* by id */
     struct issue *issues;
     size_t link_count;
 };
 
-static size_t number_of(const struct tracker *t, const char *id)
+static size_t number_of(const struct issue_file *t, const char *id)
 {
     return id != NULL ? st_map_get(&t->numbers, 0, st_str_of(id)) : 0;
 }
@@ -210,7 +210,7 @@ static uint64_t updated_ms(const strata_task_item *item)
 }
 
 /* A merge in Git may leave two versions of an issue. The newer one counts. */
-static void number_issues(struct tracker *t)
+static void number_issues(struct issue_file *t)
 {
     struct import *im = t->im;
     size_t count = 0;
@@ -243,7 +243,7 @@ static bool has_failed(const strata_task_item *item)
     return false;
 }
 
-static void describe_issue(struct tracker *t, size_t n)
+static void describe_issue(struct issue_file *t, size_t n)
 {
     const strata_task_item *item = &t->im->tasks[n - 1];
     struct issue *issue = &t->issues[n];
@@ -259,7 +259,7 @@ static void describe_issue(struct tracker *t, size_t n)
 }
 
 /* Whether only epics lead from the issue up to this epic. */
-static bool is_part_of(const struct tracker *t, size_t n, size_t epic)
+static bool is_part_of(const struct issue_file *t, size_t n, size_t epic)
 {
     for (int level = 0; level < BEADS_LEVELS_MAX && t->issues[n = t->issues[n].parent].epic;
          level++)
@@ -268,7 +268,7 @@ static bool is_part_of(const struct tracker *t, size_t n, size_t epic)
     return false;
 }
 
-static void add_link(struct tracker *t, size_t n, const char *kind, const char *id)
+static void add_link(struct issue_file *t, size_t n, const char *kind, const char *id)
 {
     struct strata_task_link link = {kind, id};
     if (t->link_count++ < IMPORT_OPS_MAX)
@@ -278,7 +278,7 @@ static void add_link(struct tracker *t, size_t n, const char *kind, const char *
 }
 
 /* A group and its parts wait for each other already. A dependency would stop both for ever. */
-static void wait_for(struct tracker *t, size_t n, const char *id)
+static void wait_for(struct issue_file *t, size_t n, const char *id)
 {
     size_t other = number_of(t, id);
     if (!is_part_of(t, n, other) && !is_part_of(t, other, n))
@@ -294,7 +294,7 @@ static bool is_gate_of(const strata_task_item *item, const char *id)
 }
 
 /* The issue waits for the other one, which may still get children, and for those that it has. */
-static void wait_for_children(struct tracker *t, size_t n, const char *id)
+static void wait_for_children(struct issue_file *t, size_t n, const char *id)
 {
     size_t other = number_of(t, id);
     const struct issue *parent = &t->issues[other];
@@ -308,7 +308,7 @@ static void wait_for_children(struct tracker *t, size_t n, const char *id)
             wait_for(t, n, t->im->tasks[child - 1].key);
 }
 
-static void wait_for_failure(struct tracker *t, size_t n, size_t other)
+static void wait_for_failure(struct issue_file *t, size_t n, size_t other)
 {
     strata_task_item *item = &t->im->tasks[n - 1];
     if (other == 0 || t->issues[other].failed)
@@ -318,7 +318,7 @@ static void wait_for_failure(struct tracker *t, size_t n, size_t other)
         item->state = BEADS_IF_FAILED;
 }
 
-static void link_issue(struct tracker *t, size_t n)
+static void link_issue(struct issue_file *t, size_t n)
 {
     const strata_task_item *item = &t->im->tasks[n - 1];
     t->im->line = t->im->lines[n - 1];
@@ -335,7 +335,7 @@ static void link_issue(struct tracker *t, size_t n)
     }
 }
 
-static void keep_links(struct tracker *t, size_t n)
+static void keep_links(struct issue_file *t, size_t n)
 {
     struct st_buf *links = &t->issues[n].links;
     strata_task_item *item = &t->im->tasks[n - 1];
@@ -347,11 +347,11 @@ static void keep_links(struct tracker *t, size_t n)
 
 int import_parse_beads(struct import *im, const char *text, size_t n)
 {
-    static void (*const steps[])(struct tracker *, size_t) = {describe_issue, link_issue,
-                                                              keep_links};
+    static void (*const steps[])(struct issue_file *, size_t) = {describe_issue, link_issue,
+                                                                 keep_links};
     if (import_records(im, (struct st_str){text, n}, read_record) != STRATA_OK)
         return im->code;
-    struct tracker t = {.im = im, .issues = calloc(im->task_count + 1, sizeof *t.issues)};
+    struct issue_file t = {.im = im, .issues = calloc(im->task_count + 1, sizeof *t.issues)};
     number_issues(&t);
     for (size_t step = 0; t.issues != NULL && step < sizeof steps / sizeof *steps; step++)
         for (size_t number = 1; number <= im->task_count; number++)

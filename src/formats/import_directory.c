@@ -10,7 +10,7 @@
 /* The known layouts have three levels. */
 #define DEPTH_MAX 16
 
-struct walk {
+struct file_walk {
     struct import *im;
     const char *top, *ending;
     const char *below; /* the path from the top to the current directory: "" or "tasks/" */
@@ -19,11 +19,11 @@ struct walk {
     size_t count, cap;
 };
 
-static void list_files(struct walk *w);
+static void list_files(struct file_walk *w);
 
 static int see_entry(void *arg, const char *name)
 {
-    struct walk *w = arg;
+    struct file_walk *w = arg;
     const char *below = w->below;
     char inner[ST_PATH_SIZE];
     if (name[0] == '.')
@@ -46,7 +46,7 @@ static int see_entry(void *arg, const char *name)
     return w->im->code != STRATA_OK;
 }
 
-static void list_files(struct walk *w)
+static void list_files(struct file_walk *w)
 {
     const struct st_env *env = st_env_posix();
     int result = env->list(env->ctx, st_path_in(w->top, "%s", w->below).text, see_entry, w);
@@ -95,7 +95,7 @@ static void read_file(struct import *im, const char *path, import_visit_file *vi
 int import_each_file(struct import *im, const char *dir, const char *ending,
                      import_visit_file *visit, void *arg)
 {
-    struct walk w = {.im = im, .top = dir, .ending = ending, .below = ""};
+    struct file_walk w = {.im = im, .top = dir, .ending = ending, .below = ""};
 
     list_files(&w);
     if (w.count > 0)

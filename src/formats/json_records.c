@@ -74,7 +74,7 @@ static void take_record(struct st_str *s, size_t indent, struct st_buf *out)
     } while (s->n > 0);
 }
 
-/* With a comma too many, an object around the records is valid only in this copy. */
+/* With a comma too many or a comment above it, an object around the records is valid only in this copy. */
 static bool unwrap_record(struct record_stream *r)
 {
     struct record_stream inner = {r->im, r->visit, r->record.p, st_buf_new(), true, false};
@@ -242,7 +242,7 @@ static int read_all(struct import *im, struct st_str text, import_visit *visit, 
     im->line = 1;
 
     if (!read_lists(&r, text)) {
-        r.may_unwrap = of_tasks && st_text_starts(st_text_trim(text, " \t\r\n"), "{");
+        r.may_unwrap = of_tasks && !st_text_starts(st_text_trim(text, " \t\r\n"), "[");
         read_records(&r, text);
     }
     st_buf_release(&r.record);

@@ -397,8 +397,9 @@ static int compare_ranks(const void *left, const void *right)
 static void add_by_rank(struct linker *l)
 {
     struct task_reader *r = l->r;
-    struct task_record **order = calloc(r->count, sizeof(struct task_record *));
-    if (!import_allocated(l->im, order != NULL) || order == NULL)
+    struct task_record **order = calloc(r->count + 1, sizeof(struct task_record *));
+    import_allocated(l->im, order != NULL);
+    if (order == NULL)
         return;
 
     for (size_t i = 0; i < r->count; i++)
@@ -417,7 +418,8 @@ void task_records_link(struct task_reader *r)
     struct linker l = {
         .r = r, .im = r->im, .home = home_scope(r), .key = st_buf_new(), .folded = st_buf_new()};
     l.links = calloc(r->count + 1, sizeof *l.links);
-    if (!import_allocated(r->im, l.links != NULL) || l.links == NULL)
+    import_allocated(r->im, l.links != NULL);
+    if (l.links == NULL)
         return;
     for (size_t n = 1; n <= r->count; n++)
         l.links[n] = st_buf_new();

@@ -58,6 +58,18 @@ static struct st_str trimmed(struct st_str text)
     return text;
 }
 
+/* The size of a terminal's colour code at the start of the text; 0 if there is none. */
+static size_t colour_size(struct st_str text)
+{
+    size_t size = strlen("\033[");
+    if (!st_text_starts(text, "\033["))
+        return 0;
+
+    while (size < text.n && (isdigit((unsigned char)text.p[size]) || text.p[size] == ';'))
+        size++;
+    return size < text.n && text.p[size] == 'm' ? size + 1 : 0;
+}
+
 /* Returns a copy without control characters, which a task cannot hold. On `one_line`, each run of
  * white space becomes a space. */
 static const char *keep_clean(struct import *im, struct st_str text, bool one_line)
@@ -79,7 +91,9 @@ static const char *keep_clean(struct import *im, struct st_str text, bool one_li
             if (size > 0 && copy[size - 1] != ' ')
                 copy[size++] = ' ';
         } else if (wide_control || (!blank && iscntrl(c))) {
-            import_note(im, "its control characters were left out");
+            size_t colour = colour_size(st_text_from(text, i));
+            i += colour > 0 ? colour - 1 : 0;
+            import_note(im, "its colour codes and control characters were left out");
         } else if (c != '\r' || next != '\n') {
             copy[size++] = (char)c;
         }

@@ -116,6 +116,14 @@ static void read_row(struct task_table *t)
         import_unread(im, im->line, im->line, "it repeats the header");
         draft->has_fields = false;
     }
+
+    const char *title = draft->record.item.title != NULL ? draft->record.item.title : draft->name;
+    bool is_sum = st_word_in(st_str_of(title), "total,totals,sum,grand total");
+    if (is_sum && draft->status == NULL && draft->done == NULL) {
+        import_unread(im, im->line, im->line, "it is a row of totals");
+        draft->has_fields = false;
+    }
+
     /* A line below the table, or the end of a file that was cut short, lacks the state. */
     if (count < t->width && draft->status == NULL && draft->done == NULL && t->reader.has_state &&
         draft->hold == NULL)

@@ -40,7 +40,11 @@ static void add_value(struct task_reader *r, struct st_str name, json_t *value, 
     bool listed = depth > 0;
     int64_t number;
 
-    if (field == FIELD_IGNORED || json_is_null(value))
+    /* A closed issue blocks no more, and a list of open issues lacks it. */
+    bool is_settled =
+        field == FIELD_DEPENDS && import_is_word(out_json_get(value, "state"), "closed");
+    bool is_record = field == FIELD_PARTS && json_is_object(value); /* see read_task() */
+    if (field == FIELD_IGNORED || json_is_null(value) || is_settled || is_record)
         return;
 
     if (json_is_string(value)) {
@@ -55,10 +59,6 @@ static void add_value(struct task_reader *r, struct st_str name, json_t *value, 
     } else if (field == FIELD_BLOCKER_SUMS) {
         if (import_integer(import_member(value, "blocked_by"), &number) && number > 0)
             r->draft.record.blockers = (size_t)number;
-    } else if (field == FIELD_DEPENDS && import_is_word(out_json_get(value, "state"), "closed")) {
-        return; /* it blocks no more, and a list of open issues lacks it */
-    } else if (field == FIELD_PARTS && json_is_object(value)) {
-        return; /* see read_parts() */
     } else if (!is_text && depth < DEPTH_MAX && name_within(value, is_link) != NULL) {
         add_value(r, name, name_within(value, is_link), depth + 1);
     } else if (!json_is_object(value) || json_object_size(value) > 0 || field == FIELD_NO_TASK) {

@@ -52,3 +52,9 @@ keys() { strata list --all --limit 0 --json | jq -r '[.data[] | "\(.key) \(.stat
     try 0 show 1 --json
     json '.data.waits == 3000'
 }
+
+@test "10,000 dependencies of one task take less than a second of processor time" {
+    echo "- [ ] [depends:$(seq -s, 10000)] x" >a.md
+    (ulimit -t 1 && strata import a.md)
+    same "$(keys)" "x held"
+}

@@ -72,10 +72,15 @@ field() { strata show "$1" --json | jq -r ".data.$2"; }
     same "$(tasks)" "a ready P2; b done P2; c held P2"
 }
 
-@test "a spreadsheet with a title row, semicolons and UTF-16" {
-    printf 'Garden\r\n\r\nTASK;DONE;After\r\nBuy, then dry;x;\r\nSow;;Buy, then dry\r\n' | iconv -t UTF-16 >a.csv
+@test "a spreadsheet with a title row, totals, colours, semicolons and UTF-16" {
+    printf 'Garden\r\n\r\nTASK;DONE;After\r\nBuy, then dry;x;\r\n\033[32mSow\033[0m;;Buy, then dry\r\nTotal;;\r\n' | iconv -t UTF-16 >a.csv
     try 0 import a.csv
     same "$(tasks)" "Buy, then dry done P2; Sow ready P2"
+}
+
+@test "a comment above a plan, and a last comma" {
+    try 0 import - <<<$'// garden\n{"tasks": [{"id": 1, "title": "a", "status": "done"},]}'
+    same "$(tasks)" "1 done P2"
 }
 
 @test "a dry run shows each task, and writes nothing" {

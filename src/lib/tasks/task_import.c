@@ -325,8 +325,8 @@ static int read_known(struct task_import *m, size_t i, strata_task *was, struct 
 static int add_changes(struct task_import *m, size_t i, bool *changed)
 {
     struct st_map has = {.count = 0};
-    struct st_task summary;
-    strata_task was;
+    struct st_task summary = {.state = ST_TASK_OPEN};
+    strata_task was = {.depends_count = 0};
     int code = read_known(m, i, &was, &summary);
     if (code != STRATA_OK)
         return code;

@@ -29,7 +29,7 @@ struct origin {
     bool is_own, is_same, exists;
 };
 
-struct candidate {
+struct keyed_task {
     char entity[ST_NUMBERED_SIZE + 1];
     const char *key;
     size_t item, origin;
@@ -40,7 +40,7 @@ struct identity {
     struct task_import *m;
     struct origin *origins;
     size_t origin_count, origin_cap;
-    struct candidate *candidates; /* in the order of the items */
+    struct keyed_task *candidates; /* in the order of the items */
     size_t candidate_count, candidate_cap;
     struct st_map by_name, by_task; /* an origin, from 1; the scope of a task is its number */
     enum st_code code;              /* of the first failure */
@@ -222,8 +222,8 @@ static int judge_origins(struct identity *x)
 static bool add_candidate(struct identity *x, size_t item, const char *key, bool former)
 {
     const strata_task_item *t = x->m->tasks[item].item;
-    struct candidate c = {.item = item, .former = former};
-    struct st_task_id id;
+    struct keyed_task c = {.item = item, .former = former};
+    struct st_task_id id = {.number = 0};
 
     if (!went_well(x, find_keyed(x->m, key, c.entity)))
         return false;
@@ -232,6 +232,7 @@ static bool add_candidate(struct identity *x, size_t item, const char *key, bool
     if (x->m->plan.name != NULL && st_task_id_parse(st_str_of(c.entity), &id))
         c.origin = origin_of(x, id);
     if (c.origin != 0) {
+        ST_ASSERT(x->origins != NULL);
         struct origin *o = &x->origins[c.origin - 1];
         bool same_title = st_str_equal(shown(x, id, "title"), st_str_of(t->title));
         bool has_id = strchr(t->key, ' ') == NULL && strcmp(t->title, t->key) != 0;
@@ -269,7 +270,7 @@ static void add_candidates(struct identity *x, size_t item)
 }
 
 /* A former key counts unless another item needs it as its key. */
-static bool is_free(const struct task_import *m, const struct candidate *c)
+static bool is_free(const struct task_import *m, const struct keyed_task *c)
 {
     if (!c->former)
         return true;
@@ -283,7 +284,7 @@ static bool is_free(const struct task_import *m, const struct candidate *c)
 static void choose(struct identity *x, bool only_own)
 {
     for (size_t i = 0; i < x->candidate_count; i++) {
-        const struct candidate *c = &x->candidates[i];
+        const struct keyed_task *c = &x->candidates[i];
         const struct origin *o = c->origin != 0 ? &x->origins[c->origin - 1] : NULL;
         struct imported *t = &x->m->tasks[c->item];
         bool fits = only_own ? o != NULL && o->is_own : o == NULL || o->is_same;
