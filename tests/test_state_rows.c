@@ -113,6 +113,53 @@ static void test_state_is_saved_and_loaded(void **state)
     expect(A, "p", "c", 1, false);
 }
 
+static void reopen(struct replica *p)
+{
+    assert_int_equal(st_state_save(&p->s), ST_OK);
+    st_state_release(&p->s);
+    assert_int_equal(st_state_open(&p->s, &p->m.kv, &alloc), ST_OK);
+}
+
+static enum st_code add_records(void *total, const struct st_replica_sum *sum)
+{
+    *(uint64_t *)total += sum->records;
+    return ST_OK;
+}
+
+static uint64_t records_of(const struct replica *p)
+{
+    uint64_t total = 0;
+    assert_int_equal(st_state_each_replica(&p->s, add_records, &total), ST_OK);
+    return total;
+}
+
+static void test_informed_writer_loads_no_other(void **state)
+{
+    (void)state;
+    WRITE(B, "bob", SET("p", "b"));
+    take_in(A, B);
+    reopen(A);
+    WRITE(A, "ann", SET("p", "a"));
+    expect(A, "p", "a", 1, false);
+    assert_int_equal(A->s.writer_count, 1);
+    assert_int_equal(records_of(A), 3);
+
+    /* A has not seen this record, so its next write must not replace it. */
+    const struct rec *unseen = WRITE(B, "bob", SET("q", "b"));
+    assert_int_equal(st_state_apply(&A->s, &unseen->r), ST_OK);
+    reopen(A);
+    WRITE(A, "ann", SET("q", "a"));
+    assert_false(st_state_is_informed(&A->s, A->writer));
+    assert_int_equal(records_of(A), 5);
+
+    struct st_read_scratch scratch;
+    struct st_attribute q;
+    st_read_scratch_init(&scratch, &alloc);
+    assert_int_equal(st_attribute_read(&A->m.kv, ST_STR("x"), ST_STR("q"), &scratch, &q), ST_OK);
+    assert_true(q.pending);
+    st_read_scratch_release(&scratch);
+}
+
 /* --- order, limits, cost ---------------------------------------------------------------------- */
 
 static void test_rows_do_not_depend_on_the_order(void **state)
@@ -497,6 +544,7 @@ int main(void)
         TEST(test_unknown_operations_do_nothing),
         TEST(test_unusable_keys_are_refused),
         TEST(test_state_is_saved_and_loaded),
+        TEST(test_informed_writer_loads_no_other),
         TEST(test_rows_do_not_depend_on_the_order),
         TEST(test_a_plain_set_costs_one_get_and_one_put),
         TEST(test_too_many_siblings),

@@ -49,13 +49,16 @@ instructions() { # instructions DIRECTORY ARGUMENT...
     slow=
     for line in "fact set api port 9090" "fact get api port" "history api" "add more" ready "show 1" next \
         "done 1" "send ann hello" inbox "beat busy" "count builds +1" "append notes.md line" prime status \
-        pending log "once --key third -- true" "lock acquire build"; do
+        pending "once --key third -- true" "lock acquire build"; do
         few=$(instructions one $line)
         lots=$(instructions many $line)
         [ -z "${STRATA_FULL_SIZE:-}" ] || echo "# $line: $few and $lots, $((lots * 100 / few))%" >&3
         ((lots * 10 <= few * 13)) || slow+="$line: $few and $lots instructions; "
     done
     same "$slow" ""
+
+    try 0 -C many status --json
+    json ".data.log_bytes == $(cat many/.strata/log/*/* | wc -c) and .data.replicas[0].records == .data.records"
 
     # The value from before the restarts was in the writer's context.
     try 0 -C many fact get api port --json
