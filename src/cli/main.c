@@ -6,6 +6,7 @@
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
 #include "cli/commands.h"
+#include "cli/notify_stop.h"
 #include "cli/operator/cli_operator.h"
 #include "cli/version.h"
 #include "mcp/auto_archive.h"
@@ -32,6 +33,10 @@ static int run(struct cli *c)
     int status = cli_take_turn(c, &turn);
     if (status == 0 && cli_has(c->command, CLI_OPENS))
         status = cli_open(c);
+
+    bool gives_overview = cli_is(c, "status") || (cli_is(c, "pending") && c->arg_count == 0);
+    if (status == 0 && gives_overview)
+        notify_warn_of_stopped(c);
     return status == 0 ? c->command->run(c) : status;
 }
 

@@ -4,6 +4,7 @@
  */
 #include "output/text.h"
 #include "core/date.h"
+#include "core/shell_word.h"
 #include "store/system/env.h"
 
 #include <string.h>
@@ -175,13 +176,7 @@ struct out_excerpt out_excerpt(const char *text)
 
 void out_add_shell_word(struct st_buf *out, const char *word)
 {
-    size_t plain =
-        strspn(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789%+,-./:@_");
-    const char *quote = plain > 0 && word[plain] == '\0' ? "" : "'";
-    st_buf_add_text(out, quote);
-    for (; *word != '\0'; word++)
-        st_buf_add_str(out, *word == '\'' ? ST_STR("'\\''") : (struct st_str){word, 1});
-    st_buf_add_text(out, quote);
+    st_buf_add_shell_word(out, word);
 }
 
 void out_put_name(FILE *f, const char *name)
