@@ -6,6 +6,7 @@
  * newest history entry, or 0. The index's own rows are neighbours, so a commit writes few pages:
  *   ~h NUMBER   a chunk of the history: every operation, in the order in which it was applied
  *   ~p          struct st_position, without the varint
+ *   ~t          a second copy of how far the text index is filled
  *   ~v WRITER   its number
  *   ~w NUMBER   a writer that the history names by this number, and how far its log was read
  *
