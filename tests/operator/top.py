@@ -119,7 +119,7 @@ class Top(unittest.TestCase):
 
     def test_resizes_and_keeps_text_as_text(self) -> None:
         self.start(f"strata add '{'漢' * 60}'; strata fail 1 --reason '\x1b[2J\u202eevil {'x' * 60000}'")
-        self.see(r"\x1b[2J?evil")
+        self.see(r"\x1b[2J\u202eevil")
         self.assertNotIn(b"\x1b[2J", self.printed)
         for rows, columns in ((14, 41), (1, 1), (50, 160)):
             self.resize(rows, columns)
