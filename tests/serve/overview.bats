@@ -84,7 +84,7 @@ edit() { # edit AGENT TEXT
 @test "top: in a pipe too, a title cannot turn its line round" {
     strata add $'left\xe2\x80\xaeright'
     try 0 top
-    has "$output" 'left?right'
+    has "$output" 'left\u202eright'
 }
 
 @test "revert: only the changed lines get a new author, and a revert can be reverted" {
