@@ -230,9 +230,18 @@ int tool_next(struct mcp_call *call)
 
 /* --- update ----------------------------------------------------------------------------------- */
 
-static const char *bare(const char *id)
+/* The session knows its claims by number, so "#57" and "key:57" become that. An unknown key stays,
+ * and the library then refuses it. */
+static const char *task_number(struct mcp_call *call, char number[STRATA_TASK_SIZE])
 {
-    return id[0] == '#' ? id + 1 : id;
+    const char *id = mcp_text(call, "id");
+    strata_task task;
+    bool is_key = strncmp(id, "key:", strlen("key:")) == 0;
+    if (!is_key || strata_task_get(call->agent->s, id, &task) != STRATA_OK)
+        return id[0] == '#' ? id + 1 : id;
+
+    (void)snprintf(number, STRATA_TASK_SIZE, "%s", task.id);
+    return number;
 }
 
 static void say_effects(struct mcp_call *call, const char *id)
@@ -286,7 +295,8 @@ static int checkpoint(struct mcp_call *call, struct mcp_agent *a, const char *id
 
 int tool_update(struct mcp_call *call)
 {
-    const char *id = bare(mcp_text(call, "id")), *action = mcp_text(call, "action");
+    char number[STRATA_TASK_SIZE];
+    const char *id = task_number(call, number), *action = mcp_text(call, "action");
     struct mcp_agent *a = call->agent;
     uint64_t token = mcp_held(call->context, a, MCP_HOLD_TASK, id);
     int code;
@@ -334,7 +344,8 @@ static int change(struct mcp_call *call, const char *id, const char *action)
 
 int tool_plan(struct mcp_call *call)
 {
-    const char *id = bare(mcp_text(call, "id")), *action = mcp_text(call, "action");
+    char number[STRATA_TASK_SIZE];
+    const char *id = task_number(call, number), *action = mcp_text(call, "action");
     bool handoff = strcmp(action, "handoff") == 0;
     if ((handoff || strcmp(action, "assign") == 0) && mcp_text(call, "for") == NULL)
         return mcp_refuse(call, "plan: name the agent in the argument for. Nothing was done.");

@@ -218,8 +218,8 @@ static int answer(struct cli *c, int code, const char *what)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return cli_pack(c, "{s:o}", "seq", out_json_task_name(c->args[0]));
-    return cli_done(c, NULL, "%s: %s", c->args[0], what);
+        return cli_pack(c, "{s:o}", "seq", out_json_task_name(task_number(c, c->args[0])));
+    return cli_done(c, NULL, "%s: %s", task_number(c, c->args[0]), what);
 }
 
 static int cmd_release(struct cli *c)

@@ -122,6 +122,15 @@ static int cmd_add(struct cli *c)
 
 /* --- update, done, fail, cancel --------------------------------------------------------------- */
 
+const char *task_number(struct cli *c, const char *name)
+{
+    strata_task task;
+    bool is_key = strncmp(name, "key:", strlen("key:")) == 0;
+    if (!is_key || strata_task_get(c->s, name, &task) != STRATA_OK)
+        return name;
+    return cli_format(c, "%s", task.id);
+}
+
 strata_task_change task_no_change(void)
 {
     return (strata_task_change){
@@ -300,6 +309,7 @@ static int cmd_end(struct cli *c)
         cli_output_option(c, done ? &opt_result : &opt_reason, STRATA_VALUE_SIZE_MAX + 1);
     if (cli_open(c) != 0)
         return c->status;
+    c->args[0] = task_number(c, c->args[0]);
     strata_task t;
     if (cli_given(c, &opt_any_holder) && strata_task_get(c->s, c->args[0], &t) == STRATA_OK)
         token = t.token;
@@ -353,6 +363,8 @@ static int cmd_dep(struct cli *c)
         return cli_usage(c, "--kind is blocks or parent");
     if (cli_open(c) != 0)
         return c->status;
+    c->args[0] = task_number(c, c->args[0]);
+    c->args[1] = task_number(c, c->args[1]);
     if (parent)
         return change_parent(c, remove);
     int code = strata_task_depend(c->s, c->args[0], c->args[1], remove, &changed);

@@ -17,6 +17,9 @@ extern const struct cli_option opt_for;
 const char *task_assignee(const struct cli *c);
 /* Warns of a name that may be misspelled. */
 void task_note_unknown(struct cli *c, const char *agent);
+/* For an answer: the number of the task that an argument such as "key:57" names. Any other argument
+ * is returned as it is. */
+const char *task_number(struct cli *c, const char *name);
 strata_task_change task_no_change(void);
 /* Ends a command that changed the task of its first argument, and returned `code`. Prints `said`
  * after its number. If that is NULL, prints its state, and what is ready now. */

@@ -61,16 +61,45 @@ static int name_not_found(strata *s, const char *id, const struct name_search *n
     return ST_NOT_FOUND;
 }
 
+/* Two copies may each have added a task with one key. Then the key names neither of them. */
+static int find_by_key(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1])
+{
+    enum st_code code = st_task_keyed(s, key, entity);
+    if (code == ST_NOT_FOUND) {
+        st_lib_fail(s, ST_NOT_FOUND, "no task has the key '%.90s'", key);
+        st_lib_hint(s, "`strata list` shows what there is");
+        return ST_NOT_FOUND;
+    }
+    if (code != ST_OK)
+        return st_lib_index_fault(s, code);
+
+    char other[ST_NUMBERED_SIZE + 1];
+    strcpy(other, entity);
+    code = st_task_list_next(s, st_task_key_keyed, key, other);
+    if (code == ST_NOT_FOUND)
+        return STRATA_OK;
+    if (code != ST_OK)
+        return st_lib_index_fault(s, code);
+
+    st_lib_fail(s, ST_INVALID, "the tasks %s and %s both have the key '%.90s'", entity + 1,
+                other + 1, key);
+    st_lib_hint(s, "nothing was done; give the number");
+    return ST_INVALID;
+}
+
 int st_number_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
 {
     struct name_search n = {.count = 0};
     char text[ST_NUMBERED_SIZE + 1];
     if (id == NULL)
         id = "";
+    if (st_text_starts(st_str_of(id), "key:"))
+        return find_by_key(s, id + strlen("key:"), entity);
+
     int size = snprintf(text, sizeof text, "#%s", id[0] == '#' ? id + 1 : id);
     if (size < 2 || (size_t)size >= sizeof text || !st_task_id_parse(st_str_of(text), &n.wanted)) {
         st_lib_fail(s, ST_INVALID, "'%.90s' is not the name of a task", id);
-        st_lib_hint(s, "a number, as 143, or with the copy that it was made on, as 143@pi");
+        st_lib_hint(s, "give a number, as 143 or 143@pi, or a key, as key:PR-7");
         return ST_INVALID;
     }
     ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
