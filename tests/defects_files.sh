@@ -39,9 +39,11 @@ test_of() {
     esac
 }
 
-# A part of the name of the case in tests/markdown/views.bats that has to notice the defect.
+# A part of the name of the case in tests/markdown/views.bats or tests/adopt/adopt.bats that has to notice the defect.
 case_of() {
     case $1 in
+    ADOPTED_ADDS_TWICE | ADOPTED_LOSES_UNSEEN) echo 'saved twice' ;;
+    ADOPTED_MOVES_WITHOUT_HEADING) echo 'deleting a heading' ;;
     MERGE_COMPARES_BYTES) echo 'one branch is reformatted' ;;
     VIEW_COMPARES_BYTES) echo 'keeps the spelling' ;;
     VIEW_REMOVES_MANY) echo 'three missing facts' ;;
@@ -54,7 +56,8 @@ caught_by() {
     if [ -n "$(case_of "$1")" ]; then
         ldflags=
         link strata "$1"
-        STRATA=$dir/strata bats -f "$(case_of "$1")" tests/markdown/views.bats | sed -n 's/^not ok [0-9]* //p'
+        STRATA=$dir/strata bats -f "$(case_of "$1")" tests/markdown/views.bats tests/adopt/adopt.bats |
+            sed -n 's/^not ok [0-9]* //p'
         return
     fi
     test_of "$1" | while read -r name TEST; do

@@ -12,6 +12,7 @@ typedef struct strata_view {
     const char *subject; /* facts: of this entity only; queue: of this channel; "" for all */
     const char *path;    /* relative to the work tree */
     bool committed; /* Git has the file: written after edits, and by strata_view_render() only */
+    bool adopted;   /* a queue that is the whole file: see strata_view_adopt() */
 } strata_view;
 
 typedef struct strata_view_options {
@@ -25,10 +26,31 @@ typedef struct strata_view_options {
 /* Adds the view and writes it. STRATA_EXISTS; STRATA_CONFLICT: the usual file has instructions for
  * agents, see the hint. */
 int strata_view_add(strata *s, const strata_view_options *options, strata_view *out);
-/* Records the view's edits, then removes its block. If that empties the file, deletes it.
+/* Records the view's edits, then removes its block. If that empties the file, deletes it. An
+ * adopted queue keeps its lines.
  * subject and path may be NULL. STRATA_NOT_FOUND: no such view. */
 int strata_view_remove(strata *s, const char *name, const char *subject, const char *path);
 int strata_view_each(strata *s, int (*visit)(void *arg, const strata_view *v), void *arg);
+
+typedef struct strata_adoption {
+    size_t size;
+    strata_view view;
+    size_t added;             /* tasks that the workspace did not have */
+    size_t known;             /* and those that it had */
+    const char *earlier_text; /* the path of a copy of the file as it was; lent */
+} strata_adoption;
+
+/*
+ * Makes an existing Markdown file the queue: takes in its tasks, and from then on reads and writes
+ * them wherever they stand. They keep the numbers of their [seq:N] marks where those are free.
+ * options->name must be "queue". A queue view that the file has ends, and its lines stay.
+ * STRATA_NOT_FOUND: there is no such file. STRATA_EXISTS: it is adopted already.
+ * STRATA_INVALID: its tasks cannot be added, and nothing has changed.
+ */
+int strata_view_adopt(strata *s, const strata_view_options *options, strata_adoption *out);
+/* Removes an adopted queue, and gives the file the text that it had before. The tasks stay, and a
+ * notice names a copy of the last text. path NULL: the first adopted queue. */
+int strata_view_restore(strata *s, const char *path);
 
 /* If an edit would remove many things, Strata removes nothing, and records a conflict instead. Its
  * entity is "file:<path>", and its attribute is "12 facts, <id>" with this mark. To remove them,

@@ -2,7 +2,7 @@
 #include "formats/import.h"
 
 #include "markdown/code_fences.h"
-#include "markdown/task_plan.h"
+#include "markdown/queue_file.h"
 #include "markdown/view_block.h"
 
 static const char *copy_of(struct import *im, const char *text)
@@ -121,6 +121,10 @@ int import_parse_queue(struct import *im, const char *bytes, size_t n)
     im->line = nul != NULL ? st_line_count((struct st_str){bytes, (size_t)(nul - bytes) + 1}) : 1;
     if (nul != NULL)
         return import_fail(im, STRATA_INVALID, "a NUL byte; expected Markdown in UTF-8 or UTF-16");
+    if (st_queue_has_marker((struct st_str){bytes, n}))
+        return import_fail(im, STRATA_INVALID,
+                           "an adopted queue, whose lines are tasks already; for another "
+                           "workspace, delete its `strata:queue` comment");
     st_blocks_outside((struct st_str){bytes, n}, &text);
     drop_controls(im, &text);
     /* If the first line is indented, the whole plan is, and it is no code. */

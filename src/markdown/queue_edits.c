@@ -31,8 +31,7 @@ static enum st_code visit_keyed(void *arg, struct st_str key, struct st_str valu
     return k->entity.failed ? ST_NO_MEMORY : ST_SCAN_STOP;
 }
 
-/* The entity of the first task with this key; "": there is none. */
-static struct st_str keyed(struct st_view_call *c, struct st_str key)
+struct st_str st_queue_keyed(struct st_view_call *c, struct st_str key)
 {
     const struct st_kv *kv = c->src->kv;
     st_buf_reset(&c->text);
@@ -86,7 +85,7 @@ static void write_depends(const struct queue_edit *q, struct st_str before, stru
     struct st_view_call *c = q->call;
     struct st_map wanted = {0};
     for (struct st_str name; st_task_line_next(&after, &name);) {
-        struct st_str entity = st_queue_is_number(name) ? ST_STR("") : keyed(c, name);
+        struct st_str entity = st_queue_is_number(name) ? ST_STR("") : st_queue_keyed(c, name);
         if (entity.n > 0)
             name = st_text_from(entity, 1);
         *st_map_at(&wanted, 0, name) = true;
@@ -209,7 +208,7 @@ static bool line_key(struct st_view_call *c, const struct st_edits *edits, struc
                             st_checksum(edits->base, strlen(edits->base)),
                             st_checksum(line.p, line.n), equal_count, i};
         snprintf(key, 32, ST_QUEUE_OWN_KEY "%016" PRIx64, st_checksum(parts, sizeof parts));
-        struct st_str entity = keyed(c, st_str_of(key));
+        struct st_str entity = st_queue_keyed(c, st_str_of(key));
         if (entity.n == 0)
             return false;
 #ifndef ST_DEFECT_QUEUE_TWICE
@@ -235,7 +234,7 @@ static void apply_added(struct st_view_call *c, const struct st_edits *edits,
         c->out->unknown++;
         return;
     }
-    struct st_str entity = t->key.n > 0 ? keyed(c, t->key) : ST_STR("");
+    struct st_str entity = t->key.n > 0 ? st_queue_keyed(c, t->key) : ST_STR("");
     if (entity.n > 0) {
         if (edits->base_known) /* without the rendering, existing tasks stay unchanged */
             apply_again(c, t, entity);

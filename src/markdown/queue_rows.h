@@ -49,6 +49,8 @@ struct st_str st_queue_priority(const struct st_task_line *t);
 
 /* --- queue_edits.c and queue_merge.c ---------------------------------------------------------- */
 
+/* The entity of the first task with this key; "": there is none. */
+struct st_str st_queue_keyed(struct st_view_call *c, struct st_str key);
 enum st_code st_queue_apply(const struct st_view_source *src, const struct st_edits *edits,
                             struct st_file_ops *out);
 enum st_code st_queue_knows(const struct st_view_source *src, struct st_str line,

@@ -7,7 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static const struct st_view *const views[] = {&st_view_heartbeat, &st_view_facts, &st_view_queue};
+static const struct st_view *const views[] = {&st_view_heartbeat, &st_view_facts, &st_view_queue,
+                                              &st_view_adopted_queue};
 
 const struct st_view *st_view_at(size_t i)
 {

@@ -68,6 +68,10 @@ void st_rendering_release(struct st_rendering *r);
 void st_rendering_end_line(struct st_rendering *r);
 void st_rendering_add_dot(struct st_rendering *r, struct st_dot dot);
 void st_rendering_add_line(struct st_rendering *r, struct st_str line);
+static inline struct st_str st_rendering_line(const struct st_rendering *r, size_t i)
+{
+    return (struct st_str){r->text.p + r->lines[i].offset, r->lines[i].size};
+}
 
 /* --- edits ------------------------------------------------------------------------------------ */
 
@@ -78,6 +82,7 @@ struct st_edit {
     struct st_str before, after; /* lines; before is empty with ADDED, after with REMOVED */
     const struct st_dot *dots;   /* of `before` */
     size_t dot_count;
+    uint32_t number;     /* of the edited block's line that `after` was read from; 0: none */
     struct st_str notes; /* ADDED: the text below a new task */
     size_t place, outer; /* ADDED: which task of the block it is, and which contains it; from 1 */
     struct st_str held;  /* KEPT: if the line is missing and a person must decide, what it said */
@@ -253,5 +258,8 @@ void st_rendering_hash(const char *key, struct st_str text, char out[ST_BLOCK_HA
 extern const struct st_view st_view_heartbeat;
 extern const struct st_view st_view_facts;
 extern const struct st_view st_view_queue;
+/* A queue that is a whole file (queue_file.h). It has a name of its own, so that older versions
+ * ask for an update, and do not add a block to the file. */
+extern const struct st_view st_view_adopted_queue;
 
 #endif

@@ -154,7 +154,8 @@ static void add_shown(struct comparison *c, const struct st_view_item *shown, bo
                            .before = shown->source,
                            .after = shown->source,
                            .dots = base->dots != NULL ? base->dots + l->dot_first : NULL,
-                           .dot_count = l->dot_count};
+                           .dot_count = l->dot_count,
+                           .number = shown->partner != NULL ? shown->partner->number : 0};
     if (shown->partner != NULL && shown->partner->why == NULL) {
         edit.after = shown->partner->line;
         edit.kind = st_str_equal(edit.before, edit.after) ? ST_EDIT_KEPT : ST_EDIT_CHANGED;
@@ -199,6 +200,7 @@ static void add_unshown(struct comparison *c, const struct st_view_item *item)
         e->list[e->count++] = (struct st_edit){
             .kind = ST_EDIT_ADDED,
             .after = item->line,
+            .number = item->number,
             .notes = notes,
             .place = item->task != NULL ? (size_t)(item->task - c->r.tasks.tasks) + 1 : 0,
             .outer = item->task != NULL ? item->task->parent : 0};

@@ -140,3 +140,11 @@ const struct st_view st_view_queue = {
     .apply = st_queue_apply,
     .knows = st_queue_knows,
 };
+
+const struct st_view st_view_adopted_queue = {
+    .name = "adopted-queue",
+    .shows_claims = true,
+    .things = {"task", "tasks"},
+    .shows = shows,
+    .apply = st_queue_apply,
+};

@@ -13,6 +13,11 @@ static const struct cli_option opt_committed = {
     "--committed", 0, NULL,
     "the file is committed to Git: rewrite it only after edits and on `view render`", 0};
 
+static const struct cli_option opt_adopt = {
+    "--adopt", 0, NULL, "for a queue: take in the tasks of the file, and keep them in place", 0};
+static const struct cli_option opt_restore = {
+    "--restore", 0, NULL, "give an adopted file the text that it had before", 0};
+
 static bool is_queue(const char *name)
 {
     return strcmp(name, "queue") == 0;
@@ -22,9 +27,9 @@ static json_t *view_json(const strata_view *v)
 {
     const char *subject = v->subject[0] != '\0' ? v->subject : NULL;
     bool queue = is_queue(v->name);
-    return json_pack("{s:s,s:s?,s:s?,s:o,s:b}", "name", v->name, "entity", queue ? NULL : subject,
-                     "channel", queue ? subject : NULL, "file", cli_string(v->path), "committed",
-                     v->committed);
+    return json_pack("{s:s,s:s?,s:s?,s:o,s:b,s:b}", "name", v->name, "entity",
+                     queue ? NULL : subject, "channel", queue ? subject : NULL, "file",
+                     cli_string(v->path), "committed", v->committed, "adopted", v->adopted);
 }
 
 /* --entity, or of a queue --channel. */
@@ -39,8 +44,33 @@ static const char *subject_of(struct cli *c)
 
 static void put_view(const strata_view *v)
 {
-    cli_line("%s%s%s in %s%s", v->name, v->subject[0] != '\0' ? " of " : "",
-             cli_name(v->subject).text, v->path, v->committed ? ", committed" : "");
+    cli_line("%s%s%s in %s%s%s", v->name, v->subject[0] != '\0' ? " of " : "",
+             cli_name(v->subject).text, v->path, v->adopted ? ", adopted" : "",
+             v->committed ? ", committed" : "");
+}
+
+static int adopt(struct cli *c, const strata_view_options *options)
+{
+    strata_adoption made = {.size = sizeof made};
+    int code = strata_view_adopt(c->s, options, &made);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json) {
+        json_t *o = view_json(&made.view);
+        o = out_json_set(o, "added", json_integer((json_int_t)made.added));
+        o = out_json_set(o, "known", json_integer((json_int_t)made.known));
+        return cli_json(c, out_json_set(o, "earlier_text", cli_string(made.earlier_text)));
+    }
+
+    const char *known = "";
+    if (made.known > 0)
+        known = cli_format(c, ", and %zu that the workspace had already", made.known);
+    cli_done(c, made.view.path, "%s is the queue now: %s%s", made.view.path,
+             cli_count(made.added, "new task", "new tasks").text, known);
+    cli_done(
+        c, NULL,
+        "edit it as before; `strata view remove queue --restore` brings back its earlier text");
+    return 0;
 }
 
 static int cmd_view_add(struct cli *c)
@@ -55,6 +85,9 @@ static int cmd_view_add(struct cli *c)
     strata_view v = {0};
     if (cli_open(c) != 0)
         return c->status;
+    if (cli_given(c, &opt_adopt))
+        return adopt(c, &options);
+
     int code = strata_view_add(c->s, &options, &v);
     if (code != STRATA_OK)
         return cli_fail(c, code);
@@ -70,13 +103,21 @@ static int cmd_view_add(struct cli *c)
 static int cmd_view_remove(struct cli *c)
 {
     const char *subject = subject_of(c);
+    const char *file = cli_value(c, &opt_file);
+    bool restore = cli_given(c, &opt_restore);
+    if (restore && (!is_queue(c->args[0]) || subject != NULL))
+        cli_usage(c, "--restore is for an adopted queue; choose one with --file");
     if (cli_open(c) != 0)
         return c->status;
-    int code = strata_view_remove(c->s, c->args[0], subject, cli_value(c, &opt_file));
+
+    int code = restore ? strata_view_restore(c->s, file)
+                       : strata_view_remove(c->s, c->args[0], subject, file);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
         return cli_pack(c, "{s:s,s:b}", "name", c->args[0], "removed", 1);
+    if (restore)
+        return cli_done(c, NULL, "the file has its earlier text; its tasks stay in the workspace");
     return cli_done(c, NULL, "%s is no longer shown there; the state is as it was", c->args[0]);
 }
 
@@ -113,23 +154,28 @@ static int cmd_view_render(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_view_commands[] = {
     {"view add", "heartbeat|facts|queue", 1, 1,
-     {&opt_channel, &opt_file, &opt_entity_view, &opt_committed},
+     {&opt_channel, &opt_file, &opt_entity_view, &opt_committed, &opt_adopt},
      "show a part of the state as Markdown, to read and to edit",
      "heartbeat shows the agents' statuses in HEARTBEAT.md. facts shows a table in FACTS.md or, "
      "with --entity, one entity in ENTITY.md. queue shows the tasks in QUEUE.md; --channel "
      "selects one channel.\n\n"
      "A view is a block between two comments. The rest of the file stays yours. You can change "
-     "the block with any editor. The next strata command in this work tree records the edit.",
+     "the block with any editor. The next strata command in this work tree records the edit.\n\n"
+     "If you have a QUEUE.md already, use --adopt. Its tasks become tasks of the workspace, with "
+     "their own numbers where those are free. Your headings and prose stay. A task line then "
+     "counts anywhere in the file, and a move to a section such as Done changes the task's state.",
      {{"strata view add heartbeat --file AGENTS-STATUS.md", "the agents' statuses"},
       {"strata view add facts", "all facts"},
       {"strata view add facts --entity api --file docs/api.md", "a page for one entity"},
-      {"strata view add queue --channel docs", "tasks as a list with boxes"}},
+      {"strata view add queue --channel docs", "tasks as a list with boxes"},
+      {"strata view add queue --adopt", "make your QUEUE.md the live queue"}},
      cmd_view_add, 0},
-    {"view remove", "NAME", 1, 1, {&opt_channel, &opt_file, &opt_entity_view},
+    {"view remove", "NAME", 1, 1, {&opt_channel, &opt_file, &opt_entity_view, &opt_restore},
      "remove a view from its file",
      "Strata records any edits first. The data stays in the state. If the file contains nothing "
-     "else, it is deleted.",
-     {{"strata view remove heartbeat", "remove the block"}}, cmd_view_remove, 0},
+     "else, it is deleted. An adopted queue keeps its lines, unless you give --restore.",
+     {{"strata view remove heartbeat", "remove the block"},
+      {"strata view remove queue --restore", "undo `view add queue --adopt`"}}, cmd_view_remove, 0},
     {"view list", "", 0, 0, {NULL}, "list the views of this work tree", NULL,
      {{"strata view list", "names and files"}}, cmd_view_list, CLI_READS | CLI_OPENS},
     {"view render", "", 0, 0, {NULL}, "record all edits and write all views",

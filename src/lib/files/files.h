@@ -189,6 +189,9 @@ enum { ST_VIEW_DIRTY = 1, ST_VIEW_STALE = 2, ST_VIEW_FORCE = 4 };
 int st_view_update(strata *s, struct st_file_entry *e, unsigned why);
 /* The same for a displaced text that a process did not read before it died. */
 int st_view_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now);
+/* The same for any text that is to count in place of the file's. `adoption` may be NULL. */
+int st_view_update_from(strata *s, struct st_file_entry *e, struct st_str text, struct st_str file,
+                        strata_adoption *adoption);
 /* What a view is rendered from, and edits are applied to; between begin and end of a read. */
 struct st_view_source st_view_source(strata *s, const char *subject);
 /* Begins a read of what the view shows. */

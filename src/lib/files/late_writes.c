@@ -149,8 +149,10 @@ static int into_view(strata *s, struct st_file_entry *e, struct texts t)
     int code = STRATA_OK;
     st_blocks_outside(t.read, &was);
     st_blocks_outside(t.now, &is);
-    if (is.failed || !st_str_equal(st_buf_str(&was), st_buf_str(&is)) ||
-        st_checksum(t.now.p, t.now.n) != e->content || e->looked_ns == 0)
+    /* An adopted queue puts back what the late writer has not seen. */
+    bool merges = st_view_find(e->name) == &st_view_adopted_queue;
+    bool other_text = is.failed || !st_str_equal(st_buf_str(&was), st_buf_str(&is));
+    if ((other_text && !merges) || st_checksum(t.now.p, t.now.n) != e->content || e->looked_ns == 0)
         code = st_files_put_aside(s, e->path, t.now, "a slow program has written over it");
     return code == STRATA_OK ? st_view_absorb(s, e, t.late, t.now) : code;
 }

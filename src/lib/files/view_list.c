@@ -1,17 +1,28 @@
 /*
  * view_list.c - adds, removes and lists the views of a work tree.
  */
-#include "lib/files/files.h"
+#include "lib/files/adopted_queue.h"
 
 #include <stdio.h>
 #include <strings.h>
+
+static bool is_adopted(const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_VIEW && strcmp(e->name, st_view_adopted_queue.name) == 0;
+}
+
+static strata_view view_of(const struct st_file_entry *e)
+{
+    const char *name = is_adopted(e) ? st_view_queue.name : e->name;
+    return (strata_view){name, e->subject, e->path, e->committed, is_adopted(e)};
+}
 
 static struct st_file_entry *view_find(strata *s, const char *name, const char *subject,
                                        const char *path)
 {
     for (size_t i = 0; i < s->files->registry.count; i++) {
         struct st_file_entry *e = &s->files->registry.list[i];
-        if (e->kind == ST_ENTRY_VIEW && strcmp(e->name, name) == 0 &&
+        if (e->kind == ST_ENTRY_VIEW && strcmp(view_of(e).name, name) == 0 &&
             (subject == NULL || strcmp(e->subject, subject) == 0) &&
             (path == NULL || strcmp(e->path, path) == 0))
             return e;
@@ -80,19 +91,38 @@ static int usual_file(strata *s, const struct st_view *view, const char *subject
     return STRATA_OK;
 }
 
-static int add_locked(strata *s, const struct st_view *view, const strata_view_options *o,
-                      const char *subject, strata_view *out)
+/* Finds the file that the options name. */
+static int find_file(strata *s, const struct st_view *view, const strata_view_options *o,
+                     const char *subject, char relative[ST_PATH_SIZE], char path[ST_PATH_SIZE])
 {
-    char usual[ST_PATH_SIZE], relative[ST_PATH_SIZE], path[ST_PATH_SIZE];
+    char usual[ST_PATH_SIZE];
     const char *given = ST_HAS(o, path) ? o->path : NULL;
     int code = given == NULL ? usual_file(s, view, subject, usual) : STRATA_OK;
     if (code == STRATA_OK)
         code = st_files_relative(s, given != NULL ? given : usual, relative);
-    if (code == STRATA_OK)
-        code = st_files_path(s, relative, path);
+    return code == STRATA_OK ? st_files_path(s, relative, path) : code;
+}
+
+static struct st_file_entry *adopted_find(strata *s, const char *path)
+{
+    for (size_t i = 0; i < s->files->registry.count; i++) {
+        struct st_file_entry *e = &s->files->registry.list[i];
+        if (is_adopted(e) && (path == NULL || strcmp(e->path, path) == 0))
+            return e;
+    }
+    return NULL;
+}
+
+static int add_locked(strata *s, const struct st_view *view, const strata_view_options *o,
+                      const char *subject, strata_view *out)
+{
+    char relative[ST_PATH_SIZE], path[ST_PATH_SIZE];
+    const char *given = ST_HAS(o, path) ? o->path : NULL;
+    int code = find_file(s, view, o, subject, relative, path);
     if (code != STRATA_OK)
         return code;
-    if (view_find(s, view->name, subject, relative) != NULL)
+    bool is_queue_already = view == &st_view_queue && adopted_find(s, relative) != NULL;
+    if (is_queue_already || view_find(s, view->name, subject, relative) != NULL)
         return st_lib_fail(s, ST_EXISTS, "%s has this view already", relative);
     code = given == NULL && view == &st_view_heartbeat ? check_instructions(s, path, relative)
                                                        : STRATA_OK;
@@ -121,14 +151,14 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
     }
     if (!existed && !e->committed)
         st_git_ignore(s, relative, true);
-    *out = (strata_view){e->name, e->subject, e->path, e->committed};
+    *out = view_of(e);
     return STRATA_OK;
 }
 
 int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
 {
     const struct st_view *view = o->name != NULL ? st_view_find(o->name) : NULL;
-    if (view == NULL) {
+    if (view == NULL || view == &st_view_adopted_queue) {
         st_lib_fail(s, ST_INVALID, "there is no view '%.40s'", o->name != NULL ? o->name : "");
         return st_lib_hint(s, "views are: heartbeat, facts, queue");
     }
@@ -142,6 +172,113 @@ int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
         return code;
     code = add_locked(s, view, o, subject, out);
     return st_files_end(s, code);
+}
+
+/* --- adopting --------------------------------------------------------------------------------- */
+
+static int check_adoptable(strata *s, const char *relative, const char *subject)
+{
+    if (adopted_find(s, relative) != NULL)
+        return st_lib_fail(s, ST_EXISTS, "%s is adopted already", relative);
+    if (is_missing(s, relative)) {
+        st_lib_fail(s, ST_NOT_FOUND, "there is no file %s to adopt", relative);
+        return st_lib_hint(s, "name yours with --file, or leave out --adopt for a new one");
+    }
+
+    for (size_t i = 0; i < s->files->registry.count; i++) {
+        const struct st_file_entry *e = &s->files->registry.list[i];
+        if (e->kind == ST_ENTRY_GLOB || strcmp(e->path, relative) != 0)
+            continue;
+        if (e->kind == ST_ENTRY_FILE)
+            return st_lib_fail(s, ST_CONFLICT, "%s is tracked; run `strata untrack %s` first",
+                               relative, relative);
+        if (strcmp(e->name, st_view_queue.name) == 0 && strcmp(e->subject, subject) != 0)
+            return st_lib_fail(s, ST_CONFLICT,
+                               "%s shows a queue for another choice of channels; remove that view "
+                               "first, or give the same --channel",
+                               relative);
+    }
+    return STRATA_OK;
+}
+
+static int adopt_locked(strata *s, const strata_view_options *o, const char *subject,
+                        strata_adoption *out)
+{
+    char relative[ST_PATH_SIZE], path[ST_PATH_SIZE];
+    int code = find_file(s, &st_view_queue, o, subject, relative, path);
+    if (code == STRATA_OK)
+        code = check_adoptable(s, relative, subject);
+    struct st_file_entry *block = code == STRATA_OK ? view_find(s, "queue", NULL, relative) : NULL;
+    if (block != NULL)
+        code = st_view_update(s, block, ST_VIEW_DIRTY | ST_VIEW_STALE | ST_VIEW_FORCE);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_file_entry entry = {.kind = ST_ENTRY_VIEW,
+                                  .name = st_view_adopted_queue.name,
+                                  .subject = subject,
+                                  .path = relative,
+                                  .committed = ST_HAS(o, committed) && o->committed};
+    struct st_file_entry *e = st_files_add(s, &entry);
+    if (e == NULL)
+        return s->error.code;
+    code = st_view_adopt(s, e, out);
+    if (code != STRATA_OK) {
+        st_file_list_remove(&s->files->registry, e);
+        return code;
+    }
+
+    out->view = view_of(e);
+    if (block != NULL) /* the list may have moved, and has the block's view first */
+        st_file_list_remove(&s->files->registry, view_find(s, "queue", NULL, relative));
+    return STRATA_OK;
+}
+
+int strata_view_adopt(strata *s, const strata_view_options *o, strata_adoption *out)
+{
+    const char *subject = ST_HAS(o, subject) && o->subject != NULL ? o->subject : "";
+    if (o->name == NULL || strcmp(o->name, st_view_queue.name) != 0)
+        return st_lib_fail(s, ST_USAGE, "only a queue can be adopted");
+    int code = subject[0] != '\0' ? st_lib_name(s, "channel", subject) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    return st_files_end(s, adopt_locked(s, o, subject, out));
+}
+
+/* --- removing and listing --------------------------------------------------------------------- */
+
+static void forget(strata *s, struct st_file_entry *e)
+{
+    if (is_missing(s, e->path))
+        st_git_ignore(s, e->path, false);
+    st_file_list_remove(&s->files->registry, e);
+    s->files->changed_set = true;
+}
+
+static int restore_locked(strata *s, const char *path)
+{
+    char relative[ST_PATH_SIZE];
+    int code = path != NULL ? st_files_relative(s, path, relative) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+    struct st_file_entry *e = adopted_find(s, path != NULL ? relative : NULL);
+    if (e == NULL) {
+        st_lib_fail(s, ST_NOT_FOUND, "there is no adopted queue here");
+        return st_lib_hint(s, "`strata view list` lists the views");
+    }
+
+    code = st_view_give_back(s, e, true);
+    if (code == STRATA_OK)
+        forget(s, e);
+    return code;
+}
+
+int strata_view_restore(strata *s, const char *path)
+{
+    int code = st_files_begin(s);
+    return code == STRATA_OK ? st_files_end(s, restore_locked(s, path)) : code;
 }
 
 int strata_view_remove(strata *s, const char *name, const char *subject, const char *path)
@@ -158,13 +295,9 @@ int strata_view_remove(strata *s, const char *name, const char *subject, const c
         st_lib_hint(s, "`strata view list` lists the views");
     }
     if (code == STRATA_OK)
-        code = st_view_take_out(s, e);
-    if (code == STRATA_OK) {
-        if (is_missing(s, e->path))
-            st_git_ignore(s, e->path, false);
-        st_file_list_remove(&s->files->registry, e);
-        s->files->changed_set = true;
-    }
+        code = is_adopted(e) ? st_view_give_back(s, e, false) : st_view_take_out(s, e);
+    if (code == STRATA_OK)
+        forget(s, e);
     return st_files_end(s, code);
 }
 
@@ -175,8 +308,10 @@ int strata_view_each(strata *s, int (*visit)(void *arg, const strata_view *v), v
     int code = st_files_list(s), result = 0;
     for (size_t i = 0; code == STRATA_OK && result == 0 && i < s->files->registry.count; i++) {
         const struct st_file_entry *e = &s->files->registry.list[i];
-        if (e->kind == ST_ENTRY_VIEW)
-            result = visit(arg, &(strata_view){e->name, e->subject, e->path, e->committed});
+        if (e->kind != ST_ENTRY_VIEW)
+            continue;
+        strata_view view = view_of(e);
+        result = visit(arg, &view);
     }
     return code == STRATA_OK && result < 0 ? result : code;
 }

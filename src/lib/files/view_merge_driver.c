@@ -68,7 +68,8 @@ static const struct st_view *view_of(const char *key)
 {
     char name[ST_BLOCK_KEY_SIZE];
     snprintf(name, sizeof name, "%.*s", (int)strcspn(key, ":"), key);
-    return st_view_find(name);
+    const struct st_view *view = st_view_find(name);
+    return view != &st_view_adopted_queue ? view : NULL; /* that one has no block */
 }
 
 static bool has_key(const struct view_merge *m, const char *key)

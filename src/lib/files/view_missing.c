@@ -77,17 +77,12 @@ int st_view_missing_ask(strata *s, const struct st_file_entry *e, const struct s
     return code;
 }
 
-static struct st_str line_of(const struct st_rendering *r, size_t i)
-{
-    return (struct st_str){r->text.p + r->lines[i].offset, r->lines[i].size};
-}
-
 static int remove_lines(strata *s, const char *path, const struct st_rendering *lines)
 {
     struct st_edits edits = {.base_known = true};
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
-    const char *name = st_arena_text(&ops.arena, line_of(lines, 0));
-    const char *subject = st_arena_text(&ops.arena, line_of(lines, 1));
+    const char *name = st_arena_text(&ops.arena, st_rendering_line(lines, 0));
+    const char *subject = st_arena_text(&ops.arena, st_rendering_line(lines, 1));
     size_t refused;
     edits.list = st_arena_take(&ops.arena, lines->line_count * sizeof *edits.list);
     if (name == NULL || subject == NULL || edits.list == NULL)
@@ -97,7 +92,7 @@ static int remove_lines(strata *s, const char *path, const struct st_rendering *
     for (size_t i = HEAD_LINES; i < lines->line_count; i++)
         edits.list[edits.count++] = (struct st_edit){
             .kind = ST_EDIT_REMOVED,
-            .before = line_of(lines, i),
+            .before = st_rendering_line(lines, i),
             .dots = lines->dots != NULL ? lines->dots + lines->lines[i].dot_first : NULL,
             .dot_count = lines->lines[i].dot_count,
         };

@@ -211,18 +211,11 @@ static int carry_out(struct task_edits *w)
 int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused)
 {
     struct task_edits w = {.s = s, .path = path, .ops = ops};
-    char agent[sizeof s->agent];
-    uint64_t incarnation = s->incarnation;
-    memcpy(agent, s->agent, sizeof agent);
     st_fd_close(&s->marks_fd); /* each agent has its own read marks */
-    if (s->files->agent[0] != '\0') {
-        snprintf(s->agent, sizeof s->agent, "%s", s->files->agent);
-        s->incarnation = 0;
-    }
+    struct st_acting acting = st_act_as(s, s->files->agent);
     int code = carry_out(&w);
     st_fd_close(&s->marks_fd);
-    memcpy(s->agent, agent, sizeof agent);
-    s->incarnation = incarnation;
+    st_acting_end(&acting);
     *refused = w.refused;
     return code;
 }

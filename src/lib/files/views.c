@@ -5,7 +5,7 @@
  * It then renders the state, and replaces the file if that differs. If another process wrote in
  * between, the next step handles the displaced text.
  */
-#include "lib/files/files.h"
+#include "lib/files/adopted_queue.h"
 
 #include "core/text_form.h"
 #include "lib/tasks/tasks.h"
@@ -27,11 +27,12 @@ struct job {
     struct st_buf text;                  /* what a step records */
     struct st_text_form form;            /* how it was saved */
     struct st_buf decoded;
-    struct st_str utf8;      /* the text; points into `text` or `decoded` */
-    struct st_blocks blocks; /* where the view is in `utf8` */
-    struct st_buf below;     /* its lines that do not belong to the view */
-    struct st_buf file;      /* the content of the file; `text`, unless that was displaced */
-    struct st_buf next;      /* what the step writes */
+    struct st_str utf8;        /* the text; points into `text` or `decoded` */
+    struct st_blocks blocks;   /* where the view is in `utf8` */
+    struct st_buf below;       /* its lines that do not belong to the view */
+    struct st_buf file;        /* the content of the file; `text`, unless that was displaced */
+    struct st_buf next;        /* what the step writes */
+    strata_adoption *adoption; /* for the first step of an adopted queue; else NULL */
 };
 
 static int job_begin(strata *s, struct st_file_entry *e, unsigned why, struct job *j)
@@ -82,6 +83,11 @@ int st_view_begin(strata *s, const struct st_view *view)
     if (code == STRATA_OK && view->shows_claims)
         code = st_task_held(s);
     return code == STRATA_OK ? st_lib_begin(s) : code;
+}
+
+static bool is_adopted(const struct job *j)
+{
+    return j->view == &st_view_adopted_queue;
 }
 
 static int render(struct job *j)
@@ -273,10 +279,45 @@ static int adopt_rendering(struct job *j)
     return st_kept_has(s->files->kept, j->hash) ? STRATA_OK : keep_rendering(j);
 }
 
+/* Strata may write any line of an adopted queue, so all of them get one ending. */
+static int decode_adopted(struct job *j)
+{
+    j->utf8 = st_text_decode(st_buf_str(&j->text), &j->form, &j->decoded);
+    return j->decoded.failed ? st_lib_no_memory(j->s) : STRATA_OK;
+}
+
+/* As step(). */
+static int step_adopted(struct job *j)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_adopted_next next = {.version = &j->now, .text = &text, .adoption = j->adoption};
+    j->adoption = NULL;
+    int code = decode_adopted(j);
+    if (code == STRATA_OK)
+        code = st_adopted_update(j->s, j->e, j->utf8, (j->why & ST_VIEW_FORCE) != 0, &next);
+    if (code != STRATA_OK || text.n == 0)
+        return code;
+
+    code = encode(j, &text);
+    if (code == STRATA_OK)
+        code = keep_rendering(j);
+    if (code == STRATA_OK)
+        code = st_files_replace(j->s, j->e, j->path, st_buf_str(&j->next), st_buf_str(&j->file),
+                                &j->text);
+    if (code == STRATA_OK || code == ST_CONFLICT)
+        memcpy(j->e->rendering, next.name, sizeof next.name);
+    return code;
+}
+
 /* ST_CONFLICT: j->text is now the displaced text. */
 static int step(struct job *j)
 {
+    if (is_adopted(j))
+        return step_adopted(j);
+
     int code = record_edits(j);
+    if (code == STRATA_OK && j->view == &st_view_queue && (j->why & ST_VIEW_DIRTY) != 0)
+        st_view_note_outside(j->s, j->e, j->utf8);
     if (j->blocks.count == 0 && j->e->rendering[0] != '\0' && !j->missing)
         st_lib_notice(j->s,
                       "%s: the block of the view %s was gone and is there again; `strata view "
@@ -311,8 +352,8 @@ static int step_until_done(struct job *j)
         if (code != ST_CONFLICT)
             return code;
         /* The first displaced text has everything outside the block. The author of a later one may
-         * not have seen the previous one. */
-        if (i > 0) {
+         * not have seen the previous one. An adopted queue finds that out itself. */
+        if (i > 0 && !is_adopted(j)) {
             ST_AUTO(st_buf_release) struct st_buf displaced = j->text;
             size_t overlaps;
             j->text = st_buf_new();
@@ -361,7 +402,7 @@ int st_view_update(strata *s, struct st_file_entry *e, unsigned why)
 {
     ST_AUTO(job_end) struct job j;
     int code = job_begin(s, e, why, &j);
-    bool needed = (why & (ST_VIEW_DIRTY | ST_VIEW_FORCE)) != 0;
+    bool needed = (why & (ST_VIEW_DIRTY | ST_VIEW_FORCE)) != 0 || is_adopted(&j);
     if (code == STRATA_OK && !needed) {
         code = render(&j);
         needed = strcmp(j.hash, e->rendering) != 0;
@@ -375,15 +416,22 @@ int st_view_update(strata *s, struct st_file_entry *e, unsigned why)
     return code;
 }
 
-int st_view_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now)
+int st_view_update_from(strata *s, struct st_file_entry *e, struct st_str text, struct st_str file,
+                        strata_adoption *adoption)
 {
     ST_AUTO(job_end) struct job j;
     int code = job_begin(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE, &j);
-    st_buf_add_str(&j.text, unseen);
-    st_buf_add_str(&j.file, now);
+    j.adoption = adoption;
+    st_buf_add_str(&j.text, text);
+    st_buf_add_str(&j.file, file);
     if (code == STRATA_OK)
         code = j.text.failed || j.file.failed ? st_lib_no_memory(s) : step_until_done(&j);
     return code;
+}
+
+int st_view_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now)
+{
+    return st_view_update_from(s, e, unseen, now, NULL);
 }
 
 /* --- removing a view -------------------------------------------------------------------------- */

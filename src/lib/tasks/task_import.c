@@ -521,7 +521,7 @@ int strata_task_import_plan(strata *s, const strata_import_plan *plan, strata_ta
 int st_task_import_as(strata *s, const strata_task_item *items, size_t count,
                       const char (*entities)[ST_NUMBERED_SIZE + 1], strata_task_imported *out)
 {
-    strata_import_plan plan = {.items = items, .count = count};
+    strata_import_plan plan = {.items = items, .count = count, .hold_unknown = true};
     return import_items(
         &(struct task_import){.s = s, .plan = plan, .numbers = entities, .out = out});
 }

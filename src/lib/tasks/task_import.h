@@ -51,7 +51,7 @@ struct task_import {
 };
 
 /* Like strata_task_import(), but all items are new, and the caller has taken their numbers.
- * entities[i] is "#57". */
+ * entities[i] is "#57". An unknown dependency holds its task. */
 int st_task_import_as(strata *s, const strata_task_item *items, size_t count,
                       const char (*entities)[ST_NUMBERED_SIZE + 1], strata_task_imported *out);
 
