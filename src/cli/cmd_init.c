@@ -5,6 +5,7 @@
 #include "cli/base/sync_progress.h"
 #include "cli/files/git_driver_setup.h"
 #include "cli/files/git_records_setup.h"
+#include "cli/found_files.h"
 
 #include <string.h>
 
@@ -104,11 +105,11 @@ static int init_json(struct cli *c, const strata_init_result *made,
                            report->settings.missing);
     for (size_t i = 0; i < c->repeat_count; i++)
         (void)cli_append(c->list, cli_string(c->repeated[i]));
-    return cli_pack(c, "{s:o,s:s,s:s,s:s,s:b,s:b,s:b,s:O,s:o?}", "state_dir",
+    return cli_pack(c, "{s:o,s:s,s:s,s:s,s:b,s:b,s:b,s:O,s:o?,s:O}", "state_dir",
                     cli_string(made->state_dir), "workspace", made->workspace, "replica",
                     made->replica, "name", made->name, "created", made->created, "joined",
                     made->joined, "dry_run", cli_given(c, &opt_dry_run), "git_merge", c->list,
-                    "agents", agents);
+                    "agents", agents, "found", found_files(c));
 }
 
 static void put_init(struct cli *c, const strata_init_result *made, bool dry_run,
@@ -131,6 +132,12 @@ static void put_init(struct cli *c, const strata_init_result *made, bool dry_run
         cli_line("AGENTS.md has a block about it; no other tracked file was changed");
     else if (!clients_set_up)
         cli_line("no file of yours was changed");
+
+    size_t i;
+    const json_t *file, *found = found_files(c);
+    json_array_foreach(found, i, file)
+        cli_line("%s is %s; to take it in: %s", out_json_get(file, "path"),
+                 out_json_get(file, "what"), out_json_get(file, "command"));
 }
 
 static int cmd_init(struct cli *c)
@@ -283,7 +290,8 @@ const struct cli_command cli_init_commands[] = {
      "set up a workspace, or say where it is",
      "Creates the state directory. In a Git repository it is inside .git, so all work trees share "
      "it and Git never tracks it. Elsewhere it is DIR/.strata. Your files stay unchanged. It is "
-     "safe to run init again.\n\n"
+     "safe to run init again. It names the queues, plans and knowledge graphs that it finds, with "
+     "the command that takes each in.\n\n"
      "If a remote of the clone already has a workspace (see `strata sync`), init joins it as "
      "another copy and receives its records. If a remote cannot be reached, init creates "
      "nothing.\n\n"
