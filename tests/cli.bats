@@ -871,7 +871,7 @@ conflict() {
     }
     same "$(complete strata stat)" status
     same "$(complete strata --agent fact fact uns)" unset
-    same "$(complete strata import --format '')" "jsonl csv memory beads queue"
+    same "$(complete strata import --format '')" "jsonl csv memory beads queue taskmaster prd backlog github table tasks items"
     same "$(complete strata fact set --expect-)" --expect-absent
     same "$(complete strata completion z)" zsh
     # `log' is a command, and `log verify' is one
@@ -897,7 +897,7 @@ conflict() {
     same "$(complete strata fact '')" "set add remove unset get list"
     has "$(complete strata fact set -)" "--expect-absent"
     hasnt "$(complete strata fact get -)" "--expect-absent"
-    same "$(complete strata import --format '')" "jsonl csv memory beads queue"
+    same "$(complete strata import --format '')" "jsonl csv memory beads queue taskmaster prd backlog github table tasks items"
     same "$(complete strata import '')" FILES
     same "$(complete strata --dir '')" "FILES -/"
     same "$(complete strata log '')" verify
@@ -918,7 +918,7 @@ conflict() {
     same "$(complete "strata fact ")" "add get list remove set unset"
     same "$(complete "strata fact set --expect-a")" --expect-absent
     same "$(complete "strata fact get --expect-a")" ""
-    same "$(complete "strata import --format ")" "beads csv jsonl memory queue"
+    same "$(complete "strata import --format ")" "backlog beads csv github items jsonl memory prd queue table taskmaster tasks"
     same "$(complete "strata log v")" verify
     same "$(complete "strata log --fol")" --follow
     same "$(complete "strata completion z")" zsh

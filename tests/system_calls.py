@@ -13,7 +13,7 @@ from pathlib import Path
 SYSTEM = "src/store/system/"
 # What any file may use. No function here opens a file, so a stream is a standard one, memory, or one from SYSTEM.
 PURE = r"""mem(chr|rchr|cmp|cpy|mem|move|set) bcmp str(?!chrnul)\w+ stpcpy (m|c|re)alloc free qsort bsearch l*abs
-    v?(f|s|sn|as)?printf sscanf f?puts f?putc putchar fwrite fgets fflush fclose ferror ftell fileno std(in|out|err)
+    v?(f|s|sn|as)?printf sscanf f?puts f?putc putchar fwrite fgets fflush fclose ferror ftell fileno setvbuf std(in|out|err)
     open_memstream fmemopen getenv errno_location abort assert_fail ctype_\w+ is(alnum|alpha|cntrl|punct|print|x?digit|space|lower|upper)
     to(lower|upper) gmtime_r timegm dirname pthread_mutex_(un)?lock
     json_(?!(load|dump)(_file|fd))\w+ sqlite3_\w+ XXH\w+

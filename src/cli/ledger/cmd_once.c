@@ -102,10 +102,10 @@ static int replay(struct once *o, const strata_operation *op)
         fwrite(op->result, 1, op->result_size, stdout);
         return 0;
     }
-    cli_note(o->c, "not run again: %s ran %s (%s, exit %d); this is its output", o->key, stamp,
-             holder, k.exit);
-    if (k.exit != 0)
-        cli_note(o->c, "it failed; %s", once_again(o->key).text);
+    /* Scripts take one line of standard error for the note, and the rest for the command's. */
+    const char *failed = k.exit != 0 ? cli_format(o->c, "; %s", once_again(o->key).text) : "";
+    cli_note(o->c, "not run again: %s ran %s (%s, exit %d); this is its output%s", o->key, stamp,
+             holder, k.exit, failed);
     fwrite(k.out.p, 1, k.out.n, stdout);
     (void)cli_flush(o->c);
     fwrite(k.err.p, 1, k.err.n, stderr);

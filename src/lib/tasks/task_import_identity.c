@@ -234,7 +234,8 @@ static bool add_candidate(struct identity *x, size_t item, const char *key, bool
     if (c.origin != 0) {
         ST_ASSERT(x->origins != NULL);
         struct origin *o = &x->origins[c.origin - 1];
-        bool same_title = st_str_equal(shown(x, id, "title"), st_str_of(t->title));
+        /* A former key is the title as an earlier release spelled it. */
+        bool same_title = former || st_str_equal(shown(x, id, "title"), st_str_of(t->title));
         bool has_id = strchr(t->key, ' ') == NULL && strcmp(t->title, t->key) != 0;
         o->candidates++;
         o->same_titles += same_title;
