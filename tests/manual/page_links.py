@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""links.py - each link of the manual leads to a file and a heading, and the contents lists each page.
+"""page_links.py - each link of the manual leads to a file and a heading, and the contents lists each page.
 
 Addresses on the web are not fetched, because tests do not use the network.
 """
