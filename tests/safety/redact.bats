@@ -57,6 +57,17 @@ only_old_goes() {
     only_old_goes credentials
 }
 
+@test "the lines of the file may end with CR, or with CR LF" {
+    for end in '\r' '\r\n'; do
+        secret=Secret${#end}Secret
+        block "PRIVATE KEY" "first$secret" "second$secret" | strata fact set deploy key - -q
+        printf "%s$end" "-----BEGIN PRIVATE KEY-----" "first$secret" "second$secret" "-----END PRIVATE KEY-----" >../key
+        try 0 redact @../key --yes
+        has "$stderr" "have them too: 1, 4;"
+        run ! grep -rq "$secret" .git/strata
+    done
+}
+
 @test "a line that is given alone is always a secret" {
     strata fact set db where "host = inner.example" -q
     try 2 redact $'host = inner.example\nport = 5432' --yes

@@ -262,15 +262,28 @@ struct secret_lines {
     struct st_buf public_numbers; /* of the lines that are no secrets, as "1, 5" */
 };
 
+/* A line ends with LF, CR LF or CR. */
+static struct st_str take_line(struct st_str *text)
+{
+    struct st_str line = {text->p, 0};
+    while (line.n < text->n && text->p[line.n] != '\n' && text->p[line.n] != '\r')
+        line.n++;
+
+    st_take_front(text, line.n);
+    (void)st_take_text(text, "\r");
+    (void)st_take_text(text, "\n");
+    return line;
+}
+
 /* A value of one line is a secret, whatever it looks like: a person has chosen it. */
 static int find_secrets(strata *s, struct st_str value, struct secret_lines *out)
 {
     value = st_text_trim(value, "\r\n");
     struct st_key_reader reader = st_key_reader_begin(value);
-    bool has_several_lines = st_line_count(value) > 1;
+    bool has_several_lines = st_line_count(value) > 1 || st_text_find(value, "\r") != NULL;
 
     for (size_t number = 1; value.n > 0; number++) {
-        struct st_str line = st_line_trimmed(st_take_until(&value, '\n'));
+        struct st_str line = st_line_trimmed(take_line(&value));
         bool is_public = has_several_lines && st_line_is_public(&reader, line);
         struct st_buf *numbers = &out->public_numbers;
 
