@@ -34,6 +34,27 @@ static void test_at_the_limit_all_can_be_read(void **state)
     assert_int_equal(world_counted("a"), ST_EPOCHS_MAX);
 }
 
+static int note_warning(void *warned, const strata_finding *f)
+{
+    *(bool *)warned |= f->severity == 1 && strstr(f->what, "of its 8 epochs") != NULL;
+    return 0;
+}
+
+static void test_doctor_warns_at_three_quarters(void **state)
+{
+    (void)state;
+    world_init("a");
+    for (int epochs = 1; epochs <= ST_EPOCHS_MAX; epochs++) {
+        bool warned = false;
+        world_boot = (uint8_t)(epochs - 1);
+        strata *s = world_open("a", "ann");
+        world_set(s, "api", "port", "1");
+        expect_code(s, strata_doctor(s, false, note_warning, &warned), STRATA_OK);
+        assert_int_equal(warned, 4 * epochs >= 3 * ST_EPOCHS_MAX);
+        strata_close(s);
+    }
+}
+
 static void stay_full(void)
 {
     world_at_full_disk = stay_full;
@@ -61,6 +82,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_restarts_without_a_write_use_no_epoch),
         TEST(test_at_the_limit_all_can_be_read),
+        TEST(test_doctor_warns_at_three_quarters),
         TEST(test_a_full_disk_leaves_no_empty_epoch),
     };
     return cmocka_run_group_tests_name("epochs", tests, NULL, NULL);

@@ -4,6 +4,7 @@
 #include "lib/base/handle.h"
 #include "lib/files/file_list.h"
 #include "lib/storage/redact.h"
+#include "store/log/log_epoch.h"
 #include "store/log/snapshot_file.h"
 #include "store/system/mount_check.h"
 
@@ -75,6 +76,17 @@ static void check_writer(struct doctor *d, const struct st_state *state, struct 
     st_log_reader_close(&r);
 }
 
+/* A move to a new workspace needs planning. So the warning begins at three quarters of the limit. */
+static void check_epochs(struct doctor *d, size_t used)
+{
+    if (used >= st_epochs_max() / 4 * 3)
+        report(d, 1, "", false,
+               "this workspace has used %zu of its %zu epochs, and each restart of a machine takes "
+               "one; before writes are refused, move the facts and tasks to a new workspace with "
+               "`strata export` and `strata import`",
+               used, st_epochs_max());
+}
+
 static void check_logs(struct doctor *d)
 {
     const struct st_state *state;
@@ -95,6 +107,7 @@ static void check_logs(struct doctor *d)
         report(d, 2, d->s->log.dir, false, "the logs cannot be listed: %s", st_code_text(got));
     for (size_t i = 0; i < count; i++)
         check_writer(d, state, writers[i]);
+    check_epochs(d, state->applied.count);
     st_lib_end(d->s);
     free(writers);
 }

@@ -7,8 +7,9 @@
  * epoch, frozen, or the complete new one. If a process finds a page that is frozen or does not
  * match the identity, it repeats all steps. That may leave an unused directory with one record.
  */
-#include "store/log/log_internal.h"
+#include "store/log/log_epoch.h"
 
+#include "store/log/log_internal.h"
 #include "store/log/snapshot_file.h"
 
 #include <errno.h>
@@ -204,6 +205,11 @@ static bool suffix_is_due(const char *reason)
 #ifndef ST_EPOCHS_MAX /* a test has fewer */
 #define ST_EPOCHS_MAX ST_WRITERS_MAX
 #endif
+
+size_t st_epochs_max(void)
+{
+    return ST_EPOCHS_MAX;
+}
 
 enum st_code st_epochs_used_up(struct st_log *log)
 {
