@@ -61,7 +61,8 @@ json_t *out_entry_of_event(const strata_event *e)
         (void)snprintf(detail.text, sizeof detail.text, "%+" PRId64, e->delta);
     } else if (e->kind == STRATA_SEEN) {
         x.name = e->replica;
-        x.detail = "it received records";
+        x.detail = out_event_begins_epoch(e) ? "it began a new epoch, as after a restart"
+                                             : "it received records";
     } else if (e->kind == STRATA_SET && strcmp(e->entity, OUT_AWAITED) == 0) {
         x.kind = "agent";
         x.name = x.holder = e->attribute;
@@ -160,4 +161,11 @@ json_t *out_entry_of_command(const strata_command *k)
         .member = w->member, .id = id, .agent = k->person[0] != '\0' ? k->person : k->agent,
         .replica = "", .time_ms = k->time_ms,
         .passive = out_ends_with(k->command, "lapse") || strcmp(k->command, "expire") == 0});
+}
+
+/* An id is REPLICA-EPOCH-NUMBER, and an epoch begins with four digits that count it. */
+bool out_event_begins_epoch(const strata_event *e)
+{
+    bool in_first_epoch = strstr(e->id, "-0001") == strchr(e->id, '-');
+    return !in_first_epoch && out_ends_with(e->id, "-1");
 }

@@ -10,4 +10,8 @@ json_t *out_entry_of_event(const strata_event *e);
 json_t *out_entry_of_task(const struct task_events *t);
 json_t *out_entry_of_command(const strata_command *k);
 
+/* Whether a STRATA_SEEN event is the first record of a later epoch. That one names what the copy
+ * had before, and does not mean that anything arrived. */
+bool out_event_begins_epoch(const strata_event *e);
+
 #endif

@@ -8,6 +8,7 @@
 #include "cli/ledger/cli_ledger.h"
 #include "cli/operator/cli_operator.h"
 #include "output/task_events.h"
+#include "output/timeline_entry.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -41,7 +42,8 @@ static void put_event(const strata_event *e)
         cli_put("count %s %+" PRId64, cli_name(e->entity).text, e->delta);
         break;
     case STRATA_SEEN:
-        cli_put("received records of another copy");
+        cli_put("%s", out_event_begins_epoch(e) ? "began a new epoch, as after a restart"
+                                                : "received records of another copy");
         break;
     case STRATA_ACK:
         cli_put("an overwritten value was marked as seen");
