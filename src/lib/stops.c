@@ -1,7 +1,9 @@
 /* stops.c - the states in which a whole copy refuses work until a person acts. Each check reads at
  * most a few small files, because `status` and `prime` run it. */
 #include "core/ledger/cluster_state.h"
+#include "ledger/ledger_probe.h"
 #include "lib/ledger/ledger_access.h"
+#include "store/log/log_probe.h"
 #include "store/system/disk_room.h"
 #include "store/system/file_replace.h"
 
@@ -36,8 +38,8 @@ static void report(struct stop_search *x, int kind, const char *witness)
 
 static void check_log(struct stop_search *x)
 {
-    const struct st_log *log = &x->s->log;
-    if (log->damaged)
+    struct st_log *log = &x->s->log;
+    if (st_log_is_damaged(log))
         report(x, STRATA_STOP_DAMAGED, "log");
     if (log->epochs_used_up)
         report(x, STRATA_STOP_EPOCHS, "log");
@@ -75,6 +77,10 @@ static int check_ledger(struct stop_search *x)
     int code = strata_coordinator_get(s, &ledger);
     if (code != STRATA_OK)
         return code == STRATA_UNAVAILABLE ? STRATA_OK : code; /* a copy without a ledger */
+
+    const struct st_fault *damage = st_ledger_damage(s->ledger);
+    if (damage != NULL)
+        return st_lib_fault(s, damage);
 
     if (ledger.here && ledger.doubt)
         report(x, STRATA_STOP_NEW_KEYS, ROLE_FILE);

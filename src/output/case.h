@@ -23,6 +23,7 @@ struct out_cases {
     const struct out_waiting_query *query;
     struct out_case *list;
     size_t count, cap;
+    bool ledger_damaged; /* so the kinds that need the ledger cannot be read */
 };
 
 /* --- waiting_kinds.c: three steps, each more costly. They return a code of strata.h. ----------- */
@@ -39,6 +40,9 @@ int out_command_case_find(struct out_cases *all);
 int out_command_case_describe(strata *s, struct out_case *c);
 int out_stop_cases_find(struct out_cases *all);
 int out_stop_case_describe(strata *s, struct out_case *c);
+/* The same for OUT_CYCLE (waiting_cycles.c). */
+int out_cycle_cases_find(struct out_cases *all);
+int out_cycle_case_describe(strata *s, struct out_case *c);
 
 static inline bool out_case_is_stop(const struct out_case *c)
 {

@@ -73,6 +73,9 @@ int out_waiting(strata *s, const struct out_waiting_query *query, json_t **out)
 {
     struct out_cases all = {.s = s, .query = query};
     int code = out_cases_find(&all);
+    if (code == STRATA_DAMAGED && all.ledger_damaged)
+        code = STRATA_OK;
+
     size_t shown = query->limit != 0 && query->limit < all.count ? query->limit : all.count;
     for (size_t i = 0; i < all.count && code == STRATA_OK && !query->brief; i++)
         code = weigh(s, &all.list[i]);

@@ -25,6 +25,7 @@ enum out_case_kind {
     OUT_STORAGE,
     OUT_COORDINATOR,
     OUT_CLUSTER,
+    OUT_CYCLE,
     OUT_CASE_KINDS
 };
 extern const char *const out_case_kinds[OUT_CASE_KINDS]; /* "conflict", ... */

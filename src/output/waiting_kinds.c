@@ -377,6 +377,8 @@ int out_cases_find(struct out_cases *all)
         code = find_operations(all, STRATA_OP_PROPOSED);
     if (code == STRATA_OK && out_cases_want(all, OUT_COMMAND))
         code = out_command_case_find(all);
+    if (code == STRATA_OK && out_cases_want(all, OUT_CYCLE))
+        code = out_cycle_cases_find(all);
     if (code == STRATA_OK)
         code = out_budget_cases_find(all);
     return code == STRATA_OK && out_cases_want(all, OUT_SILENT) ? find_silent(all) : code;
@@ -402,6 +404,8 @@ int out_case_weigh(strata *s, struct out_case *c)
     c->held_up = json_object();
     if (c->kind == OUT_FAILED || c->kind == OUT_REVIEW)
         return strata_task_dependents(s, c->subject, OUT_HELD_UP_NAMED, note_task, c->held_up);
+    if (c->kind == OUT_CYCLE)
+        return hold_up(s, c, c->subject);
     int code = operation != NULL ? out_add_description(s, operation) : STRATA_OK;
     if (code == STRATA_OK)
         code = hold_up(s, c, out_json_get(operation, "task"));
@@ -422,6 +426,8 @@ int out_case_describe(strata *s, struct out_case *c)
         return out_budget_case_describe(s, c);
     if (c->kind == OUT_COMMAND)
         return out_command_case_describe(s, c);
+    if (c->kind == OUT_CYCLE)
+        return out_cycle_case_describe(s, c);
     if (out_case_is_stop(c))
         return out_stop_case_describe(s, c);
     if (c->kind == OUT_SILENT)

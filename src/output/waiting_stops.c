@@ -12,6 +12,10 @@
 
 /* The service runs, but reaches no majority. Only its status file knows that. */
 #define STOP_NO_MAJORITY STRATA_STOPS
+/* The library cannot look for the ledger's stops then, and fails. */
+#define STOP_LEDGER_DAMAGED (STRATA_STOPS + 1)
+/* It was given up, or deleted. */
+#define STOP_LEDGER_GONE (STRATA_STOPS + 2)
 
 #define ANOTHER_DECIDES                                                                            \
     {                                                                                              \
@@ -92,6 +96,27 @@ static const struct stop_text {
          NO_LEDGER,
          {{"start", "Start it", .terminal = true,
            .call = {{"cluster", "start"}, .subject = "", .unguarded = true}}}},
+    [STOP_LEDGER_DAMAGED] =
+        {OUT_STORAGE,
+         "ledger-damaged",
+         "the ledger of this copy is damaged",
+         "",
+         NO_LEDGER,
+         {{"repair", "Repair it", .terminal = true,
+           .call = {{"doctor"}, {"--fix"}, .subject = "", .unguarded = true}},
+          {"give-up", "No repair helps; give the ledger up", .terminal = true,
+           .call = {{"doctor"}, {"--fix", "--give-up-ledger"}, .subject = "", .unguarded = true}}}},
+    [STOP_LEDGER_GONE] =
+        {OUT_STORAGE,
+         "ledger-gone",
+         "the ledger of this copy is gone",
+         "if another copy has it, `strata merge-state` of that copy brings it back",
+         NO_LEDGER,
+         {{"force",
+           "No copy has it; begin a new one",
+           {{"coordinator", "move"}, {"--force", "--reason", "TEXT"}, .subject = ""},
+           .input = "What happened to it?",
+           .terminal = true}}},
     [STOP_NO_MAJORITY] = {OUT_CLUSTER,
                           "unavailable",
                           "the cluster is unavailable",
@@ -162,6 +187,25 @@ static int add_outage(struct out_cases *all)
     return add_stop(all, STOP_NO_MAJORITY, since_ms, advice != NULL ? advice : "");
 }
 
+static int add_ledger_damage(struct out_cases *all)
+{
+    strata_error why = *strata_last_error(all->s);
+    struct st_pathname logs = st_path_in(strata_state_dir(all->s), "strong/log");
+    uint64_t since_ms = (uint64_t)st_file_mtime_ns(logs.text) / 1000000;
+    all->ledger_damaged = true;
+    return add_stop(all, STOP_LEDGER_DAMAGED, since_ms, why.message);
+}
+
+static int add_ledger_loss(struct out_cases *all)
+{
+    const char *state = strata_state_dir(all->s);
+    if (st_exists(st_path_in(state, "strong").text))
+        return STRATA_OK;
+
+    uint64_t since_ms = (uint64_t)st_file_mtime_ns(state) / 1000000;
+    return add_stop(all, STOP_LEDGER_GONE, since_ms, texts[STOP_LEDGER_GONE].advice);
+}
+
 int out_stop_cases_find(struct out_cases *all)
 {
     if (all->query->kinds != 0 && (all->query->kinds & OUT_STOP_KINDS) == 0)
@@ -169,6 +213,10 @@ int out_stop_cases_find(struct out_cases *all)
 
     struct stops stops = {0};
     int code = strata_stop_each(all->s, note_stop, &stops);
+    if (code == STRATA_DAMAGED)
+        code = add_ledger_damage(all);
+    else if (code == STRATA_OK)
+        code = add_ledger_loss(all);
     for (int stop = 0; stop < STRATA_STOPS && code == STRATA_OK; stop++)
         if (stops.present[stop])
             code = add_stop(all, stop, stops.since_ms[stop], texts[stop].advice);

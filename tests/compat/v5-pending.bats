@@ -13,7 +13,7 @@ setup() {
     try 0 op list --json
     json '[.. | .exit_status? | numbers] == [3]'
     try 0 pending --json
-    json '.data.counts | [.command, .storage, .coordinator, .cluster] == [1, 0, 0, 0]'
+    json '.data.counts | [.command, .storage, .coordinator, .cluster, .cycle] == [1, 0, 0, 0, 0]'
     json '.data.cases[0] | .evidence.count == 1 and .evidence.operations[0].key == "a"'
     json '.data.cases[0].answers | map([.name, .terminal]) == [["again", false], ["accept", false]]'
     person 0 op accept --all --json

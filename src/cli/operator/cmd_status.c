@@ -113,7 +113,8 @@ static void put_waiting(const json_t *waiting)
                                                       [OUT_COMMAND] = "about failed commands",
                                                       [OUT_STORAGE] = "about the storage",
                                                       [OUT_COORDINATOR] = "about the coordinator",
-                                                      [OUT_CLUSTER] = "about the cluster"};
+                                                      [OUT_CLUSTER] = "about the cluster",
+                                                      [OUT_CYCLE] = "about a cycle of tasks"};
     const json_t *counts = json_object_get(waiting, "counts");
     const char *before = " (strata pending): ";
     cli_put("pending    %lld", json_integer_value(json_object_get(waiting, "total")));

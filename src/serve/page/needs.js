@@ -28,6 +28,7 @@ const KINDS = {
   storage: 'Storage',
   coordinator: 'Coordinator',
   cluster: 'Cluster',
+  cycle: 'Cycle of tasks',
 };
 
 const state = {
