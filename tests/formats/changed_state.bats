@@ -21,7 +21,7 @@ pay() { try "$1" once --key pay-oslo -- sh -c 'echo paid >>"$EFFECTS"'; }
 restored() { # restored [OPTION...]: the segment is ../original again, and work goes on
     try 1 doctor
     try 0 doctor --fix "$@"
-    has "$output" "is in order"
+    has "$output" "${verdict:-is in order}"
     cmp "$segment" ../original
     try 0 fact set api owner ann
 }
@@ -42,6 +42,8 @@ leave_a_stand_in() {
         same "$(strata fact get api port)" 8080
         try 1 doctor
         has "$output" "changed the log, first in line 1"
+        # This edit replaces every file, so the state looks like a copy, which does not decide.
+        [[ $edit != with_find* ]] || verdict="nothing is damaged, but work is stopped"
         restored
         same "$(strata fact get db host)" oslo-a
     done
@@ -316,6 +318,7 @@ leave_a_stand_in() {
     has "$(strata doctor)" "is in order"
     cd ../other
     strata merge-state ../work
+    person 0 coordinator ack
     same "$(strata fact get db host) $(strata fact get web host)" "bergen-a lima"
     grep builds "$segment" >.strata/quarantine/1.tail
     try 0 quarantine restore 1.tail

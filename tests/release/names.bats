@@ -132,5 +132,5 @@ ignoring_case() {
     cp "$STRATA" ../cellar/1/strata
     ln -s ../cellar/1/strata ../bin
     PATH=$BATS_TEST_TMPDIR/bin:$PATH command strata init --git-merge '*.md'
-    has "$(git config --get-regexp '^merge\..*driver')" "/bin/strata' merge-driver"
+    has "$(git config --get-regexp '^merge\..*driver')" "p='$BATS_TEST_TMPDIR/bin/strata';"
 }

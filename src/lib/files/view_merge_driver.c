@@ -68,8 +68,7 @@ static const struct st_view *view_of(const char *key)
 {
     char name[ST_BLOCK_KEY_SIZE];
     snprintf(name, sizeof name, "%.*s", (int)strcspn(key, ":"), key);
-    const struct st_view *view = st_view_find(name);
-    return view != &st_view_adopted_queue ? view : NULL; /* that one has no block */
+    return st_view_find(name);
 }
 
 static bool has_key(const struct view_merge *m, const char *key)
@@ -85,7 +84,9 @@ static void keys_find(struct view_merge *m, struct st_str text)
     struct st_str line;
     while (st_line_next(&text, &line) && m->key_count < KEYS_MAX) {
         char *key = m->keys[m->key_count];
-        if (st_block_mark_key(line, key) && view_of(key) != NULL && !has_key(m, key))
+        const struct st_view *view = st_block_mark_key(line, key) ? view_of(key) : NULL;
+        bool has_block = view != NULL && view != &st_view_adopted_queue;
+        if (has_block && !has_key(m, key))
             m->key_count++;
     }
 }
