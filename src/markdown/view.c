@@ -7,8 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static const struct st_view *const views[] = {&st_view_heartbeat, &st_view_facts, &st_view_queue,
-                                              &st_view_adopted_queue};
+static const struct st_view *const views[] = {&st_view_heartbeat, &st_view_facts, &st_view_queue};
 
 const struct st_view *st_view_at(size_t i)
 {
@@ -21,7 +20,7 @@ const struct st_view *st_view_find(const char *name)
     for (size_t i = 0; (v = st_view_at(i)) != NULL; i++)
         if (strcmp(v->name, name) == 0)
             return v;
-    return NULL;
+    return strcmp(name, st_view_adopted_queue.name) == 0 ? &st_view_adopted_queue : NULL;
 }
 
 static bool plain(const char *subject)

@@ -246,7 +246,7 @@ struct st_view {
 
 /* NULL when there is no view of that name. */
 const struct st_view *st_view_find(const char *name);
-/* The i-th, or NULL. */
+/* The i-th of those that are a block, or NULL. */
 const struct st_view *st_view_at(size_t i);
 
 /* The key in a block's markers; the subject as it is, or its hash where it has other characters

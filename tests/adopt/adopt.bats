@@ -149,6 +149,9 @@ END
     grep -qx -- '- Branch: one' QUEUE.md
     strata done key:PR-2
     grep -q '^## \[x\] \[seq:3\].* PR-2: test' QUEUE.md
+    echo '- [ ] a step' >>QUEUE.md
+    try 0 list
+    [[ $stderr == *"checklist of task 3"* ]]
 }
 
 @test "a file that was imported before, or has a view, doubles no task" {
@@ -191,6 +194,16 @@ END
     : >QUEUE.md
     states "1 ready, 2 ready, 3 done"
     diff <(grep -v strata:queue whole) <(grep -v strata:queue QUEUE.md)
+}
+
+@test "a merge of Git that leaves two lines for a task counts both ticks" {
+    adopt <<<$'- [ ] a\n- [ ] b'
+    cp QUEUE.md base
+    sed '/ b$/s/\[ \]/[x]/' QUEUE.md >theirs
+    strata done 1
+    strata merge-driver base QUEUE.md theirs 7 QUEUE.md
+    states "1 done, 2 done"
+    same "$(grep -c seq: QUEUE.md)" 2
 }
 
 @test "a cycle refuses the adoption, and changes nothing" {

@@ -147,6 +147,27 @@ static void report_unread(struct update *u)
     st_map_release(&old);
 }
 
+/* The boxes below a heading such as "PR-7: title" are that task's checklist. An author who appends
+ * one to the file may mean a task of its own. */
+static void report_appended_box(struct update *u)
+{
+    const struct st_md *md = &u->file.plan.md;
+    if (md->count == 0 || u->next->adoption != NULL)
+        return;
+    const struct st_md_line *last = &md->lines[md->count - 1];
+    const struct st_file_line *line = &u->file.lines[last->number - 1];
+    bool is_box = line->part == ST_PART_NOTE && st_text_starts(line->text, "- [ ] ");
+    if (!is_box || u->file.tasks[line->task - 1].fate != ST_FATE_KNOWN ||
+        memmem(u->base->text.p, u->base->text.n, line->text.p, line->text.n) != NULL)
+        return;
+
+    struct st_str number = u->file.tasks[line->task - 1].number;
+    st_lib_notice(u->s,
+                  "%s, line %u is in the checklist of task %.*s; for a task of its own, write "
+                  "`## [ ] title`",
+                  u->e->path, last->number, (int)number.n, number.p);
+}
+
 /* Finds what to record, in one read of the state. */
 static int find_changes(struct update *u, const struct st_edits *edits, struct st_file_ops *ops,
                         struct st_new_tasks *new)
@@ -250,6 +271,7 @@ static int record(struct update *u)
     if (new.awaited > 0)
         return await_records(u, new.awaited);
     report_unread(u);
+    report_appended_box(u);
 
     size_t added = 0, refused = 0;
     code = add_tasks(u, &new, &added);
