@@ -399,6 +399,7 @@ program_sources = files(
   'formats/markdown_tasks.c',
   'formats/memory_import.c',
   'formats/task_record_links.c',
+  'formats/task_record_text.c',
   'formats/task_records.c',
   'formats/task_records_csv.c',
   'formats/task_records_json.c',

@@ -141,7 +141,7 @@ static void leave_out(struct task_reader *r, struct st_str name)
 
 /* --- fields ----------------------------------------------------------------------------------- */
 
-static void hold_for(struct task_reader *r, struct st_str name, struct st_str value)
+void task_record_hold(struct task_reader *r, struct st_str name, struct st_str value)
 {
     char why[200];
     name = st_text_cut(name, 60);
@@ -194,12 +194,18 @@ static void read_agent(struct task_reader *r, struct st_str value)
     import_note(r->im, "a task with an assignee goes only to the agent of that name");
 }
 
+static struct st_str take_letters(struct st_str *text)
+{
+    size_t size = 0;
+    while (size < text->n && isalpha((unsigned char)text->p[size]))
+        size++;
+    return st_take_front(text, size);
+}
+
 static bool label_holds(struct st_str label)
 {
     struct st_str rest = label;
-    while (rest.n > 0 && isalpha((unsigned char)rest.p[0]))
-        st_take_front(&rest, 1);
-    struct st_str first = {label.p, label.n - rest.n};
+    struct st_str first = take_letters(&rest);
 
     return st_word_in(first, "blocked,waiting,awaiting,hold,paused,deferred,postponed") ||
            st_word_in(label, "on hold,wontfix,won't fix,duplicate,invalid,icebox,draft,triage,"
@@ -208,7 +214,7 @@ static bool label_holds(struct st_str label)
                              "needs triage,needs design,needs human");
 }
 
-/* "priority: high", "P1", "status/blocked". A bare "high" may be about anything. */
+/* "priority: high", "prio:p1", "P1", "status/blocked". A bare "high" may be about anything. */
 static void read_label(struct task_reader *r, struct st_str name, struct st_str label)
 {
     size_t start = label.n;
@@ -219,13 +225,14 @@ static void read_label(struct task_reader *r, struct st_str name, struct st_str 
         last = trimmed(st_text_from(last, 1));
 
     if (label_holds(label) || label_holds(last))
-        hold_for(r, name, label);
+        task_record_hold(r, name, label);
 
-    bool named = label.n > 8 && strncasecmp(label.p, "priority", 8) == 0;
+    struct st_str level = label;
+    bool named = st_word_in(take_letters(&level), "priority,prio") && level.n > 0;
     bool code = label.n == 2 && tolower((unsigned char)label.p[0]) == 'p';
     int *priority = &r->draft.record.item.priority;
     if (*priority < 0 && (named || code))
-        *priority = st_word_priority(named ? st_text_from(label, 9) : label);
+        *priority = st_word_priority(named ? st_text_from(level, 1) : label);
 }
 
 static void read_not_before(struct task_reader *r, struct st_str name, struct st_str value)
@@ -238,7 +245,7 @@ static void read_not_before(struct task_reader *r, struct st_str name, struct st
         out_stamp(ms, stamp);
         r->draft.record.item.not_before = import_keep(r->im, st_str_of(stamp));
     } else if (!says_no(value)) {
-        hold_for(r, name, value);
+        task_record_hold(r, name, value);
     }
 }
 
@@ -297,11 +304,11 @@ static bool read_field(struct task_reader *r, enum record_field field, struct st
         return false;
     case FIELD_HOLD:
         if (!says_no(value))
-            hold_for(r, name, value);
+            task_record_hold(r, name, value);
         return !says_no(value);
     case FIELD_APPROVED:
         if (!st_word_in(value, "true,yes,y,1,x,approved"))
-            hold_for(r, name, value);
+            task_record_hold(r, name, value);
         return true;
     case FIELD_NOT_BEFORE:
         read_not_before(r, name, value);
@@ -354,7 +361,7 @@ void task_record_add(struct task_reader *r, struct st_str name, struct st_str va
     r->has_state |= field == FIELD_STATUS || field == FIELD_DONE;
     value = trimmed(value);
     if (value.n == 0 && field == FIELD_APPROVED)
-        hold_for(r, name, ST_STR("(empty)"));
+        task_record_hold(r, name, ST_STR("(empty)"));
     if (value.n == 0)
         return;
 
@@ -406,7 +413,7 @@ static const char *state_of_status(struct task_reader *r)
 
     struct st_str word = st_word_state(&r->words, st_str_of(d->status));
     if (!st_word_in(word, "open,done,cancelled,failed"))
-        hold_for(r, ST_STR("status"), st_str_of(d->status));
+        task_record_hold(r, ST_STR("status"), st_str_of(d->status));
     return import_keep(r->im, word);
 }
 
@@ -420,7 +427,7 @@ static const char *state_of(struct task_reader *r)
     if (d->done != NULL && says_done(d->done)) {
         state = "done";
     } else if (d->done != NULL && (!says_no(st_str_of(d->done)) || strcmp(state, "done") == 0)) {
-        hold_for(r, ST_STR("done"), st_str_of(d->done));
+        task_record_hold(r, ST_STR("done"), st_str_of(d->done));
         state = "open";
     }
 
@@ -432,29 +439,6 @@ static const char *state_of(struct task_reader *r)
 }
 
 /* --- the end of a record ---------------------------------------------------------------------- */
-
-/* On GitHub, people write "Blocked by #12" or "Depends on: #3, #4" on a line of its own. */
-static void read_links_in_text(struct task_reader *r)
-{
-    static const char *const starts[] = {"blocked by", "blocked on", "depends on", "waiting for",
-                                         "waiting on"};
-
-    for (struct st_str rest = st_buf_str(&r->text), line; st_line_next(&rest, &line);) {
-        line = st_text_trim(line, " \t*_->.");
-        for (size_t i = 0; i < sizeof starts / sizeof *starts; i++) {
-            size_t size = strlen(starts[i]);
-            if (line.n <= size || strncasecmp(line.p, starts[i], size) != 0)
-                continue;
-
-            struct st_str names = st_text_trim(st_text_from(line, size), " \t*_:");
-            bool names_issue = st_text_find(names, "#") != NULL || st_text_starts(names, "http");
-            if (names_issue)
-                add_reference(r, FIELD_DEPENDS, names);
-            else if (!st_word_is_none(names) && !st_text_starts(st_text_from(line, size), " the "))
-                hold_for(r, st_str_of(starts[i]), names);
-        }
-    }
-}
 
 static void find_title(struct task_reader *r)
 {
@@ -500,7 +484,7 @@ static bool complete(struct task_reader *r)
     }
 
     if (r->tracker->links_in_text)
-        read_links_in_text(r);
+        task_record_read_text_links(r);
     item->state = state_of(r);
     if (d->hold != NULL && !task_is_finished(item))
         import_doubt(r->im, "`%.60s` is held, because of `%s`", item->title, d->hold);

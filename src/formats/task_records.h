@@ -119,8 +119,15 @@ enum record_field task_reader_field(struct task_reader *r, struct st_str name);
 void task_record_begin(struct task_reader *r);
 /* Both texts are borrowed, the name until the record ends. `listed`: it is an element of a list. */
 void task_record_add(struct task_reader *r, struct st_str name, struct st_str value, bool listed);
+/* Holds the task, unless it is finished. The report quotes both texts, which are copied. */
+void task_record_hold(struct task_reader *r, struct st_str name, struct st_str value);
 /* Returns the record's number; 0 if it is no task, or has an error. */
 size_t task_record_end(struct task_reader *r);
+
+/* --- task_record_text.c ----------------------------------------------------------------------- */
+
+/* Adds the dependencies and holds that the text of the current record states. */
+void task_record_read_text_links(struct task_reader *r);
 
 /* --- task_record_links.c ---------------------------------------------------------------------- */
 

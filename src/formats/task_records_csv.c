@@ -83,6 +83,20 @@ static const struct tracker *tracker_of(const struct task_table *t)
 
 /* --- rows ------------------------------------------------------------------------------------- */
 
+/* Linear guards each text that begins with a sign, such as a list or a quotation, and not only a
+ * formula. */
+static struct st_str unguarded(const struct task_table *t, const char *cell)
+{
+    static const char *const signs[] = {"+", "-", "=",  "@",  "<",  ">", "∑", "√", "∏",
+                                        "≤", "≥", "＜", "＞", "＝", "≠", "±", "÷", "×"};
+
+    if (t->reader.tracker == &tracker_linear && cell[0] == CSV_GUARD)
+        for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+            if (st_text_starts(st_str_of(cell + 1), signs[i]))
+                return st_str_of(cell + 1);
+    return st_str_of(csv_unguarded(cell));
+}
+
 static void read_row(struct task_table *t)
 {
     struct import *im = t->c.im;
@@ -97,7 +111,7 @@ static void read_row(struct task_table *t)
         struct cell cell;
         st_buf_reset(&t->c.text);
         more = csv_read_field(&t->c, &cell);
-        struct st_str value = st_str_of(csv_unguarded(csv_text(&t->c, cell, true)));
+        struct st_str value = unguarded(t, csv_text(&t->c, cell, true));
 
         if (count < t->width) {
             struct st_str name = t->names[count];

@@ -32,6 +32,31 @@ field() { strata show "$1" --json | jq -r ".data.$2"; }
     has "$stderr" "does not name all issues that block it"
 }
 
+@test "GitHub: blockers in a list below a heading, and short labels for priorities" {
+    cat >issues.json <<'END'
+[{"number":1,"title":"dig","labels":[{"name":"prio:p1"}],"body":"## Blocked by\n\nNone - start now"},
+ {"number":2,"title":"rake","labels":[{"name":"priority: low"}],"body":"### Depends on\n\n_No response_"},
+ {"number":3,"title":"sow","body":"## Blocked by\r\n\r\n- #1 (the bed)\r\n- [ ] #2\r\n\r\n## See\r\n- #4"},
+ {"number":4,"title":"water","body":"**Blocked by:**\n- #1\n\nLike these:\n- #2"},
+ {"number":5,"title":"weed","body":"## Dependencies\n- a hoe\n- Requires: #2 (soil first)\n- #1"},
+ {"number":6,"title":"sell","body":"## Blocked by\n\nA permit"},
+ {"number":7,"title":"rest","body":"Requires a chair.\n## Dependencies\n- Blocks: #9"},
+ {"number":8,"title":"reap","body":"Blocked by #1 (the bed) and #2"}]
+END
+    try 0 import issues.json
+    same "$(tasks)" "gh-1 ready P1; gh-2 ready P3; gh-3 waiting P2; gh-4 waiting P2; gh-5 waiting P2; gh-6 held P2; gh-7 ready P2; gh-8 held P2"
+    same "$(field 3 'depends | length') $(field 4 'depends | length') $(field 5 'depends | length')" "2 1 2"
+    has "$stderr" "A permit"
+}
+
+@test "Linear: the quote that guards a leading sign is no part of the text" {
+    printf '%s\n' ID,Team,Title,Description,Status,Triaged "L-1,L,'@ann digs,'> deep,Todo," \
+        "L-2,L,'tis time,'- rake,Todo," >linear.csv
+    try 0 import linear.csv
+    same "$(field 1 title)|$(field 1 data)" "@ann digs|> deep"
+    same "$(field 2 title)|$(field 2 data)" "'tis time|- rake"
+}
+
 @test "Jira: links in repeated columns, parents by id, resolutions and flags" {
     try 0 import "$samples/jira.csv"
     same "$(tasks)" "G-1 waiting P1; G-2 ready P2; G-3 waiting P0; G-4 cancelled P3; G-5 held P2; G-6 done P2"
