@@ -122,11 +122,11 @@ void st_queue_file_rename(struct st_str text, const char *name, struct st_buf *o
 /* --- edits (queue_file_edits.c) --------------------------------------------------------------- */
 
 /* Sets the fate of each task, and finds the edits of the tasks that `base` shows. They are for
- * st_queue_apply(). A file that has lost its marker may be an old text, so it reopens no task, and
- * a person decides about its removals. */
+ * st_queue_apply(). A file that has lost its marker may be an old text, so a person decides about
+ * its removals, and it neither reopens a task nor ends a hold: out->unknown counts those. */
 enum st_code st_queue_file_compare(struct st_queue_file *f, struct st_queue_version *base,
                                    struct st_edits *out);
-/* Whether the file has at least half of the version's tasks, in unchanged lines. */
+/* Whether the file has at least half of the version's tasks. */
 bool st_queue_file_resembles(const struct st_queue_file *f, const struct st_queue_version *v);
 /* Adds operations that make changed notes the data of their tasks. */
 void st_queue_file_note_edits(struct st_view_call *c, struct st_queue_file *f,

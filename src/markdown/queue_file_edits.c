@@ -15,6 +15,7 @@ struct file_comparison {
     struct st_queue_version *base;
     struct st_md *md;
     struct st_map seen; /* by scope */
+    size_t ignored;     /* changes of a state that a text without a marker may not make */
 };
 
 /* The task that the base shows with this number; NULL. */
@@ -31,14 +32,31 @@ static bool is_unchanged(const struct st_queue_file *f, const struct st_file_tas
     return st_str_equal(f->lines[task->line].read->text, base->lines[shown->line].read->text);
 }
 
+static bool titles_begin_alike(const struct st_file_task *a, const struct st_file_task *b)
+{
+    const char *one = a->planned->item.title, *other = b->planned->item.title;
+    if (one == NULL || other == NULL)
+        return false;
+    return st_text_starts(st_str_of(one), other) || st_text_starts(st_str_of(other), one);
+}
+
+/* A number alone proves nothing: another plan may have taken the file's place. */
 bool st_queue_file_resembles(const struct st_queue_file *f, const struct st_queue_version *v)
 {
-    size_t unchanged = 0;
+    struct st_map titles = {0};
+    for (size_t i = 0; i < v->file.task_count; i++)
+        *st_map_at(&titles, 0, st_str_of(v->file.tasks[i].planned->item.title)) = true;
+
+    size_t alike = 0;
     for (size_t i = 0; i < f->task_count; i++) {
-        const struct st_file_task *shown = shown_task(v, f->tasks[i].seq);
-        unchanged += shown != NULL && is_unchanged(f, &f->tasks[i], &v->file, shown);
+        const struct st_file_task *task = &f->tasks[i];
+        const struct st_file_task *shown = shown_task(v, task->seq);
+        if (shown != NULL)
+            alike += titles_begin_alike(task, shown);
+        else
+            alike += st_map_get(&titles, 0, st_str_of(task->planned->item.title));
     }
-    return unchanged > 0 && 2 * unchanged >= v->shown.line_count;
+    return st_map_release(&titles) && alike > 0 && 2 * alike >= v->shown.line_count;
 }
 
 static bool is_finished(struct st_str state)
@@ -245,7 +263,7 @@ static void apply_fields(struct st_md *md, const struct st_listed *changed,
 }
 
 /* A changed box says most, then a changed status, and then a move. */
-static void apply_state(const struct file_comparison *c, const struct st_file_task *task,
+static void apply_state(struct file_comparison *c, const struct st_file_task *task,
                         struct st_str status, const struct st_task_line *before,
                         struct st_task_line *line)
 {
@@ -257,8 +275,11 @@ static void apply_state(const struct file_comparison *c, const struct st_file_ta
     else if (!box_changed && moved_to != NULL && !st_queue_section_fits(was, moved_to))
         set_state(line, st_str_of(moved_to));
 
-    bool reopens = is_finished(was) && !is_finished(st_queue_word_of(line, before));
-    if (reopens && c->f->marker_count == 0) {
+    struct st_str is = st_queue_word_of(line, before);
+    bool reopens = is_finished(was) && !is_finished(is);
+    bool ends_hold = !st_str_equal(was, is) && st_str_equal(is, ST_STR("open"));
+    if ((reopens || ends_hold) && c->f->marker_count == 0) {
+        c->ignored++;
         line->box = before->box;
         line->state = before->state;
     }
@@ -316,6 +337,7 @@ static void sort_edits(struct file_comparison *c, struct st_edits *edits)
         edits->list[count++] = edit;
     }
     edits->count = count;
+    edits->unknown = c->ignored;
 
     for (size_t i = 0; i < edits->below_count && i < ST_EDITS_NAMED_MAX; i++)
         edits->unread[i].line = (uint32_t)c->f->tasks[edits->unread[i].line - 1].line + 1;

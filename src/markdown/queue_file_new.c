@@ -14,7 +14,8 @@ enum scope {
     TITLE_COUNT, /* how many new lines have each title */
     LISTED,      /* from the title of a task in the queue to its line, from 1 */
     PLAN_KEY,    /* from a key in the plan to the file's task, from 1 */
-    NEW_TASK,    /* the same to the new task, from 1 */
+    NEW_SEQ,     /* from the seq in a line to the new task, from 1 */
+    NEW_TASK,    /* from a key in the plan to the new task, from 1 */
 };
 
 struct sorting {
@@ -173,6 +174,9 @@ static void sort_line(struct sorting *s, struct st_file_task *task)
         new.wanted = 0;
     s->out->list[s->out->count++] = new;
     *st_map_at(&s->seen, NEW_TASK, st_str_of(item->key)) = s->out->count;
+    size_t *by_seq = st_map_at(&s->seen, NEW_SEQ, task->seq);
+    if (*by_seq == 0)
+        *by_seq = s->out->count;
 }
 
 /* --- items ------------------------------------------------------------------------------------ */
@@ -192,6 +196,17 @@ static const char *link_target(struct sorting *s, const char *plan_key)
     return st_queue_is_number(name) ? st_queue_entity(c, name).p : plan_key;
 }
 
+/* An author may give a new line a number that is taken. The author's other new lines then mean that
+ * line, and not the older task. */
+static const char *dependency_target(struct sorting *s, const strata_task_item *item,
+                                     const char *plan_key)
+{
+    size_t new = st_map_get(&s->seen, NEW_SEQ, st_str_of(plan_key));
+    if (new != 0 && s->out->list[new - 1].key != item->key)
+        return s->out->list[new - 1].key;
+    return link_target(s, plan_key);
+}
+
 static void fill_links(struct sorting *s, strata_task_item *item)
 {
     const struct strata_task_link *planned = item->links;
@@ -203,10 +218,16 @@ static void fill_links(struct sorting *s, strata_task_item *item)
     if (!st_view_allocated(s->call, links != NULL) || links == NULL)
         return;
 
-    for (size_t i = 0; i < planned_count; i++)
-        if (strcmp(planned[i].kind, STRATA_LINK_FORMER_KEY) != 0)
-            links[item->link_count++] =
-                (struct strata_task_link){planned[i].kind, link_target(s, planned[i].key)};
+    for (size_t i = 0; i < planned_count; i++) {
+        struct strata_task_link link = planned[i];
+        if (strcmp(link.kind, STRATA_LINK_FORMER_KEY) == 0)
+            continue;
+        if (strcmp(link.kind, "depends") == 0)
+            link.key = dependency_target(s, item, link.key);
+        else
+            link.key = link_target(s, link.key);
+        links[item->link_count++] = link;
+    }
     if (item->parent != NULL)
         item->parent = link_target(s, item->parent);
 }

@@ -206,6 +206,31 @@ END
     same "$(grep -c seq: QUEUE.md)" 2
 }
 
+@test "new lines mean each other by a number that is taken" {
+    adopt <<<'[seq:1] one'
+    strata add two
+    printf '%s\n' '[seq:2] build' '[seq:3] [depends:2] deploy' >>QUEUE.md
+    strata done 2
+    states "1 ready, 2 done, 3 waiting, 4 ready"
+}
+
+@test "a rewrite without the comment counts, but frees no task" {
+    adopt <<<$'## Todo\n[seq:1] pack\n- [ ] load\n- [x] plan'
+    printf '%s\n' '## Todo' '[seq:1] pack crates' '- [ ] plan' '## Blocked' '- [ ] load' >QUEUE.md
+    states "1 ready, 2 blocked, 3 done"
+    printf '%s\n' '## Todo' '[seq:1] pack crates' '- [x] plan' '- [ ] load' '## Blocked' >QUEUE.md
+    try 0 list
+    [[ $stderr == *"could not be applied"* ]]
+    states "1 ready, 2 blocked, 3 done"
+}
+
+@test "an appended line that takes its state from the last heading gets a note" {
+    farm
+    echo '- buy milk' >>QUEUE.md
+    try 0 list
+    [[ $stderr == *"is done, because it stands below"* ]]
+}
+
 @test "a cycle refuses the adoption, and changes nothing" {
     printf '%s\n' '[seq:1] [depends:2] a' '[seq:2] [depends:1] b' | tee before >QUEUE.md
     try 2 view add queue --adopt

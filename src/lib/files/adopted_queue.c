@@ -168,6 +168,23 @@ static void report_appended_box(struct update *u)
                   u->e->path, last->number, (int)number.n, number.p);
 }
 
+/* `echo >>` puts a line below the last heading, whatever that says. */
+static void report_appended_state(struct update *u, const struct st_new_tasks *new)
+{
+    if (new->count == 0 || u->next->adoption != NULL)
+        return;
+    const struct st_file_task *task = new->list[new->count - 1].task;
+    const struct st_file_section *section = &u->file.sections[task->section];
+    const char *state = new->items[new->count - 1].state;
+    bool is_last = task == &u->file.tasks[u->file.task_count - 1];
+    bool from_heading =
+        state != NULL && st_str_equal(st_str_of(state), st_str_of(section->state)) &&
+        !st_str_equal(st_str_of(state), st_str_of(st_queue_file_box(&u->file, task)));
+    if (is_last && from_heading && st_task_state_of(st_str_of(state)) != ST_TASK_OPEN)
+        st_lib_notice(u->s, "%s, line %zu: the new task is %s, because it stands below `%.*s`",
+                      u->e->path, task->line + 1, state, (int)section->words.n, section->words.p);
+}
+
 /* Finds what to record, in one read of the state. */
 static int find_changes(struct update *u, const struct st_edits *edits, struct st_file_ops *ops,
                         struct st_new_tasks *new)
@@ -272,6 +289,7 @@ static int record(struct update *u)
         return await_records(u, new.awaited);
     report_unread(u);
     report_appended_box(u);
+    report_appended_state(u, &new);
 
     size_t added = 0, refused = 0;
     code = add_tasks(u, &new, &added);
@@ -288,9 +306,9 @@ static int record(struct update *u)
 
     if (u->next->adoption != NULL)
         count_adopted(u, added);
-    size_t changes = added + (ops.count + ops.wish_count > 0 ? edits.changes : 0);
-    return report(u, &edits, changes,
-                  refused + ops.unknown + edits.below_count + new.differing > 0);
+    size_t applied = ops.count + ops.wish_count > refused ? edits.changes : 0;
+    size_t omitted = refused + ops.unknown + edits.unknown + edits.below_count + new.differing;
+    return report(u, &edits, added + applied, omitted > 0);
 }
 
 /* --- the next version ------------------------------------------------------------------------- */
