@@ -91,6 +91,11 @@ static int check_ledger(struct stop_search *x)
     if (ledger.here || ledger.sealed || strata_ledger_is_shared(s))
         return STRATA_OK;
 
+    /* `here` is also false if the disk failed to read the role. */
+    code = st_lib_decides(s);
+    if (code != STRATA_UNAVAILABLE)
+        return code;
+
     /* A place is NAME:ID. One with our name is this copy before its restore. */
     size_t name_size = strcspn(ledger.place, ":") + 1;
     bool successor_known =

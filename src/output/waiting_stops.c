@@ -4,6 +4,7 @@
 #include "output/case.h"
 #include "store/system/file_replace.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -199,7 +200,8 @@ static int add_ledger_damage(struct out_cases *all)
 static int add_ledger_loss(struct out_cases *all)
 {
     const char *state = strata_state_dir(all->s);
-    if (st_exists(st_path_in(state, "strong").text))
+    bool exists = st_exists(st_path_in(state, "strong").text);
+    if (exists || errno != ENOENT)
         return STRATA_OK;
 
     uint64_t since_ms = (uint64_t)st_file_mtime_ns(state) / 1000000;
