@@ -204,7 +204,7 @@ two_tasks() {
     strata add one --channel docs >/dev/null
     strata add two >/dev/null
     try 0 view add queue --channel docs --file docs.md --json
-    json '.data == {name: "queue", entity: null, channel: "docs", file: "docs.md", committed: false}'
+    json '.data == {name: "queue", entity: null, channel: "docs", file: "docs.md", committed: false, adopted: false}'
     same "$(block docs.md)" "- [ ] [seq:1] one"
     sed -i '$ i - [ ] three' docs.md
     try 0 list --channel docs --json
