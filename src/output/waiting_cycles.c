@@ -182,7 +182,7 @@ int out_cycle_case_describe(strata *s, struct out_case *c)
         offer_removal(c, &t, json_string_value(json_array_get(steps, i + 1)));
     }
 
-    out_case_offer(c, (struct out_answer[]){{"cancel", "Cancel", .call = {{"cancel"}, {0}}}, {0}});
+    out_case_offer(c, (struct out_answer[]){{"cancel", "Cancel", .call.command = {"cancel"}}, {0}});
     out_case_set(c, c->json, "meanwhile", json_string("None of these tasks becomes ready."));
     return STRATA_OK;
 }
