@@ -265,7 +265,8 @@ static int cmd_import(struct cli *c)
     t.im.skip_broken = cli_given(c, &opt_skip_broken);
 
     bool directory = !standard && st_is_directory(t.file);
-    int status = directory ? read_directory(&t) : read_file(&t, standard ? NULL : t.file);
+    const char *path = standard ? NULL : t.file;
+    int status = directory ? read_directory(&t) : read_file(&t, path);
     if (status == 0)
         status = cli_open(c);
     if (status == 0) {

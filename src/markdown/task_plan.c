@@ -283,8 +283,10 @@ static bool link_names(struct st_plan *p, size_t i, struct st_str names, bool bl
     for (struct st_str name; st_task_line_next(&names, &name);) {
         struct st_planned *other = dependency(p, i, name);
         all = all && other != NULL;
-        if (other != NULL)
-            st_plan_add_dependency(blocks ? other : &p->tasks[i], blocks ? &p->tasks[i] : other);
+        if (other != NULL && blocks)
+            st_plan_add_dependency(other, &p->tasks[i]);
+        else if (other != NULL)
+            st_plan_add_dependency(&p->tasks[i], other);
         else if (!blocks)
             add_link(&p->tasks[i], "depends", keep(p, st_text_cut(name, STRATA_NAME_SIZE_MAX)));
     }

@@ -93,7 +93,10 @@ bool client_files_change(const struct client_place *at, const struct client_part
     for (const struct client_file *f = part->files; good && f->path != NULL; f++) {
         const char *path = client_expand(at, f->path);
         const char *text = client_hooks_text(at->c, f->text);
-        good = f->merged ? merge(at->c, path, text, add) : save(at->c, path, add ? text : NULL);
+        if (f->merged)
+            good = merge(at->c, path, text, add);
+        else
+            good = save(at->c, path, add ? text : NULL);
     }
     return good;
 }

@@ -161,11 +161,12 @@ void st_view_note_outside(strata *s, const struct st_file_entry *e, struct st_st
     if (count < reported)
         return;
 
-    bool is_usual = strcmp(e->path, st_view_queue.file) == 0;
+    const char *file = strcmp(e->path, st_view_queue.file) != 0 ? e->path : "";
+    const char *file_option = file[0] != '\0' ? " --file " : "";
+    const char *channel_option = e->subject[0] != '\0' ? " --channel " : "";
     st_lib_notice(s,
                   "%s: %zu %s outside the view's block, where Strata reads none; to take in the "
                   "whole file: `strata view add queue --adopt%s%s%s%s`",
-                  e->path, count, count == 1 ? "task stands" : "tasks stand",
-                  is_usual ? "" : " --file ", is_usual ? "" : e->path,
-                  e->subject[0] != '\0' ? " --channel " : "", e->subject);
+                  e->path, count, count == 1 ? "task stands" : "tasks stand", file_option, file,
+                  channel_option, e->subject);
 }
