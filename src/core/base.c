@@ -6,6 +6,13 @@
 #define BUF_CAP_MIN   64
 #define ARRAY_CAP_MIN 8
 
+__attribute__((weak)) void st_assert_report(const char *file, int line, const char *condition)
+{
+    (void)file;
+    (void)line;
+    (void)condition;
+}
+
 int st_str_compare(struct st_str a, struct st_str b)
 {
     size_t common = a.n < b.n ? a.n : b.n;

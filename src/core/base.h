@@ -20,11 +20,19 @@
 #include <stdint.h>
 #include <string.h>
 
+/*
+ * Tells a person which assertion has failed. The core cannot print, so its own definition is weak
+ * and empty. A program that uses the system gets the one in store/system/trace.c instead.
+ */
+__attribute__((cold)) void st_assert_report(const char *file, int line, const char *condition);
+
 /* Checks what our own code guarantees, in production too. Never use it for input. */
 #define ST_ASSERT(condition)                                                                       \
     do {                                                                                           \
-        if (__builtin_expect(!(condition), 0))                                                     \
+        if (__builtin_expect(!(condition), 0)) {                                                   \
+            st_assert_report(__FILE__, __LINE__, #condition);                                      \
             __builtin_trap();                                                                      \
+        }                                                                                          \
     } while (0)
 
 /* Calls release(&variable) when the variable leaves its scope. Always initialise the variable. */
