@@ -131,9 +131,6 @@ static void put_claim(enum st_command_kind kind, unsigned n, uint64_t token, uns
     struct st_command c = {
         .kind = kind, .key = name_of(n), .token = token, .agent = ST_STR("agent")};
     bool revives = !now->limit;
-#ifdef ST_DEFECT_LIMITED_CLAIM_REVIVED
-    revives = true;
-#endif
     if (kind == ST_CMD_CLAIM_CHECKPOINT && revives)
         c.deadline = term;
     if (kind == ST_CMD_CLAIM_FINISH) {

@@ -682,9 +682,6 @@ static void step_start(const struct world *from, unsigned i)
     unsigned command = c_start[w.senders[i].token][w.expired && !now->slow_clock];
     if (!carry_out(&w, command, &a))
         return;
-#ifdef ST_DEFECT_START_NOT_DURABLE
-    w.undo = 1 + from->rows;
-#endif
     reach(&w, H_LOST + command);
     if (w.senders[i].phase == PHASE_ASKED && !a.late) {
         w.senders[i].phase = PHASE_TOLD;
@@ -813,9 +810,6 @@ static void step_again(const struct world *from)
 static void step_retry(const struct world *from)
 {
     struct world w = *from;
-#ifdef ST_DEFECT_RETRY_LATE
-    w.retry_sent |= rows[w.rows].may_retry;
-#endif
     if ((rows[w.rows].may_retry || w.retry_sent) && rows[w.rows].runs <= now->tokens)
         command_only(&w, c_again);
     /* The claim of `coordinator clear` is about unknown keys, so it is true of a known one. */

@@ -31,9 +31,6 @@ static int open_store(struct cli *c, struct page_link *link)
 {
     /* Not cli_need_person(): the key of the page must not be enough to add a command. */
     bool allowed = cli_is(c, "notify list") || cli_is_person();
-#ifdef ST_DEFECT_NOTIFY_BY_AGENTS
-    allowed = true;
-#endif
     if (!allowed)
         cli_refuse(c, STRATA_DENIED, "nothing was changed; agents use `strata wait`",
                    "this is for a person at a terminal");

@@ -48,9 +48,6 @@ static bool is_offered(const struct cli *c)
 {
     if (c->command == NULL)
         return false;
-#ifdef ST_DEFECT_PAGE_READS_ACT
-    return true;
-#endif
     if (c->person != NULL)
         return is_among(c->command->name, page_actions);
     return is_among(c->command->name, page_reads) ||
@@ -112,9 +109,6 @@ static void run_for_page(const struct cli *request, const char *person, const js
 static bool has_page_key(const struct cli *c, const char *key)
 {
     struct page_link link;
-#ifdef ST_DEFECT_PAGE_REQUEST_TRUSTED
-    return true;
-#endif
     return page_link_read(strata_state_dir(c->s), &link) &&
            page_key_matches(key, link.key, PAGE_KEY_SIZE);
 }

@@ -36,9 +36,6 @@ static void open_browser(struct cli *c, const struct page_link *link, const char
 static int show_link(struct cli *c, const struct page_link *link, bool started)
 {
     bool person = cli_is_person();
-#ifdef ST_DEFECT_PAGE_KEY_FOR_AGENTS
-    person = true;
-#endif
     const char *url = cli_format(c, "http://127.0.0.1:%u/%s%s", link->port, person ? "?key=" : "",
                                  person ? link->key : "");
     if (c->json)

@@ -62,9 +62,6 @@ static int finish_output(struct cli *c, int status)
     int code = !only_reads(c) && !wraps    ? STRATA_OUTCOME_UNKNOWN
                : error == ENOSPC && !wraps ? STRATA_NO_SPACE
                                            : STRATA_IO;
-#ifdef ST_DEFECT_ANSWER_LOST_SAYS_NOTHING_DONE
-    code = STRATA_NO_SPACE;
-#endif
     int exit_status = cli_error(
         c, code, only_reads(c) ? "" : "what it has recorded is kept: look before you do it again",
         "cannot write the answer: %s", strerror(error));

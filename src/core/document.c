@@ -81,12 +81,6 @@ int st_run_compare_age(const struct st_run *a, const struct st_run *b)
     if (a->found != b->found)
         return a->found ? -1 : 1;
     int order = a->found ? 0 : st_hlc_compare(a->time, b->time);
-#ifdef ST_DEFECT_ORDER_OF_EXCHANGE
-    order = (a->edit > b->edit) - (a->edit < b->edit);
-#endif
-#ifdef ST_DEFECT_FOUND_MOVES
-    order = st_hlc_compare(a->time, b->time);
-#endif
     return order != 0 ? order : st_run_id_compare(a->id, b->id);
 }
 
@@ -322,10 +316,6 @@ static bool is_right_below(const struct st_document *d, const struct st_line_id 
 struct st_line_place st_document_place(const struct st_document *d, const struct st_line_id *before,
                                        const struct st_line_id *after)
 {
-#ifdef ST_DEFECT_PLACE_BEHIND
-    if (before != NULL)
-        return (struct st_line_place){ST_SIDE_RIGHT, *before};
-#endif
     if (after != NULL && (before == NULL || is_right_below(d, before, after)))
         return (struct st_line_place){ST_SIDE_LEFT, *after};
     if (before != NULL)

@@ -44,9 +44,7 @@ static bool add_removal(const struct st_change *c, struct st_str list,
             add_part(out, &r, r.first, more->first);
             add_part(out, &r, end, r_end);
         } else {
-#ifndef ST_DEFECT_OVERLAP_UNSEEN
             overlap = overlap || meet;
-#endif
             add_part(out, &r, r.first, r_end);
         }
     }
@@ -59,9 +57,7 @@ static bool add_removal(const struct st_change *c, struct st_str list,
 static void add_cuts(struct st_cuts cuts, struct st_cut more, struct st_buf *out)
 {
     uint32_t end = more.first + more.count, next;
-#ifndef ST_DEFECT_CUT_FORGOTTEN
     st_buf_add_str(out, cuts.list);
-#endif
     for (; more.first < end; more.first = next) {
         bool gone = st_cuts_have(cuts, more.first, &next);
         next = next < end ? next : end;

@@ -145,9 +145,6 @@ static bool find_rivals(struct cases *x, struct st_run_id run)
             any = add_pair(x, run, &t, &earlier[i]) || any;
         st_buf_add(&x->rivals, &t, sizeof t);
     }
-#ifdef ST_DEFECT_SETTLED_KEPT
-    return true;
-#endif
     return any || x->full;
 }
 

@@ -29,9 +29,6 @@ static bool are_twins(const struct st_document *d, const struct st_run *first,
                       const struct st_run *r)
 {
     const struct st_run *last = first->next_twin != ST_NO_RUN ? &d->runs[first->next_twin] : first;
-#ifdef ST_DEFECT_TWINS_TWICE
-    return false;
-#endif
     return same_place(first, r) && st_str_equal(first->text, r->text) &&
            st_dot_compare(last->id.dot, r->id.dot) != 0;
 }
@@ -69,10 +66,8 @@ void st_document_find_twins(struct st_document *d, const uint32_t *list, uint32_
     }
     for (size_t i = 0; i < d->run_count; i++) {
         struct st_run *r = &d->runs[list[i]];
-#ifndef ST_DEFECT_TWINS_APART
         if (r->parent != ST_NO_RUN)
             r->parent = d->runs[r->parent].first_twin;
-#endif
         find_twin(d, list[i], table, size);
     }
     for (size_t i = 0; i < d->run_count; i++)
@@ -99,9 +94,6 @@ void st_document_twins(const struct st_document *d, const struct st_lines_id *li
 {
     const struct st_run *r = st_document_run(d, lines->run);
     st_lines_add(out, *lines);
-#ifdef ST_DEFECT_TWIN_STAYS
-    return;
-#endif
     for (uint32_t i = r->first_twin; i != ST_NO_RUN; i = d->runs[i].next_twin) {
         const struct st_run *twin = &d->runs[i];
         for (uint32_t line = lines->first, from; twin != r && line <= lines->last; line++) {

@@ -26,33 +26,18 @@ struct site {
 static bool is_at(const struct st_op *op, struct st_dot dot)
 {
     for (size_t i = 0; i < op->at_count; i++)
-#ifdef ST_DEFECT_AT_COVERS
-        if (st_writer_compare(op->at[i].writer, dot.writer) == 0 &&
-            dot.counter <= op->at[i].counter)
-            return true;
-#else
         if (st_dot_compare(op->at[i], dot) == 0)
             return true;
-#endif
     return false;
 }
 
 /* Whether the operation knew of the item when it was made. */
 static bool in_context(const struct st_change *c, const struct st_item *item)
 {
-#ifdef ST_DEFECT_COMPARE_CLOCKS
-    return st_hlc_compare(item->time, c->r->time) <= 0;
-#endif
-#ifdef ST_DEFECT_REMOVE_NO_DOT
-    if (c->op->kind == ST_OP_REMOVE || c->op->kind == ST_OP_UNSET)
-        return true;
-#endif
     if (st_dot_compare(item->dot, c->r->dot) == 0)
         return !c->op->has_at && item->op < c->index;
-#ifndef ST_DEFECT_IGNORE_AT
     if (c->op->has_at && !is_at(c->op, item->dot))
         return false;
-#endif
     return st_change_knows(c, item->dot);
 }
 
@@ -73,12 +58,10 @@ static void insert_item(struct st_work *w, struct st_items *list, struct st_item
 {
     if (!st_work_note(w, list->n < ST_SIBLINGS_MAX ? st_items_push(list, &item) : ST_LIMIT))
         return;
-#ifndef ST_DEFECT_ROW_ORDER
     size_t at = list->n - 1;
     for (; at > 0 && st_item_compare(&list->p[at - 1], &item) > 0; at--)
         list->p[at] = list->p[at - 1];
     list->p[at] = item;
-#endif
 }
 
 static struct st_item item_of(const struct st_change *c, enum st_item_kind kind)
@@ -203,10 +186,6 @@ static void apply_write(struct site *site)
         kill_members(site);
     if (site->lost > 0)
         note_unseen(site);
-#ifdef ST_DEFECT_REMOVE_NO_DOT
-    if (c->op->kind == ST_OP_UNSET)
-        return;
-#endif
     struct st_item item = item_of(c, c->op->kind == ST_OP_SET ? ST_ITEM_VALUE : ST_ITEM_ABSENT);
     item.over = site->best.dot;
     item.over_op = site->best.op;

@@ -138,9 +138,6 @@ enum st_code st_snapshot_parse(struct st_snapshot_parser *p, struct st_str line)
     if (p->ended || st_take_text(&rest, "{\"snapshot\":"))
         return ST_DAMAGED;
     if (take_number(&rest, "{\"lines\":", ST_U53_MAX, &stated)) {
-#ifdef ST_DEFECT_SNAPSHOT_LINES_UNCOUNTED
-        stated = before;
-#endif
         p->ended = in_body && stated == before && p->kind != ST_SNAPSHOT_LOST;
         p->kind = ST_SNAPSHOT_FRAME;
         return p->ended ? ST_OK : ST_DAMAGED;

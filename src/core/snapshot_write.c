@@ -107,10 +107,8 @@ static enum st_code put_sum(void *arg, struct st_str key, struct st_str row)
     if (!st_take_text(&key, "c") || !st_row_take_name(&key, &op.entity) ||
         !st_row_take_writer(&key, &writer) || !st_sum_decode(row, &left))
         return ST_DAMAGED;
-#ifndef ST_DEFECT_SNAPSHOT_SUMS_BOTH
     if (theirs_is_longer(k, writer))
         return ST_OK;
-#endif
     do {
         op.delta = left > step_max ? step_max : left < -step_max ? -step_max : left;
         left -= op.delta;
@@ -173,9 +171,6 @@ static bool needs_context(const struct st_record *r)
 
 static void put_context(struct writing *k, const struct st_record *r)
 {
-#ifdef ST_DEFECT_SNAPSHOT_NO_CONTEXT
-    return;
-#endif
     if (!needs_context(r))
         return;
     struct context *c = context_of(k, r->dot.writer);
@@ -282,14 +277,8 @@ static enum st_code survey_theirs(void *arg, enum st_snapshot_line kind, const s
 
 static bool theirs_agrees(struct writing *k, enum mark mark, struct st_dot dot, size_t op)
 {
-#if defined(ST_DEFECT_SNAPSHOT_UNION)
-    return true;
-#elif defined(ST_DEFECT_SNAPSHOT_THEIRS_WINS)
-    if (k->job->other == NULL)
-#else
     if (!st_vector_has(&k->theirs, dot))
-#endif
-    return true;
+        return true;
     mark_key(k, mark, dot, op);
     if (st_work_get(&k->w, &k->w.row))
         return true;
@@ -339,9 +328,6 @@ static bool unseen_stays(struct writing *k, const struct st_record *r, size_t in
                          struct st_unseen_row *row)
 {
     struct st_work *w = &k->w;
-#ifdef ST_DEFECT_SNAPSHOT_DROPS_UNSEEN
-    return false;
-#endif
     if (r->ops[index].dot.counter == 0 || !theirs_agrees(k, MARK_UNSEEN, r->dot, index))
         return false;
     st_unseen_key(st_work_key(w), r->dot, (uint32_t)index);

@@ -14,10 +14,6 @@ enum st_code st_state_ready(const struct st_state *s, const struct st_record *r)
     uint64_t known = w != NULL ? w->counter : 0;
     if (r->dot.counter == 0)
         return ST_INVALID;
-#ifdef ST_DEFECT_COUNT_TWICE
-    if (r->dot.counter == known)
-        return ST_OK;
-#endif
     if (r->dot.counter == known && r->checksum != w->checksum)
         return ST_DAMAGED;
     if (r->dot.counter <= known)
@@ -26,12 +22,10 @@ enum st_code st_state_ready(const struct st_state *s, const struct st_record *r)
         return ST_UNAVAILABLE;
     if (r->previous != (w != NULL ? w->checksum : 0))
         return ST_DAMAGED;
-#ifndef ST_DEFECT_EARLY_SHOWN
     for (size_t i = 0; i < r->op_count; i++) {
         if (r->ops[i].kind == ST_OP_SEEN && !st_vector_within(&r->ops[i].vector, &s->applied))
             return ST_UNAVAILABLE;
     }
-#endif
     return ST_OK;
 }
 
@@ -210,7 +204,6 @@ static enum st_code context_of(struct st_state *s, const struct st_record *r,
     if (code != ST_OK)
         return code;
 
-#ifndef ST_DEFECT_FORGET_SEEN
     for (size_t i = 0; i < r->op_count; i++) {
         if (r->ops[i].kind != ST_OP_SEEN)
             continue;
@@ -218,7 +211,6 @@ static enum st_code context_of(struct st_state *s, const struct st_record *r,
             return ST_NO_MEMORY;
         w->seen_dirty = true;
     }
-#endif
     *out = &w->seen;
     return ST_OK;
 }

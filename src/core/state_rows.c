@@ -286,12 +286,7 @@ void st_register_encode(struct st_buf *out, const struct st_item *items, size_t 
 /* Whether the list, which began at `base`, still increases with this item. */
 static bool in_order(const struct st_items *list, size_t base, const struct st_item *item)
 {
-#ifdef ST_DEFECT_ROW_ORDER
-    (void)list, (void)base, (void)item;
-    return true;
-#else
     return list->n == base || st_item_compare(&list->p[list->n - 1], item) < 0;
-#endif
 }
 
 enum st_code st_register_decode(struct st_str row, struct st_items *list, uint64_t *members)

@@ -181,9 +181,7 @@ static void groups_ask(struct st_work *w, struct st_task *t)
         group = summary_load(w, id);
         if (!group.is_group)
             return;
-#ifndef ST_DEFECT_GROUP_HOLDS_NOTHING
         t->held_up = t->held_up || st_task_holds_up_parts(&group);
-#endif
         if (group.not_before_ms > t->groups_not_before_ms)
             t->groups_not_before_ms = group.not_before_ms;
     }
@@ -237,9 +235,6 @@ static void dependents_count(struct st_work *w, struct st_str target, bool now_s
         struct st_task old = summary_load(w, id), new = old;
         st_work_expect(w, !now_settled || old.waits > 0);
         new.waits = now_settled ? old.waits - 1 : old.waits + 1;
-#ifdef ST_DEFECT_NOT_COUNTED_BACK
-        new.waits = now_settled ? new.waits : old.waits;
-#endif
         summary_change(w, id, &old, &new);
     }
 }
@@ -257,9 +252,6 @@ static void dependency_follow(struct st_work *w, struct st_task_site *site, stru
     st_work_mark(w, depends);
     if (st_task_id_parse(target, &on))
         t = summary_load(w, on);
-#ifdef ST_DEFECT_SETTLED_COUNTS
-    t.state = ST_TASK_OPEN;
-#endif
     if (!st_task_settled(&t))
         site->waits += depends ? 1 : -1;
 }
@@ -279,12 +271,10 @@ static void replace_dependencies(const struct st_change *c, struct st_task_site 
 
 bool st_task_state_better(const struct st_item *a, const struct st_item *b)
 {
-#ifndef ST_DEFECT_FINISHED_NOT_ABSORBING
     bool ends = a->kind == ST_ITEM_VALUE && st_task_finished(st_task_state_of(a->value));
     bool ended = b->kind == ST_ITEM_VALUE && st_task_finished(st_task_state_of(b->value));
     if (ends != ended)
         return ends;
-#endif
     return st_item_compare_shown(a, b, false) > 0;
 }
 

@@ -223,10 +223,6 @@ static void put_single(struct merge *m, enum st_jsonl_side side, const struct en
     struct st_str base = line_text(m, ST_JSONL_BASE, e->first[ST_JSONL_BASE]);
     struct st_str text = line_text(m, side, e->first[side]);
     enum st_jsonl_side other = side == ST_JSONL_OURS ? ST_JSONL_THEIRS : ST_JSONL_OURS;
-#ifdef ST_DEFECT_RESURRECT
-    if (side == ST_JSONL_THEIRS)
-        base.p = NULL;
-#endif
     if (base.p != NULL && st_json_equal(base, text)) {
         note(m, ST_JSONL_DELETED, other, e, NONE);
         return;
@@ -235,10 +231,6 @@ static void put_single(struct merge *m, enum st_jsonl_side side, const struct en
         note_kept(m, side, e, base, text);
     else if (side == ST_JSONL_THEIRS)
         note(m, ST_JSONL_ADDED, side, e, e->first[side]);
-#ifdef ST_DEFECT_DROP_ADDITION
-    if (base.p == NULL && side == ST_JSONL_THEIRS)
-        return;
-#endif
     put(m, side, e->first[side]);
 }
 
@@ -298,9 +290,6 @@ static size_t find_additions(const struct merge *m, struct addition *list)
             continue;
         if (in_ours)
             after = e->first[ST_JSONL_OURS] + 1;
-#ifdef ST_DEFECT_DUPLICATE_ID
-        in_ours = in_ours && e->lines.count[ST_JSONL_BASE] > 0;
-#endif
         if (e->by_bytes || !in_ours)
             list[count++] = (struct addition){i, after};
     }

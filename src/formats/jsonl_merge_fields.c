@@ -289,10 +289,6 @@ static void settle(struct field_merge *m, struct st_str key, const struct st_str
     }
     if (merge_lists(m, key, in))
         return;
-#ifdef ST_DEFECT_OURS_ALWAYS
-    put_field(m, key, in[ST_JSONL_OURS]);
-    return;
-#endif
     put_field(m, key, in[side]);
     if (!key_is(key, "content_hash"))
         m->visit(m->arg, &(struct st_jsonl_note){

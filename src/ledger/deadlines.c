@@ -189,10 +189,6 @@ static bool command_for(struct st_ledger *s, const struct look *l, const struct 
     *out = (struct st_command){.key = of->name, .token = of->token, .deadline = d};
     if (!operation)
         out->lease = lease_kind(of);
-#ifdef ST_DEFECT_OTHER_CLOCK_COMPARED
-    if (d.clock != l->clock && counts)
-        d.clock = l->clock;
-#endif
     if (d.clock != l->clock && counts) {
         /* Grant the newest term once on this clock. */
         out->kind = operation ? ST_CMD_REARM : ST_CMD_LEASE_REARM;
@@ -222,9 +218,6 @@ enum st_code st_due_collect(struct st_ledger *s, struct st_command *out, size_t 
     struct st_deadline now = st_ledger_deadline(s, 0);
     struct look l = {.names = &s->names, .clock = now.clock, .now = now.ns, .own = true};
     *count = 0;
-#ifdef ST_DEFECT_NO_EXPIRY
-    return ST_OK;
-#endif
     st_buf_reset(&s->names);
     enum st_code code = look(s->order->kv, &l);
     struct st_str rest = st_buf_str(&s->names), key;

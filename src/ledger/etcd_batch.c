@@ -8,9 +8,6 @@ static void batch_encode(struct st_etcd *e, const struct st_etcd_request *r,
     struct st_buf *b = st_etcd_body(&e->client);
     uint64_t cluster = e->settings.cluster, segment = c->start.segment;
     uint64_t name = r->alone ? r->ticket : c->next_name;
-#ifdef ST_DEFECT_ETCD_RESENT_RENAMED
-    name = st_etcd_random(e);
-#endif
     struct st_etcd_key key = batch->key = st_etcd_key_of(cluster, 'e', segment, name);
     struct st_etcd_key first = st_etcd_key_of(cluster, 'e', segment, 0);
     struct st_etcd_key end = st_etcd_key_of(cluster, 'e', segment + 2, 0);
@@ -51,9 +48,6 @@ static bool batch_is_past(const struct st_etcd *e, const struct st_etcd_request 
 /* Whether a search may have settled the batch's request already: see st_etcd_tickets_settle(). */
 static bool batch_was_searched(const struct st_etcd *e, const struct st_etcd_batch *b)
 {
-#ifdef ST_DEFECT_ETCD_SETTLED_TWICE
-    return false;
-#endif
     struct st_etcd_cursor now = st_etcd_cursor(e);
     return now.search != b->from.search && now.start.segment != b->from.start.segment;
 }

@@ -34,9 +34,6 @@ enum st_code st_etcd_guard_check(struct st_etcd *e, struct st_etcd_guard guard)
 
 static bool chain_equal(const struct st_chain *a, const struct st_chain *b)
 {
-#ifdef ST_DEFECT_ETCD_HEAD_UNCOMPARED
-    return a->position == b->position;
-#endif
     return memcmp(a, b, sizeof *a) == 0;
 }
 
@@ -103,10 +100,6 @@ static enum st_code take_entry(struct st_etcd *e, struct st_etcd_arrival *in,
             return code;
         in->copy = in->cursor.chain;
     }
-#ifdef ST_DEFECT_ETCD_FORGOTTEN_LATE
-    if (!is_new)
-        return ST_OK;
-#endif
     if (!in->forked)
         st_etcd_slot_ordered(e, line->ticket, mark);
     return ST_OK;
@@ -154,10 +147,8 @@ enum st_code st_etcd_arrival_pairs(struct st_etcd *e, struct st_etcd_arrival *in
 {
     enum st_code code = ST_OK;
     for (size_t i = 0; code == ST_OK && i < count; i++) {
-#ifndef ST_DEFECT_ETCD_LEVEL_IGNORED
         if (in->cursor.guard.level > ST_LEDGER_LEVEL)
             break;
-#endif
         code = take_pair(e, in, pairs[i]);
     }
     in->cursor.tail = is_at_end(in) ? tail_checksum(e) : 0;

@@ -105,11 +105,7 @@ enum st_code st_etcd_barrier(struct st_etcd *e, uint64_t *revision)
 {
     st_http_add(st_etcd_body(&e->client), "{'key':%k}",
                 st_etcd_key(e->settings.cluster, "barrier").text);
-#ifdef ST_DEFECT_ETCD_READ_TRUSTED
-    enum st_code code = st_etcd_ask(e, "/v3/kv/range");
-#else
     enum st_code code = st_etcd_ask(e, "/v3/kv/deleterange");
-#endif
     *revision = e->client.reply.revision;
     if (code == ST_OK)
         st_etcd_reached(e);
@@ -148,15 +144,9 @@ void st_etcd_add_fence(struct st_etcd *e, const struct st_etcd_cursor *c)
 {
     struct st_buf *b = &e->client.body;
     uint64_t cluster = e->settings.cluster, segment = c->start.segment;
-#ifdef ST_DEFECT_ETCD_ANCHOR_UNCOMPARED
-    st_http_add(b, "{'key':%k}", "none");
-#else
     st_http_add(b, "{'target':2,'key':%k,'mod_revision':%u}",
                 st_etcd_key_of(cluster, 'e', segment, c->anchor).text, c->revision);
-#endif
-#ifndef ST_DEFECT_ETCD_GUARD_UNCOMPARED
     st_http_add(b, ",{'key':%k}", st_etcd_key_of(cluster, 'e', segment + 1, 0).text);
-#endif
 }
 
 void st_etcd_add_guard(struct st_etcd *e, uint64_t segment, struct st_etcd_guard guard)

@@ -60,9 +60,6 @@ static enum st_code found(struct st_etcd *e, struct search *s)
     enum st_code code = st_etcd_lock(e);
     if (code != ST_OK)
         return code;
-#ifdef ST_DEFECT_ETCD_OLD_SEARCH_COUNTS
-    s->changes = e->page->changes;
-#endif
     struct st_etcd_settings settings;
     code = st_etcd_settings_read(e->file->log.env, e->file->state_dir, &settings, e->fault);
     if (code == ST_OK && settings.phase == ST_PHASE_JOINING) {
@@ -131,9 +128,6 @@ static enum st_code forked(struct st_etcd *e, const struct search *s)
     }
     if (c->guard.state != ST_GUARD_OPEN)
         return stopped(e);
-#ifdef ST_DEFECT_ETCD_OTHERS_GO_ON
-    return stopped(e);
-#endif
     return st_etcd_segment_end(e, c, (struct st_etcd_guard){.state = ST_GUARD_STOPPED});
 }
 

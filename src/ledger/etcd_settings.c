@@ -42,9 +42,6 @@ static uint64_t inode_number(const struct st_file *f)
 /* A renamed directory keeps its inode, and a restored one its path. */
 bool st_etcd_settings_copied(const struct st_file *f, const struct st_etcd_settings *settings)
 {
-#ifdef ST_DEFECT_ETCD_COPY_IS_MACHINE
-    return false;
-#endif
     return settings->inode != inode_number(f) && settings->path != path_number(f);
 }
 
@@ -54,9 +51,6 @@ uint64_t st_etcd_machine_number(const struct st_file *f, const struct st_etcd_se
 {
     struct st_file_info runs = {0};
     f->log.env->look(f->log.env->ctx, st_path_in(f->log.dir, "run").text, &runs);
-#ifdef ST_DEFECT_ETCD_MACHINE_IS_REPLICA
-    return settings->replica;
-#endif
     const uint64_t parts[] = {settings->salt, runs.inode, runs.birth_ns};
     return settings->replica >> 32 << 32 | (uint32_t)st_checksum(parts, sizeof parts) | 1;
 }

@@ -53,9 +53,6 @@ enum st_code st_etcd_tickets_extend(struct st_etcd *e, uint64_t first, uint64_t 
  * up to `position`. Then none of these requests can succeed any more. */
 static bool has_read(const struct st_etcd *e, const struct st_etcd_floor *floor, uint64_t position)
 {
-#ifdef ST_DEFECT_ETCD_ARCHIVED_RESENT
-    position = 0;
-#endif
     struct st_etcd_cursor lost = st_etcd_cursor(e);
     return lost.start.segment < floor->at.segment && lost.chain.position >= position &&
            st_etcd_generation(lost.start.segment) == st_etcd_generation(floor->at.segment);
@@ -68,9 +65,7 @@ void st_etcd_tickets_settle(struct st_etcd *e, const struct st_etcd_floor *floor
     struct st_mark mark = {0, before};
     while (st_etcd_numbers_take(&tickets, &ticket, sizeof ticket)) {
         mark.number++;
-#ifndef ST_DEFECT_ETCD_TICKETS_IGNORED
         st_etcd_slot_ordered(e, ticket, mark);
-#endif
     }
     bool known = tickets.n == 0 && has_read(e, floor, before);
     for (struct st_etcd_slot *s = e->page->slots; s < e->page->slots + ST_ETCD_SLOTS; s++) {

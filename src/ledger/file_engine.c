@@ -125,10 +125,8 @@ enum st_code st_file_check_tail(struct st_file *f, struct st_mark required)
     struct st_order *o = &f->order;
     struct st_mark tail = {0};
     enum st_code code = file_tail(o, &tail);
-#ifndef ST_DEFECT_APPEND_AFTER_ANY
     if (code == ST_OK && (tail.epoch != required.epoch || tail.number != required.number))
         return st_fail(&o->fault, ST_CONFLICT, "another entry came first");
-#endif
     return code;
 }
 

@@ -56,9 +56,6 @@ static enum st_code add_last_results(struct replacing *p)
     struct st_dot last = st_index_applied(p->f->index);
     struct st_rows_packer packer = {.add = add, .arg = p};
     char after[17] = "R";
-#ifdef ST_DEFECT_REPLACE_DROPS_RESULTS
-    return ST_OK;
-#endif
     st_put_u64(after + 1, last.writer.epoch);
     st_put_u64(after + 9, last.counter > RESULTS_KEPT ? last.counter - RESULTS_KEPT : 0);
     return st_rows_pack_end(&packer,
@@ -83,10 +80,8 @@ static enum st_code add_rest_and_commit(struct replacing *p)
     enum st_code code = of_log(f, st_log_lock(&f->log));
     if (code == ST_OK)
         code = of_index(f, st_index_begin_alone(f->index));
-#ifndef ST_DEFECT_REPLACE_DROPS_LATE_ENTRIES
     if (code == ST_OK)
         code = p->source(p->arg, add, p);
-#endif
     if (code == ST_OK)
         code = add_last_results(p);
     st_index_end(f->index);

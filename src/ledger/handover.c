@@ -277,10 +277,6 @@ static enum st_code take_over(struct st_ledger *s, const char *person, const cha
         return code;
     if (o->engine->decides(o) == ST_OK && !head.sealed)
         return st_fail(s->fault, ST_EXISTS, "this copy decides already; nothing was changed");
-#ifdef ST_DEFECT_ACCEPT_ANY
-    if (!forced)
-        snprintf(head.place, sizeof head.place, "%s", head.successor);
-#endif
     if (!forced && strcmp(head.successor, head.place) != 0)
         return not_for_here(s, &head);
     /* If a planned move finds no seal, an earlier process ordered the generation and died. */

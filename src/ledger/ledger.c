@@ -44,10 +44,8 @@ static enum st_code apply_entry(void *ctx, const struct st_entry *e,
         seals = seals || (done && c.kind == ST_CMD_SEAL);
         goes_on = goes_on || (done && c.kind == ST_CMD_GENERATION && head.sealed);
     }
-#ifndef ST_DEFECT_BEHIND_SEAL
     if (head.sealed && !goes_on)
         return ST_OK; /* an entry after the seal is not part of the ledger */
-#endif
     return st_chain_add(s, &chain, e, seals, goes_on);
 }
 
@@ -102,12 +100,7 @@ const struct st_fault *st_ledger_fault(const struct st_ledger *s)
 /* No result may leave the process before its entry is durable. */
 static enum st_code durable(struct st_ledger *s, struct st_mark mark)
 {
-#ifdef ST_DEFECT_ANSWER_EARLY
-    (void)s, (void)mark;
-    return ST_OK;
-#else
     return s->order->engine->wait(s->order, mark);
-#endif
 }
 
 enum st_code st_ledger_peek(struct st_ledger *s)

@@ -82,9 +82,6 @@ enum st_code st_ledger_reach(struct st_ledger *s)
 
 enum st_code st_ledger_confirm(struct st_ledger *s)
 {
-#ifdef ST_DEFECT_MACHINE_STALE_ANSWER
-    return ST_OK;
-#endif
     return st_ledger_is_shared(s) ? catch_up(s, ST_CATCH_UP_SURELY) : ST_OK;
 }
 
@@ -102,9 +99,6 @@ struct st_command st_machine_origin(struct st_ledger *s)
     int64_t ms = 0;
     bool known = cluster_of(s)->clock_error(s->order, &ms);
     bool right = ms >= -CLOCK_ERROR_MS_MAX && ms <= CLOCK_ERROR_MS_MAX;
-#ifdef ST_DEFECT_MACHINE_CLOCK_TRUSTED
-    right = true;
-#endif
     return (struct st_command){.kind = ST_CMD_ORIGIN,
                                .machine = this_machine(s),
                                .by_check = known && right,
@@ -129,10 +123,8 @@ enum st_run_state st_ledger_run_state(struct st_ledger *s, uint64_t machine, uin
     /* The file counts first: after a cluster has ended, this machine no longer has a number. */
     if (st_ledger_run_alive(s, run))
         return ST_RUN_ALIVE;
-#ifndef ST_DEFECT_MACHINE_RUN_MISSING_IS_DEAD
     if (st_ledger_machine_of(s, machine) != this_machine(s))
         return st_ledger_is_gone(s, machine) ? ST_RUN_LOST : ST_RUN_ELSEWHERE;
-#endif
     return ST_RUN_ENDED;
 }
 
@@ -140,9 +132,7 @@ enum st_code st_ledger_submit_if_gone(struct st_ledger *s, uint64_t machine, str
                                       struct st_ledger_result *result)
 {
     struct st_entry e = {.agent = c->agent, .incarnation = c->incarnation};
-#ifndef ST_DEFECT_MACHINE_GONE_UNCOMPARED
     e.if_gone = st_ledger_machine_of(s, machine);
-#endif
     *result = (struct st_ledger_result){.verdict = ST_VERDICT_REFUSED};
     enum st_code code = st_ledger_decides(s);
     if (code == ST_OK)

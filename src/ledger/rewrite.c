@@ -75,10 +75,6 @@ static enum st_code pack_new_base(struct rewriting *w)
     const struct st_kv *kv = w->folded->order->kv;
     enum st_code code = st_chain_read(w->folded, &w->at);
     for (char kind = 'A'; kind <= (char)'Z' && code == ST_OK; kind++) {
-#ifdef ST_DEFECT_SHRINK_FORGETS_KEYS
-        if (kind == 'K')
-            continue;
-#endif
         if (kind == 'N')
             code = st_chain_pack(w->folded, &w->packer);
         else if (kind != 'R')
@@ -158,9 +154,6 @@ static enum st_code add_redacted(struct rewriting *w, struct st_chain before, st
     e.commands = commands;
     st_chain_step(&before, &e);
     uint64_t correction[2] = {before.head[0] ^ w->at.head[0], before.head[1] ^ w->at.head[1]};
-#ifdef ST_DEFECT_REDACT_CHANGES_HEAD
-    correction[0] = correction[1] = 0;
-#endif
     st_command_wrap(commands[0], correction, &first);
     commands[0] = st_buf_str(&first);
     return first.failed ? ST_NO_MEMORY : w->add(w->arg, &e);
@@ -300,10 +293,8 @@ static enum st_code prune_early(struct st_ledger *s, struct st_str raw)
     if (c.kind != ST_CMD_PRUNE || s->raw.failed)
         return st_kv_mark(kv, &s->raw, true);
     code = kv->get(kv->ctx, ST_STR("z"), &value);
-#ifndef ST_DEFECT_SHRINK_PRUNES_USED_KEY
     if (code == ST_NOT_FOUND)
         code = kv->get(kv->ctx, st_buf_str(&s->raw), &value);
-#endif
     return code == ST_NOT_FOUND ? st_rules_apply(&s->rules, &c, &result) : code;
 }
 

@@ -35,10 +35,8 @@ static int run_lock(struct st_ledger *s, const char *path, int flags)
     if (fd < 0)
         return fd;
     int r = env->lock_try(env->ctx, fd);
-#ifndef ST_DEFECT_RUN_WITHOUT_NAME
     if (r >= 0)
         r = env->fstat(env->ctx, fd, &info);
-#endif
     if (r >= 0 && !info.unlinked)
         return fd;
     env->close(env->ctx, fd);
@@ -114,9 +112,6 @@ void st_ledger_run_clear(struct st_ledger *s, uint64_t run)
     int fd = run != 0 && run_path(s, run, path) ? run_lock(s, path, ST_OPEN_READ) : -ENOENT;
     if (fd < 0)
         return;
-#ifdef ST_DEFECT_RUN_REMOVED_UNLOCKED
-    env->unlock(env->ctx, fd);
-#endif
     env->unlink(env->ctx, path);
     env->close(env->ctx, fd);
 }

@@ -84,9 +84,6 @@ static enum st_code check_log(struct line_check *k, bool ledger, struct st_fault
                                  .remains = st_line_remains,
                                  .report = report,
                                  .arg = k};
-#ifdef ST_DEFECT_LEDGER_STAND_INS
-    how.stand_ins = true;
-#endif
     k->sources.ledger = ledger;
     struct st_pathname dir = st_line_sources_log(&k->sources, k->sources.state);
     return st_lines_repair(st_env_posix(), st_alloc_libc(), dir.text, &how, fault);

@@ -160,9 +160,6 @@ static void ledger_hold_to(struct round *r, bool put_back)
 {
     if (put_back)
         st_lib_ledger_hold_to(r->s, 0, 0, "");
-#ifdef ST_DEFECT_SYNC_HEAD_UNCOMPARED
-    return;
-#endif
     const struct st_published_head *l = &r->y.mine.manifest.ledger;
     if (l->position > 0)
         st_lib_ledger_hold_to(r->s, l->generation, l->position, l->head);
@@ -290,9 +287,6 @@ static int dry_run(struct round *r)
  * the records that the merge makes. A failure with the files does not stop the sending. */
 static void files_update(struct round *r)
 {
-#ifdef ST_DEFECT_SYNC_MERGED_LATER
-    return;
-#endif
     if (r->out->taken == 0 || strata_files_update(r->s, 0, NULL) == STRATA_OK)
         return;
     st_lib_notice(r->s, "the files of the work tree were not updated: %s", r->s->error.message);
@@ -338,9 +332,6 @@ static int send_news(struct round *r, bool *again)
     files_update(r);
     (void)st_log_tail(&r->s->log, &tail);
 
-#ifdef ST_DEFECT_SYNC_LEDGER_UNASKED
-    r->consent = ST_SYNC_LEDGER;
-#endif
     bool with_ledger = r->consent == ST_SYNC_LEDGER;
     if (ledger_offer(r, with_ledger) != ST_OK)
         return sync_fault(r);
@@ -383,10 +374,8 @@ static int run(struct round *r)
         return code;
     if (r->o->dry_run)
         return dry_run(r);
-#ifndef ST_DEFECT_SYNC_ASKED_ALWAYS
     if (ST_HAS(r->o, if_written) && r->o->if_written && st_sync_is_sent(&r->y, r->url))
         return STRATA_OK;
-#endif
     st_sync_clear_locks(&r->y, r->url);
     bool again = true;
     for (int i = 0; again && i < ST_SYNC_ATTEMPTS; i++)

@@ -324,14 +324,10 @@ static void merge_range(struct lines base, struct lines a, struct lines b, size_
     } else if (base.count == 0 && m->prefer == ST_KEEP_BOTH) {
         emit_additions(m->out, a, b);
     } else if (base.count == 0) {
-#ifndef ST_DEFECT_LINES_ONE_ADDITION
         emit(m->out, a);
-#endif
         emit(m->out, b);
     } else {
-#ifndef ST_DEFECT_LINES_UNTOLD
         m->visit(m->arg, a_from + 1, text_of(base), text_of(a), text_of(b));
-#endif
         if (m->prefer == ST_KEEP_BOTH)
             emit_both(m->out, a, b);
         else

@@ -249,9 +249,6 @@ struct st_str st_md_meaning(struct st_md *md, struct st_str text)
 
 bool st_md_same(struct st_md *md, struct st_str a, struct st_str b)
 {
-#ifdef ST_DEFECT_VIEW_COMPARES_BYTES
-    return st_str_equal(a, b);
-#endif
     return st_str_equal(a, b) || st_str_equal(st_md_meaning(md, a), st_md_meaning(md, b));
 }
 

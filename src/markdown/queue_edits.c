@@ -211,12 +211,10 @@ static bool line_key(struct st_view_call *c, const struct st_edits *edits, struc
         struct st_str entity = st_queue_keyed(c, st_str_of(key));
         if (entity.n == 0)
             return false;
-#ifndef ST_DEFECT_QUEUE_TWICE
         struct st_queue_task t;
         if (st_queue_task_read(c, entity, NULL, &t) &&
             (edits->base_known ? is_listed(&t) : !t.finished))
             break;
-#endif
     }
     return true;
 }

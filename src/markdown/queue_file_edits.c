@@ -89,9 +89,6 @@ static const char *state_moved_to(const struct file_comparison *c, const struct 
     const struct st_file_section *from = &c->base->file.sections[shown->section];
     const char *state = c->f->sections[task->section].state;
     bool heading_gone = !st_map_get(&c->seen, HEADING, from->words);
-#ifdef ST_DEFECT_ADOPTED_MOVES_WITHOUT_HEADING
-    heading_gone = false;
-#endif
     if (heading_gone || st_str_equal(st_str_of(state), st_str_of(from->state)))
         return NULL;
     return state;

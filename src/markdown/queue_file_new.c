@@ -103,10 +103,8 @@ static struct st_str find_existing(struct sorting *s, struct st_new_task *new)
     struct st_view_call *c = s->call;
     struct st_str title = st_str_of(new->task->planned->item.title);
     struct st_str entity = st_queue_keyed(c, st_str_of(new->key));
-#ifndef ST_DEFECT_ADOPTED_ADDS_TWICE
     if (entity.n > 0)
         return entity;
-#endif
 
     entity = st_queue_entity(c, new->task->seq);
     if (ever_had_title(c, entity, title))

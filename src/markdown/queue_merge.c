@@ -71,12 +71,6 @@ enum st_code st_queue_knows(const struct st_view_source *src, struct st_str line
 {
     struct queue_look l = {.call = st_view_call_begin(src, NULL)};
     *known = st_view_queue.classify(line) == ST_LINE_FIXED;
-#ifdef ST_DEFECT_QUEUE_KNOWS_NOTHING
-    return ST_OK;
-#elif defined(ST_DEFECT_QUEUE_KNOWS_ALL)
-    *known = true;
-    return ST_OK;
-#endif
     l.has_before = st_queue_line_parse(before, &l.call.before, &l.before);
     if (!l.has_before)
         l.before = (struct st_task_line){.box = ST_BOX_OPEN, .priority = -1};

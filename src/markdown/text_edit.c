@@ -265,10 +265,8 @@ static struct st_str cuts_of(const struct finding *f)
     uint32_t next;
     while (cuts.n > 0 && st_lines_take(&cuts, &lines)) {
         const struct st_run *r = st_document_run(f->base, lines.run);
-#ifndef ST_DEFECT_OLDER_TEXT_UNSAID
         if (st_cuts_have(r->cuts, lines.first, &next) || next <= lines.last)
             return whole;
-#endif
     }
     return whole.n > 2 ? (struct st_str){whole.p + 2, whole.n - 2} : (struct st_str){NULL, 0};
 }
@@ -326,9 +324,6 @@ static enum st_code add_lines(struct finding *f, const struct st_str *lines, siz
     size_t *ends = malloc(count * sizeof *ends), runs = 0;
     enum st_code code = ends != NULL ? ST_OK : ST_NO_MEMORY;
     bool back = !f->found && place.side == ST_SIDE_LEFT;
-#ifdef ST_DEFECT_PARTS_REVERSED
-    back = false;
-#endif
     for (size_t i = 0; code == ST_OK && i < count; ends[runs++] = i)
         i += run_length(lines + i, count - i);
     for (size_t k = 0; code == ST_OK && k < runs; k++) {

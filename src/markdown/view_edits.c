@@ -218,9 +218,6 @@ static void collect(struct comparison *c)
     size_t lost = st_view_removals_check(r, c->view->syntax, c->in->outside);
     /* If the markers or all lines are gone, nothing is left around the missing ones. */
     bool too_many = lost > ST_REMOVALS_MAX || c->in->unmarked || (lost > 1 && r->items.count == 0);
-#ifdef ST_DEFECT_VIEW_REMOVES_MANY
-    too_many = false;
-#endif
     for (size_t i = 0; i < r->shown.count; i++)
         if (r->shown.list[i].id.n > 0)
             add_shown(c, &r->shown.list[i], too_many);

@@ -145,11 +145,9 @@ void st_view_register_write(struct st_view_call *c, const struct st_view_fact *f
         if (item_is(&now.items[i], was) && same_count < 16)
             same[same_count++] = now.items[i].dot;
     }
-#ifndef ST_DEFECT_VIEW_TAKES_TWICE
     /* A process that recorded the edit may have died before it wrote the file. */
     if (!live && (there || (same_count == 0 && st_view_was_written(c, f, e))))
         return;
-#endif
     /* If the shown value was written again since, the edit supersedes that write. */
     if (!live && same_count > 0)
         op_add(c, kind, f, same, same_count);

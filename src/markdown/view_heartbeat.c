@@ -212,12 +212,10 @@ static enum st_code apply_one(const struct board *b, const struct st_edit *e,
     if (now != NULL && now->has_status && st_str_equal(current, status))
         return ST_OK;
     bool newer = false;
-#ifndef ST_DEFECT_VIEW_IGNORES_BASE
     newer = now != NULL && now->has_status &&
             (e->dot_count == 0 || st_dot_compare(now->dot, e->dots[0]) != 0);
     if (had && st_str_equal(was, current))
         newer = false; /* the same words again */
-#endif
     if (!add_beat(out, agent, status) || (newer && !add_beat(out, agent, current)))
         return ST_NO_MEMORY;
     return ST_OK;

@@ -76,9 +76,6 @@ static void put_merged(struct st_buf *out, const struct st_view_line *base,
                        const struct st_view_line *ours, const struct st_view_line *theirs)
 {
     bool ours_changed = !same(base, ours), theirs_changed = !same(base, theirs);
-#ifdef ST_DEFECT_MERGE_KEEPS_DELETED
-    ours_changed = ours_changed || theirs == NULL;
-#endif
     if (ours_changed || (theirs != NULL && !theirs_changed))
         put(out, ours);
     if (theirs != NULL && theirs_changed && !same(ours, theirs))

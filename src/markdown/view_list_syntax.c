@@ -137,9 +137,6 @@ static struct st_str task_name(struct st_view_reader *r, const struct st_view_it
     if (by == ST_BY_KIN || !st_task_line_marks(st_md_typed(r->md, item->parts[0]), &text, &t) ||
         (by == ST_BY_NAME && !shown && t.key.n > 0))
         return ST_STR("");
-#ifdef ST_DEFECT_QUEUE_ANEW
-    return ST_STR("");
-#endif
     if (by == ST_BY_KEY)
         return st_md_meaning(r->md, t.key);
     struct st_str title = st_md_meaning(r->md, t.title), plain = st_text_trim(title, "*`.");

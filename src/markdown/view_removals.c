@@ -114,18 +114,14 @@ size_t st_view_removals_check(struct st_view_reader *r, const struct st_view_syn
     struct mentions s = {.md = r->md};
     size_t lost = 0;
     bool collected = false;
-#ifndef ST_DEFECT_VIEW_REMOVES_UNREAD
     keep_replaced(r);
-#endif
     for (size_t i = 0; i < r->shown.count; i++) {
         struct st_view_item *shown = &r->shown.list[i];
         struct st_str words = is_missing(shown) ? syntax->essence(r, shown) : ST_STR("");
         if (words.n == 0)
             continue;
-#ifndef ST_DEFECT_VIEW_REMOVES_MOVED
         if (!collected)
             collect_others(&s, &r->items, outside);
-#endif
         collected = true;
         struct st_str id = st_md_join(r->md, st_str_of(syntax->id_word), " ", shown->id);
         if (lost < FAILED_SEARCHES_MAX)

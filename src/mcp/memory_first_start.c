@@ -86,11 +86,7 @@ int memory_import(strata *s, const char *file, strata_error *error)
     int lock = st_file_lock(list);
     if (lock < 0)
         return fail(error, STRATA_IO, "%s: %s", list, strerror(errno));
-#ifdef ST_DEFECT_MCP_IMPORT_AGAIN
-    int code = import_file(s, path, error);
-#else
     int code = st_file_has_line(list, path) ? STRATA_OK : import_file(s, path, error);
-#endif
     if (code == STRATA_OK && !st_file_has_line(list, path) &&
         !st_file_print(list, ST_FILE_APPEND | ST_FILE_FLUSH, "%s\n", path))
         code = fail(error, STRATA_IO, "cannot write the list of imported files");

@@ -53,9 +53,7 @@ static int plan_entity(struct mcp_call *call, struct import *im, json_t *entity,
     const json_t *observations = json_object_get(entity, "observations");
     bool is_there;
     int code = memory_has_entity(call->agent->s, name, &is_there);
-#ifndef ST_DEFECT_MCP_ANSWERS_ALL
     if (!is_there)
-#endif
         (void)json_array_append_new(results, only(entity, memory_entity_fields));
     if (code != STRATA_OK || is_there)
         return code;

@@ -42,9 +42,6 @@ void mcp_hold(struct mcp_session *x, struct mcp_agent *a, enum mcp_hold_kind kin
         return;
     }
     struct mcp_held *h = &x->held[x->held_count++];
-#ifdef ST_DEFECT_MCP_EXECUTOR_CLOSED
-    st_fd_close(&fd);
-#endif
     *h = (struct mcp_held){.kind = kind, .agent = a, .token = token, .fd = fd};
     (void)snprintf(h->name, sizeof h->name, "%s", name);
 }
@@ -166,10 +163,6 @@ void mcp_session_goodbye(struct mcp_session *x)
 {
     while (x->held_count > 0) {
         struct mcp_held *h = &x->held[x->held_count - 1];
-#ifdef ST_DEFECT_MCP_KEEPS_AT_THE_END
-        drop(x, h);
-        continue;
-#endif
         if (h->kind == MCP_HOLD_TASK)
             (void)strata_task_release(h->agent->s, h->name, h->token);
         else if (h->kind != MCP_HOLD_ONCE)

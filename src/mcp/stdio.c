@@ -94,11 +94,7 @@ static void take_lines(struct stdio *x)
     const char *line = NULL;
     size_t n = 0;
     x->dry = false;
-#ifdef ST_DEFECT_MCP_ANSWERS_PILE_UP
-    while (!x->gone) {
-#else
     while (!x->gone && pending(x) < MCP_OUTPUT_SIZE_MAX) {
-#endif
         enum mcp_line got = mcp_lines_next(&x->in, &line, &n);
         x->dry = got == MCP_LINE_NONE;
         if (x->dry)

@@ -168,9 +168,6 @@ void mcp_calls_tick(struct mcp_server *v, uint64_t now_ms, bool last)
     for (size_t i = 0; i < count; i++) {
         struct waiting w = v->waiting[i];
         bool late = now_ms - w.started_ms >= w.wait_ms;
-#ifdef ST_DEFECT_MCP_WAITS_ON
-        late = false;
-#endif
         if (attempt(v, &w, now_ms, last || late))
             continue;
         tell_progress(v, &w, now_ms);
@@ -195,9 +192,6 @@ bool mcp_calls_known(const struct mcp_server *v, const json_t *id)
 bool mcp_calls_cancel(struct mcp_server *v, const json_t *id)
 {
     size_t i = find(v, id);
-#ifdef ST_DEFECT_MCP_CANCEL_IGNORED
-    i = v->waiting_count;
-#endif
     if (i == v->waiting_count)
         return false;
     waiting_release(&v->waiting[i]);

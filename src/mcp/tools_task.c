@@ -158,10 +158,8 @@ static int take(struct mcp_call *call, int *news, strata_task_taken *taken)
                            .channel = mcp_text(call, "channel"),
                            .agent = a->name,
                            .flags = is_way(call, "more") ? 0 : STRATA_QUERY_ONE};
-#ifndef ST_DEFECT_MCP_CLAIM_OUTLIVES
     if (!mcp_agent_run(a))
         return strata_last_error(a->s)->code;
-#endif
     if (id != NULL)
         return strata_task_claim_as(a->s, id, flags, 0, a->run, taken);
     if (is_way(call, "or_message"))

@@ -103,11 +103,7 @@ void out_put_quoted(FILE *f, const char *text, size_t max)
         size_t size = out_utf8_size((const unsigned char *)text, (size_t)(end - text));
         memcpy(one, text, size > 0 ? size : 1);
         out_clean(is_layout((const unsigned char *)text, size) ? " " : one, shown, sizeof shown);
-#ifdef ST_DEFECT_SESSION_QUOTE_ESCAPES
-        bool escaped = false;
-#else
         bool escaped = *text == '"' || *text == '\\';
-#endif
         (void)fprintf(f, "%s%s", escaped ? "\\" : "", escaped ? one : shown);
         used += strlen(shown) + escaped;
         text += strlen(one);
@@ -202,10 +198,8 @@ struct prime {
 /* A part may be absent, as the ledger is on some copies. But a fault must not hide a part. */
 static int note_failure(struct prime *p, int code)
 {
-#ifndef ST_DEFECT_FAULT_HIDES_PART
     if (code == STRATA_NO_MEMORY || code == STRATA_IO)
         p->failure = code;
-#endif
     return code;
 }
 

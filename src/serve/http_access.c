@@ -17,9 +17,6 @@ static bool is_loopback(const char *host)
 {
     struct st_str rest = st_str_of(host);
     uint64_t port;
-#ifdef ST_DEFECT_PAGE_ANY_HOST
-    return true;
-#endif
     if (!st_take_text(&rest, "127.0.0.1") && !st_take_text(&rest, "localhost") &&
         !st_take_text(&rest, "[::1]"))
         return false;
@@ -33,10 +30,8 @@ bool serve_is_local(const struct serve_request *r)
     struct st_str origin = st_str_of(serve_header(r, "Origin"));
     if (!is_loopback(host))
         return false;
-#ifndef ST_DEFECT_PAGE_ANY_ORIGIN
     if (origin.p != NULL && !(st_take_text(&origin, "http://") && strcmp(origin.p, host) == 0))
         return false;
-#endif
     /* Another site may link to the page, which has no data in it. */
     return site == NULL || strcmp(site, "same-origin") == 0 || strcmp(site, "none") == 0 ||
            strcmp(r->path, "/") == 0;
@@ -54,9 +49,6 @@ enum serve_access serve_access_of(const struct serve_request *r)
         return SERVE_PERSON;
     if (!page_key_matches(given, key, PAGE_KEY_HALF))
         return SERVE_STRANGER;
-#ifdef ST_DEFECT_PAGE_COOKIE_ACTS
-    return SERVE_PERSON;
-#endif
     const char *proof = serve_header(r, "Strata-Proof");
     return page_key_matches(proof, key + PAGE_KEY_HALF, PAGE_KEY_HALF) ? SERVE_PERSON
                                                                        : SERVE_READER;

@@ -29,7 +29,6 @@ static enum st_code manifest_read(struct st_sync *y, struct st_remote_ref *ref,
 /* The records of another replica have to be marked as relayed. */
 static enum st_code check_writers(struct st_sync *y, const struct st_remote_ref *ref)
 {
-#ifndef ST_DEFECT_SYNC_SPEAKS_FOR_OTHERS
     for (size_t i = 0; i < ref->catalog.piece_count; i++) {
         const struct st_piece *p = &ref->catalog.pieces[i];
         if (p->kind == ST_LOG_MAIN && p->writer.replica != ref->replica)
@@ -37,7 +36,6 @@ static enum st_code check_writers(struct st_sync *y, const struct st_remote_ref 
                            "it has records under the name of another copy (%016" PRIx64 ")",
                            p->writer.replica);
     }
-#endif
     return ST_OK;
 }
 
@@ -180,10 +178,8 @@ static enum st_code ledger_lay_out(struct st_sync *y, const struct st_remote_ref
     enum st_code code = st_layout_begin(y, "strong", root);
     if (code == ST_OK)
         code = st_layout_write(y, root, &c);
-#ifndef ST_DEFECT_SYNC_LEDGER_UNVERIFIED
     if (code == ST_OK)
         code = st_layout_verify(y, root, &c);
-#endif
     struct st_identity whose = {.workspace = ref->manifest.workspace,
                                 .replica = last->writer.replica,
                                 .epoch = last->writer.epoch,

@@ -100,9 +100,6 @@ static enum st_code check_archived(struct staging *k, const struct st_catalog *c
 {
     enum st_code code = ST_OK;
     bool forked = false;
-#ifdef ST_DEFECT_ARCHIVED_FORK_UNSEEN
-    return ST_OK;
-#endif
     for (size_t i = 0; code == ST_OK && !forked && i < c->snapshot.covers.count; i++) {
         const struct st_snapshot_end *e = &c->snapshot.ends[i];
         struct st_piece end = {
@@ -122,10 +119,6 @@ static enum st_code stage_writer(struct staging *k, const struct st_catalog *c, 
     const struct st_piece *last = &c->pieces[end - 1];
     uint64_t known = st_vector_get(&k->reached, last->writer);
     bool ours = last->writer.replica == y->log->identity.replica, forked = false;
-#ifdef ST_DEFECT_SYNC_OWN_UNCOMPARED
-    if (st_writer_compare(last->writer, st_log_writer(y->log)) == 0)
-        return ST_OK;
-#endif
     if (c->pieces[from].first > known + 1 || (ours && last->kind == ST_LOG_RELAYED))
         return ST_OK;
     enum st_code code = is_forked(k, c, last, &forked);
@@ -140,10 +133,8 @@ static enum st_code stage_writer(struct staging *k, const struct st_catalog *c, 
     const struct st_catalog wanted = {.pieces = &c->pieces[from], .piece_count = end - from};
     code = st_layout_write(y, k->root, &wanted);
     st_point(y->log, "sync.laid-out");
-#ifndef ST_DEFECT_SYNC_UNVERIFIED
     if (code == ST_OK)
         code = st_layout_verify(y, k->root, &wanted);
-#endif
     return st_vector_raise(&k->reached, last->writer, last->last) ? code : st_sync_no_memory(y);
 }
 

@@ -82,9 +82,6 @@ void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark)
     char path[ST_PATH_SIZE], text[MARK_SIZE + 1];
     uint64_t now_ns = env->wall_ms(env->ctx) * ST_NS_PER_MS;
     bool settled = now_ns > mark->changed_ns + SETTLED_NS || now_ns + SETTLED_NS < mark->changed_ns;
-#ifdef ST_DEFECT_FETCHED_UNSETTLED
-    settled = true;
-#endif
     if (!settled || st_sync_path(y, "fetched-mark", path) != ST_OK)
         return;
     snprintf(text, sizeof text, "%016llx\n", (unsigned long long)kept_value(y->log, mark));

@@ -76,10 +76,8 @@ static uint64_t wait_of(const struct st_git *g, const struct st_git_call *call)
              now = st_clock_ms(ST_CLOCK_AWAKE);
     if (!call->network)
         return ST_GIT_WAIT_MS;
-#ifndef ST_DEFECT_SYNC_UNLIMITED
     if (g->until_ms != 0 && now + wait_ms > g->until_ms)
         wait_ms = g->until_ms > now ? g->until_ms - now : 0;
-#endif
     return wait_ms;
 }
 

@@ -138,9 +138,6 @@ enum st_code st_holding_of_remote(struct st_sync *y, struct st_holding *out)
 {
     ST_AUTO(st_catalog_release) struct st_catalog c = {0};
     const char *commit = newest_own_commit(y);
-#ifdef ST_DEFECT_SYNC_COUNTS_FROM_LOCAL
-    commit = y->local;
-#endif
     holding_empty(y, out);
     if (commit == NULL)
         return ST_OK;

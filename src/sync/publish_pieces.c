@@ -76,11 +76,6 @@ static enum st_code read_piece(struct reading *g, uint64_t first, uint64_t last,
 static size_t run_begins(const struct st_catalog *c, const struct st_piece *fresh, uint64_t limit)
 {
     size_t i = c->piece_count;
-#if defined(ST_DEFECT_SYNC_NEVER_TOGETHER)
-    return SIZE_MAX;
-#elif defined(ST_DEFECT_SYNC_WHOLE_EACH_TIME)
-    limit = SIZE_MAX;
-#endif
     if (fresh->size >= limit)
         return SIZE_MAX;
     while (i > 0) {
@@ -89,9 +84,6 @@ static size_t run_begins(const struct st_catalog *c, const struct st_piece *fres
             break;
         i--;
     }
-#ifdef ST_DEFECT_SYNC_WHOLE_EACH_TIME
-    return i < c->piece_count ? i : SIZE_MAX;
-#endif
     return c->piece_count - i + 1 >= ST_PIECES_RUN ? i : SIZE_MAX;
 }
 

@@ -16,10 +16,8 @@ static enum st_code durable_end(struct st_sync *y, struct st_log *log, struct st
     do {
         code = st_log_tail(log, &tail);
         w = st_log_writer(log);
-#ifndef ST_DEFECT_SYNC_UNDURABLE
         if (code == ST_OK && tail.counter > 0)
             code = st_log_wait_durable(log, w.epoch, tail.counter);
-#endif
         if (code == ST_OK)
             code = st_log_context(log, context);
         /* Another process may begin a new epoch meanwhile. */

@@ -135,11 +135,7 @@ enum st_code st_sync_push_spec(struct st_sync *y, const char *spec)
 enum st_code st_sync_push(struct st_sync *y)
 {
     char spec[160];
-#ifdef ST_DEFECT_SYNC_FORCED
-    snprintf(spec, sizeof spec, "+%s:%s", y->own_ref, y->own_ref);
-#else
     snprintf(spec, sizeof spec, "%s:%s", y->own_ref, y->own_ref);
-#endif
     enum st_code code = y->generation > 0 ? st_signposts_push(y) : ST_OK;
     if (code != ST_OK || y->commit[0] == '\0' || strcmp(y->commit, y->remote_own) == 0)
         return code;

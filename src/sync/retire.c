@@ -75,9 +75,6 @@ static uint64_t wanted_from(struct st_sync *y, struct st_retired *out)
 {
     const struct st_writer self = {.replica = y->log->identity.replica};
     uint64_t lowest = y->generation;
-#ifdef ST_DEFECT_RETIRED_UNAWAITED
-    return lowest;
-#endif
     for (size_t i = 0; y->kept_from < y->generation && i < y->ref_count; i++) {
         const struct st_remote_ref *r = &y->refs[i];
         if (!st_sync_is_newest_of_another(y, i))
@@ -116,11 +113,9 @@ static bool is_replaced(struct st_sync *y, const struct st_remote_ref *old)
     ST_AUTO(st_vector_release) struct st_vector then = {.alloc = y->log->alloc};
     ST_AUTO(st_vector_release) struct st_vector now = {.alloc = y->log->alloc};
     bool replaced = records_of(y, old->id, &then) && records_of(y, y->commit, &now);
-#ifndef ST_DEFECT_RETIRED_UNREPLACED
     for (size_t i = 0; replaced && i < then.count; i++)
         replaced = then.entries[i].writer.replica != old->replica ||
                    then.entries[i].counter <= st_vector_get(&now, then.entries[i].writer);
-#endif
     return replaced;
 }
 

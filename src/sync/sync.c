@@ -58,9 +58,6 @@ static enum st_code lock_take(struct st_sync *y)
     const struct st_env *env = y->log->env;
     char path[ST_PATH_SIZE];
     const char *name = y->here ? "fetched.lock" : "sync.lock";
-#ifdef ST_DEFECT_FETCHED_WAITS
-    name = "sync.lock";
-#endif
     enum st_code code = st_path(&y->fault, path, y->log->dir, name, NULL);
     if (code != ST_OK)
         return code;

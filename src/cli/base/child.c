@@ -74,9 +74,6 @@ static bool must_stop(const struct child *c, bool ended)
 
 static bool leaves_processes(const struct st_process *p)
 {
-#ifdef ST_DEFECT_STOP_LEAVES_GROUP
-    return false;
-#endif
     return st_process_group_lives(p);
 }
 

@@ -39,9 +39,6 @@ static int check_case(struct cli *c, const char *id, int *turn)
     int code = strata_answer_turn(c->s, c->wait_ms != 0 ? c->wait_ms : TURN_WAIT_MS, turn);
     if (code == STRATA_OK)
         code = out_waiting(c->s, &(struct out_waiting_query){.id = id, .brief = true}, &open);
-#ifdef ST_DEFECT_ANSWERS_AT_ONCE
-    st_fd_close(turn);
-#endif
     if (code != STRATA_OK)
         return cli_fail(c, code);
     return json_array_size(json_object_get(open, "cases")) > 0

@@ -71,10 +71,6 @@ static void follow_open_case(struct top *t)
         top_replace(&t->settled, NULL);
         return;
     }
-#ifdef ST_DEFECT_TOP_CASE_MOVES
-    top_replace(&t->open, json_incref(json_array_get(cases, 0)));
-    return;
-#endif
     if (t->open == NULL) {
         top_open_case(t, t->open_index);
     } else if (t->settled == NULL) {

@@ -194,10 +194,6 @@ static int show(struct inbox *x)
         x->shown = from;
         x->end = x->count - from < piece ? x->count : from + piece;
         int code = strata_message_each(c->s, c->agent, 0, visit_message, x);
-#ifdef ST_DEFECT_READ_UNWRITTEN
-        if (ack)
-            (void)acknowledge(x, from);
-#endif
         if (code == STRATA_OK && c->json)
             status = cli_json(c, json_incref(x->c->list));
         if (code == STRATA_OK && ack && cli_flush(c) != 0)

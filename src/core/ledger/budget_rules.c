@@ -30,9 +30,6 @@ struct st_sums st_spend_sums(const struct st_spend *line)
 
 uint64_t st_limit_left(const struct st_limit *limit, struct st_sums sums)
 {
-#ifdef ST_DEFECT_BUDGET_ASIDE_AFTER_RUN
-    sums.set_aside = 0;
-#endif
     uint64_t used = sums.spent + sums.set_aside;
     return used < limit->amount ? limit->amount - used : 0;
 }
@@ -80,9 +77,6 @@ static enum st_code move(struct st_rules *l, const struct st_budget *b, struct s
                          enum st_spend_state state)
 {
     struct st_sums was = st_spend_sums(line);
-#ifdef ST_DEFECT_BUDGET_REFUND_TWICE
-    was.set_aside = line->asked;
-#endif
     line->state = state;
     return store(l, b, line, was);
 }
@@ -118,9 +112,6 @@ bool st_budget_clock_jumped(const struct st_budget *b, const struct st_command *
 
 bool st_budget_is_frozen(const struct st_head *h, const struct st_budget *b)
 {
-#ifdef ST_DEFECT_BUDGET_NOT_FROZEN
-    return false;
-#endif
     uint64_t last_forced = h->copies >> ST_TOKEN_NUMBER_BITS;
     return b->generation < last_forced;
 }
@@ -136,9 +127,6 @@ enum st_code st_budget_room(struct st_rules *l, const struct st_head *h, const s
                               .cost = c->amount,
                               .time_ms =
                                   wrong_clock || c->time_ms < b->time_ms ? b->time_ms : c->time_ms};
-#ifdef ST_DEFECT_BUDGET_TIME_GOES_BACK
-    line->time_ms = c->time_ms;
-#endif
     st_budget_text(line->key, sizeof line->key, c->key);
     st_budget_text(line->agent, sizeof line->agent, c->agent);
     st_budget_text(line->task, sizeof line->task, c->task);
@@ -189,10 +177,8 @@ static enum st_code set_aside(struct st_rules *l, const struct st_head *h, struc
         code = st_budget_room(l, h, b, c, l->wrong_clock, &room);
     if (code != ST_OK || room.is != ST_ROOM_ENOUGH)
         return code == ST_OK ? answer(out, ST_VERDICT_REFUSED) : code;
-#ifndef ST_DEFECT_BUDGET_UNAPPROVED
     if (c->amount > b->ask_above && !o.approved)
         return answer(out, ST_VERDICT_PERSON);
-#endif
     out->verdict = ST_VERDICT_DONE;
     if (room.line.time_ms == c->time_ms)
         advance(b, c);
@@ -205,14 +191,7 @@ enum st_code st_spend_follow(struct st_rules *l, const struct st_operation *o)
     struct st_budget b;
     struct st_spend line;
     bool over = o->open == 0 && o->state != ST_OPERATION_GRANTED;
-#ifdef ST_DEFECT_BUDGET_DOUBT_RETURNS
-    over = over || o->state == ST_OPERATION_IN_DOUBT;
-#endif
     enum st_code code = over ? st_spend_read(l, o->key, &b, &line) : ST_NOT_FOUND;
-#ifdef ST_DEFECT_BUDGET_REFUND_TWICE
-    if (code == ST_OK && line.state == ST_SPEND_RETURNED)
-        return move(l, &b, &line, ST_SPEND_RETURNED);
-#endif
     if (code != ST_OK || line.state != ST_SPEND_SET_ASIDE)
         return code == ST_NOT_FOUND ? ST_OK : code;
     if (o->state != ST_OPERATION_COMMITTED)

@@ -9,14 +9,10 @@
 /* Refuses a command that has another token or comes too late. DONE: the command may proceed. */
 static enum st_verdict check_holder(const struct st_command *c, const struct st_lease *lease)
 {
-#ifndef ST_DEFECT_CLAIM_STALE_TOKEN
     if (c->token != lease->token)
         return ST_VERDICT_STALE;
-#endif
-#ifndef ST_DEFECT_CLAIM_DONE_TWICE
     if (st_claim_is_over(lease->outcome))
         return ST_VERDICT_ENDED;
-#endif
     return lease->outcome == ST_CLAIM_RETRY ? ST_VERDICT_REFUSED : ST_VERDICT_DONE;
 }
 
@@ -67,9 +63,7 @@ static enum st_verdict reopen(struct st_head *h, const struct st_command *c, str
         return ST_VERDICT_STALE;
     if (!st_claim_is_over(lease->outcome))
         return ST_VERDICT_SAME;
-#ifndef ST_DEFECT_CLAIM_REOPEN_KEEPS_TOKEN
     lease->token = st_head_token(h);
-#endif
     kept->outcome = lease->outcome = ST_CLAIM_NONE;
     kept->token = lease->token;
     kept->ended_ms = c->time_ms;

@@ -43,18 +43,10 @@ struct st_deadline st_deadline_learnt(const struct st_term *t, struct st_deadlin
     if (now.clock == 0 || newest.clock == 0)
         return (struct st_deadline){0};
     bool rearmed = t->on[1].clock != 0;
-#ifdef ST_DEFECT_MACHINE_REARM_SHORTENS
-    rearmed = false;
-#endif
     if (own.clock != 0 && !rearmed)
         return own;
-#ifndef ST_DEFECT_MACHINE_REARM_EXTENDS
     if (t->on[ST_LEARNT].clock == now.clock)
         return t->on[ST_LEARNT];
-#endif
-#ifdef ST_DEFECT_MACHINE_TERM_BEFORE_LEARNT
-    now.ns = newest.ns - newest.term_ns;
-#endif
     return (struct st_deadline){now.clock, now.ns + st_term_length(t), st_term_length(t)};
 }
 
@@ -92,11 +84,7 @@ static enum st_verdict give(struct st_head *h, const struct st_command *c, struc
 
 void st_lease_extend(struct st_lease *lease, const struct st_command *c)
 {
-#ifdef ST_DEFECT_MACHINE_RENEWAL_UNLEARNT
-    lease->term.on[0] = c->deadline;
-#else
     lease->term = (struct st_term){{c->deadline}};
-#endif
     if (lease->run == 0 && st_str_equal(lease->holder, c->agent))
         lease->machine = c->machine;
 }
@@ -123,14 +111,8 @@ static enum st_verdict end(const struct st_command *c, struct st_lease *lease)
 
 static bool token_matters(const struct st_command *c)
 {
-#ifdef ST_DEFECT_LAPSE_STALE
-    return c->kind != ST_CMD_LEASE_LAPSE;
-#elif defined(ST_DEFECT_RELEASE_ANY_TOKEN)
-    return c->kind != ST_CMD_LEASE_RELEASE;
-#else
     (void)c;
     return true;
-#endif
 }
 
 /* Renews, releases, lapses or rearms the lease, if the command has its token. */
@@ -155,10 +137,8 @@ static enum st_verdict acquire(const struct st_rules *l, struct st_head *h,
 {
     if (c->alternative && l->taken != 0)
         return ST_VERDICT_SKIPPED;
-#ifndef ST_DEFECT_CLAIM_DONE_TAKEN
     if (st_claim_is_over(lease->outcome))
         return ST_VERDICT_ENDED;
-#endif
     if (!lease->held)
         return give(h, c, lease);
     /* An agent is its own holder: its incarnation is the token. */

@@ -22,22 +22,13 @@ bool st_operation_has_ended(const struct st_operation *o)
 
 bool st_operation_may_retry(const struct st_head *h, const struct st_operation *o)
 {
-#ifdef ST_DEFECT_RETRY_REJECTED
-    if (o->state == ST_OPERATION_FAILED)
-        return true;
-#endif
-#ifndef ST_DEFECT_RETRY_AFTER_MOVE
     if (o->generation != h->generation)
         return false; /* the earlier coordinator may have run it again */
-#endif
     return o->refused;
 }
 
 bool st_operation_outdated(const struct st_head *h, const struct st_operation *o)
 {
-#ifdef ST_DEFECT_MACHINE_KEY_REVIVED
-    return false;
-#endif
     return o->class == ST_CLASS_KEYED && o->valid_until_ms != 0 &&
            h->latest_ms >= o->valid_until_ms;
 }
@@ -57,14 +48,6 @@ static bool as_seen(const struct st_operation *o, const struct st_command *c)
 /* Whether a second start may follow one whose outcome is unknown. */
 static bool repeatable(const struct st_operation *o, const struct st_command *c)
 {
-#ifdef ST_DEFECT_NAKED_RETRY
-    if (o->class == ST_CLASS_NAKED)
-        return true;
-#endif
-#ifdef ST_DEFECT_KEYED_FOREVER
-    if (o->class == ST_CLASS_KEYED)
-        return true;
-#endif
     return o->class == ST_CLASS_IDEMPOTENT ||
            (o->class == ST_CLASS_KEYED &&
             (o->valid_until_ms == 0 || c->time_ms < o->valid_until_ms));
@@ -95,12 +78,10 @@ static void to_end(struct st_operation *o, enum st_operation_state state,
 static void to_end_or_doubt(struct st_operation *o, enum st_operation_state state,
                             const struct st_command *c)
 {
-#ifndef ST_DEFECT_END_WITH_OPEN
     if (o->open > 0) {
         to_doubt(o);
         return;
     }
-#endif
     to_end(o, state, c);
 }
 
@@ -140,19 +121,15 @@ void st_operation_doubt(const struct st_head *h, struct st_operation *o)
 
 static enum st_verdict on_propose(const struct st_command *c, const struct st_operation *o)
 {
-#ifndef ST_DEFECT_PROPOSE_MISMATCH
     if (c->parameters[0] != o->parameters[0] || c->parameters[1] != o->parameters[1])
         return ST_VERDICT_MISMATCH;
-#endif
     return ST_VERDICT_SAME;
 }
 
 static enum st_verdict on_approve(const struct st_command *c, struct st_operation *o)
 {
-#ifndef ST_DEFECT_APPROVE_BY_ANYBODY
     if (c->person.n == 0)
         return ST_VERDICT_PERSON;
-#endif
     if (o->state != ST_OPERATION_PROPOSED || !o->needs_approval)
         return ST_VERDICT_REFUSED;
     if (o->approved)
@@ -177,12 +154,6 @@ static enum st_verdict on_reject(const struct st_command *c, struct st_operation
 static enum st_verdict on_expire(const struct st_command *c, struct st_operation *o)
 {
     bool waits = o->state == ST_OPERATION_PROPOSED;
-#ifdef ST_DEFECT_EXPIRE_STARTED
-    if (o->state == ST_OPERATION_EXECUTING) {
-        o->open = 0;
-        waits = true;
-    }
-#endif
     if (!waits)
         return ST_VERDICT_REFUSED;
     if (!as_seen(o, c) || !st_deadline_known(&o->term, c->deadline))
@@ -199,15 +170,9 @@ static enum st_verdict on_grant(struct st_head *h, const struct st_command *c,
         return ST_VERDICT_HELD;
     if (o->state != ST_OPERATION_PROPOSED)
         return ST_VERDICT_REFUSED;
-#ifndef ST_DEFECT_UNAPPROVED
     if (o->needs_approval && !o->approved)
         return ST_VERDICT_REFUSED;
-#endif
     token = st_head_token(h);
-#ifdef ST_DEFECT_TOKEN_KEPT
-    if (o->token != 0)
-        token = o->token;
-#endif
     if (token == 0)
         return ST_VERDICT_INVALID;
     o->state = ST_OPERATION_GRANTED;
@@ -225,14 +190,8 @@ static enum st_verdict on_grant(struct st_head *h, const struct st_command *c,
 
 static enum st_verdict on_start(const struct st_command *c, struct st_operation *o)
 {
-#ifndef ST_DEFECT_START_ANY_TOKEN
     if (!current(o, c))
         return ST_VERDICT_STALE;
-#endif
-#ifdef ST_DEFECT_START_AGAIN
-    if (o->state == ST_OPERATION_EXECUTING)
-        return ST_VERDICT_DONE;
-#endif
     if (o->state != ST_OPERATION_GRANTED || (o->open > 0 && !repeatable(o, c)))
         return ST_VERDICT_REFUSED;
     o->state = ST_OPERATION_EXECUTING;
@@ -260,16 +219,8 @@ static enum st_verdict on_rearm(const struct st_command *c, struct st_operation 
 
 static enum st_verdict on_report(const struct st_command *c, struct st_operation *o)
 {
-#ifndef ST_DEFECT_REPORT_ANY_TOKEN
     if (!current(o, c))
         return ST_VERDICT_STALE;
-#endif
-#ifdef ST_DEFECT_REPORT_AGAIN
-    if (o->state == ST_OPERATION_COMMITTED) {
-        o->result = c->result;
-        return ST_VERDICT_DONE;
-    }
-#endif
     if (o->state == ST_OPERATION_COMMITTED)
         return st_str_equal(c->result, o->result) ? ST_VERDICT_SAME : ST_VERDICT_REFUSED;
     if (o->state != ST_OPERATION_EXECUTING && o->state != ST_OPERATION_IN_DOUBT)
@@ -281,10 +232,8 @@ static enum st_verdict on_report(const struct st_command *c, struct st_operation
 
 static enum st_verdict on_refuse(const struct st_command *c, struct st_operation *o)
 {
-#ifndef ST_DEFECT_REFUSE_ANY_TOKEN
     if (!current(o, c))
         return ST_VERDICT_STALE;
-#endif
     if (o->state == ST_OPERATION_FAILED)
         return st_str_equal(c->evidence, o->evidence) && st_str_equal(c->result, o->result)
                    ? ST_VERDICT_SAME
@@ -293,9 +242,7 @@ static enum st_verdict on_refuse(const struct st_command *c, struct st_operation
         return ST_VERDICT_REFUSED;
     ST_ASSERT(o->open > 0);
     o->open--; /* this one */
-#ifndef ST_DEFECT_PROOF_FORGOTTEN
     o->evidence = c->evidence;
-#endif
     o->result = c->result;
     to_end_or_doubt(o, ST_OPERATION_FAILED, c);
     o->refused = o->state == ST_OPERATION_FAILED;
@@ -304,10 +251,8 @@ static enum st_verdict on_refuse(const struct st_command *c, struct st_operation
 
 static enum st_verdict on_lapse(const struct st_command *c, struct st_operation *o)
 {
-#ifndef ST_DEFECT_LAPSE_STALE
     if (!current(o, c))
         return ST_VERDICT_STALE;
-#endif
     if (o->state != ST_OPERATION_GRANTED && o->state != ST_OPERATION_EXECUTING)
         return ST_VERDICT_REFUSED;
     if (!st_deadline_known(&o->term, c->deadline))
@@ -316,13 +261,6 @@ static enum st_verdict on_lapse(const struct st_command *c, struct st_operation 
         to_proposed(o);
     else
         to_doubt(o);
-#ifdef ST_DEFECT_FENCED_RETRY
-    /* The mistake: fencing the old token stops the holder's report, but not its effect. */
-    if (o->state == ST_OPERATION_IN_DOUBT) {
-        o->open = 0;
-        to_proposed(o);
-    }
-#endif
     return ST_VERDICT_DONE;
 }
 
@@ -333,9 +271,6 @@ static enum st_verdict on_reissue(const struct st_command *c, struct st_operatio
     if (o->state != ST_OPERATION_IN_DOUBT || !repeatable(o, c))
         return ST_VERDICT_REFUSED;
     to_proposed(o);
-#ifdef ST_DEFECT_NAKED_RETRY
-    o->open = 0;
-#endif
     return ST_VERDICT_DONE;
 }
 
@@ -353,9 +288,6 @@ static enum st_verdict on_run_ended(const struct st_command *c, struct st_operat
 
 static bool may_settle(const struct st_command *c, const struct st_operation *o)
 {
-#ifdef ST_DEFECT_SETTLE_BY_ANYBODY
-    return true;
-#endif
     return c->person.n > 0 || (c->by_check && o->class == ST_CLASS_QUERYABLE);
 }
 
@@ -367,10 +299,8 @@ static enum st_verdict on_settle(const struct st_command *c, struct st_operation
         return ST_VERDICT_REFUSED;
     if (!as_seen(o, c))
         return ST_VERDICT_STALE;
-#ifndef ST_DEFECT_SETTLE_EARLY
     if (!c->quiescent)
         return ST_VERDICT_REFUSED;
-#endif
     said_by(o, c);
     o->result = c->result;
     if (c->outcome == ST_OUTCOME_RETRY) {
@@ -393,12 +323,8 @@ static enum st_verdict on_again(const struct st_head *h, const struct st_command
     /* Ended before a forced move: the lost part may have begun the next run. */
     bool lost = h->doubt != 0 && o->generation < h->doubt;
     o->runs++;
-#ifndef ST_DEFECT_AGAIN_KEEPS_TOKEN
     o->token = 0; /* a late report of the ended run is not one of this run */
-#endif
-#ifndef ST_DEFECT_RETRY_FOR_EVER
     o->refused = false;
-#endif
     o->attempts = 0;
     o->open = 0;
     o->approved = false;

@@ -85,9 +85,6 @@ static enum st_code propose_new(struct st_rules *l, const struct st_head *h,
     if (code != ST_OK)
         return code;
     bool in_doubt = h->doubt != 0 && !cleared;
-#ifdef ST_DEFECT_FORCED_ABSENT
-    in_doubt = false;
-#endif
     st_operation_new(h, c, in_doubt, &o);
     o.person = person;
     o.evidence = evidence;
@@ -165,9 +162,6 @@ static enum st_code prune(struct st_rules *l, const struct st_command *c,
     out->before = out->state = o.state;
     out->token = o.token;
     bool ended = st_operation_has_ended(&o);
-#ifdef ST_DEFECT_PRUNE_IN_DOUBT
-    ended = ended || o.state == ST_OPERATION_IN_DOUBT;
-#endif
     if (!ended || o.ended_ms >= c->limit_ms)
         return answer(out, ST_VERDICT_REFUSED);
     out->verdict = ST_VERDICT_DONE;
@@ -233,9 +227,6 @@ static enum st_code name_founder(struct st_rules *l, uint64_t founder)
     static const enum st_operation_state running[] = {ST_OPERATION_GRANTED, ST_OPERATION_EXECUTING,
                                                       ST_OPERATION_IN_DOUBT};
     struct founding f = {l, founder};
-#ifdef ST_DEFECT_MACHINE_FOUNDER_FORGOTTEN
-    return ST_OK;
-#endif
     enum st_code code = st_lease_each_writing(l, ST_LEASE_LOCK, name_in_lease, &f);
     if (code == ST_OK)
         code = st_lease_each_writing(l, ST_LEASE_CLAIM, name_in_lease, &f);
@@ -266,17 +257,12 @@ static enum st_code generation(struct st_rules *l, struct st_head *h, const stru
         h->founder = c->machine;
     st_head_set_successor(h, c->successor);
     h->position = c->position;
-#ifdef ST_DEFECT_GENERATION_SAME
-    if (!c->forced)
-#endif
-        h->generation = c->generation;
+    h->generation = c->generation;
     if (!c->forced)
         return ST_OK;
     h->doubt = h->generation;
-/* Outbox rows of the lost part may have been copied. New positions must be above them all. */
-#ifndef ST_DEFECT_COPIES_BEHIND
+    /* Outbox rows of the lost part may have been copied. New positions must be above them all. */
     h->copies = h->generation << ST_TOKEN_NUMBER_BITS;
-#endif
     struct doubting d = {l, h, out};
     for (enum st_operation_state state = ST_OPERATION_PROPOSED;
          state <= ST_OPERATION_EXECUTING && code == ST_OK; state++)

@@ -419,9 +419,6 @@ enum st_code st_claim_kept_write(struct st_rules *l, struct st_str name,
     enum st_code code = row_put(l);
     if (code == ST_OK && was != 0)
         code = st_claim_note_delete(l, was);
-#ifdef ST_DEFECT_CLAIM_OUTBOX_FORGOTTEN
-    return code;
-#endif
     st_buf_reset(out);
     st_row_add_bytes(out, name);
     st_key_note(&l->key, kept->position);

@@ -47,11 +47,6 @@ int st_lib_fit(strata *s, const char *what, struct st_str text, size_t max, stru
 {
     size_t spelled = 0;
     bool whole = true;
-#ifdef ST_DEFECT_OUTPUT_DECIDES
-    int code = st_lib_value(s, what, text);
-    if (code != STRATA_OK)
-        return code;
-#endif
     if (text.n <= max && st_value_check(text) == ST_OK)
         st_buf_add(out, text.p, text.n);
     else

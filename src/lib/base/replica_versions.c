@@ -24,9 +24,6 @@ const struct st_op *st_version_due(strata *s)
 {
     char should[LINE_SIZE], is[LINE_SIZE];
     uint64_t epoch = s->log.identity.epoch;
-#ifdef ST_DEFECT_VERSION_REPEATED
-    return &ours;
-#endif
     if (s->version_announced == epoch)
         return NULL;
     snprintf(should, sizeof should, LINE_FORMAT, epoch);

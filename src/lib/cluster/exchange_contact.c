@@ -44,9 +44,6 @@ static const struct st_log_end *fork_seen(struct st_office *o, const struct st_c
     for (size_t i = 0; i < c->last.ends.count; i++) {
         const struct st_log_end *theirs = &c->last.ends.list[i];
         uint64_t ours = our_checksum(o, theirs);
-#ifdef ST_DEFECT_EXCHANGE_FORK_UNSEEN
-        ours = 0;
-#endif
         if (ours != 0 && ours != theirs->checksum)
             return theirs;
     }
@@ -164,10 +161,8 @@ static enum st_code check_letter(const struct st_office *o, struct st_str text, 
         return st_fail(fault, code, "a message was made by a newer Strata, update this one");
     if (code != ST_OK)
         return st_fail(fault, code, "a message arrived damaged");
-#ifndef ST_DEFECT_EXCHANGE_ANY_WORKSPACE
     if (l->workspace != o->s->log.identity.workspace)
         return st_fail(fault, ST_CONFLICT, "the two machines have different workspaces");
-#endif
     return ST_OK;
 }
 

@@ -96,10 +96,8 @@ static enum st_code ends_update(struct st_office *o)
     if (st_writer_compare(own, o->tail.writer) != 0) /* a repair may have changed the logs */
         o->watch_after_ms = o->ends.count = 0;
     o->tail = (struct st_dot){own, st_vector_get(&context, own)};
-#ifndef ST_DEFECT_EXCHANGE_UNDURABLE
     if (code == ST_OK && o->tail.counter > 0)
         code = st_log_wait_durable(log, own.epoch, o->tail.counter);
-#endif
     return code == ST_OK ? ends_fill(o, &context) : code;
 }
 
@@ -185,9 +183,6 @@ int st_office_receive(struct st_office *o, const char *stage, struct st_str parc
     report_repair(s, &in.mended);
     if (code != ST_OK || in.records == 0)
         return st_lib_log_code(o->s, code);
-#ifdef ST_DEFECT_EXCHANGE_UNINDEXED
-    return STRATA_OK;
-#endif
     /* The next parcel waits for the index, so a command never has much to catch up on. */
     int indexed = strata_idle(s);
     st_lib_redact_due(s);

@@ -32,9 +32,6 @@ static struct moment moment_of(uint64_t ms)
 static void tell_gap(strata *s, struct st_event_range gap)
 {
     char text[sizeof s->notices[0]];
-#ifdef ST_DEFECT_GAP_UNTOLD
-    return;
-#endif
     snprintf(text, sizeof text,
              "the history has a gap from %.24s to %.24s (cursors %" PRIu64 " to %" PRIu64
              "): no archive here has those writes; see `strata archive list`",

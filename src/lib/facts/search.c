@@ -9,9 +9,6 @@
 static bool is_for_others(strata *s, struct st_str agent, const char *entity, const char *attribute)
 {
     struct st_attribute to;
-#ifdef ST_DEFECT_SEARCH_ALL_MESSAGES
-    return false;
-#endif
     if (agent.n == 0 || strata_entity_kind(entity) != STRATA_ENTITY_NUMBERED)
         return false;
     if (st_task_attribute_is_internal(attribute))

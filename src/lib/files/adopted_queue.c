@@ -371,9 +371,6 @@ static int write_next(struct update *u, struct st_str *text)
 {
     bool is_other_text = u->base != &u->latest && is_known(&u->latest);
     bool is_older = is_known(u->base) && u->base->file.version < u->latest.file.version;
-#ifdef ST_DEFECT_ADOPTED_LOSES_UNSEEN
-    is_other_text = false;
-#endif
     if (is_other_text && is_older && (u->edited || !st_git_has(u->s, u->e->path)))
         return write_with_unseen(u, text);
 

@@ -73,13 +73,11 @@ static int look_at_displaced(strata *s, const struct st_file_entry *e, const str
     int code = st_displaced_read(s, e->path, r->beside, in_place, displaced);
     if (code != STRATA_OK)
         return code;
-#ifndef ST_DEFECT_DISPLACED_UNSEEN
     if (!st_str_equal(st_buf_str(displaced), made_from)) {
         old_path(r->beside, old);
         env->rename(env->ctx, r->beside, old);
         return ST_CONFLICT;
     }
-#endif
     return STRATA_OK;
 }
 
@@ -192,9 +190,6 @@ static int absorb(strata *s, const struct journal *j, const char *path, struct s
 static int recover_one(strata *s, const struct journal *j, const char *path, const char *name)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-#ifdef ST_DEFECT_RECOVER_FORGETS
-    return STRATA_OK;
-#endif
     int result = st_displaced_read(s, j->path, name, true, &text);
     if (result == STRATA_NOT_FOUND)
         result = STRATA_OK;

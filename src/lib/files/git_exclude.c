@@ -73,9 +73,7 @@ void st_git_ignore(strata *s, const char *path, bool ignored)
     int fd = -1, code = STRATA_OK;
     if (!st_find_exclude(s->files->root, file))
         return;
-#ifndef ST_DEFECT_EXCLUDE_UNLOCKED
     code = st_files_lock(s, st_path_in(s->log.dir, "views/exclude.lock").text, &fd, s->log.wait_ms);
-#endif
     if (code != STRATA_OK || change(s, file, path, ignored) != STRATA_OK)
         st_lib_notice(s, "Git does not ignore %s: %s", path, s->error.message);
     st_fd_close(&fd);

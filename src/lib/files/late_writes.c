@@ -64,9 +64,6 @@ int st_displaced_read(strata *s, const char *path, const char *name, bool in_pla
     struct st_file_stamp stamp;
     enum st_writers writers = st_file_await_writers(env, name);
     int code = st_files_read(s, name, text, &stamp);
-#ifdef ST_DEFECT_LATE_WRITES_LOST
-    writers = ST_WRITERS_NONE;
-#endif
     if (code != STRATA_OK || writers == ST_WRITERS_NONE)
         return code;
     env->mkdir(env->ctx, st_path_in(s->files->home, "displaced").text);

@@ -129,9 +129,6 @@ static bool is_older(struct question *q, uint64_t time_ms)
 static bool is_no_edit(struct question *q, struct st_str shown, uint64_t time_ms, bool known)
 {
     char id[ST_OBJECT_ID_SIZE];
-#ifdef ST_DEFECT_GIT_HOLDS
-    return true;
-#endif
     return object_of(q, shown, id) && !is_in_history(q, id) &&
            (known || is_older(q, time_ms) || is_known_to_git(q, id));
 }
@@ -171,9 +168,6 @@ int st_tracked_hold(struct st_tracked *t, bool *held)
     ST_AUTO(st_buf_release) struct st_buf was = st_buf_new(), lines = st_buf_new();
     uint64_t known = 0, time_ms;
     *held = false;
-#ifdef ST_DEFECT_GIT_EDITS
-    return STRATA_OK;
-#endif
     if (t->now.edits == 0 || !begin(&q, t->s, t->e->path))
         return STRATA_OK;
     if (has_marker(file) && is_unmerged(&q)) {

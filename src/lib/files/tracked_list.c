@@ -75,14 +75,8 @@ bool st_pattern_moved(strata *s, const struct st_file_entry *e)
 static struct st_str newest_marks(struct st_str marks)
 {
     struct st_str line;
-#ifndef ST_DEFECT_DROPS_NEWEST_MARKS
     while (marks.n > ST_SEEN_SIZE_MAX && st_line_next(&marks, &line))
         ;
-#else
-    for (struct st_str all = marks; all.n > 0 && st_line_next(&all, &line);)
-        if ((size_t)(all.p - marks.p) <= ST_SEEN_SIZE_MAX)
-            marks.n = (size_t)(all.p - marks.p);
-#endif
     return marks;
 }
 

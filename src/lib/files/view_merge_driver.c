@@ -172,9 +172,6 @@ static bool guess_rendering(const struct block *b, struct face *f)
 /* Sets the body of an edited side to what it says. False: out of memory. */
 static bool face_read(const struct block *b, struct face *f)
 {
-#ifdef ST_DEFECT_MERGE_COMPARES_BYTES
-    return true;
-#endif
     if (!f->there || f->pure)
         return true;
     struct st_view_text in = {
@@ -359,12 +356,6 @@ static bool from_state(struct block *b)
             is = b->face[i].kept || is_seen(b, &b->face[i], &now);
         st_lib_end(s);
     }
-#ifdef ST_DEFECT_MERGE_TRUSTS_STATE
-    is = s != NULL && b->subject != NULL;
-#endif
-#ifdef ST_DEFECT_MERGE_IGNORES_STATE
-    is = false;
-#endif
     is = is && st_kept_save(s->log.env, s->files->kept, b->key, &now, &fault) == ST_OK;
     if (is) {
         st_buf_add_str(&b->body, st_buf_str(&now.text));

@@ -51,9 +51,6 @@ static bool moved_since(strata *s, const struct st_view *view, uint64_t counter,
     struct st_record_scratch scratch;
     char *buf = NULL;
     bool moved = false;
-#ifdef ST_DEFECT_MOVED_NEVER
-    return false;
-#endif
     if (tail->counter < counter || tail->counter - counter > RECORDS_MAX ||
         tail->segment > counter + 1 || (buf = malloc(LOOK_SIZE)) == NULL)
         return true;

@@ -176,9 +176,6 @@ static int set_state(struct task_edits *w, const char *entity, const char *word)
     strata_task_end end = {.size = sizeof end, .id = id, .state = word};
     if (state == ST_TASK_CANCELLED)
         return cancel(w, entity);
-#ifdef ST_DEFECT_QUEUE_NO_LEDGER
-    return update_state(w->s, id, word);
-#endif
     if (st_task_finished(state))
         return strata_task_finish(w->s, &end, NULL);
     int code = strata_task_reopen(w->s, id, NULL);

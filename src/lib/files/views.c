@@ -451,10 +451,6 @@ static int put_or_take_away(struct job *j)
     struct st_str file = st_buf_str(&j->file);
     if (j->next.n > 0)
         return st_files_replace(j->s, j->e, j->path, st_buf_str(&j->next), file, &j->text);
-#ifdef ST_DEFECT_REMOVES_UNSEEN
-    j->s->log.env->unlink(j->s->log.env->ctx, j->path);
-    return STRATA_OK;
-#endif
     return st_files_take_away(j->s, j->e, j->path, file, &j->text);
 }
 

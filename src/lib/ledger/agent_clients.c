@@ -47,9 +47,6 @@ static bool is_client(const struct client_variables *v, uint32_t id)
     const char *named = value_of(v->process), *mark = mark_of(v);
     if (named != NULL ? strtoul(named, NULL, 10) != id : !st_process_runs_program(id, v->client))
         return false;
-#ifdef ST_DEFECT_SESSION_SANDBOX_IS_CLIENT
-    mark = NULL;
-#endif
     return mark == NULL || !st_process_inherited(id, mark);
 }
 

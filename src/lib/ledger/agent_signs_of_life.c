@@ -108,11 +108,7 @@ void st_presence_arrive(strata *s, const struct st_client *client)
     struct st_client old = file_write(s, s->agent, &s->signed_ms, sizeof s->signed_ms, 0).client;
     struct st_client new = client != NULL ? *client : (struct st_client){.session = old.session};
     /* The session may have moved to another process. So the old one stays only if it runs. */
-#ifdef ST_DEFECT_SESSION_KEEPS_DEAD_CLIENT
-    if (new.process.id == 0)
-#else
     if (new.process.id == 0 && old.ended_ms == 0 && st_process_fate(&old.process) == ST_FATE_RUNS)
-#endif
         new.process = old.process;
     if (checksum_of(&new) != checksum_of(&old))
         st_presence_set_client(s, s->agent, new);
@@ -191,10 +187,8 @@ static uint64_t running_call(const struct presence_file *file, uint64_t now_ms)
     for (size_t i = 0; i < TOOL_CALL_SLOTS; i++)
         if (file->call_began_ms[i] > latest && file->call_began_ms[i] <= now_ms)
             latest = file->call_began_ms[i];
-#ifndef ST_DEFECT_SESSION_CALL_WITHOUT_END
     if (now_ms - latest > TOOL_CALL_MS_MAX)
         return 0;
-#endif
     return st_process_fate(&file->client.process) == ST_FATE_RUNS ? latest : 0;
 }
 

@@ -11,9 +11,6 @@
 
 static bool client_ended(strata *s, const struct st_lease *lease)
 {
-#ifdef ST_DEFECT_GONE_AGENT_HOLDS
-    return false;
-#endif
     return st_lib_client_ended(s, lease);
 }
 

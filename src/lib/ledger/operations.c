@@ -85,12 +85,10 @@ static int start_spend(strata *s, struct begin *b)
     struct st_command c = {
         .kind = ST_CMD_START, .key = st_str_of(b->request->key), .token = b->results[1].token};
     enum st_verdict verdict = b->results[2].verdict;
-#ifndef ST_DEFECT_BUDGET_VERDICT_IGNORED
     if (verdict != ST_VERDICT_DONE && verdict != ST_VERDICT_SAME) {
         b->unfunded = verdict;
         c.kind = ST_CMD_LAPSE;
     }
-#endif
     return c.kind == ST_CMD_START && b->only_grant ? STRATA_OK
                                                    : st_lib_submit(s, &c, 1, &b->results[2]);
 }

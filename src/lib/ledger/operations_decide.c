@@ -82,9 +82,6 @@ static int settle_prepare(strata *s, const char *key, bool happened, size_t resu
         return st_operation_unknown(s, key);
     /* A process on a lost machine can still cause the effect, but cannot undo it. */
     enum st_run_state run = st_operation_run(s, known);
-#ifdef ST_DEFECT_MACHINE_LOST_IS_QUIET
-    happened = true;
-#endif
     if (run == ST_RUN_ELSEWHERE || (run == ST_RUN_LOST && !happened))
         return may_run_there(s, known, run == ST_RUN_LOST);
     if (o.alive && known->state != ST_OPERATION_GRANTED) {

@@ -46,9 +46,6 @@ static enum st_code copy_writer(struct st_log *log, const struct st_snapshot *sn
             code = st_segment_path(&r.fault, from_path, log->dir, end.writer, first);
         if (code == ST_OK)
             code = st_segment_path(&r.fault, to_path, to, end.writer, first);
-#ifdef ST_DEFECT_BACKUP_UNCUT
-        r.offset = UINT64_MAX;
-#endif
         if (code == ST_OK) {
             (void)st_directory_make_above(to_path, 0777);
             code = st_copy_start(from_path, to_path, r.offset, &r.fault);
@@ -162,9 +159,6 @@ static uint64_t shape_of(const struct st_log *log)
     static const char *const names[] = {"identity", "strong/identity", ST_REWRITTEN_FILE};
     char text[1024];
     uint64_t shape = 0;
-#ifdef ST_DEFECT_BACKUP_CHANGE_UNSEEN
-    return shape;
-#endif
     (void)st_snapshot_find(log->env, log->dir, UINT64_MAX, &shape);
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
         if (st_file_head(st_path_in(log->dir, "%s", names[i]).text, text, sizeof text) > 0)
@@ -222,9 +216,6 @@ static enum st_code refuse_to_replace(struct backup_run *b, const char *file)
 static enum st_code give_name(struct backup_run *b)
 {
     bool may_replace = b->overwrite;
-#ifdef ST_DEFECT_BACKUP_REPLACES
-    may_replace = true;
-#endif
     if (may_replace)
         return st_rename_durably(b->part.text, b->target.text, &b->fault);
 

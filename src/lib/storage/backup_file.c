@@ -106,10 +106,8 @@ static enum st_code check_manifest(const char *stage, strata_backup_info *out,
     out->decided = decided != 0;
     out->in_cluster = in_cluster != 0;
     enum st_code code = manifest_of(stage, out, right, fault);
-#ifndef ST_DEFECT_BACKUP_UNSUMMED
     if (code == ST_OK && strcmp(found, right) != 0)
         code = st_fail(fault, ST_DAMAGED, "its files do not match their checksum");
-#endif
     return code;
 }
 

@@ -30,9 +30,6 @@ static enum st_code takes_appends(struct st_log *log, const char *path, bool *ye
 static enum st_code close_segment(struct st_log *log, const char *path)
 {
     bool open = false;
-#ifdef ST_DEFECT_REDACT_OPEN_SEGMENT
-    return ST_OK;
-#endif
     enum st_code code = st_log_lock(log);
     while (code == ST_OK && (code = takes_appends(log, path, &open)) == ST_OK && open)
         code = st_log_close_segment(log);

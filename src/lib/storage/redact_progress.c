@@ -45,9 +45,7 @@ static int look_at_file(struct st_sweep *w, const char *path, void *arg)
         while (l->text.n > 0 && l->text.p[l->text.n - 1] != '\n') /* an append is under way */
             l->text.n--;
         mark.size = from + l->text.n;
-#ifndef ST_DEFECT_REDACT_ONLY_ONCE
         l->due = st_redact_lines(&w->set, l->text.p, l->text.n) > 0;
-#endif
     }
     st_buf_add(l->marks, &mark, sizeof mark);
     return code;

@@ -45,9 +45,6 @@ static enum st_code forget_file_bases(struct restore_run *r)
 {
     ST_AUTO(st_file_list_release) struct st_file_list list = {0}, earlier = {0};
     struct st_pathname path = st_path_in(r->state.text, "views/tracked");
-#ifdef ST_DEFECT_RESTORE_BASES_KEPT
-    return ST_OK;
-#endif
     if (st_file_list_load(&list, path.text, &r->fault) != ST_OK)
         return ST_OK; /* there is none, or `doctor` reports it */
     if (edits_survive(r))
@@ -114,9 +111,6 @@ static bool ledger_is_better(const char *state, const strata_backup_info *backup
 {
     strata_backup_info there = {0};
     struct st_fault ignored;
-#ifdef ST_DEFECT_RESTORE_ANY_LEDGER
-    return true;
-#endif
     return st_backup_check_ledger(state, &there, &ignored) == ST_OK &&
            strcmp(there.workspace, backup->workspace) == 0 &&
            there.generation >= backup->generation && there.position >= backup->position;

@@ -225,12 +225,10 @@ int strata_task_claim_as(strata *s, const char *id, unsigned flags, uint64_t ter
         ask_ledger(s, now.entity, flags, term_ms != 0 ? term_ms : now.rules.term_ms, run, &g.claim);
     if (code != STRATA_OK)
         return code;
-#ifndef ST_DEFECT_CLAIM_UNCHECKED
     /* The task may have changed between the read and the claim. */
     code = read_open(s, id, flags, &now);
     if (code != STRATA_OK || take_without_claim(&now, out))
         return st_grant_give_back(s, &g, code);
-#endif
     g.ahead = now.t.waits > 0;
     code = st_lib_begin(s);
     if (code == STRATA_OK)
@@ -300,9 +298,6 @@ static int checkpoint_claimed(strata *s, const struct st_task_now *now, uint64_t
                               struct st_str text, uint64_t term_ms)
 {
     bool limited = now->rules.at_once != 0 || now->rules.timeout_ms != 0;
-#ifdef ST_DEFECT_LIMITED_CLAIM_REVIVED
-    limited = false;
-#endif
     int code = own_claim(s, now->entity, &token, &term_ms, now->rules.term_ms);
     if (code == STRATA_OK)
         code = st_claims_checkpoint(s, now->entity, token, text.p, text.n,

@@ -56,10 +56,8 @@ static int record_head(strata *s, const char *entity, const struct st_git_tree *
         st_task_op(text[0] != '\0' ? ST_OP_SET : ST_OP_UNSET, entity, "commit", st_str_of(text));
     struct st_record r = st_lib_record(s, &op, 1);
     int code = st_lib_append(s, &r, check_not_over, &x, STRATA_NO_FLUSH);
-#ifndef ST_DEFECT_COMMIT_UNFLUSHED
     if (code == STRATA_OK && (needed || x.needed))
         code = strata_flush(s);
-#endif
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
 
@@ -225,9 +223,6 @@ static void drop_present(struct st_git_tree *t, strata_task_details *d)
 bool st_task_tree_is_ours(const strata *s, const char *dir)
 {
     char theirs[ST_PATH_SIZE], ours[ST_PATH_SIZE];
-#ifdef ST_DEFECT_FOREIGN_TREE_READ
-    return true;
-#endif
     return dir[0] == '/' && s->dir != NULL && st_find_repository(dir, theirs) &&
            st_find_repository(s->dir, ours) && st_is_same_file(theirs, ours);
 }

@@ -62,10 +62,6 @@ static int finish_claimed(strata *s, const struct st_task_now *now, struct st_cl
                           const strata_task_end *asked, bool *accepted)
 {
     int code = st_task_own_token(s, end->name, false, &end->token);
-#ifdef ST_DEFECT_END_WITHOUT_TOKEN
-    if (code == STRATA_OK)
-        return st_task_set_state(s, end->name, "done", end->result);
-#endif
     if (code == STRATA_OK || code == STRATA_UNAVAILABLE)
         code = record_commit(s, now, end, asked);
     if (code == STRATA_OK)
@@ -128,10 +124,8 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
     bool unclaimed = t->group || st_task_assigned(t->agent);
     if (t->in_review || (t->finished && (retry || !unclaimed)))
         return finish_again(s, now, asked, text);
-#ifndef ST_DEFECT_AHEAD_DONE_EARLY
     if (done && now->ahead)
         return still_waits(s, t);
-#endif
     struct st_claim_end end = {now->entity, asked->token,
                                done ? ST_OUTCOME_COMMITTED : ST_OUTCOME_FAILED, text,
                                st_str_of(text).n};

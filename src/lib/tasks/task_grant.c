@@ -78,9 +78,6 @@ static int check_room(strata *s, const struct st_grant *g)
 {
     char entity[1][ST_NUMBERED_SIZE + 1];
     size_t count = 1;
-#ifdef ST_DEFECT_LIMIT_UNCHECKED
-    return STRATA_OK;
-#endif
     if (g->rules.at_once == 0)
         return STRATA_OK;
     snprintf(entity[0], sizeof entity[0], "%s", g->claim.name);

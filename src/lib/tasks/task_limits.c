@@ -79,9 +79,7 @@ static enum st_code limits_match(struct limits *l, const char *entity)
         for (size_t i = 0; one->group && i < groups.count; i++)
             one->applies = one->applies || strcmp(one->name, groups.entities[i]) == 0;
         one->applies = one->applies && code == ST_OK && !st_task_finished(t.state);
-#ifndef ST_DEFECT_MACHINE_UNKNOWN_TASK_UNCOUNTED
         one->applies = one->applies || (code == ST_NOT_FOUND && strata_ledger_is_shared(l->s));
-#endif
     }
     return code == ST_NOT_FOUND ? ST_OK : code;
 }

@@ -36,10 +36,6 @@ static int check_ready(strata *s, const strata_task_query *q, struct st_grant *g
 {
     const char *entity = g->claim.name;
     uint64_t position = 0, known = 0;
-#ifdef ST_DEFECT_CLAIM_UNCHECKED
-    *copied = *ready = true;
-    return STRATA_OK;
-#endif
     int code = st_claims_position(s, entity, &position);
     if (code == STRATA_OK)
         code = st_lib_begin(s);

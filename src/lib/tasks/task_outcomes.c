@@ -108,9 +108,6 @@ enum st_code st_task_copied(strata *s, const char *entity, uint64_t *position, s
 /* Whether the machine that made the change still has time to send its record. */
 static bool is_awaited(strata *s, const struct st_claim_kept *kept, uint64_t patience_ms)
 {
-#ifdef ST_DEFECT_MACHINE_ALL_COPY
-    return false;
-#endif
     if (kept->machine == 0 || st_ledger_is_own(s->ledger, kept->machine))
         return false;
     struct st_deadline now = st_ledger_deadline(s->ledger, 0);
@@ -190,9 +187,6 @@ static void add_end(struct outcome_record *t, const char *attribute, struct st_s
         return;
     struct st_op *op = add_op(t, attribute, value);
     op->has_at = beside; /* an empty context: it replaces nothing */
-#ifdef ST_DEFECT_END_REPLACES
-    op->has_at = false;
-#endif
 }
 
 static void add_retry(struct outcome_record *t, uint64_t retries, struct st_str text)
@@ -217,9 +211,6 @@ static void add_copy(struct outcome_record *t, const struct copy *c)
     if (st_claim_is_over(k->outcome)) {
         bool done = k->outcome == ST_CLAIM_DONE;
         bool review = done && c->rules.review == STRATA_YES && !c->finished;
-#ifdef ST_DEFECT_REVIEW_SKIPPED
-        review = false;
-#endif
         add_end(t, "state", st_str_of(review ? "review" : st_claim_outcome_name(k->outcome)),
                 c->finished);
         if (review)
@@ -316,9 +307,6 @@ static bool confirm_copies(strata *s, const struct copies *c)
 
 int st_task_copy_all(strata *s)
 {
-#ifdef ST_DEFECT_NO_COPY
-    return st_lib_ledger_open(s);
-#endif
     bool gapless = true;
     for (uint64_t after = 0;;) {
         ST_AUTO(copies_release)
@@ -359,9 +347,6 @@ int st_task_copy_one(strata *s, const char *entity, bool needed)
  * the next command that reads tasks does it. */
 int st_task_accepted(strata *s)
 {
-#ifdef ST_DEFECT_UNTOLD_IS_FAILURE
-    return st_task_copy_all(s);
-#endif
     (void)st_task_copy_all(s);
     return STRATA_OK;
 }
@@ -411,17 +396,11 @@ int st_task_settle(strata *s)
     strata_error kept = s->error;
     /* The order matters. If another process decides a report meanwhile, it removes the report only
      * after the end is in the ledger. So the second step finds that end. */
-#ifdef ST_DEFECT_ENDS_BEFORE_REPORTS
-    int code = st_task_copy_all(s);
-    if (code == STRATA_OK)
-        code = st_task_reports_decide(s);
-#else
     int code = find_due(s, &reports, &upkeep);
     if (code == STRATA_OK && reports)
         code = st_task_reports_decide(s);
     if (code == STRATA_OK)
         code = st_task_copy_all(s);
-#endif
     if (st_task_undecided(s, code)) {
         s->error = kept;
         code = STRATA_OK;

@@ -49,9 +49,6 @@ static int check_report(strata *s, void *arg)
         return code;
     char kept[ST_AGENT_SIZE_MAX + 48], word[16], agent[ST_AGENT_SIZE_MAX + 1];
     uint64_t token;
-#ifdef ST_DEFECT_REPORT_REPLACED
-    return STRATA_OK;
-#endif
     if (st_str_equal(v, r->text))
         return STRATA_EXISTS;
     snprintf(kept, sizeof kept, "%.*s", (int)v.n, v.p);
@@ -165,10 +162,8 @@ static int decide(strata *s, const char *entity, const char *text, bool last)
         return st_lib_fail(s, ST_CONFLICT, "the report cannot be read");
     struct st_acting reporter = st_act_as(s, agent);
     int code = end.token != 0 ? st_claims_finish(s, &end) : report_unclaimed(s, &end);
-#ifndef ST_DEFECT_REPORT_DECIDED_TWICE
     if (code == STRATA_CONFLICT && is_kept(s, &end))
         code = STRATA_OK;
-#endif
     st_acting_end(&reporter);
     return code;
 }

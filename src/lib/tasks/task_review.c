@@ -107,13 +107,11 @@ static int check_review(strata *s, void *arg)
         st_lib_hint(s, "nothing was recorded; `strata list --review` shows what is");
         return STRATA_CONFLICT;
     }
-#ifndef ST_DEFECT_OWN_REVIEW
     if (r->agent_accepts && strcmp(r->submitter, s->agent) == 0) {
         st_lib_fail(s, ST_DENIED, "%s is your own work", t.id);
         st_lib_hint(s, "nothing was recorded; another agent or a person has to accept it");
         return STRATA_DENIED;
     }
-#endif
     return make_distinct(s, r->comment);
 }
 

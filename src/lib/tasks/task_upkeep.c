@@ -180,12 +180,10 @@ static int attempt_advance(strata *s, struct attempt *a, uint64_t now_ms)
     int code = st_claims_look(s, a->entity, &claim);
     if (code == STRATA_OK)
         code = st_lib_reaches(s);
-#ifndef ST_DEFECT_MACHINE_ANY_TIMES_OUT
     /* The start is on the wall clock of the holder's machine. Its record may precede its claim. */
     if (code == STRATA_OK && strata_ledger_is_shared(s) &&
         (claim.token < a->token || (claim.held && !claim.here)))
         return STRATA_OK;
-#endif
     bool runs = code == STRATA_OK && claim.held && claim.token == a->token;
     if (runs && a->start_ms == 0) {
         snprintf(started, sizeof started, "%" PRIu64 " %" PRIu64, now_ms, a->token);

@@ -215,9 +215,6 @@ static int add_drafted(strata *s, struct draft *d, const strata_task_new *t, uns
     struct st_record r = st_task_record(s, d->ops, d->count);
     struct key_search a = {.key = t->key};
     bool keyed = a.key != NULL && a.key[0] != '\0';
-#ifdef ST_DEFECT_ADD_UNFLUSHED
-    flags |= STRATA_NO_FLUSH;
-#endif
     int code = st_lib_append(s, &r, keyed ? check_key : NULL, &a, flags);
     if (code != STRATA_OK && code != STRATA_EXISTS)
         return code;
@@ -486,11 +483,9 @@ static int check_link(strata *s, void *arg)
         return st_lib_index_fault(s, code);
     if ((code == ST_OK) == (op->kind == ST_OP_ADD))
         return STRATA_EXISTS;
-#ifndef ST_DEFECT_CYCLE_UNSEEN
     if (op->kind == ST_OP_ADD)
         return st_task_may_precede(s, (struct st_moment){op->value.p, true},
                                    (struct st_moment){op->entity.p, false});
-#endif
     return STRATA_OK;
 }
 

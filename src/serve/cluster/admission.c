@@ -32,9 +32,6 @@ static bool is_invited(const struct machine *m, const char *name, const char *se
     json_auto_t *kept =
         cluster_name_valid(name) ? cluster_read(machine_invitation(m, name).text) : NULL;
     struct st_str expected = st_str_of(out_json_get(kept, "secret"));
-#ifdef ST_DEFECT_JOIN_WITH_ANY_SECRET
-    secret = expected.p;
-#endif
     uint64_t now_ms = st_clock_ms(ST_CLOCK_WALL), until_ms = cluster_number(kept, "until_ms");
     return now_ms < until_ms && until_ms - now_ms <= INVITATION_MS + CLOCK_STEP_MS &&
            strlen(secret) == expected.n && gnutls_memcmp(secret, expected.p, expected.n) == 0;

@@ -49,9 +49,7 @@ static void read_seat(struct cluster_service *v)
     bool valid = st_file_head(path.text, text, sizeof text) > 0;
     for (size_t i = 0; i < FIELDS; i++)
         valid = valid && st_parse_hex64(text + i * FIELD_SIZE, &fields[i]);
-#ifndef ST_DEFECT_COPIED_MEMBER_VOTES
     valid = valid && fields[INODE] == info.inode && fields[BIRTH] == info.birth_ns;
-#endif
     v->member.seat = valid ? fields[SEAT] : 0;
     v->member.mark = valid ? fields[MARK] : 0;
 }
@@ -100,9 +98,6 @@ static bool has_heard_enough(const struct cluster_service *v, const struct clust
 static bool accept_restore(const struct cluster_service *v)
 {
     struct st_pathname seat = machine_file(&v->machine, "data/seat");
-#ifdef ST_DEFECT_DECLARED_RESTORE_VOTES
-    return true;
-#endif
     return !st_exists(ST_CLUSTER_RESTORED_FILE) ||
            ((!st_exists(seat.text) ||
              st_file_write(seat.text, ST_FILE_OVERWRITE | ST_FILE_FLUSH, ST_STR(""))) &&
@@ -116,9 +111,6 @@ bool member_data_is_fit(struct cluster_service *v, const struct cluster_view *vi
     char key[24];
     (void)snprintf(key, sizeof key, "%" PRIu64, seat);
     uint64_t known_mark = cluster_number(view->marks, key);
-#ifdef ST_DEFECT_RESTORED_MEMBER_VOTES
-    known_mark = 0;
-#endif
     bool has_voted =
         cluster_flag(view->entry, "voter") && cluster_number(view->roster, "version") > 0;
     if (!accept_restore(v))

@@ -235,9 +235,6 @@ void *link_push(void *arg)
 {
     struct link_caller *c = arg;
     struct st_buf request = st_buf_new();
-#ifdef ST_DEFECT_LINK_NEVER_PUSHED
-    return NULL;
-#endif
     st_monitor_enter(&c->link->x->monitor);
     for (bool worked = false;;) {
         await_turn(c);

@@ -73,10 +73,6 @@ static void link_restart(struct exchange_link *link)
 static void link_update(struct exchange_link *link, const struct exchange_peer *peer)
 {
     const char *address = peer != NULL && peer->address != NULL ? peer->address : "";
-#ifdef ST_DEFECT_LINK_NEVER_DROPPED
-    if (peer == NULL)
-        return;
-#endif
     link->listed = peer != NULL;
     if (strcmp(link->address, address) == 0)
         return;

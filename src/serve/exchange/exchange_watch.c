@@ -56,9 +56,6 @@ void *exchange_watch_state(void *arg)
         for (const char *notice; (notice = st_office_notice(x->office)) != NULL;)
             say(said, notice);
         st_monitor_leave(&x->desk);
-#ifdef ST_DEFECT_LINK_NEWS_WAITS
-        news = false;
-#endif
         if (news)
             announce(x);
         events = await_events(&watch);

@@ -33,9 +33,6 @@ static bool verified(gnutls_session_t session)
 {
     unsigned faults = 1;
     int code = gnutls_certificate_verify_peers2(session, &faults);
-#ifdef ST_DEFECT_PEER_UNVERIFIED
-    faults = 0;
-#endif
     return code == 0 && faults == 0;
 }
 

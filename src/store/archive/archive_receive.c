@@ -65,9 +65,6 @@ static enum st_code check_forks(struct st_archiving *n, const struct st_state *s
 {
     struct st_fault *fault = &n->log->fault;
     struct st_writer own = st_log_writer(n->log);
-#ifdef ST_DEFECT_FORK_IN_SNAPSHOT_UNSEEN
-    return ST_OK;
-#endif
     for (size_t i = 0; i < state->writer_count; i++) {
         struct st_writer w = state->writers[i].writer;
         bool forked = false;

@@ -98,9 +98,6 @@ static enum st_code tidy_writer(struct st_log *log, struct st_writer w, void *ar
             log->env->rmdir(log->env->ctx, dir.text);
         if (st_dot_compare(first, t->open) == 0 || !st_segment_last(log, w, first.counter, &last))
             break;
-#ifdef ST_DEFECT_UNCOVERED_SEGMENT_REMOVED
-        last = (struct st_record){.dot = first};
-#endif
         if (last.dot.counter > covered ||
             (first.counter >= start &&
              (t->until_ms == 0 || st_log_is_young(log, last.time.ms, t->until_ms))))
@@ -119,9 +116,7 @@ enum st_code st_tidy_covered(struct st_archiving *n, uint64_t until_ms, struct s
     struct st_pathname dir = st_path_in(log->dir, ST_SNAPSHOT_DIR);
     struct st_tail tail = {0};
     st_point(log, "archive.installed");
-#ifndef ST_DEFECT_READERS_NOT_AWAITED
     out->postponed = !st_index_await_readers(n->shared);
-#endif
     if (out->postponed)
         return ST_OK;
     enum st_code code = st_log_tail(log, &tail);

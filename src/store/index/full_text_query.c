@@ -146,9 +146,6 @@ enum st_code st_search_begun(struct st_index *x, const char *words, struct st_bu
         "CREATE VIRTUAL TABLE IF NOT EXISTS temp.fts_terms USING fts5vocab(main, fts, instance)";
     struct text_query q = {.x = x, .out = out};
     *more = false;
-#ifdef ST_DEFECT_SEARCH_GATHERS
-    return st_search_whole(x, words, true, out);
-#endif
     st_buf_init(&q.tokens, x->alloc);
     enum st_code code = st_sql_run(x, terms, "search");
     if (code == ST_OK && sqlite3_prepare_v2(x->sql.db, "SELECT term FROM fts_terms WHERE term>=?1",

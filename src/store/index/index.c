@@ -107,12 +107,8 @@ enum st_code st_index_position_load(struct st_index *x)
         sqlite3_reset(s);
     if (code != ST_OK)
         return code;
-#ifdef ST_DEFECT_STALE_ROWS
-    if (!x->loaded || x->behind)
-#else
     /* If the rows in memory belong to another commit, or are ahead of the database, drop them. */
     if (!x->loaded || p.generation != x->position.generation || x->behind)
-#endif
         st_index_forget(x);
     if (x->deferred == 0)
         x->position = p;

@@ -117,9 +117,6 @@ enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail)
     }
     if (p->last.counter < tail->counter)
         return ST_UNAVAILABLE;
-#ifdef ST_DEFECT_INDEX_AHEAD
-    return ST_OK;
-#else
     if (p->last.counter == tail->counter)
         return p->checksum == tail->checksum ? ST_OK : misfit(x);
     /* Another process has appended and indexed since the tail was read - or the log lost its
@@ -132,7 +129,6 @@ enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail)
     }
     struct st_writer still = st_log_writer(x->log);
     return still.epoch == own.epoch && p->last.counter > now.counter ? misfit(x) : ST_OK;
-#endif
 }
 
 /* --- applying --------------------------------------------------------------------------------- */

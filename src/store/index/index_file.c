@@ -143,8 +143,5 @@ enum st_code st_index_leave_file(struct st_index *x)
 
 enum st_code st_index_anew(struct st_index *x)
 {
-#ifdef ST_DEFECT_ANEW_IN_MEMORY
-    return leave_file(x, IN_MEMORY);
-#endif
     return leave_file(x, IN_FILE);
 }

@@ -63,9 +63,6 @@ static int masked_open(sqlite3_vfs *vfs, const char *name, sqlite3_file *file, i
     (void)vfs;
     int result = plain_vfs->xOpen(plain_vfs, name, file, flags, out_flags);
     size_t i = 0;
-#ifdef ST_DEFECT_INDEX_AS_TEXT
-    return result;
-#endif
     if (result != SQLITE_OK || (flags & (SQLITE_OPEN_MAIN_DB | SQLITE_OPEN_WAL)) == 0)
         return result;
     pthread_mutex_lock(&mutex);

@@ -55,9 +55,6 @@ enum st_code st_index_purge(struct st_index *x)
 {
     struct st_log *log = x->log;
     st_point(log, "purge.begin");
-#ifdef ST_DEFECT_PURGE_KEEPS_PAGES
-    return ST_OK;
-#endif
     enum st_code code = st_log_take(log, ST_LOCK_INDEX, log->wait_ms);
     if (code != ST_OK)
         x->fault = log->fault;

@@ -78,9 +78,6 @@ static enum st_code context_before(struct st_log *log, struct st_dot first, uint
 {
     struct st_tail before = {.counter = first.counter - 1, .segment = segment};
     *seen = (struct st_op){ST_OP_SEEN, .vector.alloc = log->alloc};
-#ifdef ST_DEFECT_CONTEXT_AFTER_SNAPSHOT_LOST
-    return ST_OK;
-#endif
     return st_context_read(log, first.writer, NULL, &before, &seen->vector);
 }
 
@@ -133,9 +130,7 @@ static enum st_code find_cut(struct st_index *x, uint64_t until_ms, uint64_t *la
         if (code != ST_OK || (code = st_index_record(x, &e, &r)) != ST_OK ||
             st_log_is_young(x->log, r.time.ms, until_ms))
             return code;
-#ifndef ST_DEFECT_FUTURE_COUNTS_AS_OLD
         if (r.time.ms <= until_ms)
-#endif
             *last = n;
     }
     return ST_OK;

@@ -83,10 +83,8 @@ static enum st_code store(struct repair *m, const struct st_segment_draft *d)
     const struct st_changed_segment *s = &d->found;
     enum st_code code = keep_changed(m, s);
     st_point(&m->log, "lines.kept");
-#ifndef ST_DEFECT_MOVED_LINES_KEEP_EPOCH
     if (code == ST_OK && d->moves && (code = st_log_disown(&m->log)) == ST_UNAVAILABLE)
         code = ST_OK;
-#endif
     st_buf_add_str(&m->result, d->rest);
     if (code == ST_OK)
         code = st_writer_create(&m->log, s->writer);

@@ -31,9 +31,6 @@ bool st_tail_was_edited(struct st_log *log, const struct st_tail *tail, bool cop
     struct st_str line = next_line(log, tail);
     struct st_record_scratch scratch;
     struct st_record r;
-#ifdef ST_DEFECT_EDITED_TAIL_CUT
-    return false;
-#endif
     if (copied) /* a copy may end early, or have holes, but no wrong line among durable records */
         return line.n > 0 && (!st_page_of_epoch(log) || tail->counter < st_page_durable(log->page));
     st_record_scratch_init(&scratch, log->alloc);

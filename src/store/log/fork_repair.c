@@ -119,9 +119,6 @@ static enum st_code cuts_store(struct st_fork *m)
 /* Empties the caches that name records by their dots: read marks, and renderings of views. */
 static enum st_code caches_empty(struct st_log *log)
 {
-#ifdef ST_DEFECT_MEND_CACHES_STAY
-    return ST_OK;
-#endif
     enum st_code code = st_dir_change(log, st_path_in(log->dir, "reads").text, file_remove, NULL);
     if (code == ST_OK)
         code = st_dir_change(log, st_path_in(log->dir, "views/kept").text, file_remove, NULL);
@@ -225,9 +222,7 @@ static enum st_code begin(struct st_fork *m)
         return code;
     st_page_freeze(log, log->identity.epoch);
     st_point(log, "mend.frozen");
-#ifndef ST_DEFECT_MEND_UNPLANNED
     code = plan_store(m);
-#endif
     st_point(log, "mend.planned");
     return code == ST_OK ? finish(m) : code;
 }
@@ -246,9 +241,6 @@ enum st_code st_fork_repair(struct st_log *log, const char *published, struct st
 {
     struct st_fork m;
     *out = (struct st_fork_repaired){0};
-#ifdef ST_DEFECT_MEND_NOTHING
-    return ST_OK;
-#endif
     enum st_code code = st_log_lock(log);
     if (code != ST_OK)
         return code;
@@ -279,9 +271,6 @@ bool st_fork_keeps(const struct st_log *log, struct st_dot dot)
     struct st_fault ignored;
     struct st_buf text;
     bool keeps = true;
-#ifdef ST_DEFECT_MEND_BASES_STAY
-    return true;
-#endif
     char *rest = file_read(log, "mended", &text, &ignored) == ST_OK ? text.p : NULL;
     for (const char *line; keeps && (line = strsep(&rest, "\n")) != NULL;) {
         struct st_writer w;

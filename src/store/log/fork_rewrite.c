@@ -24,9 +24,6 @@ struct st_writer st_fork_writer(const struct st_fork *m)
 static struct st_dot dot_moved(const struct st_fork *m, struct st_dot d)
 {
     const struct st_fork_cut *cut = cut_of(m, d.writer, d.counter);
-#ifdef ST_DEFECT_MEND_DOTS_STAY
-    cut = NULL;
-#endif
     if (cut == NULL)
         return d;
     return (struct st_dot){st_fork_writer(m), cut->to[d.counter - cut->keep - 1]};
@@ -69,9 +66,6 @@ static struct st_str name_moved(struct st_fork *m, struct st_str name)
     const char *suffix = m->log->identity.number_suffix;
     size_t n = strlen(suffix), i = 1;
     uint64_t number = 0;
-#ifdef ST_DEFECT_MEND_NUMBERS_STAY
-    return name;
-#endif
     if (m->low == m->high || st_entity_kind(name) != ST_ENTITY_NUMBERED)
         return name;
     while (i < name.n && name.p[i] >= '0' && name.p[i] <= '9' && number <= ST_NUMBER_MAX / 10)
@@ -163,9 +157,6 @@ static enum st_code context_extend(struct st_fork *m, const struct st_vector *se
     for (size_t i = 0; m->trying && code == ST_OK && i < seen->count; i++) {
         struct st_vector_entry e = seen->entries[i];
         uint64_t known = st_vector_get(&m->context, e.writer);
-#ifdef ST_DEFECT_MEND_NEEDS_UNSEEN
-        continue;
-#endif
         if (e.counter > known && e.writer.replica != m->next.replica)
             code = needs_published(m, e.writer, known, e.counter);
     }

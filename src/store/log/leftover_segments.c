@@ -42,11 +42,6 @@ enum st_code st_segment_may_stay(struct st_log *log, const struct st_vector *cov
 {
     uint64_t backup_end;
     enum st_code code = st_witness_of_backup(log, &backup_end);
-#ifdef ST_DEFECT_LEFTOVER_STAYS
-    backup_end = UINT64_MAX;
-#elif defined(ST_DEFECT_LEFTOVER_WITHOUT_RESTORE)
-    backup_end = 0;
-#endif
     *stays = true;
     /* If the backup itself lacks records, that is damage, and a repair can bring them back. */
     if (code != ST_OK || end->segment <= backup_end)

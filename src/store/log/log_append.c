@@ -59,9 +59,6 @@ static struct st_str take_name(struct st_log *log, uint64_t number)
 static enum st_code take_numbers(struct st_log *log, struct st_record *r, uint64_t highest)
 {
     uint64_t before = r->number > highest ? r->number : highest;
-#ifdef ST_DEFECT_NUMBER_OF_CALLER
-    before = r->number;
-#endif
     if (before > ST_NUMBER_MAX - r->new_count)
         return st_fail(&log->fault, ST_LIMIT, "there are no numbers left for new tasks");
     r->number = before + r->new_count;
@@ -155,9 +152,6 @@ static enum st_code segment_create(struct st_log *log, struct st_tail *tail)
 static enum st_code segment_end(struct st_log *log, const struct st_tail *tail)
 {
     enum st_code code = st_flush_all(log);
-#ifdef ST_DEFECT_ROOM_KEPT
-    return code;
-#endif
     if (code == ST_OK)
         code = st_tail_cut(log, tail);
     if (code == ST_OK && st_segment_flush(log) != ST_OK) {
@@ -269,9 +263,6 @@ void st_log_tell_context(struct st_log *log, const struct st_tail *at, const str
 static bool context_helps(const struct st_log *log, const struct st_tail *tail)
 {
     const struct st_context *known = &log->context;
-#ifdef ST_DEFECT_CONTEXT_UNCHECKED
-    return known->at.counter != 0 && known->at.counter <= tail->counter;
-#endif
     return st_writer_compare(known->writer, st_log_writer(log)) == 0 && known->at.counter != 0 &&
            known->at.segment == tail->segment &&
            (known->at.counter < tail->counter ||

@@ -57,9 +57,6 @@ bool st_unused(struct st_log *log, const struct st_tail *tail)
 enum st_code st_unused_end(struct st_log *log, const struct st_tail *tail)
 {
     const struct st_env *env = log->env;
-#ifdef ST_DEFECT_USED_EPOCH_GOES_ON
-    return ST_OK;
-#endif
     if (!is_fresh(log, tail))
         return ST_OK;
     int r = env->unlink(env->ctx, st_path_in(log->dir, "unused").text);

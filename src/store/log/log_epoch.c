@@ -190,16 +190,11 @@ void st_suffix_renew(struct st_identity *id)
 /* Whether other copies may make, or know, numbers that this log would give out next. */
 static bool suffix_is_due(const char *reason)
 {
-#ifdef ST_DEFECT_KEEP_SUFFIX
-    (void)reason;
-    return false;
-#else
     static const char *const reasons[] = {"join", "copy", "doubt", "repair"};
     for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
         if (strcmp(reason, reasons[i]) == 0)
             return true;
     return false;
-#endif
 }
 
 #ifndef ST_EPOCHS_MAX /* a test has fewer */
@@ -257,12 +252,10 @@ static enum st_code epoch_end(struct st_log *log, struct old_epoch *old)
         code = join_snapshot(log, &old->context);
     if (code == ST_OK)
         code = settle(log, old);
-#ifndef ST_DEFECT_NUMBERS_FROM_DISK
     /* Records that a failed flush lost may have been read, and their numbers with them. */
     uint64_t number = st_page_valid(log) ? st_page_tail(log->page).number : 0;
     if (number > old->tail.number)
         old->tail.number = number;
-#endif
     return code;
 }
 

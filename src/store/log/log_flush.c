@@ -79,15 +79,8 @@ static enum st_code flush_to(struct st_log *log, uint64_t target)
     uint64_t epoch = log->fd_writer.epoch, mark = st_mark(epoch, target);
     st_atomic_store(&page->flushing, mark);
     st_point(log, "flush.marked");
-#ifdef ST_DEFECT_SKIP_FLUSH
-    int r = 0;
-#else
     int r = env->fdatasync(env->ctx, log->fd);
-#endif
     st_point(log, "flush.done");
-#ifdef ST_DEFECT_DURABLE_AFTER_FAILED_FLUSH
-    r = 0;
-#endif
     if (r < 0) {
         st_page_freeze(log, epoch);
     } else {
@@ -140,9 +133,6 @@ static enum st_code flush_once(struct st_log *log, bool *lost)
     /* If the page still has our epoch, so has the tail: st_page_begin() sets the epoch first. */
     bool ours = st_page_valid(log);
     *lost = ours && st_atomic_load(&log->page->flushing) != 0;
-#ifdef ST_DEFECT_LOST_FLUSHER
-    *lost = false;
-#endif
     if (!ours || *lost || st_page_durable(log->page) >= tail.counter || st_page_frozen(log->page))
         return ST_OK;
     enum st_code code = st_segment_open(log, st_log_writer(log), tail.segment, 0);
@@ -255,10 +245,6 @@ enum st_code st_log_wait_durable(struct st_log *log, uint64_t epoch, uint64_t co
         enum verdict verdict = verdict_of(log, epoch, counter);
         if (verdict != VERDICT_WAIT)
             return verdict == VERDICT_DURABLE ? ST_OK : st_flush_unknown(log);
-#ifdef ST_DEFECT_EARLY_ACK
-        if (st_atomic_load(&log->page->flushing) != 0)
-            return ST_OK;
-#endif
         uint64_t now = env->boot_ns(env->ctx), durable = st_page_durable(log->page);
         if (now - start >= log->wait_ms * ST_NS_PER_MS)
             return not_in_time(log);

@@ -207,11 +207,6 @@ enum st_code st_fingerprint(struct st_log *log, struct st_identity *id)
 
 bool st_fingerprint_same(const struct st_identity *a, const struct st_identity *b)
 {
-#ifdef ST_DEFECT_REUSE_COUNTER_AFTER_COPY
-    (void)a, (void)b;
-    return true;
-#else
     return a->inode == b->inode && a->birth_ns == b->birth_ns && a->fs_id == b->fs_id &&
            a->page_inode == b->page_inode && a->page_birth_ns == b->page_birth_ns;
-#endif
 }

@@ -181,12 +181,10 @@ static enum st_code reader_verify(struct st_log_reader *r, struct st_str line,
     enum st_code code = st_log_reader_decode(r, line, r->scratch, head);
     if (code != ST_OK)
         return code;
-#ifndef ST_DEFECT_ADOPT_TORN
     if (head->checksum != st_checksum(line.p, line.n - ST_SEAL_SIZE))
         return reader_damaged(r, "the checksum does not fit");
     if (r->checksum_known && head->previous != r->checksum)
         return reader_damaged(r, "it does not follow the record before it");
-#endif
     if (st_writer_compare(head->dot.writer, r->writer) != 0)
         return reader_damaged(r, "a record of another writer");
     if (r->counter_known && head->dot.counter != r->counter + 1)
@@ -221,9 +219,6 @@ static enum st_code reader_no_record(struct st_log_reader *r, size_t line_size)
     bool only_room = room.error == 0 && room.begin == at;
     if (line_size == 1)
         return only_room ? reader_advance(r) : reader_damaged(r, "an empty line");
-#ifdef ST_DEFECT_ROOM_DAMAGES
-    return ST_DAMAGED;
-#endif
     return only_room && room.end > at ? ST_NOT_FOUND : ST_DAMAGED;
 }
 
@@ -260,9 +255,6 @@ enum st_code st_log_reader_next(struct st_log_reader *r, struct st_str *line,
         }
         if (code != ST_DAMAGED)
             return code;
-#ifdef ST_DEFECT_ROOM_BELIEVED
-        again = again || line->n == 1;
-#endif
         /* Read it a second time: what was room may be a record by now. */
         r->start = r->buf.n = 0;
         r->step = READ_SIZE_MIN;

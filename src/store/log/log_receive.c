@@ -70,10 +70,8 @@ static enum st_code copy_end(struct receiving *k)
         return ST_OK;
     k->copying = false;
     enum st_code code = copy_write(k);
-#ifndef ST_DEFECT_NAME_BEFORE_FLUSH
     if (code == ST_OK)
         code = st_segment_flush(k->log);
-#endif
     st_segment_close(k->log);
     return code;
 }
@@ -123,9 +121,6 @@ static uint64_t end_of(const struct receiving *k, struct st_writer w)
 static void close_causally(struct receiving *k)
 {
     bool changed = true;
-#ifdef ST_DEFECT_EARLY_SHOWN
-    return;
-#endif
     while (changed) {
         changed = false;
         for (size_t i = 0; i < k->need_count; i++) {
@@ -146,15 +141,10 @@ static enum st_code note(struct receiving *k, size_t run, const struct st_record
 {
     if (st_hlc_compare(r->time, k->latest) > 0)
         k->latest = r->time;
-#ifndef ST_DEFECT_NUMBER_NOT_RAISED
     if (r->number > k->number)
         k->number = r->number;
-#endif
     k->runs[run].end = r->dot.counter;
     for (const struct st_op *op = r->ops; op < r->ops + r->op_count; op++) {
-#ifdef ST_DEFECT_VERSION_ANSWERED
-        k->runs[run].has_content |= op->kind != ST_OP_SEEN;
-#endif
         k->runs[run].has_content |= op->kind != ST_OP_SEEN && op->kind != ST_OP_VERSION;
         for (size_t i = 0; op->kind == ST_OP_SEEN && i < op->vector.count; i++) {
             if (!st_grow(&k->needs, &k->need_cap, k->need_count + 1, sizeof *k->needs))
@@ -278,9 +268,7 @@ static enum st_code own_found(struct receiving *k, bool *found)
     st_walk_open(&walk, k->log, k->other, (struct st_dot){st_log_writer(k->log), tail.counter + 1});
     bool longer = st_walk_next(&walk, UINT64_MAX, ST_DECODE_HEAD);
     st_walk_close_at_break(&walk, ST_OK);
-#ifndef ST_DEFECT_OWN_FORK_UNSEEN
     *found = differs(k, &walk.reader);
-#endif
     if (longer) {
         /* The other copy may have received a record that was appended here just now. */
         code = st_log_tail(k->log, &tail);
@@ -355,9 +343,7 @@ static enum st_code receive_all(struct receiving *k)
         code = st_writers_each(k->log, k->other, receive_writer, k);
     if (code != ST_OK)
         return code;
-#ifndef ST_DEFECT_TAKE_UNCLOSED
     close_causally(k);
-#endif
     return worth_naming(k) ? name_them(k) : ST_OK;
 }
 

@@ -116,9 +116,6 @@ enum st_code st_witness_check(struct st_log *log, bool *restored)
     struct witness_search s = {.log = log};
     struct st_tail tail = {0};
     *restored = false;
-#ifdef ST_DEFECT_RESTORE_UNSEEN
-    return ST_OK;
-#endif
     int r = search(&s);
     if (r < 0 && r != -ENOENT)
         return st_fail_system(&log->fault, r, "cannot list %s/witness", log->dir);

@@ -24,9 +24,6 @@ enum st_code st_log_present(struct st_log *log, uint64_t after_ns)
     uint64_t now = env->boot_ns(env->ctx);
     if (log->page == NULL || now - log->looked_ns < after_ns)
         return ST_OK;
-#ifdef ST_DEFECT_REPLACED_UNSEEN
-    return ST_OK;
-#endif
     struct st_pathname path = st_path_in(log->dir, "page");
     int r = env->look(env->ctx, path.text, &info);
     if (r < 0 && r != -ENOENT && r != -ENOTDIR)

@@ -208,7 +208,6 @@ static enum st_code tail_verify(struct st_log *log)
         return st_fail_system(&log->fault, r, "cannot look at the log in %s", log->dir);
     if (info.unlinked)
         return st_log_replaced(log);
-#ifndef ST_DEFECT_NO_TAIL_CHECK
     if (info.size < tail.offset)
         return tail_lost(log, &tail, "was cut");
     char end[ST_SEAL_SIZE + 1]; /* and the first byte behind it */
@@ -224,7 +223,6 @@ static enum st_code tail_verify(struct st_log *log)
         if (code == ST_OK)
             st_page_set_tail(log->page, &tail);
     }
-#endif
     return code;
 }
 

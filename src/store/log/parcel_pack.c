@@ -75,9 +75,6 @@ static enum st_code walk_end(struct st_walk *walk, enum st_code code)
 /* The first record of an epoch counts, as it ends the epoch before. */
 static bool is_news(const struct st_record *r)
 {
-#ifdef ST_DEFECT_PARCEL_SEEN_ANSWERED
-    return true;
-#endif
     return r->op_count != 1 || r->ops[0].kind != ST_OP_SEEN || r->dot.counter == 1;
 }
 
@@ -133,9 +130,6 @@ static enum st_code pack_up_to(struct parcel_packer *k, struct st_writer w, uint
 static enum st_code pack_context(struct parcel_packer *k, const struct st_record *r)
 {
     enum st_code code = ST_OK;
-#ifdef ST_DEFECT_PARCEL_WITHOUT_CONTEXT
-    return code;
-#endif
     for (size_t i = 0; i < r->op_count; i++) {
         const struct st_vector *seen = &r->ops[i].vector;
         for (size_t n = 0; code == ST_OK && r->ops[i].kind == ST_OP_SEEN && n < seen->count; n++)
@@ -175,10 +169,6 @@ static enum st_code pack_news(struct parcel_packer *k, const struct st_log_ends 
         const struct st_log_end *end = &k->parts[i].theirs;
         uint64_t last = k->ours->list[i].counter;
         size_t before = k->size;
-#ifdef ST_DEFECT_PARCEL_NOT_PASSED_ON
-        if (end->writer.replica != k->ours->replica)
-            continue;
-#endif
         /* A restored copy needs all of its own records, or it would reuse their counters. */
         if (end->writer.replica != theirs->replica || theirs->replica == k->ours->replica)
             code = last_news(k->log, end, &last);

@@ -28,9 +28,6 @@ bool st_parcel_next(struct st_walk *walk, struct st_str *rest, enum st_decode de
     const char *newline = memchr(rest->p, '\n', rest->n);
     walk->line = st_take_front(rest, newline != NULL ? (size_t)(newline + 1 - rest->p) : rest->n);
     bool sealed = st_line_is_sealed(walk->line);
-#ifdef ST_DEFECT_PARCEL_UNVERIFIED
-    sealed = true;
-#endif
     if (sealed)
         walk->code = st_log_reader_decode(&walk->reader, walk->line,
                                           decode == ST_DECODE_WHOLE ? &walk->scratch : NULL, r);
@@ -52,9 +49,6 @@ bool st_parcel_next(struct st_walk *walk, struct st_str *rest, enum st_decode de
 static enum st_code compare_common(struct st_log *log, struct st_log_end theirs)
 {
     uint64_t ours = 0;
-#ifdef ST_DEFECT_PARCEL_UNCOMPARED
-    return ST_OK;
-#endif
     struct st_dot dot = {theirs.writer, theirs.counter};
     enum st_code code = dot.counter > 0 ? st_log_checksum_at(log, dot, &ours) : ST_OK;
     if (code != ST_OK || ours == 0 || ours == theirs.checksum)

@@ -97,9 +97,6 @@ struct st_redactions st_redactions_load(const struct st_log *log)
     struct st_redactions set = st_redactions_new(log->identity.workspace);
     struct st_pathname path = st_path_in(log->dir, ST_REDACTIONS_FILE);
     struct st_file_info info;
-#ifdef ST_DEFECT_REDACT_NOT_AT_INTAKE
-    return set;
-#endif
     if (log->env->look(log->env->ctx, path.text, &info) < 0)
         return set;
     int n = st_buf_reserve(&set.line, info.size)
@@ -269,9 +266,6 @@ static bool is_old_text(const struct st_op *op)
 static size_t redact_op(struct st_redactions *set, const struct st_op *op)
 {
     bool free_names = is_plain_fact(op->entity);
-#ifdef ST_DEFECT_REDACT_ALL_NAMES
-    free_names = true;
-#endif
     if (op->kind == ST_OP_UNKNOWN)
         return redact_text(set, (char *)op->raw.p, op->raw.n);
     if (st_str_equal(op->entity, ST_STR(ST_REDACTIONS_ENTITY)))
@@ -305,10 +299,8 @@ static bool encode_over(struct st_redactions *set, struct st_record *r, char *p,
     const char *what;
     if (st_record_check(r, &what) != ST_OK)
         return false;
-#ifndef ST_DEFECT_REDACT_BREAKS_CHAIN
     if (r->stands_for == 0)
         r->stands_for = r->checksum;
-#endif
     r->rewritten = true;
     st_buf_reset(out);
     st_record_encode(r, out);

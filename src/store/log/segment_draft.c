@@ -176,11 +176,7 @@ void st_segment_draft_offer(struct st_segment_draft *d, struct st_str text)
     /* After a restore, another record may have the same dot. Only the chain tells them apart. */
     for (size_t i = d->count; i-- > 0;) {
         struct st_draft_slot *slot = &d->slots[i];
-#ifdef ST_DEFECT_LINE_OF_OTHER_BRANCH
-        if (slot->offer.quality == ORIGINAL)
-#else
         if (slot->offer.quality == ORIGINAL && slot->offer.checksum == checksum_of(d, i))
-#endif
             take_offer(d, slot);
     }
     /* Where the end is missing, and nothing names it, only the record before can tell. */

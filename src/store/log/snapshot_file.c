@@ -115,9 +115,6 @@ enum st_code st_snapshot_differs(struct st_log *log, const struct st_snapshot *s
     ST_AUTO(st_snapshot_reader_close) struct st_snapshot_reader r = {0};
     struct st_snapshot_end end = st_snapshot_head_end(&s->head, dot.writer);
     *differs = dot.counter == end.dot.counter && checksum != end.checksum;
-#ifdef ST_DEFECT_FINGERPRINTS_UNREAD
-    return ST_OK;
-#endif
     if (dot.counter >= end.dot.counter)
         return ST_OK;
     enum st_code code = st_snapshot_reader_open(&r, log, s->path.text, &log->fault);
@@ -204,9 +201,6 @@ static enum st_code is_named(struct st_log *log, const struct st_vector *covers,
     if (tail.counter > 0 && !st_vector_raise(&context, st_log_writer(log), tail.counter))
         code = st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
     *named = st_vector_within(covers, &context);
-#ifdef ST_DEFECT_UNNAMED_SNAPSHOT_COUNTS
-    *named = true;
-#endif
     return code;
 }
 

@@ -62,13 +62,9 @@ void st_file_watch_drain(struct st_file_watch *w, bool *lost, bool *moved)
     while ((n = read(w->fd, buf, sizeof buf)) > 0)
         for (char *p = buf; p < buf + n;) {
             const struct inotify_event *e = (const struct inotify_event *)(void *)p;
-#ifndef ST_DEFECT_WATCH_OVERFLOW
             *lost = *lost || (e->mask & IN_Q_OVERFLOW) != 0;
-#endif
-#ifndef ST_DEFECT_WATCH_DIRECTORIES
             *moved =
                 *moved || (e->mask & (IN_IGNORED | IN_DELETE_SELF | IN_MOVE_SELF | IN_ISDIR)) != 0;
-#endif
             p += sizeof *e + e->len;
         }
 }

@@ -200,9 +200,6 @@ int64_t st_clock_ns(enum st_clock_kind clock)
 
 uint64_t st_clock_ms(enum st_clock_kind clock)
 {
-#ifdef ST_DEFECT_WRAPPER_CLOCK_STOPS
-    clock = clock == ST_CLOCK_BOOT ? ST_CLOCK_AWAKE : clock;
-#endif
     return (uint64_t)st_clock_ns(clock) / ST_NS_PER_MS;
 }
 
@@ -220,9 +217,6 @@ static uint64_t posix_wall_ms(void *ctx)
 static uint64_t posix_boot_ns(void *ctx)
 {
     (void)ctx;
-#ifdef ST_DEFECT_CLOCK_STOPS
-    return (uint64_t)st_clock_ns(ST_CLOCK_AWAKE);
-#endif
     return (uint64_t)st_clock_ns(ST_CLOCK_BOOT);
 }
 

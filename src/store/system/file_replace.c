@@ -60,9 +60,6 @@ bool st_file_stamp_equal(const struct st_file_stamp *a, const struct st_file_sta
 
 enum st_writers st_file_await_writers(const struct st_env *env, const char *path)
 {
-#ifdef ST_DEFECT_WRITERS_UNSEEN
-    return ST_WRITERS_NONE;
-#endif
     enum st_writers writers;
     uint64_t until_ns = env->boot_ns(env->ctx) + ST_WRITER_WAIT_MS * UINT64_C(1000000);
     while ((writers = st_file_writers(path)) == ST_WRITERS_SOME &&
@@ -133,9 +130,7 @@ enum st_code st_file_put_shared(const struct st_env *env, const char *path, stru
 {
     char beside[ST_PATH_SIZE + 32];
     uint64_t number = 0;
-#ifndef ST_DEFECT_ONE_NAME_BESIDE
     env->random(env->ctx, &number, sizeof number);
-#endif
     snprintf(beside, sizeof beside, "%s.%016llx.new", path, (unsigned long long)number);
     enum st_code code = put_by(env, beside, path, text, flush, fault);
     if (code != ST_OK)
@@ -212,10 +207,6 @@ static int exchange_by_link(const struct st_env *env, const char *path, struct s
 enum st_code st_replace_exchange(const struct st_env *env, const char *path, struct st_replace *r,
                                  struct st_fault *fault)
 {
-#ifdef ST_DEFECT_PLAIN_RENAME
-    r->existed = false;
-    return env->rename(env->ctx, r->beside, path) < 0 ? ST_UNAVAILABLE : ST_OK;
-#endif
     r->existed = true;
     int result = env->exchange(env->ctx, r->beside, path);
     if (result == -ENOENT) {

@@ -18,10 +18,8 @@ enum st_process_fate st_process_fate(const struct st_process_name *name)
     struct st_process_facts facts;
     if (name->id == 0)
         return ST_FATE_UNKNOWN;
-#ifndef ST_DEFECT_SESSION_JUDGED_FROM_SANDBOX
     if (name->place != st_process_place())
         return ST_FATE_UNKNOWN;
-#endif
     if (st_process_facts((uint32_t)name->id, &facts))
         return facts.zombie || facts.start != name->start ? ST_FATE_ENDED : ST_FATE_RUNS;
     return kill((pid_t)name->id, 0) < 0 && errno == ESRCH ? ST_FATE_ENDED : ST_FATE_UNKNOWN;

@@ -37,9 +37,7 @@ static void on_signal(int number)
     must_redraw = 1;
     if (number == SIGWINCH)
         return;
-#ifndef ST_DEFECT_TERMINAL_NOT_RESTORED
     set_mode(&usual, LEAVE);
-#endif
     sigaction(number, &plain, &ours);
     (void)raise(number);
     sigaction(number, &ours, NULL);

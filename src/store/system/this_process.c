@@ -71,12 +71,10 @@ void st_streams_open(void)
 {
     int fd;
     while ((fd = open("/dev/null", O_RDWR)) >= 0 && fd <= STDERR_FILENO) {
-#ifndef ST_DEFECT_CLOSED_OUTPUT_READS
         if (fd == STDOUT_FILENO) {
             close(fd);
             (void)open("/dev/null", O_RDONLY);
         }
-#endif
     }
     st_fd_close(&fd);
     /* musl would write the first line at once. If that failed, fflush() could not tell why. */

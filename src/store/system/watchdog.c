@@ -53,30 +53,14 @@ static void end_group(pid_t group, uint64_t kill_ms, bool orphan)
             return;
         orphan = told == TOLD_DEATH;
     }
-#ifndef ST_DEFECT_GUARD_ASKS_ONLY
     kill(-group, SIGKILL);
-#endif
 }
 
 static void watch(pid_t group, uint64_t until_ms, uint64_t grace_ms)
 {
-#ifdef ST_DEFECT_GUARD_TIMER_STOPS
-    const enum st_clock_kind clock = ST_CLOCK_AWAKE;
-#else
     const enum st_clock_kind clock = ST_CLOCK_BOOT;
-#endif
     enum told told = TOLD_NOTHING;
-#ifdef ST_DEFECT_GUARD_NONE
-    while (told != TOLD_DEATH && told != TOLD_OVER)
-        told = hear(&until_ms);
-    return;
-#endif
-#ifdef ST_DEFECT_GUARD_FORGETS_WRAPPER
-    while (st_clock_ms(ST_CLOCK_BOOT) < until_ms) {
-        sleep(told == TOLD_DEATH); /* as if it were still there */
-#else
     while (told != TOLD_DEATH && st_clock_ms(ST_CLOCK_BOOT) < until_ms) {
-#endif
         told = st_os_wait_until(0, clock, until_ms) ? hear(&until_ms) : TOLD_NOTHING;
         if (told == TOLD_OVER)
             return;
