@@ -1,0 +1,167 @@
+"""The front ends. Each is a class with `offers(call)`, `do(call)` and `close()`."""
+
+import contextlib
+import http.client
+import json
+import os
+import pty
+import select
+import subprocess
+import urllib.parse
+from dataclasses import dataclass, field
+
+import mcp_map
+from workspace import PATIENCE_S
+
+PERSON = "pat"
+
+
+@dataclass
+class Call:
+    """An action in the words of the command line. A flag has the value True."""
+    agent: str
+    action: str
+    arguments: list = field(default_factory=list)
+    options: dict = field(default_factory=dict)
+
+    def words(self):
+        options = [f"--{k}" if v is True else f"--{k}={v}" for k, v in self.options.items()]
+        return [*self.action.split(), *options, "--", *self.arguments]
+
+
+@dataclass
+class Result:
+    done: bool
+    text: str
+    answer: dict = None  # the whole object of --json, if the front end has it
+    fields: dict = field(default_factory=dict)  # else the fields of its data that it has
+
+
+def json_result(text):
+    answer = json.loads(text.splitlines()[-1])
+    return Result("error" not in answer, text, answer)
+
+
+class CommandLine:
+    name = "cli"
+
+    def __init__(self, workspace):
+        self.workspace = workspace
+        self.keyboard, self.terminal = pty.openpty()
+
+    @staticmethod
+    def offers(call):
+        return True
+
+    def do(self, call):
+        """The person sits at a terminal, and an agent has none."""
+        stdin = self.terminal if call.agent == PERSON else subprocess.DEVNULL
+        done = self.workspace.run(["--json", "--no-flush", "--agent", call.agent, *call.words()],
+                                  stdin=stdin)
+        assert 0 <= done.returncode < 10, f"{call}: status {done.returncode}: {done.stderr}"
+        result = json_result(done.stdout or done.stderr)
+        result.done = done.returncode == 0
+        return result
+
+    def close(self):
+        os.close(self.keyboard)
+        os.close(self.terminal)
+
+
+class Mcp:
+    name = "mcp"
+
+    def __init__(self, workspace):
+        self.server = workspace.start(["mcp", "--no-flush"], stdin=subprocess.PIPE,
+                                      stdout=subprocess.PIPE)
+        self.request("initialize", {"protocolVersion": "2025-06-18", "capabilities": {},
+                                    "clientInfo": {"name": "test", "version": "1"}})
+
+    @staticmethod
+    def offers(call):
+        return mcp_map.translate(call) is not None
+
+    def request(self, method, params):
+        message = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
+        print(json.dumps(message), file=self.server.stdin, flush=True)
+        assert select.select([self.server.stdout], [], [], PATIENCE_S)[0], f"no answer: {message}"
+        return json.loads(self.server.stdout.readline())
+
+    def call_tool(self, tool, arguments):
+        reply = self.request("tools/call", {"name": tool, "arguments": arguments})
+        if "error" in reply:
+            return Result(False, reply["error"]["message"])
+
+        text = reply["result"]["content"][0]["text"]
+        if reply["result"].get("isError"):
+            return Result(False, text)
+        structured = reply["result"]["structuredContent"]
+        return Result(mcp_map.was_done(tool, structured), text,
+                      fields=mcp_map.fields(tool, structured))
+
+    def do(self, call):
+        tool, arguments = mcp_map.translate(call)
+        if tool is None:
+            return Result(True, "")
+        return self.call_tool(tool, {**arguments, "agent": call.agent})
+
+    def close(self):
+        self.server.communicate(timeout=PATIENCE_S)
+        assert self.server.returncode == 0
+
+
+class Page:
+    name = "page"
+    READS = {"status", "pending", "log", "agent list", "lock list", "reserve list",
+             "coordinator show", "board", "chain", "list", "ready", "blocked", "show", "output",
+             "op list", "op show", "op output", "budget", "fact get", "fact list", "search",
+             "history", "blame", "view list", "track", "count"}
+    WRITES = {"resolve", "op settle", "op approve", "op reject", "op again", "op accept",
+              "coordinator clear", "coordinator ack", "budget set", "budget ack", "budget confirm",
+              "spend settle", "add", "update", "assign", "move", "comment", "cancel", "reopen",
+              "fail", "accept", "reject", "release", "free", "agent await", "dep add",
+              "dep remove", "send", "unlock", "fact set", "fact unset", "fact add", "fact remove",
+              "revert"}
+
+    def __init__(self, workspace):
+        """Only a person at a terminal gets the key."""
+        self.keyboard, terminal = pty.openpty()
+        self.server = workspace.start(["serve", "-q", "--port", "0", "--by", PERSON],
+                                      stdin=terminal, stdout=terminal)
+        os.close(terminal)
+        line = b""
+        while not line.endswith(b"\n"):
+            assert select.select([self.keyboard], [], [], PATIENCE_S)[0], "serve printed no link"
+            line += os.read(self.keyboard, 1)
+        self.link = urllib.parse.urlsplit(line.decode().strip())
+
+    @classmethod
+    def offers(cls, call):
+        return call.agent == PERSON and call.action in cls.READS | cls.WRITES
+
+    def do(self, call):
+        key = urllib.parse.parse_qs(self.link.query)["key"][0]
+        headers = {"Authorization": f"Bearer {key}"}
+        connection = http.client.HTTPConnection(self.link.netloc, timeout=PATIENCE_S)
+        with contextlib.closing(connection):
+            if call.action in self.WRITES:
+                connection.request("POST", "/api/run", json.dumps(call.words()), headers)
+            else:
+                query = [(k, "" if v is True else v) for k, v in call.options.items()]
+                query += [("arg", argument) for argument in call.arguments]
+                path = call.action.replace(" ", "/")
+                encoded = urllib.parse.urlencode(query, quote_via=urllib.parse.quote)
+                connection.request("GET", f"/api/{path}?{encoded}", headers=headers)
+            response = connection.getresponse()
+            result = json_result(response.read().decode())
+        assert result.done == (response.status == 200), f"{response.status}: {result.text}"
+        return result
+
+    def close(self):
+        self.server.terminate()
+        self.server.wait(PATIENCE_S)
+        os.close(self.keyboard)
+
+
+# Each of these is compared with the command line.
+OTHERS = [Mcp, Page]
