@@ -72,17 +72,12 @@ static bool must_stop(const struct child *c, bool ended)
            (ended && c->failure_stops && c->process.status != 0);
 }
 
-static bool leaves_processes(const struct st_process *p)
-{
-    return st_process_group_lives(p);
-}
-
 /* Returns when the child has ended. After a stop, so has its process group. */
 static void supervise(strata *s, struct child *c, struct st_process *p)
 {
     uint64_t start = st_clock_ms(ST_CLOCK_BOOT), next_tick = start + c->tick_ms, asked_ms = 0;
     bool ended = false, killed = false;
-    while (!ended || (asked_ms != 0 && !killed && leaves_processes(p))) {
+    while (!ended || (asked_ms != 0 && !killed && st_process_group_lives(p))) {
         if (ended)
             st_sleep_ms(LOOK_MS); /* the step no longer waits */
         st_process_step(p, LOOK_MS);

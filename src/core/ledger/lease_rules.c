@@ -109,16 +109,10 @@ static enum st_verdict end(const struct st_command *c, struct st_lease *lease)
     return ST_VERDICT_DONE;
 }
 
-static bool token_matters(const struct st_command *c)
-{
-    (void)c;
-    return true;
-}
-
 /* Renews, releases, lapses or rearms the lease, if the command has its token. */
 static enum st_verdict by_token(const struct st_command *c, struct st_lease *lease)
 {
-    if (token_matters(c) && c->token != lease->token)
+    if (c->token != lease->token)
         return ST_VERDICT_STALE;
     switch (c->kind) {
     case ST_CMD_LEASE_RENEW:

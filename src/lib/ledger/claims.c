@@ -9,15 +9,10 @@
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-static bool client_ended(strata *s, const struct st_lease *lease)
-{
-    return st_lib_client_ended(s, lease);
-}
-
 bool st_claims_holds(strata *s, const struct st_lease *lease)
 {
     return (st_ledger_lease_holds(s->ledger, lease) || st_leases_kept_by_call(s, lease)) &&
-           !client_ended(s, lease);
+           !st_lib_client_ended(s, lease);
 }
 
 /* Within a read. */
@@ -270,7 +265,8 @@ static struct st_claim_lost loss_of(strata *s, const struct st_lease *lease,
     else if (c->lapsed && !c->here)
         lost.why = "it ended or fell silent on another machine";
     else if (c->lapsed)
-        lost.why = client_ended(s, lease) ? "its client ended" : "no sign of life for a whole term";
+        lost.why =
+            st_lib_client_ended(s, lease) ? "its client ended" : "no sign of life for a whole term";
     return lost;
 }
 

@@ -215,8 +215,7 @@ static enum st_code refuse_to_replace(struct backup_run *b, const char *file)
 /* Another program may have taken the name since choose_paths(). */
 static enum st_code give_name(struct backup_run *b)
 {
-    bool may_replace = b->overwrite;
-    if (may_replace)
+    if (b->overwrite)
         return st_rename_durably(b->part.text, b->target.text, &b->fault);
 
     enum st_code code = st_rename_new(b->part.text, b->target.text, &b->fault);

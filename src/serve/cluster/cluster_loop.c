@@ -202,47 +202,80 @@ static enum st_code check_etcd(const struct cluster_service *v, const struct clu
     return ST_OK;
 }
 
-static void rest(struct cluster_service *v, const struct cluster_view *view, bool busy)
+/* Waits for the next round. News that came during this one would wake nobody, so it is checked for. */
+static void rest(struct cluster_service *v, const struct cluster_view *view, bool look_again_soon)
 {
     st_monitor_enter(&v->monitor);
-    if (v->roster == view->roster && v->following.code == view->following.code && !ending)
-        st_monitor_wait(&v->monitor, busy ? BUSY_ROUND_MS : ROUND_MS);
+    bool has_news = v->roster != view->roster || v->following.code != view->following.code;
+    if (!has_news && !ending)
+        st_monitor_wait(&v->monitor, look_again_soon ? BUSY_ROUND_MS : ROUND_MS);
     st_monitor_leave(&v->monitor);
+}
+
+/* Keeps what the cluster says of its machines for the next start, and acts on a new roster. */
+static enum st_code follow_roster(struct cluster_service *v, const struct cluster_view *view,
+                                  struct st_fault *fault)
+{
+    static json_t *saved_roster, *saved_marks;
+    (void)save_if_new(&v->machine, "marks.json", view->marks, &saved_marks);
+
+    bool is_new = save_if_new(&v->machine, "roster.json", view->roster, &saved_roster);
+    if (!is_new)
+        return ST_OK;
+
+    if (!view->listed && refuse_twin(v, view->entry, fault) != ST_OK)
+        return fault->code;
+    apply_roster(v, view->roster);
+    return ST_OK;
+}
+
+/* Tells the other machines, and `cluster status`, how this machine is. */
+static void report_state(struct cluster_service *v, struct cluster_view *view)
+{
+    json_t *report = cluster_make_report(v, view);
+    json_object_set(view->reports, v->machine.name, report);
+    reports_publish(v, report);
+    cluster_write_status(v, view);
 }
 
 /* ST_INTERRUPTED: the process has to end, and nothing is wrong. */
 static enum st_code run_round(struct cluster_service *v, struct st_fault *fault)
 {
-    static json_t *saved_roster, *saved_marks;
     ST_AUTO(view_release) struct cluster_view view = {0};
     take_view(v, &view);
+
     if (is_dismissed(v, &view)) {
         member_stop(&v->member);
         if (st_cluster_detach(v->s) == STRATA_OK)
             machine_forget(&v->machine);
         return ST_INTERRUPTED;
     }
-    (void)save_if_new(&v->machine, "marks.json", view.marks, &saved_marks);
-    if (save_if_new(&v->machine, "roster.json", view.roster, &saved_roster)) {
-        if (!view.listed && refuse_twin(v, view.entry, fault) != ST_OK)
-            return fault->code;
-        apply_roster(v, view.roster);
-    }
-    if (strcmp(choose_address(&v->machine, view.roster, v->address.text).text, v->address.text) !=
-        0)
+
+    if (follow_roster(v, &view, fault) != ST_OK)
+        return fault->code;
+
+    struct cluster_text address = choose_address(&v->machine, view.roster, v->address.text);
+    bool address_changed = strcmp(address.text, v->address.text) != 0;
+    if (address_changed)
         return ST_INTERRUPTED;
+
     if (check_etcd(v, &view, fault) != ST_OK)
         return fault->code;
+
     forwarder_aim(v, &view);
     if (!machine_uses_existing_etcd(&v->machine))
         member_step(v, &view);
-    json_t *report = cluster_make_report(v, &view);
-    json_object_set(view.reports, v->machine.name, report);
-    reports_publish(v, report);
-    cluster_write_status(v, &view);
+
+    report_state(v, &view);
     if (!view.listed && view.etcd != NULL)
         enter_address(v, view.roster);
-    rest(v, &view, (view.listed && view.leads && leader_step(v, &view)) || !view.informed);
+
+    bool work_left = false;
+    if (view.listed && view.leads)
+        work_left = leader_step(v, &view);
+
+    bool look_again_soon = work_left || !view.informed;
+    rest(v, &view, look_again_soon);
     return ST_OK;
 }
 

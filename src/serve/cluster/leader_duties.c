@@ -182,10 +182,12 @@ bool leader_step(struct cluster_service *v, const struct cluster_view *view)
     struct candidate all[ROSTER_MACHINES_MAX];
     if (!roster_agrees(v, view))
         return true;
+
     size_t count = rank_all(view, all);
     bool leader_stays = false;
     for (size_t i = 0; i < count; i++)
         leader_stays |= all[i].entry == view->entry && all[i].wanted;
+
     enum duty next = NO_DUTY;
     const json_t *subject = NULL;
     for (size_t i = 0; i < count; i++) {
@@ -195,6 +197,10 @@ bool leader_step(struct cluster_service *v, const struct cluster_view *view)
             subject = all[i].entry;
         }
     }
-    return (view->informed || json_object_size(view->reports) == count) &&
-           carry_out(v, next, subject);
+
+    /* Shortly after the start, a machine without a report may be well. So the leader waits. */
+    bool all_reported = json_object_size(view->reports) == count;
+    if (!view->informed && !all_reported)
+        return false;
+    return carry_out(v, next, subject);
 }
