@@ -56,7 +56,7 @@ judges: all
 soak:
 	./scripts/deps.sh check
 	$(MAKE) all
-	$(BUILD)/tests/test_log_sim -n 10000
+	$(BUILD)/tests/store/log/test_log_sim -n 10000
 	scripts/soak.sh $(BUILD)/strata $(or $(SECONDS),3600) $(SEED:%=--seed %)
 
 # See proof/README.md.
@@ -74,8 +74,8 @@ bench: all
 	bench/speeds.py $(BUILD)/strata $(if $(DATA),--data $(DATA))
 	bench/growth.py $(BUILD)/strata
 	bench/failover.py $(BUILD)/strata
-	ninja -C $(BUILD) tests/etcd/cluster_load tests/exchange/node
-	STRATA=$(BUILD)/strata NODE=$(BUILD)/tests/exchange/node python3 -B tests/exchange/measure.py
+	ninja -C $(BUILD) tests/ledger/etcd/cluster_load tests/serve/exchange/node
+	STRATA=$(BUILD)/strata NODE=$(BUILD)/tests/serve/exchange/node python3 -B tests/serve/exchange/measure.py
 	bench/cluster.py $(BUILD)
 
 # Strata beside Taskwarrior and Backlog.md, on the same tasks. Use an idle machine.

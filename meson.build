@@ -113,12 +113,17 @@ if microhttpd.found()
 endif
 alias_target('programs', programs)
 
-fleet = executable('fleet', 'tests/fleet.c', 'tests/fleet_verify.c', 'tests/fleet_writer.c',
+fleet = executable('fleet', 'tests/fleet/fleet.c', 'tests/fleet/fleet_verify.c', 'tests/fleet/fleet_writer.c',
   include_directories: inc,
   dependencies: [jansson, sqlite, xxhash],
   link_with: libstrata,
   build_by_default: false)
 
 if get_option('lab') and not meson.is_subproject()
-  subdir(macos ? 'tests/macos' : 'tests')
+  if macos
+    subdir('tests/macos')
+  else
+    subdir('tests')
+    subdir('fuzz')
+  endif
 endif

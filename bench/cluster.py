@@ -72,7 +72,7 @@ def measure(machine: Path, processes: int) -> list[float]:
     """Puts per second, milliseconds for one, and the same for commands and for claims."""
     counts = {"put": COUNTS[processes], "lock": COUNTS[processes], "claim": min(COUNTS[processes], CLAIMS_MAX)}
     rounds = [[float(figure) for kind, count in counts.items()
-               for figure in run(machine, "tests/etcd/cluster_load", kind, str(processes), str(count)).split()]
+               for figure in run(machine, "tests/ledger/etcd/cluster_load", kind, str(processes), str(count)).split()]
               for _ in range(ROUNDS)]
     return [statistics.median(column) for column in zip(*rounds)]
 

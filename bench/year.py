@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Replays a year of a fleet (tests/archive/year.c), and times everyday commands on its first and last day.
+"""Replays a year of a fleet (tests/lib/storage/year.c), and times everyday commands on its first and last day.
 
     bench/year.py BUILD [DIRECTORY]      DIRECTORY keeps the two workspaces, for the next run
 """
@@ -42,8 +42,8 @@ def take_over(program: Path, saved: Path, where: Path) -> None:
 def measure(build: Path, saved: Path, work: Path) -> None:
     if not (saved / DAYS[-1]).exists():
         saved.mkdir(exist_ok=True)
-        subprocess.run(["ninja", "-C", build, "strata", "tests/archive/year"], check=True, stdout=subprocess.DEVNULL)
-        subprocess.run([build / "tests/archive/year", "365", saved], check=True)
+        subprocess.run(["ninja", "-C", build, "strata", "tests/lib/storage/year"], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([build / "tests/lib/storage/year", "365", saved], check=True)
     times: dict[tuple[str, str], list[float]] = {}
     task = ""
     for day in DAYS:

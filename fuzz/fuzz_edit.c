@@ -6,8 +6,8 @@
  * the text is no edit. The bytes are also parsed as what an operation says of places and lines.
  */
 #include "markdown/text_edit.h"
-#include "memkv.h"
 #include "store/system/alloc.h"
+#include "support/memkv.h"
 
 #include <stdlib.h>
 

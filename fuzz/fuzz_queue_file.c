@@ -4,7 +4,7 @@
  */
 #include "markdown/queue_file.h"
 
-#include "memkv.h"
+#include "support/memkv.h"
 
 #include <stdlib.h>
 

@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "memkv.h"
+#include "support/memkv.h"
 
 #define COPIES  4
 #define STEPS   48

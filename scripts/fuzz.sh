@@ -14,7 +14,7 @@ flags="-std=gnu17 -g -O1 -fsanitize=fuzzer,address,undefined -fno-sanitize-recov
 
 mkdir -p "$dir/objects"
 # shellcheck disable=SC2016 # the inner shell expands them
-find src tests/memkv.c -name '*.c' ! -path 'src/cli/*' ! -path 'src/serve/*' -print0 |
+find src tests/support/memkv.c -name '*.c' ! -path 'src/cli/*' ! -path 'src/serve/*' -print0 |
     flags=$flags dir=$dir xargs -0 -P "$(nproc)" -n 1 \
     sh -c '${CLANG:-clang} $flags -c "$1" -o "$dir/objects/${1##*/}.o"' -
 rm -f "$dir/all.a"

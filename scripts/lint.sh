@@ -16,7 +16,7 @@ git ls-files '*.sh' .ci/run | xargs shellcheck || status=1
 #   2164        a failed `cd` ends the test
 git ls-files '*.bats' '*.bash' |
     xargs -P "$(nproc)" -n 4 shellcheck --severity=warning --exclude=1010,2034,2046,2120,2154,2164 || status=1
-git ls-files '*.bats' '*.bash' | xargs tests/bats_assertions.py || status=1
+git ls-files '*.bats' '*.bash' | xargs tests/project/bats_assertions.py || status=1
 
 # A file is typed if a function in it names its result.
 git grep -lE '^ *def .*\) ->' -- '*.py' | xargs mypy --strict --cache-dir=/dev/null || status=1

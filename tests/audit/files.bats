@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # files.bats - the audit of other trackers' events: its rules, and files as people save them.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

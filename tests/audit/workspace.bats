@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # workspace.bats - the audit of Strata's own log and ledger.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # habits.bats - sequences of commands that worked with version 0.1.0, and that the recorded files do not cover.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

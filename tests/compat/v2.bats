@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v2.bats - what version 0.2.0 adds for scripts, checked in a workspace that it wrote (make-state-v2.sh).
 
-load ../helpers
+load ../support/helpers
 
 TEXT="one two-pi two-desk three five six inserted seven end-desk end-pi"
 

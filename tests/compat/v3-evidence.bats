@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v3-evidence.bats - what version 0.3.0 adds to operations, reservations and locks.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v3-formats.bats - what 0.3.0 adds for imports, repairs and the quarantine.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

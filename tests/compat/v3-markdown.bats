@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v3-markdown.bats - what version 0.3.0 promises about views.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

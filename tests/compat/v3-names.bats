@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v3-names.bats - each command, option and MCP argument that version 0.3.0 adds is still known.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

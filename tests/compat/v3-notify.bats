@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v3-notify.bats - the stored targets, fields and events of `strata notify` in version 0.3.0.
 
-load ../helpers
+load ../support/helpers
 
 @test "a stored target gets an event with its fields" {
     program_alone

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v3-operator.bats - what 0.3.0 adds for the person in charge.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # v3-plans.bats - what version 0.3.0 adds to tasks and messages.
 
-load ../helpers
-load ../plans/plans
+load ../support/helpers
+load ../support/plans
 
 setup() {
     program_alone

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # v3-release.bats - what version 0.3.0 says about its build.
-load ../helpers
+load ../support/helpers
 
 @test "--version --json lists what was built in" {
     program_alone

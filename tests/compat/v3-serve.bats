@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v3-serve.bats - what 0.3.0 added with the page: its commands, addresses, metrics and stored link.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v3-sessions.bats - what version 0.3.0 promises about sessions, hooks and the set-up of clients.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

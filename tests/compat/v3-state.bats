@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # v3-state.bats - a workspace that version 0.3.0 wrote (make-state-v3.sh) shows everything, and work goes on in it.
 
-load ../helpers
-load ../plans/plans
+load ../support/helpers
+load ../support/plans
 
 setup() {
     program_alone

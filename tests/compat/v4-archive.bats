@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v4-archive.bats - snapshots and archives of version 0.4.0, and earlier releases beside them.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v4-audit.bats - what version 0.4.0 adds with `strata audit`.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v4-backup.bats - a backup of version 0.4.0, and the flags and fields of `backup` and `restore`.
 
-load ../helpers
+load ../support/helpers
 
 @test "a backup of 0.4.0 is restored, and backed up again" {
     program_alone

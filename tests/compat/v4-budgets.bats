@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v4-budgets.bats - what version 0.4.0 adds for budgets.
 
-load ../budgets/budgets
+load ../support/budgets
 
 @test "the fields of budgets and spends, and their stored commands" {
     try 0 budget set ads 20 --agent 'a*' --each --per total --json

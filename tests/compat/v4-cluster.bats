@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v4-cluster.bats - the commands, options and JSON of `strata cluster` in 0.4.0.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     STRATA_ETCD=${STRATA_ETCD:-$("$BATS_TEST_DIRNAME/../../scripts/debian-tool.sh" etcd)}

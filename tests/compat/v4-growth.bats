@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # v4-growth.bats - the renewed references of version 0.4.0, and what an earlier release makes of them.
 
-load ../helpers
-load ../sync_helpers
+load ../support/helpers
+load ../support/sync_helpers
 
 @test "a renewed reference has these entries" {
     clones a b

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v4-machines.bats - what version 0.4.0 adds for the operations of lost machines.
 
-load ../helpers
+load ../support/helpers
 
 @test "op machine-off is for a person, and for an operation on a lost machine" {
     program_alone

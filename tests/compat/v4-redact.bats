@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v4-redact.bats - what version 0.4.0 adds with `strata redact` and a ledger that shrinks.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone
@@ -43,7 +43,7 @@ setup() {
     "$old" "${call[@]}"
     "$old" fact set db password hunter2
     strata redact hunter2 --yes
-    "$BATS_TEST_DIRNAME/../redact/find_secret.py" hunter2 .strata
+    "$BATS_TEST_DIRNAME/../support/find_secret.py" hunter2 .strata
     run ! "$old" "${call[@]}"
     [[ $output =~ newer|later|update ]]
     EFFECTS=effects ran 1

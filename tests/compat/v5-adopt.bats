@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v5-adopt.bats - what 0.5.0 adds for adopted queues.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v5-clients.bats - the totals of conversations and the stopped targets that version 0.5.0 stores.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

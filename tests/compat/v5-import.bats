@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v5-import.bats - what 0.5.0 adds for importing tasks.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v5-pending.bats - the cases, options and stored answers that 0.5.0 has added to `pending`.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

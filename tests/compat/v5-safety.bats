@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v5-safety.bats - the flags and fields that 0.5.0 adds to `restore` and `redact`.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v5-search.bats - the options and fields that 0.5.0 adds for search and knowledge graphs, and the text
 # index that it shares with 0.4.0. STRATA_0_4 names that program.
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

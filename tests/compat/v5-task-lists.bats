@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v5-task-lists.bats - what version 0.5.0 promises about plans in Markdown.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # v5-text.bats - the guard against formulas in CSV, as version 0.5.0 writes it, and the option without it.
 
-load ../helpers
+load ../support/helpers
 
 @test "a guarded file is imported as its texts were, and export --raw has the bytes of 0.4.0" {
     program_alone

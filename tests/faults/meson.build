@@ -2,6 +2,6 @@
 if linking != 'static' and get_option('b_sanitize') == 'none'
   failing_malloc = shared_module('failing_malloc', 'failing_malloc.c')
   test('faults', files('every_call.py'), args: [strata, failing_malloc], suite: 'long', timeout: 1800, priority: 110)
-  test('defects-faults', files('../defects_faults.sh'), env: defects_env,
-    depends: [libstrata, program_archive, memory_core], suite: 'defects', timeout: 900)
 endif
+
+test('valgrind', files('valgrind.sh'), env: cli_env, depends: strata, suite: 'long', timeout: 300)

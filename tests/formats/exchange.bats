@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # exchange.bats - what beads' fields mean, the messages of an import, and the forms of merged texts.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -5,7 +5,7 @@
 #
 # With STRATA_FULL_SIZE=1, there are 4,000 epochs, and the figures are printed.
 
-load ../helpers
+load ../support/helpers
 
 EPOCHS=1000
 [ -z "${STRATA_FULL_SIZE:-}" ] || EPOCHS=4000

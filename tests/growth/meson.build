@@ -10,12 +10,3 @@ test('growth-epochs', bats, args: files('epochs.bats'), depends: [strata, many_e
   env: cli_env + in_memory + {'MANY_EPOCHS': many_epochs.full_path()}, suite: 'long', timeout: 600)
 test('growth-snapshots', bats, args: files('snapshots.bats'), depends: [strata, strata_mortal],
   env: cli_env + in_memory, suite: 'long', timeout: 600)
-test('growth-as-of', executable('test_as_of', 'test_as_of.c',
-    include_directories: [inc, test_inc], dependencies: [cmocka, sqlite, xxhash],
-    link_with: lib_world, link_args: ['-Wl,--wrap=st_env_posix',
-      '-Wl,--wrap=sqlite3_step']), env: in_memory, timeout: 300)
-test('compat-v4-growth', bats, args: files('../compat/v4-growth.bats'), env: cli_env,
-  depends: strata, suite: 'compat', timeout: 600)
-test('replay-git_tree', executable('replay_git_tree', '../../fuzz/replay.c', '../../fuzz/fuzz_git_tree.c',
-    include_directories: [inc, test_inc], link_with: libstrata),
-  args: files('../../fuzz/corpus/git_tree/each-kind'))

@@ -5,8 +5,8 @@
 #
 # STRATA_SEED and STRATA_STEPS vary the random history.
 
-load ../helpers
-load ../sync_helpers
+load ../support/helpers
+load ../support/sync_helpers
 
 reachable() { # reachable REPOSITORY: the contents of all objects that `git gc` keeps
     git -C "$1" rev-list --all --objects --no-object-names | git -C "$1" cat-file --batch

@@ -5,8 +5,8 @@
 #
 # With STRATA_FULL_SIZE=1, there are 100,000 tasks, 10,000 agents, 200 copies and 1,000,000 lines.
 
-load ../helpers
-load ../sync_helpers
+load ../support/helpers
+load ../support/sync_helpers
 
 if [ -n "${STRATA_FULL_SIZE:-}" ]; then
     TASKS=100000 AGENTS=10000 COPIES=200 FACTS=1000000

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # What the recorded histories and the soaks found on one machine.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -3,9 +3,10 @@
 bats = find_program('bats')
 env = environment({'STRATA': strata.full_path(), 'FLEET': fleet.full_path()})
 
-foreach name : ['newer', 'queue', 'tasks', 'release/names', 'release/late_writes', 'compat/v3-release']
-  test(name, bats, args: files('..' / name + '.bats'), env: env, depends: strata, timeout: 600)
+foreach name, path : {'newer': 'store/log/newer', 'queue': 'cli/files/queue', 'tasks': 'cli/tasks/tasks',
+    'release/names': 'release/names', 'release/late_writes': 'cli/files/late_writes', 'compat/v3-release': 'compat/v3-release'}
+  test(name, bats, args: files(f'../@path@.bats'), env: env, depends: strata, timeout: 600)
 endforeach
-foreach name : ['fleet', 'man']
-  test(name, files('..' / name + '.sh'), env: env, depends: [strata, fleet], timeout: 600)
+foreach name, path : {'fleet': 'fleet/fleet', 'man': 'manual/man'}
+  test(name, files(f'../@path@.sh'), env: env, depends: [strata, fleet], timeout: 600)
 endforeach

@@ -5,3 +5,7 @@ foreach name : ['guides', 'named_options']
   test('manual-' + name, files(name + '.py'), env: cli_env, depends: programs, timeout: 600)
 endforeach
 test('manual-reference', files('../../scripts/reference.py'), args: [strata, '--check'], timeout: 120)
+foreach name : ['hello', 'json', 'man', 'tour']
+  test(name, files(name + '.sh'), env: cli_env, depends: [strata, libstrata],
+    workdir: meson.project_source_root(), timeout: 300)
+endforeach

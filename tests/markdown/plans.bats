@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # plans.bats - task lists as people and their tools write them.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

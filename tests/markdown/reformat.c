@@ -1,7 +1,7 @@
 /* reformat.c - see reformat.h. It uses none of the code that reads views. */
 #include "reformat.h"
 
-#include "lib_world.h"
+#include "support/lib_world.h"
 
 #include <ctype.h>
 

@@ -3,8 +3,8 @@
  * edit among the changes, the view then shows exactly that edit. 10,000 cases on real workspaces.
  * STRATA_SEED chooses others.
  */
-#include "file_tools.h"
 #include "reformat.h"
+#include "support/file_tools.h"
 
 #include "core/text_form.h"
 #include "store/system/file_replace.h"

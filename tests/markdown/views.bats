@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # views.bats - an edit of a view removes only what a person removed.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,7 +1,7 @@
 #!/bin/sh
 # judge.sh - the MCP server before its judges from outside. Skipped (77) where they cannot be had.
 #
-#   STRATA=build/strata FIXTURE=build/tests/mcp_fixture tests/mcp/judge.sh DIR
+#   STRATA=build/strata FIXTURE=build/tests/mcp/mcp_fixture tests/mcp/judge.sh DIR
 #
 # DIR is where judges.sh puts the judges; what is there already is used again.
 set -eu

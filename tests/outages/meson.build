@@ -1,6 +1,6 @@
 # A cluster on test machines, and what befalls it: docs/checkers.md.
-if not get_variable('has_peers', false)
-  subdir_done() # a cluster needs strata-serve with TLS
+if not has_cluster
+  subdir_done()
 endif
 
 foreach name, args : {'cluster_soak': ['--seconds', '0'], 'suspended_laptop': [], 'long_cut': [],
@@ -10,5 +10,3 @@ foreach name, args : {'cluster_soak': ['--seconds', '0'], 'suspended_laptop': []
 endforeach
 test('cluster-histories', python, depends: programs, timeout: 600,
   args: ['-B', files('../histories/record.py'), strata, '--cluster', '--kinds', 'lock', 'claim', 'operation'])
-test('defects-outages', files('../defects_outages.sh'), env: defects_env,
-  depends: [programs, program_archive, memory_core], suite: 'defects', timeout: 900, priority: 100)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # names.bats - names and paths as a Mac has them. exFAT stands in for a file system that ignores case.
-load ../helpers
+load ../support/helpers
 
 COMPOSED=$'caf\xc3\xa9.md' DECOMPOSED=$'cafe\xcc\x81.md'
 

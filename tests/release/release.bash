@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # release.bash - the start of each test of a release. DIST has its files, DIST_BUILD its build directories.
-load ../helpers
+load ../support/helpers
 
 setup() {
     root=$(realpath "$BATS_TEST_DIRNAME/../..")

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # overview.bats - the commands behind the page's board, graph and files: board, chain, blame, revert.
 
-load ../helpers
+load ../support/helpers
 
 setup() {
     program_alone

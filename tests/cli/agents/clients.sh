@@ -1,0 +1,27 @@
+#!/bin/sh
+# clients.sh - installs six real clients from npm, and runs tests/cli/agents/real_clients.py with them. They get
+# a new HOME, and no network but loopback. The packages are large, so this is no part of `make check`:
+#
+#   STRATA=build/strata tests/cli/agents/clients.sh DIR [-k CLIENT]      (make judges)
+#
+# DIR keeps the clients for the next run. Skipped (77) without npm or bubblewrap.
+set -eu
+
+mkdir -p "${1:?directory}/bin"
+dir=$(realpath "$1")
+shift
+here=$(cd "$(dirname "$0")" && pwd)
+system=linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
+
+isolated() {
+    bwrap --dev-bind / / --unshare-net --unshare-pid --proc /proc --die-with-parent "$@"
+}
+
+isolated true || exit 77
+"$here/../../mcp/judges.sh" "$dir/clients" "node-$system@24.21.0" @anthropic-ai/claude-code@2.1.353 @openai/codex@0.177.3 \
+    opencode-ai@1.19.5 @google/gemini-cli@0.72.0 @github/copilot@1.0.102 openclaw@2026.9.6
+for program in .bin/node .bin/codex .bin/gemini .bin/copilot .bin/openclaw \
+    "@anthropic-ai/claude-code-$system/claude" "opencode-$system/bin/opencode"; do
+    ln -sf "$dir/clients/node_modules/$program" "$dir/bin"
+done
+isolated env CLIENTS="$dir/bin" "$here/real_clients.py" -v "$@"

@@ -1,0 +1,7 @@
+command_tests += {'mcp-agents': files('agents.bats')}
+command_tests += {'missing-program': files('missing_program.py')}
+command_tests += {'sessions': files('sessions.py')}
+
+# The clients themselves, which are large: `make judges`.
+test('mcp-clients', files('clients.sh'), args: meson.project_build_root() / 'clients', env: cli_env, depends: strata,
+  suite: 'clients', timeout: 1800)

@@ -1,0 +1,9 @@
+# With real etcd and real services. These tests mostly wait.
+if not has_cluster
+  test('cluster', find_program('sh'), args: ['-c', 'echo "this build lacks GnuTLS, libcurl or strata-serve"; exit 77'])
+  subdir_done()
+endif
+
+foreach name, file : {'cluster-commands': 'test_commands.py', 'cluster-members': 'test_members.py', 'cut-off': 'test_cut_off.py'}
+  test(name, files(file), args: strata, env: cluster_env, depends: programs, timeout: 900, priority: 80)
+endforeach

@@ -1,0 +1,11 @@
+command_tests += {'budgets-spend': files('spend.bats')}
+command_tests += {'coordinator': files('coordinator.bats')}
+command_tests += {'evidence': files('evidence.bats')}
+command_tests += {'late-answers': files('late_answers.bats')}
+command_tests += {'once': files('once.bats')}
+command_tests += {'reservations': files('reservations.bats')}
+command_tests += {'retry': files('retry.bats')}
+command_tests += {'unshare': files('unshare.bats')}
+
+test('kill-once', executable('kill_once', 'kill_once.c', include_directories: test_inc, link_args: '-lutil'),
+  env: cli_env, depends: strata, timeout: 300, priority: 60)

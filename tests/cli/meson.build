@@ -1,0 +1,14 @@
+subdir('facts')
+subdir('ledger')
+subdir('tasks')
+subdir('files')
+subdir('agents')
+subdir('storage')
+subdir('cluster')
+subdir('operator')
+
+command_tests += {'cli': files('cli.bats')}
+command_tests += {'commands': files('commands.bats')}
+
+test('text-amounts', bats, args: files('amounts.bats'), env: cli_env + in_memory, depends: strata, timeout: 120)
+test('options', files('options.py'))

@@ -1,0 +1,15 @@
+command_tests += {'archive': files('archive.bats')}
+command_tests += {'backup': files('backup.bats')}
+command_tests += {'ledger-shrink': files('shrink.bats')}
+command_tests += {'redact': files('redact.bats')}
+command_tests += {'redact-copies': files('redact_copies.bats')}
+command_tests += {'safety-backup': files('backup_safety.bats')}
+command_tests += {'safety-redact': files('redact_safety.bats')}
+
+test('redact-etcd', files('../../ledger/etcd/with_etcd.sh'), args: [bats.full_path(), files('redact_etcd.bats')],
+  env: {'STRATA': strata_in_cluster.full_path()}, depends: strata_in_cluster, timeout: 600)
+
+if has_cluster
+  test('backup-in-cluster', files('backup_in_cluster.py'), args: strata, env: cluster_env, depends: programs, timeout: 900)
+  test('redact-cluster', files('redact_in_cluster.py'), args: strata, env: cluster_env, depends: programs, timeout: 900)
+endif

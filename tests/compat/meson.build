@@ -1,0 +1,41 @@
+# What earlier releases offered and stored: README.md.
+compat_tests += {'compat-habits': files('habits.bats')}
+compat_tests += {'compat-v2': files('v2.bats')}
+compat_tests += {'compat-v3-evidence': files('v3-evidence.bats')}
+compat_tests += {'compat-v3-formats': files('v3-formats.bats')}
+compat_tests += {'compat-v3-markdown': files('v3-markdown.bats')}
+compat_tests += {'compat-v3-names': files('v3-names.bats')}
+compat_tests += {'compat-v3-operator': files('v3-operator.bats')}
+compat_tests += {'compat-v3-plans': files('v3-plans.bats')}
+compat_tests += {'compat-v3-release': files('v3-release.bats')}
+compat_tests += {'compat-v3-sessions': files('v3-sessions.bats')}
+compat_tests += {'compat-v3-state': files('v3-state.bats')}
+compat_tests += {'compat-v4-archive': files('v4-archive.bats')}
+compat_tests += {'compat-v4-audit': files('v4-audit.bats')}
+compat_tests += {'compat-v4-backup': files('v4-backup.bats')}
+compat_tests += {'compat-v4-budgets': files('v4-budgets.bats')}
+compat_tests += {'compat-v4-growth': files('v4-growth.bats')}
+compat_tests += {'compat-v4-machines': files('v4-machines.bats')}
+compat_tests += {'compat-v4-redact': files('v4-redact.bats')}
+compat_tests += {'compat-v5-adopt': files('v5-adopt.bats')}
+compat_tests += {'compat-v5-clients': files('v5-clients.bats')}
+compat_tests += {'compat-v5-import': files('v5-import.bats')}
+compat_tests += {'compat-v5-pending': files('v5-pending.bats')}
+compat_tests += {'compat-v5-safety': files('v5-safety.bats')}
+compat_tests += {'compat-v5-search': files('v5-search.bats')}
+compat_tests += {'compat-v5-task-lists': files('v5-task-lists.bats')}
+compat_tests += {'compat-v5-text': files('v5-text.bats')}
+
+if is_variable('strata_serve')
+  compat_tests += {'compat-v3-notify': files('v3-notify.bats')}
+  compat_tests += {'compat-v3-serve': files('v3-serve.bats')}
+endif
+if has_cluster
+  compat_tests += {'compat-v4-cluster': files('v4-cluster.bats')}
+endif
+
+test('compat-state', files('state.py'), args: ['check', strata], suite: 'compat', timeout: 300)
+test('compat-beside', files('state.py'), args: ['beside', strata, old_dir], suite: 'compat', timeout: 600, priority: 75)
+test('compat-cli', files('cli.py'), args: strata, suite: 'compat', timeout: 300)
+test('compat-api', files('check-api.sh'), args: meson.project_build_root(), env: cli_env, depends: libstrata,
+  suite: 'compat', timeout: 300)

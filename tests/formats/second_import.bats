@@ -1,0 +1,60 @@
+#!/usr/bin/env bats
+# second_import.bats - which tasks a second import updates, and which it leaves alone.
+
+load ../support/helpers
+
+setup() {
+    program_alone
+    in_workspace
+}
+
+keys() { strata list --all --limit 0 --json | jq -r '[.data[] | "\(.key) \(.state)"] | join("; ")'; }
+
+@test "a step is not replaced by a like-named step of another plan" {
+    printf -- '- [x] login\n- [x] tests\n' >a.md
+    printf -- '- [ ] billing\n- [ ] tests\n' >b.md
+    strata import a.md
+    try 0 import b.md
+    has "$stderr" "first \`tests~2\`"
+
+    sed -i 's/\[ \] tests/[x] tests/' b.md
+    mv b.md moved.md
+    strata import moved.md
+    strata import a.md
+    same "$(keys)" "login done; tests done; billing ready; tests~2 done"
+}
+
+@test "a plan that recorded no name, as before 0.5.0, is known by its titles" {
+    printf 'id,title,status\n1,dig,done\n2,sow,open\n' >a.csv
+    printf 'id,title,status\n1,paint,open\n2,dry,open\n' >b.csv
+    strata import - <a.csv
+    strata import b.csv
+    sed -i 's/sow,open/sow in rows,done/' a.csv
+    strata import a.csv
+    same "$(keys)" "1 done; 2 done; 1~2 ready; 2~2 ready"
+}
+
+@test "a new plan in the place of an old one needs a name" {
+    printf 'id,title,status\n1,a,done\n2,b,done\n3,c,done\n' >a.csv
+    strata import a.csv
+    printf 'id,title,status\n1,x,open\n2,y,open\n3,z,open\n' >a.csv
+    run ! strata import a.csv
+    has "$output" "--plan"
+    try 0 import a.csv --plan second --json
+    json '.data.added == 3'
+}
+
+@test "a second import adds more dependencies than one record holds" {
+    { echo 'id,title,depends' && echo x,x, && seq -f '%g,t,' 3000; } >a.csv
+    strata import a.csv
+    sed -i "s/^x,x,/&$(seq -s';' 3000)/" a.csv
+    strata import a.csv
+    try 0 show 1 --json
+    json '.data.waits == 3000'
+}
+
+@test "10,000 dependencies of one task take less than a second of processor time" {
+    echo "- [ ] [depends:$(seq -s, 10000)] x" >a.md
+    (ulimit -t 1 && strata import a.md)
+    same "$(keys)" "x held"
+}

@@ -1,0 +1,10 @@
+# Rules for the source as a whole.
+test('structure', files('structure.py'))
+test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: programs, timeout: 300)
+test('purity', files('purity.sh'), args: core, workdir: meson.project_source_root())
+
+# The tests that live beside their subject.
+test('proof', files('../../proof/check.sh'), env: defects_env, depends: [libstrata, memory_core], suite: 'proof',
+  timeout: 300)
+test('experiment', python, args: ['-B', files('../../bench/experiment/test_tally.py')], env: cli_env, depends: strata,
+  timeout: 120)

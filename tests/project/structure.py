@@ -1,0 +1,103 @@
+#!/usr/bin/env python3
+"""structure.py - the folders of src/ depend on each other in one direction, and tests/ keeps its layout.
+
+It reads includes and calls. Each fault names its place and what to do about it.
+"""
+import re
+import sys
+from collections.abc import Iterator
+from pathlib import Path, PurePath
+
+import layout
+
+# A folder may use itself and those before it. So no cycle can span two folders.
+ORDER = """core core/ledger store/system store/log store/index store/archive ledger markdown sync
+    lib/base lib/facts lib/ledger lib/tasks lib/files lib/storage lib/cluster lib output formats audit mcp
+    cli/base cli/facts cli/ledger cli/tasks cli/files cli/agents cli/storage cli/cluster cli/operator cli
+    serve/peers serve/exchange serve/cluster serve""".split()
+# These reach a workspace through strata.h only, and through the headers for the service, which are not installed.
+FRONT = ("output", "formats", "audit", "mcp", "cli", "serve")
+PRIVATE = ("store/log", "store/index", "store/archive", "ledger", "sync", "lib")
+SERVICE_HEADERS = "lib/cluster/service_"
+CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.h", "string.h")
+
+Sources = dict[str, str]  # by the path below src/
+DEFINITION = re.compile(r"^(?!static|typedef)[a-z_][^\n(;{}=]*?[ *\n](\w+)\([^;{]*\)\n\{", re.M)
+PROSE = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])+'|"(?:\\.|[^"\\])*\"""", re.S)
+
+
+def folder(path: str) -> str:
+    return str(PurePath(path).parent)
+
+
+def matches(pattern: str, path: str, text: str) -> Iterator[tuple[str, str]]:
+    """The place and the first group of each match."""
+    for number, line in enumerate(text.split("\n"), 1):
+        for name in re.findall(pattern, line):
+            yield f"src/{path}:{number}", name
+
+
+def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | None:
+    here, there = folder(path), folder(other)
+    declares = path.startswith(SERVICE_HEADERS) and path.endswith(".h") and there == "lib"  # as strata.h does
+    if ORDER.index(there) > ORDER.index(here) and not declares:
+        return f"{here}/ uses {name} of {there}/, which comes after it: move one of the two, or pass a function"
+    offered = name.startswith(("strata_", SERVICE_HEADERS)) or name in for_service
+    if here.startswith(FRONT) and there.startswith(PRIVATE) and not offered:
+        return f"{name} is private to the library: use a function of strata.h"
+    if name.endswith("_internal.h") and here.split("/")[0] != there.split("/")[0]:
+        return f"{name} is private to its folder: declare what you need in a public header there"
+    return None
+
+
+def faults(sources: Sources) -> Iterator[str]:
+    if strangers := {folder(path) for path in sources} - set(ORDER):
+        yield from (f"src/{name}: add this folder to ORDER in tests/project/structure.py" for name in strangers)
+        return
+    code = {path: PROSE.sub(lambda m: "\n" * m[0].count("\n"), text) for path, text in sources.items()}
+    home = {name: path for path, text in code.items() for name in DEFINITION.findall(text)}
+    for_service = {name for path, text in code.items() if path.startswith(SERVICE_HEADERS) and path.endswith(".h")
+                   for name in re.findall(r"(\w+)\(", text)}
+    first: dict[str, str] = {}
+    for path, text in code.items():
+        includes = list(matches(r'^#include [<"](.*)[>"]', path, sources[path]))
+        own = set(re.findall(r"^static [^(=;]*?(\w+)\(", text, re.M))
+        uses = [(at, name, name) for at, name in includes if name in sources]
+        uses += [(at, name, home[name]) for at, name in matches(r"(?<!struct )\b(\w+_\w+)", path, text)
+                 if name in home and name not in own]
+        yield from (f"{at}: {why}" for at, name, other in uses if (why := wrong_use(path, name, other, for_service)))
+        for at, name in includes:
+            if path.startswith("core/") and name not in sources and name not in CORE_HEADERS:
+                yield f"{at}: core/ must not need {name}: let the caller pass in what you need"
+        for at, name in [(f"src/{path}", PurePath(path).name), *matches(r"\b(struct \w+) \{", path, text)]:
+            if first.setdefault(name, at) != at:
+                yield f"{at}: {name} is also at {first[name]}: rename one of them"
+
+
+def can_fail() -> bool:
+    function = "int st_up(void)\n{\n}\n"
+    wrong: list[Sources] = [
+        {"core/a.c": "st_up();", "lib/b.c": function},
+        {"cli/a.c": "st_up();", "lib/b.c": function},
+        {"core/a.c": '#include "lib/b.h"', "lib/b.h": ""},
+        {"lib/a.c": '#include "store/log/b_internal.h"', "store/log/b_internal.h": ""},
+        {"core/a.c": "#include <stdio.h>"},
+        {"core/a.c": "", "lib/a.c": ""},
+        {"core/a.c": "struct x {", "lib/b.c": "struct x {"},
+        {"new/a.c": ""},
+    ]
+    return all(list(faults(sources)) for sources in wrong)
+
+
+def main() -> None:
+    root = Path(__file__).resolve().parents[2]
+    src = root / "src"
+    sources = {str(p.relative_to(src)): p.read_text(encoding="utf-8") for p in sorted(src.rglob("*.[ch]"))}
+    assert sources and can_fail() and layout.can_fail()
+
+    found = [*faults(sources), *layout.faults(layout.read_files(root))]
+    sys.exit("\n".join(found) or 0)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,3 @@
+subdir('system')
+subdir('log')
+subdir('index')
