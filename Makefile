@@ -62,7 +62,9 @@ soak:
 # See proof/README.md.
 proof:
 	./scripts/deps.sh proof
-	HISTORIES=100000 proof/check.sh
+	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
+	ninja -C $(BUILD) tests/project/proof_histories
+	BUILD=$(BUILD) HISTORIES=100000 proof/check.sh
 	proof/bounded/check.sh
 
 screenshots:

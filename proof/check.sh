@@ -1,12 +1,17 @@
 #!/bin/sh
-# check.sh [DEFECT...] - compiles the proof, and compares its functions with the C core on $HISTORIES random
-# histories. The comparison must also catch the core's deliberate defects; see tests/defects.sh.
+# check.sh - compiles the proof, and compares its functions with the C core on $HISTORIES random
+# histories. The comparison must also catch the core's deliberate defects; see tests/defects/README.md.
+# BUILD is the build directory.
 if ! command -v coqc >/dev/null || ! command -v ocamlopt >/dev/null; then
     echo "Coq is not installed: \`make proof\` installs it"
     exit 77
 fi
-# shellcheck source=tests/defects.sh
-. "$(dirname "$0")/../tests/defects.sh"
+set -eu
+cd "$(dirname "$0")/.."
+build=${BUILD:-build}
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT INT TERM
+
 coq=$dir/coq
 mkdir "$coq"
 cp proof/*.v proof/compare.ml "$coq"
@@ -25,13 +30,7 @@ cp proof/*.v proof/compare.ml "$coq"
     ocamlopt -warn-error +a model.cmx compare.ml -o compare
 )
 
-library
-link histories '' proof/histories.c
-"$dir/histories" "${HISTORIES:-1000}" | "$coq/compare"
+"$build/tests/project/proof_histories" "${HISTORIES:-1000}" | "$coq/compare"
 
-defects=${wanted:-AT_COVERS COMPARE_CLOCKS EARLY_SHOWN FORGET_SEEN IGNORE_AT REMOVE_NO_DOT}
-caught_by() {
-    link histories "$1" proof/histories.c
-    "$dir/histories" 1000 | "$coq/compare" | sed -n '/differ/p'
-}
-try_all
+tests/defects/try.py --build "$build" --by "build/tests/project/proof_histories 1000 | $coq/compare" --saying differ \
+    AT_COVERS COMPARE_CLOCKS EARLY_SHOWN FORGET_SEEN IGNORE_AT REMOVE_NO_DOT

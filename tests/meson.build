@@ -56,12 +56,6 @@ cluster_env = {
   'PYTHONDONTWRITEBYTECODE': '1',
 }
 
-# With a sanitizer, the archives of this directory cannot be linked into programs that a script compiles.
-defects_env = environment()
-if get_option('b_sanitize') == 'none'
-  defects_env.set('BUILD', meson.project_build_root())
-endif
-
 # If an agent runs the tests, its client must not name the agents in them.
 no_client = ['env']
 foreach name : ['CLAUDE_CODE_SESSION_ID', 'CLAUDE_PID', 'CODEX_SESSION_ID', 'CODEX_THREAD_ID', 'GEMINI_CLI', 'OPENCODE_PID',
@@ -97,23 +91,7 @@ subdir('outages')
 subdir('project')
 subdir('release')
 subdir('soak')
-
-defect_parts = ['core', 'plans', 'store', 'ledger', 'lib', 'files', 'engines', 'serve', 'cli', 'operator', 'merge', 'sync',
-  'mcp', 'document', 'archive', 'audit', 'backup', 'budgets', 'etcd', 'formats', 'histories', 'machines', 'redact']
-if has_cluster
-  defect_parts += ['exchange', 'outages']
-endif
-if has_cluster and get_option('b_sanitize') == 'none'
-  defect_parts += 'cluster'
-endif
-if is_variable('failing_malloc')
-  defect_parts += 'faults'
-endif
-foreach name : defect_parts
-  test('defects-' + name, files('defects_' + name + '.sh'), env: defects_env,
-    depends: [programs, libstrata, program_archive, memory_core], suite: 'defects', timeout: 900, priority: 100)
-endforeach
-test('defects-all', files('defects_all.sh'))
+subdir('defects')
 
 # --- the four kinds
 

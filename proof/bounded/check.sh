@@ -4,13 +4,16 @@
 set -eu
 cd "$(dirname "$0")/../.."
 cbmc=${CBMC:-$(scripts/debian-tool.sh cbmc)}
-core=$(printf 'src/core/%s.c ' base clock record record_encode record_unknown state state_rows state_read)
+sources=src
 
 expect() { # VERDICT FILE FUNCTION BOUND [OPTION...]
     verdict=$1 file=$2 function=$3 bound=$4
     shift 4
+    core=$(for name in base clock record record_encode record_unknown state state_rows state_read; do
+        echo "$sources/core/$name.c"
+    done)
     # shellcheck disable=SC2086 # a list of words
-    said=$("$cbmc" -Iinclude -Isrc "proof/bounded/$file.c" $core --function "check_$function" --unwind "$bound" \
+    said=$("$cbmc" -Iinclude -I"$sources" "proof/bounded/$file.c" $core --function "check_$function" --unwind "$bound" \
         --drop-unused-functions --slice-formula --object-bits 10 "$@" 2>&1) || true
     case $said in
     *"VERIFICATION $verdict") echo "ok  $function $*" ;;
@@ -34,6 +37,14 @@ for first in SET UNSET ADD REMOVE; do
         expect SUCCESSFUL merge merge 3 -DFIRST=ST_OP_$first -DSECOND=ST_OP_$second
     done
 done
+
+wrong=$(mktemp -d)
+trap 'rm -rf "$wrong"' EXIT INT TERM
 for defect in COMPARE_CLOCKS REMOVE_NO_DOT ROW_ORDER; do
-    expect FAILED merge merge 3 -DFIRST=ST_OP_SET -DSECOND=ST_OP_UNSET -DST_DEFECT_$defect
+    echo "with the defect $defect:"
+    mkdir -p "$wrong/$defect/src"
+    cp -R src/core "$wrong/$defect/src"
+    tests/defects/check.py --apply $defect "$wrong/$defect"
+    sources=$wrong/$defect/src
+    expect FAILED merge merge 3 -DFIRST=ST_OP_SET -DSECOND=ST_OP_UNSET
 done

@@ -1,105 +1,61 @@
-#!/usr/bin/env python3
-"""Checks that each deliberate defect still applies to the sources. README.md has the format.
+#!/usr/bin/env -S python3 -B
+"""Checks, without a build, that each deliberate defect still applies to the sources and that a test tries it.
 
     check.py                      checks all defects
-    check.py --apply NAME FOLDER  writes the wrong versions of its files below FOLDER, and prints their names
+    check.py --apply NAME FOLDER  writes the wrong versions of the defect's files below FOLDER
 """
+import re
 import sys
-from dataclasses import dataclass, field
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parent.parent
-IN_FILE = "--- in "
-BECOMES = "--- becomes"
+import defect
+from defect import HERE, ROOT, Unusable
+
+FILE_OF_TESTS = re.compile(r"(?<![\w/])tests/[\w/.-]+")
 
 
-class Unusable(Exception):
-    """A defect cannot be read, or does not fit the sources."""
+def check(path: Path, meson: str) -> None:
+    found = defect.read(path)
+    defect.wrong_sources(found)
 
+    if f"'{path.parent.relative_to(HERE)}':" not in meson:
+        raise Unusable("no test tries it: tests/defects/meson.build does not name its folder")
 
-@dataclass
-class Piece:
-    source: str
-    right: list[str] = field(default_factory=list)
-    wrong: list[str] = field(default_factory=list)
-
-
-def read_pieces(defect: Path) -> list[Piece]:
-    pieces: list[Piece] = []
-    lines: list[str] = []  # those before the first piece belong to none
-    for line in defect.read_text(encoding="utf-8").splitlines():
-        if line.startswith(IN_FILE):
-            pieces.append(Piece(line.removeprefix(IN_FILE)))
-            lines = pieces[-1].right
-        elif line == BECOMES and pieces:
-            lines = pieces[-1].wrong
-        else:
-            lines.append(line)
-
-    if not pieces:
-        raise Unusable(f"it has no line `{IN_FILE}FILE`")
-    return pieces
-
-
-def wrong_sources(defect: Path) -> dict[str, str]:
-    """The text of each file that the defect changes, by the file's name."""
-    texts: dict[str, str] = {}
-    for piece in read_pieces(defect):
-        if piece.source not in texts:
-            if not (ROOT / piece.source).is_file():
-                raise Unusable(f"there is no file {piece.source}")
-            texts[piece.source] = (ROOT / piece.source).read_text(encoding="utf-8")
-
-        right = "\n".join(piece.right)
-        wrong = "\n".join(piece.wrong)
-        count = texts[piece.source].count(right)
-        if count != 1:
-            raise Unusable(f"{piece.source} must have this text once, and has it {count} times:\n{right}")
-        if wrong == right:
-            raise Unusable(f"it changes nothing in {piece.source}")
-        texts[piece.source] = texts[piece.source].replace(right, wrong)
-    return texts
+    for test in found.tests:
+        for name in FILE_OF_TESTS.findall(test.command):
+            if not (ROOT / name).exists():
+                raise Unusable(f"there is no test {name}")
 
 
 def check_all() -> int:
-    defects = sorted(HERE.rglob("*.defect"))
-    failed = False
-    for defect in defects:
+    meson = (HERE / "meson.build").read_text(encoding="utf-8")
+    paths = defect.all_files()
+    names = [path.stem for path in paths]
+
+    status = 0
+    for path in paths:
         try:
-            wrong_sources(defect)
+            if names.count(path.stem) > 1:
+                raise Unusable("another defect has the same name")
+            check(path, meson)
         except Unusable as reason:
-            print(f"{defect.relative_to(ROOT)}: {reason}", file=sys.stderr)
-            failed = True
+            print(f"{path.relative_to(ROOT)}: {reason}", file=sys.stderr)
+            status = 1
 
-    if failed:
-        return 1
-    print(f"{len(defects)} defects apply")
-    return 0
-
-
-def apply(name: str, folder: Path) -> int:
-    try:
-        found = list(HERE.glob(f"*/{name}.defect"))
-        if len(found) != 1:
-            raise Unusable(f"{len(found)} defects have this name")
-        texts = wrong_sources(found[0])
-    except Unusable as reason:
-        print(f"{name}: {reason}", file=sys.stderr)
-        return 1
-
-    for source, text in texts.items():
-        (folder / source).parent.mkdir(parents=True, exist_ok=True)
-        (folder / source).write_text(text, encoding="utf-8")
-        print(source)
-    return 0
+    if status == 0:
+        print(f"{len(paths)} defects apply")
+    return status
 
 
 def main(arguments: list[str]) -> int:
     if not arguments:
         return check_all()
+
     if len(arguments) == 3 and arguments[0] == "--apply":
-        return apply(arguments[1], Path(arguments[2]))
+        path = defect.files_named(arguments[1])[0]
+        defect.write_wrong_sources(defect.read(path), Path(arguments[2]))
+        return 0
+
     print(__doc__, file=sys.stderr)
     return 2
 

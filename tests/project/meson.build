@@ -4,7 +4,9 @@ test('system-calls', files('system_calls.py'), args: meson.project_build_root(),
 test('purity', files('purity.sh'), args: core, workdir: meson.project_source_root())
 
 # The tests that live beside their subject.
-test('proof', files('../../proof/check.sh'), env: defects_env, depends: [libstrata, memory_core], suite: 'proof',
-  timeout: 300)
+proof_histories = executable('proof_histories', '../../proof/histories.c', include_directories: test_inc,
+  dependencies: xxhash, link_with: memory_core)
+test('proof', files('../../proof/check.sh'), env: {'BUILD': meson.project_build_root()}, depends: proof_histories,
+  suite: 'proof', timeout: 300)
 test('experiment', python, args: ['-B', files('../../bench/experiment/test_tally.py')], env: cli_env, depends: strata,
   timeout: 120)

@@ -1,0 +1,49 @@
+test('defects-apply', files('check.py'))
+
+# Each folder, and how many of its defects are tried at once: more where the tests mostly wait.
+defect_folders = {
+  'archive': 1,
+  'backup': 1,
+  'budgets': 1,
+  'cli': 6,
+  'core': 1,
+  'document': 1,
+  'engines': 1,
+  'etcd': 2,
+  'files': 1,
+  'formats': 1,
+  'ledger': 2,
+  'lib': 1,
+  'machines': 1,
+  'mcp': 2,
+  'merge': 1,
+  'operator': 1,
+  'plans': 2,
+  'redact': 1,
+  'serve': 1,
+  'store': 1,
+  'sync': 3,
+}
+if has_cluster
+  defect_folders += {'cluster': 4, 'exchange': 1}
+endif
+if is_variable('failing_malloc')
+  defect_folders += {'faults': 1}
+endif
+
+foreach folder, jobs : defect_folders
+  test('defects-' + folder, files('try.py'),
+    args: ['--build', meson.project_build_root(), '--jobs', jobs.to_string(), folder],
+    suite: 'defects', timeout: 900, priority: 100)
+endforeach
+
+# Some defects show only if a log has several segments. So these tests are built again with small ones, and
+# must pass that way too.
+small_log = static_library('small_log', log_sources, dependencies: small_segments)
+foreach name, folder : {'handles': 'lib', 'merge': 'lib', 'tasks': 'lib/tasks', 'task_ends': 'lib/tasks',
+    'index': 'store/index', 'identity': 'store/log', 'mend': 'store/log'}
+  test(f'lib-@name@-small-segments', executable(f'test_lib_@name@_small', f'../@folder@/test_lib_@name@.c',
+      objects: small_log.extract_all_objects(recursive: false),
+      dependencies: library_test, link_args: lib_wraps.get(name, [])),
+    suite: 'long', timeout: 600)
+endforeach
