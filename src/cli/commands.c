@@ -23,6 +23,7 @@ const struct cli_example cli_environment[] = {
     {"STRATA_INCARNATION", "the number that `strata agent register` printed"},
     {"STRATA_DIR", "use the workspace of this directory, like --dir"},
     {"STRATA_STATE_DIR", "the state directory, like --state-dir"},
+    {"STRATA_TRACE", "1: print each decision on standard error; a path: append them to that file"},
     {"NO_COLOR", "`strata top` uses no colours; other commands never do"},
     {NULL, NULL},
 };

@@ -1,7 +1,9 @@
 /* ledger.c - opening, submitting, applying, reading: the same for every engine. See ledger.h. */
 #include "ledger/ledger_internal.h"
 
+#include "ledger/ledger_trace.h"
 #include "ledger/rewrite.h"
+#include "store/system/trace.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -273,9 +275,13 @@ static enum st_code order(struct st_ledger *s, struct st_entry e, struct st_comm
     code = o->engine->answer(o, mark, results, count);
     if (code == ST_OK)
         code = durable(s, mark);
-    if (code == ST_OK)
+    if (code == ST_OK) {
+        st_ledger_trace_entry(commands, results, count);
         return ST_OK;
+    }
+
     /* The entry is in the ledger, whatever failed afterwards. */
+    ST_TRACE("ledger: the entry is written, but its outcome is unknown (%s)", st_code_name(code));
     if (s->fault->code != code)
         st_fail(s->fault, code, "cannot read the ledger's answer: %s", st_code_text(code));
     s->fault->code = ST_OUTCOME_UNKNOWN;
@@ -337,6 +343,8 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
     ST_ASSERT(count > 0 && count <= ST_ENTRY_COMMANDS_MAX);
     /* Check every time: the role may have moved since the ledger was opened. */
     enum st_code code = st_ledger_decides(s);
+    if (code != ST_OK)
+        ST_TRACE("ledger: no entry is written, as this copy cannot decide now");
     if (code == ST_OK)
         code = collect_due(s, &commands[count - 1], all, room, &due);
     if (code != ST_OK)

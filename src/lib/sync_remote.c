@@ -4,6 +4,7 @@
 #include "lib/storage/redact.h"
 #include "lib/storage/retired_copies.h"
 #include "lib/workspace.h"
+#include "store/system/trace.h"
 #include "sync/holding.h"
 
 #include <inttypes.h>
@@ -250,6 +251,9 @@ static int receive(struct round *r)
     ledger_hold_to(r, in.own_found || in.mended.records > 0);
     ledgers_take(r, in.joined);
     st_lib_redact_due(s);
+    ST_TRACE("sync: received: records %" PRIu64 ", entries of the ledger %" PRIu64
+             ", records that wait for others %" PRIu64,
+             r->out->taken, r->out->ledger_taken, in.waiting);
     /* If something still waits, the next sync looks at it again. */
     if (in.waiting == 0 && !r->ledger_behind && st_sync_taken(&r->y) != ST_OK)
         return sync_fault(r);
@@ -355,6 +359,9 @@ static int exchange(struct round *r, bool *again)
     *again = r->y.outdated;
     if (!collected)
         return sync_fault(r);
+    for (size_t i = 0; i < r->y.refusal_count; i++)
+        ST_TRACE("sync: skips %s, which cannot be used", r->y.refusals[i].ref);
+
     int code = receive(r);
     if (code == STRATA_OK && ST_HAS(r->o, retire) && r->o->retire != NULL)
         code = st_lib_copy_retire(r->s, &r->y, r->o->retire);

@@ -8,6 +8,7 @@
  * too large or has the ledger, the next commit builds on the remote's commit instead of on ours. That
  * loses nothing, as the log has the records. It needs no force, as the remote's reference only grows.
  */
+#include "store/system/trace.h"
 #include "sync/holding.h"
 #include "sync/sync_internal.h"
 
@@ -131,8 +132,10 @@ static enum st_code send_step(struct sending *g, bool *again)
     enum st_code code = st_sync_publish(y);
     if (code != ST_OK)
         return code;
-    if (strcmp(y->commit, y->remote_own) == 0)
+    if (strcmp(y->commit, y->remote_own) == 0) {
+        ST_TRACE("sync: nothing to send: the remote has %s", y->own_ref);
         return st_sync_push(y); /* the signposts may be missing */
+    }
 
     code = st_catalog_read(&y->git, y->commit, &c);
     if (code != ST_OK)
@@ -140,6 +143,9 @@ static enum st_code send_step(struct sending *g, bool *again)
     struct st_surplus more = st_holding_surplus(y, &c, &g->there);
 
     code = st_sync_push(y);
+    ST_TRACE("sync: %s %s: records %" PRIu64 ", entries of the ledger %" PRIu64 ", bytes %" PRIu64,
+             code == ST_OK ? "sent" : "could not send", y->own_ref, more.records, more.entries,
+             more.size);
     if (code == ST_OK) {
         *again = y->partial;
         code = count_as_sent(g, &c, more);
@@ -152,6 +158,7 @@ static enum st_code send_step(struct sending *g, bool *again)
     g->refused_size = more.size;
     y->push_size_max = more.size / 4 + 1;
     y->small_pieces = true;
+    ST_TRACE("sync: tries again with at most %" PRIu64 " bytes in a push", y->push_size_max);
     return set_aside(y, &c);
 }
 

@@ -342,6 +342,12 @@ enum st_code st_rules_apply(struct st_rules *l, const struct st_command *command
         c.token = l->taken;
     enum st_code code = apply(l, &c, out);
     bool done = code == ST_OK && out->verdict == ST_VERDICT_DONE;
+
+    /* An entry takes only the first free one of several claims. */
+    bool is_alternative =
+        c.kind == ST_CMD_LEASE_ACQUIRE && c.lease == ST_LEASE_CLAIM && c.alternative;
+    ST_ASSERT(!(done && is_alternative) || l->taken == 0);
+
     if (c.kind == ST_CMD_GRANT)
         l->granted = done ? out->token : 0;
     if (c.kind == ST_CMD_LEASE_ACQUIRE && done)

@@ -4,6 +4,8 @@
  */
 #include "lib/ledger/claims.h"
 
+#include "store/system/trace.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -270,6 +272,16 @@ static struct st_claim_lost loss_of(strata *s, const struct st_lease *lease,
     return lost;
 }
 
+static void trace_obstacle(const struct st_claim *c)
+{
+    if (c->held)
+        ST_TRACE("claim: %s is not free: %s holds it for %" PRIu64 " ms more", c->name, c->holder,
+                 c->left_ms);
+    else
+        ST_TRACE("claim: %s is not free: it has ended as %s", c->name,
+                 st_claim_outcome_name(c->outcome));
+}
+
 /* Adds to the entry the lapses that are due, and an acquire for each name that looks free. */
 static int choose(strata *s, struct choice *x, struct st_request *e)
 {
@@ -287,6 +299,8 @@ static int choose(strata *s, struct choice *x, struct st_request *e)
         add_expiry(s, e, &lease, stays);
         if (over && x->ended == NULL)
             x->ended = c.name;
+        if (stays || over)
+            trace_obstacle(&c);
         if (!stays && !over) {
             x->lost[e->count] = loss_of(s, &lease, &c);
             struct st_command acquire = acquire_of(s, c.name, x->term_ms);
@@ -361,6 +375,8 @@ static int take(strata *s, struct choice *x, struct st_claim *out)
         out->term_ms = c->deadline.term_ns / ST_NS_PER_MS;
         out->run = x->run;
         out->lost = x->lost[i];
+        if (out->lost.why != NULL)
+            ST_TRACE("claim: %s had lapsed for %s: %s", out->name, out->lost.holder, out->lost.why);
         st_leases_schedule(s, x->run == 0 && out->term_ms >= ST_TERM_SHORT_MS ? out->term_ms : 0);
         return STRATA_OK;
     }

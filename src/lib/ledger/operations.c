@@ -8,6 +8,7 @@
 #include "lib/ledger/operations.h"
 
 #include "lib/ledger/spending.h"
+#include "store/system/trace.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -330,6 +331,22 @@ static int answer_by_entry(strata *s, struct begin *b, strata_op_answer *out)
     return code == STRATA_OK ? begin_run(s, b, out) : code;
 }
 
+static const char *answer_words(int answer)
+{
+    static const char *const words[] = {
+        [STRATA_OP_RUN] = "is granted to this process",
+        [STRATA_OP_REPLAY] = "does not run: it has run before, and its result is given again",
+        [STRATA_OP_BUSY] = "does not run: another process has it",
+        [STRATA_OP_DOUBT] = "does not run: an earlier run is in doubt",
+        [STRATA_OP_MISMATCH] = "does not run: the key is known with other parameters",
+        [STRATA_OP_APPROVAL] = "does not run: a person has to approve it",
+        [STRATA_OP_ENDED] = "does not run: it has failed, was rejected or has expired",
+        [STRATA_OP_PRUNED] = "does not run: the key was pruned",
+    };
+    ST_ASSERT(answer >= STRATA_OP_RUN && answer <= STRATA_OP_PRUNED);
+    return words[answer];
+}
+
 int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answer *out)
 {
     memset(out, 0, sizeof *out);
@@ -360,7 +377,15 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
     code = answer_by_reading(s, &b, out, &answered);
     if (code == STRATA_OK && !answered && request->op_class == STRATA_KEYED)
         code = st_lib_ledger_code(s, st_ledger_check_clock(s->ledger));
-    return code != STRATA_OK || answered ? code : answer_by_entry(s, &b, out);
+    if (code == STRATA_OK && !answered)
+        code = answer_by_entry(s, &b, out);
+
+    if (code == STRATA_OK)
+        ST_TRACE("once: %s %s", request->key, answer_words(out->answer));
+    else
+        ST_TRACE("once: %s does not run: the request failed (%s)", request->key,
+                 strata_code_name(code));
+    return code;
 }
 
 /* --- ending ----------------------------------------------------------------------------------- */

@@ -188,6 +188,7 @@ static enum st_code apply_one(struct st_index *x, size_t slot, const struct st_r
                 w->reader.dir, st_code_name(code));
     if (code != ST_OK)
         return code;
+    ST_ASSERT(st_vector_has(&x->state.applied, r->dot)); /* else it would be applied again */
     x->position.totals.records++;
     x->position.totals.records_size += w->reader.offset - w->reader.line_offset;
     if (st_writer_compare(r->dot.writer, st_log_writer(x->log)) == 0) {

@@ -111,6 +111,7 @@ void st_rows_digest(const struct st_index *x, uint64_t digest[2])
 
 enum st_code st_rows_flush(struct st_index *x)
 {
+    ST_ASSERT(x->writing); /* a reader applies records only in memory */
     enum st_code code = ST_OK;
     st_rows_digest(x, x->position.totals.digest);
     for (const struct st_row *row = x->rows.first[0]; row != NULL && code == ST_OK;

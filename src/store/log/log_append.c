@@ -102,6 +102,7 @@ enum st_code st_line_encode(struct st_log *log, struct st_writer w, const struct
 static enum st_code record_write(struct st_log *log, struct st_tail *tail, struct st_record *record,
                                  struct st_hlc observed)
 {
+    ST_ASSERT(log->locked[ST_LOCK_APPEND]);
     const struct st_env *env = log->env;
     uint64_t wall = env->wall_ms(env->ctx);
     struct st_hlc last = {tail->time_ms, (uint32_t)tail->time_logical};
@@ -112,6 +113,8 @@ static enum st_code record_write(struct st_log *log, struct st_tail *tail, struc
         code = st_line_encode(log, log->fd_writer, tail, &r);
     if (code != ST_OK)
         return code;
+    ST_ASSERT(r.dot.counter == tail->counter + 1 && r.previous == tail->checksum);
+    ST_ASSERT(r.number >= tail->number); /* else two tasks could get one number */
     st_point(log, "append.before-write");
     int e = st_write_all(env, log->fd, log->line.p, log->line.n, tail->offset);
     if (e < 0) {

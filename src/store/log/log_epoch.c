@@ -11,6 +11,7 @@
 
 #include "store/log/log_internal.h"
 #include "store/log/snapshot_file.h"
+#include "store/system/trace.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -259,6 +260,36 @@ static enum st_code epoch_end(struct st_log *log, struct old_epoch *old)
     return code;
 }
 
+static const char *explain(const char *reason)
+{
+    static const struct {
+        const char *reason, *words;
+    } rows[] = {
+        {"init", "the log is new"},
+        {"join", "this copy joins a workspace"},
+        {"boot", "the machine has restarted"},
+        {"copy", "the state was copied or restored"},
+        {"dead", "a flush failed, or a process died while it began an epoch"},
+        {"doubt", "the log may have lost records, or may go on elsewhere"},
+        {"repair", "the log was repaired"},
+        {"upgrade", "the state gets a newer format"},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+        if (strcmp(reason, rows[i].reason) == 0)
+            return rows[i].words;
+    return "the caller asked for it";
+}
+
+static void trace_epoch(const struct st_log *log, uint64_t epoch, const char *reason)
+{
+    if (epoch == log->identity.epoch)
+        ST_TRACE("epoch: %016" PRIx64 " goes on after a restart, as it is unused; in %s", epoch,
+                 log->dir);
+    else
+        ST_TRACE("epoch: %016" PRIx64 " begins (%s: %s) in %s", epoch, reason, explain(reason),
+                 log->dir);
+}
+
 enum st_code st_epoch_begin(struct st_log *log, const char *reason)
 {
     ST_ASSERT(log->locked[ST_LOCK_APPEND] && log->page != NULL);
@@ -293,6 +324,7 @@ enum st_code st_epoch_begin(struct st_log *log, const char *reason)
     }
     if (code != ST_OK)
         return code;
+    trace_epoch(log, id.epoch, reason);
     log->identity = id;
     if (booted)
         st_unused_mark(log);

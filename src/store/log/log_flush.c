@@ -110,6 +110,7 @@ enum st_code st_write_again(struct st_log *log, const struct st_tail *tail, uint
  * append lock. It also holds the flush lock, unless the holder of that has stalled. */
 static enum st_code rescue(struct st_log *log)
 {
+    ST_ASSERT(log->locked[ST_LOCK_APPEND]);
     struct st_tail tail = st_page_tail(log->page);
     uint64_t durable = st_page_durable(log->page);
     if (tail.segment == 0 || durable >= tail.counter || st_page_frozen(log->page)) {

@@ -289,6 +289,7 @@ static bool worth_naming(const struct receiving *k)
 
 static enum st_code name_them(struct receiving *k)
 {
+    ST_ASSERT(k->log->locked[ST_LOCK_RECEIVE]);
     struct st_op ops[2] = {{.kind = ST_OP_SEEN}}, *op = &ops[0];
     size_t count = 1;
     if (k->log->receive_op != NULL)

@@ -2,7 +2,9 @@
 #include "store/log/log_rewrite.h"
 
 #include "store/log/log_internal.h"
+#include "store/system/trace.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 enum st_code st_log_rewrite_begin(struct st_log_rewrite *r, struct st_log *log)
@@ -78,6 +80,9 @@ enum st_code st_log_rewrite_commit(struct st_log_rewrite *r)
     st_point(log, "rewrite.stored");
     if (code != ST_OK)
         return code;
+    ST_TRACE("epoch: %016" PRIx64
+             " begins (rewrite: the ledger was shrunk, redacted or replaced) in %s",
+             id.epoch, log->dir);
     log->identity = id;
     st_witness_advance(log, st_mark(id.epoch, r->tail.counter));
     st_page_begin(log, &r->tail);

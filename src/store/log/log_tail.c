@@ -72,6 +72,7 @@ enum st_code st_log_take(struct st_log *log, enum st_lock_kind kind, uint64_t wa
 {
     const struct st_env *env = log->env;
     ST_ASSERT(!log->locked[kind]);
+    ST_ASSERT(kind != ST_LOCK_RECEIVE || !log->locked[ST_LOCK_APPEND]); /* the order of locks */
     if (log->read_only)
         return st_log_refuse(log);
     if (st_lock_open(log, kind) != ST_OK)
