@@ -97,6 +97,11 @@ typedef struct strata_options {
 int strata_open(const char *dir, const strata_options *options, strata **out, strata_error *error);
 void strata_close(strata *s);
 const strata_error *strata_last_error(const strata *s);
+/* Whether the call that failed last has recorded anything. Since 0.5.0. */
+enum { STRATA_RECORDED_NOTHING, STRATA_RECORDED_SOME, STRATA_RECORDED_UNKNOWN };
+int strata_last_error_recorded(const strata *s);
+/* The command that the hint of the last error recommends, such as "list", or NULL. Since 0.5.0. */
+const char *strata_last_error_action(const strata *s);
 /* Where the state is; lent for the life of the handle. */
 const char *strata_state_dir(const strata *s);
 /* Whether this handle can only read (the state directory is not writable here). */

@@ -56,7 +56,7 @@ static int cmd_completion(struct cli *c)
             return 0;
         }
     return cli_usage(c, "completion knows bash, zsh and fish, not `%s`",
-                     cli_shown(c->args[0]).text);
+                     say_shown(c->args[0]).text);
 }
 
 /* Prints the first n bytes of word, if they begin with what was typed. */

@@ -64,7 +64,7 @@ static void put_options(const char *title, const struct cli_option *const *list)
     }
 }
 
-static void put_examples(const struct cli_example *examples, size_t max)
+static void put_examples(const struct action_example *examples, size_t max)
 {
     for (size_t i = 0; i < max && examples[i].command != NULL; i++) {
         bool wide = strlen(examples[i].command) >= EXAMPLE_PAD;
@@ -73,35 +73,29 @@ static void put_examples(const struct cli_example *examples, size_t max)
     }
 }
 
-/* If the command is the first of its subject in cli_command_tables, prints that subject. */
-static void put_subject(const struct cli_command *command)
-{
-    static const struct {
-        const char *first, *title;
-    } subjects[] = {
-        {"init", "Start"},
-        {"add", "Tasks"},
-        {"send", "Messages and agents"},
-        {"fact set", "Facts"},
-        {"track", "Files"},
-        {"once", "Once and locks"},
-        {"budget", "Budgets"},
-        {"cluster start", "Several machines"},
-        {"pending", "Operator"},
-        {"merge-state", "Exchange and repair"},
-        {"archive", "Archives, secrets and backups"},
-    };
-    for (size_t i = 0; i < sizeof subjects / sizeof subjects[0]; i++)
-        if (strcmp(command->name, subjects[i].first) == 0)
-            (void)printf("\n%s:\n", subjects[i].title);
-}
+static const char *const subject_titles[SUBJECT_COUNT] = {
+    [SUBJECT_START] = "Start",
+    [SUBJECT_TASKS] = "Tasks",
+    [SUBJECT_MESSAGES] = "Messages and agents",
+    [SUBJECT_FACTS] = "Facts",
+    [SUBJECT_FILES] = "Files",
+    [SUBJECT_LEDGER] = "Once and locks",
+    [SUBJECT_BUDGETS] = "Budgets",
+    [SUBJECT_MACHINES] = "Several machines",
+    [SUBJECT_OPERATOR] = "Operator",
+    [SUBJECT_REPAIR] = "Exchange and repair",
+    [SUBJECT_STORAGE] = "Archives, secrets and backups",
+};
 
 /* The commands whose names begin with the prefix. With "", all commands by subject. */
 static void put_commands(const char *prefix)
 {
+    enum action_subject subject = SUBJECT_COUNT;
     for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
-        if (prefix[0] == '\0')
-            put_subject(at.command);
+        if (prefix[0] == '\0' && at.subject != subject)
+            (void)printf("\n%s:\n", subject_titles[at.subject]);
+        subject = at.subject;
+
         if (strncmp(at.command->name, prefix, strlen(prefix)) == 0 &&
             !cli_has(at.command, CLI_HIDDEN))
             (void)printf("  %-*s %s\n", COMMAND_PAD, at.command->name, at.command->summary);
@@ -123,10 +117,10 @@ static void help_all(void)
     put_commands("");
     put_options("\nOptions of all commands:\n", cli_global_options);
     (void)fputs("\nEnvironment:\n", stdout);
-    for (const struct cli_example *e = cli_environment; e->command != NULL; e++)
+    for (const struct action_example *e = cli_environment; e->command != NULL; e++)
         (void)printf("  %-20s%s\n", e->command, e->what);
     (void)fputs("\nExit status:\n", stdout);
-    for (const struct cli_example *e = cli_statuses; e->command != NULL; e++)
+    for (const struct action_example *e = cli_statuses; e->command != NULL; e++)
         (void)printf("  %-6s%s\n", e->command, e->what);
 }
 
@@ -173,7 +167,7 @@ static int cmd_help(struct cli *c)
 {
     const char *name = c->arg_count > 0 ? c->args[0] : "strata";
     for (size_t i = 1; i < c->arg_count; i++)
-        name = cli_format(c, "%.*s %s", CLI_SHOWN_SIZE, name, c->args[i]);
+        name = cli_format(c, "%.*s %s", SAY_SHOWN_SIZE, name, c->args[i]);
     if (cli_given(c, &opt_man))
         return cli_man(c, name);
     const struct cli_command *command = cli_command_find(name);

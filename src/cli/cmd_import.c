@@ -229,7 +229,7 @@ static int report(struct transfer *t, bool dry_run)
     if (t->c->quiet)
         return 0;
     printf("%s: %s%s", import_format_name(t->format),
-           cli_count(p->write_count, "operation", "operations").text,
+           say_count(p->write_count, "operation", "operations").text,
            dry_run ? " would be written" : " written");
     if (p->there_count > 0)
         printf(", %zu skipped: there already", p->there_count);

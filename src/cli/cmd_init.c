@@ -58,7 +58,7 @@ static bool ask_git_records(const struct cli *c, const char *remote)
     (void)fprintf(
         stderr,
         "Records can travel with commits. Then all readers of %s can read them, from now on.\n",
-        cli_shown(remote).text);
+        say_shown(remote).text);
     return git_records_ask(remote);
 }
 

@@ -55,7 +55,7 @@ static json_t *read_events(struct cli *c)
         if (notify_kinds(word) != 0) {
             on = out_json_append(on, json_string(word));
         } else if (notify_task(word) == NULL) {
-            cli_usage(c, "`%s` is not an event; these are: " EVENTS, cli_shown(word).text);
+            cli_usage(c, "`%s` is not an event; these are: " EVENTS, say_shown(word).text);
         } else {
             int code = strata_task_get(c->s, notify_task(word), &t);
             if (code == STRATA_OK)
@@ -135,7 +135,7 @@ static int save_target(struct cli *c, const struct page_link *link, json_t *targ
                          "there are %d targets already", NOTIFY_TARGETS_MAX);
     json_int_t id = notify_number(last, "id") + 1;
     json_auto_t *next = json_pack("{s:I}", "id", id);
-    cli_need_memory(json_object_update(target, next) == 0);
+    out_need_memory(json_object_update(target, next) == 0);
     enum st_code code = notify_write(counter.text, next, &fault);
     if (code == ST_OK)
         code = notify_write(notify_file(link, id, "target").text, target, &fault);
@@ -176,7 +176,7 @@ static void put_words(const json_t *words, const char *between)
     for (size_t i = 0; i < json_array_size(words); i++)
         if (json_is_string(json_array_get(words, i)))
             cli_put("%s%s", i > 0 ? between : "",
-                    cli_name(json_string_value(json_array_get(words, i))).text);
+                    say_name(json_string_value(json_array_get(words, i))).text);
 }
 
 static void put_target(const json_t *target, uint64_t sent_ms)
@@ -189,7 +189,7 @@ static void put_target(const json_t *target, uint64_t sent_ms)
     put_words(json_object_get(target, "command"), " ");
     (void)putchar('\n');
     if (sent_ms != 0)
-        cli_line("   last sent %s", cli_age(sent_ms).text);
+        cli_line("   last sent %s", say_age(sent_ms).text);
     if (out_json_get(target, "error")[0] != '\0')
         cli_line("   the last try failed: %s", out_json_get(target, "error"));
 
@@ -199,7 +199,7 @@ static void put_target(const json_t *target, uint64_t sent_ms)
         cli_line("   stopped: its address is gone. To resume: strata notify test %lld", id);
     else if (until_ms > out_now_ms())
         cli_line("   the server has asked for a pause, which ends in %s",
-                 cli_span(until_ms - out_now_ms()).text);
+                 say_span(until_ms - out_now_ms()).text);
 }
 
 /* The end of the pause for which the server has asked; 0: there is none. */
@@ -232,7 +232,7 @@ static int cmd_notify_list(struct cli *c)
         bool stopped = notify_is_stopped(&link, notify_number(target, "id"));
         target = out_json_set(target, "stopped", json_boolean(stopped));
         target = out_json_set(target, "paused_until", out_json_time(paused_until_ms(progress)));
-        cli_need_memory(cli_append(c->list, target) == 0);
+        out_need_memory(cli_append(c->list, target) == 0);
         if (!c->json)
             put_target(target, sent_ms);
     }
@@ -266,11 +266,11 @@ static int test_target(struct cli *c, const char *server, const char *tree, json
     const char *number = cli_format(c, "%lld", (long long)id);
     const char *const argv[] = {server, NOTIFY_TEST, tree, strata_state_dir(c->s), number, NULL};
     ST_AUTO(child_release)
-    struct child sender = {.process = {.argv = argv}, .keep = CLI_CUT_MAX, .silent = true};
+    struct child sender = {.process = {.argv = argv}, .keep = SAY_CUT_MAX, .silent = true};
     if (!child_run(c, &sender))
         return cli_error(c, STRATA_UNAVAILABLE, NULL, "target %s failed: %.*s", number,
                          (int)sender.err.n, sender.err.n > 0 ? sender.err.p : "");
-    cli_need_memory(cli_append(c->list, json_integer(id)) == 0);
+    out_need_memory(cli_append(c->list, json_integer(id)) == 0);
     return c->json ? 0 : cli_done(c, NULL, "target %s accepted the test event", number);
 }
 

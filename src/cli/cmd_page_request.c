@@ -5,8 +5,9 @@
  *   {"commands": [["show", "12"], ...]}                          reads; they share one handle
  *   {"commands": [["cancel", "12"]], "key": KEY, "person": NAME} actions
  *
- * Each command prints what it prints with --json, and then PAGE_ANSWER_END. No command in the two
- * lists runs a user's program, or touches a file that Strata does not keep.
+ * Each command prints what it prints with --json, and then PAGE_ANSWER_END. The row of a command
+ * says whether the page may run it. None of those runs a user's program, or touches a file that
+ * Strata does not keep.
  */
 #include "cli/commands.h"
 #include "cli/operator/cli_operator.h"
@@ -18,20 +19,6 @@
 #define COMMAND_WORDS_MAX 64
 
 /* clang-format off */
-static const char *const page_reads[] = {
-    "status", "pending", "log", "agent list", "lock list", "reserve list", "coordinator show",
-    "board", "chain", "list", "ready", "blocked", "show", "output",
-    "op list", "op show", "op output", "budget",
-    "fact get", "fact list", "search", "history", "blame", "view list", NULL};
-/* These only read if they have no argument. */
-static const char *const page_listings[] = {"track", "count", NULL};
-static const char *const page_actions[] = {
-    "resolve", "op settle", "op approve", "op reject", "op again", "op accept",
-    "coordinator clear", "coordinator ack",
-    "budget set", "budget ack", "budget confirm", "spend settle",
-    "add", "update", "assign", "move", "comment", "cancel", "reopen", "fail", "accept", "reject",
-    "release", "free", "agent await", "dep add", "dep remove", "send", "unlock",
-    "fact set", "fact unset", "fact add", "fact remove", "revert", NULL};
 /* They lead to another workspace or name, never end, or print no JSON. */
 static const char *const page_refused_options[] = {
     "--dir", "--state-dir", "--wait", "--follow", "--help", "-h", "--version", NULL};
@@ -48,10 +35,18 @@ static bool is_offered(const struct cli *c)
 {
     if (c->command == NULL)
         return false;
+
+    const struct action *action = cli_action_of(c->command);
+    if (action != NULL && (action->offered & TO_PAGE) == 0)
+        return false;
+    if (action != NULL)
+        return c->person != NULL ? !action->reads : cli_action_only_reads(c);
+
     if (c->person != NULL)
-        return is_among(c->command->name, page_actions);
-    return is_among(c->command->name, page_reads) ||
-           (c->arg_count == 0 && is_among(c->command->name, page_listings));
+        return cli_has(c->command, CLI_PAGE_ACTS);
+    if (cli_has(c->command, CLI_PAGE_LISTS))
+        return c->arg_count == 0;
+    return cli_has(c->command, CLI_PAGE_READS);
 }
 
 static int check_offered(struct cli *c)

@@ -67,7 +67,7 @@ static int cmd_quarantine_restore(struct cli *c)
                         dry_run, "written", (json_int_t)r.written, "outdated",
                         (json_int_t)r.outdated, "others", (json_int_t)r.others);
     return cli_done(c, NULL, "%s %swritten again, %" PRIu64 " skipped: a later write exists",
-                    cli_count(r.written, "fact", "facts").text, dry_run ? "would be " : "",
+                    say_count(r.written, "fact", "facts").text, dry_run ? "would be " : "",
                     r.outdated);
 }
 

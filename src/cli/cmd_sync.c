@@ -42,10 +42,10 @@ static int ask(void *arg, const strata_sync_offer *offer)
     char url[512];
     if (!st_is_terminal(stdin) || !st_is_terminal(stderr))
         return 0;
-    (void)fprintf(stderr, "%s of this copy", cli_count(offer->records, "record", "records").text);
+    (void)fprintf(stderr, "%s of this copy", say_count(offer->records, "record", "records").text);
     if (cli_given(y->c, &opt_ledger))
         (void)fprintf(stderr, ", and %s of the ledger with the results of operations,",
-                      cli_count(offer->entries, "entry", "entries").text);
+                      say_count(offer->entries, "entry", "entries").text);
     (void)fprintf(stderr, " would become readable at\n  %s\n",
                   out_clean(offer->url, url, sizeof url));
     (void)fprintf(stderr,
@@ -88,8 +88,8 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
     out_put_text(stdout, r->remote, strlen(r->remote), 0);
     if (cli_given(y->c, &opt_dry_run))
         (void)printf(": would send %s; %s published something new\n",
-                     cli_count(r->sent, "record", "records").text,
-                     cli_count(r->changed, "copy has", "copies have").text);
+                     say_count(r->sent, "record", "records").text,
+                     say_count(r->changed, "copy has", "copies have").text);
     else if (!something(r) && r->waiting == 0 && r->refused_count == 0)
         (void)puts(": nothing new here or there");
     else
@@ -98,10 +98,10 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
                      r->pending_after > 0 ? " (strata pending)" : "");
     if (r->ledger_sent > 0)
         (void)printf("  the ledger: %s %s\n", cli_given(y->c, &opt_dry_run) ? "would send" : "sent",
-                     cli_count(r->ledger_sent, "entry", "entries").text);
+                     say_count(r->ledger_sent, "entry", "entries").text);
     if (r->ledger_taken > 0)
         (void)printf("  the ledger: received %s, to read\n",
-                     cli_count(r->ledger_taken, "entry", "entries").text);
+                     say_count(r->ledger_taken, "entry", "entries").text);
     if (r->waiting > 0)
         cli_note(y->c,
                  "%llu records wait for earlier ones from a copy that still has to sync with this "

@@ -12,9 +12,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* An action has options of its own, so this compares their names. */
 static bool takes(const struct cli_command *command, const struct cli_option *option)
 {
-    return command != NULL && cli_option_find(command, option->name) == option;
+    for (size_t i = 0; command != NULL && command->options[i] != NULL; i++)
+        if (strcmp(command->options[i]->name, option->name) == 0)
+            return true;
+    return false;
 }
 
 static const struct cli_option *find_in(const struct cli_option *const *list, const char *arg)
@@ -77,7 +81,7 @@ static bool refuse_habit(struct cli *c, const char *word)
     if (takes(c->command, &opt_limit) && word[0] == '-' && word[1] >= '0' && word[1] <= '9')
         meant = cli_format(c, "%s --limit %s", c->command->name, word + 1);
     if (meant != NULL)
-        cli_usage(c, "there is no `%s`; did you mean `strata %s`?", cli_shown(typed).text, meant);
+        cli_usage(c, "there is no `%s`; did you mean `strata %s`?", say_shown(typed).text, meant);
     return meant != NULL;
 }
 
@@ -85,7 +89,7 @@ static int refuse_option(struct cli *c, const char *arg)
 {
     const char *name = cli_format(c, "%.*s", (int)strcspn(arg, arg[1] == '-' ? "=" : ""), arg);
     const struct cli_option *meant = suggest_option(c, name);
-    struct cli_words shown = cli_shown(name);
+    struct say_words shown = say_shown(name);
 
     if (refuse_habit(c, name))
         return c->status;
@@ -130,8 +134,10 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
         cli_warn_split_number(c, given, argv[*i + 1]);
     if (repeats && c->repeat_count == CLI_REPEATS_MAX)
         return cli_usage(c, "%s is given more than %d times", o->name, CLI_REPEATS_MAX);
-    if (repeats)
+    if (repeats) {
+        c->repeated_options[c->repeat_count] = o;
         c->repeated[c->repeat_count++] = given->value;
+    }
     return 0;
 }
 
@@ -155,8 +161,7 @@ static int take_word(struct cli *c, char **word, char *arg, const char *next)
 /* Where a text goes with a command whose arguments have none; NULL: it takes none. */
 static const char *text_option(const struct cli_command *command)
 {
-    static const struct cli_option *const texts[] = {&opt_checkpoint_data, &opt_result,
-                                                     &opt_reason};
+    static const struct cli_option *const texts[] = {&opt_result, &opt_reason, &opt_data};
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
         if (takes(command, texts[i]) && strcmp(command->arguments, "N") == 0)
             return texts[i]->name;
@@ -174,7 +179,7 @@ static int check_count(struct cli *c)
         return cli_usage(c, "%s needs %s%s", command->name, c->arg_count == 0 ? "" : "all of ",
                          command->arguments);
     if (c->arg_count > command->args_max) {
-        struct cli_words shown = cli_shown(c->args[command->args_max]);
+        struct say_words shown = say_shown(c->args[command->args_max]);
         if (command->args_max == 0)
             return cli_usage(c, "%s takes no argument, but `%s` was given", command->name,
                              shown.text);

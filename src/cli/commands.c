@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-const struct cli_example cli_statuses[] = {
+const struct action_example cli_statuses[] = {
     {"0", "done"},
     {"1", "error; nothing found; the doctor found something to repair"},
     {"2", "wrong usage, or a name or value that is not allowed"},
@@ -18,7 +18,7 @@ const struct cli_example cli_statuses[] = {
     {NULL, NULL},
 };
 
-const struct cli_example cli_environment[] = {
+const struct action_example cli_environment[] = {
     {"STRATA_AGENT", "the agent that reads and writes, like --agent"},
     {"STRATA_INCARNATION", "the number that `strata agent register` printed"},
     {"STRATA_DIR", "use the workspace of this directory, like --dir"},
@@ -35,7 +35,7 @@ const char cli_description[] =
     "another copy wrote the same attribute at the same time. Strata keeps only an agent's last "
     "heartbeat, and `count` may lose its last seconds in a power cut.";
 
-const struct cli_example cli_introduction[] = {
+const struct action_example cli_introduction[] = {
     {"strata init", "set up the workspace, once"},
     {"strata fact set api port 9090", "write; the answer says what was replaced"},
     {"strata fact get api port", "read"},
@@ -90,14 +90,53 @@ const struct cli_alias cli_aliases[] = {
     {NULL, NULL},
 };
 
+/* More than the actions and plain commands together; there are about 150. */
+#define COMMANDS_MAX 256
+
+static struct {
+    const struct cli_command *command;
+    enum action_subject subject;
+} listed[COMMANDS_MAX];
+static size_t listed_count;
+
+static void list_command(const struct cli_command *command, enum action_subject subject)
+{
+    ST_ASSERT(listed_count < COMMANDS_MAX);
+    listed[listed_count].command = command;
+    listed[listed_count].subject = subject;
+    listed_count++;
+}
+
+/* Both kinds of tables are ordered by subject. In each subject, the actions come first. */
+static void list_commands(void)
+{
+    const struct cli_command_table *table = cli_command_tables;
+    struct action_cursor at = {0};
+    bool has_action = action_next(&at);
+
+    for (enum action_subject subject = 0; subject < SUBJECT_COUNT; subject++) {
+        for (; has_action && at.subject == subject; has_action = action_next(&at))
+            if ((at.action->offered & TO_CLI) != 0)
+                list_command(cli_command_of(at.action), subject);
+
+        for (; table->subject == subject; table++)
+            for (const struct cli_command *row = table->rows; row->name != NULL; row++)
+                list_command(row, subject);
+    }
+    ST_ASSERT(!has_action && table->rows == NULL);
+}
+
 bool cli_command_next(struct cli_command_cursor *at)
 {
-    for (; cli_command_tables[at->table] != NULL; at->table++, at->row = 0) {
-        at->command = &cli_command_tables[at->table][at->row++];
-        if (at->command->name != NULL)
-            return true;
-    }
-    return false;
+    if (listed_count == 0)
+        list_commands();
+    if (at->index == listed_count)
+        return false;
+
+    at->command = listed[at->index].command;
+    at->subject = listed[at->index].subject;
+    at->index++;
+    return true;
 }
 
 static const struct cli_command *find_exact(const char *name)

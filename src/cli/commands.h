@@ -2,26 +2,40 @@
 #ifndef ST_COMMANDS_H
 #define ST_COMMANDS_H
 
+#include "actions/table.h"
 #include "cli/base/cli.h"
 
 /* --- command_tables.c ------------------------------------------------------------------------- */
 
-/* The tables of all cmd_*.c files, in the order of `strata help --all`; then NULL. */
-extern const struct cli_command *const cli_command_tables[];
+/* The tables of all cmd_*.c files, in the order of `strata help --all`; then one without rows. */
+extern const struct cli_command_table {
+    enum action_subject subject;
+    const struct cli_command *rows;
+} cli_command_tables[];
+
+/* --- action_commands.c ------------------------------------------------------------------------ */
+
+/* Makes the command of an action. It lives until the program ends. */
+const struct cli_command *cli_command_of(const struct action *action);
+/* The action behind a command. NULL: it is a plain command. */
+const struct action *cli_action_of(const struct cli_command *command);
+/* Whether the command, as it is called here, records nothing that its caller asked for. */
+bool cli_action_only_reads(const struct cli *c);
 
 /* --- commands.c ------------------------------------------------------------------------------- */
 
 struct cli_command_cursor {
-    size_t table, row;
+    size_t index;
     const struct cli_command *command;
+    enum action_subject subject;
 };
 /* Steps through all commands. Start with a zeroed cursor. */
 bool cli_command_next(struct cli_command_cursor *at);
 
 /* Names with their meaning, for help and man pages; end with a NULL name. */
-extern const struct cli_example cli_statuses[];
-extern const struct cli_example cli_environment[];
-extern const struct cli_example cli_introduction[]; /* examples of the whole program */
+extern const struct action_example cli_statuses[];
+extern const struct action_example cli_environment[];
+extern const struct action_example cli_introduction[]; /* examples of the whole program */
 extern const char cli_description[];
 
 /* Other names that run a command; they end with NULL. */

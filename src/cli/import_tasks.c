@@ -271,7 +271,7 @@ static void tell_surprises(const struct task_transfer *t, const strata_task_impo
     struct cli *c = t->c;
 
     if (r->unknown > 0)
-        cli_note(c, "%s to unknown tasks %s left out", cli_count(r->unknown, "link", "links").text,
+        cli_note(c, "%s to unknown tasks %s left out", say_count(r->unknown, "link", "links").text,
                  r->unknown == 1 ? "was" : "were");
     if (t->apart > 0)
         cli_note(c,
@@ -282,7 +282,7 @@ static void tell_surprises(const struct task_transfer *t, const strata_task_impo
         cli_note(c,
                  "%s held by a state such as `%s`, so no agent gets %s; `strata list` shows them, "
                  "`strata update N --state open` frees one",
-                 cli_count(t->held, "task is", "tasks are").text, t->held_by,
+                 say_count(t->held, "task is", "tasks are").text, t->held_by,
                  t->held == 1 ? "it" : "them");
 }
 
@@ -300,7 +300,7 @@ static int report(struct task_transfer *t, const strata_task_imported *r)
                         (json_int_t)r->records, "unread", cli_import_unread(t->im), "tasks",
                         t->outcomes);
     return cli_done(c, NULL, "%s: %s %s, %" PRIu64 " changed, %" PRIu64 " as before (%zu read)",
-                    format, cli_count(r->added, "task", "tasks").text,
+                    format, say_count(r->added, "task", "tasks").text,
                     t->dry_run ? "would be added" : "added", r->changed, r->same,
                     t->im->task_count);
 }

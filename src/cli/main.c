@@ -45,9 +45,10 @@ static bool only_reads(const struct cli *c)
 {
     if (c->command == NULL || cli_wants_help(c))
         return true;
+    if (cli_action_of(c->command) != NULL)
+        return cli_action_only_reads(c);
     return cli_has(c->command, CLI_READS) || (cli_is(c, "inbox") && !cli_given(c, &opt_ack)) ||
-           (cli_is(c, "doctor") && !cli_given(c, &opt_fix)) ||
-           (cli_is(c, "count") && c->arg_count < 2);
+           (cli_is(c, "doctor") && !cli_given(c, &opt_fix));
 }
 
 /* What was printed has to have arrived, or a script goes on with half an answer. Where something
@@ -86,7 +87,7 @@ static int give_up(void *arg)
 static void *allocate_or_end(size_t size)
 {
     void *p = malloc(size);
-    cli_need_memory(p != NULL);
+    out_need_memory(p != NULL);
     return p;
 }
 

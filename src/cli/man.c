@@ -97,7 +97,7 @@ static void put_options(const struct cli_option *const *list)
     (void)puts(".El");
 }
 
-static void put_pairs(const struct cli_example *pairs, const char *macro)
+static void put_pairs(const struct action_example *pairs, const char *macro)
 {
     (void)puts(".Bl -tag -width Ds");
     for (; pairs->command != NULL; pairs++) {
@@ -107,7 +107,7 @@ static void put_pairs(const struct cli_example *pairs, const char *macro)
     (void)puts(".El");
 }
 
-static void put_examples(const struct cli_example *examples, size_t max)
+static void put_examples(const struct action_example *examples, size_t max)
 {
     (void)puts(".Sh EXAMPLES");
     for (size_t i = 0; i < max && examples[i].command != NULL; i++) {
@@ -221,6 +221,6 @@ int cli_man(struct cli *c, const char *page)
     else if (strcmp(page, "strata") == 0)
         page_of_program();
     else
-        return cli_error(c, STRATA_USAGE, NULL, "there is no man page `%s`", cli_shown(page).text);
+        return cli_error(c, STRATA_USAGE, NULL, "there is no man page `%s`", say_shown(page).text);
     return 0;
 }

@@ -166,5 +166,5 @@ int cli_refuse_command(struct cli *c, const char *name, const char *next)
         hint = cli_format(c, "did you mean `strata %s`? See: strata help", meant);
     else if (cli_group_known(group))
         hint = cli_format(c, "see: strata help %s", group);
-    return cli_refuse(c, STRATA_USAGE, hint, "there is no command `%s`", cli_shown(name).text);
+    return cli_refuse(c, STRATA_USAGE, hint, "there is no command `%s`", say_shown(name).text);
 }

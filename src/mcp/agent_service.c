@@ -214,7 +214,8 @@ void mcp_agent_service(struct mcp_session *x, struct mcp_service *service)
     *service = (struct mcp_service){
         .name = "strata",
         .instructions = "Shared memory, tasks and once-only actions of the agents on this "
-                        "workspace. Call prime first.",
+                        "workspace. Call prime first. Without a shell, ask a person to run a "
+                        "hint's command.",
         .tools = tools,
         .tool_count = sizeof tools / sizeof tools[0],
         .strict = true,

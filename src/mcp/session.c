@@ -77,65 +77,6 @@ struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uin
     return a;
 }
 
-/* What an agent with tools has in place of a command. The first row whose words fit counts. */
-static const struct {
-    const char *words, *here;
-} counterparts[] = {
-    {"list --blocked", "the resource strata://task/N"},
-    {"show", "the resource strata://task/N"},
-    {"list", "the resource strata://tasks/ready"},
-    {"agent list", "the resource strata://board"},
-    {"pending", "the resource strata://pending"},
-    {"claim", "the tool next"},
-    {"next", "the tool next"},
-    {"inbox", "the tool message"},
-    {"send", "the tool message"},
-};
-
-/* `command` follows "`strata ". NULL: it has no counterpart, or an option that would be lost. */
-static const char *counterpart_of(const char *command)
-{
-    for (size_t i = 0; i < sizeof counterparts / sizeof counterparts[0]; i++) {
-        struct st_str rest = {command, strcspn(command, "`")};
-        if (st_take_text(&rest, counterparts[i].words) && (rest.n == 0 || rest.p[0] == ' ') &&
-            memmem(rest.p, rest.n, " --", 3) == NULL)
-            return counterparts[i].here;
-    }
-    return NULL;
-}
-
-static void put_hint(FILE *f, const char *hint)
-{
-    static const char begin[] = "`strata ";
-    bool commands = false;
-    for (const char *at, *end;
-         (at = strstr(hint, begin)) != NULL && (end = strchr(at + 1, '`')) != NULL;
-         hint = end + 1) {
-        const char *here = counterpart_of(at + strlen(begin));
-        (void)fprintf(f, "%.*s%s", (int)((here != NULL ? at : end + 1) - hint), hint,
-                      here != NULL ? here : "");
-        commands = commands || here == NULL;
-    }
-    (void)fprintf(f, "%s%s", hint, commands ? " (on a command line; else ask the operator)" : "");
-}
-
-int mcp_call_error(struct mcp_call *call, const strata_error *error)
-{
-    char message[600], hint[600];
-    out_clean(error->message, message, sizeof message);
-    out_clean(error->hint, hint, sizeof hint);
-    /* The library's hint recommends the MCP tools, which this agent already uses. */
-    if (error->code == STRATA_READ_ONLY)
-        (void)snprintf(hint, sizeof hint,
-                       "%sask the operator to start this server where the state can be written",
-                       strstr(message, "nothing was recorded") != NULL ? ""
-                                                                       : "nothing was recorded; ");
-    mcp_refuse(call, "%s%s", message[0] != '\0' ? message : strata_code_name(error->code),
-               hint[0] != '\0' ? "; " : "");
-    put_hint(mcp_say(call), hint);
-    return MCP_REFUSED;
-}
-
 /* Codex names the session in each call. Other clients show in the environment, or not at all: then
  * the connection is the session. */
 static strata_session session_of(const json_t *meta)

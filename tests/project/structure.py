@@ -12,11 +12,12 @@ import layout
 
 # A folder may use itself and those before it. So no cycle can span two folders.
 ORDER = """core core/ledger store/system store/log store/index store/archive ledger markdown sync
-    lib/base lib/facts lib/ledger lib/tasks lib/files lib/storage lib/cluster lib output formats audit mcp
+    lib/base lib/facts lib/ledger lib/tasks lib/files lib/storage lib/cluster lib output formats audit
+    actions/base actions/facts actions/ledger actions/tasks actions mcp
     cli/base cli/facts cli/ledger cli/tasks cli/files cli/agents cli/storage cli/cluster cli/operator cli
     serve/peers serve/exchange serve/cluster serve""".split()
 # These reach a workspace through strata.h only, and through the headers for the service, which are not installed.
-FRONT = ("output", "formats", "audit", "mcp", "cli", "serve")
+FRONT = ("output", "formats", "audit", "actions", "mcp", "cli", "serve")
 PRIVATE = ("store/log", "store/index", "store/archive", "ledger", "sync", "lib")
 SERVICE_HEADERS = "lib/cluster/service_"
 CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.h", "string.h")

@@ -17,14 +17,14 @@ struct client_command client_command(const struct client_place *at, const char *
 }
 
 /* The last line that a program printed. */
-static struct cli_words last_line(const struct st_buf *text)
+static struct say_words last_line(const struct st_buf *text)
 {
     size_t end = text->n;
     while (end > 0 && (text->p[end - 1] == '\n' || text->p[end - 1] == ' '))
         end--;
     const char *begin = end > 0 ? memrchr(text->p, '\n', end) : NULL;
     begin = begin != NULL ? begin + 1 : text->p;
-    return cli_cut(begin, end - (size_t)(begin - text->p), CLI_VALUE_SHOWN);
+    return say_cut(begin, end - (size_t)(begin - text->p), SAY_VALUE_SHOWN);
 }
 
 char *client_run(struct cli *c, const char *const *argv, const char *dir)

@@ -86,7 +86,7 @@ const char *client_hooks_text(struct cli *c, const char *text)
         return text;
 
     char *dumped = json_dumps(settings, JSON_COMPACT);
-    cli_need_memory(dumped != NULL);
+    out_need_memory(dumped != NULL);
     text = cli_format(c, "%s\n", dumped);
     free(dumped);
     return text;

@@ -57,7 +57,7 @@ static int visit_agent(void *arg, const strata_agent *a)
     if (a->tasks != 0)
         (void)printf("; has %" PRIu64 " task%s", a->tasks, a->tasks == 1 ? "" : "s");
     if (a->status[0] != '\0')
-        cli_put("; %s (said %s)", a->status, cli_age(a->status_ms).text);
+        cli_put("; %s (said %s)", a->status, say_age(a->status_ms).text);
     (void)putchar('\n');
     return ferror(stdout) ? 1 : 0;
 }
@@ -107,7 +107,7 @@ const struct cli_command cli_agent_commands[] = {
      "hour it is gone. Each command and tool call is a sign of life, and so is waiting. If an "
      "agent's client ends, the agent is gone at once. An hour later, only --json lists it.",
      {{"strata agent list", "all agents"}},
-     cmd_agent_list, CLI_READS | CLI_OPENS},
+     cmd_agent_list, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"agent register", "", 0, 0, {&opt_force}, "register this agent; prints its incarnation",
      "Reserves the name until an hour after the agent's last command. The incarnation is a number "
      "that identifies this start of the agent. Put it in STRATA_INCARNATION. If another process "

@@ -43,7 +43,7 @@ static int look_at_reservation(void *arg, const strata_reservation *r)
         (void)fprintf(f,
                       ", for %s at most. Nothing was changed. Work on something else, or ask: "
                       "strata send %s TEXT\n",
-                      cli_span(r->left_ms).text, r->holder[0] != '\0' ? r->holder : "AGENT");
+                      say_span(r->left_ms).text, r->holder[0] != '\0' ? r->holder : "AGENT");
     } else {
         (void)fputs(
             r->here ? ". The reservation is shared: you may edit, but keep that agent's changes.\n"

@@ -1,11 +1,13 @@
 /*
  * cli.h - what the files of the program `strata` share.
  *
- * The program reaches the workspace only through include/strata.h. Each cmd_*.c file begins with
- * its options and ends with the table of its commands. Parsing, help, completion, suggestions and
- * man pages derive from these tables.
+ * The program reaches the workspace only through include/strata.h. Most commands are actions
+ * (actions/base/action.h), and action_commands.c makes a command of each. Those that need the
+ * terminal, the files or the processes of this machine are plain commands. Each cmd_*.c file begins
+ * with their options and ends with their table. Parsing, help, completion, suggestions and man pages
+ * derive from the tables.
  *
- * A handler is `int cmd_noun_verb(struct cli *c)` and returns the exit status. Data goes to
+ * The handler of a plain command is `int cmd_noun_verb(struct cli *c)` and returns the exit status. Data goes to
  * standard output, everything else to standard error, both through output.c: functions here that
  * return `int` have already said what is wrong when they return anything but 0, and what they
  * return is the exit status to leave with.
@@ -25,6 +27,7 @@
 #include <jansson.h>
 #include <stdio.h>
 
+#include "actions/base/action.h"
 #include "cli/base/streams.h"
 #include "cli/base/words.h"
 #include "output/json.h"
@@ -36,18 +39,15 @@
 /* Lines of a listing unless --limit says otherwise: about as many as an agent can use. */
 #define CLI_LIMIT_DEFAULT 50
 
-/* How much of a wrong argument an error repeats. */
-#define CLI_SHOWN_SIZE 96
-
 /* The most options that one command takes, beside the global ones. */
-#define CLI_OPTIONS_MAX 24
+#define CLI_OPTIONS_MAX 40
 
 /* How often all options that can be repeated may be given in one call. */
 #define CLI_REPEATS_MAX 256
 
 enum cli_option_trait {
     CLI_OPTION_HIDDEN = 1,  /* not in help, man pages and suggestions */
-    CLI_OPTION_REPEATS = 2, /* may be given several times; one such option for each command */
+    CLI_OPTION_REPEATS = 2, /* may be given several times */
 };
 
 struct cli_option {
@@ -66,11 +66,6 @@ struct cli_given_option {
 
 struct cli;
 
-struct cli_example {
-    const char *command;
-    const char *what;
-};
-
 enum cli_trait {
     CLI_OPENS = 1,    /* main() opens the workspace; other handlers check their arguments first */
     CLI_AGENT = 2,    /* cli_open() fails if the agent has no name */
@@ -78,6 +73,9 @@ enum cli_trait {
     CLI_WRAPS = 8,    /* passes a command's status on; its own statuses are 110 higher */
     CLI_ENDLESS = 16, /* runs for as long as its output has a reader */
     CLI_HIDDEN = 32,  /* not in help, man pages and suggestions */
+    CLI_PAGE_READS = 64,  /* the page may run it without a person's key */
+    CLI_PAGE_LISTS = 128, /* the same, but only without arguments */
+    CLI_PAGE_ACTS = 256,  /* the page may run it for a person */
 };
 
 struct cli_command {
@@ -87,7 +85,7 @@ struct cli_command {
     const struct cli_option *options[CLI_OPTIONS_MAX + 1]; /* beside the global ones; then NULL */
     const char *summary;
     const char *details; /* paragraphs, separated by an empty line; NULL: none */
-    struct cli_example examples[5];
+    struct action_example examples[5];
     int (*run)(struct cli *c);
     unsigned traits; /* enum cli_trait */
 };
@@ -109,7 +107,8 @@ struct cli {
     const char **args; /* positional arguments of the command, then NULL; borrowed */
     size_t arg_count;
     struct cli_given_option given[2 * CLI_OPTIONS_MAX]; /* global ones too; then an empty one */
-    const char *repeated[CLI_REPEATS_MAX]; /* of the option that can be repeated, all of them */
+    const char *repeated[CLI_REPEATS_MAX]; /* all values of the options that can be repeated */
+    const struct cli_option *repeated_options[CLI_REPEATS_MAX]; /* the option of each */
     size_t repeat_count;
     size_t limit; /* --limit or its default; 0: all, also if the command has no such option */
 
@@ -175,7 +174,10 @@ uint64_t cli_time(struct cli *c, const struct cli_option *option, bool end_of_da
 /* The argument itself, or the content of `@FILE` or `-` (standard input) less one final newline.
  * `@@x` is a literal `@x`. The text has a NUL behind it, and lives until the program ends. */
 struct st_str cli_text(struct cli *c, const char *what, const char *arg, size_t max);
-/* The same for an option, with the limit of a value. */
+/* The same, but unchecked: any bytes, and of more than max a few more than that. With `drain`,
+ * the rest of standard input is read too, so that SIGPIPE does not kill its writer. */
+struct st_str cli_bytes(struct cli *c, const char *what, const char *arg, size_t max, bool drain);
+/* cli_text() for an option, with the limit of a value. */
 struct st_str cli_text_option(struct cli *c, const struct cli_option *option);
 /* The same for what a command printed: any bytes, and of more than max the first max. */
 struct st_str cli_output_option(struct cli *c, const struct cli_option *option, size_t max);
@@ -200,6 +202,10 @@ const char *cli_dir(const struct cli *c); /* c->dir, or "." */
 void cli_update_files(struct cli *c);
 /* The options of cli_open(), for commands that open the workspace themselves. */
 strata_options cli_open_options(const struct cli *c);
+/* Why the caller is no person, as the end of "this is for a person". NULL: it is one. */
+const char *cli_why_no_person(struct cli *c);
+/* The variable of the environment that shows that an agent is calling, or NULL. */
+const char *cli_agent_variable(void);
 /* Fails (usage) when no agent is known. After cli_open(). */
 int cli_need_agent(struct cli *c);
 
@@ -220,6 +226,8 @@ int cli_flush(struct cli *c);
 int cli_fail(struct cli *c, int code);
 /* As cli_fail(), for a call without a handle. */
 int cli_fail_with(struct cli *c, int code, const strata_error *error);
+/* As cli_fail(), for the error of an action. */
+int cli_fail_action(struct cli *c, const struct action_error *error);
 /* For a write that succeeded, but whose result cannot be read. The exit status does not invite a
  * retry. */
 int cli_recorded(struct cli *c);

@@ -1,12 +1,13 @@
 /* option_values.c - reads the values of options and arguments: numbers, times and texts. */
 #include "cli/base/cli.h"
 
+#include "actions/base/typed_times.h"
+
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 bool cli_is(const struct cli *c, const char *command)
 {
@@ -41,16 +42,8 @@ uint64_t cli_ms(const struct cli *c, const struct cli_option *option, uint64_t d
 
 int cli_choice(const struct cli *c, const struct cli_option *option, int default_index)
 {
-    const char *value = cli_value(c, option), *p = option->arg;
-    if (value == NULL)
-        return default_index;
-    for (int index = 0; *p != '\0'; index++) {
-        size_t n = strcspn(p, "|");
-        if (strlen(value) == n && strncmp(value, p, n) == 0)
-            return index;
-        p += n + (p[n] == '|');
-    }
-    return -1;
+    const char *value = cli_value(c, option);
+    return value != NULL ? param_choice_index(option->arg, value) : default_index;
 }
 
 const char *cli_need_option(struct cli *c, const struct cli_option *option, const char *what)
@@ -67,122 +60,27 @@ uint64_t cli_number(struct cli *c, const char *what, const char *text, uint64_t 
     char *end;
     uint64_t n = strtoull(text, &end, 10);
     if (!isdigit((unsigned char)text[0]) || *end != '\0')
-        cli_usage(c, "%s takes a whole number, not `%s`", what, cli_shown(text).text);
+        cli_usage(c, TYPED_NUMBER_WRONG, what, say_shown(text).text);
     else if (n > max)
         cli_usage(c, "%s is at most %" PRIu64, what, max);
     return c->status == 0 ? n : 0;
 }
 
-/* The whole of text as a span. False if it is none, or longer than 100 years. */
-static bool parse_span(const char *text, uint64_t *ms)
-{
-    static const struct {
-        const char *unit;
-        uint64_t ms;
-    } units[] = {{"ms", 1},      {"", 1000},     {"s", 1000},     {"m", 60000},
-                 {"min", 60000}, {"h", 3600000}, {"d", 86400000}, {"w", 604800000}};
-    char *p;
-    uint64_t n = strtoull(text, &p, 10);
-
-    for (size_t i = 0; isdigit((unsigned char)text[0]) && i < sizeof(units) / sizeof(units[0]);
-         i++) {
-        if (strcmp(p, units[i].unit) != 0)
-            continue;
-        *ms = n * units[i].ms;
-        return n <= (uint64_t)3155760000000 / units[i].ms;
-    }
-    return false;
-}
-
 uint64_t cli_duration(struct cli *c, const char *what, const char *text)
 {
     uint64_t ms = 0;
-    if (text != NULL && !parse_span(text, &ms))
-        cli_usage(c, "%s takes a duration such as 500ms, 10s, 5m, 2h or 7d, not `%s`", what,
-                  cli_shown(text).text);
+    if (text != NULL && !typed_span_read(text, &ms))
+        cli_usage(c, TYPED_SPAN_WRONG, what, say_shown(text).text);
     return ms;
-}
-
-/* strptime(3), but only the exact form: no spaces, no missing zeros. Moves *p behind it. */
-static bool parse_exact(const char **p, const char *format, struct tm *tm)
-{
-    char again[16];
-    *tm = (struct tm){0};
-    if (strptime(*p, format, tm) == NULL)
-        return false;
-    size_t n = strftime(again, sizeof again, format, tm);
-    if (strncmp(*p, again, n) != 0)
-        return false;
-    *p += n;
-    return true;
-}
-
-static bool parse_day(const char **p, int64_t *ms)
-{
-    struct tm tm;
-    if (!parse_exact(p, "%Y-%m-%d", &tm) || tm.tm_year < 70)
-        return false;
-    int day = tm.tm_mday;
-    *ms = (int64_t)timegm(&tm) * 1000;
-    return tm.tm_mday == day; /* timegm() moves February 30 into March */
-}
-
-/* "10:00:00", "10:00:00.123" */
-static bool parse_clock(const char **p, int64_t *ms)
-{
-    struct tm tm;
-    if (!parse_exact(p, "%H:%M:%S", &tm) || tm.tm_sec > 60)
-        return false;
-    *ms += ((tm.tm_hour * 60 + tm.tm_min) * 60 + tm.tm_sec) * (int64_t)1000;
-    if (**p == '.') {
-        int64_t scale = 100;
-        const char *start = ++*p;
-        for (; **p >= '0' && **p <= '9'; (*p)++, scale /= 10)
-            *ms += (**p - '0') * scale;
-        return *p != start;
-    }
-    return true;
-}
-
-/* "Z", "+01:00" */
-static bool parse_zone(const char **p, int64_t *ms)
-{
-    char sign = *(*p)++;
-    if (sign == 'Z' || sign == 'z')
-        return true;
-    struct tm tm;
-    if ((sign != '+' && sign != '-') || !parse_exact(p, "%H:%M", &tm))
-        return false;
-    *ms -= (sign == '+' ? 1 : -1) * (tm.tm_hour * 60 + tm.tm_min) * (int64_t)60000;
-    return true;
-}
-
-static bool parse_time(const char *p, bool end_of_day, int64_t *ms)
-{
-    if (!parse_day(&p, ms))
-        return false;
-    if (*p != '\0')
-        return strchr("Tt ", *p++) != NULL && parse_clock(&p, ms) && parse_zone(&p, ms) &&
-               *p == '\0';
-    *ms += end_of_day ? 86400000 - 1 : 0;
-    return true;
 }
 
 uint64_t cli_time(struct cli *c, const struct cli_option *option, bool end_of_day)
 {
     const char *text = cli_value(c, option);
-    int64_t at = 0;
-    uint64_t span;
-
-    if (text == NULL)
-        return 0;
-    if (parse_span(text, &span))
-        at = (int64_t)out_now_ms() - (int64_t)span;
-    else if (!parse_time(text, end_of_day, &at) || at < 0)
-        cli_usage(c,
-                  "%s takes a time such as 2026-11-23, 2026-11-23T10:00:00Z or 2h (ago), not `%s`",
-                  option->name, cli_shown(text).text);
-    return at > 0 ? (uint64_t)at : 1; /* 0 means "no bound" to the library */
+    uint64_t ms = 0;
+    if (text != NULL && !typed_past_read(text, end_of_day, &ms))
+        cli_usage(c, TYPED_PAST_WRONG, option->name, say_shown(text).text);
+    return ms;
 }
 
 /* --- texts ------------------------------------------------------------------------------------ */
@@ -204,9 +102,9 @@ void cli_subject_check(struct cli *c)
         cli_name_check(c, "ATTRIBUTE", c->args[1]);
 }
 
-static struct cli_words source_name(const char *arg)
+static struct say_words source_name(const char *arg)
 {
-    return cli_shown(arg[0] == '-' ? "standard input" : arg + 1);
+    return say_shown(arg[0] == '-' ? "standard input" : arg + 1);
 }
 
 /* Any bytes; of more than max, a few more than that. */
@@ -251,11 +149,17 @@ static void drain_input(void)
     while (n > 0 || (n < 0 && errno == EINTR));
 }
 
+struct st_str cli_bytes(struct cli *c, const char *what, const char *arg, size_t max, bool drain)
+{
+    struct st_str text = read_bytes(c, what, arg, max);
+    if (drain && c->stdin_used && c->status == 0)
+        drain_input();
+    return text;
+}
+
 struct st_str cli_output_option(struct cli *c, const struct cli_option *option, size_t max)
 {
-    struct st_str text = read_bytes(c, option->name, cli_value(c, option), max);
-    if (c->stdin_used && c->status == 0)
-        drain_input();
+    struct st_str text = cli_bytes(c, option->name, cli_value(c, option), max, true);
     if (text.n > max)
         text.n = max;
     return text;

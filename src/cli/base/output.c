@@ -19,7 +19,7 @@ char *cli_format(struct cli *c, const char *format, ...)
     size_t size = (size_t)vsnprintf(NULL, 0, format, args) + 1;
     va_end(args);
     char *text = st_arena_take(&c->texts, size);
-    cli_need_memory(text != NULL);
+    out_need_memory(text != NULL);
     va_start(args, format);
     (void)vsnprintf(text, size, format, args);
     va_end(args);
@@ -29,7 +29,7 @@ char *cli_format(struct cli *c, const char *format, ...)
 json_t *cli_array(struct cli *c)
 {
     json_t *array = json_array();
-    cli_need_memory(cli_append(c->arrays, array) == 0);
+    out_need_memory(cli_append(c->arrays, array) == 0);
     return array;
 }
 
@@ -57,21 +57,51 @@ static void put_json_message(const char *kind, json_t *value)
     json_decref(line);
 }
 
-static int print_error(struct cli *c, int code, const char *raw_hint, const char *format,
-                       va_list args)
+static json_t *recorded_json(int recorded)
 {
-    char raw[MESSAGE_SIZE], message[MESSAGE_SIZE], hint[MESSAGE_SIZE];
+    if (recorded == STRATA_RECORDED_UNKNOWN)
+        return json_null();
+    return json_boolean(recorded == STRATA_RECORDED_SOME);
+}
+
+/* A plain command may have taken several steps, so only an action's error knows what it recorded. */
+static int put_error(struct cli *c, const struct action_error *error, bool of_action)
+{
+    char message[MESSAGE_SIZE], hint[MESSAGE_SIZE];
+    const char *plain = st_code_text((enum st_code)error->code);
+    out_clean(error->message[0] != '\0' ? error->message : plain, message, sizeof message);
+    out_clean(error->hint, hint, sizeof hint);
 
     (void)cli_flush(c);
-    (void)vsnprintf(raw, sizeof raw, format, args);
-    out_clean(raw[0] != '\0' ? raw : st_code_text((enum st_code)code), message, sizeof message);
-    out_clean(raw_hint != NULL ? raw_hint : "", hint, sizeof hint);
-    if (c->json)
-        put_json_message("error", json_pack("{s:s,s:s,s:s}", "code", strata_code_name(code),
-                                            "message", message, "hint", hint));
-    else
+    if (!c->json) {
         (void)fprintf(stderr, "strata: %s%s%s\n", message, hint[0] != '\0' ? "\nhint: " : "", hint);
-    return cli_exit(c, code);
+        return cli_exit(c, error->code);
+    }
+
+    json_t *o = json_pack("{s:s,s:s,s:s}", "code", strata_code_name(error->code), "message",
+                          message, "hint", hint);
+    if (of_action)
+        o = out_json_set(o, "recorded", recorded_json(error->recorded));
+    if (error->action != NULL)
+        o = out_json_set(o, "action", json_string(error->action));
+    put_json_message("error", o);
+    return cli_exit(c, error->code);
+}
+
+static int print_error(struct cli *c, int code, const char *hint, const char *format, va_list args)
+{
+    struct action_error error = {.code = code};
+    (void)vsnprintf(error.message, sizeof error.message, format, args);
+    (void)snprintf(error.hint, sizeof error.hint, "%s", hint != NULL ? hint : "");
+    return put_error(c, &error, false);
+}
+
+int cli_fail_action(struct cli *c, const struct action_error *error)
+{
+    struct action_error told = *error;
+    if (told.code == STRATA_USAGE && told.hint[0] == '\0')
+        (void)snprintf(told.hint, sizeof told.hint, "see: strata help %s", c->command->name);
+    return put_error(c, &told, true);
 }
 
 int cli_fail_with(struct cli *c, int code, const strata_error *error)
@@ -217,7 +247,7 @@ int cli_done(struct cli *c, const char *id, const char *format, ...)
     va_list args;
     va_start(args, format);
     if (!c->quiet) {
-        cli_vput(format, args);
+        say_vput(stdout, format, args);
         (void)putchar('\n');
     } else if (id != NULL) {
         (void)puts(id);

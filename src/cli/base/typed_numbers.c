@@ -46,7 +46,7 @@ void cli_check_unit(struct cli *c, const char *amount, const char *unit)
         cli_usage(c,
                   "`%s %s` is not an amount and a unit; write the amount without spaces, like "
                   "1000 or 12.50",
-                  cli_shown(amount).text, cli_shown(unit).text);
+                  say_shown(amount).text, say_shown(unit).text);
 }
 
 static bool takes_number(const struct cli_option *option)
@@ -66,5 +66,5 @@ void cli_warn_split_number(struct cli *c, const struct cli_given_option *given, 
     /* Without a zero in front, it is far more often a task or an amount of its own. */
     if (next[0] == '0' && starts_with_group(next))
         cli_warn(c, "%s is %s, and `%s` counts as an argument; write a number without spaces",
-                 given->option->name, given->value, cli_shown(next).text);
+                 given->option->name, given->value, say_shown(next).text);
 }

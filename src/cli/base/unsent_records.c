@@ -33,9 +33,9 @@ static int visit_line(void *arg, const strata_sync_backlog *b)
 
     const char *line = cli_format(v->c, "%s %s %s of this copy (strata sync)", b->remote,
                                   b->known ? "lacks" : "may lack up to",
-                                  cli_count(b->records, "record", "records").text);
+                                  say_count(b->records, "record", "records").text);
     if (b->failed_ms != 0)
-        line = cli_format(v->c, "%s; the last sync failed %s: %s", line, cli_age(b->failed_ms).text,
+        line = cli_format(v->c, "%s; the last sync failed %s: %s", line, say_age(b->failed_ms).text,
                           b->failure);
     v->visit(v->arg, line);
     return 0;

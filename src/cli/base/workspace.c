@@ -60,7 +60,7 @@ int cli_find_agent(struct cli *c)
     if (!agent_valid(name))
         return cli_refuse(c, STRATA_INVALID,
                           "letters, digits, dot, underscore and dash; no dot or dash in front",
-                          "%s: `%s` is not a valid agent name", source, cli_shown(name).text);
+                          "%s: `%s` is not a valid agent name", source, say_shown(name).text);
     c->agent = name;
     return 0;
 }
@@ -144,4 +144,38 @@ int cli_need_agent(struct cli *c)
             "this session has no name yet, and cannot write to %s", strata_state_dir(c->s));
     return cli_refuse(c, STRATA_USAGE, "give --agent NAME or set STRATA_AGENT",
                       "the agent has no name: the directory's name is not a valid agent name");
+}
+
+/* --- persons ---------------------------------------------------------------------------------- */
+
+/* Variables that reveal an agent. They prevent mistakes, and are not a security barrier. */
+static const char *const agent_variables[] = {"STRATA_AGENT",
+                                              "CLAUDECODE",
+                                              "CLAUDE_CODE_ENTRYPOINT",
+                                              "CODEX_SANDBOX",
+                                              "OPENCLAW_AGENT",
+                                              "OPENCLAW_SESSION",
+                                              "STRATA_OPENCLAW_SESSION",
+                                              "CODEX_THREAD_ID",
+                                              "COPILOT_AGENT_SESSION_ID",
+                                              "CURSOR_CONVERSATION_ID",
+                                              "GEMINI_CLI",
+                                              "OPENCODE_PID"};
+
+const char *cli_agent_variable(void)
+{
+    for (size_t i = 0; i < sizeof agent_variables / sizeof agent_variables[0]; i++)
+        if (getenv(agent_variables[i]) != NULL)
+            return agent_variables[i];
+    return NULL;
+}
+
+const char *cli_why_no_person(struct cli *c)
+{
+    const char *variable = cli_agent_variable();
+    if (variable != NULL)
+        return cli_format(c, ": %s says that an agent is calling", variable);
+
+    bool at_terminal = st_is_terminal(stdin) || st_is_terminal(stderr);
+    return at_terminal ? NULL : " at a terminal";
 }

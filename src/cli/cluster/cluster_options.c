@@ -39,14 +39,14 @@ void cli_check_machine_name(struct cli *c, const char *name)
 {
     if (!cluster_name_valid(name))
         cli_refuse(c, STRATA_INVALID, "use up to 64 letters, digits, dots, underscores and dashes",
-                   "`%s` cannot be the name of a machine", cli_shown(name).text);
+                   "`%s` cannot be the name of a machine", say_shown(name).text);
 }
 
 static json_t *read_url(struct cli *c, const char *url)
 {
     json_t *target = cluster_url_parse(url + strspn(url, " "));
     if (target == NULL)
-        cli_usage(c, "--url: `%s` is not like https://HOST:2379", cli_shown(url).text);
+        cli_usage(c, "--url: `%s` is not like https://HOST:2379", say_shown(url).text);
     return target;
 }
 

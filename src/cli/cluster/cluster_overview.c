@@ -54,7 +54,7 @@ static void put_machine(const json_t *overview, const json_t *machine)
     if (!cluster_flag(machine, "reachable"))
         cli_put(", unreachable");
     if (cluster_number(machine, "lag") > 0)
-        cli_put(", %s behind", cli_count(cluster_number(machine, "lag"), "entry", "entries").text);
+        cli_put(", %s behind", say_count(cluster_number(machine, "lag"), "entry", "entries").text);
     (void)putchar('\n');
 }
 
@@ -72,7 +72,7 @@ void cli_put_cluster(const json_t *overview)
         put_machine(overview, json_array_get(machines, i));
     if (json_array_size(machines) > 0) {
         cli_put("ledger     %s",
-                cli_count(cluster_number(ledger, "position"), "entry", "entries").text);
+                say_count(cluster_number(ledger, "position"), "entry", "entries").text);
         if (quota > 0 && bytes > 0)
             cli_put(", %" PRIu64 " %% of %" PRIu64 " MB", bytes * 100 / quota, quota / 1000000);
         (void)putchar('\n');

@@ -36,7 +36,7 @@ static enum st_code need_machine(const json_t *roster, const char *name, struct 
 {
     if (roster_entry(roster, name) != NULL)
         return ST_OK;
-    st_fail(fault, ST_NOT_FOUND, "the cluster has no machine %s", cli_shown(name).text);
+    st_fail(fault, ST_NOT_FOUND, "the cluster has no machine %s", say_shown(name).text);
     return st_hint(fault, "see `strata cluster status`");
 }
 

@@ -28,8 +28,8 @@ static void tell_pending(struct cli *c, const strata_attribute *a)
         bool absent = item->kind == STRATA_ITEM_ABSENT;
         cli_note(c, "pending for %s %s: %s%s (%s)", a->entity, a->attribute,
                  absent ? "unset" : "= ",
-                 cli_cut(item->value, item->value_size, CLI_VALUE_SHOWN).text,
-                 cli_origin(item->agent, item->replica, item->time_ms).text);
+                 say_cut(item->value, item->value_size, SAY_VALUE_SHOWN).text,
+                 say_origin(item->agent, item->replica, item->time_ms).text);
     }
     cli_note(c, "written in two places at once; to settle: strata pending");
 }
@@ -222,7 +222,7 @@ const struct cli_command cli_fact_read_commands[] = {
      "same time, a note on standard error names it. If there is no value, the exit status is 1.",
      {{"strata fact get api port", "9090"},
       {"strata fact get api port --as-of 2h", "what it was two hours ago"}},
-     cmd_fact_get, CLI_READS},
+     cmd_fact_get, CLI_READS | CLI_PAGE_READS},
     {"fact list", "[ENTITY]", 0, 1,
      {&opt_attribute, &opt_author, &opt_since, &opt_until, &opt_as_of, &opt_limit, &opt_after,
       &opt_all_absent},
@@ -233,7 +233,7 @@ const struct cli_command cli_fact_read_commands[] = {
       {"strata fact list api", "one entity"},
       {"strata fact list --author ann --since 1d", "what ann wrote since yesterday"},
       {"strata fact list --after api/port", "the next page"}},
-     cmd_fact_list, CLI_READS},
+     cmd_fact_list, CLI_READS | CLI_PAGE_READS},
     {"search", "WORDS", 1, 64, {&opt_limit, &opt_partial},
      "search facts, tasks and tracked files for words",
      "A match has each word in the entity's name, the attribute's name or the value. Matches of "
@@ -246,7 +246,7 @@ const struct cli_command cli_fact_read_commands[] = {
      "it has come. --json and --limit 0 wait for the whole index.",
      {{"strata search api port", "facts with both words"},
       {"strata search \"which database for billing\"", "the facts that come closest"}},
-     cmd_search, CLI_READS},
+     cmd_search, CLI_READS | CLI_PAGE_READS},
     {0},
 };
 /* clang-format on */

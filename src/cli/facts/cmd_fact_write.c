@@ -36,23 +36,23 @@ static json_t *written_json(const strata_op *op, const strata_written *w)
     return o;
 }
 
-static struct cli_words value_of(const strata_item *item)
+static struct say_words value_of(const strata_item *item)
 {
     if (item->kind == STRATA_ITEM_ABSENT)
-        return (struct cli_words){"unset"};
-    return cli_cut(item->value, item->value_size, CLI_VALUE_SHOWN);
+        return (struct say_words){"unset"};
+    return say_cut(item->value, item->value_size, SAY_VALUE_SHOWN);
 }
 
 static void put_written(const strata_op *op, const strata_written *w)
 {
     const strata_item *old = &w->replaced;
     bool member = op->kind == STRATA_ADD || op->kind == STRATA_REMOVE;
-    cli_put_change(op);
+    say_change(stdout, op);
     if (member && !w->changed)
         cli_put(op->kind == STRATA_ADD ? " (it had it already)" : " (it did not have it)");
     if (!member && w->replaced_count > 0) {
         cli_put(" (%s %s, %s", old->kind == STRATA_ITEM_ABSENT ? "was" : "replaced",
-                value_of(old).text, cli_origin(old->agent, "", old->time_ms).text);
+                value_of(old).text, say_origin(old->agent, "", old->time_ms).text);
         if (w->replaced_count > 1)
             cli_put("; and %u more", w->replaced_count - 1);
         cli_put(")");
@@ -67,7 +67,7 @@ static void warn_unseen(struct cli *c, const strata_op *op, const strata_written
                  "you had not read what you replaced in %s %s: %s, by %s. It is kept; see: strata "
                  "pending --unseen",
                  op->entity, op->attribute, value_of(&w->replaced).text,
-                 cli_origin(w->replaced.agent, "", w->replaced.time_ms).text);
+                 say_origin(w->replaced.agent, "", w->replaced.time_ms).text);
 }
 
 /* The value that stands in the way of --expect, after STRATA_CONFLICT. */
@@ -86,8 +86,8 @@ static int fail_conflict(struct cli *c, int code, const strata_op *op)
                      a.pending ? "nothing was written; see: strata pending"
                                : "nothing was written; decide with this value in mind",
                      "%s %s is %s now (%s)%s", op->entity, op->attribute,
-                     cli_cut(a.shown->value, a.shown->value_size, CLI_VALUE_SHOWN).text,
-                     cli_origin(a.shown->agent, "", a.shown->time_ms).text,
+                     say_cut(a.shown->value, a.shown->value_size, SAY_VALUE_SHOWN).text,
+                     say_origin(a.shown->agent, "", a.shown->time_ms).text,
                      a.pending ? ", and other values are pending" : "");
 }
 
@@ -185,7 +185,7 @@ static int add_unset(struct unset_list *list, int kind, const strata_attribute *
     struct cli *c = list->c;
     if (list->count == STRATA_RECORD_OPS_MAX) {
         cli_refuse(c, STRATA_LIMIT, "unset its attributes one by one",
-                   "%s has more than %d values; nothing was written", cli_shown(a->entity).text,
+                   "%s has more than %d values; nothing was written", say_shown(a->entity).text,
                    STRATA_RECORD_OPS_MAX);
         return 1;
     }
@@ -234,7 +234,7 @@ static int unset_all(struct cli *c, const char *entity, const char *attribute)
         status = cli_fail(c, code);
     else if (list.count == 0)
         status = cli_error(c, STRATA_NOT_FOUND, NULL, "%s%s%s has no value; nothing was written",
-                           cli_shown(entity).text, attribute != NULL ? " " : "",
+                           say_shown(entity).text, attribute != NULL ? " " : "",
                            attribute != NULL ? attribute : "");
     else if (status == 0)
         status = write_ops(c, list.ops, list.count, NULL);
@@ -267,17 +267,17 @@ const struct cli_command cli_fact_write_commands[] = {
       {"strata fact set build lock ann --expect-absent", "only if it has no value"},
       {"strata fact set api owner ann --link", "a value that points at the entity ann"},
       {"git log -1 | strata fact set repo head -", "a longer text"}},
-     cmd_fact_set, 0},
+     cmd_fact_set, CLI_PAGE_ACTS},
     {"fact add", "ENTITY ATTRIBUTE VALUE", 3, 3, {&opt_link},
      "add a member to an attribute with several values",
      "Replaces nothing: the additions of all agents stay.",
      {{"strata fact add api tag public", "one more tag"},
       {"strata fact add api uses db --link", "one more link to an entity"}},
-     cmd_fact_add, 0},
+     cmd_fact_add, CLI_PAGE_ACTS},
     {"fact remove", "ENTITY ATTRIBUTE VALUE", 3, 3, {&opt_link},
      "remove one member from an attribute", NULL,
      {{"strata fact remove api tag public", "the other tags stay"}},
-     cmd_fact_remove, 0},
+     cmd_fact_remove, CLI_PAGE_ACTS},
     {"fact unset", "ENTITY [ATTRIBUTE]", 1, 2, {&opt_expect},
      "remove the value of an attribute, or all values of an entity",
      "The history keeps the old values. Without ATTRIBUTE, it removes all values and members of "
@@ -285,7 +285,7 @@ const struct cli_command cli_fact_write_commands[] = {
      {{"strata fact unset api port", "one attribute"},
       {"strata fact unset api", "the whole entity"},
       {"strata fact unset build lock --expect ann", "only if it is ann now; else exit 3"}},
-     cmd_fact_unset, 0},
+     cmd_fact_unset, CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

@@ -286,8 +286,8 @@ static int report(struct graph_import *g, bool dry_run, size_t records)
     return cli_done(
         g->c, NULL,
         "items: %s: %s added, %zu superseded, %zu replaced, %zu as before; %s changed%s", subject,
-        cli_count(d->added_count, "fact", "facts").text, d->superseded_count, d->replaced_count,
-        d->same_count, cli_count(d->link_count, "link", "links").text,
+        say_count(d->added_count, "fact", "facts").text, d->superseded_count, d->replaced_count,
+        d->same_count, say_count(d->link_count, "link", "links").text,
         dry_run ? " (dry run: nothing was written)" : "");
 }
 

@@ -13,7 +13,7 @@ static int visit_line(void *arg, const strata_line *line)
         return cli_append(c->list,
                           json_pack("{s:o,s:s,s:o}", "text", out_json_text(line->text, line->size),
                                     "agent", line->agent, "time", out_json_time(line->time_ms)));
-    cli_put("%-12s %s %4zu  ", line->agent, cli_stamp(line->time_ms).text, c->listed);
+    cli_put("%-12s %s %4zu  ", line->agent, say_stamp(line->time_ms).text, c->listed);
     out_put_text(stdout, line->text, line->size, 0);
     (void)putchar('\n');
     return 0;
@@ -48,7 +48,7 @@ static int cmd_revert(struct cli *c)
         return cli_fail(c, code);
     if (c->json)
         return cli_pack(c, "{s:o,s:b}", "file", cli_string(c->args[0]), "changed", changed);
-    return cli_done(c, NULL, "%s has the text of %s %s", c->args[0], cli_stamp(as_of_ms).text,
+    return cli_done(c, NULL, "%s has the text of %s %s", c->args[0], say_stamp(as_of_ms).text,
                     changed ? "again; the later edits stay in the history" : "already");
 }
 
@@ -58,11 +58,11 @@ const struct cli_command cli_blame_commands[] = {
      "show the author and time of each line of a tracked file", NULL,
      {{"strata blame MEMORY.md --limit 0", "all lines"},
       {"strata blame MEMORY.md --as-of 2h", "the text of two hours ago"}},
-     cmd_blame, CLI_READS},
+     cmd_blame, CLI_READS | CLI_PAGE_READS},
     {"revert", "FILE", 1, 1, {&opt_back_to}, "bring back an older text of a tracked file",
      "Records a new edit under your name, so you can revert that too. `strata blame FILE --as-of "
      "T` shows the text first.",
-     {{"strata revert MEMORY.md --to 2h", "the text of two hours ago"}}, cmd_revert, 0},
+     {{"strata revert MEMORY.md --to 2h", "the text of two hours ago"}}, cmd_revert, CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

@@ -91,14 +91,14 @@ static void note_json(struct driver *d, const struct st_jsonl_note *n)
 }
 
 /* For people; --json and Git have the whole value. */
-static struct cli_words shown(struct st_str raw)
+static struct say_words shown(struct st_str raw)
 {
-    return raw.p != NULL ? cli_cut(raw.p, raw.n, CLI_VALUE_SHOWN) : (struct cli_words){"nothing"};
+    return raw.p != NULL ? say_cut(raw.p, raw.n, SAY_VALUE_SHOWN) : (struct say_words){"nothing"};
 }
 
 static void begin_note(const struct driver *d)
 {
-    (void)fprintf(stderr, "strata: %s: ", cli_cut(d->path, strlen(d->path), CLI_CUT_MAX).text);
+    (void)fprintf(stderr, "strata: %s: ", say_cut(d->path, strlen(d->path), SAY_CUT_MAX).text);
 }
 
 static void note_text(const struct driver *d, const struct st_jsonl_note *n)
@@ -109,7 +109,7 @@ static void note_text(const struct driver *d, const struct st_jsonl_note *n)
     if (n->kind == ST_JSONL_KEPT)
         (void)fprintf(stderr, "%s: deleted by %s, changed by %s%s%s: kept\n", shown(n->id).text,
                       other, side, n->fields.n > 0 ? ": " : "",
-                      cli_cut(n->fields.p, n->fields.n, CLI_VALUE_SHOWN).text);
+                      say_cut(n->fields.p, n->fields.n, SAY_VALUE_SHOWN).text);
     else if (n->kind == ST_JSONL_DUPLICATE)
         (void)fprintf(stderr, "line %zu of %s: a second record with the id %s: kept\n", n->line,
                       side, shown(n->id).text);

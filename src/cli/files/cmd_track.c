@@ -98,7 +98,7 @@ const struct cli_command cli_track_commands[] = {
      {{"strata track MEMORY.md", "one file"},
       {"strata track 'memory/*.md'", "all in a directory, later ones too"},
       {"strata track --seen MEMORY.md --agent ann", "for hooks: ann has read it now"}},
-     cmd_track, 0},
+     cmd_track, CLI_PAGE_LISTS},
     {"untrack", "FILE ...", 1, 1024, {NULL}, "stop tracking a file",
      "The file stays as it is, and so does its history.",
      {{"strata untrack MEMORY.md", "make it an ordinary file again"}}, cmd_untrack, CLI_OPENS},

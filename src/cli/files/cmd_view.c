@@ -45,7 +45,7 @@ static const char *subject_of(struct cli *c)
 static void put_view(const strata_view *v)
 {
     cli_line("%s%s%s in %s%s%s", v->name, v->subject[0] != '\0' ? " of " : "",
-             cli_name(v->subject).text, v->path, v->adopted ? ", adopted" : "",
+             say_name(v->subject).text, v->path, v->adopted ? ", adopted" : "",
              v->committed ? ", committed" : "");
 }
 
@@ -66,7 +66,7 @@ static int adopt(struct cli *c, const strata_view_options *options)
     if (made.known > 0)
         known = cli_format(c, ", and %zu that the workspace had already", made.known);
     cli_done(c, made.view.path, "%s is the queue now: %s%s", made.view.path,
-             cli_count(made.added, "new task", "new tasks").text, known);
+             say_count(made.added, "new task", "new tasks").text, known);
     cli_done(
         c, NULL,
         "edit it as before; `strata view remove queue --restore` brings back its earlier text");
@@ -177,7 +177,7 @@ const struct cli_command cli_view_commands[] = {
      {{"strata view remove heartbeat", "remove the block"},
       {"strata view remove queue --restore", "undo `view add queue --adopt`"}}, cmd_view_remove, 0},
     {"view list", "", 0, 0, {NULL}, "list the views of this work tree", NULL,
-     {{"strata view list", "names and files"}}, cmd_view_list, CLI_READS | CLI_OPENS},
+     {{"strata view list", "names and files"}}, cmd_view_list, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"view render", "", 0, 0, {NULL}, "record all edits and write all views",
      "Every command does this for the files that changed. This command reads every file, and also "
      "writes the views that were added with --committed.",

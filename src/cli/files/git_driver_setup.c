@@ -107,7 +107,7 @@ static const char *with_patterns(struct cli *c, char *text, const char *const *p
             st_buf_add_text(&lines, line + 1);
     }
     st_buf_add(&lines, end_mark, sizeof end_mark);
-    cli_need_memory(!lines.failed);
+    out_need_memory(!lines.failed);
     char *end;
     bool cut;
     if (find_block(text, &end, &cut) != NULL)

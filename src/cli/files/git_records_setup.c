@@ -212,7 +212,7 @@ bool git_records_ask(const char *remote)
                   "the commits, `git pull` carry local changes along (autostash), and Git merge "
                   "tracked files with strata?\nThat changes the configuration of this clone and "
                   "its pre-push hook; `strata uninit` undoes it.",
-                  cli_shown(remote).text);
+                  say_shown(remote).text);
     return cli_confirm();
 }
 

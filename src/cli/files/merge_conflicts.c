@@ -18,7 +18,7 @@ static strata_merge_value copy_of(struct cli *c, struct st_str text)
 {
     if (text.p != NULL) {
         text.p = st_arena_text(&c->texts, text);
-        cli_need_memory(text.p != NULL);
+        out_need_memory(text.p != NULL);
     }
     return (strata_merge_value){text.p, text.n};
 }

@@ -30,7 +30,7 @@ uint64_t cli_amount(struct cli *c, const char *text)
         cli_usage(c,
                   "`%s` is not an amount; write it like 1200 or 12.50, with up to 12 digits before "
                   "the point and 6 after it",
-                  cli_shown(text).text);
+                  say_shown(text).text);
     else if (text != NULL)
         cli_note_amount(c, text);
     return amount;
@@ -134,7 +134,7 @@ static int cmd_budget_ack(struct cli *c)
     }
     if (code == STRATA_OK && count == 0)
         return cli_error(c, STRATA_NOT_FOUND, "see: strata pending",
-                         "no warning waits for budget %s", cli_shown(c->args[0]).text);
+                         "no warning waits for budget %s", say_shown(c->args[0]).text);
     return changed(c, code);
 }
 
@@ -150,7 +150,7 @@ static int say_settled(void *arg, const strata_spend *x)
     if (c->json)
         c->status = cli_json(c, out_json_spend(x));
     else if (x->state == STRATA_SPEND_SPENT)
-        cli_done(c, NULL, "%s: %s %s of budget %s spent", cli_name(x->key).text,
+        cli_done(c, NULL, "%s: %s %s of budget %s spent", say_name(x->key).text,
                  strata_amount_text(x->spent).text, x->unit, x->budget);
     else
         cli_note(c, "the cost counts once the operation is committed");
@@ -176,7 +176,7 @@ static int cmd_spend_settle(struct cli *c)
 const struct cli_command cli_budget_commands[] = {
     {"budget", "[BUDGET]", 0, 1, {NULL}, "list the budgets, and what is left of them",
      "Only what passes through `strata spend` or `strata work --budget` counts.",
-     {{"strata budget", "all of them"}}, cmd_budget, CLI_READS | CLI_OPENS},
+     {{"strata budget", "all of them"}}, cmd_budget, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"budget set", "BUDGET AMOUNT [UNIT]", 2, 3,
      {&opt_per, &opt_ask_above, &opt_limit_agents, &opt_limit_tasks, &opt_each, &opt_reset_time,
       &opt_by},
@@ -188,7 +188,7 @@ const struct cli_command cli_budget_commands[] = {
      {{"strata budget set ads 500 EUR --per month --ask-above 100", "a budget"},
       {"strata budget set ads 20 --agent 'claude-*' --per day", "for these agents together"},
       {"strata budget set ads 5 --task '*' --each", "for each task"}},
-     cmd_budget_set, 0},
+     cmd_budget_set, CLI_PAGE_ACTS},
     {"budget remove", "BUDGET", 1, 1, {&opt_limit_agents, &opt_limit_tasks, &opt_by},
      "remove a budget or one of its limits (people only)",
      "Its spends stay, and count again if the budget is set again.",
@@ -197,15 +197,15 @@ const struct cli_command cli_budget_commands[] = {
      "let a frozen budget go on (people only)",
      "After a forced move or a restore, the ledger may lack its last spends. Compare `strata "
      "budget show` with your bills, and state the difference.",
-     {{"strata budget confirm ads --lost 37.50", "this much is missing"}}, cmd_budget_confirm, 0},
+     {{"strata budget confirm ads --lost 37.50", "this much is missing"}}, cmd_budget_confirm, CLI_PAGE_ACTS},
     {"budget ack", "BUDGET", 1, 1, {&opt_by},
      "take a budget's warning off `strata pending` (people only)",
      "Strata warns again when the budget is used up, and in the next period.",
-     {{"strata budget ack ads", "the limit stays"}}, cmd_budget_ack, 0},
+     {{"strata budget ack ads", "the limit stays"}}, cmd_budget_ack, CLI_PAGE_ACTS},
     {"spend settle", "KEY [COST]", 1, 2, {&opt_cost, &opt_by}, "record what a spend really cost",
      "The rest of its amount returns to the budget. The command of the spend may call this "
      "itself, with $STRATA_OP_KEY. Only a person can correct a cost.",
-     {{"strata spend settle render-3 7.20", "after --up-to"}}, cmd_spend_settle, 0},
+     {{"strata spend settle render-3 7.20", "after --up-to"}}, cmd_spend_settle, CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

@@ -42,7 +42,7 @@ static void put_cell(const char *text)
 
 static void put_csv(const strata_spend *x, const char *key)
 {
-    struct cli_words stamp = cli_stamp(x->time_ms);
+    struct say_words stamp = say_stamp(x->time_ms);
     (void)printf("%" PRIu64 ",%.10s,%.8s", x->number, stamp.text, stamp.text + 11);
     put_cell(x->budget);
     put_cell(x->agent);
@@ -68,7 +68,7 @@ static int put_spend(void *arg, const strata_spend *x)
     if (cli_given(t->c, &opt_csv))
         put_csv(x, key);
     else
-        cli_line(TABLE_ROW, cli_stamp(x->time_ms).text, x->agent, x->task,
+        cli_line(TABLE_ROW, say_stamp(x->time_ms).text, x->agent, x->task,
                  out_spend_states[x->state], strata_amount_text(x->spent).text,
                  strata_amount_text(x->set_aside).text, key);
     return 0;

@@ -130,7 +130,7 @@ const struct cli_command cli_coordinator_commands[] = {
     {"coordinator show", "", 0, 0, {NULL},
      "show which copy decides about claims, locks and once-only operations",
      NULL, {{"strata coordinator show", "here or elsewhere"}},
-     cmd_coordinator_show, CLI_READS | CLI_OPENS},
+     cmd_coordinator_show, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"coordinator move", "", 0, 0, {&opt_reason, &opt_by, &opt_force, &opt_to, &opt_accept},
      "let another copy decide (people only)",
      "--to DIR hands over at once to the copy of this workspace in DIR.\n\n"
@@ -157,7 +157,7 @@ const struct cli_command cli_coordinator_commands[] = {
      "first: its keys are then in doubt, and stay so until you settle them.",
      {{"strata coordinator clear --evidence \"the bank shows no payment since the backup\"",
        "after you have checked"}},
-     cmd_coordinator_clear, CLI_OPENS},
+     cmd_coordinator_clear, CLI_OPENS | CLI_PAGE_ACTS},
     {"restored", "", 0, 0, {&opt_reason, &opt_by},
      "declare that this machine was rolled back",
      "Strata notices by itself when its files are restored with cp, rsync or tar. It cannot notice "

@@ -191,7 +191,7 @@ static int cmd_unlock(struct cli *c)
         code = strata_lock_release(c->s, c->args[0], u.lock.token);
     if (code != STRATA_OK || c->json)
         return cli_held(c, code, "name", u.lock.token, false);
-    return cli_done(c, NULL, "%s %s", cli_name(c->args[0]).text,
+    return cli_done(c, NULL, "%s %s", say_name(c->args[0]).text,
                     held ? "is free" : "was not locked; for files, use `strata reserve release`");
 }
 
@@ -201,8 +201,8 @@ static int visit_lock(void *arg, const strata_lock *l)
     c->listed++;
     if (c->json)
         return cli_append(c->list, lock_json(l));
-    cli_line("%s: held by %s, token %" PRIu64 ", for another %s", cli_name(l->name).text,
-             out_holder(l->holder), l->token, cli_span(l->left_ms).text);
+    cli_line("%s: held by %s, token %" PRIu64 ", for another %s", say_name(l->name).text,
+             out_holder(l->holder), l->token, say_span(l->left_ms).text);
     return 0;
 }
 
@@ -241,12 +241,12 @@ const struct cli_command cli_lock_commands[] = {
      {{"strata lock release deploy --token $token", "done"}}, cmd_lock_release, 0},
     {"lock list", "", 0, 0, {NULL},
      "list the locks, with their holders and remaining terms", NULL,
-     {{"strata lock list", "all locks"}}, cmd_lock_list, CLI_READS | CLI_OPENS},
+     {{"strata lock list", "all locks"}}, cmd_lock_list, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"unlock", "NAME", 1, 1, {&opt_force_unlock, &opt_token}, "give a lock back, without its token",
      "This releases your own lock, or that of an agent whose client has ended. For other locks, "
      "the exit status is 3. After --force, a command that runs under the lock goes on until its "
      "next renewal, and is then stopped.",
-     {{"strata unlock deploy", "done"}}, cmd_unlock, 0},
+     {{"strata unlock deploy", "done"}}, cmd_unlock, CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

@@ -109,7 +109,7 @@ static const char *verdict_words(const strata_command *k)
  * done" */
 static void put_command(const strata_command *k, bool or_else)
 {
-    cli_put("%llu %.19sZ %s: %s", (unsigned long long)k->position, cli_stamp(k->time_ms).text,
+    cli_put("%llu %.19sZ %s: %s", (unsigned long long)k->position, say_stamp(k->time_ms).text,
             k->agent[0] != '\0'    ? k->agent
             : k->person[0] != '\0' ? k->person
                                    : "strata",
@@ -117,7 +117,7 @@ static void put_command(const strata_command *k, bool or_else)
     if (k->kind[0] != '\0')
         cli_put(" %s", k->kind);
     if (k->key[0] != '\0')
-        cli_put(" %s", cli_name(k->key).text);
+        cli_put(" %s", say_name(k->key).text);
     if (k->tree[0] != '\0')
         cli_put(" (work tree %s)", k->tree);
     if (k->successor[0] != '\0')
@@ -135,7 +135,7 @@ static void put_command(const strata_command *k, bool or_else)
     if (k->person[0] != '\0')
         cli_put("; by %s", k->person);
     if (k->evidence[0] != '\0')
-        cli_put(": %s", cli_cut(k->evidence, strlen(k->evidence), EVIDENCE_MAX).text);
+        cli_put(": %s", say_cut(k->evidence, strlen(k->evidence), EVIDENCE_MAX).text);
     if (k->verdict[0] != '\0')
         cli_put(" -> %s", verdict_words(k));
     (void)putchar('\n');

@@ -199,7 +199,7 @@ static int ask_for_cost(void *c, const strata_spend *x)
     if (x->state == STRATA_SPEND_UNSETTLED)
         cli_note(c,
                  "%s %s stay set aside until the real cost is known: strata spend settle %s COST",
-                 strata_amount_text(x->set_aside).text, x->unit, cli_name(x->key).text);
+                 strata_amount_text(x->set_aside).text, x->unit, say_name(x->key).text);
     return 0;
 }
 
@@ -319,7 +319,7 @@ static int once_with_retries(struct once *o, uint64_t retries)
         if (!o->refused || retry > retries)
             return status;
         cli_note(o->c, "nothing happened (exit status %d); retry %" PRIu64 " of %" PRIu64 " in %s",
-                 status, retry, retries, cli_span(pause_ms).text);
+                 status, retry, retries, say_span(pause_ms).text);
         pause_for(o, pause_ms);
         pause_ms *= pause_ms < PAUSE_MS_LONG ? 2 : 1;
     }

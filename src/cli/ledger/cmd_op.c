@@ -35,7 +35,7 @@ void cli_put_operation(const strata_operation *o)
     uint64_t since = o->ended_ms != 0     ? o->ended_ms
                      : o->started_ms != 0 ? o->started_ms
                                           : o->proposed_ms;
-    cli_put("%s: %s", cli_name(o->key).text,
+    cli_put("%s: %s", say_name(o->key).text,
             o->state == STRATA_OP_IN_DOUBT ? "in doubt" : strata_op_state_name(o->state));
     if (o->state == STRATA_OP_PROPOSED && o->needs_approval && !o->approved)
         (void)fputs(", waits for approval", stdout);
@@ -46,7 +46,7 @@ void cli_put_operation(const strata_operation *o)
     if (out_once_result(o, &ran) && ran.exit != 0)
         cli_put(", but its command failed with exit status %d", ran.exit);
 
-    cli_put(" (%s%s%s)", o->holder, o->holder[0] != '\0' ? ", " : "", cli_age(since).text);
+    cli_put(" (%s%s%s)", o->holder, o->holder[0] != '\0' ? ", " : "", say_age(since).text);
     if (o->state == STRATA_OP_IN_DOUBT && o->alive)
         (void)fputs("; one of its processes still runs", stdout);
     (void)putchar('\n');
@@ -168,38 +168,16 @@ static int cmd_op_show(struct cli *c)
 
 /* --- persons ---------------------------------------------------------------------------------- */
 
-/* Variables that reveal an agent. They prevent mistakes, and are not a security barrier. */
-static const char *const agent_marks[] = {"STRATA_AGENT",
-                                          "CLAUDECODE",
-                                          "CLAUDE_CODE_ENTRYPOINT",
-                                          "CODEX_SANDBOX",
-                                          "OPENCLAW_AGENT",
-                                          "OPENCLAW_SESSION",
-                                          "STRATA_OPENCLAW_SESSION",
-                                          "CODEX_THREAD_ID",
-                                          "COPILOT_AGENT_SESSION_ID",
-                                          "CURSOR_CONVERSATION_ID",
-                                          "GEMINI_CLI",
-                                          "OPENCODE_PID"};
-
-static const char *agent_mark(void)
-{
-    for (size_t i = 0; i < sizeof agent_marks / sizeof agent_marks[0]; i++)
-        if (getenv(agent_marks[i]) != NULL)
-            return agent_marks[i];
-    return NULL;
-}
-
 bool cli_is_person(void)
 {
-    return agent_mark() == NULL && (st_is_terminal(stdin) || st_is_terminal(stderr));
+    return cli_agent_variable() == NULL && (st_is_terminal(stdin) || st_is_terminal(stderr));
 }
 
 void cli_refuse_agents(struct cli *c)
 {
-    if (agent_mark() != NULL)
+    if (cli_agent_variable() != NULL)
         cli_refuse(c, STRATA_DENIED, "nothing was changed",
-                   "this is for a person: %s says that an agent is calling", agent_mark());
+                   "this is for a person: %s says that an agent is calling", cli_agent_variable());
 }
 
 /* Where a person finds what an agent may not decide. */
@@ -218,11 +196,9 @@ const char *cli_need_person(struct cli *c)
         return c->person;
     const char *hint = cli_format(
         c, "nothing was changed; it is listed by `%s`, where a person finds it", listed_by(c));
-    if (agent_mark() != NULL)
-        cli_refuse(c, STRATA_DENIED, hint, "this is for a person: %s says that an agent is calling",
-                   agent_mark());
-    if (!cli_is_person())
-        cli_refuse(c, STRATA_DENIED, hint, "this is for a person at a terminal");
+    const char *why_not = cli_why_no_person(c);
+    if (why_not != NULL)
+        cli_refuse(c, STRATA_DENIED, hint, "this is for a person%s", why_not);
     const char *name = cli_value(c, &opt_by) != NULL ? cli_value(c, &opt_by) : st_user_name();
     if (name == NULL)
         cli_usage(c, "give your name with --by NAME");
@@ -280,11 +256,11 @@ const struct cli_command cli_op_commands[] = {
     {"op list", "", 0, 0, {&opt_limit, &opt_after_key, &opt_state, &opt_of_task},
      "list the once-only operations", NULL,
      {{"strata op list --state in_doubt", "what waits for a person"}},
-     cmd_op_list, CLI_READS},
+     cmd_op_list, CLI_READS | CLI_PAGE_READS},
     {"op show", "KEY", 1, 1, {NULL}, "show one operation, with its command and result", NULL,
      {{"strata op show deploy-42 --json",
        "for scripts: data.state, data.token, data.attempts, data.result"}},
-     cmd_op_show, CLI_READS | CLI_OPENS},
+     cmd_op_show, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"op settle", "KEY", 1, 1, {&opt_outcome, &opt_evidence, &opt_result, &opt_by},
      "record the outcome of an operation in doubt (people only)",
      "Strata refuses while a process of the operation still runs. It also refuses without a "
@@ -294,18 +270,18 @@ const struct cli_command cli_op_commands[] = {
        "it happened"},
       {"strata op settle mail-7 --outcome retry --evidence \"the outbox is empty\"",
        "it did not; the next caller runs it"}},
-     cmd_op_settle, 0},
+     cmd_op_settle, CLI_PAGE_ACTS},
     {"op approve", "KEY", 1, 1, {&opt_reason, &opt_by},
      "approve an operation (people only)",
-     NULL, {{"strata op approve pay-9", "the next caller runs it"}}, cmd_op_decide, 0},
+     NULL, {{"strata op approve pay-9", "the next caller runs it"}}, cmd_op_decide, CLI_PAGE_ACTS},
     {"op reject", "KEY", 1, 1, {&opt_reason, &opt_by},
      "reject an operation (people only)",
      NULL, {{"strata op reject pay-9 --reason \"wrong account\"", "it is never run"}},
-     cmd_op_decide, 0},
+     cmd_op_decide, CLI_PAGE_ACTS},
     {"op again", "KEY", 1, 1, {&opt_reason, &opt_by},
      "let an ended operation run once more (people only)", NULL,
      {{"strata op again deploy-42 --reason \"rolled back by hand\"", "the next caller runs it"}},
-     cmd_op_decide, 0},
+     cmd_op_decide, CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

@@ -60,9 +60,9 @@ static const char details[] =
 /* clang-format off */
 const struct cli_command cli_output_commands[] = {
     {"output", "TASK", 1, 1, {NULL}, "show what `work` printed last for a task", details,
-     {{"strata output 12 | tail", "why did it fail?"}}, cmd_output, CLI_READS | CLI_OPENS},
+     {{"strata output 12 | tail", "why did it fail?"}}, cmd_output, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"op output", "KEY", 1, 1, {NULL}, "show what an operation printed last", details,
-     {{"strata op output deploy-42", "how far did it get?"}}, cmd_op_output, CLI_READS | CLI_OPENS},
+     {{"strata op output deploy-42", "how far did it get?"}}, cmd_op_output, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {0},
 };
 /* clang-format on */

@@ -61,7 +61,7 @@ static json_t *reservation_json(const strata_reservation *r)
 static void put_reservation(const strata_reservation *r)
 {
     cli_put("%s: %s%s, token %" PRIu64 ", for another %s", r->pattern, out_holder(r->holder),
-            r->shared ? ", shared" : "", r->token, cli_span(r->left_ms).text);
+            r->shared ? ", shared" : "", r->token, say_span(r->left_ms).text);
     if (!r->here)
         cli_put(", in another work tree");
     cli_line("%s%s", r->reason[0] != '\0' ? ": " : "", r->reason);
@@ -101,7 +101,7 @@ static int cmd_reserve(struct cli *c)
         return cli_fail(c, code);
     for (size_t i = 0; i < c->arg_count; i++) {
         (void)strata_reserve_each(c->s, r.tree, NULL, c->args[i], visit_elsewhere, c);
-        cli_need_memory(cli_append(c->list, json_pack("{s:s,s:I}", "pattern", c->args[i], "token",
+        out_need_memory(cli_append(c->list, json_pack("{s:s,s:I}", "pattern", c->args[i], "token",
                                                       (json_int_t)tokens[i])) == 0);
         if (c->json)
             continue;
@@ -109,7 +109,7 @@ static int cmd_reserve(struct cli *c)
         cli_note(c,
                  "reserved %s for %s, or until your task ends; %" PRIu64
                  " is its token, which only scripts need",
-                 c->args[i], cli_span(r.ttl_ms).text, tokens[i]);
+                 c->args[i], say_span(r.ttl_ms).text, tokens[i]);
     }
     return c->json ? cli_pack(c, "{s:s,s:I,s:O}", "pattern", c->args[0], "token",
                               (json_int_t)tokens[0], "reserved", c->list)
@@ -173,7 +173,7 @@ static int release_all(struct cli *c)
         return cli_fail(c, code);
     return c->json ? cli_pack(c, "{s:I}", "released", (json_int_t)count)
                    : cli_done(c, NULL, "released %s",
-                              cli_count(count, "reservation", "reservations").text);
+                              say_count(count, "reservation", "reservations").text);
 }
 
 struct token_search {
@@ -305,7 +305,7 @@ const struct cli_command cli_reserve_commands[] = {
      "status is 3.",
      {{"strata reserve check src/main.c", "before you write"}}, cmd_reserve_list, CLI_READS},
     {"reserve list", "", 0, 0, {NULL}, "list the reservations", NULL,
-     {{"strata reserve list", "all work trees"}}, cmd_reserve_list, CLI_READS},
+     {{"strata reserve list", "all work trees"}}, cmd_reserve_list, CLI_READS | CLI_PAGE_READS},
     {"reserve release", "[PATH ...]", 0, PATHS_MAX, {&opt_all_paths, &opt_token},
      "give reserved paths back",
      "The holder needs no token. A directory also releases your reservations within it. If another "

@@ -18,10 +18,10 @@ int cli_case_gone(struct cli *c, const char *id, int code)
     const char *hint = "nothing was changed; see: strata pending";
     if (out_case_settled(c->s, id, &entry) != STRATA_OK || entry == NULL)
         return cli_error(c, code, hint, "%s is not pending; perhaps it is settled already",
-                         cli_shown(id).text);
+                         say_shown(id).text);
     return cli_error(c, code, hint, "%s is not pending; it is settled already: %s (%s)",
-                     cli_shown(id).text, out_json_get(entry, "text"),
-                     cli_age(out_json_get_ms(entry, "time")).text);
+                     say_shown(id).text, out_json_get(entry, "text"),
+                     say_age(out_json_get_ms(entry, "time")).text);
 }
 
 /* An answer may be final, so it must not run as it was copied. */

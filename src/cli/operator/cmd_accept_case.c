@@ -54,12 +54,12 @@ static int cmd_op_accept(struct cli *c)
         return cli_fail_midway(c, code, count);
     if (count == 0 && c->arg_count == 1)
         return cli_error(c, STRATA_NOT_FOUND, "see: strata pending", "no failure of %s is pending",
-                         cli_shown(c->args[0]).text);
+                         say_shown(c->args[0]).text);
 
     if (c->json)
         return cli_pack(c, "{s:I}", "count", (json_int_t)count);
     return cli_done(c, cli_format(c, "%zu", count), "accepted %s; nothing runs again",
-                    cli_count(count, "failure", "failures").text);
+                    say_count(count, "failure", "failures").text);
 }
 
 static int cmd_coordinator_ack(struct cli *c)
@@ -98,14 +98,14 @@ const struct cli_command cli_accept_case_commands[] = {
      "The operation stays as it is: its callers still get the failure, and `strata op again` can "
      "still let it run once more. If that run fails too, it is pending again.",
      {{"strata op accept mail-7", "this failure"}, {"strata op accept --all", "all of them"}},
-     cmd_op_accept, 0},
+     cmd_op_accept, CLI_PAGE_ACTS},
     {"coordinator ack", "", 0, 0, {&opt_by},
      "confirm that another copy decides (people only)",
      "After its state was copied or restored, or its ledger was sealed, a copy cannot know whether "
      "any copy decides. So `strata pending` asks. This command ends that case, and changes nothing "
      "else.",
      {{"strata coordinator ack", "this copy is meant not to decide"}},
-     cmd_coordinator_ack, 0},
+     cmd_coordinator_ack, CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

@@ -66,18 +66,18 @@ static void put_record(const struct audit_record *r, const char *key)
     if (r->line != 0)
         cli_put("  line %zu", r->line);
     if (r->time != NULL || e->time_ms != 0)
-        cli_put("  %s", r->time != NULL ? cli_shown(r->time).text : cli_stamp(e->time_ms).text);
+        cli_put("  %s", r->time != NULL ? say_shown(r->time).text : say_stamp(e->time_ms).text);
     cli_put("  %s", audit_type_name(e->type));
     if (e->key != NULL && e->key != key)
-        cli_put(" %s", cli_shown(e->key).text);
+        cli_put(" %s", say_shown(e->key).text);
     if (e->value != NULL)
-        cli_put(" \"%s\"", cli_shown(e->value).text);
+        cli_put(" \"%s\"", say_shown(e->value).text);
     if (e->agent != NULL)
-        cli_put(" by %s", cli_shown(e->agent).text);
+        cli_put(" by %s", say_shown(e->agent).text);
     if (e->token != NULL)
-        cli_put(", token %s", cli_shown(e->token).text);
+        cli_put(", token %s", say_shown(e->token).text);
     if (e->id != NULL)
-        cli_put("  (%s)", cli_shown(e->id).text);
+        cli_put("  (%s)", say_shown(e->id).text);
     (void)putchar('\n');
 }
 
@@ -85,7 +85,7 @@ static void put_finding(const struct audit *a, const struct audit_finding *f)
 {
     const char *key = a->records[f->culprit - 1].e.key;
     cli_line("%s%s%s: %s", kinds[f->kind].title, key != NULL ? ", " : "",
-             key != NULL ? cli_shown(key).text : "", f->why);
+             key != NULL ? say_shown(key).text : "", f->why);
     for (size_t i = 0; i < AUDIT_EVIDENCE_MAX; i++)
         if (f->evidence[i] != 0)
             put_record(&a->records[f->evidence[i] - 1], key);
@@ -96,8 +96,8 @@ static int report_text(const struct audit *a, size_t first)
 {
     for (size_t i = first; i < a->finding_count; i++)
         put_finding(a, &a->findings[i]);
-    cli_put("%s, %s", cli_count(a->count, "event", "events").text,
-            cli_count(a->finding_count, "finding", "findings").text);
+    cli_put("%s, %s", say_count(a->count, "event", "events").text,
+            say_count(a->finding_count, "finding", "findings").text);
     if (a->accepted > 0)
         cli_put(", %zu accepted", a->accepted);
     cli_line("%s", first > 0 ? " (only the last are above; --limit 0 shows all)" : "");
@@ -105,13 +105,13 @@ static int report_text(const struct audit *a, size_t first)
         cli_put("  %-23s%-9s", kinds[k].guarantee, verdict_of(a, k));
         if (count_of(a, k) > 0)
             cli_put("%zu of ", count_of(a, k));
-        cli_line("%s", a->checked[k] > 0 ? cli_count(a->checked[k], "check", "checks").text
+        cli_line("%s", a->checked[k] > 0 ? say_count(a->checked[k], "check", "checks").text
                                          : "no event puts it to the test");
     }
     (void)puts("\nWhat this history cannot show:");
     for (size_t i = 0; i < a->limits.count; i++) {
         const struct st_map_entry *limit = &a->limits.list[i];
-        cli_put("  %s", cli_cut(limit->text.p, limit->text.n, CLI_CUT_MAX).text);
+        cli_put("  %s", say_cut(limit->text.p, limit->text.n, SAY_CUT_MAX).text);
         if (limit->value > 1)
             cli_put(" (%zu times)", limit->value);
         (void)putchar('\n');
@@ -188,7 +188,7 @@ static int cmd_audit(struct cli *c)
     if (status != 0)
         return status;
     audit_limit(&a, "What agents did without a record, such as work after the end of a hold.");
-    cli_need_memory(audit_end(&a));
+    out_need_memory(audit_end(&a));
     size_t first = c->limit != 0 && a.finding_count > c->limit ? a.finding_count - c->limit : 0;
     if (c->json || !c->quiet)
         status = c->json ? report_json(c, &a, first) : report_text(&a, first);

@@ -24,14 +24,14 @@ static int cmd_agent_await(struct cli *c)
 {
     const char *agent = c->args[0];
     uint64_t term_ms = cli_ms(c, &opt_await_term, AWAIT_MS);
-    struct cli_words until = cli_stamp(out_now_ms() + term_ms);
+    struct say_words until = say_stamp(out_now_ms() + term_ms);
     strata_op note = {STRATA_SET, OUT_AWAITED, agent, until.text, .value_size = STRATA_NUL};
     json_auto_t *holders = NULL;
     int code = out_holders(c->s, &holders);
     const json_t *held = json_object_get(holders, agent);
     if (code == STRATA_OK && held == NULL)
         return cli_error(c, STRATA_NOT_FOUND, "see: strata agent list", "%s holds nothing",
-                         cli_shown(agent).text);
+                         say_shown(agent).text);
     if (code == STRATA_OK)
         code = extend_claims(c->s, json_object_get(held, "tasks"), term_ms);
     if (code == STRATA_OK)
@@ -40,7 +40,7 @@ static int cmd_agent_await(struct cli *c)
         return cli_fail(c, code);
     if (c->json)
         return cli_pack(c, "{s:s,s:s}", "agent", agent, "until", until.text);
-    return cli_done(c, NULL, "%s keeps its tasks for at least %s", agent, cli_span(term_ms).text);
+    return cli_done(c, NULL, "%s keeps its tasks for at least %s", agent, say_span(term_ms).text);
 }
 
 /* clang-format off */
@@ -50,7 +50,7 @@ const struct cli_command cli_await_commands[] = {
      "The agent keeps its tasks for that time, and `strata pending` does not list it. Its locks "
      "and reservations keep their own terms. `strata free AGENT` does the opposite.",
      {{"strata agent await bob --term 2h", "bob runs a long build"}},
-     cmd_agent_await, CLI_OPENS},
+     cmd_agent_await, CLI_OPENS | CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

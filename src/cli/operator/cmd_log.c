@@ -22,8 +22,8 @@ static void put_event(const strata_event *e)
 {
     if (e->changes != NULL) { /* "MEMORY.md: +- the port is 9090" */
         const char *colon = strchr(e->entity, ':');
-        cli_put("%s: %s", cli_name(colon != NULL ? colon + 1 : e->entity).text,
-                cli_cut(e->changes, e->changes_size, CLI_VALUE_SHOWN).text);
+        cli_put("%s: %s", say_name(colon != NULL ? colon + 1 : e->entity).text,
+                say_cut(e->changes, e->changes_size, SAY_VALUE_SHOWN).text);
         return;
     }
     switch (e->kind) {
@@ -31,15 +31,15 @@ static void put_event(const strata_event *e)
     case STRATA_UNSET:
     case STRATA_ADD:
     case STRATA_REMOVE:
-        cli_put_change(&(strata_op){.kind = e->kind,
-                                    .entity = e->entity,
-                                    .attribute = e->attribute,
-                                    .value = e->value,
-                                    .value_size = e->value_size,
-                                    .link = e->link});
+        say_change(stdout, &(strata_op){.kind = e->kind,
+                                        .entity = e->entity,
+                                        .attribute = e->attribute,
+                                        .value = e->value,
+                                        .value_size = e->value_size,
+                                        .link = e->link});
         break;
     case STRATA_COUNT:
-        cli_put("count %s %+" PRId64, cli_name(e->entity).text, e->delta);
+        cli_put("count %s %+" PRId64, say_name(e->entity).text, e->delta);
         break;
     case STRATA_SEEN:
         cli_put("%s", out_event_begins_epoch(e) ? "began a new epoch, as after a restart"
@@ -50,14 +50,14 @@ static void put_event(const strata_event *e)
         break;
     default:
         cli_put("%s: %s", e->kind == STRATA_BEAT ? "status" : "of a newer version",
-                cli_cut(e->value, e->value_size, CLI_VALUE_SHOWN).text);
+                say_cut(e->value, e->value_size, SAY_VALUE_SHOWN).text);
     }
 }
 
 /* "120 2026-11-23T22:51:32Z ann on laptop: " */
 static void put_origin(const strata_event *e, const char *agent, const char *replica)
 {
-    cli_put("%" PRIu64 " %.19sZ %s on %s: ", e->cursor, cli_stamp(e->time_ms).text,
+    cli_put("%" PRIu64 " %.19sZ %s on %s: ", e->cursor, say_stamp(e->time_ms).text,
             agent[0] != '\0' ? agent : "unnamed", replica);
 }
 
@@ -72,7 +72,7 @@ static int visit_history(void *arg, const strata_event *e)
         return cli_append(c->list,
                           out_json_set(out_json_event(e), "current", json_boolean(e->current)));
     put_event(e);
-    cli_line(" (%s%s)", cli_origin(e->agent, e->replica, e->time_ms).text,
+    cli_line(" (%s%s)", say_origin(e->agent, e->replica, e->time_ms).text,
              e->current ? ", current" : "");
     return 0;
 }
@@ -266,7 +266,7 @@ const struct cli_command cli_log_commands[] = {
     {"history", "ENTITY [ATTRIBUTE]", 1, 2, {&opt_limit},
      "list the writes to an entity or an attribute, newest first", NULL,
      {{"strata history api port", "one attribute"}, {"strata history api", "one entity"}},
-     cmd_history, CLI_READS},
+     cmd_history, CLI_READS | CLI_PAGE_READS},
     {"log", "", 0, 0,
      {&opt_limit, &opt_follow, &opt_timeline, &opt_log_by, &opt_log_task, &opt_log_file,
       &opt_log_key, &opt_log_kind, &opt_since_cursor, &opt_log_until, &opt_log_before, &opt_ops},
@@ -285,7 +285,7 @@ const struct cli_command cli_log_commands[] = {
       {"strata log --since 120", "what came after 120"},
       {"strata log --follow --json", "a stream for programs"},
       {"strata log --ops", "requests for operations, locks and claims"}},
-     cmd_log, CLI_READS},
+     cmd_log, CLI_READS | CLI_PAGE_READS},
     {0},
 };
 /* clang-format on */

@@ -54,8 +54,8 @@ static int list_unseen(struct cli *c)
     for (size_t i = 0; i < c->listed; i++) {
         const json_t *p = json_array_get(c->list, i);
         cli_line("%s: %s %s was overwritten by an agent that had not read it",
-                 out_json_get(p, "id"), cli_name(out_json_get(p, "entity")).text,
-                 cli_name(out_json_get(p, "attribute")).text);
+                 out_json_get(p, "id"), say_name(out_json_get(p, "entity")).text,
+                 say_name(out_json_get(p, "attribute")).text);
         for (size_t k = 0; k < 2; k++) {
             cli_put(k == 0 ? "  was " : "  now ");
             out_put_candidate(stdout, json_array_get(json_object_get(p, "items"), k), false);
@@ -99,7 +99,7 @@ static int print_with_lists(struct cli *c, json_t *page)
         return cli_fail(c, code);
     json_t *data = json_pack("{s:O,s:b,s:O,s:O}", "pending", c->list, "more", c->more, "operations",
                              operations, "tasks", tasks);
-    cli_need_memory(json_object_update_missing(data, page) == 0);
+    out_need_memory(json_object_update_missing(data, page) == 0);
     return cli_json(c, data);
 }
 
@@ -114,11 +114,11 @@ static int show_case(struct cli *c, json_t *one)
     if (one != NULL)
         out_put_case(stdout, one, 0);
     else if (settled != NULL)
-        cli_line("settled %s: %s", cli_age(out_json_get_ms(settled, "time")).text,
+        cli_line("settled %s: %s", say_age(out_json_get_ms(settled, "time")).text,
                  out_json_get(settled, "text"));
     else
         return cli_error(c, STRATA_NOT_FOUND, "see: strata pending", "%s is not pending",
-                         cli_shown(c->args[0]).text);
+                         say_shown(c->args[0]).text);
     return 0;
 }
 
@@ -189,7 +189,7 @@ static int not_pending(struct cli *c, const struct subject *s)
         s->id[0] >= '0' && s->id[0] <= '9' && strata_task_get(c->s, s->id, &t) == STRATA_OK;
     if (strchr(s->id, ':') != NULL)
         return cli_error(c, STRATA_NOT_FOUND, "`strata pending` shows the commands that answer it",
-                         "%s is not a conflict", cli_shown(s->id).text);
+                         "%s is not a conflict", say_shown(s->id).text);
     if (!is_task)
         return cli_case_gone(c, s->id, STRATA_NOT_FOUND);
     if (strcmp(t.state, "failed") != 0)
@@ -275,7 +275,7 @@ static int resolve_one(struct cli *c, const strata_resolution *resolution)
                           strncmp(s.value, "keep", 4) == 0 ? "kept" : "removed");
     else
         status = cli_done(c, w.id, "%s %s = %s (settled; the other values stay in the history)",
-                          cli_name(s.entity).text, cli_name(s.attribute).text, s.value);
+                          say_name(s.entity).text, say_name(s.attribute).text, s.value);
     note_merged(c, &s);
     return status;
 }
@@ -355,7 +355,7 @@ const struct cli_command cli_pending_commands[] = {
      {{"strata pending", "all cases"},
       {"strata pending ID", "one case"},
       {"strata pending --unseen", "values that were overwritten unread"}},
-     cmd_pending, CLI_READS | CLI_OPENS},
+     cmd_pending, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"resolve", "[ID]", 0, 1,
      {&opt_link, &opt_take, &opt_value, &opt_seen, &opt_all_pending, &opt_under},
      "settle a pending conflict",
@@ -365,7 +365,7 @@ const struct cli_command cli_pending_commands[] = {
       {"strata resolve ID --value 9091", "another one"},
       {"strata resolve ID --seen", "mark an overwritten value as seen"},
       {"strata resolve --all --take latest --under api", "all conflicts of one entity"}},
-     cmd_resolve, 0},
+     cmd_resolve, CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

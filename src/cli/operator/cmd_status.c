@@ -91,11 +91,11 @@ static void put_replica(const strata_replica_info *r)
     cli_put("copy       %s (%s%s): %" PRIu64 " records", r->name[0] != '\0' ? r->name : r->id,
             r->id, r->self ? ", this one" : "", r->records);
     if (r->last_ms != 0)
-        cli_put(", last %s", cli_age(r->last_ms).text);
+        cli_put(", last %s", say_age(r->last_ms).text);
     if (strcmp(r->version, strata_version()) != 0)
         cli_put("; it runs Strata %s, this one %s", r->version, strata_version());
     if (r->ahead_ms > 0)
-        cli_put("; its clock is %s ahead of this one", cli_span((uint64_t)r->ahead_ms).text);
+        cli_put("; its clock is %s ahead of this one", say_span((uint64_t)r->ahead_ms).text);
     (void)putchar('\n');
 }
 
@@ -197,7 +197,7 @@ static int cmd_merge_state(struct cli *c)
         (void)puts("nothing new there");
     else
         cli_line("received %s; %" PRIu64 " pending%s",
-                 cli_count(r.records, "record", "records").text, r.pending_after,
+                 say_count(r.records, "record", "records").text, r.pending_after,
                  r.pending_after > 0 ? " (strata pending)" : "");
     if (r.waiting > 0)
         cli_note(c, "%llu records wait for earlier ones that the copy does not have",
@@ -211,7 +211,7 @@ const struct cli_command cli_status_commands[] = {
      "show an overview of the workspace", NULL,
      {{"strata status", "for people"},
       {"strata status --json", "for programs: .data.pending, .data.replica, ..."}},
-     cmd_status, CLI_READS | CLI_OPENS},
+     cmd_status, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"merge-state", "DIR", 1, 1, {&opt_adopt},
      "receive the records of another copy of this workspace",
      "DIR is the other copy's state directory, or a directory that contains it. Strata only reads "

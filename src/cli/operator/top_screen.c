@@ -75,7 +75,7 @@ static json_t *case_lines(const struct top *t)
         bool failed = strcmp(out_json_get(one, "kind"), "failed") == 0;
         ADD(lines, failed ? RED : AMBER, "%c %-10s  %-11s %s", one == t->open ? '>' : ' ',
             json_is_true(json_object_get(one, "blocking")) ? "work waits" : "can wait",
-            cli_age(out_json_get_ms(one, "since")).text, out_json_get(one, "title"));
+            say_age(out_json_get_ms(one, "since")).text, out_json_get(one, "title"));
     }
     return lines;
 }
@@ -86,10 +86,10 @@ static json_t *evidence_lines(const struct top *t, size_t lines_max, size_t widt
     char *text = NULL;
     size_t size;
     FILE *f = open_memstream(&text, &size);
-    cli_need_memory(f != NULL);
+    out_need_memory(f != NULL);
     if (t->open != NULL)
         out_put_evidence(f, t->open, lines_max);
-    cli_need_memory(fclose(f) == 0);
+    out_need_memory(fclose(f) == 0);
     add_wrapped(lines, PLAIN, text, width);
     free(text);
     return lines;
@@ -109,7 +109,7 @@ static json_t *answer_lines(const struct top *t, size_t width)
             out_json_get(json_array_get(answers, i), "label"));
     if (t->chosen != 0) {
         json_auto_t *arguments = top_arguments(t), *command = out_json_command(arguments);
-        cli_need_memory(command != NULL);
+        out_need_memory(command != NULL);
         char clean[512];
         add_wrapped(lines, PLAIN, out_clean(json_string_value(command), clean, sizeof clean),
                     width);
@@ -118,19 +118,19 @@ static json_t *answer_lines(const struct top *t, size_t width)
 }
 
 /* "a, b", from texts and numbers, or from the `id` and `title` of tasks. */
-static struct cli_words listed(const char *before, const json_t *list)
+static struct say_words listed(const char *before, const json_t *list)
 {
-    struct cli_words words = {""};
-    for (size_t i = 0, n = 0; i < json_array_size(list) && n < CLI_CUT_MAX;
+    struct say_words words = {""};
+    for (size_t i = 0, n = 0; i < json_array_size(list) && n < SAY_CUT_MAX;
          i++, n = strlen(words.text)) {
         const json_t *item = json_array_get(list, i);
         const char *comma = i == 0 ? before : ", ";
         if (json_is_integer(item))
-            (void)snprintf(words.text + n, CLI_CUT_MAX, "%s%lld", comma, json_integer_value(item));
+            (void)snprintf(words.text + n, SAY_CUT_MAX, "%s%lld", comma, json_integer_value(item));
         else if (json_is_string(item))
-            (void)snprintf(words.text + n, CLI_CUT_MAX, "%s%s", comma, json_string_value(item));
+            (void)snprintf(words.text + n, SAY_CUT_MAX, "%s%s", comma, json_string_value(item));
         else
-            (void)snprintf(words.text + n, CLI_CUT_MAX, "%s%s (%s)", comma,
+            (void)snprintf(words.text + n, SAY_CUT_MAX, "%s%s (%s)", comma,
                            out_json_get(item, "id"), out_excerpt(out_json_get(item, "title")).text);
     }
     return words;
@@ -157,7 +157,7 @@ static json_t *agent_lines(const struct top *t)
             if (rank_of(a, held != NULL) != rank)
                 continue;
             json_auto_t *status = out_json_line("; %s (%s)", out_json_get(a, "status"),
-                                                cli_age(out_json_get_ms(a, "since")).text);
+                                                say_age(out_json_get_ms(a, "since")).text);
             ADD(lines, rank == STUCK ? AMBER : PLAIN, "  %-12s %s%s%s%s%s",
                 out_json_get(a, "agent"), out_json_get(a, "text"),
                 listed("; task ", json_object_get(held, "tasks")).text,

@@ -10,7 +10,7 @@
 void top_cut(struct st_buf *text, size_t size)
 {
     text->n = size;
-    cli_need_memory(st_buf_reserve(text, 1));
+    out_need_memory(st_buf_reserve(text, 1));
     text->p[size] = '\0';
 }
 
@@ -43,7 +43,7 @@ json_t *top_arguments(const struct top *t)
     bool names_file = json_is_true(json_object_get(input, "reads_files")) && t->typed.p[0] == '@';
     json_auto_t *text = cli_string(t->typed.p);
     if (input != NULL && t->typed.n > 0)
-        cli_need_memory(text != NULL &&
+        out_need_memory(text != NULL &&
                         json_array_set_new(
                             argv, (size_t)json_integer_value(json_object_get(input, "index")),
                             json_sprintf("%s%s", names_file ? "@" : "", json_string_value(text))) ==

@@ -37,7 +37,7 @@ static bool may_drop(const struct cli *c, const strata_archive_options *o)
     if (!cli_is_person())
         return false;
     (void)fprintf(stderr, "Delete the history that is older than %s for good?",
-                  cli_span(o->older_than_ms).text);
+                  say_span(o->older_than_ms).text);
     return cli_confirm();
 }
 
@@ -56,14 +56,14 @@ static int check_options(struct cli *c, const strata_archive_options *o)
 
 static int put_result(struct cli *c, const strata_archive_options *o, const strata_archived *r)
 {
-    struct cli_words records = cli_count(r->records, "record", "records");
+    struct say_words records = say_count(r->records, "record", "records");
     if (o->dry_run && o->drop)
         return cli_done(c, NULL,
                         "%s would go into the snapshot; the archives and the results of operations "
                         "that are older than %s would be deleted",
-                        records.text, cli_span(o->older_than_ms).text);
+                        records.text, say_span(o->older_than_ms).text);
     if (r->records + r->ledger_entries + r->segments + r->archives == 0)
-        return cli_done(c, NULL, "nothing new is older than %s", cli_span(o->older_than_ms).text);
+        return cli_done(c, NULL, "nothing new is older than %s", say_span(o->older_than_ms).text);
     if (o->dry_run)
         return cli_done(c, NULL, "%s would go into the snapshot", records.text);
     if (r->records > 0 && r->segments == 0)
@@ -107,7 +107,7 @@ static int put_rule(struct cli *c, const strata_archive_rule *rule)
             c, NULL, "the automatic rule is off; a person turns it on with `strata archive auto`");
     return cli_done(c, NULL,
                     "once a day, this copy archives what is older than %s, and %s that history",
-                    cli_span(rule->older_than_ms).text, rule->drop ? "drops" : "keeps");
+                    say_span(rule->older_than_ms).text, rule->drop ? "drops" : "keeps");
 }
 
 static int cmd_archive_auto(struct cli *c)
@@ -153,15 +153,15 @@ static int put_part(void *arg, const strata_archive_part *p)
                                     (json_int_t)p->last, "from", out_json_time(p->first_ms), "to",
                                     out_json_time(p->last_ms)));
     return cli_done(c, p->path, "%-10.10s to %.10s  %8s  %s",
-                    p->first_ms > 0 ? cli_stamp(p->first_ms).text : "the start",
-                    cli_stamp(p->last_ms).text, p->path != NULL ? size_text(c, p->size) : "gap",
+                    p->first_ms > 0 ? say_stamp(p->first_ms).text : "the start",
+                    say_stamp(p->last_ms).text, p->path != NULL ? size_text(c, p->size) : "gap",
                     p->path != NULL ? p->path : "dropped, moved away, or received as a snapshot");
 }
 
 static int cmd_archive_list(struct cli *c)
 {
     strata_archive_rule rule;
-    char said[CLI_CUT_MAX];
+    char said[SAY_CUT_MAX];
     int code = strata_archive_rule_get(c->s, &rule);
     if (code == STRATA_OK)
         code = strata_archive_each(c->s, put_part, c);

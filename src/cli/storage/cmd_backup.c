@@ -23,7 +23,7 @@ static const struct cli_option opt_offline = {"--offline", 0, NULL,
 static json_t *backup_json(const char *file, const strata_backup_info *b)
 {
     return json_pack("{s:o,s:I,s:s,s:s,s:s,s:s,s:I,s:I}", "file", cli_string(file), "bytes",
-                     (json_int_t)b->size, "time", cli_stamp(b->time_ms).text, "workspace",
+                     (json_int_t)b->size, "time", say_stamp(b->time_ms).text, "workspace",
                      b->workspace, "name", b->name, "digest", b->digest, "records",
                      (json_int_t)b->records, "position", (json_int_t)b->position);
 }
@@ -31,9 +31,9 @@ static json_t *backup_json(const char *file, const strata_backup_info *b)
 static const char *content_of(struct cli *c, const strata_backup_info *b)
 {
     return cli_format(c, "%s and %s of %s, as of %s",
-                      cli_count(b->records, "record", "records").text,
-                      cli_count(b->position, "ledger entry", "ledger entries").text, b->name,
-                      cli_stamp(b->time_ms).text);
+                      say_count(b->records, "record", "records").text,
+                      say_count(b->position, "ledger entry", "ledger entries").text, b->name,
+                      say_stamp(b->time_ms).text);
 }
 
 /* The last part of the project's path, in characters that need no quoting on any file system. */

@@ -16,7 +16,7 @@ static const char *places(struct cli *c, const strata_redacted *r)
 {
     return cli_format(
         c, "%s: %" PRIu64 " in records, %" PRIu64 " in the ledger, %" PRIu64 " in saved files",
-        cli_count(r->records + r->ledger + r->files, "place", "places").text, r->records, r->ledger,
+        say_count(r->records + r->ledger + r->files, "place", "places").text, r->records, r->ledger,
         r->files);
 }
 
@@ -34,7 +34,7 @@ static int ask(void *arg, const strata_redacted *found)
 
 static void add_leftover(void *arg, const strata_leftover *place)
 {
-    cli_need_memory(cli_append(((struct redacting *)arg)->c->list,
+    out_need_memory(cli_append(((struct redacting *)arg)->c->list,
                                json_pack("{s:s,s:o,s:s}", "kind", place->kind, "name",
                                          cli_string(place->name), "advice", place->advice)) == 0);
 }
@@ -48,7 +48,7 @@ static void add_place(void *arg, const strata_redaction_place *place)
 
     json_t *entry = json_pack("{s:s,s:o,s:I}", "kind", place->kind, "name", cli_string(place->name),
                               "count", count);
-    cli_need_memory(json_object_set_new_nocheck(x->places, key, entry) == 0);
+    out_need_memory(json_object_set_new_nocheck(x->places, key, entry) == 0);
 }
 
 static struct st_str value_of_fact(struct cli *c)
@@ -98,7 +98,7 @@ static void put_places(const json_t *list)
         json_int_t count = 0;
         (void)json_unpack(json_array_get(list, i), "{s:s,s:s,s:I}", "kind", &kind, "name", &name,
                           "count", &count);
-        cli_line("  %s %s: %s", kind, name, cli_count((uint64_t)count, "time", "times").text);
+        cli_line("  %s %s: %s", kind, name, say_count((uint64_t)count, "time", "times").text);
     }
 }
 
@@ -108,7 +108,7 @@ static int report(const struct redacting *x, const strata_redacted *r, bool dry_
     json_t *list = cli_array(c);
     for (void *at = json_object_iter(x->places); at != NULL;
          at = json_object_iter_next(x->places, at))
-        cli_need_memory(json_array_append(list, json_object_iter_value(at)) == 0);
+        out_need_memory(json_array_append(list, json_object_iter_value(at)) == 0);
 
     if (c->json)
         return cli_pack(c, "{s:s?,s:b,s:I,s:I,s:I,s:O,s:O}", "order",

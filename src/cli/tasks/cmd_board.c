@@ -12,7 +12,7 @@ static const char *card_line(struct cli *c, const strata_task *t)
 {
     return cli_format(c, "%s  P%d  %s%s%s  %s", t->id, t->priority, t->state,
                       t->holder[0] != '\0' ? " by " : "", t->holder,
-                      cli_cut(t->title, strlen(t->title), CARD_TITLE_MAX).text);
+                      say_cut(t->title, strlen(t->title), CARD_TITLE_MAX).text);
 }
 
 static int visit_card(void *arg, int column, const strata_task *t)
@@ -26,7 +26,7 @@ static int cmd_board(struct cli *c)
 {
     uint64_t counts[STRATA_COLUMNS];
     for (size_t i = 0; i < STRATA_COLUMNS; i++)
-        cli_need_memory(cli_append(c->list, json_array()) == 0);
+        out_need_memory(cli_append(c->list, json_array()) == 0);
     int code = strata_task_board(c->s, c->args[0], c->limit, counts, visit_card, c);
     if (code != STRATA_OK)
         return cli_fail(c, code);
@@ -38,7 +38,7 @@ static int cmd_board(struct cli *c)
             board = out_json_set(board, column_names[i], column);
             continue;
         }
-        cli_line("%s: %s", column_names[i], cli_count(counts[i], "task", "tasks").text);
+        cli_line("%s: %s", column_names[i], say_count(counts[i], "task", "tasks").text);
         for (size_t k = 0; k < json_array_size(cards); k++)
             cli_line("  %s", json_string_value(json_array_get(cards, k)));
     }
@@ -77,12 +77,12 @@ const struct cli_command cli_board_commands[] = {
      "state.",
      {{"strata board --limit 5", "five tasks of each state"},
       {"strata board checkout", "the tasks that mention the checkout"}},
-     cmd_board, CLI_READS | CLI_OPENS},
+     cmd_board, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"chain", "N", 1, 1, {&opt_limit}, "list what a task waits for, and what waits for it",
      "Follows dependencies and groups in both directions, the nearest first. Leaves out tasks that are "
      "done or cancelled.",
      {{"strata chain 143", "why it waits, and what it holds up"}},
-     cmd_chain, CLI_READS | CLI_OPENS},
+     cmd_chain, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {0},
 };
 /* clang-format on */

@@ -81,7 +81,7 @@ static int print_taken(struct cli *c, const strata_task_taken *taken, int news)
                  t->id, t->id);
     else if (taken->token != 0) /* rounded up, because a part of the term has passed */
         cli_line("yours for %s; any command of yours extends that",
-                 cli_span(taken->left_ms + 999).text);
+                 say_span(taken->left_ms + 999).text);
     if (t->waits > 0)
         cli_line("you work ahead: save checkpoints; `strata wait` tells you when to hand it in");
     out_put_field(stdout, "data", t->data, t->data_size);
@@ -114,7 +114,7 @@ static void note_messages(struct cli *c)
     uint64_t count = 0;
     if (strata_message_each(c->s, c->agent, 0, count_message, &count) == STRATA_OK && count > 0)
         cli_note(c, "%s for you: strata inbox --ack",
-                 cli_count(count, "message waits", "messages wait").text);
+                 say_count(count, "message waits", "messages wait").text);
 }
 
 /* A note, so that standard output begins with the next task. */
@@ -276,9 +276,9 @@ static int cmd_free(struct cli *c)
                         "locks", (json_int_t)freed.locks);
     task_note_unknown(c, c->args[0]);
     return cli_done(c, NULL, "freed from %s: %s, %s, %s", c->args[0],
-                    cli_count(freed.tasks, "task", "tasks").text,
-                    cli_count(freed.reservations, "reservation", "reservations").text,
-                    cli_count(freed.locks, "lock", "locks").text);
+                    say_count(freed.tasks, "task", "tasks").text,
+                    say_count(freed.reservations, "reservation", "reservations").text,
+                    say_count(freed.locks, "lock", "locks").text);
 }
 
 /* clang-format off */
@@ -314,7 +314,7 @@ const struct cli_command cli_claim_commands[] = {
      cmd_claim, CLI_AGENT},
     {"release", "N", 1, 1, {&opt_task_token, &opt_any_claim},
      "give a task back, for others to take", "The holder's reserved files go with the task.",
-     {{"strata release 143", "end your claim"}}, cmd_release, 0},
+     {{"strata release 143", "end your claim"}}, cmd_release, CLI_PAGE_ACTS},
     {"handoff", "N AGENT [TEXT]", 2, 3, {NULL}, "pass your task on to another agent",
      "Assigns the task, ends your claim, and sends a message. The agent gets the task from "
      "`next`, with your text, your reserved files and a list of your uncommitted changes.",
@@ -322,7 +322,7 @@ const struct cli_command cli_claim_commands[] = {
      cmd_handoff, 0},
     {"free", "AGENT", 1, 1, {&opt_reason}, "free all tasks, reservations and locks of an agent",
      "Use it for an agent that will not come back. A lock stays while its command runs.",
-     {{"strata free claude-2", "other agents can take its work"}}, cmd_free, CLI_OPENS},
+     {{"strata free claude-2", "other agents can take its work"}}, cmd_free, CLI_OPENS | CLI_PAGE_ACTS},
     {"checkpoint", "N", 1, 1, {&opt_task_token, &opt_checkpoint_data},
      "save the progress of a task",
      "The next agent that takes the task continues from this checkpoint. If the task is no longer "

@@ -22,7 +22,7 @@ static void say_sent(void *arg, const char *to, const char *id)
 {
     struct cli *c = arg;
     if (c->json) {
-        cli_need_memory(cli_append(c->list, sent_json(to, id)) == 0);
+        out_need_memory(cli_append(c->list, sent_json(to, id)) == 0);
         return;
     }
     (void)puts(id);
@@ -150,7 +150,7 @@ static int find_messages(struct cli *c, struct inbox *x, size_t limit)
 
 void task_put_message(const strata_message *m)
 {
-    cli_put("%s  %s%s%s: ", m->id, cli_origin(m->from, "", m->time_ms).text,
+    cli_put("%s  %s%s%s: ", m->id, say_origin(m->from, "", m->time_ms).text,
             m->answers[0] != '\0' ? ", in answer to " : "", m->answers);
     out_put_text(stdout, m->text, m->text_size, 0);
     if (m->data_size > 0)
@@ -232,7 +232,7 @@ const struct cli_command cli_message_commands[] = {
      {{"strata send ann \"the API has changed, see 143\"", "prints its number"},
       {"strata send --all \"main is broken\"", "each agent gets its own message"},
       {"strata send ann \"which port?\" --question", "`strata wait` returns the answer"}},
-     cmd_send, 0},
+     cmd_send, CLI_PAGE_ACTS},
     {"reply", "N TEXT", 2, 2, {&opt_data, &opt_question}, "answer a message",
      "The answer goes to the sender of message N, which then counts as read.",
      {{"strata reply 17 \"port 9090\"", "answer message 17"}}, cmd_reply, 0},

@@ -54,7 +54,7 @@ static int visit_rules(void *arg, const char *channel, const strata_rules *r)
         return cli_append(c->list, out_json_set(out_json_rules(r), "channel", cli_string(channel)));
     if (!c->quiet)
         out_put_rules(stdout,
-                      channel[0] != '\0' ? cli_format(c, "channel %s  ", cli_name(channel).text)
+                      channel[0] != '\0' ? cli_format(c, "channel %s  ", say_name(channel).text)
                                          : "workspace  ",
                       r);
     return 0;
@@ -85,7 +85,7 @@ static int list_comments(struct cli *c)
         if (c->json)
             code = cli_append(c->list, out_json_comment(one));
         else
-            cli_line("%s: %s", cli_origin(one->author, "", one->time_ms).text, one->text);
+            cli_line("%s: %s", say_origin(one->author, "", one->time_ms).text, one->text);
     }
     return cli_listed(c, code, NULL, "the task has no comments");
 }
@@ -110,7 +110,7 @@ static int cmd_review(struct cli *c)
             .p;
     if (!accept && text == NULL)
         cli_usage(c, "say what has to change: strata reject %s \"...\"",
-                  cli_shown(c->args[0]).text);
+                  say_shown(c->args[0]).text);
     if (cli_open(c) != 0)
         return c->status;
     return task_changed(c, strata_task_review(c->s, c->args[0], accept, person, text), NULL);
@@ -142,20 +142,20 @@ const struct cli_command cli_plan_commands[] = {
      "`next` and `show` print the comments. If another agent holds the task, that agent also gets "
      "a message.",
      {{"strata comment 143 \"use the new API\"", "add one"}, {"strata comment 143", "read them"}},
-     cmd_comment, 0},
+     cmd_comment, CLI_PAGE_ACTS},
     {"accept", "N [TEXT]", 1, 2, {&opt_by}, "accept the work of a task in review",
      "The task is done, and the tasks that wait for it can start. An agent cannot accept its own "
      "work. `strata list --review` shows what waits.",
      {{"strata accept 143", "done"}, {"strata accept 143 \"tests pass\"", "with a comment"}},
-     cmd_review, 0},
+     cmd_review, CLI_PAGE_ACTS},
     {"reject", "N [TEXT]", 1, 2, {&opt_reason, &opt_by}, "send the work of a task in review back",
      "The task is open again. The text becomes a comment, and a message to the agent that did the "
      "work.",
      {{"strata reject 143 \"the empty list has no test\"", "say what has to change"}},
-     cmd_review, 0},
+     cmd_review, CLI_PAGE_ACTS},
     {"move", "N", 1, 1, {&opt_before, &opt_behind}, "change the order in which agents get tasks",
      "The task gets the priority of M, and the place next to it. It does not wait for M.",
-     {{"strata move 143 --before 141", "`next` gives out 143 first"}}, cmd_move, 0},
+     {{"strata move 143 --before 141", "`next` gives out 143 first"}}, cmd_move, CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

@@ -144,7 +144,7 @@ static int say_state(struct cli *c, const strata_task_details *d, const char *st
 {
     const strata_task *t = &d->task;
     cli_done(c, t->id, "%s is %s: %s", t->id, state,
-             cli_cut(t->title, strlen(t->title), CLI_VALUE_SHOWN).text);
+             say_cut(t->title, strlen(t->title), SAY_VALUE_SHOWN).text);
     if (t->in_review)
         cli_done(c, NULL,
                  "Strata offers the review to other agents; it is done when one of them or a "
@@ -249,7 +249,7 @@ void task_note_unknown(struct cli *c, const char *agent)
     if (agent[0] != '\0' && strchr(agent, '@') == NULL &&
         strata_agent_presence(c->s, agent).state == STRATA_PRESENCE_UNKNOWN)
         cli_note(c, "no agent %s has worked on this copy yet; `strata agent list` has the names",
-                 cli_shown(agent).text);
+                 say_shown(agent).text);
 }
 
 static int cmd_assign(struct cli *c)
@@ -396,7 +396,7 @@ const struct cli_command cli_task_commands[] = {
       {"strata add \"deploy\" --after 143 --for ann --review", "ready for ann when 143 is done"},
       {"strata add \"login\" --group --at-once 2", "its parts follow with --parent"},
       {"strata add \"nightly\" --key nightly-2026-11-23", "a repeat adds no second task"}},
-     cmd_add, 0},
+     cmd_add, CLI_PAGE_ACTS},
     {"update", "N", 1, 1,
      {&opt_channel, &opt_for_agent, &opt_priority, &opt_not_before, &opt_parent, &opt_data,
       &opt_task_state, &opt_title, &opt_reopen, &opt_for, &opt_group, &opt_no_group,
@@ -406,24 +406,24 @@ const struct cli_command cli_task_commands[] = {
      {{"strata update 143 --priority 0", "make it most urgent"},
       {"strata update 143 --state blocked", "hold it until --state open"},
       {"strata update 143 --reopen", "it was not done after all"}},
-     cmd_update, 0},
+     cmd_update, CLI_PAGE_ACTS},
     {"reopen", "N", 1, 1, {&opt_for, &opt_reason}, "open a finished task again",
      "The task gets all its attempts again. The reason becomes a comment.",
      {{"strata reopen 143", "it was not done after all"},
       {"strata reopen 143 --for bob", "let bob try"}},
-     cmd_reopen, 0},
+     cmd_reopen, CLI_PAGE_ACTS},
     {"assign", "N AGENT", 2, 2, {NULL}, "keep a task for one agent",
      "`next` gives the task only to that agent. A claim on it stays. To pass your own task on, "
      "use `handoff`.",
      {{"strata assign 143 bob", "for bob"}, {"strata assign 143 \"\"", "for any agent"}},
-     cmd_assign, CLI_OPENS},
+     cmd_assign, CLI_OPENS | CLI_PAGE_ACTS},
     {"dep add", "N M", 2, 2, {&opt_dep_kind}, "make task N wait for task M",
      "If M already waits for N, Strata refuses and prints the cycle. With --kind parent, N "
      "becomes a part of M.",
      {{"strata dep add 143 141", "143 is not ready before 141 is done"}},
-     cmd_dep, 0},
+     cmd_dep, CLI_PAGE_ACTS},
     {"dep remove", "N M", 2, 2, {&opt_dep_kind}, "stop task N from waiting for task M", NULL,
-     {{"strata dep remove 143 141", "143 no longer waits for 141"}}, cmd_dep, 0},
+     {{"strata dep remove 143 141", "143 no longer waits for 141"}}, cmd_dep, CLI_PAGE_ACTS},
     {"done", "N", 1, 1, {&opt_result, &opt_channel, &opt_next, &opt_task_token, &opt_commit},
      "finish a task",
      "Tasks that waited only for this one become ready. Strata accepts one result, and only from "
@@ -441,11 +441,11 @@ const struct cli_command cli_task_commands[] = {
      "Tasks that depend on it keep waiting. To unblock them, reopen and finish it, or cancel it.",
      {{"strata fail 143 --reason \"no credentials\"", "with the reason"},
       {"strata fail 143 --reason \"rate limit\" --retry-in 5m", "ready again in 5 minutes"}},
-     cmd_end, 0},
+     cmd_end, CLI_PAGE_ACTS},
     {"cancel", "N", 1, 1, {&opt_reason}, "cancel a task that is no longer needed",
      "Tasks that depend on it stop waiting for it. A group is cancelled with its open parts.",
      {{"strata cancel 143 --reason \"done by hand\"", "with the reason"}},
-     cmd_cancel, 0},
+     cmd_cancel, CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

@@ -273,11 +273,11 @@ static void show_text(const strata_task_details *d)
 {
     const strata_task *t = &d->task;
     put_task(stdout, t);
-    cli_line("added      %s", cli_origin(t->author, "", t->created_ms).text);
+    cli_line("added      %s", say_origin(t->author, "", t->created_ms).text);
     out_put_field(stdout, "key", t->key, strlen(t->key));
     out_put_field(stdout, "part of", t->parent, strlen(t->parent));
     if (t->not_before_ms != 0)
-        cli_line("not before %s", cli_stamp(t->not_before_ms).text);
+        cli_line("not before %s", say_stamp(t->not_before_ms).text);
     out_put_field(stdout, "data", t->data, t->data_size);
     out_put_field(stdout, "checkpoint", t->checkpoint, t->checkpoint_size);
     out_put_field(stdout, "result", t->result, t->result_size);
@@ -305,8 +305,8 @@ static int visit_history(void *arg, const strata_event *e)
                        : e->kind == STRATA_REMOVE ? " - "
                                                   : " = ";
     if (e->attribute[0] != '\0' && !st_task_attribute_is_internal(e->attribute))
-        cli_line("    %s%s%s  (%s)", e->attribute, verb, cli_cut(e->value, e->value_size, 100).text,
-                 cli_origin(e->agent, e->replica, e->time_ms).text);
+        cli_line("    %s%s%s  (%s)", e->attribute, verb, say_cut(e->value, e->value_size, 100).text,
+                 say_origin(e->agent, e->replica, e->time_ms).text);
     return 0;
 }
 
@@ -336,7 +336,7 @@ const struct cli_command cli_task_list_commands[] = {
      "Lists the open tasks that wait for nothing, in the order in which agents get them.",
      {{"strata ready", "the first 50"},
       {"strata ready --agent ann --limit 1", "the task that ann would get next"}},
-     cmd_ready, CLI_READS | CLI_OPENS},
+     cmd_ready, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"list", "", 0, 0,
      {&opt_limit, &opt_channel, &opt_for_agent, &opt_parent, &opt_after_task, &opt_blocked,
       &opt_tree, &opt_dot, &opt_all_tasks, &opt_in_review, &opt_for},
@@ -347,13 +347,13 @@ const struct cli_command cli_task_list_commands[] = {
       {"strata list --blocked", "which task waits for which"},
       {"strata list --tree --all", "all tasks with their parts"},
       {"strata list --dot | dot -Tsvg > tasks.svg", "a picture"}},
-     cmd_list, CLI_READS},
+     cmd_list, CLI_READS | CLI_PAGE_READS},
     {"blocked", "", 0, 0, {&opt_limit, &opt_channel, &opt_for, &opt_parent},
      "list the waiting tasks, and what each waits for", "The same as `list --blocked`.",
-     {{"strata blocked", "which task waits for which"}}, cmd_blocked, CLI_READS | CLI_OPENS},
+     {{"strata blocked", "which task waits for which"}}, cmd_blocked, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"show", "N", 1, 1, {NULL}, "show one task, with its history", NULL,
      {{"strata show 143", "for people"}, {"strata show 143 --json", "for programs"}},
-     cmd_show, CLI_READS | CLI_OPENS},
+     cmd_show, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {0},
 };
 /* clang-format on */

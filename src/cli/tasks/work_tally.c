@@ -10,7 +10,7 @@ void work_tally_add(struct work_tally *t, const char *task, enum work_outcome ou
 
     if (t->outcomes == NULL)
         t->outcomes = json_object();
-    cli_need_memory(json_object_set_new(t->outcomes, task, json_integer(outcome)) == 0);
+    out_need_memory(json_object_set_new(t->outcomes, task, json_integer(outcome)) == 0);
 }
 
 void work_tally_end(struct work_tally *t, struct cli *c)
@@ -27,9 +27,9 @@ void work_tally_end(struct work_tally *t, struct cli *c)
     if (t->attempts != tasks || t->failed_attempts != count[WORK_FAILED])
         attempts =
             cli_format(c, "; %s, %" PRIu64 " of them failed",
-                       cli_count(t->attempts, "attempt", "attempts").text, t->failed_attempts);
+                       say_count(t->attempts, "attempt", "attempts").text, t->failed_attempts);
 
     if (!c->json)
-        cli_note(c, "%s, %" PRIu64 " of them failed%s%s", cli_count(tasks, "task", "tasks").text,
+        cli_note(c, "%s, %" PRIu64 " of them failed%s%s", say_count(tasks, "task", "tasks").text,
                  count[WORK_FAILED], given_back, attempts);
 }

@@ -84,25 +84,60 @@ int st_lib_fail_system(strata *s, int negative_errno, const char *verb, const ch
     return st_lib_fault(s, &fault);
 }
 
+static uint64_t error_checksum(const strata *s)
+{
+    const strata_error *error = &s->error;
+    return st_checksum(error->message, strlen(error->message)) ^
+           st_checksum(error->hint, strlen(error->hint));
+}
+
+int st_lib_recommend(strata *s, const char *action)
+{
+    s->recommended_action = action;
+    s->recommending_error = error_checksum(s);
+    return s->error.code;
+}
+
 int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint)
 {
-    if (code == STRATA_IO || code == STRATA_NO_MEMORY) {
+    if (code == STRATA_OK)
+        return code;
+
+    bool has_own_reason = code == STRATA_IO || code == STRATA_NO_MEMORY;
+    bool invites_retry = code == STRATA_TIMEOUT || code == STRATA_UNAVAILABLE ||
+                         code == STRATA_NO_SPACE || code == STRATA_READ_ONLY;
+    if (has_own_reason) {
         strata_error why = s->error;
         st_lib_fail(s, ST_OUTCOME_UNKNOWN, "%s, but a later step failed: %s", recorded,
                     why.code == code ? why.message : st_code_text((enum st_code)code));
-        return st_lib_hint(s, hint);
+        code = st_lib_hint(s, hint);
+    } else if (invites_retry) {
+        st_lib_fail(s, ST_OUTCOME_UNKNOWN, "%s, but a later step failed (%s)", recorded,
+                    strata_code_name(code));
+        code = st_lib_hint(s, hint);
     }
-    if (code != STRATA_TIMEOUT && code != STRATA_UNAVAILABLE && code != STRATA_NO_SPACE &&
-        code != STRATA_READ_ONLY)
-        return code;
-    st_lib_fail(s, ST_OUTCOME_UNKNOWN, "%s, but a later step failed (%s)", recorded,
-                strata_code_name(code));
-    return st_lib_hint(s, hint);
+
+    s->recorded_error = error_checksum(s);
+    return code;
 }
 
 const strata_error *strata_last_error(const strata *s)
 {
     return &s->error;
+}
+
+int strata_last_error_recorded(const strata *s)
+{
+    if (s->error.code != STRATA_OK && s->recorded_error == error_checksum(s))
+        return STRATA_RECORDED_SOME;
+    if (s->error.code == STRATA_OUTCOME_UNKNOWN)
+        return STRATA_RECORDED_UNKNOWN;
+    return STRATA_RECORDED_NOTHING;
+}
+
+const char *strata_last_error_action(const strata *s)
+{
+    return s->recommending_error == error_checksum(s) ? s->recommended_action : NULL;
 }
 
 void st_lib_notice(strata *s, const char *format, ...)

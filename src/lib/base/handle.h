@@ -42,6 +42,10 @@ struct strata {
     uint64_t signed_ms; /* its last sign of life */
     bool waits;         /* that sign announced a wait */
     strata_error error;
+    /* strata_error cannot grow, and callers copy it aside and put it back. So these two facts hold
+     * only for the error with this checksum; see errors.c. */
+    uint64_t recorded_error, recommending_error;
+    const char *recommended_action;
     char notices[ST_NOTICES_MAX][256];
     size_t notice_count, notice_next;
     struct st_arena arena; /* lent to the caller until the next call */
@@ -88,6 +92,8 @@ static inline int st_lib_no_memory(strata *s)
 /* For a step that follows a write. A code that invites the caller to try again becomes
  * STRATA_OUTCOME_UNKNOWN; the message begins with `recorded`. Other codes pass. */
 int st_lib_after_write(strata *s, int code, const char *recorded, const char *hint);
+/* Names the action that the hint, which was just set, recommends. Keeps the pointer. */
+int st_lib_recommend(strata *s, const char *action);
 /* Adds a hint to the error that was just set. */
 int st_lib_hint(strata *s, const char *hint);
 int st_lib_hint_format(strata *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
