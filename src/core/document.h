@@ -43,7 +43,7 @@
  *                             other; empty
  *   'f' E 0 "text" 0 0x00     a register row with one item: the latest edit; its value says how
  *                             many there were
- *   'v' E 0 DOT               the lines of a version that 0.1.0 stored (document_old_internal.h)
+ *   'v' E 0 DOT               the lines of a version that 0.1.0 stored (v0_1/document_old_internal.h)
  *   'p' E 0 "text:RUN" 0      a case for a person, named after the first of the operations that
  *                             differ
  */

@@ -5,8 +5,8 @@
 #ifndef ST_CORE_STATE_INTERNAL_H
 #define ST_CORE_STATE_INTERNAL_H
 
+#include "core/kv_work.h"
 #include "core/task.h"
-#include "core/work.h"
 
 /* Sums of one writer stay within +-ST_SUM_MAX; so does a total. */
 #define ST_SUM_MAX (INT64_C(1) << 62)

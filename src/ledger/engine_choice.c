@@ -130,12 +130,12 @@ static enum st_code choose(struct st_file *f)
 enum st_code st_engine_follow(struct st_file *f)
 {
     struct st_etcd *e = f->etcd;
-    if (e != NULL && e->page != NULL && e->page->retired) {
+    if (e != NULL && e->queue != NULL && e->queue->retired) {
         if (!f->log.read_only)
             (void)found_again(f->log.env, f->log.alloc, f->state_dir, &f->order.fault);
         if (st_file_reopen(f) != ST_OK)
             return f->order.fault.code;
-        st_etcd_page_unmap(e);
+        st_etcd_queue_unmap(e);
     }
     const struct st_page *page = f->log.page;
     bool due = f->chosen_epoch == 0 ||
@@ -143,7 +143,7 @@ enum st_code st_engine_follow(struct st_file *f)
                (e != NULL && e->settings.cluster != 0 && e->settings.phase != ST_PHASE_IN);
     enum st_code code = due ? choose(f) : ST_OK;
     if (code == ST_OK && f->order.engine->cluster != NULL)
-        st_etcd_page_map(f->etcd);
+        st_etcd_queue_map(f->etcd);
     return code;
 }
 

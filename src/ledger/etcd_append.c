@@ -17,7 +17,7 @@
 /* Needs no lock. */
 static bool sender_is_busy(const struct st_etcd *e, struct st_etcd_request *r)
 {
-    uint64_t sender = st_shared_load(&e->page->sender), now = st_etcd_now_ms();
+    uint64_t sender = st_shared_load(&e->queue->sender), now = st_etcd_now_ms();
     if (sender != r->sender)
         r->sender_ms = now;
     r->sender = sender;
@@ -27,7 +27,7 @@ static bool sender_is_busy(const struct st_etcd *e, struct st_etcd_request *r)
 /* The last sender has a connection, and the index in its cache. So it relieves one that lingers. */
 static bool takes_over(const struct st_etcd *e, const struct st_etcd_request *r)
 {
-    return e->page->lingering && !r->lingered && e->sent_changes == e->page->changes;
+    return e->queue->lingering && !r->lingered && e->sent_changes == e->queue->changes;
 }
 
 enum step { STEP_WAIT, STEP_LINGER, STEP_RECEIVE, STEP_SEND, STEP_CONFLICT };
@@ -41,10 +41,10 @@ static enum step step_choose(struct st_etcd *e, struct st_etcd_request *r, struc
     if (slot == NULL || slot->state != ST_SLOT_WAITING)
         return STEP_WAIT;
     bool waits = sender_is_busy(e, r) && !takes_over(e, r);
-    bool lingers = !r->alone && !r->lingered && e->page->crowd >= CROWD_MIN;
+    bool lingers = !r->alone && !r->lingered && e->queue->crowd >= CROWD_MIN;
     if (!waits && !r->alone) {
-        st_shared_store(&e->page->sender, r->ticket);
-        e->page->lingering = lingers;
+        st_shared_store(&e->queue->sender, r->ticket);
+        e->queue->lingering = lingers;
     }
     if (waits || lingers) {
         if (!r->offered)
@@ -53,7 +53,7 @@ static enum step step_choose(struct st_etcd *e, struct st_etcd_request *r, struc
     }
     b->from = st_etcd_cursor(e);
     b->count = 0;
-    if (b->from.search == 0 || e->page->behind || st_etcd_guard_check(e, b->from.guard) != ST_OK)
+    if (b->from.search == 0 || e->queue->behind || st_etcd_guard_check(e, b->from.guard) != ST_OK)
         return STEP_RECEIVE;
     if (r->entry->after != NULL && st_file_check_tail(e->file, *r->entry->after) != ST_OK)
         return STEP_CONFLICT;
@@ -67,11 +67,11 @@ static void await_sender(struct st_etcd *e, struct st_etcd_request *r)
     if (r->ticket == 0)
         st_sleep_ms(ST_ETCD_RETRY_MS);
     for (;;) {
-        uint32_t wake = st_shared_load(&e->page->wake);
+        uint32_t wake = st_shared_load(&e->queue->wake);
         if (r->ticket == 0 || st_slot_state(e, r) != ST_SLOT_WAITING || !sender_is_busy(e, r) ||
             st_etcd_now_ms() >= e->until_ms)
             return;
-        env->futex_wait(env->ctx, &e->page->wake, wake, SLEEP_MS * ST_NS_PER_MS);
+        env->futex_wait(env->ctx, &e->queue->wake, wake, SLEEP_MS * ST_NS_PER_MS);
     }
 }
 
@@ -80,8 +80,8 @@ static void linger(struct st_etcd *e, struct st_etcd_request *r)
     const struct st_env *env = e->file->log.env;
     uint32_t count = st_slots_waiting(e);
     r->lingered = true;
-    for (int idle = 0; count < e->page->crowd && idle < LINGER_IDLE_MAX &&
-                       st_shared_load(&e->page->sender) == r->ticket;) {
+    for (int idle = 0; count < e->queue->crowd && idle < LINGER_IDLE_MAX &&
+                       st_shared_load(&e->queue->sender) == r->ticket;) {
         uint32_t before = count;
         env->sleep_ns(env->ctx, LINGER_NS);
         count = st_slots_waiting(e);
@@ -107,7 +107,7 @@ static enum st_code step(struct st_etcd *e, struct st_etcd_request *r)
     code = next == STEP_SEND ? st_batch_send(e, r, &b) : st_etcd_receive(e, ST_ETCD_READ_LEADER);
     if (code == ST_OK && b.count > 1)
         st_batch_answer(e, &b);
-    e->sent_changes = st_shared_load(&st_etcd_page(e)->changes);
+    e->sent_changes = st_shared_load(&st_etcd_queue(e)->changes);
     st_slot_stop_sending(e, r);
     st_etcd_wake(e);
     return code;

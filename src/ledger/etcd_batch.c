@@ -20,7 +20,7 @@ static void batch_encode(struct st_etcd *e, const struct st_etcd_request *r,
         st_http_add(b, ",{'key':%k}", st_etcd_machine_key(cluster, r->entry->if_gone).text);
     st_http_add(b, "],'success':[{'request_put':{'key':%k,'value':%v}}", key.text,
                 st_buf_str(&e->value));
-    batch->reads = !e->page->quiet;
+    batch->reads = !e->queue->quiet;
     if (r->seals || c->batches + 1 >= ST_ETCD_SEGMENT_BATCHES ||
         c->size + e->value.n >= ST_ETCD_SEGMENT_SIZE) {
         struct st_etcd_guard next = {c->guard.level, r->seals ? ST_GUARD_SEALED : ST_GUARD_OPEN};
@@ -64,7 +64,7 @@ static enum st_code batch_failed(struct st_etcd *e, const struct st_etcd_batch *
         if (slot != NULL)
             slot->sent--;
     }
-    e->page->behind = true;
+    e->queue->behind = true;
     st_etcd_unlock(e);
     return ST_OK;
 }
@@ -84,10 +84,10 @@ static enum st_code batch_ordered(struct st_etcd *e, const struct st_etcd_batch 
 {
     struct st_etcd_reply *reply = &e->client.reply;
     bool next = reply->revision == b->from.revision + 1;
-    if (st_etcd_page_writable(e)) {
-        e->page->full = false;
-        e->page->quiet = next;
-        e->page->crowd = st_slots_waiting(e);
+    if (st_etcd_queue_writable(e)) {
+        e->queue->full = false;
+        e->queue->quiet = next;
+        e->queue->crowd = st_slots_waiting(e);
     }
     if (b->reads)
         return st_etcd_receive_pairs(e, &b->from, reply->pairs, reply->count);

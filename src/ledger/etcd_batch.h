@@ -14,14 +14,14 @@
 
 #include "ledger/etcd_engine.h"
 
-/* Room for one entry's text behind the page. A larger entry goes alone. Bytes. */
+/* Room for one entry's text behind the queue. A larger entry goes alone. Bytes. */
 #define ST_SLOT_TEXT_SIZE 16384u
 
 struct st_etcd_request {
     const struct st_entry *entry;
     uint64_t ticket; /* 0: it has no slot yet */
     bool alone, seals, lingered;
-    bool offered;               /* its text is behind the page */
+    bool offered;               /* its text is behind the queue */
     uint64_t sender, sender_ms; /* whose answer it waits for, since when */
 };
 

@@ -163,13 +163,13 @@ static enum st_code await_receiver(struct st_etcd *e)
 
 static enum st_code catch_up_briefly(struct st_etcd *e)
 {
-    uint64_t slow_ms = st_etcd_page(e)->slow_ms;
+    uint64_t slow_ms = st_etcd_queue(e)->slow_ms;
     st_etcd_allow(e, ST_ETCD_WAIT_BRIEF);
     if (st_etcd_cut_off(e) || (slow_ms != 0 && e->since_ms - slow_ms < SLOW_MS))
         return st_etcd_unreachable(e);
     enum st_code code = e->file->log.read_only ? ST_OK : st_etcd_receive(e, ST_ETCD_READ_LEADER);
-    if (code != ST_OK && st_etcd_now_ms() >= e->until_ms && st_etcd_page_writable(e))
-        e->page->slow_ms = st_etcd_now_ms();
+    if (code != ST_OK && st_etcd_now_ms() >= e->until_ms && st_etcd_queue_writable(e))
+        e->queue->slow_ms = st_etcd_now_ms();
     return code;
 }
 
@@ -187,7 +187,7 @@ static void etcd_moved(struct st_order *o, struct st_mark seen, uint64_t ms)
 {
     struct st_etcd *e = etcd_of(o);
     const struct st_env *env = e->file->log.env;
-    uint32_t none = 0, *word = e->page != NULL ? &e->page->wake : &none;
+    uint32_t none = 0, *word = e->queue != NULL ? &e->queue->wake : &none;
     uint32_t wake = st_shared_load(word);
     if (st_file_check_tail(e->file, seen) != ST_CONFLICT)
         env->futex_wait(env->ctx, word, wake, ms * ST_NS_PER_MS);
@@ -228,7 +228,7 @@ void st_etcd_close(struct st_etcd *e)
 {
     if (e == NULL)
         return;
-    st_etcd_page_unmap(e);
+    st_etcd_queue_unmap(e);
     st_etcd_client_close(&e->client);
     st_buf_release(&e->line);
     st_buf_release(&e->value);

@@ -2,7 +2,7 @@
  * etcd_engine.h - the etcd engine (engine.h): etcd orders the entries, and the log of the file engine
  * is this machine's copy of them. docs/cluster-design.md explains it; etcd_values.h has the keys.
  *
- * The processes of a machine share the file strong/queue (struct st_etcd_page), and change it under
+ * The processes of a machine share the file strong/queue (struct st_etcd_queue), and change it under
  * the log's append lock. No process holds that lock during a request. The file is only a cache: a
  * machine that lost it finds its place in etcd again, by the position and head of its copy.
  */
@@ -82,7 +82,7 @@ struct st_etcd_slot {
     uint64_t ticket; /* 0: free */
     uint32_t state;
     uint32_t sent;           /* requests that may have ordered it */
-    uint64_t size, checksum; /* of its text behind the page; size 0: only its process has it */
+    uint64_t size, checksum; /* of its text behind the queue; size 0: only its process has it */
     uint64_t clock, until_ms;
     struct st_mark mark; /* epoch 0: the number is the entry's position */
     uint64_t count;      /* of its commands */
@@ -98,7 +98,7 @@ struct st_etcd_sample {
 };
 
 /* Releases share this file. One that changes the layout must use another name for it. */
-struct st_etcd_page {
+struct st_etcd_queue {
     uint64_t owner;   /* a checksum of layout, cluster, boot and directory */
     uint32_t wake;    /* futex word */
     uint32_t changes; /* cursors[changes % 2] is current, so that a kill leaves a whole one */
@@ -143,14 +143,14 @@ struct st_etcd {
     bool moves;     /* this handle moves the ledger, and appends to the copy alone */
     bool compacted; /* etcd has dropped the revision of the last read */
     struct st_etcd_client client;
-    struct st_etcd_page *page; /* NULL: not mapped */
-    int page_fd;
-    bool page_copies;
+    struct st_etcd_queue *queue; /* NULL: not mapped */
+    int queue_fd;
+    bool queue_copies;
     enum st_etcd_wait wait;
     uint64_t since_ms, until_ms;
     struct st_buf line, value, tickets;
     struct st_etcd_answer answer; /* from the last slot */
-    uint32_t sent_changes;        /* page->changes after this handle last sent */
+    uint32_t sent_changes;        /* queue->changes after this handle last sent */
     unsigned busy_rounds;         /* of the watch, in a row */
 };
 
@@ -179,18 +179,18 @@ enum st_code st_etcd_settings_write(struct st_file *f, struct st_etcd_settings s
 uint64_t st_etcd_machine_number(const struct st_file *f, const struct st_etcd_settings *settings);
 bool st_etcd_settings_copied(const struct st_file *f, const struct st_etcd_settings *settings);
 
-/* --- etcd_page.c ------------------------------------------------------------------------------ */
+/* --- etcd_queue.c ----------------------------------------------------------------------------- */
 
-void st_etcd_page_map(struct st_etcd *e);
-void st_etcd_page_unmap(struct st_etcd *e);
-/* Removes the texts behind the page, for a killed process leaves its own there. A living one then
+void st_etcd_queue_map(struct st_etcd *e);
+void st_etcd_queue_unmap(struct st_etcd *e);
+/* Removes the texts behind the queue, for a killed process leaves its own there. A living one then
  * sends its entry itself. Needs no lock, and no cluster. */
-enum st_code st_etcd_page_purge(struct st_file *f);
-/* The page if it is valid, for a look without the lock; else an empty one. */
-const struct st_etcd_page *st_etcd_page(const struct st_etcd *e);
+enum st_code st_etcd_queue_purge(struct st_file *f);
+/* The queue if it is valid, for a look without the lock; else an empty one. */
+const struct st_etcd_queue *st_etcd_queue(const struct st_etcd *e);
 /* Whether a single field may be stored without the lock. */
-bool st_etcd_page_writable(const struct st_etcd *e);
-/* Takes the append lock, and makes e->page valid. */
+bool st_etcd_queue_writable(const struct st_etcd *e);
+/* Takes the append lock, and makes e->queue valid. */
 enum st_code st_etcd_lock(struct st_etcd *e);
 /* The same for a change of the slots alone: it does not verify the log. */
 enum st_code st_etcd_lock_slots(struct st_etcd *e);

@@ -12,8 +12,8 @@
 enum st_code st_etcd_guard_check(struct st_etcd *e, struct st_etcd_guard guard)
 {
     if (guard.level > ST_LEDGER_LEVEL) {
-        if (st_etcd_page_writable(e))
-            e->page->level = guard.level;
+        if (st_etcd_queue_writable(e))
+            e->queue->level = guard.level;
         st_fail(e->fault, ST_VERSION, "the cluster's ledger was made by a newer Strata");
         return st_hint(e->fault, "nothing was recorded; update this one");
     }
@@ -171,7 +171,7 @@ enum st_code st_etcd_receive_pairs(struct st_etcd *e, const struct st_etcd_curso
     st_point(&e->file->log, "etcd.received");
     if (code == ST_OK)
         st_etcd_cursor_store(e, in.forked ? &(struct st_etcd_cursor){0} : &in.cursor);
-    e->page->behind = code != ST_OK;
+    e->queue->behind = code != ST_OK;
     st_etcd_unlock(e);
     /* The term of another machine's entry counts from the commit, so that one must not wait. */
     bool own = count == 1 && in.cursor.anchor == from->next_name;
@@ -233,7 +233,7 @@ static enum st_code read_on(struct st_etcd *e, struct st_etcd_cursor c, enum st_
         *how = ST_ETCD_READ_SURE;
         return sure ? cursor_forget(e, &c) : ST_OK;
     }
-    if (reply->count > 1 || st_etcd_page(e)->behind || c.tail != tail_checksum(e)) {
+    if (reply->count > 1 || st_etcd_queue(e)->behind || c.tail != tail_checksum(e)) {
         code = st_etcd_receive_pairs(e, &c, reply->pairs, reply->count);
         st_etcd_wake(e);
     }

@@ -18,22 +18,22 @@ void st_etcd_allow(struct st_etcd *e, enum st_etcd_wait wait)
 
 bool st_etcd_cut_off(const struct st_etcd *e)
 {
-    uint64_t since = st_shared_load(&st_etcd_page(e)->cut_off_ms);
+    uint64_t since = st_shared_load(&st_etcd_queue(e)->cut_off_ms);
     return since != 0 && st_etcd_now_ms() - since < CUT_OFF_MS;
 }
 
 void st_etcd_reached(struct st_etcd *e)
 {
-    const struct st_etcd_page *page = st_etcd_page(e);
-    if ((page->cut_off_ms != 0 || page->slow_ms != 0) && st_etcd_page_writable(e))
-        e->page->cut_off_ms = e->page->slow_ms = 0;
+    const struct st_etcd_queue *queue = st_etcd_queue(e);
+    if ((queue->cut_off_ms != 0 || queue->slow_ms != 0) && st_etcd_queue_writable(e))
+        e->queue->cut_off_ms = e->queue->slow_ms = 0;
 }
 
 enum st_code st_etcd_unreachable(struct st_etcd *e)
 {
     uint64_t now = st_etcd_now_ms();
-    if (now - e->since_ms >= ST_ETCD_PATIENCE_MS && st_etcd_page_writable(e))
-        st_shared_store(&e->page->cut_off_ms, now);
+    if (now - e->since_ms >= ST_ETCD_PATIENCE_MS && st_etcd_queue_writable(e))
+        st_shared_store(&e->queue->cut_off_ms, now);
     st_fail(e->fault, ST_UNAVAILABLE, "this machine cannot reach the majority of its cluster (%s)",
             e->client.why[0] != '\0' ? e->client.why : "etcd does not answer");
     return st_hint(e->fault,
@@ -43,8 +43,8 @@ enum st_code st_etcd_unreachable(struct st_etcd *e)
 
 enum st_code st_etcd_full(struct st_etcd *e)
 {
-    if (st_etcd_page_writable(e))
-        e->page->full = true;
+    if (st_etcd_queue_writable(e))
+        e->queue->full = true;
     st_fail(e->fault, ST_NO_SPACE, "the ledger is full: etcd has reached its quota");
     return st_hint(e->fault, "nothing was recorded; `strata cluster status` says how to make room");
 }

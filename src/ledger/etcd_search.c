@@ -67,13 +67,13 @@ static enum st_code found(struct st_etcd *e, struct search *s)
         code = st_etcd_settings_write(e->file, settings);
     }
     /* Another process may have found the place meanwhile, and lost it again. */
-    if (code == ST_OK && st_etcd_cursor(e).search == 0 && e->page->changes == s->changes) {
+    if (code == ST_OK && st_etcd_cursor(e).search == 0 && e->queue->changes == s->changes) {
         st_etcd_tickets_settle(e, &s->floor);
         c->search = st_etcd_random(e);
         c->next_name = st_etcd_random(e);
-        e->page->stopped = false;
-        e->page->level = c->guard.level;
-        e->page->ripening.segment = 0;
+        e->queue->stopped = false;
+        e->queue->level = c->guard.level;
+        e->queue->ripening.segment = 0;
         st_etcd_cursor_store(e, c);
     }
     st_etcd_unlock(e);
@@ -96,7 +96,7 @@ static enum st_code set_aside(struct st_etcd *e)
     if (r >= 0) {
         env->mkdir(env->ctx, f->log.dir);
         env->rename(env->ctx, st_path_in(to.text, "run").text, st_path_in(f->log.dir, "run").text);
-        e->page->retired = true;
+        e->queue->retired = true;
     }
     st_etcd_unlock(e);
     return r < 0 ? st_fail_system(e->fault, r, "cannot move %s aside", f->log.dir)
@@ -105,8 +105,8 @@ static enum st_code set_aside(struct st_etcd *e)
 
 static enum st_code stopped(struct st_etcd *e)
 {
-    if (st_etcd_page_writable(e))
-        e->page->stopped = true;
+    if (st_etcd_queue_writable(e))
+        e->queue->stopped = true;
     return st_etcd_guard_check(e, (struct st_etcd_guard){.state = ST_GUARD_STOPPED});
 }
 
@@ -135,8 +135,8 @@ enum st_code st_etcd_search(struct st_etcd *e)
 {
     struct search s = {0};
     uint64_t floor_revision = 0;
-    enum st_code code = st_etcd_lock(e); /* from here on, the page is valid */
-    s.changes = st_etcd_page(e)->changes;
+    enum st_code code = st_etcd_lock(e); /* from here on, the queue is valid */
+    s.changes = st_etcd_queue(e)->changes;
     st_etcd_unlock(e);
     if (code == ST_OK)
         code = st_etcd_copy_read(e, &s.before, &s.generation);

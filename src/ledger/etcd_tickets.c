@@ -68,7 +68,7 @@ void st_etcd_tickets_settle(struct st_etcd *e, const struct st_etcd_floor *floor
         st_etcd_slot_ordered(e, ticket, mark);
     }
     bool known = tickets.n == 0 && has_read(e, floor, before);
-    for (struct st_etcd_slot *s = e->page->slots; s < e->page->slots + ST_ETCD_SLOTS; s++) {
+    for (struct st_etcd_slot *s = e->queue->slots; s < e->queue->slots + ST_ETCD_SLOTS; s++) {
         if (s->state != ST_SLOT_WAITING || s->sent == 0)
             continue;
         if (known)

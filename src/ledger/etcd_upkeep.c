@@ -45,15 +45,15 @@ static uint64_t boot_ms(const struct st_etcd *e)
 
 static enum st_cluster_ledger_state state_of(const struct st_etcd *e)
 {
-    const struct st_etcd_page *page = st_etcd_page(e);
+    const struct st_etcd_queue *queue = st_etcd_queue(e);
     struct st_etcd_guard guard = st_etcd_cursor(e).guard;
     if (e->settings.phase == ST_PHASE_MOVING)
         return ST_CLUSTER_MOVING;
-    if (page->level > ST_LEDGER_LEVEL)
+    if (queue->level > ST_LEDGER_LEVEL)
         return ST_CLUSTER_NEWER;
     if (guard.state == ST_GUARD_SEALED)
         return ST_CLUSTER_ENDED;
-    return page->stopped || guard.state != ST_GUARD_OPEN ? ST_CLUSTER_STOPPED : ST_CLUSTER_OPEN;
+    return queue->stopped || guard.state != ST_GUARD_OPEN ? ST_CLUSTER_STOPPED : ST_CLUSTER_OPEN;
 }
 
 enum st_code st_ledger_cluster_state(struct st_ledger *s, struct st_cluster_ledger *out)
@@ -66,7 +66,7 @@ enum st_code st_ledger_cluster_state(struct st_ledger *s, struct st_cluster_ledg
     out->state = state_of(e);
     out->cluster = e->settings.cluster;
     out->cut_off = st_etcd_cut_off(e);
-    out->full = st_etcd_page(e)->full;
+    out->full = st_etcd_queue(e)->full;
     out->machine = e->machine;
     struct st_chain end = {0};
     code = st_etcd_copy_read(e, &end, &out->generation);
@@ -122,7 +122,7 @@ enum st_code st_ledger_watch(struct st_ledger *s, uint64_t wait_ms)
 const struct st_etcd_sample *st_etcd_sample(const struct st_etcd *e, uint64_t *age_ms)
 {
     const struct st_env *env = e->file->log.env;
-    const struct st_etcd_sample *sample = &st_etcd_page(e)->sample;
+    const struct st_etcd_sample *sample = &st_etcd_queue(e)->sample;
     *age_ms = boot_ms(e) - sample->boot_ms;
     return sample->clock == env->clock_id(env->ctx) && *age_ms < SAMPLE_AGE_MS ? sample : NULL;
 }
@@ -202,7 +202,7 @@ static enum st_code survey(struct machine_survey *v)
     v->sample.boot_ms = boot_ms(e);
     code = st_etcd_lock(e);
     if (code == ST_OK)
-        e->page->sample = v->sample;
+        e->queue->sample = v->sample;
     st_etcd_unlock(e);
     return code;
 }
@@ -241,8 +241,8 @@ static enum st_code report_put(struct st_etcd *e, const struct machine_report *s
                 lease);
     c->body.failed |= e->value.failed;
     code = st_etcd_ask(e, "/v3/kv/put");
-    if (code == ST_OK && st_etcd_page_writable(e))
-        e->page->full = false;
+    if (code == ST_OK && st_etcd_queue_writable(e))
+        e->queue->full = false;
     return code;
 }
 
@@ -288,14 +288,14 @@ enum st_code st_ledger_upkeep(struct st_ledger *s)
         code = st_etcd_turn(e, next);
     if (code != ST_OK)
         return code;
-    struct st_etcd_boundary ripe = e->page->ripening;
-    if (ripe.segment != 0 && boot_ms(e) - e->page->ripening_ms < SEGMENT_AGE_MS)
+    struct st_etcd_boundary ripe = e->queue->ripening;
+    if (ripe.segment != 0 && boot_ms(e) - e->queue->ripening_ms < SEGMENT_AGE_MS)
         return ST_OK;
     code = st_etcd_lock(e);
     if (code != ST_OK)
         return code;
-    e->page->ripening = st_etcd_cursor(e).start;
-    e->page->ripening_ms = boot_ms(e);
+    e->queue->ripening = st_etcd_cursor(e).start;
+    e->queue->ripening_ms = boot_ms(e);
     st_etcd_unlock(e);
     return ripe.segment != 0 ? st_etcd_archive(e, ripe, false) : ST_OK;
 }
@@ -356,8 +356,8 @@ enum st_code st_ledger_make_room(struct st_ledger *s)
         code = alarms_clear(e);
     if (code == ST_OK)
         code = archive_all(e, false);
-    if (code == ST_OK && st_etcd_page_writable(e))
-        e->page->full = false;
+    if (code == ST_OK && st_etcd_queue_writable(e))
+        e->queue->full = false;
     return code;
 }
 

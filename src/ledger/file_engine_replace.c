@@ -116,6 +116,6 @@ enum st_code st_file_replace(struct st_order *o, st_entry_source *source, void *
     if (code == ST_OK)
         code = of_log(f, st_log_remove_unnamed(&f->log));
     if (code == ST_OK)
-        code = st_etcd_page_purge(f);
+        code = st_etcd_queue_purge(f);
     return code == ST_OK ? of_index(f, st_index_purge(f->index)) : code;
 }

@@ -3,7 +3,6 @@ subdir('ledger')
 state_world = files('../support/state_world.c')
 core_tests += {'test_base': files('test_base.c')}
 core_tests += {'test_clock': files('test_clock.c')}
-core_tests += {'test_document_old': files('test_document_old.c') + state_world}
 core_tests += {'test_record': files('test_record.c')}
 core_tests += {'test_state': files('test_state.c') + state_world}
 core_tests += {'test_state_rows': files('test_state_rows.c') + state_world}
@@ -31,3 +30,5 @@ test('explore-document', executable('explore_document', 'explore_document.c', de
 # The real merges are no part of the project. Without them, the test is skipped.
 test('document-merges', executable('document_merges', 'document_merges.c', dependencies: document_test),
   args: meson.project_source_root() / '../shared/data/merges-md', timeout: 120)
+
+subdir('v0_1')

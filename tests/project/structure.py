@@ -28,7 +28,8 @@ PROSE = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])+'|"(?:\\.|[^"\\])*\"""", re.S)
 
 
 def folder(path: str) -> str:
-    return str(PurePath(path).parent)
+    """The reader for what version 0.1.0 stored is a part of core/, and is only kept apart."""
+    return str(PurePath(path).parent).removesuffix("/v0_1")
 
 
 def matches(pattern: str, path: str, text: str) -> Iterator[tuple[str, str]]:

@@ -1,6 +1,6 @@
 /*
  * env_linux_events.c - the calls that macOS lacks. Most of them wait for an event where
- * env_portable.c has to poll. See os_internal.h.
+ * env_portable_events.c has to poll. See os_internal.h.
  */
 #ifndef ST_PORTABLE
 #include "store/system/file_events.h"

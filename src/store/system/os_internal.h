@@ -1,10 +1,10 @@
 /*
  * os_internal.h - what differs between systems. Each build takes one file of each pair:
  *
- *   env_linux.c         env_macos.c      both systems have a call, but not the same one
- *   env_linux_events.c  env_portable.c   macOS has none; the portable way also runs on Linux
+ *   env_linux.c         env_macos.c            both systems have a call, but not the same one
+ *   env_linux_events.c  env_portable_events.c  macOS has none; the portable way also runs on Linux
  *
- * The build option `portable` defines ST_PORTABLE, so that the tests reach env_portable.c. The
+ * The build option `portable` defines ST_PORTABLE, so that the tests reach the portable way. The
  * files also implement file_events.h, st_file_create(), st_file_writers() and st_program_path().
  * A function that fails returns -1 or false, and sets errno.
  */

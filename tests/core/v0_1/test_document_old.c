@@ -1,13 +1,13 @@
 /*
  * test_document_old.c - versions of tracked files that 0.1.0 stored, read as edits of lines: the rules of
- * core/document_old.c, one test each; frozen examples; random histories.
+ * core/v0_1/document_old.c, one test each; frozen examples; random histories.
  */
 #include "support/state_world.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "core/document_old_internal.h"
+#include "core/v0_1/document_old_internal.h"
 
 #define FILE_NAME ST_STR("file:M.md")
 

@@ -5,7 +5,7 @@
  * Each place that was changed makes one operation, as in markdown/text_edit.c; they are counted
  * from ST_RECORD_OPS_MAX on.
  */
-#include "core/document_old_internal.h"
+#include "core/v0_1/document_old_internal.h"
 
 /* As in markdown/text_edit.h when this was written. Bytes. */
 #define RUN_SIZE 8192

@@ -10,8 +10,8 @@
  * Row (document.h), derived from the records alone:
  *   'v' E 0 DOT     the lines of one version: which run has each
  */
-#ifndef ST_CORE_DOCUMENT_OLD_INTERNAL_H
-#define ST_CORE_DOCUMENT_OLD_INTERNAL_H
+#ifndef ST_CORE_V0_1_DOCUMENT_OLD_INTERNAL_H
+#define ST_CORE_V0_1_DOCUMENT_OLD_INTERNAL_H
 
 #include "core/document_internal.h"
 

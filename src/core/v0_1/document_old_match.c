@@ -2,7 +2,7 @@
  * document_old_match.c - the comparison of old versions, see document_old_internal.h. It is frozen:
  * tests/test_document_old.c has examples.
  */
-#include "core/document_old_internal.h"
+#include "core/v0_1/document_old_internal.h"
 
 /* How deep the comparison recurses between common lines. This can never change. */
 #define DEPTH_MAX 32

@@ -1,5 +1,5 @@
-/* work.c - access to the store: single calls (state_rows.h), and pieces of work (work.h). */
-#include "core/work.h"
+/* kv_work.c - access to the store: single calls (state_rows.h), and pieces of work (kv_work.h). */
+#include "core/kv_work.h"
 
 enum st_code st_kv_get(const struct st_kv *kv, const struct st_buf *key, struct st_buf *copy,
                        bool *found)

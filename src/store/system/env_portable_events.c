@@ -1,5 +1,5 @@
 /*
- * env_portable.c - what stands in for env_linux_events.c on macOS. It uses only calls that Linux has
+ * env_portable_events.c - what stands in for env_linux_events.c on macOS. It uses only calls that Linux has
  * too, so the tests can run it. See os_internal.h.
  */
 #ifdef ST_PORTABLE

@@ -14,7 +14,7 @@
  *   such line.
  * Parents with the same text count as one: 0.1.0 names them all when a person changes that text.
  */
-#include "core/document_old_internal.h"
+#include "core/v0_1/document_old_internal.h"
 
 /* Attributes that one version was cut into. */
 #define PARTS_MAX 4

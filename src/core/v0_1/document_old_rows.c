@@ -8,7 +8,7 @@
  *     of the base: v count, byte 1, v first
  *     of a run:    v count, byte 0, dot, v operation, v first
  */
-#include "core/document_old_internal.h"
+#include "core/v0_1/document_old_internal.h"
 
 /* How many rows are read for one list. */
 #define CHANGES_MAX 32

@@ -1,12 +1,12 @@
 /*
- * work.h - one piece of work on the store, such as applying one operation.
+ * kv_work.h - one piece of work on the store, such as applying one operation.
  *
  * The work keeps its first error, also a lack of memory. After an error, reads find nothing and
  * writes do nothing, so a caller checks once, at the end. The end also frees all memory that came
  * from `alloc`. A work must not be moved.
  */
-#ifndef ST_CORE_WORK_H
-#define ST_CORE_WORK_H
+#ifndef ST_CORE_KV_WORK_H
+#define ST_CORE_KV_WORK_H
 
 #include "core/state_rows.h"
 
