@@ -1,19 +1,26 @@
-"""The front ends. Each is a class with `offers(call)`, `do(call)` and `close()`."""
+"""The front ends. Each is a class with `offers(call)`, `do(call)` and `close()`. Each of its
+`actions` must occur in a story."""
 
 import contextlib
 import http.client
 import json
 import os
 import pty
+import re
 import select
 import subprocess
 import urllib.parse
 from dataclasses import dataclass, field
 
 import mcp_map
+import table
 from workspace import PATIENCE_S
 
 PERSON = "pat"
+
+# These answers are no success, but no refusal either. They say what is recorded: a request that
+# waits for a person's approval, or the end of a task when `done --next` finds no further one.
+KEPT = re.compile(r'"answer":"approval"|^Not yet: |"code":"timeout","message":"\d+ has ended; ')
 
 
 @dataclass
@@ -35,6 +42,11 @@ class Result:
     text: str
     answer: dict = None  # the whole object of --json, if the front end has it
     fields: dict = field(default_factory=dict)  # else the fields of its data that it has
+    changes: list = field(default_factory=list)  # what a refused step has changed all the same
+
+    @property
+    def refused(self):
+        return not self.done and not KEPT.search(self.text)
 
 
 def json_result(text):
@@ -70,6 +82,7 @@ class CommandLine:
 
 class Mcp:
     name = "mcp"
+    actions = table.offered_to("mcp") | set(mcp_map.MAP)
 
     def __init__(self, workspace):
         self.server = workspace.start(["mcp", "--no-flush"], stdin=subprocess.PIPE,
@@ -112,16 +125,7 @@ class Mcp:
 
 class Page:
     name = "page"
-    READS = {"status", "pending", "log", "agent list", "lock list", "reserve list",
-             "coordinator show", "board", "chain", "list", "ready", "blocked", "show", "output",
-             "op list", "op show", "op output", "budget", "fact get", "fact list", "search",
-             "history", "blame", "view list", "track", "count"}
-    WRITES = {"resolve", "op settle", "op approve", "op reject", "op again", "op accept",
-              "coordinator clear", "coordinator ack", "budget set", "budget ack", "budget confirm",
-              "spend settle", "add", "update", "assign", "move", "comment", "cancel", "reopen",
-              "fail", "accept", "reject", "release", "free", "agent await", "dep add",
-              "dep remove", "send", "unlock", "fact set", "fact unset", "fact add", "fact remove",
-              "revert"}
+    actions = table.offered_to("page")
 
     def __init__(self, workspace):
         """Only a person at a terminal gets the key."""
@@ -137,14 +141,14 @@ class Page:
 
     @classmethod
     def offers(cls, call):
-        return call.agent == PERSON and call.action in cls.READS | cls.WRITES
+        return call.agent == PERSON and call.action in cls.actions
 
     def do(self, call):
         key = urllib.parse.parse_qs(self.link.query)["key"][0]
         headers = {"Authorization": f"Bearer {key}"}
         connection = http.client.HTTPConnection(self.link.netloc, timeout=PATIENCE_S)
         with contextlib.closing(connection):
-            if call.action in self.WRITES:
+            if not table.COMMANDS[call.action]["reads"]:
                 connection.request("POST", "/api/run", json.dumps(call.words()), headers)
             else:
                 query = [(k, "" if v is True else v) for k, v in call.options.items()]

@@ -1,9 +1,11 @@
 """A workspace in a temporary directory, and what a user can see of its state."""
 
+import glob
 import json
 import os
 import re
 import subprocess
+from pathlib import Path
 
 STRATA = os.path.abspath(os.environ.get("STRATA", "build/strata"))
 PATIENCE_S = 60
@@ -17,6 +19,15 @@ READS = [
     ["budget"],
     ["pending"],
     ["log", "--all", "--limit", "0"],
+]
+
+LEDGER_READS = [
+    ["list", "--all", "--limit", "0"],
+    ["op", "list", "--limit", "0"],
+    ["reserve", "list"],
+    ["lock", "list"],
+    ["budget"],
+    ["coordinator", "show"],
 ]
 
 # What differs between two runs of the same commands. A token is a position in the ledger.
@@ -34,6 +45,7 @@ class Workspace:
         self.dir = os.path.join(self.home, "tree")
         self.env = {"PATH": os.environ["PATH"], "HOME": self.home, "STRATA": STRATA, "TZ": "UTC"}
         self.env.update({k: v for k, v in os.environ.items() if k.endswith("SAN_OPTIONS")})
+        self.logs_read = self.ledger_state = self.last_recorded = None
         os.makedirs(self.dir)
         self.shell('"$STRATA" init --new --name desk')
 
@@ -42,7 +54,7 @@ class Workspace:
 
     def run(self, words, **streams):
         return subprocess.run([STRATA, *words], cwd=self.dir, env=self.env, text=True,
-                              capture_output=True, timeout=PATIENCE_S, **streams)
+                              errors="replace", capture_output=True, timeout=PATIENCE_S, **streams)
 
     def shell(self, line):
         done = subprocess.run(line, shell=True, cwd=self.dir, env=self.env, text=True,
@@ -55,6 +67,23 @@ class Workspace:
         answers = re.findall(r"^[^{\n]*(\{.*\})$", done.stdout, re.MULTILINE)
         assert len(answers) == len(commands), done.stderr
         return {" ".join(c): json.loads(a)["data"] for c, a in zip(commands, answers)}
+
+    def log_lines(self, folder):
+        paths = sorted(glob.glob(f"{glob.escape(self.dir)}/.strata/{folder}/*/*.jsonl"))
+        text = b"".join(Path(path).read_bytes() for path in paths)
+        return text.rstrip(b"\0").decode(errors="replace").splitlines()
+
+    def recorded(self):
+        """All that a refusal must leave as it is. The checksum of `status` follows from the main
+        log, so equal lines mean an equal checksum. The ledger also logs the requests that it
+        refuses, so there the state counts. It follows from the two logs."""
+        logs = self.log_lines("log"), self.log_lines("strong/log")
+        if logs != self.logs_read:
+            self.logs_read = logs
+            self.ledger_state = self.read(LEDGER_READS)
+            del self.ledger_state["coordinator show"]["position"]
+            self.last_recorded = {"log": logs[0], **self.comparable(self.ledger_state)}
+        return self.last_recorded
 
     def state(self):
         state = self.read(READS)
@@ -80,3 +109,21 @@ class Workspace:
         for pattern, name in VARYING_TEXTS:
             value = pattern.sub(name, value)
         return value
+
+
+def differences(expected, found, path):
+    if expected == found:
+        return
+    if isinstance(expected, dict) and isinstance(found, dict):
+        for key in {**expected, **found}:
+            yield from differences(expected.get(key, "(absent)"), found.get(key, "(absent)"),
+                                   f"{path}.{key}")
+    elif isinstance(expected, list) and isinstance(found, list) and len(expected) == len(found):
+        for index, pair in enumerate(zip(expected, found)):
+            yield from differences(*pair, f"{path}[{index}]")
+    elif isinstance(expected, list) and isinstance(found, list):
+        missing = [item for item in expected if item not in found]
+        extra = [item for item in found if item not in expected]
+        yield f"{path} lacks {missing!r:.300}, and has in addition {extra!r:.300}"
+    else:
+        yield f"{path} is {found!r:.300}, and not {expected!r:.300}"
