@@ -37,9 +37,9 @@ static json_t *params_json(const struct action *action)
 
 static json_t *action_json(const struct action *action)
 {
-    json_t *offered = json_pack("{s:b, s:b, s:b}", "cli", (action->offered & TO_CLI) != 0, "mcp",
-                                (action->offered & TO_MCP) != 0, "page",
-                                (action->offered & TO_PAGE) != 0);
+    json_t *offered =
+        json_pack("{s:b, s:b, s:b}", "cli", (action->offered & TO_CLI) != 0, "mcp",
+                  (action->offered & TO_MCP) != 0, "page", (action->offered & TO_PAGE) != 0);
     return json_pack("{s:s, s:o, s:b, s:o, s:b}", "name", action->name, "offered", offered, "reads",
                      action->reads, "params", params_json(action), "for_people",
                      action->who == WHO_PEOPLE);

@@ -1,6 +1,5 @@
 """A workspace in a temporary directory, and what a user can see of its state."""
 
-import glob
 import json
 import os
 import re
@@ -69,20 +68,24 @@ class Workspace:
         return {" ".join(c): json.loads(a)["data"] for c, a in zip(commands, answers)}
 
     def log_lines(self, folder):
-        paths = sorted(glob.glob(f"{glob.escape(self.dir)}/.strata/{folder}/*/*.jsonl"))
-        text = b"".join(Path(path).read_bytes() for path in paths)
+        paths = sorted(Path(self.dir, ".strata", folder).glob("*/*.jsonl"))
+        text = b"".join(path.read_bytes() for path in paths)
         return text.rstrip(b"\0").decode(errors="replace").splitlines()
+
+    def logs(self):
+        return self.log_lines("log"), self.log_lines("strong/log")
 
     def recorded(self):
         """All that a refusal must leave as it is. The checksum of `status` follows from the main
         log, so equal lines mean an equal checksum. The ledger also logs the requests that it
-        refuses, so there the state counts. It follows from the two logs."""
-        logs = self.log_lines("log"), self.log_lines("strong/log")
-        if logs != self.logs_read:
-            self.logs_read = logs
+        refuses, so there only the state counts."""
+        if self.logs() != self.logs_read:
             self.ledger_state = self.read(LEDGER_READS)
             del self.ledger_state["coordinator show"]["position"]
-            self.last_recorded = {"log": logs[0], **self.comparable(self.ledger_state)}
+
+            # A read records what follows from earlier writes, such as the end of a group.
+            self.logs_read = self.logs()
+            self.last_recorded = {"log": self.logs_read[0], **self.comparable(self.ledger_state)}
         return self.last_recorded
 
     def state(self):
