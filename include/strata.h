@@ -36,6 +36,7 @@ extern "C" {
 #include "strata/facts.h"
 #include "strata/agents.h"
 #include "strata/workspace.h"
+#include "strata/task_fields.h"
 #include "strata/tasks.h"
 #include "strata/plans.h"
 #include "strata/import.h"

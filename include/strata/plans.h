@@ -7,6 +7,9 @@
 
 /* Changes the rules of a channel (NULL: of the workspace). */
 int strata_rules_set(strata *s, const char *channel, const strata_rules *change);
+/* The same by name, for the fields with STRATA_FIELD_RULE. */
+int strata_rules_write(strata *s, const char *channel, const strata_field_value *values,
+                       size_t count);
 /* Visits the workspace (channel "") and each channel, if it has a rule. */
 int strata_rules_each(strata *s,
                       int (*visit)(void *arg, const char *channel, const strata_rules *r),

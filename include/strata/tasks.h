@@ -40,6 +40,9 @@ typedef struct strata_task_new {
     size_t after_count;       /* at most 1,000 */
     strata_rules rules;
     bool group; /* no agent gets it; it is done when its parts are done */
+    /* Fields by name, with STRATA_FIELD_ON_ADD. Each replaces the member of the same meaning. */
+    const strata_field_value *values;
+    size_t value_count;
 } strata_task_new;
 
 #define STRATA_PRIORITY_NONE (-1)
@@ -71,6 +74,11 @@ typedef struct strata_task {
     uint64_t token, left_ms; /* of that claim */
     uint64_t retries;
 } strata_task;
+
+/* Any field of a task that the library has filled in, also within a listing. Lent, like the task's
+ * strings. A rule is the task's own, not an inherited one. "": the task has no such value, or the
+ * field is internal or a list. NULL: there is no such field. */
+const char *strata_task_value(const strata_task *t, const char *name);
 
 /* STRATA_NOT_FOUND. */
 int strata_task_get(strata *s, const char *id, strata_task *out);
@@ -126,9 +134,18 @@ typedef struct strata_task_change {
     strata_rules rules;
     int group;       /* STRATA_YES, STRATA_NO; 0 keeps it */
     bool unfinished; /* the state "open" only ends a hold, and does not reopen the task */
+    /* Fields by name, with STRATA_FIELD_ON_UPDATE. Each replaces the member of the same meaning. */
+    const strata_field_value *values;
+    size_t value_count;
+    const char *comment; /* as in strata_task_comment(); NULL: none */
+    bool reopen;         /* as strata_task_reopen(); then there must be no state */
 } strata_task_change;
 
-/* A finished task can be reopened, and a failed one cancelled. The same end again succeeds, and
+/* A change that keeps every field. A zeroed one would set the priority 0, and remove not_before. */
+strata_task_change strata_task_no_change(void);
+
+/* Checks the whole change, and then writes it as one record. A refused change has no effect.
+ * A finished task can be reopened, and a failed one cancelled. The same end again succeeds, and
  * writes nothing. Any other state or end is STRATA_CONFLICT. STRATA_NOT_FOUND: no such task. */
 int strata_task_update(strata *s, const char *id, const strata_task_change *change, unsigned flags);
 

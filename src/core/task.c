@@ -7,7 +7,9 @@
  *            cancelled
  */
 #include "core/task.h"
+
 #include "core/state_internal.h"
+#include "core/task_fields.h"
 
 #include "core/date.h"
 #include "core/record_internal.h"
@@ -303,10 +305,5 @@ enum st_code st_task_read(const struct st_kv *kv, struct st_str entity, struct s
 
 bool st_task_attribute_is_internal(const char *attribute)
 {
-    static const char *const names[] = {"submitted", "left",    "complete", "place",
-                                        "ahead",     "attempt", "copied",   "imported"};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-        if (st_str_equal(st_str_of(attribute), st_str_of(names[i])))
-            return true;
-    return false;
+    return st_task_field_has(st_str_of(attribute), STRATA_FIELD_INTERNAL);
 }

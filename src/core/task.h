@@ -18,7 +18,7 @@
  *   group        no agent gets it; `complete`: a record has noted that all its parts are settled
  *   at_once      a group's limit on claims         attempt  the running attempt has a timeout
  *   submitted    with the state "review": this agent's work waits to be accepted
- *   data, result, reason, checkpoint, retries, ...  no meaning here
+ *   data, result, reason, checkpoint, retries, ...  no meaning here; task_fields.c lists them all
  *
  * The derived rows follow these rules. If some live values of `state` are finished, the latest of
  * them is the state of the task; only a write that supersedes it reopens the task. Otherwise the

@@ -9,60 +9,9 @@
  * whether a task is settled.
  */
 #include "core/state_internal.h"
+#include "core/task_fields.h"
 
-/* The attributes that the derived rows depend on. */
-enum field {
-    TITLE,
-    STATE,
-    CHANNEL,
-    AGENT,
-    PRIORITY,
-    NOT_BEFORE,
-    KEY,
-    MESSAGE,
-    TO,
-    ACKNOWLEDGED,
-    REPORTED,
-    DEPENDS,
-    PARENT,
-    GROUP,
-    COMPLETE,
-    AT_ONCE,
-    ATTEMPT,
-    SUBMITTED,
-    PLACE,
-    NO_FIELD
-};
-
-static const char *const field_names[NO_FIELD] = {
-    [TITLE] = "title",
-    [STATE] = "state",
-    [CHANNEL] = "channel",
-    [AGENT] = "agent",
-    [PRIORITY] = "priority",
-    [NOT_BEFORE] = "not_before",
-    [KEY] = "key",
-    [MESSAGE] = "message",
-    [TO] = "to",
-    [ACKNOWLEDGED] = "acknowledged",
-    [REPORTED] = "reported",
-    [DEPENDS] = "depends",
-    [PARENT] = "parent",
-    [GROUP] = "group",
-    [COMPLETE] = "complete",
-    [AT_ONCE] = "at_once",
-    [ATTEMPT] = "attempt",
-    [SUBMITTED] = "submitted",
-    [PLACE] = "place",
-};
-
-static enum field field_of(struct st_str attribute)
-{
-    enum field field = TITLE;
-    while (field < NO_FIELD && !st_str_equal(attribute, st_str_of(field_names[field])))
-        field++;
-    return field;
-}
+_Static_assert(ST_TASK_FIELDS_WITH_CONSTANT <= 32, "st_task_site has one bit for each constant");
 
 /* --- summaries, and the rows that follow them ------------------------------------------------- */
 
@@ -292,16 +241,17 @@ enum st_task_state st_task_state_of(struct st_str value)
 }
 
 /* If the field has changed, gives its winning value, or "". The value belongs to the work. */
-static bool changed(struct st_work *w, const struct st_task_site *site, enum field field,
+static bool changed(struct st_work *w, const struct st_task_site *site, enum st_field_id field,
                     struct st_str *value)
 {
     if ((site->changed & 1U << field) == 0)
         return false;
-    struct st_items items = st_register_load(w, site->entity, st_str_of(field_names[field])).items;
+    struct st_items items =
+        st_register_load(w, site->entity, st_str_of(st_task_fields[field].name)).items;
     const struct st_item *best = items.n > 0 ? &items.p[0] : NULL;
     for (size_t i = 1; i < items.n; i++)
-        if (field == STATE ? st_task_state_better(&items.p[i], best)
-                           : st_item_compare_shown(&items.p[i], best, false) > 0)
+        if (field == ST_TASK_FIELD_STATE ? st_task_state_better(&items.p[i], best)
+                                         : st_item_compare_shown(&items.p[i], best, false) > 0)
             best = &items.p[i];
     *value = best != NULL && best->kind == ST_ITEM_VALUE ? best->value : ST_STR("");
     return true;
@@ -315,36 +265,42 @@ static struct st_str name_of(struct st_str value)
 
 static void fields_follow(struct st_work *w, const struct st_task_site *site, struct st_task *t)
 {
-    bool *const present[NO_FIELD] = {
-        [TITLE] = &t->is_task,     [MESSAGE] = &t->is_message, [ACKNOWLEDGED] = &t->acknowledged,
-        [REPORTED] = &t->reported, [GROUP] = &t->is_group,     [COMPLETE] = &t->complete,
-        [AT_ONCE] = &t->limited,   [ATTEMPT] = &t->timed,      [SUBMITTED] = &t->submitted};
+    bool *const present[ST_TASK_FIELDS_WITH_CONSTANT] = {[ST_TASK_FIELD_TITLE] = &t->is_task,
+                                                         [ST_TASK_FIELD_MESSAGE] = &t->is_message,
+                                                         [ST_TASK_FIELD_ACKNOWLEDGED] =
+                                                             &t->acknowledged,
+                                                         [ST_TASK_FIELD_REPORTED] = &t->reported,
+                                                         [ST_TASK_FIELD_GROUP] = &t->is_group,
+                                                         [ST_TASK_FIELD_COMPLETE] = &t->complete,
+                                                         [ST_TASK_FIELD_AT_ONCE] = &t->limited,
+                                                         [ST_TASK_FIELD_ATTEMPT] = &t->timed,
+                                                         [ST_TASK_FIELD_SUBMITTED] = &t->submitted};
     struct st_task_id id;
     struct st_str v;
-    for (enum field field = TITLE; field < NO_FIELD; field++)
+    for (enum st_field_id field = 0; field < ST_TASK_FIELDS_WITH_CONSTANT; field++)
         if (present[field] != NULL && changed(w, site, field, &v))
             *present[field] = v.n > 0;
-    if (changed(w, site, STATE, &v)) {
+    if (changed(w, site, ST_TASK_FIELD_STATE, &v)) {
         t->state = st_task_state_of(v);
         t->says_review = st_str_equal(v, ST_STR("review"));
     }
-    if (changed(w, site, CHANNEL, &v))
+    if (changed(w, site, ST_TASK_FIELD_CHANNEL, &v))
         t->channel = v.n > 0 ? name_of(v) : ST_STR(ST_CHANNEL_DEFAULT);
-    if (changed(w, site, AGENT, &v))
+    if (changed(w, site, ST_TASK_FIELD_AGENT, &v))
         t->agent = name_of(v);
-    if (changed(w, site, PRIORITY, &v))
+    if (changed(w, site, ST_TASK_FIELD_PRIORITY, &v))
         t->priority = v.n == 1 && v.p[0] >= '0' && v.p[0] <= '0' + ST_PRIORITY_MAX
                           ? (uint8_t)(v.p[0] - '0')
                           : ST_PRIORITY_DEFAULT;
-    if (changed(w, site, PLACE, &v) && !st_take_digits(&v, ST_NUMBER_MAX, &t->place))
+    if (changed(w, site, ST_TASK_FIELD_PLACE, &v) && !st_take_digits(&v, ST_NUMBER_MAX, &t->place))
         t->place = 0;
-    if (changed(w, site, NOT_BEFORE, &v) && !st_time_parse(v, &t->not_before_ms))
+    if (changed(w, site, ST_TASK_FIELD_NOT_BEFORE, &v) && !st_time_parse(v, &t->not_before_ms))
         t->not_before_ms = 0;
-    if (changed(w, site, KEY, &v))
+    if (changed(w, site, ST_TASK_FIELD_KEY, &v))
         t->key = name_of(v);
-    if (changed(w, site, TO, &v))
+    if (changed(w, site, ST_TASK_FIELD_TO, &v))
         t->to = name_of(v);
-    if (changed(w, site, PARENT, &v))
+    if (changed(w, site, ST_TASK_FIELD_PARENT, &v))
         t->parent = st_task_id_parse(v, &id) ? v : ST_STR("");
     t->waits += (uint64_t)site->waits;
 }
@@ -366,17 +322,24 @@ void st_task_apply(const struct st_change *c, struct st_task_site *site)
 {
     const struct st_op *op = c->op;
     struct st_task_id id;
-    enum field field = st_task_id_parse(op->entity, &id) ? field_of(op->attribute) : NO_FIELD;
-    if (field != NO_FIELD && !st_str_equal(site->entity, op->entity)) {
+    enum st_field_id field = ST_TASK_FIELDS_MAX;
+    if (st_task_id_parse(op->entity, &id))
+        field = st_task_field_of(op->attribute);
+
+    bool in_summary = field < ST_TASK_FIELDS_WITH_CONSTANT &&
+                      (st_task_fields[field].flags & ST_TASK_FIELD_IN_SUMMARY) != 0;
+    if (in_summary && !st_str_equal(site->entity, op->entity)) {
         st_task_close(c->w, site);
         *site = (struct st_task_site){.entity = op->entity, .id = id};
     }
-    site->changed |= 1U << field;
-    if (field == DEPENDS && (op->kind == ST_OP_SET || op->kind == ST_OP_UNSET)) {
+    if (in_summary)
+        site->changed |= 1U << field;
+
+    if (field == ST_TASK_FIELD_DEPENDS && (op->kind == ST_OP_SET || op->kind == ST_OP_UNSET)) {
         replace_dependencies(c, site);
         return;
     }
     st_attribute_apply(c);
-    if (field == DEPENDS && op->value_kind == ST_VALUE_LINK)
+    if (field == ST_TASK_FIELD_DEPENDS && op->value_kind == ST_VALUE_LINK)
         dependency_follow(c->w, site, op->value);
 }

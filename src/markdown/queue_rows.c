@@ -1,6 +1,8 @@
 /* queue_rows.c - see queue_rows.h. */
 #include "markdown/queue_rows.h"
 
+#include "core/task_fields.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -41,15 +43,9 @@ static struct st_str depends_of(struct st_view_call *c, const struct st_attribut
     return st_view_keep(c, st_buf_str(&c->text));
 }
 
-/* The attributes that a line can change. */
-static const char *const editable[] = {"title",    "state",      "agent",  "channel",
-                                       "priority", "not_before", "parent", "depends"};
-
 static void add_dots(struct st_rendering *out, const struct st_attribute *a)
 {
-    bool shown = false;
-    for (size_t i = 0; !shown && i < sizeof editable / sizeof editable[0]; i++)
-        shown = st_str_equal(a->attribute, st_str_of(editable[i]));
+    bool shown = st_task_field_has(a->attribute, STRATA_FIELD_IN_VIEWS);
     for (size_t i = 0; shown && out != NULL && i < a->count; i++)
         st_rendering_add_dot(out, a->items[i].dot);
 }

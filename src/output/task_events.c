@@ -24,49 +24,6 @@ bool task_events_same(const struct task_events *t, const strata_event *e)
            strcmp(t->entity, e->entity) == 0;
 }
 
-/* The words for an attribute that was set, and for one that was unset. */
-struct phrase {
-    const char *attribute, *set, *unset;
-    bool value; /* the value is reported, too */
-};
-
-static const struct phrase phrases[] = {
-    {"title", "title: ", "without a title", true},
-    {"depends", "waits for ", "no longer waits for ", true},
-    {"agent", "for ", "for any agent", true},
-    {"channel", "in channel ", "in the default channel", true},
-    {"priority", "priority ", "usual priority", true},
-    {"not_before", "not before ", "at any time", true},
-    {"parent", "part of ", "part of nothing", true},
-    {"key", "key ", "without a key", true},
-    {"data", "data: ", "without data", true},
-    {"checkpoint", "checkpoint: ", "without a checkpoint", true},
-    {"retries", "retries: ", "not tried yet", true},
-    {"reported", "reported, not accepted yet: ", "its report was processed", true},
-    {"refused", "report not accepted: ", "no report refused", true},
-    {"unlisted", "taken off the list", "on the list again", false},
-    {"message", "message: ", "no message", true},
-    {"to", "to ", "without a recipient", true},
-    {"acknowledged", "read", "not read", false},
-    {"beads", "with other fields of its tracker", "without the fields of its tracker", false},
-    {"comment", "comment: ", "without the comment ", true},
-    {"review", "review: ", "without a rule for reviews", true},
-    {"term_ms", "term: ", "with the usual term", true},
-    {"timeout_ms", "timeout: ", "without a timeout", true},
-    {"attempts", "attempts: ", "with the usual attempts", true},
-    {"at_once", "at once: ", "without a limit", true},
-    {"group", "a group", "not a group", false},
-    {"question", "a question", "not a question", false},
-};
-
-static const struct phrase *phrase_of(const char *attribute)
-{
-    for (size_t i = 0; i < sizeof(phrases) / sizeof(phrases[0]); i++)
-        if (strcmp(phrases[i].attribute, attribute) == 0)
-            return &phrases[i];
-    return NULL;
-}
-
 static bool is_value(const strata_event *e, const char *word)
 {
     return e->value_size == strlen(word) && memcmp(e->value, word, e->value_size) == 0;
@@ -86,39 +43,69 @@ static bool is_explanation(const strata_event *e)
 
 static void put_value(struct st_buf *out, const strata_event *e)
 {
+    const strata_task_field *field = strata_task_field_named(e->attribute);
     struct out_excerpt value = out_excerpt(e->value);
-    if (out_ends_with(e->attribute, "_ms"))
+    if (field != NULL && field->type == STRATA_FIELD_DURATION)
         out_span(strtoull(e->value, NULL, 10), value.text);
     st_buf_add_text(out, value.text);
 }
 
-static void put_phrase(struct st_buf *out, const strata_event *e)
+static bool is_removal(const strata_event *e)
 {
-    const struct phrase *p = phrase_of(e->attribute);
-    bool gone = e->kind == STRATA_UNSET || e->kind == STRATA_REMOVE;
-    bool with_value = e->kind != STRATA_UNSET;
-    bool explains = is_explanation(e) && !gone && out->n > 0; /* "done: it is up" */
-    bool commit = strcmp(e->attribute, "commit") == 0; /* it would double each end; `show` has it */
-    if (st_task_attribute_is_internal(e->attribute) || commit || is_key_of_line(e))
+    return e->kind == STRATA_UNSET || e->kind == STRATA_REMOVE;
+}
+
+static void put_state(struct st_buf *out, const strata_event *e)
+{
+    enum st_task_state state = st_task_state_of((struct st_str){e->value, e->value_size});
+    if (e->kind == STRATA_UNSET || state == ST_TASK_OPEN) {
+        st_buf_add_text(out, "opened again");
         return;
-    if (out->n > 0)
-        st_buf_add_text(out, explains ? ": " : ", ");
-    if (e->first && strcmp(e->attribute, "title") == 0) {
-        st_buf_add_text(out, "added: ");
-    } else if (strcmp(e->attribute, "state") == 0) {
-        with_value = with_value && !is_value(e, "open");
-        if (!is_value(e, "done") && !is_value(e, "failed") && !is_value(e, "cancelled"))
-            st_buf_add_text(out, with_value ? "held: " : "opened again");
-    } else if (p != NULL) {
-        st_buf_add_text(out, gone ? p->unset : p->set);
-        with_value = with_value && p->value;
-    } else if (!explains) {
-        st_buf_add_text(out, gone ? "without " : "");
+    }
+
+    if (state == ST_TASK_HELD)
+        st_buf_add_text(out, "held: ");
+    put_value(out, e);
+}
+
+static void put_field(struct st_buf *out, const strata_event *e)
+{
+    const strata_task_field *field = strata_task_field_named(e->attribute);
+    bool with_value = e->kind != STRATA_UNSET;
+    if (field != NULL && field->phrase != NULL) {
+        st_buf_add_text(out, is_removal(e) ? field->phrase_removed : field->phrase);
+        with_value = with_value && out_ends_with(field->phrase, " ");
+    } else {
+        st_buf_add_text(out, is_removal(e) ? "without " : "");
         st_buf_add_text(out, out_excerpt(e->attribute).text);
         st_buf_add_text(out, with_value ? " " : "");
     }
+
     if (with_value)
         put_value(out, e);
+}
+
+static void put_phrase(struct st_buf *out, const strata_event *e)
+{
+    /* Each end has a commit, so naming it would double the ends. `show` has it. */
+    bool is_commit = strcmp(e->attribute, "commit") == 0;
+    if (st_task_attribute_is_internal(e->attribute) || is_commit || is_key_of_line(e))
+        return;
+
+    bool explains = is_explanation(e) && !is_removal(e) && out->n > 0; /* "done: it is up" */
+    if (out->n > 0)
+        st_buf_add_text(out, explains ? ": " : ", ");
+
+    if (explains) {
+        put_value(out, e);
+    } else if (e->first && strcmp(e->attribute, "title") == 0) {
+        st_buf_add_text(out, "added: ");
+        put_value(out, e);
+    } else if (strcmp(e->attribute, "state") == 0) {
+        put_state(out, e);
+    } else {
+        put_field(out, e);
+    }
 }
 
 /* The writes that give a line its verb. Of several, the first in this table counts. */
@@ -150,8 +137,7 @@ static const struct verb {
 static const struct verb *take_verb(struct task_events *t, const strata_event *e)
 {
     bool outranked = false;
-    if (e->kind == STRATA_UNSET || e->kind == STRATA_REMOVE ||
-        (strcmp(e->attribute, "title") == 0 && !e->first))
+    if (is_removal(e) || (strcmp(e->attribute, "title") == 0 && !e->first))
         return NULL;
     for (const struct verb *v = verbs; v < verbs + sizeof verbs / sizeof verbs[0]; v++) {
         outranked = outranked || v->action == t->action;

@@ -1,6 +1,9 @@
 /* task_json.c - tasks and messages as JSON (docs/json.md). */
 #include "output/task_output.h"
 
+#include "core/task.h"
+#include "core/task_fields.h"
+
 #include <stdlib.h>
 
 json_t *out_json_task_name(const char *id)
@@ -26,6 +29,42 @@ static json_t *text_or_null(const char *text, size_t size)
     return size > 0 ? out_json_text(text, size) : json_null();
 }
 
+/* A field without a value is null, except for a flag, which is false. */
+static json_t *field_json(const strata_task_field *field, const char *text)
+{
+    if (field->type == STRATA_FIELD_FLAG)
+        return json_boolean(text[0] != '\0');
+    if (text[0] == '\0')
+        return json_null();
+
+    uint64_t ms;
+    switch (field->type) {
+    case STRATA_FIELD_YES_NO:
+        return json_boolean(strcmp(text, "yes") == 0);
+    case STRATA_FIELD_NUMBER:
+    case STRATA_FIELD_DURATION:
+        return json_integer(strtoll(text, NULL, 10));
+    case STRATA_FIELD_TIME:
+        return st_time_parse(st_str_of(text), &ms) ? out_json_time(ms) : json_null();
+    case STRATA_FIELD_TASK:
+        return out_json_task_name(text);
+    default:
+        return out_json_text(text, strlen(text));
+    }
+}
+
+static json_t *set_plain_fields(json_t *o, const strata_task *t, bool whole)
+{
+    for (size_t i = 0; i < st_task_field_count; i++) {
+        const strata_task_field *field = &st_task_fields[i];
+        bool plain = (field->flags & STRATA_FIELD_PLAIN) != 0;
+        bool large = (field->flags & STRATA_FIELD_LARGE) != 0;
+        if (plain && (whole || !large))
+            o = out_json_set(o, field->name, field_json(field, strata_task_value(t, field->name)));
+    }
+    return o;
+}
+
 json_t *out_json_task(const strata_task *t, bool whole)
 {
     json_t *o =
@@ -38,6 +77,7 @@ json_t *out_json_task(const strata_task *t, bool whole)
                   out_json_time(t->created_ms), "pending", t->pending, "holder", t->holder);
     o = out_json_set(o, "group", json_boolean(t->group));
     o = out_json_set(o, "in_review", json_boolean(t->in_review));
+    o = set_plain_fields(o, t, whole);
     if (!whole)
         return o;
     o = out_json_set(o, "data", text_or_null(t->data, t->data_size));

@@ -1,7 +1,10 @@
 /* task_text.c - what people and agents read about a task. */
 #include "output/task_output.h"
 
+#include "core/task_fields.h"
+
 #include <inttypes.h>
+#include <stdlib.h>
 
 /* A briefing has to fit into an agent's context; `show` and --json have more. */
 #define COMMENTS_SHOWN     10
@@ -78,8 +81,33 @@ static void put_left(FILE *f, const strata_task_details *d)
     put_paths(f, d->uncommitted);
 }
 
+static void put_plain_fields(FILE *f, const strata_task *t)
+{
+    for (size_t i = 0; i < st_task_field_count; i++) {
+        const strata_task_field *field = &st_task_fields[i];
+        if ((field->flags & STRATA_FIELD_PLAIN) == 0)
+            continue;
+
+        const char *text = strata_task_value(t, field->name);
+        char span[OUT_AGE_SIZE];
+        if (field->type == STRATA_FIELD_DURATION && text[0] != '\0') {
+            out_span(strtoull(text, NULL, 10), span);
+            text = span;
+        }
+
+        /* A span names its unit, so the label does not. */
+        char label[STRATA_TASK_SIZE];
+        size_t size = strlen(field->name);
+        if (out_ends_with(field->name, "_ms"))
+            size -= strlen("_ms");
+        (void)snprintf(label, sizeof label, "%.*s", (int)size, field->name);
+        out_put_field(f, label, text, strlen(text));
+    }
+}
+
 void out_put_briefing(FILE *f, const strata_task_details *d, bool all)
 {
+    put_plain_fields(f, &d->task);
     (void)out_put_rules(f, "rules      ", &d->rules);
     if (d->rules.review == STRATA_YES && !d->task.finished)
         (void)fputs(

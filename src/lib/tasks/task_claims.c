@@ -1,7 +1,7 @@
 /*
  * task_claims.c - claiming a given task, and keeping it.
  *
- * The ledger first accepts a claim, a checkpoint or an end (claims.h). Then task_outcomes.c copies
+ * The ledger first accepts a claim, a checkpoint or an end (claims.h). Then task_mirror.c copies
  * the result into the channel. A task for `agent@copy` belongs to that agent on that copy, without
  * a claim.
  */
@@ -29,7 +29,7 @@ static int await_records(strata *s, const char *id, char entity[ST_NUMBERED_SIZE
         s->log.env->sleep_ns(s->log.env->ctx, ST_RECORDS_LOOK_MS * ST_NS_PER_MS);
         code = find_entity(s, id, entity);
     }
-    return code == STRATA_OK ? st_task_copy_one(s, entity, true) : code;
+    return code == STRATA_OK ? st_task_mirror_one(s, entity, true) : code;
 }
 
 int st_task_now(strata *s, const char *id, struct st_task_now *out)

@@ -82,7 +82,7 @@ static int check_room(strata *s, const struct st_grant *g)
         return STRATA_OK;
     snprintf(entity[0], sizeof entity[0], "%s", g->claim.name);
     /* Work ahead leaves one place to the tasks that it waits for. */
-    int code = st_limits_filter(s, entity, &count, g->claim.token, g->ahead);
+    int code = st_at_once_filter(s, entity, &count, g->claim.token, g->ahead);
     return code == STRATA_OK && count == 0 ? ST_GRANT_REFUSED : code;
 }
 

@@ -247,37 +247,69 @@ int strata_agent_free(strata *s, const char *agent, const char *why, strata_free
     return code == STRATA_OK ? strata_holdings_release(s, agent, kinds, &count) : code;
 }
 
+/* Gives the token of the agent's claim, or 0 if the task is not claimed. */
+static int check_handoff(strata *s, const char *id, const char *to, struct st_task_now *now,
+                         uint64_t *token)
+{
+    if (st_agent_check(st_str_of(to)) != ST_OK)
+        return st_lib_fail(s, ST_INVALID, "'%.80s' is not an agent's name", to);
+
+    int code = st_task_now(s, id, now);
+    if (code != STRATA_OK)
+        return code;
+    if (now->t.finished || now->t.in_review)
+        return st_task_over(s, &now->t);
+
+    code = st_task_own_token(s, now->entity, false, token);
+    if (code == STRATA_OK && *token != 0)
+        code = st_lib_confirm(s); /* the release will need the ledger */
+    return st_task_explain_loss(s, now->entity, code);
+}
+
+/* The task has the assignment and the note already. So a full inbox, or a note that is too long for
+ * a message, is no error. */
+static int tell_receiver(strata *s, const char *entity, const char *to, const char *note)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    if (note != NULL)
+        st_buf_printf(&text, "I hand task %s over to you: %s", entity + 1, note);
+    else
+        st_buf_printf(&text, "I hand task %s over to you.", entity + 1);
+    if (text.failed)
+        return st_lib_no_memory(s);
+
+    char id[STRATA_TASK_SIZE];
+    int code = strata_message_send(s, to, text.p, text.n, true, id);
+    if (code != STRATA_LIMIT)
+        return code;
+
+    st_lib_notice(s, "%s was not told: %s", to, s->error.message);
+    return STRATA_OK;
+}
+
 /* The assignment comes before the release, so that no third agent gets the task in between. */
 int strata_task_handoff(strata *s, const char *id, const char *to, const char *note)
 {
-    strata_task_change change = {.size = sizeof change,
-                                 .agent = to,
-                                 .priority = STRATA_PRIORITY_NONE,
-                                 .not_before_ms = UINT64_MAX};
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    char why[ST_AGENT_SIZE_MAX + 32], message[STRATA_TASK_SIZE];
     struct st_task_now now;
     uint64_t token = 0;
-    bool noted = note != NULL && note[0] != '\0';
-    if (st_agent_check(st_str_of(to)) != ST_OK)
-        return st_lib_fail(s, ST_INVALID, "'%.80s' is not an agent's name", to);
-    int code = st_task_now(s, id, &now);
-    if (code != STRATA_OK || now.t.finished || now.t.in_review)
-        return code != STRATA_OK ? code : st_task_over(s, &now.t);
-    code = st_task_explain_loss(s, now.entity, st_task_own_token(s, now.entity, false, &token));
-    if (code == STRATA_OK && noted)
-        code = strata_task_comment(s, now.entity, note);
-    if (code == STRATA_OK)
-        code = strata_task_update(s, now.entity, &change, 0);
+    int code = check_handoff(s, id, to, &now, &token);
     if (code != STRATA_OK)
         return code;
+
+    strata_task_change change = strata_task_no_change();
+    change.agent = to;
+    if (note != NULL && note[0] != '\0')
+        change.comment = note;
+    code = strata_task_update(s, now.entity, &change, 0);
+    if (code != STRATA_OK)
+        return code;
+
+    char why[ST_AGENT_SIZE_MAX + 32];
     snprintf(why, sizeof why, "handed over to %s", to);
     if (token != 0)
         code = release(s, now.entity, token, why);
-    st_buf_printf(&text, "I hand task %s over to you%s%s", now.entity + 1, noted ? ": " : ".",
-                  noted ? note : "");
     if (code == STRATA_OK)
-        code = strata_message_send(s, to, text.p, text.n, true, message);
+        code = tell_receiver(s, now.entity, to, change.comment);
 
     char hint[sizeof s->error.hint];
     snprintf(hint, sizeof hint, "`strata show %s` shows whether you still hold it", now.entity + 1);

@@ -41,7 +41,7 @@ static int check_ready(strata *s, const strata_task_query *q, struct st_grant *g
         code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    enum st_code got = st_task_copied(s, entity, &known, NULL);
+    enum st_code got = st_task_mirrored(s, entity, &known, NULL);
     *copied = known >= position;
     if (got == ST_OK && *copied)
         got = st_task_may_take(s, q, entity, ready);
@@ -147,7 +147,7 @@ static int keep_taken(struct taking *t, struct st_grant *g)
     if (code == STRATA_OK && !copied) {
         code = st_task_settle(t->s);
         if (code == STRATA_OK)
-            code = st_task_copy_one(t->s, g->claim.name, true);
+            code = st_task_mirror_one(t->s, g->claim.name, true);
         if (code == STRATA_OK)
             code = check_ready(t->s, t->q, g, &copied, &ready);
     }
@@ -163,7 +163,7 @@ static int foresee_rules(struct taking *t, struct st_candidates *c, uint64_t *te
 {
     size_t before = c->count;
     strata_rules rules = {0};
-    int code = st_limits_filter(t->s, c->entities, &c->count, UINT64_MAX, 0);
+    int code = st_at_once_filter(t->s, c->entities, &c->count, UINT64_MAX, 0);
     snprintf(t->limit, sizeof t->limit, "%.150s", c->count < before ? t->s->error.message : "");
     if (code != STRATA_OK || c->count == 0 || *term_ms != 0)
         return code;
@@ -187,7 +187,7 @@ static int ask_for(struct taking *t, struct st_candidates *c, const char **names
                               term_ms, t->run, &g.claim);
     bool opened = false;
     if (g.claim.ended != NULL && (code == STRATA_OK || g.claim.none_free)) {
-        (void)st_task_copy_one(t->s, g.claim.ended, g.claim.none_free);
+        (void)st_task_mirror_one(t->s, g.claim.ended, g.claim.none_free);
         (void)st_task_follow_reopening(t->s, g.claim.ended, &opened);
     }
     if (code == STRATA_OK)

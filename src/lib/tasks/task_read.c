@@ -1,195 +1,13 @@
-/* task_read.c - finding and reading one task, and what it waits for. */
+/*
+ * task_read.c - reading the fields of one task, and what it waits for.
+ *
+ * Callers allocate strata_task, so it cannot grow. The values that it has no member for follow the
+ * last entry of `depends`: a name, its text, the next name, and finally NULL. If `depends` is NULL,
+ * there are none.
+ */
 #include "lib/tasks/tasks.h"
 
-#include "core/state_rows.h"
-#include "store/log/redaction.h"
-
-#include <inttypes.h>
 #include <stdio.h>
-
-/* --- names ------------------------------------------------------------------------------------ */
-
-void st_task_id_text(struct st_task_id id, char out[ST_NUMBERED_SIZE + 1])
-{
-    snprintf(out, ST_NUMBERED_SIZE + 1, "#%" PRIu64 "%s%.*s", id.number, id.suffix.n > 0 ? "@" : "",
-             (int)id.suffix.n, id.suffix.p);
-}
-
-const char *st_task_name(strata *s, struct st_str entity)
-{
-    struct st_task_id id;
-    if (!st_task_id_parse(entity, &id))
-        return "";
-    return st_arena_text(&s->arena, (struct st_str){entity.p + 1, entity.n - 1});
-}
-
-struct name_search {
-    struct st_task_id wanted;
-    size_t count;
-    char found[ST_NUMBERED_SIZE + 1];
-    char all[256]; /* what fits, for the error */
-    bool exact;
-};
-
-static enum st_code visit_name(void *arg, struct st_str key, struct st_str value)
-{
-    struct name_search *n = arg;
-    struct st_task_id id;
-    (void)value;
-    if (!st_task_id_take(key, 2, &id))
-        return ST_DAMAGED;
-    bool exact = st_str_equal(id.suffix, n->wanted.suffix);
-    bool fits = id.suffix.n >= n->wanted.suffix.n &&
-                (n->wanted.suffix.n == 0 ||
-                 memcmp(id.suffix.p, n->wanted.suffix.p, n->wanted.suffix.n) == 0);
-    if (!fits || n->exact)
-        return ST_OK;
-    n->exact = exact;
-    n->count = exact ? 1 : n->count + 1;
-    st_task_id_text(id, n->found);
-    size_t used = strlen(n->all);
-    snprintf(n->all + used, sizeof n->all - used, "%s%s", used > 0 ? ", " : "", n->found + 1);
-    return ST_OK;
-}
-
-static int name_not_found(strata *s, const char *id, const struct name_search *n)
-{
-    st_lib_fail(s, ST_NOT_FOUND, "there is no task %.90s", id);
-    char hint[300];
-    snprintf(hint, sizeof hint, "there is %s, made on another copy", n->all);
-    st_lib_hint(s, n->count > 0 ? hint : "`strata list` shows what there is");
-    return ST_NOT_FOUND;
-}
-
-/* Two copies may each have added a task with one key. Then the key names neither of them. */
-static int find_by_key(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1])
-{
-    enum st_code code = st_task_keyed(s, key, entity);
-    if (code == ST_NOT_FOUND) {
-        st_lib_fail(s, ST_NOT_FOUND, "no task has the key '%.90s'", key);
-        st_lib_hint(s, "`strata list` shows what there is");
-        return ST_NOT_FOUND;
-    }
-    if (code != ST_OK)
-        return st_lib_index_fault(s, code);
-
-    char other[ST_NUMBERED_SIZE + 1];
-    strcpy(other, entity);
-    code = st_task_list_next(s, st_task_key_keyed, key, other);
-    if (code == ST_NOT_FOUND)
-        return STRATA_OK;
-    if (code != ST_OK)
-        return st_lib_index_fault(s, code);
-
-    st_lib_fail(s, ST_INVALID, "the tasks %s and %s both have the key '%.90s'", entity + 1,
-                other + 1, key);
-    st_lib_hint(s, "nothing was done; give the number");
-    return ST_INVALID;
-}
-
-int st_number_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
-{
-    struct name_search n = {.count = 0};
-    char text[ST_NUMBERED_SIZE + 1];
-    if (id == NULL)
-        id = "";
-    if (st_text_starts(st_str_of(id), "key:"))
-        return find_by_key(s, id + strlen("key:"), entity);
-
-    int size = snprintf(text, sizeof text, "#%s", id[0] == '#' ? id + 1 : id);
-    if (size < 2 || (size_t)size >= sizeof text || !st_task_id_parse(st_str_of(text), &n.wanted)) {
-        st_lib_fail(s, ST_INVALID, "'%.90s' is not the name of a task", id);
-        st_lib_hint(s, "give a number, as 143 or 143@pi, or a key, as key:PR-7");
-        return ST_INVALID;
-    }
-    ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
-    st_task_key(&key, (struct st_task_id){.number = n.wanted.number, .suffix = {"", 0}});
-    const struct st_kv *kv = st_index_kv(s->index);
-    enum st_code code = key.failed ? ST_NO_MEMORY
-                                   : kv->scan(kv->ctx, (struct st_str){key.p, key.n - 1},
-                                              ST_STR(""), visit_name, &n);
-    if (code != ST_OK)
-        return st_lib_index_fault(s, code);
-    if (n.count == 0 || (n.wanted.suffix.n == 0 && !n.exact))
-        return name_not_found(s, id, &n);
-    if (n.count > 1) {
-        st_lib_fail(s, ST_INVALID, "%.90s can be %s", id, n.all);
-        st_lib_hint(s, "nothing was done; give the whole name");
-        return ST_INVALID;
-    }
-    strcpy(entity, n.found);
-    return STRATA_OK;
-}
-
-int st_task_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
-{
-    struct st_task t;
-    int code = st_number_find(s, id, entity);
-    if (code == STRATA_OK)
-        code = st_task_code(s, st_task_summary(s, entity, &t));
-    if (code != STRATA_OK || !t.is_message)
-        return code;
-    st_lib_fail(s, ST_NOT_FOUND, "%s is a message, not a task", entity + 1);
-    st_lib_hint(s, "`strata inbox` shows your messages, `strata list` the tasks");
-    return ST_NOT_FOUND;
-}
-
-struct next_id {
-    size_t prefix;
-    char *entity;
-};
-
-static enum st_code visit_next(void *arg, struct st_str key, struct st_str value)
-{
-    const struct next_id *n = arg;
-    struct st_task_id id;
-    (void)value;
-    if (!st_task_id_take(key, n->prefix, &id))
-        return ST_DAMAGED;
-    st_task_id_text(id, n->entity);
-    return ST_SCAN_STOP;
-}
-
-enum st_code st_task_list_next(strata *s, void (*list)(struct st_buf *, struct st_str),
-                               const char *name, char entity[ST_NUMBERED_SIZE + 1])
-{
-    ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
-    const struct st_kv *kv = st_index_kv(s->index);
-    struct st_task_id id;
-    list(&key, st_str_of(name));
-    struct next_id n = {key.n, entity};
-    if (st_task_id_parse(st_str_of(entity), &id)) {
-        st_row_add_u64(&key, id.number);
-        st_row_add_name(&key, id.suffix);
-    }
-    if (key.failed)
-        return ST_NO_MEMORY;
-    entity[0] = '\0';
-    enum st_code code =
-        kv->scan(kv->ctx, (struct st_str){key.p, n.prefix}, st_buf_str(&key), visit_next, &n);
-    return code == ST_OK && entity[0] == '\0' ? ST_NOT_FOUND : code;
-}
-
-/* A redaction changes the stored key, but the same `add` must still find its task. */
-static enum st_code find_by_redacted_key(strata *s, const char *key,
-                                         char entity[ST_NUMBERED_SIZE + 1])
-{
-    ST_AUTO(st_redactions_release) struct st_redactions set = st_redactions_load(&s->log);
-    char stored[ST_NAME_SIZE_MAX + 1];
-    (void)snprintf(stored, sizeof stored, "%s", key);
-    if (st_redact_bytes(&set, stored, strlen(stored)) > 0)
-        return st_task_list_next(s, st_task_key_keyed, stored, entity);
-    return set.failed ? ST_NO_MEMORY : ST_NOT_FOUND;
-}
-
-enum st_code st_task_keyed(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1])
-{
-    entity[0] = '\0';
-    enum st_code code = st_task_list_next(s, st_task_key_keyed, key, entity);
-    return code == ST_NOT_FOUND ? find_by_redacted_key(s, key, entity) : code;
-}
-
-/* --- reading ---------------------------------------------------------------------------------- */
 
 enum st_code st_task_summary(strata *s, const char *entity, struct st_task *out)
 {
@@ -197,9 +15,44 @@ enum st_code st_task_summary(strata *s, const char *entity, struct st_task *out)
     return st_task_read(st_index_kv(s->index), st_str_of(entity), &key, out);
 }
 
+enum st_code st_task_shown(strata *s, const char *entity, const char *attribute, struct st_str *out,
+                           struct st_attribute *a)
+{
+    *out = ST_STR("");
+    enum st_code code = st_attribute_read(st_index_kv(s->index), st_str_of(entity),
+                                          st_str_of(attribute), &s->read, a);
+    if (code == ST_OK && a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE)
+        *out = a->items[a->shown].value;
+    return code;
+}
+
+uint64_t st_task_number_in(struct st_str v)
+{
+    uint64_t n = 0;
+    for (size_t i = 0; i < v.n && v.p[i] >= '0' && v.p[i] <= '9' && i < 16; i++)
+        n = n * 10 + (uint64_t)(v.p[i] - '0');
+    return n;
+}
+
+enum st_code st_task_shown_number(strata *s, const char *entity, const char *attribute,
+                                  uint64_t *out, struct st_dot *dot)
+{
+    struct st_str v;
+    struct st_attribute a;
+    enum st_code code = st_task_shown(s, entity, attribute, &v, &a);
+    *out = st_task_number_in(v);
+    if (dot != NULL)
+        *dot = code == ST_OK && v.n > 0 ? a.items[a.shown].dot : (struct st_dot){.counter = 0};
+    return code;
+}
+
+/* --- the whole task --------------------------------------------------------------------------- */
+
 struct filling {
     strata *s;
     strata_task *out;
+    const char **extras; /* names and texts in turn; room for all fields */
+    size_t extra_count;
     bool failed;
 };
 
@@ -225,6 +78,8 @@ static void fill_depends(struct filling *f, const struct st_attribute *a)
                                    ? (struct st_str){item->value.p + 1, item->value.n - 1}
                                    : item->value);
     }
+    if (list != NULL)
+        list[n] = NULL;
     f->out->depends = list;
     f->out->depends_count = n;
 }
@@ -240,50 +95,150 @@ static size_t shown_state(const struct st_attribute *a)
     return best;
 }
 
+static const char *name_of_task(struct filling *f, struct st_str entity)
+{
+    const char *name = st_task_name(f->s, entity);
+    f->failed = f->failed || name == NULL;
+    return name != NULL ? name : "";
+}
+
+static void add_extra(struct filling *f, const strata_task_field *field, struct st_str value)
+{
+    if ((field->flags & (STRATA_FIELD_INTERNAL | STRATA_FIELD_LIST)) != 0)
+        return;
+
+    bool is_task = field->type == STRATA_FIELD_TASK;
+    f->extras[f->extra_count++] = field->name;
+    f->extras[f->extra_count++] = is_task ? name_of_task(f, value) : text_of(f, value);
+}
+
+static void fill_value(struct filling *f, enum st_field_id field, const struct st_item *item)
+{
+    strata_task *t = f->out;
+    struct st_str value = item->value;
+    switch (field) {
+    case ST_TASK_FIELD_TITLE:
+        t->title = text_of(f, value);
+        t->created_ms = item->time.ms;
+        t->author = text_of(f, item->agent);
+        break;
+    case ST_TASK_FIELD_STATE:
+        t->state = text_of(f, value);
+        break;
+    case ST_TASK_FIELD_PARENT:
+        t->parent = name_of_task(f, value);
+        break;
+    case ST_TASK_FIELD_RESULT:
+        t->result = text_of(f, value);
+        t->result_size = value.n;
+        break;
+    case ST_TASK_FIELD_REASON:
+        t->reason = text_of(f, value);
+        break;
+    case ST_TASK_FIELD_BEADS:
+        t->imported = text_of(f, value);
+        t->imported_size = value.n;
+        break;
+    case ST_TASK_FIELD_DATA:
+        t->data = text_of(f, value);
+        t->data_size = value.n;
+        break;
+    case ST_TASK_FIELD_CHECKPOINT:
+        t->checkpoint = text_of(f, value);
+        t->checkpoint_size = value.n;
+        break;
+    case ST_TASK_FIELD_CHANNEL:
+    case ST_TASK_FIELD_AGENT:
+    case ST_TASK_FIELD_KEY:
+    case ST_TASK_FIELD_PRIORITY:
+        break; /* the summary has them */
+    case ST_TASK_FIELD_RETRIES:
+        t->retries = st_task_number_in(value);
+        add_extra(f, &st_task_fields[field], value);
+        break;
+    default:
+        add_extra(f, &st_task_fields[field], value);
+    }
+}
+
 static enum st_code fill_attribute(void *arg, const struct st_attribute *a)
 {
     struct filling *f = arg;
-    strata_task *t = f->out;
-    struct st_str name = a->attribute;
-    t->pending = t->pending || a->pending;
-#define IS(text) st_str_equal(name, ST_STR(text))
-    if (IS("depends")) {
+    f->out->pending = f->out->pending || a->pending;
+
+    enum st_field_id field = st_task_field_of(a->attribute);
+    size_t shown = field == ST_TASK_FIELD_STATE ? shown_state(a) : a->shown;
+    bool has_value = shown < a->count && a->items[shown].kind == ST_ITEM_VALUE;
+    if (field == ST_TASK_FIELD_DEPENDS)
         fill_depends(f, a);
-        return f->failed ? ST_NO_MEMORY : ST_OK;
-    }
-    size_t shown = IS("state") ? shown_state(a) : a->shown;
-    if (shown >= a->count || a->items[shown].kind != ST_ITEM_VALUE)
-        return ST_OK;
-    struct st_str v = a->items[shown].value;
-    if (IS("title")) {
-        t->title = text_of(f, v);
-        t->created_ms = a->items[shown].time.ms;
-        t->author = text_of(f, a->items[shown].agent);
-    } else if (IS("state")) {
-        t->state = text_of(f, v);
-    } else if (IS("parent")) {
-        t->parent = st_task_name(f->s, v);
-        f->failed = f->failed || t->parent == NULL;
-    } else if (IS("result")) {
-        t->result = text_of(f, v);
-        t->result_size = v.n;
-    } else if (IS("reason")) {
-        t->reason = text_of(f, v);
-    } else if (IS("retries")) {
-        for (size_t i = 0; i < v.n && i < 9 && v.p[i] >= '0' && v.p[i] <= '9'; i++)
-            t->retries = t->retries * 10 + (uint64_t)(v.p[i] - '0');
-    } else if (IS("beads")) {
-        t->imported = text_of(f, v);
-        t->imported_size = v.n;
-    } else if (IS("data")) {
-        t->data = text_of(f, v);
-        t->data_size = v.n;
-    } else if (IS("checkpoint")) {
-        t->checkpoint = text_of(f, v);
-        t->checkpoint_size = v.n;
-    }
-#undef IS
+    else if (field != ST_TASK_FIELDS_MAX && has_value)
+        fill_value(f, field, &a->items[shown]);
+
     return f->failed ? ST_NO_MEMORY : ST_OK;
+}
+
+/* Puts the extra values behind the dependencies; see the head of this file. */
+static void attach_extras(struct filling *f)
+{
+    strata_task *t = f->out;
+    size_t count = t->depends_count + f->extra_count;
+    const char **list = st_arena_take(&f->s->arena, (count + 1) * sizeof *list);
+    if (list == NULL) {
+        f->failed = true;
+        return;
+    }
+
+    if (t->depends_count > 0)
+        memcpy(list, t->depends, t->depends_count * sizeof *list);
+    memcpy(list + t->depends_count, f->extras, f->extra_count * sizeof *list);
+    list[count] = NULL;
+    t->depends = list;
+}
+
+static const char *extra_value(const strata_task *t, const char *name)
+{
+    if (t->depends == NULL)
+        return "";
+
+    for (const char *const *pair = t->depends + t->depends_count; pair[0] != NULL; pair += 2)
+        if (strcmp(pair[0], name) == 0)
+            return pair[1];
+    return "";
+}
+
+const char *strata_task_value(const strata_task *t, const char *name)
+{
+    static const char *const priorities[ST_PRIORITY_MAX + 1] = {"0", "1", "2", "3", "4"};
+    switch (st_task_field_of(st_str_of(name))) {
+    case ST_TASK_FIELDS_MAX:
+        return NULL;
+    case ST_TASK_FIELD_TITLE:
+        return t->title;
+    case ST_TASK_FIELD_STATE:
+        return t->state;
+    case ST_TASK_FIELD_CHANNEL:
+        return t->channel;
+    case ST_TASK_FIELD_AGENT:
+        return t->agent;
+    case ST_TASK_FIELD_KEY:
+        return t->key;
+    case ST_TASK_FIELD_PRIORITY:
+        return priorities[t->priority];
+    case ST_TASK_FIELD_PARENT:
+        return t->parent;
+    case ST_TASK_FIELD_RESULT:
+        return t->result;
+    case ST_TASK_FIELD_REASON:
+        return t->reason;
+    case ST_TASK_FIELD_BEADS:
+        return t->imported;
+    case ST_TASK_FIELD_DATA:
+        return t->data;
+    case ST_TASK_FIELD_CHECKPOINT:
+        return t->checkpoint;
+    default:
+        return extra_value(t, name);
+    }
 }
 
 const char *st_task_state_word(const struct st_task *t, bool claimed, uint64_t now_ms)
@@ -301,7 +256,8 @@ const char *st_task_state_word(const struct st_task *t, bool claimed, uint64_t n
 
 enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
 {
-    struct filling f = {.s = s, .out = out};
+    const char *extras[2 * ST_TASK_FIELDS_MAX];
+    struct filling f = {.s = s, .out = out, .extras = extras};
     struct st_task t;
     ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
     *out = (strata_task){.title = "",
@@ -340,6 +296,8 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
         code = st_attribute_each(st_index_kv(s->index), entity, ST_STR(""), ST_STR(""), &s->read,
                                  fill_attribute, &f);
     }
+    if (code == ST_OK && f.extra_count > 0)
+        attach_extras(&f);
     if (code == ST_OK && t.state == ST_TASK_OPEN)
         out->state = st_task_state_word(&t, out->token != 0, s->log.env->wall_ms(s->log.env->ctx));
     return code == ST_OK && f.failed ? ST_NO_MEMORY : code;
@@ -391,8 +349,8 @@ static int visit_unsettled(struct awaited *w, const char *entity)
     if (got == ST_NOT_FOUND) {
         on.id = entity + 1;
         on.state = "unknown";
-    } else if (got != ST_OK || strcmp(on.state, "done") == 0 ||
-               strcmp(on.state, "cancelled") == 0) {
+    } else if (got != ST_OK || st_task_is(&on, ST_TASK_DONE) ||
+               st_task_is(&on, ST_TASK_CANCELLED)) {
         return st_task_code(w->s, got);
     }
     int code = w->visit(w->arg, &on);

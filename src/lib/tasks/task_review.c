@@ -1,37 +1,32 @@
 /*
  * task_review.c - comments and reviews.
  *
- * For the ledger, work in review is done. Only the channel says "review" (task_outcomes.c), and a
+ * For the ledger, work in review is done. Only the channel says "review" (task_mirror.c), and a
  * decision is a record of the channel. So of two decisions on one copy, the first wins.
  */
 #include "lib/tasks/tasks.h"
 
 #include <stdio.h>
 
-static int check_comment(strata *s, const char *what, const char *text)
+int st_comment_check(strata *s, const char *what, const char *text)
 {
     if (st_task_blank(text))
         return st_lib_fail(s, ST_INVALID, "the %s is empty", what);
     return st_lib_value(s, what, st_str_of(text));
 }
 
-/* Comments are members, and a member replaces an equal one. So newlines make a repeated text distinct.
- * Readers drop them. */
-struct comment {
-    struct st_op *op;
-    struct st_buf text;
-};
-
-static void comment_release(struct comment *c)
+void st_comment_release(struct st_comment *c)
 {
     st_buf_release(&c->text);
 }
 
-static int make_distinct(strata *s, void *arg)
+/* Comments are members, and a member replaces an equal one. So newlines make a repeated text distinct.
+ * Readers drop them. */
+int st_comment_make_distinct(strata *s, void *comment)
 {
     ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
     const struct st_kv *kv = st_index_kv(s->index);
-    struct comment *c = arg;
+    struct st_comment *c = comment;
     struct st_str row;
     for (st_buf_add_str(&c->text, c->op->value);; st_buf_add_char(&c->text, '\n')) {
         c->op->value = st_buf_str(&c->text);
@@ -57,11 +52,16 @@ static void tell(strata *s, const char *agent, const char *lead, const char *ent
         st_lib_notice(s, "%s was not told: %s", agent, s->error.message);
 }
 
+void st_comment_tell(strata *s, const char *holder, const char *entity, const char *text)
+{
+    tell(s, holder, "On", entity, text);
+}
+
 int strata_task_comment(strata *s, const char *id, const char *text)
 {
     char entity[ST_NUMBERED_SIZE + 1], holder[ST_AGENT_SIZE_MAX + 1];
     strata_task t;
-    int code = check_comment(s, "comment", text);
+    int code = st_comment_check(s, "comment", text);
     if (code == STRATA_OK)
         code = strata_task_get(s, id, &t);
     if (code != STRATA_OK)
@@ -70,16 +70,16 @@ int strata_task_comment(strata *s, const char *id, const char *text)
     snprintf(holder, sizeof holder, "%s", t.holder);
     struct st_op op = st_task_op(ST_OP_ADD, entity, "comment", st_str_of(text));
     struct st_record r = st_lib_record(s, &op, 1);
-    ST_AUTO(comment_release) struct comment comment = {&op, st_buf_new()};
-    code = st_lib_append(s, &r, make_distinct, &comment, 0);
+    ST_AUTO(st_comment_release) struct st_comment comment = {&op, st_buf_new()};
+    code = st_lib_append(s, &r, st_comment_make_distinct, &comment, 0);
     if (code == STRATA_OK)
-        tell(s, holder, "On", entity, text);
+        st_comment_tell(s, holder, entity, text);
     return code;
 }
 
 struct review {
     const char *entity;
-    struct comment *comment;
+    struct st_comment *comment;
     bool agent_accepts;
     char submitter[ST_AGENT_SIZE_MAX + 1];
 };
@@ -112,7 +112,7 @@ static int check_review(strata *s, void *arg)
         st_lib_hint(s, "nothing was recorded; another agent or a person has to accept it");
         return STRATA_DENIED;
     }
-    return make_distinct(s, r->comment);
+    return st_comment_make_distinct(s, r->comment);
 }
 
 int strata_task_review(strata *s, const char *id, bool accept, const char *person, const char *text)
@@ -120,7 +120,7 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
     struct st_task_now now;
     struct review review = {.entity = now.entity, .agent_accepts = accept && person == NULL};
     bool comments = !accept || !st_task_blank(text), opened;
-    int code = comments ? check_comment(s, "reason", text) : STRATA_OK;
+    int code = comments ? st_comment_check(s, "reason", text) : STRATA_OK;
     if (code == STRATA_OK && person != NULL)
         code = st_lib_name(s, "person's name", person);
     if (code == STRATA_OK)
@@ -136,7 +136,7 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
         st_task_op(ST_OP_UNSET, now.entity, "result", st_str_of(NULL)),
     };
     struct st_record r = st_lib_record(s, ops, accept ? 2U + comments : sizeof ops / sizeof *ops);
-    ST_AUTO(comment_release) struct comment comment = {&ops[2], st_buf_new()};
+    ST_AUTO(st_comment_release) struct st_comment comment = {&ops[2], st_buf_new()};
     review.comment = &comment;
     code = st_lib_append(s, &r, check_review, &review, 0);
     if (code != STRATA_OK)

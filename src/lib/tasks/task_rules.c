@@ -4,32 +4,25 @@
  * The rules of a task or group are its attributes. Those of the workspace are the same attributes of
  * ST_RULES_ENTITY. For a channel, a space and its name follow: "at_once deploy".
  */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/task_draft.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-/* More attempts or claims than this are no limit. */
-#define COUNT_MAX 1000000
-
+/* strata_rules cannot grow, so these are all its members. Their bounds are in core/task_fields.c. */
 static const struct rule {
-    const char *attribute;
+    enum st_field_id field;
     size_t offset;
-    uint64_t max;
-    const char *range;
-} rules[ST_RULE_COUNT] = {
-    {"review", offsetof(strata_rules, review), STRATA_NO, "review is yes or no"},
-    {"term_ms", offsetof(strata_rules, term_ms), ST_TERM_MS_MAX, "a term is 30 days at most"},
-    {"timeout_ms", offsetof(strata_rules, timeout_ms), ST_TERM_MS_MAX,
-     "a timeout is 30 days at most"},
-    {"attempts", offsetof(strata_rules, attempts), COUNT_MAX,
-     "a task has a million attempts at most"},
-    {"at_once", offsetof(strata_rules, at_once), COUNT_MAX, "a limit is a million tasks at most"},
+} rules[] = {
+    {ST_TASK_FIELD_REVIEW, offsetof(strata_rules, review)},
+    {ST_TASK_FIELD_TERM_MS, offsetof(strata_rules, term_ms)},
+    {ST_TASK_FIELD_TIMEOUT_MS, offsetof(strata_rules, timeout_ms)},
+    {ST_TASK_FIELD_ATTEMPTS, offsetof(strata_rules, attempts)},
+    {ST_TASK_FIELD_AT_ONCE, offsetof(strata_rules, at_once)},
 };
-#define REVIEW 0
+#define RULE_COUNT (sizeof rules / sizeof *rules)
 
-static uint64_t *field(strata_rules *r, size_t rule)
+static uint64_t *member(strata_rules *r, size_t rule)
 {
     return (uint64_t *)(void *)((char *)r + rules[rule].offset);
 }
@@ -37,15 +30,15 @@ static uint64_t *field(strata_rules *r, size_t rule)
 /* --- reading ---------------------------------------------------------------------------------- */
 
 /* 0 for anything that is not a valid value. */
-static uint64_t value_of(size_t rule, const struct st_attribute *a)
+static uint64_t value_of(const strata_task_field *field, const struct st_attribute *a)
 {
     uint64_t n;
     if (a->shown >= a->count || a->items[a->shown].kind != ST_ITEM_VALUE)
         return 0;
     struct st_str v = a->items[a->shown].value;
-    if (rule == REVIEW)
+    if (field->type == STRATA_FIELD_YES_NO)
         return st_str_equal(v, ST_STR("yes")) ? STRATA_YES : STRATA_NO;
-    return st_take_digits(&v, rules[rule].max, &n) && v.n == 0 ? n : 0;
+    return st_take_digits(&v, field->max, &n) && v.n == 0 ? n : 0;
 }
 
 struct rule_reading {
@@ -57,11 +50,16 @@ struct rule_reading {
 static enum st_code read_rule(void *arg, const struct st_attribute *a)
 {
     struct rule_reading *r = arg;
-    struct st_str channel = a->attribute, name = st_take_until(&channel, ' ');
-    for (size_t i = 0; i < ST_RULE_COUNT && (channel.n == 0 || st_str_equal(channel, r->channel));
-         i++)
-        if (st_str_equal(name, st_str_of(rules[i].attribute)) && value_of(i, a) != 0)
-            *field(&r->found, i) = value_of(i, a);
+    struct st_str channel = a->attribute;
+    enum st_field_id field = st_task_field_of(st_take_until(&channel, ' '));
+    if (channel.n > 0 && !st_str_equal(channel, r->channel))
+        return ST_OK;
+
+    for (size_t i = 0; i < RULE_COUNT; i++) {
+        uint64_t value = rules[i].field == field ? value_of(&st_task_fields[field], a) : 0;
+        if (value != 0)
+            *member(&r->found, i) = value;
+    }
     return ST_OK;
 }
 
@@ -138,22 +136,23 @@ int strata_rules_each(strata *s,
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-int st_rules_spell(strata *s, const strata_rules *change, struct st_rule_texts *out)
+void st_draft_rules(struct st_draft *d, const strata_rules *change)
 {
     strata_rules r = *change;
-    for (size_t i = 0; i < ST_RULE_COUNT; i++) {
-        uint64_t value = *field(&r, i);
-        out->attributes[i] = rules[i].attribute;
-        out->values[i] = value != 0 ? "" : NULL;
-        if (value == 0 || value == STRATA_RULE_REMOVE)
+    for (size_t i = 0; i < RULE_COUNT; i++) {
+        enum st_field_id field = rules[i].field;
+        uint64_t value = *member(&r, i);
+        bool yes_no = st_task_fields[field].type == STRATA_FIELD_YES_NO;
+        if (value == 0)
             continue;
-        if (value > rules[i].max)
-            return st_lib_fail(s, ST_LIMIT, "%s", rules[i].range);
-        snprintf(out->digits[i], sizeof out->digits[i], "%" PRIu64, value);
-        const char *word = value == STRATA_YES ? "yes" : "no";
-        out->values[i] = i == REVIEW ? word : out->digits[i];
+
+        if (value == STRATA_RULE_REMOVE)
+            st_draft_text(d, field, "", 0);
+        else if (yes_no && value <= STRATA_NO)
+            st_draft_text(d, field, value == STRATA_YES ? "yes" : "no", STRATA_NUL);
+        else
+            st_draft_number(d, field, value);
     }
-    return STRATA_OK;
 }
 
 void st_rules_warn_of_old_copies(strata *s)
@@ -179,29 +178,52 @@ void st_rules_warn_if_unclaimed(strata *s, const char *id)
                       now.t.agent);
 }
 
-int strata_rules_set(strata *s, const char *channel, const strata_rules *change)
+static int write_rules(struct st_draft *d, const char *channel)
 {
-    char names[ST_RULE_COUNT][ST_NAME_SIZE_MAX + 16];
-    struct st_op ops[ST_RULE_COUNT];
-    struct st_rule_texts texts;
-    struct st_record r = st_lib_record(s, ops, 0);
+    strata *s = d->s;
     int code = channel != NULL ? st_lib_name(s, "channel", channel) : STRATA_OK;
     if (code == STRATA_OK)
-        code = st_rules_spell(s, change, &texts);
-    for (size_t i = 0; i < ST_RULE_COUNT && code == STRATA_OK; i++) {
-        struct st_str value = st_str_of(texts.values[i]);
+        code = st_draft_check(d);
+    if (code != STRATA_OK)
+        return code;
+
+    char names[RULE_COUNT][ST_NAME_SIZE_MAX + 16];
+    struct st_op ops[RULE_COUNT];
+    struct st_record r = st_lib_record(s, ops, 0);
+    for (size_t i = 0; i < RULE_COUNT && code == STRATA_OK; i++) {
+        struct st_str value = d->values[rules[i].field];
+        const char *name = st_task_fields[rules[i].field].name;
         if (value.p == NULL)
             continue;
-        snprintf(names[i], sizeof names[i], "%s%s%s", texts.attributes[i],
-                 channel != NULL ? " " : "", channel != NULL ? channel : "");
-        code = st_lib_name(s, "rule with its channel", names[i]);
+
+        if (channel != NULL) {
+            snprintf(names[i], sizeof names[i], "%s %s", name, channel);
+            name = names[i];
+        }
+        code = st_lib_name(s, "rule with its channel", name);
         ops[r.op_count++] =
-            st_task_op(value.n > 0 ? ST_OP_SET : ST_OP_UNSET, ST_RULES_ENTITY, names[i], value);
+            st_task_op(value.n > 0 ? ST_OP_SET : ST_OP_UNSET, ST_RULES_ENTITY, name, value);
     }
     if (code != STRATA_OK || r.op_count == 0)
         return code;
+
     code = st_lib_append(s, &r, NULL, NULL, 0);
     if (code == STRATA_OK)
         st_rules_warn_of_old_copies(s);
     return code;
+}
+
+int strata_rules_set(strata *s, const char *channel, const strata_rules *change)
+{
+    struct st_draft d = {.s = s};
+    st_draft_rules(&d, change);
+    return write_rules(&d, channel);
+}
+
+int strata_rules_write(strata *s, const char *channel, const strata_field_value *values,
+                       size_t count)
+{
+    struct st_draft d = {.s = s};
+    int code = st_draft_by_name(&d, values, count, STRATA_FIELD_RULE);
+    return code == STRATA_OK ? write_rules(&d, channel) : code;
 }

@@ -2,6 +2,7 @@
 #ifndef ST_TASKS_H
 #define ST_TASKS_H
 
+#include "core/task_fields.h"
 #include "lib/ledger/claims.h"
 
 /* "2026-11-26T09:00:00.000Z" */
@@ -50,7 +51,7 @@ void st_task_id_text(struct st_task_id id, char out[ST_NUMBERED_SIZE + 1]);
 /* Brings the channels and s->held up to date with the ledger, and begins a read. */
 int st_task_begin(strata *s);
 
-/* --- task_outcomes.c -------------------------------------------------------------------------- */
+/* --- task_mirror.c -------------------------------------------------------------------------- */
 
 /* In a cluster, a record reaches the other machines within a second. A command that needs it waits
  * so long. After a minute, its machine is taken to be cut off. */
@@ -67,21 +68,16 @@ static inline bool st_task_undecided(const strata *s, int code)
 }
 /* In a cluster: copies a change of one task whose record is overdue, even if it has left the outbox.
  * If the change is `needed`, the channel has it afterwards. */
-int st_task_copy_one(strata *s, const char *entity, bool needed);
+int st_task_mirror_one(strata *s, const char *entity, bool needed);
 /* Within a read: the highest position that any machine has copied, and its record (may be NULL). */
-enum st_code st_task_copied(strata *s, const char *entity, uint64_t *position, struct st_dot *dot);
+enum st_code st_task_mirrored(strata *s, const char *entity, uint64_t *position,
+                              struct st_dot *dot);
 /* Copies all that the ledger has accepted, and the channels lack. */
-int st_task_copy_all(strata *s);
+int st_task_mirror_all(strata *s);
 /* The same after a command that the ledger has accepted. It never fails. */
 int st_task_accepted(strata *s);
-/* Within a read: the shown value, and what is live beside it in s->read. "" when there is none. */
-enum st_code st_task_shown(strata *s, const char *entity, const char *attribute, struct st_str *out,
-                           struct st_attribute *a);
-/* The same as a number. *dot (may be NULL): the record that wrote it. */
-enum st_code st_task_shown_number(strata *s, const char *entity, const char *attribute,
-                                  uint64_t *out, struct st_dot *dot);
 
-/* --- task_remote_ends.c ----------------------------------------------------------------------- */
+/* --- task_reports.c ----------------------------------------------------------------------- */
 
 /* Stores an end until the copy that decides has seen it. STRATA_CONFLICT: this claim already has
  * another report. */
@@ -108,8 +104,6 @@ int st_task_refuse_group(strata *s, const char *id);
 int st_task_own_token(strata *s, const char *entity, bool needed, uint64_t *token);
 /* Ends an attempt that did not succeed. If a rule grants more attempts, the task is ready again. */
 int st_task_attempt_failed(strata *s, const char *entity, uint64_t token, const char *reason);
-/* If the channel has opened a task that is finished in the ledger, opens it there too. */
-int st_task_follow_reopening(strata *s, const char *entity, bool *opened);
 
 /* A claim that the ledger has just granted. */
 struct st_grant {
@@ -139,6 +133,29 @@ int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct 
 /* Accepts any text. If it has no time, all of it is the reason. */
 void st_task_retry_parse(struct st_str text, uint64_t *not_before_ms, struct st_str *reason);
 
+/* --- task_reopen.c ---------------------------------------------------------------------------- */
+
+/* For a caller that opens the task in the log, and then calls st_task_follow_reopening(). Refuses
+ * without an effect if the ledger would refuse. Otherwise undoes what a cancellation left behind. */
+int st_task_prepare_reopening(strata *s, const char *entity);
+/* If the log has opened a task that is finished in the ledger, opens it there too. */
+int st_task_follow_reopening(strata *s, const char *entity, bool *opened);
+
+/* --- task_review.c ---------------------------------------------------------------------------- */
+
+/* Refuses a text that cannot be a comment. `what` names it in the error. */
+int st_comment_check(strata *s, const char *what, const char *text);
+/* The operation that adds a comment, and room for its text. */
+struct st_comment {
+    struct st_op *op;
+    struct st_buf text;
+};
+void st_comment_release(struct st_comment *c);
+/* A check for st_lib_append(): keeps the comment from replacing an equal one. */
+int st_comment_make_distinct(strata *s, void *comment);
+/* Sends a comment that is recorded to the task's holder, unless that is "" or the author. */
+void st_comment_tell(strata *s, const char *holder, const char *entity, const char *text);
+
 /* --- finding and reading ---------------------------------------------------------------------- */
 
 /* The result of a read of the index as a code of the API. */
@@ -148,8 +165,27 @@ static inline int st_task_code(strata *s, enum st_code got)
         st_lib_index_fault(s, got);
     return got;
 }
+/* Within a read: the shown value, and what is live beside it in s->read. "" when there is none. */
+enum st_code st_task_shown(strata *s, const char *entity, const char *attribute, struct st_str *out,
+                           struct st_attribute *a);
+/* The same as a number. *dot (may be NULL): the record that wrote it. */
+enum st_code st_task_shown_number(strata *s, const char *entity, const char *attribute,
+                                  uint64_t *out, struct st_dot *dot);
+/* The number that a text begins with, or 0. */
+uint64_t st_task_number_in(struct st_str text);
+/* Whether the task has ended in this way. */
+static inline bool st_task_is(const strata_task *t, enum st_task_state end)
+{
+    return t->finished && st_task_state_of(st_str_of(t->state)) == end;
+}
 /* Reads the summary of a task or message, as st_task_read() does. */
 enum st_code st_task_summary(strata *s, const char *entity, struct st_task *out);
+/* Within a read. A task that cannot be read is no group. */
+static inline bool st_task_is_group(strata *s, const char *entity)
+{
+    struct st_task t;
+    return st_task_summary(s, entity, &t) == ST_OK && t.is_group;
+}
 /* Finds the next task or message in the rows whose key is list(name) and an ID (core/task.h).
  * `entity` is the previous one, or "". ST_NOT_FOUND: there are no more. */
 enum st_code st_task_list_next(strata *s, void (*list)(struct st_buf *, struct st_str),
@@ -205,11 +241,10 @@ int st_task_may_precede(strata *s, struct st_moment first, struct st_moment then
 /* Fills d->effects. Within a read. */
 enum st_code st_task_effects(strata *s, const char *entity, strata_task_details *d);
 
-/* --- task_rules.c, task_limits.c -------------------------------------------------------------- */
+/* --- task_rules.c, task_at_once.c -------------------------------------------------------------- */
 
 /* The entity whose facts are the rules of the workspace and its channels. */
 #define ST_RULES_ENTITY "strata:rules"
-#define ST_RULE_COUNT   5
 
 /* The rules that apply to a task. at_once is the nearest limit. Within a read. */
 enum st_code st_task_rules(strata *s, const char *entity, strata_rules *out);
@@ -217,20 +252,14 @@ static inline bool st_task_last_attempt(const strata_rules *r, uint64_t retries)
 {
     return retries + 1 >= (r->attempts != 0 ? r->attempts : STRATA_TASK_RETRIES);
 }
-/* Checks a change of rules, and spells it: NULL keeps an attribute, and "" removes it. */
-struct st_rule_texts {
-    const char *attributes[ST_RULE_COUNT], *values[ST_RULE_COUNT];
-    char digits[ST_RULE_COUNT][24];
-};
-int st_rules_spell(strata *s, const strata_rules *change, struct st_rule_texts *out);
 void st_rules_warn_of_old_copies(strata *s);
 /* Warns if the task is for agent@copy, and has a limit that needs a claim. */
 void st_rules_warn_if_unclaimed(strata *s, const char *id);
 
 /* Removes from a list the tasks that a limit on claims has no room for. If it removes one, the
  * handle's error says why. It counts the claims whose token is below `token`, and `spare` more. */
-int st_limits_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *count,
-                     uint64_t token, uint64_t spare);
+int st_at_once_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *count,
+                      uint64_t token, uint64_t spare);
 
 /* --- task_upkeep.c ---------------------------------------------------------------------------- */
 
@@ -263,7 +292,7 @@ const char *st_task_loss(strata *s, const char *entity);
 /* Passes on `code`. If it is a refusal for an agent that lost the task, the error explains that. */
 int st_task_explain_loss(strata *s, const char *entity, int code);
 
-/* --- task_code.c ------------------------------------------------------------------------------ */
+/* --- task_commits.c ------------------------------------------------------------------------------ */
 
 /* Records the commit of finished work, unless the task is over. revision: see strata_task_end. */
 int st_task_record_done(strata *s, const struct st_task_now *now, const char *revision);

@@ -3,6 +3,7 @@
 
 #include "core/base64.h"
 #include "core/document.h"
+#include "core/task_fields.h"
 #include "store/log/undo_replacements.h"
 
 #include <inttypes.h>
@@ -244,15 +245,12 @@ static bool is_plain_fact(struct st_str entity)
 /* Whether Strata only shows the value, and does not act on it. */
 static bool is_free_text(const struct st_op *op)
 {
-    static const char *const read[] = {"state", "parent",  "not_before", "place",     "agent",
-                                       "to",    "channel", "term_ms",    "timeout_ms"};
     struct st_str attribute = op->attribute;
     struct st_str name = st_take_until(&attribute, ' '); /* in a rule, a channel may follow */
     if (op->value_kind == ST_VALUE_LINK)
         return st_entity_kind(op->value) == ST_ENTITY_FACT;
-    for (size_t i = 0; i < sizeof read / sizeof *read; i++)
-        if (st_str_equal(name, st_str_of(read[i])))
-            return is_plain_fact(op->entity);
+    if (st_task_field_has(name, STRATA_FIELD_ESSENTIAL))
+        return is_plain_fact(op->entity);
     return op->kind != ST_OP_VERSION;
 }
 

@@ -11,7 +11,7 @@
  *   - lapses of any token at any time, right or wrong; reopenings with any token;
  *   - in the scope with a limit of one task at once: agents take tasks over; an agent that got a
  *     task counts the held claims with a lower token at any later time, and works only if there
- *     is none (src/lib/tasks/task_limits.c);
+ *     is none (src/lib/tasks/task_at_once.c);
  *   - a copier takes the lock, reads the outbox, writes each record into the channel, says how far
  *     it came; it crashes at every point, and what it said may arrive late, again, or never.
  *

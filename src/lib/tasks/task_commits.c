@@ -1,5 +1,5 @@
 /*
- * task_code.c - the commits of tasks, and the work that an agent left uncommitted.
+ * task_commits.c - the commits of tasks, and the work that an agent left uncommitted.
  *
  * The attribute `commit` is "ID BRANCH"; the branch may be missing.
  */

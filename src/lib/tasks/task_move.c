@@ -1,5 +1,5 @@
 /*
- * task_order.c - moving a task within the order of its priority.
+ * task_move.c - moving a task within the order of its priority.
  *
  * The task gets a place between those of its new neighbours. If there is no room, the tasks before it
  * move forward.

@@ -1,5 +1,5 @@
 /*
- * task_remote_ends.c - ends of tasks that are reported on a copy that does not decide.
+ * task_reports.c - ends of tasks that are reported on a copy that does not decide.
  *
  * A report is the attribute `reported` of a task: "WORD TOKEN AGENT\nTEXT". WORD is done, failed or
  * retry. AGENT is "-" if there is none. tasks.h describes the text of a retry. The report travels
@@ -225,7 +225,7 @@ int st_task_reports_decide(strata *s)
         if (got != ST_OK)
             return got == ST_NOT_FOUND ? STRATA_OK : st_lib_index_fault(s, got);
         if (i == 0)
-            code = st_task_copy_all(s); /* brings the counts of retries up to date */
+            code = st_task_mirror_all(s); /* brings the counts of retries up to date */
         if (code != STRATA_OK || !st_ledger_here(s->ledger) || st_ledger_reach(s->ledger) != ST_OK)
             return code;
         code = decide_one(s, entity);

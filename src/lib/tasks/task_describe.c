@@ -1,4 +1,4 @@
-/* task_details.c - all that is known about one task, from one read. */
+/* task_describe.c - all that is known about one task, from one read. */
 #include "lib/tasks/tasks.h"
 
 #include <stdlib.h>

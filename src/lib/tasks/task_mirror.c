@@ -1,5 +1,5 @@
 /*
- * task_outcomes.c - copies from the ledger into the channels.
+ * task_mirror.c - copies from the ledger into the channels.
  *
  * When the ledger has accepted a checkpoint, an end or a reopening, an ordinary record repeats it
  * in the channel, so that every copy sees it. The two logs cannot be written in one step. So the
@@ -10,7 +10,7 @@
  * In a cluster, the machine that made a change copies it, and its record reaches the others. They
  * copy the change only if that record is overdue, or each machine would write one.
  *
- * Reports from copies that do not decide go the other way (task_remote_ends.c).
+ * Reports from copies that do not decide go the other way (task_reports.c).
  */
 #include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/tasks.h"
@@ -58,47 +58,16 @@ static enum st_code visit_uncopied(void *arg, struct st_str name, const struct s
     return c->count == COPIES_MAX ? ST_SCAN_STOP : ST_OK;
 }
 
-enum st_code st_task_shown(strata *s, const char *entity, const char *attribute, struct st_str *out,
-                           struct st_attribute *a)
-{
-    *out = ST_STR("");
-    enum st_code code = st_attribute_read(st_index_kv(s->index), st_str_of(entity),
-                                          st_str_of(attribute), &s->read, a);
-    if (code == ST_OK && a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE)
-        *out = a->items[a->shown].value;
-    return code;
-}
-
-static uint64_t number_of(struct st_str v)
-{
-    uint64_t n = 0;
-    for (size_t i = 0; i < v.n && v.p[i] >= '0' && v.p[i] <= '9' && i < 16; i++)
-        n = n * 10 + (uint64_t)(v.p[i] - '0');
-    return n;
-}
-
-enum st_code st_task_shown_number(strata *s, const char *entity, const char *attribute,
-                                  uint64_t *out, struct st_dot *dot)
-{
-    struct st_str v;
-    struct st_attribute a;
-    enum st_code code = st_task_shown(s, entity, attribute, &v, &a);
-    *out = number_of(v);
-    if (dot != NULL)
-        *dot = code == ST_OK && v.n > 0 ? a.items[a.shown].dot : (struct st_dot){.counter = 0};
-    return code;
-}
-
-enum st_code st_task_copied(strata *s, const char *entity, uint64_t *position, struct st_dot *dot)
+enum st_code st_task_mirrored(strata *s, const char *entity, uint64_t *position, struct st_dot *dot)
 {
     struct st_str shown;
     struct st_attribute a;
     enum st_code code = st_task_shown(s, entity, "copied", &shown, &a);
     *position = 0;
     for (size_t i = 0; code == ST_OK && i < a.count; i++) {
-        if (a.items[i].kind != ST_ITEM_VALUE || number_of(a.items[i].value) < *position)
+        if (a.items[i].kind != ST_ITEM_VALUE || st_task_number_in(a.items[i].value) < *position)
             continue;
-        *position = number_of(a.items[i].value);
+        *position = st_task_number_in(a.items[i].value);
         if (dot != NULL)
             *dot = a.items[i].dot;
     }
@@ -136,7 +105,7 @@ static int look_at(strata *s, struct copy *c, uint64_t patience_ms)
     uint64_t position;
     struct st_dot copied = {0};
     struct st_task t;
-    enum st_code code = st_task_copied(s, c->entity, &position, &copied);
+    enum st_code code = st_task_mirrored(s, c->entity, &position, &copied);
     c->awaited = position < c->kept.position && is_awaited(s, &c->kept, patience_ms);
     c->due = position < c->kept.position && !c->awaited;
     if (code == ST_OK && c->due)
@@ -305,7 +274,7 @@ static bool confirm_copies(strata *s, const struct copies *c)
     return count == c->count;
 }
 
-int st_task_copy_all(strata *s)
+int st_task_mirror_all(strata *s)
 {
     bool gapless = true;
     for (uint64_t after = 0;;) {
@@ -324,7 +293,7 @@ int st_task_copy_all(strata *s)
     }
 }
 
-int st_task_copy_one(strata *s, const char *entity, bool needed)
+int st_task_mirror_one(strata *s, const char *entity, bool needed)
 {
     ST_AUTO(copies_release)
     struct copies c = {.patience_ms = needed ? ST_RECORDS_DUE_MS : ST_RECORDS_OVERDUE_MS};
@@ -347,7 +316,7 @@ int st_task_copy_one(strata *s, const char *entity, bool needed)
  * the next command that reads tasks does it. */
 int st_task_accepted(strata *s)
 {
-    (void)st_task_copy_all(s);
+    (void)st_task_mirror_all(s);
     return STRATA_OK;
 }
 
@@ -362,7 +331,7 @@ void st_task_retry_parse(struct st_str text, uint64_t *not_before_ms, struct st_
     *reason = text;
     if (digits == 0 || digits == text.n || text.p[digits] != '\n')
         return;
-    *not_before_ms = number_of(text);
+    *not_before_ms = st_task_number_in(text);
     *reason = (struct st_str){text.p + digits + 1, text.n - digits - 1};
 }
 
@@ -400,7 +369,7 @@ int st_task_settle(strata *s)
     if (code == STRATA_OK && reports)
         code = st_task_reports_decide(s);
     if (code == STRATA_OK)
-        code = st_task_copy_all(s);
+        code = st_task_mirror_all(s);
     if (st_task_undecided(s, code)) {
         s->error = kept;
         code = STRATA_OK;

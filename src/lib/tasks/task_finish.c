@@ -1,7 +1,7 @@
 /*
- * task_ends.c - ending a task, and opening it again.
+ * task_finish.c - ending a task: done, failed, or to be tried again.
  *
- * The ledger accepts the end, and task_outcomes.c copies it into the channel. If another copy
+ * The ledger accepts the end, and task_mirror.c copies it into the channel. If another copy
  * decides, the channel keeps the end as `reported`. A group and a task for `agent@copy` have no claim,
  * and end in the channel alone.
  */
@@ -12,19 +12,6 @@
 
 /* Room for the time that precedes the reason of a retry. */
 #define RETRY_HEAD 24
-
-int st_task_set_state(strata *s, const char *id, const char *state, const char *text)
-{
-    bool done = strcmp(state, "done") == 0;
-    strata_task_change c = {.size = sizeof c,
-                            .state = state,
-                            .result = done ? text : NULL,
-                            .result_size = STRATA_NUL,
-                            .reason = done ? NULL : text,
-                            .priority = STRATA_PRIORITY_NONE,
-                            .not_before_ms = UINT64_MAX};
-    return strata_task_update(s, id, &c, 0);
-}
 
 struct st_acting st_act_as(strata *s, const char *agent)
 {
@@ -177,61 +164,4 @@ int st_task_attempt_failed(strata *s, const char *entity, uint64_t token, const 
     if (code == STRATA_OK)
         code = st_claims_finish(s, &end);
     return code == STRATA_OK ? st_task_accepted(s) : code;
-}
-
-/* --- reopening -------------------------------------------------------------------------------- */
-
-/* The channel must have opened the task after its last end. The token is read before the position: if
- * the task ends once more meanwhile, the ledger refuses. */
-int st_task_follow_reopening(strata *s, const char *entity, bool *opened)
-{
-    uint64_t position = 0, copied = 0;
-    struct st_claim c;
-    struct st_task t;
-    *opened = false;
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-    enum st_code got = st_task_summary(s, entity, &t);
-    code = st_lib_end_with(s, got == ST_OK ? st_task_copied(s, entity, &copied, NULL) : got);
-    if (code != STRATA_OK || copied == 0 || t.state != ST_TASK_OPEN)
-        return code;
-    code = st_claims_look(s, entity, &c);
-    if (code == STRATA_OK)
-        code = st_claims_position(s, entity, &position);
-    if (code != STRATA_OK || copied != position || !st_claim_is_over(c.outcome))
-        return code;
-    code = st_claims_reopen_at(s, entity, c.token);
-    *opened = code == STRATA_OK;
-    return code == STRATA_OK || code == STRATA_CONFLICT ? st_task_accepted(s) : code;
-}
-
-int strata_task_reopen(strata *s, const char *id, const char *reason)
-{
-    struct st_task_now now;
-    int code = st_task_now(s, id, &now);
-    if (code != STRATA_OK)
-        return code;
-    bool cancelled = strcmp(now.t.state, "cancelled") == 0;
-    if (cancelled && now.t.group) /* first, or the group would be done at once */
-        code = st_task_reopen_parts(s, now.entity);
-    else if (cancelled) /* a cancellation leaves the claim as it is */
-        (void)strata_task_free(s, now.entity);
-    if (code != STRATA_OK)
-        return code;
-    code = st_claims_reopen(s, now.entity, reason);
-    bool accepted = code == STRATA_OK;
-    if (code == STRATA_UNAVAILABLE)
-        code = STRATA_OK; /* reopen it in the channel, which the deciding copy receives */
-    if (code == STRATA_OK)
-        code = st_task_settle(s);
-    if (code == STRATA_OK)
-        code = st_task_set_state(s, id, "open", NULL);
-    if (!accepted)
-        return code;
-
-    char hint[sizeof s->error.hint];
-    snprintf(hint, sizeof hint, "`strata show %s` shows whether it is still finished",
-             now.entity + 1);
-    return st_lib_after_write(s, code, "the task is open in the ledger", hint);
 }

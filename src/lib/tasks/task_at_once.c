@@ -1,5 +1,5 @@
 /*
- * task_limits.c - how many tasks of a group, a channel or the workspace may be claimed at once.
+ * task_at_once.c - how many tasks of a group, a channel or the workspace may be claimed at once.
  *
  * The ledger does not know these limits. A process first gets its claim, and then counts the held
  * claims with a lower token. If they fill a limit, it gives its claim back. Tokens only grow, and a
@@ -110,8 +110,8 @@ static bool has_room(const struct limits *l, uint64_t spare)
     return true;
 }
 
-int st_limits_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *count,
-                     uint64_t token, uint64_t spare)
+int st_at_once_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *count,
+                      uint64_t token, uint64_t spare)
 {
     ST_AUTO(limits_release) struct limits l = {.s = s, .claimed = st_buf_new()};
     struct st_leases *claims = NULL;
