@@ -44,38 +44,37 @@ static struct st_mark mark_of(const struct st_record *r)
     return (struct st_mark){r->dot.writer.epoch, r->dot.counter};
 }
 
-/* The row 'R' epoch counter has the results of an entry: token (8 bytes), count (4), verdict,
- * state, before. */
-#define KEY_SIZE    17
+/* One result in a row: token (8 bytes), count (4), verdict, state, before. */
 #define RESULT_SIZE 16
 
-static struct st_str results_key(struct st_mark mark, char key[KEY_SIZE])
+struct st_str st_file_results_key(struct st_mark mark, char key[ST_RESULTS_KEY_SIZE])
 {
     key[0] = 'R';
     st_put_u64(key + 1, mark.epoch);
     st_put_u64(key + 9, mark.number);
-    return (struct st_str){key, KEY_SIZE};
+    return (struct st_str){key, ST_RESULTS_KEY_SIZE};
 }
 
 static enum st_code results_put(const struct st_kv *kv, struct st_mark mark,
                                 const struct st_ledger_result *results, size_t count)
 {
-    char key[KEY_SIZE], row[ST_ENTRY_COMMANDS_MAX * RESULT_SIZE];
+    char key[ST_RESULTS_KEY_SIZE], row[ST_ENTRY_COMMANDS_MAX * RESULT_SIZE];
     for (size_t i = 0; i < count; i++) {
         const struct st_ledger_result *r = &results[i];
         st_put_u64(row + i * RESULT_SIZE, r->token);
         st_put_u64(row + i * RESULT_SIZE + 8,
                    (uint64_t)r->count << 32 | r->verdict << 16 | r->state << 8 | r->before);
     }
-    return kv->put(kv->ctx, results_key(mark, key), (struct st_str){row, count * RESULT_SIZE});
+    return kv->put(kv->ctx, st_file_results_key(mark, key),
+                   (struct st_str){row, count * RESULT_SIZE});
 }
 
 enum st_code st_file_results(struct st_order *o, struct st_mark mark,
                              struct st_ledger_result *results, size_t count)
 {
-    char key[KEY_SIZE];
+    char key[ST_RESULTS_KEY_SIZE];
     struct st_str row;
-    if (o->kv->get(o->kv->ctx, results_key(mark, key), &row) != ST_OK ||
+    if (o->kv->get(o->kv->ctx, st_file_results_key(mark, key), &row) != ST_OK ||
         row.n != count * RESULT_SIZE)
         return st_fail(&o->fault, ST_DAMAGED,
                        "the index of the ledger lacks the result of an entry");
@@ -164,7 +163,8 @@ static enum st_code file_decides(struct st_order *o)
 static enum st_code file_wait(struct st_order *o, struct st_mark mark)
 {
     struct st_file *f = st_file_of(o);
-    if (mark.number == 0)
+    bool was_answered = mark.epoch == f->answered.epoch && mark.number == f->answered.number;
+    if (mark.number == 0 || was_answered)
         return ST_OK;
     return st_log_wait_durable(&f->log, mark.epoch, mark.number) == ST_OK ? ST_OK
                                                                           : st_file_log_fault(f);
@@ -195,18 +195,53 @@ static enum st_code index_open(struct st_file *f)
     return code;
 }
 
+static bool two_epochs_have_begun(struct st_file *f, uint64_t epoch)
+{
+    struct st_tail tail;
+    if (st_log_tail(&f->log, &tail) != ST_OK)
+        return false;
+
+    uint16_t begun =
+        (uint16_t)(st_epoch_ordinal(st_log_writer(&f->log).epoch) - st_epoch_ordinal(epoch));
+    return begun >= 2;
+}
+
+/* Within a read. A later epoch takes over only entries that are on disk. So if its index has the
+ * results of an entry, the entry is durable. */
+static enum st_code results_of_earlier_epoch(struct st_file *f, struct st_mark mark,
+                                             struct st_ledger_result *results, size_t count)
+{
+    bool index_is_later = st_index_applied(f->index).writer.epoch != mark.epoch;
+    if (index_is_later && st_file_results(&f->order, mark, results, count) == ST_OK)
+        return ST_OK;
+
+    return st_fail(&f->order.fault, ST_OUTCOME_UNKNOWN,
+                   "the ledger was rewritten or lost its last entries while this process waited "
+                   "for its answer");
+}
+
+/* The page of the log knows the fate of only one earlier epoch. A process that stood still during two
+ * rewrites therefore gets an unknown outcome from its wait, and has to ask the index. */
 static enum st_code file_answer(struct st_order *o, struct st_mark mark,
                                 struct st_ledger_result *results, size_t count)
 {
     struct st_file *f = st_file_of(o);
     enum st_code code = o->engine->wait(o, mark);
-    if (code != ST_OK)
+    bool may_be_kept = code == ST_OUTCOME_UNKNOWN && two_epochs_have_begun(f, mark.epoch);
+    if (code != ST_OK && !may_be_kept)
         return code;
+
     code = st_index_begin(f->index);
     if (code != ST_OK)
         return st_file_index_fault(f, code);
-    code = st_file_results(o, mark, results, count);
+    if (may_be_kept)
+        code = results_of_earlier_epoch(f, mark, results, count);
+    else
+        code = st_file_results(o, mark, results, count);
     st_index_end(f->index);
+
+    if (code == ST_OK)
+        f->answered = mark;
     return code;
 }
 

@@ -20,8 +20,9 @@ struct st_file {
     struct st_log log;
     struct st_index *index;
     char state_dir[ST_PATH_SIZE];
-    struct st_etcd *etcd;  /* NULL until the ledger is in a cluster (etcd_engine.h) */
-    uint64_t chosen_epoch; /* the epoch of the log in which order.engine was chosen */
+    struct st_etcd *etcd;    /* NULL until the ledger is in a cluster (etcd_engine.h) */
+    uint64_t chosen_epoch;   /* the epoch of the log in which order.engine was chosen */
+    struct st_mark answered; /* the last entry that answer() found on disk */
 };
 
 extern const struct st_order_engine st_file_engine;
@@ -45,6 +46,10 @@ enum st_code st_file_glance(const struct st_env *env, const struct st_alloc *all
 enum st_code st_file_open(struct st_order **out, const struct st_env *env,
                           const struct st_alloc *alloc, const char *dir, bool read_only,
                           const char *what, uint64_t wait_ms, struct st_fault *fault);
+
+/* The row 'R' epoch counter has the results of an entry. file_engine_replace.c uses counter 0. */
+#define ST_RESULTS_KEY_SIZE 17
+struct st_str st_file_results_key(struct st_mark mark, char key[ST_RESULTS_KEY_SIZE]);
 
 /* Opens what is in the handle's directory now. */
 enum st_code st_file_reopen(struct st_file *f);

@@ -50,18 +50,115 @@ static enum st_code add(void *arg, const struct st_entry *e)
     return of_log(p->f, st_log_rewrite_add(&p->rewrite, &r));
 }
 
+/* --- the results of the last entries ---------------------------------------------------------- */
+
+/*
+ * A process finds its results by the epoch and counter of its record, and a rewrite changes both. So
+ * the new log carries the last rows of results under their old keys. They have only numbers, so no
+ * redacted text can survive in them.
+ *
+ * No process waits for the records that a rewrite wrote. The row 'R' epoch 0 has their count, so the
+ * next rewrite leaves them out. It uses the room for the rows that it finds of earlier epochs.
+ */
+
+struct carrying {
+    struct st_rows_packer packer;
+    uint64_t epoch;   /* the one that ends */
+    uint64_t earlier; /* rows of earlier epochs that the scan has not passed yet */
+    uint64_t room;    /* for these */
+};
+
+static bool is_of_earlier_epoch(const struct carrying *c, struct st_str key)
+{
+    return key.n == ST_RESULTS_KEY_SIZE && st_get_u64(key.p + 1) < c->epoch;
+}
+
+static enum st_code count_earlier(void *arg, struct st_str key, struct st_str value)
+{
+    struct carrying *c = arg;
+    (void)value;
+    if (!is_of_earlier_epoch(c, key))
+        return ST_SCAN_STOP;
+
+    c->earlier++;
+    return ST_OK;
+}
+
+static enum st_code pack_if_among_newest(void *arg, struct st_str key, struct st_str value)
+{
+    struct carrying *c = arg;
+    if (c->earlier == 0)
+        return ST_SCAN_STOP;
+
+    bool fits = c->earlier <= c->room;
+    c->earlier--;
+    return fits ? st_rows_pack(&c->packer, key, value) : ST_OK;
+}
+
+static enum st_code pack_earlier_results(const struct st_kv *kv, struct carrying *c)
+{
+    enum st_code code = kv->scan(kv->ctx, ST_STR("R"), ST_STR(""), count_earlier, c);
+    if (code != ST_OK)
+        return code;
+    return kv->scan(kv->ctx, ST_STR("R"), ST_STR(""), pack_if_among_newest, c);
+}
+
+static enum st_code pack_results_after(const struct st_kv *kv, struct carrying *c, uint64_t counter)
+{
+    char key[ST_RESULTS_KEY_SIZE];
+    struct st_str after = st_file_results_key((struct st_mark){c->epoch, counter}, key);
+    struct st_str of_epoch = {key, 1 + sizeof c->epoch};
+    return kv->scan(kv->ctx, of_epoch, after, st_rows_pack, &c->packer);
+}
+
+static enum st_code pack_rewritten_count(const struct st_log_rewrite *r, struct carrying *c)
+{
+    char key[ST_RESULTS_KEY_SIZE], count[sizeof(uint64_t)];
+    st_put_u64(count, r->tail.counter);
+    return st_rows_pack(&c->packer, st_file_results_key((struct st_mark){r->writer.epoch, 0}, key),
+                        (struct st_str){count, sizeof count});
+}
+
+/* ST_NOT_FOUND: the epoch did not begin with a rewrite, or with one of a version before 0.5.0. */
+static enum st_code read_rewritten_count(const struct st_kv *kv, uint64_t epoch, uint64_t *count)
+{
+    char key[ST_RESULTS_KEY_SIZE];
+    struct st_str row;
+    enum st_code code =
+        kv->get(kv->ctx, st_file_results_key((struct st_mark){epoch, 0}, key), &row);
+    if (code != ST_OK)
+        return code;
+    if (row.n != sizeof *count)
+        return ST_NOT_FOUND;
+
+    *count = st_get_u64(row.p);
+    return ST_OK;
+}
+
 static enum st_code add_last_results(struct replacing *p)
 {
     const struct st_kv *kv = p->f->order.kv;
     struct st_dot last = st_index_applied(p->f->index);
-    struct st_rows_packer packer = {.add = add, .arg = p};
-    char after[17] = "R";
-    st_put_u64(after + 1, last.writer.epoch);
-    st_put_u64(after + 9, last.counter > RESULTS_KEPT ? last.counter - RESULTS_KEPT : 0);
-    return st_rows_pack_end(&packer,
-                            kv->scan(kv->ctx, (struct st_str){after, 9},
-                                     (struct st_str){after, sizeof after}, st_rows_pack, &packer));
+    uint64_t rewritten = 0;
+    enum st_code found = read_rewritten_count(kv, last.writer.epoch, &rewritten);
+    if (found != ST_OK && found != ST_NOT_FOUND)
+        return found;
+
+    uint64_t appended = last.counter > rewritten ? last.counter - rewritten : 0;
+    uint64_t kept = appended < RESULTS_KEPT ? appended : RESULTS_KEPT;
+    struct carrying c = {
+        .packer = {.add = add, .arg = p}, .epoch = last.writer.epoch, .room = RESULTS_KEPT - kept};
+
+    /* After any other beginning, the index has all results of earlier epochs: too many to count. */
+    enum st_code code = found == ST_OK ? pack_earlier_results(kv, &c) : ST_OK;
+    if (code == ST_OK)
+        code = pack_results_after(kv, &c, last.counter - kept);
+    if (code == ST_OK)
+        code = pack_rewritten_count(&p->rewrite, &c);
+    return st_rows_pack_end(&c.packer, code);
 }
+
+/* --- replacing -------------------------------------------------------------------------------- */
 
 /* Other processes go on appending. */
 static enum st_code add_most(struct replacing *p)

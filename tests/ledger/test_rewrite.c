@@ -247,6 +247,70 @@ static void test_entries_and_answers_in_flight(void **state)
     strata_close(s);
 }
 
+static void propose_many(strata *s, int round, int count)
+{
+    for (int i = 0; i < count; i++) {
+        char key[32];
+        snprintf(key, sizeof key, "k%d-%d", round, i);
+        order(s, (struct st_command){.kind = ST_CMD_PROPOSE, .key = st_str_of(key)});
+    }
+}
+
+static void shrink_often(strata *s, int rounds, int entries)
+{
+    static int round;
+    for (int i = 0; i < rounds; i++) {
+        propose_many(s, round++, entries);
+        assert_true(shrink(s, UINT64_MAX) > 0);
+    }
+}
+
+static const struct st_order_engine *real_engine;
+static int entries_between_rewrites;
+
+/* Stands still before the answer, and again before the wait that follows it. */
+static enum st_code answer_late(struct st_order *o, struct st_mark mark,
+                                struct st_ledger_result *results, size_t count)
+{
+    o->engine = real_engine;
+    shrink_often(other, 3, entries_between_rewrites);
+    enum st_code code = o->engine->answer(o, mark, results, count);
+    shrink_often(other, 2, 1);
+    return code;
+}
+
+static enum st_code grant_late(strata *s, const char *key, struct st_ledger_result *result)
+{
+    struct st_command grant = {.kind = ST_CMD_GRANT, .key = st_str_of(key)};
+    order(s, (struct st_command){.kind = ST_CMD_PROPOSE, .key = grant.key});
+
+    real_engine = s->ledger->order->engine;
+    struct st_order_engine slow = *real_engine;
+    slow.answer = answer_late;
+    s->ledger->order->engine = &slow;
+    return st_ledger_order(s->ledger, (struct st_entry){.agent = ST_STR("ann")}, &grant, 1, result);
+}
+
+static void test_a_process_that_stands_still_during_several_rewrites(void **state)
+{
+    strata *s = fresh("a");
+    struct st_ledger_result result;
+    (void)state;
+    other = with_ledger("a");
+
+    entries_between_rewrites = 1;
+    fine(s->ledger, grant_late(s, "near", &result));
+    assert_int_equal(result.verdict, ST_VERDICT_DONE);
+    assert_int_equal(result.state, ST_OPERATION_GRANTED);
+
+    /* The results of old entries do not pile up. */
+    entries_between_rewrites = 180;
+    assert_int_equal(grant_late(s, "far", &result), ST_OUTCOME_UNKNOWN);
+    assert_non_null(strstr(st_ledger_fault(s->ledger)->message, "was rewritten"));
+    strata_close(other);
+    strata_close(s);
+}
+
 static void die_after_the_switch(const char *label)
 {
     if (strcmp(label, "rewrite.stored") == 0)
@@ -380,6 +444,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_random_histories, world_setup, world_teardown),
         cmocka_unit_test_setup_teardown(test_entries_and_answers_in_flight, world_setup,
                                         world_teardown),
+        cmocka_unit_test_setup_teardown(test_a_process_that_stands_still_during_several_rewrites,
+                                        world_setup, world_teardown),
         cmocka_unit_test_setup_teardown(test_a_fork_before_the_base_is_found, world_setup,
                                         world_teardown),
         cmocka_unit_test_setup_teardown(test_a_read_before_the_index_is_rebuilt, world_setup,
