@@ -113,6 +113,21 @@ static enum st_code step(struct st_etcd *e, struct st_etcd_request *r)
     return code;
 }
 
+/* The log of the copy reports a failed write as "nothing was recorded". That does not hold for the
+ * cluster, so its message must not be passed on. */
+static const char *why_unanswered(const struct st_etcd *e, enum st_code code,
+                                  const struct st_fault *why)
+{
+    if (code == ST_OK)
+        return "its answer was lost";
+
+    bool copy_failed = code == e->file->log.fault.code;
+    if (!copy_failed)
+        return why->message;
+    return code == ST_NO_SPACE ? "this machine's disk is full"
+                               : "this machine cannot write its copy";
+}
+
 /* Ends a request whose last step gave `code`. */
 static enum st_code finish(struct st_etcd *e, const struct st_etcd_request *r, enum st_code code,
                            struct st_mark *mark)
@@ -128,11 +143,8 @@ static enum st_code finish(struct st_etcd *e, const struct st_etcd_request *r, e
     *e->fault = why;
     if (last.state == ST_SLOT_WAITING && last.sent == 0 && (locked || !r->offered))
         return code;
-    const char *reason = code == ST_OK ? "its answer was lost" : why.message;
-    if (strstr(reason, "nothing was recorded") != NULL) /* of the copy */
-        reason = code == ST_NO_SPACE ? "this machine's disk is full"
-                                     : "this machine cannot write its copy";
-    st_fail(e->fault, ST_OUTCOME_UNKNOWN, "the cluster may have recorded this, but %s", reason);
+    st_fail(e->fault, ST_OUTCOME_UNKNOWN, "the cluster may have recorded this, but %s",
+            why_unanswered(e, code, &why));
     return st_hint(e->fault,
                    "it may have taken effect: look at `strata log --ops` before you repeat it");
 }
@@ -167,6 +179,7 @@ enum st_code st_etcd_append(struct st_etcd *e, const struct st_entry *entry, str
 {
     struct st_str last = entry->commands[entry->count - 1];
     struct st_etcd_request r = {.entry = entry, .seals = st_take_text(&last, "{\"op\":\"seal\"")};
+    e->file->log.fault.code = ST_OK; /* for why_unanswered() */
     enum st_code code = entry_check(e, entry);
     if (code == ST_OK)
         code = probe(e);

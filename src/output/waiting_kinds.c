@@ -2,6 +2,7 @@
  * waiting_kinds.c - for each kind of case: how to find it, what it holds up, its evidence and its
  * answers. A visitor may not call the handle, so some kinds are first collected and then read.
  */
+#include "core/missing_lines.h"
 #include "output/case.h"
 #include "output/evidence.h"
 #include "output/task_output.h"
@@ -83,13 +84,17 @@ static void offer_item(struct out_case *c, const json_t *item, size_t number)
     char name[32], label[256];
     (void)snprintf(label, sizeof label, "%zu) %s on %s", number,
                    out_holder(out_json_get(item, "agent")), out_json_get(item, "replica"));
+
+    struct st_str lines = st_str_of(value);
+    bool removes = st_take_text(&lines, ST_MISSING_REMOVE);
     if (c->kind != OUT_REMOVAL)
         out_case_show(c, label, value[0] != '\0' ? value : "(nothing)");
-    else if (strchr(value, ':') != NULL) /* "remove them: LINES" */
-        out_case_show(c, "missing", strchr(value, ':') + strspn(strchr(value, ':'), ": "));
+    else if (removes)
+        out_case_show(c, "missing", lines.p + strspn(lines.p, ": "));
+
     (void)snprintf(name, sizeof name, "take-%zu", number);
     (void)snprintf(label, sizeof label, "Take %zu", number);
-    const char *removal = strchr(value, ':') != NULL ? "Remove them" : "Keep them";
+    const char *removal = removes ? "Remove them" : "Keep them";
     out_case_offer(c, (struct out_answer[]){
                           {name, c->kind == OUT_REMOVAL ? removal : label,
                            .call = {{"resolve"}, .options = {"--take", name + strlen("take-")}}},

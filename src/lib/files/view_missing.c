@@ -8,13 +8,12 @@
  */
 #include "lib/files/files.h"
 
+#include "core/missing_lines.h"
 #include "markdown/view_renderings.h"
 
 #include <stdio.h>
 
-#define REMOVE "remove them"
-#define KEEP   "keep them"
-#define KEY    "missing"
+#define KEY "missing"
 /* The lines of the rendering that name the view and the subject. */
 #define HEAD_LINES 2
 /* How much of the missing items the question quotes: a few pages. Bytes. */
@@ -36,7 +35,7 @@ static int record_question(strata *s, const char *path, const char *attribute, s
                        .attribute = st_str_of(attribute),
                        .value = quote};
     bool added = st_file_ops_add(&ops, ST_STR(""), &op, NULL, 0);
-    op.value = ST_STR(KEEP);
+    op.value = ST_STR(ST_MISSING_KEEP);
     op.has_at = true;
     added = added && st_file_ops_add(&ops, ST_STR(""), &op, NULL, 0);
     return added ? st_files_write(s, &ops) : st_lib_no_memory(s);
@@ -57,7 +56,7 @@ int st_view_missing_ask(strata *s, const struct st_file_entry *e, const struct s
         for (size_t i = 0; i < edit->dot_count; i++)
             st_rendering_add_dot(&lines, edit->dots[i]);
         st_rendering_add_line(&lines, edit->before);
-        st_buf_add_text(&quote, quote.n == 0 ? REMOVE ": " : "; ");
+        st_buf_add_text(&quote, quote.n == 0 ? ST_MISSING_REMOVE ": " : "; ");
         st_buf_add_str(&quote, edit->held);
     }
     if (lines.failed || quote.failed)
@@ -111,10 +110,11 @@ int st_view_missing_settle(strata *s, const char *entity, const char *attribute,
     int end = 0;
     if (!st_text_starts(st_str_of(entity), ST_DOCUMENT_PREFIX) ||
         sscanf(attribute, "%*[^,], %16[0-9a-f]%n", hash, &end) != 1 ||
-        strcmp(attribute + end, STRATA_MISSING_MARK) != 0 || st_str_equal(chosen, ST_STR(KEEP)))
+        strcmp(attribute + end, STRATA_MISSING_MARK) != 0 ||
+        st_str_equal(chosen, ST_STR(ST_MISSING_KEEP)))
         return STRATA_OK;
     snprintf(path, sizeof path, "%s", entity + strlen(ST_DOCUMENT_PREFIX));
-    if (!st_text_starts(chosen, REMOVE))
+    if (!st_text_starts(chosen, ST_MISSING_REMOVE))
         return st_lib_fail(s, ST_INVALID, "this case has two answers; choose one with --take");
     if (st_kept_load(directory(s).text, KEY, hash, &lines) != ST_OK ||
         lines.line_count < HEAD_LINES) {
