@@ -66,11 +66,11 @@ def faults_of_story(steps):
 
 
 def faults_of_coverage(stories):
-    calls = [step.call for steps in stories.values() for step in steps if step.call]
+    calls = [step.call for steps in stories.values() for step in steps if step.call and step.done]
     for front_end in OTHERS:
         told = {call.action for call in calls if front_end.offers(call)}
         for action in sorted(front_end.actions - told):
-            yield f"{front_end.name}: no story has `{action}`"
+            yield f"{front_end.name}: `{action}` is done in no story"
 
 
 def main():

@@ -66,11 +66,9 @@ def tell(steps, workspace, front_end):
     with contextlib.closing(CommandLine(workspace)) as command_line:
         for step in steps:
             if step.call is None:
-                workspace.shell(step.line[2:])
+                variables["$output"] = workspace.shell(step.line[2:])
                 continue
 
-            if "$case" in step.line:
-                variables["$case"] = workspace.read([["pending"]])["pending"]["cases"][0]["id"]
             through = front_end if front_end.offers(step.call) else command_line
             before = None if step.done else workspace.recorded()
             result = through.do(with_variables(step.call, variables))

@@ -59,6 +59,7 @@ class Workspace:
         done = subprocess.run(line, shell=True, cwd=self.dir, env=self.env, text=True,
                               stdin=subprocess.DEVNULL, capture_output=True, timeout=PATIENCE_S)
         assert done.returncode == 0, f"{line}: {done.stderr}"
+        return done.stdout.strip()
 
     def read(self, commands):
         """The data of several reads. They share one process, which is no sign of life."""
