@@ -64,7 +64,7 @@ static enum st_code add_groups(struct limits *l)
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
-/* Marks the limits that apply to a task. None does if the task is finished. In a cluster, a claim may
+/* Notes which limits apply to a task. None does if the task is finished. In a cluster, a claim may
  * arrive before its task; then all do. */
 static enum st_code limits_match(struct limits *l, const char *entity)
 {
@@ -110,8 +110,9 @@ static bool has_room(const struct limits *l, uint64_t spare)
     return true;
 }
 
-int st_at_once_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *count,
-                      uint64_t token, uint64_t spare)
+/* The claim on `uncounted` (may be "") takes no room. */
+static int filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *count, uint64_t token,
+                  uint64_t spare, const char *uncounted)
 {
     ST_AUTO(limits_release) struct limits l = {.s = s, .claimed = st_buf_new()};
     struct st_leases *claims = NULL;
@@ -124,7 +125,7 @@ int st_at_once_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t 
     if (code != STRATA_OK || l.count == 0)
         return code;
     for (code = st_claims_standing(s, &claims); claims != NULL; claims = claims->next)
-        if (claims->lease.token < token)
+        if (claims->lease.token < token && strcmp(claims->lease.name.p, uncounted) != 0)
             st_buf_add(&l.claimed, claims->lease.name.p, claims->lease.name.n + 1);
     if (code == STRATA_OK)
         code = st_lib_begin(s);
@@ -138,4 +139,20 @@ int st_at_once_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t 
     }
     *count = kept;
     return st_lib_end_with(s, got);
+}
+
+int st_at_once_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *count,
+                      uint64_t token, uint64_t spare)
+{
+    return filter(s, entities, count, token, spare, "");
+}
+
+int st_at_once_check_others(strata *s, const char *entity, uint64_t spare)
+{
+    char list[1][ST_NUMBERED_SIZE + 1];
+    size_t count = 1;
+    snprintf(list[0], sizeof list[0], "%s", entity);
+
+    int code = filter(s, list, &count, UINT64_MAX, spare, entity);
+    return code == STRATA_OK && count == 0 ? STRATA_TIMEOUT : code;
 }

@@ -1,8 +1,8 @@
 /*
  * task_claims.c - claiming a given task, and keeping it.
  *
- * The ledger first accepts a claim, a checkpoint or an end (claims.h). Then task_mirror.c copies
- * the result into the channel. A task for `agent@copy` belongs to that agent on that copy, without
+ * The ledger first accepts a claim, a checkpoint or an end (claims.h). Then task_mirror.c repeats
+ * the result in the log. A task for `agent@copy` belongs to that agent on that copy, without
  * a claim.
  */
 #include "lib/tasks/tasks.h"
@@ -51,13 +51,14 @@ int st_task_now(strata *s, const char *id, struct st_task_now *out)
     if (code == STRATA_OK && out->t.waits > 0)
         code = st_task_code(s, st_task_shown(s, out->entity, "ahead", &ahead, &a));
     out->ahead = ahead.n > 0;
+    out->reported = code == STRATA_OK && strata_task_value(&out->t, "reported")[0] != '\0';
     st_lib_end(s);
     return code;
 }
 
 int st_task_over(strata *s, const strata_task *t)
 {
-    const char *text = t->in_review || strcmp(t->state, "done") == 0 ? t->result : t->reason;
+    const char *text = t->in_review || st_task_is(t, ST_TASK_DONE) ? t->result : t->reason;
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.200s", t->id,
                 t->in_review ? "in review" : t->state, text[0] != '\0' ? ": " : "", text);
     if (!t->in_review)
@@ -221,6 +222,13 @@ int strata_task_claim_as(strata *s, const char *id, unsigned flags, uint64_t ter
     int code = read_open(s, id, flags, &now);
     if (code != STRATA_OK || take_without_claim(&now, out))
         return code;
+
+    /* A take-over ends the holder's claim for good. So a limit must refuse it before the grant. */
+    if ((flags & STRATA_CLAIM_TAKE_OVER) != 0 && now.rules.at_once != 0)
+        code = st_at_once_check_others(s, now.entity, now.t.waits > 0);
+    if (code != STRATA_OK)
+        return code;
+
     code =
         ask_ledger(s, now.entity, flags, term_ms != 0 ? term_ms : now.rules.term_ms, run, &g.claim);
     if (code != STRATA_OK)

@@ -1,9 +1,9 @@
 /*
  * task_finish.c - ending a task: done, failed, or to be tried again.
  *
- * The ledger accepts the end, and task_mirror.c copies it into the channel. If another copy
- * decides, the channel keeps the end as `reported`. A group and a task for `agent@copy` have no claim,
- * and end in the channel alone.
+ * The ledger accepts the end, and task_mirror.c repeats it in the log. If another copy
+ * decides, the log keeps the end as `reported`. A group and a task for `agent@copy` have no claim,
+ * and end in the log alone.
  */
 #include "lib/tasks/tasks.h"
 
@@ -32,15 +32,31 @@ void st_acting_end(struct st_acting *a)
 
 /* --- ending ----------------------------------------------------------------------------------- */
 
-/* The commit comes first, because the end lets other agents start. A holder that has lost the task
+/* The outcome that the caller asks for. A word that we do not know counts as a failure. */
+static enum st_outcome outcome_of(const strata_task_end *asked)
+{
+    if (strcmp(asked->state, "done") == 0)
+        return ST_OUTCOME_COMMITTED;
+    return strcmp(asked->state, "retry") == 0 ? ST_OUTCOME_RETRY : ST_OUTCOME_FAILED;
+}
+
+/* Whether the ledger will refuse this token. */
+static bool is_stale(strata *s, const struct st_claim_end *end)
+{
+    struct st_claim claim;
+    if (st_claims_look(s, end->name, &claim) != STRATA_OK || !st_ledger_here(s->ledger))
+        return false;
+    return claim.token != end->token || claim.outcome != ST_CLAIM_NONE;
+}
+
+/* The end lets other agents start, so the commit is recorded first. A holder that has lost the task
  * must not record one. */
 static int record_commit(strata *s, const struct st_task_now *now, const struct st_claim_end *end,
                          const strata_task_end *asked)
 {
-    struct st_claim c;
-    if (end->outcome != ST_OUTCOME_COMMITTED ||
-        (asked->token != 0 && st_claims_look(s, end->name, &c) == STRATA_OK &&
-         (c.token != end->token || c.outcome != ST_CLAIM_NONE) && st_ledger_here(s->ledger)))
+    if (end->outcome != ST_OUTCOME_COMMITTED)
+        return STRATA_OK;
+    if (asked->token != 0 && is_stale(s, end))
         return STRATA_OK;
     return st_task_record_done(s, now, ST_HAS(asked, commit) ? asked->commit : NULL);
 }
@@ -49,18 +65,28 @@ static int finish_claimed(strata *s, const struct st_task_now *now, struct st_cl
                           const strata_task_end *asked, bool *accepted)
 {
     int code = st_task_own_token(s, end->name, false, &end->token);
-    if (code == STRATA_OK || code == STRATA_UNAVAILABLE)
+    if (code == STRATA_UNAVAILABLE)
+        code = STRATA_OK; /* the ledger says so again below, and the end becomes a report */
+
+    /* If an earlier report makes this copy refuse the end, the commit of that report must stay. */
+    if (code == STRATA_OK && now->reported && st_lib_decides(s) == STRATA_UNAVAILABLE)
+        code = st_task_may_report(s, end);
+    if (code == STRATA_OK)
         code = record_commit(s, now, end, asked);
     if (code == STRATA_OK)
         code = st_claims_finish(s, end);
-    if (code == STRATA_OK && end->token != 0 &&
-        st_task_release_paths(s, end->name, s->agent, NULL) != STRATA_OK)
+
+    /* If the cluster has ordered the end after all, the ledger takes the report for a repeat. */
+    if (st_task_undecided(s, code)) {
+        *accepted = false;
+        return st_task_report(s, end);
+    }
+    if (code != STRATA_OK)
+        return code;
+
+    if (end->token != 0 && st_task_release_paths(s, end->name, s->agent, NULL) != STRATA_OK)
         st_lib_notice(s, "your reservations were not released: %s", s->error.message);
-    /* If the end was ordered after all, the ledger takes the report for a repeat. */
-    if (!st_task_undecided(s, code))
-        return code == STRATA_OK ? st_task_accepted(s) : code;
-    *accepted = false;
-    return st_task_report(s, end);
+    return st_task_accepted(s);
 }
 
 static int finish_unclaimed(strata *s, const struct st_task_now *now,
@@ -107,7 +133,8 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
 {
     ST_AUTO(st_buf_release) struct st_buf timed = st_buf_new();
     const strata_task *t = &now->t;
-    bool done = strcmp(asked->state, "done") == 0, retry = strcmp(asked->state, "retry") == 0;
+    bool done = outcome_of(asked) == ST_OUTCOME_COMMITTED;
+    bool retry = outcome_of(asked) == ST_OUTCOME_RETRY;
     bool unclaimed = t->group || st_task_assigned(t->agent);
     if (t->in_review || (t->finished && (retry || !unclaimed)))
         return finish_again(s, now, asked, text);
@@ -132,8 +159,8 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
 int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    const char *what = strcmp(end->state, "done") == 0 ? "result" : "reason";
-    size_t max = ST_VALUE_SIZE_MAX - (strcmp(end->state, "retry") == 0 ? RETRY_HEAD : 0);
+    const char *what = outcome_of(end) == ST_OUTCOME_COMMITTED ? "result" : "reason";
+    size_t max = ST_VALUE_SIZE_MAX - (outcome_of(end) == ST_OUTCOME_RETRY ? RETRY_HEAD : 0);
     struct st_task_now now;
     int code = STRATA_OK;
     bool here = true;

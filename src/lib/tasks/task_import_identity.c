@@ -57,9 +57,9 @@ static bool went_well(struct identity *x, enum st_code code)
 
 static const char *keep(struct identity *x, struct st_str text)
 {
-    const char *copy = st_arena_text(&x->m->texts, text);
-    (void)went_well(x, copy != NULL ? ST_OK : ST_NO_MEMORY);
-    return copy != NULL ? copy : "";
+    const char *kept = st_arena_text(&x->m->texts, text);
+    (void)went_well(x, kept != NULL ? ST_OK : ST_NO_MEMORY);
+    return kept != NULL ? kept : "";
 }
 
 /* Lent until the next read. */
@@ -141,8 +141,8 @@ static void count_run(struct identity *x, struct st_task_id id, const char *from
     if (from[0] != '\0' || before.number == 0)
         return;
 
-    struct st_str mark = shown(x, before, "imported");
-    if (mark.n > 0 && !st_text_starts(mark, ST_IMPORTED_FROM)) {
+    struct st_str imported = shown(x, before, "imported");
+    if (imported.n > 0 && !st_text_starts(imported, ST_IMPORTED_FROM)) {
         x->origins[origin - 1].imported = true;
         count_task(x, before, origin);
     }
@@ -171,7 +171,7 @@ static size_t origin_of(struct identity *x, struct st_task_id id)
     return origin;
 }
 
-/* Two files that both exist are one plan only if one is a copy of the other, or if their steps
+/* Two files that both exist are one plan only if one duplicates the other, or if their steps
  * agree in more than a title. */
 static bool is_same_plan(const struct task_import *m, const struct origin *o)
 {
@@ -183,8 +183,8 @@ static bool is_same_plan(const struct task_import *m, const struct origin *o)
     if (named && m->plan.name_given)
         return false;
     if (o->exists && m->from != NULL) {
-        bool copy = m->count > 1 && o->same_titles == m->count && o->size == m->count;
-        return copy || 4 * o->same_ids_and_titles >= 3 * smaller;
+        bool duplicate = m->count > 1 && o->same_titles == m->count && o->size == m->count;
+        return duplicate || 4 * o->same_ids_and_titles >= 3 * smaller;
     }
 
     bool only_task = !named && m->count == 1 && o->size == 1;

@@ -1,14 +1,16 @@
 /*
- * task_mirror.c - copies from the ledger into the channels.
+ * task_mirror.c - repeats in the log what the ledger has accepted about tasks.
  *
- * When the ledger has accepted a checkpoint, an end or a reopening, an ordinary record repeats it
- * in the channel, so that every copy sees it. The two logs cannot be written in one step. So the
- * ledger remembers what is not yet copied, and every process that reads or ends tasks completes the
- * work of a process that died. A task's attribute `copied` is the ledger's position of what was
- * copied last. It keeps an old outcome from overwriting a newer change.
+ * Only the log reaches every copy of the workspace. So when the ledger has accepted a checkpoint, an
+ * end or a reopening, an ordinary record repeats it. We say that the record mirrors the change.
  *
- * In a cluster, the machine that made a change copies it, and its record reaches the others. They
- * copy the change only if that record is overdue, or each machine would write one.
+ * No step writes both the ledger and the log, and a process may die in between. So the ledger
+ * remembers what is not yet mirrored, and every process that reads or ends tasks completes that work.
+ * A task's attribute `copied` is the ledger's position of the last mirrored change. It keeps an old
+ * outcome from overwriting a newer change.
+ *
+ * In a cluster, the machine that made a change mirrors it, and its record reaches the others. If they
+ * did not wait for that record, each machine would write one. So they mirror only an overdue change.
  *
  * Reports from copies that do not decide go the other way (task_reports.c).
  */
@@ -19,21 +21,21 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* The most claims that are copied under one lock. */
-#define COPIES_MAX 256
+/* The most claims that are mirrored under one lock. */
+#define CHANGES_MAX 256
 
-struct copy {
+struct claim_change {
     const char *entity; /* all strings are in `texts` of the list */
     struct st_claim_kept kept;
-    /* What the channel says. */
-    bool awaited; /* it lacks the change, which another machine is to copy */
+    /* What the log says. */
+    bool awaited; /* it lacks the change, which another machine is to mirror */
     bool due, finished, open, is_part;
     strata_rules rules;
     uint64_t retries;
 };
 
-struct copies {
-    struct copy *list;
+struct claim_changes {
+    struct claim_change *list;
     size_t count, cap;
     struct st_arena texts;
     struct st_dot seen; /* the last record that was read or written */
@@ -41,13 +43,14 @@ struct copies {
     uint64_t after; /* the positions up to this one are left out */
 };
 
-static enum st_code visit_uncopied(void *arg, struct st_str name, const struct st_claim_kept *from)
+static enum st_code visit_unmirrored(void *arg, struct st_str name,
+                                     const struct st_claim_kept *from)
 {
-    struct copies *c = arg;
+    struct claim_changes *c = arg;
     struct st_task_id id;
     if (from->position <= c->after || !st_task_id_parse(name, &id))
         return ST_OK;
-    struct copy one = {.entity = st_arena_text(&c->texts, name), .kept = *from};
+    struct claim_change one = {.entity = st_arena_text(&c->texts, name), .kept = *from};
     one.kept.by.p = st_arena_text(&c->texts, from->by);
     one.kept.result.p = st_arena_text(&c->texts, from->result);
     one.kept.checkpoint.p = st_arena_text(&c->texts, from->checkpoint);
@@ -55,7 +58,7 @@ static enum st_code visit_uncopied(void *arg, struct st_str name, const struct s
         one.kept.checkpoint.p == NULL || !st_grow(&c->list, &c->cap, c->count + 1, sizeof *c->list))
         return ST_NO_MEMORY;
     c->list[c->count++] = one;
-    return c->count == COPIES_MAX ? ST_SCAN_STOP : ST_OK;
+    return c->count == CHANGES_MAX ? ST_SCAN_STOP : ST_OK;
 }
 
 enum st_code st_task_mirrored(strata *s, const char *entity, uint64_t *position, struct st_dot *dot)
@@ -84,9 +87,9 @@ static bool is_awaited(strata *s, const struct st_claim_kept *kept, uint64_t pat
     return now.ns - since_ns < patience_ms * ST_NS_PER_MS;
 }
 
-/* Whether a record other than `copied` finished the task, without the ledger. For example, an
+/* Whether a record other than `mirror` finished the task, without the ledger. For example, an
  * operator cancelled it, or another copy ended it. */
-static enum st_code is_finished(strata *s, const char *entity, struct st_dot copied, bool *out)
+static enum st_code is_finished(strata *s, const char *entity, struct st_dot mirror, bool *out)
 {
     struct st_str v;
     struct st_attribute a;
@@ -94,22 +97,22 @@ static enum st_code is_finished(strata *s, const char *entity, struct st_dot cop
     *out = false;
     for (size_t i = 0; i < a.count && code == ST_OK; i++)
         *out = *out ||
-               (a.items[i].kind == ST_ITEM_VALUE && st_dot_compare(a.items[i].dot, copied) != 0 &&
+               (a.items[i].kind == ST_ITEM_VALUE && st_dot_compare(a.items[i].dot, mirror) != 0 &&
                 st_task_finished(st_task_state_of(a.items[i].value)));
     return code;
 }
 
-/* Reads what the channel says. */
-static int look_at(strata *s, struct copy *c, uint64_t patience_ms)
+/* Reads what the log says. */
+static int look_at(strata *s, struct claim_change *c, uint64_t patience_ms)
 {
     uint64_t position;
-    struct st_dot copied = {0};
+    struct st_dot mirror = {0};
     struct st_task t;
-    enum st_code code = st_task_mirrored(s, c->entity, &position, &copied);
+    enum st_code code = st_task_mirrored(s, c->entity, &position, &mirror);
     c->awaited = position < c->kept.position && is_awaited(s, &c->kept, patience_ms);
     c->due = position < c->kept.position && !c->awaited;
     if (code == ST_OK && c->due)
-        code = is_finished(s, c->entity, copied, &c->finished);
+        code = is_finished(s, c->entity, mirror, &c->finished);
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_RETRY)
         code = st_task_shown_number(s, c->entity, "retries", &c->retries, NULL);
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_DONE)
@@ -121,7 +124,7 @@ static int look_at(strata *s, struct copy *c, uint64_t patience_ms)
     return st_task_code(s, code);
 }
 
-static int look_at_all(strata *s, struct copies *c, bool *any)
+static int look_at_all(strata *s, struct claim_changes *c, bool *any)
 {
     int code = STRATA_OK;
     *any = false;
@@ -148,7 +151,7 @@ static struct st_op *add_op(struct outcome_record *t, const char *attribute, str
     return op;
 }
 
-/* If the channel already says that the task is finished, both ends are kept as a conflict. */
+/* If the log already says that the task is finished, both ends are kept as a conflict. */
 static void add_end(struct outcome_record *t, const char *attribute, struct st_str value,
                     bool beside)
 {
@@ -171,7 +174,7 @@ static void add_retry(struct outcome_record *t, uint64_t retries, struct st_str 
         add_op(t, "not_before", st_str_of(t->not_before));
 }
 
-static void add_copy(struct outcome_record *t, const struct copy *c)
+static void add_change(struct outcome_record *t, const struct claim_change *c)
 {
     const struct st_claim_kept *k = &c->kept;
     *t = (struct outcome_record){.entity = c->entity};
@@ -197,10 +200,10 @@ static void add_copy(struct outcome_record *t, const struct copy *c)
         add_op(t, "checkpoint", k->checkpoint);
 }
 
-static int append_copy(strata *s, const struct copy *c, struct st_dot *seen)
+static int append_change(strata *s, const struct claim_change *c, struct st_dot *seen)
 {
     struct outcome_record t;
-    add_copy(&t, c);
+    add_change(&t, c);
     struct st_record r = {.agent = c->kept.by, .ops = t.ops, .op_count = t.count};
     if (st_log_append(&s->log, &r, (struct st_hlc){0}) != ST_OK)
         return st_lib_fault(s, &s->log.fault);
@@ -209,7 +212,7 @@ static int append_copy(strata *s, const struct copy *c, struct st_dot *seen)
 }
 
 /* The append lock is held: no process can write between the check and the record. */
-static int copy_locked(strata *s, struct copies *c)
+static int mirror_locked(strata *s, struct claim_changes *c)
 {
     bool any;
     if (st_index_begin_alone(s->index) != ST_OK)
@@ -218,12 +221,12 @@ static int copy_locked(strata *s, struct copies *c)
     st_index_end(s->index);
     for (size_t i = 0; i < c->count && code == STRATA_OK; i++)
         if (c->list[i].due)
-            code = append_copy(s, &c->list[i], &c->seen);
+            code = append_change(s, &c->list[i], &c->seen);
     return code;
 }
 
-/* Usually the writers have copied their claims already. The rest is copied under one lock. */
-static int copy_list(strata *s, struct copies *c)
+/* Usually the writers have mirrored their changes already. The rest is mirrored under one lock. */
+static int mirror_list(strata *s, struct claim_changes *c)
 {
     bool any;
     int code = st_lib_begin(s);
@@ -235,7 +238,7 @@ static int copy_list(strata *s, struct copies *c)
         return code;
     if (st_log_lock(&s->log) != ST_OK)
         return st_lib_fault(s, &s->log.fault);
-    code = copy_locked(s, c);
+    code = mirror_locked(s, c);
     st_log_unlock(&s->log);
     st_lib_log_notices(s);
     /* Update the index while the rows that were read are still in memory. */
@@ -245,11 +248,11 @@ static int copy_list(strata *s, struct copies *c)
 }
 
 /* An end may finish a group, and a failure may open other tasks. */
-static int follow_ends(strata *s, const struct copies *c)
+static int follow_ends(strata *s, const struct claim_changes *c)
 {
     bool parts = false;
     for (size_t i = 0; i < c->count; i++) {
-        const struct copy *one = &c->list[i];
+        const struct claim_change *one = &c->list[i];
         parts = parts || (one->is_part && one->kept.outcome == ST_CLAIM_DONE);
         if (one->due && one->kept.outcome == ST_CLAIM_FAILED)
             st_task_open_fallbacks(s, one->entity);
@@ -257,14 +260,14 @@ static int follow_ends(strata *s, const struct copies *c)
     return parts ? st_task_upkeep(s) : STRATA_OK;
 }
 
-static void copies_release(struct copies *c)
+static void changes_release(struct claim_changes *c)
 {
     st_arena_reset(&c->texts);
     free(c->list);
 }
 
-/* Notes the beginning of the list as copied, up to a change that is awaited. False: there is one. */
-static bool confirm_copies(strata *s, const struct copies *c)
+/* Notes the beginning of the list as mirrored, up to a change that is awaited. False: there is one. */
+static bool confirm_mirrored(strata *s, const struct claim_changes *c)
 {
     size_t count = 0;
     while (count < c->count && !c->list[count].awaited)
@@ -278,16 +281,16 @@ int st_task_mirror_all(strata *s)
 {
     bool gapless = true;
     for (uint64_t after = 0;;) {
-        ST_AUTO(copies_release)
-        struct copies c = {.patience_ms = ST_RECORDS_OVERDUE_MS, .after = after};
-        int code = st_claims_uncopied(s, visit_uncopied, &c);
+        ST_AUTO(changes_release)
+        struct claim_changes c = {.patience_ms = ST_RECORDS_OVERDUE_MS, .after = after};
+        int code = st_claims_uncopied(s, visit_unmirrored, &c);
         if (code == STRATA_OK && c.count > 0)
-            code = copy_list(s, &c);
+            code = mirror_list(s, &c);
         if (code != STRATA_OK)
             return code;
-        gapless = gapless && confirm_copies(s, &c);
+        gapless = gapless && confirm_mirrored(s, &c);
         code = follow_ends(s, &c);
-        if (code != STRATA_OK || c.count < COPIES_MAX)
+        if (code != STRATA_OK || c.count < CHANGES_MAX)
             return code;
         after = c.list[c.count - 1].kept.position;
     }
@@ -295,8 +298,8 @@ int st_task_mirror_all(strata *s)
 
 int st_task_mirror_one(strata *s, const char *entity, bool needed)
 {
-    ST_AUTO(copies_release)
-    struct copies c = {.patience_ms = needed ? ST_RECORDS_DUE_MS : ST_RECORDS_OVERDUE_MS};
+    ST_AUTO(changes_release)
+    struct claim_changes c = {.patience_ms = needed ? ST_RECORDS_DUE_MS : ST_RECORDS_OVERDUE_MS};
     struct st_claim_kept kept;
     strata_error error = s->error;
     if (!strata_ledger_is_shared(s) || s->log.read_only ||
@@ -304,15 +307,15 @@ int st_task_mirror_one(strata *s, const char *entity, bool needed)
         s->error = error;
         return STRATA_OK;
     }
-    if (visit_uncopied(&c, st_str_of(entity), &kept) != ST_OK || c.count == 0)
+    if (visit_unmirrored(&c, st_str_of(entity), &kept) != ST_OK || c.count == 0)
         return st_lib_no_memory(s);
     int code;
-    while ((code = copy_list(s, &c)) == STRATA_OK && needed && c.list[0].awaited)
+    while ((code = mirror_list(s, &c)) == STRATA_OK && needed && c.list[0].awaited)
         s->log.env->sleep_ns(s->log.env->ctx, ST_RECORDS_LOOK_MS * ST_NS_PER_MS);
     return code == STRATA_OK ? follow_ends(s, &c) : code;
 }
 
-/* The ledger has accepted the command, so it is recorded. If copying it into the channel fails now,
+/* The ledger has accepted the command, so it is recorded. If mirroring it fails now,
  * the next command that reads tasks does it. */
 int st_task_accepted(strata *s)
 {

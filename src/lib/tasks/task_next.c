@@ -17,8 +17,9 @@
 /* The first entry asks for so many free tasks; if others took them all, the next asks for more. */
 #define ASKED_FIRST 4
 
-/* Tries in a row before a call waits or gives up. Ten widen the window fully; every other one means
- * that other processes took 16 tasks meanwhile. */
+/* Tries in a row before a call waits or gives up. A try doubles the window, so ten tries bring it from
+ * WINDOW_MIN to WINDOW_MAX. The others are for races, in which other processes took every task that
+ * this one asked for. */
 #define TRIES_MAX 64
 
 /* What a try can return beside STRATA_OK and errors, so that a read that timed out is never taken
@@ -30,8 +31,8 @@ enum { NONE_FREE = 1, TRY_AGAIN };
 #define LOOK_AGAIN_MS 500
 
 /* Between the look and the claim, the task may have been finished, given a dependency, deferred or
- * assigned. *copied: the channel has all that earlier holders left; if not, *ready is false. */
-static int check_ready(strata *s, const strata_task_query *q, struct st_grant *g, bool *copied,
+ * assigned. *mirrored: the log has all that earlier holders left; if not, *ready is false. */
+static int check_ready(strata *s, const strata_task_query *q, struct st_grant *g, bool *mirrored,
                        bool *ready)
 {
     const char *entity = g->claim.name;
@@ -42,8 +43,8 @@ static int check_ready(strata *s, const strata_task_query *q, struct st_grant *g
     if (code != STRATA_OK)
         return code;
     enum st_code got = st_task_mirrored(s, entity, &known, NULL);
-    *copied = known >= position;
-    if (got == ST_OK && *copied)
+    *mirrored = known >= position;
+    if (got == ST_OK && *mirrored)
         got = st_task_may_take(s, q, entity, ready);
     if (got == ST_OK && *ready)
         got = st_grant_read(s, g);
@@ -142,14 +143,14 @@ static int take_assigned(struct taking *t)
 /* Keeps the claim if its task is still ready, and its rules allow that. */
 static int keep_taken(struct taking *t, struct st_grant *g)
 {
-    bool copied = false, ready = false;
-    int code = check_ready(t->s, t->q, g, &copied, &ready);
-    if (code == STRATA_OK && !copied) {
+    bool mirrored = false, ready = false;
+    int code = check_ready(t->s, t->q, g, &mirrored, &ready);
+    if (code == STRATA_OK && !mirrored) {
         code = st_task_settle(t->s);
         if (code == STRATA_OK)
             code = st_task_mirror_one(t->s, g->claim.name, true);
         if (code == STRATA_OK)
-            code = check_ready(t->s, t->q, g, &copied, &ready);
+            code = check_ready(t->s, t->q, g, &mirrored, &ready);
     }
     if (code != STRATA_OK || !ready)
         return st_grant_give_back(t->s, g, code == STRATA_OK ? TRY_AGAIN : code);
@@ -194,7 +195,7 @@ static int ask_for(struct taking *t, struct st_candidates *c, const char **names
         return keep_taken(t, &g);
     if (!g.claim.none_free)
         return code == STRATA_UNAVAILABLE ? take_assigned(t) : code;
-    /* If all are held, only time helps. But an end that the channel lacks may make others ready: so
+    /* If all are held, only time helps. But an end that the log lacks may make others ready: so
      * try once more, and again if the only candidate has ended (STRATA_CONFLICT). */
     bool widen = !c->all && t->window < WINDOW_MAX;
     bool again = g.claim.outrun || widen || !t->looked || code == STRATA_CONFLICT;
@@ -310,7 +311,7 @@ static int look_once(struct taking *t, struct own_tasks *own)
     int code = t->news != NULL ? find_message(t) : NONE_FREE;
     if (code != NONE_FREE || ((one || t->news != NULL) && (code = find_own(t, own)) != STRATA_OK))
         return code;
-    if (t->news != NULL && own->ahead[0] != '\0') { /* without the mark, it is news only once */
+    if (t->news != NULL && own->ahead[0] != '\0') { /* once `ahead` is removed, it is no news */
         code = st_task_note(t->s, own->ahead, "ahead", ST_STR(""));
         return code == STRATA_OK ? found(t, STRATA_NEWS_HAND_IN, own->ahead + 1) : code;
     }
@@ -334,7 +335,7 @@ static int wait_for_more(struct taking *t, uint64_t cursor, uint64_t left_ms)
     strata_agent_sign(t->s, t->news != NULL ? "wait" : "next");
     int code = strata_events_wait(t->s, cursor,
                                   (uint32_t)(left_ms < LOOK_AGAIN_MS ? left_ms : LOOK_AGAIN_MS));
-    /* A process may have died between an end and its copy. */
+    /* A process may have died between an end and the record that mirrors it. */
     return code == STRATA_OK ? st_task_settle(t->s) : code;
 }
 
@@ -383,6 +384,14 @@ int strata_wait(strata *s, const strata_task_query *query, uint64_t wait_ms, uin
     return code == NONE_FREE ? STRATA_TIMEOUT : code;
 }
 
+/* An end cannot be taken back. So a term that the next claim cannot have is refused before it. */
+static int end_before_next(const struct taking *t, const strata_task_end *end, bool *accepted)
+{
+    if (t->term_ms > ST_TERM_MS_MAX)
+        return st_lib_fail(t->s, ST_LIMIT, "a claim is for 30 days at most");
+    return strata_task_finish(t->s, end, accepted);
+}
+
 int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_t term_ms,
                      uint64_t run, const strata_task_end *end, strata_task_taken *out)
 {
@@ -390,7 +399,7 @@ int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, ui
     struct taking t = {
         .s = s, .q = &whole, .term_ms = term_ms, .run = run, .out = out, .window = WINDOW_MIN};
     bool accepted = true;
-    int code = end != NULL ? strata_task_finish(s, end, &accepted) : st_task_settle(s);
+    int code = end != NULL ? end_before_next(&t, end, &accepted) : st_task_settle(s);
     bool ended = end != NULL && code == STRATA_OK;
     if (ended && !accepted)
         st_lib_notice(s, "%s: the end of %s is kept as reported",

@@ -3,7 +3,7 @@
  *
  * A report is the attribute `reported` of a task: "WORD TOKEN AGENT\nTEXT". WORD is done, failed or
  * retry. AGENT is "-" if there is none. tasks.h describes the text of a retry. The report travels
- * with the channel. The copy that decides submits it to the ledger, and then removes it, whatever
+ * with the log. The copy that decides submits it to the ledger, and then removes it, whatever
  * the ledger answers. In a cluster, a machine that is cut off reports, and decides once it is back.
  */
 #include "lib/tasks/tasks.h"
@@ -62,22 +62,43 @@ static int check_report(strata *s, void *arg)
     return ST_CONFLICT;
 }
 
+static int spell_report(strata *s, const struct st_claim_end *end, struct st_buf *text)
+{
+    st_buf_add_text(text, words[end->outcome]);
+    st_buf_add_char(text, ' ');
+    st_buf_add_u64(text, end->token);
+    st_buf_add_char(text, ' ');
+    st_buf_add_str(text, st_task_submitter(s->agent));
+    st_buf_add_char(text, '\n');
+    return st_lib_fit(s, "report", (struct st_str){end->result, end->result_size},
+                      ST_VALUE_SIZE_MAX - text->n, text);
+}
+
+int st_task_may_report(strata *s, const struct st_claim_end *end)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    int code = spell_report(s, end, &text);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    code = check_report(s, &(struct report){end->name, end->token, st_buf_str(&text)});
+    st_lib_end(s);
+    return code == STRATA_EXISTS ? STRATA_OK : code;
+}
+
 int st_task_report(strata *s, const struct st_claim_end *end)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
-    st_buf_add_text(&text, words[end->outcome]);
-    st_buf_add_char(&text, ' ');
-    st_buf_add_u64(&text, end->token);
-    st_buf_add_char(&text, ' ');
-    st_buf_add_text(&text, s->agent[0] != '\0' ? s->agent : "-");
-    st_buf_add_char(&text, '\n');
-    int code = st_lib_fit(s, "report", (struct st_str){end->result, end->result_size},
-                          ST_VALUE_SIZE_MAX - text.n, &text);
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    int code = spell_report(s, end, &text);
+    if (code != STRATA_OK)
+        return code;
+
     struct report x = {end->name, end->token, st_buf_str(&text)};
     struct st_op op = st_task_op(ST_OP_SET, end->name, "reported", x.text);
     struct st_record r = st_task_record(s, &op, 1);
-    if (code == STRATA_OK)
-        code = st_lib_append(s, &r, check_report, &x, 0);
+    code = st_lib_append(s, &r, check_report, &x, 0);
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
 

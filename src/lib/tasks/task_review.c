@@ -1,8 +1,8 @@
 /*
  * task_review.c - comments and reviews.
  *
- * For the ledger, work in review is done. Only the channel says "review" (task_mirror.c), and a
- * decision is a record of the channel. So of two decisions on one copy, the first wins.
+ * For the ledger, work in review is done. Only the log says "review" (task_mirror.c), and a
+ * decision is a record of the log. So of two decisions on one copy, the first wins.
  */
 #include "lib/tasks/tasks.h"
 

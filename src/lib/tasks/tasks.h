@@ -1,4 +1,10 @@
-/* tasks.h - shared by the files that implement tasks and messages. */
+/*
+ * tasks.h - shared by the files that implement tasks and messages.
+ *
+ * In this folder, a "channel" is a named queue of tasks, and a "copy" is a copy of the workspace. The
+ * fields of a task are in "the log", and its claim is in "the ledger". A record that repeats in the log
+ * what the ledger has accepted "mirrors" it. A "mark" is what an agent last read (lib/facts/facts.h).
+ */
 #ifndef ST_TASKS_H
 #define ST_TASKS_H
 
@@ -48,7 +54,7 @@ int st_task_set_state(strata *s, const char *id, const char *state, const char *
 /* "#143@pi" */
 void st_task_id_text(struct st_task_id id, char out[ST_NUMBERED_SIZE + 1]);
 
-/* Brings the channels and s->held up to date with the ledger, and begins a read. */
+/* Brings the log and s->held up to date with the ledger, and begins a read. */
 int st_task_begin(strata *s);
 
 /* --- task_mirror.c -------------------------------------------------------------------------- */
@@ -66,13 +72,13 @@ static inline bool st_task_undecided(const strata *s, int code)
            (strata_ledger_is_shared(s) &&
             (code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT));
 }
-/* In a cluster: copies a change of one task whose record is overdue, even if it has left the outbox.
- * If the change is `needed`, the channel has it afterwards. */
+/* In a cluster: mirrors a change of one task whose record is overdue, even if it has left the outbox.
+ * If the change is `needed`, the log has it afterwards. */
 int st_task_mirror_one(strata *s, const char *entity, bool needed);
-/* Within a read: the highest position that any machine has copied, and its record (may be NULL). */
+/* Within a read: the highest position that any machine has mirrored, and its record (may be NULL). */
 enum st_code st_task_mirrored(strata *s, const char *entity, uint64_t *position,
                               struct st_dot *dot);
-/* Copies all that the ledger has accepted, and the channels lack. */
+/* Mirrors all that the ledger has accepted, and the log lacks. */
 int st_task_mirror_all(strata *s);
 /* The same after a command that the ledger has accepted. It never fails. */
 int st_task_accepted(strata *s);
@@ -82,6 +88,8 @@ int st_task_accepted(strata *s);
 /* Stores an end until the copy that decides has seen it. STRATA_CONFLICT: this claim already has
  * another report. */
 int st_task_report(strata *s, const struct st_claim_end *end);
+/* Refuses, without a write, an end that st_task_report() would refuse. */
+int st_task_may_report(strata *s, const struct st_claim_end *end);
 /* Submits the reports of other copies to the ledger. If another copy decides, does nothing. */
 int st_task_reports_decide(strata *s);
 
@@ -92,7 +100,8 @@ struct st_task_now {
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t; /* its strings are lent until the next read */
     strata_rules rules;
-    bool ahead; /* it waits, and an agent has claimed it to work ahead */
+    bool ahead;    /* it waits, and an agent has claimed it to work ahead */
+    bool reported; /* the ledger has yet to decide about a report of its end */
 };
 int st_task_now(strata *s, const char *id, struct st_task_now *out);
 /* Refuses a command, because the task is finished or in review. */
@@ -128,7 +137,7 @@ int st_grant_give_back(strata *s, const struct st_grant *g, int why);
 
 /* The text of a retry is "NOT_BEFORE_MS\nREASON"; the time 0 means at once. */
 
-/* Records a retry in the channel, without the ledger. */
+/* Records a retry in the log, without the ledger. */
 int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct st_str text);
 /* Accepts any text. If it has no time, all of it is the reason. */
 void st_task_retry_parse(struct st_str text, uint64_t *not_before_ms, struct st_str *reason);
@@ -208,9 +217,9 @@ const char *st_task_state_word(const struct st_task *t, bool claimed, uint64_t n
 int st_task_held(strata *s);
 /* NULL: the task is not claimed. */
 const struct st_held_one *st_task_holder(const strata *s, struct st_str entity);
-/* Whether the channel allows a claim on the task. Within a read. */
+/* Whether the log allows a claim on the task. Within a read. */
 enum st_code st_task_may_take(strata *s, const strata_task_query *q, const char *entity, bool *may);
-/* Copies into the channels what the ledger has accepted, and decides about reports. */
+/* Mirrors what the ledger has accepted, and decides about reports. */
 int st_task_settle(strata *s);
 static inline bool st_task_blank(const char *text)
 {
@@ -260,6 +269,8 @@ void st_rules_warn_if_unclaimed(strata *s, const char *id);
  * handle's error says why. It counts the claims whose token is below `token`, and `spare` more. */
 int st_at_once_filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *count,
                       uint64_t token, uint64_t spare);
+/* STRATA_TIMEOUT: the claims on other tasks fill a limit of this one. */
+int st_at_once_check_others(strata *s, const char *entity, uint64_t spare);
 
 /* --- task_upkeep.c ---------------------------------------------------------------------------- */
 

@@ -1,5 +1,6 @@
 library_tests += {'lib-claims': files('test_lib_claims.c')}
 library_tests += {'lib-plans': files('test_lib_plans.c')}
+library_tests += {'lib-task_fields': files('test_lib_task_fields.c')}
 library_tests += {'lib-tasks': files('test_lib_tasks.c')}
 
 test('lib-task_ends', executable('test_lib_task_ends', 'test_lib_task_ends.c', dependencies: library_test,
