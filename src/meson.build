@@ -343,6 +343,7 @@ library_sources = files(
   'lib/tasks/task_reports.c',
   'lib/tasks/task_review.c',
   'lib/tasks/task_rules.c',
+  'lib/tasks/task_trace.c',
   'lib/tasks/task_update.c',
   'lib/tasks/task_upkeep.c',
   'lib/doctor.c',

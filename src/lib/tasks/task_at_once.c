@@ -8,6 +8,8 @@
  */
 #include "lib/tasks/tasks.h"
 
+#include "store/system/trace.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -136,6 +138,8 @@ static int filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *cou
         got = limits_match(&l, entities[i]);
         if (has_room(&l, spare))
             memmove(entities[kept++], entities[i], sizeof *entities);
+        else
+            ST_TRACE("claim: %s does not fit into a limit on claims at once", entities[i]);
     }
     *count = kept;
     return st_lib_end_with(s, got);

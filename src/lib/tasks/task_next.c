@@ -6,6 +6,9 @@
  */
 #include "lib/tasks/tasks.h"
 
+#include "lib/tasks/task_trace.h"
+#include "store/system/trace.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -143,6 +146,7 @@ static int take_assigned(struct taking *t)
 /* Keeps the claim if its task is still ready, and its rules allow that. */
 static int keep_taken(struct taking *t, struct st_grant *g)
 {
+    ST_ASSERT(g->claim.held);
     bool mirrored = false, ready = false;
     int code = check_ready(t->s, t->q, g, &mirrored, &ready);
     if (code == STRATA_OK && !mirrored) {
@@ -152,6 +156,11 @@ static int keep_taken(struct taking *t, struct st_grant *g)
         if (code == STRATA_OK)
             code = check_ready(t->s, t->q, g, &mirrored, &ready);
     }
+
+    /* No agent begins a task before the log has what its earlier holders left. */
+    ST_ASSERT(mirrored || !ready);
+    if (code == STRATA_OK && !ready)
+        ST_TRACE("next: gives %s back: it has changed since it was chosen", g->claim.name);
     if (code != STRATA_OK || !ready)
         return st_grant_give_back(t->s, g, code == STRATA_OK ? TRY_AGAIN : code);
     code = st_grant_keep(t->s, g, t->out);
@@ -344,6 +353,7 @@ static int take_next(struct taking *t, uint64_t wait_ms)
     const struct st_env *env = t->s->log.env;
     uint64_t start = env->boot_ns(env->ctx), cursor = 0;
     int code = STRATA_OK;
+    st_task_trace_passed_over(t->s, t->q);
     while (code == STRATA_OK) {
         struct own_tasks own = {"", ""};
         code = wait_ms > 0 ? strata_events_end(t->s, &cursor) : STRATA_OK;
