@@ -1,14 +1,29 @@
 /* table.c - the list of the tables of actions. A new file of actions adds its table here. */
 #include "actions/table.h"
 
+extern const struct action prime_actions[];
+extern const struct action send_actions[];
+extern const struct action inbox_actions[];
+extern const struct action agent_actions[];
+extern const struct action await_actions[];
+extern const struct action fact_write_actions[];
+extern const struct action fact_read_actions[];
+extern const struct action search_actions[];
 extern const struct action count_actions[];
+extern const struct action revert_actions[];
+extern const struct action history_actions[];
 
 /* Each table ends with a row that has no name. */
 static const struct {
     enum action_subject subject;
     const struct action *rows;
 } tables[] = {
-    {SUBJECT_FACTS, count_actions},
+    {SUBJECT_START, prime_actions},      {SUBJECT_MESSAGES, send_actions},
+    {SUBJECT_MESSAGES, inbox_actions},   {SUBJECT_MESSAGES, agent_actions},
+    {SUBJECT_MESSAGES, await_actions},   {SUBJECT_FACTS, fact_write_actions},
+    {SUBJECT_FACTS, fact_read_actions},  {SUBJECT_FACTS, search_actions},
+    {SUBJECT_FACTS, count_actions},      {SUBJECT_FILES, revert_actions},
+    {SUBJECT_OPERATOR, history_actions},
 };
 
 bool action_next(struct action_cursor *at)

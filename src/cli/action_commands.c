@@ -70,7 +70,7 @@ const struct cli_command *cli_command_of(const struct action *action)
     struct cli_command *command = &made->command;
     made->action = action;
     command->name = action->name;
-    command->arguments = made->arguments;
+    command->arguments = action->arguments != NULL ? action->arguments : made->arguments;
     command->summary = action->summary;
     command->details = action->details;
     command->run = run_action;
@@ -136,6 +136,16 @@ static void give_word(struct cli *c, struct action_call *call, const struct para
         action_give_typed(call, param, text);
 }
 
+/* A required argument may follow an optional one, as in "[AGENT] TEXT". It then gets its word first. */
+static size_t required_arguments_after(const struct action_call *call, size_t index)
+{
+    size_t count = 0;
+    for (size_t i = index + 1; i < call->param_count; i++)
+        if (call->params[i]->option == NULL && param_has(call->params[i], PARAM_REQUIRED))
+            count++;
+    return count;
+}
+
 static void give_words(struct cli *c, struct action_call *call)
 {
     size_t position = 0;
@@ -147,7 +157,8 @@ static void give_words(struct cli *c, struct action_call *call)
             while (position < c->arg_count)
                 give_word(c, call, param, c->args[position++]);
         } else if (param->option == NULL) {
-            if (position < c->arg_count)
+            size_t words_left = c->arg_count - position;
+            if (words_left > required_arguments_after(call, i))
                 give_word(c, call, param, c->args[position++]);
         } else if (is_list) {
             const struct cli_option *option = cli_option_find(c->command, param->option);
@@ -193,14 +204,16 @@ static struct action_caller caller_of(struct cli *c, const struct action *action
     return caller;
 }
 
-static void put_notes(struct cli *c, const struct action_call *call)
+static void put_notes(struct action_call *call)
 {
+    struct cli *c = call->front_end;
     for (const struct action_note *note = call->notes; note != NULL; note = note->next) {
         if (note->warning)
             cli_warn(c, "%s", note->text);
         else
             cli_note(c, "%s", note->text);
     }
+    call->notes = NULL;
 }
 
 static int answer(struct cli *c, struct action_call *call)
@@ -208,17 +221,16 @@ static int answer(struct cli *c, struct action_call *call)
     int code = action_run(call);
     if (code == STRATA_OK && c->json)
         (void)cli_json(c, json_incref(call->result));
-    put_notes(c, call);
+    put_notes(call);
 
     /* If the answer cannot be written, main() reports that. */
-    if (code == STRATA_OK && call->after_delivery != NULL && cli_flush(c) == 0)
+    while (code == STRATA_OK && call->after_delivery != NULL && cli_flush(c) == 0)
         code = action_delivered(call);
     return code == STRATA_OK ? 0 : cli_fail_action(c, &call->error);
 }
 
-static int run_action(struct cli *c)
+int cli_run_action(struct cli *c, const struct action *action)
 {
-    const struct action *action = cli_action_of(c->command);
     struct action_caller caller = caller_of(c, action);
     ST_AUTO(action_release) struct action_call call;
     action_begin(&call, action, &caller);
@@ -234,5 +246,12 @@ static int run_action(struct cli *c)
     call.s = c->s;
     call.caller.agent = c->agent;
     call.out = c->json ? NULL : stdout;
+    call.show_notes = put_notes;
+    call.front_end = c;
     return answer(c, &call);
+}
+
+static int run_action(struct cli *c)
+{
+    return cli_run_action(c, cli_action_of(c->command));
 }

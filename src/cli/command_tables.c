@@ -14,11 +14,6 @@ extern const struct cli_command cli_claim_commands[];
 extern const struct cli_command cli_plan_commands[];
 extern const struct cli_command cli_work_commands[];
 extern const struct cli_command cli_output_commands[];
-extern const struct cli_command cli_message_commands[];
-extern const struct cli_command cli_agent_commands[];
-extern const struct cli_command cli_await_commands[];
-extern const struct cli_command cli_fact_write_commands[];
-extern const struct cli_command cli_fact_read_commands[];
 extern const struct cli_command cli_track_commands[];
 extern const struct cli_command cli_blame_commands[];
 extern const struct cli_command cli_view_commands[];
@@ -69,11 +64,6 @@ const struct cli_command_table cli_command_tables[] = {
     {SUBJECT_TASKS, cli_plan_commands},
     {SUBJECT_TASKS, cli_work_commands},
     {SUBJECT_TASKS, cli_output_commands},
-    {SUBJECT_MESSAGES, cli_message_commands},
-    {SUBJECT_MESSAGES, cli_agent_commands},
-    {SUBJECT_MESSAGES, cli_await_commands},
-    {SUBJECT_FACTS, cli_fact_write_commands},
-    {SUBJECT_FACTS, cli_fact_read_commands},
     {SUBJECT_FILES, cli_track_commands},
     {SUBJECT_FILES, cli_blame_commands},
     {SUBJECT_FILES, cli_view_commands},

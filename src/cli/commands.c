@@ -93,18 +93,18 @@ const struct cli_alias cli_aliases[] = {
 /* More than the actions and plain commands together; there are about 150. */
 #define COMMANDS_MAX 256
 
-static struct {
-    const struct cli_command *command;
+static struct listed_command {
+    const char *name;
+    const struct action *action;       /* NULL: it is a plain command */
+    const struct cli_command *command; /* of an action, NULL until command_of() has made it */
     enum action_subject subject;
 } listed[COMMANDS_MAX];
 static size_t listed_count;
 
-static void list_command(const struct cli_command *command, enum action_subject subject)
+static void list_command(struct listed_command entry)
 {
     ST_ASSERT(listed_count < COMMANDS_MAX);
-    listed[listed_count].command = command;
-    listed[listed_count].subject = subject;
-    listed_count++;
+    listed[listed_count++] = entry;
 }
 
 /* Both kinds of tables are ordered by subject. In each subject, the actions come first. */
@@ -117,23 +117,36 @@ static void list_commands(void)
     for (enum action_subject subject = 0; subject < SUBJECT_COUNT; subject++) {
         for (; has_action && at.subject == subject; has_action = action_next(&at))
             if ((at.action->offered & TO_CLI) != 0)
-                list_command(cli_command_of(at.action), subject);
+                list_command((struct listed_command){at.action->name, at.action, NULL, subject});
 
         for (; table->subject == subject; table++)
             for (const struct cli_command *row = table->rows; row->name != NULL; row++)
-                list_command(row, subject);
+                list_command((struct listed_command){row->name, NULL, row, subject});
     }
     ST_ASSERT(!has_action && table->rows == NULL);
 }
 
-bool cli_command_next(struct cli_command_cursor *at)
+static size_t command_count(void)
 {
     if (listed_count == 0)
         list_commands();
-    if (at->index == listed_count)
+    return listed_count;
+}
+
+/* Most calls need only one command. So the command of an action is made when it is first needed. */
+static const struct cli_command *command_of(struct listed_command *entry)
+{
+    if (entry->command == NULL)
+        entry->command = cli_command_of(entry->action);
+    return entry->command;
+}
+
+bool cli_command_next(struct cli_command_cursor *at)
+{
+    if (at->index == command_count())
         return false;
 
-    at->command = listed[at->index].command;
+    at->command = command_of(&listed[at->index]);
     at->subject = listed[at->index].subject;
     at->index++;
     return true;
@@ -141,9 +154,10 @@ bool cli_command_next(struct cli_command_cursor *at)
 
 static const struct cli_command *find_exact(const char *name)
 {
-    for (struct cli_command_cursor at = {0}; cli_command_next(&at);)
-        if (strcmp(at.command->name, name) == 0)
-            return at.command;
+    size_t count = command_count();
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(listed[i].name, name) == 0)
+            return command_of(&listed[i]);
     return NULL;
 }
 
@@ -176,8 +190,9 @@ const struct cli_command *cli_command_find(const char *name)
 bool cli_group_known(const char *word)
 {
     size_t n = strlen(word);
-    for (struct cli_command_cursor at = {0}; cli_command_next(&at);)
-        if (strncmp(at.command->name, word, n) == 0 && at.command->name[n] == ' ')
+    size_t count = command_count();
+    for (size_t i = 0; i < count; i++)
+        if (strncmp(listed[i].name, word, n) == 0 && listed[i].name[n] == ' ')
             return true;
     return false;
 }

@@ -19,6 +19,8 @@ extern const struct cli_command_table {
 const struct cli_command *cli_command_of(const struct action *action);
 /* The action behind a command. NULL: it is a plain command. */
 const struct action *cli_action_of(const struct cli_command *command);
+/* Runs an action with the typed words, and prints its answer. Returns an exit status. */
+int cli_run_action(struct cli *c, const struct action *action);
 /* Whether the command, as it is called here, records nothing that its caller asked for. */
 bool cli_action_only_reads(const struct cli *c);
 

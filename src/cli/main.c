@@ -47,8 +47,7 @@ static bool only_reads(const struct cli *c)
         return true;
     if (cli_action_of(c->command) != NULL)
         return cli_action_only_reads(c);
-    return cli_has(c->command, CLI_READS) || (cli_is(c, "inbox") && !cli_given(c, &opt_ack)) ||
-           (cli_is(c, "doctor") && !cli_given(c, &opt_fix));
+    return cli_has(c->command, CLI_READS) || (cli_is(c, "doctor") && !cli_given(c, &opt_fix));
 }
 
 /* What was printed has to have arrived, or a script goes on with half an answer. Where something

@@ -3,6 +3,9 @@
 
 #include "actions/table.h"
 
+/* Entries of a listing unless a tool is asked for more: about as many as a model can use. */
+#define LIMIT_DEFAULT 20
+
 void mcp_action_begin(struct mcp_call *call, const char *name, struct action_call *action)
 {
     const struct mcp_agent *agent = call->agent;
@@ -19,6 +22,7 @@ void mcp_action_begin(struct mcp_call *call, const char *name, struct action_cal
     ST_ASSERT(row != NULL);
     action_begin(action, row, &caller);
     action->s = agent->s;
+    action->limit_default = LIMIT_DEFAULT;
 }
 
 void mcp_pass(const struct mcp_call *call, const char *argument, struct action_call *action,

@@ -11,11 +11,13 @@ int tool_fact_search(struct mcp_call *call);
 /* Every attribute of an entity, for resources. */
 int tool_put_entity(FILE *f, strata *s, const char *entity);
 
-/* tools_task.c */
-extern const struct mcp_field prime_input[], add_input[], next_input[], update_input[],
-    plan_input[];
-extern const struct mcp_field answer_output[], id_output[], next_output[];
+/* tools_prime.c */
+extern const struct mcp_field prime_input[];
 int tool_prime(struct mcp_call *call);
+
+/* tools_task.c */
+extern const struct mcp_field add_input[], next_input[], update_input[], plan_input[];
+extern const struct mcp_field answer_output[], id_output[], next_output[];
 int tool_add(struct mcp_call *call);
 int tool_next(struct mcp_call *call);
 int tool_update(struct mcp_call *call);

@@ -1,16 +1,13 @@
-/* tools_fact.c - fact_set and fact_search. */
+/* tools_fact.c - the tools fact_set and fact_search, as maps to the actions about facts. */
 #include "mcp/tools.h"
 
-#include "output/search_output.h"
-#include "output/text.h"
+#include "actions/facts/fact_write.h"
+#include "actions/facts/search.h"
+#include "mcp/actions.h"
 
-#include <string.h>
+#include <stdlib.h>
 
-/* Facts in an answer unless asked for more: about as many as a model can use. */
-#define LIMIT_DEFAULT 20
-#define LIMIT_MAX     200
-/* A value in a sentence: enough to recognise it. Bytes. */
-#define VALUE_SHOWN 200
+#define LIMIT_MAX 200
 
 static const char *const modes[] = {"set", "add", "remove", "unset", NULL};
 
@@ -41,15 +38,6 @@ const struct mcp_field fact_search_output[] = {
 
 /* --- fact_set --------------------------------------------------------------------------------- */
 
-static int kind_of(const char *mode)
-{
-    static const int kinds[] = {STRATA_SET, STRATA_ADD, STRATA_REMOVE, STRATA_UNSET};
-    for (size_t i = 0; mode != NULL && modes[i] != NULL; i++)
-        if (strcmp(modes[i], mode) == 0)
-            return kinds[i];
-    return STRATA_SET;
-}
-
 static void put_subject(FILE *f, const strata_op *op)
 {
     out_put_name(f, op->entity);
@@ -57,155 +45,203 @@ static void put_subject(FILE *f, const strata_op *op)
     out_put_name(f, op->attribute);
 }
 
-static void put_replaced(FILE *f, const strata_written *w)
+static void put_value(FILE *f, const char *before, const char *value, size_t size)
 {
-    if (w->replaced_count == 0)
-        return;
-    bool absent = w->replaced.kind == STRATA_ITEM_ABSENT;
-    (void)fputs(absent ? " (was unset" : " (replaced ", f);
-    if (!absent)
-        out_put_text(f, w->replaced.value, w->replaced.value_size, VALUE_SHOWN);
-    (void)fputs(", ", f);
-    out_put_origin(f, out_now_ms(), w->replaced.agent, w->replaced.replica, w->replaced.time_ms,
-                   false);
+    (void)fputs(before, f);
+    out_put_text(f, value, size, SAY_VALUE_SHOWN);
+}
+
+static void put_author(FILE *f, const char *before, const strata_item *item)
+{
+    (void)fputs(before, f);
+    out_put_origin(f, out_now_ms(), item->agent, item->replica, item->time_ms, false);
     (void)fputc(')', f);
 }
 
-static void put_written(FILE *f, const strata_op *op, const strata_written *w)
+static void put_replaced(FILE *f, const strata_written *written)
 {
-    bool several = op->kind == STRATA_ADD || op->kind == STRATA_REMOVE;
+    const strata_item *old = &written->replaced;
+    if (written->replaced_count == 0)
+        return;
+
+    if (old->kind == STRATA_ITEM_ABSENT)
+        (void)fputs(" (was unset", f);
+    else
+        put_value(f, " (replaced ", old->value, old->value_size);
+    put_author(f, ", ", old);
+}
+
+static void put_written(FILE *f, const strata_op *op, const strata_written *written)
+{
     put_subject(f, op);
-    (void)fputs(op->kind == STRATA_SET     ? " = "
-                : op->kind == STRATA_UNSET ? " unset"
-                : op->kind == STRATA_ADD   ? " has "
-                                           : " no longer has ",
-                f);
-    if (op->kind != STRATA_UNSET)
-        out_put_text(f, op->value, op->value_size, VALUE_SHOWN);
-    if (!several)
-        put_replaced(f, w);
-    else if (!w->changed)
-        (void)fputs(op->kind == STRATA_ADD ? " (it had it already)" : " (it did not have it)", f);
-    if (w->unseen)
+    switch (op->kind) {
+    case STRATA_SET:
+        put_value(f, " = ", op->value, op->value_size);
+        put_replaced(f, written);
+        break;
+    case STRATA_UNSET:
+        (void)fputs(" unset", f);
+        put_replaced(f, written);
+        break;
+    case STRATA_ADD:
+        put_value(f, " has ", op->value, op->value_size);
+        if (!written->changed)
+            (void)fputs(" (it had it already)", f);
+        break;
+    default:
+        put_value(f, " no longer has ", op->value, op->value_size);
+        if (!written->changed)
+            (void)fputs(" (it did not have it)", f);
+    }
+
+    if (written->unseen)
         (void)fputs(". You had not read what you replaced: if it matters, tell its author, or set "
                     "it again",
                     f);
 }
 
-static int refuse_conflict(struct mcp_call *call, strata *s, const strata_op *op)
+/* `fact unset` removes the members one by one, and then the value, if there is one. The tool's
+ * answer is one sentence for all of that. */
+static void put_unset(FILE *f, const struct fact_writing *writing)
 {
-    strata_attribute a = {0};
+    size_t last = writing->count - 1;
+    if (writing->ops[last].kind == STRATA_UNSET) {
+        put_written(f, &writing->ops[last], &writing->written[last]);
+        return;
+    }
+    put_subject(f, &writing->ops[last]);
+    (void)fputs(" unset", f);
+}
+
+static int refuse_unexpected(struct mcp_call *call, const struct fact_writing *writing)
+{
+    const strata_item *now = writing->unexpected;
     FILE *f = mcp_say(call);
     (void)fputs("Not written: ", f);
-    put_subject(f, op);
-    if (strata_fact_get(s, op->entity, op->attribute, 0, &a) == STRATA_OK && a.shown != NULL) {
-        (void)fputs(" is ", f);
-        out_put_text(f, a.shown->value, a.shown->value_size, VALUE_SHOWN);
-        (void)fputs(" now (", f);
-        out_put_origin(f, out_now_ms(), a.shown->agent, a.shown->replica, a.shown->time_ms, false);
-        (void)fputc(')', f);
+    put_subject(f, &writing->ops[0]);
+
+    if (now != NULL) {
+        put_value(f, " is ", now->value, now->value_size);
+        put_author(f, " now (", now);
     } else {
         (void)fputs(" has no such value now", f);
     }
     return mcp_refuse(call, ". Decide with this in mind.");
 }
 
+static int refuse_write(struct mcp_call *call, const struct action_call *action)
+{
+    int code = action->error.code;
+    if (code == STRATA_CONFLICT && mcp_text(call, "expect") != NULL)
+        return refuse_unexpected(call, action->shown);
+
+    bool is_file = strata_entity_kind(mcp_text(call, "entity")) == STRATA_ENTITY_DOCUMENT;
+    if (code == STRATA_DENIED && is_file)
+        return mcp_refuse(call, "fact_set: entities that begin with file: are tracked files: edit "
+                                "the file. Nothing was done.");
+    return mcp_action_refuse(call, action);
+}
+
 int tool_fact_set(struct mcp_call *call)
 {
-    const json_t *value = mcp_argument(call, "value");
-    const char *expected = mcp_text(call, "expect");
-    strata_op op = {
-        .kind = kind_of(mcp_text(call, "mode")),
-        .entity = mcp_text(call, "entity"),
-        .attribute = mcp_text(call, "attribute"),
-        .value = json_string_value(value),
-        .value_size = json_string_length(value),
-        .link = json_is_true(mcp_argument(call, "link")),
-    };
-    strata_expect expect = {.value = expected, .value_size = STRATA_NUL};
-    strata_written written = {0};
-    if (op.kind != STRATA_UNSET && op.value == NULL)
+    const char *mode = mcp_text(call, "mode");
+    char name[sizeof "fact remove"];
+    (void)snprintf(name, sizeof name, "fact %s", mode != NULL ? mode : "set");
+
+    bool unsets = strcmp(name, "fact unset") == 0;
+    if (!unsets && mcp_text(call, "value") == NULL)
         return mcp_refuse(call, "fact_set: value is missing. Nothing was done.");
-    if (strata_entity_kind(op.entity) == STRATA_ENTITY_DOCUMENT)
-        return mcp_refuse(
-            call, "fact_set: entities that begin with file: are tracked files: edit the file. "
-                  "Nothing was done.");
-    struct mcp_agent *a = call->agent;
-    int code =
-        strata_write(a->s, &op, 1, STRATA_ANSWER, expected != NULL ? &expect : NULL, &written);
-    if (code == STRATA_CONFLICT && expected != NULL)
-        return refuse_conflict(call, a->s, &op);
-    if (code == STRATA_OK)
-        put_written(mcp_say(call), &op, &written);
-    return code;
+
+    bool is_about_member = !unsets && strcmp(name, "fact set") != 0;
+    if (is_about_member && mcp_text(call, "expect") != NULL)
+        return mcp_refuse(call, "only a single set or unset can expect a value");
+
+    ST_AUTO(action_release) struct action_call action;
+    mcp_action_begin(call, name, &action);
+    mcp_pass(call, "entity", &action, "entity");
+    mcp_pass(call, "attribute", &action, "attribute");
+    mcp_pass(call, "value", &action, "value");
+    mcp_pass(call, "link", &action, "link");
+    mcp_pass(call, "expect", &action, "expect");
+    if (action_run(&action) != STRATA_OK)
+        return refuse_write(call, &action);
+
+    const struct fact_writing *writing = action.shown;
+    if (unsets)
+        put_unset(mcp_say(call), writing);
+    else
+        put_written(mcp_say(call), &writing->ops[0], &writing->written[0]);
+    return MCP_DONE;
 }
 
 /* --- fact_search ------------------------------------------------------------------------------ */
 
-struct fact_listing {
-    FILE *f;
-    size_t count, most;                 /* most 0: all */
-    bool facts;                         /* what tasks and tracked files consist of is none of it */
-    size_t partial_count, partial_most; /* `count` has only matches with all the words */
-};
-
-static int put_fact(void *arg, const strata_attribute *a)
+static void begin_listing(struct mcp_call *call, struct action_call *action)
 {
-    struct fact_listing *l = arg;
-    if (l->facts && strata_entity_kind(a->entity) != STRATA_ENTITY_FACT)
-        return 0;
-    l->count++;
-    out_put_attribute(l->f, out_now_ms(), a);
-    return l->count == l->most;
+    bool has_words = mcp_text(call, "words") != NULL;
+    mcp_action_begin(call, has_words ? "search" : "fact list", action);
+    mcp_pass(call, "words", action, "words");
+    mcp_pass(call, "entity", action, "entity");
+    mcp_pass(call, "attribute", action, "attribute");
+
+    /* To an action, a limit of 0 means all. To the tool, it means the default. */
+    if (json_integer_value(mcp_argument(call, "limit")) > 0)
+        mcp_pass(call, "limit", action, "limit");
 }
 
-static int put_match(void *arg, const strata_match *match)
+static void say_listing(struct mcp_call *call, const struct action_call *action, const char *lines)
 {
-    struct fact_listing *l = arg;
-    if (match->partial && l->partial_count == 0)
-        (void)fputs("Nothing has all the words. Partial matches, the best first:\n", l->f);
-    out_put_match(l->f, out_now_ms(), match);
+    const struct search_findings *findings = action_is(action, "search") ? action->shown : NULL;
+    bool partial = findings != NULL && findings->partial;
 
-    if (match->partial)
-        return ++l->partial_count == l->partial_most;
-    return ++l->count == l->most;
-}
+    FILE *f = mcp_say(call);
+    if (partial)
+        (void)fputs("Nothing has all the words. Partial matches, the best first:\n", f);
+    (void)fputs(lines, f);
 
-int tool_put_entity(FILE *f, strata *s, const char *entity)
-{
-    struct fact_listing l = {.f = f};
-    strata_fact_query q = {.size = sizeof q, .entity = entity};
-    return strata_fact_each(s, &q, put_fact, &l);
+    if (action->listed == 0)
+        (void)fputs("No facts found. Try other words, or write it with fact_set.", f);
+    else if (action->listed == action_limit(action))
+        (void)fprintf(f, "There may be more: raise limit (at most %d).", LIMIT_MAX);
+
+    size_t with_all_words = partial ? 0 : action->listed;
+    call->structured = json_pack("{s:I}", "count", (json_int_t)with_all_words);
 }
 
 int tool_fact_search(struct mcp_call *call)
 {
-    const char *words = mcp_text(call, "words"), *entity = mcp_text(call, "entity");
-    const char *attribute = mcp_text(call, "attribute");
-    json_int_t limit = json_integer_value(mcp_argument(call, "limit"));
-    if (words != NULL && (entity != NULL || attribute != NULL))
+    bool has_subject = mcp_text(call, "entity") != NULL || mcp_text(call, "attribute") != NULL;
+    if (has_subject && mcp_text(call, "words") != NULL)
         return mcp_refuse(
             call, "words are looked for in all facts: give either words, or entity and attribute");
-    struct mcp_agent *a = call->agent;
-    size_t most = limit > 0 ? (size_t)limit : LIMIT_DEFAULT;
-    struct fact_listing l = {.f = mcp_say(call),
-                             .most = most,
-                             .facts = words == NULL && entity == NULL,
-                             .partial_most = limit > 0 ? most : OUT_PARTIAL_MATCHES};
-    strata_fact_query q = {.size = sizeof q, .entity = entity, .attribute = attribute};
-    strata_search_query search = {.size = sizeof search,
-                                  .words = words,
-                                  .agent = strata_agent_name(a->s),
-                                  .limit = most,
-                                  .partial = true};
-    int code = words != NULL ? strata_search_each(a->s, &search, put_match, &l)
-                             : strata_fact_each(a->s, &q, put_fact, &l);
-    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
-        return code;
-    if (l.count + l.partial_count == 0)
-        (void)fputs("No facts found. Try other words, or write it with fact_set.", l.f);
-    else if (l.count == most || l.partial_count == l.partial_most)
-        (void)fprintf(l.f, "There may be more: raise limit (at most %d).", LIMIT_MAX);
-    call->structured = json_pack("{s:I}", "count", (json_int_t)l.count);
-    return MCP_DONE;
+
+    ST_AUTO(action_release) struct action_call action;
+    begin_listing(call, &action);
+
+    /* The answer's first line depends on what is found. So the lines are gathered first. */
+    char *lines = NULL;
+    size_t size = 0;
+    action.out = open_memstream(&lines, &size);
+    out_need_memory(action.out != NULL);
+    int outcome = mcp_action_run(call, &action);
+    out_need_memory(fclose(action.out) == 0);
+
+    if (outcome == MCP_DONE)
+        say_listing(call, &action, lines);
+    free(lines);
+    return outcome;
+}
+
+/* --- the resource of an entity ---------------------------------------------------------------- */
+
+static int put_attribute(void *f, const strata_attribute *attribute)
+{
+    out_put_attribute(f, out_now_ms(), attribute);
+    return 0;
+}
+
+int tool_put_entity(FILE *f, strata *s, const char *entity)
+{
+    strata_fact_query query = {.size = sizeof query, .entity = entity};
+    return strata_fact_each(s, &query, put_attribute, f);
 }

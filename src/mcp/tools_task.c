@@ -1,17 +1,11 @@
-/* tools_task.c - prime, add, next, update, plan. */
+/* tools_task.c - add, next, update, plan. */
 #include "mcp/tools.h"
 
 #include "output/idle_advice.h"
-#include "output/prime.h"
 #include "output/task_output.h"
 
 #include <string.h>
 
-const struct mcp_field prime_input[] = {
-    {"agent", MCP_STRING, .optional = true,
-     .about = "your name; give it to every tool if agents share this server"},
-    {0},
-};
 const struct mcp_field add_input[] = {
     {"title", .type = MCP_STRING},
     {"after", MCP_ARRAY, .optional = true, .about = "tasks to be done before"},
@@ -69,13 +63,6 @@ const struct mcp_field next_output[] = {
     {"id", MCP_STRING, .optional = true},
     {0},
 };
-
-int tool_prime(struct mcp_call *call)
-{
-    struct mcp_agent *a = call->agent;
-    const char *agent = a->name[0] != '\0' ? a->name : NULL;
-    return out_prime(mcp_say(call), a->s, agent, out_now_ms(), OUT_TOOLS);
-}
 
 /* --- add -------------------------------------------------------------------------------------- */
 

@@ -32,6 +32,8 @@
 /* `add` has the most, about twenty. */
 #define ACTION_PARAMS_MAX   40
 #define ACTION_MESSAGE_SIZE 1024
+/* Entries of a listing unless the caller says otherwise: about as many as an agent can use. */
+#define ACTION_LIMIT_DEFAULT 50
 
 /* --- the row ---------------------------------------------------------------------------------- */
 
@@ -56,6 +58,7 @@ struct action {
     const struct param *params[ACTION_PARAMS_MAX / 2];
     /* Further parameters that another table defines; then NULL. May be NULL. */
     const struct param *const *(*more_params)(void);
+    const char *arguments; /* as the help shows them; NULL: made of the placeholders */
 
     unsigned offered; /* enum action_front_end */
     enum action_who who;
@@ -98,6 +101,7 @@ struct action_error {
     char message[ACTION_MESSAGE_SIZE];
     char hint[ACTION_MESSAGE_SIZE]; /* what to do next; may be empty */
     const char *action;             /* the action that the hint recommends; NULL: none */
+    const char *details;            /* whole lines that follow the hint in a text; may be NULL */
 };
 
 struct action_note {
@@ -111,7 +115,11 @@ struct action_call {
     const struct action *action;
     struct action_caller caller;
     strata *s;
-    FILE *out; /* where the text for people goes; NULL: the front end takes `result` */
+    FILE *out;            /* where the text for people goes; NULL: the front end takes `result` */
+    size_t limit_default; /* of a listing; ACTION_LIMIT_DEFAULT unless it is changed */
+    /* Shows the notes so far, and removes them. NULL: all notes wait for the end of the call. */
+    void (*show_notes)(struct action_call *call);
+    void *front_end; /* for show_notes */
 
     const struct param *params[ACTION_PARAMS_MAX];
     struct param_value values[ACTION_PARAMS_MAX];
@@ -122,7 +130,7 @@ struct action_call {
     void *shown;    /* what `text` or MCP's wording needs beside it; see action_memory() */
     bool wrote;     /* something is recorded, even if an error follows */
     /* A step that must wait until the answer has reached the caller, such as marking a message as
-     * read. See action_delivered(). */
+     * read. It may print more, and set a further step. See action_delivered(). */
     int (*after_delivery)(struct action_call *call);
 
     size_t listed; /* entries of the listing; see action_list_next() */
@@ -153,7 +161,8 @@ int action_check(struct action_call *call);
 /* Checks, runs the action on call->s, and prints its text to call->out. Returns a code; then
  * call->error says more. Notes may be there in both cases. */
 int action_run(struct action_call *call);
-/* Call this when the answer of a successful action is written out. Returns a code. */
+/* Call this when the answer of a successful action is written out, for as long as there is a
+ * step in call->after_delivery. Returns a code. */
 int action_delivered(struct action_call *call);
 /* Whether this call records nothing that its caller asked for. */
 bool action_only_reads(const struct action_call *call);
@@ -199,16 +208,22 @@ void action_say_done(struct action_call *call, const char *id, const char *forma
 /* Remarks beside the result. The command line prints them on standard error. */
 void action_note(struct action_call *call, const char *format, ...) OUT_PRINTF(2);
 void action_warn(struct action_call *call, const char *format, ...) OUT_PRINTF(2);
+/* Notes usually follow the text. This shows those so far at once, if the front end can. */
+void action_show_notes(struct action_call *call);
 
 /* A listing may be long, so its text is printed while it is read. For each entry, the visitor calls
  * action_list_next(). Then it prints the entry to call->out or, without one, appends its JSON. */
 
+/* `param_limit`, or its default. 0: all, also if the action has no such parameter. */
+size_t action_limit(const struct action_call *call);
 /* Counts one more entry. False: `param_limit` is reached, or the output fails. */
 bool action_list_next(struct action_call *call);
 /* How many entries to ask for: one more than the limit shows whether there are more. 0: all. */
 size_t action_list_limit(const struct action_call *call);
 /* Takes the entry. Returns what a visitor returns: 0 or STRATA_NO_MEMORY. */
 int action_list_append(struct action_call *call, json_t *entry);
+/* The entries that were appended, as a new reference to an array. */
+json_t *action_list_json(const struct action_call *call);
 /* Ends a listing that returned `code`. The result is the list, as the member `key` unless that is
  * NULL. For people, an empty listing gets the note `none`, unless that is NULL. */
 int action_listed(struct action_call *call, int code, const char *key, const char *none);

@@ -5,9 +5,6 @@
 
 #include <stdarg.h>
 
-/* Entries of a listing unless the caller says otherwise: about as many as an agent can use. */
-#define LIMIT_DEFAULT 50
-
 void *action_memory(struct action_call *call, size_t size)
 {
     void *memory = st_arena_take(&call->memory, size);
@@ -96,20 +93,25 @@ void action_warn(struct action_call *call, const char *format, ...)
     va_end(args);
 }
 
+void action_show_notes(struct action_call *call)
+{
+    if (call->show_notes != NULL)
+        call->show_notes(call);
+}
+
 /* --- listings --------------------------------------------------------------------------------- */
 
-/* 0: all, also if the action has no such parameter. */
-static size_t limit_of(const struct action_call *call)
+size_t action_limit(const struct action_call *call)
 {
     for (size_t i = 0; i < call->param_count; i++)
         if (call->params[i] == &param_limit)
-            return (size_t)action_number(call, &param_limit, LIMIT_DEFAULT);
+            return (size_t)action_number(call, &param_limit, call->limit_default);
     return 0;
 }
 
 bool action_list_next(struct action_call *call)
 {
-    size_t limit = limit_of(call);
+    size_t limit = action_limit(call);
     call->more = limit != 0 && call->listed == limit;
     if (call->more)
         return false;
@@ -120,7 +122,7 @@ bool action_list_next(struct action_call *call)
 
 size_t action_list_limit(const struct action_call *call)
 {
-    size_t limit = limit_of(call);
+    size_t limit = action_limit(call);
     return limit != 0 ? limit + 1 : 0;
 }
 
@@ -129,6 +131,11 @@ int action_list_append(struct action_call *call, json_t *entry)
     if (call->result == NULL)
         call->result = json_array();
     return json_array_append_new(call->result, entry) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+json_t *action_list_json(const struct action_call *call)
+{
+    return call->result != NULL ? json_incref(call->result) : json_array();
 }
 
 int action_listed(struct action_call *call, int code, const char *key, const char *none)
@@ -142,7 +149,7 @@ int action_listed(struct action_call *call, int code, const char *key, const cha
         return STRATA_OK;
     }
 
-    json_t *list = call->result != NULL ? json_incref(call->result) : json_array();
+    json_t *list = action_list_json(call);
     if (key == NULL)
         return action_result(call, list);
     return action_pack(call, "{s:o}", key, list);

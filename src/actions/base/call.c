@@ -53,6 +53,7 @@ void action_begin(struct action_call *call, const struct action *action,
                   const struct action_caller *caller)
 {
     *call = (struct action_call){.action = action, .caller = *caller};
+    call->limit_default = ACTION_LIMIT_DEFAULT;
     call->param_count = action_params(action, call->params);
 }
 
@@ -223,9 +224,11 @@ int action_run(struct action_call *call)
 
 int action_delivered(struct action_call *call)
 {
-    if (call->after_delivery == NULL)
+    int (*step)(struct action_call * call) = call->after_delivery;
+    if (step == NULL)
         return STRATA_OK;
 
-    int code = call->after_delivery(call);
+    call->after_delivery = NULL;
+    int code = step(call);
     return code == STRATA_OK ? STRATA_OK : action_fail(call, code);
 }

@@ -1,8 +1,5 @@
-/* cmd_prime.c - prime and whoami; output/prime.c has the text of prime. */
-#include "cli/base/cli.h"
-#include "output/prime.h"
-
-#include <stdlib.h>
+/* cmd_prime.c - whoami, and prime, which finds a name for its caller and then runs the action. */
+#include "cli/commands.h"
 
 /* The work tree's name is that of every caller without one. So this caller gets an unused name. */
 static int open_with_own_name(struct cli *c)
@@ -23,23 +20,10 @@ static int open_with_own_name(struct cli *c)
 
 static int cmd_prime(struct cli *c)
 {
-    char *text = NULL;
-    size_t size = 0;
     int status = open_with_own_name(c);
     if (status != 0)
         return status;
-    /* Where the commands cannot write, the tools of the session can. */
-    enum out_interface interface = strata_is_read_only(c->s) ? OUT_TOOLS : OUT_COMMANDS;
-    FILE *f = c->json ? open_memstream(&text, &size) : stdout;
-    int code = f != NULL ? out_prime(f, c->s, c->agent, out_now_ms(), interface) : STRATA_NO_MEMORY;
-    if (c->json && f != NULL)
-        (void)fclose(f);
-    status = code != STRATA_OK ? cli_fail(c, code)
-             : c->json
-                 ? cli_pack(c, "{s:s?,s:o}", "agent", c->agent, "text", out_json_text(text, size))
-                 : 0;
-    free(text);
-    return status;
+    return cli_run_action(c, action_find("prime", TO_MCP));
 }
 
 static int cmd_whoami(struct cli *c)

@@ -75,6 +75,8 @@ static int put_error(struct cli *c, const struct action_error *error, bool of_ac
     (void)cli_flush(c);
     if (!c->json) {
         (void)fprintf(stderr, "strata: %s%s%s\n", message, hint[0] != '\0' ? "\nhint: " : "", hint);
+        if (error->details != NULL)
+            (void)fputs(error->details, stderr);
         return cli_exit(c, error->code);
     }
 

@@ -1,8 +1,5 @@
-/* cmd_blame.c - the past of a tracked file: blame and revert. */
+/* cmd_blame.c - blame: who wrote each line of a tracked file. */
 #include "cli/base/cli.h"
-
-static const struct cli_option opt_back_to = {
-    "--to", 0, "T", "the time of the text that comes back: 2h, 2026-11-23, or RFC 3339", 0};
 
 static int visit_line(void *arg, const strata_line *line)
 {
@@ -36,22 +33,6 @@ static int cmd_blame(struct cli *c)
     return cli_listed(c, code, NULL, "the file is empty");
 }
 
-static int cmd_revert(struct cli *c)
-{
-    bool changed;
-    cli_need_option(c, &opt_back_to, "the time of the older text");
-    uint64_t as_of_ms = cli_time(c, &opt_back_to, true);
-    if (cli_open(c) != 0)
-        return c->status;
-    int code = strata_file_revert(c->s, c->args[0], as_of_ms, &changed);
-    if (code != STRATA_OK)
-        return cli_fail(c, code);
-    if (c->json)
-        return cli_pack(c, "{s:o,s:b}", "file", cli_string(c->args[0]), "changed", changed);
-    return cli_done(c, NULL, "%s has the text of %s %s", c->args[0], say_stamp(as_of_ms).text,
-                    changed ? "again; the later edits stay in the history" : "already");
-}
-
 /* clang-format off */
 const struct cli_command cli_blame_commands[] = {
     {"blame", "FILE", 1, 1, {&opt_as_of, &opt_limit},
@@ -59,10 +40,6 @@ const struct cli_command cli_blame_commands[] = {
      {{"strata blame MEMORY.md --limit 0", "all lines"},
       {"strata blame MEMORY.md --as-of 2h", "the text of two hours ago"}},
      cmd_blame, CLI_READS | CLI_PAGE_READS},
-    {"revert", "FILE", 1, 1, {&opt_back_to}, "bring back an older text of a tracked file",
-     "Records a new edit under your name, so you can revert that too. `strata blame FILE --as-of "
-     "T` shows the text first.",
-     {{"strata revert MEMORY.md --to 2h", "the text of two hours ago"}}, cmd_revert, CLI_PAGE_ACTS},
     {0},
 };
 /* clang-format on */

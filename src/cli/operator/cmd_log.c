@@ -1,5 +1,5 @@
 /*
- * cmd_log.c - log and history: events, one line each; but what one command wrote of one task is one
+ * cmd_log.c - log: events, one line each; but what one command wrote of one task is one
  * line (task_events.h). --limit counts what is shown: lines, with --json events.
  *
  * The log reads forward from a cursor only. Its last N lines are found by reading from ever
@@ -7,8 +7,8 @@
  */
 #include "cli/ledger/cli_ledger.h"
 #include "cli/operator/cli_operator.h"
+#include "output/event_text.h"
 #include "output/task_events.h"
-#include "output/timeline_entry.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -18,80 +18,11 @@ static const struct cli_option opt_ops = {
 
 /* --- one event for people --------------------------------------------------------------------- */
 
-static void put_event(const strata_event *e)
-{
-    if (e->changes != NULL) { /* "MEMORY.md: +- the port is 9090" */
-        const char *colon = strchr(e->entity, ':');
-        cli_put("%s: %s", say_name(colon != NULL ? colon + 1 : e->entity).text,
-                say_cut(e->changes, e->changes_size, SAY_VALUE_SHOWN).text);
-        return;
-    }
-    switch (e->kind) {
-    case STRATA_SET:
-    case STRATA_UNSET:
-    case STRATA_ADD:
-    case STRATA_REMOVE:
-        say_change(stdout, &(strata_op){.kind = e->kind,
-                                        .entity = e->entity,
-                                        .attribute = e->attribute,
-                                        .value = e->value,
-                                        .value_size = e->value_size,
-                                        .link = e->link});
-        break;
-    case STRATA_COUNT:
-        cli_put("count %s %+" PRId64, say_name(e->entity).text, e->delta);
-        break;
-    case STRATA_SEEN:
-        cli_put("%s", out_event_begins_epoch(e) ? "began a new epoch, as after a restart"
-                                                : "received records of another copy");
-        break;
-    case STRATA_ACK:
-        cli_put("an overwritten value was marked as seen");
-        break;
-    default:
-        cli_put("%s: %s", e->kind == STRATA_BEAT ? "status" : "of a newer version",
-                say_cut(e->value, e->value_size, SAY_VALUE_SHOWN).text);
-    }
-}
-
 /* "120 2026-11-23T22:51:32Z ann on laptop: " */
 static void put_origin(const strata_event *e, const char *agent, const char *replica)
 {
     cli_put("%" PRIu64 " %.19sZ %s on %s: ", e->cursor, say_stamp(e->time_ms).text,
             agent[0] != '\0' ? agent : "unnamed", replica);
-}
-
-/* --- history ---------------------------------------------------------------------------------- */
-
-static int visit_history(void *arg, const strata_event *e)
-{
-    struct cli *c = arg;
-    if (!cli_list_next(c))
-        return 1;
-    if (c->json)
-        return cli_append(c->list,
-                          out_json_set(out_json_event(e), "current", json_boolean(e->current)));
-    put_event(e);
-    cli_line(" (%s%s)", say_origin(e->agent, e->replica, e->time_ms).text,
-             e->current ? ", current" : "");
-    return 0;
-}
-
-static int cmd_history(struct cli *c)
-{
-    cli_subject_check(c);
-    if (cli_open(c) != 0)
-        return c->status;
-    int code = strata_history(c->s, c->args[0], c->args[1], cli_list_limit(c), visit_history, c);
-    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
-        return cli_fail(c, code);
-    if (c->json)
-        return cli_pack(c, "{s:O,s:b}", "events", c->list, "more", c->more);
-    if (c->more)
-        cli_note(c, "there is more; --limit N prints more, --limit 0 all");
-    else if (c->listed == 0)
-        cli_note(c, "the history has no write there");
-    return 0;
 }
 
 /* --- log -------------------------------------------------------------------------------------- */
@@ -148,7 +79,7 @@ static int visit_log(void *arg, const strata_event *e)
             return STRATA_NO_MEMORY;
     } else if (next_entry(l, e->cursor)) {
         put_origin(e, e->agent, e->replica);
-        put_event(e);
+        out_put_event(stdout, e);
         (void)putchar('\n');
     }
     return ferror(stdout) ? 1 : 0;
@@ -263,10 +194,6 @@ static int cmd_log(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_log_commands[] = {
-    {"history", "ENTITY [ATTRIBUTE]", 1, 2, {&opt_limit},
-     "list the writes to an entity or an attribute, newest first", NULL,
-     {{"strata history api port", "one attribute"}, {"strata history api", "one entity"}},
-     cmd_history, CLI_READS | CLI_PAGE_READS},
     {"log", "", 0, 0,
      {&opt_limit, &opt_follow, &opt_timeline, &opt_log_by, &opt_log_task, &opt_log_file,
       &opt_log_key, &opt_log_kind, &opt_since_cursor, &opt_log_until, &opt_log_before, &opt_ops},

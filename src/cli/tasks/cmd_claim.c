@@ -3,6 +3,7 @@
 #include "cli/tasks/cmd_task.h"
 
 #include "output/idle_advice.h"
+#include "output/message_text.h"
 
 static const struct cli_option opt_more = {"--more", 0, NULL,
                                            "take a task even if you hold one already", 0};
@@ -171,7 +172,7 @@ static int print_message(void *arg, const strata_message *m)
                    ? 0
                    : STRATA_NO_MEMORY;
     cli_put("%s ", kind);
-    task_put_message(m);
+    out_put_message(stdout, m);
     return 0;
 }
 

@@ -32,8 +32,6 @@ extern const struct cli_option opt_review, opt_no_review, opt_rule_term, opt_rul
     &opt_review, &opt_no_review, &opt_rule_term, &opt_rule_timeout, &opt_attempts, &opt_at_once
 strata_rules task_rules(struct cli *c);
 
-/* Prints a message as text. */
-void task_put_message(const strata_message *m);
 /* `next`, with `end` (NULL: none) in the same step; prints what was taken. */
 int task_take_next(struct cli *c, const strata_task_end *end);
 
