@@ -16,6 +16,12 @@ macos-x86_64 | macos-arm64) system=darwin target=$cpu-macos.12.0 ;;
 *) die "unknown platform: $platform" ;;
 esac
 zig=$("$packaging/fetch.sh" zig)/bin/zig
+# The flag for a library that is optimized for size.
+small=-Os
+[ "$level" != 0 ] || small=-O0
+# As in build.sh: nothing unwinds the stack on Linux.
+tables=
+[ "$system" != linux ] || tables="-fno-unwind-tables -fno-asynchronous-unwind-tables"
 
 defines() { # PREFIX NAME...
     start=$1
@@ -31,7 +37,7 @@ library() {
     shift 3
     for source; do
         # shellcheck disable=SC2086 # a list of words
-        "$out/cc" "-O$level" -w -DNDEBUG -U_DEBUG "-ffile-prefix-map=$cache=" $flags -c "$source" -o "$out/${source##*/}.o"
+        "$out/cc" "-O$level" $tables -w -DNDEBUG -U_DEBUG "-ffile-prefix-map=$cache=" $flags -c "$source" -o "$out/${source##*/}.o"
     done
     "$zig" ar rcs "$out/lib/lib$short.a" "$out"/*.o
     rm "$out"/*.o
@@ -42,6 +48,8 @@ amalgamate() { # DIR
 }
 
 # A command lives for a millisecond, so memory that SQLite sets up in advance only costs page faults.
+# SQLite is a third smaller if it is optimized for size. Without the checks for hooks that Strata never
+# sets, it regains part of the speed.
 sqlite() {
     whole=$(cached "${src##*/}-whole" amalgamate)
     cp "$whole/sqlite3.h" "$out/include"
@@ -49,9 +57,11 @@ sqlite() {
     linux) own=-DHAVE_FDATASYNC ;;
     darwin) own=$(defines SQLITE_ DEFAULT_CKPTFULLFSYNC ENABLE_LOCKING_STYLE=0 WITHOUT_ZONEMALLOC) ;;
     esac
-    library sqlite3 "$1" "$own
+    library sqlite3 "$1" "$small $own
         $(defines SQLITE_ ENABLE_FTS5 THREADSAFE=2 MAX_WORKER_THREADS=0 DEFAULT_MEMSTATUS=0 DEFAULT_PCACHE_INITSZ=0)
-        $(defines SQLITE_OMIT_ LOOKASIDE LOAD_EXTENSION DEPRECATED SHARED_CACHE JSON UTF16 DESERIALIZE)" "$whole/sqlite3.c"
+        $(defines SQLITE_OMIT_ LOOKASIDE LOAD_EXTENSION DEPRECATED SHARED_CACHE JSON UTF16 DESERIALIZE)
+        $(defines SQLITE_OMIT_ PROGRESS_CALLBACK AUTHORIZATION TRACE DECLTYPE)
+        $(defines SQLITE_ UNTESTABLE MAX_EXPR_DEPTH=0)" "$whole/sqlite3.c"
 }
 
 jansson() {
@@ -83,7 +93,7 @@ yaml() {
     echo "$1" | awk -F. '{ printf "#define YAML_VERSION_STRING \"%s\"\n", $0
         print "#define YAML_VERSION_MAJOR", $1; print "#define YAML_VERSION_MINOR", $2
         print "#define YAML_VERSION_PATCH", $3 }' >"$out/include/yaml_version.h"
-    library yaml-0.1 "$1" "-I$out/include -include $out/include/yaml_version.h" \
+    library yaml-0.1 "$1" "$small -I$out/include -include $out/include/yaml_version.h" \
         "$src/src/api.c" "$src/src/reader.c" "$src/src/scanner.c" "$src/src/parser.c"
 }
 

@@ -17,6 +17,21 @@ link_signed() {
     exec '@ZIG@' build-exe -target $target -OReleaseFast -fstrip -dead_strip -lc --entitlements "$0.plist" "$@"
 }
 
+# Commands spend little time in these sources, so they are optimized for size.
+is_cold() {
+    for argument; do
+        case $argument in
+        */src/actions/*.c | */src/audit/*.c | */src/cli/*.c | */src/formats/*.c | */src/mcp/*.c) return 0 ;;
+        */src/serve/*.c | */src/sync/*.c | */src/lib/cluster/*.c | */src/lib/storage/*.c) return 0 ;;
+        esac
+    done
+    return 1
+}
+optimized=-O2
+if is_cold "$@"; then
+    optimized=-Os
+fi
+
 # zig builds the C library again for each mode of linking, so there is only one.
 mode="-O2 -s"
 for argument; do
@@ -27,6 +42,7 @@ for argument; do
     *:-Wl,-v) exec echo 'PROJECT:ld64-711' >&2 ;;
     *:-Wl,--wrap=*) argument=$(echo "$argument" | sed 's/--wrap=/-wrap,/g') ;;
     *:-Wl,-O1) continue ;;
+    *:-O2) argument=$optimized ;;
     *:-c | *:-E | *:--version | *:-*print-*) mode=-s ;;
     esac
     set -- "$@" "$argument"
