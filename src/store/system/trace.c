@@ -78,7 +78,7 @@ static void write_line(struct st_str line)
     const char *path = getenv("STRATA_TRACE");
     if (target == TO_STDERR) {
         (void)st_fd_write(STDERR_FILENO, line);
-    } else if (path != NULL && !st_file_write(path, ST_FILE_APPEND, line)) {
+    } else if (target == TO_FILE && path != NULL && !st_file_write(path, ST_FILE_APPEND, line)) {
         fprintf(stderr, "strata: cannot write to the file that STRATA_TRACE names: %s\n",
                 strerror(errno));
         target = NOWHERE;
