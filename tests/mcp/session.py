@@ -479,7 +479,7 @@ class Session(unittest.TestCase):
         s.text("add", title="x")
         told.append(s.text("update", id="1", action="release"))
         for text in told:
-            self.assertNotIn("`strata", text)
+            self.assertRegex(text, r" \(here: the (tool|resource) [^`]*\)$")
         self.assertIn("strata://tasks/ready", told[0])
         self.assertIn("the tool next", told[2])
         self.assertIn("for any agent", s.text("add", title="x", agent="bob"))

@@ -90,6 +90,7 @@ static int check_room(strata *s, void *arg)
     st_lib_fail(s, ST_LIMIT, "%d messages wait in the inbox of %s: it is full", STRATA_INBOX_MAX,
                 to);
     st_lib_hint(s, "nothing was recorded; is that agent still there? `strata agent list`");
+    st_lib_recommend(s, "agent list");
     return ST_LIMIT;
 }
 

@@ -107,6 +107,7 @@ static bool has_room(const struct limits *l, uint64_t spare)
                     one->group ? "group " : kind, one->name + one->group, one->max,
                     spare > 0 ? ", and the last place is not for work ahead" : "");
         st_lib_hint(l->s, "`strata wait` takes a task as soon as there is room");
+        st_lib_recommend(l->s, "wait");
         return false;
     }
     return true;

@@ -63,10 +63,11 @@ int st_task_over(strata *s, const strata_task *t)
                 t->in_review ? "in review" : t->state, text[0] != '\0' ? ": " : "", text);
     if (!t->in_review)
         return st_lib_hint(s, "nothing was recorded; go on with other work");
-    return st_lib_hint_format(s,
-                              "nothing was recorded; another agent or a person decides, with "
-                              "`strata accept %s` or `strata reject %s`",
-                              t->id, t->id);
+    st_lib_hint_format(s,
+                       "nothing was recorded; another agent or a person decides, with "
+                       "`strata accept %s` or `strata reject %s`",
+                       t->id, t->id);
+    return st_lib_recommend(s, "accept");
 }
 
 int st_task_refuse_group(strata *s, const char *id)
@@ -127,6 +128,7 @@ static int unclaimed_elsewhere(strata *s, const char *entity)
         s,
         "nothing was recorded; claim it on the copy that decides (`strata coordinator show` says "
         "`this copy decides` there), or report its end here with `strata done` or `strata fail`");
+    st_lib_recommend(s, "done");
     return ST_UNAVAILABLE;
 }
 
@@ -153,7 +155,8 @@ int st_task_own_token(strata *s, const char *entity, bool needed, uint64_t *toke
         return st_lib_hint(s, "nothing was recorded; go on with other work");
     }
     st_lib_fail(s, ST_CONFLICT, "not accepted: you have not claimed %s", entity + 1);
-    return st_lib_hint_format(s, "nothing was recorded; `strata claim %s` takes it", entity + 1);
+    st_lib_hint_format(s, "nothing was recorded; `strata claim %s` takes it", entity + 1);
+    return st_lib_recommend(s, "claim");
 }
 
 /* --- taking ----------------------------------------------------------------------------------- */
@@ -175,6 +178,7 @@ static int read_open(strata *s, const char *id, unsigned flags, struct st_task_n
                 t->waits == 1 ? "" : "s");
     st_lib_hint(s, "nothing was recorded; `strata blocked` shows what it waits for, and `strata "
                    "claim N --ahead` lets you work ahead");
+    st_lib_recommend(s, "claim");
     return ST_CONFLICT;
 }
 
@@ -183,12 +187,17 @@ static void describe_holder(strata *s, const char *entity)
 {
     strata_error refusal = s->error;
     struct st_claim c;
-    if (st_claims_look(s, entity, &c) == STRATA_OK && c.held && strcmp(c.holder, s->agent) != 0)
+    bool another_holds_it =
+        st_claims_look(s, entity, &c) == STRATA_OK && c.held && strcmp(c.holder, s->agent) != 0;
+    if (another_holds_it)
         snprintf(
             refusal.hint, sizeof refusal.hint,
             "%s: %s. If that agent will not finish the task, use `strata claim %s --take-over`",
             st_agent_shown(c.holder), strata_agent_presence(s, c.holder).text, entity + 1);
+
     s->error = refusal;
+    if (another_holds_it)
+        st_lib_recommend(s, "claim");
 }
 
 static int ask_ledger(strata *s, const char *entity, unsigned flags, uint64_t term_ms, uint64_t run,

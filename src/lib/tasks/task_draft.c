@@ -249,7 +249,8 @@ int st_draft_check_at_once(const struct st_draft *d, bool group)
         return STRATA_OK;
 
     st_lib_fail(d->s, ST_USAGE, "only a group or a channel can limit how many tasks run at once");
-    return st_lib_hint(d->s, "add --group, or use `strata rules --channel NAME --at-once N`");
+    st_lib_hint(d->s, "add --group, or use `strata rules --channel NAME --at-once N`");
+    return st_lib_recommend(d->s, "rules");
 }
 
 /* --- building a record ------------------------------------------------------------------------ */

@@ -55,7 +55,11 @@ static int name_not_found(strata *s, const char *id, const struct name_search *n
     st_lib_fail(s, ST_NOT_FOUND, "there is no task %.90s", id);
     char hint[300];
     snprintf(hint, sizeof hint, "there is %s, made on another copy", n->all);
-    st_lib_hint(s, n->count > 0 ? hint : "`strata list` shows what there is");
+    if (n->count > 0)
+        return st_lib_hint(s, hint);
+
+    st_lib_hint(s, "`strata list` shows what there is");
+    st_lib_recommend(s, "list");
     return ST_NOT_FOUND;
 }
 
@@ -66,6 +70,7 @@ static int find_by_key(strata *s, const char *key, char entity[ST_NUMBERED_SIZE 
     if (code == ST_NOT_FOUND) {
         st_lib_fail(s, ST_NOT_FOUND, "no task has the key '%.90s'", key);
         st_lib_hint(s, "`strata list` shows what there is");
+        st_lib_recommend(s, "list");
         return ST_NOT_FOUND;
     }
     if (code != ST_OK)
@@ -129,6 +134,7 @@ int st_task_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
         return code;
     st_lib_fail(s, ST_NOT_FOUND, "%s is a message, not a task", entity + 1);
     st_lib_hint(s, "`strata inbox` shows your messages, `strata list` the tasks");
+    st_lib_recommend(s, "inbox");
     return ST_NOT_FOUND;
 }
 

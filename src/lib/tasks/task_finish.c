@@ -124,6 +124,7 @@ static int still_waits(strata *s, const strata_task *t)
                 t->id, t->waits, t->waits == 1 ? "" : "s");
     st_lib_hint(s, "nothing was recorded; save a checkpoint. `strata wait` keeps your claim, and "
                    "tells you when to hand the task in");
+    st_lib_recommend(s, "wait");
     return STRATA_CONFLICT;
 }
 

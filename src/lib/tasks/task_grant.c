@@ -35,6 +35,7 @@ int st_grant_give_back(strata *s, const struct st_grant *g, int why)
                 g->claim.name + 1, strata_code_name(code));
     st_lib_hint_format(s, "do not work on it yet: `strata release %s` gives it back",
                        g->claim.name + 1);
+    st_lib_recommend(s, "release");
     return STRATA_OUTCOME_UNKNOWN;
 }
 

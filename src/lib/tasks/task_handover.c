@@ -170,6 +170,7 @@ int st_task_explain_loss(strata *s, const char *entity, int code)
              "where it is: `strata comment %s \"...\"`. Then go on with `strata next`",
              entity + 1);
     st_lib_hint(s, hint);
+    st_lib_recommend(s, "next");
     return code;
 }
 

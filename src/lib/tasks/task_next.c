@@ -111,6 +111,8 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
         snprintf(hint, sizeof hint,
                  "`strata list` shows what is held, `strata blocked` what waits for what");
     st_lib_hint(s, t.unfinished > 0 ? hint : "");
+    if (t.unfinished > 0)
+        st_lib_recommend(s, own != NULL ? "done" : "list");
     return NONE_FREE;
 }
 
@@ -275,6 +277,7 @@ static int has_a_task(strata *s, const char *id, strata_task_taken *out)
              "release`); --more takes another",
              id, id);
     st_lib_hint(s, hint);
+    st_lib_recommend(s, "done");
     return NONE_FREE;
 }
 

@@ -195,7 +195,8 @@ static int check_finished(strata *s, const struct task_update *u, const strata_t
 
     st_lib_fail(s, ST_CONFLICT, "%s is %s already%s%.200s", t->id, t->state,
                 t->result_size > 0 ? ": " : "", t->result);
-    return st_lib_hint_format(s, "nothing was recorded; `strata reopen %s` opens it again", t->id);
+    st_lib_hint_format(s, "nothing was recorded; `strata reopen %s` opens it again", t->id);
+    return st_lib_recommend(s, "reopen");
 }
 
 /* A finished task stays finished unless it is reopened. */
