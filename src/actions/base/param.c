@@ -175,6 +175,12 @@ static void give_number(struct action_call *call, const struct param *param, con
         action_usage(call, TYPED_NUMBER_WRONG, action_label(call, param), say_shown(text).text);
 }
 
+static void give_priority(struct action_call *call, const struct param *param, const char *text)
+{
+    bool has_letter = text[0] == 'P' || text[0] == 'p';
+    give_number(call, param, has_letter ? text + 1 : text);
+}
+
 static void give_duration(struct action_call *call, const struct param *param, const char *text)
 {
     uint64_t ms;
@@ -219,6 +225,9 @@ void action_give_typed(struct action_call *call, const struct param *param, stru
     case PARAM_NUMBER:
         give_number(call, param, text.p);
         break;
+    case PARAM_PRIORITY:
+        give_priority(call, param, text.p);
+        break;
     case PARAM_DURATION:
         give_duration(call, param, text.p);
         break;
@@ -238,9 +247,9 @@ void action_give_typed(struct action_call *call, const struct param *param, stru
 
 static bool is_counted(const struct param *param)
 {
-    return param->type == PARAM_NUMBER || param->type == PARAM_DURATION ||
-           param->type == PARAM_PAST || param->type == PARAM_PAST_END ||
-           param->type == PARAM_FUTURE;
+    return param->type == PARAM_NUMBER || param->type == PARAM_PRIORITY ||
+           param->type == PARAM_DURATION || param->type == PARAM_PAST ||
+           param->type == PARAM_PAST_END || param->type == PARAM_FUTURE;
 }
 
 static void give_integer(struct action_call *call, const struct param *param, json_int_t integer)

@@ -20,6 +20,7 @@ enum param_type {
     PARAM_TEXT,   /* a value without NUL; the command line also reads `-` and @FILE */
     PARAM_OUTPUT,   /* what a command printed: any bytes, cut after `max`; also `-` and @FILE */
     PARAM_NUMBER,   /* a whole number that is not negative */
+    PARAM_PRIORITY, /* a number; listings show it as "P1", so that may be typed too */
     PARAM_DURATION, /* "10m"; in JSON, milliseconds */
     PARAM_PAST,     /* a time, or an age such as "2h"; a day means its first millisecond */
     PARAM_PAST_END, /* the same, but a day means its last millisecond */
