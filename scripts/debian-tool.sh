@@ -1,8 +1,8 @@
 #!/bin/sh
-# debian-tool.sh etcd|cbmc - prints the path of a program of Debian 13 that the tests need.
+# debian-tool.sh etcd|cbmc|jq - prints the path of a program of Debian 13 that the tests need.
 #
-# Debian 12 has no CBMC, and its etcd is too old. The first call unpacks the packages into the user's cache.
-# It installs nothing, so it needs no root, and starts no service.
+# Debian 12 has no CBMC, its etcd is too old, and its jq is slow. The first call unpacks the packages into the user's
+# cache. It installs nothing, so it needs no root, and starts no service.
 set -eu
 
 HOME=$(getent passwd "$(id -u)" | cut -d: -f6) # tests change it
@@ -30,21 +30,24 @@ unpack() { # DIRECTORY PACKAGE...
     rm -r apt
 }
 
-# CBMC needs the C library of its own release.
-unpack_cbmc() { # DIRECTORY
-    unpack "$1" cbmc minisat libc6 libstdc++6 libgcc-s1
-    libraries=$(echo "$1"/usr/lib/*-linux-*)
-    mv usr/bin/cbmc usr/bin/cbmc.real
-    cat >usr/bin/cbmc <<END
+# These programs need the C library of their own release, so a script starts them with it.
+unpack_with_libc() { # DIRECTORY PROGRAM PACKAGE...
+    directory=$1 program=$2
+    shift 2
+    unpack "$directory" "$@" libc6
+    libraries=$(echo "$directory"/usr/lib/*-linux-*)
+    mv "usr/bin/$program" "usr/bin/$program.real"
+    cat >"usr/bin/$program" <<END
 #!/bin/sh
-exec "$libraries"/ld-linux-*.so.* --library-path "$libraries:$1/usr/lib" "\$0.real" "\$@"
+exec "$libraries"/ld-linux-*.so.* --library-path "$libraries:$directory/usr/lib" "\$0.real" "\$@"
 END
-    chmod +x usr/bin/cbmc
+    chmod +x "usr/bin/$program"
 }
 
 case ${1:-} in
 etcd) directory=$(cached trixie-etcd unpack etcd-server etcd-client) ;;
-cbmc) directory=$(cached trixie-cbmc unpack_cbmc) ;;
-*) die "usage: scripts/debian-tool.sh etcd|cbmc" ;;
+cbmc) directory=$(cached trixie-cbmc unpack_with_libc cbmc cbmc minisat libstdc++6 libgcc-s1) ;;
+jq) directory=$(cached trixie-jq unpack_with_libc jq jq libjq1 libonig5) ;;
+*) die "usage: scripts/debian-tool.sh etcd|cbmc|jq" ;;
 esac
 echo "$directory/usr/bin/$1"

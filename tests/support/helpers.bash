@@ -3,6 +3,17 @@
 
 bats_require_minimum_version 1.5.0
 
+# jq 1.6 takes 40 ms to start, ten times as long as a command of Strata. So we take a newer one if we can get it.
+# Bats loads this file once before a file's tests, and they inherit what it exports.
+choose_jq() {
+    local newer
+    export STRATA_JQ_CHOSEN=1
+    [ "$(jq --version 2>&1)" = jq-1.6 ] || return 0
+    newer=$("${BASH_SOURCE[0]%/*}/../../scripts/debian-tool.sh" jq 2>/dev/null) || return 0
+    export PATH=${newer%/*}:$PATH
+}
+[ -n "${STRATA_JQ_CHOSEN:-}" ] || choose_jq
+
 # the first lines of every setup: the program by its full path, and nothing of the caller's world
 program_alone() {
     case $STRATA in
@@ -54,6 +65,7 @@ person() {
 
 # jq on the JSON of the last try
 json() {
+    [ -n "$output" ] || { echo "no output, so not: $*"; return 1; } # jq 1.6 would pass
     jq -e "$@" <<<"$output" >/dev/null || { echo "not so: $* in $output"; return 1; }
 }
 

@@ -278,7 +278,7 @@ driver() {
     cd a
     # With these, glibc overwrites what is freed.
     MALLOC_PERTURB_=65 GLIBC_TUNABLES=glibc.malloc.tcache_count=0 try 0 merge-driver ../base ../ours ../theirs 7 F.md --json
-    json 'any(.. | objects; .what == "overlap" and .theirs == "their note\n")'
+    output=$stderr json 'any(.. | objects; .what == "overlap" and .theirs == "their note\n")'
     has "$(cat ../ours)" $'our note\ntheir note'
     has "$(grep port ../ours)" new
     hasnt "$(cat ../ours)" host
