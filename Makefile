@@ -1,8 +1,10 @@
 # Forwards to Meson and to the scripts; nothing is built here.
 BUILD ?= build
 MESON_ARGS ?=
-# Many tests wait, so two run on each processor.
-RUN_TESTS = meson test --print-errorlogs --num-processes $$((2 * $$(getconf _NPROCESSORS_ONLN))) --timeout-multiplier 2
+# Many tests wait, so several run on each processor.
+TESTS_PER_PROCESSOR = 3
+RUN_TESTS = meson test --print-errorlogs --timeout-multiplier 2 \
+    --num-processes $$(($(TESTS_PER_PROCESSOR) * $$(getconf _NPROCESSORS_ONLN)))
 # These tests compile programs with the flags of the usual build, so other builds leave them out.
 OWN_PROGRAMS_OUT = --no-suite defects --no-suite proof
 
@@ -21,7 +23,8 @@ check:
 	$(MAKE) all
 	$(RUN_TESTS) -C $(BUILD) --no-suite long --no-suite defects
 
-# The tests that `check` leaves out. CI runs both.
+# The tests that `check` leaves out. CI runs both. Their clusters time out on a crowded machine, so fewer run at once.
+check-long: TESTS_PER_PROCESSOR = 2
 check-long:
 	./scripts/deps.sh check
 	$(MAKE) all

@@ -8,4 +8,4 @@ names=$(meson introspect "${1:?build directory}" --tests |
     jq -er '.[] | select((.cmd | any(endswith(".bats"))) and (.suite | all(. != "strata:clients"))) | .name')
 # These tests often wait, so more of them run than there are processors.
 # shellcheck disable=SC2086 # a list of words
-exec meson test -C "$1" --print-errorlogs --num-processes $(($(nproc) * 2)) --timeout-multiplier 2 $names
+exec meson test -C "$1" --print-errorlogs --num-processes $(($(nproc) * 3)) --timeout-multiplier 2 $names

@@ -4,8 +4,8 @@
 #
 #   scripts/tidy.sh BUILD_DIR [PATTERN]      only files whose path matches the extended regular expression
 #
-# Paths are relative to the project. The most recently changed files come first. With TIDY_SECONDS, no
-# further file is begun after that time.
+# Paths are relative to the project. The most recently changed files come first. With TIDY_FILES, it checks
+# only so many.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -17,15 +17,10 @@ mkdir -p "$dir"
 jq 'unique_by(.file)' "$build/compile_commands.json" >"$dir/compile_commands.json"
 jq -r '.[] | .directory + "/" + .file' "$dir/compile_commands.json" | xargs realpath --relative-to=. |
     grep -E "$pattern" >"$dir/files"
-: >"$dir/checked"
-deadline=$(($(date +%s) + ${TIDY_SECONDS:-86400}))
+git log --format= --name-only | cat - "$dir/files" | grep -Fxf "$dir/files" |
+    awk -v most="${TIDY_FILES:-0}" '!seen[$0]++ && (most == 0 || ++count <= most)' >"$dir/checked"
 status=0
-# shellcheck disable=SC2016 # the inner shell expands them
-git log --format= --name-only | cat - "$dir/files" | grep -Fxf "$dir/files" | awk '!seen[$0]++' |
-    xargs -P "$(nproc)" -n 1 sh -c '
-        [ "$(date +%s)" -lt "$2" ] || exit 0
-        echo "$3" >>"$1/checked"
-        exec clang-tidy --quiet -p "$1" "$3"' tidy "$dir" "$deadline" >"$dir/findings" 2>"$dir/log" || status=$?
+xargs -r -P "$(nproc)" -n 1 clang-tidy --quiet -p "$dir" <"$dir/checked" >"$dir/findings" 2>"$dir/log" || status=$?
 cat "$dir/findings"
 if [ "$status" -ne 0 ] && [ ! -s "$dir/findings" ]; then
     cat "$dir/log" >&2

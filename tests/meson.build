@@ -5,11 +5,13 @@
 #   core_tests    += {'NAME': files('FILE.c')}      cmocka, on the core and a store in memory
 #   library_tests += {'NAME': files('FILE.c')}      cmocka, on the library and support/lib_world.h
 #
-# Any other test calls test() itself. `make check` leaves the suites `long` and `defects` to `make check-long`.
+# Any other test calls test() itself. `make check` has five minutes on two cores, and leaves the suites `long` and
+# `defects` to `make check-long`. So a test that searches at length or runs a cluster belongs to the suite `long`.
 command_tests = {}
 compat_tests = {}
 core_tests = {}
 library_tests = {}
+tests_in_memory = [] # the names of command tests that flush much, and need no real disk
 
 fs = import('fs')
 cmocka = dependency('cmocka')
@@ -96,11 +98,15 @@ subdir('defects')
 
 # --- the four kinds
 
+# The longest start first, so that all processors have work to the end.
+longest = ['cli', 'files', 'merge', 'once', 'tasks', 'outcome', 'sync', 'git_records', 'archive', 'backup', 'redact', 'work']
+
 foreach kind : [{'tests': command_tests, 'suite': ''}, {'tests': compat_tests, 'suite': 'compat'}]
   foreach name, command : kind['tests']
     is_bats = fs.name(command[0]).endswith('.bats')
     test(name, is_bats ? bats : command[0], args: is_bats ? command : [],
-      env: cli_env, depends: [programs, strata_mortal], suite: kind['suite'], timeout: 900)
+      env: name in tests_in_memory ? cli_env + in_memory : cli_env, depends: [programs, strata_mortal],
+      suite: kind['suite'], timeout: 900, priority: name in longest ? 50 : 0)
   endforeach
 endforeach
 

@@ -8,7 +8,7 @@ core_tests += {'test_state': files('test_state.c') + state_world}
 core_tests += {'test_state_rows': files('test_state_rows.c') + state_world}
 
 test('codec-jansson', executable('test_codec_jansson', 'test_codec_jansson.c',
-    include_directories: test_inc, dependencies: jansson, link_with: memory_core), timeout: 300)
+    include_directories: test_inc, dependencies: jansson, link_with: memory_core), suite: 'long', timeout: 300)
 
 # Every small history of facts, and of snapshots.
 explorer = files('explore.c', 'explore_check.c', '../support/spec.c')
@@ -16,7 +16,7 @@ test('explore', executable('explore', explorer,
     include_directories: test_inc, dependencies: xxhash, link_with: memory_core),
   suite: 'long', timeout: 600, priority: 90)
 test('explore-snapshots', executable('explore_snapshots', 'explore_snapshots.c', 'snapshot_world.c', '../support/spec.c',
-    include_directories: test_inc, link_with: [memory_core, libstrata]), timeout: 600)
+    include_directories: test_inc, link_with: [memory_core, libstrata]), suite: 'long', timeout: 600)
 
 # The text of a tracked file on several copies.
 document_test = declare_dependency(include_directories: test_inc, dependencies: xxhash,
@@ -29,6 +29,6 @@ test('explore-document', executable('explore_document', 'explore_document.c', de
   suite: 'long', timeout: 600, priority: 80)
 # The real merges are no part of the project. Without them, the test is skipped.
 test('document-merges', executable('document_merges', 'document_merges.c', dependencies: document_test),
-  args: meson.project_source_root() / '../shared/data/merges-md', timeout: 120)
+  args: meson.project_source_root() / '../shared/data/merges-md', suite: 'long', timeout: 120)
 
 subdir('v0_1')

@@ -3,9 +3,10 @@ command_tests += {'markdown-views': files('views.bats')}
 command_tests += {'task-lists-holds': files('holds.bats')}
 command_tests += {'task-lists-plain_lines': files('plain_lines.bats')}
 command_tests += {'task-lists-tools': files('tools.bats')}
-library_tests += {'markdown-reformatted': files('test_reformatted.c', 'reformat.c')}
 
+test('markdown-reformatted', executable('test_reformatted', 'test_reformatted.c', 'reformat.c', dependencies: library_test),
+  suite: 'long', timeout: 600)
 test('test_lines', executable('test_lines', 'test_lines.c', include_directories: test_inc,
     dependencies: [cmocka, sqlite, xxhash], link_with: libstrata), timeout: 120)
 test('markdown-formatters', files('formatters.sh'), args: meson.project_build_root() / 'formatters',
-  env: cli_env, depends: strata, timeout: 600)
+  env: cli_env, depends: strata, suite: 'long', timeout: 600)

@@ -6,7 +6,7 @@ endif
 foreach name, args : {'cluster_soak': ['--seconds', '0'], 'suspended_laptop': [], 'long_cut': [],
     'old_version': [old_dir]}
   test(name.replace('_', '-'), python, args: ['-B', files(name + '.py'), strata, args], depends: programs,
-    timeout: 900, priority: 70)
+    suite: 'long', timeout: 900, priority: 70)
 endforeach
-test('cluster-histories', python, depends: programs, timeout: 600,
+test('cluster-histories', python, depends: programs, suite: 'long', timeout: 600,
   args: ['-B', files('../histories/record.py'), strata, '--cluster', '--kinds', 'lock', 'claim', 'operation'])

@@ -33,7 +33,7 @@ def faults(files: Files) -> Iterator[str]:
             continue
 
         if len(path.parts) == 2:
-            if path.name not in AT_THE_TOP and not path.name.startswith("defects"):
+            if path.name not in AT_THE_TOP:
                 yield f"{name}: move it into the folder that mirrors its subject: see tests/README.md"
         elif path.name == "meson.build":
             above = files.get(str(path.parents[1] / "meson.build"), "") + files.get("meson.build", "")

@@ -1,2 +1,3 @@
-test('soak', python, args: ['-B', meson.current_source_dir(), strata, '--seconds', '60'], timeout: 900, priority: 70)
-test('test-machines', python, args: ['-B', files('check_machines.py'), strata], timeout: 300)
+test('soak', python, args: ['-B', meson.current_source_dir(), strata, '--seconds', '60'],
+  suite: 'long', timeout: 900, priority: 70)
+test('test-machines', python, args: ['-B', files('check_machines.py'), strata], suite: 'long', timeout: 300)

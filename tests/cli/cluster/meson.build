@@ -5,5 +5,6 @@ if not has_cluster
 endif
 
 foreach name, file : {'cluster-commands': 'test_commands.py', 'cluster-members': 'test_members.py', 'cut-off': 'test_cut_off.py'}
-  test(name, files(file), args: strata, env: cluster_env, depends: programs, timeout: 900, priority: 80)
+  test(name, files(file), args: strata, env: cluster_env, depends: programs,
+    suite: 'long', timeout: 900, priority: 80)
 endforeach

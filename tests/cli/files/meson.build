@@ -4,9 +4,11 @@ command_tests += {'late-writes': files('late_writes.bats')}
 command_tests += {'merge': files('merge.bats')}
 command_tests += {'queue': files('queue.bats')}
 
-test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
+test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata,
+  suite: 'long', timeout: 300)
 test('commits', files('commits.py'), env: cli_env, depends: strata, suite: 'long', timeout: 300)
 # The successive versions of a real QUEUE.md as direct edits: of the task view, of a generic list.
 foreach view : ['queue', 'facts']
-  test('versions-' + view, files('queue_versions.py'), args: view, env: cli_env, depends: strata, timeout: 300)
+  test('versions-' + view, files('queue_versions.py'), args: view, env: cli_env, depends: strata,
+    suite: 'long', timeout: 300)
 endforeach

@@ -9,5 +9,6 @@ test('explore-ledger', executable('explore_ledger', 'explore_ledger.c', dependen
   suite: 'long', timeout: 600, priority: 85)
 test('explore-claims', executable('explore_claims', 'explore_claims.c', dependencies: ledger_explorer),
   suite: 'long', timeout: 600, priority: 85)
-test('explore-budgets', executable('explore_budgets', 'explore_budgets.c', dependencies: ledger_explorer), timeout: 600)
+test('explore-budgets', executable('explore_budgets', 'explore_budgets.c', dependencies: ledger_explorer),
+  suite: 'long', timeout: 600)
 test('ledger-spin', files('ledger_spin.sh'), suite: 'long', timeout: 600, priority: 85)

@@ -8,9 +8,9 @@ library_tests += {'lib-mend': files('test_lib_mend.c')}
 small_segments = declare_dependency(include_directories: test_inc, dependencies: xxhash, link_with: libstrata,
   compile_args: '-DST_SEGMENT_SIZE=4096')
 test('log-sim', executable('test_log_sim', 'test_log_sim.c', 'log_model.c', 'log_cases.c', sim_sources, log_sources,
-    dependencies: small_segments), timeout: 600, priority: 90)
+    dependencies: small_segments), suite: 'long', timeout: 600, priority: 90)
 test('kill-log', executable('kill_log', 'kill_log.c', log_sources, dependencies: small_segments),
-  timeout: 300, priority: 80)
+  suite: 'long', timeout: 300, priority: 80)
 
 # Few epochs are allowed.
 test('epochs', executable('test_epochs', 'test_epochs.c', '../../../src/store/log/log_epoch.c',
