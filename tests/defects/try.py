@@ -23,7 +23,7 @@ SERVER = "src/serve/strata-serve"
 # A command also fails if it is misspelt. So a test must say that it failed, as bats, node, unittest, cmocka and the
 # explorers do, or be ended by a crash.
 CMOCKA_FAILURE = "[  FAILED  ] "
-FAILURE = r"^ *not ok |^(FAIL|ERROR): |^\[  FAILED  \] |^FAILED|^VIOLATION|^MISMATCH"
+FAILURE = r"^ *not ok |^(FAIL|ERROR): test_|^\[  FAILED  \] |^FAILED|^VIOLATION|^MISMATCH"
 CRASHES = (signal.SIGABRT, signal.SIGBUS, signal.SIGILL, signal.SIGSEGV, signal.SIGTRAP)
 
 
@@ -115,6 +115,18 @@ def try_defect(name: str, tried: Defect, build: Build) -> bool:
     return passed
 
 
+def passes_without(name: str, test: Test, build: Build) -> bool:
+    """A test that always fails would seem to catch every defect."""
+    with tempfile.TemporaryDirectory(prefix="d", ignore_cleanup_errors=True) as temporary:
+        verdict, reason = try_test(test, {}, build, Path(temporary))
+
+    if verdict == "caught":
+        print(f"FAILS   without {name}: {reason}", flush=True)
+        return False
+    print(f"quiet   without {name}", flush=True)
+    return True
+
+
 def read_defects(names: list[str]) -> dict[str, Defect]:
     paths = [path for name in names for path in defect.files_named(name)]
     defects = {}
@@ -134,6 +146,7 @@ def main() -> int:
     parser.add_argument("--jobs", type=int, default=1, help="how many defects are tried at once")
     parser.add_argument("--by", metavar="COMMAND", help="another test than those that the defects name")
     parser.add_argument("--saying", metavar="PATTERN", default="", help="what that test prints if it catches one")
+    parser.add_argument("--also-without", action="store_true", help="also run each test without the defect")
     args = parser.parse_args()
 
     defects = read_defects(args.names)
@@ -147,6 +160,9 @@ def main() -> int:
 
     with ThreadPoolExecutor(args.jobs) as pool:
         passed = list(pool.map(lambda name: try_defect(name, defects[name], build), defects))
+
+    if args.also_without:
+        passed += [passes_without(name, test, build) for name, each in defects.items() for test in each.tests]
     return 0 if all(passed) else 1
 
 

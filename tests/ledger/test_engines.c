@@ -1200,5 +1200,6 @@ int main(void)
         TEST(test_a_run_lives_in_its_descendants),
         TEST(test_a_run_is_found_by_its_name),
     };
+    cmocka_set_test_filter(getenv("TEST"));
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
